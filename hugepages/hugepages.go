@@ -33,12 +33,29 @@ func (a *Arena) Next(bytes uintptr, allocate func(n int) unsafe.Pointer) unsafe.
 		a.used, a.room = 0, max(1, min(a.all/16, int(most/max(bytes, 1))))
 		a.block = allocate(a.room)
 		if a.all += a.room; uintptr(a.all)*bytes >= least {
-			// What else is in the first and the last page is memory of this program too, which may as well be in a huge one.
-			first := uintptr(a.block) / size * size
-			end := (uintptr(a.block) + uintptr(a.room)*bytes + size - 1) / size * size
-			advise(first, end-first)
+			adviseAround(a.block, uintptr(a.room)*bytes)
 		}
 	}
 	a.used++
 	return unsafe.Add(a.block, uintptr(a.used-1)*bytes)
+}
+
+// Resize returns n zero values, in the memory of s if that fits them.
+func Resize[T any](s []T, n int) []T {
+	if n <= cap(s) && n >= cap(s)-cap(s)/8-64 {
+		clear(s[:n])
+		return s[:n]
+	}
+	s = make([]T, n, n+n/32)
+	if bytes := uintptr(cap(s)) * unsafe.Sizeof(s[0]); bytes >= least {
+		adviseAround(unsafe.Pointer(&s[0]), bytes)
+	}
+	return s
+}
+
+// adviseAround asks for huge pages under n bytes. What else is in the first and the last page is memory of this program too,
+// which may as well be in a huge one.
+func adviseAround(p unsafe.Pointer, n uintptr) {
+	first := uintptr(p) / size * size
+	advise(first, (uintptr(p)+n+size-1)/size*size-first)
 }

@@ -237,7 +237,7 @@ func (r *region) settle(id sim.EntityID, kind uint16, pos sim.Vec) uint32 {
 	e := r.ents.at(slot)
 	*e = entity{id: id, kind: kind, rng: sim.NewRand(r.world.prog.Seed, id), gen: e.gen, flags: flagLive}
 	if r.view != nil {
-		r.place(slot, pos)
+		r.view.place(slot, pos)
 	}
 	return slot
 }

@@ -73,7 +73,7 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	return migrated, out
 }
 
-// leaver is an entity that has left its region.
+// leaver is an entity that has left its region, and so one that has published.
 type leaver struct {
 	slot uint32
 	to   int
@@ -88,7 +88,7 @@ func (w *world) migrate(r *region, leaving []leaver, out []*parcel) {
 	for _, l := range leaving {
 		to[l.slot] = w.handOver(r, l, out)
 	}
-	r.view.disown(func(p *publication) bool { return to[p.slot] != nil && r.ents.at(p.slot).id == p.id })
+	r.view.disown(leaving)
 	r.queue.extract(func(m *sim.Message, cancelled bool) bool {
 		d, ok := to[place(m.Dst).slot()]
 		if ok && r.ents.at(place(m.Dst).slot()).gen == place(m.Dst).gen() {
@@ -132,17 +132,15 @@ func (w *world) handOver(r *region, l leaver, out []*parcel) *destination {
 // there. The slot here stays until its events have been forwarded.
 func (r *region) handOver(slot uint32, to *region) place {
 	e := r.ents.at(slot)
-	there := to.settle(e.id, e.kind, r.pos[slot])
+	there := to.settle(e.id, e.kind, sim.Vec{})
 	n := to.ents.at(there)
 	gen := n.gen
 	*n = *e
 	n.gen = gen
 	n.state = to.kinds[e.kind].store.Take(r.kinds[e.kind].store, e.state)
-	if r.view.published(slot) {
-		m := r.view.latest(slot)
-		to.view.adopt(there, e.id, &m, r.view.own[slot].at, r.view.marks[slot])
-		copy(to.view.boundary(there), r.view.boundary(slot))
-	}
+	m := r.view.latest(slot)
+	to.view.adopt(there, e.id, &m, r.view.own(slot).at, r.view.marks[slot])
+	copy(to.view.boundary(there), r.view.boundary(slot))
 	at := makePlace(to.id, there, gen)
 	r.world.dir.set(e.id, at)
 	return at
@@ -261,7 +259,7 @@ type ghost struct {
 // welcome begins to show an entity.
 func (v *view) welcome(g *ghost, t sim.Time) {
 	if g.visible {
-		v.put(v.index.Enter(g.id), &g.seen.motion, &g.seen.public, g.seen.kind, t)
+		v.scene.Show(v.scene.Enter(g.id), &g.seen.motion, g.seen.kind, &g.seen.public, t)
 	}
 	for k := range g.waiting {
 		v.hear(&g.waiting[k])

@@ -88,7 +88,7 @@ func (in Inside) Ghosts(id sim.EntityID) (list []int) {
 }
 
 // Shown returns how many entities a region shows, ghosts included.
-func (in Inside) Shown(region int) int { return in.w.rs[region].view.index.Len() }
+func (in Inside) Shown(region int) int { return in.w.rs[region].view.scene.Len() }
 
 // Region returns the region that holds a position.
 func (in Inside) Region(p sim.Vec) int { return in.w.pmap.Region(p) }
@@ -160,7 +160,7 @@ func (in Inside) checkView(r *region, owner map[sim.EntityID]int, t sim.Time, cu
 				return fmt.Errorf("entity %d, visible: %v: boundary list has region %d: %v, it sees it: %v", id, visible, j, listed, sees)
 			}
 		}
-		if at := in.w.pmap.Region(r.position(slot, t)); cut && at != r.id {
+		if at := in.w.pmap.Region(r.view.position(slot, t)); cut && at != r.id {
 			return fmt.Errorf("after the cut entity %d is in region %d and owned by %d", id, at, r.id)
 		}
 	}

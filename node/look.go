@@ -9,12 +9,13 @@ import (
 
 // What entities see of one another.
 
-// look holds the answer to a query.
-type look struct {
-	out []sim.Seen
-	// motions are what Seen.Motion points to, until the event event of the region has been handled.
-	motions []sim.Motion
-	event   uint64
+// looks is what a view remembers of queries.
+type looks struct {
+	query spatial.Query
+	// event counts the events of the region up to the one that asked last.
+	event uint64
+	// radii are how far events looked last, by the lowest bits of their type.
+	radii [16]float64
 }
 
 // checkReach refuses a send to an entity that is not visible within the range.
@@ -22,8 +23,8 @@ func (r *region) checkReach(to sim.EntityID, event uint16) {
 	v := r.view
 	v.advance(r.msg.Time)
 	far := math.Inf(1)
-	if i, ok := v.index.Number(to); ok && v.index.Visible(i) {
-		far = r.world.space.Distance(r.Position(), v.index.PositionOf(i, r.msg.Time))
+	if h := v.scene.Find(to); v.scene.Visible(h) {
+		far = r.world.space.Distance(r.Position(), v.scene.Position(h, r.msg.Time))
 	}
 	if far > r.world.limits.Range {
 		r.breach("event %s sent to entity %d, which is not visible within the range of %g m; the model declares that sends are local",
@@ -37,65 +38,54 @@ func (r *region) Near(radius float64, kinds sim.KindSet) []sim.Seen {
 	if !(radius <= r.world.limits.Range) {
 		r.breach("looked %g m around: more than the range of %g m that the model declares", radius, r.world.limits.Range)
 	}
-	v, now := r.view, r.msg.Time
-	v.advance(now)
-	return r.seen(v.index.FindNear(now, r.Position(), radius), kinds)
+	q := r.query(radius, kinds)
+	if r.view.scene.Large() {
+		r.expectNear(radius)
+	}
+	return r.view.scene.Near(q)
 }
 
 // Nearest implements sim.Engine.
 func (r *region) Nearest(k int, kinds sim.KindSet) []sim.Seen {
 	r.needSpace("Nearest")
-	v, now := r.view, r.msg.Time
-	v.advance(now)
-	pos := r.Position()
-	k = max(0, min(k, v.index.Len()))
-	for ask := k + 1; ; ask *= 2 {
-		found := v.index.FindNearest(now, pos, ask)
-		full := len(found) == ask
-		for n := len(found); n > 0 && found[n-1].Dist > r.world.limits.Range; n-- {
-			found, full = found[:n-1], false
-		}
-		if out := r.seen(found, kinds); len(out) >= k || !full {
-			return out[:min(k, len(out))]
-		}
-	}
+	return r.view.scene.Nearest(r.query(r.world.limits.Range, kinds), k)
 }
 
 // Within implements sim.Engine.
 func (r *region) Within(box sim.Box, kinds sim.KindSet) []sim.Seen {
 	r.needSpace("Within")
-	v, now := r.view, r.msg.Time
-	v.advance(now)
-	pos := r.Position()
-	found := v.index.FindBox(now, box)
-	kept := found[:0]
-	for _, f := range found {
-		if f.Dist = r.world.space.Distance(pos, f.Pos); f.Dist <= r.world.limits.Range {
-			kept = append(kept, f)
-		}
-	}
-	return r.seen(kept, kinds)
+	return r.view.scene.Within(r.query(r.world.limits.Range, kinds), box)
 }
 
-// seen turns what a query found into what the model sees.
-func (r *region) seen(found []spatial.Found, kinds sim.KindSet) []sim.Seen {
+// query brings the view up to date for the entity that handles the event, and returns what it asks.
+func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 	v := r.view
-	l := &v.look
-	l.out = l.out[:0]
-	if l.event != r.events {
-		l.event, l.motions = r.events, l.motions[:0]
+	v.advance(r.msg.Time)
+	if v.looks.event != r.events {
+		v.looks.event = r.events
+		v.scene.Release()
 	}
-	for i := range found {
-		f := &found[i]
-		id, slot := v.index.Entity(f.Number)
-		t := tag(slot)
-		if id == r.self.id || kinds&(1<<t.kind()) == 0 {
-			continue
-		}
-		l.motions = append(l.motions, v.index.MotionOf(f.Number))
-		l.out = append(l.out, sim.Seen{
-			ID: id, Distance: f.Dist, Position: f.Pos, Motion: &l.motions[len(l.motions)-1], Kind: t.kind(), Public: v.bodies[t.body()],
-		})
+	q := &v.looks.query
+	q.Now, q.Radius, q.Kinds, q.Self, q.FromSelf = r.msg.Time, radius, kinds, 0, false
+	if v.published(r.slot) {
+		q.Self, q.FromSelf = v.own(r.slot).handle, v.inScene(r.slot)
 	}
-	return l.out
+	if !q.FromSelf {
+		q.Center = v.position(r.slot, q.Now)
+	}
+	return q
+}
+
+// expectNear tells the scene that the next event will look as far as the last of its type did.
+func (r *region) expectNear(radius float64) {
+	v := r.view
+	radii := &v.looks.radii
+	radii[int(r.msg.Event())%len(radii)] = radius
+	m := r.queue.upcoming()
+	if m == nil {
+		return
+	}
+	if slot, radius := place(m.Dst).slot(), radii[int(m.Event())%len(radii)]; radius > 0 && v.published(slot) {
+		v.scene.ExpectNear(v.own(slot).handle, radius)
+	}
 }

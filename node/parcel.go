@@ -37,9 +37,8 @@ type goneFrom struct {
 type packed struct {
 	to     int
 	header entity
-	pos    sim.Vec
 	state  []byte
-	// What it published, if marks say that it did.
+	// What it published.
 	marks    marks
 	motion   sim.Motion
 	anchor   sim.Vec
@@ -68,13 +67,11 @@ func (p *parcel) ghost(region int, comes bool, g *ghost) {
 // pack copies an entity with its state and publication.
 func (r *region) pack(slot uint32, to int) packed {
 	e := r.ents.at(slot)
-	a := packed{to: to, header: *e, pos: r.pos[slot]}
+	a := packed{to: to, header: *e}
 	a.state = r.kinds[e.kind].store.Append(nil, e.state)
 	r.kinds[e.kind].store.Free(e.state)
-	if r.view.published(slot) {
-		a.marks, a.motion, a.anchorAt = r.view.marks[slot], r.view.latest(slot), r.view.own[slot].at
-		a.anchor, a.boundary = r.position(slot, a.anchorAt), slices.Clone(r.view.boundary(slot))
-	}
+	a.marks, a.motion, a.anchorAt = r.view.marks[slot], r.view.latest(slot), r.view.own(slot).at
+	a.anchor, a.boundary = r.view.position(slot, a.anchorAt), slices.Clone(r.view.boundary(slot))
 	return a
 }
 
@@ -131,7 +128,7 @@ func (a *packed) append(dst []byte) []byte {
 	dst = le.AppendUint64(dst, e.digest)
 	dst = le.AppendUint64(dst, uint64(e.last))
 	dst = le.AppendUint32(dst, e.zero)
-	dst = appendVec(dst, a.pos)
+	dst = appendVec(dst, a.anchor)
 	dst = appendBytes(dst, a.state)
 	dst = a.appendOwn(dst)
 	dst = le.AppendUint32(dst, uint32(len(a.events)))
@@ -144,17 +141,7 @@ func (a *packed) append(dst []byte) []byte {
 }
 
 func (a *packed) appendOwn(dst []byte) []byte {
-	if a.marks&published == 0 {
-		return append(dst, 0)
-	}
-	flags := byte(1)
-	if a.marks&hidden != 0 {
-		flags |= 2
-	}
-	if a.marks&settled != 0 {
-		flags |= 4
-	}
-	dst = append(dst, flags)
+	dst = append(dst, byte(a.marks&^aside))
 	dst = appendMotion(dst, &a.motion)
 	dst = appendVec(dst, a.anchor)
 	dst = le.AppendUint64(dst, uint64(a.anchorAt))
@@ -255,18 +242,7 @@ func (w *world) readPacked(d *reader) {
 
 // readOwn takes in what an entity published.
 func (r *region) readOwn(d *reader, slot uint32, id sim.EntityID) {
-	flags := d.u8()
-	if flags == 0 {
-		return
-	}
-	var m marks
-	if flags&2 != 0 {
-		m |= hidden
-	}
-	if flags&4 != 0 {
-		m |= settled
-	}
-	motion := d.motion()
+	m, motion := marks(d.u8()), d.motion()
 	d.vec() // where it was at the time that follows, by its motion
 	r.view.adopt(slot, id, &motion, d.time(), m)
 	for i := range r.view.boundary(slot) {

@@ -299,6 +299,14 @@ func (q *queue) pop(bound sim.Time) *sim.Message {
 	}
 }
 
+// upcoming returns the next event of the open bucket, or nil.
+func (q *queue) upcoming() *sim.Message {
+	if q.next >= len(q.refs) {
+		return nil
+	}
+	return q.open.at(q.refs[q.next].i)
+}
+
 // takeNext takes the next event of the open bucket.
 func (q *queue) takeNext(r ref) *sim.Message {
 	if q.next == q.warmed {

@@ -37,8 +37,6 @@ type region struct {
 	deaths []sim.EntityID
 	// view is what the region sees of published entities, and what its own published; nil without a space.
 	view *view
-	// pos is the place of entities that have not published, by slot; empty without a space.
-	pos []sim.Vec
 
 	blobs blobs
 	obs   *obsBatch
@@ -180,28 +178,34 @@ func (r *region) run(bound sim.Time, budget uint64) {
 
 // warmFrom is from how many entities on their headers and states do not stay in the cache between
 // events.
-const warmFrom = 1 << 14
+const warmFrom = 1 << 15
 
-// warm reads the headers and then the states of the receivers of events that are about to be handled.
+// warm reads the headers and then the states of the receivers of events that are about to be handled, and where they are.
 // Nothing depends on these reads, so the processor has many of them under way at once, where the
 // events themselves would wait for one after the other.
 func (r *region) warm(refs []ref) {
-	if r.ents.used < warmFrom {
+	v := r.view
+	placed := v != nil && v.scene.Large()
+	if r.ents.used < warmFrom && !placed {
 		return
 	}
-	q := r.queue
-	sum := uint32(0)
+	slots := make([]uint32, 0, warmBatch)
 	for _, ref := range refs {
-		if slot := place(q.open.at(ref.i).Dst).slot(); slot < r.ents.used {
-			sum += r.ents.at(slot).state
+		if slot := place(r.queue.open.at(ref.i).Dst).slot(); slot < r.ents.used {
+			slots = append(slots, slot)
 		}
 	}
-	for _, ref := range refs {
-		if slot := place(q.open.at(ref.i).Dst).slot(); slot < r.ents.used {
-			if e := r.ents.at(slot); e.flags&flagLive != 0 {
-				sum += uint32(*(*byte)(r.kinds[e.kind].store.At(e.state)))
-			}
+	sum := uint32(0)
+	for _, slot := range slots {
+		sum += r.ents.at(slot).state
+	}
+	for _, slot := range slots {
+		if e := r.ents.at(slot); e.flags&flagLive != 0 {
+			sum += uint32(*(*byte)(r.kinds[e.kind].store.At(e.state)))
 		}
+	}
+	if placed {
+		sum += v.warm(slots)
 	}
 	r.warmed = sum
 }
@@ -292,7 +296,7 @@ func mum(a, b uint64) uint64 {
 // remove takes an entity out of the region for good.
 func (r *region) remove(slot uint32, e *entity) {
 	if r.view != nil {
-		r.unpublish(slot, e)
+		r.unpublish()
 	}
 	r.gone += r.entityDigest(e)
 	r.kinds[e.kind].store.Free(e.state)

@@ -60,7 +60,7 @@ func (w *world) settleNothing() {
 			r.ents.add()
 		}
 		if w.space != nil {
-			r.pos = make([]sim.Vec, r.ents.used)
+			r.view.places = make([]sim.Vec, r.ents.used)
 		}
 	}
 	dead := makePlace(w.local()[0].id, maxSlots, 1)
@@ -352,7 +352,7 @@ func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 	if !fixed {
 		slot = r.settle(s.id, s.kind, s.pos)
 	} else if r.view != nil {
-		r.place(slot, s.pos)
+		r.view.place(slot, s.pos)
 	}
 	e := r.ents.at(slot)
 	gen := e.gen
@@ -521,7 +521,7 @@ func (w *world) takeRemnant(m *remnant, at sim.Time) {
 		if r.view == nil {
 			continue
 		}
-		if _, known := r.view.index.Number(m.id); !known {
+		if r.view.scene.Find(m.id) == 0 {
 			r.view.welcome(&ghost{id: m.id, visible: m.visible, seen: m.seen}, at)
 		}
 	}

@@ -82,7 +82,6 @@ func (r *region) appendSaved(dst []byte, near *neighbour, slot uint32) ([]byte, 
 		s.flags |= savedStream
 	}
 	if r.view != nil {
-		s.pos = r.pos[slot]
 		r.show(&s)
 	}
 	dst = s.append(dst, near)
@@ -90,17 +89,18 @@ func (r *region) appendSaved(dst []byte, near *neighbour, slot uint32) ([]byte, 
 	return dst, digest
 }
 
-// show adds what the entity published and what is seen of it.
+// show adds where the entity is, or what it published and what is seen of it.
 func (r *region) show(s *saved) {
 	if !r.view.published(s.slot) {
+		s.pos = r.view.places[s.slot]
 		return
 	}
 	s.flags |= savedPublished
 	if r.view.marks[s.slot]&hidden != 0 {
 		s.flags |= savedHidden
 	}
-	s.motion, s.anchorAt = r.view.latest(s.slot), r.view.own[s.slot].at
-	s.anchor = r.position(s.slot, s.anchorAt)
+	s.motion, s.anchorAt = r.view.latest(s.slot), r.view.own(s.slot).at
+	s.anchor = r.view.position(s.slot, s.anchorAt)
 	if seen, ok := r.view.seen(s.id); ok {
 		s.seen = seen
 		s.flags |= savedVisible

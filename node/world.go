@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
@@ -292,7 +293,7 @@ func (w *world) makeRoom(owner []int32) {
 		counts[i]++
 	}
 	for _, r := range w.local() {
-		r.pos = make([]sim.Vec, 0, counts[r.id])
+		r.view.places = hugepages.Resize(r.view.places, counts[r.id])
 	}
 }
 

@@ -1,182 +1,166 @@
 package spatial
 
 import (
+	"container/heap"
+	"math"
+
 	"github.com/simnode/simnode/sim"
 	"github.com/tidwall/rtree"
 )
 
-// boxes hold the entities of an index that do not suit its cells, in an R-tree (A. Guttman, "R-trees: a dynamic index
-// structure for spatial searching", 1984). Each stands there with the box that it sweeps until some time ahead, and is
-// moved only when that time has come.
+// boxes hold the entities that do not suit the cells, in an R-tree (A. Guttman, "R-trees: a dynamic index structure for
+// spatial searching", 1984). Each stands there with an area of the chart that it stays in until some time ahead, and is moved
+// only when that time has come.
 type boxes struct {
-	ix   *Index
-	tree rtree.RTreeGN[float32, uint32]
-	list []boxedEntity
+	tree rtree.RTreeG[uint32]
+	list []boxed
 	free []uint32
-	due  dueHeap
-	// number is that of the running search.
-	number uint64
-	visit  func(min, max [2]float32, b uint32) bool
+	// due is a heap of the places in list by until.
+	due []uint32
+	// searches counts them.
+	searches uint64
 }
 
-// boxedEntity is an entity in the tree.
-type boxedEntity struct {
-	box     rect
-	until   sim.Time // the box holds the position until then
-	seen    uint64   // the last search that came across it
-	number  uint32
-	heapPos int32 // where it stands in the heap of due times, or -1
+// boxed is an entity in the tree.
+type boxed struct {
+	min, max [2]float64
+	until    sim.Time
+	search   uint64 // the last one that came across it
+	handle   Handle
+	rank     int32 // where it stands in due
 }
 
-func (b *boxes) init(ix *Index) {
-	b.ix = ix
-	b.visit = func(_, _ [2]float32, i uint32) bool {
-		// A box may meet several images of an area.
-		if e := &b.list[i]; e.seen != b.number {
-			e.seen = b.number
-			ix.query.near = append(ix.query.near, e.number)
+// corners returns an area as the tree takes it. What lies farther out than sizes can be compared is taken to lie there, which
+// keeps every overlap; what is no number is everywhere.
+func (a area) corners() (lo, hi [2]float64) {
+	const farthest = 1e100
+	for i, side := range [2]interval{a.x, a.y} {
+		lo[i], hi[i] = -farthest, farthest
+		if side.lo > -farthest {
+			lo[i] = min(side.lo, farthest)
 		}
-		return true
+		if side.hi < farthest {
+			hi[i] = max(side.hi, -farthest)
+		}
 	}
+	return lo, hi
 }
 
-func (b *boxes) count() int { return len(b.list) - len(b.free) }
+// sweep returns an area that holds an entity for a way of about two typical radii, and until when.
+func (sc *Scene) sweep(h Handle) (area, sim.Time) {
+	var c course
+	r := sc.at(h)
+	if sc.course(h, r, &c); c.speed == 0 {
+		return around(c.point, double*c.bulk), sim.Never
+	}
+	way := min(max(sc.tuning.reach, sc.tuning.height/4), sc.chart.leash/2)
+	half := ticks(way / c.speed * float64(sim.Second))
+	middle := sc.now.Add(half)
+	return around(sc.point(h, r, middle), way+double*(c.bulk+2*way)), middle.Add(half)
+}
 
-// add puts an entity into the tree.
-func (b *boxes) add(number uint32) {
-	i := uint32(len(b.list))
+// enterBox puts an entity into the tree.
+func (sc *Scene) enterBox(h Handle) {
+	b := &sc.boxes
+	place := uint32(len(b.list))
 	if n := len(b.free); n > 0 {
-		i, b.free = b.free[n-1], b.free[:n-1]
+		place, b.free = b.free[n-1], b.free[:n-1]
 	} else {
-		b.list = append(b.list, boxedEntity{})
+		b.list = append(b.list, boxed{})
 	}
-	b.list[i] = boxedEntity{number: number, heapPos: -1}
-	b.ix.at(number).at = boxed | spot(i)
-	box := b.fit(i).round()
-	b.list[i].box = box
-	b.tree.Insert(box.min, box.max, i)
+	a, until := sc.sweep(h)
+	lo, hi := a.corners()
+	b.list[place] = boxed{min: lo, max: hi, until: until, handle: h, rank: int32(len(b.due))}
+	b.tree.Insert(lo, hi, place)
+	b.due = append(b.due, place)
+	heap.Fix(b, len(b.due)-1)
+	sc.at(h).spot = inBoxes | spot(place)
 }
 
-// fit schedules when the box of an entity is due and returns what it must hold until then.
-func (b *boxes) fit(i uint32) area {
-	e := &b.list[i]
-	k := b.ix.s.track(b.ix.motion(e.number))
-	horizon := b.ix.horizon(&k)
-	b.schedule(i, horizon)
-	return b.ix.s.swept(&k, b.ix.now, horizon)
+// stayInBox brings the time until which a box holds up to date with its entity's motion; false if that is outside.
+func (sc *Scene) stayInBox(place uint32) bool {
+	var c course
+	e := &sc.boxes.list[place]
+	sc.course(e.handle, sc.at(e.handle), &c)
+	room := min(c.point.x-e.min[0], e.max[0]-c.point.x, c.point.y-e.min[1], e.max[1]-c.point.y)
+	if room -= double * (c.bulk + room); !(room > 0) {
+		return false
+	}
+	e.until = sc.now.Add(ticks(room / c.speed * float64(sim.Second)))
+	heap.Fix(&sc.boxes, int(e.rank))
+	return true
 }
 
-// place brings the box of an entity up to date. One that was put again is likely to be put once more, so its box gets
-// room to spare, and stays while the entity does not outgrow it.
-func (b *boxes) place(i uint32, again bool) {
-	swept := b.fit(i)
-	e := &b.list[i]
-	box := swept.round()
-	if e.box.holds(box) {
-		return
+// renewBoxes gives the entities whose time has come their next boxes.
+func (sc *Scene) renewBoxes() {
+	b := &sc.boxes
+	for b.list[b.due[0]].until < sc.now {
+		h := b.list[b.due[0]].handle
+		b.remove(b.due[0])
+		sc.enterBox(h)
+		sc.tuning.spend(boxCost, 0)
 	}
-	if again {
-		box = b.ix.s.widened(swept, b.ix.scale/4, b.ix.at(e.number).y).round()
-	}
-	b.tree.Delete(e.box.min, e.box.max, i)
-	e.box = box
-	b.tree.Insert(box.min, box.max, i)
 }
 
 // remove takes an entity out of the tree.
-func (b *boxes) remove(i uint32) {
-	b.schedule(i, sim.Never)
-	b.tree.Delete(b.list[i].box.min, b.list[i].box.max, i)
-	b.free = append(b.free, i)
+func (b *boxes) remove(place uint32) {
+	e := &b.list[place]
+	heap.Remove(b, int(e.rank))
+	b.tree.Delete(e.min, e.max, place)
+	b.free = append(b.free, place)
 }
 
 // reset empties the tree.
-func (b *boxes) reset() {
-	b.tree = rtree.RTreeGN[float32, uint32]{}
-	b.list, b.free, b.due = b.list[:0], b.free[:0], b.due[:0]
-}
+func (b *boxes) reset() { *b = boxes{} }
 
-// schedule sets the time until which the box of an entity holds.
-func (b *boxes) schedule(i uint32, until sim.Time) {
-	e := &b.list[i]
-	e.until = until
-	switch {
-	case until == sim.Never && e.heapPos >= 0:
-		b.due.remove(b.list, int(e.heapPos))
-	case until == sim.Never:
-	case e.heapPos >= 0:
-		b.due.fix(b.list, int(e.heapPos))
-	default:
-		b.due.push(b.list, i)
-	}
-}
-
-// advance brings all boxes up to date.
-func (b *boxes) advance() {
-	for len(b.due) > 0 && b.list[b.due[0]].until < b.ix.now {
-		b.place(b.due[0], false)
-	}
-}
-
-// dueHeap is a binary heap of entities by until. Order among equals is free: it decides nothing but
-// the shape of the tree.
-type dueHeap []uint32
-
-func (h *dueHeap) push(es []boxedEntity, i uint32) {
-	es[i].heapPos = int32(len(*h))
-	*h = append(*h, i)
-	h.up(es, len(*h)-1)
-}
-
-func (h *dueHeap) remove(es []boxedEntity, pos int) {
-	last := len(*h) - 1
-	es[(*h)[pos]].heapPos = -1
-	moved := (*h)[last]
-	*h = (*h)[:last]
-	if pos == last {
-		return
-	}
-	(*h)[pos] = moved
-	es[moved].heapPos = int32(pos)
-	h.fix(es, pos)
-}
-
-func (h *dueHeap) fix(es []boxedEntity, pos int) {
-	if !h.up(es, pos) {
-		h.down(es, pos)
-	}
-}
-
-func (h *dueHeap) up(es []boxedEntity, pos int) (moved bool) {
-	for pos > 0 {
-		parent := (pos - 1) / 2
-		if es[(*h)[parent]].until <= es[(*h)[pos]].until {
-			break
+// search calls found once for each entity whose box meets an area or its images on the circles.
+func (b *boxes) search(c *chart, a area, found func(Handle)) {
+	b.searches++
+	visit := func(_, _ [2]float64, place uint32) bool {
+		if e := &b.list[place]; e.search != b.searches {
+			e.search = b.searches
+			found(e.handle)
 		}
-		h.swap(es, parent, pos)
-		pos, moved = parent, true
+		return true
 	}
-	return moved
-}
-
-func (h *dueHeap) down(es []boxedEntity, pos int) {
-	for {
-		child := 2*pos + 1
-		if child >= len(*h) {
-			return
+	lo, hi := b.tree.Bounds()
+	var xs, ys [4]interval
+	rows := a.y.images(c.period[1], interval{lo[1], hi[1]}, ys[:0])
+	for _, x := range a.x.images(c.period[0], interval{lo[0], hi[0]}, xs[:0]) {
+		for _, y := range rows {
+			lo, hi := area{x, y}.corners()
+			b.tree.Search(lo, hi, visit)
 		}
-		if r := child + 1; r < len(*h) && es[(*h)[r]].until < es[(*h)[child]].until {
-			child = r
-		}
-		if es[(*h)[pos]].until <= es[(*h)[child]].until {
-			return
-		}
-		h.swap(es, pos, child)
-		pos = child
 	}
 }
 
-func (h *dueHeap) swap(es []boxedEntity, a, b int) {
-	(*h)[a], (*h)[b] = (*h)[b], (*h)[a]
-	es[(*h)[a]].heapPos, es[(*h)[b]].heapPos = int32(a), int32(b)
+// images appends the interval, moved by whole periods, wherever it meets another; that one itself if they would be many.
+func (i interval) images(period float64, within interval, out []interval) []interval {
+	if math.IsInf(period, 1) {
+		return append(out, i)
+	}
+	first, last := math.Ceil((within.lo-i.hi)/period), math.Floor((within.hi-i.lo)/period)
+	if !(last-first < float64(cap(out)) && math.Abs(first) < float64(cap(out))) {
+		return append(out, within)
+	}
+	for k := first; k <= last; k++ {
+		out = append(out, interval{i.lo + k*period, i.hi + k*period})
+	}
+	return out
+}
+
+// The methods of heap.Interface, for due.
+
+func (b *boxes) Len() int           { return len(b.due) }
+func (b *boxes) Less(i, j int) bool { return b.list[b.due[i]].until < b.list[b.due[j]].until }
+func (b *boxes) Push(place any)     { b.due = append(b.due, place.(uint32)) }
+
+func (b *boxes) Pop() any {
+	b.due = b.due[:len(b.due)-1]
+	return nil
+}
+
+func (b *boxes) Swap(i, j int) {
+	b.due[i], b.due[j] = b.due[j], b.due[i]
+	b.list[b.due[i]].rank, b.list[b.due[j]].rank = int32(i), int32(j)
 }

@@ -2,418 +2,175 @@ package spatial
 
 import (
 	"math"
-	"math/bits"
-	"slices"
 
+	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
-// cells hold the entities of an index that move alike, each in the cell of a grid that it was in when the cells were
-// made. It may be outside that cell by the skin, which queries look farther, until the cells are made anew. So a motion
-// that changes is written over the one before, and nothing else moves.
+// cells hold entities in a grid on the chart. An entity stays in its cell while it moves: it may be outside by the drift,
+// which queries look farther, until the cells are built anew (rebuild.go).
 //
-// The entities of a cell stand side by side, and those of a row of cells too, with just what it takes to pass over most
-// of those that are too far away: where they are, in single precision, and by how much that may be wrong.
-//
-// Cells are as wide as the queries and the density ask for (width). There are only about as many as entities: the grid is
-// folded, so that cells far apart may share their entities, which costs a look but changes nothing.
+// Each cell has a stretch of places, and the cells of a row stand side by side. Some places are vacant, for those to come.
 type cells struct {
-	built, due sim.Time
-	x, y       ruler
-	// bands are the columns of each row on the earth, where rows are of one latitude.
-	bands []ruler
-	// columns and rows are powers of two: a cell is found by the lower bits of its numbers.
-	columns, rows int
-	period        [2]float64 // of a torus
-	// start is where the entities of each cell begin, and of the one after the last.
-	start []uint32
-	flat  []flatEntry
-	globe []globeEntry
+	columns, rows ruler
+	// start is where the places of each cell begin, and of the one after the last; cellOf is the cell of each place.
+	start, cellOf []uint32
+	// blocks hold the places, depths their third axis if the chart has one.
+	blocks []block
+	depths []depth
 
-	width, skin float64 // in metres
-	// fast is the speed that entities in cells may have.
-	fast float64
-	// density is how many entities there are around an entity, for a square metre.
-	density float64
-	// boxed is how many entities were left to the tree.
-	boxed int
-	// asked and reached count the queries since the cells were made, and add up their ranges.
-	asked   int
-	reached float64
+	built sim.Time
+	// limit is the speed up to which entities are taken; speed and bulk are the greatest of the courses of those that were.
+	limit, speed, bulk float64
+
+	covered []stretch
 }
 
-// flatEntry is an entity on a plane or torus: at x + vx * t, t being the seconds since the cells were made, no farther
-// than off from where it is. A place that is free has no number for x.
-type flatEntry struct {
-	x, y, vx, vy, off float32
-	number            uint32
-}
-
-// globeEntry is the same on the earth, in earth radii from the centre.
-type globeEntry struct {
-	x, y, z, vx, vy, vz, off float32
-	number                   uint32
-}
-
-// ruler tells cells along one axis: n on a circle; on a line n is 0.
+// ruler tells cells along one axis. It begins anew after mask+1 of them, a power of two, so that it needs no bounds: cells
+// that far apart share their places, which costs a look and changes nothing.
 type ruler struct {
-	lo, per float64 // cells in a metre or degree
-	n       int
+	perMetre float64
+	mask     uint32
 }
 
-// cell returns the number of the cell of x, on a line any number.
-func (l *ruler) cell(x float64) int {
-	return int(math.Floor(max(-1<<40, min(1<<40, (x-l.lo)*l.per))))
-}
+func (l *ruler) cell(x float64) uint32 { return uint32(int64(math.Floor(x*l.perMetre))) & l.mask }
 
-// inside is cell for a canonical coordinate.
-func (l *ruler) inside(x float64) int {
-	if c := l.cell(x); l.n == 0 || c < l.n {
-		return c
+// cover returns the first cell of an interval and how many it meets, none of them twice.
+func (l *ruler) cover(i interval) (first, n uint32) {
+	lo := math.Floor(i.lo * l.perMetre)
+	if more := i.hi*l.perMetre - lo; more >= 0 && more < float64(l.mask) {
+		return uint32(int64(lo)) & l.mask, uint32(more) + 1
 	}
-	return l.n - 1 // rounding reached the upper end
+	return 0, l.mask + 1
 }
 
-// around returns the number on the circle of a cell that is less than one turn away from it, and how many turns.
-func (l *ruler) around(c int) (cell, turns int) {
-	switch {
-	case l.n == 0:
-		return c, 0
-	case c < 0:
-		return c + l.n, -1
-	case c >= l.n:
-		return c - l.n, 1
-	}
-	return c, 0
+// near reports whether x is within d of a cell.
+func (l *ruler) near(cell uint32, x, d float64) bool {
+	first, n := l.cover(interval{x - d, x + d})
+	return (cell-first)&l.mask < n
 }
 
-// run is a stretch of entities that a query has to look at, and the turns around each axis from there to its centre.
-type run struct {
-	from, to uint32
-	x, y     int32
-}
+// cell returns the cell of a point.
+func (g *cells) cell(p vec3) uint32 { return g.rows.cell(p.y)*(g.columns.mask+1) + g.columns.cell(p.x) }
 
-// runs appends the stretches of entities whose cells meet a, and reports whether it comes round a circle to no cell twice:
-// else an entity may be near on either side.
-func (g *cells) runs(a area, out []run) (list []run, once bool) {
-	r0, r1 := g.y.cell(a.lo[1]), g.y.cell(a.hi[1])
-	if r1-r0 >= fewer(g.rows, g.y.n) {
-		return append(out, run{to: g.start[len(g.start)-1]}), false
-	}
-	once = true
-	for r := r0; r <= r1; r++ {
-		row, ky := g.y.around(r)
-		x := &g.x
-		if g.bands != nil {
-			if row < 0 || row >= len(g.bands) {
-				continue
-			}
-			x = &g.bands[row]
-		}
-		first := (row & (g.rows - 1)) * g.columns
-		c0, c1 := x.cell(a.lo[0]), x.cell(a.hi[0])
-		if c1-c0 >= fewer(g.columns, x.n) {
-			out, once = append(out, run{from: g.start[first], to: g.start[first+g.columns]}), false
-			continue
-		}
-		for c := c0; c <= c1; {
-			column, kx := x.around(c)
-			n := c1 - c + 1
-			if x.n > 0 {
-				n = min(n, x.n-column)
-			}
-			column &= g.columns - 1
-			n = min(n, g.columns-column)
-			if from, to := g.start[first+column], g.start[first+column+n]; from < to {
-				out = append(out, run{from, to, int32(kx), int32(ky)})
-			}
-			c += n
+// age returns the seconds from when the cells were built to t, which is no earlier.
+func (g *cells) age(t sim.Time) float64 { return float64(t-g.built) * (1 / float64(sim.Second)) }
+
+// drift returns how far an entity may be outside its cell at time t.
+func (g *cells) drift(t sim.Time) float64 { return g.speed * g.age(t) }
+
+// stretch is the places from one up to another.
+type stretch struct{ from, to uint32 }
+
+// cover returns the places of the cells within a margin of an area; valid until the next call.
+func (g *cells) cover(a area, margin float64) []stretch {
+	column, columns := g.columns.cover(a.x.wider(margin))
+	row, rows := g.rows.cover(a.y.wider(margin))
+	width := g.columns.mask + 1
+	end := min(column+columns, width)
+	list := g.covered[:0]
+	for i := range rows {
+		first := ((row + i) & g.rows.mask) * width
+		list = append(list, stretch{g.start[first+column], g.start[first+end]})
+		if rest := column + columns - end; rest > 0 {
+			list = append(list, stretch{g.start[first], g.start[first+rest]})
 		}
 	}
-	return out, once
+	return list
 }
 
-// fewer returns how many cells there are on an axis that is folded after so many.
-func fewer(folded, circle int) int {
-	if circle > 0 {
-		return min(folded, circle)
+func (g *cells) prefetch(s stretch) {
+	from, to := s.from/lanes, (s.to+lanes-1)/lanes
+	prefetch.Slice(g.blocks[from:to])
+	if g.depths != nil {
+		prefetch.Slice(g.depths[from:to])
 	}
-	return folded
 }
 
-// What looking costs, in nanoseconds: an entity in a cell, a row of cells, an entity when the cells are made anew.
-const (
-	entityCost  = 2.5
-	rowCost     = 12
-	rebuildCost = 40
-)
+// handle returns who is in a place, 0 if it is vacant.
+func (g *cells) handle(place uint32) Handle { return g.blocks[place/lanes].handle[place%lanes] }
 
-// rebuild makes the cells anew. Entities that would leave theirs much sooner than most are left in fresh.
-func (ix *Index) rebuild() {
-	g := &ix.cells
-	n := ix.sort()
-	reach, rate := ix.scale, float64(n) // of the queries: a range that is typical, and how many come in a second
-	if g.asked > 0 {
-		reach = g.reached / float64(g.asked)
-		rate = float64(g.asked) / max(ix.now.Sub(g.built).Seconds(), 1e-9)
-	}
-	g.built, g.asked, g.reached = ix.now, 0, 0
-	if g.density == 0 {
-		g.density = ix.evenDensity(n)
-	}
-	for try := range 5 {
-		width := g.bestWidth(reach)
-		if try > 0 && width > g.width/1.5 && width < g.width*1.5 {
-			break
-		}
-		ix.layOut(width, n)
-		ix.assign(n)
-	}
-	// The skin: what is looked at in vain for its sake costs as much as it saves in making cells anew.
-	most := g.width
-	g.skin = most
-	if around := 2*reach + g.width; g.fast > 0 {
-		g.skin = math.Sqrt(rebuildCost * float64(n) * g.fast / (4 * entityCost * rate * g.density * around))
-		g.skin = max(most/16, min(most, g.skin))
-	}
-	g.due = sim.Never
-	if g.fast > 0 {
-		g.due = ix.now.Add(max(ticks(g.skin/g.fast*float64(sim.Second)), 1))
-	}
-	if ix.jump < 2*(reach+g.width) {
-		g.skin += ix.jump
-	}
-	ix.fill(n)
+func (g *cells) vacate(place uint32) { g.blocks[place/lanes].handle[place%lanes] = 0 }
+
+// suitsCells reports whether the cells can take an entity.
+func (sc *Scene) suitsCells(r *record, c *course) bool {
+	return c.speed <= sc.cells.limit && c.bulk < sc.chart.far && (r.start <= sc.now || c.speed == 0)
 }
 
-// sort says which entities the cells take, all but the fastest, and returns how many they are.
-func (ix *Index) sort() (n int) {
-	var speeds [66]int // by the power of two above; the last one is for what is too far away
-	ix.each(func(i uint32, r *record) {
-		speeds[ix.pace(r)]++
-		n++
-	})
-	limit, faster := 0, 0
-	for k := len(speeds) - 1; k >= 0; k-- {
-		if faster += speeds[k]; faster > n/32 && k < len(speeds)-1 {
-			limit = k
-			break
-		}
+// write puts an entity into a place.
+func (sc *Scene) write(place uint32, h Handle, r *record, c *course) {
+	g := &sc.cells
+	if c.speed > g.speed {
+		g.speed = c.speed
 	}
-	ix.fresh = ix.fresh[:0]
-	g := &ix.cells
-	g.fast, g.boxed = 0, 0
-	ix.each(func(i uint32, r *record) {
-		if ix.pace(r) > limit {
-			ix.await(i, r)
-			g.boxed++
-			return
-		}
-		r.at = celled
-		g.fast = max(g.fast, 1.125*ix.speed(r)) // room for others like it
-	})
-	ix.boxes.reset()
-	return n - g.boxed
+	if c.bulk > g.bulk {
+		g.bulk = c.bulk
+	}
+	p := c.point.minus(sc.chart.middle).minus(c.velocity.times(g.age(sc.now)))
+	b, i := &g.blocks[place/lanes], place%lanes
+	b.x[i], b.y[i], b.vx[i], b.vy[i] = float32(p.x), float32(p.y), float32(c.velocity.x), float32(c.velocity.y)
+	b.until[i], b.handle[i] = float32(g.age(max(r.rests(), g.built))), h
+	if g.depths != nil {
+		d := &g.depths[place/lanes]
+		d.z[i], d.vz[i] = float32(p.z), float32(c.velocity.z)
+	}
+	r.spot = inCells | spot(place)
 }
 
-// each calls f for all that queries can find.
-func (ix *Index) each(f func(i uint32, r *record)) {
-	for i := range ix.used {
-		if r := ix.at(i); r.at != nowhere {
-			f(i, r)
+// stayInCell brings the place of an entity up to date with its motion; false if it must leave it.
+func (sc *Scene) stayInCell(h Handle, r *record) bool {
+	var c course
+	sc.course(h, r, &c)
+	g, place := &sc.cells, r.spot.place()
+	cell, drift := g.cellOf[place], g.drift(sc.now)
+	if !sc.suitsCells(r, &c) || !g.columns.near(cell, c.point.x, drift) || !g.rows.near(cell/(g.columns.mask+1), c.point.y, drift) {
+		return false
+	}
+	sc.write(place, h, r, &c)
+	return true
+}
+
+// enterCell puts an entity into the cell that it is in; false if it does not suit or there is no room.
+func (sc *Scene) enterCell(h Handle) bool {
+	var c course
+	g, r := &sc.cells, sc.at(h)
+	if sc.course(h, r, &c); !sc.suitsCells(r, &c) {
+		return false
+	}
+	const mostPlaces, mostCells = 256, 1024 // between the cell and the vacant place that it gets
+	cell := g.cell(c.point)
+	end := min(g.start[cell]+mostPlaces, uint32(len(g.cellOf)))
+	for place := g.start[cell]; place < end && g.cellOf[place]-cell < mostCells; place++ {
+		if g.handle(place) == 0 {
+			sc.write(sc.passBack(place, cell), h, r, &c)
+			return true
 		}
 	}
+	return false
 }
 
-// speed returns the speed of what still moves, over ground.
-func (ix *Index) speed(r *record) float64 {
-	if ix.now >= r.stop {
-		return 0
-	}
-	if ix.s.spec.Kind == sim.Earth {
-		return math.Abs(r.vy)
-	}
-	return math.Sqrt(r.vx*r.vx + r.vy*r.vy)
-}
-
-// tooFar bounds the coordinates in cells.
-const tooFar = 1e15
-
-// pace returns the power of two above the speed of an entity, from 0 to 64, or 65 if it is too far away for cells.
-func (ix *Index) pace(r *record) int {
-	if !(math.Abs(r.x) < tooFar && math.Abs(r.y) < tooFar) {
-		return 65
-	}
-	v := ix.speed(r)
-	if v == 0 {
-		return 0
-	}
-	return max(1, min(64, math.Ilogb(v)+32))
-}
-
-// evenDensity returns the density of n entities that are spread evenly over the space.
-func (ix *Index) evenDensity(n int) float64 {
-	if ix.s.spec.Kind == sim.Earth {
-		return float64(n) / (4 * math.Pi * EarthRadius * EarthRadius)
-	}
-	b := ix.s.spec.Bounds
-	return float64(n) / ((b.Max.X - b.Min.X) * (b.Max.Y - b.Min.Y))
-}
-
-// bestWidth returns the width of cells at which a query costs least.
-func (g *cells) bestWidth(reach float64) float64 {
-	best, least := reach, math.Inf(1)
-	for k := -8; k <= 24; k++ {
-		width := reach * math.Exp2(float64(k)/2)
-		side := 2*reach + 1.25*width
-		if cost := rowCost*(2*reach/width+1) + entityCost*g.density*side*side; cost < least {
-			best, least = width, cost
+// passBack hands a vacant place on from cell to cell until an earlier one has it, and returns where it is then.
+func (sc *Scene) passBack(vacant, to uint32) uint32 {
+	g := &sc.cells
+	for cell := g.cellOf[vacant]; cell > to; cell-- {
+		if first := g.start[cell]; first != vacant {
+			sc.shift(first, vacant)
+			vacant = first
 		}
+		g.start[cell]++
+		g.cellOf[vacant] = cell - 1
 	}
-	return best
+	return vacant
 }
 
-// layOut makes a grid for n entities with cells of a width in metres.
-func (ix *Index) layOut(width float64, n int) {
-	g := &ix.cells
-	g.width = width
-	var columns, rows int
-	if ix.s.spec.Kind == sim.Earth {
-		columns, rows = g.layOutEarth(width)
-	} else {
-		b := ix.s.spec.Bounds
-		g.x, columns = ix.s.axes[0].rule(width, b.Max.X-b.Min.X)
-		g.y, rows = ix.s.axes[1].rule(width, b.Max.Y-b.Min.Y)
-		g.period = [2]float64{ix.s.axes[0].period, ix.s.axes[1].period}
+// shift moves an entity to another place.
+func (sc *Scene) shift(from, to uint32) {
+	g := &sc.cells
+	a, i, b, j := &g.blocks[from/lanes], from%lanes, &g.blocks[to/lanes], to%lanes
+	b.x[j], b.y[j], b.vx[j], b.vy[j], b.until[j], b.handle[j] = a.x[i], a.y[i], a.vx[i], a.vy[i], a.until[i], a.handle[i]
+	if g.depths != nil {
+		a, b := &g.depths[from/lanes], &g.depths[to/lanes]
+		b.z[j], b.vz[j] = a.z[i], a.vz[i]
 	}
-	for columns, rows = powerOfTwo(columns), powerOfTwo(rows); columns*rows > max(64, 2*powerOfTwo(n)); {
-		if columns > rows {
-			columns /= 2
-		} else {
-			rows /= 2
-		}
-	}
-	g.columns, g.rows = columns, rows
-	g.x.fold(columns)
-	g.y.fold(rows)
-	for i := range g.bands {
-		g.bands[i].fold(columns)
-	}
-}
-
-// fold makes a circle of more than so many cells one that is a multiple of them, so that it meets itself where it is
-// folded.
-func (l *ruler) fold(cells int) {
-	if l.n > cells {
-		n := l.n / cells * cells
-		l.per *= float64(n) / float64(l.n)
-		l.n = n
-	}
-}
-
-// most cells along an axis.
-const mostCells = 1 << 24
-
-func powerOfTwo(n int) int { return 1 << bits.Len(uint(max(n, 1)-1)) }
-
-// rule divides an axis into cells of about a width, and returns how many it takes for a stretch of it.
-func (a *axis) rule(width, stretch float64) (ruler, int) {
-	n := int(max(1, min(mostCells, stretch/width)))
-	if a.periodic {
-		return ruler{a.lo, float64(n) / a.period, n}, n
-	}
-	return ruler{a.lo, 1 / width, 0}, n + 1
-}
-
-// layOutEarth makes rows of latitude, and columns of each that are nowhere wider than asked for.
-func (g *cells) layOutEarth(width float64) (columns, rows int) {
-	height := max(width/EarthRadius*radian, 180.0/(1<<16))
-	rows = int(math.Ceil(180 / height))
-	g.width = height * degree * EarthRadius
-	g.y = ruler{-90, 1 / height, 0}
-	g.bands = slices.Grow(g.bands[:0], rows+1)[:rows+1]
-	for i := range g.bands {
-		south := -90 + float64(i)*height
-		least := 0.0
-		if south > 0 {
-			least = south
-		} else if south+height < 0 {
-			least = south + height
-		}
-		n := max(1, int(360*cosLatitude(min(90, math.Abs(least)))/height))
-		g.bands[i] = ruler{-180, float64(n) / 360, n}
-	}
-	return int(360 / height), rows
-}
-
-// assign notes in each record its cell and measures the density.
-func (ix *Index) assign(n int) {
-	g := &ix.cells
-	g.start = slices.Grow(g.start[:0], g.columns*g.rows+1)[:g.columns*g.rows+1]
-	clear(g.start)
-	ix.each(func(i uint32, r *record) {
-		if r.at.kind() == celled {
-			c := ix.cellOf(i)
-			r.at = celled | spot(c)
-			g.start[c]++
-		}
-	})
-	mates := 0.0
-	for _, k := range g.start {
-		mates += float64(k) * float64(k)
-	}
-	if n > 0 {
-		mates = max(mates/float64(n)-1, 1e-3)
-	}
-	g.density = mates / (g.width * g.width)
-}
-
-// cellOf returns the cell that an entity is in.
-func (ix *Index) cellOf(i uint32) int {
-	g := &ix.cells
-	p := ix.roughly(i)
-	row := g.y.inside(p[1])
-	x := &g.x
-	if g.bands != nil {
-		row = max(0, min(row, len(g.bands)-1))
-		x = &g.bands[row]
-	}
-	return (row&(g.rows-1))*g.columns + x.inside(p[0])&(g.columns-1)
-}
-
-// roughly returns where an entity is in the coordinates of the cells: on the earth roughly.
-func (ix *Index) roughly(i uint32) [2]float64 {
-	if ix.s.spec.Kind == sim.Earth {
-		r := ix.at(i)
-		return roughLonLat(ix.direction(i, elapsed(r.start, r.stop, ix.now)))
-	}
-	p := ix.position(i, ix.now)
-	return [2]float64{p.X, p.Y}
-}
-
-// fill puts the entities into their cells.
-func (ix *Index) fill(n int) {
-	g := &ix.cells
-	sum := uint32(0)
-	for c, k := range g.start {
-		g.start[c] = sum
-		sum += k
-	}
-	if ix.s.spec.Kind == sim.Earth {
-		g.globe = slices.Grow(g.globe[:0], n)[:n]
-	} else {
-		g.flat = slices.Grow(g.flat[:0], n)[:n]
-	}
-	ix.each(func(i uint32, r *record) {
-		if r.at.kind() != celled {
-			return
-		}
-		c := r.at.place()
-		at := g.start[c]
-		g.start[c]++
-		r.at = celled | spot(at)
-		ix.write(at, i, 0, 0)
-	})
-	copy(g.start[1:], g.start)
-	g.start[0] = 0
+	sc.at(b.handle[j]).spot = inCells | spot(to)
 }

@@ -31,29 +31,22 @@ func (s *Space) apart(a, b sim.Vec) float64 {
 	return s.norm(a.X-b.X, a.Y-b.Y, a.Z-b.Z)
 }
 
-// size is a distance that is not small against the space, in metres.
-func (s *Space) size() float64 {
-	if s.spec.Kind == sim.Earth {
-		return EarthRadius
-	}
-	b := s.spec.Bounds
-	return max(b.Max.X-b.Min.X, b.Max.Y-b.Min.Y)
-}
-
 func (s *Space) norm(x, y, z float64) float64 {
 	if s.spec.Dims == 2 {
-		return math.Sqrt(x*x + y*y)
+		return norm2(x, y)
 	}
 	return math.Sqrt(x*x + y*y + z*z)
 }
 
+func norm2(x, y float64) float64 { return math.Sqrt(x*x + y*y) }
+
 // apart returns how far two canonical coordinates are apart, the short way round on a circle.
 func (a *axis) apart(x, y float64) float64 {
 	d := math.Abs(x - y)
-	if !a.periodic {
-		return d
+	if a.periodic && a.period-d < d {
+		return a.period - d
 	}
-	return min(d, a.period-d)
+	return d
 }
 
 // cosLatitude is measured from the pole, so that it is exactly 0 there and accurate nearby.
@@ -84,14 +77,23 @@ func arc(latA, cosA, latB, cosB, dlon float64) float64 {
 	return 2 * EarthRadius * (math.Pi/2 - math.Asin(math.Sqrt(min(rest, 1))))
 }
 
-// vec3 is a vector from the centre of the earth; z points to the north pole, x to longitude 0.
+// vec3 is a vector on a chart, or from the centre of the earth: then z points to the north pole, x to longitude 0.
 type vec3 struct{ x, y, z float64 }
 
 func dot(a, b vec3) float64 { return a.x*b.x + a.y*b.y + a.z*b.z }
 
+func (a vec3) plus(b vec3) vec3     { return vec3{a.x + b.x, a.y + b.y, a.z + b.z} }
+func (a vec3) minus(b vec3) vec3    { return vec3{a.x - b.x, a.y - b.y, a.z - b.z} }
+func (a vec3) times(f float64) vec3 { return vec3{a.x * f, a.y * f, a.z * f} }
+
+// sum is no less than the length.
+func (a vec3) sum() float64 { return math.Abs(a.x) + math.Abs(a.y) + math.Abs(a.z) }
+
 // sincosDegrees is exact at multiples of 90 degrees.
 func sincosDegrees(d float64) (sin, cos float64) {
-	d = math.Remainder(d, 360)
+	if !(math.Abs(d) <= 180) {
+		d = math.Remainder(d, 360)
+	}
 	quarter := math.Round(d / 90)
 	sin, cos = math.Sincos((d - 90*quarter) * degree)
 	switch quarter {

@@ -1,7 +1,6 @@
 package spatial
 
 import (
-	"cmp"
 	"math"
 
 	"github.com/simnode/simnode/sim"
@@ -18,174 +17,65 @@ type Hit struct {
 	Pos sim.Vec
 }
 
-// Index finds moving entities by where they are. It has one owner at a time and is not safe for
-// concurrent use.
-//
-// Most entities stand in cells (cells.go), which suit many that move alike: a motion that changes is written over the
-// one before. What is much faster than most, and what has come since the cells were made, stands in an R-tree
-// (boxes.go). Both only propose; Space.Position and Space.Distance decide. So the answer depends on the motions alone.
+// Index finds moving entities by where they are: a Scene whose entities go by their ids. It has one owner at a time and is
+// not safe for concurrent use.
 //
 // Queries append to out and allocate nothing else once they have warmed up. The time of the calls
 // never goes back.
-type Index struct {
-	records
-	s   *Space
-	now sim.Time // the latest of all calls
-	// fresh are the entities that no query has had to find yet.
-	fresh []uint32
-	cells cells
-	boxes boxes
-	scale float64 // a typical range of the queries, in metres
-	// jump is how far a new motion may lie from the one before, in metres.
-	jump  float64
-	query query
-}
+type Index struct{ scene *Scene }
 
 // NewIndex returns an empty index.
-func NewIndex(s *Space) *Index {
-	ix := &Index{s: s, scale: defaultScale(s)}
-	ix.cells.due = math.MinInt64 // there are none yet
-	ix.boxes.init(ix)
-	return ix
-}
-
-// ExpectJumps says how far an entity may be from where it was when its motion is put anew, in metres: it is 0 for those
-// that go on from where they are. It affects speed only.
-func (ix *Index) ExpectJumps(metres float64) { ix.jump = metres }
+func NewIndex(s *Space) *Index { return &Index{NewScene(s)} }
 
 // Len returns the number of entities.
-func (ix *Index) Len() int { return ix.count }
+func (ix *Index) Len() int { return ix.scene.Len() }
 
 // Put inserts an entity, or replaces its motion and slot. A motion that is not finite is kept
 // but found by no query; CheckMotion tells beforehand.
 func (ix *Index) Put(id sim.EntityID, slot uint32, m sim.Motion, now sim.Time) {
-	ix.Move(ix.Enter(id), slot, &m, now)
-}
-
-// Enter returns the number of an entity, which it keeps until it is removed. If it is not there it is added, and found by
-// no query before it is moved.
-func (ix *Index) Enter(id sim.EntityID) (number uint32) {
-	if i, ok := ix.find(id); ok {
-		return i
-	}
-	return ix.add(id)
-}
-
-// Number returns the number of an entity if it is there.
-func (ix *Index) Number(id sim.EntityID) (number uint32, ok bool) { return ix.find(id) }
-
-// Is reports whether a number is that of an entity.
-func (ix *Index) Is(number uint32, id sim.EntityID) bool {
-	return number < ix.used && ix.at(number).id == id
-}
-
-// Entity returns the id and slot of an entity by its number.
-func (ix *Index) Entity(number uint32) (id sim.EntityID, slot uint32) {
-	r := ix.at(number)
-	return r.id, r.slot
-}
-
-// MotionOf returns what an entity was put with by its number.
-func (ix *Index) MotionOf(number uint32) sim.Motion { return ix.motion(number) }
-
-// PositionOf returns where an entity is at time t: what Space.Position says of its motion.
-func (ix *Index) PositionOf(number uint32, t sim.Time) sim.Vec { return ix.position(number, t) }
-
-// Visible reports whether queries can find an entity by its number.
-func (ix *Index) Visible(number uint32) bool { return ix.at(number).at != nowhere }
-
-// Hide lets no query find an entity until it is moved again. Its motion stays.
-func (ix *Index) Hide(number uint32) { ix.lift(ix.at(number)) }
-
-// Move replaces the motion and slot of an entity by its number.
-func (ix *Index) Move(number, slot uint32, m *sim.Motion, now sim.Time) {
-	ix.now = max(ix.now, now)
-	ix.set(number, slot, m)
-	r := ix.at(number)
-	if !ix.s.finiteMotion(m) {
-		ix.lift(r)
-		return
-	}
-	switch r.at.kind() {
-	case celled:
-		if !ix.rewrite(number, r) {
-			ix.lift(r)
-			ix.await(number, r)
-		}
-	case boxed:
-		ix.boxes.place(r.at.place(), true)
-	case nowhere:
-		ix.await(number, r)
-	}
-}
-
-// await lets the next query find a place for an entity.
-func (ix *Index) await(i uint32, r *record) {
-	r.at = waiting | spot(len(ix.fresh))
-	ix.fresh = append(ix.fresh, i)
-}
-
-// lift takes an entity from where queries find it.
-func (ix *Index) lift(r *record) {
-	place := r.at.place()
-	switch r.at.kind() {
-	case celled:
-		ix.cells.clear(place)
-	case boxed:
-		ix.boxes.remove(place)
-	case waiting:
-		last := len(ix.fresh) - 1
-		moved := ix.fresh[last]
-		ix.fresh[place] = moved
-		ix.at(moved).at = r.at
-		ix.fresh = ix.fresh[:last]
-	}
-	r.at = nowhere
+	ix.scene.Show(ix.scene.Enter(id), &m, 0, &sim.Body{A: uint64(slot)}, now)
 }
 
 // Remove takes an entity out, if it is there.
-func (ix *Index) Remove(id sim.EntityID) {
-	if i, ok := ix.find(id); ok {
-		ix.lift(ix.at(i))
-		ix.remove(i)
-	}
-}
+func (ix *Index) Remove(id sim.EntityID) { ix.scene.Remove(ix.scene.Find(id)) }
 
 // Motion returns what an entity was put with. The start is in canonical form.
 func (ix *Index) Motion(id sim.EntityID) (sim.Motion, uint32, bool) {
-	i, ok := ix.find(id)
-	if !ok {
+	h := ix.scene.Find(id)
+	if h == 0 {
 		return sim.Motion{}, 0, false
 	}
-	m := ix.motion(i)
-	m.From = ix.s.Wrap(m.From)
-	return m, ix.at(i).slot, true
+	m, _, public := ix.scene.Shown(h)
+	m.From = ix.scene.space.Wrap(m.From)
+	return m, uint32(public.A), true
 }
 
-// fewBoxes is up to how many entities may stand in the tree, however few there are in all.
-const fewBoxes = 16
-
-// advance makes the entities ready to be found by a query at now. Puts alone do not: what nobody asks for costs nothing.
-func (ix *Index) advance(now sim.Time) {
-	ix.now = now
-	if now > ix.cells.due || len(ix.fresh)+ix.boxes.count() > 2*ix.cells.boxed+ix.count/8+fewBoxes {
-		ix.rebuild()
-	}
-	for _, i := range ix.fresh {
-		ix.boxes.add(i)
-	}
-	ix.fresh = ix.fresh[:0]
-	ix.boxes.advance()
+// Near appends the entities no farther than radius metres from center at now, ordered by
+// (distance, id).
+func (ix *Index) Near(now sim.Time, center sim.Vec, radius float64, out []Hit) []Hit {
+	return ix.hits(ix.scene.Near(&Query{Now: now, Center: center, Radius: radius, Kinds: sim.AnyKind}), out)
 }
 
-func byDistance(a, b Hit) int {
-	if a.Dist < b.Dist {
-		return -1
-	}
-	if a.Dist > b.Dist {
-		return 1
-	}
-	return cmp.Compare(a.ID, b.ID)
+// Nearest appends the k entities nearest to center at now, ordered by (distance, id), or all if there
+// are fewer.
+func (ix *Index) Nearest(now sim.Time, center sim.Vec, k int, out []Hit) []Hit {
+	return ix.hits(ix.scene.Nearest(&Query{Now: now, Center: center, Radius: math.Inf(1), Kinds: sim.AnyKind}, k), out)
 }
 
-func byID(a, b Hit) int { return cmp.Compare(a.ID, b.ID) }
+// Box appends the entities that are in b at now, ordered by id.
+func (ix *Index) Box(now sim.Time, b sim.Box, out []Hit) []Hit {
+	seen := ix.scene.Within(&Query{Now: now, Radius: math.Inf(1), Kinds: sim.AnyKind}, b)
+	for i := range seen {
+		seen[i].Distance = 0
+	}
+	return ix.hits(seen, out)
+}
+
+func (ix *Index) hits(seen []sim.Seen, out []Hit) []Hit {
+	for i := range seen {
+		s := &seen[i]
+		out = append(out, Hit{s.ID, uint32(s.Public.A), s.Distance, s.Position})
+	}
+	ix.scene.Release()
+	return out
+}

@@ -1,6 +1,7 @@
 package spatial
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -99,7 +100,7 @@ func TestIndexEqualsBruteForce(t *testing.T) {
 				check(ix.Box(now, b, nil), o.box(now, b), "box %v", b)
 			},
 			"": func(*rapid.T) {
-				if err := ix.check(); err != nil || ix.Len() != len(o.motions) {
+				if err := ix.scene.check(); err != nil || ix.Len() != len(o.motions) {
 					w.t.Fatalf("%d entities, want %d: %v", ix.Len(), len(o.motions), err)
 				}
 			},
@@ -208,7 +209,7 @@ func TestIndexNotFinite(t *testing.T) {
 	for id := range sim.EntityID(4) {
 		ix.Remove(id)
 	}
-	if err := ix.check(); err != nil || ix.Len() != 0 {
+	if err := ix.scene.check(); err != nil || ix.Len() != 0 {
 		t.Errorf("%d are left, %v", ix.Len(), err)
 	}
 }
@@ -245,9 +246,9 @@ func TestCaseLeaks(t *testing.T) {
 		}
 	}
 	query()
-	before := heap()
+	before := heapBytes()
 	query()
-	if after := heap(); after > before+64<<10 {
+	if after := heapBytes(); after > before+64<<10 {
 		t.Errorf("heap grew from %d to %d bytes", before, after)
 	}
 	if n := testing.AllocsPerRun(200, func() { out = ix.Near(now, vec(-100, 40, 0), 3e5, out[:0]) }); n != 0 {
@@ -255,7 +256,7 @@ func TestCaseLeaks(t *testing.T) {
 	}
 }
 
-func heap() uint64 {
+func heapBytes() uint64 {
 	runtime.GC()
 	runtime.GC()
 	var m runtime.MemStats
@@ -284,12 +285,12 @@ func TestIndexHeapStaysFlat(t *testing.T) {
 		}
 	}
 	churn()
-	if ix.used > 200 || len(ix.boxes.list) > 200 {
-		t.Errorf("%d records, %d in the tree", ix.used, len(ix.boxes.list))
+	if ix.scene.last > 200 || len(ix.scene.boxes.list) > 200 {
+		t.Errorf("%d records, %d in the tree", ix.scene.last, len(ix.scene.boxes.list))
 	}
-	before := heap()
+	before := heapBytes()
 	churn()
-	if after := heap(); after > before+64<<10 {
+	if after := heapBytes(); after > before+64<<10 {
 		t.Errorf("heap grew from %d to %d bytes", before, after)
 	}
 	runtime.KeepAlive(ix)
@@ -360,48 +361,54 @@ func BenchmarkCrossing(b *testing.B) {
 // IDs appends the ids of all entities, ascending.
 func (ix *Index) IDs(out []sim.EntityID) []sim.EntityID {
 	first := len(out)
-	for _, n := range ix.table {
-		if n > 0 {
-			out = append(out, ix.at(n-1).id)
+	for _, h := range ix.scene.table {
+		if h != 0 {
+			out = append(out, ix.scene.at(h).id)
 		}
 	}
 	slices.Sort(out[first:])
 	return out
 }
 
+func byDistance(a, b Hit) int { return cmp.Or(cmp.Compare(a.Dist, b.Dist), byID(a, b)) }
+func byID(a, b Hit) int       { return cmp.Compare(a.ID, b.ID) }
+
 // check tells whether every entity is where its record says and nowhere else.
-func (ix *Index) check() error {
+func (sc *Scene) check() error {
+	g := &sc.cells
 	cells, boxes := 0, 0
-	for _, n := range ix.table {
-		if n == 0 {
+	for _, h := range sc.table {
+		if h == 0 {
 			continue
 		}
-		i := n - 1
-		if found, ok := ix.find(ix.at(i).id); !ok || found != i {
-			return fmt.Errorf("number %d is not found by its id", i)
+		r, there := sc.at(h), h
+		if sc.find(r.id) != h {
+			return fmt.Errorf("handle %d is not found by its id", h)
 		}
-		place, there := ix.at(i).at.place(), i
-		switch ix.at(i).at.kind() {
-		case celled:
-			there, _ = ix.cells.number(place)
+		switch place := r.spot.place(); r.spot.holder() {
+		case inCells:
+			there = g.handle(place)
 			cells++
-		case boxed:
-			there = ix.boxes.list[place].number
+		case inBoxes:
+			there = sc.boxes.list[place].handle
 			boxes++
-		case waiting:
-			there = ix.fresh[place]
+		case inWaiting:
+			there = sc.waiting[place]
 		}
-		if there != i {
-			return fmt.Errorf("number %d should stand at %#x, where %d is", i, ix.at(i).at, there)
+		if there != h {
+			return fmt.Errorf("handle %d should stand at %#x, where %d is", h, r.spot, there)
 		}
 	}
-	for k := range uint32(len(ix.cells.flat) + len(ix.cells.globe)) {
-		if _, ok := ix.cells.number(k); ok {
+	for place, cell := range g.cellOf {
+		if place < int(g.start[cell]) || place >= int(g.start[cell+1]) {
+			return fmt.Errorf("place %d is not in its cell %d", place, cell)
+		}
+		if g.handle(uint32(place)) != 0 {
 			cells--
 		}
 	}
-	if cells != 0 || boxes != ix.boxes.count() || boxes != ix.boxes.tree.Len() || len(ix.boxes.due) > boxes {
-		return fmt.Errorf("%d in cells only, %d boxes of %d, %d in the tree, %d due", cells, boxes, ix.boxes.count(), ix.boxes.tree.Len(), len(ix.boxes.due))
+	if cells != 0 || boxes != sc.boxes.Len() || boxes != sc.boxes.tree.Len() {
+		return fmt.Errorf("%d in cells only, %d boxes of %d, %d in the tree", -cells, boxes, sc.boxes.Len(), sc.boxes.tree.Len())
 	}
 	return nil
 }

@@ -89,6 +89,12 @@ func earthPosition(p sim.Vec, climb, omega, dt float64, up vec3) sim.Vec {
 // Start, and after Stop where it was at Stop. On the earth it follows the great circle from From with
 // the initial course Vel.X at the ground speed Vel.Y, while the altitude changes by Vel.Z a second.
 func (s *Space) Position(m sim.Motion, t sim.Time) sim.Vec {
+	switch dt := elapsed(m.Start, m.Stop, t); {
+	case dt == 0:
+		return s.Wrap(m.From)
+	case s.spec.Kind != sim.Earth:
+		return s.flatPosition(s.Wrap(m.From), m.Vel, dt)
+	}
 	k := s.track(m)
 	return s.position(&k, t)
 }

@@ -253,7 +253,7 @@ func FuzzGeometry(f *testing.F) {
 		ix.Put(1, 2, sim.At(p), sim.Time(now))
 		ix.Remove(1)
 		ix.Remove(2)
-		if err := ix.check(); err != nil || ix.Len() != 0 {
+		if err := ix.scene.check(); err != nil || ix.Len() != 0 {
 			t.Fatalf("%d entities, %v", ix.Len(), err)
 		}
 	})

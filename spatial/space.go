@@ -15,6 +15,8 @@ const EarthRadius = 6371008.8
 type Space struct {
 	spec sim.Space
 	axes [3]axis
+	// within holds only canonical positions, and nearly all.
+	within sim.Box
 }
 
 // axis is one coordinate: a line, or a circle of circumference period that starts at lo.
@@ -62,6 +64,7 @@ func New(s sim.Space) (*Space, error) {
 	for i := range sp.axes {
 		sp.axes[i] = axisOf(s, i)
 	}
+	sp.within = sp.Everywhere()
 	return sp, nil
 }
 
@@ -215,6 +218,9 @@ func (s *Space) Everywhere() sim.Box {
 // on the earth a longitude in [-180, 180) and a latitude in [-90, 90], folded over the pole. What is
 // not finite stays as it is or becomes NaN.
 func (s *Space) Wrap(p sim.Vec) sim.Vec {
+	if s.canonical(p) {
+		return p
+	}
 	switch s.spec.Kind {
 	case sim.Torus:
 		p.X = s.axes[0].wrap(p.X)
@@ -224,6 +230,12 @@ func (s *Space) Wrap(p sim.Vec) sim.Vec {
 		p.X, p.Y = wrapEarth(p.X, p.Y)
 	}
 	return p
+}
+
+// canonical reports whether Wrap is sure to leave p as it is.
+func (s *Space) canonical(p sim.Vec) bool {
+	b := &s.within
+	return p.X >= b.Min.X && p.X < b.Max.X && p.Y >= b.Min.Y && p.Y < b.Max.Y && p.Z >= b.Min.Z && p.Z < b.Max.Z
 }
 
 func (a *axis) wrap(x float64) float64 {
@@ -268,12 +280,8 @@ func wrapEarth(lon, lat float64) (float64, float64) {
 func finite(x float64) bool { return !math.IsNaN(x) && !math.IsInf(x, 0) }
 
 func (s *Space) finiteMotion(m *sim.Motion) bool {
-	for i := range s.spec.Dims {
-		if !finite(at(m.From, i)) || !finite(at(m.Vel, i)) {
-			return false
-		}
-	}
-	return true
+	// Only a finite number times 0 is 0.
+	return m.From.X*0+m.From.Y*0+m.Vel.X*0+m.Vel.Y*0 == 0 && (s.spec.Dims == 2 || m.From.Z*0+m.Vel.Z*0 == 0)
 }
 
 func axisName(i int) string { return [3]string{"x", "y", "z"}[i] }

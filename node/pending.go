@@ -1,0 +1,143 @@
+package node
+
+import (
+	"sync"
+
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// Where publications wait for the lookahead to pass.
+
+// publication is what an entity published, on its way to those who may see it.
+type publication struct {
+	visible sim.Time
+	id      sim.EntityID
+	seq     uint64
+	// handle is that of the entity in the scene of its own region; 0 once it has left.
+	handle spatial.Handle
+	kind   uint16
+	// hide ends what was published before; final says that nothing will follow.
+	hide, final bool
+	motion      sim.Motion
+	public      sim.Body
+}
+
+const sentPageSize = 128
+
+type sentPage [sentPageSize]publication
+
+// sentPages are used again, or collected: all entities may publish at one time and never again.
+var sentPages = sync.Pool{New: func() any { return new(sentPage) }}
+
+// sent is the queue of a region's own publications, which come in order. They are numbered: from head up to tail.
+type sent struct {
+	// pages is a ring whose size is a power of two.
+	pages      []*sentPage
+	head, tail uint64
+}
+
+func (s *sent) page(n uint64) **sentPage { return &s.pages[n/sentPageSize&uint64(len(s.pages)-1)] }
+func (s *sent) at(n uint64) *publication { return &(*s.page(n))[n%sentPageSize] }
+
+// next returns when the first one becomes visible.
+func (s *sent) next() sim.Time {
+	if s.head == s.tail {
+		return sim.Never
+	}
+	return s.at(s.head).visible
+}
+
+// push makes room for one more, which the caller must write whole.
+func (s *sent) push() *publication {
+	if s.tail%sentPageSize == 0 {
+		if s.tail/sentPageSize-s.head/sentPageSize == uint64(len(s.pages)) {
+			before := *s
+			s.pages = make([]*sentPage, max(1, 2*len(s.pages)))
+			for n := s.head; n < s.tail; n += sentPageSize {
+				*s.page(n) = *before.page(n)
+			}
+		}
+		*s.page(s.tail) = sentPages.Get().(*sentPage)
+	}
+	s.tail++
+	return s.at(s.tail - 1)
+}
+
+func (s *sent) pop() {
+	if s.head++; s.head%sentPageSize == 0 {
+		page := s.page(s.head - 1)
+		sentPages.Put(*page)
+		*page = nil
+	}
+}
+
+// each calls f for those of entities that have not left.
+func (s *sent) each(f func(p *publication)) {
+	for n := s.head; n < s.tail; n++ {
+		if p := s.at(n); p.handle != 0 {
+			f(p)
+		}
+	}
+}
+
+// heard holds publications from other regions, which come in any order. It is a binary heap by time and sequence: the order
+// among entities does not matter.
+type heard struct {
+	heap []ref
+	list []publication
+	free []uint32
+}
+
+func (h *heard) less(a, b ref) bool {
+	return a.t < b.t || a.t == b.t && h.list[a.i].seq < h.list[b.i].seq
+}
+
+// next returns when the first one becomes visible.
+func (h *heard) next() sim.Time {
+	if len(h.heap) == 0 {
+		return sim.Never
+	}
+	return h.heap[0].t
+}
+
+func (h *heard) first() *publication { return &h.list[h.heap[0].i] }
+
+func (h *heard) push(p *publication) {
+	r := ref{p.visible, uint32(len(h.list))}
+	if n := len(h.free); n > 0 {
+		r.i, h.free = h.free[n-1], h.free[:n-1]
+		h.list[r.i] = *p
+	} else {
+		h.list = append(h.list, *p)
+	}
+	h.heap = append(h.heap, r)
+	i := len(h.heap) - 1
+	for ; i > 0 && h.less(r, h.heap[(i-1)/2]); i = (i - 1) / 2 {
+		h.heap[i] = h.heap[(i-1)/2]
+	}
+	h.heap[i] = r
+}
+
+func (h *heard) pop() {
+	h.free = append(h.free, h.heap[0].i)
+	last := len(h.heap) - 1
+	r, i := h.heap[last], 0
+	for child := 1; child < last; i, child = child, 2*child+1 {
+		if child+1 < last && h.less(h.heap[child+1], h.heap[child]) {
+			child++
+		}
+		if !h.less(h.heap[child], r) {
+			break
+		}
+		h.heap[i] = h.heap[child]
+	}
+	h.heap[i] = r
+	h.heap = h.heap[:last]
+}
+
+func (h *heard) each(f func(p *publication)) {
+	for _, r := range h.heap {
+		f(&h.list[r.i])
+	}
+}

@@ -1,0 +1,17 @@
+//go:build !purego
+
+#include "textflag.h"
+
+// func Bytes(p unsafe.Pointer, n uintptr)
+TEXT ·Bytes(SB), NOSPLIT, $0-16
+	MOVQ p+0(FP), AX
+	MOVQ n+8(FP), BX
+	ADDQ AX, BX
+	ANDQ $-64, AX
+
+line:
+	PREFETCHT0 (AX)
+	ADDQ       $64, AX
+	CMPQ       AX, BX
+	JB         line
+	RET

@@ -1,0 +1,185 @@
+package spatial
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// chart gives every space three straight axes, in metres, on which no two points are farther apart than in the space. Cells
+// and boxes divide the first two.
+//
+// A plane or torus is its own chart. The earth is a ball seen from above the middle of the entities: distances are chords,
+// and neither poles nor the antimeridian are anything special.
+type chart struct {
+	earth bool
+	// deep says that the third axis is used.
+	deep bool
+	// east, north and up are the axes on the earth, each an earth radius long.
+	east, north, up vec3
+	// middle is where single precision counts from.
+	middle vec3
+	// period is infinite for an axis that is a line.
+	period [3]float64
+	// size is no less than the coordinates within the bounds; turn is the sum of the periods.
+	size, turn float64
+	// leash is how far entities may drift in the cells: a quarter of a period, and a way on which the earth is nearly flat.
+	leash float64
+	// bend times the square of a way is how far a straight line leaves the space.
+	bend float64
+	// far bounds the coordinates and speeds in cells.
+	far float64
+}
+
+const (
+	// single and double bound what rounding does to a coordinate in each precision, as a share of the numbers that it is
+	// computed from: some ten and fifty times a single rounding.
+	single = 1e-6
+	double = 1e-14
+	// largest and smallest are lengths whose squares single precision can still hold.
+	largest  = 1e18
+	smallest = 1e-18
+)
+
+func newChart(s *Space) chart {
+	inf := math.Inf(1)
+	c := chart{earth: s.spec.Kind == sim.Earth, deep: s.spec.Dims == 3, period: [3]float64{inf, inf, inf}, size: smallest, leash: inf}
+	if c.earth {
+		c.size, c.leash, c.bend, c.middle = 4*EarthRadius, EarthRadius/64, 0.5/EarthRadius, vec3{z: EarthRadius}
+		c.face(vec3{x: 1})
+	} else {
+		var middle [3]float64
+		for i, a := range s.axes[:s.spec.Dims] {
+			middle[i] = a.lo/2 + a.hi/2
+			c.size += math.Abs(a.lo) + math.Abs(a.hi)
+			if a.periodic {
+				c.period[i], c.turn, c.leash = a.period, c.turn+a.period, min(c.leash, a.period/4)
+			}
+		}
+		c.middle = vec3{middle[0], middle[1], middle[2]}
+	}
+	c.far = min(1e6*c.size, largest/10)
+	c.leash = min(c.leash, c.far)
+	return c
+}
+
+// face turns the chart of the earth so that a direction is up.
+func (c *chart) face(direction vec3) {
+	up, east, north := frame(lonLat(direction))
+	c.east, c.north, c.up = east.times(EarthRadius), north.times(EarthRadius), up.times(EarthRadius)
+}
+
+// project returns the point of a unit vector, on the earth.
+func (c *chart) project(u vec3) vec3 { return vec3{dot(u, c.east), dot(u, c.north), dot(u, c.up)} }
+
+// point returns the point of a canonical position.
+func (c *chart) point(p sim.Vec) vec3 {
+	switch {
+	case c.earth:
+		sinLon, cosLon := math.Sincos(p.X * degree)
+		sinLat, cosLat := math.Sincos(p.Y * degree)
+		return c.project(vec3{cosLat * cosLon, cosLat * sinLon, sinLat})
+	case c.deep:
+		return vec3{p.X, p.Y, p.Z}
+	}
+	return vec3{p.X, p.Y, 0}
+}
+
+// squared returns the square of the distance between two points.
+func (c *chart) squared(a, b vec3) (sum float64) {
+	for i, d := range [3]float64{a.x - b.x, a.y - b.y, a.z - b.z} {
+		if d = math.Abs(d); d > c.period[i]/2 {
+			d = c.period[i] - d
+		}
+		sum += d * d
+	}
+	return sum
+}
+
+// metres returns the distance in the space of two points that are d apart.
+func (c *chart) metres(d float64) float64 {
+	if c.earth {
+		return 2 * EarthRadius * math.Asin(min(1, d/(2*EarthRadius)))
+	}
+	return d
+}
+
+// point returns where an entity is at time t.
+func (sc *Scene) point(h Handle, r *record, t sim.Time) vec3 {
+	if sc.chart.earth {
+		return sc.chart.project(sc.direction(h, r, elapsed(r.start, r.stop, t)))
+	}
+	return sc.chart.point(sc.Position(h, t))
+}
+
+// course is how an entity moves on the chart at the time of the scene.
+type course struct {
+	point, velocity vec3
+	speed           float64
+	// bulk is no less than the numbers that the point is computed from.
+	bulk float64
+}
+
+// course fills in c for an entity.
+func (sc *Scene) course(h Handle, r *record, c *course) {
+	dt := elapsed(r.start, r.stop, sc.now)
+	if sc.chart.earth {
+		circle, omega := sc.circles.at(h), r.vy/EarthRadius
+		p, d := sc.chart.project(circle.p0), sc.chart.project(circle.d0)
+		sin, cos := math.Sincos(omega * dt)
+		c.point = p.times(cos).plus(d.times(sin))
+		c.velocity = d.times(omega * cos).plus(p.times(-omega * sin))
+		c.speed = math.Abs(r.vy)
+	} else {
+		p := sc.Position(h, sc.now)
+		c.point, c.velocity = vec3{p.X, p.Y, 0}, vec3{r.vx, r.vy, 0}
+		if sc.chart.deep {
+			if c.point.z = p.Z; r.has&hasHeight != 0 {
+				c.velocity.z = sc.heights.at(h).vz
+			}
+		}
+		c.speed = math.Sqrt(dot(c.velocity, c.velocity))
+	}
+	c.bulk = sc.chart.size + c.point.sum() + c.speed*dt
+	if sc.now >= r.rests() {
+		c.velocity, c.speed = vec3{}, 0
+	}
+}
+
+// rests returns from when on an entity stays where it is: its stop, or the end of the longest duration.
+func (r *record) rests() sim.Time { return min(r.stop, min(r.start, 0)+sim.Never) }
+
+// area is a rectangle on the first two axes of a chart. On a circle it may reach beyond the seam.
+type area struct{ x, y interval }
+
+type interval struct{ lo, hi float64 }
+
+func (i interval) length() float64 { return i.hi - i.lo }
+
+func (i interval) wider(by float64) interval { return interval{i.lo - by, i.hi + by} }
+
+// around returns the area that holds all within r of p.
+func around(p vec3, r float64) area {
+	return area{interval{p.x - r, p.x + r}, interval{p.y - r, p.y + r}}
+}
+
+// areaOf returns an area that holds a box.
+func (sc *Scene) areaOf(b *sim.Box) area {
+	var sides [2]interval
+	for i := range sides {
+		sides[i] = interval{at(b.Min, i), at(b.Max, i)}
+		if ax := &sc.space.axes[i]; ax.periodic {
+			sp := sc.space.span(b, i)
+			if sides[i] = (interval{sp.lo, sp.hi}); sp.kind == crossing {
+				sides[i].hi += ax.period
+			}
+		}
+	}
+	if !sc.chart.earth {
+		return area{sides[0], sides[1]}
+	}
+	// From the middle, every point is reached along its parallel and then along a meridian.
+	lon, lat := sides[0], interval{max(sides[1].lo, -90), min(sides[1].hi, 90)}
+	middle := sim.Vec{X: (lon.lo + lon.hi) / 2, Y: (lat.lo + lat.hi) / 2}
+	return around(sc.chart.point(middle), (lon.length()*cosLatitude(middle.Y)+lat.length())/2*degree*EarthRadius)
+}

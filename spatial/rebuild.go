@@ -1,0 +1,267 @@
+package spatial
+
+import (
+	"math"
+	"math/bits"
+	"slices"
+
+	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/sim"
+)
+
+// When the cells are built anew, and in what shape. Nothing here affects an answer.
+
+// What things cost, in about nanoseconds.
+const (
+	placeCost   = 1    // to sift a place
+	stretchCost = 10   // to begin a stretch
+	searchCost  = 100  // to search the boxes, and to look at one that is found
+	enterCost   = 150  // to put an entity into cells that stand
+	boxCost     = 1000 // to put it into a box
+	buildCost   = 80   // to build the cells, for each entity
+)
+
+const (
+	// company is how many others an entity should find in its cell.
+	company = 3
+	// slim is how many times as high as wide a cell is: another row costs a query a stretch, another column nothing.
+	slim = 4
+	// samples is about how many entities are asked for their speeds and places.
+	samples = 256
+)
+
+// tuning is what a scene has learnt about its entities and queries.
+type tuning struct {
+	// waste is what new cells would have saved so far. They are built when they would have paid, which is the best moment if
+	// queries grow dearer steadily, and never costs more than it saves.
+	waste, price float64
+	// height is that of a cell, reach the mean radius of queries, in metres.
+	height, reach float64
+	// boxed is how many entities the cells did not take when they were built.
+	boxed int
+	// Since then: how many entities entered, how many queries came, and the sum of their radii.
+	entered, queries int
+	radii            float64
+
+	sample []Handle
+	speeds []float64
+}
+
+// advance makes all entities ready to be found at now, by a query that reaches so far.
+func (sc *Scene) advance(now sim.Time, reach float64) {
+	sc.now = now
+	t := &sc.tuning
+	if reach < sc.chart.far {
+		t.queries++
+		t.radii += reach
+	}
+	if t.waste+enterCost*float64(len(sc.waiting)) > t.price {
+		sc.rebuild()
+	}
+	if len(sc.waiting) > 0 || sc.cells.drift(now) > sc.chart.leash {
+		sc.admit()
+	}
+	if len(sc.boxes.due) > 0 {
+		sc.renewBoxes()
+	}
+}
+
+// admit gives the entities that are waiting their places.
+func (sc *Scene) admit() {
+	t := &sc.tuning
+	for _, h := range sc.waiting {
+		if t.entered++; sc.enterCell(h) {
+			continue
+		}
+		if t.waste += boxCost; t.waste > t.price {
+			break
+		}
+		sc.enterBox(h)
+	}
+	sc.waiting = sc.waiting[:0]
+	if t.waste > t.price || sc.cells.drift(sc.now) > sc.chart.leash {
+		sc.rebuild()
+	}
+}
+
+// spend notes what a query cost, and what share of that new cells would have saved. They may always save a little, by
+// another shape.
+func (t *tuning) spend(cost, share float64) { t.waste += cost * (share + 1.0/64) }
+
+// rebuild makes cells and boxes anew.
+func (sc *Scene) rebuild() {
+	g, t := &sc.cells, &sc.tuning
+	g.built, g.speed, g.bulk = sc.now, 0, 0
+	if t.queries > 0 {
+		t.reach = t.radii / float64(t.queries)
+	}
+	extent := sc.survey()
+	// Lower rows would only be more of them for each query, however many entities are at one point.
+	least := min(max(t.reach/4, 1e-9*sc.chart.size), sc.chart.far)
+	most := max(least, extent.x.length(), extent.y.length())
+	if t.height == 0 {
+		t.height = most * math.Sqrt(slim*company/float64(sc.count+1))
+	}
+	t.height = min(max(t.height, least), most)
+	var taken int
+	for range 8 {
+		g.layOut(&sc.chart, t.height, extent, sc.count)
+		taken = sc.assign()
+		before := t.height
+		t.height = min(max(before*math.Sqrt(company/g.company(taken)), least), most)
+		if t.height < 2*before && t.height > before/2 {
+			break
+		}
+	}
+	sc.fill(taken, min(max(taken/16, 2*t.entered), taken/3))
+
+	sc.boxes.reset()
+	for _, h := range sc.waiting {
+		sc.enterBox(h)
+	}
+	t.boxed, sc.waiting = len(sc.waiting), nil
+	t.waste, t.entered, t.queries, t.radii = 0, 0, 0, 0
+	t.price = buildCost*float64(sc.last+2*min(sc.last, samples)+16) + boxCost*float64(t.boxed)
+}
+
+// survey looks at a sample of the entities: it turns the chart towards them, sets the speed limit of the cells and returns
+// the area that they are in.
+func (sc *Scene) survey() (extent area) {
+	t := &sc.tuning
+	t.sample, t.speeds = t.sample[:0], t.speeds[:0]
+	for h := Handle(1); h <= sc.last; h++ {
+		if sc.Visible(h) {
+			t.sample = append(t.sample, h)
+			h += Handle(sc.home(sim.EntityID(h))) % (2*sc.last/samples + 1) // uneven steps: kinds may take turns
+		}
+	}
+	if sc.chart.earth {
+		var sum vec3
+		for _, h := range t.sample {
+			sum = sum.plus(sc.circles.at(h).p0)
+		}
+		sc.chart.face(sum)
+	}
+	var c course
+	for _, h := range t.sample {
+		if sc.course(h, sc.at(h), &c); !(c.bulk+c.speed < sc.chart.far) {
+			continue
+		}
+		if len(t.speeds) == 0 {
+			extent = around(c.point, 0)
+		}
+		extent.x = interval{min(extent.x.lo, c.point.x), max(extent.x.hi, c.point.x)}
+		extent.y = interval{min(extent.y.lo, c.point.y), max(extent.y.hi, c.point.y)}
+		t.speeds = append(t.speeds, c.speed)
+	}
+	// The fastest entity sets the drift of all, so a few that are much faster are better off in boxes.
+	slices.Sort(t.speeds)
+	if n := len(t.speeds); n > 0 {
+		sc.cells.limit = 3 * t.speeds[n-1-n/32]
+	}
+	return extent
+}
+
+// layOut makes a grid for n entities in an area, of no more than 2n cells.
+func (g *cells) layOut(c *chart, height float64, extent area, n int) {
+	g.rows = newRuler(height, extent.y.length(), c.period[1])
+	g.columns = newRuler(height*height*g.rows.perMetre/slim, extent.x.length(), c.period[0])
+	for (uint64(g.columns.mask)+1)*(uint64(g.rows.mask)+1) > uint64(max(2*n, 1)) {
+		if g.columns.mask/slim >= g.rows.mask {
+			g.columns.mask /= 2
+		} else {
+			g.rows.mask /= 2
+		}
+	}
+	g.start = hugepages.Resize(g.start, int((g.columns.mask+1)*(g.rows.mask+1)+1))
+	g.covered = slices.Grow(g.covered[:0], 2*int(g.rows.mask+1))
+}
+
+// newRuler divides a length into cells of about a width. A period gets a power of two of them, so that the ruler begins anew
+// where the circle does.
+func newRuler(width, length, period float64) ruler {
+	l, most := ruler{perMetre: 1 / width}, float64(1<<28)
+	if period < largest && period > smallest {
+		cells := math.Exp2(math.Round(math.Log2(max(1, period/width))))
+		l.perMetre, most = cells/period, min(most, cells)
+	} else if !math.IsInf(period, 1) {
+		most = 1
+	}
+	l.mask = 1<<bits.Len32(uint32(min(length*l.perMetre+2, most))-1) - 1
+	return l
+}
+
+// assign notes the cell of each entity as its spot, counts those of each cell in start, and returns how many there are. The
+// others are waiting.
+func (sc *Scene) assign() (taken int) {
+	g := &sc.cells
+	sc.waiting = sc.waiting[:0]
+	var c course
+	for h := Handle(1); h <= sc.last; h++ {
+		r := sc.at(h)
+		if r.spot == nowhere {
+			continue
+		}
+		if sc.course(h, r, &c); !sc.suitsCells(r, &c) {
+			sc.await(h, r)
+			continue
+		}
+		cell := g.cell(c.point)
+		r.spot = inCells | spot(cell)
+		g.start[cell]++
+		taken++
+	}
+	return taken
+}
+
+// company returns how many others an entity has in its cell on average, after assign; a few if it has none.
+func (g *cells) company(taken int) float64 {
+	pairs := uint64(0)
+	for _, n := range g.start {
+		pairs += uint64(n) * uint64(n-1)
+	}
+	return max(float64(pairs)/float64(taken+1), company/16.0)
+}
+
+// fill gives the entities their places after assign, with about so many vacant ones spread between them.
+func (sc *Scene) fill(taken, vacant int) {
+	g := &sc.cells
+	share := uint64(vacant) << 16 / uint64(taken+1)
+	places := (taken + vacant + 2*lanes) / lanes * lanes
+	g.cellOf = hugepages.Resize(g.cellOf, places)
+	g.blocks = hugepages.Resize(g.blocks, places/lanes)
+	if sc.chart.deep {
+		g.depths = hugepages.Resize(g.depths, places/lanes)
+	}
+
+	// A counting sort of the handles, for which cellOf lends its room: writing blocks in order is much faster than at random.
+	before := uint64(0)
+	for cell, n := range g.start {
+		g.start[cell] = uint32(before+before*share>>16) + n
+		before += uint64(n)
+	}
+	g.start[len(g.start)-1] = uint32(places)
+	for h := sc.last; h > 0; h-- {
+		if s := sc.at(h).spot; s.holder() == inCells {
+			g.start[s.place()]--
+			g.cellOf[g.start[s.place()]] = uint32(h)
+		}
+	}
+	const ahead = 16
+	var c course
+	for place, h := range g.cellOf {
+		if place+ahead < places && sc.Large() {
+			sc.Expect(Handle(g.cellOf[place+ahead]))
+		}
+		if h := Handle(h); h != 0 {
+			r := sc.at(h)
+			sc.course(h, r, &c)
+			sc.write(uint32(place), h, r, &c)
+		}
+	}
+	for cell, end := range g.start[1:] {
+		for place := g.start[cell]; place < end; place++ {
+			g.cellOf[place] = uint32(cell)
+		}
+	}
+}

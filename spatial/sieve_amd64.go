@@ -1,0 +1,46 @@
+//go:build !purego
+
+package spatial
+
+import "golang.org/x/sys/cpu"
+
+func sift(s *sieve, g *cells, stretches []stretch, handles []Handle, squares []float32) int {
+	if cpu.X86.HasAVX2 {
+		return siftAVX2(s, g, stretches, &handles[0], &squares[0])
+	}
+	return siftPlain(s, g, stretches, handles, squares)
+}
+
+//go:noescape
+func siftAVX2(s *sieve, grid *cells, stretches []stretch, handles *Handle, squares *float32) int
+
+// setBits lists the bits that are set in each byte: the permutation that moves the lanes that pass to the front.
+var setBits [256][lanes]uint8
+
+func init() {
+	for set := range setBits {
+		list := setBits[set][:0]
+		for bit := range uint8(lanes) {
+			if set>>bit&1 != 0 {
+				list = append(list, bit)
+			}
+		}
+	}
+}
+
+// mostRanked is up to how many candidates comparing each with each is the fastest way to sort them: it never branches on
+// what it finds.
+const mostRanked = 128
+
+// rank writes handles to order by their squares, but for the last bits of those; false if there is a better way.
+func rank(handles []Handle, squares []float32, order []Handle) bool {
+	n := len(handles)
+	if n > mostRanked || cap(squares) < n+lanes || !cpu.X86.HasAVX2 {
+		return false
+	}
+	rankAVX2(n, &handles[0], &squares[0], &order[0])
+	return true
+}
+
+//go:noescape
+func rankAVX2(n int, handles *Handle, squares *float32, order *Handle)
