@@ -106,7 +106,7 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 		}
 		w.space = s
 	}
-	owner, err := w.assign()
+	owner, err := w.assign(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -137,7 +137,7 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 
 // assign returns the region of each entity of the scenario: by the partition map where there is a
 // space, otherwise by id in stretches of equal weight.
-func (w *world) assign() ([]int32, error) {
+func (w *world) assign(ctx context.Context) ([]int32, error) {
 	p := w.prog
 	owner := make([]int32, w.dense)
 	if w.space == nil {
@@ -145,18 +145,24 @@ func (w *world) assign() ([]int32, error) {
 		w.dir.byID(owner, w.regions)
 		return owner, nil
 	}
-	points := make([]partition.Point, w.dense)
+	var points []partition.Point
+	if w.regions > 1 {
+		points = make([]partition.Point, w.dense)
+	}
 	for i := range points {
+		if i&(1<<16-1) == 0 && ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
 		points[i] = partition.Point{Pos: w.space.Wrap(p.EntityPos[i]), Weight: w.weight(i)}
 	}
-	m, err := partition.Build(w.space, points, w.regions)
+	m, err := partition.Cut(ctx, w.space, points, w.regions)
 	if err != nil {
 		return nil, err
 	}
 	w.pmap = m
 	if w.regions > 1 {
 		for i := range owner {
-			owner[i] = int32(m.Region(points[i].Pos))
+			owner[i] = int32(m.Region(p.EntityPos[i]))
 		}
 	}
 	return owner, nil

@@ -2,8 +2,10 @@ package partition
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"math"
+	"math/bits"
 	"slices"
 
 	"github.com/simnode/simnode/sim"
@@ -24,16 +26,20 @@ const fair = 0.05
 // (rounding down below the cut) and cuts, across the longest side of the points, where the weight is
 // nearest to that proportion. Cuts lie between points; only where all points of a part are in one
 // place is the part itself cut. A part whose weights are all zero counts each point as equal. There may be
-// fewer points than regions, or none.
+// fewer points than regions, or none. Time is linear in the points for each halving.
 //
 // The errors: a number of regions outside 1 to MaxRegions, a position that the space does not
 // allow, a weight that is negative or not finite, a space too small for so many cuts.
 func Build(s *spatial.Space, points []Point, regions int) (*Map, error) {
+	return Cut(context.Background(), s, slices.Clone(points), regions)
+}
+
+// Cut is Build without a copy: it changes the points and their order. When ctx is done it ends with its error.
+func Cut(ctx context.Context, s *spatial.Space, points []Point, regions int) (*Map, error) {
 	if regions < 1 || regions > MaxRegions {
 		return nil, fmt.Errorf("%d regions: allowed is 1 to %d", regions, MaxRegions)
 	}
-	sorted := make([]Point, len(points))
-	total := 0.0
+	total, heaviest := 0.0, 0.0
 	for i, p := range points {
 		if err := s.CheckPosition(p.Pos); err != nil {
 			return nil, fmt.Errorf("point %d: %w", i, err)
@@ -42,23 +48,35 @@ func Build(s *spatial.Space, points []Point, regions int) (*Map, error) {
 			return nil, fmt.Errorf("point %d: weight %v: use a finite number, 0 or more", i, p.Weight)
 		}
 		total += p.Weight
-		sorted[i] = Point{s.Wrap(p.Pos), p.Weight}
+		heaviest = max(heaviest, p.Weight)
+		points[i].Pos = s.Wrap(p.Pos)
 	}
 	if math.IsInf(total, 0) {
 		return nil, fmt.Errorf("the sum of the weights of %d points is not finite: use a smaller unit", len(points))
 	}
+	makeWhole(points, heaviest)
 	b := builder{space: s, m: &Map{space: s, version: 1}}
 	b.axes = 2
 	if s.Spec().Kind != sim.Earth {
 		b.axes = s.Spec().Dims
 	}
-	if err := b.split(sorted, s.Everywhere(), regions); err != nil {
+	if err := b.split(ctx, points, s.Everywhere(), regions); err != nil {
 		return nil, fmt.Errorf("%d regions: %w", regions, err)
 	}
 	if err := b.m.finish(); err != nil {
 		return nil, fmt.Errorf("%d regions: %w", regions, err)
 	}
 	return b.m, nil
+}
+
+// makeWhole rounds weights up to whole numbers of the least power of two with which every sum of them is
+// exact, and so the same in any order.
+func makeWhole(points []Point, heaviest float64) {
+	_, exponent := math.Frexp(heaviest)
+	unit := max(math.Ldexp(1, exponent+bits.Len(uint(len(points)))-53), math.SmallestNonzeroFloat64)
+	for i := range points {
+		points[i].Weight = math.Ceil(points[i].Weight / unit)
+	}
 }
 
 type builder struct {
@@ -68,10 +86,13 @@ type builder struct {
 }
 
 // split appends the tree that cuts box, which holds the points, into regions.
-func (b *builder) split(points []Point, box sim.Box, regions int) error {
+func (b *builder) split(ctx context.Context, points []Point, box sim.Box, regions int) error {
 	if regions == 1 {
 		b.m.nodes = append(b.m.nodes, node{axis: leaf})
 		return nil
+	}
+	if err := ctx.Err(); err != nil {
+		return err
 	}
 	lower := regions / 2
 	share := float64(lower) / float64(regions)
@@ -84,15 +105,12 @@ func (b *builder) split(points []Point, box sim.Box, regions int) error {
 	}
 	i := len(b.m.nodes)
 	b.m.nodes = append(b.m.nodes, node{axis: int8(c.axis), cut: c.at})
-	sortAlong(points, c.axis)
-	below, _ := slices.BinarySearchFunc(points, c.at, func(p Point, x float64) int {
-		return cmp.Compare(coordinate(p.Pos, c.axis), x)
-	})
+	below, _ := moveBelow(points, c.axis, c.at)
 	low, high := cutBox(box, &b.m.nodes[i])
-	if err := b.split(points[:below], low, lower); err != nil {
+	if err := b.split(ctx, points[:below], low, lower); err != nil {
 		return err
 	}
-	return b.split(points[below:], high, regions-lower)
+	return b.split(ctx, points[below:], high, regions-lower)
 }
 
 // cut is a place to cut, and how far the weight below it is from its share.
@@ -108,13 +126,15 @@ func (b *builder) cutPoints(points []Point, box sim.Box, share float64) (best cu
 	if len(points) == 0 {
 		return cut{}, false
 	}
-	low, high := points[0].Pos, points[0].Pos
-	for _, p := range points {
-		low = sim.Vec{X: min(low.X, p.Pos.X), Y: min(low.Y, p.Pos.Y), Z: min(low.Z, p.Pos.Z)}
-		high = sim.Vec{X: max(high.X, p.Pos.X), Y: max(high.Y, p.Pos.Y), Z: max(high.Z, p.Pos.Z)}
+	low, high, total := extent(points)
+	if total == 0 {
+		for i := range points {
+			points[i].Weight = 1
+		}
+		total = float64(len(points))
 	}
 	for _, axis := range b.longestFirst(low, high) {
-		c, found := cutAlong(points, box, axis, share)
+		c, found := cutAlong(points, box, axis, total, share)
 		if found && (!ok || c.off < best.off) {
 			best, ok = c, true
 		}
@@ -123,6 +143,19 @@ func (b *builder) cutPoints(points []Point, box sim.Box, share float64) (best cu
 		}
 	}
 	return best, ok
+}
+
+// extent returns the corners of the box around some points, and their weight.
+func extent(points []Point) (low, high sim.Vec, weight float64) {
+	low, high = points[0].Pos, points[0].Pos
+	for _, p := range points {
+		weight += p.Weight
+		if v := p.Pos; v.X < low.X || v.Y < low.Y || v.Z < low.Z || v.X > high.X || v.Y > high.Y || v.Z > high.Z {
+			low = sim.Vec{X: min(low.X, v.X), Y: min(low.Y, v.Y), Z: min(low.Z, v.Z)}
+			high = sim.Vec{X: max(high.X, v.X), Y: max(high.Y, v.Y), Z: max(high.Z, v.Z)}
+		}
+	}
+	return low, high, weight
 }
 
 // longestFirst returns the axes by the length of the sides of a box in metres.
@@ -138,37 +171,6 @@ func (b *builder) longestFirst(low, high sim.Vec) []int {
 	}
 	slices.SortStableFunc(axes, func(i, j int) int { return cmp.Compare(size[j], size[i]) })
 	return axes
-}
-
-// cutAlong returns the cut across an axis whose lower side comes nearest to its share of the weight.
-func cutAlong(points []Point, box sim.Box, axis int, share float64) (best cut, ok bool) {
-	sortAlong(points, axis)
-	total := 0.0
-	for _, p := range points {
-		total += p.Weight
-	}
-	equal := total == 0
-	if equal {
-		total = float64(len(points))
-	}
-	below := 0.0
-	for i := 1; i < len(points); i++ {
-		if below += points[i-1].Weight; equal {
-			below = float64(i)
-		}
-		from, to := coordinate(points[i-1].Pos, axis), coordinate(points[i].Pos, axis)
-		if from == to {
-			continue
-		}
-		x := between(from, to)
-		if !(coordinate(box.Min, axis) < x && x < coordinate(box.Max, axis)) {
-			continue // between a point at the north pole and one a rounding away
-		}
-		if off := math.Abs(below/total - share); !ok || off < best.off {
-			best, ok = cut{axis, x, off}, true
-		}
-	}
-	return best, ok
 }
 
 // between returns a number above from and at most to, half way if there is one.
@@ -213,14 +215,4 @@ func (b *builder) cutSpace(points []Point, box sim.Box, share float64) (cut, boo
 		}
 	}
 	return cut{}, false
-}
-
-// sortAlong sorts by one coordinate, then by all else, so that the order does not depend on the order before.
-func sortAlong(points []Point, axis int) {
-	slices.SortFunc(points, func(p, q Point) int {
-		return cmp.Or(
-			cmp.Compare(coordinate(p.Pos, axis), coordinate(q.Pos, axis)),
-			cmp.Compare(p.Pos.X, q.Pos.X), cmp.Compare(p.Pos.Y, q.Pos.Y), cmp.Compare(p.Pos.Z, q.Pos.Z),
-			cmp.Compare(p.Weight, q.Weight))
-	})
 }

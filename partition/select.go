@@ -1,0 +1,103 @@
+package partition
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// cutAlong returns the cut across an axis whose lower side comes nearest to its share of the total weight; of
+// several as near, the lowest. It is the last that falls short of the share or the first that does not.
+func cutAlong(points []Point, box sim.Box, axis int, total, share float64) (best cut, ok bool) {
+	try := func(from float64) {
+		to, weight := above(points, axis, from)
+		x := between(from, to)
+		if x >= coordinate(box.Max, axis) {
+			return // no point is above, or one at the north pole and only a rounding away
+		}
+		if off := math.Abs(weight/total - share); !ok || off < best.off {
+			best, ok = cut{axis, x, off}, true
+		}
+	}
+	middle, _ := quantile(points, axis, total, share)
+	for from, found := middle, true; found && !ok; {
+		if from, found = weightyBelow(points, axis, from); found {
+			try(from)
+		}
+	}
+	try(middle)
+	return best, ok
+}
+
+// quantile returns the least coordinate up to which the points have a share of their total weight, and how many
+// looks at a point that took. It changes their order (C. A. R. Hoare, "Algorithm 65: find", 1961).
+func quantile(points []Point, axis int, total, share float64) (x float64, looks int) {
+	before := 0.0 // the weight below the points that are left
+	for round := uint64(1); ; round++ {
+		x = pivot(points, axis, round)
+		looks += len(points)
+		n, weight := moveBelow(points, axis, x)
+		if n == 0 { // x is the least: set those at it apart
+			looks += len(points)
+			n, weight = moveBelow(points, axis, math.Nextafter(x, math.Inf(1)))
+			if (before+weight)/total >= share {
+				return x, looks
+			}
+		}
+		if (before+weight)/total >= share {
+			points = points[:n]
+		} else {
+			points, before = points[n:], before+weight
+		}
+	}
+}
+
+// pivot returns the middle one of three coordinates, taken from places that follow no pattern of the points.
+func pivot(points []Point, axis int, round uint64) float64 {
+	at := func(k uint64) float64 {
+		return coordinate(points[(3*round+k)*0x9e3779b97f4a7c15>>8%uint64(len(points))].Pos, axis)
+	}
+	a, b, c := at(0), at(1), at(2)
+	return max(min(a, b), min(max(a, b), c))
+}
+
+// moveBelow moves the points below x to the front, and returns their number and weight.
+func moveBelow(points []Point, axis int, x float64) (n int, weight float64) {
+	for i := range points {
+		if p := &points[i]; coordinate(p.Pos, axis) < x {
+			weight += p.Weight
+			*p, points[n] = points[n], *p
+			n++
+		}
+	}
+	return n, weight
+}
+
+// above returns the least coordinate above x, infinite if there is none, and the weight below that.
+func above(points []Point, axis int, x float64) (next, weight float64) {
+	next = math.Inf(1)
+	for _, p := range points {
+		if c := coordinate(p.Pos, axis); c <= x {
+			weight += p.Weight
+		} else if c <= next {
+			next = min(next, c) // of 0 and -0 always the same
+		}
+	}
+	return next, weight
+}
+
+// weightyBelow returns the greatest coordinate below x that has weight, or the least if none has. It is false if no
+// point is below x.
+func weightyBelow(points []Point, axis int, x float64) (float64, bool) {
+	least, last := x, math.Inf(-1)
+	for _, p := range points {
+		c := coordinate(p.Pos, axis)
+		if c < least {
+			least = c
+		}
+		if c < x && c > last && p.Weight > 0 {
+			last = c
+		}
+	}
+	return max(least, last), least < x
+}

@@ -1,0 +1,157 @@
+package partition
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+	"pgregory.net/rapid"
+)
+
+// sortedCut returns the cut across an axis whose lower side comes nearest to its share of the weight.
+func sortedCut(points []Point, box sim.Box, axis int, share float64) (best cut, ok bool) {
+	slices.SortFunc(points, func(p, q Point) int { return cmp.Compare(coordinate(p.Pos, axis), coordinate(q.Pos, axis)) })
+	total := 0.0
+	for _, p := range points {
+		total += p.Weight
+	}
+	equal := total == 0
+	if equal {
+		total = float64(len(points))
+	}
+	below := 0.0
+	for i := 1; i < len(points); i++ {
+		if below += points[i-1].Weight; equal {
+			below = float64(i)
+		}
+		from, to := coordinate(points[i-1].Pos, axis), coordinate(points[i].Pos, axis)
+		if from == to {
+			continue
+		}
+		x := between(from, to)
+		if !(coordinate(box.Min, axis) < x && x < coordinate(box.Max, axis)) {
+			continue // between a point at the north pole and one a rounding away
+		}
+		if off := math.Abs(below/total - share); !ok || off < best.off {
+			best, ok = cut{axis, x, off}, true
+		}
+	}
+	return best, ok
+}
+
+// sortedBoxes is the oracle: it sorts, and tries every cut.
+func sortedBoxes(b *builder, points []Point, box sim.Box, regions int) []sim.Box {
+	if regions == 1 {
+		return []sim.Box{box}
+	}
+	share := float64(regions/2) / float64(regions)
+	best := cut{off: inf}
+	if len(points) > 0 {
+		low, high, _ := extent(points)
+		for _, axis := range b.longestFirst(low, high) {
+			if c, ok := sortedCut(points, box, axis, share); ok && best.off > fair && c.off < best.off {
+				best = c
+			}
+		}
+	}
+	if best.off == inf {
+		best, _ = b.cutSpace(points, box, share)
+	}
+	var lower, upper []Point
+	for _, p := range points {
+		if coordinate(p.Pos, best.axis) < best.at {
+			lower = append(lower, p)
+		} else {
+			upper = append(upper, p)
+		}
+	}
+	low, high := cutBox(box, &node{axis: int8(best.axis), cut: best.at})
+	return append(sortedBoxes(b, lower, low, regions/2), sortedBoxes(b, upper, high, regions-regions/2)...)
+}
+
+func TestBuildEqualsSorting(t *testing.T) {
+	everywhere(t, func(t *rapid.T, s *spatial.Space) {
+		b := &builder{space: s, axes: s.Spec().Dims}
+		points := drawPoints(t, s)
+		for i := range points {
+			points[i].Weight = math.Round(points[i].Weight*1024) / 1024 // so that the oracle's sums are exact
+		}
+		if s.Spec().Kind == sim.Earth {
+			b.axes = 2
+			if rapid.Bool().Draw(t, "pole") {
+				points = append(points, Point{vec(0, 90, 0), 50}, Point{vec(0, math.Nextafter(90, 0), 0), 1})
+			}
+		}
+		regions := rapid.IntRange(1, 20).Draw(t, "regions")
+		got := mustBuild(t, s, points, regions).boxes
+		if want := sortedBoxes(b, points, s.Everywhere(), regions); !slices.Equal(got, want) {
+			t.Fatalf("regions %v, by sorting %v", got, want)
+		}
+	})
+}
+
+func TestQuantileIsLinear(t *testing.T) {
+	const n = 1 << 17
+	r := rand.New(rand.NewPCG(1, 2))
+	for name, x := range map[string]func(i int) int{
+		"rising":      func(i int) int { return i },
+		"falling":     func(i int) int { return -i },
+		"up and down": func(i int) int { return min(i, n-i) },
+		"rows":        func(i int) int { return i / 512 },
+		"columns":     func(i int) int { return i % 512 },
+		"two places":  func(i int) int { return i % 2 },
+		"one place":   func(int) int { return 7 },
+		"scattered":   func(int) int { return r.IntN(n) },
+	} {
+		points := make([]Point, n)
+		for i := range points {
+			points[i] = Point{vec(float64(x(i)), 0, 0), 1}
+		}
+		if _, looks := quantile(points, 0, n, 0.5); looks > 6*n {
+			t.Errorf("%s: %d looks at each point", name, looks/n)
+		}
+	}
+}
+
+// doneAfter is a context that is done when it has been asked so often.
+type doneAfter struct {
+	context.Context
+	left int
+}
+
+func (c *doneAfter) Err() error {
+	if c.left--; c.left < 0 {
+		return context.Canceled
+	}
+	return nil
+}
+
+func TestCutEndsWhenToldTo(t *testing.T) {
+	for cuts := range 7 {
+		if m, err := Cut(&doneAfter{t.Context(), cuts}, space(t, "plane2"), nil, 8); m != nil || !errors.Is(err, context.Canceled) {
+			t.Errorf("after %d cuts: %v", cuts, err)
+		}
+	}
+}
+
+func BenchmarkBuild(b *testing.B) {
+	r := rand.New(rand.NewPCG(1, 2))
+	points := make([]Point, 1_000_000)
+	for i := range points {
+		points[i] = Point{vec(r.Float64(), r.Float64(), 0), 1}
+	}
+	for _, regions := range []int{4, 1024} {
+		b.Run(fmt.Sprint(regions), func(b *testing.B) {
+			for b.Loop() {
+				mustBuild(b, space(b, "plane2"), points, regions)
+			}
+		})
+	}
+}
