@@ -22,6 +22,9 @@ type Map struct {
 	version uint64
 	nodes   []node
 	boxes   []sim.Box // by region
+	all     sim.Box   // the whole space
+	earth   bool
+	blur    float64 // more than rounding can make of a coordinate at a seam
 }
 
 // node is a cut of the tree, or a region. Below the cut lies the next node in the list, at or above
@@ -106,41 +109,6 @@ func (m *Map) Neighbours(i int) []int {
 	return out
 }
 
-// Near appends every region with a point within r metres of p, ascending; p's own is always among
-// them. A region that is farther by no more than rounding may be among them too.
-func (m *Map) Near(p sim.Vec, r float64, out []int) []int {
-	w := walk{m: m, p: m.space.Wrap(p), r: max(r, 0), out: out}
-	w.near(0, m.space.Everywhere())
-	if len(w.out) == len(out) { // p or r is not a number
-		w.out = append(w.out, m.Region(p))
-	}
-	return w.out
-}
-
-// walk is a search through the tree.
-type walk struct {
-	m   *Map
-	p   sim.Vec
-	r   float64
-	box sim.Box
-	out []int
-}
-
-// near visits the tree below node i, whose box is b.
-func (w *walk) near(i int32, b sim.Box) {
-	if !(w.m.space.BoxDistance(w.p, b) <= w.r) {
-		return
-	}
-	n := &w.m.nodes[i]
-	if n.axis == leaf {
-		w.out = append(w.out, int(n.region))
-		return
-	}
-	lower, upper := cutBox(b, n)
-	w.near(i+1, lower)
-	w.near(n.upper, upper)
-}
-
 // Touching appends every region that b touches, ascending. Here the sides of b belong to it, so a
 // box without width touches the region of its point. B may run over the seam of a torus or the
 // antimeridian; over a pole it touches all longitudes.
@@ -149,9 +117,7 @@ func (m *Map) Touching(b sim.Box, out []int) []int {
 	var buffer [8]sim.Box
 	pieces := m.space.Pieces(b, buffer[:0])
 	for _, piece := range pieces {
-		w := walk{m: m, box: piece, out: out}
-		w.touching(0)
-		out = w.out
+		out = m.touching(0, &piece, out)
 	}
 	if len(pieces) > 1 {
 		slices.Sort(out[first:])
@@ -160,17 +126,25 @@ func (m *Map) Touching(b sim.Box, out []int) []int {
 	return out
 }
 
-func (w *walk) touching(i int32) {
-	n := &w.m.nodes[i]
-	if n.axis == leaf {
-		w.out = append(w.out, int(n.region))
-		return
-	}
-	if coordinate(w.box.Min, int(n.axis)) < n.cut {
-		w.touching(i + 1)
-	}
-	if coordinate(w.box.Max, int(n.axis)) >= n.cut {
-		w.touching(n.upper)
+// touching appends the regions below node i that b touches, which runs over no seam.
+func (m *Map) touching(i int32, b *sim.Box, out []int) []int {
+	for {
+		n := &m.nodes[i]
+		if n.axis == leaf {
+			return append(out, int(n.region))
+		}
+		lower, upper := coordinate(b.Min, int(n.axis)) < n.cut, coordinate(b.Max, int(n.axis)) >= n.cut
+		switch {
+		case lower && upper:
+			out = m.touching(i+1, b, out)
+			i = n.upper
+		case lower:
+			i++
+		case upper:
+			i = n.upper
+		default:
+			return out
+		}
 	}
 }
 
@@ -185,8 +159,12 @@ func cutBox(b sim.Box, n *node) (lower, upper sim.Box) {
 // finish computes what follows from the tree, and checks that it is one: every cut strictly inside
 // the box that it cuts, and no part deeper than maxDepth.
 func (m *Map) finish() error {
-	m.boxes = nil
-	next, err := m.fill(0, m.space.Everywhere(), 0)
+	spec := m.space.Spec()
+	m.boxes, m.all, m.earth = nil, m.space.Everywhere(), spec.Kind == sim.Earth
+	for a := range spec.Dims {
+		m.blur = max(m.blur, rounding*math.Abs(coordinate(spec.Bounds.Min, a)), rounding*math.Abs(coordinate(spec.Bounds.Max, a)))
+	}
+	next, err := m.fill(0, m.all, 0)
 	if err == nil && int(next) != len(m.nodes) {
 		err = fmt.Errorf("%d nodes belong to no region", len(m.nodes)-int(next))
 	}
