@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"math/big"
+	"math/bits"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/sim"
@@ -66,7 +68,7 @@ func (m *Matrix) check(from, to int, d sim.Duration) error {
 func (m *Matrix) At(from, to int) sim.Duration { return m.d[to*m.n+from] }
 
 // Close replaces each lookahead by that of the shortest path, and the diagonal by the shortest cycle
-// (R. W. Floyd, "Algorithm 97: shortest path", 1962; sums saturate at sim.Forever). A cycle of
+// (sums saturate at sim.Forever). A cycle of
 // lookahead zero is a *ZeroCycle. After an error the lookahead is as it was. Closing twice changes
 // nothing.
 func (m *Matrix) Close() error {
@@ -87,11 +89,7 @@ func (m *Matrix) Close() error {
 		m.closed = true
 		return nil
 	}
-	for k := range m.n {
-		for to := range m.n {
-			m.through(k, to)
-		}
-	}
+	m.shorten()
 	m.closed = true
 	return nil
 }
@@ -112,15 +110,47 @@ func (m *Matrix) alike() (sim.Duration, bool) {
 	return d, true
 }
 
-// through shortens the ways to one region by those over region k.
-func (m *Matrix) through(k, to int) {
-	last := m.d[to*m.n+k]
-	if last == sim.Forever {
-		return
+// shorten finds the shortest ways to one region after the other, and returns how many rows it read for that. Regions
+// are taken in a scattered order, so that soon each has some around it that are done.
+func (m *Matrix) shorten() (rows int) {
+	done, open := make([]bool, m.n), make([]bool, m.n)
+	least := slices.Min(m.d)
+	width := bits.Len(uint(m.n - 1))
+	for i := range uint64(1) << width {
+		if to := int(bits.Reverse64(i) >> (64 - width)); to < m.n {
+			rows += m.shortenTo(to, least, done, open)
+			done[to] = true
+		}
 	}
-	row, via := m.d[to*m.n:(to+1)*m.n], m.d[k*m.n:(k+1)*m.n]
-	for from := range row {
-		row[from] = min(row[from], via[from].Add(last))
+	return rows
+}
+
+// shortenTo shortens the ways to one region by those over others, the nearest first (E. W. Dijkstra, "A note on two
+// problems in connexion with graphs", 1959). Open are the regions that are yet to be tried. One whose way leads over a
+// region that is done need not be: the ways to that hold all those over it. No lookahead is below least.
+func (m *Matrix) shortenTo(to int, least sim.Duration, done, open []bool) (rows int) {
+	row := m.d[to*m.n : (to+1)*m.n]
+	for k := range open {
+		open[k] = k != to
+	}
+	for ; ; rows++ {
+		k, last, longest := 0, sim.Forever, sim.Duration(0)
+		for j, d := range row {
+			if d < last && open[j] {
+				k, last = j, d
+			}
+			longest = max(longest, d)
+		}
+		if last.Add(least) >= longest {
+			return rows
+		}
+		open[k] = false
+		for from, d := range m.d[k*m.n : (k+1)*m.n] {
+			// Neither is negative, so the sum fits a uint64.
+			if sum := uint64(d) + uint64(last); sum < uint64(row[from]) || sum == uint64(row[from]) && done[k] {
+				row[from], open[from] = sim.Duration(sum), !done[k]
+			}
+		}
 	}
 }
 
@@ -143,6 +173,9 @@ func (e *ZeroCycle) Error() string {
 
 // zeroCycle finds the shortest cycle of zero lookahead through the first region that has one.
 func (m *Matrix) zeroCycle() *ZeroCycle {
+	if !slices.Contains(m.d, 0) {
+		return nil
+	}
 	for start := range m.n {
 		if c := m.zeroCycleFrom(start); c != nil {
 			return &ZeroCycle{c}
@@ -218,7 +251,7 @@ func Spatial(n int, l sim.Duration, gap func(i, j int) float64, rng, slack, spee
 	return m
 }
 
-// travel returns the time to cover what is left of gap. It computes with exact rational numbers: a
+// travel returns the time to cover what is left of gap. It is rounded down exactly: a
 // rounding error upwards of a single tick would make the lookahead unsafe.
 func travel(gap, rng, slack, speed float64) sim.Duration {
 	if !(speed > 0) || math.IsInf(speed, 0) || !finite(rng) || !finite(slack) || math.IsNaN(gap) || math.IsInf(gap, -1) {
@@ -231,6 +264,17 @@ func travel(gap, rng, slack, speed float64) sim.Duration {
 	if gap <= rng {
 		return 0
 	}
+	// Floating point will do unless its four roundings could lead to another tick.
+	perMetre := float64(sim.Second) / speed
+	ticks, doubt := (gap-rng-2*slack)*perMetre, (gap+2*slack)*perMetre*0x1p-50
+	if whole := math.Floor(ticks - doubt); ticks+doubt < whole+1 {
+		return sim.Duration(max(whole, 0))
+	}
+	return exactTravel(gap, rng, slack, speed)
+}
+
+// exactTravel is travel in rational numbers.
+func exactTravel(gap, rng, slack, speed float64) sim.Duration {
 	way := rat(gap)
 	way.Sub(way, rat(rng)).Sub(way, rat(slack)).Sub(way, rat(slack))
 	if way.Sign() <= 0 {
