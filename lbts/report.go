@@ -60,6 +60,9 @@ func (s *Solver) ReportAll(reports []Report) error {
 }
 
 func (s *Solver) apply(r Report) {
+	if s.channel == nil && len(r.Sent)+len(r.Received) > 0 {
+		s.channel = make([]channel, s.n*s.n)
+	}
 	i := r.Region
 	for _, m := range r.Sent {
 		s.send(i, m)
@@ -140,7 +143,7 @@ func (s *Solver) checkReport(r Report) error {
 		if err := s.checkSent(i, earliest, m.To, m.Least); err != nil {
 			return err
 		}
-		if last := s.channel[m.To*s.n+i].sent; m.Batch <= last {
+		if last, _ := s.batches(i, m.To); m.Batch <= last {
 			return refuse(i, "batch %d to region %d, but batch %d was reported already: batches are numbered upwards and reported once", m.Batch, m.To, last)
 		}
 		if !s.first(m.To) {
@@ -178,13 +181,22 @@ func (s *Solver) checkReceived(i int, m Received) error {
 	if m.From == i {
 		return refuse(i, "received from itself: events inside a region are counted in its next event")
 	}
-	if last := s.channel[i*s.n+m.From].got; m.Batch < last {
+	if _, last := s.batches(m.From, i); m.Batch < last {
 		return refuse(i, "received batch %d from region %d as the last, but batch %d was received already", m.Batch, m.From, last)
 	}
 	if !s.first(m.From) {
 		return refuse(i, "batches from region %d stated twice: state the last one received once", m.From)
 	}
 	return nil
+}
+
+// batches returns the latest batches of a channel that were reported as sent and as received.
+func (s *Solver) batches(from, to int) (sent, got uint64) {
+	if s.channel == nil {
+		return 0, 0
+	}
+	c := &s.channel[to*s.n+from]
+	return c.sent, c.got
 }
 
 // first reports whether region j is named for the first time in this check.

@@ -51,7 +51,7 @@ type Grant struct {
 type Solver struct {
 	n       int
 	closed  *Matrix
-	channel []channel // from one region to another at to*n+from
+	channel []channel // from one region to another at to*n+from; nil until a report names one
 
 	next    []sim.Time // first event, as reported or delivered
 	way     []sim.Time // least time stamp on the way to the region
@@ -106,7 +106,7 @@ func (s *Solver) adopt(m *Matrix) {
 	n := m.n
 	s.n = n
 	s.closed = &Matrix{n: n, d: append([]sim.Duration(nil), m.d...), closed: true}
-	s.channel = make([]channel, n*n)
+	s.channel = nil
 	s.next, s.way, s.pending = make([]sim.Time, n), make([]sim.Time, n), make([][]int32, n)
 	s.eff, s.safe, s.given = make([]sim.Time, n), make([]sim.Time, n), make([]sim.Time, n)
 	s.by = make([]int32, n)

@@ -68,10 +68,9 @@ func (s *Solver) Describe() string {
 }
 
 func (s *Solver) describeWay(b *strings.Builder, i int) {
-	for from := range s.n {
-		if c := &s.channel[i*s.n+from]; c.n > 0 {
-			fmt.Fprintf(b, ", on the way from region %d for %v up to batch %d (received %d)", from, c.least(), c.at(c.n-1).batch, c.got)
-		}
+	for _, from := range s.pending[i] {
+		c := &s.channel[i*s.n+int(from)]
+		fmt.Fprintf(b, ", on the way from region %d for %v up to batch %d (received %d)", from, c.least(), c.at(c.n-1).batch, c.got)
 	}
 }
 
