@@ -123,6 +123,8 @@ type env struct {
 	hungAfter time.Duration
 	// began tells errors of a command from those of its flags and arguments.
 	began bool
+	// loading is the progress of a run whose scenario is being set up; its job takes it over.
+	loading *progress
 }
 
 // errInterrupted ends an interrupted run whose summary has been printed.

@@ -161,6 +161,7 @@ func (j *job) workersEach() int {
 // halted.
 func (r *nodesRun) follow(ctx, all context.Context, p *pack, id string) (last api.Progress, err error) {
 	defer r.announceStop(ctx)()
+	defer r.progress.whileSettingUp()()
 	watch, cancel := context.WithCancelCause(all)
 	defer cancel(nil)
 	stop := context.AfterFunc(ctx, func() {

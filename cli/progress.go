@@ -34,6 +34,10 @@ type progress struct {
 	start time.Time
 	next  time.Time
 	drawn bool
+	quiet bool
+	// made is when setting up began; running says that it is over.
+	made    time.Time
+	running bool
 	// pace of a run in this process: how many simulated seconds may pass in a second, 0 for as many as can.
 	pace float64
 	// earlier and later are looks at how far the run was, some seconds apart, for its speed.
@@ -51,7 +55,7 @@ const speedEvery = 2 * time.Second
 
 // newProgress makes one; a quiet one is only for what must be said.
 func newProgress(w io.Writer, quiet bool) *progress {
-	p := &progress{w: w, clock: time.Now}
+	p := &progress{w: w, clock: time.Now, quiet: quiet}
 	if f, ok := w.(*os.File); ok && !quiet && term.IsTerminal(int(f.Fd())) {
 		p.bar = true
 		p.width = func() int {
@@ -63,7 +67,7 @@ func newProgress(w io.Writer, quiet bool) *progress {
 		}
 	}
 	p.start = p.clock()
-	p.next = p.start.Add(p.every())
+	p.made, p.next = p.start, p.start.Add(p.every())
 	return p
 }
 
@@ -82,19 +86,35 @@ func (p *progress) showAfter(n node.Progress, elapsed time.Duration, pace float6
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	speed := p.speed(look{elapsed, n.Now})
-	now := p.clock()
-	if now.Before(p.next) {
+	p.running = true
+	if !p.due() {
 		return
 	}
-	p.next = now.Add(p.every())
 	done := float64(n.Now) / float64(n.End)
 	line := progressText(n, done, elapsed) + paceText(speed, pace)
+	if p.bar {
+		full := int(done * barWidth)
+		line = "[" + strings.Repeat("#", full) + strings.Repeat(".", barWidth-full) + "] " + line
+	}
+	p.draw(line)
+}
+
+// due tells whether it is time to show something, and then sets the next time.
+func (p *progress) due() bool {
+	now := p.clock()
+	if now.Before(p.next) {
+		return false
+	}
+	p.next = now.Add(p.every())
+	return true
+}
+
+// draw prints a line, on a terminal over the last one.
+func (p *progress) draw(line string) {
 	if !p.bar {
 		fmt.Fprintln(p.w, line)
 		return
 	}
-	full := int(done * barWidth)
-	line = "[" + strings.Repeat("#", full) + strings.Repeat(".", barWidth-full) + "] " + line
 	if most := p.width() - 1; len(line) > most {
 		line = line[:max(most, 0)]
 	}

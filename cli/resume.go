@@ -254,6 +254,7 @@ func (e *env) resumedJob(ctx context.Context, d *runDir, f *resumeFlags, flags *
 		return nil, err
 	}
 	s.Saving = saving
+	defer e.whileLoading(f.quiet)()
 	loaded, err := e.loadSaved(ctx, d, f)
 	if err != nil {
 		return nil, err

@@ -184,6 +184,7 @@ type job struct {
 
 // validate checks everything that can be checked before anything is written or run.
 func (e *env) validate(ctx context.Context, f *runFlags) (*job, error) {
+	defer e.whileLoading(f.quiet)()
 	s, err := e.load(ctx, f.file, scenario.Options{Models: e.models, Set: f.set, Seed: f.seed, End: f.end, Pace: f.pace})
 	if err != nil {
 		return nil, err
@@ -212,7 +213,7 @@ func (e *env) jobOf(f *runFlags, s *scenario.Scenario) (*job, error) {
 
 // newJob is a run of a scenario, with its folder and level of recording.
 func (e *env) newJob(f *runFlags, s *scenario.Scenario) (j *job, err error) {
-	j = &job{env: e, flags: f, scenario: s, program: s.Program, dir: f.dir, progress: newProgress(e.stderr, f.quiet)}
+	j = &job{env: e, flags: f, scenario: s, program: s.Program, dir: f.dir, progress: e.jobProgress(f.quiet)}
 	if f.record.text != "" {
 		s.Record.Level = f.record.text
 	}
@@ -370,6 +371,7 @@ func (j *job) run(ctx context.Context) error {
 		}
 		defer pprof.StopCPUProfile()
 	}
+	defer j.progress.whileSettingUp()()
 	start := time.Now()
 	out, err := node.Run(ctx, j.program, j.options)
 	j.wall = j.before + time.Since(start)

@@ -35,7 +35,8 @@ type Options struct {
 	Restore     *Restore
 	// Pace is how many simulated seconds may pass in a second; 0 is as fast as possible. See lbts.Pace.
 	Pace float64
-	// Progress, if not nil, is called several times a second from the goroutine that called Run.
+	// Progress, if not nil, is called from the goroutine that called Run: when all is set up, and then several times
+	// a second.
 	Progress func(Progress)
 	// ChainLimit is how many events without delay an entity may be sent at one time; 0 means
 	// 1,000,000.
@@ -185,6 +186,9 @@ func (c *conductor) complete(ctx context.Context, o Options) (*Outcome, error) {
 
 // conduct runs the workers and, on the calling goroutine, hands over observations and progress.
 func (c *conductor) conduct(ctx context.Context, o Options) error {
+	if o.Progress != nil {
+		o.Progress(c.progress())
+	}
 	var workers sync.WaitGroup
 	for id := range o.Workers {
 		c.employ(&workers, id)
