@@ -161,9 +161,9 @@ func (r *region) post(region int, away bool, m *sim.Message) {
 		blob = r.blobs.take(m.Body.A)
 	}
 	if away {
-		r.out[region].encode(m, blob)
+		r.outTo(region).encode(m, blob)
 	} else {
-		r.out[region].add(m, blob)
+		r.outTo(region).add(m, blob)
 	}
 }
 

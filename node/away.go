@@ -43,6 +43,17 @@ type birth struct {
 	at sim.Time
 }
 
+// outTo returns the outbox for another region. It is made when first needed: of many regions, few hear of one another.
+func (r *region) outTo(region int) *outbox {
+	if r.out[region] == nil {
+		r.out[region] = newOutbox()
+	}
+	return r.out[region]
+}
+
+// publish adds a publication.
+func (o *outbox) publish(p *publication) { o.pubs = append(o.pubs, *p) }
+
 // encode adds an event for a region of another member; blob is its payload if that is large.
 func (o *outbox) encode(m *sim.Message, blob []byte) {
 	o.away = appendMessage(o.away, m, blob, false)

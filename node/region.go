@@ -28,7 +28,7 @@ type region struct {
 	// crowded says that so much has been observed that the region should report.
 	crowded bool
 
-	// out holds what is sent to each other region since the last report.
+	// out holds what is sent to each other region since the last report; see outTo.
 	out []*outbox
 	// pieces hold what was sealed for each other member, births and deaths the spawned entities that
 	// other members have not been told of; unused in a run of one process.
@@ -137,11 +137,6 @@ func (r *region) takeIn(in []*outbox) {
 func newRegion(w *world, id int) *region {
 	r := &region{id: id, world: w, queue: newQueue(w.widest()), out: make([]*outbox, w.regions)}
 	r.ctx = sim.NewContext(r)
-	for i := range r.out {
-		if i != id {
-			r.out[i] = newOutbox()
-		}
-	}
 	r.queue.warm = r.warm
 	r.queue.dropped = func(m *sim.Message) { r.freeBlob(m) }
 	for _, k := range w.prog.Kinds {
