@@ -51,8 +51,9 @@ type table struct {
 	freeHead int
 }
 
+// at computes the address by itself: indexing would read the beginning of the page to see that it is there, a cache miss.
 func (t *table) at(slot uint32) *entity {
-	return &t.pages[slot>>entityPageShift][slot&(entityPageSize-1)]
+	return (*entity)(unsafe.Add(unsafe.Pointer(t.pages[slot>>entityPageShift]), uintptr(slot%entityPageSize)*unsafe.Sizeof(entity{})))
 }
 
 // add returns a free slot; its generation is one that no queued event carries.

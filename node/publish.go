@@ -53,7 +53,8 @@ func (r *region) announce(p *publication) {
 	for w, set := range v.boundary(r.slot) {
 		for ; set != 0; set &= set - 1 {
 			if i := w<<6 + bits.TrailingZeros64(set); i != r.id {
-				r.out[i].pubs = append(r.out[i].pubs, *p)
+				out := r.outTo(i)
+				out.pubs = append(out.pubs, *p)
 			}
 		}
 	}

@@ -29,6 +29,11 @@ const (
 
 type chunk [chunkEvents]sim.Message
 
+// at returns event i of a list of chunks, which lies in this one. Like table.at it reads no memory.
+func (c *chunk) at(i uint32) *sim.Message {
+	return (*sim.Message)(unsafe.Add(unsafe.Pointer(c), uintptr(i%chunkEvents)*unsafe.Sizeof(c[0])))
+}
+
 // bucket holds the events of one day of the ring, unsorted.
 type bucket struct {
 	// tail is the last chunk, which is being filled.
@@ -181,7 +186,7 @@ func (q *queue) slot(t sim.Time) *sim.Message {
 	if t < b.min {
 		b.min = t
 	}
-	return &b.tail[k]
+	return b.tail.at(uint32(k))
 }
 
 // extend gives b another chunk.
@@ -219,7 +224,7 @@ func (q *queue) empty(b *bucket) {
 }
 
 func (b *bucket) at(i uint32) *sim.Message {
-	return &b.chunks[i/chunkEvents][i%chunkEvents]
+	return b.chunks[i/chunkEvents].at(i)
 }
 
 // peek returns the least time of a pending event, Never if there is none. An event that was cancelled

@@ -323,7 +323,8 @@ func (w *world) reach(p sim.Vec, set regionSet) {
 		}
 		return
 	}
-	for _, i := range w.pmap.Near(p, w.margin, nil) {
+	var room [16]int
+	for _, i := range w.pmap.Near(p, w.margin, room[:0]) {
 		set.add(i)
 	}
 }

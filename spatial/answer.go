@@ -11,7 +11,8 @@ type answer struct {
 	seen []sim.Seen
 	// motions are what has been pointed to since Release.
 	motions []sim.Motion
-	sights  []sight
+	// batch is there on the earth, if the processor gains by it.
+	batch *batch
 }
 
 // Release lets the scene use the motions of its answers again.
@@ -35,42 +36,44 @@ func (sc *Scene) decide(q *Query, radius float64, handles []Handle) []sim.Seen {
 	} else {
 		centre = sc.space.Wrap(q.Center)
 	}
-	used := len(a.motions)
-	seen, motions := a.seen[:n], a.motions[used:used+n]
-	a.motions = a.motions[:used+n]
-	if sc.chart.earth {
-		return sc.decideEarth(q, centre, radius, handles, seen, motions)
-	}
-	return sc.decideFlat(q, centre, radius, handles, seen, motions)
-}
-
-func (sc *Scene) decideFlat(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) []sim.Seen {
-	n := 0
+	motions := a.motions[len(a.motions):][:n]
+	a.motions = a.motions[:len(a.motions)+n]
+	n = 0
 	for len(handles) > 0 {
-		if !sc.chart.deep {
-			done, found := sc.decidePlain(q, centre, radius, handles, seen[n:], motions[n:])
-			if handles, n = handles[done:], n+found; len(handles) == 0 {
-				break
-			}
+		var done, found int
+		if a.batch != nil {
+			done, found = sc.decideEarth(q, centre, radius, handles, a.seen[n:], motions)
+		} else if !sc.chart.deep {
+			done, found = sc.decidePlain(q, centre, radius, handles, a.seen[n:], motions)
 		}
-		h, s := handles[0], &seen[n]
-		handles = handles[1:]
-		s.Motion, s.Position = &motions[n], sc.Position(h, q.Now)
-		s.Distance = sc.space.apart(centre, s.Position)
-		if r := sc.at(h); s.Distance <= radius && r.is(q.Kinds) {
-			sc.read(h, r, s, s.Motion)
-			n++
+		if done == 0 {
+			done, found = 1, sc.decideOne(q, centre, radius, handles[0], &a.seen[n], &motions[0])
 		}
+		handles, motions, n = handles[done:], motions[done:], n+found
 	}
-	return seen[:n]
+	return a.seen[:n]
 }
 
-// decidePlain is decideFlat without a call, up to the first entity that has a third coordinate or has crossed a seam. It
+// decideOne is decide for one entity in any space. It returns 1 if it is found.
+func (sc *Scene) decideOne(q *Query, centre sim.Vec, radius float64, h Handle, s *sim.Seen, m *sim.Motion) (found int) {
+	r := sc.at(h)
+	if !r.is(q.Kinds) {
+		return 0
+	}
+	s.Motion, s.Position = m, sc.Position(h, q.Now)
+	if s.Distance = sc.space.apart(centre, s.Position); !(s.Distance <= radius) {
+		return 0
+	}
+	sc.read(h, r, s, m)
+	return 1
+}
+
+// decidePlain is decide on two axes without a call, up to the first entity that has a third coordinate or has crossed a seam. It
 // returns how many it has looked at, and found.
 func (sc *Scene) decidePlain(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
 	within := &sc.space.within
 	halfX, halfY := sc.chart.period[0]/2, sc.chart.period[1]/2
-	motions = motions[:len(seen)]
+	seen, motions = seen[:len(handles)], motions[:len(handles)]
 	for i, h := range handles {
 		r := sc.at(h)
 		x, y := r.x, r.y
@@ -102,22 +105,4 @@ func (sc *Scene) decidePlain(q *Query, centre sim.Vec, radius float64, handles [
 		s.Motion = m
 	}
 	return len(handles), found
-}
-
-type sight struct{}
-
-func (sc *Scene) decideEarth(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) []sim.Seen {
-	n, cos := 0, cosLatitude(centre.Y)
-	for _, h := range handles {
-		r, s := sc.at(h), &seen[n]
-		if !r.is(q.Kinds) {
-			continue
-		}
-		s.Motion, s.Position = &motions[n], sc.Position(h, q.Now)
-		if s.Distance = earthDistance(centre, cos, s.Position, cosLatitude(s.Position.Y)); s.Distance <= radius {
-			sc.read(h, r, s, s.Motion)
-			n++
-		}
-	}
-	return seen[:n]
 }

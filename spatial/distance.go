@@ -16,15 +16,17 @@ const (
 // distance over the ground; altitude does not count. It is symmetric bit for bit, and accurate for
 // close and for antipodal points.
 func (s *Space) Distance(a, b sim.Vec) float64 {
-	a, b = s.Wrap(a), s.Wrap(b)
-	if s.spec.Kind == sim.Earth {
-		return earthDistance(a, cosLatitude(a.Y), b, cosLatitude(b.Y))
+	if !s.canonical(a) || !s.canonical(b) {
+		a, b = s.Wrap(a), s.Wrap(b)
 	}
 	return s.apart(a, b)
 }
 
-// apart is Distance for canonical positions on a plane or torus.
+// apart is Distance for canonical positions.
 func (s *Space) apart(a, b sim.Vec) float64 {
+	if s.spec.Kind == sim.Earth {
+		return earthDistance(a, cosLatitude(a.Y), b, cosLatitude(b.Y))
+	}
 	if s.spec.Kind == sim.Torus {
 		return s.norm(s.axes[0].apart(a.X, b.X), s.axes[1].apart(a.Y, b.Y), s.axes[2].apart(a.Z, b.Z))
 	}
@@ -50,15 +52,21 @@ func (a *axis) apart(x, y float64) float64 {
 }
 
 // cosLatitude is measured from the pole, so that it is exactly 0 there and accurate nearby.
-func cosLatitude(lat float64) float64 { return math.Sin((90 - math.Abs(lat)) * degree) }
+func cosLatitude(lat float64) float64 { return math.Sin(fromPole(lat)) }
+
+func fromPole(lat float64) float64 { return (90 - math.Abs(lat)) * degree }
 
 // earthDistance takes the cosines of the latitudes too, so that a query computes its own once.
 func earthDistance(a sim.Vec, cosA float64, b sim.Vec, cosB float64) float64 {
-	dlon := math.Abs(a.X - b.X)
-	if dlon > 180 {
-		dlon = 360 - dlon
+	return arc(a.Y, cosA, b.Y, cosB, longitudesApart(a.X, b.X))
+}
+
+func longitudesApart(a, b float64) float64 {
+	d := math.Abs(a - b)
+	if d > 180 {
+		return 360 - d
 	}
-	return arc(a.Y, cosA, b.Y, cosB, dlon)
+	return d
 }
 
 // arc returns the great-circle distance in metres of two latitudes dlon degrees of longitude apart:

@@ -70,6 +70,9 @@ func (s *Space) flatPosition(p, vel sim.Vec, dt float64) sim.Vec {
 	if s.spec.Dims == 3 {
 		p.Z += vel.Z * dt
 	}
+	if s.canonical(p) {
+		return p
+	}
 	return s.Wrap(p)
 }
 

@@ -55,7 +55,10 @@ type column[T any] struct {
 	memory hugepages.Arena
 }
 
-func (c *column[T]) at(h Handle) *T { return &c.pages[h/pageSize][h%pageSize] }
+// at computes the address by itself: indexing would read the beginning of the page to see that it is there, a cache miss.
+func (c *column[T]) at(h Handle) (p *T) {
+	return (*T)(unsafe.Add(unsafe.Pointer(c.pages[h/pageSize]), uintptr(h%pageSize)*unsafe.Sizeof(*p)))
+}
 
 // make is at for a value whose page may be missing.
 func (c *column[T]) make(h Handle) *T {
@@ -86,7 +89,7 @@ type records struct {
 	shift uint
 }
 
-func (rs *records) at(h Handle) *record { return &rs.all.pages[h/pageSize][h%pageSize] }
+func (rs *records) at(h Handle) *record { return rs.all.at(h) }
 
 // home is where the look-up of an id begins.
 func (rs *records) home(id sim.EntityID) uint32 {

@@ -33,7 +33,11 @@ type Handle uint32
 
 // NewScene returns an empty scene.
 func NewScene(s *Space) *Scene {
-	return &Scene{space: s, chart: newChart(s), tuning: tuning{waste: math.Inf(1)}}
+	sc := &Scene{space: s, chart: newChart(s), tuning: tuning{waste: math.Inf(1)}}
+	if sc.chart.earth && hasFastTrig() {
+		sc.answer.batch = new(batch)
+	}
+	return sc
 }
 
 // Len returns the number of entities, visible or not.

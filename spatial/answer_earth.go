@@ -1,0 +1,115 @@
+package spatial
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Space.Position and Space.Distance on the earth take seven functions of trigonometry for each entity. Here each step is
+// taken for a batch of entities at once, with the same operations in the same order.
+
+const (
+	batchSize = 32
+	// smallSine is up to where math.Asin is the arc tangent of sine over cosine.
+	smallSine = 0.7
+)
+
+// batch holds the arguments and results of a step: up to three for each entity, and one more.
+type batch struct {
+	a, b, c [4 * batchSize]float64
+	// moved says which entities have left the longitude and latitude where they started.
+	moved [batchSize]bool
+}
+
+// pad returns n rounded up to whole vectors, and fills those with harmless arguments.
+func (b *batch) pad(n int) int {
+	*(*[quad]float64)(b.a[n:]) = [quad]float64{1, 1, 1, 1}
+	*(*[quad]float64)(b.b[n:]) = [quad]float64{1, 1, 1, 1}
+	return (n + quad - 1) / quad * quad
+}
+
+// sincos sets b and c to the sines and cosines of the first n of a.
+func (b *batch) sincos(n int) { sincosAll(b.a[:b.pad(n)], b.b[:], b.c[:]) }
+
+// atan2 sets c to the angles of the first n of a over b.
+func (b *batch) atan2(n int) { atan2All(b.a[:b.pad(n)], b.b[:], b.c[:]) }
+
+// decideEarth is decide for a batch at the beginning of handles. It returns how many it has looked at, and found.
+func (sc *Scene) decideEarth(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
+	b := sc.answer.batch
+	var circles [batchSize]*greatCircle
+	n := 0
+	for ; done < len(handles) && n < batchSize; done++ {
+		h := handles[done]
+		r := sc.at(h)
+		if !r.is(q.Kinds) {
+			continue
+		}
+		s, m := &seen[n], &motions[n]
+		sc.read(h, r, s, m)
+		if s.Motion, s.Position = m, m.From; r.has&hasTurns != 0 {
+			s.Position = sc.space.Wrap(m.From)
+		}
+		dt, omega := elapsed(r.start, r.stop, q.Now), r.vy/EarthRadius
+		if dt != 0 {
+			s.Position.Z += m.Vel.Z * dt
+		}
+		circles[n], b.a[n], b.moved[n] = sc.circles.at(h), omega*dt, dt != 0 && omega != 0
+		n++
+	}
+	b.positions(circles[:n], seen[:n])
+	b.distances(centre, seen[:n])
+	for i := range seen[:n] {
+		if seen[i].Distance <= radius {
+			if found != i {
+				seen[found] = seen[i]
+			}
+			found++
+		}
+	}
+	return done, found
+}
+
+// positions moves entities along their great circles by the angles in a, as vec3.along and lonLat do.
+func (b *batch) positions(circles []*greatCircle, seen []sim.Seen) {
+	n := len(circles)
+	b.sincos(n)
+	for i, c := range circles {
+		p := c.p0.times(b.c[i]).plus(c.d0.times(b.b[i]))
+		b.a[i], b.b[i] = p.y, p.x
+		b.a[n+i], b.b[n+i] = p.z, norm2(p.x, p.y)
+	}
+	b.atan2(2 * n)
+	for i := range seen {
+		if p := &seen[i].Position; b.moved[i] {
+			if p.X, p.Y = b.c[i]*radian, b.c[n+i]*radian; p.X*p.X >= 180*180 || p.Y*p.Y >= 90*90 {
+				p.X, p.Y = wrapEarth(p.X, p.Y)
+			}
+		}
+	}
+}
+
+// distances measures as earthDistance does.
+func (b *batch) distances(centre sim.Vec, seen []sim.Seen) {
+	n := len(seen)
+	for i := range seen {
+		p := &seen[i].Position
+		b.a[i], b.a[n+i], b.a[2*n+i] = (centre.Y-p.Y)*(degree/2), longitudesApart(centre.X, p.X)*(degree/2), fromPole(p.Y)
+	}
+	b.a[3*n] = fromPole(centre.Y)
+	b.sincos(3*n + 1)
+	cos := b.b[3*n]
+	for i := range seen {
+		h, v := b.b[i], b.b[n+i]
+		sine := math.Sqrt(h*h + cos*b.b[2*n+i]*(v*v))
+		b.a[i], b.b[i] = sine, math.Sqrt(1-sine*sine)
+	}
+	b.atan2(n)
+	for i := range seen {
+		s := &seen[i]
+		if s.Distance = 2 * EarthRadius * b.c[i]; b.a[i] > smallSine {
+			s.Distance = earthDistance(centre, cos, s.Position, cosLatitude(s.Position.Y))
+		}
+	}
+}

@@ -1,0 +1,68 @@
+//go:build !amd64.v3 && !purego
+
+package spatial
+
+import (
+	"math"
+	"sync"
+
+	"golang.org/x/sys/cpu"
+)
+
+// sincosFast and atan2Fast take the steps that package math takes, for four values at a time. They stop at an unusual
+// argument and return how many they have done. From GOAMD64=v3 on math fuses multiplications and additions, which they do not.
+
+//go:noescape
+func sincosFast(x, sin, cos []float64) int
+
+//go:noescape
+func atan2Fast(y, x, angle []float64) int
+
+// hasFastTrig reports whether they may be called: the processor has them, and this release of Go computes as they do.
+var hasFastTrig = sync.OnceValue(func() bool {
+	if !cpu.X86.HasAVX2 {
+		return false
+	}
+	var x, sin, cos, angle [1024]float64
+	for i := range x {
+		x[i] = float64(i)/151 - 3.3
+	}
+	sincosAll(x[:], sin[:], cos[:])
+	atan2All(sin[:], cos[:], angle[:])
+	for i := range x {
+		s, c := math.Sincos(x[i])
+		if sin[i] != s || cos[i] != c || s != math.Sin(x[i]) || angle[i] != math.Atan2(s, c) {
+			return false
+		}
+		if s *= smallSine; math.Asin(s) != math.Atan2(s, math.Sqrt(1-s*s)) {
+			return false
+		}
+	}
+	return true
+})
+
+// trigNumbers are the constants of the assembly, those of the Cephes library (S. Moshier, 1989), in the order in which it
+// names them.
+var trigNumbers = fourTimes(
+	math.Copysign(0, -1), 1, 0.5, math.Inf(1),
+	1<<29, 4/math.Pi, 7.85398125648498535156e-1, 3.77489470793079817668e-8, 2.69515142907905952645e-15,
+	// sine
+	1.58962301576546568060e-10, -2.50507477628578072866e-8, 2.75573136213857245213e-6,
+	-1.98412698295895385996e-4, 8.33333333332211858878e-3, -1.66666666666666307295e-1,
+	// cosine
+	-1.13585365213876817300e-11, 2.08757008419747316778e-9, -2.75573141792967388112e-7,
+	2.48015872888517045348e-5, -1.38888888888730564116e-3, 4.16666666666665929218e-2,
+	// arc tangent: numerator, denominator, ranges
+	-8.750608600031904122785e-01, -1.615753718733365076637e+01, -7.500855792314704667340e+01,
+	-1.228866684490136173410e+02, -6.485021904942025371773e+01,
+	2.485846490142306297962e+01, 1.650270098316988542046e+02, 4.328810604912902668951e+02,
+	4.853903996359136964868e+02, 1.945506571482613964425e+02,
+	0.66, 2.41421356237309504880, math.Pi/2, 6.123233995736765886130e-17, math.Pi, -1,
+)
+
+func fourTimes(numbers ...float64) (list [][quad]float64) {
+	for _, x := range numbers {
+		list = append(list, [quad]float64{x, x, x, x})
+	}
+	return list
+}
