@@ -11,16 +11,8 @@ import (
 
 // Schedule implements sim.Engine.
 func (r *region) Schedule(d sim.Duration, event uint16, p sim.Priority, b sim.Body) sim.Ref {
-	if d <= 0 {
-		r.checkDelay(d, event, r.self)
-	}
-	e := r.self
-	e.seq++
-	t := r.msg.Time.Add(d)
-	key := sim.MakeKey(p, e.id)
-	seq := e.seq<<16 | uint64(event)
-	r.enqueue(t, key, seq, makePlace(r.id, r.slot, e.gen), b)
-	return sim.Ref{At: t, Key: key, Seq: seq}
+	r.Send(r.self.id, d, event, p, b)
+	return sim.Ref{At: r.now.Add(d), Key: sim.MakeKey(p, r.self.id), Seq: r.self.seq<<16 | uint64(event)}
 }
 
 // enqueue queues an event of the region; an event at no time is dropped.
@@ -91,10 +83,38 @@ func (r *region) Again(d sim.Duration) sim.Ref {
 	return r.Schedule(d, r.msg.Event(), r.msg.Priority(), b)
 }
 
-// Send implements sim.Engine.
+// Send implements sim.Engine. It is send, with a short cut for the usual event: one whose receiver's place is at hand, and
+// whose day has a chunk with room.
 func (r *region) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
+	at := place(to) - 1
 	if to == r.self.id {
-		r.Schedule(d, event, p, b)
+		at = place(r.msg.Dst).in(0)
+	} else if uint64(at) >= r.byID || d < r.world.lookahead {
+		r.send(to, d, event, p, b)
+		return
+	}
+	q, t := r.queue, r.now+sim.Time(d)
+	day := q.days.of(t)
+	bucket := &q.ring[day&(ringDays-1)]
+	if t <= r.now || t == sim.Never || day <= q.day || day >= q.limit || bucket.n&(chunkEvents-1) == 0 {
+		r.send(to, d, event, p, b)
+		return
+	}
+	m := bucket.add(t)
+	m.Time, m.Dst, m.Body = t, uint64(at|q.era), b
+	q.n++
+	e := r.self
+	e.seq++
+	m.Key, m.Seq = sim.MakeKey(p, e.id), e.seq<<16|uint64(event)
+}
+
+// send checks an event and puts it on its way.
+func (r *region) send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
+	if to == r.self.id {
+		if d <= 0 {
+			r.checkDelay(d, event, r.self)
+		}
+		r.enqueue(r.now.Add(d), sim.MakeKey(p, to), r.nextSeq()<<16|uint64(event), place(r.msg.Dst), b)
 		return
 	}
 	w := r.world

@@ -279,7 +279,7 @@ func (c *crew) choose(id int) (int, sim.Time) {
 		if next >= bound {
 			continue
 		}
-		rank := c.rank(r, k%c.workers == id, bound, r.queue.endOf(next))
+		rank := c.rank(r, k%c.workers == id, bound, r.queue.worthwhile(next))
 		if rank > bestRank || rank == bestRank && rank > 0 && next < bestNext {
 			best, bestBound, bestRank, bestNext = i, bound, rank, next
 		}

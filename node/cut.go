@@ -165,7 +165,7 @@ func (r *region) forward(m *sim.Message, d *destination, cancelled bool) {
 	}
 	to.queue.push(&n)
 	if cancelled {
-		to.queue.cancelled[eventID{m.Key, m.Seq}] = m.Time
+		to.queue.strike(eventID{m.Key, m.Seq}, m.Time)
 	}
 }
 

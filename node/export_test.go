@@ -9,7 +9,9 @@ import (
 )
 
 // FoldEvent is for the reference in the tests, which shares the digest and nothing else.
-var FoldEvent = foldEvent
+func FoldEvent(h uint64, m *sim.Message, b *sim.Body) uint64 {
+	return chain(h, mixHead(m, b)^mixRest(b))
+}
 
 // Inside shows the tests who holds what, at a cut or after a run.
 type Inside struct{ w *world }

@@ -267,7 +267,7 @@ func (r *region) readEvents(d *reader, at place) {
 		}
 		r.queue.push(&m)
 		if cancelled {
-			r.queue.cancelled[eventID{m.Key, m.Seq}] = m.Time
+			r.queue.strike(eventID{m.Key, m.Seq}, m.Time)
 		}
 	}
 }

@@ -41,7 +41,7 @@ type bucket struct {
 	n    int32
 	// frozen is how many of the chunks, from the first on, somebody reads if the queue is frozen.
 	frozen int32
-	// min is the least time in the bucket.
+	// min is the least time in the bucket; in the ring only if it has events.
 	min    sim.Time
 	chunks []*chunk
 }
@@ -70,7 +70,7 @@ type queue struct {
 	day int64
 	// limit is the first day that the ring does not hold.
 	limit int64
-	ring  []bucket
+	ring  *[ringDays]bucket
 	// filled has a bit for each bucket of the ring that holds events.
 	filled []uint64
 	far    bucket
@@ -88,8 +88,7 @@ type queue struct {
 	open     bucket
 	refs     []ref
 	next     int
-	scratch  []ref
-	counts   []uint32
+	counts   *[sortGroups]uint32
 	late     []ref
 	lateMsgs []sim.Message
 	lateFree []uint32
@@ -103,6 +102,8 @@ type queue struct {
 	warm func(refs []ref)
 	// warmed is the place in refs up to which warm has been called.
 	warmed int
+	// clear is up to where in refs no event is late, cancelled or yet to be warmed.
+	clear int
 	// dropped is called for a cancelled event when its turn comes.
 	dropped func(m *sim.Message)
 
@@ -123,14 +124,11 @@ type eventID struct{ key, seq uint64 }
 func newQueue(widest sim.Duration) *queue {
 	q := &queue{
 		widest:    min(max(widest, 1), widestDay),
-		ring:      make([]bucket, ringDays),
+		ring:      new([ringDays]bucket),
 		filled:    make([]uint64, ringDays/64),
 		cancelled: make(map[eventID]sim.Time),
-		counts:    make([]uint32, 4096),
+		counts:    new([sortGroups]uint32),
 		far:       bucket{min: sim.Never},
-	}
-	for i := range q.ring {
-		q.ring[i].min = sim.Never
 	}
 	width := q.widest
 	for width > firstDay {
@@ -176,12 +174,18 @@ func (q *queue) slot(t sim.Time) *sim.Message {
 		b = &q.ring[i]
 		if b.n == 0 {
 			q.filled[i>>6] |= 1 << (i & 63)
+			b.min = t
 		}
 	}
-	k := b.n & (chunkEvents - 1)
-	if k == 0 {
+	if b.n&(chunkEvents-1) == 0 {
 		q.extend(b)
 	}
+	return b.add(t)
+}
+
+// add returns the place for an event at time t in the last chunk, which has room.
+func (b *bucket) add(t sim.Time) *sim.Message {
+	k := b.n
 	b.n++
 	if t < b.min {
 		b.min = t
@@ -267,6 +271,10 @@ func (q *queue) endOf(t sim.Time) sim.Time {
 	return end
 }
 
+// worthwhile returns how far it is worth running from time t: to the end of its day, but for a day that is wider than any
+// grant will be.
+func (q *queue) worthwhile(t sim.Time) sim.Time { return min(q.endOf(t), t.Add(q.widest)) }
+
 // nextDay returns the first day after the open one with events in the ring, or -1.
 func (q *queue) nextDay() int64 {
 	start := q.day + 1
@@ -289,13 +297,6 @@ func (q *queue) nextDay() int64 {
 // pop returns the first event if it lies below bound, or nil. The message is valid until the next
 // call of pop.
 func (q *queue) pop(bound sim.Time) *sim.Message {
-	if q.next < len(q.refs) && len(q.late) == 0 && len(q.cancelled) == 0 {
-		r := q.refs[q.next]
-		if r.t >= bound {
-			return nil
-		}
-		return q.takeNext(r)
-	}
 	for {
 		m := q.popAny(bound)
 		if m == nil || len(q.cancelled) == 0 || !q.takeCancelled(m) {
@@ -312,15 +313,12 @@ func (q *queue) upcoming() *sim.Message {
 	return q.open.at(q.refs[q.next].i)
 }
 
-// takeNext takes the next event of the open bucket.
-func (q *queue) takeNext(r ref) *sim.Message {
-	if q.next == q.warmed {
-		q.warmAhead()
-	}
+// takeNext takes the next event of the open bucket. Below clear it is what pop would return.
+func (q *queue) takeNext() *sim.Message {
+	i := q.refs[q.next].i
 	q.next++
 	q.n--
-	q.ran++
-	return q.open.at(r.i)
+	return q.open.at(i)
 }
 
 func (q *queue) takeCancelled(m *sim.Message) bool {
@@ -346,7 +344,13 @@ func (q *queue) popAny(bound sim.Time) *sim.Message {
 			if r.t >= bound {
 				return nil
 			}
-			return q.takeNext(r)
+			if q.next == q.warmed {
+				q.warmAhead()
+			}
+			if len(q.late)+len(q.cancelled) == 0 {
+				q.clear = q.warmed
+			}
+			return q.takeNext()
 		}
 		if len(q.late) > 0 {
 			return q.popLate(bound)
@@ -370,9 +374,11 @@ func (q *queue) warmAhead() {
 func (q *queue) openNext() bool {
 	q.close()
 	if q.limit-q.day < ringDays/2 {
+		if !q.widen() && !q.adjust() {
+			q.spread()
+		}
+	} else if q.ranLate > 8*q.n+ringDays {
 		q.adjust()
-		q.widen()
-		q.spread()
 	}
 	d := q.nextDay()
 	if d < 0 {
@@ -403,7 +409,11 @@ func (q *queue) openNext() bool {
 // close gives back the open bucket, all of whose events have run.
 func (q *queue) close() {
 	q.drain(&q.open)
-	q.refs, q.next = q.refs[:0], 0
+	q.ran += q.next
+	if cap(q.refs) > 16*bucketTarget && len(q.refs) < cap(q.refs)/16 {
+		q.refs = nil // it is from a time at which all entities had an event, as their start
+	}
+	q.refs, q.next, q.clear = q.refs[:0], 0, 0
 }
 
 // spread moves the window of the ring on to the open day and takes in what is no longer far.
@@ -450,9 +460,12 @@ func (q *queue) cancel(id eventID, at, now sim.Time) bool {
 	if at == now && !q.pendingNow(id, at) {
 		return false
 	}
-	q.cancelled[id] = at
+	q.strike(id, at)
 	return true
 }
+
+// strike notes that a pending event was taken back.
+func (q *queue) strike(id eventID, at sim.Time) { q.cancelled[id], q.clear = at, 0 }
 
 // pendingNow looks for an event at the present time, which is the only one at which an event that has
 // run cannot be told from one to come by its time.
@@ -526,6 +539,6 @@ func (q *queue) bytes() int {
 		chunks += len(q.ring[i].chunks)
 		lists += cap(q.ring[i].chunks)
 	}
-	return chunks*chunkEvents*64 + lists*8 + (cap(q.refs)+cap(q.scratch)+cap(q.late))*16 +
+	return chunks*chunkEvents*64 + lists*8 + (cap(q.refs)+cap(q.late))*16 +
 		cap(q.lateMsgs)*64 + cap(q.lateFree)*4 + len(q.ring)*40 + cap(q.counts)*4
 }

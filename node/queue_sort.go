@@ -3,9 +3,14 @@ package node
 import (
 	"math/bits"
 	"slices"
+
+	"github.com/simnode/simnode/sim"
 )
 
 // How a bucket is sorted when it is opened.
+
+// sortGroups is into how many groups the counting pass sorts at most.
+const sortGroups = 1 << 12
 
 // sort fills refs with the events of the open bucket in order: one counting pass on the upper bits of
 // the time within the day, then insertion within what shares them.
@@ -13,40 +18,64 @@ func (q *queue) sort() {
 	n := int(q.open.n)
 	q.refs = slices.Grow(q.refs[:0], n)[:n]
 	if n <= smallSort {
-		q.fill(q.refs)
+		for i := range q.refs {
+			q.refs[i] = ref{q.open.tail[i].Time, uint32(i)}
+		}
 		q.insertion(q.refs)
 		return
 	}
-	q.scratch = slices.Grow(q.scratch[:0], n)[:n]
-	q.fill(q.scratch)
-	k := min(uint(bits.Len(uint(n))), 12, q.days.shift)
-	down := q.days.shift - k
-	base := q.days.start(q.day)
+	k := min(uint(bits.Len(uint(min(n, sortGroups-1)))), q.days.shift)
+	g := grouping{q.counts, q.days.start(q.day), q.days.shift - k}
 	counts := q.counts[:1<<k]
 	clear(counts)
-	for _, r := range q.scratch {
-		counts[uint64(r.t-base)>>down]++
+	for c, ch := range q.open.chunks {
+		g.count(ch[:min(chunkEvents, n-c*chunkEvents)])
 	}
-	sum, most := uint32(0), uint32(0)
+	sum, all := uint32(0), uint32(0)
 	for i, c := range counts {
 		counts[i] = sum
 		sum += c
-		most = max(most, c)
+		all |= c
 	}
-	for _, r := range q.scratch {
-		d := uint64(r.t-base) >> down
-		q.refs[counts[d]] = r
-		counts[d]++
+	for c, ch := range q.open.chunks {
+		g.place(ch[:min(chunkEvents, n-c*chunkEvents)], uint32(c*chunkEvents), q.refs)
 	}
-	if most <= smallSort {
+	if all <= smallSort {
 		q.insertion(q.refs)
 		return
 	}
-	q.sortGroups(counts)
+	q.sortEach(counts)
 }
 
-// sortGroups sorts each group of refs that shares a digit; ends holds where each ends.
-func (q *queue) sortGroups(ends []uint32) {
+// grouping is the counting pass. Its loops stand apart so that all they need stays in registers.
+type grouping struct {
+	counts *[sortGroups]uint32
+	base   sim.Time
+	shift  uint
+}
+
+//go:noinline
+func (g grouping) count(events []sim.Message) {
+	counts := g.counts[:]
+	for i := range events {
+		counts[uint64(events[i].Time-g.base)>>(g.shift&63)%sortGroups]++
+	}
+}
+
+//go:noinline
+func (g grouping) place(events []sim.Message, first uint32, refs []ref) {
+	counts := g.counts[:]
+	for i := range events {
+		t := events[i].Time
+		group := uint64(t-g.base) >> (g.shift & 63) % sortGroups
+		at := counts[group]
+		counts[group] = at + 1
+		refs[at] = ref{t, first + uint32(i)}
+	}
+}
+
+// sortEach sorts each group of refs that shares a digit; ends holds where each ends.
+func (q *queue) sortEach(ends []uint32) {
 	start := uint32(0)
 	for _, end := range ends {
 		group := q.refs[start:end]
@@ -64,19 +93,11 @@ func (q *queue) sortGroups(ends []uint32) {
 	}
 }
 
-// fill writes the refs of the open bucket in the order of their places.
-func (q *queue) fill(refs []ref) {
-	for c, ch := range q.open.chunks {
-		base := c * chunkEvents
-		n := min(chunkEvents, len(refs)-base)
-		for i := range ch[:n] {
-			refs[base+i] = ref{ch[i].Time, uint32(base + i)}
-		}
-	}
-}
-
 func (q *queue) insertion(refs []ref) {
 	for i := 1; i < len(refs); i++ {
+		if refs[i-1].t < refs[i].t {
+			continue
+		}
 		r := refs[i]
 		j := i
 		for j > 0 && (r.t < refs[j-1].t || r.t == refs[j-1].t && q.open.at(r.i).Before(q.open.at(refs[j-1].i))) {

@@ -61,10 +61,10 @@ func (q *queue) narrow(b *bucket) bool {
 	return true
 }
 
-// adjust fits the width of a day to the number of events that the opened days held.
-func (q *queue) adjust() {
+// adjust fits the width of a day to the number of events that the opened days held; false if it stays.
+func (q *queue) adjust() bool {
 	if q.opened < 16 {
-		return
+		return false
 	}
 	per := q.ran / q.opened
 	width := q.width()
@@ -78,9 +78,11 @@ func (q *queue) adjust() {
 	}
 	width = max(width, 1)
 	q.opened, q.ran, q.ranLate, q.moved, q.spreads = 0, 0, 0, 0, 0
-	if width != q.width() {
-		q.reshape(width)
+	if width == q.width() {
+		return false
 	}
+	q.reshape(width)
+	return true
 }
 
 // wider is about twice the width of a day, but at most so much: what widest is when it is halved again and again.
@@ -95,11 +97,16 @@ func (q *queue) wider(most sim.Duration) sim.Duration {
 // widen makes days longer than the lookahead asks for where the ring is so short against the distances
 // between events that the far ones are looked at again and again; false if it is not.
 func (q *queue) widen() bool {
-	if q.spreads < 4 || q.moved <= 8*q.ran || q.width() == widestDay {
+	if q.spreads < 4 && q.opened < 16 || q.width() == widestDay {
+		return false
+	}
+	// How often far events are moved for each that runs. Late ones are dearer than a few moves.
+	moves := max(q.moved, int(q.far.n)) / (q.ran + 16*q.ranLate + 1)
+	if moves == 0 || q.ran > bucketTarget*q.opened {
 		return false
 	}
 	q.opened, q.ran, q.ranLate, q.moved, q.spreads = 0, 0, 0, 0, 0
-	q.reshape(min(2*q.width(), widestDay))
+	q.reshape(min(q.width()<<min(bits.Len(uint(moves)), 3), widestDay))
 	return true
 }
 

@@ -18,6 +18,8 @@ type region struct {
 	ents  table
 	kinds []regionKind
 	ctx   *sim.Context
+	// byID is up to which id entities can be sent to without a check, in the slot that the id tells.
+	byID uint64
 
 	// The event being handled: its message, slot, entity.
 	msg  *sim.Message
@@ -25,8 +27,8 @@ type region struct {
 	self *entity
 	// observed counts the observations of the event being handled.
 	observed uint32
-	// crowded says that so much has been observed that the region should report.
-	crowded bool
+	// pause is the count of events at which the region should report.
+	pause uint64
 
 	// out holds what is sent to each other region since the last report; see outTo.
 	out []*outbox
@@ -38,8 +40,11 @@ type region struct {
 	// view is what the region sees of published entities, and what its own published; nil without a space.
 	view *view
 
-	blobs blobs
-	obs   *obsBatch
+	// watchful says that every event is watched: it is traced, or may have a large payload, for which digested stands.
+	watchful bool
+	digested sim.Body
+	blobs    blobs
+	obs      *obsBatch
 
 	// events handled, dropped (for entities that are gone), and the wall time spent, for the report.
 	events, dropped uint64
@@ -79,6 +84,17 @@ type regionKind struct {
 	handlers []sim.Handler
 	start    sim.Handler
 	store    *sim.Store
+}
+
+// handler returns what handles a type of event, or nil.
+func (k *regionKind) handler(event uint16) sim.Handler {
+	switch {
+	case int(event) < len(k.handlers):
+		return k.handlers[event]
+	case event == sim.StartEvent:
+		return k.start
+	}
+	return nil
 }
 
 // outbox collects what goes to one other region: events, with their large payloads, and publications.
@@ -137,6 +153,10 @@ func (r *region) takeIn(in []*outbox) {
 func newRegion(w *world, id int) *region {
 	r := &region{id: id, world: w, queue: newQueue(w.widest()), out: make([]*outbox, w.regions)}
 	r.ctx = sim.NewContext(r)
+	if w.regions == 1 && !w.localSends {
+		r.byID = uint64(w.dense)
+	}
+	r.watchful = w.trace || w.large
 	r.queue.warm = r.warm
 	r.queue.dropped = func(m *sim.Message) { r.freeBlob(m) }
 	for _, k := range w.prog.Kinds {
@@ -152,18 +172,12 @@ func newRegion(w *world, id int) *region {
 // eight times the budget.
 func (r *region) run(bound sim.Time, budget uint64) {
 	first := r.events
-	last := first + 8*budget
-	r.crowded = false
+	r.pause = first + 8*budget
 	defer r.explain()
-	for r.events-first < budget {
+	for r.events-first < budget && r.events < r.pause {
 		end := min(bound, r.queue.dayEnd())
-		for m := r.queue.pop(end); m != nil; m = r.queue.pop(end) {
-			r.handle(m)
-			if r.crowded || r.events >= last {
-				break
-			}
-		}
-		if r.crowded || end == bound || r.queue.peek() >= bound {
+		r.handle(end)
+		if end == bound || r.queue.peek() >= bound {
 			break
 		}
 	}
@@ -205,55 +219,74 @@ func (r *region) warm(refs []ref) {
 	r.warmed = sum
 }
 
-// handle lets the receiver of m handle it.
-func (r *region) handle(m *sim.Message) {
-	to := place(m.Dst)
-	slot := to.slot()
-	if slot >= r.ents.used {
-		r.drop(m)
-		return
-	}
-	e := r.ents.at(slot)
-	if e.gen != to.gen() {
-		r.drop(m)
-		return
-	}
-	if e.last < r.flipped {
-		r.touch(slot)
-	}
-	r.msg, r.slot, r.self, r.observed = m, slot, e, 0
-	if m.Time != e.last {
-		if m.Time < e.last {
-			panic(pastEvent(e, m))
+// handle lets the receivers of the events below end handle them, up to the next pause. The usual event passes through
+// without any call but that of its handler.
+func (r *region) handle(end sim.Time) {
+	for r.events < r.pause {
+		var m *sim.Message
+		if q := r.queue; q.next < q.clear && q.refs[q.next].t < end {
+			m = q.takeNext()
+		} else if m = q.pop(end); m == nil {
+			return
 		}
-		e.last, e.zero = m.Time, 0
+		slot := place(m.Dst).slot()
+		if slot >= r.ents.used {
+			r.drop(m)
+			continue
+		}
+		e := r.ents.at(slot)
+		if e.gen != place(m.Dst).gen() {
+			r.drop(m)
+			continue
+		}
+		r.slot, r.observed, r.now = slot, 0, m.Time
+		r.msg, r.self = m, e
+		body := &m.Body
+		if e.last < r.flipped || m.Time >= r.load.next || r.watchful {
+			body = r.watch()
+			m, e = r.msg, r.self
+		}
+		if m.Time != e.last {
+			if m.Time < e.last {
+				panic(pastEvent(e, m))
+			}
+			e.last, e.zero = m.Time, 0
+		}
+		r.events++
+		e.digest = chain(e.digest, mixHead(m, body)^mixRest(body))
+		r.ctx.Begin(m.Time, e.id, &e.rng, m)
+		k := &r.kinds[e.kind]
+		handler := k.handler(m.Event())
+		if handler == nil {
+			panic(&sim.Breach{Reason: "kind " + r.world.prog.Kinds[e.kind].Name + " has no handler for this event"})
+		}
+		handler(r.ctx, k.store.At(e.state), m)
+		if r.self.flags&flagRemoving != 0 {
+			r.remove(r.slot, r.self)
+		}
+		if r.blobs.used > 0 {
+			r.freeBlob(r.msg)
+		}
 	}
-	r.now = m.Time
+}
+
+// watch does for the event about to be handled what only some need, and returns its payload as the digest takes it.
+func (r *region) watch() *sim.Body {
+	m := r.msg
+	if r.self.last < r.flipped {
+		r.touch(r.slot)
+	}
 	if m.Time >= r.load.next {
 		r.load.open(m.Time, r.events)
 	}
-	r.events++
-	r.fold(e, m)
-	r.ctx.Begin(m.Time, e.id, &e.rng, m)
-	k := &r.kinds[e.kind]
-	event := m.Event()
 	if r.world.trace {
 		r.observe(sim.TraceSeries, sim.OpAdd, 0, nil)
 	}
-	switch {
-	case int(event) < len(k.handlers) && k.handlers[event] != nil:
-		k.handlers[event](r.ctx, k.store.At(e.state), m)
-	case event == sim.StartEvent && k.start != nil:
-		k.start(r.ctx, k.store.At(e.state), m)
-	default:
-		panic(&sim.Breach{Reason: "kind " + r.world.prog.Kinds[e.kind].Name + " has no handler for this event"})
+	if r.blobs.used > 0 && r.isLarge(m) {
+		r.digested.A = r.digestBlob(m)
+		return &r.digested
 	}
-	if e.flags&flagRemoving != 0 {
-		r.remove(slot, e)
-	}
-	if r.blobs.used > 0 {
-		r.freeBlob(m)
-	}
+	return &m.Body
 }
 
 // drop counts an event whose receiver is gone.
@@ -262,24 +295,20 @@ func (r *region) drop(m *sim.Message) {
 	r.freeBlob(m)
 }
 
-// fold adds a handled event to the entity's running digest: key, type and payload, in the order in
-// which the entity handled its events.
-func (r *region) fold(e *entity, m *sim.Message) {
-	b := m.Body
-	if r.blobs.used > 0 && r.isLarge(m) {
-		b = sim.Body{A: r.digestBlob(m)}
-	}
-	e.digest = foldEvent(e.digest, m, &b)
+// mixHead, mixRest and chain add a handled event to an entity's running digest: key, type and payload by independent 64x64 to
+// 128 bit products (as in wyhash), then one that chains. Each is small enough to be inlined.
+func mixHead(m *sim.Message, b *sim.Body) uint64 {
+	return mum(uint64(m.Time)^0xa0761d6478bd642f, m.Key^0xe7037ed1a0b428db) ^ mum(m.Seq^0x8ebc6af09c88c6e3, b.A^0x589965cc75374cc3)
 }
 
-// foldEvent mixes an event into a digest: independent 64x64 to 128 bit products (as in wyhash), then
-// one that chains.
-func foldEvent(h uint64, m *sim.Message, b *sim.Body) uint64 {
-	x := mum(uint64(m.Time)^0xa0761d6478bd642f, m.Key^0xe7037ed1a0b428db) ^
-		mum(m.Seq^0x8ebc6af09c88c6e3, b.A^0x589965cc75374cc3)
-	if b.B|b.C|b.D != 0 {
-		x ^= mum(b.B^0x1d8e4e27c47d124f, b.C^0xeb44accab455d165) ^ b.D*0x9fb21c651e98df25
+func mixRest(b *sim.Body) uint64 {
+	if b.B|b.C|b.D == 0 {
+		return 0
 	}
+	return mum(b.B^0x1d8e4e27c47d124f, b.C^0xeb44accab455d165) ^ b.D*0x9fb21c651e98df25
+}
+
+func chain(h, x uint64) uint64 {
 	return mum(h^x^0x9e3779b97f4a7c15, x^0xd6e8feb86659fd93) + bits.RotateLeft64(h, 23)
 }
 

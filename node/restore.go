@@ -409,7 +409,7 @@ func (w *world) takeEvent(d *reader, m *sim.Message, blob []byte, cancelled bool
 	}
 	r.queue.push(m)
 	if cancelled {
-		r.queue.cancelled[eventID{m.Key, m.Seq}] = m.Time
+		r.queue.strike(eventID{m.Key, m.Seq}, m.Time)
 	}
 }
 

@@ -41,7 +41,11 @@ func (c *Context) Rand() *Rand { return c.rng }
 
 // Schedule lets the entity itself handle e again after d >= 0.
 func (e Event[P]) Schedule(c *Context, d Duration, payload P) Ref {
-	return c.eng.Schedule(d, e.id, e.prio, e.body(c, &payload))
+	var b Body
+	if unsafe.Sizeof(payload) > 0 {
+		b = e.body(c, &payload)
+	}
+	return c.eng.Schedule(d, e.id, e.prio, b)
 }
 
 // ScheduleAt is Schedule at time t >= now.
@@ -52,11 +56,15 @@ func (e Event[P]) ScheduleAt(c *Context, t Time, payload P) Ref {
 // Send lets the entity to handle e after d, which must be at least the lookahead (unless to is the
 // entity itself). An event to an entity that is gone is dropped and counted.
 func (e Event[P]) Send(c *Context, to EntityID, d Duration, payload P) {
-	c.eng.Send(to, d, e.id, e.prio, e.body(c, &payload))
+	var b Body
+	if unsafe.Sizeof(payload) > 0 {
+		b = e.body(c, &payload)
+	}
+	c.eng.Send(to, d, e.id, e.prio, b)
 }
 
 func (e Event[P]) body(c *Context, payload *P) (b Body) {
-	if e.size <= InlinePayload {
+	if unsafe.Sizeof(*payload) <= InlinePayload {
 		e.put(unsafe.Pointer(&b), payload)
 		return b
 	}
@@ -64,7 +72,7 @@ func (e Event[P]) body(c *Context, payload *P) (b Body) {
 }
 
 func (e Event[P]) largeBody(c *Context, payload *P) (b Body) {
-	e.put(unsafe.Pointer(unsafe.SliceData(c.eng.NewPayload(&b, int(e.size)))), payload)
+	e.put(unsafe.Pointer(unsafe.SliceData(c.eng.NewPayload(&b, int(unsafe.Sizeof(*payload))))), payload)
 	return b
 }
 
@@ -138,8 +146,8 @@ func (c *Context) Stop() { c.eng.Stop() }
 // Public declares the attributes that entities publish beside their motion: plain data of at most 32
 // bytes.
 type Public[A any] struct {
-	// runs are the stretches of memory that hold data, where A has padding between them.
-	runs []run
+	// padded tells the stretches of memory that hold data, where A has padding between them.
+	padded *codec
 }
 
 // DefinePublic declares published attributes of type A.
@@ -150,7 +158,7 @@ func DefinePublic[A any](b *Builder) Public[A] {
 	b.mustBePlain("published attributes", *new(A))
 	c, err := newCodec(reflect.TypeFor[A]())
 	if err == nil && c.fixed != int(unsafe.Sizeof(*new(A))) {
-		return Public[A]{c.fields}
+		return Public[A]{c}
 	}
 	return Public[A]{}
 }
@@ -158,7 +166,7 @@ func DefinePublic[A any](b *Builder) Public[A] {
 // Publish is Context.Publish with attributes.
 func (p Public[A]) Publish(c *Context, m Motion, a A) {
 	var b Body
-	putPlain(unsafe.Pointer(&b), &a, p.runs)
+	putPlain(unsafe.Pointer(&b), &a, p.padded)
 	c.eng.Publish(m, b)
 }
 

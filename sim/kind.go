@@ -71,9 +71,8 @@ type None struct{}
 type Event[P any] struct {
 	id   uint16
 	prio Priority
-	size uint32
-	// runs are the stretches of memory that hold data, where P has padding between them.
-	runs []run
+	// padded tells the stretches of memory that hold data, where P has padding between them.
+	padded *codec
 }
 
 // DefineKind declares a kind of entities.
@@ -114,9 +113,9 @@ func DefineEvent[P any](b *Builder, name string, prio Priority) Event[P] {
 	}
 	size := unsafe.Sizeof(*new(P))
 	p.Events = append(p.Events, &EventInfo{Name: name, Priority: prio, Size: int(size), codec: codec})
-	e := Event[P]{id: uint16(len(p.Events) - 1), prio: prio, size: uint32(size)}
+	e := Event[P]{id: uint16(len(p.Events) - 1), prio: prio}
 	if codec.fixed != int(size) {
-		e.runs = codec.fields
+		e.padded = codec
 	}
 	return e
 }
@@ -132,7 +131,7 @@ func Handle[S, P any](k Kind[S], e Event[P], h func(c *Context, s *S, p P)) {
 		k.b.fail("kind %s handles event %s twice", info.Name, k.b.prog.Events[e.id].Name)
 	}
 	info.Handlers[e.id] = func(c *Context, state unsafe.Pointer, m *Message) {
-		if e.size <= InlinePayload {
+		if unsafe.Sizeof(*new(P)) <= InlinePayload {
 			h(c, (*S)(state), *(*P)(unsafe.Pointer(&m.Body)))
 			return
 		}
@@ -191,7 +190,7 @@ func (e Event[P]) Init(b *Builder, id EntityID, at Time, payload P) {
 			p.Events[e.id].Name, id, at)
 		return
 	}
-	if e.size > InlinePayload {
+	if unsafe.Sizeof(payload) > InlinePayload {
 		b.fail("initial event %s: payloads of initial events are at most %d bytes", p.Events[e.id].Name, InlinePayload)
 		return
 	}
@@ -201,16 +200,16 @@ func (e Event[P]) Init(b *Builder, id EntityID, at Time, payload P) {
 }
 
 // put copies a payload to zeroed memory.
-func (e Event[P]) put(dst unsafe.Pointer, payload *P) { putPlain(dst, payload, e.runs) }
+func (e Event[P]) put(dst unsafe.Pointer, payload *P) { putPlain(dst, payload, e.padded) }
 
 // putPlain copies a plain value to zeroed memory without its padding: what padding holds is chance, and
-// payloads are part of the digest. runs is nil where there is none.
-func putPlain[T any](dst unsafe.Pointer, v *T, runs []run) {
-	if runs == nil {
+// payloads are part of the digest. padded is nil where there is none.
+func putPlain[T any](dst unsafe.Pointer, v *T, padded *codec) {
+	if padded == nil {
 		*(*T)(dst) = *v
 		return
 	}
-	for _, r := range runs {
+	for _, r := range padded.fields {
 		copy(unsafe.Slice((*byte)(unsafe.Add(dst, r.offset)), r.size),
 			unsafe.Slice((*byte)(unsafe.Add(unsafe.Pointer(v), r.offset)), r.size))
 	}

@@ -39,10 +39,10 @@ func (r *Rand) LoadState(data []byte) error { return r.pcg.UnmarshalBinary(data)
 func (r *Rand) Uint64() uint64 { return r.pcg.Uint64() }
 
 // Float64 returns a uniform number in [0, 1) with 53 bits.
-func (r *Rand) Float64() float64 { return float64(r.pcg.Uint64()>>11) * 0x1p-53 }
+func (r *Rand) Float64() float64 { return float64(int64(r.pcg.Uint64()>>11)) * 0x1p-53 }
 
 // open returns a uniform number in (0, 1).
-func (r *Rand) open() float64 { return (float64(r.pcg.Uint64()>>12) + 0.5) * 0x1p-52 }
+func (r *Rand) open() float64 { return (float64(int64(r.pcg.Uint64()>>12)) + 0.5) * 0x1p-52 }
 
 // IntN returns a uniform integer in [0, n); n must be positive. Without bias (D. Lemire, "Fast
 // random integer generation in an interval", 2019).
@@ -68,8 +68,15 @@ func (r *Rand) Uniform(a, b float64) float64 { return a + (b-a)*r.Float64() }
 // need ends the run unless the parameter of a distribution is as it must be. NaN never is.
 func need(ok bool, distribution, rule string, x float64) {
 	if !ok {
-		panic(breach("%s: %s, not %g", distribution, rule, x))
+		refuse(distribution, rule, x)
 	}
+}
+
+// refuse stands apart so that need is inlined.
+//
+//go:noinline
+func refuse(distribution, rule string, x float64) {
+	panic(breach("%s: %s, not %g", distribution, rule, x))
 }
 
 // Exp returns an exponential number with the given mean of 0 or more, by inversion.
