@@ -81,11 +81,6 @@ func (n *realNode) halt(t testing.TB) {
 func realCluster(t testing.TB, count int, change func(i int, c *Config, n *realNode)) []*realNode {
 	t.Helper()
 	var nodes []*realNode
-	t.Cleanup(func() {
-		for _, n := range nodes {
-			n.halt(t)
-		}
-	})
 	for i := range count {
 		n := &realNode{config: Config{
 			Name: fmt.Sprint("n", i), Cluster: "test", Bind: "127.0.0.1:0", Dir: t.TempDir(), Expected: min(count, 5), Version: 1, Timing: Loopback(),
@@ -98,6 +93,7 @@ func realCluster(t testing.TB, count int, change func(i int, c *Config, n *realN
 			change(i, &n.config, n)
 		}
 		nodes = append(nodes, n)
+		t.Cleanup(func() { n.halt(t) }) // after its folder is made, so that it ends before that is removed
 		n.start(t)
 	}
 	return nodes
