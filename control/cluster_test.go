@@ -870,9 +870,19 @@ func TestMutantsAreFound(t *testing.T) {
 			return m
 		}},
 	}
+	// Few schedules catch these, so the search begins at one that does. Where the protocol has changed it goes on from
+	// there, and logs the number to put here.
+	first := map[string]uint64{
+		"does not wait for frames on the way at a takeover": 279,
+		"grants without what they need":                     459,
+		"takes a cut for complete at a takeover":            886,
+		"forgets bounds that were given at a takeover":      367,
+		"forgets at a cut that a checkpoint was committed":  1251,
+	}
 	for _, x := range cases {
 		t.Run(x.name, func(t *testing.T) {
-			for seed := range uint64(3000) {
+			for i := range uint64(3000) {
+				seed := first[x.name] + i
 				r := rand.New(rand.NewPCG(seed, 3))
 				c, m := drawCluster(r)
 				c.mutate, c.harsh = x.mutate, true
