@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -17,12 +18,14 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// asProgram, set in the environment, makes the test binary a program with the test models.
+// asProgram, set in the environment, makes the test binary a program with the test models. Its value is the id of
+// the process that runs the tests.
 const asProgram = "SIMNODE_TEST_AS_PROGRAM"
 
 func TestMain(m *testing.M) {
 	probing()
-	if os.Getenv(asProgram) != "" {
+	if tests, err := strconv.Atoi(os.Getenv(asProgram)); err == nil {
+		go endWith(tests)
 		os.Args[0] = "simnode"
 		Main(testModels()...)
 	}

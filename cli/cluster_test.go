@@ -17,15 +17,17 @@ import (
 )
 
 // children are the ids of the processes that a process has started.
-func children(t *testing.T, pid int) (list []int) {
+func children(t *testing.T, pid int) []int {
 	t.Helper()
-	if _, err := os.Stat(fmt.Sprintf("/proc/%d/task/%d/children", pid, pid)); err != nil {
+	if _, err := os.Stat("/proc/thread-self/children"); err != nil {
 		t.Skipf("this system does not tell the children of a process: %v", err)
 	}
-	tasks, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid))
-	if err != nil {
-		t.Fatal(err)
-	}
+	return childrenIfTold(pid)
+}
+
+// childrenIfTold is children, and none on a system that does not tell them.
+func childrenIfTold(pid int) (list []int) {
+	tasks, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid)) // The pattern is well formed.
 	for _, task := range tasks {
 		data, err := os.ReadFile(task)
 		if err != nil {
@@ -42,7 +44,7 @@ func children(t *testing.T, pid int) (list []int) {
 }
 
 // waitGone waits until none of the processes is there any more.
-func waitGone(t *testing.T, ids []int) {
+func waitGone(t testing.TB, ids []int) {
 	t.Helper()
 	for range 3000 {
 		ids = slices.DeleteFunc(ids, func(id int) bool {
@@ -192,7 +194,6 @@ func TestRunNodesInterrupted(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = cmd.Process.Kill() })
 	waitRunning(t, dir)
 	ids := children(t, cmd.Process.Pid)
 	if err := cmd.Process.Signal(syscall.SIGINT); err != nil {
@@ -218,7 +219,6 @@ func TestRunNodesKilled(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = cmd.Process.Kill() })
 	waitRunning(t, dir)
 	ids := children(t, cmd.Process.Pid)
 	if err := cmd.Process.Kill(); err != nil {
@@ -265,7 +265,6 @@ func TestNodeServesCommands(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = cmd.Process.Kill() })
 	var at listening
 	if err := json.NewDecoder(stdout).Decode(&at); err != nil || at.Name != "first" {
 		t.Fatalf("%+v: %v: %s", at, err, errs)

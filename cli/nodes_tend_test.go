@@ -34,7 +34,6 @@ func startOnNodes(t *testing.T, dir string, args ...string) *onNodes {
 	if err := r.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = r.cmd.Process.Kill() })
 	return r
 }
 

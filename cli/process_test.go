@@ -20,7 +20,7 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// process starts this test binary as a program.
+// process makes a command of this test binary as a program. It ends with the test, and so do the nodes that it starts.
 func process(t testing.TB, dir string, env []string, args ...string) (*exec.Cmd, *bytes.Buffer, *bytes.Buffer) {
 	t.Helper()
 	self, err := os.Executable()
@@ -29,10 +29,34 @@ func process(t testing.TB, dir string, env []string, args ...string) (*exec.Cmd,
 	}
 	cmd := exec.Command(self, args...)
 	cmd.Dir = dir
-	cmd.Env = append(append(os.Environ(), asProgram+"=1"), env...)
+	cmd.Env = append(append(os.Environ(), fmt.Sprint(asProgram, "=", os.Getpid())), env...)
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
+	t.Cleanup(func() { killAll(t, cmd) })
 	return cmd, &out, &errs
+}
+
+// killAll kills a program that still runs, with its nodes, and waits until they are gone.
+func killAll(t testing.TB, cmd *exec.Cmd) {
+	t.Helper()
+	// It is stopped first, or it would start its nodes again.
+	if cmd.Process == nil || cmd.Process.Signal(syscall.SIGSTOP) != nil {
+		return
+	}
+	nodes := childrenIfTold(cmd.Process.Pid)
+	for _, id := range nodes {
+		_ = syscall.Kill(id, syscall.SIGKILL)
+	}
+	_ = cmd.Process.Kill()
+	waitGone(t, append(nodes, cmd.Process.Pid))
+}
+
+// endWith ends this process when another one is gone: tests that time out or are killed clean nothing up.
+func endWith(pid int) {
+	for syscall.Kill(pid, 0) == nil {
+		time.Sleep(time.Second)
+	}
+	os.Exit(Failed)
 }
 
 func exitCode(err error) int {
@@ -201,7 +225,6 @@ func TestSecondSignalEndsAtOnce(t *testing.T) {
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
-	_ = cmd.Process.Kill()
 	t.Fatal("the run goes on")
 }
 
@@ -234,13 +257,12 @@ func TestProgramExitCodes(t *testing.T) {
 	}
 }
 
-// start starts a program that ends with the test, and waits until path holds something.
+// start starts a program and waits until path holds something.
 func start(t *testing.T, cmd *exec.Cmd, path string) {
 	t.Helper()
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = cmd.Process.Kill() })
 	waitForData(t, path)
 }
 

@@ -425,7 +425,6 @@ func TestGraceAndSecondSignal(t *testing.T) {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		t.Cleanup(func() { _ = cmd.Process.Kill() })
 		waitForFile(t, filepath.Join(dir, "hangs"))
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		var text bytes.Buffer
