@@ -150,13 +150,9 @@ func TestRunsGoOnFromCopies(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": strings.Replace(endless, "formats", "level: raw, formats", 1)})
 	at := func(name string) string { return filepath.Join(dir, name) }
-	var data, archive string
-	for try := 1; data == ""; try++ {
-		data, archive = at(fmt.Sprint("d", try)), at(fmt.Sprint("a", try))
-		r := within(t, time.Duration(try)*300*time.Millisecond, "run", at("s.yaml"), "--data", data, "--out", at(fmt.Sprint("o", try)), "--archive", archive, "--checkpoint-every", "100ms", "--no-progress")
-		if r.code != Stopped || len(numbers(t, data)) == 0 {
-			data = ""
-		}
+	data, archive := at("d"), at("a")
+	if r := until(t, hasCheckpoint(data), "run", at("s.yaml"), "--data", data, "--out", at("o"), "--archive", archive, "--checkpoint-every", "100ms", "--no-progress"); r.code != Stopped {
+		t.Fatalf("exit %d: %s", r.code, r.stderr)
 	}
 	list := listed(t, data)
 	more := 500.0

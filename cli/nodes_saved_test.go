@@ -113,14 +113,15 @@ func TestFault36RunsGoOnOnOtherNumbersOfNodes(t *testing.T) {
 		},
 	}
 	scenarios, levels := savedScenarios(), []string{"statistical", "raw"}
+	longer := strings.NewReplacer("airspace\nend: 1 h", "airspace\nend: 18 h", "end: 40 s", "end: 1000 s", "end: 1 h", "end: 4 h", "generations: 60", "generations: 1200")
 	if !longTests() {
+		longer = strings.NewReplacer("end: 40 s", "end: 100 s", "generations: 60", "generations: 300")
 		scenarios = map[string]string{"phold": scenarios["phold"], "life": scenarios["life"]}
 		if testing.Short() {
 			delete(scenarios, "life")
 		}
 		levels = levels[:1]
 	}
-	longer := strings.NewReplacer("airspace\nend: 1 h", "airspace\nend: 18 h", "end: 40 s", "end: 1000 s", "end: 1 h", "end: 4 h", "generations: 60", "generations: 1200")
 	for model, text := range scenarios {
 		for _, level := range levels {
 			for way, legs := range ways {
@@ -139,17 +140,10 @@ func goOn(t *testing.T, text, level string, legs []leg) {
 	dir := savedFolder(t, text)
 	ref, _ := reference(t, dir, level)
 	legs = slices.Clone(legs)
-	legs[0].args = append(legs[0].args, "--record", level)
+	legs[0].args = append(legs[0].args, "--record", level, "--pace", slowly(t, dir))
 	interrupted := 0
 	for i, l := range legs {
 		code, said := l.run(t, dir)
-		for range 5 {
-			if i > 0 || code != Done {
-				break
-			}
-			// It ended before anybody noticed a checkpoint.
-			code, said = leg{append(l.args, "--fresh"), l.kill}.run(t, dir)
-		}
 		if code == Done {
 			break
 		}
@@ -163,7 +157,7 @@ func goOn(t *testing.T, text, level string, legs []leg) {
 			t.Errorf("after %d legs: verify: exit %d: %s%s", i+1, v.code, v.stdout, v.stderr)
 		}
 	}
-	if r := simnode(t.Context(), "resume", filepath.Join(dir, "d"), "--regions", "3", "--no-progress"); r.code != Done {
+	if r := simnode(t.Context(), "resume", filepath.Join(dir, "d"), "--regions", "3", "--pace", "none", "--no-progress"); r.code != Done {
 		t.Fatalf("exit %d: %s", r.code, r.stderr)
 	}
 	if interrupted == 0 {
@@ -184,12 +178,13 @@ func program(t *testing.T, args ...string) result {
 // leftByNodes is a folder with a run that nodes carried out until SIGTERM, with checkpoints that were not taken over yet.
 func leftByNodes(t *testing.T, more ...string) (dir string, ref ran) {
 	t.Helper()
-	dir = savedFolder(t, strings.Replace(savedScenarios()["phold"], "end: 40 s", "end: 300 s", 1))
+	dir = savedFolder(t, strings.Replace(savedScenarios()["phold"], "end: 40 s", "end: 60 s", 1))
 	ref, _ = reference(t, dir, "statistical")
-	l := leg{args: append([]string{"run", "s.yaml", "--data", "d", "--out", "o", "--nodes", "2"}, more...)}
+	l := leg{args: append([]string{"run", "s.yaml", "--data", "d", "--out", "o", "--nodes", "2", "--pace", slowly(t, dir)}, more...)}
 	if code, said := l.run(t, dir); code != Stopped {
 		t.Fatalf("exit %d: %s", code, said)
 	}
+	dropPace(t, filepath.Join(dir, "d"))
 	return dir, ref
 }
 
@@ -263,7 +258,7 @@ func TestTakeoverOfDamage(t *testing.T) {
 	}
 	equalRuns(t, "without what was damaged", ranIn(t, filepath.Join(dir, "o")), ref)
 	// The end is told again, and what is kept can be looked at.
-	if r := simnode(t.Context(), "resume", data); r.code != Done || !strings.Contains(r.stderr, "has ended at 5m") || !strings.Contains(r.stdout, ref.digest) {
+	if r := simnode(t.Context(), "resume", data); r.code != Done || !strings.Contains(r.stderr, "has ended at 1m") || !strings.Contains(r.stdout, ref.digest) {
 		t.Errorf("exit %d: %s%s", r.code, r.stdout, r.stderr)
 	}
 	if v := simnode(t.Context(), "checkpoint", "verify", data); v.code != Done {
@@ -297,7 +292,7 @@ func TestResumeOnNodesFromTheBeginning(t *testing.T) {
 func TestFault1ResumedNodeKilled(t *testing.T) {
 	t.Parallel()
 	dir, ref := leftByNodes(t)
-	r := startOnNodes(t, dir, "resume", "d", "--nodes", "3", "--checkpoint-every", "1h")
+	r := startOnNodes(t, dir, "resume", "d", "--nodes", "3", "--pace", "20", "--checkpoint-every", "1h")
 	for !running(t, r.cmd, dir) {
 		time.Sleep(10 * time.Millisecond)
 	}
@@ -314,8 +309,8 @@ func TestResumeOnNodesWithAnotherEnd(t *testing.T) {
 	t.Parallel()
 	dir, _ := leftByNodes(t)
 	for _, args := range [][]string{
-		{"run", filepath.Join(dir, "s.yaml"), "--end", "350 s", "--out", filepath.Join(dir, "ref")},
-		{"resume", filepath.Join(dir, "d"), "--end", "350 s", "--out", filepath.Join(dir, "elsewhere"), "--nodes", "3"},
+		{"run", filepath.Join(dir, "s.yaml"), "--end", "70 s", "--out", filepath.Join(dir, "ref")},
+		{"resume", filepath.Join(dir, "d"), "--end", "70 s", "--out", filepath.Join(dir, "elsewhere"), "--nodes", "3"},
 	} {
 		if r := program(t, append(args, "--no-progress")...); r.code != Done {
 			t.Fatalf("%q: exit %d: %s", args, r.code, r.stderr)
@@ -334,7 +329,7 @@ func TestArchiveOfARunOnNodes(t *testing.T) {
 		}
 	}
 	archive, data := filepath.Join(dir, "a"), filepath.Join(dir, "n")
-	if r := program(t, "resume", archive, "--data", data, "--nodes", "2", "--checkpoint-every", "100ms", "--no-progress"); r.code != Done {
+	if r := program(t, "resume", archive, "--data", data, "--nodes", "2", "--pace", "60", "--checkpoint-every", "100ms", "--no-progress"); r.code != Done {
 		t.Fatalf("exit %d: %s", r.code, r.stderr)
 	}
 	equalRuns(t, "from the archive", ranIn(t, filepath.Join(data, resultsName)), ref)

@@ -10,8 +10,8 @@ import (
 // statistics are those of a run that had that level from the beginning, and events are there from the resume on.
 func TestResumeWithAnotherRecording(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": strings.Replace(savedScenarios()["probe"], "formats: [csv, parquet]", "formats: [csv]", 1)})
-	ref, took := reference(t, dir, "raw")
+	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 5 min\nrecord: {formats: [csv]}\n"})
+	ref, _ := reference(t, dir, "raw")
 	for _, change := range [][]string{
 		{"--record", "raw"},
 		{"--set", "record.level=raw", "--set", "record.formats=[csv, parquet]", "--regions", "3"},
@@ -19,14 +19,13 @@ func TestResumeWithAnotherRecording(t *testing.T) {
 	} {
 		how := strings.Join(change, " ")
 		data, out := filepath.Join(t.TempDir(), "d"), filepath.Join(t.TempDir(), "o")
-		r := within(t, took/2, "run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", out, "--record", "summary", "--no-progress")
-		for try := 2; r.code == Done || r.code == Stopped && len(numbers(t, data)) == 0; try++ {
-			r = within(t, took/2*3/5, "run", filepath.Join(dir, "s.yaml"), "--data", data, "--fresh", "--out", out, "--record", "summary", "--no-progress")
-			if try == 20 {
-				t.Fatalf("it is never stopped in the middle: exit %d: %s", r.code, r.stderr)
-			}
+		r := until(t, hasCheckpoint(data), "run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", out, "--record", "summary",
+			"--pace", slowly(t, dir), "--checkpoint-every-sim", "10 s", "--no-progress")
+		if r.code != Stopped {
+			t.Fatalf("%s: exit %d: %s", how, r.code, r.stderr)
 		}
-		if r := program(t, append([]string{"resume", data, "--no-progress"}, change...)...); r.code != Done {
+		dropPace(t, data)
+		if r := program(t, append([]string{"resume", data, "--checkpoint-every-sim", "2 min", "--no-progress"}, change...)...); r.code != Done {
 			t.Fatalf("%s: exit %d: %s", how, r.code, r.stderr)
 		}
 		got := ranIn(t, out)

@@ -19,7 +19,7 @@ import (
 // longTests tells whether tests may take minutes.
 func longTests() bool { return os.Getenv("SIMNODE_LONG_TESTS") == "1" }
 
-// savedScenarios are one of each shipped model and of the probe; a run of one takes about half a second.
+// savedScenarios are one of each shipped model and of the probe; a run of one takes half a second at most.
 func savedScenarios() map[string]string {
 	probe, phold, flights := "1 h", "4000", "1000"
 	if testing.Short() {
@@ -108,6 +108,62 @@ func within(t testing.TB, after time.Duration, args ...string) result {
 	ctx, cancel := context.WithTimeout(t.Context(), after)
 	defer cancel()
 	return simnode(ctx, args...)
+}
+
+// until runs a command in this process and interrupts it when something has happened.
+func until(t testing.TB, happened func() bool, args ...string) result {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	ended := make(chan result, 1)
+	go func() { ended <- simnode(ctx, args...) }()
+	for !happened() {
+		select {
+		case r := <-ended:
+			t.Fatalf("%q has ended, and what was waited for has not happened: exit %d: %s", args, r.code, r.stderr)
+		case <-time.After(5 * time.Millisecond):
+		}
+	}
+	cancel()
+	return <-ended
+}
+
+// hasCheckpoint tells whether the run in a folder has committed a checkpoint.
+func hasCheckpoint(data string) func() bool {
+	return func() bool {
+		head, err := os.ReadFile(filepath.Join(data, checkpointsName, "head"))
+		return err == nil && strings.Contains(string(head), `"number"`)
+	}
+}
+
+// hasGrown tells whether a file is longer than it is now.
+func hasGrown(path string) func() bool {
+	size := func() int64 {
+		info, err := os.Stat(path)
+		if err != nil {
+			return 0
+		}
+		return info.Size()
+	}
+	before := size()
+	return func() bool { return size() > before }
+}
+
+// slowly is the pace at which the reference in a folder would take 20 s: a run at it is still there to be stopped, however
+// fast the engine is.
+func slowly(t testing.TB, dir string) string {
+	t.Helper()
+	var s summary.Summary
+	if err := json.Unmarshal([]byte(read2(t, filepath.Join(dir, "ref", summary.File))), &s); err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprint(s.EndTime / 20)
+}
+
+// dropPace makes a stopped run one that never had a pace, so that a resume changes only what its test is about.
+func dropPace(t testing.TB, data string) {
+	t.Helper()
+	reseal(t, data, func(s *settings) { s.Pace = "" })
 }
 
 // TestResumedRunsEqualUndisturbedOnes interrupts runs of every model at random moments, again and again, and

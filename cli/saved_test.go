@@ -226,7 +226,7 @@ func TestRunFolderRefusals(t *testing.T) {
 			putBack(t, dir, saved)
 		})
 	}
-	if r := within(t, 200*time.Millisecond, "resume", data, "--no-progress"); r.code != Stopped {
+	if r := until(t, hasGrown(filepath.Join(dir, "o", "rows.csv.partial")), "resume", data, "--no-progress"); r.code != Stopped {
 		t.Errorf("after all that: exit %d: %s", r.code, r.stderr)
 	}
 }
@@ -283,10 +283,13 @@ func anyTable(t testing.TB, data string) string {
 // A recorded file that was altered is refused with the newest checkpoint that does not need what is damaged.
 func TestDamagedRecordingNamesTheNewestIntactCheckpoint(t *testing.T) {
 	t.Parallel()
-	dir := suspended(t, endless, 2)
+	dir := suspended(t, endless, 1)
 	data := filepath.Join(dir, "d")
-	known := numbers(t, data)
 	rows := filepath.Join(dir, "o", "rows.csv.partial")
+	if r := until(t, hasGrown(rows), "resume", data, "--no-progress"); r.code != Stopped {
+		t.Fatalf("exit %d: %s", r.code, r.stderr)
+	}
+	known := numbers(t, data)
 	alter(t, rows, -1)
 	before := tree(t, dir)
 	r := simnode(t.Context(), "resume", data, "--no-progress")
@@ -299,7 +302,7 @@ func TestDamagedRecordingNamesTheNewestIntactCheckpoint(t *testing.T) {
 	if v.code != Failed || !strings.Contains(v.stdout, fmt.Sprintf("checkpoint %d at", known[len(known)-1])) || !strings.Contains(v.stdout, "rows.csv.partial") || !strings.Contains(v.stdout, ": intact") {
 		t.Errorf("verify: exit %d: %s%s", v.code, v.stdout, v.stderr)
 	}
-	r = within(t, 200*time.Millisecond, "resume", data, "--at", fmt.Sprint(known[len(known)-2]), "--no-progress")
+	r = until(t, hasGrown(rows), "resume", data, "--at", fmt.Sprint(known[len(known)-2]), "--no-progress")
 	if r.code != Stopped {
 		t.Fatalf("from the intact one: exit %d: %s", r.code, r.stderr)
 	}
