@@ -161,11 +161,15 @@ func (c *coordinated) finish(file string) {
 	}
 }
 
-// FAULTS row 2: coordinators that own no regions are killed again and again, and come back.
+// FAULTS row 2: coordinators that own no regions are killed again and again, and come back: three times, in the long
+// test twenty.
 func TestFault2CoordinatorsKilled(t *testing.T) {
 	t.Parallel()
-	kills, coords := 20, 5
-	if testing.Short() {
+	kills, coords := 3, 5
+	switch {
+	case longTests():
+		kills = 20
+	case testing.Short():
 		kills, coords = 1, 3
 	}
 	c := newCoordinated(t, coords, 2)

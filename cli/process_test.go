@@ -81,8 +81,11 @@ func TestFreshProcessesAgree(t *testing.T) {
 		"life":     "model: life\nparams: {pattern: p.rle, generations: 40}\nrecord: {level: raw}\n",
 	}
 	variants := regexp.MustCompile(`"(regions|workers)": [0-9]+`)
-	processes := 20
-	if testing.Short() {
+	processes := 6
+	switch {
+	case longTests():
+		processes = 20
+	case testing.Short():
 		processes = 4
 	}
 	for name, text := range scenarios {
