@@ -276,9 +276,15 @@ func (c *cluster) moves() {
 	})
 }
 
-// phold is a scenario that exchanges much and lasts.
+// phold is a scenario that exchanges much.
 func phold(entities int, end string) string {
 	return fmt.Sprintf("model: phold\nend: %s\nparams: {entities: %d, lookahead: 0.1 s}\nrecord: {level: statistical}\n", end, entities)
+}
+
+// lasting is phold at a pace, so that it takes at least so long however fast the engine is: time for trouble in its middle.
+func lasting(entities int, least time.Duration) string {
+	const pace = 40
+	return phold(entities, fmt.Sprintf("%g s", pace*least.Seconds())) + fmt.Sprintf("pace: %d\n", pace)
 }
 
 // summary of a run, as far as it is compared.
@@ -289,10 +295,10 @@ type summary struct {
 	Results json.RawMessage `json:"results"`
 }
 
-// alone runs a scenario in one process, into the folder "alone".
+// alone runs a scenario in one process and without a pace, into the folder "alone".
 func (c *cluster) alone(file string, args ...string) summary {
 	c.t.Helper()
-	args = append([]string{program(), "run", file, "--out", "alone", "-o", "json", "--no-progress"}, args...)
+	args = append([]string{program(), "run", file, "--out", "alone", "--pace", "none", "-o", "json", "--no-progress"}, args...)
 	out, err := run(c.t.Context(), c.dir, args...)
 	if err != nil {
 		c.t.Fatal(err)

@@ -92,12 +92,12 @@ func TestFault10LeaderStopped(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
 	}
-	times, pause, end := 2, 2*time.Second, "1000 s"
+	times, pause, least := 2, 2*time.Second, 8*time.Second
 	if os.Getenv(longTests) != "" {
-		times, pause, end = 5, 5*time.Second, "4000 s"
+		times, pause, least = 5, 5*time.Second, 30*time.Second
 	}
 	c := newCluster(t, members(0, 0, 3))
-	file := c.scenario(phold(200, end))
+	file := c.scenario(lasting(200, least))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)

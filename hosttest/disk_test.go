@@ -155,7 +155,7 @@ func TestFault18DiskFullAtTheEnd(t *testing.T) {
 	long(t, "10 s")
 	disk := mount(t, "-t", "tmpfs", "-o", "size=300m", "none")
 	c := &cluster{t: t, dir: t.TempDir()}
-	p := savedRun(c, disk, c.scenario(phold(400, "2000 s")), "--nodes", "2")
+	p := savedRun(c, disk, c.scenario(lasting(400, 6*time.Second)), "--nodes", "2")
 	p.start()
 	for began := time.Now(); ; time.Sleep(10 * time.Millisecond) {
 		if list, err := filepath.Glob(filepath.Join(disk, "run", "nodes-*")); err != nil || len(list) > 0 {

@@ -170,9 +170,9 @@ func (h *hosts) unfilter(i int) {
 
 // trouble submits a scenario, brings trouble about while it runs (nil for none besides what is there already), and
 // compares what comes out.
-func (h *hosts) trouble(end string, disturb func()) {
+func (h *hosts) trouble(scenario string, disturb func()) {
 	h.t.Helper()
-	file := h.scenario(phold(1000, end))
+	file := h.scenario(scenario)
 	want := h.alone(file)
 	h.start()
 	job := h.submit(file)

@@ -40,12 +40,8 @@ const enough = 400 << 20
 // TestFault32Garbage sends what no node sends to all ports while a job runs, in streams and in packets.
 func TestFault32Garbage(t *testing.T) {
 	t.Parallel()
-	end := "1000 s"
-	if testing.Short() {
-		end = "400 s"
-	}
 	c := newCluster(t, members(1, 2, 0))
-	file := c.scenario(phold(200, end))
+	file := c.scenario(lasting(200, 5*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)
@@ -113,7 +109,7 @@ func TestFault33Flood(t *testing.T) {
 		t.Skip("takes some ten seconds")
 	}
 	c := newCluster(t, members(1, 2, 0))
-	file := c.scenario(phold(200, "1000 s"))
+	file := c.scenario(lasting(200, 6*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)
@@ -189,7 +185,7 @@ func TestFault16ConnectionsReset(t *testing.T) {
 	const resets, least = 8, 3
 	c := newCluster(t, members(1, 2, 0))
 	c.secure() // without certificates nodes on loopback do not use TCP
-	file := c.scenario(phold(200, "2000 s"))
+	file := c.scenario(lasting(200, 8*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)

@@ -16,11 +16,11 @@ import (
 // often lets a job take checkpoints as often as it can.
 func often() []string { return []string{"--checkpoint-every", "200ms"} }
 
-// saved waits until a part of the job is done, by when it has taken checkpoints.
+// saved waits until a part of the job is done and it has a checkpoint.
 func (c *cluster) saved(part float64) {
 	c.t.Helper()
 	c.reach(part)
-	time.Sleep(500 * time.Millisecond)
+	c.job(func(j *jobStatus) bool { return j.Checkpoint.Number > 0 })
 }
 
 // kill kills nodes with -9.
@@ -35,7 +35,7 @@ func (c *cluster) kill(names ...string) {
 func TestFault1LostNode(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, members(0, 0, 3))
-	file := c.scenario(phold(400, "3000 s"))
+	file := c.scenario(lasting(400, 8*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file, often()...)
@@ -113,7 +113,7 @@ func TestFault6NodeAndPartner(t *testing.T) {
 	t.Parallel()
 	long(t, "20 s")
 	c := newCluster(t, members(1, 3, 0))
-	file := c.scenario(phold(400, "800 s"))
+	file := c.scenario(lasting(400, 6*time.Second))
 	want := c.alone(file)
 	c.asks("c0", "w2")
 	c.start()
@@ -129,7 +129,7 @@ func TestFault6NodeAndPartner(t *testing.T) {
 func TestFault8AllKilled(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, members(0, 0, 3))
-	file := c.scenario(phold(400, "800 s"))
+	file := c.scenario(lasting(400, 6*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file, often()...)
@@ -148,7 +148,7 @@ func TestFault26DamagedCopy(t *testing.T) {
 	t.Parallel()
 	long(t, "25 s")
 	c := newCluster(t, members(0, 0, 4))
-	file := c.scenario(phold(400, "800 s"))
+	file := c.scenario(lasting(400, 6*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file, often()...)

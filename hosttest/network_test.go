@@ -22,7 +22,7 @@ func TestHostsAgree(t *testing.T) {
 			}
 		}
 	}
-	h.trouble("20 s", nil)
+	h.trouble(phold(1000, "20 s"), nil)
 }
 
 // TestFault14LossOnAllLinks loses one packet in a hundred on its way into every host.
@@ -34,7 +34,7 @@ func TestFault14LossOnAllLinks(t *testing.T) {
 	for i := range h.list {
 		h.filter(i, "numgen random mod 100 == 0 drop")
 	}
-	h.trouble("30 s", nil)
+	h.trouble(phold(1000, "30 s"), nil)
 }
 
 // TestFault15DelayAndLoss runs every model on hosts whose links hold all packets up for 5 ms and lose one in a
@@ -81,7 +81,7 @@ func TestFault15SlowLine(t *testing.T) {
 	long(t, "5 s")
 	h := newHosts(t, members(0, 0, 3))
 	t.Log(h.shape())
-	h.trouble("20 s", nil)
+	h.trouble(phold(1000, "20 s"), nil)
 }
 
 // TestFault13FlappingLink cuts the link of a host that owns regions again and again, shorter than what counts
@@ -90,7 +90,7 @@ func TestFault13FlappingLink(t *testing.T) {
 	long(t, "30 s")
 	h := newHosts(t, members(0, 0, 3))
 	h.asks("b0", "b2")
-	h.trouble("1000 s", func() {
+	h.trouble(lasting(1000, 20*time.Second), func() {
 		for range 6 {
 			h.cut(1)
 			time.Sleep(1500 * time.Millisecond)
@@ -108,7 +108,7 @@ func TestFault11LeaderInTheMinority(t *testing.T) {
 	}
 	h := newHosts(t, members(5, 2, 0))
 	h.asks("w0", "w1")
-	h.trouble("200 s", func() {
+	h.trouble(lasting(1000, 5*time.Second), func() {
 		leader := h.leader("")
 		other := "c0"
 		if leader == other {
@@ -131,7 +131,7 @@ func TestFault12OneWay(t *testing.T) {
 	long(t, "10 s")
 	h := newHosts(t, members(3, 2, 0))
 	h.asks("w0", "w1")
-	h.trouble("200 s", func() {
+	h.trouble(lasting(1000, 5*time.Second), func() {
 		leader := h.leader("")
 		before := h.term()
 		h.filter(h.host(leader), "iifname eth0 drop")
@@ -157,7 +157,7 @@ func TestFault12TwoHostsCannotTalk(t *testing.T) {
 	long(t, "10 s")
 	h := newHosts(t, members(1, 3, 0))
 	h.asks("c0", "w2")
-	h.trouble("200 s", func() {
+	h.trouble(lasting(1000, 5*time.Second), func() {
 		w0, w1 := h.host("w0"), h.host("w1")
 		h.filter(w0, "ip saddr "+h.address[w1]+" drop")
 		h.filter(w1, "ip saddr "+h.address[w0]+" drop")
@@ -173,7 +173,7 @@ func TestFault1LostHost(t *testing.T) {
 	long(t, "30 s")
 	h := newHosts(t, members(0, 0, 3))
 	h.asks("b0", "b2")
-	file := h.scenario(phold(400, "1500 s"))
+	file := h.scenario(lasting(400, 8*time.Second))
 	want := h.alone(file)
 	h.start()
 	job := h.submit(file, often()...)

@@ -162,7 +162,7 @@ func TestStrangersAreKeptOut(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.file("other.key", base64.StdEncoding.EncodeToString(bytes.Repeat([]byte{8}, 32)))
-	file := c.scenario(phold(200, "2000 s"))
+	file := c.scenario(lasting(200, 8*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)
@@ -197,7 +197,7 @@ func TestTwoClustersDoNotMerge(t *testing.T) {
 	north.start()
 	south.start()
 	for _, c := range []*cluster{north, south} {
-		file := c.scenario(phold(200, "400 s"))
+		file := c.scenario(phold(200, "100 s"))
 		want := c.alone(file)
 		c.same(c.submit(file), want)
 		out, err := c.ask(t.Context(), "nodes")
@@ -241,7 +241,7 @@ func TestFault34OtherVersionIsRefused(t *testing.T) {
 	if err := build(newer.program, "-overlay", filepath.Join(c.dir, "overlay.json")); err != nil {
 		t.Fatal(err)
 	}
-	file := c.scenario(phold(200, "2000 s"))
+	file := c.scenario(lasting(200, 4*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)
