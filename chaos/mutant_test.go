@@ -9,7 +9,9 @@ import (
 // entity. The others are found from 0 on.
 var firstSeeds = map[string]uint64{
 	"what is for one process goes to the one before it": 175,
-	"members take messages of other epochs":             48,
+	"members take messages of other epochs":             67,
+	"regions run while they are held":                   125,
+	"reports state what has not come":                   16,
 	"a takeover takes a cut for complete":               21,
 	"reports forget failures":                           36,
 	"reports forget that an entity asked for the end":   192,
