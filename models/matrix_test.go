@@ -75,15 +75,23 @@ func run(t *testing.T, name string, seed uint64, level record.Level, o node.Opti
 }
 
 // TestOneAnswer: every shipped model gives one digest, one set of results and the same bytes of records
-// for every number of regions, workers and processors.
+// for every number of regions, workers and processors. Every third combination has each number of regions
+// with each number of workers; the long test has all.
 func TestOneAnswer(t *testing.T) {
+	every := 3
+	switch {
+	case os.Getenv("SIMNODE_LONG_TESTS") == "1":
+		every = 1
+	case testing.Short():
+		every = 6
+	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 	for name := range shipped() {
 		want := run(t, name, 1, record.Raw, node.Options{Regions: 1, Workers: 1})
 		for i, regions := range []int{1, 2, 3, 4, 8, 16} {
 			for j, workers := range []int{1, 2} {
 				for k, procs := range []int{1, 2, 8} {
-					if testing.Short() && (i+j+k)%6 != 0 {
+					if (i+j+k)%every != 0 {
 						continue
 					}
 					runtime.GOMAXPROCS(procs)
