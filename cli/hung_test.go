@@ -49,13 +49,10 @@ func TestFault23HangingDiskEndsTheRun(t *testing.T) {
 	disk := &hangingDisk{}
 	released := make(chan func(), 1)
 	go func() {
-		for {
-			if head, _ := os.ReadFile(filepath.Join(data, checkpointsName, "head")); strings.Contains(string(head), `"number"`) {
-				released <- disk.hang()
-				return
-			}
+		for saved := hasCheckpoint(data); !saved(); {
 			time.Sleep(time.Millisecond)
 		}
+		released <- disk.hang()
 	}()
 	var said bytes.Buffer
 	e := &env{models: testModels(), stdout: io.Discard, stderr: &said, disk: checkpoint.Disk{Sync: disk.sync}, hungAfter: time.Second}

@@ -17,7 +17,8 @@ import (
 	"time"
 )
 
-const endless = "model: probe\nend: 10000 d\nrecord: {formats: [csv, parquet]}\n"
+// endless has a pace, so that what it records until a test stops it is little on a fast machine too.
+const endless = "model: probe\nend: 10000 d\npace: 1000\nrecord: {formats: [csv, parquet]}\n"
 
 // suspended makes a run that was stopped several times, so that it has at least so many checkpoints.
 func suspended(t testing.TB, text string, checkpoints int, args ...string) (dir string) {
@@ -122,7 +123,7 @@ func reseal(t testing.TB, data string, change func(*settings)) {
 // Every refusal of a run folder is one line that says what is wrong and what to do, and changes nothing.
 func TestRunFolderRefusals(t *testing.T) {
 	t.Parallel()
-	dir := suspended(t, endless, 2)
+	dir := suspended(t, strings.Replace(endless, "pace: 1000\n", "", 1), 2, "--pace", "1000") // some cases need a file without one
 	data := filepath.Join(dir, "d")
 	link := filepath.Join(t.TempDir(), "link")
 	if err := os.Symlink(data, link); err != nil {
