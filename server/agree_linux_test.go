@@ -30,6 +30,7 @@ type shippedScenario struct {
 // Digest, results and files of every model are those of one process on any number of nodes, with links that are fast
 // and with ones that hold packets up for 5 ms and lose one in a hundred.
 func TestShippedModelsAgree(t *testing.T) {
+	t.Parallel() // It waits most of the time.
 	type row struct {
 		nodes  int
 		delay  time.Duration

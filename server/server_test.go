@@ -491,6 +491,7 @@ func TestShutdownOfAMember(t *testing.T) {
 // A job that takes checkpoints survives the loss of any member, the recording one and the coordinator included: it
 // goes on from the last checkpoint, and digest and files are those of an undisturbed run.
 func TestFault1LostMember(t *testing.T) {
+	t.Parallel()
 	path := file(t, slowly)
 	want, err := local(t, path, control.Spec{Set: []string{"params.pause=0"}})
 	if err != nil {
@@ -498,6 +499,7 @@ func TestFault1LostMember(t *testing.T) {
 	}
 	for lost := range 3 {
 		t.Run(fmt.Sprint(lost), func(t *testing.T) {
+			t.Parallel() // It waits most of the time.
 			nodes := testCluster(t, 3, func(c *Config) { c.Control.LostAfter = 300 * time.Millisecond })
 			rest := slices.Delete(slices.Clone(nodes), lost, lost+1)
 			c := client(t, rest[0])
