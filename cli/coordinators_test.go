@@ -34,7 +34,11 @@ func daemonAt(t *testing.T, dir, name string, args ...string) *daemon {
 	if err := d.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(d.kill)
+	t.Cleanup(func() {
+		if d.kill(); t.Failed() {
+			t.Logf("%s said:\n%s", name, errs)
+		}
+	})
 	if err := json.NewDecoder(stdout).Decode(&d.at); err != nil {
 		_ = d.cmd.Wait()
 		t.Fatalf("%s: %v: %s", name, err, errs)
