@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -217,11 +218,15 @@ func FuzzTokens(f *testing.F) {
 
 // FuzzLoopback: no host that can be looked up elsewhere counts as loopback.
 func FuzzLoopback(f *testing.F) {
-	for _, host := range []string{"localhost", "127.0.0.1:80", "[::1]:1", "::1", "127.0.0.1.example.org", "", "[", "::ffff:127.0.0.1", "LOCALHOST:0"} {
+	for _, host := range []string{"localhost", "127.0.0.1:80", "[::1]:1", "::1", "127.0.0.1.example.org", "", "[", "::ffff:127.0.0.1", "LOCALHOST:0", "127.0.0.1:k"} {
 		f.Add(host)
 	}
 	f.Fuzz(func(t *testing.T, host string) {
-		if loopback(host) && !strings.Contains(strings.ToLower(host), "localhost") && strings.ContainsAny(host, "ghijklmnopqrstuvwxyzGHIJKLMNOPQRSTUVWXYZ") {
+		name, _, err := net.SplitHostPort(host) // The port does not say which machine is meant.
+		if err != nil {
+			name = host
+		}
+		if loopback(host) && !strings.Contains(strings.ToUpper(name), "LOCALHOST") && strings.ContainsAny(name, "ghijklmnopqrstuvwxyzGHIJKLMNOPQRSTUVWXYZ") {
 			t.Errorf("%q is taken for loopback", host)
 		}
 	})
