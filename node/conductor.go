@@ -197,11 +197,10 @@ func (c *conductor) observe(pending []pendingObs, floor sim.Time) error {
 	}
 	for _, p := range pending {
 		c.collect.add(p.region, p.obs)
+		recycle(p.obs)
 	}
-	if obs := c.collect.take(floor); len(obs) > 0 {
-		return c.w.sink.Observe(obs)
-	}
-	return nil
+	_, err := c.collect.take(floor, c.w.sink)
+	return err
 }
 
 func (c *conductor) progress() Progress {

@@ -130,10 +130,7 @@ func (m *Merger) hand() error {
 		}
 	}
 	m.done = m.floor
-	obs := m.collect.take(m.floor)
-	m.waiting -= len(obs)
-	if len(obs) == 0 {
-		return nil
-	}
-	return m.sink.Observe(obs)
+	n, err := m.collect.take(m.floor, m.sink)
+	m.waiting -= n
+	return err
 }

@@ -2,6 +2,8 @@ package node
 
 import (
 	"slices"
+	"sort"
+	"sync"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -19,9 +21,22 @@ func (b *obsBatch) hand() []sim.Observation {
 		return nil
 	}
 	obs := b.obs
-	b.obs = make([]sim.Observation, 0, len(obs))
+	if spare, ok := spareObservations.Get().(*[]sim.Observation); ok {
+		b.obs = *spare
+	} else {
+		b.obs = make([]sim.Observation, 0, len(obs))
+	}
 	b.rows = b.rows[len(b.rows):]
 	return obs
+}
+
+// spareObservations holds empty lists, whose memory is likely to be in the cache.
+var spareObservations sync.Pool
+
+// recycle takes back what hand returned.
+func recycle(obs []sim.Observation) {
+	obs = obs[:0]
+	spareObservations.Put(&obs)
 }
 
 // Observe implements sim.Engine.
@@ -49,10 +64,10 @@ func (r *region) ObserveRow(series uint16, size int) []byte {
 
 func (r *region) observe(series uint16, op sim.Op, v float64, row []byte) {
 	m := r.msg
-	r.obs.obs = append(r.obs.obs, sim.Observation{
-		Time: m.Time, Key: m.Key, Seq: m.Seq, Entity: r.self.id, Value: v, Row: row,
-		Index: r.observed, Series: series, Kind: r.self.kind, Op: op,
-	})
+	r.obs.obs = append(r.obs.obs, sim.Observation{})
+	o := &r.obs.obs[len(r.obs.obs)-1]
+	o.Time, o.Key, o.Seq, o.Entity, o.Value, o.Row = m.Time, m.Key, m.Seq, r.self.id, v, row
+	o.Index, o.Series, o.Kind, o.Op = r.observed, series, r.self.kind, op
 	r.observed++
 	if len(r.obs.obs) >= fullObservations {
 		r.pause = 0
@@ -65,7 +80,8 @@ type collector struct {
 	// waiting holds, by region, what was handed in and is not below the floor yet, in order.
 	waiting [][]sim.Observation
 	ready   []sim.Observation
-	heads   []int
+	// heads and ends say, by region, how far take has come and goes.
+	heads, ends []int
 }
 
 func compareObs(a, b sim.Observation) int {
@@ -92,52 +108,54 @@ func obsLess(a, b *sim.Observation) bool {
 func (c *collector) add(region int, obs []sim.Observation) {
 	for len(c.waiting) <= region {
 		c.waiting = append(c.waiting, nil)
-		c.heads = append(c.heads, 0)
+		c.heads, c.ends = append(c.heads, 0), append(c.ends, 0)
 	}
 	c.waiting[region] = append(c.waiting[region], obs...)
 }
 
-// take returns all observations before floor in order; valid until the next call.
-func (c *collector) take(floor sim.Time) []sim.Observation {
-	c.ready = c.ready[:0]
-	ends := make([]int, len(c.waiting))
+// take hands all observations before floor to a sink, in order, and returns how many they were.
+func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 	for i, w := range c.waiting {
-		end, _ := slices.BinarySearchFunc(w, floor, func(o sim.Observation, t sim.Time) int {
-			if o.Time < t {
-				return -1
+		part := w[:sort.Search(len(w), func(k int) bool { return w[k].Time >= floor })]
+		for k := 1; k < len(part); k++ {
+			if obsLess(&part[k], &part[k-1]) {
+				slices.SortFunc(part, compareObs)
+				break
 			}
-			return 1
-		})
-		part := w[:end]
-		if !slices.IsSortedFunc(part, compareObs) {
-			slices.SortFunc(part, compareObs)
 		}
-		ends[i] = end
+		c.heads[i], c.ends[i] = 0, len(part)
+		n += len(part)
 	}
-	c.merge(ends)
-	for i, end := range ends {
-		n := copy(c.waiting[i], c.waiting[i][end:])
-		clear(c.waiting[i][n:])
-		c.waiting[i] = c.waiting[i][:n]
+	for left := n; left > 0 && err == nil; {
+		obs := c.merge(left)
+		left -= len(obs)
+		err = sink.Observe(obs)
 	}
-	return c.ready
+	for i, end := range c.ends {
+		c.waiting[i] = slices.Delete(c.waiting[i], 0, end)
+	}
+	return n, err
 }
 
-// merge merges the first ends[i] observations of each region.
-func (c *collector) merge(ends []int) {
-	clear(c.heads)
-	for {
-		best := -1
-		for i, end := range ends {
-			h := c.heads[i]
-			if h < end && (best < 0 || obsLess(&c.waiting[i][h], &c.waiting[best][c.heads[best]])) {
-				best = i
+// merge returns the next of the observations that are left between heads and ends: few enough to stay in the cache, unless
+// they are all of one region and need no copy.
+func (c *collector) merge(left int) []sim.Observation {
+	for i, end := range c.ends {
+		if end-c.heads[i] == left {
+			return c.waiting[i][c.heads[i]:end]
+		}
+	}
+	c.ready = c.ready[:0]
+	for range min(left, 1024) {
+		var first *sim.Observation
+		region := 0
+		for i, end := range c.ends {
+			if h := c.heads[i]; h < end && (first == nil || obsLess(&c.waiting[i][h], first)) {
+				first, region = &c.waiting[i][h], i
 			}
 		}
-		if best < 0 {
-			return
-		}
-		c.ready = append(c.ready, c.waiting[best][c.heads[best]])
-		c.heads[best]++
+		c.ready = append(c.ready, *first)
+		c.heads[region]++
 	}
+	return c.ready
 }

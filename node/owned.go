@@ -151,18 +151,17 @@ func (v *view) position(slot uint32, t sim.Time) sim.Vec {
 
 // warm is the view's share of region.warm.
 func (v *view) warm(slots []uint32) (sum uint32) {
+	handles := make([]spatial.Handle, 0, warmBatch)
 	for _, slot := range slots {
 		if v.published(slot) {
-			sum += uint32(v.own(slot).at) + uint32(v.own(slot).handle) // it may lie on two cache lines
+			own := v.own(slot)
+			handles = append(handles, own.handle)
+			sum += uint32(own.at) // it may lie on two cache lines
 			if v.words > 0 {
 				sum += uint32(v.boundaries[int(slot)*v.words])
 			}
 		}
 	}
-	for _, slot := range slots {
-		if v.published(slot) {
-			v.scene.Expect(v.own(slot).handle)
-		}
-	}
+	v.scene.Expect(handles...)
 	return sum
 }

@@ -8,3 +8,8 @@ import "unsafe"
 //
 //go:noescape
 func Bytes(p unsafe.Pointer, n uintptr)
+
+// Lines asks for the cache line at each address.
+//
+//go:noescape
+func Lines(addresses []uintptr)

@@ -15,3 +15,18 @@ line:
 	CMPQ       AX, BX
 	JB         line
 	RET
+
+// func Lines(addresses []uintptr)
+TEXT ·Lines(SB), NOSPLIT, $0-24
+	MOVQ addresses_base+0(FP), AX
+	MOVQ addresses_len+8(FP), BX
+	JMP  count
+
+line:
+	MOVQ       (AX)(BX*8), CX
+	PREFETCHT0 (CX)
+
+count:
+	DECQ BX
+	JNS  line
+	RET

@@ -15,3 +15,18 @@ line:
 	CMP  R1, R0
 	BLO  line
 	RET
+
+// func Lines(addresses []uintptr)
+TEXT ·Lines(SB), NOSPLIT, $0-24
+	MOVD addresses_base+0(FP), R0
+	MOVD addresses_len+8(FP), R1
+	CBZ  R1, done
+
+line:
+	MOVD.P 8(R0), R2
+	PRFM   (R2), PLDL1KEEP
+	SUB    $1, R1
+	CBNZ   R1, line
+
+done:
+	RET

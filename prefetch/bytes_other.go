@@ -6,3 +6,6 @@ import "unsafe"
 
 // Bytes does nothing on this processor.
 func Bytes(unsafe.Pointer, uintptr) {}
+
+// Lines does nothing on this processor.
+func Lines([]uintptr) {}

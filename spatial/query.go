@@ -78,9 +78,7 @@ func (sc *Scene) byDistance(q *Query, radius float64) []sim.Seen {
 		return sc.answer.seen[:0]
 	}
 	if sc.Large() {
-		for _, h := range c.handles {
-			sc.Expect(h)
-		}
+		sc.Expect(c.handles...)
 	}
 	seen := sc.decide(q, radius, c.sorted())
 	finishSort(seen)

@@ -2,6 +2,7 @@ package spatial
 
 import (
 	"math"
+	"unsafe"
 
 	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
@@ -26,6 +27,7 @@ type Scene struct {
 	tuning     tuning
 	candidates candidates
 	answer     answer
+	addresses  [128]uintptr // for Expect
 }
 
 // Handle stands for an entity of a Scene until it is removed. 0 is no entity.
@@ -136,12 +138,19 @@ func (sc *Scene) lift(r *record) {
 // Large reports whether the scene is too large for the processor's cache, so that it pays to tell what to expect.
 func (sc *Scene) Large() bool { return sc.count > 4096 }
 
-// Expect tells that an entity will be used soon, so that it is in the processor's cache by then. It affects speed only, as
+// Expect tells that entities will be used soon, so that they are in the processor's cache by then. It affects speed only, as
 // do ExpectShow and ExpectNear, which best come a little later.
-func (sc *Scene) Expect(h Handle) {
-	prefetch.Value(sc.at(h))
+func (sc *Scene) Expect(handles ...Handle) {
+	handles = handles[:min(len(handles), len(sc.addresses))]
+	addresses := sc.addresses[:len(handles)]
+	for i, h := range handles {
+		addresses[i] = uintptr(unsafe.Pointer(sc.at(h)))
+	}
+	prefetch.Lines(addresses)
 	if sc.chart.earth {
-		prefetch.Value(sc.circles.make(h))
+		for _, h := range handles {
+			prefetch.Value(sc.circles.make(h))
+		}
 	}
 }
 

@@ -1,0 +1,157 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"runtime"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// The benchmarks run both sides of a ratio in turn, since machines are shared and noisy, and report medians.
+//
+//	go test ./examples/flock -run XXX -bench . -benchtime 5x -timeout 30m
+
+// flockOf returns a flock that is too noisy to gather, in which a bird sees about so many others.
+func flockOf(birds, seen int) params {
+	const area = 1000 // for each bird, in square metres
+	return params{Birds: birds, Side: math.Sqrt(area * float64(birds)), Sight: math.Sqrt(area * float64(seen) / math.Pi), Noise: 90}
+}
+
+// steps is for how many simulated seconds a flock is measured.
+func steps(p params) int {
+	if testing.Short() {
+		return 6
+	}
+	return max(6, 2_000_000/p.Birds)
+}
+
+// discard takes observations, so that the engine collects and orders them.
+type discard struct{}
+
+func (discard) Observe([]sim.Observation) error { return nil }
+
+// engineRate returns the updates a second of the engine on as many processors as workers. The three simulated seconds in which
+// the birds set off are run twice and taken away.
+func engineRate(b *testing.B, p params, regions, workers int) float64 {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(workers))
+	until := func(seconds int) (events, took float64) {
+		runtime.GC()
+		prog, err := sim.NewProgram(model(), &p, sim.Space{}, 1, sim.Time(seconds)*sim.Time(sim.Second))
+		if err != nil {
+			b.Fatal(err)
+		}
+		out, err := node.Run(context.Background(), prog, node.Options{Regions: regions, Workers: workers, Sink: discard{}})
+		if err != nil {
+			b.Fatal(err)
+		}
+		return float64(out.Events), out.Elapsed.Seconds()
+	}
+	first, early := until(3)
+	all, took := until(3 + steps(p))
+	return (all - first) / (took - early)
+}
+
+// loopRate returns the updates a second of a flock as one would write it by hand: all birds turn at the same moment, sorted
+// into cells as wide as their sight, with one random stream and their neighbours in no order.
+func loopRate(p params) float64 {
+	type flier struct{ x, y, vx, vy float64 }
+	random := rand.New(rand.NewPCG(1, 2))
+	birds, sorted := make([]flier, p.Birds), make([]flier, p.Birds)
+	for i := range birds {
+		east, north := math.Sincos(2 * math.Pi * random.Float64())
+		birds[i] = flier{p.Side * random.Float64(), p.Side * random.Float64(), speed * east, speed * north}
+	}
+	side, sight, n := p.Side, p.Sight, int(p.Side/p.Sight)
+	perMetre := float64(n) / side
+	cell := func(x float64) int { return min(int(x*perMetre), n-1) }
+	// beside returns a cell on the torus, and how far what is in it must be moved to lie beside the others.
+	beside := func(c int) (int, float64) {
+		switch c {
+		case -1:
+			return n - 1, -side
+		case n:
+			return 0, side
+		}
+		return c, 0
+	}
+	start := make([]int32, n*n+1)
+	begun := time.Now()
+	for range steps(p) {
+		clear(start)
+		for _, f := range birds {
+			start[cell(f.y)*n+cell(f.x)]++
+		}
+		for c := range n * n {
+			start[c+1] += start[c]
+		}
+		for _, f := range birds {
+			c := cell(f.y)*n + cell(f.x)
+			start[c]--
+			sorted[start[c]] = f
+		}
+		for i, f := range sorted {
+			east, north, cx, cy := 0.0, 0.0, cell(f.x), cell(f.y)
+			for y := cy - 1; y <= cy+1; y++ {
+				row, up := beside(y)
+				for x := cx - 1; x <= cx+1; x++ {
+					column, right := beside(x)
+					for _, o := range sorted[start[row*n+column]:start[row*n+column+1]] {
+						if dx, dy := o.x+right-f.x, o.y+up-f.y; dx*dx+dy*dy <= sight*sight {
+							east, north = east+o.vx, north+o.vy
+						}
+					}
+				}
+			}
+			east, north = math.Sincos(math.Atan2(east, north) + p.Noise*math.Pi/180*random.NormFloat64())
+			x, y := f.x+speed*east, f.y+speed*north
+			birds[i] = flier{x - side*math.Floor(x/side), y - side*math.Floor(y/side), speed * east, speed * north}
+		}
+	}
+	return float64(p.Birds*steps(p)) / time.Since(begun).Seconds()
+}
+
+// compare reports two rates, in thousand updates a second, and the second over the first.
+func compare(b *testing.B, firstName, secondName string, first, second func() float64) {
+	figures := map[string][]float64{}
+	for b.Loop() {
+		x, y := first(), second()
+		for unit, figure := range map[string]float64{firstName + "-k/s": x / 1e3, secondName + "-k/s": y / 1e3, "ratio": y / x} {
+			figures[unit] = append(figures[unit], figure)
+		}
+	}
+	for unit, list := range figures {
+		slices.Sort(list)
+		b.ReportMetric(list[len(list)/2], unit)
+	}
+	b.ReportMetric(0, "ns/op")
+}
+
+// BenchmarkAgainstLoop is the engine on one processor against the loop by hand.
+func BenchmarkAgainstLoop(b *testing.B) {
+	for _, c := range []struct{ birds, seen int }{{1000, 10}, {10_000, 10}, {100_000, 10}, {1_000_000, 10}, {10_000, 50}} {
+		if testing.Short() && c.birds > 10_000 {
+			continue
+		}
+		b.Run(fmt.Sprintf("birds=%d,seen=%d", c.birds, c.seen), func(b *testing.B) {
+			p := flockOf(c.birds, c.seen)
+			compare(b, "loop", "engine", func() float64 { return loopRate(p) }, func() float64 { return engineRate(b, p, 1, 1) })
+		})
+	}
+}
+
+// BenchmarkTwoWorkers is two workers against one.
+func BenchmarkTwoWorkers(b *testing.B) {
+	p := flockOf(100_000, 10)
+	for _, regions := range []int{2, 4} {
+		b.Run(fmt.Sprintf("regions=%d", regions), func(b *testing.B) {
+			compare(b, "one", "two", func() float64 { return engineRate(b, p, 1, 1) }, func() float64 { return engineRate(b, p, regions, 2) })
+		})
+	}
+}
