@@ -166,6 +166,9 @@ func (a *Agent) follow(state *State) {
 		job = nil
 	}
 	if s := a.share; s != nil && (job == nil || job.Epoch != s.epoch) {
+		if last := state.Job(s.job.ID); last != nil && last.Away && last.Epoch == s.epoch {
+			a.committed(last) // one state may tell both of its last checkpoint and that it is suspended
+		}
 		a.drop(s)
 	}
 	switch {
