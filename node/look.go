@@ -12,6 +12,8 @@ import (
 // looks is what a view remembers of queries.
 type looks struct {
 	query spatial.Query
+	// earth says that a position is dear, and left to the scene, which may not need it.
+	earth bool
 	// event counts the events of the region up to the one that asked last.
 	event uint64
 	// radii are how far events looked last, by the lowest bits of their type.
@@ -68,7 +70,7 @@ func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 	q := &v.looks.query
 	q.Now, q.Radius, q.Kinds, q.Self, q.FromSelf = r.msg.Time, radius, kinds, 0, false
 	if v.published(r.slot) {
-		q.Self, q.FromSelf = v.own(r.slot).handle, v.inScene(r.slot)
+		q.Self, q.FromSelf = v.own(r.slot).handle, v.looks.earth && v.inScene(r.slot)
 	}
 	if !q.FromSelf {
 		q.Center = v.position(r.slot, q.Now)

@@ -98,8 +98,8 @@ type queue struct {
 	n int
 	// cancelled holds the identity of events that were taken back and are still queued.
 	cancelled map[eventID]sim.Time
-	// warm is called with events that are about to be popped, warmBatch at a time.
-	warm func(refs []ref)
+	// warm is called with events that are about to be popped, and again after as many as it returns.
+	warm func(refs []ref) int
 	// warmed is the place in refs up to which warm has been called.
 	warmed int
 	// clear is up to where in refs no event is late, cancelled or yet to be warmed.
@@ -363,11 +363,10 @@ func (q *queue) popAny(bound sim.Time) *sim.Message {
 
 // warmAhead calls warm with the events to come.
 func (q *queue) warmAhead() {
-	end := min(q.next+warmBatch, len(q.refs))
+	q.warmed = len(q.refs)
 	if q.warm != nil {
-		q.warm(q.refs[q.next:end])
+		q.warmed = q.next + q.warm(q.refs[q.next:])
 	}
-	q.warmed = end
 }
 
 // openNext opens the next day with events; false if there is none.

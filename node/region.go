@@ -191,15 +191,19 @@ const warmFrom = 1 << 15
 
 // warm reads the headers and then the states of the receivers of events that are about to be handled, and where they are.
 // Nothing depends on these reads, so the processor has many of them under way at once, where the
-// events themselves would wait for one after the other.
-func (r *region) warm(refs []ref) {
+// events themselves would wait for one after the other. It returns for how many of the events it has done what is needed.
+func (r *region) warm(refs []ref) (n int) {
 	v := r.view
 	placed := v != nil && v.scene.Large()
 	if r.ents.used < warmFrom && !placed {
-		return
+		return len(refs)
+	}
+	n = min(len(refs), warmBatch)
+	if placed {
+		n = min(n, warmBatch/4) // each such event takes much of the cache
 	}
 	slots := make([]uint32, 0, warmBatch)
-	for _, ref := range refs {
+	for _, ref := range refs[:n] {
 		if slot := place(r.queue.open.at(ref.i).Dst).slot(); slot < r.ents.used {
 			slots = append(slots, slot)
 		}
@@ -217,6 +221,7 @@ func (r *region) warm(refs []ref) {
 		sum += v.warm(slots)
 	}
 	r.warmed = sum
+	return n
 }
 
 // handle lets the receivers of the events below end handle them, up to the next pause. The usual event passes through

@@ -40,6 +40,7 @@ type seenEntity struct {
 func newView(w *world, id int) *view {
 	v := &view{world: w, id: id, scene: spatial.NewScene(w.space), forgotten: map[sim.EntityID]bool{}}
 	v.aside = map[uint32]sim.Motion{}
+	v.looks.earth = w.prog.Space.Kind == sim.Earth
 	if w.regions > 1 {
 		v.words = (w.regions + 63) / 64
 	}

@@ -39,10 +39,12 @@ func (r *Rand) LoadState(data []byte) error { return r.pcg.UnmarshalBinary(data)
 func (r *Rand) Uint64() uint64 { return r.pcg.Uint64() }
 
 // Float64 returns a uniform number in [0, 1) with 53 bits.
-func (r *Rand) Float64() float64 { return float64(int64(r.pcg.Uint64()>>11)) * 0x1p-53 }
+func (r *Rand) Float64() float64 { return float64(r.pcg.Uint64()>>11) * 0x1p-53 }
 
 // open returns a uniform number in (0, 1).
-func (r *Rand) open() float64 { return (float64(int64(r.pcg.Uint64()>>12)) + 0.5) * 0x1p-52 }
+func (r *Rand) open() float64 { return openUnit(r.pcg.Uint64()) }
+
+func openUnit(bits uint64) float64 { return (float64(bits>>12) + 0.5) * 0x1p-52 }
 
 // IntN returns a uniform integer in [0, n); n must be positive. Without bias (D. Lemire, "Fast
 // random integer generation in an interval", 2019).
@@ -89,7 +91,7 @@ func (r *Rand) Exp(mean float64) float64 {
 // nearest tick; it saturates at Forever.
 func (r *Rand) ExpDuration(mean Duration) Duration {
 	need(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
-	x := -float64(mean) * math.Log(r.open())
+	x := -float64(mean) * math.Log(openUnit(r.pcg.Uint64())) // open, without its call
 	if x >= math.MaxInt64 {
 		return Forever
 	}

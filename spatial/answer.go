@@ -1,8 +1,6 @@
 package spatial
 
 import (
-	"math"
-
 	"github.com/simnode/simnode/sim"
 )
 
@@ -68,41 +66,67 @@ func (sc *Scene) decideOne(q *Query, centre sim.Vec, radius float64, h Handle, s
 	return 1
 }
 
-// decidePlain is decide on two axes without a call, up to the first entity that has a third coordinate or has crossed a seam. It
-// returns how many it has looked at, and found.
+// decidePlain is decide on two axes, up to the first entity that has a third coordinate. It returns how many
+// it has looked at, and found. Its loops are short, so that the processor works on several entities at once.
 func (sc *Scene) decidePlain(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
-	within := &sc.space.within
-	halfX, halfY := sc.chart.period[0]/2, sc.chart.period[1]/2
 	seen, motions = seen[:len(handles)], motions[:len(handles)]
-	for i, h := range handles {
-		r := sc.at(h)
-		x, y := r.x, r.y
-		if t := min(q.Now, r.stop); t > r.start {
-			dt := t.Sub(r.start).Seconds()
-			x, y = x+r.vx*dt, y+r.vy*dt
-		}
-		if r.has&^hasPublic != 0 || !(x >= within.Min.X && x < within.Max.X && y >= within.Min.Y && y < within.Max.Y) {
-			return i, found
-		}
-		dx, dy := math.Abs(centre.X-x), math.Abs(centre.Y-y)
-		if dx > halfX {
-			dx = sc.chart.period[0] - dx
-		}
-		if dy > halfY {
-			dy = sc.chart.period[1] - dy
-		}
-		d := norm2(dx, dy)
-		if !(d <= radius) || !r.is(q.Kinds) {
+	now, kinds, n := q.Now, q.Kinds, 0
+	for ; done < len(handles); done++ {
+		r := sc.at(handles[done])
+		if !r.is(kinds) {
 			continue
 		}
-		s, m := &seen[found], &motions[found]
-		found++
-		m.Start, m.Stop, m.From, m.Vel = r.start, r.stop, sim.Vec{X: r.x, Y: r.y}, sim.Vec{X: r.vx, Y: r.vy}
-		s.ID, s.Distance, s.Position, s.Kind, s.Public = r.id, d, sim.Vec{X: x, Y: y}, r.kind, sim.Body{}
-		if r.has != 0 {
-			s.Public = *sc.publics.at(h)
+		s, m := &seen[n], &motions[n]
+		if s.Public = (sim.Body{}); r.has != 0 {
+			if r.has != hasPublic {
+				break
+			}
+			s.Public = *sc.publics.at(handles[done])
 		}
-		s.Motion = m
+		n++
+		s.ID, s.Kind, s.Motion = r.id, r.kind, m
+		m.Start, m.Stop = r.start, r.stop
+		m.From, m.Vel = sim.Vec{X: r.x, Y: r.y}, sim.Vec{X: r.vx, Y: r.vy}
 	}
-	return len(handles), found
+	seen = seen[:n]
+	for i := range seen {
+		s := &seen[i]
+		m := s.Motion
+		x, y := m.From.X, m.From.Y
+		if t := min(now, m.Stop); t > m.Start {
+			dt := t.Sub(m.Start).Seconds()
+			x, y = x+m.Vel.X*dt, y+m.Vel.Y*dt
+		}
+		s.Position = sim.Vec{X: x, Y: y}
+	}
+	// What is within the radius as on a plane has crossed no seam, if the centre is farther than that from all of them.
+	b, room := &sc.space.within, radius*(1+double)+smallest
+	plain := centre.X-b.Min.X > room && b.Max.X-centre.X > room && centre.Y-b.Min.Y > room && b.Max.Y-centre.Y > room
+	for i := 0; plain && i < n; i++ {
+		s := &seen[i]
+		s.Distance = norm2(centre.X-s.Position.X, centre.Y-s.Position.Y)
+		plain = s.Distance <= radius
+	}
+	if plain {
+		return done, n
+	}
+	for i := range seen {
+		s := &seen[i]
+		s.Position = sc.space.Wrap(s.Position)
+		s.Distance = sc.space.apart(centre, s.Position)
+	}
+	return done, keepWithin(seen, radius)
+}
+
+// keepWithin moves those within a radius to the front and returns how many they are.
+func keepWithin(seen []sim.Seen, radius float64) (n int) {
+	for i := range seen {
+		if seen[i].Distance <= radius {
+			if n != i {
+				seen[n] = seen[i]
+			}
+			n++
+		}
+	}
+	return n
 }

@@ -60,15 +60,7 @@ func (sc *Scene) decideEarth(q *Query, centre sim.Vec, radius float64, handles [
 	}
 	b.positions(circles[:n], seen[:n])
 	b.distances(centre, seen[:n])
-	for i := range seen[:n] {
-		if seen[i].Distance <= radius {
-			if found != i {
-				seen[found] = seen[i]
-			}
-			found++
-		}
-	}
-	return done, found
+	return done, keepWithin(seen[:n], radius)
 }
 
 // positions moves entities along their great circles by the angles in a, as vec3.along and lonLat do.
