@@ -78,7 +78,7 @@ func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 	return q
 }
 
-// expectNear tells the scene that the next event will look as far as the last of its type did.
+// expectNear tells the scene that an upcoming event will look as far as the last of its type did.
 func (r *region) expectNear(radius float64) {
 	v := r.view
 	radii := &v.looks.radii

@@ -305,12 +305,12 @@ func (q *queue) pop(bound sim.Time) *sim.Message {
 	}
 }
 
-// upcoming returns the next event of the open bucket, or nil.
+// upcoming returns the event after the next in the open bucket, or nil.
 func (q *queue) upcoming() *sim.Message {
-	if q.next >= len(q.refs) {
+	if q.next+1 >= len(q.refs) {
 		return nil
 	}
-	return q.open.at(q.refs[q.next].i)
+	return q.open.at(q.refs[q.next+1].i)
 }
 
 // takeNext takes the next event of the open bucket. Below clear it is what pop would return.

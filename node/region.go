@@ -221,7 +221,7 @@ func (r *region) warm(refs []ref) (n int) {
 		sum += v.warm(slots)
 	}
 	r.warmed = sum
-	return n
+	return max(1, n-2) // expectNear looks two ahead
 }
 
 // handle lets the receivers of the events below end handle them, up to the next pause. The usual event passes through

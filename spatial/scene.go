@@ -2,9 +2,7 @@ package spatial
 
 import (
 	"math"
-	"unsafe"
 
-	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -27,7 +25,7 @@ type Scene struct {
 	tuning     tuning
 	candidates candidates
 	answer     answer
-	addresses  [128]uintptr // for Expect
+	expected   expected
 }
 
 // Handle stands for an entity of a Scene until it is removed. 0 is no entity.
@@ -133,48 +131,4 @@ func (sc *Scene) lift(r *record) {
 		sc.waiting = sc.waiting[:last]
 	}
 	r.spot = nowhere
-}
-
-// Large reports whether the scene is too large for the processor's cache, so that it pays to tell what to expect.
-func (sc *Scene) Large() bool { return sc.count > 4096 }
-
-// Expect tells that entities will be used soon, so that they are in the processor's cache by then. It affects speed only, as
-// do ExpectShow and ExpectNear, which best come a little later.
-func (sc *Scene) Expect(handles ...Handle) {
-	handles = handles[:min(len(handles), len(sc.addresses))]
-	addresses := sc.addresses[:len(handles)]
-	for i, h := range handles {
-		addresses[i] = uintptr(unsafe.Pointer(sc.at(h)))
-	}
-	prefetch.Lines(addresses)
-	if sc.chart.earth {
-		for _, h := range handles {
-			prefetch.Value(sc.circles.make(h))
-		}
-	}
-}
-
-// ExpectShow tells that an entity will be shown soon.
-func (sc *Scene) ExpectShow(h Handle) {
-	if s := sc.at(h).spot; s.holder() == inCells {
-		sc.cells.prefetch(stretch{s.place(), s.place() + 1})
-		prefetch.Value(&sc.cells.cellOf[s.place()])
-	}
-}
-
-// ExpectNear tells that an entity will soon look around itself.
-func (sc *Scene) ExpectNear(h Handle, radius float64) {
-	g, r := &sc.cells, sc.at(h)
-	if r.spot.holder() != inCells {
-		return
-	}
-	a := around(sc.point(h, r, sc.now), radius)
-	room := uint32(256) // in a longer stretch the processor sees by itself what comes next
-	for _, s := range g.cover(a, g.drift(sc.now)) {
-		if s.to-s.from > room {
-			return
-		}
-		room -= s.to - s.from
-		g.prefetch(s)
-	}
 }
