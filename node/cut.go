@@ -2,6 +2,7 @@ package node
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -58,13 +59,24 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	if w.space == nil {
 		return 0, out
 	}
+	// All regions first: an entity that has been handed over must not be looked at again.
+	leaving, renewals := make([][]leaver, w.regions), make([][]renewal, w.regions)
+	var group sync.WaitGroup
 	for _, r := range w.local() {
 		r.view.advance(t)
+		survey := func() { leaving[r.id], renewals[r.id] = r.survey(t) }
+		if r.view.scene.Large() {
+			group.Go(survey)
+		} else {
+			survey()
+		}
 	}
-	leaving := make([][]leaver, w.regions)
+	group.Wait()
 	for _, r := range w.local() {
-		// All regions first: an entity that has been handed over must not be looked at again.
-		leaving[r.id] = w.renewBoundaries(r, t, out)
+		waiting := r.pendingOf(renewals[r.id])
+		for _, n := range renewals[r.id] {
+			w.renew(r, n.slot, n.boundary, waiting, t, out)
+		}
 	}
 	for _, r := range w.local() {
 		migrated += len(leaving[r.id])
@@ -85,14 +97,15 @@ func (w *world) migrate(r *region, leaving []leaver, out []*parcel) {
 		return
 	}
 	to := make(map[uint32]*destination, len(leaving)) // looked up, never iterated
+	leaves := newSlotSet(r.ents.used)                 // much faster to ask
 	for _, l := range leaving {
+		leaves.add(l.slot)
 		to[l.slot] = w.handOver(r, l, out)
 	}
 	r.view.disown(leaving)
 	r.queue.extract(func(m *sim.Message, cancelled bool) bool {
-		d, ok := to[place(m.Dst).slot()]
-		if ok && r.ents.at(place(m.Dst).slot()).gen == place(m.Dst).gen() {
-			r.forward(m, d, cancelled)
+		if slot := place(m.Dst).slot(); leaves.has(slot) && r.ents.at(slot).gen == place(m.Dst).gen() {
+			r.forward(m, to[slot], cancelled)
 			return true
 		}
 		return false
@@ -180,23 +193,29 @@ func (r *region) vacate(slot uint32) {
 	r.ents.remove(slot)
 }
 
-// renewBoundaries makes the boundary lists of a region's published entities for the time until the next
-// cut, shows them to the regions that come to them and takes them from those that left. It returns which
-// entities have left the region.
-func (w *world) renewBoundaries(r *region, t sim.Time, out []*parcel) (leaving []leaver) {
-	v := r.view
+// renewal is an entity that needs another boundary list.
+type renewal struct {
+	slot     uint32
+	boundary regionSet
+}
+
+// survey returns which of a region's entities have left it, and which need another boundary list for the time until the
+// next cut. It touches no other region.
+func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
+	w, v := r.world, r.view
 	if v.words == 0 {
-		return nil
+		return nil, nil
 	}
 	want := make(regionSet, v.words)
-	var waiting map[sim.EntityID][]publication // looked up, never iterated
 	for i, m := range v.marks {
 		slot := uint32(i)
 		if m&published == 0 || m&settled != 0 {
 			continue
 		}
-		motion := v.latest(slot)
-		at := w.space.Position(motion, t)
+		if ahead := slot + 8; v.published(ahead) {
+			v.scene.Expect(v.own(ahead).handle)
+		}
+		at := v.position(slot, t)
 		to := w.pmap.Region(at)
 		if to != r.id {
 			leaving = append(leaving, leaver{slot, to})
@@ -204,26 +223,32 @@ func (w *world) renewBoundaries(r *region, t sim.Time, out []*parcel) (leaving [
 		clear(want)
 		w.reach(at, want)
 		want.add(to)
-		if !motion.Moving() || motion.Stop <= t {
+		if motion := v.latest(slot); !motion.Moving() || motion.Stop <= t {
 			v.marks[slot] |= settled
 		}
-		if slices.Equal(want, v.boundary(slot)) {
-			continue
+		if !slices.Equal(want, v.boundary(slot)) {
+			renewals = append(renewals, renewal{slot, slices.Clone(want)})
 		}
-		if waiting == nil {
-			waiting = v.pendingByID()
-		}
-		w.renew(r, slot, want, waiting, t, out)
 	}
-	return leaving
+	return leaving, renewals
 }
 
-// pendingByID lists the publications that are not visible yet, by entity. The view of its owner has all
+// pendingOf lists the publications that are not visible yet, by entity. The view of its owner has all
 // those of an entity: an owner is in the boundary list.
-func (v *view) pendingByID() map[sim.EntityID][]publication {
-	list := make(map[sim.EntityID][]publication)
-	v.eachPending(func(p *publication) { list[p.id] = append(list[p.id], *p) })
-	return list
+func (r *region) pendingOf(renewals []renewal) map[sim.EntityID][]publication {
+	if len(renewals) == 0 {
+		return nil
+	}
+	lists := make(map[sim.EntityID][]publication, len(renewals)) // looked up, never iterated
+	for _, n := range renewals {
+		lists[r.ents.at(n.slot).id] = nil
+	}
+	r.view.eachPending(func(p *publication) {
+		if list, ok := lists[p.id]; ok {
+			lists[p.id] = append(list, *p)
+		}
+	})
+	return lists
 }
 
 // renew makes want the boundary list of one entity.

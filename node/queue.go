@@ -422,7 +422,7 @@ func (q *queue) spread() {
 	q.spreads++
 	far := q.far
 	q.far = bucket{min: sim.Never}
-	q.pushAll(&far)
+	q.pour(&far, q.pushBack)
 }
 
 // windowEnd is the first day beyond a ring that begins after day.
@@ -433,14 +433,28 @@ func windowEnd(day int64) int64 {
 	return day + ringDays
 }
 
-// pushAll pushes the events of b again and gives its chunks back.
-func (q *queue) pushAll(b *bucket) {
+// takeBuckets takes all but the open bucket out of the queue, to be poured.
+func (q *queue) takeBuckets() []bucket {
+	all := []bucket{q.far}
+	q.far = bucket{min: sim.Never}
+	for w, set := range q.filled {
+		for ; set != 0; set &= set - 1 {
+			b := &q.ring[w<<6+bits.TrailingZeros64(set)]
+			all, *b = append(all, *b), bucket{}
+		}
+	}
+	clear(q.filled)
+	return all
+}
+
+// pour hands the events of a bucket that was taken out to f, and gives its chunks back.
+func (q *queue) pour(b *bucket, f func(m *sim.Message)) {
 	for i := range uint32(b.n) {
 		if i%chunkEvents == 0 && i > 0 {
 			q.release(b, int(i/chunkEvents-1))
 		}
 		q.n--
-		q.pushBack(b.at(i))
+		f(b.at(i))
 	}
 	if n := len(b.chunks); n > 0 {
 		q.release(b, n-1)
@@ -488,15 +502,7 @@ func (q *queue) pendingNow(id eventID, at sim.Time) bool {
 // extract removes every event for which take returns true, after take has copied it. Whether an event
 // was cancelled goes with it.
 func (q *queue) extract(take func(m *sim.Message, cancelled bool) bool) {
-	all := bucket{min: sim.Never}
-	n := int32(0)
-	for i := range q.ring {
-		if b := &q.ring[i]; b.n > 0 {
-			all.chunks = q.gather(all.chunks, &n, b)
-		}
-	}
-	clear(q.filled)
-	all.chunks = q.gather(all.chunks, &n, &q.far)
+	all := q.takeBuckets()
 	rest := make([]sim.Message, 0, len(q.refs)-q.next+len(q.late))
 	for _, r := range q.refs[q.next:] {
 		rest = append(rest, *q.open.at(r.i))
@@ -506,7 +512,7 @@ func (q *queue) extract(take func(m *sim.Message, cancelled bool) bool) {
 	}
 	q.close()
 	q.late, q.lateMsgs, q.lateFree = q.late[:0], q.lateMsgs[:0], q.lateFree[:0]
-	q.n = 0
+	q.n -= len(rest)
 	keep := func(m *sim.Message) {
 		id := eventID{m.Key, m.Seq}
 		_, gone := q.cancelled[id]
@@ -520,11 +526,9 @@ func (q *queue) extract(take func(m *sim.Message, cancelled bool) bool) {
 	for i := range rest {
 		keep(&rest[i])
 	}
-	all.n = n
-	for i := range uint32(n) {
-		keep(all.at(i))
+	for i := range all {
+		q.pour(&all[i], keep)
 	}
-	q.releaseAll(&all)
 }
 
 // bytes returns how much memory the queue holds.

@@ -114,39 +114,14 @@ func (q *queue) widen() bool {
 // before everything else, so they must lie before the first day of the new ring.
 func (q *queue) reshape(width sim.Duration) {
 	end := q.openEnd()
-	all := bucket{min: sim.Never}
-	for i := range q.ring {
-		b := &q.ring[i]
-		if b.n > 0 {
-			all.chunks = q.gather(all.chunks, &all.n, b)
-		}
-	}
-	all.chunks = q.gather(all.chunks, &all.n, &q.far)
-	clear(q.filled)
+	all := q.takeBuckets()
 	q.days = daysOf(width)
 	q.day = q.days.of(end) - 1
 	q.limit = windowEnd(q.day)
-	q.pushAll(&all)
+	for i := range all {
+		q.pour(&all[i], q.pushBack)
+	}
 }
 
 // openEnd is the first time after the open day.
 func (q *queue) openEnd() sim.Time { return q.days.start(q.day + 1) }
-
-// gather appends the events of b to a list of n events in chunks and empties b.
-func (q *queue) gather(chunks []*chunk, n *int32, b *bucket) []*chunk {
-	for i := range uint32(b.n) {
-		if *n&(chunkEvents-1) == 0 {
-			chunks = append(chunks, q.newChunk())
-		}
-		chunks[len(chunks)-1][*n&(chunkEvents-1)] = *b.at(i)
-		*n++
-		if i%chunkEvents == chunkEvents-1 {
-			q.release(b, int(i/chunkEvents))
-		}
-	}
-	if b.n%chunkEvents != 0 {
-		q.release(b, len(b.chunks)-1)
-	}
-	q.empty(b)
-	return chunks
-}

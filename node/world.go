@@ -208,7 +208,7 @@ func (w *world) measure() {
 		return
 	}
 	aged := l.Speed * l.Lookahead.Seconds()
-	w.slack = max(l.Range/4, w.width()/32, 8*aged)
+	w.slack = max(l.Range/4, w.width()/64, 8*aged)
 	w.cutEvery = max(sim.FromSeconds(w.slack/l.Speed), 1)
 	// Between cuts both the observer and the observed leave their places by up to slack, and what is
 	// seen is up to one lookahead old; the tenth allows for tolerated rounding.
