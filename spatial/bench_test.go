@@ -1,0 +1,39 @@
+package spatial
+
+import (
+	"testing"
+	"time"
+)
+
+// BenchmarkCellsAgainstTree is a scene as it chooses against one that keeps all in its R-tree, in turn.
+//
+//	go test ./spatial -run XXX -bench CellsAgainstTree -benchtime 20x
+func BenchmarkCellsAgainstTree(b *testing.B) {
+	const entities, steps = 50_000, 10_000
+	for _, p := range populations {
+		b.Run(p.name, func(b *testing.B) {
+			sides := [2]*settlement{p.settle(b, entities), p.settle(b, entities)}
+			tree := sides[1].index.scene
+			tree.tuning.price, tree.cells.limit, tree.cells.speed = inf, -1, 0
+			tree.cells.layOut(&tree.chart, 1, area{}, 0)
+			tree.assign()
+			tree.boxes.reset()
+			tree.admit()
+			var took [2]float64
+			for b.Loop() {
+				for i, c := range sides {
+					begun := time.Now()
+					for range steps {
+						c.step(lookAround)
+					}
+					took[i] += float64(time.Since(begun))
+				}
+			}
+			if sides[0].found != sides[1].found || tree.boxes.Len() < entities-1 {
+				b.Fatalf("%d hits against %d, with %d in the tree", sides[0].found, sides[1].found, tree.boxes.Len())
+			}
+			b.ReportMetric(took[0]/float64(b.N*steps), "ns/op")
+			b.ReportMetric(took[1]/took[0], "x-tree")
+		})
+	}
+}
