@@ -22,6 +22,7 @@ func (r *record) is(kinds sim.KindSet) bool { return kinds>>(r.kind&63)&1 != 0 }
 // Space.Distance.
 func (sc *Scene) decide(q *Query, radius float64, handles []Handle) []sim.Seen {
 	a, n := &sc.answer, len(handles)
+	sc.tuning.regret -= searchCost * n
 	if n > len(a.seen) {
 		a.seen = make([]sim.Seen, n+n/4)
 	}

@@ -1,6 +1,7 @@
 package spatial
 
 import (
+	"math"
 	"testing"
 	"time"
 )
@@ -14,11 +15,9 @@ func BenchmarkCellsAgainstTree(b *testing.B) {
 		b.Run(p.name, func(b *testing.B) {
 			sides := [2]*settlement{p.settle(b, entities), p.settle(b, entities)}
 			tree := sides[1].index.scene
-			tree.tuning.price, tree.cells.limit, tree.cells.speed = inf, -1, 0
-			tree.cells.layOut(&tree.chart, 1, area{}, 0)
-			tree.assign()
-			tree.boxes.reset()
-			tree.admit()
+			tree.tuning.regret = math.MaxInt
+			tree.rebuild()
+			tree.tuning.price = inf
 			var took [2]float64
 			for b.Loop() {
 				for i, c := range sides {

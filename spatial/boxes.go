@@ -134,6 +134,27 @@ func (b *boxes) search(c *chart, a area, found func(Handle)) {
 	}
 }
 
+// radiusInBoxes returns about how far a query has to look to find k entities in the boxes, if it crosses no seam.
+func (sc *Scene) radiusInBoxes(q *Query, k int) (radius float64) {
+	b, centre := &sc.boxes, sc.centre(q)
+	b.tree.Nearby(func(lo, hi [2]float64, place uint32, entity bool) float64 {
+		sc.tuning.spend(searchCost/4, 0)
+		if entity {
+			h := b.list[place].handle
+			return sc.chart.squared(centre, sc.point(h, sc.at(h), q.Now))
+		}
+		x, y := max(lo[0]-centre.x, centre.x-hi[0], 0), max(lo[1]-centre.y, centre.y-hi[1], 0)
+		return x*x + y*y
+	}, func(_, _ [2]float64, place uint32, squared float64) bool {
+		if h := b.list[place].handle; h != q.Self && sc.at(h).is(q.Kinds) {
+			k--
+		}
+		radius = max(radius, sc.chart.metres(math.Sqrt(squared))*(1+single))
+		return k > 0 && radius < q.Radius
+	})
+	return radius
+}
+
 // images appends the interval, moved by whole periods, wherever it meets another; that one itself if they would be many.
 func (i interval) images(period float64, within interval, out []interval) []interval {
 	if math.IsInf(period, 1) {

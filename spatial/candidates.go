@@ -19,13 +19,28 @@ type candidates struct {
 	keys   []uint64
 	counts []uint32
 	least  []float32
+	named  []namedHandle
+}
+
+type namedHandle struct {
+	id     sim.EntityID
+	handle Handle
 }
 
 func (c *candidates) add(h Handle, squared float64) {
 	c.handles, c.squares = append(c.handles, h), append(c.squares, float32(squared))
 }
 
-// propose makes the candidates for a radius. If there is a box, those outside it may be missing.
+// probe is where candidates are looked for on the chart: in a ball, and of that in an area.
+type probe struct {
+	centre vec3
+	radius float64
+	area   area
+	// deep says that the third axis counts.
+	deep bool
+}
+
+// propose makes the candidates for a radius. If there is a box, those outside it may be missing, and squares mean nothing.
 func (sc *Scene) propose(q *Query, radius float64, box *sim.Box) {
 	c := &sc.candidates
 	c.handles, c.squares = c.handles[:0], c.squares[:0]
@@ -36,34 +51,55 @@ func (sc *Scene) propose(q *Query, radius float64, box *sim.Box) {
 		sc.proposeAll(q)
 		return
 	}
-	reach := radius
-	if box != nil {
-		a := sc.areaOf(box)
-		if a.x.length() < 0 || a.y.length() < 0 {
-			return
-		}
-		reach = min(reach, a.y.length()/2)
+	var p probe
+	if box == nil {
+		sc.advance(q.Now, radius)
+		sc.aim(&p, sc.centre(q), radius)
+	} else if !sc.aimAtBox(&p, q, box) {
+		return
 	}
-	sc.advance(q.Now, reach) // it may turn the chart
-
-	var centre vec3
-	if q.FromSelf {
-		centre = sc.point(q.Self, sc.at(q.Self), q.Now)
-	} else {
-		centre = sc.chart.point(sc.space.Wrap(q.Center))
-	}
-	rounding := double*(sc.chart.size+centre.sum()) + smallest
-	radius = radius*(1+double) + rounding
-	a := around(centre, radius)
-	if box != nil {
-		b := sc.areaOf(box)
-		a = area{shorter(a.x, b.x.wider(rounding)), shorter(a.y, b.y.wider(rounding))}
-	}
-	sc.proposeCells(q, centre, radius, a)
-	c.blur += rounding
+	sc.proposeCells(q, &p)
 	if sc.boxes.Len() > 0 {
-		sc.proposeBoxes(q, centre, radius, a)
+		sc.proposeBoxes(q, &p)
 	}
+}
+
+// centre returns the point of a query. It holds until advance, which may turn the chart.
+func (sc *Scene) centre(q *Query) vec3 {
+	if q.FromSelf {
+		return sc.point(q.Self, sc.at(q.Self), q.Now)
+	}
+	return sc.chart.point(sc.space.Wrap(q.Center))
+}
+
+// aim makes p a ball, with room for rounding.
+func (sc *Scene) aim(p *probe, centre vec3, radius float64) {
+	p.centre, p.deep = centre, sc.chart.deep
+	p.radius = radius + double*(radius+sc.chart.size+centre.sum()) + smallest
+	p.area = around(centre, p.radius)
+}
+
+// aimAtBox advances the scene and makes p hold what is both in a box and within the radius of a query; false if nothing is.
+func (sc *Scene) aimAtBox(p *probe, q *Query, box *sim.Box) bool {
+	a := sc.space.sides(box)
+	if !(a.x.lo <= a.x.hi && a.y.lo <= a.y.hi) {
+		return false
+	}
+	middle, radius := sim.Vec{X: (a.x.lo + a.x.hi) / 2, Y: (a.y.lo + a.y.hi) / 2}, norm2(a.x.length(), a.y.length())/2
+	if sc.chart.earth { // every point is reached along the parallel of the middle and then along a meridian
+		radius = (a.x.length()*cosLatitude(middle.Y) + a.y.length()) / 2 * degree * EarthRadius
+	}
+	sc.advance(q.Now, min(radius, q.Radius))
+	if radius < q.Radius {
+		sc.aim(p, sc.chart.point(sc.space.Wrap(middle)), radius)
+		p.deep = sc.chart.earth
+	} else {
+		sc.aim(p, sc.centre(q), q.Radius)
+	}
+	if rounding := double * sc.chart.size; !sc.chart.earth {
+		p.area = area{shorter(p.area.x, a.x.wider(rounding)), shorter(p.area.y, a.y.wider(rounding))}
+	}
+	return true
 }
 
 func shorter(a, b interval) interval {
@@ -83,28 +119,30 @@ func (sc *Scene) proposeAll(q *Query) {
 	sc.candidates.blur = math.Inf(1)
 }
 
-// proposeCells proposes the entities of the cells that may be both in a ball and in an area.
-func (sc *Scene) proposeCells(q *Query, centre vec3, radius float64, a area) {
+// proposeCells proposes the entities of the cells that a probe may hold.
+func (sc *Scene) proposeCells(q *Query, p *probe) {
 	g, c, ch := &sc.cells, &sc.candidates, &sc.chart
 	drift := g.drift(q.Now)
 	rounding := double * (g.bulk + drift)
-	stretches := g.cover(a, drift+rounding)
+	stretches := g.cover(p.area, drift+rounding)
 	places := 0
 	for _, s := range stretches {
 		places += int(s.to - s.from)
 	}
-	if needed := a.y.length() + sc.tuning.height/2; needed > 0 {
-		sc.tuning.spend(float64(placeCost*places+stretchCost*len(stretches)), 4*drift/(needed+4*drift))
+	if needed := p.area.y.length() + sc.tuning.height/2; needed > 0 {
+		cost := placeCost*places + stretchCost*len(stretches)
+		sc.tuning.spend(float64(cost), 4*drift/(needed+4*drift))
+		sc.tuning.regret = max(0, sc.tuning.regret+cost-treeCost)
 	}
 
-	p := centre.minus(ch.middle)
-	bulk := p.sum() + radius + ch.turn + 3*drift
-	c.blur = single*bulk + rounding + ch.bend*drift*drift
+	at := p.centre.minus(ch.middle)
+	bulk := at.sum() + p.radius + ch.turn + 3*drift
+	c.blur = single*bulk + rounding + double*ch.size + smallest + ch.bend*drift*drift
 	if !(bulk < largest) {
-		p, c.blur = vec3{}, math.Inf(1)
+		at, c.blur = vec3{}, math.Inf(1)
 	}
 	s := sieve{
-		x: float32(p.x), y: float32(p.y), z: float32(p.z), t: float32(g.age(q.Now)), squared: c.bound(radius),
+		x: float32(at.x), y: float32(at.y), z: float32(at.z), t: float32(g.age(q.Now)), squared: c.bound(p.radius), deep: p.deep,
 		period: [3]float32{float32(ch.period[0]), float32(ch.period[1]), float32(ch.period[2])}, self: q.Self,
 	}
 	room := places + lanes
@@ -116,15 +154,22 @@ func (sc *Scene) proposeCells(q *Query, centre vec3, radius float64, a area) {
 }
 
 // proposeBoxes does the same for the boxes.
-func (sc *Scene) proposeBoxes(q *Query, centre vec3, radius float64, a area) {
+func (sc *Scene) proposeBoxes(q *Query, p *probe) {
 	looks := 1
-	sc.boxes.search(&sc.chart, a, func(h Handle) {
+	sc.boxes.search(&sc.chart, p.area, func(h Handle) {
 		looks++
-		if squared := sc.chart.squared(centre, sc.point(h, sc.at(h), q.Now)); h != q.Self && squared <= radius*radius {
+		at := sc.point(h, sc.at(h), q.Now)
+		if !p.deep {
+			at.z = p.centre.z
+		}
+		if squared := sc.chart.squared(p.centre, at); h != q.Self && squared <= p.radius*p.radius {
 			sc.candidates.add(h, squared)
 		}
 	})
 	late := max(0, sc.boxes.Len()-sc.tuning.boxed) // they may have found no room in the cells
+	if sc.cells.closed() {
+		late = 0
+	}
 	sc.tuning.spend(float64(searchCost*looks), float64(late)/float64(sc.boxes.Len()))
 }
 

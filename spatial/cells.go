@@ -87,6 +87,9 @@ func (g *cells) prefetch(s stretch) {
 	}
 }
 
+// closed reports whether the cells take nobody.
+func (g *cells) closed() bool { return g.limit < 0 }
+
 // handle returns who is in a place, 0 if it is vacant.
 func (g *cells) handle(place uint32) Handle { return g.blocks[place/lanes].handle[place%lanes] }
 

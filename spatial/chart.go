@@ -163,23 +163,17 @@ func around(p vec3, r float64) area {
 	return area{interval{p.x - r, p.x + r}, interval{p.y - r, p.y + r}}
 }
 
-// areaOf returns an area that holds a box.
-func (sc *Scene) areaOf(b *sim.Box) area {
+// sides returns what a box covers of the first two coordinates of the space.
+func (s *Space) sides(b *sim.Box) area {
 	var sides [2]interval
 	for i := range sides {
-		sides[i] = interval{at(b.Min, i), at(b.Max, i)}
-		if ax := &sc.space.axes[i]; ax.periodic {
-			sp := sc.space.span(b, i)
+		sides[i] = interval{max(at(b.Min, i), at(s.within.Min, i)), min(at(b.Max, i), at(s.within.Max, i))}
+		if ax := &s.axes[i]; ax.periodic {
+			sp := s.span(b, i)
 			if sides[i] = (interval{sp.lo, sp.hi}); sp.kind == crossing {
 				sides[i].hi += ax.period
 			}
 		}
 	}
-	if !sc.chart.earth {
-		return area{sides[0], sides[1]}
-	}
-	// From the middle, every point is reached along its parallel and then along a meridian.
-	lon, lat := sides[0], interval{max(sides[1].lo, -90), min(sides[1].hi, 90)}
-	middle := sim.Vec{X: (lon.lo + lon.hi) / 2, Y: (lat.lo + lat.hi) / 2}
-	return around(sc.chart.point(middle), (lon.length()*cosLatitude(middle.Y)+lat.length())/2*degree*EarthRadius)
+	return area{sides[0], sides[1]}
 }

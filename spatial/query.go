@@ -35,8 +35,12 @@ func (sc *Scene) Nearest(q *Query, k int) []sim.Seen {
 	}
 	// A circle with about twice as many, where entities are as dense as for most; then wider ones.
 	radius := max(sc.tuning.height*math.Sqrt(float64(2*k+2)/(math.Pi*slim*company)), 1e-9*sc.chart.size)
+	if sc.cells.closed() && q.Now >= sc.now {
+		sc.advance(q.Now, sc.tuning.reach)
+		radius = max(sc.radiusInBoxes(q, k), 1e-9*sc.chart.size)
+	}
 	for enough := k; ; {
-		if radius > q.Radius || radius > sc.chart.far {
+		if !(radius <= q.Radius) || radius > sc.chart.far {
 			radius = q.Radius
 		}
 		sc.propose(q, radius, nil)
@@ -64,11 +68,22 @@ func (sc *Scene) Nearest(q *Query, k int) []sim.Seen {
 // Within returns the entities within the radius that are in a box, ordered by id.
 func (sc *Scene) Within(q *Query, b sim.Box) []sim.Seen {
 	sc.propose(q, q.Radius, &b)
-	inside := slices.DeleteFunc(sc.candidates.handles, func(h Handle) bool {
-		return !sc.at(h).is(q.Kinds) || !sc.space.Contains(b, sc.Position(h, q.Now))
-	})
-	slices.SortFunc(inside, func(a, b Handle) int { return cmp.Compare(sc.at(a).id, sc.at(b).id) })
-	return sc.decide(q, q.Radius, inside)
+	c := &sc.candidates
+	if sc.Large() {
+		sc.Expect(c.handles...)
+	}
+	named := c.named[:0]
+	for _, h := range c.handles {
+		if r := sc.at(h); r.is(q.Kinds) && sc.space.Contains(b, sc.Position(h, q.Now)) {
+			named = append(named, namedHandle{r.id, h})
+		}
+	}
+	slices.SortFunc(named, func(a, b namedHandle) int { return cmp.Compare(a.id, b.id) })
+	for i, n := range named {
+		c.handles[i] = n.handle
+	}
+	c.named = named
+	return sc.decide(q, q.Radius, c.handles[:len(named)])
 }
 
 // byDistance returns the candidates that are within a radius, ordered by (distance, id).

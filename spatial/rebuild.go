@@ -15,7 +15,8 @@ import (
 const (
 	placeCost   = 1    // to sift a place
 	stretchCost = 10   // to begin a stretch
-	searchCost  = 100  // to search the boxes, and to look at one that is found
+	searchCost  = 100  // to search a few boxes, and to look at one that is found
+	treeCost    = 3000 // to search the boxes of all entities
 	enterCost   = 150  // to put an entity into cells that stand
 	boxCost     = 1000 // to put it into a box
 	buildCost   = 80   // to build the cells, for each entity
@@ -35,6 +36,9 @@ type tuning struct {
 	// waste is what new cells would have saved so far. They are built when they would have paid, which is the best moment if
 	// queries grow dearer steadily, and never costs more than it saves.
 	waste, price float64
+	// regret is what the tree alone would have saved lately, as it does where densities and radii differ by orders of
+	// magnitude. When that would have paid for it, the cells are closed until they are built the next time.
+	regret int
 	// height is that of a cell, reach the mean radius of queries, in metres.
 	height, reach float64
 	// boxed is how many entities the cells did not take when they were built.
@@ -55,7 +59,7 @@ func (sc *Scene) advance(now sim.Time, reach float64) {
 		t.queries++
 		t.radii += reach
 	}
-	if t.waste+enterCost*float64(len(sc.waiting)) > t.price {
+	if t.waste+enterCost*float64(len(sc.waiting)) > t.price || sc.treeIsBetter() {
 		sc.rebuild()
 	}
 	if len(sc.waiting) > 0 || sc.cells.drift(now) > sc.chart.leash {
@@ -66,6 +70,8 @@ func (sc *Scene) advance(now sim.Time, reach float64) {
 	}
 }
 
+func (sc *Scene) treeIsBetter() bool { return sc.tuning.regret > 2*boxCost*sc.count }
+
 // admit gives the entities that are waiting their places.
 func (sc *Scene) admit() {
 	t := &sc.tuning
@@ -73,7 +79,9 @@ func (sc *Scene) admit() {
 		if t.entered++; sc.enterCell(h) {
 			continue
 		}
-		if t.waste += boxCost; t.waste > t.price {
+		if sc.cells.closed() {
+			t.spend(boxCost, 0)
+		} else if t.waste += boxCost; t.waste > t.price {
 			break
 		}
 		sc.enterBox(h)
@@ -92,10 +100,17 @@ func (t *tuning) spend(cost, share float64) { t.waste += cost * (share + 1.0/64)
 func (sc *Scene) rebuild() {
 	g, t := &sc.cells, &sc.tuning
 	g.built, g.speed, g.bulk = sc.now, 0, 0
+	reach := t.reach
 	if t.queries > 0 {
 		t.reach = t.radii / float64(t.queries)
 	}
 	extent := sc.survey()
+	if sc.treeIsBetter() {
+		t.regret = 0
+		if t.reach >= reach/2 && t.reach <= 2*reach { // else the cells get a chance with the new radii
+			g.limit, extent = -1, area{}
+		}
+	}
 	// Lower rows would only be more of them for each query, however many entities are at one point.
 	least := min(max(t.reach/4, 1e-9*sc.chart.size), sc.chart.far)
 	most := max(least, extent.x.length(), extent.y.length())
@@ -156,6 +171,7 @@ func (sc *Scene) survey() (extent area) {
 	}
 	// The fastest entity sets the drift of all, so a few that are much faster are better off in boxes.
 	slices.Sort(t.speeds)
+	sc.cells.limit = 0
 	if n := len(t.speeds); n > 0 {
 		sc.cells.limit = 3 * t.speeds[n-1-n/32]
 	}

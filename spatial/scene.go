@@ -57,6 +57,7 @@ func (sc *Scene) Enter(id sim.EntityID) Handle {
 // Show makes an entity visible with a motion, a kind and attributes, unless the motion is not finite.
 func (sc *Scene) Show(h Handle, m *sim.Motion, kind uint16, public *sim.Body, now sim.Time) {
 	sc.now = max(sc.now, now)
+	sc.tuning.regret -= boxCost
 	r := sc.at(h)
 	sc.set(h, r, m, kind, public)
 	switch {

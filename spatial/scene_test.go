@@ -175,6 +175,10 @@ func TestSceneEqualsBruteForce(t *testing.T) {
 					for range s.IntN(2 + len(s.shown)/20) {
 						s.change(s.IntN(len(s.shown)))
 					}
+					if s.IntN(60) == 0 {
+						s.tuning.regret, s.tuning.queries = math.MaxInt, 0
+						s.rebuild() // all go into the tree
+					}
 					s.ask()
 					if err := s.check(); err != nil || t.Failed() {
 						t.Fatalf("seed %d: %v", seed, err)
@@ -224,5 +228,31 @@ func TestCellsFitTheCrowd(t *testing.T) {
 		if places > 150*queries+10*c.found || boxed < p.fast/2 || boxed > p.fast+0.02 {
 			t.Errorf("%s: the cells do not fit", p.name)
 		}
+	}
+}
+
+// Around a star, each looks as far as its neighbours are: no one size of cell fits. When all look equally far, one does.
+func TestTreeServesWhereItIsBetter(t *testing.T) {
+	ix, r := NewIndex(mustSpace(t, specs()["plane2"])), rand.New(rand.NewPCG(1, 2))
+	var places []sim.Vec
+	for i := range 50_000 {
+		far := math.Pow(10, 5*r.Float64())
+		places = append(places, vec(far*math.Sin(float64(i)), far*math.Cos(float64(i)), 0))
+		ix.Put(sim.EntityID(i+1), 0, sim.At(places[i]), 0)
+	}
+	for _, p := range slices.Repeat(places, 2) {
+		ix.Near(0, p, norm2(p.X, p.Y)/50, nil)
+	}
+	if n := ix.scene.boxes.Len(); n != len(places) {
+		t.Errorf("%d of %d are in the tree", n, len(places))
+	}
+	for range 3 {
+		ix.scene.tuning.waste = inf // much later
+		for _, p := range places {
+			ix.Near(0, p, 0.01, nil)
+		}
+	}
+	if n := ix.scene.boxes.Len(); n != 0 {
+		t.Errorf("%d are still in the tree", n)
 	}
 }

@@ -21,6 +21,8 @@ type sieve struct {
 	period  [3]float32
 	// self does not pass.
 	self Handle
+	// deep says that the third axis counts.
+	deep bool
 }
 
 // siftPlain writes the entities of some stretches that pass a sieve to handles, with their squared distances, and returns how
@@ -34,7 +36,7 @@ func siftPlain(s *sieve, g *cells, stretches []stretch, handles []Handle, square
 				t = b.until[i]
 			}
 			sum := squareOf(b.x[i]+float32(b.vx[i]*t)-s.x, s.period[0]) + squareOf(b.y[i]+float32(b.vy[i]*t)-s.y, s.period[1])
-			if g.depths != nil {
+			if s.deep {
 				d := &g.depths[place/lanes]
 				sum += squareOf(d.z[i]+float32(d.vz[i]*t)-s.z, s.period[2])
 			}

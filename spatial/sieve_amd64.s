@@ -28,9 +28,10 @@ TEXT ·siftAVX2(SB), NOSPLIT, $0-64
 	VBROADCASTSS sieve_period+8(AX), Y13
 	VPBROADCASTD sieve_self(AX), Y14
 	VPXOR        Y15, Y15, Y15
+	MOVBLZX      sieve_deep(AX), R9
 	MOVQ         grid+8(FP), AX
 	MOVQ         cells_blocks(AX), R8
-	MOVQ         cells_depths(AX), R9
+	IMULQ        cells_depths(AX), R9     // 0 unless deep
 	MOVQ         stretches_base+16(FP), SI
 	MOVQ         stretches_len+24(FP), DI
 	MOVQ         handles+40(FP), R10
