@@ -118,7 +118,12 @@ func pholdEnd(n int64) sim.Duration {
 	return sim.Duration(max(12e6/float64(n), 12) * float64(sim.Second))
 }
 
-func pholdSizes() []int64 { return []int64{1024, 16384, 262144, 1000000} }
+func pholdSizes() []int64 {
+	if testing.Short() {
+		return []int64{16384}
+	}
+	return []int64{1024, 16384, 262144, 1000000}
+}
 
 // BenchmarkPHOLDOneRegion is one region on one worker against the bare loop.
 func BenchmarkPHOLDOneRegion(b *testing.B) {

@@ -9,6 +9,30 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+// Days do not stay as short as a tiny lookahead: all events would be far, and moved again and again.
+func TestDaysWidenBeyondATinyLookahead(t *testing.T) {
+	for _, lookahead := range []sim.Duration{1, sim.Microsecond, 20 * sim.Microsecond} {
+		const pending = 50_000
+		q, r := newQueue(lookahead), sim.NewRand(1, 1)
+		for i := range uint64(pending) {
+			q.push(&sim.Message{Time: sim.Time(r.ExpDuration(sim.Second)), Seq: i})
+		}
+		windows := 0
+		for range 3 * pending {
+			limit := q.limit
+			m := *q.pop(sim.Never)
+			if q.limit != limit {
+				windows++
+			}
+			m.Time += sim.Time(lookahead + r.ExpDuration(sim.Second))
+			q.push(&m)
+		}
+		if windows > 20 {
+			t.Errorf("lookahead %v: the far events were moved %d times, with days of %v", lookahead, windows, q.width())
+		}
+	}
+}
+
 // The day of a time is that of a plain division, for every width and time.
 func TestDays(t *testing.T) {
 	check := func(t interface{ Fatalf(string, ...any) }, width sim.Duration, at sim.Time) {

@@ -325,3 +325,30 @@ func lineAt(s []string, i int) string {
 	}
 	return "(none)"
 }
+
+// Storms too large for the reference, and for the cache: memory is fetched ahead, and regions survey side by side at cuts.
+func TestLargeStormsHaveOneAnswer(t *testing.T) {
+	done := map[sim.SpaceKind]bool{sim.NoSpace: true, sim.Plane: testing.Short(), sim.Earth: testing.Short()}
+	for seed := range uint64(100) {
+		p, _ := drawStorm(seed)
+		if done[p.Space.Kind] || p.Limits.Speed == 0 || p.Limits.Lookahead != 100*sim.Millisecond {
+			continue
+		}
+		done[p.Space.Kind] = true
+		p.Entities, p.Clustered, p.Limits.Range = 14_000, false, p.Limits.Range/20
+		var want uint64
+		for _, regions := range []int{1, 2, 16} {
+			prog, err := sim.NewProgram(stormModel(), p, sim.Space{}, seed, sim.Time(6*sim.Second))
+			if err != nil {
+				t.Fatal(err)
+			}
+			out := mustRun(t, prog, node.Options{Regions: regions})
+			t.Logf("seed %d, %d regions: digest %x, %d changed region", seed, regions, out.Digest, out.Migrated)
+			if regions == 1 {
+				want = out.Digest
+			} else if out.Digest != want || regions == 16 && out.Migrated == 0 {
+				t.Errorf("want digest %x and entities that change region", want)
+			}
+		}
+	}
+}
