@@ -236,7 +236,7 @@ func TestTreeServesWhereItIsBetter(t *testing.T) {
 	ix, r := NewIndex(mustSpace(t, specs()["plane2"])), rand.New(rand.NewPCG(1, 2))
 	var places []sim.Vec
 	for i := range 50_000 {
-		far := math.Pow(10, 5*r.Float64())
+		far := math.Pow(10, 7*r.Float64())
 		places = append(places, vec(far*math.Sin(float64(i)), far*math.Cos(float64(i)), 0))
 		ix.Put(sim.EntityID(i+1), 0, sim.At(places[i]), 0)
 	}
