@@ -204,3 +204,27 @@ func TestPlansWithAnArchive(t *testing.T) {
 		t.Errorf("%+v %+v", rec, missing)
 	}
 }
+
+// lastHeard is an executor that notes the last checkpoint that it hears of before its job is dropped.
+type lastHeard struct {
+	Executor
+	committed, atDrop uint64
+}
+
+func (x *lastHeard) Committed(n uint64, _ []Checkpoint) { x.committed = n }
+func (x *lastHeard) Drop(string)                        { x.atDrop = x.committed }
+
+// A member that reads the log late must still copy its part of the last checkpoint to the archive.
+func TestCommitAndSuspensionInOneState(t *testing.T) {
+	s, x := running(t, Checkpoints{}), &lastHeard{}
+	a := NewAgent("a", "1", Config{}, x)
+	a.share = newShare(s.Job("job-1"), 0)
+	a.share.stage = Going
+	s = must(t, s, Command{Key: "m", Move: &Move{Job: "job-1", To: Suspending}})
+	s = must(t, s, Command{Key: "b", Begin: &Begin{Job: "job-1", Epoch: 1, Number: 1}})
+	s = must(t, s, Command{Key: "c", Commit: saved(1, 1, 10, 1)})
+	a.follow(must(t, s, Command{Key: "m2", Move: &Move{Job: "job-1", To: Suspended, Epoch: 1}}))
+	if x.atDrop != 1 {
+		t.Errorf("the job was dropped after checkpoint %d, not 1", x.atDrop)
+	}
+}
