@@ -103,7 +103,7 @@ func (w *world) migrate(r *region, leaving []leaver, out []*parcel) {
 		to[l.slot] = w.handOver(r, l, out)
 	}
 	r.view.disown(leaving)
-	r.queue.extract(func(m *sim.Message, cancelled bool) bool {
+	r.queue.extract(leaves, func(m *sim.Message, cancelled bool) bool {
 		if slot := place(m.Dst).slot(); leaves.has(slot) && r.ents.at(slot).gen == place(m.Dst).gen() {
 			r.forward(m, to[slot], cancelled)
 			return true

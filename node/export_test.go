@@ -99,7 +99,7 @@ func (in Inside) Region(p sim.Vec) int { return in.w.pmap.Region(p) }
 func (in Inside) Pending(id sim.EntityID) []int {
 	counts := make([]int, in.w.regions)
 	for _, r := range in.w.rs {
-		r.queue.extract(func(m *sim.Message, _ bool) bool {
+		r.queue.extract(nil, func(m *sim.Message, _ bool) bool {
 			if at := in.w.dir.find(id); at.region() == r.id && at.in(0) == place(m.Dst).in(0) {
 				counts[r.id]++
 			}

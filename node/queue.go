@@ -58,8 +58,8 @@ type ref struct {
 // queue (Tang, Goh, Thng, 2005). Pushing costs a copy to the end of a chunk, popping an amortised
 // share of one sort; there is no allocation once chunks are in the pool.
 //
-// The width of a day follows the number of events, bounded by the lookahead so that what other regions
-// send falls into days that are not open yet. Nothing about it affects the order in which events come
+// The width of a day follows the number of events. Unless most events would be far then, it is bounded by the lookahead, so
+// that what other regions send falls into days that are not open yet. Nothing about it affects the order in which events come
 // out: that is always (time, key, seq).
 type queue struct {
 	_    apart
@@ -433,18 +433,30 @@ func windowEnd(day int64) int64 {
 	return day + ringDays
 }
 
-// takeBuckets takes all but the open bucket out of the queue, to be poured.
-func (q *queue) takeBuckets() []bucket {
-	all := []bucket{q.far}
-	q.far = bucket{min: sim.Never}
+// takeBuckets takes the buckets with events for some slots out of the queue, to be poured; all if slots is nil, but never
+// the open one.
+func (q *queue) takeBuckets(slots slotSet) (all []bucket) {
+	if q.far.holdsFor(slots) {
+		all, q.far = append(all, q.far), bucket{min: sim.Never}
+	}
 	for w, set := range q.filled {
 		for ; set != 0; set &= set - 1 {
-			b := &q.ring[w<<6+bits.TrailingZeros64(set)]
-			all, *b = append(all, *b), bucket{}
+			if b := &q.ring[w<<6+bits.TrailingZeros64(set)]; b.holdsFor(slots) {
+				all, *b = append(all, *b), bucket{}
+				q.filled[w] &^= set & -set
+			}
 		}
 	}
-	clear(q.filled)
 	return all
+}
+
+func (b *bucket) holdsFor(slots slotSet) bool {
+	for i := range uint32(b.n) {
+		if slots == nil || slots.has(place(b.at(i).Dst).slot()) {
+			return true
+		}
+	}
+	return false
 }
 
 // pour hands the events of a bucket that was taken out to f, and gives its chunks back.
@@ -460,75 +472,6 @@ func (q *queue) pour(b *bucket, f func(m *sim.Message)) {
 		q.release(b, n-1)
 	}
 	q.empty(b)
-}
-
-// cancel takes back a pending event whose time is not before now; false if it is not pending.
-func (q *queue) cancel(id eventID, at, now sim.Time) bool {
-	if at < now {
-		return false
-	}
-	if _, done := q.cancelled[id]; done {
-		return false
-	}
-	if at == now && !q.pendingNow(id, at) {
-		return false
-	}
-	q.strike(id, at)
-	return true
-}
-
-// strike notes that a pending event was taken back.
-func (q *queue) strike(id eventID, at sim.Time) { q.cancelled[id], q.clear = at, 0 }
-
-// pendingNow looks for an event at the present time, which is the only one at which an event that has
-// run cannot be told from one to come by its time.
-func (q *queue) pendingNow(id eventID, at sim.Time) bool {
-	for _, r := range q.refs[q.next:] {
-		if r.t > at {
-			break
-		}
-		if m := q.open.at(r.i); m.Key == id.key && m.Seq == id.seq {
-			return true
-		}
-	}
-	for _, r := range q.late {
-		if m := &q.lateMsgs[r.i]; r.t == at && m.Key == id.key && m.Seq == id.seq {
-			return true
-		}
-	}
-	return false
-}
-
-// extract removes every event for which take returns true, after take has copied it. Whether an event
-// was cancelled goes with it.
-func (q *queue) extract(take func(m *sim.Message, cancelled bool) bool) {
-	all := q.takeBuckets()
-	rest := make([]sim.Message, 0, len(q.refs)-q.next+len(q.late))
-	for _, r := range q.refs[q.next:] {
-		rest = append(rest, *q.open.at(r.i))
-	}
-	for _, r := range q.late {
-		rest = append(rest, q.lateMsgs[r.i])
-	}
-	q.close()
-	q.late, q.lateMsgs, q.lateFree = q.late[:0], q.lateMsgs[:0], q.lateFree[:0]
-	q.n -= len(rest)
-	keep := func(m *sim.Message) {
-		id := eventID{m.Key, m.Seq}
-		_, gone := q.cancelled[id]
-		switch {
-		case !take(m, gone):
-			q.pushBack(m)
-		case gone:
-			delete(q.cancelled, id)
-		}
-	}
-	for i := range rest {
-		keep(&rest[i])
-	}
-	for i := range all {
-		q.pour(&all[i], keep)
-	}
 }
 
 // bytes returns how much memory the queue holds.

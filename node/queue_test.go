@@ -171,7 +171,7 @@ func (w *queueWorld) extract() {
 		}
 	}
 	gone := 0
-	w.q.extract(func(m *sim.Message, cancelled bool) bool {
+	w.q.extract(nil, func(m *sim.Message, cancelled bool) bool {
 		if m.Dst%mod != 0 {
 			return false
 		}

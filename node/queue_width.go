@@ -114,7 +114,7 @@ func (q *queue) widen() bool {
 // before everything else, so they must lie before the first day of the new ring.
 func (q *queue) reshape(width sim.Duration) {
 	end := q.openEnd()
-	all := q.takeBuckets()
+	all := q.takeBuckets(nil)
 	q.days = daysOf(width)
 	q.day = q.days.of(end) - 1
 	q.limit = windowEnd(q.day)

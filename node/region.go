@@ -185,9 +185,9 @@ func (r *region) run(bound sim.Time, budget uint64) {
 	r.shownEvents.Store(r.events)
 }
 
-// warmFrom is from how many entities on their headers and states do not stay in the cache between
-// events.
-const warmFrom = 1 << 15
+// warmFrom is from how many entities on their headers and states outgrow a second-level cache of 1 MiB by enough to pay for
+// the instructions of warm.
+const warmFrom = 20_000
 
 // warm reads the headers and then the states of the receivers of events that are about to be handled, and where they are.
 // Nothing depends on these reads, so the processor has many of them under way at once, where the

@@ -52,13 +52,17 @@ func (sc *Scene) propose(q *Query, radius float64, box *sim.Box) {
 		return
 	}
 	var p probe
+	var off float64
 	if box == nil {
 		sc.advance(q.Now, radius)
-		sc.aim(&p, sc.centre(q), radius)
+		var centre vec3
+		centre, off = sc.roughCentre(q, radius)
+		sc.aim(&p, centre, radius+off)
 	} else if !sc.aimAtBox(&p, q, box) {
 		return
 	}
 	sc.proposeCells(q, &p)
+	c.blur += off
 	if sc.boxes.Len() > 0 {
 		sc.proposeBoxes(q, &p)
 	}
@@ -70,6 +74,23 @@ func (sc *Scene) centre(q *Query) vec3 {
 		return sc.point(q.Self, sc.at(q.Self), q.Now)
 	}
 	return sc.chart.point(sc.space.Wrap(q.Center))
+}
+
+// roughCentre is centre, and how far it may be off. On the earth the cells tell it without trigonometry.
+func (sc *Scene) roughCentre(q *Query, radius float64) (centre vec3, off float64) {
+	if !q.FromSelf || !sc.chart.earth || sc.at(q.Self).spot.holder() != inCells {
+		return sc.centre(q), 0
+	}
+	g, place := &sc.cells, sc.at(q.Self).spot.place()
+	drift := g.drift(q.Now)
+	if off = single*sc.chart.size + double*g.bulk + sc.chart.bend*drift*drift; off > radius/4 {
+		return sc.centre(q), 0
+	}
+	b, d, i, t := &g.blocks[place/lanes], &g.depths[place/lanes], place%lanes, float32(g.age(q.Now))
+	if b.until[i] < t {
+		t = b.until[i]
+	}
+	return vec3{float64(b.x[i] + b.vx[i]*t), float64(b.y[i] + b.vy[i]*t), float64(d.z[i] + d.vz[i]*t)}.plus(sc.chart.middle), off
 }
 
 // aim makes p a ball, with room for rounding.
@@ -141,15 +162,14 @@ func (sc *Scene) proposeCells(q *Query, p *probe) {
 	if !(bulk < largest) {
 		at, c.blur = vec3{}, math.Inf(1)
 	}
-	s := sieve{
-		x: float32(at.x), y: float32(at.y), z: float32(at.z), t: float32(g.age(q.Now)), squared: c.bound(p.radius), deep: p.deep,
-		period: [3]float32{float32(ch.period[0]), float32(ch.period[1]), float32(ch.period[2])}, self: q.Self,
-	}
+	s := &sc.sieve
+	s.x, s.y, s.z, s.t = float32(at.x), float32(at.y), float32(at.z), float32(g.age(q.Now))
+	s.squared, s.deep, s.self = c.bound(p.radius), p.deep, q.Self
 	room := places + lanes
 	if room > min(cap(c.handles), cap(c.squares)) {
 		c.handles, c.squares = make([]Handle, 2*room), make([]float32, 2*room)
 	}
-	n := sift(&s, g, stretches, c.handles[:room], c.squares[:room])
+	n := sift(s, g, stretches, c.handles[:room], c.squares[:room])
 	c.handles, c.squares = c.handles[:n], c.squares[:n]
 }
 

@@ -23,6 +23,7 @@ type Scene struct {
 	waiting []Handle
 
 	tuning     tuning
+	sieve      sieve
 	candidates candidates
 	answer     answer
 	expected   expected
@@ -34,6 +35,9 @@ type Handle uint32
 // NewScene returns an empty scene.
 func NewScene(s *Space) *Scene {
 	sc := &Scene{space: s, chart: newChart(s), tuning: tuning{waste: math.Inf(1)}}
+	for i, period := range sc.chart.period {
+		sc.sieve.period[i] = float32(period)
+	}
 	if sc.chart.earth && hasFastTrig() {
 		sc.answer.batch = new(batch)
 	}

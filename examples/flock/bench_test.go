@@ -155,3 +155,13 @@ func BenchmarkTwoWorkers(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkGrowth is the cost of an update with ten times the birds.
+func BenchmarkGrowth(b *testing.B) {
+	for birds := 1000; birds <= 100_000 && (birds == 1000 || !testing.Short()); birds *= 10 {
+		b.Run(fmt.Sprintf("birds=%d", birds), func(b *testing.B) {
+			few, many := flockOf(birds, 10), flockOf(10*birds, 10)
+			compare(b, "many", "few", func() float64 { return engineRate(b, many, 1, 1) }, func() float64 { return engineRate(b, few, 1, 1) })
+		})
+	}
+}
