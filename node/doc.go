@@ -25,7 +25,8 @@
 // does it while the others wait.
 //
 // Files: queue*.go are the event queue; entity.go and directory.go say where entities are; region.go
-// runs events and acts.go is what handlers may do; view.go is published state and ghosts; cut.go is
+// runs events and acts.go is what handlers may do; publish.go and look.go are what they show and see, which
+// view.go, owned.go and pending.go keep; cut.go is
 // migration and boundary lists; conductor.go is workers and grants; observe.go orders observations;
 // failure.go explains what a model did wrong; run.go is where a run begins and ends.
 package node

@@ -1,5 +1,5 @@
 // Package spatial computes in the space of a run: distances, positions of moving things, boxes,
-// and an index that finds who is near.
+// and who is near (DESIGN.md).
 //
 // It promises:
 //
@@ -10,7 +10,7 @@
 //   - Distance is symmetric bit for bit. BoxDistance and Gap never exceed the distance that
 //     Distance returns for any points of the boxes.
 //   - NextEnter and NextLeave agree with Position and Contains evaluated at that tick.
-//   - Index answers exactly what a search through all entities with Position and Distance would
+//   - Scene and Index answer exactly what a search through all entities with Position and Distance would
 //     answer, bit for bit and in a defined order. What was put or asked before never shows.
 //
 // Units are metres, seconds and, on the earth, degrees of longitude and latitude. The earth is a
