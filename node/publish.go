@@ -53,8 +53,7 @@ func (r *region) announce(p *publication) {
 	for w, set := range v.boundary(r.slot) {
 		for ; set != 0; set &= set - 1 {
 			if i := w<<6 + bits.TrailingZeros64(set); i != r.id {
-				out := r.outTo(i)
-				out.pubs = append(out.pubs, *p)
+				r.outTo(i).publish(p)
 			}
 		}
 	}

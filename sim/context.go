@@ -85,7 +85,8 @@ func (c *Context) Again(d Duration) Ref { return c.eng.Again(d) }
 func (c *Context) Cancel(r Ref) bool { return c.eng.Cancel(r) }
 
 // Publish makes the entity's motion visible to others from now + lookahead on, and is where the
-// engine takes its position from. A motion that has begun before now is taken as it stands.
+// engine takes its position from. A motion that has begun before now is taken as it stands; one that
+// begins later is refused.
 func (c *Context) Publish(m Motion) { c.eng.Publish(m, Body{}) }
 
 // Hide ends the entity's publication: from now + lookahead on nobody sees it.

@@ -22,7 +22,6 @@ func (r *record) is(kinds sim.KindSet) bool { return kinds>>(r.kind&63)&1 != 0 }
 // Space.Distance.
 func (sc *Scene) decide(q *Query, radius float64, handles []Handle) []sim.Seen {
 	a, n := &sc.answer, len(handles)
-	sc.tuning.regret -= searchCost * n
 	if n > len(a.seen) {
 		a.seen = make([]sim.Seen, n+n/4)
 	}
@@ -57,6 +56,7 @@ func (sc *Scene) decide(q *Query, radius float64, handles []Handle) []sim.Seen {
 func (sc *Scene) decideOne(q *Query, centre sim.Vec, radius float64, h Handle, s *sim.Seen, m *sim.Motion) (found int) {
 	r := sc.at(h)
 	if !r.is(q.Kinds) {
+		sc.tuning.found(1)
 		return 0
 	}
 	s.Motion, s.Position = m, sc.Position(h, q.Now)
@@ -75,6 +75,7 @@ func (sc *Scene) decidePlain(q *Query, centre sim.Vec, radius float64, handles [
 	for ; done < len(handles); done++ {
 		r := sc.at(handles[done])
 		if !r.is(kinds) {
+			sc.tuning.found(1)
 			continue
 		}
 		s, m := &seen[n], &motions[n]

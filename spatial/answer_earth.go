@@ -44,6 +44,7 @@ func (sc *Scene) decideEarth(q *Query, centre sim.Vec, radius float64, handles [
 		h := handles[done]
 		r := sc.at(h)
 		if !r.is(q.Kinds) {
+			sc.tuning.found(1)
 			continue
 		}
 		s, m := &seen[n], &motions[n]

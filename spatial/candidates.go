@@ -35,7 +35,9 @@ func (c *candidates) add(h Handle, squared float64) {
 type probe struct {
 	centre vec3
 	radius float64
-	area   area
+	// halfX and halfY are how far from the centre along each axis.
+	halfX, halfY float64
+	area         area
 	// deep says that the third axis counts.
 	deep bool
 }
@@ -97,7 +99,7 @@ func (sc *Scene) roughCentre(q *Query, radius float64) (centre vec3, off float64
 func (sc *Scene) aim(p *probe, centre vec3, radius float64) {
 	p.centre, p.deep = centre, sc.chart.deep
 	p.radius = radius + double*(radius+sc.chart.size+centre.sum()) + smallest
-	p.area = around(centre, p.radius)
+	p.area, p.halfX, p.halfY = around(centre, p.radius), p.radius, p.radius
 }
 
 // aimAtBox advances the scene and makes p hold what is both in a box and within the radius of a query; false if nothing is.
@@ -106,20 +108,26 @@ func (sc *Scene) aimAtBox(p *probe, q *Query, box *sim.Box) bool {
 	if !(a.x.lo <= a.x.hi && a.y.lo <= a.y.hi) {
 		return false
 	}
-	middle, radius := sim.Vec{X: (a.x.lo + a.x.hi) / 2, Y: (a.y.lo + a.y.hi) / 2}, norm2(a.x.length(), a.y.length())/2
 	if sc.chart.earth { // every point is reached along the parallel of the middle and then along a meridian
-		radius = (a.x.length()*cosLatitude(middle.Y) + a.y.length()) / 2 * degree * EarthRadius
+		middle := a.middle()
+		radius := (a.x.length()*cosLatitude(middle.Y) + a.y.length()) / 2 * degree * EarthRadius
+		sc.advance(q.Now, min(radius, q.Radius))
+		if radius < q.Radius {
+			sc.aim(p, sc.chart.point(middle), radius)
+		} else {
+			sc.aim(p, sc.centre(q), q.Radius)
+		}
+		return true
 	}
-	sc.advance(q.Now, min(radius, q.Radius))
-	if radius < q.Radius {
-		sc.aim(p, sc.chart.point(sc.space.Wrap(middle)), radius)
-		p.deep = sc.chart.earth
-	} else {
-		sc.aim(p, sc.centre(q), q.Radius)
+	sc.advance(q.Now, min(a.y.length()/2, q.Radius))
+	sc.aim(p, sc.centre(q), q.Radius)
+	rounding := double * sc.chart.size
+	a = area{shorter(p.area.x, a.x.wider(rounding)), shorter(p.area.y, a.y.wider(rounding))}
+	if radius := norm2(a.x.length(), a.y.length()) / 2; a != p.area && radius < largest {
+		sc.aim(p, sc.chart.point(sc.space.Wrap(a.middle())), radius)
+		p.deep, p.halfX, p.halfY = false, a.x.length()/2, a.y.length()/2
 	}
-	if rounding := double * sc.chart.size; !sc.chart.earth {
-		p.area = area{shorter(p.area.x, a.x.wider(rounding)), shorter(p.area.y, a.y.wider(rounding))}
-	}
+	p.area = a
 	return true
 }
 
@@ -165,11 +173,13 @@ func (sc *Scene) proposeCells(q *Query, p *probe) {
 	s := &sc.sieve
 	s.x, s.y, s.z, s.t = float32(at.x), float32(at.y), float32(at.z), float32(g.age(q.Now))
 	s.squared, s.deep, s.self = c.bound(p.radius), p.deep, q.Self
+	s.squaredX, s.squaredY = c.bound(p.halfX), c.bound(p.halfY)
 	room := places + lanes
 	if room > min(cap(c.handles), cap(c.squares)) {
 		c.handles, c.squares = make([]Handle, 2*room), make([]float32, 2*room)
 	}
 	n := sift(s, g, stretches, c.handles[:room], c.squares[:room])
+	sc.tuning.regret += candidateCost * n
 	c.handles, c.squares = c.handles[:n], c.squares[:n]
 }
 
@@ -215,8 +225,8 @@ func (c *candidates) radiusOf(k int) float64 {
 	return math.Sqrt(float64(least[k-1])) + c.blur
 }
 
-// narrow drops the candidates that cannot be within a smaller radius.
-func (c *candidates) narrow(radius float64) {
+// narrow drops the candidates that cannot be within a smaller radius, and returns how many.
+func (c *candidates) narrow(radius float64) (dropped int) {
 	n, bound := 0, c.bound(radius)
 	for i, s := range c.squares {
 		c.handles[n], c.squares[n] = c.handles[i], s
@@ -224,7 +234,9 @@ func (c *candidates) narrow(radius float64) {
 			n++
 		}
 	}
+	dropped = len(c.handles) - n
 	c.handles, c.squares = c.handles[:n], c.squares[:n]
+	return dropped
 }
 
 // sorted returns the candidates in about the order of their squares.

@@ -17,7 +17,7 @@ type chart struct {
 	deep bool
 	// east, north and up are the axes on the earth, each an earth radius long.
 	east, north, up vec3
-	// middle is where single precision counts from.
+	// middle is where single precision counts from: amid the entities.
 	middle vec3
 	// period is infinite for an axis that is a line.
 	period [3]float64
@@ -45,18 +45,15 @@ func newChart(s *Space) chart {
 	inf := math.Inf(1)
 	c := chart{earth: s.spec.Kind == sim.Earth, deep: s.spec.Dims == 3, period: [3]float64{inf, inf, inf}, size: smallest, leash: inf}
 	if c.earth {
-		c.size, c.leash, c.bend, c.middle = 4*EarthRadius, EarthRadius/64, 0.5/EarthRadius, vec3{z: EarthRadius}
+		c.size, c.leash, c.bend = 4*EarthRadius, EarthRadius/64, 0.5/EarthRadius
 		c.face(vec3{x: 1})
 	} else {
-		var middle [3]float64
 		for i, a := range s.axes[:s.spec.Dims] {
-			middle[i] = a.lo/2 + a.hi/2
 			c.size += math.Abs(a.lo) + math.Abs(a.hi)
 			if a.periodic {
 				c.period[i], c.turn, c.leash = a.period, c.turn+a.period, min(c.leash, a.period/4)
 			}
 		}
-		c.middle = vec3{middle[0], middle[1], middle[2]}
 	}
 	c.far = min(1e6*c.size, largest/10)
 	c.leash = min(c.leash, c.far)
@@ -157,6 +154,8 @@ type interval struct{ lo, hi float64 }
 func (i interval) length() float64 { return i.hi - i.lo }
 
 func (i interval) wider(by float64) interval { return interval{i.lo - by, i.hi + by} }
+
+func (a area) middle() sim.Vec { return sim.Vec{X: (a.x.lo + a.x.hi) / 2, Y: (a.y.lo + a.y.hi) / 2} }
 
 // around returns the area that holds all within r of p.
 func around(p vec3, r float64) area {

@@ -25,7 +25,9 @@ type Query struct {
 // Near returns the entities within the radius, ordered by (distance, id).
 func (sc *Scene) Near(q *Query) []sim.Seen {
 	sc.propose(q, q.Radius, nil)
-	return sc.byDistance(q, q.Radius)
+	seen := sc.byDistance(q, q.Radius)
+	sc.tuning.found(len(seen))
+	return seen
 }
 
 // Nearest returns the first k of what Near would.
@@ -37,7 +39,7 @@ func (sc *Scene) Nearest(q *Query, k int) []sim.Seen {
 	radius := max(sc.tuning.height*math.Sqrt(float64(2*k+2)/(math.Pi*slim*company)), 1e-9*sc.chart.size)
 	if sc.cells.closed() && q.Now >= sc.now {
 		sc.advance(q.Now, sc.tuning.reach)
-		radius = max(sc.radiusInBoxes(q, k), 1e-9*sc.chart.size)
+		radius = max(sc.radiusInBoxes(q, k), double*sc.chart.size)
 	}
 	for enough := k; ; {
 		if !(radius <= q.Radius) || radius > sc.chart.far {
@@ -48,12 +50,13 @@ func (sc *Scene) Nearest(q *Query, k int) []sim.Seen {
 		if c := &sc.candidates; len(c.handles) > enough+2 {
 			if r := sc.chart.metres(c.radiusOf(enough)); r < radius {
 				within = r
-				c.narrow(r)
+				sc.tuning.regret -= (candidateCost - 2*placeCost) * c.narrow(r)
 			}
 		}
 		last := !(within < q.Radius)
 		if len(sc.candidates.handles) >= k || last {
 			if seen := sc.byDistance(q, within); len(seen) >= k || last {
+				sc.tuning.found(min(enough, len(seen)))
 				return seen[:min(k, len(seen))]
 			}
 		}
@@ -72,6 +75,7 @@ func (sc *Scene) Within(q *Query, b sim.Box) []sim.Seen {
 	if sc.Large() {
 		sc.Expect(c.handles...)
 	}
+	sc.tuning.found(len(c.handles))
 	named := c.named[:0]
 	for _, h := range c.handles {
 		if r := sc.at(h); r.is(q.Kinds) && sc.space.Contains(b, sc.Position(h, q.Now)) {

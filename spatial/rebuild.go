@@ -1,6 +1,7 @@
 package spatial
 
 import (
+	"cmp"
 	"math"
 	"math/bits"
 	"slices"
@@ -13,13 +14,14 @@ import (
 
 // What things cost, in about nanoseconds.
 const (
-	placeCost   = 1    // to sift a place
-	stretchCost = 10   // to begin a stretch
-	searchCost  = 100  // to search a few boxes, and to look at one that is found
-	treeCost    = 3000 // to search the boxes of all entities
-	enterCost   = 150  // to put an entity into cells that stand
-	boxCost     = 1000 // to put it into a box
-	buildCost   = 80   // to build the cells, for each entity
+	placeCost     = 1    // to sift a place
+	stretchCost   = 10   // to begin a stretch
+	candidateCost = 30   // to look closely at what has passed the sieve
+	searchCost    = 100  // to search a few boxes, and to look at one that is found
+	treeCost      = 3000 // to search the boxes of all entities
+	enterCost     = 150  // to put an entity into cells that stand
+	boxCost       = 1000 // to put it into a box
+	buildCost     = 80   // to build the cells, for each entity
 )
 
 const (
@@ -49,6 +51,7 @@ type tuning struct {
 
 	sample []Handle
 	speeds []float64
+	points []vec3
 }
 
 // advance makes all entities ready to be found at now, by a query that reaches so far.
@@ -96,6 +99,9 @@ func (sc *Scene) admit() {
 // another shape.
 func (t *tuning) spend(cost, share float64) { t.waste += cost * (share + 1.0/64) }
 
+// found notes entities that the tree would have found too, at its own cost.
+func (t *tuning) found(n int) { t.regret -= searchCost * n }
+
 // rebuild makes cells and boxes anew.
 func (sc *Scene) rebuild() {
 	g, t := &sc.cells, &sc.tuning
@@ -112,7 +118,7 @@ func (sc *Scene) rebuild() {
 		}
 	}
 	// Lower rows would only be more of them for each query, however many entities are at one point.
-	least := min(max(t.reach/4, 1e-9*sc.chart.size), sc.chart.far)
+	least := min(max(t.reach/4, 1e-11*sc.chart.size), sc.chart.far)
 	most := max(least, extent.x.length(), extent.y.length())
 	if t.height == 0 {
 		t.height = most * math.Sqrt(slim*company/float64(sc.count+1))
@@ -143,7 +149,7 @@ func (sc *Scene) rebuild() {
 // the area that they are in.
 func (sc *Scene) survey() (extent area) {
 	t := &sc.tuning
-	t.sample, t.speeds = t.sample[:0], t.speeds[:0]
+	t.sample, t.speeds, t.points = t.sample[:0], t.speeds[:0], t.points[:0]
 	for h := Handle(1); h <= sc.last; h++ {
 		if sc.Visible(h) {
 			t.sample = append(t.sample, h)
@@ -167,13 +173,19 @@ func (sc *Scene) survey() (extent area) {
 		}
 		extent.x = interval{min(extent.x.lo, c.point.x), max(extent.x.hi, c.point.x)}
 		extent.y = interval{min(extent.y.lo, c.point.y), max(extent.y.hi, c.point.y)}
-		t.speeds = append(t.speeds, c.speed)
+		t.speeds, t.points = append(t.speeds, c.speed), append(t.points, c.point)
 	}
 	// The fastest entity sets the drift of all, so a few that are much faster are better off in boxes.
 	slices.Sort(t.speeds)
 	sc.cells.limit = 0
 	if n := len(t.speeds); n > 0 {
 		sc.cells.limit = 3 * t.speeds[n-1-n/32]
+		few := t.points[:0]
+		for i := 0; i < n; i += n/16 + 1 {
+			few = append(few, t.points[i])
+		}
+		slices.SortFunc(few, func(a, b vec3) int { return cmp.Compare(a.x, b.x) })
+		sc.chart.middle = few[len(few)/2]
 	}
 	return extent
 }

@@ -49,10 +49,18 @@ func (s *stage) somewhere() (p sim.Vec) {
 	b := s.space.spec.Bounds
 	for i := range s.space.spec.Dims {
 		u := s.Float64() - 0.5
-		if s.steps > 0 { // on the borders of cells, equally far and coincident
+		if s.steps > 0 { // equally far and coincident
 			u = math.Round(u*s.steps) / s.steps
 		}
 		set(&p, i, at(s.home, i)+u*s.share*(at(b.Max, i)-at(b.Min, i)))
+	}
+	if g, c := &s.cells, &s.chart; g.start != nil && s.IntN(8) == 0 { // on the corner of a cell
+		at := c.point(s.space.Wrap(p))
+		x, y := math.Round(at.x*g.columns.perMetre)/g.columns.perMetre, math.Round(at.y*g.rows.perMetre)/g.rows.perMetre
+		if p.X, p.Y = x, y; c.earth {
+			z := math.Copysign(math.Sqrt(max(0, EarthRadius*EarthRadius-x*x-y*y)), at.z)
+			p.X, p.Y = lonLat(c.east.times(x).plus(c.north.times(y)).plus(c.up.times(z)))
+		}
 	}
 	return p
 }
@@ -254,5 +262,33 @@ func TestTreeServesWhereItIsBetter(t *testing.T) {
 	}
 	if n := ix.scene.boxes.Len(); n != 0 {
 		t.Errorf("%d are still in the tree", n)
+	}
+}
+
+// Neither bounds far wider than the crowd nor a long, thin box make queries look closely at many in vain.
+func TestFewCandidatesInVain(t *testing.T) {
+	for _, periodic := range []bool{false, true} {
+		spec := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: box(0, 0, 0, 1e8, 1e8, 0)}
+		if periodic {
+			spec.Kind, spec.Periodic = sim.Torus, [3]bool{true, true}
+		}
+		ix, r := NewIndex(mustSpace(t, spec)), rand.New(rand.NewPCG(1, 2))
+		for i := range 10_000 {
+			ix.Put(sim.EntityID(i+1), 0, sim.At(vec(r.Float64(), r.Float64(), 0)), 0)
+		}
+		check := func(what string, hits []Hit) {
+			most := len(hits) + 3
+			if periodic { // single precision cannot tell them apart: all of the cells pass
+				most *= 10
+			}
+			if n := len(ix.scene.candidates.handles); len(hits) == 0 || n > most {
+				t.Errorf("%s, periodic %v: %d candidates for %d hits", what, periodic, n, len(hits))
+			}
+		}
+		for range 10_000 {
+			ix.Near(0, vec(r.Float64(), r.Float64(), 0), 0.02, nil)
+		}
+		check("near", ix.Near(0, vec(0.5, 0.5, 0), 0.02, nil))
+		check("strip", ix.Box(0, box(0.5, 0, 0, 0.501, 1, 0), nil))
 	}
 }

@@ -16,9 +16,9 @@ type depth struct{ z, vz [lanes]float32 }
 // sieve lets the entities within a ball pass, in the terms of a block.
 type sieve struct {
 	x, y, z, t float32
-	// squared is the square of the radius.
-	squared float32
-	period  [3]float32
+	// squared is the square of the radius; the others are those of the greatest distance along an axis.
+	squared, squaredX, squaredY float32
+	period                      [3]float32
 	// self does not pass.
 	self Handle
 	// deep says that the third axis counts.
@@ -35,14 +35,15 @@ func siftPlain(s *sieve, g *cells, stretches []stretch, handles []Handle, square
 			if b.until[i] < t {
 				t = b.until[i]
 			}
-			sum := squareOf(b.x[i]+float32(b.vx[i]*t)-s.x, s.period[0]) + squareOf(b.y[i]+float32(b.vy[i]*t)-s.y, s.period[1])
+			x, y := squareOf(b.x[i]+float32(b.vx[i]*t)-s.x, s.period[0]), squareOf(b.y[i]+float32(b.vy[i]*t)-s.y, s.period[1])
+			sum := x + y
 			if s.deep {
 				d := &g.depths[place/lanes]
 				sum += squareOf(d.z[i]+float32(d.vz[i]*t)-s.z, s.period[2])
 			}
 			if h := b.handle[i]; h != 0 && h != s.self {
 				handles[n], squares[n] = h, sum
-				if sum <= s.squared {
+				if sum <= s.squared && x <= s.squaredX && y <= s.squaredY {
 					n++
 				}
 			}

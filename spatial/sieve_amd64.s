@@ -14,7 +14,7 @@
 	VMULPS out, out, out
 
 // func siftAVX2(s *sieve, grid *cells, stretches []stretch, handles *Handle, squares *float32) int
-TEXT ·siftAVX2(SB), NOSPLIT, $0-64
+TEXT ·siftAVX2(SB), NOSPLIT, $64-64
 	MOVQ         s+0(FP), AX
 	VPCMPEQD     Y5, Y5, Y5
 	VPSRLD       $1, Y5, Y5               // all but the sign
@@ -26,6 +26,10 @@ TEXT ·siftAVX2(SB), NOSPLIT, $0-64
 	VBROADCASTSS sieve_period+0(AX), Y11
 	VBROADCASTSS sieve_period+4(AX), Y12
 	VBROADCASTSS sieve_period+8(AX), Y13
+	VBROADCASTSS sieve_squaredX(AX), Y0
+	VMOVUPS      Y0, 0(SP)
+	VBROADCASTSS sieve_squaredY(AX), Y0
+	VMOVUPS      Y0, 32(SP)
 	VPBROADCASTD sieve_self(AX), Y14
 	VPXOR        Y15, Y15, Y15
 	MOVBLZX      sieve_deep(AX), R9
@@ -60,6 +64,9 @@ nextBlock:
 	VMINPS block_until(AX), Y9, Y0
 	SQUARE(block_x(AX), block_vx(AX), Y6, Y11, Y1)
 	SQUARE(block_y(AX), block_vy(AX), Y7, Y12, Y2)
+	VCMPPS $2, 0(SP), Y1, Y3 // <=
+	VCMPPS $2, 32(SP), Y2, Y4
+	VANDPS Y3, Y4, Y4
 	VADDPS Y2, Y1, Y1
 	TESTQ  R9, R9
 	JZ     compare
@@ -67,8 +74,9 @@ nextBlock:
 	VADDPS Y2, Y1, Y1
 
 compare:
+	VCMPPS    $2, Y10, Y1, Y0
+	VANDPS    Y4, Y0, Y0
 	VMOVDQU   block_handle(AX), Y4
-	VCMPPS    $2, Y10, Y1, Y0 // <=
 	VPCMPEQD  Y14, Y4, Y2
 	VPCMPEQD  Y15, Y4, Y3
 	VPOR      Y3, Y2, Y2

@@ -43,6 +43,8 @@ var hasFastTrig = sync.OnceValue(func() bool {
 
 // trigNumbers are the constants of the assembly, those of the Cephes library (S. Moshier, 1989), in the order in which it
 // names them.
+//
+//lint:ignore U1000 the assembly reads it
 var trigNumbers = fourTimes(
 	math.Copysign(0, -1), 1, 0.5, math.Inf(1),
 	1<<29, 4/math.Pi, 7.85398125648498535156e-1, 3.77489470793079817668e-8, 2.69515142907905952645e-15,

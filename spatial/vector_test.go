@@ -21,6 +21,7 @@ func TestSiftEqualsPlain(t *testing.T) {
 			b.handle[i] = Handle(r.IntN(20))
 		}
 		s := sieve{x: r.Float32(), y: r.Float32(), z: r.Float32(), t: r.Float32() / 4, squared: pick(r, r.Float32()/2, float32(inf)), self: 3, deep: r.IntN(2) == 0}
+		s.squaredX, s.squaredY = r.Float32(), r.Float32()
 		var stretches []stretch
 		for i := range 3 {
 			a, b := r.Uint32N(5*lanes+1), r.Uint32N(5*lanes+1)
