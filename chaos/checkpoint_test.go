@@ -202,13 +202,13 @@ func TestFault26BitFlip(t *testing.T) {
 }
 
 func TestFault27StaleOrForeignDisk(t *testing.T) {
-	list := scene{settings: often, plan: func(r *stream, p *plan) {
+	list := scene{rare: true, settings: often, plan: func(r *stream, p *plan) {
 		p.again(r, 2, time.Second, fault{kind: stale, a: sceneLeaders + 1, lasts: time.Second})
 	}}.run(t)
 	some(t, list, "parts found bad", func(w *world) uint64 { return w.truth.unfit })
 	none(t, list, "jobs that failed", func(w *world) uint64 { return w.surrendered })
 	// A node gets the disk of another one, of which only it loses what it had.
-	list = scene{settings: often, plan: func(r *stream, p *plan) {
+	list = scene{rare: true, settings: often, plan: func(r *stream, p *plan) {
 		p.again(r, 1, time.Second, fault{kind: foreign, a: sceneLeaders + 1, b: sceneLeaders, lasts: 300 * time.Millisecond})
 	}}.run(t)
 	some(t, list, "parts found bad", func(w *world) uint64 { return w.truth.unfit })

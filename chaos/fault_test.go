@@ -12,6 +12,8 @@ import (
 // scene is a kind of disturbance on its own: a cluster of three coordinators and three workers, a job that
 // takes long enough, and the faults that a test plans.
 type scene struct {
+	// rare says that only some seeds bring about what is tested, so that a short test runs all too.
+	rare bool
 	// settings and plan change what is drawn.
 	settings func(r *stream, s *settings)
 	plan     func(r *stream, p *plan)
@@ -27,7 +29,7 @@ const (
 func (x scene) run(t *testing.T) (list []*world) {
 	t.Helper()
 	seeds := uint64(10)
-	if testing.Short() {
+	if testing.Short() && !x.rare {
 		seeds = 3
 	}
 	refs := newReferences()
