@@ -3,8 +3,6 @@ package hugepages
 import (
 	"bytes"
 	"os"
-	"sync"
-	"sync/atomic"
 
 	"golang.org/x/sys/unix"
 )
@@ -12,19 +10,15 @@ import (
 // advise asks for huge pages. An error changes nothing: the memory is good with small ones.
 func advise(address, n uintptr) {
 	_, _, _ = unix.Syscall(unix.SYS_MADVISE, address, n, unix.MADV_HUGEPAGE)
-	// Memory that was used before has its small pages already, and the system would take minutes to come round to them.
-	if allowed() && !scarce.Load() {
-		if _, _, err := unix.Syscall(unix.SYS_MADVISE, address, n, unix.MADV_COLLAPSE); err == unix.ENOMEM {
-			scarce.Store(true)
-		}
-	}
 }
 
-// scarce says that the system has looked for a huge page in vain, which takes long.
-var scarce atomic.Bool
-
-// allowed reports whether huge pages are switched on: MADV_COLLAPSE does not ask.
-var allowed = sync.OnceValue(func() bool {
+// collapse gives memory that has small pages already its huge ones at once: the system would take minutes to come round to
+// it. It reports whether more is worth asking for, since looking for a huge page in vain takes long.
+func collapse(address, n uintptr) bool {
 	setting, err := os.ReadFile("/sys/kernel/mm/transparent_hugepage/enabled")
-	return err == nil && !bytes.Contains(setting, []byte("[never]"))
-})
+	if err != nil || bytes.Contains(setting, []byte("[never]")) { // MADV_COLLAPSE does not ask
+		return false
+	}
+	_, _, errno := unix.Syscall(unix.SYS_MADVISE, address, n, unix.MADV_COLLAPSE)
+	return errno != unix.ENOMEM
+}

@@ -4,3 +4,5 @@ package hugepages
 
 // advise does nothing: the system has no such call, or gives out huge pages by itself.
 func advise(_, _ uintptr) {}
+
+func collapse(_, _ uintptr) bool { return false }

@@ -25,6 +25,8 @@ type Arena struct {
 	block      unsafe.Pointer
 	used, room int // pieces of the block
 	all        int
+	// scarce says that the system had no huge pages at hand.
+	scarce bool
 }
 
 // Next returns a piece of so many bytes. allocate returns n new ones side by side; no piece is let go before all are.
@@ -33,7 +35,7 @@ func (a *Arena) Next(bytes uintptr, allocate func(n int) unsafe.Pointer) unsafe.
 		a.used, a.room = 0, max(1, min(a.all/16, int(most/max(bytes, 1))))
 		a.block = allocate(a.room)
 		if a.all += a.room; uintptr(a.all)*bytes >= least {
-			adviseAround(a.block, uintptr(a.room)*bytes)
+			a.adviseAround(a.block, uintptr(a.room)*bytes)
 		}
 	}
 	a.used++
@@ -48,14 +50,16 @@ func Resize[T any](s []T, n int) []T {
 	}
 	s = make([]T, n, n+n/32)
 	if bytes := uintptr(cap(s)) * unsafe.Sizeof(s[0]); bytes >= least {
-		adviseAround(unsafe.Pointer(&s[0]), bytes)
+		new(Arena).adviseAround(unsafe.Pointer(&s[0]), bytes)
 	}
 	return s
 }
 
 // adviseAround asks for huge pages under n bytes. What else is in the first and the last page is memory of this program too,
 // which may as well be in a huge one.
-func adviseAround(p unsafe.Pointer, n uintptr) {
+func (a *Arena) adviseAround(p unsafe.Pointer, n uintptr) {
 	first := uintptr(p) / size * size
-	advise(first, (uintptr(p)+n+size-1)/size*size-first)
+	n = (uintptr(p)+n+size-1)/size*size - first
+	advise(first, n)
+	a.scarce = a.scarce || !collapse(first, n)
 }

@@ -197,7 +197,7 @@ func (c *conductor) observe(pending []pendingObs, floor sim.Time) error {
 	}
 	for _, p := range pending {
 		c.collect.add(p.region, p.obs)
-		recycle(p.obs)
+		c.w.rs[p.region].obs.recycle(p.obs)
 	}
 	_, err := c.collect.take(floor, c.w.sink)
 	return err

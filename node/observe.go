@@ -13,6 +13,8 @@ type obsBatch struct {
 	_    apart
 	obs  []sim.Observation
 	rows []byte
+	// spare holds empty lists, whose memory is likely to be in the cache.
+	spare sync.Pool
 }
 
 // hand returns what was observed and begins anew.
@@ -21,7 +23,7 @@ func (b *obsBatch) hand() []sim.Observation {
 		return nil
 	}
 	obs := b.obs
-	if spare, ok := spareObservations.Get().(*[]sim.Observation); ok {
+	if spare, ok := b.spare.Get().(*[]sim.Observation); ok {
 		b.obs = *spare
 	} else {
 		b.obs = make([]sim.Observation, 0, len(obs))
@@ -30,13 +32,10 @@ func (b *obsBatch) hand() []sim.Observation {
 	return obs
 }
 
-// spareObservations holds empty lists, whose memory is likely to be in the cache.
-var spareObservations sync.Pool
-
-// recycle takes back what hand returned.
-func recycle(obs []sim.Observation) {
+// recycle takes back what hand returned, from any goroutine.
+func (b *obsBatch) recycle(obs []sim.Observation) {
 	obs = obs[:0]
-	spareObservations.Put(&obs)
+	b.spare.Put(&obs)
 }
 
 // Observe implements sim.Engine.

@@ -27,15 +27,16 @@ const sentPageSize = 128
 
 type sentPage [sentPageSize]publication
 
-// sentPages are used again, or collected: all entities may publish at one time and never again.
-var sentPages = sync.Pool{New: func() any { return new(sentPage) }}
-
 // sent is the queue of a region's own publications, which come in order. They are numbered: from head up to tail.
 type sent struct {
 	// pages is a ring whose size is a power of two.
 	pages      []*sentPage
 	head, tail uint64
+	// spare pages are used again, or collected: all entities may publish at one time and never again.
+	spare *sync.Pool
 }
+
+func newSent() sent { return sent{spare: &sync.Pool{New: func() any { return new(sentPage) }}} }
 
 func (s *sent) page(n uint64) **sentPage { return &s.pages[n/sentPageSize&uint64(len(s.pages)-1)] }
 func (s *sent) at(n uint64) *publication { return &(*s.page(n))[n%sentPageSize] }
@@ -58,7 +59,7 @@ func (s *sent) push() *publication {
 				*s.page(n) = *before.page(n)
 			}
 		}
-		*s.page(s.tail) = sentPages.Get().(*sentPage)
+		*s.page(s.tail) = s.spare.Get().(*sentPage)
 	}
 	s.tail++
 	return s.at(s.tail - 1)
@@ -67,7 +68,7 @@ func (s *sent) push() *publication {
 func (s *sent) pop() {
 	if s.head++; s.head%sentPageSize == 0 {
 		page := s.page(s.head - 1)
-		sentPages.Put(*page)
+		s.spare.Put(*page)
 		*page = nil
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 func TestSentIsAQueue(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var s sent
+		s := newSent()
 		for _, n := range rapid.SliceOf(rapid.IntRange(-3*sentPageSize, 4*sentPageSize)).Draw(t, "pushes and pops") {
 			for range n {
 				p := s.push()

@@ -38,7 +38,7 @@ type seenEntity struct {
 }
 
 func newView(w *world, id int) *view {
-	v := &view{world: w, id: id, scene: spatial.NewScene(w.space), forgotten: map[sim.EntityID]bool{}}
+	v := &view{world: w, id: id, sent: newSent(), scene: spatial.NewScene(w.space), forgotten: map[sim.EntityID]bool{}}
 	v.aside = map[uint32]sim.Motion{}
 	v.looks.earth = w.prog.Space.Kind == sim.Earth
 	if w.regions > 1 {
