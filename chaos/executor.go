@@ -336,7 +336,7 @@ func (e *executor) Finish(at sim.Time, how control.Ending, reason string) {
 	s.truth.finished(s, at, how, reason)
 	if s.recorder != nil {
 		s.write(func() error {
-			s.recorder.end(at, how)
+			s.recorder.end(at, how, reason == control.Uneven)
 			return nil
 		})
 	}
@@ -456,6 +456,7 @@ type recorder struct {
 	given    []bool
 	at       sim.Time
 	how      control.Ending
+	uneven   bool
 	// saving is the checkpoint that waits for all before its time, later are floors beyond it.
 	saving *saving
 	// told is the latest floor.
@@ -481,7 +482,9 @@ func (r *recorder) take(from int, n uint64, data []byte) error {
 	return r.merger.Take(from, n, data)
 }
 
-func (r *recorder) end(at sim.Time, how control.Ending) { r.at, r.how = at, how }
+func (r *recorder) end(at sim.Time, how control.Ending, uneven bool) {
+	r.at, r.how, r.uneven = at, how, uneven
+}
 
 func (r *recorder) final(from int, data []byte, last bool) error {
 	r.ended[from] = r.ended[from] || last
@@ -504,6 +507,7 @@ type outcome struct {
 	Seen     int            `json:"seen"`
 	End      sim.Time       `json:"end"`
 	How      control.Ending `json:"how"`
+	Uneven   bool           `json:"uneven,omitempty"`
 }
 
 // result puts the outcome of the job together.
@@ -511,7 +515,7 @@ func (r *recorder) result() ([]byte, error) {
 	if err := r.merger.Floor(r.at, r.frames); err != nil {
 		return nil, err
 	}
-	o := &outcome{Seen: r.tape.n, End: r.at, How: r.how}
+	o := &outcome{Seen: r.tape.n, End: r.at, How: r.how, Uneven: r.uneven}
 	if r.how == control.EndFailed {
 		return json.Marshal(o)
 	}

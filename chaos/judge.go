@@ -167,6 +167,11 @@ func (w *world) judgeDone(job *control.Job, x *wanted) {
 	case o.How == control.EndInterrupted && !x.stopped:
 		w.fail("%s was interrupted at %v, though nobody stopped it", job.ID, o.End)
 		return
+	case o.Uneven:
+		if want := ref.below(o.End); o.Seen != want {
+			w.fail("%s stopped at %v with %d observations, the undisturbed run had %d", job.ID, o.End, o.Seen, want)
+		}
+		return
 	case o.How == control.EndInterrupted:
 		var err error
 		if ref, err = runReference(x.spec.program, o.End, x.spec.trace); err != nil {

@@ -171,7 +171,7 @@ func (s *settings) drawSaves(r *stream) {
 	s.config.HolderWait, s.config.MostRecoveries = r.in(5*time.Second, 30*time.Second), 1000
 }
 
-// drawPace draws runs that are held back to a pace, and checkpoints that follow from what they cost.
+// drawPace draws runs that are held back to a pace or a horizon, and checkpoints that follow from what they cost.
 func (s *settings) drawPace(r *stream) {
 	for i := range s.jobs {
 		j := &s.jobs[i]
@@ -182,6 +182,7 @@ func (s *settings) drawPace(r *stream) {
 			j.checkpoints.MTBF = pick(r, int64(1), 1000, 100_000)
 		}
 	}
+	s.config.Horizon = pick(r, 0, 5*time.Millisecond, 250*time.Millisecond)
 }
 
 // programShare is how many neighbouring seeds share a program, whose reference is then run once.

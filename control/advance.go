@@ -2,10 +2,15 @@ package control
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
+
+// Uneven is the reason in the Finish of a stopped job whose regions did not reach one time soon enough. What is recorded
+// ends at the time of the Finish, but some entities have handled later events.
+const Uneven = "the regions stopped at different times"
 
 // setCap sets how far the run may go after a cut at time t: the end, the next cut, or the next time at
 // which entities may end it.
@@ -36,13 +41,16 @@ func (c *Coordinator) advance() {
 	}
 	floor := r.reached()
 	c.schedule(floor)
-	r.restrain()
+	r.restrain(c.clock.now)
 	switch {
 	case r.failure != nil:
 		if floor > r.failure.Time {
 			c.finishAt(r.failure.Time, EndFailed, r.failure.Text)
 			return
 		}
+	case floor < r.cap && r.halted && c.cfg.Horizon > 0 && c.clock.now-r.haltedAt >= 2*c.cfg.Horizon:
+		c.finishAt(floor, EndInterrupted, Uneven)
+		return
 	case floor < r.cap || r.held(floor):
 	case r.stopAt <= floor && r.stopAt < r.shape.End && r.stopAsked():
 		c.finishAt(r.stopAt, EndStopped, "")
@@ -77,10 +85,10 @@ func (r *run) stopAsked() bool {
 }
 
 // restrain tells the solver how far bounds may go now.
-func (r *run) restrain() {
+func (r *run) restrain(now time.Duration) {
 	if r.job.Phase == Stopping && !r.halted {
 		// The region farthest ahead may have run up to the largest bound given: all stop there.
-		r.halted, r.cap = true, min(r.cap, r.reach())
+		r.halted, r.haltedAt, r.cap = true, now, min(r.cap, r.reach())
 		r.pace.Lift(r.cap)
 	}
 	r.press()
@@ -101,7 +109,8 @@ func (r *run) restrain() {
 	case r.braked && !r.saves.pressed:
 		limit = min(limit, r.brake)
 	}
-	limit = min(limit, r.pace.Line())
+	r.horizon.Move(now, r.solver.Floor())
+	limit = min(limit, r.pace.Line(), r.horizon.Line())
 	if limit != r.limit {
 		r.limit, r.stirred = limit, true
 		r.solver.Cap(limit)

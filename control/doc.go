@@ -46,7 +46,8 @@
 // coordinator then commits the end to the log.
 //
 // Bounds pass neither the next cut nor the next time at which entities may end the run nor the end, nor the time that
-// the pace of the job has reached (lbts.Pace), which another coordinator takes up from the largest bound given. A
+// the pace of the job has reached (lbts.Pace), which another coordinator takes up from the largest bound given, nor
+// the horizon (lbts.Horizon). A
 // pause, or a member that cannot take more, holds them at the largest bound given so far; a stop makes
 // that the end. After a failure of a model they pass its time by one tick: all regions run up to it, and
 // the first failure in the order of events ends the run. Each of these is worked out anew from what the

@@ -153,6 +153,9 @@ type Config struct {
 	AskEvery time.Duration
 	// FloorEvery is between Floor messages while a job runs; default 50 ms.
 	FloorEvery time.Duration
+	// Horizon is about how long the slowest region should need to reach the largest bound given; see lbts.Horizon. A
+	// stopped job waits twice as long for that, and then ends with its regions where they are. 0 limits neither.
+	Horizon time.Duration
 	// ExpectedNodes is how many working nodes a job waits for if it does not say itself; default 1.
 	ExpectedNodes int
 	// SaveWait is how long a checkpoint may take until it is given up; default 5 minutes.

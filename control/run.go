@@ -50,8 +50,11 @@ type run struct {
 	brake  sim.Time
 	// pace bounds it by the time that has passed.
 	pace lbts.Pace
-	// halted says that cap is where a run that was stopped ends.
-	halted bool
+	// horizon bounds it by how fast the floor moves.
+	horizon lbts.Horizon
+	// halted says that cap is where a run that was stopped ends, since haltedAt.
+	halted   bool
+	haltedAt time.Duration
 	// stirred says that something was reported or changed since grants were considered.
 	stirred bool
 	failure *Failure
@@ -448,6 +451,7 @@ func (c *Coordinator) resume() {
 	}
 	// What was recorded must not be beyond a later checkpoint, so the run is not held back before that again.
 	r.pace = lbts.NewPace(r.job.Pace, max(r.reach(), r.members[r.job.Recorder].frozen.Floor), c.clock.now)
+	r.horizon = lbts.NewHorizon(c.cfg.Horizon, len(r.job.Owner), r.solver.Floor(), c.clock.now)
 	for i := range r.members {
 		r.members[i].frozen, r.members[i].full = nil, nil
 	}

@@ -318,9 +318,13 @@ func (s *share) writeEvent(m *sim.Message, put Put) error {
 // the region.
 func (k *Capture) writeEntities(s *share, put Put) error {
 	c := k.crew
-	c.take(s.r.id)
+	waited := c.take(s.r.id)
 	begun := time.Now()
 	more, err := s.slice()
+	// With expensive handlers one slice for each turn would take hours: the checkpoint gets a share of the time.
+	for more && err == nil && waited >= longestTurn/2 && time.Since(begun) < waited/4 {
+		more, err = s.slice()
+	}
 	k.pauses = append(k.pauses, time.Since(begun))
 	chunks := s.r.track.harvest(!more)
 	s.info.Digest = s.r.track.sum + s.counts.gone
@@ -381,19 +385,20 @@ func (s *share) writeRest(put Put) error {
 	return err
 }
 
-// take waits until no worker runs region i and keeps workers from it.
-func (c *crew) take(i int) {
+// take waits until no worker runs region i and keeps workers from it. It returns how long it waited.
+func (c *crew) take(i int) (waited time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.wanted[i] = true
 	c.wants++
-	for c.busy[i] || c.barred {
+	for begun := time.Now(); c.busy[i] || c.barred; waited = time.Since(begun) {
 		c.sleep()
 	}
 	c.wanted[i] = false
 	c.wants--
 	c.busy[i] = true
 	c.slicing++
+	return waited
 }
 
 func (c *crew) giveBack(i int) {

@@ -89,8 +89,7 @@ func (c *conductor) ask() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if s.wanted = s.wanted || due; s.wanted && !s.saving && s.taken == nil && !c.halted && !c.over {
-		c.hold = true
-		c.changed()
+		c.setHold(true)
 	}
 }
 

@@ -1,7 +1,9 @@
 package node
 
 import (
+	"context"
 	"fmt"
+	"time"
 
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
@@ -13,9 +15,11 @@ type conductor struct {
 	solver *lbts.Solver
 	needs  []lbts.Need
 
-	// goal is the time of the next cut, or the end. The crew's cap is less as long as speed does not allow for it.
-	goal  sim.Time
-	speed lbts.Pace
+	// goal is the time of the next cut, or the end. The crew's cap is less as long as speed or horizon does not allow for it.
+	goal    sim.Time
+	speed   lbts.Pace
+	horizon lbts.Horizon
+	made    time.Time
 	// stopAt is the next time at which entities may end the run; stopped says that they did.
 	stopAt  sim.Time
 	stopped bool
@@ -32,13 +36,16 @@ type conductor struct {
 }
 
 // newConductor returns what runs a world from time t on.
-func newConductor(w *world, o Options, t sim.Time) (*conductor, error) {
-	s, err := w.solver()
+func newConductor(ctx context.Context, w *world, o Options, t sim.Time) (*conductor, error) {
+	s, err := w.solver(ctx)
 	if err != nil {
 		return nil, err
 	}
-	c := &conductor{solver: s, saver: newSaver(o.Checkpoints, t), reshaped: t}
+	c := &conductor{solver: s, saver: newSaver(o.Checkpoints, t), reshaped: t, made: time.Now()}
 	c.crew = newCrew(w, o.Workers, c)
+	if w.regions > 1 {
+		c.horizon = lbts.NewHorizon(horizonSpan, o.Workers, t, 0)
+	}
 	if o.Pace > 0 {
 		c.speed, c.spin = lbts.NewPace(o.Pace, t, 0), false
 	}
@@ -46,6 +53,7 @@ func newConductor(w *world, o Options, t sim.Time) (*conductor, error) {
 		w.follow()
 	}
 	c.setCut(t)
+	defer c.restrain() // once the solver knows the floor
 	if t == 0 {
 		return c, c.reopen(0)
 	}
@@ -76,10 +84,11 @@ func (c *conductor) settled(r *region, next sim.Time) {
 		next = min(next, r.failure.Time)
 	}
 	c.check(c.solver.Report(lbts.Report{Region: r.id, Next: next}))
+	c.restrain()
 }
 
 // eager implements pace: no better bound comes unless a region is run.
-func (c *conductor) eager(*region) bool { return true }
+func (c *conductor) eager(*region) bool { return c.running == 0 }
 
 // held implements pace: no region runs, so that the end of a halted run can be set, or the cut for a checkpoint.
 func (c *conductor) held() {
@@ -145,9 +154,9 @@ func (c *conductor) advance() {
 func (c *conductor) halt() {
 	c.mu.Lock()
 	if !c.halted {
-		c.hold, c.halted = true, true
+		c.halted = true
+		c.setHold(true)
 	}
-	c.changed()
 	c.mu.Unlock()
 }
 

@@ -13,6 +13,8 @@ const (
 	// turnTime is how long a turn of a region should at least take where others wait for its reports:
 	// long against the cost of a report, short against a lookahead's worth of events.
 	turnTime = 20 * time.Microsecond
+	// slowTurn is how long such a turn should take at most.
+	slowTurn = 2 * time.Millisecond
 	// fewest and most bound the events of a turn; nobody waits for a lone region's reports.
 	fewest, most = 16, 4096
 	loneTurn     = 1 << 15
@@ -177,6 +179,8 @@ func (c *crew) turn(i int, bound sim.Time) {
 	c.busy[i] = true
 	c.running++
 	c.turns++
+	budget, limit := c.budget(r)
+	r.pause.Store(r.events + limit)
 	c.mu.Unlock()
 	// Deferred, since a handler may end the goroutine.
 	defer func() {
@@ -192,7 +196,7 @@ func (c *crew) turn(i int, bound sim.Time) {
 
 	start := time.Now()
 	r.takeIn(in)
-	r.run(bound, c.budget(r))
+	r.run(bound, budget)
 	if r.view != nil {
 		r.view.advance(r.now)
 	}
@@ -201,19 +205,21 @@ func (c *crew) turn(i int, bound sim.Time) {
 	}
 }
 
-// budget returns how many events a turn of r should at least handle, by what its events have cost so
-// far. It affects speed only.
-func (c *crew) budget(r *region) uint64 {
+// budget returns how many events a turn of r should handle at least and at most, by what its events have cost so far. It
+// affects speed only.
+func (c *crew) budget(r *region) (least, limit uint64) {
+	const overrun = 8 // to finish a bucket
 	switch {
 	case c.turnEvents > 0:
-		return c.turnEvents
+		return c.turnEvents, overrun * c.turnEvents
 	case r.due != nil:
-		return capturingTurn
+		return capturingTurn, overrun * capturingTurn
 	case c.w.regions == 1:
-		return loneTurn
+		return loneTurn, overrun * loneTurn
 	}
 	each := r.busy/int64(r.events+1) + 1
-	return uint64(min(max(int64(turnTime)/each, fewest), most))
+	least = uint64(min(max(int64(turnTime)/each, fewest), most))
+	return least, min(overrun*least, uint64(int64(slowTurn)/each+1))
 }
 
 // settle puts what region r sent where its receivers find it, and reports.
@@ -255,7 +261,7 @@ func (c *crew) newOutbox() *outbox {
 }
 
 // choose returns the region that worker id should run and its bound, or -1. A region is worth running
-// if its grant covers the whole bucket that its next event lies in; if there is none and nobody works,
+// if its grant covers the whole bucket that its next event lies in; if there is none and the pace is eager,
 // one that can run at all will do. Among those the worker takes one of its own if it can, and of these
 // the one that is farthest behind.
 func (c *crew) choose(id int) (int, sim.Time) {
@@ -295,7 +301,7 @@ func (c *crew) rank(r *region, mine bool, bound, whole sim.Time) int {
 		return 3
 	case bound >= min(whole, c.cap):
 		return 2
-	case c.running == 0 && c.pace.eager(r):
+	case c.pace.eager(r):
 		return 1
 	}
 	return 0
@@ -309,6 +315,7 @@ func (c *crew) end(fault error) {
 	if !c.over {
 		c.over = true
 		close(c.finished)
+		c.preempt()
 	}
 	c.changed()
 }

@@ -224,7 +224,8 @@ func TestFailureLocalSendOutOfRange(t *testing.T) {
 			if want == "" {
 				want = f.Error()
 			}
-			if f.Error() != want || !strings.Contains(want, fmt.Sprintf("event first sent to entity %d, which is not visible within the range of 10 m", to)) {
+			if f.Error() != want || !strings.Contains(want, "call Context.Publish") ||
+				!strings.Contains(want, fmt.Sprintf("event first sent to entity %d, which is not visible within the range of 10 m", to)) {
 				t.Errorf("%v: %s; elsewhere %s", w, f, want)
 			}
 		}

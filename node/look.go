@@ -29,8 +29,11 @@ func (r *region) checkReach(to sim.EntityID, event uint16) {
 		far = r.world.space.Distance(r.Position(), v.scene.Position(h, r.msg.Time))
 	}
 	if far > r.world.limits.Range {
-		r.breach("event %s sent to entity %d, which is not visible within the range of %g m; the model declares that sends are local",
-			r.world.prog.EventName(event), to, r.world.limits.Range)
+		// One message for both causes: whether a region knows a distant entity depends on how space is cut.
+		r.breach("event %s sent to entity %d, which is not visible within the range of %g m: with Limits.LocalSends the receiver "+
+			"must be in range and must have published its position at least one lookahead (%v) earlier, even if it never moves; "+
+			"call Context.Publish in its OnStart handler, raise Limits.Range, or turn LocalSends off",
+			r.world.prog.EventName(event), to, r.world.limits.Range, r.world.lookahead)
 	}
 }
 

@@ -69,7 +69,7 @@ func (r *region) observe(series uint16, op sim.Op, v float64, row []byte) {
 	o.Index, o.Series, o.Kind, o.Op = r.observed, series, r.self.kind, op
 	r.observed++
 	if len(r.obs.obs) >= fullObservations {
-		r.pause = 0
+		r.pause.Store(0)
 	}
 }
 

@@ -121,10 +121,11 @@ func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) 
 	if err != nil {
 		return nil, err
 	}
-	if m.ahead, err = w.closed(); err != nil {
+	shape := w.shape(ctx)
+	if m.ahead, err = w.closed(ctx); err != nil {
 		return nil, err
 	}
-	return newPart(w, o), nil
+	return newPart(w, shape, o), nil
 }
 
 // observed stands for the recording member where only its presence matters.
@@ -149,8 +150,8 @@ func newMembers(o PartOptions) (*members, error) {
 	return m, nil
 }
 
-func newPart(w *world, o PartOptions) *Part {
-	p := &Part{options: o, cutting: -1}
+func newPart(w *world, shape control.Shape, o PartOptions) *Part {
+	p := &Part{shape: shape, options: o, cutting: -1}
 	if p.options.Wake == nil {
 		p.options.Wake = func() {}
 	}
@@ -166,7 +167,6 @@ func newPart(w *world, o PartOptions) *Part {
 	// Several processes may share the processors: a worker that waits for a grant must leave them alone.
 	p.spin = false
 	p.turnEvents = o.TurnEvents
-	p.shape = w.shape()
 	p.setCap(0)
 	if o.Checkpoints {
 		w.follow()
@@ -203,9 +203,7 @@ func (p *Part) setCap(t sim.Time) {
 // Start starts the workers.
 func (p *Part) Start() {
 	p.staffed = true
-	for id := range p.workers {
-		p.employ(&p.group, id)
-	}
+	p.start(&p.group)
 }
 
 // Stop ends the workers and waits for them; a handler that is running is waited for.
@@ -300,9 +298,9 @@ func (p *Part) held() { p.options.Wake() }
 
 // eager implements pace. What comes for a bucket that is open costs more than what comes before, and a
 // better bound is mostly on its way: a part waits a little for it. Where buckets are small against the
-// lookahead, some region of the run always has a whole one below its bound.
+// lookahead, some region of the run always has a whole one below its bound, unless a pace or the horizon is nearer.
 func (p *Part) eager(r *region) bool {
-	if !p.staffed || r.queue.width() > p.w.lookahead/2 || time.Since(p.granted) >= patience {
+	if !p.staffed || p.running == 0 && r.queue.width() > p.w.lookahead/2 || time.Since(p.granted) >= patience {
 		return true
 	}
 	if p.alarm == nil {
@@ -375,8 +373,7 @@ func (p *Part) reconsider() {
 // Hold keeps regions from being run, or lets them run again.
 func (p *Part) Hold(on bool) {
 	p.mu.Lock()
-	p.hold = on
-	p.changed()
+	p.setHold(on)
 	p.mu.Unlock()
 }
 

@@ -27,8 +27,8 @@ type region struct {
 	self *entity
 	// observed counts the observations of the event being handled.
 	observed uint32
-	// pause is the count of events at which the region should report.
-	pause uint64
+	// pause is the count of events at which the region should report. Any goroutine may lower it.
+	pause atomic.Uint64
 
 	// out holds what is sent to each other region since the last report; see outTo.
 	out []*outbox
@@ -169,12 +169,11 @@ func newRegion(w *world, id int) *region {
 
 // run handles events strictly below bound in order, up to the end of the day in which the budget of
 // events is used up; where a day goes on and on, as at an instant with very many events, only up to
-// eight times the budget.
+// the pause.
 func (r *region) run(bound sim.Time, budget uint64) {
 	first := r.events
-	r.pause = first + 8*budget
 	defer r.explain()
-	for r.events-first < budget && r.events < r.pause {
+	for r.events-first < budget && r.events < r.pause.Load() {
 		end := min(bound, r.queue.dayEnd())
 		r.handle(end)
 		if end == bound || r.queue.peek() >= bound {
@@ -227,7 +226,7 @@ func (r *region) warm(refs []ref) (n int) {
 // handle lets the receivers of the events below end handle them, up to the next pause. The usual event passes through
 // without any call but that of its handler.
 func (r *region) handle(end sim.Time) {
-	for r.events < r.pause {
+	for r.events < r.pause.Load() {
 		var m *sim.Message
 		if q := r.queue; q.next < q.clear && q.refs[q.next].t < end {
 			m = q.takeNext()

@@ -35,6 +35,10 @@ type Options struct {
 	Restore     *Restore
 	// Pace is how many simulated seconds may pass in a second; 0 is as fast as possible. See lbts.Pace.
 	Pace float64
+	// StopWait is how long an interrupted run waits for all regions to reach one time; 0 waits as long as that takes. After
+	// it they stop where they are: observations end at Outcome.End, but some entities have handled later events, and there
+	// is no last checkpoint.
+	StopWait time.Duration
 	// Progress, if not nil, is called from the goroutine that called Run: when all is set up, and then several times
 	// a second.
 	Progress func(Progress)
@@ -133,7 +137,8 @@ func (o Options) withDefaults() Options {
 
 // Run runs a program to its end. When ctx is done it ends early, all regions at one time, with what was
 // observed up to it handed to the sink, and the outcome says Interrupted: it is that of a run whose end
-// is Outcome.End. Where ctx is done before the first event, the error is that of ctx. A *Failure is the model's fault; the outcome then
+// is Outcome.End (but see Options.StopWait).
+// Where ctx is done before the first event, the error is that of ctx. A *Failure is the model's fault; the outcome then
 // holds how far the run came.
 func Run(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
 	c, err := prepare(ctx, p, o)
@@ -165,7 +170,7 @@ func prepare(ctx context.Context, p *sim.Program, o Options) (*conductor, error)
 			return nil, err
 		}
 	}
-	return newConductor(w, o, at)
+	return newConductor(ctx, w, o, at)
 }
 
 // complete runs to the end.
@@ -190,9 +195,7 @@ func (c *conductor) conduct(ctx context.Context, o Options) error {
 		o.Progress(c.progress())
 	}
 	var workers sync.WaitGroup
-	for id := range o.Workers {
-		c.employ(&workers, id)
-	}
+	c.start(&workers)
 	err := c.attend(ctx, o)
 	c.stop()
 	workers.Wait()
@@ -216,6 +219,7 @@ func (c *conductor) attend(ctx context.Context, o Options) error {
 	step, stop := c.steps()
 	defer stop()
 	begun := time.Now()
+	var waited <-chan time.Time
 	for {
 		select {
 		case <-step:
@@ -223,7 +227,11 @@ func (c *conductor) attend(ctx context.Context, o Options) error {
 			continue
 		case <-done:
 			c.halt()
-			done = nil
+			if done = nil; o.StopWait > 0 {
+				waited = time.After(o.StopWait)
+			}
+		case <-waited:
+			return nil
 		case <-c.finished:
 			return nil
 		case <-c.full:

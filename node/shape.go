@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"math"
 	"runtime"
 
@@ -8,8 +9,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// shape is what the coordinator must know of the program.
-func (w *world) shape() control.Shape {
+// shape is what the coordinator must know of the program. It is incomplete if ctx is done.
+func (w *world) shape(ctx context.Context) control.Shape {
 	s := control.Shape{
 		End: w.prog.End, CutEvery: w.cutEvery, StopEvery: w.prog.StopEvery,
 		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest,
@@ -20,7 +21,7 @@ func (w *world) shape() control.Shape {
 	if !w.nearer() {
 		return s
 	}
-	m := w.matrix()
+	m := w.matrix(ctx)
 	s.Lookahead = make([]sim.Duration, 0, w.regions*w.regions)
 	for to := range w.regions {
 		for from := range w.regions {

@@ -9,6 +9,9 @@ import (
 // stepEvery is between the steps in which a run is let go on that is held back to a pace.
 const stepEvery = 10 * time.Millisecond
 
+// horizonSpan is about how long the slowest region should need to catch up with the fastest.
+const horizonSpan = 100 * time.Millisecond
+
 // isPaced reports whether the run is held back to a pace.
 func (c *conductor) isPaced() bool { return c.speed.Line() != sim.Never }
 
@@ -33,8 +36,9 @@ func (c *conductor) step(now time.Duration) {
 // reached is the time below which every event has run. Where no event comes for long, time passes at the pace too.
 func (c *conductor) reached() sim.Time { return min(c.solver.Floor(), c.speed.Line()) }
 
-// restrain bounds regions by the next cut and by the pace.
+// restrain bounds regions by the next cut, the pace and the horizon.
 func (c *conductor) restrain() {
-	c.cap = min(c.goal, c.speed.Line())
+	c.horizon.Move(time.Since(c.made), c.solver.Floor())
+	c.cap = min(c.goal, c.speed.Line(), c.horizon.Line())
 	c.solver.Cap(c.cap)
 }

@@ -334,10 +334,16 @@ func (w *world) nearer() bool {
 	return w.localSends && w.space != nil && !math.IsInf(w.margin, 1) && w.regions > 1
 }
 
-// matrix is the lookahead between regions, not closed.
-func (w *world) matrix() *lbts.Matrix {
+// matrix is the lookahead between regions, not closed. It is incomplete if ctx is done.
+func (w *world) matrix(ctx context.Context) *lbts.Matrix {
 	if w.nearer() {
-		return lbts.Spatial(w.regions, w.lookahead, w.pmap.Gap, w.margin, 0, w.limits.Speed)
+		gap := func(i, j int) float64 {
+			if ctx.Err() != nil {
+				return 0
+			}
+			return w.pmap.Gap(i, j)
+		}
+		return lbts.Spatial(w.regions, w.lookahead, gap, w.margin, 0, w.limits.Speed)
 	}
 	m := lbts.NewMatrix(w.regions)
 	for i := range w.regions {
@@ -351,8 +357,11 @@ func (w *world) matrix() *lbts.Matrix {
 }
 
 // closed is the lookahead closed over shortest paths.
-func (w *world) closed() (*lbts.Matrix, error) {
-	m := w.matrix()
+func (w *world) closed(ctx context.Context) (*lbts.Matrix, error) {
+	m := w.matrix(ctx)
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	if err := m.Close(); err != nil {
 		return nil, fmt.Errorf("model %s on %d regions: %w", w.prog.Model.Name, w.regions, err)
 	}
@@ -360,8 +369,8 @@ func (w *world) closed() (*lbts.Matrix, error) {
 }
 
 // solver makes the grants of a run in one process.
-func (w *world) solver() (*lbts.Solver, error) {
-	m, err := w.closed()
+func (w *world) solver(ctx context.Context) (*lbts.Solver, error) {
+	m, err := w.closed(ctx)
 	if err != nil {
 		return nil, err
 	}

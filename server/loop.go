@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -94,6 +95,7 @@ type loopStatus struct {
 }
 
 func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Logger) *loop {
+	cfg.Horizon = cmp.Or(cfg.Horizon, 250*time.Millisecond)
 	l := &loop{
 		self: self, boot: boot, agent: control.NewAgent(self, boot, cfg, exec), coord: control.NewCoordinator(self, cfg), exec: exec,
 		log: log, start: time.Now(), signal: make(chan struct{}, 1), waiting: map[lane][][]byte{},
