@@ -20,16 +20,16 @@ archive
 control cluster/link cluster/logstore cluster/certs
 cluster/transport
 cluster
-node
+node scenarios
 record scenario
 record/report
 summary
 models
 api
 server
-chaos
+chaos examples
 cli
-cmd examples hosttest
+cmd examples/flock hosttest
 `
 
 func TestArrowsPointUpwards(t *testing.T) {

@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -40,31 +38,11 @@ const (
 )
 
 // Main runs the command line of a program that simulates the given models, and exits with its code.
-// The first interrupt (SIGINT, SIGTERM) ends a run cleanly, the second one at once.
+// The first interrupt (SIGINT, SIGTERM, SIGHUP) ends a run cleanly, the second one at once.
 func Main(models ...sim.Model) {
 	probing()
-	ctx, cancel := context.WithCancel(context.Background())
-	signals := make(chan os.Signal, 2)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	go func() {
-		twice(signals, cancel)
-		os.Exit(Interrupted)
-	}()
-	os.Exit(Run(ctx, os.Args, os.Stdout, os.Stderr, models...))
-}
-
-// together are signals that count as one: some send it to a process and to its group as well.
-const together = 100 * time.Millisecond
-
-// twice calls stop at the first signal and returns at the second.
-func twice(signals <-chan os.Signal, stop func()) {
-	<-signals
-	stop()
-	for first := time.Now(); ; {
-		if <-signals; time.Since(first) >= together {
-			return
-		}
-	}
+	e := &env{models: models, stdout: os.Stdout, stderr: os.Stderr, firstLine: firstLine}
+	os.Exit(e.carryOut(untilSignal(), os.Args))
 }
 
 // Variables that a process has which puts a folder of checkpoints in order: what it is to do, from package
@@ -107,10 +85,19 @@ func (e *env) carryOut(ctx context.Context, args []string) int {
 		e.program = strings.TrimSuffix(filepath.Base(args[0]), ".exe")
 		args = args[1:]
 	}
+	out := newForgiving(e.stdout)
+	e.stdout, e.unread = out, out.unread
 	root := e.root()
 	root.SetArgs(args)
-	err := root.ExecuteContext(ctx)
-	return e.exit(err)
+	return e.exit(byInterrupt(ctx, root.ExecuteContext(ctx)))
+}
+
+// byInterrupt replaces an error that only says that ctx is done, which would read as if something were broken.
+func byInterrupt(ctx context.Context, err error) error {
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !errors.Is(err, errStopped) {
+		return errCancelled
+	}
+	return err
 }
 
 // env is what the commands of one command line share.
@@ -118,6 +105,10 @@ type env struct {
 	program        string
 	models         []sim.Model
 	stdout, stderr io.Writer
+	// firstLine is when the first line of progress is due; 0 is after the usual interval.
+	firstLine time.Duration
+	// unread is done when nobody reads stdout any more.
+	unread context.Context
 	// disk and hungAfter are the zero value but in tests: the machine's own disk, and hungAfter.
 	disk      checkpoint.Disk
 	hungAfter time.Duration
@@ -135,6 +126,9 @@ var errStopped = errors.New("stopped")
 
 // errEarly ends a command that was interrupted before anything ran.
 var errEarly = errors.New("interrupted before the run began; nothing was written")
+
+// errCancelled ends any other command that was interrupted.
+var errCancelled = errors.New("interrupted")
 
 // errInvalid ends a validation whose problems have been printed.
 var errInvalid = errors.New("invalid scenario")
@@ -168,7 +162,7 @@ func (e *env) exit(err error) int {
 		return BadUsage
 	}
 	fmt.Fprintf(e.stderr, "%s: %s\n", e.program, strings.TrimSpace(err.Error()))
-	if errors.Is(err, errEarly) {
+	if errors.Is(err, errEarly) || errors.Is(err, errCancelled) {
 		return Interrupted
 	}
 	if errors.As(err, &hung) {
@@ -200,7 +194,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 no node of the 
 	root.SetOut(e.stdout)
 	root.SetErr(e.stderr)
 	root.SetFlagErrorFunc(e.flagError)
-	root.AddCommand(e.runCommand(), e.nodeCommand(), e.validateCommand(), e.modelsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
+	root.AddCommand(e.runCommand(), e.nodeCommand(), e.validateCommand(), e.examplesCommand(), e.modelsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
 	root.AddCommand(e.clusterCommands()...)
 	root.AddCommand(e.certsCommand(), e.chaosCommand(), e.checkpointCommand())
 	for _, c := range root.Commands() {
@@ -226,11 +220,23 @@ func (e *env) knownCommand(cmd *cobra.Command, args []string) error {
 	for _, c := range cmd.Commands() {
 		names = append(names, c.Name())
 	}
-	hint := ""
-	if near := scenario.Nearest(args[0], names); near != "" {
-		hint = fmt.Sprintf("did you mean %q? ", near)
+	return fmt.Errorf("unknown command %q: %sthere are %s; see %s --help", args[0], didYouMean(args[0], names), strings.Join(names, ", "), e.program)
+}
+
+// didYouMean suggests the name nearest to a misspelled one, if one is near.
+func didYouMean(name string, names []string) string {
+	if near := scenario.Nearest(name, names); near != "" {
+		return fmt.Sprintf("did you mean %q? ", near)
 	}
-	return fmt.Errorf("unknown command %q: %sthere are %s; see %s --help", args[0], hint, strings.Join(names, ", "), e.program)
+	return ""
+}
+
+// atMostOneName takes one argument or none.
+func atMostOneName(cmd *cobra.Command, args []string) error {
+	if len(args) > 1 {
+		return fmt.Errorf("%s takes at most one name, and %q is one too many", cmd.Name(), args[1])
+	}
+	return nil
 }
 
 // oneFile takes a scenario as the only argument.

@@ -27,7 +27,8 @@ func TestMain(m *testing.M) {
 	if tests, err := strconv.Atoi(os.Getenv(asProgram)); err == nil {
 		go endWith(tests)
 		os.Args[0] = "simnode"
-		Main(testModels()...)
+		// Main, but for its early line of progress, which would come or not with the load of the machine.
+		os.Exit(Run(untilSignal(), os.Args, os.Stdout, os.Stderr, testModels()...))
 	}
 	goleak.VerifyTestMain(m)
 }

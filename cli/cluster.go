@@ -75,8 +75,9 @@ func (r *nodesRun) whole(ctx context.Context) (err error) {
 		}
 		temporary = r.dir
 	}
+	defer r.progress.whileSettingUp()()
 	pack, err := r.startPack(ctx, temporary, r.args)
-	defer func() { err = joined(err, pack.end()) }()
+	defer func() { err = joined(err, pack.end(errors.Is(err, errEarly))) }()
 	if err != nil {
 		return early(ctx, err)
 	}
@@ -96,6 +97,7 @@ func (r *nodesRun) carryOut(ctx context.Context, p *pack) error {
 	}
 	tending.Go(func() { r.watchOver(all, p, id) })
 	last, err := r.follow(ctx, all, p, id)
+	r.progress.endSetUp()
 	if err != nil {
 		return gaveUp(all, err)
 	}
@@ -161,7 +163,6 @@ func (j *job) workersEach() int {
 // halted.
 func (r *nodesRun) follow(ctx, all context.Context, p *pack, id string) (last api.Progress, err error) {
 	defer r.announceStop(ctx)()
-	defer r.progress.whileSettingUp()()
 	watch, cancel := context.WithCancelCause(all)
 	defer cancel(nil)
 	stop := context.AfterFunc(ctx, func() {
@@ -186,11 +187,24 @@ func (r *nodesRun) follow(ctx, all context.Context, p *pack, id string) (last ap
 
 // stopJob ends a job at one time everywhere, with what was recorded so far.
 func stopJob(ctx context.Context, p *pack, id string) error {
-	err := p.ask(ctx, func(c *api.Client) error { return c.Move(ctx, id, control.Stopping) })
+	err := p.ask(ctx, func(c *api.Client) error {
+		if _, jobs, err := c.Status(ctx, id); err == nil && len(jobs) == 1 && isSettingUp(&jobs[0]) {
+			return errEarly // Nothing has been recorded, and setting up may take long.
+		}
+		return c.Move(ctx, id, control.Stopping)
+	})
+	if errors.Is(err, errEarly) {
+		return err
+	}
 	if err == nil || isConflict(err) { // It may be over.
 		return nil
 	}
 	return fmt.Errorf("the run could not be stopped: %w", err)
+}
+
+// isSettingUp reports whether a job has yet to handle its first event.
+func isSettingUp(j *api.JobStatus) bool {
+	return j.Phase == control.Initialising && (j.Progress == nil || j.Progress.Events == 0)
 }
 
 func isConflict(err error) bool {

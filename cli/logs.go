@@ -39,7 +39,13 @@ an object.
 		if f.format.text == "json" {
 			show = e.logJSON
 		}
-		return c.Logs(ctx, q, show)
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		defer context.AfterFunc(e.unread, cancel)()
+		if err := c.Logs(ctx, q, show); e.unread.Err() == nil {
+			return err
+		}
+		return nil
 	})
 }
 

@@ -19,12 +19,7 @@ func (e *env) modelsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "models [NAME] [flags]",
 		Short: "List the models, or describe one with its parameters",
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 1 {
-				return fmt.Errorf("%s takes at most one name, and %q is one too many", cmd.Name(), args[1])
-			}
-			return nil
-		},
+		Args:  atMostOneName,
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
@@ -75,11 +70,7 @@ func (e *env) listModels() error {
 func (e *env) findModel(name string) (sim.Model, error) {
 	i := slices.IndexFunc(e.models, func(m sim.Model) bool { return m.Name == name })
 	if i < 0 {
-		hint := ""
-		if near := scenario.Nearest(name, e.modelNames()); near != "" {
-			hint = fmt.Sprintf("did you mean %q? ", near)
-		}
-		return sim.Model{}, usagef("unknown model %q: %sthere are %s", name, hint, strings.Join(e.modelNames(), ", "))
+		return sim.Model{}, usagef("unknown model %q: %sthere are %s", name, didYouMean(name, e.modelNames()), strings.Join(e.modelNames(), ", "))
 	}
 	return e.models[i], nil
 }
@@ -91,6 +82,7 @@ type modelJSON struct {
 	Doc     string      `json:"doc,omitempty"`
 	Source  string      `json:"source,omitempty"`
 	Check   string      `json:"check,omitempty"`
+	Limits  string      `json:"limits,omitempty"`
 	Version int         `json:"version"`
 	Params  []paramJSON `json:"params"`
 }
@@ -119,7 +111,7 @@ func (e *env) modelsJSON(models []sim.Model) error {
 		if err != nil {
 			return err
 		}
-		list[i] = modelJSON{m.Name, m.Summary, m.Doc, m.Source, m.Check, m.Version, paramsJSON(params)}
+		list[i] = modelJSON{m.Name, m.Summary, m.Doc, m.Source, m.Check, m.Limits, m.Version, paramsJSON(params)}
 	}
 	data, err := summary.Encode(map[string]any{"models": list})
 	if err != nil {
@@ -144,7 +136,7 @@ func (e *env) describeModel(m sim.Model) error {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s\n\n", m.Name, m.Summary)
-	for _, part := range []struct{ name, text string }{{"", m.Doc}, {"Source: ", m.Source}, {"Check: ", m.Check}} {
+	for _, part := range []struct{ name, text string }{{"", m.Doc}, {"Source: ", m.Source}, {"Check: ", m.Check}, {"Limits: ", m.Limits}} {
 		if part.text != "" {
 			fmt.Fprintf(&b, "%s\n\n", wrap(part.name+part.text, "", lineWidth))
 		}

@@ -15,7 +15,7 @@ func TestRunNodesTellsOfTrouble(t *testing.T) {
 	k := startCluster(t)
 	p := &pack{token: k.token, children: []*child{{at: listening{API: os.Getenv("SIMNODE_CLUSTER")}}}}
 	var said bytes.Buffer
-	r := &nodesRun{job: &job{progress: newProgress(&said, true)}}
+	r := &nodesRun{job: &job{progress: (&env{stderr: &said}).newProgress(true)}}
 	const again = "; the run goes on, and it is tried again\n"
 	for _, c := range []struct{ stored, archived, want string }{
 		{"", "", ""},

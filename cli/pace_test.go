@@ -67,7 +67,7 @@ func TestResumeAtAnotherPace(t *testing.T) {
 func TestProgressTellsThePace(t *testing.T) {
 	var said strings.Builder
 	now := time.Unix(0, 0)
-	p := newProgress(&said, false)
+	p := (&env{stderr: &said}).newProgress(false)
 	p.clock, p.next = func() time.Time { return now }, now
 	at := sim.Time(0)
 	show := func(seconds int, speed sim.Duration) string {

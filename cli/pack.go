@@ -87,6 +87,9 @@ func (r *nodesRun) startPack(ctx context.Context, dir string, args []string) (*p
 	p.args = append([]string{"node", "--temporary", "--output", "json", "--tokens", tokens, "--workers", strconv.Itoa(r.workersEach()),
 		"--job-nodes", strconv.Itoa(n), "--log-level", "warn"}, args...)
 	for i := range n {
+		if err := ctx.Err(); err != nil {
+			return p, err
+		}
 		c, err := p.startNode(i, n, anyPort, anyPort)
 		if err != nil {
 			return p, err
@@ -225,8 +228,8 @@ func (p *pack) client() (*api.Client, error) {
 	return api.NewClient(api.ClientOptions{Address: strings.Join(addresses, ","), Token: p.token, Patience: time.Second})
 }
 
-// end ends the node processes, waits for them and removes their folders.
-func (p *pack) end() error {
+// end ends the node processes, waits for them and removes their folders. With kill they get no time to end in order.
+func (p *pack) end(kill bool) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closed = true
@@ -235,6 +238,9 @@ func (p *pack) end() error {
 	}
 	for _, c := range p.children {
 		_ = c.stdin.Close()
+		if kill {
+			_ = c.cmd.Process.Kill()
+		}
 	}
 	patience := time.NewTimer(childEnd)
 	defer patience.Stop()

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -19,6 +20,8 @@ const (
 	// barEvery and lineEvery are how often the bar is drawn and a line printed.
 	barEvery  = 200 * time.Millisecond
 	lineEvery = 5 * time.Second
+	// firstLine is when a run first shows that it is alive.
+	firstLine = time.Second
 	barWidth  = 24
 )
 
@@ -42,6 +45,9 @@ type progress struct {
 	pace float64
 	// earlier and later are looks at how far the run was, some seconds apart, for its speed.
 	earlier, later look
+	// advanced is when the simulated time last changed. The time left is estimated from it, so that the estimate does not
+	// climb during one long instant.
+	advanced look
 }
 
 // look is how far a run was after so much wall time.
@@ -54,9 +60,9 @@ type look struct {
 const speedEvery = 2 * time.Second
 
 // newProgress makes one; a quiet one is only for what must be said.
-func newProgress(w io.Writer, quiet bool) *progress {
-	p := &progress{w: w, clock: time.Now, quiet: quiet}
-	if f, ok := w.(*os.File); ok && !quiet && term.IsTerminal(int(f.Fd())) {
+func (e *env) newProgress(quiet bool) *progress {
+	p := &progress{w: e.stderr, clock: time.Now, quiet: quiet}
+	if f, ok := e.stderr.(*os.File); ok && !quiet && term.IsTerminal(int(f.Fd())) {
 		p.bar = true
 		p.width = func() int {
 			width, _, err := term.GetSize(int(f.Fd()))
@@ -67,7 +73,7 @@ func newProgress(w io.Writer, quiet bool) *progress {
 		}
 	}
 	p.start = p.clock()
-	p.made, p.next = p.start, p.start.Add(p.every())
+	p.made, p.next = p.start, p.start.Add(min(p.every(), cmp.Or(e.firstLine, lineEvery)))
 	return p
 }
 
@@ -87,11 +93,14 @@ func (p *progress) showAfter(n node.Progress, elapsed time.Duration, pace float6
 	defer p.mu.Unlock()
 	speed := p.speed(look{elapsed, n.Now})
 	p.running = true
+	if n.Now != p.advanced.now {
+		p.advanced = look{elapsed, n.Now}
+	}
 	if !p.due() {
 		return
 	}
 	done := float64(n.Now) / float64(n.End)
-	line := progressText(n, done, elapsed) + paceText(speed, pace)
+	line := progressText(n, done, elapsed, timeLeft(done, p.advanced.elapsed)) + paceText(speed, pace)
 	if p.bar {
 		full := int(done * barWidth)
 		line = "[" + strings.Repeat("#", full) + strings.Repeat(".", barWidth-full) + "] " + line
@@ -172,13 +181,21 @@ func (p *progress) clear() {
 }
 
 // progressText is such as "42 %  10h4m of 1d  1.31 M events/s  12s left".
-func progressText(n node.Progress, done float64, elapsed time.Duration) string {
-	left := "?"
-	if done > 0 {
-		left = time.Duration(float64(elapsed) * (1 - done) / done).Round(time.Second).String()
-	}
+func progressText(n node.Progress, done float64, elapsed time.Duration, left string) string {
 	return fmt.Sprintf("%.0f %%  %v of %v  %s events/s  %s left",
 		100*done, roundTo(n.Now, n.End), n.End, short(float64(n.Events)/elapsed.Seconds()), left)
+}
+
+// timeLeft estimates how long the rest of a run takes from what the part that is done took.
+func timeLeft(done float64, took time.Duration) string {
+	if done <= 0 {
+		return "?"
+	}
+	left := float64(took) * (1 - done) / done
+	if left > float64(365*24*time.Hour) {
+		return "over a year"
+	}
+	return time.Duration(left).Round(time.Second).String()
 }
 
 // roundTo rounds t down to a unit of which a run has at least a hundred, so that it is quick to read.

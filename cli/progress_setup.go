@@ -7,13 +7,13 @@ import (
 
 // whileLoading shows that the scenario of a run is being set up, until the function that it returns is called.
 func (e *env) whileLoading(quiet bool) (end func()) {
-	e.loading = newProgress(e.stderr, quiet)
+	e.loading = e.newProgress(quiet)
 	return e.loading.whileSettingUp()
 }
 
 // jobProgress is the progress of a job that begins now. Its lines keep step with those shown while loading.
 func (e *env) jobProgress(quiet bool) *progress {
-	p := newProgress(e.stderr, quiet)
+	p := e.newProgress(quiet)
 	if before := e.loading; before != nil {
 		before.mu.Lock()
 		defer before.mu.Unlock()
@@ -52,8 +52,16 @@ func (p *progress) whileSettingUp() (end func()) {
 func (p *progress) showSetUp() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if took := p.clock().Sub(p.made); !p.running && took >= time.Second && p.due() {
+	if took := p.clock().Sub(p.made); !p.running && took >= firstLine && p.due() {
 		p.draw(fmt.Sprintf("setting up, for %v now", took.Truncate(time.Second)))
 	}
 	return !p.running
+}
+
+// endSetUp stops showing that the run is being set up, for a run that ended before it reported any progress.
+func (p *progress) endSetUp() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.running = true
+	p.clear()
 }

@@ -23,16 +23,16 @@ func TestProgressWhileSettingUp(t *testing.T) {
 	if err := os.WriteFile(file, []byte("model: slow\nend: 1 s\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	for quiet, want := range map[bool]string{false: "setting up, for 5s now\nsetting up, for 10s now\n", true: ""} {
+	for quiet, want := range map[bool]string{false: "setting up, for 1s now\nsetting up, for 6s now\nsetting up, for 11s now\n", true: ""} {
 		synctest.Test(t, func(t *testing.T) {
 			var said strings.Builder
-			e := &env{models: []sim.Model{slow}, stderr: &said}
+			e := &env{models: []sim.Model{slow}, stderr: &said, firstLine: firstLine}
 			j, err := e.validate(t.Context(), &runFlags{file: file, record: &word{}, quiet: quiet})
 			if err != nil {
 				t.Fatal(err)
 			}
 			end := j.progress.whileSettingUp()
-			time.Sleep(3 * time.Second)
+			time.Sleep(4 * time.Second)
 			if !quiet {
 				j.progress.show(node.Progress{End: 1})
 			}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gofrs/flock"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -49,7 +50,8 @@ func (e *env) runCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run FILE [flags]",
 		Short: "Run a scenario",
-		Long: `Runs the scenario in FILE: shows progress, prints a summary and leaves the results in a folder.
+		Long: `Runs the scenario in FILE: shows progress, prints a summary and leaves the results in a folder. FILE may also be
+the name of a built-in scenario: see examples.
 
 With --nodes so many processes on this machine form a cluster for the run and end with it. One that is lost is started
 again, and the run goes on from its last checkpoint.
@@ -66,7 +68,7 @@ checkpoint, 130 interrupted.`,
 		Args:              oneFile,
 		ValidArgsFunction: scenarioFiles,
 		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
-			f.file = args[0]
+			f.file = e.locate(args[0])
 			for _, name := range []string{"seed", "end", "pace", "out", "data"} {
 				if flag := cmd.Flags().Lookup(name); flag.Changed && flag.Value.String() == "" {
 					return usagef("--%s is given without a value: give one or leave the flag out", name)
@@ -90,10 +92,7 @@ checkpoint, 130 interrupted.`,
 	flags.Var(&f.regions, "regions", "into how many regions space is cut (default: two a worker, or 1 with one worker or if the model's lookahead is 0)")
 	flags.Var(&f.workers, "workers", "how many regions are worked on at once (default: the number of processors, at most one a region)")
 	flags.Var(&f.nodes, "nodes", "run in so many processes, which share the workers")
-	flags.StringVar(&f.seed, "seed", "", "seed `S` of all random numbers, instead of the scenario's")
-	flags.StringVar(&f.end, "end", "", "end `T` of the run, such as \"6 h\", instead of the scenario's")
-	flags.StringVar(&f.pace, "pace", "", paceUsage)
-	flags.StringArrayVar(&f.set, "set", nil, "override a value of the scenario: `path=value`, such as params.radars=10; may be repeated, later ones win")
+	f.addOverrides(flags)
 	flags.StringVar(&f.dir, "out", "", "folder `DIR` for the results, made if missing; files of an earlier run are replaced, others are left alone (default out/NAME for NAME.yaml)")
 	flags.VarP(f.format, "output", "o", "format of the summary: text or json")
 	flags.BoolVar(&f.quiet, "no-progress", false, "show no progress")
@@ -110,12 +109,29 @@ checkpoint, 130 interrupted.`,
 	return cmd
 }
 
+// addOverrides adds the flags that override values of the scenario.
+func (f *runFlags) addOverrides(flags *pflag.FlagSet) {
+	flags.StringVar(&f.seed, "seed", "", "seed `S` of all random numbers, instead of the scenario's")
+	flags.StringVar(&f.end, "end", "", "end `T` of the run, such as \"6 h\", instead of the scenario's")
+	flags.StringVar(&f.pace, "pace", "", paceUsage)
+	flags.StringArrayVar(&f.set, "set", nil, "override a value of the scenario: `path=value`, such as params.radars=10; may be repeated, later ones win")
+}
+
+// overrides returns the options to load the scenario with.
+func (f *runFlags) overrides(models []sim.Model) scenario.Options {
+	return scenario.Options{Models: models, Set: f.set, Seed: f.seed, End: f.end, Pace: f.pace}
+}
+
+// stopWait is how long an interrupted run without checkpoints waits for its regions to reach one time.
+const stopWait = 250 * time.Millisecond
+
 // run is the run command: validate, open, run, close, tell.
 func (e *env) run(ctx context.Context, f *runFlags) error {
 	job, err := e.validate(ctx, f)
 	if err != nil {
 		return err
 	}
+	job.options.StopWait = stopWait
 	return errors.Join(job.whole(ctx), job.unlock())
 }
 
@@ -185,7 +201,7 @@ type job struct {
 // validate checks everything that can be checked before anything is written or run.
 func (e *env) validate(ctx context.Context, f *runFlags) (*job, error) {
 	defer e.whileLoading(f.quiet)()
-	s, err := e.load(ctx, f.file, scenario.Options{Models: e.models, Set: f.set, Seed: f.seed, End: f.end, Pace: f.pace})
+	s, err := e.load(ctx, f.file, f.overrides(e.models))
 	if err != nil {
 		return nil, err
 	}

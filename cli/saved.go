@@ -129,7 +129,7 @@ func (r *savedRun) ended(err error) error {
 func (e *env) validatePacked(ctx context.Context, f *runFlags) (*job, []byte, error) {
 	defer e.whileLoading(f.quiet)()
 	bundle, err := inBackground(ctx, f.file, func() (*scenario.Bundle, error) {
-		return scenario.Pack(f.file, scenario.Options{Models: e.models, Set: f.set, Seed: f.seed, End: f.end, Pace: f.pace})
+		return scenario.Pack(f.file, f.overrides(e.models))
 	})
 	if err != nil {
 		return nil, nil, err

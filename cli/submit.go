@@ -68,7 +68,7 @@ on from its last checkpoint with those that are left, or from the beginning if t
 	}
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, cf *clientFlags, args []string) error {
 		if len(args) > 0 {
-			f.file = args[0]
+			f.file = e.locate(args[0])
 		}
 		for _, name := range []string{"name", "seed", "end", "pace", "from"} {
 			if flag := flags.Lookup(name); flag.Changed && flag.Value.String() == "" {
@@ -96,7 +96,7 @@ func (e *env) submit(ctx context.Context, c *api.Client, f *submitFlags, format 
 		return err
 	}
 	if f.watch {
-		p := newProgress(e.stderr, f.quiet)
+		p := e.newProgress(f.quiet)
 		if !f.quiet {
 			p.say(fmt.Sprintf("%s is handed in", visible(job)))
 		}

@@ -58,8 +58,24 @@ func TestProgressBarFitsTheTerminal(t *testing.T) {
 	})
 }
 
+func TestTimeLeftStandsStillDuringALongInstant(t *testing.T) {
+	var b bytes.Buffer
+	clock := &ticker{time.Unix(1000, 0)}
+	p := &progress{w: &b, clock: clock.read, start: clock.now}
+	for range 4 {
+		clock.now = clock.now.Add(10 * time.Second)
+		p.show(node.Progress{Now: 25, End: 100})
+	}
+	if strings.Count(b.String(), " 30s left\n") != 4 {
+		t.Errorf("got\n%s", &b)
+	}
+	if got := timeLeft(1e-15, time.Minute); got != "over a year" {
+		t.Errorf("a run that crawls has %s left", got)
+	}
+}
+
 func TestProgressAtStart(t *testing.T) {
-	if got := progressText(node.Progress{End: sim.Time(sim.Minute)}, 0, time.Second); got != "0 %  0s of 1m  0 events/s  ? left" {
+	if got := progressText(node.Progress{End: sim.Time(sim.Minute)}, 0, time.Second, timeLeft(0, 0)); got != "0 %  0s of 1m  0 events/s  ? left" {
 		t.Error(got)
 	}
 }

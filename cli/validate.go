@@ -12,6 +12,7 @@ import (
 
 func (e *env) validateCommand() *cobra.Command {
 	format := newWord("FORMAT", "text", "json")
+	var f runFlags
 	cmd := &cobra.Command{
 		Use:   "validate FILE [flags]",
 		Short: "Check a scenario without running it",
@@ -23,21 +24,23 @@ Exit codes: 0 the scenario can run, 2 it has problems.`,
 		Args:              oneFile,
 		ValidArgsFunction: scenarioFiles,
 		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
-			s, err := e.load(cmd.Context(), args[0], scenario.Options{Models: e.models})
+			file := e.locate(args[0])
+			s, err := e.load(cmd.Context(), file, f.overrides(e.models))
 			if errors.Is(err, errEarly) {
 				return err
 			}
 			if format.text == "json" {
-				return e.validateJSON(args[0], s, err)
+				return e.validateJSON(file, s, err)
 			}
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(e.stdout, "ok: %s: model %s, %s entities, end %v, %s\n", args[0], s.Model.Name,
+			_, err = fmt.Fprintf(e.stdout, "ok: %s: model %s, %s entities, end %v, %s\n", file, s.Model.Name,
 				summary.Group(uint64(len(s.Program.EntityKind))), s.Program.End, possibleRegions(s))
 			return err
 		}),
 	}
+	f.addOverrides(cmd.Flags())
 	cmd.Flags().VarP(format, "output", "o", "format: text or json")
 	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
 		panic(err) // the flag is missing above

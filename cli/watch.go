@@ -35,7 +35,7 @@ JOB may be left out if only one has not ended, or if all have: then it is the la
 		if err != nil {
 			return err
 		}
-		return e.watch(ctx, c, job, f.format.text, newProgress(e.stderr, quiet), quiet)
+		return e.watch(ctx, c, job, f.format.text, e.newProgress(quiet), quiet)
 	})
 }
 

@@ -64,11 +64,11 @@ type packedFile struct {
 // o.Set names included. LoadBundle wants the same Set. The error is that of Load, or Problems about the
 // size.
 func Pack(path string, o Options) (*Bundle, error) {
-	data, err := readScenario(path)
+	data, from, err := find(path)
 	if err != nil {
 		return nil, err
 	}
-	files := &keeper{disk: disk{path}, left: maxUnpacked - int64(len(data)), kept: map[string][]byte{}}
+	files := &keeper{source: from, left: maxUnpacked - int64(len(data)), kept: map[string][]byte{}}
 	s, err := loadFrom(files, path, data, o)
 	if err != nil {
 		return nil, err
@@ -173,6 +173,8 @@ func (u *unpacked) shown(name string) string {
 	}
 	return name
 }
+
+func (*unpacked) allowBuiltin(string) {}
 
 func (u *unpacked) open(name string) (io.ReadCloser, *fault) {
 	data, is := u.files[name]

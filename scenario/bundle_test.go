@@ -250,7 +250,7 @@ func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }
 
 func TestPackRefusesWhatIsTooLarge(t *testing.T) {
 	path := filepath.Join(bundledFiles(t), "s.yaml")
-	files := &keeper{disk: disk{path}, left: 39, kept: map[string][]byte{}}
+	files := &keeper{source: disk{path}, left: 39, kept: map[string][]byte{}}
 	_, err := loadFrom(files, path, []byte(bundled), Options{Models: testModels()})
 	if err == nil || !strings.Contains(err.Error(), "s.yaml:5:12: params.pattern: the scenario and its files are larger than 512 MB") {
 		t.Errorf("got %v", err)
@@ -263,7 +263,7 @@ func TestPackRefusesWhatIsTooLarge(t *testing.T) {
 		x = x*6364136223846793005 + 1442695040888963407
 		noise[i] = byte(x >> 56)
 	}
-	if _, err := pack(path, nil, &keeper{disk: disk{path}, kept: map[string][]byte{"a": noise}}); err == nil || !strings.Contains(err.Error(), "more than 64 MB") {
+	if _, err := pack(path, nil, &keeper{source: disk{path}, kept: map[string][]byte{"a": noise}}); err == nil || !strings.Contains(err.Error(), "more than 64 MB") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -273,7 +273,7 @@ func TestBundleRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		kept := rapid.MapOf(rapid.StringN(1, 40, 200), rapid.SliceOf(rapid.Byte())).Draw(t, "files")
 		text := rapid.SliceOf(rapid.Byte()).Draw(t, "scenario")
-		data, err := pack("dir/s.yaml", text, &keeper{disk: disk{"dir/s.yaml"}, kept: kept})
+		data, err := pack("dir/s.yaml", text, &keeper{source: disk{"dir/s.yaml"}, kept: kept})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -7,3 +7,8 @@ import (
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// load is Load of a scenario that is in no file.
+func load(path string, data []byte, o Options) (*Scenario, error) {
+	return loadFrom(disk{path}, path, data, o)
+}

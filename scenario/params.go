@@ -54,6 +54,9 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 	if e == nil {
 		return
 	}
+	if !given {
+		l.files.allowBuiltin(e.value.text)
+	}
 	if e.value.kind == nullNode && given {
 		l.add(e.at, path, faultf(f.leaveOut(), "has no value"))
 		return

@@ -50,22 +50,17 @@ type Setting struct {
 	Given bool
 }
 
-// Load reads the scenario at path, checks it whole and sets the model up. The error is of type
+// Load reads the scenario at path, or the example of that name, checks it whole and sets the model up. The error is of type
 // Problems and holds everything that is wrong.
 func Load(path string, o Options) (*Scenario, error) {
-	data, err := readScenario(path)
+	data, files, err := find(path)
 	if err != nil {
 		return nil, err
 	}
-	return load(path, data, o)
+	return loadFrom(files, path, data, o)
 }
 
-// load is Load of a file that has been read.
-func load(path string, data []byte, o Options) (*Scenario, error) {
-	return loadFrom(disk{path}, path, data, o)
-}
-
-// loadFrom is load with the files that the scenario names from elsewhere.
+// loadFrom is Load of a scenario that has been read.
 func loadFrom(files source, path string, data []byte, o Options) (*Scenario, error) {
 	l := &loader{file: path, files: files, options: o, scenario: &Scenario{Path: path}}
 	root := parseYAML(path, data, &l.report)

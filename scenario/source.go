@@ -16,6 +16,8 @@ type source interface {
 	shown(name string) string
 	// open opens a file by the name that the scenario uses.
 	open(name string) (io.ReadCloser, *fault)
+	// allowBuiltin lets the program's own copy of a file stand in if it is missing.
+	allowBuiltin(name string)
 }
 
 // disk is the source of a scenario in a file: names are relative to its folder.
@@ -28,6 +30,8 @@ func (d disk) shown(name string) string {
 	return filepath.Join(filepath.Dir(d.scenario), name)
 }
 
+func (disk) allowBuiltin(string) {}
+
 func (d disk) open(name string) (io.ReadCloser, *fault) {
 	file, f := openFile(d.shown(name))
 	if f != nil {
@@ -36,9 +40,9 @@ func (d disk) open(name string) (io.ReadCloser, *fault) {
 	return file, nil
 }
 
-// keeper is a disk that keeps what is read from it, up to left bytes more.
+// keeper is a source that keeps what is read from it, up to left bytes more.
 type keeper struct {
-	disk
+	source
 	left int64
 	kept map[string][]byte
 }
@@ -56,7 +60,7 @@ func (k *keeper) open(name string) (io.ReadCloser, *fault) {
 
 // keep reads a file for the first time.
 func (k *keeper) keep(name string) ([]byte, *fault) {
-	file, f := openFile(k.shown(name))
+	file, f := k.source.open(name)
 	if f != nil {
 		return nil, f
 	}
@@ -103,6 +107,7 @@ func readScenario(path string) ([]byte, error) {
 		data, f = readWhole(file, maxScenario)
 	}
 	if f != nil {
+		f.help += exampleHelp(path)
 		return nil, Problems{{File: path, Text: f.text, Help: f.help}}
 	}
 	return data, nil

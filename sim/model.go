@@ -19,6 +19,8 @@ type Model struct {
 	Source string
 	// Check says what the model has been checked against.
 	Check string
+	// Limits says in plain text which sizes of scenario the model refuses, beyond the ranges of its parameters.
+	Limits string
 	// Version changes whenever the same scenario gives another result.
 	Version int
 

@@ -1,6 +1,7 @@
 package airspace
 
 import (
+	"fmt"
 	"math"
 
 	"github.com/simnode/simnode/sim"
@@ -40,6 +41,7 @@ func Model() sim.Model {
 			"Levels: semicircular rule of ICAO Annex 2, appendix 3, with RVSM. Separation minima: ICAO Doc 4444. Hourly profile: an assumption.",
 		Check: "Flights a day and mean airborne (Little's law) within their confidence intervals; " +
 			"detections and conflicts equal a brute-force oracle record for record.",
+		Limits:  fmt.Sprintf("At most %d aircraft in the air at once on average, and %d departures a day.", maxAirborne, maxDepartures),
 		Version: 1,
 	}, setup)
 }

@@ -36,6 +36,7 @@ func Model() sim.Model {
 			"Plane with a dead border or torus; any pattern from an RLE file; rules of the B3/S23 family without B0.",
 		Source:  "M. Gardner, \"The fantastic combinations of John Conway's new solitaire game 'life'\", Scientific American, October 1970. Format: LifeWiki, \"Run Length Encoded\".",
 		Check:   "The r-pentomino has 121 cells at generation 100 and 116 at 1103; random patterns on planes and tori equal a plain array of cells.",
+		Limits:  fmt.Sprintf("A grid has at most %d cells (width times height), a pattern at most %d live cells.", maxCells, MaxLive),
 		Version: 1,
 	}, setup)
 }

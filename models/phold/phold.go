@@ -4,6 +4,7 @@
 package phold
 
 import (
+	"fmt"
 	"math"
 
 	"github.com/simnode/simnode/sim"
@@ -39,6 +40,7 @@ func Model() sim.Model {
 			"entity, otherwise to itself. It measures the engine and nothing else.",
 		Source:  "R. Fujimoto, Performance of Time Warp under synthetic workloads, SCS Multiconference on Distributed Simulation, 1990",
 		Check:   "The number of events agrees with renewal theory (D. Cox, 1962) within four standard deviations.",
+		Limits:  fmt.Sprintf("At most %d events in flight (entities times population).", maxInFlight),
 		Version: 1,
 	}, setup)
 }

@@ -1,0 +1,147 @@
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/examples"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/scenarios"
+)
+
+// example is a scenario or a model that the program can write into a folder.
+type example struct {
+	Name    string   `json:"name"`
+	Kind    string   `json:"kind"`
+	Summary string   `json:"summary"`
+	Files   []string `json:"files"`
+	source  fs.FS
+}
+
+// examples lists the scenarios that this program has the models for, and the model to copy.
+func (e *env) examples() (list []example) {
+	for _, s := range scenarios.All() {
+		if slices.Contains(e.modelNames(), s.Model) {
+			list = append(list, example{s.Name, "scenario", s.Summary, append([]string{s.Name + ".yaml"}, s.Data...), scenarios.Files()})
+		}
+	}
+	return append(list, example{"flock", "model", "Go source of a small model to start your own from", []string{"main.go", "flock.yaml"}, examples.Flock()})
+}
+
+func (e *env) exampleNames() (names []string) {
+	for _, x := range e.examples() {
+		names = append(names, x.Name)
+	}
+	return names
+}
+
+func (e *env) examplesCommand() *cobra.Command {
+	var dir string
+	cmd := &cobra.Command{
+		Use:   "examples [NAME] [flags]",
+		Short: "List the built-in examples, or write one into a folder to edit",
+		Long: `Lists the examples that are built into the program. A scenario among them runs by its name: run NAME.
+
+With NAME, writes that example and its data into a folder. No file is overwritten.`,
+		Args:      atMostOneName,
+		ValidArgs: e.exampleNames(),
+	}
+	format := e.formatFlag(cmd)
+	cmd.Flags().StringVar(&dir, "out", "", "folder `DIR` to write the example to, created if missing (default NAME)")
+	cmd.RunE = e.begin(func(_ *cobra.Command, args []string) error {
+		switch {
+		case len(args) > 0:
+			return e.writeExample(args[0], cmp.Or(dir, args[0]), format.text)
+		case dir != "":
+			return usagef("--out needs the name of an example: %s", strings.Join(e.exampleNames(), ", "))
+		}
+		return e.listExamples(format.text)
+	})
+	return cmd
+}
+
+func (e *env) listExamples(format string) error {
+	if format == "json" {
+		return e.printJSON(map[string]any{"examples": e.examples()})
+	}
+	rows := [][]string{{"NAME", "KIND", "SUMMARY"}}
+	for _, x := range e.examples() {
+		rows = append(rows, []string{x.Name, x.Kind, x.Summary})
+	}
+	if err := e.table(rows); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintf(e.stdout, "\nRun a scenario:      %[1]s run NAME\nGet a copy to edit:  %[1]s examples NAME\n", e.program)
+	return err
+}
+
+func (e *env) writeExample(name, dir, format string) error {
+	i := slices.Index(e.exampleNames(), name)
+	if i < 0 {
+		return usagef("unknown example %q: %savailable: %s", name, didYouMean(name, e.exampleNames()), strings.Join(e.exampleNames(), ", "))
+	}
+	x := e.examples()[i]
+	if err := x.writeTo(dir); err != nil {
+		return usagef("cannot write example %s: %w; choose another folder with --out", name, err)
+	}
+	if format == "json" {
+		return e.printJSON(map[string]any{"dir": dir, "example": x})
+	}
+	next := fmt.Sprintf("%s run %s", e.program, shown(filepath.Join(dir, name+".yaml")))
+	if x.Kind == "model" {
+		next = fmt.Sprintf("cd %s && go mod init %[2]s && go mod tidy && go run . run %[2]s.yaml", shown(dir), name)
+	}
+	_, err := fmt.Fprintf(e.stdout, "wrote %s to %s\nrun it with: %s\n", strings.Join(x.Files, ", "), shown(dir), next)
+	return err
+}
+
+// writeTo writes the files that dir lacks. It writes nothing if one is there with other content.
+func (x example) writeTo(dir string) error {
+	type file struct {
+		path string
+		data []byte
+	}
+	var missing []file
+	for _, name := range x.Files {
+		data, err := fs.ReadFile(x.source, name)
+		if err != nil {
+			return err
+		}
+		path := filepath.Join(dir, name)
+		switch there, err := os.ReadFile(path); {
+		case errors.Is(err, fs.ErrNotExist):
+			missing = append(missing, file{path, data})
+		case err != nil:
+			return err
+		case !bytes.Equal(there, data):
+			return fmt.Errorf("%s already exists with other content", path)
+		}
+	}
+	for _, f := range missing {
+		if err := os.MkdirAll(filepath.Dir(f.path), 0o777); err != nil {
+			return err
+		}
+		if err := os.WriteFile(f.path, f.data, 0o666); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// locate returns the path of the scenario that an argument names, and says so if a local copy replaces an example.
+func (e *env) locate(name string) string {
+	path := scenario.Locate(name)
+	if path != name {
+		fmt.Fprintf(e.stderr, "using %s instead of the built-in example\n", path)
+	}
+	return path
+}

@@ -1,0 +1,71 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"golang.org/x/term"
+)
+
+// untilSignal returns a context that is done at the first SIGINT, SIGTERM or SIGHUP. A second signal exits the process.
+func untilSignal() context.Context {
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a write to a closed pipe fails instead of killing the process
+	signals := make(chan os.Signal, 2)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	if !signal.Ignored(syscall.SIGHUP) { // nohup
+		signal.Notify(signals, syscall.SIGHUP)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	go func() {
+		twice(signals, cancel)
+		os.Exit(Interrupted)
+	}()
+	return ctx
+}
+
+// together is within how long signals count as one: some programs signal a process and its group as well.
+const together = 100 * time.Millisecond
+
+// twice calls stop at the first signal and returns at the second. SIGHUP is never the second: a closing terminal sends
+// several, and none of them asks to give up the last checkpoint.
+func twice(signals <-chan os.Signal, stop func()) {
+	<-signals
+	stop()
+	for first := time.Now(); ; {
+		if s := <-signals; s != syscall.SIGHUP && time.Since(first) >= together {
+			return
+		}
+	}
+}
+
+// forgiving is a standard output that discards what nobody reads any more, so that a closed pipe or terminal changes neither
+// what a command does nor its exit code. Other errors, such as a full disk, remain errors.
+type forgiving struct {
+	w        io.Writer
+	terminal bool
+	// unread is done when the reader has gone.
+	unread context.Context
+	gone   func()
+}
+
+func newForgiving(w io.Writer) *forgiving {
+	file, isFile := w.(*os.File)
+	f := &forgiving{w: w, terminal: isFile && term.IsTerminal(int(file.Fd()))}
+	f.unread, f.gone = context.WithCancel(context.Background())
+	return f
+}
+
+// Write implements io.Writer.
+func (f *forgiving) Write(p []byte) (int, error) {
+	n, err := f.w.Write(p)
+	if errors.Is(err, syscall.EPIPE) || f.terminal && errors.Is(err, syscall.EIO) {
+		f.gone()
+		return len(p), nil
+	}
+	return n, err
+}

@@ -1,0 +1,81 @@
+package scenario
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/simnode/simnode/scenarios"
+)
+
+// Locate returns the path that Load and Pack should be given for a name on the command line. The name of an example
+// stands for the user's own copy if there is one: NAME, NAME.yaml, NAME.yml or NAME/NAME.yaml.
+func Locate(name string) string {
+	if _, ok := scenarios.Find(name); !ok {
+		return name
+	}
+	for _, path := range []string{name, name + ".yaml", name + ".yml", filepath.Join(name, name+".yaml")} {
+		if isFile(path) {
+			return path
+		}
+	}
+	return name
+}
+
+// isFile reports whether there is anything but a folder at path. What cannot be read counts, so that it is reported.
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.IsDir() || err != nil && !errors.Is(err, fs.ErrNotExist)
+}
+
+// find returns the text of the scenario at path, or of the example of that name, and the source of its files.
+func find(path string) ([]byte, source, error) {
+	files := withBuiltin{disk{path}, map[string]bool{}}
+	example, ok := scenarios.Find(path)
+	if !ok || isFile(path) {
+		data, err := readScenario(path)
+		return data, files, err
+	}
+	for _, name := range example.Data {
+		files.allowBuiltin(name)
+	}
+	data, err := fs.ReadFile(scenarios.Files(), path+".yaml")
+	return data, files, err
+}
+
+// withBuiltin is a disk whose missing files may come from the program: those of an example and the defaults of a model. A
+// missing file that the user named stays an error, or a run would silently use other data than intended.
+type withBuiltin struct {
+	disk
+	allowed map[string]bool
+}
+
+func (w withBuiltin) allowBuiltin(name string) { w.allowed[name] = true }
+
+func (w withBuiltin) open(name string) (io.ReadCloser, *fault) {
+	if w.allowed[name] && !isFile(w.shown(name)) {
+		if file, err := scenarios.Files().Open(name); err == nil {
+			return file, nil
+		}
+	}
+	return w.disk.open(name)
+}
+
+// exampleHelp points to the example that the path of a missing scenario resembles, if any.
+func exampleHelp(path string) string {
+	var names []string
+	for _, e := range scenarios.All() {
+		names = append(names, e.Name, e.Model)
+	}
+	near := nearest(strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)), names)
+	for _, e := range scenarios.All() {
+		if (near == e.Name || near == e.Model) && !isFile(path) {
+			return fmt.Sprintf(" (the built-in example is named %q)", e.Name)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,40 @@
+// Package scenarios holds the scenarios that ship inside the program, with their tables and patterns.
+package scenarios
+
+import (
+	"embed"
+	"io/fs"
+	"slices"
+)
+
+//go:embed *.yaml data
+var files embed.FS
+
+// Files returns the files of all examples, under the names that the scenarios use.
+func Files() fs.FS { return files }
+
+// Example is a scenario that ships.
+type Example struct {
+	Name, Model, Summary string
+	// Data are the files that belong to the scenario, which itself is Name.yaml.
+	Data []string
+}
+
+// All returns the examples in order of name.
+func All() []Example {
+	return []Example{
+		{"airspace-us", "airspace", "a day of US air traffic, from real tables of airports and flights",
+			[]string{"data/us-air/airports.csv", "data/us-air/flights-airport.csv", "data/us-air/README.md"}},
+		{"life-r-pentomino", "life", "the r-pentomino in the Game of Life, until it settles", []string{"data/r-pentomino.rle"}},
+		{"phold", "phold", "the standard benchmark of parallel discrete-event simulation", nil},
+	}
+}
+
+// Find returns the example of that name.
+func Find(name string) (Example, bool) {
+	all := All()
+	if i := slices.IndexFunc(all, func(e Example) bool { return e.Name == name }); i >= 0 {
+		return all[i], true
+	}
+	return Example{}, false
+}
