@@ -141,7 +141,7 @@ func TestCommandLineErrors(t *testing.T) {
 		"--verson":          "did you mean --version?",
 		"models -o xml":     "allowed: text, json",
 		"run no-such.yaml":  "there is no file",
-		"validate --seed 1": "unknown flag: --seed",
+		"validate --fresh":  "unknown flag: --fresh",
 		"run --regions":     "needs an argument",
 		"checkpoint diff a": "1 argument was given, and 3 are needed",
 		"checkpoint ls":     "0 arguments were given, and 1 is needed",
