@@ -67,6 +67,12 @@ func TestCerts(t *testing.T) {
 	if r := simnode(t.Context(), "nodes"); r.code != Done {
 		t.Errorf("%+v", r)
 	}
+	if err := os.Chmod(at("operator-key.pem"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if r := simnode(t.Context(), "nodes"); r.code != Done || !strings.Contains(r.stderr, "readable by all users") {
+		t.Errorf("%+v", r)
+	}
 	t.Setenv("SIMNODE_KEY", at("a-key.pem"))
 	if r := simnode(t.Context(), "nodes"); r.code != BadUsage || !strings.Contains(r.stderr, "--cert and --key: ") {
 		t.Errorf("%+v", r)

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -125,6 +126,9 @@ func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 	config, err := f.tls()
 	if err != nil {
 		return nil, usageError{err}
+	}
+	if err := certs.CheckPrivate(f.key); err != nil {
+		cmd.PrintErrf("%s: warning: %v\n", cmd.Root().Name(), err)
 	}
 	c, err := api.NewClient(api.ClientOptions{Address: f.cluster, Token: f.token, TLS: config})
 	if err != nil {

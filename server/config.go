@@ -78,6 +78,8 @@ type Config struct {
 	hungAfter time.Duration
 	// Version of the program, for people.
 	Version string
+	// warnings about the settings, logged when the node starts.
+	warnings []error
 }
 
 const (
@@ -117,6 +119,8 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	_ = c.Level.UnmarshalText([]byte(r.choice("log-level", "info", "debug", "warn", "error")))
 	logFormat = r.choice("log-format", "text", "json")
 	r.exposed(&c, r.yes("insecure"))
+	r.checkCertificate(&c)
+	r.checkSecrets(&c)
 	return c, logFormat, errors.Join(r.errs...)
 }
 

@@ -61,6 +61,9 @@ type Node struct {
 func Start(ctx context.Context, c Config) (*Node, error) {
 	n := &Node{config: c, book: newLogbook(), store: store{c.Dir}}
 	n.log = slog.New(&bookHandler{book: n.book, level: c.Level, also: c.Log})
+	for _, warning := range c.warnings {
+		n.log.Warn(warning.Error())
+	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	if err := n.open(); err != nil {
 		n.cancel()

@@ -121,7 +121,7 @@ func (f *Files) read() (*material, [3][]byte, error) {
 	if now := time.Now(); now.After(leaf.NotAfter) || now.Before(leaf.NotBefore) {
 		return nil, raw, fmt.Errorf("%s is valid from %s to %s only; make a new one (simnode certs)", f.cert, leaf.NotBefore.Format(time.DateTime), leaf.NotAfter.Format(time.DateTime))
 	}
-	if _, err := leaf.Verify(x509.VerifyOptions{Roots: m.roots, Intermediates: intermediates(m.pair), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}); err != nil {
+	if err := Verify(m.pair, m.roots, x509.ExtKeyUsageAny); err != nil {
 		return nil, raw, fmt.Errorf("%s is not signed by %s: %w", f.cert, f.ca, err)
 	}
 	return m, raw, nil

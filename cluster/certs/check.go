@@ -1,0 +1,63 @@
+package certs
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"slices"
+)
+
+// Verify checks that a certificate is current, signed by one of the roots and allowed for a usage.
+func Verify(pair tls.Certificate, roots *x509.CertPool, usage x509.ExtKeyUsage) error {
+	if len(pair.Certificate) == 0 {
+		return errors.New("the certificate is empty")
+	}
+	leaf, err := x509.ParseCertificate(pair.Certificate[0])
+	if err != nil {
+		return err
+	}
+	_, err = leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates(pair), KeyUsages: []x509.ExtKeyUsage{usage}})
+	return err
+}
+
+// Names returns the node names that a certificate is good for: its DNS names or, if it has none, its common name.
+func Names(c *x509.Certificate) []string {
+	if len(c.DNSNames) == 0 {
+		return []string{c.Subject.CommonName}
+	}
+	return c.DNSNames
+}
+
+// CheckNode returns an error if other nodes would reject the certificate from a node with the given name.
+func (f *Files) CheckNode(name string) error {
+	m := f.latest()
+	if names := Names(m.pair.Leaf); !slices.Contains(names, name) {
+		return fmt.Errorf("certificate %s is for %q, but this node is named %q", f.cert, names, name)
+	}
+	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
+		if err := Verify(m.pair, m.roots, usage); err != nil {
+			return fmt.Errorf("certificate %s must allow both server and client authentication: %w", f.cert, err)
+		}
+	}
+	return nil
+}
+
+// CheckPrivate returns an error if the mode of a file that holds a secret opens it to all users. Group access is
+// fine: that is how Kubernetes hands a secret to a pod. A missing file is left for its reader to report.
+func CheckPrivate(path string) error {
+	if runtime.GOOS == "windows" {
+		return nil // Access control lists decide there, and the mode says nothing about them.
+	}
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() || info.Mode()&0o006 == 0 {
+		return nil
+	}
+	access := "readable"
+	if info.Mode()&0o002 != 0 {
+		access = "writable"
+	}
+	return fmt.Errorf("%s holds a secret but is %s by all users (mode %04o); restrict it with chmod 600", path, access, info.Mode().Perm())
+}
