@@ -70,6 +70,9 @@ func readHead(r io.Reader) (version uint32, k byte, err error) {
 	if _, err := io.ReadFull(r, b[:]); err != nil {
 		return 0, 0, fmt.Errorf("no preamble: %w", err)
 	}
+	if string(b[:len(tlsMagic)]) == tlsMagic {
+		return 0, 0, errPeerTLS
+	}
 	if string(b[:len(preambleMagic)]) != preambleMagic {
 		return 0, 0, fmt.Errorf("%w: %q is not how a connection of simnode begins", link.ErrFrame, b[:len(preambleMagic)])
 	}

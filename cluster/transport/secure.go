@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/simnode/simnode/cluster/certs"
 )
 
 // ErrCertificate is a certificate that does not carry the name of the node that shows it.
@@ -53,14 +55,9 @@ func verifyChain(state tls.ConnectionState, base *tls.Config) error {
 	return err
 }
 
-// verifyName checks that a verified certificate is that of the node: a DNS name or, if it has none, its
-// common name.
+// verifyName checks that a verified certificate is that of the node.
 func verifyName(state tls.ConnectionState, name string) error {
-	c := state.PeerCertificates[0]
-	names := c.DNSNames
-	if len(names) == 0 {
-		names = []string{c.Subject.CommonName}
-	}
+	names := certs.Names(state.PeerCertificates[0])
 	if slices.Contains(names, name) {
 		return nil
 	}

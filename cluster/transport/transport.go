@@ -241,6 +241,7 @@ func (t *Transport) settle(conn net.Conn) bool {
 // welcome finds out who connects and what for.
 func (t *Transport) welcome(raw net.Conn) {
 	conn, p, serve, err := t.greet(raw)
+	t.refuseMismatch(raw, err)
 	if !t.settle(raw) {
 		_ = raw.Close()
 		return
@@ -270,7 +271,7 @@ func (t *Transport) greet(raw net.Conn) (conn net.Conn, p preamble, serve func(n
 	if t.server != nil {
 		secure := tls.Server(raw, t.server)
 		if err := secure.HandshakeContext(t.ctx); err != nil {
-			return nil, p, nil, fmt.Errorf("TLS: %w", err)
+			return nil, p, nil, handshakeError(err)
 		}
 		conn = secure
 	}
@@ -350,7 +351,7 @@ func (t *Transport) dial(ctx context.Context, kind byte, name, addr string, time
 	}
 	if err != nil {
 		_ = raw.Close()
-		return nil, "", fmt.Errorf("dialling %s: %w", called(name, addr), err)
+		return nil, "", fmt.Errorf("dialling %s: %w", called(name, addr), explainHangUp(err))
 	}
 	return conn, peer, nil
 }
@@ -369,7 +370,7 @@ func (t *Transport) introduce(ctx context.Context, raw net.Conn, kind byte, name
 		config.ServerName = name
 		secure := tls.Client(raw, config)
 		if err := secure.HandshakeContext(ctx); err != nil {
-			return nil, "", fmt.Errorf("TLS: %w", err)
+			return nil, "", handshakeError(err)
 		}
 		conn = secure
 	}
