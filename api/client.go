@@ -80,33 +80,13 @@ type ClientOptions struct {
 	Patience time.Duration
 }
 
-// Unreachable says that no node answered. It wraps the error of the last one tried.
-type Unreachable struct {
-	Address string
-	Err     error
-	tls     bool
-}
-
-func (u *Unreachable) Error() string {
-	help := "is one running there? give the address with --cluster or SIMNODE_CLUSTER"
-	var dial *net.OpError
-	if text := u.Err.Error(); u.tls && !(errors.As(u.Err, &dial) && dial.Op == "dial") || strings.Contains(text, "HTTPS") {
-		help = "check --ca, --cert and --key, and http:// or https:// in the address"
-	}
-	if errors.Is(u.Err, errSpeaksTLS) {
-		return fmt.Sprintf("the node at %s %v: give --ca (or SIMNODE_CA), the certificate of the CA that signed those of the nodes", u.Address, u.Err)
-	}
-	return fmt.Sprintf("no node answers at %s: %v; %s", u.Address, u.Err, help)
-}
-
-func (u *Unreachable) Unwrap() error { return u.Err }
-
 // Client asks a cluster. Its methods may be called from many goroutines. An error is an *Error that the
-// cluster answered with, an *Unreachable, or that of the context.
+// cluster answered with, an *Unreachable, or that of the context. If several addresses all fail, it wraps the
+// error of each.
 type Client struct {
 	options ClientOptions
 	http    *http.Client
-	nodes   []simnodev1connect.ClusterClient
+	nodes   []*endpoint
 	// last is the node that answered last.
 	last atomic.Int32
 }
@@ -126,13 +106,14 @@ func NewClient(o ClientOptions) (*Client, error) {
 		// A redirect would carry the token elsewhere.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
-	for _, address := range strings.Split(o.Address, ",") {
-		base, err := baseURL(strings.TrimSpace(address), o.TLS != nil)
+	for i, address := range strings.Split(o.Address, ",") {
+		address = strings.TrimSpace(address)
+		base, err := baseURL(address, o.TLS != nil)
 		if err != nil {
 			return nil, err
 		}
-		c.nodes = append(c.nodes, simnodev1connect.NewClusterClient(c.http, base,
-			connect.WithInterceptors(bearer(o.Token)), connect.WithReadMaxBytes(64<<20)))
+		client := simnodev1connect.NewClusterClient(c.http, base, connect.WithInterceptors(bearer(o.Token)), connect.WithReadMaxBytes(64<<20))
+		c.nodes = append(c.nodes, &endpoint{ClusterClient: client, index: i, address: address, url: base})
 	}
 	return c, nil
 }
@@ -231,33 +212,8 @@ func (b bearerToken) add(h http.Header) {
 // Close ends the connections that are not in use.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// each asks one node after the other, the one that answered last first, until one answers.
-func (c *Client) each(ctx context.Context, ask func(simnodev1connect.ClusterClient) error) error {
-	first := int(c.last.Load())
-	var err error
-	for i := range c.nodes {
-		at := (first + i) % len(c.nodes)
-		err = ask(c.nodes[at])
-		var last final
-		isLast := errors.As(err, &last)
-		if err = c.reason(ctx, err); isLast {
-			return err
-		}
-		if !isUnreachable(err) {
-			c.last.Store(int32(at))
-			return err
-		}
-	}
-	return err
-}
-
-func isUnreachable(err error) bool {
-	var u *Unreachable
-	return errors.As(err, &u)
-}
-
 // reason turns an error of a call into one of a Client.
-func (c *Client) reason(ctx context.Context, err error) error {
+func (c *Client) reason(ctx context.Context, node *endpoint, err error) error {
 	var e *connect.Error
 	var last final
 	switch {
@@ -269,6 +225,8 @@ func (c *Client) reason(ctx context.Context, err error) error {
 		return ctx.Err()
 	case errors.As(err, &e) && e.Code() == connect.CodeDeadlineExceeded:
 		err = context.DeadlineExceeded
+	case errors.As(err, &e) && connect.IsWireError(err) && e.Code() == connect.CodeUnauthenticated:
+		return &Error{Unauthenticated, e.Message() + certificateNote(c.options.TLS)}
 	case errors.As(err, &e) && connect.IsWireError(err):
 		return &Error{kindOf(e.Code()), e.Message()}
 	case errors.As(err, &e):
@@ -277,21 +235,13 @@ func (c *Client) reason(ctx context.Context, err error) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = errors.New("no answer in time")
 	}
-	return c.unreachable(err)
-}
-
-func (c *Client) unreachable(err error) *Unreachable {
-	var u *url.Error
-	if errors.As(err, &u) {
-		err = u.Err
-	}
-	return &Unreachable{c.options.Address, err, c.options.TLS != nil}
+	return c.unreachable(node, err)
 }
 
 // call makes a call without a stream.
-func call[Q, A any](ctx context.Context, c *Client, long int, q *Q, do func(simnodev1connect.ClusterClient, context.Context, *connect.Request[Q]) (*connect.Response[A], error)) (*A, error) {
+func call[Q, A any](ctx context.Context, c *Client, why intent, long int, q *Q, do func(*endpoint, context.Context, *connect.Request[Q]) (*connect.Response[A], error)) (*A, error) {
 	var out *A
-	err := c.each(ctx, func(node simnodev1connect.ClusterClient) error {
+	err := c.each(ctx, why, func(node *endpoint) error {
 		within, cancel := context.WithTimeout(ctx, time.Duration(long)*c.options.Call)
 		defer cancel()
 		a, err := do(node, within, connect.NewRequest(q))
@@ -305,7 +255,7 @@ func call[Q, A any](ctx context.Context, c *Client, long int, q *Q, do func(simn
 
 // Status tells of the cluster and of one job or, if job is empty, of all in order of submission.
 func (c *Client) Status(ctx context.Context, job string) (ClusterStatus, []JobStatus, error) {
-	a, err := call(ctx, c, 1, &pb.StatusRequest{Job: job}, simnodev1connect.ClusterClient.Status)
+	a, err := call(ctx, c, reads, 1, &pb.StatusRequest{Job: job}, (*endpoint).Status)
 	if err != nil {
 		return ClusterStatus{}, nil, err
 	}
@@ -318,7 +268,7 @@ func (c *Client) Status(ctx context.Context, job string) (ClusterStatus, []JobSt
 
 // Nodes lists the nodes in order of name.
 func (c *Client) Nodes(ctx context.Context) ([]NodeStatus, error) {
-	a, err := call(ctx, c, 1, &pb.NodesRequest{}, simnodev1connect.ClusterClient.Nodes)
+	a, err := call(ctx, c, reads, 1, &pb.NodesRequest{}, (*endpoint).Nodes)
 	if err != nil {
 		return nil, err
 	}
@@ -333,14 +283,16 @@ func (c *Client) Nodes(ctx context.Context) ([]NodeStatus, error) {
 // the same, if the connection broke before the answer came: Status tells.
 func (c *Client) Submit(ctx context.Context, s Submission) (job string, err error) {
 	q := &pb.SubmitRequest{Bundle: s.Bundle, Name: s.Name, Spec: toSpec(s.Spec), From: s.From}
-	a, err := call(ctx, c, 20, q, func(node simnodev1connect.ClusterClient, within context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
+	a, err := call(ctx, c, writes, 20, q, func(node *endpoint, within context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
 		a, err := node.Submit(within, r)
-		var dial *net.OpError
-		if err != nil && !(errors.As(err, &dial) && dial.Op == "dial") {
-			// The node may have taken it: handing it to another would make two jobs of it.
-			return a, final{c.reason(ctx, err)}
+		if err == nil || isDialError(err) {
+			return a, err
 		}
-		return a, err
+		// The node may have taken it: handing it to another would make two jobs of it.
+		if err = c.reason(ctx, node, err); len(c.nodes) > 1 && mayPass(err) {
+			err = fmt.Errorf("%w; %s may have accepted the job, so it was not sent elsewhere: check simnode status before submitting again", err, node.address)
+		}
+		return nil, final{err}
 	})
 	return a.GetJob(), err
 }
@@ -348,13 +300,13 @@ func (c *Client) Submit(ctx context.Context, s Submission) (job string, err erro
 // Save asks for a checkpoint of a job and returns the number of the newest one before. It is there when Status
 // has a newer one and SaveAsked is false.
 func (c *Client) Save(ctx context.Context, job string) (after uint64, err error) {
-	a, err := call(ctx, c, 1, &pb.SaveRequest{Job: job}, simnodev1connect.ClusterClient.Save)
+	a, err := call(ctx, c, writes, 1, &pb.SaveRequest{Job: job}, (*endpoint).Save)
 	return a.GetAfter(), err
 }
 
 // Archives lists the runs in the archive of the node that answers; where is empty if it has none.
 func (c *Client) Archives(ctx context.Context) (where string, runs []ArchivedRun, err error) {
-	a, err := call(ctx, c, 4, &pb.ArchivesRequest{}, simnodev1connect.ClusterClient.Archives)
+	a, err := call(ctx, c, reads, 4, &pb.ArchivesRequest{}, (*endpoint).Archives)
 	for _, r := range a.GetRuns() {
 		runs = append(runs, fromArchivedRun(r))
 	}
@@ -366,13 +318,13 @@ func (c *Client) Move(ctx context.Context, job string, to control.Phase) error {
 	var err error
 	switch to {
 	case control.Paused:
-		_, err = call(ctx, c, 1, &pb.PauseRequest{Job: job}, simnodev1connect.ClusterClient.Pause)
+		_, err = call(ctx, c, writes, 1, &pb.PauseRequest{Job: job}, (*endpoint).Pause)
 	case control.Running:
-		_, err = call(ctx, c, 1, &pb.ResumeRequest{Job: job}, simnodev1connect.ClusterClient.Resume)
+		_, err = call(ctx, c, writes, 1, &pb.ResumeRequest{Job: job}, (*endpoint).Resume)
 	case control.Stopping:
-		_, err = call(ctx, c, 1, &pb.StopRequest{Job: job}, simnodev1connect.ClusterClient.Stop)
+		_, err = call(ctx, c, writes, 1, &pb.StopRequest{Job: job}, (*endpoint).Stop)
 	case control.Suspending:
-		_, err = call(ctx, c, 1, &pb.SuspendRequest{Job: job}, simnodev1connect.ClusterClient.Suspend)
+		_, err = call(ctx, c, writes, 1, &pb.SuspendRequest{Job: job}, (*endpoint).Suspend)
 	default:
 		err = Errorf(Invalid, "nobody can ask for phase %q", to)
 	}
@@ -381,7 +333,7 @@ func (c *Client) Move(ctx context.Context, job string, to control.Phase) error {
 
 // Results of a job that has ended.
 func (c *Client) Results(ctx context.Context, job string) (Results, error) {
-	a, err := call(ctx, c, 1, &pb.ResultsRequest{Job: job}, simnodev1connect.ClusterClient.Results)
+	a, err := call(ctx, c, reads, 1, &pb.ResultsRequest{Job: job}, (*endpoint).Results)
 	if err != nil {
 		return Results{}, err
 	}
@@ -393,22 +345,17 @@ func (c *Client) Results(ctx context.Context, job string) (Results, error) {
 }
 
 // Watch calls see with how far a job is, until the job has ended; the last one is Done or Failed. When a
-// node no longer answers it goes on with another. An error of see ends it and is returned.
+// node no longer answers or is cut off, it goes on with another. An error of see ends it and is returned.
 func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error) error {
 	var lost time.Time
 	for {
-		ended, heard := false, false
-		err := c.each(ctx, func(node simnodev1connect.ClusterClient) error {
-			stream, err := node.Watch(ctx, connect.NewRequest(&pb.WatchRequest{Job: job}))
-			return receive(stream, err, func(m *pb.WatchResponse) error {
-				p := fromProgress(m.GetProgress())
-				ended, heard = p.Phase.Ended(), true
+		heard := false
+		err := c.each(ctx, reads, func(node *endpoint) error {
+			return c.watchAt(ctx, node, job, func(p Progress) error {
+				heard = true
 				return see(p)
 			})
 		})
-		if err == nil && !ended {
-			err = c.unreachable(errors.New("the stream ended before the job"))
-		}
 		if heard {
 			lost = time.Now()
 		}
@@ -424,6 +371,32 @@ func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error
 	}
 }
 
+// watchAt follows a job at one node. It returns nil only if the job has ended.
+func (c *Client) watchAt(ctx context.Context, node *endpoint, job string, see func(Progress) error) error {
+	var ended bool
+	var probed time.Time
+	stream, err := node.Watch(ctx, connect.NewRequest(&pb.WatchRequest{Job: job}))
+	err = receive(stream, err, func(m *pb.WatchResponse) error {
+		p := fromProgress(m.GetProgress())
+		ended = p.Phase.Ended()
+		if err := see(p); err != nil {
+			return err
+		}
+		// A job that seems to wait may be running on, out of this node's sight.
+		if !ended && p.Reason != "" && time.Since(probed) > probeTimeout {
+			if c.cutOff(ctx, node) {
+				return Errorf(Unavailable, "the node at %s is cut off from the coordinator", node.address)
+			}
+			probed = time.Now()
+		}
+		return nil
+	})
+	if err == nil && !ended {
+		return errors.New("the stream ended before the job")
+	}
+	return err
+}
+
 // mayPass tells whether an error may be gone soon.
 func mayPass(err error) bool {
 	var e *Error
@@ -433,7 +406,7 @@ func mayPass(err error) bool {
 // Logs calls see with log lines. An error of see ends it and is returned.
 func (c *Client) Logs(ctx context.Context, q LogQuery, see func(LogLine) error) error {
 	begun := false
-	return c.each(ctx, func(node simnodev1connect.ClusterClient) error {
+	return c.each(ctx, reads, func(node *endpoint) error {
 		stream, err := node.Logs(ctx, connect.NewRequest(&pb.LogsRequest{Node: q.Node, Follow: q.Follow, Lines: small(q.Lines)}))
 		err = receive(stream, err, func(m *pb.LogsResponse) error {
 			begun = true
@@ -444,30 +417,30 @@ func (c *Client) Logs(ctx context.Context, q LogQuery, see func(LogLine) error) 
 			}
 			return nil
 		})
-		return c.whole(ctx, begun, err)
+		return c.whole(ctx, node, begun, err)
 	})
 }
 
 // File writes a file of a job to w.
 func (c *Client) File(ctx context.Context, job, name string, w io.Writer) error {
 	begun := false
-	return c.each(ctx, func(node simnodev1connect.ClusterClient) error {
+	return c.each(ctx, reads, func(node *endpoint) error {
 		stream, err := node.File(ctx, connect.NewRequest(&pb.FileRequest{Job: job, Name: name}))
 		err = receive(stream, err, func(m *pb.FileResponse) error {
 			begun = true
 			_, err := w.Write(m.Data)
 			return err
 		})
-		return c.whole(ctx, begun, err)
+		return c.whole(ctx, node, begun, err)
 	})
 }
 
 // whole keeps a stream that has begun from being begun again at another node.
-func (c *Client) whole(ctx context.Context, begun bool, err error) error {
+func (c *Client) whole(ctx context.Context, node *endpoint, begun bool, err error) error {
 	if err == nil || !begun {
 		return err
 	}
-	return final{c.reason(ctx, err)}
+	return final{c.reason(ctx, node, err)}
 }
 
 // final is an error that asking another node does not mend.

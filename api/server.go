@@ -174,9 +174,12 @@ func bodyLimit(path string) int64 {
 	return maxBody
 }
 
+// notReady starts the response of a node that is not ready; the reason follows.
+const notReady = "not ready: "
+
 func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
 	if err := s.config.Backend.Ready(); err != nil {
-		plain(w, http.StatusServiceUnavailable, "not ready: "+err.Error())
+		plain(w, http.StatusServiceUnavailable, notReady+err.Error())
 		return
 	}
 	plain(w, http.StatusOK, "ready")

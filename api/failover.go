@@ -1,0 +1,192 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"connectrpc.com/connect"
+
+	pb "github.com/simnode/simnode/api/simnodev1"
+	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
+)
+
+// A client with several addresses probes a node before it sends a request. Sending first and moving on after a
+// failure would not do: a node without a leader holds on to a submission, and nobody can tell afterwards whether
+// it became a job.
+
+const (
+	// probeTimeout is how long a silent node keeps the client from trying the next one.
+	probeTimeout = 3 * time.Second
+	// probeInterval is the pause between rounds while no node has a leader.
+	probeInterval = 100 * time.Millisecond
+)
+
+// endpoint is one of a client's addresses.
+type endpoint struct {
+	simnodev1connect.ClusterClient
+	index        int
+	address, url string
+}
+
+// intent is what a request does to the cluster.
+type intent int
+
+const (
+	reads  intent = iota // a node without a leader may answer as a last resort
+	writes               // only a node with a leader can help
+)
+
+// health is the result of a probe.
+type health int
+
+const (
+	healthy    health = iota
+	leaderless        // the node says that it is not ready
+	doubtful          // slow, lagging, or behind a proxy that does not pass the probe on
+	down              // no connection
+)
+
+// each sends a request to one node after another until one serves it or the error is final. A write waits for
+// an election, as a single node would.
+func (c *Client) each(ctx context.Context, why intent, ask func(*endpoint) error) error {
+	if len(c.nodes) == 1 {
+		_, err := c.try(ctx, c.nodes[0], ask)
+		return err
+	}
+	deadline := time.Now().Add(c.options.Call)
+	for {
+		again, err := c.round(ctx, why, ask)
+		if !again || time.Now().After(deadline) {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(probeInterval):
+		}
+	}
+}
+
+// round tries the healthy nodes, starting with the one that answered last, and then the others that might answer.
+// again reports that the request is waiting for a leader.
+func (c *Client) round(ctx context.Context, why intent, ask func(*endpoint) error) (again bool, _ error) {
+	reasons := make(failures, len(c.nodes))
+	found := map[health][]*endpoint{}
+	first := c.last.Load()
+	for _, node := range slices.Concat(c.nodes[first:], c.nodes[:first]) {
+		state, err := c.probe(ctx, node, why)
+		if ctx.Err() != nil {
+			return false, ctx.Err()
+		}
+		if state == healthy {
+			var done bool
+			if done, err = c.try(ctx, node, ask); done {
+				return false, err
+			}
+		}
+		found[state] = append(found[state], node)
+		reasons.set(node, err)
+	}
+	if why == writes && len(found[leaderless]) > 0 {
+		return true, reasons
+	}
+	for _, node := range slices.Concat(found[leaderless], found[doubtful]) {
+		done, err := c.try(ctx, node, ask)
+		if done {
+			return false, err
+		}
+		reasons.set(node, err)
+	}
+	return false, reasons
+}
+
+// try sends a request to one node. done reports that no other node should be asked.
+func (c *Client) try(ctx context.Context, node *endpoint, ask func(*endpoint) error) (done bool, _ error) {
+	err := ask(node)
+	if last, ok := errors.AsType[final](err); ok {
+		return true, last.error
+	}
+	if err = c.reason(ctx, node, err); mayPass(err) {
+		return false, err
+	}
+	c.last.Store(int32(node.index))
+	return true, err
+}
+
+// probe finds out whether a node can serve a request and, if not, why. It changes nothing in the cluster.
+func (c *Client) probe(ctx context.Context, node *endpoint, why intent) (health, error) {
+	within, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	code, text, err := c.readiness(within, node)
+	switch {
+	case errors.Is(err, context.DeadlineExceeded):
+		return doubtful, c.reason(ctx, node, err)
+	case err != nil:
+		return down, c.reason(ctx, node, err)
+	case code == http.StatusServiceUnavailable && strings.HasPrefix(text, notReady) && printable(text):
+		return leaderless, Errorf(Unavailable, "%s", text)
+	case code != http.StatusOK:
+		return doubtful, c.unreachable(node, fmt.Errorf("%s returned HTTP status %d", pathReady, code))
+	case why == reads:
+		return healthy, nil
+	}
+	// A node that was cut off a moment ago still believes in its leader. Status makes it check.
+	status, err := node.Status(within, connect.NewRequest(&pb.StatusRequest{}))
+	if err == nil && status.Msg.Old != "" {
+		return doubtful, Errorf(Unavailable, "%s", status.Msg.Old)
+	}
+	if err = c.reason(ctx, node, err); mayPass(err) {
+		return doubtful, err
+	}
+	return healthy, nil // The request itself reports any other error, such as a wrong token.
+}
+
+// readiness returns a node's response to /readyz.
+func (c *Client) readiness(ctx context.Context, node *endpoint) (code int, text string, _ error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, node.url+pathReady, nil)
+	if err != nil {
+		return 0, "", err
+	}
+	response, err := c.http.Do(request)
+	if err != nil {
+		return 0, "", err
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(response.Body, 4<<10))
+	return response.StatusCode, strings.TrimSpace(string(body)), err
+}
+
+// cutOff reports whether a node has lost its leader while another node has one.
+func (c *Client) cutOff(ctx context.Context, node *endpoint) bool {
+	is := func(n *endpoint, want health) bool {
+		state, _ := c.probe(ctx, n, reads)
+		return state == want
+	}
+	return len(c.nodes) > 1 && is(node, leaderless) && slices.ContainsFunc(c.nodes, func(n *endpoint) bool { return is(n, healthy) })
+}
+
+// failures holds the reason why each address did not serve a request, in the order the addresses were given.
+type failures []error
+
+func (f failures) set(node *endpoint, err error) {
+	if !isUnreachable(err) { // which names the address itself
+		err = fmt.Errorf("%s: %w", node.address, err)
+	}
+	f[node.index] = err
+}
+
+func (f failures) Error() string {
+	lines := []string{fmt.Sprintf("none of the %d addresses could serve the request:", len(f))}
+	for _, err := range f {
+		lines = append(lines, err.Error())
+	}
+	return strings.Join(lines, "\n  ")
+}
+
+func (f failures) Unwrap() []error { return f }
