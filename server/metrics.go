@@ -16,6 +16,9 @@ type collector struct{ n *Node }
 // Describe implements prometheus.Collector: the metrics depend on what is going on, so none is promised.
 func (c *collector) Describe(chan<- *prometheus.Desc) {}
 
+// jobLabel holds the id of a job. It cannot be "job": Prometheus sets that label to the name of the scrape job.
+const jobLabel = "job_id"
+
 // samples gathers metrics.
 type samples struct{ to chan<- prometheus.Metric }
 
@@ -55,18 +58,18 @@ func (c *collector) saved(s samples) {
 		if job.Phase.Ended() {
 			continue
 		}
-		s.gauge("recoveries", "How often a job went back to a checkpoint or to its beginning.", float64(job.Recoveries), "job", job.ID)
+		s.gauge("recoveries", "How often a job went back to a checkpoint or to its beginning.", float64(job.Recoveries), jobLabel, job.ID)
 		if n := job.Newest(); n != nil {
-			s.gauge("checkpoint_number", "Newest checkpoint of a job.", float64(n.Number), "job", job.ID)
-			s.gauge("checkpoint_time_seconds", "Simulated time of the newest checkpoint of a job.", seconds(n.At), "job", job.ID)
+			s.gauge("checkpoint_number", "Newest checkpoint of a job.", float64(n.Number), jobLabel, job.ID)
+			s.gauge("checkpoint_time_seconds", "Simulated time of the newest checkpoint of a job.", seconds(n.At), jobLabel, job.ID)
 		}
 		if n := archivedUpTo(job); n > 0 {
-			s.gauge("archived_checkpoint_number", "Newest checkpoint of a job in the archive.", float64(n), "job", job.ID)
+			s.gauge("archived_checkpoint_number", "Newest checkpoint of a job in the archive.", float64(n), jobLabel, job.ID)
 		}
 	}
 	if a := c.n.exec.archiver.Load(); a != nil {
 		_, trouble := a.status()
-		s.gauge("archive_trouble", "1 if this node cannot copy checkpoints to the archive.", truth(trouble != ""), "job", a.job.ID)
+		s.gauge("archive_trouble", "1 if this node cannot copy checkpoints to the archive.", truth(trouble != ""), jobLabel, a.job.ID)
 	}
 }
 
@@ -130,7 +133,7 @@ func (c *collector) coordinator(s samples, status *loopStatus) {
 		s.counter("member_events_total", "Events that a member has handled in the current job.", m.Events, "node", m.Name)
 		s.gauge("member_backlog", "1 if a member cannot take more.", truth(m.Backlog), "node", m.Name)
 	}
-	s.gauge("checkpoint_trouble", "1 if the last checkpoint of the current job could not be stored.", truth(k.Unsaved != ""), "job", k.Job)
+	s.gauge("checkpoint_trouble", "1 if the last checkpoint of the current job could not be stored.", truth(k.Unsaved != ""), jobLabel, k.Job)
 	if !k.Running {
 		return
 	}

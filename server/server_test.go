@@ -694,6 +694,11 @@ func measured(t *testing.T, n *Node) map[string]float64 {
 	for _, f := range families {
 		for _, m := range f.Metric {
 			have[f.GetName()] += m.GetGauge().GetValue() + m.GetCounter().GetValue()
+			for _, label := range m.Label {
+				if name := label.GetName(); name == "job" || name == "instance" {
+					t.Errorf("%s has the label %q, which Prometheus sets itself", f.GetName(), name)
+				}
+			}
 		}
 	}
 	return have
