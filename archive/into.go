@@ -44,6 +44,9 @@ func (a *Archive) copyIncrement(ctx context.Context, from *Archive, number uint6
 	return from.use(ctx, number, n.id.key(), func(r *objectReader) error {
 		var bad error // with what is read
 		_, err := a.put(ctx, n.id.key(), r.size, false, func(w io.Writer) error {
+			if _, err := r.Seek(0, io.SeekStart); err != nil {
+				return err
+			}
 			p, err := checkpoint.CheckIncrement(io.TeeReader(r, w), n.id.key())
 			if bad = n.id.check(p, err); bad == nil && p.Root != n.root {
 				bad = errors.New("its root is not the one that the checkpoint needs")
@@ -51,7 +54,7 @@ func (a *Archive) copyIncrement(ctx context.Context, from *Archive, number uint6
 			return bad
 		})
 		switch {
-		case bad != nil:
+		case bad != nil && errors.Is(err, bad):
 			return bad
 		case err != nil:
 			return &apart{err}

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -41,8 +42,13 @@ func (a *Archive) hint(err error) string {
 		return "there is no such bucket, which must be made first: "
 	case strings.Contains(text, "get credentials"):
 		return "there are no credentials for it: give them by " + credentials + ": "
-	case strings.Contains(text, "StatusCode: 403"):
+	case httpStatus(err) == http.StatusForbidden:
 		return "it refuses the credentials that it was given, from " + credentials + ": "
+	case httpStatus(err) == http.StatusConflict:
+		return "the store reports a conflict with another request; check that no other run writes here, and try again: "
+	case httpStatus(err) == http.StatusNotImplemented:
+		return "the store lacks a feature of S3, most likely conditional writes (If-None-Match), which keep runs from " +
+			"overwriting each other's checkpoints; upgrade the store, or use another store or a folder: "
 	}
 	return ""
 }
@@ -73,7 +79,31 @@ const leastPart = 8 << 20
 
 // put writes an object: f writes its content, of about size bytes. It is not there before it is whole, in a folder
 // durably. An object that is there already is replaced only if replace is set; otherwise exists is true.
+// f is called once per attempt and must write the whole content each time.
 func (a *Archive) put(ctx context.Context, key string, size int64, replace bool, f func(w io.Writer) error) (exists bool, err error) {
+	err = retryConflicts(ctx, func() (err error) {
+		exists, err = a.putOnce(ctx, key, size, replace, f)
+		return err
+	})
+	return exists, err
+}
+
+// objectWriter keeps the store's error to itself, so that whoever produces the content cannot mistake it for damage.
+type objectWriter struct {
+	to  io.Writer
+	err error
+}
+
+func (w *objectWriter) Write(b []byte) (int, error) {
+	n, err := w.to.Write(b)
+	if err != nil {
+		w.err = err
+		return n, errors.New("the object cannot be written")
+	}
+	return n, nil
+}
+
+func (a *Archive) putOnce(ctx context.Context, key string, size int64, replace bool, f func(w io.Writer) error) (exists bool, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var file *os.File
@@ -90,7 +120,10 @@ func (a *Archive) put(ctx context.Context, key string, size int64, replace bool,
 	if err != nil {
 		return false, a.failed("write", key, err)
 	}
-	err = f(w)
+	content := &objectWriter{to: w}
+	if err = f(content); content.err != nil {
+		err = content.err
+	}
 	if err == nil && file != nil {
 		err = file.Sync()
 	}
@@ -287,7 +320,8 @@ func (a *Archive) folders(ctx context.Context) (names []string, err error) {
 
 // remove deletes an object; that it is gone already is no error.
 func (a *Archive) remove(ctx context.Context, key string) error {
-	if err := a.bucket.Delete(ctx, a.prefix+key); err != nil && !isMissing(err) {
+	err := retryConflicts(ctx, func() error { return a.bucket.Delete(ctx, a.prefix+key) })
+	if err != nil && !isMissing(err) {
 		return a.failed("remove", key, err)
 	}
 	return nil
