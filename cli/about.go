@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"runtime"
@@ -39,6 +40,10 @@ func (e *env) versionCommand() *cobra.Command {
 	}
 }
 
+// releaseVersion is set by the linker in release builds and never changes at run time. Other builds, such as
+// go install ...@version, report the version that Go records.
+var releaseVersion string
+
 func (e *env) version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
@@ -49,7 +54,7 @@ func (e *env) version() string {
 
 // versionText is such as "simnode v1.2.0, commit 0123456789ab, go1.26.0 linux/amd64".
 func versionText(program string, info *debug.BuildInfo) string {
-	version, commit, changed := info.Main.Version, "", ""
+	version, commit, changed := cmp.Or(releaseVersion, info.Main.Version), "", ""
 	if version == "" || version == "(devel)" {
 		version = "(development)"
 	}

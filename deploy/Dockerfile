@@ -1,0 +1,25 @@
+# From the root of the repository:
+#
+#   docker build -f deploy/Dockerfile --build-arg VERSION="$(git describe --tags --always)" -t simnode .
+#   docker run --rm --user "$(id -u):$(id -g)" -v "$PWD:/data" simnode run airspace-us
+#
+# Give a node, or a run with --data, --stop-timeout 45: Docker's default of 10 s can cut the last checkpoint short.
+
+FROM golang:1.26 AS build
+WORKDIR /src
+COPY go.mod go.sum ./
+RUN go mod download
+COPY . .
+ARG VERSION
+RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X github.com/simnode/simnode/cli.releaseVersion=$VERSION" -o /image/simnode ./cmd/simnode
+# The CA certificates are for archives in object stores.
+RUN install -d -m 1777 /image/tmp /image/data && \
+    install -D -m 644 /etc/ssl/certs/ca-certificates.crt /image/etc/ssl/certs/ca-certificates.crt
+
+FROM scratch
+COPY --from=build /image/ /
+USER 65532:65532
+WORKDIR /data
+# The API, and the port for other nodes.
+EXPOSE 7373 7374 7374/udp
+ENTRYPOINT ["/simnode"]

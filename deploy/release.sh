@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# Builds release archives, their SBOMs and SHA256SUMS in dist/, which it replaces on success.
+#
+#   deploy/release.sh [OS/ARCH ...]
+#
+# The version is the git tag, or VERSION if that is set. Needs Go, git, tar and, for Windows targets, zip.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+sbom_tool=github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
+supported=({linux,darwin,windows}/{amd64,arm64})
+
+fail() {
+	echo "release: $*" >&2
+	exit 2
+}
+
+[ $# -gt 0 ] || set -- "${supported[@]}"
+for target; do
+	[[ " ${supported[*]} " == *" $target "* ]] || fail "unknown target $target; choose from ${supported[*]}"
+	[[ $target != windows/* ]] || command -v zip >/dev/null || fail "$target needs zip, which is not installed"
+done
+version=${VERSION:-$(git describe --tags --match 'v[0-9]*' --always --dirty)} || fail "not a git checkout; set VERSION"
+[[ $version =~ ^[0-9A-Za-z.+-]+$ ]] || fail "invalid version '$version'; expected one such as v1.2.3"
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+mkdir "$work/dist"
+GOBIN=$work go install "$sbom_tool"
+
+for target; do
+	os=${target%/*} arch=${target#*/}
+	name=simnode_${version#v}_${os}_$arch
+	echo "building $name"
+	mkdir -p "$work/$name"
+	CGO_ENABLED=0 GOOS=$os GOARCH=$arch GOAMD64=v1 GOARM64=v8.0 go build -trimpath \
+		-ldflags "-s -w -X github.com/simnode/simnode/cli.releaseVersion=$version" -o "$work/$name/" ./cmd/simnode
+	GOOS=$os GOARCH=$arch "$work/cyclonedx-gomod" bin -json -std -version "$version" \
+		-output "$work/dist/$name.cdx.json" "$work/$name"/simnode*
+	cp LICENSE README.md "$work/$name"
+	if [ "$os" = windows ]; then
+		(cd "$work" && zip -qrX "dist/$name.zip" "$name")
+	else
+		tar -C "$work" -czf "$work/dist/$name.tar.gz" "$name"
+	fi
+done
+
+checksum=(sha256sum)
+command -v sha256sum >/dev/null || checksum=(shasum -a 256) # macOS
+(cd "$work/dist" && "${checksum[@]}" simnode_* >SHA256SUMS)
+rm -rf dist
+mv "$work/dist" dist
+ls dist/*
