@@ -62,7 +62,7 @@ const speedEvery = 2 * time.Second
 // newProgress makes one; a quiet one is only for what must be said.
 func (e *env) newProgress(quiet bool) *progress {
 	p := &progress{w: e.stderr, clock: time.Now, quiet: quiet}
-	if f, ok := e.stderr.(*os.File); ok && !quiet && term.IsTerminal(int(f.Fd())) {
+	if f, ok := e.stderr.(*os.File); ok && !quiet && enableEscapes(f) {
 		p.bar = true
 		p.width = func() int {
 			width, _, err := term.GetSize(int(f.Fd()))
