@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -207,6 +208,9 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 no node of the 
 func (e *env) begin(run func(cmd *cobra.Command, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		e.began = true
+		if err := checkPlatform(runtime.GOOS, cmd); err != nil {
+			return err
+		}
 		return run(cmd, args)
 	}
 }

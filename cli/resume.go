@@ -135,6 +135,9 @@ func noFolder(args []string, err error) error {
 
 // resume goes on with the run in a folder, or from an archive.
 func (e *env) resume(ctx context.Context, dir string, f *resumeFlags, flags *pflag.FlagSet) error {
+	if err := needsUnix(runtime.GOOS, "resuming from a folder or archive"); err != nil {
+		return err
+	}
 	switch {
 	case isArchive(dir):
 		return e.resumeArchive(ctx, dir, f, flags)

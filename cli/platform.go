@@ -1,0 +1,28 @@
+package cli
+
+import "github.com/spf13/cobra"
+
+// checkPlatform refuses, before anything is written, a command that cannot work on an operating system.
+func checkPlatform(goos string, cmd *cobra.Command) error {
+	switch {
+	case cmd.Name() == "node":
+		return needsUnix(goos, "running a node")
+	case cmd.Name() == "run" && cmd.Flags().Changed("nodes"):
+		return needsUnix(goos, "run --nodes")
+	case cmd.Name() == "run" && cmd.Flags().Changed("data"):
+		return needsUnix(goos, "run --data")
+	case cmd.HasParent() && cmd.Parent().HasParent() && cmd.Parent().Name() == "checkpoint":
+		return needsUnix(goos, "checkpoint "+cmd.Name())
+	}
+	return nil
+}
+
+// needsUnix refuses on Windows a feature that uses checkpoints or the cluster's log. To survive a crash, both sync
+// directories and rename open files, and Windows allows neither.
+func needsUnix(goos, feature string) error {
+	if goos != "windows" {
+		return nil
+	}
+	return usagef("%s is not supported on Windows, where checkpoints and cluster state cannot be stored safely; "+
+		"use the Linux build under WSL 2, run without --data and --nodes, or submit the scenario to a cluster", feature)
+}
