@@ -1,0 +1,110 @@
+package textfile
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/unicode/utf32"
+)
+
+const byteOrderMark = "\ufeff"
+
+// wide is an encoding with more than one byte per code unit.
+type wide struct {
+	encoding.Encoding
+	// mark is the byte order mark, which is one code unit long.
+	mark string
+	// low is the index of the least significant byte in a unit.
+	low int
+}
+
+func toUTF8(data []byte) ([]byte, error) {
+	var best wide
+	most := 0
+	// UTF-32 comes first: its little-endian mark begins with that of UTF-16.
+	for _, w := range []wide{
+		{utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM), "\xff\xfe\x00\x00", 0},
+		{utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM), "\x00\x00\xfe\xff", 3},
+		{unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), "\xff\xfe", 0},
+		{unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "\xfe\xff", 1},
+	} {
+		if bytes.HasPrefix(data, []byte(w.mark)) {
+			return w.decode(data)
+		}
+		if n := w.evidence(data); n > most {
+			best, most = w, n
+		}
+	}
+	if most > 0 {
+		return best.decode(data)
+	}
+	if bytes.HasSuffix(data, []byte("\r\x00\n\x00")) {
+		return nil, fmt.Errorf("the file ends in UTF-16 but does not begin in it, as after >> in Windows PowerShell; retype the appended lines and save it as UTF-8")
+	}
+	if utf8.Valid(data) {
+		return data, nil
+	}
+	return fromWindows1252(data), nil
+}
+
+// evidence counts the bytes at the start of data that are ASCII in this encoding; 0 if they are too few.
+func (w wide) evidence(data []byte) int {
+	size := len(w.mark)
+	units, ascii := min(len(data), 2048)/size, 0
+	for i := range units {
+		unit := data[i*size:][:size]
+		switch {
+		case unit[w.low] != 0 && bytes.Count(unit, []byte{0}) == size-1:
+			ascii++
+		case ascii == 0 && bytes.IndexByte(unit, '\n') >= 0 && utf8.Valid(data[:i*size]) && i > 2:
+			return 0 // The first line is narrow text.
+		}
+	}
+	if ascii < 2 || ascii*4 <= units {
+		return 0
+	}
+	return ascii * size
+}
+
+func (w wide) decode(data []byte) ([]byte, error) {
+	size := len(w.mark)
+	if len(data)%size == 1 {
+		data = bytes.TrimSuffix(data, []byte("\x1a"))
+	}
+	narrowEnd := len(data) >= 2 && data[len(data)-1] == '\n' && data[len(data)-2] != 0
+	if len(data)%size != 0 || narrowEnd {
+		return nil, fmt.Errorf("the file is UTF-%d but is cut short or ends in another encoding; check its last lines and save it as UTF-8", 8*size)
+	}
+	return w.NewDecoder().Bytes(data)
+}
+
+// fromWindows1252 converts the bytes that are not UTF-8. It returns data unchanged if they do not look like
+// Western European text: other scripts give long runs of them, and the code pages of DOS and the classic
+// Mac put common letters where Windows-1252 has rare signs.
+func fromWindows1252(data []byte) []byte {
+	const longestRun, rare = 3, "\ufffd‚ƒ†‡ˆ‰Š‹Ž˜›Ÿ¤¦¨¬¯¸ÿ"
+	out := make([]byte, 0, len(data)+len(data)/16)
+	run, foreign := 0, false
+	for rest := data; len(rest) > 0; {
+		r, size := utf8.DecodeRune(rest)
+		if r == utf8.RuneError && size == 1 {
+			r, foreign = charmap.Windows1252.DecodeByte(rest[0]), true
+			if r < '\u00a0' || strings.ContainsRune(rare, r) {
+				return data
+			}
+		}
+		if run += size; r < utf8.RuneSelf || r == '\u00a0' {
+			run, foreign = 0, false
+		}
+		if foreign && run > longestRun {
+			return data
+		}
+		out, rest = utf8.AppendRune(out, r), rest[size:]
+	}
+	return out
+}

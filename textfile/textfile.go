@@ -1,0 +1,96 @@
+// Package textfile reads the files that people bring: tables, scenarios, patterns, settings, tokens and
+// keys. Whichever editor, spreadsheet or shell saved a file, its parser sees UTF-8 with line feeds, and
+// line numbers stay those that the editor shows.
+package textfile
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"strings"
+	"unicode"
+)
+
+// maxSmall bounds the files that ReadFile accepts.
+const maxSmall = 4 << 20
+
+// ReadFile reads and decodes a small file, such as settings or a key. Errors name the path.
+func ReadFile(path string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	data, err := io.ReadAll(io.LimitReader(file, maxSmall+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(data) > maxSmall {
+		return nil, fmt.Errorf("%s is larger than %d MB; is it the right file?", path, maxSmall>>20)
+	}
+	if data, err = Decode(data); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return data, nil
+}
+
+// Decode converts UTF-8, UTF-16, UTF-32 or Windows-1252 to UTF-8, and all line ends to line feeds. It drops
+// byte order marks, a final Ctrl-Z and a Markdown code fence around the text. Workbooks, archives and other
+// well-known formats are refused by name.
+//
+// Bytes of any other code page are left alone, because they may sit in a comment or an unused column:
+// callers check that the text they use is valid UTF-8. Decode never modifies data, but may return part of it.
+func Decode(data []byte) ([]byte, error) {
+	if err := checkFormat(data); err != nil {
+		return nil, err
+	}
+	data, err := toUTF8(data)
+	if err != nil {
+		return nil, err
+	}
+	data = bytes.TrimRight(bytes.TrimLeft(data, byteOrderMark), "\x1a")
+	// CR CR LF is CRLF written in text mode on Windows; a mark after a line end comes from joining files.
+	for _, end := range []string{"\r\r\n", "\r\n", "\r", "\n" + byteOrderMark} {
+		if bytes.Contains(data, []byte(end)) {
+			data = bytes.ReplaceAll(data, []byte(end), []byte("\n"))
+		}
+	}
+	return unfence(data), nil
+}
+
+// unfence empties the lines of a code fence that was copied along with the text.
+func unfence(data []byte) []byte {
+	inner, closed := bytes.CutSuffix(bytes.TrimSpace(data), []byte("\n```"))
+	if !closed || !bytes.HasPrefix(data, []byte("```")) {
+		return data
+	}
+	return data[bytes.IndexByte(data, '\n') : len(inner)+1]
+}
+
+// DecodeYAML is Decode for YAML. Text copied from a web page has no-break spaces where YAML needs plain
+// ones; they are replaced in indentation, around a key and before a comment, but not inside values.
+func DecodeYAML(data []byte) ([]byte, error) {
+	data, err := Decode(data)
+	if err != nil || !bytes.ContainsFunc(data, func(r rune) bool { return plainSpace(r) != r }) {
+		return data, err
+	}
+	layout := regexp.MustCompile(`(?m)^[\p{Zs}-]*(\w+\p{Zs}*:\p{Zs}*)?|\p{Zs}+(#\p{Zs}|$)`)
+	return layout.ReplaceAllFunc(data, func(b []byte) []byte { return bytes.Map(plainSpace, b) }), nil
+}
+
+// PlainSpaces replaces no-break and other typographic spaces with plain ones.
+func PlainSpaces(s string) string { return strings.Map(plainSpace, s) }
+
+func plainSpace(r rune) rune {
+	if r > unicode.MaxASCII && unicode.Is(unicode.Zs, r) {
+		return ' '
+	}
+	return r
+}
+
+// IsSpace reports whether r is white space or one of the invisible marks that come with copied text.
+func IsSpace(r rune) bool {
+	return unicode.IsSpace(r) || r > unicode.MaxASCII && strings.ContainsRune("\u200b\u200e\u200f\u202a\u202c\u202d\u2060\ufeff", r)
+}
