@@ -8,6 +8,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/simnode/simnode/textfile"
 )
 
 // source is where the files are that a scenario names: the disk, or a bundle.
@@ -24,6 +26,7 @@ type source interface {
 type disk struct{ scenario string }
 
 func (d disk) shown(name string) string {
+	name, _ = textfile.ExpandHome(name) // Without a home folder the file is reported as missing.
 	if filepath.IsAbs(name) {
 		return name
 	}
