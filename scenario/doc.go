@@ -37,4 +37,6 @@
 //
 // Tables are CSV files named relative to the scenario, with a header. Columns are found by name and
 // others are ignored. A cell is a plain number in the unit of its column, or names its unit.
+// The encoding, the separator, the header row and the decimal mark are detected; what has more than one
+// reading is a problem that names the cause.
 package scenario

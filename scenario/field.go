@@ -5,10 +5,12 @@ import (
 	"math"
 	"math/big"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/textfile"
 )
 
 type fieldKind uint8
@@ -277,23 +279,23 @@ func (f *field) parse(text string, bare bool) (reflect.Value, *fault) {
 }
 
 func (f *field) parseBool(text string) (v reflect.Value, _ *fault) {
-	switch text {
-	case "true", "True", "TRUE", "yes", "on", "1":
+	// Spreadsheets write these two words in their user's language.
+	switch strings.ToLower(text) {
+	case "true", "yes", "on", "1", "t", "y", "1.0", "wahr", "vrai", "verdadero", "verdadeiro", "vero", "waar":
 		return reflect.ValueOf(true).Convert(f.typ), nil
-	case "false", "False", "FALSE", "no", "off", "0":
+	case "false", "no", "off", "0", "f", "n", "0.0", "falsch", "faux", "falso", "onwaar":
 		return reflect.ValueOf(false).Convert(f.typ), nil
 	}
 	return v, faultf("expected true or false", "%s is not true or false", quote(text))
 }
 
 func (f *field) parseText(text string) (v reflect.Value, _ *fault) {
-	if len(f.enum) == 0 {
+	if len(f.enum) == 0 || slices.Contains(f.enum, text) {
 		return reflect.ValueOf(text).Convert(f.typ), nil
 	}
-	for _, e := range f.enum {
-		if e == text {
-			return reflect.ValueOf(text).Convert(f.typ), nil
-		}
+	alike := slices.DeleteFunc(slices.Clone(f.enum), func(e string) bool { return !strings.EqualFold(e, textfile.PlainSpaces(text)) })
+	if len(alike) == 1 {
+		return reflect.ValueOf(alike[0]).Convert(f.typ), nil
 	}
 	return v, faultf(choose(text, "values", f.enum), "%s is not one of the allowed words", quote(text))
 }

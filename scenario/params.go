@@ -14,7 +14,7 @@ const maxFile = 64 << 20
 // readParams fills the model's parameters from the file and the defaults.
 func (l *loader) readParams() {
 	l.params = l.scenario.Model.NewParams()
-	l.tables = map[string]*tableFile{}
+	l.tables, l.spellings = map[string]*tableFile{}, spellings{}
 	section := l.section("params")
 	names := make([]string, len(l.fields))
 	for i, f := range l.fields {
@@ -107,13 +107,35 @@ func (l *loader) bind(f *field, path string, n *node, to reflect.Value) {
 	case tableField:
 		l.bindTable(f, path, n, to)
 	default:
-		v, fault := f.parse(n.text, false)
+		v, fault := l.parse(f, n.text)
 		if fault != nil {
 			l.add(n.at, path, fault)
 			return
 		}
 		to.Set(v)
 	}
+}
+
+// accepted reports whether the scenario comes from a bundle, and so passed the checks of the version that
+// packed it. What is merely doubtful is then read as written: nobody can edit a stored run to settle it.
+func (l *loader) accepted() bool {
+	_, packed := l.files.(*unpacked)
+	return packed
+}
+
+// parse reads a single value of the scenario. Of whole numbers, 10,000 is clear and 10.000 is not.
+func (l *loader) parse(f *field, text string) (reflect.Value, *fault) {
+	if n := newNumeral(text); f.counts(n) && n.proves() == eitherMark {
+		if n.asDecimal() == decimalPoint && !l.accepted() {
+			return reflect.Value{}, n.ambiguity()
+		}
+		text, _ = n.with(decimalPoint)
+	}
+	v, fault := f.parse(text, false)
+	if fault != nil {
+		return v, f.explained(text, fault)
+	}
+	return v, nil
 }
 
 func (l *loader) bindList(f *field, path string, n *node, to reflect.Value) {
@@ -126,6 +148,10 @@ func (l *loader) bindList(f *field, path string, n *node, to reflect.Value) {
 	}
 	list := reflect.MakeSlice(f.typ, len(n.items), len(n.items))
 	for i, item := range n.items {
+		if i > 0 && f.elem.numeric() && item.afterBareComma && digits(item.text) == 3 && item.text[0] == '0' && !l.accepted() {
+			l.add(item.at, path, faultf("write numbers without thousands commas, and a space between elements",
+				"%s is ambiguous: a comma separates the elements of a list", quote(n.items[i-1].text+","+item.text)))
+		}
 		l.bind(f.elem, fmt.Sprintf("%s[%d]", path, i), item, list.Index(i))
 	}
 	to.Set(list)

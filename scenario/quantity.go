@@ -214,7 +214,10 @@ func exact(number string) (*big.Rat, *fault) {
 // parse reads text as a value in the unit m, exactly. A bare number is taken as given in m if bare
 // is set, and is a fault otherwise if m is a unit.
 func (m measure) parse(text string, bare bool) (*big.Rat, *fault) {
-	text = strings.TrimSpace(text)
+	text, f := plainNumber(text)
+	if f != nil {
+		return nil, f
+	}
 	if m.dimension == duration {
 		return m.parseDuration(text, bare)
 	}
@@ -279,6 +282,10 @@ func (m measure) parseDuration(text string, bare bool) (*big.Rat, *fault) {
 
 // parseDuration is sim.ParseDuration with messages for scenario files.
 func parseDuration(text string) (sim.Duration, *fault) {
+	text, f := plainNumber(text)
+	if f != nil {
+		return 0, f
+	}
 	m := newMeasure("s")
 	number, name := cutNumber(text)
 	name = strings.TrimSpace(name)

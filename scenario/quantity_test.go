@@ -24,6 +24,8 @@ func TestUnits(t *testing.T) {
 		{"1 t", "kg", 1000}, {"1 g", "kg", 0.001}, {"1 kW", "W", 1000}, {"2.5 MW", "W", 2.5e6},
 		{"1 kHz", "Hz", 1000}, {"60 1/min", "1/s", 1}, {"3600 1/h", "Hz", 1}, {"86400 1/d", "1/s", 1},
 		{"80 ms", "s", 0.08}, {"1h30m", "s", 5400}, {"1 m", "s", 60}, {"2 h", "min", 120}, {"+1e3 s", "s", 1000},
+		{"2,5 km", "m", 2500}, {"1_000 m", "m", 1000}, {"2\u00a0s", "s", 2}, {"1,5 s", "s", 1.5}, {"3 600 s", "s", 3600}, {"3.600 s", "s", 3.6},
+		{"−1.234,5", "", -1234.5}, {"1’234.5", "", 1234.5}, {"12,34,567", "", 1234567}, {"0,125", "", 0.125}, {"1,234E+03", "", 1234}, {"１２", "", 12},
 		{"7 seats", "seats", 7}, {"1.5", "", 1.5}, {"-1e-3", "", -0.001},
 	} {
 		r, f := newMeasure(c.unit).parse(c.text, false)
@@ -43,7 +45,8 @@ func TestUnitFaults(t *testing.T) {
 		{"250 kg", "m", `"250 kg" is a mass, not a length`},
 		{"250 ms", "m", `"250 ms" is a duration, not a length`},
 		{"250 Km", "m", `unknown unit "Km" in "250 Km"; did you mean "km"?`},
-		{"2,5 km", "m", `unknown unit ",5 km"`},
+		{"2,500 km", "m", `the comma may separate thousands or decimals; write "2500 km" or "2.5 km"`},
+		{"2,5,0 km", "m", `unknown unit ",5,0 km"`},
 		{"250", "s", `"250" has no unit; expected a duration such as "80 ms"`},
 		{"250 km", "s", `"250 km" is a length, not a duration`},
 		{"-1 s", "s", `"-1 s" is negative`},
@@ -54,7 +57,7 @@ func TestUnitFaults(t *testing.T) {
 		{"5", "seats", `"5" has no unit; expected a number of seats, such as "5 seats"`},
 		{"5 chairs", "seats", `unknown unit "chairs"`},
 		{"", "m", `"" is not a number`}, {"km", "m", `"km" is not a number`}, {".", "m", `"." is not a number`}, {"- 5 m", "m", "is not a number"},
-		{"NaN m", "m", "is not a number"}, {"0x10 m", "m", `unknown unit "x10 m"`}, {"1_000 m", "m", "unknown unit"},
+		{"NaN m", "m", "is not a number"}, {"0x10 m", "m", `unknown unit "x10 m"`}, {"1_00 m", "m", "unknown unit"},
 		{strings.Repeat("9", 65) + " m", "m", "is too long"}, {"1e401 m", "m", "too large or too small"}, {"1e99999999999999999999 m", "m", "too large or too small"},
 		{"1e300 h", "s", "292 years"},
 	} {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/textfile"
 )
 
 // Options are what the command line adds to a file.
@@ -78,16 +79,17 @@ func loadFrom(files source, path string, data []byte, o Options) (*Scenario, err
 // loader is one Load on its way.
 type loader struct {
 	report
-	file     string
-	files    source
-	options  Options
-	root     *node
-	fields   []*field
-	params   any
-	end      sim.Time
-	space    sim.Space
-	tables   map[string]*tableFile
-	scenario *Scenario
+	file      string
+	files     source
+	options   Options
+	root      *node
+	fields    []*field
+	params    any
+	end       sim.Time
+	space     sim.Space
+	tables    map[string]*tableFile
+	spellings spellings
+	scenario  *Scenario
 }
 
 // sections are the keys of a scenario file.
@@ -131,9 +133,20 @@ func (l *loader) run() {
 func (l *loader) knownKeys(n *node, path string, allowed []string) {
 	for _, e := range n.entries {
 		if !contains(allowed, e.key) {
-			l.add(e.at, join(path, e.key), faultf(choose(e.key, "keys here", allowed), "unknown key"))
+			l.add(e.at, join(path, e.key), faultf(keyHelp(e)+choose(e.key, "keys here", allowed), "unknown key"))
 		}
 	}
+}
+
+// keyHelp explains a key that was not meant to be one.
+func keyHelp(e *entry) string {
+	switch {
+	case textfile.PlainSpaces(e.key) != e.key:
+		return "replace its no-break space with a plain one; "
+	case digits(e.key) > 0 && e.value.kind == nullNode:
+		return "a comma ends a value inside { }: write numbers without decimal or thousands commas; "
+	}
+	return ""
 }
 
 func contains(list []string, s string) bool {
@@ -220,7 +233,7 @@ func (l *loader) readSeed() {
 
 func (l *loader) takeSeed(e *entry, text string) {
 	f := field{kind: uintField, typ: reflect.TypeFor[uint64](), measure: newMeasure("")}
-	v, fault := f.parse(text, false)
+	v, fault := l.parse(&f, text)
 	if fault != nil {
 		fault.help = "expected a whole number from 0 to 18446744073709551615"
 		l.add(e.value.at, "seed", fault)

@@ -211,7 +211,7 @@ func TestBadInput(t *testing.T) {
 		{"complex key", "? model\n: tower\n", "s.yaml:1:1: complex keys"},
 		{"directive", "%YAML 1.2\n---\nmodel: tower\n", "s.yaml:1:1: YAML directives"},
 		{"tab", "model: tower\nparams:\n\tplain: 1\n", "s.yaml:3:1: not valid YAML: a tab where spaces are needed"},
-		{"not UTF-8", "model: tower\ntitle: caf\xe9\n", "s.yaml:2:11: byte 0xe9 is not valid UTF-8"},
+		{"not UTF-8", "model: tower\ntitle: caf\x82\n", "s.yaml:2:11: byte 0x82 is not valid UTF-8"},
 		{"binary", "model: tower\x00\n", "s.yaml:1:13: control character 0x00"},
 		{"a list", "- model: tower\n", "s.yaml:1:1: a scenario is a section of keys, not a list"},
 		{"a word", "tower\n", "s.yaml:1:1: a scenario is a section of keys, not a single value"},

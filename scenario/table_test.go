@@ -161,6 +161,9 @@ func FuzzTable(f *testing.F) {
 	f.Add([]byte("\xef\xbb\xbfiata,latitude,longitude,size,note\r\n\"A\"\"\n\",1 deg,2rad,3,\r\n"))
 	f.Add([]byte("iata,latitude,longitude\n\"A,1,2\n"))
 	f.Add([]byte("a,b\n1\n"))
+	for _, table := range savedTables() {
+		f.Add([]byte(table))
+	}
 	fields, err := paramFields(towerModel())
 	if err != nil {
 		f.Fatal(err)

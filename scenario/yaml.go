@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"strings"
@@ -12,6 +11,8 @@ import (
 	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
+
+	"github.com/simnode/simnode/textfile"
 )
 
 // Bounds of a scenario file. The parser recurses and needs quadratic time on hostile nesting, so the
@@ -49,6 +50,8 @@ type node struct {
 	text    string
 	items   []*node
 	entries []*entry
+	// afterBareComma is set if the value follows a comma without a space, like the 000 of [1,000].
+	afterBareComma bool
 }
 
 // entry is a key of a section with its value.
@@ -80,7 +83,11 @@ func parseYAML(file string, data []byte, r *report) (root *node) {
 			r.add(place{file, 1, 1}, "", faultf("write it in plain block style", "the YAML parser cannot read this file (%v)", p))
 		}
 	}()
-	data = bytes.TrimPrefix(data, []byte("\xef\xbb\xbf"))
+	data, err := textfile.DecodeYAML(data)
+	if err != nil {
+		r.add(place{file, 1, 1}, "", faultf("", "%v", err))
+		return nil
+	}
 	if !checkText(file, data, r) {
 		return nil
 	}
@@ -127,7 +134,7 @@ func checkText(file string, data []byte, r *report) bool {
 			return false
 		case c == '\n':
 			line, start = line+1, i+1
-		case c < ' ' && c != '\t' && c != '\r', c == 0x7f:
+		case c < ' ' && c != '\t', c == 0x7f:
 			r.add(at(), "", faultf("is this a text file? remove the character", "control character 0x%02x", c))
 			return false
 		}
@@ -231,6 +238,9 @@ func (c *converter) node(a ast.Node, path string) *node {
 		return &node{at: place{c.file, 1, 1}}
 	}
 	n := &node{at: tokenPlace(c.file, a.GetToken())}
+	if t := a.GetToken(); t != nil && t.Prev != nil && t.Prev.Type == token.CollectEntryType {
+		n.afterBareComma = t.Position.Line == t.Prev.Position.Line && t.Position.Column == t.Prev.Position.Column+1
+	}
 	switch a := a.(type) {
 	case *ast.NullNode:
 	case *ast.MappingNode:

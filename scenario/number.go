@@ -1,0 +1,182 @@
+package scenario
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"golang.org/x/text/width"
+
+	"github.com/simnode/simnode/textfile"
+)
+
+// marks is a set of decimal marks.
+type marks uint8
+
+const (
+	decimalPoint marks = 1 << iota
+	decimalComma
+	eitherMark = decimalPoint | decimalComma
+)
+
+// numeral is a number as people write it, such as "−1 234,5 km".
+type numeral struct {
+	// sign and rest surround body, which holds the digits and the marks between them.
+	sign, body, rest string
+}
+
+func newNumeral(text string) numeral {
+	text = strings.Map(plainSign, textfile.PlainSpaces(strings.TrimFunc(text, textfile.IsSpace)))
+	start := len(text) - len(strings.TrimLeft(text, "+-"))
+	end := start + digits(text[start:])
+	for end < len(text) && strings.IndexByte(".,'_ ", text[end]) >= 0 {
+		n := digits(text[end+1:])
+		if n == 0 || text[end] == ' ' && n != 3 { // "5 1/h" is a number and a unit.
+			break
+		}
+		end += 1 + n
+	}
+	return numeral{text[:start], text[start:end], text[end:]}
+}
+
+// plainSign maps typographic and full-width characters to ASCII.
+func plainSign(r rune) rune {
+	switch {
+	case r == '−' || r >= '‐' && r <= '–':
+		return '-'
+	case r == '’':
+		return '\''
+	case r >= '！' && r <= '～':
+		return width.LookupRune(r).Narrow()
+	}
+	return r
+}
+
+// with returns the plain spelling under one decimal mark, and whether the numeral can be read that way.
+func (n numeral) with(mark marks) (string, bool) {
+	decimal := "."
+	if mark == decimalComma {
+		decimal = ","
+	}
+	whole, fraction, found := strings.Cut(n.body, decimal)
+	if digits(fraction) != len(fraction) {
+		return "", false
+	}
+	if i := digits(whole); i < len(whole) {
+		groups := strings.Split(whole, whole[i:i+1])
+		if exponent, _ := cutNumber("1" + n.rest); exponent != "1" || !areThousands(groups) {
+			return "", false
+		}
+		whole = strings.Join(groups, "")
+	}
+	if found {
+		whole += "." + fraction
+	}
+	return n.sign + whole + n.rest, true
+}
+
+// areThousands reports whether digits are grouped as in 1,234,567 or, in India, 12,34,567.
+func areThousands(groups []string) bool {
+	last := len(groups) - 1
+	for i, g := range groups {
+		if g == "" || len(g) > 3 || digits(g) != len(g) || i > 0 && i < last && len(g) != max(len(groups[1]), 2) {
+			return false
+		}
+	}
+	return groups[0][0] != '0' && len(groups[last]) == 3
+}
+
+// proves returns the decimal mark if only one makes sense of the numeral, and eitherMark if the two give
+// different values. It returns 0 if the mark does not matter.
+func (n numeral) proves() marks {
+	var m marks
+	if !strings.ContainsAny(n.body, ".,") {
+		return 0
+	}
+	for _, mark := range []marks{decimalPoint, decimalComma} {
+		if _, ok := n.with(mark); ok {
+			m |= mark
+		}
+	}
+	return m
+}
+
+// asDecimal returns the mark under which an ambiguous numeral has three decimals.
+func (n numeral) asDecimal() marks {
+	if strings.Contains(n.body, ",") {
+		return decimalComma
+	}
+	return decimalPoint
+}
+
+// plain returns the spelling that cutNumber reads; what is no number is left for the parser to refuse.
+// An ambiguous numeral is read with the assumed mark, and is a fault unless that is exactly one.
+func (n numeral) plain(assumed marks) (string, *fault) {
+	written := n.sign + n.body + n.rest
+	mark := n.proves()
+	if mark == eitherMark {
+		if mark = assumed; mark == 0 || mark == eitherMark {
+			return "", n.ambiguity()
+		}
+	}
+	if text, ok := n.with(mark); ok {
+		return text, nil
+	}
+	return written, nil
+}
+
+func (n numeral) ambiguity() *fault {
+	name := "point"
+	if n.asDecimal() == decimalComma {
+		name = "comma"
+	}
+	large, _ := n.with(eitherMark &^ n.asDecimal())
+	small := strings.Replace(n.body, ",", ".", 1) + "0" // Any count of decimals but three is clear.
+	if strings.HasSuffix(n.body, "0") {
+		small = strings.TrimSuffix(strings.TrimRight(small, "0"), ".")
+	}
+	return faultf(fmt.Sprintf("write %s or %s", quote(large), quote(n.sign+small+n.rest)),
+		"%s is ambiguous: the %s may separate thousands or decimals", quote(n.sign+n.body+n.rest), name)
+}
+
+// plainNumber respells a number that stands alone. A point is a decimal point there, as everywhere in YAML.
+func plainNumber(text string) (string, *fault) {
+	n := newNumeral(text)
+	return n.plain(n.asDecimal() & decimalPoint)
+}
+
+// numeric reports whether the field holds a number.
+func (f *field) numeric() bool { return f.kind >= intField && f.kind <= durationField }
+
+// counts reports whether n has to be a whole number as written: no unit can scale it to one.
+func (f *field) counts(n numeral) bool {
+	unit := strings.TrimSpace(n.rest)
+	return (f.kind == intField || f.kind == uintField) && (unit == "" || unit == f.measure.name)
+}
+
+// numberHelp explains text that looks like a number to people, or returns "".
+func numberHelp(text string) string {
+	for _, h := range []struct{ pattern, help string }{
+		{`^(#[A-Z#]|Err:)`, "this is a spreadsheet's error value: correct the cell and export it again"},
+		{`^=`, "formulas are not calculated: export their values"},
+		{`%$`, "a percentage could mean 50 or 0.5: write the number without the percent sign"},
+		{`\p{Sc}`, "write the number without the currency sign"},
+		{`^\d+:\d\d`, `a clock time could mean hours or minutes: write units, as in "1h30m"`},
+		{`^\d+[-/]\d+[-/]\d+|^\d\d?\.\d\d?\.\d+$|^\d\d?(-|\. )[A-Z]\pL\pL$`, "this looks like a date: did a spreadsheet convert the number?"},
+		{`°\s*(\d|[NSEW]$)|\d\s*[NE]$`, "write decimal degrees, negative for south and west"},
+		{`^[“”„‘]`, "remove the typographic quotes"},
+	} {
+		if regexp.MustCompile(h.pattern).MatchString(text) {
+			return h.help
+		}
+	}
+	return ""
+}
+
+// explained adds numberHelp to a fault in the value text of f.
+func (f *field) explained(text string, problem *fault) *fault {
+	if help := numberHelp(text); f.numeric() && help != "" {
+		return &fault{problem.text, strings.TrimSuffix(help+"; "+problem.help, "; ")}
+	}
+	return problem
+}

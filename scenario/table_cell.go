@@ -1,0 +1,198 @@
+package scenario
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// column is a field as one file holds it.
+type column struct {
+	*field
+	// at is its index in a row, or -1.
+	at int
+	// unit is the one that the header gives, if any.
+	unit string
+	// seen holds the line of each value of a key column.
+	seen map[any]int
+	// proven are the decimal marks that its cells prove; see surveyMarks.
+	proven marks
+	// total and subtotal add up its numbers, the latter since the last totals row.
+	total, subtotal float64
+}
+
+// in returns the column's cell, which is empty if the row has none.
+func (c *column) in(row []cell) cell {
+	if c.at < 0 || c.at >= len(row) {
+		return cell{}
+	}
+	return row[c.at]
+}
+
+// lacks reports whether text stands for no value, as R and databases write it too.
+func (c *column) lacks(text string) bool {
+	return text == "" || c.optional && c.kind != textField && slices.Contains([]string{"NA", "N/A", "<NA>", "NULL", `\N`}, strings.ToUpper(text))
+}
+
+// suits reports whether text looks like a value of the column, in range or not.
+func (c *column) suits(text string) bool {
+	if c.numeric() {
+		n := cellNumeral(text)
+		return n.body != "" && len(strings.Fields(n.rest)) <= 1
+	}
+	_, fault := c.parse(text, true)
+	return text != "" && fault == nil
+}
+
+// cellNumeral also reads the negative numbers of accounting, (5) and 5-, and the '5 of a number kept as text.
+func cellNumeral(text string) numeral {
+	inner, bracket := strings.CutPrefix(strings.TrimPrefix(text, "'"), "(")
+	n := newNumeral(inner)
+	switch {
+	case n.sign == "" && n.body != "" && (bracket && n.rest == ")" || !bracket && n.rest == "-"):
+		return numeral{sign: "-", body: n.body}
+	case bracket:
+		return numeral{rest: text}
+	}
+	return n
+}
+
+// value reads one cell; the value is invalid if the zero value is meant.
+func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) {
+	if !utf8.ValidString(text) {
+		return v, faultf("save the table as UTF-8", "%s is not valid UTF-8", quote(text))
+	}
+	if c.kind != textField || len(c.enum) > 0 {
+		text = strings.TrimSpace(text)
+	}
+	switch given := !c.lacks(text); {
+	case given && c.numeric():
+		return t.number(c, text)
+	case given:
+		return c.parse(t.spellings.first(text), true)
+	case c.hasFallback && c.fallback != "":
+		return c.parse(c.fallback, true)
+	case c.optional || c.kind == textField && !c.key && len(c.enum) == 0:
+		return v, nil
+	}
+	return v, faultf(c.cellHelp(), "the cell is empty")
+}
+
+func (f *field) cellHelp() string {
+	if f.measure.name != "" {
+		return fmt.Sprintf("expected a number in %s, or with its unit", f.measure.name)
+	}
+	return f.help()
+}
+
+// spellings maps text to the first of its spellings that look alike: accents may be separate characters
+// in one cell and not in another.
+type spellings map[string]string
+
+// first returns a copy, so that a row does not keep the whole file in memory.
+func (s spellings) first(text string) string {
+	text = strings.Clone(text)
+	if utf8.RuneCountInString(text) == len(text) {
+		return text
+	}
+	key := norm.NFC.String(text)
+	if s[key] == "" {
+		s[key] = text
+	}
+	return s[key]
+}
+
+func (t *tableReader) number(c *column, text string) (reflect.Value, *fault) {
+	n := cellNumeral(text)
+	var mark marks
+	if n.proves() == eitherMark {
+		mark = t.decimalMark(c, n)
+	}
+	return c.number(n, mark)
+}
+
+// converts reports whether the header gives another unit than the model's.
+func (c *column) converts() bool { return c.unit != "" && c.unit != c.measure.name }
+
+func (c *column) number(n numeral, mark marks) (reflect.Value, *fault) {
+	text, fault := n.plain(mark)
+	if fault != nil {
+		return reflect.Value{}, fault
+	}
+	if _, rest := cutNumber(text); rest == "" && c.converts() {
+		text += " " + c.unit
+	}
+	return c.parse(text, true)
+}
+
+// decimalMark decides how to read a number such as 1.234 or 1,234. It returns eitherMark if the table does
+// not tell.
+func (t *tableReader) decimalMark(c *column, n numeral) marks {
+	table := t.surveyMarks()
+	decimal, commas := n.asDecimal(), t.scanner.separator == ','
+	thousands := eitherMark &^ decimal
+	switch {
+	case c.proven != 0:
+		return c.proven
+	case table == thousands:
+		return thousands
+	case c.counts(n) && !c.converts():
+		if commas && table&decimalComma == 0 && (decimal == decimalComma || t.accepted) {
+			return decimalPoint
+		}
+		return eitherMark
+	case table != 0:
+		return table
+	case commas && decimal == decimalPoint:
+		return decimal
+	}
+	if _, outOfRange := c.number(n, thousands); outOfRange != nil && c.measure.dimension == angle {
+		return decimal
+	}
+	return eitherMark
+}
+
+// surveyMarks finds, once, which decimal marks the numbers of each column prove, and returns them all.
+func (t *tableReader) surveyMarks() marks {
+	if t.surveyed {
+		return t.proven
+	}
+	t.surveyed = true
+	// Spreadsheets separate with semicolons where the comma is the decimal mark.
+	usual := decimalPoint
+	if t.scanner.separator == ';' {
+		usual = decimalComma
+	}
+	for row := range t.rows {
+		for _, c := range t.columns {
+			if !c.numeric() {
+				continue
+			}
+			n := cellNumeral(c.in(row).text)
+			if m := n.proves(); m != eitherMark {
+				c.proven |= m
+			} else if c.counts(n) && !c.converts() && n.asDecimal() != usual && !strings.HasSuffix(n.body, "000") {
+				c.proven |= usual // 9,847 is a whole number in one reading only.
+			}
+			t.proven |= c.proven
+		}
+	}
+	return t.proven
+}
+
+// unique refuses a value of a key column that an earlier row has.
+func (c *column) unique(v reflect.Value, at cell, line int) *fault {
+	if !c.key || !v.IsValid() {
+		return nil
+	}
+	key := v.Interface()
+	if first, is := c.seen[key]; is {
+		return faultf("keep one", "duplicate %s: lines %d and %d", quote(at.text), first, line)
+	}
+	c.seen[key] = line
+	return nil
+}

@@ -1,0 +1,256 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// The header is looked for in this many rows and bytes at the start of a table.
+const (
+	maxTitleRows  = 100
+	maxTitleBytes = 64 << 10
+)
+
+// separators returns the one that a first line "sep=;" declares, or else all that are tried.
+func separators(text string) string {
+	line, _, _ := strings.Cut(text, "\n")
+	if line = strings.Trim(line, `"`); len(line) == len("sep=;") && strings.EqualFold(line[:4], "sep=") {
+		return line[4:]
+	}
+	return ",;\t|"
+}
+
+// findHeader chooses the separator and the first row that name the most columns, and leaves the scanner
+// after that row. It returns the rows above it.
+func (t *tableReader) findHeader(text string) (above [][]cell, _ *scanError) {
+	best := -1
+	var broken *scanError
+	for i, separator := range []byte(separators(text)) {
+		s := scanner{text: text, separator: separator, line: 1}
+		var rows [][]cell
+		for len(rows) <= maxTitleRows && s.at < min(len(text), maxTitleBytes) {
+			row, err := s.next(nil)
+			if i == 0 && len(rows) == 0 {
+				broken = err
+			}
+			if score := t.score(row); row != nil && score > best {
+				best, t.header, t.scanner, above = score, row, s, rows
+			}
+			rows = append(rows, row)
+		}
+	}
+	if best > 0 {
+		return above, nil
+	}
+	return nil, broken
+}
+
+// score rates a row as the header.
+func (t *tableReader) score(row []cell) int {
+	score := 0
+	for _, f := range t.field.columns {
+		if _, like := t.headings(f, row); like != unlike {
+			score += 2 + int(min(like, respelled))
+		}
+	}
+	return score
+}
+
+// headings returns the indexes of the cells that name f best, without those that name another column better.
+func (t *tableReader) headings(f *field, row []cell) (found []int, best likeness) {
+	for i, h := range row {
+		like, _ := f.namedBy(h.text)
+		better := func(other *field) bool {
+			l, _ := other.namedBy(h.text)
+			return l > like
+		}
+		if like == unlike || like < best || slices.ContainsFunc(t.field.columns, better) {
+			continue
+		}
+		if like > best {
+			found, best = nil, like
+		}
+		found = append(found, i)
+	}
+	return found, best
+}
+
+// readHeader finds the columns by name, and their units.
+func (t *tableReader) readHeader(text string) bool {
+	above, err := t.findHeader(text)
+	if err != nil {
+		t.problem(err.line, err.column, "", err.fault)
+		return false
+	}
+	if t.header == nil {
+		t.problem(1, 1, "", faultf("begin with a header: "+strings.Join(t.wanted(), ","), "the table is empty"))
+		return false
+	}
+	for _, f := range t.field.columns {
+		t.columns = append(t.columns, t.findColumn(f))
+	}
+	t.readUnitRow()
+	t.body = t.scanner
+	for _, c := range t.columns {
+		if c.at < 0 {
+			t.checkAbsent(c)
+		}
+	}
+	for _, row := range above {
+		if t.found == 0 {
+			t.checkTitle(row)
+		}
+	}
+	return t.found == 0
+}
+
+func (t *tableReader) wanted() []string {
+	var names []string
+	for _, c := range t.field.columns {
+		names = append(names, c.name)
+	}
+	return names
+}
+
+func (t *tableReader) findColumn(f *field) *column {
+	c := &column{field: f, at: -1, seen: map[any]int{}}
+	found, _ := t.headings(f, t.header)
+	if len(found) == 0 {
+		return c
+	}
+	h := t.header[found[0]]
+	if len(found) > 1 {
+		second := t.header[found[1]]
+		t.problem(second.line, second.column, f.name, faultf("keep one", "two columns have this name: %s and %s", quote(h.text), quote(second.text)))
+	}
+	c.at = found[0]
+	_, unit := f.namedBy(h.text)
+	t.setUnit(c, h, unit)
+	return c
+}
+
+// setUnit makes name, which is written in h, the unit of the column's bare numbers.
+func (t *tableReader) setUnit(c *column, h cell, name string) {
+	u, known := spelledUnit(name)
+	switch {
+	case name == "", c.measure.own() && name == c.measure.name:
+	case !known || u.dimension != c.measure.dimension:
+		t.problem(h.line, h.column, c.name, faultf(fmt.Sprintf("convert the values if necessary and head the column just %q; %s", c.name, c.cellHelp()),
+			"the heading %s gives the unit %s, which this column cannot be converted from", quote(h.text), quote(name)))
+	case c.unit != "" && c.unit != u.name:
+		t.problem(h.line, h.column, c.name, faultf("keep one", "the header gives two units, %s and %s", c.unit, u.name))
+	default:
+		c.unit = u.name
+	}
+}
+
+// readUnitRow consumes a row of units below the header, if there is one.
+func (t *tableReader) readUnitRow() {
+	ahead := t.scanner
+	row, _ := ahead.next(nil)
+	found := false
+	for _, c := range t.columns {
+		name := bareUnit(c.in(row).text)
+		if !c.numeric() || name == "" {
+			continue
+		}
+		u, known := spelledUnit(name)
+		if !known && newNumeral(name).body != "" {
+			return
+		}
+		found = found || known && u.dimension == c.measure.dimension || name == c.measure.name
+	}
+	if !found {
+		return
+	}
+	t.scanner = ahead
+	for _, c := range t.columns {
+		if h := c.in(row); c.numeric() {
+			t.setUnit(c, h, bareUnit(h.text))
+		}
+	}
+}
+
+// checkAbsent reports a missing column. An optional one is reported only if an unused column resembles it
+// in name and content, since its values would be lost without a word.
+func (t *tableReader) checkAbsent(c *column) {
+	rename := ""
+	for i, h := range t.header {
+		if h.text == "" || !c.resembles(h.text) || slices.ContainsFunc(t.columns, func(c *column) bool { return c.at == i }) {
+			continue
+		}
+		if !c.optional {
+			rename = fmt.Sprintf("rename the column %s? ", quote(h.text))
+			break
+		}
+		if t.couldHold(&column{field: c.field, at: i}) {
+			t.doubt(h, c.name, faultf(fmt.Sprintf("rename it or, if it is something else, add an empty column %q", c.name),
+				"the heading %s may mean the optional column %q", quote(h.text), c.name))
+			return
+		}
+	}
+	if !c.optional {
+		t.problem(t.header[0].line, 1, c.name, faultf(rename+t.headerHelp(), "the table has no column %q", c.name))
+	}
+}
+
+// couldHold reports whether the first value in a column is of the column's type.
+func (t *tableReader) couldHold(c *column) bool {
+	for row := range t.rows {
+		if text := c.in(row).text; !c.lacks(text) {
+			return c.suits(text)
+		}
+	}
+	return false
+}
+
+// headerHelp names the columns that there are; a hostile header is cut.
+func (t *tableReader) headerHelp() string {
+	var shown []string
+	for i, h := range t.header {
+		if i == 12 {
+			shown = append(shown, fmt.Sprintf("and %d more", len(t.header)-i))
+			break
+		}
+		shown = append(shown, strings.Trim(quote(h.text), `"`))
+	}
+	help := "columns there are: " + strings.Join(shown, ", ")
+	if t.score(t.header) == 0 || len(t.header) == 1 {
+		help += fmt.Sprintf("; expected a header row in the first %d rows, with a comma, semicolon, tab or | as the separator", maxTitleRows)
+	}
+	return help
+}
+
+// checkTitle refuses a row above the header that must not be skipped: data, or a statement of units.
+func (t *tableReader) checkTitle(row []cell) {
+	misfit := func(c *column) bool {
+		text := c.in(row).text
+		return !(c.optional && c.lacks(text)) && !c.suits(text)
+	}
+	if len(row) == len(t.header) && filled(row) > 1 && !slices.ContainsFunc(t.columns, misfit) {
+		t.problem(row[0].line, 1, "", faultf("move the header to the top, or remove the row if it is a title",
+			"this row looks like data but is above the header in line %d", t.header[0].line))
+		return
+	}
+	for _, h := range row {
+		list := strings.Fields(h.text)
+		for i, word := range list {
+			if len(list) == 1 || word[0] == '(' || word[0] == '[' || i > 0 && slices.Contains([]string{"in", "unit", "units"}, fold(list[i-1])) {
+				t.checkTitleUnit(h, bareUnit(word))
+			}
+		}
+	}
+}
+
+func (t *tableReader) checkTitleUnit(h cell, word string) {
+	u, known := spelledUnit(word)
+	scale := slices.Contains([]string{"thousand", "million", "1000"}, strings.TrimSuffix(fold(word), "s")) && h.text != "1000"
+	for _, c := range t.columns {
+		other := known && u.dimension == c.measure.dimension && u.ratio().Cmp(c.measure.ratio) != 0
+		if c.at >= 0 && c.numeric() && c.unit == "" && (scale || other) {
+			t.problem(h.line, h.column, c.name, faultf("put the unit in the column's heading, or convert the values and remove this row",
+				"the title above the header says %s, which may be the unit of this column", quote(word)))
+		}
+	}
+}

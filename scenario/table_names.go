@@ -1,0 +1,128 @@
+package scenario
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// maxHeading bounds the headings that are compared with column names other than letter by letter.
+const maxHeading = 100
+
+// likeness says how well a heading names a column.
+type likeness uint8
+
+const (
+	unlike    likeness = iota
+	inflected          // plural or singular, or followed by a unit
+	respelled          // but for case, spaces and punctuation
+	identical
+)
+
+func isPunctuation(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+
+// words splits a name at punctuation and puts it in lower case.
+func words(s string) []string { return strings.FieldsFunc(strings.ToLower(s), isPunctuation) }
+
+func fold(s string) string { return strings.Join(words(s), "") }
+
+// namedBy compares a heading with the column's name. unit is what follows the name, known or not.
+func (f *field) namedBy(heading string) (_ likeness, unit string) {
+	if heading = strings.TrimSpace(heading); heading == f.name {
+		return identical, ""
+	}
+	name := fold(f.name)
+	if heading == "" || name == "" || len(heading) > maxHeading {
+		return unlike, ""
+	}
+	heading = strings.TrimLeft(norm.NFKC.String(heading), "#*' ")
+	for _, form := range inflections(name) {
+		rest, ok := cutName(heading, form)
+		if !ok {
+			continue
+		}
+		unit = bareUnit(rest)
+		_, known := spelledUnit(unit)
+		bracketed := strings.IndexAny(strings.TrimSpace(rest), "([") == 0 && strings.IndexAny(rest, ")]") == len(rest)-1
+		switch {
+		case unit == "" && form == name:
+			return respelled, ""
+		case unit == "", f.numeric() && (known || bracketed || unit == f.measure.name):
+			return inflected, unit
+		case !f.numeric() && (bracketed || !f.optional && strings.EqualFold(unit, "code")):
+			return inflected, ""
+		}
+	}
+	return unlike, ""
+}
+
+// inflections returns a name with its possible plurals and singulars.
+func inflections(name string) []string {
+	forms := []string{name}
+	for _, e := range [][2]string{{"", "s"}, {"", "es"}, {"y", "ies"}, {"s", ""}, {"ies", "y"}} {
+		if stem, ok := strings.CutSuffix(name, e[0]); ok && len(stem) > 1 {
+			forms = append(forms, stem+e[1])
+		}
+	}
+	return forms
+}
+
+// cutName removes a folded name from the start of a heading, if a word ends there.
+func cutName(heading, name string) (rest string, ok bool) {
+	var last rune
+	for _, want := range name {
+		heading = strings.TrimLeft(heading, " \n_-.")
+		r, n := utf8.DecodeRuneInString(heading)
+		if unicode.ToLower(r) != want {
+			return "", false
+		}
+		heading, last = heading[n:], r
+	}
+	next, _ := utf8.DecodeRuneInString(heading)
+	return heading, isPunctuation(next) || unicode.IsLower(last) && unicode.IsUpper(next)
+}
+
+// bareUnit strips what surrounds a unit in "(km)", "_km", " in km" and R's "..km.".
+func bareUnit(s string) string {
+	s = strings.Trim(s, " \n_-.,:/*?'()[]")
+	return strings.TrimPrefix(strings.TrimPrefix(s, "in "), "in_")
+}
+
+// spelledUnit finds a unit by its symbol or by the way that headings spell it.
+func spelledUnit(s string) (unit, bool) {
+	if u, ok := findUnit(s); ok || s == "" {
+		return u, ok
+	}
+	// Symbols whose meaning depends on their case (mW, Mm, nm) are not listed.
+	for _, names := range []string{
+		"m meter meters metre metres", "km km kilometer kilometers kilometre kilometres", "mi mile miles", "ft ft foot feet",
+		"m/s m_s mps", "km/h km/h km_h kmh kph", "kt kts knots", "mph mph",
+		"ms millis milliseconds", "s sec secs second seconds", "min min mins minute minutes", "h hr hrs hour hours", "d day days",
+		"deg deg degree degrees decimal_degrees degrees_north degrees_east °n °e", "rad rad radians",
+		"kg kg kilograms", "g grams", "t tonnes", "W watts", "kW kw", "Hz hz",
+	} {
+		if list := strings.Fields(names); slices.Contains(list[1:], strings.ReplaceAll(strings.ToLower(s), " ", "_")) {
+			return findUnit(list[0])
+		}
+	}
+	return unit{}, false
+}
+
+// resembles reports whether a heading may be the column's name mistyped, shortened or with more words.
+func (f *field) resembles(heading string) bool {
+	if len(heading) > maxHeading {
+		return false
+	}
+	name := fold(f.name)
+	if _, ok := cutName(heading, name); ok || slices.Contains(words(heading), name) || len(name) > 3 && strings.HasSuffix(fold(heading), name) {
+		return true
+	}
+	if i := strings.IndexAny(heading, "(["); i > 0 {
+		heading = heading[:i]
+	}
+	got := fold(heading)
+	return len(got) >= 3 && strings.HasPrefix(name, got) || editDistance([]rune(got), []rune(name)) <= min(len(name)/4, 2)
+}

@@ -1,0 +1,123 @@
+package scenario
+
+import (
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// isDecoration reports whether a row is a comment, a rule, or the header repeated in joined files.
+func (t *tableReader) isDecoration(row []cell) bool {
+	if len(t.header) == 1 {
+		return false
+	}
+	first := row[0].text
+	comment := len(row) != len(t.header) && strings.HasPrefix(first, "#") && (len(row) == 1 || strings.HasPrefix(first, "# "))
+	// A lone dash is a value in a table of text, and "no unit" or "nothing" under a number.
+	rule := !slices.ContainsFunc(row, func(c cell) bool { return strings.Trim(c.text, "-:+") != "" }) &&
+		(len(label(row).text) > 2 || slices.ContainsFunc(t.columns, func(c *column) bool { return c.numeric() && c.in(row).text != "" }))
+	return comment || rule || slices.EqualFunc(row, t.header, func(a, b cell) bool { return a.text == b.text })
+}
+
+// checkWidth refuses a row whose cells may not be under their headings.
+func (t *tableReader) checkWidth(row []cell) *fault {
+	if t.width == 0 {
+		t.width = len(row)
+	}
+	help := "put text that holds commas into quotes"
+	switch n := len(t.header); {
+	case len(row) <= n && filled(t.header[len(row):]) == 0:
+		return nil
+	case len(row) == 1:
+		help = "use the header's separator in every row, and begin a note with #"
+	case len(row) < n:
+		help = "keep the separators of empty cells"
+	case len(row) == t.width && filled(row[n:]) == 0 && (t.count > 1 || !t.splitsNumber(row)):
+		return nil // Every row ends with a separator.
+	case t.splitsNumber(row):
+		help = "put text with commas and numbers with decimal or thousands commas into quotes; if all rows end with a comma, end the header with one too"
+	case t.scanner.separator != ',':
+		help = "give every column a heading, and put text that holds the separator into quotes"
+	}
+	return faultf(help, "the row has %d cells and the header has %d", len(row), len(t.header))
+}
+
+// splitsNumber reports whether a row that is too wide may hold a number with an unquoted comma.
+func (t *tableReader) splitsNumber(row []cell) bool {
+	return t.scanner.separator == ',' && slices.ContainsFunc(t.columns, func(c *column) bool {
+		return c.numeric() && c.at >= 0 && !strings.Contains(row[c.at].text, ".") && digits(row[c.at+1].text) > 0
+	})
+}
+
+// label returns the first cell that holds something.
+func label(row []cell) cell {
+	return row[max(slices.IndexFunc(row, func(c cell) bool { return c.text != "" }), 0)]
+}
+
+func meansTotal(word string) bool {
+	switch word {
+	case "total", "totals", "subtotal", "grandtotal", "sum", "summe", "gesamt", "gesamtergebnis", "ergebnis", "totale", "totaal", "итого", "合计", "合計":
+		return true
+	}
+	return false
+}
+
+// isSummary reports whether a row holds totals or a note instead of data. A label alone does not decide,
+// since Total is also a name: the numbers have to add up. Doubtful rows are reported.
+func (t *tableReader) isSummary(row []cell) bool {
+	l := label(row)
+	name := words(l.text)
+	labelled := slices.ContainsFunc(name, meansTotal)
+	bare := labelled && meansTotal(fold(l.text)) && l.text != "SUM" // The latter may well be a code.
+	unnamed := slices.ContainsFunc(t.columns, func(c *column) bool { return c.kind == textField && !c.optional && c.in(row).text == "" })
+	adds := (labelled || unnamed && row[0].text == "" && t.scanner.atEnd()) && t.addsUp(row)
+	switch {
+	case adds && (labelled && unnamed || bare && t.count > 1 && t.scanner.atEnd()):
+		for _, c := range t.columns {
+			c.subtotal = 0
+		}
+		return true
+	case adds && (t.count > 1 || bare && t.scanner.atEnd()):
+		return t.doubt(l, "", faultf("remove it or, if it is data, move it elsewhere", "this looks like a totals row: it holds the sum of the rows above it"))
+	case bare && (t.count == 0 || t.scanner.atEnd()):
+		return t.doubt(l, "", faultf("remove it or, if it is data, move it between other rows",
+			"%s looks like a totals row, but does not hold the sums of the rows above it", quote(l.text)))
+	case filled(row) == 1 && filled(t.header) > 1 && len(name) > 1 && l.line > t.nextLine && t.count > 0 && t.scanner.atEnd():
+		return t.doubt(l, "", faultf("remove it or, if it is data, the empty row above it", "%s looks like a note below the table", quote(l.text)))
+	}
+	return false
+}
+
+// addsUp reports whether a number in the row is the sum of its column so far.
+func (t *tableReader) addsUp(row []cell) bool {
+	return slices.ContainsFunc(t.columns, func(c *column) bool {
+		text := c.in(row).text
+		if !c.numeric() || text == "" {
+			return false
+		}
+		t.surveyMarks()
+		// A sum may be out of the range of a single value.
+		unbounded, f := *c, *c.field
+		f.min, f.max, f.above, unbounded.field = nil, nil, nil, &f
+		v, fault := t.number(&unbounded, text)
+		x, tolerance := magnitude(v), 0.0
+		if c.kind == floatField {
+			tolerance = math.Abs(x) / 1e6
+		}
+		return fault == nil && x != 0 && min(math.Abs(x-c.total), math.Abs(x-c.subtotal)) <= tolerance
+	})
+}
+
+// magnitude returns a number as a float, and 0 for anything else.
+func magnitude(v reflect.Value) float64 {
+	switch {
+	case v.CanFloat():
+		return v.Float()
+	case v.CanInt():
+		return float64(v.Int())
+	case v.CanUint():
+		return float64(v.Uint())
+	}
+	return 0
+}

@@ -1,0 +1,129 @@
+package scenario
+
+import (
+	"strings"
+
+	"github.com/simnode/simnode/textfile"
+)
+
+// cell is one value of a table, without its quotes and the spaces outside them.
+type cell struct {
+	text         string
+	line, column int
+	quoted       bool
+}
+
+// scanner splits decoded text into rows as RFC 4180 does. Unlike encoding/csv it allows spaces around
+// quotes and Excel's ="007", and tells quoted cells from bare ones. A copy of a scanner looks ahead.
+type scanner struct {
+	text      string
+	separator byte
+	// at is the offset of the next byte, which is in the given line; that line begins at start.
+	at, line, start int
+}
+
+// scanError is a row that cannot be split.
+type scanError struct {
+	line, column int
+	fault        *fault
+}
+
+func misplacedQuote() *fault {
+	return faultf("put the cell into quotes, and write a quote inside as \"\"", "a quote in the wrong place")
+}
+
+// next returns the next row that is not empty, reusing buffer. It returns nil, nil at the end.
+func (s *scanner) next(buffer []cell) ([]cell, *scanError) {
+	for s.at < len(s.text) {
+		row, err := s.row(buffer[:0])
+		if err != nil || filled(row) > 0 || len(row) == 1 && row[0].quoted {
+			return row, err
+		}
+		buffer = row
+	}
+	return nil, nil
+}
+
+// atEnd reports whether only empty rows are left.
+func (s *scanner) atEnd() bool {
+	ahead := *s
+	row, err := ahead.next(nil)
+	return row == nil && err == nil
+}
+
+// filled counts the cells that hold something.
+func filled(row []cell) int {
+	n := 0
+	for _, c := range row {
+		if c.text != "" {
+			n++
+		}
+	}
+	return n
+}
+
+func (s *scanner) row(row []cell) ([]cell, *scanError) {
+	line, limit := s.line, s.at+maxRow
+	for {
+		c := cell{line: s.line, column: s.at - s.start + 1}
+		n, ok := s.cut(&c, s.text[s.at:min(limit+1, len(s.text))])
+		if s.advance(n); s.at > limit {
+			s.at = len(s.text)
+			return nil, &scanError{line, 1, faultf("is a closing quote missing?", "a row is longer than %s", size(maxRow))}
+		}
+		if !ok {
+			rest, _, _ := strings.Cut(s.text[s.at:], "\n")
+			s.advance(len(rest))
+			return nil, &scanError{c.line, c.column, misplacedQuote()}
+		}
+		row = append(row, c)
+		if s.at == len(s.text) {
+			return row, nil
+		}
+		if s.advance(1); s.at == s.start {
+			return row, nil
+		}
+	}
+}
+
+// cut reads the cell at the start of text into c and returns its length.
+func (s *scanner) cut(c *cell, text string) (n int, ok bool) {
+	n = s.untilSeparator(text)
+	c.text = strings.TrimFunc(text[:n], textfile.IsSpace)
+	if c.quoted = strings.HasPrefix(strings.TrimPrefix(c.text, "="), `"`); !c.quoted {
+		return n, true
+	}
+	open := strings.IndexByte(text, '"') + 1
+	for n = open; ; n++ {
+		i := strings.IndexByte(text[n:], '"')
+		if i < 0 {
+			return len(text), false
+		}
+		if n += i + 1; !strings.HasPrefix(text[n:], `"`) {
+			break
+		}
+	}
+	c.text = strings.ReplaceAll(text[open:n-1], `""`, `"`)
+	if strings.HasPrefix(c.text, `="`) && strings.HasSuffix(c.text, `"`) && strings.Count(c.text, `"`) == 2 {
+		c.text = c.text[2 : len(c.text)-1]
+	}
+	end := n + s.untilSeparator(text[n:])
+	return end, strings.TrimFunc(text[n:end], textfile.IsSpace) == ""
+}
+
+func (s *scanner) untilSeparator(text string) int {
+	for i := range len(text) {
+		if text[i] == s.separator || text[i] == '\n' {
+			return i
+		}
+	}
+	return len(text)
+}
+
+func (s *scanner) advance(n int) {
+	for end := s.at + n; s.at < end; s.at++ {
+		if s.text[s.at] == '\n' {
+			s.line, s.start = s.line+1, s.at+1
+		}
+	}
+}
