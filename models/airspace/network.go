@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -11,7 +14,7 @@ import (
 
 // Airport is a row of the table of airports.
 type Airport struct {
-	Code      string  `col:"iata" key:"yes" doc:"code of at most four characters"`
+	Code      string  `col:"iata" doc:"code; where flights name it, at most four characters and no duplicates"`
 	Latitude  float64 `col:"latitude" unit:"deg" min:"-90 deg" max:"90 deg" doc:"degrees north"`
 	Longitude float64 `col:"longitude" unit:"deg" min:"-180 deg" max:"180 deg" doc:"degrees east"`
 }
@@ -41,6 +44,8 @@ type places struct {
 	// movements are departures and arrivals a year.
 	movements []int64
 	pairs     []pair
+	// leftOut counts the airports without flights whose code is missing, too long or repeated.
+	leftOut int
 }
 
 // pair is a row of the flights table whose airports are known.
@@ -51,24 +56,57 @@ type pair struct {
 }
 
 func newPlaces(p *Params) (*places, error) {
-	index := make(map[string]int32, len(p.Airports))
-	for i, a := range p.Airports {
-		switch {
-		case a.Code == "" || len(a.Code) > len(code{}):
-			return nil, badRow("params.airports", i, "code %.20q must have 1 to %d characters", a.Code, len(code{}))
-		case !(math.Abs(a.Latitude) <= 90) || !(math.Abs(a.Longitude) <= 180):
-			return nil, badRow("params.airports", i, "airport %s at latitude %g, longitude %g: they must be within -90 to 90 and -180 to 180", a.Code, a.Latitude, a.Longitude)
-		}
-		if j, ok := index[a.Code]; ok {
-			return nil, &sim.DuplicateError{Path: "params.airports", First: int(j) + 1, Row: i + 1, What: a.Code, Help: "keep one"}
-		}
-		index[a.Code] = int32(i)
+	index, err := indexAirports(p)
+	if err != nil {
+		return nil, err
 	}
 	pairs, err := newPairs(p, index)
 	if err != nil {
 		return nil, err
 	}
-	return usedPlaces(p, pairs), nil
+	pl := usedPlaces(p, pairs)
+	pl.leftOut = len(p.Airports) - len(index)
+	return pl, nil
+}
+
+// indexAirports maps codes to rows. Public lists hold many airports without a usable code, which is an
+// error only if a flight names it.
+func indexAirports(p *Params) (map[string]int32, error) {
+	named := map[string]bool{}
+	for _, f := range p.Flights {
+		named[f.Origin], named[f.Destination] = true, true
+	}
+	index := make(map[string]int32, len(p.Airports))
+	for i, a := range p.Airports {
+		first, repeated := index[a.Code]
+		long := len(a.Code) > len(code{})
+		switch {
+		case a.Code == "", (long || repeated || a.Code == `\N`) && !named[a.Code]:
+			continue
+		case long:
+			return nil, badRow("params.airports", i, "code %.20q must have 1 to %d characters", a.Code, len(code{}))
+		case !(math.Abs(a.Latitude) <= 90) || !(math.Abs(a.Longitude) <= 180):
+			return nil, badRow("params.airports", i, "airport %s at latitude %g, longitude %g: they must be within -90 to 90 and -180 to 180", a.Code, a.Latitude, a.Longitude)
+		case repeated:
+			return nil, &sim.DuplicateError{Path: "params.airports", First: int(first) + 1, Row: i + 1, What: a.Code, Help: "keep one"}
+		}
+		index[a.Code] = int32(i)
+	}
+	return index, nil
+}
+
+// unknownHelp says what to do about a code that no airport has.
+func unknownHelp(p *Params, name string) string {
+	if name == "" {
+		return "the cell is empty; fill it in (merged cells are saved only once) or remove the row"
+	}
+	bare := func(s string) string { return strings.Trim(norm.NFKC.String(s), " \t.'") }
+	for _, a := range p.Airports {
+		if strings.EqualFold(bare(a.Code), bare(name)) {
+			return fmt.Sprintf("it has %.20q, which differs only in letter case, width, spaces or punctuation; spell both alike", a.Code)
+		}
+	}
+	return "add it there or remove the row"
 }
 
 func newPairs(p *Params, index map[string]int32) ([]pair, error) {
@@ -79,9 +117,9 @@ func newPairs(p *Params, index map[string]int32) ([]pair, error) {
 		d, okD := index[f.Destination]
 		switch {
 		case !okO:
-			return nil, badRow("params.flights", i, "origin %.20q is not in the table of airports: add it there or remove the row", f.Origin)
+			return nil, badRow("params.flights", i, "origin %.20q is not in the table of airports: %s", f.Origin, unknownHelp(p, f.Origin))
 		case !okD:
-			return nil, badRow("params.flights", i, "destination %.20q is not in the table of airports: add it there or remove the row", f.Destination)
+			return nil, badRow("params.flights", i, "destination %.20q is not in the table of airports: %s", f.Destination, unknownHelp(p, f.Destination))
 		case o == d:
 			return nil, badRow("params.flights", i, "origin and destination are both %s: such a flight has no great circle; remove the row", f.Origin)
 		case f.Count < 0:

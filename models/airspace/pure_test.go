@@ -240,13 +240,16 @@ func TestBadTables(t *testing.T) {
 	}{
 		{"unknown origin", func(p *Params) { p.Flights = append(pairs[:2:2], Pair{"XXX", "AAA", 1}) }, "params.flights", 3, "XXX"},
 		{"unknown destination", func(p *Params) { p.Flights = append(pairs[:2:2], Pair{"AAA", "YYY", 1}) }, "params.flights", 3, "YYY"},
+		{"lower case", func(p *Params) { p.Flights = []Pair{{"aaa", "BBB", 1}} }, "params.flights", 1, `it has "AAA"`},
 		{"to itself", func(p *Params) { p.Flights = append(pairs[:1:1], Pair{"AAA", "AAA", 1}) }, "params.flights", 2, "both AAA"},
 		{"pair twice", func(p *Params) { p.Flights = append(pairs[:2:2], pairs[1]) }, "params.flights", 3, "rows 2 and 3"},
 		{"negative count", func(p *Params) { p.Flights = append(pairs[:1:1], Pair{"BBB", "AAA", -1}) }, "params.flights", 2, "-1"},
 		{"no flights", func(p *Params) { p.Flights = []Pair{{"AAA", "BBB", 0}} }, "params.flights", 0, "no row"},
 		{"same place", func(p *Params) { p.Airports = append(airports[:1:1], Airport{"BBB", 40, -90}, airports[2]) }, "params.flights", 1, "same place"},
 		{"duplicate airport", func(p *Params) { p.Airports = append(airports[:3:3], Airport{"AAA", 1, 1}) }, "params.airports", 4, "rows 1 and 4"},
-		{"code", func(p *Params) { p.Airports = append(airports[:3:3], Airport{"TOOLONG", 1, 1}) }, "params.airports", 4, "characters"},
+		{"code", func(p *Params) {
+			p.Airports, p.Flights = append(airports[:3:3], Airport{"TOOLONG", 1, 1}), []Pair{{"AAA", "TOOLONG", 1}}
+		}, "params.airports", 4, "characters"},
 		{"latitude", func(p *Params) { p.Airports = append(airports[:3:3], Airport{"DDD", 91, 1}) }, "params.airports", 4, "91"},
 		{"NaN", func(p *Params) { p.Airports = append(airports[:3:3], Airport{"DDD", math.NaN(), 1}) }, "params.airports", 4, "NaN"},
 		{"radars", func(p *Params) { p.Radars = 4 }, "params.radars", 0, "use 0 to 3"},
@@ -260,6 +263,18 @@ func TestBadTables(t *testing.T) {
 				t.Errorf("got %v, want %s, row %d, %q", err, c.path, c.row, c.want)
 			}
 		})
+	}
+}
+
+func TestUnusedAirportsNeedNoCode(t *testing.T) {
+	airports, pairs := triangle(10)
+	clean := built(t, defaults(airports, pairs)).net
+	for _, code := range []string{"", "", `\N`, `\N`, "0.00E+00", "0", "0"} {
+		airports = slices.Insert(airports, 0, Airport{code, 1, 1})
+	}
+	got := built(t, defaults(airports, pairs)).net
+	if got.leftOut != 6 || !slices.Equal(got.pos, clean.pos) || !slices.Equal(got.pairs, clean.pairs) {
+		t.Errorf("got %+v, want %+v with 6 left out", got.places, clean.places)
 	}
 }
 

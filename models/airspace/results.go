@@ -38,7 +38,7 @@ func (m *airspace) results(f *sim.Final) (map[string]any, error) {
 	})
 	want := m.expect(f.End.Seconds())
 	airborne, flights := m.airborne.Of(f), m.departures.Of(f)
-	return map[string]any{
+	results := map[string]any{
 		"flights":                     int64(flights.Last),
 		"flights_expected":            want.flights,
 		"arrivals":                    int64(m.arrivals.Of(f).Last),
@@ -54,7 +54,11 @@ func (m *airspace) results(f *sim.Final) (map[string]any, error) {
 		"conflicts":                   m.conflictRows.Count(f),
 		"routes":                      len(m.net.routes),
 		"airports":                    len(m.net.codes),
-	}, nil
+	}
+	if m.net.leftOut > 0 {
+		results["airports_left_out"] = m.net.leftOut
+	}
+	return results, nil
 }
 
 // expected is what the tables let one expect of a run.

@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
+
+	"github.com/simnode/simnode/textfile"
 )
 
 // MaxSide is the largest width and height of a pattern, MaxLive the most live cells in one.
@@ -52,10 +55,13 @@ func digits(set uint16) string {
 	return b.String()
 }
 
-// ParseRule reads a rule as B3/S23 or, in the older order, as 23/3; letters may be small. Rules with
+// ParseRule reads a rule as B3/S23, B3S23 or, in the older order, 23/3; letters may be small. Rules with
 // B0 are refused: in them empty space changes, so no cell is ever quiet.
 func ParseRule(text string) (Rule, error) {
-	first, second, ok := strings.Cut(strings.TrimSpace(text), "/")
+	if _, grid, bounded := strings.Cut(text, ":"); bounded {
+		return Rule{}, fmt.Errorf("rule %.40q names a bounded grid: remove the part from the colon on, and %s", text, gridHelp(grid))
+	}
+	first, second, ok := strings.Cut(withSlash(text), "/")
 	if !ok || len(text) > 40 {
 		return Rule{}, fmt.Errorf("rule %.40q: write it as B3/S23", text)
 	}
@@ -76,6 +82,32 @@ func ParseRule(text string) (Rule, error) {
 		return Rule{}, fmt.Errorf("rule %q: B0 is not possible here: empty space would change everywhere", text)
 	}
 	return Rule{b, s}, nil
+}
+
+// withSlash respells the rules that collections write without a slash.
+func withSlash(text string) string {
+	text = strings.ToLower(strings.Join(strings.Fields(text), ""))
+	switch {
+	case text == "life" || text == "conway" || text == "conway'slife":
+		return "b3/s23"
+	case text == "highlife":
+		return "b36/s23"
+	case strings.HasPrefix(text, "b") && !strings.Contains(text, "/"):
+		return strings.Replace(text, "s", "/s", 1)
+	}
+	return text
+}
+
+// gridHelp translates one of Golly's bounded grids, such as T30,20, into parameters.
+func gridHelp(grid string) string {
+	var kind rune
+	var width, height int
+	_, err := fmt.Sscanf(strings.ToUpper(grid), "%c%d,%d\n", &kind, &width, &height)
+	wrap := map[rune]string{'T': "both (a torus)", 'P': "none"}[kind]
+	if err != nil || wrap == "" || width < 1 || height < 1 {
+		return "describe a plane or a torus with params.width, height and wrap"
+	}
+	return fmt.Sprintf("set params.width to %d, height to %d and wrap to %s", width, height, wrap)
 }
 
 func neighbourCounts(text string) (set uint16, err error) {
@@ -103,21 +135,48 @@ func (e *SyntaxError) Error() string {
 
 // ParseRLE reads a pattern in the run length encoded format (LifeWiki, "Run Length Encoded"): lines
 // that begin with # are comments; the header is "x = 3, y = 3, rule = B3/S23", the rule being
-// optional; then runs of b (dead), o (live) and $ (end of row), each with an optional count before
-// it, ended by !. What follows is ignored. name appears in errors.
+// optional or given by a line "#r 23/3"; then runs of b (dead), o (live) and $ (end of row), each
+// with an optional count before it, ended by !. What follows is ignored. name appears in errors.
 //
 // Memory and time are in proportion to the text and the live cells, which are bounded by the header
 // and MaxLive, whatever the counts say.
 func ParseRLE(name string, text []byte) (Pattern, error) {
+	text, err := textfile.Decode(text)
 	r := reader{name: name, text: text, line: 1}
+	if err != nil {
+		return Pattern{}, r.fail(0, "%v", err)
+	}
 	r.skipComments()
 	if err := r.header(); err != nil {
+		if format := otherFormat(text); format != "" {
+			err = r.failAt(place{1, 1}, "the pattern is in %s format: download it as RLE, or open it in Golly and save it as RLE", format)
+		}
 		return Pattern{}, err
 	}
 	if err := r.body(); err != nil {
 		return Pattern{}, err
 	}
+	if r.ruleLine != "" && !r.headerRule {
+		if r.p.Rule, err = ParseRule(r.ruleLine); err != nil {
+			return Pattern{}, r.failAt(r.ruleAt, "#r line: %v", err)
+		}
+	}
 	return r.p, nil
+}
+
+// otherFormat names the format of a pattern that is not RLE, or returns "".
+func otherFormat(text []byte) string {
+	switch {
+	case bytes.HasPrefix(text, []byte("#Life 1.0")):
+		return "Life 1.05 or 1.06"
+	case bytes.HasPrefix(text, []byte("[M2]")):
+		return "macrocell (.mc)"
+	case bytes.HasPrefix(text, []byte("#MCell")):
+		return "MCell (.mcl)"
+	case bytes.HasPrefix(text, []byte("!")), bytes.ContainsAny(text, "O*") && len(bytes.Trim(text, ".O*\n")) == 0:
+		return "plaintext (.cells)"
+	}
+	return ""
 }
 
 // reader walks through the text of an RLE file.
@@ -130,6 +189,10 @@ type reader struct {
 	p     Pattern
 	// col and row are where the next run begins.
 	col, row int
+	// ruleLine is the rule of a #r line at ruleAt; it counts unless the header has a rule too.
+	ruleLine   string
+	ruleAt     place
+	headerRule bool
 }
 
 // place is a line and a column, from 1.
@@ -166,10 +229,22 @@ func (r *reader) skipComments() {
 		if n := bytes.IndexByte(line, '\n'); n >= 0 {
 			line = line[:n]
 		}
-		if line = bytes.TrimSpace(line); len(line) > 0 && line[0] != '#' {
+		if line = bytes.TrimFunc(line, textfile.IsSpace); len(line) > 0 && line[0] != '#' {
 			return
 		}
+		r.noteRule(string(line))
 		r.skipLine()
+	}
+}
+
+// noteRule remembers a comment that gives the rule. #R is usually a position, and a rule in older files.
+func (r *reader) noteRule(line string) {
+	if len(line) < 3 || line[1] != 'r' && line[1] != 'R' {
+		return
+	}
+	rule := strings.TrimSpace(line[2:])
+	if _, err := ParseRule(rule); err == nil || line[1] == 'r' && rule != line[2:] {
+		r.ruleLine, r.ruleAt = rule, r.place(r.at)
 	}
 }
 
@@ -186,7 +261,7 @@ func (r *reader) header() error {
 	}
 	r.p.Rule = conway()
 	at := r.at
-	for i, field := range strings.Split(string(line), ",") {
+	for i, field := range strings.SplitN(strings.TrimRight(string(line), ", "), ",", 3) {
 		if err := r.headerField(i, at, field); err != nil {
 			return err
 		}
@@ -196,6 +271,7 @@ func (r *reader) header() error {
 		return r.fail(r.at, "the header needs x and y, as in \"x = 3, y = 3\"")
 	}
 	r.skipLine()
+	r.skipComments()
 	return nil
 }
 
@@ -211,7 +287,7 @@ func (r *reader) headerField(i, at int, field string) error {
 		if err != nil {
 			return r.fail(at, "%v", err)
 		}
-		r.p.Rule = rule
+		r.p.Rule, r.headerRule = rule, true
 		return nil
 	}
 	n, err := strconv.Atoi(value)
@@ -229,16 +305,15 @@ func (r *reader) headerField(i, at int, field string) error {
 func (r *reader) body() error {
 	count, counted, countAt := 0, false, place{}
 	for r.at < len(r.text) {
-		at, c := r.at, r.text[r.at]
+		at := r.at
+		c, size := utf8.DecodeRune(r.text[at:])
 		switch {
 		case c == '\n':
 			r.skipLine()
-			if r.at < len(r.text) && r.text[r.at] == '#' {
-				r.skipLine()
-			}
+			r.skipComments()
 			continue
-		case c == ' ' || c == '\t' || c == '\r':
-			r.at++
+		case textfile.IsSpace(c):
+			r.at += size
 			continue
 		case c >= '0' && c <= '9':
 			if !counted {
@@ -270,7 +345,7 @@ func (r *reader) body() error {
 }
 
 // run takes count times tag c.
-func (r *reader) run(c byte, count int, at place) error {
+func (r *reader) run(c rune, count int, at place) error {
 	switch c {
 	case '$':
 		if count > r.p.Height-r.row {
@@ -278,9 +353,11 @@ func (r *reader) run(c byte, count int, at place) error {
 		}
 		r.row, r.col = r.row+count, 0
 		return nil
-	case 'b', 'o':
+	case 'b', 'o', '.':
+	case 'A': // Golly's notation for many states, of which . and A are the first two.
+		c = 'o'
 	default:
-		return r.fail(r.at, "%q is not part of a pattern: expected b (dead), o (live), $ (end of row), a count or ! (end)", rune(c))
+		return r.fail(r.at, "%q is not part of a pattern: expected b (dead), o (live), $ (end of row), a count or ! (end)", c)
 	}
 	switch {
 	case r.row >= r.p.Height:

@@ -94,11 +94,22 @@ func TestRLEForms(t *testing.T) {
 		"#N Glider\n#C a comment\n\nx=3,y=3\nbo$2bo$3o!",
 		"x = 3, y = 3, rule = b3/s23\nb o b $\n2\nb o $ 3o ! and more text $$$$$$$$",
 		"x = 3, y = 3, rule = 23/3\r\nbo$\r\n# in between\r\n2bo$3o!\r\n",
+		"\ufeff#N Glider\rx = 3, y = 3, rule = B3S23\r#C below\rbo$\r#C one\r #C two\r2bo$\u00a03o!\r\x1a",
+		"#CXRLE Pos=-1,-1\n#R -1 -1\nx = 3, y = 3, rule = Life\n.A$2.A$3A!",
+		"#r 23/36\nx = 3, y = 3, rule = B3/S23\nbo$2bo$3o!",
 		"X = 3, Y = 3, RULE = B3/S23\nbo$bbo$ooo$!",
 	} {
 		p, err := ParseRLE("g.rle", []byte(text))
 		if err != nil || !equal(p, glider) {
 			t.Errorf("%q: %+v, %v", text, p, err)
+		}
+	}
+}
+
+func TestRuleLine(t *testing.T) {
+	for _, text := range []string{"#r 23/36\nx = 1, y = 1\no!", "x = 1, y = 1\n#r B36/S23\no!", "#R 23/36\nx = 1, y = 1\no!"} {
+		if p, err := ParseRLE("p", []byte(text)); err != nil || p.Rule.String() != "B36/S23" {
+			t.Errorf("%q: %v, %v", text, p.Rule, err)
 		}
 	}
 }
@@ -115,7 +126,12 @@ func TestRLEErrors(t *testing.T) {
 		{"x = 3, y = 3, rule = B3/S29\n!", "p:1:14: rule \"B3/S29\": '9'"},
 		{"x = 3, y = 3, rule = B03/S2\n!", "B0 is not possible"},
 		{"x = 3, y = 3, rule = LifeHistory\n!", "write it as B3/S23"},
-		{"x = 3, y = 3, rule = B3/S23:T10,10\n!", "':' is not a number of neighbours"},
+		{"x = 3, y = 3, rule = B3/S23:T10,10\n!", "set params.width to 10, height to 10 and wrap to both"},
+		{"x = 3, y = 3, rule = B3/S23:T10,10+1\n!", "describe a plane or a torus"},
+		{"#C\n#r 23/39\nx = 3, y = 3\n!", "p:2:1: #r line: rule"},
+		{"!Name: Glider\n.O\n..O\nOOO\n", "plaintext (.cells)"},
+		{"#Life 1.06\n0 -1\n", "Life 1.05 or 1.06"},
+		{"\x1f\x8b\x08", "gzip"},
 		{"x = 3, y = 3\nbo$\n2bx$3o!", "p:3:3: 'x' is not part of a pattern"},
 		{"x = 3, y = 3\nbo$2bo$3o", "p:2:10: the pattern is not ended"},
 		{"x = 3, y = 3\nbo$\n2b2o!", "p:3:3: row 2 has more cells than x = 3"},
@@ -149,7 +165,7 @@ func TestRule(t *testing.T) {
 			t.Fatalf("%v in the older order: %v, %v", r, older, err)
 		}
 	})
-	for _, bad := range []string{"", "B3", "B3S23", "B3/23", "B9/S", "B3/S2x", "3b/2", strings.Repeat("1", 50) + "/3"} {
+	for _, bad := range []string{"", "B3", "B3S23S", "B3/23", "B9/S", "B3/S2x", "3b/2", strings.Repeat("1", 50) + "/3"} {
 		if r, err := ParseRule(bad); err == nil {
 			t.Errorf("%q gave %v", bad, r)
 		}
