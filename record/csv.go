@@ -65,9 +65,25 @@ func (v cell) appendCSV(dst []byte, t cellType) []byte {
 	return appendText(dst, v.text)
 }
 
+// isFormula reports whether a spreadsheet would evaluate s. A signed number and a lone sign are harmless.
+func isFormula(s []byte) bool {
+	s = bytes.TrimLeft(s, " \t\r\n")
+	if len(s) < 2 {
+		return false
+	}
+	if s[0] == '+' || s[0] == '-' {
+		_, err := strconv.ParseFloat(string(s), 64)
+		return err != nil || len(bytes.Trim(s, "+-.0123456789eE")) > 0
+	}
+	return s[0] == '=' || s[0] == '@'
+}
+
 // appendText quotes text that a reader would otherwise take apart; empty text is quoted so that it
-// is not taken for a missing value.
+// is not taken for a missing value. An apostrophe keeps a spreadsheet from evaluating text as a formula.
 func appendText(dst, s []byte) []byte {
+	if isFormula(s) {
+		s = append([]byte{'\''}, s...)
+	}
 	if len(s) > 0 && !bytes.ContainsAny(s, ",\"\r\n") && s[0] != ' ' && s[len(s)-1] != ' ' {
 		return append(dst, s...)
 	}

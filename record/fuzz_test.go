@@ -13,7 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// FuzzText: any text comes back from a CSV file as it was (a reader takes CR LF for LF).
+// FuzzText: any text comes back from a CSV file as it was (a reader takes CR LF for LF), a formula
+// with an apostrophe before it.
 func FuzzText(f *testing.F) {
 	for _, s := range []string{"", "a,b", `"`, "a\r\nb", "\r", " a ", "\xff", "=1+2", "é"} {
 		f.Add([]byte(s))
@@ -35,6 +36,9 @@ func FuzzText(f *testing.F) {
 			t.Fatal(err)
 		}
 		want := strings.ReplaceAll(string(data), "\r\n", "\n")
+		if isFormula(data) {
+			want = "'" + want
+		}
 		if len(records) != 2 || records[1][0] != want || records[1][1] != "end" {
 			t.Fatalf("read %q, want %q", records, want)
 		}
