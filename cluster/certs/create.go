@@ -4,7 +4,6 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
-	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
@@ -100,7 +99,7 @@ func authority(dir string) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	if errors.Is(errCert, fs.ErrNotExist) && errors.Is(errKey, fs.ErrNotExist) {
 		return createCA(certPath, keyPath)
 	}
-	pair, err := tls.LoadX509KeyPair(certPath, keyPath)
+	pair, err := LoadPair(certPath, keyPath)
 	if err != nil {
 		return nil, nil, fmt.Errorf("the authority in %s cannot be used (%s and %s are both needed to sign): %w", dir, CAFile, CAKeyFile, err)
 	}

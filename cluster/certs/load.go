@@ -5,9 +5,10 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
-	"os"
 	"sync"
 	"time"
+
+	"github.com/simnode/simnode/textfile"
 )
 
 // checkEvery is how often files are looked at, when connections are made.
@@ -103,7 +104,7 @@ func same(a, b [3][]byte) bool {
 func (f *Files) read() (*material, [3][]byte, error) {
 	var raw [3][]byte
 	for i, path := range []string{f.ca, f.cert, f.key} {
-		b, err := os.ReadFile(path)
+		b, err := textfile.ReadFile(path)
 		if err != nil {
 			return nil, raw, err
 		}
