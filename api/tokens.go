@@ -10,6 +10,8 @@ import (
 	"io"
 	"os"
 	"strings"
+
+	"github.com/simnode/simnode/textfile"
 )
 
 // Role is what a request needs and what who asks has; each includes those before it.
@@ -88,12 +90,16 @@ func ParseTokens(data []byte) (*Tokens, error) {
 	if len(data) > maxTokenFile {
 		return nil, fmt.Errorf("more than %d bytes; is this a file of tokens?", maxTokenFile)
 	}
+	data, err := textfile.Decode(data)
+	if err != nil {
+		return nil, err
+	}
 	t := &Tokens{}
 	var wrong []string
 	lines := bufio.NewScanner(bytes.NewReader(data))
 	lines.Buffer(nil, maxTokenFile+1)
 	for n := 1; lines.Scan(); n++ {
-		words := strings.Fields(lines.Text())
+		words := strings.FieldsFunc(lines.Text(), textfile.IsSpace)
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
 			continue
 		}
@@ -121,7 +127,7 @@ func (t *Tokens) add(words []string, line int) error {
 	if len(words) != 2 {
 		return fmt.Errorf("%d words; expected a role and a token, such as \"operate TOKEN\"", len(words))
 	}
-	role := map[string]Role{"read": Read, "operate": Operate}[words[0]]
+	role := map[string]Role{"read": Read, "operate": Operate}[strings.ToLower(words[0])]
 	if role == 0 {
 		return fmt.Errorf("the first word is no role; expected read or operate, then the token")
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/textfile"
 )
 
 // Config is what a node is made of. Settings.Config makes one that is valid.
@@ -274,7 +275,10 @@ func (r *reading) duration(name string, def time.Duration) time.Duration {
 	if !ok {
 		return def
 	}
-	d, err := sim.ParseDuration(g.text)
+	if g.text == "0" {
+		return 0
+	}
+	d, err := sim.ParseDuration(textfile.PlainSpaces(g.text))
 	if err != nil || d < 0 {
 		r.fail(g.fault("%q is no time: use one such as 30s", g.text))
 		return def
@@ -310,7 +314,7 @@ func (r *reading) gossipKey() []byte {
 	case ok && r.s.gossipKey.text != "":
 		r.fail(file.fault("%s is set as well: give the key once", EnvGossipKey))
 	case ok:
-		data, err := os.ReadFile(file.text)
+		data, err := textfile.ReadFile(file.text)
 		if err != nil {
 			r.fail(file.fault("%v", err))
 			return nil

@@ -1,11 +1,13 @@
 package server
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/textfile"
 )
 
 // Setting is one thing that can be set about a node, by a flag, an environment variable or a line of a
@@ -28,6 +30,11 @@ func (s Setting) Env() string {
 
 // Key is the name in a file.
 func (s Setting) Key() string { return strings.ReplaceAll(s.Name, "-", "_") }
+
+// IsPath reports whether a setting or flag takes a path, going by the placeholder of its value in help.
+func IsPath(placeholder string) bool {
+	return slices.Contains([]string{"FILE", "DIR", "PATH", "WHERE"}, placeholder)
+}
 
 // SettingsOfNode lists all settings of a node in the order of help.
 func SettingsOfNode() []Setting {
@@ -86,6 +93,10 @@ func Gather(flags map[string]string, env func(string) (string, bool), file strin
 		}
 		if v, ok := flags[setting.Name]; ok {
 			s.values[setting.Name] = given{v, "--" + setting.Name}
+		}
+		if v, ok := s.values[setting.Name]; ok && IsPath(setting.Value) {
+			path, homeless := textfile.ExpandHome(v.text)
+			s.values[setting.Name], err = given{path, v.from}, errors.Join(err, homeless)
 		}
 	}
 	if v, ok := env(EnvGossipKey); ok && v != "" {

@@ -4,11 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
+
+	"github.com/simnode/simnode/textfile"
 )
 
 // Bounds of a file of settings. The parser recurses, so the tokens are counted before it sees them.
@@ -21,6 +24,9 @@ const (
 func parseFile(file string, data []byte) (values map[string]given, err error) {
 	if len(data) > maxFile {
 		return nil, fmt.Errorf("%s: %d bytes: a file of settings has at most %d", file, len(data), maxFile)
+	}
+	if data, err = textfile.DecodeYAML(data); err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	defer func() {
 		if v := recover(); v != nil {
@@ -81,6 +87,9 @@ func parseEntry(file string, e *ast.MappingValueNode, values map[string]given) e
 	text, err := parseValue(e.Value)
 	if err != nil {
 		return fmt.Errorf("%s: %s: %w", at, key.Value, err)
+	}
+	if strings.ContainsRune(text, utf8.RuneError) {
+		return fmt.Errorf("%s: %s: the value is not valid UTF-8; save the file as UTF-8", at, key.Value)
 	}
 	values[key.Value] = given{text, at}
 	return nil
