@@ -194,6 +194,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 no node of the 
 	root.SetVersionTemplate("{{.Version}}\n")
 	root.SetOut(e.stdout)
 	root.SetErr(e.stderr)
+	root.PersistentPreRunE = expandPaths
 	root.SetFlagErrorFunc(e.flagError)
 	root.AddCommand(e.runCommand(), e.nodeCommand(), e.validateCommand(), e.examplesCommand(), e.modelsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
 	root.AddCommand(e.clusterCommands()...)

@@ -6,7 +6,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"os"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -17,6 +16,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/textfile"
 )
 
 // clientFlags say where a cluster is and who asks; each has its environment variable.
@@ -103,7 +103,7 @@ func fallback(cmd *cobra.Command, name, variable, value string) (string, error) 
 		}
 		return value, nil
 	}
-	return os.Getenv(variable), nil
+	return fromEnvironment(cmd.Flags().Lookup(name), variable)
 }
 
 // connect makes the client.
@@ -148,7 +148,7 @@ func (f *clientFlags) tls() (*tls.Config, error) {
 		return nil, fmt.Errorf("--cert and --key belong together: give both or neither")
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: x509.NewCertPool()}
-	data, err := os.ReadFile(f.ca)
+	data, err := textfile.ReadFile(f.ca)
 	if err != nil {
 		return nil, fmt.Errorf("--ca: %w", err)
 	}
@@ -156,7 +156,7 @@ func (f *clientFlags) tls() (*tls.Config, error) {
 		return nil, fmt.Errorf("--ca: %s holds no certificate; expected PEM, as certs writes it", f.ca)
 	}
 	if f.cert != "" {
-		own, err := tls.LoadX509KeyPair(f.cert, f.key)
+		own, err := certs.LoadPair(f.cert, f.key)
 		if err != nil {
 			return nil, fmt.Errorf("--cert and --key: %w", err)
 		}

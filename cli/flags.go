@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
+	"os"
 	"strconv"
 	"strings"
 
@@ -9,6 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/textfile"
 )
 
 // count is a flag whose value is a whole number from 1 to most; 0 means that it was not given.
@@ -61,6 +65,35 @@ func (w *word) Set(text string) error {
 // complete completes the words.
 func (w *word) complete(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	return w.allowed, cobra.ShellCompDirectiveNoFileComp
+}
+
+// takesPath reports whether a flag's value is one path.
+func takesPath(f *pflag.Flag) bool {
+	placeholder, _ := pflag.UnquoteUsage(f)
+	return f.Value.Type() == "string" && server.IsPath(placeholder)
+}
+
+// expandPaths expands a leading ~ in the arguments and path flags of any command.
+func expandPaths(cmd *cobra.Command, args []string) error {
+	errs := make([]error, len(args))
+	for i := range args {
+		args[i], errs[i] = textfile.ExpandHome(args[i])
+	}
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if takesPath(f) {
+			path, err := textfile.ExpandHome(f.Value.String())
+			errs = append(errs, err, f.Value.Set(path))
+		}
+	})
+	return errors.Join(errs...)
+}
+
+// fromEnvironment returns the variable that stands in for a flag, with ~ expanded as in the flag.
+func fromEnvironment(f *pflag.Flag, variable string) (string, error) {
+	if takesPath(f) {
+		return textfile.ExpandHome(os.Getenv(variable))
+	}
+	return os.Getenv(variable), nil
 }
 
 // flagError names the nearest flag that exists, and how to get help.

@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/textfile"
 )
 
 // nodeFlags are the flags of the node command that are no settings.
@@ -198,12 +199,12 @@ func (e *env) nodeConfig(flags *pflag.FlagSet, f *nodeFlags) (server.Config, err
 	}
 	file := f.config
 	if file == "" {
-		file = os.Getenv("SIMNODE_CONFIG")
+		file, _ = fromEnvironment(flags.Lookup("config"), "SIMNODE_CONFIG") // Without a home folder it is reported as missing.
 	}
 	var data []byte
 	if file != "" {
 		var err error
-		if data, err = os.ReadFile(file); err != nil {
+		if data, err = textfile.ReadFile(file); err != nil {
 			if errors.Is(err, fs.ErrNotExist) {
 				err = fmt.Errorf("%s does not exist", file)
 			}
