@@ -52,6 +52,8 @@ type contents struct {
 	Scenario string `json:"scenario"`
 	// Files in order of name; number i is files/i.
 	Files []packedFile `json:"files"`
+	// Tolerant says that tables were read as spreadsheets save them; see loader.verbatim.
+	Tolerant bool `json:"tolerant,omitempty"`
 }
 
 type packedFile struct {
@@ -91,7 +93,7 @@ func pack(path string, scenario []byte, files *keeper) ([]byte, error) {
 	if len(names) > maxNames {
 		return nil, fmt.Errorf("the scenario names %d files, and a bundle holds at most %d", len(names), maxNames)
 	}
-	c := contents{Format: bundleFormat, Scenario: strings.ToValidUTF8(path, "?"), Files: []packedFile{}}
+	c := contents{Format: bundleFormat, Scenario: strings.ToValidUTF8(path, "?"), Files: []packedFile{}, Tolerant: true}
 	for _, name := range names {
 		c.Files = append(c.Files, packedFile{name, strings.ToValidUTF8(files.shown(name), "?")})
 	}
@@ -165,6 +167,7 @@ type unpacked struct {
 	scenario []byte
 	files    map[string][]byte
 	show     map[string]string
+	tolerant bool
 }
 
 func (u *unpacked) shown(name string) string {
@@ -218,7 +221,7 @@ func (a *archive) read(keep bool) (*unpacked, error) {
 	if err != nil {
 		return nil, err
 	}
-	u := &unpacked{path: c.Scenario, files: map[string][]byte{}, show: map[string]string{}}
+	u := &unpacked{path: c.Scenario, tolerant: c.Tolerant, files: map[string][]byte{}, show: map[string]string{}}
 	if u.scenario, err = a.entry(scenarioEntry, maxScenario); err != nil {
 		return nil, err
 	}

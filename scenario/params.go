@@ -116,17 +116,10 @@ func (l *loader) bind(f *field, path string, n *node, to reflect.Value) {
 	}
 }
 
-// accepted reports whether the scenario comes from a bundle, and so passed the checks of the version that
-// packed it. What is merely doubtful is then read as written: nobody can edit a stored run to settle it.
-func (l *loader) accepted() bool {
-	_, packed := l.files.(*unpacked)
-	return packed
-}
-
 // parse reads a single value of the scenario. Of whole numbers, 10,000 is clear and 10.000 is not.
 func (l *loader) parse(f *field, text string) (reflect.Value, *fault) {
 	if n := newNumeral(text); f.counts(n) && n.proves() == eitherMark {
-		if n.asDecimal() == decimalPoint && !l.accepted() {
+		if n.asDecimal() == decimalPoint && !l.verbatim() {
 			return reflect.Value{}, n.ambiguity()
 		}
 		text, _ = n.with(decimalPoint)
@@ -148,7 +141,7 @@ func (l *loader) bindList(f *field, path string, n *node, to reflect.Value) {
 	}
 	list := reflect.MakeSlice(f.typ, len(n.items), len(n.items))
 	for i, item := range n.items {
-		if i > 0 && f.elem.numeric() && item.afterBareComma && digits(item.text) == 3 && item.text[0] == '0' && !l.accepted() {
+		if i > 0 && f.elem.numeric() && item.afterBareComma && digits(item.text) == 3 && item.text[0] == '0' && !l.verbatim() {
 			l.add(item.at, path, faultf("write numbers without thousands commas, and a space between elements",
 				"%s is ambiguous: a comma separates the elements of a list", quote(n.items[i-1].text+","+item.text)))
 		}

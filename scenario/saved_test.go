@@ -189,14 +189,24 @@ func TestScenarioAsTyped(t *testing.T) {
 	}
 }
 
-// Earlier versions accepted these, and the runs that they stored must go on.
-func TestBundlesAreNotDoubted(t *testing.T) {
-	table := "iata,latitude,longitude,size,node\nA,1,2,10.000,x\nTotal,3,4,5,y\n"
-	data, err := pack("s.yaml", []byte(strings.Replace(withTable, "1", "1.000", 1)), &keeper{kept: map[string][]byte{"a.csv": []byte(table)}})
-	if err != nil {
-		t.Fatal(err)
+// A run that was stored with a verbatim reading of its tables keeps its values, and so its hash.
+func TestVerbatimBundlesKeepTheirHash(t *testing.T) {
+	hash := func(tolerant bool, scenario, table string) [32]byte {
+		t.Helper()
+		b := &unpacked{tolerant: tolerant, files: map[string][]byte{"a.csv": []byte(table)}}
+		s, err := loadFrom(b, "s.yaml", []byte(scenario), Options{Models: testModels()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s.Hash
 	}
-	if _, err := LoadBundle(data, Options{Models: testModels()}); err != nil {
-		t.Error(err)
+	const header = "iata,latitude,longitude"
+	for stored, means := range map[string]string{
+		header + ",size,node\nA,1,2,10.000,x\n":  header + ",size\nA,1,2,10\n",
+		"\ufeff" + header + ",Size\n A, 1,2,7\n": header + "\n\" A\",1,2\n",
+	} {
+		if hash(false, strings.Replace(withTable, "1", "1.000", 1), stored) != hash(true, withTable, means) {
+			t.Errorf("%q is not read as %q", stored, means)
+		}
 	}
 }

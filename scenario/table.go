@@ -43,21 +43,23 @@ func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 	defer file.Close()
 	name := l.files.shown(n.text)
 	r := newTableReader(f, path, name, file, &l.report)
-	r.accepted, r.spellings = l.accepted(), l.spellings
-	to.Set(r.read())
+	r.spellings = l.spellings
+	if l.verbatim() {
+		to.Set(r.readVerbatim())
+	} else {
+		to.Set(r.read())
+	}
 	l.tables[f.name] = &tableFile{name, r.lines}
 }
 
 // tableReader reads one table, however a spreadsheet or a person wrote it: it gives the rows of the clean
 // table or, where there is more than one reading, a problem that names the cause.
 type tableReader struct {
-	field  *field
-	path   string
-	file   string
-	input  io.Reader
-	report *report
-	// accepted turns doubts off; see loader.accepted.
-	accepted  bool
+	field     *field
+	path      string
+	file      string
+	input     io.Reader
+	report    *report
 	spellings spellings
 	// found counts problems; last is the place of the last one listed.
 	found int
@@ -162,14 +164,6 @@ func (t *tableReader) problem(line, column int, name string, f *fault) {
 	}
 	t.last = place{t.file, line, column}
 	t.report.add(t.last, path, f)
-}
-
-// doubt reports something that can be read as written but may not be meant so, and says whether it did.
-func (t *tableReader) doubt(at cell, name string, f *fault) bool {
-	if !t.accepted {
-		t.problem(at.line, at.column, name, f)
-	}
-	return !t.accepted
 }
 
 // readRow reads the cells of one row into to.

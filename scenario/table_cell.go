@@ -141,7 +141,7 @@ func (t *tableReader) decimalMark(c *column, n numeral) marks {
 	case table == thousands:
 		return thousands
 	case c.counts(n) && !c.converts():
-		if commas && table&decimalComma == 0 && (decimal == decimalComma || t.accepted) {
+		if commas && table&decimalComma == 0 && decimal == decimalComma {
 			return decimalPoint
 		}
 		return eitherMark

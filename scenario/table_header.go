@@ -185,7 +185,7 @@ func (t *tableReader) checkAbsent(c *column) {
 			break
 		}
 		if t.couldHold(&column{field: c.field, at: i}) {
-			t.doubt(h, c.name, faultf(fmt.Sprintf("rename it or, if it is something else, add an empty column %q", c.name),
+			t.problem(h.line, h.column, c.name, faultf(fmt.Sprintf("rename it or, if it is something else, add an empty column %q", c.name),
 				"the heading %s may mean the optional column %q", quote(h.text), c.name))
 			return
 		}

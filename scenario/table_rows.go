@@ -79,12 +79,15 @@ func (t *tableReader) isSummary(row []cell) bool {
 		}
 		return true
 	case adds && (t.count > 1 || bare && t.scanner.atEnd()):
-		return t.doubt(l, "", faultf("remove it or, if it is data, move it elsewhere", "this looks like a totals row: it holds the sum of the rows above it"))
+		t.problem(l.line, l.column, "", faultf("remove it or, if it is data, move it elsewhere", "this looks like a totals row: it holds the sum of the rows above it"))
+		return true
 	case bare && (t.count == 0 || t.scanner.atEnd()):
-		return t.doubt(l, "", faultf("remove it or, if it is data, move it between other rows",
+		t.problem(l.line, l.column, "", faultf("remove it or, if it is data, move it between other rows",
 			"%s looks like a totals row, but does not hold the sums of the rows above it", quote(l.text)))
+		return true
 	case filled(row) == 1 && filled(t.header) > 1 && len(name) > 1 && l.line > t.nextLine && t.count > 0 && t.scanner.atEnd():
-		return t.doubt(l, "", faultf("remove it or, if it is data, the empty row above it", "%s looks like a note below the table", quote(l.text)))
+		t.problem(l.line, l.column, "", faultf("remove it or, if it is data, the empty row above it", "%s looks like a note below the table", quote(l.text)))
+		return true
 	}
 	return false
 }
