@@ -65,7 +65,7 @@ func Encode(v any) ([]byte, error) {
 	enc.SetEscapeHTML(false)
 	enc.SetIndent("", "  ")
 	err := enc.Encode(v)
-	return b.Bytes(), err
+	return escapeJSON(b.Bytes()), err
 }
 
 // JSON returns the summary as one JSON object that ends in a new line.
@@ -132,7 +132,7 @@ func (s *Summary) Print(w io.Writer, format string) error {
 func (s *Summary) Text() ([]byte, error) {
 	var b bytes.Buffer
 	for _, f := range s.facts() {
-		fmt.Fprintf(&b, "%-10s %s\n", f.Name, f.Value)
+		fmt.Fprintf(&b, "%-10s %s\n", f.Name, oneLine(f.Value))
 	}
 	var results any
 	dec := json.NewDecoder(bytes.NewReader(s.Results))
@@ -147,7 +147,7 @@ func (s *Summary) Text() ([]byte, error) {
 	if len(s.Outputs) > 0 {
 		fmt.Fprintln(&b, "outputs")
 		for _, o := range s.Outputs {
-			fmt.Fprintf(&b, "  %s\n", o)
+			fmt.Fprintf(&b, "  %s\n", oneLine(o))
 		}
 	}
 	return b.Bytes(), nil

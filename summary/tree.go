@@ -18,7 +18,7 @@ func printTree(b *bytes.Buffer, indent string, m map[string]any) {
 	width := 0
 	for _, k := range keys[:min(len(keys), shownEntries)] {
 		if _, section := m[k].(map[string]any); !section {
-			width = max(width, len(k))
+			width = max(width, len(oneLine(k)))
 		}
 	}
 	for i, k := range keys {
@@ -27,11 +27,11 @@ func printTree(b *bytes.Buffer, indent string, m map[string]any) {
 			return
 		}
 		if sub, ok := m[k].(map[string]any); ok && len(sub) > 0 {
-			fmt.Fprintf(b, "%s%s\n", indent, k)
+			fmt.Fprintf(b, "%s%s\n", indent, oneLine(k))
 			printTree(b, indent+"  ", sub)
 			continue
 		}
-		fmt.Fprintf(b, "%s%-*s  %s\n", indent, width, k, inline(m[k]))
+		fmt.Fprintf(b, "%s%-*s  %s\n", indent, width, oneLine(k), oneLine(inline(m[k])))
 	}
 }
 
