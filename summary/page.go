@@ -19,6 +19,7 @@ func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
 	doc := report.Report{
 		Title: title, Model: s.Model, Scenario: s.Scenario, Facts: s.facts(),
 		Results: json.RawMessage(s.Results), End: program.End, Pictures: pictures,
+		Warnings: s.Warnings, Files: r.Recorder.Outputs(),
 	}
 	for i, info := range program.Series {
 		doc.Series = append(doc.Series, report.Series{Name: info.Name, Unit: info.Unit, Doc: info.Doc, Kind: info.Kind, Stats: r.Recorder.Stats(i)})

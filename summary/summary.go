@@ -35,6 +35,8 @@ type Summary struct {
 	PeakRSS int64           `json:"peak_rss_bytes"`
 	Outputs []string        `json:"outputs"`
 	Results json.RawMessage `json:"results"`
+	// Warnings name the results that were NaN or infinite and are null in Results.
+	Warnings []string `json:"warnings,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -144,11 +146,20 @@ func (s *Summary) Text() ([]byte, error) {
 		fmt.Fprintln(&b, "results")
 		printTree(&b, "  ", m)
 	}
-	if len(s.Outputs) > 0 {
-		fmt.Fprintln(&b, "outputs")
-		for _, o := range s.Outputs {
-			fmt.Fprintf(&b, "  %s\n", oneLine(o))
-		}
+	warnings := s.Warnings
+	if len(warnings) > shownEntries {
+		warnings = append(warnings[:shownEntries:shownEntries], "... more in the JSON summary")
 	}
+	printList(&b, "warnings", warnings)
+	printList(&b, "outputs", s.Outputs)
 	return b.Bytes(), nil
+}
+
+func printList(b *bytes.Buffer, title string, lines []string) {
+	if len(lines) > 0 {
+		fmt.Fprintln(b, title)
+	}
+	for _, line := range lines {
+		fmt.Fprintf(b, "  %s\n", oneLine(line))
+	}
 }

@@ -1,7 +1,6 @@
 package summary
 
 import (
-	"encoding/json"
 	"fmt"
 	"math"
 	"os"
@@ -60,7 +59,7 @@ func (r Run) Write() (*Summary, error) {
 
 func (r Run) summary(results map[string]any, pictures []sim.Picture) (*Summary, error) {
 	out, program := r.Outcome, r.Scenario.Program
-	encoded, err := encodeResults(results)
+	encoded, warnings, err := encodeResults(results)
 	if err != nil {
 		return nil, fmt.Errorf("model %s: its results cannot be written as JSON: %w", program.Model.Name, err)
 	}
@@ -68,7 +67,7 @@ func (r Run) summary(results map[string]any, pictures []sim.Picture) (*Summary, 
 		Scenario: r.Name, Model: program.Model.Name, Seed: program.Seed, Regions: r.Regions, Workers: r.Workers,
 		EndTime: out.End.Seconds(), Interrupted: out.Interrupted, Events: out.Events, Entities: out.Entities,
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: peakRSS(),
-		Outputs: []string{}, Results: encoded, End: out.End, Planned: program.End,
+		Outputs: []string{}, Results: encoded, Warnings: warnings, End: out.End, Planned: program.End,
 	}
 	if r.Wall > 0 {
 		s.EventsPerSec = math.Round(float64(out.Events) / r.Wall.Seconds())
@@ -92,14 +91,6 @@ func (r Run) fileNames(pictures []sim.Picture) []string {
 		names = append(names, Page)
 	}
 	return append(names, File)
-}
-
-// encodeResults writes a model's results; a model without any has an empty object.
-func encodeResults(results map[string]any) (json.RawMessage, error) {
-	if results == nil {
-		return json.RawMessage("{}"), nil
-	}
-	return Encode(results)
 }
 
 // writeFiles writes the pictures, the page and last the summary.

@@ -2,6 +2,7 @@ package report
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed" // the page
 	"fmt"
 	"html/template"
@@ -20,6 +21,10 @@ type Report struct {
 	Facts []Fact
 	// Results are the model's own; anything that encoding/json can write.
 	Results any
+	// Warnings are shown below the results.
+	Warnings []string
+	// Files are the names of the recorded tables, to which the page refers for what it leaves out.
+	Files []string
 	// Series are the observed series, in this order.
 	Series []Series
 	// End is the end that the bins of series, Rate and Load divide into equal intervals.
@@ -54,7 +59,7 @@ var page string
 // Write writes the page. Results that JSON cannot hold (NaN, an infinity) are replaced by a note; an
 // error comes from w alone.
 func Write(w io.Writer, r Report) error {
-	t, err := template.New("page").Funcs(template.FuncMap{"breaks": breaks}).Parse(page)
+	t, err := template.New("page").Funcs(template.FuncMap{"breaks": breaks, "clip": clip}).Parse(page)
 	if err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
@@ -70,7 +75,7 @@ func Write(w io.Writer, r Report) error {
 
 // breaks allows lines to break between the parts of a path.
 func breaks(text string) template.HTML {
-	return template.HTML(strings.ReplaceAll(template.HTMLEscapeString(text), "/", "/<wbr>")) // text was escaped
+	return template.HTML(strings.ReplaceAll(template.HTMLEscapeString(clip(text)), "/", "/<wbr>")) // text was escaped
 }
 
 // view is the page's content, ready for the template.
@@ -83,6 +88,8 @@ type view struct {
 	Loads    []figure
 	Regions  []regionRow
 	Stats    []seriesRow
+	// Omitted says what each part leaves out.
+	Omitted struct{ Pictures, Warnings, Plots, Series, Regions string }
 }
 
 // figure is a drawing with its text; Note stands in its place if it cannot be shown.
@@ -110,28 +117,64 @@ func newView(r Report) *view {
 	if v.Tree, err = newTree(r.Results); err != nil {
 		v.NoTree = fmt.Sprintf("The results cannot be shown: %v.", err)
 	}
-	for _, p := range r.Pictures {
-		v.Drawings = append(v.Drawings, drawing(p))
-	}
+	v.limitWarnings()
+	v.addDrawings()
 	v.addPlots()
 	v.addLoads()
-	for _, s := range r.Series {
-		v.Stats = append(v.Stats, describe(s))
-	}
+	v.addStats()
 	return v
 }
 
-func drawing(p sim.Picture) figure {
-	f := figure{Title: p.Title, Caption: p.Caption}
-	if f.Title == "" {
-		f.Title = p.Name
+func (v *view) limitWarnings() {
+	room := warningBudget
+	for i, w := range v.Warnings {
+		if !room.spend(25, w) {
+			v.Omitted.Warnings = omitted(i, len(v.Warnings), "warnings", "The rest are in summary.json.")
+			v.Warnings = v.Warnings[:i]
+			return
+		}
 	}
-	svg, err := inline(p.SVG)
-	if err != nil {
-		f.Note = fmt.Sprintf("This picture was left out: %v.", err)
-		return f
+}
+
+func (v *view) addStats() {
+	const markup = 180
+	room := seriesBudget
+	for _, s := range v.Series {
+		r := describe(s)
+		if !room.spend(markup, r.Name, r.Unit, r.Doc, r.Count, r.Total, r.Mean, r.Deviation, r.Min, r.Median, r.P95, r.Max, r.Last) {
+			break
+		}
+		v.Stats = append(v.Stats, r)
 	}
-	f.SVG = template.HTML(svg) // every element and attribute was checked, all text escaped
+	v.Omitted.Series = omitted(len(v.Stats), len(v.Series), "series", v.whereIs("series"))
+}
+
+func (v *view) addDrawings() {
+	room := pictureBudget
+	for _, p := range v.Pictures[:min(len(v.Pictures), maxPictures)] {
+		f := drawing(p, room)
+		v.Drawings = append(v.Drawings, f)
+		if !room.spend(len(f.SVG), f.Title, f.Caption, f.Note) {
+			break
+		}
+	}
+	v.Omitted.Pictures = omitted(len(v.Drawings), len(v.Pictures), "pictures", "Each picture is an SVG file next to this page.")
+}
+
+func drawing(p sim.Picture, room budget) figure {
+	f := figure{Title: clip(cmp.Or(p.Title, p.Name)), Caption: clip(p.Caption)}
+	if len(p.SVG) <= int(room) {
+		svg, err := inline(p.SVG)
+		if err != nil {
+			f.Note = clip(fmt.Sprintf("This picture was left out: %v.", err))
+			return f
+		}
+		if len(svg) <= int(room) {
+			f.SVG = template.HTML(svg) // every element and attribute was checked, all text escaped
+			return f
+		}
+	}
+	f.Note = clip(fmt.Sprintf("This picture was left out to keep the page small. Open %s.svg next to this page.", p.Name))
 	return f
 }
 
@@ -148,13 +191,21 @@ func (v *view) addPlots() {
 		svg, err := PlotLine(Line{Values: v.Rate}, v.End, "events per simulated second", true)
 		v.plot(&v.Plots, "Event rate", "", svg, err)
 	}
+	room, shown, all := plotBudget, 0, 0
 	for _, s := range v.Series {
 		if !drawable(s.Stats.Bins) {
 			continue
 		}
+		if all++; shown == maxPlots || room < 0 {
+			continue
+		}
 		svg, err := PlotSeries(s, v.End)
-		v.plot(&v.Plots, s.Name, s.Doc, svg, err)
+		if name, doc := clip(s.Name), clip(s.Doc); room.spend(len(svg), name, doc) {
+			v.plot(&v.Plots, name, doc, svg, err)
+			shown++
+		}
 	}
+	v.Omitted.Plots = omitted(shown, all, "plots of series", v.whereIs("timeline"))
 }
 
 func (v *view) addLoads() {
@@ -162,7 +213,9 @@ func (v *view) addLoads() {
 	for _, n := range v.RegionEvents {
 		total += n
 	}
-	for i, n := range v.RegionEvents {
+	shown := v.RegionEvents[:min(len(v.RegionEvents), maxBars)]
+	v.Omitted.Regions = omitted(len(shown), len(v.RegionEvents), "regions", "")
+	for i, n := range shown {
 		row := regionRow{Region: fmt.Sprint(i), Events: group(fmt.Sprint(n)), Share: "–", Busy: "–"}
 		if total > 0 {
 			row.Share = fmt.Sprintf("%.1f %%", 100*float64(n)/float64(total))
@@ -205,7 +258,7 @@ func loadLegend(regions int) (legend []entry) {
 // describe prints the statistics of a series; what it does not have is a dash.
 func describe(s Series) seriesRow {
 	st := s.Stats
-	row := seriesRow{Name: s.Name, Unit: s.Unit, Doc: s.Doc, Kind: s.Kind.String(), Count: group(fmt.Sprint(st.Count)),
+	row := seriesRow{Name: clip(s.Name), Unit: clip(s.Unit), Doc: clip(s.Doc), Kind: s.Kind.String(), Count: group(fmt.Sprint(st.Count)),
 		Total: "–", Mean: "–", Deviation: "–", Min: "–", Median: "–", P95: "–", Max: "–", Last: "–"}
 	switch {
 	case s.Kind == sim.CounterSeries:

@@ -10,8 +10,12 @@ import (
 	"strings"
 )
 
-// shownRows is how many elements of a list are shown.
-const shownRows = 100
+// How much of one list or map is shown, so that it leaves room for the others.
+const (
+	shownRows    = 100
+	shownColumns = 100
+	shownKeys    = 500
+)
 
 // tree is a value of the results as the template shows it: a text, or named parts, or a table.
 type tree struct {
@@ -43,25 +47,51 @@ func newTree(v any) (*tree, error) {
 	if m, ok := value.(map[string]any); value == nil || ok && len(m) == 0 {
 		return nil, nil
 	}
-	return grow(value), nil
+	room := resultBudget
+	return room.grow(value), nil
 }
 
-func grow(v any) *tree {
+// grow makes the tree of a value, as far as the budget lasts.
+func (b *budget) grow(v any) *tree {
+	const cellMarkup, tableMarkup = 40, 150
+	b.spend(cellMarkup)
 	switch v := v.(type) {
-	case nil:
-		return &tree{Text: "–"}
-	case json.Number:
-		return &tree{Text: jsonNumber(v)}
 	case map[string]any:
+		b.spend(tableMarkup)
 		t := &tree{}
 		for _, name := range keys(v) {
-			t.Parts = append(t.Parts, part{name, grow(v[name])})
+			if len(t.Parts) == shownKeys || *b < 0 {
+				break
+			}
+			b.spend(0, clip(name))
+			t.Parts = append(t.Parts, part{clip(name), b.grow(v[name])})
 		}
+		t.More = more(len(v) - len(t.Parts))
 		return t.orText("–")
 	case []any:
-		return growList(v)
+		b.spend(tableMarkup)
+		return b.growList(v)
 	}
-	return &tree{Text: fmt.Sprint(v)}
+	return b.text(flat(v))
+}
+
+// text makes a leaf.
+func (b *budget) text(text string) *tree {
+	t := &tree{Text: clip(text)}
+	if !b.spend(0, t.Text) {
+		t.Text = ""
+	}
+	if t.Text != text {
+		t.More = "see summary.json"
+	}
+	return t
+}
+
+func more(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("and %s more in summary.json", group(fmt.Sprint(n)))
 }
 
 func (t *tree) orText(text string) *tree {
@@ -108,30 +138,30 @@ func compareKeys(a, b string) int {
 }
 
 // growList makes a table of a list of objects and a line of a list of anything else.
-func growList(list []any) *tree {
-	t := &tree{}
-	if len(list) > shownRows {
-		t.More = fmt.Sprintf("and %s more", group(fmt.Sprint(len(list)-shownRows)))
-		list = list[:shownRows]
-	}
-	if t.Head = commonKeys(list); t.Head == nil {
+func (b *budget) growList(list []any) *tree {
+	shown := list[:min(len(list), shownRows)]
+	names := commonKeys(shown)
+	if names == nil || len(names) > shownColumns || !b.spend(len(names)*len("<th></th>"), names...) {
 		var texts []string
-		for _, v := range list {
+		for _, v := range shown {
 			texts = append(texts, flat(v))
 		}
-		t.Text = strings.Join(texts, ", ")
-		if len(list) == 0 {
-			t.Text = "–"
-		}
+		t := b.text(cmp.Or(strings.Join(texts, ", "), "–"))
+		t.More = cmp.Or(t.More, more(len(list)-len(shown)))
 		return t
 	}
-	for _, v := range list {
+	t := &tree{Head: names}
+	for _, v := range shown {
+		if *b < 0 {
+			break
+		}
 		var row []*tree
-		for _, name := range t.Head {
-			row = append(row, grow(v.(map[string]any)[name]))
+		for _, name := range names {
+			row = append(row, b.grow(v.(map[string]any)[name]))
 		}
 		t.Rows = append(t.Rows, row)
 	}
+	t.More = more(len(list) - len(t.Rows))
 	return t
 }
 
@@ -153,9 +183,13 @@ func commonKeys(list []any) []string {
 	return keys(all)
 }
 
-// flat prints an element of a list in one line.
+// flat prints a value in one line.
 func flat(v any) string {
-	switch v.(type) {
+	switch v := v.(type) {
+	case nil:
+		return "–"
+	case json.Number:
+		return jsonNumber(v)
 	case map[string]any, []any:
 		data, err := json.Marshal(v)
 		if err != nil {
@@ -163,5 +197,5 @@ func flat(v any) string {
 		}
 		return string(data)
 	}
-	return grow(v).Text
+	return fmt.Sprint(v)
 }

@@ -1,0 +1,207 @@
+package summary
+
+import (
+	"bytes"
+	"encoding"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"strings"
+)
+
+// maxWarnings is how many non-finite results are named.
+const maxWarnings = 100
+
+// encodeResults writes a model's results; a model without any has an empty object. JSON has no NaN and no
+// infinities, so these become null, each with a warning that names it.
+//
+// To leave struct tags, embedding and the like to encoding/json, two copies of the results are encoded,
+// with different digits standing in for such numbers. The nulls go where the two texts differ.
+func encodeResults(results map[string]any) (data json.RawMessage, warnings []string, err error) {
+	if results == nil {
+		return json.RawMessage("{}"), nil, nil
+	}
+	data, err = Encode(results)
+	if _, found := nonFinite(err); !found {
+		return data, nil, err
+	}
+	marked, err := Encode(withStandIns(results, markOf))
+	if err != nil {
+		return nil, nil, err
+	}
+	other, err := Encode(withStandIns(results, func(float64) float64 { return 9 }))
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(marked) != len(other) {
+		return nil, nil, errors.New("they differ each time they are encoded")
+	}
+	n := nuller{dec: json.NewDecoder(bytes.NewReader(marked)), marked: marked, other: other}
+	n.dec.UseNumber()
+	if err := n.value(""); err != nil {
+		return nil, nil, err
+	}
+	if n.unnamed > 0 {
+		n.warnings = append(n.warnings, fmt.Sprintf("%s more results are not finite and were written as null", Group(n.unnamed)))
+	}
+	return append(n.out, marked[n.copied:]...), n.warnings, nil
+}
+
+// nonFinite returns the number that encoding/json refused, if that is the error.
+func nonFinite(err error) (x float64, found bool) {
+	var refused *json.UnsupportedValueError
+	if !errors.As(err, &refused) || !refused.Value.CanFloat() {
+		return 0, false
+	}
+	return refused.Value.Float(), true
+}
+
+// markOf returns the digit that stands in for a non-finite number; nameOf reads it back.
+func markOf(x float64) float64 {
+	switch {
+	case x > 0:
+		return 1
+	case x < 0:
+		return 2
+	}
+	return 3
+}
+
+func nameOf(mark json.Token) string {
+	return map[string]string{"1": "+Inf", "2": "-Inf", "3": "NaN"}[fmt.Sprint(mark)]
+}
+
+// withStandIns returns a deep copy of the results in which non-finite numbers are replaced.
+func withStandIns(results map[string]any, standIn func(float64) float64) any {
+	return copier{standIn, map[reference]bool{}}.copy(reflect.ValueOf(results)).Interface()
+}
+
+type copier struct {
+	standIn func(float64) float64
+	// open are the references being followed. A cycle is left for encoding/json to report.
+	open map[reference]bool
+}
+
+type reference struct {
+	to  uintptr
+	typ reflect.Type
+}
+
+func (c copier) copy(v reflect.Value) reflect.Value {
+	out := reflect.New(v.Type()).Elem()
+	out.Set(v)
+	c.replace(out)
+	return out
+}
+
+// replace changes v in place, but copies whatever v refers to.
+func (c copier) replace(v reflect.Value) {
+	if !v.CanSet() && v.Kind() != reflect.Struct || v.IsZero() || encodesItself(v.Type()) {
+		return
+	}
+	switch v.Kind() {
+	case reflect.Float32, reflect.Float64:
+		if x := v.Float(); math.IsNaN(x) || math.IsInf(x, 0) {
+			v.SetFloat(c.standIn(x))
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			c.replace(v.Field(i))
+		}
+	case reflect.Array:
+		for i := range v.Len() {
+			c.replace(v.Index(i))
+		}
+	case reflect.Interface:
+		v.Set(c.copy(v.Elem()))
+		// A number out of reach, as behind a MarshalJSON method, takes the value that holds it along.
+		_, err := json.Marshal(v.Interface())
+		if x, found := nonFinite(err); found && v.NumMethod() == 0 {
+			v.Set(reflect.ValueOf(c.standIn(x)))
+		}
+	case reflect.Pointer, reflect.Slice, reflect.Map:
+		if ref := (reference{v.Pointer(), v.Type()}); !c.open[ref] {
+			c.open[ref] = true
+			v.Set(c.follow(v))
+			delete(c.open, ref)
+		}
+	}
+}
+
+// follow copies what a pointer, slice or map refers to.
+func (c copier) follow(v reflect.Value) reflect.Value {
+	switch v.Kind() {
+	case reflect.Slice:
+		out := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
+		for i := range reflect.Copy(out, v) {
+			c.replace(out.Index(i))
+		}
+		return out
+	case reflect.Map:
+		out := reflect.MakeMap(v.Type())
+		for key, value := range v.Seq2() {
+			out.SetMapIndex(key, c.copy(value))
+		}
+		return out
+	}
+	return c.copy(v.Elem()).Addr()
+}
+
+func encodesItself(t reflect.Type) bool {
+	p := reflect.PointerTo(t)
+	return p.Implements(reflect.TypeFor[json.Marshaler]()) || p.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+}
+
+// nuller copies marked to out, with null for each value that is different in other.
+type nuller struct {
+	dec                *json.Decoder
+	marked, other, out []byte
+	copied             int
+	warnings           []string
+	unnamed            uint64
+}
+
+// value reads the next value, whose path is such as .queues[2].wait.
+func (n *nuller) value(path string) error {
+	from := int(n.dec.InputOffset())
+	token, err := n.dec.Token()
+	if err != nil {
+		return err
+	}
+	if opening, ok := token.(json.Delim); ok {
+		return n.members(path, opening)
+	}
+	to := int(n.dec.InputOffset())
+	if bytes.Equal(n.marked[from:to], n.other[from:to]) {
+		return nil
+	}
+	from = to - len(bytes.TrimLeft(n.marked[from:to], ":, \n"))
+	n.out, n.copied = append(append(n.out, n.marked[n.copied:from]...), "null"...), to
+	if len(n.warnings) == maxWarnings {
+		n.unnamed++
+		return nil
+	}
+	n.warnings = append(n.warnings, fmt.Sprintf("result %s is %s and was written as null", strings.TrimPrefix(path, "."), nameOf(token)))
+	return nil
+}
+
+// members reads the rest of an array or object.
+func (n *nuller) members(path string, opening json.Delim) error {
+	for i := 0; n.dec.More(); i++ {
+		step := fmt.Sprintf("[%d]", i)
+		if opening == '{' {
+			key, err := n.dec.Token()
+			if err != nil {
+				return err
+			}
+			step = fmt.Sprint(".", key)
+		}
+		if err := n.value(path + step); err != nil {
+			return err
+		}
+	}
+	_, err := n.dec.Token()
+	return err
+}
