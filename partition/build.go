@@ -8,6 +8,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -167,7 +168,7 @@ func (b *builder) longestFirst(low, high sim.Vec) []int {
 		size[i] = coordinate(high, i) - coordinate(low, i)
 	}
 	if b.space.Spec().Kind == sim.Earth {
-		size[0] *= math.Cos((low.Y + high.Y) / 2 * math.Pi / 180)
+		size[0] *= fp.Cos((low.Y + high.Y) / 2 * math.Pi / 180)
 	}
 	slices.SortStableFunc(axes, func(i, j int) int { return cmp.Compare(size[j], size[i]) })
 	return axes
@@ -175,7 +176,7 @@ func (b *builder) longestFirst(low, high sim.Vec) []int {
 
 // between returns a number above from and at most to, half way if there is one.
 func between(from, to float64) float64 {
-	if x := from/2 + to/2; x > from && x <= to {
+	if x := fp.Unfused(from/2) + fp.Unfused(to/2); x > from && x <= to {
 		return x
 	}
 	return to
@@ -209,7 +210,7 @@ func (b *builder) cutSpace(points []Point, box sim.Box, share float64) (cut, boo
 	}
 	for _, axis := range b.longestFirst(low, high) {
 		lo, hi := coordinate(low, axis), coordinate(high, axis)
-		x := lo + (hi-lo)*share
+		x := lo + fp.Unfused((hi-lo)*share)
 		if coordinate(box.Min, axis) < x && x < coordinate(box.Max, axis) {
 			return cut{axis: axis, at: x}, true
 		}

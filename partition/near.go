@@ -3,6 +3,7 @@ package partition
 import (
 	"math"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -39,13 +40,13 @@ func (m *Map) Near(p sim.Vec, r float64, out []int) []int {
 
 // around returns a box that holds all within r metres of p. It may run over seams and poles.
 func (m *Map) around(p sim.Vec, r float64) sim.Box {
-	r *= 1 + rounding
+	r = fp.Unfused(r * (1 + rounding))
 	dx, dy := r+m.blur, r+m.blur
 	if m.earth {
 		// On no way of that length is a degree of longitude shorter than at the latitude nearest to a pole.
 		dx, dy = 360, r/degreeLength+rounding
 		if lat := math.Abs(p.Y) + dy; lat < 89.99 {
-			dx = dy / math.Cos(lat*degree)
+			dx = dy / fp.Cos(lat*degree)
 		}
 	}
 	return sim.Box{Min: sim.Vec{X: p.X - dx, Y: p.Y - dy, Z: p.Z - dy}, Max: sim.Vec{X: p.X + dx, Y: p.Y + dy, Z: p.Z + dy}}
@@ -63,7 +64,7 @@ func (m *Map) detour(p sim.Vec, b *sim.Box) float64 {
 		return dx + dy + max(b.Min.Z-p.Z, p.Z-b.Max.Z, 0)
 	}
 	if dx > 0 {
-		dx *= math.Cos(p.Y * degree)
+		dx *= fp.Cos(p.Y * degree)
 	}
 	return (dx + dy) * degreeLength
 }

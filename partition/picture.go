@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -26,9 +27,9 @@ func (m *Map) String() string {
 	for r := range rows {
 		for c := range columns {
 			p := sim.Vec{
-				X: bounds.Min.X + (float64(c)+0.5)/columns*width,
-				Y: bounds.Max.Y - (float64(r)+0.5)/rows*(bounds.Max.Y-bounds.Min.Y),
-				Z: bounds.Min.Z/2 + bounds.Max.Z/2,
+				X: bounds.Min.X + fp.Unfused((float64(c)+0.5)/columns*width),
+				Y: bounds.Max.Y - fp.Unfused((float64(r)+0.5)/rows*(bounds.Max.Y-bounds.Min.Y)),
+				Z: fp.Unfused(bounds.Min.Z/2) + fp.Unfused(bounds.Max.Z/2),
 			}
 			b.WriteByte(letter(m.Region(p)))
 		}

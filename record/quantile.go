@@ -83,7 +83,7 @@ func middle(b uint64) float64 {
 		low, high = ^low, ^high
 	}
 	x, y := math.Float64frombits(low), math.Float64frombits(high)
-	return x + (y-x)/2
+	return x + float64((y-x)/2)
 }
 
 // values returns the wanted quantiles, or zeros if there was no value.

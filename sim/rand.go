@@ -3,6 +3,8 @@ package sim
 import (
 	"math"
 	"math/rand/v2"
+
+	"github.com/simnode/simnode/fp"
 )
 
 // Rand is the random stream of one entity: the generator PCG-DXSM with 128 bits of state
@@ -65,7 +67,7 @@ func (r *Rand) IntN(n int64) int64 {
 func (r *Rand) Bernoulli(p float64) bool { return r.Float64() < p }
 
 // Uniform returns a uniform number in [a, b).
-func (r *Rand) Uniform(a, b float64) float64 { return a + (b-a)*r.Float64() }
+func (r *Rand) Uniform(a, b float64) float64 { return a + fp.Unfused((b-a)*r.Float64()) }
 
 // need ends the run unless the parameter of a distribution is as it must be. NaN never is.
 func need(ok bool, distribution, rule string, x float64) {
@@ -84,14 +86,14 @@ func refuse(distribution, rule string, x float64) {
 // Exp returns an exponential number with the given mean of 0 or more, by inversion.
 func (r *Rand) Exp(mean float64) float64 {
 	need(mean >= 0, "Exp", "the mean must be 0 or more", mean)
-	return -mean * math.Log(r.open())
+	return fp.Unfused(-mean * math.Log(r.open()))
 }
 
 // ExpDuration returns an exponential duration with the given mean of 0 or more, rounded to the
 // nearest tick; it saturates at Forever.
 func (r *Rand) ExpDuration(mean Duration) Duration {
 	need(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
-	x := -float64(mean) * math.Log(openUnit(r.pcg.Uint64())) // open, without its call
+	x := fp.Unfused(-float64(mean) * math.Log(openUnit(r.pcg.Uint64()))) // open, without its call
 	if x >= math.MaxInt64 {
 		return Forever
 	}
@@ -102,18 +104,18 @@ func (r *Rand) ExpDuration(mean Duration) Duration {
 // inversion.
 func (r *Rand) Normal(mean, sd float64) float64 {
 	need(sd >= 0, "Normal", "the standard deviation must be 0 or more", sd)
-	return mean + sd*math.Sqrt2*math.Erfinv(2*r.open()-1)
+	return mean + fp.Unfused(sd*math.Sqrt2*fp.Erfinv(fp.Unfused(2*r.open())-1))
 }
 
 // LogNormal returns exp(Normal(mu, sigma)).
-func (r *Rand) LogNormal(mu, sigma float64) float64 { return math.Exp(r.Normal(mu, sigma)) }
+func (r *Rand) LogNormal(mu, sigma float64) float64 { return fp.Exp(r.Normal(mu, sigma)) }
 
 // Weibull returns a Weibull number with the given scale of 0 or more and positive shape, by
 // inversion.
 func (r *Rand) Weibull(scale, shape float64) float64 {
 	need(scale >= 0, "Weibull", "the scale must be 0 or more", scale)
 	need(shape > 0, "Weibull", "the shape must be positive", shape)
-	return scale * math.Pow(-math.Log(r.open()), 1/shape)
+	return scale * fp.Pow(-math.Log(r.open()), 1/shape)
 }
 
 // Triangular returns a triangular number on [a, b] with the given mode in it, by inversion.
@@ -133,18 +135,18 @@ func (r *Rand) Gamma(shape, scale float64) float64 {
 	need(shape > 0 && shape <= math.MaxFloat64, "Gamma", "the shape must be positive and finite", shape)
 	need(scale >= 0, "Gamma", "the scale must be 0 or more", scale)
 	if shape < 1 {
-		return r.Gamma(shape+1, scale) * math.Pow(r.open(), 1/shape)
+		return r.Gamma(shape+1, scale) * fp.Pow(r.open(), 1/shape)
 	}
 	d := shape - 1.0/3
 	c := 1 / math.Sqrt(9*d)
 	for {
 		x := r.Normal(0, 1)
-		v := 1 + c*x
+		v := 1 + fp.Unfused(c*x)
 		if v <= 0 {
 			continue
 		}
 		v = v * v * v
-		if math.Log(r.open()) < 0.5*x*x+d-d*v+d*math.Log(v) {
+		if math.Log(r.open()) < fp.Unfused(0.5*x*x)+d-fp.Unfused(d*v)+fp.Unfused(d*math.Log(v)) {
 			return d * v * scale
 		}
 	}
@@ -160,12 +162,12 @@ func (r *Rand) Poisson(mean float64) int64 {
 		return 0
 	}
 	if mean < 10 {
-		u, p := r.Float64(), math.Exp(-mean)
+		u, p := r.Float64(), fp.Exp(-mean)
 		k, sum := int64(0), p
 		// The sum of all p may round to less than u; where adding changes nothing more is the end.
 		for u >= sum && sum+p*mean/float64(k+1) != sum {
 			k++
-			p *= mean / float64(k)
+			p = fp.Unfused(p * (mean / float64(k)))
 			sum += p
 		}
 		return k
@@ -174,22 +176,21 @@ func (r *Rand) Poisson(mean float64) int64 {
 }
 
 func (r *Rand) poissonPTRS(mean float64) int64 {
-	b := 0.931 + 2.53*math.Sqrt(mean)
-	a := -0.059 + 0.02483*b
+	b := 0.931 + fp.Unfused(2.53*math.Sqrt(mean))
+	a := -0.059 + fp.Unfused(0.02483*b)
 	invAlpha := 1.1239 + 1.1328/(b-3.4)
 	vr := 0.9277 - 3.6224/(b-2)
 	for {
 		u, v := r.open()-0.5, r.open()
 		us := 0.5 - math.Abs(u)
-		k := math.Floor((2*a/us+b)*u + mean + 0.43)
+		k := math.Floor(fp.Unfused((2*a/us+b)*u) + mean + 0.43)
 		if us >= 0.07 && v <= vr {
 			return int64(k)
 		}
 		if k < 0 || (us < 0.013 && v > us) {
 			continue
 		}
-		lg, _ := math.Lgamma(k + 1)
-		if math.Log(v)+math.Log(invAlpha)-math.Log(a/(us*us)+b) <= k*math.Log(mean)-mean-lg {
+		if math.Log(v)+math.Log(invAlpha)-math.Log(a/(us*us)+b) <= fp.Unfused(k*math.Log(mean))-mean-fp.LogFactorial(k) {
 			return int64(k)
 		}
 	}
@@ -209,7 +210,7 @@ func (r *Rand) Pick(weights []float64) int {
 		total, scale = 0, 0x1p-64
 		for _, w := range weights {
 			if w > 0 {
-				total += w * scale
+				total += fp.Unfused(w * scale)
 			}
 		}
 	}
@@ -222,7 +223,7 @@ func (r *Rand) Pick(weights []float64) int {
 			continue
 		}
 		last = i
-		if x -= w * scale; x < 0 {
+		if x -= fp.Unfused(w * scale); x < 0 {
 			return i
 		}
 	}

@@ -1,6 +1,7 @@
 package spatial
 
 import (
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -97,12 +98,12 @@ func (sc *Scene) decidePlain(q *Query, centre sim.Vec, radius float64, handles [
 		x, y := m.From.X, m.From.Y
 		if t := min(now, m.Stop); t > m.Start {
 			dt := t.Sub(m.Start).Seconds()
-			x, y = x+m.Vel.X*dt, y+m.Vel.Y*dt
+			x, y = x+fp.Unfused(m.Vel.X*dt), y+fp.Unfused(m.Vel.Y*dt)
 		}
 		s.Position = sim.Vec{X: x, Y: y}
 	}
 	// What is within the radius as on a plane has crossed no seam, if the centre is farther than that from all of them.
-	b, room := &sc.space.within, radius*(1+double)+smallest
+	b, room := &sc.space.within, fp.Unfused(radius*(1+double))+smallest
 	plain := centre.X-b.Min.X > room && b.Max.X-centre.X > room && centre.Y-b.Min.Y > room && b.Max.Y-centre.Y > room
 	for i := 0; plain && i < n; i++ {
 		s := &seen[i]

@@ -3,6 +3,7 @@ package spatial
 import (
 	"math"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -11,7 +12,7 @@ import (
 
 const (
 	batchSize = 32
-	// smallSine is up to where math.Asin is the arc tangent of sine over cosine.
+	// smallSine is up to where fp.Asin is the arc tangent of sine over cosine.
 	smallSine = 0.7
 )
 
@@ -54,7 +55,7 @@ func (sc *Scene) decideEarth(q *Query, centre sim.Vec, radius float64, handles [
 		}
 		dt, omega := elapsed(r.start, r.stop, q.Now), r.vy/EarthRadius
 		if dt != 0 {
-			s.Position.Z += m.Vel.Z * dt
+			s.Position.Z += fp.Unfused(m.Vel.Z * dt)
 		}
 		circles[n], b.a[n], b.moved[n] = sc.circles.at(h), omega*dt, dt != 0 && omega != 0
 		n++
@@ -95,8 +96,8 @@ func (b *batch) distances(centre sim.Vec, seen []sim.Seen) {
 	cos := b.b[3*n]
 	for i := range seen {
 		h, v := b.b[i], b.b[n+i]
-		sine := math.Sqrt(h*h + cos*b.b[2*n+i]*(v*v))
-		b.a[i], b.b[i] = sine, math.Sqrt(1-sine*sine)
+		sine := math.Sqrt(fp.Unfused(h*h) + fp.Unfused(cos*b.b[2*n+i]*(v*v)))
+		b.a[i], b.b[i] = sine, math.Sqrt(1-fp.Unfused(sine*sine))
 	}
 	b.atan2(n)
 	for i := range seen {

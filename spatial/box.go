@@ -3,6 +3,7 @@ package spatial
 import (
 	"math"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -35,7 +36,7 @@ func (a *axis) span(lo, hi float64, reversed bool) span {
 	inside := lo >= a.lo && lo < a.hi && hi >= a.lo && hi <= a.hi
 	if reversed && lo > hi {
 		if !inside {
-			return a.span(lo, hi+a.period*math.Ceil((lo-hi)/a.period), false)
+			return a.span(lo, hi+fp.Unfused(a.period*math.Ceil((lo-hi)/a.period)), false)
 		}
 		if hi == a.lo {
 			return span{between, lo, a.hi}
@@ -165,7 +166,7 @@ func (a *axis) toSpan(x float64, sp span) float64 {
 
 // shy takes the rounding of a way over the seam off a distance.
 func (a *axis) shy(d float64) float64 {
-	return max(d-4e-16*(math.Abs(a.lo)+math.Abs(a.hi)), 0)
+	return max(d-fp.Unfused(4e-16*(math.Abs(a.lo)+math.Abs(a.hi))), 0)
 }
 
 // betweenSpans returns the least way between two spans that are not empty.
@@ -219,7 +220,7 @@ func earthBoxDistance(lat, dlon, lo, hi float64) float64 {
 func toMeridian(lat, dlon, lo, hi float64) float64 {
 	cos := cosLatitude(lat)
 	d := min(arc(lat, cos, lo, cosLatitude(lo), dlon), arc(lat, cos, hi, cosLatitude(hi), dlon))
-	foot := math.Atan2(math.Sin(lat*degree), cos*math.Cos(dlon*degree)) * radian
+	foot := fp.Atan2(fp.Sin(lat*degree), cos*fp.Cos(dlon*degree)) * radian
 	if lo < foot && foot < hi {
 		d = min(d, arc(lat, cos, foot, cosLatitude(foot), dlon))
 	}
@@ -243,7 +244,7 @@ func earthGap(a, b *sim.Box, dlon float64) float64 {
 }
 
 // cautious lowers a bound by more than rounding can have raised it.
-func cautious(d float64) float64 { return max(d*(1-1e-12)-1e-6, 0) }
+func cautious(d float64) float64 { return max(fp.Unfused(d*(1-1e-12))-1e-6, 0) }
 
 // Pieces appends to out the parts of b that do not run over a seam, in canonical coordinates, and
 // returns it: one on a plane, up to two for each periodic axis elsewhere. A side of width 0 is kept, an

@@ -3,6 +3,7 @@ package spatial
 import (
 	"math"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -73,8 +74,8 @@ func (c *chart) project(u vec3) vec3 { return vec3{dot(u, c.east), dot(u, c.nort
 func (c *chart) point(p sim.Vec) vec3 {
 	switch {
 	case c.earth:
-		sinLon, cosLon := math.Sincos(p.X * degree)
-		sinLat, cosLat := math.Sincos(p.Y * degree)
+		sinLon, cosLon := fp.Sincos(p.X * degree)
+		sinLat, cosLat := fp.Sincos(p.Y * degree)
 		return c.project(vec3{cosLat * cosLon, cosLat * sinLon, sinLat})
 	case c.deep:
 		return vec3{p.X, p.Y, p.Z}
@@ -96,7 +97,7 @@ func (c *chart) squared(a, b vec3) (sum float64) {
 // metres returns the distance in the space of two points that are d apart.
 func (c *chart) metres(d float64) float64 {
 	if c.earth {
-		return 2 * EarthRadius * math.Asin(min(1, d/(2*EarthRadius)))
+		return 2 * EarthRadius * fp.Asin(min(1, d/(2*EarthRadius)))
 	}
 	return d
 }
@@ -123,7 +124,7 @@ func (sc *Scene) course(h Handle, r *record, c *course) {
 	if sc.chart.earth {
 		circle, omega := sc.circles.at(h), r.vy/EarthRadius
 		p, d := sc.chart.project(circle.p0), sc.chart.project(circle.d0)
-		sin, cos := math.Sincos(omega * dt)
+		sin, cos := fp.Sincos(omega * dt)
 		c.point = p.times(cos).plus(d.times(sin))
 		c.velocity = d.times(omega * cos).plus(p.times(-omega * sin))
 		c.speed = math.Abs(r.vy)

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -160,7 +161,7 @@ func (c *crosser) circleNext(i int, t sim.Time, inside bool) sim.Time {
 	is := func(t sim.Time) bool { return sp.contains(c.coordinate(i, t)) == inside }
 	for range maxLaps {
 		x := c.coordinate(i, t)
-		way := math.Mod(math.Copysign(1, v)*(side-x)+2*a.period, a.period)
+		way := math.Mod(fp.Unfused(math.Copysign(1, v)*(side-x))+fp.Unfused(2*a.period), a.period)
 		into := c.seconds(t) + way/math.Abs(v)
 		middle := into + width/2/math.Abs(v)
 		near := c.tick(into)
@@ -233,27 +234,27 @@ func (c *crosser) sideCrossings(now float64, out []float64) []float64 {
 		d, omega = vec3{-d.x, -d.y, -d.z}, -omega
 	}
 	add := func(angle float64) {
-		rest := math.Mod(angle-omega*now, 2*math.Pi)
+		rest := math.Mod(angle-fp.Unfused(omega*now), 2*math.Pi)
 		if rest < 0 {
 			rest += 2 * math.Pi
 		}
 		out = append(out, now+rest/omega)
 	}
-	top, height := math.Atan2(d.z, p.z), math.Hypot(p.z, d.z)
+	top, height := fp.Atan2(d.z, p.z), math.Hypot(p.z, d.z)
 	add(top)
 	add(top + math.Pi)
 	for _, lat := range [...]float64{c.box.Min.Y, c.box.Max.Y} {
-		if r := math.Sin(lat*degree) / height; math.Abs(lat) < 90 && math.Abs(r) < 1 {
-			add(top + math.Acos(r))
-			add(top - math.Acos(r))
+		if r := fp.Sin(lat*degree) / height; math.Abs(lat) < 90 && math.Abs(r) < 1 {
+			add(top + fp.Acos(r))
+			add(top - fp.Acos(r))
 		}
 	}
 	for _, lon := range [...]float64{c.spans[0].lo, c.spans[0].hi} {
 		sin, cos := sincosDegrees(lon)
-		a, b := p.y*cos-p.x*sin, d.y*cos-d.x*sin
+		a, b := fp.Unfused(p.y*cos)-fp.Unfused(p.x*sin), fp.Unfused(d.y*cos)-fp.Unfused(d.x*sin)
 		if math.Hypot(a, b) > 1e-12 {
-			add(math.Atan2(-a, b))
-			add(math.Atan2(-a, b) + math.Pi)
+			add(fp.Atan2(-a, b))
+			add(fp.Atan2(-a, b) + math.Pi)
 		}
 	}
 	return out

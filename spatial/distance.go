@@ -3,6 +3,7 @@ package spatial
 import (
 	"math"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -37,10 +38,10 @@ func (s *Space) norm(x, y, z float64) float64 {
 	if s.spec.Dims == 2 {
 		return norm2(x, y)
 	}
-	return math.Sqrt(x*x + y*y + z*z)
+	return math.Sqrt(fp.Unfused(x*x) + fp.Unfused(y*y) + fp.Unfused(z*z))
 }
 
-func norm2(x, y float64) float64 { return math.Sqrt(x*x + y*y) }
+func norm2(x, y float64) float64 { return math.Sqrt(fp.Unfused(x*x) + fp.Unfused(y*y)) }
 
 // apart returns how far two canonical coordinates are apart, the short way round on a circle.
 func (a *axis) apart(x, y float64) float64 {
@@ -52,7 +53,7 @@ func (a *axis) apart(x, y float64) float64 {
 }
 
 // cosLatitude is measured from the pole, so that it is exactly 0 there and accurate nearby.
-func cosLatitude(lat float64) float64 { return math.Sin(fromPole(lat)) }
+func cosLatitude(lat float64) float64 { return fp.Sin(fromPole(lat)) }
 
 func fromPole(lat float64) float64 { return (90 - math.Abs(lat)) * degree }
 
@@ -73,26 +74,28 @@ func longitudesApart(a, b float64) float64 {
 // the haversine formula (R. W. Sinnott, "Virtues of the haversine", 1984), and beyond a quarter of
 // the circle the same formula for the antipode, which is accurate where the first is not.
 func arc(latA, cosA, latB, cosB, dlon float64) float64 {
-	h := math.Sin((latA - latB) * (degree / 2))
-	v := math.Sin(dlon * (degree / 2))
-	hav := h*h + cosA*cosB*(v*v)
+	h := fp.Sin((latA - latB) * (degree / 2))
+	v := fp.Sin(dlon * (degree / 2))
+	hav := fp.Unfused(h*h) + fp.Unfused(cosA*cosB*(v*v))
 	if hav <= 0.5 {
-		return 2 * EarthRadius * math.Asin(math.Sqrt(hav))
+		return 2 * EarthRadius * fp.Asin(math.Sqrt(hav))
 	}
-	h = math.Sin((latA + latB) * (degree / 2))
-	v = math.Sin((180 - dlon) * (degree / 2))
-	rest := h*h + cosA*cosB*(v*v)
-	return 2 * EarthRadius * (math.Pi/2 - math.Asin(math.Sqrt(min(rest, 1))))
+	h = fp.Sin((latA + latB) * (degree / 2))
+	v = fp.Sin((180 - dlon) * (degree / 2))
+	rest := fp.Unfused(h*h) + fp.Unfused(cosA*cosB*(v*v))
+	return 2 * EarthRadius * (math.Pi/2 - fp.Asin(math.Sqrt(min(rest, 1))))
 }
 
 // vec3 is a vector on a chart, or from the centre of the earth: then z points to the north pole, x to longitude 0.
 type vec3 struct{ x, y, z float64 }
 
-func dot(a, b vec3) float64 { return a.x*b.x + a.y*b.y + a.z*b.z }
+func dot(a, b vec3) float64 { return fp.Unfused(a.x*b.x) + fp.Unfused(a.y*b.y) + fp.Unfused(a.z*b.z) }
 
-func (a vec3) plus(b vec3) vec3     { return vec3{a.x + b.x, a.y + b.y, a.z + b.z} }
-func (a vec3) minus(b vec3) vec3    { return vec3{a.x - b.x, a.y - b.y, a.z - b.z} }
-func (a vec3) times(f float64) vec3 { return vec3{a.x * f, a.y * f, a.z * f} }
+func (a vec3) plus(b vec3) vec3  { return vec3{a.x + b.x, a.y + b.y, a.z + b.z} }
+func (a vec3) minus(b vec3) vec3 { return vec3{a.x - b.x, a.y - b.y, a.z - b.z} }
+func (a vec3) times(f float64) vec3 {
+	return vec3{fp.Unfused(a.x * f), fp.Unfused(a.y * f), fp.Unfused(a.z * f)}
+}
 
 // sum is no less than the length.
 func (a vec3) sum() float64 { return math.Abs(a.x) + math.Abs(a.y) + math.Abs(a.z) }
@@ -103,7 +106,7 @@ func sincosDegrees(d float64) (sin, cos float64) {
 		d = math.Remainder(d, 360)
 	}
 	quarter := math.Round(d / 90)
-	sin, cos = math.Sincos((d - 90*quarter) * degree)
+	sin, cos = fp.Sincos((d - fp.Unfused(90*quarter)) * degree)
 	switch quarter {
 	case 1:
 		return cos, -sin
@@ -127,7 +130,7 @@ func frame(lon, lat float64) (up, east, north vec3) {
 
 // lonLat returns the canonical longitude and latitude of a direction.
 func lonLat(p vec3) (lon, lat float64) {
-	lat = math.Atan2(p.z, math.Sqrt(p.x*p.x+p.y*p.y)) * radian
-	lon = math.Atan2(p.y, p.x) * radian
+	lat = fp.Atan2(p.z, math.Sqrt(fp.Unfused(p.x*p.x)+fp.Unfused(p.y*p.y))) * radian
+	lon = fp.Atan2(p.y, p.x) * radian
 	return wrapEarth(lon, lat)
 }

@@ -3,6 +3,7 @@ package spatial
 import (
 	"math"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -24,7 +25,7 @@ func (s *Space) track(m sim.Motion) track {
 	var east, north vec3
 	k.p0, east, north = frame(m.From.X, m.From.Y)
 	sin, cos := sincosDegrees(m.Vel.X)
-	k.d0 = vec3{sin*east.x + cos*north.x, sin*east.y + cos*north.y, sin*east.z + cos*north.z}
+	k.d0 = vec3{fp.Unfused(sin*east.x) + fp.Unfused(cos*north.x), fp.Unfused(sin*east.y) + fp.Unfused(cos*north.y), fp.Unfused(sin*east.z) + fp.Unfused(cos*north.z)}
 	k.omega = m.Vel.Y / EarthRadius
 	return k
 }
@@ -48,8 +49,8 @@ func (p *vec3) along(d *vec3, omega, dt float64) vec3 {
 	if dt == 0 || omega == 0 {
 		return *p
 	}
-	sin, cos := math.Sincos(omega * dt)
-	return vec3{p.x*cos + d.x*sin, p.y*cos + d.y*sin, p.z*cos + d.z*sin}
+	sin, cos := fp.Sincos(omega * dt)
+	return vec3{fp.Unfused(p.x*cos) + fp.Unfused(d.x*sin), fp.Unfused(p.y*cos) + fp.Unfused(d.y*sin), fp.Unfused(p.z*cos) + fp.Unfused(d.z*sin)}
 }
 
 func (s *Space) position(k *track, t sim.Time) sim.Vec {
@@ -65,10 +66,10 @@ func (s *Space) flatPosition(p, vel sim.Vec, dt float64) sim.Vec {
 	if dt == 0 {
 		return p
 	}
-	p.X += vel.X * dt
-	p.Y += vel.Y * dt
+	p.X += fp.Unfused(vel.X * dt)
+	p.Y += fp.Unfused(vel.Y * dt)
 	if s.spec.Dims == 3 {
-		p.Z += vel.Z * dt
+		p.Z += fp.Unfused(vel.Z * dt)
 	}
 	if s.canonical(p) {
 		return p
@@ -81,7 +82,7 @@ func earthPosition(p sim.Vec, climb, omega, dt float64, up vec3) sim.Vec {
 	if dt == 0 {
 		return p
 	}
-	p.Z += climb * dt
+	p.Z += fp.Unfused(climb * dt)
 	if omega != 0 {
 		p.X, p.Y = lonLat(up)
 	}
@@ -114,15 +115,15 @@ func (s *Space) Velocity(m sim.Motion, t sim.Time) sim.Vec {
 	k := s.track(m)
 	dt := k.elapsed(t)
 	p := s.position(&k, t)
-	sin, cos := math.Sincos(k.omega * dt)
-	d := vec3{k.d0.x*cos - k.p0.x*sin, k.d0.y*cos - k.p0.y*sin, k.d0.z*cos - k.p0.z*sin}
+	sin, cos := fp.Sincos(k.omega * dt)
+	d := vec3{fp.Unfused(k.d0.x*cos) - fp.Unfused(k.p0.x*sin), fp.Unfused(k.d0.y*cos) - fp.Unfused(k.p0.y*sin), fp.Unfused(k.d0.z*cos) - fp.Unfused(k.p0.z*sin)}
 	_, east, north := frame(p.X, p.Y)
 	return sim.Vec{X: bearing(dot(d, east), dot(d, north)), Y: m.Vel.Y, Z: m.Vel.Z}
 }
 
 // bearing returns the course in [0, 360) degrees of a horizontal direction.
 func bearing(east, north float64) float64 {
-	c := math.Atan2(east, north) * radian
+	c := fp.Unfused(fp.Atan2(east, north) * radian)
 	if c < 0 {
 		c += 360
 	}
@@ -210,7 +211,7 @@ func courseTo(a, b sim.Vec) float64 {
 	half, _ := sincosDegrees((b.X - a.X) / 2)
 	sinLon, _ := sincosDegrees(b.X - a.X)
 	sinLat, _ := sincosDegrees(b.Y - a.Y)
-	return bearing(sinLon*cosB, sinLat+2*sinA*cosB*half*half)
+	return bearing(sinLon*cosB, sinLat+fp.Unfused(2*sinA*cosB*half*half))
 }
 
 func arrival(start sim.Time, length, speed float64) sim.Time {

@@ -1,16 +1,15 @@
-//go:build !amd64.v3 && !purego
+//go:build !purego
 
 package spatial
 
 import (
 	"math"
-	"sync"
 
 	"golang.org/x/sys/cpu"
 )
 
-// sincosFast and atan2Fast take the steps that package math takes, for four values at a time. They stop at an unusual
-// argument and return how many they have done. From GOAMD64=v3 on math fuses multiplications and additions, which they do not.
+// sincosFast and atan2Fast take the steps that package fp takes, for four values at a time. They stop at an unusual
+// argument and return how many they have done.
 
 //go:noescape
 func sincosFast(x, sin, cos []float64) int
@@ -18,28 +17,8 @@ func sincosFast(x, sin, cos []float64) int
 //go:noescape
 func atan2Fast(y, x, angle []float64) int
 
-// hasFastTrig reports whether they may be called: the processor has them, and this release of Go computes as they do.
-var hasFastTrig = sync.OnceValue(func() bool {
-	if !cpu.X86.HasAVX2 {
-		return false
-	}
-	var x, sin, cos, angle [1024]float64
-	for i := range x {
-		x[i] = float64(i)/151 - 3.3
-	}
-	sincosAll(x[:], sin[:], cos[:])
-	atan2All(sin[:], cos[:], angle[:])
-	for i := range x {
-		s, c := math.Sincos(x[i])
-		if sin[i] != s || cos[i] != c || s != math.Sin(x[i]) || angle[i] != math.Atan2(s, c) {
-			return false
-		}
-		if s *= smallSine; math.Asin(s) != math.Atan2(s, math.Sqrt(1-s*s)) {
-			return false
-		}
-	}
-	return true
-})
+// hasFastTrig reports whether the processor can run them.
+func hasFastTrig() bool { return cpu.X86.HasAVX2 }
 
 // trigNumbers are the constants of the assembly, those of the Cephes library (S. Moshier, 1989), in the order in which it
 // names them.

@@ -1,4 +1,4 @@
-//go:build !amd64.v3 && !purego
+//go:build !purego
 
 #include "textflag.h"
 

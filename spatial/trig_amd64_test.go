@@ -1,15 +1,31 @@
-//go:build !amd64.v3 && !purego
+//go:build !purego
 
 package spatial
 
 import (
+	"math"
 	"testing"
 
-	"golang.org/x/sys/cpu"
+	"github.com/simnode/simnode/fp"
 )
 
-func TestFastTrigIsUsed(t *testing.T) {
-	if cpu.X86.HasAVX2 && !hasFastTrig() {
-		t.Error("trig_amd64.s and package math differ, so that the earth is right but slow: follow what math does")
+func TestFastTrigMatchesScalar(t *testing.T) {
+	if !hasFastTrig() {
+		t.Skip("the processor lacks AVX2")
+	}
+	var x, sin, cos, angle [1024]float64
+	for i := range x {
+		x[i] = float64(i)/151 - 3.3
+	}
+	sincosAll(x[:], sin[:], cos[:])
+	atan2All(sin[:], cos[:], angle[:])
+	for i := range x {
+		s, c := fp.Sincos(x[i])
+		if sin[i] != s || cos[i] != c || s != fp.Sin(x[i]) || angle[i] != fp.Atan2(s, c) {
+			t.Fatalf("trig_amd64.s and package fp differ at %v", x[i])
+		}
+		if s *= smallSine; fp.Asin(s) != fp.Atan2(s, math.Sqrt(1-fp.Unfused(s*s))) {
+			t.Fatalf("trig_amd64.s and package fp differ at %v", x[i])
+		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/simnode/simnode/fp"
 )
 
 // Assembly against the Go that it stands in for.
@@ -73,7 +75,7 @@ func TestTrigEqualsMath(t *testing.T) {
 		sincosAll(x[:], sin[:], cos[:])
 		atan2All(y[:], x[:], angle[:])
 		for i := range quad {
-			if s, c := math.Sincos(x[i]); !same(sin[i], s) || !same(cos[i], c) || !same(angle[i], math.Atan2(y[i], x[i])) {
+			if s, c := fp.Sincos(x[i]); !same(sin[i], s) || !same(cos[i], c) || !same(angle[i], fp.Atan2(y[i], x[i])) {
 				t.Fatalf("x %v, y %v: sine %v, cosine %v, angle %v", x[i], y[i], sin[i], cos[i], angle[i])
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -224,5 +225,5 @@ func (m *airspace) localSeconds(r *route, t sim.Time) float64 {
 
 // solarOffset is the local solar time at the origin of r at simulated time 0: four minutes a degree.
 func (m *airspace) solarOffset(r *route) float64 {
-	return m.p.UTCStart.Seconds() + m.net.place(r.origin).X*240
+	return m.p.UTCStart.Seconds() + fp.Unfused(m.net.place(r.origin).X*240)
 }

@@ -12,6 +12,7 @@ import (
 
 	svg "github.com/ajstarks/svgo"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -202,7 +203,7 @@ func (d *drawing) tracks(f *sim.Final) {
 				d.svg.Gend()
 			}
 			d.svg.Group(`fill="none"`, `stroke="#1d5fa6"`,
-				fmt.Sprintf(`stroke-width="%d"`, 5+3*class), fmt.Sprintf(`stroke-opacity="%.2f"`, 0.12+0.05*float64(class)))
+				fmt.Sprintf(`stroke-width="%d"`, 5+3*class), fmt.Sprintf(`stroke-opacity="%.2f"`, 0.12+fp.Unfused(0.05*float64(class))))
 			last = class
 		}
 		if p := d.path(d.m.greatCircle(t.route), false); p != "" {
@@ -287,7 +288,7 @@ func (d *drawing) legend(f *sim.Final, shown int) {
 func (d *drawing) scale(y int) {
 	const earthRadius = 6371008.8
 	metres := float64(pictureWidth) / 8 / d.frame.unit * earthRadius
-	round := math.Pow(10, math.Floor(math.Log10(metres)))
+	round := sim.Pow(10, math.Floor(math.Log10(metres)))
 	for _, f := range []float64{5, 2} {
 		if f*round <= metres {
 			round *= f

@@ -1,6 +1,10 @@
 package airspace
 
-import "math"
+import (
+	"math"
+
+	"github.com/simnode/simnode/fp"
+)
 
 const daySeconds = 86400
 
@@ -37,8 +41,8 @@ func newProfile(hourly bool) profile {
 	for h := range shape {
 		p.rate[h] = shape[h] * 24 / total
 		p.peak = math.Max(p.peak, p.rate[h])
-		p.sum[h+1] = p.sum[h] + (p.rate[h]-1)*3600
-		p.sum2[h+1] = p.sum2[h] + (p.sum[h]+p.sum[h+1])/2*3600
+		p.sum[h+1] = p.sum[h] + fp.Unfused((p.rate[h]-1)*3600)
+		p.sum2[h+1] = p.sum2[h] + fp.Unfused((p.sum[h]+p.sum[h+1])/2*3600)
 	}
 	return p
 }
@@ -46,9 +50,9 @@ func newProfile(hourly bool) profile {
 // clock splits s seconds into days, hour of day and seconds into the hour.
 func clock(s float64) (days float64, hour int, rest float64) {
 	days = math.Floor(s / daySeconds)
-	s -= days * daySeconds
+	s -= fp.Unfused(days * daySeconds)
 	hour = min(int(s/3600), 23)
-	return days, hour, s - float64(hour)*3600
+	return days, hour, s - fp.Unfused(float64(hour)*3600)
 }
 
 // share returns the rate at local time s seconds, as a share of the peak.
@@ -60,11 +64,11 @@ func (p *profile) share(s float64) float64 {
 // integral returns the integral of the rate from local time 0 to s, in seconds.
 func (p *profile) integral(s float64) float64 {
 	_, hour, rest := clock(s)
-	return s + p.sum[hour] + (p.rate[hour]-1)*rest
+	return s + p.sum[hour] + fp.Unfused((p.rate[hour]-1)*rest)
 }
 
 // integral2 returns the integral of integral from 0 to s, in square seconds.
 func (p *profile) integral2(s float64) float64 {
 	days, hour, rest := clock(s)
-	return s*s/2 + days*p.sum2[24] + p.sum2[hour] + p.sum[hour]*rest + (p.rate[hour]-1)*rest*rest/2
+	return fp.Unfused(s*s/2) + fp.Unfused(days*p.sum2[24]) + p.sum2[hour] + fp.Unfused(p.sum[hour]*rest) + fp.Unfused((p.rate[hour]-1)*rest*rest/2)
 }

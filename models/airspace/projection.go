@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -19,7 +20,7 @@ type frame struct {
 
 // newFrame returns a frame with the given centre, true to scale there, that shows what fit adds.
 func newFrame(centre sim.Vec) frame {
-	sin, cos := math.Sincos(centre.Y * math.Pi / 180)
+	sin, cos := sim.Sincos(centre.Y * math.Pi / 180)
 	return frame{lon0: centre.X, sin0: sin, cos0: cos, unit: 1}
 }
 
@@ -34,10 +35,10 @@ func (f *frame) fit(minX, maxX, minY, maxY float64, width int) {
 // project returns where p is in the picture, y downwards.
 func (f *frame) project(p sim.Vec) (x, y float64) {
 	lon, lat := (p.X-f.lon0)*math.Pi/180, p.Y*math.Pi/180
-	sin, cos := math.Sincos(lat)
-	cosLon := math.Cos(lon)
-	k := math.Sqrt(2 / math.Max(1+f.sin0*sin+f.cos0*cos*cosLon, 1e-9))
-	return f.unit*k*cos*math.Sin(lon) - f.left, -f.unit*k*(f.cos0*sin-f.sin0*cos*cosLon) - f.top
+	sin, cos := sim.Sincos(lat)
+	cosLon := sim.Cos(lon)
+	k := math.Sqrt(2 / math.Max(1+fp.Unfused(f.sin0*sin)+fp.Unfused(f.cos0*cos*cosLon), 1e-9))
+	return fp.Unfused(f.unit*k*cos*sim.Sin(lon)) - f.left, fp.Unfused(-f.unit*k*(fp.Unfused(f.cos0*sin)-fp.Unfused(f.sin0*cos*cosLon))) - f.top
 }
 
 // inside reports whether a point is in the picture, or within a margin of a tenth around it.
@@ -55,7 +56,7 @@ func boxEdge(b sim.Box) []sim.Vec {
 	var out []sim.Vec
 	for i, s := range signs {
 		for k := range steps {
-			out = append(out, sim.Vec{X: corners[i].X + s.X*float64(k), Y: corners[i].Y + s.Y*float64(k)})
+			out = append(out, sim.Vec{X: corners[i].X + fp.Unfused(s.X*float64(k)), Y: corners[i].Y + fp.Unfused(s.Y*float64(k))})
 		}
 	}
 	return append(out, b.Min)

@@ -1,6 +1,9 @@
 package airspace
 
-import "github.com/simnode/simnode/sim"
+import (
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
 
 // FlightRow is a row of the table of flights; its time is that of the departure, or 0 for a flight
 // that was in the air at the start.
@@ -77,9 +80,9 @@ func (m *airspace) expect(end float64) expected {
 		r := &m.net.routes[i]
 		at, w := m.solarOffset(r), r.flightTime.Seconds()
 		rate += r.perSecond
-		e.flightTime += r.perSecond * w
-		e.flights += r.perSecond * (m.prof.integral(at+end) - m.prof.integral(at))
-		e.airborne += r.perSecond * m.airborneIntegral(at, end, w)
+		e.flightTime += fp.Unfused(r.perSecond * w)
+		e.flights += fp.Unfused(r.perSecond * (m.prof.integral(at+end) - m.prof.integral(at)))
+		e.airborne += fp.Unfused(r.perSecond * m.airborneIntegral(at, end, w))
 	}
 	e.flightTime /= rate
 	if end > 0 {
@@ -96,7 +99,7 @@ func (m *airspace) airborneIntegral(at, end, w float64) float64 {
 	case m.p.Start == "steady":
 		return v(at+end) - v(at) - v(at+end-w) + v(at-w)
 	case end <= w:
-		return v(at+end) - v(at) - end*m.prof.integral(at)
+		return v(at+end) - v(at) - fp.Unfused(end*m.prof.integral(at))
 	}
-	return v(at+end) - v(at+end-w) - w*m.prof.integral(at)
+	return v(at+end) - v(at+end-w) - fp.Unfused(w*m.prof.integral(at))
 }
