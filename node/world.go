@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/partition"
@@ -207,12 +208,12 @@ func (w *world) measure() {
 		w.cutEvery = max(sim.Duration(w.prog.End)/128, w.lookahead, 1)
 		return
 	}
-	aged := l.Speed * l.Lookahead.Seconds()
+	aged := fp.Unfused(l.Speed * l.Lookahead.Seconds())
 	w.slack = max(l.Range/4, w.width()/64, 8*aged)
 	w.cutEvery = max(sim.FromSeconds(w.slack/l.Speed), 1)
 	// Between cuts both the observer and the observed leave their places by up to slack, and what is
 	// seen is up to one lookahead old; the tenth allows for tolerated rounding.
-	w.margin = l.Range + 2*w.slack + 2*aged + 0.1*w.slack + 100*w.tolerance
+	w.margin = l.Range + 2*w.slack + 2*aged + fp.Unfused(0.1*w.slack) + fp.Unfused(100*w.tolerance)
 }
 
 // width is the mean side of a region in metres.
