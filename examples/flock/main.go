@@ -33,13 +33,13 @@ func setup(b *sim.Builder, p *params) error {
 
 	sim.OnStart(birds, func(c *sim.Context, _ *bird) { look.Schedule(c, c.Rand().ExpDuration(sim.Second), sim.None{}) })
 	sim.Handle(birds, look, func(c *sim.Context, s *bird, _ sim.None) {
-		east, north := math.Sincos(s.Heading)
+		east, north := sim.Sincos(s.Heading)
 		seen := c.Near(p.Sight, birds.Set())
 		for _, o := range seen {
 			east, north = east+o.Motion.Vel.X/speed, north+o.Motion.Vel.Y/speed
 		}
-		s.Heading = math.Atan2(east, north) + c.Rand().Normal(0, p.Noise*math.Pi/180)
-		east, north = math.Sincos(s.Heading)
+		s.Heading = sim.Atan2(east, north) + c.Rand().Normal(0, p.Noise*math.Pi/180)
+		east, north = sim.Sincos(s.Heading)
 		c.Publish(sim.Motion{Start: c.Now(), Stop: sim.Never, From: c.Position(), Vel: sim.Vec{X: speed * east, Y: speed * north}})
 		neighbours.Observe(c, float64(len(seen)))
 		c.Again(sim.Second)
@@ -50,7 +50,7 @@ func setup(b *sim.Builder, p *params) error {
 	}
 	b.Results(func(f *sim.Final) (map[string]any, error) {
 		east, north := 0.0, 0.0
-		sim.Each(f, birds, func(_ sim.EntityID, s *bird) { east, north = east+math.Sin(s.Heading), north+math.Cos(s.Heading) })
+		sim.Each(f, birds, func(_ sim.EntityID, s *bird) { east, north = east+sim.Sin(s.Heading), north+sim.Cos(s.Heading) })
 		return map[string]any{"order": math.Hypot(east, north) / float64(p.Birds)}, nil // 1 if all fly one way
 	})
 	return nil
