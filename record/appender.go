@@ -14,6 +14,8 @@ import (
 type file interface {
 	io.Writer
 	io.ReaderAt
+	io.WriterAt
+	Truncate(size int64) error
 	Sync() error
 	Close() error
 }
@@ -33,6 +35,8 @@ type appender struct {
 	// synced is how much of the file is known to be on the disk.
 	synced int64
 	broken error
+	// torn is how many bytes the file has taken since the buffer was last emptied: they may end within a row.
+	torn int64
 }
 
 // Write never loses p: an error says that the buffer could not be emptied.
@@ -55,10 +59,40 @@ func (a *appender) flush() error {
 	}
 	a.length += int64(n)
 	a.buf = a.buf[:copy(a.buf, a.buf[n:])]
-	if err != nil && !errors.Is(err, syscall.ENOSPC) && !errors.Is(err, syscall.EDQUOT) {
+	if err == nil {
+		a.torn = 0
+		return nil
+	}
+	a.torn += int64(n)
+	if !DiskFull(err) {
 		a.broken = err
 	}
 	return err
+}
+
+// DiskFull reports whether an error is for lack of space or quota.
+func DiskFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
+}
+
+// dropTornRow cuts a CSV file back to its last whole row, so that half a number is not read as a number.
+func (a *appender) dropTornRow() error {
+	if a.torn == 0 {
+		return nil
+	}
+	tail, start := make([]byte, a.torn), a.length-a.torn
+	if _, err := a.file.ReadAt(tail, start); err != nil {
+		return err
+	}
+	whole, quoted := 0, false
+	for i, c := range tail {
+		if c == '"' {
+			quoted = !quoted
+		} else if c == '\n' && !quoted {
+			whole = i + 1
+		}
+	}
+	return a.file.Truncate(start + int64(whole))
 }
 
 // sync brings everything to the disk. What a failed one lost is lost (the system forgets it), so that

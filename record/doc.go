@@ -11,6 +11,8 @@
 //   - Files are written under a name that ends in ".partial" and get their own name from Finish. After
 //     Finish, also of an interrupted or failed run, every file named by Outputs is complete up to the
 //     time that was reached. What is left of a killed process ends in ".partial".
+//   - A file that did not fit on the disk keeps that ending too, and can be read: CSV up to its last
+//     whole row, Parquet up to its last whole row group.
 //   - A value that no statistic can hold (NaN, an infinity) and text that is not UTF-8 are errors
 //     which name the series, entity, kind and time, at every level, so that recording never decides
 //     whether a run succeeds.

@@ -25,7 +25,7 @@ type output struct {
 	rows rowWriter
 	// durable files are brought to the disk before they get their name.
 	durable bool
-	// saved files are part of what Save saves: one that could not be completed stays.
+	// saved files are part of what Save saves.
 	saved bool
 }
 
@@ -57,7 +57,7 @@ func (o *output) begin() (err error) {
 		_, err := o.out.Write([]byte(spoolMagic))
 		return err
 	case strings.HasSuffix(o.name, parquetEnding):
-		o.rows = newParquet(o.out.file, o.columns)
+		o.rows = newParquet(o.out, o.columns)
 		return nil
 	}
 	if o.rows, err = newCSV(o.out, o.columns); err != nil {
@@ -79,16 +79,21 @@ func (o *output) finish() error {
 	if err == nil && o.durable {
 		err = o.out.sync()
 	}
-	if err = errors.Join(err, o.out.file.Close()); err != nil {
-		if o.saved {
-			return o.fail(err)
-		}
-		return errors.Join(o.fail(err), os.Remove(o.partial()))
+	if err = errors.Join(err, o.close()); err != nil {
+		return o.keep(err)
 	}
 	if err := os.Rename(o.partial(), o.path()); err != nil {
 		return o.fail(err)
 	}
 	return nil
+}
+
+// keep leaves the rows of a file that could not be completed under its partial name, and says so.
+func (o *output) keep(cause error) error {
+	if info, err := os.Stat(o.partial()); err == nil && info.Size() == 0 && !o.saved {
+		return errors.Join(o.fail(cause), os.Remove(o.partial()))
+	}
+	return fmt.Errorf("%w; the rows written so far are in %s", o.fail(cause), o.name+partial)
 }
 
 // discard removes a file that is not wanted.
@@ -99,10 +104,13 @@ func (o *output) discard() error {
 	return errors.Join(o.out.file.Close(), os.Remove(o.partial()))
 }
 
-// close leaves the file as it is.
+// close leaves the file under its partial name.
 func (o *output) close() error {
 	if o.out == nil {
 		return nil
+	}
+	if strings.HasSuffix(o.name, csvEnding) {
+		return errors.Join(o.out.dropTornRow(), o.out.file.Close())
 	}
 	return o.out.file.Close()
 }

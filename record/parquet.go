@@ -1,10 +1,14 @@
 package record
 
 import (
-	"io"
+	"encoding/binary"
+	"errors"
 	"math"
+	"slices"
+	"syscall"
 
 	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/encoding/thrift"
 )
 
 const (
@@ -18,15 +22,33 @@ const (
 // alone: batches are counted in rows and the file names no time and no version of a library.
 type parquetWriter struct {
 	out     *parquet.GenericWriter[any]
+	file    *parquetFile
 	columns []column
 	rows    []parquet.Row
 	// text of the rows waiting, which outlives the caller's.
 	text []byte
 }
 
-func newParquet(w io.Writer, columns []column) *parquetWriter {
+// parquetFile hides write errors from the library, which would otherwise never hand out the metadata of the
+// row groups that were written.
+type parquetFile struct {
+	to     *appender
+	length int64
+	err    error
+}
+
+func (f *parquetFile) Write(p []byte) (int, error) {
+	if f.err == nil {
+		n, err := f.to.file.Write(p) // the library has a buffer of its own
+		f.length, f.err = f.length+int64(n), err
+	}
+	return len(p), nil
+}
+
+func newParquet(to *appender, columns []column) *parquetWriter {
+	w := &parquetFile{to: to}
 	schema := parquet.NewSchema("row", newRoot(columns))
-	return &parquetWriter{columns: columns, out: parquet.NewGenericWriter[any](w, schema,
+	return &parquetWriter{file: w, columns: columns, out: parquet.NewGenericWriter[any](w, schema,
 		parquet.Compression(&parquet.Snappy), parquet.MaxRowsPerRowGroup(groupRows), parquet.CreatedBy("simnode", "1", ""))}
 }
 
@@ -124,12 +146,46 @@ func (p *parquetWriter) plain(v cell, c column) parquet.Value {
 func (p *parquetWriter) flush() error {
 	_, err := p.out.WriteRows(p.rows)
 	p.rows, p.text = p.rows[:0], p.text[:0]
-	return err
+	return errors.Join(err, p.file.err)
 }
 
 func (p *parquetWriter) close() error {
-	if err := p.flush(); err != nil {
-		return err
+	err := errors.Join(p.flush(), p.out.Close())
+	if p.file.err != nil {
+		return errors.Join(p.file.err, p.salvage())
 	}
-	return p.out.Close()
+	return err
+}
+
+// salvage makes a file readable after a failed write. It keeps as many row groups as leave room for a footer;
+// a file without any is emptied.
+func (p *parquetWriter) salvage() error {
+	if p.file.length == 0 {
+		return nil
+	}
+	f, meta := p.file.to.file, *p.out.File().Metadata()
+	for _, group := range meta.RowGroups {
+		for i := range group.Columns {
+			c := &group.Columns[i] // the page indexes follow the last group and are lost
+			c.ColumnIndexOffset, c.ColumnIndexLength, c.OffsetIndexOffset, c.OffsetIndexLength = 0, 0, 0, 0
+		}
+	}
+	for i, last := range slices.Backward(meta.RowGroups) {
+		if end := last.FileOffset + last.TotalCompressedSize; end <= p.file.length {
+			footer, err := thrift.Marshal(new(thrift.CompactProtocol), &meta)
+			if err != nil {
+				return err
+			}
+			footer = append(binary.LittleEndian.AppendUint32(footer, uint32(len(footer))), "PAR1"...)
+			// Overwrite first and cut afterwards, or another writer could take the freed space.
+			if _, err = f.WriteAt(footer, end); err == nil {
+				return f.Truncate(end + int64(len(footer)))
+			}
+			if !DiskFull(err) && !errors.Is(err, syscall.EFBIG) {
+				return err
+			}
+		}
+		meta.RowGroups, meta.NumRows = meta.RowGroups[:i], meta.NumRows-last.NumRows
+	}
+	return f.Truncate(0)
 }

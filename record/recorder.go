@@ -397,7 +397,7 @@ func (r *Recorder) Rows(series int, yield func(t sim.Time, entity sim.EntityID, 
 
 // Finish ends the recording at simulated time end: it completes the statistics and the files. It is
 // called once, also after a run that was interrupted or failed, with the time that was reached. Files
-// that could not be completed are reported and, unless a saved state needs them, removed. A resumable
+// that could not be completed are reported and keep their whole rows under the partial name. A resumable
 // recording can still be resumed after it, until Release.
 func (r *Recorder) Finish(end sim.Time) error {
 	if r.finished {
@@ -424,13 +424,17 @@ func (r *Recorder) Finish(end sim.Time) error {
 	return errors.Join(err, r.spool.close(), r.syncDir())
 }
 
-// convert makes the files that are made from the spool. If one fails, none is made.
-func (r *Recorder) convert() error {
-	var late []*output
+// lateOutputs returns the files that are made from the spool.
+func (r *Recorder) lateOutputs() (late []*output) {
 	for _, s := range r.series {
 		late = append(late, s.late...)
 	}
-	late = append(late, r.lateEvents...)
+	return append(late, r.lateEvents...)
+}
+
+// convert makes the files that are made from the spool. If one fails, none is made.
+func (r *Recorder) convert() error {
+	late := r.lateOutputs()
 	if len(late) == 0 {
 		return nil
 	}

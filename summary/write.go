@@ -1,10 +1,12 @@
 package summary
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -93,27 +95,32 @@ func (r Run) fileNames(pictures []sim.Picture) []string {
 	return append(names, File)
 }
 
-// writeFiles writes the pictures, the page and last the summary.
+// writeFiles writes the pictures, the page and last the summary. A file that fails is left out of the summary,
+// for which a full disk may still have room.
 func (r Run) writeFiles(s *Summary, pictures []sim.Picture) error {
+	var first error
+	write := func(name string, data []byte) {
+		if err := r.writeFile(name, data); err != nil {
+			first = cmp.Or(first, err)
+			s.Outputs = slices.DeleteFunc(s.Outputs, func(path string) bool { return filepath.Base(path) == name })
+		}
+	}
 	if r.Scenario.Record.Report {
 		for _, p := range pictures {
-			if err := r.writeFile(p.Name+".svg", p.SVG); err != nil {
-				return err
-			}
+			write(p.Name+".svg", p.SVG)
 		}
 		data, err := r.page(s, pictures)
 		if err != nil {
 			return err
 		}
-		if err := r.writeFile(Page, data); err != nil {
-			return err
-		}
+		write(Page, data)
 	}
 	data, err := s.JSON()
 	if err != nil {
 		return err
 	}
-	return r.writeFile(File, data)
+	write(File, data)
+	return first
 }
 
 // writeFile writes a file of the output folder, under another name until it is complete.
@@ -124,6 +131,7 @@ func (r Run) writeFile(name string, data []byte) error {
 	}
 	path := filepath.Join(dir, name)
 	if err := os.WriteFile(path+".partial", data, 0o666); err != nil {
+		_ = os.Remove(path + ".partial") // a fragment is of no use and takes up space
 		return fmt.Errorf("writing %s: %w", path, err)
 	}
 	if err := os.Rename(path+".partial", path); err != nil {

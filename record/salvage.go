@@ -1,0 +1,117 @@
+package record
+
+import (
+	"encoding/binary"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Salvager rescues the rows of a recording that broke off in another process and will never be resumed.
+type Salvager struct {
+	prog    *sim.Program
+	options Options
+}
+
+// NewSalvager returns a Salvager into o.Dir. It holds on to the program's declarations, not to its entities.
+func NewSalvager(p *sim.Program, o Options) *Salvager {
+	declared := &sim.Program{End: p.End, Series: p.Series}
+	for _, k := range p.Kinds {
+		declared.Kinds = append(declared.Kinds, &sim.KindInfo{Name: k.Name})
+	}
+	for _, e := range p.Events {
+		declared.Events = append(declared.Events, &sim.EventInfo{Name: e.Name})
+	}
+	o.Resumable = true
+	return &Salvager{declared, o}
+}
+
+// Take moves the files out of a folder on the same disk, which needs no free space, and returns how many
+// there are. Rows that were waiting in the spool become Parquet files whose names end in ".partial".
+func (s *Salvager) Take(from string) (files int, err error) {
+	err = s.unspool(from)
+	entries, unread := os.ReadDir(from)
+	for _, e := range entries {
+		if info, err := e.Info(); err != nil || info.Size() == 0 || e.Name() == spoolName+partial {
+			continue
+		}
+		if failed := os.Rename(filepath.Join(from, e.Name()), filepath.Join(s.options.Dir, e.Name())); failed != nil {
+			err = errors.Join(err, failed)
+			continue
+		}
+		files++
+	}
+	return files, errors.Join(err, unread)
+}
+
+// unspool makes the Parquet files that are missing. While they do not fit on the disk, the last quarter of
+// the spool is given up to make room: nobody else can read it.
+func (s *Salvager) unspool(dir string) error {
+	f, err := os.OpenFile(filepath.Join(dir, spoolName+partial), os.O_RDWR, 0)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	for length := wholeBlocks(f, info.Size()); length > int64(len(spoolMagic)); length = wholeBlocks(f, length/4*3) {
+		if err := f.Truncate(length); err != nil {
+			return err
+		}
+		if err = s.convert(dir, &appender{file: f, length: length}); !DiskFull(err) {
+			break
+		}
+	}
+	return err
+}
+
+// wholeBlocks returns where the last block ends that lies within the first limit bytes of a spool.
+func wholeBlocks(f *os.File, limit int64) int64 {
+	var head [blockHead]byte
+	for end := int64(len(spoolMagic)); ; {
+		_, err := f.ReadAt(head[:], end)
+		next := end + blockHead + int64(binary.LittleEndian.Uint32(head[:]))
+		if err != nil || next > limit {
+			return end
+		}
+		end = next
+	}
+}
+
+func (s *Salvager) convert(dir string, spool *appender) error {
+	r, err := prepare(s.prog, s.options)
+	if err != nil {
+		return err
+	}
+	r.options.Dir = dir
+	r.plan()
+	r.spool.out = spool
+	complete := func(o *output) bool {
+		_, err := os.Stat(o.path())
+		return err == nil
+	}
+	for _, s := range r.series {
+		s.late = slices.DeleteFunc(s.late, complete)
+	}
+	r.lateEvents = slices.DeleteFunc(r.lateEvents, complete)
+	late := r.lateOutputs()
+	if len(late) == 0 {
+		return nil
+	}
+	err = r.fill(late)
+	for _, o := range late {
+		if o.out != nil {
+			err = errors.Join(err, o.rows.close(), o.close())
+		}
+	}
+	return err
+}
