@@ -268,7 +268,6 @@ func TestRunFailures(t *testing.T) {
 		"nan":           {"wait", "counter", "finite"},
 		"results-error": {"probe", "results", "no results today"},
 		"results-panic": {"probe", "results", "results in panic"},
-		"results-nan":   {"probe", "results", "NaN"},
 		"picture-error": {"probe", "pictures", "no picture today"},
 		"picture-name":  {"probe", "pictures", "../dot"},
 		"picture-panic": {"probe", "pictures", "picture in panic"},
@@ -293,6 +292,19 @@ func TestRunFailures(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestNaNResultIsNamedAndCostsNothing(t *testing.T) {
+	file, out := probeFile(t, "params: {mode: results-nan}\n")
+	r := simnode(t.Context(), "run", file, "--out", out)
+	if r.code != Done {
+		t.Fatalf("exit %d: %s", r.code, r.stderr)
+	}
+	for _, text := range []string{r.stdout, read2(t, filepath.Join(out, summary.File)), read2(t, filepath.Join(out, summary.Page))} {
+		if !strings.Contains(text, "result mean is NaN") {
+			t.Errorf("the result is not named in %.600s", text)
+		}
 	}
 }
 
