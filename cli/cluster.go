@@ -34,6 +34,8 @@ type nodesRun struct {
 	afterwards uint64
 	// complete is called when the run has reached its end and all its files are there; nil is nothing.
 	complete func(reached sim.Time, s *summary.Summary) error
+	// salvager keeps the rows of a run that fails; nil if it has none or can be resumed.
+	salvager *record.Salvager
 }
 
 // runNodes is the run command with --nodes and without a folder for checkpoints.
@@ -48,6 +50,9 @@ func (e *env) runNodes(ctx context.Context, f *runFlags, flags *pflag.FlagSet) e
 	}
 	r := j.onNodes(checkpoints)
 	r.submission.Bundle, r.halt = bundle, stopJob
+	if j.level >= record.Statistical {
+		r.salvager = record.NewSalvager(j.program, j.recordOptions())
+	}
 	return joined(r.whole(ctx), j.unlock())
 }
 
@@ -81,7 +86,11 @@ func (r *nodesRun) whole(ctx context.Context) (err error) {
 	if err != nil {
 		return early(ctx, err)
 	}
-	return r.carryOut(ctx, pack)
+	err = r.carryOut(ctx, pack)
+	if err != nil && r.salvager != nil && !pack.fetched {
+		return errors.Join(err, r.salvage(pack))
+	}
+	return err
 }
 
 // carryOut has the nodes carry out the job and replaces those that are lost.
@@ -96,6 +105,7 @@ func (r *nodesRun) carryOut(ctx context.Context, p *pack) error {
 		return gaveUp(all, early(ctx, err))
 	}
 	tending.Go(func() { r.watchOver(all, p, id) })
+	tending.Go(func() { p.watchDisk(all, id, cancel) })
 	last, err := r.follow(ctx, all, p, id)
 	r.progress.endSetUp()
 	if err != nil {
@@ -266,5 +276,7 @@ func (j *job) fetchRest(ctx context.Context, p *pack, id string, files []api.Fil
 
 // fetch writes the files of a job into a folder that is ours.
 func (p *pack) fetch(ctx context.Context, id string, s *summary.Summary, files []api.File, dir string) error {
-	return p.ask(ctx, func(c *api.Client) error { return fetchInto(ctx, c, id, s, files, dir) })
+	err := p.ask(ctx, func(c *api.Client) error { return fetchInto(ctx, c, id, s, files, dir) })
+	p.fetched = err == nil
+	return err
 }

@@ -44,6 +44,8 @@ type pack struct {
 	env, args []string
 	// letSleep undoes stayAwake; nil if nothing was done.
 	letSleep func()
+	// fetched says that the job's files have reached the output folder.
+	fetched bool
 
 	// mu guards what follows: a child that ends is replaced, and then none is once closed is set.
 	mu       sync.Mutex

@@ -76,7 +76,7 @@ func (e *executor) closeKeeper(k *keeper) {
 }
 
 // discard removes the checkpoints of a job that has ended. It may wait for what is under way.
-func (e *executor) discard(job string) error {
+func (e *executor) discard(job string, failed bool) error {
 	if k := e.keeper.Load(); k != nil && k.job == job && e.keeper.CompareAndSwap(k, nil) {
 		e.closeKeeper(k)
 	}
@@ -84,7 +84,11 @@ func (e *executor) discard(job string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(os.RemoveAll(filepath.Join(e.store.dir, checkpointsFolder, job)), record.Release(filesOf(dir)))
+	err = os.RemoveAll(filepath.Join(e.store.dir, checkpointsFolder, job))
+	if _, missing := os.Stat(filepath.Join(dir, resultFile)); failed && missing != nil {
+		return err // the recording broke off, and its spool may hold the only copy of its rows
+	}
+	return errors.Join(err, record.Release(filesOf(dir)))
 }
 
 // record opens the recording of a share, or goes on with the one of the checkpoint that it begins from.
@@ -401,7 +405,7 @@ func (e *executor) prune(state *control.State) error {
 	for _, entry := range entries {
 		// A job that is not known may be one that the log has not told of yet.
 		if job := state.Job(entry.Name()); job != nil && job.Phase.Ended() || job == nil && wasGiven(entry.Name(), state) {
-			errs = append(errs, e.discard(entry.Name()))
+			errs = append(errs, e.discard(entry.Name(), job != nil && job.Phase == control.Failed))
 		}
 	}
 	return errors.Join(errs...)

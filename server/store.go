@@ -67,6 +67,16 @@ func (s store) job(id string) (string, error) {
 // filesOf is the folder of files in that of a job.
 func filesOf(dir string) string { return filepath.Join(dir, filesFolder) }
 
+// Recordings lists the folders in which a node with the given data folder has recorded jobs.
+func Recordings(data string) (dirs []string) {
+	jobs := filepath.Join(data, "jobs")
+	entries, _ := os.ReadDir(jobs) // a node that has recorded nothing has no such folder
+	for _, e := range entries {
+		dirs = append(dirs, filesOf(filepath.Join(jobs, e.Name())))
+	}
+	return dirs
+}
+
 // create makes an empty folder for the files of a job. One that is there is of an earlier life of the
 // cluster, or of an earlier try.
 func (s store) create(id string) (files string, err error) {
