@@ -39,3 +39,6 @@ func LogFactorial(k float64) float64 {
 	lg, _ := math.Lgamma(k + 1)
 	return lg
 }
+
+// Norm returns the length of the vector (x, y).
+func Norm(x, y float64) float64 { return math.Sqrt(x*x + y*y) }

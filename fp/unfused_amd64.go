@@ -1,5 +1,7 @@
 package fp
 
+import "math"
+
 // Unfused returns the product x, and keeps the compiler from fusing it with an addition that follows.
 func Unfused(x float64) float64 { return float64(x) }
 
@@ -12,3 +14,6 @@ func poly5(x, c5, c4, c3, c2, c1, c0 float64) float64 {
 func poly7(x, c7, c6, c5, c4, c3, c2, c1, c0 float64) float64 {
 	return float64((float64(poly5(x, c7, c6, c5, c4, c3, c2)*x)+c1)*x) + c0
 }
+
+// Norm returns the length of the vector (x, y).
+func Norm(x, y float64) float64 { return math.Sqrt(float64(x*x) + float64(y*y)) }

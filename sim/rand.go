@@ -67,7 +67,7 @@ func (r *Rand) IntN(n int64) int64 {
 func (r *Rand) Bernoulli(p float64) bool { return r.Float64() < p }
 
 // Uniform returns a uniform number in [a, b).
-func (r *Rand) Uniform(a, b float64) float64 { return a + fp.Unfused((b-a)*r.Float64()) }
+func (r *Rand) Uniform(a, b float64) float64 { return fp.Unfused(a) + fp.Unfused((b-a)*r.Float64()) }
 
 // need ends the run unless the parameter of a distribution is as it must be. NaN never is.
 func need(ok bool, distribution, rule string, x float64) {

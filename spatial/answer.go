@@ -107,7 +107,7 @@ func (sc *Scene) decidePlain(q *Query, centre sim.Vec, radius float64, handles [
 	plain := centre.X-b.Min.X > room && b.Max.X-centre.X > room && centre.Y-b.Min.Y > room && b.Max.Y-centre.Y > room
 	for i := 0; plain && i < n; i++ {
 		s := &seen[i]
-		s.Distance = norm2(centre.X-s.Position.X, centre.Y-s.Position.Y)
+		s.Distance = fp.Norm(centre.X-s.Position.X, centre.Y-s.Position.Y)
 		plain = s.Distance <= radius
 	}
 	if plain {

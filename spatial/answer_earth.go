@@ -72,7 +72,7 @@ func (b *batch) positions(circles []*greatCircle, seen []sim.Seen) {
 	for i, c := range circles {
 		p := c.p0.times(b.c[i]).plus(c.d0.times(b.b[i]))
 		b.a[i], b.b[i] = p.y, p.x
-		b.a[n+i], b.b[n+i] = p.z, norm2(p.x, p.y)
+		b.a[n+i], b.b[n+i] = p.z, fp.Norm(p.x, p.y)
 	}
 	b.atan2(2 * n)
 	for i := range seen {

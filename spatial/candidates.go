@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -123,7 +124,7 @@ func (sc *Scene) aimAtBox(p *probe, q *Query, box *sim.Box) bool {
 	sc.aim(p, sc.centre(q), q.Radius)
 	rounding := double * sc.chart.size
 	a = area{shorter(p.area.x, a.x.wider(rounding)), shorter(p.area.y, a.y.wider(rounding))}
-	if radius := norm2(a.x.length(), a.y.length()) / 2; a != p.area && radius < largest {
+	if radius := fp.Norm(a.x.length(), a.y.length()) / 2; a != p.area && radius < largest {
 		sc.aim(p, sc.chart.point(sc.space.Wrap(a.middle())), radius)
 		p.deep, p.halfX, p.halfY = false, a.x.length()/2, a.y.length()/2
 	}

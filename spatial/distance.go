@@ -36,12 +36,10 @@ func (s *Space) apart(a, b sim.Vec) float64 {
 
 func (s *Space) norm(x, y, z float64) float64 {
 	if s.spec.Dims == 2 {
-		return norm2(x, y)
+		return fp.Norm(x, y)
 	}
 	return math.Sqrt(fp.Unfused(x*x) + fp.Unfused(y*y) + fp.Unfused(z*z))
 }
-
-func norm2(x, y float64) float64 { return math.Sqrt(fp.Unfused(x*x) + fp.Unfused(y*y)) }
 
 // apart returns how far two canonical coordinates are apart, the short way round on a circle.
 func (a *axis) apart(x, y float64) float64 {

@@ -25,7 +25,11 @@ func (s *Space) track(m sim.Motion) track {
 	var east, north vec3
 	k.p0, east, north = frame(m.From.X, m.From.Y)
 	sin, cos := sincosDegrees(m.Vel.X)
-	k.d0 = vec3{fp.Unfused(sin*east.x) + fp.Unfused(cos*north.x), fp.Unfused(sin*east.y) + fp.Unfused(cos*north.y), fp.Unfused(sin*east.z) + fp.Unfused(cos*north.z)}
+	k.d0 = vec3{
+		fp.Unfused(sin*east.x) + fp.Unfused(cos*north.x),
+		fp.Unfused(sin*east.y) + fp.Unfused(cos*north.y),
+		fp.Unfused(sin*east.z) + fp.Unfused(cos*north.z),
+	}
 	k.omega = m.Vel.Y / EarthRadius
 	return k
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -249,7 +250,7 @@ func TestTreeServesWhereItIsBetter(t *testing.T) {
 		ix.Put(sim.EntityID(i+1), 0, sim.At(places[i]), 0)
 	}
 	for _, p := range slices.Repeat(places, 2) {
-		ix.Near(0, p, norm2(p.X, p.Y)/50, nil)
+		ix.Near(0, p, fp.Norm(p.X, p.Y)/50, nil)
 	}
 	if n := ix.scene.boxes.Len(); n != len(places) {
 		t.Errorf("%d of %d are in the tree", n, len(places))

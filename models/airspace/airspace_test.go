@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"math"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -380,6 +381,10 @@ func TestScenario(t *testing.T) {
 	one, again := execute(t, load().Program, 1)
 	if digest != again {
 		t.Errorf("digest %x with 4 regions, %x with one", digest, again)
+	}
+	// The digests are those of release 9c528e1.
+	if want, known := map[string]uint64{"amd64": 0xc3ea5e5529b7fdba, "arm64": 0xc3ea5e5529b7fdba}[runtime.GOARCH]; known && digest != want {
+		t.Errorf("digest %#x, want %#x", digest, want)
 	}
 	if one.Events != f.Events {
 		t.Errorf("%d events with 4 regions, %d with one", f.Events, one.Events)

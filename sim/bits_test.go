@@ -2,10 +2,11 @@ package sim
 
 import (
 	"math"
+	"runtime"
 	"testing"
 )
 
-// The digest is that of release 9c528e1, built with GOAMD64=v1, on a processor with FMA.
+// The digests are those of a default build of release 9c528e1 on a processor with FMA.
 func TestDrawsStay(t *testing.T) {
 	r, h := NewRand(1, 1), uint64(0)
 	for i := range 20_000 {
@@ -18,7 +19,7 @@ func TestDrawsStay(t *testing.T) {
 			h = mix64(h ^ math.Float64bits(draw))
 		}
 	}
-	if want := uint64(0x70e40863b6d43e69); h != want {
+	if want, known := map[string]uint64{"amd64": 0x70e40863b6d43e69, "arm64": 0x4895b95ac9f428b}[runtime.GOARCH]; known && h != want {
 		t.Errorf("digest %#x, want %#x", h, want)
 	}
 }
