@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The digests are those of default builds: of release 9c528e1 on amd64, of commit 98c0a25 on arm64. On arm64,
+// The digests are those of default builds of release 9c528e1. On arm64,
 // inlining decides which of two products is fused, so that even moving code can change the last bit.
 func TestGeometryStays(t *testing.T) {
 	r, h := sim.NewRand(1, 1), uint64(0)
@@ -31,7 +31,7 @@ func TestGeometryStays(t *testing.T) {
 				s.Position(m, m.Stop/3), s.Velocity(m, m.Stop/3), int64(s.NextEnter(m, box, 0)), int64(s.NextLeave(m, box, 0))))
 		}
 	}
-	if want, known := map[string]uint64{"amd64": 0x2af75a2bd6fecefa, "arm64": 0xfd5861c11d39af0e}[runtime.GOARCH]; known && h != want {
+	if want, known := map[string]uint64{"amd64": 0x2af75a2bd6fecefa, "arm64": 0x5d32cde79d2177df}[runtime.GOARCH]; known && h != want {
 		t.Errorf("digest %#x, want %#x", h, want)
 	}
 }
