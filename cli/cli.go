@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
 )
 
 // The exit codes.
@@ -159,10 +160,10 @@ func (e *env) exit(err error) int {
 	case errors.Is(err, errInvalid):
 		return BadUsage
 	case errors.As(err, &problems):
-		fmt.Fprintln(e.stderr, problems.Error())
+		fmt.Fprintln(e.stderr, summary.Printable(problems.Error()))
 		return BadUsage
 	}
-	fmt.Fprintf(e.stderr, "%s: %s\n", e.program, strings.TrimSpace(err.Error()))
+	fmt.Fprintf(e.stderr, "%s: %s\n", e.program, summary.Printable(strings.TrimSpace(err.Error())))
 	if errors.Is(err, errEarly) || errors.Is(err, errCancelled) {
 		return Interrupted
 	}

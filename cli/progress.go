@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
 )
 
 const (
@@ -170,7 +171,7 @@ func (p *progress) say(line string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.clear()
-	fmt.Fprintln(p.w, line)
+	fmt.Fprintln(p.w, summary.Printable(line))
 }
 
 func (p *progress) clear() {

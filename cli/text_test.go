@@ -230,3 +230,13 @@ func TestModelsAsJSON(t *testing.T) {
 		t.Errorf("%+v", one.Models[0].Params)
 	}
 }
+
+func TestErrorsHoldNoControlCharacters(t *testing.T) {
+	var b bytes.Buffer
+	e := &env{stderr: &b}
+	e.exit(usagef("the model panicked: \x1b[2J\x00"))
+	e.newProgress(true).say("node \x1b]0;title\a")
+	if strings.ContainsAny(b.String(), "\x1b\x00\a") || strings.Count(b.String(), "\n") != 2 {
+		t.Errorf("printed %q", &b)
+	}
+}

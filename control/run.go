@@ -496,7 +496,7 @@ func (r *run) differ() string {
 	for i := range r.members {
 		b := &r.members[i]
 		if x, y := a.full.Shape, b.full.Shape; x.Digest != y.Digest || x.End != y.End || x.CutEvery != y.CutEvery || x.StopEvery != y.StopEvery {
-			return fmt.Sprintf("nodes %s and %s set %s up differently (digests %016x and %016x): they run other versions of the program or of its models, or compute differently; make them alike",
+			return fmt.Sprintf("nodes %s and %s set %s up differently (digests %016x and %016x): they differ in processor architecture, or in the version of the program or its models; run the same build on every node",
 				a.name, b.name, r.job.ID, x.Digest, y.Digest)
 		}
 	}

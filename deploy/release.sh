@@ -38,6 +38,7 @@ for target; do
 	GOOS=$os GOARCH=$arch "$work/cyclonedx-gomod" bin -json -std -version "$version" \
 		-output "$work/dist/$name.cdx.json" "$work/$name"/simnode*
 	cp LICENSE README.md "$work/$name"
+	cp fp/LICENSE "$work/$name/LICENSE-go-math"
 	if [ "$os" = windows ]; then
 		(cd "$work" && zip -qrX "dist/$name.zip" "$name")
 	else
