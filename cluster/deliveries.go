@@ -1,0 +1,68 @@
+package cluster
+
+import (
+	"sync"
+)
+
+// deliveries calls functions one after another on a goroutine of its own. The queue has no bound: who queues
+// may hold locks.
+type deliveries struct {
+	mu     sync.Mutex
+	queue  []func()
+	single func() // called after the queue, once
+	wake   chan struct{}
+	done   chan struct{}
+	ended  chan struct{}
+}
+
+func newDeliveries() *deliveries {
+	d := &deliveries{wake: make(chan struct{}, 1), done: make(chan struct{}), ended: make(chan struct{})}
+	go d.run()
+	return d
+}
+
+func (d *deliveries) push(f func()) {
+	d.mu.Lock()
+	d.queue = append(d.queue, f)
+	d.mu.Unlock()
+	signal(d.wake)
+}
+
+// once queues a function that is called once however often it is queued before its turn.
+func (d *deliveries) once(f func()) {
+	d.mu.Lock()
+	d.single = f
+	d.mu.Unlock()
+	signal(d.wake)
+}
+
+func (d *deliveries) run() {
+	defer close(d.ended)
+	for {
+		select {
+		case <-d.done:
+			return
+		case <-d.wake:
+		}
+		d.mu.Lock()
+		queue := d.queue
+		if d.single != nil {
+			queue = append(queue, d.single)
+		}
+		d.queue, d.single = nil, nil
+		d.mu.Unlock()
+		for _, f := range queue {
+			select {
+			case <-d.done:
+				return
+			default:
+				f()
+			}
+		}
+	}
+}
+
+func (d *deliveries) stop() {
+	close(d.done)
+	<-d.ended
+}
