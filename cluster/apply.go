@@ -90,15 +90,8 @@ func (c *Cluster) applyHere(ctx context.Context, command []byte) ([]byte, error)
 		}
 	}
 	future := rep.Apply(append([]byte{entryCommand}, command...), applyQueue)
-	done := make(chan error, 1)
-	go func() { done <- future.Error() }() // ends with the commit, the leadership or raft
-	select {
-	case <-ctx.Done():
-		return nil, context.Cause(ctx)
-	case err := <-done:
-		if err != nil {
-			return nil, err
-		}
+	if err := rep.await(ctx, future); err != nil {
+		return nil, err
 	}
 	a, ok := future.Response().(answered)
 	if !ok {

@@ -105,16 +105,8 @@ func (c *Cluster) committed(ctx context.Context) (commitment, error) {
 		return commitment{}, errNotLeader
 	}
 	index := rep.CommitIndex()
-	future := rep.VerifyLeader()
-	done := make(chan error, 1)
-	go func() { done <- future.Error() }() // ends with the answers of a majority, the leadership or raft
-	select {
-	case <-ctx.Done():
-		return commitment{}, fmt.Errorf("it does not hear from a majority: %w", context.Cause(ctx))
-	case err := <-done:
-		if err != nil {
-			return commitment{}, err
-		}
+	if err := rep.await(ctx, rep.VerifyLeader()); err != nil {
+		return commitment{}, fmt.Errorf("it does not hear from a majority: %w", err)
 	}
 	return commitment{rep.bound, index}, nil
 }

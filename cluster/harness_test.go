@@ -165,6 +165,8 @@ type testNode struct {
 	stores *memStores
 	addr   netip.AddrPort
 	boots  int
+	// prepare, if set, may replace parts of the node at each start.
+	prepare func(*Config, network, stores) (network, stores)
 }
 
 // testCluster is a cluster in memory.
@@ -209,22 +211,30 @@ func (tc *testCluster) start(i int) {
 	}
 	net := tc.net.node(c.Name, c.Boot, n.addr)
 	n.addr = net.addr
+	w, s := network(net), stores(n.stores)
+	if n.prepare != nil {
+		w, s = n.prepare(&c, w, s)
+	}
 	var err error
-	if n.Cluster, err = start(c, net, n.stores); err != nil {
+	if n.Cluster, err = start(c, w, s); err != nil {
 		tc.t.Fatalf("start %s: %v", c.Name, err)
 	}
 }
 
-func (tc *testCluster) stop() {
-	for _, n := range tc.nodes {
-		if n.Cluster == nil {
-			continue
-		}
+// halt stops nodes as if they had died.
+func (tc *testCluster) halt(nodes ...*testNode) {
+	tc.t.Helper()
+	for _, n := range nodes {
 		if err := n.Stop(); err != nil {
 			tc.t.Errorf("stop %s: %v", n.config.Name, err)
 		}
 		n.check(tc.t)
+		n.Cluster = nil
 	}
+}
+
+func (tc *testCluster) stop() {
+	tc.halt(tc.alive()...)
 	// A probe of memberlist that is under way ends in its own time; this costs none in a bubble.
 	time.Sleep(time.Minute)
 }

@@ -31,17 +31,10 @@ func (c *Cluster) StepDown(ctx context.Context) error {
 			return rep.LeadershipTransferToServer(raft.ServerID(name), raft.ServerAddress(name))
 		}
 	}
-	done := make(chan error, 1)
-	go func() { done <- transfer().Error() }() // bounded by the election timeout
-	select {
-	case err := <-done:
-		if err != nil {
-			return fmt.Errorf("handing over leadership: %w", err)
-		}
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
+	if err := rep.await(ctx, transfer()); err != nil {
+		return fmt.Errorf("handing over leadership: %w", err)
 	}
+	return nil
 }
 
 // successor returns a voter that could lead, "" if none is there, and whether some voter is missing.
@@ -125,6 +118,8 @@ func (c *Cluster) depart(ctx context.Context) (removed bool, err error) {
 		select {
 		case <-ctx.Done():
 			return false, fmt.Errorf("the others did not confirm that %s leaves (%w): %w", c.c.Name, context.Cause(ctx), errors.Join(last, errors.New("they remove it when it has been gone for long enough")))
+		case <-c.ctx.Done():
+			return false, ErrStopped
 		case <-stirred:
 		case <-time.After(c.c.Timing.Reconcile):
 		}

@@ -140,7 +140,7 @@ func (t *tender) settle(rep *replica, servers []server) error {
 	c := t.c
 	formation, founded, _ := c.machine.facts()
 	if formation == 0 {
-		return entry(rep, entryFormation, binary.LittleEndian.AppendUint64(nil, rep.bound))
+		return t.entry(rep, entryFormation, binary.LittleEndian.AppendUint64(nil, rep.bound))
 	}
 	if founded {
 		return nil
@@ -154,7 +154,7 @@ func (t *tender) settle(rep *replica, servers []server) error {
 	if voters < quorum(c.c.Expected) {
 		return nil
 	}
-	if err := entry(rep, entryFounded, nil); err != nil {
+	if err := t.entry(rep, entryFounded, nil); err != nil {
 		return err
 	}
 	c.c.Log.Info("the cluster is founded", "cluster", c.c.Cluster, "voters", voters)
@@ -172,8 +172,8 @@ func newFormation() uint64 {
 	}
 }
 
-func entry(rep *replica, kind byte, data []byte) error {
-	return rep.Apply(append([]byte{kind}, data...), applyQueue).Error()
+func (t *tender) entry(rep *replica, kind byte, data []byte) error {
+	return rep.await(t.c.ctx, rep.Apply(append([]byte{kind}, data...), applyQueue))
 }
 
 // change makes the first change of a plan that can be made now. It returns false if there is none.
@@ -209,9 +209,9 @@ func (t *tender) make(rep *replica, term uint64, ch change, index uint64) (done 
 	id, addr := raft.ServerID(ch.name), raft.ServerAddress(ch.name)
 	switch ch.act {
 	case actRemove:
-		return true, rep.RemoveServer(id, index, changeLimit).Error()
+		return true, rep.await(t.c.ctx, rep.RemoveServer(id, index, changeLimit))
 	case actDemote:
-		return true, rep.DemoteVoter(id, index, changeLimit).Error()
+		return true, rep.await(t.c.ctx, rep.DemoteVoter(id, index, changeLimit))
 	case actInvite:
 		t.barred[barring{ch.act, ch.name}] = time.Now().Add(time.Second) // gossip takes a moment to tell
 		return false, t.invite(rep, term, ch)
@@ -219,14 +219,14 @@ func (t *tender) make(rep *replica, term uint64, ch change, index uint64) (done 
 		if err := t.invite(rep, term, ch); err != nil {
 			return false, err
 		}
-		return true, rep.AddNonvoter(id, addr, index, changeLimit).Error()
+		return true, rep.await(t.c.ctx, rep.AddNonvoter(id, addr, index, changeLimit))
 	}
 	commit := rep.CommitIndex()
 	s, err := t.c.askStatus(t.c.ctx, ch.name)
 	if err != nil || s.formation != rep.bound || s.last < commit {
 		return false, err
 	}
-	return true, rep.AddVoter(id, addr, index, changeLimit).Error()
+	return true, rep.await(t.c.ctx, rep.AddVoter(id, addr, index, changeLimit))
 }
 
 // invite asks a node to take part in the log.
@@ -238,7 +238,7 @@ func (t *tender) invite(rep *replica, term uint64, ch change) error {
 	}
 	if ch.reset {
 		// What this node believes of the configuration must be so.
-		if err := rep.VerifyLeader().Error(); err != nil {
+		if err := rep.await(t.c.ctx, rep.VerifyLeader()); err != nil {
 			return err
 		}
 	}
@@ -366,7 +366,7 @@ func (t *tender) complain(peers []*peer) {
 // configuration returns the servers of the log and the index that they are of.
 func configuration(rep *replica) ([]server, uint64, error) {
 	future := rep.GetConfiguration()
-	if err := future.Error(); err != nil {
+	if err := future.Error(); err != nil { // answered already: it never enters a queue
 		return nil, 0, err
 	}
 	var servers []server

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -71,7 +72,7 @@ func (c *Cluster) newReplica(formation uint64, bootstrap bool) (*replica, error)
 			return fail(fmt.Errorf("founding the cluster: %w", err))
 		}
 	}
-	if rep.Raft, err = raft.NewRaft(rc, c.machine, store.logs, store.stable, store.snaps, rep.trans); err != nil {
+	if rep.Raft, err = raft.NewRaft(rc, stoppable{c.machine, rep.stopped}, store.logs, store.stable, store.snaps, rep.trans); err != nil {
 		return fail(fmt.Errorf("raft: %w", err))
 	}
 	return rep, nil
@@ -90,24 +91,6 @@ func bind(s raft.StableStore, formation uint64) (uint64, error) {
 	return formation, nil
 }
 
-// shutdownLimit is how long the end of a replica may take; longer means that its disk hangs.
-const shutdownLimit = 5 * time.Second
-
-// stop ends the replica.
-func (rep *replica) stop() error {
-	ended := make(chan error, 1)
-	future := rep.Shutdown()
-	close(rep.done)
-	errs := []error{rep.streams.Close()}
-	go func() { ended <- errors.Join(future.Error(), rep.trans.Close(), rep.store.close()) }()
-	select {
-	case err := <-ended:
-		return errors.Join(append(errs, err)...)
-	case <-time.After(shutdownLimit):
-		return errors.Join(append(errs, fmt.Errorf("the log did not close within %v: its disk hangs", shutdownLimit))...)
-	}
-}
-
 // empty reports whether nothing was ever in the log.
 func (rep *replica) empty() bool { return rep.LastIndex() == 0 }
 
@@ -121,7 +104,7 @@ func (rep *replica) scan() error {
 	if err != nil {
 		return err
 	}
-	for i := max(first, rep.scanned+1); i <= last && first > 0; i++ {
+	for i := max(first, rep.scanned+1); i <= last && first > 0 && !rep.founded; i++ {
 		var l raft.Log
 		if err := rep.store.logs.GetLog(i, &l); err != nil {
 			return err
@@ -212,7 +195,7 @@ func (c *Cluster) following(rep *replica) {
 func (c *Cluster) takeOver(rep *replica) {
 	for rep.State() == raft.Leader {
 		term := rep.CurrentTerm()
-		if err := rep.Barrier(0).Error(); err != nil {
+		if err := rep.await(context.Background(), rep.Barrier(0)); err != nil {
 			select {
 			case <-rep.done:
 				return

@@ -253,7 +253,7 @@ func (c *Cluster) askStatus(ctx context.Context, name string) (status, error) {
 }
 
 func (c *Cluster) askEnter(ctx context.Context, name string, i invitation) error {
-	ctx, cancel := context.WithTimeout(ctx, c.c.Timing.Request+shutdownLimit)
+	ctx, cancel := context.WithTimeout(ctx, c.c.Timing.Request+c.c.Timing.WriteLimit)
 	defer cancel()
 	_, err := c.ask(ctx, name, askEnter, i.encode())
 	return err

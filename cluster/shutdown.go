@@ -1,0 +1,88 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// shutdownLimit is how long a replica may take to stop. It leaves room for a large snapshot that is being written or
+// restored; a log write that hangs is reported much sooner, after Timing.WriteLimit.
+const shutdownLimit = 30 * time.Second
+
+// stop ends the replica.
+func (rep *replica) stop() error {
+	future := rep.Shutdown()
+	close(rep.done)
+	err := rep.streams.Close()
+	ended := make(chan error, 1)
+	go func() { ended <- errors.Join(future.Error(), rep.trans.Close(), rep.store.close()) }()
+	select {
+	case closing := <-ended:
+		return errors.Join(err, closing)
+	case <-time.After(shutdownLimit):
+		return errors.Join(err, fmt.Errorf("the log was still busy %v after it was told to close; what it has stored is safe", shutdownLimit))
+	}
+}
+
+func (rep *replica) stopped() bool {
+	select {
+	case <-rep.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// await waits until a future is answered, ctx is done or the replica stops. Never wait for a future in any other way:
+// raft does not answer those that are still queued when it shuts down.
+func (rep *replica) await(ctx context.Context, future raft.Future) error {
+	releaseOn(rep.done, future)
+	answer := make(chan error, 1)
+	go func() { answer <- future.Error() }()
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-rep.done:
+		return ErrStopped
+	case err := <-answer:
+		if rep.stopped() {
+			return ErrStopped // entries may have been skipped, see stoppable
+		}
+		return err
+	}
+}
+
+// releaseOn makes future.Error return once done is closed, so that await leaks no goroutine. Futures have an exported
+// field for this, but their types are not exported, and raft sets it only on those that it waits for itself.
+func releaseOn(done chan struct{}, future raft.Future) {
+	if field := reflect.Indirect(reflect.ValueOf(future)).FieldByName("ShutdownCh"); field.CanSet() {
+		field.Set(reflect.ValueOf(done))
+	}
+}
+
+// stoppable is a machine that drops its backlog when the replica stops; raft would work through whole batches first.
+// The entries stay in the log and are applied at the next start.
+type stoppable struct {
+	*machine
+	stopped func() bool
+}
+
+func (s stoppable) Apply(l *raft.Log) any {
+	if s.stopped() {
+		return answered{err: ErrStopped}
+	}
+	return s.machine.Apply(l)
+}
+
+// Snapshot refuses to save a state that may lack entries which raft counts as applied.
+func (s stoppable) Snapshot() (raft.FSMSnapshot, error) {
+	if s.stopped() {
+		return nil, ErrStopped
+	}
+	return s.machine.Snapshot()
+}
