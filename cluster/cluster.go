@@ -29,6 +29,7 @@ type Cluster struct {
 	callers callers
 	folder  *flock.Flock
 	started time.Time
+	syncs   latency // of the log's disk
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -84,11 +85,11 @@ func start(config Config, n network, s stores) (_ *Cluster, err error) {
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.machine = &machine{fsm: config.FSM, changed: c.stir}
 	c.events, c.loop = newDeliveries(), newDeliveries()
-	switch d := s.(type) {
-	case nil:
-		c.stores = &disk{c: &c.c, hung: c.hung, trouble: c.trouble}
-	case *disk:
-		d.c, d.hung, d.trouble = &c.c, c.hung, c.trouble
+	if s == nil {
+		c.stores = &disk{}
+	}
+	if d, ok := c.stores.(*disk); ok {
+		d.c, d.hung, d.trouble, d.syncs = &c.c, c.hung, c.trouble, &c.syncs
 	}
 	defer func() {
 		if err != nil {

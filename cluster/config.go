@@ -117,6 +117,7 @@ type Events struct {
 type Timing struct {
 	// Heartbeat is how long a follower waits for its leader before it stands for election, and that
 	// again until an election is given up. Lease is how long a leader leads without a majority.
+	// Both are minimums, which grow with the delays that are measured on disks and lines.
 	// Commit is the longest time until followers learn that something was committed.
 	Heartbeat, Lease, Commit time.Duration
 	// Probe is between probes of one node by gossip, ProbeTimeout how long one may take, Gossip between
@@ -139,7 +140,7 @@ type Timing struct {
 // LAN returns times for nodes on a local network.
 func LAN() Timing {
 	return Timing{
-		Heartbeat: 500 * time.Millisecond, Lease: 250 * time.Millisecond, Commit: 50 * time.Millisecond,
+		Heartbeat: 500 * time.Millisecond, Lease: 500 * time.Millisecond, Commit: 50 * time.Millisecond,
 		Probe: 250 * time.Millisecond, ProbeTimeout: 100 * time.Millisecond, Gossip: 50 * time.Millisecond, PushPull: 5 * time.Second,
 		Rejoin: 5 * time.Second, Settle: time.Second, Reconcile: 250 * time.Millisecond,
 		GoneAfter: time.Minute, WriteLimit: 5 * time.Second, Request: 2 * time.Second,
@@ -149,7 +150,7 @@ func LAN() Timing {
 // Loopback returns times for nodes on one machine.
 func Loopback() Timing {
 	t := LAN()
-	t.Heartbeat, t.Lease = 300*time.Millisecond, 150*time.Millisecond
+	t.Heartbeat, t.Lease = 300*time.Millisecond, 300*time.Millisecond
 	t.Rejoin, t.Settle, t.Reconcile = time.Second, 50*time.Millisecond, 100*time.Millisecond
 	return t
 }

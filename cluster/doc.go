@@ -46,6 +46,9 @@
 // # Departures from the libraries' defaults
 //
 // The address of a raft server is its node's name; the connection is made to where gossip says that
-// node is, so that addresses may change. Raft's heartbeat fast path is off: it can change the term from
-// outside the main goroutine. A node whose log cannot be written for want of room does not stand for election.
+// node is, so that addresses may change. A node whose log cannot be written for want of room does not stand for election.
+//
+// Heartbeats are answered on raft's fast path, by a handler that changes no state (inbox.go). The lease and the timeouts
+// grow with measured delays (lease.go, latency.go). Appends are limited in bytes and not pipelined (rpc.go). Futures are
+// released when the node stops (shutdown.go).
 package cluster

@@ -100,12 +100,12 @@ func (c *Cluster) askCommitted(ctx context.Context, name string) (commitment, er
 // committed tells, on the leader, how far the log was committed at some moment of the call. A leader that has
 // committed nothing in its own term does not know what earlier ones have.
 func (c *Cluster) committed(ctx context.Context) (commitment, error) {
-	rep := c.replica()
-	if rep == nil || c.leads() == 0 {
+	rep, term := c.replica(), c.leads()
+	if rep == nil || term == 0 {
 		return commitment{}, errNotLeader
 	}
 	index := rep.CommitIndex()
-	if err := rep.await(ctx, rep.VerifyLeader()); err != nil {
+	if err := rep.verify(ctx, term); err != nil {
 		return commitment{}, fmt.Errorf("it does not hear from a majority: %w", err)
 	}
 	return commitment{rep.bound, index}, nil

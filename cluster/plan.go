@@ -12,6 +12,18 @@ type server struct {
 	voter bool
 }
 
+// voterNames returns the names of the servers that vote, in order.
+func voterNames(servers []server) []string {
+	var names []string
+	for _, s := range servers {
+		if s.voter {
+			names = append(names, s.name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 // view is what the leader's plan depends on.
 type view struct {
 	now     time.Time

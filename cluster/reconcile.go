@@ -38,7 +38,6 @@ type tender struct {
 	foreigners map[string]bool
 	led        time.Time // when there was a leader last
 	moaned     time.Time
-	cautious   bool // elections are not stood for
 	dropped    int
 	boots      map[string]string // of nodes, by name
 }
@@ -73,7 +72,7 @@ func (t *tender) step() {
 		t.complain(peers)
 		return
 	}
-	t.caution(rep)
+	c.tune(rep)
 	t.renew(rep, peers)
 	if term := c.leads(); term != 0 {
 		t.lead(rep, term)
@@ -92,25 +91,6 @@ func (t *tender) found(peers []*peer) error {
 	}
 	c.c.Log.Info("this node founds the cluster", "cluster", c.c.Cluster, "expected", c.c.Expected)
 	return c.join(newFormation(), true)
-}
-
-// caution keeps a node whose log has no room from standing for election.
-func (t *tender) caution(rep *replica) {
-	full := t.c.isFull()
-	if full == t.cautious {
-		return
-	}
-	rc := rep.ReloadableConfig()
-	rc.HeartbeatTimeout = t.c.c.Timing.Heartbeat
-	if full {
-		rc.HeartbeatTimeout *= 20
-	}
-	rc.ElectionTimeout = rc.HeartbeatTimeout
-	if err := rep.ReloadConfig(rc); err != nil {
-		t.c.c.Log.Warn("election timeout cannot be changed", "error", err)
-		return
-	}
-	t.cautious = full
 }
 
 // lead does what is the leader's to do.
@@ -145,12 +125,7 @@ func (t *tender) settle(rep *replica, servers []server) error {
 	if founded {
 		return nil
 	}
-	voters := 0
-	for _, s := range servers {
-		if s.voter {
-			voters++
-		}
-	}
+	voters := len(voterNames(servers))
 	if voters < quorum(c.c.Expected) {
 		return nil
 	}
@@ -238,7 +213,7 @@ func (t *tender) invite(rep *replica, term uint64, ch change) error {
 	}
 	if ch.reset {
 		// What this node believes of the configuration must be so.
-		if err := rep.await(t.c.ctx, rep.VerifyLeader()); err != nil {
+		if err := rep.verify(c.ctx, term); err != nil {
 			return err
 		}
 	}
@@ -288,6 +263,7 @@ func (t *tender) prune(rep *replica) {
 		if !member[p.name] {
 			c.gossip.forget(p.name)
 			c.net.Forget(p.name)
+			rep.trans.lease.forget(p.name)
 			maps.DeleteFunc(t.barred, func(b barring, _ time.Time) bool { return b.name == p.name })
 			delete(t.boots, p.name)
 			t.drop(rep, p.name)
@@ -346,13 +322,7 @@ func (t *tender) complain(peers []*peer) {
 	args := []any{"for", now.Sub(t.led).Round(time.Second), "nodes", strings.Join(list, ", ")}
 	if rep := c.replica(); rep != nil {
 		if servers, _, err := configuration(rep); err == nil {
-			var voters []string
-			for _, s := range servers {
-				if s.voter {
-					voters = append(voters, s.name)
-				}
-			}
-			args = append(args, "voters", strings.Join(voters, ", "))
+			args = append(args, "voters", strings.Join(voterNames(servers), ", "))
 		}
 	} else {
 		args = append(args, "expected", c.c.Expected, "able_to_coordinate", able)

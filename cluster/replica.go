@@ -14,7 +14,7 @@ import (
 // replica is this node's part in the log: one raft instance.
 type replica struct {
 	*raft.Raft
-	trans    raftTransport
+	trans    *raftTransport
 	streams  *raftStreams
 	store    opened
 	instance uint64
@@ -60,9 +60,7 @@ func (c *Cluster) newReplica(formation uint64, bootstrap bool) (*replica, error)
 	}
 	rep := &replica{streams: streams, store: store, bound: formation, done: make(chan struct{})}
 	rc := raftConfig(&c.c, c.expected)
-	rep.trans = raftTransport{raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: streams, MaxPool: 3, Timeout: c.c.Timing.Request, Logger: rc.Logger,
-	})}
+	rep.trans = newRaftTransport(streams, rc, c.c.Timing)
 	fail := func(err error) (*replica, error) {
 		return nil, errors.Join(err, streams.Close(), rep.trans.Close(), store.close())
 	}
@@ -147,6 +145,7 @@ func (c *Cluster) join(formation uint64, bootstrap bool) error {
 	rep.instance = c.instance
 	c.rep = rep
 	c.mu.Unlock()
+	c.wait.Go(func() { rep.trans.inbox.run(rep) })
 	c.wait.Go(func() { c.following(rep) })
 	return nil
 }

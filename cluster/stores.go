@@ -36,6 +36,8 @@ type disk struct {
 	// hung and trouble are told of writes; see logstore.Options.
 	hung    func(what string, limit time.Duration)
 	trouble func(error)
+	// syncs receives the duration of each fsync.
+	syncs *latency
 	// seam lets tests put a disk of their own under the log.
 	seam func(logstore.Disk) logstore.Disk
 }
@@ -53,7 +55,7 @@ func (d *disk) open() (opened, error) {
 	if d.seam != nil {
 		folder = d.seam(folder)
 	}
-	l, err := logstore.Open(folder, logstore.Options{
+	l, err := logstore.Open(timedDisk{folder, d.syncs}, logstore.Options{
 		Owner:      d.c.Cluster + "/" + d.c.Name,
 		WriteLimit: d.c.Timing.WriteLimit, Hung: d.hung, Trouble: d.trouble, Log: d.c.Log,
 	})

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -22,6 +23,8 @@ type raftStreams struct {
 	name    string
 	// formation of the cluster.
 	formation uint64
+	// diskDelay is the time.Duration that every call is allowed on top for slow disks.
+	diskDelay atomic.Int64
 
 	mu     sync.Mutex
 	closed bool
@@ -42,10 +45,31 @@ type tracked struct {
 	s    *raftStreams
 	peer string // empty if the other side opened it
 	met  bool   // the formation was sent or received; used by the only reader or the only writer
+	// deadline of the call in progress; zero if there is none.
+	deadline time.Time
+}
+
+// slowestLine is the rate in bytes per second that calls allow for: 1 Mbit/s.
+const slowestLine = 125_000
+
+// SetDeadline is how raft begins a call. It sets the same limit for an append of any size, so Write extends it.
+func (t *tracked) SetDeadline(deadline time.Time) error {
+	t.deadline = deadline
+	return t.extend(time.Duration(t.s.diskDelay.Load()))
+}
+
+func (t *tracked) extend(by time.Duration) error {
+	if !t.deadline.IsZero() {
+		t.deadline = t.deadline.Add(by)
+	}
+	return t.Conn.SetDeadline(t.deadline)
 }
 
 // Write writes, after the formation if this side opened the stream.
 func (t *tracked) Write(b []byte) (int, error) {
+	if err := t.extend(time.Duration(len(b)) * (time.Second / slowestLine)); err != nil {
+		return 0, err
+	}
 	if t.peer == "" || t.met {
 		return t.Conn.Write(b)
 	}
@@ -132,6 +156,9 @@ func (s *raftStreams) drop(name string) {
 	}
 }
 
+// dropAccepted closes the streams that other nodes opened; those that are alive dial again.
+func (s *raftStreams) dropAccepted() { s.drop("") }
+
 // Close closes the layer and all its streams.
 func (s *raftStreams) Close() error {
 	s.mu.Lock()
@@ -155,9 +182,3 @@ type nodeAddr string
 
 func (a nodeAddr) Network() string { return "node" }
 func (a nodeAddr) String() string  { return string(a) }
-
-// raftTransport is raft's own without the fast path for heartbeats, which changes term and state outside
-// raft's main goroutine.
-type raftTransport struct{ *raft.NetworkTransport }
-
-func (raftTransport) SetHeartbeatHandler(func(raft.RPC)) {}

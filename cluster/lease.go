@@ -1,0 +1,139 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// lease stretches a leader's lease for followers whose heartbeats were measured to take long.
+//
+// Raft's lease cannot be changed while it runs. So while an answer is outstanding but not overdue, raft is told that the
+// follower is still there. That only delays stepping down: heartbeats commit nothing, and replica.verify counts real
+// answers alone.
+type lease struct {
+	base time.Duration // raft's own lease
+
+	mu       sync.Mutex
+	contacts map[string]*contact // by name
+}
+
+// contact is what a leader knows about its heartbeats to one follower. lease.mu guards it.
+type contact struct {
+	trips latency
+	term  uint64
+	// renewed is when the follower last accepted a heartbeat, or else when the term's first one was sent.
+	renewed time.Time
+	// sent counts the heartbeats; accepted is the number of the latest one that was accepted in this term.
+	sent, accepted uint64
+	pending        *beat
+}
+
+// beat is a heartbeat in flight. Its result may be read once done is closed.
+type beat struct {
+	done chan struct{}
+	resp raft.AppendEntriesResponse
+	err  error
+}
+
+func newLease(base time.Duration) *lease { return &lease{base: base, contacts: map[string]*contact{}} }
+
+// heartbeat sends a heartbeat, unless one is in flight, and fills in resp for raft.
+func (l *lease) heartbeat(name string, term uint64, resp *raft.AppendEntriesResponse, send func(*raft.AppendEntriesResponse) error) error {
+	b, expires := l.begin(name, term, send)
+	select {
+	case <-b.done:
+	case <-time.After(l.base / 4):
+		if time.Until(expires) > l.base {
+			*resp = raft.AppendEntriesResponse{Term: term, Success: true}
+			return nil
+		}
+		<-b.done
+	}
+	*resp = b.resp
+	return b.err
+}
+
+// begin returns the heartbeat in flight to a follower, and when the lease from that follower expires.
+func (l *lease) begin(name string, term uint64, send func(*raft.AppendEntriesResponse) error) (*beat, time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	k := l.contacts[name]
+	if k == nil {
+		k = &contact{}
+		l.contacts[name] = k
+	}
+	if k.term != term {
+		k.term, k.renewed, k.accepted, k.pending = term, time.Now(), 0, nil
+	}
+	if k.pending == nil {
+		k.sent++
+		k.pending = &beat{done: make(chan struct{})}
+		go l.exchange(k, k.pending, send)
+	}
+	return k.pending, k.renewed.Add(stretched(l.base, k.trips.high()))
+}
+
+func (l *lease) exchange(k *contact, b *beat, send func(*raft.AppendEntriesResponse) error) {
+	defer close(b.done)
+	began := time.Now()
+	if b.err = send(&b.resp); b.err == nil {
+		k.trips.since(began)
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if k.pending != b {
+		return // of an earlier term
+	}
+	k.pending = nil
+	if b.err == nil && b.resp.Success {
+		k.renewed, k.accepted = time.Now(), k.sent
+	}
+}
+
+// watch returns a function that reports whether a follower has accepted a heartbeat of a term that was sent after this call.
+func (l *lease) watch(term uint64) func(name string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	before := make(map[*contact]uint64, len(l.contacts))
+	for _, k := range l.contacts {
+		before[k] = k.sent
+	}
+	return func(name string) bool {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		k := l.contacts[name]
+		return k != nil && k.term == term && k.accepted > before[k]
+	}
+}
+
+func (l *lease) forget(name string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.contacts, name)
+}
+
+// verify waits until a majority of the voters has confirmed that this node still leads in a term. VerifyLeader only serves
+// to send heartbeats at once: it also counts nodes without a vote, earlier heartbeats, and the answers that lease makes up.
+func (rep *replica) verify(ctx context.Context, term uint64) error {
+	confirmed := rep.trans.lease.watch(term)
+	for pause := time.Millisecond; rep.CurrentTerm() == term; pause = min(2*pause, 50*time.Millisecond) {
+		if err := rep.await(ctx, rep.VerifyLeader()); err != nil {
+			return err
+		}
+		servers, _, err := configuration(rep)
+		if err != nil {
+			return err
+		}
+		voters := voterNames(servers)
+		silent := slices.DeleteFunc(slices.Clone(voters), func(name string) bool { return name == rep.streams.name || confirmed(name) })
+		if 2*len(silent) < len(voters) {
+			return nil
+		}
+		time.Sleep(pause)
+	}
+	return errNotLeader
+}
