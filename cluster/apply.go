@@ -53,7 +53,7 @@ func (c *Cluster) applyOnce(ctx context.Context, command []byte) ([]byte, error)
 	name, _ := c.Leader()
 	switch name {
 	case "":
-		return nil, errors.New("the cluster has no leader")
+		return nil, c.noLeader()
 	case c.c.Name:
 		return c.applyHere(ctx, command)
 	}

@@ -13,6 +13,7 @@
 //   - A cluster is founded once. Two groups that were founded apart never merge and never overwrite one
 //     another; one that nobody has used yet gives way to the other.
 //   - A node that lost its disk does not vote until it has been sent what it forgot.
+//   - When a majority of the voters is lost, nothing is decided until an operator calls [Recover] on a survivor.
 //   - Clusters of other names, and other protocol versions, are refused with an error that names both.
 //   - Gossip only suggests: what is decided is decided in the log.
 //

@@ -44,7 +44,7 @@ func (c *Cluster) freshOnce(ctx context.Context) error {
 	var err error
 	switch name {
 	case "":
-		return errors.New("the cluster has no leader")
+		return c.noLeader()
 	case c.c.Name:
 		to, err = c.committed(ctx)
 	default:

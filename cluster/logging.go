@@ -52,6 +52,9 @@ func (l lines) Write(b []byte) (int, error) {
 
 // usual reports whether a line tells of nothing but that a node waits or learns.
 func (l lines) usual(text string) bool {
+	if strings.HasPrefix(text, "failed to get log:") && strings.Contains(text, "log not found") {
+		return true // a snapshot is sent instead
+	}
 	return strings.Contains(text, "last-leader-addr= ") || strings.Contains(text, `last-leader-addr="" `) || strings.HasPrefix(text, "failed to get previous log") || strings.HasPrefix(text, "appendEntries rejected")
 }
 

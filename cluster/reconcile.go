@@ -1,13 +1,10 @@
 package cluster
 
 import (
-	"context"
 	"crypto/rand"
 	"encoding/binary"
 	"fmt"
-	"log/slog"
 	"maps"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -60,6 +57,11 @@ func (t *tender) step() {
 	case formation != 0 && !founded:
 		if p := givesWay(formation, time.Since(t.led) > c.c.Timing.GoneAfter, peers); p != nil {
 			err = c.forget(fmt.Sprintf("another cluster of this name was founded at the same time, and nobody has used this one; it is led by %s", p.name))
+			rep = nil
+		}
+	case time.Since(t.led) > electionGrace:
+		if p := c.recoveredBy(rep, peers); p != nil {
+			err = c.forget(fmt.Sprintf("the cluster was recovered from another node's log and is now led by %s", p.name))
 			rep = nil
 		}
 	}
@@ -233,6 +235,14 @@ func (t *tender) strangers(formation uint64, founded bool, peers []*peer) {
 			t.foreigners = map[string]bool{}
 		}
 		t.foreigners[p.meta.boot] = true
+		if recoveredFrom(formation, p.meta.formation) {
+			t.c.c.Log.Warn("a node still has the log from before the recovery; if it does not rejoin by itself, stop it, delete the folder 'log' in its data folder, and start it again", "node", p.name)
+			continue
+		}
+		if recoveredFrom(p.meta.formation, formation) {
+			t.c.c.Log.Warn("the cluster was recovered without this node; if it does not rejoin by itself, stop it, delete its log, and start it again", "recovered", p.name, "log", t.c.c.Dir)
+			continue
+		}
 		t.c.c.Log.Error("a node of this cluster's name was founded apart and is left out; stop it, delete its data folder, and start it again to take it in",
 			"node", p.name, "addr", p.addr, "cluster", t.c.c.Cluster)
 	}
@@ -293,44 +303,6 @@ func (t *tender) drop(rep *replica, name string) {
 		t.dropped = 0
 		rep.trans.CloseStreams() // the others are dialled again at once
 	}
-}
-
-// complain tells people what the cluster waits for, now and then.
-func (t *tender) complain(peers []*peer) {
-	c := t.c
-	now := time.Now()
-	if name, _ := c.Leader(); name != "" {
-		t.led, t.moaned = now, time.Time{}
-		return
-	}
-	if now.Sub(t.led) < 5*time.Second || now.Sub(t.moaned) < 10*time.Second {
-		return
-	}
-	t.moaned = now
-	var list []string
-	able := 0
-	for _, p := range peers {
-		state := "gone"
-		if p.alive {
-			state = "there"
-			if mayVote(p.meta.role) {
-				able++
-			}
-		}
-		list = append(list, p.name+" "+state)
-	}
-	args := []any{"for", now.Sub(t.led).Round(time.Second), "nodes", strings.Join(list, ", ")}
-	if rep := c.replica(); rep != nil {
-		if servers, _, err := configuration(rep); err == nil {
-			args = append(args, "voters", strings.Join(voterNames(servers), ", "))
-		}
-	} else {
-		args = append(args, "expected", c.c.Expected, "able_to_coordinate", able)
-	}
-	if why := c.gossip.why(); why != "" {
-		args = append(args, "cannot_join", why)
-	}
-	c.c.Log.Log(context.Background(), slog.LevelWarn, "the cluster has no leader", args...)
 }
 
 // configuration returns the servers of the log and the index that they are of.

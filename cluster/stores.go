@@ -44,11 +44,13 @@ type disk struct {
 
 func (d *disk) folder() string { return filepath.Join(d.c.Dir, "raft") }
 
+func (d *disk) logFolder() string { return filepath.Join(d.folder(), "log") }
+
 func (d *disk) open() (opened, error) {
 	if err := os.RemoveAll(d.gone()); err != nil { // what a wipe did not get done
 		return opened{}, fmt.Errorf("data folder: %w", err)
 	}
-	folder, err := logstore.Folder(filepath.Join(d.folder(), "log"))
+	folder, err := logstore.Folder(d.logFolder())
 	if err != nil {
 		return opened{}, fmt.Errorf("data folder: %w", err)
 	}
@@ -85,6 +87,8 @@ func (d *disk) wipe() error {
 	return os.RemoveAll(d.gone())
 }
 
+var errInUse = errors.New("in use by another node")
+
 // lock keeps other processes out of the data folder.
 func lock(dir string) (*flock.Flock, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -96,7 +100,7 @@ func lock(dir string) (*flock.Flock, error) {
 		return nil, fmt.Errorf("data folder %s cannot be locked: %w", dir, err)
 	}
 	if !ok {
-		return nil, fmt.Errorf("data folder %s is in use by another node; give each node its own", dir)
+		return nil, fmt.Errorf("data folder %s is %w; give each node its own", dir, errInUse)
 	}
 	return l, nil
 }

@@ -70,7 +70,7 @@ var errNotFound = errors.New("not found")
 
 // Keys that raft keeps in a stable store.
 const (
-	keyTerm     = "CurrentTerm"
+	KeyTerm     = "CurrentTerm"
 	keyVoteTerm = "LastVoteTerm"
 	keyVote     = "LastVoteCand"
 )
@@ -580,7 +580,7 @@ func (l *Log) SetUint64(key []byte, value uint64) error {
 	return l.write("storing a term", func() error {
 		st := l.st
 		switch string(key) {
-		case keyTerm:
+		case KeyTerm:
 			st.term = value
 		case keyVoteTerm:
 			st.voteTerm = value
@@ -598,7 +598,7 @@ func (l *Log) GetUint64(key []byte) (uint64, error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	switch string(key) {
-	case keyTerm:
+	case KeyTerm:
 		return l.st.term, nil
 	case keyVoteTerm:
 		return l.st.voteTerm, nil

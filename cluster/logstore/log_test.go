@@ -63,7 +63,7 @@ func read(l *Log) (content, error) {
 		}
 		c.Entries = append(c.Entries, e)
 	}
-	c.Term, _ = l.GetUint64([]byte(keyTerm))
+	c.Term, _ = l.GetUint64([]byte(KeyTerm))
 	c.VoteTerm, _ = l.GetUint64([]byte(keyVoteTerm))
 	c.Formation, _ = l.GetUint64([]byte(KeyFormation))
 	vote, err := l.Get([]byte(keyVote))
@@ -125,7 +125,7 @@ func (o op) do(l *Log) error {
 	case 1:
 		return l.DeleteRange(o.from, o.to)
 	case 2:
-		return l.SetUint64([]byte(keyTerm), o.from)
+		return l.SetUint64([]byte(KeyTerm), o.from)
 	case 3:
 		return l.SetUint64([]byte(keyVoteTerm), o.from)
 	case 5:
@@ -389,7 +389,7 @@ func TestFault19FullTmpfs(t *testing.T) {
 	if !IsFull(err) || stored == 0 {
 		t.Fatalf("after %d entries: %v", stored, err)
 	}
-	if err := l.SetUint64([]byte(keyTerm), 9); err != nil {
+	if err := l.SetUint64([]byte(KeyTerm), 9); err != nil {
 		t.Fatalf("a term on a full disk: %v", err)
 	}
 	if err := l.DeleteRange(1, stored-1); err != nil {

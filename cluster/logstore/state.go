@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io/fs"
+	"os"
 )
 
 // state is everything but the entries.
@@ -119,6 +121,24 @@ func readState(f File) (s state, fresh bool, err error) {
 		return b, false, nil
 	}
 	return state{}, false, fmt.Errorf("both copies of the state are damaged: %w", errA)
+}
+
+// Owner returns the Options.Owner of the log in a folder without changing anything. The error is fs.ErrNotExist if
+// there is no log.
+func Owner(path string) (string, error) {
+	f, err := os.Open(folder(path).Path(stateName))
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	s, fresh, err := readState(osFile{f})
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", f.Name(), err)
+	}
+	if fresh {
+		return "", fs.ErrNotExist
+	}
+	return s.owner, nil
 }
 
 func allZero(b []byte) bool {

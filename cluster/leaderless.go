@@ -1,0 +1,142 @@
+package cluster
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+)
+
+// electionGrace is how long a cluster may be without a leader before that counts as more than an election.
+const electionGrace = 5 * time.Second
+
+// census sorts the voters of a log by what gossip says about them.
+type census struct {
+	// intact voters are up and have the log, blank ones are up without it, missing ones cannot be reached.
+	intact, blank, missing []string
+}
+
+func (c *Cluster) census(rep *replica) (n census) {
+	servers, _, _ := configuration(rep)
+	for _, name := range voterNames(servers) {
+		switch p := c.gossip.peer(name); {
+		case name == c.c.Name:
+			n.intact = append(n.intact, name)
+		case p == nil || !p.alive:
+			n.missing = append(n.missing, name)
+		case !p.meta.running || foreign(rep.bound, p):
+			n.blank = append(n.blank, name)
+		default:
+			n.intact = append(n.intact, name)
+		}
+	}
+	return n
+}
+
+func (n census) voters() int { return len(n.intact) + len(n.blank) + len(n.missing) }
+
+// hopeless reports whether there would be no majority even if all missing voters came back.
+func (n census) hopeless() bool { return len(n.blank) > 0 && 2*len(n.blank) >= n.voters() }
+
+// explain says why these voters cannot elect a leader and what to do, or "" if they can.
+func (n census) explain() string {
+	if n.voters() == 0 || 2*len(n.intact) > n.voters() {
+		return ""
+	}
+	if n.hopeless() {
+		return fmt.Sprintf("%d of %d voters (%s) lost their log, so no majority can form; start them with their old data folders, or %s",
+			len(n.blank), n.voters(), strings.Join(n.blank, ", "), wayOut(n.intact))
+	}
+	absent := "unreachable: " + strings.Join(n.missing, ", ")
+	if len(n.blank) > 0 {
+		absent += "; lost their log: " + strings.Join(n.blank, ", ")
+	}
+	return fmt.Sprintf("a majority of the %d voters is needed (%s); bring them back, or, only if their data is gone for good, %s",
+		n.voters(), absent, wayOut(n.intact))
+}
+
+func wayOut(survivors []string) string {
+	who := "a node that still has its data"
+	if len(survivors) > 0 {
+		who = strings.Join(survivors, " or ")
+	}
+	return fmt.Sprintf("stop %s and run 'simnode recover --data DIR' there", who)
+}
+
+// WhyNoLeader explains what keeps a cluster without a leader from electing one, and what an operator can do about it. It
+// returns "" if nothing is known to be in the way.
+func (c *Cluster) WhyNoLeader() string {
+	if rep := c.replica(); rep != nil {
+		return c.census(rep).explain()
+	}
+	// Without a log, this node can only guess who the voters are.
+	var intact, blank []string
+	founded := false
+	for _, p := range c.gossip.all() {
+		founded = founded || p.meta.founded
+		switch {
+		case !p.alive || !mayVote(p.meta.role):
+		case p.meta.running:
+			intact = append(intact, p.name)
+		default:
+			blank = append(blank, p.name)
+		}
+	}
+	if !founded || len(blank) == 0 || len(intact) > len(blank) {
+		return ""
+	}
+	return fmt.Sprintf("%s started with an empty data folder and cannot vote; if a majority of the voters lost their data, %s",
+		strings.Join(blank, ", "), wayOut(intact))
+}
+
+// noLeader is the error for a request that needs a leader while there is none.
+func (c *Cluster) noLeader() error {
+	if why := c.WhyNoLeader(); why != "" {
+		return fmt.Errorf("the cluster has no leader: %s", why)
+	}
+	return errors.New("the cluster has no leader")
+}
+
+// complain tells people what the cluster waits for, now and then.
+func (t *tender) complain(peers []*peer) {
+	c := t.c
+	now := time.Now()
+	if name, _ := c.Leader(); name != "" {
+		t.led, t.moaned = now, time.Time{}
+		return
+	}
+	if now.Sub(t.led) < electionGrace || now.Sub(t.moaned) < 10*time.Second {
+		return
+	}
+	t.moaned = now
+	var list []string
+	able := 0
+	for _, p := range peers {
+		state := "gone"
+		if p.alive {
+			state = "there"
+			if !p.meta.running {
+				state = "there without a log"
+			}
+			if mayVote(p.meta.role) {
+				able++
+			}
+		}
+		list = append(list, p.name+" "+state)
+	}
+	args := []any{"for", now.Sub(t.led).Round(time.Second), "nodes", strings.Join(list, ", ")}
+	if rep := c.replica(); rep != nil {
+		if servers, _, err := configuration(rep); err == nil {
+			args = append(args, "voters", strings.Join(voterNames(servers), ", "))
+		}
+	} else {
+		args = append(args, "expected", c.c.Expected, "able_to_coordinate", able)
+	}
+	if why := c.gossip.why(); why != "" {
+		args = append(args, "cannot_join", why)
+	}
+	if why := c.WhyNoLeader(); why != "" {
+		args = append(args, "cause", why)
+	}
+	c.c.Log.Warn("the cluster has no leader", args...)
+}
