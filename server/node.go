@@ -83,7 +83,7 @@ func (n *Node) open() error {
 	if err := refuseOtherFormat(n.config.Dir); err != nil {
 		return err
 	}
-	for _, dir := range []string{n.config.Dir, filepath.Join(n.config.Dir, "jobs"), filepath.Join(n.config.Dir, "log")} {
+	for _, dir := range []string{n.config.Dir, filepath.Join(n.config.Dir, "jobs"), filepath.Join(n.config.Dir, logFolder)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return fmt.Errorf("the data folder cannot be made: %w; choose another one with --data", err)
 		}
@@ -228,7 +228,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 	}
 	out := cluster.Config{
 		Name: c.Name, Cluster: c.Cluster, Boot: boot, Bind: c.Bind, Advertise: c.Advertise, API: advertised, Join: c.Join,
-		Dir: filepath.Join(c.Dir, "log"), Role: c.Role, Workers: c.Workers, Expected: c.Expected, GossipKey: c.GossipKey,
+		Dir: filepath.Join(c.Dir, logFolder), Role: c.Role, Workers: c.Workers, Expected: c.Expected, GossipKey: c.GossipKey,
 		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed,
 		Events: cluster.Events{
 			Lead:     n.lead,

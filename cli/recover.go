@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/server"
+)
+
+func (e *env) recoverCommand() *cobra.Command {
+	var dir string
+	var dryRun bool
+	format := newWord("FORMAT", "text", "json")
+	cmd := &cobra.Command{
+		Use:   "recover --data DIR [flags]",
+		Short: "Restart a cluster from one node after most voters lost their data",
+		Long: `Makes a stopped node the only voter of its cluster and keeps all jobs in its log. Start the node again as
+usual; nodes with empty data folders then join it and get their votes back.
+
+Use it on one node only, and only when a majority of the voters is gone for good: it cannot be undone, and
+whatever this node had not yet received is lost. If several nodes survived, compare them with --dry-run and
+pick the one with the highest term, then the highest index.
+
+Exit codes: 0 done, 1 the folder holds no usable log or its node is running, 2 bad usage.`,
+		Args: noArguments,
+		RunE: e.begin(func(*cobra.Command, []string) error { return e.recoverCluster(dir, dryRun, format.text) }),
+	}
+	cmd.Flags().StringVar(&dir, "data", "", "data folder `DIR` of the surviving node")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what the node's log holds")
+	cmd.Flags().VarP(format, "output", "o", "format: text or json")
+	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
+		panic(err) // the flag is missing above
+	}
+	return cmd
+}
+
+func (e *env) recoverCluster(dir string, dryRun bool, format string) error {
+	if dir == "" {
+		return usagef("recover needs the data folder of the surviving node: %s recover --data DIR", e.program)
+	}
+	s, jobs, err := server.Recover(dir, dryRun)
+	if err != nil {
+		return err
+	}
+	if format == "json" {
+		return e.printJSON(map[string]any{
+			"cluster": s.Cluster, "node": s.Name, "term": s.Term, "index": s.Index, "jobs": len(jobs), "recovered": !dryRun,
+		})
+	}
+	outcome := fmt.Sprintf("%s is now the only voter; start it as usual and the other nodes will join it", s.Name)
+	if dryRun {
+		outcome = "dry run: nothing was changed"
+	}
+	_, err = fmt.Fprintf(e.stdout, "node %s of cluster %s: term %d, index %d, jobs: %d\n%s\n", s.Name, s.Cluster, s.Term, s.Index, len(jobs), outcome)
+	return err
+}

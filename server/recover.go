@@ -1,0 +1,42 @@
+package server
+
+import (
+	"fmt"
+	"path/filepath"
+
+	"github.com/simnode/simnode/cluster"
+	"github.com/simnode/simnode/control"
+)
+
+// logFolder is the part of a data folder that belongs to package cluster.
+const logFolder = "log"
+
+// Recover runs [cluster.Recover] on the data folder of a stopped node and also returns the jobs in its log.
+func Recover(dir string, dryRun bool) (cluster.Survivor, []*control.Job, error) {
+	m := newMachine(func(*control.State) {})
+	s, err := cluster.Recover(filepath.Join(dir, logFolder), recovered{m}, dryRun)
+	if err != nil {
+		return s, nil, fmt.Errorf("cannot recover from %s: %w", dir, err)
+	}
+	return s, m.state.Load().Jobs, nil
+}
+
+// epochsSkipped keeps epochs unique even if the survivor missed some.
+const epochsSkipped = 1000
+
+// recovered is a machine whose snapshot is the state that a recovered cluster starts from. Nothing else uses its state,
+// so it is changed in place.
+type recovered struct{ *machine }
+
+// Snapshot disowns the processes that work for the current job: they drop their regions along with their old log. The
+// job then resumes from its last checkpoint, as after a restart of all nodes.
+func (r recovered) Snapshot() ([]byte, error) {
+	state := r.state.Load()
+	state.LastEpoch += epochsSkipped
+	if job := state.Current(); job != nil {
+		for i := range job.Boots {
+			job.Boots[i] = "before-recovery"
+		}
+	}
+	return r.machine.Snapshot()
+}
