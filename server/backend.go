@@ -542,6 +542,9 @@ func (f *farFile) Close() error { return nil }
 // Ready implements api.Backend.
 func (b backend) Ready() error {
 	if leader, _ := b.cluster.Leader(); leader == "" {
+		if why := b.cluster.WhyNoLeader(); why != "" {
+			return errors.New("the cluster has no coordinator: " + why)
+		}
 		return errors.New("the cluster has no coordinator yet")
 	}
 	if b.machine.state.Load().Cluster == "" {
