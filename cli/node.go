@@ -88,6 +88,9 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	began, cancel := context.WithTimeout(ctx, time.Minute)
 	n, err := server.Start(began, config)
 	cancel()
+	if errors.Is(err, context.Canceled) && ctx.Err() != nil {
+		return nil // told to stop before it had started
+	}
 	if err != nil {
 		return err
 	}
