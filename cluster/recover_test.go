@@ -28,6 +28,7 @@ func TestLostMajorityIsExplainedAndRecovered(t *testing.T) {
 		for round := range 2 {
 			term := leader(t, tc.nodes).leads()
 			tc.halt(tc.nodes[2:5]...)
+			wait(t, "the leader to step down", func() bool { return tc.nodes[0].leads()+tc.nodes[1].leads() == 0 })
 			for i := 2; i < 5; i++ {
 				tc.nodes[i].config.Dir = t.TempDir()
 				tc.start(i)
