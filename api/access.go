@@ -73,7 +73,7 @@ func (a Access) check(r *http.Request, need Role) *Error {
 		return err
 	}
 	if has < need {
-		return Errorf(Forbidden, "this needs role %v, and the token has role %v", need, has)
+		return Errorf(Forbidden, "this request requires role %v, but the token has role %v", need, has)
 	}
 	return nil
 }
@@ -84,7 +84,7 @@ func (a Access) role(r *http.Request) (Role, *Error) {
 		scheme, text, _ := strings.Cut(header, " ")
 		role, ok := a.Tokens.role(text)
 		if !ok || !strings.EqualFold(scheme, "Bearer") {
-			return 0, Errorf(Unauthenticated, "the token is not one that this node accepts; check --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\"")
+			return 0, Errorf(Unauthenticated, "invalid token; check --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\"")
 		}
 		return role, nil
 	}
@@ -92,18 +92,18 @@ func (a Access) role(r *http.Request) (Role, *Error) {
 		return Operate, nil
 	}
 	if !a.Open {
-		return 0, Errorf(Unauthenticated, "this needs %s", a.wanted())
+		return 0, Errorf(Unauthenticated, "this request requires %s", a.wanted())
 	}
 	if !loopback(r.Host) {
-		return 0, Errorf(Forbidden, "this node is open on loopback only, and the request names host %q; use 127.0.0.1 or localhost, or give the node tokens", clip(r.Host))
+		return 0, Errorf(Forbidden, "this node only serves loopback requests, but the request is for host %q; use 127.0.0.1 or localhost, or start the node with --tokens", clip(r.Host))
 	}
 	return Operate, nil
 }
 
 // wanted names what would do.
 func (a Access) wanted() string {
-	token := "a token: give --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\""
-	certificate := "a client certificate: give --ca, --cert and --key"
+	token := "a token: use --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\""
+	certificate := "a client certificate: use --ca, --cert and --key"
 	switch {
 	case a.Tokens != nil && a.Certificates:
 		return token + "; or " + certificate
@@ -112,7 +112,7 @@ func (a Access) wanted() string {
 	case a.Certificates:
 		return certificate
 	}
-	return "a token or a client certificate, and the node was given neither tokens nor a CA"
+	return "a token or a client certificate, but the node has neither tokens nor a CA configured"
 }
 
 // loopback tells whether a Host header names this machine alone.

@@ -46,7 +46,7 @@ func TestNothingIsServedWithoutARule(t *testing.T) {
 	s.rules = map[string]Role{pathHealth: Public}
 	_, address := serve(t, openConfig(newFake()))
 	for _, path := range []string{"/", "/healthz/", "/debug/pprof/", "/simnode.v1.Cluster/", "/simnode.v1.Cluster/Drop", "/simnode.v1.Other/Status", "/metrics/x", "//healthz", "/jobsx"} {
-		if code, text, _ := ask(t, "GET", "http://"+address+path, ""); code != 404 || !strings.Contains(text, "there is nothing at") {
+		if code, text, _ := ask(t, "GET", "http://"+address+path, ""); code != 404 || !strings.Contains(text, "not found; the API is described in") {
 			t.Errorf("%s: %d %s", path, code, text)
 		}
 	}
@@ -84,9 +84,9 @@ func TestRoles(t *testing.T) {
 		none, read, wrong  Role
 		unauthorizedReason string
 	}{
-		"nothing given": {Access{}, Public, Public, Public, "the node was given neither tokens nor a CA"},
-		"tokens":        {Access{Tokens: testTokens(t)}, Public, Read, Public, "this needs a token"},
-		"certificates":  {Access{Certificates: true}, Public, Public, Public, "this needs a client certificate"},
+		"nothing given": {Access{}, Public, Public, Public, "the node has neither tokens nor a CA configured"},
+		"tokens":        {Access{Tokens: testTokens(t)}, Public, Read, Public, "this request requires a token"},
+		"certificates":  {Access{Certificates: true}, Public, Public, Public, "this request requires a client certificate"},
 		"open":          {Access{Open: true}, Operate, Operate, Operate, ""},
 		"open tokens":   {Access{Open: true, Tokens: testTokens(t)}, Operate, Read, Public, ""},
 	} {
@@ -152,17 +152,17 @@ func TestOpenServerAnswersNoWebPage(t *testing.T) {
 
 func TestTokenFiles(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                                 "there are no tokens; expected lines such as",
-		"# nothing\n\n":                    "there are no tokens",
+		"":                                 "no tokens found; expected lines such as",
+		"# nothing\n\n":                    "no tokens found",
 		"read\n":                           "line 1: 1 words; expected a role and a token",
 		"\nread a b\n":                     "line 2: 3 words",
-		readToken + " read\n":              "line 1: the first word is no role; expected read or operate",
-		"read short\n":                     "line 1: the token is not 16 to 256 letters",
-		"read " + strings.Repeat("x", 257): "line 1: the token is not 16 to 256 letters",
-		"read 0123456789abcdef,\n":         "line 1: the token is not 16 to 256 letters, digits and -._~+/=; make one with",
-		"read " + readToken + "\noperate " + readToken:  "line 2: the token is that of line 1",
+		readToken + " read\n":              "line 1: the first word is not a role; expected read or operate",
+		"read short\n":                     "line 1: the token must be 16 to 256 characters",
+		"read " + strings.Repeat("x", 257): "line 1: the token must be 16 to 256 characters",
+		"read 0123456789abcdef,\n":         "line 1: the token must be 16 to 256 characters (letters, digits and -._~+/=); generate one with",
+		"read " + readToken + "\noperate " + readToken:  "line 2: duplicate of the token on line 1",
 		strings.Repeat("#", maxTokenFile+1):             "more than 1048576 bytes",
-		"read short\nread " + readToken + "\nwrite x\n": "letters, digits and -._~+/=; make one with: openssl rand -hex 32; line 3: the first word is no role",
+		"read short\nread " + readToken + "\nwrite x\n": "letters, digits and -._~+/=); generate one with: openssl rand -hex 32; line 3: the first word is not a role",
 		strings.Repeat("x\n", 50):                       "line 20: 1 words; expected a role and a token, such as \"operate TOKEN\"; and 30 more lines",
 	} {
 		_, err := ParseTokens([]byte(text))

@@ -67,13 +67,13 @@ func noJob(job string, known []*control.Job, old string) *Error {
 	number := jobNumber(job)
 	for _, j := range known {
 		if number > 0 && number < jobNumber(j.ID) {
-			return Errorf(NotFound, "%s was removed: only the last %d ended jobs are kept", job, control.KeptJobs)
+			return Errorf(NotFound, "%s was removed: only the last %d finished jobs are kept", job, control.KeptJobs)
 		}
 	}
 	if old != "" {
-		return Errorf(Unavailable, "this node knows of no job %q, but others may: %s", clip(job), old)
+		return Errorf(Unavailable, "job %q is unknown to this node, whose state may be stale: %s", clip(job), old)
 	}
-	return Errorf(NotFound, "there is no job %q here; simnode status lists the jobs", clip(job))
+	return Errorf(NotFound, "no job %q; simnode status lists the jobs", clip(job))
 }
 
 // jobNumber is the number in the id of a job, 0 if it is no id. Numbers rise and are not used twice.
@@ -89,7 +89,7 @@ func jobNumber(id string) uint64 {
 // job finds a job by its id, at least as far as any node has told. One that has ended does not change any more.
 func (s *Server) job(ctx context.Context, id string) (j *control.Job, old string, _ *Error) {
 	if id == "" {
-		return nil, "", Errorf(Invalid, "no job is named; give its id, such as job-1")
+		return nil, "", Errorf(Invalid, "no job specified; pass a job ID such as job-1")
 	}
 	if j = s.find(id); j == nil || !j.Phase.Ended() {
 		old = s.fresh(ctx)
@@ -128,7 +128,7 @@ func (s *Server) streaming(ctx context.Context) (context.Context, context.Cancel
 // ended is how a stream ends whose context may be done.
 func (s *Server) ended(ctx context.Context) error {
 	if s.closing.Err() != nil {
-		return wireError(Errorf(Unavailable, "this node is shutting down; ask another node"))
+		return wireError(Errorf(Unavailable, "this node is shutting down; try another node"))
 	}
 	return s.tell("", ctx.Err())
 }
@@ -165,10 +165,10 @@ func (c calls) Logs(ctx context.Context, r *connect.Request[pb.LogsRequest], to 
 	case q.Lines == 0:
 		q.Lines = usualLines
 	case q.Lines > maxLines:
-		return wireError(Errorf(Invalid, "%d lines are asked for; at most %d are kept", q.Lines, maxLines))
+		return wireError(Errorf(Invalid, "%d lines requested; at most %d are kept", q.Lines, maxLines))
 	}
 	if q.Node != "" && !c.knows(q.Node) {
-		return wireError(Errorf(NotFound, "there is no node %q; simnode nodes lists them", clip(q.Node)))
+		return wireError(Errorf(NotFound, "no node %q; simnode nodes lists them", clip(q.Node)))
 	}
 	ctx, cancel := c.streaming(ctx)
 	defer cancel()
@@ -229,9 +229,9 @@ func (s *Server) results(ctx context.Context, id string) (Results, error) {
 	case missing != nil:
 		return Results{}, missing
 	case !j.Phase.Ended() && old != "":
-		return Results{}, Errorf(Unavailable, "%s is %s as far as this node knows, and others may know more: %s", id, j.Phase, old)
+		return Results{}, Errorf(Unavailable, "%s is %s according to this node, whose state may be stale: %s", id, j.Phase, old)
 	case !j.Phase.Ended():
-		return Results{}, Errorf(Conflict, "%s is %s and has no results yet; simnode watch %s waits for its end", id, j.Phase, id)
+		return Results{}, Errorf(Conflict, "%s is %s and has no results yet; simnode watch %s waits for it to finish", id, j.Phase, id)
 	}
 	return s.config.Backend.Results(ctx, id)
 }
@@ -250,7 +250,7 @@ func (s *Server) open(ctx context.Context, job, name string) (io.ReadCloser, err
 		names = append(names, f.Name)
 	}
 	if len(names) == 0 {
-		return nil, Errorf(NotFound, "%s has left no files; was it run with record off?", job)
+		return nil, Errorf(NotFound, "%s produced no files; was it run with record off?", job)
 	}
 	return nil, Errorf(NotFound, "%s has no file %q; it has %s", job, clip(name), strings.Join(names, ", "))
 }
@@ -295,7 +295,7 @@ func (s *Server) download(w http.ResponseWriter, r *http.Request) {
 		plain(w, httpStatus(e.Kind), e.Text)
 		return
 	case err != nil:
-		s.log.Error("an API call failed", "call", "download", "error", err)
+		s.log.Error("API call failed", "call", "download", "error", err)
 		plain(w, http.StatusInternalServerError, errInternal.Error())
 		return
 	}
@@ -306,7 +306,7 @@ func (s *Server) download(w http.ResponseWriter, r *http.Request) {
 	// A page that a model made must not act for who looks at it.
 	h.Set("Content-Security-Policy", "sandbox allow-scripts")
 	if _, err := io.Copy(w, file); err != nil {
-		s.log.Warn("a file was not sent whole", "file", name, "error", err)
+		s.log.Warn("file transfer incomplete", "file", name, "error", err)
 		panic(http.ErrAbortHandler) // So that the client sees that the file is not whole.
 	}
 }
@@ -358,7 +358,7 @@ func checkSubmission(s Submission) *Error {
 	case len(s.Bundle) == 0:
 		return Errorf(Invalid, "bundle: it is empty; simnode submit packs a scenario with all its files")
 	case len(s.Bundle) > MaxBundle:
-		return Errorf(Invalid, "bundle: %d bytes; at most %d are taken", len(s.Bundle), MaxBundle)
+		return Errorf(Invalid, "bundle: %d bytes; at most %d are allowed", len(s.Bundle), MaxBundle)
 	}
 	if _, err := scenario.CheckBundle(s.Bundle); err != nil {
 		return Errorf(Invalid, "%s", err.Error())
@@ -370,9 +370,9 @@ func checkSubmission(s Submission) *Error {
 func checkFrom(s Submission) *Error {
 	switch {
 	case len(s.Bundle) > 0:
-		return Errorf(Invalid, "a scenario and an archived run are given: give one of them")
+		return Errorf(Invalid, "specify either a scenario or an archived run, not both")
 	case s.Spec.Seed != "" || s.Spec.End != "" || s.Spec.Record != "" || len(s.Spec.Set) > 0:
-		return Errorf(Invalid, "an archived run goes on as it began: seed, end, record and set cannot be chosen with from")
+		return Errorf(Invalid, "an archived run keeps its original settings: seed, end, record and set cannot be used with from")
 	}
 	_, _, err := ParseFrom(s.From)
 	return err
@@ -382,14 +382,14 @@ func checkFrom(s Submission) *Error {
 func ParseFrom(text string) (name string, number uint64, _ *Error) {
 	name, digits, numbered := strings.Cut(text, "@")
 	if len(name) == 0 || len(name) > maxName || strings.HasPrefix(name, ".") || strings.Trim(name, runSigns) != "" {
-		return "", 0, Errorf(Invalid, "%q is no name of an archived run; simnode archives lists them", clip(text))
+		return "", 0, Errorf(Invalid, "%q is not a valid name for an archived run; simnode archives lists them", clip(text))
 	}
 	if !numbered {
 		return name, 0, nil
 	}
 	number, err := strconv.ParseUint(digits, 10, 62)
 	if err != nil || number == 0 {
-		return "", 0, Errorf(Invalid, "%q: after @ stands the number of a checkpoint, such as %s@7", clip(text), clip(name))
+		return "", 0, Errorf(Invalid, "%q: expected a checkpoint number after @, such as %s@7", clip(text), clip(name))
 	}
 	return name, number, nil
 }
@@ -413,7 +413,7 @@ func checkSpec(s control.Spec) *Error {
 		total += len(set)
 	}
 	if len(s.Set) > maxSets || total > maxSet {
-		return Errorf(Invalid, "spec.set: %d overrides of %d bytes; at most %d of %d bytes in all are taken", len(s.Set), total, maxSets, maxSet)
+		return Errorf(Invalid, "spec.set: %d overrides of %d bytes; the limit is %d overrides and %d bytes in total", len(s.Set), total, maxSets, maxSet)
 	}
 	for _, count := range []struct {
 		name string
@@ -456,7 +456,7 @@ func (c calls) Save(ctx context.Context, r *connect.Request[pb.SaveRequest]) (*c
 		return nil, wireError(noCheckpoints(id))
 	case old != "":
 	case j.Phase.Ended() || j.Phase == control.Suspended || j.Epoch == 0:
-		return nil, wireError(Errorf(Conflict, "%s is %s: only a job that is carried out can be saved", id, j.Phase))
+		return nil, wireError(Errorf(Conflict, "%s is %s: only an active job can be saved", id, j.Phase))
 	}
 	out := &pb.SaveResponse{}
 	if n := j.Newest(); n != nil {
@@ -471,7 +471,7 @@ func (c calls) Save(ctx context.Context, r *connect.Request[pb.SaveRequest]) (*c
 func takesNone(j *control.Job) bool { return j.Spec.Checkpoints == (control.Checkpoints{}) }
 
 func noCheckpoints(id string) *Error {
-	return Errorf(Conflict, "%s takes no checkpoints, so that there is nothing to go on from; hand it in again with --checkpoint-every 30s, or pause it", id)
+	return Errorf(Conflict, "%s takes no checkpoints, so it could not be resumed; resubmit it with --checkpoint-every 30s, or pause it", id)
 }
 
 func (c calls) Archives(ctx context.Context, _ *connect.Request[pb.ArchivesRequest]) (*connect.Response[pb.ArchivesResponse], error) {

@@ -151,8 +151,8 @@ func TestJSONAsCurlSendsIt(t *testing.T) {
 		"with charset":  {"Status", `{"jobs":1}`, "application/json; charset=utf-8", 400, "jobs"},
 		"nothing":       {"Status", "", "application/json", 400, "expected a JSON object"},
 		"wrong type":    {"Status", "{}", "text/plain", 415, ""},
-		"no job":        {"Stop", "{}", "application/json", 400, "no job is named"},
-		"unknown job":   {"Pause", `{"job":"../etc"}`, "application/json", 404, `there is no job \"../etc\" here`},
+		"no job":        {"Stop", "{}", "application/json", 400, "no job specified"},
+		"unknown job":   {"Pause", `{"job":"../etc"}`, "application/json", 404, `no job \"../etc\";`},
 		"wrong phase":   {"Resume", `{"job":"job-2"}`, "application/json", 400, "job-2 is running and cannot be resumed"},
 		"too large":     {"Status", `{"job":"` + strings.Repeat("x", maxBody) + `"}`, "application/json", 429, "resource_exhausted"},
 	} {
@@ -184,9 +184,9 @@ func TestLifecycle(t *testing.T) {
 		{"job-1", control.Paused, Conflict, "job-1 has ended (done) and cannot be paused"},
 		{"job-1", control.Running, Conflict, "job-1 has ended (done) and cannot be resumed"},
 		{"job-1", control.Stopping, Conflict, "job-1 has ended (done) and cannot be stopped"},
-		{"job-4", control.Stopping, NotFound, `there is no job "job-4" here; simnode status lists the jobs`},
-		{"", control.Stopping, Invalid, "no job is named"},
-		{"job-2", control.Done, Invalid, `nobody can ask for phase "done"`},
+		{"job-4", control.Stopping, NotFound, `no job "job-4"; simnode status lists the jobs`},
+		{"", control.Stopping, Invalid, "no job specified"},
+		{"job-2", control.Done, Invalid, `phase "done" cannot be requested`},
 	} {
 		f.moves = nil
 		err := c.Move(t.Context(), x.job, x.to)
@@ -340,7 +340,7 @@ func TestWatchEndsWithTheJob(t *testing.T) {
 	if err != nil || !slices.Equal(seen, []sim.Time{0, 1, 2, 3, 4, 9}) || last.Phase != control.Failed || last.Reason != "node b was lost" {
 		t.Errorf("%v, %+v, %v", seen, last, err)
 	}
-	if err := c.Watch(t.Context(), "job-8", nil); err == nil || !strings.Contains(err.Error(), `there is no job "job-8"`) {
+	if err := c.Watch(t.Context(), "job-8", nil); err == nil || !strings.Contains(err.Error(), `no job "job-8"`) {
 		t.Errorf("got %v", err)
 	}
 	f.progress <- Progress{}
@@ -382,7 +382,7 @@ func TestUnreachable(t *testing.T) {
 	l.Close()
 	c := newTestClient(t, ClientOptions{Address: address})
 	_, _, err = c.Status(t.Context(), "")
-	if !isUnreachable(err) || !strings.Contains(err.Error(), "no node answers at "+address) || !strings.Contains(err.Error(), "refused") {
+	if !isUnreachable(err) || !strings.Contains(err.Error(), "cannot reach a node at "+address) || !strings.Contains(err.Error(), "refused") {
 		t.Errorf("got %v", err)
 	}
 	if err := c.Watch(t.Context(), "job-1", nil); !isUnreachable(err) {
@@ -394,7 +394,7 @@ func TestUnreachable(t *testing.T) {
 	}
 	defer l.Close()
 	silent := newTestClient(t, ClientOptions{Address: l.Addr().String(), Call: 50 * time.Millisecond})
-	if _, err := silent.Nodes(t.Context()); !isUnreachable(err) || !strings.Contains(err.Error(), "no answer in time") {
+	if _, err := silent.Nodes(t.Context()); !isUnreachable(err) || !strings.Contains(err.Error(), "timed out") {
 		t.Errorf("got %v", err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -467,7 +467,7 @@ func TestLogs(t *testing.T) {
 	if err := c.Logs(t.Context(), LogQuery{}, nil); err != nil || f.query != (LogQuery{Lines: usualLines}) {
 		t.Errorf("%+v, %v", f.query, err)
 	}
-	for want, q := range map[string]LogQuery{`there is no node "c"`: {Node: "c"}, "10001 lines are asked for": {Lines: 10001}} {
+	for want, q := range map[string]LogQuery{`no node "c"`: {Node: "c"}, "10001 lines requested": {Lines: 10001}} {
 		if err := c.Logs(t.Context(), q, nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v", q, err)
 		}
@@ -771,11 +771,11 @@ func TestRemovedJob(t *testing.T) {
 	c := newTestClient(t, ClientOptions{Address: address})
 	b.jobs = b.jobs[1:]
 	var e *Error
-	if _, err := c.Results(t.Context(), "job-1"); !errors.As(err, &e) || e.Kind != NotFound || e.Text != "job-1 was removed: only the last 64 ended jobs are kept" {
+	if _, err := c.Results(t.Context(), "job-1"); !errors.As(err, &e) || e.Kind != NotFound || e.Text != "job-1 was removed: only the last 64 finished jobs are kept" {
 		t.Error(err)
 	}
 	for _, id := range []string{"job-9", "job-01", "job-0", "job-", "first"} {
-		if _, err := c.Results(t.Context(), id); err == nil || !strings.Contains(err.Error(), "there is no job") {
+		if _, err := c.Results(t.Context(), id); err == nil || !strings.Contains(err.Error(), "no job \"") {
 			t.Error(err)
 		}
 	}

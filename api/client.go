@@ -119,7 +119,7 @@ func NewClient(o ClientOptions) (*Client, error) {
 }
 
 // errSpeaksTLS is the answer of a server of TLS to clear text.
-var errSpeaksTLS = errors.New("speaks TLS")
+var errSpeaksTLS = errors.New("requires TLS")
 
 // clearText notices that clear text was sent to a server of TLS: servers made with Go answer with an HTTP/1.0
 // response of one line, others end the connection.
@@ -154,9 +154,9 @@ func baseURL(address string, withTLS bool) (string, error) {
 	}
 	switch {
 	case scheme != "http" && scheme != "https":
-		return bad("only http:// and https:// are known")
+		return bad("only http:// and https:// are supported")
 	case scheme == "http" && withTLS:
-		return bad("http:// is clear text, and certificates are given; write https://")
+		return bad("certificates cannot be used with http://; use https://")
 	}
 	rest = strings.TrimSuffix(rest, "/")
 	host, port, err := net.SplitHostPort(rest)
@@ -167,11 +167,11 @@ func baseURL(address string, withTLS bool) (string, error) {
 		host = "127.0.0.1"
 	}
 	if n, err := strconv.Atoi(port); err != nil || n < 1 || n > 65535 {
-		return bad("the port is no number from 1 to 65535")
+		return bad("the port must be a number from 1 to 65535")
 	}
 	u := &url.URL{Scheme: scheme, Host: net.JoinHostPort(host, port)}
 	if again, err := url.Parse(u.String()); err != nil || host == "" || again.Hostname() != host || strings.Trim(host, hostSigns) != "" {
-		return bad("the host cannot be read")
+		return bad("invalid host")
 	}
 	return u.String(), nil
 }
@@ -233,7 +233,7 @@ func (c *Client) reason(ctx context.Context, node *endpoint, err error) error {
 		err = e.Unwrap()
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = errors.New("no answer in time")
+		err = errors.New("timed out")
 	}
 	return c.unreachable(node, err)
 }
@@ -326,7 +326,7 @@ func (c *Client) Move(ctx context.Context, job string, to control.Phase) error {
 	case control.Suspending:
 		_, err = call(ctx, c, writes, 1, &pb.SuspendRequest{Job: job}, (*endpoint).Suspend)
 	default:
-		err = Errorf(Invalid, "nobody can ask for phase %q", to)
+		err = Errorf(Invalid, "phase %q cannot be requested", to)
 	}
 	return err
 }
@@ -392,7 +392,7 @@ func (c *Client) watchAt(ctx context.Context, node *endpoint, job string, see fu
 		return nil
 	})
 	if err == nil && !ended {
-		return errors.New("the stream ended before the job")
+		return errors.New("the stream ended before the job finished")
 	}
 	return err
 }

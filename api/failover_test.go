@@ -125,7 +125,7 @@ func TestEveryAddressGivesItsReason(t *testing.T) {
 	}
 	options.Call = time.Millisecond
 	_, err := newTestClient(t, options).Submit(t.Context(), Submission{From: "run"})
-	mustSay(t, err, secure+" speaks TLS: give --ca", alone+": not ready: no coordinator")
+	mustSay(t, err, secure+" requires TLS: pass the cluster's CA certificate with --ca", alone+": not ready: no coordinator")
 	if !isUnreachable(err) {
 		t.Errorf("%T hides its causes", err)
 	}

@@ -21,16 +21,16 @@ func (s *Server) guard(next http.Handler) http.Handler {
 		}
 		role, is := need(s.rules, r.URL.Path)
 		if !is {
-			s.refuse(w, r, Errorf(NotFound, "there is nothing at %q; the calls are described in simnode.proto", clip(r.URL.Path)))
+			s.refuse(w, r, Errorf(NotFound, "%q not found; the API is described in simnode.proto", clip(r.URL.Path)))
 			return
 		}
 		if err := s.config.Access.check(r, role); err != nil {
-			s.log.Warn("an API request was refused", "from", r.RemoteAddr, "path", clip(r.URL.Path), "reason", err.Text)
+			s.log.Warn("API request refused", "from", r.RemoteAddr, "path", clip(r.URL.Path), "reason", err.Text)
 			s.refuse(w, r, err)
 			return
 		}
 		if err := browsers.Check(r); err != nil {
-			s.refuse(w, r, Errorf(Forbidden, "a web page of another origin may not ask this"))
+			s.refuse(w, r, Errorf(Forbidden, "cross-origin requests are not allowed"))
 			return
 		}
 		leave, err := s.enter(r)
@@ -85,13 +85,13 @@ func (s *Server) enter(r *http.Request) (leave func(), _ *Error) {
 		case <-s.closing.Done():
 		case <-r.Context().Done():
 		}
-		return nil, Errorf(Exhausted, "%d other scenarios are being handed in to this node; try again soon", s.limits.Submits)
+		return nil, Errorf(Exhausted, "%d other submissions are in progress on this node; try again soon", s.limits.Submits)
 	case simnodev1connect.ClusterWatchProcedure, simnodev1connect.ClusterLogsProcedure, simnodev1connect.ClusterFileProcedure:
 		select {
 		case s.streams <- struct{}{}:
 			return func() { <-s.streams }, nil
 		default:
-			return nil, Errorf(Exhausted, "this node serves %d streams already, as many as it may; ask another node", s.limits.Streams)
+			return nil, Errorf(Exhausted, "this node has reached its limit of %d streams; try another node", s.limits.Streams)
 		}
 	}
 	return func() {}, nil

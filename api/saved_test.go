@@ -67,12 +67,12 @@ func TestSaveAndSuspend(t *testing.T) {
 		want string
 	}{
 		{"save a running one", save("job-1"), 0, ""},
-		{"save a suspended one", save("job-2"), Conflict, "job-2 is suspended: only a job that is carried out can be saved"},
+		{"save a suspended one", save("job-2"), Conflict, "job-2 is suspended: only an active job can be saved"},
 		{"save one without checkpoints", save("job-3"), Conflict, "job-3 takes no checkpoints"},
 		{"save one that has ended", save("job-4"), Conflict, "job-4 is done"},
 		{"save one that has not begun", save("job-5"), Conflict, "job-5 is initialising"},
-		{"save none", save(""), Invalid, "no job is named"},
-		{"save another", save("job-9"), NotFound, "there is no job"},
+		{"save none", save(""), Invalid, "no job specified"},
+		{"save another", save("job-9"), NotFound, "no job \""},
 		{"suspend a running one", suspend("job-1"), 0, ""},
 		{"suspend a suspended one", suspend("job-2"), 0, ""},
 		{"suspend one without checkpoints", suspend("job-3"), Conflict, "job-3 takes no checkpoints"},
@@ -116,10 +116,10 @@ func TestArchivesAndFrom(t *testing.T) {
 		t.Errorf("%+v", f.got)
 	}
 	for want, s := range map[string]Submission{
-		"give one of them":                    {From: "x", Bundle: packed(t)},
-		"seed, end, record and set cannot be": {From: "x", Spec: control.Spec{End: "1 h"}},
-		"is no name of an archived run":       {From: "../x"},
-		"after @ stands the number":           {From: "x@0"},
+		"not both":                                {From: "x", Bundle: packed(t)},
+		"seed, end, record and set cannot be":     {From: "x", Spec: control.Spec{End: "1 h"}},
+		"is not a valid name for an archived run": {From: "../x"},
+		"expected a checkpoint number after @":    {From: "x@0"},
 	} {
 		if _, err := c.Submit(t.Context(), s); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, expected %s", err, want)

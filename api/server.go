@@ -154,7 +154,7 @@ func (s *Server) routes() *http.ServeMux {
 			return []connect.HandlerOption{connect.WithReadMaxBytes(int(bodyLimit(spec.Procedure)))}
 		}),
 		connect.WithRecover(func(_ context.Context, spec connect.Spec, _ http.Header, cause any) error {
-			s.log.Error("an API call failed with a panic", "call", spec.Procedure, "panic", cause)
+			s.log.Error("API call panicked", "call", spec.Procedure, "panic", cause)
 			return connect.NewError(connect.CodeInternal, errInternal)
 		})))
 	mux.HandleFunc("GET "+pathHealth, func(w http.ResponseWriter, _ *http.Request) { plain(w, http.StatusOK, "ok") })

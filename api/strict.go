@@ -22,7 +22,7 @@ func (s strictJSON) Name() string { return s.name }
 func (strictJSON) Marshal(message any) ([]byte, error) {
 	m, ok := message.(proto.Message)
 	if !ok {
-		return nil, fmt.Errorf("%T is no message", message)
+		return nil, fmt.Errorf("%T is not a protobuf message", message)
 	}
 	return protojson.Marshal(m)
 }
@@ -30,7 +30,7 @@ func (strictJSON) Marshal(message any) ([]byte, error) {
 func (strictJSON) Unmarshal(data []byte, message any) error {
 	m, ok := message.(proto.Message)
 	if !ok {
-		return fmt.Errorf("%T is no message", message)
+		return fmt.Errorf("%T is not a protobuf message", message)
 	}
 	if len(data) == 0 {
 		return fmt.Errorf("expected a JSON object, such as {}")

@@ -113,7 +113,7 @@ func TestTLS(t *testing.T) {
 				if c.tls != nil && !strings.Contains(err.Error(), "; check --ca, --cert and --key") {
 					t.Errorf("no help in: %v", err)
 				}
-				if c.tls == nil && !strings.Contains(err.Error(), "speaks TLS: give --ca") {
+				if c.tls == nil && !strings.Contains(err.Error(), "requires TLS: pass the cluster's CA certificate with --ca") {
 					t.Errorf("no help in: %v", err)
 				}
 			case errors.As(err, &e):

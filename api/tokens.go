@@ -88,7 +88,7 @@ func LoadTokens(path string) (*Tokens, error) {
 // to a bound, and never repeats what stands there.
 func ParseTokens(data []byte) (*Tokens, error) {
 	if len(data) > maxTokenFile {
-		return nil, fmt.Errorf("more than %d bytes; is this a file of tokens?", maxTokenFile)
+		return nil, fmt.Errorf("more than %d bytes; is this a token file?", maxTokenFile)
 	}
 	data, err := textfile.Decode(data)
 	if err != nil {
@@ -117,7 +117,7 @@ func ParseTokens(data []byte) (*Tokens, error) {
 		return nil, errors.New(strings.Join(wrong, "; "))
 	}
 	if len(t.list) == 0 {
-		return nil, fmt.Errorf("there are no tokens; expected lines such as \"operate TOKEN\"")
+		return nil, fmt.Errorf("no tokens found; expected lines such as \"operate TOKEN\"")
 	}
 	return t, nil
 }
@@ -129,16 +129,16 @@ func (t *Tokens) add(words []string, line int) error {
 	}
 	role := map[string]Role{"read": Read, "operate": Operate}[strings.ToLower(words[0])]
 	if role == 0 {
-		return fmt.Errorf("the first word is no role; expected read or operate, then the token")
+		return fmt.Errorf("the first word is not a role; expected read or operate, then the token")
 	}
 	text := words[1]
 	if len(text) < minToken || len(text) > maxToken || strings.Trim(text, tokenSigns) != "" {
-		return fmt.Errorf("the token is not %d to %d letters, digits and -._~+/=; make one with: openssl rand -hex 32", minToken, maxToken)
+		return fmt.Errorf("the token must be %d to %d characters (letters, digits and -._~+/=); generate one with: openssl rand -hex 32", minToken, maxToken)
 	}
 	sum := sha256.Sum256([]byte(text))
 	for _, other := range t.list {
 		if other.sum == sum {
-			return fmt.Errorf("the token is that of line %d; give each its own", other.line)
+			return fmt.Errorf("duplicate of the token on line %d; tokens must be unique", other.line)
 		}
 	}
 	if len(t.list) == maxTokens {

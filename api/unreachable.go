@@ -32,17 +32,17 @@ func (u *Unreachable) Error() string {
 	var untrusted *tls.CertificateVerificationError
 	switch {
 	case errors.Is(u.Err, errSpeaksTLS):
-		return fmt.Sprintf("the node at %s %v: give --ca (or SIMNODE_CA), the certificate of the CA that signed those of the nodes", u.Address, u.Err)
+		return fmt.Sprintf("the node at %s %v: pass the cluster's CA certificate with --ca (or SIMNODE_CA)", u.Address, u.Err)
 	case errors.Is(u.Err, http.ErrSchemeMismatch):
-		return fmt.Sprintf("the node at %s does not use TLS: leave out https://, --ca, --cert and --key (and SIMNODE_CA, SIMNODE_CERT and SIMNODE_KEY), or start the node with certificates", u.Address)
+		return fmt.Sprintf("the node at %s does not use TLS: omit https://, --ca, --cert and --key (and SIMNODE_CA, SIMNODE_CERT and SIMNODE_KEY), or start the node with certificates", u.Address)
 	case errors.As(u.Err, &name):
 		return fmt.Sprintf("the node at %s has a certificate for another host: %v; use an address that it lists, or issue a new one with simnode certs --host %s", u.Address, name, name.Host)
 	case errors.As(u.Err, &untrusted):
 		return fmt.Sprintf("the certificate of the node at %s is not trusted: %v; %s", u.Address, untrusted.Err, check)
 	case u.tls == nil || isDialError(u.Err):
-		return fmt.Sprintf("no node answers at %s: %v; is one running there? give the address with --cluster or SIMNODE_CLUSTER", u.Address, u.Err)
+		return fmt.Sprintf("cannot reach a node at %s: %v; is a node running there? set the address with --cluster or SIMNODE_CLUSTER", u.Address, u.Err)
 	}
-	return fmt.Sprintf("no node answers at %s: %v%s; %s, and http:// or https:// in the address", u.Address, u.Err, certificateNote(u.tls), check)
+	return fmt.Sprintf("cannot reach a node at %s: %v%s; %s, and http:// or https:// in the address", u.Address, u.Err, certificateNote(u.tls), check)
 }
 
 func (u *Unreachable) Unwrap() error { return u.Err }

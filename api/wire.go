@@ -53,7 +53,7 @@ func kindOf(code connect.Code) Kind {
 	return 0
 }
 
-var errInternal = errors.New("the node failed at this, through no fault of the request: its log tells more (simnode logs)")
+var errInternal = errors.New("internal error on the node; see its log for details (simnode logs)")
 
 // tell turns an error of the backend into one for the caller.
 func (s *Server) tell(call string, err error) error {
@@ -68,7 +68,7 @@ func (s *Server) tell(call string, err error) error {
 	case errors.Is(err, context.DeadlineExceeded):
 		return connect.NewError(connect.CodeDeadlineExceeded, context.DeadlineExceeded)
 	}
-	s.log.Error("an API call failed", "call", call, "error", err)
+	s.log.Error("API call failed", "call", call, "error", err)
 	return connect.NewError(connect.CodeInternal, errInternal)
 }
 

@@ -307,11 +307,11 @@ func TestCommitRefusesWhatIsNotWhole(t *testing.T) {
 		do   func() error
 		want string
 	}{
-		{nil, "parts/0000000000000000002-00000 is not here"},
+		{nil, "parts/0000000000000000002-00000 is missing"},
 		{func() error { return a.PutPart(t.Context(), s.Store, 2, 0) }, "builds on parts/0000000000000000001-00000"},
-		{func() error { return a.PutPart(t.Context(), s.Store, 1, 0) }, "parts/0000000000000000002-00001 is not here"},
-		{func() error { return a.PutIncrements(t.Context(), s.Store, m2) }, "file rows is to have 50 bytes, and here are the first 0"},
-		{func() error { return a.PutFile(t.Context(), 1, "rows", 0, 49, bytes.NewReader(recorded("rows", 49))) }, "here are the first 49"},
+		{func() error { return a.PutPart(t.Context(), s.Store, 1, 0) }, "parts/0000000000000000002-00001 is missing"},
+		{func() error { return a.PutIncrements(t.Context(), s.Store, m2) }, "file rows should have 50 bytes, but only the first 0"},
+		{func() error { return a.PutFile(t.Context(), 1, "rows", 0, 49, bytes.NewReader(recorded("rows", 49))) }, "only the first 49"},
 	} {
 		if step.do != nil {
 			must(t, step.do())
@@ -324,7 +324,7 @@ func TestCommitRefusesWhatIsNotWhole(t *testing.T) {
 	}
 	must(t, a.PutFile(t.Context(), 1, "rows", 49, 50, bytes.NewReader(recorded("rows", 50))))
 	must(t, a.Commit(t.Context(), m2, rows))
-	if err := a.Commit(t.Context(), m1, nil); err == nil || !strings.Contains(err.Error(), "checkpoint 2 was committed") {
+	if err := a.Commit(t.Context(), m1, nil); err == nil || !strings.Contains(err.Error(), "checkpoint 2 is already committed") {
 		t.Errorf("an older one: %v", err)
 	}
 	if err := a.Commit(t.Context(), &checkpoint.Manifest{}, nil); err == nil {
@@ -373,18 +373,18 @@ func TestPlaces(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "f")
 	must(t, os.WriteFile(file, nil, 0o600))
 	for where, want := range map[string]string{
-		"":                        "needs a place",
+		"":                        "needs a location",
 		"file://host/x":           "file:///",
 		"file:///%zz":             "%zz",
-		"gs://bucket/x":           "S3 interface",
-		"azblob://x":              "S3 interface",
-		"mem://x":                 "S3 interface",
+		"gs://bucket/x":           "S3 API",
+		"azblob://x":              "S3 API",
+		"mem://x":                 "S3 API",
 		"s3:///x":                 "s3://BUCKET/NAME",
 		"s3://a:b@bucket/x":       "credentials in the environment",
 		"s3://bucket/a/../b":      "s3://BUCKET/NAME",
 		"s3://bucket/a//b":        "s3://BUCKET/NAME",
 		"s3://bucket/x?colour=no": "colour",
-		file:                      "choose a folder",
+		file:                      "choose a writable directory",
 	} {
 		if a, err := Open(t.Context(), where); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, %v", where, a, err)

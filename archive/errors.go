@@ -8,7 +8,7 @@ import (
 
 var (
 	// ErrNone says that there is no archive of a run in a place.
-	ErrNone = errors.New("there is no archive of a run")
+	ErrNone = errors.New("no archived run found")
 	// ErrUnknown says that an archive has no such checkpoint, or that it was pruned.
 	ErrUnknown = errors.New("no such checkpoint")
 )
@@ -42,7 +42,7 @@ type OtherRunError struct {
 }
 
 func (e *OtherRunError) Error() string {
-	return fmt.Sprintf("archive %s is of run %.12s and not of %.12s: choose an empty place, or one beneath", e.Where, e.Have, e.Want)
+	return fmt.Sprintf("archive %s belongs to run %.12s, not %.12s: choose an empty location or a subdirectory", e.Where, e.Have, e.Want)
 }
 
 // ConflictError says that an object is there with other content than was to be written. Nothing was changed.
@@ -53,5 +53,5 @@ type ConflictError struct {
 }
 
 func (e *ConflictError) Error() string {
-	return fmt.Sprintf("archive %s has object %s with other content already: %s; is another run writing to it? choose another place", e.Where, e.Object, e.Detail)
+	return fmt.Sprintf("archive %s already has object %s with different content: %s; is another run writing to it? choose another location", e.Where, e.Object, e.Detail)
 }

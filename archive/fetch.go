@@ -131,14 +131,14 @@ func (a *Archive) needs(ctx context.Context, m *checkpoint.Manifest, refs []chec
 
 func mustBeEmpty(dir string) error {
 	if dir == "" {
-		return errors.New("checkpoints need a folder")
+		return errors.New("checkpoints need a directory")
 	}
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err == nil && len(entries) > 0 {
-		err = fmt.Errorf("folder %s is not empty: a checkpoint is fetched into a new one", dir)
+		err = fmt.Errorf("directory %s is not empty: fetch the checkpoint into a new directory", dir)
 	}
 	return err
 }

@@ -71,7 +71,7 @@ func (h *pieceHeader) check() error {
 		return err
 	}
 	if h.From < 0 || h.From >= h.To {
-		return fmt.Errorf("bytes %d to %d are no piece of a file", h.From, h.To)
+		return fmt.Errorf("invalid byte range %d to %d", h.From, h.To)
 	}
 	return nil
 }
@@ -81,7 +81,7 @@ func checkName(name string) error {
 	bad := name == "" || len(name) > 255 || name == "." || name == ".." || strings.HasSuffix(name, ".tmp") || strings.HasSuffix(name, ".attrs")
 	bad = bad || strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r == 0x7f || r == 0xfffd || strings.ContainsRune(`/\<>:"|?*`, r) })
 	if bad {
-		return fmt.Errorf("%q cannot be the name of a recorded file", name)
+		return fmt.Errorf("%q is not a valid name for a recorded file", name)
 	}
 	return nil
 }
@@ -133,7 +133,7 @@ func (h *pieceHeader) write(w io.Writer, r io.ReaderAt) ([]byte, error) {
 	}
 	n, err := io.Copy(both, io.NewSectionReader(r, h.From, h.To-h.From))
 	if err == nil && n < h.To-h.From {
-		err = fmt.Errorf("file %s has %d bytes, and %d are to be stored", h.Name, h.From+n, h.To)
+		err = fmt.Errorf("file %s has %d bytes, but %d must be stored", h.Name, h.From+n, h.To)
 	}
 	if err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ func (h *pieceHeader) read(r io.Reader, size int64, f func(at int64, data []byte
 		return nil, fmt.Errorf("it has bytes %d to %d of file %s in epoch %d", have.From, have.To, have.Name, have.Epoch)
 	}
 	if want := length + h.To - h.From + sha256.Size; size != want {
-		return nil, fmt.Errorf("it has %d bytes in place of %d", size, want)
+		return nil, fmt.Errorf("it has %d bytes instead of %d", size, want)
 	}
 	if err := h.readBytes(in, f); err != nil {
 		return nil, err
@@ -184,7 +184,7 @@ func (h *pieceHeader) read(r io.Reader, size int64, f func(at int64, data []byte
 func readPieceHeader(r io.Reader) (h pieceHeader, length int64, err error) {
 	var head [len(pieceMagic) + 4]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil || string(head[:len(pieceMagic)]) != pieceMagic {
-		return h, 0, errors.New("its first line is not that of a piece of a file")
+		return h, 0, errors.New("its first line is not a file segment header")
 	}
 	n := binary.BigEndian.Uint32(head[len(pieceMagic):])
 	if n > mostPieceHeader {
@@ -192,7 +192,7 @@ func readPieceHeader(r io.Reader) (h pieceHeader, length int64, err error) {
 	}
 	text := make([]byte, n)
 	if _, err := io.ReadFull(r, text); err != nil {
-		return h, 0, errors.New("it ends in its header")
+		return h, 0, errors.New("its header is truncated")
 	}
 	if err := json.Unmarshal(text, &h); err != nil {
 		return h, 0, fmt.Errorf("its header cannot be read: %w", err)
@@ -205,7 +205,7 @@ func (h *pieceHeader) readBytes(r io.Reader, f func(at int64, data []byte) error
 	for at := h.From; at < h.To; {
 		b := buf[:min(int64(len(buf)), h.To-at)]
 		if _, err := io.ReadFull(r, b); err != nil {
-			return errors.New("it ends before its end")
+			return errors.New("it is truncated")
 		}
 		if err := f(at, b); err != nil {
 			return err
@@ -222,7 +222,7 @@ func readSum(r io.Reader, sum hash.Hash) ([]byte, error) {
 	case n != sha256.Size || !errors.Is(err, io.ErrUnexpectedEOF):
 		return nil, errors.New("it does not end with its SHA-256")
 	case !bytes.Equal(end[:n], sum.Sum(nil)):
-		return nil, errors.New("it does not have the SHA-256 at its end")
+		return nil, errors.New("its trailing SHA-256 does not match")
 	}
 	return end[:n], nil
 }
@@ -290,17 +290,17 @@ func checkFiles(files []File) error {
 			return err
 		}
 		if slices.ContainsFunc(files[:i], func(g File) bool { return g.Name == f.Name }) {
-			return fmt.Errorf("file %s is there twice", f.Name)
+			return fmt.Errorf("file %s is listed twice", f.Name)
 		}
 		at := int64(0)
 		for _, p := range f.Pieces {
 			if p.From < 0 || p.From > at || p.Until <= at || p.Until > p.To {
-				return fmt.Errorf("file %s: its pieces do not follow each other at byte %d", f.Name, at)
+				return fmt.Errorf("file %s: its segments are not contiguous at byte %d", f.Name, at)
 			}
 			at = p.Until
 		}
 		if at != f.Length {
-			return fmt.Errorf("file %s: its pieces have %d bytes in place of %d", f.Name, at, f.Length)
+			return fmt.Errorf("file %s: its segments have %d bytes instead of %d", f.Name, at, f.Length)
 		}
 	}
 	return nil

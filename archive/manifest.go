@@ -62,7 +62,7 @@ func (a *Archive) Commit(ctx context.Context, m *checkpoint.Manifest, files []Fi
 		return a.sameCheckpoint(ctx, m, files)
 	}
 	if n := len(numbers); n > 0 && numbers[n-1] > m.Number {
-		return fmt.Errorf("archive %s: checkpoint %d was committed, so that %d cannot be any more", a.where, numbers[n-1], m.Number)
+		return fmt.Errorf("archive %s: checkpoint %d is already committed, so %d cannot be", a.where, numbers[n-1], m.Number)
 	}
 	if err := a.haveParts(ctx, m); err != nil {
 		return err
@@ -98,7 +98,7 @@ func (a *Archive) haveParts(ctx context.Context, m *checkpoint.Manifest) error {
 	for _, ref := range m.Parts {
 		id := increment{m.Number, ref.Part}
 		if !here[id] {
-			return fmt.Errorf("archive %s: checkpoint %d cannot be committed: %s is not here", a.where, m.Number, id.key())
+			return fmt.Errorf("archive %s: checkpoint %d cannot be committed: %s is missing", a.where, m.Number, id.key())
 		}
 		p, err := a.partList(ctx, m.Number, id)
 		if err != nil {
@@ -109,7 +109,7 @@ func (a *Archive) haveParts(ctx context.Context, m *checkpoint.Manifest) error {
 		}
 		for _, l := range p.Chain {
 			if older := (increment{l.Number, ref.Part}); !here[older] {
-				return fmt.Errorf("archive %s: checkpoint %d cannot be committed: it builds on %s, which is not here", a.where, m.Number, older.key())
+				return fmt.Errorf("archive %s: checkpoint %d cannot be committed: it builds on %s, which is missing", a.where, m.Number, older.key())
 			}
 			if l.Number < ref.Base || !slices.Contains(m.Chain, l.Number) {
 				return fmt.Errorf("archive %s: checkpoint %d: part %d builds on %d, which its chain from %d on does not name", a.where, m.Number, ref.Part, l.Number, ref.Base)
@@ -130,7 +130,7 @@ func (a *Archive) coverFile(ctx context.Context, f File) (File, error) {
 	}
 	pieces, end := cover(list, f.Length)
 	if end != f.Length {
-		return f, fmt.Errorf("archive %s: file %s is to have %d bytes, and here are the first %d", a.where, f.Name, f.Length, end)
+		return f, fmt.Errorf("archive %s: file %s should have %d bytes, but only the first %d are present", a.where, f.Name, f.Length, end)
 	}
 	return File{f.Name, f.Length, pieces}, nil
 }
@@ -145,7 +145,7 @@ func (a *Archive) sameCheckpoint(ctx context.Context, m *checkpoint.Manifest, fi
 		slices.EqualFunc(c.Manifest.Parts, m.Parts, func(x, y checkpoint.PartRef) bool { return x.Part == y.Part && x.Root == y.Root }) &&
 		slices.EqualFunc(c.Files, files, func(x, y File) bool { return x.Name == y.Name && x.Length == y.Length })
 	if !same {
-		return &ConflictError{a.where, manifestKey(m.Number), "it has another time, other parts or other files"}
+		return &ConflictError{a.where, manifestKey(m.Number), "its time, parts or files differ"}
 	}
 	return nil
 }
@@ -167,7 +167,7 @@ func (a *Archive) Checkpoint(ctx context.Context, number uint64) (*Checkpoint, e
 	}
 	c, err := decodeCommitted(data)
 	if err == nil && c.Manifest.Number != number {
-		err = fmt.Errorf("it is that of checkpoint %d", c.Manifest.Number)
+		err = fmt.Errorf("it belongs to checkpoint %d", c.Manifest.Number)
 	}
 	if err != nil {
 		return nil, a.damage(number, key, err)
@@ -181,7 +181,7 @@ func decodeCommitted(data []byte) (*committed, error) {
 		return nil, err
 	}
 	if c.Format != Format {
-		return nil, &checkpoint.FormatError{What: "its list of a checkpoint", Have: c.Format, Want: Format}
+		return nil, &checkpoint.FormatError{What: "its checkpoint list", Have: c.Format, Want: Format}
 	}
 	if c.Manifest == nil {
 		return nil, errors.New("it has no manifest")

@@ -39,16 +39,16 @@ func (a *Archive) hint(err error) string {
 	case a.dir != "":
 		return ""
 	case strings.Contains(text, "NoSuchBucket"):
-		return "there is no such bucket, which must be made first: "
+		return "no such bucket (create it first): "
 	case strings.Contains(text, "get credentials"):
-		return "there are no credentials for it: give them by " + credentials + ": "
+		return "no credentials found: provide them in " + credentials + ": "
 	case httpStatus(err) == http.StatusForbidden:
-		return "it refuses the credentials that it was given, from " + credentials + ": "
+		return "the store rejected the credentials from " + credentials + ": "
 	case httpStatus(err) == http.StatusConflict:
 		return "the store reports a conflict with another request; check that no other run writes here, and try again: "
 	case httpStatus(err) == http.StatusNotImplemented:
 		return "the store lacks a feature of S3, most likely conditional writes (If-None-Match), which keep runs from " +
-			"overwriting each other's checkpoints; upgrade the store, or use another store or a folder: "
+			"overwriting each other's checkpoints; upgrade the store, or use another store or a directory: "
 	}
 	return ""
 }
@@ -208,12 +208,12 @@ type apart struct{ error }
 func (a *Archive) readAll(ctx context.Context, key string, most int64) (data []byte, err error) {
 	err = a.use(ctx, 0, key, func(r *objectReader) error {
 		if r.size > most {
-			return fmt.Errorf("it has %d bytes, and at most %d are read", r.size, most)
+			return fmt.Errorf("it has %d bytes; the limit is %d", r.size, most)
 		}
 		var b bytes.Buffer // grows with what is there, whatever the size says
 		_, err := io.Copy(&b, io.LimitReader(r, most+1))
 		if err == nil && int64(b.Len()) != r.size {
-			err = fmt.Errorf("it has %d bytes in place of %d", b.Len(), r.size)
+			err = fmt.Errorf("it has %d bytes instead of %d", b.Len(), r.size)
 		}
 		data = b.Bytes()
 		return err
@@ -284,7 +284,7 @@ func (a *Archive) reach(ctx context.Context) error {
 		return nil
 	}
 	if _, _, err := a.bucket.ListPage(ctx, blob.FirstPageToken, 1, &blob.ListOptions{Prefix: a.prefix}); err != nil {
-		return a.failed("list", "what is beneath", err)
+		return a.failed("list", "subdirectories", err)
 	}
 	return nil
 }
@@ -294,7 +294,7 @@ func (a *Archive) folders(ctx context.Context) (names []string, err error) {
 	if a.dir != "" {
 		entries, err := os.ReadDir(filepath.Join(a.dir, filepath.FromSlash(a.prefix)))
 		if err != nil {
-			return nil, a.failed("list", "what is beneath", err)
+			return nil, a.failed("list", "subdirectories", err)
 		}
 		for _, e := range entries {
 			if e.IsDir() {
@@ -310,7 +310,7 @@ func (a *Archive) folders(ctx context.Context) (names []string, err error) {
 			return names, nil
 		}
 		if err != nil {
-			return nil, a.failed("list", "what is beneath", err)
+			return nil, a.failed("list", "subdirectories", err)
 		}
 		if o.IsDir {
 			names = append(names, strings.TrimSuffix(strings.TrimPrefix(o.Key, a.prefix), "/"))
@@ -344,9 +344,9 @@ func unseal(what string, data []byte, v any) error {
 	sum, ok := strings.CutPrefix(string(line), sealedLine(what))
 	switch {
 	case !ok:
-		return fmt.Errorf("its first line is not that of a %s", what)
+		return fmt.Errorf("its first line is not a %s header", what)
 	case sum != hashOf(body):
-		return errors.New("its content does not have the SHA-256 of its first line")
+		return errors.New("its content does not match the SHA-256 in its first line")
 	}
 	return json.Unmarshal(body, v)
 }

@@ -73,7 +73,7 @@ func (a *Archive) sameRoot(id increment, have, want string) error {
 	if have == want {
 		return nil
 	}
-	return &ConflictError{a.where, id.key(), fmt.Sprintf("its root is %.12s in place of %.12s", have, want)}
+	return &ConflictError{a.where, id.key(), fmt.Sprintf("its root is %.12s instead of %.12s", have, want)}
 }
 
 func (a *Archive) know(id increment, root string) {

@@ -55,12 +55,12 @@ func Open(ctx context.Context, where string) (*Archive, error) {
 	scheme, rest, isURL := strings.Cut(where, "://")
 	switch {
 	case where == "":
-		return nil, errors.New("an archive needs a place: a folder, or a URL such as s3://bucket/name")
+		return nil, errors.New("an archive needs a location: a directory, or a URL such as s3://bucket/name")
 	case !isURL:
 		return openFolder(where)
 	case scheme == "file":
 		if !strings.HasPrefix(rest, "/") {
-			return nil, fmt.Errorf("archive %s: a URL of a folder begins with file:/// and has the whole path", where)
+			return nil, fmt.Errorf("archive %s: a directory URL must be file:/// followed by an absolute path", where)
 		}
 		dir, err := url.PathUnescape(rest)
 		if err != nil {
@@ -72,7 +72,7 @@ func Open(ctx context.Context, where string) (*Archive, error) {
 	case scheme == "mem" && rest == "":
 		return Over(memblob.OpenBucket(nil), where), nil
 	}
-	return nil, fmt.Errorf("archive %s: places are a folder, file:///folder and s3://bucket/name; other object stores are reached through their S3 interface", where)
+	return nil, fmt.Errorf("archive %s: expected a directory, file:///directory or s3://bucket/name; use the S3 API for other object stores", where)
 }
 
 // IsURL tells whether a place is given as a URL and not as a path.
@@ -85,14 +85,14 @@ func Over(bucket *blob.Bucket, where string) *Archive {
 
 func openFolder(dir string) (*Archive, error) {
 	if dir == "" {
-		return nil, errors.New("an archive needs a folder")
+		return nil, errors.New("an archive needs a directory")
 	}
 	whole, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, fmt.Errorf("archive %s: %w", dir, err)
 	}
 	if err := os.MkdirAll(whole, folderMode); err != nil {
-		return nil, fmt.Errorf("archive %s: %w: choose a folder in which files can be made", dir, err)
+		return nil, fmt.Errorf("archive %s: %w: choose a writable directory", dir, err)
 	}
 	// Temporary files are next to those they become, and what an object is stands in itself.
 	b, err := fileblob.OpenBucket(whole, &fileblob.Options{DirFileMode: folderMode, NoTempDir: true, Metadata: fileblob.MetadataDontWrite})
@@ -164,7 +164,7 @@ func isSub(name string) bool {
 // dots, dashes and underscores.
 func (a *Archive) Sub(name string) (*Archive, error) {
 	if !isSub(name) {
-		return nil, fmt.Errorf("archive %s: %q cannot be the name of a run beneath: use letters, digits, dots, dashes and underscores, and none of run, scenario, checkpoints, parts, files", a.where, name)
+		return nil, fmt.Errorf("archive %s: invalid run name %q: use letters, digits, dots, dashes and underscores; run, scenario, checkpoints, parts and files are reserved", a.where, name)
 	}
 	s := Over(a.bucket, strings.TrimSuffix(a.where, "/")+"/"+name)
 	s.dir, s.prefix, s.beneath = a.dir, a.prefix+name+"/", true

@@ -17,7 +17,7 @@ import (
 // It removes nothing when a manifest is damaged.
 func (a *Archive) Prune(ctx context.Context, last, every int) error {
 	if last < 1 || every < 0 {
-		return errors.New("at least one checkpoint is kept")
+		return errors.New("at least one checkpoint must be kept")
 	}
 	all, err := a.Checkpoints(ctx)
 	if err != nil || len(all) == 0 {

@@ -45,7 +45,7 @@ func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 		run.Bundle = hash
 	}
 	if run.Format != Format || run.Bundle != hash {
-		return fmt.Errorf("archive %s: the run has format %d and scenario %.12s, and what is to be stored %d and %.12s", a.where, run.Format, run.Bundle, Format, hash)
+		return fmt.Errorf("archive %s: the archived run has format %d and scenario %.12s, but this run has %d and %.12s", a.where, run.Format, run.Bundle, Format, hash)
 	}
 	data, err := seal(runObject, run)
 	if err != nil {
@@ -83,7 +83,7 @@ func (a *Archive) mustBeFree(ctx context.Context) error {
 			return err
 		}
 		if len(all) > 0 {
-			return a.damage(0, runObject, fmt.Errorf("it is missing, and there is %s", all[0].key))
+			return a.damage(0, runObject, fmt.Errorf("it is missing, although %s exists", all[0].key))
 		}
 	}
 	return nil
@@ -99,7 +99,7 @@ func (a *Archive) putBundle(ctx context.Context, hash string, bundle []byte) err
 	}
 	have, err := a.readAll(ctx, bundleObject, mostBundle)
 	if err == nil && hashOf(have) != hash {
-		err = a.damage(0, bundleObject, fmt.Errorf("it has the SHA-256 %s, and the scenario of the run %s", hashOf(have), hash))
+		err = a.damage(0, bundleObject, fmt.Errorf("its SHA-256 is %s, but the run's scenario has %s", hashOf(have), hash))
 	}
 	return err
 }
@@ -125,7 +125,7 @@ func (a *Archive) Run(ctx context.Context) (*Run, error) {
 		return nil, a.damage(0, runObject, err)
 	}
 	if r.Format != Format {
-		return nil, fmt.Errorf("archive %s has format %d, and this program reads and writes format %d: use the program that made it", a.where, r.Format, Format)
+		return nil, fmt.Errorf("archive %s has format %d, but this program supports format %d: use the version that wrote it", a.where, r.Format, Format)
 	}
 	return r, nil
 }
@@ -152,7 +152,7 @@ func (a *Archive) Bundle(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	if hashOf(data) != run.Bundle {
-		return nil, a.damage(0, bundleObject, errors.New("its content does not have the SHA-256 that the object run names"))
+		return nil, a.damage(0, bundleObject, errors.New("its content does not match the SHA-256 in the run object"))
 	}
 	return data, nil
 }

@@ -17,8 +17,8 @@ func TestObjectStoreRefuses(t *testing.T) {
 		code       int
 		body, want string
 	}{
-		{http.StatusNotFound, "<Error><Code>NoSuchBucket</Code><Message>The specified bucket does not exist.</Message></Error>", "there is no such bucket"},
-		{http.StatusForbidden, "<Error><Code>SignatureDoesNotMatch</Code></Error>", "refuses the credentials"},
+		{http.StatusNotFound, "<Error><Code>NoSuchBucket</Code><Message>The specified bucket does not exist.</Message></Error>", "no such bucket"},
+		{http.StatusForbidden, "<Error><Code>SignatureDoesNotMatch</Code></Error>", "rejected the credentials"},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if !strings.Contains(r.Header.Get("Authorization"), "/us-east-1/s3/") || !strings.HasPrefix(r.URL.Path, "/bucket") {

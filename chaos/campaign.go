@@ -67,7 +67,7 @@ type Finding struct {
 func (f *Finding) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "seed %d, step %d, at %v: %s\n", f.Seed, f.Step, f.Time, f.Wrong)
-	fmt.Fprintf(&b, "repeat with: %s\n", f.Command)
+	fmt.Fprintf(&b, "reproduce with: %s\n", f.Command)
 	fmt.Fprintf(&b, "cluster: %s\n", f.Cluster)
 	fmt.Fprintf(&b, "faults needed, %d of %d:\n", len(f.Needed), len(f.Faults))
 	for _, x := range f.Needed {

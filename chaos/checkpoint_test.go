@@ -126,7 +126,7 @@ func TestFault06NodeAndPartnerDie(t *testing.T) {
 	some(t, list, "jobs that failed since nobody has a part", func(w *world) uint64 { return w.surrendered })
 	for _, w := range list {
 		for _, j := range w.log.last().Jobs {
-			if j.Phase == control.Failed && j.Result == nil && !(strings.Contains(j.Reason, "was held by node n") && strings.HasSuffix(j.Reason, "and no such node is there")) {
+			if j.Phase == control.Failed && j.Result == nil && !(strings.Contains(j.Reason, "was held by node n") && strings.HasSuffix(j.Reason, "and no such node is available")) {
 				t.Errorf("seed %d: %s", w.seed, j.Reason)
 			}
 		}

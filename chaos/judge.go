@@ -84,7 +84,7 @@ func (w *world) judgeLost(job *control.Job, newest *control.Checkpoint) {
 
 // judgeSurrender reports whether a job had to fail since each of its checkpoints has a part without a good copy.
 func (w *world) judgeSurrender(job *control.Job) bool {
-	if job.Newest() == nil || !strings.Contains(job.Reason, "cannot go on from checkpoint") {
+	if job.Newest() == nil || !strings.Contains(job.Reason, "cannot resume from checkpoint") {
 		return false
 	}
 	return !slices.ContainsFunc(job.Checkpoints, func(c control.Checkpoint) bool { return w.readable(job, &c) })
@@ -215,7 +215,7 @@ const wellFor = 2 * time.Second
 func (t *truth) noted(p *process, text string) {
 	name, rest, _ := strings.Cut(strings.TrimPrefix(text, "node "), " ")
 	m := t.w.byName(name)
-	if m < 0 || !strings.Contains(rest, "the job goes back") || !strings.Contains(rest, "was last heard") && !strings.Contains(rest, "was never heard") {
+	if m < 0 || !strings.Contains(rest, "the job rolls back") || !strings.Contains(rest, "was last heard") && !strings.Contains(rest, "was never heard") {
 		return
 	}
 	now, cfg := t.w.now, &t.w.settings.config

@@ -55,7 +55,7 @@ func (s *Store) Commit(m *Manifest) error {
 	}
 	// The checkpoint is there; what fails from here on is tried again at the next.
 	if err := s.prune(s.keep); err != nil {
-		s.log.Warn("old checkpoints were not removed", "dir", s.dir, "error", err)
+		s.log.Warn("cannot remove old checkpoints", "dir", s.dir, "error", err)
 	}
 	return nil
 }
@@ -74,7 +74,7 @@ func (s *Store) mayCommit(m *Manifest) (known bool, err error) {
 		if slices.EqualFunc(s.manifests[i].Manifest.Parts, m.Parts, func(a, b PartRef) bool { return a.Part == b.Part && a.Root == b.Root }) {
 			return true, nil
 		}
-		return false, fmt.Errorf("checkpoint %d was committed with other parts in %s", m.Number, s.dir)
+		return false, fmt.Errorf("checkpoint %d was committed with different parts in %s", m.Number, s.dir)
 	}
 	if newest := s.head.newest(); m.Number <= newest {
 		return false, fmt.Errorf("checkpoint %d in %s: %w, since %d was committed", m.Number, s.dir, ErrUsed, newest)
@@ -82,10 +82,10 @@ func (s *Store) mayCommit(m *Manifest) (known bool, err error) {
 	for _, ref := range m.Parts {
 		p := s.parts[increment{m.Number, ref.Part}]
 		if p != nil && p.Root != ref.Root {
-			return false, fmt.Errorf("checkpoint %d, part %d: what is in %s has root %s, the manifest %s", m.Number, ref.Part, s.dir, p.Root, ref.Root)
+			return false, fmt.Errorf("checkpoint %d, part %d: the data in %s has root %s, but the manifest has %s", m.Number, ref.Part, s.dir, p.Root, ref.Root)
 		}
 		if p != nil && p.base() != ref.Base {
-			return false, fmt.Errorf("checkpoint %d, part %d: what is in %s has base %d, the manifest %d", m.Number, ref.Part, s.dir, p.base(), ref.Base)
+			return false, fmt.Errorf("checkpoint %d, part %d: the data in %s has base %d, but the manifest has %d", m.Number, ref.Part, s.dir, p.base(), ref.Base)
 		}
 	}
 	return false, nil
@@ -192,7 +192,7 @@ func (s *Store) Part(number uint64, part int) (*Part, error) {
 // compacts what is left. It returns the numbers of those it removed. Increments that are being read stay until later.
 func (s *Store) Prune(last, every int) ([]uint64, error) {
 	if last < 1 || every < 0 {
-		return nil, errors.New("at least one checkpoint is kept")
+		return nil, errors.New("at least one checkpoint must be kept")
 	}
 	done, err := s.use()
 	if err != nil {

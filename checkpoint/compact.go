@@ -121,7 +121,7 @@ func (s *Store) buried(ids []increment) error {
 			return err
 		}
 		if len(left) > 0 {
-			s.log.Warn("the checkpoint database did not remove all that it was to", "dir", s.dir, "number", id.number)
+			s.log.Warn("the checkpoint database did not remove all obsolete data", "dir", s.dir, "number", id.number)
 			continue
 		}
 		s.mu.Lock()

@@ -283,7 +283,7 @@ func TestFault27StaleDisk(t *testing.T) {
 	o.AtLeast, o.Node = 0, "neighbour"
 	_, err = Open(o)
 	if e := as[*IdentityError](err); e == nil || e.What != "node" || e.Have != "node" || e.Want != "neighbour" {
-		t.Errorf("another node's folder: %v", err)
+		t.Errorf("another node's directory: %v", err)
 	}
 	for _, part := range [][]string{{dbName}, {dbName, sumsName}, {headName}, {sumsName}, {headName, sumsName}} {
 		mixed, again := filepath.Join(t.TempDir(), "mixed"), filepath.Join(t.TempDir(), "again")
@@ -338,11 +338,11 @@ func TestFault24TornWrite(t *testing.T) {
 func TestProbeNeedsProbing(t *testing.T) {
 	var a probeAnswer
 	if a.Sound == probeSound {
-		t.Fatal("an empty answer is taken for a sound folder")
+		t.Fatal("an empty answer is taken for a sound directory")
 	}
 	err := Probe(filepath.Join(t.TempDir(), "none"), 0)
 	if as[*DamageError](err) == nil {
-		t.Fatalf("a folder that is not there: %v", err)
+		t.Fatalf("a directory that is not there: %v", err)
 	}
 }
 

@@ -31,7 +31,7 @@ func memtableFor(memory int64) int64 {
 func openDatabase(dir string, memory int64, readOnly bool, log *slog.Logger) (db *badger.DB, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			db, err = nil, fmt.Errorf("the database panics: %v", r)
+			db, err = nil, fmt.Errorf("the database panicked: %v", r)
 		}
 	}()
 	memtable := memtableFor(memory)

@@ -257,7 +257,7 @@ func TestReadOnlyDisk(t *testing.T) {
 			s, err := Open(o)
 			if name == "closed" && readOnly {
 				if err != nil {
-					t.Fatalf("a closed folder is not read: %v", err)
+					t.Fatalf("a closed directory is not read: %v", err)
 				}
 				if err := errors.Join(checkAll(s, damageRegions), s.Close()); err != nil {
 					t.Error(err)

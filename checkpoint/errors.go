@@ -12,7 +12,7 @@ var (
 	// ErrClosed says that the store was closed.
 	ErrClosed = errors.New("the checkpoint store is closed")
 	// ErrReadOnly says that the store was opened to be read.
-	ErrReadOnly = errors.New("the checkpoint store is open for reading only")
+	ErrReadOnly = errors.New("the checkpoint store is read-only")
 	// ErrUnknown says that there is no such checkpoint, or that it is not kept any more.
 	ErrUnknown = errors.New("no such checkpoint")
 	// ErrUsed says that a number cannot be written, since it was used before.
@@ -77,9 +77,9 @@ type FullError struct {
 
 func (e *FullError) Error() string {
 	if e.What == "bytes" {
-		return fmt.Sprintf("no room for a checkpoint in %s: %.1f MiB must be free on the disk, %.1f MiB are; free some space, or keep fewer checkpoints", e.Dir, float64(e.Need)/(1<<20), float64(e.Free)/(1<<20))
+		return fmt.Sprintf("no space for a checkpoint in %s: %.1f MiB needed, %.1f MiB available; free some space or keep fewer checkpoints", e.Dir, float64(e.Need)/(1<<20), float64(e.Free)/(1<<20))
 	}
-	return fmt.Sprintf("no room for a checkpoint in %s: %d %s must be free, %d are", e.Dir, e.Need, e.What, e.Free)
+	return fmt.Sprintf("no space for a checkpoint in %s: %d %s needed, %d available", e.Dir, e.Need, e.What, e.Free)
 }
 
 // AccessError says that the folder must be written to and cannot be: by this user, or on this disk. Nothing in it was
@@ -93,9 +93,9 @@ type AccessError struct {
 
 func (e *AccessError) Error() string {
 	if e.ToRead {
-		return fmt.Sprintf("checkpoint folder %s was not closed and must be put in order before it is read, but it cannot be written to: %v: use an account and a disk that may, or a copy", e.Dir, e.Err)
+		return fmt.Sprintf("checkpoint directory %s was not closed cleanly and needs recovery, but is not writable: %v: make it writable or use a copy", e.Dir, e.Err)
 	}
-	return fmt.Sprintf("checkpoint folder %s cannot be written to: %v: use an account and a disk that may, or a copy", e.Dir, e.Err)
+	return fmt.Sprintf("checkpoint directory %s is not writable: %v: make it writable or use a copy", e.Dir, e.Err)
 }
 
 // Unwrap returns the cause.
@@ -109,7 +109,7 @@ type IdentityError struct {
 }
 
 func (e *IdentityError) Error() string {
-	return fmt.Sprintf("checkpoint folder %s is of %s %q, not %q: use the folder that belongs to it, or an empty one", e.Dir, e.What, e.Have, e.Want)
+	return fmt.Sprintf("checkpoint directory %s belongs to %s %q, not %q: use the matching directory or an empty one", e.Dir, e.What, e.Have, e.Want)
 }
 
 // StaleError says that the folder is an old copy: it lacks checkpoints that are known to have been committed.
@@ -120,5 +120,5 @@ type StaleError struct {
 }
 
 func (e *StaleError) Error() string {
-	return fmt.Sprintf("checkpoint folder %s is out of date: its newest checkpoint is %d, but %d was committed; use another copy", e.Dir, e.Newest, e.AtLeast)
+	return fmt.Sprintf("checkpoint directory %s is out of date: its newest checkpoint is %d, but %d was committed; use another copy", e.Dir, e.Newest, e.AtLeast)
 }

@@ -110,14 +110,14 @@ func Import(r io.Reader, o Options) (m *Manifest, err error) {
 
 func mustBeEmpty(dir string) error {
 	if dir == "" {
-		return errors.New("checkpoints need a folder")
+		return errors.New("checkpoints need a directory")
 	}
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err == nil && len(entries) > 0 {
-		err = fmt.Errorf("folder %s is not empty: a checkpoint is imported into a new one", dir)
+		err = fmt.Errorf("directory %s is not empty: import the checkpoint into a new directory", dir)
 	}
 	return err
 }
@@ -217,7 +217,7 @@ func (in *streamReader) readEnd(h exportHeader, v exportVisitor) error {
 		return in.damage("%v", err)
 	}
 	if m.Number != h.Number {
-		return in.damage("the manifest is of checkpoint %d, the file of %d", m.Number, h.Number)
+		return in.damage("the manifest is for checkpoint %d, but the file is for %d", m.Number, h.Number)
 	}
 	if err := in.close(); err != nil {
 		return err
@@ -270,7 +270,7 @@ func (im *importer) partEnd(p *Part) error {
 		return err
 	}
 	if got.Root != p.Root {
-		return &DamageError{Dir: "the exported checkpoint", Offset: -1, Number: p.Number, Part: p.Part, Region: -1, Chunk: -1, Detail: "the chunks are not those that were written"}
+		return &DamageError{Dir: "the exported checkpoint", Offset: -1, Number: p.Number, Part: p.Part, Region: -1, Chunk: -1, Detail: "the chunks differ from those written"}
 	}
 	return nil
 }

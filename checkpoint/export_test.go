@@ -46,7 +46,7 @@ func TestExportAndImport(t *testing.T) {
 		t.Fatal(m, err)
 	}
 	if _, err := Import(bytes.NewReader(file), Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), "not empty") {
-		t.Fatalf("into the same folder: %v", err)
+		t.Fatalf("into the same directory: %v", err)
 	}
 	s := mustOpen(t, Options{Dir: dir, Job: "job", Node: "other", Reserve: 1 << 20})
 	for part := range 2 {

@@ -12,7 +12,7 @@ type FormatError struct {
 }
 
 func (e *FormatError) Error() string {
-	return fmt.Sprintf("%s has format %d, and this program reads format %d: use the version of the program that wrote it", e.What, e.Have, e.Want)
+	return fmt.Sprintf("%s has format %d, but this program reads format %d: use the version that wrote it", e.What, e.Have, e.Want)
 }
 
 // checkFormat refuses another format than this program's with a *FormatError.
@@ -30,5 +30,5 @@ func CheckFormat(dir string) error {
 	if err := readSealed(dir, identityName, &have); err != nil {
 		return nil
 	}
-	return checkFormat("checkpoint folder "+dir, have.Format)
+	return checkFormat("checkpoint directory "+dir, have.Format)
 }

@@ -114,7 +114,7 @@ func (im *incrementImporter) abort() {
 
 func (im *incrementImporter) part(p *Part) (err error) {
 	if im.root != "" && p.Root != im.root {
-		return wrongPart(im.name, p, fmt.Sprintf("the part has root %s in place of %s", p.Root, im.root))
+		return wrongPart(im.name, p, fmt.Sprintf("the part has root %s instead of %s", p.Root, im.root))
 	}
 	im.list = p
 	if im.writer, err = im.store.write(p.increment(), p.Chain, int64(min(p.bytes(), maxNumber))); err != nil {
@@ -136,7 +136,7 @@ func (im *incrementImporter) chunk(region int, kind byte, data []byte) error {
 func (im *incrementImporter) partEnd(p *Part) error {
 	got, err := im.writer.part()
 	if err == nil && got.Root != p.Root {
-		err = wrongPart(im.name, p, "the chunks are not those that were written")
+		err = wrongPart(im.name, p, "the chunks differ from those written")
 	}
 	return err
 }
@@ -179,7 +179,7 @@ func (h *partHasher) partEnd(p *Part) error {
 			r = &regionRoot{Hash: sha256.New()}
 		}
 		if r.bytes != g.Bytes || hex.EncodeToString(r.Sum(nil)) != g.Root {
-			e := wrongPart(h.name, p, "the chunks are not those that were written")
+			e := wrongPart(h.name, p, "the chunks differ from those written")
 			e.Region = g.Region
 			return e
 		}

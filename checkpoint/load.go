@@ -44,7 +44,7 @@ func (s *Store) loadPart(key, value []byte) error {
 	i, ok := parseIncrement(key)
 	p, err := decodePart(value)
 	if err == nil && (!ok || p.increment() != i) {
-		err = errors.New("it stands in the place of another")
+		err = errors.New("it is stored under the wrong key")
 	}
 	if err != nil {
 		return &DamageError{Dir: s.dir, Offset: -1, Number: i.number, Part: i.part, Region: -1, Chunk: -1, Detail: "list of chunks: " + err.Error()}
@@ -64,7 +64,7 @@ func (s *Store) loadManifests() error {
 		sum := sha256.Sum256(value)
 		m, err := decodeManifest(value)
 		if err == nil && m.Manifest.Number != n {
-			err = errors.New("it stands in the place of another")
+			err = errors.New("it is stored under the wrong key")
 		}
 		if err != nil {
 			return s.badManifest(n, err.Error())
@@ -83,7 +83,7 @@ func (s *Store) loadManifests() error {
 	}
 	for _, c := range s.head.Commits {
 		if found[c.Number] != c.Sum {
-			return s.badManifest(c.Number, "the manifest that was committed is not there")
+			return s.badManifest(c.Number, "the committed manifest is missing")
 		}
 	}
 	for _, n := range slices.Sorted(maps.Keys(found)) {

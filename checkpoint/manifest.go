@@ -156,7 +156,7 @@ func (p *Part) check() error {
 		return fmt.Errorf("checkpoint %d, part %d: numbers are from 1 and parts from 0 to %d", p.Number, p.Part, maxIndex)
 	}
 	if p.Root != p.root() {
-		return errors.New("the list of regions does not have the root that stands beside it")
+		return errors.New("the region list does not match its root hash")
 	}
 	for i, l := range p.Chain {
 		if l.Number >= p.Number || i > 0 && l.Number <= p.Chain[i-1].Number || l.Number == 0 {
@@ -250,7 +250,7 @@ func decodeRecord(data []byte, v any) error {
 		return errors.New("the record is too short")
 	}
 	if sha256.Sum256(data[sha256.Size:]) != [sha256.Size]byte(data[:sha256.Size]) {
-		return errors.New("the record does not have the checksum that stands before it")
+		return errors.New("the record does not match its checksum")
 	}
 	return json.Unmarshal(data[sha256.Size:], v)
 }

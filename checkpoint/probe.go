@@ -19,7 +19,7 @@ import (
 const probeVariable = "SIMNODE_CHECKPOINT_PROBE"
 
 // probeSound is what such a process says when all is well. A program that does not call Probing never says it.
-const probeSound = "checkpoint folder is sound"
+const probeSound = "checkpoint directory is sound"
 
 // probeRequest is the value of the variable, probeAnswer what the process writes.
 type probeRequest struct {
@@ -132,7 +132,7 @@ func removeEmpty(dir string) error {
 func Probe(dir string, memory int64) error {
 	program, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("checkpoint folder %s was not closed and is to be looked at: %w", dir, err)
+		return fmt.Errorf("checkpoint directory %s was not closed cleanly and must be checked: %w", dir, err)
 	}
 	request, err := json.Marshal(probeRequest{dir, memory})
 	if err != nil {
@@ -144,17 +144,17 @@ func Probe(dir string, memory int64) error {
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	err = cmd.Run()
 	if exit := (*exec.ExitError)(nil); err != nil && !errors.As(err, &exit) {
-		return fmt.Errorf("checkpoint folder %s was not closed and is to be looked at: start %s: %w", dir, program, err)
+		return fmt.Errorf("checkpoint directory %s was not closed cleanly and must be checked: start %s: %w", dir, program, err)
 	}
 	if err != nil && stopped(cmd.ProcessState) {
-		return fmt.Errorf("checkpoint folder %s was not closed, and the process that puts it in order was ended: %w", dir, err)
+		return fmt.Errorf("checkpoint directory %s was not closed cleanly, and the recovery process was terminated: %w", dir, err)
 	}
 	if err != nil {
-		return damaged(dir, dbName, "the database dies of it: %v: %s", err, firstLine(stderr.String()))
+		return damaged(dir, dbName, "the database crashes on it: %v: %s", err, firstLine(stderr.String()))
 	}
 	var a probeAnswer
 	if err := json.Unmarshal(stdout.Bytes(), &a); err != nil {
-		return fmt.Errorf("checkpoint folder %s was not closed and is to be looked at, but %s does not call checkpoint.Probing when it starts", dir, program)
+		return fmt.Errorf("checkpoint directory %s was not closed cleanly and must be checked, but %s does not call checkpoint.Probing when it starts", dir, program)
 	}
 	switch {
 	case a.Sound == probeSound:
@@ -164,9 +164,9 @@ func Probe(dir string, memory int64) error {
 	case a.Full != nil:
 		return a.Full
 	case a.InUse:
-		return fmt.Errorf("checkpoint folder %s was not closed, and is %w", dir, ErrInUse)
+		return fmt.Errorf("checkpoint directory %s was not closed cleanly and is %w", dir, ErrInUse)
 	}
-	return fmt.Errorf("checkpoint folder %s was not closed and cannot be put in order: %s", dir, a.Error)
+	return fmt.Errorf("checkpoint directory %s was not closed cleanly and cannot be recovered: %s", dir, a.Error)
 }
 
 func firstLine(s string) string {
@@ -196,7 +196,7 @@ func (s *Store) putInOrder(memory int64) error {
 
 // putInOrderAlone takes the lock of a reader for itself meanwhile.
 func (s *Store) putInOrderAlone(memory int64) error {
-	busy := fmt.Errorf("checkpoint folder %s was not closed, and is %w", s.dir, ErrInUse)
+	busy := fmt.Errorf("checkpoint directory %s was not closed cleanly and is %w", s.dir, ErrInUse)
 	if err := s.lock.Unlock(); err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ type HungError struct {
 }
 
 func (e *HungError) Error() string {
-	return fmt.Sprintf("the disk of %s hangs: it has not taken the smallest change within %v; see to the disk, or to the connection to it", e.Dir, e.After)
+	return fmt.Sprintf("the disk holding %s is unresponsive: no write completed within %v; check the disk and its connection", e.Dir, e.After)
 }
 
 // WatchDisk calls hung with a *HungError, once and on a goroutine of its own, when the disk that holds a folder takes no

@@ -169,7 +169,7 @@ func (s *Store) readRegion(p *Part, region int, f func(kind byte, data []byte) e
 		}
 	}
 	if hex.EncodeToString(root.Sum(nil)) != g.Root {
-		return r.damage(-1, "the chunks are not those that were written")
+		return r.damage(-1, "the chunks differ from those written")
 	}
 	return nil
 }
@@ -230,7 +230,7 @@ func (r *reader) chunk(it *badger.Iterator, index uint32) (err error) {
 		it.Next()
 	}
 	if len(r.data) != length || header(key, r.data[0], r.data[chunkHeader:]) != [chunkHeader]byte(r.data[:chunkHeader]) {
-		return r.damage(int(index), "it does not have the hash that stands before it")
+		return r.damage(int(index), "it does not match its hash")
 	}
 	return nil
 }

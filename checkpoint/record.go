@@ -111,7 +111,7 @@ func guard(err *error, dir string) func() {
 	return func() {
 		debug.SetPanicOnFault(faults)
 		if r := recover(); r != nil {
-			*err = damaged(dir, "", "the database panics: %v", r)
+			*err = damaged(dir, "", "the database panicked: %v", r)
 		}
 	}
 }

@@ -19,7 +19,7 @@ func (s *Store) renew() error {
 		return failure
 	}
 	if err := s.letGo(); err != nil {
-		s.log.Warn("the checkpoint database that failed was not closed well", "dir", s.dir, "error", err)
+		s.log.Warn("cannot close the failed checkpoint database", "dir", s.dir, "error", err)
 	}
 	o := s.options
 	o.AtLeast = max(o.AtLeast, s.head.newest())
@@ -34,7 +34,7 @@ func (s *Store) renew() error {
 		return s.writable()
 	}
 	s.takeOver(again)
-	s.log.Info("the checkpoint database was opened again after it had failed to write", "dir", s.dir)
+	s.log.Info("checkpoint database reopened after a write failure", "dir", s.dir)
 	return nil
 }
 

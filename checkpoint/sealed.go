@@ -36,10 +36,10 @@ func unseal(kind string, text []byte, v any) error {
 	line, body, ok := bytes.Cut(text, []byte{'\n'})
 	sum, isSealed := strings.CutPrefix(string(line), sealedLine(kind))
 	if !ok || !isSealed {
-		return errors.New("the first line is not that of such a file")
+		return errors.New("the first line is not a valid header")
 	}
 	if sum != fmt.Sprintf("%x", sha256.Sum256(body)) {
-		return errors.New("the content does not have the SHA-256 of the first line")
+		return errors.New("the content does not match the SHA-256 in the first line")
 	}
 	d := json.NewDecoder(bytes.NewReader(body))
 	if err := d.Decode(v); err != nil {
@@ -83,7 +83,7 @@ func (d *Disk) syncDir(dir string) error {
 	}
 	defer f.Close()
 	if err := d.sync(f); err != nil {
-		return fmt.Errorf("sync folder %s: %w", dir, err)
+		return fmt.Errorf("sync directory %s: %w", dir, err)
 	}
 	return nil
 }

@@ -145,10 +145,10 @@ func Open(o Options) (*Store, error) {
 
 func newStore(o Options) (*Store, error) {
 	if o.Dir == "" {
-		return nil, errors.New("checkpoints need a folder")
+		return nil, errors.New("checkpoints need a directory")
 	}
 	if o.Memory < 0 || o.Reserve < 0 || o.KeepLast < 0 || o.KeepEvery < 0 {
-		return nil, errors.New("checkpoints: memory, reserve and the numbers of those kept must not be negative")
+		return nil, errors.New("checkpoints: memory, reserve and retention counts must not be negative")
 	}
 	s := &Store{
 		options: o, dir: o.Dir, disk: o.Disk, log: o.Log, readOnly: o.ReadOnly, job: o.Job, node: o.Node,
@@ -199,9 +199,9 @@ func (s *Store) acquire() error {
 		take = s.lock.TryRLock
 	}
 	if ok, err := take(); err != nil {
-		return fmt.Errorf("lock checkpoint folder %s: %w", s.dir, err)
+		return fmt.Errorf("lock checkpoint directory %s: %w", s.dir, err)
 	} else if !ok {
-		return fmt.Errorf("checkpoint folder %s is %w", s.dir, ErrInUse)
+		return fmt.Errorf("checkpoint directory %s is %w", s.dir, ErrInUse)
 	}
 	return nil
 }
@@ -253,7 +253,7 @@ func (s *Store) identify() error {
 	if err != nil {
 		return err
 	}
-	if err := checkFormat("checkpoint folder "+s.dir, have.Format); err != nil {
+	if err := checkFormat("checkpoint directory "+s.dir, have.Format); err != nil {
 		return err
 	}
 	if s.job != "" && s.job != have.Job {
@@ -280,7 +280,7 @@ func (s *Store) found() error {
 		case dbName, ballastName, probingName:
 			return damaged(s.dir, identityName, "the file is missing")
 		default:
-			return fmt.Errorf("folder %s is not one of checkpoints and not empty (it has %s): name another", s.dir, e.Name())
+			return fmt.Errorf("%s is neither empty nor a checkpoint directory (it contains %s): choose another", s.dir, e.Name())
 		}
 	}
 	if err := s.room(s.reserve); err != nil {
@@ -383,7 +383,7 @@ func (s *Store) shut(failed error) error {
 		s.dropBallast() // the database writes out what it has in memory
 	}
 	if err := s.db.Close(); err != nil {
-		return fmt.Errorf("close checkpoint folder %s: %w", s.dir, err)
+		return fmt.Errorf("close checkpoint directory %s: %w", s.dir, err)
 	}
 	if s.readOnly || failed != nil {
 		return nil // what a failed database left is looked at when it is opened again
@@ -421,7 +421,7 @@ func (s *Store) writable() error {
 	case s.readOnly:
 		return ErrReadOnly
 	case s.failed != nil:
-		return fmt.Errorf("checkpoint folder %s takes nothing until it can be opened again, since writing failed: %w", s.dir, s.failed)
+		return fmt.Errorf("checkpoint directory %s accepts no writes until it is reopened, because a write failed: %w", s.dir, s.failed)
 	}
 	return nil
 }
@@ -436,7 +436,7 @@ func (s *Store) fail(err error) error {
 	if s.failed == nil {
 		s.failed = err
 	}
-	return fmt.Errorf("write to checkpoint folder %s: %w", s.dir, err)
+	return fmt.Errorf("write to checkpoint directory %s: %w", s.dir, err)
 }
 
 // Next returns a number larger than any that was ever used here.

@@ -246,7 +246,7 @@ func TestCheckpointsComeBack(t *testing.T) {
 	}
 	info, err := os.Stat(dir)
 	if err != nil || info.Mode().Perm() != 0o700 {
-		t.Fatalf("the folder's mode is %v, %v", info.Mode(), err)
+		t.Fatalf("the directory's mode is %v, %v", info.Mode(), err)
 	}
 }
 
@@ -437,22 +437,22 @@ func TestFoldersOfOthers(t *testing.T) {
 		}
 	}
 	if got := sumTree(t, dir); got != before {
-		t.Error("a refusal changed the folder")
+		t.Error("a refusal changed the directory")
 	}
 	otherFormat(t, dir)
 	s = mustOpen(t, Options{Dir: dir, AtLeast: 1})
 	if s.Job() != "job" || s.Node() != "node" {
-		t.Errorf("the folder is of %s, %s", s.Job(), s.Node())
+		t.Errorf("the directory is of %s, %s", s.Job(), s.Node())
 	}
 	other := t.TempDir()
 	if err := os.WriteFile(filepath.Join(other, "thesis.tex"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Open(small(other)); err == nil || !strings.Contains(err.Error(), "thesis.tex") {
-		t.Errorf("a folder of other things: %v", err)
+		t.Errorf("a directory of other things: %v", err)
 	}
 	if _, err := Open(Options{Dir: filepath.Join(other, "none"), ReadOnly: true}); err == nil {
-		t.Error("a folder that is not there is read")
+		t.Error("a directory that is not there is read")
 	}
 }
 
@@ -470,7 +470,7 @@ func otherFormat(t *testing.T, dir string) {
 	}
 	before := sumTree(t, dir)
 	for _, readOnly := range []bool{false, true} {
-		want := fmt.Sprintf("%s has format %d, and this program reads format %d", dir, Format+1, Format)
+		want := fmt.Sprintf("%s has format %d, but this program reads format %d", dir, Format+1, Format)
 		if _, err := Open(Options{Dir: dir, ReadOnly: readOnly}); as[*FormatError](err) == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("another format: %v", err)
 		}
@@ -479,7 +479,7 @@ func otherFormat(t *testing.T, dir string) {
 		t.Errorf("another format, unopened: %v", err)
 	}
 	if got := sumTree(t, dir); got != before {
-		t.Error("a refusal changed the folder")
+		t.Error("a refusal changed the directory")
 	}
 	if err := new(Disk).writeSealed(dir, identityName, &own); err != nil {
 		t.Fatal(err)
@@ -526,7 +526,7 @@ func TestReadOnlyChangesNothing(t *testing.T) {
 	mustClose(t, s)
 	empty := mustOpen(t, o)
 	if empty.Latest() != nil {
-		t.Fatal("an empty folder has checkpoints")
+		t.Fatal("an empty directory has checkpoints")
 	}
 	mustClose(t, empty)
 	s = mustOpen(t, small(dir))
@@ -555,7 +555,7 @@ func TestReadOnlyChangesNothing(t *testing.T) {
 		mustClose(t, s)
 	}
 	if sumTree(t, dir) != before {
-		t.Error("reading changed the folder")
+		t.Error("reading changed the directory")
 	}
 }
 

@@ -144,7 +144,7 @@ func (in *streamReader) next() (byte, error) {
 	}
 	in.data = in.buf.Bytes()
 	if recordHash(head[:5], in.data) != binary.BigEndian.Uint64(head[5:]) {
-		return 0, in.damage("a record does not have the hash that stands before it")
+		return 0, in.damage("a record does not match its hash")
 	}
 	if head[0] != recordEnd {
 		in.sum.Write(head[:])
@@ -156,7 +156,7 @@ func (in *streamReader) next() (byte, error) {
 
 func (in *streamReader) short(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return in.damage("the file ends before its end")
+		return in.damage("the file is truncated")
 	}
 	return in.damage("cannot be read: %v", err)
 }
@@ -188,11 +188,11 @@ func (in *streamReader) close() error {
 		return err
 	}
 	if kind != recordEnd || !bytes.Equal(in.data, want) {
-		return in.damage("the file does not have the SHA-256 at its end")
+		return in.damage("the file does not match its trailing SHA-256")
 	}
 	if _, err := in.r.ReadByte(); !errors.Is(err, io.EOF) {
 		in.at = in.read
-		return in.damage("something follows the end")
+		return in.damage("unexpected trailing data")
 	}
 	return nil
 }

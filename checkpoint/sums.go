@@ -92,7 +92,7 @@ func (u *sums) verify(dir string) error {
 	for _, name := range names {
 		here[name] = true
 		if _, ok := u.find(name); u.Clean && !ok {
-			return damaged(dir, filepath.Join(dbName, name), "the file was not there when the folder was closed")
+			return damaged(dir, filepath.Join(dbName, name), "the file did not exist when the directory was closed")
 		}
 	}
 	for _, want := range u.Files {

@@ -63,7 +63,7 @@ func versionText(program string, info *debug.BuildInfo) string {
 		case s.Key == "vcs.revision":
 			commit = s.Value[:min(len(s.Value), 12)]
 		case s.Key == "vcs.modified" && s.Value == "true":
-			changed = " with changes"
+			changed = " (modified)"
 		}
 	}
 	if commit != "" {
@@ -76,8 +76,8 @@ func (e *env) completionCommand() *cobra.Command {
 	shells := []string{"bash", "zsh", "fish"}
 	return &cobra.Command{
 		Use:   "completion bash|zsh|fish",
-		Short: "Print a script that completes commands, flags and files in a shell",
-		Long: fmt.Sprintf(`Prints a completion script for a shell. To use it now:
+		Short: "Generate a shell completion script",
+		Long: fmt.Sprintf(`Prints a shell completion script. To load it in the current shell:
 
   bash  source <(%[1]s completion bash)
   zsh   source <(%[1]s completion zsh)

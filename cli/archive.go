@@ -94,7 +94,7 @@ type goneOnError struct {
 }
 
 func (e *goneOnError) Error() string {
-	return fmt.Sprintf("archive %s has checkpoint %d, which this run has not taken: go on from it by resume %s --data with a new folder, or name another place with --archive", e.where, e.number, shown(e.where))
+	return fmt.Sprintf("archive %s has checkpoint %d, which this run did not take: use resume %s --data with a new directory, or choose another --archive", e.where, e.number, shown(e.where))
 }
 
 // mustRefuse tells whether an error of begin is one that time does not heal.
@@ -250,9 +250,9 @@ func (a *archiver) close(within time.Duration) (bool, error) {
 	a.mu.Unlock()
 	a.knock()
 	if !a.wait(min(within, sayAfter)) {
-		a.say(fmt.Sprintf("waiting for checkpoint %d to be in the archive %s", a.last(), a.archive))
+		a.say(fmt.Sprintf("waiting for checkpoint %d to be copied to archive %s", a.last(), a.archive))
 		if !a.wait(within - sayAfter) {
-			a.say(fmt.Sprintf("checkpoint %d is not in the archive %s: it was not copied in time", a.last(), a.archive))
+			a.say(fmt.Sprintf("checkpoint %d was not copied to archive %s: timed out", a.last(), a.archive))
 			a.cancel()
 			if !a.wait(leaveAfter) {
 				return false, nil // a file system that does not answer
@@ -297,10 +297,10 @@ func (a *archiver) tell(m *checkpoint.Manifest, err error) {
 	case err != nil && a.ctx.Err() != nil: // close tells it
 	case err != nil:
 		a.failing = true
-		a.say(fmt.Sprintf("checkpoint %d is not in the archive %s: %v; the next one is tried", m.Number, a.archive, err))
+		a.say(fmt.Sprintf("checkpoint %d was not copied to archive %s: %v; will retry at the next checkpoint", m.Number, a.archive, err))
 	case a.failing:
 		a.failing = false
-		a.say(fmt.Sprintf("checkpoints are in the archive again: %d at %v", m.Number, m.At))
+		a.say(fmt.Sprintf("archiving recovered: checkpoint %d at %v", m.Number, m.At))
 	}
 }
 
@@ -321,7 +321,7 @@ func (a *archiver) copy(o *offered) error {
 		err = a.archive.Prune(ctx, a.dir.settings.Saving.Keep, a.dir.settings.Saving.KeepEvery)
 	}
 	if err != nil && a.ctx.Err() == nil && ctx.Err() != nil {
-		err = fmt.Errorf("it did not take it within %v: %w", allowed.Round(time.Second), err)
+		err = fmt.Errorf("timed out after %v: %w", allowed.Round(time.Second), err)
 	}
 	return err
 }

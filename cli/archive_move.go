@@ -62,7 +62,7 @@ func archiveOutside(where, data string) (string, error) {
 	case err != nil:
 		return "", err
 	case in:
-		return "", usagef("--archive %s is in the run's folder %s, with which it would be lost: choose a place outside of it", where, data)
+		return "", usagef("--archive %s is inside the run directory %s and would be lost with it: choose a location outside it", where, data)
 	}
 	return place, nil
 }
@@ -117,7 +117,7 @@ func runsBeneath(ctx context.Context, a *archive.Archive) string {
 	if err != nil || len(names) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", but beneath it, of %s: name one of them", strings.Join(names, ", "))
+	return fmt.Sprintf(", but its subdirectories hold %s: specify one of them", strings.Join(names, ", "))
 }
 
 // archivedSettings are the settings of a run as an archive, or an exported checkpoint, has them.
@@ -132,10 +132,10 @@ func readArchived(a *archive.Archive, run *archive.Run) (s settings, err error) 
 		return s, usagef("archive %s: its settings cannot be read: %w", a, err)
 	}
 	if s.Format != settingsFormat {
-		return s, usagef("archive %s: its settings have format %d, and this version of simnode reads format %d: use the version that made it", a, s.Format, settingsFormat)
+		return s, usagef("archive %s: its settings have format %d, but this version of simnode reads format %d: use the version that wrote it", a, s.Format, settingsFormat)
 	}
 	if s.Bundle != run.Bundle {
-		return s, usagef("archive %s: its settings are of another scenario than the one in it", a)
+		return s, usagef("archive %s: its settings do not match its scenario", a)
 	}
 	return s, nil
 }
@@ -225,7 +225,7 @@ func (f *fetching) pick(number uint64) (uint64, error) {
 	for _, n := range numbers {
 		kept = append(kept, strconv.FormatUint(n, 10))
 	}
-	return 0, usagef("archive %s has no checkpoint %d, or it is not kept any more: kept are %s", f.archive, number, strings.Join(kept, ", "))
+	return 0, usagef("archive %s has no checkpoint %d (it may have been pruned); available: %s", f.archive, number, strings.Join(kept, ", "))
 }
 
 // checkpoint fetches a checkpoint and its recorded files, and sees that these are those of its recording.
@@ -282,9 +282,9 @@ func intactBefore(ctx context.Context, a *archive.Archive, number uint64) uint64
 
 func refuseArchived(number uint64, err error, intact uint64) error {
 	if intact == 0 {
-		return usagef("checkpoint %d cannot be used: %w; none of the older ones is intact", number, err)
+		return usagef("checkpoint %d cannot be used: %w; no older checkpoint is intact", number, err)
 	}
-	return usagef("checkpoint %d cannot be used: %w; the newest one that is intact is %d: choose it with --at %d", number, err, intact, intact)
+	return usagef("checkpoint %d cannot be used: %w; the newest intact checkpoint is %d: select it with --at %d", number, err, intact, intact)
 }
 
 // remove removes what was made.
@@ -307,9 +307,9 @@ func (r *reading) toGoOnFrom(at string) (*checkpoint.Manifest, error) {
 	case err != nil:
 		return nil, err
 	case r.hasEnded():
-		return nil, folderf(r.dir, "the run has ended, and what a resume needs of its recording was removed: there is nothing to go on with")
+		return nil, folderf(r.dir, "the run has finished and its recording state was removed: there is nothing to resume")
 	case r.settings.isDropped(m.Number):
-		return nil, folderf(r.dir, "checkpoint %d was given up when the run went on from an older one: its recording is not there any more", m.Number)
+		return nil, folderf(r.dir, "checkpoint %d was abandoned when the run resumed from an older one: its recording is gone", m.Number)
 	}
 	return m, nil
 }

@@ -15,24 +15,23 @@ func (e *env) certsCommand() *cobra.Command {
 	format := newWord("FORMAT", "text", "json")
 	cmd := &cobra.Command{
 		Use:   "certs NAME... [flags]",
-		Short: "Make certificates for the nodes of a cluster",
-		Long: `Makes a certificate and a key for each node NAME, and for each person NAME who is to use the cluster with
---cert and --key, signed by the authority in the folder, which is made if there is none. Nothing is
-overwritten.
+		Short: "Generate TLS certificates for a cluster",
+		Long: `Generates a certificate and key for each NAME, which is a node or a user who connects with --cert and --key.
+They are signed by the CA in --dir, which is created if needed. Existing files are never overwritten.
 
-The names of a node's certificate are its NAME, localhost, and each --host. A node needs ` + certs.CAFile + `, NAME.pem and
-NAME-key.pem. Keep ` + certs.CAKeyFile + ` where no node can read it: who has it can make certificates.
+A certificate is valid for its NAME, localhost and each --host. A node needs ` + certs.CAFile + `, NAME.pem and
+NAME-key.pem. Keep ` + certs.CAKeyFile + ` off the nodes: anyone who has it can issue certificates.
 
 Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return fmt.Errorf("certs needs the name of a node: %s", cmd.UseLine())
+				return fmt.Errorf("certs needs at least one name: %s", cmd.UseLine())
 			}
 			return nil
 		},
 		RunE: e.begin(func(_ *cobra.Command, names []string) error {
 			if dir == "" {
-				return usagef("--dir is given without a value: give one or leave the flag out")
+				return usagef("--dir must not be empty: set a value or omit the flag")
 			}
 			if err := certs.Create(dir, names, hosts); err != nil {
 				return err
@@ -52,9 +51,9 @@ Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 			return nil
 		}),
 	}
-	cmd.Flags().StringVar(&dir, "dir", "certs", "folder `DIR` of the authority and the certificates, made if missing")
-	cmd.Flags().StringArrayVar(&hosts, "host", nil, "another name or IP address `HOST` by which the nodes are reached; may be repeated")
-	cmd.Flags().VarP(format, "output", "o", "format: text or json")
+	cmd.Flags().StringVar(&dir, "dir", "certs", "directory `DIR` for the CA and certificates, created if missing")
+	cmd.Flags().StringArrayVar(&hosts, "host", nil, "additional `HOST` name or IP address of the nodes (repeatable)")
+	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
 	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
 		panic(err) // the flag is missing above
 	}

@@ -59,7 +59,7 @@ func TestCerts(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	t.Setenv("SIMNODE_CA", at("ca.pem"))
-	if r := simnode(t.Context(), "nodes"); r.code != BadUsage || !strings.Contains(r.stderr, "this needs a client certificate: give --ca, --cert and --key") {
+	if r := simnode(t.Context(), "nodes"); r.code != BadUsage || !strings.Contains(r.stderr, "this request requires a client certificate: use --ca, --cert and --key") {
 		t.Errorf("%+v", r)
 	}
 	t.Setenv("SIMNODE_CERT", at("operator.pem"))

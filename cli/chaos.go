@@ -24,15 +24,15 @@ func (e *env) chaosCommand() *cobra.Command {
 	format := newWord("FORMAT", "text", "json")
 	cmd := &cobra.Command{
 		Use:   "chaos [flags]",
-		Short: "Test the cluster protocol: whole clusters under simulated time and seeded faults",
-		Long: `Plays clusters of one to eight nodes in simulated time, each decided by a seed: topology, settings, a small
-random model, and faults (crashes, pauses, partitions, loss, elections, jumping clocks ...). Their outcome
-must be that of an undisturbed run, event by event, and invariants are checked at every step.
+		Short: "Test the cluster protocol with deterministic fault injection",
+		Long: `Simulates clusters of one to eight nodes in virtual time. Each seed determines a topology, settings, a small
+random model and faults (crashes, pauses, partitions, packet loss, elections, clock jumps). The outcome must
+match a fault-free run event for event, and invariants are checked at every step.
 
-A seed that goes wrong is told with the command that repeats it, the faults that are needed for it, and the
-last events before it.
+A failing seed is reported with a command to reproduce it, the faults needed to trigger it and the events
+leading up to it.
 
-Exit codes: 0 all went well, 1 a seed went wrong, 2 bad usage, 130 interrupted.`,
+Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 		Args: noArguments,
 		RunE: e.begin(func(cmd *cobra.Command, _ []string) error {
 			o := chaos.Options{Seed: first, Seeds: defaultSeeds, Progress: e.chaosProgress()}
@@ -40,7 +40,7 @@ Exit codes: 0 all went well, 1 a seed went wrong, 2 bad usage, 130 interrupted.`
 				o.Seeds = uint64(seeds.n)
 			}
 			if first+o.Seeds < first {
-				return usagef("--seed %d: %d seeds from there on are more than there are", first, o.Seeds)
+				return usagef("--seed %d: %d seeds would overflow the seed range", first, o.Seeds)
 			}
 			r := chaos.Campaign(cmd.Context(), o)
 			if err := e.tellChaos(r, first, format.text == "json"); err != nil {
@@ -48,16 +48,16 @@ Exit codes: 0 all went well, 1 a seed went wrong, 2 bad usage, 130 interrupted.`
 			}
 			switch {
 			case len(r.Findings) > 0:
-				return fmt.Errorf("%d of %d seeds went wrong", len(r.Findings), r.Seeds)
+				return fmt.Errorf("%d of %d seeds failed", len(r.Findings), r.Seeds)
 			case r.Seeds < o.Seeds:
 				return errInterrupted
 			}
 			return nil
 		}),
 	}
-	cmd.Flags().Var(seeds, "seeds", fmt.Sprintf("how many seeds to run (default %d)", defaultSeeds))
-	cmd.Flags().Uint64Var(&first, "seed", 0, "the first seed `S`")
-	cmd.Flags().VarP(format, "output", "o", "format: text or json")
+	cmd.Flags().Var(seeds, "seeds", fmt.Sprintf("number of seeds to run (default %d)", defaultSeeds))
+	cmd.Flags().Uint64Var(&first, "seed", 0, "start at seed `S`")
+	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
 	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
 		panic(err) // the flag is missing above
 	}
@@ -74,7 +74,7 @@ func (e *env) chaosProgress() func(chaos.Progress) {
 			return
 		}
 		next = now.Add(lineEvery)
-		fmt.Fprintf(e.stderr, "%d of %d seeds, %.0f a second, %d went wrong\n", p.Done, p.Seeds, float64(p.Done)/now.Sub(start).Seconds(), p.Findings)
+		fmt.Fprintf(e.stderr, "%d of %d seeds, %.0f per second, %d failed\n", p.Done, p.Seeds, float64(p.Done)/now.Sub(start).Seconds(), p.Findings)
 	}
 }
 
@@ -143,13 +143,13 @@ func (e *env) tellChaos(r *chaos.Report, first uint64, asJSON bool) error {
 		fmt.Fprintf(&b, "%s\n", f)
 	}
 	c := &r.Counts
-	fmt.Fprintf(&b, "%d seeds from %d on (%d twice), %d went wrong\n", r.Seeds, first, r.Again, len(r.Findings))
+	fmt.Fprintf(&b, "%d seeds starting at %d (%d run twice), %d failed\n", r.Seeds, first, r.Again, len(r.Findings))
 	fmt.Fprintf(&b, "%d steps, %v of simulated time in %v\n", r.Steps, r.Time.Round(time.Second), r.Elapsed.Round(time.Millisecond))
-	fmt.Fprintf(&b, "%d nodes, %d jobs (%d recoveries, %d failed as their model does), %d cuts\n", c.Nodes, c.Jobs, c.Recoveries, c.Failed, c.Cuts)
+	fmt.Fprintf(&b, "%d nodes, %d jobs (%d recoveries, %d expected model failures), %d cuts\n", c.Nodes, c.Jobs, c.Recoveries, c.Failed, c.Cuts)
 	fmt.Fprintf(&b, "%d faults, %d crashes, %d elections, %d takeovers\n", c.Faults, c.Crashes, c.Elections, c.Takeovers)
 	fmt.Fprintf(&b, "%d frames (%d lost), %d turns, %d bounds checked\n", c.Frames, c.FramesLost, c.Turns, c.Bounds)
-	fmt.Fprintf(&b, "%d checkpoints committed, %d shares given up, %d restores, %d copies found bad, %d jobs without a good copy\n", c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered)
-	fmt.Fprintf(&b, "%d entities went to other members\n", c.Migrated)
+	fmt.Fprintf(&b, "%d checkpoints committed, %d parts abandoned, %d restores, %d copies found bad, %d jobs without a good copy\n", c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered)
+	fmt.Fprintf(&b, "%d entities migrated to other members\n", c.Migrated)
 	tellKills(&b, &c.Kills)
 	_, err := fmt.Fprint(e.stdout, b.String())
 	return err

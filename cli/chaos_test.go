@@ -13,7 +13,7 @@ import (
 
 func TestChaosCommand(t *testing.T) {
 	r := simnode(t.Context(), "chaos", "--seeds", "3", "--seed", "7")
-	if r.code != Done || r.stderr != "" || !strings.HasPrefix(r.stdout, "3 seeds from 7 on (1 twice), 0 went wrong\n") {
+	if r.code != Done || r.stderr != "" || !strings.HasPrefix(r.stdout, "3 seeds starting at 7 (1 run twice), 0 failed\n") {
 		t.Errorf("%+v", r)
 	}
 	r = simnode(t.Context(), "chaos", "--seeds", "2", "-o", "json")
@@ -33,7 +33,7 @@ func TestChaosRefuses(t *testing.T) {
 	}{
 		{[]string{"--seeds", "0"}, "whole number from 1 to"},
 		{[]string{"--seed", "-1"}, "--seed"},
-		{[]string{"--seed", "18446744073709551615"}, "more than there are"},
+		{[]string{"--seed", "18446744073709551615"}, "overflow the seed range"},
 		{[]string{"x"}, "takes no arguments"},
 		{[]string{"-o", "xml"}, "allowed: text, json"},
 	} {
@@ -48,7 +48,7 @@ func TestChaosIsInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	r := simnode(ctx, "chaos", "--seeds", "100000")
-	if r.code != Interrupted || !strings.Contains(r.stdout, "0 seeds from 0 on") {
+	if r.code != Interrupted || !strings.Contains(r.stdout, "0 seeds starting at 0") {
 		t.Errorf("%+v", r)
 	}
 }
@@ -67,7 +67,7 @@ func TestChaosTellsFindings(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := b.String()
-	for _, want := range []string{"seed 12, step 345, at 2s: something differs", f.Command, "3 nodes", "needed, 1 of 2", "fault b", "event y", "event z", "1 went wrong",
+	for _, want := range []string{"seed 12, step 345, at 2s: something differs", f.Command, "3 nodes", "needed, 1 of 2", "fault b", "event y", "event z", ", 1 failed",
 		"4711 checkpoints committed", "committing  restoring  migrating\n", "the coordinator        0    0        0        0           0          0        815\n"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in:\n%s", want, text)

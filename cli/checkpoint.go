@@ -20,11 +20,11 @@ import (
 func (e *env) checkpointCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "checkpoint",
-		Short: "Look at the checkpoints of a run, check, copy or remove them",
-		Long: `Looks at the checkpoints in the folder DIR of a run, which was given to run with --data. No run may be going on in
-it meanwhile. A run goes on from a checkpoint by resume.
+		Short: "Inspect, verify, export and prune checkpoints",
+		Long: `Manages the checkpoints in a run directory DIR, created by run --data. The directory must not be in use by a run.
+To continue a run from a checkpoint, use resume.
 
-Exit codes: 0 done, 1 something is damaged or could not be written, 2 bad usage, or a folder that cannot be used as asked.`,
+Exit codes: 0 done, 1 data is damaged or could not be written, 2 bad usage or unusable directory.`,
 		Args: e.checkpointVerb,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -40,7 +40,7 @@ func (e *env) checkpointVerb(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	return fmt.Errorf("unknown command %q: there are ls, show, verify, diff, export, import and prune; see %s checkpoint --help", args[0], e.program)
+	return fmt.Errorf("unknown command %q: available commands are ls, show, verify, diff, export, import and prune; see %s checkpoint --help", args[0], e.program)
 }
 
 // exactly takes so many arguments.
@@ -54,7 +54,7 @@ func exactly(n int) cobra.PositionalArgs {
 			if n == 1 {
 				are = "is"
 			}
-			return fmt.Errorf("%s %s given, and %d %s needed: %s", counted(len(args), "argument"), were, n, are, cmd.UseLine())
+			return fmt.Errorf("%s %s given, but %d %s needed: %s", counted(len(args), "argument"), were, n, are, cmd.UseLine())
 		}
 		return nil
 	}
@@ -71,7 +71,7 @@ func counted(n int, what string) string {
 // format adds the flag of the output's format.
 func (e *env) formatFlag(cmd *cobra.Command) *word {
 	format := newWord("FORMAT", "text", "json")
-	cmd.Flags().VarP(format, "output", "o", "format: text or json")
+	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
 	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
 		panic(err) // the flag is missing above
 	}
@@ -144,8 +144,8 @@ func (e *env) checkpointList() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ls DIR|WHERE [flags]",
 		Short: "List the checkpoints of a run",
-		Long: `Lists the checkpoints in the folder DIR of a run, or in the archive WHERE, a folder or a URL, the oldest first. Of an
-archive, those that are damaged are told on standard error; then the exit code is 1.`,
+		Long: `Lists the checkpoints in run directory DIR or archive WHERE (a directory or URL), oldest first.
+Damaged checkpoints in an archive are reported on standard error, with exit code 1.`,
 		Args: exactly(1),
 	}
 	format := e.formatFlag(cmd)
@@ -161,7 +161,7 @@ archive, those that are damaged are told on standard error; then the exit code i
 		for _, c := range list {
 			number := strconv.FormatUint(c.Number, 10)
 			if c.GivenUp {
-				number += " (given up)"
+				number += " (abandoned)"
 			}
 			parent := ""
 			if c.Parent > 0 {
@@ -273,17 +273,16 @@ func (e *env) checkpointShow() *cobra.Command {
 	at := "latest"
 	cmd := &cobra.Command{
 		Use:   "show DIR ENTITY [flags]",
-		Short: "Show an entity as a checkpoint has it",
-		Long: `Shows the entity with the number ENTITY as a checkpoint of the run in DIR has it: its state, where it is, and the
-events that wait for it.`,
-		Args: exactly(2),
+		Short: "Show an entity in a checkpoint",
+		Long:  `Shows the state, position and pending events of the entity with ID ENTITY in a checkpoint of the run in DIR.`,
+		Args:  exactly(2),
 	}
 	format := e.formatFlag(cmd)
-	cmd.Flags().StringVar(&at, "at", at, "the checkpoint: its number `N`, or latest")
+	cmd.Flags().StringVar(&at, "at", at, "checkpoint number `N`, or latest")
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
 		id, err := strconv.ParseUint(args[1], 10, 64)
 		if err != nil || id == 0 {
-			return usagef("entity %q: use the number of an entity, from 1 on", args[1])
+			return usagef("entity %q: expected an entity ID, 1 or greater", args[1])
 		}
 		r, err := e.openReading(cmd.Context(), args[0])
 		if err != nil {
@@ -337,7 +336,7 @@ func (r *reading) entity(ctx context.Context, e *env, at string, id sim.EntityID
 		return nil, 0, err
 	}
 	if shown == nil {
-		return nil, 0, usagef("there is no entity %d in checkpoint %d, which is at %v", id, m.Number, m.At)
+		return nil, 0, usagef("no entity %d in checkpoint %d (at %v)", id, m.Number, m.At)
 	}
 	shown.Pending = pending
 	return shown, last, nil
@@ -380,15 +379,15 @@ func (e *env) checkpointPrune() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "prune DIR --keep K [flags]",
 		Short: "Remove old checkpoints",
-		Long:  "Removes the checkpoints of the run in DIR but for the K newest, and frees the space that they took.",
+		Long:  "Removes all but the K newest checkpoints of the run in DIR and frees their disk space.",
 		Args:  exactly(1),
 	}
 	format := e.formatFlag(cmd)
-	cmd.Flags().Var(&keep, "keep", "how many of the newest are kept")
-	cmd.Flags().Var(&every, "keep-every", "keep the first checkpoint at or after each multiple of N as well")
+	cmd.Flags().Var(&keep, "keep", "number of recent checkpoints to keep")
+	cmd.Flags().Var(&every, "keep-every", "also keep the first checkpoint at or after each multiple of N")
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) (err error) {
 		if keep.n == 0 {
-			return usagef("prune needs --keep, how many of the newest checkpoints are kept")
+			return usagef("prune needs --keep, the number of recent checkpoints to keep")
 		}
 		d, err := openRunDir(args[0], true)
 		if err != nil {
@@ -427,19 +426,19 @@ type checkedJSON struct {
 }
 
 // errDamaged ends a verification that has told what is damaged.
-var errDamaged = errors.New("something is damaged")
+var errDamaged = errors.New("damaged data found")
 
 func (e *env) checkpointVerify() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify DIR|WHERE [flags]",
-		Short: "Read all checkpoints and check them",
-		Long: `Reads every checkpoint of the run in DIR whole, checks all checksums, makes the digest of every region anew from its
-entities and compares it with what was written down, and looks whether the recorded files are there that a resume needs.
+		Short: "Verify the integrity of all checkpoints",
+		Long: `Reads every checkpoint of the run in DIR, verifies its checksums, recomputes each region's digest from its
+entities, and checks the recorded files that a resume needs.
 
-Of an archive WHERE, a folder or a URL, it reads all objects that its checkpoints need, recorded files included, and
-checks all checksums.
+For an archive WHERE (a directory or URL), verifies the checksum of every object that its checkpoints need,
+including recorded files.
 
-Exit codes: 0 all are intact, 1 something is damaged, 2 bad usage.`,
+Exit codes: 0 all intact, 1 damaged data found, 2 bad usage.`,
 		Args: exactly(1),
 	}
 	format := e.formatFlag(cmd)
@@ -549,12 +548,12 @@ func (r *reading) verifyOne(ctx context.Context, p *sim.Program, m *checkpoint.M
 		case err != nil:
 			return fmt.Errorf("region %d: %w", g.Region, err)
 		case got.Digest != g.Digest || got.Entities != g.Entities:
-			return fmt.Errorf("region %d has digest %016x and %d entities, and was written with %016x and %d", g.Region, got.Digest, got.Entities, g.Digest, g.Entities)
+			return fmt.Errorf("region %d has digest %016x and %d entities, but was written with %016x and %d", g.Region, got.Digest, got.Entities, g.Digest, g.Entities)
 		}
 		sum += got.Digest
 	}
 	if digest := fmt.Sprintf("%016x", sum); digest != meta.Digest {
-		return fmt.Errorf("the digest is %s, and was %s", digest, meta.Digest)
+		return fmt.Errorf("the digest is %s, expected %s", digest, meta.Digest)
 	}
 	return nil
 }

@@ -37,12 +37,12 @@ func (e *env) checkpointDiff() *cobra.Command {
 	limit := count{n: 10, most: mostKept}
 	cmd := &cobra.Command{
 		Use:   "diff DIR A B [flags]",
-		Short: "Tell what differs between two checkpoints",
-		Long:  "Tells which entities were added, removed and changed from checkpoint A to checkpoint B of the run in DIR.",
+		Short: "Compare two checkpoints",
+		Long:  "Lists the entities added, removed and changed between checkpoints A and B of the run in DIR.",
 		Args:  exactly(3),
 	}
 	format := e.formatFlag(cmd)
-	cmd.Flags().Var(&limit, "limit", "how many entities of each sort are named")
+	cmd.Flags().Var(&limit, "limit", "maximum number of entities to list per category")
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
 		r, err := e.openReading(cmd.Context(), args[0])
 		if err != nil {

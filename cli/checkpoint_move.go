@@ -28,9 +28,9 @@ const (
 func (e *env) checkpointExport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export DIR N FILE [flags]",
-		Short: "Write a checkpoint as one file",
-		Long: `Writes checkpoint N of the run in DIR, or the latest, as one file, with the scenario, the settings and what was
-recorded up to it: all that a resume needs on another machine. The format is ZIP.`,
+		Short: "Export a checkpoint to a single file",
+		Long: `Writes checkpoint N (a number, or latest) of the run in DIR to a ZIP file, together with the scenario, the
+settings and the output recorded so far: everything needed to resume on another machine.`,
 		Args: exactly(3),
 	}
 	format := e.formatFlag(cmd)
@@ -50,7 +50,7 @@ recorded up to it: all that a resume needs on another machine. The format is ZIP
 		if format.text == "json" {
 			return e.printJSON(map[string]any{"number": m.Number, "at_s": m.At.Seconds(), "file": args[2], "bytes": info.Size()})
 		}
-		_, err = fmt.Fprintf(e.stdout, "checkpoint %d at %v is in %s (%s)\n", m.Number, m.At, args[2], size(uint64(info.Size())))
+		_, err = fmt.Fprintf(e.stdout, "checkpoint %d at %v exported to %s (%s)\n", m.Number, m.At, args[2], size(uint64(info.Size())))
 		return err
 	})
 	return cmd
@@ -63,7 +63,7 @@ func (r *reading) export(at, file string) (*checkpoint.Manifest, error) {
 		return nil, err
 	}
 	if _, err := os.Lstat(file); !errors.Is(err, fs.ErrNotExist) {
-		return nil, usagef("%s is there already: choose another name", file)
+		return nil, usagef("%s already exists: choose another name", file)
 	}
 	out, err := os.OpenFile(file+unfinishedEnd, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -143,14 +143,14 @@ func (r *reading) exportRecording(m *checkpoint.Manifest, z *zip.Writer) error {
 func (e *env) checkpointImport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import FILE|WHERE DIR [flags]",
-		Short: "Make a run's folder of an exported checkpoint or an archive",
-		Long: `Makes the folder DIR, which must not exist or be empty, of the exported checkpoint in FILE, or of one in the archive
-WHERE, a folder or a URL. resume DIR goes on from it; the results are in DIR/results then, unless --out names another
-folder. The archive gets no copies of what is done in DIR, unless --archive names it then.`,
+		Short: "Create a run directory from an exported checkpoint or an archive",
+		Long: `Creates run directory DIR, which must be new or empty, from the exported checkpoint FILE or from archive WHERE
+(a directory or URL). Continue the run with resume DIR. Results go to DIR/results unless resume is given --out,
+and new checkpoints are archived only if it is given --archive.`,
 		Args: exactly(2),
 	}
 	at := "latest"
-	cmd.Flags().StringVar(&at, "at", at, "with an archive: the number `N` of the checkpoint, or latest")
+	cmd.Flags().StringVar(&at, "at", at, "checkpoint number `N` to import from an archive, or latest")
 	format := e.formatFlag(cmd)
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
 		m, err := importFrom(cmd.Context(), args[0], at, args[1])
@@ -160,7 +160,7 @@ folder. The archive gets no copies of what is done in DIR, unless --archive name
 		if format.text == "json" {
 			return e.printJSON(map[string]any{"number": m.Number, "at_s": m.At.Seconds(), "dir": args[1]})
 		}
-		_, err = fmt.Fprintf(e.stdout, "checkpoint %d at %v is in %s; go on with: %s resume %s\n", m.Number, m.At, args[1], e.program, shown(args[1]))
+		_, err = fmt.Fprintf(e.stdout, "checkpoint %d at %v imported into %s; resume with: %s resume %s\n", m.Number, m.At, args[1], e.program, shown(args[1]))
 		return err
 	})
 	return cmd
@@ -175,7 +175,7 @@ func importFrom(ctx context.Context, from, at, dir string) (*checkpoint.Manifest
 	case isArchive(from):
 		return archiveToFolder(ctx, from, number, dir)
 	case number != 0:
-		return nil, usagef("--at is for an archive, and %s is none: an exported checkpoint is the only one in its file", from)
+		return nil, usagef("--at applies only to archives, and %s is not one: an exported file holds a single checkpoint", from)
 	}
 	return importRun(from, dir)
 }
@@ -187,7 +187,7 @@ func importRun(file, dir string) (*checkpoint.Manifest, error) {
 		if _, e := os.Stat(file); e != nil {
 			return nil, usageError{e}
 		}
-		return nil, usagef("%s is no exported checkpoint, or was cut short: %w", file, err)
+		return nil, usagef("%s is not an exported checkpoint, or is truncated: %w", file, err)
 	}
 	defer z.Close()
 	entries, err := os.ReadDir(dir)
@@ -196,7 +196,7 @@ func importRun(file, dir string) (*checkpoint.Manifest, error) {
 	case err != nil && !missing:
 		return nil, usageError{err}
 	case len(entries) > 0:
-		return nil, usagef("folder %s is not empty: a checkpoint is imported into a new one", dir)
+		return nil, usagef("directory %s is not empty: import the checkpoint into a new directory", dir)
 	}
 	im := &importedRun{file: file, zip: &z.Reader, dir: &runDir{dir: dir}}
 	m, err := im.whole()
@@ -223,14 +223,14 @@ func (im *importedRun) whole() (*checkpoint.Manifest, error) {
 		return nil, fmt.Errorf("its %s are damaged: %w", settingsFile, err)
 	}
 	if f := d.settings.Format; f != settingsFormat {
-		return nil, fmt.Errorf("it has format %d, and this version of simnode reads format %d", f, settingsFormat)
+		return nil, fmt.Errorf("it has format %d, but this version of simnode reads format %d", f, settingsFormat)
 	}
 	bundle, err := im.read(scenarioFile, scenario.MaxPacked)
 	if err != nil {
 		return nil, err
 	}
 	if hashOf(bundle) != d.settings.Bundle {
-		return nil, errors.New("its scenario is not the one of its settings")
+		return nil, errors.New("its scenario does not match its settings")
 	}
 	if err := os.MkdirAll(d.path(resultsName), 0o700); err != nil {
 		return nil, err

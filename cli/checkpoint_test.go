@@ -217,7 +217,7 @@ func badImports(t *testing.T, file, dir string) {
 				_ = os.RemoveAll(dir)
 				return
 			}
-			t.Errorf("%s: exit %d: %s, folder %v", what, r.code, r.stderr, err)
+			t.Errorf("%s: exit %d: %s, directory %v", what, r.code, r.stderr, err)
 		}
 		if r.code != BadUsage || !strings.Contains(r.stderr, bad) {
 			t.Errorf("%s: exit %d: %s", what, r.code, r.stderr)
@@ -244,10 +244,10 @@ func TestCheckpointRefusals(t *testing.T) {
 	}{
 		{"checkpoint list D", `unknown command "list"`},
 		{"checkpoint ls", "1 is needed"},
-		{"checkpoint ls none", "no run in it"},
+		{"checkpoint ls none", "contains no run"},
 		{"checkpoint show D", "2 are needed"},
-		{"checkpoint show D seven", "number of an entity"},
-		{"checkpoint show D 0", "number of an entity"},
+		{"checkpoint show D seven", "expected an entity ID"},
+		{"checkpoint show D 0", "expected an entity ID"},
 		{"checkpoint show D 21", "no entity 21 in checkpoint"},
 		{"checkpoint show D 1 --at 99", "no checkpoint 99"},
 		{"checkpoint show D 1 -o yaml", "text, json"},

@@ -127,7 +127,7 @@ var errInterrupted = errors.New("interrupted")
 var errStopped = errors.New("stopped")
 
 // errEarly ends a command that was interrupted before anything ran.
-var errEarly = errors.New("interrupted before the run began; nothing was written")
+var errEarly = errors.New("interrupted before the run started; nothing was written")
 
 // errCancelled ends any other command that was interrupted.
 var errCancelled = errors.New("interrupted")
@@ -179,12 +179,12 @@ func (e *env) exit(err error) int {
 func (e *env) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   e.program,
-		Short: "Parallel discrete-event simulation: one answer for any number of regions",
-		Long: `Runs a discrete-event simulation in parallel regions of space. The result depends on the
-scenario and the seed alone, never on the number of regions or workers.
+		Short: "Deterministic parallel discrete-event simulation",
+		Long: `Runs a discrete-event simulation in parallel by partitioning its space into regions. Results depend only on the
+scenario and the seed, never on the number of regions, workers or nodes.
 
-Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 no node of the cluster can be reached,
-74 the disk of checkpoints hangs, 75 stopped with a checkpoint, 130 interrupted.`,
+Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreachable,
+74 checkpoint disk unresponsive, 75 stopped with a checkpoint, 130 interrupted.`,
 		Args:              e.knownCommand,
 		RunE:              func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		SilenceErrors:     true,
@@ -226,7 +226,7 @@ func (e *env) knownCommand(cmd *cobra.Command, args []string) error {
 	for _, c := range cmd.Commands() {
 		names = append(names, c.Name())
 	}
-	return fmt.Errorf("unknown command %q: %sthere are %s; see %s --help", args[0], didYouMean(args[0], names), strings.Join(names, ", "), e.program)
+	return fmt.Errorf("unknown command %q: %savailable commands are %s; see %s --help", args[0], didYouMean(args[0], names), strings.Join(names, ", "), e.program)
 }
 
 // didYouMean suggests the name nearest to a misspelled one, if one is near.
@@ -240,7 +240,7 @@ func didYouMean(name string, names []string) string {
 // atMostOneName takes one argument or none.
 func atMostOneName(cmd *cobra.Command, args []string) error {
 	if len(args) > 1 {
-		return fmt.Errorf("%s takes at most one name, and %q is one too many", cmd.Name(), args[1])
+		return fmt.Errorf("%s takes at most one name, got extra argument %q", cmd.Name(), args[1])
 	}
 	return nil
 }
@@ -251,7 +251,7 @@ func oneFile(cmd *cobra.Command, args []string) error {
 	case len(args) == 0:
 		return fmt.Errorf("%s needs a scenario file: %s", cmd.Name(), cmd.UseLine())
 	case len(args) > 1:
-		return fmt.Errorf("%s takes one scenario file, and %q is one too many: %s", cmd.Name(), args[1], cmd.UseLine())
+		return fmt.Errorf("%s takes one scenario file, got extra argument %q: %s", cmd.Name(), args[1], cmd.UseLine())
 	}
 	return nil
 }
@@ -259,7 +259,7 @@ func oneFile(cmd *cobra.Command, args []string) error {
 // noArguments takes none.
 func noArguments(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return fmt.Errorf("%s takes no arguments, and %q is one", cmd.Name(), args[0])
+		return fmt.Errorf("%s takes no arguments, got %q", cmd.Name(), args[0])
 	}
 	return nil
 }

@@ -78,7 +78,7 @@ func TestRunWritesWhatTheSummaryNames(t *testing.T) {
 				t.Errorf("outputs %q, not %q", s.Outputs, want)
 			}
 			if got := names(t, out); !slices.Equal(got, slices.Sorted(slices.Values(c.want))) {
-				t.Errorf("the folder holds %q, not %q", got, c.want)
+				t.Errorf("the directory holds %q, not %q", got, c.want)
 			}
 			if c.level != "off" {
 				data, err := os.ReadFile(filepath.Join(out, "summary.json"))
@@ -215,7 +215,7 @@ func TestFolderHoldsOneRun(t *testing.T) {
 		}
 	}
 	if got, want := names(t, out), []string{"dot.svg", "report.html", "summary.json"}; !slices.Equal(got, want) {
-		t.Errorf("the folder holds %q, not %q", got, want)
+		t.Errorf("the directory holds %q, not %q", got, want)
 	}
 }
 
@@ -256,7 +256,7 @@ func TestFailedRunLeavesNoSummary(t *testing.T) {
 		t.Fatalf("exit %d, output %q", r.code, r.stdout)
 	}
 	if got, want := names(t, out), []string{"rows.csv", "series.csv", "timeline.csv"}; !slices.Equal(got, want) {
-		t.Errorf("the folder holds %q, not %q", got, want)
+		t.Errorf("the directory holds %q, not %q", got, want)
 	}
 }
 
@@ -264,7 +264,7 @@ func TestRunFailures(t *testing.T) {
 	for mode, want := range map[string][]string{
 		"panic":         {"index out of range", "entity", "counter", "tick", "model_test.go:"},
 		"breach":        {"lookahead", "100ms", "counter", "model_test.go:"},
-		"chain":         {"without delay", "counter"},
+		"chain":         {"zero-delay", "counter"},
 		"nan":           {"wait", "counter", "finite"},
 		"results-error": {"probe", "results", "no results today"},
 		"results-panic": {"probe", "results", "results in panic"},
@@ -392,7 +392,7 @@ func TestRecordOffRemovesTheEarlierRun(t *testing.T) {
 		}
 	}
 	if got := names(t, out); !slices.Equal(got, []string{"notes.txt"}) {
-		t.Errorf("the folder holds %q", got)
+		t.Errorf("the directory holds %q", got)
 	}
 }
 

@@ -29,7 +29,7 @@ type clientFlags struct {
 func defaultCluster() string { return fmt.Sprintf("127.0.0.1:%d", api.DefaultPort) }
 
 // clientCodes tell the exit codes of the commands that ask a cluster.
-const clientCodes = "Exit codes: 0 done, 1 the cluster refused or failed, 2 bad usage, 3 no node can be reached."
+const clientCodes = "Exit codes: 0 done, 1 the request was refused or failed, 2 bad usage, 3 cluster unreachable."
 
 // clusterCommands are those that ask a cluster.
 func (e *env) clusterCommands() []*cobra.Command {
@@ -61,12 +61,12 @@ func clusterCode(err error) int {
 func (e *env) clientFlags(cmd *cobra.Command) *clientFlags {
 	f := &clientFlags{format: newWord("FORMAT", "text", "json")}
 	flags := cmd.Flags()
-	flags.StringVar(&f.cluster, "cluster", "", "address `HOST:PORT` of any node, or several with commas between (default SIMNODE_CLUSTER, or else "+defaultCluster()+")")
-	flags.StringVar(&f.token, "token", "", "bearer `TOKEN` (default SIMNODE_TOKEN, which other users of this machine cannot see)")
-	flags.StringVar(&f.ca, "ca", "", "`FILE` with the certificates of the CA that signed those of the nodes (default SIMNODE_CA)")
-	flags.StringVar(&f.cert, "cert", "", "`FILE` with the client's own certificate (default SIMNODE_CERT)")
-	flags.StringVar(&f.key, "key", "", "`FILE` with the key of the client's own certificate (default SIMNODE_KEY)")
-	flags.VarP(f.format, "output", "o", "format: text or json")
+	flags.StringVar(&f.cluster, "cluster", "", "API address `HOST:PORT` of any node, or a comma-separated list (default SIMNODE_CLUSTER, or "+defaultCluster()+")")
+	flags.StringVar(&f.token, "token", "", "bearer `TOKEN` (default SIMNODE_TOKEN, which keeps it out of the process list)")
+	flags.StringVar(&f.ca, "ca", "", "CA certificate `FILE` for verifying the nodes (default SIMNODE_CA)")
+	flags.StringVar(&f.cert, "cert", "", "client certificate `FILE` (default SIMNODE_CERT)")
+	flags.StringVar(&f.key, "key", "", "client private key `FILE` (default SIMNODE_KEY)")
+	flags.VarP(f.format, "output", "o", "output format: text or json")
 	if err := cmd.RegisterFlagCompletionFunc("output", f.format.complete); err != nil {
 		panic(err) // the flag is missing above
 	}
@@ -99,7 +99,7 @@ func interrupted(ctx context.Context, err error) error {
 func fallback(cmd *cobra.Command, name, variable, value string) (string, error) {
 	if cmd.Flags().Changed(name) {
 		if value == "" {
-			return "", usagef("--%s is given without a value: give one or leave the flag out", name)
+			return "", usagef("--%s must not be empty: set a value or omit the flag", name)
 		}
 		return value, nil
 	}
@@ -143,9 +143,9 @@ func (f *clientFlags) tls() (*tls.Config, error) {
 	case f.ca == "" && f.cert == "" && f.key == "":
 		return nil, nil
 	case f.ca == "":
-		return nil, fmt.Errorf("--cert and --key need --ca, the certificate of the CA that signed those of the nodes")
+		return nil, fmt.Errorf("--cert and --key need --ca, the cluster's CA certificate")
 	case (f.cert == "") != (f.key == ""):
-		return nil, fmt.Errorf("--cert and --key belong together: give both or neither")
+		return nil, fmt.Errorf("--cert and --key must be used together")
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: x509.NewCertPool()}
 	data, err := textfile.ReadFile(f.ca)
@@ -153,7 +153,7 @@ func (f *clientFlags) tls() (*tls.Config, error) {
 		return nil, fmt.Errorf("--ca: %w", err)
 	}
 	if !config.RootCAs.AppendCertsFromPEM(data) {
-		return nil, fmt.Errorf("--ca: %s holds no certificate; expected PEM, as certs writes it", f.ca)
+		return nil, fmt.Errorf("--ca: %s contains no certificate; expected PEM, as written by certs", f.ca)
 	}
 	if f.cert != "" {
 		own, err := certs.LoadPair(f.cert, f.key)
@@ -168,7 +168,7 @@ func (f *clientFlags) tls() (*tls.Config, error) {
 // oneJob takes a job as the only argument, or none.
 func oneJob(cmd *cobra.Command, args []string) error {
 	if len(args) > 1 {
-		return fmt.Errorf("%s takes one job, and %q is one too many: %s", cmd.Name(), args[1], cmd.UseLine())
+		return fmt.Errorf("%s takes one job, got extra argument %q: %s", cmd.Name(), args[1], cmd.UseLine())
 	}
 	return nil
 }
@@ -187,11 +187,11 @@ func pickLive(ctx context.Context, c *api.Client, args []string) (string, error)
 		if old != "" {
 			return "", mayBeOld("no job is waiting or running", old)
 		}
-		return "", usagef("no job is waiting or running; name one of those that status lists")
+		return "", usagef("no job is waiting or running; specify one of the jobs listed by status")
 	case 1:
 		return live[0], nil
 	}
-	return "", usagef("there are several jobs: name one of %s", strings.Join(live, ", "))
+	return "", usagef("there are several jobs: specify one of %s", strings.Join(live, ", "))
 }
 
 // pickAny is like pickLive, but takes the last job if all have ended.
@@ -217,16 +217,16 @@ func pickEnded(ctx context.Context, c *api.Client, args []string) (string, error
 	_, last, old, err := liveAndLast(ctx, c)
 	switch {
 	case err == nil && last == "" && old != "":
-		err = mayBeOld("no job has ended yet", old)
+		err = mayBeOld("no job has finished yet", old)
 	case err == nil && last == "":
-		err = usagef("no job has ended yet; status lists them")
+		err = usagef("no job has finished yet; status lists them")
 	}
 	return last, err
 }
 
 // mayBeOld is the error for what is so as far as a node knows that may not know all.
 func mayBeOld(what, old string) error {
-	return api.Errorf(api.Unavailable, "%s as far as this node knows, but others may know more: %s", what, visible(old))
+	return api.Errorf(api.Unavailable, "%s according to this node, whose state may be stale: %s", what, visible(old))
 }
 
 // liveAndLast returns the jobs that have not ended, and the last one that has. old says why others may know more.

@@ -100,7 +100,7 @@ func (k *smallCluster) put(j control.Job, p api.Progress) {
 func (k *smallCluster) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if k.leaderless != nil {
 		<-k.leaderless
-		return "", api.Errorf(api.Unavailable, "no coordinator has taken this")
+		return "", api.Errorf(api.Unavailable, "no coordinator accepted the request")
 	}
 	if k.from = s.From; s.From != "" {
 		return "job-9", nil
@@ -377,7 +377,7 @@ func TestSubmitChecksFirst(t *testing.T) {
 	if r := simnode(t.Context(), "submit", good, "--regions", "2"); r.code != BadUsage || !strings.Contains(r.stderr, "lookahead 0") {
 		t.Errorf("%+v", r)
 	}
-	if r := simnode(t.Context(), "submit", good); r.code != Unreachable || !strings.Contains(r.stderr, "no node answers at 127.0.0.1:1: ") {
+	if r := simnode(t.Context(), "submit", good); r.code != Unreachable || !strings.Contains(r.stderr, "cannot reach a node at 127.0.0.1:1: ") {
 		t.Errorf("%+v", r)
 	}
 }
@@ -417,10 +417,10 @@ func TestEveryClientCommandTellsWhenNobodyAnswers(t *testing.T) {
 			args = append(args, file)
 		}
 		r := simnode(t.Context(), args...)
-		if r.code != Unreachable || r.stdout != "" || !strings.HasPrefix(r.stderr, "simnode: no node answers at "+address) || strings.Count(r.stderr, "\n") != 1 {
+		if r.code != Unreachable || r.stdout != "" || !strings.HasPrefix(r.stderr, "simnode: cannot reach a node at "+address) || strings.Count(r.stderr, "\n") != 1 {
 			t.Errorf("%s: %+v", c.Name(), r)
 		}
-		if !strings.Contains(c.Long, "3 no node can be reached") {
+		if !strings.Contains(c.Long, "3 cluster unreachable") {
 			t.Errorf("%s: the help does not tell exit code 3", c.Name())
 		}
 	}
@@ -431,7 +431,7 @@ func TestJobsMayBeLeftOut(t *testing.T) {
 	if r := simnode(t.Context(), "stop"); r.code != BadUsage || !strings.Contains(r.stderr, "no job is waiting or running") {
 		t.Errorf("%+v", r)
 	}
-	if r := simnode(t.Context(), "results"); r.code != BadUsage || !strings.Contains(r.stderr, "no job has ended yet") {
+	if r := simnode(t.Context(), "results"); r.code != BadUsage || !strings.Contains(r.stderr, "no job has finished yet") {
 		t.Errorf("%+v", r)
 	}
 	if r := simnode(t.Context(), "watch"); r.code != BadUsage {
@@ -439,7 +439,7 @@ func TestJobsMayBeLeftOut(t *testing.T) {
 	}
 	k.put(control.Job{ID: "job-1", Phase: control.Done}, api.Progress{})
 	k.put(control.Job{ID: "job-2", Phase: control.Running}, api.Progress{})
-	for name, want := range map[string]string{"stop": "job-2 is asked to stop\n", "pause": "job-2 is asked to pause\n"} {
+	for name, want := range map[string]string{"stop": "job-2: stop requested\n", "pause": "job-2: pause requested\n"} {
 		if r := simnode(t.Context(), name); r.code != Done || r.stdout != want {
 			t.Errorf("%+v", r)
 		}
@@ -448,13 +448,13 @@ func TestJobsMayBeLeftOut(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	k.put(control.Job{ID: "job-3", Phase: control.Paused}, api.Progress{})
-	if r := simnode(t.Context(), "stop"); r.code != BadUsage || !strings.Contains(r.stderr, "there are several jobs: name one of job-2, job-3") {
+	if r := simnode(t.Context(), "stop"); r.code != BadUsage || !strings.Contains(r.stderr, "there are several jobs: specify one of job-2, job-3") {
 		t.Errorf("%+v", r)
 	}
 	if r := simnode(t.Context(), "stop", "job-1"); r.code != Failed || !strings.Contains(r.stderr, "job-1 has ended (done) and cannot be stopped") {
 		t.Errorf("%+v", r)
 	}
-	if r := simnode(t.Context(), "stop", "job-9"); r.code != BadUsage || !strings.Contains(r.stderr, `there is no job "job-9"`) {
+	if r := simnode(t.Context(), "stop", "job-9"); r.code != BadUsage || !strings.Contains(r.stderr, `no job "job-9"`) {
 		t.Errorf("%+v", r)
 	}
 	if r := simnode(t.Context(), "stop", "job-1", "job-2"); r.code != BadUsage || !strings.Contains(r.stderr, "stop takes one job") {
@@ -515,7 +515,7 @@ func TestWatch(t *testing.T) {
 	k.put(job, api.Progress{})
 	waitFor(t, &errs, "job-1 is paused\n")
 	cancel()
-	if c := <-code; c != Interrupted || out.String() != "" || !strings.HasSuffix(errs.String(), "job-1 goes on: simnode watch job-1 follows it, simnode stop job-1 ends it\n") {
+	if c := <-code; c != Interrupted || out.String() != "" || !strings.HasSuffix(errs.String(), "job-1 continues: follow it with simnode watch job-1, or stop it with simnode stop job-1\n") {
 		t.Errorf("exit %d: %s%s", c, out.String(), errs.String())
 	}
 	if len(k.moves) > 0 {
@@ -536,7 +536,7 @@ func TestWatchOfAStoppedJob(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	k.results["job-1"] = api.Results{Summary: []byte(`no summary`)}
-	if r := simnode(t.Context(), "results", "job-1"); r.code != Failed || !strings.Contains(r.stderr, "job-1: this is no summary of a run") {
+	if r := simnode(t.Context(), "results", "job-1"); r.code != Failed || !strings.Contains(r.stderr, "job-1: not a run summary") {
 		t.Errorf("%+v", r)
 	}
 }
@@ -579,8 +579,8 @@ func TestFetchDistrustsTheCluster(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(k.dir, "job-1", "rows.csv"), []byte("1234"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for name, want := range map[string]string{"../rows.csv": "no plain name", "/rows.csv": "no plain name", ".bashrc": "no plain name", "rows.exe": "no plain name", "a\\rows.csv": "no plain name",
-		"": "no plain name", ".csv": "no plain name", "rows.csv": "rows.csv came with 4 bytes instead of 5; fetch it again"} {
+	for name, want := range map[string]string{"../rows.csv": "invalid file name", "/rows.csv": "invalid file name", ".bashrc": "invalid file name", "rows.exe": "invalid file name", "a\\rows.csv": "invalid file name",
+		"": "invalid file name", ".csv": "invalid file name", "rows.csv": "rows.csv arrived with 4 bytes instead of 5; fetch it again"} {
 		k.mu.Lock()
 		k.results["job-1"] = api.Results{Summary: []byte(`{"results": {}}`), Files: []api.File{{Name: name, Size: 5}}}
 		k.mu.Unlock()
@@ -597,16 +597,16 @@ func TestRefusedByTheCluster(t *testing.T) {
 	k.put(control.Job{ID: "job-2", Phase: control.Running}, api.Progress{})
 	t.Setenv("SIMNODE_TOKEN", "")
 	for args, want := range map[string]string{
-		"status":                               "this needs a token: give --token, SIMNODE_TOKEN",
-		"nodes --token wrong-0123456789abcdef": "the token is not one that this node accepts",
-		"stop --token read-0123456789abcdef":   "this needs role operate, and the token has role read",
-		"stop --token=":                        "--token is given without a value",
-		"nodes --cluster=":                     "--cluster is given without a value",
-		"nodes --cluster ftp://x":              `cluster address "ftp://x": only http:// and https:// are known`,
+		"status":                               "this request requires a token: use --token, SIMNODE_TOKEN",
+		"nodes --token wrong-0123456789abcdef": "invalid token",
+		"stop --token read-0123456789abcdef":   "this request requires role operate, but the token has role read",
+		"stop --token=":                        "--token must not be empty",
+		"nodes --cluster=":                     "--cluster must not be empty",
+		"nodes --cluster ftp://x":              `cluster address "ftp://x": only http:// and https:// are supported`,
 		"nodes --cert x --key y":               "--cert and --key need --ca",
-		"nodes --ca x --cert y":                "--cert and --key belong together",
+		"nodes --ca x --cert y":                "--cert and --key must be used together",
 		"nodes --ca /nowhere":                  "--ca: open /nowhere: no such file",
-		"nodes --ca client_test.go":            "--ca: client_test.go holds no certificate",
+		"nodes --ca client_test.go":            "--ca: client_test.go contains no certificate",
 		"nodes -o yaml":                        "allowed: text, json",
 	} {
 		if r := simnode(t.Context(), strings.Fields(args)...); r.code != BadUsage || r.stdout != "" || !strings.Contains(r.stderr, want) || strings.Contains(r.stderr, "0123456789") {
@@ -647,7 +647,7 @@ func TestSubmitWithoutCoordinator(t *testing.T) {
 	k.leaderless = make(chan struct{})
 	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 1 s\n"})
 	r := simnode(t.Context(), "submit", filepath.Join(dir, "s.yaml"))
-	want := "simnode: waiting for a coordinator: of the nodes that may coordinate, there are a; missing are b (suspect)\nsimnode: no coordinator has taken this\n"
+	want := "simnode: waiting for a coordinator: available coordinator nodes: a; missing: b (suspect)\nsimnode: no coordinator accepted the request\n"
 	if r.code != Unreachable || r.stderr != want {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
@@ -687,8 +687,8 @@ func TestWatchTellsOfCheckpoints(t *testing.T) {
 		}
 	}
 	r := simnode(t.Context(), "watch", "job-1")
-	const again = "checkpoints are stored again"
-	if strings.Count(r.stderr, "no room; the run goes on") != 1 || strings.Count(r.stderr, again) != 1 || strings.Index(r.stderr, again) < strings.Index(r.stderr, "nothing heard") {
+	const again = "checkpointing recovered"
+	if strings.Count(r.stderr, "no room; the run continues") != 1 || strings.Count(r.stderr, again) != 1 || strings.Index(r.stderr, again) < strings.Index(r.stderr, "nothing heard") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 }

@@ -126,7 +126,7 @@ func gaveUp(all context.Context, err error) error {
 func (j *job) tellLost(ctx context.Context, p *pack, c *child) {
 	from := p.whence(ctx)
 	if ctx.Err() == nil {
-		j.progress.say(fmt.Sprintf("%s %s; it is started again, and the run goes on from %s", c.name, c.end(), from))
+		j.progress.say(fmt.Sprintf("%s %s; restarting it and resuming from %s", c.name, c.end(), from))
 	}
 }
 

@@ -237,7 +237,7 @@ func TestRunNodesRefuses(t *testing.T) {
 		"--nodes 2 --cpuprofile x":                        "cannot be used with --nodes",
 		"--nodes 2 --record everything":                   "allowed: off",
 		"--nodes 2 --mtbf 1h":                             "--checkpoint-every auto",
-		"--nodes 2 --checkpoint-every none --data x":      "for --nodes without --data",
+		"--nodes 2 --checkpoint-every none --data x":      "requires --nodes without --data",
 		"--nodes 2 --keep 5":                              "--keep needs --data",
 		"--nodes 2 --set params.lookahed=1":               `did you mean "lookahead"`,
 		"--nodes 2 --regions 4 --set params.lookahead=0s": "lookahead 0",
@@ -248,7 +248,7 @@ func TestRunNodesRefuses(t *testing.T) {
 		}
 	}
 	if _, err := os.Stat(out); !os.IsNotExist(err) {
-		t.Errorf("a folder was made (%v)", err)
+		t.Errorf("a directory was made (%v)", err)
 	}
 }
 
@@ -297,8 +297,8 @@ func TestNodeServesCommands(t *testing.T) {
 		t.Errorf("%s", r.stdout)
 	}
 	second, _, refused := process(t, dir, nil, "node", "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0")
-	if code := exitCode(second.Run()); code != Failed || !strings.Contains(refused.String(), "another node is using the data folder") {
-		t.Errorf("a second node in one folder: exit %d: %s", code, refused)
+	if code := exitCode(second.Run()); code != Failed || !strings.Contains(refused.String(), "another node is using the data directory") {
+		t.Errorf("a second node in one directory: exit %d: %s", code, refused)
 	}
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
@@ -313,20 +313,20 @@ func TestNodeRefuses(t *testing.T) {
 		"all.yaml": "nmae: x\njoin: {a: b}\nrole: boss\nxyz: 1\n", "tokens": "word\n"})
 	for args, want := range map[string]string{
 		"--role boss":       `--role: "boss": use one of both, coordinator, worker`,
-		"--bind 0.0.0.0:1":  "or say --insecure",
-		"--api 10.0.0.1:80": "simnode certs makes them",
+		"--bind 0.0.0.0:1":  "or pass --insecure",
+		"--api 10.0.0.1:80": "simnode certs generates them",
 		"--config " + filepath.Join(dir, "node.yaml"): "node.yaml:2: role is given twice",
 		"--config " + filepath.Join(dir, "bad.yaml"):  "bad.yaml:1: unknown key",
 		"--config " + filepath.Join(dir, "none.yaml"): "does not exist",
-		"--cert x":      "--ca, --cert and --key belong together",
-		"--join a,,b":   "no list of nodes",
+		"--cert x":      "--ca, --cert and --key must be used together",
+		"--join a,,b":   "not a valid node list",
 		"--bind x":      "expected HOST:PORT",
 		"--workers 0":   "from 1 to 1024",
-		"--name -x":     "is no name",
+		"--name -x":     "is not a valid name",
 		"--tokens none": "--tokens: none does not exist",
 		"--tokens " + filepath.Join(dir, "tokens"): "--tokens: " + filepath.Join(dir, "tokens") + ": line 1: 1 words",
 		"--workers 0 --config " + filepath.Join(dir, "all.yaml"): "all.yaml:1: unknown key \"nmae\": did you mean \"name\"?\n" +
-			"DIR/all.yaml:2: join: expected a single value or a list of such\nDIR/all.yaml:4: unknown key \"xyz\": there are name, ",
+			"DIR/all.yaml:2: join: expected a single value or a list of values\nDIR/all.yaml:4: unknown key \"xyz\": valid keys are name, ",
 		"argument": "takes no arguments",
 	} {
 		r := simnode(t.Context(), append([]string{"node", "--data", filepath.Join(dir, "data")}, strings.Fields(args)...)...)
@@ -339,6 +339,6 @@ func TestNodeRefuses(t *testing.T) {
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, "data")); !os.IsNotExist(err) {
-		t.Errorf("a data folder was made (%v)", err)
+		t.Errorf("a data directory was made (%v)", err)
 	}
 }

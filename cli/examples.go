@@ -48,15 +48,15 @@ func (e *env) examplesCommand() *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "examples [NAME] [flags]",
-		Short: "List the built-in examples, or write one into a folder to edit",
-		Long: `Lists the examples that are built into the program. A scenario among them runs by its name: run NAME.
+		Short: "List the built-in examples, or write one into a directory to edit",
+		Long: `Lists the examples that are built into the program. Run a built-in scenario with run NAME.
 
-With NAME, writes that example and its data into a folder. No file is overwritten.`,
+With NAME, writes that example and its data into a directory. No file is overwritten.`,
 		Args:      atMostOneName,
 		ValidArgs: e.exampleNames(),
 	}
 	format := e.formatFlag(cmd)
-	cmd.Flags().StringVar(&dir, "out", "", "folder `DIR` to write the example to, created if missing (default NAME)")
+	cmd.Flags().StringVar(&dir, "out", "", "directory `DIR` to write the example to, created if missing (default NAME)")
 	cmd.RunE = e.begin(func(_ *cobra.Command, args []string) error {
 		switch {
 		case len(args) > 0:
@@ -91,7 +91,7 @@ func (e *env) writeExample(name, dir, format string) error {
 	}
 	x := e.examples()[i]
 	if err := x.writeTo(dir); err != nil {
-		return usagef("cannot write example %s: %w; choose another folder with --out", name, err)
+		return usagef("cannot write example %s: %w; choose another directory with --out", name, err)
 	}
 	if format == "json" {
 		return e.printJSON(map[string]any{"dir": dir, "example": x})
@@ -123,7 +123,7 @@ func (x example) writeTo(dir string) error {
 		case err != nil:
 			return err
 		case !bytes.Equal(there, data):
-			return fmt.Errorf("%s already exists with other content", path)
+			return fmt.Errorf("%s already exists with different content", path)
 		}
 	}
 	for _, f := range missing {

@@ -16,7 +16,7 @@ func TestTildeIsTheHomeFolder(t *testing.T) {
 		t.Fatal(r.stderr)
 	}
 	if _, err := os.Stat(filepath.Join(home, "results")); err != nil || len(names(t, ".")) > 0 {
-		t.Errorf("%v; the working folder holds %q", err, names(t, "."))
+		t.Errorf("%v; the working directory holds %q", err, names(t, "."))
 	}
 }
 

@@ -22,7 +22,7 @@ type hungError struct {
 }
 
 func (e *hungError) Error() string {
-	return fmt.Sprintf("%v. The run has ended, and its checkpoints up to then are safe: when the disk answers, go on with: %s resume %s",
+	return fmt.Sprintf("%v. The run was aborted, but its checkpoints are safe; once the disk responds, resume with: %s resume %s",
 		e.error, e.program, shown(e.dir))
 }
 

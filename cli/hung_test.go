@@ -60,7 +60,7 @@ func TestFault23HangingDiskEndsTheRun(t *testing.T) {
 	r := result{code: code, stderr: said.String()}
 	release := <-released
 	defer release()
-	for _, want := range []string{"the disk of " + data + " hangs", "within 1s", "simnode resume " + data} {
+	for _, want := range []string{"the disk holding " + data + " is unresponsive", "within 1s", "simnode resume " + data} {
 		if r.code != DiskHangs || !strings.Contains(r.stderr, want) {
 			t.Fatalf("exit %d, without %q: %s", r.code, want, r.stderr)
 		}

@@ -42,7 +42,7 @@ func makeRunFolder(dir string) (path string, owner *flock.Flock, err error) {
 			return "", nil, err
 		}
 	}
-	return "", nil, errors.New("the nodes' folder cannot be locked: another process removes it again and again")
+	return "", nil, errors.New("cannot lock the nodes' directory: another process keeps removing it")
 }
 
 // removeLeftovers removes the folders of runs whose process is dead, as far as that can be done here.

@@ -50,7 +50,7 @@ func TestLeftoversOfDeadRuns(t *testing.T) {
 		t.Errorf("left are %q, want %q", got, want)
 	}
 	if mine, err := flock.New(filepath.Join(path, ownerFile)).TryLock(); err != nil || mine {
-		t.Errorf("the new folder is not locked: %v", err)
+		t.Errorf("the new directory is not locked: %v", err)
 	}
 
 	// The last node removes the folder only when nobody owns it and no other node uses it.

@@ -52,7 +52,7 @@ func (j *job) claim() error {
 		return nil
 	}
 	if len(was) > 0 && writesTo(string(was), j.dir) {
-		return usagef("%s holds the files of the run in %s, which has not ended: choose another folder with --out, or go on with that run by resume first", j.dir, was)
+		return usagef("%s holds the output of the unfinished run in %s: choose another directory with --out, or resume that run first", j.dir, was)
 	}
 	if err := os.WriteFile(name, []byte(now), 0o666); err != nil {
 		return &record.DirError{Dir: j.dir, Err: err}
@@ -90,7 +90,7 @@ func lockFolder(dir string) (*flock.Flock, error) {
 	case err != nil:
 		return nil, &record.DirError{Dir: dir, Err: err}
 	case !mine:
-		return nil, usagef("another run is writing to %s: choose another folder with --out", dir)
+		return nil, usagef("another run is writing to %s: choose another directory with --out", dir)
 	}
 	return held, nil
 }

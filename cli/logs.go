@@ -16,20 +16,20 @@ func (e *env) logsCommand() *cobra.Command {
 	follow, lines := false, count{most: 10_000}
 	cmd := &cobra.Command{
 		Use:   "logs [NODE] [flags]",
-		Short: "Show the log of a node",
-		Long: `Shows the last lines of a node's log; without NODE of the node that answers. With -o json each line is
-an object.
+		Short: "Show a node's log",
+		Long: `Shows the last lines of a node's log. NODE defaults to the node you connect to. With -o json, each line is
+a JSON object.
 
 ` + clientCodes,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 1 {
-				return fmt.Errorf("logs takes one node, and %q is one too many: %s", args[1], cmd.UseLine())
+				return fmt.Errorf("logs takes one node, got extra argument %q: %s", args[1], cmd.UseLine())
 			}
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&follow, "follow", false, "go on with the lines that follow, until Ctrl-C")
-	cmd.Flags().Var(&lines, "lines", "how many of the last lines to begin with (default 100)")
+	cmd.Flags().BoolVar(&follow, "follow", false, "stream new lines until interrupted")
+	cmd.Flags().Var(&lines, "lines", "number of recent lines to show (default 100)")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		q := api.LogQuery{Follow: follow, Lines: lines.n}
 		if len(args) > 0 {

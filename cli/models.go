@@ -44,7 +44,7 @@ func (e *env) modelsCommand() *cobra.Command {
 			return e.describeModel(models[0])
 		}),
 	}
-	cmd.Flags().VarP(format, "output", "o", "format: text or json")
+	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
 	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
 		panic(err) // the flag is missing above
 	}
@@ -70,7 +70,7 @@ func (e *env) listModels() error {
 func (e *env) findModel(name string) (sim.Model, error) {
 	i := slices.IndexFunc(e.models, func(m sim.Model) bool { return m.Name == name })
 	if i < 0 {
-		return sim.Model{}, usagef("unknown model %q: %sthere are %s", name, didYouMean(name, e.modelNames()), strings.Join(e.modelNames(), ", "))
+		return sim.Model{}, usagef("unknown model %q: %savailable models: %s", name, didYouMean(name, e.modelNames()), strings.Join(e.modelNames(), ", "))
 	}
 	return e.models[i], nil
 }
@@ -142,7 +142,7 @@ func (e *env) describeModel(m sim.Model) error {
 		}
 	}
 	if len(params) > 0 {
-		b.WriteString("Parameters (in the scenario below params:)\n")
+		b.WriteString("Parameters (under params: in the scenario)\n")
 	}
 	for _, p := range params {
 		describeParam(&b, p, "  ")
@@ -168,7 +168,7 @@ func describeParam(b *strings.Builder, p scenario.ParamDoc, indent string) {
 	}
 	switch {
 	case p.Required:
-		facts = append(facts, "must be given")
+		facts = append(facts, "required")
 	case p.Default != "":
 		facts = append(facts, "default "+p.Default)
 	}

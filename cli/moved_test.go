@@ -37,7 +37,7 @@ func TestCopyGoesOnElsewhere(t *testing.T) {
 	data, out := movedAway(t, dir)
 	for command, code := range map[string]int{"checkpoint verify": Failed, "resume": BadUsage} {
 		r := simnode(t.Context(), append(strings.Fields(command), data)...)
-		if said := r.stdout + r.stderr; r.code != code || !strings.Contains(said, "it was looked for in "+filepath.Join(dir, "o")) || !strings.Contains(said, "resume --out") {
+		if said := r.stdout + r.stderr; r.code != code || !strings.Contains(said, "looked in "+filepath.Join(dir, "o")) || !strings.Contains(said, "resume with --out") {
 			t.Errorf("%s: exit %d: %s", command, r.code, said)
 		}
 	}
@@ -78,7 +78,7 @@ func TestStoppedBeforeTheRunGoesOn(t *testing.T) {
 		data := filepath.Join(dir, "d")
 		before := tree(t, dir)
 		r := simnode(over, "resume", data)
-		if r.code != Stopped || r.stdout != "" || !strings.HasSuffix(r.stderr, "; go on with: simnode resume "+data+"\n") {
+		if r.code != Stopped || r.stdout != "" || !strings.HasSuffix(r.stderr, "; resume with: simnode resume "+data+"\n") {
 			t.Errorf("exit %d: %s%s", r.code, r.stdout, r.stderr)
 		}
 		sameTree(t, dir, before)
@@ -121,7 +121,7 @@ func TestStoppedBeforeTheRunBegins(t *testing.T) {
 func TestResumeOfNeither(t *testing.T) {
 	t.Setenv("SIMNODE_CLUSTER", "127.0.0.1:1")
 	r := simnode(t.Context(), "resume", "dya")
-	if r.code != Unreachable || !strings.HasPrefix(r.stderr, "simnode: there is no folder dya; as a job of a cluster: no node answers at 127.0.0.1:1: ") {
+	if r.code != Unreachable || !strings.HasPrefix(r.stderr, "simnode: no directory dya; as a cluster job: cannot reach a node at 127.0.0.1:1: ") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 }

@@ -34,20 +34,18 @@ func (e *env) nodeCommand() *cobra.Command {
 	f := &nodeFlags{format: newWord("FORMAT", "text", "json")}
 	cmd := &cobra.Command{
 		Use:   "node [flags]",
-		Short: "Run a node of a cluster",
-		Long: `Runs a node of a cluster until it is interrupted. Nodes that are given the name of one of them with --join find
-one another, elect a coordinator among those that may coordinate, and carry out the jobs that are handed in
-with simnode submit.
+		Short: "Run a cluster node",
+		Long: `Runs a cluster node until it is interrupted. Nodes discover each other through --join, elect a coordinator and
+run the jobs sent with simnode submit.
 
-Each setting can be given by a flag, by an environment variable (SIMNODE_ and the flag's name in capitals with
-_ for -, such as SIMNODE_CLUSTER_NAME) or by a line of the YAML file that --config names (the flag's name
-with _ for -, such as "cluster_name: north"); the first of these counts.
+Each setting comes from a flag (--cluster-name), an environment variable (SIMNODE_CLUSTER_NAME) or the YAML
+file given with --config ("cluster_name: north"), in that order of precedence.
 
-A node listens on this machine alone unless told otherwise; beyond it, it wants certificates (simnode certs).
-SIGTERM and Ctrl-C end it in an orderly way: a job for which it works takes a last checkpoint, from which the other
-nodes go on, or all when they are started again; the coordination is handed over. A second one ends it at once.
+A node listens on loopback by default; other addresses require certificates (see simnode certs).
+SIGTERM and Ctrl-C shut it down gracefully: its job takes a final checkpoint and leadership is transferred.
+The job resumes on the remaining nodes, or when the cluster restarts. A second signal exits immediately.
 
-Exit codes: 0 ended in an orderly way, 1 it cannot go on, or not with this data folder, 2 bad usage.`,
+Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad usage.`,
 		Args: noArguments,
 		RunE: e.begin(func(cmd *cobra.Command, _ []string) error { return e.node(cmd.Context(), cmd.Flags(), f) }),
 	}
@@ -60,9 +58,9 @@ Exit codes: 0 ended in an orderly way, 1 it cannot go on, or not with this data 
 		flags.String(s.Name, "", s.Doc)
 		flags.Lookup(s.Name).Usage = "`" + s.Value + "`: " + s.Doc
 	}
-	flags.StringVar(&f.config, "config", "", "YAML `FILE` with settings (default SIMNODE_CONFIG)")
-	flags.BoolVar(&f.temporary, "temporary", false, "end at once when standard input ends, and remove the data folder, which must be new or empty: for clusters of one run")
-	flags.VarP(f.format, "output", "o", "format of the line that tells where the node listens: text or json")
+	flags.StringVar(&f.config, "config", "", "YAML configuration `FILE` (default SIMNODE_CONFIG)")
+	flags.BoolVar(&f.temporary, "temporary", false, "exit when standard input closes and remove the data directory, which must be new or empty (for single-run clusters)")
+	flags.VarP(f.format, "output", "o", "format of the startup line with the node's addresses: text or json")
 	if err := cmd.RegisterFlagCompletionFunc("output", f.format.complete); err != nil {
 		panic(err) // the flag is missing above
 	}
@@ -136,7 +134,7 @@ func mayBeRemoved(dir string) error {
 	case err != nil:
 		return usagef("--data: %w", err)
 	case len(entries) > 0:
-		return usagef("--temporary removes the data folder at the end, and %s holds %s: name a folder with --data that is new or empty", dir, entries[0].Name())
+		return usagef("--temporary removes the data directory on exit, but %s contains %s: use a new or empty directory for --data", dir, entries[0].Name())
 	}
 	return nil
 }
@@ -170,7 +168,7 @@ func removeData(dir string) (err error) {
 
 // endNode ends a node in an orderly way.
 func (e *env) endNode(n *server.Node, grace time.Duration) error {
-	fmt.Fprintln(e.stderr, "ending; once more to end at once")
+	fmt.Fprintln(e.stderr, "shutting down; press Ctrl-C again to quit")
 	ctx, cancel := context.WithTimeout(context.Background(), grace+goodbye)
 	defer cancel()
 	return n.Shutdown(ctx)
@@ -188,7 +186,7 @@ func (e *env) tellListening(n *server.Node, format string) (err error) {
 	if format == "json" {
 		return e.printJSON(l)
 	}
-	_, err = fmt.Fprintf(e.stdout, "node %s: other nodes reach it at %s, people at %s\n", l.Name, l.Address, l.API)
+	_, err = fmt.Fprintf(e.stdout, "node %s: cluster traffic on %s, API on %s\n", l.Name, l.Address, l.API)
 	return err
 }
 

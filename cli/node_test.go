@@ -103,17 +103,17 @@ func TestTemporaryNodeRemovesNothingOfOthers(t *testing.T) {
 	dir := folder(t, map[string]string{"thesis": "x"})
 	for data, name := range map[string]string{dir: "thesis", filepath.Dir(dir): filepath.Base(dir)} {
 		r := program(t, "node", "--temporary", "--data", data, "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0")
-		if r.code != BadUsage || !strings.Contains(r.stderr, data+" holds "+name) {
+		if r.code != BadUsage || !strings.Contains(r.stderr, data+" contains "+name) {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	}
 	if got := names(t, dir); !slices.Equal(got, []string{"thesis"}) {
-		t.Fatalf("the folder holds %q", got)
+		t.Fatalf("the directory holds %q", got)
 	}
 	for _, data := range []string{filepath.Join(dir, "new"), t.TempDir()} {
 		r := program(t, "node", "--temporary", "--data", data, "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0")
 		if _, err := os.Stat(data); r.code != Done || !os.IsNotExist(err) {
-			t.Errorf("exit %d: %s, and the folder is left: %v", r.code, r.stderr, err)
+			t.Errorf("exit %d: %s, and the directory is left: %v", r.code, r.stderr, err)
 		}
 	}
 }

@@ -13,8 +13,8 @@ import (
 func (e *env) nodesCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "nodes [flags]",
-		Short: "Show the nodes of a cluster",
-		Long: `Lists the nodes of a cluster: role, whether they vote and lead, addresses, and whether they live.
+		Short: "List the nodes of a cluster",
+		Long: `Lists the nodes of a cluster with their state, role, voting status and addresses.
 
 ` + clientCodes,
 		Args: noArguments,

@@ -37,7 +37,7 @@ func jobCheckpoints(s savingFlags) control.Checkpoints {
 func checkNodesSaving(flags *pflag.FlagSet) error {
 	for _, name := range append(savingNames(), "fresh") {
 		if !slices.Contains([]string{"checkpoint-every", "checkpoint-every-sim", "mtbf"}, name) && flags.Changed(name) {
-			return usagef("--%s needs --data, the folder for checkpoints: those of --nodes alone are removed with the nodes", name)
+			return usagef("--%s needs --data, the directory for checkpoints: with --nodes alone, checkpoints are temporary", name)
 		}
 	}
 	return nil

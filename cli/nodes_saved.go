@@ -51,7 +51,7 @@ func (r *savedRun) playOnNodes(ctx context.Context) (err error) {
 	s.pass(context.WithoutCancel(ctx))
 	r.progress.close()
 	if err := r.closeArchive(graceLeft(r.folder.settings.Saving.Grace)); err != nil {
-		r.progress.say(fmt.Sprintf("the archive %s: %v", r.folder.settings.Saving.Archive, err))
+		r.progress.say(fmt.Sprintf("archive %s: %v", r.folder.settings.Saving.Archive, err))
 	}
 	var unsaved saveError
 	switch {
@@ -60,7 +60,7 @@ func (r *savedRun) playOnNodes(ctx context.Context) (err error) {
 	case errors.Is(runErr, errStopped):
 		r.tellStop("", s.newest)
 	case errors.As(runErr, &unsaved):
-		r.tellStop(fmt.Sprintf("stopped; the last checkpoint was not written: %v", unsaved.error), s.newest)
+		r.tellStop(fmt.Sprintf("stopped; the final checkpoint was not written: %v", unsaved.error), s.newest)
 	default:
 		return runErr
 	}
@@ -165,7 +165,7 @@ func (s *savedNodes) pass(ctx context.Context) {
 	}
 	if s.run.trouble != "" && s.newest.Number > s.run.afterwards {
 		s.run.trouble = ""
-		s.progress.say(fmt.Sprintf("checkpoints are taken again: %d at %v", s.newest.Number, s.newest.At))
+		s.progress.say(fmt.Sprintf("checkpointing recovered: checkpoint %d at %v", s.newest.Number, s.newest.At))
 	}
 	if s.archiver != nil {
 		s.archiver.offerFrom(job, s.newest)
@@ -176,7 +176,7 @@ func (s *savedNodes) pass(ctx context.Context) {
 // saveError if that takes longer than the grace.
 func (s *savedNodes) suspend(ctx context.Context, p *pack, id string) error {
 	grace := s.folder.settings.Saving.Grace
-	ctx, cancel := context.WithTimeoutCause(ctx, grace, saveError{fmt.Errorf("it took longer than %v", grace)})
+	ctx, cancel := context.WithTimeoutCause(ctx, grace, saveError{fmt.Errorf("timed out after %v", grace)})
 	defer cancel()
 	err := p.ask(ctx, func(c *api.Client) error {
 		err := c.Move(ctx, id, control.Suspending)

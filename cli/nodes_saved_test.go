@@ -150,7 +150,7 @@ func goOn(t *testing.T, text, level string, legs []leg) {
 		if interrupted++; code != Stopped && !l.kill || code != -1 && l.kill {
 			t.Fatalf("%q: exit %d: %s", l.args, code, said)
 		}
-		if !l.kill && !strings.Contains(said, "go on with: simnode resume d\n") {
+		if !l.kill && !strings.Contains(said, "resume with: simnode resume d\n") {
 			t.Errorf("%q says: %s", l.args, said)
 		}
 		if v := simnode(t.Context(), "checkpoint", "verify", filepath.Join(dir, "d")); v.code != Done {
@@ -245,7 +245,7 @@ func TestTakeoverOfDamage(t *testing.T) {
 	alter(t, parts[len(parts)-1], -100)
 	before := tree(t, dir)
 	r := simnode(t.Context(), "resume", data, "--no-progress")
-	_, at, _ := strings.Cut(r.stderr, "choose it with --at ")
+	_, at, _ := strings.Cut(r.stderr, "select it with --at ")
 	if r.code != BadUsage || !strings.Contains(r.stderr, filepath.Base(parts[len(parts)-1])) || at == "" {
 		t.Fatalf("exit %d: %s", r.code, r.stderr)
 	}
@@ -258,7 +258,7 @@ func TestTakeoverOfDamage(t *testing.T) {
 	}
 	equalRuns(t, "without what was damaged", ranIn(t, filepath.Join(dir, "o")), ref)
 	// The end is told again, and what is kept can be looked at.
-	if r := simnode(t.Context(), "resume", data); r.code != Done || !strings.Contains(r.stderr, "has ended at 1m") || !strings.Contains(r.stdout, ref.digest) {
+	if r := simnode(t.Context(), "resume", data); r.code != Done || !strings.Contains(r.stderr, "already finished at 1m") || !strings.Contains(r.stdout, ref.digest) {
 		t.Errorf("exit %d: %s%s", r.code, r.stdout, r.stderr)
 	}
 	if v := simnode(t.Context(), "checkpoint", "verify", data); v.code != Done {
@@ -298,7 +298,7 @@ func TestFault1ResumedNodeKilled(t *testing.T) {
 	}
 	r.kill("node-2")
 	r.ends(Done)
-	if said := read2(t, r.says); !strings.Contains(said, "node-2 was killed; it is started again, and the run goes on from checkpoint ") {
+	if said := read2(t, r.says); !strings.Contains(said, "node-2 was killed; restarting it and resuming from checkpoint ") {
 		t.Errorf("it says: %s", said)
 	}
 	equalRuns(t, "killed after a resume", ranIn(t, filepath.Join(dir, "o")), ref)
@@ -347,8 +347,8 @@ func TestArchiveOfARunOnNodes(t *testing.T) {
 func TestGraceOfNodes(t *testing.T) {
 	t.Parallel()
 	for grace, want := range map[string]string{
-		"300ms": "stopping; once more to end at once\nstopped; the last checkpoint was not written: it took longer than 300ms; there is no checkpoint yet, and the run begins anew; go on with: simnode resume d\n",
-		"1 h":   "stopping; once more to end at once\n",
+		"300ms": "stopping; press Ctrl-C again to quit\nstopped; the final checkpoint was not written: timed out after 300ms; there is no checkpoint yet, so the run will start over; resume with: simnode resume d\n",
+		"1 h":   "stopping; press Ctrl-C again to quit\n",
 	} {
 		dir := folder(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: hang}\n"})
 		r := startOnNodes(t, dir, "run", "s.yaml", "--out", "o", "--data", "d", "--nodes", "2", "--grace", grace)

@@ -53,13 +53,13 @@ func (p *pack) tend(ctx context.Context, lost func(*child), giveUp func(error)) 
 			short[i] = 1
 		}
 		if short[i] >= mostShort {
-			giveUp(fmt.Errorf("%w; it ended %d times, each soon after its start", old.failure(), mostShort))
+			giveUp(fmt.Errorf("%w; it exited %d times shortly after starting", old.failure(), mostShort))
 			return
 		}
 		c, err := p.replace(ctx, i)
 		if err != nil {
 			if ctx.Err() == nil {
-				giveUp(fmt.Errorf("%w; it cannot be started again: %w", old.failure(), err))
+				giveUp(fmt.Errorf("%w; it cannot be restarted: %w", old.failure(), err))
 			}
 			return
 		}
@@ -102,7 +102,7 @@ func (p *pack) replace(ctx context.Context, i int) (*child, error) {
 }
 
 // errPackEnds says that no process is started any more.
-var errPackEnds = errors.New("the run ends")
+var errPackEnds = errors.New("the run is ending")
 
 // restart puts a new process in the place of node i.
 func (p *pack) restart(i int, elsewhere bool) (*child, error) {
@@ -140,7 +140,7 @@ func (c *child) end() string {
 		lines := strings.Split(said, "\n")
 		text += ", " + lines[len(lines)-1]
 	}
-	return "ended (" + visible(text) + ")"
+	return "exited (" + visible(text) + ")"
 }
 
 // whence tells where the run goes on from after a loss.
@@ -184,7 +184,7 @@ func (p *pack) ask(ctx context.Context, question func(*api.Client) error) error 
 		case since.IsZero():
 			since = time.Now()
 		case time.Since(since) > silentFor:
-			return fmt.Errorf("the nodes of the run have not answered for %v: %v", silentFor, err) // no cluster of others
+			return fmt.Errorf("the nodes have not responded for %v: %v", silentFor, err) // no cluster of others
 		}
 		select {
 		case <-time.After(restartPause):

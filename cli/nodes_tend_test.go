@@ -105,7 +105,7 @@ func TestFault1RunNodesKilledInTurn(t *testing.T) {
 		time.Sleep(300 * time.Millisecond) // any moment is right
 		r.kill(name)
 		for range 3000 {
-			if strings.Count(read2(t, r.says), " was killed; it is started again, and the run goes on from ") == i+1 {
+			if strings.Count(read2(t, r.says), " was killed; restarting it and resuming from ") == i+1 {
 				break
 			}
 			time.Sleep(10 * time.Millisecond)
@@ -136,7 +136,7 @@ func TestRunNodesGivesUp(t *testing.T) {
 	}
 	r.kill("node-2")
 	r.ends(Failed)
-	if said := read2(t, r.says); !strings.Contains(said, "the process of node-2 is gone: signal: killed") || !strings.Contains(said, "it cannot be started again: ") {
+	if said := read2(t, r.says); !strings.Contains(said, "the process of node-2 is gone: signal: killed") || !strings.Contains(said, "it cannot be restarted: ") {
 		t.Errorf("it says: %s", said)
 	}
 }

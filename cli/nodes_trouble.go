@@ -37,12 +37,12 @@ func (r *nodesRun) tellTrouble(j *api.JobStatus) {
 	switch {
 	case j == nil:
 	case j.Progress != nil && j.Progress.CheckpointTrouble != "":
-		text = visible(j.Progress.CheckpointTrouble) + "; the run goes on, and it is tried again"
+		text = visible(j.Progress.CheckpointTrouble) + "; the run continues and will retry"
 		if j.Checkpoint != nil {
 			after = j.Checkpoint.Number
 		}
 	case j.ArchiveTrouble != "" && r.trouble == "": // its words change while it lasts
-		text = fmt.Sprintf("checkpoints do not reach the run's folder: %s; the run goes on, and it is tried again", visible(j.ArchiveTrouble))
+		text = fmt.Sprintf("cannot copy checkpoints to the run directory: %s; the run continues and will retry", visible(j.ArchiveTrouble))
 	}
 	if text != "" && text != r.trouble {
 		r.trouble, r.afterwards = text, after

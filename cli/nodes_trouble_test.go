@@ -16,12 +16,12 @@ func TestRunNodesTellsOfTrouble(t *testing.T) {
 	p := &pack{token: k.token, children: []*child{{at: listening{API: os.Getenv("SIMNODE_CLUSTER")}}}}
 	var said bytes.Buffer
 	r := &nodesRun{job: &job{progress: (&env{stderr: &said}).newProgress(true)}}
-	const again = "; the run goes on, and it is tried again\n"
+	const again = "; the run continues and will retry\n"
 	for _, c := range []struct{ stored, archived, want string }{
 		{"", "", ""},
-		{"checkpoint 5 was given up: no room", "", "checkpoint 5 was given up: no room" + again},
-		{"checkpoint 5 was given up: no room", "", ""},
-		{"checkpoint 6 was given up: no\x1broom", "", `checkpoint 6 was given up: no\x1broom` + again},
+		{"checkpoint 5 was abandoned: no room", "", "checkpoint 5 was abandoned: no room" + again},
+		{"checkpoint 5 was abandoned: no room", "", ""},
+		{"checkpoint 6 was abandoned: no\x1broom", "", `checkpoint 6 was abandoned: no\x1broom` + again},
 		{"", "the disk is full", ""}, // it is known that something is wrong
 		{"", "", ""},
 	} {
@@ -35,7 +35,7 @@ func TestRunNodesTellsOfTrouble(t *testing.T) {
 	}
 	r.trouble = "" // a checkpoint has come
 	k.trouble = "the disk is full"
-	for _, want := range []string{"checkpoints do not reach the run's folder: the disk is full" + again, ""} {
+	for _, want := range []string{"cannot copy checkpoints to the run directory: the disk is full" + again, ""} {
 		said.Reset()
 		r.tellTrouble(p.job(t.Context(), "job-1"))
 		if said.String() != want {

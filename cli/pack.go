@@ -138,7 +138,7 @@ func (p *pack) startNode(i, n int, bind, api string) (*child, error) {
 func (p *pack) startChild(i, n int, name string, args []string) (*child, error) {
 	self, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("this program does not know its own file, which the nodes are to run: %w", err)
+		return nil, fmt.Errorf("cannot locate this executable to start the nodes: %w", err)
 	}
 	c := &child{name: name, cmd: exec.Command(self, args...), output: &tail{}, says: make(chan said, 1), ended: make(chan struct{}), began: time.Now()}
 	c.cmd.Env, c.cmd.Stderr = p.env, c.output
@@ -190,10 +190,10 @@ func (p *pack) started(ctx context.Context, c *child) error {
 		case <-c.ended:
 			return c.failure()
 		case <-time.After(childEnd):
-			return fmt.Errorf("%s does not say where it listens (%w): does the main function of this program call cli.Main?", c.name, says.err)
+			return fmt.Errorf("%s did not report its address (%w): does this program's main function call cli.Main?", c.name, says.err)
 		}
 	case <-time.After(childStart):
-		return fmt.Errorf("%s has not started within %v", c.name, childStart)
+		return fmt.Errorf("%s did not start within %v", c.name, childStart)
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -207,12 +207,12 @@ func (c *child) kill() {
 
 // failure tells why a process has ended that should not have.
 func (c *child) failure() error {
-	why := "it ended"
+	why := "it exited"
 	if c.err != nil {
 		why = c.err.Error()
 	}
 	if said := strings.TrimSpace(c.output.text()); said != "" {
-		why += "; it said:\n" + said
+		why += "; its output:\n" + said
 	}
 	return fmt.Errorf("the process of %s is gone: %s", c.name, why)
 }
@@ -259,7 +259,7 @@ func (p *pack) end(kill bool) error {
 		return nil
 	}
 	if err := errors.Join(p.owner.Close(), os.RemoveAll(p.dir)); err != nil {
-		return fmt.Errorf("the nodes' folder is left: %w", err)
+		return fmt.Errorf("cannot remove the nodes' directory: %w", err)
 	}
 	return nil
 }

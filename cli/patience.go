@@ -29,7 +29,7 @@ func watchSlow(what, meanwhile string, say func(line string)) (end func()) {
 		if p.ended {
 			return
 		}
-		say(fmt.Sprintf("%s, for %v now: its disk is very slow or does not answer%s", what, p.took, meanwhile))
+		say(fmt.Sprintf("%s (%v so far): the disk is very slow or unresponsive%s", what, p.took, meanwhile))
 		p.timer.Reset(p.took)
 		p.took *= 2
 	})

@@ -64,7 +64,7 @@ func TestTakeoverIsToldWithItsSize(t *testing.T) {
 	}
 	var said bytes.Buffer
 	(&env{program: "simnode", stderr: &said}).tellTakeover("d", dir)
-	if want := "simnode: taking over the checkpoints that nodes have left in d (2.0 kB)\n"; said.String() != want {
+	if want := "simnode: importing the checkpoints left by nodes in d (2.0 kB)\n"; said.String() != want {
 		t.Errorf("%q, not %q", &said, want)
 	}
 }

@@ -209,7 +209,7 @@ func TestSecondSignalEndsAtOnce(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() {
 		text, _ := io.ReadAll(said)
-		if string(text) != "stopping; once more to end at once\n" {
+		if string(text) != "stopping; press Ctrl-C again to quit\n" {
 			t.Errorf("the first signal says %q", text)
 		}
 		ended <- cmd.Wait()
@@ -228,7 +228,7 @@ func TestSecondSignalEndsAtOnce(t *testing.T) {
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
-	t.Fatal("the run goes on")
+	t.Fatal("the run continues")
 }
 
 func TestContextEndsTheRunCleanly(t *testing.T) {
@@ -277,7 +277,7 @@ func TestSecondRunInOneFolderIsRefused(t *testing.T) {
 	start(t, first, rows)
 	second, out, errs := process(t, dir, nil, "run", "s.yaml", "--out", "o", "--end", "1 s")
 	if code := exitCode(second.Run()); code != BadUsage || out.Len() > 0 ||
-		errs.String() != "simnode: another run is writing to o: choose another folder with --out\n" {
+		errs.String() != "simnode: another run is writing to o: choose another directory with --out\n" {
 		t.Errorf("exit %d: %s%s", code, out, errs)
 	}
 	if info, err := os.Stat(rows); err != nil || info.Size() == 0 {
@@ -304,11 +304,11 @@ func TestSignalDuringSetupEndsAtOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		if code := exitCode(cmd.Wait()); code != Interrupted || out.Len() > 0 ||
-			errs.String() != "simnode: interrupted before the run began; nothing was written\n" {
+			errs.String() != "simnode: interrupted before the run started; nothing was written\n" {
 			t.Errorf("%s: exit %d: %s%s", command, code, out, errs)
 		}
 		if _, err := os.Stat(filepath.Join(dir, "out")); !os.IsNotExist(err) {
-			t.Errorf("%s: a folder was made (%v)", command, err)
+			t.Errorf("%s: a directory was made (%v)", command, err)
 		}
 	}
 }

@@ -53,7 +53,7 @@ func (p *progress) showSetUp() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if took := p.clock().Sub(p.made); !p.running && took >= firstLine && p.due() {
-		p.draw(fmt.Sprintf("setting up, for %v now", took.Truncate(time.Second)))
+		p.draw(fmt.Sprintf("setting up (%v elapsed)", took.Truncate(time.Second)))
 	}
 	return !p.running
 }

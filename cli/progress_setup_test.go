@@ -23,7 +23,7 @@ func TestProgressWhileSettingUp(t *testing.T) {
 	if err := os.WriteFile(file, []byte("model: slow\nend: 1 s\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	for quiet, want := range map[bool]string{false: "setting up, for 1s now\nsetting up, for 6s now\nsetting up, for 11s now\n", true: ""} {
+	for quiet, want := range map[bool]string{false: "setting up (1s elapsed)\nsetting up (6s elapsed)\nsetting up (11s elapsed)\n", true: ""} {
 		synctest.Test(t, func(t *testing.T) {
 			var said strings.Builder
 			e := &env{models: []sim.Model{slow}, stderr: &said, firstLine: firstLine}

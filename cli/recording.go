@@ -45,9 +45,9 @@ func readRecorded(dir string, was record.FileState, w io.Writer) error {
 	case err != nil:
 		return fmt.Errorf("%s: %w", filepath.Join(dir, was.Name), err)
 	case n < was.Length:
-		return &record.DamageError{File: was.Name, Err: fmt.Errorf("it has %d bytes in %s, and %d were saved", n, dir, was.Length)}
+		return &record.DamageError{File: was.Name, Err: fmt.Errorf("it has %d bytes in %s, but %d were saved", n, dir, was.Length)}
 	case hash.Sum64() != was.Sum:
-		return &record.DamageError{File: was.Name, Err: fmt.Errorf("its first %d bytes in %s are altered", was.Length, dir)}
+		return &record.DamageError{File: was.Name, Err: fmt.Errorf("its first %d bytes in %s have changed", was.Length, dir)}
 	}
 	return nil
 }
@@ -70,7 +70,7 @@ func checkRecording(dir string, state []byte) error {
 func (d *runDir) checkRecorded(state []byte) error {
 	err := checkRecording(d.savedOut, state)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("%w; it was looked for in %s: if the output folder is elsewhere now, name it by resume --out", err, d.savedOut)
+		err = fmt.Errorf("%w; looked in %s: if the output directory has moved, pass it to resume with --out", err, d.savedOut)
 	}
 	return err
 }

@@ -16,19 +16,19 @@ func (e *env) recoverCommand() *cobra.Command {
 		Use:   "recover --data DIR [flags]",
 		Short: "Restart a cluster from one node after most voters lost their data",
 		Long: `Makes a stopped node the only voter of its cluster and keeps all jobs in its log. Start the node again as
-usual; nodes with empty data folders then join it and get their votes back.
+usual; nodes with empty data directories then join it and get their votes back.
 
 Use it on one node only, and only when a majority of the voters is gone for good: it cannot be undone, and
 whatever this node had not yet received is lost. If several nodes survived, compare them with --dry-run and
 pick the one with the highest term, then the highest index.
 
-Exit codes: 0 done, 1 the folder holds no usable log or its node is running, 2 bad usage.`,
+Exit codes: 0 done, 1 the directory holds no usable log or its node is running, 2 bad usage.`,
 		Args: noArguments,
 		RunE: e.begin(func(*cobra.Command, []string) error { return e.recoverCluster(dir, dryRun, format.text) }),
 	}
-	cmd.Flags().StringVar(&dir, "data", "", "data folder `DIR` of the surviving node")
+	cmd.Flags().StringVar(&dir, "data", "", "data directory `DIR` of the surviving node")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what the node's log holds")
-	cmd.Flags().VarP(format, "output", "o", "format: text or json")
+	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
 	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
 		panic(err) // the flag is missing above
 	}
@@ -37,7 +37,7 @@ Exit codes: 0 done, 1 the folder holds no usable log or its node is running, 2 b
 
 func (e *env) recoverCluster(dir string, dryRun bool, format string) error {
 	if dir == "" {
-		return usagef("recover needs the data folder of the surviving node: %s recover --data DIR", e.program)
+		return usagef("recover needs the data directory of the surviving node: %s recover --data DIR", e.program)
 	}
 	s, jobs, err := server.Recover(dir, dryRun)
 	if err != nil {

@@ -19,17 +19,17 @@ func (e *env) resultsCommand() *cobra.Command {
 	dir := ""
 	cmd := &cobra.Command{
 		Use:   "results [JOB] [flags]",
-		Short: "Fetch the summary and the files of a job that has ended",
-		Long: `Prints the summary of a job that has ended, in the same form as run. With --out its files are fetched as
-well, from any node. JOB may be left out for the last one that has ended.
+		Short: "Fetch the summary and files of a finished job",
+		Long: `Prints the summary of a finished job, in the same format as run. With --out, also downloads its files
+through any node. JOB defaults to the last finished job.
 
 ` + clientCodes,
 		Args: oneJob,
 	}
-	cmd.Flags().StringVar(&dir, "out", "", "folder `DIR` for the files, made if missing; files of an earlier run are replaced, others are left alone")
+	cmd.Flags().StringVar(&dir, "out", "", "download the files to `DIR`, created if missing; replaces the files of an earlier run and leaves others alone")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		if cmd.Flags().Changed("out") && dir == "" {
-			return usagef("--out is given without a value: give one or leave the flag out")
+			return usagef("--out must not be empty: set a value or omit the flag")
 		}
 		job, err := pickEnded(ctx, c, args)
 		if err != nil {
@@ -66,7 +66,7 @@ func fetch(ctx context.Context, c *api.Client, job string, s *summary.Summary, f
 func checkNames(job string, files []api.File) error {
 	for _, f := range files {
 		if !plainName(f.Name) {
-			return fmt.Errorf("%s: the cluster names a file %q, which is no plain name of a file; nothing was written", job, f.Name)
+			return fmt.Errorf("%s: the cluster sent an invalid file name %q; nothing was written", job, f.Name)
 		}
 	}
 	return nil
@@ -110,7 +110,7 @@ func fetchFile(ctx context.Context, c *api.Client, job string, f api.File, path 
 			return err
 		}
 		if n.n != f.Size {
-			return fmt.Errorf("%s: %s came with %d bytes instead of %d; fetch it again", job, f.Name, n.n, f.Size)
+			return fmt.Errorf("%s: %s arrived with %d bytes instead of %d; fetch it again", job, f.Name, n.n, f.Size)
 		}
 		return nil
 	})

@@ -46,34 +46,33 @@ type resumeFlags struct {
 func (e *env) resumeCommand() *cobra.Command {
 	f := &resumeFlags{regions: count{most: node.MaxRegions}, workers: count{most: node.MaxRegions}, nodes: count{most: mostChildren},
 		record: word{allowed: record.Levels(), name: "LEVEL"}}
-	cmd := e.moveCommand("resume", control.Running, "Go on with a run from a checkpoint, or with a paused job", "")
+	cmd := e.moveCommand("resume", control.Running, "Resume a run from a checkpoint, or a paused or suspended job", "")
 	cmd.Use = "resume DIR|WHERE|JOB [flags]"
-	cmd.Long = `Goes on with the run in the folder DIR, which was given to run with --data, from its newest checkpoint, and takes
-more. The end is bit for bit that of a run that was never interrupted, its files included, on any number of regions.
-A run that began in one process may go on in several, with --nodes, and one that began with --nodes on another number of
-them or, with --regions alone, in one.
+	cmd.Long = `Resumes the run in DIR (created by run --data) from its newest checkpoint and continues checkpointing.
+The results and recorded files are bit-identical to those of an uninterrupted run, on any number of regions
+and nodes. Use --nodes to resume in several processes, or --regions without --nodes to resume in one.
 
-With an archive WHERE, which is a folder or a URL that was given to run or to nodes with --archive, it goes on in a new
-folder, which --data names, and with copies in that archive.
+Given an archive WHERE (a directory or URL used with --archive), restores the run into the new directory
+--data and continues archiving to WHERE.
 
-With the id of a JOB of a cluster it lets that job go on, if it is paused. JOB may be left out if only one has not
-ended. A folder is told from a job by its being there, or by a slash in its name.
+Given a cluster JOB, resumes that job if it is paused or suspended. JOB is optional if only one job is
+unfinished. The argument is treated as a directory if it exists or contains a slash.
 
-Exit codes: 0 done, 1 the run failed, 2 bad usage, or a folder that cannot be used as asked, 3 no node can be reached,
-74 the disk of checkpoints hangs, 75 stopped with a checkpoint, 130 interrupted.`
+Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 cluster unreachable,
+74 checkpoint disk unresponsive, 75 stopped with a checkpoint, 130 interrupted.`
 	job := cmd.RunE
 	flags := cmd.Flags()
-	flags.StringVar(&f.at, "at", "latest", "go on from checkpoint `N`, or from the latest; those after N are given up")
-	flags.Var(&f.nodes, "nodes", "go on in so many processes, which share the workers (default: as the run began; with --regions, in this one)")
-	flags.Var(&f.regions, "regions", "into how many regions space is cut (default: as the run began)")
-	flags.Var(&f.workers, "workers", "how many regions are worked on at once (default: as the run began)")
-	flags.StringVar(&f.end, "end", "", "another end `T` of the run, such as \"6 h\"")
-	flags.StringVar(&f.pace, "pace", "", "another pace: how many simulated seconds may pass in a second, `X` or none")
-	flags.Var(&f.record, "record", "how much is recorded from now on: "+strings.Join(record.Levels(), ", "))
-	flags.StringArrayVar(&f.set, "set", nil, "change a value of the scenario that may change, which are end, pace and those of record: `path=value`; may be repeated")
-	flags.StringVar(&f.data, "data", "", "with an archive: the folder `DIR`, new or empty, in which the run goes on")
-	flags.StringVar(&f.out, "out", "", "another folder `DIR` for the results; what was recorded so far is copied there")
-	flags.BoolVar(&f.quiet, "no-progress", false, "show no progress")
+	flags.StringVar(&f.at, "at", "latest", "resume from checkpoint `N`, or latest; later checkpoints are abandoned")
+	flags.Var(&f.nodes, "nodes", "number of node processes, which share the workers (default: as in the original run; a single process with --regions)")
+	flags.Var(&f.regions, "regions", "number of regions (default: as in the original run)")
+	flags.Var(&f.workers, "workers", "number of regions to run in parallel (default: as in the original run)")
+	flags.StringVar(&f.end, "end", "", "new end time `T`, such as \"6 h\"")
+	flags.StringVar(&f.pace, "pace", "", "new pace: at most `X` simulated seconds per second, or none")
+	flags.Var(&f.record, "record", "recording level from this point on: "+strings.Join(record.Levels(), ", "))
+	flags.StringArrayVar(&f.set, "set", nil, "override end, pace or a record setting, as `path=value` (repeatable)")
+	flags.StringVar(&f.data, "data", "", "new or empty directory `DIR` to restore an archived run into")
+	flags.StringVar(&f.out, "out", "", "new output directory `DIR`; the output recorded so far is copied there")
+	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	f.saving.add(flags)
 	if err := cmd.RegisterFlagCompletionFunc("record", f.record.complete); err != nil {
 		panic(err) // the flag is missing above
@@ -88,7 +87,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage, or a folder that cannot be us
 		}
 		for _, name := range []string{"end", "pace", "out", "data"} {
 			if flags.Changed(name) && flags.Lookup(name).Value.String() == "" {
-				return usagef("--%s is given without a value: give one or leave the flag out", name)
+				return usagef("--%s must not be empty: set a value or omit the flag", name)
 			}
 		}
 		f.format = flags.Lookup("output").Value.String()
@@ -116,9 +115,9 @@ func runFolderMeant(flags *pflag.FlagSet, args []string) (bool, error) {
 	}
 	switch {
 	case ofJob != "" && ofRun != "":
-		return false, usagef("--%s is for a job of a cluster and --%s for a run in a folder: give one of them", ofJob, ofRun)
+		return false, usagef("--%s applies to a cluster job and --%s to a run directory: use only one", ofJob, ofRun)
 	case ofRun != "" && !isFolder && len(args) == 0:
-		return false, usagef("--%s is for a run in a folder: name the folder", ofRun)
+		return false, usagef("--%s applies to a run directory: specify the directory", ofRun)
 	}
 	return ofRun != "" || isFolder && ofJob == "", nil
 }
@@ -128,21 +127,21 @@ func noFolder(args []string, err error) error {
 	var none *api.Unreachable
 	var told *api.Error
 	if len(args) == 1 && (errors.As(err, &none) || errors.As(err, &told) && told.Kind == api.NotFound) {
-		return fmt.Errorf("there is no folder %s; as a job of a cluster: %w", shown(args[0]), err)
+		return fmt.Errorf("no directory %s; as a cluster job: %w", shown(args[0]), err)
 	}
 	return err
 }
 
 // resume goes on with the run in a folder, or from an archive.
 func (e *env) resume(ctx context.Context, dir string, f *resumeFlags, flags *pflag.FlagSet) error {
-	if err := needsUnix(runtime.GOOS, "resuming from a folder or archive"); err != nil {
+	if err := needsUnix(runtime.GOOS, "resuming from a directory or archive"); err != nil {
 		return err
 	}
 	switch {
 	case isArchive(dir):
 		return e.resumeArchive(ctx, dir, f, flags)
 	case f.data != "":
-		return usagef("--data is for going on from an archive, and %s is none: a run's own folder is gone on in itself", dir)
+		return usagef("--data applies only to archives, and %s is not one: a run directory is resumed in place", dir)
 	}
 	return e.resumeIn(ctx, dir, f, flags)
 }
@@ -184,7 +183,7 @@ func (e *env) goOnIn(ctx context.Context, dir string, f *resumeFlags, flags *pfl
 // resumeArchive makes a run folder of an archive and goes on in it.
 func (e *env) resumeArchive(ctx context.Context, where string, f *resumeFlags, flags *pflag.FlagSet) error {
 	if f.data == "" {
-		return usagef("%s is an archive: name the folder in which the run is to go on with --data", where)
+		return usagef("%s is an archive: use --data to specify a directory to restore it into", where)
 	}
 	number, err := checkpointNumber(f.at)
 	if err != nil {
@@ -203,7 +202,7 @@ func (e *env) resumeArchive(ctx context.Context, where string, f *resumeFlags, f
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(e.stderr, "%s: checkpoint %d at %v of %s is in %s\n", e.program, m.Number, m.At, where, f.data)
+	fmt.Fprintf(e.stderr, "%s: checkpoint %d at %v restored from %s into %s\n", e.program, m.Number, m.At, where, f.data)
 	in := *f
 	in.at = "latest"
 	return e.resumeIn(ctx, f.data, &in, flags)
@@ -216,7 +215,7 @@ func checkpointNumber(at string) (uint64, error) {
 	}
 	n, err := strconv.ParseUint(at, 10, 64)
 	if err != nil || n == 0 {
-		return 0, usagef("checkpoint %q: use the number of a checkpoint, or latest", at)
+		return 0, usagef("checkpoint %q: expected a checkpoint number, or latest", at)
 	}
 	return n, nil
 }
@@ -228,7 +227,7 @@ func (d *runDir) hasEnded() bool {
 
 func (e *env) resumeEnded(d *runDir, f *resumeFlags) error {
 	if f.end != "" || f.record.text != "" || len(f.set) > 0 || f.at != "latest" {
-		return folderf(d.dir, "the run has ended, and its files are complete in %s: it cannot be continued; begin a new one with run", d.out())
+		return folderf(d.dir, "the run has finished and its files are in %s: it cannot be continued; start a new one with run", d.out())
 	}
 	if f.out != "" {
 		within, err := isInside(f.out, d.out())
@@ -237,7 +236,7 @@ func (e *env) resumeEnded(d *runDir, f *resumeFlags) error {
 			return err
 		}
 		if !within || !around {
-			return folderf(d.dir, "the run has ended, and its files are complete in %s: copy them to %s from there", d.out(), f.out)
+			return folderf(d.dir, "the run has finished and its files are in %s: copy them to %s from there", d.out(), f.out)
 		}
 	}
 	return e.tellEnd(d, f.format)
@@ -247,7 +246,7 @@ func (e *env) resumeEnded(d *runDir, f *resumeFlags) error {
 func (e *env) resumedJob(ctx context.Context, d *runDir, f *resumeFlags, flags *pflag.FlagSet) (*job, error) {
 	s := &d.settings
 	if s.Arch != runtime.GOARCH {
-		return nil, folderf(d.dir, "the run began on a machine of architecture %s, and this one is %s: numbers may be rounded otherwise here, so go on with it on %s", s.Arch, runtime.GOARCH, s.Arch)
+		return nil, folderf(d.dir, "the run started on architecture %s, but this machine is %s: floating-point results may differ, so resume it on %s", s.Arch, runtime.GOARCH, s.Arch)
 	}
 	saving, err := f.saving.over(flags, s.Saving)
 	if err != nil {
@@ -300,10 +299,10 @@ func (e *env) loadSaved(ctx context.Context, d *runDir, f *resumeFlags) (*scenar
 		return nil, err
 	}
 	if v := was.Program.Model.Version; v != s.ModelVersion {
-		return nil, folderf(d.dir, "the run began with version %d of model %s, and this program has version %d: go on with the program that began it", s.ModelVersion, s.Model, v)
+		return nil, folderf(d.dir, "the run started with version %d of model %s, but this program has version %d: resume with the program that started it", s.ModelVersion, s.Model, v)
 	}
 	if hash := hex.EncodeToString(was.Hash[:]); hash != s.Hash {
-		return nil, folderf(d.dir, "its scenario gives another run in this program than in the one that began it (hash %.12s, not %.12s): go on with the program that began it", hash, s.Hash)
+		return nil, folderf(d.dir, "this program sets the scenario up differently (hash %.12s, not %.12s): resume with the program that started the run", hash, s.Hash)
 	}
 	if f.end == "" && f.pace == "" && f.record.text == "" && len(f.set) == 0 {
 		return was, nil
@@ -314,7 +313,7 @@ func (e *env) loadSaved(ctx context.Context, d *runDir, f *resumeFlags) (*scenar
 		return nil, err
 	}
 	if err := sameRun(was, now); err != nil {
-		return nil, folderf(d.dir, "%v: only end, pace, record and the number of regions and workers may change; to change more, begin a new run", err)
+		return nil, folderf(d.dir, "%v: only end, pace, record and the number of regions and workers may change; for other changes, start a new run", err)
 	}
 	now.Record.Level = cmp.Or(f.record.text, now.Record.Level)
 	s.Seed, s.Set, s.End, s.Pace, s.Record, s.Hash = o.Seed, o.Set, o.End, o.Pace, f.record.text, hex.EncodeToString(now.Hash[:])
@@ -363,7 +362,7 @@ func sameRun(was, now *scenario.Scenario) error {
 		return errors.New(strings.Join(list, "; "))
 	}
 	if was.Program.End != now.Program.End && !sameSetup(was.Program, now.Program) {
-		return fmt.Errorf("with end %v in place of %v model %s begins with other entities or events", now.Program.End, was.Program.End, was.Model.Name)
+		return fmt.Errorf("with end %v instead of %v, model %s has different initial entities or events", now.Program.End, was.Program.End, was.Model.Name)
 	}
 	return nil
 }
@@ -474,11 +473,11 @@ func (r *savedRun) choose(at string) (*checkpoint.Manifest, error) {
 	remedy := "choose a later end"
 	for _, older := range slices.Backward(r.store.Manifests()) {
 		if older.At < r.program.End && !r.folder.settings.isDropped(older.Number) {
-			remedy += fmt.Sprintf(", or go on from checkpoint %d, which is at %v, with --at %d", older.Number, older.At, older.Number)
+			remedy += fmt.Sprintf(", or resume from checkpoint %d (at %v) with --at %d", older.Number, older.At, older.Number)
 			break
 		}
 	}
-	return nil, folderf(r.folder.dir, "checkpoint %d is at %v, and the run is to end at %v: %s", m.Number, m.At, r.program.End, remedy)
+	return nil, folderf(r.folder.dir, "checkpoint %d is at %v, but the run would end at %v: %s", m.Number, m.At, r.program.End, remedy)
 }
 
 // pick returns the checkpoint that a user names, or the newest; nil if there is none at all.
@@ -499,7 +498,7 @@ func (d *runDir) pick(s *checkpoint.Store, at string) (*checkpoint.Manifest, err
 	}
 	n, err := strconv.ParseUint(at, 10, 64)
 	if err != nil {
-		return nil, usagef("checkpoint %q: use the number of a checkpoint, or latest", at)
+		return nil, usagef("checkpoint %q: expected a checkpoint number, or latest", at)
 	}
 	for _, m := range list {
 		if m.Number == n {
@@ -508,12 +507,12 @@ func (d *runDir) pick(s *checkpoint.Store, at string) (*checkpoint.Manifest, err
 	}
 	kept := "there is none yet"
 	if len(list) > 0 {
-		kept = "kept are " + strings.Join(numbers, ", ")
+		kept = "available: " + strings.Join(numbers, ", ")
 	}
 	if d.settings.isDropped(n) {
-		return nil, folderf(d.dir, "checkpoint %d was given up when the run went on from an older one: %s", n, kept)
+		return nil, folderf(d.dir, "checkpoint %d was abandoned when the run resumed from an older one: %s", n, kept)
 	}
-	return nil, folderf(d.dir, "there is no checkpoint %d, or it is not kept any more: %s", n, kept)
+	return nil, folderf(d.dir, "no checkpoint %d (it may have been pruned); %s", n, kept)
 }
 
 // refuseDamage refuses a checkpoint that is damaged and names the newest one that is not.
@@ -526,11 +525,11 @@ func (r *savedRun) refuseDamage(ctx context.Context, err error) error {
 			continue
 		}
 		if r.checkIntact(ctx, m) == nil {
-			return usagef("checkpoint %d cannot be used: %w; the newest one that is intact is %d at %v: go on with %s resume %s --at %d",
+			return usagef("checkpoint %d cannot be used: %w; the newest intact checkpoint is %d at %v: use %s resume %s --at %d",
 				r.start.Number, err, m.Number, m.At, r.env.program, shown(r.folder.dir), m.Number)
 		}
 	}
-	return usagef("checkpoint %d cannot be used: %w; none of the older ones is intact: begin anew with run --fresh, or import a copy", r.start.Number, err)
+	return usagef("checkpoint %d cannot be used: %w; no older checkpoint is intact: start over with run --fresh, or import a copy", r.start.Number, err)
 }
 
 // checkIntact says whether all of a checkpoint and of its recording is there.

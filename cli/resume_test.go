@@ -196,7 +196,7 @@ func TestResumedRunsEqualUndisturbedOnes(t *testing.T) {
 					if i == 3 {
 						after = time.Hour
 					}
-					if r.stdout != "" || !strings.Contains(r.stderr, "go on with: simnode resume "+data) {
+					if r.stdout != "" || !strings.Contains(r.stderr, "resume with: simnode resume "+data) {
 						t.Fatalf("%s: output %q, errors %q", model, r.stdout, r.stderr)
 					}
 					r = within(t, after, "resume", data, "--regions", fmt.Sprint([]int{1, 3, 8}[rand.IntN(3)]), "--no-progress")

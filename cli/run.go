@@ -42,7 +42,7 @@ type runFlags struct {
 }
 
 // paceUsage describes the flag of the pace.
-const paceUsage = "how many simulated seconds may pass in a second: `X`, such as 1 for real time, or none (default: the scenario's)"
+const paceUsage = "run at most `X` simulated seconds per second: 1 is real time, none is unlimited (default: from the scenario)"
 
 func (e *env) runCommand() *cobra.Command {
 	f := &runFlags{regions: count{most: node.MaxRegions}, workers: count{most: node.MaxRegions}, nodes: count{most: mostChildren},
@@ -50,28 +50,26 @@ func (e *env) runCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run FILE [flags]",
 		Short: "Run a scenario",
-		Long: `Runs the scenario in FILE: shows progress, prints a summary and leaves the results in a folder. FILE may also be
-the name of a built-in scenario: see examples.
+		Long: `Runs the scenario in FILE, prints a summary and writes the results to a directory. FILE can also be the name
+of a built-in scenario (see examples).
 
-With --nodes so many processes on this machine form a cluster for the run and end with it. One that is lost is started
-again, and the run goes on from its last checkpoint.
+With --nodes, the run uses a temporary cluster of local processes. If one dies, it is restarted and the run
+resumes from its last checkpoint. Results do not depend on --nodes, --regions or --workers.
 
-Neither --nodes nor --regions nor --workers changes a result. Ctrl-C ends the run cleanly with what was recorded so
-far; a second Ctrl-C ends it at once.
+Ctrl-C stops the run cleanly and keeps the output recorded so far; a second Ctrl-C quits immediately.
 
-With --data the run takes checkpoints, from which it can go on after anything that may happen to it, in one process or on
-any number of nodes: see resume.
-Ctrl-C and SIGTERM then end it with a last checkpoint, and exit code 75.
+With --data, the run takes checkpoints and can be resumed after a stop or a crash (see resume).
+Ctrl-C and SIGTERM then take a final checkpoint and exit with code 75.
 
-Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 the disk of checkpoints hangs, 75 stopped with a
-checkpoint, 130 interrupted.`,
+Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 checkpoint disk unresponsive,
+75 stopped with a checkpoint, 130 interrupted.`,
 		Args:              oneFile,
 		ValidArgsFunction: scenarioFiles,
 		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
 			f.file = e.locate(args[0])
 			for _, name := range []string{"seed", "end", "pace", "out", "data"} {
 				if flag := cmd.Flags().Lookup(name); flag.Changed && flag.Value.String() == "" {
-					return usagef("--%s is given without a value: give one or leave the flag out", name)
+					return usagef("--%s must not be empty: set a value or omit the flag", name)
 				}
 			}
 			if err := f.checkSaving(cmd.Flags()); err != nil {
@@ -79,7 +77,7 @@ checkpoint, 130 interrupted.`,
 			}
 			switch {
 			case f.nodes.n > 0 && f.profile != "":
-				return usagef("--cpuprofile is of one process and cannot be used with --nodes")
+				return usagef("--cpuprofile profiles a single process and cannot be used with --nodes")
 			case f.data != "":
 				return e.runSaved(cmd.Context(), f, cmd.Flags())
 			case f.nodes.n > 0:
@@ -89,17 +87,17 @@ checkpoint, 130 interrupted.`,
 		}),
 	}
 	flags := cmd.Flags()
-	flags.Var(&f.regions, "regions", "into how many regions space is cut (default: two a worker, or 1 with one worker or if the model's lookahead is 0)")
-	flags.Var(&f.workers, "workers", "how many regions are worked on at once (default: the number of processors, at most one a region)")
-	flags.Var(&f.nodes, "nodes", "run in so many processes, which share the workers")
+	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with a single worker or zero lookahead)")
+	flags.Var(&f.workers, "workers", "number of regions to run in parallel (default: number of CPUs, at most one per region)")
+	flags.Var(&f.nodes, "nodes", "number of node processes, which share the workers")
 	f.addOverrides(flags)
-	flags.StringVar(&f.dir, "out", "", "folder `DIR` for the results, made if missing; files of an earlier run are replaced, others are left alone (default out/NAME for NAME.yaml)")
-	flags.VarP(f.format, "output", "o", "format of the summary: text or json")
-	flags.BoolVar(&f.quiet, "no-progress", false, "show no progress")
-	flags.Var(f.record, "record", "how much is recorded, instead of the scenario's: "+strings.Join(record.Levels(), ", "))
+	flags.StringVar(&f.dir, "out", "", "output directory `DIR`, created if missing; replaces the files of an earlier run and leaves others alone (default out/NAME for NAME.yaml)")
+	flags.VarP(f.format, "output", "o", "summary format: text or json")
+	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	flags.Var(f.record, "record", "override the scenario's recording level: "+strings.Join(record.Levels(), ", "))
 	flags.StringVar(&f.profile, "cpuprofile", "", "write a CPU profile of the run to `FILE`, for go tool pprof")
-	flags.StringVar(&f.data, "data", "", "folder `DIR` of the run, made if missing, for checkpoints and all that resume needs")
-	flags.BoolVar(&f.fresh, "fresh", false, "with --data: remove the run that is in the folder and begin anew")
+	flags.StringVar(&f.data, "data", "", "run directory `DIR` for checkpoints, created if missing; enables resume")
+	flags.BoolVar(&f.fresh, "fresh", false, "delete the existing run in --data and start over")
 	f.saving.add(flags)
 	for name, complete := range map[string]cobra.CompletionFunc{"output": f.format.complete, "record": f.record.complete} {
 		if err := cmd.RegisterFlagCompletionFunc(name, complete); err != nil {
@@ -111,10 +109,10 @@ checkpoint, 130 interrupted.`,
 
 // addOverrides adds the flags that override values of the scenario.
 func (f *runFlags) addOverrides(flags *pflag.FlagSet) {
-	flags.StringVar(&f.seed, "seed", "", "seed `S` of all random numbers, instead of the scenario's")
-	flags.StringVar(&f.end, "end", "", "end `T` of the run, such as \"6 h\", instead of the scenario's")
+	flags.StringVar(&f.seed, "seed", "", "random seed `S` (default: from the scenario)")
+	flags.StringVar(&f.end, "end", "", "end time `T`, such as \"6 h\" (default: from the scenario)")
 	flags.StringVar(&f.pace, "pace", "", paceUsage)
-	flags.StringArrayVar(&f.set, "set", nil, "override a value of the scenario: `path=value`, such as params.radars=10; may be repeated, later ones win")
+	flags.StringArrayVar(&f.set, "set", nil, "override a scenario value with `path=value`, such as params.radars=10 (repeatable; the last one wins)")
 }
 
 // overrides returns the options to load the scenario with.
@@ -160,7 +158,7 @@ func (j *job) announceStop(ctx context.Context) func() {
 		if hung := (*hungError)(nil); errors.As(context.Cause(ctx), &hung) {
 			return // that is told by who found it out
 		}
-		j.progress.say("stopping; once more to end at once")
+		j.progress.say("stopping; press Ctrl-C again to quit")
 	})
 	return func() {
 		if !stop() {
@@ -270,7 +268,7 @@ func inBackground[T any](ctx context.Context, file string, setUp func() (T, erro
 		case ctx.Err() != nil:
 			return none, errEarly
 		case !ok:
-			return none, usagef("%s: the model's setup has ended its goroutine (runtime.Goexit): this is a fault of the model's code", file)
+			return none, usagef("%s: the model's setup exited its goroutine (runtime.Goexit): this is a bug in the model", file)
 		}
 		return m.value, m.err
 	}

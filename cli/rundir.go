@@ -88,7 +88,7 @@ type runFolderError struct {
 	text string
 }
 
-func (e *runFolderError) Error() string { return fmt.Sprintf("run folder %s: %s", e.dir, e.text) }
+func (e *runFolderError) Error() string { return fmt.Sprintf("run directory %s: %s", e.dir, e.text) }
 
 func folderf(dir, format string, args ...any) error {
 	return usageError{&runFolderError{dir, fmt.Sprintf(format, args...)}}
@@ -120,7 +120,7 @@ func (d *runDir) out() string {
 // finds nothing else that is in the way.
 func newRunDir(dir string, fresh bool, ready func() error) (*runDir, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, usagef("--data: %w: choose a folder in which files can be made", err)
+		return nil, usagef("--data: %w: choose a writable directory", err)
 	}
 	d := &runDir{dir: dir}
 	if _, err := d.unfinished(); err != nil { // Somebody else's folder is not locked either: that leaves a file.
@@ -140,9 +140,9 @@ func openRunDir(dir string, lock bool) (*runDir, error) {
 	d := &runDir{dir: dir}
 	if _, err := os.Stat(d.path(settingsFile)); errors.Is(err, fs.ErrNotExist) {
 		if isArchive(dir) {
-			return nil, usagef("%s is an archive: make a run's folder of it by checkpoint import", dir)
+			return nil, usagef("%s is an archive: create a run directory from it with checkpoint import", dir)
 		}
-		return nil, folderf(dir, "there is no run in it: name the folder that was given to run with --data")
+		return nil, folderf(dir, "it contains no run: specify the directory passed to run --data")
 	}
 	if lock {
 		if err := d.take(); err != nil {
@@ -153,7 +153,7 @@ func openRunDir(dir string, lock bool) (*runDir, error) {
 		return nil, errors.Join(err, d.release())
 	}
 	if f := d.settings.Format; f != settingsFormat {
-		return nil, errors.Join(folderf(dir, "it has format %d, and this version of simnode reads format %d: use the version that made it", f, settingsFormat), d.release())
+		return nil, errors.Join(folderf(dir, "it has format %d, but this version of simnode reads format %d: use the version that wrote it", f, settingsFormat), d.release())
 	}
 	d.savedOut = d.out()
 	return d, nil
@@ -164,9 +164,9 @@ func (d *runDir) take() error {
 	lock := flock.New(d.path(runLockFile))
 	switch mine, err := lock.TryLock(); {
 	case err != nil:
-		return usagef("run folder %s cannot be locked: %w", d.dir, err)
+		return usagef("run directory %s cannot be locked: %w", d.dir, err)
 	case !mine:
-		return folderf(d.dir, "a run is going on in it: wait for its end, or stop it with Ctrl-C or SIGTERM")
+		return folderf(d.dir, "it is in use by another run: wait for it to finish, or stop it with Ctrl-C or SIGTERM")
 	}
 	d.lock = lock
 	return nil
@@ -198,7 +198,7 @@ func (d *runDir) unfinished() (unfinished []string, err error) {
 			continue
 		}
 		if !slices.Contains(known, strings.TrimSuffix(e.Name(), unfinishedEnd)) {
-			return nil, folderf(d.dir, "it holds %s, which is not part of a run: choose an empty folder or a new one", e.Name())
+			return nil, folderf(d.dir, "it contains %s, which is not part of a run: choose a new or empty directory", e.Name())
 		}
 	}
 	return unfinished, nil
@@ -234,10 +234,10 @@ func (d *runDir) occupied() error {
 	if err := d.read(settingsFile, &d.settings); err == nil {
 		what = fmt.Sprintf("a run of %s (model %s)", d.settings.Name, d.settings.Model)
 		if _, err := os.Stat(d.path(endFile)); err == nil {
-			what += " that has ended"
+			what += " that has finished"
 		}
 	}
-	return folderf(d.dir, "it holds %s: go on with it by \"resume %s\", begin anew with --fresh, or choose another folder", what, shown(d.dir))
+	return folderf(d.dir, "it contains %s: continue it with \"resume %s\", start over with --fresh, or choose another directory", what, shown(d.dir))
 }
 
 // runID is the id of a run: that of a scenario with the values that were given, and the file that holds it.
@@ -269,7 +269,7 @@ func (d *runDir) bundle() ([]byte, error) {
 		return nil, folderf(d.dir, "the scenario cannot be read: %v", err)
 	}
 	if hashOf(data) != d.settings.Bundle {
-		return nil, folderf(d.dir, "file %s is not the one that was written: put back a copy", scenarioFile)
+		return nil, folderf(d.dir, "file %s has been modified: restore it from a backup", scenarioFile)
 	}
 	return data, nil
 }
@@ -285,7 +285,7 @@ func (d *runDir) storeOptions(readOnly bool) checkpoint.Options {
 func (d *runDir) store(readOnly bool) (*checkpoint.Store, error) {
 	o := d.storeOptions(readOnly)
 	if _, err := os.Stat(o.Dir); readOnly && errors.Is(err, fs.ErrNotExist) {
-		return nil, folderf(d.dir, "its checkpoints are gone, which were in %s: put back a copy, or begin anew by run --fresh", checkpointsName)
+		return nil, folderf(d.dir, "its checkpoints are missing from %s: restore them from a backup, or start over with run --fresh", checkpointsName)
 	}
 	s, err := checkpoint.Open(o)
 	for try := 0; errors.Is(err, checkpoint.ErrInUse) && d.lock != nil && try < storeTries; try++ {
@@ -334,10 +334,10 @@ func sealFile(name string, v any) ([]byte, error) {
 func (d *runDir) read(name string, v any) error {
 	data, err := os.ReadFile(d.path(name))
 	if err != nil {
-		return usagef("run folder %s: %w", d.dir, err)
+		return usagef("run directory %s: %w", d.dir, err)
 	}
 	if err := unsealFile(name, data, v); err != nil {
-		return folderf(d.dir, "file %s is damaged: %v: put back a copy", name, err)
+		return folderf(d.dir, "file %s is damaged: %v: restore it from a backup", name, err)
 	}
 	return nil
 }
@@ -347,9 +347,9 @@ func unsealFile(name string, data []byte, v any) error {
 	sum, ok := strings.CutPrefix(string(line), sealedLine(name))
 	switch {
 	case !ok:
-		return errors.New("its first line is not that of such a file")
+		return errors.New("its first line is not a valid header")
 	case sum != hashOf(body):
-		return errors.New("its content does not have the SHA-256 of its first line")
+		return errors.New("its content does not match the SHA-256 in its first line")
 	}
 	return json.Unmarshal(body, v)
 }

@@ -33,7 +33,7 @@ func (f *runFlags) checkSaving(flags *pflag.FlagSet) error {
 	}
 	for _, name := range append(savingNames(), "fresh") {
 		if flags.Changed(name) {
-			return usagef("--%s needs --data, the folder for checkpoints", name)
+			return usagef("--%s needs --data, the directory for checkpoints", name)
 		}
 	}
 	return nil
@@ -109,7 +109,7 @@ func outOutside(out, data string) error {
 	if in, err = isInside(out, filepath.Join(data, resultsName)); err != nil || in {
 		return err
 	}
-	return usagef("--out %s is in the run's folder %s: choose %s or a place outside of it", out, data, filepath.Join(data, resultsName))
+	return usagef("--out %s is inside the run directory %s: choose %s or a location outside it", out, data, filepath.Join(data, resultsName))
 }
 
 // ended lets go of the folders. When the run itself was left behind the process ends with it.
@@ -117,7 +117,7 @@ func (r *savedRun) ended(err error) error {
 	if errors.Is(err, errLeft) {
 		return errStopped
 	}
-	defer watchSlow("run folder "+r.folder.dir+" is being closed", "", r.progress.say)()
+	defer watchSlow("run directory "+r.folder.dir+" is being closed", "", r.progress.say)()
 	err = joined(err, r.closeArchive(0))
 	if r.store != nil && !r.leftCopy {
 		err = joined(err, r.store.Close())
@@ -176,7 +176,7 @@ func (r *savedRun) openArchive(ctx context.Context) (err error) {
 		if r.archiveNamed || mustRefuse(err) {
 			return errors.Join(err, a.archive.Close())
 		}
-		r.progress.say(fmt.Sprintf("the archive %s cannot be used: %v; the run goes on, and it is tried at each checkpoint", a.archive, err))
+		r.progress.say(fmt.Sprintf("archive %s cannot be used: %v; the run continues and will retry at each checkpoint", a.archive, err))
 	}
 	r.archiver = a
 	go a.run()
@@ -226,12 +226,12 @@ func (r *savedRun) play(ctx context.Context) error {
 	runErr := r.runWithin(ctx, grace)
 	if errors.Is(runErr, errLeft) {
 		r.progress.close()
-		r.tellStop(fmt.Sprintf("stopped; the last checkpoint was not written within %v", r.folder.settings.Saving.Grace), r.saver.kept())
+		r.tellStop(fmt.Sprintf("stopped; the final checkpoint was not written within %v", r.folder.settings.Saving.Grace), r.saver.kept())
 		return runErr
 	}
 	// The files of the recording are completed, and what only a resume needs is removed, when all is copied.
 	if err := r.closeArchive(graceLeft(grace)); err != nil {
-		r.progress.say(fmt.Sprintf("the archive %s: %v", r.folder.settings.Saving.Archive, err))
+		r.progress.say(fmt.Sprintf("archive %s: %v", r.folder.settings.Saving.Archive, err))
 	}
 	var unsaved saveError
 	switch {
@@ -241,7 +241,7 @@ func (r *savedRun) play(ctx context.Context) error {
 		r.tellStop("stopped before the first event", r.saver.kept())
 		return joined(errStopped, err)
 	case errors.As(runErr, &unsaved):
-		return r.stop(fmt.Sprintf("stopped at %v; no last checkpoint was written: %v", r.outcome.End, unsaved.error))
+		return r.stop(fmt.Sprintf("stopped at %v; no final checkpoint was written: %v", r.outcome.End, unsaved.error))
 	case runErr != nil:
 		return errors.Join(runErr, r.close())
 	case r.outcome.Interrupted:
@@ -318,7 +318,7 @@ func (r *savedRun) goOn() (err error) {
 }
 
 // errLeft says that a run was left behind that did not end in time.
-var errLeft = errors.New("the run did not end within its grace")
+var errLeft = errors.New("the run did not stop within the grace period")
 
 // runWithin runs the simulation, which it leaves to itself when it has not ended in time after an interrupt.
 func (j *job) runWithin(ctx context.Context, grace time.Duration) error {
@@ -364,7 +364,7 @@ func (e *env) stoppedEarly(ctx context.Context, d *runDir, err error) error {
 	if !errors.Is(early(ctx, err), errEarly) {
 		return err
 	}
-	fmt.Fprintf(e.stderr, "%s: stopped before the run went on; go on with: %s resume %s\n", e.program, e.program, shown(d.dir))
+	fmt.Fprintf(e.stderr, "%s: stopped before the run resumed; resume with: %s resume %s\n", e.program, e.program, shown(d.dir))
 	return errStopped
 }
 
@@ -372,13 +372,13 @@ func (e *env) stoppedEarly(ctx context.Context, d *runDir, err error) error {
 func (r *savedRun) tellStop(what string, newest *checkpoint.Manifest) {
 	switch {
 	case newest == nil:
-		what += "; there is no checkpoint yet, and the run begins anew"
+		what += "; there is no checkpoint yet, so the run will start over"
 	case what == "":
 		what = fmt.Sprintf("stopped at %v, checkpoint %d", newest.At, newest.Number)
 	default:
 		what += fmt.Sprintf("; the newest checkpoint is %d at %v", newest.Number, newest.At)
 	}
-	r.progress.say(fmt.Sprintf("%s; go on with: %s resume %s", what, r.env.program, shown(r.folder.dir)))
+	r.progress.say(fmt.Sprintf("%s; resume with: %s resume %s", what, r.env.program, shown(r.folder.dir)))
 }
 
 // kept returns the newest checkpoint.
@@ -409,7 +409,7 @@ func (r *savedRun) finish() error {
 
 // writeEnd takes down the end of a run whose files are complete, and removes what only a resume needs.
 func (r *savedRun) writeEnd(at sim.Time, summary string) error {
-	defer watchSlow("the end of the run is being written", "", r.progress.say)()
+	defer watchSlow("the run's final state is being written", "", r.progress.say)()
 	if err := removeTrials(r.dir); err != nil {
 		return err
 	}
@@ -468,7 +468,7 @@ func (d *runDir) tidy(outputs []string) error {
 	for _, o := range outputs {
 		err := os.Remove(filepath.Join(d.out(), filepath.Base(o)+partialEnd))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return folderf(d.dir, "the run has ended, and an unfinished file cannot be removed: %v", err)
+			return folderf(d.dir, "the run has finished, but a partial file cannot be removed: %v", err)
 		}
 	}
 	return record.Release(d.out())
@@ -491,6 +491,6 @@ func (e *env) tellEnd(d *runDir, format string) error {
 	default:
 		where = "its results are not in " + d.out() + " any more"
 	}
-	fmt.Fprintf(e.stderr, "%s: the run in %s has ended at %v; %s\n", e.program, d.dir, end.At, where)
+	fmt.Fprintf(e.stderr, "%s: the run in %s already finished at %v; %s\n", e.program, d.dir, end.At, where)
 	return s.Print(e.stdout, format)
 }

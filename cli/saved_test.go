@@ -138,55 +138,55 @@ func TestRunFolderRefusals(t *testing.T) {
 		spoil func()
 		want  []string
 	}{
-		{name: "occupied", args: []string{"run", "S", "--data", "D", "--out", "O"}, want: []string{"holds a run", "model probe", `"resume `, "--fresh"}},
-		{name: "foreign folder", args: []string{"run", "S", "--data", dir}, want: []string{"not part of a run", "empty folder"}},
+		{name: "occupied", args: []string{"run", "S", "--data", "D", "--out", "O"}, want: []string{"contains a run", "model probe", `"resume `, "--fresh"}},
+		{name: "foreign directory", args: []string{"run", "S", "--data", dir}, want: []string{"not part of a run", "empty directory"}},
 		{name: "data is a file", args: []string{"run", "S", "--data", "S"}, want: []string{"--data", "not a directory"}},
 		{name: "without data", args: []string{"run", "S", "--keep", "3"}, want: []string{"--keep needs --data"}},
 		{name: "fresh without data", args: []string{"run", "S", "--fresh"}, want: []string{"--fresh needs --data"}},
 		{name: "too many nodes", args: []string{"resume", "D", "--nodes", "65"}, want: []string{"from 1 to 64"}},
 		{name: "no unit", args: []string{"run", "S", "--data", "D", "--checkpoint-every", "30"}, want: []string{"--checkpoint-every", "unit", "auto"}},
-		{name: "no time", args: []string{"run", "S", "--data", "D", "--checkpoint-every-sim", "0 s"}, want: []string{"--checkpoint-every-sim", "more than 0"}},
+		{name: "no time", args: []string{"run", "S", "--data", "D", "--checkpoint-every-sim", "0 s"}, want: []string{"--checkpoint-every-sim", "greater than 0"}},
 		{name: "mtbf alone", args: []string{"run", "S", "--data", "D", "--mtbf", "1h"}, want: []string{"--mtbf", "auto"}},
 		{name: "grace", args: []string{"run", "S", "--data", "D", "--grace", "soon"}, want: []string{"--grace"}},
 		{name: "keep 0", args: []string{"run", "S", "--data", "D", "--keep", "0"}, want: []string{"--keep", "from 1"}},
-		{name: "no run there", args: []string{"resume", filepath.Join(dir, "none")}, want: []string{"no run in it", "--data"}},
-		{name: "results among the files of the run", args: []string{"run", "S", "--data", filepath.Join(dir, "none"), "--out", filepath.Join(dir, "none")}, want: []string{"--out", "in the run's folder", "results"}},
-		{name: "results among the files of a resume", args: []string{"resume", "D", "--out", filepath.Join(link, "o")}, want: []string{"--out", "in the run's folder", "results"}},
-		{name: "archive in the folder", args: []string{"run", "S", "--data", filepath.Join(dir, "none"), "--archive", filepath.Join(dir, "none", "a")}, want: []string{"--archive", "in the run's folder", "outside"}},
-		{name: "archive is the folder", args: []string{"run", "S", "--data", filepath.Join(dir, "none"), "--archive", "file://" + filepath.Join(dir, "none")}, want: []string{"--archive", "in the run's folder", "outside"}},
-		{name: "archive in the folder of a resume", args: []string{"resume", "D", "--at", "99", "--archive", filepath.Join(link, "a")}, want: []string{"--archive", "in the run's folder", "outside"}},
-		{name: "no such checkpoint", args: []string{"resume", "D", "--at", "99"}, want: []string{"no checkpoint 99", "kept are", newest}},
+		{name: "no run there", args: []string{"resume", filepath.Join(dir, "none")}, want: []string{"contains no run", "--data"}},
+		{name: "results among the files of the run", args: []string{"run", "S", "--data", filepath.Join(dir, "none"), "--out", filepath.Join(dir, "none")}, want: []string{"--out", "inside the run directory", "results"}},
+		{name: "results among the files of a resume", args: []string{"resume", "D", "--out", filepath.Join(link, "o")}, want: []string{"--out", "inside the run directory", "results"}},
+		{name: "archive in the directory", args: []string{"run", "S", "--data", filepath.Join(dir, "none"), "--archive", filepath.Join(dir, "none", "a")}, want: []string{"--archive", "inside the run directory", "outside"}},
+		{name: "archive is the directory", args: []string{"run", "S", "--data", filepath.Join(dir, "none"), "--archive", "file://" + filepath.Join(dir, "none")}, want: []string{"--archive", "inside the run directory", "outside"}},
+		{name: "archive in the directory of a resume", args: []string{"resume", "D", "--at", "99", "--archive", filepath.Join(link, "a")}, want: []string{"--archive", "inside the run directory", "outside"}},
+		{name: "no such checkpoint", args: []string{"resume", "D", "--at", "99"}, want: []string{"no checkpoint 99", "available: ", newest}},
 		{name: "checkpoint in words", args: []string{"resume", "D", "--at", "last"}, want: []string{`"last"`, "number", "latest"}},
 		{name: "changed parameter", args: []string{"resume", "D", "--set", "params.entities=5"}, want: []string{"params.entities was 20 and is now 5", "only end"}},
 		{name: "changed seed", args: []string{"resume", "D", "--set", "seed=5"}, want: []string{"seed was 1 and is now 5"}},
 		{name: "changed title", args: []string{"resume", "D", "--set", "title=Xyzzy"}, want: []string{`title was "" and is now "Xyzzy"`, "only end"}},
-		{name: "pace as a value", args: []string{"resume", "D", "--set", "pace=0"}, want: []string{"--set pace: ", "1 for real time"}},
+		{name: "pace as a value", args: []string{"resume", "D", "--set", "pace=0"}, want: []string{"--set pace: ", "1 is real time"}},
 		{name: "end as a value", args: []string{"resume", "D", "--set", "end=100"}, want: []string{"--set end: ", "no unit"}},
 		{name: "pace as a value under the flag", args: []string{"resume", "D", "--pace", "none", "--set", "pace.x=1"}, want: []string{"--set pace: ", "single value"}},
 		{name: "level as a value under the flag", args: []string{"resume", "D", "--record", "raw", "--set", "record.level=much"}, want: []string{"--set record.level: ", "much"}},
 		{name: "end as a value under the flag", args: []string{"run", "S", "--end", "15 s", "--set", "end=abc"}, want: []string{"--set end: "}},
-		{name: "lower level", args: []string{"resume", "D", "--set", "record.level=summary"}, want: []string{"level was statistical and is now summary", "rows.csv was begun"}},
-		{name: "level off on nodes", args: []string{"resume", "D", "--nodes", "2", "--record", "off"}, want: []string{"level was statistical and is now off", "was begun"}},
-		{name: "fewer formats", args: []string{"resume", "D", "--set", "record.formats=[parquet]"}, want: []string{"csv+parquet", "rows.csv was begun"}},
-		{name: "impossible pace", args: []string{"resume", "D", "--pace", "-1"}, want: []string{"--pace", "-1", "1 for real time"}},
+		{name: "lower level", args: []string{"resume", "D", "--set", "record.level=summary"}, want: []string{"level was statistical and is now summary", "rows.csv has been started"}},
+		{name: "level off on nodes", args: []string{"resume", "D", "--nodes", "2", "--record", "off"}, want: []string{"level was statistical and is now off", "once started"}},
+		{name: "fewer formats", args: []string{"resume", "D", "--set", "record.formats=[parquet]"}, want: []string{"csv+parquet", "rows.csv has been started"}},
+		{name: "impossible pace", args: []string{"resume", "D", "--pace", "-1"}, want: []string{"--pace", "-1", "1 is real time"}},
 		{name: "unknown key", args: []string{"resume", "D", "--set", "params.entites=5"}, want: []string{"params.entites", `did you mean "entities"?`}},
-		{name: "end before the checkpoint", args: []string{"resume", "D", "--end", "1 ns"}, want: []string{"checkpoint " + newest, "is to end at 1ns", "later end"}},
+		{name: "end before the checkpoint", args: []string{"resume", "D", "--end", "1 ns"}, want: []string{"checkpoint " + newest, "would end at 1ns", "later end"}},
 		{name: "flags of both meanings", args: []string{"resume", "D", "--at", "1", "--cluster", "127.0.0.1:1"}, want: []string{"--cluster", "--at"}},
-		{name: "no folder named", args: []string{"resume", "--at", "1"}, want: []string{"--at", "name the folder"}},
-		{name: "in use", args: []string{"resume", "D"}, want: []string{"a run is going on in it"}},
-		{name: "settings altered", args: []string{"resume", "D"}, spoil: func() { alter(t, filepath.Join(data, settingsFile), -30) }, want: []string{"settings", "damaged", "SHA-256", "copy"}},
+		{name: "no directory named", args: []string{"resume", "--at", "1"}, want: []string{"--at", "specify the directory"}},
+		{name: "in use", args: []string{"resume", "D"}, want: []string{"in use by another run"}},
+		{name: "settings altered", args: []string{"resume", "D"}, spoil: func() { alter(t, filepath.Join(data, settingsFile), -30) }, want: []string{"settings", "damaged", "SHA-256", "backup"}},
 		{name: "settings cut short", args: []string{"resume", "D"}, spoil: func() { truncateTo(t, filepath.Join(data, settingsFile), 40) }, want: []string{"settings", "damaged"}},
-		{name: "scenario altered", args: []string{"resume", "D"}, spoil: func() { alter(t, filepath.Join(data, scenarioFile), 50) }, want: []string{"scenario", "not the one", "copy"}},
+		{name: "scenario altered", args: []string{"resume", "D"}, spoil: func() { alter(t, filepath.Join(data, scenarioFile), 50) }, want: []string{"scenario", "has been modified", "backup"}},
 		{name: "scenario missing", args: []string{"resume", "D"}, spoil: func() { remove(t, filepath.Join(data, scenarioFile)) }, want: []string{"scenario", "cannot be read"}},
 		{name: "other model version", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.ModelVersion = 7 }) }, want: []string{"version 7 of model probe", "version 1"}},
-		{name: "other scenario", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.Hash = strings.Repeat("0", 64) }) }, want: []string{"another run in this program", "000000000000"}},
+		{name: "other scenario", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.Hash = strings.Repeat("0", 64) }) }, want: []string{"sets the scenario up differently", "000000000000"}},
 		{name: "other machine", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.Arch = "pdp11" }) }, want: []string{"architecture pdp11", runtime.GOARCH}},
 		{name: "other format", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.Format = 2 }) }, want: []string{"format 2", "format 1"}},
-		{name: "other checkpoints", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.ID = "x" }) }, want: []string{"checkpoint folder", `not "x"`}},
+		{name: "other checkpoints", args: []string{"resume", "D"}, spoil: func() { reseal(t, data, func(s *settings) { s.ID = "x" }) }, want: []string{"checkpoint directory", `not "x"`}},
 		{name: "database altered", args: []string{"resume", "D"}, spoil: func() { alter(t, anyTable(t, data), 100) }, want: []string{"damaged", ".sst", "SHA-256"}},
 		{name: "database file missing", args: []string{"resume", "D"}, spoil: func() { remove(t, anyTable(t, data)) }, want: []string{"damaged", ".sst", "missing"}},
-		{name: "checkpoints missing", args: []string{"resume", "D"}, spoil: func() { remove(t, filepath.Join(data, checkpointsName)) }, want: []string{"checkpoints are gone", "copy", "--fresh"}},
-		{name: "other output folder in use", args: []string{"resume", "D"}, want: []string{"another run is writing to"}},
+		{name: "checkpoints missing", args: []string{"resume", "D"}, spoil: func() { remove(t, filepath.Join(data, checkpointsName)) }, want: []string{"checkpoints are missing", "backup", "--fresh"}},
+		{name: "other output directory in use", args: []string{"resume", "D"}, want: []string{"another run is writing to"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			saved := tree(t, dir)
@@ -200,7 +200,7 @@ func TestRunFolderRefusals(t *testing.T) {
 					t.Fatal(err)
 				}
 				defer func() { _ = d.release() }()
-			case "other output folder in use":
+			case "other output directory in use":
 				held, err := lockFolder(filepath.Join(dir, "o"))
 				if err != nil {
 					t.Fatal(err)
@@ -294,7 +294,7 @@ func TestDamagedRecordingNamesTheNewestIntactCheckpoint(t *testing.T) {
 	alter(t, rows, -1)
 	before := tree(t, dir)
 	r := simnode(t.Context(), "resume", data, "--no-progress")
-	want := fmt.Sprintf("go on with simnode resume %s --at %d", data, known[len(known)-2])
+	want := fmt.Sprintf("use simnode resume %s --at %d", data, known[len(known)-2])
 	if r.code != BadUsage || !strings.Contains(r.stderr, "rows.csv.partial") || !strings.Contains(r.stderr, want) {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
@@ -314,7 +314,7 @@ func TestDamagedRecordingNamesTheNewestIntactCheckpoint(t *testing.T) {
 		}
 	}
 	r = simnode(t.Context(), "resume", data, "--at", fmt.Sprint(known[len(known)-1]), "--no-progress")
-	if r.code != BadUsage || !strings.Contains(r.stderr, "was given up") {
+	if r.code != BadUsage || !strings.Contains(r.stderr, "was abandoned") {
 		t.Errorf("the one given up: exit %d: %s", r.code, r.stderr)
 	}
 	if v := simnode(t.Context(), "checkpoint", "verify", data); v.code != Done {
@@ -340,15 +340,15 @@ func TestResumeOfARunThatHasEnded(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := simnode(t.Context(), "resume", data, "-o", "json")
-	if r.code != Done || r.stdout != first.stdout || !strings.Contains(r.stderr, "has ended at 10s") || !strings.Contains(r.stderr, out) {
+	if r.code != Done || r.stdout != first.stdout || !strings.Contains(r.stderr, "already finished at 10s") || !strings.Contains(r.stderr, out) {
 		t.Errorf("exit %d: %s%s", r.code, r.stdout, r.stderr)
 	}
 	r = simnode(t.Context(), "resume", data, "--end", "20 s")
-	if r.code != BadUsage || !strings.Contains(r.stderr, "has ended") {
+	if r.code != BadUsage || !strings.Contains(r.stderr, "has finished") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 	r = simnode(t.Context(), "resume", data, "--out", out+"2")
-	if r.code != BadUsage || !strings.Contains(r.stderr, "complete in "+out) {
+	if r.code != BadUsage || !strings.Contains(r.stderr, "its files are in "+out) {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 	if r = simnode(t.Context(), "resume", data, "--out", out, "-o", "json"); r.code != Done || r.stdout != first.stdout {
@@ -362,7 +362,7 @@ func TestResumeOfARunThatHasEnded(t *testing.T) {
 		t.Errorf("exit %d: %s%s", r.code, r.stdout, r.stderr)
 	}
 	// A fresh run takes the folder.
-	if r := simnode(t.Context(), "run", file, "--out", out, "--data", data, "--end", "5 s"); r.code != BadUsage || !strings.Contains(r.stderr, "that has ended") {
+	if r := simnode(t.Context(), "run", file, "--out", out, "--data", data, "--end", "5 s"); r.code != BadUsage || !strings.Contains(r.stderr, "that has finished") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 	if r := simnode(t.Context(), "run", file, "--out", out, "--data", data, "--end", "5 s", "--fresh", "-o", "json"); r.code != Done || !strings.Contains(r.stdout, `"end_time_s": 5`) {
@@ -399,7 +399,7 @@ func TestFault35Sigterm(t *testing.T) {
 			t.Fatal(err)
 		}
 		code := exitCode(cmd.Wait())
-		if code != Stopped || out.Len() > 0 || !strings.Contains(errs.String(), ", checkpoint 1; go on with: simnode resume d\n") {
+		if code != Stopped || out.Len() > 0 || !strings.Contains(errs.String(), ", checkpoint 1; resume with: simnode resume d\n") {
 			t.Errorf("%v: exit %d: %s%s", s, code, out, errs)
 		}
 		if len(numbers(t, filepath.Join(dir, "d"))) != 1 {
@@ -416,8 +416,8 @@ func TestGraceAndSecondSignal(t *testing.T) {
 		code  int
 		want  string
 	}{
-		{"100ms", Stopped, "stopping; once more to end at once\nstopped; the last checkpoint was not written within 100ms; there is no checkpoint yet, and the run begins anew; go on with: simnode resume d\n"},
-		{"1 h", Interrupted, "stopping; once more to end at once\n"},
+		{"100ms", Stopped, "stopping; press Ctrl-C again to quit\nstopped; the final checkpoint was not written within 100ms; there is no checkpoint yet, so the run will start over; resume with: simnode resume d\n"},
+		{"1 h", Interrupted, "stopping; press Ctrl-C again to quit\n"},
 	} {
 		dir := folder(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: hang}\n"})
 		cmd, _, _ := process(t, dir, nil, "run", "s.yaml", "--out", "o", "--data", "d", "--grace", c.grace, "--regions", "1", "--no-progress")
@@ -494,7 +494,7 @@ func TestCheckpointsThatFailAreToldAndTheRunGoesOn(t *testing.T) {
 	if code := e.exit(r.ended(r.play(t.Context()))); code != Done {
 		t.Fatalf("exit %d: %s", code, &stderr)
 	}
-	if !strings.Contains(stderr.String(), "no checkpoint was written: ") || !strings.Contains(stderr.String(), "the run goes on") {
+	if !strings.Contains(stderr.String(), "no checkpoint was written: ") || !strings.Contains(stderr.String(), "the run continues") {
 		t.Errorf("what was told: %q", stderr.String())
 	}
 	equalRuns(t, "without any checkpoint", ranIn(t, out), ref)
@@ -601,10 +601,10 @@ func TestRefusedRunsChangeNothing(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"--data", data, "--fresh", "--out", filepath.Join(scenario, "x")}, "cannot be written to"},
+		{[]string{"--data", data, "--fresh", "--out", filepath.Join(scenario, "x")}, "is not writable"},
 		{[]string{"--data", data, "--fresh", "--cpuprofile", filepath.Join(scenario, "x")}, "--cpuprofile"},
-		{[]string{"--out", out}, "holds the files of the run in"},
-		{[]string{"--data", filepath.Join(dir, "d2"), "--out", out}, "holds the files of the run in"},
+		{[]string{"--out", out}, "holds the output of the unfinished run in"},
+		{[]string{"--data", filepath.Join(dir, "d2"), "--out", out}, "holds the output of the unfinished run in"},
 	} {
 		r := simnode(t.Context(), append([]string{"run", scenario, "--end", "5 s", "--no-progress"}, c.args...)...)
 		if r.code != BadUsage || !strings.Contains(r.stderr, c.want) {

@@ -42,7 +42,7 @@ type checkpointMeta struct {
 
 func metaOf(m *checkpoint.Manifest) (meta checkpointMeta, err error) {
 	if err := json.Unmarshal(m.Meta, &meta); err != nil {
-		return meta, fmt.Errorf("checkpoint %d: what it tells of the run cannot be read: %w", m.Number, err)
+		return meta, fmt.Errorf("checkpoint %d: cannot read its run metadata: %w", m.Number, err)
 	}
 	return meta, nil
 }
@@ -132,13 +132,13 @@ func (s *saver) tell(err error) {
 		next = "in " + s.schedule.every().Round(time.Millisecond).String()
 	}
 	s.failing, s.told = true, now
-	s.say(fmt.Sprintf("no checkpoint was written: %v; the run goes on, and tries again %s", err, next))
+	s.say(fmt.Sprintf("no checkpoint was written: %v; the run continues and will retry %s", err, next))
 }
 
 // save writes and commits a checkpoint.
 func (s *saver) save(k *node.Capture, recording []byte) error {
 	began := s.schedule.now()
-	end := watchSlow(fmt.Sprintf("checkpoint %d at %v is being written", k.Number(), k.At()), "; the run goes on", s.say)
+	end := watchSlow(fmt.Sprintf("checkpoint %d at %v is being written", k.Number(), k.At()), "; the run continues", s.say)
 	m, err := s.write(k, recording)
 	end()
 	if err := s.wrote(m, err, s.schedule.now().Sub(began)); err != nil {
@@ -169,7 +169,7 @@ func (s *saver) wrote(m *checkpoint.Manifest, err error, cost time.Duration) err
 	s.schedule.wrote(cost)
 	if s.failing {
 		s.failing = false
-		s.say(fmt.Sprintf("checkpoints are written again: %d at %v", m.Number, m.At))
+		s.say(fmt.Sprintf("checkpointing recovered: checkpoint %d at %v", m.Number, m.At))
 	}
 	return nil
 }

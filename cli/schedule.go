@@ -46,20 +46,20 @@ type savingText struct {
 // add adds the flags of checkpoints to a command.
 func (t *savingText) add(flags *pflag.FlagSet) {
 	t.keep.most, t.keepEvery.most = mostKept, mostKept
-	flags.StringVar(&t.every, "checkpoint-every", "", "wall time `T` between checkpoints, such as 30s, or auto, which follows their cost and --mtbf (default 30s unless --checkpoint-every-sim is given); none with --nodes alone")
-	flags.StringVar(&t.everySim, "checkpoint-every-sim", "", "simulated time `T` between checkpoints, such as 10m; with --checkpoint-every both count")
+	flags.StringVar(&t.every, "checkpoint-every", "", "wall time `T` between checkpoints; auto derives it from their cost and --mtbf; none needs --nodes without --data (default 30s unless --checkpoint-every-sim is set)")
+	flags.StringVar(&t.everySim, "checkpoint-every-sim", "", "simulated time `T` between checkpoints, such as 10m; can be combined with --checkpoint-every")
 	flags.StringVar(&t.mtbf, "mtbf", "", mtbfUsage)
-	flags.Var(&t.keep, "keep", "how many of the newest checkpoints are kept (default 3)")
-	flags.Var(&t.keepEvery, "keep-every", "keep the first checkpoint at or after each multiple of N as well")
-	flags.StringVar(&t.archive, "archive", "", "place `WHERE` for a copy of all that a resume needs, at each checkpoint: a folder, best on another disk, or s3://BUCKET/NAME?region=REGION")
-	flags.StringVar(&t.grace, "grace", "", "how long the last checkpoint may take after SIGTERM or Ctrl-C (default 30s)")
+	flags.Var(&t.keep, "keep", "number of recent checkpoints to keep (default 3)")
+	flags.Var(&t.keepEvery, "keep-every", "also keep the first checkpoint at or after each multiple of N")
+	flags.StringVar(&t.archive, "archive", "", "copy each checkpoint to `WHERE`: a directory, preferably on another disk, or s3://BUCKET/NAME?region=REGION")
+	flags.StringVar(&t.grace, "grace", "", "time allowed for the final checkpoint after SIGTERM or Ctrl-C (default 30s)")
 }
 
 // mtbfUsage describes the flag of the mean time between failures.
 const mtbfUsage = "mean `TIME` between failures, for --checkpoint-every auto (default 24h)"
 
 func errOnlyAuto() error {
-	return usagef("--mtbf goes with --checkpoint-every auto, which it is for")
+	return usagef("--mtbf requires --checkpoint-every auto")
 }
 
 // savingNames are the names of the flags of checkpoints.
@@ -85,7 +85,7 @@ func (t *savingText) over(flags *pflag.FlagSet, was savingFlags) (savingFlags, e
 			}
 		}
 		if name == "checkpoint-every" && text == "none" {
-			return f, usagef("--checkpoint-every none is for --nodes without --data; give a long time, such as 1000d, for none but the last checkpoint")
+			return f, usagef("--checkpoint-every none requires --nodes without --data; to take only a final checkpoint, use a long interval such as 1000d")
 		}
 		d, err := wallTime(name, text)
 		if err != nil {
@@ -96,7 +96,7 @@ func (t *savingText) over(flags *pflag.FlagSet, was savingFlags) (savingFlags, e
 	if flags.Changed("checkpoint-every-sim") {
 		d, err := sim.ParseDuration(t.everySim)
 		if err == nil && d == 0 {
-			err = fmt.Errorf("more than 0 is needed")
+			err = fmt.Errorf("must be greater than 0")
 		}
 		if err != nil {
 			return f, usagef("--checkpoint-every-sim: %w", err)
@@ -118,7 +118,7 @@ func (t *savingText) over(flags *pflag.FlagSet, was savingFlags) (savingFlags, e
 	}
 	if flags.Changed("archive") {
 		if t.archive == "" {
-			return f, usagef("--archive is given without a value: give one or leave the flag out")
+			return f, usagef("--archive must not be empty: set a value or omit the flag")
 		}
 		f.Archive = t.archive
 	}
@@ -140,7 +140,7 @@ func wallTime(flag, text string) (time.Duration, error) {
 		return 0, usagef("--%s: %w%s", flag, err, also)
 	}
 	if d < sim.Millisecond {
-		return 0, usagef("--%s: %v is too little: at least 1ms", flag, d)
+		return 0, usagef("--%s: %v is too short: use at least 1ms", flag, d)
 	}
 	return time.Duration(d), nil // both count nanoseconds
 }

@@ -173,7 +173,7 @@ func checkComplete(t *testing.T, dir string, printed []byte) {
 		}
 	}
 	if got := names(t, filepath.Join(dir, "o")); len(got) != len(s.Outputs) {
-		t.Errorf("the folder holds %q, the summary names %q", got, s.Outputs)
+		t.Errorf("the directory holds %q, the summary names %q", got, s.Outputs)
 	}
 	for _, name := range s.Outputs {
 		data, err := os.ReadFile(filepath.Join(dir, name))

@@ -19,7 +19,7 @@ import (
 func (e *env) statusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [JOB] [flags]",
-		Short: "Show the jobs of a cluster, or one",
+		Short: "Show the status of cluster jobs",
 		Long: `Lists the jobs of a cluster, or describes one.
 
 ` + clientCodes,
@@ -35,7 +35,7 @@ func (e *env) statusCommand() *cobra.Command {
 		case err != nil:
 			return err
 		case k.Old != "":
-			fmt.Fprintf(e.stderr, "%s: this may be old: %s\n", e.program, visible(k.Old))
+			fmt.Fprintf(e.stderr, "%s: this may be stale: %s\n", e.program, visible(k.Old))
 		}
 		switch {
 		case f.format.text == "json":

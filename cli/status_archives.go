@@ -13,9 +13,9 @@ import (
 func (e *env) archivesCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "archives [flags]",
-		Short: "List the runs in the archive of a cluster",
-		Long: `Lists the runs in the archive of the nodes (simnode node --archive), with the newest checkpoint of each, from which
-simnode submit --from NAME goes on.
+		Short: "List the runs in a cluster's archive",
+		Long: `Lists the runs in the cluster's archive (simnode node --archive) with the newest checkpoint of each.
+Resume one with simnode submit --from NAME.
 
 ` + clientCodes,
 		Args: noArguments,
@@ -66,7 +66,7 @@ func newArchivesJSON(where string, runs []api.ArchivedRun) archivesJSON {
 
 func (e *env) listArchives(where string, runs []api.ArchivedRun) error {
 	if where == "" {
-		_, err := fmt.Fprintf(e.stdout, "the node has no archive; %s node --archive WHERE gives it one\n", e.program)
+		_, err := fmt.Fprintf(e.stdout, "the node has no archive; configure one with %s node --archive WHERE\n", e.program)
 		return err
 	}
 	if _, err := fmt.Fprintf(e.stdout, "archive %s\n", visible(where)); err != nil {

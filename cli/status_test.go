@@ -12,7 +12,7 @@ import (
 // That checkpoints cannot be stored is told by status, of one job and of all, and as JSON.
 func TestStatusTellsWhatIsNotSaved(t *testing.T) {
 	k := startCluster(t)
-	why := "checkpoint 5 was given up: node b cannot store its part: no room"
+	why := "checkpoint 5 was abandoned: node b cannot store its part: no room"
 	k.put(control.Job{ID: "job-1", Name: "n", Phase: control.Running, Epoch: 1}, api.Progress{CheckpointTrouble: why})
 	if r := simnode(t.Context(), "status", "job-1"); !strings.Contains(r.stdout, "not saved  "+why+"\n") {
 		t.Errorf("%+v", r)

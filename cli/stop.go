@@ -11,14 +11,14 @@ import (
 )
 
 func (e *env) stopCommand() *cobra.Command {
-	return e.moveCommand("stop", control.Stopping, "End a job of a cluster early",
-		`Asks a job to end at the simulated time that it has reached. What was recorded so far is completed, and the
-summary says that it was interrupted. A job that waits is dropped.`)
+	return e.moveCommand("stop", control.Stopping, "Stop a cluster job early",
+		`Stops a job at the simulated time it has reached. The output recorded so far is finalized and the summary
+is marked as interrupted. A queued job is dropped.`)
 }
 
 func (e *env) pauseCommand() *cobra.Command {
-	return e.moveCommand("pause", control.Paused, "Let a job of a cluster pause",
-		`Lets a running job pause where it is, without any effect on its result. See resume.`)
+	return e.moveCommand("pause", control.Paused, "Pause a cluster job",
+		`Pauses a running job without affecting its results. Continue it with resume.`)
 }
 
 // moveCommand is a command that asks for another phase of a job.
@@ -26,7 +26,7 @@ func (e *env) moveCommand(name string, to control.Phase, what, long string) *cob
 	cmd := &cobra.Command{
 		Use:   name + " [JOB] [flags]",
 		Short: what,
-		Long:  long + " JOB may be left out if only one has not ended.\n\n" + clientCodes,
+		Long:  long + " JOB is optional if only one job is unfinished.\n\n" + clientCodes,
 		Args:  oneJob,
 	}
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
@@ -43,7 +43,7 @@ func (e *env) moveCommand(name string, to control.Phase, what, long string) *cob
 				Asked control.Phase `json:"asked"`
 			}{job, to})
 		}
-		_, err = fmt.Fprintf(e.stdout, "%s is asked to %s\n", visible(job), name)
+		_, err = fmt.Fprintf(e.stdout, "%s: %s requested\n", visible(job), name)
 		return err
 	})
 }

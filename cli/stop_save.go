@@ -19,14 +19,14 @@ func (e *env) saveCommand() *cobra.Command {
 	noWait := false
 	cmd := &cobra.Command{
 		Use:   "save [JOB] [flags]",
-		Short: "Take a checkpoint of a job of a cluster now",
-		Long: `Asks for a checkpoint of a running or paused job, besides those that it takes anyway, and waits until it is stored.
-JOB may be left out if only one has not ended. Ctrl-C ends the wait and not the checkpoint.
+		Short: "Checkpoint a cluster job now",
+		Long: `Takes an extra checkpoint of a running or paused job and waits until it is stored.
+JOB is optional if only one job is unfinished. Ctrl-C stops waiting but does not cancel the checkpoint.
 
 ` + clientCodes,
 		Args: oneJob,
 	}
-	cmd.Flags().BoolVar(&noWait, "no-wait", false, "ask and do not wait")
+	cmd.Flags().BoolVar(&noWait, "no-wait", false, "return without waiting for the checkpoint")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		job, err := pickLive(ctx, c, args)
 		if err != nil {
@@ -37,7 +37,7 @@ JOB may be left out if only one has not ended. Ctrl-C ends the wait and not the 
 			return err
 		}
 		if noWait {
-			return e.told(f, job, "save", fmt.Sprintf("%s is asked for a checkpoint", visible(job)))
+			return e.told(f, job, "save", fmt.Sprintf("%s: checkpoint requested", visible(job)))
 		}
 		j, err := await(ctx, c, job, func(j *api.JobStatus) (bool, error) {
 			if j.Phase.Ended() {
@@ -56,17 +56,17 @@ func (e *env) suspendCommand() *cobra.Command {
 	noWait := false
 	cmd := &cobra.Command{
 		Use:   "suspend [JOB] [flags]",
-		Short: "Take a last checkpoint of a job and let no node work for it",
-		Long: `Takes a last checkpoint of a running or paused job and waits until it is stored. From then on no node works for the
-job, and the next one has its turn, until simnode resume JOB lets it go on from the checkpoint, on the nodes that
-are there then. JOB may be left out if only one has not ended. Ctrl-C ends the wait and suspends the job all the same.
+		Short: "Checkpoint a cluster job and release its nodes",
+		Long: `Takes a final checkpoint of a running or paused job, waits until it is stored and releases the nodes for the
+next job. simnode resume JOB continues from that checkpoint on the nodes available at that time.
+JOB is optional if only one job is unfinished. Ctrl-C stops waiting but does not cancel the suspension.
 
-A job that takes no checkpoints cannot be suspended, but paused.
+A job that takes no checkpoints cannot be suspended; pause it instead.
 
 ` + clientCodes,
 		Args: oneJob,
 	}
-	cmd.Flags().BoolVar(&noWait, "no-wait", false, "ask and do not wait")
+	cmd.Flags().BoolVar(&noWait, "no-wait", false, "return without waiting for the checkpoint")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		job, err := pickLive(ctx, c, args)
 		if err != nil {
@@ -76,7 +76,7 @@ A job that takes no checkpoints cannot be suspended, but paused.
 			return err
 		}
 		if noWait {
-			return e.told(f, job, string(control.Suspending), fmt.Sprintf("%s is asked to suspend", visible(job)))
+			return e.told(f, job, string(control.Suspending), fmt.Sprintf("%s: suspend requested", visible(job)))
 		}
 		j, err := awaitSuspended(ctx, c, job)
 		if err != nil {
@@ -95,7 +95,7 @@ func awaitSuspended(ctx context.Context, c *api.Client, job string) (*api.JobSta
 		case j.Phase == control.Suspending || j.Phase == control.Suspended:
 			return j.Phase == control.Suspended, nil
 		}
-		return false, api.Errorf(api.Conflict, "%s is %s: another user let it go on before it was suspended", job, j.Phase)
+		return false, api.Errorf(api.Conflict, "%s is %s: another user resumed it before it was suspended", job, j.Phase)
 	})
 }
 
@@ -107,7 +107,7 @@ func await(ctx context.Context, c *api.Client, job string, done func(*api.JobSta
 		case err != nil:
 			return nil, err
 		case len(jobs) != 1:
-			return nil, api.Errorf(api.NotFound, "there is no job %q", job)
+			return nil, api.Errorf(api.NotFound, "no job %q", job)
 		}
 		if over, err := done(&jobs[0]); over || err != nil {
 			return &jobs[0], err

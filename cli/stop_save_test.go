@@ -22,10 +22,10 @@ func TestSaveAndSuspend(t *testing.T) {
 	for _, c := range []struct{ args, want string }{
 		{"save job-1", "job-1 is saved: " + strings.Replace(savedText, "%d", "1", 1) + "\n"},
 		{"save job-1 -o json", "{\n  \"job\": \"job-1\",\n  \"phase\": \"running\",\n  \"checkpoint\": {\n    \"number\": 2,\n    \"time_s\": 90,\n    \"committed\": \"1970-01-01T01:00:00Z\",\n    \"bytes\": 1234,\n    \"entities\": 7,\n    \"events\": 0,\n    \"parts\": 2,\n    \"archived\": false\n  }\n}\n"},
-		{"save job-1 --no-wait", "job-1 is asked for a checkpoint\n"},
+		{"save job-1 --no-wait", "job-1: checkpoint requested\n"},
 		{"suspend job-1", "job-1 is suspended: " + strings.Replace(savedText, "%d", "4", 1) + "\n"},
 		{"suspend job-1", "job-1 is suspended: " + strings.Replace(savedText, "%d", "4", 1) + "\n"},
-		{"resume job-1", "job-1 is asked to resume\n"},
+		{"resume job-1", "job-1: resume requested\n"},
 	} {
 		r := simnode(t.Context(), strings.Fields(c.args)...)
 		if r.code != Done || r.stdout != c.want || r.stderr != "" {
@@ -33,7 +33,7 @@ func TestSaveAndSuspend(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ args, want string }{
-		{"save job-2", "job-2 takes no checkpoints"}, {"suspend job-2", "job-2 takes no checkpoints"}, {"save job-1", "job-1 is suspended: only a job that is carried out can be saved"},
+		{"save job-2", "job-2 takes no checkpoints"}, {"suspend job-2", "job-2 takes no checkpoints"}, {"save job-1", "job-1 is suspended: only an active job can be saved"},
 		{"pause job-1", "job-1 is suspended and cannot be paused"},
 	} {
 		if r := simnode(t.Context(), strings.Fields(c.args)...); r.code != Failed || !strings.Contains(r.stderr, c.want) {
@@ -55,7 +55,7 @@ func TestSuspendInVain(t *testing.T) {
 	}
 	defer c.Close()
 	for phase, want := range map[control.Phase]string{
-		control.Done: "ended (done) before", control.Failed: "ended (failed) before", control.Running: "let it go on before", control.Suspended: "",
+		control.Done: "ended (done) before", control.Failed: "ended (failed) before", control.Running: "resumed it before", control.Suspended: "",
 	} {
 		k.put(control.Job{ID: "job-1", Phase: control.Suspending}, api.Progress{})
 		said := make(chan error, 1)
@@ -72,7 +72,7 @@ func TestSuspendInVain(t *testing.T) {
 
 func TestSubmitFromAnArchive(t *testing.T) {
 	k := startCluster(t)
-	if r := simnode(t.Context(), "archives"); r.stdout != "the node has no archive; simnode node --archive WHERE gives it one\n" {
+	if r := simnode(t.Context(), "archives"); r.stdout != "the node has no archive; configure one with simnode node --archive WHERE\n" {
 		t.Errorf("%+v", r)
 	}
 	k.where = "file:///x"
@@ -96,8 +96,8 @@ func TestSubmitFromAnArchive(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	for args, want := range map[string]string{
-		"submit": "needs a scenario file", "submit x.yaml --from n": "give one of them", "submit --from n --seed 1": "--seed does not go with --from",
-		"submit --from a/b": "is no name of an archived run", "submit --from n@x": "the number of a checkpoint", "submit --from ..": "is no name",
+		"submit": "needs a scenario file", "submit x.yaml --from n": "not both", "submit --from n --seed 1": "--seed cannot be used with --from",
+		"submit --from a/b": "is not a valid name for an archived run", "submit --from n@x": "expected a checkpoint number", "submit --from ..": "is not a valid name",
 	} {
 		if r := simnode(t.Context(), strings.Fields(args)...); r.code != BadUsage || !strings.Contains(r.stderr, want) {
 			t.Errorf("%s: %+v", args, r)

@@ -33,36 +33,34 @@ func (e *env) submitCommand() *cobra.Command {
 		record: &word{allowed: record.Levels(), name: "LEVEL"}}
 	cmd := &cobra.Command{
 		Use:   "submit FILE [flags]",
-		Short: "Hand a scenario in to a cluster",
-		Long: `Checks the scenario in FILE as run does, packs it with all the files that it reads, hands it in to a cluster
-and prints the id of the job. With --watch it then follows the job as watch does; Ctrl-C ends the watch and
-not the job.
+		Short: "Submit a scenario to a cluster",
+		Long: `Validates the scenario in FILE, bundles it with the files it reads, submits it to a cluster and prints the job ID.
+With --watch, follows the job until it finishes; Ctrl-C stops watching and leaves the job running.
 
-With --from NAME it goes on with a run in the nodes' archive instead, from its newest checkpoint or, with
-NAME@NUMBER, from that one, on any number of nodes and regions; simnode archives lists the runs. The end is that
-of the run that was never interrupted, its files included.
+With --from NAME, resumes a run from the cluster's archive instead, on any number of nodes and regions. It uses
+the newest checkpoint, or the one selected with NAME@NUMBER; simnode archives lists the runs.
 
-No number of nodes, regions or workers changes a result, and no checkpoint does. A job that loses nodes goes
-on from its last checkpoint with those that are left, or from the beginning if there is none.
+Results do not depend on nodes, regions, workers or checkpoints. A job that loses a node resumes on the
+remaining nodes from its last checkpoint, or from the beginning if it has none.
 
 ` + strings.Replace(watchCodes, "bad usage", "bad usage or scenario", 1),
 		Args:              submitted,
 		ValidArgsFunction: scenarioFiles,
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.name, "name", "", "`NAME` of the job, for people (default: that of FILE)")
-	flags.StringVar(&f.seed, "seed", "", "seed `S` of all random numbers, instead of the scenario's")
-	flags.StringVar(&f.end, "end", "", "end `T` of the run, such as \"6 h\", instead of the scenario's")
+	flags.StringVar(&f.name, "name", "", "display `NAME` of the job (default: derived from FILE)")
+	flags.StringVar(&f.seed, "seed", "", "random seed `S` (default: from the scenario)")
+	flags.StringVar(&f.end, "end", "", "end time `T`, such as \"6 h\" (default: from the scenario)")
 	flags.StringVar(&f.pace, "pace", "", paceUsage)
-	flags.StringArrayVar(&f.set, "set", nil, "override a value of the scenario: `path=value`, such as params.radars=10; may be repeated, later ones win")
-	flags.Var(f.record, "record", "how much is recorded, instead of the scenario's: "+strings.Join(record.Levels(), ", "))
-	flags.Var(&f.regions, "regions", "into how many regions space is cut (default: two a worker, or 1 if the model's lookahead is 0)")
-	flags.Var(&f.nodes, "nodes", "how many working nodes to wait for (default: the expected size of the cluster)")
-	flags.Var(&f.workers, "workers", "how many regions each node works on at once (default: its processors)")
+	flags.StringArrayVar(&f.set, "set", nil, "override a scenario value with `path=value`, such as params.radars=10 (repeatable; the last one wins)")
+	flags.Var(f.record, "record", "override the scenario's recording level: "+strings.Join(record.Levels(), ", "))
+	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with zero lookahead)")
+	flags.Var(&f.nodes, "nodes", "number of worker nodes to wait for (default: the expected cluster size)")
+	flags.Var(&f.workers, "workers", "number of regions each node runs in parallel (default: its number of CPUs)")
 	f.saves.add(flags)
-	flags.StringVar(&f.from, "from", "", "go on with run `NAME` in the nodes' archive, or from its checkpoint N with NAME@N")
-	flags.BoolVar(&f.watch, "watch", false, "follow the job to its end, and print its summary instead of its id")
-	flags.BoolVar(&f.quiet, "no-progress", false, "show no progress with --watch")
+	flags.StringVar(&f.from, "from", "", "resume archived run `NAME`; NAME@N selects checkpoint N")
+	flags.BoolVar(&f.watch, "watch", false, "follow the job until it finishes and print its summary instead of its ID")
+	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress with --watch")
 	if err := cmd.RegisterFlagCompletionFunc("record", f.record.complete); err != nil {
 		panic(err) // the flag is missing above
 	}
@@ -72,7 +70,7 @@ on from its last checkpoint with those that are left, or from the beginning if t
 		}
 		for _, name := range []string{"name", "seed", "end", "pace", "from"} {
 			if flag := flags.Lookup(name); flag.Changed && flag.Value.String() == "" {
-				return usagef("--%s is given without a value: give one or leave the flag out", name)
+				return usagef("--%s must not be empty: set a value or omit the flag", name)
 			}
 		}
 		var err error
@@ -98,7 +96,7 @@ func (e *env) submit(ctx context.Context, c *api.Client, f *submitFlags, format 
 	if f.watch {
 		p := e.newProgress(f.quiet)
 		if !f.quiet {
-			p.say(fmt.Sprintf("%s is handed in", visible(job)))
+			p.say(fmt.Sprintf("%s submitted", visible(job)))
 		}
 		return e.watch(ctx, c, job, format, p, f.quiet)
 	}
@@ -135,11 +133,11 @@ func submitted(cmd *cobra.Command, args []string) error {
 		return oneFile(cmd, args)
 	}
 	if len(args) > 0 {
-		return fmt.Errorf("a scenario (%q) and --from are given: give one of them", args[0])
+		return fmt.Errorf("specify either a scenario (%q) or --from, not both", args[0])
 	}
 	for _, name := range []string{"seed", "end", "set", "record"} {
 		if flags.Changed(name) {
-			return fmt.Errorf("--%s does not go with --from: the run goes on as it began", name)
+			return fmt.Errorf("--%s cannot be used with --from: the run keeps its original settings", name)
 		}
 	}
 	return nil
@@ -189,12 +187,12 @@ func whoIsThere(nodes []api.NodeStatus) string {
 			missing = append(missing, visible(n.Name)+" ("+visible(n.State)+")")
 		}
 	}
-	text := "of the nodes that may coordinate, there are " + strings.Join(there, ", ")
+	text := "available coordinator nodes: " + strings.Join(there, ", ")
 	if len(there) == 0 {
-		text = "no node that may coordinate is there"
+		text = "no coordinator node is available"
 	}
 	if len(missing) > 0 {
-		text += "; missing are " + strings.Join(missing, ", ")
+		text += "; missing: " + strings.Join(missing, ", ")
 	}
 	return text
 }

@@ -18,11 +18,11 @@ type jobSaves struct {
 // add adds the flags to a command.
 func (s *jobSaves) add(flags *pflag.FlagSet) {
 	s.keep.most, s.keepEvery.most = control.MostKept, mostKept
-	flags.StringVar(&s.every, "checkpoint-every", "", "wall time `T` between checkpoints, such as 30s, or auto, which follows their cost and --mtbf, or none (default 30s unless --checkpoint-every-sim is given)")
-	flags.StringVar(&s.everySim, "checkpoint-every-sim", "", "simulated time `T` between checkpoints, such as 10m; with --checkpoint-every both count")
+	flags.StringVar(&s.every, "checkpoint-every", "", "wall time `T` between checkpoints, or none; auto derives it from their cost and --mtbf (default 30s unless --checkpoint-every-sim is set)")
+	flags.StringVar(&s.everySim, "checkpoint-every-sim", "", "simulated time `T` between checkpoints, such as 10m; can be combined with --checkpoint-every")
 	flags.StringVar(&s.mtbf, "mtbf", "", mtbfUsage)
-	flags.Var(&s.keep, "keep", "how many of the newest checkpoints are kept (default 3)")
-	flags.Var(&s.keepEvery, "keep-every", "keep the first checkpoint at or after each multiple of N as well")
+	flags.Var(&s.keep, "keep", "number of recent checkpoints to keep (default 3)")
+	flags.Var(&s.keepEvery, "keep-every", "also keep the first checkpoint at or after each multiple of N")
 }
 
 // spec returns the checkpoints that the flags ask for. The zero value is none.
@@ -37,7 +37,7 @@ func (s *jobSaves) spec(flags *pflag.FlagSet) (control.Checkpoints, error) {
 			return c, usagef("--checkpoint-every: %w, or auto or none", err)
 		}
 		if d < sim.Millisecond {
-			return c, usagef("--checkpoint-every: %v is too little: at least 1ms, or none", d)
+			return c, usagef("--checkpoint-every: %v is too short: use at least 1ms, or none", d)
 		}
 		c.Every = int64(d / sim.Millisecond)
 	case !byWall && !bySim:
@@ -59,13 +59,13 @@ func (s *jobSaves) spec(flags *pflag.FlagSet) (control.Checkpoints, error) {
 			return c, usagef("--checkpoint-every-sim: %w", err)
 		}
 		if d <= 0 {
-			return c, usagef("--checkpoint-every-sim: more than 0 is needed")
+			return c, usagef("--checkpoint-every-sim: must be greater than 0")
 		}
 		c.EverySim = d
 	}
 	if c == (control.Checkpoints{}) {
 		if flags.Changed("keep") || flags.Changed("keep-every") {
-			return c, usagef("--keep and --keep-every do not go with --checkpoint-every none, which takes no checkpoints")
+			return c, usagef("--keep and --keep-every cannot be used with --checkpoint-every none")
 		}
 		return c, nil
 	}

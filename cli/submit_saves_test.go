@@ -31,9 +31,9 @@ func TestCheckpointsOfJobs(t *testing.T) {
 		"--checkpoint-every=soon":          "or auto or none",
 		"--mtbf=1h":                        "--checkpoint-every auto",
 		"--checkpoint-every=1us":           "at least 1ms",
-		"--checkpoint-every-sim=0s":        "more than 0",
+		"--checkpoint-every-sim=0s":        "greater than 0",
 		"--checkpoint-every-sim=x":         "--checkpoint-every-sim",
-		"--checkpoint-every=none --keep=2": "takes no checkpoints",
+		"--checkpoint-every=none --keep=2": "cannot be used with --checkpoint-every none",
 	} {
 		if _, err := jobSavesOf(t, args); err == nil || exitCode(err) == Done || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, not %q", args, err, want)

@@ -50,7 +50,7 @@ func (e *env) takeOver(ctx context.Context, d *runDir, out string, leaveOut bool
 }
 
 func (e *env) tellTakeover(dir, place string) {
-	fmt.Fprintf(e.stderr, "%s: taking over the checkpoints that nodes have left in %s (%s)\n", e.program, dir, size(sizeOf(place)))
+	fmt.Fprintf(e.stderr, "%s: importing the checkpoints left by nodes in %s (%s)\n", e.program, dir, size(sizeOf(place)))
 }
 
 // sizeOf is how many bytes the files in a folder have, as far as they can be seen.
@@ -245,7 +245,7 @@ func copyIncrement(from, to *checkpoint.Store, l checkpoint.Link, part int) erro
 		_ = w.CloseWithError(err)
 		sent <- err
 	}()
-	_, err := to.ImportIncrement(r, "the run folder", l.Root)
+	_, err := to.ImportIncrement(r, "the run directory", l.Root)
 	_ = r.Close()
 	if e := <-sent; err == nil || e != nil && !errors.Is(e, io.ErrClosedPipe) {
 		err = e // what is wrong with the source is told by it

@@ -16,11 +16,10 @@ func (e *env) validateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "validate FILE [flags]",
 		Short: "Check a scenario without running it",
-		Long: `Checks the scenario in FILE whole and prints every problem in it, one a line: file:line:column, the
-field, what is wrong, what is allowed and the nearest right spelling. A scenario without problems is
-summed up in a line.
+		Long: `Checks the scenario in FILE and prints every problem, one per line, with file:line:column, the field, the
+allowed values and a spelling suggestion. A valid scenario gets a one-line summary.
 
-Exit codes: 0 the scenario can run, 2 it has problems.`,
+Exit codes: 0 valid, 2 invalid.`,
 		Args:              oneFile,
 		ValidArgsFunction: scenarioFiles,
 		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
@@ -41,7 +40,7 @@ Exit codes: 0 the scenario can run, 2 it has problems.`,
 		}),
 	}
 	f.addOverrides(cmd.Flags())
-	cmd.Flags().VarP(format, "output", "o", "format: text or json")
+	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
 	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
 		panic(err) // the flag is missing above
 	}

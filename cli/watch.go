@@ -16,20 +16,20 @@ import (
 )
 
 // watchCodes are the exit codes of commands that wait for the end of a job: those of run, and 3.
-const watchCodes = "Exit codes: 0 done, 1 the job failed, 2 bad usage, 3 no node can be reached, 130 interrupted."
+const watchCodes = "Exit codes: 0 done, 1 the job failed, 2 bad usage, 3 cluster unreachable, 130 interrupted."
 
 func (e *env) watchCommand() *cobra.Command {
 	quiet := false
 	cmd := &cobra.Command{
 		Use:   "watch [JOB] [flags]",
-		Short: "Follow a job of a cluster to its end",
-		Long: `Shows the progress of a job as run does and, at its end, the summary. Ctrl-C ends the watch and not the job.
-JOB may be left out if only one has not ended, or if all have: then it is the last.
+		Short: "Follow a cluster job until it finishes",
+		Long: `Shows a job's progress, then its summary. Ctrl-C stops watching and leaves the job running.
+JOB defaults to the only unfinished job, or to the last job if all have finished.
 
 ` + watchCodes,
 		Args: oneJob,
 	}
-	cmd.Flags().BoolVar(&quiet, "no-progress", false, "show no progress")
+	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		job, err := pickAny(ctx, c, args)
 		if err != nil {
@@ -44,7 +44,7 @@ func (e *env) watch(ctx context.Context, c *api.Client, job, format string, p *p
 	last, err := follow(ctx, c, job, p, quiet, false)
 	if err != nil {
 		if ctx.Err() != nil {
-			p.say(fmt.Sprintf("%s goes on: %s watch %s follows it, %s stop %s ends it", job, e.program, job, e.program, job))
+			p.say(fmt.Sprintf("%s continues: follow it with %s watch %s, or stop it with %s stop %s", job, e.program, job, e.program, job))
 			return errInterrupted
 		}
 		return err
@@ -102,10 +102,10 @@ func (t *checkpointTrouble) tell(p *progress, now api.Progress) {
 	}
 	*t = next
 	if next == "" {
-		p.say("checkpoints are stored again")
+		p.say("checkpointing recovered")
 		return
 	}
-	p.say(visible(now.CheckpointTrouble) + "; the run goes on, and it is tried again")
+	p.say(visible(now.CheckpointTrouble) + "; the run continues and will retry")
 }
 
 // phaseText says where a job is in its life.

@@ -13,7 +13,7 @@ import (
 // applyQueue is how long a command may wait to be taken by raft.
 const applyQueue = 2 * time.Second
 
-var errNotLeader = errors.New("this node does not lead")
+var errNotLeader = errors.New("this node is not the leader")
 
 // Apply appends a command to the log and returns the FSM's answer once it is committed and applied. It may
 // be called on any node: others pass the command to the leader. It goes on through elections until ctx is
@@ -21,7 +21,7 @@ var errNotLeader = errors.New("this node does not lead")
 // must be such that this does not matter.
 func (c *Cluster) Apply(ctx context.Context, command []byte) (answer []byte, err error) {
 	if len(command) > MaxCommand {
-		return nil, fmt.Errorf("a command of %d bytes; at most %d are taken", len(command), MaxCommand)
+		return nil, fmt.Errorf("a command of %d bytes; at most %d are allowed", len(command), MaxCommand)
 	}
 	pause := 10 * time.Millisecond
 	var last error
@@ -83,7 +83,7 @@ func (c *Cluster) applyHere(ctx context.Context, command []byte) ([]byte, error)
 		select {
 		case <-stirred:
 		case <-ctx.Done():
-			return nil, fmt.Errorf("the cluster is not founded yet: %d nodes that may coordinate are needed of %d expected", quorum(c.c.Expected), c.c.Expected)
+			return nil, fmt.Errorf("the cluster is not bootstrapped yet: it needs %d of the %d expected coordinator nodes", quorum(c.c.Expected), c.c.Expected)
 		}
 		if rep.State() != raft.Leader {
 			return nil, errNotLeader

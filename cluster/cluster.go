@@ -242,12 +242,12 @@ func (c *Cluster) announce() { c.gossip.announce(c.meta()) }
 
 // hung is told of a write to the log that takes too long.
 func (c *Cluster) hung(what string, limit time.Duration) {
-	c.fail(fmt.Errorf("the disk of %s hangs: %s has taken more than %v; the other nodes go on without this one", c.c.Dir, what, limit))
+	c.fail(fmt.Errorf("the disk holding %s is unresponsive: %s has taken more than %v; the other nodes continue without this one", c.c.Dir, what, limit))
 }
 
 func (c *Cluster) fail(err error) {
 	c.failed.Do(func() {
-		c.c.Log.Error("the node can go on no longer", "error", err)
+		c.c.Log.Error("the node cannot continue", "error", err)
 		c.c.Failed(err)
 	})
 }
@@ -257,12 +257,12 @@ func (c *Cluster) trouble(err error) {
 	switch {
 	case err == nil:
 		c.full.Store(false)
-		c.c.Log.Info("the log has room again")
+		c.c.Log.Info("disk space for the log is available again")
 	case errors.Is(err, logstore.ErrAbandoned):
 		go c.fail(err)
 	case logstore.IsFull(err):
 		if !c.full.Swap(true) {
-			c.c.Log.Error("the disk is full: this node cannot store the log and leads no longer; make room", "dir", c.c.Dir, "error", err)
+			c.c.Log.Error("the disk is full: this node cannot store the log or act as leader; free some space", "dir", c.c.Dir, "error", err)
 		}
 	default:
 		c.c.Log.Warn("the log cannot be written", "error", err)

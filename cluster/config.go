@@ -165,7 +165,7 @@ func (c *Config) check() error {
 	c.snapshotAfter, c.kept = cmp.Or(c.snapshotAfter, 4096), cmp.Or(c.kept, 10240)
 	if c.Failed == nil {
 		c.Failed = func(err error) {
-			fmt.Fprintf(os.Stderr, "simnode: node %s ends: %v\n", c.Name, err)
+			fmt.Fprintf(os.Stderr, "simnode: node %s is exiting: %v\n", c.Name, err)
 			os.Exit(1)
 		}
 	}
@@ -185,10 +185,10 @@ func (c *Config) check() error {
 	bad(c.Version < 0 || c.Version > 1<<30, "protocol version %d", c.Version)
 	n := len(c.GossipKey)
 	bad(n != 0 && n != 16 && n != 24 && n != 32, "gossip key of %d bytes; 16, 24 or 32 are expected", n)
-	bad(c.Dir == "", "no data folder is given")
+	bad(c.Dir == "", "no data directory specified")
 	bad(c.FSM == nil || c.Log == nil, "FSM and Log are required")
 	for _, j := range c.Join {
-		bad(strings.TrimSpace(j) == "", "an empty address to join")
+		bad(strings.TrimSpace(j) == "", "empty join address")
 	}
 	if _, _, err := net.SplitHostPort(c.Bind); err != nil {
 		errs = append(errs, fmt.Errorf("bind address %q: %w", c.Bind, err))

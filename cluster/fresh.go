@@ -57,9 +57,9 @@ func (c *Cluster) freshOnce(ctx context.Context) error {
 		rep := c.replica()
 		switch {
 		case rep == nil:
-			return errors.New("this node takes no part in the log yet")
+			return errors.New("this node has not joined the log yet")
 		case rep.bound != to.formation:
-			return fmt.Errorf("leader %s leads another cluster of this name", name)
+			return fmt.Errorf("leader %s leads another cluster with the same name", name)
 		}
 		done, err := rep.has(to.index, c.machine)
 		if done || err != nil {
@@ -82,7 +82,7 @@ func (k commitment) encode() []byte {
 
 func parseCommitment(b []byte) (commitment, error) {
 	if len(b) != 16 {
-		return commitment{}, fmt.Errorf("an answer of %d bytes about what is committed is malformed", len(b))
+		return commitment{}, fmt.Errorf("malformed commit index response of %d bytes", len(b))
 	}
 	return commitment{binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])}, nil
 }
@@ -106,7 +106,7 @@ func (c *Cluster) committed(ctx context.Context) (commitment, error) {
 	}
 	index := rep.CommitIndex()
 	if err := rep.verify(ctx, term); err != nil {
-		return commitment{}, fmt.Errorf("it does not hear from a majority: %w", err)
+		return commitment{}, fmt.Errorf("it cannot reach a majority: %w", err)
 	}
 	return commitment{rep.bound, index}, nil
 }

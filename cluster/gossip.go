@@ -350,7 +350,7 @@ func (g *gossip) seeds(ctx context.Context) []string {
 		ips, err := net.DefaultResolver.LookupNetIP(short, "ip", host)
 		cancel()
 		if err != nil {
-			g.unjoined("cannot resolve a name to join", host, err)
+			g.unjoined("cannot resolve join address", host, err)
 			continue
 		}
 		for _, ip := range ips {
@@ -408,7 +408,7 @@ func (g *gossip) save() {
 		err = os.Rename(tmp, g.peersFile())
 	}
 	if err != nil {
-		g.c.Log.Warn("the addresses of other nodes cannot be kept for the next start", "error", err)
+		g.c.Log.Warn("cannot save peer addresses for the next start", "error", err)
 	}
 }
 
@@ -489,7 +489,7 @@ func (d delegate) NotifyMerge(peers []*memberlist.Node) error {
 }
 
 func (d delegate) NotifyConflict(existing, other *memberlist.Node) {
-	d.g.once(fmt.Sprintf("two nodes are called %q, at %s and at %s; give one of them another name, and a data folder of its own", existing.Name, existing.Address(), other.Address()), existing.Name)
+	d.g.once(fmt.Sprintf("two nodes are named %q, at %s and at %s; each needs a unique name and its own data directory", existing.Name, existing.Address(), other.Address()), existing.Name)
 }
 
 func (d delegate) NotifyPingComplete(n *memberlist.Node, _ time.Duration, _ []byte) {

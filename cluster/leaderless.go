@@ -44,7 +44,7 @@ func (n census) explain() string {
 		return ""
 	}
 	if n.hopeless() {
-		return fmt.Sprintf("%d of %d voters (%s) lost their log, so no majority can form; start them with their old data folders, or %s",
+		return fmt.Sprintf("%d of %d voters (%s) lost their log, so no majority can form; start them with their old data directories, or %s",
 			len(n.blank), n.voters(), strings.Join(n.blank, ", "), wayOut(n.intact))
 	}
 	absent := "unreachable: " + strings.Join(n.missing, ", ")
@@ -85,7 +85,7 @@ func (c *Cluster) WhyNoLeader() string {
 	if !founded || len(blank) == 0 || len(intact) > len(blank) {
 		return ""
 	}
-	return fmt.Sprintf("%s started with an empty data folder and cannot vote; if a majority of the voters lost their data, %s",
+	return fmt.Sprintf("%s started with an empty data directory and cannot vote; if a majority of the voters lost their data, %s",
 		strings.Join(blank, ", "), wayOut(intact))
 }
 

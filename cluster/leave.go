@@ -23,7 +23,7 @@ func (c *Cluster) StepDown(ctx context.Context) error {
 	}
 	transfer := rep.LeadershipTransfer
 	if name, missing := c.successor(servers); name == "" {
-		c.c.Log.Info("no other node is there that could lead")
+		c.c.Log.Info("no other node is available to lead")
 		return nil
 	} else if missing {
 		// raft itself may choose one that is not there.
@@ -32,7 +32,7 @@ func (c *Cluster) StepDown(ctx context.Context) error {
 		}
 	}
 	if err := rep.await(ctx, transfer()); err != nil {
-		return fmt.Errorf("handing over leadership: %w", err)
+		return fmt.Errorf("transferring leadership: %w", err)
 	}
 	return nil
 }
@@ -90,7 +90,7 @@ func (c *Cluster) farewell() {
 		time.Sleep(2 * c.c.Timing.Gossip)
 	}
 	if err := c.gossip.leave(time.Second); err != nil {
-		c.c.Log.Info("not all nodes may know that this one ends", "error", err)
+		c.c.Log.Info("some nodes may not have received the shutdown notice", "error", err)
 	}
 }
 
@@ -117,7 +117,7 @@ func (c *Cluster) depart(ctx context.Context) (removed bool, err error) {
 		}
 		select {
 		case <-ctx.Done():
-			return false, fmt.Errorf("the others did not confirm that %s leaves (%w): %w", c.c.Name, context.Cause(ctx), errors.Join(last, errors.New("they remove it when it has been gone for long enough")))
+			return false, fmt.Errorf("the others did not confirm that %s is leaving (%w): %w", c.c.Name, context.Cause(ctx), errors.Join(last, errors.New("they will remove it after a timeout")))
 		case <-c.ctx.Done():
 			return false, ErrStopped
 		case <-stirred:

@@ -172,7 +172,7 @@ func (m *machine) Restore(r io.ReadCloser) error {
 func readSnapshot(r io.Reader) (formation uint64, founded bool, applied uint64, data []byte, err error) {
 	head := make([]byte, snapshotHead)
 	if _, err := io.ReadFull(r, head); err != nil {
-		return 0, false, 0, nil, fmt.Errorf("snapshot ends in its head: %w", err)
+		return 0, false, 0, nil, fmt.Errorf("snapshot header is truncated: %w", err)
 	}
 	b, ok := bytes.CutPrefix(head, []byte(snapshotMagic))
 	if !ok || b[8] > 1 {

@@ -102,7 +102,7 @@ func listenOnce(o transport.Options, c *Config) (*wire, error) {
 	tcp := t.Addr().(*net.TCPAddr)
 	udp, err := net.ListenUDP("udp", &net.UDPAddr{IP: tcp.IP, Port: tcp.Port, Zone: tcp.Zone})
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("gossip cannot have UDP port %d: %w", tcp.Port, err), t.Close())
+		return nil, errors.Join(fmt.Errorf("gossip cannot bind UDP port %d: %w", tcp.Port, err), t.Close())
 	}
 	_ = udp.SetReadBuffer(2 << 20) // less is worse, not wrong
 	addr, err := advertised(c, tcp)
@@ -189,7 +189,7 @@ func advertised(c *Config, tcp *net.TCPAddr) (netip.AddrPort, error) {
 	}
 	a, ok := netip.AddrFromSlice(ip)
 	if !ok {
-		return netip.AddrPort{}, fmt.Errorf("no address to advertise for %q; give one (advertise)", c.Bind)
+		return netip.AddrPort{}, fmt.Errorf("no address to advertise for %q; set --advertise", c.Bind)
 	}
 	return netip.AddrPortFrom(a.Unmap(), uint16(n)), nil
 }

@@ -41,10 +41,10 @@ type action string
 
 const (
 	actRemove  action = "remove"
-	actDemote  action = "take the vote of"
+	actDemote  action = "demote"
 	actAdd     action = "add"
 	actInvite  action = "invite"
-	actPromote action = "give a vote to"
+	actPromote action = "promote"
 )
 
 type change struct {
@@ -103,11 +103,11 @@ func plan(v view) []change {
 		case p == nil && v.now.Sub(v.started) < v.gone:
 		case p == nil || !p.alive && !p.meta.leaving && v.now.Sub(p.since) >= v.gone:
 			if !s.voter || rest(s.name) && (voters > 3 || spare > 0) {
-				urgent = append(urgent, change{actRemove, s.name, fmt.Sprintf("it has not been there for %v", v.gone), false})
+				urgent = append(urgent, change{actRemove, s.name, fmt.Sprintf("absent for %v", v.gone), false})
 			}
 		case p.meta.leaving:
 			if !s.voter || rest(s.name) {
-				urgent = append(urgent, change{actRemove, s.name, "it leaves", false})
+				urgent = append(urgent, change{actRemove, s.name, "it is leaving", false})
 			}
 		case !p.alive:
 		case s.voter && !p.meta.running:
@@ -116,11 +116,11 @@ func plan(v view) []change {
 			}
 		case s.voter && !mayVote(p.meta.role):
 			if rest(s.name) {
-				urgent = append(urgent, change{actDemote, s.name, "it only works from now on", false})
+				urgent = append(urgent, change{actDemote, s.name, "its role changed to worker", false})
 			}
 		case s.voter:
 		case !p.meta.running:
-			invites = append(invites, change{actInvite, s.name, "it waits", false})
+			invites = append(invites, change{actInvite, s.name, "it is waiting", false})
 		case mayVote(p.meta.role) && voters < MaxVoters:
 			promotions = append(promotions, change{actPromote, s.name, fmt.Sprintf("%d of at most %d nodes vote", voters, MaxVoters), false})
 		}
@@ -129,7 +129,7 @@ func plan(v view) []change {
 		if p.name == v.self || member[p.name] || !p.alive || p.meta.leaving || foreign(v.formation, p) {
 			continue
 		}
-		invites = append(invites, change{actAdd, p.name, "it came", p.meta.running})
+		invites = append(invites, change{actAdd, p.name, "it joined", p.meta.running})
 	}
 	return slices.Concat(urgent, promotions, invites)
 }

@@ -316,7 +316,7 @@ func TestFault23LeaderWhoseDiskHangsIsReplaced(t *testing.T) {
 	old, rest := led, without(nodes, led)
 	go old.Apply(t.Context(), []byte("hanging")) // makes it write
 	err := <-old.failed
-	if !strings.Contains(err.Error(), "hangs") || !strings.Contains(err.Error(), old.config.Dir) {
+	if !strings.Contains(err.Error(), "unresponsive") || !strings.Contains(err.Error(), old.config.Dir) {
 		t.Errorf("the reason given: %v", err)
 	}
 	// The process would end here. Its disk still hangs.
@@ -497,19 +497,19 @@ func TestConfigIsChecked(t *testing.T) {
 		t.Fatal(c.check())
 	}
 	for what, change := range map[string]func(*Config){
-		"node name":    func(c *Config) { c.Name = "a b" },
-		"cluster name": func(c *Config) { c.Cluster = "" },
-		"boot id":      func(c *Config) { c.Boot = strings.Repeat("b", 65) },
-		"bind address": func(c *Config) { c.Bind = "127.0.0.1" },
-		"API address":  func(c *Config) { c.API = strings.Repeat("b", 201) },
-		"role":         func(c *Config) { c.Role = "boss" },
-		"gossip key":   func(c *Config) { c.GossipKey = make([]byte, 20) },
-		"data folder":  func(c *Config) { c.Dir = "" },
-		"expected":     func(c *Config) { c.Expected = -1 },
-		"workers":      func(c *Config) { c.Workers = -1 },
-		"lease":        func(c *Config) { c.Timing = Timing{Heartbeat: time.Second, Lease: 2 * time.Second} },
-		"join":         func(c *Config) { c.Join = []string{" "} },
-		"required":     func(c *Config) { c.FSM = nil },
+		"node name":      func(c *Config) { c.Name = "a b" },
+		"cluster name":   func(c *Config) { c.Cluster = "" },
+		"boot id":        func(c *Config) { c.Boot = strings.Repeat("b", 65) },
+		"bind address":   func(c *Config) { c.Bind = "127.0.0.1" },
+		"API address":    func(c *Config) { c.API = strings.Repeat("b", 201) },
+		"role":           func(c *Config) { c.Role = "boss" },
+		"gossip key":     func(c *Config) { c.GossipKey = make([]byte, 20) },
+		"data directory": func(c *Config) { c.Dir = "" },
+		"expected":       func(c *Config) { c.Expected = -1 },
+		"workers":        func(c *Config) { c.Workers = -1 },
+		"lease":          func(c *Config) { c.Timing = Timing{Heartbeat: time.Second, Lease: 2 * time.Second} },
+		"join":           func(c *Config) { c.Join = []string{" "} },
+		"required":       func(c *Config) { c.FSM = nil },
 	} {
 		c := good
 		change(&c)

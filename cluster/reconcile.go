@@ -56,7 +56,7 @@ func (t *tender) step() {
 		err = t.found(peers)
 	case formation != 0 && !founded:
 		if p := givesWay(formation, time.Since(t.led) > c.c.Timing.GoneAfter, peers); p != nil {
-			err = c.forget(fmt.Sprintf("another cluster of this name was founded at the same time, and nobody has used this one; it is led by %s", p.name))
+			err = c.forget(fmt.Sprintf("another cluster with the same name was bootstrapped concurrently, and this one is unused; its leader is %s", p.name))
 			rep = nil
 		}
 	case time.Since(t.led) > electionGrace:
@@ -67,7 +67,7 @@ func (t *tender) step() {
 	}
 	c.life.Unlock()
 	if err != nil {
-		c.c.Log.Warn("the node cannot take part in the cluster", "error", err)
+		c.c.Log.Warn("the node cannot participate in the cluster", "error", err)
 	}
 	c.announce()
 	if rep == nil {
@@ -91,7 +91,7 @@ func (t *tender) found(peers []*peer) error {
 	if c.isLeaving() || !mayVote(c.c.Role) || !contacted || time.Since(since) < c.c.Timing.Settle || !mayFound(c.c.Name, c.c.Expected, peers) {
 		return nil
 	}
-	c.c.Log.Info("this node founds the cluster", "cluster", c.c.Cluster, "expected", c.c.Expected)
+	c.c.Log.Info("this node is bootstrapping the cluster", "cluster", c.c.Cluster, "expected", c.c.Expected)
 	return c.join(newFormation(), true)
 }
 
@@ -104,7 +104,7 @@ func (t *tender) lead(rep *replica, term uint64) {
 			return
 		}
 		if err := t.settle(rep, servers); err != nil {
-			c.c.Log.Debug("founding the cluster", "error", err)
+			c.c.Log.Debug("bootstrapping the cluster", "error", err)
 			return
 		}
 		v := view{
@@ -134,7 +134,7 @@ func (t *tender) settle(rep *replica, servers []server) error {
 	if err := t.entry(rep, entryFounded, nil); err != nil {
 		return err
 	}
-	c.c.Log.Info("the cluster is founded", "cluster", c.c.Cluster, "voters", voters)
+	c.c.Log.Info("cluster bootstrapped", "cluster", c.c.Cluster, "voters", voters)
 	return nil
 }
 
@@ -211,7 +211,7 @@ func (t *tender) invite(rep *replica, term uint64, ch change) error {
 	c := t.c
 	p := c.gossip.peer(ch.name)
 	if p == nil {
-		return fmt.Errorf("gossip does not know it any more")
+		return fmt.Errorf("it is no longer a gossip member")
 	}
 	if ch.reset {
 		// What this node believes of the configuration must be so.
@@ -236,14 +236,14 @@ func (t *tender) strangers(formation uint64, founded bool, peers []*peer) {
 		}
 		t.foreigners[p.meta.boot] = true
 		if recoveredFrom(formation, p.meta.formation) {
-			t.c.c.Log.Warn("a node still has the log from before the recovery; if it does not rejoin by itself, stop it, delete the folder 'log' in its data folder, and start it again", "node", p.name)
+			t.c.c.Log.Warn("a node still has the log from before the recovery; if it does not rejoin by itself, stop it, delete the directory 'log' in its data directory, and start it again", "node", p.name)
 			continue
 		}
 		if recoveredFrom(p.meta.formation, formation) {
 			t.c.c.Log.Warn("the cluster was recovered without this node; if it does not rejoin by itself, stop it, delete its log, and start it again", "recovered", p.name, "log", t.c.c.Dir)
 			continue
 		}
-		t.c.c.Log.Error("a node of this cluster's name was founded apart and is left out; stop it, delete its data folder, and start it again to take it in",
+		t.c.c.Log.Error("ignoring a node that was bootstrapped separately under the same cluster name; to add it, stop it, delete its data directory and restart it",
 			"node", p.name, "addr", p.addr, "cluster", t.c.c.Cluster)
 	}
 }

@@ -102,7 +102,7 @@ func Recover(dir string, fsm FSM, dryRun bool) (_ Survivor, err error) {
 	return s, nil
 }
 
-var errNoLog = errors.New("it holds no cluster log; expected the data folder of a node that kept its data")
+var errNoLog = errors.New("it holds no cluster log; expected the data directory of a node that kept its data")
 
 // replay applies the latest readable snapshot and all entries after it, and returns the position of the last one.
 // raft.RecoverCluster does the same, but offers neither a dry run nor a way to change the formation.

@@ -67,7 +67,7 @@ func (c *Cluster) newReplica(formation uint64, bootstrap bool) (*replica, error)
 	if bootstrap {
 		servers := []raft.Server{{ID: rc.LocalID, Address: raft.ServerAddress(c.c.Name)}}
 		if err := raft.BootstrapCluster(rc, store.logs, store.stable, store.snaps, rep.trans, raft.Configuration{Servers: servers}); err != nil {
-			return fail(fmt.Errorf("founding the cluster: %w", err))
+			return fail(fmt.Errorf("bootstrapping the cluster: %w", err))
 		}
 	}
 	if rep.Raft, err = raft.NewRaft(rc, stoppable{c.machine, rep.stopped}, store.logs, store.stable, store.snaps, rep.trans); err != nil {
@@ -164,7 +164,7 @@ func (c *Cluster) quit() error {
 
 // forget takes part no longer and deletes all that is known. life is held.
 func (c *Cluster) forget(why string) error {
-	c.c.Log.Warn("this node deletes its log and begins anew", "reason", why)
+	c.c.Log.Warn("this node is deleting its log and starting over", "reason", why)
 	if err := c.quit(); err != nil {
 		return err
 	}
@@ -226,7 +226,7 @@ func (c *Cluster) setTerm(rep *replica, term uint64) {
 		c.events.push(c.c.Events.Follow)
 	}
 	if term != 0 {
-		c.c.Log.Info("this node leads", "term", term)
+		c.c.Log.Info("this node is the leader", "term", term)
 		if c.c.Events.Lead != nil {
 			c.events.push(func() { c.c.Events.Lead(term) })
 		}

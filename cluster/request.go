@@ -54,7 +54,7 @@ func readMessage(r io.Reader) (kind byte, body []byte, err error) {
 	}
 	n := binary.LittleEndian.Uint32(head[1:])
 	if n > maxRequest {
-		return 0, nil, fmt.Errorf("a message claims %d bytes, at most %d are taken", n, maxRequest)
+		return 0, nil, fmt.Errorf("a message claims %d bytes, at most %d are allowed", n, maxRequest)
 	}
 	var buf bytes.Buffer
 	if _, err := io.CopyN(&buf, r, int64(n)); err != nil {
@@ -334,7 +334,7 @@ func (c *Cluster) handle(kind byte, body []byte) ([]byte, error) {
 func (c *Cluster) status(asking string) ([]byte, error) {
 	rep := c.replica()
 	if rep == nil {
-		return nil, errors.New("this node takes no part in the log")
+		return nil, errors.New("this node has not joined the log")
 	}
 	s := status{formation: rep.bound, last: rep.LastIndex(), leads: c.leads() != 0}
 	servers, _, err := configuration(rep)
@@ -357,9 +357,9 @@ func (c *Cluster) enter(i invitation) error {
 	rep := c.replica()
 	switch {
 	case c.isLeaving() || c.ctx.Err() != nil:
-		return errors.New("this node leaves")
+		return errors.New("this node is leaving")
 	case i.boot != c.c.Boot:
-		return errors.New("another process of this node's name is meant")
+		return errors.New("the request is for another process with this node's name")
 	case i.formation == 0:
 		return fmt.Errorf("%w: an invitation to no cluster", errRefused)
 	case rep == nil:
@@ -369,7 +369,7 @@ func (c *Cluster) enter(i invitation) error {
 	case rep.empty() || !i.reset:
 		return nil
 	case i.instance != rep.instance:
-		return errors.New("this node took part anew since then")
+		return errors.New("this node has rejoined since then")
 	}
 	_, founded := c.founding()
 	if term := rep.CurrentTerm(); i.term < term && founded {
@@ -378,7 +378,7 @@ func (c *Cluster) enter(i invitation) error {
 		c.c.Log.Info("this node keeps its log: it has seen a later term", "term", term, "inviting", i.term)
 		return nil
 	}
-	if err := c.forget("it was removed from the cluster and takes part anew"); err != nil {
+	if err := c.forget("it was removed from the cluster and is rejoining"); err != nil {
 		return err
 	}
 	return c.join(i.formation, false)
@@ -388,7 +388,7 @@ func (c *Cluster) enter(i invitation) error {
 // from one to the other, so that two leaders do not pull at it in turn.
 func (c *Cluster) elsewhere() error {
 	if _, founded := c.founding(); founded {
-		return errors.New("this node belongs to another cluster of the same name; stop it, delete its data folder, and start it again to take it in")
+		return errors.New("this node belongs to another cluster with the same name; to add it, stop it, delete its data directory and restart it")
 	}
-	return errors.New("this node takes part in another cluster of the same name, which was founded at the same time; one of the two gives way")
+	return errors.New("this node is in another cluster with the same name, bootstrapped concurrently; one of the two will yield")
 }

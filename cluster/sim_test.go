@@ -453,7 +453,7 @@ func TestClustersFoundedApartDoNotMerge(t *testing.T) {
 				t.Errorf("%s has %q, want %q", n.config.Name, n.fsm.list(), want)
 			}
 		}
-		if !a.log.has("founded apart") || !b.log.has("founded apart") || a.Metrics().Voters != 2 || b.Metrics().Voters != 2 {
+		if !a.log.has("bootstrapped separately") || !b.log.has("bootstrapped separately") || a.Metrics().Voters != 2 || b.Metrics().Voters != 2 {
 			t.Errorf("%+v, %+v", a.Metrics(), b.Metrics())
 		}
 	})

@@ -48,11 +48,11 @@ func (d *disk) logFolder() string { return filepath.Join(d.folder(), "log") }
 
 func (d *disk) open() (opened, error) {
 	if err := os.RemoveAll(d.gone()); err != nil { // what a wipe did not get done
-		return opened{}, fmt.Errorf("data folder: %w", err)
+		return opened{}, fmt.Errorf("data directory: %w", err)
 	}
 	folder, err := logstore.Folder(d.logFolder())
 	if err != nil {
-		return opened{}, fmt.Errorf("data folder: %w", err)
+		return opened{}, fmt.Errorf("data directory: %w", err)
 	}
 	if d.seam != nil {
 		folder = d.seam(folder)
@@ -92,15 +92,15 @@ var errInUse = errors.New("in use by another node")
 // lock keeps other processes out of the data folder.
 func lock(dir string) (*flock.Flock, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("data folder: %w", err)
+		return nil, fmt.Errorf("data directory: %w", err)
 	}
 	l := flock.New(filepath.Join(dir, "lock"))
 	ok, err := l.TryLock()
 	if err != nil {
-		return nil, fmt.Errorf("data folder %s cannot be locked: %w", dir, err)
+		return nil, fmt.Errorf("data directory %s cannot be locked: %w", dir, err)
 	}
 	if !ok {
-		return nil, fmt.Errorf("data folder %s is %w; give each node its own", dir, errInUse)
+		return nil, fmt.Errorf("data directory %s is %w; give each node its own", dir, errInUse)
 	}
 	return l, nil
 }

@@ -197,7 +197,7 @@ func (c *Coordinator) reopen() {
 	}
 	c.mark()
 	if err := r.solver.Reopen(r.cutAt, nil, next); err != nil {
-		c.fail(fmt.Sprintf("engine fault: %v; please report it", err))
+		c.fail(fmt.Sprintf("internal error: %v; please report it", err))
 		return
 	}
 	if r.cutSaving.Save > 0 {

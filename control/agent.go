@@ -344,7 +344,7 @@ func (a *Agent) pong(to string, ping *Ping) {
 }
 
 func (a *Agent) replaced() string {
-	return fmt.Sprintf("the process of node %s that took part was replaced by another one", a.self)
+	return fmt.Sprintf("the process of node %s was replaced during the job", a.self)
 }
 
 // hearMember takes in what comes from another member.
@@ -359,7 +359,7 @@ func (a *Agent) hearMember(h Heard) {
 		return
 	}
 	if s.stage == Preparing {
-		a.wreck(fmt.Sprintf("engine fault: node %s sent a frame before this node had set the job up", h.From))
+		a.wreck(fmt.Sprintf("internal error: node %s sent a frame before this node had set the job up", h.From))
 		return
 	}
 	switch m := h.Message.(type) {

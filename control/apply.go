@@ -69,7 +69,7 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 
 func (s *State) found(c *Found) error {
 	if s.Cluster != "" && s.Cluster != c.Cluster {
-		return fmt.Errorf("this cluster is %q, not %q: a data folder serves one cluster", s.Cluster, c.Cluster)
+		return fmt.Errorf("this cluster is %q, not %q: a data directory serves one cluster", s.Cluster, c.Cluster)
 	}
 	s.Cluster = c.Cluster
 	if s.ID == "" {
@@ -193,7 +193,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 		}
 	}
 	if waiting >= MaxJobs {
-		return "", fmt.Errorf("%d jobs wait already, which is the most: stop one or wait", waiting)
+		return "", fmt.Errorf("the queue is full (%d jobs are waiting): stop one or try again later", waiting)
 	}
 	s.NextJob++
 	j := &Job{
@@ -209,7 +209,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 func (s *State) find(id string) (*Job, error) {
 	j := s.Job(id)
 	if j == nil {
-		return nil, fmt.Errorf("there is no job %q: it was never submitted, or ended long ago and was forgotten", id)
+		return nil, fmt.Errorf("no job %q: it was never submitted, or has been removed from the history", id)
 	}
 	n := *j
 	return &n, nil
@@ -316,7 +316,7 @@ func (s *State) end(c *End) error {
 	}
 	switch {
 	case j.Phase.Ended():
-		return fmt.Errorf("%s is %s already", j.ID, j.Phase)
+		return fmt.Errorf("%s is already %s", j.ID, j.Phase)
 	case j.Epoch != c.Epoch:
 		return fmt.Errorf("%s is in epoch %d: the end of epoch %d does not concern it", j.ID, j.Epoch, c.Epoch)
 	}
@@ -343,7 +343,7 @@ func (c *Command) check() error {
 		return fmt.Errorf("a command asks for one thing, not %d", n)
 	}
 	if len(c.Key) > 256 {
-		return fmt.Errorf("key of %d bytes: 256 are the most", len(c.Key))
+		return fmt.Errorf("key of %d bytes: the limit is 256", len(c.Key))
 	}
 	switch {
 	case c.Found != nil:
@@ -502,10 +502,10 @@ func (c *End) check() error {
 		return fmt.Errorf("a job ends done or failed, not %.40q", c.Phase)
 	}
 	if len(c.Damaged) > maxDamaged {
-		return fmt.Errorf("%d damaged copies: %d are the most", len(c.Damaged), maxDamaged)
+		return fmt.Errorf("%d damaged copies: the limit is %d", len(c.Damaged), maxDamaged)
 	}
 	if len(c.Result) > MaxResult {
-		return fmt.Errorf("result of %d bytes: %d are the most", len(c.Result), MaxResult)
+		return fmt.Errorf("result of %d bytes: the limit is %d", len(c.Result), MaxResult)
 	}
 	return nil
 }

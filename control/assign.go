@@ -27,7 +27,7 @@ func assign(job *Job, nodes []Node, expected int) (*Start, string) {
 		need = job.Spec.Nodes
 	}
 	if len(working) < max(need, 1) {
-		return nil, fmt.Sprintf("%s waits for %d working nodes, %d are there", job.ID, need, len(working))
+		return nil, fmt.Sprintf("%s is waiting for %d worker nodes, %d available", job.ID, need, len(working))
 	}
 	slices.SortFunc(working, func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
 	working = working[:min(len(working), MaxMembers)]

@@ -399,7 +399,7 @@ func TestFault14LossDuplicationReordering(t *testing.T) {
 				c.links[[2]int{1, 0}] = append(c.links[[2]int{1, 0}], Append(nil, &Batch{Header: Header{Epoch: 1}, Number: n}))
 			}
 			settle()
-			if job := c.job(); job.Phase != Failed || !strings.Contains(job.Reason, "node a cannot go on with job-1: engine fault: "+x.sign) {
+			if job := c.job(); job.Phase != Failed || !strings.Contains(job.Reason, "node a cannot continue job-1: internal error: "+x.sign) {
 				t.Errorf("%s: %s", job.Phase, job.Reason)
 			}
 		})
@@ -524,7 +524,7 @@ func TestSilence(t *testing.T) {
 				case Propose:
 					return o.Command.Recover.Reason, true
 				case Note:
-					return o.Text, strings.Contains(o.Text, "goes back")
+					return o.Text, strings.Contains(o.Text, "rolls back")
 				}
 				return "", false
 			}
@@ -624,7 +624,7 @@ func TestSetupThatFails(t *testing.T) {
 	if wrong := c.play(func(n int) int { return n - 1 }, nil); wrong != "" {
 		t.Fatal(wrong)
 	}
-	if job := c.job(); job.Phase != Failed || job.Reason != "node b cannot go on with job-1: the job cannot be set up: there is no model of that name" {
+	if job := c.job(); job.Phase != Failed || job.Reason != "node b cannot continue job-1: the job cannot be set up: there is no model of that name" {
 		t.Errorf("%s: %s", job.Phase, job.Reason)
 	}
 }
@@ -650,7 +650,7 @@ func TestNobodyIsAble(t *testing.T) {
 		if able && job.Phase != Done {
 			t.Errorf("%s: %s", job.Phase, job.Reason)
 		}
-		if !able && (job.Phase != Failed || !strings.HasPrefix(job.Reason, "job-1 cannot go on, since no node is left that can: ") ||
+		if !able && (job.Phase != Failed || !strings.HasPrefix(job.Reason, "job-1 cannot continue because no usable node is left: ") ||
 			!strings.Contains(job.Reason, "the disk of a is full") || !strings.Contains(job.Reason, "the disk of b is full")) {
 			t.Errorf("%s: %s", job.Phase, job.Reason)
 		}
@@ -702,8 +702,8 @@ func TestAssign(t *testing.T) {
 		nodes    []Node
 		want     string
 	}{
-		{Job{}, 1, nil, "job-1 waits for 1 working nodes, 0 are there"},
-		{Job{}, 3, []Node{node("a", 1), node("b", 1), coordinator, dead, leaving}, "job-1 waits for 3 working nodes, 2 are there"},
+		{Job{}, 1, nil, "job-1 is waiting for 1 worker nodes, 0 available"},
+		{Job{}, 3, []Node{node("a", 1), node("b", 1), coordinator, dead, leaving}, "job-1 is waiting for 3 worker nodes, 2 available"},
 		{Job{}, 2, []Node{node("b", 1), node("a", 1)}, "[a b] [0 0 1 1]"},
 		{Job{}, 1, []Node{node("a", 1), node("b", 3)}, "[a b] [0 0 1 1 1 1 1 1]"},
 		{Job{Spec: Spec{Workers: 1}}, 1, []Node{node("a", 1), node("b", 3)}, "[a b] [0 0 1 1]"},

@@ -311,7 +311,7 @@ func (j *Job) chain(n *Checkpoint) ([]uint64, error) {
 		}
 	}
 	if len(chain) > MaxChain {
-		return nil, fmt.Errorf("checkpoint %d needs %d others: %d are the most", n.Number, len(chain), MaxChain)
+		return nil, fmt.Errorf("checkpoint %d needs %d others: the limit is %d", n.Number, len(chain), MaxChain)
 	}
 	return chain, nil
 }
@@ -335,10 +335,10 @@ func (s *State) recover(c *Recover) error {
 		return err
 	}
 	if j.Phase == Suspended {
-		return fmt.Errorf("%s is suspended: let it run again first", j.ID)
+		return fmt.Errorf("%s is suspended: resume it first", j.ID)
 	}
 	if most := j.MostRegions; most > 0 && len(c.Owner) > most {
-		return fmt.Errorf("%s cannot go on in %d regions: it allows %d at most", j.ID, len(c.Owner), most)
+		return fmt.Errorf("%s cannot resume in %d regions: it allows %d at most", j.ID, len(c.Owner), most)
 	}
 	from := j.Newest()
 	if c.Lost != 0 {
@@ -405,10 +405,10 @@ func (r *Restore) fits(newest *Checkpoint, members []string) error {
 func (j *Job) before(recovery *Recover) (*Checkpoint, error) {
 	lost, r := recovery.Lost, recovery.Restore
 	if j.lastCommitted() != lost {
-		return nil, fmt.Errorf("checkpoint %d of %s is not the newest, which is %d: it cannot be given up", lost, j.ID, j.lastCommitted())
+		return nil, fmt.Errorf("checkpoint %d of %s is not the newest, which is %d: it cannot be abandoned", lost, j.ID, j.lastCommitted())
 	}
 	if j.inArchive(j.Newest(), recovery.Damaged) {
-		return nil, fmt.Errorf("checkpoint %d of %s is in the archive: it cannot be given up", lost, j.ID)
+		return nil, fmt.Errorf("checkpoint %d of %s is in the archive: it cannot be abandoned", lost, j.ID)
 	}
 	for i := range j.Checkpoints {
 		if c := &j.Checkpoints[i]; r != nil && c.Number == r.Number && c.Number < lost {
@@ -476,7 +476,7 @@ func (c *Checkpoint) check() error {
 	case c.Recorder < 0 || c.Recorder >= len(c.Parts):
 		return fmt.Errorf("part %d of %d of checkpoint %d holds what was recorded", c.Recorder, len(c.Parts), c.Number)
 	case len(c.Chain) > MaxChain:
-		return fmt.Errorf("chain of %d checkpoints: %d are the most", len(c.Chain), MaxChain)
+		return fmt.Errorf("chain of %d checkpoints: the limit is %d", len(c.Chain), MaxChain)
 	}
 	for i, n := range c.Chain {
 		if n == 0 || i > 0 && n <= c.Chain[i-1] || i == len(c.Chain)-1 && n != c.Number {
@@ -491,7 +491,7 @@ func (c *Checkpoint) check() error {
 		regions += len(c.Parts[i].Regions)
 	}
 	if regions > MaxRegions {
-		return fmt.Errorf("checkpoint %d of %d regions: %d are the most", c.Number, regions, MaxRegions)
+		return fmt.Errorf("checkpoint %d of %d regions: the limit is %d", c.Number, regions, MaxRegions)
 	}
 	return nil
 }
@@ -561,7 +561,7 @@ func (r *Restore) check() error {
 	}
 	for i, s := range r.Sources {
 		if s.Part != i {
-			return fmt.Errorf("part %d stands where part %d is expected", s.Part, i)
+			return fmt.Errorf("found part %d, expected part %d", s.Part, i)
 		}
 		if err := checkText("name of a node", s.Node, 1, 256); err != nil {
 			return err

@@ -44,7 +44,7 @@ func MarshalCommand(c Command) ([]byte, error) {
 func UnmarshalCommand(data []byte) (Command, error) {
 	var c Command
 	if len(data) > maxCommand {
-		return c, fmt.Errorf("command of %d bytes: %d are the most", len(data), maxCommand)
+		return c, fmt.Errorf("command of %d bytes: the limit is %d", len(data), maxCommand)
 	}
 	if err := strict(data, &c); err != nil {
 		return Command{}, fmt.Errorf("command: %w", err)
@@ -74,11 +74,11 @@ func strict(data []byte, v any) error {
 func (s *State) check() error {
 	switch {
 	case len(s.Jobs) > MaxJobs+KeptJobs:
-		return fmt.Errorf("%d jobs: %d are the most", len(s.Jobs), MaxJobs+KeptJobs)
+		return fmt.Errorf("%d jobs: the limit is %d", len(s.Jobs), MaxJobs+KeptJobs)
 	case len(s.Keys) > keptKeys:
-		return fmt.Errorf("%d answers: %d are the most", len(s.Keys), keptKeys)
+		return fmt.Errorf("%d answers: the limit is %d", len(s.Keys), keptKeys)
 	case len(s.Bundles) > MaxJobs+MaxIdle:
-		return fmt.Errorf("%d bundles: %d are the most", len(s.Bundles), MaxJobs+MaxIdle)
+		return fmt.Errorf("%d bundles: the limit is %d", len(s.Bundles), MaxJobs+MaxIdle)
 	}
 	for _, b := range s.Bundles {
 		if err := b.check(); err != nil {

@@ -32,15 +32,15 @@ func (c *Coordinator) goBack(reason string) {
 	reason = reason[:min(len(reason), maxLoss)]
 	if r.job.Fruitless >= c.cfg.MostRecoveries && len(r.losing.damaged) == 0 {
 		reasons := append(slices.Clone(r.job.Losses), reason)
-		c.fail(fmt.Sprintf("%s went back %d times without a new checkpoint: %s", r.job.ID, r.job.Fruitless, strings.Join(reasons, "; ")))
+		c.fail(fmt.Sprintf("%s rolled back %d times without a new checkpoint: %s", r.job.ID, r.job.Fruitless, strings.Join(reasons, "; ")))
 		return
 	}
 	r.losing.reason, r.losing.since = reason, c.clock.now
 	r.step = recovering
 	c.counts.Losses++
-	where := "goes back to " + r.job.whence()
+	where := "rolls back to " + r.job.whence()
 	if len(r.losing.damaged) > 0 {
-		where = "goes on from another copy, or else from an older checkpoint" // recover finds out which
+		where = "resumes from another copy or an older checkpoint" // recover finds out which
 	}
 	c.note(Warn, reason+": the job "+where, "job", r.job.ID)
 }
@@ -69,7 +69,7 @@ func (c *Coordinator) recover(job *Job, l *losing, absent func(Node) bool) {
 	if missing != nil {
 		if !missing.part && waited >= c.cfg.UnableWait && len(ableOf(unable)) > 0 {
 			reasons := append(slices.Clone(job.Losses), l.reason)
-			missing = &lack{text: fmt.Sprintf("%s cannot go on, since no node is left that can: %s", job.ID, strings.Join(reasons, "; ")), hopeless: true}
+			missing = &lack{text: fmt.Sprintf("%s cannot continue because no usable node is left: %s", job.ID, strings.Join(reasons, "; ")), hopeless: true}
 		}
 		if missing.hopeless || missing.part && waited >= c.cfg.HolderWait {
 			end := c.failed(job, missing.text)
@@ -113,7 +113,7 @@ func plan(job *Job, there []Node, damaged []Damage, wait patience) (*Recover, *l
 	able := ableOf(there)
 	slices.SortFunc(able, func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
 	if len(able) == 0 {
-		return nil, &lack{text: fmt.Sprintf("%s waits for a working node to go on from %s: none is there", job.ID, job.whence())}
+		return nil, &lack{text: fmt.Sprintf("%s is waiting for a worker node to resume from %s: none is available", job.ID, job.whence())}
 	}
 	rec := &Recover{Job: job.ID, Epoch: job.Epoch}
 	var sources []string
@@ -235,7 +235,7 @@ func missingPart(job *Job, c *Checkpoint, i int, hopeless bool) string {
 	case p.Archived:
 		held += " and is in the archive"
 	}
-	why := "no such node is there"
+	why := "no such node is available"
 	if hopeless {
 		why = "no good copy is left"
 	}
@@ -243,7 +243,7 @@ func missingPart(job *Job, c *Checkpoint, i int, hopeless bool) string {
 	if n := len(p.Regions); n > 0 {
 		regions = fmt.Sprintf("regions %d to %d", p.Regions[0], p.Regions[n-1])
 	}
-	return fmt.Sprintf("%s cannot go on from checkpoint %d at %v: part %d (%s) was held by %s, and %s", job.ID, c.Number, c.At, i, regions, held, why)
+	return fmt.Sprintf("%s cannot resume from checkpoint %d at %v: part %d (%s) was held by %s, and %s", job.ID, c.Number, c.At, i, regions, held, why)
 }
 
 // seat is a block of regions in a row, and who owns it; nobody if node is empty.

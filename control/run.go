@@ -15,13 +15,13 @@ type step string
 const (
 	assuming   step = "members to stop for this coordinator"
 	mending    step = "members to complete a cut that the last coordinator began"
-	settling   step = "members to take in what others sent them, and to state where they are"
+	settling   step = "members to drain their messages and report their state"
 	going      step = "reports"
 	cutting    step = "members to complete a cut"
-	recovering step = "nodes to go on with, from the last checkpoint"
-	restoring  step = "members to read the checkpoint that the job goes on from"
-	finishing  step = "the member that records to complete the results"
-	ending     step = "the log to take in the end of the job"
+	recovering step = "nodes to resume from the last checkpoint"
+	restoring  step = "members to restore the checkpoint"
+	finishing  step = "the recorder to complete the results"
+	ending     step = "the log to commit the end of the job"
 )
 
 // run is a job under one coordinator.
@@ -132,14 +132,14 @@ func (c *Coordinator) hear(h Heard) {
 	m := &r.members[i]
 	if h.Boot != m.boot {
 		r.losing.excluded = appendNew(r.losing.excluded, bootOf(Node{Name: m.name, Boot: m.boot})) // gossip may not know yet
-		c.lose(i, fmt.Sprintf("node %s was restarted while it took part in %s", m.name, r.job.ID))
+		c.lose(i, fmt.Sprintf("node %s was restarted while running %s", m.name, r.job.ID))
 		return
 	}
 	m.gone = false // it may be a member of the next epoch
 	m.heard, m.ever, m.said = c.clock.now, true, h.Message.kind()
 	if m.noted {
 		m.noted = false
-		c.note(Info, fmt.Sprintf("node %s is heard again", m.name), "job", r.job.ID)
+		c.note(Info, fmt.Sprintf("node %s is reachable again", m.name), "job", r.job.ID)
 	}
 	if pong, ok := h.Message.(*Pong); ok {
 		m.busy = pong.Busy
@@ -150,7 +150,7 @@ func (c *Coordinator) hear(h Heard) {
 		return
 	}
 	if err := c.answer(i, h.Message); err != nil {
-		c.fail(fmt.Sprintf("engine fault: node %s: %v; please report it", m.name, err))
+		c.fail(fmt.Sprintf("internal error: node %s: %v; please report it", m.name, err))
 	}
 }
 
@@ -169,7 +169,7 @@ func (c *Coordinator) answer(i int, message Message) error {
 	m := &r.members[i]
 	switch x := message.(type) {
 	case *Broken:
-		reason := fmt.Sprintf("node %s cannot go on with %s: %s", m.name, r.job.ID, x.Reason)
+		reason := fmt.Sprintf("node %s cannot continue %s: %s", m.name, r.job.ID, x.Reason)
 		if !x.Elsewhere {
 			c.fail(reason)
 			return nil
@@ -387,7 +387,7 @@ func (c *Coordinator) assumed() {
 			m.cut = r.cut
 		}
 		if m.frozen.CutNumber+1 < r.cut {
-			c.fail(fmt.Sprintf("engine fault: node %s is at cut %d, another at cut %d; please report it", m.name, m.frozen.CutNumber, r.cut))
+			c.fail(fmt.Sprintf("internal error: node %s is at cut %d, another at cut %d; please report it", m.name, m.frozen.CutNumber, r.cut))
 			return
 		}
 	}
@@ -431,7 +431,7 @@ func (c *Coordinator) resume() {
 		return
 	}
 	if r.solver, err = lbts.New(closed); err != nil {
-		c.fail("engine fault: " + err.Error())
+		c.fail("internal error: " + err.Error())
 		return
 	}
 	held, next := make([]sim.Time, 0, len(r.job.Owner)), make([]sim.Time, 0, len(r.job.Owner))
@@ -446,7 +446,7 @@ func (c *Coordinator) resume() {
 	}
 	c.mark()
 	if err := r.solver.Resume(held, next); err != nil {
-		c.fail(fmt.Sprintf("engine fault: %v; please report it", err))
+		c.fail(fmt.Sprintf("internal error: %v; please report it", err))
 		return
 	}
 	// What was recorded must not be beyond a later checkpoint, so the run is not held back before that again.
@@ -507,7 +507,7 @@ func (r *run) differ() string {
 func matrix(regions int, ahead []sim.Duration) (*lbts.Matrix, error) {
 	m := lbts.NewMatrix(regions)
 	if regions > 1 && len(ahead) != 1 && len(ahead) != regions*regions {
-		return nil, fmt.Errorf("engine fault: lookahead of %d pairs for %d regions", len(ahead), regions)
+		return nil, fmt.Errorf("internal error: lookahead of %d pairs for %d regions", len(ahead), regions)
 	}
 	for to := range regions {
 		for from := range regions {

@@ -177,7 +177,7 @@ func (c *Coordinator) saving() {
 	}
 	commit.Checkpoint.Cost = int64(max(o.cost, 0) / time.Millisecond)
 	if err := c.checkCommit(commit); err != nil {
-		c.giveUp("engine fault: " + err.Error())
+		c.giveUp("internal error: " + err.Error())
 		return
 	}
 	c.proposeBy(&s.asking, fmt.Sprintf("commit/%s/%d/%d", r.job.ID, r.job.Epoch, o.number), Command{Commit: commit})
@@ -210,7 +210,7 @@ func (c *Coordinator) giveUp(why string) {
 	known := why == c.unsaved.why
 	c.unsaved = unsaved{r.job.ID, number, why}
 	if !known {
-		c.note(Alarm, fmt.Sprintf("checkpoint %d was given up, the run goes on: %s", number, why), "job", r.job.ID)
+		c.note(Alarm, fmt.Sprintf("checkpoint %d was abandoned, the run continues: %s", number, why), "job", r.job.ID)
 	}
 }
 
@@ -238,7 +238,7 @@ func (c *Coordinator) inherit() {
 	for i := range r.members {
 		m := &r.members[i]
 		if f := m.frozen; f.Save == s.open.number && f.SaveGivenUp {
-			c.giveUp(fmt.Sprintf("the coordinator before had given it up, as node %s tells", m.name))
+			c.giveUp(fmt.Sprintf("node %s reports that the previous coordinator abandoned it", m.name))
 			return
 		}
 	}

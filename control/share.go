@@ -188,7 +188,7 @@ func (a *Agent) pass(c *Collected) {
 	s := a.share
 	for _, b := range c.Batches {
 		if b.To < 0 || b.To >= len(s.sent) || b.To == s.me || b.Number != s.sent[b.To]+1 {
-			a.wreck(fmt.Sprintf("engine fault: event frame %d for member %d of %d", b.Number, b.To, len(s.sent)))
+			a.wreck(fmt.Sprintf("internal error: event frame %d for member %d of %d", b.Number, b.To, len(s.sent)))
 			return
 		}
 		s.sent[b.To] = b.Number
@@ -253,7 +253,7 @@ func (a *Agent) settle(m *Settle) {
 		a.answerFull(m.Shape)
 	case Stopped:
 		if len(m.Frames) != len(s.got) {
-			a.wreck(fmt.Sprintf("engine fault: frames of %d members to wait for, in a job of %d", len(m.Frames), len(s.got)))
+			a.wreck(fmt.Sprintf("internal error: frames of %d members to wait for, in a job of %d", len(m.Frames), len(s.got)))
 			return
 		}
 		s.stage, s.waiting = Settling, m
@@ -272,7 +272,7 @@ func (a *Agent) settled() {
 	c := a.exec.Collect()
 	s.wanted = false
 	if len(c.Batches) > 0 || c.Busy {
-		a.wreck("engine fault: a region ran while the member was stopped")
+		a.wreck("internal error: a region ran while the member was stopped")
 		return
 	}
 	if a.pass(&c); s.stage == Wrecked {
@@ -302,7 +302,7 @@ func (a *Agent) grants(m *Grants) {
 	list := make([]lbts.Grant, 0, len(m.Grants))
 	for _, g := range m.Grants {
 		if g.Region < 0 || g.Region >= len(s.held) || s.job.Owner[g.Region] != s.me {
-			a.wreck(fmt.Sprintf("engine fault: a grant for region %d, which is not of node %s", g.Region, a.self))
+			a.wreck(fmt.Sprintf("internal error: a grant for region %d, which is not of node %s", g.Region, a.self))
 			return
 		}
 		if g.Bound > s.held[g.Region] {
@@ -329,7 +329,7 @@ func (a *Agent) batch(from int, m *Batch) {
 		return // of a time after the end
 	}
 	if want := s.got[from] + 1; m.Number != want {
-		a.wreck(fmt.Sprintf("engine fault: event frame %d of node %s came where %d was next: a link lost or repeated a message", m.Number, s.job.Members[from], want))
+		a.wreck(fmt.Sprintf("internal error: event frame %d of node %s came where %d was next: a link lost or repeated a message", m.Number, s.job.Members[from], want))
 		return
 	}
 	if !a.try(a.exec.Receive(from, m.Number, m.Data)) {
@@ -357,7 +357,7 @@ func (a *Agent) hearCut(number uint64, at sim.Time, saving Saving) {
 	case number == s.cut.number+1 && s.cut.done:
 		a.openCut(number, at, saving)
 	default:
-		a.wreck(fmt.Sprintf("engine fault: cut %d at %v after cut %d at %v", number, at, s.cut.number, s.cut.at))
+		a.wreck(fmt.Sprintf("internal error: cut %d at %v after cut %d at %v", number, at, s.cut.number, s.cut.at))
 	}
 }
 
@@ -374,7 +374,7 @@ func (a *Agent) beginCut() {
 	s.cut.pending = false
 	parcels, err := a.exec.Cut(s.cut.at)
 	if err == nil && len(parcels) != len(s.sent) {
-		err = fmt.Errorf("engine fault: %d parcels for %d members", len(parcels), len(s.sent))
+		err = fmt.Errorf("internal error: %d parcels for %d members", len(parcels), len(s.sent))
 	}
 	if !a.try(err) {
 		return
@@ -403,7 +403,7 @@ func (a *Agent) parcel(from int, m *Parcel) {
 		return
 	}
 	if m.Number != s.cut.number || m.At != s.cut.at || s.cut.done || s.cut.have[from] {
-		a.wreck(fmt.Sprintf("engine fault: parcel of node %s for cut %d at %v came at cut %d at %v", s.job.Members[from], m.Number, m.At, s.cut.number, s.cut.at))
+		a.wreck(fmt.Sprintf("internal error: parcel of node %s for cut %d at %v came at cut %d at %v", s.job.Members[from], m.Number, m.At, s.cut.number, s.cut.at))
 		return
 	}
 	s.cut.parcels[from], s.cut.have[from] = m.Data, true
@@ -445,7 +445,7 @@ func (a *Agent) answerCut() {
 func (a *Agent) observed(from int, m *Observed) {
 	s := a.share
 	if s.me != s.job.Recorder || m.Number != s.observed[from]+1 {
-		a.wreck(fmt.Sprintf("engine fault: observation frame %d of node %s came to node %s after frame %d", m.Number, s.job.Members[from], a.self, s.observed[from]))
+		a.wreck(fmt.Sprintf("internal error: observation frame %d of node %s came to node %s after frame %d", m.Number, s.job.Members[from], a.self, s.observed[from]))
 		return
 	}
 	s.observed[from] = m.Number
@@ -488,7 +488,7 @@ func (a *Agent) final(from int, m *Final) {
 	s := a.share
 	switch {
 	case s.me != s.job.Recorder:
-		a.wreck(fmt.Sprintf("engine fault: node %s sent its part of the result to node %s, which does not record", s.job.Members[from], a.self))
+		a.wreck(fmt.Sprintf("internal error: node %s sent its part of the result to node %s, which does not record", s.job.Members[from], a.self))
 	case !s.begun:
 		s.finals = append(s.finals, finalPiece{from, m.Data, m.Last})
 	default:
@@ -512,7 +512,7 @@ func (a *Agent) recording(in Recording) {
 		s.elsewhere = in.Elsewhere
 		a.wreck("the results cannot be written: " + in.Err)
 	case len(in.Result) > MaxResult:
-		a.wreck(fmt.Sprintf("the summary of the results has %d bytes: %d are the most", len(in.Result), MaxResult))
+		a.wreck(fmt.Sprintf("the summary of the results has %d bytes: the limit is %d", len(in.Result), MaxResult))
 	default:
 		s.recorded = &Recorded{Result: in.Result}
 		a.answerRecorded()

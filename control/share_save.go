@@ -100,7 +100,7 @@ func (a *Agent) retrieve() {
 	case s.restored:
 		a.tell(&Retrieved{s.header()})
 	case s.job.Restore == nil:
-		a.wreck("engine fault: a checkpoint is to be restored in an epoch that begins without one")
+		a.wreck("internal error: a checkpoint is to be restored in an epoch that begins without one")
 	case s.unfit != nil:
 		a.tellUnfit()
 	case !s.retrieving:
@@ -112,7 +112,7 @@ func (a *Agent) retrieve() {
 func (a *Agent) restorePiece(in RestorePiece) {
 	s := a.share
 	if in.To < 0 || in.To >= len(s.sent) || in.To == s.me {
-		a.wreck(fmt.Sprintf("engine fault: a piece of a checkpoint for member %d of %d", in.To, len(s.sent)))
+		a.wreck(fmt.Sprintf("internal error: a piece of a checkpoint for member %d of %d", in.To, len(s.sent)))
 		return
 	}
 	a.sendMember(in.To, &Restored{s.between(), in.Data, in.Last})
@@ -121,7 +121,7 @@ func (a *Agent) restorePiece(in RestorePiece) {
 func (a *Agent) takeRestored(from int, m *Restored) {
 	s := a.share
 	if s.job.Restore == nil || s.restored {
-		a.wreck(fmt.Sprintf("engine fault: node %s sent a piece of a checkpoint when all was in", s.job.Members[from]))
+		a.wreck(fmt.Sprintf("internal error: node %s sent a piece of a checkpoint when all was in", s.job.Members[from]))
 		return
 	}
 	a.try(a.exec.TakeRestored(from, m.Data, m.Last))

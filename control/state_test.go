@@ -78,7 +78,7 @@ func TestLifecycle(t *testing.T) {
 	refused(t, s, Command{Key: "r4", Move: &Move{Job: "job-1", To: Running}}, "job-1 is stopping")
 	refused(t, s, Command{Key: "e0", End: &End{Job: "job-1", Epoch: 4, Phase: Done}}, "the end of epoch 4 does not concern it")
 	s = must(t, s, Command{Key: "e", End: &End{Job: "job-1", Epoch: 1, Phase: Done, Result: []byte("r")}})
-	refused(t, s, Command{Key: "e2", End: &End{Job: "job-1", Epoch: 1, Phase: Failed}}, "job-1 is done already")
+	refused(t, s, Command{Key: "e2", End: &End{Job: "job-1", Epoch: 1, Phase: Failed}}, "job-1 is already done")
 	refused(t, s, Command{Key: "x2", Move: &Move{Job: "job-1", To: Stopping}}, "job-1 is done")
 
 	// One that has no members is done at once, and the next one's turn comes.
@@ -124,7 +124,7 @@ func TestBoundsOfTheState(t *testing.T) {
 	for k := range MaxJobs {
 		s = must(t, s, Command{Key: fmt.Sprint("s", k), Submit: &Submit{Bundle: hash}})
 	}
-	refused(t, s, Command{Key: "more", Submit: &Submit{Bundle: hash}}, "which is the most")
+	refused(t, s, Command{Key: "more", Submit: &Submit{Bundle: hash}}, "the queue is full")
 	for k := range MaxJobs {
 		s = must(t, s, Command{Key: fmt.Sprint("x", k), Move: &Move{Job: fmt.Sprint("job-", k+1), To: Stopping}})
 	}
@@ -312,7 +312,7 @@ func TestSuspendingInTheLog(t *testing.T) {
 	s = must(t, s, Command{Key: "c", Commit: saved(1, 1, 10, 1)})
 	refused(t, s, Command{Key: "user", Move: &Move{Job: "job-1", To: Suspended}}, "cannot become suspended")
 	s = must(t, s, Command{Key: "now", Move: &Move{Job: "job-1", To: Suspended, Epoch: 1}})
-	refused(t, s, Command{Key: "early", Recover: recovery(1, 1, 10)}, "let it run again first")
+	refused(t, s, Command{Key: "early", Recover: recovery(1, 1, 10)}, "resume it first")
 	refused(t, s, Command{Key: "save", Save: &Save{Job: "job-1"}}, "nothing to save")
 	stopped := must(t, s, Command{Key: "stop", Move: &Move{Job: "job-1", To: Stopping}})
 	if j := stopped.Job("job-1"); j.Phase != Done {
@@ -466,7 +466,7 @@ func TestRegionsStayWhereTheyWere(t *testing.T) {
 	}
 	// What is missing is named.
 	_, missing := plan(job, []Node{node("b")}, []Damage{{1, 1, "b"}}, patience{archive: true, older: true})
-	if missing == nil || missing.text != "job-1 cannot go on from checkpoint 1 at 5ns: part 1 (no region) was held by node b and node c, and no such node is there" || missing.hopeless || !missing.part {
+	if missing == nil || missing.text != "job-1 cannot resume from checkpoint 1 at 5ns: part 1 (no region) was held by node b and node c, and no such node is available" || missing.hopeless || !missing.part {
 		t.Errorf("%+v", missing)
 	}
 	_, missing = plan(job, []Node{node("b")}, []Damage{{1, 1, "b"}, {1, 1, "c"}}, patience{archive: true, older: true})

@@ -67,7 +67,7 @@ func (c *Coordinator) lost(m *member, silent time.Duration) string {
 	ago := silent.Round(100 * time.Millisecond)
 	when := fmt.Sprintf("was last heard %v ago", ago)
 	if !m.ever {
-		when = fmt.Sprintf("was never heard in the %v since node %s coordinates", ago, c.self)
+		when = fmt.Sprintf("was never heard in the %v since node %s became coordinator", ago, c.self)
 	}
 	return fmt.Sprintf("node %s of %s %s and is lost", m.name, r.job.ID, when)
 }
@@ -163,7 +163,7 @@ func (r *run) braking() string {
 	case Paused:
 		return "the job to be resumed"
 	case Suspending:
-		return "a last checkpoint"
+		return "a final checkpoint"
 	}
 	var who []string
 	for i := range r.members {
@@ -171,7 +171,7 @@ func (r *run) braking() string {
 			who = append(who, r.members[i].name)
 		}
 	}
-	return "what is queued up to be written or sent: " + strings.Join(who, ", ")
+	return "queued output to drain: " + strings.Join(who, ", ")
 }
 
 // holders tells which regions hold the floor back.
@@ -262,7 +262,7 @@ func (c *Coordinator) Status() CoordinatorStatus {
 		s.Saving, s.SavingAt = o.number, o.at
 	}
 	if u := &c.unsaved; u.why != "" {
-		s.Unsaved = fmt.Sprintf("checkpoint %d was given up: %s", u.number, u.why)
+		s.Unsaved = fmt.Sprintf("checkpoint %d was abandoned: %s", u.number, u.why)
 	}
 	for i := range r.members {
 		m := &r.members[i]

@@ -379,7 +379,7 @@ const interrupted = 130
 
 // absent reports whether an error says that no node answers, or one that has just started and knows nothing yet.
 func absent(err error) bool {
-	return strings.Contains(err.Error(), "others may") || strings.Contains(err.Error(), "no node answers")
+	return strings.Contains(err.Error(), "whose state may be stale") || strings.Contains(err.Error(), "cannot reach a node")
 }
 
 // sameFiles compares two folders of results; some files tell wall time, or draw the borders of regions.

@@ -116,7 +116,7 @@ func TestFault18DiskFull(t *testing.T) {
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	p.says("checkpoints are written again", far)
+	p.says("checkpointing recovered", far)
 	undisturbed(c, disk, file, p)
 }
 
@@ -140,11 +140,11 @@ func TestFault18DiskFullOfNodes(t *testing.T) {
 	if exec.Command("dd", "if=/dev/zero", "of="+filler, "bs=64K").Run() == nil {
 		t.Fatal("the disk is not full")
 	}
-	p.says("checkpoints do not reach ", far)
+	p.says("cannot copy checkpoints to ", far)
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	p.says("checkpoints are taken again", far)
+	p.says("checkpointing recovered", far)
 	undisturbed(c, disk, file, p)
 }
 
@@ -224,7 +224,7 @@ func TestFault23DiskHangsForLong(t *testing.T) {
 	p.start()
 	committed(t, disk)
 	freeze()
-	p.says("the disk of "+filepath.Join(disk, "run")+" hangs", hungAfter+far)
+	p.says("the disk holding "+filepath.Join(disk, "run")+" is unresponsive", hungAfter+far)
 	thaw()
 	p.ends(hangs)
 	goesOn(c, disk, file, p.saved(filepath.Join(disk, "run")))
@@ -247,7 +247,7 @@ func TestFault23DiskOfANodeHangs(t *testing.T) {
 	job := c.submit(s.file, append(append(often(), "--pace", "10"), s.args...)...)
 	c.joined("b0", "b1", "b2")
 	freeze()
-	c.nodes["b1"].says("checkpoints hangs", far)
+	c.nodes["b1"].says("checkpoints is unresponsive", far)
 	c.asks("b0", "b2")
 	c.recovered(1)
 	c.joined("b0", "b2")

@@ -117,7 +117,7 @@ func TestFault11LeaderInTheMinority(t *testing.T) {
 		h.cut(h.host(leader))
 		h.cut(h.host(other))
 		if next := h.leader(leader); next == other {
-			t.Errorf("%s leads and is cut off", other)
+			t.Errorf("%s leads and is truncated", other)
 		}
 		h.moves()
 		h.mend(h.host(leader))

@@ -59,7 +59,7 @@ func TestTLSAndTokens(t *testing.T) {
 		{"--ca certs/ca.pem --token lookerlookerlooker", "stop job-1", "operate"},
 		{"--ca certs/ca.pem --token nobodynobodynobody", "status", "token"},
 		{"--ca certs/ca.pem", "status", "token"},
-		{"", "status", "speaks TLS: give --ca"},
+		{"", "status", "requires TLS: pass the cluster's CA certificate with --ca"},
 		{"--ca certs/ca.pem --token doerdoerdoerdoerdoer", "submit " + file + " --watch --no-progress -o json", ""},
 	} {
 		c.flags = strings.Fields(who.flags)

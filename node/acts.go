@@ -46,7 +46,7 @@ func (r *region) checkDelay(d sim.Duration, event uint16, to *entity) {
 	}
 	to.zero++
 	if to.zero > r.world.chainLimit {
-		r.breach("more than %d events without delay were sent to entity %d at one time: an endless chain; give some event of the chain a delay",
+		r.breach("more than %d zero-delay events were sent to entity %d at the same simulated time: an endless chain; add a delay to one of its events",
 			r.world.chainLimit, to.id)
 	}
 }
@@ -60,7 +60,7 @@ func (r *region) checkChain(event uint16) {
 	}
 	r.chained++
 	if limit := 4*uint64(r.world.chainLimit) + 100*uint64(r.ents.len()); r.chained > limit {
-		r.breach("more than %d events without delay were sent at one time, the last of them %s: an endless chain; give some event of the chain a delay",
+		r.breach("more than %d zero-delay events were sent at the same simulated time, most recently %s: an endless chain; add a delay to one of its events",
 			limit, r.world.prog.EventName(event))
 	}
 }
@@ -78,7 +78,7 @@ func (r *region) Again(d sim.Duration) sim.Ref {
 		copy(r.NewPayload(&b, len(data)), data)
 	}
 	if r.msg.Event() == sim.StartEvent {
-		r.breach("the start of an entity cannot run again: schedule an event of its own")
+		r.breach("an entity's start handler cannot be repeated: schedule a separate event")
 	}
 	return r.Schedule(d, r.msg.Event(), r.msg.Priority(), b)
 }
@@ -194,7 +194,7 @@ func (r *region) Cancel(ref sim.Ref) bool {
 	}
 	m := sim.Message{Key: ref.Key}
 	if m.Source() != r.self.id {
-		r.breach("entity %d cannot cancel what entity %d scheduled", r.self.id, m.Source())
+		r.breach("entity %d cannot cancel an event scheduled by entity %d", r.self.id, m.Source())
 	}
 	return ref.At != sim.Never && r.queue.cancel(eventID{ref.Key, ref.Seq}, ref.At, r.msg.Time)
 }
@@ -233,7 +233,7 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 // delay and returns its length.
 func (r *region) checkBirths() uint32 {
 	if r.self.zero >= r.world.chainLimit {
-		r.breach("entities spawned one another more than %d times at one time: an endless chain; let an entity wait before it spawns",
+		r.breach("entities spawned one another more than %d times at the same simulated time: an endless chain; add a delay before spawning",
 			r.world.chainLimit)
 	}
 	return r.self.zero + 1

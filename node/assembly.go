@@ -23,7 +23,7 @@ func (p *Part) Result(at sim.Time, yield func(piece []byte, last bool) error) er
 	defer p.mu.Unlock()
 	p.calm()
 	if p.running > 0 {
-		return errors.New("engine fault: the result of a run that has not ended")
+		return errors.New("internal error: the result of a run that has not ended")
 	}
 	piece, err := p.summary(at)
 	if err != nil {
@@ -47,7 +47,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	for _, r := range p.own {
 		p.takeInbox(r)
 		if next := r.next(); next < at && p.failure == nil {
-			return nil, fmt.Errorf("engine fault: the run ended at %v while region %d is at %v", at, r.id, next)
+			return nil, fmt.Errorf("internal error: the run ended at %v while region %d is at %v", at, r.id, next)
 		}
 		sum, err := r.digest()
 		if err != nil {

@@ -105,12 +105,12 @@ func (w *world) follow() {
 // capture begins checkpoint n of the state at time t, below which every event has run, while no region runs.
 func (c *crew) capture(n uint64, t sim.Time) (*Capture, error) {
 	if c.captured != nil {
-		return nil, fmt.Errorf("engine fault: checkpoint %d at %v while %d is being written", n, t, c.captured.number)
+		return nil, fmt.Errorf("internal error: checkpoint %d at %v while %d is being written", n, t, c.captured.number)
 	}
 	k := &Capture{crew: c, number: n, at: t}
 	for i, r := range c.own {
 		if r.track == nil {
-			return nil, errors.New("engine fault: a checkpoint of a run that takes none")
+			return nil, errors.New("internal error: a checkpoint of a run that takes none")
 		}
 		begun := time.Now()
 		s := r.freeze(n, t)

@@ -165,11 +165,11 @@ func (c *conductor) lastSave() error {
 	var state []byte
 	if s.Snapshot != nil {
 		if state, err = s.Snapshot(); err != nil {
-			return fmt.Errorf("the last checkpoint: %w", err)
+			return fmt.Errorf("the final checkpoint: %w", err)
 		}
 	}
 	if err := s.Save(k, state); err != nil {
-		return fmt.Errorf("the last checkpoint: %w", err)
+		return fmt.Errorf("the final checkpoint: %w", err)
 	}
 	k.Keep()
 	return nil

@@ -139,7 +139,7 @@ func (c *conductor) advance() {
 	case c.failure != nil:
 		c.end(nil)
 	case floor < c.cap:
-		c.end(fmt.Errorf("engine fault: no region can go on below %v: %s; please report it", c.cap, c.solver.Describe()))
+		c.end(fmt.Errorf("internal error: no region can advance below %v: %s; please report it", c.cap, c.solver.Describe()))
 	case c.stopAt <= floor && c.stopAt < c.w.prog.End && c.stopAsked():
 		c.stopped = true
 		c.end(nil)
@@ -225,6 +225,6 @@ func (c *conductor) progress() Progress {
 // check ends the run if the engine broke its own rules.
 func (c *conductor) check(err error) {
 	if err != nil {
-		c.end(fmt.Errorf("engine fault: %w; please report it", err))
+		c.end(fmt.Errorf("internal error: %w; please report it", err))
 	}
 }

@@ -52,7 +52,7 @@ func (r *region) explain() {
 	case v == nil && r.msg == nil:
 		return
 	case v == nil:
-		v = &sim.Breach{Reason: "the handler ended its goroutine (runtime.Goexit, or FailNow of a test): return instead, or panic"}
+		v = &sim.Breach{Reason: "the handler exited its goroutine (runtime.Goexit, or FailNow in a test): return instead, or panic"}
 	case r.msg == nil:
 		panic(v) // not in a handler: a fault of the engine
 	}
@@ -85,7 +85,7 @@ func (r *region) stopped() bool {
 
 // pastEvent is the failure of the engine's own promise; it never happens unless the engine is wrong.
 func pastEvent(e *entity, m *sim.Message) *sim.Breach {
-	return &sim.Breach{Reason: fmt.Sprintf("engine fault: event at %v after the entity handled one at %v; please report it", m.Time, e.last)}
+	return &sim.Breach{Reason: fmt.Sprintf("internal error: event at %v after the entity handled one at %v; please report it", m.Time, e.last)}
 }
 
 // modelLine finds the innermost frame of the panicking stack that is the model's: neither the engine's

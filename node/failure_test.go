@@ -41,17 +41,17 @@ func faults() []fault {
 		{line(), "unknown entity", func(c *sim.Context, _ *part, p *props) { p.first.Send(c, 77, sim.Second, 0) }, "entity 77, which never existed: the scenario's entities are 1 to 6"},
 		{line(), "no entity", func(c *sim.Context, _ *part, p *props) { p.first.Send(c, 0, sim.Second, 0) }, "entity 0, which never existed"},
 		{line(), "large to unknown", func(c *sim.Context, _ *part, p *props) { p.large.Send(c, 9999, sim.Second, [64]int64{}) }, "entity 9999, which never existed"},
-		{line(), "beyond range", func(c *sim.Context, _ *part, _ *props) { c.Near(10.5, sim.AnyKind) }, "looked 10.5 m around: more than the range of 10 m"},
-		{line(), "range not a number", func(c *sim.Context, _ *part, _ *props) { c.Near(nan, sim.AnyKind) }, "looked NaN m around"},
+		{line(), "beyond range", func(c *sim.Context, _ *part, _ *props) { c.Near(10.5, sim.AnyKind) }, "query radius 10.5 m exceeds the range of 10 m"},
+		{line(), "range not a number", func(c *sim.Context, _ *part, _ *props) { c.Near(nan, sim.AnyKind) }, "query radius NaN m"},
 		{line(), "too fast", func(c *sim.Context, _ *part, _ *props) { c.Publish(walk(c, 3, 4)) }, "published speed 5 m/s is above the 2 m/s"},
 		{line(), "jump", func(c *sim.Context, _ *part, _ *props) { c.Publish(sim.At(at(5, 50))) }, "more than the declared speed of 2 m/s allows"},
 		{line(), "motion not a number", func(c *sim.Context, _ *part, _ *props) { c.Publish(walk(c, nan, 0)) }, "published motion is not finite"},
 		{line(), "place not a number", func(c *sim.Context, _ *part, _ *props) { c.Publish(sim.At(at(nan, 0))) }, "published motion is not finite"},
 		{line(), "motion without end", func(c *sim.Context, _ *part, _ *props) { c.Publish(sim.At(at(1, inf))) }, "published motion is not finite"},
-		{line(), "motion to come", func(c *sim.Context, _ *part, _ *props) { c.Publish(sim.Motion{Start: c.Now() + 1, From: c.Position()}) }, "starts at 3.000000001s, after now"},
+		{line(), "motion to come", func(c *sim.Context, _ *part, _ *props) { c.Publish(sim.Motion{Start: c.Now() + 1, From: c.Position()}) }, "starts at 3.000000001s, in the future"},
 		{line(), "born away", func(c *sim.Context, _ *part, p *props) { sim.Spawn(c, p.kind, at(c.Position().X+1, 50), part{}) }, "away from its parent"},
 		{line(), "born nowhere", func(c *sim.Context, _ *part, p *props) { sim.Spawn(c, p.kind, at(nan, 50), part{}) }, "not finite"},
-		{line(), "cancel another's", func(c *sim.Context, _ *part, _ *props) { c.Cancel(sim.Ref{At: 9, Key: 1, Seq: 1}) }, "entity 2 cannot cancel what entity 1 scheduled"},
+		{line(), "cancel another's", func(c *sim.Context, _ *part, _ *props) { c.Cancel(sim.Ref{At: 9, Key: 1, Seq: 1}) }, "entity 2 cannot cancel an event scheduled by entity 1"},
 		{line(), "bad draw", func(c *sim.Context, _ *part, _ *props) { c.Rand().IntN(0) }, "IntN"},
 		{line(), "panic with an error", func(*sim.Context, *part, *props) { panic(errors.New("no fuel")) }, "the model panicked: no fuel"},
 		{line(), "panic with text", func(*sim.Context, *part, *props) { panic("no fuel") }, "the model panicked: no fuel"},
@@ -63,7 +63,7 @@ func faults() []fault {
 		{line(), "division", func(_ *sim.Context, s *part, _ *props) { s.X = 1 / s.N }, "divide by zero"},
 		{line(), "in the standard library", func(*sim.Context, *part, *props) { _ = strings.Repeat("x", -1) }, "negative Repeat count"},
 		{line(), "deep", func(_ *sim.Context, s *part, _ *props) { dig(300, func() { panic("at the bottom") }) }, "at the bottom"},
-		{line(), "goroutine ended", func(*sim.Context, *part, *props) { runtime.Goexit() }, "the handler ended its goroutine"},
+		{line(), "goroutine ended", func(*sim.Context, *part, *props) { runtime.Goexit() }, "the handler exited its goroutine"},
 	}
 }
 
@@ -178,7 +178,7 @@ func TestFailureWithoutHandler(t *testing.T) {
 func TestFailureInStart(t *testing.T) {
 	for _, x := range []fault{
 		{line(), "panic", func(*sim.Context, *part, *props) { panic("unready") }, "the model panicked: unready"},
-		{line(), "again", func(c *sim.Context, _ *part, _ *props) { c.Again(1) }, "the start of an entity cannot run again"},
+		{line(), "again", func(c *sim.Context, _ *part, _ *props) { c.Again(1) }, "an entity's start handler cannot be repeated"},
 	} {
 		for _, w := range ways() {
 			y := faulty(nil)
@@ -315,19 +315,19 @@ func TestEndlessChains(t *testing.T) {
 		{"itself", line(), &play{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{}, {
 			Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
 			Cue:   func(c *sim.Context, _ *part, _ *props, _ int64) { c.Again(0) }}}},
-			ways(), "more than 1000 events without delay were sent to entity 2 at one time: an endless chain"},
+			ways(), "more than 1000 zero-delay events were sent to entity 2 at the same simulated time: an endless chain"},
 		{"two that bounce", line(), &play{Actors: []actor{{
 			Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
 			Cue:   func(c *sim.Context, _ *part, p *props, _ int64) { p.cue.Send(c, other(c), 0, 0) }}, {
 			Cue: func(c *sim.Context, _ *part, p *props, _ int64) { p.cue.Send(c, other(c), 0, 0) }}}},
-			[][2]int{{1, 1}}, "more than 1000 events without delay were sent to entity"},
+			[][2]int{{1, 1}}, "more than 1000 zero-delay events were sent to entity"},
 		{"a ring of many", line(), ring(300),
-			[][2]int{{1, 1}}, "events without delay were sent at one time, the last of them cue: an endless chain"},
+			[][2]int{{1, 1}}, "zero-delay events were sent at the same simulated time, most recently cue: an endless chain"},
 		{"births", line(), &play{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{}, {
 			Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
 			Cue:   func(c *sim.Context, _ *part, p *props, _ int64) { sim.Spawn(c, p.kind, sim.Vec{}, part{}) }}},
 			Child: actor{Start: func(c *sim.Context, _ *part, p *props) { sim.Spawn(c, p.kind, sim.Vec{}, part{}) }}},
-			ways(), "entities spawned one another more than 1000 times at one time: an endless chain"},
+			ways(), "entities spawned one another more than 1000 times at the same simulated time: an endless chain"},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			want := ""
@@ -438,8 +438,8 @@ func TestRunRefuses(t *testing.T) {
 		o    node.Options
 		want string
 	}{
-		{node.Options{Regions: -1}, "-1 regions: from 1 to"},
-		{node.Options{Regions: 5000}, "5000 regions: from 1 to"},
+		{node.Options{Regions: -1}, "-1 regions: must be from 1 to"},
+		{node.Options{Regions: 5000}, "5000 regions: must be from 1 to"},
 		{node.Options{Regions: math.MaxInt}, "from 1 to"},
 		{node.Options{Workers: -1}, "-1 workers: at least 1"},
 	} {
@@ -452,7 +452,7 @@ func TestRunRefuses(t *testing.T) {
 	}
 	p := y.program(t, sim.Second)
 	mustRun(t, p, node.Options{})
-	if _, err := node.Run(context.Background(), p, node.Options{}); err == nil || !strings.Contains(err.Error(), "has run") {
+	if _, err := node.Run(context.Background(), p, node.Options{}); err == nil || !strings.Contains(err.Error(), "has already run") {
 		t.Errorf("a program ran twice: %v", err)
 	}
 	y.Limits.Lookahead = 0

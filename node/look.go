@@ -41,7 +41,7 @@ func (r *region) checkReach(to sim.EntityID, event uint16) {
 func (r *region) Near(radius float64, kinds sim.KindSet) []sim.Seen {
 	r.needSpace("Near")
 	if !(radius <= r.world.limits.Range) {
-		r.breach("looked %g m around: more than the range of %g m that the model declares", radius, r.world.limits.Range)
+		r.breach("query radius %g m exceeds the range of %g m that the model declares", radius, r.world.limits.Range)
 	}
 	q := r.query(radius, kinds)
 	if r.view.scene.Large() {

@@ -133,7 +133,7 @@ type observed struct{}
 
 // Observe implements sim.Sink.
 func (observed) Observe([]sim.Observation) error {
-	return errors.New("engine fault: a part hands its observations to the recording member")
+	return errors.New("internal error: a part hands its observations to the recording member")
 }
 
 func newMembers(o PartOptions) (*members, error) {
@@ -485,11 +485,11 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 		p.calm()
 	}
 	if p.running > 0 || p.cutting >= 0 {
-		return nil, fmt.Errorf("engine fault: cut at %v while %d regions run and the cut at %v is under way", t, p.running, p.cutting)
+		return nil, fmt.Errorf("internal error: cut at %v while %d regions run and the cut at %v is under way", t, p.running, p.cutting)
 	}
 	for _, r := range p.own {
 		if p.next[r.id] < t {
-			return nil, fmt.Errorf("engine fault: cut at %v while region %d is at %v", t, r.id, p.next[r.id])
+			return nil, fmt.Errorf("internal error: cut at %v while region %d is at %v", t, r.id, p.next[r.id])
 		}
 		p.takeInbox(r)
 	}
@@ -517,7 +517,7 @@ func (p *Part) TakeParcel(from int, data []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.cutting < 0 {
-		return fmt.Errorf("engine fault: parcel of member %d without a cut", from)
+		return fmt.Errorf("internal error: parcel of member %d without a cut", from)
 	}
 	return p.w.unpack(from, data, p.cutting)
 }
@@ -528,7 +528,7 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.cutting < 0 {
-		return nil, errors.New("engine fault: the end of a cut that was not begun")
+		return nil, errors.New("internal error: the end of a cut that was not begun")
 	}
 	p.setCap(p.cutting)
 	p.cutting = -1

@@ -19,11 +19,11 @@ func (p *Part) Checkpoint(n uint64, at sim.Time) (*Capture, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.running > 0 || p.cutting >= 0 {
-		return nil, fmt.Errorf("engine fault: checkpoint %d at %v while %d regions run", n, at, p.running)
+		return nil, fmt.Errorf("internal error: checkpoint %d at %v while %d regions run", n, at, p.running)
 	}
 	for _, r := range p.own {
 		if p.next[r.id] < at || len(p.inbox[r.id]) > 0 {
-			return nil, fmt.Errorf("engine fault: checkpoint %d at %v while region %d is at %v", n, at, r.id, p.next[r.id])
+			return nil, fmt.Errorf("internal error: checkpoint %d at %v while region %d is at %v", n, at, r.id, p.next[r.id])
 		}
 	}
 	return p.capture(n, at)
@@ -34,7 +34,7 @@ func (p *Part) Checkpoint(n uint64, at sim.Time) (*Capture, error) {
 // this member has nothing for it. Each piece may be kept.
 func (p *Part) Restore(ctx context.Context, regions []RegionChunks, yield func(to int, data []byte, last bool) error) error {
 	if p.options.Restore == nil {
-		return fmt.Errorf("engine fault: a part that begins with the scenario restores nothing")
+		return fmt.Errorf("internal error: a part that begins with the scenario restores nothing")
 	}
 	x := newRestorer(p.w, p.options.Restore.At)
 	// The lock is not held while pieces are handed over: that may wait for who calls TakeRestored.
@@ -74,7 +74,7 @@ func (p *Part) TakeRestored(from int, data []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.options.Restore == nil {
-		return fmt.Errorf("engine fault: member %d restores for a part that begins with the scenario", from)
+		return fmt.Errorf("internal error: member %d restores for a part that begins with the scenario", from)
 	}
 	return p.w.takeGiven(p.heard(), from, data, p.options.Restore.At)
 }
@@ -85,7 +85,7 @@ func (p *Part) EndRestore() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.options.Restore == nil {
-		return fmt.Errorf("engine fault: the end of a restore in a part that begins with the scenario")
+		return fmt.Errorf("internal error: the end of a restore in a part that begins with the scenario")
 	}
 	at := p.options.Restore.At
 	p.restoring = nil

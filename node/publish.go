@@ -95,7 +95,7 @@ func (r *region) checkMotion(m *sim.Motion, now sim.Time) {
 		r.breach("published motion is not finite: from %v with velocity %v", m.From, m.Vel)
 	}
 	if m.Start > now {
-		r.breach("published motion starts at %v, after now: publish it when it starts", m.Start)
+		r.breach("published motion starts at %v, in the future: publish it when it starts", m.Start)
 	}
 	if limit := r.world.limits.Speed; limit > 0 {
 		if v := r.world.space.Speed(*m); v > limit*(1+1e-9) {

@@ -344,7 +344,7 @@ func (x *restorer) entity(d *reader, s *saved) {
 func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 	r := w.rs[to]
 	if old := w.dir.find(s.id); w.isHere(old, s.id) {
-		d.fail("entity %d is there twice", s.id)
+		d.fail("entity %d appears twice", s.id)
 		return
 	}
 	s.setStream(w.prog.Seed)
@@ -396,7 +396,7 @@ func (w *world) isHere(at place, id sim.EntityID) bool {
 func (w *world) takeEvent(d *reader, m *sim.Message, blob []byte, cancelled bool) {
 	at := w.dir.find(sim.EntityID(m.Dst))
 	if !w.isHere(at, sim.EntityID(m.Dst)) {
-		d.fail("event at %v for entity %d, which is not there", m.Time, m.Dst)
+		d.fail("event at %v for entity %d, which does not exist", m.Time, m.Dst)
 		return
 	}
 	if err := w.checkBlob(m, blob); err != nil {

@@ -105,15 +105,15 @@ const maxBins = 1 << 20
 func Check(p *sim.Program, o Options) error {
 	switch {
 	case o.Regions < 0 || o.Regions > MaxRegions:
-		return fmt.Errorf("%d regions: from 1 to %d are possible", o.Regions, MaxRegions)
+		return fmt.Errorf("%d regions: must be from 1 to %d", o.Regions, MaxRegions)
 	case o.Bins < 0 || o.Bins > maxBins:
-		return fmt.Errorf("%d bins: from 0 to %d are possible", o.Bins, maxBins)
+		return fmt.Errorf("%d bins: must be from 0 to %d", o.Bins, maxBins)
 	case !(o.Pace >= 0) || math.IsInf(o.Pace, 1):
-		return fmt.Errorf("a pace of %g: more than 0 simulated seconds a second are needed, or 0 for as fast as possible", o.Pace)
+		return fmt.Errorf("pace %g: must be positive, or 0 for as fast as possible", o.Pace)
 	case o.Workers < 0:
 		return fmt.Errorf("%d workers: at least 1 is needed", o.Workers)
 	case o.Regions > 1 && p.Limits.Lookahead == 0:
-		return fmt.Errorf("model %s has lookahead 0 and runs in one region only: with %d regions, region 0 could send to region 1 and region 1 back without delay, and neither could ever go on; run it with 1 region or declare a lookahead",
+		return fmt.Errorf("model %s has lookahead 0 and runs in one region only: with %d regions, region 0 could send to region 1 and region 1 back without delay, and neither could ever advance; run it with 1 region or declare a lookahead",
 			p.Model.Name, o.Regions)
 	case p.Limits.Lookahead < 0:
 		return fmt.Errorf("model %s has lookahead %v: at least one tick (1 ns) is needed, or 0 for one region", p.Model.Name, p.Limits.Lookahead)

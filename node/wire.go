@@ -15,7 +15,7 @@ import (
 // what is left of the frame before anything is allocated.
 
 // errFrame is wrapped by every error of a frame that cannot be read.
-var errFrame = errors.New("malformed frame of another member")
+var errFrame = errors.New("malformed frame from another member")
 
 // reader reads a frame; after the first thing that is wrong it returns zeros and keeps the error.
 type reader struct {

@@ -38,7 +38,7 @@ func Build(s *spatial.Space, points []Point, regions int) (*Map, error) {
 // Cut is Build without a copy: it changes the points and their order. When ctx is done it ends with its error.
 func Cut(ctx context.Context, s *spatial.Space, points []Point, regions int) (*Map, error) {
 	if regions < 1 || regions > MaxRegions {
-		return nil, fmt.Errorf("%d regions: allowed is 1 to %d", regions, MaxRegions)
+		return nil, fmt.Errorf("%d regions: must be from 1 to %d", regions, MaxRegions)
 	}
 	total, heaviest := 0.0, 0.0
 	for i, p := range points {
@@ -102,7 +102,7 @@ func (b *builder) split(ctx context.Context, points []Point, box sim.Box, region
 		c, ok = b.cutSpace(points, box, share)
 	}
 	if !ok {
-		return fmt.Errorf("no room for so many cuts from %v to %v: use fewer regions", box.Min, box.Max)
+		return fmt.Errorf("too many splits in the range from %v to %v: use fewer regions", box.Min, box.Max)
 	}
 	i := len(b.m.nodes)
 	b.m.nodes = append(b.m.nodes, node{axis: int8(c.axis), cut: c.at})

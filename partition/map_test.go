@@ -382,9 +382,9 @@ func TestBuildRefuses(t *testing.T) {
 		regions int
 		want    string
 	}{
-		{nil, 0, "0 regions: allowed is 1 to 65536"},
-		{nil, -1, "allowed is 1 to 65536"},
-		{nil, MaxRegions + 1, "allowed is 1 to 65536"},
+		{nil, 0, "0 regions: must be from 1 to 65536"},
+		{nil, -1, "must be from 1 to 65536"},
+		{nil, MaxRegions + 1, "must be from 1 to 65536"},
 		{[]Point{{vec(0, 0, 0), 1}, {vec(200, 0, 0), 1}}, 2, "point 1: longitude: 200"},
 		{[]Point{{vec(0, math.NaN(), 0), 1}}, 2, "point 0: latitude: NaN"},
 		{[]Point{{vec(0, 0, 0), -1}}, 2, "point 0: weight -1"},
@@ -400,7 +400,7 @@ func TestBuildRefuses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Build(narrow, nil, 4096); err == nil || !strings.Contains(err.Error(), "no room") {
+	if _, err := Build(narrow, nil, 4096); err == nil || !strings.Contains(err.Error(), "too many splits") {
 		t.Errorf("4,096 regions in a few roundings: %v", err)
 	}
 }

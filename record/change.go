@@ -36,16 +36,16 @@ func (r *Recorder) compareFiles(s *saved) error {
 		return e
 	}
 	if o.Level == Off {
-		e.Remedy = "a recording that was begun cannot be switched off: resume with what was saved, or with more"
+		e.Remedy = "recording cannot be switched off once started: resume with the saved settings or a higher level"
 		return e
 	}
 	if name := r.brokenOff(s); name != "" {
-		e.Remedy = fmt.Sprintf("%s was begun, and would break off: resume with what was saved, or with more", name)
+		e.Remedy = fmt.Sprintf("%s has been started and would be left incomplete: resume with the saved settings, or record more", name)
 		return e
 	}
 	if s.traced() && s.level != Raw && o.Level == Raw {
-		e.Remedy = "events were recorded for a while and then no more, and their table would have a gap: " +
-			"resume with what was saved, or from an earlier checkpoint, taken while events were recorded"
+		e.Remedy = "event recording was turned off earlier, so the table would have a gap: " +
+			"resume with the saved settings, or from an earlier checkpoint taken while events were recorded"
 		return e
 	}
 	if s.traced() && now&formatParquet != 0 && was&formatParquet == 0 {

@@ -116,7 +116,7 @@ func TestEventsThatStoppedDoNotGoOn(t *testing.T) {
 		}
 		if c.refused {
 			if snapshot(t, o.Dir) != before {
-				t.Errorf("%v: the refusal changed the folder", c.levels)
+				t.Errorf("%v: the refusal changed the directory", c.levels)
 			}
 			o.Level = Statistical
 			if r, err = Resume(program(t, 100), o, states[len(states)-1]); err != nil {

@@ -78,7 +78,7 @@ type DirError struct {
 }
 
 func (e *DirError) Error() string {
-	return fmt.Sprintf("output folder %q cannot be written to: %v: choose a folder in which files can be made", e.Dir, e.Err)
+	return fmt.Sprintf("output directory %q is not writable: %v: choose a writable directory", e.Dir, e.Err)
 }
 
 // Unwrap returns the cause.
@@ -110,7 +110,7 @@ func (e *DamageError) Error() string {
 	if e.File == "" {
 		return fmt.Sprintf("saved recording: the state is damaged: %v: resume from another checkpoint or copy", e.Err)
 	}
-	return fmt.Sprintf("saved recording: %s is not as it was saved: %v: put back a copy, or resume from an earlier checkpoint", e.File, e.Err)
+	return fmt.Sprintf("saved recording: %s has changed since it was saved: %v: restore it from a backup, or resume from an earlier checkpoint", e.File, e.Err)
 }
 
 // Unwrap returns the cause.
@@ -135,7 +135,7 @@ type ChangeError struct {
 func (e *ChangeError) Error() string {
 	remedy := e.Remedy
 	if remedy == "" {
-		remedy = "resume with what was saved"
+		remedy = "resume with the saved settings"
 	}
 	return fmt.Sprintf("saved recording: the %s was %s and is now %s: %s", e.What, e.Saved, e.Asked, remedy)
 }
@@ -149,5 +149,5 @@ type FinishedError struct {
 }
 
 func (e *FinishedError) Error() string {
-	return fmt.Sprintf("output folder %q: the recording is finished (%s is complete): resume into another folder with a copy of the unfinished files", e.Dir, e.File)
+	return fmt.Sprintf("output directory %q: the recording is finished (%s is complete): resume into another directory with a copy of the unfinished files", e.Dir, e.File)
 }

@@ -176,7 +176,7 @@ func fileRune(r rune) rune {
 // makeDir makes the folder and tries whether files can be made in it.
 func makeDir(dir string) error {
 	if dir == "" {
-		return &DirError{dir, errors.New("no folder is named")}
+		return &DirError{dir, errors.New("no directory specified")}
 	}
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return &DirError{dir, err}

@@ -525,7 +525,7 @@ func TestInterruptedRun(t *testing.T) {
 	}
 	entries, err := os.ReadDir(dir)
 	if err != nil || len(entries) != len(r.Outputs()) {
-		t.Errorf("the folder holds %v (%v), outputs %v", entries, err, r.Outputs())
+		t.Errorf("the directory holds %v (%v), outputs %v", entries, err, r.Outputs())
 	}
 	for _, name := range r.Outputs() {
 		if strings.HasSuffix(name, ".parquet") {
@@ -558,8 +558,8 @@ func TestBadObservations(t *testing.T) {
 		"series wait: observation of entity 4 (radar) at 5ns: the value is NaN": {Series: wait, Op: sim.OpSet, Value: math.NaN()},
 		"the value is -Inf":         {Series: airborne, Value: math.Inf(-1)},
 		"declares only 4 series":    {Series: 4},
-		"does not suit a table":     {Series: contacts, Op: sim.OpAdd},
-		"does not suit a sample":    {Series: wait, Op: sim.OpRow},
+		"is not valid for a table":  {Series: contacts, Op: sim.OpAdd},
+		"is not valid for a sample": {Series: wait, Op: sim.OpRow},
 		"column call is not valid":  {Series: contacts, Op: sim.OpRow, Row: row},
 		"the row has 59 bytes, not": {Series: contacts, Op: sim.OpRow, Row: short},
 		"(kind-9)":                  {Series: 99, Kind: 9},
@@ -621,21 +621,21 @@ func TestUnwritableFolder(t *testing.T) {
 		_, err := New(program(t, 10), Options{Level: Raw, Dir: dir})
 		var typed *DirError
 		if !errors.As(err, &typed) || typed.Dir != dir || errors.Unwrap(typed) == nil {
-			t.Errorf("folder %q: %v", dir, err)
+			t.Errorf("directory %q: %v", dir, err)
 		}
 	}
 	if left, err := os.ReadDir(taken); err != nil || len(left) != 1 {
 		t.Errorf("left behind: %v %v", left, err)
 	}
 	if _, err := New(program(t, 10), Options{Level: Off, Dir: file}); err != nil {
-		t.Errorf("level off needs no folder: %v", err)
+		t.Errorf("level off needs no directory: %v", err)
 	}
 	deep := filepath.Join(t.TempDir(), "a", "b")
 	if r := record(t, program(t, 10), Options{Level: Summary, Dir: deep}, 10, nil); len(r.Outputs()) != 0 {
 		t.Errorf("outputs %v", r.Outputs())
 	}
 	if left, err := os.ReadDir(deep); err != nil || len(left) != 0 {
-		t.Errorf("the folder holds %v %v", left, err)
+		t.Errorf("the directory holds %v %v", left, err)
 	}
 }
 
@@ -656,7 +656,7 @@ func TestFilesThatCannotBeCompleted(t *testing.T) {
 		t.Errorf("outputs %v", r.Outputs())
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) != 3 {
-		t.Errorf("the folder holds %v %v", left, err)
+		t.Errorf("the directory holds %v %v", left, err)
 	}
 }
 

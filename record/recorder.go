@@ -95,7 +95,7 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 	r := &Recorder{prog: p, options: o, cursor: g.cursor()}
 	for _, info := range p.Series {
 		if info.Kind == sim.GaugeSeries && !slices.IsSorted(info.At) {
-			return nil, fmt.Errorf("gauge %s: the times at which its value is asked for must ascend", info.Name)
+			return nil, fmt.Errorf("gauge %s: sample times must be in ascending order", info.Name)
 		}
 		s := &series{info: info, meter: newMeter(info, g)}
 		_, s.fields = tableColumns(info)
@@ -241,7 +241,7 @@ func (r *Recorder) take(obs []sim.Observation) error {
 	for i := range obs {
 		o := &obs[i]
 		if o.Time < r.now {
-			return r.reject(o, fmt.Sprintf("it comes after one at %v: the engine must hand observations over in order", r.now))
+			return r.reject(o, fmt.Sprintf("it comes after one at %v: the engine must deliver observations in order", r.now))
 		}
 		r.now = o.Time
 		if o.Series == sim.TraceSeries {
@@ -302,7 +302,7 @@ func (s *series) check(o *sim.Observation) string {
 	isRow := s.info.Kind == sim.TableSeries
 	switch {
 	case isRow != (o.Op == sim.OpRow):
-		return fmt.Sprintf("operation %d does not suit a %s", o.Op, s.info.Kind)
+		return fmt.Sprintf("operation %d is not valid for a %s", o.Op, s.info.Kind)
 	case !isRow && (math.IsNaN(o.Value) || math.IsInf(o.Value, 0)):
 		return fmt.Sprintf("the value is %g: observe finite numbers", o.Value)
 	case isRow && len(o.Row) != s.size:
@@ -310,7 +310,7 @@ func (s *series) check(o *sim.Observation) string {
 	}
 	for _, f := range s.fields {
 		if f.cellType() == text && !utf8.Valid(f.cell(o.Row).text) {
-			return fmt.Sprintf("column %s is not valid UTF-8: %q: cut text between characters", f.name, f.cell(o.Row).text)
+			return fmt.Sprintf("column %s is not valid UTF-8: %q: truncate text at a character boundary", f.name, f.cell(o.Row).text)
 		}
 	}
 	return ""

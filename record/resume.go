@@ -115,7 +115,7 @@ func (r *Recorder) compare(s *saved) error {
 	}
 	if !o.Rebin || s.level == Off || r.late {
 		return &ChangeError{What: "end of the run or its bins", Saved: s.grid.String(), Asked: r.cursor.grid.String(),
-			Remedy: "bins cannot be moved, for the values in them were not kept: resume with the end and bins that were saved"}
+			Remedy: "bins cannot be changed because their values were not kept: resume with the saved end and bins"}
 	}
 	if s.now > r.prog.End {
 		return &ChangeError{What: "end of the run", Saved: s.grid.end.String(), Asked: r.prog.End.String(),
@@ -189,9 +189,9 @@ func (r *Recorder) reopenFile(o *output, was FileState) error {
 	case err != nil:
 		err = reason(err, "it cannot be read")
 	case n < was.Length:
-		err = reason(nil, "it has %d bytes, and %d were saved", n, was.Length)
+		err = reason(nil, "it has %d bytes, but %d were saved", n, was.Length)
 	case hash.Sum64() != was.Sum:
-		err = reason(nil, "its first %d bytes are altered", was.Length)
+		err = reason(nil, "its first %d bytes have changed", was.Length)
 	default:
 		o.out = &appender{file: f, length: was.Length, synced: was.Length, hash: hash}
 		return nil

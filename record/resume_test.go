@@ -171,7 +171,7 @@ func TestResumedRunIsTheUndisturbedRun(t *testing.T) {
 func checkFolder(t *rapid.T, o Options, outputs []string) {
 	if o.Level == Off {
 		if _, err := os.Stat(o.Dir); !errors.Is(err, fs.ErrNotExist) {
-			t.Fatalf("level off makes a folder: %v", err)
+			t.Fatalf("level off makes a directory: %v", err)
 		}
 		return
 	}
@@ -182,7 +182,7 @@ func checkFolder(t *rapid.T, o Options, outputs []string) {
 	}
 	outputs = slices.Sorted(slices.Values(outputs))
 	if err != nil || !slices.Equal(names, outputs) {
-		t.Fatalf("the folder holds %v, outputs %v, %v", names, outputs, err)
+		t.Fatalf("the directory holds %v, outputs %v, %v", names, outputs, err)
 	}
 }
 
@@ -289,7 +289,7 @@ func TestResumeRefusesChanges(t *testing.T) {
 			t.Errorf("error %v, want %q", err, want)
 		}
 		if now := snapshot(t, o.Dir); now != was {
-			t.Errorf("%s: the refusal changed the folder", want)
+			t.Errorf("%s: the refusal changed the directory", want)
 		}
 	}
 }
@@ -354,11 +354,11 @@ func TestFault28FileTruncatedOrMissing(t *testing.T) {
 			was := snapshotNames(t, o.Dir)
 			_, err := Resume(r.prog, o, state)
 			var typed *DamageError
-			if want = strings.Replace(want, "bytes were", fmt.Sprintf("%d bytes, and %d were", f.Length-1, f.Length), 1); !errors.As(err, &typed) || typed.File != f.Name || !strings.Contains(err.Error(), want) {
+			if want = strings.Replace(want, "bytes were", fmt.Sprintf("%d bytes, but %d were", f.Length-1, f.Length), 1); !errors.As(err, &typed) || typed.File != f.Name || !strings.Contains(err.Error(), want) {
 				t.Errorf("%s: error %v, want %q", f.Name, err, want)
 			}
 			if now := snapshotNames(t, o.Dir); now != was {
-				t.Errorf("%s: the folder changed from %s to %s", f.Name, was, now)
+				t.Errorf("%s: the directory changed from %s to %s", f.Name, was, now)
 			}
 			if err := errors.Join(os.RemoveAll(path), os.WriteFile(path, data, 0o600)); err != nil {
 				t.Fatal(err)
@@ -487,7 +487,7 @@ func TestResumeFinished(t *testing.T) {
 			t.Errorf("error %v", err)
 		}
 		if snapshot(t, o.Dir) != was {
-			t.Error("the refusal changed the folder")
+			t.Error("the refusal changed the directory")
 		}
 	}
 	if err := Release(filepath.Join(t.TempDir(), "none")); err != nil {

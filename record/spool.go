@@ -102,7 +102,7 @@ func readSpool(f io.ReaderAt, length int64, series []*series, yield func(o *sim.
 	for at := int64(len(spoolMagic)); at < length; {
 		var head [blockHead]byte
 		if _, err := io.ReadFull(in, head[:]); err != nil {
-			return &DamageError{spoolName + partial, reason(err, "the block at byte %d is cut off", at)}
+			return &DamageError{spoolName + partial, reason(err, "the block at byte %d is truncated", at)}
 		}
 		n := int64(binary.LittleEndian.Uint32(head[:]))
 		if n > length-at-blockHead {
@@ -110,7 +110,7 @@ func readSpool(f io.ReaderAt, length int64, series []*series, yield func(o *sim.
 		}
 		body = grow(body, int(n))
 		if _, err := io.ReadFull(in, body); err != nil {
-			return &DamageError{spoolName + partial, reason(err, "the block at byte %d is cut off", at)}
+			return &DamageError{spoolName + partial, reason(err, "the block at byte %d is truncated", at)}
 		}
 		if crc32.Checksum(body, crc32.MakeTable(crc32.Castagnoli)) != binary.LittleEndian.Uint32(head[4:]) {
 			return &DamageError{spoolName + partial, reason(nil, "the checksum of the block at byte %d does not match", at)}
@@ -137,7 +137,7 @@ func readBlock(body []byte, at int64, series []*series, yield func(o *sim.Observ
 	for len(r.rest) > 0 {
 		o = readObservation(&r, o.Time, series)
 		if r.bad {
-			return false, &DamageError{spoolName + partial, reason(nil, "an observation in the block at byte %d does not suit the model", at)}
+			return false, &DamageError{spoolName + partial, reason(nil, "an observation in the block at byte %d does not match the model", at)}
 		}
 		if more, err := yield(&o); err != nil || !more {
 			return false, err

@@ -51,7 +51,7 @@ func Files(state []byte) ([]FileState, error) {
 // openState checks everything around the contents.
 func openState(state []byte) (*reader, error) {
 	if len(state) < stateHead+stateSum || string(state[:len(stateMagic)]) != stateMagic {
-		return nil, &DamageError{"", reason(nil, "%d bytes that do not begin as a saved recording does", len(state))}
+		return nil, &DamageError{"", reason(nil, "%d bytes without a valid recording header", len(state))}
 	}
 	if v := state[len(stateMagic)]; v != stateVersion {
 		return nil, fmt.Errorf("saved recording of format version %d: this version of simnode reads version %d: resume with the version that saved it", v, stateVersion)
@@ -81,12 +81,12 @@ func readFiles(r *reader) (files []FileState, err error) {
 			f.Sum = binary.LittleEndian.Uint64(sum)
 		}
 		if r.bad || !strings.HasSuffix(f.Name, partial) || filepath.Base(f.Name) != f.Name || !filepath.IsLocal(f.Name) {
-			return nil, &DamageError{"", reason(nil, "its list of files is not one")}
+			return nil, &DamageError{"", reason(nil, "its list of files is invalid")}
 		}
 		files = append(files, f)
 	}
 	if r.bad {
-		return nil, &DamageError{"", reason(nil, "its list of files is cut off")}
+		return nil, &DamageError{"", reason(nil, "its list of files is truncated")}
 	}
 	return files, nil
 }
@@ -201,7 +201,7 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	s.now = sim.Time(r.integer(math.MaxInt64))
 	n := r.integer(math.MaxInt64)
 	if r.bad || s.level > Raw || s.formats >= formatsEnd || s.grid.n < 1 || sim.Time(s.grid.n) > s.grid.end {
-		return nil, &DamageError{"", reason(nil, "it is cut off or holds what no recording has")}
+		return nil, &DamageError{"", reason(nil, "it is truncated or contains invalid data")}
 	}
 	if n != int64(len(series)) {
 		return nil, &ChangeError{What: "number of series", Saved: fmt.Sprint(n), Asked: fmt.Sprint(len(series))}
@@ -239,7 +239,7 @@ func (s *saved) readSeries(r *reader, declared *series) (out savedSeries, err er
 		}
 	}
 	if r.bad {
-		return out, &DamageError{"", reason(nil, "series %s is cut off or holds what no series has", info.Name)}
+		return out, &DamageError{"", reason(nil, "series %s is truncated or contains invalid data", info.Name)}
 	}
 	return out, nil
 }

@@ -77,7 +77,7 @@ func Pack(path string, o Options) (*Bundle, error) {
 	}
 	packed, err := pack(path, data, files)
 	if err != nil {
-		return nil, Problems{{File: path, Text: err.Error(), Help: "leave out columns and files that are not used"}}
+		return nil, Problems{{File: path, Text: err.Error(), Help: "remove unused columns and files"}}
 	}
 	sum := sha256.Sum256(packed)
 	return &Bundle{Data: packed, Hash: hex.EncodeToString(sum[:]), Scenario: s}, nil
@@ -91,7 +91,7 @@ func pack(path string, scenario []byte, files *keeper) ([]byte, error) {
 	}
 	slices.Sort(names)
 	if len(names) > maxNames {
-		return nil, fmt.Errorf("the scenario names %d files, and a bundle holds at most %d", len(names), maxNames)
+		return nil, fmt.Errorf("the scenario references %d files, but a bundle holds at most %d", len(names), maxNames)
 	}
 	c := contents{Format: bundleFormat, Scenario: strings.ToValidUTF8(path, "?"), Files: []packedFile{}, Tolerant: true}
 	for _, name := range names {
@@ -158,7 +158,7 @@ func CheckBundle(data []byte) (path string, err error) {
 }
 
 func bundleProblem(err error) Problems {
-	return Problems{{File: "bundle", Text: oneLine(err.Error()), Help: "pack the scenario anew with this version of the program"}}
+	return Problems{{File: "bundle", Text: oneLine(err.Error()), Help: "resubmit the scenario with this version of the program"}}
 }
 
 // unpacked is the source of a scenario in a bundle.
@@ -182,7 +182,7 @@ func (*unpacked) allowBuiltin(string) {}
 func (u *unpacked) open(name string) (io.ReadCloser, *fault) {
 	data, is := u.files[name]
 	if !is {
-		return nil, faultf("pack the scenario anew, with the same --set", "there is no file %s in the bundle", quote(name))
+		return nil, faultf("resubmit the scenario with the same --set", "there is no file %s in the bundle", quote(name))
 	}
 	return io.NopCloser(bytes.NewReader(data)), nil
 }
@@ -204,7 +204,7 @@ func unpack(data []byte, keep bool) (*unpacked, error) {
 		return nil, err
 	}
 	if n, err := z.Read(make([]byte, 1)); n > 0 || !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("there is more after its end")
+		return nil, fmt.Errorf("it has trailing data")
 	}
 	return u, nil
 }
@@ -238,7 +238,7 @@ func (a *archive) read(keep bool) (*unpacked, error) {
 		u.show[f.Name] = f.Shown
 	}
 	if h, err := a.tar.Next(); err == nil {
-		return nil, fmt.Errorf("it holds %s, which its contents do not list", quote(h.Name))
+		return nil, fmt.Errorf("it contains %s, which is not listed in its index", quote(h.Name))
 	} else if !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("it is damaged: %s", shorten(err.Error()))
 	}
@@ -256,7 +256,7 @@ func (a *archive) contents() (*contents, error) {
 		return nil, fmt.Errorf("its %s cannot be read: %s", contentsEntry, shorten(err.Error()))
 	}
 	if c.Format != bundleFormat {
-		return nil, fmt.Errorf("it is of format %d, and this program reads format %d", c.Format, bundleFormat)
+		return nil, fmt.Errorf("it has format %d, but this program reads format %d", c.Format, bundleFormat)
 	}
 	if c.Scenario == "" || len(c.Scenario) > maxShown {
 		return nil, fmt.Errorf("it names the scenario with %d bytes; expected 1 to %d", len(c.Scenario), maxShown)

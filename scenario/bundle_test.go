@@ -123,7 +123,7 @@ func TestBundleOpensNoFile(t *testing.T) {
 	b := mustPack(t, filepath.Join(dir, "s.yaml"), Options{Models: testModels()})
 	for _, name := range []string{filepath.Join(dir, "data/b.csv"), "data/b.csv", "../../../../etc/passwd", "files/0", "contents.json"} {
 		_, err := LoadBundle(b.Data, Options{Models: testModels(), Set: []string{"params.airports=" + name}})
-		if err == nil || !strings.Contains(err.Error(), "--set params.airports: there is no file ") || !strings.Contains(err.Error(), " in the bundle; pack the scenario anew") {
+		if err == nil || !strings.Contains(err.Error(), "--set params.airports: there is no file ") || !strings.Contains(err.Error(), " in the bundle; resubmit the scenario") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -185,21 +185,21 @@ func TestDamagedBundles(t *testing.T) {
 		"too large":       {make([]byte, MaxPacked+1), "it has 67108865 bytes, more than 64 MB"},
 		"a link":          {link, `it holds "contents.json" where the plain file contents.json belongs`},
 		"no list":         {huge, "its contents.json cannot be read: unexpected end of JSON input"},
-		"other format":    {mustArchive(t, contents{Format: 2, Scenario: "s"}, "x"), "it is of format 2, and this program reads format 1"},
+		"other format":    {mustArchive(t, contents{Format: 2, Scenario: "s"}, "x"), "it has format 2, but this program reads format 1"},
 		"no path":         {mustArchive(t, contents{Format: 1}, "x"), "it names the scenario with 0 bytes"},
 		"long path":       {mustArchive(t, contents{1, strings.Repeat("x", maxShown+1), nil, true}, "x"), "it names the scenario with 8193 bytes"},
 		"no scenario":     {mustArchive(t, list()), "it ends before scenario.yaml"},
 		"large scenario":  {mustArchive(t, list(), strings.Repeat("#", maxScenario+1)), "its scenario.yaml has 1048577 bytes; at most 1048576 are read"},
 		"missing file":    {mustArchive(t, list(packedFile{"a", "a"}), "x"), "it ends before files/0"},
-		"unlisted file":   {mustArchive(t, list(), "x", "y"), `it holds "files/0", which its contents do not list`},
+		"unlisted file":   {mustArchive(t, list(), "x", "y"), `it contains "files/0", which is not listed in its index`},
 		"twice":           {mustArchive(t, list(packedFile{"a", "a"}, packedFile{"a", "b"}), "x", "y", "z"), `file "a" is out of order`},
 		"nameless":        {mustArchive(t, list(packedFile{"", "a"}), "x", "y"), "file 0 has no name"},
 		"too many files":  {mustArchive(t, list(make([]packedFile, maxNames+1)...), "x"), "it lists 4097 files; at most 4096 are read"},
-		"more at the end": {append(bytes.Clone(whole), whole...), "there is more after its end"},
+		"more at the end": {append(bytes.Clone(whole), whole...), "it has trailing data"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := LoadBundle(c.data, Options{Models: testModels()})
-			if err == nil || !strings.HasPrefix(err.Error(), "bundle: ") || !strings.Contains(err.Error(), c.want) || !strings.HasSuffix(err.Error(), "; pack the scenario anew with this version of the program") {
+			if err == nil || !strings.HasPrefix(err.Error(), "bundle: ") || !strings.Contains(err.Error(), c.want) || !strings.HasSuffix(err.Error(), "; resubmit the scenario with this version of the program") {
 				t.Errorf("got %v, want %s", err, c.want)
 			}
 			_, check := CheckBundle(c.data)

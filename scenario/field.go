@@ -60,7 +60,7 @@ func paramFields(m sim.Model) (fields []*field, err error) {
 	defer func() {
 		// NewParams of a model that did not come from sim.Define has nothing to call.
 		if recover() != nil {
-			err = fmt.Errorf("model %s: make it with sim.Define", m.Name)
+			err = fmt.Errorf("model %s: create it with sim.Define", m.Name)
 		}
 	}()
 	t := reflect.TypeOf(m.NewParams()).Elem()
@@ -297,7 +297,7 @@ func (f *field) parseText(text string) (v reflect.Value, _ *fault) {
 	if len(alike) == 1 {
 		return reflect.ValueOf(alike[0]).Convert(f.typ), nil
 	}
-	return v, faultf(choose(text, "values", f.enum), "%s is not one of the allowed words", quote(text))
+	return v, faultf(choose(text, "values", f.enum), "%s is not one of the allowed values", quote(text))
 }
 
 func (f *field) parseFloat(text string, bare bool) (v reflect.Value, _ *fault) {
@@ -379,7 +379,7 @@ func (f *field) parseDuration(text string, bare bool) (v reflect.Value, _ *fault
 // roundTicks rounds to the nearest tick, ties away from zero.
 func roundTicks(r *big.Rat, text string) (sim.Duration, *fault) {
 	if r.Sign() < 0 {
-		return 0, faultf("durations are 0 or more", "%s is negative", quote(text))
+		return 0, faultf("durations must be 0 or more", "%s is negative", quote(text))
 	}
 	n := new(big.Int).Mul(r.Num(), big.NewInt(2))
 	n.Add(n, r.Denom()).Quo(n, new(big.Int).Mul(r.Denom(), big.NewInt(2)))

@@ -35,7 +35,7 @@ func (l *loader) section(name string) *node {
 		return &node{kind: mapNode}
 	}
 	if e.value.kind != mapNode {
-		l.add(e.value.at, name, faultf("write its keys below it, indented", "expected a section of keys, not %v", e.value.kind))
+		l.add(e.value.at, name, faultf("write its keys below it, indented", "expected a mapping, not %v", e.value.kind))
 		return &node{kind: mapNode}
 	}
 	return e.value
@@ -168,12 +168,12 @@ func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {
 // openable checks that the file named by n is there and is one whose reading ends.
 func (l *loader) openable(path string, n *node) bool {
 	if n.text == "" || strings.ContainsRune(n.text, 0) {
-		l.add(n.at, path, faultf("files are named relative to the scenario", "expected the name of a file"))
+		l.add(n.at, path, faultf("paths are relative to the scenario", "expected a file name"))
 		return false
 	}
 	file, fault := l.files.open(n.text)
 	if fault != nil {
-		fault.help = strings.TrimPrefix(fault.help+"; files are named relative to the scenario", "; ")
+		fault.help = strings.TrimPrefix(fault.help+"; paths are relative to the scenario", "; ")
 		l.add(n.at, path, fault)
 		return false
 	}
@@ -199,17 +199,17 @@ func (f *field) help() string {
 			parts = append(parts, r)
 		}
 	case fileField, tableField:
-		parts = append(parts, "named relative to the scenario")
+		parts = append(parts, "a path relative to the scenario")
 	}
 	if f.doc != "" {
-		parts = append(parts, "it means: "+f.doc)
+		parts = append(parts, "description: "+f.doc)
 	}
 	return strings.Join(parts, "; ")
 }
 
 func (f *field) leaveOut() string {
 	if f.hasFallback {
-		return fmt.Sprintf("give one, or leave the line out for the default %s", quote(f.fallback))
+		return fmt.Sprintf("set a value, or remove the line to use the default %s", quote(f.fallback))
 	}
 	return f.help()
 }

@@ -17,9 +17,9 @@ func TestPipesAreRefused(t *testing.T) {
 		t.Skip(err)
 	}
 	for path, want := range map[string]string{
-		pipe:                         "pipe\" is not a regular file; name a regular file",
-		"/dev/zero":                  "\"/dev/zero\" is not a regular file; name a regular file",
-		filepath.Join(dir, "s.yaml"): "pipe\" is not a regular file; name a regular file; files are named relative to the scenario",
+		pipe:                         "pipe\" is not a regular file; specify a regular file",
+		"/dev/zero":                  "\"/dev/zero\" is not a regular file; specify a regular file",
+		filepath.Join(dir, "s.yaml"): "pipe\" is not a regular file; specify a regular file; paths are relative to the scenario",
 	} {
 		_, err := Load(path, Options{Models: testModels()})
 		if err == nil || !strings.HasSuffix(err.Error(), want) || strings.Contains(err.Error(), ";;") {

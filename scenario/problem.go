@@ -95,7 +95,7 @@ func (r *report) err() error {
 	if more := r.count - maxProblems; more > 0 {
 		last := r.list[len(r.list)-1]
 		r.list = append(r.list, Problem{File: last.File, Line: last.Line, Column: last.Column,
-			Text: fmt.Sprintf("and %d more problems", more), Help: "mend these first"})
+			Text: fmt.Sprintf("and %d more problems", more), Help: "fix these first"})
 	}
 	return r.list
 }

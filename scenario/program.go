@@ -12,7 +12,7 @@ import (
 )
 
 // modelsFault tells an author's fault from a user's.
-const modelsFault = "this is a fault of the model's code"
+const modelsFault = "this is a bug in the model"
 
 // setUp runs the model's setup and checks what it made.
 func (l *loader) setUp() {
@@ -36,7 +36,7 @@ func (l *loader) setUp() {
 func (l *loader) newProgram() (p *sim.Program, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			p, err = nil, fmt.Errorf("the model's setup failed with a panic: %s (at %s)", shorten(fmt.Sprint(r)), panicLine())
+			p, err = nil, fmt.Errorf("the model's setup panicked: %s (at %s)", shorten(fmt.Sprint(r)), panicLine())
 		}
 	}()
 	return sim.NewProgram(l.scenario.Model, l.params, l.space, l.scenario.Seed, l.end)
@@ -122,12 +122,12 @@ func (l *loader) rowPlace(p *sim.ParamError, otherwise place) place {
 func (l *loader) checkProgram(p *sim.Program) {
 	model := l.place("model")
 	if p.End <= 0 {
-		l.add(l.place("end"), "end", faultf("give an end, such as \"1 d\"", "the run ends at %v, not after its start", p.End))
+		l.add(l.place("end"), "end", faultf("set an end, such as \"1 d\"", "the run ends at %v, not after its start", p.End))
 	}
 	l.checkEvents(p, model)
 	if p.Space.Kind == sim.NoSpace {
 		if p.Limits.Range > 0 {
-			l.add(model, "space", faultf("give the scenario a space", "model %s looks around within %g m but has no space", p.Model.Name, p.Limits.Range))
+			l.add(model, "space", faultf("add a space to the scenario", "model %s declares a range of %g m but has no space", p.Model.Name, p.Limits.Range))
 		}
 		return
 	}
@@ -181,6 +181,6 @@ func (l *loader) checkPlaces(p *sim.Program, space *spatial.Space) {
 		}
 	}
 	if bad > shown {
-		l.add(l.place("space"), "space", faultf("", "and %d more entities with wrong positions", bad-shown))
+		l.add(l.place("space"), "space", faultf("", "and %d more entities with invalid positions", bad-shown))
 	}
 }

@@ -298,7 +298,7 @@ func parseDuration(text string) (sim.Duration, *fault) {
 	case number != "" && isOther:
 		return 0, faultf(m.expected(), "%s is %s, not a duration", quote(text), u.dimension.article())
 	case strings.HasPrefix(number, "-"):
-		return 0, faultf("durations are 0 or more", "%s is negative", quote(text))
+		return 0, faultf("durations must be 0 or more", "%s is negative", quote(text))
 	}
 	d, f := exactDuration(text, number, name)
 	if f != nil {

@@ -31,7 +31,7 @@ func (l *loader) readRecord() {
 	l.bindKey(n, "formats", formats, &r.Formats)
 	l.bindKey(n, "report", report, &r.Report)
 	if len(r.Formats) == 0 {
-		l.add(l.place("record.formats"), "record.formats", faultf("to keep nothing write \"level: off\"; "+choose("", "formats", recordFormats()), "the list is empty"))
+		l.add(l.place("record.formats"), "record.formats", faultf("to record nothing write \"level: off\"; "+choose("", "formats", recordFormats()), "the list is empty"))
 	}
 	for i, format := range r.Formats {
 		if contains(r.Formats[:i], format) {

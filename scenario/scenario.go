@@ -106,7 +106,7 @@ func (l *loader) run() {
 			return
 		}
 	case l.root.kind != mapNode:
-		l.add(l.root.at, "", faultf("begin with \"model: NAME\"", "a scenario is a section of keys, not %v", l.root.kind))
+		l.add(l.root.at, "", faultf("begin with \"model: NAME\"", "a scenario must be a mapping, not %v", l.root.kind))
 		return
 	}
 	l.applySets("model")
@@ -196,7 +196,7 @@ func (l *loader) readModel() bool {
 // text returns the text of a single value.
 func (l *loader) text(e *entry, path string) (string, bool) {
 	if e.value.kind != scalarNode {
-		l.add(e.value.at, path, faultf("give one value, or leave the line out", "expected a single value, not %v", e.value.kind))
+		l.add(e.value.at, path, faultf("set a single value, or remove the line", "expected a single value, not %v", e.value.kind))
 		return "", false
 	}
 	return e.value.text, true
@@ -291,7 +291,7 @@ func (l *loader) takePace(e *entry, text string) {
 	}
 	f := field{kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("")}
 	v, fault := f.parse(text, false)
-	const help = "expected how many simulated seconds may pass in a second, from 1e-9 to 1e9, such as 1 for real time, or none for as fast as possible"
+	const help = "expected simulated seconds per second, from 1e-9 to 1e9 (1 is real time), or none for as fast as possible"
 	switch {
 	case fault != nil:
 		fault.help = help

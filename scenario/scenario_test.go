@@ -129,7 +129,7 @@ func TestSpaceProblems(t *testing.T) {
 		"{kind: torus, size: [40 km, 40 km], periodic: []}":    "s.yaml:3:54: space.periodic: a torus needs at least one",
 		"{kind: earth, west: 200 deg}":                         `s.yaml:3:28: space.west: "200 deg" is out of range; expected from -180 deg to 180 deg`,
 		"{kind: earth, south: 10 deg, north: 5 deg}":           "s.yaml:3:29: space.south: from 10 to 5",
-		"[1]": "s.yaml:3:8: space: expected a section of keys, not a list",
+		"[1]": "s.yaml:3:8: space: expected a mapping, not a list",
 	} {
 		t.Run(text, func(t *testing.T) { wantProblems(t, plainParam+"space: "+text+"\n", nil, nil, want) })
 	}
@@ -165,11 +165,11 @@ record:
 		`s.yaml:8:3: params.radrs: unknown key; did you mean "radars"? allowed: airports, radars`,
 		`s.yaml:9:10: params.range: "250" has no unit; expected a length such as "250 km"`,
 		`s.yaml:10:10: params.speed: "5 kg" is a mass, not a speed`,
-		`s.yaml:11:9: params.mode: "hourli" is not one of the allowed words; did you mean "hourly"? allowed: flat, hourly`,
+		`s.yaml:11:9: params.mode: "hourli" is not one of the allowed values; did you mean "hourly"? allowed: flat, hourly`,
 		`s.yaml:12:11: params.report: expected a list, not a single value`,
 		`s.yaml:13:10: params.small: "256" is out of range; expected a whole number from 0 to 255`,
 		`s.yaml:14:10: params.share: ".nan" is not a number`,
-		`s.yaml:15:3: params.share: the key is given twice; the first is in line 14`,
+		`s.yaml:15:3: params.share: duplicate key; first defined on line 14`,
 		`s.yaml:16:12: params.pattern: there is no file`,
 		`s.yaml:18:10: record.level: expected a single value, not a list`,
 		`s.yaml:19:3: record.format: unknown key; did you mean "formats"?`,
@@ -203,7 +203,7 @@ func TestBadInput(t *testing.T) {
 		{"end below a tick", plainParam + "end: 0.2 ns\n", `s.yaml:3:6: end: "0.2 ns" is shorter than half a tick`},
 		{"end too far", plainParam + "end: 300000 d\n", "s.yaml:3:6: end: ...292 years"},
 		{"end in metres", plainParam + "end: 5 km\n", `s.yaml:3:6: end: "5 km" is a length, not a duration`},
-		{"two documents", plainParam + "---\nmodel: tower\n", "s.yaml:3:1: a scenario is one YAML document"},
+		{"two documents", plainParam + "---\nmodel: tower\n", "s.yaml:3:1: a scenario must be a single YAML document"},
 		{"anchor", "model: &m tower\n", "s.yaml:1:8: anchors"},
 		{"alias bomb", bomb, "s.yaml:1:4: anchors"},
 		{"merge key", "model: tower\nparams:\n  <<: {plain: 1}\n", "s.yaml:3:3: anchors, aliases and merge"},
@@ -213,8 +213,8 @@ func TestBadInput(t *testing.T) {
 		{"tab", "model: tower\nparams:\n\tplain: 1\n", "s.yaml:3:1: not valid YAML: a tab where spaces are needed"},
 		{"not UTF-8", "model: tower\ntitle: caf\x82\n", "s.yaml:2:11: byte 0x82 is not valid UTF-8"},
 		{"binary", "model: tower\x00\n", "s.yaml:1:13: control character 0x00"},
-		{"a list", "- model: tower\n", "s.yaml:1:1: a scenario is a section of keys, not a list"},
-		{"a word", "tower\n", "s.yaml:1:1: a scenario is a section of keys, not a single value"},
+		{"a list", "- model: tower\n", "s.yaml:1:1: a scenario must be a mapping, not a list"},
+		{"a word", "tower\n", "s.yaml:1:1: a scenario must be a mapping, not a single value"},
 		{"open bracket", "model: [tower\n", "s.yaml:1:8: not valid YAML"},
 		{"open quote", "model: 'tower\n", "s.yaml:1:8: not valid YAML"},
 		{"colon in text", "title: a: b\n", "s.yaml:1:8: not valid YAML: ...quotes"},
@@ -226,14 +226,14 @@ func TestBadInput(t *testing.T) {
 		{"huge number", "model: tower\nparams: {plain: 0, range: 1e999999999 km}\n", `s.yaml:2:27: params.range: the number "1e999999999" is too large or too small`},
 		{"beyond float64", "model: tower\nparams: {plain: 0, range: 1e308 km}\n", `s.yaml:2:27: params.range: "1e308 km" is too large`},
 		{"integer overflow", "model: tower\nparams: {plain: 9223372036854775808}\n", `s.yaml:2:17: params.plain: "9223372036854775808" is out of range`},
-		{"no value", "model: tower\nparams:\n  plain: 0\n  radars:\n", `s.yaml:4:3: params.radars: has no value; give one, or leave the line out for the default "3"`},
-		{"section for a value", "model: tower\nparams: {plain: {a: 1}}\n", "s.yaml:2:18: params.plain: expected a single value, not a section"},
+		{"no value", "model: tower\nparams:\n  plain: 0\n  radars:\n", `s.yaml:4:3: params.radars: has no value; set a value, or remove the line to use the default "3"`},
+		{"section for a value", "model: tower\nparams: {plain: {a: 1}}\n", "s.yaml:2:18: params.plain: expected a single value, not a mapping"},
 		{"list element", "model: tower\nparams: {plain: 1, report: [1, -2]}\n", `s.yaml:2:32: params.report[1]: "-2" is out of range; expected at least 0`},
-		{"a folder as file", "model: tower\nparams: {plain: 1, pattern: .}\n", `s.yaml:2:29: params.pattern: ...is a folder`},
+		{"a directory as file", "model: tower\nparams: {plain: 1, pattern: .}\n", `s.yaml:2:29: params.pattern: ...is a directory`},
 		{"range larger than half a torus", "model: tower\nparams: {plain: 1, range: 6 km}\nspace: {kind: torus, size: [10 km, 90 km]}\n", "s.yaml:3:1: space: ...half"},
 		{"position out of the earth", "model: tower\nparams: {plain: 1, x: 200 m}\nspace: {kind: earth}\n", "s.yaml:3:1: space: entity 1 of kind tower: "},
-		{"no entity", "model: tower\nparams: {plain: 1, entities: 0}\n", "s.yaml:1:8: model: model tower has no entity"},
-		{"setup panics", "model: tower\nparams: {plain: 1, fault: panic}\n", "s.yaml:1:8: model: the model's setup failed with a panic: ...index out of range...model_test.go:"},
+		{"no entity", "model: tower\nparams: {plain: 1, entities: 0}\n", "s.yaml:1:8: model: model tower has no entities"},
+		{"setup panics", "model: tower\nparams: {plain: 1, fault: panic}\n", "s.yaml:1:8: model: the model's setup panicked: ...index out of range...model_test.go:"},
 		{"setup breaches", "model: tower\nparams: {plain: 1, fault: breach}\n", "s.yaml:1:8: model: setup of model tower: IntN(0)"},
 		{"event without handler", "model: tower\nparams: {plain: 1, fault: unhandled}\n", "s.yaml:1:8: model: event tick is declared, but no kind handles it"},
 	} {
@@ -278,10 +278,10 @@ func TestMissingScenario(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), `did you mean "airspace.yaml"?`) {
 		t.Errorf("got %v", err)
 	}
-	if _, err = Load(dir, Options{}); err == nil || !strings.Contains(err.Error(), "is a folder") {
+	if _, err = Load(dir, Options{}); err == nil || !strings.Contains(err.Error(), "is a directory") {
 		t.Errorf("got %v", err)
 	}
-	if _, err = Load(filepath.Join(dir, "no", "x.yaml"), Options{}); err == nil || !strings.Contains(err.Error(), "there is no folder") {
+	if _, err = Load(filepath.Join(dir, "no", "x.yaml"), Options{}); err == nil || !strings.Contains(err.Error(), "there is no directory") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -298,8 +298,8 @@ func TestSetupProblemsHavePlaces(t *testing.T) {
 
 func TestMissingEnd(t *testing.T) {
 	files := map[string]string{"rows.csv": "from,n\n"}
-	wantProblems(t, "model: strict\nparams: {need: 1 m}\n", files, nil, "s.yaml:1:1: end: missing: say when")
-	wantProblems(t, "model: strict\nend: 1 s\n", files, nil, "s.yaml:1:1: params.need: missing... a length such as... it means: how far")
+	wantProblems(t, "model: strict\nparams: {need: 1 m}\n", files, nil, "s.yaml:1:1: end: missing: set an end time")
+	wantProblems(t, "model: strict\nend: 1 s\n", files, nil, "s.yaml:1:1: params.need: missing... a length such as... description: how far")
 	s := mustLoad(t, "model: strict\nend: 1 s\nparams: {need: 1 m}\n", files)
 	if s.Program.End != sim.Time(sim.Second) || s.Space.Kind != sim.NoSpace {
 		t.Errorf("got %+v", s.Program)
@@ -451,21 +451,21 @@ func TestFaultyModels(t *testing.T) {
 		} `table:"yes" default:""`
 	}
 	for want, m := range map[string]sim.Model{
-		"make it with sim.Define":     {Name: "m"},
+		"create it with sim.Define":   {Name: "m"},
 		"parameter A: type map":       sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *noTag) error { return nil }),
 		"two parameters are called x": sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *twice) error { return nil }),
 		"tag min: \"5 kg\" is a mass": sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badLimit) error { return nil }),
-		"parameter a: default \"5\": it is not a list such as [1, 2]; this is a fault of the model's code":               sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badList) error { return nil }),
-		"s.yaml:1:8: model: model m: parameter a: default \"5\": \"5\" has no unit; this is a fault of the model's code": sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badDefault) error { return nil }),
-		"parameter a: default \"c\": \"c\" is not one of the allowed words; this is a fault of the model's code":         sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badWord) error { return nil }),
-		"parameter a: default \"[1, x]\": \"x\" is not a number; this":                                                   sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badElement) error { return nil }),
-		"parameter a: column b: default \"x\": \"x\" is not a number; this":                                              sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badColumn) error { return nil }),
-		"s.yaml:1:8: model: model m: event e: payload string must have a fixed size: no strings, slices or hooks; this is a fault of the model's code": sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {
+		"parameter a: default \"5\": it is not a list such as [1, 2]; this is a bug in the model":               sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badList) error { return nil }),
+		"s.yaml:1:8: model: model m: parameter a: default \"5\": \"5\" has no unit; this is a bug in the model": sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badDefault) error { return nil }),
+		"parameter a: default \"c\": \"c\" is not one of the allowed values; this is a bug in the model":        sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badWord) error { return nil }),
+		"parameter a: default \"[1, x]\": \"x\" is not a number; this":                                          sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badElement) error { return nil }),
+		"parameter a: column b: default \"x\": \"x\" is not a number; this":                                     sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badColumn) error { return nil }),
+		"s.yaml:1:8: model: model m: event e: payload string must have a fixed size: no strings, slices or hooks; this is a bug in the model": sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {
 			sim.DefineEvent[string](b, "e", sim.Planned)
 			return nil
 		}),
-		"parameters must be a struct":  sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *int) error { return nil }),
-		"setup failed with a panic: b": sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *struct{}) error { panic("b") }),
+		"parameters must be a struct": sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *int) error { return nil }),
+		"setup panicked: b":           sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *struct{}) error { panic("b") }),
 	} {
 		path := filepath.Join(folder(t, map[string]string{"s.yaml": "model: m\n"}), "s.yaml")
 		_, err := Load(path, Options{Models: []sim.Model{m}})
@@ -508,10 +508,10 @@ func TestProgramProblems(t *testing.T) {
 		}
 	}
 	check([]string{"params.space=false"}, "end: the run ends at 0s, not after its start",
-		"entity 1 of kind idle begins with event tick, which its kind does not handle", "space: model odd looks around within 5 m but has no space")
+		"entity 1 of kind idle begins with event tick, which its kind does not handle", "space: model odd declares a range of 5 m but has no space")
 	check(nil, "end: ", "space: entity 1 of kind idle: latitude", "entity 2", "entity 3", "entity 4", "entity 5",
-		"and 4 more entities with wrong positions", "begins with event tick")
-	check([]string{"space.kind=earth", "space.east=-180 deg"}, "--set space.west: from -180 to -180: the ends must differ")
+		"and 4 more entities with invalid positions", "begins with event tick")
+	check([]string{"space.kind=earth", "space.east=-180 deg"}, "--set space.west: from -180 to -180: the bounds must differ")
 }
 
 func TestRepeatedFormatsAreRefused(t *testing.T) {
@@ -525,7 +525,7 @@ func TestPace(t *testing.T) {
 			t.Errorf("%q: pace %g", text, s.Pace)
 		}
 	}
-	const help = "expected how many simulated seconds may pass in a second, from 1e-9 to 1e9, such as 1 for real time, or none for as fast as possible"
+	const help = "expected simulated seconds per second, from 1e-9 to 1e9 (1 is real time), or none for as fast as possible"
 	wantProblems(t, "model: tower\nparams: {plain: 1}\npace: 0\n", nil, nil, `s.yaml:3:7: pace: "0" is out of range; `+help)
 	wantProblems(t, "model: tower\nparams: {plain: 1}\npace: fast\n", nil, nil, `s.yaml:3:7: pace: "fast" is not a number; `+help)
 	path := filepath.Join(folder(t, map[string]string{"s.yaml": "model: tower\nparams: {plain: 1}\npace: 5\n"}), "s.yaml")

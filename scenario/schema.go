@@ -38,8 +38,8 @@ func Schema(models []sim.Model) ([]byte, error) {
 		"properties": object{
 			"model":  object{"enum": names, "description": "The model to run."},
 			"title":  object{"type": scalarTypes(), "description": "A title for reports."},
-			"seed":   object{"type": "integer", "minimum": 0, "maximum": uint64(math.MaxUint64), "default": 1, "description": "The seed of all random numbers."},
-			"end":    withDoc(durationSchema(), "When the run ends, as a duration since its start, such as \"1 d\". May be left out if the model sets an end."),
+			"seed":   object{"type": "integer", "minimum": 0, "maximum": uint64(math.MaxUint64), "default": 1, "description": "The random seed."},
+			"end":    withDoc(durationSchema(), "End time of the run (exclusive), such as \"1 d\". Optional if the model sets an end."),
 			"space":  spaceSchema(),
 			"params": object{"type": []string{"object", "null"}, "description": "The model's own parameters."},
 			"pace":   paceSchema(),
@@ -103,7 +103,7 @@ func (f *field) schema() object {
 	s := f.typeSchema()
 	doc := f.doc
 	if f.kind == tableField {
-		doc = sentence(doc, "A CSV file named relative to the scenario, with the columns "+f.columnList()+".")
+		doc = sentence(doc, "Path of a CSV file, relative to the scenario, with the columns "+f.columnList()+".")
 	}
 	if allowed := f.allowedText(); allowed != "" && len(f.enum) == 0 {
 		doc = sentence(doc, "Allowed: "+allowed+".")
@@ -254,7 +254,7 @@ func spaceSchema() object {
 	}
 	kind := func(name string) object { return object{"const": name} }
 	plane := object{"kind": kind("plane"), "min": lengthsSchema("The lower corner; default 0."),
-		"max": lengthsSchema("The upper corner. The bounds guide the first cut into regions.")}
+		"max": lengthsSchema("The upper corner. The bounds guide the initial partition into regions.")}
 	torus := object{"kind": kind("torus"), "min": lengthsSchema("The lower corner; default 0."), "size": lengthsSchema("The length of each axis."),
 		"periodic": object{"type": "array", "items": object{"enum": []string{"x", "y", "z"}}, "minItems": 1, "description": "The axes that wrap around; default all."}}
 	earth := object{"kind": kind("earth"), "west": angle("Default -180 deg."), "east": angle("Default 180 deg."),
@@ -263,7 +263,7 @@ func spaceSchema() object {
 		return object{"type": "object", "additionalProperties": false, "properties": properties, "required": required}
 	}
 	return object{
-		"description": "The space of the run. May be left out if the model sets one.",
+		"description": "The space of the run. Optional if the model sets one.",
 		"oneOf": []any{
 			section(plane, "kind", "max"), section(torus, "kind", "size"), section(earth, "kind"),
 			object{"type": "null"},
@@ -273,7 +273,7 @@ func spaceSchema() object {
 
 func paceSchema() object {
 	return object{
-		"description": "How many simulated seconds may pass in a second: 1 is real time, none is as fast as possible. It changes no result.",
+		"description": "Maximum simulated seconds per second: 1 is real time, none is as fast as possible. Does not affect results.",
 		"default":     NoPace,
 		"oneOf":       []any{object{"const": NoPace}, object{"type": "number", "minimum": leastPace, "maximum": mostPace}},
 	}
@@ -282,7 +282,7 @@ func paceSchema() object {
 func recordSchema() object {
 	return object{
 		"type": []string{"object", "null"}, "additionalProperties": false,
-		"description": "What of the run is kept.",
+		"description": "What to record.",
 		"properties": object{
 			"level": object{"enum": recordLevels(), "default": "statistical",
 				"description": "off: nothing; summary: the summary; statistical: also statistics and tables; raw: also every event."},

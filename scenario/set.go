@@ -137,7 +137,7 @@ func (n *node) put(at place, step string, v *node) *fault {
 	case listNode:
 		i, err := strconv.Atoi(step)
 		if err != nil || i < 0 || i >= len(n.items) {
-			return faultf("elements count from 0", "the list has %d elements and none at %s", len(n.items), quote(step))
+			return faultf("indexes start at 0", "the list has %d elements and none at %s", len(n.items), quote(step))
 		}
 		n.items[i] = v
 	case mapNode:
@@ -147,7 +147,7 @@ func (n *node) put(at place, step string, v *node) *fault {
 		}
 		n.entries = append(n.entries, &entry{step, at, v})
 	default:
-		return faultf("set the whole value", "there is %v above %s, not a section or a list", n.kind, quote(step))
+		return faultf("set the whole value", "found %v above %s, expected a mapping or a list", n.kind, quote(step))
 	}
 	return nil
 }

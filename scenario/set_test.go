@@ -48,12 +48,12 @@ func TestSetProblems(t *testing.T) {
 		"params.radars=*x":         `--set params.radars: anchors`,
 		"params.report[5]=1":       `--set params.report[5]: the list has 2 elements and none at "5"`,
 		"params.report.x=1":        `--set params.report.x: the list has 2 elements and none at "x"`,
-		"params.plain.x=1":         `--set params.plain.x: there is a single value above "x"`,
-		"params.radars.x=1":        `--set params.radars: expected a single value, not a section`,
+		"params.plain.x=1":         `--set params.plain.x: found a single value above "x"`,
+		"params.radars.x=1":        `--set params.radars: expected a single value, not a mapping`,
 		"params.report[0]=-1":      `--set params.report[0]: "-1" is out of range`,
 		"seed=-1":                  `--set seed: "-1" is out of range`,
 		"model=towre":              `--set model: unknown model "towre"; did you mean "tower"?`,
-		"params=5":                 `--set params: expected a section of keys`,
+		"params=5":                 `--set params: expected a mapping`,
 		"params.airports=none.csv": `--set params.airports: there is no file`,
 	} {
 		t.Run(set, func(t *testing.T) {
@@ -149,9 +149,9 @@ func TestSetIsReadUnderAFlag(t *testing.T) {
 		"end=abc":     `--set end: duration "abc"`,
 		"end=":        `--set end: `,
 		"pace=0":      `--set pace: "0" is out of range`,
-		"pace=1x":     `--set pace: "1x" is not a number; expected how many`,
+		"pace=1x":     `--set pace: "1x" is not a number; expected simulated seconds`,
 		"pace=[1]":    `--set pace: expected a single value`,
-		"pace.x=1":    `--set pace.x: there is a single value above "x"`,
+		"pace.x=1":    `--set pace.x: found a single value above "x"`,
 		"pace={x: 1}": `--set pace: expected a single value`,
 	} {
 		o.Set = []string{set}

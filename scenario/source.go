@@ -73,7 +73,7 @@ func (k *keeper) keep(name string) ([]byte, *fault) {
 		return nil, faultf("", "cannot be read: %s", reason(err))
 	}
 	if int64(len(data)) > k.left {
-		return nil, faultf("leave out columns and files that are not used", "the scenario and its files are larger than %s", size(maxUnpacked))
+		return nil, faultf("remove unused columns and files", "the scenario and its files are larger than %s", size(maxUnpacked))
 	}
 	k.left -= int64(len(data))
 	k.kept[name] = data
@@ -125,9 +125,9 @@ func openFile(path string) (*os.File, *fault) {
 	case err != nil:
 		return nil, faultf("", "cannot be read: %s", reason(err))
 	case info.IsDir():
-		return nil, faultf("name a file in it", "%s is a folder", quote(path))
+		return nil, faultf("specify a file in it", "%s is a directory", quote(path))
 	case !info.Mode().IsRegular():
-		return nil, faultf("name a regular file", "%s is not a regular file", quote(path))
+		return nil, faultf("specify a regular file", "%s is not a regular file", quote(path))
 	}
 	file, err := os.Open(path)
 	if err != nil {
@@ -140,7 +140,7 @@ func openFile(path string) (*os.File, *fault) {
 func missingHelp(path string) string {
 	dir, err := os.Open(filepath.Dir(path))
 	if err != nil {
-		return fmt.Sprintf("there is no folder %s either", quote(filepath.Dir(path)))
+		return fmt.Sprintf("there is no directory %s either", quote(filepath.Dir(path)))
 	}
 	defer dir.Close()
 	names, _ := dir.Readdirnames(1000)

@@ -85,7 +85,7 @@ func newTableReader(f *field, path, file string, r io.Reader, to *report) *table
 
 // readTableText reads and decodes a whole table. A file on disk that is too large is refused unread.
 func readTableText(r io.Reader) (string, *fault) {
-	tooLarge := faultf("leave out columns that are not used", "the table is larger than %s", size(maxTable))
+	tooLarge := faultf("remove unused columns", "the table is larger than %s", size(maxTable))
 	var data bytes.Buffer
 	if file, ok := r.(fs.File); ok {
 		if info, err := file.Stat(); err == nil {
@@ -137,7 +137,7 @@ func (t *tableReader) read() reflect.Value {
 		}
 	}
 	if more := t.found - maxTableProblems; more > 0 {
-		t.report.add(t.last, t.path, faultf("mend these first", "and %d more problems in this table", more))
+		t.report.add(t.last, t.path, faultf("fix these first", "and %d more problems in this table", more))
 	}
 	return rows
 }

@@ -136,7 +136,7 @@ func (t *tableReader) setUnit(c *column, h cell, name string) {
 	switch {
 	case name == "", c.measure.own() && name == c.measure.name:
 	case !known || u.dimension != c.measure.dimension:
-		t.problem(h.line, h.column, c.name, faultf(fmt.Sprintf("convert the values if necessary and head the column just %q; %s", c.name, c.cellHelp()),
+		t.problem(h.line, h.column, c.name, faultf(fmt.Sprintf("convert the values if necessary and name the column just %q; %s", c.name, c.cellHelp()),
 			"the heading %s gives the unit %s, which this column cannot be converted from", quote(h.text), quote(name)))
 	case c.unit != "" && c.unit != u.name:
 		t.problem(h.line, h.column, c.name, faultf("keep one", "the header gives two units, %s and %s", c.unit, u.name))
@@ -215,7 +215,7 @@ func (t *tableReader) headerHelp() string {
 		}
 		shown = append(shown, strings.Trim(quote(h.text), `"`))
 	}
-	help := "columns there are: " + strings.Join(shown, ", ")
+	help := "columns found: " + strings.Join(shown, ", ")
 	if t.score(t.header) == 0 || len(t.header) == 1 {
 		help += fmt.Sprintf("; expected a header row in the first %d rows, with a comma, semicolon, tab or | as the separator", maxTitleRows)
 	}

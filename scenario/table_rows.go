@@ -25,7 +25,7 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 	if t.width == 0 {
 		t.width = len(row)
 	}
-	help := "put text that holds commas into quotes"
+	help := "quote text that contains commas"
 	switch n := len(t.header); {
 	case len(row) <= n && filled(t.header[len(row):]) == 0:
 		return nil
@@ -36,9 +36,9 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 	case len(row) == t.width && filled(row[n:]) == 0 && (t.count > 1 || !t.splitsNumber(row)):
 		return nil // Every row ends with a separator.
 	case t.splitsNumber(row):
-		help = "put text with commas and numbers with decimal or thousands commas into quotes; if all rows end with a comma, end the header with one too"
+		help = "quote text with commas and numbers with decimal or thousands commas; if all rows end with a comma, end the header with one too"
 	case t.scanner.separator != ',':
-		help = "give every column a heading, and put text that holds the separator into quotes"
+		help = "give every column a heading, and quote text that contains the separator"
 	}
 	return faultf(help, "the row has %d cells and the header has %d", len(row), len(t.header))
 }

@@ -29,7 +29,7 @@ type scanError struct {
 }
 
 func misplacedQuote() *fault {
-	return faultf("put the cell into quotes, and write a quote inside as \"\"", "a quote in the wrong place")
+	return faultf("quote the cell, and write a quote inside as \"\"", "misplaced quote")
 }
 
 // next returns the next row that is not empty, reusing buffer. It returns nil, nil at the end.

@@ -22,7 +22,7 @@ func TestTableProblems(t *testing.T) {
 	}{
 		{"empty table", "", []string{"a.csv:1:1: params.airports: the table is empty; begin with a header: iata,latitude,longitude,size,note"}},
 		{"without a named column", "iata,lattitude,longitude\nA,1,1\n",
-			[]string{`a.csv:1:1: params.airports.latitude: the table has no column "latitude"; rename the column "lattitude"? columns there are: iata, lattitude, longitude`}},
+			[]string{`a.csv:1:1: params.airports.latitude: the table has no column "latitude"; rename the column "lattitude"? columns found: iata, lattitude, longitude`}},
 		{"two columns of one name", "iata,latitude,longitude,iata\n", []string{"a.csv:1:25: params.airports.iata: two columns"}},
 		{"coordinate out of range", head + "A,1,2,3\nB,90.5,-181,3\n", []string{
 			`a.csv:3:3: params.airports.latitude: "90.5" is out of range; expected from -90 deg to 90 deg`,
@@ -40,8 +40,8 @@ func TestTableProblems(t *testing.T) {
 			`a.csv:2:14: params.airports.size: "-1" is out of range; expected at least 0`}},
 		{"ragged rows", head + "A,1\nB,1,2,3,4\n", []string{
 			"a.csv:2:1: params.airports: the row has 2 cells and the header has 4", "a.csv:3:1: params.airports: the row has 5 cells"}},
-		{"bare quote", head + "A\"B,1,2,3\nC,x,2,3\n", []string{"a.csv:2:2: params.airports: a quote in the wrong place", "a.csv:3:3: params.airports.latitude: "}},
-		{"open quote", head + "\"A,1,2,3\nC,1,2,3\n", []string{"a.csv:...params.airports: a quote in the wrong place"}},
+		{"bare quote", head + "A\"B,1,2,3\nC,x,2,3\n", []string{"a.csv:2:2: params.airports: misplaced quote", "a.csv:3:3: params.airports.latitude: "}},
+		{"open quote", head + "\"A,1,2,3\nC,1,2,3\n", []string{"a.csv:...params.airports: misplaced quote"}},
 		{"not UTF-8", head + "A\xff,1,2,3\n", []string{`a.csv:2:1: params.airports.iata: "A\xff" is not valid UTF-8`}},
 		{"not a number", head + "A,NaN,Inf,3\n", []string{`a.csv:2:3: params.airports.latitude: "NaN" is not`, `a.csv:2:7: params.airports.longitude: "Inf" is not`}},
 	} {
@@ -64,7 +64,7 @@ func TestTableMissing(t *testing.T) {
 		`s.yaml:2:30: params.airports: there is no file ...a.csv...did you mean "aa.csv"?...relative to the scenario`)
 	wantProblems(t, "model: tower\nparams: {plain: 1, airports: [a.csv]}\n", nil, nil, "s.yaml:2:30: params.airports: expected a single value, not a list")
 	wantProblems(t, "model: tower\nparams: {plain: 1, airports: /dev/zero}\n", nil, nil, `s.yaml:2:30: params.airports: "/dev/zero" is not a regular file`)
-	wantProblems(t, "model: tower\nparams: {plain: 1, airports: \"a\\0b\"}\n", nil, nil, "s.yaml:2:30: params.airports: expected the name of a file")
+	wantProblems(t, "model: tower\nparams: {plain: 1, airports: \"a\\0b\"}\n", nil, nil, "s.yaml:2:30: params.airports: expected a file name")
 }
 
 func TestTableLongLine(t *testing.T) {

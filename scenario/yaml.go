@@ -40,7 +40,7 @@ const (
 )
 
 func (k nodeKind) String() string {
-	return [...]string{"nothing", "a single value", "a list", "a section of keys"}[k]
+	return [...]string{"nothing", "a single value", "a list", "a mapping"}[k]
 }
 
 // node is a value of a scenario: the part of YAML that scenarios use.
@@ -104,7 +104,7 @@ func parseYAML(file string, data []byte, r *report) (root *node) {
 		return &node{at: place{file, 1, 1}}
 	}
 	if len(parsed.Docs) > 1 {
-		r.add(secondDocument(file, parsed.Docs[1]), "", faultf("keep one", "a scenario is one YAML document, and here a second one begins"))
+		r.add(secondDocument(file, parsed.Docs[1]), "", faultf("keep one", "a scenario must be a single YAML document, but a second one starts here"))
 		return nil
 	}
 	c := converter{file: file, report: r}
@@ -146,7 +146,7 @@ func checkText(file string, data []byte, r *report) bool {
 // checkTokens refuses what scenarios do not use and what would make the parser slow.
 func checkTokens(file string, tokens token.Tokens, r *report) bool {
 	if len(tokens) > maxTokens {
-		r.add(place{file, 1, 1}, "", faultf("put large data into a CSV table", "the file has %d words and signs, and at most %d are read", len(tokens), maxTokens))
+		r.add(place{file, 1, 1}, "", faultf("put large data into a CSV table", "the file has %d YAML tokens; the limit is %d", len(tokens), maxTokens))
 		return false
 	}
 	depth, line, dashes := 0, 0, 0
@@ -158,7 +158,7 @@ func checkTokens(file string, tokens token.Tokens, r *report) bool {
 		if t.Position.Line != line {
 			line, dashes = t.Position.Line, 0
 			if t.Position.Column > maxIndent && depth == 0 && t.Type != token.CommentType {
-				r.add(tokenPlace(file, t), "", faultf("indent by two spaces a level", "this line is indented by more than %d columns", maxIndent))
+				r.add(tokenPlace(file, t), "", faultf("indent by two spaces per level", "this line is indented by more than %d columns", maxIndent))
 				return false
 			}
 		}
@@ -183,13 +183,13 @@ func checkTokens(file string, tokens token.Tokens, r *report) bool {
 func refuse(t token.Type) *fault {
 	switch t {
 	case token.AnchorType, token.AliasType, token.MergeKeyType:
-		return faultf("write the value out where it is needed", "anchors, aliases and merge keys are not used in scenarios")
+		return faultf("write the value out where it is needed", "anchors, aliases and merge keys are not supported in scenarios")
 	case token.TagType:
-		return faultf("remove the tag; put text that begins with ! into quotes", "YAML tags are not used in scenarios")
+		return faultf("remove the tag, or quote text that starts with !", "YAML tags are not supported in scenarios")
 	case token.MappingKeyType:
-		return faultf("write \"key: value\"", "complex keys (?) are not used in scenarios")
+		return faultf("write \"key: value\"", "complex keys (?) are not supported in scenarios")
 	case token.DirectiveType:
-		return faultf("remove it", "YAML directives (%%) are not used in scenarios")
+		return faultf("remove it", "YAML directives (%%) are not supported in scenarios")
 	}
 	return nil
 }
@@ -212,7 +212,7 @@ func syntaxFault(file string, err error) (place, string, *fault) {
 	case strings.Contains(message, `\t`) || strings.Contains(message, "\t"):
 		message, help = "a tab where spaces are needed", "YAML is indented with spaces"
 	case strings.Contains(message, "mapping value is not allowed"):
-		help = "check the indentation, and put text that holds \": \" into quotes"
+		help = "check the indentation, and quote text that contains \": \""
 	case strings.Contains(message, "non-map value"):
 		help = "write \"key: value\""
 	}
@@ -266,7 +266,7 @@ func (c *converter) node(a ast.Node, path string) *node {
 	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
 		n.kind, n.text = scalarNode, a.GetToken().Value
 	default:
-		c.report.add(n.at, path, faultf("", "this kind of YAML value (%s) is not used in scenarios", a.Type()))
+		c.report.add(n.at, path, faultf("", "this kind of YAML value (%s) is not supported in scenarios", a.Type()))
 	}
 	if n.kind == mapNode && len(n.entries) > 0 {
 		// The parser gives the place of the first colon; people look for the first key.
@@ -288,7 +288,7 @@ func (c *converter) entry(n *node, v *ast.MappingValueNode, path string) {
 		return
 	}
 	if first := n.get(key); first != nil {
-		c.report.add(at, join(path, key), faultf("keep one", "the key is given twice; the first is in line %d", first.at.line))
+		c.report.add(at, join(path, key), faultf("keep one", "duplicate key; first defined on line %d", first.at.line))
 		return
 	}
 	n.entries = append(n.entries, &entry{key, at, c.node(v.Value, join(path, key))})

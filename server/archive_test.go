@@ -171,7 +171,7 @@ func TestArchiveThatCannotBeUsed(t *testing.T) {
 	path, want := undisturbed(t)
 	where := t.TempDir() + "/file"
 	nodes := testCluster(t, 2, func(c *Config) { c.Archive = where })
-	writeFile(t, where, "no folder")
+	writeFile(t, where, "no directory")
 	c := client(t, nodes[0])
 	job := submit(t, c, path, slower(4000))
 	s := await(t, c, job, "trouble", func(j *api.JobStatus) bool { return j.ArchiveTrouble != "" })
@@ -301,11 +301,11 @@ func TestFault26DamagedArchive(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p := wait(t, c, job); p.Phase != control.Failed || !strings.Contains(p.Reason, fmt.Sprintf("cannot go on from checkpoint %d", newest.Number)) {
+	if p := wait(t, c, job); p.Phase != control.Failed || !strings.Contains(p.Reason, fmt.Sprintf("cannot resume from checkpoint %d", newest.Number)) {
 		t.Errorf("%+v", p)
 	}
 	flip(t, filepath.Join(where, run.Name, fmt.Sprintf("checkpoints/%019d", newest.Number)))
-	hint := fmt.Sprintf("say %s@%d to go on from it", run.Name, before.Number)
+	hint := fmt.Sprintf("use %s@%d to resume from it", run.Name, before.Number)
 	if _, err := c.Submit(t.Context(), api.Submission{From: run.Name}); err == nil || !strings.Contains(err.Error(), hint) {
 		t.Errorf("%v, expected %s", err, hint)
 	}
@@ -382,7 +382,7 @@ func TestSetupThatFails(t *testing.T) {
 	c := client(t, n)
 	jobs := filepath.Join(n.config.Dir, "jobs")
 	removeFile(t, jobs)
-	writeFile(t, jobs, "no folder")
+	writeFile(t, jobs, "no directory")
 	job := submit(t, c, file(t, "model: probe\n"), control.Spec{})
 	if p := wait(t, c, job); p.Phase != control.Failed || !strings.Contains(p.Reason, "cannot be set up") {
 		t.Errorf("%+v", p)

@@ -170,9 +170,9 @@ func (a *archiver) note(err error) {
 	switch {
 	case text == was:
 	case text == "":
-		a.e.log.Info("checkpoints are copied to the archive again", "job", a.job.ID)
+		a.e.log.Info("archiving recovered", "job", a.job.ID)
 	default:
-		a.e.log.Warn("checkpoints are not copied to the archive; the run goes on, and it is tried again", "job", a.job.ID, "error", text)
+		a.e.log.Warn("cannot copy checkpoints to the archive; the run continues and will retry", "job", a.job.ID, "error", text)
 	}
 }
 
@@ -315,12 +315,12 @@ func (a *archiver) seal(ctx context.Context, c *control.Checkpoint) error {
 		return err
 	}
 	if err := a.e.order(ctx, control.Command{Archived: &control.Archived{Job: a.job.ID, Number: c.Number}}); err != nil {
-		return fmt.Errorf("checkpoint %d is there, but the log does not take a note of it: %w", c.Number, err)
+		return fmt.Errorf("checkpoint %d is archived, but that could not be recorded in the log: %w", c.Number, err)
 	}
 	a.mu.Lock()
 	a.noted = c.Number
 	a.mu.Unlock()
-	a.e.log.Info("a checkpoint is in the archive", "job", a.job.ID, "checkpoint", c.Number, "at", c.At)
+	a.e.log.Info("checkpoint archived", "job", a.job.ID, "checkpoint", c.Number, "at", c.At)
 	keep := a.facts.settings.Saving
 	return to.Prune(ctx, keep.Keep, keep.KeepEvery)
 }
@@ -413,7 +413,7 @@ func (e *executor) archived(job string, epoch uint64) (numbers []uint64, trouble
 		}
 	}
 	if e.vault == nil {
-		return nil, "it has no archive: give it the one of the other nodes with --archive"
+		return nil, "it has no archive: start it with the same --archive as the other nodes"
 	}
 	a := e.archiver.Load()
 	if a == nil || a.job.ID != job || epoch != 0 && a.job.Epoch != epoch {

@@ -131,7 +131,7 @@ func (b backend) order(ctx context.Context, cmd control.Command) (control.Answer
 	defer cancel()
 	answer, err := b.apply(ctx, cmd)
 	if err != nil {
-		return answer, api.Errorf(api.Unavailable, "no coordinator has taken this within %v: %v; simnode nodes tells who is there", b.config.OrderFor, err)
+		return answer, api.Errorf(api.Unavailable, "no coordinator accepted the request within %v: %v; check the cluster with simnode nodes", b.config.OrderFor, err)
 	}
 	if answer.Error != "" {
 		return answer, api.Errorf(api.Conflict, "%s", answer.Error)
@@ -149,9 +149,9 @@ func (b backend) applied(ctx context.Context, key string) error {
 		select {
 		case <-news:
 		case <-ctx.Done():
-			return api.Errorf(api.Unavailable, "it is done, but this node has not learned of it yet; ask again in a moment")
+			return api.Errorf(api.Unavailable, "the request succeeded, but this node has not caught up yet; check again in a moment")
 		case <-b.ctx.Done():
-			return api.Errorf(api.Unavailable, "this node ends; ask another one")
+			return api.Errorf(api.Unavailable, "this node is shutting down; try another node")
 		}
 	}
 }
@@ -261,16 +261,16 @@ func (b backend) far(ctx context.Context, job *control.Job) api.Progress {
 // waits says what a job waits for that has no members.
 func (b backend) waits(job *control.Job) string {
 	if first := b.machine.state.Load().Current(); first != nil && first.ID != job.ID {
-		return "waiting for the end of " + first.ID
+		return "queued behind " + first.ID
 	}
 	if job.Away {
-		return "waiting for nodes to go on with"
+		return "waiting for nodes to resume on"
 	}
 	need := job.Spec.Nodes
 	if need == 0 {
 		need = b.config.JobNodes
 	}
-	return fmt.Sprintf("waiting for %d working nodes, %d are there", need, b.nodes.working())
+	return fmt.Sprintf("waiting for %d worker nodes, %d available", need, b.nodes.working())
 }
 
 // decodeResult returns what the log holds of a job's result; nil if there is none.
@@ -288,7 +288,7 @@ func decodeResult(job *control.Job) (*result, error) {
 // Watch implements api.Backend.
 func (b backend) Watch(ctx context.Context, id string) (<-chan api.Progress, error) {
 	if b.machine.state.Load().Job(id) == nil {
-		return nil, api.Errorf(api.NotFound, "there is no job %q", id)
+		return nil, api.Errorf(api.NotFound, "no job %q", id)
 	}
 	out := make(chan api.Progress, 1)
 	b.group.Go(func() {
@@ -444,7 +444,7 @@ func (b backend) otherLogs(ctx context.Context, q api.LogQuery, a *answer, out c
 func (b backend) Results(ctx context.Context, id string) (api.Results, error) {
 	job := b.job(id)
 	if job == nil {
-		return api.Results{}, api.Errorf(api.NotFound, "there is no job %q", id)
+		return api.Results{}, api.Errorf(api.NotFound, "no job %q", id)
 	}
 	r, err := decodeResult(job)
 	if err != nil {
@@ -470,7 +470,7 @@ func (b backend) resultAt(ctx context.Context, node, id string) (*result, error)
 	if node == b.config.Name {
 		r, err := b.store.load(id)
 		if err == nil && r == nil {
-			err = api.Errorf(api.NotFound, "the results of %s are no longer in the data folder of node %s", id, node)
+			err = api.Errorf(api.NotFound, "the results of %s are no longer in the data directory of node %s", id, node)
 		}
 		return r, err
 	}
@@ -488,7 +488,7 @@ func (b backend) resultAt(ctx context.Context, node, id string) (*result, error)
 func (b backend) OpenFile(ctx context.Context, id, name string) (io.ReadCloser, error) {
 	job := b.machine.state.Load().Job(id)
 	if job == nil {
-		return nil, api.Errorf(api.NotFound, "there is no job %q", id)
+		return nil, api.Errorf(api.NotFound, "no job %q", id)
 	}
 	r, err := decodeResult(job)
 	if err != nil || r == nil || r.Recorder == "" {
@@ -568,7 +568,7 @@ func (n *Node) serve(_ context.Context, q *question) (*answer, error) {
 	case askResult:
 		r, err := n.store.load(q.Job)
 		if err == nil && r == nil {
-			err = api.Errorf(api.NotFound, "the results of %s are no longer in the data folder of node %s", q.Job, n.config.Name)
+			err = api.Errorf(api.NotFound, "the results of %s are no longer in the data directory of node %s", q.Job, n.config.Name)
 		}
 		return &answer{Result: r}, err
 	case askArchived:
@@ -581,7 +581,7 @@ func (n *Node) serve(_ context.Context, q *question) (*answer, error) {
 		data, err := n.store.read(q.Job, q.File, q.Offset)
 		return &answer{Data: data}, err
 	}
-	return nil, api.Errorf(api.Invalid, "node %s does not know the question %q: it may be of another version", n.config.Name, q.Ask)
+	return nil, api.Errorf(api.Invalid, "node %s does not support request %q: it may be running another version", n.config.Name, q.Ask)
 }
 
 // far keeps what was learned lately of how far jobs are.
@@ -604,7 +604,7 @@ func (f *far) progress(ctx context.Context, job string) (p *progress, why string
 		a, err := f.peers.ask(ctx, leader, question{Ask: askProgress, Job: job})
 		switch {
 		case err != nil:
-			return &progress{Waits: "coordinator " + leader + " does not answer"}
+			return &progress{Waits: "coordinator " + leader + " is not responding"}
 		case a.Progress == nil:
 			return &progress{}
 		}

@@ -98,7 +98,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 		return nil, "", bad
 	}
 	if b.exec.vault == nil {
-		return nil, "", api.Errorf(api.Invalid, "node %s has no archive: give it one with --archive, or ask a node that has", b.config.Name)
+		return nil, "", api.Errorf(api.Invalid, "node %s has no archive: start it with --archive, or use a node that has one", b.config.Name)
 	}
 	var settings *runSettings
 	var c *archive.Checkpoint
@@ -133,7 +133,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	case err != nil:
 		return nil, "", api.Errorf(api.Unavailable, "the archive of node %s cannot be read: %v", b.config.Name, err)
 	case settings.Arch != architecture:
-		return nil, "", api.Errorf(api.Conflict, "run %s began on machines of architecture %s, and this one is %s: numbers may be rounded otherwise here, so go on with it on %s", name, settings.Arch, architecture, settings.Arch)
+		return nil, "", api.Errorf(api.Conflict, "run %s started on architecture %s, but this machine is %s: floating-point results may differ, so resume it on %s", name, settings.Arch, architecture, settings.Arch)
 	}
 	if s.Name == "" {
 		s.Name = settings.Name
@@ -154,7 +154,7 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 	if number > 0 {
 		c, err := a.Checkpoint(ctx, number)
 		if errors.Is(err, archive.ErrUnknown) {
-			return nil, api.Errorf(api.NotFound, "archived run %s has no checkpoint %d, or it is not kept any more; simnode archives -o json lists them", name, number)
+			return nil, api.Errorf(api.NotFound, "archived run %s has no checkpoint %d (it may have been pruned); simnode archives -o json lists them", name, number)
 		}
 		return c, err
 	}
@@ -162,11 +162,11 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 	var damage *archive.DamageError
 	switch n := len(list); {
 	case errors.As(err, &damage) && n > 0:
-		return nil, api.Errorf(api.Conflict, "archived run %s: %v; the newest checkpoint whose manifest is intact is %d: say %s@%d to go on from it", name, err, list[n-1].Manifest.Number, name, list[n-1].Manifest.Number)
+		return nil, api.Errorf(api.Conflict, "archived run %s: %v; the newest checkpoint whose manifest is intact is %d: use %s@%d to resume from it", name, err, list[n-1].Manifest.Number, name, list[n-1].Manifest.Number)
 	case err != nil:
 		return nil, err
 	case n == 0:
-		return nil, api.Errorf(api.NotFound, "archived run %s has no checkpoint yet: hand its scenario in again", name)
+		return nil, api.Errorf(api.NotFound, "archived run %s has no checkpoint yet: resubmit its scenario", name)
 	default:
 		return &list[n-1], nil
 	}
@@ -176,17 +176,17 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 func savedOf(m *checkpoint.Manifest) (*control.Checkpoint, error) {
 	var meta manifestMeta
 	if err := json.Unmarshal(m.Meta, &meta); err != nil {
-		return nil, fmt.Errorf("what it tells of the run cannot be read: %w", err)
+		return nil, fmt.Errorf("cannot read its run metadata: %w", err)
 	}
 	c := &control.Checkpoint{Number: m.Number, Parent: m.Parent, Epoch: m.Epoch, At: m.At, Committed: m.Written.UnixMilli(), Chain: m.Chain, Recorder: meta.Recorder}
 	for i, p := range m.Parts {
 		if p.Part != i {
-			return nil, fmt.Errorf("part %d stands where part %d is expected", p.Part, i)
+			return nil, fmt.Errorf("found part %d, expected part %d", p.Part, i)
 		}
 		c.Parts = append(c.Parts, control.CheckpointPart{Root: p.Root, Base: p.Base, Chunks: p.Chunks, Bytes: p.Bytes})
 	}
 	if len(c.Parts) == 0 || c.Recorder < 0 || c.Recorder >= len(c.Parts) {
-		return nil, fmt.Errorf("it has %d parts, and part %d is to hold what was recorded", len(c.Parts), c.Recorder)
+		return nil, fmt.Errorf("it has %d parts, but the recording should be in part %d", len(c.Parts), c.Recorder)
 	}
 	c.Parts[0].Entities, c.Parts[0].Events = meta.Entities, meta.Events
 	return c, nil
@@ -199,9 +199,9 @@ func fits(sc *scenario.Scenario, from *control.Origin, hash string) error {
 	case from == nil:
 		return nil
 	case hex.EncodeToString(sc.Hash[:]) != hash:
-		return api.Errorf(api.Conflict, "run %s gives another run in this program than in the one that began it (hash %.12s, not %.12s): go on with the program that began it", from.Run, hex.EncodeToString(sc.Hash[:]), hash)
+		return api.Errorf(api.Conflict, "this program sets run %s up differently (hash %.12s, not %.12s): resume with the program that started it", from.Run, hex.EncodeToString(sc.Hash[:]), hash)
 	case from.Checkpoint.At >= sc.Program.End:
-		return api.Errorf(api.Conflict, "checkpoint %d of run %s is at %v, and the run ends at %v: name an older one", from.Checkpoint.Number, from.Run, from.Checkpoint.At, sc.Program.End)
+		return api.Errorf(api.Conflict, "checkpoint %d of run %s is at %v, but the run ends at %v: choose an older one", from.Checkpoint.Number, from.Run, from.Checkpoint.At, sc.Program.End)
 	}
 	return nil
 }

@@ -114,7 +114,7 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 		Certs: r.certs(), GossipKey: r.gossipKey(), Tokens: r.tokens(), Compress: r.yes("compress"),
 	}
 	if c.Name == control.Archive {
-		r.fail(fmt.Errorf("a node cannot be called %s, which stands for the archive: give another name with --name", control.Archive))
+		r.fail(fmt.Errorf("the node name %s is reserved for the archive: choose another with --name", control.Archive))
 	}
 	c.JobNodes = r.count("job-nodes", c.Expected, control.MaxMembers)
 	_ = c.Level.UnmarshalText([]byte(r.choice("log-level", "info", "debug", "warn", "error")))
@@ -133,7 +133,7 @@ func (r *reading) text(name, def string) string {
 		return def
 	}
 	if g.text == "" {
-		r.fail(g.fault("it is empty: give a value or leave it out"))
+		r.fail(g.fault("it is empty: set a value or omit it"))
 	}
 	return g.text
 }
@@ -144,7 +144,7 @@ func (r *reading) name() string {
 	}
 	host, err := os.Hostname()
 	if host = hostWord(host); err != nil || host == "" {
-		r.fail(fmt.Errorf("this host has no name that a node could take: give one with --name (%w)", errors.Join(err)))
+		r.fail(fmt.Errorf("the host name is not usable as a node name: set one with --name (%w)", errors.Join(err)))
 	}
 	return host
 }
@@ -166,7 +166,7 @@ const nameSigns = "abcdefghijklmnopqrstuvwxyz0123456789-."
 func (r *reading) word(name, def string) string {
 	text := r.text(name, def)
 	if len(text) > maxNodeName || strings.Trim(strings.ToLower(text), nameSigns) != "" || text != strings.Trim(text, "-.") {
-		r.fail(r.s.values[name].fault("%q is no name: use at most %d letters, digits, dashes and dots, with a letter or digit first and last", text, maxNodeName))
+		r.fail(r.s.values[name].fault("%q is not a valid name: use at most %d letters, digits, dashes and dots, starting and ending with a letter or digit", text, maxNodeName))
 	}
 	return text
 }
@@ -185,7 +185,7 @@ func (r *reading) address(name, def string) string {
 func checkAddress(text string) error {
 	host, port, err := net.SplitHostPort(text)
 	if err != nil || strings.ContainsAny(host, " \t\n") {
-		return fmt.Errorf("%q is no address: expected HOST:PORT, such as 10.0.0.5:7374 or [::1]:7374", text)
+		return fmt.Errorf("%q is not a valid address: expected HOST:PORT, such as 10.0.0.5:7374 or [::1]:7374", text)
 	}
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
 		return fmt.Errorf("%q has no valid port: expected a number from 0 to 65535", text)
@@ -202,7 +202,7 @@ func (r *reading) join() (list []string) {
 		item = strings.TrimSpace(item)
 		bare := !strings.Contains(item, ":") || net.ParseIP(item) != nil
 		if item == "" || strings.ContainsAny(item, " \t\n") {
-			r.fail(g.fault("%q is no list of nodes: expected HOST:PORT or HOST, with commas between", g.text))
+			r.fail(g.fault("%q is not a valid node list: expected comma-separated HOST:PORT or HOST", g.text))
 			return nil
 		}
 		if !bare {
@@ -280,7 +280,7 @@ func (r *reading) duration(name string, def time.Duration) time.Duration {
 	}
 	d, err := sim.ParseDuration(textfile.PlainSpaces(g.text))
 	if err != nil || d < 0 {
-		r.fail(g.fault("%q is no time: use one such as 30s", g.text))
+		r.fail(g.fault("%q is not a valid duration: use a value such as 30s", g.text))
 		return def
 	}
 	return time.Duration(d)
@@ -304,7 +304,7 @@ func (r *reading) certs() *certs.Files {
 		}
 		return files
 	}
-	r.fail(errors.New("--ca, --cert and --key belong together: give all three or none; simnode certs makes them"))
+	r.fail(errors.New("--ca, --cert and --key must be used together; simnode certs generates them"))
 	return nil
 }
 
@@ -312,7 +312,7 @@ func (r *reading) gossipKey() []byte {
 	file, ok := r.s.values["gossip-key-file"]
 	switch {
 	case ok && r.s.gossipKey.text != "":
-		r.fail(file.fault("%s is set as well: give the key once", EnvGossipKey))
+		r.fail(file.fault("%s is also set: specify the key only once", EnvGossipKey))
 	case ok:
 		data, err := textfile.ReadFile(file.text)
 		if err != nil {
@@ -330,7 +330,7 @@ func (r *reading) gossipKey() []byte {
 func (r *reading) decodeKey(g given) []byte {
 	key, err := base64.StdEncoding.DecodeString(strings.TrimSpace(g.text))
 	if n := len(key); err != nil || n != 16 && n != 24 && n != 32 {
-		r.fail(g.fault("this is no key for gossip: expected 16, 24 or 32 bytes in base64, as \"openssl rand -base64 32\" prints"))
+		r.fail(g.fault("invalid gossip key: expected 16, 24 or 32 bytes in base64, as printed by \"openssl rand -base64 32\""))
 		return nil
 	}
 	return bytes.Clone(key)
@@ -360,8 +360,8 @@ func (r *reading) exposed(c *Config, insecure bool) {
 		if onLoopback(a.address) || checkAddress(a.address) != nil {
 			continue
 		}
-		r.fail(r.s.values[a.name].fault("%s can be reached from other machines, and there is no TLS: "+
-			"give --ca, --cert and --key (simnode certs makes them), use a loopback address such as 127.0.0.1, or say --insecure where everyone who reaches the port may be trusted", a.address))
+		r.fail(r.s.values[a.name].fault("%s is reachable from other machines, but TLS is not configured: "+
+			"set --ca, --cert and --key (simnode certs generates them), use a loopback address such as 127.0.0.1, or pass --insecure on a trusted network", a.address))
 	}
 }
 

@@ -80,7 +80,7 @@ type copyMessage struct {
 
 func parseCopy(b []byte) (m copyMessage, err error) {
 	if len(b) < copyHead || b[0] < copyBegin || b[0] > copyAnswer {
-		return m, fmt.Errorf("a message of a copy of %d bytes is malformed", len(b))
+		return m, fmt.Errorf("malformed replication message of %d bytes", len(b))
 	}
 	return copyMessage{
 		copyID: copyID{binary.LittleEndian.Uint64(b[1:]), binary.LittleEndian.Uint64(b[9:]), int(binary.LittleEndian.Uint16(b[17:]))},
@@ -92,7 +92,7 @@ func parseCopy(b []byte) (m copyMessage, err error) {
 func eachChunk(b []byte, f func(region int, kind byte, data []byte) error) error {
 	for len(b) > 0 {
 		if len(b) < 7 {
-			return errors.New("a chunk of a copy is cut short")
+			return errors.New("a chunk of a copy is truncated")
 		}
 		n := binary.LittleEndian.Uint32(b[3:])
 		if uint64(n) > uint64(len(b)-7) {

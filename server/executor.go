@@ -129,12 +129,12 @@ const architecture = runtime.GOARCH
 var errDropped = errors.New("the job was dropped")
 
 // errNotPrepared is a call for a job that has not been set up.
-var errNotPrepared = errors.New("engine fault: no job is set up here; please report it")
+var errNotPrepared = errors.New("internal error: no job is set up here; please report it")
 
 // Prepare implements control.Executor.
 func (e *executor) Prepare(job *control.Job, me int) {
 	if e.share != nil {
-		e.Drop("another job begins")
+		e.Drop("another job is starting")
 	}
 	s := &share{job: job, me: me, fetched: newFetched(e.store.dir, job.Epoch, e.log)}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
@@ -455,7 +455,7 @@ func (e *executor) recorded(f func(*recording)) error {
 		return err
 	}
 	if s.recording == nil {
-		return fmt.Errorf("engine fault: member %d of %s does not record; please report it", s.me, s.job.ID)
+		return fmt.Errorf("internal error: member %d of %s does not record; please report it", s.me, s.job.ID)
 	}
 	f(s.recording)
 	return nil
@@ -469,7 +469,7 @@ func (e *executor) resign(why string) {
 
 // stop drops the job and waits for everything that was begun, or until ctx is done.
 func (e *executor) stop(ctx context.Context) error {
-	e.Drop("the node ends")
+	e.Drop("the node is shutting down")
 	done := make(chan struct{})
 	e.stopArchiver()
 	go func() {
@@ -483,6 +483,6 @@ func (e *executor) stop(ctx context.Context) error {
 	case <-done:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("a model's code goes on: %w", ctx.Err())
+		return fmt.Errorf("model code is still running: %w", ctx.Err())
 	}
 }

@@ -68,7 +68,7 @@ func (f *fetched) tidy() {
 		return
 	}
 	if err := os.RemoveAll(f.dir); err != nil {
-		f.log.Warn("what was fetched from the archive is left on the disk", "error", err)
+		f.log.Warn("cannot remove data fetched from the archive", "error", err)
 	}
 }
 
@@ -97,7 +97,7 @@ func (f *fetched) close() {
 	f.closed = true
 	for part, s := range f.stores {
 		if err := s.Close(); err != nil {
-			f.log.Warn("a checkpoint from the archive was not closed well", "part", part, "error", err)
+			f.log.Warn("cannot close a checkpoint fetched from the archive", "part", part, "error", err)
 		}
 	}
 	clear(f.stores)
@@ -164,7 +164,7 @@ func (e *executor) troubled(s *share, text string) {
 		was = *p
 	}
 	if text != was && text != "" {
-		e.log.Warn("the archive cannot be read; it is tried again", "job", s.job.ID, "error", text)
+		e.log.Warn("cannot read the archive; retrying", "job", s.job.ID, "error", text)
 	}
 }
 

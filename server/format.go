@@ -18,12 +18,12 @@ func refuseOtherFormat(dir string) error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("the data folder cannot be read: %w", err)
+		return fmt.Errorf("the data directory cannot be read: %w", err)
 	}
 	for _, job := range jobs {
 		var other *checkpoint.FormatError
 		if errors.As(checkpoint.CheckFormat(storeOf(filepath.Join(dir, checkpointsFolder, job.Name()))), &other) {
-			return fmt.Errorf("data folder %s has checkpoints of %s in format %d, and this program reads format %d: go on with the version of the program that wrote them, end the job with that version, or give the node another folder with --data",
+			return fmt.Errorf("data directory %s has checkpoints of %s in format %d, but this program reads format %d: finish or stop the job with the version that wrote them, or use another directory with --data",
 				dir, job.Name(), other.Have, other.Want)
 		}
 	}

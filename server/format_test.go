@@ -62,7 +62,7 @@ func contents(t *testing.T, dir string) map[string]string {
 	all := map[string]string{}
 	if err := filepath.WalkDir(dir, func(name string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
-			all[name] = "a folder"
+			all[name] = "a directory"
 			return err
 		}
 		data, err := os.ReadFile(name)
@@ -100,7 +100,7 @@ func TestFolderOfOtherFormatIsRefused(t *testing.T) {
 		}
 	}
 	if !maps.Equal(contents(t, dir), before) {
-		t.Error("the refusal changed the folder")
+		t.Error("the refusal changed the directory")
 	}
 }
 
@@ -122,6 +122,6 @@ func TestOtherFormatIsNoDamage(t *testing.T) {
 		t.Errorf("to write to it: %v", err)
 	}
 	if !maps.Equal(contents(t, k.dir), before) {
-		t.Error("the folder was changed")
+		t.Error("the directory was changed")
 	}
 }

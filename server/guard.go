@@ -10,10 +10,10 @@ import (
 func guard(what string, f func() error) error {
 	done := make(chan error, 1)
 	go func() {
-		err := fmt.Errorf("%s ended its goroutine (runtime.Goexit): this is a fault of the model's code", what)
+		err := fmt.Errorf("%s exited its goroutine (runtime.Goexit): this is a bug in the model", what)
 		defer func() {
 			if v := recover(); v != nil {
-				err = fmt.Errorf("%s failed with a panic: %v\n%s", what, v, debug.Stack())
+				err = fmt.Errorf("%s panicked: %v\n%s", what, v, debug.Stack())
 			}
 			done <- err
 		}()
@@ -26,7 +26,7 @@ func guard(what string, f func() error) error {
 func caught(what string, f func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			err = fmt.Errorf("%s failed with a panic: %v\n%s", what, v, debug.Stack())
+			err = fmt.Errorf("%s panicked: %v\n%s", what, v, debug.Stack())
 		}
 	}()
 	return f()

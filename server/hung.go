@@ -19,7 +19,7 @@ const hungAfter = 30 * time.Second
 func (n *Node) watchDisk() (end func()) {
 	dir := filepath.Join(n.config.Dir, checkpointsFolder)
 	return checkpoint.WatchDisk(dir, n.config.disk, cmp.Or(n.config.hungAfter, hungAfter), func(err error) {
-		n.log.Error("the node can go on no longer; the others go on without it", "error", err)
+		n.log.Error("the node cannot continue; the others continue without it", "error", err)
 		n.resign(context.Background(), err.Error())
 		n.config.Failed(err)
 	})
@@ -28,7 +28,7 @@ func (n *Node) watchDisk() (end func()) {
 // failed ends the process of a node that can go on no longer.
 func failed(name string) func(error) {
 	return func(err error) {
-		fmt.Fprintf(os.Stderr, "simnode: node %s ends: %v\n", name, err)
+		fmt.Fprintf(os.Stderr, "simnode: node %s is exiting: %v\n", name, err)
 		os.Exit(1)
 	}
 }

@@ -38,7 +38,7 @@ func TestFault23DiskOfAMemberHangs(t *testing.T) {
 	committed(t, nodes[0], job, 2)
 	hangs.Store(true)
 	err := <-gaveUp
-	if text := err.Error(); !strings.Contains(text, nodes[1].config.Dir) || !strings.Contains(text, "hangs") {
+	if text := err.Error(); !strings.Contains(text, nodes[1].config.Dir) || !strings.Contains(text, "unresponsive") {
 		t.Errorf("the reason given: %v", err)
 	}
 	saved := nodes[0].machine.state.Load().Job(job).Newest().Number

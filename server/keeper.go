@@ -125,7 +125,7 @@ func (k *keeper) setAside(damage error) error {
 	if err := os.Rename(k.options.Dir, aside); err != nil {
 		return err
 	}
-	k.log.Warn("checkpoints of a job are damaged on this node; they were set aside, and new ones are written", "job", k.job, "aside", aside, "error", damage)
+	k.log.Warn("damaged checkpoints on this node were set aside; new ones will be written", "job", k.job, "aside", aside, "error", damage)
 	return nil
 }
 
@@ -313,7 +313,7 @@ func (k *keeper) hear(from string, data []byte) error {
 	if m.op == copyAnswer {
 		var r copyReply
 		if err := json.Unmarshal(m.rest, &r); err != nil {
-			return fmt.Errorf("an answer to a copy that cannot be read: %w", err)
+			return fmt.Errorf("malformed replication response: %w", err)
 		}
 		if c := k.sent[m.copyID]; c != nil && c.to == from {
 			c.answer(r)
@@ -337,7 +337,7 @@ func (k *keeper) hear(from string, data []byte) error {
 	case in.messages <- m:
 		return nil
 	default:
-		return fmt.Errorf("the copy of checkpoint %d sends faster than it is answered", m.number)
+		return fmt.Errorf("the copy of checkpoint %d exceeds the flow control window", m.number)
 	}
 }
 
@@ -350,11 +350,11 @@ func (k *keeper) receive(in *incoming) {
 		reply := copyReply{}
 		if err != nil {
 			reply.Error = err.Error()
-			k.log.Warn("a copy of a checkpoint is given up", "job", k.job, "checkpoint", m.number, "from", in.from, "error", err)
+			k.log.Warn("checkpoint replication abandoned", "job", k.job, "checkpoint", m.number, "from", in.from, "error", err)
 		}
 		data, _ := json.Marshal(reply) // a struct of one string
 		if err := k.send(context.Background(), in.from, append(m.head(copyAnswer, m.serial), data...)); err != nil {
-			k.log.Debug("an answer to a copy was not sent", "to", in.from, "error", err)
+			k.log.Debug("cannot send replication response", "to", in.from, "error", err)
 		}
 		if err != nil || m.op == copyEnd {
 			k.forget(m.copyID, in)
@@ -411,7 +411,7 @@ func (r *receiver) begin(m *copyMessage) error {
 // those that this node goes on with by now.
 func (r *receiver) file(epoch uint64, rest []byte) error {
 	if len(rest) < 4 || uint64(binary.LittleEndian.Uint32(rest)) > uint64(len(rest)-4) {
-		return errors.New("a piece of a recorded file is cut short")
+		return errors.New("a piece of a recorded file is truncated")
 	}
 	n := binary.LittleEndian.Uint32(rest)
 	var p copyPiece
@@ -482,7 +482,7 @@ func (r *receiver) end(rest []byte) error {
 		return err
 	}
 	if part.Root != sum.Root {
-		return fmt.Errorf("what arrived has root %s, what was sent %s", part.Root, sum.Root)
+		return fmt.Errorf("received data has root %s, expected %s", part.Root, sum.Root)
 	}
 	return r.closeFiles(true)
 }
@@ -531,7 +531,7 @@ func (k *keeper) part(number uint64, part int, root string) (*checkpoint.Part, e
 		return nil, err
 	}
 	if p.Root != root {
-		return nil, fmt.Errorf("part %d of checkpoint %d has root %s here, %s was committed: the folder %s is not that of this run", part, number, p.Root, root, k.dir)
+		return nil, fmt.Errorf("part %d of checkpoint %d has root %s here, %s was committed: the directory %s does not belong to this run", part, number, p.Root, root, k.dir)
 	}
 	return p, nil
 }

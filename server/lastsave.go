@@ -32,19 +32,19 @@ func (n *Node) lastSave(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.config.Grace)
 	defer cancel()
-	n.log.Info("a last checkpoint is taken before the node ends", "job", job.ID, "at_most", n.config.Grace)
+	n.log.Info("taking a final checkpoint before shutdown", "job", job.ID, "at_most", n.config.Grace)
 	newest := uint64(0)
 	if c := job.Newest(); c != nil {
 		newest = c.Number
 	}
 	saved, err := n.saveSince(ctx, job.ID, newest)
 	if err == nil && saved > 0 {
-		n.log.Info("the last checkpoint is stored", "job", job.ID, "checkpoint", saved)
+		n.log.Info("final checkpoint stored", "job", job.ID, "checkpoint", saved)
 		n.spread(ctx, job.ID, saved)
 		err = n.inArchive(ctx, job.ID, saved)
 	}
 	if err != nil {
-		n.log.Warn("the node ends without a last checkpoint; the job goes on from the one before", "job", job.ID, "reason", err)
+		n.log.Warn("shutting down without a final checkpoint; the job will resume from the previous one", "job", job.ID, "reason", err)
 	}
 }
 

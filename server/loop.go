@@ -102,7 +102,7 @@ func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Lo
 	}
 	l.turned = sync.NewCond(&l.mu)
 	l.answers = prometheus.NewHistogram(prometheus.HistogramOpts{
-		Name: "simnode_grant_wait_seconds", Help: "From a report of this node to the next bounds that it was granted.",
+		Name: "simnode_grant_wait_seconds", Help: "Time from a report by this node to its next grant.",
 		Buckets: []float64{1e-5, 2.5e-5, 5e-5, 1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 1e-2, 2.5e-2, 5e-2, 0.1, 0.25, 0.5, 1, 2.5},
 	})
 	l.show(0)
@@ -361,7 +361,7 @@ func (l *loop) offer(to lane, payload []byte) bool {
 	}
 	if err != nil {
 		// The node is not there, or this one ends: the protocol finds out that nothing comes.
-		l.log.Debug("a message was not sent", "to", to.to, "error", err)
+		l.log.Debug("cannot send message", "to", to.to, "error", err)
 	}
 	return true
 }

@@ -131,7 +131,7 @@ func TestLoopBacklog(t *testing.T) {
 	loop.woken.Store(false)
 	loop.flush()
 	if loop.woken.Load() {
-		t.Error("the backlog has not ended, and the run goes on")
+		t.Error("the backlog has not ended, and the run continues")
 	}
 	l.room["b"] = 1
 	loop.flush()

@@ -78,26 +78,26 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 // open makes the data folder and keeps other processes out of it.
 func (n *Node) open() error {
 	if holdsRun(n.config.Dir) {
-		return fmt.Errorf("folder %s holds a run, which run --data began: give the node a folder of its own with --data", n.config.Dir)
+		return fmt.Errorf("directory %s holds a run created by run --data: give the node its own directory with --data", n.config.Dir)
 	}
 	if err := refuseOtherFormat(n.config.Dir); err != nil {
 		return err
 	}
 	for _, dir := range []string{n.config.Dir, filepath.Join(n.config.Dir, "jobs"), filepath.Join(n.config.Dir, logFolder)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
-			return fmt.Errorf("the data folder cannot be made: %w; choose another one with --data", err)
+			return fmt.Errorf("the data directory cannot be created: %w; choose another one with --data", err)
 		}
 	}
 	n.held = flock.New(filepath.Join(n.config.Dir, ".lock"))
 	mine, err := n.held.TryLock()
 	if err != nil {
-		return fmt.Errorf("the data folder cannot be locked: %w", err)
+		return fmt.Errorf("the data directory cannot be locked: %w", err)
 	}
 	if !mine {
-		return fmt.Errorf("another node is using the data folder %s: give each node its own with --data", n.config.Dir)
+		return fmt.Errorf("another node is using the data directory %s: give each node its own with --data", n.config.Dir)
 	}
 	if err := os.RemoveAll(filepath.Join(n.config.Dir, fetchedFolder)); err != nil { // of a process that was killed
-		n.log.Warn("what was fetched from the archive is left on the disk", "error", err)
+		n.log.Warn("cannot remove data fetched from the archive", "error", err)
 	}
 	return nil
 }
@@ -162,7 +162,7 @@ func (n *Node) begin(ctx context.Context) error {
 	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
 		var listen *net.OpError
 		if errors.As(err, &listen) && listen.Op == "listen" {
-			err = fmt.Errorf("other nodes cannot be heard: %w; choose another address with --bind (%s)", err, settingHint("bind"))
+			err = fmt.Errorf("cannot listen for cluster traffic: %w; choose another address with --bind (%s)", err, settingHint("bind"))
 		}
 		return errors.Join(err, door.Close())
 	}
@@ -176,7 +176,7 @@ func (n *Node) begin(ctx context.Context) error {
 	n.api = api.New(n.apiConfig())
 	n.group.Go(func() {
 		if err := n.api.Serve(door); err != nil {
-			n.log.Error("the API ended", "error", err)
+			n.log.Error("API server stopped", "error", err)
 		}
 	})
 	n.log.Info("node started", "node", c.Name, "cluster", c.Cluster, "role", c.Role, "address", n.Address(), "api", n.API(), "version", c.Version)
@@ -190,7 +190,7 @@ const lostAfter = 300 * time.Millisecond
 // settingHint names the other ways to give a setting.
 func settingHint(name string) string {
 	s := Setting{Name: name}
-	return fmt.Sprintf("%s, or %s in the file of --config", s.Env(), s.Key())
+	return fmt.Sprintf("%s, or %s in the --config file", s.Env(), s.Key())
 }
 
 // lateLinks are links that are there once ready is closed.
@@ -235,7 +235,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 			Follow:   func() { n.loop.put(control.Follow{}) },
 			Members:  n.members,
 			Received: n.received,
-			Replaced: func(peer, boot string) { n.log.Info("another process has taken the place of a node", "node", peer) },
+			Replaced: func(peer, boot string) { n.log.Info("a node's process was replaced", "node", peer) },
 		},
 	}
 	out.Link.Memory = &n.frames
@@ -266,7 +266,7 @@ func (n *Node) apiConfig() api.Config {
 		out.TLS.ClientAuth = tls.VerifyClientCertIfGiven
 	}
 	if !out.Access.Open && c.Tokens == nil && c.Certs == nil {
-		n.log.Warn("the API refuses everybody: it listens beyond this machine and there are neither tokens nor certificates; give --tokens")
+		n.log.Warn("the API will refuse all requests: it listens on a non-loopback address without tokens or certificates; set --tokens")
 	}
 	return out
 }
@@ -274,7 +274,7 @@ func (n *Node) apiConfig() api.Config {
 // lead is told that this node leads the log.
 func (n *Node) lead(term uint64) {
 	n.loop.put(control.Lead{Term: term})
-	n.log.Info("this node coordinates", "term", term)
+	n.log.Info("this node is the coordinator", "term", term)
 	if s := n.machine.state.Load(); s.Cluster != n.config.Cluster || s.ID == "" {
 		id := strings.ToLower(rand.Text()[:8])
 		n.orders.put(control.Command{Key: "found/" + n.config.Cluster + "/" + id, Found: &control.Found{Cluster: n.config.Cluster, ID: id}})
@@ -290,7 +290,7 @@ func (n *Node) members(nodes []control.Node) {
 func (n *Node) received(from, boot string, payload []byte) {
 	if err := n.hear(from, boot, payload); err != nil {
 		if n.refused.count() {
-			n.log.Warn("a message was refused", "from", from, "error", err)
+			n.log.Warn("message refused", "from", from, "error", err)
 		}
 	}
 }
@@ -312,7 +312,7 @@ func (n *Node) hear(from, boot string, payload []byte) error {
 	case payloadCopy:
 		k := n.exec.keeper.Load()
 		if k == nil {
-			return errors.New("a copy of a checkpoint, and no job that takes any runs here")
+			return errors.New("received a checkpoint copy, but no job with checkpoints is running here")
 		}
 		return k.hear(from, data)
 	}
@@ -343,11 +343,11 @@ func (n *Node) propose() {
 		cancel()
 		switch {
 		case err != nil:
-			n.log.Debug("a decision was not appended to the log", "key", cmd.Key, "error", err)
+			n.log.Debug("cannot append a decision to the log", "key", cmd.Key, "error", err)
 		case answer.Error != "" && cmd.Found != nil:
-			n.log.Error("this node does not belong here", "error", answer.Error)
+			n.log.Error("this node does not belong to this cluster", "error", answer.Error)
 		case answer.Error != "":
-			n.log.Debug("a decision came too late", "key", cmd.Key, "answer", answer.Error)
+			n.log.Debug("stale decision ignored", "key", cmd.Key, "answer", answer.Error)
 		}
 	}
 }
@@ -377,7 +377,7 @@ func (n *Node) tidy() {
 			}
 		}
 		if err := n.exec.prune(state); err != nil {
-			n.log.Warn("checkpoints of ended jobs cannot be removed", "error", err)
+			n.log.Warn("checkpoints of finished jobs cannot be removed", "error", err)
 		}
 		select {
 		case <-n.ctx.Done():
@@ -404,15 +404,15 @@ func (n *Node) StepDown(ctx context.Context) error { return n.cluster.StepDown(c
 // coordination is handed over, and all is ended as Close does. A node that only works leaves the cluster; one that may
 // coordinate keeps its place for when it comes back. What is not done when ctx is done is given up.
 func (n *Node) Shutdown(ctx context.Context) error {
-	n.log.Info("the node ends", "node", n.config.Name)
+	n.log.Info("the node is shutting down", "node", n.config.Name)
 	n.lastSave(ctx)
 	err := n.api.Shutdown(ctx)
-	n.resign(ctx, fmt.Sprintf("node %s was told to end", n.config.Name))
+	n.resign(ctx, fmt.Sprintf("node %s is shutting down", n.config.Name))
 	if n.config.Role == control.Works {
 		err = errors.Join(err, n.cluster.Leave(ctx))
 	} else {
 		if handed := n.cluster.StepDown(ctx); handed != nil {
-			n.log.Warn("the coordination was not handed over", "error", handed)
+			n.log.Warn("cannot transfer leadership", "error", handed)
 		}
 		err = errors.Join(err, n.cluster.Rest())
 	}

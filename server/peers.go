@@ -131,7 +131,7 @@ func (p *peers) ask(ctx context.Context, node string, q question) (*answer, erro
 		p.mu.Unlock()
 	}()
 	if err := p.send(ctx, node, payloadQuestion, &q); err != nil {
-		return nil, api.Errorf(api.Unavailable, "node %s cannot be asked: %v", node, err)
+		return nil, api.Errorf(api.Unavailable, "cannot query node %s: %v", node, err)
 	}
 	select {
 	case a := <-to:
@@ -140,9 +140,9 @@ func (p *peers) ask(ctx context.Context, node string, q question) (*answer, erro
 		}
 		return a, nil
 	case <-p.ctx.Done():
-		return nil, api.Errorf(api.Unavailable, "this node ends; ask another one")
+		return nil, api.Errorf(api.Unavailable, "this node is shutting down; try another node")
 	case <-ctx.Done():
-		return nil, api.Errorf(api.Unavailable, "node %s does not answer; simnode nodes tells whether it is there", node)
+		return nil, api.Errorf(api.Unavailable, "node %s is not responding; check its state with simnode nodes", node)
 	}
 }
 
@@ -177,15 +177,15 @@ func (p *peers) hear(from string, kind byte, data []byte) error {
 	}
 	q := &question{}
 	if len(data) > maxQuestion {
-		return fmt.Errorf("a question of %d bytes: %d are the most", len(data), maxQuestion)
+		return fmt.Errorf("request of %d bytes: the limit is %d", len(data), maxQuestion)
 	}
 	if err := json.Unmarshal(data, q); err != nil {
-		return fmt.Errorf("a question that cannot be read: %w", err)
+		return fmt.Errorf("malformed request: %w", err)
 	}
 	select {
 	case p.slots <- struct{}{}:
 	default:
-		return fmt.Errorf("question %q was not answered: %d are being answered", q.Ask, maxServed)
+		return fmt.Errorf("request %q dropped: %d are already in progress", q.Ask, maxServed)
 	}
 	p.group.Go(func() {
 		defer func() { <-p.slots }()
@@ -197,10 +197,10 @@ func (p *peers) hear(from string, kind byte, data []byte) error {
 func (p *peers) answered(from string, data []byte) error {
 	a := &answer{}
 	if len(data) > maxAnswer {
-		return fmt.Errorf("an answer of %d bytes: %d are the most", len(data), maxAnswer)
+		return fmt.Errorf("response of %d bytes: the limit is %d", len(data), maxAnswer)
 	}
 	if err := json.Unmarshal(data, a); err != nil {
-		return fmt.Errorf("an answer that cannot be read: %w", err)
+		return fmt.Errorf("malformed response: %w", err)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -225,7 +225,7 @@ func (p *peers) reply(to string, q *question) {
 	}
 	a.ID = q.ID
 	if err := p.send(ctx, to, payloadAnswer, a); err != nil {
-		p.log.Debug("an answer was not sent", "to", to, "error", err)
+		p.log.Debug("cannot send response", "to", to, "error", err)
 	}
 }
 

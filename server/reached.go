@@ -64,13 +64,13 @@ func plainly(awaited string) string {
 		{"members to complete a cut", ""},
 		{"the job to be resumed", ""},
 		{"members to stop for this coordinator", "waiting for %s to be ready"},
-		{"members to complete a cut that the last coordinator began", "waiting for %s to be where the last coordinator left off"},
-		{"members to take in what others sent them, and to state where they are", "waiting for %s to be ready"},
-		{"the member that records to complete the results", "waiting for %s to complete the results"},
-		{"the log to take in the end of the job", "about to end"},
-		{"nodes to go on with, from the last checkpoint", "waiting for %s to go on with, from the last checkpoint"},
-		{"members to read the checkpoint that the job goes on from", "waiting for %s to read the checkpoint that it goes on from"},
-		{"what is queued up to be written or sent", "waiting for %s to write or send what is queued up"},
+		{"members to complete a cut that the last coordinator began", "waiting for %s to reach the point where the last coordinator left off"},
+		{"members to drain their messages and report their state", "waiting for %s to be ready"},
+		{"the recorder to complete the results", "waiting for %s to complete the results"},
+		{"the log to commit the end of the job", "finishing"},
+		{"nodes to resume from the last checkpoint", "waiting for %s to resume from the last checkpoint"},
+		{"members to restore the checkpoint", "waiting for %s to restore the checkpoint"},
+		{"queued output to drain", "waiting for %s to drain queued output"},
 	} {
 		if what != p.what {
 			continue

@@ -15,15 +15,15 @@ import (
 func TestWaitsAreSaidPlainly(t *testing.T) {
 	for awaited, want := range map[string]string{
 		"": "", "reports": "", "reports: region 3 of node a at 1s with a bound of 2s": "", "members to complete a cut: b": "",
-		"members to stop for this coordinator: a, b":                            "waiting for a, b to be ready",
-		"members to stop for this coordinator":                                  "waiting for the nodes to be ready",
-		"the member that records to complete the results: c":                    "waiting for c to complete the results",
-		"the log to take in the end of the job":                                 "about to end",
-		"what is queued up to be written or sent: b":                            "waiting for b to write or send what is queued up",
-		"the job to be resumed":                                                 "",
-		"something else: a":                                                     "waiting for something else: a",
-		"members to complete a cut that the last coordinator began: a":          "waiting for a to be where the last coordinator left off",
-		"members to take in what others sent them, and to state where they are": "waiting for the nodes to be ready",
+		"members to stop for this coordinator: a, b":                   "waiting for a, b to be ready",
+		"members to stop for this coordinator":                         "waiting for the nodes to be ready",
+		"the recorder to complete the results: c":                      "waiting for c to complete the results",
+		"the log to commit the end of the job":                         "finishing",
+		"queued output to drain: b":                                    "waiting for b to drain queued output",
+		"the job to be resumed":                                        "",
+		"something else: a":                                            "waiting for something else: a",
+		"members to complete a cut that the last coordinator began: a": "waiting for a to reach the point where the last coordinator left off",
+		"members to drain their messages and report their state":       "waiting for the nodes to be ready",
 	} {
 		if got := plainly(awaited); got != want {
 			t.Errorf("%q becomes %q, not %q", awaited, got, want)
@@ -55,7 +55,7 @@ func TestSilentMemberIsNamed(t *testing.T) {
 	if p := measure(c, "job-1"); p == nil || p.Waits != "nothing heard from b for 10 s" {
 		t.Errorf("%+v", p)
 	}
-	c.Unsaved = "checkpoint 5 was given up"
+	c.Unsaved = "checkpoint 5 was abandoned"
 	if p := measure(c, "job-1"); p == nil || p.Unsaved != c.Unsaved {
 		t.Errorf("%+v", p)
 	}

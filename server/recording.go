@@ -224,7 +224,7 @@ func (r *recording) failed() error {
 // forget removes the files of a job that was dropped before its end.
 func (r *recording) forget() {
 	if err := r.store.remove(r.share.job.ID); err != nil {
-		r.log.Warn("the files of a dropped job are left", "job", r.share.job.ID, "error", err)
+		r.log.Warn("cannot remove the files of a dropped job", "job", r.share.job.ID, "error", err)
 	}
 }
 
@@ -368,7 +368,7 @@ func (r *recording) conclude() ([]byte, error) {
 		return nil, err
 	}
 	var s *summary.Summary
-	failure := guard("the making of results", func() (err error) {
+	failure := guard("computing the results", func() (err error) {
 		s, err = r.summarise(out)
 		return err
 	})

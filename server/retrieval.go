@@ -71,7 +71,7 @@ func (e *executor) closeKeeper(k *keeper) {
 		e.stopArchiver()
 	}
 	if err := k.close(); err != nil {
-		e.log.Warn("the checkpoints of a job were not closed well", "job", k.job, "error", err)
+		e.log.Warn("cannot close a job's checkpoint store", "job", k.job, "error", err)
 	}
 }
 
@@ -99,7 +99,7 @@ func (e *executor) record(s *share) error {
 	}
 	c, source := restoring(s.job), recordingSource(s.job)
 	if c == nil || source < 0 || from.Sources[source].Node != e.self {
-		return fmt.Errorf("engine fault: this node is to record and does not read what was recorded up to %v; please report it", from.At)
+		return fmt.Errorf("internal error: this node is to record and does not read what was recorded up to %v; please report it", from.At)
 	}
 	state, err := e.recordedBefore(s, c, from.Sources[source].Archive)
 	if err == nil {
@@ -196,7 +196,7 @@ func (e *executor) Retrieve() {
 		return
 	}
 	e.group.Go(func() {
-		err := guard("the restore of a checkpoint", func() error { return e.retrieve(s) })
+		err := guard("restoring a checkpoint", func() error { return e.retrieve(s) })
 		var bad *unreadable
 		switch {
 		case s.ctx.Err() != nil:
@@ -227,7 +227,7 @@ func (u *unreadable) told(s *share) control.Unreadable {
 func (e *executor) retrieve(s *share) error {
 	c := restoring(s.job)
 	if c == nil {
-		return errors.New("engine fault: the checkpoint to begin from is not in the log; please report it")
+		return errors.New("internal error: the checkpoint to begin from is not in the log; please report it")
 	}
 	var regions []regionChunks
 	for _, source := range s.job.Restore.Sources {
@@ -272,7 +272,7 @@ func (e *executor) TakeRestored(from int, data []byte, last bool) error {
 	if err != nil {
 		return err
 	}
-	err = caught("the restore of a checkpoint", func() error { return s.part.TakeRestored(from, data) })
+	err = caught("restoring a checkpoint", func() error { return s.part.TakeRestored(from, data) })
 	if err == nil && last {
 		e.group.Go(func() { e.restored(s) })
 	}
@@ -286,7 +286,7 @@ func (e *executor) restored(s *share) {
 	}
 	s.fetched.close()
 	end := control.RestoreEnded{Epoch: s.job.Epoch}
-	if err := caught("the restore of a checkpoint", s.part.EndRestore); err != nil {
+	if err := caught("restoring a checkpoint", s.part.EndRestore); err != nil {
 		end.Err = err.Error()
 	}
 	if s.ctx.Err() == nil {
@@ -365,7 +365,7 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 	}
 	e.group.Go(func() {
 		if err := s.keeper.commit(m); err != nil {
-			e.log.Warn("a committed checkpoint was not noted here", "job", s.job.ID, "checkpoint", n, "error", err)
+			e.log.Warn("cannot mark a checkpoint as committed on this node", "job", s.job.ID, "checkpoint", n, "error", err)
 		}
 	})
 }

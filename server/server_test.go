@@ -574,8 +574,8 @@ func TestRestartKeepsResults(t *testing.T) {
 	}
 	wait(t, c, next)
 	same(t, fetch(t, c, job), want)
-	if _, err := Start(t.Context(), n.config); err == nil || !strings.Contains(err.Error(), "another node is using the data folder") {
-		t.Errorf("a second node in one folder: %v", err)
+	if _, err := Start(t.Context(), n.config); err == nil || !strings.Contains(err.Error(), "another node is using the data directory") {
+		t.Errorf("a second node in one directory: %v", err)
 	}
 }
 
@@ -596,10 +596,10 @@ func TestFolderOfRunIsRefused(t *testing.T) {
 		if n != nil {
 			_ = n.Close()
 		}
-		t.Errorf("a node in the folder of a run: %v", err)
+		t.Errorf("a node in the directory of a run: %v", err)
 	}
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
-		t.Errorf("the folder has %v now, %v", entries, err)
+		t.Errorf("the directory has %v now, %v", entries, err)
 	}
 }
 
@@ -785,7 +785,7 @@ func TestOrderWithoutCoordinator(t *testing.T) {
 	c := client(t, n)
 	_, err := c.Submit(t.Context(), api.Submission{Bundle: packed(t, file(t, "model: probe\n"))})
 	var e *api.Error
-	if !errors.As(err, &e) || e.Kind != api.Unavailable || !strings.Contains(e.Text, "no coordinator has taken this within 300ms") || !strings.Contains(e.Text, "no leader") {
+	if !errors.As(err, &e) || e.Kind != api.Unavailable || !strings.Contains(e.Text, "no coordinator accepted the request within 300ms") || !strings.Contains(e.Text, "no leader") {
 		t.Error(err)
 	}
 	// What it knows it tells, and that it may be old.

@@ -39,27 +39,27 @@ func IsPath(placeholder string) bool {
 // SettingsOfNode lists all settings of a node in the order of help.
 func SettingsOfNode() []Setting {
 	return []Setting{
-		{Name: "name", Value: "NAME", Doc: "name of this node, one of its own in the cluster (default the host's name)"},
-		{Name: "cluster-name", Value: "NAME", Doc: "name of the cluster; nodes of another one are refused (default simnode)"},
-		{Name: "bind", Value: "HOST:PORT", Doc: "where other nodes reach this one, over TCP and UDP; port 0 takes any that is free (default 127.0.0.1:7374)"},
-		{Name: "advertise", Value: "HOST:PORT", Doc: "address that other nodes are told instead of the one of --bind"},
-		{Name: "api", Value: "HOST:PORT", Doc: "where people and programs reach this node (default 127.0.0.1:7373)"},
-		{Name: "api-advertise", Value: "HOST:PORT", Doc: "address of the API that others are told instead of the one of --api"},
-		{Name: "join", Value: "HOST:PORT,...", Doc: "nodes of the cluster, with commas between; a name that stands for several addresses means all of them; they are tried again and again"},
-		{Name: "data", Value: "DIR", Doc: "folder for the log and for results, kept over restarts (default simnode-data)"},
-		{Name: "archive", Value: "WHERE", Doc: "where checkpoints of jobs are copied besides, the same for all nodes: a folder that all share, or s3://BUCKET/NAME?region=REGION (default nowhere)"},
-		{Name: "grace", Value: "T", Doc: "how long a node that is told to end waits for a last checkpoint of the job that it works for (default 30s)"},
-		{Name: "role", Value: "ROLE", Doc: "both, coordinator (votes and coordinates, owns no regions) or worker (only works) (default both)"},
-		{Name: "workers", Value: "N", Doc: "how many regions are worked on at once (default the number of processors)"},
-		{Name: "expect", Value: "N", Doc: "how many nodes that may coordinate must be there for the cluster to begin, the same everywhere (default 1)"},
-		{Name: "job-nodes", Value: "N", Doc: "how many working nodes a job waits for unless it says otherwise (default that of --expect)"},
-		{Name: "ca", Value: "FILE", Doc: "certificates of the authority that signed those of the nodes; see simnode certs"},
+		{Name: "name", Value: "NAME", Doc: "node name, unique in the cluster (default: the host name)"},
+		{Name: "cluster-name", Value: "NAME", Doc: "cluster name; nodes of other clusters are refused (default simnode)"},
+		{Name: "bind", Value: "HOST:PORT", Doc: "listen address for cluster traffic, TCP and UDP; port 0 picks a free port (default 127.0.0.1:7374)"},
+		{Name: "advertise", Value: "HOST:PORT", Doc: "address to advertise to other nodes (default: --bind)"},
+		{Name: "api", Value: "HOST:PORT", Doc: "listen address for the API (default 127.0.0.1:7373)"},
+		{Name: "api-advertise", Value: "HOST:PORT", Doc: "API address to advertise (default: --api)"},
+		{Name: "join", Value: "HOST:PORT,...", Doc: "comma-separated nodes to join, retried periodically; all addresses of a DNS name are used"},
+		{Name: "data", Value: "DIR", Doc: "persistent directory for the Raft log, checkpoints and results (default simnode-data)"},
+		{Name: "archive", Value: "WHERE", Doc: "archive for job checkpoints, the same on all nodes: a shared directory or s3://BUCKET/NAME?region=REGION (default none)"},
+		{Name: "grace", Value: "T", Doc: "time to wait for a final checkpoint of the current job on shutdown (default 30s)"},
+		{Name: "role", Value: "ROLE", Doc: "both, coordinator (votes and coordinates, owns no regions) or worker (only runs regions) (default both)"},
+		{Name: "workers", Value: "N", Doc: "number of regions to run in parallel (default: number of CPUs)"},
+		{Name: "expect", Value: "N", Doc: "number of coordinator nodes expected at bootstrap, the same on all nodes (default 1)"},
+		{Name: "job-nodes", Value: "N", Doc: "number of worker nodes a job waits for by default (default: --expect)"},
+		{Name: "ca", Value: "FILE", Doc: "CA certificate of the cluster; see simnode certs"},
 		{Name: "cert", Value: "FILE", Doc: "certificate of this node"},
-		{Name: "key", Value: "FILE", Doc: "key of the certificate"},
-		{Name: "gossip-key-file", Value: "FILE", Doc: "file with the key that encrypts gossip: 16, 24 or 32 bytes in base64; or the key itself in SIMNODE_GOSSIP_KEY"},
-		{Name: "tokens", Value: "FILE", Doc: "file with a line \"role token\" for each token that the API takes; roles are read and operate"},
-		{Name: "compress", Switch: true, Doc: "compress what this node sends to others; it costs processor time and pays on slow lines"},
-		{Name: "insecure", Switch: true, Doc: "listen beyond this machine without TLS: whoever reaches the ports is trusted"},
+		{Name: "key", Value: "FILE", Doc: "private key of this node"},
+		{Name: "gossip-key-file", Value: "FILE", Doc: "file with the gossip encryption key: 16, 24 or 32 bytes in base64 (or set SIMNODE_GOSSIP_KEY to the key)"},
+		{Name: "tokens", Value: "FILE", Doc: "file of API tokens, one \"role token\" per line; roles are read and operate"},
+		{Name: "compress", Switch: true, Doc: "compress traffic to other nodes; trades CPU time for bandwidth on slow links"},
+		{Name: "insecure", Switch: true, Doc: "allow non-loopback addresses without TLS; anyone who can reach the ports is trusted"},
 		{Name: "log-level", Value: "LEVEL", Doc: "debug, info, warn or error (default info)"},
 		{Name: "log-format", Value: "FORMAT", Doc: "text or json (default text)"},
 	}
@@ -119,7 +119,7 @@ func unknownKey(at, key string) error {
 	if near := scenario.Nearest(key, keys); near != "" {
 		return fmt.Errorf("%s: unknown key %q: did you mean %q?", at, key, near)
 	}
-	return fmt.Errorf("%s: unknown key %q: there are %s", at, key, strings.Join(keys, ", "))
+	return fmt.Errorf("%s: unknown key %q: valid keys are %s", at, key, strings.Join(keys, ", "))
 }
 
 func isKey(key string) bool {

@@ -23,7 +23,7 @@ const (
 // parseFile reads a file of settings: a YAML mapping of keys to single values or lists of such.
 func parseFile(file string, data []byte) (values map[string]given, err error) {
 	if len(data) > maxFile {
-		return nil, fmt.Errorf("%s: %d bytes: a file of settings has at most %d", file, len(data), maxFile)
+		return nil, fmt.Errorf("%s: %d bytes: the limit for a configuration file is %d", file, len(data), maxFile)
 	}
 	if data, err = textfile.DecodeYAML(data); err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
@@ -35,11 +35,11 @@ func parseFile(file string, data []byte) (values map[string]given, err error) {
 	}()
 	tokens := lexer.Tokenize(string(data))
 	if len(tokens) > maxTokens {
-		return nil, fmt.Errorf("%s: %d YAML tokens: a file of settings has at most %d", file, len(tokens), maxTokens)
+		return nil, fmt.Errorf("%s: %d YAML tokens: the limit for a configuration file is %d", file, len(tokens), maxTokens)
 	}
 	doc, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
 	if err != nil {
-		return nil, fmt.Errorf("%s: this is no YAML: %s", file, strings.SplitN(err.Error(), "\n", 2)[0])
+		return nil, fmt.Errorf("%s: not valid YAML: %s", file, strings.SplitN(err.Error(), "\n", 2)[0])
 	}
 	values = map[string]given{}
 	var errs []error
@@ -76,7 +76,7 @@ func parseEntry(file string, e *ast.MappingValueNode, values map[string]given) e
 	at := place(file, e.Key.GetToken())
 	key, ok := e.Key.(*ast.StringNode)
 	if !ok {
-		return fmt.Errorf("%s: a key is a plain word", at)
+		return fmt.Errorf("%s: a key must be a plain word", at)
 	}
 	if !isKey(key.Value) {
 		return unknownKey(at, key.Value)
@@ -108,7 +108,7 @@ func parseValue(n ast.Node) (string, error) {
 			return "", err
 		}
 		if strings.Contains(item, ",") {
-			return "", fmt.Errorf("%q: an item of a list has no comma", item)
+			return "", fmt.Errorf("%q: a list item must not contain a comma", item)
 		}
 		items = append(items, item)
 	}
@@ -124,5 +124,5 @@ func parseScalar(n ast.Node) (string, error) {
 	case *ast.LiteralNode:
 		return strings.TrimSpace(n.Value.Value), nil
 	}
-	return "", fmt.Errorf("expected a single value or a list of such")
+	return "", fmt.Errorf("expected a single value or a list of values")
 }

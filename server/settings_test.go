@@ -111,7 +111,7 @@ func TestFaultsNameTheirSource(t *testing.T) {
 	if err == nil {
 		t.Fatal("it was taken")
 	}
-	for _, want := range []string{"--workers: ", "--grace: ", "--archive: ", "a node cannot be called archive", "SIMNODE_ROLE: ", "node.yaml:3: ", "node.yaml:4: ", EnvGossipKey + ": "} {
+	for _, want := range []string{"--workers: ", "--grace: ", "--archive: ", "the node name archive is reserved", "SIMNODE_ROLE: ", "node.yaml:3: ", "node.yaml:4: ", EnvGossipKey + ": "} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("no %q in\n%v", want, err)
 		}
@@ -128,12 +128,12 @@ func TestFilesThatAreRefused(t *testing.T) {
 		"- a\n- b\n":                      "key: value",
 		"join: {a: b}\n":                  "a single value or a list",
 		"join: [[a]]\n":                   "a single value or a list",
-		"join: [\"a,b\"]\n":               "has no comma",
+		"join: [\"a,b\"]\n":               "must not contain a comma",
 		"role: &x both\n":                 "a single value or a list",
 		"role: *x\n":                      "node.yaml",
 		"1: b\n":                          "plain word",
-		"role: [\n":                       "no YAML",
-		strings.Repeat("a", maxFile+1):    "has at most",
+		"role: [\n":                       "not valid YAML",
+		strings.Repeat("a", maxFile+1):    "the limit for a configuration file is",
 		strings.Repeat("[", maxTokens+10): "tokens",
 	} {
 		if _, err := Gather(nil, environment(), "node.yaml", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {

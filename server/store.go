@@ -59,7 +59,7 @@ func validJob(id string) bool {
 
 func (s store) job(id string) (string, error) {
 	if !validJob(id) {
-		return "", fmt.Errorf("%q is no id of a job: expected such as job-1", id)
+		return "", fmt.Errorf("%q is not a job ID, such as job-1", id)
 	}
 	return filepath.Join(s.dir, "jobs", id), nil
 }

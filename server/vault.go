@@ -52,7 +52,7 @@ func newVault(where string, times ArchiveTiming) *vault {
 // all returns the archive.
 func (v *vault) all(ctx context.Context) (*archive.Archive, error) {
 	if v == nil {
-		return nil, errors.New("this node has no archive: give it the one of the other nodes with --archive")
+		return nil, errors.New("this node has no archive: start it with the same --archive as the other nodes")
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -108,7 +108,7 @@ func within(ctx context.Context, d time.Duration, f func(context.Context) error)
 	case err = <-done:
 		return nil, err
 	case <-time.After(time.Second):
-		return returned, fmt.Errorf("it has not answered within %v", d)
+		return returned, fmt.Errorf("no response within %v", d)
 	}
 }
 
@@ -176,7 +176,7 @@ func readSettings(run *archive.Run) (*runSettings, error) {
 		return nil, fmt.Errorf("its settings cannot be read: %w", err)
 	}
 	if s.Format != runSettingsFormat {
-		return nil, fmt.Errorf("its settings have format %d, and this program reads %d: use the program that made it", s.Format, runSettingsFormat)
+		return nil, fmt.Errorf("its settings have format %d, but this program reads %d: use the version that wrote it", s.Format, runSettingsFormat)
 	}
 	return s, nil
 }

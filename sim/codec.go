@@ -78,7 +78,7 @@ func checkPromoted(t reflect.Type, path string) error {
 	for i := range t.NumField() {
 		f := t.Field(i)
 		if f.Anonymous && (hasHooks(f.Type) || f.Type.Implements(reflect.TypeFor[StateCodec]())) {
-			return fmt.Errorf("field %s: its methods AppendState and LoadState would stand for all of %v: give the field a name of its own instead of embedding it", join(path, f.Name), t)
+			return fmt.Errorf("field %s: its methods AppendState and LoadState would be promoted to %v: name the field instead of embedding it", join(path, f.Name), t)
 		}
 	}
 	return nil
@@ -233,7 +233,7 @@ func (f *run) appendVariable(dst []byte, p unsafe.Pointer) []byte {
 	return dst
 }
 
-var errShort = errors.New("the encoding ends too early")
+var errShort = errors.New("the encoding is truncated")
 
 // load fills the value at p from its encoding and returns what follows it.
 func (c *codec) load(p unsafe.Pointer, data []byte) ([]byte, error) {
@@ -373,7 +373,7 @@ func (b *Builder) mustBePlain(what string, v any) {
 // tableColumns lists the columns of a row type.
 func tableColumns(t reflect.Type) ([]Column, error) {
 	if t.Kind() != reflect.Struct || t.NumField() == 0 {
-		return nil, fmt.Errorf("a row is a struct with at least one field, not %v", t)
+		return nil, fmt.Errorf("a row must be a struct with at least one field, not %v", t)
 	}
 	var columns []Column
 	offset, seen := 0, map[string]bool{}
@@ -384,7 +384,7 @@ func tableColumns(t reflect.Type) ([]Column, error) {
 			return nil, fmt.Errorf("field %s has no col tag", f.Name)
 		}
 		if f.Name == "_" || seen[name] {
-			return nil, fmt.Errorf("column %s: each column needs a field with a name and a tag of its own", name)
+			return nil, fmt.Errorf("column %s: each column needs a named field with a unique tag", name)
 		}
 		seen[name] = true
 		switch k := f.Type.Kind(); {

@@ -176,7 +176,7 @@ func (k *KindInfo) InitialStore() *Store { return k.initial }
 // works on the states that setup made.
 func (p *Program) Take() error {
 	if p.taken {
-		return errors.New("this program has run: set the model up again for another run")
+		return errors.New("this program has already run: set the model up again for another run")
 	}
 	p.taken = true
 	return nil

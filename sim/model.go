@@ -177,7 +177,7 @@ func (b *Builder) fail(format string, args ...any) {
 func NewProgram(m Model, params any, space Space, seed uint64, end Time) (*Program, error) {
 	b := &Builder{prog: &Program{Model: m, Seed: seed, End: end, Space: space}}
 	if m.setup == nil {
-		return b.prog, fmt.Errorf("model %q has no setup: make it with sim.Define", m.Name)
+		return b.prog, fmt.Errorf("model %q has no setup: create it with sim.Define", m.Name)
 	}
 	if err := b.runSetup(params); err != nil {
 		b.errs = append(b.errs, err)
@@ -207,12 +207,12 @@ func (b *Builder) check() {
 	p := b.prog
 	switch {
 	case p.End == Never:
-		b.errs = append(b.errs, BadParam("end", "missing: say when the run ends, such as \"1 d\""))
+		b.errs = append(b.errs, BadParam("end", "missing: set an end time, such as \"1 d\""))
 	case p.End < 0:
 		b.errs = append(b.errs, BadParam("end", "%v is before the start: use 0 or later", p.End))
 	}
 	if len(p.EntityKind) == 0 {
-		b.wrong("model %s has no entity", p.Model.Name)
+		b.wrong("model %s has no entities", p.Model.Name)
 	}
 	names := map[string]bool{}
 	for _, e := range p.Events {

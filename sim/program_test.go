@@ -46,7 +46,7 @@ func TestEachFaultHasItsMessage(t *testing.T) {
 		want  string
 		setup func(b *Builder)
 	}{
-		{"model trial has no entity", func(b *Builder) {}},
+		{"model trial has no entities", func(b *Builder) {}},
 		{"kind clock is declared twice", func(b *Builder) { one(b); one(b) }},
 		{"event tick is declared twice", func(b *Builder) {
 			one(b)
@@ -93,8 +93,8 @@ func TestEachFaultHasItsMessage(t *testing.T) {
 		{"table seen: column pad", func(b *Builder) { one(b); DefineTable[blankRow](b, "seen", "") }},
 		{"table seen: column a: type complex128", func(b *Builder) { one(b); DefineTable[badColumn](b, "seen", "") }},
 		{"table seen: column a: type [4]int32", func(b *Builder) { one(b); DefineTable[badArray](b, "seen", "") }},
-		{"table seen: a row is a struct with at least one field", func(b *Builder) { one(b); DefineTable[int64](b, "seen", "") }},
-		{"table seen: a row is a struct with at least one field", func(b *Builder) { one(b); DefineTable[None](b, "seen", "") }},
+		{"table seen: a row must be a struct with at least one field", func(b *Builder) { one(b); DefineTable[int64](b, "seen", "") }},
+		{"table seen: a row must be a struct with at least one field", func(b *Builder) { one(b); DefineTable[None](b, "seen", "") }},
 		{"setup of model trial: IntN(0): the bound must be positive", func(b *Builder) { one(b); b.Stream("x").IntN(0) }},
 	} {
 		p, err := program(c.setup)

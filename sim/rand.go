@@ -120,7 +120,7 @@ func (r *Rand) Weibull(scale, shape float64) float64 {
 
 // Triangular returns a triangular number on [a, b] with the given mode in it, by inversion.
 func (r *Rand) Triangular(a, mode, b float64) float64 {
-	need(a <= mode && mode <= b, "Triangular", "the mode must lie between the ends", mode)
+	need(a <= mode && mode <= b, "Triangular", "the mode must lie between the bounds", mode)
 	u, cut := r.Float64(), (mode-a)/(b-a)
 	if u < cut {
 		return a + math.Sqrt(u*(b-a)*(mode-a))

@@ -158,7 +158,7 @@ func TestStoreLoadNamesTheKind(t *testing.T) {
 		data []byte
 		want string
 	}{
-		{nil, "state of kind radar: the encoding ends too early"},
+		{nil, "state of kind radar: the encoding is truncated"},
 		{append(s.Append(nil, i), 1, 2, 3), "state of kind radar: 3 bytes too many"},
 	} {
 		if err := s.Load(i, c.data); err == nil || err.Error() != c.want {

@@ -147,10 +147,10 @@ func ParseDuration(text string) (Duration, error) {
 	text = strings.TrimSpace(text)
 	rest := text
 	if rest == "" {
-		return 0, fmt.Errorf("empty duration: give a number with a unit, such as \"80 ms\"")
+		return 0, fmt.Errorf("empty duration: expected a number with a unit, such as \"80 ms\"")
 	}
 	if len(rest) > 100 {
-		return 0, fmt.Errorf("duration of %d bytes: give a number with a unit, such as \"80 ms\"", len(rest))
+		return 0, fmt.Errorf("duration of %d bytes: expected a number with a unit, such as \"80 ms\"", len(rest))
 	}
 	sum := new(big.Rat)
 	for rest != "" {
@@ -175,7 +175,7 @@ func cutQuantity(s string) (number *big.Rat, unit, rest string, err error) {
 		return nil, "", "", fmt.Errorf("no unit after %s: write \"%s s\" for seconds", s, s)
 	}
 	if i == 0 {
-		return nil, "", "", fmt.Errorf("expected a number that is not negative at %q", s)
+		return nil, "", "", fmt.Errorf("expected a non-negative number at %q", s)
 	}
 	number, ok := new(big.Rat).SetString(s[:i])
 	if !ok {

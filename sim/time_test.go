@@ -202,15 +202,15 @@ func TestParseDurationRefuses(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"", "empty duration"}, {" \t\n", "empty duration"},
 		{"5", `write "5 s" for seconds`}, {"1h 30", "no unit after 30"},
-		{"-5 s", "not negative"}, {"+5 s", "not negative"}, {"s", "expected a number"}, {"5 s -1 s", "not negative"},
+		{"-5 s", "non-negative"}, {"+5 s", "non-negative"}, {"s", "expected a non-negative number"}, {"5 s -1 s", "non-negative"},
 		{"1e9 s", "unknown unit"}, {"0x10 s", "unknown unit"}, {"1_000 s", "unknown unit"}, {"1,5 s", "unknown unit"},
 		{"5 parsecs", "unknown unit"}, {"5 S", "unknown unit"}, {"5\x00s", "unknown unit"}, {"5\u00a0s", "unknown unit"},
-		{"５ s", "expected a number"}, {"٥ s", "expected a number"}, {"NaN s", "expected a number"}, {"Inf s", "expected a number"},
+		{"５ s", "expected a non-negative number"}, {"٥ s", "expected a non-negative number"}, {"NaN s", "expected a non-negative number"}, {"Inf s", "expected a non-negative number"},
 		{"1.2.3 s", "not a number"}, {". s", "not a number"}, {"... s", "not a number"},
 		{"9223372036854775807 ns", "292 years"}, {"9223372036854775806.5 ns", "292 years"},
 		{"106752 d", "292 years"}, {strings.Repeat("9", 90) + " weeks", "292 years"},
 		{strings.Repeat("1s", 60), "120 bytes"}, {strings.Repeat("9", 1<<20) + "s", "bytes"},
-		{"\xff5 s", "expected a number"}, {"5 \xff", "unknown unit"},
+		{"\xff5 s", "expected a non-negative number"}, {"5 \xff", "unknown unit"},
 	} {
 		d, err := ParseDuration(c.text)
 		if err == nil {

@@ -90,7 +90,7 @@ func checkBounds(s sim.Space) error {
 			break
 		}
 		if !finite(lo) || !finite(hi) || math.IsInf(hi-lo, 0) {
-			return fault(field, "from %v to %v: both ends must be finite numbers", lo, hi)
+			return fault(field, "from %v to %v: both bounds must be finite numbers", lo, hi)
 		}
 		if s.Kind == sim.Earth {
 			if err := checkEarthBounds(field, i, lo, hi); err != nil {
@@ -99,7 +99,7 @@ func checkBounds(s sim.Space) error {
 			continue
 		}
 		if lo >= hi {
-			return fault(field, "from %v to %v: the lower end must be below the upper end", lo, hi)
+			return fault(field, "from %v to %v: the lower bound must be below the upper bound", lo, hi)
 		}
 	}
 	return nil
@@ -112,14 +112,14 @@ func checkEarthBounds(field string, i int, lo, hi float64) error {
 	}
 	for _, x := range []float64{lo, hi} {
 		if math.Abs(x) > limit {
-			return fault(field, "%s %v: allowed is %v to %v degrees", name, x, -limit, limit)
+			return fault(field, "%s %v: must be from %v to %v degrees", name, x, -limit, limit)
 		}
 	}
 	if i == 1 && lo >= hi {
-		return fault(field, "from %v to %v: the southern end must be below the northern end", lo, hi)
+		return fault(field, "from %v to %v: the southern bound must be below the northern bound", lo, hi)
 	}
 	if lo == hi {
-		return fault(field, "from %v to %v: the ends must differ; the whole circle is -180 to 180", lo, hi)
+		return fault(field, "from %v to %v: the bounds must differ; the whole circle is -180 to 180", lo, hi)
 	}
 	return nil
 }
@@ -160,10 +160,10 @@ func (s *Space) CheckPosition(p sim.Vec) error {
 		return nil
 	}
 	if math.Abs(p.X) > 180 {
-		return fault("longitude", "%v: allowed is -180 to 180 degrees", p.X)
+		return fault("longitude", "%v: must be from -180 to 180 degrees", p.X)
 	}
 	if math.Abs(p.Y) > 90 {
-		return fault("latitude", "%v: allowed is -90 to 90 degrees", p.Y)
+		return fault("latitude", "%v: must be from -90 to 90 degrees", p.Y)
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ type Summary struct {
 func Parse(data []byte) (*Summary, error) {
 	s := &Summary{}
 	if err := json.Unmarshal(data, s); err != nil {
-		return nil, fmt.Errorf("this is no summary of a run: %w", err)
+		return nil, fmt.Errorf("not a run summary: %w", err)
 	}
 	s.End = sim.Time(sim.FromSeconds(max(s.EndTime, 0)))
 	if s.Outputs == nil {

@@ -145,7 +145,7 @@ func modelResults(p *sim.Program, f *sim.Final) (results map[string]any, picture
 	what := "results"
 	defer func() {
 		if v := recover(); v != nil {
-			err = fmt.Errorf("model %s: its %s failed with a panic: %v", p.Model.Name, what, v)
+			err = fmt.Errorf("model %s: its %s panicked: %v", p.Model.Name, what, v)
 		}
 	}()
 	if results, err = p.Results(f); err != nil {
@@ -166,7 +166,7 @@ func checkPictures(pictures []sim.Picture) error {
 	seen := map[string]bool{}
 	for _, p := range pictures {
 		if strings.Trim(p.Name, "abcdefghijklmnopqrstuvwxyz0123456789-") != "" || p.Name == "" || seen[p.Name] {
-			return fmt.Errorf("picture %q: give each picture a name of its own from a-z, 0-9 and dashes", p.Name)
+			return fmt.Errorf("picture %q: each picture needs a unique name made of a-z, 0-9 and dashes", p.Name)
 		}
 		seen[p.Name] = true
 	}

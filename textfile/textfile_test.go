@@ -76,7 +76,7 @@ func TestExpandHome(t *testing.T) {
 	t.Setenv("HOME", "")
 	t.Setenv("USERPROFILE", "")
 	if got, err := ExpandHome("~/a"); err == nil {
-		t.Errorf("without a home folder: got %q", got)
+		t.Errorf("without a home directory: got %q", got)
 	}
 }
 

@@ -178,7 +178,7 @@ func TestFilesAreReadAgain(t *testing.T) {
 func TestNothingIsOverwritten(t *testing.T) {
 	dir := create(t, []string{"a"}, nil)
 	before := files(t, dir)
-	if err := Create(dir, []string{"b", "a"}, nil); err == nil || !strings.Contains(err.Error(), "is not overwritten") {
+	if err := Create(dir, []string{"b", "a"}, nil); err == nil || !strings.Contains(err.Error(), "already exists") {
 		t.Fatalf("got %v", err)
 	}
 	if after := files(t, dir); len(after) != len(before) {
@@ -246,7 +246,7 @@ func TestWhatCannotBeMade(t *testing.T) {
 			t.Errorf("%s: no error", name)
 		}
 		if _, err := os.Stat(dir); err == nil {
-			t.Errorf("%s: a folder was made", name)
+			t.Errorf("%s: a directory was made", name)
 		}
 	}
 	dir := create(t, []string{"a"}, nil)

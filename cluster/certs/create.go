@@ -67,7 +67,7 @@ func Create(dir string, names, hosts []string) error {
 // check refuses what cannot be made before anything is written.
 func check(dir string, names, hosts []string) error {
 	if len(names) == 0 {
-		return errors.New("no node is named; give at least one")
+		return errors.New("no node name given; specify at least one")
 	}
 	for i, name := range names {
 		if !nodeName.MatchString(name) {
@@ -79,7 +79,7 @@ func check(dir string, names, hosts []string) error {
 		for _, file := range []string{CertFile(name), KeyFile(name)} {
 			path := filepath.Join(dir, file)
 			if _, err := os.Lstat(path); err == nil {
-				return fmt.Errorf("%s exists and is not overwritten; move it away to make a new one", path)
+				return fmt.Errorf("%s already exists; move it away to generate a new one", path)
 			}
 		}
 	}
@@ -101,14 +101,14 @@ func authority(dir string) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	}
 	pair, err := LoadPair(certPath, keyPath)
 	if err != nil {
-		return nil, nil, fmt.Errorf("the authority in %s cannot be used (%s and %s are both needed to sign): %w", dir, CAFile, CAKeyFile, err)
+		return nil, nil, fmt.Errorf("the CA in %s cannot be used (%s and %s are both needed to sign): %w", dir, CAFile, CAKeyFile, err)
 	}
 	key, ok := pair.PrivateKey.(*ecdsa.PrivateKey)
 	if !ok || !pair.Leaf.IsCA {
-		return nil, nil, fmt.Errorf("%s is no authority with an ECDSA key", certPath)
+		return nil, nil, fmt.Errorf("%s is not a CA with an ECDSA key", certPath)
 	}
 	if time.Now().After(pair.Leaf.NotAfter) {
-		return nil, nil, fmt.Errorf("%s has ended on %s; make a new authority in another folder", certPath, pair.Leaf.NotAfter.Format(time.DateOnly))
+		return nil, nil, fmt.Errorf("%s expired on %s; create a new CA in another directory", certPath, pair.Leaf.NotAfter.Format(time.DateOnly))
 	}
 	return pair.Leaf, key, nil
 }

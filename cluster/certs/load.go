@@ -112,7 +112,7 @@ func (f *Files) read() (*material, [3][]byte, error) {
 	}
 	m := &material{roots: x509.NewCertPool()}
 	if !m.roots.AppendCertsFromPEM(raw[0]) {
-		return nil, raw, fmt.Errorf("%s holds no certificate", f.ca)
+		return nil, raw, fmt.Errorf("%s contains no certificate", f.ca)
 	}
 	var err error
 	if m.pair, err = tls.X509KeyPair(raw[1], raw[2]); err != nil {
@@ -120,7 +120,7 @@ func (f *Files) read() (*material, [3][]byte, error) {
 	}
 	leaf := m.pair.Leaf
 	if now := time.Now(); now.After(leaf.NotAfter) || now.Before(leaf.NotBefore) {
-		return nil, raw, fmt.Errorf("%s is valid from %s to %s only; make a new one (simnode certs)", f.cert, leaf.NotBefore.Format(time.DateTime), leaf.NotAfter.Format(time.DateTime))
+		return nil, raw, fmt.Errorf("%s is only valid from %s to %s; generate a new one (simnode certs)", f.cert, leaf.NotBefore.Format(time.DateTime), leaf.NotAfter.Format(time.DateTime))
 	}
 	if err := Verify(m.pair, m.roots, x509.ExtKeyUsageAny); err != nil {
 		return nil, raw, fmt.Errorf("%s is not signed by %s: %w", f.cert, f.ca, err)

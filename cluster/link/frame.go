@@ -40,15 +40,15 @@ var (
 	// ErrFrame is a frame that no correct peer sends. The connection it came on is worth nothing.
 	ErrFrame = errors.New("malformed frame")
 	// ErrCluster is a peer of another cluster.
-	ErrCluster = errors.New("other cluster")
+	ErrCluster = errors.New("cluster mismatch")
 	// ErrVersion is a peer that speaks another version of the protocol.
-	ErrVersion = errors.New("other protocol version")
+	ErrVersion = errors.New("protocol version mismatch")
 	// ErrName is a peer that has another name than expected, or that takes us for another node.
-	ErrName = errors.New("other node")
+	ErrName = errors.New("node mismatch")
 	// ErrStale is a frame from or for a process that is not, or no longer, the one at this end.
 	ErrStale = errors.New("frame from or for another process of that name")
 	// ErrFull says that the window is full: try again when Backlog has fallen.
-	ErrFull = errors.New("link is full: too much is not acknowledged yet")
+	ErrFull = errors.New("link is full: too much unacknowledged data")
 	// ErrTooLarge is a message larger than Config.MaxMessage.
 	ErrTooLarge = errors.New("message too large for a link")
 )

@@ -90,7 +90,7 @@ func (h *hello) append(b []byte) []byte {
 // parseHello decodes a hello. Of another version only the version is decoded, and no more is expected of it.
 func parseHello(b []byte, version uint32) (h hello, err error) {
 	if len(b) < len(helloMagic)+4 || string(b[:len(helloMagic)]) != helloMagic {
-		return h, fmt.Errorf("%w: not a hello of simnode", ErrFrame)
+		return h, fmt.Errorf("%w: not a simnode hello", ErrFrame)
 	}
 	b = b[len(helloMagic):]
 	h.from.Version = binary.LittleEndian.Uint32(b)
@@ -100,7 +100,7 @@ func parseHello(b []byte, version uint32) (h hello, err error) {
 	b = b[4:]
 	for _, s := range [...]*string{&h.from.Cluster, &h.from.Name, &h.from.Boot, &h.toName, &h.to.boot} {
 		if len(b) == 0 || len(b) < 1+int(b[0]) {
-			return h, fmt.Errorf("%w: a hello that ends early", ErrFrame)
+			return h, fmt.Errorf("%w: truncated hello", ErrFrame)
 		}
 		*s, b = string(b[1:1+int(b[0])]), b[1+int(b[0]):]
 	}

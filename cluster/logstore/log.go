@@ -39,7 +39,7 @@ type Options struct {
 var (
 	// ErrAbandoned says that a write failed in a way that leaves its effect unknown. Every later write
 	// returns it; the process must begin anew with what the disk really holds.
-	ErrAbandoned = errors.New("the log takes no more writes: after a failed sync nobody knows what the disk holds; start the node again")
+	ErrAbandoned = errors.New("the log accepts no more writes: its state on disk is unknown after a failed sync; restart the node")
 	// ErrClosed says that the Log was closed.
 	ErrClosed = errors.New("the log is closed")
 )
@@ -60,7 +60,7 @@ func (e *DamageError) Error() string {
 	if e.Index > 0 {
 		where += fmt.Sprintf(", entry %d", e.Index)
 	}
-	return fmt.Sprintf("raft log damaged: %s: %v; delete the folder, the other nodes send this one everything anew", where, e.Err)
+	return fmt.Sprintf("raft log damaged: %s: %v; delete the directory and the node will resync from its peers", where, e.Err)
 }
 
 func (e *DamageError) Unwrap() error { return e.Err }
@@ -147,7 +147,7 @@ func Open(disk Disk, o Options) (_ *Log, err error) {
 		return l, l.create()
 	}
 	if st.owner != o.Owner {
-		return nil, fmt.Errorf("%s belongs to %q, and this is %q; give this node a folder of its own", disk.Path(stateName), st.owner, o.Owner)
+		return nil, fmt.Errorf("%s belongs to %q, but this is %q; give this node its own directory", disk.Path(stateName), st.owner, o.Owner)
 	}
 	l.st = st
 	return l, l.load(starts)
@@ -167,7 +167,7 @@ func (l *Log) list() ([]uint64, error) {
 		}
 		first, err := strconv.ParseUint(digits, 10, 64)
 		if err != nil || first == 0 || segmentName(first) != name {
-			return nil, fmt.Errorf("%s is no segment of a raft log; take it away", l.disk.Path(name))
+			return nil, fmt.Errorf("%s is not a raft log segment; move it elsewhere", l.disk.Path(name))
 		}
 		starts = append(starts, first)
 	}
@@ -228,7 +228,7 @@ func (l *Log) load(starts []uint64) (err error) {
 func (l *Log) loadSegment(first uint64) error {
 	s := &segment{first: first, name: segmentName(first)}
 	if n := len(l.segments); n > 0 && l.segments[n-1].last()+1 != first {
-		return &DamageError{Path: l.disk.Path(s.name), Offset: -1, Index: l.segments[n-1].last() + 1, Err: errors.New("the file before does not end where this one begins")}
+		return &DamageError{Path: l.disk.Path(s.name), Offset: -1, Index: l.segments[n-1].last() + 1, Err: errors.New("the previous file does not end where this one begins")}
 	}
 	f, err := l.disk.Open(s.name)
 	if err != nil {
@@ -252,7 +252,7 @@ func (l *Log) loadSegment(first uint64) error {
 	}
 	if size > end {
 		if l.o.Log != nil {
-			l.o.Log.Info("raft log: a write that was under way when the node ended is cut off", "file", l.disk.Path(s.name), "bytes", size-end)
+			l.o.Log.Info("raft log: truncated an incomplete write from the previous run", "file", l.disk.Path(s.name), "bytes", size-end)
 		}
 		return f.Truncate(end)
 	}

@@ -57,7 +57,7 @@ var errChecksum = errors.New("the checksum does not match")
 // parseRecord reads a whole record into l, which keeps no part of it.
 func parseRecord(record []byte, index uint64, l *raft.Log) error {
 	if len(record) < headSize+bodyMin {
-		return fmt.Errorf("a record of %d bytes is cut off", len(record))
+		return fmt.Errorf("a record of %d bytes is truncated", len(record))
 	}
 	if n := int64(binary.LittleEndian.Uint32(record[4:])); headSize+n != int64(len(record)) {
 		return fmt.Errorf("a record of %d bytes claims %d", len(record), headSize+n)
@@ -67,7 +67,7 @@ func parseRecord(record []byte, index uint64, l *raft.Log) error {
 	}
 	body := record[headSize:]
 	if got := binary.LittleEndian.Uint64(body); got != index {
-		return fmt.Errorf("entry %d stands where entry %d belongs", got, index)
+		return fmt.Errorf("found entry %d, expected entry %d", got, index)
 	}
 	ext := int64(binary.LittleEndian.Uint32(body[25:]))
 	if bodyMin+ext > int64(len(body)) {

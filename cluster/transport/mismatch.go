@@ -19,7 +19,7 @@ const (
 	tlsMagic = "\x16\x03"
 	// maxGreeting bounds what is read of a greeting that is refused.
 	maxGreeting = 16 << 10
-	tlsAdvice   = "give --ca, --cert and --key to all nodes or to none"
+	tlsAdvice   = "set --ca, --cert and --key on all nodes or on none"
 )
 
 var (

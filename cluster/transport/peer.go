@@ -84,9 +84,9 @@ const (
 )
 
 var (
-	errSilent   = errors.New("no sign of life")
-	errMoved    = errors.New("the node has another address now")
-	errReplaced = errors.New("the node has made another connection")
+	errSilent   = errors.New("no heartbeat")
+	errMoved    = errors.New("the node's address changed")
+	errReplaced = errors.New("the node opened a new connection")
 )
 
 func newPeer(m *Mesh, name string, session *link.Session) *peer {

@@ -16,7 +16,7 @@ import (
 // of stream from the side that dialled, and in return 0 for welcome or 1 for a refusal.
 
 // ErrRefused is a connection that the other side refused; the error says why.
-var ErrRefused = errors.New("refused by the other side")
+var ErrRefused = errors.New("refused by the peer")
 
 const (
 	preambleMagic = "SIMN"
@@ -74,7 +74,7 @@ func readHead(r io.Reader) (version uint32, k byte, err error) {
 		return 0, 0, errPeerTLS
 	}
 	if string(b[:len(preambleMagic)]) != preambleMagic {
-		return 0, 0, fmt.Errorf("%w: %q is not how a connection of simnode begins", link.ErrFrame, b[:len(preambleMagic)])
+		return 0, 0, fmt.Errorf("%w: %q is not a simnode preamble", link.ErrFrame, b[:len(preambleMagic)])
 	}
 	return binary.LittleEndian.Uint32(b[len(preambleMagic):]), b[preambleHead-1], nil
 }
@@ -83,11 +83,11 @@ func readTexts(r io.Reader, texts ...*string) error {
 	var b [255]byte
 	for _, t := range texts {
 		if _, err := io.ReadFull(r, b[:1]); err != nil {
-			return fmt.Errorf("a preamble that ends early: %w", err)
+			return fmt.Errorf("truncated preamble: %w", err)
 		}
 		n := b[0]
 		if _, err := io.ReadFull(r, b[:n]); err != nil {
-			return fmt.Errorf("a preamble that ends early: %w", err)
+			return fmt.Errorf("truncated preamble: %w", err)
 		}
 		*t = string(b[:n])
 	}
@@ -110,7 +110,7 @@ func readAnswer(r io.Reader, self link.Identity) (name string, err error) {
 		return "", err
 	}
 	if version != self.Version {
-		return "", fmt.Errorf("%w: the other side speaks version %d, this node (%s) version %d; run the same release on both",
+		return "", fmt.Errorf("%w: the peer speaks version %d, this node (%s) version %d; run the same release on both",
 			link.ErrVersion, version, self.Name, self.Version)
 	}
 	if err := readTexts(r, &name); err != nil {
@@ -141,7 +141,7 @@ func (p *preamble) check(self link.Identity) error {
 	case p.cluster != self.Cluster:
 		return fmt.Errorf("%w: %s belongs to cluster %q, this node (%s) to %q", link.ErrCluster, p.from, p.cluster, self.Name, self.Cluster)
 	case p.from == "":
-		return fmt.Errorf("%w: it does not say its name", link.ErrName)
+		return fmt.Errorf("%w: it sent no name", link.ErrName)
 	case p.to != "" && p.to != self.Name:
 		return fmt.Errorf("%w: %s wants to reach %q, this is %q", link.ErrName, p.from, p.to, self.Name)
 	}

@@ -42,7 +42,7 @@ func secured(base *tls.Config) (server, client *tls.Config, err error) {
 // verifyChain checks that the certificate of a listening side comes from one of the authorities.
 func verifyChain(state tls.ConnectionState, base *tls.Config) error {
 	if len(state.PeerCertificates) == 0 {
-		return errors.New("the other side shows no certificate")
+		return errors.New("the peer presented no certificate")
 	}
 	options := x509.VerifyOptions{Roots: base.RootCAs, Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}
 	if base.Time != nil {
@@ -61,5 +61,5 @@ func verifyName(state tls.ConnectionState, name string) error {
 	if slices.Contains(names, name) {
 		return nil
 	}
-	return fmt.Errorf("%w: the node says that it is %q, its certificate is for %q", ErrCertificate, name, names)
+	return fmt.Errorf("%w: the node claims to be %q, but its certificate is for %q", ErrCertificate, name, names)
 }

@@ -186,7 +186,7 @@ func (t *Transport) accept(l net.Listener) {
 			t.mu.Lock()
 			t.counts.AcceptErrors++
 			t.mu.Unlock()
-			t.event(Event{What: AcceptFailed, Err: fmt.Errorf("%w; trying again in %v", err, pause)})
+			t.event(Event{What: AcceptFailed, Err: fmt.Errorf("%w; retrying in %v", err, pause)})
 			t.sleep(pause)
 			continue
 		}
@@ -318,9 +318,9 @@ func (t *Transport) serve(p *preamble) (func(net.Conn), error) {
 		}
 		return func(conn net.Conn) { mesh.inbound(p.from, conn) }, nil
 	case l == nil:
-		return nil, fmt.Errorf("nobody here serves streams of kind %d yet", p.kind)
+		return nil, fmt.Errorf("no listener for streams of kind %d yet", p.kind)
 	case streams >= t.o.MaxStreams:
-		return nil, fmt.Errorf("%d streams are open, more are not allowed", streams)
+		return nil, fmt.Errorf("limit of %d open streams reached", streams)
 	}
 	return func(conn net.Conn) { l.offer(t.stream(conn, p.from)) }, nil
 }

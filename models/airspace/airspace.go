@@ -12,20 +12,20 @@ import (
 // Params are the parameters of the model.
 type Params struct {
 	Traffic        float64      `param:"traffic" default:"1" above:"0" max:"1000" doc:"scale factor of every departure rate"`
-	Radars         int          `param:"radars" default:"40" min:"0" doc:"how many of the busiest airports have a radar; ties by code"`
-	Profile        string       `param:"profile" default:"hourly" enum:"flat,hourly" doc:"flat: departures at an even rate; hourly: shaped by the local solar hour at the origin, with the same total a day"`
-	Airports       []Airport    `param:"airports" table:"yes" default:"data/us-air/airports.csv" doc:"airports with their places"`
-	Flights        []Pair       `param:"flights" table:"yes" default:"data/us-air/flights-airport.csv" doc:"flights a year by pair of airports"`
-	YearDays       float64      `param:"year_days" default:"366" above:"0" max:"366" doc:"days that the counts of the flights table cover; 2008 had 366"`
-	Speed          float64      `param:"speed" default:"230 m/s" unit:"m/s" min:"1 m/s" max:"1000 m/s" doc:"speed of every aircraft over ground"`
-	RadarRange     float64      `param:"radar_range" default:"250 km" unit:"m" above:"0 m" max:"5000 km" doc:"range of a radar over ground; altitude is left out"`
+	Radars         int          `param:"radars" default:"40" min:"0" doc:"number of radars, placed at the busiest airports; ties are broken by code"`
+	Profile        string       `param:"profile" default:"hourly" enum:"flat,hourly" doc:"flat: departures at an even rate; hourly: shaped by the local solar hour at the origin, with the same daily total"`
+	Airports       []Airport    `param:"airports" table:"yes" default:"data/us-air/airports.csv" doc:"airports with their coordinates"`
+	Flights        []Pair       `param:"flights" table:"yes" default:"data/us-air/flights-airport.csv" doc:"flights per year for each airport pair"`
+	YearDays       float64      `param:"year_days" default:"366" above:"0" max:"366" doc:"number of days covered by the flights table; 2008 had 366"`
+	Speed          float64      `param:"speed" default:"230 m/s" unit:"m/s" min:"1 m/s" max:"1000 m/s" doc:"ground speed of every aircraft"`
+	RadarRange     float64      `param:"radar_range" default:"250 km" unit:"m" above:"0 m" max:"5000 km" doc:"ground range of a radar; altitude is ignored"`
 	RadarPeriod    sim.Duration `param:"radar_period" default:"12 s" min:"100 ms" doc:"time between two scans of a radar"`
-	LookPeriod     sim.Duration `param:"look_period" default:"10 s" min:"100 ms" doc:"time between two looks of an aircraft at its surroundings"`
+	LookPeriod     sim.Duration `param:"look_period" default:"10 s" min:"100 ms" doc:"time between an aircraft's separation checks"`
 	Separation     float64      `param:"separation" default:"5 NM" unit:"m" above:"0 m" max:"1000 km" doc:"two aircraft closer than this, and closer than vertical_separation, have lost separation"`
-	Vertical       float64      `param:"vertical_separation" default:"1000 ft" unit:"m" min:"0 m" max:"20 km" doc:"least difference in altitude that separates two aircraft whatever their distance"`
-	TerminalRadius float64      `param:"terminal_radius" default:"40 NM" unit:"m" min:"0 m" max:"1000 km" doc:"within this distance of its origin or destination an aircraft is separated by approach control and is not looked at"`
+	Vertical       float64      `param:"vertical_separation" default:"1000 ft" unit:"m" min:"0 m" max:"20 km" doc:"minimum altitude difference that separates two aircraft at any distance"`
+	TerminalRadius float64      `param:"terminal_radius" default:"40 NM" unit:"m" min:"0 m" max:"1000 km" doc:"within this distance of its origin or destination an aircraft is separated by approach control and is not checked"`
 	Lookahead      sim.Duration `param:"lookahead" default:"10 s" min:"0 s" max:"1 h" doc:"an aircraft is seen by others this long after its departure; also how far regions may run apart"`
-	Start          string       `param:"start" default:"steady" enum:"steady,empty" doc:"steady: begin with the aircraft that departed before time 0 and still fly; empty: begin with none"`
+	Start          string       `param:"start" default:"steady" enum:"steady,empty" doc:"steady: begin with the aircraft that departed before time 0 and are still airborne; empty: begin with none"`
 	UTCStart       sim.Duration `param:"utc_start" default:"5 h" min:"0 s" max:"24 h" doc:"time of day, UTC, at simulated time 0; 5 h is midnight in the east of the US"`
 	RecordHits     bool         `param:"record_detections" default:"false" doc:"write a row for every detection: 10 million rows a day at the defaults"`
 }
@@ -35,14 +35,14 @@ func Model() sim.Model {
 	return sim.Define(sim.Model{
 		Name:    "airspace",
 		Summary: "air traffic of the United States over a day: flights, radars, losses of separation",
-		Doc: "Departures of each pair of airports are a Poisson process with the rate of the flights table, optionally shaped by an hourly profile. " +
-			"Aircraft fly great circles at a level by direction. Radars at the busiest airports scan every period; " +
-			"aircraft look for others closer than the separation.",
+		Doc: "Departures for each airport pair are a Poisson process whose rate comes from the flights table, optionally shaped by an hourly profile. " +
+			"Aircraft fly great circles at a flight level chosen by direction. Radars at the busiest airports scan periodically; " +
+			"aircraft check for others within the separation minimum.",
 		Source: "Flights of 2008 by pair of airports: US Bureau of Transportation Statistics, in vega-datasets 3.2.1. " +
 			"Levels: semicircular rule of ICAO Annex 2, appendix 3, with RVSM. Separation minima: ICAO Doc 4444. Hourly profile: an assumption.",
-		Check: "Flights a day and mean airborne (Little's law) within their confidence intervals; " +
+		Check: "Flights per day and mean airborne (Little's law) within their confidence intervals; " +
 			"detections and conflicts equal a brute-force oracle record for record.",
-		Limits:  fmt.Sprintf("At most %d aircraft in the air at once on average, and %d departures a day.", maxAirborne, maxDepartures),
+		Limits:  fmt.Sprintf("At most %d aircraft airborne on average, and %d departures per day.", maxAirborne, maxDepartures),
 		Version: 1,
 	}, setup)
 }
@@ -108,7 +108,7 @@ func newAirspace(b *sim.Builder, p *Params) (*airspace, error) {
 	b.SetEnd(sim.Time(sim.Day))
 	b.SetSpace(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: places.bounds()})
 	if b.Space().Kind != sim.Earth {
-		return nil, sim.BadParam("space.kind", "the airspace model flies on the earth: leave space out, or set kind to earth")
+		return nil, sim.BadParam("space.kind", "the airspace model flies on the earth: omit space, or set kind to earth")
 	}
 	if m.space, err = spatial.New(b.Space()); err != nil {
 		return nil, err

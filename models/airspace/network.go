@@ -14,7 +14,7 @@ import (
 
 // Airport is a row of the table of airports.
 type Airport struct {
-	Code      string  `col:"iata" doc:"code; where flights name it, at most four characters and no duplicates"`
+	Code      string  `col:"iata" doc:"airport code; if used by a flight, unique and at most four characters"`
 	Latitude  float64 `col:"latitude" unit:"deg" min:"-90 deg" max:"90 deg" doc:"degrees north"`
 	Longitude float64 `col:"longitude" unit:"deg" min:"-180 deg" max:"180 deg" doc:"degrees east"`
 }
@@ -268,11 +268,11 @@ func checkTraffic(s *spatial.Space, pl *places, p *Params) error {
 	}
 	// A sum that overflowed is refused as well.
 	if !(airborne <= maxAirborne) {
-		return sim.BadParam("params.traffic", "traffic %g, year_days %g and speed %g m/s mean %.4g aircraft in the air at once, and at most %d are taken: lower traffic, or raise year_days or speed",
+		return sim.BadParam("params.traffic", "traffic %g, year_days %g and speed %g m/s give %.4g airborne aircraft, but the limit is %d: lower traffic, or raise year_days or speed",
 			p.Traffic, p.YearDays, p.Speed, airborne, maxAirborne)
 	}
 	if !(departures <= maxDepartures) {
-		return sim.BadParam("params.traffic", "traffic %g and year_days %g mean %.4g departures a day, and at most %d are taken: lower traffic or raise year_days",
+		return sim.BadParam("params.traffic", "traffic %g and year_days %g give %.4g departures per day, but the limit is %d: lower traffic or raise year_days",
 			p.Traffic, p.YearDays, departures, maxDepartures)
 	}
 	return nil

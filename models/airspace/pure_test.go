@@ -288,9 +288,9 @@ func TestTooMuchTrafficIsRefused(t *testing.T) {
 		want   string
 	}{
 		{"a year of a moment", func(p *Params) { p.YearDays = 1e-300 }, "year_days 1e-300"},
-		{"a sum that overflows", func(p *Params) { p.YearDays, p.Traffic = 5e-324, 1000 }, "+Inf aircraft"},
+		{"a sum that overflows", func(p *Params) { p.YearDays, p.Traffic = 5e-324, 1000 }, "+Inf airborne aircraft"},
 		{"slow", func(p *Params) { p.Flights, p.Traffic, p.Speed = many, 100, 1 }, "speed 1 m/s"},
-		{"many short flights", func(p *Params) { p.Flights, p.Traffic, p.YearDays, p.Speed = many, 200, 100, 1e6 }, "2e+08 departures a day"},
+		{"many short flights", func(p *Params) { p.Flights, p.Traffic, p.YearDays, p.Speed = many, 200, 100, 1e6 }, "2e+08 departures per day"},
 	} {
 		p := defaults(airports, pairs)
 		c.change(p)

@@ -11,14 +11,14 @@ import (
 // Params are the parameters of the model.
 type Params struct {
 	Pattern     sim.File `param:"pattern" doc:"RLE file of the pattern at generation 0"`
-	Generations int64    `param:"generations" default:"100" min:"1" max:"1000000000" doc:"last generation, one a second"`
-	Report      []int64  `param:"report" default:"[]" doc:"generations whose population is wanted in the results"`
-	Width       int      `param:"width" default:"0" min:"0" max:"100000" doc:"columns of the grid; 0 is the pattern's and twice the margin"`
-	Height      int      `param:"height" default:"0" min:"0" max:"100000" doc:"rows of the grid; 0 is the pattern's and twice the margin"`
+	Generations int64    `param:"generations" default:"100" min:"1" max:"1000000000" doc:"last generation, at one generation per second"`
+	Report      []int64  `param:"report" default:"[]" doc:"generations whose population is reported in the results"`
+	Width       int      `param:"width" default:"0" min:"0" max:"100000" doc:"columns of the grid; 0 means the pattern's width plus twice the margin"`
+	Height      int      `param:"height" default:"0" min:"0" max:"100000" doc:"rows of the grid; 0 means the pattern's height plus twice the margin"`
 	Margin      int      `param:"margin" default:"20" min:"0" max:"50000" doc:"empty cells around the pattern where width or height is 0"`
 	Col         int      `param:"column" default:"-1" min:"-1" max:"100000" doc:"column of the pattern's left edge; -1 puts it in the middle"`
 	Row         int      `param:"row" default:"-1" min:"-1" max:"100000" doc:"row of the pattern's upper edge; -1 puts it in the middle"`
-	Wrap        string   `param:"wrap" default:"none" enum:"none,x,y,both" doc:"axes on which the grid closes to a torus; elsewhere beyond the border all is dead"`
+	Wrap        string   `param:"wrap" default:"none" enum:"none,x,y,both" doc:"axes on which the grid wraps around; cells beyond other borders are dead"`
 }
 
 // maxCells bounds the grid: a cell takes about a hundred bytes.
@@ -32,7 +32,7 @@ func Model() sim.Model {
 	return sim.Define(sim.Model{
 		Name:    "life",
 		Summary: "Conway's Game of Life, event-driven: quiet cells cost nothing",
-		Doc: "A cell that changes tells its eight neighbours, which hear it one generation later and then decide. " +
+		Doc: "A cell that changes notifies its eight neighbours, which update one generation later. " +
 			"Plane with a dead border or torus; any pattern from an RLE file; rules of the B3/S23 family without B0.",
 		Source:  "M. Gardner, \"The fantastic combinations of John Conway's new solitaire game 'life'\", Scientific American, October 1970. Format: LifeWiki, \"Run Length Encoded\".",
 		Check:   "The r-pentomino has 121 cells at generation 100 and 116 at 1103; random patterns on planes and tori equal a plain array of cells.",
@@ -89,7 +89,7 @@ func newLife(b *sim.Builder, p *Params) (*grid, error) {
 	}
 	b.SetSpace(g.space())
 	if b.Space() != g.space() {
-		return nil, sim.BadParam("space", "the grid makes its own space: leave space out and use params.width, height and wrap")
+		return nil, sim.BadParam("space", "the grid defines its own space: omit space and use params.width, height and wrap")
 	}
 	b.SetLimits(sim.Limits{Lookahead: generation})
 	g.declare(b)

@@ -259,7 +259,7 @@ func TestBadParams(t *testing.T) {
 		t.Errorf("report after the end: %v", err)
 	}
 	plane := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}}
-	if _, err = sim.NewProgram(Model(), params(block, 10), plane, 1, sim.Never); err == nil || !strings.Contains(err.Error(), "leave space out") {
+	if _, err = sim.NewProgram(Model(), params(block, 10), plane, 1, sim.Never); err == nil || !strings.Contains(err.Error(), "omit space") {
 		t.Errorf("space given: %v", err)
 	}
 }

@@ -46,7 +46,7 @@ func (g *grid) picture(name string, n int64, live []Cell, regions []sim.Box) sim
 	// A thin edge keeps single cells of a large grid visible.
 	s.Path(squares(live[:min(len(live), maxDrawn)]), `fill="#1b3a5c"`, `stroke="#1b3a5c"`, fmt.Sprintf(`stroke-width="%d"`, max(w, h)/700))
 	s.End()
-	caption := fmt.Sprintf("%d live cells on a grid of %d x %d, rule %s; the picture shows the part that lives.", len(live), g.width, g.height, g.rule)
+	caption := fmt.Sprintf("%d live cells on a grid of %d x %d, rule %s; the picture shows the populated area.", len(live), g.width, g.height, g.rule)
 	if len(live) > maxDrawn {
 		caption += fmt.Sprintf(" The first %d are drawn.", maxDrawn)
 	}

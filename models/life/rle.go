@@ -79,7 +79,7 @@ func ParseRule(text string) (Rule, error) {
 	case errS != nil:
 		return Rule{}, fmt.Errorf("rule %q: %w", text, errS)
 	case b&1 == 1:
-		return Rule{}, fmt.Errorf("rule %q: B0 is not possible here: empty space would change everywhere", text)
+		return Rule{}, fmt.Errorf("rule %q: B0 is not supported: empty space would change everywhere", text)
 	}
 	return Rule{b, s}, nil
 }
@@ -324,7 +324,7 @@ func (r *reader) body() error {
 			continue
 		}
 		if counted && count == 0 {
-			return r.failAt(countAt, "a run of 0: leave it out")
+			return r.failAt(countAt, "a run length of 0: remove it")
 		}
 		if !counted {
 			count, countAt = 1, r.place(at)
@@ -341,7 +341,7 @@ func (r *reader) body() error {
 		count, counted = 0, false
 		r.at++
 	}
-	return r.fail(r.at, "the pattern is not ended: expected \"!\"")
+	return r.fail(r.at, "the pattern is not terminated: expected \"!\"")
 }
 
 // run takes count times tag c.

@@ -14,11 +14,11 @@ import (
 type Params struct {
 	Entities     int64        `param:"entities" default:"16384" min:"1" max:"50000000" doc:"number of entities"`
 	Population   int64        `param:"population" default:"1" min:"1" max:"1000000" doc:"events in flight per entity"`
-	Lookahead    sim.Duration `param:"lookahead" default:"0.1 s" above:"0 s" doc:"least delay of an event"`
-	Mean         sim.Duration `param:"mean" default:"1 s" above:"0 s" doc:"mean delay of an event, the lookahead included; what is above the lookahead is exponential"`
+	Lookahead    sim.Duration `param:"lookahead" default:"0.1 s" above:"0 s" doc:"minimum delay of an event"`
+	Mean         sim.Duration `param:"mean" default:"1 s" above:"0 s" doc:"mean delay of an event, including the lookahead; the remainder is exponential"`
 	Remote       float64      `param:"remote" default:"0.5" min:"0" max:"1" doc:"fraction of events that go to another entity"`
 	Destinations string       `param:"destinations" default:"uniform" enum:"uniform,spatial" doc:"where remote events go: to any entity, or to one within the radius on a torus"`
-	Radius       int64        `param:"radius" default:"3" min:"1" max:"1000" doc:"with spatial destinations, how many grid steps a remote event goes at most along each axis"`
+	Radius       int64        `param:"radius" default:"3" min:"1" max:"1000" doc:"with spatial destinations, the maximum number of grid steps a remote event travels along each axis"`
 }
 
 // maxInFlight bounds the events in flight, and with them memory.
@@ -62,7 +62,7 @@ func setup(b *sim.Builder, p *Params) error {
 		space, pick, place = g.space(), g.pick, g.place
 	}
 	if b.Space() != space {
-		return sim.BadParam("space", "phold makes its own space: leave space out and use params.destinations and radius")
+		return sim.BadParam("space", "phold defines its own space: omit space and use params.destinations and radius")
 	}
 	hold := sim.DefineEvent[sim.None](b, "hold", sim.Planned)
 	k := sim.DefineKind[State](b, "entity", "handles events and sends them on")

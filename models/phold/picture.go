@@ -31,9 +31,9 @@ func pictures(f *sim.Final, k sim.Kind[State]) ([]sim.Picture, error) {
 	if _, err := canvas.WriteTo(&buf); err != nil {
 		return nil, err
 	}
-	caption := "How many entities handled how many events."
+	caption := "Distribution of events handled per entity."
 	if each > 1 {
-		caption += fmt.Sprintf(" Each bar stands for %d numbers of events.", each)
+		caption += fmt.Sprintf(" Each bar covers %d event counts.", each)
 	}
 	return []sim.Picture{{Name: "events-per-entity", Title: "Events per entity", Caption: caption, SVG: buf.Bytes()}}, nil
 }

@@ -52,7 +52,7 @@ func (in *inliner) end() (string, error) {
 	case len(in.stack) > 0:
 		return "", fmt.Errorf("element %s is not closed", in.stack[len(in.stack)-1])
 	case !in.done:
-		return "", errors.New("it holds no svg element")
+		return "", errors.New("it contains no svg element")
 	}
 	return in.out.String(), nil
 }
@@ -89,11 +89,11 @@ func (in *inliner) start(e xml.StartElement) error {
 	name := qualified(e.Name)
 	switch {
 	case in.done:
-		return errors.New("it holds more than one svg element")
+		return errors.New("it contains more than one svg element")
 	case len(in.stack) == 0 && name != "svg":
 		return fmt.Errorf("it begins with %s and not with svg", name)
 	case !in.drawn[name]:
-		return fmt.Errorf("it holds the element %s, which does not draw", name)
+		return fmt.Errorf("it contains the element %s, which is not a drawing element", name)
 	}
 	in.out.WriteString("<" + name)
 	for _, a := range e.Attr {

@@ -144,7 +144,7 @@ func plotLines(lines []Line, end sim.Time, label string, zero bool) ([]byte, err
 		}
 	}
 	if low > high {
-		return nil, errors.New("there is no value that can be drawn")
+		return nil, errors.New("no values to plot")
 	}
 	p.Y.Min, p.Y.Max = valueRange(low, high, zero)
 	p.X.Min, p.X.Max = 0, max(end.Seconds()/unit.seconds, math.SmallestNonzeroFloat32)

@@ -166,7 +166,7 @@ func drawing(p sim.Picture, room budget) figure {
 	if len(p.SVG) <= int(room) {
 		svg, err := inline(p.SVG)
 		if err != nil {
-			f.Note = clip(fmt.Sprintf("This picture was left out: %v.", err))
+			f.Note = clip(fmt.Sprintf("This picture was omitted: %v.", err))
 			return f
 		}
 		if len(svg) <= int(room) {
