@@ -98,6 +98,7 @@ func startGossip(c *Config, n network, m meta, changed func()) (*gossip, error) 
 	if g.ml, err = memberlist.Create(mc); err != nil {
 		return nil, errors.Join(fmt.Errorf("gossip: %w", err), trans.Shutdown())
 	}
+	trans.listen()
 	return g, nil
 }
 
@@ -512,10 +513,14 @@ func newPackets(n network) (*packets, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &packets{net: n, layer: l, packets: make(chan *memberlist.Packet, 256), streams: make(chan net.Conn), done: make(chan struct{})}
+	return &packets{net: n, layer: l, packets: make(chan *memberlist.Packet, 256), streams: make(chan net.Conn), done: make(chan struct{})}, nil
+}
+
+// listen begins to receive. It must follow memberlist.Create, which listens before it has entered this node: gossip about
+// the node's previous process could become its own metadata, and nobody would learn of the restart.
+func (p *packets) listen() {
 	go p.read() // ends when the network is closed
 	p.wait.Go(p.accept)
-	return p, nil
 }
 
 // maxPacket is the largest UDP packet.
