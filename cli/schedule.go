@@ -52,7 +52,7 @@ func (t *savingText) add(flags *pflag.FlagSet) {
 	flags.Var(&t.keep, "keep", "number of recent checkpoints to keep (default 3)")
 	flags.Var(&t.keepEvery, "keep-every", "also keep the first checkpoint at or after each multiple of N")
 	flags.StringVar(&t.archive, "archive", "", "copy each checkpoint to `WHERE`: a directory, preferably on another disk, or s3://BUCKET/NAME?region=REGION")
-	flags.StringVar(&t.grace, "grace", "", "time allowed for the final checkpoint after SIGTERM or Ctrl-C (default 30s)")
+	flags.StringVar(&t.grace, "grace", "", "time `T` allowed for the final checkpoint after SIGTERM or Ctrl-C (default 30s)")
 }
 
 // mtbfUsage describes the flag of the mean time between failures.

@@ -15,7 +15,7 @@ import (
 // A command that the state does not allow is answered with an error that says why.
 func (s *State) Apply(cmd Command) (*State, Answered) {
 	if cmd.Key == "" {
-		return s, Answered{Error: "a command needs a key that tells it from all others"}
+		return s, Answered{Error: "a command needs a unique key"}
 	}
 	for _, a := range s.Keys {
 		if a.Key == cmd.Key {
@@ -322,7 +322,7 @@ func (s *State) end(c *End) error {
 	}
 	for i := range j.Checkpoints {
 		if n := &j.Checkpoints[i]; c.Unreadable && j.inArchive(n, c.Damaged) {
-			return fmt.Errorf("%s can go on from checkpoint %d, which is in the archive", j.ID, n.Number)
+			return fmt.Errorf("%s can resume from checkpoint %d, which is in the archive", j.ID, n.Number)
 		}
 	}
 	j.Phase, j.Reason, j.Result = c.Phase, c.Reason, c.Result
@@ -437,7 +437,7 @@ func (s *Spec) Check() error {
 		total += len(set)
 	}
 	if total > maxText || len(s.Set) > 4096 {
-		return fmt.Errorf("%d settings of %d bytes in all for a run: 4096 of %d bytes are the most", len(s.Set), total, maxText)
+		return fmt.Errorf("%d settings of %d bytes in total: the limit is 4096 settings and %d bytes", len(s.Set), total, maxText)
 	}
 	return s.Checkpoints.check()
 }

@@ -527,7 +527,7 @@ func (c *Recover) check() error {
 		return err
 	}
 	if len(c.Excluded) > maxExcluded || len(c.Damaged) > maxDamaged {
-		return fmt.Errorf("%d excluded processes and %d damaged copies: %d and %d are the most", len(c.Excluded), len(c.Damaged), maxExcluded, maxDamaged)
+		return fmt.Errorf("%d excluded processes and %d damaged copies: the limits are %d and %d", len(c.Excluded), len(c.Damaged), maxExcluded, maxDamaged)
 	}
 	for _, boot := range c.Excluded {
 		if err := checkText("process of a node", boot, 1, 512); err != nil {

@@ -110,7 +110,7 @@ func TestOlderCheckpointInTheLog(t *testing.T) {
 	kept := must(t, s, Command{Key: "ar", Archived: &Archived{Job: "job-1", Number: 3}})
 	refused(t, kept, Command{Key: "f", Recover: lost(3, 2, 20)}, "checkpoint 3 of job-1 is in the archive")
 	end := &End{Job: "job-1", Epoch: 1, Phase: Failed, Unreadable: true}
-	refused(t, kept, Command{Key: "g", End: end}, "job-1 can go on from checkpoint 3")
+	refused(t, kept, Command{Key: "g", End: end}, "job-1 can resume from checkpoint 3")
 	must(t, s, Command{Key: "g", End: end})
 	bad := []Damage{{3, 0, Archive}}
 	must(t, kept, Command{Key: "h", End: &End{Job: "job-1", Epoch: 1, Phase: Failed, Unreadable: true, Damaged: bad}})

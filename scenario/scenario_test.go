@@ -217,7 +217,7 @@ func TestBadInput(t *testing.T) {
 		{"a word", "tower\n", "s.yaml:1:1: a scenario must be a mapping, not a single value"},
 		{"open bracket", "model: [tower\n", "s.yaml:1:8: not valid YAML"},
 		{"open quote", "model: 'tower\n", "s.yaml:1:8: not valid YAML"},
-		{"colon in text", "title: a: b\n", "s.yaml:1:8: not valid YAML: ...quotes"},
+		{"colon in text", "title: a: b\n", "s.yaml:1:8: not valid YAML: ...quote text"},
 		{"deep nesting", "params: " + deep, "s.yaml:1:41: nested more than 32 deep"},
 		{"deep dashes", strings.Repeat("- ", 5000), "s.yaml:1:65: nested more than 32 deep"},
 		{"far indent", "params:\n" + strings.Repeat(" ", 300) + "a: 1\n", "s.yaml:2:301: this line is indented by more than"},
