@@ -14,7 +14,7 @@ import (
 
 // Airport is a row of the table of airports.
 type Airport struct {
-	Code      string  `col:"iata" doc:"airport code; if used by a flight, unique and at most four characters"`
+	Code      string  `col:"iata" doc:"airport code; if used by a flight, at most four characters and no duplicates"`
 	Latitude  float64 `col:"latitude" unit:"deg" min:"-90 deg" max:"90 deg" doc:"degrees north"`
 	Longitude float64 `col:"longitude" unit:"deg" min:"-180 deg" max:"180 deg" doc:"degrees east"`
 }
