@@ -48,8 +48,10 @@ func TestSaveAndSuspend(t *testing.T) {
 // A job that ends, or that somebody lets go on, ends the wait for its last checkpoint.
 func TestSuspendInVain(t *testing.T) {
 	k := startCluster(t)
-	f := &clientFlags{cluster: os.Getenv("SIMNODE_CLUSTER"), token: k.token}
-	c, err := f.connect(new(cobra.Command))
+	cmd := new(cobra.Command)
+	f := new(env).clientFlags(cmd)
+	f.cluster, f.token = os.Getenv("SIMNODE_CLUSTER"), k.token
+	c, err := f.connect(cmd)
 	if err != nil {
 		t.Fatal(err)
 	}
