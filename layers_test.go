@@ -14,7 +14,7 @@ watchdog hugepages prefetch textfile fp
 sim
 spatial
 partition
-lbts
+lbts loadbalance
 checkpoint
 archive
 control cluster/link cluster/logstore cluster/certs

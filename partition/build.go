@@ -57,10 +57,7 @@ func Cut(ctx context.Context, s *spatial.Space, points []Point, regions int) (*M
 	}
 	makeWhole(points, heaviest)
 	b := builder{space: s, m: &Map{space: s, version: 1}}
-	b.axes = 2
-	if s.Spec().Kind != sim.Earth {
-		b.axes = s.Spec().Dims
-	}
+	b.axes = b.m.Axes()
 	if err := b.split(ctx, points, s.Everywhere(), regions); err != nil {
 		return nil, fmt.Errorf("%d regions: %w", regions, err)
 	}

@@ -1,0 +1,94 @@
+package loadbalance
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/partition"
+	"github.com/simnode/simnode/sim"
+)
+
+// line is the points of a box projected onto one axis.
+type line struct {
+	// from and to are the ends of the box, which may be infinite.
+	from, to, margin float64
+	// at is ascending; weight[i] and ties[i] are the sums over the points before i.
+	at, weight, ties []float64
+}
+
+func newLine(axis partition.Split, points []Point, box sim.Box, margin float64) *line {
+	slices.SortFunc(points, func(a, b Point) int { return cmp.Compare(axis.Coordinate(a.Pos), axis.Coordinate(b.Pos)) })
+	n := len(points)
+	l := &line{axis.Coordinate(box.Min), axis.Coordinate(box.Max), margin, make([]float64, n), make([]float64, n+1), make([]float64, n+1)}
+	for i, p := range points {
+		l.at[i], l.weight[i+1], l.ties[i+1] = axis.Coordinate(p.Pos), l.weight[i]+p.Weight, l.ties[i]+p.Ties
+	}
+	return l
+}
+
+// index returns how many points lie below x.
+func (l *line) index(x float64) int {
+	i, _ := slices.BinarySearch(l.at, x)
+	return i
+}
+
+// below returns the weight below x.
+func (l *line) below(x float64) float64 { return l.weight[l.index(x)] }
+
+// middle returns a position inside the box.
+func (l *line) middle() float64 { return l.between(l.from, l.to) }
+
+func (l *line) between(from, to float64) float64 {
+	switch open := 2*l.margin + 1; {
+	case math.IsInf(from, 0) && math.IsInf(to, 0):
+		return 0
+	case math.IsInf(from, 0):
+		return to - open
+	case math.IsInf(to, 0):
+		return from + open
+	}
+	return from/2 + to/2
+}
+
+// gaps yields a position in each gap between the points that a split may take, and the weight below it.
+func (l *line) gaps(yield func(x, below float64) bool) {
+	for i, below := range l.weight {
+		from, to := l.from+l.margin, l.to-l.margin
+		if i > 0 {
+			from = max(from, l.at[i-1])
+		}
+		if i < len(l.at) {
+			to = min(to, l.at[i])
+		}
+		if x := l.between(from, to); from < x && x < to && !yield(x, below) {
+			return
+		}
+	}
+}
+
+// nearest returns the position with about the goal's weight below it, of equal ones that nearest to start, and by how
+// much it misses the goal: infinitely if the box has no room.
+func (l *line) nearest(goal, start float64) (best, miss float64) {
+	miss = math.Inf(1)
+	for x, below := range l.gaps {
+		if off := math.Abs(below - goal); off < miss || off == miss && math.Abs(x-start) < math.Abs(best-start) {
+			best, miss = x, off
+		}
+	}
+	return best, miss
+}
+
+// loosest returns the position with the fewest ties around it among those with least to most weight below them, or start
+// if none has clearly fewer than that.
+func (l *line) loosest(start, least, most float64) float64 {
+	const clearly = 0.7
+	around := func(x float64) float64 { return l.ties[l.index(x+l.margin)] - l.ties[l.index(x-l.margin)] }
+	best, fewest := start, clearly*around(start)
+	for x, below := range l.gaps {
+		if fewest > 0 && least <= below && below <= most && around(x) < fewest {
+			best, fewest = x, around(x)
+		}
+	}
+	return best
+}

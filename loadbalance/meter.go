@@ -1,0 +1,119 @@
+package loadbalance
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Counters are what a region has done since it was set up, and what it holds.
+type Counters struct {
+	Busy             time.Duration
+	Events           uint64
+	Entities, Ghosts int
+}
+
+// Node is a process with a block of consecutive regions.
+type Node struct {
+	Regions, Workers int
+	// Capacity is the speed of one of its workers relative to others, if the user has given it; otherwise 0.
+	Capacity float64
+}
+
+func (n Node) workers() float64 { return float64(max(min(n.Workers, n.Regions), 1)) }
+func (n Node) speed() float64   { return cmp.Or(n.Capacity, 1) }
+
+// Load is what a region has done lately, smoothed, and what it holds.
+type Load struct {
+	// Busy is the part of the wall time in which a worker ran it; Events are for each second.
+	Busy, Events     float64
+	Entities, Ghosts int
+}
+
+// meter turns counters into loads.
+type meter struct {
+	nodes []Node
+	loads []Load
+	// last is the previous reading, at wall time read. span is the wall time that the loads stand for.
+	last       []Counters
+	read, span time.Duration
+}
+
+// restart discards the past, whose loads remain for display until the next reading.
+func (m *meter) restart(now time.Duration, counters []Counters) {
+	m.last, m.read, m.span = append(m.last[:0], counters...), now, 0
+	if m.loads == nil {
+		m.loads = make([]Load, len(counters))
+	}
+	for i, c := range counters {
+		m.loads[i].Entities, m.loads[i].Ghosts = c.Entities, c.Ghosts
+	}
+}
+
+// add takes a reading, at which all earlier ones lose half their weight.
+func (m *meter) add(now time.Duration, counters []Counters) {
+	past := m.span / 2
+	span := past + max(now-m.read, 1)
+	for i, c := range counters {
+		l := &m.loads[i]
+		l.Busy = (l.Busy*past.Seconds() + (c.Busy - m.last[i].Busy).Seconds()) / span.Seconds()
+		l.Events = (l.Events*past.Seconds() + float64(c.Events-m.last[i].Events)) / span.Seconds()
+	}
+	m.restart(now, counters)
+	m.span = span
+}
+
+// ghostCost is about what a ghost costs, relative to an entity.
+const ghostCost = 0.25
+
+// weights returns the weight of each region. Work is busy time, unless capacities are given: time would then count the
+// slowness of a node twice, so work is estimated from events and ghosts.
+func (m *meter) weights(by Strategy) []float64 {
+	given := slices.ContainsFunc(m.nodes, func(n Node) bool { return n.Capacity > 0 })
+	list := make([]float64, len(m.loads))
+	for i, l := range m.loads {
+		work := l.Busy
+		if given {
+			work = l.Events * (1 + ghostCost*float64(max(l.Ghosts, 0))/float64(max(l.Entities, l.Ghosts, 1)))
+		}
+		list[i] = by.Region(work, l.Entities)
+	}
+	return list
+}
+
+// capacities returns the capacity of each region.
+func (m *meter) capacities() (list []float64) {
+	for _, n := range m.nodes {
+		for range n.Regions {
+			list = append(list, n.speed()*n.workers()/float64(n.Regions))
+		}
+	}
+	return list
+}
+
+// imbalance returns the load of the busiest worker relative to the mean; 1 without load. The workers of a node share
+// its regions, but a region has one worker at a time.
+func (m *meter) imbalance(weights []float64) float64 {
+	mean, largest := sum(weights)/sum(m.capacities()), 0.0
+	if !(mean > 0) {
+		return 1
+	}
+	for _, n := range m.nodes {
+		own := weights[:n.Regions]
+		largest = max(largest, max(sum(own)/n.workers(), slices.Max(own))/n.speed())
+		weights = weights[n.Regions:]
+	}
+	return largest / mean
+}
+
+// utilisation returns the part of the wall time in which the average worker is busy.
+func (m *meter) utilisation() float64 {
+	busy, workers := 0.0, 0.0
+	for _, l := range m.loads {
+		busy += l.Busy
+	}
+	for _, n := range m.nodes {
+		workers += n.workers()
+	}
+	return busy / workers
+}

@@ -1,0 +1,73 @@
+package loadbalance
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Mode says when a run is balanced.
+type Mode int
+
+const (
+	// Off never moves a border.
+	Off Mode = iota
+	// Auto moves borders when that pays.
+	Auto
+	// Periodic moves them on a schedule, whatever it costs.
+	Periodic
+)
+
+// Policy is the value of the --balance flag. The zero value is off.
+type Policy struct {
+	Mode Mode
+	// Every is the simulated time between balances in mode Periodic; 0 is every cut.
+	Every sim.Duration
+	// By is what is made even; nil is ByLoad.
+	By Strategy
+}
+
+// ParsePolicy reads "auto", "off", "every=T" or "every=cut", optionally followed by ",by=load", ",by=entities" or
+// ",by=interaction". The empty string is auto.
+func ParsePolicy(text string) (Policy, error) {
+	p, seen := Policy{Mode: Auto}, map[bool]bool{}
+	if text == "" {
+		return p, nil
+	}
+	for part := range strings.SplitSeq(text, ",") {
+		key, value, _ := strings.Cut(part, "=")
+		key, value = strings.ToLower(strings.TrimSpace(key)), strings.TrimSpace(value)
+		if err := p.set(key, value); err != nil {
+			return Policy{}, err
+		}
+		if seen[key == "by"] {
+			return Policy{}, fmt.Errorf("%q contradicts what comes before it: give one of auto, off and every=T, and at most one by=", part)
+		}
+		seen[key == "by"] = true
+	}
+	return p, nil
+}
+
+func (p *Policy) set(key, value string) (err error) {
+	switch word := strings.ToLower(value); {
+	case key == "auto" && value == "":
+		p.Mode = Auto
+	case key == "off" && value == "":
+		p.Mode = Off
+	case key == "every" && word == "cut":
+		p.Mode = Periodic
+	case key == "every":
+		if p.Every, err = sim.ParseDuration(value); err != nil || p.Every <= 0 {
+			return fmt.Errorf("invalid interval %q: expected a positive simulated time with its unit, such as every=30s, or every=cut", value)
+		}
+		p.Mode = Periodic
+	case key == "by":
+		if p.By = (map[string]Strategy{"load": ByLoad{}, "entities": ByEntities{}, "interaction": ByInteraction{}})[word]; p.By == nil {
+			return fmt.Errorf("unknown strategy %q: expected by=load, by=entities or by=interaction", value)
+		}
+	default:
+		return fmt.Errorf("unknown setting %q: expected auto, off or every=T, such as every=30s", strings.TrimSuffix(key+"="+value, "="))
+	}
+	return nil
+}

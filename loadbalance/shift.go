@@ -1,0 +1,194 @@
+package loadbalance
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/partition"
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// tolerance is how far above its share a side of a split may be before the split moves. It then moves towards the exact
+	// share, so that it is not at the limit again right away.
+	tolerance = 0.06
+	// largeGain is by what factor a plan must lower the imbalance to be allowed to move more than Limits.Moved.
+	largeGain = 1.25
+)
+
+// Point is some entities at one place, with their load and how strongly they repel borders.
+type Point struct {
+	Pos                    sim.Vec
+	Entities, Weight, Ties float64
+}
+
+// Limits bound a change of the map.
+type Limits struct {
+	// Moved is how many entities may change region. It is exceeded only if no smaller step helps and the gain is large.
+	Moved float64
+	// Margin is how far from a region its ghosts reach, in metres. No split is moved closer than that to a side of its box.
+	Margin float64
+}
+
+// Change is a new map and what is expected of it.
+type Change struct {
+	Map *partition.Map
+	// Moved is how many entities change region.
+	Moved float64
+	// Before and After are the largest load of a region relative to its share, with the old map and the new.
+	Before, After float64
+}
+
+// Shift moves the splits of a map so that each region's share of the weight nears its share of the capacity, which may be
+// 0. It returns nil if the map is good enough or cannot be improved. It changes the order of the points.
+func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) *Change {
+	weight := weightOf(points)
+	if !(weight > 0) || !(sum(capacity) > 0) {
+		return nil
+	}
+	s := shifter{m: m, mean: weight / sum(capacity), capacity: capacity, step: 1, turn: true}
+	if !math.IsInf(limits.Margin, 1) { // otherwise ghosts are everywhere at any size
+		s.margin = m.Span(limits.Margin)
+	}
+	whole := s.plan(points)
+	if whole != nil && whole.Moved <= limits.Moved {
+		return whole
+	}
+	for s.turn = false; s.step > 1e-3; {
+		c := s.plan(points)
+		if c == nil {
+			break
+		}
+		if c.Moved <= limits.Moved {
+			return c
+		}
+		s.step *= max(0.9*limits.Moved/c.Moved, 0.25)
+	}
+	if whole != nil && whole.Before >= largeGain*whole.After {
+		return whole
+	}
+	return nil
+}
+
+// shifter is one pass over the tree, from the root down.
+type shifter struct {
+	m        *partition.Map
+	capacity []float64
+	// mean is the weight for each unit of capacity; margin is in coordinates.
+	mean, margin float64
+	// step is the part of the way to its share that a split goes. turn lets splits change their axis.
+	step float64
+	turn bool
+}
+
+// plan makes one pass and returns nil unless it moves something and makes nothing worse.
+func (s *shifter) plan(points []Point) *Change {
+	splits := s.m.Splits()
+	s.descend(splits, points, s.m.Space().Everywhere(), s.capacity)
+	next, err := s.m.WithSplits(splits)
+	if err != nil {
+		return nil // a box has no room left for its splits
+	}
+	c := &Change{Map: next}
+	before, after := make([]float64, next.Len()), make([]float64, next.Len())
+	for _, p := range points {
+		from, to := s.m.Region(p.Pos), next.Region(p.Pos)
+		before[from] += p.Weight
+		after[to] += p.Weight
+		if from != to {
+			c.Moved += p.Entities
+		}
+	}
+	c.Before, c.After = s.largest(before), s.largest(after)
+	if c.Moved == 0 || c.After > 1+tolerance && s.squares(after) >= s.squares(before) {
+		return nil
+	}
+	return c
+}
+
+// ratio is the load of region i relative to its share. It is large but finite for a capacity of 0.
+func (s *shifter) ratio(i int, load float64) float64 { return load / s.mean / max(s.capacity[i], 1e-9) }
+
+func (s *shifter) largest(loads []float64) (ratio float64) {
+	for i, load := range loads {
+		ratio = max(ratio, s.ratio(i, load))
+	}
+	return ratio
+}
+
+// squares falls with every step towards even load, also with one that does not reach the busiest region yet.
+func (s *shifter) squares(loads []float64) (total float64) {
+	for i, load := range loads {
+		total += load * s.ratio(i, load)
+	}
+	return total
+}
+
+// descend places the splits of a subtree, which has one region for each capacity.
+func (s *shifter) descend(splits []partition.Split, points []Point, box sim.Box, capacity []float64) {
+	if len(splits) == 0 {
+		return
+	}
+	k := splits[0].Lower
+	split := s.place(splits[0], points, box, sum(capacity[:k]), sum(capacity[k:]))
+	splits[0] = split
+	n := 0
+	for i, p := range points {
+		if split.Coordinate(p.Pos) < split.At {
+			points[i], points[n] = points[n], p
+			n++
+		}
+	}
+	lower, upper := split.Divide(box)
+	s.descend(splits[1:k], points[:n], lower, capacity[:k])
+	s.descend(splits[k:], points[n:], upper, capacity[k:])
+}
+
+// place returns where a split should be, given the capacities below and above it.
+func (s *shifter) place(split partition.Split, points []Point, box sim.Box, lower, upper float64) partition.Split {
+	margin := s.margin
+	if lower == 0 || upper == 0 {
+		margin = 0 // a region that is to be empty may be as thin as it takes
+	}
+	l := newLine(split, points, box, margin)
+	total, has, inside := weightOf(points), l.below(split.At), l.from < split.At && split.At < l.to
+	least, most := total-(1+tolerance)*s.mean*upper, (1+tolerance)*s.mean*lower
+	if inside && (lower+upper == 0 || least <= has && has <= most) {
+		split.At = l.loosest(split.At, least, most)
+		return split
+	}
+	goal := has + s.step*(total*lower/max(lower+upper, 1e-9)-has)
+	miss := math.Abs(has - goal)
+	if !inside { // a split above it has moved past it
+		split.At, miss = l.middle(), math.Inf(1)
+	}
+	if at, off := l.nearest(goal, split.At); off < miss {
+		split.At, miss = l.loosest(at, least, most), off
+	}
+	// Where the load lies along the split, or the box is too thin, the two sides are merged and split across another axis.
+	for axis := range s.m.Axes() {
+		if axis == split.Axis || miss <= 2*tolerance*total || !s.turn && !math.IsInf(miss, 1) {
+			continue
+		}
+		turned := partition.Split{Axis: axis, Lower: split.Lower}
+		across := newLine(turned, points, box, margin)
+		if at, off := across.nearest(goal, across.middle()); off < miss/2 {
+			turned.At = at
+			split, miss = turned, off
+		}
+	}
+	return split
+}
+
+func weightOf(points []Point) (total float64) {
+	for _, p := range points {
+		total += p.Weight
+	}
+	return total
+}
+
+func sum(list []float64) (total float64) {
+	for _, x := range list {
+		total += x
+	}
+	return total
+}
