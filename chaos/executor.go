@@ -113,8 +113,8 @@ func (e *executor) prepare(s *share, b *control.Bundle) (err error) {
 		return err
 	}
 	o := node.PartOptions{
-		Checkpoints: true,
-		Owner:       s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.turnEvents,
+		Checkpoints: true, Map: s.job.Map(),
+		Owner: s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.turnEvents,
 		Wake: func() { s.woken = true },
 	}
 	if r := s.job.Restore; r != nil {

@@ -46,6 +46,8 @@ type Counts struct {
 	Frames, FramesLost, Repeated, Damaged uint64
 	// Turns of regions, Bounds checked, Cuts completed, entities that Migrated to another member at one.
 	Turns, Bounds, Cuts, Migrated uint64
+	// Balances are the cuts with a new map.
+	Balances uint64
 }
 
 // Add sums counts up.
@@ -66,7 +68,7 @@ func (c *Counts) all() []*uint64 {
 		&c.Commits, &c.Abandoned, &c.Unfit, &c.Surrendered, &c.Archived, &c.Fetched, &c.Older, &c.Restores,
 		&c.Nodes, &c.Jobs, &c.Epochs, &c.Members, &c.Recoveries, &c.Failed,
 		&c.Faults, &c.Crashes, &c.Elections, &c.Takeovers, &c.MidCut, &c.AtEnd,
-		&c.Frames, &c.FramesLost, &c.Repeated, &c.Damaged, &c.Turns, &c.Bounds, &c.Cuts, &c.Migrated,
+		&c.Frames, &c.FramesLost, &c.Repeated, &c.Damaged, &c.Turns, &c.Bounds, &c.Cuts, &c.Migrated, &c.Balances,
 	}
 }
 
@@ -92,7 +94,7 @@ func (w *world) count(c *Counts) {
 		Nodes: uint64(len(w.hosts)), Jobs: uint64(len(w.user.wanted)), Epochs: uint64(len(t.list)), Recoveries: w.recoveries, Failed: w.failed,
 		Faults: uint64(len(w.plan.faults)), Elections: uint64(w.log.elections), Takeovers: t.takeovers, MidCut: t.midCut, AtEnd: t.atEnd,
 		Frames: w.net.frames, FramesLost: w.net.lost, Repeated: w.net.twice, Damaged: w.net.harmed,
-		Turns: t.turns, Bounds: t.granted, Cuts: t.cuts, Migrated: t.migrated,
+		Turns: t.turns, Bounds: t.granted, Cuts: t.cuts, Migrated: t.migrated, Balances: t.balances,
 		Commits: t.commits, Abandoned: t.abandoned, Unfit: t.unfit, Surrendered: w.surrendered, Restores: t.restores, Kills: t.kills,
 	}
 	c.Older = w.lost

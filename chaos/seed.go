@@ -97,6 +97,7 @@ type jobSettings struct {
 	trace          bool
 	checkpoints    control.Checkpoints
 	pace           float64
+	balance        string
 	// after the start of the cluster, when it is submitted.
 	at time.Duration
 }
@@ -183,6 +184,9 @@ func (s *settings) drawPace(r *stream) {
 		}
 	}
 	s.config.Horizon = pick(r, 0, 5*time.Millisecond, 250*time.Millisecond)
+	for i := range s.jobs {
+		s.jobs[i].balance = pick(r, "off", "auto", "every=cut", "every=1s,by=entities", "every=300ms,by=interaction")
+	}
 }
 
 // programShare is how many neighbouring seeds share a program, whose reference is then run once.

@@ -25,6 +25,8 @@ type truth struct {
 	progressAt             time.Duration
 	// granted counts bounds that were checked, cuts those completed.
 	granted, cuts uint64
+	// balances counts the cuts with a new map.
+	balances uint64
 	// kills counts processes that were killed; commits, abandoned and unfit the checkpoints committed, given up
 	// by a member, and parts that were found bad.
 	kills                     Kills
@@ -96,6 +98,8 @@ type jobTruth struct {
 	cutAt     sim.Time
 	completed int
 	entities  int
+	// adopting is the new map of the cut under way, if it has one.
+	adopting string
 
 	// moving are the entities, or pieces of a checkpoint, on the way to their new owners, by from*n+to.
 	moving []int
@@ -466,7 +470,10 @@ func (j *jobTruth) endCut(s *share) {
 	if j.completed++; j.completed < len(j.job.Members) {
 		return
 	}
-	j.cutting = false
+	if j.adopting != "" {
+		j.closed = closure(len(j.job.Owner), s.part.Shape().Lookahead)
+	}
+	j.cutting, j.adopting = false, ""
 	j.t.cuts++
 	if n := j.count(); !j.lost && n != j.entities {
 		w.fail("%d entities before the cut at %v, %d after it at %s", j.entities, j.cutAt, n, s.p.boot)

@@ -70,7 +70,7 @@ func (u *user) satisfied() bool {
 func (u *user) submit(x *wanted) {
 	x.job = ""
 	x.sought = u.ask(control.Command{Submit: &control.Submit{
-		Name: "chaos", Bundle: hashOf(x.spec.bundle()), Spec: control.Spec{Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints}, Pace: x.pace,
+		Name: "chaos", Bundle: hashOf(x.spec.bundle()), Spec: control.Spec{Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints, Balance: x.balance}, Pace: x.pace,
 	}}, x.spec.bundle())
 }
 

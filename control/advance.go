@@ -24,7 +24,7 @@ func (r *run) setCap(t sim.Time) {
 		r.stopAt = (t - t%sim.Time(every)).Add(every)
 		r.cap = min(r.cap, r.stopAt)
 	}
-	r.cap = min(r.cap, r.saveCap(t))
+	r.cap = min(r.cap, r.saveCap(t), r.balance.Next(t))
 	r.saves.pressed = false
 	r.limit = -1
 }
@@ -41,6 +41,7 @@ func (c *Coordinator) advance() {
 	}
 	floor := r.reached()
 	c.schedule(floor)
+	c.pressBalance()
 	r.restrain(c.clock.now)
 	switch {
 	case r.failure != nil:
@@ -177,6 +178,12 @@ func (r *run) useful(region int) (wanted, now bool) {
 	return true, next >= given || bound-given > given-next
 }
 
+// cutSoon brings the next cut forward to the largest bound given so far.
+func (r *run) cutSoon() {
+	r.cap = min(r.cap, max(r.reach(), r.cutAt.Add(1)))
+	r.pace.Lift(r.cap)
+}
+
 // openCut begins a cut at time t, which all regions have reached with nothing on the way.
 func (c *Coordinator) openCut(t sim.Time) {
 	r := c.run
@@ -184,6 +191,7 @@ func (c *Coordinator) openCut(t sim.Time) {
 	r.cutAt, r.step = t, cutting
 	c.counts.Cuts++
 	c.openSave()
+	c.openBalance()
 	c.ask()
 }
 
@@ -192,15 +200,19 @@ func (c *Coordinator) reopen() {
 	r := c.run
 	next := make([]sim.Time, 0, len(r.job.Owner))
 	for i := range r.members {
-		next = append(next, r.members[i].next...)
-		r.members[i].next, r.members[i].greet = nil, true
+		next = append(next, r.members[i].done.Next...)
+		r.members[i].greet = true
 	}
 	c.mark()
-	if err := r.solver.Reopen(r.cutAt, nil, next); err != nil {
+	closed, err := c.closeBalance()
+	if err == nil {
+		err = r.solver.Reopen(r.cutAt, closed, next)
+	}
+	if err != nil {
 		c.fail(fmt.Sprintf("internal error: %v; please report it", err))
 		return
 	}
-	if r.cutSaving.Save > 0 {
+	if r.agenda.Save > 0 {
 		c.sendFloor(r.cutAt)
 	}
 	r.pace.Lift(r.cutAt)

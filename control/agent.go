@@ -320,7 +320,7 @@ func (a *Agent) hearCoordinator(h Heard) {
 	case *Grants:
 		a.grants(m)
 	case *Cut:
-		a.hearCut(m.Number, m.At, m.Saving)
+		a.hearCut(m.Number, m.At, m.Agenda)
 	case *Retrieve:
 		a.retrieve()
 	case *Abandon:

@@ -8,6 +8,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/loadbalance"
 )
 
 // Apply returns the state after a command, and its answer. Neither the old state nor what it points to is
@@ -61,6 +63,8 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.Save.Job, s.save(cmd.Save)
 	case cmd.Recover != nil:
 		return cmd.Recover.Job, s.recover(cmd.Recover)
+	case cmd.Rebalance != nil:
+		return cmd.Rebalance.Job, s.rebalance(cmd.Rebalance)
 	case cmd.Archived != nil:
 		return cmd.Archived.Job, s.archived(cmd.Archived)
 	}
@@ -334,7 +338,7 @@ func (s *State) end(c *End) error {
 func (c *Command) check() error {
 	n := 0
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
-		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil} {
+		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil} {
 		if set {
 			n++
 		}
@@ -364,6 +368,8 @@ func (c *Command) check() error {
 		return checkText("job", c.Save.Job, 1, 64)
 	case c.Recover != nil:
 		return c.Recover.check()
+	case c.Rebalance != nil:
+		return c.Rebalance.check()
 	case c.Archived != nil:
 		return checkText("job", c.Archived.Job, 1, 64)
 	}
@@ -432,12 +438,15 @@ func (s *Spec) Check() error {
 	case s.Workers < 0 || s.Workers > MaxRegions:
 		return fmt.Errorf("%d workers: from 1 to %d are possible, 0 is one a processor", s.Workers, MaxRegions)
 	}
-	total := len(s.Seed) + len(s.End) + len(s.Record) + len(s.Pace)
+	total := len(s.Seed) + len(s.End) + len(s.Record) + len(s.Pace) + len(s.Balance)
 	for _, set := range s.Set {
 		total += len(set)
 	}
 	if total > maxText || len(s.Set) > 4096 {
 		return fmt.Errorf("%d settings of %d bytes in total: the limit is 4096 settings and %d bytes", len(s.Set), total, maxText)
+	}
+	if _, err := loadbalance.ParsePolicy(s.Balance); err != nil {
+		return fmt.Errorf("balance: %w", err)
 	}
 	return s.Checkpoints.check()
 }

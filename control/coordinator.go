@@ -40,6 +40,8 @@ type CoordinatorCounts struct {
 	// Messages of grants, and Grants in them.
 	Messages, Grants uint64
 	Cuts             uint64
+	// Balances are cuts that adopted a new map.
+	Balances uint64
 	// Takeovers of jobs that had begun under another coordinator.
 	Takeovers uint64
 	// Saves are checkpoints begun, Abandoned those given up; Losses are how often a job had to go back.
@@ -96,6 +98,7 @@ func (c *Coordinator) take(in Input) {
 		if c.run != nil {
 			c.watch()
 			c.run.keepPace(c.clock.now)
+			c.run.observeLoad(c.clock.now)
 		}
 	}
 }

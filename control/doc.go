@@ -76,6 +76,19 @@
 // Another coordinator learns from Frozen what is being written, and members repeat Stored after it; it
 // completes what nobody has given up.
 //
+// # Load balance
+//
+// Reports carry the counters of each region. When the coordinator's loadbalance.Balancer wants a plan,
+//
+//	Cut(sample)    ------>  does the cut
+//	               <------  CutDone(samples); the run continues while the log takes Rebalance
+//	Cut(map)       ------>  does the cut with the new map
+//	               <------  CutDone(lookahead)
+//
+// The map is on the agenda of the cut, which parcels and Frozen repeat, so what one member adopts all adopt. Another
+// coordinator learns from Full which map is in use. A member that is lost meanwhile takes the job back to a checkpoint,
+// where every entity is in one place.
+//
 // # Recovery
 //
 // A member is lost when its process was replaced, or is silent while gossip takes it for dead, or is silent for

@@ -2,6 +2,7 @@ package control
 
 import (
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -32,6 +33,12 @@ type Executor interface {
 	Collect() Collected
 	// Receive takes in event frame number n of a member; frames of a member come in order.
 	Receive(from int, n uint64, data []byte) error
+	// Counters returns those of each of the member's regions, in order of region.
+	Counters() []loadbalance.Counters
+	// Remap sets the encoded map that the Cut which follows adopts. Shape then describes it.
+	Remap(encoded []byte) error
+	// Samples returns samples of each of the member's regions at the cut at t, which has just ended.
+	Samples(t sim.Time) [][]loadbalance.Sample
 	// Cut does the member's share of a cut at t, which every region has reached, and returns the
 	// parcel for each member (nil for itself). No region is run then, nor until the next Hold(false).
 	Cut(t sim.Time) ([][]byte, error)

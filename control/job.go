@@ -51,6 +51,8 @@ type Job struct {
 	Owner []int `json:"owner,omitempty"`
 	// Recorder is the member that merges observations and writes results.
 	Recorder int `json:"recorder"`
+	// Balance is the last change of the map; nil if there was none.
+	Balance *Rebalance `json:"balance,omitempty"`
 
 	// Checkpoints that are kept, in order of number; Begun is the highest number that one was begun with.
 	Checkpoints []Checkpoint `json:"checkpoints,omitempty"`
@@ -94,6 +96,8 @@ type Spec struct {
 	Nodes int `json:"nodes,omitempty"`
 	// Workers on each node; 0 for as many as it has processors.
 	Workers int `json:"workers,omitempty"`
+	// Balance is the policy as it was given; see loadbalance.ParsePolicy.
+	Balance string `json:"balance,omitempty"`
 	// Checkpoints to take.
 	Checkpoints Checkpoints `json:"checkpoints,omitzero"`
 }
@@ -111,4 +115,10 @@ type Shape struct {
 	// Digest of the program and of how it is cut: members whose digests differ would compute
 	// different things.
 	Digest uint64
+	// Map is the encoded map in use; nil without a space, or where a message leaves it out. Margin is how far ghosts reach.
+	Map    []byte
+	Margin float64
+	// Workers and Capacity are those of the member; see loadbalance.Node.
+	Workers  int
+	Capacity float64
 }

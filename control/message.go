@@ -2,6 +2,7 @@ package control
 
 import (
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -40,7 +41,7 @@ type (
 		Header
 		Number uint64
 		At     sim.Time
-		Saving
+		Agenda
 	}
 	// Retrieve asks a member to read the parts of the checkpoint that the epoch begins from of which it is
 	// the source, and for Retrieved. All members have set the job up.
@@ -81,8 +82,8 @@ type (
 		CutAt     sim.Time
 		// CutDone says that the cut is complete here.
 		CutDone bool
-		// CutSaving is what the cut was begun with.
-		CutSaving Saving
+		// CutAgenda is what the cut was begun with.
+		CutAgenda Agenda
 		// Save is the last checkpoint begun here, at SaveAt (0: none); SaveGivenUp says that it was given up.
 		Save        uint64
 		SaveAt      sim.Time
@@ -112,6 +113,9 @@ type (
 		Header
 		Number uint64
 		Next   []sim.Time
+		// Lookahead is that of Shape, from the first member after a new map. Samples are of each region, if the agenda asked.
+		Lookahead []sim.Duration
+		Samples   [][]loadbalance.Sample
 		Asides
 	}
 	// Recorded tells that the results are complete and where they can be had; from the member that
@@ -152,12 +156,15 @@ type (
 	}
 )
 
-// Saving stands where a cut is begun.
-type Saving struct {
+// Agenda is what a cut is to do besides handing entities over.
+type Agenda struct {
 	// Save is the number of the checkpoint to take at the cut, 0 for none.
 	Save uint64
 	// Last is the last committed checkpoint of the epoch, 0 for none; one that was begun later was given up.
 	Last uint64
+	// Sample asks for samples in CutDone. Map is the encoded map to adopt, empty for none.
+	Sample bool
+	Map    string
 }
 
 // Asides go with what a member reports.
@@ -171,6 +178,8 @@ type Asides struct {
 	Observed uint64
 	// Events handled by the member so far.
 	Events uint64
+	// Counters of each of its regions.
+	Counters []loadbalance.Counters
 	// Failure is the first failure of a model there so far, or nil.
 	Failure *Failure
 }
@@ -198,7 +207,7 @@ type (
 		Header
 		Number uint64
 		At     sim.Time
-		Saving
+		Agenda
 		Data []byte
 	}
 	// Restored is a piece of what a member restored for the regions of another one; Last ends it.

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -71,10 +72,12 @@ type run struct {
 	waitingSince time.Duration
 	waitingNoted bool
 
-	// cutSaving is what the last cut was begun with, saves the checkpoints, losing why the job goes back.
-	cutSaving Saving
-	saves     saves
-	losing    losing
+	// agenda is what the last cut was begun with, saves the checkpoints, losing why the job goes back.
+	agenda Agenda
+	saves  saves
+	losing losing
+
+	balance balancing
 
 	finish *Finish
 	end    *End
@@ -96,7 +99,7 @@ type member struct {
 	frozen *Frozen
 	full   *Full
 	cut    uint64
-	next   []sim.Time
+	done   *CutDone
 	// greet says that it waits for grants, be they none.
 	greet  bool
 	asides Asides
@@ -204,7 +207,7 @@ func (c *Coordinator) answer(i int, message Message) error {
 		if want := r.first[i+1] - r.first[i]; len(x.Next) != want {
 			return fmt.Errorf("%d next events after a cut for %d regions", len(x.Next), want)
 		}
-		m.cut, m.next = x.Number, x.Next
+		m.cut, m.done = x.Number, x
 		m.asides = x.Asides
 		r.fails(x.Failure)
 	case *Recorded:
@@ -306,7 +309,7 @@ func (c *Coordinator) ask() {
 		case settling:
 			c.send(i, &Settle{c.header(), r.framesTo(i), i == 0})
 		case mending, cutting:
-			c.send(i, &Cut{c.header(), r.cut, r.cutAt, r.cutSaving})
+			c.send(i, &Cut{c.header(), r.cut, r.cutAt, r.agenda})
 		case restoring:
 			c.send(i, &Retrieve{c.header()})
 		case finishing:
@@ -445,7 +448,7 @@ func (c *Coordinator) resume() {
 		m.greet = true
 	}
 	c.mark()
-	if err := r.solver.Resume(held, next); err != nil {
+	if err := errors.Join(r.solver.Resume(held, next), c.startBalancing()); err != nil {
 		c.fail(fmt.Sprintf("internal error: %v; please report it", err))
 		return
 	}

@@ -115,22 +115,21 @@ func (r *run) ready() bool { return r.saves.due && r.numbered() }
 func (r *run) press() {
 	if r.ready() && !r.saves.pressed {
 		r.saves.pressed = true
-		r.cap = min(r.cap, max(r.reach(), r.cutAt.Add(1)))
-		r.pace.Lift(r.cap)
+		r.cutSoon()
 	}
 }
 
 // openSave begins a checkpoint with the cut that is begun, if one is ready.
 func (c *Coordinator) openSave() {
 	r := c.run
-	r.cutSaving = Saving{Last: r.inEpoch()}
+	r.agenda = Agenda{Last: r.inEpoch()}
 	if !r.ready() {
 		return
 	}
 	s := &r.saves
 	s.open = &opened{number: s.number, at: r.cutAt, begun: c.clock.now, asked: r.job.Asked, final: r.job.Phase == Suspending}
 	s.used = s.number
-	r.cutSaving.Save = s.number
+	r.agenda.Save = s.number
 	for i := range r.members {
 		r.members[i].stored = nil
 	}
@@ -221,15 +220,15 @@ func (c *Coordinator) inherit() {
 	newest := r.job.lastCommitted()
 	for i := range r.members {
 		f := r.members[i].frozen
-		s.used = max(s.used, f.Save, f.CutSaving.Save)
+		s.used = max(s.used, f.Save, f.CutAgenda.Save)
 		if f.CutNumber == r.cut {
-			r.cutSaving = f.CutSaving
+			r.agenda = f.CutAgenda
 		}
 		if f.Save > newest && (s.open == nil || f.Save > s.open.number) {
 			s.open = &opened{number: f.Save, at: f.SaveAt, begun: c.clock.now, cost: -1}
 		}
 	}
-	if n := r.cutSaving.Save; n > newest && r.cut > 0 && (s.open == nil || n > s.open.number) {
+	if n := r.agenda.Save; n > newest && r.cut > 0 && (s.open == nil || n > s.open.number) {
 		s.open = &opened{number: n, at: r.cutAt, begun: c.clock.now, cost: -1}
 	}
 	if s.open == nil {

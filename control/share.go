@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -53,7 +54,7 @@ type share struct {
 type cut struct {
 	number uint64
 	at     sim.Time
-	saving Saving
+	agenda Agenda
 	// pending says that it waits until no region is run, done that it is complete here.
 	pending, done bool
 	// parcels of members, taken in order of member up to taken.
@@ -61,7 +62,8 @@ type cut struct {
 	have    []bool
 	taken   int
 	// next event of each region at its end.
-	next []sim.Time
+	next    []sim.Time
+	samples [][]loadbalance.Sample
 }
 
 type finalPiece struct {
@@ -139,7 +141,7 @@ func (a *Agent) answerFrozen() {
 	s := a.share
 	a.tell(&Frozen{
 		Header: s.header(), Sent: slices.Clone(s.sent), Observed: s.asides.Observed,
-		CutNumber: s.cut.number, CutAt: s.cut.at, CutDone: s.cut.done, CutSaving: s.cut.saving, Finishing: s.finishing,
+		CutNumber: s.cut.number, CutAt: s.cut.at, CutDone: s.cut.done, CutAgenda: s.cut.agenda, Finishing: s.finishing,
 		Save: s.save.number, SaveAt: s.save.at, SaveGivenUp: s.save.givenUp, Restored: s.restored, Floor: s.floor,
 	})
 	if s.save.stored != nil && !s.save.givenUp {
@@ -176,7 +178,7 @@ func (a *Agent) collect() {
 	}
 	if s.stage == Going && c.Changed {
 		a.counts.Reports++
-		a.tell(&Report{s.header(), c.Reports, s.asides})
+		a.tell(&Report{s.header(), c.Reports, a.asides()})
 	}
 	if !c.Busy {
 		a.calm()
@@ -286,9 +288,9 @@ func (a *Agent) answerFull(whole bool) {
 	s := a.share
 	shape := a.exec.Shape()
 	if !whole {
-		shape.Lookahead = nil
+		shape.Lookahead, shape.Map = nil, nil
 	}
-	a.tell(&Full{s.header(), a.exec.State(), shape, s.asides})
+	a.tell(&Full{s.header(), a.exec.State(), shape, a.asides()})
 }
 
 // grants raises bounds and lets regions run. What would not raise one is left out.
@@ -344,7 +346,7 @@ func (a *Agent) batch(from int, m *Batch) {
 }
 
 // hearCut begins a cut, or answers again for one that is complete.
-func (a *Agent) hearCut(number uint64, at sim.Time, saving Saving) {
+func (a *Agent) hearCut(number uint64, at sim.Time, agenda Agenda) {
 	s := a.share
 	switch {
 	case s.finishing != nil:
@@ -355,16 +357,16 @@ func (a *Agent) hearCut(number uint64, at sim.Time, saving Saving) {
 			a.answerCut()
 		}
 	case number == s.cut.number+1 && s.cut.done:
-		a.openCut(number, at, saving)
+		a.openCut(number, at, agenda)
 	default:
 		a.wreck(fmt.Sprintf("internal error: cut %d at %v after cut %d at %v", number, at, s.cut.number, s.cut.at))
 	}
 }
 
-func (a *Agent) openCut(number uint64, at sim.Time, saving Saving) {
+func (a *Agent) openCut(number uint64, at sim.Time, agenda Agenda) {
 	s := a.share
 	n := len(s.sent)
-	s.cut = cut{number: number, at: at, saving: saving, pending: true, parcels: make([][]byte, n), have: make([]bool, n)}
+	s.cut = cut{number: number, at: at, agenda: agenda, pending: true, parcels: make([][]byte, n), have: make([]bool, n)}
 	a.exec.Hold(true)
 	a.collect()
 }
@@ -372,6 +374,9 @@ func (a *Agent) openCut(number uint64, at sim.Time, saving Saving) {
 func (a *Agent) beginCut() {
 	s := a.share
 	s.cut.pending = false
+	if m := s.cut.agenda.Map; m != "" && !a.try(a.exec.Remap([]byte(m))) {
+		return
+	}
 	parcels, err := a.exec.Cut(s.cut.at)
 	if err == nil && len(parcels) != len(s.sent) {
 		err = fmt.Errorf("internal error: %d parcels for %d members", len(parcels), len(s.sent))
@@ -384,7 +389,7 @@ func (a *Agent) beginCut() {
 	}
 	for m, data := range parcels {
 		if m != s.me {
-			a.sendMember(m, &Parcel{s.between(), s.cut.number, s.cut.at, s.cut.saving, data})
+			a.sendMember(m, &Parcel{s.between(), s.cut.number, s.cut.at, s.cut.agenda, data})
 		}
 	}
 	a.takeParcels()
@@ -397,7 +402,7 @@ func (a *Agent) parcel(from int, m *Parcel) {
 		return
 	}
 	if m.Number == s.cut.number+1 && s.cut.done {
-		a.openCut(m.Number, m.At, m.Saving)
+		a.openCut(m.Number, m.At, m.Agenda)
 	}
 	if s.stage == Wrecked {
 		return
@@ -431,15 +436,29 @@ func (a *Agent) takeParcels() {
 		return
 	}
 	c.next, c.done = next, true
-	if c.saving.Save > 0 {
-		a.beginSave(c.at, c.saving)
+	if c.agenda.Sample {
+		c.samples = a.exec.Samples(c.at)
+	}
+	if c.agenda.Save > 0 {
+		a.beginSave(c.at, c.agenda)
 	}
 	a.answerCut()
 }
 
 func (a *Agent) answerCut() {
 	s := a.share
-	a.tell(&CutDone{s.header(), s.cut.number, s.cut.next, s.asides})
+	done := &CutDone{Header: s.header(), Number: s.cut.number, Next: s.cut.next, Samples: s.cut.samples, Asides: a.asides()}
+	if s.cut.agenda.Map != "" && s.me == 0 {
+		done.Lookahead = a.exec.Shape().Lookahead
+	}
+	a.tell(done)
+}
+
+// asides returns what goes with a report now.
+func (a *Agent) asides() Asides {
+	asides := a.share.asides
+	asides.Counters = a.exec.Counters()
+	return asides
 }
 
 func (a *Agent) observed(from int, m *Observed) {

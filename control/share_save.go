@@ -39,7 +39,7 @@ func (s *share) doing() Stage {
 
 // beginSave begins a checkpoint at the cut that has just ended. The one before may be unsettled here still: the
 // log, or the word that it was given up, can be later than the cut.
-func (a *Agent) beginSave(at sim.Time, c Saving) {
+func (a *Agent) beginSave(at sim.Time, c Agenda) {
 	s := a.share
 	if s.save.open && s.save.number == c.Last {
 		s.save.open = false

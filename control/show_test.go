@@ -36,7 +36,7 @@ func showMessage(m Message) string {
 		}
 		return fmt.Sprintf("%s cut %d [%s]", head, m.Cut, strings.Join(list, ", "))
 	case *Cut:
-		return fmt.Sprintf("%s #%d at %s%s", head, m.Number, showTime(m.At), showSaving(m.Saving))
+		return fmt.Sprintf("%s #%d at %s%s", head, m.Number, showTime(m.At), showSaving(m.Agenda))
 	case *Abandon:
 		return fmt.Sprintf("%s %d", head, m.Number)
 	case *Unfit:
@@ -54,7 +54,7 @@ func showMessage(m Message) string {
 		if f := m.Finishing; f != nil {
 			s += fmt.Sprintf(" finishing at %s", showTime(f.At))
 		}
-		if s += showSaving(m.CutSaving); m.Save > 0 {
+		if s += showSaving(m.CutAgenda); m.Save > 0 {
 			s += fmt.Sprintf(" began %d at %s", m.Save, showTime(m.SaveAt))
 		}
 		if m.SaveGivenUp {
@@ -98,7 +98,7 @@ func showMessage(m Message) string {
 	case *Batch:
 		return fmt.Sprintf("%s #%d", head, m.Number)
 	case *Parcel:
-		return fmt.Sprintf("%s #%d at %s%s", head, m.Number, showTime(m.At), showSaving(m.Saving))
+		return fmt.Sprintf("%s #%d at %s%s", head, m.Number, showTime(m.At), showSaving(m.Agenda))
 	case *Observed:
 		return fmt.Sprintf("%s #%d", head, m.Number)
 	case *Final:
@@ -107,8 +107,8 @@ func showMessage(m Message) string {
 	return head
 }
 
-func showSaving(s Saving) string {
-	if s == (Saving{}) {
+func showSaving(s Agenda) string {
+	if s == (Agenda{}) {
 		return ""
 	}
 	return fmt.Sprintf(" save %d last %d", s.Save, s.Last)

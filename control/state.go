@@ -76,7 +76,8 @@ type Command struct {
 	Save    *Save    `json:"save,omitempty"`
 	Recover *Recover `json:"recover,omitempty"`
 
-	Archived *Archived `json:"archived,omitempty"`
+	Archived  *Archived  `json:"archived,omitempty"`
+	Rebalance *Rebalance `json:"rebalance,omitempty"`
 }
 
 type (

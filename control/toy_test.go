@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -941,3 +942,8 @@ func toyNumber(data []byte) (uint64, []byte) {
 	}
 	return n, data[size:]
 }
+
+// The toy has no space, so it is never balanced.
+func (*toyExecutor) Counters() []loadbalance.Counters        { return nil }
+func (*toyExecutor) Remap([]byte) error                      { panic("a map for the toy") }
+func (*toyExecutor) Samples(sim.Time) [][]loadbalance.Sample { panic("samples of the toy") }

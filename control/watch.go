@@ -229,6 +229,7 @@ type CoordinatorStatus struct {
 	Members []MemberStatus
 	// Regions are those of Job.Owner, while Running.
 	Regions []RegionStatus
+	Load    LoadStatus
 }
 
 // MemberStatus is what a Coordinator knows of a member.
@@ -271,7 +272,7 @@ func (c *Coordinator) Status() CoordinatorStatus {
 	if r.solver == nil {
 		return s
 	}
-	s.Running = true
+	s.Running, s.Load = true, r.balance.status()
 	s.Floor, s.Cap, s.Limit, s.End = min(r.reached(), r.shape.End), r.cap, r.limit, r.shape.End
 	for region, m := range r.job.Owner {
 		s.Regions = append(s.Regions, RegionStatus{m, r.solver.Effective(region), r.solver.Given(region)})

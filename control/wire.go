@@ -23,7 +23,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Grants:
 		return appendGrants(number(number(dst, m.Serial), m.Cut), m.Grants)
 	case *Cut:
-		return appendSaving(moment(number(dst, m.Number), m.At), m.Saving)
+		return appendAgenda(moment(number(dst, m.Number), m.At), m.Agenda)
 	case *Abandon:
 		return number(dst, m.Number)
 	case *Unfit:
@@ -47,7 +47,7 @@ func Append(dst []byte, m Message) []byte {
 		for _, t := range m.Next {
 			dst = moment(dst, t)
 		}
-		return appendAsides(dst, &m.Asides)
+		return appendAsides(appendSamples(appendLookahead(dst, m.Lookahead), m.Samples), &m.Asides)
 	case *Recorded:
 		return blob(dst, m.Result)
 	case *Broken:
@@ -57,7 +57,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Batch:
 		return blob(number(dst, m.Number), m.Data)
 	case *Parcel:
-		return blob(appendSaving(moment(number(dst, m.Number), m.At), m.Saving), m.Data)
+		return blob(appendAgenda(moment(number(dst, m.Number), m.At), m.Agenda), m.Data)
 	case *Observed:
 		return blob(number(dst, m.Number), m.Data)
 	case *Final:
@@ -86,8 +86,6 @@ func Payload(first byte, m Message) []byte {
 
 // IsBatch reports whether a message, as Append writes it, holds events.
 func IsBatch(message []byte) bool { return len(message) > 0 && message[0] == kindBatch }
-
-func appendSaving(dst []byte, s Saving) []byte { return number(number(dst, s.Save), s.Last) }
 
 func appendPart(dst []byte, p *CheckpointPart) []byte {
 	dst = text(text(text(dst, p.Member), p.Boot), p.Partner)
@@ -224,7 +222,7 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	if a.Failure != nil {
 		bits |= asideFailure
 	}
-	dst = number(number(append(dst, bits), a.Observed), a.Events)
+	dst = appendCounters(number(number(append(dst, bits), a.Observed), a.Events), a.Counters)
 	if f := a.Failure; f != nil {
 		dst = text(number(number(moment(dst, f.Time), f.Key), f.Seq), f.Text)
 	}
@@ -233,7 +231,7 @@ func appendAsides(dst []byte, a *Asides) []byte {
 
 func appendFrozen(dst []byte, m *Frozen) []byte {
 	dst = number(numbers(dst, m.Sent), m.Observed)
-	dst = appendSaving(flag(moment(number(dst, m.CutNumber), m.CutAt), m.CutDone), m.CutSaving)
+	dst = appendAgenda(flag(moment(number(dst, m.CutNumber), m.CutAt), m.CutDone), m.CutAgenda)
 	dst = flag(flag(moment(number(dst, m.Save), m.SaveAt), m.SaveGivenUp), m.Restored)
 	dst = moment(dst, m.Floor)
 	dst = flag(dst, m.Finishing != nil)
@@ -249,13 +247,7 @@ func appendFull(dst []byte, m *Full) []byte {
 	for _, r := range m.Regions {
 		dst = moment(moment(number(dst, uint64(r.Region)), r.Next), r.Held)
 	}
-	s := &m.Shape
-	dst = length(length(moment(dst, s.End), s.CutEvery), s.StopEvery)
-	dst = number(dst, uint64(len(s.Lookahead)))
-	for _, d := range s.Lookahead {
-		dst = length(dst, d)
-	}
-	return appendAsides(number(dst, s.Digest), &m.Asides)
+	return appendAsides(appendShape(dst, &m.Shape), &m.Asides)
 }
 
 // Malformed is the error of bytes that are no message.
@@ -306,7 +298,7 @@ func (r *reader) message(kind byte) Message {
 	case kindGrants:
 		return &Grants{h, r.number("serial"), r.number("cut"), r.grants()}
 	case kindCut:
-		return &Cut{h, r.number("cut"), r.time("time of the cut"), r.saving()}
+		return &Cut{h, r.number("cut"), r.time("time of the cut"), r.agenda()}
 	case kindRetrieve:
 		return &Retrieve{h}
 	case kindRetrieved:
@@ -333,7 +325,7 @@ func (r *reader) message(kind byte) Message {
 	case kindReport:
 		return &Report{h, r.reports(), r.asides()}
 	case kindCutDone:
-		return &CutDone{h, r.number("cut"), r.times("next events"), r.asides()}
+		return &CutDone{h, r.number("cut"), r.times("next events"), r.lookahead(), r.samples(), r.asides()}
 	case kindRecorded:
 		return &Recorded{h, r.blob("result")}
 	case kindBroken:
@@ -343,7 +335,7 @@ func (r *reader) message(kind byte) Message {
 	case kindBatch:
 		return &Batch{Header: h, Number: r.number("frame"), Data: r.rest("events")}
 	case kindParcel:
-		return &Parcel{h, r.number("cut"), r.time("time of the cut"), r.saving(), r.blob("parcel")}
+		return &Parcel{h, r.number("cut"), r.time("time of the cut"), r.agenda(), r.blob("parcel")}
 	case kindObserved:
 		return &Observed{h, r.number("frame"), r.blob("observations")}
 	case kindFinal:
@@ -371,7 +363,7 @@ func (r *reader) finish(h Header) *Finish {
 func (r *reader) frozen(h Header) *Frozen {
 	m := &Frozen{
 		Header: h, Sent: r.numbers("frames"), Observed: r.number("observed"), CutNumber: r.number("cut"),
-		CutAt: r.time("time of the cut"), CutDone: r.flag("cut done"), CutSaving: r.saving(),
+		CutAt: r.time("time of the cut"), CutDone: r.flag("cut done"), CutAgenda: r.agenda(),
 		Save: r.number("checkpoint"), SaveAt: r.time("time of the checkpoint"), SaveGivenUp: r.flag("checkpoint given up"), Restored: r.flag("restored"),
 		Floor: r.time("floor"),
 	}
@@ -380,8 +372,6 @@ func (r *reader) frozen(h Header) *Frozen {
 	}
 	return m
 }
-
-func (r *reader) saving() Saving { return Saving{r.number("checkpoint"), r.number("last checkpoint")} }
 
 func (r *reader) part() CheckpointPart {
 	p := CheckpointPart{Member: r.text("node"), Boot: r.text("process"), Partner: r.text("partner"), Archived: r.flag("archived")}
@@ -398,14 +388,7 @@ func (r *reader) full(h Header) *Full {
 	for n := r.count("regions", MaxRegions, 3); n > 0; n-- {
 		m.Regions = append(m.Regions, RegionState{r.index("region", MaxRegions), r.time("next event"), r.time("bound")})
 	}
-	m.Shape = Shape{End: r.time("end"), CutEvery: r.duration("cuts"), StopEvery: r.duration("stops")}
-	if n := r.count("lookahead", MaxRegions*MaxRegions, 1); n > 0 {
-		m.Shape.Lookahead = make([]sim.Duration, n)
-		for i := range m.Shape.Lookahead {
-			m.Shape.Lookahead[i] = r.duration("lookahead")
-		}
-	}
-	m.Shape.Digest = r.number("digest")
+	m.Shape = r.shape()
 	m.Asides = r.asides()
 	return m
 }
@@ -460,7 +443,7 @@ func (r *reader) asides() Asides {
 		r.fail("asides %#x are unknown", bits)
 	}
 	a := Asides{StopAsked: bits&asideStop != 0, Backlog: bits&asideBacklog != 0}
-	a.Observed, a.Events = r.number("observed"), r.number("events")
+	a.Observed, a.Events, a.Counters = r.number("observed"), r.number("events"), r.counters()
 	if bits&asideFailure != 0 {
 		a.Failure = &Failure{r.time("failure"), r.number("key"), r.number("sequence"), r.text("failure")}
 	}

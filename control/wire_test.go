@@ -63,7 +63,7 @@ func drawMessage(t *rapid.T) Message {
 		}
 		return m
 	case kindCut:
-		return &Cut{h, number(), moment(), Saving{number(), number()}}
+		return &Cut{h, number(), moment(), Agenda{number(), number(), flag(), string(data())}}
 	case kindRetrieve:
 		return &Retrieve{h}
 	case kindRetrieved:
@@ -90,7 +90,7 @@ func drawMessage(t *rapid.T) Message {
 		return &Ping{h}
 	case kindFrozen:
 		m := &Frozen{Header: h, Sent: frames(), Observed: number(), CutNumber: number(), CutAt: moment(), CutDone: flag(),
-			CutSaving: Saving{number(), number()}, Save: number(), SaveAt: moment(), SaveGivenUp: flag(), Restored: flag(), Floor: moment()}
+			CutAgenda: Agenda{number(), number(), flag(), string(data())}, Save: number(), SaveAt: moment(), SaveGivenUp: flag(), Restored: flag(), Floor: moment()}
 		if flag() {
 			m.Finishing = finish()
 		}
@@ -132,7 +132,7 @@ func drawMessage(t *rapid.T) Message {
 	case kindBatch:
 		return &Batch{Header: h, Number: number(), Data: data()}
 	case kindParcel:
-		return &Parcel{h, number(), moment(), Saving{number(), number()}, data()}
+		return &Parcel{h, number(), moment(), Agenda{number(), number(), flag(), string(data())}, data()}
 	case kindObserved:
 		return &Observed{h, number(), data()}
 	}
@@ -205,8 +205,8 @@ func FuzzParse(f *testing.F) {
 		&Frozen{Header: Header{1, 2}, Sent: []uint64{0, 4}, Finishing: &Finish{Header{1, 1}, 9, EndFailed, "why"}},
 		&Full{Header: Header{1, 2}, Regions: []RegionState{{1, 2, 3}}, Shape: Shape{End: 9, Lookahead: []sim.Duration{4}}},
 		&CutDone{Header: Header{1, 2}, Number: 2, Next: []sim.Time{sim.Never}}, &Batch{Header: Header{1, 0}, Number: 4, Data: []byte("data")}, &Final{Header{1, 0}, nil, true},
-		&Finish{Header{1, 2}, 7, EndStopped, ""}, &Parcel{Header{1, 0}, 1, 5, Saving{4, 3}, []byte("p")},
-		&Cut{Header{1, 2}, 3, 50, Saving{4, 3}}, &Retrieve{Header{1, 2}}, &Retrieved{Header{1, 2}}, &Abandon{Header{1, 2}, 4}, &Unfit{Header{1, 2}, 4, 1, "why"},
+		&Finish{Header{1, 2}, 7, EndStopped, ""}, &Parcel{Header{1, 0}, 1, 5, Agenda{4, 3, true, "map"}, []byte("p")},
+		&Cut{Header{1, 2}, 3, 50, Agenda{4, 3, true, "map"}}, &Retrieve{Header{1, 2}}, &Retrieved{Header{1, 2}}, &Abandon{Header{1, 2}, 4}, &Unfit{Header{1, 2}, 4, 1, "why"},
 		&Stored{Header{1, 2}, 4, CheckpointPart{Member: "a", Regions: []int{0, 1}, Root: "ab", Base: 3, Digest: 7}, ""}, &Restored{Header{1, 0}, []byte("x"), true},
 	} {
 		f.Add(Append(nil, m))

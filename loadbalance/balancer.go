@@ -1,6 +1,7 @@
 package loadbalance
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -93,7 +94,7 @@ func (b *Balancer) Due(t sim.Time) bool {
 func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counters []Counters, samples [][]Sample) *Change {
 	b.planned = t
 	b.meter.add(now, counters)
-	limits := Limits{Moved: min(movedPart*b.entities(), movedPerNode*float64(len(b.meter.nodes))), Margin: b.margin}
+	limits := Limits{Moved: min(math.Ceil(movedPart*b.entities()), movedPerNode*float64(len(b.meter.nodes))), Margin: b.margin}
 	c := Shift(m, b.points(samples), b.meter.capacities(), limits)
 	switch {
 	case c == nil:

@@ -71,3 +71,11 @@ func (p *Policy) set(key, value string) (err error) {
 	}
 	return nil
 }
+
+// AtLeast returns the policy with an interval of at least the lookahead. A shorter one would stop the run at every event.
+func (p Policy) AtLeast(lookahead sim.Duration) Policy {
+	if p.Every > 0 {
+		p.Every = max(p.Every, lookahead)
+	}
+	return p
+}

@@ -144,7 +144,7 @@ func (r *region) route(to sim.EntityID, t sim.Time, key, seq uint64, b sim.Body)
 	case at == nowhere:
 		r.checkExists(to, uint16(seq))
 	case at.slot() == maxSlots:
-		// It was gone when the run was restored: the event is dropped when its time comes, here, since the region
+		// It was gone at a restore or a change of map: the event is dropped when its time comes, here, since the region
 		// that it was in may be too far away for what is sent from this one.
 		at = makePlace(r.id, maxSlots, 1)
 	case at.region() != r.id:

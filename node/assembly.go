@@ -59,13 +59,6 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 		entities += r.ents.len()
 		loads = appendLoad(loads, r)
 	}
-	var pmap []byte
-	if p.w.pmap != nil {
-		var err error
-		if pmap, err = p.w.pmap.MarshalBinary(); err != nil {
-			return nil, err
-		}
-	}
 	digest += p.w.past.gone
 	events += p.w.past.events
 	dropped += p.w.past.dropped
@@ -75,9 +68,35 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	piece = le.AppendUint64(piece, uint64(entities))
 	piece = le.AppendUint64(piece, uint64(p.cuts))
 	piece = le.AppendUint64(piece, uint64(p.migrated))
-	piece = appendBytes(piece, pmap)
+	piece = appendPartition(appendPartition(piece, p.w.firstMap), p.w.pmap)
+	piece = le.AppendUint64(piece, uint64(p.balanced.Moved))
+	piece = le.AppendUint64(piece, uint64(p.balanced.MostMoved))
+	if p.turnEvents > 0 {
+		p.balanced.LongestPause = 0 // equal calls give equal frames
+	}
+	piece = le.AppendUint64(piece, uint64(p.balanced.LongestPause))
 	piece = le.AppendUint32(piece, uint32(len(p.own)))
 	return append(piece, loads...), nil
+}
+
+// appendPartition appends a map, which may be nil.
+func appendPartition(dst []byte, m *partition.Map) []byte {
+	var encoded []byte
+	if m != nil {
+		encoded, _ = m.MarshalBinary() // never fails
+	}
+	return appendBytes(dst, encoded)
+}
+
+func (d *reader) partition() *partition.Map {
+	encoded, m := d.bytes(), new(partition.Map)
+	if len(encoded) == 0 {
+		return nil
+	}
+	if err := m.UnmarshalBinary(encoded); err != nil {
+		d.fail("%v", err)
+	}
+	return m
 }
 
 const leastLoad = 2 + 8 + 8 + 8 + 4
@@ -171,12 +190,10 @@ func (a *Assembly) readSummary(d *reader) {
 	o.Entities += int(d.u64())
 	o.Cuts = max(o.Cuts, int(d.u64()))
 	o.Migrated += int(d.u64())
-	if pmap := d.bytes(); len(pmap) > 0 && o.Map == nil {
-		o.Map = new(partition.Map)
-		if err := o.Map.UnmarshalBinary(pmap); err != nil {
-			d.fail("%v", err)
-		}
-	}
+	o.Map, o.Balanced.Map = d.partition(), d.partition()
+	o.Balanced.Moved += int(d.u64())
+	o.Balanced.MostMoved += int(d.u64())
+	o.Balanced.LongestPause = max(o.Balanced.LongestPause, time.Duration(d.u64()))
 	for range d.count(leastLoad) {
 		region := d.region(MaxRegions)
 		l := RegionLoad{Events: d.u64(), Entities: int(d.u64()), Busy: time.Duration(d.u64())}

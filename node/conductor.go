@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -31,17 +32,15 @@ type conductor struct {
 	saver    *saver
 	reshaped sim.Time
 
+	balancer *loadbalance.Balancer
+
 	collect        collector
 	cuts, migrated int
 }
 
 // newConductor returns what runs a world from time t on.
 func newConductor(ctx context.Context, w *world, o Options, t sim.Time) (*conductor, error) {
-	s, err := w.solver(ctx)
-	if err != nil {
-		return nil, err
-	}
-	c := &conductor{solver: s, saver: newSaver(o.Checkpoints, t), reshaped: t, made: time.Now()}
+	c := &conductor{saver: newSaver(o.Checkpoints, t), reshaped: t, made: time.Now()}
 	c.crew = newCrew(w, o.Workers, c)
 	if w.regions > 1 {
 		c.horizon = lbts.NewHorizon(horizonSpan, o.Workers, t, 0)
@@ -52,17 +51,15 @@ func newConductor(ctx context.Context, w *world, o Options, t sim.Time) (*conduc
 	if c.saver != nil {
 		w.follow()
 	}
+	if t > 0 {
+		w.reshape(t)
+	}
+	if err := c.restart(ctx, t); err != nil {
+		return nil, err
+	}
+	c.balancer = c.newBalancer(o.Balance, t)
 	c.setCut(t)
-	defer c.restrain() // once the solver knows the floor
-	if t == 0 {
-		return c, c.reopen(0)
-	}
-	w.reshape(t)
-	held := make([]sim.Time, len(w.rs))
-	for i := range held {
-		held[i] = t
-	}
-	return c, c.solver.Resume(held, c.nexts())
+	return c, nil
 }
 
 // effective implements pace.
@@ -98,7 +95,7 @@ func (c *conductor) held() {
 
 // setCut sets the cut after one at time t.
 func (c *conductor) setCut(t sim.Time) {
-	c.goal = c.w.prog.End
+	c.goal = min(c.w.prog.End, c.balancer.Next(t))
 	if c.w.regions > 1 {
 		c.goal = min(c.goal, c.reshaped.Add(c.w.cutEvery))
 	}

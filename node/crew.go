@@ -97,6 +97,11 @@ type crew struct {
 	npending int
 	full     chan struct{}
 
+	// stats of the regions, as their last turns left them.
+	stats []RegionStats
+	// balanced is what new maps have moved.
+	balanced Balanced
+
 	// turns counts how often a worker took a region.
 	turns int
 	// turnEvents, if not 0, is how many events a turn handles at least, whatever they cost.
@@ -115,7 +120,7 @@ func newCrew(w *world, workers int, p pace) *crew {
 	c := &crew{
 		w: w, pace: p, own: w.local(), workers: workers, spin: runtime.GOMAXPROCS(0) >= workers,
 		busy: make([]bool, w.regions), wanted: make([]bool, w.regions), inbox: make([][]*outbox, w.regions), taken: make([][]*outbox, w.regions),
-		finished: make(chan struct{}), full: make(chan struct{}, 1),
+		stats: make([]RegionStats, w.regions), finished: make(chan struct{}), full: make(chan struct{}, 1),
 	}
 	c.wake = sync.NewCond(&c.mu)
 	return c
@@ -242,6 +247,7 @@ func (c *crew) settle(r *region) {
 	if r.failure != nil && (c.failure == nil || r.failure.before(c.failure)) {
 		c.failure = r.failure
 	}
+	c.stats[r.id] = r.stats()
 	c.pace.settled(r, next)
 	if obs := r.obs.hand(); len(obs) > 0 {
 		c.pending = append(c.pending, pendingObs{r.id, obs})

@@ -15,12 +15,9 @@ func (c *conductor) cut(t sim.Time) {
 	for _, r := range w.rs {
 		c.takeInbox(r)
 	}
-	if t >= c.reshaped.Add(w.cutEvery) || t >= c.stopAt {
-		migrated, _ := w.reshape(t)
-		c.migrated += migrated
-		c.cuts++
-		c.reshaped = t
-		c.check(c.reopen(t))
+	if !c.rebalance(t) && (t >= c.reshaped.Add(w.cutEvery) || t >= c.stopAt) {
+		c.reshape(t)
+		c.check(c.solver.Reopen(t, nil, c.nexts()))
 	} // else it is for a checkpoint, and nothing changes hands: what was granted beyond it stays granted
 	if c.saver.isDue(t) {
 		c.save(t)
@@ -32,9 +29,13 @@ func (c *conductor) cut(t sim.Time) {
 	c.changed()
 }
 
-// reopen tells the solver the next event of every region at a cut, where events have changed hands.
-func (c *conductor) reopen(t sim.Time) error {
-	return c.solver.Reopen(t, nil, c.nexts())
+// reshape lets entities change hands at a cut at time t and returns how many did.
+func (c *conductor) reshape(t sim.Time) int {
+	migrated, _ := c.w.reshape(t)
+	c.migrated += migrated
+	c.cuts++
+	c.reshaped = t
+	return migrated
 }
 
 // nexts lists the next event of every region.
@@ -72,6 +73,14 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 		}
 	}
 	group.Wait()
+	if w.remapped {
+		w.remapped = false
+		remnants := w.remnants()
+		w.showRemnants(remnants, t)
+		for _, p := range out {
+			p.remnants = remnants
+		}
+	}
 	for _, r := range w.local() {
 		waiting := r.pendingOf(renewals[r.id])
 		for _, n := range renewals[r.id] {
@@ -85,7 +94,7 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	return migrated, out
 }
 
-// leaver is an entity that has left its region, and so one that has published.
+// leaver is an entity that has left its region, or whose region has left it.
 type leaver struct {
 	slot uint32
 	to   int
@@ -145,15 +154,17 @@ func (w *world) handOver(r *region, l leaver, out []*parcel) *destination {
 // there. The slot here stays until its events have been forwarded.
 func (r *region) handOver(slot uint32, to *region) place {
 	e := r.ents.at(slot)
-	there := to.settle(e.id, e.kind, sim.Vec{})
+	there := to.settle(e.id, e.kind, r.view.places[slot])
 	n := to.ents.at(there)
 	gen := n.gen
 	*n = *e
 	n.gen = gen
 	n.state = to.kinds[e.kind].store.Take(r.kinds[e.kind].store, e.state)
-	m := r.view.latest(slot)
-	to.view.adopt(there, e.id, &m, r.view.own(slot).at, r.view.marks[slot])
-	copy(to.view.boundary(there), r.view.boundary(slot))
+	if r.view.published(slot) {
+		m := r.view.latest(slot)
+		to.view.adopt(there, e.id, &m, r.view.own(slot).at, r.view.marks[slot])
+		copy(to.view.boundary(there), r.view.boundary(slot))
+	}
 	at := makePlace(to.id, there, gen)
 	r.world.dir.set(e.id, at)
 	return at
@@ -206,10 +217,13 @@ func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
 	if v.words == 0 {
 		return nil, nil
 	}
+	if w.remapped {
+		leaving = r.stranded()
+	}
 	want := make(regionSet, v.words)
 	for i, m := range v.marks {
 		slot := uint32(i)
-		if m&published == 0 || m&settled != 0 {
+		if m&published == 0 || m&settled != 0 && !w.remapped {
 			continue
 		}
 		if ahead := slot + 8; v.published(ahead) {
@@ -231,6 +245,19 @@ func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
 		}
 	}
 	return leaving, renewals
+}
+
+// stranded returns the entities that have never published and that a new map puts into another region.
+func (r *region) stranded() (leaving []leaver) {
+	for slot := range r.ents.used {
+		if r.view.published(slot) {
+			continue
+		}
+		if to := r.world.pmap.Region(r.view.places[slot]); to != r.id && r.ents.at(slot).flags&flagLive != 0 {
+			leaving = append(leaving, leaver{slot, to})
+		}
+	}
+	return leaving
 }
 
 // pendingOf lists the publications that are not visible yet, by entity. The view of its owner has all

@@ -16,6 +16,8 @@ type parcel struct {
 	gone   []goneFrom
 	// arrivals are the entities that regions of the receiver own from now on.
 	arrivals []packed
+	// remnants are removed entities that are still seen, at a cut with a new map.
+	remnants []*ghost
 }
 
 type move struct {
@@ -70,6 +72,10 @@ func (r *region) pack(slot uint32, to int) packed {
 	a := packed{to: to, header: *e}
 	a.state = r.kinds[e.kind].store.Append(nil, e.state)
 	r.kinds[e.kind].store.Free(e.state)
+	if !r.view.published(slot) {
+		a.anchor = r.view.places[slot]
+		return a
+	}
 	a.marks, a.motion, a.anchorAt = r.view.marks[slot], r.view.latest(slot), r.view.own(slot).at
 	a.anchor, a.boundary = r.view.position(slot, a.anchorAt), slices.Clone(r.view.boundary(slot))
 	return a
@@ -84,7 +90,7 @@ func (p *parcel) append(dst []byte) []byte {
 	}
 	dst = le.AppendUint32(dst, uint32(len(p.ghosts)))
 	for _, g := range p.ghosts {
-		dst = appendGhost(dst, &g)
+		dst = appendGhost(le.AppendUint16(dst, uint16(g.region)), g.ghost)
 	}
 	dst = le.AppendUint32(dst, uint32(len(p.gone)))
 	for _, g := range p.gone {
@@ -95,25 +101,28 @@ func (p *parcel) append(dst []byte) []byte {
 	for i := range p.arrivals {
 		dst = p.arrivals[i].append(dst)
 	}
+	dst = le.AppendUint32(dst, uint32(len(p.remnants)))
+	for _, g := range p.remnants {
+		dst = appendGhost(dst, g)
+	}
 	return dst
 }
 
-const leastGhost = 2 + 8 + 1 + 4
+const leastGhost = 8 + 1 + 4
 
-func appendGhost(dst []byte, g *ghostIn) []byte {
-	dst = le.AppendUint16(dst, uint16(g.region))
-	dst = le.AppendUint64(dst, uint64(g.ghost.id))
-	if g.ghost.visible {
+func appendGhost(dst []byte, g *ghost) []byte {
+	dst = le.AppendUint64(dst, uint64(g.id))
+	if g.visible {
 		dst = append(dst, 1)
-		dst = appendMotion(dst, &g.ghost.seen.motion)
-		dst = appendBody(dst, &g.ghost.seen.public)
-		dst = le.AppendUint16(dst, g.ghost.seen.kind)
+		dst = appendMotion(dst, &g.seen.motion)
+		dst = appendBody(dst, &g.seen.public)
+		dst = le.AppendUint16(dst, g.seen.kind)
 	} else {
 		dst = append(dst, 0)
 	}
-	dst = le.AppendUint32(dst, uint32(len(g.ghost.waiting)))
-	for i := range g.ghost.waiting {
-		dst = appendPublication(dst, &g.ghost.waiting[i])
+	dst = le.AppendUint32(dst, uint32(len(g.waiting)))
+	for i := range g.waiting {
+		dst = appendPublication(dst, &g.waiting[i])
 	}
 	return dst
 }
@@ -142,8 +151,10 @@ func (a *packed) append(dst []byte) []byte {
 
 func (a *packed) appendOwn(dst []byte) []byte {
 	dst = append(dst, byte(a.marks&^aside))
+	if a.marks&published == 0 {
+		return dst
+	}
 	dst = appendMotion(dst, &a.motion)
-	dst = appendVec(dst, a.anchor)
 	dst = le.AppendUint64(dst, uint64(a.anchorAt))
 	for _, word := range a.boundary {
 		dst = le.AppendUint64(dst, word)
@@ -162,9 +173,11 @@ func (w *world) unpack(from int, data []byte, t sim.Time) error {
 		}
 	}
 	for range d.count(leastGhost) {
-		if w.readGhost(d, t); d.err != nil {
+		region, g := d.localRegion(w), w.readGhost(d)
+		if d.err != nil {
 			break
 		}
+		w.rs[region].view.welcome(g, t)
 	}
 	for range d.count(10) {
 		region, id := d.localRegion(w), sim.EntityID(d.u64())
@@ -177,6 +190,13 @@ func (w *world) unpack(from int, data []byte, t sim.Time) error {
 		if w.readPacked(d); d.err != nil {
 			break
 		}
+	}
+	var remnants []*ghost
+	for range d.count(leastGhost) {
+		remnants = append(remnants, w.readGhost(d))
+	}
+	if d.err == nil && w.space != nil {
+		w.showRemnants(remnants, t)
 	}
 	if err := d.done(); err != nil {
 		return fmt.Errorf("parcel of member %d for the cut at %v: %w", from, t, err)
@@ -193,18 +213,15 @@ func (d *reader) localRegion(w *world) int {
 	return region
 }
 
-func (w *world) readGhost(d *reader, t sim.Time) {
-	region := d.localRegion(w)
-	g := ghost{id: sim.EntityID(d.u64())}
+func (w *world) readGhost(d *reader) *ghost {
+	g := &ghost{id: sim.EntityID(d.u64())}
 	if g.visible = d.u8() == 1; g.visible {
 		g.seen = seenEntity{motion: d.motion(), public: d.body(), kind: d.kind(len(w.prog.Kinds))}
 	}
 	for range d.count(publicationSize) {
 		g.waiting = append(g.waiting, d.publication(len(w.prog.Kinds)))
 	}
-	if d.err == nil {
-		w.rs[region].view.welcome(&g, t)
-	}
+	return g
 }
 
 const leastPacked = 2 + 8 + 2 + 4 + 8 + 8 + 8 + 4 + 24 + 4 + 1 + 4
@@ -242,8 +259,11 @@ func (w *world) readPacked(d *reader) {
 
 // readOwn takes in what an entity published.
 func (r *region) readOwn(d *reader, slot uint32, id sim.EntityID) {
-	m, motion := marks(d.u8()), d.motion()
-	d.vec() // where it was at the time that follows, by its motion
+	m := marks(d.u8())
+	if m&published == 0 {
+		return
+	}
+	motion := d.motion()
 	r.view.adopt(slot, id, &motion, d.time(), m)
 	for i := range r.view.boundary(slot) {
 		r.view.boundary(slot)[i] = d.u64()

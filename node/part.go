@@ -23,6 +23,10 @@ type PartOptions struct {
 	// Workers is how many regions are worked on at once; 0 means as many as there are processors, at
 	// most one a region.
 	Workers int
+	// Map is the encoded map to start with; nil is the one that follows from the scenario.
+	Map []byte
+	// Capacity is that of loadbalance.Node.
+	Capacity float64
 	// Observe says that what is observed is wanted, Trace that every event handled is.
 	Observe, Trace bool
 	// Bins and ChainLimit are those of Options.
@@ -72,8 +76,6 @@ type Part struct {
 	// spares are pieces that were sent, for their room.
 	spares []*piece
 
-	// stats of the regions, as their last turns left them.
-	stats     []RegionStats
 	stopAsked bool
 	changes   bool
 	// flushed is when things were handed out last, flushedAt the slowest region's next event then.
@@ -92,6 +94,9 @@ type Part struct {
 	cutting  sim.Time
 	cuts     int
 	migrated int
+	// remapping is when the cut under way began, if it adopts a map; leaving is how many entities it hands over.
+	remapping time.Time
+	leaving   int
 }
 
 // NewPart sets up a member's share of a run. The program is set up whole on every member, so that all cut
@@ -137,7 +142,7 @@ func (observed) Observe([]sim.Observation) error {
 }
 
 func newMembers(o PartOptions) (*members, error) {
-	m := &members{owner: o.Owner, me: o.Me}
+	m := &members{owner: o.Owner, me: o.Me, startMap: o.Map}
 	for i, owner := range o.Owner {
 		if owner < 0 || owner >= MaxRegions {
 			return nil, fmt.Errorf("region %d is owned by member %d: members are 0 to %d", i, owner, MaxRegions-1)
@@ -182,10 +187,7 @@ func newPart(w *world, shape control.Shape, o PartOptions) *Part {
 			p.sent[r.id][j] = sim.Never
 		}
 	}
-	p.stats = make([]RegionStats, w.regions)
-	for _, r := range p.own {
-		p.stats[r.id] = r.stats()
-	}
+	p.recount()
 	n := w.members.n
 	p.frames, p.received, p.outgoing = make([]uint64, n), make([]uint64, n), make([][]*piece, n)
 	return p
@@ -238,7 +240,11 @@ func (p *Part) Turn() bool {
 }
 
 // Shape returns what the coordinator must know of the program.
-func (p *Part) Shape() control.Shape { return p.shape }
+func (p *Part) Shape() control.Shape {
+	s := p.shape
+	s.Workers, s.Capacity = p.workers, p.options.Capacity
+	return s
+}
 
 // effective implements pace.
 func (p *Part) effective(i int) sim.Time { return p.next[i] }
@@ -267,7 +273,6 @@ func (p *Part) settled(r *region, next sim.Time) {
 	}
 	p.next[r.id] = next
 	p.mark(r.id)
-	p.stats[r.id] = r.stats()
 	p.stopAsked = p.stopAsked || r.stopAsked
 	for m, piece := range r.pieces {
 		if piece == nil || len(piece.data) == 0 {
@@ -495,7 +500,7 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	}
 	p.cutting = t
 	migrated, out := p.w.reshape(t)
-	p.migrated += migrated
+	p.migrated, p.leaving = p.migrated+migrated, migrated
 	parcels := make([][]byte, len(out))
 	for m, parcel := range out {
 		if m != p.options.Me {
@@ -534,6 +539,10 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 	p.cutting = -1
 	p.barred = false
 	p.cuts++
+	if !p.remapping.IsZero() {
+		p.balanced.add(p.leaving, time.Since(p.remapping))
+		p.remapping = time.Time{}
+	}
 	p.changed()
 	return p.lookAgain(), nil
 }
@@ -541,9 +550,9 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 // lookAgain takes note of regions whose content changed in another way than by running; it returns the next
 // event of each.
 func (p *Part) lookAgain() (list []sim.Time) {
+	p.recount()
 	for _, r := range p.own {
 		p.next[r.id] = r.next()
-		p.stats[r.id] = r.stats()
 		list = append(list, r.next())
 	}
 	return list
@@ -554,35 +563,4 @@ func (c *crew) calm() {
 	for c.slicing > 0 {
 		c.sleep()
 	}
-}
-
-// RegionStats tell people what a region is doing.
-type RegionStats struct {
-	Region int
-	// Now is the time of the last event handled, Next that of the next one, Bound that below which it may
-	// run.
-	Now, Next, Bound sim.Time
-	// Events handled, Queued events that are pending, entities that it owns and ghosts that it shows.
-	Events                   uint64
-	Queued, Entities, Ghosts int
-}
-
-func (r *region) stats() RegionStats {
-	s := RegionStats{Region: r.id, Now: r.now, Events: r.events, Queued: r.queue.n, Entities: r.ents.len()}
-	if r.view != nil {
-		s.Ghosts = r.view.ghosts()
-	}
-	return s
-}
-
-// Stats returns what the member's regions are doing, as of the end of their last turns.
-func (p *Part) Stats() (list []RegionStats) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, r := range p.own {
-		s := p.stats[r.id]
-		s.Next, s.Bound = p.next[r.id], p.bounds[r.id]
-		list = append(list, s)
-	}
-	return list
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )
@@ -35,6 +36,8 @@ type Options struct {
 	Restore     *Restore
 	// Pace is how many simulated seconds may pass in a second; 0 is as fast as possible. See lbts.Pace.
 	Pace float64
+	// Balance says when the borders between regions move; the zero value is never.
+	Balance loadbalance.Policy
 	// StopWait is how long an interrupted run waits for all regions to reach one time; 0 waits as long as that takes. After
 	// it they stop where they are: observations end at Outcome.End, but some entities have handled later events, and there
 	// is no last checkpoint.
@@ -71,8 +74,9 @@ type Outcome struct {
 	Entities int
 	// Digest covers every event handled, in the order of each entity, and every final state.
 	Digest uint64
-	// Map is how space was cut; nil without a space.
-	Map *partition.Map
+	// Map is how space was cut at the start; nil without a space. Models see this one, since later ones depend on wall time.
+	Map      *partition.Map
+	Balanced Balanced
 	// Regions, by number.
 	Regions []RegionLoad
 	// Elapsed is the wall time from the first event to the last, without the time to set up.
@@ -237,6 +241,7 @@ func (c *conductor) attend(ctx context.Context, o Options) error {
 		case <-c.full:
 		case <-tick.C:
 			c.ask()
+			c.watchLoad()
 			if o.Progress != nil {
 				o.Progress(c.progress())
 			}
@@ -250,7 +255,8 @@ func (c *conductor) attend(ctx context.Context, o Options) error {
 // outcome sums the regions up. The workers have ended.
 func (c *conductor) outcome() (*Outcome, error) {
 	w := c.w
-	out := &Outcome{End: min(c.reached(), w.prog.End), Map: w.pmap, Cuts: c.cuts, Migrated: c.migrated, prog: w.prog, states: w.states}
+	out := &Outcome{End: min(c.reached(), w.prog.End), Map: w.firstMap, Balanced: c.balanced, Cuts: c.cuts, Migrated: c.migrated, prog: w.prog, states: w.states}
+	out.Balanced.Map = w.pmap
 	if c.stopped {
 		out.Stopped, out.End = true, c.stopAt
 	}

@@ -13,7 +13,10 @@ import (
 func (w *world) shape(ctx context.Context) control.Shape {
 	s := control.Shape{
 		End: w.prog.End, CutEvery: w.cutEvery, StopEvery: w.prog.StopEvery,
-		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest,
+		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest, Margin: w.margin,
+	}
+	if w.pmap != nil {
+		s.Map, _ = w.pmap.MarshalBinary() // never fails
 	}
 	if w.regions == 1 {
 		s.CutEvery = sim.Forever

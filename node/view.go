@@ -166,7 +166,9 @@ func (v *view) purge() {
 func (v *view) disown(leaving []leaver) {
 	leaves := make(map[spatial.Handle]bool, len(leaving)) // looked up, never iterated
 	for _, l := range leaving {
-		leaves[v.own(l.slot).handle] = true
+		if v.published(l.slot) {
+			leaves[v.own(l.slot).handle] = true
+		}
 	}
 	v.sent.each(func(p *publication) {
 		if leaves[p.handle] {

@@ -14,7 +14,7 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// world is what all regions of a run share. It does not change while events run; the directory and the
+// world is what all regions of a run share. It does not change while events run; the map, the directory and the
 // regions' owners of entities change at cuts.
 type world struct {
 	prog *sim.Program
@@ -40,6 +40,11 @@ type world struct {
 	// space and pmap are nil without a space.
 	space *spatial.Space
 	pmap  *partition.Map
+	// firstMap is the one that follows from the scenario. remapped says that pmap has changed since the last reshape.
+	firstMap *partition.Map
+	remapped bool
+	// sampled is when samples were last taken.
+	sampled sim.Time
 	// slack is how far an entity may be outside its region before the next cut, margin how far from
 	// a region an entity may be for the region to need a ghost of it, both in metres; infinite if
 	// positions may jump.
@@ -70,6 +75,8 @@ type members struct {
 	ahead *lbts.Matrix
 	// digest covers the program and how it is cut: members must agree on it.
 	digest uint64
+	// startMap is that of PartOptions.
+	startMap []byte
 }
 
 // isLocal reports whether region i belongs to this process.
@@ -160,6 +167,12 @@ func (w *world) assign(ctx context.Context) ([]int32, error) {
 	if err != nil {
 		return nil, err
 	}
+	w.firstMap = m
+	if w.members != nil && w.members.startMap != nil {
+		if m, err = w.decodeMap(w.members.startMap); err != nil {
+			return nil, err
+		}
+	}
 	w.pmap = m
 	if w.regions > 1 {
 		for i := range owner {
@@ -220,7 +233,7 @@ func (w *world) measure() {
 func (w *world) width() float64 {
 	sum := 0.0
 	for i := range w.regions {
-		b := w.pmap.DrawBox(i)
+		b := w.firstMap.DrawBox(i)
 		sum += w.space.Distance(b.Min, sim.Vec{X: b.Max.X, Y: b.Min.Y, Z: b.Min.Z}) +
 			w.space.Distance(b.Min, sim.Vec{X: b.Min.X, Y: b.Max.Y, Z: b.Min.Z})
 	}

@@ -185,7 +185,7 @@ func (e *executor) prepare(s *share, data []byte) error {
 		seed: fmt.Sprint(program.Seed), end: program.End, level: s.level.String(),
 	}
 	o := node.PartOptions{
-		Owner: s.job.Owner, Me: s.me, Workers: e.workers, Observe: len(program.Series) > 0, Trace: s.level == record.Raw, Wake: e.wake,
+		Owner: s.job.Owner, Map: s.job.Map(), Me: s.me, Workers: e.workers, Observe: len(program.Series) > 0, Trace: s.level == record.Raw, Wake: e.wake,
 	}
 	if e.frames != nil {
 		o.Memory = e.frames

@@ -1,0 +1,224 @@
+package control
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/partition"
+	"github.com/simnode/simnode/sim"
+)
+
+// maxMap bounds an encoded map in bytes.
+const maxMap = 1<<10 + 10*MaxRegions
+
+// Rebalance is the command that gives a job a new map. Members adopt it at a later cut, and a new epoch with the same number
+// of regions starts with it.
+type Rebalance struct {
+	Job   string `json:"job"`
+	Epoch uint64 `json:"epoch"`
+	// Number counts the changes of the job from 1. Map is the encoded partition.Map, whose version is Number+1.
+	Number uint64 `json:"number"`
+	Map    []byte `json:"map"`
+	// Regions is how many the map has.
+	Regions int `json:"regions"`
+	// At is the simulated time of the plan. Moved, Before and After are its estimates; see loadbalance.Change.
+	At     sim.Time `json:"at"`
+	Moved  int      `json:"moved"`
+	Before float64  `json:"before"`
+	After  float64  `json:"after"`
+}
+
+func (c *Rebalance) check() error {
+	var m partition.Map
+	if len(c.Map) > maxMap {
+		return fmt.Errorf("map of %d bytes: the limit is %d", len(c.Map), maxMap)
+	}
+	if err := m.UnmarshalBinary(c.Map); err != nil {
+		return err
+	}
+	if m.Version() != c.Number+1 || m.Len() != c.Regions {
+		return fmt.Errorf("change %d of %d regions has a map of version %d with %d regions", c.Number, c.Regions, m.Version(), m.Len())
+	}
+	return checkText("job", c.Job, 1, 64)
+}
+
+func (s *State) rebalance(c *Rebalance) error {
+	j, err := s.inEpoch(c.Job, c.Epoch, "a new map")
+	if err != nil {
+		return err
+	}
+	if c.Number != j.changes()+1 || c.Regions != len(j.Owner) {
+		return fmt.Errorf("change %d of %d regions does not fit %s, which has had %d and has %d regions", c.Number, c.Regions, j.ID, j.changes(), len(j.Owner))
+	}
+	j.Balance = c
+	s.put(j)
+	return nil
+}
+
+// changes is how many maps the log has given the job.
+func (j *Job) changes() uint64 {
+	if j.Balance == nil {
+		return 0
+	}
+	return j.Balance.Number
+}
+
+// Map returns the encoded map that the job should use; nil for the one that follows from the scenario.
+func (j *Job) Map() []byte {
+	if j.Balance == nil || j.Balance.Regions != len(j.Owner) {
+		return nil
+	}
+	return j.Balance.Map
+}
+
+// balancing is what a coordinator knows of the load of a run.
+type balancing struct {
+	*loadbalance.Balancer
+	// current is the map that the members use; nil without a space.
+	current  *partition.Map
+	counters []loadbalance.Counters
+	// proposal waits for the log.
+	proposal *Rebalance
+	asking   asking
+	// opened is when the last cut began, pause how long the last one took that adopted a map.
+	opened, pause time.Duration
+}
+
+// startBalancing starts from the full reports of the members.
+func (c *Coordinator) startBalancing() error {
+	r := c.run
+	policy, err := loadbalance.ParsePolicy(r.job.Spec.Balance)
+	if err != nil {
+		return err
+	}
+	if r.shape.Map == nil || len(r.job.Owner) == 1 {
+		policy = loadbalance.Policy{}
+	} else {
+		policy = policy.AtLeast(slices.Min(r.shape.Lookahead))
+	}
+	nodes := make([]loadbalance.Node, len(r.members))
+	for i := range r.members {
+		m := &r.members[i]
+		nodes[i] = loadbalance.Node{Regions: r.first[i+1] - r.first[i], Workers: m.full.Shape.Workers, Capacity: m.full.Shape.Capacity}
+	}
+	at := r.cutAt
+	if r.job.Restore != nil {
+		at = max(at, r.job.Restore.At)
+	}
+	r.balance = balancing{Balancer: loadbalance.New(policy, nodes, r.shape.Margin, at), counters: make([]loadbalance.Counters, len(r.job.Owner))}
+	r.balance.Observe(c.clock.now, at, r.counters())
+	if r.shape.Map == nil {
+		return nil
+	}
+	return r.balance.use(r.shape.Map)
+}
+
+func (b *balancing) use(encoded []byte) error {
+	b.current = new(partition.Map)
+	return b.current.UnmarshalBinary(encoded)
+}
+
+// counters returns those of all regions, as last reported.
+func (r *run) counters() []loadbalance.Counters {
+	for i := range r.members {
+		copy(r.balance.counters[r.first[i]:r.first[i+1]], r.members[i].asides.Counters)
+	}
+	return r.balance.counters
+}
+
+// observeLoad gives the balancer a reading.
+func (r *run) observeLoad(now time.Duration) {
+	if r.step == going || r.step == cutting {
+		r.balance.Observe(now, r.reached(), r.counters())
+	}
+}
+
+// unadopted reports whether the log holds a map that the members do not use yet.
+func (r *run) unadopted() bool {
+	return r.balance.current != nil && r.job.Map() != nil && r.job.changes() >= r.balance.current.Version()
+}
+
+// pressBalance gets a plan into the log, and brings a cut about where one is needed to take samples or to adopt a map.
+func (c *Coordinator) pressBalance() {
+	r := c.run
+	b := &r.balance
+	if b.proposal != nil && b.proposal.Number <= r.job.changes() {
+		b.proposal = nil
+	}
+	if p := b.proposal; p != nil {
+		c.proposeBy(&b.asking, fmt.Sprintf("rebalance/%s/%d/%d", p.Job, p.Epoch, p.Number), Command{Rebalance: p})
+	} else if (r.unadopted() || b.Urgent()) && !r.braked && !r.halted && r.failure == nil {
+		r.cutSoon()
+	}
+}
+
+// openBalance adds to the agenda of the cut that begins.
+func (c *Coordinator) openBalance() {
+	r := c.run
+	r.balance.opened = c.clock.now
+	if r.unadopted() {
+		r.agenda.Map = string(r.job.Map())
+	} else {
+		r.agenda.Sample = r.balance.proposal == nil && r.balance.Due(r.cutAt)
+	}
+}
+
+// closeBalance follows up the agenda of a cut that all members have completed. It returns the lookahead of a new map, or nil.
+func (c *Coordinator) closeBalance() (*lbts.Matrix, error) {
+	r := c.run
+	b := &r.balance
+	if r.agenda.Sample {
+		c.planBalance()
+	}
+	if r.agenda.Map == "" {
+		return nil, nil
+	}
+	b.pause = c.clock.now - b.opened
+	b.Adopted(c.clock.now, b.pause, r.counters())
+	c.counts.Balances++
+	if err := b.use([]byte(r.agenda.Map)); err != nil {
+		return nil, err
+	}
+	return matrix(len(r.job.Owner), r.members[0].done.Lookahead)
+}
+
+// planBalance looks for a better map with the samples of the cut that has ended.
+func (c *Coordinator) planBalance() {
+	r := c.run
+	samples := make([][]loadbalance.Sample, len(r.job.Owner))
+	for i := range r.members {
+		copy(samples[r.first[i]:r.first[i+1]], r.members[i].done.Samples)
+	}
+	change := r.balance.Plan(c.clock.now, r.cutAt, r.balance.current, r.counters(), samples)
+	if change == nil {
+		return
+	}
+	number := r.job.changes() + 1
+	encoded, _ := change.Map.WithVersion(number + 1).MarshalBinary() // never fails
+	r.balance.proposal = &Rebalance{
+		Job: r.job.ID, Epoch: r.job.Epoch, Number: number, Map: encoded, Regions: len(r.job.Owner),
+		At: r.cutAt, Moved: int(change.Moved), Before: change.Before, After: change.After,
+	}
+}
+
+// LoadStatus is what a Coordinator knows of the load of a job.
+type LoadStatus struct {
+	// Map is the one in use; nil without a space.
+	Map *partition.Map
+	// Regions are those of Job.Owner.
+	Regions []loadbalance.Load
+	// Imbalance is the load of the busiest worker relative to the mean.
+	Imbalance float64
+	// Pause is how long the run stopped for the last new map under this coordinator.
+	Pause time.Duration
+}
+
+func (b *balancing) status() LoadStatus {
+	if b.Balancer == nil {
+		return LoadStatus{}
+	}
+	return LoadStatus{b.current, b.Loads(), b.Imbalance(), b.pause}
+}

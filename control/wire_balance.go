@@ -1,0 +1,108 @@
+package control
+
+import (
+	"math"
+	"math/bits"
+	"time"
+
+	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/sim"
+)
+
+// The parts of messages that concern maps and load.
+
+// maxSamples bounds the samples of one region.
+const maxSamples = 1 << 12
+
+// float appends a number with its bytes reversed, which makes round ones short.
+func float(dst []byte, x float64) []byte {
+	return number(dst, bits.ReverseBytes64(math.Float64bits(x)))
+}
+
+func (r *reader) float(what string) float64 {
+	x := math.Float64frombits(bits.ReverseBytes64(r.number(what)))
+	if math.IsNaN(x) {
+		r.fail("%s is not a number", what)
+	}
+	return x
+}
+
+func appendAgenda(dst []byte, a Agenda) []byte {
+	return text(flag(number(number(dst, a.Save), a.Last), a.Sample), a.Map)
+}
+
+func (r *reader) agenda() Agenda {
+	return Agenda{r.number("checkpoint"), r.number("last checkpoint"), r.flag("sample"), r.text("map")}
+}
+
+func appendShape(dst []byte, s *Shape) []byte {
+	dst = length(length(moment(dst, s.End), s.CutEvery), s.StopEvery)
+	dst = number(appendLookahead(dst, s.Lookahead), s.Digest)
+	return float(number(float(blob(dst, s.Map), s.Margin), uint64(s.Workers)), s.Capacity)
+}
+
+func (r *reader) shape() Shape {
+	return Shape{
+		End: r.time("end"), CutEvery: r.duration("cuts"), StopEvery: r.duration("stops"), Lookahead: r.lookahead(), Digest: r.number("digest"),
+		Map: r.blob("map"), Margin: r.float("margin"), Workers: r.index("workers", MaxRegions+1), Capacity: r.float("capacity"),
+	}
+}
+
+func appendLookahead(dst []byte, list []sim.Duration) []byte {
+	dst = number(dst, uint64(len(list)))
+	for _, d := range list {
+		dst = length(dst, d)
+	}
+	return dst
+}
+
+func (r *reader) lookahead() (list []sim.Duration) {
+	for range r.count("lookahead", MaxRegions*MaxRegions, 1) {
+		list = append(list, r.duration("lookahead"))
+	}
+	return list
+}
+
+func appendCounters(dst []byte, list []loadbalance.Counters) []byte {
+	dst = number(dst, uint64(len(list)))
+	for _, c := range list {
+		dst = number(number(number(number(dst, uint64(c.Busy)), c.Events), uint64(c.Entities)), uint64(c.Ghosts))
+	}
+	return dst
+}
+
+func (r *reader) counters() (list []loadbalance.Counters) {
+	for range r.count("counters", MaxRegions, 4) {
+		list = append(list, loadbalance.Counters{
+			Busy: time.Duration(r.duration("busy time")), Events: r.number("events"),
+			Entities: r.index("entities", math.MaxInt32), Ghosts: r.index("ghosts", math.MaxInt32),
+		})
+	}
+	return list
+}
+
+func appendSamples(dst []byte, regions [][]loadbalance.Sample) []byte {
+	dst = number(dst, uint64(len(regions)))
+	for _, list := range regions {
+		dst = number(dst, uint64(len(list)))
+		for _, s := range list {
+			dst = float(float(float(dst, s.Pos.X), s.Pos.Y), s.Pos.Z)
+			dst = number(flag(float(dst, s.Entities), s.Active), uint64(s.Pairs))
+		}
+	}
+	return dst
+}
+
+func (r *reader) samples() (regions [][]loadbalance.Sample) {
+	for range r.count("sampled regions", MaxRegions, 1) {
+		var list []loadbalance.Sample
+		for range r.count("samples", maxSamples, 6) {
+			list = append(list, loadbalance.Sample{
+				Pos:      sim.Vec{X: r.float("x"), Y: r.float("y"), Z: r.float("z")},
+				Entities: r.float("entities"), Active: r.flag("active"), Pairs: r.index("pairs", math.MaxInt32),
+			})
+		}
+		regions = append(regions, list)
+	}
+	return regions
+}

@@ -1,0 +1,67 @@
+package node
+
+import (
+	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// How many entities are sampled: in one region, and in all. Few are enough, since the totals of each region are exact.
+const (
+	regionSamples = 384
+	runSamples    = 32 << 10
+)
+
+// samples returns samples of each region of this process, at a cut at time t.
+func (w *world) samples(t sim.Time) (list [][]loadbalance.Sample) {
+	since := t - (t-w.sampled)/2
+	w.sampled = t
+	for _, r := range w.local() {
+		list = append(list, r.samples(t, min(since, r.now), min(regionSamples, runSamples/w.regions)))
+	}
+	return list
+}
+
+// samples picks up to n of the entities that have handled an event since a time, and up to n/2 of the others: a few busy
+// entities must not get lost among many idle ones.
+func (r *region) samples(t, since sim.Time, n int) []loadbalance.Sample {
+	r.view.advance(t)
+	var active, idle []uint32
+	r.ents.each(func(slot uint32, e *entity) {
+		if e.last >= since && e.digest != 0 {
+			active = append(active, slot)
+		} else {
+			idle = append(idle, slot)
+		}
+	})
+	list := r.pick(active, t, n)
+	for i := range list {
+		list[i].Active, list[i].Pairs = true, r.pairs(list[i].Pos, t)
+	}
+	return append(list, r.pick(idle, t, n/2)...)
+}
+
+// pick divides slots into up to n stretches and takes one of each, at an offset that follows no pattern of a grid.
+func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
+	list := make([]loadbalance.Sample, min(n, len(slots)))
+	for i := range list {
+		stretch := slots[i*len(slots)/len(list) : (i+1)*len(slots)/len(list)]
+		slot := stretch[chain(uint64(t), uint64(i))%uint64(len(stretch))]
+		list[i] = loadbalance.Sample{Pos: r.world.space.Wrap(r.view.position(slot, t)), Entities: float64(len(stretch))}
+	}
+	return list
+}
+
+// pairs counts the entities around a position: as far as the region's latest query looked, or else as far as local sends reach.
+func (r *region) pairs(at sim.Vec, t sim.Time) int {
+	v := r.view
+	radius := v.looks.query.Radius
+	if radius == 0 && r.world.localSends {
+		radius = r.world.limits.Range
+	}
+	if !(radius > 0) {
+		return 0
+	}
+	v.scene.Release()
+	return len(v.scene.Near(&spatial.Query{Now: t, Center: at, Radius: radius, Kinds: sim.AnyKind}))
+}
