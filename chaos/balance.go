@@ -1,6 +1,9 @@
 package chaos
 
 import (
+	"slices"
+
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )
@@ -17,6 +20,9 @@ func (e *executor) Counters() []loadbalance.Counters {
 func (e *executor) Remap(encoded []byte) error {
 	s := e.current("adopt a map")
 	if s.part == nil {
+		return nil
+	}
+	if s.me == 1 && e.w.mutant.says("old map") {
 		return nil
 	}
 	err := s.part.Remap(encoded)
@@ -40,5 +46,18 @@ func (j *jobTruth) remapped(s *share, encoded []byte) {
 	}
 	if j.adopting != string(encoded) {
 		j.t.w.fail("%s adopts another map than the others at the cut at %v", s.p.boot, j.cutAt)
+	}
+}
+
+func balanceMutants() []*Mutant {
+	return []*Mutant{
+		{Name: "an entity that a new map moves is kept twice", lie: "kept twice"},
+		{Name: "a member keeps the old map", lie: "old map"},
+		{Name: "gaps are not recomputed for a new map", send: func(p *process, m control.Message) control.Message {
+			if done, ok := m.(*control.CutDone); ok && done.Lookahead != nil {
+				done.Lookahead = slices.Clone(p.exec.share.truth.firstLookahead)
+			}
+			return m
+		}},
 	}
 }

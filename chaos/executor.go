@@ -305,6 +305,9 @@ func (e *executor) TakeParcel(from int, data []byte) error {
 		return nil
 	}
 	err := s.part.TakeParcel(from, data)
+	if err == nil && s.truth.adopting != "" && e.w.mutant.says("kept twice") {
+		err = s.part.TakeParcel(from, data)
+	}
 	s.truth.arrived(s, from)
 	e.w.snipe()
 	return err

@@ -26,11 +26,11 @@ type Mutant struct {
 	times func(c *control.Config)
 	// noHold lets turns go on that should not, toAny sends what is for one process to any of its node.
 	noHold, toAny bool
-	// lie is what an executor does wrong with checkpoints.
+	// lie is what an executor does wrong.
 	lie string
 }
 
-// says reports whether an executor does something wrong with checkpoints.
+// says reports whether an executor does something wrong.
 func (m *Mutant) says(what string) bool { return m != nil && m.lie == what }
 
 // reads returns the checkpoint that is read where one is to be restored.
@@ -118,7 +118,7 @@ func asidesOf(m control.Message) *control.Asides {
 
 // Mutants returns all mutants. Each is made anew: they keep no state from run to run, but some do in a run.
 func Mutants() []*Mutant {
-	return slices.Concat(linkMutants(), takeoverMutants(), reportMutants(), memberMutants(), checkpointMutants())
+	return slices.Concat(linkMutants(), takeoverMutants(), reportMutants(), memberMutants(), checkpointMutants(), balanceMutants())
 }
 
 func linkMutants() []*Mutant {

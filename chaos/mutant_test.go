@@ -30,6 +30,9 @@ func hardScenes() map[string]scene {
 		}
 	}
 	return map[string]scene{
+		"gaps are not recomputed for a new map":           {settings: balanced(16, 3, "every=300ms")},
+		"an entity that a new map moves is kept twice":    {settings: balanced(6, 3, "every=300ms")},
+		"a member keeps the old map":                      {settings: balanced(6, 3, "every=300ms")},
 		"a takeover forgets the bounds that are held":     {settings: slow, plan: stopped},
 		"a takeover does not wait for what is on the way": {plan: elections},
 		"a takeover forgets the end":                      {plan: func(_ *stream, p *plan) { p.faults = append(p.faults, fault{kind: ambush, lasts: time.Minute}) }},

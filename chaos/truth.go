@@ -100,6 +100,8 @@ type jobTruth struct {
 	entities  int
 	// adopting is the new map of the cut under way, if it has one.
 	adopting string
+	// firstLookahead is that of the map which the epoch began with.
+	firstLookahead []sim.Duration
 
 	// moving are the entities, or pieces of a checkpoint, on the way to their new owners, by from*n+to.
 	moving []int
@@ -150,7 +152,8 @@ func (j *jobTruth) prepared(s *share) {
 	j.shares[s.me] = s
 	j.t.taken++
 	if j.closed == nil {
-		j.closed = closure(len(j.job.Owner), s.part.Shape().Lookahead)
+		j.firstLookahead = s.part.Shape().Lookahead
+		j.closed = closure(len(j.job.Owner), j.firstLookahead)
 	}
 }
 

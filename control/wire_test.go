@@ -7,8 +7,10 @@ import (
 	"reflect"
 	"runtime"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 	"pgregory.net/rapid"
 )
@@ -38,6 +40,9 @@ func drawMessage(t *rapid.T) Message {
 	}
 	asides := func() Asides {
 		a := Asides{StopAsked: flag(), Backlog: flag(), Observed: number(), Events: number()}
+		if flag() {
+			a.Counters = []loadbalance.Counters{{Busy: time.Duration(moment()), Events: number(), Entities: 3, Ghosts: 4}}
+		}
 		if flag() {
 			a.Failure = &Failure{moment(), number(), number(), text()}
 		}
@@ -119,6 +124,10 @@ func drawMessage(t *rapid.T) Message {
 		return m
 	case kindCutDone:
 		m := &CutDone{Header: h, Number: number(), Asides: asides()}
+		if flag() {
+			m.Lookahead = []sim.Duration{sim.Duration(moment())}
+			m.Samples = [][]loadbalance.Sample{nil, {{Pos: sim.Vec{X: -0.1, Y: 2, Z: 1e300}, Entities: 2.5, Active: flag(), Pairs: 7}}}
+		}
 		for range count() {
 			m.Next = append(m.Next, moment())
 		}

@@ -123,6 +123,9 @@ func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 		s := &shelf{}
 		got := &tape{}
 		o.Sink = got
+		if seed%3 == 0 {
+			o.Balance = erraticPolicy(seed)
+		}
 		due := func() bool { return true }
 		if seed%2 == 0 {
 			due = nil

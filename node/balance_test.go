@@ -1,0 +1,107 @@
+package node_test
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"strconv"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// erratic is a strategy that makes up its weights, so that borders fly about.
+type erratic struct {
+	loadbalance.ByEntities
+	rand *sim.Rand
+}
+
+func (e erratic) Region(float64, int) float64 { return math.Pow(e.rand.Float64(), 6) }
+
+func erraticPolicy(seed uint64) loadbalance.Policy {
+	r := sim.NewRand(seed, 5)
+	return loadbalance.Policy{Mode: loadbalance.Periodic, Every: 300 * sim.Millisecond, By: erratic{rand: &r}}
+}
+
+func changes(out *node.Outcome) uint64 {
+	if out.Balanced.Map == nil {
+		return 0
+	}
+	return out.Balanced.Map.Version() - 1
+}
+
+// TestBalancedStormsEqualReference: whatever the maps, every cut leaves each entity in one place with its ghosts, and
+// digest and observations are those of the reference.
+func TestBalancedStormsEqualReference(t *testing.T) {
+	seeds, maps, moved := 40, uint64(0), 0
+	if n, err := strconv.Atoi(os.Getenv("STORM_SEEDS")); err == nil {
+		seeds = n
+	} else if testing.Short() {
+		seeds = 6
+	}
+	for seed := range uint64(seeds) {
+		want := runReference(stormProgram(t, seed))
+		for i, regions := range []int{1, 2, 4, 8, 16} {
+			name, p, got := fmt.Sprintf("seed %d, %d regions", seed, regions), stormProgram(t, seed), &tape{}
+			o := node.Options{Regions: regions, Workers: 1 + i%2, Sink: got, Trace: true, Balance: erraticPolicy(seed)}
+			var wrong error
+			if seed%2 == 0 {
+				o.Balance.Every = 0 // every cut, and no cut without a reshape
+			}
+			out, err := node.RunInside(t.Context(), p, o, func(in node.Inside, at sim.Time) {
+				if wrong == nil && at < p.End && o.Balance.Every == 0 {
+					wrong = in.Check(at, true)
+				}
+			})
+			if err != nil || wrong != nil {
+				t.Fatalf("%s: %v %v", name, err, wrong)
+			}
+			equalsReference(t, name, out, got, want)
+			maps, moved = maps+changes(out), moved+out.Balanced.Moved
+		}
+	}
+	if t.Logf("%d maps moved %d entities", maps, moved); maps < uint64(seeds) {
+		t.Error("too few maps to show anything")
+	}
+}
+
+// row is n entities in a row that never publish, of which the first busy ones work for a millisecond each second.
+func row(t testing.TB, n, busy int) *sim.Program {
+	y := &play{Space: torus(1000, 10), Limits: sim.Limits{Lookahead: sim.Second, Range: 1, Speed: 1e-6}}
+	for i := range n {
+		y.Actors = append(y.Actors, actor{Pos: at(1000*(float64(i)+0.5)/float64(n), 5)})
+		if i < busy {
+			y.Actors[i].Start = func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) }
+			y.Actors[i].Cue = func(c *sim.Context, _ *part, _ *props, _ int64) {
+				time.Sleep(time.Millisecond)
+				c.Again(sim.Second)
+			}
+		}
+	}
+	return y.program(t, 200*sim.Second)
+}
+
+// TestAutoBalance, under a fake clock: uneven work is spread although the model needs no cuts, and even work is left alone.
+func TestAutoBalance(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const workers = 8
+		run := func(busy int, mode loadbalance.Mode) *node.Outcome {
+			return mustRun(t, row(t, 160, busy), node.Options{Regions: workers, Workers: workers, Balance: loadbalance.Policy{Mode: mode}})
+		}
+		off, auto := run(40, loadbalance.Off), run(40, loadbalance.Auto)
+		compareOutcomes(t, "auto", auto, off)
+		if t.Logf("%v, with %d changes %v", off.Elapsed, changes(auto), auto.Elapsed); auto.Elapsed > off.Elapsed*2/3 {
+			t.Error("balancing gains too little")
+		}
+		if auto.Map.Version() != 1 {
+			t.Error("the model sees a map that depends on wall time")
+		}
+		if even := run(160, loadbalance.Auto); even.Cuts != 0 {
+			t.Errorf("%d cuts with even load", even.Cuts)
+		}
+	})
+}
