@@ -145,9 +145,9 @@ func (s *shifter) descend(splits []partition.Split, points []Point, box sim.Box,
 
 // place returns where a split should be, given the capacities below and above it.
 func (s *shifter) place(split partition.Split, points []Point, box sim.Box, lower, upper float64) partition.Split {
-	margin := s.margin
+	margin, step := s.margin, s.step
 	if lower == 0 || upper == 0 {
-		margin = 0 // a region that is to be empty may be as thin as it takes
+		margin, step = 0, 1 // a region that is to be empty gets nothing, however thin that makes it
 	}
 	l := newLine(split, points, box, margin)
 	total, has, inside := weightOf(points), l.below(split.At), l.from < split.At && split.At < l.to
@@ -156,7 +156,7 @@ func (s *shifter) place(split partition.Split, points []Point, box sim.Box, lowe
 		split.At = l.loosest(split.At, least, most)
 		return split
 	}
-	goal := has + s.step*(total*lower/max(lower+upper, 1e-9)-has)
+	goal := has + step*(total*lower/max(lower+upper, 1e-9)-has)
 	miss := math.Abs(has - goal)
 	if !inside { // a split above it has moved past it
 		split.At, miss = l.middle(), math.Inf(1)

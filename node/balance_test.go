@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -67,6 +68,51 @@ func TestBalancedStormsEqualReference(t *testing.T) {
 	if t.Logf("%d maps moved %d entities", maps, moved); maps < uint64(seeds) {
 		t.Error("too few maps to show anything")
 	}
+}
+
+// TestRemovedEntitiesSurviveANewMap: for one lookahead a removed entity is still seen and may be sent to, also from a region
+// that was far away when it was removed.
+func TestRemovedEntitiesSurviveANewMap(t *testing.T) {
+	program := func() *sim.Program {
+		y := &play{Space: torus(10_000, 10), Limits: sim.Limits{Lookahead: 3 * sim.Second, Range: 60, Speed: 1, LocalSends: true}}
+		for i := range 200 {
+			y.Actors = append(y.Actors, actor{Pos: at(50*float64(i), 5),
+				Start: func(c *sim.Context, _ *part, p *props) {
+					c.Publish(sim.Motion{From: c.Position(), Stop: sim.Never})
+					p.cue.Schedule(c, sim.Second, 0)
+				},
+				Cue: func(c *sim.Context, _ *part, p *props, sent int64) {
+					if sent != 0 {
+						return
+					}
+					for _, other := range c.Near(60, sim.AnyKind) {
+						p.cue.Send(c, other.ID, 3*sim.Second, 1)
+					}
+					if c.Again(sim.Second); i%2 == 0 && c.Now().Seconds() > float64(i*37%200) {
+						c.Remove()
+					}
+				}})
+		}
+		return y.program(t, 200*sim.Second)
+	}
+	want := mustRun(t, program(), node.Options{})
+	compareOutcomes(t, "one process", mustRun(t, program(), node.Options{Regions: 8, Balance: erraticPolicy(1)}), want)
+
+	c := newTroupe(t, 1, 4, 2, program, &tape{})
+	c.before = func() {
+		from := c.rand.Uniform(0, 8000)
+		var points []partition.Point
+		for i := range 8 {
+			points = append(points, partition.Point{Pos: at(from+250*float64(i), 5), Weight: 1})
+		}
+		m, err := partition.Build(want.Map.Space(), points, 8)
+		c.must(err)
+		encoded, _ := m.MarshalBinary()
+		for _, p := range c.parts {
+			c.must(p.Remap(encoded))
+		}
+	}
+	compareOutcomes(t, "four members", c.run(), want)
 }
 
 // row is n entities in a row that never publish, of which the first busy ones work for a millisecond each second.

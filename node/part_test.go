@@ -33,6 +33,8 @@ type troupe struct {
 	assembly *node.Assembly
 	cuts     int
 	last     []sim.Time // bounds sent, by region
+	// before, if not nil, is called before a cut.
+	before func()
 	// after, if not nil, is called at the end of a cut; also are things that may be done at any moment: each is
 	// left out once it returns false.
 	after func(at sim.Time)
@@ -87,6 +89,12 @@ func (c *troupe) open() {
 }
 
 func (c *troupe) newSolver() {
+	s, err := lbts.New(c.matrix())
+	c.must(err)
+	c.solver = s
+}
+
+func (c *troupe) matrix() *lbts.Matrix {
 	n := len(c.owner)
 	m := lbts.NewMatrix(n)
 	for to := range n {
@@ -101,9 +109,7 @@ func (c *troupe) newSolver() {
 		}
 	}
 	c.must(m.Close())
-	s, err := lbts.New(m)
-	c.must(err)
-	c.solver = s
+	return m
 }
 
 // nexts lists the next event of every region.
@@ -124,7 +130,8 @@ func (c *troupe) must(err error) {
 }
 
 func (c *troupe) reopen(at sim.Time) {
-	c.must(c.solver.Reopen(at, nil, c.nexts()))
+	c.shape = c.parts[0].Shape()
+	c.must(c.solver.Reopen(at, c.matrix(), c.nexts()))
 	c.cap = min(c.shape.End, at.Add(c.shape.CutEvery))
 	c.solver.Cap(c.cap)
 	c.grant()
@@ -261,6 +268,9 @@ func (c *troupe) run() *node.Outcome {
 
 func (c *troupe) cut(at sim.Time) {
 	c.cuts++
+	if c.before != nil {
+		c.before()
+	}
 	c.late = nil
 	parcels := make([][][]byte, len(c.parts))
 	for m, p := range c.parts {
