@@ -119,7 +119,9 @@ type Spec struct {
 	// Checkpoints from which the job goes on when nodes are lost; without them it begins again.
 	Checkpoints *Checkpoints `protobuf:"bytes,8,opt,name=checkpoints,proto3" json:"checkpoints,omitempty"`
 	// How many simulated seconds may pass in a second, such as "1" for real time, or "none" for as fast as possible.
-	Pace          string `protobuf:"bytes,9,opt,name=pace,proto3" json:"pace,omitempty"`
+	Pace string `protobuf:"bytes,9,opt,name=pace,proto3" json:"pace,omitempty"`
+	// When region borders move to even out the load: "auto" (the default), "off", or such as "every=30s".
+	Balance       string `protobuf:"bytes,10,opt,name=balance,proto3" json:"balance,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -213,6 +215,13 @@ func (x *Spec) GetCheckpoints() *Checkpoints {
 func (x *Spec) GetPace() string {
 	if x != nil {
 		return x.Pace
+	}
+	return ""
+}
+
+func (x *Spec) GetBalance() string {
+	if x != nil {
+		return x.Balance
 	}
 	return ""
 }
@@ -1611,7 +1620,7 @@ type SubmitRequest struct {
 	Bundle []byte `protobuf:"bytes,1,opt,name=bundle,proto3" json:"bundle,omitempty"`
 	// Name of the job, for people; empty for that of the scenario.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// With from only regions, nodes, workers, checkpoints and pace can be chosen.
+	// With from only regions, nodes, workers, checkpoints, pace and balance can be chosen.
 	Spec *Spec `protobuf:"bytes,3,opt,name=spec,proto3" json:"spec,omitempty"`
 	// A run in the archive of the node that is asked: NAME for its newest checkpoint, NAME@NUMBER for another.
 	From          string `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`
@@ -2365,7 +2374,7 @@ var File_simnode_proto protoreflect.FileDescriptor
 const file_simnode_proto_rawDesc = "" +
 	"\n" +
 	"\rsimnode.proto\x12\n" +
-	"simnode.v1\"\xef\x01\n" +
+	"simnode.v1\"\x89\x02\n" +
 	"\x04Spec\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\tR\x04seed\x12\x10\n" +
 	"\x03end\x18\x02 \x01(\tR\x03end\x12\x10\n" +
@@ -2375,7 +2384,9 @@ const file_simnode_proto_rawDesc = "" +
 	"\x05nodes\x18\x06 \x01(\rR\x05nodes\x12\x18\n" +
 	"\aworkers\x18\a \x01(\rR\aworkers\x129\n" +
 	"\vcheckpoints\x18\b \x01(\v2\x17.simnode.v1.CheckpointsR\vcheckpoints\x12\x12\n" +
-	"\x04pace\x18\t \x01(\tR\x04pace\"\x9f\x01\n" +
+	"\x04pace\x18\t \x01(\tR\x04pace\x12\x18\n" +
+	"\abalance\x18\n" +
+	" \x01(\tR\abalance\"\x9f\x01\n" +
 	"\vCheckpoints\x12\x19\n" +
 	"\bevery_ms\x18\x01 \x01(\x03R\aeveryMs\x12 \n" +
 	"\fevery_sim_ns\x18\x02 \x01(\x03R\n" +
