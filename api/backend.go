@@ -63,7 +63,7 @@ type (
 		Spec   control.Spec
 		// From is NAME or NAME@NUMBER of a run in the archive of the node that is asked, to go on with from its
 		// newest checkpoint or from that one. Then Bundle is empty, and of Spec only Regions, Nodes, Workers,
-		// Checkpoints and Pace may be chosen: the rest is the archived run's.
+		// Checkpoints, Pace and Balance may be chosen: the rest is the archived run's.
 		From string
 	}
 

@@ -17,6 +17,7 @@ import (
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 )
@@ -398,10 +399,13 @@ func ParseFrom(text string) (name string, number uint64, _ *Error) {
 const runSigns = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_"
 
 func checkSpec(s control.Spec) *Error {
-	for _, word := range []struct{ name, text string }{{"seed", s.Seed}, {"end", s.End}, {"pace", s.Pace}} {
+	for _, word := range []struct{ name, text string }{{"seed", s.Seed}, {"end", s.End}, {"pace", s.Pace}, {"balance", s.Balance}} {
 		if len(word.text) > maxWord || !printable(word.text) {
 			return Errorf(Invalid, "spec.%s: expected at most %d bytes of printable text", word.name, maxWord)
 		}
+	}
+	if _, err := loadbalance.ParsePolicy(s.Balance); err != nil {
+		return Errorf(Invalid, "spec.balance: %v", err)
 	}
 	if s.Record != "" {
 		if _, err := record.ParseLevel(s.Record); err != nil {

@@ -97,13 +97,13 @@ func fromPhase(p pb.Phase) control.Phase {
 func toSpec(s control.Spec) *pb.Spec {
 	return &pb.Spec{Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record,
 		Regions: small(s.Regions), Nodes: small(s.Nodes), Workers: small(s.Workers),
-		Checkpoints: fromCheckpoints(s.Checkpoints), Pace: s.Pace}
+		Checkpoints: fromCheckpoints(s.Checkpoints), Pace: s.Pace, Balance: s.Balance}
 }
 
 func fromSpec(s *pb.Spec) control.Spec {
 	return control.Spec{Seed: s.GetSeed(), End: s.GetEnd(), Set: s.GetSet(), Record: s.GetRecord(),
 		Regions: int(s.GetRegions()), Nodes: int(s.GetNodes()), Workers: int(s.GetWorkers()),
-		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace()}
+		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance()}
 }
 
 // small is a count on the wire.

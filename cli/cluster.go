@@ -156,7 +156,8 @@ func early(ctx context.Context, err error) error {
 
 func (j *job) spec() control.Spec {
 	f := j.flags
-	return control.Spec{Seed: f.seed, End: f.end, Set: f.set, Record: f.record.text, Pace: f.pace, Regions: f.regions.n, Nodes: f.nodes.n, Workers: j.workersEach()}
+	return control.Spec{Seed: f.seed, End: f.end, Set: f.set, Record: f.record.text, Pace: f.pace, Regions: f.regions.n, Nodes: f.nodes.n, Workers: j.workersEach(),
+		Balance: f.balance.text}
 }
 
 // workersEach is how many regions each node works on at once: together as many as were asked for, at least

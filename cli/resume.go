@@ -33,6 +33,7 @@ type resumeFlags struct {
 	regions, workers count
 	nodes            count
 	end, out, pace   string
+	balance          balanceFlag
 	record           word
 	set              []string
 	quiet            bool
@@ -73,6 +74,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 	flags.StringVar(&f.data, "data", "", "new or empty directory `DIR` to restore an archived run into")
 	flags.StringVar(&f.out, "out", "", "new output directory `DIR`; the output recorded so far is copied there")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	f.balance.add(flags, "as last given for this run, or auto")
 	f.saving.add(flags)
 	if err := cmd.RegisterFlagCompletionFunc("record", f.record.complete); err != nil {
 		panic(err) // the flag is missing above
@@ -114,6 +116,8 @@ func runFolderMeant(flags *pflag.FlagSet, args []string) (bool, error) {
 		isFolder = err == nil && info.IsDir() || strings.ContainsRune(filepath.ToSlash(args[0]), '/')
 	}
 	switch {
+	case flags.Changed("balance") && !isFolder:
+		return false, usagef("--balance needs the directory or archive of a run, and none was found: a job in a cluster keeps the setting it was submitted with")
 	case ofJob != "" && ofRun != "":
 		return false, usagef("--%s applies to a cluster job and --%s to a run directory: use only one", ofJob, ofRun)
 	case ofRun != "" && !isFolder && len(args) == 0:
@@ -255,7 +259,7 @@ func (e *env) resumedJob(ctx context.Context, d *runDir, f *resumeFlags, flags *
 	if saving.Archive, err = archiveOutside(saving.Archive, d.dir); err != nil {
 		return nil, err
 	}
-	s.Saving = saving
+	s.Saving, s.Balance = saving, cmp.Or(f.balance.text, s.Balance)
 	defer e.whileLoading(f.quiet)()
 	loaded, err := e.loadSaved(ctx, d, f)
 	if err != nil {
@@ -263,7 +267,7 @@ func (e *env) resumedJob(ctx context.Context, d *runDir, f *resumeFlags, flags *
 	}
 	rf := &runFlags{
 		file: s.Name, regions: count{n: s.Regions}, workers: count{n: s.Workers}, dir: d.out(), quiet: f.quiet,
-		record: &word{}, format: &word{text: f.format}, nodes: count{n: s.Nodes},
+		record: &word{}, format: &word{text: f.format}, nodes: count{n: s.Nodes}, balance: balanceFlag{s.Balance},
 	}
 	if f.regions.n > 0 {
 		rf.regions, rf.nodes = f.regions, count{}

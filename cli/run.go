@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -29,6 +30,7 @@ type runFlags struct {
 	regions, workers count
 	nodes            count
 	seed, end, pace  string
+	balance          balanceFlag
 	set              []string
 	dir              string
 	record           *word
@@ -90,6 +92,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 checkpoint dis
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with a single worker or zero lookahead)")
 	flags.Var(&f.workers, "workers", "number of regions to run in parallel (default: number of CPUs, at most one per region)")
 	flags.Var(&f.nodes, "nodes", "number of node processes, which share the workers")
+	f.balance.add(flags, "auto")
 	f.addOverrides(flags)
 	flags.StringVar(&f.dir, "out", "", "output directory `DIR`, created if missing; replaces the files of an earlier run and leaves others alone (default out/NAME for NAME.yaml)")
 	flags.VarP(f.format, "output", "o", "summary format: text or json")
@@ -233,6 +236,9 @@ func (e *env) newJob(f *runFlags, s *scenario.Scenario) (j *job, err error) {
 	}
 	if j.level, err = record.ParseLevel(s.Record.Level); err != nil {
 		return nil, usageError{err}
+	}
+	if j.options.Balance, err = loadbalance.ParsePolicy(f.balance.text); err != nil {
+		return nil, usagef("the run's balance setting: %w; override it with --balance", err)
 	}
 	j.options.Pace, j.progress.pace = s.Pace, s.Pace
 	if j.dir == "" {

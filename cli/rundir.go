@@ -54,6 +54,8 @@ type settings struct {
 	Set    []string `json:"set,omitempty"`
 	Record string   `json:"record,omitempty"`
 	Pace   string   `json:"pace,omitempty"`
+	// Balance is the last --balance that was given.
+	Balance string `json:"balance,omitempty"`
 	// Out is the folder of the results: absolute, or relative to the run folder.
 	Out     string `json:"out"`
 	Regions int    `json:"regions,omitempty"`

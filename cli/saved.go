@@ -151,7 +151,7 @@ func (r *savedRun) fresh(ctx context.Context, saving savingFlags, bundle []byte)
 	r.store, err = r.folder.begin(settings{
 		Name: f.file, Model: r.program.Model.Name, ModelVersion: r.program.Model.Version,
 		Hash: hex.EncodeToString(r.scenario.Hash[:]), Arch: runtime.GOARCH,
-		Seed: f.seed, End: f.end, Set: f.set, Record: f.record.text, Pace: f.pace, Out: out,
+		Seed: f.seed, End: f.end, Set: f.set, Record: f.record.text, Pace: f.pace, Balance: f.balance.text, Out: out,
 		Regions: f.regions.n, Workers: f.workers.n, Nodes: f.nodes.n, Saving: saving,
 	}, bundle)
 	if err != nil {

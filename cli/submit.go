@@ -20,6 +20,7 @@ import (
 type submitFlags struct {
 	file, from              string
 	name, seed, end, pace   string
+	balance                 balanceFlag
 	set                     []string
 	record                  *word
 	regions, nodes, workers count
@@ -57,6 +58,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with zero lookahead)")
 	flags.Var(&f.nodes, "nodes", "number of worker nodes to wait for (default: the expected cluster size)")
 	flags.Var(&f.workers, "workers", "number of regions each node runs in parallel (default: its number of CPUs)")
+	f.balance.add(flags, "auto, or with --from that of the archived run")
 	f.saves.add(flags)
 	flags.StringVar(&f.from, "from", "", "resume archived run `NAME`; NAME@N selects checkpoint N")
 	flags.BoolVar(&f.watch, "watch", false, "follow the job until it finishes and print its summary instead of its ID")
@@ -199,7 +201,7 @@ func whoIsThere(nodes []api.NodeStatus) string {
 
 func (f *submitFlags) spec() control.Spec {
 	return control.Spec{Seed: f.seed, End: f.end, Set: f.set, Record: f.record.text, Pace: f.pace, Regions: f.regions.n, Nodes: f.nodes.n, Workers: f.workers.n,
-		Checkpoints: f.checkpoints}
+		Checkpoints: f.checkpoints, Balance: f.balance.text}
 }
 
 // pack checks the scenario and packs it. Like load it leaves a setup that does not end to itself when ctx

@@ -140,6 +140,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	}
 	s.Spec.Seed, s.Spec.End, s.Spec.Set, s.Spec.Record = settings.Seed, settings.End, settings.Set, settings.Record
 	s.Spec.Pace = cmp.Or(s.Spec.Pace, settings.Pace)
+	s.Spec.Balance = cmp.Or(s.Spec.Balance, settings.Balance)
 	saved, err := savedOf(c.Manifest)
 	if err != nil {
 		return nil, "", api.Errorf(api.Conflict, "checkpoint %d of archived run %s: %v", c.Manifest.Number, name, err)

@@ -128,6 +128,7 @@ type runSettings struct {
 	Set          []string       `json:"set,omitempty"`
 	Record       string         `json:"record,omitempty"`
 	Pace         string         `json:"pace,omitempty"`
+	Balance      string         `json:"balance,omitempty"`
 	Out          string         `json:"out"`
 	Saving       savingSettings `json:"saving"`
 	// After is the highest number of a checkpoint that the run used elsewhere.
@@ -162,6 +163,7 @@ func settingsOf(job *control.Job, s *scenario.Scenario) *runSettings {
 	return &runSettings{
 		Format: runSettingsFormat, ID: hex.EncodeToString(id[:]), Name: job.Name, Model: s.Program.Model.Name, ModelVersion: s.Program.Model.Version,
 		Hash: hash, Bundle: job.Bundle, Arch: architecture, Seed: seed, End: end, Set: set, Record: level, Pace: job.Spec.Pace, Out: "results",
+		Balance: job.Spec.Balance,
 		Saving: savingSettings{
 			Every: time.Duration(c.Every) * time.Millisecond, Auto: c.MTBF > 0, EverySim: c.EverySim, MTBF: mtbf,
 			Keep: keep, KeepEvery: int(c.KeepEvery), Grace: defaultGrace,
