@@ -3,6 +3,7 @@ package models
 
 import (
 	"github.com/simnode/simnode/models/airspace"
+	"github.com/simnode/simnode/models/crowd"
 	"github.com/simnode/simnode/models/life"
 	"github.com/simnode/simnode/models/phold"
 	"github.com/simnode/simnode/sim"
@@ -10,5 +11,5 @@ import (
 
 // All returns the models that ship, by name.
 func All() []sim.Model {
-	return []sim.Model{airspace.Model(), life.Model(), phold.Model()}
+	return []sim.Model{airspace.Model(), crowd.Model(), life.Model(), phold.Model()}
 }

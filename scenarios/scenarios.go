@@ -25,6 +25,7 @@ func All() []Example {
 	return []Example{
 		{"airspace-us", "airspace", "a day of US air traffic, from real tables of airports and flights",
 			[]string{"data/us-air/airports.csv", "data/us-air/flights-airport.csv", "data/us-air/README.md"}},
+		{"crowd", "crowd", "groups of people who drift across a square: uneven load that moves", nil},
 		{"life-r-pentomino", "life", "the r-pentomino in the Game of Life, until it settles", []string{"data/r-pentomino.rle"}},
 		{"phold", "phold", "the standard benchmark of parallel discrete-event simulation", nil},
 	}
