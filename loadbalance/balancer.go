@@ -20,10 +20,10 @@ const (
 	// The estimated pause for a change: in any case, for each entity of a node, and for each that it hands over.
 	fixedCost  = 4 * time.Millisecond
 	entityCost = 50 * time.Nanosecond
-	moveCost   = 2 * time.Microsecond
-	// One change moves at most a part of all entities, and at most a number for each node, which bounds the pause.
-	movedPart    = 0.08
-	movedPerNode = 10_000
+	moveCost   = 5 * time.Microsecond
+	// One change moves at most movedPart of the entities. Beyond movedMany it moves movedPartOfMany, which keeps its pause
+	// near that of any other cut.
+	movedPart, movedMany, movedPartOfMany = 0.08, 12_000, 0.012
 	// maxBackoff bounds how much more waste it takes to try again after plans that found nothing.
 	maxBackoff = 10 * time.Second
 )
@@ -94,7 +94,8 @@ func (b *Balancer) Due(t sim.Time) bool {
 func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counters []Counters, samples [][]Sample) *Change {
 	b.planned = t
 	b.meter.add(now, counters)
-	limits := Limits{Moved: min(math.Ceil(movedPart*b.entities()), movedPerNode*float64(len(b.meter.nodes))), Margin: b.margin}
+	n := b.entities()
+	limits := Limits{Moved: min(math.Ceil(movedPart*n), max(movedMany, movedPartOfMany*n)), Margin: b.margin}
 	c := Shift(m, b.points(samples), b.meter.capacities(), limits)
 	switch {
 	case c == nil:

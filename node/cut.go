@@ -127,8 +127,7 @@ func (w *world) migrate(r *region, leaving []leaver, out []*parcel) {
 // destination is where an entity goes: a place in a region of this process, or the parcel of a member.
 type destination struct {
 	at     place
-	parcel *parcel
-	index  int
+	packed *packed
 }
 
 // handOver hands an entity over to the region that it is in. The slot here stays until its events have
@@ -144,10 +143,10 @@ func (w *world) handOver(r *region, l leaver, out []*parcel) *destination {
 	if w.isLocal(l.to) {
 		return &destination{at: r.handOver(l.slot, w.rs[l.to])}
 	}
-	p := out[w.members.owner[l.to]]
-	p.arrivals = append(p.arrivals, r.pack(l.slot, l.to))
+	p, a := out[w.members.owner[l.to]], r.pack(l.slot, l.to)
+	p.arrivals = append(p.arrivals, a)
 	w.dir.set(id, makePlace(l.to, 0, 0))
-	return &destination{parcel: p, index: len(p.arrivals) - 1}
+	return &destination{packed: a}
 }
 
 // handOver copies an entity with its state and publication to another region and returns its place
@@ -173,8 +172,8 @@ func (r *region) handOver(slot uint32, to *region) place {
 // forward puts a pending event into the queue of the region that its receiver went to. A cancelled one
 // goes too, so that cancelling it once more gives the same answer there.
 func (r *region) forward(m *sim.Message, d *destination, cancelled bool) {
-	if d.parcel != nil {
-		a := &d.parcel.arrivals[d.index]
+	if d.packed != nil {
+		a := d.packed
 		a.events = append(a.events, pendingEvent{*m, cancelled, nil})
 		if r.blobs.used > 0 && r.isLarge(m) {
 			a.events[len(a.events)-1].blob = r.blobs.take(m.Body.A)

@@ -15,7 +15,7 @@ type parcel struct {
 	ghosts []ghostIn
 	gone   []goneFrom
 	// arrivals are the entities that regions of the receiver own from now on.
-	arrivals []packed
+	arrivals []*packed
 	// remnants are removed entities that are still seen, at a cut with a new map.
 	remnants []*ghost
 }
@@ -67,9 +67,9 @@ func (p *parcel) ghost(region int, comes bool, g *ghost) {
 }
 
 // pack copies an entity with its state and publication.
-func (r *region) pack(slot uint32, to int) packed {
+func (r *region) pack(slot uint32, to int) *packed {
 	e := r.ents.at(slot)
-	a := packed{to: to, header: *e}
+	a := &packed{to: to, header: *e}
 	a.state = r.kinds[e.kind].store.Append(nil, e.state)
 	r.kinds[e.kind].store.Free(e.state)
 	if !r.view.published(slot) {
@@ -83,6 +83,8 @@ func (r *region) pack(slot uint32, to int) packed {
 
 // append appends the encoding of the parcel.
 func (p *parcel) append(dst []byte) []byte {
+	const usualGhost, usualArrival = 160, 384 // bytes
+	dst = slices.Grow(dst, 10*(len(p.moves)+len(p.gone))+usualGhost*len(p.ghosts)+usualArrival*len(p.arrivals))
 	dst = le.AppendUint32(dst, uint32(len(p.moves)))
 	for _, m := range p.moves {
 		dst = le.AppendUint64(dst, uint64(m.id))

@@ -26,7 +26,7 @@ func (w *world) samples(t sim.Time) (list [][]loadbalance.Sample) {
 // entities must not get lost among many idle ones.
 func (r *region) samples(t, since sim.Time, n int) []loadbalance.Sample {
 	r.view.advance(t)
-	var active, idle []uint32
+	active, idle := make([]uint32, 0, r.ents.len()), make([]uint32, 0, r.ents.len())
 	r.ents.each(func(slot uint32, e *entity) {
 		if e.last >= since && e.digest != 0 {
 			active = append(active, slot)
