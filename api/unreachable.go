@@ -40,7 +40,7 @@ func (u *Unreachable) Error() string {
 	case errors.As(u.Err, &untrusted):
 		return fmt.Sprintf("the certificate of the node at %s is not trusted: %v; %s", u.Address, untrusted.Err, check)
 	case u.tls == nil || isDialError(u.Err):
-		return fmt.Sprintf("cannot reach a node at %s: %v; is a node running there? set the address with --cluster or SIMNODE_CLUSTER", u.Address, u.Err)
+		return fmt.Sprintf("cannot reach a node at %s: %v; is a node running there? set its API address (--api, not --bind) with --cluster or SIMNODE_CLUSTER", u.Address, u.Err)
 	}
 	return fmt.Sprintf("cannot reach a node at %s: %v%s; %s, and http:// or https:// in the address", u.Address, u.Err, certificateNote(u.tls), check)
 }

@@ -80,7 +80,10 @@ func (e *env) listExamples(format string) error {
 	if err := e.table(rows); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(e.stdout, "\nRun a scenario:      %[1]s run NAME\nGet a copy to edit:  %[1]s examples NAME\n", e.program)
+	_, err := fmt.Fprintf(e.stdout, "\nGet a copy to edit:  %s examples NAME\n", e.program)
+	if err == nil && e.examples()[0].Kind == "scenario" {
+		_, err = fmt.Fprintf(e.stdout, "Run a scenario:      %s run NAME\n", e.program)
+	}
 	return err
 }
 
@@ -140,8 +143,15 @@ func (x example) writeTo(dir string) error {
 // locate returns the path of the scenario that an argument names, and says so if a local copy replaces an example.
 func (e *env) locate(name string) string {
 	path := scenario.Locate(name)
-	if path != name {
+	x, builtin := scenarios.Find(name)
+	if builtin && path != name {
 		fmt.Fprintf(e.stderr, "using %s instead of the built-in example\n", path)
+		return path
+	}
+	for _, file := range x.Data {
+		if _, err := os.Stat(file); err == nil && filepath.Ext(file) != ".md" {
+			fmt.Fprintf(e.stderr, "using %s instead of the built-in data\n", file)
+		}
 	}
 	return path
 }

@@ -34,6 +34,9 @@ func TestExamplesRunInAnEmptyFolder(t *testing.T) {
 			t.Fatalf("%s: exit %d: %s\n%s", x.Name, r.code, r.stderr, list)
 		}
 		own := shortRun(t, x.Name)
+		if r := simnode(t.Context(), "validate", x.Name+"/"); r.code != Done {
+			t.Error(r.stderr)
+		}
 		if own.Scenario != x.Name+"/"+x.Name+".yaml" || own.Digest != builtin.Digest || own.Model != x.Model {
 			t.Errorf("the copy gives %+v, the example %+v", own, builtin)
 		}

@@ -108,3 +108,12 @@ func (e *env) flagError(cmd *cobra.Command, err error) error {
 	}
 	return fmt.Errorf("%s; see %s --help", text, cmd.CommandPath())
 }
+
+// placeholder is a flag's value under the name that help shows for it.
+type placeholder struct {
+	pflag.Value
+	name string
+}
+
+// Type implements pflag.Value.
+func (p placeholder) Type() string { return p.name }

@@ -56,7 +56,8 @@ Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad
 			continue
 		}
 		flags.String(s.Name, "", s.Doc)
-		flags.Lookup(s.Name).Usage = "`" + s.Value + "`: " + s.Doc
+		flag := flags.Lookup(s.Name)
+		flag.Value = placeholder{flag.Value, s.Value}
 	}
 	flags.StringVar(&f.config, "config", "", "YAML configuration `FILE` (default SIMNODE_CONFIG)")
 	flags.BoolVar(&f.temporary, "temporary", false, "exit when standard input closes and remove the data directory, which must be new or empty (for single-run clusters)")

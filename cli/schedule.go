@@ -46,7 +46,7 @@ type savingText struct {
 // add adds the flags of checkpoints to a command.
 func (t *savingText) add(flags *pflag.FlagSet) {
 	t.keep.most, t.keepEvery.most = mostKept, mostKept
-	flags.StringVar(&t.every, "checkpoint-every", "", "wall time `T` between checkpoints; auto derives it from their cost and --mtbf; none needs --nodes without --data (default 30s unless --checkpoint-every-sim is set)")
+	flags.StringVar(&t.every, "checkpoint-every", "", "wall time `T` between checkpoints; auto derives it from their cost and --mtbf; none turns them off in a run with --nodes but no --data (default 30s unless --checkpoint-every-sim is set)")
 	flags.StringVar(&t.everySim, "checkpoint-every-sim", "", "simulated time `T` between checkpoints, such as 10m; can be combined with --checkpoint-every")
 	flags.StringVar(&t.mtbf, "mtbf", "", mtbfUsage)
 	flags.Var(&t.keep, "keep", "number of recent checkpoints to keep (default 3)")

@@ -131,7 +131,7 @@ func stamp(t time.Time) string {
 func (e *env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 	leader := k.Leader
 	if leader == "" {
-		leader = "none yet"
+		leader = "none"
 	}
 	if _, err := fmt.Fprintf(e.stdout, "cluster %s, leader %s\n", visible(k.Cluster), visible(leader)); err != nil {
 		return err

@@ -116,7 +116,7 @@ func (t *tender) complain(peers []*peer) {
 		if p.alive {
 			state = "there"
 			if !p.meta.running {
-				state = "there without a log"
+				state = "present, log lost"
 			}
 			if mayVote(p.meta.role) {
 				able++

@@ -16,6 +16,9 @@ import (
 // stands for the user's own copy if there is one: NAME, NAME.yaml, NAME.yml or NAME/NAME.yaml.
 func Locate(name string) string {
 	if _, ok := scenarios.Find(name); !ok {
+		if inside := filepath.Join(name, filepath.Base(name)+".yaml"); !isFile(name) && isFile(inside) {
+			return inside // NAME/, as a shell completes it
+		}
 		return name
 	}
 	for _, path := range []string{name, name + ".yaml", name + ".yml", filepath.Join(name, name+".yaml")} {

@@ -233,19 +233,43 @@ func (t *tableReader) checkTitle(row []cell) {
 			"this row looks like data but is above the header in line %d", t.header[0].line))
 		return
 	}
-	for _, h := range row {
+	for at, h := range row {
+		t.checkTitleName(at, h)
 		list := strings.Fields(h.text)
 		for i, word := range list {
-			if len(list) == 1 || word[0] == '(' || word[0] == '[' || i > 0 && slices.Contains([]string{"in", "unit", "units"}, fold(list[i-1])) {
+			announced := i > 0 && slices.Contains([]string{"in", "unit", "units", "x", "×"}, strings.ToLower(strings.Trim(list[i-1], "([:")))
+			if len(list) == 1 || word[0] == '(' || word[0] == '[' || announced || isScale(word) && (i == 0 || digits(list[i-1]) == 0) {
 				t.checkTitleUnit(h, bareUnit(word))
 			}
 		}
 	}
 }
 
+// checkTitleName refuses the name of a missing column above a heading that is empty or only a unit.
+func (t *tableReader) checkTitleName(at int, h cell) {
+	if at >= len(t.header) {
+		return
+	}
+	below := t.header[at].text
+	if _, unit := spelledUnit(bareUnit(below)); !unit && below != "" && strings.IndexAny(below, "([") != 0 {
+		return
+	}
+	for _, c := range t.columns {
+		if like, _ := c.namedBy(h.text); c.at < 0 && like != unlike {
+			t.problem(h.line, h.column, c.name, faultf("put all headings in one row", "the heading %s is above the header in line %d", quote(h.text), t.header[0].line))
+		}
+	}
+}
+
+// isScale reports whether a word on its own says that numbers are in thousands or millions.
+func isScale(word string) bool {
+	const scales = "000 000s 1000s x1000 thousands millions billions tsd tausend mio millionen milliers millones migliaia milioni milhares duizend тыс млн"
+	return slices.Contains(strings.Fields(scales), fold(strings.ReplaceAll(word, "×", "x")))
+}
+
 func (t *tableReader) checkTitleUnit(h cell, word string) {
 	u, known := spelledUnit(word)
-	scale := slices.Contains([]string{"thousand", "million", "1000"}, strings.TrimSuffix(fold(word), "s")) && h.text != "1000"
+	scale := isScale(word) || slices.Contains([]string{"thousand", "million", "1000"}, fold(word)) && h.text != "1000"
 	for _, c := range t.columns {
 		other := known && u.dimension == c.measure.dimension && u.ratio().Cmp(c.measure.ratio) != 0
 		if c.at >= 0 && c.numeric() && c.unit == "" && (scale || other) {

@@ -124,5 +124,13 @@ func (f *field) resembles(heading string) bool {
 		heading = heading[:i]
 	}
 	got := fold(heading)
+	if rest, ok := strings.CutPrefix(got, name); ok && f.numeric() && len(name) > 2 {
+		if _, known := spelledUnit(rest); known || len(rest) <= 3 { // rangekm
+			return true
+		}
+	}
+	if got == "height" && name == "weight" || got == "weight" && name == "height" {
+		return false
+	}
 	return len(got) >= 3 && strings.HasPrefix(name, got) || editDistance([]rune(got), []rune(name)) <= min(len(name)/4, 2)
 }

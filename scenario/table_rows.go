@@ -25,6 +25,12 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 	if t.width == 0 {
 		t.width = len(row)
 	}
+	if len(t.header) > 1 && !row[0].quoted && strings.HasPrefix(row[0].text, "# ") {
+		return faultf("remove the row or, if it is data, quote its first cell", "the row starts like a comment but has as many cells as the header")
+	}
+	if slices.ContainsFunc(t.columns, func(c *column) bool { return t.splits(c, row) && c.at+1 < len(t.header) && t.header[c.at+1].text == "" }) {
+		return faultf("quote numbers with decimal or thousands commas, or give the column a heading", "a number is followed by digits in a column without a heading")
+	}
 	help := "quote text that contains commas"
 	switch n := len(t.header); {
 	case len(row) <= n && filled(t.header[len(row):]) == 0:
@@ -45,9 +51,13 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 
 // splitsNumber reports whether a row that is too wide may hold a number with an unquoted comma.
 func (t *tableReader) splitsNumber(row []cell) bool {
-	return t.scanner.separator == ',' && slices.ContainsFunc(t.columns, func(c *column) bool {
-		return c.numeric() && c.at >= 0 && !strings.Contains(row[c.at].text, ".") && digits(row[c.at+1].text) > 0
-	})
+	return slices.ContainsFunc(t.columns, func(c *column) bool { return t.splits(c, row) })
+}
+
+// splits reports whether a column's cell and the next may be one number.
+func (t *tableReader) splits(c *column, row []cell) bool {
+	return t.scanner.separator == ',' && c.numeric() && c.at >= 0 && c.at+1 < len(row) &&
+		!strings.Contains(row[c.at].text, ".") && digits(row[c.at+1].text) > 0
 }
 
 // label returns the first cell that holds something.
@@ -68,8 +78,8 @@ func meansTotal(word string) bool {
 func (t *tableReader) isSummary(row []cell) bool {
 	l := label(row)
 	name := words(l.text)
-	labelled := slices.ContainsFunc(name, meansTotal)
-	bare := labelled && meansTotal(fold(l.text)) && l.text != "SUM" // The latter may well be a code.
+	labelled := slices.ContainsFunc(name, meansTotal) || l.text == "All" // as pandas calls it
+	bare := labelled && meansTotal(fold(l.text)) && l.text != "SUM"      // The latter may well be a code.
 	unnamed := slices.ContainsFunc(t.columns, func(c *column) bool { return c.kind == textField && !c.optional && c.in(row).text == "" })
 	adds := (labelled || unnamed && row[0].text == "" && t.scanner.atEnd()) && t.addsUp(row)
 	switch {
