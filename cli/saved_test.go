@@ -36,7 +36,8 @@ func suspended(t testing.TB, text string, checkpoints int, args ...string) (dir 
 		if r.code != Stopped {
 			t.Fatalf("exit %d: %s", r.code, r.stderr)
 		}
-		if len(numbers(t, data)) >= checkpoints {
+		// On a busy machine a run may be stopped before its next event.
+		if list := listed(t, data); len(list) >= checkpoints && (checkpoints < 2 || list[len(list)-1].Digest != list[len(list)-2].Digest) {
 			return dir
 		}
 		r = within(t, time.Duration(try+1)*100*time.Millisecond, "resume", data, "--no-progress")
