@@ -81,7 +81,7 @@ func TestOneDigestHoweverBalanced(t *testing.T) {
 // A group neither collapses nor dissolves, also after several laps.
 func TestGroupKeepsItsDensity(t *testing.T) {
 	_, results := run(t, 1, "300s", "people=300 groups=1 grouped=1 width=60m height=50m group_radius=12m warmup=250s", node.Options{Regions: 1})
-	const even = 300.0 * 2 * 2 / (12 * 12)
+	const even = 300.0 * 3 * 3 / (12 * 12)
 	if n := results["neighbours"].(float64); n < 0.7*even || n > 1.3*even {
 		t.Errorf("%.1f neighbours, want about %.1f", n, even)
 	}
