@@ -212,17 +212,6 @@ func shown(job *control.Job) *control.Job {
 	return &seen
 }
 
-// Progress implements api.Backend.
-func (b backend) Progress(id string) (api.Progress, bool) {
-	ctx, cancel := context.WithTimeout(b.ctx, time.Second)
-	defer cancel()
-	job := b.job(id)
-	if job == nil {
-		return api.Progress{}, false
-	}
-	return b.far(ctx, job), true
-}
-
 // far tells how far a job is.
 func (b backend) far(ctx context.Context, job *control.Job) api.Progress {
 	p := api.Progress{Phase: job.Phase, Reason: job.Reason}

@@ -88,6 +88,8 @@ type progress struct {
 	Waits string `json:"waits,omitempty"`
 	// Unsaved tells of the last checkpoint that was given up, until a later one is committed.
 	Unsaved string `json:"unsaved,omitempty"`
+	// Load is how the work is spread.
+	Load *loadReading `json:"load,omitempty"`
 }
 
 // peers lets nodes ask one another, over their links.

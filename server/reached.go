@@ -19,7 +19,7 @@ func (f *far) own(job string) *progress {
 	s := f.loop.shown.Load()
 	p := measure(&s.coord, job)
 	if p != nil {
-		p.Rate = s.rate
+		p.Rate, p.Load = s.rate, currentLoad(s.coord.Load)
 	}
 	return p
 }

@@ -361,7 +361,7 @@ func (r *recording) conclude() ([]byte, error) {
 		return nil, err
 	}
 	if r.end.how == control.EndFailed {
-		return r.keep(nil, nil)
+		return r.keep(nil, nil, nil)
 	}
 	out, err := r.assembly.Outcome(at, r.end.how)
 	if err != nil {
@@ -372,7 +372,7 @@ func (r *recording) conclude() ([]byte, error) {
 		s, err = r.summarise(out)
 		return err
 	})
-	return r.keep(s, failure)
+	return r.keep(s, finalLoad(out), failure)
 }
 
 func (r *recording) summarise(out *node.Outcome) (*summary.Summary, error) {
@@ -384,7 +384,7 @@ func (r *recording) summarise(out *node.Outcome) (*summary.Summary, error) {
 	}
 	return summary.Run{
 		Scenario: r.share.scenario, Name: job.Name, Path: filesOf(dir), Level: r.share.level, Regions: len(job.Owner),
-		Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed,
+		Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed, ShowBalance: job.Spec.Balance != "",
 	}.Write()
 }
 
@@ -408,7 +408,7 @@ func (r *recording) workersOf(job *control.Job) int {
 
 // keep keeps the result in the folder and returns what the log is to hold of it. There is no summary where
 // the model failed, be it in its results.
-func (r *recording) keep(s *summary.Summary, failure error) ([]byte, error) {
+func (r *recording) keep(s *summary.Summary, load *loadReading, failure error) ([]byte, error) {
 	id := r.share.job.ID
 	if failure != nil {
 		s = nil
@@ -419,6 +419,7 @@ func (r *recording) keep(s *summary.Summary, failure error) ([]byte, error) {
 	}
 	res := &result{
 		Recorder: r.self, Files: files, Reached: min(r.end.at, r.share.scenario.Program.End), End: planned(r.share.scenario.Program), Wall: r.wall(),
+		Load: load,
 	}
 	if failure != nil {
 		res.Failure = failure.Error()

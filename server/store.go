@@ -41,6 +41,8 @@ type result struct {
 	Interrupted bool `json:"interrupted,omitempty"`
 	// Wall is how long the events took.
 	Wall time.Duration `json:"wall"`
+	// Load is nil for a run that failed, and for one of an earlier release.
+	Load *loadReading `json:"load,omitempty"`
 }
 
 const (
