@@ -619,7 +619,9 @@ type Progress struct {
 	// The last checkpoint that could not be stored, and why; empty as soon as a later one is.
 	CheckpointTrouble string `protobuf:"bytes,8,opt,name=checkpoint_trouble,json=checkpointTrouble,proto3" json:"checkpoint_trouble,omitempty"`
 	// How many simulated seconds may pass in a second; 0 is as fast as possible.
-	Pace          float64 `protobuf:"fixed64,9,opt,name=pace,proto3" json:"pace,omitempty"`
+	Pace float64 `protobuf:"fixed64,9,opt,name=pace,proto3" json:"pace,omitempty"`
+	// Set by Status, not by Watch, once the job has regions.
+	Load          *Load `protobuf:"bytes,10,opt,name=load,proto3" json:"load,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -717,6 +719,259 @@ func (x *Progress) GetPace() float64 {
 	return 0
 }
 
+func (x *Progress) GetLoad() *Load {
+	if x != nil {
+		return x.Load
+	}
+	return nil
+}
+
+// Load is how the work of a job is spread over its regions.
+type Load struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The partition, in an encoding that may change between releases; empty without a space, or if it is not known.
+	Map []byte `protobuf:"bytes,1,opt,name=map,proto3" json:"map,omitempty"`
+	// Whether regions hold numbers and not only owners: recent ones, or averages once the job has ended.
+	Measured bool          `protobuf:"varint,2,opt,name=measured,proto3" json:"measured,omitempty"`
+	Regions  []*RegionLoad `protobuf:"bytes,3,rep,name=regions,proto3" json:"regions,omitempty"`
+	// Load of the busiest worker relative to the mean; 0 unless the job is under way.
+	Imbalance float64 `protobuf:"fixed64,4,opt,name=imbalance,proto3" json:"imbalance,omitempty"`
+	// Not set if the map never changed.
+	LastChange    *MapChange `protobuf:"bytes,5,opt,name=last_change,json=lastChange,proto3" json:"last_change,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Load) Reset() {
+	*x = Load{}
+	mi := &file_simnode_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Load) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Load) ProtoMessage() {}
+
+func (x *Load) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Load.ProtoReflect.Descriptor instead.
+func (*Load) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Load) GetMap() []byte {
+	if x != nil {
+		return x.Map
+	}
+	return nil
+}
+
+func (x *Load) GetMeasured() bool {
+	if x != nil {
+		return x.Measured
+	}
+	return false
+}
+
+func (x *Load) GetRegions() []*RegionLoad {
+	if x != nil {
+		return x.Regions
+	}
+	return nil
+}
+
+func (x *Load) GetImbalance() float64 {
+	if x != nil {
+		return x.Imbalance
+	}
+	return 0
+}
+
+func (x *Load) GetLastChange() *MapChange {
+	if x != nil {
+		return x.LastChange
+	}
+	return nil
+}
+
+type RegionLoad struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Node  string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	// Fraction of the wall time in which a worker ran the region.
+	Busy          float64 `protobuf:"fixed64,2,opt,name=busy,proto3" json:"busy,omitempty"`
+	EventsPerS    float64 `protobuf:"fixed64,3,opt,name=events_per_s,json=eventsPerS,proto3" json:"events_per_s,omitempty"`
+	Entities      uint32  `protobuf:"varint,4,opt,name=entities,proto3" json:"entities,omitempty"`
+	Ghosts        uint32  `protobuf:"varint,5,opt,name=ghosts,proto3" json:"ghosts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RegionLoad) Reset() {
+	*x = RegionLoad{}
+	mi := &file_simnode_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RegionLoad) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RegionLoad) ProtoMessage() {}
+
+func (x *RegionLoad) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RegionLoad.ProtoReflect.Descriptor instead.
+func (*RegionLoad) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *RegionLoad) GetNode() string {
+	if x != nil {
+		return x.Node
+	}
+	return ""
+}
+
+func (x *RegionLoad) GetBusy() float64 {
+	if x != nil {
+		return x.Busy
+	}
+	return 0
+}
+
+func (x *RegionLoad) GetEventsPerS() float64 {
+	if x != nil {
+		return x.EventsPerS
+	}
+	return 0
+}
+
+func (x *RegionLoad) GetEntities() uint32 {
+	if x != nil {
+		return x.Entities
+	}
+	return 0
+}
+
+func (x *RegionLoad) GetGhosts() uint32 {
+	if x != nil {
+		return x.Ghosts
+	}
+	return 0
+}
+
+type MapChange struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Counts from 1.
+	Number uint64 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	// Simulated time of the plan.
+	AtNs int64 `protobuf:"varint,2,opt,name=at_ns,json=atNs,proto3" json:"at_ns,omitempty"`
+	// Estimates: entities that change region, and the largest load of a region relative to its share before and after.
+	Moved  uint32  `protobuf:"varint,3,opt,name=moved,proto3" json:"moved,omitempty"`
+	Before float64 `protobuf:"fixed64,4,opt,name=before,proto3" json:"before,omitempty"`
+	After  float64 `protobuf:"fixed64,5,opt,name=after,proto3" json:"after,omitempty"`
+	// Wall time for which the run stopped; 0 if that is not known.
+	PauseNs       int64 `protobuf:"varint,6,opt,name=pause_ns,json=pauseNs,proto3" json:"pause_ns,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MapChange) Reset() {
+	*x = MapChange{}
+	mi := &file_simnode_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MapChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MapChange) ProtoMessage() {}
+
+func (x *MapChange) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MapChange.ProtoReflect.Descriptor instead.
+func (*MapChange) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *MapChange) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *MapChange) GetAtNs() int64 {
+	if x != nil {
+		return x.AtNs
+	}
+	return 0
+}
+
+func (x *MapChange) GetMoved() uint32 {
+	if x != nil {
+		return x.Moved
+	}
+	return 0
+}
+
+func (x *MapChange) GetBefore() float64 {
+	if x != nil {
+		return x.Before
+	}
+	return 0
+}
+
+func (x *MapChange) GetAfter() float64 {
+	if x != nil {
+		return x.After
+	}
+	return 0
+}
+
+func (x *MapChange) GetPauseNs() int64 {
+	if x != nil {
+		return x.PauseNs
+	}
+	return 0
+}
+
 // Node is a node of the cluster.
 type Node struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -741,7 +996,7 @@ type Node struct {
 
 func (x *Node) Reset() {
 	*x = Node{}
-	mi := &file_simnode_proto_msgTypes[5]
+	mi := &file_simnode_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -753,7 +1008,7 @@ func (x *Node) String() string {
 func (*Node) ProtoMessage() {}
 
 func (x *Node) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[5]
+	mi := &file_simnode_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -766,7 +1021,7 @@ func (x *Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Node.ProtoReflect.Descriptor instead.
 func (*Node) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{5}
+	return file_simnode_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Node) GetName() string {
@@ -849,7 +1104,7 @@ type StatusRequest struct {
 
 func (x *StatusRequest) Reset() {
 	*x = StatusRequest{}
-	mi := &file_simnode_proto_msgTypes[6]
+	mi := &file_simnode_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -861,7 +1116,7 @@ func (x *StatusRequest) String() string {
 func (*StatusRequest) ProtoMessage() {}
 
 func (x *StatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[6]
+	mi := &file_simnode_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -874,7 +1129,7 @@ func (x *StatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusRequest.ProtoReflect.Descriptor instead.
 func (*StatusRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{6}
+	return file_simnode_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *StatusRequest) GetJob() string {
@@ -901,7 +1156,7 @@ type StatusResponse struct {
 
 func (x *StatusResponse) Reset() {
 	*x = StatusResponse{}
-	mi := &file_simnode_proto_msgTypes[7]
+	mi := &file_simnode_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -913,7 +1168,7 @@ func (x *StatusResponse) String() string {
 func (*StatusResponse) ProtoMessage() {}
 
 func (x *StatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[7]
+	mi := &file_simnode_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -926,7 +1181,7 @@ func (x *StatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusResponse.ProtoReflect.Descriptor instead.
 func (*StatusResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{7}
+	return file_simnode_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *StatusResponse) GetCluster() string {
@@ -979,7 +1234,7 @@ type NodesRequest struct {
 
 func (x *NodesRequest) Reset() {
 	*x = NodesRequest{}
-	mi := &file_simnode_proto_msgTypes[8]
+	mi := &file_simnode_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -991,7 +1246,7 @@ func (x *NodesRequest) String() string {
 func (*NodesRequest) ProtoMessage() {}
 
 func (x *NodesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[8]
+	mi := &file_simnode_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1004,7 +1259,7 @@ func (x *NodesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodesRequest.ProtoReflect.Descriptor instead.
 func (*NodesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{8}
+	return file_simnode_proto_rawDescGZIP(), []int{11}
 }
 
 type NodesResponse struct {
@@ -1017,7 +1272,7 @@ type NodesResponse struct {
 
 func (x *NodesResponse) Reset() {
 	*x = NodesResponse{}
-	mi := &file_simnode_proto_msgTypes[9]
+	mi := &file_simnode_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1029,7 +1284,7 @@ func (x *NodesResponse) String() string {
 func (*NodesResponse) ProtoMessage() {}
 
 func (x *NodesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[9]
+	mi := &file_simnode_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1042,7 +1297,7 @@ func (x *NodesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodesResponse.ProtoReflect.Descriptor instead.
 func (*NodesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{9}
+	return file_simnode_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *NodesResponse) GetNodes() []*Node {
@@ -1061,7 +1316,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_simnode_proto_msgTypes[10]
+	mi := &file_simnode_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1073,7 +1328,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[10]
+	mi := &file_simnode_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1086,7 +1341,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{10}
+	return file_simnode_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *WatchRequest) GetJob() string {
@@ -1105,7 +1360,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_simnode_proto_msgTypes[11]
+	mi := &file_simnode_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1117,7 +1372,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[11]
+	mi := &file_simnode_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1130,7 +1385,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{11}
+	return file_simnode_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *WatchResponse) GetProgress() *Progress {
@@ -1154,7 +1409,7 @@ type LogsRequest struct {
 
 func (x *LogsRequest) Reset() {
 	*x = LogsRequest{}
-	mi := &file_simnode_proto_msgTypes[12]
+	mi := &file_simnode_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1166,7 +1421,7 @@ func (x *LogsRequest) String() string {
 func (*LogsRequest) ProtoMessage() {}
 
 func (x *LogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[12]
+	mi := &file_simnode_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1179,7 +1434,7 @@ func (x *LogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogsRequest.ProtoReflect.Descriptor instead.
 func (*LogsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{12}
+	return file_simnode_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *LogsRequest) GetNode() string {
@@ -1212,7 +1467,7 @@ type LogsResponse struct {
 
 func (x *LogsResponse) Reset() {
 	*x = LogsResponse{}
-	mi := &file_simnode_proto_msgTypes[13]
+	mi := &file_simnode_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1224,7 +1479,7 @@ func (x *LogsResponse) String() string {
 func (*LogsResponse) ProtoMessage() {}
 
 func (x *LogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[13]
+	mi := &file_simnode_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1237,7 +1492,7 @@ func (x *LogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogsResponse.ProtoReflect.Descriptor instead.
 func (*LogsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{13}
+	return file_simnode_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *LogsResponse) GetLines() []*LogLine {
@@ -1260,7 +1515,7 @@ type LogLine struct {
 
 func (x *LogLine) Reset() {
 	*x = LogLine{}
-	mi := &file_simnode_proto_msgTypes[14]
+	mi := &file_simnode_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1272,7 +1527,7 @@ func (x *LogLine) String() string {
 func (*LogLine) ProtoMessage() {}
 
 func (x *LogLine) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[14]
+	mi := &file_simnode_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1285,7 +1540,7 @@ func (x *LogLine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogLine.ProtoReflect.Descriptor instead.
 func (*LogLine) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{14}
+	return file_simnode_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *LogLine) GetTimeMs() int64 {
@@ -1326,7 +1581,7 @@ type LogField struct {
 
 func (x *LogField) Reset() {
 	*x = LogField{}
-	mi := &file_simnode_proto_msgTypes[15]
+	mi := &file_simnode_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1338,7 +1593,7 @@ func (x *LogField) String() string {
 func (*LogField) ProtoMessage() {}
 
 func (x *LogField) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[15]
+	mi := &file_simnode_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1351,7 +1606,7 @@ func (x *LogField) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogField.ProtoReflect.Descriptor instead.
 func (*LogField) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{15}
+	return file_simnode_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *LogField) GetKey() string {
@@ -1377,7 +1632,7 @@ type ResultsRequest struct {
 
 func (x *ResultsRequest) Reset() {
 	*x = ResultsRequest{}
-	mi := &file_simnode_proto_msgTypes[16]
+	mi := &file_simnode_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1389,7 +1644,7 @@ func (x *ResultsRequest) String() string {
 func (*ResultsRequest) ProtoMessage() {}
 
 func (x *ResultsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[16]
+	mi := &file_simnode_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1402,7 +1657,7 @@ func (x *ResultsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResultsRequest.ProtoReflect.Descriptor instead.
 func (*ResultsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{16}
+	return file_simnode_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ResultsRequest) GetJob() string {
@@ -1423,7 +1678,7 @@ type ResultsResponse struct {
 
 func (x *ResultsResponse) Reset() {
 	*x = ResultsResponse{}
-	mi := &file_simnode_proto_msgTypes[17]
+	mi := &file_simnode_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1435,7 +1690,7 @@ func (x *ResultsResponse) String() string {
 func (*ResultsResponse) ProtoMessage() {}
 
 func (x *ResultsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[17]
+	mi := &file_simnode_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1448,7 +1703,7 @@ func (x *ResultsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResultsResponse.ProtoReflect.Descriptor instead.
 func (*ResultsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{17}
+	return file_simnode_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ResultsResponse) GetSummary() string {
@@ -1475,7 +1730,7 @@ type FileInfo struct {
 
 func (x *FileInfo) Reset() {
 	*x = FileInfo{}
-	mi := &file_simnode_proto_msgTypes[18]
+	mi := &file_simnode_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1487,7 +1742,7 @@ func (x *FileInfo) String() string {
 func (*FileInfo) ProtoMessage() {}
 
 func (x *FileInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[18]
+	mi := &file_simnode_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1500,7 +1755,7 @@ func (x *FileInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileInfo.ProtoReflect.Descriptor instead.
 func (*FileInfo) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{18}
+	return file_simnode_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *FileInfo) GetName() string {
@@ -1528,7 +1783,7 @@ type FileRequest struct {
 
 func (x *FileRequest) Reset() {
 	*x = FileRequest{}
-	mi := &file_simnode_proto_msgTypes[19]
+	mi := &file_simnode_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1540,7 +1795,7 @@ func (x *FileRequest) String() string {
 func (*FileRequest) ProtoMessage() {}
 
 func (x *FileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[19]
+	mi := &file_simnode_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1553,7 +1808,7 @@ func (x *FileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileRequest.ProtoReflect.Descriptor instead.
 func (*FileRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{19}
+	return file_simnode_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *FileRequest) GetJob() string {
@@ -1579,7 +1834,7 @@ type FileResponse struct {
 
 func (x *FileResponse) Reset() {
 	*x = FileResponse{}
-	mi := &file_simnode_proto_msgTypes[20]
+	mi := &file_simnode_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1591,7 +1846,7 @@ func (x *FileResponse) String() string {
 func (*FileResponse) ProtoMessage() {}
 
 func (x *FileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[20]
+	mi := &file_simnode_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1604,7 +1859,7 @@ func (x *FileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileResponse.ProtoReflect.Descriptor instead.
 func (*FileResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{20}
+	return file_simnode_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *FileResponse) GetData() []byte {
@@ -1630,7 +1885,7 @@ type SubmitRequest struct {
 
 func (x *SubmitRequest) Reset() {
 	*x = SubmitRequest{}
-	mi := &file_simnode_proto_msgTypes[21]
+	mi := &file_simnode_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1642,7 +1897,7 @@ func (x *SubmitRequest) String() string {
 func (*SubmitRequest) ProtoMessage() {}
 
 func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[21]
+	mi := &file_simnode_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1655,7 +1910,7 @@ func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitRequest.ProtoReflect.Descriptor instead.
 func (*SubmitRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{21}
+	return file_simnode_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *SubmitRequest) GetBundle() []byte {
@@ -1695,7 +1950,7 @@ type SubmitResponse struct {
 
 func (x *SubmitResponse) Reset() {
 	*x = SubmitResponse{}
-	mi := &file_simnode_proto_msgTypes[22]
+	mi := &file_simnode_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1707,7 +1962,7 @@ func (x *SubmitResponse) String() string {
 func (*SubmitResponse) ProtoMessage() {}
 
 func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[22]
+	mi := &file_simnode_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1720,7 +1975,7 @@ func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitResponse.ProtoReflect.Descriptor instead.
 func (*SubmitResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{22}
+	return file_simnode_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *SubmitResponse) GetJob() string {
@@ -1739,7 +1994,7 @@ type PauseRequest struct {
 
 func (x *PauseRequest) Reset() {
 	*x = PauseRequest{}
-	mi := &file_simnode_proto_msgTypes[23]
+	mi := &file_simnode_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1751,7 +2006,7 @@ func (x *PauseRequest) String() string {
 func (*PauseRequest) ProtoMessage() {}
 
 func (x *PauseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[23]
+	mi := &file_simnode_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1764,7 +2019,7 @@ func (x *PauseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseRequest.ProtoReflect.Descriptor instead.
 func (*PauseRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{23}
+	return file_simnode_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *PauseRequest) GetJob() string {
@@ -1782,7 +2037,7 @@ type PauseResponse struct {
 
 func (x *PauseResponse) Reset() {
 	*x = PauseResponse{}
-	mi := &file_simnode_proto_msgTypes[24]
+	mi := &file_simnode_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1794,7 +2049,7 @@ func (x *PauseResponse) String() string {
 func (*PauseResponse) ProtoMessage() {}
 
 func (x *PauseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[24]
+	mi := &file_simnode_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1807,7 +2062,7 @@ func (x *PauseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseResponse.ProtoReflect.Descriptor instead.
 func (*PauseResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{24}
+	return file_simnode_proto_rawDescGZIP(), []int{27}
 }
 
 type ResumeRequest struct {
@@ -1819,7 +2074,7 @@ type ResumeRequest struct {
 
 func (x *ResumeRequest) Reset() {
 	*x = ResumeRequest{}
-	mi := &file_simnode_proto_msgTypes[25]
+	mi := &file_simnode_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1831,7 +2086,7 @@ func (x *ResumeRequest) String() string {
 func (*ResumeRequest) ProtoMessage() {}
 
 func (x *ResumeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[25]
+	mi := &file_simnode_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1844,7 +2099,7 @@ func (x *ResumeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeRequest.ProtoReflect.Descriptor instead.
 func (*ResumeRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{25}
+	return file_simnode_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ResumeRequest) GetJob() string {
@@ -1862,7 +2117,7 @@ type ResumeResponse struct {
 
 func (x *ResumeResponse) Reset() {
 	*x = ResumeResponse{}
-	mi := &file_simnode_proto_msgTypes[26]
+	mi := &file_simnode_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1874,7 +2129,7 @@ func (x *ResumeResponse) String() string {
 func (*ResumeResponse) ProtoMessage() {}
 
 func (x *ResumeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[26]
+	mi := &file_simnode_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1887,7 +2142,7 @@ func (x *ResumeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeResponse.ProtoReflect.Descriptor instead.
 func (*ResumeResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{26}
+	return file_simnode_proto_rawDescGZIP(), []int{29}
 }
 
 type StopRequest struct {
@@ -1899,7 +2154,7 @@ type StopRequest struct {
 
 func (x *StopRequest) Reset() {
 	*x = StopRequest{}
-	mi := &file_simnode_proto_msgTypes[27]
+	mi := &file_simnode_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1911,7 +2166,7 @@ func (x *StopRequest) String() string {
 func (*StopRequest) ProtoMessage() {}
 
 func (x *StopRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[27]
+	mi := &file_simnode_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1924,7 +2179,7 @@ func (x *StopRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopRequest.ProtoReflect.Descriptor instead.
 func (*StopRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{27}
+	return file_simnode_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *StopRequest) GetJob() string {
@@ -1942,7 +2197,7 @@ type StopResponse struct {
 
 func (x *StopResponse) Reset() {
 	*x = StopResponse{}
-	mi := &file_simnode_proto_msgTypes[28]
+	mi := &file_simnode_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1954,7 +2209,7 @@ func (x *StopResponse) String() string {
 func (*StopResponse) ProtoMessage() {}
 
 func (x *StopResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[28]
+	mi := &file_simnode_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1967,7 +2222,7 @@ func (x *StopResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopResponse.ProtoReflect.Descriptor instead.
 func (*StopResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{28}
+	return file_simnode_proto_rawDescGZIP(), []int{31}
 }
 
 type SaveRequest struct {
@@ -1979,7 +2234,7 @@ type SaveRequest struct {
 
 func (x *SaveRequest) Reset() {
 	*x = SaveRequest{}
-	mi := &file_simnode_proto_msgTypes[29]
+	mi := &file_simnode_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1991,7 +2246,7 @@ func (x *SaveRequest) String() string {
 func (*SaveRequest) ProtoMessage() {}
 
 func (x *SaveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[29]
+	mi := &file_simnode_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2004,7 +2259,7 @@ func (x *SaveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveRequest.ProtoReflect.Descriptor instead.
 func (*SaveRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{29}
+	return file_simnode_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *SaveRequest) GetJob() string {
@@ -2024,7 +2279,7 @@ type SaveResponse struct {
 
 func (x *SaveResponse) Reset() {
 	*x = SaveResponse{}
-	mi := &file_simnode_proto_msgTypes[30]
+	mi := &file_simnode_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2036,7 +2291,7 @@ func (x *SaveResponse) String() string {
 func (*SaveResponse) ProtoMessage() {}
 
 func (x *SaveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[30]
+	mi := &file_simnode_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2049,7 +2304,7 @@ func (x *SaveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveResponse.ProtoReflect.Descriptor instead.
 func (*SaveResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{30}
+	return file_simnode_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *SaveResponse) GetAfter() uint64 {
@@ -2068,7 +2323,7 @@ type SuspendRequest struct {
 
 func (x *SuspendRequest) Reset() {
 	*x = SuspendRequest{}
-	mi := &file_simnode_proto_msgTypes[31]
+	mi := &file_simnode_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2080,7 +2335,7 @@ func (x *SuspendRequest) String() string {
 func (*SuspendRequest) ProtoMessage() {}
 
 func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[31]
+	mi := &file_simnode_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2093,7 +2348,7 @@ func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendRequest.ProtoReflect.Descriptor instead.
 func (*SuspendRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{31}
+	return file_simnode_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *SuspendRequest) GetJob() string {
@@ -2111,7 +2366,7 @@ type SuspendResponse struct {
 
 func (x *SuspendResponse) Reset() {
 	*x = SuspendResponse{}
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2123,7 +2378,7 @@ func (x *SuspendResponse) String() string {
 func (*SuspendResponse) ProtoMessage() {}
 
 func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2136,7 +2391,7 @@ func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendResponse.ProtoReflect.Descriptor instead.
 func (*SuspendResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{32}
+	return file_simnode_proto_rawDescGZIP(), []int{35}
 }
 
 type ArchivesRequest struct {
@@ -2147,7 +2402,7 @@ type ArchivesRequest struct {
 
 func (x *ArchivesRequest) Reset() {
 	*x = ArchivesRequest{}
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2159,7 +2414,7 @@ func (x *ArchivesRequest) String() string {
 func (*ArchivesRequest) ProtoMessage() {}
 
 func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2172,7 +2427,7 @@ func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesRequest.ProtoReflect.Descriptor instead.
 func (*ArchivesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{33}
+	return file_simnode_proto_rawDescGZIP(), []int{36}
 }
 
 type ArchivesResponse struct {
@@ -2187,7 +2442,7 @@ type ArchivesResponse struct {
 
 func (x *ArchivesResponse) Reset() {
 	*x = ArchivesResponse{}
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2199,7 +2454,7 @@ func (x *ArchivesResponse) String() string {
 func (*ArchivesResponse) ProtoMessage() {}
 
 func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2212,7 +2467,7 @@ func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesResponse.ProtoReflect.Descriptor instead.
 func (*ArchivesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{34}
+	return file_simnode_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ArchivesResponse) GetWhere() string {
@@ -2246,7 +2501,7 @@ type ArchivedRun struct {
 
 func (x *ArchivedRun) Reset() {
 	*x = ArchivedRun{}
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2258,7 +2513,7 @@ func (x *ArchivedRun) String() string {
 func (*ArchivedRun) ProtoMessage() {}
 
 func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2271,7 +2526,7 @@ func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedRun.ProtoReflect.Descriptor instead.
 func (*ArchivedRun) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{35}
+	return file_simnode_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ArchivedRun) GetName() string {
@@ -2320,7 +2575,7 @@ type ArchivedCheckpoint struct {
 
 func (x *ArchivedCheckpoint) Reset() {
 	*x = ArchivedCheckpoint{}
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2332,7 +2587,7 @@ func (x *ArchivedCheckpoint) String() string {
 func (*ArchivedCheckpoint) ProtoMessage() {}
 
 func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2345,7 +2600,7 @@ func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedCheckpoint.ProtoReflect.Descriptor instead.
 func (*ArchivedCheckpoint) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{36}
+	return file_simnode_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ArchivedCheckpoint) GetNumber() uint64 {
@@ -2429,7 +2684,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\bentities\x18\x05 \x01(\x04R\bentities\x12\x16\n" +
 	"\x06events\x18\x06 \x01(\x04R\x06events\x12\x14\n" +
 	"\x05parts\x18\a \x01(\rR\x05parts\x12\x1a\n" +
-	"\barchived\x18\b \x01(\bR\barchived\"\x8d\x02\n" +
+	"\barchived\x18\b \x01(\bR\barchived\"\xb3\x02\n" +
 	"\bProgress\x12'\n" +
 	"\x05phase\x18\x01 \x01(\x0e2\x11.simnode.v1.PhaseR\x05phase\x12\x15\n" +
 	"\x06now_ns\x18\x02 \x01(\x03R\x05nowNs\x12\x15\n" +
@@ -2440,7 +2695,31 @@ const file_simnode_proto_rawDesc = "" +
 	"\x06wall_s\x18\x06 \x01(\x01R\x05wallS\x12\x16\n" +
 	"\x06reason\x18\a \x01(\tR\x06reason\x12-\n" +
 	"\x12checkpoint_trouble\x18\b \x01(\tR\x11checkpointTrouble\x12\x12\n" +
-	"\x04pace\x18\t \x01(\x01R\x04pace\"\xed\x01\n" +
+	"\x04pace\x18\t \x01(\x01R\x04pace\x12$\n" +
+	"\x04load\x18\n" +
+	" \x01(\v2\x10.simnode.v1.LoadR\x04load\"\xbc\x01\n" +
+	"\x04Load\x12\x10\n" +
+	"\x03map\x18\x01 \x01(\fR\x03map\x12\x1a\n" +
+	"\bmeasured\x18\x02 \x01(\bR\bmeasured\x120\n" +
+	"\aregions\x18\x03 \x03(\v2\x16.simnode.v1.RegionLoadR\aregions\x12\x1c\n" +
+	"\timbalance\x18\x04 \x01(\x01R\timbalance\x126\n" +
+	"\vlast_change\x18\x05 \x01(\v2\x15.simnode.v1.MapChangeR\n" +
+	"lastChange\"\x8a\x01\n" +
+	"\n" +
+	"RegionLoad\x12\x12\n" +
+	"\x04node\x18\x01 \x01(\tR\x04node\x12\x12\n" +
+	"\x04busy\x18\x02 \x01(\x01R\x04busy\x12 \n" +
+	"\fevents_per_s\x18\x03 \x01(\x01R\n" +
+	"eventsPerS\x12\x1a\n" +
+	"\bentities\x18\x04 \x01(\rR\bentities\x12\x16\n" +
+	"\x06ghosts\x18\x05 \x01(\rR\x06ghosts\"\x97\x01\n" +
+	"\tMapChange\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x13\n" +
+	"\x05at_ns\x18\x02 \x01(\x03R\x04atNs\x12\x14\n" +
+	"\x05moved\x18\x03 \x01(\rR\x05moved\x12\x16\n" +
+	"\x06before\x18\x04 \x01(\x01R\x06before\x12\x14\n" +
+	"\x05after\x18\x05 \x01(\x01R\x05after\x12\x19\n" +
+	"\bpause_ns\x18\x06 \x01(\x03R\apauseNs\"\xed\x01\n" +
 	"\x04Node\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x18\n" +
@@ -2572,7 +2851,7 @@ func file_simnode_proto_rawDescGZIP() []byte {
 }
 
 var file_simnode_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
+var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
 var file_simnode_proto_goTypes = []any{
 	(Phase)(0),                 // 0: simnode.v1.Phase
 	(*Spec)(nil),               // 1: simnode.v1.Spec
@@ -2580,38 +2859,41 @@ var file_simnode_proto_goTypes = []any{
 	(*Job)(nil),                // 3: simnode.v1.Job
 	(*Checkpoint)(nil),         // 4: simnode.v1.Checkpoint
 	(*Progress)(nil),           // 5: simnode.v1.Progress
-	(*Node)(nil),               // 6: simnode.v1.Node
-	(*StatusRequest)(nil),      // 7: simnode.v1.StatusRequest
-	(*StatusResponse)(nil),     // 8: simnode.v1.StatusResponse
-	(*NodesRequest)(nil),       // 9: simnode.v1.NodesRequest
-	(*NodesResponse)(nil),      // 10: simnode.v1.NodesResponse
-	(*WatchRequest)(nil),       // 11: simnode.v1.WatchRequest
-	(*WatchResponse)(nil),      // 12: simnode.v1.WatchResponse
-	(*LogsRequest)(nil),        // 13: simnode.v1.LogsRequest
-	(*LogsResponse)(nil),       // 14: simnode.v1.LogsResponse
-	(*LogLine)(nil),            // 15: simnode.v1.LogLine
-	(*LogField)(nil),           // 16: simnode.v1.LogField
-	(*ResultsRequest)(nil),     // 17: simnode.v1.ResultsRequest
-	(*ResultsResponse)(nil),    // 18: simnode.v1.ResultsResponse
-	(*FileInfo)(nil),           // 19: simnode.v1.FileInfo
-	(*FileRequest)(nil),        // 20: simnode.v1.FileRequest
-	(*FileResponse)(nil),       // 21: simnode.v1.FileResponse
-	(*SubmitRequest)(nil),      // 22: simnode.v1.SubmitRequest
-	(*SubmitResponse)(nil),     // 23: simnode.v1.SubmitResponse
-	(*PauseRequest)(nil),       // 24: simnode.v1.PauseRequest
-	(*PauseResponse)(nil),      // 25: simnode.v1.PauseResponse
-	(*ResumeRequest)(nil),      // 26: simnode.v1.ResumeRequest
-	(*ResumeResponse)(nil),     // 27: simnode.v1.ResumeResponse
-	(*StopRequest)(nil),        // 28: simnode.v1.StopRequest
-	(*StopResponse)(nil),       // 29: simnode.v1.StopResponse
-	(*SaveRequest)(nil),        // 30: simnode.v1.SaveRequest
-	(*SaveResponse)(nil),       // 31: simnode.v1.SaveResponse
-	(*SuspendRequest)(nil),     // 32: simnode.v1.SuspendRequest
-	(*SuspendResponse)(nil),    // 33: simnode.v1.SuspendResponse
-	(*ArchivesRequest)(nil),    // 34: simnode.v1.ArchivesRequest
-	(*ArchivesResponse)(nil),   // 35: simnode.v1.ArchivesResponse
-	(*ArchivedRun)(nil),        // 36: simnode.v1.ArchivedRun
-	(*ArchivedCheckpoint)(nil), // 37: simnode.v1.ArchivedCheckpoint
+	(*Load)(nil),               // 6: simnode.v1.Load
+	(*RegionLoad)(nil),         // 7: simnode.v1.RegionLoad
+	(*MapChange)(nil),          // 8: simnode.v1.MapChange
+	(*Node)(nil),               // 9: simnode.v1.Node
+	(*StatusRequest)(nil),      // 10: simnode.v1.StatusRequest
+	(*StatusResponse)(nil),     // 11: simnode.v1.StatusResponse
+	(*NodesRequest)(nil),       // 12: simnode.v1.NodesRequest
+	(*NodesResponse)(nil),      // 13: simnode.v1.NodesResponse
+	(*WatchRequest)(nil),       // 14: simnode.v1.WatchRequest
+	(*WatchResponse)(nil),      // 15: simnode.v1.WatchResponse
+	(*LogsRequest)(nil),        // 16: simnode.v1.LogsRequest
+	(*LogsResponse)(nil),       // 17: simnode.v1.LogsResponse
+	(*LogLine)(nil),            // 18: simnode.v1.LogLine
+	(*LogField)(nil),           // 19: simnode.v1.LogField
+	(*ResultsRequest)(nil),     // 20: simnode.v1.ResultsRequest
+	(*ResultsResponse)(nil),    // 21: simnode.v1.ResultsResponse
+	(*FileInfo)(nil),           // 22: simnode.v1.FileInfo
+	(*FileRequest)(nil),        // 23: simnode.v1.FileRequest
+	(*FileResponse)(nil),       // 24: simnode.v1.FileResponse
+	(*SubmitRequest)(nil),      // 25: simnode.v1.SubmitRequest
+	(*SubmitResponse)(nil),     // 26: simnode.v1.SubmitResponse
+	(*PauseRequest)(nil),       // 27: simnode.v1.PauseRequest
+	(*PauseResponse)(nil),      // 28: simnode.v1.PauseResponse
+	(*ResumeRequest)(nil),      // 29: simnode.v1.ResumeRequest
+	(*ResumeResponse)(nil),     // 30: simnode.v1.ResumeResponse
+	(*StopRequest)(nil),        // 31: simnode.v1.StopRequest
+	(*StopResponse)(nil),       // 32: simnode.v1.StopResponse
+	(*SaveRequest)(nil),        // 33: simnode.v1.SaveRequest
+	(*SaveResponse)(nil),       // 34: simnode.v1.SaveResponse
+	(*SuspendRequest)(nil),     // 35: simnode.v1.SuspendRequest
+	(*SuspendResponse)(nil),    // 36: simnode.v1.SuspendResponse
+	(*ArchivesRequest)(nil),    // 37: simnode.v1.ArchivesRequest
+	(*ArchivesResponse)(nil),   // 38: simnode.v1.ArchivesResponse
+	(*ArchivedRun)(nil),        // 39: simnode.v1.ArchivedRun
+	(*ArchivedCheckpoint)(nil), // 40: simnode.v1.ArchivedCheckpoint
 }
 var file_simnode_proto_depIdxs = []int32{
 	2,  // 0: simnode.v1.Spec.checkpoints:type_name -> simnode.v1.Checkpoints
@@ -2620,46 +2902,49 @@ var file_simnode_proto_depIdxs = []int32{
 	5,  // 3: simnode.v1.Job.progress:type_name -> simnode.v1.Progress
 	4,  // 4: simnode.v1.Job.checkpoint:type_name -> simnode.v1.Checkpoint
 	0,  // 5: simnode.v1.Progress.phase:type_name -> simnode.v1.Phase
-	3,  // 6: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
-	6,  // 7: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
-	5,  // 8: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
-	15, // 9: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
-	16, // 10: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
-	19, // 11: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
-	1,  // 12: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
-	36, // 13: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
-	37, // 14: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
-	7,  // 15: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
-	9,  // 16: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
-	11, // 17: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
-	13, // 18: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
-	17, // 19: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
-	20, // 20: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
-	22, // 21: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
-	24, // 22: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
-	26, // 23: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
-	28, // 24: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
-	30, // 25: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
-	32, // 26: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
-	34, // 27: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
-	8,  // 28: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
-	10, // 29: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
-	12, // 30: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
-	14, // 31: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
-	18, // 32: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
-	21, // 33: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
-	23, // 34: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
-	25, // 35: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
-	27, // 36: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
-	29, // 37: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
-	31, // 38: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
-	33, // 39: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
-	35, // 40: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
-	28, // [28:41] is the sub-list for method output_type
-	15, // [15:28] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	6,  // 6: simnode.v1.Progress.load:type_name -> simnode.v1.Load
+	7,  // 7: simnode.v1.Load.regions:type_name -> simnode.v1.RegionLoad
+	8,  // 8: simnode.v1.Load.last_change:type_name -> simnode.v1.MapChange
+	3,  // 9: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
+	9,  // 10: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
+	5,  // 11: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
+	18, // 12: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
+	19, // 13: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
+	22, // 14: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
+	1,  // 15: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
+	39, // 16: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
+	40, // 17: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
+	10, // 18: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
+	12, // 19: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
+	14, // 20: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
+	16, // 21: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
+	20, // 22: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
+	23, // 23: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
+	25, // 24: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
+	27, // 25: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
+	29, // 26: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
+	31, // 27: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
+	33, // 28: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
+	35, // 29: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
+	37, // 30: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
+	11, // 31: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
+	13, // 32: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
+	15, // 33: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
+	17, // 34: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
+	21, // 35: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
+	24, // 36: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
+	26, // 37: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
+	28, // 38: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
+	30, // 39: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
+	32, // 40: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
+	34, // 41: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
+	36, // 42: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
+	38, // 43: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
+	31, // [31:44] is the sub-list for method output_type
+	18, // [18:31] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_simnode_proto_init() }
@@ -2673,7 +2958,7 @@ func file_simnode_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_simnode_proto_rawDesc), len(file_simnode_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   37,
+			NumMessages:   40,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
