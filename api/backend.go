@@ -113,6 +113,8 @@ type (
 		// CheckpointTrouble tells of the last checkpoint that could not be stored, and why; empty as soon as a later
 		// one is.
 		CheckpointTrouble string
+		// Load is nil until the job has regions, and in what Watch sends.
+		Load *Load
 	}
 
 	// NodeStatus is a node.

@@ -432,6 +432,7 @@ func (j *job) summarise() (*summary.Summary, error) {
 	return summary.Run{
 		Scenario: j.scenario, Name: j.flags.file, Dir: j.dir, Level: j.level, Regions: j.options.Regions,
 		Workers: j.options.Workers, Recorder: j.recorder, Outcome: j.outcome, Wall: j.wall, From: j.from,
+		ShowBalance: j.flags.balance.text != "",
 	}.Write()
 }
 

@@ -30,14 +30,10 @@ func (e *env) statusCommand() *cobra.Command {
 		if len(args) > 0 {
 			job = args[0]
 		}
-		k, jobs, err := c.Status(ctx, job)
+		k, jobs, err := e.askStatus(ctx, c, job)
 		switch {
 		case err != nil:
 			return err
-		case k.Old != "":
-			fmt.Fprintf(e.stderr, "%s: this may be stale: %s\n", e.program, visible(k.Old))
-		}
-		switch {
 		case f.format.text == "json":
 			return e.printJSON(newStatusJSON(k, jobs))
 		case job != "":
@@ -45,6 +41,15 @@ func (e *env) statusCommand() *cobra.Command {
 		}
 		return e.listJobs(k, jobs)
 	})
+}
+
+// askStatus asks for one job or all, and warns if the answer may be out of date.
+func (e *env) askStatus(ctx context.Context, c *api.Client, job string) (api.ClusterStatus, []api.JobStatus, error) {
+	k, jobs, err := c.Status(ctx, job)
+	if err == nil && k.Old != "" {
+		fmt.Fprintf(e.stderr, "%s: this may be old: %s\n", e.program, visible(k.Old))
+	}
+	return k, jobs, err
 }
 
 // statusJSON is the output of status -o json; keys and their order stay.
@@ -80,6 +85,8 @@ type jobJSON struct {
 	Archived       uint64 `json:"archived,omitempty"`
 	ArchiveTrouble string `json:"archive_trouble,omitempty"`
 	From           string `json:"from,omitempty"`
+	// Load is missing until the job has regions.
+	Load *loadJSON `json:"load,omitempty"`
 }
 
 type progressJSON struct {
@@ -99,7 +106,8 @@ func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
 	for _, j := range jobs {
 		job := jobJSON{ID: j.ID, Name: j.Name, Phase: j.Phase, Submitted: stamp(j.Submitted), Spec: j.Spec, Members: append([]string{}, j.Members...),
 			Regions: j.Regions, Epoch: j.Epoch, Recorder: j.Recorder, Reason: j.Reason, Checkpoint: newSavedJSON(j.Checkpoint),
-			Recoveries: j.Recoveries, LastLoss: j.LastLoss, Archived: j.Archived, ArchiveTrouble: j.ArchiveTrouble, From: j.From}
+			Recoveries: j.Recoveries, LastLoss: j.LastLoss, Archived: j.Archived, ArchiveTrouble: j.ArchiveTrouble, From: j.From,
+			Load: newLoadJSON(jobLoad(j))}
 		if j.Progress != nil {
 			p := newProgressJSON(*j.Progress)
 			job.Progress, job.CheckpointTrouble = &p, j.Progress.CheckpointTrouble
@@ -155,7 +163,10 @@ func (e *env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 		}
 		rows = append(rows, []string{j.ID, j.Name, string(j.Phase), done, events, saved, strings.Join(j.Members, ","), cmp.Or(reason, j.ArchiveTrouble)})
 	}
-	return e.table(rows)
+	if err := e.table(rows); err != nil {
+		return err
+	}
+	return e.describeCurrentLoad(jobs)
 }
 
 // percent is how much of the simulated time is done.
@@ -220,7 +231,15 @@ func (e *env) describeJob(j api.JobStatus) error {
 		}
 	}
 	facts = append(facts, savedFacts(j)...)
-	for _, fact := range append(facts, [2]string{"reason", reason}) {
+	if err := e.printFacts(append(facts, [2]string{"reason", reason})); err != nil {
+		return err
+	}
+	return e.describeLoad(j)
+}
+
+// printFacts prints names and values, except where the value is empty.
+func (e *env) printFacts(facts [][2]string) error {
+	for _, fact := range facts {
 		if fact[1] == "" {
 			continue
 		}

@@ -124,6 +124,7 @@ func (c *collector) coordinator(s samples, status *loopStatus) {
 	s.counter("grants_sent_total", "Region bounds granted by the coordinator.", n.Grants)
 	s.counter("grant_messages_total", "Grant messages sent by the coordinator.", n.Messages)
 	s.counter("cuts_total", "Cuts that the coordinator made.", n.Cuts)
+	s.counter("balance_changes_total", "New maps adopted under this coordinator.", n.Balances)
 	s.counter("takeovers_total", "Jobs taken over from another coordinator.", n.Takeovers)
 	if !k.Leading || k.Job == "" {
 		return
@@ -139,6 +140,11 @@ func (c *collector) coordinator(s samples, status *loopStatus) {
 	}
 	s.gauge("simulated_seconds", "Simulated time before which all events have run.", seconds(k.Floor))
 	s.gauge("cap_seconds", "Simulated time that no region passes before the next cut, stop time or end.", seconds(k.Cap))
+	s.gauge("load_imbalance", "Load of the busiest worker relative to the mean.", k.Load.Imbalance, jobLabel, k.Job)
+	s.gauge("balance_pause_seconds", "How long the run stopped for the last new map.", k.Load.Pause.Seconds(), jobLabel, k.Job)
+	for i, l := range k.Load.Regions {
+		s.gauge("region_busy_ratio", "Fraction of recent wall time in which a worker ran a region.", l.Busy, "region", strconv.Itoa(i))
+	}
 	for i, r := range k.Regions {
 		id := strconv.Itoa(i)
 		s.gauge("region_lag_seconds", "How far the bound of a region is below simnode_cap_seconds.", lag(k.Cap, r.Given), "region", id)

@@ -30,7 +30,7 @@ func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
 		doc.RegionBusy = append(doc.RegionBusy, load.Busy.Seconds())
 	}
 	if r.Outcome.Map != nil && r.Outcome.Map.Len() > 1 {
-		doc.Map = r.Outcome.Map.String()
+		doc.Map, doc.Partitions = r.Outcome.Map.String(), partitions(r.Outcome)
 	}
 	var b bytes.Buffer
 	err := report.Write(&b, doc)

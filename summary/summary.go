@@ -37,6 +37,8 @@ type Summary struct {
 	Results json.RawMessage `json:"results"`
 	// Warnings name the results that were NaN or infinite and are null in Results.
 	Warnings []string `json:"warnings,omitempty"`
+	// Balance is set only if --balance was given, so that other summaries stay comparable.
+	Balance *Balance `json:"balance,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -82,7 +84,7 @@ func (s *Summary) facts() []report.Fact {
 			end = fmt.Sprintf("%v (interrupted; the scenario ends at %v)", s.End, s.Planned)
 		}
 	}
-	return []report.Fact{
+	facts := []report.Fact{
 		{Name: "scenario", Value: s.Scenario},
 		{Name: "model", Value: s.Model},
 		{Name: "seed", Value: strconv.FormatUint(s.Seed, 10)},
@@ -96,6 +98,10 @@ func (s *Summary) facts() []report.Fact {
 		{Name: "rate", Value: Group(uint64(s.EventsPerSec)) + " events/s"},
 		{Name: "peak RSS", Value: megabytes(s.PeakRSS)},
 	}
+	if s.Balance != nil {
+		facts = append(facts, report.Fact{Name: "balance", Value: s.Balance.String()})
+	}
+	return facts
 }
 
 func megabytes(n int64) string {

@@ -43,6 +43,8 @@ type Run struct {
 	// From is the simulated time at which the process that tells this went on with the run: of what came before,
 	// the load of the regions is not known.
 	From sim.Time
+	// ShowBalance adds what load balancing did to the summary.
+	ShowBalance bool
 }
 
 // Write asks the model for its results and pictures, writes the files that complete the folder, if Level
@@ -70,6 +72,9 @@ func (r Run) summary(results map[string]any, pictures []sim.Picture) (*Summary, 
 		EndTime: out.End.Seconds(), Interrupted: out.Interrupted, Events: out.Events, Entities: out.Entities,
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: peakRSS(),
 		Outputs: []string{}, Results: encoded, Warnings: warnings, End: out.End, Planned: program.End,
+	}
+	if r.ShowBalance {
+		s.Balance = newBalance(out.Balanced)
 	}
 	if r.Wall > 0 {
 		s.EventsPerSec = math.Round(float64(out.Events) / r.Wall.Seconds())

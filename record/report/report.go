@@ -39,6 +39,8 @@ type Report struct {
 	RegionBusy []float64
 	// Map is a text picture of the partition.
 	Map string
+	// Partitions are drawn after the plots of load.
+	Partitions []Partition
 	// Pictures are the model's own.
 	Pictures []sim.Picture
 }
@@ -233,6 +235,10 @@ func (v *view) addLoads() {
 		svg, err := PlotLoad(v.Load, v.End)
 		v.plot(&v.Loads, "Load by region over simulated time", "", svg, err)
 		v.Loads[len(v.Loads)-1].Legend = loadLegend(len(v.Load))
+	}
+	for _, p := range v.Partitions {
+		svg, err := inline(p.SVG())
+		v.plot(&v.Loads, p.Title, p.Caption, []byte(svg), err)
 	}
 }
 

@@ -1,0 +1,68 @@
+package api
+
+import (
+	"time"
+
+	pb "github.com/simnode/simnode/api/simnodev1"
+	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/sim"
+)
+
+// Load is how the work of a job is spread over its regions.
+type Load struct {
+	// Map is the encoded partition.Map; nil without a space, or if it is not known.
+	Map []byte
+	// Measured says that Regions hold numbers and not only owners: recent ones, or averages once the job has ended.
+	Measured bool
+	Regions  []RegionLoad
+	// Imbalance is the load of the busiest worker relative to the mean; 0 unless the job is under way.
+	Imbalance float64
+	// Last is the last change of the map; nil if there was none.
+	Last *MapChange
+}
+
+// RegionLoad is the load of a region and the node that owns it.
+type RegionLoad struct {
+	Node string
+	loadbalance.Load
+}
+
+// MapChange is a change of a job's map.
+type MapChange struct {
+	// Number counts from 1. At is the simulated time of the plan.
+	Number uint64
+	At     sim.Time
+	// Moved, Before and After are estimates; see loadbalance.Change.
+	Moved         int
+	Before, After float64
+	// Pause is how long the run stopped; 0 if that is not known.
+	Pause time.Duration
+}
+
+func toLoad(l *Load) *pb.Load {
+	if l == nil {
+		return nil
+	}
+	out := &pb.Load{Map: l.Map, Measured: l.Measured, Imbalance: l.Imbalance}
+	for _, r := range l.Regions {
+		out.Regions = append(out.Regions, &pb.RegionLoad{Node: r.Node, Busy: r.Busy, EventsPerS: r.Events, Entities: small(r.Entities), Ghosts: small(r.Ghosts)})
+	}
+	if c := l.Last; c != nil {
+		out.LastChange = &pb.MapChange{Number: c.Number, AtNs: int64(c.At), Moved: small(c.Moved), Before: c.Before, After: c.After, PauseNs: int64(c.Pause)}
+	}
+	return out
+}
+
+func fromLoad(l *pb.Load) *Load {
+	if l == nil {
+		return nil
+	}
+	out := &Load{Map: l.Map, Measured: l.Measured, Imbalance: l.Imbalance}
+	for _, r := range l.Regions {
+		out.Regions = append(out.Regions, RegionLoad{r.Node, loadbalance.Load{Busy: r.Busy, Events: r.EventsPerS, Entities: int(r.Entities), Ghosts: int(r.Ghosts)}})
+	}
+	if c := l.LastChange; c != nil {
+		out.Last = &MapChange{c.Number, sim.Time(c.AtNs), int(c.Moved), c.Before, c.After, time.Duration(c.PauseNs)}
+	}
+	return out
+}

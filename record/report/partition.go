@@ -1,0 +1,179 @@
+package report
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	svg "github.com/ajstarks/svgo"
+
+	"github.com/simnode/simnode/partition"
+	"github.com/simnode/simnode/sim"
+)
+
+// Partition is a drawing of regions with their load as colour, north or +y up. A space of three dimensions is sliced at
+// half its height.
+type Partition struct {
+	Title, Caption string
+	// Map is nil without a space: regions are then drawn as a grid.
+	Map *partition.Map
+	// Load has a value for each region, in any unit; all are 0 if it is not known.
+	Load []float64
+	// Owners names the node of each region, or is empty.
+	Owners []string
+}
+
+// Relative returns each load divided by the mean; nil if there is no load.
+func (p Partition) Relative() (list []float64) {
+	total := 0.0
+	for _, l := range p.Load {
+		total += l
+	}
+	if !(total > 0) {
+		return nil
+	}
+	for _, l := range p.Load {
+		list = append(list, l/total*float64(len(p.Load)))
+	}
+	return list
+}
+
+// level is a class of load relative to the mean, and how it looks.
+type level struct {
+	below       float64
+	name, fill  string
+	shade       rune
+	xtermColour int
+}
+
+const legendTitle = "load / mean:"
+
+func levels() []level {
+	return []level{
+		{0.5, "< 0.5", "#87afd7", '·', 110},
+		{0.85, "0.5-0.85", "#c6e0f2", '░', 153},
+		{1.15, "0.85-1.15", "#f0eee4", '▒', 254},
+		{1.5, "1.15-1.5", "#ffc48f", '▓', 216},
+		{math.Inf(1), "> 1.5", "#f4795f", '█', 203},
+	}
+}
+
+// tile is a rectangle of a drawing, with y downwards.
+type tile struct {
+	x, y, width, height int
+	level
+	// labels are the region's number, owner and load, as far as known.
+	labels []string
+}
+
+// bounds is the part of the space that is drawn. Longitudes go on beyond the antimeridian.
+func (p Partition) bounds() sim.Box {
+	if p.Map == nil {
+		n := float64(max(len(p.Load), 1))
+		columns := math.Ceil(math.Sqrt(n))
+		return sim.Box{Min: sim.Vec{Y: -math.Ceil(n / columns)}, Max: sim.Vec{X: columns}}
+	}
+	b := p.Map.Space().Spec().Bounds
+	if b.Max.X < b.Min.X {
+		b.Max.X += 360
+	}
+	return b
+}
+
+// boxes returns where a region may show within the bounds.
+func (p Partition) boxes(region int, bounds sim.Box) []sim.Box {
+	if p.Map == nil {
+		x, y := float64(region%int(bounds.Max.X)), -float64(region/int(bounds.Max.X))
+		return []sim.Box{{Min: sim.Vec{X: x, Y: y - 1}, Max: sim.Vec{X: x + 1, Y: y}}}
+	}
+	b := p.Map.Box(region)
+	if z := (bounds.Min.Z + bounds.Max.Z) / 2; p.Map.Axes() == 3 && (z < b.Min.Z || z >= b.Max.Z) {
+		return nil
+	}
+	if p.Map.Space().Spec().Kind != sim.Earth {
+		return []sim.Box{b}
+	}
+	beyond := b
+	beyond.Min.X, beyond.Max.X = b.Min.X+360, b.Max.X+360
+	return []sim.Box{b, beyond}
+}
+
+// height returns the height that keeps the proportions at a width, but at least a quarter of it and at most all.
+func (p Partition) height(width int) int {
+	b := p.bounds()
+	if ratio := (b.Max.Y - b.Min.Y) / (b.Max.X - b.Min.X); p.Map != nil && ratio > 0.25 {
+		return int(float64(width) * min(ratio, 1))
+	}
+	return width / 4
+}
+
+func (p Partition) tiles(width, height int) (list []tile) {
+	scale := func(v, from, to float64, size int) int {
+		if part := (v - from) / (to - from); part > 0 {
+			return int(math.Round(min(part, 1) * float64(size)))
+		}
+		return 0
+	}
+	all, relative, classes := p.bounds(), p.Relative(), levels()
+	for region := range p.Load {
+		t := tile{level: level{fill: "#ffffff", shade: '.', xtermColour: 250}, labels: []string{fmt.Sprint(region)}}
+		if len(p.Owners) > 0 {
+			t.labels = append(t.labels, p.Owners[region])
+		}
+		if relative != nil {
+			t.level = classes[max(slices.IndexFunc(classes, func(l level) bool { return relative[region] < l.below }), 0)]
+			t.labels = append(t.labels, fmt.Sprintf("%.2f", relative[region]))
+		}
+		for _, b := range p.boxes(region, all) {
+			t.x, t.y = scale(b.Min.X, all.Min.X, all.Max.X, width), height-scale(b.Max.Y, all.Min.Y, all.Max.Y, height)
+			t.width, t.height = scale(b.Max.X, all.Min.X, all.Max.X, width)-t.x, height-scale(b.Min.Y, all.Min.Y, all.Max.Y, height)-t.y
+			if t.width > 0 && t.height > 0 {
+				list = append(list, t)
+			}
+		}
+	}
+	return list
+}
+
+// fitting returns the labels that fit into so many characters and lines.
+func (t tile) fitting(columns, lines int) []string {
+	if len(t.labels[0]) > columns {
+		return nil
+	}
+	list := slices.DeleteFunc(slices.Clone(t.labels), func(s string) bool { return len([]rune(s)) > columns })
+	return list[:min(len(list), lines)]
+}
+
+// SVG returns the drawing with its legend. Labels that do not fit are in a region's tooltip.
+func (p Partition) SVG() []byte {
+	const width, edge, letter, line, entry = 640, 8, 8, 16, 108
+	var buf bytes.Buffer
+	s, height := svg.New(&buf), p.height(width)
+	s.Startraw(fmt.Sprintf(`viewBox="%d %d %d %d"`, -edge, -edge, width+2*edge, height+3*edge+line), `font-family="sans-serif" font-size="13" fill="#1d2329"`)
+	s.Title(p.Title)
+	s.Desc(p.Caption)
+	s.Rect(-edge, -edge, width+2*edge, height+3*edge+line, `fill="#ffffff"`)
+	for _, t := range p.tiles(width, height) {
+		s.Group(`text-anchor="middle"`)
+		s.Title("region " + strings.Join(t.labels, ", "))
+		s.Rect(t.x, t.y, t.width, t.height, `stroke="#5c6670" fill="`+t.fill+`"`)
+		labels := t.fitting(t.width/letter, t.height/line)
+		for i, label := range labels {
+			s.Text(t.x+t.width/2, t.y+(t.height-len(labels)*line)/2+i*line+3*line/4, label)
+		}
+		s.Gend()
+	}
+	if base := height + edge + 3*line/4; p.Relative() == nil {
+		s.Text(0, base, "no load measured")
+	} else {
+		s.Text(0, base, legendTitle)
+		for i, l := range levels() {
+			s.Square((i+1)*entry, height+edge, line, `stroke="#5c6670" fill="`+l.fill+`"`)
+			s.Text((i+1)*entry+line+edge, base, l.name)
+		}
+	}
+	s.End()
+	return buf.Bytes()[bytes.Index(buf.Bytes(), []byte("<svg")):]
+}

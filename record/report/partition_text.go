@@ -1,0 +1,52 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Text returns the drawing with its legend for a terminal, in colours or else in shades. Owners must be printable.
+func (p Partition) Text(colour bool) string {
+	const width = 72
+	rows := make([][]string, p.height(width)*2/5) // characters are tall
+	for y := range rows {
+		rows[y] = slices.Repeat([]string{" "}, width)
+	}
+	for _, t := range p.tiles(width, len(rows)) {
+		// The last column and row stay empty, as a border.
+		columns, lines := max(t.width-1, 1), max(t.height-1, 1)
+		labels := make([]string, lines)
+		fitting := t.fitting(columns, lines)
+		copy(labels[(lines-len(fitting))/2:], fitting)
+		for y, label := range labels {
+			cells := rows[t.y+y][t.x : t.x+columns]
+			clear(cells)
+			cells[0] = t.paint(label, columns, colour)
+		}
+	}
+	var b strings.Builder
+	for _, row := range rows {
+		b.WriteString(strings.TrimRight(strings.Join(row, ""), " ") + "\n")
+	}
+	if p.Relative() != nil {
+		b.WriteString(legendTitle)
+		for _, l := range levels() {
+			b.WriteString("  " + l.paint("", 2, colour) + " " + l.name)
+		}
+		b.WriteString("\n")
+	}
+	return b.String()
+}
+
+// paint returns so many columns in the look of the level, with a label in the middle.
+func (l level) paint(label string, columns int, colour bool) string {
+	free := columns - len([]rune(label))
+	if colour {
+		return fmt.Sprintf("\x1b[38;5;16;48;5;%dm%*s%s%*s\x1b[0m", l.xtermColour, free/2, "", label, free-free/2, "")
+	}
+	if label != "" && free >= 4 {
+		label, free = " "+label+" ", free-2
+	}
+	return strings.Repeat(string(l.shade), free/2) + label + strings.Repeat(string(l.shade), free-free/2)
+}

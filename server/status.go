@@ -1,0 +1,107 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/partition"
+)
+
+// Progress implements api.Backend.
+func (b backend) Progress(id string) (api.Progress, bool) {
+	ctx, cancel := context.WithTimeout(b.ctx, time.Second)
+	defer cancel()
+	job := b.job(id)
+	if job == nil {
+		return api.Progress{}, false
+	}
+	p := b.far(ctx, job)
+	if len(job.Owner) > 0 {
+		p.Load = describeLoad(job, b.readLoad(ctx, job))
+	}
+	return p, true
+}
+
+// loadReading is the load of a job as its coordinator sees it, or as the job ended.
+type loadReading struct {
+	Map       []byte          `json:"map,omitempty"`
+	Version   uint64          `json:"version,omitempty"`
+	Regions   []regionReading `json:"regions"`
+	Imbalance float64         `json:"imbalance,omitempty"`
+	Pause     time.Duration   `json:"pause,omitempty"`
+}
+
+// regionReading is a loadbalance.Load with the keys under which it is stored.
+type regionReading struct {
+	Busy     float64 `json:"busy"`
+	Events   float64 `json:"events"`
+	Entities int     `json:"entities"`
+	Ghosts   int     `json:"ghosts,omitempty"`
+}
+
+func newLoadReading(m *partition.Map) *loadReading {
+	if m == nil {
+		return &loadReading{}
+	}
+	encoded, _ := m.MarshalBinary() // never fails
+	return &loadReading{Map: encoded, Version: m.Version()}
+}
+
+func currentLoad(s control.LoadStatus) *loadReading {
+	l := newLoadReading(s.Map)
+	l.Imbalance, l.Pause = s.Imbalance, s.Pause
+	for _, r := range s.Regions {
+		l.Regions = append(l.Regions, regionReading(r))
+	}
+	return l
+}
+
+// finalLoad is the last map of a run with the average load of each region.
+func finalLoad(out *node.Outcome) *loadReading {
+	l, wall := newLoadReading(out.Balanced.Map), max(out.Elapsed, time.Millisecond).Seconds()
+	for _, r := range out.Regions {
+		l.Regions = append(l.Regions, regionReading{Busy: min(r.Busy.Seconds()/wall, 1), Events: float64(r.Events) / wall, Entities: r.Entities})
+	}
+	return l
+}
+
+// readLoad returns nil if nobody knows the load.
+func (b backend) readLoad(ctx context.Context, job *control.Job) *loadReading {
+	switch {
+	case job.Phase.Ended():
+		if r, err := decodeResult(job); err == nil && r != nil {
+			return r.Load
+		}
+	case !job.Away && job.Phase != control.Suspended:
+		if p, _ := b.asked.progress(ctx, job.ID); p != nil {
+			return p.Load
+		}
+	}
+	return nil
+}
+
+// describeLoad joins what the log holds of a job with a reading, which may be missing or of another epoch.
+func describeLoad(job *control.Job, reading *loadReading) *api.Load {
+	l := &api.Load{Map: job.Map(), Regions: make([]api.RegionLoad, len(job.Owner))}
+	for i, owner := range job.Owner {
+		l.Regions[i].Node = job.Members[owner]
+	}
+	if c := job.Balance; c != nil {
+		l.Last = &api.MapChange{Number: c.Number, At: c.At, Moved: c.Moved, Before: c.Before, After: c.After}
+	}
+	if reading == nil || len(reading.Regions) != len(job.Owner) {
+		return l
+	}
+	l.Measured, l.Map, l.Imbalance = true, reading.Map, reading.Imbalance
+	for i, r := range reading.Regions {
+		l.Regions[i].Load = loadbalance.Load(r)
+	}
+	if l.Last != nil && reading.Version > l.Last.Number { // it has been adopted
+		l.Last.Pause = reading.Pause
+	}
+	return l
+}

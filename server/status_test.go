@@ -1,0 +1,55 @@
+package server
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/partition"
+)
+
+func TestEveryNodeReportsTheLoad(t *testing.T) {
+	nodes := testCluster(t, 2, nil)
+	c := client(t, nodes[0])
+	const crowd = "../scenarios/crowd.yaml"
+	var refused *api.Error
+	if _, err := c.Submit(t.Context(), api.Submission{Bundle: packed(t, crowd), Spec: control.Spec{Balance: "often"}}); !errors.As(err, &refused) || refused.Kind != api.Invalid {
+		t.Errorf("a bad policy: %v", err)
+	}
+	job := submit(t, c, crowd, control.Spec{Regions: 4, Nodes: 2, End: "100 d", Set: []string{"params.people=500"}, Balance: "every=cut"})
+	await := func(n *Node, ready func(*api.Load) bool) {
+		t.Helper()
+		c := client(t, n)
+		for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+			_, jobs, err := c.Status(t.Context(), job)
+			if err != nil {
+				continue // the node may not have heard of the job yet
+			}
+			if l := jobs[0].Progress.Load; l != nil && l.Measured && l.Last != nil && ready(l) {
+				var m partition.Map
+				if err := m.UnmarshalBinary(l.Map); err != nil || m.Version() < 2 || len(l.Regions) != 4 || l.Regions[0].Node == l.Regions[3].Node {
+					t.Errorf("load %+v: %v", l, err)
+				}
+				return
+			}
+		}
+		t.Fatalf("node %s does not report the load", n.config.Name)
+	}
+	for _, n := range nodes {
+		await(n, func(l *api.Load) bool { return l.Imbalance >= 1 && l.Regions[0].Busy > 0 && l.Last.Pause > 0 })
+	}
+	for _, name := range []string{"simnode_load_imbalance", "simnode_balance_changes_total", "simnode_balance_pause_seconds", "simnode_region_busy_ratio"} {
+		for deadline := time.Now().Add(patience); measured(t, nodes[0])[name]+measured(t, nodes[1])[name] <= 0; time.Sleep(10 * time.Millisecond) {
+			if time.Now().After(deadline) {
+				t.Fatalf("no node reports %s", name)
+			}
+		}
+	}
+	if err := c.Move(t.Context(), job, control.Stopping); err != nil {
+		t.Fatal(err)
+	}
+	wait(t, c, job)
+	await(nodes[0], func(l *api.Load) bool { return l.Imbalance == 0 && l.Regions[0].Events > 0 })
+}
