@@ -87,6 +87,7 @@ func (e *env) carryOut(ctx context.Context, args []string) int {
 		e.program = strings.TrimSuffix(filepath.Base(args[0]), ".exe")
 		args = args[1:]
 	}
+	e.stdoutFile, _ = e.stdout.(*os.File)
 	out := newForgiving(e.stdout)
 	e.stdout, e.unread = out, out.unread
 	root := e.root()
@@ -107,6 +108,8 @@ type env struct {
 	program        string
 	models         []sim.Model
 	stdout, stderr io.Writer
+	// stdoutFile is the file behind stdout, or nil.
+	stdoutFile *os.File
 	// firstLine is when the first line of progress is due; 0 is after the usual interval.
 	firstLine time.Duration
 	// unread is done when nobody reads stdout any more.

@@ -57,8 +57,7 @@ func (e *env) printMap(j api.JobStatus, format string) error {
 		_, err := e.stdout.Write(p.SVG())
 		return err
 	}
-	f, isFile := e.stdout.(*os.File)
-	colour := isFile && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && enableEscapes(f)
+	colour := e.stdoutFile != nil && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" && enableEscapes(e.stdoutFile)
 	if _, err := fmt.Fprintf(e.stdout, "%s\n%s\n\n%s\n", p.Title, p.Caption, p.Text(colour)); err != nil {
 		return err
 	}
