@@ -47,7 +47,7 @@ func (e *env) statusCommand() *cobra.Command {
 func (e *env) askStatus(ctx context.Context, c *api.Client, job string) (api.ClusterStatus, []api.JobStatus, error) {
 	k, jobs, err := c.Status(ctx, job)
 	if err == nil && k.Old != "" {
-		fmt.Fprintf(e.stderr, "%s: this may be old: %s\n", e.program, visible(k.Old))
+		fmt.Fprintf(e.stderr, "%s: this may be stale: %s\n", e.program, visible(k.Old))
 	}
 	return k, jobs, err
 }

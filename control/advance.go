@@ -36,7 +36,7 @@ func (c *Coordinator) advance() {
 	if r.job.Phase == Initialising {
 		c.propose(fmt.Sprintf("running/%s/%d", r.job.ID, r.job.Epoch), Command{Move: &Move{Job: r.job.ID, To: Running, Epoch: r.job.Epoch}})
 	}
-	if c.suspended() {
+	if c.handingOver() || c.suspended() {
 		return
 	}
 	floor := r.reached()
@@ -93,7 +93,7 @@ func (r *run) restrain(now time.Duration) {
 		r.pace.Lift(r.cap)
 	}
 	r.press()
-	braked := r.job.Phase == Paused || r.job.Phase == Suspending
+	braked := r.job.Phase == Paused || r.job.Phase == Suspending || r.heldForHandOver()
 	for i := range r.members {
 		braked = braked || r.members[i].asides.Backlog
 	}

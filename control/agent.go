@@ -285,6 +285,8 @@ func (a *Agent) hear(h Heard) {
 	switch {
 	case epoch > a.lastEpoch():
 		a.keep(h)
+	case a.share == nil && epoch == a.lastEpoch() && h.Message.kind() == kindPing:
+		a.send(h.From, &Pong{*header(h.Message), string(Idle)}) // ready to join
 	case a.at(epoch) == nil:
 		a.counts.OtherEpoch++
 	default:

@@ -1,58 +1,120 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 )
 
-// assign chooses members and owners for a job from the nodes that are there, in order of name: every
-// working node, with a block of regions in proportion to its workers. Nodes that get no region are left
-// out. It says what is missing if there are too few.
+// Able reports whether the node can own regions. One that is draining gets some only as a last resort.
+func (n Node) Able() bool {
+	return n.Role != Coordinates && n.Capacity != NoCapacity && n.Alive && !n.Leaving
+}
+
+func (n Node) speed() float64 { return cmp.Or(n.Capacity, 1) }
+
+// ableOf returns the nodes that can own regions, sorted by name.
+func ableOf(nodes []Node) []Node {
+	able := slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return !n.Able() })
+	slices.SortFunc(able, func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
+	return able
+}
+
+// Takers returns the nodes that can take on work for the job, sorted by name.
+func (j *Job) Takers(nodes []Node) []Node {
+	return slices.DeleteFunc(ableOf(nodes), func(n Node) bool { return n.Draining || slices.Contains(j.Excluded, bootOf(n)) })
+}
+
+// named returns the index of the node with a name, or -1.
+func named(nodes []Node, name string) int {
+	return slices.IndexFunc(nodes, func(n Node) bool { return n.Name == name })
+}
+
+// assign chooses the first members and owners of a job. It says what is missing if there are too few nodes.
 func assign(job *Job, nodes []Node, expected int) (*Start, string) {
-	var working []Node
-	total := 0
-	for _, n := range nodes {
-		if n.Role == Coordinates || !n.Alive || n.Leaving {
-			continue
-		}
-		if job.Spec.Workers > 0 {
-			n.Workers = job.Spec.Workers
-		}
-		n.Workers = min(max(n.Workers, 1), MaxRegions)
-		working = append(working, n)
-	}
-	need := expected
-	if job.Spec.Nodes > 0 {
-		need = job.Spec.Nodes
-	}
-	if len(working) < max(need, 1) {
+	working := job.Takers(nodes)
+	if need := cmp.Or(job.Spec.Nodes, expected); len(working) < max(need, 1) {
 		return nil, fmt.Sprintf("%s is waiting for %d worker nodes, %d available", job.ID, need, len(working))
 	}
-	slices.SortFunc(working, func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
-	working = working[:min(len(working), MaxMembers)]
-	for _, n := range working {
-		total += n.Workers
-	}
-	regions := min(2*total, MaxRegions)
-	if job.Spec.Regions > 0 {
-		regions = job.Spec.Regions
-	}
-	if job.MostRegions > 0 {
-		regions = min(regions, job.MostRegions)
-	}
 	start := &Start{Job: job.ID}
-	before := 0
-	for _, n := range working {
-		before += n.Workers
-		end := (regions*before + total - 1) / total
-		if end == len(start.Owner) {
-			continue
-		}
-		for len(start.Owner) < end {
-			start.Owner = append(start.Owner, len(start.Members))
-		}
-		start.Members, start.Boots = append(start.Members, n.Name), append(start.Boots, n.Boot)
-	}
+	start.Members, start.Boots, start.Owner = job.seat(working, nil, job.regionsFor(working))
 	return start, ""
+}
+
+func (j *Job) workersAt(n Node) float64 {
+	return float64(min(max(cmp.Or(j.Spec.Workers, n.Workers), 1), MaxRegions))
+}
+
+// weight is how much of the job's work a node should do, relative to others.
+func (j *Job) weight(n Node) float64 { return j.workersAt(n) * n.speed() }
+
+// RegionLimit is the most regions that the job can have, and so the most members.
+func (j *Job) RegionLimit() int {
+	return min(cmp.Or(j.Spec.Regions, MaxRegions), cmp.Or(j.MostRegions, MaxRegions))
+}
+
+// regionsFor is how many regions the job should have on some nodes. Unless the user has fixed the number, the slowest
+// workers count for two each, and faster ones for up to eight, so that shares can follow capacities.
+func (j *Job) regionsFor(nodes []Node) int {
+	slowest, regions := math.Inf(1), 0
+	for _, n := range nodes {
+		slowest = min(slowest, n.speed())
+	}
+	for _, n := range nodes {
+		regions += int(math.Round(2 * j.workersAt(n) * min(n.speed()/slowest, 4)))
+	}
+	return min(cmp.Or(j.Spec.Regions, regions), j.RegionLimit())
+}
+
+// seat gives each node a block of regions in proportion to its weight, and at least one. If there are too few regions,
+// readers of checkpoint parts come first, then current members, then the strongest of the rest.
+func (j *Job) seat(nodes []Node, readers []string, regions int) (members, boots []string, owner []int) {
+	regions = max(regions, len(readers)) // an old checkpoint may have more parts than the job now has regions
+	if len(nodes) > regions {
+		nodes = slices.SortedStableFunc(slices.Values(nodes), func(a, b Node) int {
+			return cmp.Or(
+				isIn(readers, b.Name)-isIn(readers, a.Name),
+				isIn(j.Members, b.Name)-isIn(j.Members, a.Name),
+				cmp.Compare(j.weight(b), j.weight(a)))
+		})[:regions]
+	}
+	nodes = j.lineUp(nodes)
+	shares := slices.Repeat([]int{1}, len(nodes))
+	loadWithOneMore := func(i int) float64 { return float64(shares[i]+1) / j.weight(nodes[i]) }
+	for range regions - len(nodes) {
+		best := 0
+		for i := range nodes {
+			if loadWithOneMore(i) < loadWithOneMore(best) {
+				best = i
+			}
+		}
+		shares[best]++
+	}
+	for i, n := range nodes {
+		members, boots = append(members, n.Name), append(boots, n.Boot)
+		owner = append(owner, slices.Repeat([]int{i}, shares[i])...)
+	}
+	return members, boots, owner
+}
+
+// lineUp orders nodes so that few regions change hands: members keep their order, and newcomers fill vacancies first.
+func (j *Job) lineUp(nodes []Node) (line []Node) {
+	fresh := slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return slices.Contains(j.Members, n.Name) })
+	for _, name := range j.Members {
+		if i := named(nodes, name); i >= 0 {
+			line = append(line, nodes[i])
+		} else if len(fresh) > 0 {
+			line, fresh = append(line, fresh[0]), fresh[1:]
+		}
+	}
+	return append(line, fresh...)
+}
+
+func isIn(list []string, name string) int {
+	if slices.Contains(list, name) {
+		return 1
+	}
+	return 0
 }

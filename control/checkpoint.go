@@ -143,7 +143,7 @@ type (
 		Owner    []int    `json:"owner"`
 		Recorder int      `json:"recorder"`
 		Restore  *Restore `json:"restore,omitempty"`
-		// Reason for it.
+		// Reason is the loss; empty for a hand-over and for a job that was suspended.
 		Reason string `json:"reason,omitempty"`
 		// Excluded are processes that cannot work for the job, Damaged copies found bad.
 		Excluded []string `json:"excluded,omitempty"`
@@ -349,12 +349,11 @@ func (s *State) recover(c *Recover) error {
 	if err := c.Restore.fits(from, c.Members); err != nil {
 		return fmt.Errorf("%s: %w", j.ID, err)
 	}
-	if from != nil {
-		j.Checkpoints = slices.DeleteFunc(slices.Clone(j.Checkpoints), func(x Checkpoint) bool { return x.Number > from.Number })
-	}
+	j.Checkpoints = slices.DeleteFunc(slices.Clone(j.Checkpoints), func(x Checkpoint) bool { return from == nil || x.Number > from.Number })
 	s.LastEpoch++
 	j.Epoch = s.LastEpoch
 	j.Members, j.Boots, j.Owner, j.Recorder, j.Restore = c.Members, c.Boots, c.Owner, c.Recorder, c.Restore
+	j.Asked = j.Asked || c.Reason == "" && !j.Away // after a hand-over the new members need copies of their own
 	j.Away = false
 	if c.Reason != "" {
 		j.Recoveries++
@@ -409,6 +408,9 @@ func (j *Job) before(recovery *Recover) (*Checkpoint, error) {
 	}
 	if j.inArchive(j.Newest(), recovery.Damaged) {
 		return nil, fmt.Errorf("checkpoint %d of %s is in the archive: it cannot be abandoned", lost, j.ID)
+	}
+	if r == nil && j.Unsaved() {
+		return nil, nil
 	}
 	for i := range j.Checkpoints {
 		if c := &j.Checkpoints[i]; r != nil && c.Number == r.Number && c.Number < lost {

@@ -32,6 +32,7 @@ func (c Config) withDefaults() Config {
 	c.HolderWait = orDefault(c.HolderWait, 2*time.Minute)
 	c.ArchiveAfter = orDefault(c.ArchiveAfter, 5*time.Second)
 	c.UnableWait = orDefault(c.UnableWait, 2*time.Minute)
+	c.GatherFor = orDefault(c.GatherFor, time.Second)
 	if c.MostRecoveries <= 0 {
 		c.MostRecoveries = 10
 	}

@@ -20,6 +20,8 @@ type Coordinator struct {
 	run     *run
 	unsaved unsaved
 	counts  CoordinatorCounts
+	// strikes counts how often each node was lost since the last job began; never iterated.
+	strikes map[string]int
 	// Of the last proposal: what for, when, and how many of the term.
 	proposed  asking
 	proposals uint64
@@ -51,7 +53,7 @@ type CoordinatorCounts struct {
 // NewCoordinator returns the coordinator of a node, which leads nothing yet.
 func NewCoordinator(self string, cfg Config) *Coordinator {
 	cfg = cfg.withDefaults()
-	return &Coordinator{self: self, cfg: cfg, clock: clock{most: cfg.SilentAfter / 2}, awaySince: -1}
+	return &Coordinator{self: self, cfg: cfg, clock: clock{most: cfg.SilentAfter / 2}, awaySince: -1, strikes: map[string]int{}}
 }
 
 // Counts returns what was counted so far.
@@ -119,6 +121,7 @@ func (c *Coordinator) drive() {
 	case job == nil:
 		return
 	case job.Epoch == 0:
+		clear(c.strikes)
 		c.begin(job)
 		return
 	case job.Away:

@@ -89,6 +89,17 @@
 // coordinator learns from Full which map is in use. A member that is lost meanwhile takes the job back to a checkpoint,
 // where every entity is in one place.
 //
+// # Hand-over
+//
+// Members change without a loss when an idle node answers the coordinator's pings, or gossip says that a member is
+// draining. After Config.GatherFor the coordinator takes a checkpoint, holds the run at its cut, and proposes Recover
+// without a reason. The new epoch takes another checkpoint at once, after which nothing depends on a node that left. If
+// the first cannot be stored the job runs on. Nothing about a hand-over is logged beforehand: another coordinator finds
+// an ordinary checkpoint and decides again.
+//
+// Only members read parts. So a draining node whose part has no copy on a node that stays remains for one more epoch,
+// and a job that is limited to one region cannot move.
+//
 // # Recovery
 //
 // A member is lost when its process was replaced, or is silent while gossip takes it for dead, or is silent for

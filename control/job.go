@@ -57,7 +57,7 @@ type Job struct {
 	// Checkpoints that are kept, in order of number; Begun is the highest number that one was begun with.
 	Checkpoints []Checkpoint `json:"checkpoints,omitempty"`
 	Begun       uint64       `json:"begun,omitempty"`
-	// Asked says that a user wants a checkpoint now.
+	// Asked says that a checkpoint is wanted now: by a user, or after a hand-over.
 	Asked bool `json:"asked,omitempty"`
 	// Restore is what the epoch began from; nil is the scenario's beginning.
 	Restore *Restore `json:"restore,omitempty"`
@@ -80,6 +80,9 @@ type Job struct {
 	// Result as the recorder gave it, for a job that is done or failed; may be nil.
 	Result []byte `json:"result,omitempty"`
 }
+
+// Unsaved reports whether the job has no checkpoints other than those of hand-overs.
+func (j *Job) Unsaved() bool { return j.Spec.Checkpoints == (Checkpoints{}) && j.From == nil }
 
 // Spec is what the user chose for a run.
 type Spec struct {

@@ -92,6 +92,18 @@ type Node struct {
 	Alive bool
 	// Leaving says that it announced to leave.
 	Leaving bool
+	// Draining says that it still works but wants to give up its regions.
+	Draining bool
+	// Capacity is the speed of one of its workers relative to others: 0 if it was not given, or NoCapacity.
+	Capacity float64
+}
+
+// NoCapacity is the capacity of a node that takes no regions. MinCapacity and MaxCapacity bound that of one that does.
+const NoCapacity, MinCapacity, MaxCapacity = -1, 0.001, 1000
+
+// ValidCapacity reports whether x can be a Node's Capacity.
+func ValidCapacity(x float64) bool {
+	return x == 0 || x == NoCapacity || x >= MinCapacity && x <= MaxCapacity
 }
 
 // Role says what a node is for.
@@ -171,6 +183,9 @@ type Config struct {
 	// UnableWait is how long a job waits for another node when the last one has said that it cannot go on with it;
 	// default 2 minutes.
 	UnableWait time.Duration
+	// GatherFor is how long a hand-over waits for more nodes to join, so that one serves them all; default 1 s. It waits
+	// half as long if a node is draining.
+	GatherFor time.Duration
 	// MostRecoveries is how often a job may go back without a new checkpoint in between until it fails;
 	// default 10.
 	MostRecoveries int

@@ -19,6 +19,9 @@ type losing struct {
 // lose has the job go on without member i, from the last checkpoint. Others may be lost before it does.
 func (c *Coordinator) lose(i int, reason string) {
 	r := c.run
+	if r.step != recovering {
+		c.strikes[r.members[i].name]++
+	}
 	r.members[i].gone = true
 	c.goBack(reason)
 }
@@ -66,6 +69,11 @@ func (c *Coordinator) recover(job *Job, l *losing, absent func(Node) bool) {
 	}
 	waited := c.clock.now - l.since
 	rec, missing := plan(job, there, l.damaged, patience{waited < c.cfg.ArchiveAfter, waited < c.cfg.HolderWait})
+	if missing != nil && missing.part && job.Unsaved() && (missing.hopeless || waited >= c.cfg.HolderWait) {
+		// Without its hand-overs the job would have no checkpoint to miss, and would start again.
+		rec, missing = nextEpoch(job, ableOf(there), nil, nil, job.regionsFor), nil
+		rec.Lost = job.lastCommitted()
+	}
 	if missing != nil {
 		if !missing.part && waited >= c.cfg.UnableWait && len(ableOf(unable)) > 0 {
 			reasons := append(slices.Clone(job.Losses), l.reason)
@@ -111,45 +119,54 @@ type patience struct{ archive, older bool }
 // what; or what is missing for it.
 func plan(job *Job, there []Node, damaged []Damage, wait patience) (*Recover, *lack) {
 	able := ableOf(there)
-	slices.SortFunc(able, func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
 	if len(able) == 0 {
 		return nil, &lack{text: fmt.Sprintf("%s is waiting for a worker node to resume from %s: none is available", job.ID, job.whence())}
 	}
-	rec := &Recover{Job: job.ID, Epoch: job.Epoch}
-	var sources []string
-	var from *Checkpoint
-	if newest := job.Newest(); newest != nil {
-		var missing *lack
-		if from, rec.Restore, missing = choose(job, able, append(slices.Clip(job.Damaged), damaged...), wait); missing != nil {
-			return nil, missing
-		}
-		if from != newest {
-			rec.Lost = newest.Number
-		}
-		for _, s := range rec.Restore.Sources {
-			if !s.Archive {
-				sources = append(sources, s.Node)
-			}
-		}
+	unchanged := func([]Node) int { return len(job.Owner) }
+	newest := job.Newest()
+	if newest == nil {
+		return nextEpoch(job, able, nil, nil, unchanged), nil
 	}
-	rec.seat(job, able, sources)
-	if from == nil {
-		rec.Recorder = max(slices.Index(rec.Members, job.Members[job.Recorder]), 0)
-		return rec, nil
+	from, restore, missing := choose(job, able, append(slices.Clip(job.Damaged), damaged...), wait)
+	if missing != nil {
+		return nil, missing
 	}
-	rec.Restore.spread(rec.Members)
-	rec.Recorder = rec.Restore.reader(from.Recorder, rec.Members)
+	rec := nextEpoch(job, able, from, restore, unchanged)
+	if from != newest {
+		rec.Lost = newest.Number
+	}
 	return rec, nil
 }
 
-// ableOf returns the nodes that work and do not end.
-func ableOf(nodes []Node) (able []Node) {
-	for _, n := range nodes {
-		if n.Role != Coordinates && n.Alive && !n.Leaving {
-			able = append(able, n)
+// nextEpoch chooses members, owners and recorder for an epoch that starts from a checkpoint, or from the beginning if from
+// is nil. A draining node is a member only if it must read a part or if all nodes are draining.
+func nextEpoch(job *Job, able []Node, from *Checkpoint, restore *Restore, regions func([]Node) int) *Recover {
+	readers := restore.holders()
+	if len(job.Takers(able)) > 0 {
+		able = slices.DeleteFunc(slices.Clone(able), func(n Node) bool { return n.Draining && !slices.Contains(readers, n.Name) })
+	}
+	rec := &Recover{Job: job.ID, Epoch: job.Epoch, Restore: restore}
+	rec.Members, rec.Boots, rec.Owner = job.seat(able, readers, regions(able))
+	if from == nil {
+		rec.Recorder = max(slices.Index(rec.Members, job.Members[job.Recorder]), 0)
+		return rec
+	}
+	restore.spread(rec.Members)
+	rec.Recorder = restore.reader(from.Recorder, rec.Members)
+	return rec
+}
+
+// holders lists the nodes that read a part from their own store.
+func (r *Restore) holders() (names []string) {
+	if r == nil {
+		return nil
+	}
+	for _, s := range r.Sources {
+		if !s.Archive {
+			names = appendNew(names, s.Node)
 		}
 	}
-	return able
+	return names
 }
 
 // choose returns the newest checkpoint of which every part has a copy that can be read, and who reads it; or
@@ -204,10 +221,18 @@ func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait pati
 		}
 		archived := p.Archived && !slices.Contains(damaged, Damage{c.Number, i, Archive})
 		hopeless := !good(p.Member) && !good(p.Partner)
-		source := Source{Part: i}
-		for _, name := range []string{p.Partner, p.Member} {
-			if good(name) && slices.ContainsFunc(able, func(n Node) bool { return n.Name == name }) {
-				source.Node = name
+		source, best := Source{Part: i}, -1
+		for _, name := range []string{p.Member, p.Partner} {
+			k := named(able, name)
+			if k < 0 || !good(name) {
+				continue
+			}
+			rank := 2
+			if able[k].Draining { // Readers stay members, so use as few of these as possible.
+				rank = isIn(r.holders(), name)
+			}
+			if rank > best {
+				source.Node, best = name, rank
 			}
 		}
 		switch {
@@ -244,96 +269,4 @@ func missingPart(job *Job, c *Checkpoint, i int, hopeless bool) string {
 		regions = fmt.Sprintf("regions %d to %d", p.Regions[0], p.Regions[n-1])
 	}
 	return fmt.Sprintf("%s cannot resume from checkpoint %d at %v: part %d (%s) was held by %s, and %s", job.ID, c.Number, c.At, i, regions, held, why)
-}
-
-// seat is a block of regions in a row, and who owns it; nobody if node is empty.
-type seat struct {
-	node    string
-	boot    string
-	regions int
-}
-
-// seat gives every region a member. Regions stay where they were; those of a member that is gone go to a node
-// that had none, or else to the member beside it, which is mostly its partner. Nodes that are left over share
-// with the member that has most, as far as regions last. Who must read a part is a member in any case: there
-// are no more parts than regions.
-func (rec *Recover) seat(job *Job, able []Node, sources []string) {
-	boots := make(map[string]string, len(able)) // looked up, never iterated
-	for _, n := range able {
-		boots[n.Name] = n.Boot
-	}
-	seats := make([]seat, len(job.Members))
-	for _, m := range job.Owner {
-		seats[m].regions++
-	}
-	for i, name := range job.Members {
-		if boot, ok := boots[name]; ok {
-			seats[i].node, seats[i].boot = name, boot
-		}
-	}
-	var fresh []Node
-	for _, n := range able {
-		if !slices.Contains(job.Members, n.Name) {
-			fresh = append(fresh, n)
-		}
-	}
-	// Those that must read come first.
-	slices.SortStableFunc(fresh, func(a, b Node) int { return isIn(sources, b.Name) - isIn(sources, a.Name) })
-	for i := range seats {
-		if seats[i].node == "" && len(fresh) > 0 {
-			seats[i].node, seats[i].boot = fresh[0].Name, fresh[0].Boot
-			fresh = fresh[1:]
-		}
-	}
-	seats = merged(seats)
-	for ; len(fresh) > 0; fresh = fresh[1:] {
-		most := 0
-		for i := range seats {
-			if seats[i].regions > seats[most].regions {
-				most = i
-			}
-		}
-		half := seats[most].regions / 2
-		if half == 0 {
-			break // each has one region
-		}
-		seats[most].regions -= half
-		seats = slices.Insert(seats, most+1, seat{fresh[0].Name, fresh[0].Boot, half})
-	}
-	for _, n := range fresh {
-		give := slices.IndexFunc(seats, func(s seat) bool { return isIn(sources, s.node) == 0 })
-		if isIn(sources, n.Name) == 0 || give < 0 {
-			break
-		}
-		seats[give].node, seats[give].boot = n.Name, n.Boot
-	}
-	for i, s := range seats {
-		rec.Members, rec.Boots = append(rec.Members, s.node), append(rec.Boots, s.boot)
-		for range s.regions {
-			rec.Owner = append(rec.Owner, i)
-		}
-	}
-}
-
-func isIn(list []string, name string) int {
-	if slices.Contains(list, name) {
-		return 1
-	}
-	return 0
-}
-
-// merged gives the regions of empty seats to the next one that is taken, at the end to the last.
-func merged(seats []seat) (list []seat) {
-	left := 0
-	for _, s := range seats {
-		if s.node == "" {
-			left += s.regions
-			continue
-		}
-		s.regions += left
-		left = 0
-		list = append(list, s)
-	}
-	list[len(list)-1].regions += left
-	return list
 }

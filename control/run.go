@@ -77,6 +77,8 @@ type run struct {
 	saves  saves
 	losing losing
 
+	handOver handOver
+
 	balance balancing
 
 	finish *Finish
@@ -113,6 +115,7 @@ type member struct {
 func newRun(job *Job, now time.Duration) *run {
 	r := &run{job: job, step: assuming, members: make([]member, len(job.Members)), first: make([]int, len(job.Members)+1), floorSince: now}
 	r.saves.since = now
+	r.handOver.answered = map[string]time.Duration{}
 	for i := range r.members {
 		r.members[i] = member{name: job.Members[i], boot: job.Boots[i], heard: now, pinged: now}
 	}
@@ -128,14 +131,18 @@ func (c *Coordinator) hear(h Heard) {
 	r := c.run
 	i := r.find(h.From)
 	head := header(h.Message)
+	if pong, ok := h.Message.(*Pong); ok && i < 0 && head.Epoch == r.job.Epoch && pong.Busy == string(Idle) {
+		r.handOver.answered[bootOf(Node{Name: h.From, Boot: h.Boot})] = c.clock.now
+		return
+	}
 	if i < 0 || head.Epoch != r.job.Epoch {
 		c.counts.OtherEpoch++
 		return
 	}
 	m := &r.members[i]
 	if h.Boot != m.boot {
-		r.losing.excluded = appendNew(r.losing.excluded, bootOf(Node{Name: m.name, Boot: m.boot})) // gossip may not know yet
-		c.lose(i, fmt.Sprintf("node %s was restarted while running %s", m.name, r.job.ID))
+		// Gossip may not know yet.
+		c.exclude(i, fmt.Sprintf("node %s was restarted while running %s", m.name, r.job.ID))
 		return
 	}
 	m.gone = false // it may be a member of the next epoch
@@ -173,12 +180,11 @@ func (c *Coordinator) answer(i int, message Message) error {
 	switch x := message.(type) {
 	case *Broken:
 		reason := fmt.Sprintf("node %s cannot continue %s: %s", m.name, r.job.ID, x.Reason)
-		if !x.Elsewhere {
+		if misfit := r.solver == nil && r.newcomer(i); !x.Elsewhere && !misfit {
 			c.fail(reason)
 			return nil
 		}
-		r.losing.excluded = appendNew(r.losing.excluded, bootOf(Node{Name: m.name, Boot: m.boot}))
-		c.lose(i, reason)
+		c.exclude(i, reason)
 	case *Unfit:
 		return c.unfit(m, x)
 	case *Stored:
@@ -423,8 +429,12 @@ func (r *run) lacking() (list []int) {
 // resume starts the solver from full reports.
 func (c *Coordinator) resume() {
 	r := c.run
-	if reason := r.differ(); reason != "" {
-		c.fail(reason)
+	if i, reason := r.differ(); reason != "" {
+		if r.newcomer(i) {
+			c.exclude(i, reason)
+		} else {
+			c.fail(reason)
+		}
 		return
 	}
 	r.shape = r.members[0].full.Shape
@@ -493,17 +503,17 @@ func appendNew[T comparable](list []T, x T) []T {
 	return append(list, x)
 }
 
-// differ says which members would compute different things.
-func (r *run) differ() string {
-	a := &r.members[0]
+// differ returns a member that would compute something else than the others, and says so; no reason if there is none.
+func (r *run) differ() (odd int, reason string) {
+	a := &r.members[max(slices.IndexFunc(r.members, r.proven), 0)]
 	for i := range r.members {
 		b := &r.members[i]
 		if x, y := a.full.Shape, b.full.Shape; x.Digest != y.Digest || x.End != y.End || x.CutEvery != y.CutEvery || x.StopEvery != y.StopEvery {
-			return fmt.Sprintf("nodes %s and %s set %s up differently (digests %016x and %016x): they differ in processor architecture, or in the version of the program or its models; run the same build on every node",
+			return i, fmt.Sprintf("nodes %s and %s set %s up differently (digests %016x and %016x): they differ in processor architecture, or in the version of the program or its models; run the same build on every node",
 				a.name, b.name, r.job.ID, x.Digest, y.Digest)
 		}
 	}
-	return ""
+	return 0, ""
 }
 
 // matrix closes the lookahead of a shape.

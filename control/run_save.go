@@ -43,6 +43,8 @@ type opened struct {
 	begun  time.Duration
 	// asked says that a user asked for it, final that the job was to be suspended when it was begun.
 	asked, final bool
+	// handOver says that the next epoch is to start from it.
+	handOver bool
 	// cost is the wall time that it has taken until all of it was durable; negative if another coordinator began it.
 	cost time.Duration
 }
@@ -88,7 +90,7 @@ func (c *Coordinator) schedule(floor sim.Time) {
 	}
 	// A run that stands still needs no other checkpoint of the same time.
 	wall := spec.Every > 0 && floor > r.savedAt() && c.clock.now-s.since >= r.job.saveEvery()
-	s.due = c.clock.now >= s.notBefore && (wall || r.job.Asked || r.job.Phase == Suspending || s.simAt <= floor)
+	s.due = c.clock.now >= s.notBefore && (wall || r.handOverDue() || r.job.Asked || r.job.Phase == Suspending || s.simAt <= floor)
 	if (s.due || spec.EverySim > 0) && !r.numbered() {
 		c.takeNumber()
 	}
@@ -127,7 +129,7 @@ func (c *Coordinator) openSave() {
 		return
 	}
 	s := &r.saves
-	s.open = &opened{number: s.number, at: r.cutAt, begun: c.clock.now, asked: r.job.Asked, final: r.job.Phase == Suspending}
+	s.open = &opened{number: s.number, at: r.cutAt, begun: c.clock.now, asked: r.job.Asked, final: r.job.Phase == Suspending, handOver: r.handOverDue()}
 	s.used = s.number
 	r.agenda.Save = s.number
 	for i := range r.members {
@@ -147,6 +149,7 @@ func (c *Coordinator) saving() {
 	if r.job.lastCommitted() >= o.number {
 		s.open = nil
 		s.since = c.clock.now
+		r.handOver.stored = o.handOver
 		if o.final {
 			s.final = o.number
 		}
@@ -200,6 +203,9 @@ func (c *Coordinator) giveUp(why string) {
 	r := c.run
 	s := &r.saves
 	number := s.open.number
+	if s.open.handOver {
+		c.postponeHandOver()
+	}
 	s.open, s.notBefore = nil, c.clock.now+c.cfg.RetryAfter
 	c.counts.Abandoned++
 	for i := range r.members {

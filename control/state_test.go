@@ -444,11 +444,11 @@ func TestRegionsStayWhereTheyWere(t *testing.T) {
 		want  string
 	}{
 		{[]Node{node("a"), node("b"), node("c")}, "[a b c] [0 0 1 1 2 2] 1"},
-		{[]Node{node("a"), node("c")}, "[a c] [0 0 1 1 1 1] 0"},
-		{[]Node{node("a"), node("b")}, "[a b] [0 0 1 1 1 1] 1"},
+		{[]Node{node("a"), node("c")}, "[a c] [0 0 0 1 1 1] 0"},
+		{[]Node{node("a"), node("b")}, "[a b] [0 0 0 1 1 1] 1"},
 		{[]Node{node("c")}, "[c] [0 0 0 0 0 0] 0"},
 		{[]Node{node("a"), node("c"), node("x")}, "[a x c] [0 0 1 1 2 2] 0"},
-		{[]Node{node("a"), node("b"), node("c"), node("x")}, "[a x b c] [0 1 2 2 3 3] 2"},
+		{[]Node{node("a"), node("b"), node("c"), node("x")}, "[a b c x] [0 0 1 1 2 3] 1"},
 		{[]Node{node("x")}, "[x] [0 0 0 0 0 0] 0"},
 	} {
 		rec, _ := plan(job, x.there, nil, patience{archive: true, older: true})

@@ -23,6 +23,7 @@ func (c *Coordinator) watch() {
 			return
 		}
 	}
+	c.watchMovers()
 	c.watchFloor()
 	c.watchStep()
 }
@@ -159,6 +160,9 @@ func (c *Coordinator) awaited() string {
 
 // braking tells what holds bounds back on purpose.
 func (r *run) braking() string {
+	if r.heldForHandOver() {
+		return "regions to be handed over"
+	}
 	switch r.job.Phase {
 	case Paused:
 		return "the job to be resumed"
@@ -222,6 +226,8 @@ type CoordinatorStatus struct {
 	// Saving is the checkpoint under way, at SavingAt; 0 if there is none.
 	Saving   uint64
 	SavingAt sim.Time
+	// HandingOver says that the run stands still for a change of members.
+	HandingOver bool
 	// Unsaved tells which checkpoint was given up last and why, until a later one is committed.
 	Unsaved string
 	// Awaited tells what the job waits for and from whom.
@@ -259,6 +265,7 @@ func (c *Coordinator) Status() CoordinatorStatus {
 	}
 	s.Job, s.Epoch, s.Awaited = r.job.ID, r.job.Epoch, c.awaited()
 	s.Cut, s.CutAt, s.Braked, s.Halted, s.Failure, s.Finish = r.cut, r.cutAt, r.braked, r.halted, r.failure, r.finish
+	s.HandingOver = r.heldForHandOver()
 	if o := r.saves.open; o != nil {
 		s.Saving, s.SavingAt = o.number, o.at
 	}
