@@ -15,9 +15,9 @@ type gossip struct {
 	// heard is when a node heard of another one last, boot of which process.
 	heard [][]time.Duration
 	boot  [][]string
-	// leaving is what it heard last of its leaving.
-	leaving [][]bool
-	told    [][]control.Node
+	// leaving and draining are what it heard last of its plans.
+	leaving, draining [][]bool
+	told              [][]control.Node
 }
 
 func newGossip(w *world, seed uint64) *gossip {
@@ -26,6 +26,7 @@ func newGossip(w *world, seed uint64) *gossip {
 		g.heard = append(g.heard, make([]time.Duration, len(w.hosts)))
 		g.boot = append(g.boot, make([]string, len(w.hosts)))
 		g.leaving = append(g.leaving, make([]bool, len(w.hosts)))
+		g.draining = append(g.draining, make([]bool, len(w.hosts)))
 		g.told = append(g.told, nil)
 	}
 	return g
@@ -41,6 +42,7 @@ func (g *gossip) round() {
 			if g.reaches(i, j) {
 				p := g.w.hosts[j].p
 				g.heard[i][j], g.boot[i][j], g.leaving[i][j] = g.w.now, p.boot, p.leaving
+				g.draining[i][j] = p.draining
 			}
 		}
 		if h.role == control.Works {
@@ -75,6 +77,7 @@ func (g *gossip) view(i int) (nodes []control.Node) {
 		}
 		nodes = append(nodes, control.Node{
 			Name: h.name, Boot: g.boot[i][j], Role: h.role, Workers: h.workers, Alive: g.w.now-g.heard[i][j] <= g.w.settings.suspect, Leaving: g.leaving[i][j],
+			Draining: g.draining[i][j], Capacity: g.w.settings.capacities[j],
 		})
 	}
 	return nodes

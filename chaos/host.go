@@ -56,6 +56,8 @@ type process struct {
 	shift time.Duration
 	// leaving says that it has told the others that it leaves.
 	leaving bool
+	// draining says that it wants to give up its regions.
+	draining bool
 
 	inbox   []item
 	pumping bool

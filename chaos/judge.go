@@ -118,7 +118,11 @@ func (w *world) judgeRecovery(before, after *control.State) {
 		return
 	}
 	if was := before.Job(job.ID); was != nil && was.Epoch != 0 && was.Epoch != job.Epoch {
-		w.recoveries++
+		if was.Away || job.Recoveries > was.Recoveries {
+			w.recoveries++
+		} else {
+			w.judgeHandOver(was, job)
+		}
 	}
 }
 

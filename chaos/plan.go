@@ -31,6 +31,10 @@ const (
 	stop      kind = "stop"      // a user stops the job
 	snipe     kind = "snipe"     // a process with a role is killed in a phase of a checkpoint or restore
 	leave     kind = "leave"     // a node has a last checkpoint taken, says that it leaves, ends in a phase and joins again in one
+	drain     kind = "drain"     // a node hands its regions over, ends, and comes back
+	join      kind = "join"      // a node is absent at first, and starts later
+	upset     kind = "upset"     // the next hand-over meets a kill
+	unseat    kind = "unseat"    // the next hand-over meets an election
 	wipe      kind = "wipe"      // a process dies with its disk
 	flip      kind = "flip"      // a bit of a stored checkpoint flips
 	stale     kind = "stale"     // a process is restarted with an old copy of its disk
@@ -67,7 +71,7 @@ func nodeName(i int) string {
 func (f *fault) String() string {
 	s := fmt.Sprintf("%9.3f s  %s", f.at.Seconds(), f.kind)
 	switch f.kind {
-	case crash, pause, isolate, lag, wipe, flip, stale, full:
+	case crash, pause, isolate, lag, wipe, flip, stale, full, drain, join, upset:
 		s += " " + nodeName(f.a)
 	case foreign:
 		s += " " + nodeName(f.a) + " of " + nodeName(f.b)
@@ -151,6 +155,7 @@ func drawPlan(seed uint64, s *settings) *plan {
 	}
 	p.drawLosses(newStream(seed, streamLosses), s, window)
 	p.drawLeaves(newStream(seed, streamLeaves), s, window)
+	p.drawMoves(newStream(seed, streamMoves), s, window)
 	p.settle(s)
 	return p
 }
@@ -270,7 +275,7 @@ func (p *plan) settle(s *settings) {
 			}
 		}
 		over := f.at + f.lasts
-		if f.kind == snipe || f.kind == leave {
+		if f.kind == snipe || f.kind == leave || f.kind == upset || f.kind == unseat {
 			over += f.by
 		}
 		p.length = max(p.length, over)

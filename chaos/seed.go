@@ -29,6 +29,8 @@ const (
 	streamLosses
 	streamLeaves
 	streamPace
+	streamCapacities
+	streamMoves
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {
@@ -58,6 +60,8 @@ func pick[T any](s *stream, list ...T) T { return list[s.n(len(list))] }
 type settings struct {
 	roles   []control.Role
 	workers []int
+	// capacities are those that were given, by node; never iterated.
+	capacities map[int]float64
 	// rates are how fast the clocks run.
 	rates []float64
 
@@ -151,6 +155,7 @@ func drawSettings(seed uint64) *settings {
 	s.drawSaves(newStream(seed, streamSaves))
 	s.drawArchive(newStream(seed, streamArchive))
 	s.drawPace(newStream(seed, streamPace))
+	s.drawCapacities(newStream(seed, streamCapacities))
 	return s
 }
 

@@ -45,6 +45,8 @@ type world struct {
 	// ambushes is how many more cuts or ends bring about an election.
 	ambushes int
 
+	moves moves
+
 	steps uint64
 	// recoveries count epochs that a job began after the loss of a member, failed the jobs that failed as
 	// their model does.
@@ -108,7 +110,9 @@ func (w *world) changed() { w.truth.survey() }
 // run plays the run to its end, or until something is wrong.
 func (w *world) run() {
 	for _, h := range w.hosts {
-		h.start()
+		if !w.plan.joinsLater(h.i) {
+			h.start()
+		}
 	}
 	w.after(0, w.log.beat)
 	w.after(0, w.gossip.round)
@@ -300,6 +304,8 @@ func (w *world) cause(f *fault, a int) (end func()) {
 		w.user.save()
 	case suspend:
 		w.user.move(control.Suspending)
+	default:
+		return w.move(h, f)
 	}
 	return nil
 }
@@ -313,11 +319,7 @@ func (w *world) crash(h *host, f *fault) func() {
 	if f.lasts == 0 {
 		return nil
 	}
-	return func() {
-		if h.p == nil {
-			h.start()
-		}
-	}
+	return h.revive
 }
 
 // leave has a process end in an orderly way, be its last checkpoint stored by then or not, and another one join.

@@ -1,0 +1,129 @@
+package chaos
+
+import (
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/control"
+)
+
+// moves counts planned changes of members; see Counts.
+type moves struct{ handOvers, joined, drained, upsets uint64 }
+
+// drawCapacities draws nodes of unequal speed, and how soon hand-overs begin.
+func (s *settings) drawCapacities(r *stream) {
+	s.config.GatherFor = pick(r, 20*time.Millisecond, 200*time.Millisecond, time.Second)
+	if r.Bernoulli(0.2) {
+		s.capacities = map[int]float64{r.n(len(s.roles)): pick(r, 0.5, 2, 3)}
+	}
+}
+
+// drawMoves draws nodes that join and drain, some at the same moment, and what goes wrong meanwhile.
+func (p *plan) drawMoves(r *stream, s *settings, window time.Duration) {
+	if !r.Bernoulli(0.4) {
+		return
+	}
+	at := r.in(0, window)
+	for range 1 + r.n(4) {
+		at = pick(r, at, r.in(0, window))
+		p.faults = append(p.faults, fault{kind: pick(r, drain, drain, join), at: at, a: r.n(len(s.roles)), lasts: r.in(time.Second, 6*time.Second)})
+		if r.Bernoulli(0.5) {
+			p.faults = append(p.faults, fault{kind: pick(r, upset, unseat), at: at, a: r.n(len(s.roles)+1) - 1, by: 3 * time.Second, lasts: r.in(time.Second/2, 2*time.Second)})
+		}
+	}
+}
+
+func (p *plan) joinsLater(node int) bool {
+	return slices.ContainsFunc(p.faults, func(f fault) bool { return f.kind == join && f.a == node })
+}
+
+// revive starts a process unless one is running.
+func (h *host) revive() {
+	if h.p == nil {
+		h.start()
+	}
+}
+
+// move is cause for the faults of drawMoves.
+func (w *world) move(h *host, f *fault) (end func()) {
+	switch f.kind {
+	case join:
+		h.revive()
+	case drain:
+		return w.drain(h, f)
+	case upset, unseat:
+		w.when(w.handingOver, w.now+f.by, func() {
+			// Anywhere from the cut to the restore.
+			w.after(w.shots.in(0, 2*(w.settings.sync+w.settings.commit)), func() {
+				w.moves.upsets++
+				if f.kind == unseat {
+					w.log.elect()
+				} else if end := w.crash(h, f); end != nil {
+					w.after(f.lasts, end)
+				}
+			})
+		})
+	}
+	return nil
+}
+
+// when does something as soon as a condition holds, unless the deadline comes first.
+func (w *world) when(holds func() bool, deadline time.Duration, do func()) {
+	switch {
+	case w.now >= deadline:
+	case holds():
+		do()
+	default:
+		w.after(10*time.Millisecond, func() { w.when(holds, deadline, do) })
+	}
+}
+
+func (w *world) handingOver() bool {
+	return w.log.leader >= 0 && w.hosts[w.log.leader].p != nil && w.hosts[w.log.leader].p.coord.Status().HandingOver
+}
+
+// drain ends a process once the job no longer uses it. When the fault is over, the node comes back or stops draining.
+func (w *world) drain(h *host, f *fault) func() {
+	p := h.p
+	if p == nil {
+		return nil
+	}
+	p.draining = true
+	used := false
+	w.when(func() bool {
+		job := w.log.last().Current()
+		if job == nil || job.Epoch == 0 || h.p != p {
+			return false
+		}
+		used = used || job.Uses(h.name)
+		return used && !job.Uses(h.name)
+	}, w.now+f.lasts, func() {
+		w.moves.drained++
+		w.crash(h, f)
+	})
+	return func() {
+		p.draining = false
+		h.revive()
+	}
+}
+
+// judgeHandOver checks that an epoch without a loss changes the members and starts where the last one stopped.
+func (w *world) judgeHandOver(was, job *control.Job) {
+	w.moves.handOvers++
+	for _, name := range job.Members {
+		if !slices.Contains(was.Members, name) {
+			w.moves.joined++
+		}
+	}
+	if slices.Equal(was.Members, job.Members) {
+		w.fail("%s was handed over to the members that it had: %v", job.ID, job.Members)
+	}
+	for _, h := range w.hosts {
+		if h.p == nil {
+			continue
+		}
+		if a := h.p.agent.Status(); a.Epoch == was.Epoch && slices.Max(a.Held) > job.Restore.At {
+			w.fail("%s was handed over at %v, but %s was allowed to run to %v", job.ID, job.Restore.At, h.name, slices.Max(a.Held))
+		}
+	}
+}

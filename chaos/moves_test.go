@@ -1,0 +1,47 @@
+package chaos
+
+import (
+	"testing"
+	"time"
+)
+
+func handOvers(w *world) uint64 { return w.moves.handOvers }
+
+// growing is a job that starts on one worker, which the two others join at the same moment.
+func growing(balance string, more ...fault) scene {
+	return scene{
+		settings: func(_ *stream, s *settings) {
+			s.jobs[0].nodes, s.jobs[0].regions, s.jobs[0].balance, s.jobs[0].pace = 1, 0, balance, 3
+			s.config.GatherFor = time.Second
+		},
+		plan: func(_ *stream, p *plan) {
+			p.faults = append([]fault{{kind: join, a: sceneLeaders + 1}, {kind: join, a: sceneLeaders + 2}}, more...)
+		},
+	}
+}
+
+func TestNodesThatJoinTogetherCostOneEpoch(t *testing.T) {
+	list := growing("auto").run(t)
+	some(t, list, "hand-overs", handOvers)
+	for _, w := range list {
+		if m := w.moves; m.handOvers > 1 || m.joined != 2*m.handOvers || w.recoveries > 0 {
+			t.Errorf("seed %d: %+v, %d recoveries", w.seed, m, w.recoveries)
+		}
+	}
+}
+
+func TestBalanceOffHandsOverOnlyForADrain(t *testing.T) {
+	none(t, growing("off").run(t), "hand-overs", handOvers)
+	list := growing("off", fault{kind: drain, a: sceneLeaders, lasts: 10 * time.Second}).run(t)
+	some(t, list, "drained", func(w *world) uint64 { return w.moves.drained })
+	none(t, list, "recoveries", func(w *world) uint64 { return w.recoveries })
+}
+
+// The only holder of the hand-over's checkpoint dies. The job asked for no checkpoints, so it starts again.
+func TestHandOverDoesNotMakeAJobFragile(t *testing.T) {
+	x := growing("auto", fault{kind: upset, a: sceneLeaders, by: 5 * time.Second})
+	x.rare = true
+	list := x.run(t)
+	some(t, list, "upsets", func(w *world) uint64 { return w.moves.upsets })
+	none(t, list, "jobs that failed", func(w *world) uint64 { return w.surrendered })
+}
