@@ -50,6 +50,7 @@ type Cluster struct {
 	elections uint64
 	leaving   bool
 	stopping  bool
+	draining  bool
 	stopped   bool
 	change    chan struct{} // closed when anything changes
 }
@@ -231,6 +232,7 @@ func (c *Cluster) meta() meta {
 	defer c.mu.RUnlock()
 	m := meta{
 		version: c.c.Version, boot: c.c.Boot, role: c.c.Role, workers: c.c.Workers, api: c.c.API,
+		capacity: c.c.Capacity, draining: c.draining,
 		release: c.c.Release[:min(len(c.c.Release), maxRelease)],
 		leaving: c.leaving, stopping: c.stopping, formation: formation, founded: founded, term: c.term, instance: c.instance,
 	}

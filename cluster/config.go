@@ -50,6 +50,8 @@ type Config struct {
 	Role control.Role
 	// Workers is how many regions it can work on at once, which others are told.
 	Workers int
+	// Capacity is that of control.Node, which others are told.
+	Capacity float64
 	// Expected is how many nodes that may coordinate must be there to found a cluster; default 1. It must
 	// be the same everywhere, and more than half of those there will be, or two clusters may be founded.
 	Expected int
@@ -181,6 +183,7 @@ func (c *Config) check() error {
 	bad(len(c.API) > maxAPI, "API address of %d bytes, at most %d expected", len(c.API), maxAPI)
 	bad(c.Role != control.Both && c.Role != control.Coordinates && c.Role != control.Works, "role %q: %q, %q or %q is expected", c.Role, control.Both, control.Coordinates, control.Works)
 	bad(c.Workers < 0 || c.Workers > 1<<20, "%d workers", c.Workers)
+	bad(!control.ValidCapacity(c.Capacity), "capacity %g is out of range", c.Capacity)
 	bad(c.Expected < 1, "%d expected nodes; at least 1", c.Expected)
 	bad(c.Version < 0 || c.Version > 1<<30, "protocol version %d", c.Version)
 	n := len(c.GossipKey)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -51,6 +52,46 @@ func (c *Cluster) successor(servers []server) (name string, missing bool) {
 		}
 	}
 	return name, missing
+}
+
+// SetDraining tells the others whether this node wants to give up its work.
+func (c *Cluster) SetDraining(on bool) {
+	c.mu.Lock()
+	c.draining = on
+	c.mu.Unlock()
+	c.announce()
+}
+
+// CheckMajority reports whether the voters that stay would lack a majority without this node: after Leave if forGood, and
+// otherwise after Rest, when it still counts as a voter.
+func (c *Cluster) CheckMajority(forGood bool) error {
+	rep := c.replica()
+	if rep == nil {
+		return nil
+	}
+	servers, _, err := configuration(rep)
+	if err != nil {
+		return err
+	}
+	voters := voterNames(servers)
+	if forGood {
+		if !slices.Contains(voters, c.c.Name) {
+			return nil
+		}
+		voters = slices.DeleteFunc(voters, func(name string) bool { return name == c.c.Name })
+	}
+	missing := slices.DeleteFunc(slices.Clone(voters), func(name string) bool {
+		p := c.gossip.peer(name)
+		return name != c.c.Name && p != nil && p.alive && !p.meta.leaving && !p.meta.stopping && !p.meta.draining
+	})
+	switch {
+	case len(voters) == 0:
+		return errors.New("it is the cluster's only voter; first start another node that may coordinate")
+	case 2*len(missing) >= len(voters):
+		return fmt.Errorf("the voters %s would have no majority (down or leaving: %s); first start more nodes that may coordinate",
+			strings.Join(voters, ", "), strings.Join(missing, ", "))
+	}
+	return nil
 }
 
 // Leave takes this node out of the cluster for good, waits until ctx is done for the others to agree, and

@@ -35,7 +35,7 @@ func (c *Cluster) members() (nodes []control.Node, doubt time.Duration) {
 		}
 		nodes = append(nodes, control.Node{
 			Name: p.name, Boot: p.meta.boot, Role: p.meta.role, Workers: p.meta.workers,
-			Alive: p.alive || d > 0, Leaving: p.meta.leaving || p.meta.stopping,
+			Alive: p.alive || d > 0, Leaving: p.meta.leaving || p.meta.stopping, Draining: p.meta.draining, Capacity: p.meta.capacity,
 		})
 	}
 	return nodes, doubt
@@ -77,6 +77,8 @@ type NodeInfo struct {
 	// Alive is false for a node that gossip takes for dead. Leaving says that it announced to go for good,
 	// Stopping that it ends and may come back.
 	Alive, Leaving, Stopping bool
+	// Draining says that it is giving up its work.
+	Draining bool
 	// Waiting says that it does not take part in the log yet.
 	Waiting bool
 	// Voter says that it votes, Leader that it leads.
@@ -99,8 +101,8 @@ func (c *Cluster) Nodes() []NodeInfo {
 	for _, p := range c.gossip.all() {
 		n := NodeInfo{
 			Name: p.name, Boot: p.meta.boot, Role: p.meta.role, Workers: p.meta.workers, Addr: p.addr, API: p.meta.api,
-			Release: p.meta.release,
-			Alive:   p.alive, Leaving: p.meta.leaving, Stopping: p.meta.stopping, Waiting: !p.meta.running, Voter: voters[p.name], Leader: p.name == leader,
+			Release: p.meta.release, Draining: p.meta.draining,
+			Alive: p.alive, Leaving: p.meta.leaving, Stopping: p.meta.stopping, Waiting: !p.meta.running, Voter: voters[p.name], Leader: p.name == leader,
 		}
 		if p.name != c.c.Name {
 			n.LastHeard = time.Unix(0, p.heard.Load())

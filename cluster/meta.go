@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/simnode/simnode/control"
 )
@@ -15,6 +16,9 @@ type meta struct {
 	role    control.Role
 	workers int
 	api     string
+	// capacity and draining are those of control.Node.
+	capacity float64
+	draining bool
 	// release is that of the program, for people.
 	release string
 	// leaving says that it goes for good, stopping that it ends and may come back.
@@ -45,7 +49,7 @@ var roles = []control.Role{control.Both, control.Coordinates, control.Works}
 func (m *meta) append(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(m.version))
 	flags := byte(0)
-	for i, on := range []bool{m.leaving, m.running, m.founded, m.stopping} {
+	for i, on := range []bool{m.leaving, m.running, m.founded, m.stopping, m.draining} {
 		if on {
 			flags |= 1 << i
 		}
@@ -57,7 +61,7 @@ func (m *meta) append(b []byte) []byte {
 		}
 	}
 	b = append(b, flags, role)
-	for _, v := range []uint64{uint64(m.workers), m.instance, m.formation, m.term} {
+	for _, v := range []uint64{uint64(m.workers), m.instance, m.formation, m.term, math.Float64bits(m.capacity)} {
 		b = binary.AppendUvarint(b, v)
 	}
 	for _, s := range []string{m.boot, m.api, m.release} {
@@ -83,14 +87,15 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 		return m, nil
 	}
 	b = b[n:]
-	if len(b) < 2 || b[0] > 15 || int(b[1]) >= len(roles) {
+	if len(b) < 2 || b[0] > 31 || int(b[1]) >= len(roles) {
 		return m, fmt.Errorf("%w: flags or role", errMeta)
 	}
 	m.leaving, m.running, m.founded, m.stopping = b[0]&1 != 0, b[0]&2 != 0, b[0]&4 != 0, b[0]&8 != 0
+	m.draining = b[0]&16 != 0
 	m.role = roles[b[1]]
 	b = b[2:]
-	var workers uint64
-	for _, to := range []*uint64{&workers, &m.instance, &m.formation, &m.term} {
+	var workers, capacity uint64
+	for _, to := range []*uint64{&workers, &m.instance, &m.formation, &m.term, &capacity} {
 		v, n := binary.Uvarint(b)
 		if n <= 0 {
 			return m, fmt.Errorf("%w: it ends early", errMeta)
@@ -100,7 +105,10 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 	if workers > 1<<20 {
 		return m, fmt.Errorf("%w: %d workers", errMeta, workers)
 	}
-	m.workers = int(workers)
+	m.workers, m.capacity = int(workers), math.Float64frombits(capacity)
+	if !control.ValidCapacity(m.capacity) {
+		return m, fmt.Errorf("%w: capacity %g", errMeta, m.capacity)
+	}
 	for _, f := range []struct {
 		to  *string
 		max int
