@@ -982,7 +982,7 @@ type Node struct {
 	Address string `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`
 	Api     string `protobuf:"bytes,4,opt,name=api,proto3" json:"api,omitempty"`
 	Workers uint32 `protobuf:"varint,5,opt,name=workers,proto3" json:"workers,omitempty"`
-	// alive; suspect: not heard; stopping or stopped: ended in order, to come back; leaving or gone: for good.
+	// alive; draining: giving up its work; suspect: not heard; stopping or stopped: ended in order, to come back; leaving or gone: for good.
 	State string `protobuf:"bytes,6,opt,name=state,proto3" json:"state,omitempty"`
 	// Votes in elections.
 	Voter  bool `protobuf:"varint,7,opt,name=voter,proto3" json:"voter,omitempty"`
@@ -2225,6 +2225,113 @@ func (*StopResponse) Descriptor() ([]byte, []int) {
 	return file_simnode_proto_rawDescGZIP(), []int{31}
 }
 
+type DrainRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Node  string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	// Only report on a drain that was started before.
+	Poll          bool `protobuf:"varint,2,opt,name=poll,proto3" json:"poll,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DrainRequest) Reset() {
+	*x = DrainRequest{}
+	mi := &file_simnode_proto_msgTypes[32]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DrainRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DrainRequest) ProtoMessage() {}
+
+func (x *DrainRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[32]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
+func (*DrainRequest) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{32}
+}
+
+func (x *DrainRequest) GetNode() string {
+	if x != nil {
+		return x.Node
+	}
+	return ""
+}
+
+func (x *DrainRequest) GetPoll() bool {
+	if x != nil {
+		return x.Poll
+	}
+	return false
+}
+
+type DrainResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// draining; leaving: nothing depends on the node any more; or gone.
+	State string `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
+	// What a draining node is doing.
+	Step          string `protobuf:"bytes,2,opt,name=step,proto3" json:"step,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DrainResponse) Reset() {
+	*x = DrainResponse{}
+	mi := &file_simnode_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DrainResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DrainResponse) ProtoMessage() {}
+
+func (x *DrainResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
+func (*DrainResponse) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *DrainResponse) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *DrainResponse) GetStep() string {
+	if x != nil {
+		return x.Step
+	}
+	return ""
+}
+
 type SaveRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Job           string                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -2234,7 +2341,7 @@ type SaveRequest struct {
 
 func (x *SaveRequest) Reset() {
 	*x = SaveRequest{}
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2246,7 +2353,7 @@ func (x *SaveRequest) String() string {
 func (*SaveRequest) ProtoMessage() {}
 
 func (x *SaveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2259,7 +2366,7 @@ func (x *SaveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveRequest.ProtoReflect.Descriptor instead.
 func (*SaveRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{32}
+	return file_simnode_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *SaveRequest) GetJob() string {
@@ -2279,7 +2386,7 @@ type SaveResponse struct {
 
 func (x *SaveResponse) Reset() {
 	*x = SaveResponse{}
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2291,7 +2398,7 @@ func (x *SaveResponse) String() string {
 func (*SaveResponse) ProtoMessage() {}
 
 func (x *SaveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2304,7 +2411,7 @@ func (x *SaveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveResponse.ProtoReflect.Descriptor instead.
 func (*SaveResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{33}
+	return file_simnode_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *SaveResponse) GetAfter() uint64 {
@@ -2323,7 +2430,7 @@ type SuspendRequest struct {
 
 func (x *SuspendRequest) Reset() {
 	*x = SuspendRequest{}
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2335,7 +2442,7 @@ func (x *SuspendRequest) String() string {
 func (*SuspendRequest) ProtoMessage() {}
 
 func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2348,7 +2455,7 @@ func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendRequest.ProtoReflect.Descriptor instead.
 func (*SuspendRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{34}
+	return file_simnode_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *SuspendRequest) GetJob() string {
@@ -2366,7 +2473,7 @@ type SuspendResponse struct {
 
 func (x *SuspendResponse) Reset() {
 	*x = SuspendResponse{}
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2378,7 +2485,7 @@ func (x *SuspendResponse) String() string {
 func (*SuspendResponse) ProtoMessage() {}
 
 func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2391,7 +2498,7 @@ func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendResponse.ProtoReflect.Descriptor instead.
 func (*SuspendResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{35}
+	return file_simnode_proto_rawDescGZIP(), []int{37}
 }
 
 type ArchivesRequest struct {
@@ -2402,7 +2509,7 @@ type ArchivesRequest struct {
 
 func (x *ArchivesRequest) Reset() {
 	*x = ArchivesRequest{}
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2414,7 +2521,7 @@ func (x *ArchivesRequest) String() string {
 func (*ArchivesRequest) ProtoMessage() {}
 
 func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2427,7 +2534,7 @@ func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesRequest.ProtoReflect.Descriptor instead.
 func (*ArchivesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{36}
+	return file_simnode_proto_rawDescGZIP(), []int{38}
 }
 
 type ArchivesResponse struct {
@@ -2442,7 +2549,7 @@ type ArchivesResponse struct {
 
 func (x *ArchivesResponse) Reset() {
 	*x = ArchivesResponse{}
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2454,7 +2561,7 @@ func (x *ArchivesResponse) String() string {
 func (*ArchivesResponse) ProtoMessage() {}
 
 func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2467,7 +2574,7 @@ func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesResponse.ProtoReflect.Descriptor instead.
 func (*ArchivesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{37}
+	return file_simnode_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ArchivesResponse) GetWhere() string {
@@ -2501,7 +2608,7 @@ type ArchivedRun struct {
 
 func (x *ArchivedRun) Reset() {
 	*x = ArchivedRun{}
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2513,7 +2620,7 @@ func (x *ArchivedRun) String() string {
 func (*ArchivedRun) ProtoMessage() {}
 
 func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2526,7 +2633,7 @@ func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedRun.ProtoReflect.Descriptor instead.
 func (*ArchivedRun) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{38}
+	return file_simnode_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ArchivedRun) GetName() string {
@@ -2575,7 +2682,7 @@ type ArchivedCheckpoint struct {
 
 func (x *ArchivedCheckpoint) Reset() {
 	*x = ArchivedCheckpoint{}
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2587,7 +2694,7 @@ func (x *ArchivedCheckpoint) String() string {
 func (*ArchivedCheckpoint) ProtoMessage() {}
 
 func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2600,7 +2707,7 @@ func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedCheckpoint.ProtoReflect.Descriptor instead.
 func (*ArchivedCheckpoint) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{39}
+	return file_simnode_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ArchivedCheckpoint) GetNumber() uint64 {
@@ -2790,7 +2897,13 @@ const file_simnode_proto_rawDesc = "" +
 	"\x0eResumeResponse\"\x1f\n" +
 	"\vStopRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\"\x0e\n" +
-	"\fStopResponse\"\x1f\n" +
+	"\fStopResponse\"6\n" +
+	"\fDrainRequest\x12\x12\n" +
+	"\x04node\x18\x01 \x01(\tR\x04node\x12\x12\n" +
+	"\x04poll\x18\x02 \x01(\bR\x04poll\"9\n" +
+	"\rDrainResponse\x12\x14\n" +
+	"\x05state\x18\x01 \x01(\tR\x05state\x12\x12\n" +
+	"\x04step\x18\x02 \x01(\tR\x04step\"\x1f\n" +
 	"\vSaveRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\"$\n" +
 	"\fSaveResponse\x12\x14\n" +
@@ -2822,7 +2935,7 @@ const file_simnode_proto_rawDesc = "" +
 	"PHASE_DONE\x10\x05\x12\x10\n" +
 	"\fPHASE_FAILED\x10\x06\x12\x14\n" +
 	"\x10PHASE_SUSPENDING\x10\a\x12\x13\n" +
-	"\x0fPHASE_SUSPENDED\x10\b2\xc7\x06\n" +
+	"\x0fPHASE_SUSPENDED\x10\b2\x85\a\n" +
 	"\aCluster\x12?\n" +
 	"\x06Status\x12\x19.simnode.v1.StatusRequest\x1a\x1a.simnode.v1.StatusResponse\x12<\n" +
 	"\x05Nodes\x12\x18.simnode.v1.NodesRequest\x1a\x19.simnode.v1.NodesResponse\x12>\n" +
@@ -2835,7 +2948,8 @@ const file_simnode_proto_rawDesc = "" +
 	"\x06Resume\x12\x19.simnode.v1.ResumeRequest\x1a\x1a.simnode.v1.ResumeResponse\x129\n" +
 	"\x04Stop\x12\x17.simnode.v1.StopRequest\x1a\x18.simnode.v1.StopResponse\x129\n" +
 	"\x04Save\x12\x17.simnode.v1.SaveRequest\x1a\x18.simnode.v1.SaveResponse\x12B\n" +
-	"\aSuspend\x12\x1a.simnode.v1.SuspendRequest\x1a\x1b.simnode.v1.SuspendResponse\x12E\n" +
+	"\aSuspend\x12\x1a.simnode.v1.SuspendRequest\x1a\x1b.simnode.v1.SuspendResponse\x12<\n" +
+	"\x05Drain\x12\x18.simnode.v1.DrainRequest\x1a\x19.simnode.v1.DrainResponse\x12E\n" +
 	"\bArchives\x12\x1b.simnode.v1.ArchivesRequest\x1a\x1c.simnode.v1.ArchivesResponseB*Z(github.com/simnode/simnode/api/simnodev1b\x06proto3"
 
 var (
@@ -2851,7 +2965,7 @@ func file_simnode_proto_rawDescGZIP() []byte {
 }
 
 var file_simnode_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
+var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
 var file_simnode_proto_goTypes = []any{
 	(Phase)(0),                 // 0: simnode.v1.Phase
 	(*Spec)(nil),               // 1: simnode.v1.Spec
@@ -2886,14 +3000,16 @@ var file_simnode_proto_goTypes = []any{
 	(*ResumeResponse)(nil),     // 30: simnode.v1.ResumeResponse
 	(*StopRequest)(nil),        // 31: simnode.v1.StopRequest
 	(*StopResponse)(nil),       // 32: simnode.v1.StopResponse
-	(*SaveRequest)(nil),        // 33: simnode.v1.SaveRequest
-	(*SaveResponse)(nil),       // 34: simnode.v1.SaveResponse
-	(*SuspendRequest)(nil),     // 35: simnode.v1.SuspendRequest
-	(*SuspendResponse)(nil),    // 36: simnode.v1.SuspendResponse
-	(*ArchivesRequest)(nil),    // 37: simnode.v1.ArchivesRequest
-	(*ArchivesResponse)(nil),   // 38: simnode.v1.ArchivesResponse
-	(*ArchivedRun)(nil),        // 39: simnode.v1.ArchivedRun
-	(*ArchivedCheckpoint)(nil), // 40: simnode.v1.ArchivedCheckpoint
+	(*DrainRequest)(nil),       // 33: simnode.v1.DrainRequest
+	(*DrainResponse)(nil),      // 34: simnode.v1.DrainResponse
+	(*SaveRequest)(nil),        // 35: simnode.v1.SaveRequest
+	(*SaveResponse)(nil),       // 36: simnode.v1.SaveResponse
+	(*SuspendRequest)(nil),     // 37: simnode.v1.SuspendRequest
+	(*SuspendResponse)(nil),    // 38: simnode.v1.SuspendResponse
+	(*ArchivesRequest)(nil),    // 39: simnode.v1.ArchivesRequest
+	(*ArchivesResponse)(nil),   // 40: simnode.v1.ArchivesResponse
+	(*ArchivedRun)(nil),        // 41: simnode.v1.ArchivedRun
+	(*ArchivedCheckpoint)(nil), // 42: simnode.v1.ArchivedCheckpoint
 }
 var file_simnode_proto_depIdxs = []int32{
 	2,  // 0: simnode.v1.Spec.checkpoints:type_name -> simnode.v1.Checkpoints
@@ -2912,8 +3028,8 @@ var file_simnode_proto_depIdxs = []int32{
 	19, // 13: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
 	22, // 14: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
 	1,  // 15: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
-	39, // 16: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
-	40, // 17: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
+	41, // 16: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
+	42, // 17: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
 	10, // 18: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
 	12, // 19: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
 	14, // 20: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
@@ -2924,24 +3040,26 @@ var file_simnode_proto_depIdxs = []int32{
 	27, // 25: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
 	29, // 26: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
 	31, // 27: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
-	33, // 28: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
-	35, // 29: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
-	37, // 30: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
-	11, // 31: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
-	13, // 32: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
-	15, // 33: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
-	17, // 34: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
-	21, // 35: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
-	24, // 36: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
-	26, // 37: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
-	28, // 38: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
-	30, // 39: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
-	32, // 40: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
-	34, // 41: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
-	36, // 42: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
-	38, // 43: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
-	31, // [31:44] is the sub-list for method output_type
-	18, // [18:31] is the sub-list for method input_type
+	35, // 28: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
+	37, // 29: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
+	33, // 30: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
+	39, // 31: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
+	11, // 32: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
+	13, // 33: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
+	15, // 34: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
+	17, // 35: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
+	21, // 36: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
+	24, // 37: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
+	26, // 38: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
+	28, // 39: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
+	30, // 40: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
+	32, // 41: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
+	36, // 42: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
+	38, // 43: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
+	34, // 44: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
+	40, // 45: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
+	32, // [32:46] is the sub-list for method output_type
+	18, // [18:32] is the sub-list for method input_type
 	18, // [18:18] is the sub-list for extension type_name
 	18, // [18:18] is the sub-list for extension extendee
 	0,  // [0:18] is the sub-list for field type_name
@@ -2958,7 +3076,7 @@ func file_simnode_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_simnode_proto_rawDesc), len(file_simnode_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   40,
+			NumMessages:   42,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

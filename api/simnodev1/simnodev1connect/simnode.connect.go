@@ -67,6 +67,8 @@ const (
 	ClusterSaveProcedure = "/simnode.v1.Cluster/Save"
 	// ClusterSuspendProcedure is the fully-qualified name of the Cluster's Suspend RPC.
 	ClusterSuspendProcedure = "/simnode.v1.Cluster/Suspend"
+	// ClusterDrainProcedure is the fully-qualified name of the Cluster's Drain RPC.
+	ClusterDrainProcedure = "/simnode.v1.Cluster/Drain"
 	// ClusterArchivesProcedure is the fully-qualified name of the Cluster's Archives RPC.
 	ClusterArchivesProcedure = "/simnode.v1.Cluster/Archives"
 )
@@ -97,6 +99,9 @@ type ClusterClient interface {
 	Save(context.Context, *connect.Request[simnodev1.SaveRequest]) (*connect.Response[simnodev1.SaveResponse], error)
 	// Suspend takes a last checkpoint, after which no node carries the job out until it is resumed. Role operate.
 	Suspend(context.Context, *connect.Request[simnodev1.SuspendRequest]) (*connect.Response[simnodev1.SuspendResponse], error)
+	// Drain moves a node's work to the others, after which it leaves the cluster. It returns at once; call it again with
+	// poll set to follow the drain. Role operate.
+	Drain(context.Context, *connect.Request[simnodev1.DrainRequest]) (*connect.Response[simnodev1.DrainResponse], error)
 	// Archives lists the runs in the archive of the node that answers, from which a job can begin. Role read.
 	Archives(context.Context, *connect.Request[simnodev1.ArchivesRequest]) (*connect.Response[simnodev1.ArchivesResponse], error)
 }
@@ -184,6 +189,12 @@ func NewClusterClient(httpClient connect.HTTPClient, baseURL string, opts ...con
 			connect.WithSchema(clusterMethods.ByName("Suspend")),
 			connect.WithClientOptions(opts...),
 		),
+		drain: connect.NewClient[simnodev1.DrainRequest, simnodev1.DrainResponse](
+			httpClient,
+			baseURL+ClusterDrainProcedure,
+			connect.WithSchema(clusterMethods.ByName("Drain")),
+			connect.WithClientOptions(opts...),
+		),
 		archives: connect.NewClient[simnodev1.ArchivesRequest, simnodev1.ArchivesResponse](
 			httpClient,
 			baseURL+ClusterArchivesProcedure,
@@ -207,6 +218,7 @@ type clusterClient struct {
 	stop     *connect.Client[simnodev1.StopRequest, simnodev1.StopResponse]
 	save     *connect.Client[simnodev1.SaveRequest, simnodev1.SaveResponse]
 	suspend  *connect.Client[simnodev1.SuspendRequest, simnodev1.SuspendResponse]
+	drain    *connect.Client[simnodev1.DrainRequest, simnodev1.DrainResponse]
 	archives *connect.Client[simnodev1.ArchivesRequest, simnodev1.ArchivesResponse]
 }
 
@@ -270,6 +282,11 @@ func (c *clusterClient) Suspend(ctx context.Context, req *connect.Request[simnod
 	return c.suspend.CallUnary(ctx, req)
 }
 
+// Drain calls simnode.v1.Cluster.Drain.
+func (c *clusterClient) Drain(ctx context.Context, req *connect.Request[simnodev1.DrainRequest]) (*connect.Response[simnodev1.DrainResponse], error) {
+	return c.drain.CallUnary(ctx, req)
+}
+
 // Archives calls simnode.v1.Cluster.Archives.
 func (c *clusterClient) Archives(ctx context.Context, req *connect.Request[simnodev1.ArchivesRequest]) (*connect.Response[simnodev1.ArchivesResponse], error) {
 	return c.archives.CallUnary(ctx, req)
@@ -301,6 +318,9 @@ type ClusterHandler interface {
 	Save(context.Context, *connect.Request[simnodev1.SaveRequest]) (*connect.Response[simnodev1.SaveResponse], error)
 	// Suspend takes a last checkpoint, after which no node carries the job out until it is resumed. Role operate.
 	Suspend(context.Context, *connect.Request[simnodev1.SuspendRequest]) (*connect.Response[simnodev1.SuspendResponse], error)
+	// Drain moves a node's work to the others, after which it leaves the cluster. It returns at once; call it again with
+	// poll set to follow the drain. Role operate.
+	Drain(context.Context, *connect.Request[simnodev1.DrainRequest]) (*connect.Response[simnodev1.DrainResponse], error)
 	// Archives lists the runs in the archive of the node that answers, from which a job can begin. Role read.
 	Archives(context.Context, *connect.Request[simnodev1.ArchivesRequest]) (*connect.Response[simnodev1.ArchivesResponse], error)
 }
@@ -384,6 +404,12 @@ func NewClusterHandler(svc ClusterHandler, opts ...connect.HandlerOption) (strin
 		connect.WithSchema(clusterMethods.ByName("Suspend")),
 		connect.WithHandlerOptions(opts...),
 	)
+	clusterDrainHandler := connect.NewUnaryHandler(
+		ClusterDrainProcedure,
+		svc.Drain,
+		connect.WithSchema(clusterMethods.ByName("Drain")),
+		connect.WithHandlerOptions(opts...),
+	)
 	clusterArchivesHandler := connect.NewUnaryHandler(
 		ClusterArchivesProcedure,
 		svc.Archives,
@@ -416,6 +442,8 @@ func NewClusterHandler(svc ClusterHandler, opts ...connect.HandlerOption) (strin
 			clusterSaveHandler.ServeHTTP(w, r)
 		case ClusterSuspendProcedure:
 			clusterSuspendHandler.ServeHTTP(w, r)
+		case ClusterDrainProcedure:
+			clusterDrainHandler.ServeHTTP(w, r)
 		case ClusterArchivesProcedure:
 			clusterArchivesHandler.ServeHTTP(w, r)
 		default:
@@ -473,6 +501,10 @@ func (UnimplementedClusterHandler) Save(context.Context, *connect.Request[simnod
 
 func (UnimplementedClusterHandler) Suspend(context.Context, *connect.Request[simnodev1.SuspendRequest]) (*connect.Response[simnodev1.SuspendResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("simnode.v1.Cluster.Suspend is not implemented"))
+}
+
+func (UnimplementedClusterHandler) Drain(context.Context, *connect.Request[simnodev1.DrainRequest]) (*connect.Response[simnodev1.DrainResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("simnode.v1.Cluster.Drain is not implemented"))
 }
 
 func (UnimplementedClusterHandler) Archives(context.Context, *connect.Request[simnodev1.ArchivesRequest]) (*connect.Response[simnodev1.ArchivesResponse], error) {
