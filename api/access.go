@@ -43,6 +43,7 @@ func rules() map[string]Role {
 		simnodev1connect.ClusterResumeProcedure:  Operate,
 		simnodev1connect.ClusterStopProcedure:    Operate,
 		simnodev1connect.ClusterSaveProcedure:    Operate,
+		simnodev1connect.ClusterDrainProcedure:   Operate,
 		simnodev1connect.ClusterSuspendProcedure: Operate,
 
 		simnodev1connect.ClusterArchivesProcedure: Read,

@@ -43,6 +43,9 @@ type Backend interface {
 	ArchiveTrouble(ctx context.Context, job string) string
 	// Nodes in order of name.
 	Nodes() []NodeStatus
+	// Drain starts to drain a node, unless poll is set, and reports how far that is. A drain that is refused or has
+	// failed is a Conflict.
+	Drain(ctx context.Context, node string, poll bool) (DrainStatus, error)
 	// Logs sends log lines of a node; see LogQuery. The channel is closed after the last one, or when
 	// ctx is done.
 	Logs(ctx context.Context, q LogQuery) (<-chan LogLine, error)
@@ -124,7 +127,7 @@ type (
 		Address string
 		API     string
 		Workers int
-		// State is alive; suspect for one that is not heard; stopping or stopped for one that ended in order
+		// State is alive; draining; suspect for one that is not heard; stopping or stopped for one that ended in order
 		// and may come back; leaving or gone for one that left for good.
 		State         string
 		Voter, Leader bool

@@ -120,6 +120,10 @@ func (f *fake) Save(_ context.Context, job string) error {
 	return f.err
 }
 
+func (f *fake) Drain(context.Context, string, bool) (DrainStatus, error) {
+	return DrainStatus{State: Gone}, nil
+}
+
 func (f *fake) Archives(context.Context) (string, []ArchivedRun, error) {
 	return "file:///x", []ArchivedRun{{Name: "north-a-job-1", Title: "first", Model: "phold", Checkpoints: []ArchivedCheckpoint{{7, 5, time.UnixMilli(9)}}}, {Name: "z", Problem: "damaged"}}, f.err
 }

@@ -42,8 +42,9 @@ Each setting comes from a flag (--cluster-name), an environment variable (SIMNOD
 file given with --config ("cluster_name: north"), in that order of precedence.
 
 A node listens on loopback by default; other addresses require certificates (see simnode certs).
-SIGTERM and Ctrl-C shut it down gracefully: its job takes a final checkpoint and leadership is transferred.
-The job resumes on the remaining nodes, or when the cluster restarts. A second signal exits immediately.
+SIGTERM and Ctrl-C shut it down gracefully, within --grace: it hands its regions to other nodes if they can take them,
+or else takes a final checkpoint, and transfers leadership. A second signal exits immediately.
+To remove a node permanently, use simnode drain.
 
 Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad usage.`,
 		Args: noArguments,
@@ -97,8 +98,12 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 		return errors.Join(err, n.Close())
 	}
 	if !f.temporary {
-		<-ctx.Done()
-		return e.endNode(n, config.Grace)
+		select {
+		case <-ctx.Done():
+			fmt.Fprintln(e.stderr, "ending; once more to end at once")
+		case <-n.Drained():
+		}
+		return endNode(n, config.Grace)
 	}
 	ended := make(chan struct{})
 	go func() {
@@ -107,6 +112,7 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	}()
 	select {
 	case <-ended:
+	case <-n.Drained():
 	case <-ctx.Done():
 	}
 	closeSoon(n)
@@ -168,8 +174,7 @@ func removeData(dir string) (err error) {
 }
 
 // endNode ends a node in an orderly way.
-func (e *env) endNode(n *server.Node, grace time.Duration) error {
-	fmt.Fprintln(e.stderr, "shutting down; press Ctrl-C again to quit")
+func endNode(n *server.Node, grace time.Duration) error {
 	ctx, cancel := context.WithTimeout(context.Background(), grace+goodbye)
 	defer cancel()
 	return n.Shutdown(ctx)

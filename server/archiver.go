@@ -383,7 +383,7 @@ func (a *archiver) stop() { a.cancel() }
 
 // archives returns what copies the checkpoints of a share, nil if the node has no archive.
 func (e *executor) archives(s *share) *archiver {
-	if e.vault == nil {
+	if e.vault == nil || s.job.Unsaved() {
 		return nil
 	}
 	a := e.archiver.Load()

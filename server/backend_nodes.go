@@ -25,15 +25,17 @@ func (b backend) Nodes() []api.NodeStatus {
 func stateOf(n cluster.NodeInfo) string {
 	switch {
 	case n.Leaving && n.Alive:
-		return "leaving"
+		return api.Leaving
 	case n.Leaving:
-		return "gone"
+		return api.Gone
 	case n.Stopping && n.Alive:
 		return "stopping"
 	case n.Stopping:
 		return "stopped"
 	case !n.Alive:
 		return "suspect"
+	case n.Draining:
+		return api.Draining
 	}
 	return "alive"
 }

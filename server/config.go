@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -41,14 +42,16 @@ type Config struct {
 	Role control.Role
 	// Workers is how many regions are worked on at once.
 	Workers int
+	// Capacity is the speed of a worker relative to others; 0 has it measured, and control.NoCapacity takes no regions.
+	Capacity float64
 	// Expected is how many nodes that may coordinate the cluster begins with; JobNodes how many working
 	// nodes a job waits for unless it says otherwise.
 	Expected, JobNodes int
 	// Archive is where checkpoints are copied, as archive.Open takes it; empty for nowhere.
 	Archive       string
 	ArchiveTiming ArchiveTiming
-	// Grace is how long a node that is told to end waits for a last checkpoint of the job that it works for; 0 does not
-	// ask for one.
+	// Grace is how long a node that is told to end waits for a last checkpoint and for others to take its regions; 0 asks
+	// for neither.
 	Grace time.Duration
 	// Certs is nil for clear text.
 	Certs *certs.Files
@@ -110,7 +113,7 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 		API: r.address("api", defaultAPI), APIAdvertise: r.address("api-advertise", ""),
 		Join: r.join(), Dir: r.text("data", defaultData), Role: control.Role(r.choice("role", "both", "coordinator", "worker")),
 		Workers: r.count("workers", runtime.GOMAXPROCS(0), node.MaxRegions), Expected: r.count("expect", 1, control.MaxMembers),
-		Archive: r.archive(), Grace: r.duration("grace", defaultGrace),
+		Archive: r.archive(), Grace: r.duration("grace", defaultGrace), Capacity: r.capacity(),
 		Certs: r.certs(), GossipKey: r.gossipKey(), Tokens: r.tokens(), Compress: r.yes("compress"),
 	}
 	if c.Name == control.Archive {
@@ -226,6 +229,19 @@ func (r *reading) count(name string, def, most int) int {
 		return def
 	}
 	return n
+}
+
+func (r *reading) capacity() float64 {
+	g, ok := r.s.values["capacity"]
+	if !ok {
+		return 0
+	}
+	x, err := strconv.ParseFloat(g.text, 64)
+	if err != nil || x < 0 || !control.ValidCapacity(x) {
+		r.fail(g.fault("%q: use a number from %v to %v, such as 0.5 for half as fast, or 0 to take no regions", g.text, control.MinCapacity, control.MaxCapacity))
+		return 0
+	}
+	return cmp.Or(x, control.NoCapacity)
 }
 
 // choice is one of a few words, the first of which is the default.

@@ -29,7 +29,9 @@ type outside struct {
 	self string
 	// workers is how many regions this node works on at once unless the job says otherwise.
 	workers int
-	// workersAt is the same of any node; 1 if unknown.
+	// capacity is that of node.PartOptions.
+	capacity float64
+	// workersAt is workers for any node; 1 if unknown.
 	workersAt func(node string) int
 	store     store
 	// disk of the checkpoints; the zero value but in tests.
@@ -63,7 +65,7 @@ type executor struct {
 	// from the loop.
 	bundle func(hash string) []byte
 	share  *share
-	// keeper keeps the checkpoints of the job that was prepared last; nil if it takes none.
+	// keeper keeps the checkpoints of the job that was prepared last; nil if there is none.
 	keeper atomic.Pointer[keeper]
 	// closing is closed when the keeper before that one is.
 	closing <-chan struct{}
@@ -99,7 +101,7 @@ type share struct {
 	facts     *facts
 	part      *node.Part
 	recording *recording // on the recording member only
-	keeper    *keeper    // nil if the job takes no checkpoints and begins from none
+	keeper    *keeper
 	saves     saves
 	retrieval retrieval
 	fetched   *fetched
@@ -186,6 +188,7 @@ func (e *executor) prepare(s *share, data []byte) error {
 	}
 	o := node.PartOptions{
 		Owner: s.job.Owner, Map: s.job.Map(), Me: s.me, Workers: e.workers, Observe: len(program.Series) > 0, Trace: s.level == record.Raw, Wake: e.wake,
+		Capacity: e.capacity, Checkpoints: true, // any job may be handed over
 	}
 	if e.frames != nil {
 		o.Memory = e.frames
@@ -196,7 +199,6 @@ func (e *executor) prepare(s *share, data []byte) error {
 	if s.level >= record.Summary && r.Report {
 		o.Bins = summary.PageBins
 	}
-	o.Checkpoints = s.keeper != nil
 	if from := s.job.Restore; from != nil {
 		o.Restore = &node.RestoredFrom{At: from.At}
 		s.retrieval.waits = len(s.job.Members) // for itself too

@@ -20,6 +20,31 @@ const (
 	troubleStep = 500 * time.Millisecond
 )
 
+// windDown uses the grace of a node that is told to end. The last checkpoint comes first: until it is stored, there is no
+// telling whether the other nodes stay.
+func (n *Node) windDown(ctx context.Context) {
+	if n.config.Grace <= 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, n.config.Grace)
+	defer cancel()
+	job := n.machine.state.Load().Current()
+	n.cluster.SetDraining(true)
+	n.lastSave(ctx)
+	if !n.concerns(job) || !job.Uses(n.config.Name) {
+		return
+	}
+	if err := n.handOver(ctx, false); err != nil {
+		n.log.Info("stopping without a hand-over", "job", job.ID, "reason", err)
+		return
+	}
+	if job = n.machine.state.Load().Job(job.ID); job != nil && job.Newest() != nil && !job.Unsaved() {
+		if err := n.inArchive(ctx, job.ID, job.Newest().Number); err != nil {
+			n.log.Warn("the checkpoint after the hand-over is not archived", "job", job.ID, "reason", err)
+		}
+	}
+}
+
 // lastSave takes a last checkpoint of the job that is carried out, if it takes any, and waits until it is committed, and
 // in the archive if there is one. Of several nodes that are told to end at once each asks, those too that only
 // coordinate: without them nothing would be committed. One checkpoint that was begun since does for all of them, and none
@@ -27,11 +52,9 @@ const (
 // the grace is over is told, and the node ends.
 func (n *Node) lastSave(ctx context.Context) {
 	job := n.machine.state.Load().Current()
-	if job == nil || !n.concerns(job) || n.config.Grace <= 0 || job.Spec.Checkpoints == (control.Checkpoints{}) {
+	if job == nil || !n.concerns(job) || job.Spec.Checkpoints == (control.Checkpoints{}) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, n.config.Grace)
-	defer cancel()
 	n.log.Info("taking a final checkpoint before shutdown", "job", job.ID, "at_most", n.config.Grace)
 	newest := uint64(0)
 	if c := job.Newest(); c != nil {

@@ -49,6 +49,9 @@ type Node struct {
 	nodes   roster
 	frames  frames
 	refused refusals
+	drain   *drain
+	// adopting is held while results of another node are copied here.
+	adopting sync.Mutex
 	// unwatch ends the watch of the disk.
 	unwatch func()
 
@@ -59,7 +62,7 @@ type Node struct {
 
 // Start starts a node and returns when it listens. It goes on until Shutdown; ctx bounds the start alone.
 func Start(ctx context.Context, c Config) (*Node, error) {
-	n := &Node{config: c, book: newLogbook(), store: store{c.Dir}}
+	n := &Node{config: c, book: newLogbook(), store: store{c.Dir}, drain: newDrain()}
 	n.log = slog.New(&bookHandler{book: n.book, level: c.Level, also: c.Log})
 	for _, warning := range c.warnings {
 		n.log.Warn(warning.Error())
@@ -121,7 +124,7 @@ func (n *Node) begin(ctx context.Context) error {
 	n.peers = newPeers(n.ctx, n.log, n.serve)
 	n.asked = &far{Node: n}
 	n.exec = &executor{outside: outside{
-		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, workersAt: n.nodes.workers, store: n.store, log: n.log,
+		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store, log: n.log,
 		input:   func(in control.Input) { n.loop.put(in) },
 		wake:    func() { n.loop.wake() },
 		deliver: n.deliver,
@@ -228,7 +231,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 	}
 	out := cluster.Config{
 		Name: c.Name, Cluster: c.Cluster, Boot: boot, Bind: c.Bind, Advertise: c.Advertise, API: advertised, Join: c.Join,
-		Dir: filepath.Join(c.Dir, logFolder), Role: c.Role, Workers: c.Workers, Expected: c.Expected, GossipKey: c.GossipKey,
+		Dir: filepath.Join(c.Dir, logFolder), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Expected: c.Expected, GossipKey: c.GossipKey,
 		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed,
 		Events: cluster.Events{
 			Lead:     n.lead,
@@ -403,9 +406,15 @@ func (n *Node) StepDown(ctx context.Context) error { return n.cluster.StepDown(c
 // grace of the configuration lasts; then the door closes, the others are told to go on with the job without this node, the
 // coordination is handed over, and all is ended as Close does. A node that only works leaves the cluster; one that may
 // coordinate keeps its place for when it comes back. What is not done when ctx is done is given up.
+//
+// If others can take its regions, they are handed over within the grace. A node that was drained leaves whatever its role.
 func (n *Node) Shutdown(ctx context.Context) error {
 	n.log.Info("the node is shutting down", "node", n.config.Name)
-	n.lastSave(ctx)
+	if n.endDrain() {
+		// The API closes last, so that simnode drain returns only when the node has left.
+		return errors.Join(n.cluster.Leave(ctx), n.api.Shutdown(ctx), n.end(ctx))
+	}
+	n.windDown(ctx)
 	err := n.api.Shutdown(ctx)
 	n.resign(ctx, fmt.Sprintf("node %s is shutting down", n.config.Name))
 	if n.config.Role == control.Works {
@@ -454,6 +463,7 @@ func (n *Node) Close() error {
 func (n *Node) end(ctx context.Context) error {
 	var errs []error
 	n.cancel()
+	n.endDrain()
 	if n.unwatch != nil {
 		n.unwatch()
 	}
@@ -515,58 +525,6 @@ func (o *orders) next(ctx context.Context) (cmd control.Command, ok bool) {
 			return cmd, false
 		}
 	}
-}
-
-// roster is who is there, as gossip said last.
-type roster struct {
-	mu    sync.Mutex
-	nodes []control.Node
-}
-
-func (r *roster) set(nodes []control.Node) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.nodes = nodes
-}
-
-func (r *roster) workers(name string) int {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, n := range r.nodes {
-		if n.Name == name {
-			return max(n.Workers, 1)
-		}
-	}
-	return 1
-}
-
-// names lists the nodes that are known.
-func (r *roster) names() (list []string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, n := range r.nodes {
-		list = append(list, n.Name)
-	}
-	return list
-}
-
-// there reports whether a node is.
-func (r *roster) there(name string) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.ContainsFunc(r.nodes, func(n control.Node) bool { return n.Name == name && n.Alive && !n.Leaving })
-}
-
-// working counts the nodes that could work for a job.
-func (r *roster) working() (n int) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, node := range r.nodes {
-		if node.Role != control.Coordinates && node.Alive && !node.Leaving {
-			n++
-		}
-	}
-	return n
 }
 
 // refusals counts messages that could not be read, and tells seldom enough which of them to log.

@@ -42,6 +42,8 @@ const (
 	askFile     = "file"
 	askArchived = "archived"
 	askKnows    = "knows"
+	askDrain    = "drain"
+	askAdopt    = "adopt"
 )
 
 // question is what a node asks another one.
@@ -58,6 +60,9 @@ type question struct {
 	// Epoch of the job, and Number of a checkpoint.
 	Epoch  uint64 `json:"epoch,omitempty"`
 	Number uint64 `json:"number,omitempty"`
+	// Poll asks about a drain without starting one. From is the node whose results are to be adopted.
+	Poll bool   `json:"poll,omitempty"`
+	From string `json:"from,omitempty"`
 }
 
 // answer is what it gets; fields that were not asked for are empty.
@@ -76,6 +81,9 @@ type answer struct {
 	Trouble string   `json:"trouble,omitempty"`
 	// Knows says that a checkpoint is known to be committed.
 	Knows bool `json:"knows,omitempty"`
+	// Drain is how far a drain is. Adopted says that the copy of the results is complete.
+	Drain   api.DrainStatus `json:"drain,omitzero"`
+	Adopted bool            `json:"adopted,omitempty"`
 }
 
 // progress is what a coordinator knows of how far a job is.

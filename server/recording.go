@@ -98,7 +98,7 @@ func newRecording(o outside, s *share, state []byte) (r *recording, err error) {
 	}
 	options := recordOptions(s.scenario.Record, s.level, r.dir)
 	// As a run in one process that takes checkpoints does, so that either goes on with what the other has recorded.
-	options.Resumable, options.Rebin = s.keeper != nil, s.keeper != nil
+	options.Resumable, options.Rebin = true, !s.job.Unsaved()
 	if state == nil {
 		r.recorder, err = record.New(program, options)
 	} else {
@@ -179,15 +179,8 @@ func (r *recording) run() {
 		r.input(control.Recording{Epoch: r.share.job.Epoch, Result: data})
 		return
 	}
-	if r.share.keeper != nil {
-		err = errors.Join(err, r.recorder.Close()) // another epoch may go on with the files
-	} else if discard := r.recorder.Finish(0); discard != nil {
-		err = errors.Join(err, discard)
-	}
+	err = errors.Join(err, r.recorder.Close()) // another epoch may go on with the files
 	if errors.Is(err, errDropped) {
-		if r.share.keeper == nil {
-			r.forget()
-		}
 		return
 	}
 	r.close(err)
@@ -219,13 +212,6 @@ func (r *recording) failed() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.failure
-}
-
-// forget removes the files of a job that was dropped before its end.
-func (r *recording) forget() {
-	if err := r.store.remove(r.share.job.ID); err != nil {
-		r.log.Warn("cannot remove the files of a dropped job", "job", r.share.job.ID, "error", err)
-	}
 }
 
 // whole does what is put until the result is complete.

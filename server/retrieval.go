@@ -37,7 +37,7 @@ func (r *retrieval) done() bool {
 // checkpointsFolder is where a node keeps checkpoints, a folder for each job.
 const checkpointsFolder = "checkpoints"
 
-// keep returns what keeps the checkpoints of a job, nil if it takes none.
+// keep returns what keeps the checkpoints of a job.
 func (e *executor) keep(job *control.Job) *keeper {
 	old := e.keeper.Load()
 	if old != nil && old.job == job.ID {
@@ -50,9 +50,6 @@ func (e *executor) keep(job *control.Job) *keeper {
 		e.group.Go(func() { e.closeKeeper(old) })
 	}
 	spec := job.Spec.Checkpoints
-	if spec == (control.Checkpoints{}) && job.Restore == nil {
-		return nil
-	}
 	dir := filepath.Join(e.store.dir, checkpointsFolder, job.ID)
 	k := newKeeper(dir, job.ID, checkpoint.Options{
 		Job: job.ID + " " + job.Bundle, Node: e.self, KeepLast: spec.KeepLast, KeepEvery: int(spec.KeepEvery), Log: e.log, Disk: e.disk,
@@ -160,11 +157,9 @@ func (e *executor) open(s *share, c *control.Checkpoint, part int, archived bool
 }
 
 func (e *executor) openRecording(s *share, state []byte) (err error) {
-	if s.keeper != nil {
-		// Where a node records there is no mirror, so that one that is there is newer than what it recorded itself.
-		if err := s.keeper.dropMirror(); err != nil {
-			return err
-		}
+	// Where a node records there is no mirror, so that one that is there is newer than what it recorded itself.
+	if err := s.keeper.dropMirror(); err != nil {
+		return err
 	}
 	s.recording, err = newRecording(e.outside, s, state)
 	return err
@@ -347,7 +342,7 @@ func (e *executor) Abandon(n uint64) {
 // Committed implements control.Executor.
 func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 	s, err := e.current()
-	if err != nil || s.keeper == nil {
+	if err != nil {
 		return
 	}
 	e.endSave(s, n, true)

@@ -48,9 +48,6 @@ var errAbandoned = fmt.Errorf("the checkpoint was abandoned")
 // beginSave begins checkpoint n at a cut that has just ended, and calls done when this member's part and its copy are
 // durable, or cannot be.
 func (e *executor) beginSave(s *share, n uint64, at sim.Time, partner string, done func(*checkpoint.Part, error)) error {
-	if s.keeper == nil {
-		return fmt.Errorf("%s was submitted without checkpoints: resubmit it with --checkpoint-every", s.job.ID)
-	}
 	// They only wait for regions not to be run, which none is now.
 	s.saves.ending.Wait()
 	capture, err := s.part.Checkpoint(n, at)

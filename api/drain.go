@@ -1,0 +1,59 @@
+package api
+
+import (
+	"context"
+	"time"
+
+	"connectrpc.com/connect"
+
+	pb "github.com/simnode/simnode/api/simnodev1"
+)
+
+// The states that a drained node goes through. Once it is Leaving, nothing depends on it.
+const (
+	Draining = "draining"
+	Leaving  = "leaving"
+	Gone     = "gone"
+)
+
+// DrainStatus is how far the drain of a node is. Step says what a draining node is doing.
+type DrainStatus struct{ State, Step string }
+
+const drainPollInterval = 100 * time.Millisecond
+
+func (c calls) Drain(ctx context.Context, r *connect.Request[pb.DrainRequest]) (*connect.Response[pb.DrainResponse], error) {
+	if !c.knows(r.Msg.Node) {
+		return nil, wireError(Errorf(NotFound, "there is no node %q; simnode nodes lists them", clip(r.Msg.Node)))
+	}
+	s, err := c.config.Backend.Drain(ctx, r.Msg.Node, r.Msg.Poll)
+	if err != nil {
+		return nil, c.tell("Drain", err)
+	}
+	return connect.NewResponse(&pb.DrainResponse{State: s.State, Step: s.Step}), nil
+}
+
+// Drain moves a node's work to the others and waits until it has left, calling see with each new step. The drain
+// continues if ctx is cancelled.
+func (c *Client) Drain(ctx context.Context, node string, see func(step string)) error {
+	var last DrainStatus
+	var heard time.Time
+	for why := writes; ; why = reads {
+		a, err := call(ctx, c, why, 1, &pb.DrainRequest{Node: node, Poll: why == reads}, (*endpoint).Drain)
+		switch {
+		case a.GetState() == Gone, err != nil && last.State == Leaving: // it may have been the one that answered
+			return nil
+		case err == nil:
+			if a.Step != "" && a.Step != last.Step {
+				see(a.Step)
+			}
+			last, heard = DrainStatus{a.State, a.Step}, time.Now()
+		case !mayPass(err) || time.Since(heard) > c.options.Patience:
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(drainPollInterval):
+		}
+	}
+}

@@ -1,0 +1,42 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/api"
+)
+
+func (e *env) drainCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "drain NODE [flags]",
+		Short: "Move a node's work to the others and remove it from the cluster",
+		Long: `Hands the node's regions over to the other nodes, copies the results of finished jobs off it, and waits until it
+has left the cluster; its process then exits with 0. The running job pauses briefly and its result does not change.
+
+The drain is refused if no other node can take the work, or if the remaining voters would have no majority.
+Interrupting this command does not stop the drain. To restart a node rather than remove it, send it SIGTERM.
+
+` + clientCodes,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) != 1 {
+				return fmt.Errorf("drain takes the name of one node, as listed by %s nodes: %s", e.program, cmd.UseLine())
+			}
+			return nil
+		},
+	}
+	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+		node := args[0]
+		err := c.Drain(ctx, node, func(step string) { fmt.Fprintf(e.stderr, "node %s: %s\n", visible(node), visible(step)) })
+		if err != nil {
+			return err
+		}
+		if f.format.text == "json" {
+			return e.printJSON(map[string]string{"node": node, "state": api.Gone})
+		}
+		_, err = fmt.Fprintf(e.stdout, "node %s is drained and has left the cluster\n", visible(node))
+		return err
+	})
+}

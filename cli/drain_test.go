@@ -1,0 +1,43 @@
+package cli
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/api"
+)
+
+func (k *smallCluster) Drain(context.Context, string, bool) (api.DrainStatus, error) {
+	return api.DrainStatus{State: api.Gone}, nil
+}
+
+func TestDrainedNodeExits(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	a := daemonAt(t, dir, "a", "--api", anyPort, "--bind", anyPort)
+	b := daemonAt(t, dir, "b", "--api", anyPort, "--bind", anyPort, "--join", a.at.Address, "--role", "worker", "--capacity", "0.5")
+	ask := func(args ...string) result { return simnode(t.Context(), append(args, "--cluster", b.at.API)...) }
+	for end := time.Now().Add(time.Minute); !strings.Contains(ask("drain", "a").stderr, "only voter"); time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("the only voter: %+v", ask("drain", "a"))
+		}
+	}
+	for _, args := range [][]string{{"drain"}, {"drain", "a", "b"}, {"drain", "x"}} {
+		if r := ask(args...); r.code != BadUsage {
+			t.Errorf("%v: %+v", args, r)
+		}
+	}
+	r := ask("drain", "b", "-o", "json")
+	for try := 0; r.code == Unreachable && try < 100; try++ { // b may not have the log yet
+		time.Sleep(100 * time.Millisecond)
+		r = ask("drain", "b", "-o", "json")
+	}
+	if r.code != Done || !strings.Contains(r.stdout, `"gone"`) {
+		t.Fatalf("%+v", r)
+	}
+	if code := exitCode(b.cmd.Wait()); code != Done {
+		t.Errorf("the node exited with %d", code)
+	}
+}

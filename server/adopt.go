@@ -1,0 +1,113 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+)
+
+// The results of a finished job lie on the node that recorded it. When that node is drained, another one adopts them.
+
+// adoptFor is how long a node copies before it answers; it continues when it is asked again.
+const adoptFor = askFor / 5
+
+// holder returns a node that has the result that the log describes, or its recorder if none is found.
+func (b backend) holder(ctx context.Context, job string, want *result) string {
+	for _, name := range append([]string{b.config.Name, want.Recorder}, b.nodes.names()...) {
+		if !b.nodes.there(name) {
+			continue
+		}
+		if r, err := b.resultAt(ctx, name, job); err == nil && r.is(want) {
+			return name
+		}
+	}
+	return want.Recorder
+}
+
+// is tells a result from that of an attempt that was never logged.
+func (r *result) is(logged *result) bool {
+	return r != nil && logged != nil && r.Recorder == logged.Recorder && r.Wall == logged.Wall
+}
+
+// bequeath has another node adopt the results that this one holds.
+func (n *Node) bequeath(ctx context.Context) error {
+	for _, job := range n.machine.state.Load().Jobs {
+		logged, _ := decodeResult(job) // what cannot be read cannot be served either
+		if own, _ := n.store.load(job.ID); !own.is(logged) {
+			continue
+		}
+		if err := n.bequeathJob(ctx, job.ID); err != nil {
+			return fmt.Errorf("the results of %s could not be copied to another node: %w", job.ID, err)
+		}
+	}
+	return nil
+}
+
+func (n *Node) bequeathJob(ctx context.Context, job string) error {
+	err := errors.New("none is staying")
+	for _, heir := range slices.DeleteFunc(n.nodes.except(n.config.Name), func(x control.Node) bool { return !x.Alive || x.Leaving || x.Draining }) {
+		n.drain.report(fmt.Sprintf("copying the results of %s to node %s", job, heir.Name))
+		for err = nil; err == nil; {
+			var a *answer
+			if a, err = n.peers.ask(ctx, heir.Name, question{Ask: askAdopt, Job: job, From: n.config.Name}); err == nil && a.Adopted {
+				return nil
+			}
+		}
+	}
+	return err
+}
+
+// adopt copies the results of a job from another node for a while, and reports whether they are complete.
+func (n *Node) adopt(ctx context.Context, from, job string) (done bool, err error) {
+	n.adopting.Lock()
+	defer n.adopting.Unlock()
+	dir, err := n.store.job(job)
+	if err != nil {
+		return false, err
+	}
+	r, err := backend{n}.resultAt(ctx, from, job)
+	if err != nil {
+		return false, err
+	}
+	partial, until := filepath.Join(dir, "adopting"), time.Now().Add(adoptFor)
+	if err := os.MkdirAll(partial, 0o700); err != nil {
+		return false, err
+	}
+	for _, f := range r.Files {
+		source := &farFile{ctx: ctx, peers: n.peers, node: from, job: job, name: f.Name}
+		if err := continueCopy(partial, f, source, until); err != nil || source.left > 0 {
+			return false, err
+		}
+	}
+	if err := replace(filesOf(dir), partial); err != nil {
+		return false, err
+	}
+	err = n.store.finish(job, r)
+	if n.drain.started() { // checked last: a drain that starts later passes these results on
+		err = fmt.Errorf("node %s is draining too", n.config.Name)
+	}
+	return err == nil, err
+}
+
+// continueCopy appends what is missing of a file in dir, until it is complete or the time is up.
+func continueCopy(dir string, file api.File, source *farFile, until time.Time) (err error) {
+	f, err := os.OpenFile(filepath.Join(dir, filepath.Base(file.Name)), os.O_WRONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, f.Sync(), f.Close()) }()
+	source.at, err = f.Seek(0, io.SeekEnd)
+	source.left = file.Size - source.at
+	for err == nil && source.left > 0 && time.Now().Before(until) {
+		_, err = io.CopyN(f, source, min(piece, source.left))
+	}
+	return err
+}

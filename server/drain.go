@@ -1,0 +1,224 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+)
+
+// lingerFor is how long a drained node waits for a client to learn of it before it leaves.
+const lingerFor = 2 * time.Second
+
+// drain is the state of this node's drain.
+type drain struct {
+	// drained is closed when the node should be shut down; release closes it.
+	drained chan struct{}
+	release func()
+	running sync.WaitGroup
+
+	mu     sync.Mutex
+	status api.DrainStatus // zero while there is no drain
+	// failure is why there is none.
+	failure error
+	cancel  context.CancelFunc
+	// stopping says that none may start any more.
+	stopping bool
+}
+
+func newDrain() *drain {
+	d := &drain{drained: make(chan struct{}), cancel: func() {}, failure: errors.New("no drain is under way; it may have been restarted, so drain it again")}
+	d.release = sync.OnceFunc(func() { close(d.drained) })
+	return d
+}
+
+func (d *drain) report(step string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.status.Step = step
+}
+
+func (d *drain) started() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.status.State != ""
+}
+
+// Drained is closed when the node has been drained. Its owner should then call Shutdown.
+func (n *Node) Drained() <-chan struct{} { return n.drain.drained }
+
+// Drain implements api.Backend.
+func (b backend) Drain(ctx context.Context, name string, poll bool) (api.DrainStatus, error) {
+	if name == b.config.Name {
+		return b.drainSelf(ctx, poll)
+	}
+	for _, n := range b.cluster.Nodes() {
+		switch {
+		case n.Name != name:
+		case n.Leaving:
+			return api.DrainStatus{State: stateOf(n)}, nil
+		case !n.Alive:
+			return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot drain node %s: it is %s, and only a running node can hand over its work", name, stateOf(n))
+		}
+	}
+	a, err := b.peers.ask(ctx, name, question{Ask: askDrain, Poll: poll})
+	if err != nil {
+		return api.DrainStatus{}, err
+	}
+	return a.Drain, nil
+}
+
+// drainSelf starts to drain this node, unless poll is set or it is draining already, and reports how far it is.
+func (n *Node) drainSelf(ctx context.Context, poll bool) (api.DrainStatus, error) {
+	d := n.drain
+	if !poll && !d.started() {
+		if err := n.catchUp(ctx); err != nil {
+			return api.DrainStatus{}, api.Errorf(api.Unavailable, "cannot drain node %s: %v", n.config.Name, err)
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !poll && !d.stopping && d.status.State == "" {
+		if d.failure = n.obstacle(n.machine.state.Load(), true); d.failure == nil {
+			ctx, cancel := context.WithCancel(n.ctx)
+			d.status, d.cancel = api.DrainStatus{State: api.Draining}, cancel
+			d.running.Go(func() { n.runDrain(ctx) })
+		}
+	}
+	switch d.status.State {
+	case "":
+		return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot drain node %s: %v", n.config.Name, d.failure)
+	case api.Leaving:
+		d.release()
+	}
+	return d.status, nil
+}
+
+// catchUp waits until this node has applied all of the log.
+func (n *Node) catchUp(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, askFor-time.Second) // in time to answer another node
+	defer cancel()
+	return n.cluster.Fresh(ctx)
+}
+
+// runDrain moves everything off the node. If that fails, the node goes on working.
+func (n *Node) runDrain(ctx context.Context) {
+	n.log.Info("draining", "node", n.config.Name)
+	n.cluster.SetDraining(true)
+	err := n.handOver(ctx, true)
+	if err == nil {
+		err = n.bequeath(ctx)
+	}
+	d := n.drain
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.cancel()
+	if err == nil {
+		n.log.Info("drained; leaving the cluster", "node", n.config.Name)
+		d.status = api.DrainStatus{State: api.Leaving}
+		time.AfterFunc(lingerFor, d.release)
+		return
+	}
+	d.status = api.DrainStatus{}
+	if !d.stopping {
+		d.failure = err
+		n.log.Warn("the drain failed; the node stays in the cluster", "reason", err)
+		n.cluster.SetDraining(false)
+	}
+}
+
+// endDrain stops a drain that is under way and allows no other. It reports whether one was completed.
+func (n *Node) endDrain() bool {
+	d := n.drain
+	d.mu.Lock()
+	d.stopping, d.failure = true, errors.New("it is shutting down")
+	d.cancel()
+	d.mu.Unlock()
+	d.running.Wait()
+	return d.started()
+}
+
+// handOver waits until the running job no longer uses this node, which must have announced that it is draining. forGood
+// says that the node will not come back.
+func (n *Node) handOver(ctx context.Context, forGood bool) error {
+	led, storing := n.leaderSince(), n.storingSince(ctx)
+	for {
+		state, news := n.machine.watch()
+		if err := errors.Join(n.obstacle(state, forGood), led()); err != nil {
+			return err
+		}
+		job := state.Current()
+		if job == nil || job.Epoch == 0 || job.Away || !job.Uses(n.config.Name) {
+			return nil
+		}
+		if err := storing(job.ID); err != nil {
+			return err
+		}
+		if slices.Contains(job.Members, n.config.Name) {
+			n.drain.report("handing over its regions of " + job.ID)
+		} else {
+			n.drain.report("waiting for a checkpoint of " + job.ID + " on the other nodes")
+			if !job.Asked {
+				soon, cancel := context.WithTimeout(ctx, proposeFor)
+				_, _ = backend{n}.order(soon, control.Command{Save: &control.Save{Job: job.ID}}) // retried in the next round
+				cancel()
+			}
+		}
+		select {
+		case <-news:
+		case <-time.After(waitStep):
+		case <-ctx.Done():
+			return fmt.Errorf("%s was not handed over in time", job.ID)
+		}
+	}
+}
+
+// storingSince returns a function that reports whether a checkpoint was given up since it was first called.
+func (n *Node) storingSince(ctx context.Context) func(job string) error {
+	var first *progress
+	return func(job string) error {
+		ctx, cancel := context.WithTimeout(ctx, troubleStep)
+		defer cancel()
+		switch p, _ := n.asked.progress(ctx, job); {
+		case first == nil:
+			first = p
+		case p != nil && p.Unsaved != "" && p.Unsaved != first.Unsaved:
+			return fmt.Errorf("%s: %s", job, p.Unsaved)
+		}
+		return nil
+	}
+}
+
+// obstacle returns why the cluster cannot do without this node.
+func (n *Node) obstacle(state *control.State, forGood bool) error {
+	others := n.nodes.except(n.config.Name)
+	for _, job := range state.Jobs {
+		if job.Phase.Ended() || job.Epoch == 0 || !job.Uses(n.config.Name) {
+			continue
+		}
+		switch takers := job.Takers(others); {
+		case job.Away:
+			if forGood && holdsOnlyCopy(n.config.Name, job, takers) {
+				return fmt.Errorf("it holds the only copy of part of the checkpoint of %s, which is suspended; resume or stop the job first", job.ID)
+			}
+		case len(takers) == 0:
+			return fmt.Errorf("no other node can take its regions of %s; start another node or stop the job first", job.ID)
+		case job.RegionLimit() == 1 && job.Members[0] == n.config.Name:
+			return fmt.Errorf("%s runs in a single region, which cannot be handed over; let the job finish or stop it first", job.ID)
+		}
+	}
+	return n.cluster.CheckMajority(forGood)
+}
+
+// holdsOnlyCopy reports whether a node has a part of a job's newest checkpoint that neither others nor the archive have.
+func holdsOnlyCopy(node string, job *control.Job, others []control.Node) bool {
+	c := job.Newest()
+	return c != nil && slices.ContainsFunc(c.Parts, func(p control.CheckpointPart) bool {
+		return !p.Archived && p.HeldBy(node) && !slices.ContainsFunc(others, func(n control.Node) bool { return p.HeldBy(n.Name) })
+	})
+}

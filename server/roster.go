@@ -1,0 +1,67 @@
+package server
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/simnode/simnode/control"
+)
+
+// roster is who is there, as gossip said last.
+type roster struct {
+	mu    sync.Mutex
+	nodes []control.Node
+}
+
+func (r *roster) set(nodes []control.Node) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.nodes = nodes
+}
+
+func (r *roster) workers(name string) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, n := range r.nodes {
+		if n.Name == name {
+			return max(n.Workers, 1)
+		}
+	}
+	return 1
+}
+
+// names lists the nodes that are known.
+func (r *roster) names() (list []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, n := range r.nodes {
+		list = append(list, n.Name)
+	}
+	return list
+}
+
+// there reports whether a node is.
+func (r *roster) there(name string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.ContainsFunc(r.nodes, func(n control.Node) bool { return n.Name == name && n.Alive && !n.Leaving })
+}
+
+// working counts the nodes that could work for a job.
+func (r *roster) working() (n int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, node := range r.nodes {
+		if node.Able() && !node.Draining {
+			n++
+		}
+	}
+	return n
+}
+
+// except returns all nodes but one.
+func (r *roster) except(name string) []control.Node {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(r.nodes), func(n control.Node) bool { return n.Name == name })
+}
