@@ -35,7 +35,7 @@ const clientCodes = "Exit codes: 0 done, 1 the request was refused or failed, 2 
 func (e *env) clusterCommands() []*cobra.Command {
 	return []*cobra.Command{e.submitCommand(), e.statusCommand(), e.mapCommand(), e.watchCommand(), e.pauseCommand(), e.resumeCommand(), e.stopCommand(),
 		e.saveCommand(), e.suspendCommand(), e.archivesCommand(),
-		e.resultsCommand(), e.nodesCommand(), e.logsCommand()}
+		e.resultsCommand(), e.nodesCommand(), e.drainCommand(), e.logsCommand()}
 }
 
 // clusterCode is the exit code for an error of a cluster; Failed for any other.

@@ -183,7 +183,7 @@ func whoIsThere(nodes []api.NodeStatus) string {
 	for _, n := range nodes {
 		switch {
 		case n.Role == control.Works:
-		case n.State == "alive":
+		case n.State == "alive", n.State == api.Draining:
 			there = append(there, visible(n.Name))
 		default:
 			missing = append(missing, visible(n.Name)+" ("+visible(n.State)+")")
