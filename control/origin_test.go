@@ -197,7 +197,7 @@ func TestPlansWithAnArchive(t *testing.T) {
 		}
 	}
 	// What was archived by others has holders of the names of these nodes, who do not have it.
-	job = &Job{ID: "job-1", Epoch: 10, Members: []string{"a"}, Boots: []string{"1"}, Owner: []int{0}, From: NewOrigin("r", at(3, false))}
+	job = &Job{ID: "job-1", Epoch: 10, Members: []string{"a"}, Boots: []string{"1"}, Owner: []int{0}, Spec: Spec{Regions: 1}, From: NewOrigin("r", at(3, false))}
 	job.Checkpoints = []Checkpoint{job.From.Checkpoint}
 	rec, missing := plan(job, []Node{node("a"), node(Archive)}, nil, patience{true, true})
 	if missing != nil || fmt.Sprint(rec.Restore.Sources) != "[{0 a true} {1 a true} {2 a true}]" {

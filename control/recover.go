@@ -122,16 +122,17 @@ func plan(job *Job, there []Node, damaged []Damage, wait patience) (*Recover, *l
 	if len(able) == 0 {
 		return nil, &lack{text: fmt.Sprintf("%s is waiting for a worker node to resume from %s: none is available", job.ID, job.whence())}
 	}
-	unchanged := func([]Node) int { return len(job.Owner) }
+	// Fewer nodes keep the regions, and so the map. More nodes need more regions for even shares.
+	regions := func(nodes []Node) int { return max(len(job.Owner), job.regionsFor(nodes)) }
 	newest := job.Newest()
 	if newest == nil {
-		return nextEpoch(job, able, nil, nil, unchanged), nil
+		return nextEpoch(job, able, nil, nil, regions), nil
 	}
 	from, restore, missing := choose(job, able, append(slices.Clip(job.Damaged), damaged...), wait)
 	if missing != nil {
 		return nil, missing
 	}
-	rec := nextEpoch(job, able, from, restore, unchanged)
+	rec := nextEpoch(job, able, from, restore, regions)
 	if from != newest {
 		rec.Lost = newest.Number
 	}

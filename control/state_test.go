@@ -341,6 +341,7 @@ func TestPlans(t *testing.T) {
 			}
 		}
 		regions := len(job.Owner)
+		job.Spec.Regions = regions
 		if rapid.Bool().Draw(t, "saved") {
 			c := Checkpoint{Number: 7, Epoch: 2, At: 50, Chain: []uint64{7}}
 			parts := rapid.IntRange(1, min(regions, 6)).Draw(t, "parts")
@@ -448,7 +449,7 @@ func TestRegionsStayWhereTheyWere(t *testing.T) {
 		{[]Node{node("a"), node("b")}, "[a b] [0 0 0 1 1 1] 1"},
 		{[]Node{node("c")}, "[c] [0 0 0 0 0 0] 0"},
 		{[]Node{node("a"), node("c"), node("x")}, "[a x c] [0 0 1 1 2 2] 0"},
-		{[]Node{node("a"), node("b"), node("c"), node("x")}, "[a b c x] [0 0 1 1 2 3] 1"},
+		{[]Node{node("a"), node("b"), node("c"), node("x")}, "[a b c x] [0 0 1 1 2 2 3 3] 1"},
 		{[]Node{node("x")}, "[x] [0 0 0 0 0 0] 0"},
 	} {
 		rec, _ := plan(job, x.there, nil, patience{archive: true, older: true})
