@@ -416,6 +416,9 @@ func TestEveryClientCommandTellsWhenNobodyAnswers(t *testing.T) {
 		if c.Name() == "submit" {
 			args = append(args, file)
 		}
+		if c.Name() == "drain" {
+			args = append(args, "a")
+		}
 		r := simnode(t.Context(), args...)
 		if r.code != Unreachable || r.stdout != "" || !strings.HasPrefix(r.stderr, "simnode: cannot reach a node at "+address) || strings.Count(r.stderr, "\n") != 1 {
 			t.Errorf("%s: %+v", c.Name(), r)
