@@ -316,7 +316,7 @@ func (c *cluster) refused(nodes ...string) (n float64) {
 }
 
 // TestFault9WorkerStoppedFor30Seconds stops a node that owns regions until the others have gone on without it, in the
-// long test for 30 s; when it goes on, what it sends is refused, and it takes part in the next job.
+// long test for 30 s; when it goes on, what it sends is refused, and it gets work again.
 func TestFault9WorkerStoppedFor30Seconds(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -343,7 +343,7 @@ func TestFault9WorkerStoppedFor30Seconds(t *testing.T) {
 	now := c.under(0, 0)
 	c.under(now.term-1, now.at) // It goes on.
 	t.Logf("%v messages were refused", c.refused(others...)-before)
-	c.job(func(j *jobStatus) bool { return j.on("w0", "w1") && j.Recoveries == 1 })
+	c.job(func(j *jobStatus) bool { return j.on("w0", "w1", "w2") && j.Recoveries == 1 })
 	c.stopped(job, s)
 	file := c.scenario(phold(200, "60 s"))
 	want := c.alone(file)
@@ -373,13 +373,13 @@ func TestFault29ZombieAfterItsReplacement(t *testing.T) {
 	}
 	again.start()
 	c.there("w2")
-	c.leave("w1") // so that the second is a member
+	c.leave("w1") // a hand-over, not a loss
 	c.joined("w0", "w2")
 	zombie.signal(syscall.SIGCONT)
 	time.Sleep(time.Second)
 	now := c.under(0, 0)
 	c.under(now.term-1, now.at)
-	c.job(func(j *jobStatus) bool { return j.on("w0", "w2") && j.Recoveries == 2 })
+	c.job(func(j *jobStatus) bool { return j.on("w0", "w2") && j.Recoveries == 1 })
 	c.stopped(job, s)
 	t.Logf("the replacement says\n%s\nthe zombie says\n%s", last(again.log()), last(zombie.log()))
 }
