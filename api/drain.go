@@ -23,7 +23,7 @@ const drainPollInterval = 100 * time.Millisecond
 
 func (c calls) Drain(ctx context.Context, r *connect.Request[pb.DrainRequest]) (*connect.Response[pb.DrainResponse], error) {
 	if !c.knows(r.Msg.Node) {
-		return nil, wireError(Errorf(NotFound, "there is no node %q; simnode nodes lists them", clip(r.Msg.Node)))
+		return nil, wireError(Errorf(NotFound, "no node %q; simnode nodes lists them", clip(r.Msg.Node)))
 	}
 	s, err := c.config.Backend.Drain(ctx, r.Msg.Node, r.Msg.Poll)
 	if err != nil {

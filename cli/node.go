@@ -100,7 +100,7 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	if !f.temporary {
 		select {
 		case <-ctx.Done():
-			fmt.Fprintln(e.stderr, "ending; once more to end at once")
+			fmt.Fprintln(e.stderr, "shutting down; press Ctrl-C again to quit")
 		case <-n.Drained():
 		}
 		return endNode(n, config.Grace)

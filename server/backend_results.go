@@ -14,7 +14,7 @@ import (
 func (b backend) Results(ctx context.Context, id string) (api.Results, error) {
 	job := b.job(id)
 	if job == nil {
-		return api.Results{}, api.Errorf(api.NotFound, "there is no job %q", id)
+		return api.Results{}, api.Errorf(api.NotFound, "no job %q", id)
 	}
 	r, err := decodeResult(job)
 	if err != nil {
@@ -40,7 +40,7 @@ func (b backend) resultAt(ctx context.Context, node, id string) (*result, error)
 	if node == b.config.Name {
 		r, err := b.store.load(id)
 		if err == nil && r == nil {
-			err = api.Errorf(api.NotFound, "the results of %s are no longer in the data folder of node %s", id, node)
+			err = api.Errorf(api.NotFound, "the results of %s are no longer in the data directory of node %s", id, node)
 		}
 		return r, err
 	}
@@ -58,7 +58,7 @@ func (b backend) resultAt(ctx context.Context, node, id string) (*result, error)
 func (b backend) OpenFile(ctx context.Context, id, name string) (io.ReadCloser, error) {
 	job := b.machine.state.Load().Job(id)
 	if job == nil {
-		return nil, api.Errorf(api.NotFound, "there is no job %q", id)
+		return nil, api.Errorf(api.NotFound, "no job %q", id)
 	}
 	r, err := decodeResult(job)
 	if err != nil || r == nil || r.Recorder == "" {
