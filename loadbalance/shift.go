@@ -25,7 +25,8 @@ type Point struct {
 type Limits struct {
 	// Moved is how many entities may change region. It is exceeded only if no smaller step helps and the gain is large.
 	Moved float64
-	// Margin is how far from a region its ghosts reach, in metres. No split is moved closer than that to a side of its box.
+	// Margin is how far from a region its ghosts reach, in metres. No split is moved closer than half of that to a side of its
+	// box: a thinner region would spend more time on its ghosts than on its own entities.
 	Margin float64
 }
 
@@ -47,7 +48,7 @@ func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) 
 	}
 	s := shifter{m: m, mean: weight / sum(capacity), capacity: capacity, step: 1, turn: true}
 	if !math.IsInf(limits.Margin, 1) { // otherwise ghosts are everywhere at any size
-		s.margin = m.Span(limits.Margin)
+		s.margin = m.Span(limits.Margin / 2)
 	}
 	whole := s.plan(points)
 	if whole != nil && whole.Moved <= limits.Moved {
@@ -73,7 +74,7 @@ func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) 
 type shifter struct {
 	m        *partition.Map
 	capacity []float64
-	// mean is the weight for each unit of capacity; margin is in coordinates.
+	// mean is the weight for each unit of capacity; margin is the least width, in coordinates.
 	mean, margin float64
 	// step is the part of the way to its share that a split goes. turn lets splits change their axis.
 	step float64

@@ -110,7 +110,7 @@ func TestShiftLeavesAlone(t *testing.T) {
 func TestCrowdInOneRegionIsSplitDownToTheMargin(t *testing.T) {
 	m, crowd := bisect(t, sim.Torus, scatter(1, 1000, 0, side, 0, side), 16), scatter(2, 1600, 100, 140, 100, 140)
 	for margin, most := range map[float64]float64{2: 110, 30: 800} {
-		got := settle(t, m, crowd, equal(16), Limits{Moved: 160, Margin: margin})
+		got := settle(t, m, crowd, equal(16), Limits{Moved: 160, Margin: 2 * margin})
 		for i, load := range loadsOf(got, crowd) {
 			if b := got.Box(i); load > most || load > 0 && min(b.Max.X-b.Min.X, b.Max.Y-b.Min.Y) < margin {
 				t.Errorf("margin %v: region %d has %v in %v", margin, i, load, b)
@@ -133,7 +133,7 @@ func TestTiesRepelBorders(t *testing.T) {
 	}
 	points := slices.Concat(scatter(1, 1000, 0, 500, 0, 10), scatter(3, 1000, 500, side, 0, 10), group)
 	m := bisect(t, sim.Plane, points, 2)
-	before, after := loadsOf(m, group), loadsOf(settle(t, m, points, equal(2), Limits{Moved: 200, Margin: 4}), group)
+	before, after := loadsOf(m, group), loadsOf(settle(t, m, points, equal(2), Limits{Moved: 200, Margin: 8}), group)
 	if slices.Min(before) == 0 || slices.Min(after) > 0 {
 		t.Errorf("the group is divided %v before and %v after", before, after)
 	}
