@@ -154,6 +154,27 @@ func TestJoinAndDrain(t *testing.T) {
 	drainRefused(t, c, "idle", "only voter")
 }
 
+// The recording moves with the job, also if it has no files.
+func TestDrainOfTheRecorder(t *testing.T) {
+	t.Parallel()
+	for _, level := range []string{"off", "summary", "statistical"} {
+		t.Run(level, func(t *testing.T) {
+			t.Parallel()
+			path := file(t, "model: probe\nend: 20 s\nrecord: {formats: [csv, parquet], level: "+level+"}\n")
+			want, err := local(t, path, control.Spec{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			nodes := testCluster(t, 2, soonHandedOver)
+			allVote(t, nodes...)
+			c := client(t, nodes[1])
+			job := pausedJob(t, c, path, control.Spec{Pace: "5"})
+			drainNode(t, c, nodes[0])
+			finishesWithoutLoss(t, nodes[1], job, want)
+		})
+	}
+}
+
 func TestDrainThatCannotBeStoredIsGivenUp(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -224,6 +245,9 @@ func BenchmarkHandOver(b *testing.B) {
 				runsOn(b, nodes[0], job, "a", "b", "c", n.Name())
 				drain += pauseOf(b, nodes, func() { n.cluster.SetDraining(true) })
 				drainNode(b, c, n)
+			}
+			if j := nodes[0].machine.state.Load().Job(job); j.Recoveries > 0 {
+				b.Fatal(j.LastLoss)
 			}
 			b.ReportMetric(join.Seconds()/float64(b.N), "s/join")
 			b.ReportMetric(drain.Seconds()/float64(b.N), "s/drain")

@@ -576,6 +576,9 @@ func recordingIn(s *checkpoint.Store, p *checkpoint.Part) (state []byte, err err
 func (k *keeper) files(own string, names []record.FileState) error {
 	k.mirroring.Lock()
 	defer k.mirroring.Unlock()
+	if len(names) == 0 { // nothing was mirrored
+		return errors.Join(os.RemoveAll(own), os.MkdirAll(own, 0o700))
+	}
 	if !has(k.mirrorDir(), names) {
 		if has(own, names) {
 			return nil
