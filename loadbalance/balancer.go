@@ -24,6 +24,8 @@ const (
 	// One change moves at most movedPart of the entities. Beyond movedMany it moves movedPartOfMany, which keeps its pause
 	// near that of any other cut.
 	movedPart, movedMany, movedPartOfMany = 0.08, 12_000, 0.012
+	// leapsAgreeing is how many plans in a row must find no smaller step before a change may move more.
+	leapsAgreeing = 4
 	// maxBackoff bounds how much more waste it takes to try again after plans that found nothing.
 	maxBackoff = 10 * time.Second
 )
@@ -37,6 +39,8 @@ type Balancer struct {
 	floor, planned sim.Time
 	// wasted is the wall time lost since the load became uneven; a plan is due when it reaches threshold.
 	wasted, threshold time.Duration
+	// leaps counts those plans.
+	leaps int
 }
 
 // New returns a balancer for a run that is at simulated time at. margin is that of Limits.
@@ -97,7 +101,13 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 	n := b.entities()
 	limits := Limits{Moved: min(math.Ceil(movedPart*n), max(movedMany, movedPartOfMany*n)), Margin: b.margin}
 	c := Shift(m, b.points(samples), b.meter.capacities(), limits)
+	if b.leaps++; c == nil || c.Moved <= limits.Moved {
+		b.leaps = 0
+	}
 	switch {
+	case b.leaps > 0 && b.leaps < leapsAgreeing:
+		b.wasted = 0
+		return nil
 	case c == nil:
 		b.wasted, b.threshold = 0, max(b.threshold, min(2*b.threshold, maxBackoff))
 	case b.policy.Mode == Auto && b.wasted < b.cost(c.Moved):
@@ -110,7 +120,7 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 // Adopted says that the run has a new map, for which it paused that long.
 func (b *Balancer) Adopted(now, pause time.Duration, counters []Counters) {
 	b.meter.restart(now, counters)
-	b.wasted, b.threshold = 0, payback*max(pause, b.cost(0))
+	b.leaps, b.wasted, b.threshold = 0, 0, payback*max(pause, b.cost(0))
 }
 
 // cost estimates the pause for a change that moves some entities.

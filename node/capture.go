@@ -96,9 +96,6 @@ func (w *world) follow() {
 		r.track = new(tracker)
 		r.queue.era = firstEra
 		r.grow(r.ents.used)
-		if r.view != nil {
-			r.view.before = r.beforeShown
-		}
 	}
 }
 
@@ -135,6 +132,7 @@ func (r *region) freeze(n uint64, at sim.Time) *share {
 	}
 	s.info = CapturedRegion{Region: r.id, Base: t.base(), Entities: uint64(s.entities), Events: uint64(s.queue.n)}
 	if r.view != nil {
+		r.view.before = r.beforeShown // not needed earlier: the first checkpoint writes everything
 		r.freezeView(s)
 	}
 	return s
