@@ -166,14 +166,14 @@ func takeoverMutants() []*Mutant {
 		{Name: "a takeover takes a cut for complete", send: changes(func(_ *process, m *control.Frozen) { m.CutDone = true })},
 		{Name: "a takeover forgets the end", send: changes(func(_ *process, m *control.Frozen) { m.Finishing = nil })},
 		{Name: "members obey coordinators of earlier terms", hear: func(p *process, h control.Heard) control.Heard {
-			if head := headerOf(h.Message); head.Term > 0 && head.Term < p.term && !control.ForCoordinator(h.Message) {
+			if head := h.Message.Head(); head.Term > 0 && head.Term < p.term && !control.ForCoordinator(h.Message) {
 				head.Term, h.From = p.term, p.agent.Status().Coordinator
 			}
 			return h
 		}},
 		{Name: "members take messages of other epochs", hear: func(p *process, h control.Heard) control.Heard {
 			if s := p.exec.share; s != nil && !control.ForCoordinator(h.Message) {
-				headerOf(h.Message).Epoch = s.job.Epoch
+				h.Message.Head().Epoch = s.job.Epoch
 			}
 			return h
 		}},

@@ -209,7 +209,7 @@ func (t *truth) obeys(p *process, s *share, what string) {
 	if h == nil {
 		return
 	}
-	head := headerOf(h.Message)
+	head := h.Message.Head()
 	switch h.Message.(type) {
 	case *control.Batch, *control.Parcel, *control.Observed, *control.Final, *control.Restored:
 		for m, name := range s.job.Members {
@@ -229,7 +229,7 @@ func (t *truth) obeys(p *process, s *share, what string) {
 
 // told notes what a coordinator is told.
 func (t *truth) told(p *process, h control.Heard) {
-	if job := t.w.log.last().Current(); job != nil && headerOf(h.Message).Epoch == job.Epoch {
+	if job := t.w.log.last().Current(); job != nil && h.Message.Head().Epoch == job.Epoch {
 		t.heard[p.i][t.w.byName(h.From)] = t.w.now
 	}
 }

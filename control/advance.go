@@ -41,7 +41,7 @@ func (c *Coordinator) advance() {
 	}
 	floor := r.reached()
 	c.schedule(floor)
-	c.pressBalance()
+	r.pressBalance()
 	r.restrain(c.clock.now)
 	switch {
 	case r.failure != nil:
@@ -64,7 +64,7 @@ func (c *Coordinator) advance() {
 		c.finishAt(at, how, "")
 		return
 	case r.saves.due && !r.ready(): // the log is about to give it a number
-	case r.solver.Drained():
+	case r.solver.Drained() && c.planned(floor):
 		c.openCut(floor)
 		return
 	}
@@ -191,7 +191,9 @@ func (c *Coordinator) openCut(t sim.Time) {
 	r.cutAt, r.step = t, cutting
 	c.counts.Cuts++
 	c.openSave()
-	c.openBalance()
+	if r.unadopted() {
+		r.agenda.Map = string(r.job.Map())
+	}
 	c.ask()
 }
 

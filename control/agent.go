@@ -271,7 +271,7 @@ func (a *Agent) hearEarly() {
 // node that they are sent to.
 func ForCoordinator(m Message) bool {
 	switch m.(type) {
-	case *Frozen, *Full, *Report, *CutDone, *Recorded, *Broken, *Pong, *Retrieved, *Unfit, *Stored:
+	case *Frozen, *Full, *Report, *CutDone, *Recorded, *Broken, *Pong, *Retrieved, *Unfit, *Stored, *Surveyed:
 		return true
 	}
 	return false
@@ -281,12 +281,12 @@ func (a *Agent) hear(h Heard) {
 	if ForCoordinator(h.Message) {
 		return
 	}
-	epoch := header(h.Message).Epoch
+	epoch := h.Message.Head().Epoch
 	switch {
 	case epoch > a.lastEpoch():
 		a.keep(h)
 	case a.share == nil && epoch == a.lastEpoch() && h.Message.kind() == kindPing:
-		a.send(h.From, &Pong{*header(h.Message), string(Idle)}) // ready to join
+		a.send(h.From, &Pong{*h.Message.Head(), string(Idle)}) // ready to join
 	case a.at(epoch) == nil:
 		a.counts.OtherEpoch++
 	default:
@@ -304,7 +304,7 @@ func (a *Agent) hear(h Heard) {
 // hearCoordinator takes in what comes from a coordinator that was assumed.
 func (a *Agent) hearCoordinator(h Heard) {
 	s := a.share
-	head := header(h.Message)
+	head := h.Message.Head()
 	if ping, ok := h.Message.(*Ping); ok && head.Term >= s.term {
 		a.pong(h.From, ping)
 		return
@@ -323,6 +323,8 @@ func (a *Agent) hearCoordinator(h Heard) {
 		a.grants(m)
 	case *Cut:
 		a.hearCut(m.Number, m.At, m.Agenda)
+	case *Survey:
+		a.survey(m)
 	case *Retrieve:
 		a.retrieve()
 	case *Abandon:

@@ -14,7 +14,7 @@ import (
 // maxMap bounds an encoded map in bytes.
 const maxMap = 1<<10 + 10*MaxRegions
 
-// Rebalance is the command that gives a job a new map. Members adopt it at a later cut, and a new epoch with the same number
+// Rebalance is the command that gives a job a new map. Members adopt it at the next cut, and a new epoch with the same number
 // of regions starts with it.
 type Rebalance struct {
 	Job   string `json:"job"`
@@ -80,11 +80,12 @@ type balancing struct {
 	// current is the map that the members use; nil without a space.
 	current  *partition.Map
 	counters []loadbalance.Counters
-	// proposal waits for the log.
-	proposal *Rebalance
-	asking   asking
-	// opened is when the last cut began, pause how long the last one took that adopted a map.
-	opened, pause time.Duration
+	// surveyed and planned are the last cuts for which samples were asked and a plan was made.
+	surveyed, planned uint64
+	// stopped is when the regions reached the last cut, deadline until when it waits for the log.
+	stopped, deadline time.Duration
+	// pause is how long the last cut took that adopted a map.
+	pause time.Duration
 }
 
 // startBalancing starts from the full reports of the members.
@@ -109,6 +110,7 @@ func (c *Coordinator) startBalancing() error {
 		at = max(at, r.job.Restore.At)
 	}
 	r.balance = balancing{Balancer: loadbalance.New(policy, nodes, r.shape.Margin, at), counters: make([]loadbalance.Counters, len(r.job.Owner))}
+	r.balance.stopped = c.clock.now
 	r.balance.Observe(c.clock.now, at, r.counters())
 	if r.shape.Map == nil {
 		return nil
@@ -141,28 +143,42 @@ func (r *run) unadopted() bool {
 	return r.balance.current != nil && r.job.Map() != nil && r.job.changes() >= r.balance.current.Version()
 }
 
-// pressBalance gets a plan into the log, and brings a cut about where one is needed to take samples or to adopt a map.
-func (c *Coordinator) pressBalance() {
-	r := c.run
-	b := &r.balance
-	if b.proposal != nil && b.proposal.Number <= r.job.changes() {
-		b.proposal = nil
-	}
-	if p := b.proposal; p != nil {
-		c.proposeBy(&b.asking, fmt.Sprintf("rebalance/%s/%d/%d", p.Job, p.Epoch, p.Number), Command{Rebalance: p})
-	} else if (r.unadopted() || b.Urgent()) && !r.braked && !r.halted && r.failure == nil {
+// pressBalance brings a cut about where the load calls for a plan, or the log has taken a map late.
+func (r *run) pressBalance() {
+	if (r.unadopted() || r.balance.Urgent()) && !r.braked && !r.halted && r.failure == nil {
 		r.cutSoon()
 	}
 }
 
-// openBalance adds to the agenda of the cut that begins.
-func (c *Coordinator) openBalance() {
+// planned reports whether the cut that all regions wait at may begin. If a plan is due it takes samples first, and then
+// waits for the log to take the new map, though not for long.
+func (c *Coordinator) planned(floor sim.Time) bool {
 	r := c.run
-	r.balance.opened = c.clock.now
-	if r.unadopted() {
-		r.agenda.Map = string(r.job.Map())
-	} else {
-		r.agenda.Sample = r.balance.proposal == nil && r.balance.Due(r.cutAt)
+	b, cut := &r.balance, r.cut+1
+	if b.surveyed < cut {
+		b.stopped = c.clock.now
+		if r.unadopted() || !b.Due(c.clock.now, floor) {
+			return true
+		}
+		b.surveyed = cut
+		for i := range r.members {
+			c.send(i, &Survey{c.header(), cut, max(r.reach(), r.cutAt)})
+		}
+	}
+	if !r.all(func(m *member) bool { return m.surveyed != nil && m.surveyed.Cut == cut }) {
+		return false
+	}
+	if b.planned < cut {
+		b.planned, b.deadline = cut, 0
+		c.planBalance(floor)
+	}
+	return r.unadopted() || c.clock.now >= b.deadline
+}
+
+// survey answers a Survey that is about the next cut.
+func (a *Agent) survey(m *Survey) {
+	if s := a.share; s.cut.number+1 == m.Cut && s.cut.done && s.finishing == nil {
+		a.tell(&Surveyed{s.header(), m.Cut, a.exec.Samples(m.At)})
 	}
 }
 
@@ -170,13 +186,10 @@ func (c *Coordinator) openBalance() {
 func (c *Coordinator) closeBalance() (*lbts.Matrix, error) {
 	r := c.run
 	b := &r.balance
-	if r.agenda.Sample {
-		c.planBalance()
-	}
 	if r.agenda.Map == "" {
 		return nil, nil
 	}
-	b.pause = c.clock.now - b.opened
+	b.pause = c.clock.now - b.stopped
 	b.Adopted(c.clock.now, b.pause, r.counters())
 	c.counts.Balances++
 	if err := b.use([]byte(r.agenda.Map)); err != nil {
@@ -185,23 +198,24 @@ func (c *Coordinator) closeBalance() (*lbts.Matrix, error) {
 	return matrix(len(r.job.Owner), r.members[0].done.Lookahead)
 }
 
-// planBalance looks for a better map with the samples of the cut that has ended.
-func (c *Coordinator) planBalance() {
+// planBalance proposes a better map, if the samples show one.
+func (c *Coordinator) planBalance(at sim.Time) {
 	r := c.run
 	samples := make([][]loadbalance.Sample, len(r.job.Owner))
 	for i := range r.members {
-		copy(samples[r.first[i]:r.first[i+1]], r.members[i].done.Samples)
+		copy(samples[r.first[i]:r.first[i+1]], r.members[i].surveyed.Samples)
 	}
-	change := r.balance.Plan(c.clock.now, r.cutAt, r.balance.current, r.counters(), samples)
+	change := r.balance.Plan(c.clock.now, at, r.balance.current, r.counters(), samples)
 	if change == nil {
 		return
 	}
 	number := r.job.changes() + 1
 	encoded, _ := change.Map.WithVersion(number + 1).MarshalBinary() // never fails
-	r.balance.proposal = &Rebalance{
+	r.balance.deadline = c.clock.now + c.cfg.AskEvery
+	c.proposeBy(&asking{}, fmt.Sprintf("rebalance/%s/%d/%d", r.job.ID, r.job.Epoch, number), Command{Rebalance: &Rebalance{
 		Job: r.job.ID, Epoch: r.job.Epoch, Number: number, Map: encoded, Regions: len(r.job.Owner),
-		At: r.cutAt, Moved: int(change.Moved), Before: change.Before, After: change.After,
-	}
+		At: at, Moved: int(change.Moved), Before: change.Before, After: change.After,
+	}})
 }
 
 // LoadStatus is what a Coordinator knows of the load of a job.

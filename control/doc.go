@@ -78,10 +78,11 @@
 //
 // # Load balance
 //
-// Reports carry the counters of each region. When the coordinator's loadbalance.Balancer wants a plan,
+// Reports carry the counters of each region. When the coordinator's loadbalance.Balancer wants a plan, and all
+// regions have reached a cut,
 //
-//	Cut(sample)    ------>  does the cut
-//	               <------  CutDone(samples); the run continues while the log takes Rebalance
+//	Survey         ------>
+//	               <------  Surveyed(samples); the coordinator plans, and has the log take Rebalance
 //	Cut(map)       ------>  does the cut with the new map
 //	               <------  CutDone(lookahead)
 //

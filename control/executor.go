@@ -37,7 +37,7 @@ type Executor interface {
 	Counters() []loadbalance.Counters
 	// Remap sets the encoded map that the Cut which follows adopts. Shape then describes it.
 	Remap(encoded []byte) error
-	// Samples returns samples of each of the member's regions at the cut at t, which has just ended.
+	// Samples returns samples of each of the member's regions, which have all reached time t and are not running.
 	Samples(t sim.Time) [][]loadbalance.Sample
 	// Cut does the member's share of a cut at t, which every region has reached, and returns the
 	// parcel for each member (nil for itself). No region is run then, nor until the next Hold(false).

@@ -7,7 +7,11 @@ import (
 )
 
 // Message is what nodes send to one another about a job. To names it on the wire; see Append and Parse.
-type Message interface{ kind() byte }
+type Message interface {
+	kind() byte
+	// Head returns the header.
+	Head() *Header
+}
 
 // Header stands in every message: which run of which job it speaks of. A message whose Epoch is not that
 // of the receiver's job is refused and counted.
@@ -16,6 +20,9 @@ type Header struct {
 	// Term of the coordinator that the message comes from or answers to; 0 between members.
 	Term uint64
 }
+
+// Head implements Message for all that embed a Header.
+func (h *Header) Head() *Header { return h }
 
 // From the coordinator to a member.
 type (
@@ -65,6 +72,12 @@ type (
 		How    Ending
 		Reason string
 	}
+	// Survey asks for Surveyed. Every region has reached time At, and cut number Cut is about to begin.
+	Survey struct {
+		Header
+		Cut uint64
+		At  sim.Time
+	}
 	// Ping asks for a Pong.
 	Ping struct{ Header }
 )
@@ -113,9 +126,8 @@ type (
 		Header
 		Number uint64
 		Next   []sim.Time
-		// Lookahead is that of Shape, from the first member after a new map. Samples are of each region, if the agenda asked.
+		// Lookahead is that of Shape, from the first member after a new map.
 		Lookahead []sim.Duration
-		Samples   [][]loadbalance.Sample
 		Asides
 	}
 	// Recorded tells that the results are complete and where they can be had; from the member that
@@ -149,6 +161,12 @@ type (
 		Part   CheckpointPart
 		Err    string
 	}
+	// Surveyed answers Survey with samples of each of the member's regions.
+	Surveyed struct {
+		Header
+		Cut     uint64
+		Samples [][]loadbalance.Sample
+	}
 	// Pong answers Ping: the agent lives. Busy tells what it is doing, for the watchdog.
 	Pong struct {
 		Header
@@ -162,9 +180,8 @@ type Agenda struct {
 	Save uint64
 	// Last is the last committed checkpoint of the epoch, 0 for none; one that was begun later was given up.
 	Last uint64
-	// Sample asks for samples in CutDone. Map is the encoded map to adopt, empty for none.
-	Sample bool
-	Map    string
+	// Map is the encoded map to adopt, empty for none.
+	Map string
 }
 
 // Asides go with what a member reports.
@@ -277,6 +294,8 @@ const (
 	kindUnfit
 	kindStored
 	kindRestored
+	kindSurvey
+	kindSurveyed
 )
 
 func (*Assume) kind() byte    { return kindAssume }
@@ -303,3 +322,5 @@ func (*Retrieved) kind() byte { return kindRetrieved }
 func (*Unfit) kind() byte     { return kindUnfit }
 func (*Stored) kind() byte    { return kindStored }
 func (*Restored) kind() byte  { return kindRestored }
+func (*Survey) kind() byte    { return kindSurvey }
+func (*Surveyed) kind() byte  { return kindSurveyed }

@@ -102,6 +102,8 @@ type member struct {
 	full   *Full
 	cut    uint64
 	done   *CutDone
+	// surveyed is its last answer to a Survey.
+	surveyed *Surveyed
 	// greet says that it waits for grants, be they none.
 	greet  bool
 	asides Asides
@@ -130,7 +132,7 @@ func newRun(job *Job, now time.Duration) *run {
 func (c *Coordinator) hear(h Heard) {
 	r := c.run
 	i := r.find(h.From)
-	head := header(h.Message)
+	head := h.Message.Head()
 	if pong, ok := h.Message.(*Pong); ok && i < 0 && head.Epoch == r.job.Epoch && pong.Busy == string(Idle) {
 		r.handOver.answered[bootOf(Node{Name: h.From, Boot: h.Boot})] = c.clock.now
 		return
@@ -189,6 +191,8 @@ func (c *Coordinator) answer(i int, message Message) error {
 		return c.unfit(m, x)
 	case *Stored:
 		m.stored = x
+	case *Surveyed:
+		m.surveyed = x
 	case *Retrieved:
 		m.restored = true
 	case *Frozen:

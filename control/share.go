@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -62,8 +61,7 @@ type cut struct {
 	have    []bool
 	taken   int
 	// next event of each region at its end.
-	next    []sim.Time
-	samples [][]loadbalance.Sample
+	next []sim.Time
 }
 
 type finalPiece struct {
@@ -436,9 +434,6 @@ func (a *Agent) takeParcels() {
 		return
 	}
 	c.next, c.done = next, true
-	if c.agenda.Sample {
-		c.samples = a.exec.Samples(c.at)
-	}
 	if c.agenda.Save > 0 {
 		a.beginSave(c.at, c.agenda)
 	}
@@ -447,7 +442,7 @@ func (a *Agent) takeParcels() {
 
 func (a *Agent) answerCut() {
 	s := a.share
-	done := &CutDone{Header: s.header(), Number: s.cut.number, Next: s.cut.next, Samples: s.cut.samples, Asides: a.asides()}
+	done := &CutDone{Header: s.header(), Number: s.cut.number, Next: s.cut.next, Asides: a.asides()}
 	if s.cut.agenda.Map != "" && s.me == 0 {
 		done.Lookahead = a.exec.Shape().Lookahead
 	}

@@ -16,7 +16,7 @@ func hashOf(data []byte) string {
 
 // showMessage writes a message on a line, for scripts that people read.
 func showMessage(m Message) string {
-	h := header(m)
+	h := m.Head()
 	name := strings.TrimPrefix(fmt.Sprintf("%T", m), "*control.")
 	head := fmt.Sprintf("%s e%d", name, h.Epoch)
 	if h.Term > 0 {

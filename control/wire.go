@@ -13,7 +13,7 @@ import (
 // as varints (base 128, as in protocol buffers), lists and texts with their length before them.
 func Append(dst []byte, m Message) []byte {
 	dst = append(dst, m.kind())
-	h := header(m)
+	h := m.Head()
 	dst = number(dst, h.Epoch)
 	dst = number(dst, h.Term)
 	switch m := m.(type) {
@@ -24,6 +24,10 @@ func Append(dst []byte, m Message) []byte {
 		return appendGrants(number(number(dst, m.Serial), m.Cut), m.Grants)
 	case *Cut:
 		return appendAgenda(moment(number(dst, m.Number), m.At), m.Agenda)
+	case *Survey:
+		return moment(number(dst, m.Cut), m.At)
+	case *Surveyed:
+		return appendSamples(number(dst, m.Cut), m.Samples)
 	case *Abandon:
 		return number(dst, m.Number)
 	case *Unfit:
@@ -47,7 +51,7 @@ func Append(dst []byte, m Message) []byte {
 		for _, t := range m.Next {
 			dst = moment(dst, t)
 		}
-		return appendAsides(appendSamples(appendLookahead(dst, m.Lookahead), m.Samples), &m.Asides)
+		return appendAsides(appendLookahead(dst, m.Lookahead), &m.Asides)
 	case *Recorded:
 		return blob(dst, m.Result)
 	case *Broken:
@@ -98,59 +102,6 @@ func appendPart(dst []byte, p *CheckpointPart) []byte {
 		dst = number(dst, n)
 	}
 	return dst
-}
-
-// header returns the header of a message.
-func header(m Message) *Header {
-	switch m := m.(type) {
-	case *Assume:
-		return &m.Header
-	case *Settle:
-		return &m.Header
-	case *Grants:
-		return &m.Header
-	case *Cut:
-		return &m.Header
-	case *Floor:
-		return &m.Header
-	case *Finish:
-		return &m.Header
-	case *Ping:
-		return &m.Header
-	case *Frozen:
-		return &m.Header
-	case *Full:
-		return &m.Header
-	case *Report:
-		return &m.Header
-	case *CutDone:
-		return &m.Header
-	case *Recorded:
-		return &m.Header
-	case *Broken:
-		return &m.Header
-	case *Pong:
-		return &m.Header
-	case *Batch:
-		return &m.Header
-	case *Parcel:
-		return &m.Header
-	case *Observed:
-		return &m.Header
-	case *Final:
-		return &m.Header
-	case *Retrieve:
-		return &m.Header
-	case *Abandon:
-		return &m.Header
-	case *Retrieved:
-		return &m.Header
-	case *Unfit:
-		return &m.Header
-	case *Stored:
-		return &m.Header
-	}
-	return &m.(*Restored).Header
 }
 
 func number(dst []byte, n uint64) []byte       { return binary.AppendUvarint(dst, n) }
@@ -303,6 +254,10 @@ func (r *reader) message(kind byte) Message {
 		return &Retrieve{h}
 	case kindRetrieved:
 		return &Retrieved{h}
+	case kindSurvey:
+		return &Survey{h, r.number("cut"), r.time("time of the survey")}
+	case kindSurveyed:
+		return &Surveyed{h, r.number("cut"), r.samples()}
 	case kindAbandon:
 		return &Abandon{h, r.number("checkpoint")}
 	case kindUnfit:
@@ -325,7 +280,7 @@ func (r *reader) message(kind byte) Message {
 	case kindReport:
 		return &Report{h, r.reports(), r.asides()}
 	case kindCutDone:
-		return &CutDone{h, r.number("cut"), r.times("next events"), r.lookahead(), r.samples(), r.asides()}
+		return &CutDone{h, r.number("cut"), r.times("next events"), r.lookahead(), r.asides()}
 	case kindRecorded:
 		return &Recorded{h, r.blob("result")}
 	case kindBroken:

@@ -28,11 +28,11 @@ func (r *reader) float(what string) float64 {
 }
 
 func appendAgenda(dst []byte, a Agenda) []byte {
-	return text(flag(number(number(dst, a.Save), a.Last), a.Sample), a.Map)
+	return text(number(number(dst, a.Save), a.Last), a.Map)
 }
 
 func (r *reader) agenda() Agenda {
-	return Agenda{r.number("checkpoint"), r.number("last checkpoint"), r.flag("sample"), r.text("map")}
+	return Agenda{r.number("checkpoint"), r.number("last checkpoint"), r.text("map")}
 }
 
 func appendShape(dst []byte, s *Shape) []byte {

@@ -52,7 +52,7 @@ func drawMessage(t *rapid.T) Message {
 	finish := func() *Finish {
 		return &Finish{h, moment(), Ending(rapid.IntRange(1, 4).Draw(t, "how")), text()}
 	}
-	switch rapid.ByteRange(kindAssume, kindRestored).Draw(t, "kind") {
+	switch rapid.ByteRange(kindAssume, kindSurveyed).Draw(t, "kind") {
 	case kindAssume:
 		return &Assume{h}
 	case kindSettle:
@@ -68,9 +68,13 @@ func drawMessage(t *rapid.T) Message {
 		}
 		return m
 	case kindCut:
-		return &Cut{h, number(), moment(), Agenda{number(), number(), flag(), string(data())}}
+		return &Cut{h, number(), moment(), Agenda{number(), number(), string(data())}}
 	case kindRetrieve:
 		return &Retrieve{h}
+	case kindSurvey:
+		return &Survey{h, number(), moment()}
+	case kindSurveyed:
+		return &Surveyed{h, number(), [][]loadbalance.Sample{nil, {{Pos: sim.Vec{X: -0.1, Y: 2, Z: 1e300}, Entities: 2.5, Active: flag(), Pairs: 7}}}}
 	case kindRetrieved:
 		return &Retrieved{h}
 	case kindAbandon:
@@ -95,7 +99,7 @@ func drawMessage(t *rapid.T) Message {
 		return &Ping{h}
 	case kindFrozen:
 		m := &Frozen{Header: h, Sent: frames(), Observed: number(), CutNumber: number(), CutAt: moment(), CutDone: flag(),
-			CutAgenda: Agenda{number(), number(), flag(), string(data())}, Save: number(), SaveAt: moment(), SaveGivenUp: flag(), Restored: flag(), Floor: moment()}
+			CutAgenda: Agenda{number(), number(), string(data())}, Save: number(), SaveAt: moment(), SaveGivenUp: flag(), Restored: flag(), Floor: moment()}
 		if flag() {
 			m.Finishing = finish()
 		}
@@ -126,7 +130,6 @@ func drawMessage(t *rapid.T) Message {
 		m := &CutDone{Header: h, Number: number(), Asides: asides()}
 		if flag() {
 			m.Lookahead = []sim.Duration{sim.Duration(moment())}
-			m.Samples = [][]loadbalance.Sample{nil, {{Pos: sim.Vec{X: -0.1, Y: 2, Z: 1e300}, Entities: 2.5, Active: flag(), Pairs: 7}}}
 		}
 		for range count() {
 			m.Next = append(m.Next, moment())
@@ -141,7 +144,7 @@ func drawMessage(t *rapid.T) Message {
 	case kindBatch:
 		return &Batch{Header: h, Number: number(), Data: data()}
 	case kindParcel:
-		return &Parcel{h, number(), moment(), Agenda{number(), number(), flag(), string(data())}, data()}
+		return &Parcel{h, number(), moment(), Agenda{number(), number(), string(data())}, data()}
 	case kindObserved:
 		return &Observed{h, number(), data()}
 	}
@@ -214,8 +217,8 @@ func FuzzParse(f *testing.F) {
 		&Frozen{Header: Header{1, 2}, Sent: []uint64{0, 4}, Finishing: &Finish{Header{1, 1}, 9, EndFailed, "why"}},
 		&Full{Header: Header{1, 2}, Regions: []RegionState{{1, 2, 3}}, Shape: Shape{End: 9, Lookahead: []sim.Duration{4}}},
 		&CutDone{Header: Header{1, 2}, Number: 2, Next: []sim.Time{sim.Never}}, &Batch{Header: Header{1, 0}, Number: 4, Data: []byte("data")}, &Final{Header{1, 0}, nil, true},
-		&Finish{Header{1, 2}, 7, EndStopped, ""}, &Parcel{Header{1, 0}, 1, 5, Agenda{4, 3, true, "map"}, []byte("p")},
-		&Cut{Header{1, 2}, 3, 50, Agenda{4, 3, true, "map"}}, &Retrieve{Header{1, 2}}, &Retrieved{Header{1, 2}}, &Abandon{Header{1, 2}, 4}, &Unfit{Header{1, 2}, 4, 1, "why"},
+		&Finish{Header{1, 2}, 7, EndStopped, ""}, &Parcel{Header{1, 0}, 1, 5, Agenda{4, 3, "map"}, []byte("p")},
+		&Cut{Header{1, 2}, 3, 50, Agenda{4, 3, "map"}}, &Retrieve{Header{1, 2}}, &Retrieved{Header{1, 2}}, &Abandon{Header{1, 2}, 4}, &Unfit{Header{1, 2}, 4, 1, "why"},
 		&Stored{Header{1, 2}, 4, CheckpointPart{Member: "a", Regions: []int{0, 1}, Root: "ab", Base: 3, Digest: 7}, ""}, &Restored{Header{1, 0}, []byte("x"), true},
 	} {
 		f.Add(Append(nil, m))
@@ -248,7 +251,7 @@ func TestMessagesOfAnyKindNeverPanic(t *testing.T) {
 		}
 		for range 5 {
 			x := drawMessage(t)
-			h := header(x)
+			h := x.Head()
 			h.Epoch, h.Term = rapid.Uint64Range(0, 2).Draw(t, "epoch"), rapid.Uint64Range(0, 2).Draw(t, "term")
 			if safeForToy(x) {
 				c.give(rapid.IntRange(0, 1).Draw(t, "to"), Heard{rapid.SampledFrom([]string{"a", "b", "z"}).Draw(t, "from"), "1", x})

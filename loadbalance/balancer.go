@@ -26,6 +26,8 @@ const (
 	movedPart, movedMany, movedPartOfMany = 0.08, 12_000, 0.012
 	// leapsAgreeing is how many plans in a row must find no smaller step before a change may move more.
 	leapsAgreeing = 4
+	// followCuts is at how many cuts after a change the balancer looks without waiting for waste.
+	followCuts = 3
 	// maxBackoff bounds how much more waste it takes to try again after plans that found nothing.
 	maxBackoff = 10 * time.Second
 )
@@ -39,8 +41,10 @@ type Balancer struct {
 	floor, planned sim.Time
 	// wasted is the wall time lost since the load became uneven; a plan is due when it reaches threshold.
 	wasted, threshold time.Duration
-	// leaps counts those plans.
-	leaps int
+	// looked is the wall time of the last plan.
+	looked time.Duration
+	// leaps counts towards leapsAgreeing, follow down from followCuts.
+	leaps, follow int
 }
 
 // New returns a balancer for a run that is at simulated time at. margin is that of Limits.
@@ -88,33 +92,51 @@ func (b *Balancer) Next(t sim.Time) sim.Time {
 	return (t - t%sim.Time(b.policy.Every)).Add(b.policy.Every)
 }
 
-// Due reports whether a cut at time t should take samples for Plan.
-func (b *Balancer) Due(t sim.Time) bool {
-	return b.Urgent() || b.policy.Mode == Periodic && (b.policy.Every == 0 || t >= b.Next(b.planned))
+// Due reports whether a cut at time t should take samples for Plan. After a change it looks at the following cuts too: the
+// load is probably on the move, and a border that moves with a crowd saves handing it over and back.
+func (b *Balancer) Due(now time.Duration, t sim.Time) bool {
+	if b.policy.Mode == Periodic {
+		return b.policy.Every == 0 || t >= b.Next(b.planned)
+	}
+	return b.Urgent() || b.policy.Mode == Auto && b.follow > 0 && now-b.looked >= 2*b.threshold
 }
 
-// Plan returns a better map than m, or nil, from the counters and samples of each region at a cut at time t. Observe must
-// have been called before.
+// Plan returns a better map than m, or nil, from the counters and samples of each region at a cut at time t, before
+// entities change hands. Observe must have been called before.
 func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counters []Counters, samples [][]Sample) *Change {
-	b.planned = t
+	urgent := b.Urgent()
+	b.planned, b.looked, b.follow = t, now, b.follow-1
 	b.meter.add(now, counters)
-	n := b.entities()
-	limits := Limits{Moved: min(math.Ceil(movedPart*n), max(movedMany, movedPartOfMany*n)), Margin: b.margin}
-	c := Shift(m, b.points(samples), b.meter.capacities(), limits)
-	if b.leaps++; c == nil || c.Moved <= limits.Moved {
+	c := b.shift(m, b.points(samples))
+	if b.leaps++; c == nil || !c.Leap {
 		b.leaps = 0
 	}
 	switch {
-	case b.leaps > 0 && b.leaps < leapsAgreeing:
-		b.wasted = 0
-		return nil
-	case c == nil:
+	case c == nil && urgent:
 		b.wasted, b.threshold = 0, max(b.threshold, min(2*b.threshold, maxBackoff))
-	case b.policy.Mode == Auto && b.wasted < b.cost(c.Moved):
-		b.threshold = payback * b.cost(c.Moved)
+	case c == nil:
+	case c.Leap && b.leaps < leapsAgreeing:
+		b.wasted = 0
+	case c.Leap && b.policy.Mode == Auto && b.wasted < b.cost(c.Moved):
+		b.threshold = max(b.threshold, b.cost(c.Moved))
+	default:
+		b.follow = followCuts
+		return c
+	}
+	return nil
+}
+
+// shift returns a better map. In mode Auto, regions may be uneven as long as the workers are not.
+func (b *Balancer) shift(m *partition.Map, points []Point) *Change {
+	weights := make([]float64, m.Len())
+	for _, p := range points {
+		weights[m.Region(p.Pos)] += p.Weight
+	}
+	if b.policy.Mode == Auto && b.meter.imbalance(weights) <= 1+tolerance {
 		return nil
 	}
-	return c
+	n := b.entities()
+	return Shift(m, points, b.meter.capacities(), Limits{min(math.Ceil(movedPart*n), max(movedMany, movedPartOfMany*n)), b.margin})
 }
 
 // Adopted says that the run has a new map, for which it paused that long.
@@ -141,7 +163,7 @@ func (b *Balancer) points(samples [][]Sample) (points []Point) {
 		first := len(points)
 		for _, s := range samples[region] {
 			w, ties := b.policy.By.Entity(s)
-			points = append(points, Point{s.Pos, s.Entities, w * s.Entities, ties * s.Entities})
+			points = append(points, Point{s.Pos, s.Entities, w * s.Entities, ties * s.Entities, region})
 		}
 		if total := weightOf(points[first:]); total > 0 {
 			for i := first; i < len(points); i++ {

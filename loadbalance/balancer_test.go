@@ -40,7 +40,7 @@ func (r *rig) step() {
 		c.Busy, c.Events, c.Entities, longest = c.Busy+busy, c.Events+uint64(n), int(n), max(longest, busy)
 	}
 	r.now, r.at = r.now+longest, r.at.Add(sim.Second)
-	if r.Observe(r.now, r.at, r.counters); !r.Due(r.at) {
+	if r.Observe(r.now, r.at, r.counters); !r.Due(r.now, r.at) {
 		return
 	}
 	r.plans++

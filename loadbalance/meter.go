@@ -50,9 +50,10 @@ func (m *meter) restart(now time.Duration, counters []Counters) {
 	}
 }
 
-// add takes a reading, at which all earlier ones lose half their weight.
+// add takes a reading, at which all earlier ones lose a fifth of their weight. Regions take turns within an instant,
+// so a shorter memory would mostly show whose turn was last.
 func (m *meter) add(now time.Duration, counters []Counters) {
-	past := m.span / 2
+	past := m.span / 5 * 4
 	span := past + max(now-m.read, 1)
 	for i, c := range counters {
 		l := &m.loads[i]

@@ -19,6 +19,8 @@ const (
 type Point struct {
 	Pos                    sim.Vec
 	Entities, Weight, Ties float64
+	// Region owns them. They may have left it since the last cut.
+	Region int
 }
 
 // Limits bound a change of the map.
@@ -33,8 +35,9 @@ type Limits struct {
 // Change is a new map and what is expected of it.
 type Change struct {
 	Map *partition.Map
-	// Moved is how many entities change region.
+	// Moved is how many entities change region. Leap says that this is beyond the limit.
 	Moved float64
+	Leap  bool
 	// Before and After are the largest load of a region relative to its share, with the old map and the new.
 	Before, After float64
 }
@@ -50,6 +53,14 @@ func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) 
 	if !math.IsInf(limits.Margin, 1) { // otherwise ghosts are everywhere at any size
 		s.margin = m.Span(limits.Margin / 2)
 	}
+	// If more have left their regions than may move, the old map is no alternative that moves fewer.
+	left := 0.0
+	for _, p := range points {
+		if m.Region(p.Pos) != p.Region {
+			left += p.Entities
+		}
+	}
+	limits.Moved = max(limits.Moved, 1.1*left)
 	whole := s.plan(points)
 	if whole != nil && whole.Moved <= limits.Moved {
 		return whole
@@ -62,9 +73,10 @@ func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) 
 		if c.Moved <= limits.Moved {
 			return c
 		}
-		s.step *= max(0.9*limits.Moved/c.Moved, 0.25)
+		s.step *= max(0.8*limits.Moved/c.Moved, 0.25)
 	}
 	if whole != nil && whole.Before >= largeGain*whole.After {
+		whole.Leap = true
 		return whole
 	}
 	return nil
@@ -89,18 +101,18 @@ func (s *shifter) plan(points []Point) *Change {
 	if err != nil {
 		return nil // a box has no room left for its splits
 	}
-	c := &Change{Map: next}
+	c, differs := &Change{Map: next}, false
 	before, after := make([]float64, next.Len()), make([]float64, next.Len())
 	for _, p := range points {
 		from, to := s.m.Region(p.Pos), next.Region(p.Pos)
 		before[from] += p.Weight
 		after[to] += p.Weight
-		if from != to {
+		if differs = differs || from != to; p.Region != to {
 			c.Moved += p.Entities
 		}
 	}
 	c.Before, c.After = s.largest(before), s.largest(after)
-	if c.Moved == 0 || c.After > 1+tolerance && s.squares(after) >= s.squares(before) {
+	if !differs || c.After > 1+tolerance && s.squares(after) >= s.squares(before) {
 		return nil
 	}
 	return c

@@ -61,6 +61,9 @@ func movedBetween(a, b *partition.Map, points []Point) (n float64) {
 // settle shifts until the map comes to rest, and checks each change against brute force.
 func settle(t rapid.TB, m *partition.Map, points []Point, capacity []float64, limits Limits) *partition.Map {
 	for range 200 {
+		for i := range points {
+			points[i].Region = m.Region(points[i].Pos)
+		}
 		c := Shift(m, points, capacity, limits)
 		if c == nil {
 			return m

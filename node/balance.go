@@ -71,7 +71,7 @@ func (c *conductor) watchLoad() {
 
 // rebalance makes the cut at time t one that adopts a better map, if one is due and found, and reports whether it did.
 func (c *conductor) rebalance(t sim.Time) bool {
-	if !c.balancer.Due(t) {
+	if !c.balancer.Due(time.Since(c.made), t) {
 		return false
 	}
 	w, begun := c.w, time.Now()
@@ -120,7 +120,7 @@ func (p *Part) Counters() []loadbalance.Counters {
 	return p.counters()
 }
 
-// Samples returns samples of each of the member's regions at the cut at time t, which has just ended.
+// Samples returns samples of each of the member's regions, which have all reached time t and are not running.
 func (p *Part) Samples(t sim.Time) [][]loadbalance.Sample {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -128,6 +128,9 @@ func (p *Part) Samples(t sim.Time) [][]loadbalance.Sample {
 	p.calm()
 	p.barred = false
 	defer p.changed()
+	for _, r := range p.own {
+		p.takeInbox(r)
+	}
 	return p.w.samples(t)
 }
 
