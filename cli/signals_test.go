@@ -128,20 +128,20 @@ func TestCancelledCommandsExitAsInterrupted(t *testing.T) {
 // TestRandomInterrupts interrupts every model that ships in 1, 2 and 5 regions. The long version does so 200 times and
 // wants each run to end within a second, which needs a machine that is not busy.
 func TestRandomInterrupts(t *testing.T) {
-	runs := 9
+	runs := 12
 	switch {
 	case longTests():
 		runs = 200
 	case testing.Short():
 		t.Skip("large scenarios")
 	}
-	models := [][]string{{"airspace-us", "--end", "30 d"}, {"phold", "--end", "1 d"},
+	models := [][]string{{"airspace-us", "--end", "30 d"}, {"phold", "--end", "1 d"}, {"crowd", "--end", "1 d"},
 		{"life-r-pentomino", "--set", "params.generations=1000000"}}
 	random, slowest := rand.New(rand.NewPCG(1, 2)), time.Duration(0)
 	for i := range runs {
 		dir := t.TempDir()
-		cmd, out, errs := process(t, dir, nil, slices.Concat([]string{"run"}, models[i%3],
-			[]string{"--regions", fmt.Sprint([]int{1, 2, 5}[i/3%3]), "--out", "o", "-o", "json"})...)
+		cmd, out, errs := process(t, dir, nil, slices.Concat([]string{"run"}, models[i%4],
+			[]string{"--regions", fmt.Sprint([]int{1, 2, 5}[i/4%3]), "--out", "o", "-o", "json"})...)
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
@@ -150,7 +150,7 @@ func TestRandomInterrupts(t *testing.T) {
 		}
 		time.Sleep(time.Duration(random.IntN(1000)) * time.Millisecond)
 		sent := time.Now()
-		_ = cmd.Process.Signal([]os.Signal{syscall.SIGINT, syscall.SIGTERM}[i%2])
+		_ = cmd.Process.Signal([]os.Signal{syscall.SIGINT, syscall.SIGTERM}[random.IntN(2)])
 		if code := exitCode(cmd.Wait()); code != Interrupted {
 			t.Fatalf("%q: exit %d: %s", cmd.Args, code, errs)
 		}

@@ -1,11 +1,18 @@
 package crowd
 
 import (
+	"runtime/debug"
+	"slices"
 	"testing"
 
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 )
+
+func raceDetector() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
+}
 
 // unevenness returns the events of the busiest region relative to the mean, averaged over the intervals of a run.
 func unevenness(out *node.Outcome) (mean float64) {
@@ -20,9 +27,12 @@ func unevenness(out *node.Outcome) (mean float64) {
 	return mean
 }
 
-// TestBordersFollowTheCrowd balances the shipped scenario in 16 regions once a second. People look less far than they
-// do there, which saves time and hardly changes where they go.
+// TestBordersFollowTheCrowd balances 40,000 people in 16 regions once a second. They look less far than by
+// default, which saves time and hardly changes where they go.
 func TestBordersFollowTheCrowd(t *testing.T) {
+	if testing.Short() || raceDetector() {
+		t.Skip("four million events")
+	}
 	policy, _ := loadbalance.ParsePolicy("every=1s,by=entities")
 	out, _ := run(t, 1, "101s", "radius=0.5m surveyed=1", node.Options{Regions: 16, Bins: 101, Balance: policy})
 	moved := float64(out.Balanced.MostMoved) / float64(out.Entities)

@@ -13,13 +13,13 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// load loads the shipped scenario with overrides of its parameters, separated by spaces.
+// load loads the model with overrides of its parameters, separated by spaces.
 func load(seed int, end, params string) (*scenario.Scenario, error) {
 	o := scenario.Options{Models: []sim.Model{Model()}, Seed: fmt.Sprint(seed), End: end}
 	for set := range strings.FieldsSeq(params) {
 		o.Set = append(o.Set, "params."+set)
 	}
-	return scenario.Load("../../scenarios/crowd.yaml", o)
+	return scenario.Load("testdata/defaults.yaml", o)
 }
 
 func run(t *testing.T, seed int, end, params string, o node.Options) (*node.Outcome, map[string]any) {
@@ -87,7 +87,7 @@ func TestGroupKeepsItsDensity(t *testing.T) {
 	}
 }
 
-func TestShippedRouteUnbalancesTheFirstMap(t *testing.T) {
+func TestDefaultRouteUnbalancesTheFirstMap(t *testing.T) {
 	out, _ := run(t, 1, "", "people=1000 surveyed=1", node.Options{Regions: 4, Bins: 20})
 	uneven := 0
 	for bin := range 20 {
