@@ -21,6 +21,8 @@ const (
 	fixedCost  = 4 * time.Millisecond
 	entityCost = 50 * time.Nanosecond
 	moveCost   = 5 * time.Microsecond
+	// firstPause stands in for a pause that has not been measured, so that the noise of a start does not move borders.
+	firstPause = 40 * time.Millisecond
 	// One change moves at most movedPart of the entities. Beyond movedMany it moves movedPartOfMany, which keeps its pause
 	// near that of any other cut.
 	movedPart, movedMany, movedPartOfMany = 0.08, 12_000, 0.012
@@ -61,7 +63,7 @@ func (b *Balancer) Observe(now time.Duration, floor sim.Time, counters []Counter
 	passed := now - b.meter.read
 	switch {
 	case b.meter.last == nil:
-		b.Adopted(now, 0, counters)
+		b.Adopted(now, firstPause, counters)
 	case passed < readEvery || floor <= b.floor:
 		return
 	default:

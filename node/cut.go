@@ -62,17 +62,7 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	}
 	// All regions first: an entity that has been handed over must not be looked at again.
 	leaving, renewals := make([][]leaver, w.regions), make([][]renewal, w.regions)
-	var group sync.WaitGroup
-	for _, r := range w.local() {
-		r.view.advance(t)
-		survey := func() { leaving[r.id], renewals[r.id] = r.survey(t) }
-		if r.view.scene.Large() {
-			group.Go(survey)
-		} else {
-			survey()
-		}
-	}
-	group.Wait()
+	w.eachView(t, func(_ int, r *region) { leaving[r.id], renewals[r.id] = r.survey(t) })
 	if w.remapped {
 		w.remapped = false
 		remnants := w.remnants()
@@ -92,6 +82,28 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 		w.migrate(r, leaving[r.id], out)
 	}
 	return migrated, out
+}
+
+// eachView brings the view of each region of this process up to time t and calls f with the region and its index among
+// them. Large regions are done side by side.
+func (w *world) eachView(t sim.Time, f func(k int, r *region)) {
+	var group sync.WaitGroup
+	for k, r := range w.local() {
+		do := func() {
+			r.view.advance(t)
+			f(k, r)
+		}
+		// While a checkpoint is being written, advance may encode states, and a model's panic must reach the caller.
+		if r.due != nil {
+			r.view.advance(t)
+		}
+		if r.view.scene.Large() {
+			group.Go(do)
+		} else {
+			do()
+		}
+	}
+	group.Wait()
 }
 
 // leaver is an entity that has left its region, or whose region has left it.

@@ -13,19 +13,19 @@ const (
 )
 
 // samples returns samples of each region of this process, at a cut at time t.
-func (w *world) samples(t sim.Time) (list [][]loadbalance.Sample) {
+func (w *world) samples(t sim.Time) [][]loadbalance.Sample {
 	since := t - (t-w.sampled)/2
 	w.sampled = t
-	for _, r := range w.local() {
-		list = append(list, r.samples(t, min(since, r.now), min(regionSamples, runSamples/w.regions)))
-	}
+	list := make([][]loadbalance.Sample, len(w.local()))
+	w.eachView(t, func(k int, r *region) {
+		list[k] = r.samples(t, min(since, r.now), min(regionSamples, runSamples/w.regions))
+	})
 	return list
 }
 
 // samples picks up to n of the entities that have handled an event since a time, and up to n/2 of the others: a few busy
 // entities must not get lost among many idle ones.
 func (r *region) samples(t, since sim.Time, n int) []loadbalance.Sample {
-	r.view.advance(t)
 	active, idle := make([]uint32, 0, r.ents.len()), make([]uint32, 0, r.ents.len())
 	r.ents.each(func(slot uint32, e *entity) {
 		if e.last >= since && e.digest != 0 {
