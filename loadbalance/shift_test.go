@@ -5,8 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"pgregory.net/rapid"
-
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -15,7 +13,7 @@ import (
 const side = 1000
 
 // bisect cuts a square by plain recursive bisection.
-func bisect(t rapid.TB, kind sim.SpaceKind, points []Point, regions int) *partition.Map {
+func bisect(t *testing.T, kind sim.SpaceKind, points []Point, regions int) *partition.Map {
 	wraps := kind == sim.Torus
 	space, err := spatial.New(sim.Space{Kind: kind, Dims: 2, Periodic: [3]bool{wraps, wraps}, Bounds: sim.Box{Max: sim.Vec{X: side, Y: side}}})
 	if err != nil {
@@ -59,7 +57,7 @@ func movedBetween(a, b *partition.Map, points []Point) (n float64) {
 }
 
 // settle shifts until the map comes to rest, and checks each change against brute force.
-func settle(t rapid.TB, m *partition.Map, points []Point, capacity []float64, limits Limits) *partition.Map {
+func settle(t *testing.T, m *partition.Map, points []Point, capacity []float64, limits Limits) *partition.Map {
 	for range 200 {
 		for i := range points {
 			points[i].Region = m.Region(points[i].Pos)
@@ -81,17 +79,20 @@ func equal(n int) []float64 { return slices.Repeat([]float64{1}, n) }
 
 // TestShiftReachesAnyCapacities: from a map made for other points, with capacities that are unequal or 0.
 func TestShiftReachesAnyCapacities(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		capacity := append(rapid.SliceOfN(rapid.SampledFrom([]float64{0, 0.5, 1, 1, 3}), 1, 11).Draw(t, "capacity"), 1)
-		m := bisect(t, rapid.SampledFrom([]sim.SpaceKind{sim.Plane, sim.Torus}).Draw(t, "space"), scatter(1, 100, 0, side, 0, side), len(capacity))
-		x, y := rapid.Float64Range(1, 700).Draw(t, "x"), rapid.Float64Range(1, 700).Draw(t, "y")
-		points := scatter(rapid.Uint64().Draw(t, "seed"), 1000, x, x+299, y, y+299)
+	for seed := range uint64(100) {
+		r, capacity := sim.NewRand(seed, 3), []float64{1}
+		for range 1 + r.IntN(11) {
+			capacity = slices.Insert(capacity, int(r.IntN(2)), []float64{0, 0.5, 1, 1, 3}[r.IntN(5)])
+		}
+		m := bisect(t, []sim.SpaceKind{sim.Plane, sim.Torus}[seed%2], scatter(1, 100, 0, side, 0, side), len(capacity))
+		x, y := r.Uniform(1, 700), r.Uniform(1, 700)
+		points := scatter(seed, 1000, x, x+299, y, y+299)
 		for i, load := range loadsOf(settle(t, m, points, capacity, Limits{Moved: 100}), points) {
 			if share := 1000 * capacity[i] / sum(capacity); load > (1+tolerance)*share+2*min(share, 1) {
-				t.Fatalf("region %d has %v, its share is %v", i, load, share)
+				t.Fatalf("seed %d: region %d has %v, its share is %v", seed, i, load, share)
 			}
 		}
-	})
+	}
 }
 
 func TestShiftLeavesAlone(t *testing.T) {
