@@ -1,7 +1,6 @@
 package chaos
 
 import (
-	"slices"
 	"time"
 
 	"github.com/simnode/simnode/control"
@@ -412,123 +411,6 @@ func (j *jobTruth) needs(s *share, g lbts.Grant) {
 				}
 			}
 		})
-	}
-}
-
-// beginCut checks that all have reached a cut and that nothing is on the way.
-func (j *jobTruth) beginCut(s *share, at sim.Time) {
-	w := j.t.w
-	j.t.taken++
-	if j.cutting {
-		if at != j.cutAt {
-			w.fail("%s cuts at %v while others cut at %v", s.p.boot, at, j.cutAt)
-		}
-		return
-	}
-	if at <= j.cutAt {
-		w.fail("%s cuts at %v after a cut at %v", s.p.boot, at, j.cutAt)
-	}
-	w.stage()
-	j.cutting, j.cutAt, j.completed, j.entities = true, at, 0, j.count()
-	j.reached(at, "the cut")
-}
-
-// reached checks that every event below a time has run and none at it, and that nothing is on the way.
-func (j *jobTruth) reached(at sim.Time, what string) {
-	w := j.t.w
-	if !j.survey() {
-		return
-	}
-	for i, list := range j.flights {
-		for _, f := range list {
-			if len(f.contents) > 0 { // it tells of more than entities that are gone
-				w.fail("%s at %v begins while batch %d of member %d is on the way to member %d", what, at, f.number, i/len(j.job.Members), i%len(j.job.Members))
-			}
-		}
-	}
-	for region, next := range j.eff {
-		if next < at || j.ran[region] >= at {
-			w.fail("%s at %v begins while region %d has run up to %v and has an event at %v", what, at, region, j.ran[region], next)
-		}
-	}
-}
-
-// count counts the entities of all members.
-func (j *jobTruth) count() (n int) {
-	for _, s := range j.shares {
-		if s == nil {
-			return -1
-		}
-		for _, x := range s.part.Stats() {
-			n += x.Entities
-		}
-	}
-	return n
-}
-
-// endCut checks, when the last member has completed a cut, that no entity was lost or doubled.
-func (j *jobTruth) endCut(s *share) {
-	w := j.t.w
-	j.t.taken++
-	if j.completed++; j.completed < len(j.job.Members) {
-		return
-	}
-	if j.adopting != "" {
-		j.closed = closure(len(j.job.Owner), s.part.Shape().Lookahead)
-	}
-	j.cutting, j.adopting = false, ""
-	j.t.cuts++
-	if n := j.count(); !j.lost && n != j.entities {
-		w.fail("%d entities before the cut at %v, %d after it at %s", j.entities, j.cutAt, n, s.p.boot)
-	}
-}
-
-// parcels notes which entities leave a member at a cut.
-func (j *jobTruth) parcels(s *share, parcels [][]byte) {
-	n := len(j.job.Members)
-	for m, data := range parcels {
-		if m == s.me {
-			continue
-		}
-		err := node.Moves(data, func(_ sim.EntityID, to int) {
-			if j.job.Owner[to] == m {
-				j.moving[s.me*n+m]++
-			}
-		})
-		if err != nil {
-			j.t.w.fail("%s made a parcel that cannot be read: %v", s.p.boot, err)
-		}
-	}
-}
-
-// arrived notes that a member has taken in what another one had for it at a cut.
-func (j *jobTruth) arrived(s *share, from int) {
-	k := from*len(j.job.Members) + s.me
-	j.t.migrated += uint64(j.moving[k])
-	j.moving[k] = 0
-}
-
-// migrating reports whether something is on the way to a new owner.
-func (j *jobTruth) migrating() bool {
-	return slices.ContainsFunc(j.moving, func(n int) bool { return n > 0 })
-}
-
-// torn counts a host that is killed while something is on the way to its new owner.
-func (t *truth) torn(h *host) {
-	j := t.jobs[t.w.log.last().Current().Epoch]
-	n, m := len(j.job.Members), j.member(h.name)
-	from, to := false, false
-	for k, on := range j.moving {
-		from, to = from || on > 0 && k/n == m, to || on > 0 && k%n == m
-	}
-	if from {
-		t.sources++
-	}
-	if to {
-		t.targets++
-	}
-	if j.job.Restore != nil && j.restored < n {
-		t.reads++
 	}
 }
 

@@ -32,6 +32,9 @@ type Rebalance struct {
 }
 
 func (c *Rebalance) check() error {
+	if c == nil {
+		return nil
+	}
 	var m partition.Map
 	if len(c.Map) > maxMap {
 		return fmt.Errorf("map of %d bytes: the limit is %d", len(c.Map), maxMap)

@@ -3,6 +3,7 @@ package control
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 )
 
@@ -132,7 +133,7 @@ func (j *Job) check(last uint64) error {
 	if err := checkMembers(j.Members, j.Boots, j.Owner, j.Recorder); err != nil {
 		return fmt.Errorf("%.64q: %w", j.ID, err)
 	}
-	if err := j.checkSaved(); err != nil {
+	if err := errors.Join(j.checkSaved(), j.Balance.check()); err != nil {
 		return fmt.Errorf("%.64q: %w", j.ID, err)
 	}
 	return nil
