@@ -55,11 +55,7 @@ func (w *word) Set(text string) error {
 			return nil
 		}
 	}
-	hint := ""
-	if near := scenario.Nearest(text, w.allowed); near != "" {
-		hint = fmt.Sprintf("did you mean %q? ", near)
-	}
-	return fmt.Errorf("%sallowed: %s", hint, strings.Join(w.allowed, ", "))
+	return fmt.Errorf("%sallowed: %s", didYouMean(text, w.allowed), strings.Join(w.allowed, ", "))
 }
 
 // complete completes the words.
@@ -70,7 +66,7 @@ func (w *word) complete(*cobra.Command, []string, string) ([]string, cobra.Shell
 // takesPath reports whether a flag's value is one path.
 func takesPath(f *pflag.Flag) bool {
 	placeholder, _ := pflag.UnquoteUsage(f)
-	return f.Value.Type() == "string" && server.IsPath(placeholder)
+	return f.Value.Type() != "stringArray" && server.IsPath(placeholder)
 }
 
 // expandPaths expands a leading ~ in the arguments and path flags of any command.

@@ -16,6 +16,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 	t.Parallel()
 	short := map[string][]string{
 		"airspace-us":      {"--end", "15 min"},
+		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
 		"life-r-pentomino": {"--set", "params.generations=15", "--set", "params.report=[0,15]"},
 		"phold":            {"--end", "1 s"},
 	}
@@ -24,7 +25,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		counts = []int{3}
 	}
 	if os.Getenv(longTests) != "" {
-		short = map[string][]string{"airspace-us": {"--end", "4 h"}, "life-r-pentomino": nil, "phold": nil}
+		short = map[string][]string{"airspace-us": {"--end", "4 h"}, "crowd": nil, "life-r-pentomino": nil, "phold": nil}
 	}
 	files, err := filepath.Glob("../scenarios/*.yaml")
 	if err != nil || len(files) != len(short) {

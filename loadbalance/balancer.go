@@ -45,6 +45,8 @@ type Balancer struct {
 	wasted, threshold time.Duration
 	// looked is the wall time of the last plan.
 	looked time.Duration
+	// averted is the part of the time that the old map would have wasted, by the last plan.
+	averted float64
 	// leaps counts towards leapsAgreeing, follow down from followCuts.
 	leaps, follow int
 }
@@ -95,12 +97,13 @@ func (b *Balancer) Next(t sim.Time) sim.Time {
 }
 
 // Due reports whether a cut at time t should take samples for Plan. After a change it looks at the following cuts too: the
-// load is probably on the move, and a border that moves with a crowd saves handing it over and back.
+// load is probably on the move, and a border that moves with a crowd saves handing it over and back. The more the
+// last change averted, the sooner another one is worth its pause.
 func (b *Balancer) Due(now time.Duration, t sim.Time) bool {
 	if b.policy.Mode == Periodic {
 		return b.policy.Every == 0 || t >= b.Next(b.planned)
 	}
-	return b.Urgent() || b.policy.Mode == Auto && b.follow > 0 && now-b.looked >= 2*b.threshold
+	return b.Urgent() || b.policy.Mode == Auto && b.follow > 0 && b.averted*float64(now-b.looked) >= float64(b.threshold)/payback
 }
 
 // Plan returns a better map than m, or nil, from the counters and samples of each region at a cut at time t, before
@@ -134,11 +137,12 @@ func (b *Balancer) shift(m *partition.Map, points []Point) *Change {
 	for _, p := range points {
 		weights[m.Region(p.Pos)] += p.Weight
 	}
-	if b.policy.Mode == Auto && b.meter.imbalance(weights) <= 1+tolerance {
+	if b.averted = max(1-1/b.meter.imbalance(weights), tolerance); b.policy.Mode == Auto && b.averted == tolerance {
 		return nil
 	}
 	n := b.entities()
-	return Shift(m, points, b.meter.capacities(), Limits{min(math.Ceil(movedPart*n), max(movedMany, movedPartOfMany*n)), b.margin})
+	most := max(movedMany, movedPartOfMany*n)
+	return Shift(m, points, b.meter.capacities(), Limits{Moved: min(math.Ceil(movedPart*n), most), CatchUp: most, Margin: b.margin})
 }
 
 // Adopted says that the run has a new map, for which it paused that long.

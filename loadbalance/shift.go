@@ -13,6 +13,8 @@ const (
 	tolerance = 0.06
 	// largeGain is by what factor a plan must lower the imbalance to be allowed to move more than Limits.Moved.
 	largeGain = 1.25
+	// farOff is by what factor the best plan must lower the imbalance for Limits.CatchUp to apply.
+	farOff = 1.4
 )
 
 // Point is some entities at one place, with their load and how strongly they repel borders.
@@ -27,6 +29,8 @@ type Point struct {
 type Limits struct {
 	// Moved is how many entities may change region. It is exceeded only if no smaller step helps and the gain is large.
 	Moved float64
+	// CatchUp replaces Moved while the map is far off, as after a resume or a join: small steps would trail a moving load.
+	CatchUp float64
 	// Margin is how far from a region its ghosts reach, in metres. No split is moved closer than half of that to a side of its
 	// box: a thinner region would spend more time on its ghosts than on its own entities.
 	Margin float64
@@ -62,6 +66,9 @@ func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) 
 	}
 	limits.Moved = max(limits.Moved, 1.1*left)
 	whole := s.plan(points)
+	if whole != nil && s.owned(points) >= farOff*whole.After {
+		limits.Moved = max(limits.Moved, limits.CatchUp)
+	}
 	if whole != nil && whole.Moved <= limits.Moved {
 		return whole
 	}
@@ -116,6 +123,15 @@ func (s *shifter) plan(points []Point) *Change {
 		return nil
 	}
 	return c
+}
+
+// owned returns the imbalance that the regions have had, before anybody changes hands.
+func (s *shifter) owned(points []Point) float64 {
+	loads := make([]float64, len(s.capacity))
+	for _, p := range points {
+		loads[p.Region] += p.Weight
+	}
+	return s.largest(loads)
 }
 
 // ratio is the load of region i relative to its share. It is large but finite for a capacity of 0.

@@ -123,6 +123,13 @@ func TestCrowdInOneRegionIsSplitDownToTheMargin(t *testing.T) {
 	}
 }
 
+func TestFarOffMapCatchesUpInOneStep(t *testing.T) {
+	m, crowd := bisect(t, sim.Torus, scatter(1, 1000, 0, side, 0, side), 8), scatter(2, 800, 10, 200, 10, 200)
+	if c := Shift(m, crowd, equal(8), Limits{Moved: 64, CatchUp: 800}); c.Leap || c.After > 1+tolerance {
+		t.Errorf("%v to %v, leap: %v", c.Before, c.After, c.Leap)
+	}
+}
+
 func TestQueueAlongTheBorderTurnsIt(t *testing.T) {
 	m, queue := bisect(t, sim.Plane, scatter(1, 100, 0, side, 0, 10), 2), scatter(2, 100, 200, 200, 0, side)
 	if loads := loadsOf(settle(t, m, queue, equal(2), Limits{Moved: 10}), queue); loads[0] != 50 {

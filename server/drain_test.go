@@ -140,7 +140,7 @@ func TestJoinAndDrain(t *testing.T) {
 	allVote(t, a, idle)
 	c := client(t, idle)
 	drainRefused(t, c, "a", "no other node can take its regions of job-1")
-	drainRefused(t, c, "x", `there is no node "x"`)
+	drainRefused(t, c, "x", `no node "x"`)
 
 	b := joinNode(t, "b", a, 0.5)
 	if j := runsOn(t, a, job, "a", "b"); !slices.Equal(j.Owner, []int{0, 0, 0, 0, 1, 1}) {

@@ -409,6 +409,10 @@ func (l *loop) show(inputs int) {
 		coord: l.coord.Status(), coordCounts: l.coord.Counts(), agent: l.agent.Status(), agentCounts: l.agent.Counts(),
 		inputs: inputs, outputs: l.outputs.Load(), at: time.Now(),
 	}
-	s.rate = l.samples.rate(s.coord.Job, eventsOf(&s.coord), s.at)
+	if s.coord.Running {
+		s.rate = l.samples.rate(s.coord.Job, eventsOf(&s.coord), s.at)
+	} else {
+		l.samples = sampler{} // the count jumps when members have restored a checkpoint
+	}
 	l.shown.Store(s)
 }

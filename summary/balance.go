@@ -52,7 +52,7 @@ func partitions(out *node.Outcome) []report.Partition {
 	before := report.Partition{Title: "Partition before balancing", Map: out.Map, Load: eventsIn(out, active[:n]...),
 		Caption: "Coloured by the number of events in the first 2 % of the run."}
 	if resumed(out) {
-		before.Load, before.Caption = eventsIn(out), "The run resumed from a checkpoint, so its load at the start is not known."
+		before.Load, before.Caption = eventsIn(out), "The run was resumed or handed over, so its load at the start is not known."
 	}
 	return []report.Partition{
 		before,
