@@ -9,11 +9,13 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
+	"github.com/simnode/simnode/textfile"
 )
 
 // A call without a rule, or a rule without a call, is a mistake.
@@ -197,18 +199,21 @@ func TestTokenFiles(t *testing.T) {
 func FuzzTokens(f *testing.F) {
 	f.Add([]byte("read " + readToken + "\n# x\noperate " + operateToken))
 	f.Add([]byte("read \x00\nread"))
+	f.Add([]byte("read a\rb\noperate c"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		tokens, err := ParseTokens(data)
 		if err != nil {
-			if len(err.Error()) > 300 || tokens != nil {
+			problems := strings.Split(err.Error(), "; line ")
+			if len(problems) > maxWrong || slices.ContainsFunc(problems, func(p string) bool { return len(p) > 300 }) || tokens != nil {
 				t.Errorf("%v, %v", tokens, err)
 			}
 			return
 		}
-		for _, line := range strings.Split(string(data), "\n") {
-			words := strings.Fields(line)
+		text, _ := textfile.Decode(data)
+		for _, line := range strings.Split(string(text), "\n") {
+			words := strings.FieldsFunc(line, textfile.IsSpace)
 			if len(words) == 2 && !strings.HasPrefix(words[0], "#") {
-				if role, ok := tokens.role(words[1]); !ok || role.String() != words[0] {
+				if role, ok := tokens.role(words[1]); !ok || role.String() != strings.ToLower(words[0]) {
 					t.Errorf("%q: %v", line, role)
 				}
 			}

@@ -239,6 +239,7 @@ func TestFault36OtherNumberOfNodes(t *testing.T) {
 	sizes := map[int]int{}
 	for _, gone := range [][]int{{0, 2}, {1}} {
 		list := scene{
+			rare: true,
 			settings: func(r *stream, s *settings) {
 				often(r, s)
 				s.jobs[0].nodes = 2

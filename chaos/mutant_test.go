@@ -8,11 +8,12 @@ import (
 // firstSeeds are seeds from which some mutants are found soon; two need programs that fail or are stopped by an
 // entity. The others are found from 0 on.
 var firstSeeds = map[string]uint64{
-	"what is for one process goes to the one before it": 175,
+	"what is for one process goes to the one before it": 196,
 	"members take messages of other epochs":             67,
-	"regions run while they are held":                   125,
+	"regions run while they are held":                   133,
 	"reports state what has not come":                   16,
-	"a takeover takes a cut for complete":               21,
+	"a takeover takes a cut for complete":               503,
+	"what is read of a checkpoint is not checked":       34,
 	"reports forget failures":                           36,
 	"reports forget that an entity asked for the end":   192,
 }
