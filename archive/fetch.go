@@ -8,10 +8,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/stored"
 )
 
 // Fetch makes a store of a checkpoint and returns it open: in to.Dir, which must not exist, or be empty, it has the
@@ -56,7 +56,7 @@ func (a *Archive) Fetch(ctx context.Context, number uint64, parts []int, to chec
 	if err := os.Rename(work, final); err != nil {
 		return nil, err
 	}
-	if err := syncFolder(filepath.Dir(final)); err != nil {
+	if err := stored.SyncDir(filepath.Dir(final)); err != nil {
 		return nil, err
 	}
 	return checkpoint.Open(to)
@@ -176,7 +176,7 @@ func (a *Archive) FetchFiles(ctx context.Context, number uint64, dir string) (er
 			return err
 		}
 	}
-	return syncFolder(dir)
+	return stored.SyncDir(dir)
 }
 
 // writeFile writes a file of a checkpoint to w, from a place in it on.
@@ -204,16 +204,4 @@ func (a *Archive) writeFile(ctx context.Context, number uint64, f File, from int
 		at = p.Until
 	}
 	return nil
-}
-
-// syncFolder makes the names in a folder durable where the system can.
-func syncFolder(dir string) error {
-	if runtime.GOOS == "windows" {
-		return nil
-	}
-	f, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/stored"
 )
 
 // A checkpoint that another version of the program wrote is refused as such, not called damaged, and nothing is removed.
@@ -33,7 +34,7 @@ func TestOtherFormatIsNoDamage(t *testing.T) {
 		},
 	} {
 		err := do()
-		var other *checkpoint.FormatError
+		var other *stored.FormatError
 		if !errors.As(err, &other) || isDamage(err) || !strings.Contains(err.Error(), "checkpoint 2 has format 1") || !strings.Contains(err.Error(), dir) {
 			t.Errorf("%s: %v", name, err)
 		}

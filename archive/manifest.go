@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/stored"
 )
 
 // Checkpoint is one that was committed here.
@@ -150,7 +151,7 @@ func (a *Archive) sameCheckpoint(ctx context.Context, m *checkpoint.Manifest, fi
 	return nil
 }
 
-// Checkpoint returns one that was committed here; an error is ErrUnknown if it was not, and a *checkpoint.FormatError if
+// Checkpoint returns one that was committed here; an error is ErrUnknown if it was not, and a *stored.FormatError if
 // another version of the program must be used.
 func (a *Archive) Checkpoint(ctx context.Context, number uint64) (*Checkpoint, error) {
 	key := manifestKey(number)
@@ -181,7 +182,7 @@ func decodeCommitted(data []byte) (*committed, error) {
 		return nil, err
 	}
 	if c.Format != Format {
-		return nil, &checkpoint.FormatError{What: "its checkpoint list", Have: c.Format, Want: Format}
+		return nil, &stored.FormatError{What: "its checkpoint list", Have: c.Format, Want: Format}
 	}
 	if c.Manifest == nil {
 		return nil, errors.New("it has no manifest")

@@ -3,9 +3,6 @@ package archive
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,7 +16,7 @@ import (
 	"gocloud.dev/blob"
 	"gocloud.dev/gcerrors"
 
-	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/stored"
 )
 
 // object is what a listing says of an object.
@@ -55,7 +52,7 @@ func (a *Archive) hint(err error) string {
 
 // damage returns a *DamageError, unless the object is sound and has the format of another version of the program.
 func (a *Archive) damage(number uint64, key string, err error) error {
-	var other *checkpoint.FormatError
+	var other *stored.FormatError
 	if errors.As(err, &other) {
 		return fmt.Errorf("archive %s: %w", a.where, other)
 	}
@@ -329,31 +326,16 @@ func (a *Archive) remove(ctx context.Context, key string) error {
 
 // Objects of JSON begin with a line: what they are, and the SHA-256 of the rest.
 
-func sealedLine(what string) string { return "simnode archive, " + what + ", sha256 " }
+func sealedHeader(what string) string { return "simnode archive, " + what + ", sha256 " }
 
-func seal(what string, v any) ([]byte, error) {
-	body, err := json.Marshal(v)
-	if err != nil {
-		return nil, err
-	}
-	return append([]byte(sealedLine(what)+hashOf(body)+"\n"), body...), nil
-}
+func seal(what string, v any) ([]byte, error) { return stored.SealCompact(sealedHeader(what), v) }
 
 func unseal(what string, data []byte, v any) error {
-	line, body, _ := bytes.Cut(data, []byte{'\n'})
-	sum, ok := strings.CutPrefix(string(line), sealedLine(what))
-	switch {
-	case !ok:
+	err := stored.Unseal(sealedHeader(what), data, v)
+	if errors.Is(err, stored.ErrHeader) {
 		return fmt.Errorf("its first line is not a %s header", what)
-	case sum != hashOf(body):
-		return errors.New("its content does not match the SHA-256 in its first line")
 	}
-	return json.Unmarshal(body, v)
-}
-
-func hashOf(data []byte) string {
-	sum := sha256.Sum256(data)
-	return hex.EncodeToString(sum[:])
+	return err
 }
 
 // writeBytes is for put.

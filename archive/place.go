@@ -10,7 +10,6 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -19,6 +18,8 @@ import (
 	"gocloud.dev/blob/fileblob"
 	"gocloud.dev/blob/memblob"
 	"gocloud.dev/blob/s3blob"
+
+	"github.com/simnode/simnode/stored"
 )
 
 // Archive is a place that holds a run, or places beneath it that do. Its methods may be called from several goroutines
@@ -196,15 +197,8 @@ func (a *Archive) Names(ctx context.Context) ([]string, error) {
 
 // syncNames makes the names on the way to an object of a folder durable, where the system can.
 func (a *Archive) syncNames(key string) error {
-	if runtime.GOOS == "windows" {
-		return nil
-	}
 	for at := path.Dir(a.prefix + key); ; at = path.Dir(at) {
-		f, err := os.Open(filepath.Join(a.dir, filepath.FromSlash(at)))
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(f.Sync(), f.Close()); err != nil {
+		if err := stored.SyncDir(filepath.Join(a.dir, filepath.FromSlash(at))); err != nil {
 			return err
 		}
 		if at == "." {

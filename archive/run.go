@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+
+	"github.com/simnode/simnode/stored"
 )
 
 // Format is the version of what is stored. An archive of another version is refused.
@@ -37,7 +39,7 @@ func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 	if run.ID == "" {
 		return errors.New("an archive needs the id of the run")
 	}
-	hash := hashOf(bundle)
+	hash := stored.Hash(bundle)
 	if run.Format == 0 {
 		run.Format = Format
 	}
@@ -98,8 +100,8 @@ func (a *Archive) putBundle(ctx context.Context, hash string, bundle []byte) err
 		return err
 	}
 	have, err := a.readAll(ctx, bundleObject, mostBundle)
-	if err == nil && hashOf(have) != hash {
-		err = a.damage(0, bundleObject, fmt.Errorf("its SHA-256 is %s, but the run's scenario has %s", hashOf(have), hash))
+	if err == nil && stored.Hash(have) != hash {
+		err = a.damage(0, bundleObject, fmt.Errorf("its SHA-256 is %s, but the run's scenario has %s", stored.Hash(have), hash))
 	}
 	return err
 }
@@ -151,7 +153,7 @@ func (a *Archive) Bundle(ctx context.Context) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if hashOf(data) != run.Bundle {
+	if stored.Hash(data) != run.Bundle {
 		return nil, a.damage(0, bundleObject, errors.New("its content does not match the SHA-256 in the run object"))
 	}
 	return data, nil

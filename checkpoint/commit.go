@@ -19,7 +19,7 @@ const (
 type retention struct{ last, every int }
 
 // keeps reports for each of the manifests, ascending, whether it is kept.
-func (r retention) keeps(all []*stored) []bool {
+func (r retention) keeps(all []*manifestRecord) []bool {
 	keep := make([]bool, len(all))
 	for i, m := range all {
 		keep[i] = i >= len(all)-r.last
@@ -96,7 +96,7 @@ func (s *Store) commit(m *Manifest) error {
 	if err := s.room(s.reserve / 4); err != nil {
 		return err
 	}
-	c := &stored{Manifest: m.clone()}
+	c := &manifestRecord{Manifest: m.clone()}
 	s.mu.Lock()
 	for _, ref := range m.Parts {
 		if s.parts[increment{m.Number, ref.Part}] != nil {
@@ -136,7 +136,7 @@ func (m *Manifest) clone() *Manifest {
 }
 
 func (s *Store) index(number uint64) (int, bool) {
-	return slices.BinarySearchFunc(s.manifests, number, func(m *stored, n uint64) int {
+	return slices.BinarySearchFunc(s.manifests, number, func(m *manifestRecord, n uint64) int {
 		switch {
 		case m.Manifest.Number < n:
 			return -1
@@ -246,7 +246,7 @@ func (s *Store) forgetManifests(r retention) {
 	defer s.mu.Unlock()
 	keep := r.keeps(s.manifests)
 	gone := make(map[uint64]bool)
-	var kept []*stored
+	var kept []*manifestRecord
 	for i, m := range s.manifests {
 		if keep[i] {
 			kept = append(kept, m)

@@ -156,7 +156,7 @@ func FuzzExport(f *testing.F) {
 func FuzzRecords(f *testing.F) {
 	p := &Part{Number: 3, Regions: []RegionPart{{Region: 1, Base: 3}}}
 	p.Root = p.root()
-	for _, v := range []any{p, stored{Manifest: manifest(3, 1, nil, p)}} {
+	for _, v := range []any{p, manifestRecord{Manifest: manifest(3, 1, nil, p)}} {
 		b, err := encodeRecord(v)
 		if err != nil {
 			f.Fatal(err)

@@ -1,24 +1,14 @@
 package checkpoint
 
-import "fmt"
+import "github.com/simnode/simnode/stored"
 
-// FormatError says that something was written by a version of the program that stores checkpoints in another format.
-// It is not damaged, and nothing in it was changed: that version can go on with it.
-type FormatError struct {
-	// What has the format: a folder, a file or a checkpoint.
-	What string
-	// Have is its format, Want the one that this program reads.
-	Have, Want int
-}
-
-func (e *FormatError) Error() string {
-	return fmt.Sprintf("%s has format %d, but this program reads format %d: use the version that wrote it", e.What, e.Have, e.Want)
-}
+// FormatError reports data that another version of the program wrote.
+type FormatError = stored.FormatError
 
 // checkFormat refuses another format than this program's with a *FormatError.
 func checkFormat(what string, have int) error {
 	if have != Format {
-		return &FormatError{what, have, Format}
+		return &FormatError{What: what, Have: have, Want: Format}
 	}
 	return nil
 }

@@ -99,7 +99,7 @@ func (s *Store) badManifest(n uint64, detail string) error {
 }
 
 // checkParts checks that the parts that a committed checkpoint needs, and that were here, are here.
-func (s *Store) checkParts(m *stored) error {
+func (s *Store) checkParts(m *manifestRecord) error {
 	for _, part := range m.Held {
 		ref, _ := m.Manifest.Part(part)
 		p := s.parts[increment{m.Manifest.Number, part}]

@@ -229,8 +229,8 @@ func (m *Manifest) Part(part int) (PartRef, bool) {
 	return m.Parts[i], true
 }
 
-// stored is a manifest as one store keeps it, with the parts of it that it holds.
-type stored struct {
+// manifestRecord is a manifest as one store keeps it, with the parts of it that it holds.
+type manifestRecord struct {
 	Manifest *Manifest `json:"manifest"`
 	Held     []int     `json:"held"`
 }
@@ -263,8 +263,8 @@ func decodePart(data []byte) (*Part, error) {
 	return p, p.check()
 }
 
-func decodeManifest(data []byte) (*stored, error) {
-	s := new(stored)
+func decodeManifest(data []byte) (*manifestRecord, error) {
+	s := new(manifestRecord)
 	if err := decodeRecord(data, s); err != nil {
 		return nil, err
 	}

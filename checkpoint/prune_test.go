@@ -113,7 +113,7 @@ func TestHoldKeeps(t *testing.T) {
 func TestRetention(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		r := retention{rapid.IntRange(1, 4).Draw(rt, "last"), rapid.IntRange(0, 5).Draw(rt, "every")}
-		var all, kept []*stored
+		var all, kept []*manifestRecord
 		forever := map[uint64]bool{}
 		n, parent := uint64(0), uint64(0)
 		for range rapid.IntRange(1, 30).Draw(rt, "count") {
@@ -123,18 +123,18 @@ func TestRetention(t *testing.T) {
 					forever[n] = forever[n] || i%uint64(r.every) == 0
 				}
 			}
-			m := &stored{Manifest: &Manifest{Number: n, Parent: parent}}
+			m := &manifestRecord{Manifest: &Manifest{Number: n, Parent: parent}}
 			all, kept = append(all, m), append(kept, m)
 			parent = n
 			keep := r.keeps(kept)
-			var next []*stored
+			var next []*manifestRecord
 			for i := range kept {
 				if keep[i] {
 					next = append(next, kept[i])
 				}
 			}
 			kept = next
-			var want []*stored
+			var want []*manifestRecord
 			for i, m := range all {
 				if i >= len(all)-r.last || forever[m.Manifest.Number] {
 					want = append(want, m)

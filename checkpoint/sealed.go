@@ -1,88 +1,48 @@
 package checkpoint
 
 import (
-	"bytes"
-	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
+
+	"github.com/simnode/simnode/stored"
 )
 
 // maxSealed bounds what is read of a sealed file, in bytes.
 const maxSealed = 256 << 20
 
-// The name of an unfinished file ends so; it is removed when the folder is opened.
-const unfinished = ".tmp"
+func sealedHeader(name string) string { return "simnode checkpoints, " + name + ", sha256 " }
 
-// seal returns the text of a sealed file: one line with the kind and the SHA-256 of the rest, which is JSON.
-func seal(kind string, v any) ([]byte, error) {
-	body, err := json.MarshalIndent(v, "", " ")
-	if err != nil {
-		return nil, err
-	}
-	body = append(body, '\n')
-	return append(fmt.Appendf(nil, "%s%x\n", sealedLine(kind), sha256.Sum256(body)), body...), nil
-}
-
-func sealedLine(kind string) string { return "simnode checkpoints, " + kind + ", sha256 " }
-
-// unseal decodes what seal made.
-func unseal(kind string, text []byte, v any) error {
-	line, body, ok := bytes.Cut(text, []byte{'\n'})
-	sum, isSealed := strings.CutPrefix(string(line), sealedLine(kind))
-	if !ok || !isSealed {
+// unseal is stored.Unseal with the header and the wording of this package.
+func unseal(name string, text []byte, v any) error {
+	err := stored.Unseal(sealedHeader(name), text, v)
+	switch {
+	case errors.Is(err, stored.ErrHeader):
 		return errors.New("the first line is not a valid header")
-	}
-	if sum != fmt.Sprintf("%x", sha256.Sum256(body)) {
+	case errors.Is(err, stored.ErrChecksum):
 		return errors.New("the content does not match the SHA-256 in the first line")
 	}
-	d := json.NewDecoder(bytes.NewReader(body))
-	if err := d.Decode(v); err != nil {
-		return err
-	}
-	return nil
+	return err
 }
 
-// writeSealed writes a sealed file so that a crash leaves the old one or the new one, and makes it durable.
+// writeSealed replaces a sealed file atomically and durably.
 func (d *Disk) writeSealed(dir, name string, v any) error {
-	text, err := seal(name, v)
+	text, err := stored.Seal(sealedHeader(name), v)
 	if err != nil {
 		return err
 	}
 	path := filepath.Join(dir, name)
-	f, err := os.OpenFile(path+unfinished, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(text)
-	if err == nil {
-		err = d.sync(f)
-	}
-	if e := f.Close(); err == nil {
-		err = e
-	}
-	if err == nil {
-		err = os.Rename(path+unfinished, path)
-	}
-	if err != nil {
-		_ = os.Remove(path + unfinished)
+	if err := stored.Syncer(d.sync).WriteFile(path, text); err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
-	return d.syncDir(dir)
+	return nil
 }
 
 func (d *Disk) syncDir(dir string) error {
-	f, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	if err := d.sync(f); err != nil {
+	if err := stored.Syncer(d.sync).SyncDir(dir); err != nil {
 		return fmt.Errorf("sync directory %s: %w", dir, err)
 	}
 	return nil

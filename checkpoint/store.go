@@ -13,6 +13,8 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 	"github.com/gofrs/flock"
+
+	"github.com/simnode/simnode/stored"
 )
 
 // Options say where checkpoints are kept, whose they are, and what they may take.
@@ -79,7 +81,7 @@ type Store struct {
 	head   head
 	sums   sums
 	// manifests are the committed checkpoints that are kept, ascending.
-	manifests []*stored
+	manifests []*manifestRecord
 	// parts are the finished parts that are here, committed or not.
 	parts map[increment]*Part
 	// used are the increments given to a writer whose number is not below the newest committed one; open are those
@@ -274,7 +276,7 @@ func (s *Store) found() error {
 		return err
 	}
 	for _, e := range entries {
-		name := strings.TrimSuffix(e.Name(), unfinished)
+		name := strings.TrimSuffix(e.Name(), stored.TempSuffix)
 		switch name {
 		case lockName, headName, sumsName, identityName:
 		case dbName, ballastName, probingName:
@@ -301,7 +303,7 @@ func (s *Store) sweep() error {
 		return nil
 	}
 	for _, name := range []string{headName, sumsName, identityName} {
-		if err := os.Remove(filepath.Join(s.dir, name+unfinished)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := os.Remove(filepath.Join(s.dir, name+stored.TempSuffix)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}

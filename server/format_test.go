@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/stored"
 )
 
 // withCheckpoint returns a keeper whose store has part 0 of checkpoint 3 and is not open.
@@ -117,7 +118,7 @@ func TestOtherFormatIsNoDamage(t *testing.T) {
 	if !errors.As(err, &unable) || errors.As(err, &bad) {
 		t.Errorf("to read it: %v", err)
 	}
-	var other *checkpoint.FormatError
+	var other *stored.FormatError
 	if _, err := k.openToWrite(); !errors.As(err, &other) {
 		t.Errorf("to write to it: %v", err)
 	}
