@@ -98,7 +98,7 @@ func (a *Archive) add(ctx context.Context, m *checkpoint.Manifest, refs []checkp
 func (i increment) passOn(p *checkpoint.Part, err error) error {
 	var damage *checkpoint.DamageError
 	if err != nil && (!errors.As(err, &damage) || damage.Dir != i.key()) {
-		return &apart{err}
+		return &unrelatedError{err}
 	}
 	return i.check(p, err)
 }
@@ -192,7 +192,7 @@ func (a *Archive) writeFile(ctx context.Context, number uint64, f File, from int
 				begin := min(max(at-from, 0), int64(len(data)))
 				end := min(max(p.Until-from, begin), int64(len(data)))
 				if _, err := w.Write(data[begin:end]); err != nil {
-					return &apart{err}
+					return &unrelatedError{err}
 				}
 				return nil
 			})

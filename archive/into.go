@@ -57,7 +57,7 @@ func (a *Archive) copyIncrement(ctx context.Context, from *Archive, number uint6
 		case bad != nil && errors.Is(err, bad):
 			return bad
 		case err != nil:
-			return &apart{err}
+			return &unrelatedError{err}
 		}
 		a.know(n.id, n.root)
 		return nil

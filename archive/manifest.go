@@ -70,11 +70,11 @@ func (a *Archive) Commit(ctx context.Context, m *checkpoint.Manifest, files []Fi
 	}
 	c := &committed{Format: Format, Manifest: m}
 	for _, f := range files {
-		whole, err := a.coverFile(ctx, f)
+		covered, err := a.coverFile(ctx, f)
 		if err != nil {
 			return err
 		}
-		c.Files = append(c.Files, whole)
+		c.Files = append(c.Files, covered)
 	}
 	if err := checkFiles(c.Files); err != nil {
 		return fmt.Errorf("archive %s: checkpoint %d: %w", a.where, m.Number, err)
@@ -162,7 +162,7 @@ func (a *Archive) Checkpoint(ctx context.Context, number uint64) (*Checkpoint, e
 	if !there {
 		return nil, fmt.Errorf("checkpoint %d: %w in archive %s", number, ErrUnknown, a.where)
 	}
-	data, err := a.readAll(ctx, key, mostSealed)
+	data, err := a.readAll(ctx, key, maxSealed)
 	if err != nil {
 		return nil, err
 	}

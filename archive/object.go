@@ -71,8 +71,8 @@ func (a *Archive) exists(ctx context.Context, key string) (bool, error) {
 	return there, nil
 }
 
-// leastPart is the least size of the parts in which a large object is sent; a store takes up to 10,000 of them.
-const leastPart = 8 << 20
+// minUploadPart is the least size of the parts in which a large object is sent; a store takes up to 10,000 of them.
+const minUploadPart = 8 << 20
 
 // put writes an object: f writes its content, of about size bytes. It is not there before it is whole, in a folder
 // durably. An object that is there already is replaced only if replace is set; otherwise exists is true.
@@ -106,7 +106,7 @@ func (a *Archive) putOnce(ctx context.Context, key string, size int64, replace b
 	var file *os.File
 	w, err := a.bucket.NewWriter(ctx, a.prefix+key, &blob.WriterOptions{
 		ContentType: "application/octet-stream", IfNotExist: !replace,
-		BufferSize: int(max(leastPart, size/5000)), MaxConcurrency: 2,
+		BufferSize: int(max(minUploadPart, size/5000)), MaxConcurrency: 2,
 		BeforeWrite: func(as func(any) bool) error {
 			if a.dir == "" || !as(&file) {
 				return nil
@@ -173,7 +173,7 @@ func (r *objectReader) Read(b []byte) (int, error) {
 }
 
 // use calls f with an object. Its errors, and that the object is missing, are damage, unless the object could not be
-// read or the context has ended. An apart error of f is passed on.
+// read or the context has ended. An unrelatedError of f is passed on.
 func (a *Archive) use(ctx context.Context, number uint64, key string, f func(r *objectReader) error) error {
 	r, err := a.open(ctx, key)
 	if errors.Is(err, errMissing) {
@@ -184,7 +184,7 @@ func (a *Archive) use(ctx context.Context, number uint64, key string, f func(r *
 	}
 	defer r.Close()
 	err = f(r)
-	var own *apart
+	var own *unrelatedError
 	switch {
 	case err == nil:
 		return nil
@@ -198,8 +198,8 @@ func (a *Archive) use(ctx context.Context, number uint64, key string, f func(r *
 	return a.damage(number, key, err)
 }
 
-// apart is an error that does not concern the object that is read.
-type apart struct{ error }
+// unrelatedError is an error that does not concern the object that is read.
+type unrelatedError struct{ error }
 
 // readAll returns an object of at most so many bytes.
 func (a *Archive) readAll(ctx context.Context, key string, most int64) (data []byte, err error) {

@@ -88,20 +88,20 @@ func openFolder(dir string) (*Archive, error) {
 	if dir == "" {
 		return nil, errors.New("an archive needs a directory")
 	}
-	whole, err := filepath.Abs(dir)
+	abs, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, fmt.Errorf("archive %s: %w", dir, err)
 	}
-	if err := os.MkdirAll(whole, folderMode); err != nil {
+	if err := os.MkdirAll(abs, folderMode); err != nil {
 		return nil, fmt.Errorf("archive %s: %w: choose a writable directory", dir, err)
 	}
 	// Temporary files are next to those they become, and what an object is stands in itself.
-	b, err := fileblob.OpenBucket(whole, &fileblob.Options{DirFileMode: folderMode, NoTempDir: true, Metadata: fileblob.MetadataDontWrite})
+	b, err := fileblob.OpenBucket(abs, &fileblob.Options{DirFileMode: folderMode, NoTempDir: true, Metadata: fileblob.MetadataDontWrite})
 	if err != nil {
 		return nil, fmt.Errorf("archive %s: %w", dir, err)
 	}
 	a := Over(b, dir)
-	a.dir = whole
+	a.dir = abs
 	return a, nil
 }
 

@@ -77,7 +77,7 @@ func TestConflictsAreRetriedAndMissingFeaturesNamed(t *testing.T) {
 
 func TestConflictRestartsAMultipartUpload(t *testing.T) {
 	a, store := openMock(t, http.StatusConflict)
-	_, err := a.put(t.Context(), "x", 3*leastPart, false, writeBytes(make([]byte, 3*leastPart)))
+	_, err := a.put(t.Context(), "x", 3*minUploadPart, false, writeBytes(make([]byte, 3*minUploadPart)))
 	if err != nil || store.uploads != 2 {
 		t.Errorf("%d uploads: %v", store.uploads, err)
 	}

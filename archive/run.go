@@ -16,9 +16,9 @@ const Format = 1
 const (
 	runObject    = "run"
 	bundleObject = "scenario"
-	// mostSealed and mostBundle bound what is read of one object, in bytes.
-	mostSealed = 64 << 20
-	mostBundle = 1 << 30
+	// maxSealed and maxBundle bound what is read of one object, in bytes.
+	maxSealed = 64 << 20
+	maxBundle = 1 << 30
 )
 
 // Run says whose archive it is.
@@ -99,7 +99,7 @@ func (a *Archive) putBundle(ctx context.Context, hash string, bundle []byte) err
 	if err != nil || !there {
 		return err
 	}
-	have, err := a.readAll(ctx, bundleObject, mostBundle)
+	have, err := a.readAll(ctx, bundleObject, maxBundle)
 	if err == nil && stored.Hash(have) != hash {
 		err = a.damage(0, bundleObject, fmt.Errorf("its SHA-256 is %s, but the run's scenario has %s", stored.Hash(have), hash))
 	}
@@ -118,7 +118,7 @@ func (a *Archive) Run(ctx context.Context) (*Run, error) {
 		}
 		return nil, fmt.Errorf("%w in %s", ErrNone, a.where)
 	}
-	data, err := a.readAll(ctx, runObject, mostSealed)
+	data, err := a.readAll(ctx, runObject, maxSealed)
 	if err != nil {
 		return nil, err
 	}
@@ -149,7 +149,7 @@ func (a *Archive) Bundle(ctx context.Context) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	data, err := a.readAll(ctx, bundleObject, mostBundle)
+	data, err := a.readAll(ctx, bundleObject, maxBundle)
 	if err != nil {
 		return nil, err
 	}

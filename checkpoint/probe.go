@@ -174,10 +174,10 @@ func firstLine(s string) string {
 	return line
 }
 
-// putInOrder does so with a folder that was not closed.
-func (s *Store) putInOrder(memory int64) error {
+// recoverUnclean recovers a folder that was not closed.
+func (s *Store) recoverUnclean(memory int64) error {
 	if s.readOnly {
-		return s.putInOrderAlone(memory)
+		return s.recoverReadOnly(memory)
 	}
 	if err := s.roomToOpen(); err != nil {
 		return err
@@ -194,8 +194,8 @@ func (s *Store) putInOrder(memory int64) error {
 	return nil
 }
 
-// putInOrderAlone takes the lock of a reader for itself meanwhile.
-func (s *Store) putInOrderAlone(memory int64) error {
+// recoverReadOnly takes the lock of a reader for itself meanwhile.
+func (s *Store) recoverReadOnly(memory int64) error {
 	busy := fmt.Errorf("checkpoint directory %s was not closed cleanly and is %w", s.dir, ErrInUse)
 	if err := s.lock.Unlock(); err != nil {
 		return err
@@ -207,7 +207,7 @@ func (s *Store) putInOrderAlone(memory int64) error {
 		return err
 	}
 	s.readOnly = false
-	err := s.putInOrder(memory)
+	err := s.recoverUnclean(memory)
 	s.readOnly = true
 	if err != nil {
 		return err

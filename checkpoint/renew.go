@@ -18,7 +18,7 @@ func (s *Store) renew() error {
 	if err := s.disk.writeSealed(s.dir, sumsName, s.sums); err != nil {
 		return failure
 	}
-	if err := s.letGo(); err != nil {
+	if err := s.closeFailedDB(); err != nil {
 		s.log.Warn("cannot close the failed checkpoint database", "dir", s.dir, "error", err)
 	}
 	o := s.options
@@ -44,8 +44,8 @@ func (s *Store) hasFailed() bool {
 	return s.failed != nil
 }
 
-// letGo closes a database that has failed, with s.closing held.
-func (s *Store) letGo() (err error) {
+// closeFailedDB closes a database that has failed, with s.closing held.
+func (s *Store) closeFailedDB() (err error) {
 	if s.db == nil {
 		return nil
 	}

@@ -225,7 +225,7 @@ func (s *Store) begin(o Options) error {
 		return err
 	}
 	if !s.sums.Clean {
-		if err := s.putInOrder(o.Memory); err != nil {
+		if err := s.recoverUnclean(o.Memory); err != nil {
 			return err
 		}
 	}
@@ -250,7 +250,7 @@ func (s *Store) identify() error {
 	var have identity
 	err := readSealed(s.dir, identityName, &have)
 	if _, e := os.Stat(filepath.Join(s.dir, identityName)); errors.Is(e, fs.ErrNotExist) && !s.readOnly {
-		return s.found()
+		return s.create()
 	}
 	if err != nil {
 		return err
@@ -268,9 +268,9 @@ func (s *Store) identify() error {
 	return s.sweep()
 }
 
-// found makes a new folder; the identity comes last, so that a folder with one is whole. It refuses to do so where
+// create makes a new folder; the identity comes last, so that a folder with one is whole. It refuses to do so where
 // anything else is.
-func (s *Store) found() error {
+func (s *Store) create() error {
 	entries, err := os.ReadDir(s.dir)
 	if err != nil {
 		return err

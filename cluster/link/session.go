@@ -1,7 +1,6 @@
 package link
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -158,9 +157,9 @@ type outgoing struct {
 	kind kind
 	due  bool
 	sent bool
-	// whole says that body is a message as it was given to Send; again that it was sent more than once.
-	whole, again bool
-	at           time.Duration // when it was sent last
+	// original says that body is a message as it was given to Send; again that it was sent more than once.
+	original, again bool
+	at              time.Duration // when it was sent last
 }
 
 // receiver is the half of a Session that receives.
@@ -233,13 +232,13 @@ func (s *Session) Send(message []byte) error {
 			message, last = packed, kindPacked
 		}
 	}
-	whole := last == kindData && len(message) <= s.cfg.Fragment
+	original := last == kindData && len(message) <= s.cfg.Fragment
 	for len(message) > s.cfg.Fragment {
 		s.tx.push(message[:s.cfg.Fragment:s.cfg.Fragment], kindPart)
 		message = message[s.cfg.Fragment:]
 	}
 	s.tx.push(message, last)
-	s.tx.queue[len(s.tx.queue)-1].whole = whole
+	s.tx.queue[len(s.tx.queue)-1].original = original
 	s.stats.MessagesSent++
 	return nil
 }
@@ -549,7 +548,7 @@ func (s *Session) acked(ack uint64) {
 	for ; t.first <= ack; t.first++ {
 		o := &t.queue[t.gone]
 		t.backlog -= len(o.body) + frameCost
-		if s.cfg.Memory != nil && o.whole && !o.again && t.first <= t.written {
+		if s.cfg.Memory != nil && o.original && !o.again && t.first <= t.written {
 			s.cfg.Memory.Sent(o.body)
 		}
 		t.queue[t.gone] = outgoing{}
@@ -560,100 +559,4 @@ func (s *Session) acked(ack uint64) {
 		t.next = 0
 	}
 	t.next = max(t.next, t.gone)
-}
-
-// data takes in a data frame and appends to out the messages that it completes.
-func (s *Session) data(now time.Duration, r received) error {
-	x := &s.rx
-	switch ahead := r.seq - x.next; {
-	case r.seq < x.next:
-		s.stats.Duplicates++
-		x.ackNow = true
-		return nil
-	case ahead > uint64(s.cfg.Ahead):
-		s.stats.Early++
-		return nil
-	case ahead > 0:
-		if x.early == nil {
-			x.early = make([]early, s.cfg.Ahead+1)
-		}
-		e := &x.early[r.seq%uint64(len(x.early))]
-		if e.here {
-			s.stats.Duplicates++
-			return nil
-		}
-		if x.ahead+len(r.body)+frameCost > s.cfg.Window {
-			s.stats.Early++
-			return nil
-		}
-		x.ahead += len(r.body) + frameCost
-		*e = early{true, r.kind, r.body}
-		return nil
-	}
-	if err := s.accept(now, r.kind, r.body); err != nil {
-		return err
-	}
-	for x.early != nil {
-		e := &x.early[x.next%uint64(len(x.early))]
-		if !e.here {
-			return nil
-		}
-		k, body := e.kind, e.body
-		*e = early{}
-		x.ahead -= len(body) + frameCost
-		if err := s.accept(now, k, body); err != nil {
-			// It will be sent again and refused then; what came before it is to be handed out.
-			s.stats.Refused++
-			return nil
-		}
-	}
-	return nil
-}
-
-// accept takes in the frame that is next.
-func (s *Session) accept(now time.Duration, k kind, body []byte) error {
-	x := &s.rx
-	if x.size+len(body) > s.cfg.MaxMessage || len(x.parts)*frameCost > s.cfg.MaxMessage {
-		return fmt.Errorf("%w: a message of more than %d bytes, or in too many parts", ErrFrame, s.cfg.MaxMessage)
-	}
-	if k == kindPart {
-		if len(body) == 0 {
-			return fmt.Errorf("%w: an empty part of a message", ErrFrame)
-		}
-		x.parts, x.size = append(x.parts, body), x.size+len(body)
-	} else {
-		message, err := x.whole(body, k == kindPacked, s.cfg.MaxMessage)
-		if err != nil {
-			return err
-		}
-		s.out = append(s.out, message)
-		x.parts, x.size = nil, 0
-	}
-	if x.bytes == 0 {
-		x.ackAt = now + s.cfg.AckDelay
-	}
-	x.bytes += len(body) + frameCost
-	x.ackNow = x.ackNow || x.bytes >= s.cfg.AckBytes
-	x.next++
-	return nil
-}
-
-// whole puts a message together that ends with last.
-func (x *receiver) whole(last []byte, packed bool, limit int) ([]byte, error) {
-	message := last
-	if len(x.parts) > 0 {
-		message = bytes.Join(append(x.parts, last), nil)
-	}
-	if !packed {
-		return message, nil
-	}
-	n, err := s2.DecodedLen(message)
-	if err != nil || n > limit {
-		return nil, fmt.Errorf("%w: a compressed message that says %d bytes, at most %d are allowed (%v)", ErrFrame, n, limit, err)
-	}
-	out, err := s2.Decode(nil, message)
-	if err != nil {
-		return nil, fmt.Errorf("%w: a compressed message: %v", ErrFrame, err)
-	}
-	return out, nil
 }

@@ -3,6 +3,8 @@ package logstore
 import (
 	"io"
 	"os"
+
+	"github.com/simnode/simnode/stored"
 )
 
 // Disk is a folder: the seam at which tests let writes fail, hang, tear or get lost. Names have no
@@ -65,17 +67,7 @@ func (d folder) List() ([]string, error) {
 	return names, nil
 }
 
-func (d folder) Sync() error {
-	f, err := os.Open(string(d))
-	if err != nil {
-		return err
-	}
-	err = f.Sync()
-	if cerr := f.Close(); err == nil {
-		err = cerr
-	}
-	return err
-}
+func (d folder) Sync() error { return stored.SyncDir(string(d)) }
 
 type osFile struct{ *os.File }
 

@@ -467,15 +467,15 @@ func readFrame(r *bufio.Reader, limit int, memory link.Memory) ([]byte, error) {
 		_, err = io.ReadFull(r, frame)
 		return frame, err
 	}
-	whole, err := r.Peek(n)
+	peeked, err := r.Peek(n)
 	if err != nil {
 		return nil, err
 	}
 	var frame []byte
 	if memory != nil && n > copied {
-		frame = append(memory.Take(n), whole...)
+		frame = append(memory.Take(n), peeked...)
 	} else {
-		frame = bytes.Clone(whole) // not zeroed before
+		frame = bytes.Clone(peeked) // not zeroed before
 	}
 	_, err = r.Discard(n)
 	return frame, err

@@ -1,0 +1,68 @@
+package logstore
+
+import "fmt"
+
+// Keys that raft keeps in a stable store.
+const (
+	KeyTerm     = "CurrentTerm"
+	keyVoteTerm = "LastVoteTerm"
+	keyVote     = "LastVoteCand"
+)
+
+// KeyFormation is the key of the number that names the cluster whose log this is.
+const KeyFormation = "Formation"
+
+// Set stores the candidate that raft voted for; raft keeps nothing else there.
+func (l *Log) Set(key, value []byte) error {
+	if string(key) != keyVote || len(value) > maxVote {
+		return fmt.Errorf("key %q with %d bytes: only %q with at most %d is kept", key, len(value), keyVote, maxVote)
+	}
+	return l.write("storing a vote", func() error {
+		st := l.st
+		st.vote, st.voted = string(value), true
+		return l.writeState(st)
+	})
+}
+
+// Get returns the candidate that raft voted for last.
+func (l *Log) Get(key []byte) ([]byte, error) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	if string(key) != keyVote || !l.st.voted {
+		return nil, errNotFound
+	}
+	return []byte(l.st.vote), nil
+}
+
+// SetUint64 stores the current term, the term of the last vote or the formation.
+func (l *Log) SetUint64(key []byte, value uint64) error {
+	return l.write("storing a term", func() error {
+		st := l.st
+		switch string(key) {
+		case KeyTerm:
+			st.term = value
+		case keyVoteTerm:
+			st.voteTerm = value
+		case KeyFormation:
+			st.formation = value
+		default:
+			return fmt.Errorf("key %q is not kept", key)
+		}
+		return l.writeState(st)
+	})
+}
+
+// GetUint64 returns the current term, the term of the last vote or the formation, 0 if there was none.
+func (l *Log) GetUint64(key []byte) (uint64, error) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	switch string(key) {
+	case KeyTerm:
+		return l.st.term, nil
+	case keyVoteTerm:
+		return l.st.voteTerm, nil
+	case KeyFormation:
+		return l.st.formation, nil
+	}
+	return 0, errNotFound
+}
