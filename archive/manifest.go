@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/stored"
 )
 
 // Checkpoint is one that was committed here.
@@ -68,7 +67,7 @@ func (a *Archive) Commit(ctx context.Context, m *checkpoint.Manifest, files []Fi
 	if err := a.haveParts(ctx, m); err != nil {
 		return err
 	}
-	c := &committed{Format: Format, Manifest: m}
+	c := &committed{Format: a.format.Version(), Manifest: m}
 	for _, f := range files {
 		covered, err := a.coverFile(ctx, f)
 		if err != nil {
@@ -166,7 +165,7 @@ func (a *Archive) Checkpoint(ctx context.Context, number uint64) (*Checkpoint, e
 	if err != nil {
 		return nil, err
 	}
-	c, err := decodeCommitted(data)
+	c, err := a.decodeCommitted(data)
 	if err == nil && c.Manifest.Number != number {
 		err = fmt.Errorf("it belongs to checkpoint %d", c.Manifest.Number)
 	}
@@ -176,13 +175,10 @@ func (a *Archive) Checkpoint(ctx context.Context, number uint64) (*Checkpoint, e
 	return &Checkpoint{c.Manifest, c.Files}, nil
 }
 
-func decodeCommitted(data []byte) (*committed, error) {
+func (a *Archive) decodeCommitted(data []byte) (*committed, error) {
 	c := new(committed)
-	if err := unseal(manifestKind, data, c); err != nil {
+	if err := a.decode(manifestKind, "its checkpoint list", data, c); err != nil {
 		return nil, err
-	}
-	if c.Format != Format {
-		return nil, &stored.FormatError{What: "its checkpoint list", Have: c.Format, Want: Format}
 	}
 	if c.Manifest == nil {
 		return nil, errors.New("it has no manifest")

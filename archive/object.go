@@ -324,20 +324,6 @@ func (a *Archive) remove(ctx context.Context, key string) error {
 	return nil
 }
 
-// Objects of JSON begin with a line: what they are, and the SHA-256 of the rest.
-
-func sealedHeader(what string) string { return "simnode archive, " + what + ", sha256 " }
-
-func seal(what string, v any) ([]byte, error) { return stored.SealCompact(sealedHeader(what), v) }
-
-func unseal(what string, data []byte, v any) error {
-	err := stored.Unseal(sealedHeader(what), data, v)
-	if errors.Is(err, stored.ErrHeader) {
-		return fmt.Errorf("its first line is not a %s header", what)
-	}
-	return err
-}
-
 // writeBytes is for put.
 func writeBytes(data []byte) func(io.Writer) error {
 	return func(w io.Writer) error {

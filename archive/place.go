@@ -26,6 +26,7 @@ import (
 // and processes.
 type Archive struct {
 	bucket *blob.Bucket
+	format stored.Format[stored.Document]
 	// dir is the folder of the bucket; empty if it is none.
 	dir string
 	// prefix begins the names of objects; empty or ending with a slash.
@@ -81,7 +82,7 @@ func IsURL(where string) bool { return strings.Contains(where, "://") }
 
 // Over makes an archive of a bucket that the caller has opened; Close closes it. where names it in errors.
 func Over(bucket *blob.Bucket, where string) *Archive {
-	return &Archive{bucket: bucket, where: where, roots: make(map[increment]string)}
+	return &Archive{bucket: bucket, format: archiveFormat(), where: where, roots: make(map[increment]string)}
 }
 
 func openFolder(dir string) (*Archive, error) {

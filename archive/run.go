@@ -10,9 +10,6 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// Format is the version of what is stored. An archive of another version is refused.
-const Format = 1
-
 const (
 	runObject    = "run"
 	bundleObject = "scenario"
@@ -39,15 +36,15 @@ func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 	if run.ID == "" {
 		return errors.New("an archive needs the id of the run")
 	}
-	hash := stored.Hash(bundle)
+	hash, version := stored.Hash(bundle), a.format.Version()
 	if run.Format == 0 {
-		run.Format = Format
+		run.Format = version
 	}
 	if run.Bundle == "" {
 		run.Bundle = hash
 	}
-	if run.Format != Format || run.Bundle != hash {
-		return fmt.Errorf("archive %s: the archived run has format %d and scenario %.12s, but this run has %d and %.12s", a.where, run.Format, run.Bundle, Format, hash)
+	if run.Format != version || run.Bundle != hash {
+		return fmt.Errorf("archive %s: the archived run has format %d and scenario %.12s, but this run has %d and %.12s", a.where, run.Format, run.Bundle, version, hash)
 	}
 	data, err := seal(runObject, run)
 	if err != nil {
@@ -122,24 +119,18 @@ func (a *Archive) Run(ctx context.Context) (*Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, err := decodeRun(data)
+	r := new(Run)
+	err = a.decode(runObject, "its run object", data, r)
+	if other, ok := errors.AsType[*stored.FormatError](err); ok {
+		return nil, fmt.Errorf("archive %s has format %d, but this program supports format %d: use the version that wrote it", a.where, other.Have, other.Want)
+	}
+	if err == nil && r.ID == "" {
+		err = errors.New("it names no run")
+	}
 	if err != nil {
 		return nil, a.damage(0, runObject, err)
 	}
-	if r.Format != Format {
-		return nil, fmt.Errorf("archive %s has format %d, but this program supports format %d: use the version that wrote it", a.where, r.Format, Format)
-	}
-	return r, nil
-}
-
-func decodeRun(data []byte) (*Run, error) {
-	r := new(Run)
-	if err := unseal(runObject, data, r); err != nil {
-		return nil, err
-	}
-	if r.ID == "" {
-		return nil, errors.New("it names no run")
-	}
+	r.Format = a.format.Version()
 	return r, nil
 }
 

@@ -33,7 +33,7 @@ func (s *Store) Export(number uint64, w io.Writer) error {
 		return err
 	}
 	var parts [][]*Part
-	h := exportHeader{Format: Format, Number: number, Job: s.job}
+	h := exportHeader{Format: exportFormat().Version(), Number: number, Job: s.job}
 	for _, ref := range m.Parts {
 		var chain []*Part
 		err := s.read(increment{number, ref.Part}, func(_, p *Part) error {
@@ -90,7 +90,7 @@ func Import(r io.Reader, o Options) (m *Manifest, err error) {
 	defer os.RemoveAll(work)
 	im := importer{o: o}
 	im.o.Dir, im.o.ReadOnly, im.o.AtLeast = work, false, 0
-	err = readExport(r, streamName(r), &im)
+	err = readExport(r, streamName(r), exportFormat(), &im)
 	if im.store != nil {
 		if e := im.store.Close(); err == nil {
 			err = e
@@ -144,17 +144,14 @@ type exportVisitor interface {
 	end(m *Manifest) error
 }
 
-// readExport reads an exported checkpoint. An error that is not of the visitor is a *DamageError.
-func readExport(r io.Reader, name string, v exportVisitor) error {
-	in, err := newStreamReader(r, name, streamMagic)
+// readExport reads an exported checkpoint. An error that is not of the visitor is a *DamageError or a *FormatError.
+func readExport(r io.Reader, name string, format streamFormat, v exportVisitor) error {
+	in, err := newStreamReader(r, name, streamMagic, format)
 	if err != nil {
 		return err
 	}
 	var h exportHeader
-	if err := in.json(recordHeader, &h); err != nil {
-		return err
-	}
-	if err := checkFormat(name, h.Format); err != nil {
+	if err := in.decode(&h); err != nil {
 		return err
 	}
 	if err := v.header(h); err != nil {

@@ -108,14 +108,14 @@ func TestImportRefusesWhatIsNotWhole(t *testing.T) {
 	for at := 0; at < len(file); at += 1 + len(file)/800 {
 		b := bytes.Clone(file)
 		b[at] ^= 1 << (at % 8)
-		if as[*DamageError](readExport(bytes.NewReader(b), "x", ignore{})) == nil {
+		if as[*DamageError](readExport(bytes.NewReader(b), "x", exportFormat(), ignore{})) == nil {
 			t.Fatalf("a bit flipped at %d is not noticed", at)
 		}
-		if as[*DamageError](readExport(bytes.NewReader(file[:at]), "x", ignore{})) == nil {
+		if as[*DamageError](readExport(bytes.NewReader(file[:at]), "x", exportFormat(), ignore{})) == nil {
 			t.Fatalf("an end at %d is not noticed", at)
 		}
 	}
-	if err := readExport(bytes.NewReader(file), "x", ignore{}); err != nil {
+	if err := readExport(bytes.NewReader(file), "x", exportFormat(), ignore{}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -135,7 +135,7 @@ func FuzzExport(f *testing.F) {
 	for _, m := range []*Manifest{manifest(1, 0, nil), manifest(1, 0, nil, p)} {
 		var b bytes.Buffer
 		out := newStreamWriter(&b, streamMagic)
-		errs := []error{out.json(recordHeader, exportHeader{Format: Format, Number: 1})}
+		errs := []error{out.json(recordHeader, exportHeader{Format: exportFormat().Version(), Number: 1})}
 		if len(m.Parts) > 0 {
 			errs = append(errs, out.json(recordPart, p), out.chunk(1, []byte("ab")), out.chunk(2, []byte("c")))
 		}
@@ -143,13 +143,13 @@ func FuzzExport(f *testing.F) {
 		if err := errors.Join(errs...); err != nil {
 			f.Fatal(err)
 		}
-		if err := readExport(bytes.NewReader(b.Bytes()), "x", ignore{}); err != nil {
+		if err := readExport(bytes.NewReader(b.Bytes()), "x", exportFormat(), ignore{}); err != nil {
 			f.Fatal(err)
 		}
 		f.Add(b.Bytes())
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		_ = readExport(bytes.NewReader(data), "x", ignore{})
+		_ = readExport(bytes.NewReader(data), "x", exportFormat(), ignore{})
 	})
 }
 

@@ -23,7 +23,7 @@ func (s *Store) ExportIncrement(number uint64, part int, w io.Writer) error {
 		return err
 	}
 	out := newStreamWriter(w, incrementMagic)
-	if err := out.json(recordHeader, incrementHeader{Format}); err != nil {
+	if err := out.json(recordHeader, incrementHeader{exportFormat().Version()}); err != nil {
 		return err
 	}
 	if err := s.exportPart(out, p); err != nil {
@@ -39,7 +39,7 @@ func (s *Store) ExportIncrement(number uint64, part int, w io.Writer) error {
 func (s *Store) ImportIncrement(r io.Reader, name, root string) (*Part, error) {
 	im := &incrementImporter{store: s, name: name, root: root}
 	defer im.abort()
-	err := readIncrement(r, name, im)
+	err := readIncrement(r, name, exportFormat(), im)
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func (s *Store) ImportIncrement(r io.Reader, name, root string) (*Part, error) {
 // CheckIncrement reads an exported increment whole and returns its list. A *DamageError says what is altered.
 func CheckIncrement(r io.Reader, name string) (*Part, error) {
 	h := &partHasher{name: name}
-	if err := readIncrement(r, name, h); err != nil {
+	if err := readIncrement(r, name, exportFormat(), h); err != nil {
 		return nil, err
 	}
 	return h.list, nil
@@ -57,21 +57,14 @@ func CheckIncrement(r io.Reader, name string) (*Part, error) {
 
 // ReadIncrementList returns the list at the beginning of an exported increment, without a look at its chunks.
 func ReadIncrementList(r io.Reader, name string) (*Part, error) {
-	_, p, err := incrementList(r, name)
+	_, p, err := incrementList(r, name, exportFormat())
 	return p, err
 }
 
 // incrementList reads an exported increment up to its list, which is then the current record.
-func incrementList(r io.Reader, name string) (*streamReader, *Part, error) {
-	in, err := newStreamReader(r, name, incrementMagic)
+func incrementList(r io.Reader, name string, format streamFormat) (*streamReader, *Part, error) {
+	in, err := newStreamReader(r, name, incrementMagic, format)
 	if err != nil {
-		return nil, nil, err
-	}
-	var h incrementHeader
-	if err := in.json(recordHeader, &h); err != nil {
-		return nil, nil, err
-	}
-	if err := checkFormat(name, h.Format); err != nil {
 		return nil, nil, err
 	}
 	p := new(Part)
@@ -86,8 +79,8 @@ func incrementList(r io.Reader, name string) (*streamReader, *Part, error) {
 
 // readIncrement reads an exported increment. An error that is not of the visitor is a *DamageError, or a
 // *FormatError.
-func readIncrement(r io.Reader, name string, v partVisitor) error {
-	in, _, err := incrementList(r, name)
+func readIncrement(r io.Reader, name string, format streamFormat, v partVisitor) error {
+	in, _, err := incrementList(r, name, format)
 	if err != nil {
 		return err
 	}

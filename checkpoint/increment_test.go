@@ -112,7 +112,7 @@ func TestIncrementsThatAreNotWholeAreRefused(t *testing.T) {
 	swapped := func(change func([]chunk) []chunk) []byte {
 		var b bytes.Buffer
 		out := newStreamWriter(&b, incrementMagic)
-		errs := []error{out.json(recordHeader, incrementHeader{Format}), out.json(recordPart, list)}
+		errs := []error{out.json(recordHeader, incrementHeader{exportFormat().Version()}), out.json(recordPart, list)}
 		for _, g := range list.Regions {
 			for _, c := range change(content(list.Number, 0, g.Region)) {
 				errs = append(errs, out.chunk(c.kind, c.data))
@@ -157,7 +157,7 @@ func FuzzIncrement(f *testing.F) {
 	p.Root = p.root()
 	var b bytes.Buffer
 	out := newStreamWriter(&b, incrementMagic)
-	if err := errors.Join(out.json(recordHeader, incrementHeader{Format}), out.json(recordPart, p), out.chunk(1, []byte("a")), out.close()); err != nil {
+	if err := errors.Join(out.json(recordHeader, incrementHeader{exportFormat().Version()}), out.json(recordPart, p), out.chunk(1, []byte("a")), out.close()); err != nil {
 		f.Fatal(err)
 	}
 	f.Add(b.Bytes())

@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Format is the version of what is stored. A folder or file of another version is refused.
-const Format = 2
+// rootVersion is hashed into every Root. It does not follow Format: stored roots must stay valid after a migration.
+const rootVersion = 2
 
 // maxIndex is the largest number of a region and of a part.
 const maxIndex = 1<<16 - 1
@@ -132,7 +132,7 @@ func (p *Part) root() string {
 		u(uint64(len(s)))
 		h.Write([]byte(s))
 	}
-	u(Format)
+	u(rootVersion)
 	u(p.Number)
 	u(uint64(p.Part))
 	u(uint64(len(p.Chain)))
@@ -192,8 +192,8 @@ func (p *Part) has(n uint64) bool {
 
 // Check says what is wrong with a manifest; that it has another format is a *FormatError.
 func (m *Manifest) Check() error {
-	if err := checkFormat(fmt.Sprintf("checkpoint %d", m.Number), m.Format); err != nil {
-		return err
+	if m.Format != Format {
+		return &FormatError{What: fmt.Sprintf("checkpoint %d", m.Number), Have: m.Format, Want: Format}
 	}
 	if m.Number == 0 || m.Number > maxNumber {
 		return fmt.Errorf("a checkpoint has number %d; numbers are from 1 to %d", m.Number, uint64(maxNumber))

@@ -75,7 +75,7 @@ func repair(r probeRequest) error {
 	} else if !ok {
 		return ErrInUse
 	}
-	s, err := newStore(Options{Dir: r.Dir, Memory: r.Memory, Log: slog.New(slog.DiscardHandler)})
+	s, err := newStore(Options{Dir: r.Dir, Memory: r.Memory, Log: slog.New(slog.DiscardHandler)}, directoryFormat())
 	if err != nil {
 		return err
 	}
@@ -197,6 +197,21 @@ func (s *Store) recoverUnclean(memory int64) error {
 // recoverReadOnly takes the lock of a reader for itself meanwhile.
 func (s *Store) recoverReadOnly(memory int64) error {
 	busy := fmt.Errorf("checkpoint directory %s was not closed cleanly and is %w", s.dir, ErrInUse)
+	if err := s.asWriter(busy, func() error { return s.recoverUnclean(memory) }); err != nil {
+		return err
+	}
+	// Another may have come between.
+	if err := s.readHead(); err != nil {
+		return err
+	}
+	if !s.sums.Clean {
+		return busy
+	}
+	return nil
+}
+
+// asWriter lets a read-only store call write under the exclusive lock. It returns busy if others use the directory.
+func (s *Store) asWriter(busy error, write func() error) error {
 	if err := s.lock.Unlock(); err != nil {
 		return err
 	}
@@ -207,7 +222,7 @@ func (s *Store) recoverReadOnly(memory int64) error {
 		return err
 	}
 	s.readOnly = false
-	err := s.recoverUnclean(memory)
+	err := write()
 	s.readOnly = true
 	if err != nil {
 		return err
@@ -217,13 +232,6 @@ func (s *Store) recoverReadOnly(memory int64) error {
 	}
 	if ok, err := s.lock.TryRLock(); err != nil || !ok {
 		return errors.Join(busy, err)
-	}
-	// Another may have come between.
-	if err := s.readHead(); err != nil {
-		return err
-	}
-	if !s.sums.Clean {
-		return busy
 	}
 	return nil
 }

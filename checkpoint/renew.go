@@ -23,7 +23,7 @@ func (s *Store) renew() error {
 	}
 	o := s.options
 	o.AtLeast = max(o.AtLeast, s.head.newest())
-	again, err := newStore(o)
+	again, err := newStore(o, s.format)
 	if err == nil {
 		err = again.begin(o)
 	}

@@ -36,7 +36,7 @@ type Options struct {
 	// each multiple of it; 0 is none.
 	KeepLast, KeepEvery int
 	// ReadOnly opens the folder to be read, by any number of processes, and changes nothing in it; but a folder that
-	// was not closed is put in order first.
+	// was not closed is put in order first, and one of an older format is upgraded.
 	ReadOnly bool
 	// Log takes what is worth telling; nil is nowhere.
 	Log *slog.Logger
@@ -47,6 +47,7 @@ type Options struct {
 // Store is a folder of checkpoints. Its methods may be called from several goroutines.
 type Store struct {
 	options  Options
+	format   stored.Format[string]
 	dir      string
 	disk     Disk
 	log      *slog.Logger
@@ -130,8 +131,10 @@ const (
 
 // Open opens a folder of checkpoints, and makes it if it is missing. It checks all that is in it against what was
 // written before the database is opened; what it refuses it leaves as it is.
-func Open(o Options) (*Store, error) {
-	s, err := newStore(o)
+func Open(o Options) (*Store, error) { return openStore(o, directoryFormat()) }
+
+func openStore(o Options, format stored.Format[string]) (*Store, error) {
+	s, err := newStore(o, format)
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +148,7 @@ func Open(o Options) (*Store, error) {
 	return s, nil
 }
 
-func newStore(o Options) (*Store, error) {
+func newStore(o Options, format stored.Format[string]) (*Store, error) {
 	if o.Dir == "" {
 		return nil, errors.New("checkpoints need a directory")
 	}
@@ -153,7 +156,7 @@ func newStore(o Options) (*Store, error) {
 		return nil, errors.New("checkpoints: memory, reserve and retention counts must not be negative")
 	}
 	s := &Store{
-		options: o, dir: o.Dir, disk: o.Disk, log: o.Log, readOnly: o.ReadOnly, job: o.Job, node: o.Node,
+		options: o, format: format, dir: o.Dir, disk: o.Disk, log: o.Log, readOnly: o.ReadOnly, job: o.Job, node: o.Node,
 		memtable: memtableFor(orDefault(o.Memory, defaultMemory)),
 		reserve:  orDefault(o.Reserve, defaultReserve),
 		keep:     retention{int(orDefault(int64(o.KeepLast), defaultKeep)), o.KeepEvery},
@@ -245,7 +248,7 @@ func (s *Store) readHead() error {
 	return readSealed(s.dir, sumsName, &s.sums)
 }
 
-// identify compares the folder's identity with what is asked for, and gives an empty folder one.
+// identify compares the folder's identity with what is asked for and upgrades its format. An empty folder gets one.
 func (s *Store) identify() error {
 	var have identity
 	err := readSealed(s.dir, identityName, &have)
@@ -255,7 +258,7 @@ func (s *Store) identify() error {
 	if err != nil {
 		return err
 	}
-	if err := checkFormat("checkpoint directory "+s.dir, have.Format); err != nil {
+	if err := s.format.Check("checkpoint directory "+s.dir, have.Format); err != nil {
 		return err
 	}
 	if s.job != "" && s.job != have.Job {
@@ -265,6 +268,9 @@ func (s *Store) identify() error {
 		return &IdentityError{Dir: s.dir, What: "node", Have: have.Node, Want: s.node}
 	}
 	s.job, s.node = have.Job, have.Node
+	if err := s.upgrade(have); err != nil {
+		return err
+	}
 	return s.sweep()
 }
 
@@ -294,7 +300,7 @@ func (s *Store) create() error {
 	if err := s.disk.writeSealed(s.dir, sumsName, sums{Clean: true}); err != nil {
 		return err
 	}
-	return s.disk.writeSealed(s.dir, identityName, identity{Format: Format, Job: s.job, Node: s.node})
+	return s.disk.writeSealed(s.dir, identityName, identity{Format: s.format.Version(), Job: s.job, Node: s.node})
 }
 
 // sweep removes what a crash left of unfinished files.

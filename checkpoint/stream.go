@@ -100,7 +100,16 @@ func (out *streamWriter) close() error {
 	return out.w.Flush()
 }
 
+// streamRecord is what a migration of exportFormat works on.
+type streamRecord struct {
+	kind byte
+	data []byte
+}
+
 type streamReader struct {
+	format  streamFormat
+	version int // of the stream
+
 	r    *bufio.Reader
 	name string
 	sum  hash.Hash
@@ -110,15 +119,35 @@ type streamReader struct {
 	buf  bytes.Buffer
 }
 
-func newStreamReader(r io.Reader, name, magic string) (*streamReader, error) {
-	in := &streamReader{r: bufio.NewReaderSize(r, 1<<16), name: name, sum: sha256.New()}
+// newStreamReader reads a stream up to its header, which becomes the current record.
+func newStreamReader(r io.Reader, name, magic string, format streamFormat) (*streamReader, error) {
+	in := &streamReader{format: format, version: format.Version(), r: bufio.NewReaderSize(r, 1<<16), name: name, sum: sha256.New()}
 	begin := make([]byte, len(magic))
 	if _, err := io.ReadFull(in.r, begin); err != nil || string(begin) != magic {
 		return nil, in.damage("its first line is not %q", magic[:len(magic)-1])
 	}
 	in.sum.Write(begin)
 	in.read = int64(len(begin))
-	return in, nil
+	var mark struct {
+		Format int `json:"format"`
+	}
+	if err := in.json(recordHeader, &mark); err != nil {
+		return nil, err
+	}
+	in.version = mark.Format
+	_, err := in.upgrade(recordHeader)
+	return in, err
+}
+
+// upgrade migrates the current record and returns its new kind.
+func (in *streamReader) upgrade(kind byte) (byte, error) {
+	if kind == recordEnd {
+		return kind, nil
+	}
+	record := streamRecord{kind, in.data}
+	err := in.format.Upgrade(in.name, in.version, &record)
+	in.data = record.data
+	return record.kind, err
 }
 
 func (in *streamReader) damage(format string, a ...any) error {
@@ -151,7 +180,7 @@ func (in *streamReader) next() (byte, error) {
 		in.sum.Write(in.data)
 	}
 	in.read += int64(len(head)) + n
-	return head[0], nil
+	return in.upgrade(head[0])
 }
 
 func (in *streamReader) short(err error) error {
@@ -174,7 +203,11 @@ func (in *streamReader) json(kind byte, v any) error {
 }
 
 func (in *streamReader) decode(v any) error {
-	if err := json.Unmarshal(in.data, v); err != nil {
+	err := json.Unmarshal(in.data, v)
+	if _, ok := errors.AsType[*FormatError](err); ok {
+		return fmt.Errorf("%s: %w", in.name, err)
+	}
+	if err != nil {
 		return in.damage("%v", err)
 	}
 	return nil
