@@ -540,14 +540,14 @@ func FuzzRecord(f *testing.F) {
 }
 
 func FuzzState(f *testing.F) {
-	s := state{serial: 4, owner: owner, term: 2, voteTerm: 2, vote: "b", voted: true, formation: 8, first: 3, last: 9, segment: 3, end: 77}
+	s := state{version: logFormat().Version(), serial: 4, owner: owner, term: 2, voteTerm: 2, vote: "b", voted: true, formation: 8, first: 3, last: 9, segment: 3, end: 77}
 	f.Add(s.encode())
-	f.Add((&state{}).encode())
+	f.Add((&state{version: s.version}).encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
-		s, err := decodeState(b)
+		s, err := decodeState(b, logFormat())
 		if err == nil && !bytes.Equal(s.encode(), b) {
 			// Bytes that are padding carry no meaning, but the checksum covers them.
-			again, err := decodeState(s.encode())
+			again, err := decodeState(s.encode(), logFormat())
 			if err != nil || again != s {
 				t.Fatalf("%+v became %+v, %v", s, again, err)
 			}

@@ -8,10 +8,14 @@ import (
 	"strings"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/simnode/simnode/stored"
 )
 
 // Open opens the log in a folder, or makes an empty one, and reads all of it to be sure that it is whole.
-func Open(disk Disk, o Options) (_ *Log, err error) {
+func Open(disk Disk, o Options) (*Log, error) { return openLog(disk, o, logFormat()) }
+
+func openLog(disk Disk, o Options, format stored.Format[logFiles]) (_ *Log, err error) {
 	if len(o.Owner) > maxOwner {
 		return nil, fmt.Errorf("owner of a log has %d bytes; at most %d", len(o.Owner), maxOwner)
 	}
@@ -24,28 +28,27 @@ func Open(disk Disk, o Options) (_ *Log, err error) {
 			l.closeFiles()
 		}
 	}()
-	starts, err := l.list()
-	if err != nil {
-		return nil, err
-	}
 	if l.stateFile, err = disk.Open(stateName); err != nil {
 		return nil, err
 	}
-	st, fresh, err := readState(l.stateFile)
+	st, fresh, err := readState(l.stateFile, format)
+	if _, ok := errors.AsType[*stored.FormatError](err); ok {
+		return nil, fmt.Errorf("%s: %w", disk.Path(stateName), err)
+	}
 	if err != nil {
 		return nil, &DamageError{Path: disk.Path(stateName), Offset: -1, Err: err}
 	}
 	if fresh {
-		if len(starts) > 0 {
-			return nil, &DamageError{Path: disk.Path(stateName), Offset: -1, Err: errors.New("there are entries but no state")}
-		}
-		return l, l.create()
+		return l, l.create(format.Version())
 	}
 	if st.owner != o.Owner {
 		return nil, fmt.Errorf("%s belongs to %q, but this is %q; give this node its own directory", disk.Path(stateName), st.owner, o.Owner)
 	}
 	l.st = st
-	return l, l.load(starts)
+	if err := l.upgrade(format); err != nil {
+		return nil, err
+	}
+	return l, l.load()
 }
 
 // list returns the first indexes of the segments in the folder, in order.
@@ -71,8 +74,15 @@ func (l *Log) list() ([]uint64, error) {
 }
 
 // create makes the state of an empty log.
-func (l *Log) create() error {
-	l.st = state{owner: l.o.Owner, serial: 1}
+func (l *Log) create(version int) error {
+	starts, err := l.list()
+	if err != nil {
+		return err
+	}
+	if len(starts) > 0 {
+		return &DamageError{Path: l.disk.Path(stateName), Offset: -1, Err: errors.New("there are entries but no state")}
+	}
+	l.st = state{version: version, owner: l.o.Owner, serial: 1}
 	// Written and not just truncated, so that the disk has the room for good.
 	if _, err := l.stateFile.WriteAt(make([]byte, stateSize), 0); err != nil {
 		return err
@@ -87,7 +97,11 @@ func (l *Log) create() error {
 }
 
 // load reads all segments, checks every record, and takes away what was never confirmed.
-func (l *Log) load(starts []uint64) (err error) {
+func (l *Log) load() (err error) {
+	starts, err := l.list()
+	if err != nil {
+		return err
+	}
 	removed := false
 	defer func() {
 		if removed && err == nil {

@@ -7,12 +7,15 @@ import (
 	"hash/crc32"
 	"io/fs"
 	"os"
+
+	"github.com/simnode/simnode/stored"
 )
 
 // state is everything but the entries.
 type state struct {
-	serial uint64 // counts the writes: of two good copies the later one is right
-	owner  string // whose folder it is
+	version int    // of logFormat
+	serial  uint64 // counts the writes: of two good copies the later one is right
+	owner   string // whose folder it is
 
 	// formation of the cluster whose log this is; 0 if the node took part in none yet.
 	formation uint64
@@ -36,12 +39,14 @@ const (
 	maxVote   = 100
 )
 
-var stateMagic = [8]byte{'s', 'i', 'm', 'r', 'a', 'f', 't', '2'}
+// stateMagic begins the state. It is followed by one byte: '0' plus the version.
+const stateMagic = "simraft"
 
 // encode returns the state as a sector.
 func (s *state) encode() []byte {
 	b := make([]byte, 0, slotSize)
-	b = append(b, stateMagic[:]...)
+	b = append(b, stateMagic...)
+	b = append(b, '0'+byte(s.version))
 	for _, v := range []uint64{s.serial, s.formation, s.term, s.voteTerm, s.first, s.last, s.segment, uint64(s.end)} {
 		b = binary.LittleEndian.AppendUint64(b, v)
 	}
@@ -60,21 +65,25 @@ func flag(on bool) byte {
 }
 
 // decodeState reads a sector.
-func decodeState(b []byte) (state, error) {
+func decodeState(b []byte, format stored.Format[logFiles]) (state, error) {
 	if len(b) != slotSize {
 		return state{}, fmt.Errorf("a state of %d bytes; %d are expected", len(b), slotSize)
 	}
 	if crc32.Checksum(b[:slotSize-4], castagnoli) != binary.LittleEndian.Uint32(b[slotSize-4:]) {
 		return state{}, errChecksum
 	}
-	if [8]byte(b[:8]) != stateMagic {
-		return state{}, fmt.Errorf("the state begins with %q; %q is expected: another program or version wrote it", b[:8], stateMagic[:])
+	if string(b[:len(stateMagic)]) != stateMagic {
+		return state{}, fmt.Errorf("the state begins with %q; %q is expected: another program or version wrote it", b[:8], stateMagic)
+	}
+	version := int(b[len(stateMagic)]) - '0'
+	if err := format.Check("the raft log", version); err != nil {
+		return state{}, err
 	}
 	var v [8]uint64
 	for i := range v {
 		v[i] = binary.LittleEndian.Uint64(b[8+8*i:])
 	}
-	s := state{serial: v[0], formation: v[1], term: v[2], voteTerm: v[3], first: v[4], last: v[5], segment: v[6], end: int64(v[7])}
+	s := state{version: version, serial: v[0], formation: v[1], term: v[2], voteTerm: v[3], first: v[4], last: v[5], segment: v[6], end: int64(v[7])}
 	b = b[72 : slotSize-4]
 	vote, owner := int(b[1]), int(b[2])
 	if vote > maxVote || owner > maxOwner || b[0] > 1 {
@@ -90,7 +99,7 @@ func decodeState(b []byte) (state, error) {
 }
 
 // readState returns the state in a file; fresh says that none was ever confirmed there.
-func readState(f File) (s state, fresh bool, err error) {
+func readState(f File, format stored.Format[logFiles]) (s state, fresh bool, err error) {
 	size, err := f.Size()
 	if err != nil {
 		return state{}, false, err
@@ -107,8 +116,12 @@ func readState(f File) (s state, fresh bool, err error) {
 	if size < stateSize {
 		return state{}, false, fmt.Errorf("the file has %d bytes; %d are expected", size, stateSize)
 	}
-	a, errA := decodeState(buf[:slotSize])
-	b, errB := decodeState(buf[slotApart : slotApart+slotSize])
+	a, errA := decodeState(buf[:slotSize], format)
+	b, errB := decodeState(buf[slotApart:slotApart+slotSize], format)
+	// Even one copy in another format means that the segments may have been migrated.
+	if other, ok := errors.AsType[*stored.FormatError](errors.Join(errA, errB)); ok {
+		return state{}, false, other
+	}
 	switch {
 	case errA == nil && errB == nil:
 		if b.serial > a.serial {
@@ -131,7 +144,7 @@ func Owner(path string) (string, error) {
 		return "", err
 	}
 	defer f.Close()
-	s, fresh, err := readState(osFile{f})
+	s, fresh, err := readState(osFile{f}, logFormat())
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", f.Name(), err)
 	}

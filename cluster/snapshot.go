@@ -1,0 +1,127 @@
+package cluster
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/simnode/simnode/stored"
+)
+
+// snapshotFormat lists the migrations of this package's part of a snapshot; the FSM versions its own data. They run in
+// memory, after the checksum was verified.
+func snapshotFormat() stored.Format[*snapshotContent] {
+	return stored.Format[*snapshotContent]{Oldest: 1}
+}
+
+// snapshotContent is a decoded snapshot.
+type snapshotContent struct {
+	formation uint64
+	founded   bool
+	applied   uint64
+	data      []byte // of the FSM
+}
+
+// Snapshot layout: magic, '0' plus the version, formation, founded, applied, length of the FSM's data, its CRC-32C, the data.
+const (
+	snapshotMagic = "simsnap"
+	snapshotHead  = len(snapshotMagic) + 1 + 8 + 1 + 8 + 8 + 4
+	// maxSnapshot is the largest snapshot of an FSM in bytes.
+	maxSnapshot = 16 << 30
+)
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+type snapshot struct{ head, data []byte }
+
+// Snapshot takes the state of now.
+func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
+	data, err := m.fsm.Snapshot()
+	if err != nil {
+		return nil, err
+	}
+	formation, founded, applied := m.facts()
+	head := append(make([]byte, 0, snapshotHead), snapshotMagic...)
+	head = append(head, '0'+byte(snapshotFormat().Version()))
+	head = binary.LittleEndian.AppendUint64(head, formation)
+	if founded {
+		head = append(head, 1)
+	} else {
+		head = append(head, 0)
+	}
+	head = binary.LittleEndian.AppendUint64(head, applied)
+	head = binary.LittleEndian.AppendUint64(head, uint64(len(data)))
+	head = binary.LittleEndian.AppendUint32(head, crc32.Update(crc32.Checksum(head, castagnoli), castagnoli, data))
+	return &snapshot{head, data}, nil
+}
+
+// Persist writes the snapshot.
+func (s *snapshot) Persist(sink raft.SnapshotSink) error {
+	for _, b := range [][]byte{s.head, s.data} {
+		if _, err := sink.Write(b); err != nil {
+			return errors.Join(err, sink.Cancel())
+		}
+	}
+	return sink.Close()
+}
+
+// Release is there for raft.
+func (s *snapshot) Release() {}
+
+// Restore reads a snapshot. Nothing changes if it is damaged.
+func (m *machine) Restore(r io.ReadCloser) error {
+	s, err := readSnapshot(r, snapshotFormat())
+	if cerr := r.Close(); err == nil {
+		err = cerr
+	}
+	if err != nil {
+		return err
+	}
+	if err := m.fsm.Restore(s.data); err != nil {
+		return err
+	}
+	m.mu.Lock()
+	m.formation, m.founded, m.applied = s.formation, s.founded, s.applied
+	m.mu.Unlock()
+	m.changed()
+	return nil
+}
+
+func readSnapshot(r io.Reader, format stored.Format[*snapshotContent]) (*snapshotContent, error) {
+	head := make([]byte, snapshotHead)
+	if _, err := io.ReadFull(r, head); err != nil {
+		return nil, fmt.Errorf("snapshot header is truncated: %w", err)
+	}
+	b, ok := bytes.CutPrefix(head, []byte(snapshotMagic))
+	version, b := int(b[0])-'0', b[1:]
+	if err := format.Check("the snapshot", version); ok && err != nil {
+		return nil, err
+	}
+	if !ok || b[8] > 1 {
+		return nil, fmt.Errorf("snapshot begins with %q: not one of this version", head[:len(snapshotMagic)+1])
+	}
+	formation, founded, applied := binary.LittleEndian.Uint64(b), b[8] == 1, binary.LittleEndian.Uint64(b[9:])
+	size, sum := binary.LittleEndian.Uint64(b[17:]), binary.LittleEndian.Uint32(b[25:])
+	if size > maxSnapshot {
+		return nil, fmt.Errorf("snapshot claims %d bytes, at most %d are possible", size, int64(maxSnapshot))
+	}
+	// Memory grows with what is really there.
+	var buf bytes.Buffer
+	if _, err := io.CopyN(&buf, r, int64(size)); err != nil {
+		return nil, fmt.Errorf("snapshot of %d bytes ends after %d: %w", size, buf.Len(), err)
+	}
+	data := buf.Bytes()
+	if data == nil {
+		data = []byte{}
+	}
+	if crc32.Update(crc32.Checksum(head[:snapshotHead-4], castagnoli), castagnoli, data) != sum {
+		return nil, errors.New("snapshot is damaged: its checksum does not match")
+	}
+	s := &snapshotContent{formation, founded, applied, data}
+	return s, format.Upgrade("the snapshot", version, s)
+}
