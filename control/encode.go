@@ -12,7 +12,7 @@ const maxCommand = 2*MaxResult + 8*maxText
 
 // MarshalState writes a state as JSON, for a snapshot of the log. Equal states give equal bytes.
 func MarshalState(s *State) ([]byte, error) {
-	data, err := json.Marshal(s)
+	data, err := encodeVersioned(logFormat(), s)
 	if err != nil {
 		return nil, fmt.Errorf("state of the cluster: %w", err)
 	}
@@ -22,7 +22,7 @@ func MarshalState(s *State) ([]byte, error) {
 // UnmarshalState reads what MarshalState wrote. A state that no commands lead to is refused.
 func UnmarshalState(data []byte) (*State, error) {
 	s := new(State)
-	if err := strict(data, s); err != nil {
+	if err := decodeVersioned(logFormat(), stateDocument, data, s); err != nil {
 		return nil, fmt.Errorf("state of the cluster: %w", err)
 	}
 	if err := s.check(); err != nil {
@@ -33,7 +33,7 @@ func UnmarshalState(data []byte) (*State, error) {
 
 // MarshalCommand writes a command as JSON, for an entry of the log.
 func MarshalCommand(c Command) ([]byte, error) {
-	data, err := json.Marshal(c)
+	data, err := encodeVersioned(logFormat(), c)
 	if err != nil {
 		return nil, fmt.Errorf("command %q: %w", c.Key, err)
 	}
@@ -47,7 +47,7 @@ func UnmarshalCommand(data []byte) (Command, error) {
 	if len(data) > maxCommand {
 		return c, fmt.Errorf("command of %d bytes: the limit is %d", len(data), maxCommand)
 	}
-	if err := strict(data, &c); err != nil {
+	if err := decodeVersioned(logFormat(), commandDocument, data, &c); err != nil {
 		return Command{}, fmt.Errorf("command: %w", err)
 	}
 	if c.Key == "" {

@@ -1,0 +1,54 @@
+package control
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"strconv"
+
+	"github.com/simnode/simnode/stored"
+)
+
+// logFormat lists the migrations of what the cluster log holds: commands in its entries and states in its snapshots.
+// They run in memory on every node and must be deterministic.
+//
+// A node skips commands that it cannot decode. A new version here therefore also needs a new server.Protocol and a new
+// version of the server's data directory, which keep older programs away from the log.
+func logFormat() stored.Format[stored.Document] {
+	return stored.Format[stored.Document]{Oldest: 1}
+}
+
+// The kinds of document in logFormat.
+const (
+	commandDocument = "command"
+	stateDocument   = "state"
+)
+
+// The first version is bare JSON. Later ones start with a line such as "format 2".
+const (
+	unmarkedVersion = 1
+	versionPrefix   = "format "
+)
+
+func encodeVersioned(format stored.Format[stored.Document], v any) ([]byte, error) {
+	data, err := json.Marshal(v)
+	if err != nil || format.Version() == unmarkedVersion {
+		return data, err
+	}
+	return fmt.Appendf(nil, "%s%d\n%s", versionPrefix, format.Version(), data), nil
+}
+
+func decodeVersioned(format stored.Format[stored.Document], kind string, data []byte, v any) (err error) {
+	version := unmarkedVersion
+	if rest, ok := bytes.CutPrefix(data, []byte(versionPrefix)); ok {
+		number, body, _ := bytes.Cut(rest, []byte{'\n'})
+		if version, err = strconv.Atoi(string(number)); err != nil {
+			return fmt.Errorf("its format is %.20q; expected a number", number)
+		}
+		data = body
+	}
+	if data, err = stored.UpgradeJSON(format, "it", version, kind, data); err != nil {
+		return err
+	}
+	return strict(data, v)
+}
