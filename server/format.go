@@ -11,9 +11,54 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// refuseOtherFormat refuses a data folder with checkpoints that another version of the program stored in another format,
-// and changes nothing in it. Their jobs could not go on here: they would fail, and what fails is removed.
+// dataFormat lists the migrations of the layout of a node's data directory; the log and the checkpoint stores in it have
+// their own. A node runs them in place as soon as it holds the lock, on a new directory too.
+func dataFormat() stored.Format[string] {
+	return stored.Format[string]{Oldest: 1}
+}
+
+// The first migration creates formatFile. A directory without it has unmarkedVersion.
+const (
+	formatFile      = "format"
+	formatHeader    = "simnode node, format, sha256 "
+	unmarkedVersion = 1
+)
+
+// dataVersion returns the version of a data directory, or a *stored.FormatError if format does not support it.
+func dataVersion(dir string, format stored.Format[string]) (int, error) {
+	version := unmarkedVersion
+	data, err := os.ReadFile(filepath.Join(dir, formatFile))
+	if err == nil {
+		if err := stored.Unseal(formatHeader, data, &version); err != nil {
+			return 0, fmt.Errorf("data directory %s: file %s is damaged: %w: restore it from a backup, or use another directory with --data", dir, formatFile, err)
+		}
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return 0, fmt.Errorf("the data directory cannot be read: %w", err)
+	}
+	return version, format.Check("data directory "+dir, version)
+}
+
+// upgradeData migrates a locked data directory to the current version of format.
+func upgradeData(dir string, format stored.Format[string]) error {
+	have, err := dataVersion(dir, format)
+	if err != nil {
+		return err
+	}
+	return format.UpgradeInPlace("data directory "+dir, have, dir, func(version int) error {
+		data, err := stored.Seal(formatHeader, version)
+		if err != nil {
+			return err
+		}
+		return stored.WriteFile(filepath.Join(dir, formatFile), data)
+	})
+}
+
+// refuseOtherFormat refuses a data directory whose layout or checkpoints have an unsupported format, and changes nothing
+// in it. Its jobs could not resume here: they would fail, and failed jobs are removed.
 func refuseOtherFormat(dir string) error {
+	if _, err := dataVersion(dir, dataFormat()); err != nil {
+		return err
+	}
 	jobs, err := os.ReadDir(filepath.Join(dir, checkpointsFolder))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
