@@ -99,6 +99,9 @@ func (n *Node) open() error {
 	if !mine {
 		return fmt.Errorf("another node is using the data directory %s: give each node its own with --data", n.config.Dir)
 	}
+	if err := upgradeData(n.config.Dir, dataFormat()); err != nil {
+		return errors.Join(err, n.held.Unlock())
+	}
 	if err := os.RemoveAll(filepath.Join(n.config.Dir, fetchedFolder)); err != nil { // of a process that was killed
 		n.log.Warn("cannot remove data fetched from the archive", "error", err)
 	}

@@ -13,6 +13,9 @@ const logFolder = "log"
 
 // Recover runs [cluster.Recover] on the data folder of a stopped node and also returns the jobs in its log.
 func Recover(dir string, dryRun bool) (cluster.Survivor, []*control.Job, error) {
+	if _, err := dataVersion(dir, dataFormat()); err != nil {
+		return cluster.Survivor{}, nil, fmt.Errorf("cannot recover from %s: %w", dir, err)
+	}
 	m := newMachine(func(*control.State) {})
 	s, err := cluster.Recover(filepath.Join(dir, logFolder), recovered{m}, dryRun)
 	if err != nil {
