@@ -18,7 +18,7 @@ lbts loadbalance
 checkpoint
 archive
 control cluster/link cluster/logstore cluster/certs
-cluster/transport
+cluster/transport nodeloop
 cluster
 node scenarios
 record scenario

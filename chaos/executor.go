@@ -98,7 +98,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 			in.Err = err.Error()
 			e.w.fail("%s cannot set %s up: %v", e.p.boot, job.ID, err)
 		}
-		e.p.put(item{input: in})
+		e.p.put(in)
 	})
 }
 
@@ -113,7 +113,7 @@ func (e *executor) prepare(s *share, b *control.Bundle) (err error) {
 		return err
 	}
 	o := node.PartOptions{
-		Checkpoints: true, Map: s.job.Map(),
+		Checkpoints: true, Map: s.job.Map(), Memory: &e.p.frames,
 		Owner: s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.turnEvents,
 		Wake: func() { s.woken = true },
 	}
@@ -147,7 +147,7 @@ func (e *executor) current(what string) *share {
 func (e *executor) wake() {
 	if s := e.share; s != nil && s.part != nil {
 		s.woken = false
-		e.p.put(item{input: control.Progress{Epoch: s.job.Epoch}})
+		e.p.nextTurn(e.p.inbox.Wake)
 	}
 }
 
@@ -251,7 +251,7 @@ func (e *executor) Hold(on bool) {
 // crowded reports whether more waits for links or the disk than should.
 func (e *executor) crowded() bool {
 	s := e.share
-	return e.p.outgoing() > e.w.settings.fullLinks || s != nil && len(s.works) > e.w.settings.fullDisk
+	return e.p.loop.Outbox().Backlogged() || s != nil && len(s.works) > e.w.settings.fullDisk
 }
 
 // Collect implements control.Executor.
@@ -348,7 +348,7 @@ func (e *executor) Finish(at sim.Time, how control.Ending, reason string) {
 			return
 		}
 		if err := e.hand(s, at, how); err != nil {
-			e.p.put(item{input: control.Recording{Epoch: s.job.Epoch, Err: err.Error()}})
+			e.p.put(control.Recording{Epoch: s.job.Epoch, Err: err.Error()})
 		}
 	})
 }
@@ -356,11 +356,11 @@ func (e *executor) Finish(at sim.Time, how control.Ending, reason string) {
 // hand hands over the share's part of the result; of a run that failed there is none.
 func (e *executor) hand(s *share, at sim.Time, how control.Ending) error {
 	if how == control.EndFailed {
-		e.p.put(item{input: control.FinalPart{Epoch: s.job.Epoch, Last: true}})
+		e.p.put(control.FinalPart{Epoch: s.job.Epoch, Last: true})
 		return nil
 	}
 	return s.part.Result(at, func(piece []byte, last bool) error {
-		e.p.put(item{input: control.FinalPart{Epoch: s.job.Epoch, Data: piece, Last: last}})
+		e.p.put(control.FinalPart{Epoch: s.job.Epoch, Data: piece, Last: last})
 		return nil
 	})
 }
@@ -438,7 +438,7 @@ func (s *share) writeNext() {
 				w.fail("%s cannot make the results of %s: %v", s.p.boot, s.job.ID, err)
 				return
 			}
-			s.p.put(item{input: control.Recording{Epoch: s.job.Epoch, Result: data}})
+			s.p.put(control.Recording{Epoch: s.job.Epoch, Result: data})
 			return
 		}
 		if s.writing = len(s.works) > 0; s.writing {

@@ -141,7 +141,7 @@ func (l *replog) elect() {
 			return
 		}
 		l.catchUp(i)
-		p.put(item{input: control.Lead{Term: term}})
+		p.put(control.Lead{Term: term})
 	})
 }
 
@@ -241,7 +241,7 @@ func (l *replog) catchUp(i int) {
 			step = len(l.states) - 1 - p.applied
 		}
 		p.applied += step
-		p.put(item{input: control.Applied{State: l.states[p.applied]}})
+		p.put(control.Applied{State: l.states[p.applied]})
 	}
 }
 
@@ -263,7 +263,7 @@ func (l *replog) started(p *process, durable int) {
 		l.w.fail("a snapshot cannot be read: %v", err)
 		return
 	}
-	p.put(item{input: control.Applied{State: state}})
+	p.put(control.Applied{State: state})
 }
 
 func (l *replog) String() string {

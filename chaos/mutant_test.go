@@ -10,9 +10,9 @@ import (
 var firstSeeds = map[string]uint64{
 	"what is for one process goes to the one before it": 196,
 	"members take messages of other epochs":             67,
-	"regions run while they are held":                   133,
+	"regions run while they are held":                   155,
 	"reports state what has not come":                   16,
-	"a takeover takes a cut for complete":               503,
+	"a takeover takes a cut for complete":               651,
 	"what is read of a checkpoint is not checked":       34,
 	"reports forget failures":                           36,
 	"reports forget that an entity asked for the end":   192,

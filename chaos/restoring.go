@@ -44,9 +44,9 @@ func (e *executor) Retrieve() {
 		switch err := e.retrieve(s); {
 		case errors.As(err, &bad):
 			e.w.truth.unfit++
-			e.p.put(item{input: control.Unreadable{Epoch: s.job.Epoch, Number: s.job.Restore.Number, Part: bad.part, Reason: bad.err.Error()}})
+			e.p.put(control.Unreadable{Epoch: s.job.Epoch, Number: s.job.Restore.Number, Part: bad.part, Reason: bad.err.Error()})
 		case err != nil:
-			e.p.put(item{input: control.RestoreEnded{Epoch: s.job.Epoch, Err: err.Error()}})
+			e.p.put(control.RestoreEnded{Epoch: s.job.Epoch, Err: err.Error()})
 		default:
 			s.retrieved = true
 			e.restored(s)
@@ -95,7 +95,7 @@ func (e *executor) retrieve(s *share) error {
 		if len(data) > 0 {
 			s.truth.moving[s.me*len(s.job.Members)+to]++
 		}
-		e.p.put(item{input: control.RestorePiece{Epoch: s.job.Epoch, To: to, Data: append([]byte{pieceOfPart}, data...), Last: last}})
+		e.p.put(control.RestorePiece{Epoch: s.job.Epoch, To: to, Data: append([]byte{pieceOfPart}, data...), Last: last})
 		return nil
 	})
 }
@@ -132,7 +132,7 @@ func (e *executor) handTape(s *share, n int) {
 		return
 	}
 	data := binary.AppendUvarint([]byte{pieceOfTape}, uint64(n))
-	e.p.put(item{input: control.RestorePiece{Epoch: s.job.Epoch, To: s.job.Recorder, Data: data}})
+	e.p.put(control.RestorePiece{Epoch: s.job.Epoch, To: s.job.Recorder, Data: data})
 }
 
 // resume has the tape go on after n observations.
@@ -192,6 +192,6 @@ func (e *executor) restored(s *share) {
 		}
 	}
 	s.truth.restoredAt(s)
-	e.p.put(item{input: in})
+	e.p.put(in)
 	e.w.snipe()
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -123,7 +124,7 @@ func (s *share) saved(v *saving) {
 		part.Chunks++
 		part.Bytes += uint64(len(c.data))
 	}
-	s.p.put(item{input: control.Saved{Epoch: s.job.Epoch, Number: v.key.number, Part: part}})
+	s.p.put(control.Saved{Epoch: s.job.Epoch, Number: v.key.number, Part: part})
 }
 
 func (s *share) saveFails(v *saving, why string) {
@@ -131,7 +132,7 @@ func (s *share) saveFails(v *saving, why string) {
 		return
 	}
 	v.told = true
-	s.p.put(item{input: control.Saved{Epoch: s.job.Epoch, Number: v.key.number, Err: why}})
+	s.p.put(control.Saved{Epoch: s.job.Epoch, Number: v.key.number, Err: why})
 }
 
 // Abandon implements control.Executor.
@@ -189,9 +190,6 @@ const (
 	copyAnswer
 )
 
-// copyMark begins a payload that is no message of package control.
-const copyMark = 0xff
-
 // copyMessage goes from a member to its partner and back.
 type copyMessage struct {
 	Op     byte
@@ -224,12 +222,8 @@ func (p *process) sendCopy(to, boot string, m copyMessage) {
 		return
 	}
 	p.w.trace.fold(uint64(p.i)<<8|uint64(m.Op), checksum(data))
-	l := p.peers[p.w.byName(to)]
-	x := payload{boot, append([]byte{copyMark}, data...)}
-	l.meant = append(l.meant, x)
-	l.bytes += len(x.data)
-	l.dirty = true
-	p.touch()
+	p.loop.Outbox().Send(to, boot, append([]byte{nodeloop.KindCopy}, data...))
+	p.schedule()
 }
 
 // hearCopy takes in a message about a copy of a process of another node. What is of another epoch is refused.
@@ -281,9 +275,6 @@ func (p *process) hearCopy(from int, boot string, data []byte) {
 		p.sendCopy(p.w.hosts[from].name, boot, answer)
 	})
 }
-
-// touch has the process look at its links soon.
-func (p *process) touch() { p.put(item{sort: isTouch}) }
 
 // save notes what is to be saved of the recording: exactly what was observed before the checkpoint.
 func (r *recorder) save(v *saving) error {

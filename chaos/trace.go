@@ -2,6 +2,7 @@ package chaos
 
 import (
 	"fmt"
+	"hash/crc32"
 	"strings"
 	"time"
 
@@ -93,3 +94,6 @@ func (w *world) traceMessage(p *process, to int, m control.Message) {
 	w.buffer = control.Append(w.buffer[:0], m)
 	w.trace.fold(uint64(p.i)<<32|uint64(to), checksum(w.buffer))
 }
+
+// checksum is for the trace.
+func checksum(data []byte) uint64 { return uint64(crc32.ChecksumIEEE(data)) }

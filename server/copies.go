@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/nodeloop"
 )
 
 // Each part of a checkpoint is copied to a partner while it is written. A copy is a row of messages over the link
@@ -63,7 +64,7 @@ type copyID struct {
 }
 
 func (id copyID) head(op byte, serial uint32) []byte {
-	b := append(make([]byte, 0, copyHead+64), payloadCopy, op)
+	b := append(make([]byte, 0, copyHead+64), nodeloop.KindCopy, op)
 	b = binary.LittleEndian.AppendUint64(b, id.epoch)
 	b = binary.LittleEndian.AppendUint64(b, id.number)
 	b = binary.LittleEndian.AppendUint16(b, uint16(id.part))

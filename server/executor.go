@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -24,7 +25,7 @@ type outside struct {
 	// models that a scenario may name.
 	models []sim.Model
 	// frames is where event frames have their memory; nil in some tests.
-	frames *frames
+	frames *nodeloop.Frames
 	// self is the name of the node.
 	self string
 	// workers is how many regions this node works on at once unless the job says otherwise.

@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"errors"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -11,8 +10,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/nodeloop"
 )
 
 const (
@@ -29,23 +28,16 @@ const (
 	fullFinals = 8
 )
 
-// links is what the loop needs of the links. Send queues without waiting; it returns link.ErrFull where
-// there is no room. Boot is the process that a link leads to, "" while none is known.
-type links interface {
-	Send(to string, payload []byte) error
-	Boot(of string) string
-}
+// links connects this node to its peers.
+type links = nodeloop.Links
 
-// lane is what goes to a node, or to one process of it; what goes on one keeps its order.
-type lane struct{ to, boot string }
-
-// loop is the one goroutine that owns the protocol's machines.
+// loop is the goroutine that drives the node's message loop in real time, as its nodeloop.Host.
 type loop struct {
-	self, boot string
-	agent      *control.Agent
-	coord      *control.Coordinator
-	exec       *executor
-	links      links
+	links
+	core  *nodeloop.Loop
+	agent *control.Agent
+	coord *control.Coordinator
+	exec  *executor
 	// propose appends a command to the log in the background.
 	propose func(control.Command)
 	log     *slog.Logger
@@ -57,26 +49,15 @@ type loop struct {
 
 	mu     sync.Mutex
 	turned *sync.Cond
-	inputs []control.Input
-	bytes  int
-	// state is an input that replaces the one before.
-	state *control.State
-	// finals counts pieces of a result among the inputs.
-	finals int
-	over   bool
+	inbox  nodeloop.Inbox
+	// bytes is the size of the messages in the inbox, and finals the number of pieces of a result.
+	bytes, finals int
+	over          bool
 
 	// Of the goroutine alone.
-	forAgent, forCoord     []control.Input
-	spareAgent, spareCoord []control.Input
-	spare                  []control.Input
-	epoch                  uint64
-	waiting                map[lane][][]byte
-	order                  []lane
-	outputs                atomic.Int64
-	// reported is when this node reported first since it was granted something; zero if it did not.
-	reported time.Time
-	answers  prometheus.Histogram
-	samples  sampler
+	taken   nodeloop.Inbox
+	answers prometheus.Histogram
+	samples sampler
 
 	shown atomic.Pointer[loopStatus]
 }
@@ -97,13 +78,16 @@ type loopStatus struct {
 func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Logger) *loop {
 	cfg.Horizon = cmp.Or(cfg.Horizon, 250*time.Millisecond)
 	l := &loop{
-		self: self, boot: boot, agent: control.NewAgent(self, boot, cfg, exec), coord: control.NewCoordinator(self, cfg), exec: exec,
-		log: log, start: time.Now(), signal: make(chan struct{}, 1), waiting: map[lane][][]byte{},
+		agent: control.NewAgent(self, boot, cfg, exec), coord: control.NewCoordinator(self, cfg), exec: exec,
+		log: log, start: time.Now(), signal: make(chan struct{}, 1),
 	}
 	l.turned = sync.NewCond(&l.mu)
 	l.answers = prometheus.NewHistogram(prometheus.HistogramOpts{
 		Name: "simnode_grant_wait_seconds", Help: "Time from a report by this node to its next grant.",
 		Buckets: []float64{1e-5, 2.5e-5, 5e-5, 1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 1e-2, 2.5e-2, 5e-2, 0.1, 0.25, 0.5, 1, 2.5},
+	})
+	l.core = nodeloop.New(nodeloop.Config{
+		Self: self, Boot: boot, Agent: &timedAgent{agent: l.agent, waits: l.answers}, Coordinator: l.coord, Host: l, BacklogBytes: fullOutputs,
 	})
 	l.show(0)
 	return l
@@ -134,17 +118,13 @@ func (l *loop) add(in control.Input, size int) {
 	if _, ok := in.(control.FinalPart); ok {
 		l.finals++
 	}
-	if s, ok := in.(control.Applied); ok {
-		l.state = s.State
-	} else {
-		l.inputs = append(l.inputs, in)
-	}
+	l.inbox.Add(in)
 	l.bytes += size
 	l.notify()
 }
 
 // hear adds a message of another node, of so many bytes. It waits while too much waits already.
-func (l *loop) hear(in control.Heard, size int) {
+func (l *loop) hear(in control.Input, size int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for l.bytes > fullInputs && !l.over {
@@ -155,11 +135,7 @@ func (l *loop) hear(in control.Heard, size int) {
 
 // room waits until another piece of a result can be put in and sent.
 func (l *loop) room(ctx context.Context, _ string) error {
-	stop := context.AfterFunc(ctx, func() {
-		l.mu.Lock()
-		l.turned.Broadcast()
-		l.mu.Unlock()
-	})
+	stop := context.AfterFunc(ctx, l.unblock)
 	defer stop()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -169,8 +145,15 @@ func (l *loop) room(ctx context.Context, _ string) error {
 	return ctx.Err()
 }
 
+// unblock makes those who wait for room check again.
+func (l *loop) unblock() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.turned.Broadcast()
+}
+
 // full reports whether more waits for the links than should.
-func (l *loop) full() bool { return l.outputs.Load() > fullOutputs }
+func (l *loop) full() bool { return l.core.Outbox().Backlogged() }
 
 // run is the goroutine; it ends with ctx.
 func (l *loop) run(ctx context.Context) {
@@ -180,19 +163,23 @@ func (l *loop) run(ctx context.Context) {
 	defer retry.Stop()
 	defer l.close()
 	for {
-		ticked := false
 		select {
 		case <-ctx.Done():
 			return
 		case <-l.signal:
+			for l.take() {
+				l.turn()
+			}
 		case <-retry.C:
+			l.turn()
 		case <-tick.C:
-			ticked = true
+			l.take()
+			l.taken.Add(control.Tick{})
+			inputs := l.taken.Len()
+			l.turn()
+			l.show(inputs)
 		}
-		for l.turn(ticked) {
-			ticked = false
-		}
-		if l.flush(); len(l.order) > 0 {
+		if l.core.Outbox().Bytes() > 0 {
 			retry.Reset(retryEvery)
 		}
 	}
@@ -205,123 +192,45 @@ func (l *loop) close() {
 	l.mu.Unlock()
 }
 
-// turn takes all inputs that are there and reports whether there were any.
-func (l *loop) turn(ticked bool) bool {
-	inputs, state := l.take()
-	woken := l.woken.Swap(false)
-	if len(inputs) == 0 && state == nil && !woken && !ticked {
-		return false
-	}
-	if state != nil {
-		l.follow(state)
-	}
-	for _, in := range inputs {
-		l.sort(in)
-	}
-	if woken && l.exec.share != nil {
-		l.forAgent = append(l.forAgent, control.Progress{Epoch: l.exec.share.job.Epoch})
-	}
-	if ticked {
-		l.forAgent = append(l.forAgent, control.Tick{})
-		l.forCoord = append(l.forCoord, control.Tick{})
-	}
-	l.step()
-	l.recycle(inputs)
-	if ticked {
-		l.show(len(inputs))
-	}
-	return true
-}
-
-// take takes the inputs that are there.
-func (l *loop) take() (inputs []control.Input, state *control.State) {
+// take moves the waiting inputs to l.taken and reports whether there are any.
+func (l *loop) take() bool {
 	l.mu.Lock()
-	defer l.mu.Unlock()
-	inputs, state = l.inputs, l.state
-	l.inputs, l.state = l.spare, nil
-	l.spare = nil
+	l.inbox, l.taken = l.taken, l.inbox
 	l.bytes, l.finals = 0, 0
 	l.turned.Broadcast()
-	return inputs, state
-}
-
-// recycle keeps the room of inputs that were taken.
-func (l *loop) recycle(inputs []control.Input) {
-	clear(inputs)
-	l.spare = inputs[:0]
-}
-
-// follow hands both machines a new state. What waits for links in a run that has ended is dropped.
-func (l *loop) follow(state *control.State) {
-	in := control.Applied{State: state}
-	l.forAgent, l.forCoord = append(l.forAgent, in), append(l.forCoord, in)
-	epoch := uint64(0)
-	if job := state.Current(); job != nil {
-		epoch = job.Epoch
+	l.mu.Unlock()
+	if l.woken.Swap(false) {
+		l.taken.Wake()
 	}
-	if epoch != l.epoch {
-		l.epoch = epoch
-		l.forget()
-	}
+	return !l.taken.Empty()
 }
 
-// sort puts an input before the machine that it concerns.
-func (l *loop) sort(in control.Input) {
-	switch in := in.(type) {
-	case control.Heard:
-		if control.ForCoordinator(in.Message) {
-			l.forCoord = append(l.forCoord, in)
-			return
-		}
-		if _, ok := in.Message.(*control.Grants); ok && !l.reported.IsZero() {
-			l.answers.Observe(time.Since(l.reported).Seconds())
-			l.reported = time.Time{}
-		}
-	case control.Lead, control.Follow, control.Members:
-		l.forCoord = append(l.forCoord, in)
-		return
-	}
-	l.forAgent = append(l.forAgent, in)
+func (l *loop) turn() { l.core.Turn(time.Since(l.start), &l.taken) }
+
+// Propose implements nodeloop.Host.
+func (l *loop) Propose(c control.Command) { l.propose(c) }
+
+// SendFailed implements nodeloop.Host.
+func (l *loop) SendFailed(to string, err error) {
+	l.log.Debug("cannot send message", "to", to, "error", err)
 }
 
-// step lets both machines work until neither has an input, since one speaks to the other without a link
-// between.
-func (l *loop) step() {
-	now := time.Since(l.start)
-	for len(l.forAgent)+len(l.forCoord) > 0 {
-		agent := l.forAgent
-		l.forAgent = l.spareAgent[:0]
-		for _, in := range agent {
-			l.perform(l.agent.Step(now, in))
-		}
-		clear(agent)
-		l.spareAgent = agent
-		if len(l.forCoord) == 0 {
-			continue
-		}
-		coord := l.forCoord
-		l.forCoord = l.spareCoord[:0]
-		l.perform(l.coord.StepAll(now, coord))
-		clear(coord)
-		l.spareCoord = coord
+// ExecutorEpoch implements nodeloop.Host.
+func (l *loop) ExecutorEpoch() uint64 {
+	if s := l.exec.share; s != nil {
+		return s.job.Epoch
 	}
+	return 0
 }
 
-// perform does what a machine asks for.
-func (l *loop) perform(outputs []control.Output) {
-	for _, out := range outputs {
-		switch out := out.(type) {
-		case control.Send:
-			l.send(out)
-		case control.Propose:
-			l.propose(out.Command)
-		case control.Note:
-			l.note(out)
-		}
-	}
+// BacklogEnded implements nodeloop.Host.
+func (l *loop) BacklogEnded() {
+	l.unblock()
+	l.wake()
 }
 
-func (l *loop) note(n control.Note) {
+// Note implements nodeloop.Host.
+func (l *loop) Note(n control.Note) {
 	level := map[control.Level]slog.Level{control.Info: slog.LevelInfo, control.Warn: slog.LevelWarn, control.Alarm: slog.LevelError}[n.Level]
 	fields := make([]any, len(n.Fields))
 	for i, f := range n.Fields {
@@ -330,84 +239,11 @@ func (l *loop) note(n control.Note) {
 	l.log.Log(context.Background(), level, n.Text, fields...)
 }
 
-// send puts a message on its link, or before the machine of this node.
-func (l *loop) send(s control.Send) {
-	if _, ok := s.Message.(*control.Report); ok && l.reported.IsZero() {
-		l.reported = time.Now()
-	}
-	if s.To == l.self {
-		l.sort(control.Heard{From: l.self, Boot: l.boot, Message: s.Message})
-		return
-	}
-	to, payload := lane{s.To, s.Boot}, control.Payload(payloadControl, s.Message)
-	if len(l.waiting[to]) == 0 && l.offer(to, payload) {
-		return
-	}
-	if len(l.waiting[to]) == 0 {
-		l.order = append(l.order, to)
-	}
-	l.waiting[to] = append(l.waiting[to], payload)
-	l.outputs.Add(int64(len(payload)))
-}
-
-// offer hands a payload to a link and reports whether it is dealt with.
-func (l *loop) offer(to lane, payload []byte) bool {
-	if to.boot != "" && l.links.Boot(to.to) != to.boot {
-		return false
-	}
-	err := l.links.Send(to.to, payload)
-	if errors.Is(err, link.ErrFull) {
-		return false
-	}
-	if err != nil {
-		// The node is not there, or this one ends: the protocol finds out that nothing comes.
-		l.log.Debug("cannot send message", "to", to.to, "error", err)
-	}
-	return true
-}
-
-// flush offers what waits for links again.
-func (l *loop) flush() {
-	if len(l.order) == 0 {
-		return
-	}
-	before := l.full()
-	still := l.order[:0]
-	for _, to := range l.order {
-		list := l.waiting[to]
-		for len(list) > 0 && l.offer(to, list[0]) {
-			l.outputs.Add(-int64(len(list[0])))
-			list[0] = nil
-			list = list[1:]
-		}
-		if len(list) > 0 {
-			l.waiting[to] = list
-			still = append(still, to)
-			continue
-		}
-		delete(l.waiting, to)
-	}
-	l.order = still
-	if before && !l.full() {
-		l.mu.Lock()
-		l.turned.Broadcast()
-		l.mu.Unlock()
-		l.wake() // a backlog may have ended
-	}
-}
-
-// forget drops what waits for links.
-func (l *loop) forget() {
-	clear(l.waiting)
-	l.order = l.order[:0]
-	l.outputs.Store(0)
-}
-
 // show publishes what the machines are doing.
 func (l *loop) show(inputs int) {
 	s := &loopStatus{
 		coord: l.coord.Status(), coordCounts: l.coord.Counts(), agent: l.agent.Status(), agentCounts: l.agent.Counts(),
-		inputs: inputs, outputs: l.outputs.Load(), at: time.Now(),
+		inputs: inputs, outputs: l.core.Outbox().Bytes(), at: time.Now(),
 	}
 	if s.coord.Running {
 		s.rate = l.samples.rate(s.coord.Job, eventsOf(&s.coord), s.at)
@@ -415,4 +251,31 @@ func (l *loop) show(inputs int) {
 		l.samples = sampler{} // the count jumps when members have restored a checkpoint
 	}
 	l.shown.Store(s)
+}
+
+// timedAgent measures how long an agent waits for a grant after reporting.
+type timedAgent struct {
+	agent *control.Agent
+	waits prometheus.Observer
+	// reported is the time of the first report since the last grant, or zero.
+	reported time.Time
+}
+
+// Step implements nodeloop.Agent.
+func (a *timedAgent) Step(now time.Duration, in control.Input) []control.Output {
+	if h, ok := in.(control.Heard); ok && !a.reported.IsZero() {
+		if _, ok := h.Message.(*control.Grants); ok {
+			a.waits.Observe(time.Since(a.reported).Seconds())
+			a.reported = time.Time{}
+		}
+	}
+	outputs := a.agent.Step(now, in)
+	for _, out := range outputs {
+		if s, ok := out.(control.Send); ok && a.reported.IsZero() {
+			if _, ok := s.Message.(*control.Report); ok {
+				a.reported = time.Now()
+			}
+		}
+	}
+	return outputs
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/nodeloop"
 )
 
 // Protocol is the version of what nodes say to one another. Nodes of another one are refused.
@@ -47,7 +48,7 @@ type Node struct {
 	asked   *far
 	orders  orders
 	nodes   roster
-	frames  frames
+	frames  nodeloop.Frames
 	refused refusals
 	drain   *drain
 	// adopting is held while results of another node are copied here.
@@ -302,27 +303,23 @@ func (n *Node) received(from, boot string, payload []byte) {
 }
 
 func (n *Node) hear(from, boot string, payload []byte) error {
-	if len(payload) == 0 {
-		return errors.New("it is empty")
-	}
-	kind, data := payload[0], payload[1:]
-	switch kind {
-	case payloadControl:
-		m, err := control.Parse(data)
-		if err == nil {
-			n.loop.hear(control.Heard{From: from, Boot: boot, Message: m}, len(data))
-		}
+	p, err := nodeloop.Decode(from, boot, payload)
+	if err != nil {
 		return err
-	case payloadQuestion, payloadAnswer:
-		return n.peers.hear(from, kind, data)
-	case payloadCopy:
+	}
+	switch p.Kind {
+	case nodeloop.KindControl:
+		n.loop.hear(p.Input, len(p.Data))
+	case nodeloop.KindQuestion, nodeloop.KindAnswer:
+		return n.peers.hear(from, p.Kind, p.Data)
+	case nodeloop.KindCopy:
 		k := n.exec.keeper.Load()
 		if k == nil {
 			return errors.New("received a checkpoint copy, but no job with checkpoints is running here")
 		}
-		return k.hear(from, data)
+		return k.hear(from, p.Data)
 	}
-	return fmt.Errorf("it is of unknown kind %d", kind)
+	return nil
 }
 
 // bundle returns the data of a complete bundle, or nil.

@@ -11,15 +11,8 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/link"
+	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/sim"
-)
-
-// The first byte of what goes over links.
-const (
-	payloadControl byte = iota + 1
-	payloadQuestion
-	payloadAnswer
-	payloadCopy
 )
 
 // Bounds of what nodes ask one another.
@@ -140,7 +133,7 @@ func (p *peers) ask(ctx context.Context, node string, q question) (*answer, erro
 		delete(p.asked, q.ID)
 		p.mu.Unlock()
 	}()
-	if err := p.send(ctx, node, payloadQuestion, &q); err != nil {
+	if err := p.send(ctx, node, nodeloop.KindQuestion, &q); err != nil {
 		return nil, api.Errorf(api.Unavailable, "cannot query node %s: %v", node, err)
 	}
 	select {
@@ -182,7 +175,7 @@ func (p *peers) sendRaw(ctx context.Context, node string, payload []byte) error 
 
 // hear takes a question or answer in. It does not wait.
 func (p *peers) hear(from string, kind byte, data []byte) error {
-	if kind == payloadAnswer {
+	if kind == nodeloop.KindAnswer {
 		return p.answered(from, data)
 	}
 	q := &question{}
@@ -234,7 +227,7 @@ func (p *peers) reply(to string, q *question) {
 		}
 	}
 	a.ID = q.ID
-	if err := p.send(ctx, to, payloadAnswer, a); err != nil {
+	if err := p.send(ctx, to, nodeloop.KindAnswer, a); err != nil {
 		p.log.Debug("cannot send response", "to", to, "error", err)
 	}
 }

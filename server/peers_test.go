@@ -16,6 +16,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/link"
+	"github.com/simnode/simnode/nodeloop"
 )
 
 // wires carry payloads between peers in a test; while full, they take nothing.
@@ -125,7 +126,7 @@ func TestPeersTakeNoOthersAnswers(t *testing.T) {
 		}
 		time.Sleep(time.Millisecond)
 	}
-	if err := a.hear("c", payloadAnswer, []byte(`{"id":1}`)); err != nil {
+	if err := a.hear("c", nodeloop.KindAnswer, []byte(`{"id":1}`)); err != nil {
 		t.Error(err)
 	}
 	cancel()
@@ -150,9 +151,9 @@ func FuzzPeersHear(f *testing.F) {
 			return n.serve(ctx, q)
 		})
 		p.links = &wires{lose: true}
-		kind := payloadAnswer
+		kind := nodeloop.KindAnswer
 		if asks {
-			kind = payloadQuestion
+			kind = nodeloop.KindQuestion
 		}
 		_ = p.hear("b", kind, data)
 		p.wait()

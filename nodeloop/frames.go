@@ -1,12 +1,10 @@
-package server
+package nodeloop
 
 import (
 	"math/bits"
 	"sync"
 
-	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/node"
 )
 
 const (
@@ -18,21 +16,17 @@ const (
 	heads = 1 << 10
 )
 
-// frames keeps the memory of event frames for others: of those that were read, and of those that have arrived. A node
-// may make tens of megabytes of them a second, for which it was collected several times a second while others waited.
-type frames struct {
+// Frames recycles the memory of event frames that were read or acknowledged. A node may produce tens of megabytes of them
+// per second, and its peers wait whenever it collects garbage. Frames implements link.Memory and node.Memory and is
+// safe for concurrent use.
+type Frames struct {
 	mu sync.Mutex
 	// kept holds slices by the power of 2 that they have room for.
 	kept [mostKept + 1][][]byte
 }
 
-var (
-	_ link.Memory = (*frames)(nil)
-	_ node.Memory = (*frames)(nil)
-)
-
 // Take returns an empty slice with room for n bytes.
-func (f *frames) Take(n int) []byte {
+func (f *Frames) Take(n int) []byte {
 	size := max(bits.Len(uint(max(n, 1)-1)), leastKept)
 	if size > mostKept {
 		return make([]byte, 0, n)
@@ -49,7 +43,7 @@ func (f *frames) Take(n int) []byte {
 }
 
 // Give keeps the memory of a frame that nobody reads any more.
-func (f *frames) Give(frame []byte) {
+func (f *Frames) Give(frame []byte) {
 	size := bits.Len(uint(cap(frame))) - 1
 	if size < leastKept || size > mostKept {
 		return
@@ -63,8 +57,8 @@ func (f *frames) Give(frame []byte) {
 
 // Sent is given messages that have arrived. Only event frames are for one node alone; others may still be on their way
 // to another.
-func (f *frames) Sent(message []byte) {
-	if len(message) > 0 && message[0] == payloadControl && control.IsBatch(message[1:]) {
+func (f *Frames) Sent(message []byte) {
+	if len(message) > 0 && message[0] == KindControl && control.IsBatch(message[1:]) {
 		f.Give(message)
 	}
 }

@@ -1,4 +1,4 @@
-package server
+package nodeloop
 
 import (
 	"testing"
@@ -11,7 +11,7 @@ import (
 // Memory that is taken has room enough and is nobody else's, however much came back meanwhile.
 func TestFramesMemory(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var f frames
+		var f Frames
 		held := map[int][]byte{}
 		for i := range rapid.IntRange(1, 200).Draw(t, "steps") {
 			if k := rapid.IntRange(0, i).Draw(t, "which"); held[k] != nil {
@@ -39,7 +39,7 @@ func TestFramesMemory(t *testing.T) {
 
 // A steady flow of frames needs no new memory.
 func TestFramesAreUsedAgain(t *testing.T) {
-	var f frames
+	var f Frames
 	f.Give(f.Take(13_000)[:13_000])
 	if n := testing.AllocsPerRun(15, func() { f.Give(f.Take(12_500)[:12_500][45:]) }); n > 0 {
 		t.Errorf("%v allocations for each frame", n)
@@ -48,20 +48,20 @@ func TestFramesAreUsedAgain(t *testing.T) {
 
 // Only event frames are for one node alone.
 func TestFramesKeepsBatchesOnly(t *testing.T) {
-	var f frames
+	var f Frames
 	for _, m := range []control.Message{&control.Batch{Data: make([]byte, 9000)}, &control.Observed{Data: make([]byte, 9000)}, &control.Parcel{Data: make([]byte, 9000)}} {
 		before := f.count()
-		f.Sent(control.Payload(payloadControl, m))
+		f.Sent(control.Payload(KindControl, m))
 		_, batch := m.(*control.Batch)
 		if got := f.count() > before; got != batch {
 			t.Errorf("%T: kept %v", m, got)
 		}
 	}
 	f.Sent(nil)
-	f.Sent([]byte{payloadControl})
+	f.Sent([]byte{KindControl})
 }
 
-func (f *frames) count() (n int) {
+func (f *Frames) count() (n int) {
 	for _, kept := range f.kept {
 		n += len(kept)
 	}

@@ -1,0 +1,73 @@
+package chaos
+
+import (
+	"time"
+
+	"github.com/simnode/simnode/control"
+)
+
+// probe sits between a process's loop and its machines. It shows all messages to the invariant checks and lets the
+// mutant alter them.
+type probe struct{ *process }
+
+// Step implements nodeloop.Agent.
+func (p probe) Step(now time.Duration, in control.Input) []control.Output {
+	switch v := in.(type) {
+	case control.Applied:
+		p.exec.state = v.State
+	case control.Heard:
+		p.hearing = &v
+		s := p.exec.share
+		if m, ok := v.Message.(*control.Assume); ok && s != nil && m.Epoch == s.job.Epoch {
+			p.term = max(p.term, m.Term)
+			s.truth.assumed(m.Term)
+		}
+		in = p.w.mutant.heard(p.process, v)
+	}
+	outputs := p.agent.Step(now, in)
+	p.hearing = nil
+	return p.inspect(outputs)
+}
+
+// StepAll implements nodeloop.Coordinator.
+func (p probe) StepAll(now time.Duration, ins []control.Input) (outputs []control.Output) {
+	for i, in := range ins {
+		if h, ok := in.(control.Heard); ok {
+			p.w.truth.told(p.process, h)
+			ins[i] = p.w.mutant.heard(p.process, h)
+		}
+	}
+	if p.w.settings.batched {
+		return p.inspect(p.coord.StepAll(now, ins))
+	}
+	for _, in := range ins {
+		outputs = append(outputs, p.inspect(p.coord.Step(now, in))...)
+	}
+	return outputs
+}
+
+// inspect records the messages among outputs and applies the mutant to them, in place.
+func (p probe) inspect(outputs []control.Output) []control.Output {
+	kept := outputs[:0]
+	for _, out := range outputs {
+		s, ok := out.(control.Send)
+		if !ok {
+			kept = append(kept, out)
+			continue
+		}
+		to := p.w.byName(s.To)
+		if to < 0 {
+			p.w.fail("%s sends a message to %q, which is no node", p.boot, s.To)
+			continue
+		}
+		p.w.traceMessage(p.process, to, s.Message)
+		p.w.truth.sent(p.process, to, s.Message)
+		if p.w.mutant.sendsToAny() {
+			s.Boot = ""
+		}
+		if s.Message = p.w.mutant.sends(p.process, s.Message); s.Message != nil {
+			kept = append(kept, s)
+		}
+	}
+	return kept
+}

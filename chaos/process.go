@@ -1,0 +1,132 @@
+package chaos
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/nodeloop"
+)
+
+// process is one process of a node. It drives the production message loop in simulated time, as its nodeloop.Host.
+type process struct {
+	*host
+	boot   string
+	born   time.Duration
+	over   bool
+	loop   *nodeloop.Loop
+	inbox  nodeloop.Inbox
+	frames nodeloop.Frames
+	agent  *control.Agent
+	coord  *control.Coordinator
+	exec   *executor
+	peers  []*peer // nil for itself
+	// shift is by how much its clock has jumped.
+	shift time.Duration
+	// leaving says that it has told the others that it leaves.
+	leaving bool
+	// draining says that it wants to give up its regions.
+	draining bool
+
+	// arrivals run in order at the start of the next turn; scheduled says that this turn is on the agenda.
+	arrivals  []func()
+	scheduled bool
+	// stopped is what fell due while the process was stopped.
+	stopped []func()
+	// hearing is what the agent is taking in, as it was sent; nil for other inputs than messages.
+	hearing *control.Heard
+	// term is the latest that the agent was told of in its epoch.
+	term    uint64
+	applied int
+	// last is what the agent said of itself before, newest the latest epoch that it was in.
+	last   control.AgentStatus
+	newest uint64
+	// late is what a mutant states later; looked up, never iterated.
+	late map[int][]lbts.Sent
+}
+
+func newProcess(h *host) *process {
+	s := h.w.settings
+	p := &process{host: h, boot: fmt.Sprintf("%s.%d", h.name, h.boots), born: h.w.now}
+	p.exec = &executor{p: p, w: h.w}
+	p.agent = control.NewAgent(h.name, p.boot, s.config, p.exec)
+	p.coord = control.NewCoordinator(h.name, h.w.mutant.config(s.config))
+	p.loop = nodeloop.New(nodeloop.Config{
+		Self: h.name, Boot: p.boot, Agent: probe{p}, Coordinator: probe{p}, Host: p, BacklogBytes: s.fullLinks,
+	})
+	p.openLinks()
+	return p
+}
+
+// later does something in the process after a while of its running.
+func (p *process) later(d time.Duration, do func()) {
+	p.w.after(d, func() { p.unlessOver(do) })
+}
+
+func (p *process) unlessOver(do func()) {
+	switch {
+	case p.over:
+	case p.pauses > 0:
+		p.stopped = append(p.stopped, do)
+	default:
+		do()
+	}
+}
+
+// now is the time of the machines' clock, which jumps; steady that of the links, which does not.
+func (p *process) now() time.Duration    { return p.steady() + p.shift }
+func (p *process) steady() time.Duration { return time.Duration(float64(p.w.now-p.born) * p.rate) }
+
+func (p *process) tick() {
+	p.put(control.Tick{})
+	p.later(p.w.settings.tick, p.tick)
+}
+
+// put hands the loop an input.
+func (p *process) put(in control.Input) { p.nextTurn(func() { p.inbox.Add(in) }) }
+
+// nextTurn schedules a turn and runs do at its start.
+func (p *process) nextTurn(do func()) {
+	p.arrivals = append(p.arrivals, do)
+	p.schedule()
+}
+
+// schedule makes sure that a turn comes soon, unless the process is stopped.
+func (p *process) schedule() {
+	if !p.scheduled && p.pauses == 0 {
+		p.scheduled = true
+		p.later(p.w.work.exp(p.w.settings.step), p.turn)
+	}
+}
+
+func (p *process) turn() {
+	arrivals := p.arrivals
+	p.arrivals, p.scheduled = nil, false
+	for _, do := range arrivals {
+		do()
+	}
+	p.loop.Turn(p.now(), &p.inbox)
+	p.transmit()
+	p.w.truth.watch(p)
+}
+
+// Propose implements nodeloop.Host.
+func (p *process) Propose(c control.Command) { p.w.log.propose(p.i, c) }
+
+// Note implements nodeloop.Host.
+func (p *process) Note(n control.Note) {
+	p.w.truth.noted(p, n.Text)
+	p.w.note("%s notes: %s %v", p.boot, n.Text, n.Fields)
+}
+
+// ExecutorEpoch implements nodeloop.Host.
+func (p *process) ExecutorEpoch() uint64 {
+	if s := p.exec.share; s != nil {
+		return s.job.Epoch
+	}
+	return 0
+}
+
+// BacklogEnded implements nodeloop.Host.
+func (p *process) BacklogEnded() { p.exec.wake() }

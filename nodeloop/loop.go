@@ -1,0 +1,173 @@
+// Package nodeloop is the message loop of a cluster node. It feeds inputs to the node's control.Agent and
+// control.Coordinator and carries out what they ask for.
+//
+// The loop has no goroutine, clock or socket. Package server drives it in real time and package chaos in simulated
+// time, in the same way: Decode what arrives, collect inputs in an Inbox, and call Loop.Turn.
+package nodeloop
+
+import (
+	"time"
+
+	"github.com/simnode/simnode/control"
+)
+
+// Agent is a *control.Agent, or a wrapper that observes one.
+type Agent interface {
+	Step(now time.Duration, in control.Input) []control.Output
+}
+
+// Coordinator is a *control.Coordinator, or a wrapper that observes one.
+type Coordinator interface {
+	StepAll(now time.Duration, ins []control.Input) []control.Output
+}
+
+// Links connects a node to its peers.
+type Links interface {
+	// Send queues a payload without blocking. It returns link.ErrFull if there is no room.
+	Send(to string, payload []byte) error
+	// Boot identifies the process at the other end of a link. It is empty while none is known.
+	Boot(of string) string
+}
+
+// Host is the process that a Loop runs in. The loop calls it synchronously, so its methods must not block.
+type Host interface {
+	Links
+	// SendFailed reports a payload that was dropped because Send failed for another reason than lack of room.
+	SendFailed(to string, err error)
+	// Propose starts appending a command to the replicated log.
+	Propose(control.Command)
+	// Note logs a message for people.
+	Note(control.Note)
+	// ExecutorEpoch returns the epoch of the job that the executor holds, or 0 if it holds none.
+	ExecutorEpoch() uint64
+	// BacklogEnded reports that the links have caught up. The host responds with Inbox.Wake.
+	BacklogEnded()
+}
+
+// Config describes a Loop. All fields are required.
+type Config struct {
+	// Self is the node's name, and Boot identifies its process.
+	Self, Boot  string
+	Agent       Agent
+	Coordinator Coordinator
+	Host        Host
+	// BacklogBytes is how much may be queued for the links before the outbox is backlogged.
+	BacklogBytes int
+}
+
+// Loop is the message loop of one process. It is not safe for concurrent use.
+type Loop struct {
+	cfg    Config
+	outbox Outbox
+	// epoch is that of the current job in the replicated state, or 0.
+	epoch              uint64
+	forAgent, forCoord queue
+}
+
+// New returns a loop that has not seen any input.
+func New(cfg Config) *Loop {
+	return &Loop{cfg: cfg, outbox: Outbox{host: cfg.Host, limit: int64(cfg.BacklogBytes), queued: map[lane][][]byte{}}}
+}
+
+// Outbox returns the loop's outbox. While it is not empty, the host must call Turn whenever a link may have room.
+func (l *Loop) Outbox() *Outbox { return &l.outbox }
+
+// Turn handles everything in the inbox, empties it, and retries what is queued for the links. Now is the time since
+// the process started.
+func (l *Loop) Turn(now time.Duration, inbox *Inbox) {
+	if inbox.state != nil {
+		l.follow(inbox.state)
+	}
+	for _, in := range inbox.inputs {
+		l.route(in)
+	}
+	if inbox.woken {
+		if epoch := l.cfg.Host.ExecutorEpoch(); epoch != 0 {
+			l.route(control.Progress{Epoch: epoch})
+		}
+	}
+	if inbox.ticked {
+		l.route(control.Tick{})
+	}
+	inbox.reset()
+	l.step(now)
+	l.outbox.flush()
+}
+
+// follow passes on a new replicated state, and drops the queued messages of an epoch that has ended.
+func (l *Loop) follow(state *control.State) {
+	l.route(control.Applied{State: state})
+	epoch := uint64(0)
+	if job := state.Current(); job != nil {
+		epoch = job.Epoch
+	}
+	if epoch != l.epoch {
+		l.epoch = epoch
+		l.outbox.discard()
+	}
+}
+
+// route queues an input for the machines that it concerns.
+func (l *Loop) route(in control.Input) {
+	switch v := in.(type) {
+	case control.Heard:
+		if control.ForCoordinator(v.Message) {
+			l.forCoord.add(in)
+			return
+		}
+	case control.Lead, control.Follow, control.Members:
+		l.forCoord.add(in)
+		return
+	case control.Applied, control.Tick:
+		l.forCoord.add(in)
+	}
+	l.forAgent.add(in)
+}
+
+// step runs both machines until neither has input left, since they send messages to each other directly.
+func (l *Loop) step(now time.Duration) {
+	for {
+		forAgent := l.forAgent.take()
+		for _, in := range forAgent {
+			l.perform(l.cfg.Agent.Step(now, in))
+		}
+		if forCoord := l.forCoord.take(); len(forCoord) > 0 {
+			l.perform(l.cfg.Coordinator.StepAll(now, forCoord))
+		} else if len(forAgent) == 0 {
+			return
+		}
+	}
+}
+
+func (l *Loop) perform(outputs []control.Output) {
+	for _, out := range outputs {
+		switch out := out.(type) {
+		case control.Send:
+			l.send(out)
+		case control.Propose:
+			l.cfg.Host.Propose(out.Command)
+		case control.Note:
+			l.cfg.Host.Note(out)
+		}
+	}
+}
+
+func (l *Loop) send(s control.Send) {
+	if s.To == l.cfg.Self {
+		l.route(control.Heard{From: l.cfg.Self, Boot: l.cfg.Boot, Message: s.Message})
+		return
+	}
+	l.outbox.Send(s.To, s.Boot, control.Payload(KindControl, s.Message))
+}
+
+// queue is a double buffer, so that inputs can be added while earlier ones are handled.
+type queue struct{ next, taken []control.Input }
+
+func (q *queue) add(in control.Input) { q.next = append(q.next, in) }
+
+// take returns the inputs added so far. They are valid until the next call.
+func (q *queue) take() []control.Input {
+	clear(q.taken)
+	q.next, q.taken = q.taken[:0], q.next
+	return q.taken
+}

@@ -1,0 +1,88 @@
+package nodeloop
+
+import (
+	"errors"
+	"sync/atomic"
+
+	"github.com/simnode/simnode/cluster/link"
+)
+
+// lane is a destination: any process of a node, or the one with a given boot ID. Each lane keeps its order and never
+// holds up another.
+type lane struct{ to, boot string }
+
+// Outbox queues payloads whose link is full or does not yet lead to the process they are meant for. They are dropped
+// when the epoch changes. Only Bytes and Backlogged may be called concurrently with the loop.
+type Outbox struct {
+	host   Host
+	limit  int64
+	queued map[lane][][]byte
+	// lanes lists the keys of queued in a deterministic order.
+	lanes []lane
+	bytes atomic.Int64
+}
+
+// Bytes returns the size of all queued payloads.
+func (o *Outbox) Bytes() int64 { return o.bytes.Load() }
+
+// Backlogged reports whether so much is queued that the run should slow down.
+func (o *Outbox) Backlogged() bool { return o.Bytes() > o.limit }
+
+// Send sends or queues a payload for another node. If boot is not empty, only that process of the node may receive it.
+func (o *Outbox) Send(to, boot string, payload []byte) {
+	dst := lane{to, boot}
+	if len(o.queued[dst]) == 0 {
+		if o.offer(dst, payload) {
+			return
+		}
+		o.lanes = append(o.lanes, dst)
+	}
+	o.queued[dst] = append(o.queued[dst], payload)
+	o.bytes.Add(int64(len(payload)))
+}
+
+// offer hands a payload to its link. It returns false if that must be retried.
+func (o *Outbox) offer(dst lane, payload []byte) bool {
+	if dst.boot != "" && o.host.Boot(dst.to) != dst.boot {
+		return false
+	}
+	err := o.host.Send(dst.to, payload)
+	if errors.Is(err, link.ErrFull) {
+		return false
+	}
+	if err != nil {
+		// The peer is gone or this node is shutting down. The protocol will notice the silence.
+		o.host.SendFailed(dst.to, err)
+	}
+	return true
+}
+
+// flush retries the queued payloads.
+func (o *Outbox) flush() {
+	wasBacklogged := o.Backlogged()
+	blocked := o.lanes[:0]
+	for _, dst := range o.lanes {
+		list := o.queued[dst]
+		for len(list) > 0 && o.offer(dst, list[0]) {
+			o.bytes.Add(-int64(len(list[0])))
+			list[0] = nil
+			list = list[1:]
+		}
+		if len(list) == 0 {
+			delete(o.queued, dst)
+			continue
+		}
+		o.queued[dst] = list
+		blocked = append(blocked, dst)
+	}
+	o.lanes = blocked
+	if wasBacklogged && !o.Backlogged() {
+		o.host.BacklogEnded()
+	}
+}
+
+func (o *Outbox) discard() {
+	clear(o.queued)
+	o.lanes = o.lanes[:0]
+	o.bytes.Store(0)
+}
