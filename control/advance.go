@@ -15,15 +15,8 @@ const Uneven = "the regions stopped at different times"
 // setCap sets how far the run may go after a cut at time t: the end, the next cut, or the next time at
 // which entities may end it.
 func (r *run) setCap(t sim.Time) {
-	r.cap = r.shape.End
-	if len(r.job.Owner) > 1 {
-		r.cap = min(r.cap, t.Add(r.shape.CutEvery))
-	}
-	r.stopAt = sim.Never
-	if every := r.shape.StopEvery; every > 0 {
-		r.stopAt = (t - t%sim.Time(every)).Add(every)
-		r.cap = min(r.cap, r.stopAt)
-	}
+	cuts := lbts.Cuts{Regions: len(r.job.Owner), End: r.shape.End, Every: r.shape.CutEvery, StopEvery: r.shape.StopEvery}
+	r.cap, r.stopAt = cuts.Next(t, t)
 	r.cap = min(r.cap, r.saveCap(t), r.balance.Next(t))
 	r.saves.pressed = false
 	r.limit = -1

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -73,10 +74,7 @@ func (r *run) savedAt() sim.Time {
 
 // saveCap is up to where the run may go until a checkpoint is due by simulated time after one at t.
 func (r *run) saveCap(t sim.Time) sim.Time {
-	r.saves.simAt = sim.Never
-	if every := r.job.Spec.Checkpoints.EverySim; every > 0 {
-		r.saves.simAt = (t - t%sim.Time(every)).Add(every)
-	}
+	r.saves.simAt = lbts.NextMultiple(t, r.job.Spec.Checkpoints.EverySim)
 	return r.saves.simAt
 }
 

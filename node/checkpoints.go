@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -55,16 +56,9 @@ func newSaver(o *Checkpoints, at sim.Time) *saver {
 	if o == nil {
 		return nil
 	}
-	s := &saver{Checkpoints: *o, next: sim.Never, saved: make(chan struct{})}
+	s := &saver{Checkpoints: *o, next: lbts.NextMultiple(at, o.Every), saved: make(chan struct{})}
 	close(s.saved)
-	s.setNext(at)
 	return s
-}
-
-func (s *saver) setNext(t sim.Time) {
-	if s.Every > 0 {
-		s.next = (t - t%sim.Time(s.Every)).Add(s.Every)
-	}
 }
 
 // isDue reports whether a cut at time t takes a checkpoint.
@@ -74,7 +68,7 @@ func (s *saver) isDue(t sim.Time) bool {
 	}
 	if t >= s.next {
 		s.wanted = true
-		s.setNext(t)
+		s.next = lbts.NextMultiple(t, s.Every)
 	}
 	return s.wanted && !s.saving && s.taken == nil
 }
@@ -97,7 +91,7 @@ func (c *conductor) ask() {
 func (c *conductor) save(t sim.Time) {
 	s := c.saver
 	s.wanted = false
-	s.setNext(t)
+	s.next = lbts.NextMultiple(t, s.Every)
 	k, err := c.capture(s.Number(), t)
 	if err != nil {
 		c.check(err)

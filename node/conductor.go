@@ -95,15 +95,8 @@ func (c *conductor) held() {
 
 // setCut sets the cut after one at time t.
 func (c *conductor) setCut(t sim.Time) {
-	c.goal = min(c.w.prog.End, c.balancer.Next(t))
-	if c.w.regions > 1 {
-		c.goal = min(c.goal, c.reshaped.Add(c.w.cutEvery))
-	}
-	c.stopAt = sim.Never
-	if every := c.w.prog.StopEvery; every > 0 {
-		c.stopAt = (t - t%sim.Time(every)).Add(every)
-		c.goal = min(c.goal, c.stopAt)
-	}
+	c.goal, c.stopAt = c.w.cutSchedule().Next(t, c.reshaped)
+	c.goal = min(c.goal, c.balancer.Next(t))
 	if c.saver != nil {
 		c.goal = min(c.goal, c.saver.next)
 	}

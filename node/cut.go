@@ -4,8 +4,13 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
+
+func (w *world) cutSchedule() lbts.Cuts {
+	return lbts.Cuts{Regions: w.regions, End: w.prog.End, Every: w.cutEvery, StopEvery: w.prog.StopEvery}
+}
 
 // cut is done at time t, below which every event has run, while no region runs: entities that left
 // their region go to the one they are in, with their pending events, and boundary lists are made

@@ -195,12 +195,7 @@ func newPart(w *world, shape control.Shape, o PartOptions) *Part {
 
 // setCap sets where regions will be stopped next after a cut at time t, as the coordinator does; it may stop
 // them earlier.
-func (p *Part) setCap(t sim.Time) {
-	p.cap = min(p.shape.End, t.Add(p.shape.CutEvery))
-	if every := p.shape.StopEvery; every > 0 {
-		p.cap = min(p.cap, (t - t%sim.Time(every)).Add(every))
-	}
-}
+func (p *Part) setCap(t sim.Time) { p.cap, _ = p.w.cutSchedule().Next(t, t) }
 
 // Start starts the workers.
 func (p *Part) Start() {
