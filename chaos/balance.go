@@ -10,18 +10,12 @@ import (
 
 // Counters implements control.Executor.
 func (e *executor) Counters() []loadbalance.Counters {
-	if s := e.current("count"); s.part != nil {
-		return s.part.Counters()
-	}
-	return nil
+	return e.current("count").part.Counters()
 }
 
 // Remap implements control.Executor.
 func (e *executor) Remap(encoded []byte) error {
 	s := e.current("adopt a map")
-	if s.part == nil {
-		return nil
-	}
 	if s.me == 1 && e.w.mutant.says("old map") {
 		return nil
 	}
@@ -32,10 +26,7 @@ func (e *executor) Remap(encoded []byte) error {
 
 // Samples implements control.Executor.
 func (e *executor) Samples(t sim.Time) [][]loadbalance.Sample {
-	if s := e.current("take samples"); s.part != nil {
-		return s.part.Samples(t)
-	}
-	return nil
+	return e.current("take samples").part.Samples(t)
 }
 
 // remapped notes that a member adopts a map at the cut that it is about to begin.

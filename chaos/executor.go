@@ -2,12 +2,8 @@ package chaos
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/simnode/simnode/control"
@@ -64,19 +60,12 @@ type jobSpec struct {
 	trace   bool
 }
 
-func (s jobSpec) bundle() []byte {
-	return fmt.Appendf(nil, "program %d trace %t\n", s.program, s.trace)
-}
+const bundleFormat = "program %d trace %t\n"
+
+func (s jobSpec) bundle() []byte { return fmt.Appendf(nil, bundleFormat, s.program, s.trace) }
 
 func parseSpec(data []byte) (s jobSpec, err error) {
-	f := strings.Fields(string(data))
-	if len(f) != 4 {
-		return s, fmt.Errorf("bundle %q", data)
-	}
-	if s.program, err = strconv.ParseUint(f[1], 10, 64); err != nil {
-		return s, err
-	}
-	s.trace, err = strconv.ParseBool(f[3])
+	_, err = fmt.Sscanf(string(data), bundleFormat, &s.program, &s.trace)
 	return s, err
 }
 
@@ -133,11 +122,11 @@ func (e *executor) prepare(s *share, b *control.Bundle) (err error) {
 	return nil
 }
 
-// current returns the share if it is set up.
+// current returns the share. If none is set up, the run fails at once.
 func (e *executor) current(what string) *share {
 	if e.share == nil || e.share.part == nil {
 		e.w.fail("%s is to %s without a job", e.p.boot, what)
-		return &share{p: e.p, gone: true}
+		panic("no job") // world.play recovers and reports the failure above
 	}
 	e.w.truth.obeys(e.p, e.share, what)
 	return e.share
@@ -188,8 +177,7 @@ func (s *share) turn() {
 		s.part.Hold(true)
 		s.woken = true
 	}
-	switch {
-	case s.woken || did && w.work.Bernoulli(w.settings.flush):
+	if s.woken || did && w.work.Bernoulli(w.settings.flush) {
 		s.p.exec.wake()
 	}
 	if did {
@@ -198,29 +186,14 @@ func (s *share) turn() {
 }
 
 // Shape implements control.Executor.
-func (e *executor) Shape() control.Shape {
-	s := e.current("state the shape")
-	if s.part == nil {
-		return control.Shape{}
-	}
-	return s.part.Shape()
-}
+func (e *executor) Shape() control.Shape { return e.current("state the shape").part.Shape() }
 
 // State implements control.Executor.
-func (e *executor) State() []control.RegionState {
-	s := e.current("state its regions")
-	if s.part == nil {
-		return nil
-	}
-	return s.part.State()
-}
+func (e *executor) State() []control.RegionState { return e.current("state its regions").part.State() }
 
 // Grant implements control.Executor.
 func (e *executor) Grant(grants []lbts.Grant) error {
 	s := e.current("take grants")
-	if s.part == nil {
-		return nil
-	}
 	s.truth.granted(s, grants)
 	grants = e.w.mutant.granted(grants)
 	err := s.part.Grant(grants)
@@ -257,9 +230,6 @@ func (e *executor) crowded() bool {
 // Collect implements control.Executor.
 func (e *executor) Collect() control.Collected {
 	s := e.current("collect")
-	if s.part == nil {
-		return control.Collected{}
-	}
 	s.woken = false
 	c := s.part.Collect()
 	c.Busy = c.Busy || s.turning > 0 && !e.w.mutant.ignoresHold()
@@ -272,9 +242,6 @@ func (e *executor) Collect() control.Collected {
 // Receive implements control.Executor.
 func (e *executor) Receive(from int, n uint64, data []byte) error {
 	s := e.current("receive events")
-	if s.part == nil {
-		return nil
-	}
 	s.truth.received(s, from, n, data)
 	err := s.part.Receive(from, n, data)
 	s.kick()
@@ -285,9 +252,6 @@ func (e *executor) Receive(from int, n uint64, data []byte) error {
 // Cut implements control.Executor.
 func (e *executor) Cut(t sim.Time) ([][]byte, error) {
 	s := e.current("cut")
-	if s.part == nil {
-		return nil, nil
-	}
 	s.truth.beginCut(s, t)
 	s.cutting = true
 	parcels, err := s.part.Cut(t)
@@ -301,9 +265,6 @@ func (e *executor) Cut(t sim.Time) ([][]byte, error) {
 // TakeParcel implements control.Executor.
 func (e *executor) TakeParcel(from int, data []byte) error {
 	s := e.current("take a parcel")
-	if s.part == nil {
-		return nil
-	}
 	err := s.part.TakeParcel(from, data)
 	if err == nil && s.truth.adopting != "" && e.w.mutant.says("kept twice") {
 		err = s.part.TakeParcel(from, data)
@@ -316,9 +277,6 @@ func (e *executor) TakeParcel(from int, data []byte) error {
 // EndCut implements control.Executor.
 func (e *executor) EndCut() ([]sim.Time, error) {
 	s := e.current("end a cut")
-	if s.part == nil {
-		return nil, nil
-	}
 	next, err := s.part.EndCut()
 	s.cutting = false
 	for _, do := range s.deferred {
@@ -332,7 +290,7 @@ func (e *executor) EndCut() ([]sim.Time, error) {
 // Finish implements control.Executor.
 func (e *executor) Finish(at sim.Time, how control.Ending, reason string) {
 	s := e.current("finish")
-	if s.part == nil || s.ended {
+	if s.ended {
 		return
 	}
 	s.ended = true
@@ -397,9 +355,6 @@ func (e *executor) RecordFinal(from int, data []byte, last bool) error {
 
 func (e *executor) record(do func(r *recorder) error) error {
 	s := e.current("record")
-	if s.part == nil {
-		return nil
-	}
 	if s.recorder == nil {
 		return errors.New("this member does not record")
 	}
@@ -418,7 +373,7 @@ func (s *share) write(do func() error) {
 
 func (s *share) writeNext() {
 	w := s.p.w
-	s.p.later(min(scaled(w.work.exp(w.settings.write), s.p.disk), longestTurn), func() {
+	s.p.afterDisk(w.settings.write, func() {
 		if s.gone || len(s.works) == 0 {
 			return
 		}
@@ -445,114 +400,4 @@ func (s *share) writeNext() {
 			s.writeNext()
 		}
 	})
-}
-
-// recorder is what the recording member does besides.
-type recorder struct {
-	w        *world
-	share    *share
-	merger   *node.Merger
-	assembly *node.Assembly
-	tape     *tape
-	frames   []uint64
-	ended    []bool
-	given    []bool
-	at       sim.Time
-	how      control.Ending
-	uneven   bool
-	// saving is the checkpoint that waits for all before its time, later are floors beyond it.
-	saving *saving
-	// told is the latest floor.
-	told  sim.Time
-	later []*control.Floor
-	// resumed says that it is known how much was recorded before the epoch.
-	resumed bool
-}
-
-func newRecorder(w *world, s *share) (*recorder, error) {
-	ref, err := w.references.of(s.spec.program, s.spec.trace)
-	if err != nil {
-		return nil, err
-	}
-	n := len(s.job.Members)
-	r := &recorder{w: w, share: s, tape: &tape{w: w, ref: ref}, frames: make([]uint64, n), ended: make([]bool, n), given: make([]bool, n)}
-	r.merger, r.assembly = node.NewMerger(s.prog, n, r.tape), node.NewAssembly(s.prog, n)
-	return r, nil
-}
-
-func (r *recorder) take(from int, n uint64, data []byte) error {
-	r.frames[from] = n
-	return r.merger.Take(from, n, data)
-}
-
-func (r *recorder) end(at sim.Time, how control.Ending, uneven bool) {
-	r.at, r.how, r.uneven = at, how, uneven
-}
-
-func (r *recorder) final(from int, data []byte, last bool) error {
-	r.ended[from] = r.ended[from] || last
-	if len(data) == 0 && !r.given[from] {
-		return nil
-	}
-	r.given[from] = true
-	_, err := r.assembly.Take(from, data, last)
-	return err
-}
-
-func (r *recorder) complete() bool { return r.how != 0 && !slices.Contains(r.ended, false) }
-
-// outcome is what a job leaves in the log.
-type outcome struct {
-	Digest   uint64         `json:"digest"`
-	Events   uint64         `json:"events"`
-	Entities int            `json:"entities"`
-	Results  string         `json:"results"`
-	Seen     int            `json:"seen"`
-	End      sim.Time       `json:"end"`
-	How      control.Ending `json:"how"`
-	Uneven   bool           `json:"uneven,omitempty"`
-}
-
-// result puts the outcome of the job together.
-func (r *recorder) result() ([]byte, error) {
-	if err := r.merger.Floor(r.at, r.frames); err != nil {
-		return nil, err
-	}
-	o := &outcome{Seen: r.tape.n, End: r.at, How: r.how, Uneven: r.uneven}
-	if r.how == control.EndFailed {
-		return json.Marshal(o)
-	}
-	out, err := r.assembly.Outcome(r.at, r.how)
-	if err != nil {
-		return nil, err
-	}
-	o.Digest, o.Events, o.Entities = out.Digest, out.Events, out.Entities
-	if o.Results, err = resultsOf(r.share.prog, out); err != nil {
-		return nil, err
-	}
-	return json.Marshal(o)
-}
-
-// tape compares observations with the reference as they come.
-type tape struct {
-	w   *world
-	ref *reference
-	n   int
-}
-
-// Observe implements sim.Sink.
-func (t *tape) Observe(obs []sim.Observation) error {
-	for i := range obs {
-		o := observed(&obs[i])
-		if t.n >= len(t.ref.obs) {
-			t.w.fail("observation %d at %v, where the undisturbed run has %d", t.n, o.at, len(t.ref.obs))
-			return nil
-		}
-		if want := t.ref.obs[t.n]; o != want {
-			t.w.fail("observation %d: %+v (hash %016x), where the undisturbed run has one at %v (hash %016x)", t.n, obs[i], o.hash, want.at, want.hash)
-			return nil
-		}
-		t.n++
-	}
-	return nil
 }

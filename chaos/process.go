@@ -64,6 +64,11 @@ func (p *process) later(d time.Duration, do func()) {
 	p.w.after(d, func() { p.unlessOver(do) })
 }
 
+// afterDisk runs do after a disk operation that takes mean on average on a healthy disk.
+func (p *process) afterDisk(mean time.Duration, do func()) {
+	p.later(min(scaled(p.w.work.exp(mean), p.disk), longestTurn), do)
+}
+
 func (p *process) unlessOver(do func()) {
 	switch {
 	case p.over:

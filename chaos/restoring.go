@@ -32,11 +32,8 @@ func restoredFrom(job *control.Job) *control.Checkpoint {
 // Retrieve implements control.Executor.
 func (e *executor) Retrieve() {
 	s := e.current("restore a checkpoint")
-	if s.part == nil {
-		return
-	}
 	e.w.snipe()
-	e.p.later(min(scaled(e.w.work.exp(e.w.settings.setup), e.p.disk), longestTurn), func() {
+	e.p.afterDisk(e.w.settings.setup, func() {
 		if s.gone {
 			return
 		}
@@ -148,9 +145,6 @@ func (r *recorder) resume(n int) {
 // TakeRestored implements control.Executor.
 func (e *executor) TakeRestored(from int, data []byte, last bool) error {
 	s := e.current("take in what was restored")
-	if s.part == nil {
-		return nil
-	}
 	if len(data) == 0 {
 		return errors.New("an empty piece")
 	}

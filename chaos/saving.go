@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"encoding/json"
-	"errors"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
@@ -27,9 +26,6 @@ type saving struct {
 // Checkpoint implements control.Executor.
 func (e *executor) Checkpoint(n uint64, at sim.Time, partner int) {
 	s := e.current("take a checkpoint")
-	if s.part == nil {
-		return
-	}
 	s.truth.beginSave(s, n, at)
 	capture, err := s.part.Checkpoint(n, at)
 	if err != nil {
@@ -49,7 +45,7 @@ func (e *executor) Checkpoint(n uint64, at sim.Time, partner int) {
 // writeChunk writes a piece of a checkpoint in its time.
 func (s *share) writeChunk(v *saving) {
 	w := s.p.w
-	s.p.later(min(scaled(w.work.exp(w.settings.store), s.p.disk), longestTurn), func() {
+	s.p.afterDisk(w.settings.store, func() {
 		switch {
 		case s.gone || v.over:
 			return
@@ -94,7 +90,7 @@ func (s *share) seal(v *saving) {
 		v.copied = true
 	}
 	s.saved(v)
-	s.p.later(min(scaled(w.work.exp(w.settings.sync), s.p.disk), longestTurn), func() {
+	s.p.afterDisk(w.settings.sync, func() {
 		if s.gone || v.over {
 			return
 		}
@@ -138,9 +134,6 @@ func (s *share) saveFails(v *saving, why string) {
 // Abandon implements control.Executor.
 func (e *executor) Abandon(n uint64) {
 	s := e.current("give a checkpoint up")
-	if s.part == nil {
-		return
-	}
 	e.w.truth.abandoned++
 	v := s.open
 	if v == nil || v.key.number != n {
@@ -260,7 +253,7 @@ func (p *process) hearCopy(from int, boot string, data []byte) {
 		return
 	}
 	part.base, part.tape, part.root = m.Base, m.Tape, m.Root
-	p.later(min(scaled(p.w.work.exp(p.w.settings.sync), p.disk), longestTurn), func() {
+	p.afterDisk(p.w.settings.sync, func() {
 		answer := copyMessage{Op: copyAnswer, Epoch: m.Epoch, Job: m.Job, Number: m.Number, Part: m.Part}
 		switch {
 		case p.platter.parts[key] != part:
@@ -274,67 +267,4 @@ func (p *process) hearCopy(from int, boot string, data []byte) {
 		}
 		p.sendCopy(p.w.hosts[from].name, boot, answer)
 	})
-}
-
-// save notes what is to be saved of the recording: exactly what was observed before the checkpoint.
-func (r *recorder) save(v *saving) error {
-	if v.over {
-		return nil
-	}
-	r.saving = v
-	return r.look()
-}
-
-// floor lets observations below a time go to the tape; what would pass the time of a checkpoint waits.
-func (r *recorder) floor(f *control.Floor) error {
-	if r.saving != nil && f.At > r.saving.at {
-		if r.told < r.saving.at {
-			return errors.New("the floor passes the time of a checkpoint without having been there")
-		}
-		r.later = append(r.later, f)
-		return nil
-	}
-	r.told = max(r.told, f.At)
-	if err := r.merger.Floor(f.At, f.Frames); err != nil {
-		return err
-	}
-	return r.look()
-}
-
-// look takes the state of the tape when it has all up to the checkpoint.
-func (r *recorder) look() error {
-	v := r.saving
-	if v == nil {
-		return nil
-	}
-	done := r.merger.Done()
-	if done < v.at {
-		return nil
-	}
-	if done > v.at || r.tape.n != r.tape.ref.below(v.at) {
-		return errors.New("what was recorded passed the time of a checkpoint, or is not all there")
-	}
-	v.part.tape, v.logged = r.tape.n, true
-	r.share.seal(v)
-	return r.goOn()
-}
-
-// forget ends the wait for a checkpoint.
-func (r *recorder) forget(v *saving) {
-	if r.saving == v {
-		if err := r.goOn(); err != nil {
-			r.w.fail("%s cannot record: %v", r.share.p.boot, err)
-		}
-	}
-}
-
-func (r *recorder) goOn() error {
-	later := r.later
-	r.saving, r.later = nil, nil
-	for _, f := range later {
-		if err := r.floor(f); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -1,0 +1,219 @@
+package chaos
+
+import (
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/control"
+)
+
+// begin has a fault happen, and end.
+func (w *world) begin(f *fault) {
+	w.after(f.at, func() {
+		a := f.a
+		if a == leaderNode {
+			if a = w.log.leader; a < 0 {
+				a = 0
+			}
+		}
+		w.note("FAULT: %s (%s)", f, nodeName(a))
+		end := w.cause(f, a)
+		if end == nil {
+			return
+		}
+		w.after(f.lasts, func() {
+			w.note("END of fault: %s (%s)", f, nodeName(a))
+			end()
+		})
+	})
+}
+
+// cause has a fault on node a begin, and returns what ends it, nil if it needs no end.
+func (w *world) cause(f *fault, a int) (end func()) {
+	h := w.hosts[a]
+	switch f.kind {
+	case crash:
+		return w.crash(h, f)
+	case pause:
+		h.halt()
+		h.jolts++
+		return h.wake
+	case partition:
+		return w.separate(func(i, j int) bool { return f.group>>i&1 != f.group>>j&1 })
+	case isolate:
+		return w.separate(func(i, j int) bool { return i == a || j == a })
+	case apart:
+		return w.separate(func(i, j int) bool { return i == a && j == f.b || i == f.b && j == a })
+	case oneWay:
+		return w.separate(func(i, j int) bool { return i == a && j == f.b })
+	case flap:
+		return w.flap(a, f)
+	case reset:
+		w.net.reset(a, f.b)
+	case elect:
+		w.log.elect()
+	case ambush:
+		w.ambushes = 5
+		return func() { w.ambushes = 0 }
+	case jump:
+		if h.p != nil {
+			h.p.shift += f.by
+			h.jolts++
+		}
+	case slow:
+		h.slow *= f.times
+		return func() { h.slow /= f.times }
+	case disk:
+		h.disk *= f.times
+		return func() { h.disk /= f.times }
+	case lag:
+		h.lag++
+		return func() { h.lag-- }
+	case brake:
+		w.user.brakes++
+		w.user.move(control.Paused)
+		return func() { w.user.brakes-- }
+	case stop:
+		w.user.move(control.Stopping)
+	case snipe:
+		s := &sniper{role: f.role, phase: f.phase, fault: f}
+		w.snipers = append(w.snipers, s)
+		w.after(f.by, func() { w.snipers = slices.DeleteFunc(w.snipers, func(x *sniper) bool { return x == s }) })
+	case leave:
+		return w.leave(h, f)
+	case wipe, flip, stale, foreign, full:
+		return w.harmDisk(h, f)
+	case save:
+		w.user.save()
+	case suspend:
+		w.user.move(control.Suspending)
+	default:
+		return w.move(h, f)
+	}
+	return nil
+}
+
+// harmDisk is cause for the faults that affect what a disk stores.
+func (w *world) harmDisk(h *host, f *fault) func() {
+	switch f.kind {
+	case wipe:
+		// The disk goes with the process.
+		end := w.crash(h, f)
+		if h.p == nil {
+			h.platter.wipe()
+		}
+		return end
+	case flip:
+		h.platter.flip(w.shots)
+	case stale:
+		old := h.platter.copy()
+		return func() { w.putBack(h, old) }
+	case foreign:
+		other := w.hosts[f.b].platter
+		end := w.crash(h, f)
+		if h.p == nil {
+			h.platter = other.copy()
+		}
+		return end
+	case full:
+		h.platter.full++
+		platter := h.platter
+		return func() { platter.full = max(platter.full-1, 0) }
+	}
+	return nil
+}
+
+func (w *world) crash(h *host, f *fault) func() {
+	if h.p == nil {
+		return nil
+	}
+	w.killed(h)
+	h.kill()
+	if f.lasts == 0 {
+		return nil
+	}
+	return h.revive
+}
+
+// leave has a process end in an orderly way, be its last checkpoint stored by then or not, and another one join.
+func (w *world) leave(h *host, f *fault) func() {
+	p := h.p
+	if p == nil {
+		return nil
+	}
+	w.user.save()
+	p.leaving = true
+	join := func() {}
+	w.await(f.phase, f.by, func() {
+		if h.p == p {
+			w.truth.moved(&w.truth.left)
+			join = w.crash(h, f)
+		}
+	})
+	return func() { w.await(f.phase, f.by, func() { join() }) }
+}
+
+// putBack has a process die and another one start with an older copy of its disk.
+func (w *world) putBack(h *host, old *platter) {
+	if h.p != nil {
+		h.kill()
+	}
+	h.platter = old
+	w.after(time.Second, func() {
+		if h.p == nil {
+			h.start()
+		}
+	})
+}
+
+// stage is called when members begin a cut or the end.
+func (w *world) stage() {
+	if w.ambushes > 0 {
+		w.ambushes--
+		w.after(w.log.r.exp(2*w.settings.net.delay+w.settings.step), w.log.elect)
+	}
+}
+
+// separate cuts the ways for which apart holds, and returns what heals them.
+func (w *world) separate(apart func(i, j int) bool) func() {
+	var ways [][2]int
+	for i := range w.hosts {
+		for j := range w.hosts {
+			if i != j && apart(i, j) {
+				ways = append(ways, [2]int{i, j})
+				w.net.sever(i, j)
+			}
+		}
+	}
+	return func() {
+		for _, x := range ways {
+			w.net.heal(x[0], x[1])
+		}
+	}
+}
+
+// flap separates two nodes again and again.
+func (w *world) flap(a int, f *fault) func() {
+	heal := func() {}
+	over := false
+	var change func()
+	change = func() {
+		if over {
+			return
+		}
+		if heal != nil {
+			heal()
+			heal = nil
+		} else {
+			heal = w.separate(func(i, j int) bool { return i == a && j == f.b || i == f.b && j == a })
+		}
+		w.after(f.by, change)
+	}
+	change()
+	return func() {
+		over = true
+		if heal != nil {
+			heal()
+		}
+	}
+}

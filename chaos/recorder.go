@@ -1,0 +1,184 @@
+package chaos
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// recorder is what the recording member does besides.
+type recorder struct {
+	w        *world
+	share    *share
+	merger   *node.Merger
+	assembly *node.Assembly
+	tape     *tape
+	frames   []uint64
+	ended    []bool
+	given    []bool
+	at       sim.Time
+	how      control.Ending
+	uneven   bool
+	// saving is the checkpoint that waits for all before its time, later are floors beyond it.
+	saving *saving
+	// told is the latest floor.
+	told  sim.Time
+	later []*control.Floor
+	// resumed says that it is known how much was recorded before the epoch.
+	resumed bool
+}
+
+func newRecorder(w *world, s *share) (*recorder, error) {
+	ref, err := w.references.of(s.spec.program, s.spec.trace)
+	if err != nil {
+		return nil, err
+	}
+	n := len(s.job.Members)
+	r := &recorder{w: w, share: s, tape: &tape{w: w, ref: ref}, frames: make([]uint64, n), ended: make([]bool, n), given: make([]bool, n)}
+	r.merger, r.assembly = node.NewMerger(s.prog, n, r.tape), node.NewAssembly(s.prog, n)
+	return r, nil
+}
+
+func (r *recorder) take(from int, n uint64, data []byte) error {
+	r.frames[from] = n
+	return r.merger.Take(from, n, data)
+}
+
+func (r *recorder) end(at sim.Time, how control.Ending, uneven bool) {
+	r.at, r.how, r.uneven = at, how, uneven
+}
+
+func (r *recorder) final(from int, data []byte, last bool) error {
+	r.ended[from] = r.ended[from] || last
+	if len(data) == 0 && !r.given[from] {
+		return nil
+	}
+	r.given[from] = true
+	_, err := r.assembly.Take(from, data, last)
+	return err
+}
+
+func (r *recorder) complete() bool { return r.how != 0 && !slices.Contains(r.ended, false) }
+
+// save notes what is to be saved of the recording: exactly what was observed before the checkpoint.
+func (r *recorder) save(v *saving) error {
+	if v.over {
+		return nil
+	}
+	r.saving = v
+	return r.look()
+}
+
+// floor lets observations below a time go to the tape; what would pass the time of a checkpoint waits.
+func (r *recorder) floor(f *control.Floor) error {
+	if r.saving != nil && f.At > r.saving.at {
+		if r.told < r.saving.at {
+			return errors.New("the floor passes the time of a checkpoint without having been there")
+		}
+		r.later = append(r.later, f)
+		return nil
+	}
+	r.told = max(r.told, f.At)
+	if err := r.merger.Floor(f.At, f.Frames); err != nil {
+		return err
+	}
+	return r.look()
+}
+
+// look takes the state of the tape when it has all up to the checkpoint.
+func (r *recorder) look() error {
+	v := r.saving
+	if v == nil {
+		return nil
+	}
+	done := r.merger.Done()
+	if done < v.at {
+		return nil
+	}
+	if done > v.at || r.tape.n != r.tape.ref.below(v.at) {
+		return errors.New("what was recorded passed the time of a checkpoint, or is not all there")
+	}
+	v.part.tape, v.logged = r.tape.n, true
+	r.share.seal(v)
+	return r.goOn()
+}
+
+// forget ends the wait for a checkpoint.
+func (r *recorder) forget(v *saving) {
+	if r.saving == v {
+		if err := r.goOn(); err != nil {
+			r.w.fail("%s cannot record: %v", r.share.p.boot, err)
+		}
+	}
+}
+
+func (r *recorder) goOn() error {
+	later := r.later
+	r.saving, r.later = nil, nil
+	for _, f := range later {
+		if err := r.floor(f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// outcome is what a job leaves in the log.
+type outcome struct {
+	Digest   uint64         `json:"digest"`
+	Events   uint64         `json:"events"`
+	Entities int            `json:"entities"`
+	Results  string         `json:"results"`
+	Seen     int            `json:"seen"`
+	End      sim.Time       `json:"end"`
+	How      control.Ending `json:"how"`
+	Uneven   bool           `json:"uneven,omitempty"`
+}
+
+// result puts the outcome of the job together.
+func (r *recorder) result() ([]byte, error) {
+	if err := r.merger.Floor(r.at, r.frames); err != nil {
+		return nil, err
+	}
+	o := &outcome{Seen: r.tape.n, End: r.at, How: r.how, Uneven: r.uneven}
+	if r.how == control.EndFailed {
+		return json.Marshal(o)
+	}
+	out, err := r.assembly.Outcome(r.at, r.how)
+	if err != nil {
+		return nil, err
+	}
+	o.Digest, o.Events, o.Entities = out.Digest, out.Events, out.Entities
+	if o.Results, err = resultsOf(r.share.prog, out); err != nil {
+		return nil, err
+	}
+	return json.Marshal(o)
+}
+
+// tape compares observations with the reference as they come.
+type tape struct {
+	w   *world
+	ref *reference
+	n   int
+}
+
+// Observe implements sim.Sink.
+func (t *tape) Observe(obs []sim.Observation) error {
+	for i := range obs {
+		o := observed(&obs[i])
+		if t.n >= len(t.ref.obs) {
+			t.w.fail("observation %d at %v, where the undisturbed run has %d", t.n, o.at, len(t.ref.obs))
+			return nil
+		}
+		if want := t.ref.obs[t.n]; o != want {
+			t.w.fail("observation %d: %+v (hash %016x), where the undisturbed run has one at %v (hash %016x)", t.n, obs[i], o.hash, want.at, want.hash)
+			return nil
+		}
+		t.n++
+	}
+	return nil
+}
