@@ -30,7 +30,7 @@ func (e *executor) Samples(t sim.Time) [][]loadbalance.Sample {
 }
 
 // remapped notes that a member adopts a map at the cut that it is about to begin.
-func (j *jobTruth) remapped(s *share, encoded []byte) {
+func (j *jobTruth) remapped(s *task, encoded []byte) {
 	if !j.cutting {
 		j.t.balances++
 		j.adopting = string(encoded)
@@ -46,7 +46,7 @@ func balanceMutants() []*Mutant {
 		{Name: "a member keeps the old map", lie: "old map"},
 		{Name: "gaps are not recomputed for a new map", send: func(p *process, m control.Message) control.Message {
 			if done, ok := m.(*control.CutDone); ok && done.Lookahead != nil {
-				done.Lookahead = slices.Clone(p.exec.share.truth.firstLookahead)
+				done.Lookahead = slices.Clone(p.exec.task.truth.firstLookahead)
 			}
 			return m
 		}},

@@ -145,7 +145,7 @@ func TestFault06NodeAndPartnerDieAndTheArchiveIsUsed(t *testing.T) {
 			p.faults = append(p.faults, fault{kind: wipe, a: sceneLeaders, at: at, lasts: 30 * time.Second}, fault{kind: wipe, a: sceneLeaders + 1, at: at, lasts: 30 * time.Second})
 		},
 	}.run(t)
-	some(t, list, "parts read from the archive", func(w *world) uint64 { return w.shelf.read })
+	some(t, list, "parts read from the archive", func(w *world) uint64 { return w.archive.read })
 	none(t, list, "jobs that failed", func(w *world) uint64 { return w.surrendered })
 }
 
@@ -255,7 +255,7 @@ func TestFault36OtherNumberOfNodes(t *testing.T) {
 		}.run(t)
 		for _, w := range list {
 			for _, j := range w.truth.list {
-				if j.job.Restore != nil && !slices.Contains(j.shares, nil) || j.finish != nil {
+				if j.job.Restore != nil && !slices.Contains(j.tasks, nil) || j.finish != nil {
 					sizes[len(j.job.Members)]++
 				}
 			}

@@ -5,7 +5,7 @@
 //
 //   - A seed decides everything: topology, settings, program, faults, delays. Equal seeds give equal runs,
 //     step by step, on any machine of one architecture: any failure can be repeated.
-//   - What is tested is what runs in production: control.Agent and control.Coordinator, link.Session,
+//   - What is tested is what runs in production: nodeloop.Loop, control.Agent, control.Coordinator, link.Session,
 //     node.Part with its captures, node.Merger and node.Assembly. Only sockets, clocks, disks, the replicated
 //     log and gossip are models of this package.
 //   - A run fails if its outcome (digest, events, entities, every observation in order) differs from the
@@ -51,10 +51,13 @@
 //
 // A [Mutant] is a deliberate mistake at a seam between the machines. The tests show that each is caught.
 //
-// Files: seed.go are the random streams and settings that a seed draws, plan.go its faults, model.go its
-// programs; clock.go is the heap of events; world.go is the cluster, host.go a node, executor.go its work on
-// jobs, saving.go and restoring.go its work on checkpoints, platter.go its disk, archive.go what outlives all disks, phase.go who is killed when;
-// network.go the links, log.go the replicated log, gossip.go who sees whom, user.go who submits jobs;
-// truth.go and judge.go are the invariants and the comparison; run.go and campaign.go run seeds and report;
-// mutant.go holds the mutants.
+// # Files
+//
+//   - What a seed draws: seed.go (settings), plan.go (faults), model.go (programs).
+//   - The cluster: world.go, agenda.go, network.go, log.go, gossip.go, archive.go, user.go.
+//   - A node: host.go and disk.go outlive its processes; process.go drives the message loop over links.go;
+//     executor.go, recorder.go, saving.go, restoring.go and balance.go work on jobs.
+//   - Faults: fault.go, phase.go (who is killed when), moves.go (joins and drains), mutant.go.
+//   - Checks: probe.go taps messages; truth.go and judge.go hold the invariants and the comparison with reference.go.
+//   - Running seeds and reporting: run.go, campaign.go, trace.go.
 package chaos

@@ -18,14 +18,14 @@ type executor struct {
 	p       *process
 	w       *world
 	state   *control.State
-	share   *share
+	task    *task
 	backlog bool
 }
 
 var _ control.Executor = (*executor)(nil)
 
-// share is a process's share of one job.
-type share struct {
+// task is a process's share of one job.
+type task struct {
 	p     *process
 	job   *control.Job
 	me    int
@@ -46,7 +46,7 @@ type share struct {
 	// Of a restore: the own parts are read, so many others have handed over theirs, all is in.
 	retrieved bool
 	lasts     int
-	whole     bool
+	restored  bool
 
 	// On the recording member: what waits to be written, and what became of it.
 	works    []func() error
@@ -71,12 +71,12 @@ func parseSpec(data []byte) (s jobSpec, err error) {
 
 // Prepare implements control.Executor.
 func (e *executor) Prepare(job *control.Job, me int) {
-	if e.share != nil {
+	if e.task != nil {
 		e.w.fail("%s is to prepare %s before it dropped another job", e.p.boot, job.ID)
 		return
 	}
-	s := &share{p: e.p, job: job, me: me, truth: e.w.truth.claim(e.p, job, me)}
-	e.share, e.backlog = s, false
+	s := &task{p: e.p, job: job, me: me, truth: e.w.truth.claim(e.p, job, me)}
+	e.task, e.backlog = s, false
 	b := e.state.Bundle(job.Bundle)
 	e.p.later(e.w.work.exp(e.w.settings.setup), func() {
 		if s.gone {
@@ -91,7 +91,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 	})
 }
 
-func (e *executor) prepare(s *share, b *control.Bundle) (err error) {
+func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 	if b == nil {
 		return errors.New("its bundle is not in the log")
 	}
@@ -122,26 +122,26 @@ func (e *executor) prepare(s *share, b *control.Bundle) (err error) {
 	return nil
 }
 
-// current returns the share. If none is set up, the run fails at once.
-func (e *executor) current(what string) *share {
-	if e.share == nil || e.share.part == nil {
+// current returns the task. If none is set up, the run fails at once.
+func (e *executor) current(what string) *task {
+	if e.task == nil || e.task.part == nil {
 		e.w.fail("%s is to %s without a job", e.p.boot, what)
 		panic("no job") // world.play recovers and reports the failure above
 	}
-	e.w.truth.obeys(e.p, e.share, what)
-	return e.share
+	e.w.truth.obeys(e.p, e.task, what)
+	return e.task
 }
 
 // wake has the agent collect, soon.
 func (e *executor) wake() {
-	if s := e.share; s != nil && s.part != nil {
+	if s := e.task; s != nil && s.part != nil {
 		s.woken = false
 		e.p.nextTurn(e.p.inbox.Wake)
 	}
 }
 
 // wakeIfAsked has the agent collect if the part asked for it.
-func (s *share) wakeIfAsked() {
+func (s *task) wakeIfAsked() {
 	if s.woken {
 		s.p.exec.wake()
 	}
@@ -151,7 +151,7 @@ func (s *share) wakeIfAsked() {
 const longestTurn = 5 * time.Second
 
 // kick begins turns on all workers that are free.
-func (s *share) kick() {
+func (s *task) kick() {
 	w := s.p.w
 	for !s.holding && !s.ended && !s.gone && s.turning < s.p.workers {
 		s.turning++
@@ -161,7 +161,7 @@ func (s *share) kick() {
 }
 
 // turn ends a turn: what it did happens at its end.
-func (s *share) turn() {
+func (s *task) turn() {
 	s.turning--
 	if s.gone {
 		return
@@ -204,7 +204,7 @@ func (e *executor) Grant(grants []lbts.Grant) error {
 
 // Hold implements control.Executor.
 func (e *executor) Hold(on bool) {
-	s := e.share
+	s := e.task
 	if s == nil || s.part == nil || s.gone {
 		return
 	}
@@ -223,7 +223,7 @@ func (e *executor) Hold(on bool) {
 
 // crowded reports whether more waits for links or the disk than should.
 func (e *executor) crowded() bool {
-	s := e.share
+	s := e.task
 	return e.p.loop.Outbox().Backlogged() || s != nil && len(s.works) > e.w.settings.fullDisk
 }
 
@@ -311,8 +311,8 @@ func (e *executor) Finish(at sim.Time, how control.Ending, reason string) {
 	})
 }
 
-// hand hands over the share's part of the result; of a run that failed there is none.
-func (e *executor) hand(s *share, at sim.Time, how control.Ending) error {
+// hand hands over the task's part of the result; of a run that failed there is none.
+func (e *executor) hand(s *task, at sim.Time, how control.Ending) error {
 	if how == control.EndFailed {
 		e.p.put(control.FinalPart{Epoch: s.job.Epoch, Last: true})
 		return nil
@@ -325,12 +325,12 @@ func (e *executor) hand(s *share, at sim.Time, how control.Ending) error {
 
 // Drop implements control.Executor.
 func (e *executor) Drop(reason string) {
-	if s := e.share; s != nil {
+	if s := e.task; s != nil {
 		s.gone = true
 		s.truth.dropped(s)
 		e.w.note("%s drops %s: %s", e.p.boot, s.job.ID, reason)
 	}
-	e.share = nil
+	e.task = nil
 }
 
 // Record implements control.Executor.
@@ -363,7 +363,7 @@ func (e *executor) record(do func(r *recorder) error) error {
 }
 
 // write has the disk do something after what it has to do already.
-func (s *share) write(do func() error) {
+func (s *task) write(do func() error) {
 	s.works = append(s.works, do)
 	if !s.writing {
 		s.writing = true
@@ -371,7 +371,7 @@ func (s *share) write(do func() error) {
 	}
 }
 
-func (s *share) writeNext() {
+func (s *task) writeNext() {
 	w := s.p.w
 	s.p.afterDisk(w.settings.write, func() {
 		if s.gone || len(s.works) == 0 {

@@ -63,9 +63,9 @@ func (w *world) cause(f *fault, a int) (end func()) {
 	case slow:
 		h.slow *= f.times
 		return func() { h.slow /= f.times }
-	case disk:
-		h.disk *= f.times
-		return func() { h.disk /= f.times }
+	case slowDisk:
+		h.diskSlow *= f.times
+		return func() { h.diskSlow /= f.times }
 	case lag:
 		h.lag++
 		return func() { h.lag-- }
@@ -100,25 +100,25 @@ func (w *world) harmDisk(h *host, f *fault) func() {
 		// The disk goes with the process.
 		end := w.crash(h, f)
 		if h.p == nil {
-			h.platter.wipe()
+			h.disk.wipe()
 		}
 		return end
 	case flip:
-		h.platter.flip(w.shots)
+		h.disk.flip(w.shots)
 	case stale:
-		old := h.platter.copy()
+		old := h.disk.copy()
 		return func() { w.putBack(h, old) }
 	case foreign:
-		other := w.hosts[f.b].platter
+		other := w.hosts[f.b].disk
 		end := w.crash(h, f)
 		if h.p == nil {
-			h.platter = other.copy()
+			h.disk = other.copy()
 		}
 		return end
 	case full:
-		h.platter.full++
-		platter := h.platter
-		return func() { platter.full = max(platter.full-1, 0) }
+		h.disk.full++
+		disk := h.disk
+		return func() { disk.full = max(disk.full-1, 0) }
 	}
 	return nil
 }
@@ -154,11 +154,11 @@ func (w *world) leave(h *host, f *fault) func() {
 }
 
 // putBack has a process die and another one start with an older copy of its disk.
-func (w *world) putBack(h *host, old *platter) {
+func (w *world) putBack(h *host, old *disk) {
 	if h.p != nil {
 		h.kill()
 	}
-	h.platter = old
+	h.disk = old
 	w.after(time.Second, func() {
 		if h.p == nil {
 			h.start()

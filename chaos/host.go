@@ -15,16 +15,16 @@ type host struct {
 	p     *process
 	// deaths counts the processes that died.
 	deaths int
-	// pauses counts what stops it; slow and disk are how many times as slow it is.
-	pauses     int
-	slow, disk float64
+	// pauses counts what stops it; slow and diskSlow are how many times as slow it is.
+	pauses         int
+	slow, diskSlow float64
 	// jolts counts how often its clock jumped or stood.
 	jolts int
 	// lag counts what keeps the log from it.
 	lag int
-	// durable is how many commands its disk holds; platter are the checkpoints on it.
+	// durable is how many commands its disk holds; disk holds its checkpoints.
 	durable int
-	platter *platter
+	disk    *disk
 }
 
 // running reports whether the host has a process that is not stopped.
@@ -59,7 +59,7 @@ func (h *host) kill() {
 	p.over, h.p = true, nil
 	h.deaths++
 	h.durable = p.applied
-	h.platter.crash(h.w.shots)
+	h.disk.crash(h.w.shots)
 	h.w.log.died(h.i)
 	h.w.gossip.forget(h.i)
 	h.w.truth.died(p)

@@ -47,7 +47,7 @@ func (w *world) judgeCommit(before, after *control.State) {
 			continue
 		}
 		w.truth.commits++
-		w.shelf.committed(job.ID, n.Number)
+		w.archive.committed(job.ID, n.Number)
 		if old := was.Newest(); old != nil && (n.Number < old.Number || n.At < old.At || n.Epoch < old.Epoch) {
 			w.fail("checkpoint %d at %v of epoch %d is committed after %d at %v of epoch %d", n.Number, n.At, n.Epoch, old.Number, old.At, old.Epoch)
 		}
@@ -57,7 +57,7 @@ func (w *world) judgeCommit(before, after *control.State) {
 				if name == "" {
 					continue
 				}
-				d := w.hosts[w.byName(name)].platter
+				d := w.hosts[w.byName(name)].disk
 				key := partKey{job.ID, n.Number, i}
 				err := d.good(key, p.Root, n.Chain)
 				if err == nil && !d.parts[key].synced {
@@ -93,14 +93,14 @@ func (w *world) judgeSurrender(job *control.Job) bool {
 // readable reports whether every part of a checkpoint has a good copy on a node that has been there for a while.
 func (w *world) readable(job *control.Job, c *control.Checkpoint) bool {
 	for i := range c.Parts {
-		there := w.shelf.good(job.ID, c, i)
+		there := w.archive.good(job.ID, c, i)
 		for _, name := range []string{c.Parts[i].Member, c.Parts[i].Partner} {
 			if name == "" {
 				continue
 			}
 			h := w.hosts[w.byName(name)]
 			since := w.truth.well[max(w.log.leader, 0)][h.i]
-			if h.running() && since >= 0 && w.now-since > 2*wellFor && h.platter.good(partKey{job.ID, c.Number, i}, c.Parts[i].Root, c.Chain) == nil {
+			if h.running() && since >= 0 && w.now-since > 2*wellFor && h.disk.good(partKey{job.ID, c.Number, i}, c.Parts[i].Root, c.Chain) == nil {
 				there = true
 			}
 		}

@@ -172,7 +172,7 @@ func takeoverMutants() []*Mutant {
 			return h
 		}},
 		{Name: "members take messages of other epochs", hear: func(p *process, h control.Heard) control.Heard {
-			if s := p.exec.share; s != nil && !control.ForCoordinator(h.Message) {
+			if s := p.exec.task; s != nil && !control.ForCoordinator(h.Message) {
 				h.Message.Head().Epoch = s.job.Epoch
 			}
 			return h

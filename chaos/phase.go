@@ -70,7 +70,7 @@ func (w *world) phase() (phase, bool) {
 		return inCut, true
 	}
 	writing, copying, all := false, false, true
-	for _, s := range j.shares {
+	for _, s := range j.tasks {
 		if s == nil || s.open == nil {
 			all = false
 			continue

@@ -25,7 +25,7 @@ const (
 	ambush    kind = "ambush"    // the log elects another leader each time a cut or the end begins
 	jump      kind = "jump"      // a node's clock jumps
 	slow      kind = "slow"      // a node computes slowly
-	disk      kind = "disk"      // a node writes results slowly
+	slowDisk  kind = "disk"      // a node writes results slowly
 	lag       kind = "lag"       // a node is told of the log late
 	brake     kind = "brake"     // a user pauses the job and resumes it
 	stop      kind = "stop"      // a user stops the job
@@ -93,7 +93,7 @@ func (f *fault) String() string {
 		s += fmt.Sprintf(" %s in %s", nodeName(f.a), f.phase)
 	case jump:
 		s += fmt.Sprintf(" of %s by %v", nodeName(f.a), f.by)
-	case slow, disk:
+	case slow, slowDisk:
 		s += fmt.Sprintf(" %s, %.0f times", nodeName(f.a), f.times)
 	}
 	switch {
@@ -129,7 +129,7 @@ func drawPlan(seed uint64, s *settings) *plan {
 	count := pick(r, 0, 3, 6, 12, 20, 30)
 	window := pick(r, 300*time.Millisecond, time.Second, 2*time.Second, 6*time.Second)
 	p.fromJob = r.Bernoulli(0.8)
-	all := []kind{crash, pause, partition, isolate, apart, oneWay, flap, reset, elect, ambush, jump, slow, disk, lag, brake, stop, snipe, wipe, flip, stale, foreign, full, save, suspend}
+	all := []kind{crash, pause, partition, isolate, apart, oneWay, flap, reset, elect, ambush, jump, slow, slowDisk, lag, brake, stop, snipe, wipe, flip, stale, foreign, full, save, suspend}
 	weights := make([]float64, len(all))
 	for i, k := range all {
 		weights[i] = r.Float64() * pick(r, 0.0, 1, 1, 3)
@@ -218,7 +218,7 @@ func drawFault(r *stream, k kind, s *settings, window time.Duration, victim int)
 		f.by = r.in(10*time.Millisecond, 500*time.Millisecond)
 	}
 	switch k {
-	case slow, disk:
+	case slow, slowDisk:
 		f.times = r.Uniform(2, pick(r, 10.0, 100, 500))
 	case apart, oneWay, flap, reset:
 		if f.b == f.a {

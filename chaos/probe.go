@@ -17,7 +17,7 @@ func (p probe) Step(now time.Duration, in control.Input) []control.Output {
 		p.exec.state = v.State
 	case control.Heard:
 		p.hearing = &v
-		s := p.exec.share
+		s := p.exec.task
 		if m, ok := v.Message.(*control.Assume); ok && s != nil && m.Epoch == s.job.Epoch {
 			p.term = max(p.term, m.Term)
 			s.truth.assumed(m.Term)

@@ -66,7 +66,7 @@ func (p *process) later(d time.Duration, do func()) {
 
 // afterDisk runs do after a disk operation that takes mean on average on a healthy disk.
 func (p *process) afterDisk(mean time.Duration, do func()) {
-	p.later(min(scaled(p.w.work.exp(mean), p.disk), longestTurn), do)
+	p.later(min(scaled(p.w.work.exp(mean), p.diskSlow), longestTurn), do)
 }
 
 func (p *process) unlessOver(do func()) {
@@ -127,7 +127,7 @@ func (p *process) Note(n control.Note) {
 
 // ExecutorEpoch implements nodeloop.Host.
 func (p *process) ExecutorEpoch() uint64 {
-	if s := p.exec.share; s != nil {
+	if s := p.exec.task; s != nil {
 		return s.job.Epoch
 	}
 	return 0

@@ -13,7 +13,7 @@ import (
 // recorder is what the recording member does besides.
 type recorder struct {
 	w        *world
-	share    *share
+	task     *task
 	merger   *node.Merger
 	assembly *node.Assembly
 	tape     *tape
@@ -32,13 +32,13 @@ type recorder struct {
 	resumed bool
 }
 
-func newRecorder(w *world, s *share) (*recorder, error) {
+func newRecorder(w *world, s *task) (*recorder, error) {
 	ref, err := w.references.of(s.spec.program, s.spec.trace)
 	if err != nil {
 		return nil, err
 	}
 	n := len(s.job.Members)
-	r := &recorder{w: w, share: s, tape: &tape{w: w, ref: ref}, frames: make([]uint64, n), ended: make([]bool, n), given: make([]bool, n)}
+	r := &recorder{w: w, task: s, tape: &tape{w: w, ref: ref}, frames: make([]uint64, n), ended: make([]bool, n), given: make([]bool, n)}
 	r.merger, r.assembly = node.NewMerger(s.prog, n, r.tape), node.NewAssembly(s.prog, n)
 	return r, nil
 }
@@ -103,7 +103,7 @@ func (r *recorder) look() error {
 		return errors.New("what was recorded passed the time of a checkpoint, or is not all there")
 	}
 	v.part.tape, v.logged = r.tape.n, true
-	r.share.seal(v)
+	r.task.seal(v)
 	return r.goOn()
 }
 
@@ -111,7 +111,7 @@ func (r *recorder) look() error {
 func (r *recorder) forget(v *saving) {
 	if r.saving == v {
 		if err := r.goOn(); err != nil {
-			r.w.fail("%s cannot record: %v", r.share.p.boot, err)
+			r.w.fail("%s cannot record: %v", r.task.p.boot, err)
 		}
 	}
 }
@@ -153,7 +153,7 @@ func (r *recorder) result() ([]byte, error) {
 		return nil, err
 	}
 	o.Digest, o.Events, o.Entities = out.Digest, out.Events, out.Entities
-	if o.Results, err = resultsOf(r.share.prog, out); err != nil {
+	if o.Results, err = resultsOf(r.task.prog, out); err != nil {
 		return nil, err
 	}
 	return json.Marshal(o)

@@ -59,7 +59,7 @@ type unreadable struct {
 func (u *unreadable) Error() string { return u.err.Error() }
 
 // retrieve reads the parts of which this member is the source, and hands out what is not its own.
-func (e *executor) retrieve(s *share) error {
+func (e *executor) retrieve(s *task) error {
 	c := restoredFrom(s.job)
 	if c == nil {
 		return errors.New("the checkpoint is not in the log")
@@ -70,10 +70,10 @@ func (e *executor) retrieve(s *share) error {
 			continue
 		}
 		key := partKey{s.job.ID, e.w.mutant.reads(s.job, c.Number), source.Part}
-		from := e.p.platter
+		from := e.p.disk
 		if source.Archive {
-			from = e.w.shelf.platter
-			e.w.shelf.read++
+			from = e.w.archive.disk
+			e.w.archive.read++
 		}
 		part := from.parts[key]
 		if err := from.good(key, c.Parts[source.Part].Root, c.Chain); err != nil && (part == nil || !e.w.mutant.says("no hash check")) {
@@ -98,7 +98,7 @@ func (e *executor) retrieve(s *share) error {
 }
 
 // chunksOf yields the chunks of a region, the newest increment first.
-func chunksOf(from *platter, k partKey, region int, chain []uint64) node.RegionChunks {
+func chunksOf(from *disk, k partKey, region int, chain []uint64) node.RegionChunks {
 	return func(yield func(number uint64, kind byte, data []byte) error) error {
 		base := from.parts[k].base
 		for _, n := range slices.Backward(chain) {
@@ -123,7 +123,7 @@ func chunksOf(from *platter, k partKey, region int, chain []uint64) node.RegionC
 }
 
 // handTape tells the member that records how much was recorded.
-func (e *executor) handTape(s *share, n int) {
+func (e *executor) handTape(s *task, n int) {
 	if s.recorder != nil {
 		s.recorder.resume(n)
 		return
@@ -134,9 +134,9 @@ func (e *executor) handTape(s *share, n int) {
 
 // resume has the tape go on after n observations.
 func (r *recorder) resume(n int) {
-	at := r.share.job.Restore.At
+	at := r.task.job.Restore.At
 	if want := r.tape.ref.below(at); n != want {
-		r.w.fail("%s goes on after %d observations at %v, where the undisturbed run has %d", r.share.p.boot, n, at, want)
+		r.w.fail("%s goes on after %d observations at %v, where the undisturbed run has %d", r.task.p.boot, n, at, want)
 	}
 	r.tape.n = n
 	r.resumed = true
@@ -171,11 +171,11 @@ func (e *executor) TakeRestored(from int, data []byte, last bool) error {
 }
 
 // restored ends a restore when all is in.
-func (e *executor) restored(s *share) {
-	if !s.retrieved || s.lasts < len(s.job.Members)-1 || s.whole {
+func (e *executor) restored(s *task) {
+	if !s.retrieved || s.lasts < len(s.job.Members)-1 || s.restored {
 		return
 	}
-	s.whole = true
+	s.restored = true
 	in := control.RestoreEnded{Epoch: s.job.Epoch}
 	switch {
 	case s.recorder != nil && !s.recorder.resumed:

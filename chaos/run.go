@@ -103,7 +103,7 @@ func (w *world) count(c *Counts) {
 	}
 	c.Older = w.lost
 	c.HandOvers, c.Joined, c.Drained, c.Upsets = w.moves.handOvers, w.moves.joined, w.moves.drained, w.moves.upsets
-	if a := w.shelf; a != nil {
+	if a := w.archive; a != nil {
 		c.Archived, c.Fetched = a.copied, a.read
 	}
 	for _, h := range w.hosts {

@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// saving is a checkpoint that a share writes, with its copy at the partner.
+// saving is a checkpoint that a task writes, with its copy at the partner.
 type saving struct {
 	key     partKey
 	at      sim.Time
@@ -33,7 +33,7 @@ func (e *executor) Checkpoint(n uint64, at sim.Time, partner int) {
 		return
 	}
 	key := partKey{s.job.ID, n, s.me}
-	v := &saving{key: key, at: at, partner: partner, capture: capture, part: e.p.platter.begin(key), logged: s.recorder == nil, copied: partner < 0}
+	v := &saving{key: key, at: at, partner: partner, capture: capture, part: e.p.disk.begin(key), logged: s.recorder == nil, copied: partner < 0}
 	s.open = v
 	if s.recorder != nil {
 		s.write(func() error { return s.recorder.save(v) })
@@ -43,7 +43,7 @@ func (e *executor) Checkpoint(n uint64, at sim.Time, partner int) {
 }
 
 // writeChunk writes a piece of a checkpoint in its time.
-func (s *share) writeChunk(v *saving) {
+func (s *task) writeChunk(v *saving) {
 	w := s.p.w
 	s.p.afterDisk(w.settings.store, func() {
 		switch {
@@ -52,7 +52,7 @@ func (s *share) writeChunk(v *saving) {
 		case s.cutting: // no region may be looked into
 			s.writeChunk(v)
 			return
-		case s.p.platter.full > 0:
+		case s.p.disk.full > 0:
 			s.saveFails(v, "the disk is full")
 			return
 		}
@@ -75,7 +75,7 @@ func (s *share) writeChunk(v *saving) {
 }
 
 // seal makes the part durable when all of it is written.
-func (s *share) seal(v *saving) {
+func (s *task) seal(v *saving) {
 	w := s.p.w
 	if !v.written || !v.logged || v.over {
 		return
@@ -101,7 +101,7 @@ func (s *share) seal(v *saving) {
 }
 
 // saved tells the agent when all is durable.
-func (s *share) saved(v *saving) {
+func (s *task) saved(v *saving) {
 	if !v.own || !v.copied || v.told {
 		return
 	}
@@ -123,7 +123,7 @@ func (s *share) saved(v *saving) {
 	s.p.put(control.Saved{Epoch: s.job.Epoch, Number: v.key.number, Part: part})
 }
 
-func (s *share) saveFails(v *saving, why string) {
+func (s *task) saveFails(v *saving, why string) {
 	if v.told {
 		return
 	}
@@ -142,7 +142,7 @@ func (e *executor) Abandon(n uint64) {
 	}
 	s.open, v.over = nil, true
 	s.afterCut(v.capture.Abandon)
-	e.p.platter.remove(v.key)
+	e.p.disk.remove(v.key)
 	if s.recorder != nil {
 		s.recorder.forget(v)
 	}
@@ -150,7 +150,7 @@ func (e *executor) Abandon(n uint64) {
 
 // Committed implements control.Executor.
 func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
-	s := e.share
+	s := e.task
 	if s == nil || s.part == nil {
 		e.w.fail("%s is told of checkpoint %d without a job", e.p.boot, n)
 		return
@@ -163,12 +163,12 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 		s.afterCut(v.capture.Keep)
 	}
 	if kept != nil {
-		e.p.platter.prune(s.job.ID, n, control.Needed(kept))
+		e.p.disk.prune(s.job.ID, n, control.Needed(kept))
 	}
 }
 
 // afterCut does something to regions now, or at the end of the cut under way.
-func (s *share) afterCut(do func()) {
+func (s *task) afterCut(do func()) {
 	if s.cutting {
 		s.deferred = append(s.deferred, do)
 		return
@@ -199,7 +199,7 @@ type copyMessage struct {
 	Err    string
 }
 
-func (s *share) copyOut(v *saving, m copyMessage) {
+func (s *task) copyOut(v *saving, m copyMessage) {
 	if v.partner < 0 {
 		return
 	}
@@ -226,7 +226,7 @@ func (p *process) hearCopy(from int, boot string, data []byte) {
 		p.w.fail("%s got a copy that cannot be read: %v", p.boot, err)
 		return
 	}
-	s := p.exec.share
+	s := p.exec.task
 	if s == nil || s.part == nil || s.gone || s.job.Epoch != m.Epoch {
 		return
 	}
@@ -244,9 +244,9 @@ func (p *process) hearCopy(from int, boot string, data []byte) {
 		}
 		return
 	}
-	part := p.platter.parts[key]
+	part := p.disk.parts[key]
 	if part == nil || part.synced {
-		part = p.platter.begin(key)
+		part = p.disk.begin(key)
 	}
 	if m.Op == copyChunk {
 		part.chunks = append(part.chunks, storedChunk{m.Region, m.Kind, m.Data})
@@ -256,9 +256,9 @@ func (p *process) hearCopy(from int, boot string, data []byte) {
 	p.afterDisk(p.w.settings.sync, func() {
 		answer := copyMessage{Op: copyAnswer, Epoch: m.Epoch, Job: m.Job, Number: m.Number, Part: m.Part}
 		switch {
-		case p.platter.parts[key] != part:
+		case p.disk.parts[key] != part:
 			return // another disk
-		case p.platter.full > 0:
+		case p.disk.full > 0:
 			answer.Err = "the disk is full"
 		case part.sum() != part.root:
 			p.w.fail("a copy at %s of part %d of checkpoint %d is not what was sent", p.boot, m.Part, m.Number)

@@ -78,9 +78,9 @@ func (t *truth) survey() {
 type jobTruth struct {
 	t   *truth
 	job *control.Job
-	// procs own the regions of each member, shares are what they hold once set up.
-	procs  []*process
-	shares []*share
+	// procs own the regions of each member, tasks are what they hold once set up.
+	procs []*process
+	tasks []*task
 	// lost says that a member is gone, and what it held with it.
 	lost bool
 	// flights are the event frames on the way, by from*n+to; sent and got number them.
@@ -125,7 +125,7 @@ func (t *truth) claim(p *process, job *control.Job, me int) *jobTruth {
 	if j == nil {
 		n, regions := len(job.Members), len(job.Owner)
 		j = &jobTruth{
-			t: t, job: job, procs: make([]*process, n), shares: make([]*share, n), flights: make([][]flight, n*n),
+			t: t, job: job, procs: make([]*process, n), tasks: make([]*task, n), flights: make([][]flight, n*n),
 			moving: make([]int, n*n), sent: make([]uint64, n*n), got: make([]uint64, n*n), ran: make([]sim.Time, regions), eff: make([]sim.Time, regions), cutAt: -1,
 		}
 		for i := range j.ran {
@@ -146,9 +146,9 @@ func (t *truth) claim(p *process, job *control.Job, me int) *jobTruth {
 	return j
 }
 
-// prepared notes that a member's share is set up.
-func (j *jobTruth) prepared(s *share) {
-	j.shares[s.me] = s
+// prepared notes that a member's task is set up.
+func (j *jobTruth) prepared(s *task) {
+	j.tasks[s.me] = s
 	j.t.taken++
 	if j.closed == nil {
 		j.firstLookahead = s.part.Shape().Lookahead
@@ -181,9 +181,9 @@ func closure(n int, direct []sim.Duration) []sim.Duration {
 	return d
 }
 
-// dropped notes that a member has dropped its share, died that a process is gone.
-func (j *jobTruth) dropped(s *share) {
-	j.shares[s.me] = nil
+// dropped notes that a member has dropped its task, died that a process is gone.
+func (j *jobTruth) dropped(s *task) {
+	j.tasks[s.me] = nil
 	j.lost = true
 }
 
@@ -191,19 +191,19 @@ func (t *truth) died(p *process) {
 	for _, j := range t.list {
 		for m, owner := range j.procs {
 			if owner == p {
-				j.shares[m] = nil
+				j.tasks[m] = nil
 				j.lost = true
 			}
 		}
 	}
-	if s := p.exec.share; s != nil {
+	if s := p.exec.task; s != nil {
 		s.gone = true
 	}
 }
 
 // obeys checks that a process does nothing for another epoch, an earlier coordinator or another process
 // than the member's.
-func (t *truth) obeys(p *process, s *share, what string) {
+func (t *truth) obeys(p *process, s *task, what string) {
 	h := p.hearing
 	if h == nil {
 		return
@@ -239,7 +239,7 @@ func (t *truth) sent(p *process, to int, m control.Message) {
 	if !ok {
 		return
 	}
-	s := p.exec.share
+	s := p.exec.task
 	if s == nil || s.job.Epoch != b.Epoch {
 		t.w.fail("%s sends a batch of epoch %d, which is not its own", p.boot, b.Epoch)
 		return
@@ -263,7 +263,7 @@ func (j *jobTruth) member(name string) int {
 }
 
 // contents reads an event frame.
-func (t *truth) contents(s *share, data []byte) (list []node.Content) {
+func (t *truth) contents(s *task, data []byte) (list []node.Content) {
 	if err := node.Contents(s.prog, data, func(c node.Content) { list = append(list, c) }); err != nil {
 		t.w.fail("%s made an event frame that cannot be read: %v", s.p.boot, err)
 	}
@@ -289,7 +289,7 @@ func (j *jobTruth) assumed(term uint64) {
 
 // received checks an event frame that a member is about to take in: it is the next that was sent, as it was
 // sent, and of a time that no region has run.
-func (j *jobTruth) received(s *share, from int, number uint64, data []byte) {
+func (j *jobTruth) received(s *task, from int, number uint64, data []byte) {
 	w, n := j.t.w, len(j.job.Members)
 	j.t.taken++
 	k := from*n + s.me
@@ -308,7 +308,7 @@ func (j *jobTruth) received(s *share, from int, number uint64, data []byte) {
 }
 
 // turned checks what a turn did.
-func (t *truth) turned(s *share) {
+func (t *truth) turned(s *task) {
 	t.turns++
 	t.w.snipe()
 	j := s.truth
@@ -334,7 +334,7 @@ func (j *jobTruth) survey() bool {
 	if j.lost {
 		return false
 	}
-	for _, s := range j.shares {
+	for _, s := range j.tasks {
 		if s == nil {
 			return false
 		}
@@ -347,7 +347,7 @@ func (j *jobTruth) survey() bool {
 			j.lower(list[i].contents)
 		}
 	}
-	for _, s := range j.shares {
+	for _, s := range j.tasks {
 		s.part.Unsent(func(_ int, data []byte) { j.lower(j.t.contents(s, data)) })
 	}
 	return true
@@ -363,7 +363,7 @@ func (j *jobTruth) lower(contents []node.Content) {
 
 // granted checks bounds against the least time of anything that can still reach a region, computed from
 // the definition, and that they name what they need.
-func (j *jobTruth) granted(s *share, grants []lbts.Grant) {
+func (j *jobTruth) granted(s *task, grants []lbts.Grant) {
 	w := j.t.w
 	j.t.taken++
 	if !j.survey() {
@@ -385,7 +385,7 @@ func (j *jobTruth) granted(s *share, grants []lbts.Grant) {
 }
 
 // needs checks that a grant needs all that is on the way to its region below its bound.
-func (j *jobTruth) needs(s *share, g lbts.Grant) {
+func (j *jobTruth) needs(s *task, g lbts.Grant) {
 	w, members := j.t.w, len(j.job.Members)
 	for from := range members {
 		needed := uint64(0)
@@ -403,7 +403,7 @@ func (j *jobTruth) needs(s *share, g lbts.Grant) {
 			}
 		}
 	}
-	for _, x := range j.shares {
+	for _, x := range j.tasks {
 		x.part.Unsent(func(_ int, data []byte) {
 			for _, c := range j.t.contents(x, data) {
 				if c.To == g.Region && c.Events < g.Bound {
@@ -415,7 +415,7 @@ func (j *jobTruth) needs(s *share, g lbts.Grant) {
 }
 
 // beginSave checks that a checkpoint is taken at the cut that has just ended.
-func (j *jobTruth) beginSave(s *share, n uint64, at sim.Time) {
+func (j *jobTruth) beginSave(s *task, n uint64, at sim.Time) {
 	if at != j.cutAt {
 		j.t.w.fail("%s takes checkpoint %d at %v, the last cut was at %v", s.p.boot, n, at, j.cutAt)
 	}
@@ -425,7 +425,7 @@ func (j *jobTruth) beginSave(s *share, n uint64, at sim.Time) {
 }
 
 // restoredAt notes that a member has what the epoch begins from.
-func (j *jobTruth) restoredAt(*share) {
+func (j *jobTruth) restoredAt(*task) {
 	if j.restored++; j.restored == len(j.job.Members) {
 		j.t.restores++
 	}
@@ -433,7 +433,7 @@ func (j *jobTruth) restoredAt(*share) {
 }
 
 // finished checks that all end at the same time, which all have reached.
-func (j *jobTruth) finished(s *share, at sim.Time, how control.Ending, reason string) {
+func (j *jobTruth) finished(s *task, at sim.Time, how control.Ending, reason string) {
 	w := j.t.w
 	j.t.taken++
 	f := &control.Finish{At: at, How: how, Reason: reason}
@@ -484,7 +484,7 @@ func (t *truth) rest() {
 		if !h.running() || h.lag > 0 || h.p.applied < len(t.w.log.states)-1 {
 			continue
 		}
-		if s := h.p.agent.Status(); s.Stage != control.Idle || h.p.exec.share != nil {
+		if s := h.p.agent.Status(); s.Stage != control.Idle || h.p.exec.task != nil {
 			t.w.fail("%s is still %s in epoch %d when all is over", h.p.boot, s.Stage, s.Epoch)
 		}
 	}

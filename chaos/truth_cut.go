@@ -10,7 +10,7 @@ import (
 // What is checked at cuts.
 
 // beginCut checks that all have reached a cut and that nothing is on the way.
-func (j *jobTruth) beginCut(s *share, at sim.Time) {
+func (j *jobTruth) beginCut(s *task, at sim.Time) {
 	w := j.t.w
 	j.t.taken++
 	if j.cutting {
@@ -49,7 +49,7 @@ func (j *jobTruth) reached(at sim.Time, what string) {
 
 // count counts the entities of all members.
 func (j *jobTruth) count() (n int) {
-	for _, s := range j.shares {
+	for _, s := range j.tasks {
 		if s == nil {
 			return -1
 		}
@@ -61,7 +61,7 @@ func (j *jobTruth) count() (n int) {
 }
 
 // endCut checks, when the last member has completed a cut, that no entity was lost or doubled.
-func (j *jobTruth) endCut(s *share) {
+func (j *jobTruth) endCut(s *task) {
 	w := j.t.w
 	j.t.taken++
 	if j.completed++; j.completed < len(j.job.Members) {
@@ -78,7 +78,7 @@ func (j *jobTruth) endCut(s *share) {
 }
 
 // parcels notes which entities leave a member at a cut.
-func (j *jobTruth) parcels(s *share, parcels [][]byte) {
+func (j *jobTruth) parcels(s *task, parcels [][]byte) {
 	n := len(j.job.Members)
 	for m, data := range parcels {
 		if m == s.me {
@@ -96,7 +96,7 @@ func (j *jobTruth) parcels(s *share, parcels [][]byte) {
 }
 
 // arrived notes that a member has taken in what another one had for it at a cut.
-func (j *jobTruth) arrived(s *share, from int) {
+func (j *jobTruth) arrived(s *task, from int) {
 	k := from*len(j.job.Members) + s.me
 	j.t.migrated += uint64(j.moving[k])
 	j.moving[k] = 0

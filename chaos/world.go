@@ -21,13 +21,13 @@ type world struct {
 	buffer []byte
 	work   *stream
 
-	hosts  []*host
-	net    *network
-	log    *replog
-	gossip *gossip
-	user   *user
-	truth  *truth
-	shelf  *shelf
+	hosts   []*host
+	net     *network
+	log     *replog
+	gossip  *gossip
+	user    *user
+	truth   *truth
+	archive *archive
 
 	// healed is when all faults are over, negative before they have begun.
 	healed time.Duration
@@ -72,14 +72,14 @@ const (
 func newWorld(seed uint64, s *settings, p *plan, m *Mutant, refs *references) *world {
 	w := &world{seed: seed, settings: s, plan: p, mutant: m, references: refs, work: newStream(seed, streamWork), shots: newStream(seed, streamShots)}
 	for i, role := range s.roles {
-		w.hosts = append(w.hosts, &host{w: w, i: i, name: nodeName(i), role: role, workers: s.workers[i], rate: s.rates[i], slow: 1, disk: 1, platter: newPlatter()})
+		w.hosts = append(w.hosts, &host{w: w, i: i, name: nodeName(i), role: role, workers: s.workers[i], rate: s.rates[i], slow: 1, diskSlow: 1, disk: newDisk()})
 	}
 	w.net = newNetwork(w, seed, len(w.hosts))
 	w.truth = newTruth(w)
 	w.log = newReplog(w, seed)
 	w.gossip = newGossip(w, seed)
 	w.user = newUser(w, seed)
-	w.shelf = newShelf(w, seed)
+	w.archive = newArchive(w, seed)
 	return w
 }
 

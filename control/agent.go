@@ -15,7 +15,7 @@ type Agent struct {
 	exec       Executor
 	clock      clock
 	state      *State
-	share      *share
+	assignment *assignment
 	early      []Heard
 	earlySize  int
 	counts     AgentCounts
@@ -134,25 +134,25 @@ func (a *Agent) Step(now time.Duration, in Input) []Output {
 // Counts returns what was counted so far.
 func (a *Agent) Counts() AgentCounts { return a.counts }
 
-// at returns the share if it is that of an epoch.
-func (a *Agent) at(epoch uint64) *share {
-	if a.share == nil || a.share.epoch != epoch {
+// at returns the assignment if it is that of an epoch.
+func (a *Agent) at(epoch uint64) *assignment {
+	if a.assignment == nil || a.assignment.epoch != epoch {
 		return nil
 	}
-	return a.share
+	return a.assignment
 }
 
 func (a *Agent) send(to string, m Message) { a.out = append(a.out, Send{To: to, Message: m}) }
 
 // sendMember sends a message to the process that is member m.
 func (a *Agent) sendMember(m int, message Message) {
-	job := a.share.job
+	job := a.assignment.job
 	a.out = append(a.out, Send{job.Members[m], job.Boots[m], message})
 }
 
 // tell sends a message to the coordinator, if there is one.
 func (a *Agent) tell(m Message) {
-	if s := a.share; s.coordinator != "" {
+	if s := a.assignment; s.coordinator != "" {
 		a.send(s.coordinator, m)
 	}
 }
@@ -165,7 +165,7 @@ func (a *Agent) follow(state *State) {
 	if job != nil && (job.Epoch == 0 || job.Away) {
 		job = nil
 	}
-	if s := a.share; s != nil && (job == nil || job.Epoch != s.epoch) {
+	if s := a.assignment; s != nil && (job == nil || job.Epoch != s.epoch) {
 		if last := state.Job(s.job.ID); last != nil && last.Away && last.Epoch == s.epoch {
 			a.committed(last) // one state may tell both of its last checkpoint and that it is suspended
 		}
@@ -173,7 +173,7 @@ func (a *Agent) follow(state *State) {
 	}
 	switch {
 	case job == nil:
-	case a.share == nil:
+	case a.assignment == nil:
 		a.join(job)
 	default:
 		a.committed(job)
@@ -181,8 +181,8 @@ func (a *Agent) follow(state *State) {
 	a.hearEarly()
 }
 
-func (a *Agent) drop(s *share) {
-	a.share = nil
+func (a *Agent) drop(s *assignment) {
+	a.assignment = nil
 	if s.stage == Replaced {
 		return
 	}
@@ -209,9 +209,9 @@ func (a *Agent) join(job *Job) {
 	if me < 0 {
 		return
 	}
-	a.share = newShare(job, me)
+	a.assignment = newAssignment(job, me)
 	if job.Boots[me] != a.boot {
-		a.share.stage = Replaced
+		a.assignment.stage = Replaced
 		return
 	}
 	a.exec.Prepare(job, me)
@@ -285,7 +285,7 @@ func (a *Agent) hear(h Heard) {
 	switch {
 	case epoch > a.lastEpoch():
 		a.keep(h)
-	case a.share == nil && epoch == a.lastEpoch() && h.Message.kind() == kindPing:
+	case a.assignment == nil && epoch == a.lastEpoch() && h.Message.kind() == kindPing:
 		a.send(h.From, &Pong{*h.Message.Head(), string(Idle)}) // ready to join
 	case a.at(epoch) == nil:
 		a.counts.OtherEpoch++
@@ -303,7 +303,7 @@ func (a *Agent) hear(h Heard) {
 
 // hearCoordinator takes in what comes from a coordinator that was assumed.
 func (a *Agent) hearCoordinator(h Heard) {
-	s := a.share
+	s := a.assignment
 	head := h.Message.Head()
 	if ping, ok := h.Message.(*Ping); ok && head.Term >= s.term {
 		a.pong(h.From, ping)
@@ -340,11 +340,11 @@ func (a *Agent) hearCoordinator(h Heard) {
 }
 
 func (a *Agent) pong(to string, ping *Ping) {
-	if s := a.share; s.stage == Replaced {
+	if s := a.assignment; s.stage == Replaced {
 		a.send(to, &Broken{Header: ping.Header, Reason: a.replaced()})
 		return
 	}
-	a.send(to, &Pong{ping.Header, string(a.share.doing())})
+	a.send(to, &Pong{ping.Header, string(a.assignment.doing())})
 }
 
 func (a *Agent) replaced() string {
@@ -353,7 +353,7 @@ func (a *Agent) replaced() string {
 
 // hearMember takes in what comes from another member.
 func (a *Agent) hearMember(h Heard) {
-	s := a.share
+	s := a.assignment
 	from := s.member(h.From)
 	if from < 0 || from == s.me || h.Boot != s.job.Boots[from] {
 		a.counts.OtherProcess++
@@ -381,12 +381,12 @@ func (a *Agent) hearMember(h Heard) {
 }
 
 func (a *Agent) tick() {
-	if a.share != nil {
+	if a.assignment != nil {
 		a.progress()
 	}
 }
 
-// try wrecks the share if the executor failed, and reports whether it did not.
+// try wrecks the assignment if the executor failed, and reports whether it did not.
 func (a *Agent) try(err error) bool {
 	if err != nil {
 		a.wreckBy(err)
@@ -396,13 +396,13 @@ func (a *Agent) try(err error) bool {
 
 func (a *Agent) wreckBy(err error) {
 	var unable *Unable
-	a.share.elsewhere = errors.As(err, &unable)
+	a.assignment.elsewhere = errors.As(err, &unable)
 	a.wreck(err.Error())
 }
 
 // wreck ends this member's part in the job.
 func (a *Agent) wreck(reason string) {
-	s := a.share
+	s := a.assignment
 	if s.stage == Wrecked {
 		return
 	}
@@ -446,7 +446,7 @@ type AgentStatus struct {
 
 // Status tells what the agent does. It shares nothing with the agent.
 func (a *Agent) Status() AgentStatus {
-	s := a.share
+	s := a.assignment
 	if s == nil {
 		return AgentStatus{Stage: Idle, Early: len(a.early)}
 	}

@@ -180,7 +180,7 @@ func (c *Coordinator) planned(floor sim.Time) bool {
 
 // survey answers a Survey that is about the next cut.
 func (a *Agent) survey(m *Survey) {
-	if s := a.share; s.cut.number+1 == m.Cut && s.cut.done && s.finishing == nil {
+	if s := a.assignment; s.cut.number+1 == m.Cut && s.cut.done && s.finishing == nil {
 		a.tell(&Surveyed{s.header(), m.Cut, a.exec.Samples(m.At)})
 	}
 }

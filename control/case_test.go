@@ -584,9 +584,9 @@ func TestMessagesBeforeTheirEpoch(t *testing.T) {
 func TestMembersNameTheProcess(t *testing.T) {
 	job := &Job{Members: []string{"a", "b"}, Boots: []string{"1", "2"}, Epoch: 1}
 	a := NewAgent("a", "1", Config{}, nil)
-	a.share = newShare(job, 0)
+	a.assignment = newAssignment(job, 0)
 	a.pass(&Collected{Batches: []Outgoing{{To: 1, Number: 1}}})
-	a.share.job.Recorder = 1
+	a.assignment.job.Recorder = 1
 	a.pass(&Collected{Observations: []byte{1}})
 	a.finalPart(FinalPart{Epoch: 1})
 	if len(a.out) != 3 {

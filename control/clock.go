@@ -18,30 +18,3 @@ func (c *clock) step(now time.Duration) {
 	}
 	c.seen, c.begun = now, true
 }
-
-func (c Config) withDefaults() Config {
-	c.PingEvery = orDefault(c.PingEvery, 250*time.Millisecond)
-	c.SilentAfter = orDefault(c.SilentAfter, 2*time.Second)
-	c.LostAfter = orDefault(c.LostAfter, 3*time.Second)
-	c.GoneAfter = orDefault(c.GoneAfter, time.Minute)
-	c.AskEvery = orDefault(c.AskEvery, time.Second)
-	c.FloorEvery = orDefault(c.FloorEvery, 50*time.Millisecond)
-	c.ExpectedNodes = max(c.ExpectedNodes, 1)
-	c.SaveWait = orDefault(c.SaveWait, 5*time.Minute)
-	c.RetryAfter = orDefault(c.RetryAfter, 10*time.Second)
-	c.HolderWait = orDefault(c.HolderWait, 2*time.Minute)
-	c.ArchiveAfter = orDefault(c.ArchiveAfter, 5*time.Second)
-	c.UnableWait = orDefault(c.UnableWait, 2*time.Minute)
-	c.GatherFor = orDefault(c.GatherFor, time.Second)
-	if c.MostRecoveries <= 0 {
-		c.MostRecoveries = 10
-	}
-	return c
-}
-
-func orDefault(d, def time.Duration) time.Duration {
-	if d <= 0 {
-		return def
-	}
-	return d
-}

@@ -218,8 +218,8 @@ func (x *lastHeard) Drop(string)                        { x.atDrop = x.committed
 func TestCommitAndSuspensionInOneState(t *testing.T) {
 	s, x := running(t, Checkpoints{}), &lastHeard{}
 	a := NewAgent("a", "1", Config{}, x)
-	a.share = newShare(s.Job("job-1"), 0)
-	a.share.stage = Going
+	a.assignment = newAssignment(s.Job("job-1"), 0)
+	a.assignment.stage = Going
 	s = must(t, s, Command{Key: "m", Move: &Move{Job: "job-1", To: Suspending}})
 	s = must(t, s, Command{Key: "b", Begin: &Begin{Job: "job-1", Epoch: 1, Number: 1}})
 	s = must(t, s, Command{Key: "c", Commit: saved(1, 1, 10, 1)})

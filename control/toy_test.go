@@ -467,14 +467,14 @@ func (x *toyExecutor) Retrieve() {
 		x.input(RestorePiece{x.epoch, to, data, true})
 	}
 	x.retrieved = true
-	x.whole()
+	x.endRestore()
 }
 
 func (x *toyExecutor) TakeRestored(from int, data []byte, last bool) error {
 	x.takePieces(data)
 	if last {
 		x.lastsIn++
-		x.whole()
+		x.endRestore()
 	}
 	return nil
 }
@@ -526,8 +526,8 @@ func (x *toyExecutor) takeEntity(data []byte) []byte {
 	return rest[size:]
 }
 
-// whole ends a restore when all is in.
-func (x *toyExecutor) whole() {
+// endRestore ends a restore when all is in.
+func (x *toyExecutor) endRestore() {
 	if !x.retrieved || x.lastsIn < len(x.job.Members)-1 || x.restored {
 		return
 	}

@@ -15,11 +15,11 @@ import (
 //
 // Next and Write are for one goroutine; Keep and Abandon for the one that calls the Part, or after Write.
 type Capture struct {
-	crew   *crew
-	number uint64
-	at     sim.Time
-	shares []*share
-	// current is the share being written: first the events of all of them, so that their queues are free again
+	crew    *crew
+	number  uint64
+	at      sim.Time
+	regions []*regionCapture
+	// current is the region being written: first the events of all of them, so that their queues are free again
 	// soon, then the rest of one after the other.
 	current int
 	ended   bool
@@ -32,8 +32,8 @@ type Capture struct {
 	final bool
 }
 
-// share is a region's share of a capture.
-type share struct {
+// regionCapture is a region's share of a capture.
+type regionCapture struct {
 	r     *region
 	phase phase
 	queue *frozenQueue
@@ -115,17 +115,17 @@ func (c *crew) capture(n uint64, t sim.Time) (*Capture, error) {
 		if i == 0 {
 			s.counts.add(c.w.past)
 		}
-		k.shares = append(k.shares, s)
+		k.regions = append(k.regions, s)
 	}
 	c.captured = k
 	return k, nil
 }
 
 // freeze begins a region's share of checkpoint n at a time.
-func (r *region) freeze(n uint64, at sim.Time) *share {
+func (r *region) freeze(n uint64, at sim.Time) *regionCapture {
 	t := r.track
 	r.flip(n, at)
-	s := &share{
+	s := &regionCapture{
 		r: r, queue: r.queue.freeze(), blobs: slices.Clone(r.blobs.data), taken: t.taken, used: r.ents.used,
 		counts:   counts{r.events, r.dropped, r.gone, r.stopAsked},
 		entities: r.ents.len(), events: eventChunk{kind: ChunkEvents}, added: eventChunk{kind: ChunkAdded}, held: t.held,
@@ -140,7 +140,7 @@ func (r *region) freeze(n uint64, at sim.Time) *share {
 
 // freezeView keeps the publications of the region's entities that are not visible yet, and what is still seen of
 // entities that are gone. Those of other regions' entities are theirs to keep.
-func (r *region) freezeView(s *share) {
+func (r *region) freezeView(s *regionCapture) {
 	gone := map[sim.EntityID]bool{} // looked up, never iterated
 	r.view.eachPending(func(p *publication) {
 		if p.final {
@@ -178,7 +178,7 @@ func (k *Capture) At() sim.Time { return k.at }
 // Base is the oldest checkpoint whose increment this one needs.
 func (k *Capture) Base() uint64 {
 	base := k.number
-	for _, s := range k.shares {
+	for _, s := range k.regions {
 		base = min(base, s.info.Base)
 	}
 	return base
@@ -203,7 +203,7 @@ func (k *Capture) Write(put Put) ([]CapturedRegion, error) {
 
 // Regions describes what was written, after the end of Write.
 func (k *Capture) Regions() (list []CapturedRegion) {
-	for _, s := range k.shares {
+	for _, s := range k.regions {
 		list = append(list, s.info)
 	}
 	return list
@@ -214,16 +214,16 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 	if err := k.hindered(); err != nil {
 		return false, err
 	}
-	if k.current == len(k.shares) {
+	if k.current == len(k.regions) {
 		return false, nil
 	}
-	s, given := k.shares[k.current], put
+	s, given := k.regions[k.current], put
 	put = func(region int, kind byte, data []byte) error { return given(region, kind, compress(&k.packing, data)) }
 	switch s.phase {
 	case eventsPhase:
 		if err = s.writeEvents(put); s.phase != eventsPhase {
 			k.thaw(s)
-			k.current = (k.current + 1) % len(k.shares)
+			k.current = (k.current + 1) % len(k.regions)
 		}
 	case entitiesPhase:
 		err = k.writeEntities(s, put)
@@ -235,7 +235,7 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	return k.current < len(k.shares), nil
+	return k.current < len(k.regions), nil
 }
 
 // hindered says why the checkpoint cannot be written.
@@ -252,7 +252,7 @@ func (k *Capture) hindered() error {
 }
 
 // writeEvents writes the pending events of a few buckets. It needs no lock: what is frozen does not change.
-func (s *share) writeEvents(put Put) error {
+func (s *regionCapture) writeEvents(put Put) error {
 	var err error
 	take := func(m *sim.Message) bool {
 		err = s.writeEvent(m, put)
@@ -284,7 +284,7 @@ func (s *share) writeEvents(put Put) error {
 }
 
 // writeEvent writes a pending event if no checkpoint says that it is there.
-func (s *share) writeEvent(m *sim.Message, put Put) error {
+func (s *regionCapture) writeEvent(m *sim.Message, put Put) error {
 	to, c := place(m.Dst), &s.events
 	switch slot := to.slot(); {
 	case slot >= s.used:
@@ -314,7 +314,7 @@ func (s *share) writeEvent(m *sim.Message, put Put) error {
 
 // writeEntities writes what was saved of a region's entities, and saves some more of them while no worker runs
 // the region.
-func (k *Capture) writeEntities(s *share, put Put) error {
+func (k *Capture) writeEntities(s *regionCapture, put Put) error {
 	c := k.crew
 	waited := c.take(s.r.id)
 	begun := time.Now()
@@ -339,14 +339,14 @@ func (k *Capture) writeEntities(s *share, put Put) error {
 }
 
 // thaw lets the queue of a region use its chunks again.
-func (k *Capture) thaw(s *share) {
+func (k *Capture) thaw(s *regionCapture) {
 	k.crew.take(s.r.id)
 	s.r.queue.thaw()
 	k.crew.giveBack(s.r.id)
 }
 
 // slice saves a few entities.
-func (s *share) slice() (more bool, err error) {
+func (s *regionCapture) slice() (more bool, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("a state in region %d could not be encoded: %v", s.r.id, v)
@@ -356,7 +356,7 @@ func (s *share) slice() (more bool, err error) {
 }
 
 // writeRest writes what is not entities and events.
-func (s *share) writeRest(put Put) error {
+func (s *regionCapture) writeRest(put Put) error {
 	var err error
 	buf := s.counts.append(nil)
 	full := func() {
@@ -415,7 +415,7 @@ func (k *Capture) Abandon() { k.end((*region).abandon) }
 
 func (k *Capture) end(how func(*region)) {
 	c := k.crew
-	for _, s := range k.shares {
+	for _, s := range k.regions {
 		c.take(s.r.id)
 		if !k.ended {
 			how(s.r)

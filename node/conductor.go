@@ -10,15 +10,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// conductor runs a program in one process: it paces the crew by a solver of its own and makes the cuts.
+// conductor runs a program in one process: it governs the crew by a solver of its own and makes the cuts.
 type conductor struct {
 	*crew
 	solver *lbts.Solver
 	needs  []lbts.Need
 
-	// goal is the time of the next cut, or the end. The crew's cap is less as long as speed or horizon does not allow for it.
+	// goal is the time of the next cut, or the end. The crew's cap is less as long as pace or horizon does not allow for it.
 	goal    sim.Time
-	speed   lbts.Pace
+	pace    lbts.Pace
 	horizon lbts.Horizon
 	made    time.Time
 	// stopAt is the next time at which entities may end the run; stopped says that they did.
@@ -46,7 +46,7 @@ func newConductor(ctx context.Context, w *world, o Options, t sim.Time) (*conduc
 		c.horizon = lbts.NewHorizon(horizonSpan, o.Workers, t, 0)
 	}
 	if o.Pace > 0 {
-		c.speed, c.spin = lbts.NewPace(o.Pace, t, 0), false
+		c.pace, c.spin = lbts.NewPace(o.Pace, t, 0), false
 	}
 	if c.saver != nil {
 		w.follow()
@@ -62,20 +62,20 @@ func newConductor(ctx context.Context, w *world, o Options, t sim.Time) (*conduc
 	return c, nil
 }
 
-// effective implements pace.
+// effective implements governor.
 func (c *conductor) effective(i int) sim.Time { return c.solver.Effective(i) }
 
-// bound implements pace.
+// bound implements governor.
 func (c *conductor) bound(i int) sim.Time {
 	return min(c.solver.Grant(i, c.needs[:0]).Bound, c.cap)
 }
 
-// delivered implements pace.
+// delivered implements governor.
 func (c *conductor) delivered(from, to int, least sim.Time) {
 	c.check(c.solver.Deliver(from, to, least))
 }
 
-// settled implements pace.
+// settled implements governor.
 func (c *conductor) settled(r *region, next sim.Time) {
 	if r.failure != nil {
 		next = min(next, r.failure.Time)
@@ -84,10 +84,10 @@ func (c *conductor) settled(r *region, next sim.Time) {
 	c.restrain()
 }
 
-// eager implements pace: no better bound comes unless a region is run.
+// eager implements governor: no better bound comes unless a region is run.
 func (c *conductor) eager(*region) bool { return c.running == 0 }
 
-// held implements pace: no region runs, so that the end of a halted run can be set, or the cut for a checkpoint.
+// held implements governor: no region runs, so that the end of a halted run can be set, or the cut for a checkpoint.
 func (c *conductor) held() {
 	c.capHere()
 	c.hold = false
@@ -113,8 +113,8 @@ func (c *conductor) stopAsked() bool {
 	return false
 }
 
-// idle implements pace: it goes on where no region can run, past a cut or to the end, or waits if the run is
-// only held back to its speed.
+// idle implements governor: it goes on where no region can run, past a cut or to the end, or waits if the run is
+// only held back to its pace.
 func (c *conductor) idle() bool {
 	if c.failure == nil && c.cap < c.goal && c.solver.Floor() >= c.cap {
 		return true
@@ -162,7 +162,7 @@ func (c *conductor) capHere() {
 		here = max(here, c.reached()) // it may have waited there for long
 	}
 	c.goal = min(c.goal, here)
-	c.speed.Lift(c.goal)
+	c.pace.Lift(c.goal)
 	c.restrain()
 }
 

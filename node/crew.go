@@ -27,9 +27,9 @@ const (
 	spins = 20000
 )
 
-// pace tells a crew how far regions may run: a solver in the same process, or grants that come from a
+// governor tells a crew how far regions may run: a solver in the same process, or grants that come from a
 // coordinator. It is called with the crew's lock held.
-type pace interface {
+type governor interface {
 	// effective is the time of the first event that region i has or may be sent without its knowing.
 	effective(i int) sim.Time
 	// bound is the time below which region i may run.
@@ -52,10 +52,10 @@ type pace interface {
 // crew shares regions out to workers. Everything in it is guarded by mu, but for a region while a worker
 // runs it.
 type crew struct {
-	w    *world
-	mu   sync.Mutex
-	wake *sync.Cond
-	pace pace
+	w        *world
+	mu       sync.Mutex
+	wake     *sync.Cond
+	governor governor
 
 	// own are the regions of this process.
 	own     []*region
@@ -116,9 +116,9 @@ type pendingObs struct {
 	obs    []sim.Observation
 }
 
-func newCrew(w *world, workers int, p pace) *crew {
+func newCrew(w *world, workers int, p governor) *crew {
 	c := &crew{
-		w: w, pace: p, own: w.local(), workers: workers, spin: runtime.GOMAXPROCS(0) >= workers,
+		w: w, governor: p, own: w.local(), workers: workers, spin: runtime.GOMAXPROCS(0) >= workers,
 		busy: make([]bool, w.regions), wanted: make([]bool, w.regions), inbox: make([][]*outbox, w.regions), taken: make([][]*outbox, w.regions),
 		stats: make([]RegionStats, w.regions), finished: make(chan struct{}), full: make(chan struct{}, 1),
 	}
@@ -138,14 +138,14 @@ func (c *crew) work(id int, done *bool) {
 			continue
 		}
 		if c.hold && c.running == 0 {
-			c.pace.held()
+			c.governor.held()
 		}
 		if i, bound := c.choose(id); i >= 0 {
 			c.turn(i, bound)
 			c.giveWay()
 			continue
 		}
-		if c.running+c.slicing+c.wants > 0 || c.pace.idle() {
+		if c.running+c.slicing+c.wants > 0 || c.governor.idle() {
 			c.wait()
 		}
 	}
@@ -235,7 +235,7 @@ func (c *crew) settle(r *region) {
 			continue
 		}
 		if len(o.msgs) > 0 {
-			c.pace.delivered(r.id, j, o.least)
+			c.governor.delivered(r.id, j, o.least)
 		}
 		c.inbox[j] = append(c.inbox[j], o)
 		r.out[j] = c.newOutbox()
@@ -248,7 +248,7 @@ func (c *crew) settle(r *region) {
 		c.failure = r.failure
 	}
 	c.stats[r.id] = r.stats()
-	c.pace.settled(r, next)
+	c.governor.settled(r, next)
 	if obs := r.obs.hand(); len(obs) > 0 {
 		c.pending = append(c.pending, pendingObs{r.id, obs})
 		if c.npending += len(obs); c.npending > fullObservations {
@@ -267,7 +267,7 @@ func (c *crew) newOutbox() *outbox {
 }
 
 // choose returns the region that worker id should run and its bound, or -1. A region is worth running
-// if its grant covers the whole bucket that its next event lies in; if there is none and the pace is eager,
+// if its grant covers the whole bucket that its next event lies in; if there is none and the governor is eager,
 // one that can run at all will do. Among those the worker takes one of its own if it can, and of these
 // the one that is farthest behind.
 func (c *crew) choose(id int) (int, sim.Time) {
@@ -280,11 +280,11 @@ func (c *crew) choose(id int) (int, sim.Time) {
 		if c.busy[i] || c.wanted[i] || r.failure != nil && r.stopped() {
 			continue
 		}
-		next := c.pace.effective(i)
+		next := c.governor.effective(i)
 		if c.failure != nil && next > c.failure.Time {
 			continue
 		}
-		bound := c.pace.bound(i)
+		bound := c.governor.bound(i)
 		if c.failure != nil {
 			bound = min(bound, c.failure.Time.Add(1))
 		}
@@ -307,7 +307,7 @@ func (c *crew) rank(r *region, mine bool, bound, whole sim.Time) int {
 		return 3
 	case bound >= min(whole, c.cap):
 		return 2
-	case c.pace.eager(r):
+	case c.governor.eager(r):
 		return 1
 	}
 	return 0

@@ -25,8 +25,8 @@
 // does it while the others wait.
 //
 // Files: queue*.go are the event queue; entity.go and directory.go say where entities are; region.go
-// runs events and acts.go is what handlers may do; publish.go and look.go are what they show and see, which
+// runs events and actions.go is what handlers may do; publish.go and neighbours.go are what they show and see, which
 // view.go, owned.go and pending.go keep; cut.go is
-// migration and boundary lists; conductor.go is workers and grants; observe.go orders observations;
+// migration and boundary lists; crew.go is workers, conductor.go grants; observe.go orders observations;
 // failure.go explains what a model did wrong; run.go is where a run begins and ends.
 package node

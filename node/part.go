@@ -224,9 +224,9 @@ func (p *Part) Turn() bool {
 	i, bound := p.choose(0)
 	if i < 0 {
 		if p.hold {
-			p.pace.held()
+			p.governor.held()
 		} else {
-			p.pace.idle()
+			p.governor.idle()
 		}
 		return false
 	}
@@ -241,13 +241,13 @@ func (p *Part) Shape() control.Shape {
 	return s
 }
 
-// effective implements pace.
+// effective implements governor.
 func (p *Part) effective(i int) sim.Time { return p.next[i] }
 
-// bound implements pace.
+// bound implements governor.
 func (p *Part) bound(i int) sim.Time { return p.bounds[i] }
 
-// delivered implements pace.
+// delivered implements governor.
 func (p *Part) delivered(_, to int, least sim.Time) {
 	if least < p.next[to] {
 		p.next[to] = least
@@ -261,7 +261,7 @@ func (p *Part) mark(i int) {
 	p.changes = true
 }
 
-// settled implements pace.
+// settled implements governor.
 func (p *Part) settled(r *region, next sim.Time) {
 	if r.failure != nil && r.stopped() {
 		next = max(next, r.failure.Time.Add(1)) // nothing at or below that time will run any more
@@ -285,7 +285,7 @@ func (p *Part) settled(r *region, next sim.Time) {
 	}
 }
 
-// idle implements pace: no region can go on before something comes from outside.
+// idle implements governor: no region can go on before something comes from outside.
 func (p *Part) idle() bool {
 	if p.changes || p.npending > 0 {
 		p.options.Wake()
@@ -293,10 +293,10 @@ func (p *Part) idle() bool {
 	return true
 }
 
-// held implements pace.
+// held implements governor.
 func (p *Part) held() { p.options.Wake() }
 
-// eager implements pace. What comes for a bucket that is open costs more than what comes before, and a
+// eager implements governor. What comes for a bucket that is open costs more than what comes before, and a
 // better bound is mostly on its way: a part waits a little for it. Where buckets are small against the
 // lookahead, some region of the run always has a whole one below its bound, unless a pace or the horizon is nearer.
 func (p *Part) eager(r *region) bool {

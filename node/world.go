@@ -196,11 +196,11 @@ func (w *world) assignByID(owner []int32) {
 	}
 	sum := 0.0
 	for i := range owner {
-		share := float64(i) / float64(len(owner))
+		regionCapture := float64(i) / float64(len(owner))
 		if total > 0 {
-			share = sum / total
+			regionCapture = sum / total
 		}
-		owner[i] = int32(min(int(share*float64(w.regions)), w.regions-1))
+		owner[i] = int32(min(int(regionCapture*float64(w.regions)), w.regions-1))
 		sum += w.weight(i)
 	}
 }

@@ -13,7 +13,7 @@ const stepEvery = 10 * time.Millisecond
 const horizonSpan = 100 * time.Millisecond
 
 // isPaced reports whether the run is held back to a pace.
-func (c *conductor) isPaced() bool { return c.speed.Line() != sim.Never }
+func (c *conductor) isPaced() bool { return c.pace.Line() != sim.Never }
 
 // steps says when the run is to be let go on: never, without a pace. The function that it returns ends that.
 func (c *conductor) steps() (<-chan time.Time, func()) {
@@ -28,17 +28,17 @@ func (c *conductor) steps() (<-chan time.Time, func()) {
 func (c *conductor) step(now time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.speed.Move(now, c.solver.Floor())
+	c.pace.Move(now, c.solver.Floor())
 	c.restrain()
 	c.changed()
 }
 
 // reached is the time below which every event has run. Where no event comes for long, time passes at the pace too.
-func (c *conductor) reached() sim.Time { return min(c.solver.Floor(), c.speed.Line()) }
+func (c *conductor) reached() sim.Time { return min(c.solver.Floor(), c.pace.Line()) }
 
 // restrain bounds regions by the next cut, the pace and the horizon.
 func (c *conductor) restrain() {
 	c.horizon.Move(time.Since(c.made), c.solver.Floor())
-	c.cap = min(c.goal, c.speed.Line(), c.horizon.Line())
+	c.cap = min(c.goal, c.pace.Line(), c.horizon.Line())
 	c.solver.Cap(c.cap)
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// share is what an agent knows of the job that its node takes part in.
-type share struct {
+// assignment is what an agent knows of the job that its node takes part in.
+type assignment struct {
 	job   *Job
 	epoch uint64
 	me    int
@@ -70,9 +70,9 @@ type finalPiece struct {
 	last bool
 }
 
-func newShare(job *Job, me int) *share {
+func newAssignment(job *Job, me int) *assignment {
 	n := len(job.Members)
-	return &share{
+	return &assignment{
 		job: job, epoch: job.Epoch, me: me, stage: Preparing,
 		sent: make([]uint64, n), got: make([]uint64, n), observed: make([]uint64, n), held: make([]sim.Time, len(job.Owner)),
 		cut: cut{done: true}, save: save{told: job.lastCommitted()},
@@ -80,15 +80,15 @@ func newShare(job *Job, me int) *share {
 }
 
 // header of what goes to the coordinator.
-func (s *share) header() Header { return Header{s.epoch, s.term} }
+func (s *assignment) header() Header { return Header{s.epoch, s.term} }
 
 // between is the header of what goes to members.
-func (s *share) between() Header { return Header{Epoch: s.epoch} }
+func (s *assignment) between() Header { return Header{Epoch: s.epoch} }
 
-func (s *share) member(name string) int { return slices.Index(s.job.Members, name) }
+func (s *assignment) member(name string) int { return slices.Index(s.job.Members, name) }
 
 func (a *Agent) prepared(in Prepared) {
-	s := a.share
+	s := a.assignment
 	if in.Err != "" {
 		s.elsewhere = in.Elsewhere
 		a.wreck("the job cannot be set up: " + in.Err)
@@ -103,7 +103,7 @@ func (a *Agent) prepared(in Prepared) {
 
 // assume takes a coordinator for that of the job, unless it is an earlier one.
 func (a *Agent) assume(from string, m *Assume) {
-	s := a.share
+	s := a.assignment
 	if m.Term < s.term || m.Term == s.term && from != s.coordinator {
 		a.counts.OldTerm++
 		return
@@ -131,12 +131,12 @@ func (a *Agent) assume(from string, m *Assume) {
 // freeze stops taking turns and answers Frozen when those under way have ended.
 func (a *Agent) freeze() {
 	a.exec.Hold(true)
-	a.share.stage = Freezing
+	a.assignment.stage = Freezing
 	a.collect()
 }
 
 func (a *Agent) answerFrozen() {
-	s := a.share
+	s := a.assignment
 	a.tell(&Frozen{
 		Header: s.header(), Sent: slices.Clone(s.sent), Observed: s.asides.Observed,
 		CutNumber: s.cut.number, CutAt: s.cut.at, CutDone: s.cut.done, CutAgenda: s.cut.agenda, Finishing: s.finishing,
@@ -149,7 +149,7 @@ func (a *Agent) answerFrozen() {
 
 // progress looks whether there is something to collect, and whether it is the time.
 func (a *Agent) progress() {
-	s := a.share
+	s := a.assignment
 	switch {
 	case s.stage == Freezing, s.cut.pending, s.finishing != nil && !s.begun:
 		a.collect()
@@ -161,7 +161,7 @@ func (a *Agent) progress() {
 // collect sends what the executor has to send and, while the job runs, reports. When no region is run any
 // more, it does what waited for that.
 func (a *Agent) collect() {
-	s := a.share
+	s := a.assignment
 	s.wanted = false
 	c := a.exec.Collect()
 	if c.Fault != nil {
@@ -185,7 +185,7 @@ func (a *Agent) collect() {
 
 // pass sends frames on and notes what goes with reports.
 func (a *Agent) pass(c *Collected) {
-	s := a.share
+	s := a.assignment
 	for _, b := range c.Batches {
 		if b.To < 0 || b.To >= len(s.sent) || b.To == s.me || b.Number != s.sent[b.To]+1 {
 			a.wreck(fmt.Sprintf("internal error: event frame %d for member %d of %d", b.Number, b.To, len(s.sent)))
@@ -229,7 +229,7 @@ func (f *Failure) before(o *Failure) bool {
 
 // calm does what waits until no region is run.
 func (a *Agent) calm() {
-	s := a.share
+	s := a.assignment
 	if s.finishing != nil {
 		if !s.begun {
 			a.beginFinish()
@@ -247,7 +247,7 @@ func (a *Agent) calm() {
 
 // settle answers Full as soon as all that others sent is here.
 func (a *Agent) settle(m *Settle) {
-	s := a.share
+	s := a.assignment
 	switch s.stage {
 	case Settled:
 		a.answerFull(m.Shape)
@@ -262,7 +262,7 @@ func (a *Agent) settle(m *Settle) {
 }
 
 func (a *Agent) settled() {
-	s := a.share
+	s := a.assignment
 	for m, n := range s.waiting.Frames {
 		if m != s.me && s.got[m] < n {
 			return
@@ -283,7 +283,7 @@ func (a *Agent) settled() {
 }
 
 func (a *Agent) answerFull(whole bool) {
-	s := a.share
+	s := a.assignment
 	shape := a.exec.Shape()
 	if !whole {
 		shape.Lookahead, shape.Map = nil, nil
@@ -293,7 +293,7 @@ func (a *Agent) answerFull(whole bool) {
 
 // grants raises bounds and lets regions run. What would not raise one is left out.
 func (a *Agent) grants(m *Grants) {
-	s := a.share
+	s := a.assignment
 	if s.stage != Settled && s.stage != Going && s.stage != AtCut || m.Cut != s.cut.number || !s.cut.done || m.Serial <= s.serial {
 		a.counts.OldTerm++
 		return
@@ -324,7 +324,7 @@ func (a *Agent) grants(m *Grants) {
 }
 
 func (a *Agent) batch(from int, m *Batch) {
-	s := a.share
+	s := a.assignment
 	if s.finishing != nil {
 		return // of a time after the end
 	}
@@ -345,7 +345,7 @@ func (a *Agent) batch(from int, m *Batch) {
 
 // hearCut begins a cut, or answers again for one that is complete.
 func (a *Agent) hearCut(number uint64, at sim.Time, agenda Agenda) {
-	s := a.share
+	s := a.assignment
 	switch {
 	case s.finishing != nil:
 	case number < s.cut.number:
@@ -362,7 +362,7 @@ func (a *Agent) hearCut(number uint64, at sim.Time, agenda Agenda) {
 }
 
 func (a *Agent) openCut(number uint64, at sim.Time, agenda Agenda) {
-	s := a.share
+	s := a.assignment
 	n := len(s.sent)
 	s.cut = cut{number: number, at: at, agenda: agenda, pending: true, parcels: make([][]byte, n), have: make([]bool, n)}
 	a.exec.Hold(true)
@@ -370,7 +370,7 @@ func (a *Agent) openCut(number uint64, at sim.Time, agenda Agenda) {
 }
 
 func (a *Agent) beginCut() {
-	s := a.share
+	s := a.assignment
 	s.cut.pending = false
 	if m := s.cut.agenda.Map; m != "" && !a.try(a.exec.Remap([]byte(m))) {
 		return
@@ -395,7 +395,7 @@ func (a *Agent) beginCut() {
 
 // parcel takes in another member's parcel. It may come before the coordinator's word, and begins the cut.
 func (a *Agent) parcel(from int, m *Parcel) {
-	s := a.share
+	s := a.assignment
 	if s.finishing != nil {
 		return
 	}
@@ -417,7 +417,7 @@ func (a *Agent) parcel(from int, m *Parcel) {
 
 // takeParcels hands parcels to the executor in the order of members, and ends the cut after the last.
 func (a *Agent) takeParcels() {
-	s := a.share
+	s := a.assignment
 	c := &s.cut
 	for c.taken < len(c.parcels) && (c.taken == s.me || c.have[c.taken]) {
 		if c.taken != s.me && !a.try(a.exec.TakeParcel(c.taken, c.parcels[c.taken])) {
@@ -441,7 +441,7 @@ func (a *Agent) takeParcels() {
 }
 
 func (a *Agent) answerCut() {
-	s := a.share
+	s := a.assignment
 	done := &CutDone{Header: s.header(), Number: s.cut.number, Next: s.cut.next, Asides: a.asides()}
 	if s.cut.agenda.Map != "" && s.me == 0 {
 		done.Lookahead = a.exec.Shape().Lookahead
@@ -451,13 +451,13 @@ func (a *Agent) answerCut() {
 
 // asides returns what goes with a report now.
 func (a *Agent) asides() Asides {
-	asides := a.share.asides
+	asides := a.assignment.asides
 	asides.Counters = a.exec.Counters()
 	return asides
 }
 
 func (a *Agent) observed(from int, m *Observed) {
-	s := a.share
+	s := a.assignment
 	if s.me != s.job.Recorder || m.Number != s.observed[from]+1 {
 		a.wreck(fmt.Sprintf("internal error: observation frame %d of node %s came to node %s after frame %d", m.Number, s.job.Members[from], a.self, s.observed[from]))
 		return
@@ -468,7 +468,7 @@ func (a *Agent) observed(from int, m *Observed) {
 
 // finish ends the run when no region is run any more.
 func (a *Agent) finish(m *Finish) {
-	s := a.share
+	s := a.assignment
 	if s.finishing != nil {
 		if s.recorded != nil {
 			a.answerRecorded()
@@ -481,7 +481,7 @@ func (a *Agent) finish(m *Finish) {
 }
 
 func (a *Agent) beginFinish() {
-	s := a.share
+	s := a.assignment
 	s.begun = true
 	if s.save.open && (s.save.stored == nil || s.save.stored.Err != "") {
 		a.abandon(s.save.number)
@@ -499,7 +499,7 @@ func (a *Agent) beginFinish() {
 // final takes in a piece of a member's part of the result; those that come before the end has begun here
 // wait for it.
 func (a *Agent) final(from int, m *Final) {
-	s := a.share
+	s := a.assignment
 	switch {
 	case s.me != s.job.Recorder:
 		a.wreck(fmt.Sprintf("internal error: node %s sent its part of the result to node %s, which does not record", s.job.Members[from], a.self))
@@ -511,7 +511,7 @@ func (a *Agent) final(from int, m *Final) {
 }
 
 func (a *Agent) finalPart(in FinalPart) {
-	s := a.share
+	s := a.assignment
 	if s.me == s.job.Recorder {
 		a.try(a.exec.RecordFinal(s.me, in.Data, in.Last))
 		return
@@ -520,7 +520,7 @@ func (a *Agent) finalPart(in FinalPart) {
 }
 
 func (a *Agent) recording(in Recording) {
-	s := a.share
+	s := a.assignment
 	switch {
 	case in.Err != "":
 		s.elsewhere = in.Elsewhere
@@ -534,6 +534,6 @@ func (a *Agent) recording(in Recording) {
 }
 
 func (a *Agent) answerRecorded() {
-	s := a.share
+	s := a.assignment
 	a.tell(&Recorded{s.header(), s.recorded.Result})
 }

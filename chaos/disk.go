@@ -7,9 +7,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// platter is a node's disk as far as checkpoints go. It outlives the node's processes. What was not synced is
+// disk is a node's disk as far as checkpoints go. It outlives the node's processes. What was not synced is
 // lost when the process is killed, or torn.
-type platter struct {
+type disk struct {
 	parts map[partKey]*storedPart // keys give the order where it is iterated
 	keys  []partKey
 	// full counts what makes writing fail.
@@ -41,10 +41,10 @@ type storedChunk struct {
 	data   []byte
 }
 
-func newPlatter() *platter { return &platter{parts: map[partKey]*storedPart{}} }
+func newDisk() *disk { return &disk{parts: map[partKey]*storedPart{}} }
 
 // begin makes room for a part, in place of what was there of it.
-func (d *platter) begin(k partKey) *storedPart {
+func (d *disk) begin(k partKey) *storedPart {
 	if d.parts[k] == nil {
 		d.keys = append(d.keys, k)
 	}
@@ -53,13 +53,13 @@ func (d *platter) begin(k partKey) *storedPart {
 	return p
 }
 
-func (d *platter) remove(k partKey) {
+func (d *disk) remove(k partKey) {
 	delete(d.parts, k)
 	d.keys = slices.DeleteFunc(d.keys, func(x partKey) bool { return x == k })
 }
 
 // prune removes what a job does not need of its checkpoints up to a number.
-func (d *platter) prune(job string, upTo uint64, needed []uint64) {
+func (d *disk) prune(job string, upTo uint64, needed []uint64) {
 	for _, k := range slices.Clone(d.keys) {
 		if k.job == job && k.number <= upTo && !slices.Contains(needed, k.number) {
 			d.remove(k)
@@ -68,7 +68,7 @@ func (d *platter) prune(job string, upTo uint64, needed []uint64) {
 }
 
 // crash loses what is not synced, or leaves some of it.
-func (d *platter) crash(r *stream) {
+func (d *disk) crash(r *stream) {
 	for _, k := range slices.Clone(d.keys) {
 		p := d.parts[k]
 		switch {
@@ -83,8 +83,8 @@ func (d *platter) crash(r *stream) {
 }
 
 // copy returns what the disk holds now, as a copy that is put back later.
-func (d *platter) copy() *platter {
-	c := newPlatter()
+func (d *disk) copy() *disk {
+	c := newDisk()
 	c.hurt = true
 	for _, k := range d.keys {
 		if p := *d.parts[k]; p.synced {
@@ -96,13 +96,13 @@ func (d *platter) copy() *platter {
 }
 
 // wipe loses everything.
-func (d *platter) wipe() {
-	*d = *newPlatter()
+func (d *disk) wipe() {
+	*d = *newDisk()
 	d.hurt = true
 }
 
 // flip alters a bit of something that is stored; it reports whether there was anything.
-func (d *platter) flip(r *stream) bool {
+func (d *disk) flip(r *stream) bool {
 	var full []*storedPart
 	for _, k := range d.keys {
 		if p := d.parts[k]; p.synced && len(p.chunks) > 0 {
@@ -132,7 +132,7 @@ func (p *storedPart) sum() string {
 
 // good reports whether the part with a root is there as it was written, with all the increments that it needs:
 // those of chain from its base on.
-func (d *platter) good(k partKey, root string, chain []uint64) error {
+func (d *disk) good(k partKey, root string, chain []uint64) error {
 	p := d.parts[k]
 	switch {
 	case p == nil:

@@ -26,11 +26,11 @@ func (j *Job) lastCommitted() uint64 {
 	return 0
 }
 
-// works reports whether the share is one that the executor works on.
-func (s *share) works() bool { return s.stage != Wrecked && s.stage != Replaced }
+// works reports whether the assignment is one that the executor works on.
+func (s *assignment) works() bool { return s.stage != Wrecked && s.stage != Replaced }
 
 // doing is what the member does, for people.
-func (s *share) doing() Stage {
+func (s *assignment) doing() Stage {
 	if s.retrieving && !s.restored && s.works() {
 		return Restoring
 	}
@@ -40,7 +40,7 @@ func (s *share) doing() Stage {
 // beginSave begins a checkpoint at the cut that has just ended. The one before may be unsettled here still: the
 // log, or the word that it was given up, can be later than the cut.
 func (a *Agent) beginSave(at sim.Time, c Agenda) {
-	s := a.share
+	s := a.assignment
 	if s.save.open && s.save.number == c.Last {
 		s.save.open = false
 		a.exec.Committed(c.Last, nil)
@@ -56,7 +56,7 @@ func (a *Agent) beginSave(at sim.Time, c Agenda) {
 
 // abandon gives a checkpoint up unless it is settled.
 func (a *Agent) abandon(number uint64) {
-	if s := a.share; s.save.open && s.save.number == number {
+	if s := a.assignment; s.save.open && s.save.number == number {
 		s.save.open, s.save.givenUp = false, true
 		a.exec.Abandon(number)
 	}
@@ -64,7 +64,7 @@ func (a *Agent) abandon(number uint64) {
 
 // saved tells that the own part is durable, or why not.
 func (a *Agent) saved(in Saved) {
-	s := a.share
+	s := a.assignment
 	if !s.save.open || s.save.number != in.Number || s.save.stored != nil {
 		return
 	}
@@ -74,14 +74,14 @@ func (a *Agent) saved(in Saved) {
 }
 
 func (a *Agent) tellStored() {
-	m := *a.share.save.stored
-	m.Header = a.share.header()
+	m := *a.assignment.save.stored
+	m.Header = a.assignment.header()
 	a.tell(&m)
 }
 
 // committed tells the executor of a checkpoint that the log committed.
 func (a *Agent) committed(job *Job) {
-	s := a.share
+	s := a.assignment
 	c := job.Newest()
 	if c == nil || c.Number <= s.save.told || !s.works() || s.stage == Preparing {
 		return
@@ -95,7 +95,7 @@ func (a *Agent) committed(job *Job) {
 
 // retrieve begins to read the checkpoint that the epoch begins from.
 func (a *Agent) retrieve() {
-	s := a.share
+	s := a.assignment
 	switch {
 	case s.restored:
 		a.tell(&Retrieved{s.header()})
@@ -110,7 +110,7 @@ func (a *Agent) retrieve() {
 }
 
 func (a *Agent) restorePiece(in RestorePiece) {
-	s := a.share
+	s := a.assignment
 	if in.To < 0 || in.To >= len(s.sent) || in.To == s.me {
 		a.wreck(fmt.Sprintf("internal error: a piece of a checkpoint for member %d of %d", in.To, len(s.sent)))
 		return
@@ -119,7 +119,7 @@ func (a *Agent) restorePiece(in RestorePiece) {
 }
 
 func (a *Agent) takeRestored(from int, m *Restored) {
-	s := a.share
+	s := a.assignment
 	if s.job.Restore == nil || s.restored {
 		a.wreck(fmt.Sprintf("internal error: node %s sent a piece of a checkpoint when all was in", s.job.Members[from]))
 		return
@@ -128,7 +128,7 @@ func (a *Agent) takeRestored(from int, m *Restored) {
 }
 
 func (a *Agent) restoreEnded(in RestoreEnded) {
-	s := a.share
+	s := a.assignment
 	switch {
 	case in.Err != "":
 		s.elsewhere = in.Elsewhere
@@ -141,12 +141,12 @@ func (a *Agent) restoreEnded(in RestoreEnded) {
 
 // unreadable tells that a part is not good here.
 func (a *Agent) unreadable(in Unreadable) {
-	a.share.unfit = &Unfit{Number: in.Number, Part: in.Part, Reason: in.Reason}
+	a.assignment.unfit = &Unfit{Number: in.Number, Part: in.Part, Reason: in.Reason}
 	a.tellUnfit()
 }
 
 func (a *Agent) tellUnfit() {
-	m := *a.share.unfit
-	m.Header = a.share.header()
+	m := *a.assignment.unfit
+	m.Header = a.assignment.header()
 	a.tell(&m)
 }
