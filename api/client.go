@@ -417,7 +417,7 @@ func (c *Client) Logs(ctx context.Context, q LogQuery, see func(LogLine) error) 
 			}
 			return nil
 		})
-		return c.whole(ctx, node, begun, err)
+		return c.noRetryOnceBegun(ctx, node, begun, err)
 	})
 }
 
@@ -431,12 +431,12 @@ func (c *Client) File(ctx context.Context, job, name string, w io.Writer) error 
 			_, err := w.Write(m.Data)
 			return err
 		})
-		return c.whole(ctx, node, begun, err)
+		return c.noRetryOnceBegun(ctx, node, begun, err)
 	})
 }
 
-// whole keeps a stream that has begun from being begun again at another node.
-func (c *Client) whole(ctx context.Context, node *endpoint, begun bool, err error) error {
+// noRetryOnceBegun keeps a stream that has begun from being begun again at another node.
+func (c *Client) noRetryOnceBegun(ctx context.Context, node *endpoint, begun bool, err error) error {
 	if err == nil || !begun {
 		return err
 	}
