@@ -10,7 +10,7 @@ import (
 // layers are the packages from the ground up, as docs/ARCHITECTURE.md has them: each may import those of lines
 // before its own, and of its own line none but those of its own folder.
 const layers = `
-watchdog hugepages prefetch textfile fp stored
+usage watchdog hugepages prefetch textfile fp stored
 sim
 spatial
 partition
@@ -25,11 +25,12 @@ record scenario
 record/report
 summary
 models
-api
+api saved
+session
 server
 chaos examples
 cli
-cmd examples/flock hosttest
+cmd examples/flock examples/embed hosttest
 `
 
 func TestArrowsPointUpwards(t *testing.T) {

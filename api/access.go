@@ -42,6 +42,7 @@ func rules() map[string]Role {
 		simnodev1connect.ClusterPauseProcedure:   Operate,
 		simnodev1connect.ClusterResumeProcedure:  Operate,
 		simnodev1connect.ClusterStopProcedure:    Operate,
+		simnodev1connect.ClusterSetPaceProcedure: Operate,
 		simnodev1connect.ClusterSaveProcedure:    Operate,
 		simnodev1connect.ClusterDrainProcedure:   Operate,
 		simnodev1connect.ClusterSuspendProcedure: Operate,

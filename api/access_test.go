@@ -29,7 +29,7 @@ func TestEveryCallHasARule(t *testing.T) {
 			t.Errorf("%s has no rule", path)
 		}
 		name := string(methods.Get(i).Name())
-		changes := name == "Submit" || name == "Pause" || name == "Resume" || name == "Stop" || name == "Save" || name == "Suspend" || name == "Drain"
+		changes := name == "Submit" || name == "Pause" || name == "Resume" || name == "Stop" || name == "Save" || name == "Suspend" || name == "Drain" || name == "SetPace"
 		if want := map[bool]Role{true: Operate, false: Read}[changes]; role != want {
 			t.Errorf("%s needs role %v, not %v", path, role, want)
 		}

@@ -34,6 +34,8 @@ type Backend interface {
 	// Move asks for another phase: control.Paused, Running, Suspending or Stopping. That the job allows it is
 	// for Move to find.
 	Move(ctx context.Context, job string, to control.Phase) error
+	// SetPace changes how fast a job may run.
+	SetPace(ctx context.Context, job string, pace float64) error
 	// Save asks for a checkpoint as soon as may be.
 	Save(ctx context.Context, job string) error
 	// Archives lists the runs in this node's archive in order of name. where is empty if the node has none.

@@ -293,3 +293,5 @@ func ask(t testing.TB, method, url, body string, headers ...string) (int, string
 	}
 	return a.StatusCode, string(data), a.Header
 }
+
+func (f *fake) SetPace(context.Context, string, float64) error { return nil }

@@ -172,8 +172,7 @@ func fromJob(j *pb.Job) JobStatus {
 		SaveAsked: j.GetSaveAsked(), Recoveries: int(j.GetRecoveries()), LastLoss: j.GetLastLoss(),
 		ArchiveTrouble: j.GetArchiveTrouble(), Archived: j.GetArchived(), From: j.GetFrom()}
 	if c := j.GetCheckpoint(); c != nil {
-		out.Checkpoint = &CheckpointStatus{Number: c.GetNumber(), At: sim.Time(c.GetAtNs()), Committed: fromMillis(c.GetCommittedMs()),
-			Bytes: c.GetBytes(), Entities: c.GetEntities(), Events: c.GetEvents(), Parts: int(c.GetParts()), Archived: c.GetArchived()}
+		out.Checkpoint = fromCheckpoint(c)
 	}
 	if j.GetProgress() != nil {
 		p := fromProgress(j.GetProgress())
@@ -191,6 +190,19 @@ func toCheckpoint(c *control.Checkpoint) *pb.Checkpoint {
 		out.Events += p.Events
 	}
 	return out
+}
+
+func fromCheckpoint(c *pb.Checkpoint) *CheckpointStatus {
+	return &CheckpointStatus{Number: c.GetNumber(), At: sim.Time(c.GetAtNs()), Committed: fromMillis(c.GetCommittedMs()),
+		Bytes: c.GetBytes(), Entities: c.GetEntities(), Events: c.GetEvents(), Parts: int(c.GetParts()), Archived: c.GetArchived()}
+}
+
+// DescribeCheckpoint returns what a client is told of a checkpoint, and nil for nil.
+func DescribeCheckpoint(c *control.Checkpoint) *CheckpointStatus {
+	if c == nil {
+		return nil
+	}
+	return fromCheckpoint(toCheckpoint(c))
 }
 
 func inArchive(c *control.Checkpoint) bool {

@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -43,9 +44,8 @@ func TestResumeRemembersBalance(t *testing.T) {
 		if r.code != Done || strings.Contains(r.stdout, "\nbalance ") != (c.want != "") {
 			t.Errorf("%+v: exit %d: %s%s", c, r.code, r.stdout, r.stderr)
 		}
-		var s settings
-		if err := (&runDir{dir: data}).read(settingsFile, &s); err != nil || s.Balance != c.want {
-			t.Errorf("%+v: stored %q (%v)", c, s.Balance, err)
+		if d, err := saved.Open(data, false); err != nil || d.Settings.Balance != c.want {
+			t.Errorf("%+v: stored %+v (%v)", c, d, err)
 		}
 	}
 }

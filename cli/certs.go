@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/cluster/certs"
+	"github.com/simnode/simnode/usage"
 )
 
 func (e *env) certsCommand() *cobra.Command {
@@ -31,7 +32,7 @@ Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 		},
 		RunE: e.begin(func(_ *cobra.Command, names []string) error {
 			if dir == "" {
-				return usagef("--dir must not be empty: set a value or omit the flag")
+				return usage.Errorf("--dir must not be empty: set a value or omit the flag")
 			}
 			if err := certs.Create(dir, names, hosts); err != nil {
 				return err
@@ -53,9 +54,6 @@ Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 	}
 	cmd.Flags().StringVar(&dir, "dir", "certs", "directory `DIR` for the CA and certificates, created if missing")
 	cmd.Flags().StringArrayVar(&hosts, "host", nil, "additional `HOST` name or IP address of the nodes (repeatable)")
-	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
-	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
-		panic(err) // the flag is missing above
-	}
+	format.add(cmd, "output", "o", "output format: text or json")
 	return cmd
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/chaos"
+	"github.com/simnode/simnode/usage"
 )
 
 const (
@@ -40,7 +41,7 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 				o.Seeds = uint64(seeds.n)
 			}
 			if first+o.Seeds < first {
-				return usagef("--seed %d: %d seeds would overflow the seed range", first, o.Seeds)
+				return usage.Errorf("--seed %d: %d seeds would overflow the seed range", first, o.Seeds)
 			}
 			r := chaos.Campaign(cmd.Context(), o)
 			if err := e.tellChaos(r, first, format.text == "json"); err != nil {
@@ -57,10 +58,7 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 	}
 	cmd.Flags().Var(seeds, "seeds", fmt.Sprintf("number of seeds to run (default %d)", defaultSeeds))
 	cmd.Flags().Uint64Var(&first, "seed", 0, "start at seed `S`")
-	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
-	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
-		panic(err) // the flag is missing above
-	}
+	format.add(cmd, "output", "o", "output format: text or json")
 	return cmd
 }
 

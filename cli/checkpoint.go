@@ -1,19 +1,21 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 // checkpointCommand has the commands that look at the checkpoints of a run.
@@ -68,76 +70,24 @@ func counted(n int, what string) string {
 	return fmt.Sprintf("%d %s", n, what)
 }
 
-// format adds the flag of the output's format.
-func (e *env) formatFlag(cmd *cobra.Command) *word {
-	format := newWord("FORMAT", "text", "json")
-	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
-	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
-		panic(err) // the flag is missing above
-	}
-	return format
-}
-
-// reading is a run folder that is looked at.
-type reading struct {
-	*runDir
-	store *checkpoint.Store
-}
-
-func (e *env) openReading(ctx context.Context, dir string) (*reading, error) {
-	d, err := openRunDir(dir, false)
-	if err == nil && d.settings.Pending != "" {
-		d, err = e.tookOver(ctx, dir)
-	}
+// inspect calls f with a run directory whose checkpoints are open, for writing or not.
+func (e *env) inspect(ctx context.Context, dir string, write bool, f func(*saved.Dir) error) error {
+	d, err := saved.Inspect(ctx, dir, write, e.notify)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	s, err := d.store(true)
-	if err != nil {
-		return nil, err
-	}
-	return &reading{d, s}, nil
+	return cmp.Or(f(d), d.Close())
 }
 
-// program sets the run's model up, to read what is in its checkpoints.
-func (r *reading) program(ctx context.Context, e *env) (*sim.Program, error) {
-	s, err := e.loadSaved(ctx, r.runDir, &resumeFlags{})
-	if err != nil {
-		return nil, err
-	}
-	return s.Program, nil
-}
-
-// one returns the checkpoint that a user names.
-func (r *reading) one(at string) (*checkpoint.Manifest, error) {
-	if n, err := strconv.ParseUint(at, 10, 64); err == nil {
-		if m, err := r.store.Manifest(n); err == nil {
-			return m, nil // also one that was given up
+// decode is inspect with the run's model, which is needed to read what is in a checkpoint.
+func (e *env) decode(ctx context.Context, dir string, f func(*saved.Dir, *sim.Program) error) error {
+	return e.inspect(ctx, dir, false, func(d *saved.Dir) error {
+		plan, err := session.LoadSaved(ctx, d, e.models)
+		if err != nil {
+			return err
 		}
-	}
-	m, err := r.pick(r.store, at)
-	if err == nil && m == nil {
-		err = folderf(r.dir, "it has no checkpoint yet")
-	}
-	return m, err
-}
-
-// checkpointJSON is a checkpoint in the output of checkpoint ls -o json; keys and their order stay.
-type checkpointJSON struct {
-	Number       uint64  `json:"number"`
-	Parent       uint64  `json:"parent"`
-	At           float64 `json:"at_s"`
-	Written      string  `json:"written"`
-	WrittenBytes uint64  `json:"written_bytes"`
-	SharedBytes  uint64  `json:"shared_bytes"`
-	Digest       string  `json:"digest"`
-	Nodes        int     `json:"nodes"`
-	Regions      int     `json:"regions"`
-	Entities     uint64  `json:"entities"`
-	Events       uint64  `json:"pending_events"`
-	GivenUp      bool    `json:"given_up,omitempty"`
-
-	at sim.Time
+		return f(d, plan.Program)
+	})
 }
 
 func (e *env) checkpointList() *cobra.Command {
@@ -148,7 +98,7 @@ func (e *env) checkpointList() *cobra.Command {
 Damaged checkpoints in an archive are reported on standard error, with exit code 1.`,
 		Args: exactly(1),
 	}
-	format := e.formatFlag(cmd)
+	format := formatFlag(cmd)
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
 		list, damage, err := e.checkpointsIn(cmd.Context(), args[0])
 		if err != nil {
@@ -167,7 +117,7 @@ Damaged checkpoints in an archive are reported on standard error, with exit code
 			if c.Parent > 0 {
 				parent = strconv.FormatUint(c.Parent, 10)
 			}
-			rows = append(rows, []string{number, c.at.String(), c.Written, size(c.WrittenBytes), size(c.SharedBytes), c.Digest, parent,
+			rows = append(rows, []string{number, c.Time.String(), c.Written, size(c.WrittenBytes), size(c.SharedBytes), c.Digest, parent,
 				strconv.Itoa(c.Nodes), strconv.Itoa(c.Regions), summary.Group(c.Entities), summary.Group(c.Events)})
 		}
 		return errors.Join(damage, e.table(rows))
@@ -176,45 +126,15 @@ Damaged checkpoints in an archive are reported on standard error, with exit code
 }
 
 // checkpointsIn lists those of a run folder, or those of an archive that are not damaged, and the damage.
-func (e *env) checkpointsIn(ctx context.Context, where string) (list []checkpointJSON, damage, err error) {
-	if isArchive(where) {
-		return archivedCheckpoints(ctx, where)
+func (e *env) checkpointsIn(ctx context.Context, where string) (list []saved.Entry, damage, err error) {
+	if saved.IsArchive(where) {
+		return saved.ListArchive(ctx, where)
 	}
-	r, err := e.openReading(ctx, where)
-	if err != nil {
-		return nil, nil, err
-	}
-	list, err = r.list()
-	return list, nil, errors.Join(err, r.store.Close())
-}
-
-func (r *reading) list() ([]checkpointJSON, error) {
-	list := []checkpointJSON{}
-	for _, m := range r.store.Manifests() {
-		written, shared, err := r.store.Size(m.Number)
-		if err != nil {
-			return nil, err
-		}
-		c, err := listedCheckpoint(m, written, shared)
-		if err != nil {
-			return nil, err
-		}
-		c.GivenUp = r.settings.isDropped(m.Number)
-		list = append(list, c)
-	}
-	return list, nil
-}
-
-func listedCheckpoint(m *checkpoint.Manifest, written, shared uint64) (c checkpointJSON, err error) {
-	meta, err := metaOf(m)
-	if err != nil {
-		return c, err
-	}
-	return checkpointJSON{
-		Number: m.Number, Parent: m.Parent, At: m.At.Seconds(), Written: m.Written.UTC().Format(time.RFC3339),
-		WrittenBytes: written, SharedBytes: shared, Digest: meta.Digest, Nodes: meta.Nodes, Regions: meta.Regions,
-		Entities: meta.Entities, Events: meta.Events, at: m.At,
-	}, nil
+	err = e.inspect(ctx, where, false, func(d *saved.Dir) (err error) {
+		list, err = d.List()
+		return err
+	})
+	return list, nil, err
 }
 
 // size is a number of bytes for people.
@@ -228,20 +148,6 @@ func size(n uint64) string {
 		return fmt.Sprintf("%.1f kB", float64(n)/1e3)
 	}
 	return fmt.Sprintf("%d B", n)
-}
-
-// each reads every region of a checkpoint.
-func (r *reading) each(ctx context.Context, p *sim.Program, m *checkpoint.Manifest, entity func(*node.SavedEntity) error, event func(*node.SavedEvent) error) error {
-	regions, err := regionsOf(r.store, m)
-	if err != nil {
-		return err
-	}
-	for _, g := range regions {
-		if _, err := node.ReadSaved(ctx, p, m.At, g.chunks(r.store, m.Number), entity, event); err != nil {
-			return fmt.Errorf("checkpoint %d, region %d: %w", m.Number, g.Region, err)
-		}
-	}
-	return nil
 }
 
 // entityJSON is an entity in the output of checkpoint show -o json; keys and their order stay.
@@ -277,41 +183,35 @@ func (e *env) checkpointShow() *cobra.Command {
 		Long:  `Shows the state, position and pending events of the entity with ID ENTITY in a checkpoint of the run in DIR.`,
 		Args:  exactly(2),
 	}
-	format := e.formatFlag(cmd)
+	format := formatFlag(cmd)
 	cmd.Flags().StringVar(&at, "at", at, "checkpoint number `N`, or latest")
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
 		id, err := strconv.ParseUint(args[1], 10, 64)
 		if err != nil || id == 0 {
-			return usagef("entity %q: expected an entity ID, 1 or greater", args[1])
+			return usage.Errorf("entity %q: expected an entity ID, 1 or greater", args[1])
 		}
-		r, err := e.openReading(cmd.Context(), args[0])
-		if err != nil {
-			return err
-		}
-		shown, last, err := r.entity(cmd.Context(), e, at, sim.EntityID(id))
-		if err = errors.Join(err, r.store.Close()); err != nil {
-			return err
-		}
-		if format.text == "json" {
-			return e.printJSON(shown)
-		}
-		return e.printEntity(shown, last)
+		return e.decode(cmd.Context(), args[0], func(d *saved.Dir, p *sim.Program) error {
+			shown, last, err := findEntity(cmd.Context(), d, p, at, sim.EntityID(id))
+			if err != nil {
+				return err
+			}
+			if format.text == "json" {
+				return e.printJSON(shown)
+			}
+			return e.printEntity(shown, last)
+		})
 	})
 	return cmd
 }
 
-// entity finds an entity in a checkpoint.
-func (r *reading) entity(ctx context.Context, e *env, at string, id sim.EntityID) (shown *entityJSON, last sim.Time, err error) {
-	m, err := r.one(at)
-	if err != nil {
-		return nil, 0, err
-	}
-	p, err := r.program(ctx, e)
+// findEntity finds an entity in a checkpoint.
+func findEntity(ctx context.Context, d *saved.Dir, p *sim.Program, at string, id sim.EntityID) (shown *entityJSON, last sim.Time, err error) {
+	m, err := d.Find(at)
 	if err != nil {
 		return nil, 0, err
 	}
 	pending := []eventJSON{}
-	err = r.each(ctx, p, m, func(s *node.SavedEntity) error {
+	err = d.Each(ctx, p, m, func(s *node.SavedEntity) error {
 		if s.ID != id {
 			return nil
 		}
@@ -336,7 +236,7 @@ func (r *reading) entity(ctx context.Context, e *env, at string, id sim.EntityID
 		return nil, 0, err
 	}
 	if shown == nil {
-		return nil, 0, usagef("no entity %d in checkpoint %d (at %v)", id, m.Number, m.At)
+		return nil, 0, usage.Errorf("no entity %d in checkpoint %d (at %v)", id, m.Number, m.At)
 	}
 	shown.Pending = pending
 	return shown, last, nil
@@ -356,7 +256,7 @@ func (e *env) printEntity(s *entityJSON, last sim.Time) error {
 	facts = append(facts, [2]string{"sequence", strconv.FormatUint(s.Sequence, 10)}, [2]string{"last event", last.String()},
 		[2]string{"digest", s.Digest}, [2]string{"pending", counted(len(s.Pending), "event")})
 	for _, f := range facts {
-		if _, err := fmt.Fprintf(e.stdout, "%-11s %s\n", f[0], visible(f[1])); err != nil {
+		if _, err := fmt.Fprintf(e.stdout, "%-11s %s\n", f[0], summary.OneLine(f[1])); err != nil {
 			return err
 		}
 	}
@@ -382,28 +282,21 @@ func (e *env) checkpointPrune() *cobra.Command {
 		Long:  "Removes all but the K newest checkpoints of the run in DIR and frees their disk space.",
 		Args:  exactly(1),
 	}
-	format := e.formatFlag(cmd)
+	format := formatFlag(cmd)
 	cmd.Flags().Var(&keep, "keep", "number of recent checkpoints to keep")
 	cmd.Flags().Var(&every, "keep-every", "also keep the first checkpoint at or after each multiple of N")
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) (err error) {
 		if keep.n == 0 {
-			return usagef("prune needs --keep, the number of recent checkpoints to keep")
+			return usage.Errorf("prune needs --keep, the number of recent checkpoints to keep")
 		}
-		d, err := openRunDir(args[0], true)
+		var gone []uint64
+		kept := 0
+		err = e.inspect(cmd.Context(), args[0], true, func(d *saved.Dir) (err error) {
+			gone, err = d.Store().Prune(keep.n, every.n)
+			kept = len(d.Store().Manifests())
+			return err
+		})
 		if err != nil {
-			return err
-		}
-		defer func() { err = joined(err, d.release()) }()
-		if err := e.takeOver(cmd.Context(), d, "", false); err != nil {
-			return err
-		}
-		s, err := d.store(false)
-		if err != nil {
-			return err
-		}
-		gone, err := s.Prune(keep.n, every.n)
-		kept := len(s.Manifests())
-		if err = errors.Join(err, s.Close()); err != nil {
 			return err
 		}
 		if format.text == "json" {
@@ -413,16 +306,6 @@ func (e *env) checkpointPrune() *cobra.Command {
 		return err
 	})
 	return cmd
-}
-
-// checkedJSON is a checkpoint in the output of checkpoint verify -o json; keys and their order stay.
-type checkedJSON struct {
-	Number   uint64   `json:"number"`
-	At       float64  `json:"at_s"`
-	Intact   bool     `json:"intact"`
-	Problems []string `json:"problems"`
-
-	at sim.Time
 }
 
 // errDamaged ends a verification that has told what is damaged.
@@ -441,14 +324,15 @@ including recorded files.
 Exit codes: 0 all intact, 1 damaged data found, 2 bad usage.`,
 		Args: exactly(1),
 	}
-	format := e.formatFlag(cmd)
+	format := formatFlag(cmd)
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
 		verify := e.verify
-		if isArchive(args[0]) {
-			verify = verifyArchive
+		if saved.IsArchive(args[0]) {
+			verify = saved.VerifyArchive
 		}
 		list, err := verify(cmd.Context(), args[0])
-		if isDamage(err) {
+		list = append([]saved.Verdict{}, list...) // never null
+		if saved.IsDamage(err) {
 			if format.text == "json" {
 				if err := e.printJSON(map[string]any{"intact": false, "problem": err.Error(), "checkpoints": list}); err != nil {
 					return err
@@ -465,7 +349,7 @@ Exit codes: 0 all intact, 1 damaged data found, 2 bad usage.`,
 	return cmd
 }
 
-func (e *env) printVerified(list []checkedJSON, format string) error {
+func (e *env) printVerified(list []saved.Verdict, format string) error {
 	intact := true
 	for _, c := range list {
 		intact = intact && c.Intact
@@ -480,7 +364,7 @@ func (e *env) printVerified(list []checkedJSON, format string) error {
 			if !c.Intact {
 				text = "damaged: " + strings.Join(c.Problems, "; ")
 			}
-			if _, err := fmt.Fprintf(e.stdout, "checkpoint %d at %v: %s\n", c.Number, c.at, visible(text)); err != nil {
+			if _, err := fmt.Fprintf(e.stdout, "checkpoint %d at %v: %s\n", c.Number, c.Time, summary.OneLine(text)); err != nil {
 				return err
 			}
 		}
@@ -492,77 +376,10 @@ func (e *env) printVerified(list []checkedJSON, format string) error {
 }
 
 // verify checks all checkpoints of a run.
-func (e *env) verify(ctx context.Context, dir string) (list []checkedJSON, err error) {
-	list = []checkedJSON{}
-	r, err := e.openReading(ctx, dir)
-	if err != nil {
-		return list, err
-	}
-	defer func() { err = joined(err, r.store.Close()) }()
-	p, err := r.program(ctx, e)
-	if err != nil {
-		return list, err
-	}
-	ended := r.hasEnded()
-	for _, m := range r.store.Manifests() {
-		c := checkedJSON{Number: m.Number, At: m.At.Seconds(), Problems: []string{}, at: m.At}
-		if err := r.verifyOne(ctx, p, m); err != nil {
-			c.Problems = append(c.Problems, err.Error())
-		}
-		if !ended && !r.settings.isDropped(m.Number) {
-			if err := r.verifyRecording(m); err != nil {
-				c.Problems = append(c.Problems, err.Error())
-			}
-		}
-		c.Intact = len(c.Problems) == 0
-		list = append(list, c)
-		if ctx.Err() != nil {
-			return list, errEarly
-		}
-	}
-	if ended {
-		if _, _, err := r.readEnd(); err != nil {
-			return list, &endDamage{err}
-		}
-	}
-	return list, nil
-}
-
-// endDamage is a damaged end of a run whose checkpoints were read.
-type endDamage struct{ error }
-
-// verifyOne reads a checkpoint and makes its digests anew.
-func (r *reading) verifyOne(ctx context.Context, p *sim.Program, m *checkpoint.Manifest) error {
-	meta, err := metaOf(m)
-	if err != nil {
+func (e *env) verify(ctx context.Context, dir string) (list []saved.Verdict, err error) {
+	err = e.decode(ctx, dir, func(d *saved.Dir, p *sim.Program) (err error) {
+		list, err = d.Verify(ctx, p)
 		return err
-	}
-	regions, err := regionsOf(r.store, m)
-	if err != nil {
-		return err
-	}
-	sum := uint64(0)
-	for _, g := range regions {
-		got, err := node.ReadSaved(ctx, p, m.At, g.chunks(r.store, m.Number), nil, nil)
-		switch {
-		case err != nil:
-			return fmt.Errorf("region %d: %w", g.Region, err)
-		case got.Digest != g.Digest || got.Entities != g.Entities:
-			return fmt.Errorf("region %d has digest %016x and %d entities, but was written with %016x and %d", g.Region, got.Digest, got.Entities, g.Digest, g.Entities)
-		}
-		sum += got.Digest
-	}
-	if digest := fmt.Sprintf("%016x", sum); digest != meta.Digest {
-		return fmt.Errorf("the digest is %s, expected %s", digest, meta.Digest)
-	}
-	return nil
-}
-
-// verifyRecording checks the state of the recording and its files.
-func (r *reading) verifyRecording(m *checkpoint.Manifest) error {
-	state, err := readRecording(r.store, m)
-	if err != nil {
-		return err
-	}
-	return r.checkRecorded(state)
+	})
+	return list, err
 }

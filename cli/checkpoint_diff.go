@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -41,44 +41,30 @@ func (e *env) checkpointDiff() *cobra.Command {
 		Long:  "Lists the entities added, removed and changed between checkpoints A and B of the run in DIR.",
 		Args:  exactly(3),
 	}
-	format := e.formatFlag(cmd)
+	format := formatFlag(cmd)
 	cmd.Flags().Var(&limit, "limit", "maximum number of entities to list per category")
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
-		r, err := e.openReading(cmd.Context(), args[0])
-		if err != nil {
-			return err
-		}
-		d, err := r.diff(cmd.Context(), e, args[1], args[2], limit.n)
-		if err = errors.Join(err, r.store.Close()); err != nil {
-			return err
-		}
-		if format.text == "json" {
-			return e.printJSON(d)
-		}
-		return e.printDiff(d)
+		return e.decode(cmd.Context(), args[0], func(dir *saved.Dir, p *sim.Program) error {
+			d, err := diffCheckpoints(cmd.Context(), dir, p, args[1], args[2], limit.n)
+			if err != nil {
+				return err
+			}
+			if format.text == "json" {
+				return e.printJSON(d)
+			}
+			return e.printDiff(d)
+		})
 	})
 	return cmd
 }
 
-// diff compares the entities of two checkpoints by their digests.
-func (r *reading) diff(ctx context.Context, e *env, from, to string, limit int) (*diffJSON, error) {
-	a, err := r.one(from)
+// diffCheckpoints compares the entities of two checkpoints by their digests.
+func diffCheckpoints(ctx context.Context, dir *saved.Dir, p *sim.Program, from, to string, limit int) (*diffJSON, error) {
+	a, was, err := entityDigests(ctx, dir, p, from)
 	if err != nil {
 		return nil, err
 	}
-	b, err := r.one(to)
-	if err != nil {
-		return nil, err
-	}
-	p, err := r.program(ctx, e)
-	if err != nil {
-		return nil, err
-	}
-	was, err := r.digests(ctx, p, a)
-	if err != nil {
-		return nil, err
-	}
-	now, err := r.digests(ctx, p, b)
+	b, now, err := entityDigests(ctx, dir, p, to)
 	if err != nil {
 		return nil, err
 	}
@@ -107,14 +93,17 @@ func some(ids []uint64, limit int) someIDs {
 	return someIDs{len(ids), append([]uint64{}, ids[:min(len(ids), limit)]...)}
 }
 
-// digests returns the digest of each entity of a checkpoint.
-func (r *reading) digests(ctx context.Context, p *sim.Program, m *checkpoint.Manifest) (map[uint64]uint64, error) {
+// entityDigests returns a checkpoint and the digest of each of its entities.
+func entityDigests(ctx context.Context, d *saved.Dir, p *sim.Program, at string) (*checkpoint.Manifest, map[uint64]uint64, error) {
+	m, err := d.Find(at)
+	if err != nil {
+		return nil, nil, err
+	}
 	all := make(map[uint64]uint64)
-	err := r.each(ctx, p, m, func(s *node.SavedEntity) error {
+	return m, all, d.Each(ctx, p, m, func(s *node.SavedEntity) error {
 		all[uint64(s.ID)] = s.Digest
 		return nil
 	}, nil)
-	return all, err
 }
 
 func (e *env) printDiff(d *diffJSON) error {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/saved"
 )
 
 func decode(t testing.TB, r result, to any) {
@@ -73,7 +75,7 @@ func TestCheckpointCommands(t *testing.T) {
 
 	var verified struct {
 		Intact      bool
-		Checkpoints []checkedJSON
+		Checkpoints []saved.Verdict
 	}
 	decode(t, simnode(t.Context(), "checkpoint", "verify", data, "-o", "json"), &verified)
 	if !verified.Intact || len(verified.Checkpoints) != len(list) {

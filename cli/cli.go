@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,8 +16,10 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 // The exit codes.
@@ -42,34 +43,9 @@ const (
 // Main runs the command line of a program that simulates the given models, and exits with its code.
 // The first interrupt (SIGINT, SIGTERM, SIGHUP) ends a run cleanly, the second one at once.
 func Main(models ...sim.Model) {
-	probing()
+	session.Init()
 	e := &env{models: models, stdout: os.Stdout, stderr: os.Stderr, firstLine: firstLine}
 	os.Exit(e.carryOut(untilSignal(), os.Args))
-}
-
-// Variables that a process has which puts a folder of checkpoints in order: what it is to do, from package
-// checkpoint, and the process that started it.
-const (
-	probeVariable  = "SIMNODE_CHECKPOINT_PROBE"
-	parentVariable = "SIMNODE_PARENT"
-)
-
-// probing is checkpoint.Probing, in a process that ends with the one that started it: of a process that is killed
-// nothing may go on to write to the folder that the next one opens.
-func probing() {
-	parent := os.Getenv(parentVariable)
-	if err := os.Setenv(parentVariable, strconv.Itoa(os.Getpid())); err != nil {
-		panic(err) // the name is no name
-	}
-	if os.Getenv(probeVariable) != "" {
-		go func() {
-			for strconv.Itoa(os.Getppid()) == parent {
-				time.Sleep(time.Millisecond)
-			}
-			os.Exit(Failed)
-		}()
-	}
-	checkpoint.Probing()
 }
 
 // Run runs one command line and returns its exit code. args begins with the name of the program, as
@@ -97,7 +73,7 @@ func (e *env) carryOut(ctx context.Context, args []string) int {
 
 // byInterrupt replaces an error that only says that ctx is done, which would read as if something were broken.
 func byInterrupt(ctx context.Context, err error) error {
-	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !errors.Is(err, errStopped) {
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !errors.As(err, new(*session.StoppedError)) {
 		return errCancelled
 	}
 	return err
@@ -114,23 +90,15 @@ type env struct {
 	firstLine time.Duration
 	// unread is done when nobody reads stdout any more.
 	unread context.Context
-	// disk and hungAfter are the zero value but in tests: the machine's own disk, and hungAfter.
+	// disk and hungAfter are the zero value but in tests: see session.Options.
 	disk      checkpoint.Disk
 	hungAfter time.Duration
 	// began tells errors of a command from those of its flags and arguments.
 	began bool
-	// loading is the progress of a run whose scenario is being set up; its job takes it over.
-	loading *progress
 }
 
 // errInterrupted ends an interrupted run whose summary has been printed.
 var errInterrupted = errors.New("interrupted")
-
-// errStopped ends a run that can be resumed, after it was told how.
-var errStopped = errors.New("stopped")
-
-// errEarly ends a command that was interrupted before anything ran.
-var errEarly = errors.New("interrupted before the run started; nothing was written")
 
 // errCancelled ends any other command that was interrupted.
 var errCancelled = errors.New("interrupted")
@@ -138,25 +106,23 @@ var errCancelled = errors.New("interrupted")
 // errInvalid ends a validation whose problems have been printed.
 var errInvalid = errors.New("invalid scenario")
 
-// usageError is a fault of the command line that a command finds itself.
-type usageError struct{ error }
-
-func (u usageError) Unwrap() error { return u.error }
-
-func usagef(format string, args ...any) error { return usageError{fmt.Errorf(format, args...)} }
+// notify prints a message of the program.
+func (e *env) notify(message string) {
+	fmt.Fprintf(e.stderr, "%s: %s\n", e.program, summary.Printable(message))
+}
 
 // exit prints an error and returns the exit code that it stands for.
 func (e *env) exit(err error) int {
 	var problems scenario.Problems
-	var usage usageError
 	var dir *record.DirError
-	var hung *hungError
+	var hung *session.HungError
 	switch {
 	case err == nil:
 		return Done
 	case errors.Is(err, errInterrupted):
 		return Interrupted
-	case errors.Is(err, errStopped):
+	case errors.As(err, new(*session.StoppedError)):
+		fmt.Fprintln(e.stderr, summary.Printable(err.Error()))
 		return Stopped
 	case errors.Is(err, errDamaged):
 		return Failed
@@ -166,14 +132,14 @@ func (e *env) exit(err error) int {
 		fmt.Fprintln(e.stderr, summary.Printable(problems.Error()))
 		return BadUsage
 	}
-	fmt.Fprintf(e.stderr, "%s: %s\n", e.program, summary.Printable(strings.TrimSpace(err.Error())))
-	if errors.Is(err, errEarly) || errors.Is(err, errCancelled) {
+	e.notify(strings.TrimSpace(err.Error()))
+	if errors.Is(err, session.ErrNotStarted) || errors.Is(err, errCancelled) {
 		return Interrupted
 	}
 	if errors.As(err, &hung) {
 		return DiskHangs
 	}
-	if !e.began || errors.As(err, &usage) || errors.As(err, &dir) {
+	if !e.began || usage.Is(err) || errors.As(err, &dir) {
 		return BadUsage
 	}
 	return clusterCode(err)

@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -23,7 +23,7 @@ import (
 const asProgram = "SIMNODE_TEST_AS_PROGRAM"
 
 func TestMain(m *testing.M) {
-	probing()
+	session.Init()
 	if tests, err := strconv.Atoi(os.Getenv(asProgram)); err == nil {
 		go endWith(tests)
 		os.Args[0] = "simnode"
@@ -336,34 +336,6 @@ func TestClosedOutputIsAnError(t *testing.T) {
 		var errs bytes.Buffer
 		if code := Run(t.Context(), append([]string{"simnode"}, args...), failingWriter{}, &errs, testModels()...); code != Failed || errs.Len() == 0 {
 			t.Errorf("%v: exit %d, %q", args, code, errs.String())
-		}
-	}
-}
-
-func TestDefaultRegions(t *testing.T) {
-	f := &runFlags{}
-	if r, w := regionsAndWorkers(f, 0); r != 1 || w != 1 {
-		t.Errorf("lookahead 0: %d regions, %d workers", r, w)
-	}
-	if r, w := regionsAndWorkers(f, 5); w != runtime.GOMAXPROCS(0) || r != 2*w && r != 1 {
-		t.Errorf("%d regions, %d workers", r, w)
-	}
-	for workers, regions := range map[int]int{1: 1, 2: 4, 5: 10} {
-		f.workers.n = workers
-		if r, w := regionsAndWorkers(f, 5); r != regions || w != workers {
-			t.Errorf("%d workers: %d regions, %d workers", workers, r, w)
-		}
-	}
-	f.regions.n, f.workers.n = 3, 8
-	if r, w := regionsAndWorkers(f, 0); r != 3 || w != 3 {
-		t.Errorf("given: %d regions, %d workers", r, w)
-	}
-}
-
-func TestScenarioName(t *testing.T) {
-	for file, want := range map[string]string{"a/b.yaml": "b", "b.c.yml": "b.c", "plain": "plain", "../.yaml": ".yaml"} {
-		if got := scenarioName(file); got != want {
-			t.Errorf("%s: %q, not %q", file, got, want)
 		}
 	}
 }

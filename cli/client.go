@@ -6,17 +6,17 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"text/tabwriter"
-	"unicode"
 
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/textfile"
+	"github.com/simnode/simnode/usage"
 )
 
 // clientFlags say where a cluster is and who asks; each has its environment variable.
@@ -66,30 +66,32 @@ func (e *env) clientFlags(cmd *cobra.Command) *clientFlags {
 	flags.StringVar(&f.ca, "ca", "", "CA certificate `FILE` for verifying the nodes (default SIMNODE_CA)")
 	flags.StringVar(&f.cert, "cert", "", "client certificate `FILE` (default SIMNODE_CERT)")
 	flags.StringVar(&f.key, "key", "", "client private key `FILE` (default SIMNODE_KEY)")
-	flags.VarP(f.format, "output", "o", "output format: text or json")
-	if err := cmd.RegisterFlagCompletionFunc("output", f.format.complete); err != nil {
-		panic(err) // the flag is missing above
-	}
+	f.format.add(cmd, "output", "o", "output format: text or json")
 	return f
 }
 
+// clientFunc is what a command does with a cluster.
+type clientFunc func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error
+
 // clientCommand fills in what all commands that ask a cluster have in common.
-func (e *env) clientCommand(cmd *cobra.Command, run func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error) *cobra.Command {
+func (e *env) clientCommand(cmd *cobra.Command, run clientFunc) *cobra.Command {
 	f := e.clientFlags(cmd)
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
-		c, err := f.connect(cmd)
-		if err != nil {
-			return err
-		}
-		defer c.Close()
-		return interrupted(cmd.Context(), run(cmd.Context(), c, f, args))
-	})
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error { return f.call(cmd, args, run) })
 	return cmd
+}
+
+func (f *clientFlags) call(cmd *cobra.Command, args []string, run clientFunc) error {
+	c, err := f.connect(cmd)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	return interrupted(cmd.Context(), run(cmd.Context(), c, f, args))
 }
 
 // interrupted makes of an error that a signal brought about one that says so.
 func interrupted(ctx context.Context, err error) error {
-	if err != nil && ctx.Err() != nil && !errors.Is(err, errEarly) {
+	if err != nil && ctx.Err() != nil && !errors.Is(err, session.ErrNotStarted) {
 		return errInterrupted
 	}
 	return err
@@ -98,10 +100,7 @@ func interrupted(ctx context.Context, err error) error {
 // fallback is the value of a flag, or else of an environment variable.
 func fallback(cmd *cobra.Command, name, variable, value string) (string, error) {
 	if cmd.Flags().Changed(name) {
-		if value == "" {
-			return "", usagef("--%s must not be empty: set a value or omit the flag", name)
-		}
-		return value, nil
+		return value, notEmpty(cmd.Flags(), name)
 	}
 	return fromEnvironment(cmd.Flags().Lookup(name), variable)
 }
@@ -125,14 +124,14 @@ func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 	}
 	config, err := f.tls()
 	if err != nil {
-		return nil, usageError{err}
+		return nil, usage.Wrap(err)
 	}
 	if err := certs.CheckPrivate(f.key); err != nil {
 		cmd.PrintErrf("%s: warning: %v\n", cmd.Root().Name(), err)
 	}
 	c, err := api.NewClient(api.ClientOptions{Address: f.cluster, Token: f.token, TLS: config})
 	if err != nil {
-		return nil, usageError{err}
+		return nil, usage.Wrap(err)
 	}
 	return c, nil
 }
@@ -187,11 +186,11 @@ func pickLive(ctx context.Context, c *api.Client, args []string) (string, error)
 		if old != "" {
 			return "", mayBeOld("no job is waiting or running", old)
 		}
-		return "", usagef("no job is waiting or running; specify one of the jobs listed by status")
+		return "", usage.Errorf("no job is waiting or running; specify one of the jobs listed by status")
 	case 1:
 		return live[0], nil
 	}
-	return "", usagef("there are several jobs: specify one of %s", strings.Join(live, ", "))
+	return "", usage.Errorf("there are several jobs: specify one of %s", strings.Join(live, ", "))
 }
 
 // pickAny is like pickLive, but takes the last job if all have ended.
@@ -219,14 +218,14 @@ func pickEnded(ctx context.Context, c *api.Client, args []string) (string, error
 	case err == nil && last == "" && old != "":
 		err = mayBeOld("no job has finished yet", old)
 	case err == nil && last == "":
-		err = usagef("no job has finished yet; status lists them")
+		err = usage.Errorf("no job has finished yet; status lists them")
 	}
 	return last, err
 }
 
 // mayBeOld is the error for what is so as far as a node knows that may not know all.
 func mayBeOld(what, old string) error {
-	return api.Errorf(api.Unavailable, "%s according to this node, whose state may be stale: %s", what, visible(old))
+	return api.Errorf(api.Unavailable, "%s according to this node, whose state may be stale: %s", what, summary.OneLine(old))
 }
 
 // liveAndLast returns the jobs that have not ended, and the last one that has. old says why others may know more.
@@ -260,20 +259,11 @@ func (e *env) table(rows [][]string) error {
 			if cell == "" {
 				cell = "-"
 			}
-			row[i] = visible(cell)
+			row[i] = summary.OneLine(cell)
 		}
 		if _, err := fmt.Fprintln(w, strings.Join(row, "\t")); err != nil {
 			return err
 		}
 	}
 	return w.Flush()
-}
-
-// visible makes text that came over the network safe for a terminal: what cannot be printed is escaped.
-func visible(s string) string {
-	if !strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsPrint(r) }) {
-		return s
-	}
-	quoted := strconv.Quote(s)
-	return strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`)
 }

@@ -621,24 +621,12 @@ func TestRefusedByTheCluster(t *testing.T) {
 	}
 }
 
-// FuzzPlainName: a name that passes stays in the folder.
-func FuzzPlainName(f *testing.F) {
-	for _, name := range []string{"rows.csv", "../x.csv", "a/b.csv", "a\\b.csv", ".csv", "nul.csv", "x.csv\x00"} {
-		f.Add(name)
-	}
-	f.Fuzz(func(t *testing.T, name string) {
-		if plainName(name) && (!filepath.IsLocal(name) || filepath.Base(name) != name || filepath.Dir(filepath.Join("d", name)) != "d" || name == lockFile) {
-			t.Errorf("%q passes", name)
-		}
-	})
-}
-
 func FuzzVisible(f *testing.F) {
 	for _, s := range []string{"plain", "\x1b[31m", "a\"b\n", "é", "\xff"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		if out := visible(s); strings.ContainsFunc(out, func(r rune) bool { return r < ' ' || r == 0x7f || r >= 0x80 && r < 0xa0 }) {
+		if out := summary.OneLine(s); strings.ContainsFunc(out, func(r rune) bool { return r < ' ' || r == 0x7f || r >= 0x80 && r < 0xa0 }) {
 			t.Errorf("%q prints as %q", s, out)
 		}
 	})
@@ -695,3 +683,5 @@ func TestWatchTellsOfCheckpoints(t *testing.T) {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 }
+
+func (k *smallCluster) SetPace(context.Context, string, float64) error { return nil }

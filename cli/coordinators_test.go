@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -17,7 +18,7 @@ import (
 type daemon struct {
 	name string
 	cmd  *exec.Cmd
-	at   listening
+	at   supervisor.Address
 }
 
 // daemonAt starts a node process with its data in dir/name, and waits until it listens.

@@ -19,8 +19,7 @@
 //     from one that refuses.
 //   - An interrupt is answered at once: loading a scenario is given up, a run says that it stops.
 //
-// Files: cli.go is the root command and the exit codes; flags.go are values of flags; run.go is the
-// one place where a run is wired up; lock.go keeps a folder to one run; package summary makes what
-// is told about it, progress.go shows what is told on the way; client.go has what the commands that ask a
-// cluster share; the other commands have a file each.
+// The commands only read flags and print: package session carries runs out, and package saved stores them. cli.go is
+// the root command and the exit codes, run_flags.go turns flags into session.Options, progress.go shows a run, and
+// client.go has what the commands that ask a cluster share. The other commands have a file each.
 package cli

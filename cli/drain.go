@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/summary"
 )
 
 func (e *env) drainCommand() *cobra.Command {
@@ -29,14 +30,16 @@ Interrupting this command does not stop the drain. To restart a node rather than
 	}
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		node := args[0]
-		err := c.Drain(ctx, node, func(step string) { fmt.Fprintf(e.stderr, "node %s: %s\n", visible(node), visible(step)) })
+		err := c.Drain(ctx, node, func(step string) {
+			fmt.Fprintf(e.stderr, "node %s: %s\n", summary.OneLine(node), summary.OneLine(step))
+		})
 		if err != nil {
 			return err
 		}
 		if f.format.text == "json" {
 			return e.printJSON(map[string]string{"node": node, "state": api.Gone})
 		}
-		_, err = fmt.Fprintf(e.stdout, "node %s is drained and has left the cluster\n", visible(node))
+		_, err = fmt.Fprintf(e.stdout, "node %s is drained and has left the cluster\n", summary.OneLine(node))
 		return err
 	})
 }

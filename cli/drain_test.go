@@ -16,8 +16,8 @@ func (k *smallCluster) Drain(context.Context, string, bool) (api.DrainStatus, er
 func TestDrainedNodeExits(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	a := daemonAt(t, dir, "a", "--api", anyPort, "--bind", anyPort)
-	b := daemonAt(t, dir, "b", "--api", anyPort, "--bind", anyPort, "--join", a.at.Address, "--role", "worker", "--capacity", "0.5")
+	a := daemonAt(t, dir, "a", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0")
+	b := daemonAt(t, dir, "b", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0", "--join", a.at.Address, "--role", "worker", "--capacity", "0.5")
 	ask := func(args ...string) result { return simnode(t.Context(), append(args, "--cluster", b.at.API)...) }
 	for end := time.Now().Add(time.Minute); !strings.Contains(ask("drain", "a").stderr, "only voter"); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/examples"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
+	"github.com/simnode/simnode/usage"
 )
 
 // example is a scenario or a model that the program can write into a folder.
@@ -55,14 +56,14 @@ With NAME, writes that example and its data into a directory. No file is overwri
 		Args:      atMostOneName,
 		ValidArgs: e.exampleNames(),
 	}
-	format := e.formatFlag(cmd)
+	format := formatFlag(cmd)
 	cmd.Flags().StringVar(&dir, "out", "", "directory `DIR` to write the example to, created if missing (default NAME)")
 	cmd.RunE = e.begin(func(_ *cobra.Command, args []string) error {
 		switch {
 		case len(args) > 0:
 			return e.writeExample(args[0], cmp.Or(dir, args[0]), format.text)
 		case dir != "":
-			return usagef("--out needs the name of an example: %s", strings.Join(e.exampleNames(), ", "))
+			return usage.Errorf("--out needs the name of an example: %s", strings.Join(e.exampleNames(), ", "))
 		}
 		return e.listExamples(format.text)
 	})
@@ -90,20 +91,20 @@ func (e *env) listExamples(format string) error {
 func (e *env) writeExample(name, dir, format string) error {
 	i := slices.Index(e.exampleNames(), name)
 	if i < 0 {
-		return usagef("unknown example %q: %savailable: %s", name, didYouMean(name, e.exampleNames()), strings.Join(e.exampleNames(), ", "))
+		return usage.Errorf("unknown example %q: %savailable: %s", name, didYouMean(name, e.exampleNames()), strings.Join(e.exampleNames(), ", "))
 	}
 	x := e.examples()[i]
 	if err := x.writeTo(dir); err != nil {
-		return usagef("cannot write example %s: %w; choose another directory with --out", name, err)
+		return usage.Errorf("cannot write example %s: %w; choose another directory with --out", name, err)
 	}
 	if format == "json" {
 		return e.printJSON(map[string]any{"dir": dir, "example": x})
 	}
-	next := fmt.Sprintf("%s run %s", e.program, shown(filepath.Join(dir, name+".yaml")))
+	next := fmt.Sprintf("%s run %s", e.program, usage.Quote(filepath.Join(dir, name+".yaml")))
 	if x.Kind == "model" {
-		next = fmt.Sprintf("cd %s && go mod init %[2]s && go mod tidy && go run . run %[2]s.yaml", shown(dir), name)
+		next = fmt.Sprintf("cd %s && go mod init %[2]s && go mod tidy && go run . run %[2]s.yaml", usage.Quote(dir), name)
 	}
-	_, err := fmt.Fprintf(e.stdout, "wrote %s to %s\nrun it with: %s\n", strings.Join(x.Files, ", "), shown(dir), next)
+	_, err := fmt.Fprintf(e.stdout, "wrote %s to %s\nrun it with: %s\n", strings.Join(x.Files, ", "), usage.Quote(dir), next)
 	return err
 }
 

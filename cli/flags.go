@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/textfile"
+	"github.com/simnode/simnode/usage"
 )
 
 // count is a flag whose value is a whole number from 1 to most; 0 means that it was not given.
@@ -58,9 +59,12 @@ func (w *word) Set(text string) error {
 	return fmt.Errorf("%sallowed: %s", didYouMean(text, w.allowed), strings.Join(w.allowed, ", "))
 }
 
-// complete completes the words.
-func (w *word) complete(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	return w.allowed, cobra.ShellCompDirectiveNoFileComp
+// add makes the word a flag of a command, with shell completion.
+func (w *word) add(cmd *cobra.Command, name, shorthand, help string) {
+	cmd.Flags().VarP(w, name, shorthand, help)
+	if err := cmd.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(w.allowed, cobra.ShellCompDirectiveNoFileComp)); err != nil {
+		panic(err) // the flag was added twice
+	}
 }
 
 // takesPath reports whether a flag's value is one path.
@@ -113,3 +117,20 @@ type placeholder struct {
 
 // Type implements pflag.Value.
 func (p placeholder) Type() string { return p.name }
+
+// notEmpty refuses an empty value for those of the flags that were given.
+func notEmpty(flags *pflag.FlagSet, names ...string) error {
+	for _, name := range names {
+		if flags.Changed(name) && flags.Lookup(name).Value.String() == "" {
+			return usage.Errorf("--%s must not be empty: set a value or omit the flag", name)
+		}
+	}
+	return nil
+}
+
+// formatFlag adds the flag for the format of a command's output.
+func formatFlag(cmd *cobra.Command) *word {
+	format := newWord("FORMAT", "text", "json")
+	format.add(cmd, "output", "o", "output format: text or json")
+	return format
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/summary"
 )
 
 func (e *env) logsCommand() *cobra.Command {
@@ -51,13 +52,13 @@ a JSON object.
 
 func (e *env) logText(l api.LogLine) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s %-5s %s", l.Time.UTC().Format("2006-01-02T15:04:05.000Z"), visible(l.Level), visible(l.Text))
+	fmt.Fprintf(&b, "%s %-5s %s", l.Time.UTC().Format("2006-01-02T15:04:05.000Z"), summary.OneLine(l.Level), summary.OneLine(l.Text))
 	for _, f := range l.Fields {
-		value := visible(f.Value)
+		value := summary.OneLine(f.Value)
 		if value == "" || strings.ContainsAny(value, " \"=") {
 			value = fmt.Sprintf("%q", f.Value)
 		}
-		fmt.Fprintf(&b, " %s=%s", visible(f.Key), value)
+		fmt.Fprintf(&b, " %s=%s", summary.OneLine(f.Key), value)
 	}
 	_, err := fmt.Fprintln(e.stdout, b.String())
 	return err

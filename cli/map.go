@@ -12,6 +12,8 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 func (e *env) mapCommand() *cobra.Command {
@@ -32,7 +34,7 @@ A terminal gets colours unless NO_COLOR is set; anything else gets shades. For a
 			return err
 		}
 		if id == "" {
-			return usagef("JOB is empty: give an id such as job-1, or leave it out")
+			return usage.Errorf("JOB is empty: give an id such as job-1, or leave it out")
 		}
 		_, jobs, err := e.askStatus(ctx, c, id)
 		if err != nil {
@@ -66,12 +68,12 @@ func (e *env) printMap(j api.JobStatus, format string) error {
 
 // partitionOf returns the drawing of a job's regions.
 func partitionOf(j api.JobStatus) (report.Partition, error) {
-	p, l := report.Partition{Title: visible(fmt.Sprintf("%s (%s), %s", j.ID, j.Name, j.Phase))}, jobLoad(j)
+	p, l := report.Partition{Title: summary.OneLine(fmt.Sprintf("%s (%s), %s", j.ID, j.Name, j.Phase))}, jobLoad(j)
 	if l == nil {
 		return p, noMap(j)
 	}
 	for _, r := range l.Regions {
-		p.Load, p.Owners = append(p.Load, r.Busy), append(p.Owners, visible(r.Node))
+		p.Load, p.Owners = append(p.Load, r.Busy), append(p.Owners, summary.OneLine(r.Node))
 	}
 	noBorders := " The model has no space, so its regions are drawn as a grid."
 	switch {

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 func (e *env) modelsCommand() *cobra.Command {
@@ -44,10 +45,7 @@ func (e *env) modelsCommand() *cobra.Command {
 			return e.describeModel(models[0])
 		}),
 	}
-	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
-	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
-		panic(err) // the flag is missing above
-	}
+	format.add(cmd, "output", "o", "output format: text or json")
 	return cmd
 }
 
@@ -70,7 +68,7 @@ func (e *env) listModels() error {
 func (e *env) findModel(name string) (sim.Model, error) {
 	i := slices.IndexFunc(e.models, func(m sim.Model) bool { return m.Name == name })
 	if i < 0 {
-		return sim.Model{}, usagef("unknown model %q: %savailable models: %s", name, didYouMean(name, e.modelNames()), strings.Join(e.modelNames(), ", "))
+		return sim.Model{}, usage.Errorf("unknown model %q: %savailable models: %s", name, didYouMean(name, e.modelNames()), strings.Join(e.modelNames(), ", "))
 	}
 	return e.models[i], nil
 }

@@ -2,9 +2,7 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -55,14 +53,16 @@ func TestCopyGoesOnElsewhere(t *testing.T) {
 // So does a copy in which nodes have left checkpoints.
 func TestCopyOfWhatNodesLeftGoesOnElsewhere(t *testing.T) {
 	t.Parallel()
-	dir, ref := leftByNodes(t)
-	data, out := movedAway(t, dir)
-	if r := simnode(t.Context(), "resume", data, "--out", out, "--regions", "2", "--no-progress"); r.code != Done {
-		t.Fatalf("exit %d: %s", r.code, r.stderr)
-	}
-	equalRuns(t, "elsewhere", ranIn(t, out), ref)
-	if got := names(t, filepath.Join(dir, "o")); len(got) > 0 {
-		t.Errorf("in the old place are %q", got)
+	for _, left := range []func(*testing.T, ...string) (string, ran){leftByNodes, leftByRelease} {
+		dir, ref := left(t)
+		data, out := movedAway(t, dir)
+		if r := simnode(t.Context(), "resume", data, "--out", out, "--regions", "2", "--no-progress"); r.code != Done {
+			t.Fatalf("exit %d: %s", r.code, r.stderr)
+		}
+		equalRuns(t, "elsewhere", ranIn(t, out), ref)
+		if got := names(t, filepath.Join(dir, "o")); len(got) > 0 {
+			t.Errorf("in the old place are %q", got)
+		}
 	}
 }
 
@@ -82,46 +82,5 @@ func TestStoppedBeforeTheRunGoesOn(t *testing.T) {
 			t.Errorf("exit %d: %s%s", r.code, r.stdout, r.stderr)
 		}
 		sameTree(t, dir, before)
-	}
-}
-
-// So does one that comes when a new run has made its folder, and is about to begin.
-func TestStoppedBeforeTheRunBegins(t *testing.T) {
-	t.Parallel()
-	file, out := probeFile(t, "")
-	dir := filepath.Dir(file)
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	for _, archive := range []string{"", filepath.Join(dir, "a")} {
-		e := &env{program: "simnode", models: testModels(), stdout: io.Discard, stderr: io.Discard}
-		f := &runFlags{file: file, dir: out, data: filepath.Join(dir, "d"+filepath.Base(archive)), record: &word{}, format: newWord("FORMAT", "text", "json"), quiet: true}
-		j, bundle, err := e.validatePacked(t.Context(), f)
-		if err != nil {
-			t.Fatal(err)
-		}
-		folder, err := newRunDir(f.data, false, func() error { return nil })
-		if err != nil {
-			t.Fatal(err)
-		}
-		cancel()
-		saving := defaultSaving()
-		saving.Archive = archive
-		r := &savedRun{job: j, folder: folder}
-		err = r.ended(r.fresh(ctx, saving, bundle))
-		if code := e.exit(err); code != Stopped || !errors.Is(err, errStopped) {
-			t.Errorf("archive %q: exit %d: %v", archive, code, err)
-		}
-		if r := simnode(t.Context(), "resume", f.data, "--no-progress"); r.code != Done {
-			t.Errorf("archive %q: exit %d: %s", archive, r.code, r.stderr)
-		}
-	}
-}
-
-// A name that is neither a folder nor a job is told to be neither.
-func TestResumeOfNeither(t *testing.T) {
-	t.Setenv("SIMNODE_CLUSTER", "127.0.0.1:1")
-	r := simnode(t.Context(), "resume", "dya")
-	if r.code != Unreachable || !strings.HasPrefix(r.stderr, "simnode: no directory dya; as a cluster job: cannot reach a node at 127.0.0.1:1: ") {
-		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 }

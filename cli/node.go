@@ -9,15 +9,17 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/textfile"
+	"github.com/simnode/simnode/usage"
 )
 
 // nodeFlags are the flags of the node command that are no settings.
@@ -62,10 +64,7 @@ Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad
 	}
 	flags.StringVar(&f.config, "config", "", "YAML configuration `FILE` (default SIMNODE_CONFIG)")
 	flags.BoolVar(&f.temporary, "temporary", false, "exit when standard input closes and remove the data directory, which must be new or empty (for single-run clusters)")
-	flags.VarP(f.format, "output", "o", "format of the startup line with the node's addresses: text or json")
-	if err := cmd.RegisterFlagCompletionFunc("output", f.format.complete); err != nil {
-		panic(err) // the flag is missing above
-	}
+	f.format.add(cmd, "output", "o", "format of the startup line with the node's addresses: text or json")
 	return cmd
 }
 
@@ -73,17 +72,21 @@ Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad
 func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) error {
 	config, err := e.nodeConfig(flags, f)
 	if err != nil {
-		return usageError{err}
+		return usage.Wrap(err)
 	}
 	if f.temporary {
-		if err := mayBeRemoved(config.Dir); err != nil {
+		if err := supervisor.CheckNodeDir(config.Dir); err != nil {
 			return err
 		}
 		// Who reads the log may be killed; a line written then must not end the node before its data is gone.
 		signal.Ignore(syscall.SIGPIPE)
-	}
-	if f.temporary {
-		config.Control.UnableWait = unableWait
+		config.Control.UnableWait = supervisor.UnableWait
+		if ticket := os.Getenv(supervisor.TicketVariable); ticket != "" {
+			config.Archive = "" // the parent archives
+			if config.Parent, err = saved.Join(ticket, config.Name); err != nil {
+				return err
+			}
+		}
 	}
 	began, cancel := context.WithTimeout(ctx, time.Minute)
 	n, err := server.Start(began, config)
@@ -116,33 +119,11 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	case <-ctx.Done():
 	}
 	closeSoon(n)
-	if err := removeData(config.Dir); err != nil {
+	if err := supervisor.RemoveNodeDir(config.Dir); err != nil {
 		fmt.Fprintf(e.stderr, "%s: %v\n", e.program, err)
 		os.Exit(Failed)
 	}
 	os.Exit(Done)
-	return nil
-}
-
-// unableWait is how long a run on nodes of one machine waits when its last node cannot go on: one that has ended is started
-// again at once, and the others have the same disk.
-const unableWait = 10 * time.Second
-
-// mayBeRemoved refuses a folder for temporary data that has something in it which was there before: it is removed with
-// all that it holds. Only a node of a run that is started in the place of another one goes on with what that has left.
-func mayBeRemoved(dir string) error {
-	if isNodesFolder(filepath.Dir(dir)) {
-		return nil
-	}
-	entries, err := os.ReadDir(dir)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return nil
-	case err != nil:
-		return usagef("--data: %w", err)
-	case len(entries) > 0:
-		return usagef("--temporary removes the data directory on exit, but %s contains %s: use a new or empty directory for --data", dir, entries[0].Name())
-	}
 	return nil
 }
 
@@ -160,19 +141,6 @@ func closeSoon(n *server.Node) {
 	}
 }
 
-// removeData removes a data folder that is still in use, and the one that held the folders of all nodes of a run
-// if it was the last and nobody else will.
-func removeData(dir string) (err error) {
-	for range 50 {
-		if err = os.RemoveAll(dir); err == nil {
-			break
-		}
-		time.Sleep(20 * time.Millisecond) // A file was made meanwhile.
-	}
-	removeLast(filepath.Dir(dir))
-	return err
-}
-
 // endNode ends a node in an orderly way.
 func endNode(n *server.Node, grace time.Duration) error {
 	ctx, cancel := context.WithTimeout(context.Background(), grace+goodbye)
@@ -180,15 +148,8 @@ func endNode(n *server.Node, grace time.Duration) error {
 	return n.Shutdown(ctx)
 }
 
-// listening is what a node tells of itself in a line when it has started.
-type listening struct {
-	Name    string `json:"name"`
-	Address string `json:"address"`
-	API     string `json:"api"`
-}
-
 func (e *env) tellListening(n *server.Node, format string) (err error) {
-	l := listening{n.Name(), n.Address(), n.API()}
+	l := supervisor.Address{Name: n.Name(), Address: n.Address(), API: n.API()}
 	if format == "json" {
 		return e.printJSON(l)
 	}

@@ -75,7 +75,7 @@ func TestProgressTellsThePace(t *testing.T) {
 		for range seconds {
 			now = now.Add(time.Second)
 			at = at.Add(speed)
-			p.showAfter(node.Progress{Now: at, End: sim.Time(sim.Hour)}, now.Sub(time.Unix(0, 0)), 20)
+			p.show(node.Progress{Now: at, End: sim.Time(sim.Hour)}, now.Sub(time.Unix(0, 0)), 20)
 		}
 		return said.String()
 	}

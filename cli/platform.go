@@ -1,6 +1,10 @@
 package cli
 
-import "github.com/spf13/cobra"
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/usage"
+)
 
 // checkPlatform refuses, before anything is written, a command that cannot work on an operating system.
 func checkPlatform(goos string, cmd *cobra.Command) error {
@@ -23,6 +27,6 @@ func needsUnix(goos, feature string) error {
 	if goos != "windows" {
 		return nil
 	}
-	return usagef("%s is not supported on Windows, where checkpoints and cluster state cannot be stored safely; "+
+	return usage.Errorf("%s is not supported on Windows, where checkpoints and cluster state cannot be stored safely; "+
 		"use the Linux build under WSL 2, run without --data and --nodes, or submit the scenario to a cluster", feature)
 }

@@ -312,23 +312,3 @@ func TestSignalDuringSetupEndsAtOnce(t *testing.T) {
 		}
 	}
 }
-
-// The context ends when the files are open and before the first event: while entities are placed.
-func TestContextEndsBeforeTheFirstEvent(t *testing.T) {
-	file, out := probeFile(t, "")
-	ctx, cancel := context.WithCancel(t.Context())
-	e := &env{program: "simnode", models: testModels(), stdout: io.Discard, stderr: io.Discard}
-	f := &runFlags{file: file, dir: out, record: &word{}, format: newWord("FORMAT", "text", "json"), quiet: true}
-	j, err := e.validate(ctx, f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cancel()
-	err = errors.Join(j.whole(ctx), j.unlock())
-	if code := e.exit(err); code != Interrupted || !errors.Is(err, errEarly) {
-		t.Errorf("exit %d: %v", code, err)
-	}
-	if got := names(t, out); len(got) > 0 {
-		t.Errorf("files are left: %q", got)
-	}
-}

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -35,15 +36,15 @@ type progress struct {
 	bar   bool
 	width func() int
 	clock func() time.Time
-	start time.Time
 	next  time.Time
 	drawn bool
 	quiet bool
 	// made is when setting up began; running says that it is over.
 	made    time.Time
 	running bool
-	// pace of a run in this process: how many simulated seconds may pass in a second, 0 for as many as can.
-	pace float64
+	// seen and trouble are what see was told last.
+	seen    session.Progress
+	trouble checkpointTrouble
 	// earlier and later are looks at how far the run was, some seconds apart, for its speed.
 	earlier, later look
 	// advanced is when the simulated time last changed. The time left is estimated from it, so that the estimate does not
@@ -73,8 +74,8 @@ func (e *env) newProgress(quiet bool) *progress {
 			return width
 		}
 	}
-	p.start = p.clock()
-	p.made, p.next = p.start, p.start.Add(min(p.every(), cmp.Or(e.firstLine, lineEvery)))
+	p.made = p.clock()
+	p.next = p.made.Add(min(p.every(), cmp.Or(e.firstLine, lineEvery)))
 	return p
 }
 
@@ -85,11 +86,8 @@ func (p *progress) every() time.Duration {
 	return lineEvery
 }
 
-// show shows the progress if it is time to.
-func (p *progress) show(n node.Progress) { p.showAfter(n, p.clock().Sub(p.start), p.pace) }
-
-// showAfter is show of a run with a pace that has gone on for that long, here or elsewhere.
-func (p *progress) showAfter(n node.Progress, elapsed time.Duration, pace float64) {
+// show shows the progress of a run that has gone on for that long, if it is time to.
+func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	speed := p.speed(look{elapsed, n.Now})

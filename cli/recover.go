@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/usage"
 )
 
 func (e *env) recoverCommand() *cobra.Command {
@@ -28,16 +29,13 @@ Exit codes: 0 done, 1 the directory holds no usable log or its node is running, 
 	}
 	cmd.Flags().StringVar(&dir, "data", "", "data directory `DIR` of the surviving node")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what the node's log holds")
-	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
-	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
-		panic(err) // the flag is missing above
-	}
+	format.add(cmd, "output", "o", "output format: text or json")
 	return cmd
 }
 
 func (e *env) recoverCluster(dir string, dryRun bool, format string) error {
 	if dir == "" {
-		return usagef("recover needs the data directory of the surviving node: %s recover --data DIR", e.program)
+		return usage.Errorf("recover needs the data directory of the surviving node: %s recover --data DIR", e.program)
 	}
 	s, jobs, err := server.Recover(dir, dryRun)
 	if err != nil {

@@ -47,7 +47,7 @@ func (e *env) statusCommand() *cobra.Command {
 func (e *env) askStatus(ctx context.Context, c *api.Client, job string) (api.ClusterStatus, []api.JobStatus, error) {
 	k, jobs, err := c.Status(ctx, job)
 	if err == nil && k.Old != "" {
-		fmt.Fprintf(e.stderr, "%s: this may be stale: %s\n", e.program, visible(k.Old))
+		fmt.Fprintf(e.stderr, "%s: this may be stale: %s\n", e.program, summary.OneLine(k.Old))
 	}
 	return k, jobs, err
 }
@@ -141,7 +141,7 @@ func (e *env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 	if leader == "" {
 		leader = "none"
 	}
-	if _, err := fmt.Fprintf(e.stdout, "cluster %s, leader %s\n", visible(k.Cluster), visible(leader)); err != nil {
+	if _, err := fmt.Fprintf(e.stdout, "cluster %s, leader %s\n", summary.OneLine(k.Cluster), summary.OneLine(leader)); err != nil {
 		return err
 	}
 	if len(jobs) == 0 {
@@ -243,7 +243,7 @@ func (e *env) printFacts(facts [][2]string) error {
 		if fact[1] == "" {
 			continue
 		}
-		if _, err := fmt.Fprintf(e.stdout, "%-10s %s\n", fact[0], visible(fact[1])); err != nil {
+		if _, err := fmt.Fprintf(e.stdout, "%-10s %s\n", fact[0], summary.OneLine(fact[1])); err != nil {
 			return err
 		}
 	}

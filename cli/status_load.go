@@ -133,7 +133,7 @@ func (e *env) describeLoad(j api.JobStatus) error {
 func (e *env) describeCurrentLoad(jobs []api.JobStatus) error {
 	for _, j := range jobs {
 		if l := jobLoad(j); l != nil && l.Measured && !j.Phase.Ended() {
-			if _, err := fmt.Fprintf(e.stdout, "\nload of %s\n", visible(j.ID)); err != nil {
+			if _, err := fmt.Fprintf(e.stdout, "\nload of %s\n", summary.OneLine(j.ID)); err != nil {
 				return err
 			}
 			return e.describeLoad(j)

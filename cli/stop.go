@@ -8,42 +8,41 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
 )
 
 func (e *env) stopCommand() *cobra.Command {
-	return e.moveCommand("stop", control.Stopping, "Stop a cluster job early",
+	return e.moveCommand("stop", control.Stopping, (*session.Job).Stop, "Stop a cluster job early",
 		`Stops a job at the simulated time it has reached. The output recorded so far is finalized and the summary
 is marked as interrupted. A queued job is dropped.`)
 }
 
 func (e *env) pauseCommand() *cobra.Command {
-	return e.moveCommand("pause", control.Paused, "Pause a cluster job",
+	return e.moveCommand("pause", control.Paused, (*session.Job).Pause, "Pause a cluster job",
 		`Pauses a running job without affecting its results. Continue it with resume.`)
 }
 
 // moveCommand is a command that asks for another phase of a job.
-func (e *env) moveCommand(name string, to control.Phase, what, long string) *cobra.Command {
+func (e *env) moveCommand(name string, to control.Phase, ask func(*session.Job, context.Context) error, what, long string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   name + " [JOB] [flags]",
 		Short: what,
 		Long:  long + " JOB is optional if only one job is unfinished.\n\n" + clientCodes,
 		Args:  oneJob,
 	}
-	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+	return e.clientCommand(cmd, e.move(name, to, ask))
+}
+
+func (e *env) move(name string, to control.Phase, ask func(*session.Job, context.Context) error) clientFunc {
+	return func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		job, err := pickLive(ctx, c, args)
 		if err != nil {
 			return err
 		}
-		if err := c.Move(ctx, job, to); err != nil {
+		if err := ask(session.Attach(c, job), ctx); err != nil {
 			return err
 		}
-		if f.format.text == "json" {
-			return e.printJSON(struct {
-				Job   string        `json:"job"`
-				Asked control.Phase `json:"asked"`
-			}{job, to})
-		}
-		_, err = fmt.Fprintf(e.stdout, "%s: %s requested\n", visible(job), name)
-		return err
-	})
+		return e.told(f, job, string(to), fmt.Sprintf("%s: %s requested", summary.OneLine(job), name))
+	}
 }

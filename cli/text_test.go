@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 // ticker is a clock that a test moves.
@@ -23,12 +24,12 @@ func (c *ticker) read() time.Time { return c.now }
 func TestProgressLines(t *testing.T) {
 	var b bytes.Buffer
 	clock := &ticker{time.Unix(1000, 0)}
-	p := &progress{w: &b, clock: clock.read, start: clock.now, next: clock.now.Add(lineEvery)}
+	p := &progress{w: &b, clock: clock.read, made: clock.now, next: clock.now.Add(lineEvery)}
 	end := sim.Time(sim.Day)
 	for range 110 {
 		clock.now = clock.now.Add(100 * time.Millisecond)
-		elapsed := clock.now.Sub(p.start)
-		p.show(node.Progress{Now: sim.Time(float64(end) * elapsed.Seconds() / 20), End: end, Events: uint64(elapsed.Seconds() * 1_310_000)})
+		elapsed := clock.now.Sub(p.made)
+		p.show(node.Progress{Now: sim.Time(float64(end) * elapsed.Seconds() / 20), End: end, Events: uint64(elapsed.Seconds() * 1_310_000)}, clock.now.Sub(p.made), 0)
 	}
 	p.close()
 	const want = "25 %  6h of 1d  1.31 M events/s  15s left\n50 %  12h of 1d  1.31 M events/s  10s left\n"
@@ -42,10 +43,10 @@ func TestProgressBarFitsTheTerminal(t *testing.T) {
 		var b bytes.Buffer
 		clock := &ticker{time.Unix(1000, 0)}
 		width := rapid.IntRange(1, 120).Draw(t, "width")
-		p := &progress{w: &b, bar: true, clock: clock.read, start: clock.now, width: func() int { return width }}
+		p := &progress{w: &b, bar: true, clock: clock.read, made: clock.now, width: func() int { return width }}
 		end := rapid.Int64Range(1, int64(sim.Never)).Draw(t, "end")
 		clock.now = clock.now.Add(time.Duration(rapid.Int64Range(1, int64(100*time.Hour)).Draw(t, "elapsed")))
-		p.show(node.Progress{Now: sim.Time(rapid.Int64Range(0, end).Draw(t, "now")), End: sim.Time(end), Events: rapid.Uint64().Draw(t, "events")})
+		p.show(node.Progress{Now: sim.Time(rapid.Int64Range(0, end).Draw(t, "now")), End: sim.Time(end), Events: rapid.Uint64().Draw(t, "events")}, clock.now.Sub(p.made), 0)
 		line, ok := strings.CutPrefix(b.String(), "\r\x1b[K")
 		if !ok || len(line) >= width && width > 0 && len(line) > 0 {
 			t.Fatalf("%d columns: %q", width, b.String())
@@ -61,10 +62,10 @@ func TestProgressBarFitsTheTerminal(t *testing.T) {
 func TestTimeLeftStandsStillDuringALongInstant(t *testing.T) {
 	var b bytes.Buffer
 	clock := &ticker{time.Unix(1000, 0)}
-	p := &progress{w: &b, clock: clock.read, start: clock.now}
+	p := &progress{w: &b, clock: clock.read, made: clock.now}
 	for range 4 {
 		clock.now = clock.now.Add(10 * time.Second)
-		p.show(node.Progress{Now: 25, End: 100})
+		p.show(node.Progress{Now: 25, End: 100}, clock.now.Sub(p.made), 0)
 	}
 	if strings.Count(b.String(), " 30s left\n") != 4 {
 		t.Errorf("got\n%s", &b)
@@ -234,7 +235,7 @@ func TestModelsAsJSON(t *testing.T) {
 func TestErrorsHoldNoControlCharacters(t *testing.T) {
 	var b bytes.Buffer
 	e := &env{stderr: &b}
-	e.exit(usagef("the model panicked: \x1b[2J\x00"))
+	e.exit(usage.Errorf("the model panicked: \x1b[2J\x00"))
 	e.newProgress(true).say("node \x1b]0;title\a")
 	if strings.ContainsAny(b.String(), "\x1b\x00\a") || strings.Count(b.String(), "\n") != 2 {
 		t.Errorf("printed %q", &b)

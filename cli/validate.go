@@ -7,12 +7,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 )
 
 func (e *env) validateCommand() *cobra.Command {
 	format := newWord("FORMAT", "text", "json")
-	var f runFlags
+	f := e.newRunFlags()
 	cmd := &cobra.Command{
 		Use:   "validate FILE [flags]",
 		Short: "Check a scenario without running it",
@@ -24,8 +25,9 @@ Exit codes: 0 valid, 2 invalid.`,
 		ValidArgsFunction: scenarioFiles,
 		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
 			file := e.locate(args[0])
-			s, err := e.load(cmd.Context(), file, f.overrides(e.models))
-			if errors.Is(err, errEarly) {
+			f.File = file
+			s, err := session.Load(cmd.Context(), f.Options)
+			if errors.Is(err, session.ErrNotStarted) {
 				return err
 			}
 			if format.text == "json" {
@@ -40,15 +42,12 @@ Exit codes: 0 valid, 2 invalid.`,
 		}),
 	}
 	f.addOverrides(cmd.Flags())
-	cmd.Flags().VarP(format, "output", "o", "output format: text or json")
-	if err := cmd.RegisterFlagCompletionFunc("output", format.complete); err != nil {
-		panic(err) // the flag is missing above
-	}
+	format.add(cmd, "output", "o", "output format: text or json")
 	return cmd
 }
 
 // possibleRegions says into how many regions a scenario can be cut.
-func possibleRegions(s *scenario.Scenario) string {
+func possibleRegions(s *session.Plan) string {
 	if s.Program.Limits.Lookahead == 0 {
 		return "1 region only (lookahead 0)"
 	}
@@ -78,7 +77,7 @@ type problemJSON struct {
 }
 
 // validateJSON prints one object; problems are part of it and are not printed again.
-func (e *env) validateJSON(file string, s *scenario.Scenario, err error) error {
+func (e *env) validateJSON(file string, s *session.Plan, err error) error {
 	v := verdict{File: file, OK: err == nil, Problems: []problemJSON{}}
 	var problems scenario.Problems
 	switch {

@@ -2,16 +2,14 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -35,60 +33,41 @@ JOB defaults to the only unfinished job, or to the last job if all have finished
 		if err != nil {
 			return err
 		}
-		return e.watch(ctx, c, job, f.format.text, e.newProgress(quiet), quiet)
+		return e.watch(ctx, session.Attach(c, job), f.format.text, e.newProgress(quiet))
 	})
 }
 
 // watch follows a job to its end and prints its summary. An interrupt ends the watch alone.
-func (e *env) watch(ctx context.Context, c *api.Client, job, format string, p *progress, quiet bool) error {
-	last, err := follow(ctx, c, job, p, quiet, false)
-	if err != nil {
-		if ctx.Err() != nil {
-			p.say(fmt.Sprintf("%s continues: follow it with %s watch %s, or stop it with %s stop %s", job, e.program, job, e.program, job))
-			return errInterrupted
-		}
-		return err
+func (e *env) watch(ctx context.Context, job *session.Job, format string, p *progress) error {
+	err := job.Follow(ctx, func(now session.Progress) { p.see(job.ID, now) })
+	p.close()
+	if err == nil {
+		return e.printSummary(ctx, job, format)
 	}
-	if last.Phase == control.Failed {
-		return errors.New(visible(last.Reason))
+	if ctx.Err() != nil {
+		p.say(fmt.Sprintf("%[1]s continues: follow it with %[2]s watch %[1]s, or stop it with %[2]s stop %[1]s", job.ID, e.program))
 	}
-	s, _, err := fetchSummary(ctx, c, job)
-	if err != nil {
-		return err
-	}
-	if err := s.Print(e.stdout, format); err != nil {
-		return err
-	}
-	if s.Interrupted {
-		return errInterrupted
-	}
-	return nil
+	return err
 }
 
-// follow shows the progress of a job until it has ended, and returns its last. alone says that nobody else
-// knows of the job, so that its phases are no news.
-func follow(ctx context.Context, c *api.Client, job string, p *progress, quiet, alone bool) (api.Progress, error) {
-	var last api.Progress
-	var trouble checkpointTrouble
-	err := c.Watch(ctx, job, func(now api.Progress) error {
-		changed := now.Phase != last.Phase || now.Reason != last.Reason
-		if !quiet && !alone { // run --nodes asks by itself
-			trouble.tell(p, now)
-		}
-		last = now
-		switch {
-		case quiet:
-		case !alone && changed && !now.Phase.Ended() && now.Phase != control.Running:
+// see shows what is new in a run's progress. job is empty for a run of this command, whose phases are no news.
+func (p *progress) see(job string, now session.Progress) {
+	if p.quiet {
+		return
+	}
+	changed := now.Phase != p.seen.Phase || now.Reason != p.seen.Reason
+	p.seen = now
+	p.trouble.tell(p, now)
+	switch {
+	case now.Phase != control.Running:
+		if job != "" && changed && !now.Phase.Ended() {
 			p.say(phaseText(job, now))
-		case changed && now.Phase == control.Running && now.Reason != "" && (!alone || strings.HasPrefix(now.Reason, "nothing heard")):
-			p.say(visible(now.Reason))
-		case now.Phase == control.Running && now.End > 0 && now.Wall > 0:
-			p.showAfter(node.Progress{Now: now.Now, End: now.End, Events: now.Events}, now.Wall, now.Pace)
 		}
-		return nil
-	})
-	p.close()
-	return last, err
+	case changed && now.Reason != "":
+		p.say(summary.OneLine(now.Reason))
+	case now.End > 0 && now.Wall > 0:
+		p.show(node.Progress{Now: now.Now, End: now.End, Events: now.Events}, now.Wall, now.Pace)
+	}
 }
 
 // checkpointTrouble is why the last checkpoint of a job could not be stored; empty if it could.
@@ -105,7 +84,7 @@ func (t *checkpointTrouble) tell(p *progress, now api.Progress) {
 		p.say("checkpointing recovered")
 		return
 	}
-	p.say(visible(now.CheckpointTrouble) + "; the run continues and will retry")
+	p.say(summary.OneLine(now.CheckpointTrouble) + "; the run continues and will retry")
 }
 
 // phaseText says where a job is in its life.
@@ -114,34 +93,5 @@ func phaseText(job string, p api.Progress) string {
 	if p.Reason != "" {
 		line += ": " + p.Reason
 	}
-	return visible(line)
-}
-
-// fetchSummary fetches the summary of a job and the list of its files.
-func fetchSummary(ctx context.Context, c *api.Client, job string) (*summary.Summary, []api.File, error) {
-	results, err := c.Results(ctx, job)
-	if err != nil {
-		return nil, nil, err
-	}
-	s, err := summary.Parse(results.Summary)
-	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", job, err)
-	}
-	if _, jobs, err := c.Status(ctx, job); err == nil && len(jobs) == 1 && jobs[0].Progress != nil {
-		s.Planned = jobs[0].Progress.End
-	}
-	return s, results.Files, nil
-}
-
-// writeWhole writes a file under another name until it is complete.
-func writeWhole(path string, write func(*os.File) error) error {
-	partial := path + fetchedEnd // a recording that is not complete may be beside it
-	file, err := os.OpenFile(partial, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o666)
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(write(file), file.Close()); err != nil {
-		return errors.Join(err, os.Remove(partial))
-	}
-	return os.Rename(partial, path)
+	return summary.OneLine(line)
 }

@@ -5,10 +5,10 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 )
 
@@ -63,6 +63,8 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.Save.Job, s.save(cmd.Save)
 	case cmd.Recover != nil:
 		return cmd.Recover.Job, s.recover(cmd.Recover)
+	case cmd.SetPace != nil:
+		return cmd.SetPace.Job, s.setPace(cmd.SetPace)
 	case cmd.Rebalance != nil:
 		return cmd.Rebalance.Job, s.rebalance(cmd.Rebalance)
 	case cmd.Archived != nil:
@@ -205,6 +207,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 		MostRegions: c.MostRegions, Pace: c.Pace, Submitted: at, Phase: Initialising,
 	}
 	s.originate(j, c.From)
+	j.Begun = max(j.Begun, c.After)
 	s.Jobs = append(slices.Clip(s.Jobs), j)
 	return j.ID, nil
 }
@@ -338,7 +341,7 @@ func (s *State) end(c *End) error {
 func (c *Command) check() error {
 	n := 0
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
-		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil} {
+		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil} {
 		if set {
 			n++
 		}
@@ -368,6 +371,8 @@ func (c *Command) check() error {
 		return checkText("job", c.Save.Job, 1, 64)
 	case c.Recover != nil:
 		return c.Recover.check()
+	case c.SetPace != nil:
+		return c.SetPace.check()
 	case c.Rebalance != nil:
 		return c.Rebalance.check()
 	case c.Archived != nil:
@@ -419,8 +424,8 @@ func (c *Submit) check() error {
 	if c.MostRegions < 0 {
 		return fmt.Errorf("%d regions at most: 0 is no bound, 1 or more is one", c.MostRegions)
 	}
-	if !(c.Pace >= 0) || math.IsInf(c.Pace, 1) {
-		return fmt.Errorf("a pace of %g simulated seconds a second: 0 is none, more is one", c.Pace)
+	if err := lbts.CheckPace(c.Pace); err != nil {
+		return err
 	}
 	if err := c.From.check(); err != nil {
 		return err

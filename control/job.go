@@ -1,6 +1,11 @@
 package control
 
-import "github.com/simnode/simnode/sim"
+import (
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
 
 // Phase is where a job is in its life.
 type Phase string
@@ -124,4 +129,11 @@ type Shape struct {
 	// Workers and Capacity are those of the member; see loadbalance.Node.
 	Workers  int
 	Capacity float64
+}
+
+// IsJobID reports whether an id is one that the replicated state gives, and so may name a folder.
+func IsJobID(id string) bool {
+	number, ok := strings.CutPrefix(id, "job-")
+	n, err := strconv.ParseUint(number, 10, 64)
+	return ok && err == nil && strconv.FormatUint(n, 10) == number
 }

@@ -1,8 +1,11 @@
 package control
 
 import (
+	"errors"
+	"fmt"
 	"time"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -10,6 +13,10 @@ import (
 func (r *run) keepPace(now time.Duration) {
 	switch {
 	case r.step != going:
+	case r.pace.Factor() != r.job.Pace:
+		if !r.halted && !r.saves.pressed { // else the run is on its way to a cut that no pace may hold up
+			r.pace = lbts.NewPace(r.job.Pace, max(r.reach(), min(r.reached(), r.shape.End)), now)
+		}
 	case r.braked:
 		r.pace.Hold(now)
 	default:
@@ -19,3 +26,26 @@ func (r *run) keepPace(now time.Duration) {
 
 // reached is the time below which every event has run. Where no event comes for long, time passes at the pace too.
 func (r *run) reached() sim.Time { return min(r.solver.Floor(), r.pace.Line()) }
+
+// SetPace gives a job another pace.
+type SetPace struct {
+	Job  string  `json:"job"`
+	Pace float64 `json:"pace"`
+}
+
+func (c *SetPace) check() error {
+	return errors.Join(checkText("job", c.Job, 1, 64), lbts.CheckPace(c.Pace))
+}
+
+func (s *State) setPace(c *SetPace) error {
+	j, err := s.find(c.Job)
+	if err != nil {
+		return err
+	}
+	if j.Phase.Ended() {
+		return fmt.Errorf("%s has ended (%s): its pace cannot be changed", j.ID, j.Phase)
+	}
+	j.Pace = c.Pace
+	s.put(j)
+	return nil
+}

@@ -78,6 +78,7 @@ type Command struct {
 
 	Archived  *Archived  `json:"archived,omitempty"`
 	Rebalance *Rebalance `json:"rebalance,omitempty"`
+	SetPace   *SetPace   `json:"set_pace,omitempty"`
 }
 
 type (
@@ -102,6 +103,8 @@ type (
 		Spec        Spec    `json:"spec"`
 		MostRegions int     `json:"most_regions"`
 		Pace        float64 `json:"pace,omitempty"`
+		// After is the highest checkpoint number that is taken in the store that the job writes to.
+		After uint64 `json:"after,omitempty"`
 	}
 	// Start gives an initialising job its members, a new epoch and owners. Restore is the checkpoint that it
 	// begins from, if it does.

@@ -128,19 +128,12 @@ func TestFault18DiskFullOfNodes(t *testing.T) {
 	file := c.scenario(phold(400, "36500 d"))
 	p := savedRun(c, disk, file, "--nodes", "2")
 	p.start()
-	for began := time.Now(); ; time.Sleep(10 * time.Millisecond) {
-		if list, err := filepath.Glob(filepath.Join(disk, "run", "nodes-*", "run-*", "checkpoints", "*")); err != nil || len(list) > 0 {
-			break
-		}
-		if time.Since(began) > far {
-			t.Fatalf("no checkpoint after %v", far)
-		}
-	}
+	committed(t, disk)
 	filler := filepath.Join(disk, "filler")
 	if exec.Command("dd", "if=/dev/zero", "of="+filler, "bs=64K").Run() == nil {
 		t.Fatal("the disk is not full")
 	}
-	p.says("cannot copy checkpoints to ", far)
+	p.says("no checkpoint was written", far)
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
@@ -158,11 +151,11 @@ func TestFault18DiskFullAtTheEnd(t *testing.T) {
 	p := savedRun(c, disk, c.scenario(lasting(400, 6*time.Second)), "--nodes", "2")
 	p.start()
 	for began := time.Now(); ; time.Sleep(10 * time.Millisecond) {
-		if list, err := filepath.Glob(filepath.Join(disk, "run", "nodes-*")); err != nil || len(list) > 0 {
+		if list, err := filepath.Glob(filepath.Join(disk, "run", "settings")); err != nil || len(list) > 0 {
 			break
 		}
 		if time.Since(began) > far {
-			t.Fatalf("no nodes after %v", far)
+			t.Fatalf("no run after %v", far)
 		}
 	}
 	if exec.Command("dd", "if=/dev/zero", "of="+filepath.Join(disk, "filler"), "bs=4K").Run() == nil {

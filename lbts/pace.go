@@ -1,6 +1,8 @@
 package lbts
 
 import (
+	"fmt"
+	"math"
 	"time"
 
 	"github.com/simnode/simnode/sim"
@@ -71,3 +73,14 @@ func (p *Pace) Lift(t sim.Time) {
 }
 
 func (p *Pace) restart(t sim.Time) { p.line, p.from, p.spent = t, t, 0 }
+
+// Factor returns how many simulated seconds may pass in a second.
+func (p *Pace) Factor() float64 { return p.factor }
+
+// CheckPace reports why a number cannot be the factor of a Pace.
+func CheckPace(factor float64) error {
+	if !(factor >= 0) || math.IsInf(factor, 1) {
+		return fmt.Errorf("pace %g: must be positive, or 0 for as fast as possible", factor)
+	}
+	return nil
+}

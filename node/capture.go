@@ -246,7 +246,7 @@ func (k *Capture) hindered() error {
 	case k.sink != nil:
 		return k.sink
 	case k.ended, k.crew.over && !k.final && !k.crew.patient:
-		return errOver
+		return ErrOver
 	}
 	return nil
 }

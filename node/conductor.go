@@ -20,7 +20,9 @@ type conductor struct {
 	goal    sim.Time
 	pace    lbts.Pace
 	horizon lbts.Horizon
-	made    time.Time
+	// made and begun are before and after setting up. steered is a speed that is yet to be taken.
+	made, begun time.Time
+	steered     *Speed
 	// stopAt is the next time at which entities may end the run; stopped says that they did.
 	stopAt  sim.Time
 	stopped bool
@@ -90,6 +92,10 @@ func (c *conductor) eager(*region) bool { return c.running == 0 }
 // held implements governor: no region runs, so that the end of a halted run can be set, or the cut for a checkpoint.
 func (c *conductor) held() {
 	c.capHere()
+	if s := c.steered; s != nil {
+		c.steered = nil
+		c.takeSpeed(*s)
+	}
 	c.hold = false
 }
 

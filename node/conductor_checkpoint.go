@@ -36,8 +36,8 @@ type Restore struct {
 	Regions []RegionChunks
 }
 
-// errOver ends a checkpoint that was under way when the run ended.
-var errOver = errors.New("the run ended before the checkpoint was written")
+// ErrOver ends a checkpoint that was under way when the run ended.
+var ErrOver = errors.New("the run ended before the checkpoint was written")
 
 // saver takes the checkpoints of a conductor. All but the channel is guarded by the crew's lock.
 type saver struct {

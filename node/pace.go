@@ -1,8 +1,10 @@
 package node
 
 import (
+	"runtime"
 	"time"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -15,13 +17,39 @@ const horizonSpan = 100 * time.Millisecond
 // isPaced reports whether the run is held back to a pace.
 func (c *conductor) isPaced() bool { return c.pace.Line() != sim.Never }
 
-// steps says when the run is to be let go on: never, without a pace. The function that it returns ends that.
-func (c *conductor) steps() (<-chan time.Time, func()) {
-	if !c.isPaced() {
-		return nil, func() {}
+// Speed is how fast a run may go. It changes no result.
+type Speed struct {
+	// Pace is as in Options.
+	Pace   float64
+	Paused bool
+}
+
+// steps says when a run at this speed is let go on: never without a pace, or while it is paused.
+func (s Speed) steps() <-chan time.Time {
+	if s.Pace == 0 || s.Paused {
+		return nil
 	}
-	tick := time.NewTicker(stepEvery)
-	return tick.C, tick.Stop
+	return time.Tick(stepEvery)
+}
+
+// steer has the run take another speed as soon as no region runs.
+func (c *conductor) steer(s Speed) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.halted && !c.over {
+		c.steered = &s
+		c.setHold(true)
+	}
+}
+
+// takeSpeed applies it from the cut that capHere has set. A pause is a pace that is never stepped.
+func (c *conductor) takeSpeed(s Speed) {
+	if s.Paused {
+		s.Pace = 1
+	}
+	c.pace = lbts.NewPace(s.Pace, max(c.goal, min(c.reached(), c.w.prog.End)), time.Since(c.begun))
+	c.spin = s.Pace == 0 && runtime.GOMAXPROCS(0) >= c.workers
+	c.restrain()
 }
 
 // step lets the run go on as far as its pace allows now.

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"runtime"
 	"slices"
 	"sync"
 	"time"
 	"unsafe"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
@@ -36,6 +36,8 @@ type Options struct {
 	Restore     *Restore
 	// Pace is how many simulated seconds may pass in a second; 0 is as fast as possible. See lbts.Pace.
 	Pace float64
+	// Steer changes the pace, or pauses the run; it may be nil.
+	Steer <-chan Speed
 	// Balance says when the borders between regions move; the zero value is never.
 	Balance loadbalance.Policy
 	// StopWait is how long an interrupted run waits for all regions to reach one time; 0 waits as long as that takes. After
@@ -112,8 +114,6 @@ func Check(p *sim.Program, o Options) error {
 		return fmt.Errorf("%d regions: must be from 1 to %d", o.Regions, MaxRegions)
 	case o.Bins < 0 || o.Bins > maxBins:
 		return fmt.Errorf("%d bins: must be from 0 to %d", o.Bins, maxBins)
-	case !(o.Pace >= 0) || math.IsInf(o.Pace, 1):
-		return fmt.Errorf("pace %g: must be positive, or 0 for as fast as possible", o.Pace)
 	case o.Workers < 0:
 		return fmt.Errorf("%d workers: at least 1 is needed", o.Workers)
 	case o.Regions > 1 && p.Limits.Lookahead == 0:
@@ -122,7 +122,7 @@ func Check(p *sim.Program, o Options) error {
 	case p.Limits.Lookahead < 0:
 		return fmt.Errorf("model %s has lookahead %v: at least one tick (1 ns) is needed, or 0 for one region", p.Model.Name, p.Limits.Lookahead)
 	}
-	return nil
+	return lbts.CheckPace(o.Pace)
 }
 
 func (o Options) withDefaults() Options {
@@ -220,15 +220,17 @@ func (c *conductor) attend(ctx context.Context, o Options) error {
 	done := ctx.Done()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	step, stop := c.steps()
-	defer stop()
-	begun := time.Now()
+	step := Speed{Pace: o.Pace}.steps()
+	c.begun = time.Now()
 	var waited <-chan time.Time
 	for {
 		select {
 		case <-step:
-			c.step(time.Since(begun))
+			c.step(time.Since(c.begun))
 			continue
+		case s := <-o.Steer:
+			c.steer(s)
+			step = s.steps()
 		case <-done:
 			c.halt()
 			if done = nil; o.StopWait > 0 {

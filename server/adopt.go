@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/saved"
 )
 
 // The results of a finished job lie on the node that recorded it. When that node is drained, another one adopts them.
@@ -87,7 +88,7 @@ func (n *Node) adopt(ctx context.Context, from, job string) (done bool, err erro
 			return false, err
 		}
 	}
-	if err := replace(filesOf(dir), partial); err != nil {
+	if err := saved.ReplaceDir(filesOf(dir), partial); err != nil {
 		return false, err
 	}
 	err = n.store.finish(job, r)

@@ -2,20 +2,16 @@ package server
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/saved/replica"
 )
 
 // Times of copying to the archive.
@@ -32,13 +28,14 @@ const (
 // recorded files too, makes the checkpoint complete there when the others say that they have copied theirs, and
 // has the log note it. What goes wrong is told once, and tried again.
 //
-// It outlives its share: the last checkpoint of a job that is suspended is copied as well.
+// It outlives its task: the last checkpoint of a job that is suspended is copied as well.
 type archiver struct {
 	e      *executor
-	keeper *keeper
+	keeper *replica.Store
 	job    *control.Job
 	me     int
-	facts  *facts
+	about  *saved.Run
+	start  saved.Recording
 	ctx    context.Context
 	cancel context.CancelFunc
 	wake   chan struct{}
@@ -55,14 +52,13 @@ type archiver struct {
 	trouble string
 
 	// Of the goroutine alone.
-	begun   bool
-	covered map[string]int64
+	copier *saved.Copier
 }
 
-func newArchiver(e *executor, s *share) *archiver {
+func newArchiver(e *executor, s *task) *archiver {
 	a := &archiver{
-		e: e, keeper: s.keeper, job: s.job, me: s.me, facts: s.facts, wake: make(chan struct{}, 1), done: make(chan struct{}),
-		put: map[uint64]bool{}, covered: map[string]int64{},
+		e: e, keeper: s.keeper, job: s.job, me: s.me, about: s.run, start: s.start, wake: make(chan struct{}, 1), done: make(chan struct{}),
+		put: map[uint64]bool{},
 	}
 	a.ctx, a.cancel = context.WithCancel(context.Background())
 	return a
@@ -98,7 +94,7 @@ func (a *archiver) records() bool { return a.me == a.job.Recorder }
 // run is the goroutine; it ends with stop.
 func (a *archiver) run() {
 	defer close(a.done)
-	times := a.e.vault.times
+	times := a.e.archive.times
 	pause := times.Pause
 	for a.ctx.Err() == nil {
 		a.mu.Lock()
@@ -109,10 +105,7 @@ func (a *archiver) run() {
 			a.sleep(0)
 			continue
 		}
-		left, err := within(a.ctx, times.Look, func(ctx context.Context) error {
-			_, err := a.place(ctx)
-			return err
-		})
+		left, err := within(a.ctx, times.Look, a.begin)
 		if err == nil {
 			left, err = within(a.ctx, times.Copy, func(ctx context.Context) error { return a.copyPart(ctx, newest) })
 		}
@@ -176,53 +169,26 @@ func (a *archiver) note(err error) {
 	}
 }
 
-// place is that of the job in the archive.
-func (a *archiver) place(ctx context.Context) (*archive.Archive, error) {
-	to, err := a.e.vault.run(ctx, a.e.runName(a.job.ID))
-	if err != nil || a.begun {
-		return to, err
+// begin makes the job's place in the archive.
+func (a *archiver) begin(ctx context.Context) error {
+	to, err := a.e.archive.run(ctx, a.e.runName(a.job.ID))
+	if err == nil && a.copier == nil {
+		a.copier, err = saved.NewCopier(ctx, to, a.about, a.job.Epoch, a.start)
 	}
-	settings, err := json.Marshal(a.facts.settings)
-	if err != nil {
-		return nil, err
-	}
-	run := archive.Run{ID: a.facts.settings.ID, Settings: settings}
-	err = to.Begin(ctx, run, a.facts.bundle)
-	if err != nil {
-		// Another member may have begun at the same moment.
-		if have, e := to.Run(ctx); e == nil && have.ID == run.ID {
-			err = to.Begin(ctx, run, a.facts.bundle)
-		}
-	}
-	a.begun = err == nil
-	return to, err
+	return err
 }
 
 // copyPart copies what a checkpoint needs of the own part and is not there yet.
 func (a *archiver) copyPart(ctx context.Context, n uint64) error {
-	to, err := a.place(ctx)
+	store, err := a.keeper.Open()
 	if err != nil {
 		return err
 	}
-	store, err := a.keeper.open()
-	if err != nil {
-		return err
+	copied, err := a.copier.Part(ctx, store, n, a.me)
+	for _, n := range copied {
+		a.hasPut(n)
 	}
-	p, err := store.Part(n, a.me)
-	if err != nil {
-		return err
-	}
-	for _, l := range p.Chain {
-		if err := to.PutPart(ctx, store, l.Number, a.me); err != nil {
-			return err
-		}
-		a.hasPut(l.Number)
-	}
-	if err := to.PutPart(ctx, store, n, a.me); err != nil {
-		return err
-	}
-	a.hasPut(n)
-	return nil
+	return err
 }
 
 func (a *archiver) hasPut(n uint64) {
@@ -300,18 +266,18 @@ func (a *archiver) common(ctx context.Context) (newest *control.Checkpoint, trou
 
 // seal completes a checkpoint in the archive.
 func (a *archiver) seal(ctx context.Context, c *control.Checkpoint) error {
-	to, err := a.place(ctx)
+	store, err := a.keeper.Open()
 	if err != nil {
 		return err
 	}
-	files, err := a.copyFiles(ctx, to, c)
+	dir, err := a.e.store.job(a.job.ID)
 	if err != nil {
 		return err
 	}
 	a.mu.Lock()
 	wall := a.wall
 	a.mu.Unlock()
-	if err := to.Commit(ctx, manifestOf(a.job, a.facts, c, wall), files); err != nil {
+	if err := a.copier.Commit(ctx, store, a.about.Manifest(c, wall), filesOf(dir)); err != nil {
 		return err
 	}
 	if err := a.e.order(ctx, control.Command{Archived: &control.Archived{Job: a.job.ID, Number: c.Number}}); err != nil {
@@ -321,69 +287,15 @@ func (a *archiver) seal(ctx context.Context, c *control.Checkpoint) error {
 	a.noted = c.Number
 	a.mu.Unlock()
 	a.e.log.Info("checkpoint archived", "job", a.job.ID, "checkpoint", c.Number, "at", c.At)
-	keep := a.facts.settings.Saving
-	return to.Prune(ctx, keep.Keep, keep.KeepEvery)
-}
-
-// copyFiles copies what was recorded up to a checkpoint and is not there yet.
-func (a *archiver) copyFiles(ctx context.Context, to *archive.Archive, c *control.Checkpoint) (list []archive.File, err error) {
-	part, err := a.keeper.part(c.Number, a.me, c.Parts[a.me].Root)
-	if err != nil {
-		return nil, err
-	}
-	state, err := a.keeper.recording(part)
-	if err != nil {
-		return nil, err
-	}
-	files, err := record.Files(state)
-	if err != nil {
-		return nil, err
-	}
-	dir, err := a.e.store.job(a.job.ID)
-	if err != nil {
-		return nil, err
-	}
-	for _, f := range files {
-		if err := a.copyFile(ctx, to, filesOf(dir), f); err != nil {
-			return nil, err
-		}
-		list = append(list, archive.File{Name: f.Name, Length: f.Length})
-	}
-	return list, nil
-}
-
-func (a *archiver) copyFile(ctx context.Context, to *archive.Archive, dir string, f record.FileState) error {
-	from, known := a.covered[f.Name]
-	if !known {
-		var err error
-		if from, err = to.Covered(ctx, f.Name); err != nil {
-			return err
-		}
-	}
-	if from < f.Length {
-		file, err := os.Open(filepath.Join(dir, f.Name))
-		if errors.Is(err, os.ErrNotExist) { // the run may have ended
-			file, err = os.Open(filepath.Join(dir, strings.TrimSuffix(f.Name, ".partial")))
-		}
-		if err != nil {
-			return err
-		}
-		err = to.PutFile(ctx, a.job.Epoch, f.Name, from, f.Length, file)
-		if err := errors.Join(err, file.Close()); err != nil {
-			return err
-		}
-		from = f.Length
-	}
-	a.covered[f.Name] = from
-	return nil
+	return a.copier.Prune(ctx)
 }
 
 // stop ends the copying; what is under way is given up.
 func (a *archiver) stop() { a.cancel() }
 
-// archives returns what copies the checkpoints of a share, nil if the node has no archive.
-func (e *executor) archives(s *share) *archiver {
-	if e.vault == nil || s.job.Unsaved() {
+// archives returns what copies the checkpoints of a task, nil if the node has no archive.
+func (e *executor) archives(s *task) *archiver {
+	if e.archive == nil || s.job.Unsaved() {
 		return nil
 	}
 	a := e.archiver.Load()
@@ -412,7 +324,7 @@ func (e *executor) archived(job string, epoch uint64) (numbers []uint64, trouble
 			return nil, *p
 		}
 	}
-	if e.vault == nil {
+	if e.archive == nil {
 		return nil, "it has no archive: start it with the same --archive as the other nodes"
 	}
 	a := e.archiver.Load()

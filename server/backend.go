@@ -1,23 +1,21 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
 )
 
 // backend answers the API.
@@ -46,19 +44,18 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	name := s.Name
-	if name == "" {
-		base := filepath.Base(path)
-		name = strings.TrimSuffix(base, filepath.Ext(base))
-	}
-	sum := sha256.Sum256(s.Bundle)
-	hash = hex.EncodeToString(sum[:])
+	name, hash := cmp.Or(s.Name, session.ScenarioName(path)), stored.Hash(s.Bundle)
 	if have := b.machine.state.Load().Bundle(hash); have == nil || !have.Complete {
 		if err := b.upload(ctx, hash, s.Bundle); err != nil {
 			return "", err
 		}
 	}
 	submit := control.Command{Submit: &control.Submit{Name: name, Bundle: hash, Spec: s.Spec, MostRegions: most, Pace: pace, From: from}}
+	if p := b.config.Parent; p != nil {
+		if submit.Submit.After = p.After; p.Start != nil {
+			submit.Submit.From = control.NewOrigin("the run directory", *p.Start)
+		}
+	}
 	answer, err := b.order(ctx, submit)
 	for range 3 {
 		if err == nil || !control.BundleMissing(err.Error()) {
@@ -79,16 +76,14 @@ func (b backend) try(ctx context.Context, s api.Submission, more func(*scenario.
 	done := make(chan error, 1)
 	go func() {
 		done <- guard("the scenario's setup", func() error {
-			sc, _, err := load(s.Bundle, b.config.Models, s.Spec)
+			plan, err := session.Unpack(s.Name, s.Bundle, b.config.Models, s.Spec)
 			if err != nil {
-				return api.Errorf(api.Invalid, "%v", err)
+				return err
 			}
-			if err := sc.CheckRun(max(s.Spec.Regions, 1), max(s.Spec.Workers, 1)); err != nil {
-				return api.Errorf(api.Invalid, "%v", err)
+			if err := plan.Check(); err != nil {
+				return err
 			}
-			if err := node.Check(sc.Program, node.Options{Regions: s.Spec.Regions}); err != nil {
-				return api.Errorf(api.Invalid, "%v", err)
-			}
+			sc := plan.Scenario
 			if err := more(sc); err != nil {
 				return err
 			}
@@ -338,6 +333,12 @@ func (b backend) changed(ctx context.Context, job *control.Job, news <-chan stru
 // Move implements api.Backend.
 func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
 	_, err := b.order(ctx, control.Command{Move: &control.Move{Job: id, To: to}})
+	return err
+}
+
+// SetPace implements api.Backend.
+func (b backend) SetPace(ctx context.Context, id string, pace float64) error {
+	_, err := b.order(ctx, control.Command{SetPace: &control.SetPace{Job: id, Pace: pace}})
 	return err
 }
 

@@ -4,25 +4,25 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
-	"fmt"
+	"runtime"
 	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/stored"
 )
 
 // Archives implements api.Backend.
 func (b backend) Archives(ctx context.Context) (where string, runs []api.ArchivedRun, err error) {
-	if b.exec.vault == nil {
+	if b.exec.archive == nil {
 		return "", nil, nil
 	}
-	_, err = within(ctx, b.exec.vault.times.Look, func(ctx context.Context) error {
-		all, err := b.exec.vault.all(ctx)
+	_, err = within(ctx, b.exec.archive.times.Look, func(ctx context.Context) error {
+		all, err := b.exec.archive.all(ctx)
 		if err != nil {
 			return err
 		}
@@ -51,7 +51,7 @@ func archivedRun(ctx context.Context, all *archive.Archive, name string) api.Arc
 		if err != nil {
 			return err
 		}
-		s, err := readSettings(run)
+		s, err := saved.ArchivedSettings(a, run)
 		if err != nil {
 			return err
 		}
@@ -71,7 +71,7 @@ func archivedRun(ctx context.Context, all *archive.Archive, name string) api.Arc
 // ArchiveTrouble implements api.Backend.
 func (b backend) ArchiveTrouble(ctx context.Context, id string) string {
 	job := b.machine.state.Load().Job(id)
-	if b.exec.vault == nil || job == nil || job.Recorder >= len(job.Members) {
+	if b.exec.archive == nil || job == nil || job.Recorder >= len(job.Members) {
 		return ""
 	}
 	if _, trouble := b.exec.archived(id, 0); trouble != "" {
@@ -97,13 +97,13 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	if bad != nil {
 		return nil, "", bad
 	}
-	if b.exec.vault == nil {
+	if b.exec.archive == nil {
 		return nil, "", api.Errorf(api.Invalid, "node %s has no archive: start it with --archive, or use a node that has one", b.config.Name)
 	}
-	var settings *runSettings
+	var settings saved.Settings
 	var c *archive.Checkpoint
-	_, err = within(ctx, b.exec.vault.times.Copy, func(ctx context.Context) error {
-		a, err := b.exec.vault.run(ctx, name)
+	_, err = within(ctx, b.exec.archive.times.Copy, func(ctx context.Context) error {
+		a, err := b.exec.archive.run(ctx, name)
 		if err != nil {
 			return err
 		}
@@ -113,7 +113,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 		} else if err != nil {
 			return err
 		}
-		if settings, err = readSettings(run); err != nil {
+		if settings, err = saved.ArchivedSettings(a, run); err != nil {
 			return api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 		}
 		if s.Bundle, err = a.Bundle(ctx); err != nil {
@@ -124,7 +124,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	})
 	var told *api.Error
 	var damage *archive.DamageError
-	var other *checkpoint.FormatError
+	var other *stored.FormatError
 	switch {
 	case errors.As(err, &told):
 		return nil, "", told
@@ -132,8 +132,8 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 		return nil, "", api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 	case err != nil:
 		return nil, "", api.Errorf(api.Unavailable, "the archive of node %s cannot be read: %v", b.config.Name, err)
-	case settings.Arch != architecture:
-		return nil, "", api.Errorf(api.Conflict, "run %s started on architecture %s, but this machine is %s: floating-point results may differ, so resume it on %s", name, settings.Arch, architecture, settings.Arch)
+	case settings.Arch != runtime.GOARCH:
+		return nil, "", api.Errorf(api.Conflict, "run %s started on architecture %s, but this machine is %s: floating-point results may differ, so resume it on %s", name, settings.Arch, runtime.GOARCH, settings.Arch)
 	}
 	if s.Name == "" {
 		s.Name = settings.Name
@@ -141,11 +141,11 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	s.Spec.Seed, s.Spec.End, s.Spec.Set, s.Spec.Record = settings.Seed, settings.End, settings.Set, settings.Record
 	s.Spec.Pace = cmp.Or(s.Spec.Pace, settings.Pace)
 	s.Spec.Balance = cmp.Or(s.Spec.Balance, settings.Balance)
-	saved, err := savedOf(c.Manifest)
+	start, err := saved.Logged(c.Manifest)
 	if err != nil {
 		return nil, "", api.Errorf(api.Conflict, "checkpoint %d of archived run %s: %v", c.Manifest.Number, name, err)
 	}
-	from = control.NewOrigin(name, *saved)
+	from = control.NewOrigin(name, *start)
 	from.After = settings.After
 	return from, settings.Hash, nil
 }
@@ -171,26 +171,6 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 	default:
 		return &list[n-1], nil
 	}
-}
-
-// savedOf is a checkpoint as the log holds it.
-func savedOf(m *checkpoint.Manifest) (*control.Checkpoint, error) {
-	var meta manifestMeta
-	if err := json.Unmarshal(m.Meta, &meta); err != nil {
-		return nil, fmt.Errorf("cannot read its run metadata: %w", err)
-	}
-	c := &control.Checkpoint{Number: m.Number, Parent: m.Parent, Epoch: m.Epoch, At: m.At, Committed: m.Written.UnixMilli(), Chain: m.Chain, Recorder: meta.Recorder}
-	for i, p := range m.Parts {
-		if p.Part != i {
-			return nil, fmt.Errorf("found part %d, expected part %d", p.Part, i)
-		}
-		c.Parts = append(c.Parts, control.CheckpointPart{Root: p.Root, Base: p.Base, Chunks: p.Chunks, Bytes: p.Bytes})
-	}
-	if len(c.Parts) == 0 || c.Recorder < 0 || c.Recorder >= len(c.Parts) {
-		return nil, fmt.Errorf("it has %d parts, but the recording should be in part %d", len(c.Parts), c.Recorder)
-	}
-	c.Parts[0].Entities, c.Parts[0].Events = meta.Entities, meta.Events
-	return c, nil
 }
 
 // fits reports whether a scenario is that of an archived run and goes on after its checkpoint; hash is what the scenario

@@ -23,6 +23,7 @@ import (
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -50,6 +51,9 @@ type Config struct {
 	// Archive is where checkpoints are copied, as archive.Open takes it; empty for nowhere.
 	Archive       string
 	ArchiveTiming ArchiveTiming
+	// Parent is set for a node of a local run. That node stores no checkpoints and results itself: they go to the process
+	// that started it.
+	Parent *saved.Remote
 	// Grace is how long a node that is told to end waits for a last checkpoint and for others to take its regions; 0 asks
 	// for neither.
 	Grace time.Duration

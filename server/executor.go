@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"runtime"
 	"sync"
 	"sync/atomic"
 
@@ -14,10 +13,10 @@ import (
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/saved/replica"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/summary"
 )
 
 // outside is what an executor needs of the node around it. All of it may be called from any goroutine.
@@ -35,6 +34,8 @@ type outside struct {
 	// workersAt is workers for any node; 1 if unknown.
 	workersAt func(node string) int
 	store     store
+	// parent is Config.Parent.
+	parent *saved.Remote
 	// disk of the checkpoints; the zero value but in tests.
 	disk checkpoint.Disk
 	log  *slog.Logger
@@ -44,8 +45,8 @@ type outside struct {
 	deliver func(ctx context.Context, to string, payload []byte) error
 	// wake says that Collect has something; it does not block.
 	wake func()
-	// vault is the archive, nil if there is none; runName is the name of a job's run in it.
-	vault   *vault
+	// archive is the archive, nil if there is none; runName is the name of a job's run in it.
+	archive *lazyArchive
 	runName func(job string) string
 	// job returns a job of the replicated state, nil if it is not there; order appends a command to the log; ask asks
 	// another node.
@@ -65,14 +66,14 @@ type executor struct {
 	// bundle returns the data of a bundle of the replicated state, nil if it is not there. It is called
 	// from the loop.
 	bundle func(hash string) []byte
-	share  *share
+	task   *task
 	// keeper keeps the checkpoints of the job that was prepared last; nil if there is none.
-	keeper atomic.Pointer[keeper]
-	// closing is closed when the keeper before that one is.
-	closing <-chan struct{}
+	keeper atomic.Pointer[replica.Store]
+	// replaced is the keeper before that one, which may still be closing.
+	replaced *replica.Store
 	// archiver copies its checkpoints to the archive; nil while there are none to copy.
 	archiver atomic.Pointer[archiver]
-	// group are the goroutines of all shares.
+	// group are the goroutines of all tasks.
 	group sync.WaitGroup
 	// written is closed when the last recording that was begun here writes no more.
 	written struct {
@@ -80,7 +81,7 @@ type executor struct {
 		end chan struct{}
 	}
 	// shown is the share of which the node tells; nil where there is none.
-	shown atomic.Pointer[share]
+	shown atomic.Pointer[task]
 	// backlog is what Collect said last.
 	backlog bool
 	// resigned is why this node can work no longer; nil while it can.
@@ -89,20 +90,21 @@ type executor struct {
 
 var _ control.Executor = (*executor)(nil)
 
-// share is this member's share of one job.
-type share struct {
+// task is this member's share of one job.
+type task struct {
 	job    *control.Job
 	me     int
 	ctx    context.Context
 	cancel context.CancelFunc
 
 	// Set before the input Prepared, used after it.
-	scenario  *scenario.Scenario
-	level     record.Level
-	facts     *facts
+	plan *session.Plan
+	run  *saved.Run
+	// start is the recording at the checkpoint that the epoch starts from.
+	start     saved.Recording
 	part      *node.Part
 	recording *recording // on the recording member only
-	keeper    *keeper
+	keeper    *replica.Store
 	saves     saves
 	retrieval retrieval
 	fetched   *fetched
@@ -113,20 +115,7 @@ type share struct {
 	ready atomic.Bool
 }
 
-func (s *share) records() bool { return s.me == s.job.Recorder }
-
-// facts are what checkpoints tell of a run besides.
-type facts struct {
-	bundle   []byte
-	settings *runSettings
-	model    string
-	seed     string
-	end      sim.Time
-	level    string
-}
-
-// architecture of this program.
-const architecture = runtime.GOARCH
+func (s *task) records() bool { return s.me == s.job.Recorder }
 
 // errDropped ends what a job that was dropped has begun.
 var errDropped = errors.New("the job was dropped")
@@ -136,13 +125,13 @@ var errNotPrepared = errors.New("internal error: no job is set up here; please r
 
 // Prepare implements control.Executor.
 func (e *executor) Prepare(job *control.Job, me int) {
-	if e.share != nil {
+	if e.task != nil {
 		e.Drop("another job is starting")
 	}
-	s := &share{job: job, me: me, fetched: newFetched(e.store.dir, job.Epoch, e.log)}
+	s := &task{job: job, me: me, fetched: newFetched(e.store.dir, job.Epoch, e.log)}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.keeper = e.keep(job)
-	e.share, e.backlog = s, false
+	e.task, e.backlog = s, false
 	e.shown.Store(s)
 	data := e.bundle(job.Bundle)
 	e.group.Go(func() {
@@ -172,23 +161,20 @@ func (e *executor) Prepare(job *control.Job, me int) {
 	})
 }
 
-// prepare sets a share up. It may take long.
-func (e *executor) prepare(s *share, data []byte) error {
+// prepare sets a task up. It may take long.
+func (e *executor) prepare(s *task, data []byte) error {
 	spec := s.job.Spec
 	var err error
-	if s.scenario, s.level, err = load(data, e.models, spec); err != nil {
+	if s.plan, err = session.Unpack(s.job.Name, data, e.models, spec); err != nil {
 		return err
 	}
 	if s.ctx.Err() != nil {
 		return errDropped
 	}
-	program, r := s.scenario.Program, s.scenario.Record
-	s.facts = &facts{
-		bundle: data, settings: settingsOf(s.job, s.scenario), model: fmt.Sprintf("%s %d", program.Model.Name, program.Model.Version),
-		seed: fmt.Sprint(program.Seed), end: program.End, level: s.level.String(),
-	}
+	program, run := s.plan.Program, s.plan.Saved(saved.PolicyOf(spec.Checkpoints))
+	s.run = &run
 	o := node.PartOptions{
-		Owner: s.job.Owner, Map: s.job.Map(), Me: s.me, Workers: e.workers, Observe: len(program.Series) > 0, Trace: s.level == record.Raw, Wake: e.wake,
+		Owner: s.job.Owner, Map: s.job.Map(), Me: s.me, Workers: e.workers, Observe: len(program.Series) > 0, Trace: s.plan.Traces(), Bins: s.plan.Bins(), Wake: e.wake,
 		Capacity: e.capacity, Checkpoints: true, // any job may be handed over
 	}
 	if e.frames != nil {
@@ -196,9 +182,6 @@ func (e *executor) prepare(s *share, data []byte) error {
 	}
 	if spec.Workers > 0 {
 		o.Workers = spec.Workers
-	}
-	if s.level >= record.Summary && r.Report {
-		o.Bins = summary.PageBins
 	}
 	if from := s.job.Restore; from != nil {
 		o.Restore = &node.RestoredFrom{At: from.At}
@@ -213,11 +196,11 @@ func (e *executor) prepare(s *share, data []byte) error {
 			return err
 		}
 		if err := e.record(s); err != nil {
-			close(ended)
+			ended()
 			return err
 		}
 		e.group.Go(func() {
-			defer close(ended)
+			defer ended()
 			s.recording.run()
 		})
 	}
@@ -226,43 +209,34 @@ func (e *executor) prepare(s *share, data []byte) error {
 }
 
 // turnToWrite waits until an earlier recording, perhaps of the same job, has let go of its files, and returns what is
-// to be closed when this one has.
-func (e *executor) turnToWrite(s *share) (ended chan struct{}, err error) {
-	ended = make(chan struct{})
+// to be called when this one has.
+func (e *executor) turnToWrite(s *task) (func(), error) {
+	if e.parent != nil {
+		return e.parent.ClaimRecording(s.ctx)
+	}
+	ended := make(chan struct{})
+	end := func() { close(ended) }
 	e.written.Lock()
 	before := e.written.end
 	e.written.end = ended
 	e.written.Unlock()
 	if before == nil {
-		return ended, nil
+		return end, nil
 	}
 	select {
 	case <-before:
-		return ended, nil
+		return end, nil
 	case <-s.ctx.Done():
 		go func() { // who comes next waits for both
 			<-before
-			close(ended)
+			end()
 		}()
 		return nil, errDropped
 	}
 }
 
-// load loads the scenario of a job as a run in one process does.
-func load(data []byte, models []sim.Model, spec control.Spec) (*scenario.Scenario, record.Level, error) {
-	s, err := scenario.LoadBundle(data, scenario.Options{Models: models, Set: spec.Set, Seed: spec.Seed, End: spec.End, Pace: spec.Pace})
-	if err != nil {
-		return nil, 0, err
-	}
-	if spec.Record != "" {
-		s.Record.Level = spec.Record
-	}
-	level, err := record.ParseLevel(s.Record.Level)
-	return s, level, err
-}
-
-// release ends what a share holds. It waits for handlers that are running.
-func (s *share) release() {
+// release ends what a task holds. It waits for handlers that are running.
+func (s *task) release() {
 	s.cancel()
 	if s.part != nil {
 		s.part.Stop()
@@ -270,12 +244,12 @@ func (s *share) release() {
 	s.fetched.close()
 }
 
-// current returns the share that was set up.
-func (e *executor) current() (*share, error) {
-	if e.share == nil || !e.share.ready.Load() {
+// current returns the task that was set up.
+func (e *executor) current() (*task, error) {
+	if e.task == nil || !e.task.ready.Load() {
 		return nil, errNotPrepared
 	}
-	return e.share, nil
+	return e.task, nil
 }
 
 // Shape implements control.Executor.
@@ -405,7 +379,7 @@ func (e *executor) Finish(at sim.Time, how control.Ending, _ string) {
 
 // hand hands over the member's part of the result, as fast as the links take it. Of a run that a model's
 // failure ended there is none.
-func (e *executor) hand(s *share, at sim.Time, how control.Ending) error {
+func (e *executor) hand(s *task, at sim.Time, how control.Ending) error {
 	if how == control.EndFailed {
 		e.input(control.FinalPart{Epoch: s.job.Epoch, Last: true})
 		return nil
@@ -424,11 +398,11 @@ func (e *executor) hand(s *share, at sim.Time, how control.Ending) error {
 
 // Drop implements control.Executor.
 func (e *executor) Drop(reason string) {
-	s := e.share
+	s := e.task
 	if s == nil {
 		return
 	}
-	e.share = nil
+	e.task = nil
 	e.shown.CompareAndSwap(s, nil)
 	e.log.Info("job dropped", "job", s.job.ID, "epoch", s.job.Epoch, "reason", reason)
 	s.cancel()

@@ -1,9 +1,9 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -14,15 +14,16 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/stored"
 )
 
 // fetchedFolder holds, in the data folder, what is fetched from the archive, for as long as it is needed: a folder for each
 // epoch.
 const fetchedFolder = "fetched"
 
-// fetched is what a share takes from the archive: parts of a checkpoint, each in a store of its own, and recorded files.
-// When the share has ended, who leaves the folder last removes it: a call that hangs may write there for long.
+// fetched is what a task takes from the archive: parts of a checkpoint, each in a store of its own, and recorded files.
+// When the task has ended, who leaves the folder last removes it: a call that hangs may write there for long.
 type fetched struct {
 	dir string
 	log *slog.Logger
@@ -38,7 +39,7 @@ func newFetched(data string, epoch uint64, log *slog.Logger) *fetched {
 	return &fetched{dir: filepath.Join(data, fetchedFolder, strconv.FormatUint(epoch, 10)), log: log, stores: map[int]*checkpoint.Store{}}
 }
 
-// write lets do make what is called name in the folder anew, unless the share has ended.
+// write lets do make what is called name in the folder anew, unless the task has ended.
 func (f *fetched) write(name string, do func(path string) error) error {
 	f.mu.Lock()
 	if f.closed {
@@ -79,7 +80,7 @@ func (f *fetched) of(part int) *checkpoint.Store {
 	return f.stores[part]
 }
 
-// add keeps a store, or closes it if the share has ended.
+// add keeps a store, or closes it if the task has ended.
 func (f *fetched) add(part int, s *checkpoint.Store) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -114,14 +115,14 @@ func (e *executor) archivedRun(job *control.Job, c *control.Checkpoint) string {
 
 // fromArchive calls f with the run that a checkpoint belongs to in the archive, again and again while the archive
 // cannot be reached: there is nothing else to go on from. What is damaged or missing there is an *unreadable.
-func (e *executor) fromArchive(s *share, c *control.Checkpoint, part int, f func(context.Context, *archive.Archive) error) error {
-	if e.vault == nil {
-		_, err := e.vault.all(s.ctx)
+func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(context.Context, *archive.Archive) error) error {
+	if e.archive == nil {
+		_, err := e.archive.all(s.ctx)
 		return &control.Unable{Err: err}
 	}
-	for pause := e.vault.times.Pause; ; pause = min(2*pause, mostPause) {
-		left, err := within(s.ctx, e.vault.times.Copy, func(ctx context.Context) error {
-			a, err := e.vault.run(ctx, e.archivedRun(s.job, c))
+	for pause := e.archive.times.Pause; ; pause = min(2*pause, mostPause) {
+		left, err := within(s.ctx, e.archive.times.Copy, func(ctx context.Context) error {
+			a, err := e.archive.run(ctx, e.archivedRun(s.job, c))
 			if err != nil {
 				return err
 			}
@@ -129,7 +130,7 @@ func (e *executor) fromArchive(s *share, c *control.Checkpoint, part int, f func
 		})
 		var damage *archive.DamageError
 		var full *checkpoint.FullError
-		var other *checkpoint.FormatError
+		var other *stored.FormatError
 		switch {
 		case s.ctx.Err() != nil:
 			return errDropped
@@ -158,7 +159,7 @@ func (e *executor) fromArchive(s *share, c *control.Checkpoint, part int, f func
 }
 
 // troubled notes why a checkpoint cannot be read from the archive, nothing if it can.
-func (e *executor) troubled(s *share, text string) {
+func (e *executor) troubled(s *task, text string) {
 	was := ""
 	if p := s.trouble.Swap(&text); p != nil {
 		was = *p
@@ -168,40 +169,29 @@ func (e *executor) troubled(s *share, text string) {
 	}
 }
 
-// fetch returns a part of a checkpoint from the archive, and the store that it is in.
-func (e *executor) fetch(s *share, c *control.Checkpoint, part int) (*checkpoint.Part, *checkpoint.Store, error) {
+// fetch returns a store with a part of a checkpoint from the archive.
+func (e *executor) fetch(s *task, c *control.Checkpoint, part int) (*checkpoint.Store, error) {
 	err := e.fromArchive(s, c, part, func(ctx context.Context, a *archive.Archive) error {
 		if s.fetched.of(part) != nil { // also by an attempt that took too long
 			return nil
 		}
 		return s.fetched.write(strconv.Itoa(part), func(dir string) error {
-			store, err := a.Fetch(ctx, c.Number, []int{part}, checkpoint.Options{Dir: dir, Reserve: s.keeper.options.Reserve, Log: e.log})
+			store, err := a.Fetch(ctx, c.Number, []int{part}, checkpoint.Options{Dir: dir, Log: e.log})
 			if err != nil {
 				return err
 			}
 			return s.fetched.add(part, store)
 		})
 	})
-	if err != nil {
-		return nil, nil, err
+	if store := s.fetched.of(part); err == nil && store != nil {
+		return store, nil
 	}
-	store := s.fetched.of(part)
-	if store == nil {
-		return nil, nil, errDropped
-	}
-	p, err := store.Part(c.Number, part)
-	if err != nil {
-		return nil, nil, &unreadable{part, err}
-	}
-	if root := c.Parts[part].Root; p.Root != root {
-		return nil, nil, &unreadable{part, fmt.Errorf("part %d of checkpoint %d has root %s in the archive, %s was committed", part, c.Number, p.Root, root)}
-	}
-	return p, store, nil
+	return nil, cmp.Or(err, errDropped)
 }
 
 // fetchFiles brings the recorded files of a checkpoint from the archive into a folder, which it makes anew when it has all
 // of them.
-func (e *executor) fetchFiles(s *share, c *control.Checkpoint, files []record.FileState, dir string) error {
+func (e *executor) fetchFiles(s *task, c *control.Checkpoint, dir string) error {
 	const name = "files"
 	err := e.fromArchive(s, c, c.Recorder, func(ctx context.Context, a *archive.Archive) error {
 		return s.fetched.write(name, func(dir string) error { return a.FetchFiles(ctx, c.Number, dir) })
@@ -210,19 +200,8 @@ func (e *executor) fetchFiles(s *share, c *control.Checkpoint, files []record.Fi
 		return err
 	}
 	got := filepath.Join(s.fetched.dir, name)
-	if !has(got, files) {
+	if !s.start.In(got) {
 		return &unreadable{c.Recorder, errors.New("the archive lacks recorded files")}
 	}
-	return replace(dir, got)
-}
-
-// replace puts a folder in the place of another one, which may be missing.
-func replace(dir, by string) error {
-	if err := os.RemoveAll(dir); err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(dir), 0o700); err != nil {
-		return err
-	}
-	return os.Rename(by, dir)
+	return saved.ReplaceDir(dir, got)
 }

@@ -34,7 +34,7 @@ func (n *notes) String() string {
 	return n.text.String()
 }
 
-// A call that hangs writes on when the share has ended. What it wrote goes when it returns.
+// A call that hangs writes on when the task has ended. What it wrote goes when it returns.
 func TestWhoLeavesLastRemovesWhatWasFetched(t *testing.T) {
 	told := &notes{}
 	f := newFetched(t.TempDir(), 7, slog.New(slog.NewTextHandler(told, nil)))
@@ -86,7 +86,7 @@ func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 		models: append(models.All(), probe()), self: "a", workers: 1, store: store{t.TempDir()}, log: slog.New(slog.NewTextHandler(told, &slog.HandlerOptions{Level: slog.LevelWarn})),
 		input: func(in control.Input) { inputs <- in }, wake: func() {}, full: func() bool { return false },
 		room:    func(ctx context.Context, _ string) error { return ctx.Err() },
-		runName: n.exec.runName, vault: newVault(where, ArchiveTiming{}),
+		runName: n.exec.runName, archive: newLazyArchive(where, ArchiveTiming{}),
 	}, bundle: func(string) []byte { return data }}
 	for epoch := uint64(100); epoch < 120; epoch++ {
 		job := *was
@@ -103,7 +103,7 @@ func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 			t.Fatalf("left on the disk: %v", onDisk(t, e, "*"))
 		}
 	}
-	if err := e.vault.close(); err != nil {
+	if err := e.archive.close(); err != nil {
 		t.Error(err)
 	}
 	if text := told.String(); text != "" {

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/saved/replica"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -68,7 +69,7 @@ func refuseOtherFormat(dir string) error {
 	}
 	for _, job := range jobs {
 		var other *stored.FormatError
-		if errors.As(checkpoint.CheckFormat(storeOf(filepath.Join(dir, checkpointsFolder, job.Name()))), &other) {
+		if errors.As(checkpoint.CheckFormat(replica.DatabaseDir(filepath.Join(dir, checkpointsFolder, job.Name()))), &other) {
 			return fmt.Errorf("data directory %s has checkpoints of %s in format %d, but this program reads format %d: finish or stop the job with the version that wrote them, or use another directory with --data",
 				dir, job.Name(), other.Have, other.Want)
 		}

@@ -2,11 +2,11 @@ package server
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"maps"
 	"os"
 	"path/filepath"
@@ -15,26 +15,24 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/saved/replica"
 	"github.com/simnode/simnode/stored"
 )
 
-// withCheckpoint returns a keeper whose store has part 0 of checkpoint 3 and is not open.
-func withCheckpoint(t *testing.T) (*keeper, *checkpoint.Part) {
+// withStore returns the directory of a job's checkpoints, with a store that is not open.
+func withStore(t *testing.T) string {
 	t.Helper()
-	p := newPair(t)
-	_, c := captured(t, 3)
-	part, err := p.a.save(context.Background(), c, 7, 0, "b", nil, nil)
-	if err != nil {
+	dir := t.TempDir()
+	k := replicaIn(dir)
+	_, err := k.Open()
+	if err := errors.Join(err, k.Close()); err != nil {
 		t.Fatal(err)
 	}
-	was := p.a
-	if err := was.close(); err != nil {
-		t.Fatal(err)
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.a = newKeeper(was.dir, was.job, was.options, was.log, was.send)
-	return p.a, part
+	return dir
+}
+
+func replicaIn(dir string) *replica.Store {
+	return replica.New(dir, "job-1", checkpoint.Options{Job: "job-1", Node: "a"}, slog.New(slog.DiscardHandler), nil)
 }
 
 // setFormat makes a store one that a version of the program with another format wrote.
@@ -77,10 +75,10 @@ func contents(t *testing.T, dir string) map[string]string {
 
 // A node does not start in a folder with checkpoints that another version must go on with, and leaves it as it is.
 func TestFolderOfOtherFormatIsRefused(t *testing.T) {
-	k, _ := withCheckpoint(t)
+	kept := withStore(t)
 	dir := t.TempDir()
-	store := storeOf(filepath.Join(dir, checkpointsFolder, "job-1"))
-	if err := os.CopyFS(store, os.DirFS(k.options.Dir)); err != nil {
+	store := replica.DatabaseDir(filepath.Join(dir, checkpointsFolder, "job-1"))
+	if err := os.CopyFS(store, os.DirFS(replica.DatabaseDir(kept))); err != nil {
 		t.Fatal(err)
 	}
 	setFormat(t, store, 1)
@@ -108,21 +106,22 @@ func TestFolderOfOtherFormatIsRefused(t *testing.T) {
 // A store of another format that is met later is neither a damaged copy, of which the log would note that it is lost, nor
 // set aside for a new one.
 func TestOtherFormatIsNoDamage(t *testing.T) {
-	k, part := withCheckpoint(t)
-	setFormat(t, k.options.Dir, 1)
-	before := contents(t, k.dir)
-	from := &control.Checkpoint{Number: 3, Parts: []control.CheckpointPart{{Root: part.Root}}}
-	_, _, err := new(executor).open(&share{keeper: k}, from, 0, false)
+	kept := withStore(t)
+	k := replicaIn(kept)
+	setFormat(t, replica.DatabaseDir(kept), 1)
+	before := contents(t, kept)
+	from := &control.Checkpoint{Number: 3, Parts: []control.CheckpointPart{{}}}
+	_, _, err := new(executor).open(&task{keeper: k}, from, 0, false)
 	var unable *control.Unable
 	var bad *unreadable
 	if !errors.As(err, &unable) || errors.As(err, &bad) {
 		t.Errorf("to read it: %v", err)
 	}
 	var other *stored.FormatError
-	if _, err := k.openToWrite(); !errors.As(err, &other) {
+	if _, err := k.Save(t.Context(), nil, 1, 0, "", nil, replica.Recorded{}); !errors.As(err, &other) {
 		t.Errorf("to write to it: %v", err)
 	}
-	if !maps.Equal(contents(t, k.dir), before) {
+	if !maps.Equal(contents(t, kept), before) {
 		t.Error("the directory was changed")
 	}
 }

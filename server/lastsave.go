@@ -153,7 +153,7 @@ func (n *Node) knows(id string, number uint64) bool {
 
 // inArchive waits until a checkpoint is in the archive, if it can be.
 func (n *Node) inArchive(ctx context.Context, id string, number uint64) error {
-	if n.exec.vault == nil {
+	if n.exec.archive == nil {
 		return nil
 	}
 	led := n.leaderSince()

@@ -113,7 +113,7 @@ func TestLastSaveInVain(t *testing.T) {
 	job := submit(t, c, file(t, slowly), spec)
 	reach(t, c, job, sim.Time(sim.Second))
 	k := nodes[1].exec.keeper.Load()
-	if _, err := k.open(); err != nil {
+	if _, err := k.Open(); err != nil {
 		t.Fatal(err)
 	}
 	if err := nodes[1].Close(); err != nil {

@@ -217,7 +217,7 @@ func (l *loop) SendFailed(to string, err error) {
 
 // ExecutorEpoch implements nodeloop.Host.
 func (l *loop) ExecutorEpoch() uint64 {
-	if s := l.exec.share; s != nil {
+	if s := l.exec.task; s != nil {
 		return s.job.Epoch
 	}
 	return 0

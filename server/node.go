@@ -23,10 +23,11 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/nodeloop"
+	"github.com/simnode/simnode/saved"
 )
 
 // Protocol is the version of what nodes say to one another. Nodes of another one are refused.
-const Protocol = 3
+const Protocol = 4
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -81,7 +82,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 
 // open makes the data folder and keeps other processes out of it.
 func (n *Node) open() error {
-	if holdsRun(n.config.Dir) {
+	if saved.HoldsRun(n.config.Dir) {
 		return fmt.Errorf("directory %s holds a run created by run --data: give the node its own directory with --data", n.config.Dir)
 	}
 	if err := refuseOtherFormat(n.config.Dir); err != nil {
@@ -109,17 +110,6 @@ func (n *Node) open() error {
 	return nil
 }
 
-// holdsRun tells whether a folder is that of a run in one process. Its checkpoints would lie among those of the node's
-// jobs.
-func holdsRun(dir string) bool {
-	for _, name := range []string{"settings", "scenario"} {
-		if info, err := os.Stat(filepath.Join(dir, name)); err != nil || !info.Mode().IsRegular() {
-			return false
-		}
-	}
-	return true
-}
-
 // begin wires everything, from the inside out: state, loop, links and log, and last the door.
 func (n *Node) begin(ctx context.Context) error {
 	boot := rand.Text()
@@ -134,17 +124,18 @@ func (n *Node) begin(ctx context.Context) error {
 		deliver: n.deliver,
 		room:    func(ctx context.Context, to string) error { return n.loop.room(ctx, to) },
 		full:    func() bool { return n.loop.full() },
-		vault:   newVault(c.Archive, c.ArchiveTiming),
+		archive: newLazyArchive(c.Archive, c.ArchiveTiming),
 		runName: func(job string) string {
 			if id := n.machine.state.Load().ID; id != "" {
 				return fmt.Sprintf("%s-%s-%s", c.Cluster, id, job)
 			}
 			return "" // the cluster was founded a moment ago
 		},
-		disk:  c.disk,
-		job:   func(id string) *control.Job { return n.machine.state.Load().Job(id) },
-		order: n.order,
-		ask:   n.peers.ask,
+		disk:   c.disk,
+		parent: c.Parent,
+		job:    func(id string) *control.Job { return n.machine.state.Load().Job(id) },
+		order:  n.order,
+		ask:    n.peers.ask,
 	}}
 	if c.Failed == nil {
 		c.Failed = failed(c.Name)
@@ -317,7 +308,7 @@ func (n *Node) hear(from, boot string, payload []byte) error {
 		if k == nil {
 			return errors.New("received a checkpoint copy, but no job with checkpoints is running here")
 		}
-		return k.hear(from, p.Data)
+		return k.Hear(from, p.Data)
 	}
 	return nil
 }
@@ -483,7 +474,7 @@ func (n *Node) end(ctx context.Context) error {
 		errs = append(errs, ctx.Err())
 	}
 	if n.exec != nil {
-		errs = append(errs, n.exec.vault.close())
+		errs = append(errs, n.exec.archive.close())
 	}
 	return errors.Join(append(errs, n.held.Close())...)
 }

@@ -9,10 +9,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/saved/replica"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -45,7 +47,7 @@ type work struct {
 	frames []uint64
 	how    control.Ending
 	// saved takes the state of the recording at time at.
-	saved func(*recorded, error)
+	saved func(replica.Recorded, error)
 }
 
 // recording is what the recording member does besides: it brings the observations of all members into
@@ -53,7 +55,7 @@ type work struct {
 // holds up nothing but the run.
 type recording struct {
 	outside
-	share    *share
+	task     *task
 	recorder *record.Recorder
 	// dir is the folder of its files.
 	dir      string
@@ -82,37 +84,18 @@ type recording struct {
 	}
 }
 
-// newRecording opens the files of a job, or those that a checkpoint goes on with, whose state of the recording is
-// given.
-func newRecording(o outside, s *share, state []byte) (r *recording, err error) {
-	members, program := len(s.job.Members), s.scenario.Program
-	r = &recording{outside: o, share: s, frames: make([]uint64, members), ended: make([]bool, members), given: make([]bool, members)}
+// newRecording opens the files of a job in dir.
+func newRecording(o outside, s *task, dir string) (r *recording, err error) {
+	members, program := len(s.job.Members), s.plan.Program
+	r = &recording{outside: o, task: s, dir: dir, frames: make([]uint64, members), ended: make([]bool, members), given: make([]bool, members)}
 	r.more = sync.NewCond(&r.mu)
-	if state == nil {
-		r.dir, err = o.store.create(s.job.ID)
-	} else if r.dir, err = o.store.job(s.job.ID); err == nil {
-		r.dir = filesOf(r.dir)
-	}
-	if err != nil {
-		return nil, err
-	}
-	options := recordOptions(s.scenario.Record, s.level, r.dir)
-	// As a run in one process that takes checkpoints does, so that either goes on with what the other has recorded.
-	options.Resumable, options.Rebin = true, !s.job.Unsaved()
-	if state == nil {
-		r.recorder, err = record.New(program, options)
-	} else {
-		r.recorder, err = record.Resume(program, options, state)
-	}
-	if err != nil {
+	options := s.plan.RecordOptions(dir, !s.job.Unsaved())
+	options.Resumable = true // any job may be handed over
+	if r.recorder, err = s.plan.OpenRecorder(options, s.start); err != nil {
 		return nil, err
 	}
 	r.merger, r.assembly = node.NewMerger(program, members, r.recorder), node.NewAssembly(program, members)
 	return r, nil
-}
-
-func recordOptions(r scenario.Record, level record.Level, dir string) record.Options {
-	return record.Options{Level: level, Dir: dir, CSV: slices.Contains(r.Formats, "csv"), Parquet: slices.Contains(r.Formats, "parquet")}
 }
 
 // began notes that the run goes on from now, if it has not.
@@ -168,15 +151,15 @@ func (r *recording) finish(at sim.Time, how control.Ending) {
 
 // run is the goroutine.
 func (r *recording) run() {
-	stop := context.AfterFunc(r.share.ctx, func() { r.close(nil) })
+	stop := context.AfterFunc(r.task.ctx, func() { r.close(nil) })
 	defer stop()
 	var data []byte
 	err := guard("the recording", func() (err error) {
-		data, err = r.whole()
+		data, err = r.workOff()
 		return ofNode(err)
 	})
 	if err == nil {
-		r.input(control.Recording{Epoch: r.share.job.Epoch, Result: data})
+		r.input(control.Recording{Epoch: r.task.job.Epoch, Result: data})
 		return
 	}
 	err = errors.Join(err, r.recorder.Close()) // another epoch may go on with the files
@@ -186,7 +169,7 @@ func (r *recording) run() {
 	r.close(err)
 	r.wake()
 	var unable *control.Unable
-	r.input(control.Recording{Epoch: r.share.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, &unable)})
+	r.input(control.Recording{Epoch: r.task.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, &unable)})
 }
 
 // ofNode makes an error of a recording one of this node alone, since another has another disk. An observation that cannot
@@ -214,8 +197,8 @@ func (r *recording) failed() error {
 	return r.failure
 }
 
-// whole does what is put until the result is complete.
-func (r *recording) whole() ([]byte, error) {
+// workOff does what is put until the result is complete.
+func (r *recording) workOff() ([]byte, error) {
 	for {
 		list, err := r.take()
 		if err != nil {
@@ -318,9 +301,9 @@ func (r *recording) saveIfDue() error {
 		return nil
 	}
 	state, err := r.recorder.Save()
-	rec := &recorded{dir: r.dir, state: state}
+	rec := replica.Recorded{Dir: r.dir}
 	if err == nil {
-		rec.files, err = record.Files(state)
+		rec.Recording, err = saved.NewRecording(state)
 	}
 	r.save.saved(rec, err)
 	later := r.later
@@ -335,10 +318,10 @@ func (r *recording) saveIfDue() error {
 // before, since links keep order.
 func (r *recording) conclude() ([]byte, error) {
 	if r.save != nil {
-		r.save.saved(nil, errors.New("the run ended before the recording was saved"))
+		r.save.saved(replica.Recorded{}, errors.New("the run ended before the recording was saved"))
 		r.save = nil
 	}
-	program := r.share.scenario.Program
+	program := r.task.plan.Program
 	at := min(r.end.at, program.End)
 	if err := r.merger.Floor(at, r.frames); err != nil {
 		return nil, err
@@ -362,16 +345,14 @@ func (r *recording) conclude() ([]byte, error) {
 }
 
 func (r *recording) summarise(out *node.Outcome) (*summary.Summary, error) {
-	job := r.share.job
+	job := r.task.job
 	out.Elapsed = r.wall()
-	dir, err := r.store.job(job.ID)
-	if err != nil {
-		return nil, err
+	plan := *r.task.plan
+	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}
+	if p := r.parent; p != nil {
+		plan.Name, run.Dir, run.From, run.Wall = p.Name, p.Out, p.At, p.Wall+run.Wall
 	}
-	return summary.Run{
-		Scenario: r.share.scenario, Name: job.Name, Path: filesOf(dir), Level: r.share.level, Regions: len(job.Owner),
-		Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed, ShowBalance: job.Spec.Balance != "",
-	}.Write()
+	return plan.Summarize(run)
 }
 
 // workersOf counts the workers of all members.
@@ -395,16 +376,19 @@ func (r *recording) workersOf(job *control.Job) int {
 // keep keeps the result in the folder and returns what the log is to hold of it. There is no summary where
 // the model failed, be it in its results.
 func (r *recording) keep(s *summary.Summary, load *loadReading, failure error) ([]byte, error) {
-	id := r.share.job.ID
+	id := r.task.job.ID
 	if failure != nil {
 		s = nil
 	}
-	files, err := r.store.files(id, s)
-	if err != nil {
-		return nil, fmt.Errorf("listing the files of %s: %w", id, err)
+	var files []api.File
+	if r.parent == nil { // a parent has them already
+		var err error
+		if files, err = r.store.files(id, s); err != nil {
+			return nil, fmt.Errorf("listing the files of %s: %w", id, err)
+		}
 	}
 	res := &result{
-		Recorder: r.self, Files: files, Reached: min(r.end.at, r.share.scenario.Program.End), End: planned(r.share.scenario.Program), Wall: r.wall(),
+		Recorder: r.self, Files: files, Reached: min(r.end.at, r.task.plan.Program.End), End: planned(r.task.plan.Program), Wall: r.wall(),
 		Load: load,
 	}
 	if failure != nil {

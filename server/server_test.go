@@ -23,6 +23,7 @@ import (
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -188,12 +189,12 @@ func local(t testing.TB, path string, spec control.Spec) (outcome, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, level, err := load(bundle.Data, append(models.All(), probe()), spec)
+	s, err := session.Unpack("s.yaml", bundle.Data, append(models.All(), probe()), spec)
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir := t.TempDir()
-	recorder, err := record.New(s.Program, recordOptions(s.Record, level, dir))
+	dir, level := t.TempDir(), s.Level
+	recorder, err := record.New(s.Program, s.RecordOptions(dir, false))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -207,7 +208,7 @@ func local(t testing.TB, path string, spec control.Spec) (outcome, error) {
 	}
 	o := outcome{files: map[string][]byte{}}
 	if failure == nil {
-		if o.summary, failure = (summary.Run{Scenario: s, Name: "s.yaml", Path: dir, Level: level, Regions: 3, Workers: 2, Recorder: recorder, Outcome: out}).Write(); failure != nil {
+		if o.summary, failure = (summary.Run{Scenario: s.Scenario, Name: "s.yaml", Path: dir, Level: level, Regions: 3, Workers: 2, Recorder: recorder, Outcome: out}).Write(); failure != nil {
 			o.summary = nil
 		}
 	}

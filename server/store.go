@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -52,15 +53,8 @@ const (
 	largestInLog = control.MaxResult / 4
 )
 
-// validJob reports whether an id is one that the replicated state gives, and so may name a folder.
-func validJob(id string) bool {
-	number, ok := strings.CutPrefix(id, "job-")
-	n, err := strconv.ParseUint(number, 10, 64)
-	return ok && err == nil && strconv.FormatUint(n, 10) == number
-}
-
 func (s store) job(id string) (string, error) {
-	if !validJob(id) {
+	if !control.IsJobID(id) {
 		return "", fmt.Errorf("%q is not a job ID, such as job-1", id)
 	}
 	return filepath.Join(s.dir, "jobs", id), nil
@@ -68,16 +62,6 @@ func (s store) job(id string) (string, error) {
 
 // filesOf is the folder of files in that of a job.
 func filesOf(dir string) string { return filepath.Join(dir, filesFolder) }
-
-// Recordings lists the folders in which a node with the given data folder has recorded jobs.
-func Recordings(data string) (dirs []string) {
-	jobs := filepath.Join(data, "jobs")
-	entries, _ := os.ReadDir(jobs) // a node that has recorded nothing has no such folder
-	for _, e := range entries {
-		dirs = append(dirs, filesOf(filepath.Join(jobs, e.Name())))
-	}
-	return dirs
-}
 
 // create makes an empty folder for the files of a job. One that is there is of an earlier life of the
 // cluster, or of an earlier try.
@@ -112,11 +96,10 @@ func (s store) finish(id string, r *result) error {
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(dir, resultFile)
-	if err := os.WriteFile(path+".partial", data, 0o600); err != nil {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	return os.Rename(path+".partial", path)
+	return stored.WriteFile(filepath.Join(dir, resultFile), data)
 }
 
 // files lists what is in the folder of files, in the order of the summary if there is one.
@@ -228,7 +211,7 @@ func (s store) prune(state *control.State) error {
 	}
 	for _, e := range entries {
 		number, err := strconv.ParseUint(strings.TrimPrefix(e.Name(), "job-"), 10, 64)
-		if err != nil || !validJob(e.Name()) || number > state.NextJob || state.Job(e.Name()) != nil {
+		if err != nil || !control.IsJobID(e.Name()) || number > state.NextJob || state.Job(e.Name()) != nil {
 			continue
 		}
 		if err := s.remove(e.Name()); err != nil {

@@ -43,3 +43,12 @@ func escapeJSON(data []byte) []byte {
 	}
 	return out
 }
+
+// OneLine is like Printable, but also escapes newlines and tabs, for text that came over the network.
+func OneLine(s string) string {
+	if !strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsPrint(r) }) {
+		return s
+	}
+	quoted := strconv.Quote(s)
+	return strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`)
+}

@@ -2332,6 +2332,95 @@ func (x *DrainResponse) GetStep() string {
 	return ""
 }
 
+type SetPaceRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Job   string                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	// Simulated seconds per second; 0 is unlimited.
+	Pace          float64 `protobuf:"fixed64,2,opt,name=pace,proto3" json:"pace,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetPaceRequest) Reset() {
+	*x = SetPaceRequest{}
+	mi := &file_simnode_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetPaceRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetPaceRequest) ProtoMessage() {}
+
+func (x *SetPaceRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetPaceRequest.ProtoReflect.Descriptor instead.
+func (*SetPaceRequest) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *SetPaceRequest) GetJob() string {
+	if x != nil {
+		return x.Job
+	}
+	return ""
+}
+
+func (x *SetPaceRequest) GetPace() float64 {
+	if x != nil {
+		return x.Pace
+	}
+	return 0
+}
+
+type SetPaceResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetPaceResponse) Reset() {
+	*x = SetPaceResponse{}
+	mi := &file_simnode_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetPaceResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetPaceResponse) ProtoMessage() {}
+
+func (x *SetPaceResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetPaceResponse.ProtoReflect.Descriptor instead.
+func (*SetPaceResponse) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{35}
+}
+
 type SaveRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Job           string                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -2341,7 +2430,7 @@ type SaveRequest struct {
 
 func (x *SaveRequest) Reset() {
 	*x = SaveRequest{}
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2353,7 +2442,7 @@ func (x *SaveRequest) String() string {
 func (*SaveRequest) ProtoMessage() {}
 
 func (x *SaveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2366,7 +2455,7 @@ func (x *SaveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveRequest.ProtoReflect.Descriptor instead.
 func (*SaveRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{34}
+	return file_simnode_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *SaveRequest) GetJob() string {
@@ -2386,7 +2475,7 @@ type SaveResponse struct {
 
 func (x *SaveResponse) Reset() {
 	*x = SaveResponse{}
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2398,7 +2487,7 @@ func (x *SaveResponse) String() string {
 func (*SaveResponse) ProtoMessage() {}
 
 func (x *SaveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2411,7 +2500,7 @@ func (x *SaveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveResponse.ProtoReflect.Descriptor instead.
 func (*SaveResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{35}
+	return file_simnode_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *SaveResponse) GetAfter() uint64 {
@@ -2430,7 +2519,7 @@ type SuspendRequest struct {
 
 func (x *SuspendRequest) Reset() {
 	*x = SuspendRequest{}
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2442,7 +2531,7 @@ func (x *SuspendRequest) String() string {
 func (*SuspendRequest) ProtoMessage() {}
 
 func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2455,7 +2544,7 @@ func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendRequest.ProtoReflect.Descriptor instead.
 func (*SuspendRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{36}
+	return file_simnode_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *SuspendRequest) GetJob() string {
@@ -2473,7 +2562,7 @@ type SuspendResponse struct {
 
 func (x *SuspendResponse) Reset() {
 	*x = SuspendResponse{}
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2485,7 +2574,7 @@ func (x *SuspendResponse) String() string {
 func (*SuspendResponse) ProtoMessage() {}
 
 func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2498,7 +2587,7 @@ func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendResponse.ProtoReflect.Descriptor instead.
 func (*SuspendResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{37}
+	return file_simnode_proto_rawDescGZIP(), []int{39}
 }
 
 type ArchivesRequest struct {
@@ -2509,7 +2598,7 @@ type ArchivesRequest struct {
 
 func (x *ArchivesRequest) Reset() {
 	*x = ArchivesRequest{}
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2521,7 +2610,7 @@ func (x *ArchivesRequest) String() string {
 func (*ArchivesRequest) ProtoMessage() {}
 
 func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2534,7 +2623,7 @@ func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesRequest.ProtoReflect.Descriptor instead.
 func (*ArchivesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{38}
+	return file_simnode_proto_rawDescGZIP(), []int{40}
 }
 
 type ArchivesResponse struct {
@@ -2549,7 +2638,7 @@ type ArchivesResponse struct {
 
 func (x *ArchivesResponse) Reset() {
 	*x = ArchivesResponse{}
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2561,7 +2650,7 @@ func (x *ArchivesResponse) String() string {
 func (*ArchivesResponse) ProtoMessage() {}
 
 func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2574,7 +2663,7 @@ func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesResponse.ProtoReflect.Descriptor instead.
 func (*ArchivesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{39}
+	return file_simnode_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ArchivesResponse) GetWhere() string {
@@ -2608,7 +2697,7 @@ type ArchivedRun struct {
 
 func (x *ArchivedRun) Reset() {
 	*x = ArchivedRun{}
-	mi := &file_simnode_proto_msgTypes[40]
+	mi := &file_simnode_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2620,7 +2709,7 @@ func (x *ArchivedRun) String() string {
 func (*ArchivedRun) ProtoMessage() {}
 
 func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[40]
+	mi := &file_simnode_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2633,7 +2722,7 @@ func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedRun.ProtoReflect.Descriptor instead.
 func (*ArchivedRun) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{40}
+	return file_simnode_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ArchivedRun) GetName() string {
@@ -2682,7 +2771,7 @@ type ArchivedCheckpoint struct {
 
 func (x *ArchivedCheckpoint) Reset() {
 	*x = ArchivedCheckpoint{}
-	mi := &file_simnode_proto_msgTypes[41]
+	mi := &file_simnode_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2694,7 +2783,7 @@ func (x *ArchivedCheckpoint) String() string {
 func (*ArchivedCheckpoint) ProtoMessage() {}
 
 func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[41]
+	mi := &file_simnode_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2707,7 +2796,7 @@ func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedCheckpoint.ProtoReflect.Descriptor instead.
 func (*ArchivedCheckpoint) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{41}
+	return file_simnode_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ArchivedCheckpoint) GetNumber() uint64 {
@@ -2903,7 +2992,11 @@ const file_simnode_proto_rawDesc = "" +
 	"\x04poll\x18\x02 \x01(\bR\x04poll\"9\n" +
 	"\rDrainResponse\x12\x14\n" +
 	"\x05state\x18\x01 \x01(\tR\x05state\x12\x12\n" +
-	"\x04step\x18\x02 \x01(\tR\x04step\"\x1f\n" +
+	"\x04step\x18\x02 \x01(\tR\x04step\"6\n" +
+	"\x0eSetPaceRequest\x12\x10\n" +
+	"\x03job\x18\x01 \x01(\tR\x03job\x12\x12\n" +
+	"\x04pace\x18\x02 \x01(\x01R\x04pace\"\x11\n" +
+	"\x0fSetPaceResponse\"\x1f\n" +
 	"\vSaveRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\"$\n" +
 	"\fSaveResponse\x12\x14\n" +
@@ -2935,7 +3028,7 @@ const file_simnode_proto_rawDesc = "" +
 	"PHASE_DONE\x10\x05\x12\x10\n" +
 	"\fPHASE_FAILED\x10\x06\x12\x14\n" +
 	"\x10PHASE_SUSPENDING\x10\a\x12\x13\n" +
-	"\x0fPHASE_SUSPENDED\x10\b2\x85\a\n" +
+	"\x0fPHASE_SUSPENDED\x10\b2\xc9\a\n" +
 	"\aCluster\x12?\n" +
 	"\x06Status\x12\x19.simnode.v1.StatusRequest\x1a\x1a.simnode.v1.StatusResponse\x12<\n" +
 	"\x05Nodes\x12\x18.simnode.v1.NodesRequest\x1a\x19.simnode.v1.NodesResponse\x12>\n" +
@@ -2946,7 +3039,8 @@ const file_simnode_proto_rawDesc = "" +
 	"\x06Submit\x12\x19.simnode.v1.SubmitRequest\x1a\x1a.simnode.v1.SubmitResponse\x12<\n" +
 	"\x05Pause\x12\x18.simnode.v1.PauseRequest\x1a\x19.simnode.v1.PauseResponse\x12?\n" +
 	"\x06Resume\x12\x19.simnode.v1.ResumeRequest\x1a\x1a.simnode.v1.ResumeResponse\x129\n" +
-	"\x04Stop\x12\x17.simnode.v1.StopRequest\x1a\x18.simnode.v1.StopResponse\x129\n" +
+	"\x04Stop\x12\x17.simnode.v1.StopRequest\x1a\x18.simnode.v1.StopResponse\x12B\n" +
+	"\aSetPace\x12\x1a.simnode.v1.SetPaceRequest\x1a\x1b.simnode.v1.SetPaceResponse\x129\n" +
 	"\x04Save\x12\x17.simnode.v1.SaveRequest\x1a\x18.simnode.v1.SaveResponse\x12B\n" +
 	"\aSuspend\x12\x1a.simnode.v1.SuspendRequest\x1a\x1b.simnode.v1.SuspendResponse\x12<\n" +
 	"\x05Drain\x12\x18.simnode.v1.DrainRequest\x1a\x19.simnode.v1.DrainResponse\x12E\n" +
@@ -2965,7 +3059,7 @@ func file_simnode_proto_rawDescGZIP() []byte {
 }
 
 var file_simnode_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
+var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
 var file_simnode_proto_goTypes = []any{
 	(Phase)(0),                 // 0: simnode.v1.Phase
 	(*Spec)(nil),               // 1: simnode.v1.Spec
@@ -3002,14 +3096,16 @@ var file_simnode_proto_goTypes = []any{
 	(*StopResponse)(nil),       // 32: simnode.v1.StopResponse
 	(*DrainRequest)(nil),       // 33: simnode.v1.DrainRequest
 	(*DrainResponse)(nil),      // 34: simnode.v1.DrainResponse
-	(*SaveRequest)(nil),        // 35: simnode.v1.SaveRequest
-	(*SaveResponse)(nil),       // 36: simnode.v1.SaveResponse
-	(*SuspendRequest)(nil),     // 37: simnode.v1.SuspendRequest
-	(*SuspendResponse)(nil),    // 38: simnode.v1.SuspendResponse
-	(*ArchivesRequest)(nil),    // 39: simnode.v1.ArchivesRequest
-	(*ArchivesResponse)(nil),   // 40: simnode.v1.ArchivesResponse
-	(*ArchivedRun)(nil),        // 41: simnode.v1.ArchivedRun
-	(*ArchivedCheckpoint)(nil), // 42: simnode.v1.ArchivedCheckpoint
+	(*SetPaceRequest)(nil),     // 35: simnode.v1.SetPaceRequest
+	(*SetPaceResponse)(nil),    // 36: simnode.v1.SetPaceResponse
+	(*SaveRequest)(nil),        // 37: simnode.v1.SaveRequest
+	(*SaveResponse)(nil),       // 38: simnode.v1.SaveResponse
+	(*SuspendRequest)(nil),     // 39: simnode.v1.SuspendRequest
+	(*SuspendResponse)(nil),    // 40: simnode.v1.SuspendResponse
+	(*ArchivesRequest)(nil),    // 41: simnode.v1.ArchivesRequest
+	(*ArchivesResponse)(nil),   // 42: simnode.v1.ArchivesResponse
+	(*ArchivedRun)(nil),        // 43: simnode.v1.ArchivedRun
+	(*ArchivedCheckpoint)(nil), // 44: simnode.v1.ArchivedCheckpoint
 }
 var file_simnode_proto_depIdxs = []int32{
 	2,  // 0: simnode.v1.Spec.checkpoints:type_name -> simnode.v1.Checkpoints
@@ -3028,8 +3124,8 @@ var file_simnode_proto_depIdxs = []int32{
 	19, // 13: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
 	22, // 14: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
 	1,  // 15: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
-	41, // 16: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
-	42, // 17: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
+	43, // 16: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
+	44, // 17: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
 	10, // 18: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
 	12, // 19: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
 	14, // 20: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
@@ -3040,26 +3136,28 @@ var file_simnode_proto_depIdxs = []int32{
 	27, // 25: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
 	29, // 26: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
 	31, // 27: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
-	35, // 28: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
-	37, // 29: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
-	33, // 30: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
-	39, // 31: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
-	11, // 32: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
-	13, // 33: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
-	15, // 34: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
-	17, // 35: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
-	21, // 36: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
-	24, // 37: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
-	26, // 38: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
-	28, // 39: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
-	30, // 40: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
-	32, // 41: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
-	36, // 42: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
-	38, // 43: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
-	34, // 44: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
-	40, // 45: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
-	32, // [32:46] is the sub-list for method output_type
-	18, // [18:32] is the sub-list for method input_type
+	35, // 28: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
+	37, // 29: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
+	39, // 30: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
+	33, // 31: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
+	41, // 32: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
+	11, // 33: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
+	13, // 34: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
+	15, // 35: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
+	17, // 36: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
+	21, // 37: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
+	24, // 38: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
+	26, // 39: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
+	28, // 40: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
+	30, // 41: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
+	32, // 42: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
+	36, // 43: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
+	38, // 44: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
+	40, // 45: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
+	34, // 46: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
+	42, // 47: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
+	33, // [33:48] is the sub-list for method output_type
+	18, // [18:33] is the sub-list for method input_type
 	18, // [18:18] is the sub-list for extension type_name
 	18, // [18:18] is the sub-list for extension extendee
 	0,  // [0:18] is the sub-list for field type_name
@@ -3076,7 +3174,7 @@ func file_simnode_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_simnode_proto_rawDesc), len(file_simnode_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   42,
+			NumMessages:   44,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

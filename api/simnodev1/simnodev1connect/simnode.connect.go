@@ -63,6 +63,8 @@ const (
 	ClusterResumeProcedure = "/simnode.v1.Cluster/Resume"
 	// ClusterStopProcedure is the fully-qualified name of the Cluster's Stop RPC.
 	ClusterStopProcedure = "/simnode.v1.Cluster/Stop"
+	// ClusterSetPaceProcedure is the fully-qualified name of the Cluster's SetPace RPC.
+	ClusterSetPaceProcedure = "/simnode.v1.Cluster/SetPace"
 	// ClusterSaveProcedure is the fully-qualified name of the Cluster's Save RPC.
 	ClusterSaveProcedure = "/simnode.v1.Cluster/Save"
 	// ClusterSuspendProcedure is the fully-qualified name of the Cluster's Suspend RPC.
@@ -95,6 +97,8 @@ type ClusterClient interface {
 	Resume(context.Context, *connect.Request[simnodev1.ResumeRequest]) (*connect.Response[simnodev1.ResumeResponse], error)
 	// Stop ends a job early; what was recorded so far is complete. Role operate.
 	Stop(context.Context, *connect.Request[simnodev1.StopRequest]) (*connect.Response[simnodev1.StopResponse], error)
+	// SetPace changes how fast a job may run. Role operate.
+	SetPace(context.Context, *connect.Request[simnodev1.SetPaceRequest]) (*connect.Response[simnodev1.SetPaceResponse], error)
 	// Save asks for a checkpoint as soon as may be. It is there when Job.save_asked is false. Role operate.
 	Save(context.Context, *connect.Request[simnodev1.SaveRequest]) (*connect.Response[simnodev1.SaveResponse], error)
 	// Suspend takes a last checkpoint, after which no node carries the job out until it is resumed. Role operate.
@@ -177,6 +181,12 @@ func NewClusterClient(httpClient connect.HTTPClient, baseURL string, opts ...con
 			connect.WithSchema(clusterMethods.ByName("Stop")),
 			connect.WithClientOptions(opts...),
 		),
+		setPace: connect.NewClient[simnodev1.SetPaceRequest, simnodev1.SetPaceResponse](
+			httpClient,
+			baseURL+ClusterSetPaceProcedure,
+			connect.WithSchema(clusterMethods.ByName("SetPace")),
+			connect.WithClientOptions(opts...),
+		),
 		save: connect.NewClient[simnodev1.SaveRequest, simnodev1.SaveResponse](
 			httpClient,
 			baseURL+ClusterSaveProcedure,
@@ -216,6 +226,7 @@ type clusterClient struct {
 	pause    *connect.Client[simnodev1.PauseRequest, simnodev1.PauseResponse]
 	resume   *connect.Client[simnodev1.ResumeRequest, simnodev1.ResumeResponse]
 	stop     *connect.Client[simnodev1.StopRequest, simnodev1.StopResponse]
+	setPace  *connect.Client[simnodev1.SetPaceRequest, simnodev1.SetPaceResponse]
 	save     *connect.Client[simnodev1.SaveRequest, simnodev1.SaveResponse]
 	suspend  *connect.Client[simnodev1.SuspendRequest, simnodev1.SuspendResponse]
 	drain    *connect.Client[simnodev1.DrainRequest, simnodev1.DrainResponse]
@@ -272,6 +283,11 @@ func (c *clusterClient) Stop(ctx context.Context, req *connect.Request[simnodev1
 	return c.stop.CallUnary(ctx, req)
 }
 
+// SetPace calls simnode.v1.Cluster.SetPace.
+func (c *clusterClient) SetPace(ctx context.Context, req *connect.Request[simnodev1.SetPaceRequest]) (*connect.Response[simnodev1.SetPaceResponse], error) {
+	return c.setPace.CallUnary(ctx, req)
+}
+
 // Save calls simnode.v1.Cluster.Save.
 func (c *clusterClient) Save(ctx context.Context, req *connect.Request[simnodev1.SaveRequest]) (*connect.Response[simnodev1.SaveResponse], error) {
 	return c.save.CallUnary(ctx, req)
@@ -314,6 +330,8 @@ type ClusterHandler interface {
 	Resume(context.Context, *connect.Request[simnodev1.ResumeRequest]) (*connect.Response[simnodev1.ResumeResponse], error)
 	// Stop ends a job early; what was recorded so far is complete. Role operate.
 	Stop(context.Context, *connect.Request[simnodev1.StopRequest]) (*connect.Response[simnodev1.StopResponse], error)
+	// SetPace changes how fast a job may run. Role operate.
+	SetPace(context.Context, *connect.Request[simnodev1.SetPaceRequest]) (*connect.Response[simnodev1.SetPaceResponse], error)
 	// Save asks for a checkpoint as soon as may be. It is there when Job.save_asked is false. Role operate.
 	Save(context.Context, *connect.Request[simnodev1.SaveRequest]) (*connect.Response[simnodev1.SaveResponse], error)
 	// Suspend takes a last checkpoint, after which no node carries the job out until it is resumed. Role operate.
@@ -392,6 +410,12 @@ func NewClusterHandler(svc ClusterHandler, opts ...connect.HandlerOption) (strin
 		connect.WithSchema(clusterMethods.ByName("Stop")),
 		connect.WithHandlerOptions(opts...),
 	)
+	clusterSetPaceHandler := connect.NewUnaryHandler(
+		ClusterSetPaceProcedure,
+		svc.SetPace,
+		connect.WithSchema(clusterMethods.ByName("SetPace")),
+		connect.WithHandlerOptions(opts...),
+	)
 	clusterSaveHandler := connect.NewUnaryHandler(
 		ClusterSaveProcedure,
 		svc.Save,
@@ -438,6 +462,8 @@ func NewClusterHandler(svc ClusterHandler, opts ...connect.HandlerOption) (strin
 			clusterResumeHandler.ServeHTTP(w, r)
 		case ClusterStopProcedure:
 			clusterStopHandler.ServeHTTP(w, r)
+		case ClusterSetPaceProcedure:
+			clusterSetPaceHandler.ServeHTTP(w, r)
 		case ClusterSaveProcedure:
 			clusterSaveHandler.ServeHTTP(w, r)
 		case ClusterSuspendProcedure:
@@ -493,6 +519,10 @@ func (UnimplementedClusterHandler) Resume(context.Context, *connect.Request[simn
 
 func (UnimplementedClusterHandler) Stop(context.Context, *connect.Request[simnodev1.StopRequest]) (*connect.Response[simnodev1.StopResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("simnode.v1.Cluster.Stop is not implemented"))
+}
+
+func (UnimplementedClusterHandler) SetPace(context.Context, *connect.Request[simnodev1.SetPaceRequest]) (*connect.Response[simnodev1.SetPaceResponse], error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("simnode.v1.Cluster.SetPace is not implemented"))
 }
 
 func (UnimplementedClusterHandler) Save(context.Context, *connect.Request[simnodev1.SaveRequest]) (*connect.Response[simnodev1.SaveResponse], error) {

@@ -1,0 +1,29 @@
+package api
+
+import (
+	"context"
+
+	"connectrpc.com/connect"
+
+	pb "github.com/simnode/simnode/api/simnodev1"
+	"github.com/simnode/simnode/lbts"
+)
+
+// SetPace limits a job to so many simulated seconds a second; 0 is unlimited.
+func (c *Client) SetPace(ctx context.Context, job string, pace float64) error {
+	_, err := call(ctx, c, writes, 1, &pb.SetPaceRequest{Job: job, Pace: pace}, (*endpoint).SetPace)
+	return err
+}
+
+func (c calls) SetPace(ctx context.Context, r *connect.Request[pb.SetPaceRequest]) (*connect.Response[pb.SetPaceResponse], error) {
+	if _, _, missing := c.job(ctx, r.Msg.Job); missing != nil {
+		return nil, wireError(missing)
+	}
+	if err := lbts.CheckPace(r.Msg.Pace); err != nil {
+		return nil, wireError(Errorf(Invalid, "%v", err))
+	}
+	if err := c.config.Backend.SetPace(ctx, r.Msg.Job, r.Msg.Pace); err != nil {
+		return nil, c.tell("SetPace", err)
+	}
+	return connect.NewResponse(&pb.SetPaceResponse{}), nil
+}

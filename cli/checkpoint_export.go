@@ -1,0 +1,86 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/usage"
+)
+
+func (e *env) checkpointExport() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "export DIR N FILE [flags]",
+		Short: "Export a checkpoint to a single file",
+		Long: `Writes checkpoint N (a number, or latest) of the run in DIR to a ZIP file, together with the scenario, the
+settings and the output recorded so far: everything needed to resume on another machine.`,
+		Args: exactly(3),
+	}
+	format := formatFlag(cmd)
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		var m *checkpoint.Manifest
+		err := e.inspect(cmd.Context(), args[0], false, func(d *saved.Dir) (err error) {
+			if m, err = d.Find(args[1]); err != nil {
+				return err
+			}
+			return d.Export(m, args[2])
+		})
+		if err != nil {
+			return err
+		}
+		info, err := os.Stat(args[2])
+		if err != nil {
+			return err
+		}
+		if format.text == "json" {
+			return e.printJSON(map[string]any{"number": m.Number, "at_s": m.At.Seconds(), "file": args[2], "bytes": info.Size()})
+		}
+		_, err = fmt.Fprintf(e.stdout, "checkpoint %d at %v exported to %s (%s)\n", m.Number, m.At, args[2], size(uint64(info.Size())))
+		return err
+	})
+	return cmd
+}
+
+func (e *env) checkpointImport() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "import FILE|WHERE DIR [flags]",
+		Short: "Create a run directory from an exported checkpoint or an archive",
+		Long: `Creates run directory DIR, which must be new or empty, from the exported checkpoint FILE or from archive WHERE
+(a directory or URL). Continue the run with resume DIR. Results go to DIR/results unless resume is given --out,
+and new checkpoints are archived only if it is given --archive.`,
+		Args: exactly(2),
+	}
+	at := "latest"
+	cmd.Flags().StringVar(&at, "at", at, "checkpoint number `N` to import from an archive, or latest")
+	format := formatFlag(cmd)
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		m, err := importFrom(cmd.Context(), args[0], at, args[1])
+		if err != nil {
+			return err
+		}
+		if format.text == "json" {
+			return e.printJSON(map[string]any{"number": m.Number, "at_s": m.At.Seconds(), "dir": args[1]})
+		}
+		_, err = fmt.Fprintf(e.stdout, "checkpoint %d at %v imported into %s; resume with: %s resume %s\n", m.Number, m.At, args[1], e.program, usage.Quote(args[1]))
+		return err
+	})
+	return cmd
+}
+
+// importFrom makes a run folder of an archive, or of an exported checkpoint.
+func importFrom(ctx context.Context, from, at, dir string) (*checkpoint.Manifest, error) {
+	number, err := saved.ParseNumber(at)
+	switch {
+	case err != nil:
+		return nil, err
+	case saved.IsArchive(from):
+		return saved.Restore(ctx, from, number, dir, func(*saved.Dir) error { return nil })
+	case number != 0:
+		return nil, usage.Errorf("--at applies only to archives, and %s is not one: an exported file holds a single checkpoint", from)
+	}
+	return saved.Import(from, dir)
+}

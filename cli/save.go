@@ -1,0 +1,140 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+)
+
+func (e *env) saveCommand() *cobra.Command {
+	noWait := false
+	cmd := &cobra.Command{
+		Use:   "save [JOB] [flags]",
+		Short: "Checkpoint a cluster job now",
+		Long: `Takes an extra checkpoint of a running or paused job and waits until it is stored.
+JOB is optional if only one job is unfinished. Ctrl-C stops waiting but does not cancel the checkpoint.
+
+` + clientCodes,
+		Args: oneJob,
+	}
+	cmd.Flags().BoolVar(&noWait, "no-wait", false, "return without waiting for the checkpoint")
+	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+		job, err := pickLive(ctx, c, args)
+		if err != nil {
+			return err
+		}
+		run := session.Attach(c, job)
+		after, err := run.RequestSave(ctx)
+		if err != nil {
+			return err
+		}
+		if noWait {
+			return e.told(f, job, "save", fmt.Sprintf("%s: checkpoint requested", summary.OneLine(job)))
+		}
+		j, err := run.AwaitSaved(ctx, after)
+		if err != nil {
+			return err
+		}
+		return e.toldCheckpoint(f, j, "saved")
+	})
+}
+
+func (e *env) suspendCommand() *cobra.Command {
+	noWait := false
+	cmd := &cobra.Command{
+		Use:   "suspend [JOB] [flags]",
+		Short: "Checkpoint a cluster job and release its nodes",
+		Long: `Takes a final checkpoint of a running or paused job, waits until it is stored and releases the nodes for the
+next job. simnode resume JOB continues from that checkpoint on the nodes available at that time.
+JOB is optional if only one job is unfinished. Ctrl-C stops waiting but does not cancel the suspension.
+
+A job that takes no checkpoints cannot be suspended; pause it instead.
+
+` + clientCodes,
+		Args: oneJob,
+	}
+	cmd.Flags().BoolVar(&noWait, "no-wait", false, "return without waiting for the checkpoint")
+	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+		job, err := pickLive(ctx, c, args)
+		if err != nil {
+			return err
+		}
+		run := session.Attach(c, job)
+		if err := run.Suspend(ctx); err != nil {
+			return err
+		}
+		if noWait {
+			return e.told(f, job, string(control.Suspending), fmt.Sprintf("%s: suspend requested", summary.OneLine(job)))
+		}
+		j, err := run.AwaitSuspended(ctx)
+		if err != nil {
+			return err
+		}
+		return e.toldCheckpoint(f, j, "suspended")
+	})
+}
+
+// told tells what was asked for.
+func (e *env) told(f *clientFlags, job, asked, text string) error {
+	if f.format.text == "json" {
+		return e.printJSON(struct {
+			Job   string `json:"job"`
+			Asked string `json:"asked"`
+		}{job, asked})
+	}
+	_, err := fmt.Fprintln(e.stdout, text)
+	return err
+}
+
+// toldCheckpoint tells of the newest checkpoint of a job.
+func (e *env) toldCheckpoint(f *clientFlags, j *api.JobStatus, what string) error {
+	if f.format.text == "json" {
+		return e.printJSON(struct {
+			Job        string        `json:"job"`
+			Phase      control.Phase `json:"phase"`
+			Checkpoint *savedJSON    `json:"checkpoint"`
+		}{j.ID, j.Phase, newSavedJSON(j.Checkpoint)})
+	}
+	_, err := fmt.Fprintf(e.stdout, "%s is %s: %s\n", summary.OneLine(j.ID), what, checkpointText(j.Checkpoint))
+	return err
+}
+
+// savedJSON is a checkpoint in the output of status, save and suspend; keys and their order stay.
+type savedJSON struct {
+	Number    uint64  `json:"number"`
+	Time      float64 `json:"time_s"`
+	Committed string  `json:"committed,omitempty"`
+	Bytes     uint64  `json:"bytes"`
+	Entities  uint64  `json:"entities"`
+	Events    uint64  `json:"events"`
+	Parts     int     `json:"parts"`
+	Archived  bool    `json:"archived"`
+}
+
+func newSavedJSON(c *api.CheckpointStatus) *savedJSON {
+	if c == nil {
+		return nil
+	}
+	return &savedJSON{c.Number, c.At.Seconds(), stamp(c.Committed), c.Bytes, c.Entities, c.Events, c.Parts, c.Archived}
+}
+
+// checkpointText says which checkpoint it is.
+func checkpointText(c *api.CheckpointStatus) string {
+	if c == nil {
+		return "there is no checkpoint"
+	}
+	text := fmt.Sprintf("checkpoint %d at %v, %s bytes written, %s entities", c.Number, c.At, summary.Group(c.Bytes), summary.Group(c.Entities))
+	if !c.Committed.IsZero() {
+		text += ", stored " + stamp(c.Committed)
+	}
+	if c.Archived {
+		text += ", archived"
+	}
+	return text
+}

@@ -1,0 +1,218 @@
+package saved
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/usage"
+)
+
+const (
+	// archiveTimeout bounds a call to an archive that moves little data.
+	archiveTimeout = 2 * time.Minute
+	// A copy may take copyTimeout plus its size at copyRate bytes a second, so that one that hangs does not block the next.
+	copyTimeout = 5 * time.Minute
+	copyRate    = 1 << 20
+	// lingerFor is how long the last copy may take in silence, and how long a cancelled one is waited for.
+	lingerFor = 2 * time.Second
+)
+
+// AheadError says that an archive has checkpoints that the run directory has not: the run has continued elsewhere.
+type AheadError struct {
+	Where  string
+	Number uint64
+}
+
+func (e *AheadError) Error() string {
+	return fmt.Sprintf("archive %s has checkpoint %d, which this run did not take: use resume %s --data with a new directory, or choose another --archive", e.Where, e.Number, usage.Quote(e.Where))
+}
+
+// Archived is what a place holds.
+type Archived struct {
+	// Where is the place as messages name it.
+	Where    string
+	Settings Settings
+	// After is the highest number of a checkpoint or of a part of one; Checkpoints counts those that are complete.
+	After       uint64
+	Checkpoints int
+}
+
+// LookAt returns what an archive holds, or nil if it is empty.
+func LookAt(ctx context.Context, where string) (found *Archived, err error) {
+	ctx, cancel := context.WithTimeout(ctx, archiveTimeout)
+	defer cancel()
+	a, err := archive.Open(ctx, where)
+	if err != nil {
+		return nil, usage.Wrap(err)
+	}
+	defer func() { err = usage.Wrap(cmp.Or(err, a.Close())) }()
+	run, err := a.Run(ctx)
+	if errors.Is(err, archive.ErrNone) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	settings, unread := ArchivedSettings(a, run)
+	next, unlisted := a.Next(ctx)
+	numbers, err := a.Numbers(ctx)
+	return &Archived{a.String(), settings, next - 1, len(numbers)}, cmp.Or(unread, unlisted, err)
+}
+
+// archiver copies a Writer's checkpoints to the archive in the background. Of those that are committed during a copy,
+// only the newest is copied next.
+type archiver struct {
+	w      *Writer
+	store  *checkpoint.Store
+	out    string
+	to     *archive.Archive
+	copier *Copier // nil until the archive has been reached
+	next   chan held
+	cancel context.CancelFunc
+	done   chan struct{}
+}
+
+// held is a checkpoint that the store keeps until release is called.
+type held struct {
+	*checkpoint.Manifest
+	release func()
+}
+
+// OpenArchive starts copying to the run's archive, if it has one. One that cannot be reached is an error if it is
+// required, and otherwise retried at each checkpoint.
+func (w *Writer) OpenArchive(ctx context.Context, required bool) error {
+	where := w.run.Settings.Policy.Archive
+	if where == "" {
+		return nil
+	}
+	to, err := archive.Open(ctx, where)
+	if err != nil {
+		return usage.Wrap(err)
+	}
+	a := &archiver{w: w, store: w.dir.store, out: w.dir.Out(), to: to, next: make(chan held, 1), done: make(chan struct{})}
+	if err := a.begin(ctx); err != nil {
+		if required || IsDamage(err) || errors.As(err, new(*archive.OtherRunError)) || errors.As(err, new(*AheadError)) {
+			return usage.Wrap(errors.Join(err, to.Close()))
+		}
+		w.notify(fmt.Sprintf("archive %s cannot be used: %v; the run continues and will retry at each checkpoint", to, err))
+	}
+	ctx, a.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	w.archiver = a
+	go a.run(ctx)
+	return nil
+}
+
+func (a *archiver) begin(ctx context.Context) error {
+	if a.copier != nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, archiveTimeout)
+	defer cancel()
+	first := a.w.after + 1
+	copier, err := NewCopier(ctx, a.to, &a.w.run, first, a.w.start.Recording)
+	if err != nil {
+		return err
+	}
+	next, err := a.to.Next(ctx)
+	if err != nil {
+		return err
+	}
+	if next > first {
+		return &AheadError{a.w.run.Settings.Policy.Archive, next - 1}
+	}
+	a.copier = copier
+	return nil
+}
+
+// offer queues a checkpoint in place of any that is waiting. It is called by one goroutine at a time.
+func (a *archiver) offer(m *checkpoint.Manifest) {
+	release, err := a.store.Hold(m.Number)
+	if err != nil {
+		return // it has been pruned, so there is a newer one
+	}
+	select {
+	case old := <-a.next:
+		old.release()
+	default:
+	}
+	a.next <- held{m, release}
+}
+
+func (a *archiver) run(ctx context.Context) {
+	defer close(a.done)
+	failing := false
+	for m := range a.next {
+		err := a.copy(ctx, m.Manifest)
+		m.release()
+		switch {
+		case ctx.Err() != nil: // CloseArchive has said so
+		case err != nil:
+			a.w.notify(fmt.Sprintf("checkpoint %d was not copied to archive %s: %v; will retry at the next checkpoint", m.Number, a.to, err))
+		case failing:
+			a.w.notify(fmt.Sprintf("archiving recovered: checkpoint %d at %v", m.Number, m.At))
+		}
+		failing = err != nil
+	}
+}
+
+func (a *archiver) copy(ctx context.Context, m *checkpoint.Manifest) (err error) {
+	written, shared, err := a.store.Size(m.Number)
+	if err != nil {
+		return err
+	}
+	allowed := copyTimeout + time.Duration((written+shared)/copyRate)*time.Second
+	ctx, cancel := context.WithTimeout(ctx, allowed)
+	defer cancel()
+	defer func() {
+		if err != nil && ctx.Err() != nil {
+			err = fmt.Errorf("timed out after %v: %w", allowed, err)
+		}
+	}()
+	if err := a.begin(ctx); err != nil {
+		return err
+	}
+	for _, p := range m.Parts {
+		if _, err := a.copier.Part(ctx, a.store, m.Number, p.Part); err != nil {
+			return err
+		}
+	}
+	if err := a.copier.Commit(ctx, a.store, m, a.out); err != nil {
+		return err
+	}
+	return a.copier.Prune(ctx)
+}
+
+// CloseArchive waits up to patience for the copy of the newest checkpoint. Nothing may be committed after it.
+func (w *Writer) CloseArchive(patience time.Duration) {
+	a := w.archiver
+	if w.archiver = nil; a == nil {
+		return
+	}
+	defer a.cancel()
+	close(a.next)
+	if newest := w.Newest(); newest != nil && newest.Number > w.after && !a.wait(min(patience, lingerFor)) {
+		w.notify(fmt.Sprintf("waiting for checkpoint %d to be copied to archive %s", newest.Number, a.to))
+		if !a.wait(patience - lingerFor) {
+			w.notify(fmt.Sprintf("checkpoint %d was not copied to archive %s: timed out", newest.Number, a.to))
+			a.cancel()
+		}
+	}
+	if !a.wait(lingerFor) {
+		w.dir.store = nil // The copy hangs in a file system, and closing the store would wait for it.
+	} else if err := a.to.Close(); err != nil {
+		w.notify(fmt.Sprintf("archive %s: %v", a.to, err))
+	}
+}
+
+func (a *archiver) wait(patience time.Duration) bool {
+	select {
+	case <-a.done:
+		return true
+	case <-time.After(patience):
+		return false
+	}
+}

@@ -1,0 +1,97 @@
+package saved
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/record"
+)
+
+// Copier copies a run to its archive. In a cluster, each member copies its parts and the recorder commits.
+type Copier struct {
+	to    *archive.Archive
+	run   *Run
+	epoch uint64
+	// start has the lengths of the recorded files when the epoch began. Pieces of earlier epochs do not count beyond them.
+	start  map[string]int64
+	copied map[string]int64
+}
+
+// NewCopier makes a place the archive of a run, which records in an epoch that began with start.
+func NewCopier(ctx context.Context, to *archive.Archive, run *Run, epoch uint64, start Recording) (*Copier, error) {
+	settings, err := json.Marshal(run.Settings.portable())
+	if err != nil {
+		return nil, err
+	}
+	owner := archive.Run{ID: run.Settings.ID, Settings: settings}
+	if err = to.Begin(ctx, owner, run.Bundle); err != nil {
+		if have, e := to.Run(ctx); e == nil && have.ID == owner.ID { // another member began at the same moment
+			err = to.Begin(ctx, owner, run.Bundle)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &Copier{to, run, epoch, start.lengths(), map[string]int64{}}, nil
+}
+
+// Part copies the increments that a part needs and the archive lacks. It returns the numbers of those that are there.
+func (c *Copier) Part(ctx context.Context, from *checkpoint.Store, number uint64, part int) ([]uint64, error) {
+	p, err := from.Part(number, part)
+	if err != nil {
+		return nil, err
+	}
+	chain := Chain(p)
+	for i, n := range chain {
+		if err := c.to.PutPart(ctx, from, n, part); err != nil {
+			return chain[:i], err
+		}
+	}
+	return chain, nil
+}
+
+// Commit copies what was recorded in dir up to a checkpoint whose parts are in the archive, and completes it there.
+func (c *Copier) Commit(ctx context.Context, from PartReader, m *checkpoint.Manifest, dir string) error {
+	r, err := recordingOf(from, m)
+	if err != nil {
+		return err
+	}
+	var files []archive.File
+	for _, f := range r.Files {
+		if err := c.file(ctx, dir, f); err != nil {
+			return err
+		}
+		files = append(files, archive.File{Name: f.Name, Length: f.Length})
+	}
+	return c.to.Commit(ctx, m, files)
+}
+
+// Prune applies the run's retention to the archive.
+func (c *Copier) Prune(ctx context.Context) error {
+	return c.to.Prune(ctx, c.run.Settings.Policy.Keep, c.run.Settings.Policy.KeepEvery)
+}
+
+func (c *Copier) file(ctx context.Context, dir string, f record.FileState) error {
+	from, known := c.copied[f.Name]
+	if !known {
+		covered, err := c.to.Covered(ctx, f.Name)
+		if err != nil {
+			return err
+		}
+		from = min(covered, c.start[f.Name])
+	}
+	if from < f.Length {
+		in, err := openRecorded(dir, f.Name)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(c.to.PutFile(ctx, c.epoch, f.Name, from, f.Length, in), in.Close()); err != nil {
+			return err
+		}
+	}
+	c.copied[f.Name] = max(from, f.Length)
+	return nil
+}

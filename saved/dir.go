@@ -1,0 +1,291 @@
+package saved
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gofrs/flock"
+
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/usage"
+)
+
+// Entries of a run directory. The settings are written last and removed first: without them there is no run.
+const (
+	settingsFile    = "settings"
+	scenarioFile    = "scenario"
+	endFile         = "end"
+	checkpointsName = "checkpoints"
+	resultsName     = "results"
+	lockFile        = "lock"
+)
+
+func runEntries() []string { return []string{settingsFile, endFile, scenarioFile, checkpointsName} }
+
+// Dir is a run directory.
+type Dir struct {
+	// Path is the directory as the user gave it.
+	Path     string
+	Settings Settings
+	// Disk replaces the machine's disk in tests.
+	Disk checkpoint.Disk
+
+	lock *flock.Flock
+	// store is nil until OpenStore.
+	store *checkpoint.Store
+}
+
+// HoldsRun reports whether a directory is a run directory.
+func HoldsRun(path string) bool { return isFile(filepath.Join(path, settingsFile)) }
+
+// Create makes and locks a directory for a new run. A run that is there is an error, unless fresh is set: then it is
+// removed, provided that ready finds nothing else in the way.
+func Create(path string, fresh bool, ready func() error) (*Dir, error) {
+	if err := os.MkdirAll(path, 0o700); err != nil {
+		return nil, usage.Errorf("--data: %w: choose a writable directory", err)
+	}
+	d := &Dir{Path: path}
+	if _, err := d.leftovers(); err != nil { // before locking, which would leave a file in a foreign directory
+		return nil, err
+	}
+	if err := d.acquire(); err != nil {
+		return nil, err
+	}
+	if err := d.clear(fresh, ready); err != nil {
+		return nil, errors.Join(err, d.Close())
+	}
+	return d, nil
+}
+
+// Open opens the directory of an existing run, and with lock keeps other runs out of it.
+func Open(path string, lock bool) (*Dir, error) { return openAs(runFormat(), path, lock) }
+
+func openAs(f format, path string, lock bool) (*Dir, error) {
+	d := &Dir{Path: path}
+	if _, err := os.Stat(d.file(settingsFile)); errors.Is(err, fs.ErrNotExist) {
+		if IsArchive(path) {
+			return nil, usage.Errorf("%s is an archive: create a run directory from it with checkpoint import", path)
+		}
+		return nil, d.Errorf("it contains no run: specify the directory passed to run --data")
+	}
+	if err := d.readSettings(f, lock); err != nil {
+		return nil, errors.Join(err, d.Close())
+	}
+	return d, nil
+}
+
+// readSettings also migrates a directory in an older format, which takes the lock in any case.
+func (d *Dir) readSettings(f format, lock bool) (err error) {
+	if lock {
+		if err := d.acquire(); err != nil {
+			return err
+		}
+	}
+	var data json.RawMessage
+	if err := d.read(settingsFile, &data); err != nil {
+		return err
+	}
+	old := versionOf(data) < f.Version()
+	if old && !lock {
+		return d.readSettings(f, true)
+	}
+	if d.Settings, err = (&oldRun{dir: d.Path}).upgrade(f, "run directory "+d.Path, data); err != nil || !old {
+		return usage.Wrap(err)
+	}
+	return d.SaveSettings()
+}
+
+// Errorf returns a usage error about the directory.
+func (d *Dir) Errorf(format string, args ...any) error {
+	return usage.Errorf("run directory %s: %s", d.Path, fmt.Sprintf(format, args...))
+}
+
+func (d *Dir) file(name string) string { return filepath.Join(d.Path, name) }
+
+// Out returns the output directory.
+func (d *Dir) Out() string {
+	if filepath.IsAbs(d.Settings.Out) {
+		return d.Settings.Out
+	}
+	return d.file(d.Settings.Out)
+}
+
+// acquire locks the directory. The system releases the lock however the process ends.
+func (d *Dir) acquire() error {
+	lock := flock.New(d.file(lockFile))
+	switch mine, err := lock.TryLock(); {
+	case err != nil:
+		return usage.Errorf("run directory %s cannot be locked: %w", d.Path, err)
+	case !mine:
+		return d.Errorf("it is in use by another run: wait for it to finish, or stop it with Ctrl-C or SIGTERM")
+	}
+	d.lock = lock
+	return nil
+}
+
+// Close closes the checkpoints and releases the directory.
+func (d *Dir) Close() error {
+	err := d.closeStore()
+	if d.lock != nil {
+		err = cmp.Or(err, d.lock.Close())
+	}
+	return err
+}
+
+// leftovers lists what killed processes have left in the directory. Anything that is not part of a run is an error.
+func (d *Dir) leftovers() (names []string, err error) {
+	entries, err := os.ReadDir(d.Path)
+	if err != nil {
+		return nil, usage.Errorf("--data: %w", err)
+	}
+	known := append(runEntries(), lockFile, resultsName, "lost+found") // the last is in the root of a new volume
+	for _, e := range entries {
+		switch name := e.Name(); {
+		case strings.HasPrefix(name, checkpointsName+"."), strings.HasPrefix(name, pendingPrefix):
+			names = append(names, name)
+		case !slices.Contains(known, strings.TrimSuffix(name, stored.TempSuffix)):
+			return nil, d.Errorf("it contains %s, which is not part of a run: choose a new or empty directory", name)
+		}
+	}
+	return names, nil
+}
+
+func (d *Dir) clear(fresh bool, ready func() error) error {
+	leftovers, err := d.leftovers()
+	if err != nil {
+		return err
+	}
+	if HoldsRun(d.Path) && !fresh {
+		return d.occupied()
+	}
+	if err := ready(); err != nil {
+		return err
+	}
+	if err := d.remove(append(runEntries(), leftovers...)); err != nil {
+		return usage.Errorf("--data: %w", err)
+	}
+	return nil
+}
+
+func (d *Dir) remove(names []string) error {
+	for _, name := range names {
+		if err := errors.Join(os.RemoveAll(d.file(name)), os.RemoveAll(d.file(name+stored.TempSuffix))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// discard undoes a failed import or restore. It removes the directory itself if that was created for it.
+func (d *Dir) discard(created bool) error {
+	if created {
+		return os.RemoveAll(d.Path)
+	}
+	return d.remove(append(runEntries(), resultsName))
+}
+
+// occupied says which run is in the directory, and what to do about it.
+func (d *Dir) occupied() error {
+	what := "a run that cannot be read"
+	if err := d.read(settingsFile, &d.Settings); err == nil {
+		what = fmt.Sprintf("a run of %s (model %s)", d.Settings.Name, d.Settings.Model)
+		if d.Finished() {
+			what += " that has finished"
+		}
+	}
+	return d.Errorf("it contains %s: continue it with \"resume %s\" or --resume, start over with --fresh, or choose another directory", what, usage.Quote(d.Path))
+}
+
+// Begin stores a new run and opens its checkpoints.
+func (d *Dir) Begin(s Settings, bundle []byte) error {
+	d.Settings = s
+	if err := stored.WriteFile(d.file(scenarioFile), bundle); err != nil {
+		return err
+	}
+	if err := d.OpenStore(false); err != nil {
+		return err
+	}
+	return d.SaveSettings()
+}
+
+// Bundle returns the packed scenario.
+func (d *Dir) Bundle() ([]byte, error) {
+	data, err := os.ReadFile(d.file(scenarioFile))
+	if err != nil {
+		return nil, d.Errorf("the scenario cannot be read: %v", err)
+	}
+	if stored.Hash(data) != d.Settings.Bundle {
+		return nil, d.Errorf("file %s has been modified: restore it from a backup", scenarioFile)
+	}
+	return data, nil
+}
+
+func (d *Dir) storeOptions(readOnly bool) checkpoint.Options {
+	return checkpoint.Options{
+		Dir: d.file(checkpointsName), Job: d.Settings.ID, ReadOnly: readOnly,
+		KeepLast: d.Settings.Policy.Keep, KeepEvery: d.Settings.Policy.KeepEvery, Disk: d.Disk,
+	}
+}
+
+// OpenStore opens the checkpoints, or reopens them in another mode.
+func (d *Dir) OpenStore(readOnly bool) (err error) {
+	const tries, pause = 50, 100 * time.Millisecond
+	if err := d.closeStore(); err != nil {
+		return err
+	}
+	o := d.storeOptions(readOnly)
+	if _, err := os.Stat(o.Dir); readOnly && errors.Is(err, fs.ErrNotExist) {
+		return d.Errorf("its checkpoints are missing from %s: restore them from a backup, or start over with run --fresh", checkpointsName)
+	}
+	d.store, err = checkpoint.Open(o)
+	for try := 0; errors.Is(err, checkpoint.ErrInUse) && d.lock != nil && try < tries; try++ {
+		time.Sleep(pause) // No run is here, but the probe process of a killed one may be about to exit.
+		d.store, err = checkpoint.Open(o)
+	}
+	return usage.Wrap(err)
+}
+
+// Store returns the checkpoints that OpenStore has opened.
+func (d *Dir) Store() *checkpoint.Store { return d.store }
+
+func (d *Dir) closeStore() error {
+	s := d.store
+	if d.store = nil; s == nil {
+		return nil
+	}
+	return s.Close()
+}
+
+// SaveSettings writes the settings if they have changed.
+func (d *Dir) SaveSettings() error { return d.write(settingsFile, &d.Settings) }
+
+// header begins the checksummed file of a name.
+func header(name string) string { return "simnode run, " + name + ", sha256 " }
+
+func (d *Dir) write(name string, v any) error {
+	data, err := stored.Seal(header(name), v)
+	if old, _ := os.ReadFile(d.file(name)); err != nil || slices.Equal(old, data) {
+		return err
+	}
+	return stored.WriteFile(d.file(name), data)
+}
+
+func (d *Dir) read(name string, v any) error {
+	data, err := os.ReadFile(d.file(name))
+	if err != nil {
+		return usage.Errorf("run directory %s: %w", d.Path, err)
+	}
+	if err := stored.Unseal(header(name), data, v); err != nil {
+		return d.Errorf("file %s is damaged: %v: restore it from a backup", name, err)
+	}
+	return nil
+}

@@ -1,0 +1,94 @@
+package saved
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+// runEnd is the content of endFile.
+type runEnd struct {
+	At sim.Time `json:"at"`
+	// Summary is the JSON as it was printed.
+	Summary string `json:"summary"`
+}
+
+// damagedEnd says that endFile cannot be read.
+type damagedEnd struct{ error }
+
+func (e damagedEnd) Unwrap() error { return e.error }
+
+// Finished reports whether the run has reached its end.
+func (d *Dir) Finished() bool { return isFile(d.file(endFile)) }
+
+// Finish marks a run as finished whose output is complete.
+func (d *Dir) Finish(s *summary.Summary) error {
+	data, err := s.JSON()
+	if err != nil {
+		return err
+	}
+	end := runEnd{s.End, string(data)}
+	err = d.write(endFile, end)
+	if errors.Is(err, syscall.ENOSPC) && d.closeStore() == nil && checkpoint.GiveSpace(d.file(checkpointsName)) == nil {
+		err = d.write(endFile, end)
+	}
+	if err != nil {
+		return err
+	}
+	return d.Tidy(s)
+}
+
+// Summary returns the summary of a finished run.
+func (d *Dir) Summary() (*summary.Summary, error) {
+	var end runEnd
+	if err := d.read(endFile, &end); err != nil {
+		return nil, damagedEnd{err}
+	}
+	s, err := summary.Parse([]byte(end.Summary))
+	if err != nil {
+		return nil, damagedEnd{d.Errorf("file %s: %v", endFile, err)}
+	}
+	s.End = end.At
+	return s, nil
+}
+
+// HasOutput reports whether the output directory still holds the results that s describes.
+func (d *Dir) HasOutput(s *summary.Summary) bool {
+	data, err := os.ReadFile(filepath.Join(d.Out(), summary.File))
+	if err != nil {
+		return false
+	}
+	there, err := summary.Parse(data)
+	return err == nil && there.Digest == s.Digest
+}
+
+// Tidy removes from the output of a finished run what only a resume needs, and what killed processes have left.
+func (d *Dir) Tidy(s *summary.Summary) error {
+	if len(s.Outputs) == 0 {
+		return nil // level off has no output directory
+	}
+	var names []string
+	for _, path := range s.Outputs {
+		names = append(names, filepath.Base(path)+partialSuffix)
+	}
+	entries, _ := os.ReadDir(d.Out()) // if it cannot be read, removing from it fails too
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), ".probe-") && strings.HasSuffix(e.Name(), partialSuffix) { // see record.New
+			names = append(names, e.Name())
+		}
+	}
+	for _, name := range names {
+		if err := os.Remove(filepath.Join(d.Out(), name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return d.Errorf("the run has finished, but a partial file cannot be removed: %v", err)
+		}
+	}
+	return record.Release(d.Out())
+}

@@ -1,0 +1,225 @@
+package saved
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
+)
+
+// Inspect opens a run directory with its checkpoints, to read them or, with write, to prune them.
+func Inspect(ctx context.Context, path string, write bool, notify func(string)) (*Dir, error) {
+	d, err := Open(path, write)
+	if err == nil && d.Settings.Pending != "" && d.lock == nil {
+		d, err = Open(path, true)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if d.lock != nil {
+		err = d.MergePending(ctx, Resume{}, notify)
+	}
+	if err == nil {
+		err = d.OpenStore(!write)
+	}
+	if err != nil {
+		return nil, errors.Join(err, d.Close())
+	}
+	return d, nil
+}
+
+// Find returns the checkpoint that a user names, even an abandoned one.
+func (d *Dir) Find(name string) (*checkpoint.Manifest, error) {
+	number, err := ParseNumber(name)
+	if err != nil {
+		return nil, err
+	}
+	if m, err := d.store.Manifest(number); err == nil {
+		return m, nil
+	}
+	m, err := d.pick(number)
+	if err == nil && m == nil {
+		err = d.Errorf("it has no checkpoint yet")
+	}
+	return m, err
+}
+
+// Entry describes a checkpoint. It is the JSON of checkpoint ls, so keys and their order stay.
+type Entry struct {
+	Number       uint64  `json:"number"`
+	Parent       uint64  `json:"parent"`
+	At           float64 `json:"at_s"`
+	Written      string  `json:"written"`
+	WrittenBytes uint64  `json:"written_bytes"`
+	SharedBytes  uint64  `json:"shared_bytes"`
+	Digest       string  `json:"digest"`
+	Nodes        int     `json:"nodes"`
+	Regions      int     `json:"regions"`
+	Entities     uint64  `json:"entities"`
+	Events       uint64  `json:"pending_events"`
+	GivenUp      bool    `json:"given_up,omitempty"`
+	// Time is At, exactly.
+	Time sim.Time `json:"-"`
+}
+
+func newEntry(m *checkpoint.Manifest, written, shared uint64) (Entry, error) {
+	about, err := metaOf(m)
+	return Entry{
+		Number: m.Number, Parent: m.Parent, At: m.At.Seconds(), Written: m.Written.UTC().Format(time.RFC3339),
+		WrittenBytes: written, SharedBytes: shared, Digest: about.Digest, Nodes: about.Nodes, Regions: about.Regions,
+		Entities: about.Entities, Events: about.Events, Time: m.At,
+	}, err
+}
+
+// List describes the checkpoints, oldest first.
+func (d *Dir) List() ([]Entry, error) {
+	list := []Entry{}
+	for _, m := range d.store.Manifests() {
+		written, shared, unsized := d.store.Size(m.Number)
+		e, err := newEntry(m, written, shared)
+		if err := cmp.Or(unsized, err); err != nil {
+			return nil, err
+		}
+		e.GivenUp = d.Settings.isAbandoned(m.Number)
+		list = append(list, e)
+	}
+	return list, nil
+}
+
+// ListArchive describes the checkpoints in an archive, and returns what is wrong with those that it has to leave out.
+func ListArchive(ctx context.Context, where string) (list []Entry, damage, err error) {
+	a, _, err := openArchive(ctx, where)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer func() { err = cmp.Or(err, a.Close()) }()
+	all, damage := a.Checkpoints(ctx)
+	if damage != nil && !IsDamage(damage) {
+		return nil, nil, usage.Wrap(damage)
+	}
+	sizes, err := a.Sizes(ctx, all)
+	if err != nil {
+		return nil, nil, usage.Wrap(err)
+	}
+	list = make([]Entry, len(all))
+	for i, c := range all {
+		if list[i], err = newEntry(c.Manifest, uint64(sizes[i].Written), uint64(sizes[i].Shared)); err != nil {
+			return nil, nil, err
+		}
+	}
+	return list, damage, nil
+}
+
+// Each calls entity and event, unless they are nil, for all that a checkpoint of the program holds.
+func (d *Dir) Each(ctx context.Context, p *sim.Program, m *checkpoint.Manifest, entity func(*node.SavedEntity) error, event func(*node.SavedEvent) error) error {
+	regions, err := allRegions(d.store, m)
+	for _, g := range regions {
+		if _, err := node.ReadSaved(ctx, p, m.At, g.Read, entity, event); err != nil {
+			return fmt.Errorf("checkpoint %d, region %d: %w", m.Number, g.Region, err)
+		}
+	}
+	return err
+}
+
+// Verdict says whether a checkpoint is intact. It is the JSON of checkpoint verify, so keys and their order stay.
+type Verdict struct {
+	Number   uint64   `json:"number"`
+	At       float64  `json:"at_s"`
+	Intact   bool     `json:"intact"`
+	Problems []string `json:"problems"`
+	// Time is At, exactly.
+	Time sim.Time `json:"-"`
+}
+
+func newVerdict(number uint64, at sim.Time, problems ...error) Verdict {
+	v := Verdict{Number: number, At: at.Seconds(), Problems: []string{}, Time: at}
+	for _, err := range problems {
+		if err != nil {
+			v.Problems = append(v.Problems, err.Error())
+		}
+	}
+	v.Intact = len(v.Problems) == 0
+	return v
+}
+
+// Verify reads all checkpoints, recomputes their digests and checks the recorded files that they need.
+func (d *Dir) Verify(ctx context.Context, p *sim.Program) (list []Verdict, err error) {
+	for _, m := range d.store.Manifests() {
+		list = append(list, newVerdict(m.Number, m.At, d.verifyDigests(ctx, p, m), d.verifyFiles(m)))
+		if ctx.Err() != nil {
+			return list, ctx.Err()
+		}
+	}
+	if d.Finished() {
+		_, err = d.Summary()
+	}
+	return list, err
+}
+
+func (d *Dir) verifyFiles(m *checkpoint.Manifest) error {
+	if d.Finished() || d.Settings.isAbandoned(m.Number) {
+		return nil
+	}
+	r, err := recordingOf(d.store, m)
+	if err != nil {
+		return err
+	}
+	return d.verifyRecording(r)
+}
+
+func (d *Dir) verifyDigests(ctx context.Context, p *sim.Program, m *checkpoint.Manifest) error {
+	about, err := metaOf(m)
+	if err != nil {
+		return err
+	}
+	regions, err := allRegions(d.store, m)
+	if err != nil {
+		return err
+	}
+	sum := uint64(0)
+	for _, g := range regions {
+		got, err := node.ReadSaved(ctx, p, m.At, g.Read, nil, nil)
+		switch {
+		case err != nil:
+			return fmt.Errorf("region %d: %w", g.Region, err)
+		case got.Digest != g.Digest || got.Entities != g.Entities:
+			return fmt.Errorf("region %d has digest %016x and %d entities, but was written with %016x and %d", g.Region, got.Digest, got.Entities, g.Digest, g.Entities)
+		}
+		sum += got.Digest
+	}
+	if digest := fmt.Sprintf("%016x", sum); digest != about.Digest {
+		return fmt.Errorf("the digest is %s, expected %s", digest, about.Digest)
+	}
+	return nil
+}
+
+// VerifyArchive checks everything in an archive. Damage to what all checkpoints need is returned as the error.
+func VerifyArchive(ctx context.Context, where string) (list []Verdict, err error) {
+	a, _, err := openArchive(ctx, where)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = cmp.Or(err, a.Close()) }()
+	var common error
+	err = a.Verify(ctx, func(v archive.Verdict) {
+		switch {
+		case v.Number == 0:
+			common = v.Damage
+		case v.Checkpoint == nil:
+			list = append(list, newVerdict(v.Number, 0, v.Damage))
+		default:
+			list = append(list, newVerdict(v.Number, v.Checkpoint.Manifest.At, v.Damage))
+		}
+	})
+	if IsDamage(err) {
+		err = nil
+	}
+	return list, cmp.Or(ctx.Err(), usage.Wrap(err), common)
+}

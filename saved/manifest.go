@@ -1,0 +1,109 @@
+package saved
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+// meta is what a manifest says about its run.
+type meta struct {
+	Regions  int    `json:"regions"`
+	Nodes    int    `json:"nodes"`
+	Entities uint64 `json:"entities"`
+	Events   uint64 `json:"events"`
+	Digest   string `json:"digest"`
+	// Wall is how long the run has taken so far.
+	Wall  time.Duration `json:"wall"`
+	End   sim.Time      `json:"end"`
+	Level string        `json:"level"`
+	// Recorder is the part that holds the recording.
+	Recorder int `json:"recorder,omitempty"`
+}
+
+func metaOf(m *checkpoint.Manifest) (out meta, err error) {
+	if err := json.Unmarshal(m.Meta, &out); err != nil {
+		return out, fmt.Errorf("checkpoint %d: cannot read its run metadata: %w", m.Number, err)
+	}
+	return out, nil
+}
+
+// Run is what manifests and archives say about the run that they belong to.
+type Run struct {
+	Settings Settings
+	Bundle   []byte
+	Seed     uint64
+	End      sim.Time
+	Level    record.Level
+}
+
+// Manifest returns the manifest of a checkpoint that was taken after the given wall time.
+func (r *Run) Manifest(c *control.Checkpoint, wall time.Duration) *checkpoint.Manifest {
+	s := &r.Settings
+	m := &checkpoint.Manifest{
+		Format: checkpoint.Format, Number: c.Number, Parent: c.Parent, Epoch: c.Epoch, Chain: slices.Clone(c.Chain), At: c.At,
+		Scenario: s.Hash, Model: fmt.Sprintf("%s %d", s.Model, s.ModelVersion), Seed: strconv.FormatUint(r.Seed, 10), Arch: s.Arch,
+		Written: time.UnixMilli(c.Committed),
+	}
+	about := meta{Nodes: len(c.Parts), Wall: wall, End: r.End, Level: r.Level.String(), Recorder: c.Recorder}
+	digest := uint64(0)
+	for i, p := range c.Parts {
+		about.Regions += len(p.Regions)
+		about.Entities += p.Entities
+		about.Events += p.Events
+		digest += p.Digest
+		holders := slices.DeleteFunc([]string{p.Member, p.Partner}, func(name string) bool { return name == "" })
+		m.Parts = append(m.Parts, checkpoint.PartRef{Part: i, Root: p.Root, Base: p.Base, Chunks: p.Chunks, Bytes: p.Bytes, Holders: holders})
+	}
+	about.Digest = fmt.Sprintf("%016x", digest)
+	m.Meta, _ = json.Marshal(about) // numbers and strings
+	return m
+}
+
+// SumUp returns what a manifest and a cluster's log need to know about a part.
+func SumUp(p *checkpoint.Part) control.CheckpointPart {
+	ref := p.Ref()
+	out := control.CheckpointPart{Root: p.Root, Base: ref.Base, Chunks: ref.Chunks, Bytes: ref.Bytes}
+	for _, r := range Regions(nil, p) {
+		out.Regions = append(out.Regions, r.Region)
+		out.Entities += r.Entities
+		out.Events += r.Events
+		out.Digest += r.Digest
+	}
+	return out
+}
+
+// Chain lists the checkpoints whose increments a part needs, oldest first and its own last.
+func Chain(p *checkpoint.Part) (numbers []uint64) {
+	for _, l := range p.Chain {
+		numbers = append(numbers, l.Number)
+	}
+	return append(numbers, p.Number)
+}
+
+// Logged is the inverse of Run.Manifest. A manifest only has the totals of entities and events; they go to part 0.
+func Logged(m *checkpoint.Manifest) (*control.Checkpoint, error) {
+	about, err := metaOf(m)
+	if err != nil {
+		return nil, err
+	}
+	c := &control.Checkpoint{Number: m.Number, Parent: m.Parent, Epoch: m.Epoch, At: m.At, Committed: m.Written.UnixMilli(), Chain: m.Chain, Recorder: about.Recorder}
+	for i, p := range m.Parts {
+		if p.Part != i {
+			return nil, fmt.Errorf("found part %d, expected part %d", p.Part, i)
+		}
+		c.Parts = append(c.Parts, control.CheckpointPart{Root: p.Root, Base: p.Base, Chunks: p.Chunks, Bytes: p.Bytes})
+	}
+	if c.Recorder < 0 || c.Recorder >= len(c.Parts) {
+		return nil, fmt.Errorf("it has %d parts, but the recording should be in part %d", len(c.Parts), c.Recorder)
+	}
+	c.Parts[0].Entities, c.Parts[0].Events = about.Entities, about.Events
+	return c, nil
+}

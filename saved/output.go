@@ -1,0 +1,98 @@
+package saved
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/gofrs/flock"
+
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// outputLock is locked while a run writes to an output directory, and holds the path of its run directory. The file
+// stays, since removing it could take the lock away from a run that has just started.
+const outputLock = ".lock"
+
+// LockOutput creates an output directory and keeps other writers out of it.
+func LockOutput(dir string) (io.Closer, error) {
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return nil, &record.DirError{Dir: dir, Err: err}
+	}
+	lock := flock.New(filepath.Join(dir, outputLock))
+	switch mine, err := lock.TryLock(); {
+	case err != nil:
+		return nil, &record.DirError{Dir: dir, Err: err}
+	case !mine:
+		return nil, usage.Errorf("another run is writing to %s: choose another directory with --out", dir)
+	}
+	return lock, nil
+}
+
+// ClaimOutput reserves a locked output directory for the run in the directory data, which may be empty. It refuses one with
+// files that another run needs to resume.
+func ClaimOutput(dir, data string) error {
+	name := filepath.Join(dir, outputLock)
+	owner, err := os.ReadFile(name)
+	if err != nil {
+		return nil // Windows lets nobody read a locked file, and has no run directories.
+	}
+	if data != "" {
+		if data, err = filepath.Abs(data); err != nil {
+			return err
+		}
+	}
+	if len(owner) > 0 {
+		if err := awaitRecorder(dir); err != nil {
+			return err
+		}
+	}
+	if string(owner) == data {
+		return nil
+	}
+	if len(owner) > 0 && needs(string(owner), dir) {
+		return usage.Errorf("%s holds the output of the unfinished run in %s: choose another directory with --out, or resume that run first", dir, owner)
+	}
+	if err := os.WriteFile(name, []byte(data), 0o666); err != nil {
+		return &record.DirError{Dir: dir, Err: err}
+	}
+	return nil
+}
+
+// needs reports whether a run directory holds an unfinished run with its output in dir.
+func needs(data, dir string) bool {
+	d, err := Open(data, false)
+	if err != nil {
+		return false // it was removed or moved
+	}
+	defer d.Close()
+	return !d.Finished() && d.WritesTo(dir)
+}
+
+// HasResults reports whether a run has finished in an output directory.
+func HasResults(dir string) bool { return isFile(filepath.Join(dir, summary.File)) }
+
+// IsResult reports whether a file name has an extension that results can have.
+func IsResult(name string) bool {
+	return slices.Contains([]string{".csv", ".parquet", ".svg", ".html", ".json"}, filepath.Ext(name))
+}
+
+// RemoveResults removes the files that the summary in an output directory names, so that two runs never mix there.
+func RemoveResults(dir string) error {
+	var old summary.Summary
+	if data, err := os.ReadFile(filepath.Join(dir, summary.File)); err != nil || json.Unmarshal(data, &old) != nil {
+		return nil // no run has finished here
+	}
+	for _, path := range slices.DeleteFunc(old.Outputs, func(path string) bool { return !IsResult(path) }) {
+		if err := os.Remove(filepath.Join(dir, filepath.Base(path))); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return &record.DirError{Dir: dir, Err: err}
+		}
+	}
+	return nil
+}

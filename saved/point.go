@@ -1,0 +1,181 @@
+package saved
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
+)
+
+// Latest stands for the newest checkpoint where a number is expected.
+const Latest = 0
+
+// ParseNumber reads a checkpoint number, or "latest".
+func ParseNumber(text string) (uint64, error) {
+	if text == "latest" {
+		return Latest, nil
+	}
+	n, err := strconv.ParseUint(text, 10, 64)
+	if err != nil || n == 0 {
+		return 0, usage.Errorf("checkpoint %q: expected a checkpoint number, or latest", text)
+	}
+	return n, nil
+}
+
+// Point is where a run starts. The zero value is the beginning.
+type Point struct {
+	Manifest  *checkpoint.Manifest
+	Recording Recording
+	// At is the simulated time, and Wall how long the run took to get there.
+	At   sim.Time
+	Wall time.Duration
+}
+
+// usable lists the checkpoints that were not abandoned, oldest first.
+func (d *Dir) usable() []*checkpoint.Manifest {
+	return slices.DeleteFunc(d.store.Manifests(), func(m *checkpoint.Manifest) bool { return d.Settings.isAbandoned(m.Number) })
+}
+
+// pick returns a usable checkpoint. For Latest it returns nil if there is none.
+func (d *Dir) pick(number uint64) (*checkpoint.Manifest, error) {
+	var numbers []uint64
+	list := d.usable()
+	for i, m := range list {
+		if m.Number == number || number == Latest && i == len(list)-1 {
+			return m, nil
+		}
+		numbers = append(numbers, m.Number)
+	}
+	switch {
+	case number == Latest:
+		return nil, nil
+	case d.Settings.isAbandoned(number):
+		return nil, d.Errorf("checkpoint %d was abandoned when the run resumed from an older one: %s", number, available(numbers))
+	}
+	return nil, d.Errorf("no checkpoint %d (it may have been pruned); %s", number, available(numbers))
+}
+
+func available(numbers []uint64) string {
+	if len(numbers) == 0 {
+		return "there is none yet"
+	}
+	return "available: " + strings.ReplaceAll(strings.Trim(fmt.Sprint(numbers), "[]"), " ", ", ")
+}
+
+// Resume says how a run is to be resumed.
+type Resume struct {
+	Number uint64
+	// End is the end time of the resumed run.
+	End sim.Time
+	// Out is the absolute path of a new output directory, or empty.
+	Out string
+	// Program is the command that messages suggest.
+	Program string
+}
+
+// FindPoint chooses the checkpoint to resume from and reads all of it to see that it is intact. Nothing on disk changes.
+func (d *Dir) FindPoint(ctx context.Context, r Resume) (Point, error) {
+	if err := d.OpenStore(true); err != nil {
+		return Point{}, err
+	}
+	m, err := d.pick(r.Number)
+	if m == nil {
+		return Point{}, err
+	}
+	if m.At >= r.End {
+		remedy := "choose a later end"
+		if older := d.before(m, func(o *checkpoint.Manifest) bool { return o.At < r.End }); older != nil {
+			remedy += fmt.Sprintf(", or resume from checkpoint %d (at %v) with --at %d", older.Number, older.At, older.Number)
+		}
+		return Point{}, d.Errorf("checkpoint %d is at %v, but the run would end at %v: %s", m.Number, m.At, r.End, remedy)
+	}
+	p, err := d.readPoint(ctx, m, r.Out)
+	if !IsDamage(err) {
+		return p, err
+	}
+	intact := d.before(m, func(o *checkpoint.Manifest) bool {
+		_, err := d.readPoint(ctx, o, r.Out)
+		return err == nil
+	})
+	if intact == nil {
+		return p, usage.Errorf("checkpoint %d cannot be used: %w; no older checkpoint is intact: start over with run --fresh, or import a copy", m.Number, err)
+	}
+	return p, usage.Errorf("checkpoint %d cannot be used: %w; the newest intact checkpoint is %d at %v: use %s resume %s --at %d",
+		m.Number, err, intact.Number, intact.At, r.Program, usage.Quote(d.Path), intact.Number)
+}
+
+// before returns the newest usable checkpoint before m that fits, or nil.
+func (d *Dir) before(m *checkpoint.Manifest, fits func(*checkpoint.Manifest) bool) *checkpoint.Manifest {
+	for _, older := range slices.Backward(d.usable()) {
+		if older.Number < m.Number && fits(older) {
+			return older
+		}
+	}
+	return nil
+}
+
+func (d *Dir) readPoint(ctx context.Context, m *checkpoint.Manifest, out string) (Point, error) {
+	about, err := metaOf(m)
+	if err != nil {
+		return Point{}, err
+	}
+	p := Point{Manifest: m, At: m.At, Wall: about.Wall}
+	if p.Recording, err = recordingOf(d.store, m); err != nil {
+		return p, err
+	}
+	regions, err := allRegions(d.store, m)
+	if err != nil {
+		return p, err
+	}
+	for _, g := range regions {
+		if err := g.Read(func(uint64, byte, []byte) error { return ctx.Err() }); err != nil {
+			return p, err
+		}
+	}
+	if out != "" {
+		d.relocate(out, p.Recording)
+	}
+	return p, d.verifyRecording(p.Recording)
+}
+
+// Rewind prepares to run from p: it opens the checkpoints for writing, copies the recorded files to out unless that is
+// empty, and marks later checkpoints as abandoned. The changes count once SaveSettings is called.
+func (d *Dir) Rewind(p Point, out string) error {
+	if err := d.OpenStore(false); err != nil {
+		return err
+	}
+	if out != "" && !d.WritesTo(out) {
+		if err := p.Recording.create(out, func(f record.FileState, w io.Writer) error { return readRecorded(d.Out(), f, w) }); err != nil {
+			return err
+		}
+		d.Settings.Out = out
+	}
+	if newest := d.store.Latest(); p.Manifest != nil && p.Manifest.Number < newest.Number {
+		if later := (Range{p.Manifest.Number + 1, newest.Number}); !slices.Contains(d.Settings.Abandoned, later) {
+			d.Settings.Abandoned = append(d.Settings.Abandoned, later)
+		}
+	}
+	return nil
+}
+
+// Restore returns what the engine needs to start from p, which is nil for the beginning.
+func (d *Dir) Restore(p Point) (*node.Restore, error) {
+	if p.Manifest == nil {
+		return nil, nil
+	}
+	regions, err := allRegions(d.store, p.Manifest)
+	r := &node.Restore{At: p.At}
+	for _, g := range regions {
+		r.Regions = append(r.Regions, g.Read)
+	}
+	return r, err
+}

@@ -1,0 +1,117 @@
+package saved
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/simnode/simnode/record"
+)
+
+// partialSuffix ends the name of a recorded file until it is complete.
+const partialSuffix = ".partial"
+
+// openRecorded opens a recorded file, whether or not it has been completed since.
+func openRecorded(dir, name string) (*os.File, error) {
+	f, err := os.Open(filepath.Join(dir, name))
+	if errors.Is(err, fs.ErrNotExist) {
+		if done, e := os.Open(filepath.Join(dir, strings.TrimSuffix(name, partialSuffix))); e == nil {
+			return done, nil
+		}
+	}
+	return f, err
+}
+
+// readRecorded writes the saved part of a file to w. If that has changed, the error is a *record.DamageError.
+func readRecorded(dir string, was record.FileState, w io.Writer) error {
+	f, err := openRecorded(dir, was.Name)
+	if err != nil {
+		return &record.DamageError{File: was.Name, Err: err}
+	}
+	defer f.Close()
+	hash := xxhash.New()
+	n, err := io.Copy(io.MultiWriter(w, hash), io.LimitReader(f, was.Length))
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w", filepath.Join(dir, was.Name), err)
+	case n < was.Length:
+		return &record.DamageError{File: was.Name, Err: fmt.Errorf("it has %d bytes in %s, but %d were saved", n, dir, was.Length)}
+	case hash.Sum64() != was.Sum:
+		return &record.DamageError{File: was.Name, Err: fmt.Errorf("its first %d bytes in %s have changed", was.Length, dir)}
+	}
+	return nil
+}
+
+// In reports whether dir has all the files with at least their saved lengths. It does not read them.
+func (r Recording) In(dir string) bool {
+	return !slices.ContainsFunc(r.Files, func(f record.FileState) bool {
+		info, err := os.Stat(filepath.Join(dir, f.Name))
+		return err != nil || info.Size() < f.Length
+	})
+}
+
+// verify checks the content of the files in dir.
+func (r Recording) verify(dir string) error {
+	for _, f := range r.Files {
+		if err := readRecorded(dir, f, io.Discard); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// create writes the files to dir, each with the content that fill gives it.
+func (r Recording) create(dir string, fill func(record.FileState, io.Writer) error) error {
+	for _, was := range r.Files {
+		f, err := os.Create(filepath.Join(dir, was.Name))
+		if err != nil {
+			return &record.DirError{Dir: dir, Err: err}
+		}
+		if err := errors.Join(fill(was, f), f.Sync(), f.Close()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// lengths returns the saved length of each file.
+func (r Recording) lengths() map[string]int64 {
+	all := map[string]int64{}
+	for _, f := range r.Files {
+		all[f.Name] = f.Length
+	}
+	return all
+}
+
+// verifyRecording checks the files that a checkpoint needs in the output directory.
+func (d *Dir) verifyRecording(r Recording) error {
+	err := r.verify(d.Out())
+	if errors.Is(err, fs.ErrNotExist) {
+		err = fmt.Errorf("%w; looked in %s: if the output directory has moved, pass it to resume with --out", err, d.Out())
+	}
+	return err
+}
+
+// relocate makes out the output directory if the files are there already, as after both directories were copied. Damage
+// there only counts if there are no files in the old place.
+func (d *Dir) relocate(out string, r Recording) {
+	err := r.verify(out)
+	if err == nil || !errors.Is(err, fs.ErrNotExist) && errors.Is(r.verify(d.Out()), fs.ErrNotExist) {
+		d.Settings.Out = out
+	}
+}
+
+// ReplaceDir moves the directory by to dir, which need not exist.
+func ReplaceDir(dir, by string) error {
+	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(filepath.Dir(dir), 0o700)); err != nil {
+		return err
+	}
+	return os.Rename(by, dir)
+}

@@ -1,0 +1,314 @@
+package saved
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/sim"
+)
+
+// Only one process can open a checkpoint store, so the nodes of a local run use that of their parent. Each call is a
+// loopback connection: a secret, a request, and then messages in either direction. Both ends are the same executable.
+
+type verb int
+
+const (
+	verbJoin verb = iota
+	verbWrite
+	verbCommit
+	verbPart
+	verbRead
+	verbClaim
+	verbEvict
+)
+
+type request struct {
+	Verb         verb
+	Node         string
+	Number       uint64
+	Part, Region int
+	Chain        []uint64
+	Checkpoint   control.Checkpoint
+}
+
+// message is a chunk, unless it is the last in its direction.
+type message struct {
+	Number uint64
+	Region int
+	Kind   byte
+	Data   []byte
+
+	Last    bool
+	Err     string
+	Regions []checkpoint.RegionPart
+	Part    *checkpoint.Part
+	Brief   Brief
+}
+
+// Brief is what the nodes of a local run need to know about it.
+type Brief struct {
+	// Name and Out are the scenario and the output directory as the summary shows them.
+	Name, Out string
+	// RecordIn is the absolute path of the directory that the recorder writes to; empty at level off.
+	RecordIn string
+	// Start is the checkpoint to start from, or nil. At and Wall are those of its Point.
+	Start *control.Checkpoint
+	At    sim.Time
+	Wall  time.Duration
+	// After is Writer.After.
+	After uint64
+}
+
+// Service lets other processes on this machine use a Writer.
+type Service struct {
+	w        *Writer
+	brief    Brief
+	kill     func(node string)
+	secret   string
+	listener net.Listener
+	cancel   context.CancelFunc
+	calls    sync.WaitGroup
+
+	mu       sync.Mutex
+	recorder string
+}
+
+// Serve starts a Service. It fills in where the run starts; kill ends a node that does not let go of the recorded files.
+func (w *Writer) Serve(b Brief, kill func(node string)) (*Service, error) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, fmt.Errorf("cannot listen for the nodes' checkpoints: %w", err)
+	}
+	b.Start, b.At, b.Wall, b.After = w.Newest(), w.start.At, w.start.Wall, w.after
+	ctx, cancel := context.WithCancel(context.Background())
+	s := &Service{w: w, brief: b, kill: kill, secret: rand.Text(), listener: l, cancel: cancel}
+	s.calls.Go(func() {
+		for ctx.Err() == nil {
+			if c, err := l.Accept(); err == nil {
+				s.calls.Go(func() { s.serve(ctx, c) })
+			} else if ctx.Err() == nil {
+				time.Sleep(10 * time.Millisecond) // out of descriptors
+			}
+		}
+	})
+	return s, nil
+}
+
+// Ticket returns what Join needs. It is a secret.
+func (s *Service) Ticket() string { return s.secret + "@" + s.listener.Addr().String() }
+
+// Close aborts the calls in progress and waits for them.
+func (s *Service) Close() {
+	s.cancel()
+	_ = s.listener.Close()
+	s.calls.Wait()
+}
+
+func (s *Service) serve(ctx context.Context, c net.Conn) {
+	x := newCall(ctx, c)
+	defer x.Abort()
+	secret := make([]byte, len(s.secret))
+	_ = c.SetReadDeadline(time.Now().Add(time.Minute))
+	if _, err := io.ReadFull(c, secret); err != nil || subtle.ConstantTimeCompare(secret, []byte(s.secret)) != 1 {
+		return
+	}
+	_ = c.SetReadDeadline(time.Time{})
+	var q request
+	if x.in.Decode(&q) != nil {
+		return
+	}
+	reply := message{Last: true}
+	if err := s.answer(x, &q, &reply); err != nil {
+		reply.Err = err.Error()
+	}
+	_ = x.out.Encode(&reply) // the node may be gone
+}
+
+func (s *Service) answer(x *call, q *request, reply *message) (err error) {
+	switch q.Verb {
+	case verbJoin:
+		reply.Brief = s.brief
+	case verbWrite:
+		reply.Part, err = s.write(x, q)
+	case verbCommit:
+		if err = s.w.Commit(q.Checkpoint); err != nil {
+			s.w.Failed(err, "when the next one is due")
+		}
+	case verbPart, verbRead:
+		reply.Part, err = s.read(x, q)
+	case verbClaim, verbEvict:
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if q.Verb == verbClaim {
+			s.recorder = q.Node
+		} else if s.recorder != q.Node {
+			s.kill(s.recorder)
+		}
+	}
+	return err
+}
+
+func (s *Service) read(x *call, q *request) (*checkpoint.Part, error) {
+	store, err := s.w.open()
+	if err != nil {
+		return nil, err
+	}
+	if q.Verb == verbPart {
+		return store.Part(q.Number, q.Part)
+	}
+	return nil, store.Read(q.Number, q.Part, q.Region, func(number uint64, kind byte, data []byte) error {
+		return x.out.Encode(&message{Number: number, Kind: kind, Data: data})
+	})
+}
+
+// write reads a part to its end even after a failure, since the node only listens for the reply then.
+func (s *Service) write(x *call, q *request) (*checkpoint.Part, error) {
+	w, failure := s.w.Write(q.Number, q.Part, q.Chain)
+	if failure == nil {
+		defer w.Abort()
+	}
+	last, err := x.receive(func(m *message) error {
+		if failure == nil {
+			failure = w.Put(m.Region, m.Kind, m.Data)
+		}
+		return nil
+	})
+	if err := errors.Join(failure, err); err != nil {
+		return nil, err
+	}
+	for _, r := range last.Regions {
+		if err := w.Describe(r); err != nil {
+			return nil, err
+		}
+	}
+	return w.Close()
+}
+
+// call is one end of a connection. For verbWrite, the node's end is a PartWriter.
+type call struct {
+	conn    net.Conn
+	unwatch func() bool
+	in      *gob.Decoder
+	out     *gob.Encoder
+	regions []checkpoint.RegionPart
+}
+
+func newCall(ctx context.Context, c net.Conn) *call {
+	return &call{conn: c, unwatch: context.AfterFunc(ctx, func() { _ = c.Close() }), in: gob.NewDecoder(c), out: gob.NewEncoder(c)}
+}
+
+// receive passes chunks to f, which must not keep their data, and returns the last message.
+func (x *call) receive(f func(*message) error) (m message, err error) {
+	for err == nil {
+		m = message{Data: m.Data[:0]}
+		switch err = x.in.Decode(&m); {
+		case err != nil:
+			err = fmt.Errorf("the connection to the run's checkpoint store was lost: %w", err)
+		case m.Err != "":
+			err = errors.New(m.Err)
+		case m.Last:
+			return m, nil
+		default:
+			err = f(&m)
+		}
+	}
+	return m, err
+}
+
+func (x *call) Put(region int, kind byte, data []byte) error {
+	return x.out.Encode(&message{Region: region, Kind: kind, Data: data})
+}
+
+func (x *call) Describe(r checkpoint.RegionPart) error {
+	x.regions = append(x.regions, r)
+	return nil
+}
+
+func (x *call) Close() (*checkpoint.Part, error) {
+	defer x.Abort()
+	if err := x.out.Encode(&message{Last: true, Regions: x.regions}); err != nil {
+		return nil, err
+	}
+	reply, err := x.receive(nil)
+	return reply.Part, err
+}
+
+func (x *call) Abort() {
+	x.unwatch()
+	_ = x.conn.Close()
+}
+
+// Remote is a node's access to a Service. It is a PartReader.
+type Remote struct {
+	Brief
+	node, secret, address string
+}
+
+// Join connects a node to the Service that issued the ticket.
+func Join(ticket, node string) (*Remote, error) {
+	r := &Remote{node: node}
+	r.secret, r.address, _ = strings.Cut(ticket, "@")
+	reply, err := r.ask(request{Verb: verbJoin}, nil)
+	r.Brief = reply.Brief
+	return r, err
+}
+
+func (r *Remote) dial(ctx context.Context, q request) (*call, error) {
+	c, err := new(net.Dialer).DialContext(ctx, "tcp", r.address)
+	if err != nil {
+		return nil, fmt.Errorf("cannot reach the process that started this node: %w", err)
+	}
+	x := newCall(ctx, c)
+	q.Node = r.node
+	if _, err = io.WriteString(c, r.secret); err == nil {
+		err = x.out.Encode(&q)
+	}
+	if err != nil {
+		x.Abort()
+		return nil, err
+	}
+	return x, nil
+}
+
+func (r *Remote) ask(q request, chunk func(*message) error) (message, error) {
+	x, err := r.dial(context.Background(), q)
+	if err != nil {
+		return message{}, err
+	}
+	defer x.Abort()
+	return x.receive(chunk)
+}
+
+// Write is Writer.Write. The part is aborted when ctx is done.
+func (r *Remote) Write(ctx context.Context, number uint64, part int, chain []uint64) (PartWriter, error) {
+	return r.dial(ctx, request{Verb: verbWrite, Number: number, Part: part, Chain: chain})
+}
+
+// Commit is Writer.Commit.
+func (r *Remote) Commit(c control.Checkpoint) error {
+	_, err := r.ask(request{Verb: verbCommit, Checkpoint: c}, nil)
+	return err
+}
+
+// Part implements PartReader.
+func (r *Remote) Part(number uint64, part int) (*checkpoint.Part, error) {
+	reply, err := r.ask(request{Verb: verbPart, Number: number, Part: part}, nil)
+	return reply.Part, err
+}
+
+// Read implements PartReader.
+func (r *Remote) Read(number uint64, part, region int, f func(number uint64, kind byte, data []byte) error) error {
+	_, err := r.ask(request{Verb: verbRead, Number: number, Part: part, Region: region}, func(m *message) error { return f(m.Number, m.Kind, m.Data) })
+	return err
+}

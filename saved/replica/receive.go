@@ -1,0 +1,211 @@
+package replica
+
+import (
+	"context"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/simnode/simnode/checkpoint"
+)
+
+// incoming is a copy that is being received: its messages are taken in one after the other by a goroutine.
+type incoming struct {
+	from     string
+	messages chan copyMessage
+}
+
+// Hear takes in a message of a copy. It does not wait.
+func (k *Store) Hear(from string, data []byte) error {
+	m, err := parseCopy(data)
+	if err != nil {
+		return err
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if m.op == copyAnswer {
+		var r copyReply
+		if err := json.Unmarshal(m.rest, &r); err != nil {
+			return fmt.Errorf("malformed replication response: %w", err)
+		}
+		if c := k.sent[m.copyID]; c != nil && c.to == from {
+			c.answer(r)
+		}
+		return nil
+	}
+	if m.epoch != k.epoch {
+		return fmt.Errorf("a copy of epoch %d, this is epoch %d", m.epoch, k.epoch)
+	}
+	in := k.copies[m.copyID]
+	if m.op == copyBegin && in == nil {
+		in = &incoming{from: from, messages: make(chan copyMessage, 2*copyWindow)}
+		k.copies[m.copyID] = in
+		k.group.Go(func() { k.receive(in) })
+	}
+	if in == nil || in.from != from {
+		return fmt.Errorf("a message of a copy of checkpoint %d that was not begun", m.number)
+	}
+	m.rest = append([]byte(nil), m.rest...)
+	select {
+	case in.messages <- m:
+		return nil
+	default:
+		return fmt.Errorf("the copy of checkpoint %d exceeds the flow control window", m.number)
+	}
+}
+
+// receive takes in a copy.
+func (k *Store) receive(in *incoming) {
+	r := &receiver{k: k}
+	defer r.abort()
+	for m := range in.messages {
+		err := r.take(&m)
+		reply := copyReply{}
+		if err != nil {
+			reply.Error = err.Error()
+			k.log.Warn("checkpoint replication abandoned", "job", k.job, "checkpoint", m.number, "from", in.from, "error", err)
+		}
+		data, _ := json.Marshal(reply) // a struct of one string
+		if err := k.send(context.Background(), in.from, append(m.head(copyAnswer, m.serial), data...)); err != nil {
+			k.log.Debug("cannot send replication response", "to", in.from, "error", err)
+		}
+		if err != nil || m.op == copyEnd {
+			k.forget(m.copyID, in)
+			return
+		}
+	}
+}
+
+func (k *Store) forget(id copyID, in *incoming) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.copies[id] == in {
+		delete(k.copies, id)
+	}
+}
+
+// receiver stores a copy.
+type receiver struct {
+	k     *Store
+	w     *checkpoint.Writer
+	files map[string]*os.File
+}
+
+func (r *receiver) take(m *copyMessage) error {
+	if m.op == copyBegin {
+		return r.begin(m)
+	}
+	if r.w == nil {
+		return errors.New("a copy without its beginning")
+	}
+	switch m.op {
+	case copyChunks:
+		return eachChunk(m.rest, r.w.Put)
+	case copyFile:
+		return r.file(m.epoch, m.rest)
+	}
+	return r.end(m.rest)
+}
+
+func (r *receiver) begin(m *copyMessage) error {
+	var start copyStart
+	if err := json.Unmarshal(m.rest, &start); err != nil {
+		return err
+	}
+	store, err := r.k.openToWrite()
+	if err != nil {
+		return err
+	}
+	r.w, err = store.Write(m.number, m.part, start.Chain, start.Estimate)
+	return err
+}
+
+// file adds bytes to the mirror of a recorded file. When the epoch is over the mirror is left alone: the files in it may be
+// those that this node goes on with by now.
+func (r *receiver) file(epoch uint64, rest []byte) error {
+	if len(rest) < 4 || uint64(binary.LittleEndian.Uint32(rest)) > uint64(len(rest)-4) {
+		return errors.New("a piece of a recorded file is truncated")
+	}
+	n := binary.LittleEndian.Uint32(rest)
+	var p copyPiece
+	if err := json.Unmarshal(rest[4:4+n], &p); err != nil {
+		return err
+	}
+	if p.Name == "" || p.Name != filepath.Base(p.Name) || strings.HasPrefix(p.Name, ".") || p.Offset < 0 {
+		return fmt.Errorf("a piece of a recorded file called %q at %d", p.Name, p.Offset)
+	}
+	r.k.mirroring.Lock()
+	defer r.k.mirroring.Unlock()
+	if !r.k.during(epoch) {
+		return fmt.Errorf("epoch %d is over", epoch)
+	}
+	f := r.files[p.Name]
+	if f == nil {
+		if err := os.MkdirAll(r.k.mirrorDir(), 0o700); err != nil {
+			return err
+		}
+		var err error
+		if f, err = os.OpenFile(filepath.Join(r.k.mirrorDir(), p.Name), os.O_RDWR|os.O_CREATE, 0o600); err != nil {
+			return err
+		}
+		if r.files == nil {
+			r.files = map[string]*os.File{}
+		}
+		r.files[p.Name] = f
+		if err := f.Truncate(p.Offset); err != nil {
+			return err
+		}
+	}
+	_, err := f.WriteAt(rest[4+n:], p.Offset)
+	return err
+}
+
+// end makes the copy durable.
+func (r *receiver) end(rest []byte) error {
+	var sum copySum
+	if err := json.Unmarshal(rest, &sum); err != nil {
+		return err
+	}
+	for _, d := range sum.Regions {
+		if err := r.w.Describe(d); err != nil {
+			return err
+		}
+	}
+	w := r.w
+	r.w = nil
+	part, err := w.Close()
+	if err != nil {
+		w.Abort()
+		return err
+	}
+	if part.Root != sum.Root {
+		return fmt.Errorf("received data has root %s, expected %s", part.Root, sum.Root)
+	}
+	return r.closeFiles(true)
+}
+
+func (r *receiver) closeFiles(sync bool) error {
+	var errs []error
+	for _, f := range r.files {
+		if sync {
+			errs = append(errs, f.Sync())
+		}
+		errs = append(errs, f.Close())
+	}
+	r.files = nil
+	return errors.Join(errs...)
+}
+
+// abort gives up what is not complete.
+func (r *receiver) abort() {
+	if r.w != nil {
+		r.w.Abort()
+	}
+	if err := r.closeFiles(false); err != nil {
+		r.k.log.Warn("a mirrored file cannot be closed", "error", err)
+	}
+}

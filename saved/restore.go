@@ -1,0 +1,154 @@
+package saved
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/usage"
+)
+
+// openArchive opens an archive that holds a run.
+func openArchive(ctx context.Context, where string) (*archive.Archive, *archive.Run, error) {
+	if !archive.IsURL(where) {
+		if _, err := os.Stat(where); err != nil { // opening would create it
+			return nil, nil, usage.Wrap(err)
+		}
+	}
+	a, err := archive.Open(ctx, where)
+	if err != nil {
+		return nil, nil, usage.Wrap(err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, archiveTimeout)
+	defer cancel()
+	run, err := a.Run(ctx)
+	if errors.Is(err, archive.ErrNone) {
+		if names, _ := a.Names(ctx); len(names) > 0 {
+			err = fmt.Errorf("%w, but its subdirectories hold %s: specify one of them", err, strings.Join(names, ", "))
+		}
+	}
+	if err != nil {
+		return nil, nil, errors.Join(usage.Wrap(err), a.Close())
+	}
+	return a, run, nil
+}
+
+// ArchivedSettings reads the settings of an archived run.
+func ArchivedSettings(a *archive.Archive, run *archive.Run) (Settings, error) {
+	s, err := new(oldRun).upgrade(runFormat(), "the run in archive "+a.String(), run.Settings)
+	if err == nil && s.Bundle != run.Bundle {
+		err = fmt.Errorf("archive %s: its settings do not match its scenario", a)
+	}
+	return s, err
+}
+
+// Restore creates a run directory from a checkpoint in an archive. Before the checkpoint is fetched, check can refuse the
+// run or change its settings. After an error, nothing is left.
+func Restore(ctx context.Context, where string, number uint64, path string, check func(*Dir) error) (m *checkpoint.Manifest, err error) {
+	a, run, err := openArchive(ctx, where)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = cmp.Or(err, a.Close()) }()
+	_, missing := os.Stat(path)
+	d, err := Create(path, false, func() error { return nil })
+	if err != nil {
+		return nil, err
+	}
+	if err = d.fetchScenario(ctx, a, run); err == nil {
+		err = check(d)
+	}
+	if err == nil {
+		m, err = d.fetchCheckpoint(ctx, a, number)
+	}
+	if err = cmp.Or(err, d.closeStore()); err == nil {
+		err = d.SaveSettings()
+	}
+	if err != nil {
+		err = errors.Join(usage.Wrap(err), d.discard(missing != nil))
+	}
+	return m, cmp.Or(err, d.Close())
+}
+
+func (d *Dir) fetchScenario(ctx context.Context, a *archive.Archive, run *archive.Run) (err error) {
+	if d.Settings, err = ArchivedSettings(a, run); err != nil {
+		return err
+	}
+	bundle, err := a.Bundle(ctx)
+	if err != nil {
+		return err
+	}
+	next, err := a.Next(ctx)
+	if err != nil {
+		return err
+	}
+	d.Settings = d.Settings.portable()
+	d.Settings.After = next - 1
+	return stored.WriteFile(d.file(scenarioFile), bundle)
+}
+
+func (d *Dir) fetchCheckpoint(ctx context.Context, a *archive.Archive, number uint64) (*checkpoint.Manifest, error) {
+	numbers, err := a.Numbers(ctx)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(numbers) == 0:
+		return nil, fmt.Errorf("archive %s has no checkpoint yet", a)
+	case number == Latest:
+		number = numbers[len(numbers)-1]
+	case !slices.Contains(numbers, number):
+		return nil, fmt.Errorf("archive %s has no checkpoint %d (it may have been pruned); %s", a, number, available(numbers))
+	}
+	if d.store, err = a.Fetch(ctx, number, nil, d.storeOptions(false)); err == nil {
+		err = d.createRecorded(func(f record.FileState, w io.Writer) error { return a.ReadFile(ctx, number, f.Name, 0, w) })
+	}
+	if IsDamage(err) {
+		err = refuseDamaged(number, err, intactBefore(ctx, a, number))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return d.store.Latest(), nil
+}
+
+// createRecorded creates and verifies the recorded files of the only checkpoint in a new run directory.
+func (d *Dir) createRecorded(fill func(record.FileState, io.Writer) error) error {
+	r, err := recordingOf(d.store, d.store.Latest())
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(d.Out(), 0o700); err != nil {
+		return err
+	}
+	if err := r.create(d.Out(), fill); err != nil {
+		return err
+	}
+	return r.verify(d.Out())
+}
+
+// intactBefore returns the newest intact checkpoint of an archive before a number, or 0.
+func intactBefore(ctx context.Context, a *archive.Archive, number uint64) uint64 {
+	numbers, _ := a.Numbers(ctx)
+	for _, n := range slices.Backward(numbers) {
+		if n < number && a.Check(ctx, n) == nil {
+			return n
+		}
+	}
+	return 0
+}
+
+func refuseDamaged(number uint64, err error, intact uint64) error {
+	if intact == 0 {
+		return usage.Errorf("checkpoint %d cannot be used: %w; no older checkpoint is intact", number, err)
+	}
+	return usage.Errorf("checkpoint %d cannot be used: %w; the newest intact checkpoint is %d: select it with --at %d", number, err, intact, intact)
+}

@@ -1,0 +1,151 @@
+package saved
+
+import (
+	"cmp"
+	"encoding/hex"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/usage"
+)
+
+// Settings say how a run is carried out. Of those that affect results, only the end time ever changes.
+type Settings struct {
+	Format int `json:"format"`
+	// ID tells this run's checkpoints and archive from those of others.
+	ID string `json:"id"`
+	// Name is the scenario as the user gave it.
+	Name         string `json:"name"`
+	Model        string `json:"model"`
+	ModelVersion int    `json:"model_version"`
+	// Hash is that of the scenario with Seed, End and Set applied; Bundle is that of the packed file.
+	Hash    string   `json:"hash"`
+	Bundle  string   `json:"bundle"`
+	Arch    string   `json:"arch"`
+	Seed    string   `json:"seed,omitempty"`
+	End     string   `json:"end,omitempty"`
+	Set     []string `json:"set,omitempty"`
+	Record  string   `json:"record,omitempty"`
+	Pace    string   `json:"pace,omitempty"`
+	Balance string   `json:"balance,omitempty"`
+	// Out is the output directory: absolute, or relative to the run directory.
+	Out string `json:"out"`
+	// Regions, Workers and Nodes are as given at the start; 0 is the default.
+	Regions int `json:"regions,omitempty"`
+	Workers int `json:"workers,omitempty"`
+	Nodes   int `json:"nodes,omitempty"`
+	// Pending is set only by earlier releases; see Dir.MergePending.
+	Pending string `json:"pending,omitempty"`
+	Policy  Policy `json:"saving"`
+	// After is the highest checkpoint number that the run has used elsewhere, such as in its archive.
+	After uint64 `json:"after,omitempty"`
+	// Abandoned are the checkpoints that a resume from an older one left behind.
+	Abandoned []Range `json:"dropped,omitempty"`
+}
+
+// Range is a range of checkpoint numbers, both ends included.
+type Range struct {
+	First uint64 `json:"first"`
+	Last  uint64 `json:"last"`
+}
+
+// NewSettings returns the settings of a new run of a scenario that was loaded from bundle with spec.
+func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.Spec, policy Policy) Settings {
+	hash, packed := hex.EncodeToString(s.Hash[:]), stored.Hash(bundle)
+	return Settings{
+		Format: runFormat().Version(), ID: stored.Hash([]byte(hash + " " + packed)), Name: name,
+		Model: s.Program.Model.Name, ModelVersion: s.Program.Model.Version, Hash: hash, Bundle: packed, Arch: runtime.GOARCH,
+		Seed: spec.Seed, End: spec.End, Set: spec.Set, Record: spec.Record, Pace: spec.Pace, Balance: spec.Balance,
+		Out: resultsName, Policy: policy,
+	}
+}
+
+// Spec returns the settings as the choices of a job.
+func (s *Settings) Spec() control.Spec {
+	return control.Spec{
+		Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record, Pace: s.Pace, Balance: s.Balance,
+		Regions: s.Regions, Workers: s.Workers, Nodes: s.Nodes, Checkpoints: s.Policy.Job(),
+	}
+}
+
+func (s *Settings) isAbandoned(n uint64) bool {
+	return slices.ContainsFunc(s.Abandoned, func(r Range) bool { return r.First <= n && n <= r.Last })
+}
+
+// portable returns the settings without what only holds in their run directory.
+func (s Settings) portable() Settings {
+	s.Out, s.Policy.Archive, s.Abandoned, s.Pending = resultsName, "", nil, ""
+	return s
+}
+
+// Policy says when checkpoints are taken, and which are kept where.
+type Policy struct {
+	// Every is the wall time between checkpoints. With Auto, it only applies to the first; later ones follow from their
+	// cost and MTBF, the machine's mean time between failures.
+	Every time.Duration `json:"every,omitempty"`
+	Auto  bool          `json:"auto,omitempty"`
+	// EverySim is the simulated time between checkpoints.
+	EverySim sim.Duration  `json:"every_sim,omitempty"`
+	MTBF     time.Duration `json:"mtbf"`
+	// Keep is the number of recent checkpoints to keep. KeepEvery also keeps the first at or after each of its multiples.
+	Keep      int `json:"keep"`
+	KeepEvery int `json:"keep_every,omitempty"`
+	// Archive is a directory or URL that each checkpoint is copied to.
+	Archive string `json:"archive,omitempty"`
+	// Grace is how long a stopping run may take for its final checkpoint.
+	Grace time.Duration `json:"grace"`
+	// Never asks for no checkpoints by wall time.
+	Never bool `json:"-"`
+}
+
+// DefaultPolicy is the policy of a run that is given none.
+func DefaultPolicy() Policy {
+	return Policy{Every: 30 * time.Second, MTBF: 24 * time.Hour, Keep: control.DefaultKeepLast, Grace: 30 * time.Second}
+}
+
+// Over returns base with the non-zero fields of p. The schedule (Every, Auto, EverySim) is replaced as a whole.
+func (p Policy) Over(base Policy) (Policy, error) {
+	if p.Every < 0 || p.EverySim < 0 || p.MTBF < 0 || p.Keep < 0 || p.KeepEvery < 0 || p.Grace < 0 {
+		return base, usage.Errorf("checkpoint intervals and counts must not be negative: %+v", p)
+	}
+	if p.Never && p.EverySim == 0 && p.Keep+p.KeepEvery > 0 {
+		return base, usage.Errorf("--keep and --keep-every cannot be used with --checkpoint-every none")
+	}
+	if p.Auto {
+		p.Every = cmp.Or(p.Every, DefaultPolicy().Every)
+	}
+	if p.Every > 0 || p.EverySim > 0 || p.Never {
+		base.Every, base.Auto, base.EverySim = p.Every, p.Auto, p.EverySim
+	}
+	if p.MTBF > 0 && !base.Auto {
+		return base, usage.Errorf("--mtbf requires --checkpoint-every auto")
+	}
+	base.MTBF, base.Grace, base.Archive = cmp.Or(p.MTBF, base.MTBF), cmp.Or(p.Grace, base.Grace), cmp.Or(p.Archive, base.Archive)
+	base.Keep, base.KeepEvery = cmp.Or(p.Keep, base.Keep), cmp.Or(p.KeepEvery, base.KeepEvery)
+	return base, nil
+}
+
+// Job returns the policy as a cluster's log holds it, which tracks fewer checkpoints than a run directory can keep.
+func (p Policy) Job() control.Checkpoints {
+	if p.Every == 0 && p.EverySim == 0 {
+		return control.Checkpoints{}
+	}
+	c := control.Checkpoints{Every: p.Every.Milliseconds(), EverySim: p.EverySim, KeepLast: min(p.Keep, control.MostKept), KeepEvery: uint64(p.KeepEvery)}
+	if p.Auto {
+		c.MTBF = p.MTBF.Milliseconds()
+	}
+	return c
+}
+
+// PolicyOf is the inverse of Policy.Job.
+func PolicyOf(c control.Checkpoints) Policy {
+	p := DefaultPolicy()
+	p.Every, p.Auto, p.EverySim = time.Duration(c.Every)*time.Millisecond, c.MTBF > 0, c.EverySim
+	p.MTBF, p.Keep, p.KeepEvery = cmp.Or(time.Duration(c.MTBF)*time.Millisecond, p.MTBF), cmp.Or(c.KeepLast, p.Keep), int(c.KeepEvery)
+	return p
+}

@@ -1,0 +1,161 @@
+package saved
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/control"
+)
+
+// repeatAfter is how often a run says that its checkpoints still fail.
+const repeatAfter = time.Minute
+
+// Writer adds checkpoints to a run directory and copies them to the run's archive. It is safe for concurrent use.
+type Writer struct {
+	dir    *Dir
+	run    Run
+	start  Point
+	began  time.Time
+	notify func(string)
+	// after is the highest checkpoint number that was used before.
+	after    uint64
+	archiver *archiver
+
+	// storing is held to open the store, to commit and to begin a part: the store only compacts between parts.
+	storing sync.Mutex
+
+	mu     sync.Mutex
+	newest *control.Checkpoint
+	// failures counts failed checkpoints. failure is the last reason, until one succeeds; told is when it was reported.
+	failures int
+	failure  error
+	told     time.Time
+	// changed is closed and replaced when a checkpoint succeeds or fails.
+	changed chan struct{}
+}
+
+// NewWriter returns a Writer for a run that starts at a point. If the store is not open, the first checkpoint creates it.
+func (d *Dir) NewWriter(run Run, start Point, notify func(string)) (w *Writer, err error) {
+	w = &Writer{dir: d, run: run, start: start, began: time.Now(), notify: notify, after: d.Settings.After, changed: make(chan struct{})}
+	if d.store != nil {
+		w.after = max(w.after, d.store.Next()-1)
+	}
+	if start.Manifest != nil {
+		w.newest, err = Logged(start.Manifest)
+	}
+	return w, err
+}
+
+// After returns the number that those of new checkpoints must exceed.
+func (w *Writer) After() uint64 { return w.after }
+
+// Newest returns the checkpoint that the run would resume from, or nil.
+func (w *Writer) Newest() *control.Checkpoint {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.newest
+}
+
+func (w *Writer) open() (s *checkpoint.Store, err error) {
+	w.storing.Lock()
+	defer w.storing.Unlock()
+	if w.dir.store == nil {
+		err = w.dir.OpenStore(false)
+	}
+	return w.dir.store, err
+}
+
+// Write begins a part of a checkpoint that builds on those in chain.
+func (w *Writer) Write(number uint64, part int, chain []uint64) (PartWriter, error) {
+	s, err := w.open()
+	if err != nil {
+		return nil, err
+	}
+	estimate := int64(0)
+	if c := w.Newest(); c != nil && part < len(c.Parts) {
+		estimate = int64(c.Parts[part].Bytes)
+	}
+	return s.Write(number, part, chain, estimate)
+}
+
+// Commit completes a checkpoint whose parts are written. It ignores one that is not new, so every node may call it.
+func (w *Writer) Commit(c control.Checkpoint) error {
+	s, err := w.open()
+	if err != nil {
+		return err
+	}
+	w.storing.Lock()
+	defer w.storing.Unlock()
+	c.Parent = 0
+	if newest := w.Newest(); newest != nil {
+		c.Parent = newest.Number
+	}
+	if c.Number <= c.Parent {
+		return nil
+	}
+	m := w.run.Manifest(&c, w.start.Wall+time.Since(w.began))
+	if err := s.Commit(m); err != nil {
+		return err
+	}
+	if w.archiver != nil {
+		w.archiver.offer(m)
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.failure != nil {
+		w.notify(fmt.Sprintf("checkpointing recovered: checkpoint %d at %v", c.Number, c.At))
+	}
+	w.newest, w.failure = &c, nil
+	w.announce()
+	return nil
+}
+
+// Failed reports that a checkpoint was not written, at most once a minute while that lasts. retry says when the next
+// attempt comes.
+func (w *Writer) Failed(err error, retry string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.failure == nil || time.Since(w.told) >= repeatAfter {
+		w.told = time.Now()
+		w.notify(fmt.Sprintf("no checkpoint was written: %v; the run continues and will retry %s", err, retry))
+	}
+	w.failure = err
+	w.failures++
+	w.announce()
+}
+
+func (w *Writer) announce() {
+	close(w.changed)
+	w.changed = make(chan struct{})
+}
+
+// Await calls request, which asks for a checkpoint and returns the least number that it can have. It then waits until
+// such a checkpoint is committed, or any one fails.
+func (w *Writer) Await(ctx context.Context, request func(context.Context) (uint64, error)) error {
+	w.mu.Lock()
+	failures := w.failures
+	w.mu.Unlock()
+	number, err := request(ctx)
+	for err == nil {
+		w.mu.Lock()
+		newest, changed := w.newest, w.changed
+		if w.failures > failures {
+			err = w.failure
+		}
+		w.mu.Unlock()
+		if newest != nil && newest.Number >= number {
+			return nil
+		}
+		if err == nil {
+			select {
+			case <-changed:
+			case <-ctx.Done():
+				err = context.Cause(ctx)
+			}
+		}
+	}
+	return err
+}

@@ -1,0 +1,227 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/stored"
+)
+
+// retrieval is the restore of a task: it ends when this member has read its parts and every other one has handed over
+// the last piece for this one.
+type retrieval struct {
+	mu    sync.Mutex
+	waits int
+}
+
+// done notes that a member, this one included, has handed over everything; it reports whether all have.
+func (r *retrieval) done() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.waits--
+	return r.waits == 0
+}
+
+// record opens the recording of a task, or continues that of the checkpoint that it starts from.
+func (e *executor) record(s *task) (err error) {
+	c, source := restoring(s.job), recordingSource(s.job)
+	archived := false
+	if from := s.job.Restore; from != nil {
+		if c == nil || source < 0 || from.Sources[source].Node != e.self {
+			return fmt.Errorf("internal error: this node is to record and does not read what was recorded up to %v; please report it", from.At)
+		}
+		archived = from.Sources[source].Archive
+		_, store, err := e.open(s, c, c.Recorder, archived)
+		if err != nil {
+			return err
+		}
+		if s.start, err = saved.ReadRecording(store, c.Number, c.Recorder); err != nil {
+			return &unreadable{c.Recorder, err}
+		}
+	}
+	dir, err := e.recordedFiles(s, c, archived)
+	if err != nil {
+		return err
+	}
+	// Where a node records there is no mirror, so that one that is there is newer than what it recorded itself.
+	if err := s.keeper.DropMirror(); err != nil {
+		return err
+	}
+	if s.recording, err = newRecording(e.outside, s, dir); c != nil && saved.IsDamage(err) {
+		return &unreadable{c.Recorder, err}
+	}
+	return err
+}
+
+// recordedFiles returns the directory to record in, with the files of checkpoint c in it unless that is nil.
+func (e *executor) recordedFiles(s *task, c *control.Checkpoint, archived bool) (string, error) {
+	dir, err := e.store.job(s.job.ID)
+	switch dir = filesOf(dir); {
+	case err != nil:
+		return "", err
+	case e.parent != nil:
+		return e.parent.RecordIn, nil
+	case c == nil:
+		return e.store.create(s.job.ID)
+	case archived:
+		return dir, e.fetchFiles(s, c, dir)
+	}
+	if err := s.keeper.TakeFiles(dir, s.start); err != nil {
+		return "", &unreadable{c.Recorder, err}
+	}
+	return dir, nil
+}
+
+// open returns a part of a checkpoint that this node is to read, and the store that it is in.
+func (e *executor) open(s *task, c *control.Checkpoint, part int, archived bool) (p *checkpoint.Part, store saved.PartReader, err error) {
+	switch {
+	case e.parent != nil:
+		store = e.parent
+	case archived:
+		if store, err = e.fetch(s, c, part); err != nil {
+			return nil, nil, err
+		}
+	default:
+		store, err = s.keeper.Open()
+	}
+	if errors.As(err, new(*stored.FormatError)) {
+		return nil, nil, &control.Unable{Err: err} // it is a good copy for another version of the program
+	}
+	if err == nil {
+		p, err = saved.CommittedPart(store, c.Number, part, c.Parts[part].Root)
+	}
+	if err != nil {
+		return nil, nil, &unreadable{part, err}
+	}
+	return p, store, nil
+}
+
+// restoring returns the checkpoint that a job begins from.
+func restoring(job *control.Job) *control.Checkpoint {
+	for i := range job.Checkpoints {
+		if c := &job.Checkpoints[i]; job.Restore != nil && c.Number == job.Restore.Number {
+			return c
+		}
+	}
+	return nil
+}
+
+// recordingSource returns which source reads the part that holds the recording, -1 if none does.
+func recordingSource(job *control.Job) int {
+	c := restoring(job)
+	if c == nil {
+		return -1
+	}
+	return slices.IndexFunc(job.Restore.Sources, func(s control.Source) bool { return s.Part == c.Recorder })
+}
+
+// Retrieve implements control.Executor.
+func (e *executor) Retrieve() {
+	s, err := e.current()
+	if err != nil {
+		return
+	}
+	e.group.Go(func() {
+		err := guard("restoring a checkpoint", func() error { return e.retrieve(s) })
+		var bad *unreadable
+		switch {
+		case s.ctx.Err() != nil:
+		case errors.As(err, &bad):
+			e.input(bad.told(s))
+		case err != nil:
+			var unable *control.Unable
+			e.input(control.RestoreEnded{Epoch: s.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, &unable)})
+		default:
+			e.restored(s)
+		}
+	})
+}
+
+// unreadable is a part that has no good copy here.
+type unreadable struct {
+	part int
+	err  error
+}
+
+func (u *unreadable) Error() string { return u.err.Error() }
+
+func (u *unreadable) told(s *task) control.Unreadable {
+	return control.Unreadable{Epoch: s.job.Epoch, Number: s.job.Restore.Number, Part: u.part, Reason: u.err.Error()}
+}
+
+// retrieve reads the parts of which this member is the source.
+func (e *executor) retrieve(s *task) error {
+	c := restoring(s.job)
+	if c == nil {
+		return errors.New("internal error: the checkpoint to begin from is not in the log; please report it")
+	}
+	var regions []node.RegionChunks
+	for _, source := range s.job.Restore.Sources {
+		if source.Node != e.self {
+			continue
+		}
+		p, store, err := e.open(s, c, source.Part, source.Archive)
+		if err != nil {
+			return err
+		}
+		for _, g := range saved.Regions(store, p) {
+			regions = append(regions, marked(source.Part, g.Read))
+		}
+	}
+	return s.part.Restore(s.ctx, regions, func(to int, data []byte, last bool) error {
+		if err := e.room(s.ctx, s.job.Members[to]); err != nil {
+			return err
+		}
+		e.input(control.RestorePiece{Epoch: s.job.Epoch, To: to, Data: data, Last: last})
+		return nil
+	})
+}
+
+// marked makes errors of the store tell which part they are of.
+func marked(part int, read node.RegionChunks) node.RegionChunks {
+	return func(yield func(number uint64, kind byte, data []byte) error) error {
+		var own error
+		err := read(func(number uint64, kind byte, data []byte) error {
+			own = yield(number, kind, data)
+			return own
+		})
+		if err != nil && own == nil {
+			return &unreadable{part, err}
+		}
+		return err
+	}
+}
+
+// TakeRestored implements control.Executor.
+func (e *executor) TakeRestored(from int, data []byte, last bool) error {
+	s, err := e.current()
+	if err != nil {
+		return err
+	}
+	err = caught("restoring a checkpoint", func() error { return s.part.TakeRestored(from, data) })
+	if err == nil && last {
+		e.group.Go(func() { e.restored(s) })
+	}
+	return err
+}
+
+// restored notes that a member has handed over everything.
+func (e *executor) restored(s *task) {
+	if !s.retrieval.done() {
+		return
+	}
+	s.fetched.close()
+	end := control.RestoreEnded{Epoch: s.job.Epoch}
+	if err := caught("restoring a checkpoint", s.part.EndRestore); err != nil {
+		end.Err = err.Error()
+	}
+	if s.ctx.Err() == nil {
+		e.input(end)
+	}
+}

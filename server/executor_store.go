@@ -1,0 +1,96 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved/replica"
+)
+
+// checkpointsFolder is where a node keeps checkpoints, a folder for each job.
+const checkpointsFolder = "checkpoints"
+
+// keep returns what keeps the checkpoints of a job.
+func (e *executor) keep(job *control.Job) *replica.Store {
+	old := e.keeper.Load()
+	if old != nil && old.Job() == job.ID {
+		old.Begin(job.Epoch)
+		return old
+	}
+	if old != nil {
+		e.keeper.Store(nil)
+		e.replaced = old
+		e.group.Go(func() { e.closeKeeper(old) })
+	}
+	spec := job.Spec.Checkpoints
+	dir := filepath.Join(e.store.dir, checkpointsFolder, job.ID)
+	k := replica.New(dir, job.ID, checkpoint.Options{
+		Job: job.ID + " " + job.Bundle, Node: e.self, KeepLast: spec.KeepLast, KeepEvery: int(spec.KeepEvery), Log: e.log, Disk: e.disk,
+	}, e.log, e.deliver)
+	// Without a checkpoint of its own to go on from, what is there is of an earlier life of the cluster.
+	newest := job.Newest()
+	k.Replace(e.replaced, newest == nil || job.Origin(newest))
+	k.Begin(job.Epoch)
+	e.keeper.Store(k)
+	return k
+}
+
+func (e *executor) closeKeeper(k *replica.Store) {
+	if a := e.archiver.Load(); a != nil && a.keeper == k {
+		e.stopArchiver()
+	}
+	if err := k.Close(); err != nil {
+		e.log.Warn("cannot close a job's checkpoint store", "job", k.Job(), "error", err)
+	}
+}
+
+// discard removes the checkpoints of a job that has ended. It may wait for what is under way.
+func (e *executor) discard(job string, failed bool) error {
+	if k := e.keeper.Load(); k != nil && k.Job() == job && e.keeper.CompareAndSwap(k, nil) {
+		e.closeKeeper(k)
+	}
+	dir, err := e.store.job(job)
+	if err != nil {
+		return err
+	}
+	err = os.RemoveAll(filepath.Join(e.store.dir, checkpointsFolder, job))
+	if _, missing := os.Stat(filepath.Join(dir, resultFile)); failed && missing != nil {
+		return err // the recording broke off, and its spool may hold the only copy of its rows
+	}
+	return errors.Join(err, record.Release(filesOf(dir)))
+}
+
+// prune removes the checkpoints of jobs that have ended or are forgotten.
+func (e *executor) prune(state *control.State) error {
+	dir := filepath.Join(e.store.dir, checkpointsFolder)
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil // there are none
+	}
+	var errs []error
+	for _, entry := range entries {
+		// A job that is not known may be one that the log has not told of yet.
+		if job := state.Job(entry.Name()); job != nil && job.Phase.Ended() || job == nil && wasGiven(entry.Name(), state) {
+			errs = append(errs, e.discard(entry.Name(), job != nil && job.Phase == control.Failed))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// wasGiven reports whether a job of an id has been, by what a state knows.
+func wasGiven(id string, state *control.State) bool {
+	n, err := strconv.ParseUint(strings.TrimPrefix(id, "job-"), 10, 64)
+	return control.IsJobID(id) && err == nil && n <= state.NextJob
+}
+
+// deliver sends a payload and waits for room.
+func (n *Node) deliver(ctx context.Context, to string, payload []byte) error {
+	return n.peers.sendRaw(ctx, to, payload)
+}

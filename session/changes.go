@@ -1,0 +1,142 @@
+package session
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// LoadSaved sets up the scenario of a run directory, and checks that this program does so as the one that started the run.
+func LoadSaved(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, error) {
+	s := &d.Settings
+	p, err := unpackSaved(ctx, d, models)
+	if err != nil {
+		return nil, err
+	}
+	if v := p.Program.Model.Version; v != s.ModelVersion {
+		return nil, d.Errorf("the run started with version %d of model %s, but this program has version %d: resume with the program that started it", s.ModelVersion, s.Model, v)
+	}
+	if p.hash() != s.Hash {
+		return nil, d.Errorf("this program sets the scenario up differently (hash %.12s, not %.12s): resume with the program that started the run", p.hash(), s.Hash)
+	}
+	return p, nil
+}
+
+func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, error) {
+	bundle, err := d.Bundle()
+	if err != nil {
+		return nil, err
+	}
+	name, spec := d.Settings.Name, d.Settings.Spec()
+	return interruptibly(ctx, name, func() (*Plan, error) { return Unpack(name, bundle, models, spec) })
+}
+
+// replan sets up the run in a directory with the changes that o asks for. It updates the settings in memory only.
+func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) {
+	s := &d.Settings
+	if s.Arch != runtime.GOARCH {
+		return nil, d.Errorf("the run started on architecture %s, but this machine is %s: floating-point results may differ, so resume it on %s", s.Arch, runtime.GOARCH, s.Arch)
+	}
+	if s.Policy, err = o.policy(s.Policy); err != nil {
+		return nil, err
+	}
+	s.Balance = cmp.Or(o.Balance, s.Balance)
+	if o.File != "" { // The options describe the whole run, not changes to it.
+		s.Seed, s.End, s.Set, s.Pace, s.Record = o.Seed, o.End, o.Set, o.Pace, o.Record
+		s.Regions, s.Workers, s.Nodes = o.Regions, o.Workers, o.Nodes
+	}
+	if p, err = LoadSaved(ctx, d, o.Models); err != nil {
+		return nil, err
+	}
+	if o.File == "" && (o.changesResults() || o.Pace != "") {
+		was := p
+		override(s, o)
+		if p, err = unpackSaved(ctx, d, o.Models); err != nil {
+			return nil, err
+		}
+		if err := sameRun(was.Scenario, p.Scenario); err != nil {
+			return nil, d.Errorf("%v: only end, pace, record and the number of regions and workers may change; for other changes, start a new run", err)
+		}
+		s.Hash = p.hash()
+	}
+	if o.Regions > 0 {
+		p.Spec.Regions, p.Spec.Nodes = o.Regions, 0
+	}
+	p.Spec.Nodes, p.Spec.Workers = cmp.Or(o.Nodes, p.Spec.Nodes), cmp.Or(o.Workers, p.Spec.Workers)
+	return p, p.Check()
+}
+
+// override applies o to the settings. Its fields beat its Set, which beats all that the run has had so far.
+func override(s *saved.Settings, o *Options) {
+	if s.Set = slices.Clone(s.Set); s.Record != "" {
+		s.Set = append(s.Set, "record.level="+s.Record)
+	}
+	for _, set := range o.Set {
+		switch path, _, _ := strings.Cut(set, "="); strings.TrimSpace(path) {
+		case "end":
+			s.End = ""
+		case "pace":
+			s.Pace = ""
+		case "seed":
+			s.Seed = "" // so that another seed is noticed
+		}
+	}
+	s.Set, s.Record = append(s.Set, o.Set...), o.Record
+	s.Seed, s.End, s.Pace = cmp.Or(o.Seed, s.Seed), cmp.Or(o.End, s.End), cmp.Or(o.Pace, s.Pace)
+}
+
+// sameRun says what of a scenario differs that must not.
+func sameRun(was, now *scenario.Scenario) error {
+	var list []string
+	differs := func(what string, a, b any) {
+		if a != b {
+			list = append(list, fmt.Sprintf("%s was %v and is now %v", what, a, b))
+		}
+	}
+	differs("model", was.Model.Name, now.Model.Name)
+	differs("title", strconv.Quote(was.Title), strconv.Quote(now.Title))
+	differs("seed", was.Seed, now.Seed)
+	differs("space", was.Space, now.Space)
+	for i, s := range was.Settings {
+		if i < len(now.Settings) {
+			differs("params."+s.Name, s.Text, now.Settings[i].Text)
+		}
+	}
+	if len(list) > 0 {
+		return errors.New(strings.Join(list, "; "))
+	}
+	if was.Program.End != now.Program.End && !sameSetup(was.Program, now.Program) {
+		return fmt.Errorf("with end %v instead of %v, model %s has different initial entities or events", now.Program.End, was.Program.End, was.Model.Name)
+	}
+	return nil
+}
+
+// sameSetup tells whether two programs begin with the same entities and events, those at or after the earlier end
+// left out.
+func sameSetup(a, b *sim.Program) bool {
+	if a.Limits != b.Limits || a.StopEvery != b.StopEvery || !slices.Equal(a.EntityKind, b.EntityKind) || !slices.Equal(a.EntityPos, b.EntityPos) {
+		return false
+	}
+	if !slices.Equal(a.Initial, b.Initial) {
+		return false
+	}
+	var x, y []byte
+	for i, kind := range a.EntityKind {
+		x = a.Kinds[kind].InitialStore().Append(x[:0], a.EntityState[i])
+		y = b.Kinds[kind].InitialStore().Append(y[:0], b.EntityState[i])
+		if !bytes.Equal(x, y) {
+			return false
+		}
+	}
+	return true
+}

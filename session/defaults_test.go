@@ -1,0 +1,89 @@
+package session
+
+import (
+	"path/filepath"
+	"runtime"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/saved"
+)
+
+func TestScheduleOfCheckpoints(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := saved.DefaultPolicy()
+		s := newSchedule(f)
+		due := 0
+		for range 1000 { // 100 s
+			time.Sleep(100 * time.Millisecond)
+			if s.due() {
+				due++
+				s.wrote(50 * time.Millisecond)
+			}
+		}
+		if due != 3 {
+			t.Errorf("every 30 s: %d in 100 s", due)
+		}
+		f.Auto, f.MTBF = true, 1000*time.Second
+		s = newSchedule(f)
+		due = 0
+		for range 1000 {
+			time.Sleep(100 * time.Millisecond)
+			if s.due() {
+				due++
+				s.wrote(50 * time.Millisecond) // from now on every 10 s
+			}
+		}
+		if due != 8 {
+			t.Errorf("auto: %d in 100 s", due)
+		}
+		f.Every, f.Auto = 0, false
+		s = newSchedule(f)
+		time.Sleep(time.Hour)
+		if s.due() {
+			t.Error("by simulated time only, and one is due by wall time")
+		}
+	})
+}
+
+func TestDefaultRegions(t *testing.T) {
+	f := control.Spec{}
+	if r, w := regionsAndWorkers(f, 0); r != 1 || w != 1 {
+		t.Errorf("lookahead 0: %d regions, %d workers", r, w)
+	}
+	if r, w := regionsAndWorkers(f, 5); w != runtime.GOMAXPROCS(0) || r != 2*w && r != 1 {
+		t.Errorf("%d regions, %d workers", r, w)
+	}
+	for workers, regions := range map[int]int{1: 1, 2: 4, 5: 10} {
+		f.Workers = workers
+		if r, w := regionsAndWorkers(f, 5); r != regions || w != workers {
+			t.Errorf("%d workers: %d regions, %d workers", workers, r, w)
+		}
+	}
+	f.Regions, f.Workers = 3, 8
+	if r, w := regionsAndWorkers(f, 0); r != 3 || w != 3 {
+		t.Errorf("given: %d regions, %d workers", r, w)
+	}
+}
+
+func TestScenarioName(t *testing.T) {
+	for file, want := range map[string]string{"a/b.yaml": "b", "b.c.yml": "b.c", "plain": "plain", "../.yaml": ".yaml"} {
+		if got := ScenarioName(file); got != want {
+			t.Errorf("%s: %q, not %q", file, got, want)
+		}
+	}
+}
+
+// FuzzPlainName: a name that passes stays in the folder.
+func FuzzPlainName(f *testing.F) {
+	for _, name := range []string{"rows.csv", "../x.csv", "a/b.csv", "a\\b.csv", ".csv", "nul.csv", "x.csv\x00"} {
+		f.Add(name)
+	}
+	f.Fuzz(func(t *testing.T, name string) {
+		if plainName(name) && (!filepath.IsLocal(name) || filepath.Base(name) != name || filepath.Dir(filepath.Join("d", name)) != "d" || name == ".lock") {
+			t.Errorf("%q passes", name)
+		}
+	})
+}

@@ -1,0 +1,204 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"runtime/pprof"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// stopWait is how long a stopped run without checkpoints waits for its regions to reach the same time.
+const stopWait = 250 * time.Millisecond
+
+// engine is the backend that runs in this process.
+type engine struct {
+	w        *workspace
+	publish  func(Progress)
+	recorder *record.Recorder
+	saver    *saver
+	began    time.Time
+	last     Progress
+
+	// steering is held while a change is sent on steer; speed is the last that the engine has taken.
+	steering sync.Mutex
+	steer    chan node.Speed
+	speed    atomic.Pointer[node.Speed]
+}
+
+func newEngine(w *workspace, publish func(Progress)) *engine {
+	e := &engine{w: w, publish: publish, steer: make(chan node.Speed)}
+	e.speed.Store(&node.Speed{Pace: w.plan.Pace})
+	return e
+}
+
+func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
+	w := e.w
+	o, err := e.prepare(ctx)
+	if err != nil {
+		return nil, err
+	}
+	e.began = time.Now()
+	out, err := e.runWithinGrace(ctx, o)
+	wall := w.start.Wall + time.Since(e.began)
+	var unsaved saveError
+	switch {
+	case w.leftBehind:
+		return nil, err
+	case out == nil && ctx.Err() != nil && errors.Is(err, ctx.Err()):
+		return nil, errors.Join(ErrNotStarted, e.abandon())
+	case out == nil:
+		return nil, errors.Join(err, e.abandon())
+	case errors.As(err, &unsaved):
+		return nil, cmp.Or[error](unsavedError{fmt.Errorf("stopped at %v; no final checkpoint was written: %w", out.End, unsaved.error)}, e.recorder.Close())
+	case err == nil && out.Interrupted && w.dir != nil:
+		return nil, errors.Join(errSuspended, e.recorder.Close())
+	}
+	if err := errors.Join(err, e.recorder.Finish(out.End)); err != nil {
+		return nil, err
+	}
+	return w.plan.Summarize(summary.Run{Dir: w.out, Regions: o.Regions, Workers: o.Workers, Recorder: e.recorder, Outcome: out, Wall: wall, From: w.start.At})
+}
+
+// prepare opens the recording and returns the engine's options.
+func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
+	w, p := e.w, e.w.plan
+	o = node.Options{Trace: p.Traces(), Bins: p.Bins(), Pace: p.Pace, Steer: e.steer, Progress: e.report, StopWait: stopWait}
+	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program.Limits.Lookahead)
+	if o.Balance, err = loadbalance.ParsePolicy(p.Spec.Balance); err != nil {
+		return o, err
+	}
+	if e.recorder, err = p.OpenRecorder(p.RecordOptions(w.out, w.dir != nil), w.start.Recording); err != nil {
+		return o, usage.Wrap(err)
+	}
+	if o.Trace || len(p.Program.Series) > 0 {
+		o.Sink = e.recorder
+	}
+	if w.dir == nil {
+		return o, nil
+	}
+	e.saver = newSaver(w, e.recorder)
+	o.Checkpoints, o.StopWait = e.saver.checkpoints(ctx), 0
+	if o.Restore, err = w.dir.Restore(w.start); err != nil {
+		return o, errors.Join(err, e.abandon())
+	}
+	return o, nil
+}
+
+// regionsAndWorkers fills in the defaults.
+func regionsAndWorkers(spec control.Spec, lookahead sim.Duration) (regions, workers int) {
+	regions, workers = spec.Regions, cmp.Or(spec.Workers, runtime.GOMAXPROCS(0))
+	switch {
+	case regions > 0:
+	case lookahead == 0 || workers == 1:
+		regions = 1
+	default:
+		regions = min(2*workers, node.MaxRegions) // so that a worker has another region when one must wait
+	}
+	return regions, min(workers, regions)
+}
+
+// abandon ends a recording to which nothing was added.
+func (e *engine) abandon() error {
+	if e.w.start.Manifest != nil {
+		return e.recorder.Close()
+	}
+	return e.recorder.Discard()
+}
+
+// runWithinGrace leaves a stopping run behind if its final checkpoint takes too long.
+func (e *engine) runWithinGrace(ctx context.Context, o node.Options) (*node.Outcome, error) {
+	var out *node.Outcome
+	done := make(chan error, 1)
+	go func() {
+		done <- profiled(e.w.Profile, func() (err error) {
+			out, err = node.Run(ctx, e.w.plan.Program, o)
+			return err
+		})
+	}()
+	var expired <-chan time.Time
+	for stopping := ctx.Done(); ; {
+		select {
+		case err := <-done:
+			return out, err
+		case <-stopping:
+			if stopping = nil; e.w.dir != nil {
+				expired = time.After(e.w.policy.Grace)
+			}
+		case <-expired:
+			e.w.leftBehind = true
+			return nil, unsavedError{fmt.Errorf("stopped; the final checkpoint was not written within %v", e.w.policy.Grace)}
+		}
+	}
+}
+
+// profiled writes a CPU profile of run to a file, unless its name is empty.
+func profiled(name string, run func() error) (err error) {
+	if name == "" {
+		return run()
+	}
+	f, err := os.Create(name)
+	if err == nil {
+		defer func() { err = cmp.Or(err, f.Close()) }()
+		err = pprof.StartCPUProfile(f)
+	}
+	if err != nil {
+		return fmt.Errorf("--cpuprofile: %w", err)
+	}
+	defer pprof.StopCPUProfile()
+	return run()
+}
+
+func (e *engine) report(n node.Progress) {
+	speed := e.speed.Load()
+	p := Progress{Phase: control.Running, Now: n.Now, End: n.End, Events: n.Events, Pace: speed.Pace, Wall: e.w.start.Wall + time.Since(e.began)}
+	if speed.Paused {
+		p.Phase = control.Paused
+	}
+	if e.last.Phase != "" && p.Wall > e.last.Wall {
+		p.Rate = float64(p.Events-e.last.Events) / (p.Wall - e.last.Wall).Seconds()
+	}
+	e.last = p
+	e.publish(p)
+}
+
+func (e *engine) change(ctx context.Context, edit func(*node.Speed)) error {
+	e.steering.Lock()
+	defer e.steering.Unlock()
+	speed := *e.speed.Load()
+	edit(&speed)
+	select {
+	case e.steer <- speed:
+		e.speed.Store(&speed)
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (e *engine) SetPace(ctx context.Context, pace float64) error {
+	return e.change(ctx, func(s *node.Speed) { s.Pace = pace })
+}
+
+func (e *engine) Pause(ctx context.Context) error {
+	return e.change(ctx, func(s *node.Speed) { s.Paused = true })
+}
+
+func (e *engine) Continue(ctx context.Context) error {
+	return e.change(ctx, func(s *node.Speed) { s.Paused = false })
+}
+
+func (e *engine) requestSave(context.Context) (uint64, error) { return e.saver.request(), nil }

@@ -1,0 +1,196 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/summary"
+)
+
+// pollEvery is the interval at which a job's status is read while waiting for a change.
+const pollEvery = 50 * time.Millisecond
+
+// Job is a Run in a cluster. It continues when this process exits.
+type Job struct {
+	ID string
+	// ask calls a function with a client of the cluster.
+	ask func(context.Context, func(*api.Client) error) error
+	// final is the last progress, once Follow has seen it.
+	final atomic.Pointer[Progress]
+}
+
+var _ Run = (*Job)(nil)
+
+// Attach returns a job that a cluster already has.
+func Attach(c *api.Client, id string) *Job {
+	return &Job{ID: id, ask: func(_ context.Context, f func(*api.Client) error) error { return f(c) }}
+}
+
+// Submit validates a scenario and hands it to a cluster, or resumes the archived run o.From there. The options for
+// directories on this machine do not apply, and Workers is per node. An empty name is derived from the scenario.
+func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, error) {
+	policy, err := o.Checkpoints.Over(saved.DefaultPolicy())
+	if err != nil {
+		return nil, err
+	}
+	s := api.Submission{Name: name, Spec: o.spec(), From: o.From}
+	s.Spec.Checkpoints = policy.Job()
+	if o.From == "" {
+		p, err := Pack(ctx, o)
+		if err == nil {
+			err = p.Check()
+		}
+		if err != nil {
+			return nil, err
+		}
+		s.Name, s.Bundle = cmp.Or(name, ScenarioName(o.File)), p.Bundle
+	}
+	if o.Notify != nil {
+		defer explainWait(ctx, c, o.Notify)()
+	}
+	id, err := c.Submit(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	return Attach(c, id), nil
+}
+
+// Follow implements Run.
+func (j *Job) Follow(ctx context.Context, see func(Progress)) error {
+	var last Progress
+	err := j.ask(ctx, func(c *api.Client) error {
+		return c.Watch(ctx, j.ID, func(p Progress) error {
+			last = p
+			see(p)
+			return nil
+		})
+	})
+	if err == nil {
+		j.final.Store(&last)
+	}
+	return err
+}
+
+func (j *Job) move(ctx context.Context, to control.Phase) error {
+	return j.ask(ctx, func(c *api.Client) error { return c.Move(ctx, j.ID, to) })
+}
+
+// Pause implements Run. The job must be running.
+func (j *Job) Pause(ctx context.Context) error { return j.move(ctx, control.Paused) }
+
+// Continue implements Run. It also resumes a suspended job.
+func (j *Job) Continue(ctx context.Context) error { return j.move(ctx, control.Running) }
+
+// Stop implements Run.
+func (j *Job) Stop(ctx context.Context) error { return j.move(ctx, control.Stopping) }
+
+// Suspend asks the job to take a final checkpoint and release its nodes.
+func (j *Job) Suspend(ctx context.Context) error { return j.move(ctx, control.Suspending) }
+
+// AwaitSuspended waits until it has.
+func (j *Job) AwaitSuspended(ctx context.Context) (*api.JobStatus, error) {
+	return j.await(ctx, func(s *api.JobStatus) (bool, error) {
+		switch {
+		case s.Phase.Ended():
+			return false, api.Errorf(api.Conflict, "%s ended (%s) before it was suspended", j.ID, s.Phase)
+		case s.Phase == control.Suspending || s.Phase == control.Suspended:
+			return s.Phase == control.Suspended, nil
+		}
+		return false, api.Errorf(api.Conflict, "%s is %s: another user resumed it before it was suspended", j.ID, s.Phase)
+	})
+}
+
+// SetPace implements Run.
+func (j *Job) SetPace(ctx context.Context, pace float64) error {
+	return j.ask(ctx, func(c *api.Client) error { return c.SetPace(ctx, j.ID, pace) })
+}
+
+// RequestSave asks for a checkpoint and returns the number of the newest one before it.
+func (j *Job) RequestSave(ctx context.Context) (after uint64, err error) {
+	err = j.ask(ctx, func(c *api.Client) (err error) {
+		after, err = c.Save(ctx, j.ID)
+		return err
+	})
+	return after, err
+}
+
+// AwaitSaved waits for the checkpoint that RequestSave has asked for.
+func (j *Job) AwaitSaved(ctx context.Context, after uint64) (*api.JobStatus, error) {
+	return j.await(ctx, func(s *api.JobStatus) (bool, error) {
+		if s.Phase.Ended() {
+			return false, api.Errorf(api.Conflict, "%s ended before the checkpoint was taken", j.ID)
+		}
+		return !s.SaveAsked && s.Checkpoint != nil && s.Checkpoint.Number > after, nil
+	})
+}
+
+// Save implements Run.
+func (j *Job) Save(ctx context.Context) (*Checkpoint, error) {
+	after, err := j.RequestSave(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s, err := j.AwaitSaved(ctx, after)
+	return s.Checkpoint, err
+}
+
+// Checkpoint implements Run.
+func (j *Job) Checkpoint(ctx context.Context) (*Checkpoint, error) {
+	s, err := j.Status(ctx)
+	return s.Checkpoint, err
+}
+
+// Status returns what the cluster knows about the job. With an error, the status is empty but not nil.
+func (j *Job) Status(ctx context.Context) (*api.JobStatus, error) {
+	s := new(api.JobStatus)
+	return s, j.ask(ctx, func(c *api.Client) error {
+		_, jobs, err := c.Status(ctx, j.ID)
+		if err != nil || len(jobs) != 1 {
+			return cmp.Or[error](err, api.Errorf(api.NotFound, "no job %q", j.ID))
+		}
+		*s = jobs[0]
+		return nil
+	})
+}
+
+func (j *Job) await(ctx context.Context, done func(*api.JobStatus) (bool, error)) (*api.JobStatus, error) {
+	for {
+		s, err := j.Status(ctx)
+		if err != nil {
+			return s, err
+		}
+		if over, err := done(s); over || err != nil {
+			return s, err
+		}
+		select {
+		case <-time.After(pollEvery):
+		case <-ctx.Done():
+			return s, ctx.Err()
+		}
+	}
+}
+
+// Wait implements Run. The files stay in the cluster; Results fetches them.
+func (j *Job) Wait(ctx context.Context) (*summary.Summary, error) {
+	if j.final.Load() == nil {
+		if err := j.Follow(ctx, func(Progress) {}); err != nil {
+			return nil, err
+		}
+	}
+	if p := j.final.Load(); p.Phase == control.Failed {
+		return nil, errors.New(summary.OneLine(p.Reason))
+	}
+	return j.Results(ctx, "")
+}
+
+// isKind reports whether a cluster has answered with an error of a kind.
+func isKind(err error, kind api.Kind) bool {
+	var answer *api.Error
+	return errors.As(err, &answer) && answer.Kind == kind
+}

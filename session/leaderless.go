@@ -1,0 +1,66 @@
+package session
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/summary"
+)
+
+// Times of explainWait.
+const (
+	quietFor   = time.Second
+	explainFor = 2 * time.Second
+)
+
+// explainWait says what a request that takes long waits for, if it is a coordinator. The function that it returns
+// ends it.
+func explainWait(ctx context.Context, c *api.Client, notify func(string)) (stop func()) {
+	over, cancel := context.WithCancel(ctx)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		select {
+		case <-over.Done():
+			return
+		case <-time.After(quietFor):
+		}
+		ctx, cancel := context.WithTimeout(ctx, explainFor)
+		defer cancel()
+		nodes, err := c.Nodes(ctx)
+		if err != nil || slices.ContainsFunc(nodes, func(n api.NodeStatus) bool { return n.Leader }) {
+			return
+		}
+		notify("waiting for a coordinator: " + whoIsThere(nodes))
+	}()
+	return func() {
+		cancel()
+		<-done
+	}
+}
+
+// whoIsThere tells which nodes that may coordinate are there and which are not.
+func whoIsThere(nodes []api.NodeStatus) string {
+	var there, missing []string
+	for _, n := range nodes {
+		switch {
+		case n.Role == control.Works:
+		case n.State == "alive", n.State == api.Draining:
+			there = append(there, summary.OneLine(n.Name))
+		default:
+			missing = append(missing, summary.OneLine(n.Name)+" ("+summary.OneLine(n.State)+")")
+		}
+	}
+	text := "available coordinator nodes: " + strings.Join(there, ", ")
+	if len(there) == 0 {
+		text = "no coordinator node is available"
+	}
+	if len(missing) > 0 {
+		text += "; missing: " + strings.Join(missing, ", ")
+	}
+	return text
+}

@@ -1,0 +1,232 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// backend executes a run that has been opened. It can be steered once it has reported progress.
+type backend interface {
+	// execute stops the run when ctx is done. With a run directory, the error then is errSuspended, an unsavedError or
+	// ErrNotStarted.
+	execute(ctx context.Context) (*summary.Summary, error)
+	SetPace(ctx context.Context, pace float64) error
+	Pause(ctx context.Context) error
+	Continue(ctx context.Context) error
+	// requestSave asks for a checkpoint and returns the least number that it can have.
+	requestSave(ctx context.Context) (uint64, error)
+}
+
+// errSuspended says that a run has stopped with a final checkpoint.
+var errSuspended = errors.New("suspended")
+
+// unsavedError says how a run has stopped without one.
+type unsavedError struct{ error }
+
+// local is a Run on this machine.
+type local struct {
+	stop context.CancelCauseFunc
+	// running is closed when backend and workspace are set, and ended is done when summary and err are.
+	running   chan struct{}
+	backend   backend
+	workspace *workspace
+	ended     context.Context
+	summary   *summary.Summary
+	err       error
+
+	mu       sync.Mutex
+	progress Progress
+	// changed is closed and replaced with each progress.
+	changed chan struct{}
+}
+
+// Start starts a run on this machine and returns at once. Every error, also one in the options, comes from Wait. When ctx
+// is done, the run stops as if Stop were called.
+//
+// No goroutine outlives the run, except for a model's setup that is interrupted, a handler that outlasts the grace
+// period, and calls to a disk that hangs.
+func Start(ctx context.Context, o Options) Run {
+	o.Program = cmp.Or(o.Program, "simnode")
+	if o.Notify == nil {
+		o.Notify = func(string) {}
+	}
+	ended, end := context.WithCancel(context.Background())
+	r := &local{running: make(chan struct{}), ended: ended, changed: make(chan struct{}), progress: Progress{Phase: control.Initialising}}
+	r.workspace = &workspace{Options: o}
+	ctx, r.stop = context.WithCancelCause(ctx)
+	go func() {
+		defer end()
+		defer r.stop(nil)
+		r.summary, r.err = r.unlessHung(ctx, o)
+	}()
+	return r
+}
+
+// unlessHung carries the run out, but leaves it behind if its disk hangs: nothing can wake a call that waits for one.
+func (r *local) unlessHung(ctx context.Context, o Options) (*summary.Summary, error) {
+	hung := make(chan error, 1)
+	if o.Data != "" {
+		defer checkpoint.WatchDisk(o.Data, o.Disk, cmp.Or(o.HungAfter, time.Minute), func(err error) { hung <- err })()
+	}
+	var s *summary.Summary
+	done := make(chan error, 1)
+	go func() {
+		err := errors.New("the model's results exited their goroutine (runtime.Goexit): this is a bug in the model")
+		defer func() { done <- cmp.Or(err, r.workspace.close()) }()
+		s, err = r.carryOut(ctx, r.workspace)
+	}()
+	select {
+	case err := <-done:
+		return s, err
+	case err := <-hung:
+		err = &HungError{err, o.resumeCommand()}
+		r.stop(err)
+		select { // for node processes to end
+		case <-done:
+		case <-time.After(5 * time.Second):
+		}
+		return nil, err
+	}
+}
+
+// carryOut is the way of every run on this machine: open, execute, conclude.
+func (r *local) carryOut(ctx context.Context, w *workspace) (*summary.Summary, error) {
+	if err := w.open(ctx); err != nil {
+		return nil, w.refused(ctx, err)
+	}
+	if w.plan == nil {
+		return w.finishedBefore()
+	}
+	if r.backend = newEngine(w, r.publish); w.plan.Spec.Nodes > 0 {
+		r.backend = &nodes{w: w, publish: r.publish}
+	}
+	r.publish(Progress{Phase: control.Initialising, Now: w.start.At, End: w.plan.Program.End})
+	stopped := make(chan time.Time, 1)
+	unwatch := context.AfterFunc(ctx, func() { stopped <- time.Now() })
+	s, err := r.backend.execute(ctx)
+	grace := w.policy.Grace
+	if !unwatch() {
+		grace -= time.Since(<-stopped)
+	}
+	return w.conclude(s, err, grace)
+}
+
+func (r *local) publish(p Progress) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.progress.Phase == control.Initialising && p.Phase != control.Initialising {
+		close(r.running)
+	}
+	r.progress = p
+	close(r.changed)
+	r.changed = make(chan struct{})
+}
+
+func (r *local) Follow(ctx context.Context, see func(Progress)) error {
+	for {
+		r.mu.Lock()
+		p, changed := r.progress, r.changed
+		r.mu.Unlock()
+		if r.ended.Err() != nil {
+			see(r.final(p))
+			return nil
+		}
+		see(p)
+		select {
+		case <-changed:
+		case <-r.ended.Done():
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// final turns the last progress into that of the end.
+func (r *local) final(p Progress) Progress {
+	switch {
+	case r.err == nil:
+		p.Phase, p.Now, p.Events = control.Done, r.summary.End, r.summary.Events
+	case errors.As(r.err, new(*StoppedError)):
+		p.Phase = control.Suspended
+	default:
+		p.Phase, p.Reason = control.Failed, r.err.Error()
+	}
+	return p
+}
+
+// steer calls f once the run is running, with a context that also ends with the run.
+func (r *local) steer(ctx context.Context, f func(backend, context.Context) error) (err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(r.ended, cancel)()
+	select {
+	case <-r.running:
+		err = f(r.backend, ctx)
+	case <-ctx.Done():
+		err = ctx.Err()
+	}
+	if err != nil && r.ended.Err() != nil {
+		return ErrEnded
+	}
+	return err
+}
+
+func (r *local) Pause(ctx context.Context) error    { return r.steer(ctx, backend.Pause) }
+func (r *local) Continue(ctx context.Context) error { return r.steer(ctx, backend.Continue) }
+
+func (r *local) SetPace(ctx context.Context, pace float64) error {
+	if err := lbts.CheckPace(pace); err != nil {
+		return usage.Wrap(err)
+	}
+	return r.steer(ctx, func(b backend, ctx context.Context) error { return b.SetPace(ctx, pace) })
+}
+
+func (r *local) Save(ctx context.Context) (*Checkpoint, error) {
+	err := r.steer(ctx, func(b backend, ctx context.Context) error {
+		if r.workspace.dir == nil {
+			return usage.Errorf("the run has no run directory to save to: start it with one")
+		}
+		return r.workspace.writer.Await(ctx, b.requestSave)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return r.Checkpoint(ctx)
+}
+
+func (r *local) Checkpoint(ctx context.Context) (*Checkpoint, error) {
+	select {
+	case <-r.running:
+	case <-r.ended.Done():
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	if w := r.workspace; w.dir != nil && w.writer != nil {
+		return api.DescribeCheckpoint(w.writer.Newest()), nil
+	}
+	return nil, nil
+}
+
+func (r *local) Stop(context.Context) error {
+	r.stop(nil)
+	return nil
+}
+
+func (r *local) Wait(ctx context.Context) (*summary.Summary, error) {
+	select {
+	case <-r.ended.Done():
+		return r.summary, r.err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}

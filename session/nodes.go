@@ -1,0 +1,281 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session/supervisor"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+// nodes is the backend that runs a Job on a temporary cluster of local processes. They write their checkpoints through
+// the workspace's Writer and record straight into its output directory, so the run leaves what one process would.
+// Without a run directory, both are in the cluster's temporary directory, and the files are moved out at the end.
+type nodes struct {
+	*Job
+	w       *workspace
+	publish func(Progress)
+	cluster *supervisor.Cluster
+	writer  *saved.Writer
+	last    Progress
+	// recorded says that the nodes have completed the recorded files.
+	recorded bool
+}
+
+func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
+	w, parent := n.w, ""
+	if w.outLock != nil {
+		parent = w.out
+	}
+	if n.cluster, err = supervisor.New(parent); err != nil {
+		return nil, err
+	}
+	defer func() { err = cmp.Or(err, n.cluster.Close()) }()
+	if w.start.Manifest == nil { // otherwise the recorder does, once it has taken back the files that it needs
+		if err := saved.RemoveResults(w.out); err != nil {
+			return nil, err
+		}
+	}
+	if w.dir != nil {
+		n.writer = w.writer
+		return n.run(ctx, w.out)
+	}
+	run := w.plan.Saved(w.policy)
+	scratch := &saved.Dir{Path: n.cluster.Dir(), Settings: run.Settings}
+	if n.writer, err = scratch.NewWriter(run, saved.Point{}, w.Notify); err != nil {
+		return nil, err
+	}
+	if err := os.Mkdir(scratch.Out(), 0o700); err != nil {
+		return nil, err
+	}
+	salvager := record.NewSalvager(w.plan.Program, w.plan.RecordOptions(w.out, false))
+	s, err = n.run(ctx, scratch.Out())
+	_ = scratch.Close() // its checkpoints are about to be removed
+	switch {
+	case n.recorded:
+		err = errors.Join(err, moveResults(scratch.Out(), w.out))
+	case w.plan.Level >= record.Statistical && !errors.Is(err, ErrNotStarted):
+		err = errors.Join(err, n.salvage(salvager, scratch.Out()))
+	}
+	return s, err
+}
+
+// run starts the nodes, has them carry out the job, and ends them.
+func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, err error) {
+	p := n.w.plan
+	p.Program = nil // The nodes set the scenario up themselves; here it needs no memory.
+	brief := saved.Brief{Name: p.Name, Out: n.w.out}
+	if p.Level >= record.Summary {
+		if brief.RecordIn, err = filepath.Abs(recordIn); err != nil {
+			return nil, err
+		}
+	}
+	service, err := n.writer.Serve(brief, n.cluster.Kill)
+	if err != nil {
+		return nil, err
+	}
+	defer service.Close()
+	defer func() { n.cluster.Stop(errors.Is(err, ErrNotStarted)) }()
+	spec := p.Spec
+	spec.Checkpoints = n.w.policy.Job()
+	spec.Workers = (cmp.Or(spec.Workers, runtime.GOMAXPROCS(0)) + spec.Nodes - 1) / spec.Nodes
+	if err = n.cluster.Start(ctx, supervisor.Options{Nodes: spec.Nodes, Workers: spec.Workers, Paced: p.Pace > 0, Ticket: service.Ticket()}); err == nil {
+		s, err = n.supervise(ctx, api.Submission{Name: "run", Bundle: p.Bundle, Spec: spec})
+	}
+	if n.Job == nil && ctx.Err() != nil {
+		err = ErrNotStarted
+	}
+	return s, err
+}
+
+// supervise submits the job and follows it to its end, while nodes that exit are restarted.
+func (n *nodes) supervise(ctx context.Context, job api.Submission) (s *summary.Summary, err error) {
+	// alive outlasts ctx, which only asks the job to stop. Its cause is why the job is no longer waited for.
+	alive, giveUp := context.WithCancelCause(context.Background())
+	var watchers sync.WaitGroup
+	defer func() {
+		if err != nil {
+			err = cmp.Or(context.Cause(alive), err)
+		}
+		giveUp(nil)
+		watchers.Wait()
+	}()
+	watchers.Go(func() { n.cluster.Watch(alive, n.reportLoss, giveUp) })
+	if err := n.submit(ctx, job); err != nil {
+		return nil, err
+	}
+	watchers.Go(func() { n.watchDisk(alive, giveUp) })
+	watchers.Go(func() {
+		select {
+		case <-ctx.Done():
+			if err := n.halt(alive, context.Cause(ctx)); err != nil {
+				giveUp(err)
+			}
+		case <-alive.Done():
+		}
+	})
+	if err := n.Follow(alive, n.report); err != nil {
+		return nil, err
+	}
+	_, missing := n.results(alive)
+	n.recorded = missing == nil
+	if s, err = n.Wait(alive); isKind(err, api.NotFound) {
+		return nil, ErrNotStarted
+	} else if err == nil {
+		s.End = n.last.Now
+	}
+	return s, err
+}
+
+func (n *nodes) submit(ctx context.Context, s api.Submission) error {
+	return n.cluster.Ask(ctx, func(c *api.Client) error {
+		var id string
+		_, jobs, err := c.Status(ctx, "")
+		if len(jobs) > 0 { // the answer to an earlier attempt was lost
+			id = jobs[0].ID
+		} else if err == nil {
+			id, err = c.Submit(ctx, s)
+		}
+		if err == nil {
+			n.Job = &Job{ID: id, ask: n.cluster.Ask}
+		}
+		return err
+	})
+}
+
+func (n *nodes) report(p Progress) {
+	if p.CheckpointTrouble != "" && p.CheckpointTrouble != n.last.CheckpointTrouble {
+		n.writer.Failed(errors.New(summary.OneLine(p.CheckpointTrouble)), "shortly")
+	}
+	n.last = p
+	if p.Phase == control.Running || p.Phase == control.Paused { // the start and the end are the session's to report
+		p.Wall, p.CheckpointTrouble = p.Wall+n.w.start.Wall, ""
+		if !strings.HasPrefix(p.Reason, "nothing heard") {
+			p.Reason = "" // reportLoss says it better
+		}
+		n.publish(p)
+	}
+}
+
+func (n *nodes) reportLoss(what string) {
+	from := "the beginning, since there is no checkpoint yet"
+	if c := n.writer.Newest(); c != nil {
+		from = fmt.Sprintf("checkpoint %d at %v", c.Number, c.At)
+	}
+	n.w.Notify(what + "; restarting it and resuming from " + from)
+}
+
+func (n *nodes) requestSave(ctx context.Context) (uint64, error) {
+	c, err := n.Save(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return c.Number, nil
+}
+
+// halt stops the job. It returns nil if the job is going to end with results, and otherwise how the run ends.
+func (n *nodes) halt(ctx context.Context, cause error) error {
+	if errors.As(cause, new(*HungError)) {
+		return cause
+	}
+	if n.w.dir != nil {
+		return n.suspend(ctx)
+	}
+	if s, _ := n.Status(ctx); s.Phase == control.Initialising && (s.Progress == nil || s.Progress.Events == 0) {
+		return ErrNotStarted // nothing has been recorded, and setting up may take long
+	}
+	if err := n.Stop(ctx); err != nil && !isKind(err, api.Conflict) { // it may be over
+		return fmt.Errorf("the run could not be stopped: %w", err)
+	}
+	return nil
+}
+
+// suspend has the nodes take a final checkpoint within the grace period.
+func (n *nodes) suspend(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, n.w.policy.Grace)
+	defer cancel()
+	_, err := n.await(ctx, func(s *api.JobStatus) (bool, error) {
+		switch stored := n.writer.Newest(); s.Phase {
+		case control.Initialising:
+			return false, ErrNotStarted
+		case control.Running, control.Paused:
+			if err := n.Suspend(ctx); !isKind(err, api.Conflict) {
+				return false, err
+			}
+		case control.Suspended:
+			if stored != nil && stored.Number >= s.Checkpoint.Number {
+				return false, errSuspended
+			}
+		}
+		return s.Phase.Ended(), nil
+	})
+	if err != nil && ctx.Err() != nil {
+		return unsavedError{fmt.Errorf("stopped; the final checkpoint was not written: timed out after %v", n.w.policy.Grace)}
+	}
+	return err
+}
+
+// watchDisk gives up a run that stands still on a full disk. Its nodes cannot, since even a failure has to be
+// written to their log.
+func (n *nodes) watchDisk(ctx context.Context, giveUp func(error)) {
+	reached := sim.Time(-1)
+	for {
+		select {
+		case <-time.After(supervisor.UnableWait):
+		case <-ctx.Done():
+			return
+		}
+		soon, cancel := context.WithTimeout(ctx, 2*time.Second)
+		s, _ := n.Status(soon)
+		cancel()
+		if s.Progress != nil && s.Progress.Now != reached {
+			reached = s.Progress.Now
+			continue
+		}
+		probe := filepath.Join(n.cluster.Dir(), "probe")
+		if err := errors.Join(os.WriteFile(probe, make([]byte, 64<<10), 0o600), os.Remove(probe)); record.DiskFull(err) {
+			giveUp(fmt.Errorf("the run cannot continue: no space left on the disk of %s; free some space and run again", filepath.Dir(n.cluster.Dir())))
+			return
+		}
+	}
+}
+
+// salvage moves the rows of a recording that broke off to the output directory.
+func (n *nodes) salvage(s *record.Salvager, from string) error {
+	files, err := s.Take(from)
+	if files > 0 {
+		n.w.Notify("the rows recorded so far are in " + n.w.out)
+	}
+	if err != nil {
+		return fmt.Errorf("not all recorded rows could be kept: %w", err)
+	}
+	return nil
+}
+
+// moveResults moves complete files to another directory on the same disk, the summary last.
+func moveResults(from, to string) error {
+	move := func(name string) error { return os.Rename(filepath.Join(from, name), filepath.Join(to, name)) }
+	entries, err := os.ReadDir(from)
+	for _, e := range entries {
+		if saved.IsResult(e.Name()) && e.Name() != summary.File {
+			err = errors.Join(err, move(e.Name()))
+		}
+	}
+	if err == nil && saved.HasResults(from) {
+		return move(summary.File)
+	}
+	return err
+}

@@ -1,0 +1,108 @@
+package session
+
+import (
+	"cmp"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session/supervisor"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
+)
+
+// Options describe a run. They mean what the flags of run and resume mean; zero values are the defaults or, for a
+// resumed run, what it has had so far.
+type Options struct {
+	// Models are those that the scenario may name.
+	Models []sim.Model
+	// File is the scenario. Without it, the run in Data or From is resumed.
+	File string
+	// Seed, End, Pace, Record and Set override the scenario, in its syntax: End "6 h", Set "params.radars=10".
+	Seed, End, Pace, Record string
+	Set                     []string
+
+	Regions, Workers int
+	// Nodes is the number of node processes. With Start they are this executable, whose main must call cli.Main.
+	Nodes int
+	// Balance is "auto", "off" or "every=T".
+	Balance string
+
+	// Out is the output directory; the default for NAME.yaml is out/NAME.
+	Out string
+	// Data is the run directory, which makes the run resumable. The program must call Init.
+	Data string
+	// A run that Data already holds is an error. Fresh deletes it instead, and Resume continues it if it is that of File.
+	Fresh, Resume bool
+	// From is an archive to restore into Data or, with Submit, the name of a run in the cluster's archive.
+	From string
+	// At is the number of the checkpoint to resume from; the default is the newest.
+	At          uint64
+	Checkpoints saved.Policy
+
+	// Notify is told of what a user should know, such as a checkpoint that failed. It is called from any goroutine, and
+	// must not call the Run.
+	Notify func(message string)
+	// Program is the command that messages suggest; the default is "simnode".
+	Program string
+	// Profile is a file for a CPU profile of the run.
+	Profile string
+	// HungAfter is how long the disk of Data may complete no write before the run is aborted; the default is a minute.
+	HungAfter time.Duration
+	// Disk replaces that disk in tests.
+	Disk checkpoint.Disk
+}
+
+func (o *Options) check() error {
+	switch {
+	case o.File == "" && o.From != "" && o.Data == "":
+		return usage.Errorf("%s is an archive: use --data to specify a directory to restore it into", o.From)
+	case o.File == "" && o.Data == "":
+		return usage.Errorf("nothing to run: specify a scenario file, or a run directory to resume")
+	case o.File != "" && (o.From != "" || o.At != saved.Latest), o.File == "" && o.Fresh:
+		return usage.Errorf("specify either a scenario file to start, or an archive or checkpoint to resume")
+	case o.Fresh && o.Resume:
+		return usage.Errorf("--fresh starts over and --resume continues: use only one")
+	case o.Data == "" && (o.Fresh || o.Resume || o.Checkpoints.Archive != "" || o.Nodes == 0 && o.Checkpoints != saved.Policy{}):
+		return usage.Errorf("checkpoints and resuming need --data, the directory for checkpoints")
+	case o.Checkpoints.Never && o.Data != "":
+		return usage.Errorf("--checkpoint-every none requires --nodes without --data; to take only a final checkpoint, use a long interval such as 1000d")
+	case o.Nodes < 0 || o.Nodes > supervisor.MaxNodes:
+		return usage.Errorf("%d nodes: use from 1 to %d, or 0 for this process alone", o.Nodes, supervisor.MaxNodes)
+	case o.Nodes > 0 && o.Profile != "":
+		return usage.Errorf("--cpuprofile profiles a single process and cannot be used with --nodes")
+	}
+	return nil
+}
+
+func (o *Options) spec() control.Spec {
+	return control.Spec{
+		Seed: o.Seed, End: o.End, Set: o.Set, Record: o.Record, Pace: o.Pace, Balance: o.Balance,
+		Regions: o.Regions, Workers: o.Workers, Nodes: o.Nodes,
+	}
+}
+
+// policy returns base with the changes of Checkpoints.
+func (o *Options) policy(base saved.Policy) (saved.Policy, error) {
+	p, err := o.Checkpoints.Over(base)
+	if err == nil {
+		p.Archive, err = saved.ResolveArchive(p.Archive, o.Data)
+	}
+	return p, err
+}
+
+// changesResults reports whether a resumed run may end with other files than it would have.
+func (o *Options) changesResults() bool {
+	return o.Seed != "" || o.End != "" || o.Record != "" || len(o.Set) > 0
+}
+
+func (o *Options) resumeCommand() string { return o.Program + " resume " + usage.Quote(o.Data) }
+
+// ScenarioName returns the name of a scenario file without its directory and extension.
+func ScenarioName(file string) string {
+	name := filepath.Base(file)
+	return cmp.Or(strings.TrimSuffix(name, filepath.Ext(name)), name)
+}

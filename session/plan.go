@@ -1,0 +1,150 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"errors"
+	"slices"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// Plan is a scenario that is set up with a user's choices. It says what to run and what to record, in this process and
+// on every node of a cluster alike.
+type Plan struct {
+	*scenario.Scenario
+	// Name is the scenario as the user gave it.
+	Name  string
+	Spec  control.Spec
+	Level record.Level
+	// Bundle is the scenario packed with its input files; nil after Load.
+	Bundle []byte
+}
+
+// Load sets up the scenario in o.File. It returns ErrNotStarted as soon as ctx is done.
+func Load(ctx context.Context, o Options) (*Plan, error) {
+	return interruptibly(ctx, o.File, func() (*Plan, error) {
+		s, err := scenario.Load(o.File, overrides(o.Models, o.spec()))
+		if err != nil {
+			return nil, err
+		}
+		return newPlan(o.File, s, nil, o.spec())
+	})
+}
+
+// Pack is Load for a run that is saved or sent elsewhere.
+func Pack(ctx context.Context, o Options) (*Plan, error) {
+	return interruptibly(ctx, o.File, func() (*Plan, error) {
+		b, err := scenario.Pack(o.File, overrides(o.Models, o.spec()))
+		if err != nil {
+			return nil, err
+		}
+		return newPlan(o.File, b.Scenario, b.Data, o.spec())
+	})
+}
+
+// Unpack sets up a packed scenario.
+func Unpack(name string, bundle []byte, models []sim.Model, spec control.Spec) (*Plan, error) {
+	s, err := scenario.LoadBundle(bundle, overrides(models, spec))
+	if err != nil {
+		return nil, err
+	}
+	return newPlan(name, s, bundle, spec)
+}
+
+func overrides(models []sim.Model, spec control.Spec) scenario.Options {
+	return scenario.Options{Models: models, Set: spec.Set, Seed: spec.Seed, End: spec.End, Pace: spec.Pace}
+}
+
+func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec) (*Plan, error) {
+	s.Record.Level = cmp.Or(spec.Record, s.Record.Level)
+	level, err := record.ParseLevel(s.Record.Level)
+	return &Plan{s, name, spec, level, bundle}, usage.Wrap(err)
+}
+
+// interruptibly leaves setUp behind when ctx is done: a model's setup may take any time.
+func interruptibly(ctx context.Context, name string, setUp func() (*Plan, error)) (*Plan, error) {
+	var p *Plan
+	err := usage.Errorf("%s: the model's setup exited its goroutine (runtime.Goexit): this is a bug in the model", name)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		p, err = setUp()
+	}()
+	select {
+	case <-ctx.Done():
+	case <-done:
+	}
+	if ctx.Err() != nil {
+		return nil, ErrNotStarted
+	}
+	return p, err
+}
+
+// Check reports why the scenario cannot run as Spec says.
+func (p *Plan) Check() error {
+	if _, err := loadbalance.ParsePolicy(p.Spec.Balance); err != nil {
+		return usage.Errorf("the run's balance setting: %w; override it with --balance", err)
+	}
+	return usage.Wrap(cmp.Or(p.CheckRun(max(p.Spec.Regions, 1), max(p.Spec.Workers, 1)),
+		node.Check(p.Program, node.Options{Regions: p.Spec.Regions, Workers: p.Spec.Workers, Pace: p.Pace})))
+}
+
+func (p *Plan) hash() string { return hex.EncodeToString(p.Hash[:]) }
+
+// Saved describes the run for its checkpoints and its archive.
+func (p *Plan) Saved(policy saved.Policy) saved.Run {
+	settings := saved.NewSettings(p.Name, p.Scenario, p.Bundle, p.Spec, policy)
+	return saved.Run{Settings: settings, Bundle: p.Bundle, Seed: p.Program.Seed, End: p.Program.End, Level: p.Level}
+}
+
+// Traces reports whether every event is recorded.
+func (p *Plan) Traces() bool { return p.Level == record.Raw }
+
+// Bins returns the number of intervals in which the report needs the load of the regions.
+func (p *Plan) Bins() int {
+	if p.Level >= record.Summary && p.Record.Report {
+		return summary.PageBins
+	}
+	return 0
+}
+
+// RecordOptions says how to record into dir, for a run with or without checkpoints.
+func (p *Plan) RecordOptions(dir string, checkpoints bool) record.Options {
+	return record.Options{
+		Level: p.Level, Dir: dir, Resumable: checkpoints, Rebin: checkpoints,
+		CSV: slices.Contains(p.Record.Formats, "csv"), Parquet: slices.Contains(p.Record.Formats, "parquet"),
+	}
+}
+
+// OpenRecorder begins a recording, or cuts its files back to a checkpoint and continues it. Then it removes the results of
+// an earlier run.
+func (p *Plan) OpenRecorder(o record.Options, from saved.Recording) (r *record.Recorder, err error) {
+	if from.State == nil {
+		r, err = record.New(p.Program, o)
+	} else {
+		r, err = record.Resume(p.Program, o, from.State)
+	}
+	if err != nil || o.Dir == "" {
+		return r, err
+	}
+	if err := saved.RemoveResults(o.Dir); err != nil {
+		return nil, errors.Join(err, r.Close())
+	}
+	return r, nil
+}
+
+// Summarize fills in what the plan knows of an ended run, has the model compute its results, and writes them.
+func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
+	r.Scenario, r.Name, r.Level, r.ShowBalance = p.Scenario, p.Name, p.Level, p.Spec.Balance != ""
+	return r.Write()
+}

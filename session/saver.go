@@ -1,0 +1,88 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+)
+
+// saveError marks an error of a checkpoint on its way through the engine.
+type saveError struct{ error }
+
+// saver connects the engine's checkpoints to the run directory. A run in one process has one part and no log to ask, so
+// it commits as soon as that part is written.
+type saver struct {
+	w         *workspace
+	recorder  *record.Recorder
+	schedule  *schedule
+	number    atomic.Uint64
+	requested atomic.Bool
+	// chain are the checkpoints that the next one builds on.
+	chain []uint64
+}
+
+func newSaver(w *workspace, r *record.Recorder) *saver {
+	s := &saver{w: w, recorder: r, schedule: newSchedule(w.policy)}
+	s.number.Store(w.writer.After())
+	return s
+}
+
+// checkpoints returns the options for a run that stops when ctx is done.
+func (s *saver) checkpoints(ctx context.Context) *node.Checkpoints {
+	return &node.Checkpoints{
+		Every: s.schedule.EverySim, Final: true,
+		Due:    func() bool { return s.requested.Swap(false) || s.schedule.due() },
+		Number: func() uint64 { return s.number.Add(1) },
+		Snapshot: func() ([]byte, error) {
+			state, err := s.recorder.Save()
+			if err != nil {
+				return nil, saveError{err}
+			}
+			return state, nil
+		},
+		Save: func(c *node.Capture, recording []byte) error {
+			err := s.save(c, recording)
+			if err == nil {
+				return nil
+			}
+			if ctx.Err() == nil && !errors.Is(err, node.ErrOver) { // how a run has stopped is told at its end
+				s.w.writer.Failed(err, s.schedule.retry())
+			}
+			return saveError{err}
+		},
+	}
+}
+
+// request asks for a checkpoint and returns the least number that it can have.
+func (s *saver) request() uint64 {
+	defer s.requested.Store(true)
+	return s.number.Load() + 1
+}
+
+func (s *saver) save(c *node.Capture, recording []byte) error {
+	defer watchSlow(fmt.Sprintf("checkpoint %d at %v is being written", c.Number(), c.At()), "; the run continues", s.w.Notify)()
+	began := time.Now()
+	to, err := s.w.writer.Write(c.Number(), 0, s.chain)
+	if err != nil {
+		return err
+	}
+	part, err := saved.WritePart(context.Background(), to, c, recording)
+	if err != nil {
+		return err
+	}
+	err = s.w.writer.Commit(control.Checkpoint{
+		Number: c.Number(), At: c.At(), Committed: time.Now().UnixMilli(), Chain: saved.Chain(part), Parts: []control.CheckpointPart{saved.SumUp(part)},
+	})
+	if err == nil {
+		s.chain = saved.Chain(part)
+		s.schedule.wrote(time.Since(began))
+	}
+	return err
+}

@@ -1,0 +1,71 @@
+package session
+
+import (
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/saved"
+)
+
+// schedule says when a checkpoint is due by wall time.
+type schedule struct {
+	saved.Policy
+
+	mu sync.Mutex
+	// next is when the next one is due.
+	next time.Time
+	// costs are how long the last ones took.
+	costs []time.Duration
+}
+
+func newSchedule(p saved.Policy) *schedule {
+	return &schedule{Policy: p, next: time.Now().Add(p.Every)}
+}
+
+// due reports, once each time, that a checkpoint is due.
+func (s *schedule) due() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := time.Now()
+	if s.Every == 0 || now.Before(s.next) {
+		return false
+	}
+	s.next = now.Add(s.every())
+	return true
+}
+
+// wrote takes note of what a checkpoint cost.
+func (s *schedule) wrote(cost time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.costs) == control.RememberedCosts {
+		s.costs = s.costs[1:]
+	}
+	s.costs = append(s.costs, cost)
+	if s.Auto {
+		s.next = time.Now().Add(s.every())
+	}
+}
+
+// every is the wall time to the next checkpoint: Young's interval where it is to follow the cost.
+func (s *schedule) every() time.Duration {
+	if !s.Auto || len(s.costs) == 0 {
+		return s.Every
+	}
+	sum := time.Duration(0)
+	for _, c := range s.costs {
+		sum += c
+	}
+	return control.YoungInterval(sum/time.Duration(len(s.costs)), s.MTBF)
+}
+
+// retry says when the next checkpoint is attempted.
+func (s *schedule) retry() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.Every == 0 {
+		return "when the next one is due"
+	}
+	return "in " + s.every().Round(time.Millisecond).String()
+}

@@ -1,0 +1,326 @@
+// Package supervisor runs a temporary cluster of node processes on this machine, and restarts those that exit. The nodes
+// are this executable, so its main function must call cli.Main.
+package supervisor
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/gofrs/flock"
+
+	"github.com/simnode/simnode/api"
+)
+
+const (
+	// MaxNodes is how many node processes a run starts at most.
+	MaxNodes = 64
+	// childStart is how long a node process may take to start, childEnd to end before it is killed.
+	childStart = 30 * time.Second
+	childEnd   = 5 * time.Second
+	// keptOutput is how much of a node process's last output is told when it fails.
+	keptOutput = 4 << 10
+)
+
+// Cluster is the node processes of a run. They end when their standard input does, so that none stays behind
+// however this process ends.
+type Cluster struct {
+	dir   string
+	owner *flock.Flock // of dir
+	token string
+	// env is the environment of the nodes, args are the arguments that all have.
+	env, args []string
+	// letSleep undoes stayAwake; nil if nothing was done.
+	letSleep func()
+
+	// mu guards what follows: a child that ends is replaced, and then none is once closed is set.
+	mu       sync.Mutex
+	children []*child
+	closed   bool
+}
+
+// child is a node process.
+type child struct {
+	name   string
+	cmd    *exec.Cmd
+	stdin  io.Closer
+	output *tail
+	at     Address
+	says   chan said
+	// ended is closed when the process has ended, with err.
+	ended chan struct{}
+	err   error
+	began time.Time
+}
+
+// TicketVariable is the environment variable in which a node gets Options.Ticket.
+const TicketVariable = "SIMNODE_RUN_TICKET"
+
+// UnableWait is how long a run waits when its last node cannot continue. It is short because a node that exits is
+// restarted at once, and all have the same disk.
+const UnableWait = 10 * time.Second
+
+// Options describe the nodes.
+type Options struct {
+	// Workers is per node.
+	Nodes, Workers int
+	// Paced says that the nodes will mostly wait, so the processors may sleep.
+	Paced bool
+	// Ticket is for saved.Join.
+	Ticket string
+}
+
+// Address is what a node prints when it has started.
+type Address struct {
+	Name    string `json:"name"`
+	Address string `json:"address"`
+	API     string `json:"api"`
+}
+
+// New creates a directory for the nodes in parent, or among the temporary files if that is empty.
+func New(parent string) (p *Cluster, err error) {
+	p = &Cluster{token: rand.Text()}
+	p.dir, p.owner, err = makeDir(parent)
+	return p, err
+}
+
+// Dir is removed with all that is in it when the run ends, however it ends.
+func (p *Cluster) Dir() string { return p.dir }
+
+// Start starts the nodes and waits until they listen. Stop must be called even if it fails.
+func (p *Cluster) Start(ctx context.Context, o Options) error {
+	tokens := filepath.Join(p.dir, tokensFile)
+	if err := os.WriteFile(tokens, []byte("operate "+p.token+"\n"), 0o600); err != nil {
+		return err
+	}
+	var key [32]byte
+	_, _ = rand.Read(key[:]) // never fails
+	p.env = append(os.Environ(), TicketVariable+"="+o.Ticket,
+		"SIMNODE_GOSSIP_KEY="+base64.StdEncoding.EncodeToString(key[:]), "SIMNODE_CLUSTER_NAME=run-"+strings.ToLower(rand.Text()))
+	n := o.Nodes
+	if !o.Paced {
+		p.letSleep = stayAwake(n)
+	}
+	p.args = []string{"node", "--temporary", "--output", "json", "--tokens", tokens, "--workers", strconv.Itoa(o.Workers),
+		"--job-nodes", strconv.Itoa(n), "--log-level", "warn"}
+	for i := range n {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		c, err := p.startNode(i, n, anyPort, anyPort)
+		if err != nil {
+			return err
+		}
+		p.children = append(p.children, c)
+		if i == 0 {
+			if err := p.started(ctx, c); err != nil {
+				return err
+			}
+		}
+	}
+	for _, c := range p.children[1:] {
+		if err := p.started(ctx, c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// anyPort is an address on this machine that is free.
+const anyPort = "127.0.0.1:0"
+
+// startNode starts the process of node i of n, to listen at the addresses. Others that were started are told to it.
+func (p *Cluster) startNode(i, n int, bind, api string) (*child, error) {
+	name := fmt.Sprintf("%s%0*d", nodePrefix, len(strconv.Itoa(n)), i+1)
+	args := append(slices.Clone(p.args), "--name", name, "--data", filepath.Join(p.dir, name), "--bind", bind, "--api", api)
+	var others []string
+	for k, c := range p.children {
+		if k != i && c.at.Address != "" {
+			others = append(others, c.at.Address)
+		}
+	}
+	if len(others) > 0 {
+		args = append(args, "--join", strings.Join(others, ","))
+	}
+	if i > 0 {
+		// The first founds the cluster by itself, since nobody else could: the others wait for it.
+		args = append(args, "--expect", strconv.Itoa(n))
+	}
+	return p.startChild(i, n, name, args)
+}
+
+// startChild starts this program as node i of n.
+func (p *Cluster) startChild(i, n int, name string, args []string) (*child, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("cannot locate this executable to start the nodes: %w", err)
+	}
+	c := &child{name: name, cmd: exec.Command(self, args...), output: &tail{}, says: make(chan said, 1), ended: make(chan struct{}), began: time.Now()}
+	c.cmd.Env, c.cmd.Stderr = p.env, c.output
+	ownGroup(c.cmd) // Ctrl-C is for this process, which then stops the run in order.
+	stdin, err := c.cmd.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	c.stdin = stdin
+	stdout, err := c.cmd.StdoutPipe()
+	if err != nil {
+		return nil, errors.Join(err, stdin.Close())
+	}
+	if err := startOn(i, n, c.cmd.Start); err != nil {
+		return nil, fmt.Errorf("%s cannot be started: %w", name, err)
+	}
+	go c.attend(stdout)
+	return c, nil
+}
+
+// attend reads where the node listens and waits for the end of the process.
+func (c *child) attend(stdout io.Reader) {
+	var at Address
+	err := json.NewDecoder(io.LimitReader(stdout, keptOutput)).Decode(&at)
+	c.says <- said{at, err}
+	_, _ = io.Copy(io.Discard, stdout)
+	c.err = c.cmd.Wait()
+	close(c.ended)
+}
+
+// said is what a process says when it has started.
+type said struct {
+	at  Address
+	err error
+}
+
+// started waits until a node listens.
+func (p *Cluster) started(ctx context.Context, c *child) error {
+	select {
+	case says := <-c.says:
+		if says.err == nil {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			c.at = says.at
+			return nil
+		}
+		_ = c.stdin.Close()
+		select {
+		case <-c.ended:
+			return c.failure()
+		case <-time.After(childEnd):
+			return fmt.Errorf("%s did not report its address (%w): does this program's main function call cli.Main?", c.name, says.err)
+		}
+	case <-time.After(childStart):
+		return fmt.Errorf("%s did not start within %v", c.name, childStart)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// kill ends a process at once, if it has not ended, and waits for that.
+func (c *child) kill() {
+	_ = c.cmd.Process.Kill()
+	<-c.ended
+}
+
+// failure tells why a process has ended that should not have.
+func (c *child) failure() error {
+	why := "it exited"
+	if c.err != nil {
+		why = c.err.Error()
+	}
+	if said := strings.TrimSpace(c.output.text()); said != "" {
+		why += "; its output:\n" + said
+	}
+	return fmt.Errorf("the process of %s is gone: %s", c.name, why)
+}
+
+// client asks the nodes.
+func (p *Cluster) client() (*api.Client, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	var addresses []string
+	for _, c := range p.children {
+		if c.at.API != "" { // it listens
+			addresses = append(addresses, c.at.API)
+		}
+	}
+	return api.NewClient(api.ClientOptions{Address: strings.Join(addresses, ","), Token: p.token, Patience: time.Second})
+}
+
+// Kill kills the process of a node, which Watch then restarts.
+func (p *Cluster) Kill(name string) {
+	for _, c := range p.list() {
+		if c.name == name {
+			c.kill()
+		}
+	}
+}
+
+// Stop ends the nodes and waits for them. With kill, they get no time to shut down.
+func (p *Cluster) Stop(kill bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.closed = true
+	if p.letSleep != nil {
+		p.letSleep()
+	}
+	for _, c := range p.children {
+		_ = c.stdin.Close()
+		if kill {
+			_ = c.cmd.Process.Kill()
+		}
+	}
+	patience := time.NewTimer(childEnd)
+	defer patience.Stop()
+	for _, c := range p.children {
+		select {
+		case <-c.ended:
+			continue
+		case <-patience.C:
+			patience.Reset(0) // for the others too
+		}
+		c.kill()
+	}
+}
+
+// Close removes Dir.
+func (p *Cluster) Close() error {
+	if err := errors.Join(p.owner.Close(), os.RemoveAll(p.dir)); err != nil {
+		return fmt.Errorf("cannot remove the nodes' directory: %w", err)
+	}
+	return nil
+}
+
+// tail keeps the end of what is written to it.
+type tail struct {
+	mu   sync.Mutex
+	data []byte
+}
+
+// Write implements io.Writer.
+func (t *tail) Write(p []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.data = append(t.data, p...)
+	if over := len(t.data) - keptOutput; over > 0 {
+		t.data = append(t.data[:0], t.data[over:]...)
+	}
+	return len(p), nil
+}
+
+func (t *tail) text() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return string(bytes.ToValidUTF8(t.data, []byte("?")))
+}

@@ -1,0 +1,283 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"reflect"
+	"time"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session/supervisor"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// workspace is what a run on this machine holds while a backend executes it: its plan, its directories and its
+// starting point.
+type workspace struct {
+	Options
+	// plan is nil for a run that had already finished.
+	plan   *Plan
+	policy saved.Policy
+	// out is the output directory as the user is told it.
+	out     string
+	outLock io.Closer
+	// dir and writer are nil without a run directory.
+	dir    *saved.Dir
+	writer *saved.Writer
+	start  saved.Point
+	// leftBehind says that the engine did not stop in time and still uses all of this.
+	leftBehind bool
+}
+
+// open begins or resumes a run, up to its first event. What it refuses, it leaves unchanged.
+func (w *workspace) open(ctx context.Context) (err error) {
+	switch err := w.check(); {
+	case err != nil:
+		return err
+	case w.From != "":
+		return w.restore(ctx, w.From)
+	case w.File == "":
+		return w.resume(ctx)
+	}
+	if w.policy, err = w.Options.policy(saved.DefaultPolicy()); err != nil {
+		return err
+	}
+	load := Pack
+	if w.Data == "" && w.Nodes == 0 {
+		load = Load
+	}
+	if w.plan, err = load(ctx, w.Options); err != nil {
+		return err
+	}
+	w.out = cmp.Or(w.Out, filepath.Join("out", ScenarioName(w.File)))
+	switch err := w.plan.Check(); {
+	case err != nil:
+		return err
+	case w.Data == "":
+		return w.lockOutput()
+	case w.Resume && saved.HoldsRun(w.Data):
+		return w.resume(ctx)
+	}
+	return w.begin(ctx)
+}
+
+// begin creates the run directory of a new run.
+func (w *workspace) begin(ctx context.Context) (err error) {
+	s := w.plan.Saved(w.policy).Settings
+	s.Regions, s.Workers, s.Nodes = w.Regions, w.Workers, w.Nodes
+	if s.Out, err = saved.ResolveOut(w.out, w.Data); err != nil {
+		return err
+	}
+	if where := w.policy.Archive; where != "" {
+		switch found, err := saved.LookAt(ctx, where); {
+		case err != nil:
+			return err
+		case found == nil:
+		case w.Resume && found.Checkpoints > 0 && found.Settings.Hash == s.Hash:
+			w.Out = w.out
+			return w.restore(ctx, where)
+		case found.Settings.ID != s.ID:
+			return usage.Wrap(&archive.OtherRunError{Where: found.Where, Have: found.Settings.ID, Want: s.ID})
+		case w.Resume && found.Checkpoints == 0:
+			s.After = found.After
+		case found.After > 0:
+			return usage.Wrap(&saved.AheadError{Where: where, Number: found.After})
+		}
+	}
+	if w.dir, err = saved.Create(w.Data, w.Fresh, w.lockOutput); err != nil {
+		return err
+	}
+	w.dir.Disk = w.Disk
+	if err := w.dir.Begin(s, w.plan.Bundle); err != nil {
+		return err
+	}
+	return w.openWriter(ctx, true)
+}
+
+// restore creates the run directory from an archive and resumes the run there.
+func (w *workspace) restore(ctx context.Context, where string) error {
+	m, err := saved.Restore(ctx, where, w.At, w.Data, func(d *saved.Dir) (err error) {
+		if d.Settings.Policy.Archive, err = saved.ResolveArchive(where, w.Data); err != nil {
+			return err
+		}
+		trial := *d
+		_, err = replan(ctx, &trial, &w.Options)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	w.Notify(fmt.Sprintf("%s: checkpoint %d at %v restored from %s into %s", w.Program, m.Number, m.At, where, w.Data))
+	return w.resume(ctx)
+}
+
+// resume opens the run directory at a checkpoint. If there is a plan already, the run must be the same.
+func (w *workspace) resume(ctx context.Context) (err error) {
+	if w.dir, err = saved.Open(w.Data, true); err != nil {
+		return err
+	}
+	d, given := w.dir, w.plan
+	if s := &d.Settings; given != nil && given.hash() != s.Hash {
+		return d.Errorf("it contains another run, of %s (model %s): --resume needs the same model, seed, end, parameters and input files; continue that run with %q, start over with --fresh, or choose another directory",
+			s.Name, s.Model, "resume "+usage.Quote(d.Path))
+	}
+	if d.Disk, w.plan = w.Disk, nil; d.Finished() {
+		return nil
+	}
+	how := saved.Resume{Number: w.At, Program: w.Program}
+	if w.Out != "" {
+		if how.Out, err = saved.ResolveOut(w.Out, w.Data); err != nil {
+			return err
+		}
+	}
+	if err := d.MergePending(ctx, how, w.Notify); err != nil {
+		return err
+	}
+	knownArchive := d.Settings.Policy.Archive
+	if w.plan, err = replan(ctx, d, &w.Options); err != nil {
+		return err
+	}
+	if given != nil && (given.Pace != w.plan.Pace || !reflect.DeepEqual(given.Record, w.plan.Record)) {
+		w.Notify(fmt.Sprintf("%s has another pace or recording than when the run started, which has no effect: use --pace, --record or --set", w.File))
+	}
+	w.policy, w.out, how.End = d.Settings.Policy, cmp.Or(how.Out, d.Out()), w.plan.Program.End
+	if w.start, err = d.FindPoint(ctx, how); err != nil {
+		return err
+	}
+	if state := w.start.Recording.State; state != nil {
+		if err := record.CheckResume(w.plan.Program, w.plan.RecordOptions(w.out, true), state); err != nil {
+			return usage.Wrap(err)
+		}
+	}
+	if err := w.lockOutput(); err != nil {
+		return err
+	}
+	if err := d.Rewind(w.start, how.Out); err != nil {
+		return err
+	}
+	// A restart with the same command must not fail because the archive is down.
+	named := w.Checkpoints.Archive != "" && (given == nil || w.policy.Archive != knownArchive)
+	if err := w.openWriter(ctx, named); err != nil {
+		return err
+	}
+	if given != nil && w.start.Manifest != nil {
+		w.Notify(fmt.Sprintf("resuming from checkpoint %d at %v", w.start.Manifest.Number, w.start.At))
+	}
+	return usage.Wrap(d.SaveSettings())
+}
+
+func (w *workspace) openWriter(ctx context.Context, needsArchive bool) (err error) {
+	run := w.plan.Saved(w.policy)
+	run.Settings = w.dir.Settings
+	if w.writer, err = w.dir.NewWriter(run, w.start, w.Notify); err != nil {
+		return err
+	}
+	return w.writer.OpenArchive(ctx, needsArchive)
+}
+
+// lockOutput makes sure that the run can write its files, and that no other run does.
+func (w *workspace) lockOutput() (err error) {
+	if w.Profile != "" { // not truncated yet: it may belong to a run that has the lock
+		f, err := os.OpenFile(w.Profile, os.O_CREATE|os.O_WRONLY, 0o666)
+		if err = cmp.Or(err, f.Close()); err != nil {
+			return usage.Errorf("--cpuprofile: %w", err)
+		}
+	}
+	if w.plan.Level < record.Summary && !saved.HasResults(w.out) {
+		return nil
+	}
+	if w.outLock, err = saved.LockOutput(w.out); err != nil {
+		return err
+	}
+	if err := saved.ClaimOutput(w.out, w.Data); err != nil {
+		return err
+	}
+	supervisor.RemoveLeftovers(w.out)
+	return nil
+}
+
+// refused returns the error for a run that could not be opened, or was stopped meanwhile.
+func (w *workspace) refused(ctx context.Context, err error) error {
+	switch {
+	case ctx.Err() == nil:
+		return err
+	case (w.dir != nil || w.Resume) && saved.HoldsRun(w.Data):
+		return &StoppedError{w.Program + ": stopped before the run resumed", w.resumeCommand()}
+	}
+	return ErrNotStarted
+}
+
+// finishedBefore returns the summary of a run that has nothing left to do.
+func (w *workspace) finishedBefore() (*summary.Summary, error) {
+	d := w.dir
+	switch {
+	case w.File == "" && (w.changesResults() || w.At != saved.Latest):
+		return nil, d.Errorf("the run has finished and its files are in %s: it cannot be continued; start a new one with run", d.Out())
+	case w.Out != "" && !d.WritesTo(w.Out):
+		return nil, d.Errorf("the run has finished and its files are in %s: copy them to %s from there", d.Out(), w.Out)
+	}
+	s, err := d.Summary()
+	if err != nil {
+		return nil, err
+	}
+	where := "its results are not in " + d.Out() + " any more"
+	if len(s.Outputs) == 0 {
+		where = "it recorded nothing"
+	} else if d.HasOutput(s) {
+		where, err = "its results are in "+d.Out(), d.Tidy(s)
+	}
+	w.Notify(fmt.Sprintf("%s: the run in %s already finished at %v; %s", w.Program, d.Path, s.End, where))
+	return s, err
+}
+
+// conclude completes the archive within what is left of the grace period, and records how the backend has ended.
+func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration) (*summary.Summary, error) {
+	if w.dir == nil {
+		return s, err
+	}
+	if !w.leftBehind {
+		w.writer.CloseArchive(grace)
+	}
+	newest := w.writer.Newest()
+	switch {
+	case err == nil:
+		defer watchSlow("the run's final state is being written", "", w.Notify)()
+		return s, w.dir.Finish(s)
+	case errors.Is(err, errSuspended) && newest != nil:
+		return nil, &StoppedError{fmt.Sprintf("stopped at %v, checkpoint %d", newest.At, newest.Number), w.resumeCommand()}
+	case errors.Is(err, errSuspended), errors.Is(err, ErrNotStarted):
+		err = errors.New("stopped before the first event")
+	case !errors.As(err, new(unsavedError)):
+		return nil, err
+	}
+	next := "there is no checkpoint yet, so the run will start over"
+	if newest != nil {
+		next = fmt.Sprintf("the newest checkpoint is %d at %v", newest.Number, newest.At)
+	}
+	return nil, &StoppedError{fmt.Sprintf("%v; %s", err, next), w.resumeCommand()}
+}
+
+func (w *workspace) close() (err error) {
+	if w.leftBehind {
+		return nil // the locks last as long as the process
+	}
+	if w.writer != nil {
+		w.writer.CloseArchive(0)
+	}
+	if w.outLock != nil {
+		err = w.outLock.Close()
+	}
+	if w.dir != nil {
+		defer watchSlow("run directory "+w.Data+" is being closed", "", w.Notify)()
+		err = cmp.Or(err, w.dir.Close())
+	}
+	return err
+}

@@ -1,0 +1,35 @@
+// Package usage marks errors that the caller can fix by asking for something else. Nothing has run when one is
+// returned, and the command line exits with code 2.
+package usage
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+)
+
+type refusal struct{ error }
+
+func (r refusal) Unwrap() error { return r.error }
+
+// Errorf is fmt.Errorf for a usage error.
+func Errorf(format string, args ...any) error { return refusal{fmt.Errorf(format, args...)} }
+
+// Wrap marks err as a usage error. It returns nil for nil.
+func Wrap(err error) error {
+	if err == nil {
+		return nil
+	}
+	return refusal{err}
+}
+
+// Is reports whether err is or wraps a usage error.
+func Is(err error) bool { return errors.As(err, new(refusal)) }
+
+// Quote returns a word as it must be typed in a shell, for messages that suggest a command.
+func Quote(word string) string {
+	if strings.ContainsAny(word, " \t\n'\"$&;()*?[]<>|\\`") {
+		return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	}
+	return word
+}
