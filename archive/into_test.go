@@ -3,7 +3,6 @@ package archive
 import (
 	"bytes"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/checkpoint"
@@ -23,29 +22,6 @@ func TestFetchInto(t *testing.T) {
 	must(t, to.Verify(nil))
 	if n := len(to.Manifests()); n != 6 || to.Latest().Number != 7 {
 		t.Errorf("%d checkpoints, the newest %v", n, to.Latest())
-	}
-}
-
-// What is copied to another archive is whole there; what is altered is refused and not there.
-func TestCopyIncrements(t *testing.T) {
-	a, b := begun(t, filepath.Join(t.TempDir(), "a")), begun(t, filepath.Join(t.TempDir(), "b"))
-	list := archived(t, a, newSource(t, 2), 1, 7)
-	for _, m := range list[5:] {
-		must(t, b.CopyIncrements(t.Context(), a, m))
-		must(t, b.Commit(t.Context(), m, nil))
-	}
-	must(t, b.Verify(t.Context(), nil))
-	c, last := begun(t, "mem://"), increment{7, 1}
-	data, err := a.readAll(t.Context(), last.key(), 1<<20)
-	must(t, err)
-	data[len(data)-60] ^= 1
-	_, err = a.put(t.Context(), last.key(), int64(len(data)), true, writeBytes(data))
-	must(t, err)
-	if err := c.CopyIncrements(t.Context(), a, list[6]); !isDamage(err) || !strings.Contains(err.Error(), last.key()) {
-		t.Errorf("an altered increment: %v", err)
-	}
-	if there, err := c.exists(t.Context(), last.key()); there || err != nil {
-		t.Errorf("an altered increment was copied (%v)", err)
 	}
 }
 

@@ -123,26 +123,6 @@ func (i increment) check(p *checkpoint.Part, err error) error {
 	return err
 }
 
-// PutIncrements stores all increments that a checkpoint needs, of all its parts, and that are not here yet. The store
-// must have them; it is to hold the checkpoint meanwhile.
-func (a *Archive) PutIncrements(ctx context.Context, from *checkpoint.Store, m *checkpoint.Manifest) error {
-	for _, ref := range m.Parts {
-		p, err := from.Part(m.Number, ref.Part)
-		if err != nil {
-			return err
-		}
-		for _, l := range p.Chain {
-			if err := a.PutPart(ctx, from, l.Number, ref.Part); err != nil {
-				return err
-			}
-		}
-		if err := a.PutPart(ctx, from, m.Number, ref.Part); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // increments lists those that are here.
 func (a *Archive) increments(ctx context.Context) (map[increment]bool, error) {
 	all, err := a.list(ctx, "parts")

@@ -85,9 +85,10 @@ func TestConflictRestartsAMultipartUpload(t *testing.T) {
 
 func TestConflictRestartsACopy(t *testing.T) {
 	from := begun(t, "mem://")
-	list := archived(t, from, newSource(t, 1), 1, 1)
+	source := newSource(t, 1)
+	list := archived(t, from, source, 1, 1)
 	a, store := openMock(t, http.StatusConflict)
-	must(t, a.CopyIncrements(t.Context(), from, list[0]))
+	must(t, a.putIncrements(t.Context(), source.Store, list[0]))
 	if len(store.bodies) != 2 || !bytes.Equal(store.bodies[0], store.bodies[1]) {
 		t.Errorf("%d requests, want the same one twice", len(store.bodies))
 	}

@@ -144,7 +144,7 @@ type exportVisitor interface {
 	end(m *Manifest) error
 }
 
-// readExport reads an exported checkpoint. An error that is not of the visitor is a *DamageError or a *FormatError.
+// readExport reads an exported checkpoint. An error that is not of the visitor is a *DamageError or a *stored.FormatError.
 func readExport(r io.Reader, name string, format streamFormat, v exportVisitor) error {
 	in, err := newStreamReader(r, name, streamMagic, format)
 	if err != nil {

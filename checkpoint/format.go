@@ -32,10 +32,7 @@ func exportFormat() streamFormat {
 
 type streamFormat = stored.Format[*streamRecord]
 
-// FormatError reports data that another version of the program wrote.
-type FormatError = stored.FormatError
-
-// CheckFormat returns a *FormatError if Open would refuse the format of a checkpoint directory. It changes nothing, and
+// CheckFormat returns a *stored.FormatError if Open would refuse the format of a checkpoint directory. It changes nothing, and
 // leaves it to Open to tell what is missing or damaged.
 func CheckFormat(dir string) error {
 	var have identity
@@ -62,7 +59,7 @@ func (s *Store) upgrade(id identity) error {
 	})
 }
 
-// UnmarshalJSON decodes a manifest and migrates it to the current Format. An unsupported format is a *FormatError.
+// UnmarshalJSON decodes a manifest and migrates it to the current Format. An unsupported format is a *stored.FormatError.
 func (m *Manifest) UnmarshalJSON(data []byte) error { return m.decode(manifestFormat(), data) }
 
 func (m *Manifest) decode(format stored.Format[stored.Document], data []byte) error {

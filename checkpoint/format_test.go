@@ -63,7 +63,7 @@ func TestDirectoryMigration(t *testing.T) {
 			mustClose(t, s)
 		}
 		before := sumTree(t, o.Dir)
-		if _, err := Open(o); as[*FormatError](err) == nil || sumTree(t, o.Dir) != before {
+		if _, err := Open(o); as[*stored.FormatError](err) == nil || sumTree(t, o.Dir) != before {
 			t.Errorf("a newer directory must be refused unchanged: %v", err)
 		}
 	}
@@ -144,14 +144,14 @@ func TestNewerExportsAreRefused(t *testing.T) {
 	}
 	current, dir := exportFormat().Version(), t.TempDir()
 	for _, r := range []io.Reader{stream(streamMagic, current+1, Format), stream(streamMagic, current, Format+1)} {
-		if _, err := Import(r, small(filepath.Join(dir, "new"))); as[*FormatError](err) == nil {
+		if _, err := Import(r, small(filepath.Join(dir, "new"))); as[*stored.FormatError](err) == nil {
 			t.Errorf("export: %v", err)
 		}
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
 		t.Errorf("left behind: %v, %v", left, err)
 	}
-	if _, err := CheckIncrement(stream(incrementMagic, current+1, Format), "x"); as[*FormatError](err) == nil {
+	if _, err := CheckIncrement(stream(incrementMagic, current+1, Format), "x"); as[*stored.FormatError](err) == nil {
 		t.Errorf("increment: %v", err)
 	}
 }

@@ -78,7 +78,7 @@ func incrementList(r io.Reader, name string, format streamFormat) (*streamReader
 }
 
 // readIncrement reads an exported increment. An error that is not of the visitor is a *DamageError, or a
-// *FormatError.
+// *stored.FormatError.
 func readIncrement(r io.Reader, name string, format streamFormat, v partVisitor) error {
 	in, _, err := incrementList(r, name, format)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
 )
 
 // rootVersion is hashed into every Root. It does not follow Format: stored roots must stay valid after a migration.
@@ -190,10 +191,10 @@ func (p *Part) has(n uint64) bool {
 	return ok
 }
 
-// Check says what is wrong with a manifest; that it has another format is a *FormatError.
+// Check says what is wrong with a manifest; that it has another format is a *stored.FormatError.
 func (m *Manifest) Check() error {
 	if m.Format != Format {
-		return &FormatError{What: fmt.Sprintf("checkpoint %d", m.Number), Have: m.Format, Want: Format}
+		return &stored.FormatError{What: fmt.Sprintf("checkpoint %d", m.Number), Have: m.Format, Want: Format}
 	}
 	if m.Number == 0 || m.Number > maxNumber {
 		return fmt.Errorf("a checkpoint has number %d; numbers are from 1 to %d", m.Number, uint64(maxNumber))

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/stored"
 )
 
 // small are the settings of most tests.
@@ -471,11 +473,11 @@ func otherFormat(t *testing.T, dir string) {
 	before := sumTree(t, dir)
 	for _, readOnly := range []bool{false, true} {
 		want := fmt.Sprintf("%s has format %d, but this program reads format %d", dir, Format+1, Format)
-		if _, err := Open(Options{Dir: dir, ReadOnly: readOnly}); as[*FormatError](err) == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Open(Options{Dir: dir, ReadOnly: readOnly}); as[*stored.FormatError](err) == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("another format: %v", err)
 		}
 	}
-	if err := CheckFormat(dir); as[*FormatError](err) == nil {
+	if err := CheckFormat(dir); as[*stored.FormatError](err) == nil {
 		t.Errorf("another format, unopened: %v", err)
 	}
 	if got := sumTree(t, dir); got != before {

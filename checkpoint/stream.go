@@ -12,6 +12,8 @@ import (
 	"io"
 
 	"github.com/cespare/xxhash/v2"
+
+	"github.com/simnode/simnode/stored"
 )
 
 // A stream is a line that says what it is, and records: kind, length and hash of what follows, 13 bytes, then that.
@@ -204,7 +206,7 @@ func (in *streamReader) json(kind byte, v any) error {
 
 func (in *streamReader) decode(v any) error {
 	err := json.Unmarshal(in.data, v)
-	if _, ok := errors.AsType[*FormatError](err); ok {
+	if _, ok := errors.AsType[*stored.FormatError](err); ok {
 		return fmt.Errorf("%s: %w", in.name, err)
 	}
 	if err != nil {

@@ -17,7 +17,7 @@
 //   - Shutdown ends in a fixed order: the door closes, work is handed over, the run is dropped, the loop
 //     ends, then links, log and gossip.
 //
-// Files: settings*.go read flags, environment and file; node.go wires and ends; loop.go is the loop;
+// Files: settings*.go read flags, environment and file; node.go wires and ends; loop.go drives package nodeloop;
 // executor.go carries out a member's share of a job and recording.go what the recording member does
 // besides; store.go is the folder of results; peers.go lets nodes ask one another; backend.go answers the
 // API; logs.go keeps log lines; metrics.go counts.
