@@ -156,7 +156,7 @@ func TestRunFolderRefusals(t *testing.T) {
 		want  []string
 	}{
 		{name: "occupied", args: []string{"run", "S", "--data", "D", "--out", "O"}, want: []string{"contains a run", "model probe", `"resume `, "--fresh"}},
-		{name: "resume another run", args: []string{"run", "S", "--data", "D", "--out", "O", "--resume", "--seed", "2"}, want: []string{"another run", "seed", "--fresh"}},
+		{name: "resume another run", args: []string{"run", "S", "--data", "D", "--out", "O", "--resume", "--seed", "2"}, want: []string{"another run", "seed was 1 and is now 2", "--fresh"}},
 		{name: "resume and fresh", args: []string{"run", "S", "--data", "D", "--resume", "--fresh"}, want: []string{"use only one"}},
 		{name: "resume without data", args: []string{"run", "S", "--resume"}, want: []string{"--resume needs --data"}},
 		{name: "foreign directory", args: []string{"run", "S", "--data", dir}, want: []string{"not part of a run", "empty directory"}},

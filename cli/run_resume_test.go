@@ -31,6 +31,9 @@ func TestRunResumeBeginsOrContinues(t *testing.T) {
 		if err := cmd.Run(); err != nil || !strings.Contains(errs.String(), want) || !strings.Contains(out.String(), ref.digest) {
 			t.Fatalf("%v, without %q: %s%s", err, want, out, errs)
 		}
+		if left := names(t, filepath.Join(dir, "d", resultsName)); len(left) > 0 {
+			t.Errorf("the run was restored by way of %q", left)
+		}
 		equalRuns(t, want, ranIn(t, filepath.Join(dir, "o")), ref)
 	}
 }

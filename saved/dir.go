@@ -109,6 +109,14 @@ func (d *Dir) Errorf(format string, args ...any) error {
 	return usage.Errorf("run directory %s: %s", d.Path, fmt.Sprintf(format, args...))
 }
 
+// archiveHint ends a message about lost data.
+func (d *Dir) archiveHint() string {
+	if where := d.Settings.Policy.Archive; where != "" {
+		return fmt.Sprintf("; to restore the run from its archive, use resume %s --data with a new directory", usage.Quote(where))
+	}
+	return ""
+}
+
 func (d *Dir) file(name string) string { return filepath.Join(d.Path, name) }
 
 // Out returns the output directory.
@@ -202,7 +210,7 @@ func (d *Dir) occupied() error {
 			what += " that has finished"
 		}
 	}
-	return d.Errorf("it contains %s: continue it with \"resume %s\" or --resume, start over with --fresh, or choose another directory", what, usage.Quote(d.Path))
+	return d.Errorf("it contains %s: continue it with \"resume %s\" or run --resume, start over with run --fresh, or choose another directory", what, usage.Quote(d.Path))
 }
 
 // Begin stores a new run and opens its checkpoints.
@@ -244,7 +252,7 @@ func (d *Dir) OpenStore(readOnly bool) (err error) {
 	}
 	o := d.storeOptions(readOnly)
 	if _, err := os.Stat(o.Dir); readOnly && errors.Is(err, fs.ErrNotExist) {
-		return d.Errorf("its checkpoints are missing from %s: restore them from a backup, or start over with run --fresh", checkpointsName)
+		return d.Errorf("its checkpoints are missing from %s: restore them from a backup, or start over with run --fresh%s", checkpointsName, d.archiveHint())
 	}
 	d.store, err = checkpoint.Open(o)
 	for try := 0; errors.Is(err, checkpoint.ErrInUse) && d.lock != nil && try < tries; try++ {

@@ -107,7 +107,7 @@ func (d *Dir) FindPoint(ctx context.Context, r Resume) (Point, error) {
 		return err == nil
 	})
 	if intact == nil {
-		return p, usage.Errorf("checkpoint %d cannot be used: %w; no older checkpoint is intact: start over with run --fresh, or import a copy", m.Number, err)
+		return p, usage.Errorf("checkpoint %d cannot be used: %w; no older checkpoint is intact: start over with run --fresh, or import a copy%s", m.Number, err, d.archiveHint())
 	}
 	return p, usage.Errorf("checkpoint %d cannot be used: %w; the newest intact checkpoint is %d at %v: use %s resume %s --at %d",
 		m.Number, err, intact.Number, intact.At, r.Program, usage.Quote(d.Path), intact.Number)

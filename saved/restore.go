@@ -123,7 +123,7 @@ func (d *Dir) fetchCheckpoint(ctx context.Context, a *archive.Archive, number ui
 // createRecorded creates and verifies the recorded files of the only checkpoint in a new run directory.
 func (d *Dir) createRecorded(fill func(record.FileState, io.Writer) error) error {
 	r, err := recordingOf(d.store, d.store.Latest())
-	if err != nil {
+	if err != nil || len(r.Files) == 0 {
 		return err
 	}
 	if err := os.MkdirAll(d.Out(), 0o700); err != nil {

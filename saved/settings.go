@@ -111,7 +111,7 @@ func DefaultPolicy() Policy {
 // Over returns base with the non-zero fields of p. The schedule (Every, Auto, EverySim) is replaced as a whole.
 func (p Policy) Over(base Policy) (Policy, error) {
 	if p.Every < 0 || p.EverySim < 0 || p.MTBF < 0 || p.Keep < 0 || p.KeepEvery < 0 || p.Grace < 0 {
-		return base, usage.Errorf("checkpoint intervals and counts must not be negative: %+v", p)
+		return base, usage.Errorf("checkpoint intervals and counts must not be negative: use 0 for the default")
 	}
 	if p.Never && p.EverySim == 0 && p.Keep+p.KeepEvery > 0 {
 		return base, usage.Errorf("--keep and --keep-every cannot be used with --checkpoint-every none")

@@ -70,6 +70,8 @@ func (o *Options) check() error {
 		return usage.Errorf("checkpoints and resuming need --data, the directory for checkpoints")
 	case o.Checkpoints.Never && o.Data != "":
 		return usage.Errorf("--checkpoint-every none requires --nodes without --data; to take only a final checkpoint, use a long interval such as 1000d")
+	case o.HungAfter < 0:
+		return usage.Errorf("HungAfter is %v: use a positive duration, or 0 for the default", o.HungAfter)
 	case o.Nodes < 0 || o.Nodes > supervisor.MaxNodes:
 		return usage.Errorf("%d nodes: use from 1 to %d, or 0 for this process alone", o.Nodes, supervisor.MaxNodes)
 	case o.Nodes > 0 && o.Profile != "":

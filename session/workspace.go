@@ -43,7 +43,7 @@ func (w *workspace) open(ctx context.Context) (err error) {
 	case err != nil:
 		return err
 	case w.From != "":
-		return w.restore(ctx, w.From)
+		return w.restore(ctx, w.From, "")
 	case w.File == "":
 		return w.resume(ctx)
 	}
@@ -82,8 +82,7 @@ func (w *workspace) begin(ctx context.Context) (err error) {
 			return err
 		case found == nil:
 		case w.Resume && found.Checkpoints > 0 && found.Settings.Hash == s.Hash:
-			w.Out = w.out
-			return w.restore(ctx, where)
+			return w.restore(ctx, where, s.Out)
 		case found.Settings.ID != s.ID:
 			return usage.Wrap(&archive.OtherRunError{Where: found.Where, Have: found.Settings.ID, Want: s.ID})
 		case w.Resume && found.Checkpoints == 0:
@@ -102,15 +101,19 @@ func (w *workspace) begin(ctx context.Context) (err error) {
 	return w.openWriter(ctx, true)
 }
 
-// restore creates the run directory from an archive and resumes the run there.
-func (w *workspace) restore(ctx context.Context, where string) error {
+// restore creates the run directory from an archive and resumes the run there. The recorded files go to out, or
+// into the run directory if that is empty.
+func (w *workspace) restore(ctx context.Context, where, out string) error {
 	m, err := saved.Restore(ctx, where, w.At, w.Data, func(d *saved.Dir) (err error) {
 		if d.Settings.Policy.Archive, err = saved.ResolveArchive(where, w.Data); err != nil {
 			return err
 		}
 		trial := *d
-		_, err = replan(ctx, &trial, &w.Options)
-		return err
+		if _, err = replan(ctx, &trial, &w.Options); err != nil || out == "" {
+			return err
+		}
+		d.Settings.Out = out
+		return w.lockOutput()
 	})
 	if err != nil {
 		return err
@@ -126,8 +129,8 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	}
 	d, given := w.dir, w.plan
 	if s := &d.Settings; given != nil && given.hash() != s.Hash {
-		return d.Errorf("it contains another run, of %s (model %s): --resume needs the same model, seed, end, parameters and input files; continue that run with %q, start over with --fresh, or choose another directory",
-			s.Name, s.Model, "resume "+usage.Quote(d.Path))
+		return d.Errorf("it contains another run, of %s (model %s%s): --resume needs the same model, seed, end, parameters and input files; continue that run with %q, start over with --fresh, or choose another directory",
+			s.Name, s.Model, w.difference(ctx, given), "resume "+usage.Quote(d.Path))
 	}
 	if d.Disk, w.plan = w.Disk, nil; d.Finished() {
 		return nil
@@ -174,6 +177,18 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	return usage.Wrap(d.SaveSettings())
 }
 
+// difference says how a plan differs from the run in the directory, as far as that can be told.
+func (w *workspace) difference(ctx context.Context, given *Plan) string {
+	was, err := LoadSaved(ctx, w.dir, w.Models)
+	if err != nil {
+		return ""
+	}
+	if was.Program.End != given.Program.End {
+		return fmt.Sprintf("; end was %v and is now %v", was.Program.End, given.Program.End)
+	}
+	return fmt.Sprint("; ", cmp.Or(sameRun(was.Scenario, given.Scenario), errors.New("an input file differs")))
+}
+
 func (w *workspace) openWriter(ctx context.Context, needsArchive bool) (err error) {
 	run := w.plan.Saved(w.policy)
 	run.Settings = w.dir.Settings
@@ -191,7 +206,7 @@ func (w *workspace) lockOutput() (err error) {
 			return usage.Errorf("--cpuprofile: %w", err)
 		}
 	}
-	if w.plan.Level < record.Summary && !saved.HasResults(w.out) {
+	if w.outLock != nil || w.plan.Level < record.Summary && !saved.HasResults(w.out) {
 		return nil
 	}
 	if w.outLock, err = saved.LockOutput(w.out); err != nil {
@@ -209,7 +224,9 @@ func (w *workspace) refused(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() == nil:
 		return err
-	case (w.dir != nil || w.Resume) && saved.HoldsRun(w.Data):
+	case w.Resume:
+		return &StoppedError{w.Program + ": stopped while setting up", "the same command"}
+	case w.dir != nil && saved.HoldsRun(w.Data):
 		return &StoppedError{w.Program + ": stopped before the run resumed", w.resumeCommand()}
 	}
 	return ErrNotStarted
