@@ -51,11 +51,16 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 		return nil, err
 	}
 	s.Balance = cmp.Or(o.Balance, s.Balance)
+	before := *s
 	if o.File != "" { // The options describe the whole run, not changes to it.
 		s.Seed, s.End, s.Set, s.Pace, s.Record = o.Seed, o.End, o.Set, o.Pace, o.Record
 		s.Regions, s.Workers, s.Nodes = o.Regions, o.Workers, o.Nodes
 	}
-	if p, err = LoadSaved(ctx, d, o.Models); err != nil {
+	if p, err = LoadSaved(ctx, d, o.Models); err != nil && o.File != "" { // an override has moved into the file
+		s.Seed, s.End, s.Set = before.Seed, before.End, before.Set
+		p, err = LoadSaved(ctx, d, o.Models)
+	}
+	if err != nil {
 		return nil, err
 	}
 	if o.File == "" && (o.changesResults() || o.Pace != "") {

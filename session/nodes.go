@@ -44,7 +44,7 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 		return nil, err
 	}
 	defer func() { err = cmp.Or(err, n.cluster.Close()) }()
-	if w.start.Manifest == nil { // otherwise the recorder does, once it has taken back the files that it needs
+	if w.plan.Level < record.Summary { // otherwise they stay until there are new ones
 		if err := saved.RemoveResults(w.out); err != nil {
 			return nil, err
 		}
@@ -66,9 +66,12 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	_ = scratch.Close() // its checkpoints are about to be removed
 	switch {
 	case n.recorded:
-		err = errors.Join(err, moveResults(scratch.Out(), w.out))
-	case w.plan.Level >= record.Statistical && !errors.Is(err, ErrNotStarted):
-		err = errors.Join(err, n.salvage(salvager, scratch.Out()))
+		err = errors.Join(err, saved.RemoveResults(w.out), moveResults(scratch.Out(), w.out))
+	case errors.Is(err, ErrNotStarted):
+	case w.plan.Level >= record.Statistical:
+		err = errors.Join(err, saved.RemoveResults(w.out), n.salvage(salvager, scratch.Out()))
+	default:
+		err = errors.Join(err, saved.RemoveResults(w.out))
 	}
 	return s, err
 }

@@ -155,12 +155,13 @@ func (p *Cluster) Ask(ctx context.Context, question func(*api.Client) error) err
 		if err != nil {
 			return err
 		}
+		asked := time.Now()
 		err = question(c)
 		c.Close()
 		switch {
 		case err == nil || !mayPass(err):
 			return err
-		case since.IsZero():
+		case since.IsZero(), time.Since(asked) > silentFor/2: // a stream that has lasted so long was answered
 			since = time.Now()
 		case time.Since(since) > silentFor:
 			return fmt.Errorf("the nodes have not responded for %v: %v", silentFor, err) // no cluster of others
