@@ -139,9 +139,13 @@ func without(nodes []*realNode, out ...*realNode) []*realNode {
 	return slices.DeleteFunc(slices.Clone(nodes), func(n *realNode) bool { return slices.Contains(out, n) })
 }
 
+// voters waits until a number of voters is committed. A leader counts a promotion as soon as it has proposed it, and one
+// that is stopped then takes the promotion with it.
 func voters(t testing.TB, n *realNode, count int) {
 	t.Helper()
 	wait(t, fmt.Sprint(count, " voters"), func() bool { return n.Metrics().Voters == count })
+	last := n.Metrics().Last
+	wait(t, "the voters to be committed", func() bool { return n.Metrics().Committed >= last })
 }
 
 func TestRealLeaderIsLostAndComesBack(t *testing.T) {
