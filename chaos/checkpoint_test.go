@@ -314,7 +314,7 @@ func TestSuspend(t *testing.T) {
 func TestFault05KilledInAMigration(t *testing.T) {
 	reads := uint64(0)
 	for who := range roles {
-		list := scene{settings: everywhere, plan: shots(who, inMigrating, inMigrating, inMigrating)}.run(t)
+		list := scene{rare: true, settings: everywhere, plan: shots(who, inMigrating, inMigrating, inMigrating)}.run(t)
 		some(t, list, "killed", func(w *world) uint64 { return w.kills(who, inMigrating) })
 		some(t, list, "restores", restores)
 		some(t, list, "killed with something on the way from them", func(w *world) uint64 { return w.truth.sources })

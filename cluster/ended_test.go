@@ -53,7 +53,7 @@ func TestFault01EndedProcessIsKnownWithoutGossip(t *testing.T) {
 
 // A node whose machine refuses connections and that is heard all the same lives: a firewall stands between.
 func TestRefusedNodeThatIsHeardLives(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		led := leader(t, tc.alive())
@@ -80,7 +80,7 @@ func TestRefusedNodeThatIsHeardLives(t *testing.T) {
 
 // Gossip's word is taken after a while: a node that was busy comes back before.
 func TestDoubtedNodeIsToldLater(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		led := leader(t, tc.alive())

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 )
 
@@ -22,7 +21,7 @@ func (n *testNode) read(limit time.Duration) ([]string, error) {
 // What one node has answered is there when another one is asked, the next moment, through elections and restarts
 // with a snapshot.
 func TestFreshNodeKnowsWhatAnotherTold(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 4, func(i int, c *Config) { c.snapshotAfter, c.kept = 20, 5 })
 		defer tc.stop()
 		wait(t, "four voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 4 })
@@ -70,7 +69,7 @@ func TestFreshNodeKnowsWhatAnotherTold(t *testing.T) {
 
 // A node that nobody can tell how far the others are says so within the time it is given.
 func TestNodeOfAMinorityIsNotFresh(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })

@@ -3,7 +3,6 @@ package cluster
 import (
 	"net/netip"
 	"testing"
-	"testing/synctest"
 	"time"
 )
 
@@ -20,7 +19,7 @@ func (n hookedNet) Addr() netip.AddrPort {
 
 // See packets.listen. The race itself is too narrow to provoke.
 func TestGossipIsNotReadBeforeTheNodeIsEntered(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		w := newMemNet().node("a", "a-2", netip.AddrPort{})
 		defer w.Close()
 		w.packets <- memPacket{[]byte("early"), w.addr}

@@ -9,10 +9,12 @@ import (
 	"log/slog"
 	"net/netip"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
@@ -319,4 +321,12 @@ func agree(t testing.TB, nodes []*testNode, least int) []string {
 		return len(first) >= least && !slices.ContainsFunc(nodes, func(n *testNode) bool { return !slices.Equal(n.fsm.list(), first) })
 	})
 	return nodes[0].fsm.list()
+}
+
+// inBubble is synctest.Test on one thread, so it is not for parallel tests. In Go 1.26 the timers of a bubble share one
+// context of the race detector, which can crash when two threads fire timers at once.
+func inBubble(t *testing.T, f func(*testing.T)) {
+	t.Helper()
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	synctest.Test(t, f)
 }

@@ -128,7 +128,7 @@ func steady(t *testing.T, tc *testCluster, commands, size int) *testNode {
 func TestSlowDisksKeepAndElectALeader(t *testing.T) {
 	for _, fsync := range []time.Duration{150 * time.Millisecond, 400 * time.Millisecond, time.Second} {
 		t.Run(fsync.String(), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
 				tc, speeds := pacedCluster(t, 3, 0)
 				for _, h := range speeds {
 					h.fsync.Store(int64(fsync))
@@ -142,7 +142,7 @@ func TestSlowDisksKeepAndElectALeader(t *testing.T) {
 }
 
 func TestTimeoutsFollowTheLineUpAndDown(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc, speeds := pacedCluster(t, 3, 0)
 		for _, delay := range []time.Duration{800 * time.Millisecond, 0} {
 			for _, h := range speeds {
@@ -161,7 +161,7 @@ func TestTimeoutsFollowTheLineUpAndDown(t *testing.T) {
 
 // Neither a stretched lease nor the answers of workers let a leader without a majority serve reads.
 func TestOnlyVotersConfirmALeader(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc, speeds := pacedCluster(t, 3, 2)
 		led := leader(t, tc.nodes)
 		speeds[led].delay.Store(int64(300 * time.Millisecond))
@@ -184,7 +184,7 @@ func TestSlowLineCarriesTheLog(t *testing.T) {
 		"snapshot":     {20, 20, piece, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
 				tc, speeds := pacedCluster(t, 3, 0)
 				led := steady(t, tc, c.commands, c.size)
 				if c.snapshot {
@@ -209,7 +209,7 @@ func TestSlowLineCarriesTheLog(t *testing.T) {
 }
 
 func TestStalledSnapshotIsGivenUp(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc, _ := pacedCluster(t, 2, 0)
 		led := leader(t, tc.nodes)
 		other := tc.nodes[1-slices.Index(tc.nodes, led)].config.Name

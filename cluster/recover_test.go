@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 )
 
@@ -23,7 +22,7 @@ func (tc *testCluster) recoverNode(i int, dryRun bool) {
 
 // Three of five voters lose their disks, twice. The second survivor and a worker rejoin by themselves.
 func TestLostMajorityIsExplainedAndRecovered(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc, _ := pacedCluster(t, 5, 1)
 		for round := range 2 {
 			term := leader(t, tc.nodes).leads()
@@ -56,7 +55,7 @@ func TestLostMajorityIsExplainedAndRecovered(t *testing.T) {
 
 // Voters that were only down come back after a recovery, one by one: neither side overwrites the other.
 func TestMistakenRecoveryDestroysNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc, _ := pacedCluster(t, 3, 0)
 		tc.halt(tc.nodes[1:]...)
 		wait(t, "the cause", func() bool { return strings.Contains(tc.nodes[0].WhyNoLeader(), "unreachable: n1, n2") })

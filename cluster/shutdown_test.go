@@ -18,7 +18,7 @@ func (f costlyFSM) Apply(index uint64, command []byte) []byte {
 
 // A node that is stopped while it replays its log finishes one command, answers all who wait, and loses nothing.
 func TestStopWhileReplayingTheLog(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 1, nil)
 		defer tc.stop()
 		n := tc.nodes[0]

@@ -22,7 +22,7 @@ import (
 // These tests run the real raft and memberlist in simulated time, over a network in memory.
 
 func TestThreeNodesForm(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
@@ -46,7 +46,7 @@ func TestThreeNodesForm(t *testing.T) {
 }
 
 func TestCommandsWaitUntilTheClusterIsFounded(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 2, func(i int, c *Config) { c.Expected = 3 })
 		defer tc.stop()
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
@@ -66,7 +66,7 @@ func TestCommandsWaitUntilTheClusterIsFounded(t *testing.T) {
 }
 
 func TestFiveVoteAndWorkersDoNot(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 8, func(i int, c *Config) {
 			c.Role = control.Both
 			if i < 2 {
@@ -90,7 +90,7 @@ func TestFiveVoteAndWorkersDoNot(t *testing.T) {
 }
 
 func TestFault02TwentyFailovers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 5, nil)
 		defer tc.stop()
 		wait(t, "five voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 5 })
@@ -125,7 +125,7 @@ func TestFault02TwentyFailovers(t *testing.T) {
 
 // Commands go through elections, from every node, and the FSM sees each key once.
 func TestApplyThroughElections(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
@@ -161,7 +161,7 @@ func TestApplyThroughElections(t *testing.T) {
 }
 
 func TestFault11MinorityStops(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 5, nil)
 		defer tc.stop()
 		wait(t, "five voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 5 })
@@ -223,7 +223,7 @@ func TestFault12OneWayCutNoElectionStorm(t *testing.T) {
 		{"leader and follower, both ways", 0, 1, true, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
 				tc := memCluster(t, 3, nil)
 				defer tc.stop()
 				wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
@@ -256,7 +256,7 @@ func TestFault12OneWayCutNoElectionStorm(t *testing.T) {
 }
 
 func TestFault13FlappingNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
@@ -275,7 +275,7 @@ func TestFault13FlappingNode(t *testing.T) {
 }
 
 func TestVoterThatIsGoneIsReplaced(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 6, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
@@ -317,7 +317,7 @@ func TestVoterThatIsGoneIsReplaced(t *testing.T) {
 }
 
 func TestThreeVotersStayWhenOneIsGone(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
@@ -340,7 +340,7 @@ func TestThreeVotersStayWhenOneIsGone(t *testing.T) {
 // A voter that comes back with an empty disk could vote a second time in a term, for a node that lacks what it
 // had confirmed. So it gets its vote back only with the log.
 func TestFault28VoterWithAnEmptyDisk(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
@@ -372,7 +372,7 @@ func TestFault28VoterWithAnEmptyDisk(t *testing.T) {
 }
 
 func TestLeaveAndComeBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 4, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
@@ -405,7 +405,7 @@ func TestLeaveAndComeBack(t *testing.T) {
 }
 
 func TestLastVoterLeavesAndKeepsItsLog(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 1, nil)
 		leader(t, tc.nodes)
 		apply(t, tc.nodes[0], "x")
@@ -419,7 +419,7 @@ func TestLastVoterLeavesAndKeepsItsLog(t *testing.T) {
 }
 
 func TestStepDownHandsOver(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
@@ -438,7 +438,7 @@ func TestStepDownHandsOver(t *testing.T) {
 
 // Two groups that cannot see each other found a cluster each. Once commands were taken in both they never mix.
 func TestClustersFoundedApartDoNotMerge(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 0, nil)
 		defer tc.stop()
 		two(tc, 2)
@@ -461,7 +461,7 @@ func TestClustersFoundedApartDoNotMerge(t *testing.T) {
 
 // If nobody used them yet, one gives way to the other.
 func TestUnusedClusterGivesWay(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 0, nil)
 		defer tc.stop()
 		two(tc, 2)
@@ -523,7 +523,7 @@ func together(tc *testCluster) {
 }
 
 func TestFault34OtherVersionIsRefused(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 4, func(i int, c *Config) {
 			if c.Expected = 3; i == 3 {
 				c.Version = 2
@@ -548,7 +548,7 @@ func TestFault34OtherVersionIsRefused(t *testing.T) {
 }
 
 func TestTwoClustersOnOneNetworkDoNotMerge(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 4, func(i int, c *Config) {
 			if c.Expected = 2; i >= 2 {
 				c.Cluster = "other"
@@ -580,7 +580,7 @@ func TestTwoClustersOnOneNetworkDoNotMerge(t *testing.T) {
 
 // Another gossip key is as good as another cluster.
 func TestGossipKeyKeepsOthersOut(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, func(i int, c *Config) {
 			c.Expected = 2
 			c.GossipKey = []byte("0123456789abcdef0123456789abcdef")
@@ -602,7 +602,7 @@ func TestGossipKeyKeepsOthersOut(t *testing.T) {
 
 // All nodes stop; the one that all were told to join does not come back.
 func TestFault08AllStopAndTheSeedIsGone(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
@@ -625,7 +625,7 @@ func TestFault08AllStopAndTheSeedIsGone(t *testing.T) {
 
 // A new node is sent a snapshot when the log does not reach back far enough.
 func TestSnapshotReachesANewNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 2, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
@@ -666,7 +666,7 @@ func TestJoinsAndLeavesLeaveNothingBehind(t *testing.T) {
 	if long() {
 		rounds = 10000
 	}
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 2, func(i int, c *Config) {
 			c.Expected, c.snapshotAfter, c.kept = 1, 50, 100
 			if i == 1 {
@@ -734,7 +734,7 @@ func TestJoinsAndLeavesLeaveNothingBehind(t *testing.T) {
 
 // A node that was invited by a founder which then is gone for ever is not lost to another one that needs it.
 func TestOrphanOfAnUnusedClusterGivesWay(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, func(_ int, c *Config) { c.Expected = 2 })
 		defer tc.stop()
 		names := []string{"n0", "n1", "n2"}
@@ -764,7 +764,7 @@ func TestOrphanOfAnUnusedClusterGivesWay(t *testing.T) {
 
 // A leader of another cluster cannot write to a node's log, whatever its term.
 func TestStreamsOfAnotherClusterAreClosed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 2, nil)
 		defer tc.stop()
 		apply(t, leader(t, tc.nodes), "x")
@@ -798,7 +798,7 @@ func (d deaf) Layer(byte) (net.Listener, error) { return d.network.Layer(99) }
 
 // A node that ends in order is not taken for one that died: it keeps its vote, and it comes back where it was.
 func TestRestAndComeBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, func(i int, c *Config) { c.Release = fmt.Sprint("v", i, strings.Repeat("x", 100*i)) })
 		defer tc.stop()
 		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
@@ -844,7 +844,7 @@ func TestRestAndComeBack(t *testing.T) {
 
 // An orderly end of all nodes, one after another, is no trouble, and the coordination goes to a node that is there.
 func TestOrderlyEndIsNoTrouble(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
@@ -877,7 +877,7 @@ func TestOrderlyEndIsNoTrouble(t *testing.T) {
 
 // A node that may join nobody says why as often as it says that there is no leader.
 func TestRefusedJoinIsExplainedAgainAndAgain(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 2, func(i int, c *Config) {
 			c.Expected = 1
 			if i == 1 {
