@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"go.uber.org/goleak"
 
@@ -27,10 +29,14 @@ func TestMain(m *testing.M) {
 	if tests, err := strconv.Atoi(os.Getenv(asProgram)); err == nil {
 		go endWith(tests)
 		os.Args[0] = "simnode"
-		// Main, but for its early line of progress, which would come or not with the load of the machine.
-		os.Exit(Run(untilSignal(), os.Args, os.Stdout, os.Stderr, testModels()...))
+		os.Exit(runSteadily(untilSignal(), os.Args, os.Stdout, os.Stderr))
 	}
 	goleak.VerifyTestMain(m)
+}
+
+// runSteadily is Run without periodic lines of progress, which would come or not with the load of the machine.
+func runSteadily(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	return (&env{models: testModels(), stdout: stdout, stderr: stderr, firstLine: time.Hour}).carryOut(ctx, args)
 }
 
 type result struct {
@@ -40,7 +46,7 @@ type result struct {
 
 func simnode(ctx context.Context, args ...string) result {
 	var out, errs bytes.Buffer
-	code := Run(ctx, append([]string{"/usr/bin/simnode"}, args...), &out, &errs, testModels()...)
+	code := runSteadily(ctx, append([]string{"/usr/bin/simnode"}, args...), &out, &errs)
 	return result{code, out.String(), errs.String()}
 }
 

@@ -75,7 +75,10 @@ func (e *env) newProgress(quiet bool) *progress {
 		}
 	}
 	p.made = p.clock()
-	p.next = p.made.Add(min(p.every(), cmp.Or(e.firstLine, lineEvery)))
+	p.next = p.made.Add(cmp.Or(e.firstLine, lineEvery))
+	if p.bar {
+		p.next = p.made.Add(barEvery)
+	}
 	return p
 }
 
