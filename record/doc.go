@@ -32,6 +32,8 @@
 //
 //	events    every event handled: time_ns, priority, source, sequence, entity, kind, event
 //
+// A model with series by label also gets series.labels: one row per series and label, without quantiles.
+//
 // A unit follows the column's name: distance_m. Columns of type sim.Time and sim.Duration are in
 // nanoseconds. Floats have the fewest digits that read back to the same value.
 //

@@ -17,6 +17,9 @@ type meter interface {
 }
 
 func newMeter(info *sim.SeriesInfo, g grid) meter {
+	if len(info.Labels) > 0 {
+		return newLabeled(info, g)
+	}
 	switch info.Kind {
 	case sim.CounterSeries:
 		return &counter{bins: make([]float64, g.n)}

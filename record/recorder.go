@@ -100,6 +100,9 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 		s := &series{info: info, meter: newMeter(info, g)}
 		_, s.fields = tableColumns(info)
 		s.size = rowSize(s.fields)
+		if s.hasLabels() {
+			s.size = sim.LabeledSize
+		}
 		r.series = append(r.series, s)
 	}
 	return r, nil
@@ -297,9 +300,12 @@ func (r *Recorder) tableRow(s *series, o *sim.Observation) []cell {
 	return r.row
 }
 
+// takesRows reports whether the observations of the series are rows.
+func (s *series) takesRows() bool { return s.info.Kind == sim.TableSeries || s.hasLabels() }
+
 // check returns what is wrong with an observation, or nothing.
 func (s *series) check(o *sim.Observation) string {
-	isRow := s.info.Kind == sim.TableSeries
+	isRow := s.takesRows()
 	switch {
 	case isRow != (o.Op == sim.OpRow):
 		return fmt.Sprintf("operation %d is not valid for a %s", o.Op, s.info.Kind)
@@ -307,6 +313,8 @@ func (s *series) check(o *sim.Observation) string {
 		return fmt.Sprintf("the value is %g: observe finite numbers", o.Value)
 	case isRow && len(o.Row) != s.size:
 		return fmt.Sprintf("the row has %d bytes, not %d", len(o.Row), s.size)
+	case s.hasLabels():
+		return s.checkLabeled(o)
 	}
 	for _, f := range s.fields {
 		if f.cellType() == text && !utf8.Valid(f.cell(o.Row).text) {
@@ -479,5 +487,5 @@ func (r *Recorder) blank(bins []float64, end sim.Time) {
 }
 
 // Outputs returns the names of the files that Finish completed, relative to Dir: tables in the order
-// of declaration, events, series, timeline.
+// of declaration, events, series, series.labels, timeline.
 func (r *Recorder) Outputs() []string { return slices.Clone(r.complete) }

@@ -155,7 +155,7 @@ func readObservation(r *reader, now sim.Time, series []*series) (o sim.Observati
 		return o
 	}
 	s := series[o.Series]
-	if s.info.Kind == sim.TableSeries {
+	if s.takesRows() {
 		o.Op, o.Entity = sim.OpRow, sim.EntityID(r.uvarint())
 		o.Row = r.bytes(s.size)
 	} else {

@@ -179,6 +179,9 @@ func (s *series) declaration() string {
 	if s.info.Kind == sim.GaugeSeries {
 		fmt.Fprintf(&b, " from %g", s.info.Start)
 	}
+	if s.hasLabels() {
+		fmt.Fprintf(&b, " by %d labels with hash %016x", len(s.info.Labels), xxhash.Sum64(fmt.Appendf(nil, "%q", s.info.Labels)))
+	}
 	for _, c := range s.info.Columns {
 		fmt.Fprintf(&b, ", column %q of unit %q and type %s", c.Name, c.Unit, c.Type)
 	}

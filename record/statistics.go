@@ -11,7 +11,7 @@ func (r *Recorder) writeStatistics(end sim.Time) error {
 	if r.options.Level < Statistical {
 		return nil
 	}
-	return errors.Join(r.writeSeries(), r.writeTimeline(end))
+	return errors.Join(r.writeSeries(), r.writeLabels(), r.writeTimeline(end))
 }
 
 func seriesColumns() []column {
@@ -28,16 +28,16 @@ func (r *Recorder) writeSeries() error {
 		return err
 	}
 	for _, s := range r.series {
-		if err := t.write(s.describe()); err != nil {
+		if err := t.write(s.describe(&s.stats)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// describe returns the row of a series; what it does not have is null.
-func (s *series) describe() []cell {
-	st, kind := &s.stats, s.info.Kind
+// describe returns the row of a series or of one of its labels; what it does not have is null.
+func (s *series) describe(st *sim.Stats) []cell {
+	kind := s.info.Kind
 	number := func(has bool, v float64) cell {
 		if !has {
 			return cell{null: true}

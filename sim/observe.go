@@ -41,6 +41,8 @@ type SeriesInfo struct {
 	At []Time
 	// Columns of a table.
 	Columns []Column
+	// Labels of a series by label, whose observations are rows: see Observation.Labeled.
+	Labels []string
 
 	codec *codec
 }
@@ -154,6 +156,8 @@ type Stats struct {
 	// Series over simulated time, for plots: equal intervals of the run. Of a counter the count in
 	// each, of a gauge its time average, of a sample its mean (NaN where there was none).
 	Bins []float64
+	// ByLabel has the statistics of each label in the order declared, without Quantiles and Bins.
+	ByLabel []Stats `json:",omitempty"`
 }
 
 // Row is one row of a table with the time and entity that wrote it.

@@ -1,0 +1,146 @@
+package record
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// labelsName is the file of statistics by label. No table can take its name, which contains a dot.
+const labelsName = "series.labels"
+
+// labeled measures a series by label: the total like any other series, and each label without bins and
+// quantiles, in about 200 bytes.
+type labeled struct {
+	total meter
+	each  []meter
+	// levels is the sum of a gauge's levels, compensated so that it does not drift away from them.
+	levels sum
+	// decoded is the current observation; a local variable would escape to the heap.
+	decoded sim.Observation
+}
+
+func newLabeled(info *sim.SeriesInfo, g grid) *labeled {
+	plain := &sim.SeriesInfo{Kind: info.Kind}
+	l := &labeled{total: newMeter(plain, g), each: make([]meter, len(info.Labels))}
+	for i := range l.each {
+		if info.Kind == sim.SampleSeries {
+			l.each[i] = &smallSample{}
+		} else {
+			l.each[i] = newMeter(plain, newGrid(1, g.end))
+		}
+	}
+	return l
+}
+
+func (l *labeled) observe(o *sim.Observation, bin int) {
+	label, op, v := o.Labeled()
+	d := &l.decoded
+	d.Time, d.Op, d.Value = o.Time, op, v
+	if g, ok := l.each[label].(*gauge); ok {
+		l.levels.add(-g.level)
+		g.observe(d, 0)
+		l.levels.add(g.level)
+		d.Op, d.Value = sim.OpSet, l.levels.value()
+	} else {
+		l.each[label].observe(d, 0)
+	}
+	l.total.observe(d, bin)
+}
+
+func (l *labeled) stats(end sim.Time) sim.Stats {
+	st := l.total.stats(end)
+	st.ByLabel = make([]sim.Stats, len(l.each))
+	for i, m := range l.each {
+		st.ByLabel[i] = m.stats(end)
+		st.ByLabel[i].Bins = nil
+	}
+	return st
+}
+
+func (l *labeled) save(b []byte) []byte {
+	b = l.levels.save(l.total.save(b))
+	for _, m := range l.each {
+		b = m.save(b)
+	}
+	return b
+}
+
+func (l *labeled) load(r *reader, now sim.Time) {
+	l.total.load(r, now)
+	l.levels.load(r)
+	for _, m := range l.each {
+		m.load(r, now)
+	}
+}
+
+// smallSample is a sample without bins and quantiles.
+type smallSample struct {
+	moments        moments
+	total          sum
+	min, max, last float64
+}
+
+func (s *smallSample) observe(o *sim.Observation, _ int) {
+	if s.moments.weight == 0 {
+		s.min, s.max = o.Value, o.Value
+	}
+	s.min, s.max, s.last = min(s.min, o.Value), max(s.max, o.Value), o.Value
+	s.moments.add(o.Value, 1)
+	s.total.add(o.Value)
+}
+
+func (s *smallSample) stats(sim.Time) sim.Stats {
+	st := sim.Stats{Count: int64(s.moments.weight), Sum: s.total.value(), Mean: s.moments.mean, Min: s.min, Max: s.max, Last: s.last}
+	if st.Count > 1 {
+		st.Variance = s.moments.squares / float64(st.Count-1)
+	}
+	return st
+}
+
+func (s *smallSample) save(b []byte) []byte {
+	return appendFloats(s.total.save(s.moments.save(b)), []float64{s.min, s.max, s.last})
+}
+
+func (s *smallSample) load(r *reader, _ sim.Time) {
+	s.moments.load(r)
+	s.total.load(r)
+	s.min, s.max, s.last = r.float(), r.float(), r.float()
+}
+
+func (s *series) hasLabels() bool { return len(s.info.Labels) > 0 }
+
+// checkLabeled returns what is wrong with the contents of an observation by label, or nothing.
+func (s *series) checkLabeled(o *sim.Observation) string {
+	switch label, _, v := o.Labeled(); {
+	case label >= len(s.info.Labels):
+		return fmt.Sprintf("it has label %d, but the series has only %d", label, len(s.info.Labels))
+	case math.IsNaN(v) || math.IsInf(v, 0):
+		return fmt.Sprintf("the value for label %q is %g: observe finite numbers", s.info.Labels[label], v)
+	}
+	return ""
+}
+
+// writeLabels writes a row for each label of each series, and no file if there are no labels.
+func (r *Recorder) writeLabels() error {
+	if !slices.ContainsFunc(r.series, (*series).hasLabels) {
+		return nil
+	}
+	columns := seriesColumns()
+	shared := len(columns) - len(ranks()) // all but the quantiles
+	t, err := r.create(labelsName, slices.Insert(columns[:shared], 1, column{name: "label", typ: text}))
+	if err != nil {
+		return err
+	}
+	for _, s := range r.series {
+		for i, label := range s.info.Labels {
+			row := s.describe(&s.stats.ByLabel[i])[:shared]
+			if err := t.write(slices.Insert(row, 1, textCell([]byte(label)))); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,91 @@
+package sim
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+	"unicode/utf8"
+)
+
+// LabeledCounter is one Counter for each of a list of labels.
+type LabeledCounter struct{ labeled }
+
+// LabeledGauge is one Gauge for each of a list of labels. Its total is the sum of their levels.
+type LabeledGauge struct{ labeled }
+
+// LabeledSample is one Sample for each of a list of labels.
+type LabeledSample struct{ labeled }
+
+// DefineLabeledCounter declares a counter by label. Labels are distinct; handlers name one by its index.
+func DefineLabeledCounter(b *Builder, name, unit, doc string, labels []string) LabeledCounter {
+	return LabeledCounter{b.labeled(SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: CounterSeries}, labels)}
+}
+
+// DefineLabeledGauge declares a gauge by label. Every level starts at 0.
+func DefineLabeledGauge(b *Builder, name, unit, doc string, labels []string) LabeledGauge {
+	return LabeledGauge{b.labeled(SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: GaugeSeries}, labels)}
+}
+
+// DefineLabeledSample declares a sample by label.
+func DefineLabeledSample(b *Builder, name, unit, doc string, labels []string) LabeledSample {
+	return LabeledSample{b.labeled(SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: SampleSeries}, labels)}
+}
+
+// Add counts n more for a label.
+func (s LabeledCounter) Add(c *Context, label int, n int64) { s.observe(c, label, OpAdd, float64(n)) }
+
+// Add changes the level of a label by d.
+func (s LabeledGauge) Add(c *Context, label int, d float64) { s.observe(c, label, OpAdd, d) }
+
+// Set sets the level of a label.
+func (s LabeledGauge) Set(c *Context, label int, v float64) { s.observe(c, label, OpSet, v) }
+
+// Observe adds one value to a label.
+func (s LabeledSample) Observe(c *Context, label int, v float64) { s.observe(c, label, OpSet, v) }
+
+type labeled struct {
+	id   uint16
+	info *SeriesInfo
+}
+
+func (b *Builder) labeled(s SeriesInfo, labels []string) labeled {
+	if len(labels) == 0 {
+		b.wrong("series %s has no labels: give it at least one", s.Name)
+	}
+	seen := make(map[string]bool, len(labels))
+	for _, label := range labels {
+		if seen[label] || !utf8.ValidString(label) {
+			b.wrong("series %s: label %q: labels must be distinct and valid UTF-8", s.Name, label)
+			break
+		}
+		seen[label] = true
+	}
+	s.Labels = slices.Clone(labels)
+	return labeled{b.series(s), &s}
+}
+
+// Of returns the statistics of all labels together; Stats.ByLabel has those of each.
+func (s labeled) Of(f *Final) Stats { return f.Measured.Stats(int(s.id)) }
+
+func (s labeled) check(label int) {
+	if n := len(s.info.Labels); label < 0 || label >= n {
+		panic(breach("series %s has no label %d: use an index from 0 to %d", s.info.Name, label, n-1))
+	}
+}
+
+// LabeledSize is the length of the row that carries an observation of a series by label: label (4 bytes),
+// operation (1) and value (8), little endian. Using a row keeps all other observations as small as they are.
+const LabeledSize = 13
+
+func (s labeled) observe(c *Context, label int, op Op, v float64) {
+	s.check(label)
+	row := c.eng.ObserveRow(s.id, LabeledSize)
+	binary.LittleEndian.PutUint32(row, uint32(label))
+	row[4] = byte(op)
+	binary.LittleEndian.PutUint64(row[5:], math.Float64bits(v))
+}
+
+// Labeled decodes an observation of a series by label, whose Row has LabeledSize bytes.
+func (o *Observation) Labeled() (label int, op Op, v float64) {
+	return int(binary.LittleEndian.Uint32(o.Row)), Op(o.Row[4]), math.Float64frombits(binary.LittleEndian.Uint64(o.Row[5:]))
+}
