@@ -19,13 +19,15 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
 		"life-r-pentomino": {"--set", "params.generations=15", "--set", "params.report=[0,15]"},
 		"phold":            {"--end", "1 s"},
+		"queue-mm1":        {"--end", "1 min", "--set", "params.warmup=0s"},
+		"queue-network":    {"--end", "6 h", "--set", "params.warmup=0s"},
 	}
 	counts := []int{1, 2, 3, 4, 8}
 	if testing.Short() {
 		counts = []int{3}
 	}
 	if os.Getenv(longTests) != "" {
-		short = map[string][]string{"airspace-us": {"--end", "4 h"}, "crowd": nil, "life-r-pentomino": nil, "phold": nil}
+		short = map[string][]string{"airspace-us": {"--end", "4 h"}, "crowd": nil, "life-r-pentomino": nil, "phold": nil, "queue-mm1": nil, "queue-network": nil}
 	}
 	files, err := filepath.Glob("../scenarios/*.yaml")
 	if err != nil || len(files) != len(short) {

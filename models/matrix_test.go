@@ -18,9 +18,10 @@ import (
 // shipped are the scenarios that ship, made small.
 func shipped() map[string]scenario.Options {
 	return map[string]scenario.Options{
-		"airspace-us": {End: "20 min", Set: []string{"params.traffic=0.2"}},
-		"crowd":       {End: "15 s", Set: []string{"params.people=200", "params.group_radius=5 m"}},
-		"phold":       {End: "4 s", Set: []string{"params.entities=600", "params.destinations=spatial"}},
+		"airspace-us":   {End: "20 min", Set: []string{"params.traffic=0.2"}},
+		"crowd":         {End: "15 s", Set: []string{"params.people=200", "params.group_radius=5 m"}},
+		"phold":         {End: "4 s", Set: []string{"params.entities=600", "params.destinations=spatial"}},
+		"queue-network": {End: "1 d", Set: []string{"params.urgent=0.3", "params.warmup=1 h"}},
 		"life-r-pentomino": {Set: []string{"params.generations=60", "params.report=[60]",
 			"params.width=120", "params.height=120", "params.column=58", "params.row=58"}},
 	}

@@ -6,10 +6,11 @@ import (
 	"github.com/simnode/simnode/models/crowd"
 	"github.com/simnode/simnode/models/life"
 	"github.com/simnode/simnode/models/phold"
+	"github.com/simnode/simnode/models/queue"
 	"github.com/simnode/simnode/sim"
 )
 
 // All returns the models that ship, by name.
 func All() []sim.Model {
-	return []sim.Model{airspace.Model(), crowd.Model(), life.Model(), phold.Model()}
+	return []sim.Model{airspace.Model(), crowd.Model(), life.Model(), phold.Model(), queue.Model()}
 }

@@ -28,6 +28,9 @@ func All() []Example {
 		{"crowd", "crowd", "groups of people who drift across a square: uneven load that moves", nil},
 		{"life-r-pentomino", "life", "the r-pentomino in the Game of Life, until it settles", []string{"data/r-pentomino.rle"}},
 		{"phold", "phold", "the standard benchmark of parallel discrete-event simulation", nil},
+		{"queue-mm1", "queue", "one server at load 0.8, with 4 customers in the system on average", nil},
+		{"queue-network", "queue", "a repair shop as a network of four queueing stations",
+			[]string{"data/queue-network/stations.csv", "data/queue-network/routes.csv"}},
 	}
 }
 

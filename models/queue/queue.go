@@ -1,0 +1,149 @@
+// Package queue simulates open networks of queueing stations, for which theory has exact answers.
+package queue
+
+import "github.com/simnode/simnode/sim"
+
+// Params are the parameters of the model.
+type Params struct {
+	Arrivals float64      `param:"arrival_rate" default:"0.8 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" doc:"without a stations table: rate of arrivals"`
+	Service  sim.Duration `param:"service" default:"1 s" above:"0 s" doc:"without a stations table: mean service time"`
+	Servers  int          `param:"servers" default:"1" min:"1" doc:"without a stations table: number of servers"`
+	Patience sim.Duration `param:"patience" default:"0 s" min:"0 s" doc:"without a stations table: mean time until a waiting customer gives up; 0 means never"`
+	Stations []Station    `param:"stations" table:"yes" default:"" doc:"the stations of a network"`
+	Routes   []Route      `param:"routes" table:"yes" default:"" doc:"where customers go after service; the rest leave"`
+	Traffic  float64      `param:"traffic" default:"1" min:"0" max:"100" doc:"scale factor of every arrival rate"`
+	Urgent   float64      `param:"urgent" default:"0" min:"0" max:"1" doc:"fraction of customers who are served first, without preemption"`
+	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station; also how far regions may run apart"`
+	Warmup   sim.Duration `param:"warmup" default:"10 min" min:"0 s" doc:"initial period that the results leave out"`
+}
+
+// Model returns the model.
+func Model() sim.Model {
+	return sim.Define(sim.Model{
+		Name:    "queue",
+		Summary: "open networks of queueing stations, with priorities and impatient customers",
+		Doc: "Customers arrive at stations as Poisson processes, wait for a server, and then move on to another station " +
+			"or leave. Service times and patience are exponential. Without a stations table there is one station.",
+		Source:  "J. Jackson, Networks of waiting lines, Operations Research 5, 1957",
+		Check:   "Agrees with the formulas for M/M/1, Erlang C, Erlang A, Cobham's priorities and Jackson networks.",
+		Version: 1,
+	}, setup)
+}
+
+// A customer's class is both its priority and its label in the series wait.
+const (
+	urgent = iota
+	ordinary
+)
+
+type customer struct{ Class int }
+
+type station struct{ Line sim.Queue[customer] }
+
+// A source is an entity of its own so that it has its own random stream: arrivals then stay the same
+// when service changes, which common and antithetic random numbers rely on.
+type source struct{ Station int }
+
+// model is what the handlers share. It does not change after setup.
+type model struct {
+	*Params
+	*network
+	emit             sim.Event[sim.None]
+	arrive, finish   sim.Event[customer]
+	servers          *sim.Resource[station, customer]
+	inSystem         sim.Gauge
+	wait             sim.LabeledSample
+	delayed, reneged sim.Counter
+}
+
+func setup(b *sim.Builder, p *Params) error {
+	if b.Space().Kind != sim.NoSpace {
+		return sim.BadParam("space", "stations have no positions: omit space")
+	}
+	n, err := newNetwork(p)
+	if err != nil {
+		return err
+	}
+	b.SetLimits(sim.Limits{Lookahead: p.Transit})
+	b.SetEnd(sim.Time(2 * sim.Hour))
+	m := &model{
+		Params: p, network: n,
+		emit:     sim.DefineEvent[sim.None](b, "emit", sim.Planned),
+		arrive:   sim.DefineEvent[customer](b, "arrive", sim.Planned),
+		finish:   sim.DefineEvent[customer](b, "finish", sim.Planned),
+		inSystem: sim.DefineGauge(b, "in_system", "", "customers waiting or in service", 0),
+		wait:     sim.DefineLabeledSample(b, "wait", "s", "time waited for a server, after the warm-up", []string{"urgent", "ordinary"}),
+		delayed:  sim.DefineCounter(b, "delayed", "", "services that followed a wait, after the warm-up"),
+		reneged:  sim.DefineCounter(b, "reneged", "", "customers who gave up, after the warm-up"),
+	}
+	stations := sim.DefineKind[station](b, "station", "servers with a queue")
+	spec := sim.ResourceSpec[station, customer]{
+		Name: "station", Queue: func(s *station) *sim.Queue[customer] { return &s.Line }, Start: m.onService, Renege: m.onRenege,
+	}
+	sources := sim.DefineKind[source](b, "source", "sends new customers to a station")
+	for i, s := range n.stations {
+		spec.Labels, spec.Servers = append(spec.Labels, s.Name), append(spec.Servers, s.Servers)
+		sim.Add(stations, sim.Vec{}, station{sim.Queue[customer]{Label: i}})
+		sim.Add(sources, sim.Vec{}, source{i})
+	}
+	m.servers = sim.DefineResource(b, stations, spec)
+	sim.OnStart(sources, m.scheduleEmit)
+	sim.Handle(sources, m.emit, m.onEmit)
+	sim.Handle(stations, m.arrive, m.onArrive)
+	sim.Handle(stations, m.finish, m.onFinish)
+	b.Results(m.results)
+	return nil
+}
+
+// stationID follows from the order of setup, which alternates stations and their sources.
+func stationID(i int) sim.EntityID { return sim.EntityID(2*i + 1) }
+
+func (m *model) scheduleEmit(c *sim.Context, s *source) {
+	if rate := m.stations[s.Station].Arrivals * m.Traffic; rate > 0 {
+		m.emit.Schedule(c, sim.FromSeconds(c.Rand().Exp(1/rate)), sim.None{})
+	}
+}
+
+func (m *model) onEmit(c *sim.Context, s *source, _ sim.None) {
+	j := customer{ordinary}
+	if c.Rand().Bernoulli(m.Urgent) {
+		j.Class = urgent
+	}
+	m.arrive.Send(c, stationID(s.Station), m.Transit, j)
+	m.scheduleEmit(c, s)
+}
+
+func (m *model) onArrive(c *sim.Context, s *station, j customer) {
+	m.inSystem.Add(c, 1)
+	patience := sim.Forever
+	if mean := m.stations[s.Line.Label].Patience; mean > 0 {
+		patience = c.Rand().ExpDuration(mean)
+	}
+	m.servers.Request(c, s, j, j.Class, patience)
+}
+
+func (m *model) onService(c *sim.Context, s *station, j customer, waited sim.Duration) {
+	m.finish.Schedule(c, c.Rand().ExpDuration(m.stations[s.Line.Label].Service), j)
+	if c.Now() < sim.Time(m.Warmup) {
+		return
+	}
+	m.wait.Observe(c, j.Class, waited.Seconds())
+	if waited > 0 {
+		m.delayed.Add(c, 1)
+	}
+}
+
+func (m *model) onRenege(c *sim.Context, _ *station, _ customer) {
+	m.inSystem.Add(c, -1)
+	if c.Now() >= sim.Time(m.Warmup) {
+		m.reneged.Add(c, 1)
+	}
+}
+
+func (m *model) onFinish(c *sim.Context, s *station, j customer) {
+	m.inSystem.Add(c, -1)
+	if to, ok := m.next(s.Line.Label, c.Rand()); ok {
+		m.arrive.Send(c, stationID(to), m.Transit, j)
+	}
+	m.servers.Release(c, s)
+}
