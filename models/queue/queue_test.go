@@ -1,0 +1,121 @@
+package queue
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// run returns the results of a shipped scenario, and the mean of each label as "series/label".
+func run(t *testing.T, name string, seed int, set string) map[string]any {
+	t.Helper()
+	s, err := scenario.Load("../../scenarios/queue-"+name+".yaml",
+		scenario.Options{Models: []sim.Model{Model()}, Seed: fmt.Sprint(seed), Set: strings.Fields(set)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	rec, err := record.New(s.Program, record.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := node.Run(t.Context(), s.Program, node.Options{Regions: 1, Workers: 1, Sink: rec})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := rec.Finish(out.End); err != nil {
+		t.Fatal(err)
+	}
+	results, err := s.Program.Results(out.Final(rec))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, info := range s.Program.Series {
+		for j, label := range info.Labels {
+			results[info.Name+"/"+label] = rec.Stats(i).ByLabel[j].Mean
+		}
+	}
+	return results
+}
+
+// erlangA solves the birth and death process of a station with the given rates.
+func erlangA(arrive, serve, renege, servers float64) map[string]float64 {
+	var total, present, waiting, full float64
+	for n, p := 0.0, 1.0; n < 1000; n++ {
+		total, present = total+p, present+n*p
+		if n >= servers {
+			full, waiting = full+p, waiting+(n-servers)*p
+		}
+		p *= arrive / (min(n+1, servers)*serve + max(n+1-servers, 0)*renege)
+	}
+	return map[string]float64{"in_system": present / total, "delayed": full / total, "reneged": renege * waiting / total / arrive}
+}
+
+func TestAgreesWithTheory(t *testing.T) {
+	for _, c := range []struct {
+		name, scenario, set string
+		want                map[string]float64
+	}{
+		{"M/M/1", "mm1", "", map[string]float64{"in_system": 4, "wait_s": 4, "delayed": 0.8, "reneged": 0}},
+		{"Erlang C", "mm1", "params.servers=3 params.service=2.5s", map[string]float64{"in_system": 26.0 / 9, "wait_s": 10.0 / 9, "delayed": 4.0 / 9}},
+		{"Erlang A", "mm1", "params.servers=3 params.service=4s params.patience=10s", erlangA(0.8, 0.25, 0.1, 3)},
+		{"Cobham", "mm1", "params.urgent=0.25", map[string]float64{"wait_urgent_s": 0.8 / (1 - 0.2), "wait_ordinary_s": 0.8 / (1 - 0.2) / (1 - 0.8)}},
+		{"Jackson", "network", "", map[string]float64{
+			"in_system": 1 + 24.0/7 + 1.5 + 2.0/3, "station_busy/repair": 1.5, "station_wait/intake": 300,
+			"station_waiting/intake": 0.5, "station_waiting/repair": 27.0 / 14, "station_waiting/test": 0.9, "station_waiting/packing": 4.0 / 15,
+		}},
+	} {
+		var runs []map[string]any
+		for seed := range 24 {
+			runs = append(runs, run(t, c.scenario, seed, c.set))
+		}
+		for name, want := range c.want {
+			var sum, squares float64
+			for _, r := range runs {
+				x := r[name].(float64)
+				sum, squares = sum+x, squares+x*x
+			}
+			n := float64(len(runs))
+			mean, stderr := sum/n, math.Sqrt((squares-sum*sum/n)/(n-1)/n)
+			if !(math.Abs(mean-want) <= 4*stderr && stderr <= 0.05*want) {
+				t.Errorf("%s: %s is %g ± %g, want %g", c.name, name, mean, stderr, want)
+			}
+		}
+	}
+}
+
+func TestCommonRandomNumbersPay(t *testing.T) {
+	for seed := range 10 {
+		slow, fast := run(t, "mm1", seed, "")["in_system"].(float64), run(t, "mm1", seed, "params.service=0.98s")["in_system"].(float64)
+		if fast >= slow {
+			t.Errorf("seed %d: %g in the system with 2 %% faster service, %g without", seed, fast, slow)
+		}
+	}
+}
+
+func TestNothingToMeasure(t *testing.T) {
+	for _, set := range []string{"end=20s", "end=1ns", "params.traffic=0", "params.traffic=1e-310",
+		"params.service=100000d params.patience=100000d", "params.transit=106751d"} {
+		if r := run(t, "mm1", 1, set); r["wait_s"] != nil {
+			t.Errorf("%s: %v", set, r)
+		}
+	}
+}
+
+func TestBadRoutes(t *testing.T) {
+	for want, routes := range map[string][]Route{
+		`row 1: unknown station "x"`:                                    {{"x", "a", 1}},
+		`row 1: unknown station "y"`:                                    {{"a", "y", 1}},
+		`row 2: the probabilities of the routes from "a" add up to 1.1`: {{"a", "a", 0.5}, {"a", "b", 0.6}},
+	} {
+		_, err := newNetwork(&Params{Stations: []Station{{Name: "a"}, {Name: "b"}}, Routes: routes})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
