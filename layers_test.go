@@ -11,6 +11,7 @@ import (
 // before its own, and of its own line none but those of its own folder.
 const layers = `
 usage watchdog hugepages prefetch textfile fp stored
+stats
 sim
 spatial
 partition
