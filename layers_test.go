@@ -13,7 +13,7 @@ const layers = `
 usage watchdog hugepages prefetch textfile fp stored
 stats
 sim
-spatial
+spatial design
 partition
 lbts loadbalance
 checkpoint
@@ -27,6 +27,8 @@ record/report
 summary
 models
 api saved
+replicate
+sweep
 session
 server
 chaos examples

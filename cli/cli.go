@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -44,6 +45,7 @@ const (
 // The first interrupt (SIGINT, SIGTERM, SIGHUP) ends a run cleanly, the second one at once.
 func Main(models ...sim.Model) {
 	session.Init()
+	sweep.Init(models)
 	e := &env{models: models, stdout: os.Stdout, stderr: os.Stderr, firstLine: firstLine}
 	os.Exit(e.carryOut(untilSignal(), os.Args))
 }
@@ -166,7 +168,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 	root.SetErr(e.stderr)
 	root.PersistentPreRunE = expandPaths
 	root.SetFlagErrorFunc(e.flagError)
-	root.AddCommand(e.runCommand(), e.nodeCommand(), e.validateCommand(), e.examplesCommand(), e.modelsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
+	root.AddCommand(e.runCommand(), e.sweepCommand(), e.nodeCommand(), e.validateCommand(), e.examplesCommand(), e.modelsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
 	root.AddCommand(e.clusterCommands()...)
 	root.AddCommand(e.certsCommand(), e.chaosCommand(), e.checkpointCommand(), e.recoverCommand())
 	for _, c := range root.Commands() {

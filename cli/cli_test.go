@@ -18,6 +18,7 @@ import (
 
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
 )
 
 // asProgram, set in the environment, makes the test binary a program with the test models. Its value is the id of
@@ -26,6 +27,7 @@ const asProgram = "SIMNODE_TEST_AS_PROGRAM"
 
 func TestMain(m *testing.M) {
 	session.Init()
+	sweep.Init(testModels())
 	if tests, err := strconv.Atoi(os.Getenv(asProgram)); err == nil {
 		go endWith(tests)
 		os.Args[0] = "simnode"

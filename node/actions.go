@@ -255,7 +255,7 @@ func (r *region) settle(id sim.EntityID, kind uint16, pos sim.Vec) uint32 {
 		r.touch(slot)
 	}
 	e := r.ents.at(slot)
-	*e = entity{id: id, kind: kind, rng: sim.NewRand(r.world.prog.Seed, id), gen: e.gen, flags: flagLive}
+	*e = entity{id: id, kind: kind, rng: r.world.prog.Stream(id), gen: e.gen, flags: flagLive}
 	if r.view != nil {
 		r.view.place(slot, pos)
 	}

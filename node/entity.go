@@ -11,26 +11,26 @@ import (
 type entity struct {
 	id  sim.EntityID
 	rng sim.Rand
+	// flags: live, removing.
+	flags uint8
+	kind  uint16
+	// gen tells the entities that used this slot one after the other apart: an event is for the
+	// entity of its generation and is dropped when that one is gone.
+	gen uint32
 	// seq is the last sequence that the entity used, for events and spawned entities alike.
 	seq uint64
 	// digest is the running digest of the events that the entity handled, in order.
 	digest uint64
 	// last is the time of the last event handled.
 	last sim.Time
-	// gen tells the entities that used this slot one after the other apart: an event is for the
-	// entity of its generation and is dropped when that one is gone.
-	gen uint32
 	// state is the place of the state in the store of the kind.
 	state uint32
 	// zero counts the events without delay that were sent to the entity at time last.
 	zero uint32
-	kind uint16
-	// flags: live, removing.
-	flags uint16
 }
 
 const (
-	flagLive uint16 = 1 << iota
+	flagLive uint8 = 1 << iota
 	flagRemoving
 )
 

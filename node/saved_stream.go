@@ -68,7 +68,7 @@ func afterDraws(state wide, n uint64) wide {
 	return state
 }
 
-// streamMark stands before the state in what sim.Rand.AppendState appends.
+// streamMark stands before the state in what sim.Rand.AppendState appends, unless the stream is antithetic.
 const (
 	streamMark = "pcg:"
 	streamSize = len(streamMark) + 16
@@ -82,6 +82,9 @@ func streamState(encoded []byte) wide {
 // drawn returns how many numbers an entity has drawn from its stream, which is given encoded; not ok if that is another
 // than it began with.
 func drawn(seed uint64, id sim.EntityID, encoded []byte) (n uint64, ok bool) {
+	if string(encoded[:len(streamMark)]) != streamMark {
+		return 0, false
+	}
 	first := sim.NewRand(seed, id)
 	return drawsBetween(streamState(first.AppendState(make([]byte, 0, streamSize))), streamState(encoded))
 }

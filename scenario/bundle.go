@@ -66,21 +66,33 @@ type packedFile struct {
 // o.Set names included. LoadBundle wants the same Set. The error is that of Load, or Problems about the
 // size.
 func Pack(path string, o Options) (*Bundle, error) {
+	var s *Scenario
+	packed, err := packRead(path, func(files source, data []byte) (err error) {
+		s, err = loadFrom(files, path, data, o)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	sum := sha256.Sum256(packed)
+	return &Bundle{Data: packed, Hash: hex.EncodeToString(sum[:]), Scenario: s}, nil
+}
+
+// packRead packs the scenario at path with the files that read opens.
+func packRead(path string, read func(files source, data []byte) error) ([]byte, error) {
 	data, from, err := find(path)
 	if err != nil {
 		return nil, err
 	}
 	files := &keeper{source: from, left: maxUnpacked - int64(len(data)), kept: map[string][]byte{}}
-	s, err := loadFrom(files, path, data, o)
-	if err != nil {
+	if err := read(files, data); err != nil {
 		return nil, err
 	}
 	packed, err := pack(path, data, files)
 	if err != nil {
 		return nil, Problems{{File: path, Text: err.Error(), Help: "remove unused columns and files"}}
 	}
-	sum := sha256.Sum256(packed)
-	return &Bundle{Data: packed, Hash: hex.EncodeToString(sum[:]), Scenario: s}, nil
+	return packed, nil
 }
 
 // pack writes an archive.

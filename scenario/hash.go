@@ -12,23 +12,23 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// hash digests everything that can change a result, field by field with names and lengths, so that
+// hashInputs digests everything that can change a result, field by field with names and lengths, so that
 // no two different scenarios have one encoding.
-func (l *loader) hash() [32]byte {
+func (l *loader) hashInputs(end sim.Time, space sim.Space) *hasher {
 	h := newHasher()
-	p := l.scenario.Program
+	s := l.scenario
 	h.text("simnode scenario 1")
-	h.text(p.Model.Name)
-	h.number(uint64(p.Model.Version))
-	h.number(p.Seed)
-	h.number(uint64(p.End))
-	h.value(reflect.ValueOf(p.Space))
+	h.text(s.Model.Name)
+	h.number(uint64(s.Model.Version))
+	h.number(s.Seed)
+	h.number(uint64(end))
+	h.value(reflect.ValueOf(space))
 	params := reflect.ValueOf(l.params).Elem()
 	for _, f := range l.fields {
 		h.text(f.name)
 		h.value(params.Field(f.index))
 	}
-	return h.sum()
+	return h
 }
 
 type hasher struct {

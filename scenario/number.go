@@ -151,7 +151,7 @@ func (f *field) numeric() bool { return f.kind >= intField && f.kind <= duration
 // counts reports whether n has to be a whole number as written: no unit can scale it to one.
 func (f *field) counts(n numeral) bool {
 	unit := strings.TrimSpace(n.rest)
-	return (f.kind == intField || f.kind == uintField) && (unit == "" || unit == f.measure.name)
+	return f.whole() && (unit == "" || unit == f.measure.name)
 }
 
 // numberHelp explains text that looks like a number to people, or returns "".

@@ -48,6 +48,8 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 	case given:
 	case f.hasFallback:
 		e = l.fallback(f)
+	case l.root.present("sweep").present("vary").get(path) != nil:
+		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with --set "+path+"=VALUE", "only the sweep gives it a value"))
 	default:
 		l.add(l.place("params"), path, faultf(f.help(), "missing, and it has no default"))
 	}
@@ -141,13 +143,18 @@ func (l *loader) bindList(f *field, path string, n *node, to reflect.Value) {
 	}
 	list := reflect.MakeSlice(f.typ, len(n.items), len(n.items))
 	for i, item := range n.items {
-		if i > 0 && f.elem.numeric() && item.afterBareComma && digits(item.text) == 3 && item.text[0] == '0' && !l.verbatim() {
-			l.add(item.at, path, faultf("write numbers without thousands commas, and a space between elements",
-				"%s is ambiguous: a comma separates the elements of a list", quote(n.items[i-1].text+","+item.text)))
-		}
+		l.checkComma(f.elem, path, n.items, i)
 		l.bind(f.elem, fmt.Sprintf("%s[%d]", path, i), item, list.Index(i))
 	}
 	to.Set(list)
+}
+
+// checkComma reports an element that looks like the thousands of the one before it.
+func (l *loader) checkComma(f *field, path string, items []*node, i int) {
+	if item := items[i]; i > 0 && f.numeric() && item.afterBareComma && digits(item.text) == 3 && item.text[0] == '0' && !l.verbatim() {
+		l.add(item.at, path, faultf("write numbers without thousands commas, and a space between elements",
+			"%s is ambiguous: a comma separates the elements of a list", quote(items[i-1].text+","+item.text)))
+	}
 }
 
 func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {

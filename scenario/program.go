@@ -17,29 +17,34 @@ const modelsFault = "this is a bug in the model"
 // setUp runs the model's setup and checks what it made.
 func (l *loader) setUp() {
 	s := l.scenario
-	program, err := l.newProgram()
-	if err != nil {
-		l.setupProblems(err)
-		return
-	}
-	if program == nil {
-		return
-	}
-	l.checkProgram(program)
-	s.Program, s.Space = program, program.Space
-	if l.count == 0 {
-		s.Hash = l.hash()
+	if s.Program = l.checkedProgram(s.Seed, false); l.count == 0 {
+		s.Space, s.Hash = s.Program.Space, l.hashInputs(s.Program.End, s.Program.Space).sum()
 	}
 }
 
+// checkedProgram runs the setup and reports what is wrong with it.
+func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
+	program, err := l.newProgram(seed, antithetic)
+	if err != nil {
+		l.setupProblems(err)
+		return nil
+	}
+	l.checkProgram(program)
+	return program
+}
+
 // newProgram runs the setup; a model that panics is reported with its source line.
-func (l *loader) newProgram() (p *sim.Program, err error) {
+func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			p, err = nil, fmt.Errorf("the model's setup panicked: %s (at %s)", shorten(fmt.Sprint(r)), panicLine())
 		}
 	}()
-	return sim.NewProgram(l.scenario.Model, l.params, l.space, l.scenario.Seed, l.end)
+	build := sim.NewProgram
+	if antithetic {
+		build = sim.NewAntitheticProgram
+	}
+	return build(l.scenario.Model, l.params, l.space, seed, l.end)
 }
 
 // panicLine finds the source line that panicked: the first outside of the runtime and package sim.

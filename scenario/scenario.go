@@ -18,6 +18,11 @@ type Options struct {
 	Set []string
 	// Seed, End and Pace override the file; empty means not given.
 	Seed, End, Pace string
+	// Vary holds factors of a sweep, each replacing that of the same path in the file: "path=10,20,40",
+	// "path=from:to:step", or a list or range in YAML.
+	Vary []string
+	// Replications, unless 0, replaces the replications or the until of a sweep.
+	Replications int
 }
 
 // Scenario is a scenario that has been checked and set up.
@@ -39,6 +44,8 @@ type Scenario struct {
 	// parameters, and the content of tables and files. Scenarios that differ in spelling, units,
 	// comments, title, pace or recording have one hash.
 	Hash [32]byte
+	// HasSweep reports whether there is a sweep section, which a single run checks and otherwise ignores.
+	HasSweep bool
 }
 
 // Setting is the value of one parameter.
@@ -64,16 +71,17 @@ func Load(path string, o Options) (*Scenario, error) {
 // loadFrom is Load of a scenario that has been read.
 func loadFrom(files source, path string, data []byte, o Options) (*Scenario, error) {
 	l := &loader{file: path, files: files, options: o, scenario: &Scenario{Path: path}}
-	root := parseYAML(path, data, &l.report)
-	if root == nil {
-		return nil, l.report.err()
-	}
-	l.root = root
-	l.run()
-	if err := l.report.err(); err != nil {
+	if err := l.load(data); err != nil {
 		return nil, err
 	}
 	return l.scenario, nil
+}
+
+func (l *loader) load(data []byte) error {
+	if l.root = parseYAML(l.file, data, &l.report); l.root != nil {
+		l.run()
+	}
+	return l.err()
 }
 
 // loader is one Load on its way.
@@ -90,11 +98,15 @@ type loader struct {
 	tables    map[string]*tableFile
 	spellings spellings
 	scenario  *Scenario
+	// sweeping makes the loader read the first point of the sweep and stop before the setup.
+	sweeping bool
+	sweep    Sweep
+	layout
 }
 
 // sections are the keys of a scenario file.
 func sections() []string {
-	return []string{"model", "title", "seed", "end", "space", "params", "pace", "record"}
+	return []string{"model", "title", "seed", "end", "space", "params", "pace", "record", "sweep"}
 }
 
 func (l *loader) run() {
@@ -112,10 +124,22 @@ func (l *loader) run() {
 	l.applySets("model")
 	hasModel := l.readModel()
 	l.applySets("")
+	l.applyVary()
 	l.knownKeys(l.root, "", sections())
 	l.readTitle()
 	before := l.count
 	l.readSeed()
+	if hasModel {
+		l.readSweep()
+	}
+	if l.sweeping {
+		if l.count == 0 {
+			l.setLevels(l.levels(0))
+		}
+		if l.count > 0 {
+			return // Without a first point, varied values would be reported as missing.
+		}
+	}
 	l.readEnd()
 	l.readSpace()
 	if hasModel {
@@ -124,7 +148,7 @@ func (l *loader) run() {
 	runnable := hasModel && l.count == before
 	l.readPace()
 	l.readRecord()
-	if runnable {
+	if runnable && !l.sweeping {
 		l.setUp()
 	}
 }

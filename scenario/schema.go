@@ -44,6 +44,7 @@ func Schema(models []sim.Model) ([]byte, error) {
 			"params": object{"type": []string{"object", "null"}, "description": "The model's own parameters."},
 			"pace":   paceSchema(),
 			"record": recordSchema(),
+			"sweep":  sweepSchema(),
 		},
 		"$defs": definitions,
 	}
@@ -60,9 +61,11 @@ func Schema(models []sim.Model) ([]byte, error) {
 // modelRule ties params to the model that the file names.
 func modelRule(m sim.Model, fields []*field) object {
 	then := object{"properties": object{"params": object{"$ref": "#/$defs/params-" + m.Name}}}
+	var required []any
 	for _, f := range fields {
 		if !f.hasFallback {
-			then["required"] = []string{"params"}
+			required = append(required, object{"anyOf": []any{requires("params", f.name), requires("sweep", "vary", "params."+f.name)}})
+			then["allOf"] = required
 		}
 	}
 	return object{
@@ -73,20 +76,10 @@ func modelRule(m sim.Model, fields []*field) object {
 
 func paramsSchema(m sim.Model, fields []*field) object {
 	properties := object{}
-	var required []string
 	for _, f := range fields {
 		properties[f.name] = f.schema()
-		if !f.hasFallback {
-			required = append(required, f.name)
-		}
 	}
-	s := object{"type": "object", "description": m.Summary, "additionalProperties": false, "properties": properties}
-	if len(required) > 0 {
-		s["required"] = required
-	} else {
-		s["type"] = []string{"object", "null"}
-	}
-	return s
+	return object{"type": []string{"object", "null"}, "description": m.Summary, "additionalProperties": false, "properties": properties}
 }
 
 func scalarTypes() []string { return []string{"string", "number", "boolean"} }

@@ -112,7 +112,7 @@ func (n *node) moveTo(at place) {
 
 // set puts v at path, making sections on the way.
 func (l *loader) set(at place, path string, v *node) *fault {
-	steps := splitPath(path)
+	steps := l.steps(path)
 	n := l.root
 	for i, step := range steps[:len(steps)-1] {
 		if next := n.child(step); next != nil && next.kind != nullNode {

@@ -114,6 +114,12 @@ func lengthField() *field {
 	return &field{kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("m")}
 }
 
+// angleField is an angle of at most that many degrees either way.
+func angleField(most float64) *field {
+	return &field{kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("deg"),
+		min: &limit{fmt.Sprint(-most), -most}, max: &limit{fmt.Sprint(most), most}}
+}
+
 // corner reads space.min, which has as many axes as its opposite.
 func (l *loader) corner(n *node, dims int) (sim.Vec, bool) {
 	if n.get("min") == nil {
@@ -194,13 +200,12 @@ func (l *loader) periodic(n *node, dims int) (p [3]bool, ok bool) {
 func (l *loader) readEarth(n *node) {
 	before := l.count
 	box := sim.Box{}
-	longitude := [2]*limit{{"-180", -180}, {"180", 180}}
-	latitude := [2]*limit{{"-90", -90}, {"90", 90}}
+	longitude, latitude := angleField(180), angleField(90)
 	for _, side := range []struct {
-		key     string
-		to      *float64
-		whole   float64
-		allowed [2]*limit
+		key   string
+		to    *float64
+		whole float64
+		field *field
 	}{
 		{"west", &box.Min.X, -180, longitude}, {"east", &box.Max.X, 180, longitude},
 		{"south", &box.Min.Y, -90, latitude}, {"north", &box.Max.Y, 90, latitude},
@@ -210,9 +215,7 @@ func (l *loader) readEarth(n *node) {
 		if e == nil {
 			continue
 		}
-		f := field{kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("deg"),
-			min: side.allowed[0], max: side.allowed[1]}
-		l.bind(&f, "space."+side.key, e.value, reflect.ValueOf(side.to).Elem())
+		l.bind(side.field, "space."+side.key, e.value, reflect.ValueOf(side.to).Elem())
 	}
 	if l.count == before {
 		l.space = sim.Space{Kind: sim.Earth, Dims: 3, Bounds: box}

@@ -149,6 +149,8 @@ type Program struct {
 	End    Time
 	Space  Space
 	Limits Limits
+	// Antithetic says that every uniform u of the random streams is replaced by 1-u.
+	Antithetic bool
 	// StopEvery is between the times at which a run may be stopped by its entities; 0 means never.
 	StopEvery Duration
 	Kinds     []*KindInfo

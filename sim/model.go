@@ -102,7 +102,7 @@ func (b *Builder) Stream(name string) *Rand {
 	for _, c := range []byte(name) {
 		h = mix64(h ^ uint64(c))
 	}
-	r := NewRand(h, 1<<60)
+	r := b.prog.stream(h, 1<<60)
 	return &r
 }
 
@@ -175,9 +175,19 @@ func (b *Builder) fail(format string, args ...any) {
 // NewProgram runs the setup of m and checks what it declared; all faults come back joined. params
 // is what NewParams returned, filled. An end of Never means that the scenario gives none.
 func NewProgram(m Model, params any, space Space, seed uint64, end Time) (*Program, error) {
-	b := &Builder{prog: &Program{Model: m, Seed: seed, End: end, Space: space}}
-	if m.setup == nil {
-		return b.prog, fmt.Errorf("model %q has no setup: create it with sim.Define", m.Name)
+	return build(&Program{Model: m, Seed: seed, End: end, Space: space}, params)
+}
+
+// NewAntitheticProgram is NewProgram with mirrored random streams: where setup or an entity would draw the
+// uniform u, it draws 1-u.
+func NewAntitheticProgram(m Model, params any, space Space, seed uint64, end Time) (*Program, error) {
+	return build(&Program{Model: m, Seed: seed, End: end, Space: space, Antithetic: true}, params)
+}
+
+func build(p *Program, params any) (*Program, error) {
+	b := &Builder{prog: p}
+	if p.Model.setup == nil {
+		return b.prog, fmt.Errorf("model %q has no setup: create it with sim.Define", p.Model.Name)
 	}
 	if err := b.runSetup(params); err != nil {
 		b.errs = append(b.errs, err)

@@ -1,8 +1,10 @@
 package sim
 
 import (
+	"encoding/binary"
+	"errors"
 	"math"
-	"math/rand/v2"
+	"math/bits"
 
 	"github.com/simnode/simnode/fp"
 )
@@ -12,12 +14,39 @@ import (
 // (seed, entity id); it is part of the entity's state, so draws do not depend on what other entities
 // do. Continuous distributions are drawn by inversion where that is practical: one uniform a draw,
 // monotone in it, so that common and antithetic random numbers work.
-type Rand struct{ pcg rand.PCG }
+type Rand struct {
+	// The state is in bytes so that a Rand has no padding: the engine fits it in an entity's cache line.
+	hi, lo [8]byte
+	// mirror is -1 in an antithetic stream, whose output has every bit inverted, and 0 otherwise.
+	mirror int8
+}
+
+func (r *Rand) state() (hi, lo uint64) {
+	return binary.LittleEndian.Uint64(r.hi[:]), binary.LittleEndian.Uint64(r.lo[:])
+}
+
+func (r *Rand) setState(hi, lo uint64) {
+	binary.LittleEndian.PutUint64(r.hi[:], hi)
+	binary.LittleEndian.PutUint64(r.lo[:], lo)
+}
 
 // NewRand returns the stream of the entity id in a run with the given seed.
 func NewRand(seed uint64, id EntityID) Rand {
 	a := mix64(seed ^ 0x9e3779b97f4a7c15)
-	return Rand{*rand.NewPCG(mix64(a+uint64(id)), mix64(a^mix64(uint64(id)+0x632be59bd9b4e019)))}
+	var r Rand
+	r.setState(mix64(a+uint64(id)), mix64(a^mix64(uint64(id)+0x632be59bd9b4e019)))
+	return r
+}
+
+// Stream returns the stream with which an entity begins.
+func (p *Program) Stream(id EntityID) Rand { return p.stream(p.Seed, id) }
+
+func (p *Program) stream(seed uint64, id EntityID) Rand {
+	r := NewRand(seed, id)
+	if p.Antithetic {
+		r.mirror = -1
+	}
+	return r
 }
 
 // mix64 is the output function of SplitMix64 (G. Steele, D. Lea, C. Flood, "Fast splittable
@@ -28,25 +57,57 @@ func mix64(z uint64) uint64 {
 	return z ^ z>>31
 }
 
+// One of these precedes an encoded state.
+const plainMark, mirrorMark = "pcg:", "pcg~"
+
 // AppendState appends the state of the stream.
 func (r *Rand) AppendState(dst []byte) []byte {
-	dst, _ = r.pcg.AppendBinary(dst)
-	return dst
+	mark := plainMark
+	if r.mirror != 0 {
+		mark = mirrorMark
+	}
+	hi, lo := r.state()
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(append(dst, mark...), hi), lo)
 }
 
 // LoadState sets the state that AppendState wrote.
-func (r *Rand) LoadState(data []byte) error { return r.pcg.UnmarshalBinary(data) }
+func (r *Rand) LoadState(data []byte) error {
+	switch string(data[:max(len(data)-16, 0)]) {
+	case plainMark:
+		r.mirror = 0
+	case mirrorMark:
+		r.mirror = -1
+	default:
+		return errors.New("invalid PCG encoding")
+	}
+	data = data[len(plainMark):]
+	r.setState(binary.BigEndian.Uint64(data), binary.BigEndian.Uint64(data[8:]))
+	return nil
+}
 
 // Uint64 returns 64 uniform bits.
-func (r *Rand) Uint64() uint64 { return r.pcg.Uint64() }
+func (r *Rand) Uint64() uint64 {
+	const (
+		mulHi, mulLo = 2549297995355413924, 4865540595714422341
+		incHi, incLo = 6364136223846793005, 1442695040888963407
+	)
+	oldHi, oldLo := r.state()
+	hi, lo := bits.Mul64(oldLo, mulLo)
+	hi += oldHi*mulLo + oldLo*mulHi
+	lo, carry := bits.Add64(lo, incLo, 0)
+	hi, _ = bits.Add64(hi, incHi, carry)
+	r.setState(hi, lo)
+	hi = (hi ^ hi>>32) * 0xda942042e4dd58b5
+	return (hi^hi>>48)*(lo|1) ^ uint64(r.mirror)
+}
 
 // Float64 returns a uniform number in [0, 1) with 53 bits.
-func (r *Rand) Float64() float64 { return float64(r.pcg.Uint64()>>11) * 0x1p-53 }
+func (r *Rand) Float64() float64 { return float64(r.Uint64()>>11) * 0x1p-53 }
 
 // open returns a uniform number in (0, 1).
-func (r *Rand) open() float64 { return openUnit(r.pcg.Uint64()) }
+func (r *Rand) open() float64 { return openUnit(r.Uint64()) }
 
-func openUnit(bits uint64) float64 { return (float64(bits>>12) + 0.5) * 0x1p-52 }
+func openUnit(x uint64) float64 { return (float64(x>>12) + 0.5) * 0x1p-52 }
 
 // IntN returns a uniform integer in [0, n); n must be positive. Without bias (D. Lemire, "Fast
 // random integer generation in an interval", 2019).
@@ -54,10 +115,10 @@ func (r *Rand) IntN(n int64) int64 {
 	if n <= 0 {
 		panic(breach("IntN(%d): the bound must be positive", n))
 	}
-	hi, lo := mul64(r.pcg.Uint64(), uint64(n))
+	hi, lo := mul64(r.Uint64(), uint64(n))
 	if lo < uint64(n) {
 		for limit := -uint64(n) % uint64(n); lo < limit; {
-			hi, lo = mul64(r.pcg.Uint64(), uint64(n))
+			hi, lo = mul64(r.Uint64(), uint64(n))
 		}
 	}
 	return int64(hi)
@@ -93,7 +154,7 @@ func (r *Rand) Exp(mean float64) float64 {
 // nearest tick; it saturates at Forever.
 func (r *Rand) ExpDuration(mean Duration) Duration {
 	need(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
-	x := fp.Unfused(-float64(mean) * math.Log(openUnit(r.pcg.Uint64()))) // open, without its call
+	x := fp.Unfused(-float64(mean) * math.Log(openUnit(r.Uint64()))) // open, without its call
 	if x >= math.MaxInt64 {
 		return Forever
 	}

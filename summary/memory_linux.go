@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// peakRSS is the most memory in bytes that the process has held at once, or 0 if it is unknown.
+// PeakRSS is the most memory in bytes that the process has held at once, or 0 if it is unknown.
 // It avoids getrusage, whose peak on Linux includes the memory of the parent before exec.
-func peakRSS() int64 {
+func PeakRSS() int64 {
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {
 		return 0

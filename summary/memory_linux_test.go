@@ -11,7 +11,7 @@ import (
 func TestPeakRSSExcludesTheParent(t *testing.T) {
 	const size, child = 192 << 20, "SIMNODE_TEST_CHILD"
 	if os.Getenv(child) != "" {
-		if peak := peakRSS(); peak < 1<<20 || peak >= size {
+		if peak := PeakRSS(); peak < 1<<20 || peak >= size {
 			t.Fatalf("the child's peak is %d bytes", peak)
 		}
 		return

@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// peakRSS is the most memory in bytes that the process has held at once, or 0 if it is unknown.
-func peakRSS() int64 {
+// PeakRSS is the most memory in bytes that the process has held at once, or 0 if it is unknown.
+func PeakRSS() int64 {
 	var usage syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &usage) != nil {
 		return 0

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"math"
 	"os"
@@ -50,28 +51,29 @@ type Run struct {
 // Write asks the model for its results and pictures, writes the files that complete the folder, if Level
 // wants any, and returns the summary.
 func (r Run) Write() (*Summary, error) {
-	results, pictures, err := modelResults(r.Scenario.Program, r.Outcome.Final(r.Recorder))
+	final := r.Outcome.Final(r.Recorder)
+	results, warnings, err := Results(final)
 	if err != nil {
 		return nil, err
 	}
-	s, err := r.summary(results, pictures)
-	if err != nil || r.Level < record.Summary {
-		return s, err
+	pictures, err := modelPictures(final)
+	if err != nil {
+		return nil, err
+	}
+	s := r.summary(results, warnings, pictures)
+	if r.Level < record.Summary {
+		return s, nil
 	}
 	return s, r.writeFiles(s, pictures)
 }
 
-func (r Run) summary(results map[string]any, pictures []sim.Picture) (*Summary, error) {
+func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.Picture) *Summary {
 	out, program := r.Outcome, r.Scenario.Program
-	encoded, warnings, err := encodeResults(results)
-	if err != nil {
-		return nil, fmt.Errorf("model %s: its results cannot be written as JSON: %w", program.Model.Name, err)
-	}
 	s := &Summary{
 		Scenario: r.Name, Model: program.Model.Name, Seed: program.Seed, Regions: r.Regions, Workers: r.Workers,
 		EndTime: out.End.Seconds(), Interrupted: out.Interrupted, Events: out.Events, Entities: out.Entities,
-		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: peakRSS(),
-		Outputs: []string{}, Results: encoded, Warnings: warnings, End: out.End, Planned: program.End,
+		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: PeakRSS(),
+		Outputs: []string{}, Results: results, Warnings: warnings, End: out.End, Planned: program.End,
 	}
 	if r.ShowBalance {
 		s.Balance = newBalance(out.Balanced)
@@ -82,7 +84,7 @@ func (r Run) summary(results map[string]any, pictures []sim.Picture) (*Summary, 
 	for _, name := range r.fileNames(pictures) {
 		s.Outputs = append(s.Outputs, filepath.Join(r.Dir, name))
 	}
-	return s, nil
+	return s
 }
 
 // fileNames lists the files of the run in the order in which they are completed.
@@ -105,7 +107,7 @@ func (r Run) fileNames(pictures []sim.Picture) []string {
 func (r Run) writeFiles(s *Summary, pictures []sim.Picture) error {
 	var first error
 	write := func(name string, data []byte) {
-		if err := r.writeFile(name, data); err != nil {
+		if err := WriteFile(cmp.Or(r.Path, r.Dir), name, data); err != nil {
 			first = cmp.Or(first, err)
 			s.Outputs = slices.DeleteFunc(s.Outputs, func(path string) bool { return filepath.Base(path) == name })
 		}
@@ -128,12 +130,8 @@ func (r Run) writeFiles(s *Summary, pictures []sim.Picture) error {
 	return first
 }
 
-// writeFile writes a file of the output folder, under another name until it is complete.
-func (r Run) writeFile(name string, data []byte) error {
-	dir := r.Path
-	if dir == "" {
-		dir = r.Dir
-	}
+// WriteFile writes a file of an output directory, under another name until it is complete.
+func WriteFile(dir, name string, data []byte) error {
 	path := filepath.Join(dir, name)
 	if err := os.WriteFile(path+".partial", data, 0o666); err != nil {
 		_ = os.Remove(path + ".partial") // a fragment is of no use and takes up space
@@ -145,25 +143,41 @@ func (r Run) writeFile(name string, data []byte) error {
 	return nil
 }
 
-// modelResults asks the model for its results and pictures; a panic there is an error like any other.
-func modelResults(p *sim.Program, f *sim.Final) (results map[string]any, pictures []sim.Picture, err error) {
-	what := "results"
+// Results asks the model for its results and encodes them as Summary.Results and Summary.Warnings.
+func Results(f *sim.Final) (encoded json.RawMessage, warnings []string, err error) {
+	var results map[string]any
+	err = askModel(f, "results", func() (err error) {
+		results, err = f.Program.Results(f)
+		return err
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	if encoded, warnings, err = encodeResults(results); err != nil {
+		return nil, nil, fmt.Errorf("model %s: its results cannot be written as JSON: %w", f.Program.Model.Name, err)
+	}
+	return encoded, warnings, nil
+}
+
+func modelPictures(f *sim.Final) (pictures []sim.Picture, err error) {
+	err = askModel(f, "pictures", func() (err error) {
+		pictures, err = f.Program.Pictures(f)
+		return cmp.Or(err, checkPictures(pictures))
+	})
+	return pictures, err
+}
+
+// askModel calls the model's code; a panic there is an error like any other.
+func askModel(f *sim.Final, what string, ask func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			err = fmt.Errorf("model %s: its %s panicked: %v", p.Model.Name, what, v)
+			err = fmt.Errorf("model %s: its %s panicked: %v", f.Program.Model.Name, what, v)
 		}
 	}()
-	if results, err = p.Results(f); err != nil {
-		return nil, nil, fmt.Errorf("model %s: its results failed: %w", p.Model.Name, err)
+	if err := ask(); err != nil {
+		return fmt.Errorf("model %s: its %s failed: %w", f.Program.Model.Name, what, err)
 	}
-	what = "pictures"
-	if pictures, err = p.Pictures(f); err == nil {
-		err = checkPictures(pictures)
-	}
-	if err != nil {
-		return nil, nil, fmt.Errorf("model %s: its pictures failed: %w", p.Model.Name, err)
-	}
-	return results, pictures, nil
+	return nil
 }
 
 // checkPictures refuses names that are no names of files, or that stand twice.

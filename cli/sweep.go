@@ -1,0 +1,271 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
+	"github.com/simnode/simnode/usage"
+)
+
+// manyPoints is the size of a design that needs --yes.
+const manyPoints = 100_000
+
+// sweepFlags are the flags that define a sweep, and those that say how it runs here.
+type sweepFlags struct {
+	spec                           sweep.Spec
+	options                        sweep.Options
+	replications, workers, regions count
+	yes, quiet                     bool
+	format                         *word
+}
+
+func newSweepFlags() *sweepFlags {
+	return &sweepFlags{replications: count{most: 1_000_000_000}, workers: count{most: node.MaxRegions}, regions: count{most: node.MaxRegions}}
+}
+
+// addDesign adds the flags that make a sweep of any scenario.
+func (f *sweepFlags) addDesign(flags *pflag.FlagSet) {
+	flags.Var(&f.replications, "replications", "number of runs at each point; replaces sweep.until (default: from the scenario, or 30)")
+	flags.StringArrayVar(&f.spec.Vary, "vary", nil, "vary a scenario value with `path=values`, such as params.radars=10,20,40 or params.load=0.5:0.9:0.1 (repeatable)")
+	flags.BoolVar(&f.yes, "yes", false, "allow more than 100,000 points")
+}
+
+func (f *sweepFlags) addSpec(flags *pflag.FlagSet) {
+	f.addDesign(flags)
+	flags.StringVar(&f.spec.Seed, "seed", "", "seed `S` of the sweep, from which those of the runs follow (default: from the scenario)")
+	flags.StringVar(&f.spec.End, "end", "", "end time `T` of each run (default: from the scenario)")
+	flags.StringArrayVar(&f.spec.Set, "set", nil, "override a scenario value with `path=value`, such as sweep.antithetic=true (repeatable)")
+	flags.StringVar(&f.spec.From, "from", "", "start every run from the newest checkpoint in `DIR`, or from DIR@N")
+}
+
+func (f *sweepFlags) addMachine(cmd *cobra.Command) {
+	cmd.Flags().Var(&f.workers, "workers", "number of runs at once (default: number of CPUs divided by --regions)")
+	cmd.Flags().Var(&f.regions, "regions", "number of regions and threads of each run, for large models (default 1)")
+	f.format = formatFlag(cmd)
+	cmd.DisableFlagsInUseLine = true
+}
+
+// loadSweep reads the sweep in a file.
+func (e *env) loadSweep(cmd *cobra.Command, f *sweepFlags, file string) (*sweep.Sweep, error) {
+	if err := notEmpty(cmd.Flags(), "seed", "end", "from", "out"); err != nil {
+		return nil, err
+	}
+	f.spec.Name, f.spec.Replications = e.locate(file), f.replications.n
+	s, err := sweep.Load(cmd.Context(), f.spec, e.models)
+	if err != nil {
+		return nil, err
+	}
+	if s.Program = e.program; s.Template.Points > manyPoints && !f.yes {
+		return nil, usage.Errorf("the design has %s points and at least %s runs: check it with sweep plan, and add --yes to run it",
+			summary.Group(uint64(s.Template.Points)), summary.Group(uint64(s.Template.Points*s.Fewest)))
+	}
+	return s, nil
+}
+
+func (e *env) sweepCommand() *cobra.Command {
+	f, part, only := newSweepFlags(), "", ""
+	cmd := &cobra.Command{
+		Use:   "sweep FILE [flags]",
+		Short: "Run a scenario many times and estimate its outputs",
+		Long: `Runs the scenario in FILE with many seeds and parameter values, as its sweep section or --replications and --vary
+say. Writes a table of all runs, means with confidence intervals, and a report.
+
+Each run is stored when it ends. After Ctrl-C or a crash, the same command continues with the missing runs.
+Results do not depend on --workers, --regions, --part or interruptions.
+
+Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 75 interrupted and can be continued.`,
+		Args:              oneFile,
+		ValidArgsFunction: scenarioFiles,
+	}
+	flags := cmd.Flags()
+	f.addSpec(flags)
+	f.addMachine(cmd)
+	flags.StringVar(&f.options.Out, "out", "", "output directory or s3:// URL `WHERE` (default out/NAME-sweep for NAME.yaml)")
+	flags.StringVar(&part, "part", "", "run only share `I/N`, counting from 0 or from 1; sweep merge combines the parts")
+	flags.StringVar(&only, "only", "", "run only `POINT:REPLICATION`, in this process, and print its row")
+	flags.BoolVar(&f.options.Fresh, "fresh", false, "discard the runs stored in --out")
+	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		f.yes = f.yes || flags.Changed("only")
+		s, err := e.loadSweep(cmd, f, args[0])
+		if err == nil && flags.Changed("part") {
+			f.options.Part, err = sweep.ParsePart(part)
+		}
+		if err != nil {
+			return err
+		}
+		if flags.Changed("only") {
+			return e.sweepOnly(cmd.Context(), s, only, f.regions.n)
+		}
+		return e.runSweep(cmd.Context(), s, f, s.Run)
+	})
+	cmd.AddCommand(e.sweepPlan(), e.sweepMerge())
+	return cmd
+}
+
+func (e *env) sweepOnly(ctx context.Context, s *sweep.Sweep, which string, regions int) error {
+	a, b, _ := strings.Cut(which, ":")
+	point, badPoint := strconv.Atoi(a)
+	replication, bad := strconv.Atoi(b)
+	if cmp.Or(badPoint, bad) != nil || point < 0 || point >= s.Template.Points || replication < 0 {
+		return usage.Errorf("--only %q: expected POINT:REPLICATION such as 0:17, with a point from 0 to %d", which, s.Template.Points-1)
+	}
+	row := s.Replicate(ctx, point, replication, regions)
+	if row.Error != "" {
+		return cmp.Or(ctx.Err(), errors.New(row.Error))
+	}
+	return e.printJSON(row)
+}
+
+// runSweep runs or merges a sweep, shows its progress and prints its summary.
+func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run func(context.Context, sweep.Options) (*sweep.Summary, error)) error {
+	p, o := e.newProgress(f.quiet), f.options
+	o.Out = cmp.Or(o.Out, filepath.Join("out", session.ScenarioName(s.Spec.Name)+"-sweep"))
+	var last sweep.Progress
+	o.Workers, o.Regions, o.Notify = f.workers.n, f.regions.n, p.say
+	o.Progress = func(now sweep.Progress) {
+		last = now
+		p.showSweep(s, now)
+	}
+	result, err := run(ctx, o)
+	p.close()
+	runs := fmt.Sprintf("%s runs", summary.Group(uint64(last.Done)))
+	if last.Reused > 0 {
+		runs += fmt.Sprintf(" (%s already stored)", summary.Group(uint64(last.Reused)))
+	}
+	switch {
+	case errors.Is(err, context.Canceled):
+		return &session.StoppedError{State: "stopped after " + runs, Command: "the same command"}
+	case errors.As(err, new(*sweep.Failure)):
+		return fmt.Errorf("%w\nfinished runs are stored; to continue past failures, add --set sweep.on_error=skip", err)
+	case err != nil:
+		return err
+	case result == nil && f.format.text == "json":
+		return e.printJSON(map[string]any{"part": o.Part, "runs": last.Done, "reused": last.Reused, "failed": last.Failed})
+	case result == nil:
+		_, err = fmt.Fprintf(e.stdout, "part %v is done: %s, %d failed; when all are, use %s sweep merge %s\n", o.Part, runs, last.Failed, e.program, usage.Quote(o.Out))
+		return err
+	}
+	if err = result.Print(e.stdout, f.format.text); err == nil && f.format.text != "json" {
+		_, err = fmt.Fprintf(e.stdout, "\n%s in %v; %s has %s\n", runs, time.Since(p.made).Round(10*time.Millisecond), o.Out, strings.Join(sweep.Files(), ", "))
+	}
+	if err == nil && result.Failed == result.Runs {
+		err = errors.New("every run failed")
+	}
+	return err
+}
+
+// showSweep shows a sweep's progress if it is time to.
+func (p *progress) showSweep(s *sweep.Sweep, now sweep.Progress) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.quiet && p.due() {
+		ran := float64(now.Done - now.Reused)
+		p.draw(summary.OneLine(s.Status(now, timeLeft(ran/max(ran+float64(now.Left), 1), p.clock().Sub(p.made)))))
+	}
+}
+
+func (e *env) sweepMerge() *cobra.Command {
+	f, complete := newSweepFlags(), false
+	cmd := &cobra.Command{
+		Use:   "merge WHERE... [flags]",
+		Short: "Combine the parts of a sweep",
+		Long: `Combines the runs that sweep --part has stored in directories or object stores. The results are byte for byte
+those of a single machine. If the precision asked for needs more runs than the parts have made, merge runs them.`,
+	}
+	f.addMachine(cmd)
+	cmd.Flags().StringVar(&f.options.Out, "out", "", "output directory or s3:// URL `WHERE` (default: the source if there is only one, else out/NAME-sweep)")
+	cmd.Flags().BoolVar(&complete, "complete", false, "also run here what unfinished parts have left")
+	cmd.Flags().BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		parts, err := sweep.FindParts(cmd.Context(), args, e.models)
+		if err != nil {
+			return err
+		}
+		defer parts.Close()
+		if left := parts.Unfinished; len(left) > 0 && !complete {
+			return usage.Errorf("%d of %d parts are missing or unfinished, such as %v: run them and list their directories, or add --complete to run the rest here", len(left), left[0].Of, left[0])
+		}
+		if parts.Sweep.Program = e.program; len(args) == 1 {
+			f.options.Out = cmp.Or(f.options.Out, args[0])
+		}
+		return e.runSweep(cmd.Context(), parts.Sweep, f, parts.Merge)
+	})
+	return cmd
+}
+
+func (e *env) sweepPlan() *cobra.Command {
+	const patience, shown = 5 * time.Second, 10
+	f := newSweepFlags()
+	cmd := &cobra.Command{
+		Use:   "plan FILE [flags]",
+		Short: "Show the points, runs, time and memory of a sweep",
+		Long: `Checks a sweep and shows what it will take, without starting it or writing anything. Time and memory are estimated
+from trials of up to three points, of at most 5 s each.`,
+		Args:              oneFile,
+		ValidArgsFunction: scenarioFiles,
+	}
+	f.addSpec(cmd.Flags())
+	f.addMachine(cmd)
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		f.yes = true
+		s, err := e.loadSweep(cmd, f, args[0])
+		if err != nil {
+			return err
+		}
+		p, err := s.Plan(cmd.Context(), sweep.Options{Workers: f.workers.n, Regions: f.regions.n}, patience)
+		if err != nil {
+			return err
+		}
+		if f.format.text == "json" {
+			return e.printJSON(p)
+		}
+		rows := planRows(s, p)
+		for i := 0; i < min(p.Points, shown) && len(s.Template.Factors) > 0; i++ {
+			rows = append(rows, []string{fmt.Sprint("point ", i), strings.Join(s.Describe(i), ", ")})
+		}
+		return e.table(rows)
+	})
+	return cmd
+}
+
+func planRows(s *sweep.Sweep, p *sweep.Plan) [][]string {
+	runs, took, about, memory := summary.Group(uint64(p.Runs)), roughly(p.Time), "about ", "unknown"
+	if p.Round > 0 {
+		runs += fmt.Sprintf(" to %s; precision is checked after %d at a point, then in rounds of %d", summary.Group(uint64(p.MostRuns)), s.Fewest, p.Round)
+		took += " to " + roughly(p.MostTime)
+	}
+	if p.AtLeast {
+		about = "at least "
+	}
+	if p.Memory > 0 {
+		memory = about + size(uint64(p.Memory))
+	}
+	return [][]string{
+		{"points", fmt.Sprintf("%s (%s)", summary.Group(uint64(p.Points)), p.Design)}, {"runs", runs}, {"one run", about + roughly(p.RunTime)},
+		{"time", about + took + " on " + counted(p.Workers, "worker")}, {"memory", memory},
+	}
+}
+
+// roughly writes seconds with three digits in a fitting unit.
+func roughly(seconds float64) string {
+	for i, unit := range []float64{86400, 3600, 60, 1} {
+		if seconds >= unit {
+			return fmt.Sprintf("%.3g %s", seconds/unit, []string{"d", "h", "min", "s"}[i])
+		}
+	}
+	return fmt.Sprintf("%.3g ms", 1000*seconds)
+}

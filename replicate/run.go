@@ -1,0 +1,67 @@
+// Package replicate runs one replication of a scenario in memory: from its start, as a fork of a checkpoint, or as
+// an estimate of a rare event's probability. It writes no files and draws no pictures.
+package replicate
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+// Setup returns a new program each time it is called.
+type Setup func(seed uint64, antithetic bool) (*sim.Program, error)
+
+// Options describe a replication.
+type Options struct {
+	Seed       uint64
+	Antithetic bool
+	// Regions does not affect the result; 0 means 1.
+	Regions int
+	// From is the checkpoint to begin from, or nil.
+	From *Snapshot
+	// Split, if not nil, replaces the model's results with the probability of a rare event.
+	Split *scenario.Split
+}
+
+// Result is the end of a replication.
+type Result struct {
+	End            sim.Time
+	Events, Digest uint64
+	// Results are as in summary.json.
+	Results json.RawMessage
+	// Series has the statistics by name; it is empty with Options.Split.
+	Series map[string]sim.Stats
+}
+
+// Run runs one replication. If ctx is done before the end, it returns the error of ctx.
+func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
+	p, err := setup(o.Seed, o.Antithetic)
+	if err != nil {
+		return Result{}, err
+	}
+	recorder, err := record.New(p, record.Options{})
+	if err != nil {
+		return Result{}, err
+	}
+	out, err := node.Run(ctx, p, node.Options{Regions: o.Regions, Sink: recorder})
+	if err != nil {
+		return Result{}, err
+	}
+	if out.Interrupted {
+		return Result{}, ctx.Err()
+	}
+	if err := recorder.Finish(out.End); err != nil {
+		return Result{}, err
+	}
+	r := Result{End: out.End, Events: out.Events, Digest: out.Digest, Series: make(map[string]sim.Stats, len(p.Series))}
+	for i, s := range p.Series {
+		r.Series[s.Name] = recorder.Stats(i)
+	}
+	r.Results, _, err = summary.Results(out.Final(recorder))
+	return r, err
+}

@@ -1,0 +1,234 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Sweep says how the points of a sweep are replicated. Defaults are filled in.
+type Sweep struct {
+	// Design is grid, latin or sobol.
+	Design string
+	// Fewest and Most bound the replications of a point, and are equal without Until. Round is the number of replications
+	// between two checks of precision. All are even if Antithetic is set.
+	Fewest, Most, Round int
+	Until               []Target
+	// Confidence is the level of the intervals shown.
+	Confidence         float64
+	Common, Antithetic bool
+	// Outputs are those to keep; empty means all.
+	Outputs []string
+	// Skip continues past a run that still fails after Retries more attempts.
+	Skip    bool
+	Retries int
+	Split   *Split
+}
+
+// Target is the half-width that the interval of an output must reach. Either Relative or Absolute is set.
+type Target struct {
+	Output                         string
+	Relative, Absolute, Confidence float64
+}
+
+// Split asks for the probability that a series reaches the last of Levels, by multilevel splitting.
+type Split struct {
+	Series string
+	Levels []float64
+	// Effort is the number of runs per level.
+	Effort int
+	// Every is how often the series is inspected.
+	Every sim.Duration
+}
+
+const (
+	gridDesign      = "grid"
+	latinDesign     = "latin"
+	sobolDesign     = "sobol"
+	maxReplications = 1_000_000_000
+	maxRetries      = 100
+)
+
+// readSweep reads the sweep section and the flags that amend it.
+func (l *loader) readSweep() {
+	l.scenario.HasSweep = l.root.get("sweep") != nil
+	if !l.scenario.HasSweep && !l.sweeping {
+		return
+	}
+	before := l.count
+	var keys sweepKeys
+	n := l.section("sweep")
+	if !l.readKeys(n, "sweep", &keys, "vary", "linked", "until", "split") || l.count != before {
+		return
+	}
+	l.sweep = Sweep{Design: cmp.Or(keys.Design, gridDesign), Common: keys.Common, Antithetic: keys.Antithetic, Outputs: keys.Outputs}
+	l.readUntil(n.present("until"), &keys)
+	if l.count == before {
+		l.readReplications(keys)
+		l.checkOutputs()
+	}
+	l.readOnError(keys.OnError)
+	l.readSplit(n.present("split"))
+	l.readDesign(n, keys.Points)
+}
+
+// reject reports a problem at the place where path was written.
+func (l *loader) reject(path, help, format string, args ...any) {
+	l.add(l.place(path), path, faultf(help, format, args...))
+}
+
+// checkFraction reports a percentage that stands in place of a fraction.
+func (l *loader) checkFraction(path string, x float64, example string) {
+	if x >= 1 {
+		l.reject(path, "expected a fraction between 0 and 1, such as "+example, "%v is out of range", x)
+	}
+}
+
+func (l *loader) readUntil(n *node, keys *sweepKeys) {
+	l.checkFraction("sweep.confidence", keys.Confidence, "0.95 for 95%")
+	switch {
+	case n == nil:
+	case n.kind == listNode:
+		for i, item := range n.items {
+			l.readTarget(item, fmt.Sprintf("sweep.until[%d]", i), keys, len(n.items) == 1)
+		}
+	default:
+		l.readTarget(n, "sweep.until", keys, true)
+	}
+	highest := 0.0
+	for _, t := range l.sweep.Until {
+		highest = max(highest, t.Confidence)
+	}
+	l.sweep.Confidence = cmp.Or(keys.Confidence, highest, 0.95)
+}
+
+func (l *loader) readTarget(n *node, path string, keys *sweepKeys, single bool) {
+	var t targetKeys
+	if !l.readKeys(n, path, &t) {
+		return
+	}
+	l.checkFraction(path+".confidence", t.Confidence, "0.95 for 95%")
+	l.checkFraction(path+".relative", t.Relative, "0.05 for 5%")
+	const help = "write, for example, {output: wait, relative: 0.05}"
+	switch {
+	case t.Output == "":
+		l.reject(path, help, "no output is named")
+	case (t.Relative == 0) == (t.Absolute == 0):
+		l.reject(path, help, "expected exactly one of relative and absolute")
+	case !single && t.Fewest+t.Most > 0:
+		l.reject(path, "move them up, next to until", "fewest and most apply to all targets")
+	}
+	keys.Fewest, keys.Most = l.either(path, "fewest", t.Fewest, keys.Fewest), l.either(path, "most", t.Most, keys.Most)
+	l.sweep.Until = append(l.sweep.Until, Target{t.Output, t.Relative, t.Absolute, cmp.Or(t.Confidence, keys.Confidence, 0.95)})
+}
+
+// either returns a bound that may stand inside a target or outside it. If it does both, one must be an override.
+func (l *loader) either(target, key string, inside, outside int) int {
+	if inside == 0 || outside != 0 && l.place("sweep."+key).file == setFlag {
+		return outside
+	}
+	if path := join(target, key); outside != 0 && l.place(path).file != setFlag {
+		l.reject(path, "keep one", "%s is given twice", key)
+	}
+	return inside
+}
+
+func (l *loader) readReplications(keys sweepKeys) {
+	const pairs = "antithetic replications come in pairs: use an even number"
+	s := &l.sweep
+	s.Round = cmp.Or(keys.Round, 100)
+	switch n := l.options.Replications; {
+	case n < 0 || n > maxReplications:
+		l.add(place{file: "--replications"}, "", faultf(fmt.Sprintf("expected 1 to %d", maxReplications), "%d is out of range", n))
+	case n%2 == 1 && s.Antithetic:
+		l.add(place{file: "--replications"}, "", faultf(pairs, "%d is odd", n))
+	case n > 0:
+		s.Until, s.Fewest, s.Most = nil, n, n
+		keys = sweepKeys{Round: keys.Round}
+	case s.Until == nil && keys.Fewest+keys.Most > 0:
+		l.reject("sweep", "add until, or use replications for a fixed number", "fewest and most have no effect without until")
+	case s.Until == nil:
+		s.Fewest = cmp.Or(keys.Replications, 30)
+		s.Most = s.Fewest
+	case keys.Replications > 0:
+		l.reject("sweep.replications", "bound until with fewest and most, or replace it with --replications", "cannot be combined with until")
+	default:
+		s.Most = cmp.Or(keys.Most, max(keys.Fewest, 100_000))
+		if s.Fewest = cmp.Or(keys.Fewest, min(s.Most, 30)); s.Fewest > s.Most {
+			l.reject("sweep.fewest", "lower fewest or raise most", "%d is more than most (%d)", s.Fewest, s.Most)
+		}
+	}
+	counts := []int{keys.Replications, keys.Fewest, keys.Most, keys.Round}
+	for i, key := range []string{"replications", "fewest", "most", "round"} {
+		if s.Antithetic && counts[i]%2 == 1 {
+			l.reject("sweep."+key, pairs, "%d is odd", counts[i])
+		}
+	}
+}
+
+func (l *loader) checkOutputs() {
+	for i, name := range l.sweep.Outputs {
+		if contains(l.sweep.Outputs[:i], name) {
+			l.reject(fmt.Sprintf("sweep.outputs[%d]", i), "keep one", "%s is given twice", quote(name))
+		}
+	}
+}
+
+func (l *loader) readOnError(text string) {
+	l.sweep.Skip = text != "" && text != "stop"
+	if !l.sweep.Skip || text == "skip" {
+		return
+	}
+	n, _ := strconv.Atoi(strings.TrimSuffix(strings.TrimPrefix(text, "retry("), ")"))
+	if n < 1 || n > maxRetries || text != fmt.Sprintf("retry(%d)", n) {
+		l.reject("sweep.on_error", fmt.Sprintf("expected stop, skip or retry(N) with N from 1 to %d", maxRetries), "unknown policy %s", quote(text))
+	}
+	l.sweep.Retries = n
+}
+
+func (l *loader) readSplit(n *node) {
+	s := splitKeys{Effort: 100}
+	if n == nil || !l.readKeys(n, "sweep.split", &s) {
+		return
+	}
+	if s.Series == "" || len(s.Levels) == 0 || s.Every == 0 {
+		l.reject("sweep.split", "write, for example, {series: in_system, levels: [5, 10, 15], every: 1 s}", "series, levels and every are required")
+	}
+	for i := 1; i < len(s.Levels); i++ {
+		if s.Levels[i] <= s.Levels[i-1] {
+			l.reject("sweep.split.levels", "list the levels in increasing order", "%v follows %v", s.Levels[i], s.Levels[i-1])
+			break
+		}
+	}
+	l.sweep.Split = (*Split)(&s)
+}
+
+// present returns the value of a key, or nil if it is missing or null.
+func (n *node) present(key string) *node {
+	if e := n.get(key); e != nil && e.value.kind != nullNode {
+		return e.value
+	}
+	return nil
+}
+
+// readKeys fills the tagged struct that to points to from a mapping, and reports whether all was well. The caller reads
+// the other keys.
+func (l *loader) readKeys(n *node, path string, to any, others ...string) bool {
+	before := l.count
+	v := reflect.ValueOf(to).Elem()
+	for i, f := range keyFields(v.Type()) {
+		others = append(others, f.name)
+		if value := n.present(f.name); value != nil {
+			l.bind(f, join(path, f.name), value, v.Field(i))
+		}
+	}
+	if n.kind != mapNode {
+		l.add(n.at, path, faultf("its keys are "+strings.Join(others, ", "), "expected a mapping, not %v", n.kind))
+	}
+	l.knownKeys(n, path, others)
+	return l.count == before
+}

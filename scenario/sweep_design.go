@@ -1,0 +1,206 @@
+package scenario
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/design"
+)
+
+// layout is the design of a sweep.
+type layout struct {
+	factors []*factor
+	// sizes holds the number of values on each axis.
+	sizes  []int
+	points int
+}
+
+// applyVary writes the --vary flags into the sweep section.
+func (l *loader) applyVary() {
+	at := place{file: "--vary"}
+	for _, flag := range l.options.Vary {
+		path, text, ok := strings.Cut(flag, "=")
+		if path = strings.TrimSpace(path); !ok || !isPath(path) {
+			l.add(at, "", faultf("write params.radars=10,20,40 or params.radars=FROM:TO:STEP", "%s is not path=values", quote(flag)))
+			continue
+		}
+		if v := l.parseVary(at, path, strings.TrimSpace(text)); v != nil {
+			if f := l.set(at, "sweep.vary."+path, v); f != nil {
+				l.add(at, path, f)
+			}
+		}
+	}
+}
+
+func (l *loader) parseVary(at place, path, text string) *node {
+	if strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[") {
+		return l.parseSet(at, path, text)
+	}
+	parts := strings.SplitN(text, ":", 3)
+	if number, _ := cutNumber(text); number == "" || len(parts) == 1 || strings.Contains(text, ",") {
+		return l.parseSet(at, path, "["+text+"]")
+	}
+	n := &node{kind: mapNode, at: at}
+	for i, key := range []string{"from", "to", "step"}[:len(parts)] {
+		n.entries = append(n.entries, &entry{key, at, &node{kind: scalarNode, at: at, text: strings.TrimSpace(parts[i])}})
+	}
+	return n
+}
+
+// steps splits the path of an override. The keys of sweep.vary are paths themselves and stay in one piece.
+func (l *loader) steps(path string) []string {
+	key, ok := strings.CutPrefix(path, "sweep.vary.")
+	if !ok {
+		return splitPath(path)
+	}
+	var rest []string
+	if i := strings.LastIndex(key, "."); i > 0 && key[:i] != "params" && contains([]string{"from", "to", "step", "count", "scale"}, key[i+1:]) {
+		key, rest = key[:i], []string{key[i+1:]}
+	}
+	if vary := l.root.present("sweep").present("vary"); vary != nil {
+		for _, e := range vary.entries {
+			if samePath(e.key, key) {
+				key = e.key
+			}
+		}
+	}
+	return append([]string{"sweep", "vary", key}, rest...)
+}
+
+// readDesign reads the factors and arranges them on axes.
+func (l *loader) readDesign(section *node, points int) {
+	before := l.count
+	if vary := section.present("vary"); vary != nil {
+		if vary.kind != mapNode {
+			l.reject("sweep.vary", "write, for example, params.radars: [10, 20, 40]", "expected a mapping, not %v", vary.kind)
+		}
+		for _, e := range vary.entries {
+			l.readFactor(e)
+		}
+	}
+	if l.count != before {
+		return
+	}
+	groups := l.readLinked(section.present("linked"))
+	if l.count != before {
+		return
+	}
+	for i, f := range l.factors {
+		if k := slices.IndexFunc(l.factors[:i], func(g *factor) bool { return groups[f] != nil && groups[g] == groups[f] }); k >= 0 {
+			f.axis = l.factors[k].axis
+		} else {
+			f.axis, l.sizes = len(l.sizes), append(l.sizes, f.size)
+		}
+	}
+	l.countPoints(points)
+}
+
+func (l *loader) countPoints(given int) {
+	l.points = max(given, 1)
+	switch name := l.sweep.Design; {
+	case name == gridDesign && given > 0:
+		l.reject("sweep.points", "remove it, or use design latin or sobol", "a grid has one point for each combination of values")
+	case name == gridDesign:
+		for _, size := range l.sizes {
+			if size > design.MaxPoints/l.points {
+				l.reject("sweep.vary", "use fewer values, or design latin or sobol", "the grid has more than 100 million points")
+				return
+			}
+			l.points *= size
+		}
+	case given == 0:
+		l.reject("sweep.design", "add, for example, points: 64", "design %s needs a number of points", name)
+	case len(l.sizes) == 0 && l.sweeping:
+		l.reject("sweep.design", "add vary, or use --vary", "design %s has nothing to vary", name)
+	case name == sobolDesign && len(l.sizes) > design.MaxSobolAxes:
+		l.reject("sweep.design", "use design latin", "design sobol varies at most %d parameters, not %d", design.MaxSobolAxes, len(l.sizes))
+	}
+}
+
+// isLinked reports whether a group names the path. Such a list may repeat a value.
+func (l *loader) isLinked(path string) bool {
+	linked := l.root.present("sweep").present("linked")
+	return linked != nil && slices.ContainsFunc(linked.items, func(group *node) bool {
+		return slices.ContainsFunc(group.items, func(n *node) bool { return samePath(n.text, path) })
+	})
+}
+
+// readLinked returns the first member of each linked factor's group.
+func (l *loader) readLinked(n *node) map[*factor]*factor {
+	if n == nil {
+		return nil
+	}
+	if n.kind != listNode || slices.ContainsFunc(n.items, func(group *node) bool { return len(group.items) < 2 }) {
+		l.reject("sweep.linked", "write, for example, [[params.a, params.b]]", "expected a list of groups of two or more paths")
+		return nil
+	}
+	groups := map[*factor]*factor{}
+	for _, group := range n.items {
+		if problem := l.link(group, groups); problem != nil {
+			l.add(group.at, "sweep.linked", problem)
+		}
+	}
+	return groups
+}
+
+func (l *loader) link(group *node, groups map[*factor]*factor) *fault {
+	var paths []string
+	for _, f := range l.factors {
+		paths = append(paths, f.Path)
+	}
+	var members []*factor
+	for _, item := range group.items {
+		i := slices.IndexFunc(paths, func(p string) bool { return samePath(p, item.text) })
+		if i < 0 {
+			return faultf(choose(item.text, "varied paths", paths), "%s is not varied", quote(item.summary()))
+		}
+		f := l.factors[i]
+		members = append(members, f)
+		switch first := members[0]; {
+		case groups[f] != nil:
+			return faultf("name each path once", "%s is linked twice", f.Path)
+		case (f.size == 0) != (first.size == 0):
+			return faultf("give the range a count", "only one of %s and %s is a continuous range", first.Path, f.Path)
+		case f.size != first.size:
+			return faultf("linked lists must have the same length", "%s has %d values, but %s has %d", first.Path, first.size, f.Path, f.size)
+		}
+		groups[f] = members[0]
+	}
+	return repeatedCombination(members)
+}
+
+// repeatedCombination reports two positions at which all linked lists agree.
+func repeatedCombination(members []*factor) *fault {
+	seen := map[string]bool{}
+	for k := range members[0].size {
+		var texts []string
+		for _, f := range members {
+			if f.span != nil {
+				return nil
+			}
+			texts = append(texts, f.list[k].Text)
+		}
+		key := strings.Join(texts, ", ")
+		if seen[key] {
+			return faultf("keep one", "the combination %s is given twice", quote(key))
+		}
+		seen[key] = true
+	}
+	return nil
+}
+
+// levels returns the value of every factor at point i.
+func (l *loader) levels(i int) []level {
+	levels := make([]level, len(l.factors))
+	for k, f := range l.factors {
+		switch l.sweep.Design {
+		case latinDesign:
+			levels[k] = f.sample(design.Latin(l.scenario.Seed, l.points, i, f.axis))
+		case sobolDesign:
+			levels[k] = f.sample(design.Sobol(l.scenario.Seed, i, f.axis))
+		default:
+			levels[k] = f.level(design.Grid(l.sizes, i)[f.axis])
+		}
+	}
+	return levels
+}

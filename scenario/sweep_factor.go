@@ -1,0 +1,263 @@
+package scenario
+
+import (
+	"math/big"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Factor is something that a sweep varies.
+type Factor struct {
+	Path         string
+	Numeric, Log bool
+	Unit         string
+}
+
+// Value is the value of a factor at a point.
+type Value struct {
+	// Text is such that --set Path=Text gives exactly this value.
+	Text string
+	// Number is in the factor's Unit, if the factor is Numeric.
+	Number float64
+}
+
+// factor is a Factor with its values: a list or a span.
+type factor struct {
+	Factor
+	at    place
+	field *field
+	// param is the parameter that Path leads into, if any.
+	param *field
+	list  []level
+	span  *span
+	// size is the number of values, or 0 for a continuous span.
+	size int
+	// axis is the dimension of the design, which linked factors share.
+	axis int
+	// sum is a hash of the values.
+	sum [32]byte
+}
+
+// level is a Value along with its form in a scenario.
+type level struct {
+	Value
+	node *node
+}
+
+func (f *factor) key() string { return join("sweep.vary", f.Path) }
+
+func (f *factor) readsFile() bool { return f.field.kind == fileField || f.field.kind == tableField }
+
+// level returns value k of a factor that is not continuous.
+func (f *factor) level(k int) level {
+	if f.span != nil {
+		return f.levelOf(f.span.nth(k, f.size))
+	}
+	return f.list[k]
+}
+
+// sample returns the value at u in (0, 1).
+func (f *factor) sample(u float64) level {
+	if f.size == 0 {
+		return f.levelOf(f.span.sample(u))
+	}
+	return f.level(int(u * float64(f.size)))
+}
+
+// within reports whether path is outer or leads into it.
+func within(path, outer string) bool {
+	p, o := splitPath(path), splitPath(outer)
+	return len(p) >= len(o) && slices.Equal(p[:len(o)], o)
+}
+
+func samePath(a, b string) bool { return slices.Equal(splitPath(a), splitPath(b)) }
+
+// variable returns the paths that can be varied, parameters first, and their types.
+func (l *loader) variable() (paths []string, fields []*field) {
+	add := func(f *field, names ...string) {
+		for _, name := range names {
+			paths, fields = append(paths, name), append(fields, f)
+		}
+	}
+	for _, f := range l.fields {
+		add(f, "params."+f.name)
+	}
+	text := &field{kind: textField, typ: reflect.TypeFor[string]()}
+	add(&field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: newMeasure("s"), above: &limit{"0", 0}}, "end")
+	add(&field{kind: listField, typ: reflect.TypeFor[[]float64](), elem: lengthField()}, "space.min", "space.max", "space.size")
+	add(&field{kind: listField, typ: reflect.TypeFor[[]string](), elem: text}, "space.periodic")
+	add(angleField(180), "space.west", "space.east")
+	add(angleField(90), "space.south", "space.north")
+	return paths, fields
+}
+
+// resolve finds what the path of f refers to.
+func (l *loader) resolve(f *factor) *fault {
+	paths, fields := l.variable()
+	i := slices.IndexFunc(paths, func(p string) bool { return within(f.Path, p) })
+	switch {
+	case f.Path == "seed":
+		return faultf("every replication gets its own seed: set replications instead", "the seed cannot be varied")
+	case i < 0 || !isPath(f.Path):
+		help := choose("", "paths", paths)
+		names := make([]string, len(paths))
+		for k, p := range paths {
+			names[k] = p[strings.Index(p, ".")+1:]
+		}
+		if k := slices.Index(names, nearest(f.Path[strings.Index(f.Path, ".")+1:], names)); k >= 0 {
+			help = choose(paths[k], "paths", paths)
+		}
+		return faultf(help, "unknown parameter")
+	case i < len(l.fields):
+		f.param = fields[i]
+	}
+	f.field = fields[i]
+	for _, step := range splitPath(f.Path)[len(splitPath(paths[i])):] {
+		if k, _ := strconv.Atoi(step); f.field.elem == nil || strconv.Itoa(k) != step {
+			return faultf("vary the whole value", "%s has no element %s", paths[i], quote(step))
+		}
+		f.field = f.field.elem
+	}
+	f.Numeric = f.field.numeric()
+	return l.conflict(f.Path)
+}
+
+// conflict reports another source of the value at a varied path. A single run may set it: that repeats a replication.
+func (l *loader) conflict(path string) *fault {
+	for _, other := range l.factors {
+		if within(path, other.Path) || within(other.Path, path) {
+			return faultf("keep one", "%s is varied already", other.Path)
+		}
+	}
+	if !l.sweeping {
+		return nil
+	}
+	help := "to hold it at one value, use --vary " + path + "=VALUE"
+	for _, s := range l.options.Set {
+		if set, _, _ := strings.Cut(s, "="); within(strings.TrimSpace(set), path) {
+			return faultf(help, "is varied, so --set cannot also set it")
+		}
+	}
+	if path == "end" && l.options.End != "" {
+		return faultf(help, "is varied, so --end cannot also set it")
+	}
+	return nil
+}
+
+func (l *loader) readFactor(e *entry) {
+	f := &factor{Factor: Factor{Path: e.key}, at: e.at}
+	problem := l.resolve(f)
+	switch {
+	case problem != nil:
+	case e.value.kind == mapNode:
+		problem = l.readSpan(f, e.value)
+	case e.value.kind != listNode:
+		problem = faultf("write [10, 20, 40] or {from: 10, to: 40, step: 10}", "expected a list or a range, not %v", e.value.kind)
+	case len(e.value.items) == 0:
+		problem = faultf("give at least one value", "the list is empty")
+	default:
+		l.readList(f, e.value.items)
+	}
+	if problem != nil {
+		l.add(f.at, f.key(), problem)
+		return
+	}
+	l.factors = append(l.factors, f)
+}
+
+// readList reads listed values up to the first bad one. Only a sweep opens the files among them.
+func (l *loader) readList(f *factor, items []*node) {
+	before, all, seen := l.count, newHasher(), map[[32]byte]bool{}
+	f.size, f.Unit = len(items), f.field.unitOf(items[0].text)
+	for i, n := range items {
+		v := reflect.New(f.field.typ).Elem()
+		if l.sweeping || !f.readsFile() {
+			l.tables, l.spellings = map[string]*tableFile{}, spellings{}
+			l.bind(f.field, f.key(), n, v)
+		}
+		if l.count == before {
+			l.checkComma(f.field, f.key(), items, i)
+		}
+		if l.count != before {
+			return
+		}
+		h, value := newHasher(), Value{Text: n.yaml()}
+		h.value(v)
+		if f.readsFile() {
+			h.text(n.text)
+		}
+		sum := h.sum()
+		if seen[sum] && !l.isLinked(f.Path) {
+			l.add(n.at, f.key(), faultf("keep one; for more runs raise replications", "%s is given twice", quote(n.summary())))
+			return
+		}
+		seen[sum] = true
+		if f.Numeric {
+			value.Number, _ = f.inUnit(f.field.exactValue(n.text, v)).Float64()
+		}
+		all.text(string(sum[:]) + value.Text)
+		f.list = append(f.list, level{value, n})
+	}
+	f.sum = all.sum()
+}
+
+func (f *field) whole() bool { return f.kind == intField || f.kind == uintField }
+
+// exactValue returns the unrounded value, in the field's unit, of a text that was parsed as v.
+func (f *field) exactValue(text string, v reflect.Value) *big.Rat {
+	switch f.kind {
+	case intField:
+		return new(big.Rat).SetInt64(v.Int())
+	case uintField:
+		return new(big.Rat).SetUint64(v.Uint())
+	}
+	x, _ := f.measure.parse(text, false)
+	return x
+}
+
+// unitOf returns the smallest unit among some values, or else the field's own.
+func (f *field) unitOf(texts ...string) string {
+	if !f.numeric() {
+		return ""
+	}
+	best, found := f.measure, false
+	for _, text := range texts {
+		_, name := cutNumber(text)
+		m := newMeasure(strings.TrimSpace(name))
+		if !f.whole() && m.dimension != plain && m.dimension == best.dimension && (!found || m.ratio.Cmp(best.ratio) < 0) {
+			best, found = m, true
+		}
+	}
+	return best.name
+}
+
+// inUnit converts x from the field's unit to the factor's.
+func (f *factor) inUnit(x *big.Rat) *big.Rat {
+	y := new(big.Rat).Mul(x, f.field.measure.ratio)
+	return y.Quo(y, newMeasure(f.Unit).ratio)
+}
+
+// yaml prints a single value or a list so that parseYAML reads it back.
+func (n *node) yaml() string {
+	if n.kind == listNode {
+		parts := make([]string, len(n.items))
+		for i, item := range n.items {
+			parts[i] = item.yaml()
+		}
+		return "[" + strings.Join(parts, ", ") + "]"
+	}
+	special := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(" ./_+-°", r)
+	}
+	number, _ := cutNumber(n.text)
+	if s := n.text; s == "" || s != strings.TrimSpace(s) || strings.ContainsFunc(s, special) || strings.EqualFold(s, "null") ||
+		s[0] == '-' && number == "" || strings.HasPrefix(s, "...") {
+		return strconv.Quote(s)
+	}
+	return n.text
+}

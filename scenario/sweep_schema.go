@@ -1,0 +1,87 @@
+package scenario
+
+import (
+	"reflect"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// The plain keys of the sweep section are declared like a model's parameters, for both the loader and the schema.
+type (
+	sweepKeys struct {
+		Replications int      `min:"1" max:"1000000000" doc:"Runs per point; default 30"`
+		Design       string   `enum:"grid,latin,sobol" doc:"How points are placed; default grid."`
+		Points       int      `min:"1" max:"100000000" doc:"Size of a latin or sobol design"`
+		Common       bool     `doc:"Use the same seeds at every point."`
+		Antithetic   bool     `doc:"Run replications in antithetic pairs."`
+		Fewest       int      `min:"2" max:"1000000000" doc:"Minimum runs per point with until; default 30"`
+		Most         int      `min:"2" max:"1000000000" doc:"Maximum runs per point with until; default 100000"`
+		Round        int      `min:"1" max:"1000000000" doc:"Runs between checks of precision; default 100"`
+		Confidence   float64  `above:"0" doc:"Level of the intervals shown, such as 0.95"`
+		Outputs      []string `doc:"Outputs to keep; default all."`
+		OnError      string   `param:"on_error" doc:"stop (the default), skip or retry(N)."`
+	}
+	targetKeys struct {
+		Output     string  `doc:"The output whose interval is checked."`
+		Relative   float64 `above:"0" doc:"Half-width as a fraction of the mean"`
+		Absolute   float64 `above:"0" doc:"Half-width in the output's unit"`
+		Confidence float64 `above:"0" doc:"Level of the interval, such as 0.95"`
+		Fewest     int     `min:"2" max:"1000000000" doc:"Same as sweep.fewest"`
+		Most       int     `min:"2" max:"1000000000" doc:"Same as sweep.most"`
+	}
+	splitKeys struct {
+		Series string       `doc:"The series that approaches the rare event."`
+		Levels []float64    `doc:"Increasing thresholds; the last is the rare event."`
+		Effort int          `min:"1" max:"1000000" doc:"Runs per level; default 100"`
+		Every  sim.Duration `above:"0" doc:"How often the series is inspected"`
+	}
+	rangeKeys struct {
+		From  string `doc:"The first value."`
+		To    string `doc:"The upper end, inclusive."`
+		Step  string `doc:"The distance between values."`
+		Count int    `min:"2" max:"100000000" doc:"The number of values, including both ends"`
+		Scale string `enum:"linear,log" doc:"Default linear."`
+	}
+)
+
+// keyFields returns the fields of one of the types above.
+func keyFields(t reflect.Type) []*field {
+	fields := make([]*field, t.NumField())
+	for i := range fields {
+		fields[i], _ = newField(t.Field(i), "param") // The tags are constant, and every test of Schema reads them.
+	}
+	return fields
+}
+
+func keysSchema[T any](properties object, required ...string) object {
+	for _, f := range keyFields(reflect.TypeFor[T]()) {
+		s := f.schema()
+		if f.name == "confidence" || f.name == "relative" {
+			s["exclusiveMaximum"] = 1
+		}
+		properties[f.name] = s
+	}
+	return object{"type": []string{"object", "null"}, "additionalProperties": false, "properties": properties,
+		"required": append([]string{}, required...)}
+}
+
+func sweepSchema() object {
+	target := keysSchema[targetKeys](object{}, "output")
+	values := object{"oneOf": []any{object{"type": "array", "minItems": 1}, keysSchema[rangeKeys](object{}, "from", "to")}}
+	return withDoc(keysSchema[sweepKeys](object{
+		"vary": object{"type": []string{"object", "null"}, "description": "A list or a range of values for each path.",
+			"propertyNames": object{"pattern": `^(end|(params|space)\..+)$`}, "additionalProperties": values},
+		"linked": object{"type": []string{"array", "null"}, "description": "Groups of varied paths that advance together.",
+			"items": object{"type": "array", "minItems": 2, "items": object{"type": "string"}}},
+		"until": object{"description": "Replicate until this precision is reached.", "oneOf": []any{target, object{"type": "array", "items": target}}},
+		"split": withDoc(keysSchema[splitKeys](object{}, "series", "levels", "every"), "Estimate a rare event by multilevel splitting."),
+	}), "Replications and varied parameters for the sweep command.")
+}
+
+// requires returns the schema of mappings that have a value at a path of keys.
+func requires(keys ...string) object {
+	if len(keys) == 0 {
+		return object{}
+	}
+	return object{"type": "object", "required": keys[:1], "properties": object{keys[0]: requires(keys[1:]...)}}
+}

@@ -1,0 +1,232 @@
+package scenario
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"sync"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Template is a checked sweep: a scenario and the points at which to run it. It is safe for concurrent use.
+type Template struct {
+	Title   string
+	Model   sim.Model
+	Seed    uint64
+	Sweep   Sweep
+	Factors []Factor
+	Points  int
+	// Hash covers the model and its version, the seed, end, space, parameters, the content of inputs, and the points. It
+	// leaves out the rest of Sweep, the title, pace, recording and the path of the scenario.
+	Hash [32]byte
+
+	// first has read point 0 and does not change.
+	first *loader
+	mu    sync.Mutex
+	// parsed holds the inputs of each combination of varied files. Tables are parsed together because they share the
+	// spelling of names.
+	parsed map[string]*loader
+}
+
+// maxParsed bounds the combinations of varied files that a Template keeps in memory.
+const maxParsed = 64
+
+// PackSweep checks the sweep at path and returns a bundle with every file that any point reads. OpenTemplate needs the
+// same options. The error is of type Problems.
+func PackSweep(path string, o Options) ([]byte, error) {
+	return packRead(path, func(files source, data []byte) error {
+		_, err := openTemplate(files, path, data, o)
+		return err
+	})
+}
+
+// OpenTemplate checks the sweep in a bundle without listing its points or running the model's setup. The error is of type
+// Problems.
+func OpenTemplate(bundle []byte, o Options) (*Template, error) {
+	b, err := unpack(bundle, true)
+	if err != nil {
+		return nil, bundleProblem(err)
+	}
+	return openTemplate(b, b.path, b.scenario, o)
+}
+
+func openTemplate(files source, path string, data []byte, o Options) (*Template, error) {
+	l := &loader{file: path, files: files, options: o, scenario: &Scenario{Path: path}, sweeping: true}
+	if err := l.load(data); err != nil {
+		return nil, err
+	}
+	// Every point copies the tree, and none needs the lists in this section.
+	l.root.entries = slices.DeleteFunc(l.root.entries, func(e *entry) bool { return e.key == "sweep" })
+	s := l.scenario
+	t := &Template{Title: s.Title, Model: s.Model, Seed: s.Seed, Sweep: l.sweep, Points: l.points, Hash: l.sweepHash(),
+		first: l, parsed: map[string]*loader{l.variedFiles(l.levels(0)): l}}
+	for _, f := range l.factors {
+		t.Factors = append(t.Factors, f.Factor)
+		if err := l.checkSpaces(f); err != nil {
+			return nil, err
+		}
+	}
+	return t, nil
+}
+
+// checkSpaces tries the listed values, or the last of a range, of a factor of the space, whose keys constrain each other.
+func (l *loader) checkSpaces(f *factor) error {
+	if !within(f.Path, "space") || f.size == 0 {
+		return nil
+	}
+	levels := l.levels(0)
+	for k := f.size - max(len(f.list), 1); k < f.size; k++ {
+		for i, g := range l.factors {
+			if g.axis == f.axis {
+				levels[i] = g.level(k)
+			}
+		}
+		if err := l.movedTo(levels).err(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *loader) sweepHash() [32]byte {
+	h := l.hashInputs(l.end, l.space)
+	h.text(l.sweep.Design)
+	h.number(uint64(l.points))
+	for _, f := range l.factors {
+		h.value(reflect.ValueOf(f.Factor))
+		h.number(uint64(f.axis))
+		h.text(string(f.sum[:]))
+	}
+	return h.sum()
+}
+
+// Point returns the value of each factor at point i, counted from 0, or nil if there is no such point. In a grid the last
+// factor varies fastest.
+func (t *Template) Point(i int) []Value {
+	if i < 0 || i >= t.Points {
+		return nil
+	}
+	values := make([]Value, len(t.Factors))
+	for k, v := range t.first.levels(i) {
+		values[k] = v.Value
+	}
+	return values
+}
+
+// Variant is the scenario at one point of a sweep. It is safe for concurrent use.
+type Variant struct{ loader *loader }
+
+// At returns the scenario at point i.
+func (t *Template) At(i int) (*Variant, error) {
+	if i < 0 || i >= t.Points {
+		return nil, fmt.Errorf("there is no point %d: expected 0 to %d", i, t.Points-1)
+	}
+	levels := t.first.levels(i)
+	inputs, err := t.inputs(levels)
+	if err != nil {
+		return nil, err
+	}
+	l := inputs.movedTo(levels)
+	params := reflect.New(reflect.TypeOf(l.params).Elem())
+	params.Elem().Set(reflect.ValueOf(l.params).Elem())
+	l.params = params.Interface()
+	for _, f := range l.factors {
+		if p := f.param; p != nil && !f.readsFile() {
+			to := params.Elem().Field(p.index)
+			to.SetZero()
+			l.readParam(p, l.section("params").get(p.name), to)
+		}
+	}
+	if err := l.err(); err != nil {
+		return nil, err
+	}
+	return &Variant{l}, nil
+}
+
+// inputs returns a loader that has parsed the files of a point.
+func (t *Template) inputs(levels []level) (*loader, error) {
+	key := t.first.variedFiles(levels)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if l := t.parsed[key]; l != nil {
+		return l, nil
+	}
+	l := t.first.movedTo(levels)
+	l.readParams()
+	if err := l.err(); err != nil {
+		return nil, err
+	}
+	if len(t.parsed) >= maxParsed {
+		clear(t.parsed)
+	}
+	t.parsed[key] = l
+	return l, nil
+}
+
+func (l *loader) variedFiles(levels []level) (names string) {
+	for i, f := range l.factors {
+		if f.readsFile() {
+			names += levels[i].Text + "\x00"
+		}
+	}
+	return names
+}
+
+// movedTo returns a copy of l with the tree, end and space of another point.
+func (l *loader) movedTo(levels []level) *loader {
+	c := *l
+	c.root, c.scenario = l.root.clone(), &Scenario{Model: l.scenario.Model, Seed: l.scenario.Seed}
+	c.setLevels(levels)
+	c.readEnd()
+	c.readSpace()
+	return &c
+}
+
+func (l *loader) setLevels(levels []level) {
+	for i, f := range l.factors {
+		if problem := l.set(f.at, f.Path, levels[i].node); problem != nil {
+			l.add(f.at, f.key(), problem)
+		}
+	}
+}
+
+func (n *node) clone() *node {
+	c := *n
+	c.items, c.entries = slices.Clone(n.items), slices.Clone(n.entries)
+	for i, item := range n.items {
+		c.items[i] = item.clone()
+	}
+	for i, e := range n.entries {
+		c.entries[i] = &entry{e.key, e.at, e.value.clone()}
+	}
+	return &c
+}
+
+// Program runs the model's setup on its own copy of the parameters and checks the result. The error is of type Problems.
+func (v *Variant) Program(seed uint64, antithetic bool) (*sim.Program, error) {
+	l := *v.loader
+	l.params = l.copyParams()
+	p := l.checkedProgram(seed, antithetic)
+	if err := l.err(); err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// copyParams returns parameters that share nothing mutable with those of l. Elements and cells are plain values.
+func (l *loader) copyParams() any {
+	params := l.scenario.Model.NewParams()
+	from, to := reflect.ValueOf(l.params).Elem(), reflect.ValueOf(params).Elem()
+	for _, f := range l.fields {
+		v := to.Field(f.index)
+		v.Set(from.Field(f.index))
+		if f.kind == fileField {
+			v = v.FieldByName("Data")
+		}
+		if v.Kind() == reflect.Slice && !v.IsNil() {
+			v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
+		}
+	}
+	return params
+}

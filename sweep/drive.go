@@ -1,0 +1,244 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// pageSize is how many rows of a point are in memory at once.
+const pageSize = 1024
+
+// Ledger holds the rows that have been computed. It must be safe for concurrent use.
+type Ledger interface {
+	// Read returns the rows of a point from replication from up to but excluding to, by replication.
+	Read(point, from, to int) (map[int]Row, error)
+	// Append stores a row, which replaces any earlier one of the same replication.
+	Append(Row) error
+}
+
+// Runner computes replications of a point, and passes each row to done in any order and from any goroutine. It returns
+// when all are done, or with the first error. It is called for several points at once.
+type Runner func(ctx context.Context, point int, replications []int, done func(Row) error) error
+
+// Drive is the walk over a sweep that completes its ledger.
+type Drive struct {
+	Sweep  *Sweep
+	Ledger Ledger
+	Runner Runner
+	Part   Part
+	// Parallel is how many points are worked on at once: the number of workers keeps all of them busy.
+	Parallel int
+
+	mu sync.Mutex
+	// counts are the replications that count, by point. columns tells of each output whether it is numeric.
+	counts  []int32
+	columns map[string]bool
+	active  map[int]*tally
+	// finished points have had finishedRuns rows.
+	finished, finishedRuns int
+	progress               Progress
+}
+
+// Progress is how far a sweep has come.
+type Progress struct {
+	// Done counts replications, of which Reused were in the ledger and Failed have failed. Left is an estimate when
+	// stopping by precision.
+	Done, Reused, Failed, Left int
+	Events                     uint64
+	// Estimates are those of the earliest Point in progress.
+	Point     int
+	Estimates map[string]Estimate
+}
+
+// Run returns when every point has all the rows that it needs. Under on_error stop, the error can be a *Failure.
+func (d *Drive) Run(ctx context.Context) error {
+	d.mu.Lock()
+	d.counts, d.columns, d.active = make([]int32, d.Sweep.Template.Points), map[string]bool{}, map[int]*tally{}
+	d.mu.Unlock()
+	group, inner := errgroup.WithContext(ctx)
+	group.SetLimit(max(d.Parallel, 1))
+	for point := 0; point < len(d.counts) && inner.Err() == nil; point++ {
+		group.Go(func() error { return d.point(inner, point) })
+	}
+	return cmp.Or(group.Wait(), ctx.Err())
+}
+
+func (d *Drive) point(ctx context.Context, point int) error {
+	s, t := d.Sweep, d.Sweep.newTally()
+	d.mu.Lock()
+	d.active[point] = t
+	d.mu.Unlock()
+	n, check := 0, s.Fewest
+	if s.sharers(d.Part) == 1 && !s.owns(d.Part, point, 0) {
+		check = 0
+	}
+	for n < check {
+		to := min(check, n+pageSize*s.sharers(d.Part))
+		if err := d.page(ctx, t, point, n, to); err != nil {
+			return err
+		}
+		hopeless := t.n == 0 && t.failed > 0
+		if n = to; n == check && !hopeless && s.excessOf(d.Part, t) > 1 {
+			check = min(n+s.Round, s.Most)
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	delete(d.active, point)
+	d.counts[point], d.finished, d.finishedRuns = int32(n), d.finished+1, d.finishedRuns+t.n+t.failed
+	for name, m := range t.outputs {
+		d.columns[name] = d.columns[name] || m.numeric
+	}
+	return checkCount(len(d.columns))
+}
+
+// page adds a range of replications to the tally, in order, as they become available.
+func (d *Drive) page(ctx context.Context, t *tally, point, from, to int) error {
+	s := d.Sweep
+	rows, err := d.Ledger.Read(point, from, to)
+	if err = cmp.Or(err, ctx.Err()); err != nil {
+		return err
+	}
+	var waiting, missing []int
+	for i := from; i < to; i++ {
+		if !s.owns(d.Part, point, i) {
+			continue
+		}
+		if r, have := rows[i]; !have || !s.reusable(r) {
+			missing = append(missing, i)
+			delete(rows, i)
+		}
+		waiting = append(waiting, i)
+	}
+	advance := func() error {
+		for ; len(waiting) > 0; waiting = waiting[1:] {
+			r, have := rows[waiting[0]]
+			if !have {
+				break
+			}
+			if err := d.count(t, r); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	d.mu.Lock()
+	d.progress.Reused += len(waiting) - len(missing)
+	d.progress.Done += len(waiting) - len(missing)
+	err = advance()
+	d.mu.Unlock()
+	if err != nil || len(missing) == 0 {
+		return err
+	}
+	return d.Runner(ctx, point, missing, func(r Row) error {
+		if err := d.Ledger.Append(r); err != nil {
+			return err
+		}
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		rows[r.Replication] = r
+		d.progress.Done++
+		return advance()
+	})
+}
+
+// count adds the next row of a point, with mu held.
+func (d *Drive) count(t *tally, r Row) error {
+	switch s := d.Sweep; {
+	case r.Error != "" && !s.Skip:
+		return s.failure(r)
+	case r.Error != "":
+		d.progress.Failed++
+	default:
+		if err := s.checkOutputs(r); err != nil {
+			return err
+		}
+	}
+	d.progress.Events += r.Events
+	t.add(r)
+	return checkCount(len(t.outputs))
+}
+
+// checkOutputs refuses a row that lacks an output that the sweep names.
+func (s *Sweep) checkOutputs(r Row) error {
+	for _, name := range s.wanted {
+		if _, has := r.Outputs[name]; has {
+			continue
+		}
+		names, hint := slices.Sorted(maps.Keys(r.Outputs)), ""
+		if near := scenario.Nearest(name, names); near != "" {
+			hint = fmt.Sprintf("did you mean %q? ", near)
+		}
+		names = append(names[:min(len(names), 30)], "series.NAME.mean (or count, sum, min, max, last)")
+		return usage.Errorf("%s: model %s produced no output %q at point %d: %sits outputs are %s", s.Spec.Name, s.Template.Model.Name, name, r.Point, hint, strings.Join(names, ", "))
+	}
+	return nil
+}
+
+func checkCount(outputs int) error {
+	if outputs > maxOutputs {
+		return usage.Errorf("the model has more than %d numeric results: choose among them with sweep.outputs", maxOutputs)
+	}
+	return nil
+}
+
+// Progress can be called at any time.
+func (d *Drive) Progress() Progress {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	s, p := d.Sweep, d.progress
+	fewest, most := float64(s.Fewest)/float64(s.sharers(d.Part)), float64(s.Most)/float64(s.sharers(d.Part))
+	total := float64(d.finishedRuns)
+	for i, point := range slices.Sorted(maps.Keys(d.active)) {
+		t := d.active[point]
+		needed := fewest
+		if excess := s.excessOf(d.Part, t); t.n > 1 {
+			needed = max(fewest, min(most, float64(t.n)*excess*excess))
+		}
+		if total += needed; i == 0 {
+			p.Point, p.Estimates = point, map[string]Estimate{}
+			for name, m := range t.outputs {
+				p.Estimates[name] = m.estimate(s.Confidence)
+			}
+		}
+	}
+	each := fewest
+	if begun := d.finished + len(d.active); begun > 0 && len(s.Until) > 0 {
+		each = total / float64(begun)
+	}
+	total += each * float64(s.Template.Points-d.finished-len(d.active))
+	p.Left = max(int(math.Round(total))-p.Done, 0)
+	return p
+}
+
+// Status puts progress into a line, such as "1,200 runs, about 3,400 left (5s)  lole 9.41 [8.50, 10.32]".
+func (s *Sweep) Status(p Progress, timeLeft string) string {
+	line := summary.Group(uint64(p.Done)) + " runs, "
+	if p.Failed > 0 {
+		line += fmt.Sprintf("%d failed, ", p.Failed)
+	}
+	if len(s.Until) > 0 {
+		line += "about "
+	}
+	line += fmt.Sprintf("%s left (%s)", summary.Group(uint64(p.Left)), timeLeft)
+	names := s.order(maps.Keys(p.Estimates))
+	if s.Template.Points > 1 && len(names) > 0 {
+		line += fmt.Sprintf("  point %d:", p.Point)
+	}
+	for _, name := range names[:min(len(names), 2)] {
+		line += fmt.Sprintf("  %s %v", name, p.Estimates[name])
+	}
+	return line
+}

@@ -1,0 +1,211 @@
+package sweep
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/stored"
+)
+
+const (
+	// maxSegment is the size at which a new file is begun, which bounds what an object store is sent again.
+	maxSegment = 4 << 20
+	// syncEvery is the least time between syncs. A row survives a killed process at once, and a power failure after one.
+	syncEvery = 50 * time.Millisecond
+	// spanSize is how many replications share an entry of the index.
+	spanSize = 256
+)
+
+// fileLedger is a Ledger in append-only files. Each process writes files of its own, so they need no lock and merge by
+// copying. A line is "CRC POINT REPLICATION JSON"; one that is torn or damaged is skipped, and its run is repeated.
+type fileLedger struct {
+	dir string
+	// prefix begins the names of new files.
+	prefix string
+
+	mu    sync.Mutex
+	index map[spanKey][]span
+	file  *os.File
+	size  int64
+	// written lists the new files. syncing says that a sync is due, and err is why one has failed.
+	written []string
+	syncing bool
+	err     error
+}
+
+type spanKey struct{ point, block int }
+
+// span is a range of a file that has rows of a block of replications, among others.
+type span struct {
+	name     string
+	from, to int64
+}
+
+func newFileLedger(dir, prefix string) *fileLedger {
+	return &fileLedger{dir: dir, prefix: prefix, index: map[spanKey][]span{}}
+}
+
+func encodeLine(r Row) ([]byte, error) {
+	data, err := json.Marshal(r)
+	body := fmt.Appendf(nil, "%d %d %s\n", r.Point, r.Replication, data)
+	return fmt.Appendf(nil, "%08x %s", crc32.ChecksumIEEE(body), body), err
+}
+
+func decodeLine(line []byte) (point, replication int, data []byte, ok bool) {
+	fields := bytes.SplitN(line, []byte(" "), 4)
+	if len(fields) < 4 {
+		return 0, 0, nil, false
+	}
+	sum, badSum := strconv.ParseUint(string(fields[0]), 16, 32)
+	point, badPoint := strconv.Atoi(string(fields[1]))
+	replication, bad := strconv.Atoi(string(fields[2]))
+	return point, replication, fields[3], cmp.Or(badSum, badPoint, bad) == nil && uint32(sum) == crc32.ChecksumIEEE(line[len(fields[0])+1:])
+}
+
+// load indexes a file, and returns its first row that has succeeded, if any.
+func (l *fileLedger) load(name string) (sample *Row, err error) {
+	content, err := os.ReadFile(filepath.Join(l.dir, name))
+	at := int64(0)
+	for line := range bytes.Lines(content) {
+		if point, replication, data, ok := decodeLine(line); ok {
+			l.note(point, replication, span{name, at, at + int64(len(line))})
+			if r := new(Row); sample == nil && json.Unmarshal(data, r) == nil && r.Error == "" {
+				sample = r
+			}
+		}
+		at += int64(len(line))
+	}
+	return sample, err
+}
+
+func (l *fileLedger) note(point, replication int, line span) {
+	key := spanKey{point, replication / spanSize}
+	if spans := l.index[key]; len(spans) > 0 && spans[len(spans)-1].name == line.name {
+		spans[len(spans)-1].to = line.to
+	} else {
+		l.index[key] = append(spans, line)
+	}
+}
+
+// Read implements Ledger. Files have no order, so two rows of a replication are combined: success beats failure.
+func (l *fileLedger) Read(point, from, to int) (map[int]Row, error) {
+	var spans []span
+	l.mu.Lock()
+	for block := from / spanSize; block*spanSize < to; block++ {
+		spans = append(spans, l.index[spanKey{point, block}]...)
+	}
+	l.mu.Unlock()
+	rows := map[int]Row{}
+	for _, s := range spans {
+		content, err := l.read(s)
+		if err != nil {
+			return nil, fmt.Errorf("reading the sweep's ledger: %w", err)
+		}
+		for line := range bytes.Lines(content) {
+			var r Row
+			if p, i, data, ok := decodeLine(line); !ok || p != point || i < from || i >= to || json.Unmarshal(data, &r) != nil || r.Replication != i || r.Point != p {
+				continue
+			}
+			if was, twice := rows[r.Replication]; twice && was.Outputs != nil {
+				maps.Copy(was.Outputs, r.Outputs)
+			} else if !twice || was.Error != "" || r.Error == "" {
+				rows[r.Replication] = r
+			}
+		}
+	}
+	return rows, nil
+}
+
+func (l *fileLedger) read(s span) ([]byte, error) {
+	f, err := os.Open(filepath.Join(l.dir, s.name))
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	content := make([]byte, s.to-s.from)
+	_, err = f.ReadAt(content, s.from)
+	return content, err
+}
+
+// Append implements Ledger.
+func (l *fileLedger) Append(r Row) error {
+	line, err := encodeLine(r)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err = cmp.Or(l.err, err); err == nil && (l.file == nil || l.size >= maxSegment) {
+		err = l.rotate()
+	}
+	if err == nil {
+		_, err = l.file.Write(line)
+	}
+	if l.err = err; err != nil {
+		return fmt.Errorf("writing the sweep's ledger: %w; the same command continues once that is fixed", err)
+	}
+	l.note(r.Point, r.Replication, span{filepath.Base(l.file.Name()), l.size, l.size + int64(len(line))})
+	if l.size += int64(len(line)); !l.syncing {
+		l.syncing = true
+		time.AfterFunc(syncEvery, l.sync)
+	}
+	return nil
+}
+
+func (l *fileLedger) rotate() (err error) {
+	if err := l.closeFile(); err != nil {
+		return err
+	}
+	name := l.prefix + strings.ToLower(rand.Text()[:12]) + ".rows"
+	if l.file, err = os.OpenFile(filepath.Join(l.dir, name), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o666); err != nil {
+		return err
+	}
+	l.size, l.written = 0, append(l.written, name)
+	return stored.SyncDir(l.dir)
+}
+
+func (l *fileLedger) sync() {
+	l.mu.Lock()
+	f, size := l.file, l.size
+	l.mu.Unlock()
+	err := f.Sync()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if f != nil && f == l.file { // or closeFile has synced it
+		l.err = cmp.Or(l.err, err)
+	}
+	if l.syncing = l.file != nil && (f != l.file || size != l.size); l.syncing {
+		time.AfterFunc(syncEvery, l.sync)
+	}
+}
+
+func (l *fileLedger) closeFile() error {
+	f := l.file
+	if l.file = nil; f == nil {
+		return nil
+	}
+	return errors.Join(f.Sync(), f.Close())
+}
+
+// flush makes all rows durable and closes the file.
+func (l *fileLedger) flush() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return cmp.Or(l.err, l.closeFile())
+}
+
+func (l *fileLedger) files() []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clone(l.written)
+}

@@ -1,0 +1,72 @@
+package sweep
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/usage"
+)
+
+// maxParts bounds the N of I/N.
+const maxParts = 100_000
+
+// Part is a share of a sweep: number Index, from 0, of Of. The zero value is the whole sweep.
+type Part struct {
+	Index int `json:"index"`
+	Of    int `json:"of"`
+}
+
+// ParsePart reads I/N. Part N is part 0, so that schedulers can count from either.
+func ParsePart(text string) (Part, error) {
+	index, of, _ := strings.Cut(text, "/")
+	i, badIndex := strconv.Atoi(index)
+	n, badCount := strconv.Atoi(of)
+	if badIndex != nil || badCount != nil || n < 1 || n > maxParts || i < 0 || i > n {
+		return Part{}, usage.Errorf("--part %q: expected I/N such as 2/8, with N up to %d and I from 1 to N or from 0 to N-1", text, maxParts)
+	}
+	return Part{i % n, n}, nil
+}
+
+func (p Part) String() string {
+	if p.Index == 0 {
+		return fmt.Sprintf("0/%d (or %[1]d/%[1]d)", p.Of)
+	}
+	return fmt.Sprintf("%d/%d", p.Index, p.Of)
+}
+
+// sharers is how many parts work on each point. Where there are enough points, one that stops by precision goes to a
+// single part, which then knows exactly when to stop.
+func (s *Sweep) sharers(p Part) int {
+	if len(s.Until) > 0 && s.Template.Points >= p.Of {
+		return 1
+	}
+	return max(p.Of, 1)
+}
+
+func (s *Sweep) owns(p Part, point, replication int) bool {
+	if s.sharers(p) == 1 {
+		return point%max(p.Of, 1) == p.Index
+	}
+	return (point*s.Fewest+replication)/s.pair()%p.Of == p.Index
+}
+
+// A part that shares a point never sees the others' rows. It stops when its own, at least fewestOwn of them, suggest that
+// all together beat the target by a margin. The merge applies the exact rule: it drops the surplus and runs the rest.
+const (
+	fewestOwn = 10
+	margin    = 0.9
+)
+
+// excessOf is tally.excess of all parts together, as far as one can tell.
+func (s *Sweep) excessOf(p Part, own *tally) float64 {
+	switch n := s.sharers(p); {
+	case n == 1:
+		return own.excess()
+	case own.n < fewestOwn*s.pair():
+		return math.Inf(1)
+	default:
+		return own.excess() / math.Sqrt(float64(n)) / margin
+	}
+}

@@ -1,0 +1,196 @@
+package sweep
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/usage"
+)
+
+// A place is a directory or object store with the results of a sweep, and below ledgerDir with
+//
+//	RULE.sweep                     the Spec
+//	IofN.part                      which sweep part I of N has last worked on, and whether it has finished
+//	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
+//
+// Parts can share a place. Rows of other sweeps are left alone and are of use again when those come back.
+const (
+	ledgerDir = "ledger"
+	header    = "simnode sweep, sha256 "
+	// uploadEvery is how often new rows go to an object store.
+	uploadEvery = 5 * time.Second
+)
+
+// rowsPattern matches the name of a file of rows, with its id, build, I and N.
+func rowsPattern() *regexp.Regexp {
+	return regexp.MustCompile(`^([0-9a-f]{16})-([0-9a-f]{16})-(\d+)of(\d+)-[a-z0-9]+\.rows$`)
+}
+
+// ledgerFormat is the format of specs and markers. To change it, append a migration. Rows in another format need another id.
+func ledgerFormat() stored.Format[*envelope] { return stored.Format[*envelope]{Oldest: 1} }
+
+type envelope struct {
+	Format  int             `json:"format"`
+	Content json.RawMessage `json:"content"`
+}
+
+// marker is the content of a .part file.
+type marker struct {
+	Part    Part      `json:"part"`
+	Rule    string    `json:"rule"`
+	Started time.Time `json:"started"`
+	Done    bool      `json:"done"`
+}
+
+type place struct {
+	*archive.Archive
+	// sizes are those of the files in the ledger when the place was opened.
+	sizes map[string]int64
+}
+
+func openPlace(ctx context.Context, where string) (*place, error) {
+	a, err := archive.Open(ctx, where)
+	if err != nil {
+		return nil, usage.Wrap(err)
+	}
+	sizes, err := a.List(ctx, ledgerDir)
+	if err != nil {
+		return nil, errors.Join(err, a.Close())
+	}
+	return &place{a, sizes}, nil
+}
+
+func (p *place) write(ctx context.Context, name string, v any) error {
+	data, err := json.Marshal(v)
+	if err == nil {
+		data, err = stored.Seal(header, envelope{ledgerFormat().Version(), data})
+	}
+	if err != nil {
+		return err
+	}
+	return p.Put(ctx, ledgerDir+"/"+name, bytes.NewReader(data), int64(len(data)))
+}
+
+func (p *place) read(ctx context.Context, name string, v any) error {
+	var data bytes.Buffer
+	var e envelope
+	key := ledgerDir + "/" + name
+	if err := p.Get(ctx, key, &data); err != nil {
+		return err
+	}
+	if err := stored.Unseal(header, data.Bytes(), &e); err != nil {
+		return usage.Errorf("%s in %s is damaged: %w; run that part again, which repeats no finished run", key, p, err)
+	}
+	if err := ledgerFormat().Upgrade(fmt.Sprintf("%s in %s", key, p), e.Format, &e); err != nil {
+		return usage.Wrap(err)
+	}
+	return json.Unmarshal(e.Content, v)
+}
+
+// clear removes the ledgers of all sweeps.
+func (p *place) clear(ctx context.Context) error {
+	for name := range p.sizes {
+		if slices.Contains([]string{".rows", ".sweep", ".part"}, filepath.Ext(name)) {
+			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {
+				return err
+			}
+		}
+	}
+	p.sizes = nil
+	return nil
+}
+
+// rowFiles lists the files that may have rows for a part of a sweep.
+func (p *place) rowFiles(id string, part Part) (names []string) {
+	rowsName := rowsPattern()
+	for name := range p.sizes {
+		if m := rowsName.FindStringSubmatch(name); m != nil && m[1] == id && (m[4] != strconv.Itoa(part.Of) || m[3] == strconv.Itoa(part.Index)) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// download copies a file of rows to a local ledger, unless that has as much of it.
+func (p *place) download(ctx context.Context, name, dir string) error {
+	if info, err := os.Stat(filepath.Join(dir, name)); err == nil && info.Size() >= p.sizes[name] {
+		return nil
+	}
+	f, err := os.Create(filepath.Join(dir, name))
+	if err != nil {
+		return err
+	}
+	return errors.Join(p.Get(ctx, ledgerDir+"/"+name, f), f.Close())
+}
+
+// upload copies the file with a key below dir, unless it has the size that it had last time. It returns that size.
+func (p *place) upload(ctx context.Context, dir, key string, had int64) (int64, error) {
+	f, err := os.Open(filepath.Join(dir, filepath.FromSlash(key)))
+	if err != nil {
+		return had, err
+	}
+	defer f.Close()
+	size, err := f.Seek(0, io.SeekEnd)
+	if err == nil && size != had {
+		err = p.Put(ctx, key, f, size)
+	}
+	if err != nil {
+		return had, err
+	}
+	return size, nil
+}
+
+// mirror keeps copying a ledger's new rows from below dir. The function that it returns makes a last copy.
+func (p *place) mirror(dir string, l *fileLedger, notify func(string)) (end func() error) {
+	sent := map[string]int64{}
+	send := func() (err error) {
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+		defer cancel()
+		for _, name := range l.files() {
+			if sent[name], err = p.upload(ctx, dir, ledgerDir+"/"+name, sent[name]); err != nil {
+				break
+			}
+		}
+		return err
+	}
+	var last error
+	stop := every(uploadEvery, func() {
+		err := send()
+		if err != nil && last == nil {
+			notify(fmt.Sprintf("%v; the sweep continues and will retry", err))
+		}
+		last = err
+	})
+	return func() error {
+		stop()
+		return send()
+	}
+}
+
+// every calls f periodically until stop is called, which waits for it.
+func every(period time.Duration, f func()) (stop func()) {
+	quit := make(chan struct{})
+	go func() {
+		for tick := time.Tick(period); ; {
+			select {
+			case <-tick:
+				f()
+			case <-quit:
+				return
+			}
+		}
+	}()
+	return func() { quit <- struct{}{} }
+}

@@ -1,0 +1,83 @@
+package sweep
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"time"
+)
+
+// Plan says what a sweep will take. It is the JSON of sweep plan, so keys and their order stay.
+type Plan struct {
+	Design string `json:"design"`
+	Points int    `json:"points"`
+	// Runs are the least number, and MostRuns the largest. If they differ, precision is checked every Round replications.
+	Runs     int `json:"runs"`
+	MostRuns int `json:"most_runs"`
+	Round    int `json:"round,omitempty"`
+	Workers  int `json:"workers"`
+	// RunTime is that of one run, Time that of Runs and MostTime that of MostRuns, in seconds. With AtLeast they are
+	// lower bounds, since a trial did not end in time, and Memory may be 0.
+	RunTime  float64 `json:"run_time_s"`
+	Time     float64 `json:"time_s"`
+	MostTime float64 `json:"most_time_s"`
+	AtLeast  bool    `json:"at_least,omitempty"`
+	// Memory is that of all workers.
+	Memory int64 `json:"memory_bytes"`
+}
+
+// Plan estimates time and memory from trials of the first, middle and last point, each of which gets at most patience.
+// Nothing is written.
+func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*Plan, error) {
+	o, n := o.withDefaults(), s.Template.Points
+	p := &Plan{Design: s.Design, Points: n, Runs: n * s.Fewest, MostRuns: n * s.Most, Workers: min(o.Workers, n*s.Most)}
+	if len(s.Until) > 0 {
+		p.Round = s.Round
+	}
+	points := slices.Compact([]int{0, n / 2, n - 1})
+	for _, point := range points {
+		r, err := s.trial(ctx, point, o.Regions, patience)
+		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+			r.Wall, p.AtLeast = patience, true
+		} else if err != nil {
+			return nil, err
+		}
+		p.RunTime += r.Wall.Seconds() / float64(len(points))
+		p.Memory = max(p.Memory, r.Memory*int64(p.Workers))
+	}
+	p.Time = p.RunTime * math.Ceil(float64(p.Runs)/float64(p.Workers))
+	p.MostTime = p.RunTime * math.Ceil(float64(p.MostRuns)/float64(p.Workers))
+	return p, nil
+}
+
+// trial times a replication of a point or, if that is short, the mean of a few after the one that reads the input files.
+func (s *Sweep) trial(ctx context.Context, point, regions int, patience time.Duration) (r reply, err error) {
+	const more = 10
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	pool := s.NewPool(1, regions)
+	w := <-pool.idle
+	defer func() {
+		pool.idle <- w
+		pool.Close()
+	}()
+	switch r, err = pool.replicate(ctx, &w, Row{Point: point}); {
+	case err != nil:
+		return r, err
+	case r.Row.Error != "" && !s.Skip:
+		return r, s.failure(r.Row)
+	case r.Row.Error == "":
+		err = s.checkOutputs(r.Row)
+	}
+	if r.Wall > patience/(4*more) {
+		return r, err
+	}
+	total := time.Duration(0)
+	for i := 1; i <= more && err == nil; i++ {
+		r, err = pool.replicate(ctx, &w, Row{Point: point, Replication: i})
+		total += r.Wall
+	}
+	r.Wall = total / more
+	return r, err
+}

@@ -1,0 +1,200 @@
+package sweep
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// outsideKills is how often a replication is repeated whose process was killed by a signal, whatever on_error says.
+const outsideKills = 2
+
+// Pool runs replications in worker processes on this machine, which it starts when they are needed.
+type Pool struct {
+	sweep   *Sweep
+	regions int
+	// idle has an entry for each worker that is free; nil is one without a process.
+	idle chan *process
+}
+
+// NewPool returns a pool for so many replications at once, each in so many regions with a thread each.
+func (s *Sweep) NewPool(workers, regions int) *Pool {
+	p := &Pool{s, max(regions, 1), make(chan *process, max(workers, 1))}
+	for range cap(p.idle) {
+		p.idle <- nil
+	}
+	return p
+}
+
+// Close waits for calls of Run and ends the processes.
+func (p *Pool) Close() {
+	for range cap(p.idle) {
+		if w := <-p.idle; w != nil {
+			w.end()
+		}
+	}
+}
+
+// Run is a Runner.
+func (p *Pool) Run(ctx context.Context, point int, replications []int, done func(Row) error) error {
+	group, ctx := errgroup.WithContext(ctx)
+	todo := make(chan int, len(replications))
+	for _, i := range replications {
+		todo <- i
+	}
+	close(todo)
+	// A worker stays with a point while it has replications left; those that come too late are not waited for.
+	hiring, enough := context.WithCancel(ctx)
+	defer enough()
+	for range min(cap(p.idle), len(replications)) {
+		group.Go(func() error {
+			var w *process
+			select {
+			case w = <-p.idle:
+			case <-hiring.Done():
+				return ctx.Err()
+			}
+			defer func() { enough(); p.idle <- w }()
+			for i := range todo {
+				r, err := p.replicate(ctx, &w, Row{Point: point, Replication: i})
+				if err == nil {
+					err = done(r.Row)
+				}
+				if err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+	}
+	return group.Wait()
+}
+
+// replicate runs a replication with its retries, and replaces the process if that dies.
+func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, err error) {
+	for retries, kills := p.sweep.Retries, outsideKills; ; {
+		if *w == nil {
+			if *w, err = p.start(); err != nil {
+				return r, err
+			}
+		}
+		if r, err = (*w).ask(ctx, task); err != nil {
+			dead := *w
+			*w = nil
+			reason, killed := dead.end()
+			switch r.Row = task.failedWith("its process crashed: " + reason); {
+			case ctx.Err() != nil:
+				return r, ctx.Err()
+			case killed && kills > 0:
+				kills--
+				continue
+			case dead.greeting != nil:
+				return r, fmt.Errorf("a worker process did not start: %s; does this program's main function call cli.Main or sweep.Init?", reason)
+			}
+		}
+		if retries--; r.Row.Error == "" || retries < 0 {
+			return r, nil
+		}
+	}
+}
+
+// process is a worker process.
+type process struct {
+	cmd *exec.Cmd
+	// greeting is nil once the process has answered it.
+	greeting *greeting
+	in       *json.Encoder
+	out      *bufio.Reader
+	stderr   crashLog
+}
+
+func (p *Pool) start() (*process, error) {
+	self, err := os.Executable()
+	if os.Getenv(workerVariable) != "" {
+		err = errors.New("this process should be a worker itself")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot start a worker process: %w", err)
+	}
+	w := &process{cmd: exec.Command(self, "--sweep-worker"), greeting: &greeting{p.sweep.Spec, p.regions}}
+	w.cmd.Env = append(os.Environ(), workerVariable+"=1", fmt.Sprint("GOMAXPROCS=", min(p.regions, runtime.GOMAXPROCS(0))))
+	w.cmd.Stderr, w.cmd.WaitDelay = &w.stderr, time.Second
+	in, noInput := w.cmd.StdinPipe()
+	out, noOutput := w.cmd.StdoutPipe()
+	if err = cmp.Or(noInput, noOutput); err == nil {
+		err = w.cmd.Start()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot start a worker process: %w", err)
+	}
+	w.in, w.out = json.NewEncoder(in), bufio.NewReader(out)
+	return w, nil
+}
+
+// ask has the process fill in a row. After an error it is of no more use.
+func (w *process) ask(ctx context.Context, task Row) (r reply, err error) {
+	defer context.AfterFunc(ctx, func() { _ = w.cmd.Process.Kill() })()
+	if w.greeting != nil {
+		err = w.in.Encode(w.greeting)
+		for line := ""; err == nil && line != ready; {
+			line, err = w.out.ReadString('\n')
+		}
+		if err != nil {
+			return r, err
+		}
+		w.greeting = nil
+	}
+	err = cmp.Or(ctx.Err(), w.in.Encode(task))
+	for err == nil {
+		var line []byte
+		line, err = w.out.ReadBytes('\n')
+		if i := bytes.Index(line, []byte(`{"Row":`)); i >= 0 && err == nil { // a model may have kept the real standard output
+			return r, json.Unmarshal(line[i:], &r)
+		}
+	}
+	return r, err
+}
+
+// end ends the process, and says why it had ended if it had.
+func (w *process) end() (reason string, bySignal bool) {
+	_ = w.cmd.Process.Kill()
+	_ = w.cmd.Wait()
+	if !w.cmd.ProcessState.Exited() {
+		return w.cmd.ProcessState.String() + " (out of memory? try fewer --workers)", true
+	}
+	if w.greeting != nil {
+		w.stderr.cause = cmp.Or(w.stderr.cause, w.stderr.last)
+	}
+	return cmp.Or(w.stderr.cause, w.cmd.ProcessState.String()), false
+}
+
+// crashLog keeps the line in which the Go runtime says why a process has crashed, and the last line.
+type crashLog struct {
+	line        []byte
+	cause, last string
+}
+
+func (c *crashLog) Write(p []byte) (int, error) {
+	for piece := range bytes.Lines(p) {
+		c.line = append(c.line, piece[:min(len(piece), maxError-len(c.line))]...)
+		if piece[len(piece)-1] != '\n' {
+			break
+		}
+		c.last, c.line = string(bytes.TrimSpace(c.line)), c.line[:0]
+		if strings.HasPrefix(c.last, "panic: ") || strings.HasPrefix(c.last, "fatal error: ") {
+			c.cause = c.last
+		}
+	}
+	return len(p), nil
+}

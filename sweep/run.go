@@ -1,0 +1,228 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/usage"
+)
+
+// Options say where and how a sweep runs on this machine. None of them changes a result.
+type Options struct {
+	// Out is the directory or object store for the ledger and the results.
+	Out  string
+	Part Part
+	// Workers is how many replications run at once, each in so many Regions. The defaults are one region, and as many
+	// workers as that leaves processors for.
+	Workers, Regions int
+	// Fresh discards the rows that Out has.
+	Fresh bool
+	// Progress is called several times a second and at the end, and Notify with what a user should know.
+	Progress func(Progress)
+	Notify   func(string)
+}
+
+func (o Options) withDefaults() Options {
+	o.Regions = max(o.Regions, 1)
+	o.Workers = cmp.Or(o.Workers, max(runtime.GOMAXPROCS(0)/o.Regions, 1))
+	if o.Progress == nil {
+		o.Progress = func(Progress) {}
+	}
+	if o.Notify == nil {
+		o.Notify = func(string) {}
+	}
+	return o
+}
+
+// Run runs the replications that o.Out lacks and writes the results. A part has no results, and its summary is nil.
+func (s *Sweep) Run(ctx context.Context, o Options) (*Summary, error) {
+	return s.run(ctx, o.withDefaults(), nil)
+}
+
+// execution is a sweep on this machine.
+type execution struct {
+	*Sweep
+	Options
+	place *place
+	// dir is Out or, for an object store, a temporary copy.
+	dir    string
+	ledger *fileLedger
+	pool   *Pool
+	// build names this executable. samples has a row of each build in the ledger.
+	build   string
+	samples map[string]*Row
+}
+
+// run also uses the rows in sources.
+func (s *Sweep) run(ctx context.Context, o Options, sources []*place) (_ *Summary, err error) {
+	if o.Fresh && o.Part.Of > 0 {
+		return nil, usage.Errorf("--fresh would discard the rows of other parts too: remove %s/%s before starting them", o.Out, ledgerDir)
+	}
+	e := &execution{Sweep: s, Options: o, dir: o.Out, pool: s.NewPool(o.Workers, o.Regions), samples: map[string]*Row{}}
+	defer e.pool.Close()
+	if archive.IsURL(o.Out) {
+		if e.dir, err = os.MkdirTemp("", "simnode-sweep-"); err != nil {
+			return nil, err
+		}
+		defer os.RemoveAll(e.dir)
+	}
+	if o.Part.Of == 0 {
+		lock, err := saved.LockOutput(e.dir)
+		if err != nil {
+			return nil, err
+		}
+		defer lock.Close()
+	}
+	if err := os.MkdirAll(filepath.Join(e.dir, ledgerDir), 0o777); err != nil {
+		return nil, &record.DirError{Dir: e.dir, Err: err}
+	}
+	if e.place, err = openPlace(ctx, o.Out); err != nil {
+		return nil, err
+	}
+	defer e.place.Close()
+	if err := e.openLedger(ctx, sources); err != nil {
+		return nil, err
+	}
+	d, err := e.drive(ctx, sources != nil)
+	if err != nil || o.Part.Of > 0 {
+		return nil, err
+	}
+	return e.writeResults(ctx, d)
+}
+
+func (e *execution) openLedger(ctx context.Context, sources []*place) (err error) {
+	if e.build, err = thisBuild(); err == nil && e.Fresh {
+		err = e.place.clear(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	e.ledger = newFileLedger(filepath.Join(e.dir, ledgerDir), fmt.Sprintf("%s-%s-%dof%d-", e.id, e.build, e.Part.Index, e.Part.Of))
+	var names []string
+	for _, p := range append(sources, e.place) {
+		for _, name := range p.rowFiles(e.id, e.Part) {
+			if err := p.download(ctx, name, e.ledger.dir); err != nil {
+				return err
+			}
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		sample, err := e.ledger.load(name)
+		if err != nil {
+			return err
+		}
+		if sample != nil {
+			e.samples[strings.Split(name, "-")[1]] = sample
+		}
+	}
+	return nil
+}
+
+func thisBuild() (string, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	f, err := os.Open(self)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	hash := xxhash.New()
+	_, err = io.Copy(hash, f)
+	return fmt.Sprintf("%016x", hash.Sum64()), err
+}
+
+// verifyBuilds repeats a replication of each other executable in the ledger. A model that was edited without a new version,
+// or another architecture, would otherwise mix its numbers with this one's.
+func (e *execution) verifyBuilds(ctx context.Context) error {
+	for _, build := range slices.Sorted(maps.Keys(e.samples)) {
+		was := e.samples[build]
+		if build == e.build {
+			continue
+		}
+		err := e.pool.Run(ctx, was.Point, []int{was.Replication}, func(now Row) error {
+			same := now.Digest == was.Digest
+			for name, v := range now.Outputs {
+				old, had := was.Outputs[name]
+				same = same && (old == v || !had && slices.Contains(e.wanted, name))
+			}
+			if same {
+				return nil
+			}
+			return usage.Errorf("%s has runs of another program or architecture, for which this one gets other results (replication %d of point %d): use that program, or start over with sweep --fresh",
+				e.Out, was.Replication, was.Point)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// drive completes the ledger.
+func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
+	verify := sync.OnceValue(func() error { return e.verifyBuilds(ctx) })
+	if !merging || len(e.samples) > 1 { // any machine can merge the rows of one program, as long as it adds none
+		if err := verify(); err != nil {
+			return nil, err
+		}
+	}
+	m, markerName := marker{Part: e.Part, Rule: e.rule, Started: time.Now()}, fmt.Sprintf("%dof%d.part", e.Part.Index, e.Part.Of)
+	if e.Part.Of > 0 {
+		if err := cmp.Or(e.place.write(ctx, e.rule+".sweep", e.Spec), e.place.write(ctx, markerName, m)); err != nil {
+			return nil, err
+		}
+	}
+	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers}
+	d.Runner = func(ctx context.Context, point int, replications []int, done func(Row) error) error {
+		if err := verify(); err != nil {
+			return err
+		}
+		return e.pool.Run(ctx, point, replications, done)
+	}
+	endMirror := func() error { return nil }
+	if e.dir != e.Out {
+		endMirror = e.place.mirror(e.dir, e.ledger, e.Notify)
+	}
+	report := func() { e.Progress(d.Progress()) }
+	stop := every(200*time.Millisecond, report)
+	err := d.Run(ctx)
+	stop()
+	report()
+	if err = cmp.Or(endMirror(), err, e.ledger.flush()); err != nil || e.Part.Of == 0 {
+		return d, err
+	}
+	m.Done = true
+	return d, e.place.write(ctx, markerName, m)
+}
+
+func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error) {
+	if err := saved.RemoveResults(e.dir); err != nil { // of a single run
+		return nil, err
+	}
+	s, err := d.Write(ctx, e.dir)
+	for _, name := range Files() {
+		if err == nil && e.dir != e.Out {
+			_, err = e.place.upload(ctx, e.dir, name, -1)
+		}
+	}
+	return s, err
+}

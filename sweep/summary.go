@@ -1,0 +1,165 @@
+package sweep
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/summary"
+)
+
+// Summary is the result of a sweep. Its JSON is the output of -o json and the file summary.json, so keys and their order
+// stay. Nothing in it depends on where or how fast the sweep ran.
+type Summary struct {
+	Scenario   string  `json:"scenario"`
+	Title      string  `json:"title,omitempty"`
+	Model      string  `json:"model"`
+	Seed       uint64  `json:"seed"`
+	Design     string  `json:"design"`
+	Confidence float64 `json:"confidence"`
+	// Runs counts the replications in the table, of which Failed have failed.
+	Runs   int `json:"runs"`
+	Failed int `json:"failed"`
+	// Outputs are the names of all outputs: those that the sweep names, and then the others.
+	Outputs []string `json:"output_names"`
+	Points  []Point  `json:"points"`
+	// Failures are the first maxFailures; the table has all.
+	Failures []*Failure `json:"failures"`
+	// Warnings say why a number may be less trustworthy than it looks.
+	Warnings []string `json:"warnings,omitempty"`
+
+	Factors []scenario.Factor `json:"-"`
+}
+
+// Point is the result at one combination of parameters.
+type Point struct {
+	Point int `json:"point"`
+	// Params maps the varied paths to their values: numbers, or text where there is a unit.
+	Params map[string]any `json:"params"`
+	// N counts the replications that have succeeded.
+	N       int                `json:"n"`
+	Outputs map[string]*Output `json:"outputs"`
+	Failed  int                `json:"failed"`
+	// Precise says whether the targets of until were met; nil without any.
+	Precise *bool `json:"precise,omitempty"`
+
+	// Values are in the order of Summary.Factors.
+	Values []scenario.Value `json:"-"`
+}
+
+// Estimate is the mean of an output over N replications, with its confidence interval.
+type Estimate struct {
+	N        int       `json:"n"`
+	Mean     Number    `json:"mean"`
+	StdErr   Number    `json:"stderr"`
+	Interval [2]Number `json:"interval"`
+}
+
+// Output is the distribution of an output at a point.
+type Output struct {
+	Estimate
+	Quantiles Quantiles `json:"quantiles"`
+	Min       Number    `json:"min"`
+	Max       Number    `json:"max"`
+	// Proportion says that the values are booleans, and the interval is Wilson's.
+	Proportion bool `json:"proportion,omitempty"`
+
+	// Histogram has equal bins from Min to Max, and Convergence the estimate at growing N. Both are kept for at most
+	// maxDetailed points, evenly spread.
+	Histogram   []int      `json:"-"`
+	Convergence []Estimate `json:"-"`
+}
+
+// Quantiles are those of the first maxSample values, which are a random sample of all.
+type Quantiles struct {
+	P05 Number `json:"0.05"`
+	P25 Number `json:"0.25"`
+	P50 Number `json:"0.5"`
+	P75 Number `json:"0.75"`
+	P95 Number `json:"0.95"`
+}
+
+// Number is NaN where there are too few values, which is null in JSON.
+type Number float64
+
+// MarshalJSON implements json.Marshaler.
+func (n Number) MarshalJSON() ([]byte, error) {
+	if !finite(float64(n)) {
+		return []byte("null"), nil
+	}
+	return json.Marshal(float64(n))
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (n *Number) UnmarshalJSON(data []byte) error {
+	*n = Number(math.NaN())
+	return json.Unmarshal(data, (*float64)(n))
+}
+
+// String has as many digits as the interval justifies, such as "9.41 [8.95, 9.87]".
+func (e Estimate) String() string {
+	low, high := float64(e.Interval[0]), float64(e.Interval[1])
+	switch {
+	case !finite(float64(e.Mean)):
+		return "-"
+	case !(high > low):
+		return fmt.Sprintf("%.8g", e.Mean)
+	}
+	size := math.Floor(math.Log10(max(math.Abs(low), math.Abs(high))))
+	decimals := 1 - math.Floor(math.Log10((high-low)/2))
+	format := fmt.Sprintf("%%.%df", int(min(max(decimals, 0), 15)))
+	if size < -4 || size > 9 {
+		format = fmt.Sprintf("%%.%de", int(min(max(size+decimals, 1), 15)))
+	}
+	return fmt.Sprintf(format+" ["+format+", "+format+"]", e.Mean, low, high)
+}
+
+// Print writes the summary as "json", or else as text with as much as fits on a screen.
+func (s *Summary) Print(w io.Writer, format string) error {
+	const maxLines, maxShown = 60, 5
+	if format == "json" {
+		data, err := summary.Encode(s)
+		if err == nil {
+			_, err = w.Write(data)
+		}
+		return err
+	}
+	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs\n\n", summary.OneLine(s.Scenario), summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)))
+	points := s.Points[:min(len(s.Points), maxLines)]
+	outputs := s.Outputs[:min(len(s.Outputs), maxLines/max(len(points), 1))]
+	fmt.Fprintf(t, "OUTPUT\tPOINT\tN\tMEAN [%.6g %% INTERVAL]\n", 100*s.Confidence)
+	for _, name := range outputs {
+		for _, p := range points {
+			if o := p.Outputs[name]; o != nil {
+				fmt.Fprintf(t, "%s\t%s\t%d\t%v\n", summary.OneLine(name), summary.OneLine(p.Label()), o.N, o.Estimate)
+			}
+		}
+	}
+	if len(points) < len(s.Points) || len(outputs) < len(s.Outputs) {
+		fmt.Fprintf(t, "(%s has all %d points and %d outputs)\n", pointsFile, len(s.Points), len(s.Outputs))
+	}
+	for _, f := range s.Failures[:min(len(s.Failures), maxShown)] {
+		fmt.Fprintf(t, "\n%s\n", summary.Printable(f.Error()))
+	}
+	for _, warning := range s.Warnings {
+		fmt.Fprintf(t, "\nwarning: %s\n", summary.OneLine(warning))
+	}
+	return t.Flush()
+}
+
+// Label is such as "radars=10, range=200 km", or "-" if nothing is varied.
+func (p *Point) Label() string {
+	var parts []string
+	for _, path := range slices.Sorted(maps.Keys(p.Params)) {
+		parts = append(parts, fmt.Sprintf("%s=%v", strings.TrimPrefix(path, "params."), p.Params[path]))
+	}
+	return cmp.Or(strings.Join(parts, ", "), "-")
+}

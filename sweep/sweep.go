@@ -1,0 +1,184 @@
+// Package sweep runs one scenario many times, with other seeds and parameters, until the answer is precise enough.
+//
+// The result depends only on the Spec. A replication's seed follows from the sweep's seed, its point and its number, so a
+// Row is the same wherever and however often it is computed. Rows arrive in a Ledger in any order. Drive reads each point's
+// rows in order, has a Runner compute those that are missing, and decides between rounds whether the point needs more.
+// Write then makes the tables from the rows that count. Resuming, merging parts and running on a cluster are all that
+// same walk, over a ledger that is more or less full.
+package sweep
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/usage"
+)
+
+// Spec defines a sweep. It is self-contained, so that it can be stored and sent.
+type Spec struct {
+	// Name is the scenario as the user gave it, and Bundle that file packed with its inputs.
+	Name   string `json:"name"`
+	Bundle []byte `json:"bundle"`
+	// These override the scenario; see scenario.Options.
+	Seed         string   `json:"seed,omitempty"`
+	End          string   `json:"end,omitempty"`
+	Set          []string `json:"set,omitempty"`
+	Vary         []string `json:"vary,omitempty"`
+	Replications int      `json:"replications,omitempty"`
+	// From is DIR or DIR@N of a checkpoint that every replication starts from, and Fork is that checkpoint.
+	From string `json:"from,omitempty"`
+	Fork []byte `json:"fork,omitempty"`
+}
+
+func (s *Spec) options(models []sim.Model) scenario.Options {
+	return scenario.Options{Models: models, Seed: s.Seed, End: s.End, Set: s.Set, Vary: s.Vary, Replications: s.Replications}
+}
+
+// Sweep is a Spec that has been checked.
+type Sweep struct {
+	Spec     Spec
+	Template *scenario.Template
+	scenario.Sweep
+	// Program is the command that messages suggest.
+	Program string
+
+	fork *replicate.Snapshot
+	// id is shared by sweeps whose rows are interchangeable, and rule by those that also make the same tables.
+	id, rule string
+	// wanted are the outputs that the sweep names.
+	wanted []string
+}
+
+// Load reads the scenario s.Name and the checkpoint s.From into the spec, and opens it.
+func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error) {
+	if s.Bundle, err = scenario.PackSweep(s.Name, s.options(models)); err != nil {
+		return nil, err
+	}
+	where, number := s.From, uint64(saved.Latest)
+	if i := strings.LastIndex(where, "@"); i >= 0 && !saved.HoldsRun(where) {
+		if number, err = saved.ParseNumber(where[i+1:]); err != nil {
+			return nil, err
+		}
+		where = where[:i]
+	}
+	if s.From != "" {
+		if s.Fork, err = replicate.Pack(ctx, where, number); err != nil {
+			return nil, err
+		}
+	}
+	w, err := Open(s, models)
+	if err != nil || w.fork == nil {
+		return w, err
+	}
+	w.Spec.From = fmt.Sprintf("%s@%d", where, w.fork.Number)
+	first, err := w.Template.At(0)
+	if err != nil {
+		return nil, err
+	}
+	return w, usage.Wrap(w.fork.Check(first.Program))
+}
+
+// Open checks a complete spec. It reads no file and runs no model code.
+func Open(s Spec, models []sim.Model) (*Sweep, error) {
+	t, err := scenario.OpenTemplate(s.Bundle, s.options(models))
+	if err != nil {
+		return nil, err
+	}
+	w := &Sweep{Spec: s, Template: t, Sweep: t.Sweep, Program: "simnode", wanted: slices.Clone(t.Sweep.Outputs)}
+	if s.Fork != nil {
+		if w.fork, err = replicate.Unpack(s.Fork); err != nil {
+			return nil, err
+		}
+	}
+	for _, target := range w.Until {
+		w.wanted = append(w.wanted, target.Output)
+	}
+	w.id = fingerprint(t.Hash, w.Common, w.Antithetic, w.Split, stored.Hash(s.Fork))
+	w.rule = fingerprint(w.id, w.Fewest, w.Most, w.Round, w.Until, w.Confidence, w.Outputs)
+	return w, nil
+}
+
+func fingerprint(values ...any) string {
+	data, _ := json.Marshal(values) // plain data
+	return stored.Hash(data)[:16]
+}
+
+// pair is how many consecutive replications make one independent observation.
+func (s *Sweep) pair() int {
+	if s.Antithetic {
+		return 2
+	}
+	return 1
+}
+
+// Seed returns the seed of a replication, and whether it is the antithetic one of its pair. Seeds have 53 bits, so that
+// they survive JSON readers that know only floating-point numbers.
+func (s *Sweep) Seed(point, replication int) (seed uint64, antithetic bool) {
+	if s.Common {
+		point = 0
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "simnode sweep %d %d %d", s.Template.Seed, point, replication/s.pair()))
+	return binary.BigEndian.Uint64(sum[:]) >> 11, replication%s.pair() == 1
+}
+
+// Describe returns the settings of a point, as path=value.
+func (s *Sweep) Describe(point int) (sets []string) {
+	for i, v := range s.Template.Point(point) {
+		sets = append(sets, s.Template.Factors[i].Path+"="+v.Text)
+	}
+	return sets
+}
+
+// Command returns the command line that repeats one replication: a plain run wherever that is the same thing.
+func (s *Sweep) Command(point, replication int) string {
+	words := []string{s.Program, "run", usage.Quote(s.Spec.Name)}
+	add := func(flag string, values ...string) {
+		for _, v := range values {
+			if v != "" {
+				words = append(words, flag, usage.Quote(v))
+			}
+		}
+	}
+	add("--end", s.Spec.End)
+	if seed, antithetic := s.Seed(point, replication); !antithetic && s.fork == nil && s.Split == nil {
+		add("--set", slices.DeleteFunc(slices.Clone(s.Spec.Set), func(set string) bool { return strings.HasPrefix(set, "sweep") })...)
+		add("--set", s.Describe(point)...)
+		add("--seed", fmt.Sprint(seed))
+		return strings.Join(words, " ")
+	}
+	words[1] = "sweep"
+	add("--set", s.Spec.Set...)
+	add("--vary", s.Spec.Vary...)
+	add("--seed", s.Spec.Seed)
+	add("--from", s.Spec.From)
+	add("--only", fmt.Sprintf("%d:%d", point, replication))
+	return strings.Join(words, " ")
+}
+
+// Failure is a replication that has failed.
+type Failure struct {
+	Point       int    `json:"point"`
+	Replication int    `json:"replication"`
+	Seed        uint64 `json:"seed"`
+	Reason      string `json:"error"`
+	Command     string `json:"command"`
+}
+
+func (f *Failure) Error() string {
+	return fmt.Sprintf("replication %d of point %d (seed %d) failed: %s\nrepeat it with: %s", f.Replication, f.Point, f.Seed, f.Reason, f.Command)
+}
+
+func (s *Sweep) failure(r Row) *Failure {
+	seed, _ := s.Seed(r.Point, r.Replication)
+	return &Failure{r.Point, r.Replication, seed, r.Error, s.Command(r.Point, r.Replication)}
+}

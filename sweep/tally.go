@@ -1,0 +1,103 @@
+package sweep
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/stats"
+)
+
+// tally sums up the rows of a point, which must come in order.
+type tally struct {
+	sweep *Sweep
+	// n counts the replications that have succeeded.
+	n, failed int
+	outputs   map[string]*measure
+}
+
+func (s *Sweep) newTally() *tally { return &tally{sweep: s, outputs: map[string]*measure{}} }
+
+func (t *tally) add(r Row) {
+	if r.Error != "" {
+		t.failed++
+		return
+	}
+	t.n++
+	for name, v := range r.Outputs {
+		if !t.sweep.shows(name) {
+			continue
+		}
+		m := t.outputs[name]
+		if m == nil {
+			m = &measure{paired: t.sweep.Antithetic, previous: -1}
+			t.outputs[name] = m
+		}
+		m.add(r.Replication, v)
+	}
+}
+
+// measure sums up one output.
+type measure struct {
+	paired bool
+	// numeric says that not all values are booleans.
+	numeric bool
+	// units are the independent observations: the runs, or the means of complete antithetic pairs.
+	runs, units stats.Moments
+	// last is the value of replication previous.
+	previous int
+	last     float64
+}
+
+func (m *measure) add(replication int, value any) {
+	x := number(value)
+	if math.IsNaN(x) {
+		return
+	}
+	if _, is := value.(float64); is {
+		m.numeric = true
+	}
+	m.runs.Add(x)
+	if !m.paired {
+		m.units.Add(x)
+	} else if replication%2 == 1 && m.previous == replication-1 {
+		m.units.Add((m.last + x) / 2)
+	}
+	m.previous, m.last = replication, x
+}
+
+func (m *measure) proportion() bool { return !m.numeric && m.runs.N > 0 }
+
+func (m *measure) estimate(confidence float64) Estimate {
+	nan := Number(math.NaN())
+	e := Estimate{N: m.runs.N, Mean: nan, StdErr: nan, Interval: [2]Number{nan, nan}}
+	if m.units.N == 0 {
+		return e
+	}
+	mean, stderr := m.units.Mean, m.units.StdErr()
+	low, high := m.units.Interval(confidence)
+	if n := float64(m.units.N); m.proportion() {
+		mean = math.Round(2*n*mean) / (2 * n) // without the rounding errors of a running mean
+		if m.paired && stderr > 0 {
+			n = mean * (1 - mean) / (stderr * stderr) // the independent runs that the pairs are worth
+		}
+		low, high = stats.Wilson(mean, n, confidence)
+	}
+	e.Mean, e.StdErr, e.Interval = Number(mean), Number(stderr), [2]Number{Number(low), Number(high)}
+	return e
+}
+
+// excess is how many times wider than its target the worst interval is; at most 1 means that all targets are met.
+func (t *tally) excess() (worst float64) {
+	for _, target := range t.sweep.Until {
+		m := t.outputs[target.Output]
+		if m == nil {
+			return math.Inf(1)
+		}
+		e := m.estimate(target.Confidence)
+		half := float64(e.Interval[1]-e.Interval[0]) / 2
+		if math.IsNaN(half) || half == 0 && e.Mean == 0 { // all zeros say nothing about a rare event
+			return math.Inf(1)
+		}
+		worst = max(worst, half/max(target.Absolute, target.Relative*math.Abs(float64(e.Mean))))
+	}
+	return worst
+}

@@ -1,0 +1,80 @@
+package sweep
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"runtime"
+	"syscall"
+	"time"
+
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+// Replications run in worker processes. A model that overflows its stack, exits or exhausts memory takes only its own run
+// with it, and no worker waits for another's garbage collector. A worker is this executable with workerVariable set. It
+// reads a greeting and then rows to fill in from standard input, and writes replies to standard output, all as JSON.
+const workerVariable = "SIMNODE_SWEEP_WORKER"
+
+// ready is the line that ends whatever a program prints while it starts.
+const ready = "simnode sweep worker\n"
+
+type greeting struct {
+	Spec    Spec
+	Regions int
+}
+
+type reply struct {
+	Row    Row
+	Wall   time.Duration
+	Memory int64
+}
+
+// Init must be called early in main, and in TestMain, of a program that runs sweeps; cli.Main does. In a worker process
+// it runs replications and exits.
+func Init(models []sim.Model) {
+	if os.Getenv(workerVariable) == "" {
+		return
+	}
+	signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) // the parent decides, and a worker ends with it
+	in, out := os.Stdin, os.Stdout
+	os.Stdout = os.Stderr // for models that print
+	fmt.Fprintln(os.Stderr, work(json.NewDecoder(in), out, models))
+	os.Exit(1)
+}
+
+func work(in *json.Decoder, out io.Writer, models []sim.Model) error {
+	var g greeting
+	if err := in.Decode(&g); err != nil {
+		return err
+	}
+	s, err := Open(g.Spec, models)
+	if err != nil {
+		return err
+	}
+	if _, err := io.WriteString(out, "\n"+ready); err != nil {
+		return err
+	}
+	go func(parent int) {
+		for os.Getppid() == parent {
+			time.Sleep(100 * time.Millisecond)
+		}
+		os.Exit(1)
+	}(os.Getppid())
+	// Never touched, so it takes no memory, but small runs need not collect garbage every few megabytes.
+	defer runtime.KeepAlive(make([]byte, 16<<20))
+	r, replies := &replicator{Sweep: s, regions: g.Regions}, json.NewEncoder(out)
+	for err == nil {
+		var row Row
+		if err = in.Decode(&row); err == nil {
+			began := time.Now()
+			row = r.run(context.Background(), row)
+			err = replies.Encode(reply{row, time.Since(began), summary.PeakRSS()})
+		}
+	}
+	return err
+}
