@@ -67,7 +67,7 @@ func TestSweepInterruptedTwentyTimes(t *testing.T) {
 }
 
 func TestSweepCommands(t *testing.T) {
-	t.Chdir(folder(t, map[string]string{"s.yaml": "model: probe\n"}))
+	t.Chdir(folder(t, map[string]string{"s.yaml": "model: probe\n", "varied.yaml": "model: probe\nend: 0 s\nsweep: {vary: {end: [1 s, 2 s]}}\n"}))
 	const million = " --vary params.entities=1:1000:1 --vary end=1s:1000s:1s"
 	for _, c := range []struct {
 		args string
@@ -86,6 +86,7 @@ func TestSweepCommands(t *testing.T) {
 		{"sweep s.yaml --set params.mode=panic", Failed, "repeat it with: simnode run s.yaml --set params.mode=panic --seed "},
 		{"sweep s.yaml --set params.mode=panic --set sweep.on_error=skip", Failed, "every run failed"},
 		{"sweep plan s.yaml --vary params.entities=1,2 -o json", Done, `"runs": 60`},
+		{"validate varied.yaml", Done, "end 1s"},
 		{"sweep merge a", BadUsage, "no part"},
 		{"sweep s.yaml --part 1/2 --out a", Done, "15 runs"},
 		{"sweep s.yaml --part 2/2 --out b --seed 2", Done, "15 runs"},

@@ -1,14 +1,17 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
 )
 
 func (e *env) validateCommand() *cobra.Command {
@@ -26,7 +29,7 @@ Exit codes: 0 valid, 2 invalid.`,
 		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
 			file := e.locate(args[0])
 			f.File = file
-			s, err := session.Load(cmd.Context(), f.Options)
+			s, err := loadOrFirstPoint(cmd.Context(), f.Options)
 			if errors.Is(err, session.ErrNotStarted) {
 				return err
 			}
@@ -44,6 +47,20 @@ Exit codes: 0 valid, 2 invalid.`,
 	f.addOverrides(cmd.Flags())
 	format.add(cmd, "output", "o", "output format: text or json")
 	return cmd
+}
+
+// loadOrFirstPoint also accepts a scenario that leaves a required value to its sweep.
+func loadOrFirstPoint(ctx context.Context, o session.Options) (*session.Plan, error) {
+	p, err := session.Load(ctx, o)
+	if !errors.As(err, new(scenario.Problems)) {
+		return p, err
+	}
+	s, noSweep := sweep.Load(ctx, sweep.Spec{Name: o.File, Seed: o.Seed, End: o.End, Set: o.Set}, o.Models)
+	if noSweep != nil || len(s.Template.Factors) == 0 {
+		return nil, err
+	}
+	o.Set = slices.Concat(o.Set, s.Describe(0))
+	return session.Load(ctx, o)
 }
 
 // possibleRegions says into how many regions a scenario can be cut.
