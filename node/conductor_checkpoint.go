@@ -34,6 +34,9 @@ type Restore struct {
 	At sim.Time
 	// Regions are those of the run that took it, in any order.
 	Regions []RegionChunks
+
+	// reseed is set by Image.Fork.
+	reseed bool
 }
 
 // ErrOver ends a checkpoint that was under way when the run ended.
@@ -178,6 +181,11 @@ func (w *world) restore(ctx context.Context, from *Restore) error {
 		}
 	}
 	w.finishRestore(from.At)
+	if from.reseed {
+		for _, r := range w.rs {
+			r.ents.each(func(_ uint32, e *entity) { e.rng = w.prog.Stream(e.id) })
+		}
+	}
 	if w.past.stop {
 		w.rs[0].stopAsked = true
 	}

@@ -20,7 +20,7 @@ type Setup func(seed uint64, antithetic bool) (*sim.Program, error)
 type Options struct {
 	Seed       uint64
 	Antithetic bool
-	// Regions does not affect the result; 0 means 1.
+	// Regions does not affect the result; 0 means 1, which Split always uses.
 	Regions int
 	// From is the checkpoint to begin from, or nil.
 	From *Snapshot
@@ -40,15 +40,14 @@ type Result struct {
 
 // Run runs one replication. If ctx is done before the end, it returns the error of ctx.
 func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
-	p, err := setup(o.Seed, o.Antithetic)
+	if o.Split != nil {
+		return split(ctx, setup, o)
+	}
+	p, recorder, image, err := o.open(setup, o.Seed)
 	if err != nil {
 		return Result{}, err
 	}
-	recorder, err := record.New(p, record.Options{})
-	if err != nil {
-		return Result{}, err
-	}
-	out, err := node.Run(ctx, p, node.Options{Regions: o.Regions, Sink: recorder})
+	out, err := node.Run(ctx, p, node.Options{Regions: o.Regions, Sink: recorder, Restore: o.fork(p, image, o.Seed)})
 	if err != nil {
 		return Result{}, err
 	}
@@ -64,4 +63,26 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	}
 	r.Results, _, err = summary.Results(out.Final(recorder))
 	return r, err
+}
+
+// open returns what a run begins with. The image is nil unless it is a fork.
+func (o *Options) open(setup Setup, seed uint64) (p *sim.Program, r *record.Recorder, image *node.Image, err error) {
+	if o.From != nil {
+		p, r, err = o.From.open(setup)
+		return p, r, &o.From.image.Image, err
+	}
+	if p, err = setup(seed, o.Antithetic); err == nil {
+		r, err = record.New(p, record.Options{})
+	}
+	return p, r, nil, err
+}
+
+// fork makes the program continue from an image, if there is one, with new random streams.
+func (o *Options) fork(p *sim.Program, from *node.Image, seed uint64) *node.Restore {
+	if from == nil {
+		return nil
+	}
+	// Scrambled, or the seed of the original run would repeat the numbers that it began with.
+	p.Seed, p.Antithetic = sim.Finish(seed, 1), o.Antithetic
+	return from.Fork()
 }

@@ -2,24 +2,96 @@ package replicate
 
 import (
 	"context"
-	"errors"
+	"fmt"
+	"strconv"
+	"sync"
 
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/usage"
 )
 
-// Snapshot is a checkpoint in memory.
+const packHeader = "simnode fork 1, sha256 "
+
+// Snapshot is a checkpoint that replications begin from. It is safe for concurrent use.
 type Snapshot struct {
 	Number uint64
 	At     sim.Time
+
+	image saved.Image
+	// seed is that of the run that took the checkpoint.
+	seed uint64
+
+	// A checkpoint does not describe its program, so that is set up once, when the model is known.
+	once     sync.Once
+	original shape
+	err      error
 }
 
-// Pack returns a self-contained checkpoint.
+// Pack returns a self-contained copy of a checkpoint, the same bytes each time. Number 0 is the newest.
 func Pack(ctx context.Context, dirOrArchive string, number uint64) ([]byte, error) {
-	return nil, errors.ErrUnsupported
+	image, err := saved.ReadImage(ctx, dirOrArchive, number)
+	if err != nil {
+		return nil, err
+	}
+	return stored.Seal(packHeader, image)
 }
 
 // Unpack reads what Pack returned.
-func Unpack(data []byte) (*Snapshot, error) { return nil, errors.ErrUnsupported }
+func Unpack(data []byte) (*Snapshot, error) {
+	s := &Snapshot{}
+	err := stored.Unseal(packHeader, data, &s.image)
+	if err == nil {
+		s.seed, err = strconv.ParseUint(s.image.Seed, 10, 64)
+	}
+	if err != nil {
+		return nil, usage.Errorf("the sweep's copy of its checkpoint is damaged: %w: start the sweep again", err)
+	}
+	s.Number, s.At = s.image.Number, s.image.At
+	return s, nil
+}
 
 // Check reports why a scenario cannot continue from the snapshot.
-func (s *Snapshot) Check(setup Setup) error { return errors.ErrUnsupported }
+func (s *Snapshot) Check(setup Setup) error {
+	_, _, err := s.open(setup)
+	return err
+}
+
+// open sets up the world of the original run with the parameters of setup, and continues its statistics.
+func (s *Snapshot) open(setup Setup) (p *sim.Program, r *record.Recorder, err error) {
+	if p, err = setup(s.seed, false); err != nil {
+		return nil, nil, err
+	}
+	if err = s.fits(p); err == nil {
+		r, err = record.Fork(p, s.image.Recording)
+	}
+	if err != nil {
+		return nil, nil, usage.Errorf("cannot continue from checkpoint %d at %v: %w", s.Number, s.At, err)
+	}
+	return p, r, nil
+}
+
+func (s *Snapshot) fits(p *sim.Program) error {
+	m := &s.image
+	switch {
+	case p.Model.Name != m.Model:
+		return fmt.Errorf("it is of model %s, not %s: use the scenario of its run", m.Model, p.Model.Name)
+	case p.Model.Version != m.ModelVersion:
+		return fmt.Errorf("it is of version %d of model %s, but this program has version %d: use the program that wrote it", m.ModelVersion, m.Model, p.Model.Version)
+	case p.End <= s.At:
+		return fmt.Errorf("the scenario ends at %v: choose a later end or an earlier checkpoint", p.End)
+	}
+	s.once.Do(func() {
+		var was *scenario.Scenario
+		if was, s.err = scenario.LoadBundle(m.Bundle, scenario.Options{Models: []sim.Model{p.Model}, Seed: m.Seed, End: m.End, Set: m.Set}); s.err == nil {
+			s.original = shapeOf(was.Program)
+		}
+	})
+	if s.err != nil {
+		return fmt.Errorf("this program cannot set up the scenario of its run: %w", s.err)
+	}
+	return s.original.admits(shapeOf(p))
+}

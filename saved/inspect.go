@@ -41,6 +41,10 @@ func (d *Dir) Find(name string) (*checkpoint.Manifest, error) {
 	if err != nil {
 		return nil, err
 	}
+	return d.find(number)
+}
+
+func (d *Dir) find(number uint64) (*checkpoint.Manifest, error) {
 	if m, err := d.store.Manifest(number); err == nil {
 		return m, nil
 	}

@@ -1,0 +1,85 @@
+package record
+
+import (
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Fork returns a recorder without files whose statistics continue from a state that Save returned. It needs none of
+// that recording's files, so Rows yields only the rows that follow, and if the program has another end, the saved bins
+// are spread over the new ones. All other statistics are exact.
+func Fork(p *sim.Program, state []byte) (*Recorder, error) {
+	r, err := prepare(p, Options{})
+	if err != nil {
+		return nil, err
+	}
+	s, err := decodeState(state, r.series)
+	var change *ChangeError
+	if errors.As(err, &change) {
+		change.Remedy = "keep the parameters that decide it as they were"
+	}
+	if err != nil {
+		return nil, err
+	}
+	r.now = s.now
+	for i, to := range r.series {
+		to.meter = s.series[i].meter
+		if g, ok := to.meter.(*gauge); ok {
+			g.ask(s.series[i].at, to.info.At)
+		}
+		if s.grid != r.cursor.grid {
+			regrid(to.meter, s.grid, r.cursor.grid, s.now.Add(1))
+		}
+	}
+	return r, nil
+}
+
+// ask replaces the times whose level is asked for. A new one that has passed gets NaN.
+func (g *gauge) ask(before, times []sim.Time) {
+	known := g.at
+	for g.at, g.asked = nil, times; len(g.asked) > 0 && g.count > 0 && g.asked[0] <= g.since; g.asked = g.asked[1:] {
+		level := math.NaN()
+		if i, ok := slices.BinarySearch(before[:len(known)], g.asked[0]); ok {
+			level = known[i]
+		}
+		g.at = append(g.at, level)
+	}
+}
+
+// regrid moves the bins of a meter, which has observed nothing from until on, to another grid.
+func regrid(m meter, from, to grid, until sim.Time) {
+	switch m := m.(type) {
+	case *labeled:
+		regrid(m.total, from, to, until)
+	case *counter:
+		m.bins = spread(m.bins, from, to, until)
+	case *gauge:
+		m.bins, m.cursor = spread(m.bins, from, to, m.since), to.cursor()
+	case *sample:
+		sums, counts := make([]float64, to.n), make([]int64, to.n)
+		for i := range from.bin(until) + 1 {
+			bin := to.bin(from.start(i)/2 + min(from.stop(i), until)/2)
+			sums[bin] += m.sums[i]
+			counts[bin] += m.counts[i]
+		}
+		m.sums, m.counts = sums, counts
+	}
+}
+
+// spread shares each bin among the new bins that it overlaps before until.
+func spread(bins []float64, from, to grid, until sim.Time) []float64 {
+	out := make([]float64, to.n)
+	for i, total := range bins {
+		start, stop := from.start(i), min(from.stop(i), until)
+		for t := start; t < stop; {
+			bin := to.bin(t)
+			next := min(stop, to.stop(bin))
+			out[bin] += float64(total * (float64(next-t) / float64(stop-start)))
+			t = next
+		}
+	}
+	return out
+}

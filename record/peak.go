@@ -1,0 +1,96 @@
+package record
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Peak is a sink that keeps only the highest value of one series: of a gauge's level, a counter's total, a sample's
+// values or a table's number of rows. The labels of a series count together.
+type Peak struct {
+	Max float64
+
+	index int
+	// series, without its meter, and the names of kinds check observations. They keep no program alive.
+	series *series
+	kinds  []string
+	value  sum
+	// levels are those of a gauge's labels.
+	levels []float64
+}
+
+// Peak follows a series from its present value on. It does not change the recorder.
+func (r *Recorder) Peak(index int) *Peak {
+	s := r.series[index]
+	p := &Peak{index: index, series: &series{info: s.info, fields: s.fields, size: s.size}}
+	for _, k := range r.prog.Kinds {
+		p.kinds = append(p.kinds, k.Name)
+	}
+	m := s.meter
+	if l, ok := m.(*labeled); ok {
+		m = l.total
+		for _, each := range l.each {
+			if g, ok := each.(*gauge); ok {
+				p.levels = append(p.levels, g.level)
+			}
+		}
+	}
+	switch m := m.(type) {
+	case *gauge:
+		p.Max = m.level
+	case *counter:
+		if p.Max = m.total.value(); m.rows {
+			p.Max = float64(m.count)
+		}
+	default:
+		p.Max = math.Inf(-1)
+	}
+	p.value.total = p.Max
+	return p
+}
+
+// Clone returns an independent copy.
+func (p *Peak) Clone() *Peak {
+	c := *p
+	c.levels = slices.Clone(p.levels)
+	return &c
+}
+
+// Observe implements sim.Sink.
+func (p *Peak) Observe(obs []sim.Observation) error {
+	s := p.series
+	for i := range obs {
+		if o := &obs[i]; int(o.Series) == p.index {
+			if reason := s.check(o); reason != "" {
+				return &ObservationError{Series: s.info.Name, Kind: p.kinds[o.Kind], Entity: o.Entity, Time: o.Time, Reason: reason}
+			}
+			p.observe(o)
+			p.Max = max(p.Max, p.value.value())
+		}
+	}
+	return nil
+}
+
+func (p *Peak) observe(o *sim.Observation) {
+	label, op, v := 0, o.Op, o.Value
+	if p.series.hasLabels() {
+		label, op, v = o.Labeled()
+	}
+	switch {
+	case p.levels != nil:
+		if op == sim.OpAdd {
+			v += p.levels[label]
+		}
+		p.value.add(-p.levels[label])
+		p.value.add(v)
+		p.levels[label] = v
+	case op == sim.OpRow:
+		p.value.total++
+	case op == sim.OpAdd:
+		p.value.total += v
+	default:
+		p.value.total = v
+	}
+}

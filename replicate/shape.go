@@ -1,0 +1,58 @@
+package replicate
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// shape is what the entities and events in a checkpoint rely on.
+type shape struct {
+	kinds, events []string
+	// entities holds the kind of each initial entity; initial counts the initial events.
+	entities []uint16
+	initial  int
+	space    sim.Space
+	limits   sim.Limits
+}
+
+func shapeOf(p *sim.Program) shape {
+	s := shape{entities: p.EntityKind, initial: len(p.Initial), space: p.Space, limits: p.Limits}
+	for _, k := range p.Kinds {
+		s.kinds = append(s.kinds, k.Name)
+	}
+	for _, e := range p.Events {
+		s.events = append(s.events, e.Name)
+	}
+	return s
+}
+
+// admits reports why a run cannot continue with another shape.
+func (s shape) admits(now shape) error {
+	changed := func(what string, was, now any) error {
+		return fmt.Errorf("%s was %+v and is now %+v: keep the parameters that decide it as they were", what, was, now)
+	}
+	switch speed := now.limits.Speed; {
+	case !slices.Equal(s.kinds, now.kinds):
+		return changed("the list of kinds", s.kinds, now.kinds)
+	case !slices.Equal(s.events, now.events):
+		return changed("the list of event types", s.events, now.events)
+	case len(s.entities) != len(now.entities):
+		return changed("the number of initial entities", len(s.entities), len(now.entities))
+	case s.initial != now.initial:
+		return changed("the number of initial events", s.initial, now.initial)
+	case s.space != now.space:
+		return changed("the space", s.space, now.space)
+	case s.limits.Lookahead != now.limits.Lookahead:
+		return changed("the lookahead", s.limits.Lookahead, now.limits.Lookahead)
+	case speed > 0 && (s.limits.Speed == 0 || speed < s.limits.Speed): // motions under way could exceed it
+		return changed("the speed limit in m/s", s.limits.Speed, speed)
+	}
+	for i, kind := range s.entities {
+		if kind != now.entities[i] {
+			return changed(fmt.Sprintf("the kind of entity %d", i+1), s.kinds[kind], s.kinds[now.entities[i]])
+		}
+	}
+	return nil
+}

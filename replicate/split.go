@@ -1,0 +1,123 @@
+package replicate
+
+import (
+	"context"
+	"slices"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// splitter estimates a probability by fixed-effort multilevel splitting (P. L'Ecuyer, V. Demers, B. Tuffin, "Rare events,
+// splitting, and quasi-Monte Carlo", 2007). Each stage forks the paths that reached the previous level, and the product of
+// the stages' success rates is unbiased. A level counts as soon as it is touched, even if the series has fallen again by
+// the time of the fork, so Split.Every affects only the variance.
+type splitter struct {
+	Options
+	setup  Setup
+	rand   sim.Rand
+	result Result
+}
+
+// path is a run up to a moment. It does not change once it has been run.
+type path struct {
+	// seed and antithetic set up its world.
+	seed       uint64
+	antithetic bool
+	peak       *record.Peak
+	// image is nil if the run has ended.
+	image *node.Image
+}
+
+func split(ctx context.Context, setup Setup, o Options) (_ Result, err error) {
+	s := &splitter{Options: o, setup: setup, rand: sim.NewRand(o.Seed, 0)}
+	var paths []path
+	probability, reached := 1.0, make([]float64, len(o.Split.Levels))
+	for i, level := range o.Split.Levels {
+		if paths, err = s.stage(ctx, paths, level); err != nil {
+			return Result{}, err
+		}
+		probability *= float64(len(paths)) / float64(o.Split.Effort)
+		if reached[i] = probability; len(paths) == 0 {
+			break
+		}
+	}
+	s.result.Results, err = summary.Encode(map[string]any{"probability": probability, "reached": reached[:max(len(reached)-1, 0)]})
+	return s.result, err
+}
+
+// stage returns the trials that reach a level. The first stage has no parents.
+func (s *splitter) stage(ctx context.Context, parents []path, level float64) (hits []path, err error) {
+	// Starting anywhere gives every parent the same expected number of children.
+	offset := int(s.rand.IntN(int64(max(len(parents), 1))))
+	seeds := sim.NewRand(s.rand.Uint64(), 0)
+	for i := range s.Split.Effort {
+		var trial path
+		if parents == nil {
+			trial, err = s.root(ctx, seeds.Uint64(), level)
+		} else {
+			trial, err = s.child(ctx, parents[(offset+i)%len(parents)], seeds.Uint64(), level)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if trial.peak.Max >= level {
+			hits = append(hits, trial)
+		}
+	}
+	return hits, nil
+}
+
+// root runs a path from where the replication begins.
+func (s *splitter) root(ctx context.Context, seed uint64, level float64) (path, error) {
+	p, recorder, image, err := s.open(s.setup, seed)
+	if err != nil {
+		return path{}, err
+	}
+	series, err := findSeries(p, s.Split.Series)
+	if err != nil {
+		return path{}, err
+	}
+	s.result.End = p.End
+	return s.extend(ctx, p, path{p.Seed, p.Antithetic, recorder.Peak(series), image}, seed, level)
+}
+
+func (s *splitter) child(ctx context.Context, parent path, seed uint64, level float64) (path, error) {
+	if parent.image == nil || parent.peak.Max >= level {
+		return parent, nil
+	}
+	p, err := s.setup(parent.seed, parent.antithetic)
+	if err != nil {
+		return path{}, err
+	}
+	return s.extend(ctx, p, parent, seed, level)
+}
+
+// extend runs a copy of a path until it has reached the level or its end.
+func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed uint64, level float64) (path, error) {
+	peak := from.peak.Clone()
+	out, image, err := node.RunUntil(ctx, p, node.Until{
+		Restore: s.fork(p, from.image, seed), Sink: peak, Every: s.Split.Every, Reached: func() bool { return peak.Max >= level },
+	})
+	if err != nil {
+		return path{}, err
+	}
+	s.result.Events += out.Events
+	s.result.Digest = sim.Digest(s.result.Digest, out.Digest, uint64(out.End))
+	return path{from.seed, from.antithetic, peak, image}, nil
+}
+
+func findSeries(p *sim.Program, name string) (int, error) {
+	var names []string
+	for _, s := range p.Series {
+		names = append(names, s.Name)
+	}
+	i := slices.Index(names, name)
+	if i < 0 {
+		return 0, usage.Errorf("sweep.split.series: model %s has no series %q; its series are %q", p.Model.Name, name, names)
+	}
+	return i, nil
+}

@@ -1,0 +1,78 @@
+package saved
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"slices"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/usage"
+)
+
+// Image is a checkpoint in memory, with the scenario of its run but without the recorded files.
+type Image struct {
+	Number uint64 `json:"number"`
+	node.Image
+	// Recording is the state of the recorder.
+	Recording    []byte `json:"recording"`
+	Model        string `json:"model"`
+	ModelVersion int    `json:"model_version"`
+	// Seed, End and Set override the scenario in Bundle. Seed is always set.
+	Bundle []byte   `json:"bundle"`
+	Seed   string   `json:"seed"`
+	End    string   `json:"end,omitempty"`
+	Set    []string `json:"set,omitempty"`
+}
+
+// ReadImage reads a checkpoint from a run directory or an archive.
+func ReadImage(ctx context.Context, where string, number uint64) (_ *Image, err error) {
+	path := where
+	if IsArchive(where) {
+		if path, err = os.MkdirTemp("", "simnode-fork-"); err != nil {
+			return nil, err
+		}
+		defer os.RemoveAll(path)
+		if _, err := Restore(ctx, where, number, path, func(*Dir) error { return nil }); err != nil {
+			return nil, err
+		}
+	}
+	d, err := Inspect(ctx, path, false, func(string) {})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = cmp.Or(err, d.Close()) }()
+	image, err := d.image(ctx, number)
+	if IsDamage(err) {
+		err = usage.Errorf("%s: %w; checkpoint verify lists the intact checkpoints", where, err)
+	}
+	return image, err
+}
+
+func (d *Dir) image(ctx context.Context, number uint64) (*Image, error) {
+	m, err := d.find(number)
+	if err != nil {
+		return nil, err
+	}
+	bundle, unread := d.Bundle()
+	recording, unrecorded := recordingOf(d.store, m)
+	regions, err := allRegions(d.store, m)
+	if err := cmp.Or(unread, unrecorded, err); err != nil {
+		return nil, err
+	}
+	s := &d.Settings
+	image := &Image{
+		Number: m.Number, Image: node.Image{At: m.At, Regions: make([][]node.ImageChunk, len(regions))}, Recording: recording.State,
+		Model: s.Model, ModelVersion: s.ModelVersion, Bundle: bundle, Seed: m.Seed, End: s.End, Set: s.Set,
+	}
+	for i, g := range regions {
+		err := g.Read(func(number uint64, kind byte, data []byte) error {
+			image.Regions[i] = append(image.Regions[i], node.ImageChunk{Number: number, Kind: kind, Data: slices.Clone(data)})
+			return ctx.Err()
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return image, nil
+}
