@@ -17,6 +17,10 @@ func TestShippedScenariosAgree(t *testing.T) {
 	short := map[string][]string{
 		"airspace-us":      {"--end", "15 min"},
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
+		"epidemic-town":    {"--end", "3 d"},
+		"epidemic-world":   {"--end", "5 d", "--set", "params.infected=200", "--set", "params.travel=0.2"},
+		"grid-fault":       nil,
+		"grid-rts79":       {"--end", "1 d", "--set", "params.peak=4500 MW"},
 		"life-r-pentomino": {"--set", "params.generations=15", "--set", "params.report=[0,15]"},
 		"phold":            {"--end", "1 s"},
 		"queue-mm1":        {"--end", "1 min", "--set", "params.warmup=0s"},
@@ -27,7 +31,10 @@ func TestShippedScenariosAgree(t *testing.T) {
 		counts = []int{3}
 	}
 	if os.Getenv(longTests) != "" {
-		short = map[string][]string{"airspace-us": {"--end", "4 h"}, "crowd": nil, "life-r-pentomino": nil, "phold": nil, "queue-mm1": nil, "queue-network": nil}
+		for name := range short {
+			short[name] = nil
+		}
+		short["airspace-us"] = []string{"--end", "4 h"}
 	}
 	files, err := filepath.Glob("../scenarios/*.yaml")
 	if err != nil || len(files) != len(short) {

@@ -18,10 +18,13 @@ import (
 // shipped are the scenarios that ship, made small.
 func shipped() map[string]scenario.Options {
 	return map[string]scenario.Options{
-		"airspace-us":   {End: "20 min", Set: []string{"params.traffic=0.2"}},
-		"crowd":         {End: "15 s", Set: []string{"params.people=200", "params.group_radius=5 m"}},
-		"phold":         {End: "4 s", Set: []string{"params.entities=600", "params.destinations=spatial"}},
-		"queue-network": {End: "1 d", Set: []string{"params.urgent=0.3", "params.warmup=1 h"}},
+		"airspace-us":    {End: "20 min", Set: []string{"params.traffic=0.2"}},
+		"crowd":          {End: "15 s", Set: []string{"params.people=200", "params.group_radius=5 m"}},
+		"epidemic-world": {End: "8 d", Set: []string{"params.infected=200", "params.travel=0.2", "params.decay=1"}},
+		"grid-fault":     {},
+		"grid-rts79":     {End: "10 d", Set: []string{"params.peak=3800 MW"}},
+		"phold":          {End: "4 s", Set: []string{"params.entities=600", "params.destinations=spatial"}},
+		"queue-network":  {End: "1 d", Set: []string{"params.urgent=0.3", "params.warmup=1 h"}},
 		"life-r-pentomino": {Set: []string{"params.generations=60", "params.report=[60]",
 			"params.width=120", "params.height=120", "params.column=58", "params.row=58"}},
 	}

@@ -4,6 +4,8 @@ package models
 import (
 	"github.com/simnode/simnode/models/airspace"
 	"github.com/simnode/simnode/models/crowd"
+	"github.com/simnode/simnode/models/epidemic"
+	"github.com/simnode/simnode/models/grid"
 	"github.com/simnode/simnode/models/life"
 	"github.com/simnode/simnode/models/phold"
 	"github.com/simnode/simnode/models/queue"
@@ -12,5 +14,5 @@ import (
 
 // All returns the models that ship, by name.
 func All() []sim.Model {
-	return []sim.Model{airspace.Model(), crowd.Model(), life.Model(), phold.Model(), queue.Model()}
+	return []sim.Model{airspace.Model(), crowd.Model(), epidemic.Model(), grid.Model(), life.Model(), phold.Model(), queue.Model()}
 }

@@ -1,0 +1,190 @@
+// Package epidemic simulates a stochastic SIR epidemic in towns that are linked by travel.
+package epidemic
+
+import (
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
+
+// Params are the parameters of the model.
+type Params struct {
+	Beta       float64      `param:"beta" default:"2" min:"0" max:"1000" doc:"contacts per day of an infectious person; each infects a susceptible one"`
+	Gamma      float64      `param:"gamma" default:"1" min:"0.0001" max:"1000" doc:"rate of recovery per day"`
+	Infected   int64        `param:"infected" default:"1" min:"1" doc:"people who are infectious at the start"`
+	Population int64        `param:"population" default:"50" min:"1" max:"10000000000" doc:"without a towns table: people in the only town"`
+	Towns      []Town       `param:"towns" table:"yes" default:"" doc:"the towns"`
+	Origin     string       `param:"origin" default:"" doc:"name of the town of the first cases; by default the first town"`
+	Travel     float64      `param:"travel" default:"0.001" min:"0" max:"1" doc:"journeys per person and day if distance did not matter"`
+	Reach      float64      `param:"reach" default:"500 km" unit:"m" min:"1 m" doc:"distance from which travel falls off"`
+	Decay      float64      `param:"decay" default:"2" min:"0" max:"10" doc:"exponent with which travel falls off"`
+	Transit    sim.Duration `param:"transit" default:"12 h" min:"0 s" doc:"duration of a journey; also how far regions may run apart"`
+	Exact      int64        `param:"exact" default:"1000" min:"50" doc:"a town with more infectious people than this advances in leaps, not case by case"`
+}
+
+// Model returns the model.
+func Model() sim.Model {
+	return sim.Define(sim.Model{
+		Name:    "epidemic",
+		Summary: "a stochastic SIR epidemic in towns that are linked by travel",
+		Doc: "People are susceptible, infectious or recovered, and mix evenly within a town. Infectious people carry the " +
+			"disease to other towns, more often to large and near ones. Without a towns table there is one town.",
+		Source:  "N. Bailey, The total size of a general stochastic epidemic, Biometrika 40, 1953",
+		Check:   "Agrees with the exact distribution of the final size; with beta 2 and gamma 1, a single case infects nobody in 1/3 of the runs.",
+		Version: 1,
+	}, setup)
+}
+
+// A town holds no rates, so that a fork can change them. Its ID is its row in the towns table.
+type town struct {
+	Susceptible, Infectious, Recovered int64
+	// Reached is the time of the first case, or sim.Never.
+	Reached sim.Time
+	// Next is the pending step, or zero.
+	Next    sim.Ref
+	Leaping bool
+}
+
+// model is what the handlers share. It does not change after setup.
+type model struct {
+	*Params
+	*world
+	kind                   sim.Kind[town]
+	step, arrive           sim.Event[sim.None]
+	leap                   sim.Event[float64] // its length in days
+	infectious, travelling sim.Gauge
+	reached                sim.Gauge
+	infections, journeys   sim.Counter
+}
+
+func setup(b *sim.Builder, p *Params) error {
+	if b.Space().Kind != sim.NoSpace {
+		return sim.BadParam("space", "distances follow from params.towns: omit space")
+	}
+	w, err := newWorld(p)
+	if err != nil {
+		return err
+	}
+	b.SetLimits(sim.Limits{Lookahead: p.Transit})
+	b.SetEnd(sim.Time(365 * sim.Day))
+	m := &model{
+		Params: p, world: w,
+		kind:       sim.DefineKind[town](b, "town", "people who mix evenly"),
+		step:       sim.DefineEvent[sim.None](b, "step", sim.Planned),
+		leap:       sim.DefineEvent[float64](b, "leap", sim.Planned),
+		arrive:     sim.DefineEvent[sim.None](b, "arrive", sim.Planned),
+		infectious: sim.DefineGauge(b, "infectious", "", "infectious people, including travellers", float64(p.Infected)),
+		infections: sim.DefineCounter(b, "infections", "", "new cases"),
+	}
+	if w.hasTravel() {
+		m.reached = sim.DefineGauge(b, "towns_reached", "", "towns that have had a case", 1)
+		m.travelling = sim.DefineGauge(b, "travelling", "", "infectious people between towns", 0)
+		m.journeys = sim.DefineCounter(b, "journeys", "", "journeys of infectious people")
+		b.Pictures(m.pictures)
+	}
+	for i, t := range w.towns {
+		s := town{Susceptible: t.Population, Reached: sim.Never}
+		if i == w.origin {
+			s = town{Susceptible: t.Population - p.Infected, Infectious: p.Infected}
+		}
+		sim.Add(m.kind, sim.Vec{}, s)
+	}
+	sim.OnStart(m.kind, m.schedule)
+	sim.Handle(m.kind, m.step, m.onStep)
+	sim.Handle(m.kind, m.leap, m.onLeap)
+	sim.Handle(m.kind, m.arrive, m.onArrive)
+	b.Results(m.results)
+	return nil
+}
+
+// rates returns a town's infections, recoveries and proposed journeys per day.
+func (m *model) rates(s *town) (infection, recovery, journey float64) {
+	infectious, others := float64(s.Infectious), max(1, s.Susceptible+s.Infectious+s.Recovered-1)
+	if m.hasTravel() {
+		journey = fp.Unfused(m.Travel * infectious)
+	}
+	return m.Beta * float64(s.Susceptible) * infectious / float64(others), fp.Unfused(m.Gamma * infectious), journey
+}
+
+// eventsPerLeap bounds the expected events of one infectious person in a leap.
+const eventsPerLeap = 0.1
+
+func (m *model) schedule(c *sim.Context, s *town) {
+	s.Next, s.Leaping = sim.Ref{}, s.Infectious > m.Exact
+	switch {
+	case s.Leaping:
+		days := eventsPerLeap / (m.Beta + m.Gamma + m.Travel)
+		m.leap.Schedule(c, fromDays(days), days)
+	case s.Infectious > 0:
+		infection, recovery, journey := m.rates(s)
+		s.Next = m.step.Schedule(c, fromDays(c.Rand().Exp(1/(infection+recovery+journey))), sim.None{})
+	}
+}
+
+func fromDays(days float64) sim.Duration { return sim.FromSeconds(days * sim.Day.Seconds()) }
+
+// onStep is a step of Gillespie's direct method. What happens is drawn only now, so forks differ from their first event.
+func (m *model) onStep(c *sim.Context, s *town, _ sim.None) {
+	infection, recovery, journey := m.rates(s)
+	switch c.Rand().Pick([]float64{infection, recovery, journey}) {
+	case 0:
+		m.apply(c, s, 1, 0)
+	case 1:
+		m.apply(c, s, 0, 1)
+	default:
+		m.proposeJourney(c, s)
+	}
+	m.schedule(c, s)
+}
+
+// onLeap draws all the events of a short period at once (tau-leaping).
+func (m *model) onLeap(c *sim.Context, s *town, days float64) {
+	infection, recovery, journey := m.rates(s)
+	// Counting each susceptible person at most once keeps the final size free of the leap's bias.
+	susceptible := float64(s.Susceptible)
+	risk := 1 - fp.Exp(-infection*days/max(1, susceptible))
+	infected := min(s.Susceptible, c.Rand().Poisson(susceptible*risk))
+	m.apply(c, s, infected, min(s.Infectious, c.Rand().Poisson(recovery*days)))
+	for range min(s.Infectious, c.Rand().Poisson(journey*days)) {
+		m.proposeJourney(c, s)
+	}
+	m.schedule(c, s)
+}
+
+func (m *model) apply(c *sim.Context, s *town, infected, recovered int64) {
+	s.Susceptible -= infected
+	s.Infectious += infected - recovered
+	s.Recovered += recovered
+	m.infectious.Add(c, float64(infected-recovered))
+	if infected > 0 {
+		m.infections.Add(c, infected)
+	}
+}
+
+// proposeJourney draws a destination by population and accepts it by distance. That gives the gravity law without
+// a table of all pairs of towns.
+func (m *model) proposeJourney(c *sim.Context, s *town) {
+	from, to := int(c.Self())-1, m.pickTown(c.Rand())
+	if to == from || !c.Rand().Bernoulli(fp.Pow(1+m.distance(from, to)/m.Reach, -m.Decay)) {
+		return
+	}
+	s.Infectious--
+	m.journeys.Add(c, 1)
+	m.travelling.Add(c, 1)
+	m.arrive.Send(c, sim.EntityID(to+1), m.Transit, sim.None{})
+}
+
+func (m *model) onArrive(c *sim.Context, s *town, _ sim.None) {
+	s.Infectious++
+	m.travelling.Add(c, -1)
+	if s.Reached == sim.Never {
+		s.Reached = c.Now()
+		m.reached.Add(c, 1)
+	}
+	if s.Leaping {
+		return
+	}
+	if s.Next != (sim.Ref{}) {
+		c.Cancel(s.Next) // waiting times have no memory, so it can be drawn again at the new rates
+	}
+	m.schedule(c, s)
+}

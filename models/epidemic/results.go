@@ -1,0 +1,72 @@
+package epidemic
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
+
+func (m *model) results(f *sim.Final) (map[string]any, error) {
+	var people, susceptible int64
+	sim.Each(f, m.kind, func(_ sim.EntityID, s *town) {
+		people += s.Susceptible + s.Infectious + s.Recovered
+		susceptible += s.Susceptible
+	})
+	infectious := m.infectious.Of(f)
+	results := map[string]any{
+		"no_spread": m.infections.Of(f).Sum == 0,
+		"peak":      int64(infectious.Max),
+		"ended":     infectious.Last == 0,
+	}
+	if m.hasTravel() {
+		people += int64(m.travelling.Of(f).Last)
+		results["people"] = people
+		results["towns_reached"] = int64(m.reached.Of(f).Last)
+		results["journeys"] = int64(m.journeys.Of(f).Sum)
+	}
+	results["final_size"] = people - susceptible
+	results["attack_rate"] = float64(people-susceptible) / float64(people)
+	return results, nil
+}
+
+// pictures draws a map of the towns, coloured by the day of their first case.
+func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
+	const width, margin, unreached = 900, 20, "#bbb"
+	colours := []string{"#0d0887", "#6a00a8", "#b12a90", "#e16462", "#fca636", "#d8d020"}
+	west, east, south, north, largest, lastDay := 180.0, -180.0, 90.0, -90.0, int64(0), 0
+	sim.Each(f, m.kind, func(id sim.EntityID, s *town) {
+		t := m.towns[id-1]
+		west, east, south, north = min(west, t.Lon), max(east, t.Lon), min(south, t.Lat), max(north, t.Lat)
+		largest = max(largest, t.Population)
+		if s.Reached != sim.Never {
+			lastDay = max(lastDay, day(s.Reached))
+		}
+	})
+	scale := (width - 2*margin) / max(east-west, 1.5*(north-south), 0.001)
+	legend, daysEach := int((north-south)*scale)+3*margin, lastDay/len(colours)+1
+	svg := fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" font-size="13">`+
+		`<rect width="100%%" height="100%%" fill="#fff"/><g fill-opacity="0.8">`, width, legend+margin)
+	sim.Each(f, m.kind, func(id sim.EntityID, s *town) {
+		t, colour := m.towns[id-1], unreached
+		if s.Reached != sim.Never {
+			colour = colours[day(s.Reached)/daysEach]
+		}
+		svg = fmt.Appendf(svg, `<circle cx="%.1f" cy="%.1f" r="%.1f" fill="%s"/>`, margin+fp.Unfused((t.Lon-west)*scale),
+			margin+fp.Unfused((north-t.Lat)*scale), max(0.7, 10*math.Sqrt(float64(t.Population)/float64(largest))), colour)
+	})
+	for i, colour := range append(colours, unreached) {
+		x, label := margin+125*i, fmt.Sprintf("day %d–%d", i*daysEach, (i+1)*daysEach)
+		if colour == unreached {
+			label = "not reached"
+		}
+		svg = fmt.Appendf(svg, `<circle cx="%d" cy="%d" r="6" fill="%s"/><text x="%d" y="%d">%s</text>`, x, legend, colour, x+11, legend+4, label)
+	}
+	return []sim.Picture{{
+		Name: "first-cases", Title: "First case in each town",
+		Caption: "Towns by longitude and latitude. The area of a circle shows the population.", SVG: append(svg, "</g></svg>"...),
+	}}, nil
+}
+
+func day(t sim.Time) int { return int(t / sim.Time(sim.Day)) }

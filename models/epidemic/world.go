@@ -1,0 +1,62 @@
+package epidemic
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// Town is a row of the towns table.
+type Town struct {
+	Name       string  `col:"name" doc:"name of the town; need not be unique"`
+	Lat        float64 `col:"lat" unit:"deg" min:"-90 deg" max:"90 deg" doc:"degrees north"`
+	Lon        float64 `col:"lon" unit:"deg" min:"-180 deg" max:"180 deg" doc:"degrees east"`
+	Population int64   `col:"population" min:"1" max:"10000000000" doc:"number of people"`
+}
+
+type world struct {
+	towns  []Town
+	origin int
+	people int64
+	// cumulative is the population of each town and those before it.
+	cumulative []int64
+	earth      *spatial.Space
+}
+
+func newWorld(p *Params) (*world, error) {
+	earth, err := spatial.New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90}}})
+	if err != nil {
+		return nil, err
+	}
+	w := &world{towns: p.Towns, earth: earth}
+	if len(w.towns) == 0 {
+		w.towns = []Town{{Population: p.Population}}
+	}
+	if p.Origin != "" {
+		if w.origin = slices.IndexFunc(p.Towns, func(t Town) bool { return t.Name == p.Origin }); w.origin < 0 {
+			return nil, sim.BadParam("params.origin", "unknown town %q: use a name from params.towns", p.Origin)
+		}
+	}
+	if n := w.towns[w.origin].Population; p.Infected > n {
+		return nil, sim.BadParam("params.infected", "%d is more than the population of the town: use at most %d", p.Infected, n)
+	}
+	for _, t := range w.towns {
+		w.people += t.Population
+		w.cumulative = append(w.cumulative, w.people)
+	}
+	return w, nil
+}
+
+func (w *world) hasTravel() bool { return len(w.towns) > 1 }
+
+// pickTown returns the town of a random person.
+func (w *world) pickTown(r *sim.Rand) int {
+	i, _ := slices.BinarySearch(w.cumulative, r.IntN(w.people)+1)
+	return i
+}
+
+func (w *world) distance(from, to int) float64 {
+	a, b := &w.towns[from], &w.towns[to]
+	return w.earth.Distance(sim.Vec{X: a.Lon, Y: a.Lat}, sim.Vec{X: b.Lon, Y: b.Lat})
+}

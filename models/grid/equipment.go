@@ -1,0 +1,126 @@
+package grid
+
+import "github.com/simnode/simnode/sim"
+
+type unit struct {
+	Row  int
+	Down bool
+}
+
+func (m *model) addUnits(b *sim.Builder) {
+	units := sim.DefineKind[unit](b, "unit", "a generating unit that fails and is repaired")
+	for row, u := range m.Units {
+		for range u.Count {
+			sim.Add(units, sim.Vec{}, unit{Row: row})
+		}
+	}
+	sim.OnStart(units, m.startUnit)
+	sim.Handle(units, m.toggle, m.onToggle)
+}
+
+// startUnit draws from the stationary distribution, so that a run needs no warm-up.
+func (m *model) startUnit(c *sim.Context, s *unit) {
+	u := &m.Units[s.Row]
+	if u.MTTF > 0 && c.Rand().Bernoulli(float64(u.MTTR)/(float64(u.MTTF)+float64(u.MTTR))) {
+		m.onToggle(c, s, sim.None{})
+		return
+	}
+	m.scheduleToggle(c, s)
+}
+
+func (m *model) onToggle(c *sim.Context, s *unit, _ sim.None) {
+	s.Down = !s.Down
+	m.unitStatus.Send(c, operatorID, m.Latency, *s)
+	m.scheduleToggle(c, s)
+}
+
+func (m *model) scheduleToggle(c *sim.Context, s *unit) {
+	switch u := &m.Units[s.Row]; {
+	case s.Down:
+		m.toggle.Schedule(c, c.Rand().ExpDuration(u.MTTR), sim.None{})
+	case u.MTTF > 0:
+		m.toggle.Schedule(c, c.Rand().ExpDuration(u.MTTF), sim.None{})
+	}
+}
+
+type lineStatus struct {
+	Row  int
+	Open bool
+}
+
+type line struct {
+	Status lineStatus
+	// Faults counts the present faults, which may overlap.
+	Faults int
+	Trip   sim.Ref
+}
+
+func (m *model) addLines(b *sim.Builder) {
+	lines := sim.DefineKind[line](b, "line", "a line with its breaker")
+	for row := range m.Lines {
+		sim.Add(lines, sim.Vec{}, line{Status: lineStatus{Row: row}})
+	}
+	sim.Handle(lines, m.fault, func(c *sim.Context, s *line, _ sim.None) {
+		m.note(c, lineFault, s.Status.Row)
+		if s.Faults++; s.Faults == 1 {
+			s.Trip = m.trip.Schedule(c, m.Breaker, sim.None{})
+		}
+	})
+	sim.Handle(lines, m.trip, func(c *sim.Context, s *line, _ sim.None) { m.switchBreaker(c, s, breakerOpened) })
+	sim.Handle(lines, m.clear, func(c *sim.Context, s *line, _ sim.None) {
+		if s.Faults--; s.Faults > 0 {
+			return
+		}
+		if s.Status.Open {
+			m.switchBreaker(c, s, breakerClosed)
+		} else {
+			c.Cancel(s.Trip)
+		}
+	})
+}
+
+func (m *model) switchBreaker(c *sim.Context, s *line, what incidentKind) {
+	s.Status.Open = what == breakerOpened
+	m.note(c, what, s.Status.Row)
+	m.lineStatus.Send(c, operatorID, m.Islanding, s.Status)
+}
+
+type bus struct {
+	Row int
+	// Faults counts the present faults of the agent.
+	Faults   int
+	Shedding bool
+}
+
+func (m *model) addBuses(b *sim.Builder) {
+	buses := sim.DefineKind[bus](b, "bus", "a load that can be shed, and an agent that sends heartbeats")
+	for row := range m.buses {
+		id := sim.Add(buses, sim.Vec{}, bus{Row: row})
+		if m.Heartbeat > 0 {
+			m.beat.Init(b, id, sim.Time(m.Heartbeat), sim.None{})
+		}
+	}
+	sim.Handle(buses, m.shed, m.onShed)
+	sim.Handle(buses, m.beat, func(c *sim.Context, s *bus, _ sim.None) {
+		if s.Faults == 0 {
+			m.heartbeat.Send(c, operatorID, m.Latency, s.Row)
+		}
+		c.Again(m.Heartbeat)
+	})
+	sim.Handle(buses, m.fault, func(c *sim.Context, s *bus, _ sim.None) {
+		s.Faults++
+		m.note(c, agentFault, s.Row)
+	})
+	sim.Handle(buses, m.clear, func(_ *sim.Context, s *bus, _ sim.None) { s.Faults-- })
+}
+
+func (m *model) onShed(c *sim.Context, s *bus, mw float64) {
+	switch {
+	case mw == 0:
+		m.note(c, loadRestored, s.Row)
+	case !s.Shedding:
+		m.note(c, loadShed, s.Row)
+	}
+	s.Shedding = mw > 0
+	m.shedAt.Set(c, s.Row, mw)
+}

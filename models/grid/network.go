@@ -1,0 +1,135 @@
+package grid
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Unit is a row of the units table.
+type Unit struct {
+	MW    float64      `col:"mw" unit:"MW" above:"0 MW" max:"1000 GW" doc:"capacity of one unit"`
+	Count int          `col:"count" default:"1" min:"0" max:"1000000" doc:"number of such units"`
+	MTTF  sim.Duration `col:"mttf" min:"0 s" doc:"mean time to failure; 0 means that the unit never fails"`
+	MTTR  sim.Duration `col:"mttr" min:"0 s" doc:"mean time to repair"`
+	Bus   string       `col:"bus" default:"" doc:"with a buses table: the bus that the units feed"`
+}
+
+// Hour is a row of the load table.
+type Hour struct {
+	Factor float64 `col:"factor" min:"0" max:"1" doc:"load as a fraction of the peak"`
+}
+
+// Bus is a row of the buses table.
+type Bus struct {
+	Name  string  `col:"name" key:"yes" doc:"name of the bus and of its agent"`
+	Share float64 `col:"share" min:"0" max:"1e15" doc:"its part of the load, relative to the sum of this column"`
+}
+
+// Line is a row of the lines table.
+type Line struct {
+	Name string `col:"name" key:"yes" doc:"name of the line"`
+	From string `col:"from" doc:"bus at one end"`
+	To   string `col:"to" doc:"bus at the other end"`
+}
+
+// Fault is a row of the faults table.
+type Fault struct {
+	At       sim.Duration `col:"at" min:"0 s" doc:"time at which the fault begins"`
+	Kind     string       `col:"kind" enum:"line,agent" doc:"what fails"`
+	Name     string       `col:"name" doc:"name of the line, or of the agent's bus"`
+	Duration sim.Duration `col:"duration" default:"0 s" min:"0 s" doc:"how long the fault lasts; 0 means for ever"`
+}
+
+// watts are whole numbers, so that sums do not drift and a capacity equal to the load is no shortage.
+type watts int64
+
+func fromMW(mw float64) watts { return watts(math.Round(mw * 1e6)) }
+
+func (w watts) mw() float64 { return float64(w) / 1e6 }
+
+// maxUnits keeps the total capacity within the range of watts.
+const maxUnits = 1_000_000
+
+type network struct {
+	buses    []Bus
+	busIndex map[string]int
+	// shares is the sum of the buses' shares.
+	shares float64
+	// installed and links are by bus, unitBus by row of the units table.
+	installed []watts
+	links     [][]link
+	unitBus   []int
+}
+
+type link struct{ line, to int }
+
+func newNetwork(p *Params) (*network, error) {
+	n := &network{buses: p.Buses, busIndex: map[string]int{}}
+	if len(n.buses) == 0 {
+		n.buses = []Bus{{Name: "system", Share: 1}}
+	}
+	for i, b := range n.buses {
+		n.busIndex[b.Name] = i
+		n.shares += b.Share
+	}
+	if n.shares == 0 {
+		return nil, sim.BadParam("params.buses", "no bus takes the load: give at least one a share above 0")
+	}
+	const unknownBus = "unknown bus %q: use a name from params.buses"
+	n.installed, n.links = make([]watts, len(n.buses)), make([][]link, len(n.buses))
+	units := 0
+	for row, u := range p.Units {
+		bus, ok := n.busIndex[u.Bus]
+		units += u.Count
+		switch {
+		case !ok && len(p.Buses) > 0:
+			return nil, badRow("units", row, unknownBus, u.Bus)
+		case u.MTTF > 0 && u.MTTR == 0:
+			return nil, badRow("units", row, "mttr is 0: give a time to repair, or set mttf to 0 for a unit that never fails")
+		case units > maxUnits:
+			return nil, badRow("units", row, "more than %d units in all: lower the counts", maxUnits)
+		}
+		n.unitBus = append(n.unitBus, bus)
+		n.installed[bus] += watts(u.Count) * fromMW(u.MW)
+	}
+	for row, l := range p.Lines {
+		for _, name := range []string{l.From, l.To} {
+			if _, ok := n.busIndex[name]; !ok {
+				return nil, badRow("lines", row, unknownBus, name)
+			}
+		}
+		from, to := n.busIndex[l.From], n.busIndex[l.To]
+		if from == to {
+			return nil, badRow("lines", row, "both ends are at bus %q: name two different buses", l.From)
+		}
+		n.links[from], n.links[to] = append(n.links[from], link{row, to}), append(n.links[to], link{row, from})
+	}
+	return n, nil
+}
+
+func badRow(table string, i int, format string, args ...any) error {
+	return &sim.ParamError{Path: "params." + table, Row: i + 1, Reason: fmt.Sprintf(format, args...)}
+}
+
+// findIslands returns the buses of each part of the network that stays connected without the open lines.
+func (n *network) findIslands(open []bool) (islands [][]int) {
+	seen := make([]bool, len(n.buses))
+	for first := range n.buses {
+		if seen[first] {
+			continue
+		}
+		seen[first] = true
+		island := []int{first}
+		for i := 0; i < len(island); i++ {
+			for _, l := range n.links[island[i]] {
+				if !open[l.line] && !seen[l.to] {
+					seen[l.to], island = true, append(island, l.to)
+				}
+			}
+		}
+		islands = append(islands, island)
+	}
+	return islands
+}

@@ -1,0 +1,140 @@
+package grid
+
+import "github.com/simnode/simnode/sim"
+
+// The operator knows the system only through the messages of units, lines and agents.
+type operator struct {
+	Buses []busView
+	// Open is by line.
+	Open     []bool
+	Islands  [][]int
+	Unserved watts
+}
+
+type busView struct {
+	Capacity watts
+	// Shed is the last order to the bus, in MW.
+	Shed float64
+	// Heard tells whether a heartbeat has come since the last roll call; Missed counts the roll calls in a row without one.
+	Heard  bool
+	Missed int64
+	Lost   bool
+}
+
+func (m *model) addOperator(b *sim.Builder) {
+	s := operator{Open: make([]bool, len(m.Lines))}
+	s.Islands = m.findIslands(s.Open)
+	for _, w := range m.installed {
+		s.Buses = append(s.Buses, busView{Capacity: w})
+	}
+	kind := sim.DefineKind[operator](b, "operator", "forms islands, orders load shedding and watches the agents")
+	sim.Add(kind, sim.Vec{}, s)
+	m.hour.Init(b, operatorID, 0, sim.None{})
+	if m.Heartbeat > 0 {
+		m.rollCall.Init(b, operatorID, sim.Time(m.Heartbeat).Add(m.Latency), sim.None{})
+	}
+	sim.Handle(kind, m.hour, m.onHour)
+	sim.Handle(kind, m.unitStatus, m.onUnitStatus)
+	sim.Handle(kind, m.lineStatus, m.onLineStatus)
+	sim.Handle(kind, m.heartbeat, func(_ *sim.Context, s *operator, bus int) { s.Buses[bus].Heard = true })
+	sim.Handle(kind, m.rollCall, m.onRollCall)
+}
+
+// loadAt returns the load of the whole system in MW.
+func (m *model) loadAt(t sim.Time) float64 {
+	if len(m.Load) == 0 {
+		return m.Peak
+	}
+	return m.Peak * m.Load[int(t/sim.Time(sim.Hour))%len(m.Load)].Factor
+}
+
+func (m *model) onHour(c *sim.Context, s *operator, _ sim.None) {
+	m.demand.Set(c, m.loadAt(c.Now()))
+	m.balance(c, s)
+	c.Again(sim.Hour)
+}
+
+func (m *model) onUnitStatus(c *sim.Context, s *operator, u unit) {
+	change := fromMW(m.Units[u.Row].MW)
+	if u.Down {
+		change = -change
+	}
+	s.Buses[m.unitBus[u.Row]].Capacity += change
+	m.capacity.Add(c, change.mw())
+	m.balance(c, s)
+}
+
+func (m *model) onLineStatus(c *sim.Context, s *operator, l lineStatus) {
+	before := len(s.Islands)
+	s.Open[l.Row] = l.Open
+	s.Islands = m.findIslands(s.Open)
+	switch {
+	case len(s.Islands) > before:
+		m.note(c, islanded, l.Row)
+	case len(s.Islands) < before:
+		m.note(c, rejoined, l.Row)
+	}
+	m.islands.Set(c, float64(len(s.Islands)))
+	m.balance(c, s)
+}
+
+func (m *model) balance(c *sim.Context, s *operator) {
+	var unserved watts
+	for _, island := range s.Islands {
+		unserved += m.balanceIsland(c, s, island)
+	}
+	switch {
+	case unserved == s.Unserved:
+		return
+	case s.Unserved == 0:
+		m.shortages.Add(c, 1)
+		m.short.Set(c, 1)
+	case unserved == 0:
+		m.short.Set(c, 0)
+	}
+	s.Unserved = unserved
+	m.unserved.Set(c, unserved.mw())
+}
+
+// balanceIsland returns an island's deficit, and has its buses shed that in proportion to their load.
+func (m *model) balanceIsland(c *sim.Context, s *operator, island []int) watts {
+	var capacity watts
+	var shares float64
+	for _, bus := range island {
+		capacity += s.Buses[bus].Capacity
+		shares += m.buses[bus].Share
+	}
+	deficit := max(0, fromMW(m.loadAt(c.Now())*shares/m.shares)-capacity)
+	for _, bus := range island {
+		shed := 0.0
+		if deficit > 0 {
+			shed = deficit.mw() * m.buses[bus].Share / shares
+		}
+		if shed != s.Buses[bus].Shed {
+			s.Buses[bus].Shed = shed
+			m.shed.Send(c, busID(bus), m.Shedding, shed)
+		}
+	}
+	return deficit
+}
+
+// onRollCall runs at the instant when heartbeats are due, and after them by its priority.
+func (m *model) onRollCall(c *sim.Context, s *operator, _ sim.None) {
+	for i := range s.Buses {
+		b := &s.Buses[i]
+		if b.Missed++; b.Heard {
+			b.Missed, b.Heard = 0, false
+		}
+		switch {
+		case !b.Lost && b.Missed >= m.Missed:
+			b.Lost = true
+			m.lost.Add(c, 1)
+			m.note(c, agentLost, i)
+		case b.Lost && b.Missed == 0:
+			b.Lost = false
+			m.lost.Add(c, -1)
+			m.note(c, agentBack, i)
+		}
+	}
+	c.Again(m.Heartbeat)
+}

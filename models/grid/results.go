@@ -1,0 +1,99 @@
+package grid
+
+import (
+	"bytes"
+	"fmt"
+	"html"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+type incidentKind string
+
+const (
+	lineFault     incidentKind = "line_fault"
+	breakerOpened incidentKind = "breaker_opened"
+	breakerClosed incidentKind = "breaker_closed"
+	islanded      incidentKind = "islanded"
+	rejoined      incidentKind = "rejoined"
+	loadShed      incidentKind = "load_shed"
+	loadRestored  incidentKind = "load_restored"
+	agentFault    incidentKind = "agent_fault"
+	agentLost     incidentKind = "agent_lost"
+	agentBack     incidentKind = "agent_back"
+)
+
+type incident struct {
+	What [16]byte `col:"what"`
+	// Row is that of the line or bus in its table, from 1.
+	Row int `col:"row"`
+}
+
+func (i incident) kind() incidentKind { return incidentKind(bytes.TrimRight(i.What[:], "\x00")) }
+
+func (m *model) note(c *sim.Context, what incidentKind, index int) {
+	i := incident{Row: index + 1}
+	copy(i.What[:], what)
+	m.log.Write(c, i)
+}
+
+func (m *model) results(f *sim.Final) (map[string]any, error) {
+	short, unserved := m.short.Of(f), m.unserved.Of(f)
+	results := map[string]any{
+		"lole":            short.Sum / sim.Hour.Seconds(),
+		"lolp":            short.Mean,
+		"lolf":            m.shortages.Of(f).Count,
+		"eens":            unserved.Sum / sim.Hour.Seconds(),
+		"max_unserved_mw": unserved.Max,
+	}
+	if m.Heartbeat > 0 {
+		results["agents_lost"] = int64(m.lost.Of(f).Last)
+	}
+	if len(m.Faults) == 0 {
+		return results, nil
+	}
+	rows := m.log.Rows(f)
+	for _, what := range []incidentKind{lineFault, breakerOpened, islanded, loadShed, agentLost} {
+		var first any
+		if i := slices.IndexFunc(rows, func(r sim.Row[incident]) bool { return r.Row.kind() == what }); i >= 0 {
+			first = float64(rows[i].Time) / float64(sim.Millisecond)
+		}
+		results[string(what)+"_ms"] = first
+	}
+	return results, nil
+}
+
+// pictures draws the first incidents, each with its place in the run.
+func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
+	const most, rowHeight, left, length = 30, 22, 480, 400
+	rows := m.log.Rows(f)
+	if len(rows) == 0 {
+		return nil, nil
+	}
+	caption := fmt.Sprintf("Each bar spans the run, from 0 to %v.", f.End)
+	if len(rows) > most {
+		rows, caption = rows[:most], fmt.Sprintf("The first %d of %d incidents. %s", most, m.log.Count(f), caption)
+	}
+	svg := fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 900 %d" font-family="sans-serif" font-size="13">`+
+		`<rect width="100%%" height="100%%" fill="#fff"/>`, rowHeight*(len(rows)+1))
+	for i, r := range rows {
+		y := rowHeight * (i + 1)
+		svg = fmt.Appendf(svg, `<text x="10" y="%d">%v</text><text x="170" y="%[1]d">%[3]s</text>`,
+			y+4, r.Time-r.Time%sim.Time(sim.Millisecond), html.EscapeString(m.describe(r.Row)))
+		svg = fmt.Appendf(svg, `<path d="M%d %dh%d" stroke="#ddd" stroke-width="3"/><circle cx="%.1f" cy="%[2]d" r="5" fill="#37a"/>`,
+			left, y, length, left+length*float64(r.Time)/float64(f.End))
+	}
+	return []sim.Picture{{Name: "incidents", Title: "Sequence of incidents", Caption: caption, SVG: append(svg, "</svg>"...)}}, nil
+}
+
+func (m *model) describe(i incident) string {
+	what := strings.ReplaceAll(string(i.kind()), "_", " ")
+	switch i.kind() {
+	case lineFault, breakerOpened, breakerClosed, islanded, rejoined:
+		return what + ": line " + strconv.Quote(m.Lines[i.Row-1].Name)
+	}
+	return what + ": bus " + strconv.Quote(m.buses[i.Row-1].Name)
+}
