@@ -75,7 +75,7 @@ func (s *sample) observe(o *sim.Observation, bin int) {
 
 func (s *sample) stats(sim.Time) sim.Stats {
 	st := sim.Stats{Count: s.quantiles.n, Sum: s.total.value(), Mean: s.moments.mean, Min: s.quantiles.min,
-		Max: s.quantiles.max, Last: s.last, Quantiles: s.quantiles.values(), Bins: make([]float64, len(s.sums))}
+		Max: s.quantiles.max, Last: s.last, Quantiles: s.quantiles.values(), Bins: make([]float64, len(s.sums)), BinCounts: s.counts}
 	if st.Count > 1 {
 		st.Variance = s.moments.squares / float64(st.Count-1)
 	}

@@ -156,6 +156,8 @@ type Stats struct {
 	// Series over simulated time, for plots: equal intervals of the run. Of a counter the count in
 	// each, of a gauge its time average, of a sample its mean (NaN where there was none).
 	Bins []float64
+	// BinCounts are the numbers of values behind the Bins of a sample.
+	BinCounts []int64 `json:"-"`
 	// ByLabel has the statistics of each label in the order declared, without Quantiles and Bins.
 	ByLabel []Stats `json:",omitempty"`
 }

@@ -3,6 +3,9 @@ package stats
 import (
 	"errors"
 	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/stat/distuv"
 
 	"github.com/simnode/simnode/fp"
 )
@@ -10,15 +13,18 @@ import (
 // Reasons why one run supports no interval.
 var (
 	ErrTooShort   = errors.New("too few observations for an interval: run for longer")
+	ErrConstant   = errors.New("the series changes too rarely for an interval: run for longer")
 	ErrUnsettled  = errors.New("the series has not settled in the first half of the run: run for longer")
 	ErrCorrelated = errors.New("successive batches are correlated, so an interval would be too narrow: run for longer")
 )
 
 const (
-	batches     = 20          // behind an interval; more gain little (Schmeiser 1982)
-	testBatches = 4 * batches // tested for correlation, which is hard to detect in few
-	// If the short batches are correlated by no more than this, those four times as long are by about 0.1 at most.
-	maxCorrelation = 0.35
+	batches     = 10          // behind an interval; more gain little (Schmeiser 1982)
+	testBatches = 8 * batches // for correlation and skewness, which are hard to detect in few
+	// If the short batches are correlated by no more than this, those eight times as long are by about 0.1 at most.
+	maxCorrelation = 0.5
+	// A series that changes less often says too little about its variance: think of a rare event that never happened.
+	minChanges = 2 * batches
 )
 
 // MSER returns how many leading values to discard as warm-up: the number that minimizes the marginal standard
@@ -43,28 +49,85 @@ func MSER(values []float64) (int, error) {
 	return cut, nil
 }
 
-// BatchMeans divides successive, equally weighted values of a steady series into 20 batches and returns the moments
-// of their means, whose Interval is that of the series' mean. Leading values that fill no batch are left out.
-// It returns ErrTooShort or ErrCorrelated if the means cannot be treated as independent.
-func BatchMeans(values []float64) (Moments, error) {
-	if len(values) < testBatches {
-		return Moments{}, ErrTooShort
+// Unweight returns the weighted mean of values, and equally weighted values that have this mean and give it the right
+// standard error (the linearized ratio estimator). Values of weight 0 are ignored; with no others, all is NaN.
+func Unweight(values, weights []float64) (mean float64, equal []float64) {
+	var sum, total float64
+	for i, w := range weights {
+		if w > 0 {
+			sum, total = sum+fp.Unfused(w*values[i]), total+w
+		}
 	}
-	if autocorrelation(means(values, testBatches)) > maxCorrelation {
-		return Moments{}, ErrCorrelated
+	mean, equal = sum/total, make([]float64, len(values))
+	for i, w := range weights {
+		if equal[i] = mean; w > 0 {
+			equal[i] += (values[i] - mean) * w * float64(len(values)) / total
+		}
 	}
-	return momentsOf(means(values, batches)), nil
+	return mean, equal
 }
 
-// means returns the means of n equal batches that end with the last value.
-func means(values []float64, n int) []float64 {
-	size := len(values) / n
-	values = values[len(values)%n:]
+// Batches is an estimate of the mean of a steady series.
+type Batches struct {
+	mean, stderr float64
+	skewness     float64 // of the mean
+}
+
+// BatchMeans divides successive, equally weighted values of a steady series into 10 batches. It returns ErrTooShort,
+// ErrConstant or ErrCorrelated if the means of the batches cannot be treated as independent and roughly normal.
+func BatchMeans(values []float64) (Batches, error) {
+	if len(values) < testBatches {
+		return Batches{}, ErrTooShort
+	}
+	if len(slices.CompactFunc(slices.Clone(values), alike)) <= minChanges {
+		return Batches{}, ErrConstant
+	}
+	mean := momentsOf(values).Mean
+	short, long := deviations(values, mean, testBatches), momentsOf(deviations(values, mean, batches))
+	if autocorrelation(short) > maxCorrelation {
+		return Batches{}, ErrCorrelated
+	}
+	return Batches{mean, long.StdErr(), skewness(short) / math.Sqrt(testBatches)}, nil
+}
+
+// Interval returns Student's t interval, widened on the side of the long tail (Willink 2005): a run that misses the
+// rare long queues has both a low mean and a low variance. Both ends are NaN for a confidence outside (0, 1).
+func (b Batches) Interval(confidence float64) (low, high float64) {
+	t := critical(distuv.StudentsT{Sigma: 1, Nu: batches - 1}, confidence)
+	reach := func(skewness float64) float64 {
+		shifted := t - skewness/6
+		cube := 1 + fp.Unfused(skewness*shifted)
+		root := math.Copysign(fp.Pow(math.Abs(cube), 1.0/3), cube)
+		return fp.Unfused(b.stderr * max(t, 3*shifted/(fp.Unfused(root*root)+root+1)))
+	}
+	return b.mean - reach(b.skewness), b.mean + reach(-b.skewness)
+}
+
+// alike reports whether two values differ by no more than rounding errors.
+func alike(x, y float64) bool { return math.Abs(x-y) <= 1e-12*math.Abs(x) }
+
+// deviations returns how far the means of n batches are from mean. Their sizes may differ by one, so each is weighted
+// by its size.
+func deviations(values []float64, mean float64, n int) []float64 {
 	out := make([]float64, n)
-	for i := range out {
-		out[i] = momentsOf(values[i*size : (i+1)*size]).Mean
+	for i, x := range values {
+		out[i*n/len(values)] += (x - mean) * float64(n) / float64(len(values))
 	}
 	return out
+}
+
+// skewness returns the sample skewness, or 0 if the values are constant.
+func skewness(values []float64) float64 {
+	m := momentsOf(values)
+	sum, n, deviation := 0.0, float64(m.N), math.Sqrt(m.Variance())
+	if deviation == 0 {
+		return 0
+	}
+	for _, x := range values {
+		z := (x - m.Mean) / deviation
+		sum += fp.Unfused(z * z * z)
+	}
+	return sum * n / ((n - 1) * (n - 2))
 }
 
 // autocorrelation returns the correlation of successive values, or 0 if they are constant.

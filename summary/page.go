@@ -21,8 +21,10 @@ func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
 		Results: json.RawMessage(s.Results), End: program.End, Pictures: pictures,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(),
 	}
+	final := r.Outcome.Final(r.Recorder)
 	for i, info := range program.Series {
-		doc.Series = append(doc.Series, report.Series{Name: info.Name, Unit: info.Unit, Doc: info.Doc, Kind: info.Kind, Stats: r.Recorder.Stats(i)})
+		doc.Series = append(doc.Series, report.Series{Name: info.Name, Unit: info.Unit, Doc: info.Doc, Kind: info.Kind, Stats: r.Recorder.Stats(i),
+			LongRun: final.Interval(sim.SeriesIndex(i), sim.AutoWarmup, 0.95)})
 	}
 	doc.Load, doc.Rate = loads(r.Outcome, r.From, program.End)
 	for _, load := range r.Outcome.Regions {

@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// run returns the results of a shipped scenario, and the mean of each label as "series/label".
-func run(t *testing.T, name string, seed int, set string) map[string]any {
+// finish runs a shipped scenario.
+func finish(t *testing.T, name string, seed int, set string) *sim.Final {
 	t.Helper()
 	s, err := scenario.Load("../../scenarios/queue-"+name+".yaml",
 		scenario.Options{Models: []sim.Model{Model()}, Seed: fmt.Sprint(seed), Set: strings.Fields(set)})
@@ -31,13 +31,20 @@ func run(t *testing.T, name string, seed int, set string) map[string]any {
 	if err := rec.Finish(out.End); err != nil {
 		t.Fatal(err)
 	}
-	results, err := s.Program.Results(out.Final(rec))
+	return out.Final(rec)
+}
+
+// run returns the results of a shipped scenario, and the mean of each label as "series/label".
+func run(t *testing.T, name string, seed int, set string) map[string]any {
+	t.Helper()
+	f := finish(t, name, seed, set)
+	results, err := f.Program.Results(f)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i, info := range s.Program.Series {
+	for i, info := range f.Program.Series {
 		for j, label := range info.Labels {
-			results[info.Name+"/"+label] = rec.Stats(i).ByLabel[j].Mean
+			results[info.Name+"/"+label] = f.Measured.Stats(i).ByLabel[j].Mean
 		}
 	}
 	return results
@@ -84,6 +91,51 @@ func TestAgreesWithTheory(t *testing.T) {
 			mean, stderr := sum/n, math.Sqrt((squares-sum*sum/n)/(n-1)/n)
 			if !(math.Abs(mean-want) <= 4*stderr && stderr <= 0.05*want) {
 				t.Errorf("%s: %s is %g ± %g, want %g", c.name, name, mean, stderr, want)
+			}
+		}
+	}
+}
+
+func TestIntervalsOfOneRunCoverTheTruth(t *testing.T) {
+	const runs = 200
+	cases := []struct {
+		series         sim.SeriesIndex
+		warmup         sim.Duration
+		truth, least   float64
+		given, covered float64
+	}{
+		{series: 0, warmup: 10 * sim.Minute, truth: 4, least: 0.92},         // in_system
+		{series: 1, warmup: 10 * sim.Minute, truth: 4, least: 0.92},         // wait
+		{series: 2, warmup: 10 * sim.Minute, truth: 0.8 * 0.8, least: 0.92}, // delayed
+		{series: 0, warmup: sim.AutoWarmup, truth: 4, least: 0.85},
+		{series: 2, warmup: sim.AutoWarmup, truth: 0.8 * 0.8, least: 0.9},
+	}
+	for seed := range runs {
+		f := finish(t, "mm1", seed, "end=3h")
+		for k, c := range cases {
+			i := f.Interval(c.series, c.warmup, 0.95)
+			if i.Err == nil {
+				cases[k].given++
+			}
+			if i.Low < c.truth && c.truth < i.High {
+				cases[k].covered++
+			}
+		}
+	}
+	for _, c := range cases {
+		t.Logf("%+v", c)
+		if share := c.covered / c.given; c.given < 0.9*runs || share < c.least || share > 0.98 {
+			t.Errorf("series %d: %g of %g intervals hold the true mean", c.series, c.covered, c.given)
+		}
+	}
+}
+
+func TestOverloadGetsNoInterval(t *testing.T) {
+	for seed := range 10 {
+		f := finish(t, "mm1", seed, "params.traffic=1.3")
+		for _, warmup := range []sim.Duration{0, sim.AutoWarmup} {
+			if i := f.Interval(sim.SeriesIndex(0), warmup, 0.95); i.Err == nil {
+				t.Errorf("seed %d: %v", seed, i)
 			}
 		}
 	}

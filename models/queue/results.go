@@ -1,6 +1,12 @@
 package queue
 
-import "github.com/simnode/simnode/sim"
+import (
+	"math"
+
+	"github.com/simnode/simnode/sim"
+)
+
+const confidence = 0.95
 
 func (m *model) results(f *sim.Final) (map[string]any, error) {
 	wait, reneged := m.wait.Of(f), m.reneged.Of(f).Count
@@ -15,13 +21,15 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 		results["wait_urgent_s"] = average(wait.ByLabel[urgent].Sum, wait.ByLabel[urgent].Count)
 		results["wait_ordinary_s"] = average(wait.ByLabel[ordinary].Sum, wait.ByLabel[ordinary].Count)
 	}
-	bins, sum, n := m.inSystem.Of(f).Bins, 0.0, int64(0)
-	for i, level := range bins {
-		if start := f.Program.End / sim.Time(len(bins)) * sim.Time(i); start >= sim.Time(m.Warmup) && start < f.End {
-			sum, n = sum+level, n+1
-		}
+	inSystem := f.Interval(m.inSystem, m.Warmup, confidence)
+	if results["in_system"] = inSystem.Mean; math.IsNaN(inSystem.Mean) {
+		results["in_system"] = nil
 	}
-	results["in_system"] = average(sum, n)
+	// As text, the intervals do not become outputs of a sweep, which has its own.
+	results["intervals"] = map[string]string{
+		"in_system": inSystem.String(),
+		"wait_s":    f.Interval(m.wait, m.Warmup, confidence).String(),
+	}
 	return results, nil
 }
 

@@ -2,6 +2,7 @@ package report
 
 import (
 	"math"
+	"slices"
 	"strconv"
 
 	"gonum.org/v1/plot"
@@ -84,4 +85,82 @@ func tickLabel(v, step float64) string {
 	}
 	decimals := max(0, int(math.Ceil(-math.Log10(step)-1e-9)))
 	return group(strconv.FormatFloat(v, 'f', decimals, 64))
+}
+
+// Axis is an axis of a Chart.
+type Axis struct {
+	Label string
+	Log   bool
+	// Names are those of the categories at 0, 1, 2 and so on; nil for an axis of numbers.
+	Names []string
+}
+
+// scale returns the position of a value.
+func (a Axis) scale(v float64) float64 {
+	if a.Log {
+		return math.Log10(v)
+	}
+	return v
+}
+
+// fit sets the range and the ticks of an axis that shows the given positions.
+func (a Axis) fit(axis *plot.Axis, positions []float64) {
+	if a.Names != nil {
+		axis.Min, axis.Max, axis.Tick.Marker = -0.5, float64(len(a.Names))-0.5, nameTicks(a.Names)
+		return
+	}
+	low, high := slices.Min(positions), slices.Max(positions)
+	pad := (high - low) / 25
+	if pad <= max(math.Abs(high)*1e-12, 1/largest) {
+		pad = math.Abs(high) / 10
+	}
+	if pad <= 1/largest {
+		pad = 1
+	}
+	axis.Min, axis.Max = low-pad, high+pad
+	if a.Log {
+		axis.Tick.Marker = logTicks(axis.Min, axis.Max)
+		return
+	}
+	step := niceStep((axis.Max - axis.Min) / 8)
+	if !slices.ContainsFunc(positions, func(v float64) bool { return v != math.Trunc(v) }) {
+		step = max(step, 1)
+	}
+	axis.Tick.Marker = plot.ConstantTicks(ticks(axis.Min, axis.Max, step))
+}
+
+// nameTicks labels as many categories as there is room for.
+func nameTicks(names []string) (out plot.ConstantTicks) {
+	const room, most = 96, 24 // characters and labels along the axis
+	every := (len(names) + most - 1) / most
+	for i := 0; i < len(names); i += every {
+		name := []rune(Label(names[i]))
+		if n := room * every / len(names); len(name) > n {
+			name = append(name[:n-1], '…')
+		}
+		out = append(out, plot.Tick{Value: float64(i), Label: string(name)})
+	}
+	return out
+}
+
+// logTicks labels round numbers between the powers of ten low and high.
+func logTicks(low, high float64) (out plot.ConstantTicks) {
+	add := func(v float64) {
+		if at := math.Log10(v); at >= low && at <= high {
+			out = append(out, plot.Tick{Value: at, Label: Number(v)})
+		}
+	}
+	if from, to := math.Pow(10, low), math.Pow(10, high); high-low < 1 {
+		for _, t := range ticks(from, to, niceStep((to-from)/6)) {
+			add(t.Value)
+		}
+		return out
+	}
+	for power := int(math.Floor(low)); float64(power) <= high; power += 1 + int(high-low)/8 {
+		if add(math.Pow10(power)); high-low < 3 {
+			add(2 * math.Pow10(power))
+			add(5 * math.Pow10(power))
+		}
+	}
+	return out
 }

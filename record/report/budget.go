@@ -52,7 +52,7 @@ func omitted(shown, all int, what, where string) string {
 	if shown == all {
 		return ""
 	}
-	return strings.TrimSpace(fmt.Sprintf("Only the first %s of %s %s are shown. %s", number(float64(shown)), number(float64(all)), what, where))
+	return strings.TrimSpace(fmt.Sprintf("Only the first %s of %s %s are shown. %s", Number(float64(shown)), Number(float64(all)), what, where))
 }
 
 // whereIs says which of the run's files holds a table.

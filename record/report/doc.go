@@ -14,5 +14,7 @@
 //   - A run of which there is little (no series, no events, a single region, values missing) gives a
 //     shorter page and never an error.
 //
+// Other pages share its style and plots through [Template] and [Chart].
+//
 // Wall-clock figures (busy time of regions) appear on the page only; they are no part of a result.
 package report

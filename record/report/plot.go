@@ -235,7 +235,7 @@ func PlotRegions(events []uint64) ([]byte, error) {
 func newPlot(x, y string) *plot.Plot {
 	p := plot.New()
 	p.BackgroundColor = nil
-	p.X.Label.Text, p.Y.Label.Text = printable(x), printable(y)
+	p.X.Label.Text, p.Y.Label.Text = Label(x), Label(y)
 	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
 		axis.Color, axis.Tick.Color = ink(), ink()
 		axis.Label.TextStyle.Color, axis.Tick.Label.Color = ink(), ink()
@@ -252,8 +252,8 @@ func newPlot(x, y string) *plot.Plot {
 	return p
 }
 
-// printable drops what XML cannot hold and shortens what would not fit.
-func printable(s string) string {
+// Label drops what XML cannot hold and shortens what would not fit.
+func Label(s string) string {
 	s = strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) || r == unicode.ReplacementChar {
 			return -1

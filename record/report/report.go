@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stats"
 )
 
 // Report is what the page shows. Fields left empty leave their part of the page out.
@@ -53,15 +54,26 @@ type Series struct {
 	Name, Unit, Doc string
 	Kind            sim.SeriesKind
 	Stats           sim.Stats
+	// LongRun is shown if it has two distinct ends.
+	LongRun sim.Interval
 }
 
 //go:embed page.html
 var page string
 
+//go:embed layout.html
+var layout string
+
+// Template parses a page in the style of the report. It may use the templates "head" (with a title), "facts", "figure"
+// and "note", and the functions clip and breaks, which shorten long text.
+func Template(text string) (*template.Template, error) {
+	return template.New("page").Funcs(template.FuncMap{"breaks": breaks, "clip": clip}).Parse(layout + text)
+}
+
 // Write writes the page. Results that JSON cannot hold (NaN, an infinity) are replaced by a note; an
 // error comes from w alone.
 func Write(w io.Writer, r Report) error {
-	t, err := template.New("page").Funcs(template.FuncMap{"breaks": breaks, "clip": clip}).Parse(page)
+	t, err := Template(page)
 	if err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
@@ -85,17 +97,18 @@ type view struct {
 	Report
 	Tree     *tree
 	NoTree   string
-	Drawings []figure
-	Plots    []figure
-	Loads    []figure
+	Drawings []Figure
+	Plots    []Figure
+	Loads    []Figure
 	Regions  []regionRow
 	Stats    []seriesRow
+	LongRun  []longRunRow
 	// Omitted says what each part leaves out.
 	Omitted struct{ Pictures, Warnings, Plots, Series, Regions string }
 }
 
-// figure is a drawing with its text; Note stands in its place if it cannot be shown.
-type figure struct {
+// Figure is a drawing with its text; Note stands in its place if it cannot be shown.
+type Figure struct {
 	Title, Caption string
 	SVG            template.HTML
 	Legend         []entry
@@ -108,10 +121,18 @@ type entry struct {
 	Name   string
 }
 
+func newEntry(colour int, name string) entry {
+	c := palette()[colour]
+	return entry{template.CSS(fmt.Sprintf("#%02x%02x%02x", c.R, c.G, c.B)), name}
+}
+
 type regionRow struct{ Region, Events, Share, Busy string }
 
 // seriesRow is a line of the table of series.
 type seriesRow struct{ Name, Unit, Doc, Kind, Count, Total, Mean, Deviation, Min, Median, P95, Max, Last string }
+
+// longRunRow is a line of the table of long-run means.
+type longRunRow struct{ Name, Unit, Mean, Interval, Warmup string }
 
 func newView(r Report) *view {
 	v := &view{Report: r}
@@ -147,6 +168,13 @@ func (v *view) addStats() {
 			break
 		}
 		v.Stats = append(v.Stats, r)
+		if i := s.LongRun; i.High > i.Low && room.spend(markup, r.Name, r.Unit) {
+			if s.Kind == sim.CounterSeries || s.Kind == sim.TableSeries {
+				r.Unit = join(r.Unit, "per second")
+			}
+			mean, _, _ := stats.Format(i.Mean, i.Low, i.High)
+			v.LongRun = append(v.LongRun, longRunRow{r.Name, r.Unit, mean, i.String(), i.Warmup.String()})
+		}
 	}
 	v.Omitted.Series = omitted(len(v.Stats), len(v.Series), "series", v.whereIs("series"))
 }
@@ -163,8 +191,8 @@ func (v *view) addDrawings() {
 	v.Omitted.Pictures = omitted(len(v.Drawings), len(v.Pictures), "pictures", "Each picture is an SVG file next to this page.")
 }
 
-func drawing(p sim.Picture, room budget) figure {
-	f := figure{Title: clip(cmp.Or(p.Title, p.Name)), Caption: clip(p.Caption)}
+func drawing(p sim.Picture, room budget) Figure {
+	f := Figure{Title: clip(cmp.Or(p.Title, p.Name)), Caption: clip(p.Caption)}
 	if len(p.SVG) <= int(room) {
 		svg, err := inline(p.SVG)
 		if err != nil {
@@ -180,12 +208,16 @@ func drawing(p sim.Picture, room budget) figure {
 	return f
 }
 
-func (v *view) plot(list *[]figure, title, caption string, svg []byte, err error) {
-	f := figure{Title: title, Caption: caption, SVG: template.HTML(svg)}
+func (v *view) plot(list *[]Figure, title, caption string, svg []byte, err error) {
+	*list = append(*list, newFigure(title, caption, svg, err))
+}
+
+func newFigure(title, caption string, svg []byte, err error) Figure {
+	f := Figure{Title: title, Caption: caption, SVG: template.HTML(svg)}
 	if err != nil {
 		f.SVG, f.Note = "", fmt.Sprintf("There is no plot: %v.", err)
 	}
-	*list = append(*list, f)
+	return f
 }
 
 func (v *view) addPlots() {
@@ -223,7 +255,7 @@ func (v *view) addLoads() {
 			row.Share = fmt.Sprintf("%.1f %%", 100*float64(n)/float64(total))
 		}
 		if i < len(v.RegionBusy) {
-			row.Busy = number(v.RegionBusy[i]) + " s"
+			row.Busy = Number(v.RegionBusy[i]) + " s"
 		}
 		v.Regions = append(v.Regions, row)
 	}
@@ -244,12 +276,8 @@ func (v *view) addLoads() {
 
 // loadLegend explains the lines of PlotLoad.
 func loadLegend(regions int) (legend []entry) {
-	colours := palette()
-	add := func(colour int, name string) {
-		c := colours[colour]
-		legend = append(legend, entry{template.CSS(fmt.Sprintf("#%02x%02x%02x", c.R, c.G, c.B)), name})
-	}
-	if regions > len(colours) {
+	add := func(colour int, name string) { legend = append(legend, newEntry(colour, name)) }
+	if regions > len(palette()) {
 		add(1, "largest")
 		add(0, "mean")
 		add(2, "smallest")
@@ -268,16 +296,16 @@ func describe(s Series) seriesRow {
 		Total: "–", Mean: "–", Deviation: "–", Min: "–", Median: "–", P95: "–", Max: "–", Last: "–"}
 	switch {
 	case s.Kind == sim.CounterSeries:
-		row.Total = number(st.Sum)
+		row.Total = Number(st.Sum)
 	case s.Kind == sim.TableSeries, s.Kind == sim.SampleSeries && st.Count == 0:
 		return row
 	case s.Kind == sim.SampleSeries:
-		row.Total, row.Median, row.P95 = number(st.Sum), number(st.Quantiles[2]), number(st.Quantiles[4])
+		row.Total, row.Median, row.P95 = Number(st.Sum), Number(st.Quantiles[2]), Number(st.Quantiles[4])
 	}
 	if s.Kind == sim.CounterSeries {
 		return row
 	}
-	row.Mean, row.Deviation = number(st.Mean), number(math.Sqrt(st.Variance))
-	row.Min, row.Max, row.Last = number(st.Min), number(st.Max), number(st.Last)
+	row.Mean, row.Deviation = Number(st.Mean), Number(math.Sqrt(st.Variance))
+	row.Min, row.Max, row.Last = Number(st.Min), Number(st.Max), Number(st.Last)
 	return row
 }

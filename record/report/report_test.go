@@ -310,12 +310,12 @@ func FuzzPicture(f *testing.F) {
 func TestNumbers(t *testing.T) {
 	for v, want := range map[float64]string{0: "0", 1234567: "1,234,567", -1234.5: "-1,234.5", 0.1: "0.1", 1126.43210: "1,126.43", 1e15: "1e+15",
 		1.23456789e-7: "1.23457e-07", 999999.96: "1,000,000", 0.00012345678: "0.000123457", math.Inf(1): "+Inf", math.Pi: "3.14159"} {
-		if got := number(v); got != want {
+		if got := Number(v); got != want {
 			t.Errorf("%v is printed %s, want %s", v, got, want)
 		}
 	}
-	if number(math.NaN()) != "–" || number(math.Copysign(0, -1)) != "0" {
-		t.Errorf("NaN %s, -0 %s", number(math.NaN()), number(math.Copysign(0, -1)))
+	if Number(math.NaN()) != "–" || Number(math.Copysign(0, -1)) != "0" {
+		t.Errorf("NaN %s, -0 %s", Number(math.NaN()), Number(math.Copysign(0, -1)))
 	}
 }
 
@@ -361,6 +361,30 @@ func TestPathsBreakBetweenTheirParts(t *testing.T) {
 	for _, want := range []string{"Scenario a/<wbr>&lt;b&gt;/<wbr>c.yaml", "<dd>x/<wbr>&lt;y&gt;/<wbr>z</dd>", "<td>p/<wbr>&lt;q&gt;/<wbr>r</td>"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("the page lacks %s", want)
+		}
+	}
+}
+
+func TestLongRunMeansAppearOnlyWithAnInterval(t *testing.T) {
+	r := full()
+	r.Series[0].LongRun = sim.Interval{Mean: 4, Low: math.NaN(), High: math.NaN(), Err: errors.New("unsettled")}
+	if strings.Contains(write(t, r), "Long-run") {
+		t.Error("an unsettled series has a long-run mean")
+	}
+	r.Series[0].LongRun = sim.Interval{Mean: 4.0123, Low: 3.7123, High: 4.4234, Confidence: 0.95, Warmup: sim.Minute}
+	if want := "<td>4.01</td><td>3.71 to 4.42 (95 %)</td><td>1m</td>"; !strings.Contains(write(t, r), want) {
+		t.Errorf("the page lacks %q", want)
+	}
+}
+
+func TestChartsTakeAnyValues(t *testing.T) {
+	values := []float64{0, -1, 1, 1 + 1e-15, 5e-324, 1e199, math.MaxFloat64, math.Inf(-1), math.NaN()}
+	for i, a := range values {
+		for j, b := range values {
+			for _, axis := range []Axis{{}, {Log: true}} {
+				marks := []Mark{{X: a, Y: a, Low: b, High: a}, {X: b, Y: b, Low: a, High: a}}
+				check(t, string(Chart{X: axis, Y: axis, Shape: Shape((i + j) % 4), Curves: []Curve{{Marks: marks}}}.Figure().SVG))
+			}
 		}
 	}
 }

@@ -109,7 +109,7 @@ func jsonNumber(n json.Number) string {
 	if err != nil {
 		return n.String()
 	}
-	return number(f)
+	return Number(f)
 }
 
 func keys(m map[string]any) []string {

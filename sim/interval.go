@@ -1,0 +1,135 @@
+package sim
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/stats"
+)
+
+// AutoWarmup makes Final.Interval find the warm-up by the MSER rule.
+const AutoWarmup Duration = -1
+
+// Series is a Counter, Gauge or Sample, with or without labels, or a SeriesIndex.
+type Series interface{ index() int }
+
+// SeriesIndex names a series by its position in Program.Series.
+type SeriesIndex int
+
+func (s SeriesIndex) index() int { return int(s) }
+func (s Counter) index() int     { return int(s.id) }
+func (s Gauge) index() int       { return int(s.id) }
+func (s Sample) index() int      { return int(s.id) }
+func (s labeled) index() int     { return int(s.id) }
+
+// Interval is an estimate of the long-run mean of a series. It can be used as a result as it is.
+type Interval struct {
+	// Mean is that after the warm-up, or NaN if there is nothing to average.
+	Mean float64
+	// Low and High enclose the long-run mean with the given Confidence. They are NaN if Err is set.
+	Low, High, Confidence float64
+	// Warmup is the initial period that was left out.
+	Warmup Duration
+	// Err says why the run supports no interval; package stats lists the usual reasons.
+	Err error
+}
+
+// Interval estimates by batch means what a series averages in the long run: the level of a gauge over time, the values
+// of a sample, or the count per second of a counter. The warm-up is rounded up to a whole number of Stats.Bins.
+func (f *Final) Interval(s Series, warmup Duration, confidence float64) Interval {
+	i := Interval{Mean: math.NaN(), Low: math.NaN(), High: math.NaN(), Confidence: confidence}
+	switch {
+	case !(confidence > 0 && confidence < 1):
+		i.Err = fmt.Errorf("confidence %g: use a number between 0 and 1, such as 0.95", confidence)
+	case warmup < 0 && warmup != AutoWarmup:
+		i.Err = fmt.Errorf("warm-up %v: use a duration of at least 0, or sim.AutoWarmup", warmup)
+	case s == nil || s.index() < 0 || s.index() >= len(f.Program.Series) || f.Measured == nil:
+		i.Err = errors.New("the series was not recorded: use one that the model declares")
+	default:
+		i.Err = i.estimate(f.history(s.index()), warmup)
+	}
+	return i
+}
+
+func (i *Interval) estimate(h history, warmup Duration) error {
+	var unsettled error
+	if i.Warmup = warmup; warmup == AutoWarmup {
+		i.Warmup, unsettled = h.warmup()
+	}
+	cut, _ := slices.BinarySearch(h.starts, i.Warmup)
+	mean, values := stats.Unweight(h.means[cut:], h.weights[cut:])
+	if math.IsNaN(mean) {
+		return stats.ErrTooShort
+	}
+	i.Mean, i.Warmup = mean, h.starts[cut]
+	batches, err := stats.BatchMeans(values)
+	if err = cmp.Or(unsettled, err); err == nil {
+		i.Low, i.High = batches.Interval(i.Confidence)
+	}
+	return err
+}
+
+// history holds the bins of a series that the run has completed.
+type history struct {
+	starts         []Duration
+	means, weights []float64
+}
+
+func (f *Final) history(series int) (h history) {
+	st, end := f.Measured.Stats(series), f.Program.End
+	n := Time(len(st.Bins))
+	start := func(bin int) Time { return end/n*Time(bin) + (end%n*Time(bin)+n-1)/n }
+	for bin := 0; bin < len(st.Bins) && start(bin+1) <= f.End; bin++ {
+		mean, weight := st.Bins[bin], start(bin+1).Sub(start(bin)).Seconds()
+		if st.BinCounts != nil {
+			weight = float64(st.BinCounts[bin])
+		} else if kind := f.Program.Series[series].Kind; kind == CounterSeries || kind == TableSeries {
+			mean /= weight
+		}
+		h.starts, h.means, h.weights = append(h.starts, Duration(start(bin))), append(h.means, mean), append(h.weights, weight)
+	}
+	return h
+}
+
+// warmup applies MSER to the bins that have a value.
+func (h history) warmup() (Duration, error) {
+	var starts []Duration
+	var means []float64
+	for bin, weight := range h.weights {
+		if weight > 0 {
+			starts, means = append(starts, h.starts[bin]), append(means, h.means[bin])
+		}
+	}
+	cut, err := stats.MSER(means)
+	if err != nil {
+		return 0, err
+	}
+	return starts[cut], nil
+}
+
+// String is such as "3.71 to 4.42 (95 %)", or says why there is no interval.
+func (i Interval) String() string {
+	if i.Err != nil {
+		return i.Err.Error()
+	}
+	_, low, high := stats.Format(i.Mean, i.Low, i.High)
+	return fmt.Sprintf("%s to %s (%.6g %%)", low, high, 100*i.Confidence)
+}
+
+// MarshalJSON writes mean, low, high, confidence, warmup_s and, if Err is set, problem. Missing numbers are null.
+func (i Interval) MarshalJSON() ([]byte, error) {
+	fields := map[string]any{}
+	for name, x := range map[string]float64{"mean": i.Mean, "low": i.Low, "high": i.High, "confidence": i.Confidence, "warmup_s": i.Warmup.Seconds()} {
+		if fields[name] = x; math.IsNaN(x) || math.IsInf(x, 0) {
+			fields[name] = nil
+		}
+	}
+	if i.Err != nil {
+		fields["problem"] = i.Err.Error()
+	}
+	return json.Marshal(fields)
+}

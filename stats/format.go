@@ -1,0 +1,20 @@
+package stats
+
+import (
+	"math"
+	"strconv"
+)
+
+// Format prints a mean and the ends of its interval with as many digits as the width of the interval justifies.
+func Format(mean, low, high float64) (meanText, lowText, highText string) {
+	verb, digits := byte('g'), 8.0
+	if high > low && !math.IsInf(high-low, 0) {
+		size := math.Floor(math.Log10(max(math.Abs(low), math.Abs(high))))
+		decimals := 1 - math.Floor(math.Log10((high-low)/2))
+		if verb, digits = 'f', max(decimals, 0); size < -4 || size > 9 {
+			verb, digits = 'e', max(size+decimals, 1)
+		}
+	}
+	text := func(x float64) string { return strconv.FormatFloat(x, verb, int(min(digits, 15)), 64) }
+	return text(mean), text(low), text(high)
+}
