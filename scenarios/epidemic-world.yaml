@@ -3,7 +3,7 @@
 model: epidemic
 title: An epidemic in 500 cities (city data from GeoNames)
 seed: 1
-end: 300 d
+end: 365 d
 
 params:
   towns: data/world-cities/cities.csv

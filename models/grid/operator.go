@@ -48,8 +48,18 @@ func (m *model) loadAt(t sim.Time) float64 {
 	return m.Peak * m.Load[int(t/sim.Time(sim.Hour))%len(m.Load)].Factor
 }
 
+// dailyPeak is recorded in place of the hourly load, which would double the cost of a run.
+func (m *model) dailyPeak(midnight sim.Time) (peak float64) {
+	for h := range int64(24) {
+		peak = max(peak, m.loadAt(midnight.Add(sim.Hour.Mul(h))))
+	}
+	return peak
+}
+
 func (m *model) onHour(c *sim.Context, s *operator, _ sim.None) {
-	m.demand.Set(c, m.loadAt(c.Now()))
+	if c.Now()%sim.Time(sim.Day) == 0 {
+		m.demand.Set(c, m.dailyPeak(c.Now()))
+	}
 	m.balance(c, s)
 	c.Again(sim.Hour)
 }

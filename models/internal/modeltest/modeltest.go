@@ -1,0 +1,57 @@
+// Package modeltest runs the shipped scenarios for the tests of their models.
+package modeltest
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// Open reads a shipped scenario once, for any number of runs. Each of set is as for --set.
+func Open(t testing.TB, m sim.Model, name string, set ...string) *scenario.Variant {
+	t.Helper()
+	o := scenario.Options{Models: []sim.Model{m}, Set: set}
+	bundle, err := scenario.PackSweep(name, o)
+	check(t, err)
+	template, err := scenario.OpenTemplate(bundle, o)
+	check(t, err)
+	v, err := template.At(0)
+	check(t, err)
+	return v
+}
+
+// Run runs a scenario in memory and returns its results and its end.
+func Run(t testing.TB, v *scenario.Variant, seed, regions int) (map[string]any, *sim.Final) {
+	t.Helper()
+	p, err := v.Program(uint64(seed), false)
+	check(t, err)
+	rec, err := record.New(p, record.Options{})
+	check(t, err)
+	out, err := node.Run(t.Context(), p, node.Options{Regions: regions, Workers: 1, Sink: rec})
+	check(t, err)
+	check(t, rec.Finish(out.End))
+	final := out.Final(rec)
+	results, err := p.Results(final)
+	check(t, err)
+	return results, final
+}
+
+// Table writes a table to a temporary file and returns the setting that gives it to a parameter.
+func Table(t testing.TB, param, csv string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), param+".csv")
+	check(t, os.WriteFile(path, []byte(csv), 0o600))
+	return "params." + param + "=" + path
+}
+
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
