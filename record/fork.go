@@ -26,7 +26,7 @@ func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 	}
 	r.now = s.now
 	for i, to := range r.series {
-		to.meter = s.series[i].meter
+		to.meter, to.kept.lacking = s.series[i].meter, s.series[i].kept > 0
 		if g, ok := to.meter.(*gauge); ok {
 			g.ask(s.series[i].at, to.info.At)
 		}
@@ -35,6 +35,22 @@ func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 		}
 	}
 	return r, nil
+}
+
+// LacksRows reports whether a table of a fork had rows before it, which Rows leaves out.
+func (r *Recorder) LacksRows(series int) bool {
+	return series >= 0 && series < len(r.series) && r.series[series].kept.lacking
+}
+
+// PrependRows gives such a table those rows, from a recording that ended where the fork began.
+func (r *Recorder) PrependRows(series int, past *Recorder) {
+	s, first := r.series[series], &past.series[series].kept
+	n := min(len(s.kept.times), keptRows-len(first.times))
+	s.kept = rows{
+		times:    slices.Concat(first.times, s.kept.times[:n]),
+		entities: slices.Concat(first.entities, s.kept.entities[:n]),
+		data:     slices.Concat(first.data, s.kept.data[:n*s.size]),
+	}
 }
 
 // ask replaces the times whose level is asked for. A new one that has passed gets NaN.

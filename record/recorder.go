@@ -58,6 +58,8 @@ type rows struct {
 	times    []sim.Time
 	entities []sim.EntityID
 	data     []byte
+	// lacking says that the rows from before a fork are missing.
+	lacking bool
 }
 
 // New returns a recorder of the program's series. From level summary on it makes the folder; one that

@@ -3,6 +3,7 @@
 package replicate
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 
@@ -47,22 +48,26 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	out, err := node.Run(ctx, p, node.Options{Regions: o.Regions, Sink: recorder, Restore: o.fork(p, image, o.Seed)})
+	out, err := complete(ctx, p, recorder, o.Regions, o.fork(p, image, o.Seed))
 	if err != nil {
-		return Result{}, err
-	}
-	if out.Interrupted {
-		return Result{}, ctx.Err()
-	}
-	if err := recorder.Finish(out.End); err != nil {
 		return Result{}, err
 	}
 	r := Result{End: out.End, Events: out.Events, Digest: out.Digest, Series: make(map[string]sim.Stats, len(p.Series))}
 	for i, s := range p.Series {
 		r.Series[s.Name] = recorder.Stats(i)
 	}
-	r.Results, _, err = summary.Results(out.Final(recorder))
-	return r, err
+	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p.Model) }}
+	r.Results, _, err = summary.Results(out.Final(m))
+	return r, cmp.Or(m.err, err)
+}
+
+// complete runs a program to its end and finishes the recording.
+func complete(ctx context.Context, p *sim.Program, recorder *record.Recorder, regions int, from *node.Restore) (*node.Outcome, error) {
+	out, err := node.Run(ctx, p, node.Options{Regions: regions, Sink: recorder, Restore: from})
+	if err := cmp.Or(err, ctx.Err()); err != nil {
+		return nil, err
+	}
+	return out, recorder.Finish(out.End)
 }
 
 // open returns what a run begins with. The image is nil unless it is a fork.

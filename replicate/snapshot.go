@@ -29,6 +29,9 @@ type Snapshot struct {
 	once     sync.Once
 	original shape
 	err      error
+
+	replaying sync.Mutex
+	past      *record.Recorder
 }
 
 // Pack returns a self-contained copy of a checkpoint, the same bytes each time. Number 0 is the newest.
@@ -37,7 +40,7 @@ func Pack(ctx context.Context, dirOrArchive string, number uint64) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	return stored.Seal(packHeader, image)
+	return stored.SealCompact(packHeader, image)
 }
 
 // Unpack reads what Pack returned.
@@ -85,13 +88,22 @@ func (s *Snapshot) fits(p *sim.Program) error {
 		return fmt.Errorf("the scenario ends at %v: choose a later end or an earlier checkpoint", p.End)
 	}
 	s.once.Do(func() {
-		var was *scenario.Scenario
-		if was, s.err = scenario.LoadBundle(m.Bundle, scenario.Options{Models: []sim.Model{p.Model}, Seed: m.Seed, End: m.End, Set: m.Set}); s.err == nil {
-			s.original = shapeOf(was.Program)
+		var was *sim.Program
+		if was, s.err = s.originalProgram(p.Model); s.err == nil {
+			s.original = shapeOf(was)
 		}
 	})
 	if s.err != nil {
-		return fmt.Errorf("this program cannot set up the scenario of its run: %w", s.err)
+		return s.err
 	}
 	return s.original.admits(shapeOf(p))
+}
+
+func (s *Snapshot) originalProgram(model sim.Model) (*sim.Program, error) {
+	m := &s.image
+	was, err := scenario.LoadBundle(m.Bundle, scenario.Options{Models: []sim.Model{model}, Seed: m.Seed, End: m.End, Set: m.Set})
+	if err != nil {
+		return nil, fmt.Errorf("this program cannot set up the scenario of its run: %w", err)
+	}
+	return was.Program, nil
 }

@@ -6,7 +6,6 @@ import (
 	"math"
 	"math/big"
 	"math/bits"
-	"math/rand/v2"
 	"os"
 	"slices"
 	"strings"
@@ -60,7 +59,7 @@ func streamFrom(first uint64) *Rand {
 	before := words(hi, 0)
 	before.Sub(before, pcgDefaultIncrement())
 	before = low128(before.Mul(before, inverse))
-	return &Rand{*rand.NewPCG(new(big.Int).Rsh(before, 64).Uint64(), new(big.Int).And(before, new(big.Int).SetUint64(math.MaxUint64)).Uint64())}
+	return &randAt(new(big.Int).Rsh(before, 64).Uint64(), new(big.Int).And(before, new(big.Int).SetUint64(math.MaxUint64)).Uint64())
 }
 
 // extremes are draws at the ends and around the middle.
@@ -82,7 +81,7 @@ func TestStreamFromGivesTheDrawAsked(t *testing.T) {
 
 // The sequence of PCG-DXSM that the Go standard library is tested against, from the state (1, 2).
 func TestPCGDXSMKnownAnswers(t *testing.T) {
-	r := Rand{*rand.NewPCG(1, 2)}
+	r := randAt(1, 2)
 	own := pcg{words(1, 2), pcgDefaultIncrement()}
 	for i, want := range []uint64{
 		0xc4f5a58656eef510, 0x9dcec3ad077dec6c, 0xc8d04605312f8088, 0xcbedc0dcb63ac19a, 0x3bf98798cae97950,
@@ -119,7 +118,7 @@ func TestPCGDXSMDefinitionAgreesWithTheReference(t *testing.T) {
 func TestRandFollowsTheDefinition(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		hi, lo := rapid.Uint64().Draw(t, "hi"), rapid.Uint64().Draw(t, "lo")
-		r, p := Rand{*rand.NewPCG(hi, lo)}, pcg{words(hi, lo), pcgDefaultIncrement()}
+		r, p := randAt(hi, lo)}, pcg{words(hi, lo), pcgDefaultIncrement()
 		for i := range 5 {
 			if got, want := r.Uint64(), p.next(); got != want {
 				t.Fatalf("draw %d = %#x, not %#x", i, got, want)
@@ -663,4 +662,9 @@ func TestStreamsGolden(t *testing.T) {
 	if lines != 100 {
 		t.Errorf("%d streams, not 100", lines)
 	}
+}
+
+func randAt(hi, lo uint64) (r Rand) {
+	r.setState(hi, lo)
+	return r
 }

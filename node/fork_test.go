@@ -1,0 +1,34 @@
+package node_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// Random models that hop from image to image, and keep their streams, end as if they had run through.
+func TestImagesHoldTheWholeRun(t *testing.T) {
+	for seed := range uint64(12) {
+		whole, got := &tape{}, &tape{}
+		want := mustRun(t, stormProgram(t, seed), node.Options{Sink: whole})
+		u := node.Until{Sink: got, Every: 1700 * sim.Millisecond, Reached: func() bool { return true }}
+		for {
+			tail := &tape{lines: slices.Clone(got.lines)}
+			_, image, err := node.RunUntil(t.Context(), stormProgram(t, seed), u)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if image != nil {
+				u.Restore = &node.Restore{At: image.At, Regions: image.Fork().Regions}
+				continue
+			}
+			out := mustRun(t, stormProgram(t, seed), node.Options{Regions: 3, Restore: u.Restore, Sink: tail})
+			if u.Restore == nil || out.Digest != want.Digest || !slices.Equal(got.lines, whole.lines) || !slices.Equal(tail.lines, whole.lines) {
+				t.Errorf("seed %d: digest %x and %d observations, want %x and %d", seed, out.Digest, len(got.lines), want.Digest, len(whole.lines))
+			}
+			break
+		}
+	}
+}

@@ -1,0 +1,51 @@
+package replicate
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+// measured is what a run has observed. In a fork, it fetches the rows from before the checkpoint when they are read.
+type measured struct {
+	*record.Recorder
+	past func() (*record.Recorder, error)
+	err  error
+}
+
+// Rows implements sim.Measured.
+func (m *measured) Rows(series int, yield func(sim.Time, sim.EntityID, []byte) bool) {
+	if m.LacksRows(series) && m.err == nil {
+		var past *record.Recorder
+		if past, m.err = m.past(); m.err == nil {
+			m.PrependRows(series, past)
+		}
+	}
+	m.Recorder.Rows(series, yield)
+}
+
+// replay repeats the original run up to the checkpoint, once. That is the only source of its rows that always exists:
+// checkpoints leave them to a file that is removed when the run finishes.
+func (s *Snapshot) replay(ctx context.Context, model sim.Model) (*record.Recorder, error) {
+	s.replaying.Lock()
+	defer s.replaying.Unlock()
+	if s.past != nil {
+		return s.past, nil
+	}
+	p, err := s.originalProgram(model)
+	if err != nil {
+		return nil, err
+	}
+	p.End = s.At
+	recorder, err := record.New(p, record.Options{})
+	if err != nil {
+		return nil, err
+	}
+	if _, err := complete(ctx, p, recorder, 1, nil); err != nil {
+		return nil, fmt.Errorf("repeating the run up to checkpoint %d for the rows of its tables: %w", s.Number, err)
+	}
+	s.past = recorder
+	return recorder, nil
+}
