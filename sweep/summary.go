@@ -12,6 +12,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -112,13 +113,8 @@ func (e Estimate) String() string {
 	case !(high > low):
 		return fmt.Sprintf("%.8g", e.Mean)
 	}
-	size := math.Floor(math.Log10(max(math.Abs(low), math.Abs(high))))
-	decimals := 1 - math.Floor(math.Log10((high-low)/2))
-	format := fmt.Sprintf("%%.%df", int(min(max(decimals, 0), 15)))
-	if size < -4 || size > 9 {
-		format = fmt.Sprintf("%%.%de", int(min(max(size+decimals, 1), 15)))
-	}
-	return fmt.Sprintf(format+" ["+format+", "+format+"]", e.Mean, low, high)
+	mean, from, to := stats.Format(float64(e.Mean), low, high)
+	return mean + " [" + from + ", " + to + "]"
 }
 
 // Print writes the summary as "json", or else as text with as much as fits on a screen.

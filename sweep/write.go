@@ -27,7 +27,7 @@ const (
 )
 
 // Files lists what Write creates, the summary last.
-func Files() []string { return []string{runsFile, pointsFile, failedFile, summary.File} }
+func Files() []string { return []string{runsFile, pointsFile, failedFile, summary.Page, summary.File} }
 
 // writer makes the results, one point at a time.
 type writer struct {
@@ -47,6 +47,13 @@ func (d *Drive) Write(ctx context.Context, dir string) (*Summary, error) {
 		return nil, err
 	}
 	w.warn()
+	page, err := w.summary.Page()
+	if err == nil {
+		err = summary.WriteFile(dir, summary.Page, page)
+	}
+	if err != nil {
+		return nil, err
+	}
 	data, err := summary.Encode(w.summary)
 	if err != nil {
 		return nil, err

@@ -95,8 +95,8 @@ type Axis struct {
 	Names []string
 }
 
-// scale returns the position of a value.
-func (a Axis) scale(v float64) float64 {
+// Scale returns the position of a value.
+func (a Axis) Scale(v float64) float64 {
 	if a.Log {
 		return math.Log10(v)
 	}
@@ -134,11 +134,7 @@ func nameTicks(names []string) (out plot.ConstantTicks) {
 	const room, most = 96, 24 // characters and labels along the axis
 	every := (len(names) + most - 1) / most
 	for i := 0; i < len(names); i += every {
-		name := []rune(Label(names[i]))
-		if n := room * every / len(names); len(name) > n {
-			name = append(name[:n-1], '…')
-		}
-		out = append(out, plot.Tick{Value: float64(i), Label: string(name)})
+		out = append(out, plot.Tick{Value: float64(i), Label: Shorten(names[i], room*every/len(names))})
 	}
 	return out
 }

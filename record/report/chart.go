@@ -61,7 +61,7 @@ func (c Chart) draw() ([]byte, error) {
 	for i, curve := range c.Curves {
 		l := layer{shape: c.Shape, colour: palette()[i%len(palette())]}
 		for _, m := range curve.Marks {
-			m = Mark{c.X.scale(m.X), c.Y.scale(m.Y), c.Y.scale(m.Low), c.Y.scale(m.High), c.Y.scale(m.BoxLow), c.Y.scale(m.BoxHigh), m.Width}
+			m = Mark{c.X.Scale(m.X), c.Y.Scale(m.Y), c.Y.Scale(m.Low), c.Y.Scale(m.High), c.Y.Scale(m.BoxLow), c.Y.Scale(m.BoxHigh), m.Width}
 			if !fits(m.X) || !fits(m.Y) {
 				continue
 			}

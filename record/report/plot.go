@@ -252,16 +252,19 @@ func newPlot(x, y string) *plot.Plot {
 	return p
 }
 
-// Label drops what XML cannot hold and shortens what would not fit.
-func Label(s string) string {
+// Label shortens a text to fit an axis or a cell of a table.
+func Label(s string) string { return Shorten(s, 60) }
+
+// Shorten drops what XML cannot hold and cuts the rest to n characters, at least 1.
+func Shorten(s string, n int) string {
 	s = strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) || r == unicode.ReplacementChar {
 			return -1
 		}
 		return r
 	}, s)
-	if runes := []rune(s); len(runes) > 60 {
-		return string(runes[:59]) + "…"
+	if runes := []rune(s); len(runes) > n {
+		return string(runes[:n-1]) + "…"
 	}
 	return s
 }

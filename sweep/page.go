@@ -1,0 +1,217 @@
+package sweep
+
+import (
+	"cmp"
+	_ "embed" // the page
+	"fmt"
+	"html/template"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/stats"
+)
+
+// These limits keep the page quick to write and to open.
+const (
+	pageBytes   = 4_900_000
+	pageListed  = 500 // outputs in the overview
+	pageOutputs = 40  // outputs with plots and a table
+	pagePoints  = 1000
+	pageCells   = 70_000 // in all tables of points
+)
+
+var (
+	//go:embed page.html
+	pageText string
+	//go:embed page.js
+	pageScript string
+)
+
+// page is what page.html shows.
+type page struct {
+	*Summary
+	Heading string
+	Facts   []report.Fact
+	// Level is the confidence, such as "95 %".
+	Level    string
+	Overview []overview
+	// Sections belong to the first outputs of the Overview.
+	Sections []template.HTML
+	Script   template.JS
+	Varied   []factor
+	// sample lists the points in tables and scatter plots.
+	sample []int
+}
+
+// overview has the points at which the mean of an output is lowest and highest; both are 0 if it has no values.
+type overview struct {
+	Name            string
+	Lowest, Highest pointRow
+}
+
+// section is the part of the page about one output.
+type section struct {
+	*page
+	Index             int
+	Name, Note        string
+	Response, Details []report.Figure
+	Parallel          *parallel
+	Rows              []pointRow
+}
+
+// pointRow is an output at a point.
+type pointRow struct {
+	Index                 int
+	Where, Mean, Interval string
+	Cells                 []pageCell
+	Imprecise             bool
+}
+
+// pageCell is a cell of a table. It is sorted by Key, if that is set, and otherwise by Text.
+type pageCell struct{ Text, Key string }
+
+// Page returns the report: one HTML file of less than 5 MB that loads nothing. Equal summaries give equal bytes.
+// It needs the fields that are not part of the summary's JSON.
+func (s *Summary) Page() ([]byte, error) {
+	t, err := report.Template(pageText)
+	render := func(name string, data any) string {
+		var b strings.Builder
+		if err == nil {
+			err = t.ExecuteTemplate(&b, name, data)
+		}
+		return b.String()
+	}
+	p := newPage(s)
+	room := pageBytes - len(render("page", p))
+	for i := range min(len(p.Overview), pageOutputs) {
+		text := render("output", p.section(i))
+		if room -= len(text); room < 0 {
+			break
+		}
+		p.Sections = append(p.Sections, template.HTML(text)) // escaped by the template
+	}
+	text := render("page", p)
+	if err != nil {
+		return nil, fmt.Errorf("making the report: %w", err)
+	}
+	return []byte(text), nil
+}
+
+func newPage(s *Summary) *page {
+	p := &page{
+		Summary: s, Heading: cmp.Or(s.Title, "Sweep of "+s.Model), Level: fmt.Sprintf("%.6g %%", 100*s.Confidence),
+		Script: template.JS(pageScript),
+	}
+	if len(s.Points) == 0 {
+		return p
+	}
+	p.Facts, p.Varied = p.facts(), s.varied()
+	// Every nth point would follow the pattern of a grid or a Sobol sequence.
+	n := pageCells / min(max(len(s.Outputs), 1), pageOutputs) / (10 + len(p.Varied))
+	p.sample = rand.New(rand.NewPCG(1, 1)).Perm(len(s.Points))[:min(n, pagePoints, len(s.Points))]
+	for _, name := range s.Outputs[:min(len(s.Outputs), pageListed)] {
+		lowest, highest := p.extremes(name)
+		p.Overview = append(p.Overview, overview{name, p.row(name, lowest), p.row(name, highest)})
+	}
+	return p
+}
+
+func (p *page) facts() []report.Fact {
+	fewest, most := p.Points[0].N, 0
+	for _, point := range p.Points {
+		fewest, most = min(fewest, point.N), max(most, point.N)
+	}
+	points, each := p.Count(len(p.Points)), p.Count(fewest)
+	if len(p.Factors) > 0 {
+		points += " (" + p.Design + ")"
+	}
+	if most > fewest {
+		each += " to " + p.Count(most)
+	}
+	return []report.Fact{
+		{Name: "points", Value: points}, {Name: "successful runs per point", Value: each}, {Name: "runs", Value: p.Count(p.Runs)},
+		{Name: "failed", Value: p.Count(p.Failed)}, {Name: "seed", Value: fmt.Sprint(p.Seed)},
+	}
+}
+
+// Count prints a whole number.
+func (*page) Count(n int) string { return report.Number(float64(n)) }
+
+// Short is the name, shortened to fit a table or a menu.
+func (o overview) Short() string { return report.Label(o.Name) }
+
+func (p *page) extremes(name string) (lowest, highest int) {
+	low := p.mean(name, 0)
+	high := low
+	for i := range p.Points {
+		switch mean := p.mean(name, i); {
+		case !finite(mean):
+		case !finite(low):
+			lowest, highest, low, high = i, i, mean, mean
+		case mean < low:
+			lowest, low = i, mean
+		case mean > high:
+			highest, high = i, mean
+		}
+	}
+	return lowest, highest
+}
+
+func (p *page) mean(name string, point int) float64 {
+	return float64(p.Points[point].Outputs[name].Mean)
+}
+
+func (p *page) section(index int) *section {
+	o := p.Overview[index]
+	s := &section{page: p, Index: index, Name: o.Name}
+	shown := slices.Concat(p.sample, []int{o.Lowest.Index, o.Highest.Index})
+	slices.Sort(shown)
+	for _, i := range slices.Compact(shown) {
+		s.Rows = append(s.Rows, p.row(o.Name, i))
+	}
+	switch lowest, highest := s.at(o.Lowest.Index), s.at(o.Highest.Index); {
+	case !finite(float64(lowest.Mean)):
+		s.Note = "There are too few values to estimate this output."
+	case !slices.ContainsFunc(p.Points, func(p Point) bool { return p.Outputs[o.Name].Max > lowest.Min }) && !highest.Proportion:
+		s.Note = "Every value of this output is " + o.Lowest.Mean + "."
+	default:
+		s.plot(lowest.Mean > 0 && highest.Mean > 1000*lowest.Mean)
+	}
+	return s
+}
+
+func (s *section) at(point int) *Output { return s.Points[point].Outputs[s.Name] }
+
+func (p *page) row(name string, index int) pointRow {
+	point := p.Points[index]
+	o := point.Outputs[name]
+	r := pointRow{Index: index, Where: report.Label(settings(index, p.Varied)), Mean: report.Number(float64(o.Mean)), Interval: "–",
+		Imprecise: point.Precise != nil && !*point.Precise}
+	width := float64(o.Interval[1] - o.Interval[0])
+	if width > 0 {
+		mean, low, high := stats.Format(float64(o.Mean), float64(o.Interval[0]), float64(o.Interval[1]))
+		r.Mean, r.Interval = mean, low+" to "+high
+	}
+	for _, f := range p.Varied {
+		r.Cells = append(r.Cells, pageCell{f.text(index), fmt.Sprint(f.at[index])})
+	}
+	r.Cells = append(r.Cells, pageCell{Text: p.Count(o.N)}, pageCell{r.Mean, fmt.Sprint(o.Mean)}, pageCell{r.Interval, fmt.Sprintf("%.4g", width)})
+	for _, x := range []Number{o.Min, o.Quantiles.P05, o.Quantiles.P50, o.Quantiles.P95, o.Max} {
+		r.Cells = append(r.Cells, pageCell{Text: report.Number(float64(x))})
+	}
+	if p.Failed > 0 {
+		r.Cells = append(r.Cells, pageCell{Text: p.Count(point.Failed)})
+	}
+	return r
+}
+
+// settings names the values of some factors at a point.
+func settings(point int, factors []factor) string {
+	var parts []string
+	for _, f := range factors {
+		parts = append(parts, f.Name+" = "+f.text(point))
+	}
+	return strings.Join(parts, ", ")
+}

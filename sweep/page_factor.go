@@ -1,0 +1,114 @@
+package sweep
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/record/report"
+)
+
+const (
+	pageFactors = 12 // with a plot of the response
+	pageCurves  = 8  // in one plot
+	pageMarks   = 200
+)
+
+// factor is a varied parameter as the page shows it.
+type factor struct {
+	Name, unit string
+	axis       report.Axis
+	// at is the position of each point on the axis.
+	at []float64
+	// On a grid, curves are lists of points along which the factors in fixed keep their values. They are a selection
+	// from allCurves.
+	curves    [][]int
+	allCurves int
+	fixed     []factor
+}
+
+func (s *Summary) varied() (factors []factor) {
+	for i := range s.Factors {
+		factors = append(factors, s.factor(i))
+	}
+	if s.Design == "grid" {
+		for i := range min(len(factors), pageFactors) {
+			factors[i].findCurves(factors)
+		}
+	}
+	return factors
+}
+
+func (s *Summary) factor(index int) factor {
+	from := s.Factors[index]
+	f := factor{Name: report.Label(strings.TrimPrefix(from.Path, "params.")), unit: from.Unit}
+	if f.axis = (report.Axis{Label: f.Name, Log: from.Log}); f.unit != "" {
+		f.axis.Label += " (" + f.unit + ")"
+	}
+	categories := map[string]int{}
+	for _, p := range s.Points {
+		v := p.Values[index]
+		if !from.Numeric {
+			if _, seen := categories[v.Text]; !seen {
+				categories[v.Text], f.axis.Names = len(f.axis.Names), append(f.axis.Names, v.Text)
+			}
+			v.Number = float64(categories[v.Text])
+		}
+		f.at = append(f.at, v.Number)
+	}
+	return f
+}
+
+func (f *factor) text(point int) string {
+	if f.axis.Names != nil {
+		return report.Label(f.axis.Names[int(f.at[point])])
+	}
+	return strings.TrimSpace(report.Number(f.at[point]) + " " + f.unit)
+}
+
+// determines reports whether the value of g follows from that of f, as when they are linked or g has only one.
+func (f *factor) determines(g factor) bool {
+	values := map[float64]float64{}
+	for point, x := range f.at {
+		if y, seen := values[x]; seen && y != g.at[point] {
+			return false
+		}
+		values[x] = g.at[point]
+	}
+	return true
+}
+
+func (f *factor) findCurves(all []factor) {
+	f.fixed = slices.DeleteFunc(slices.Clone(all), f.determines)
+	compare := func(a, b int) int {
+		for _, g := range f.fixed {
+			if order := cmp.Compare(g.at[a], g.at[b]); order != 0 {
+				return order
+			}
+		}
+		return 0
+	}
+	points := make([]int, len(f.at))
+	for i := range points {
+		points[i] = i
+	}
+	slices.SortFunc(points, func(a, b int) int { return cmp.Or(compare(a, b), cmp.Compare(f.at[a], f.at[b]), a-b) })
+	for from, to := 0, 1; from < len(points); to++ {
+		if to == len(points) || compare(points[from], points[to]) != 0 {
+			f.curves, from = append(f.curves, spread(points[from:to], pageMarks)), to
+		}
+	}
+	f.allCurves, f.curves = len(f.curves), spread(f.curves, pageCurves)
+}
+
+// spread picks at most n evenly spaced items, including the first and the last.
+func spread[T any](items []T, n int) []T {
+	if len(items) <= n {
+		return items
+	}
+	picked := make([]T, n)
+	for i := range picked {
+		picked[i] = items[i*(len(items)-1)/(n-1)]
+	}
+	return picked
+}

@@ -1,0 +1,93 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/record/report"
+)
+
+// The axes of parallel coordinates span this box, around which page.html leaves a margin.
+const parallelWidth, parallelHeight = 960, 240
+
+// parallel is a plot with an axis for each factor and some outputs, and a line for each row of the table.
+type parallel struct {
+	Axes  []parallelAxis
+	Lines []parallelLine
+}
+
+type parallelAxis struct {
+	X     int
+	Name  string
+	Ticks map[int]string // by y
+}
+
+type parallelLine struct {
+	pointRow
+	Path string
+	// Heat places the mean between the lowest, 0, and the highest, 100.
+	Heat int
+}
+
+func (s *section) parallel(factors []factor, log bool) *parallel {
+	const roomyAxes, characters = 6, 130
+	p := &parallel{}
+	for _, r := range s.Rows {
+		if finite(s.mean(s.Name, r.Index)) {
+			p.Lines = append(p.Lines, parallelLine{pointRow: r})
+		}
+	}
+	axes := append(slices.Clone(factors), s.outputAxis(s.Overview[s.Index], log))
+	for _, o := range s.Overview {
+		missing := func(l parallelLine) bool { return !finite(s.mean(o.Name, l.Index)) }
+		if len(axes) < roomyAxes && o.Name != s.Name && o.Lowest.Index != o.Highest.Index && !slices.ContainsFunc(p.Lines, missing) {
+			axes = append(axes, s.outputAxis(o, false))
+		}
+	}
+	for i, f := range axes {
+		p.add(f, i*parallelWidth/(len(axes)-1), characters/max(len(axes), roomyAxes), i == len(factors))
+	}
+	return p
+}
+
+// outputAxis treats the mean of an output like a factor, at the points in the table.
+func (s *section) outputAxis(o overview, log bool) factor {
+	f := factor{Name: o.Name, axis: report.Axis{Log: log}, at: make([]float64, len(s.Points))}
+	for _, r := range s.Rows {
+		f.at[r.Index] = s.mean(o.Name, r.Index)
+	}
+	return f
+}
+
+// add extends the lines to a new axis at x, whose labels have at most the given length.
+func (p *parallel) add(f factor, x, length int, colours bool) {
+	const labelHeight = 16
+	var positions []float64
+	for _, l := range p.Lines {
+		positions = append(positions, f.axis.Scale(f.at[l.Index])/2) // halved so that differences cannot overflow
+	}
+	low, high := slices.Min(positions), slices.Max(positions)
+	axis := parallelAxis{X: x, Name: report.Shorten(f.Name, length), Ticks: map[int]string{}}
+	for i, position := range positions {
+		l, y := &p.Lines[i], int(math.Round((high-position)/cmp.Or(high-low, 1)*parallelHeight))
+		if l.Path += fmt.Sprintf("%d,%d ", x, y); colours {
+			l.Heat = 100 - 100*y/parallelHeight
+		}
+		if position == low || position == high || y >= labelHeight && y <= parallelHeight-labelHeight {
+			axis.Ticks[y] = report.Shorten(f.text(l.Index), length)
+		}
+	}
+	// A few distinct values all get a label; of many, only the ends do.
+	many, last := len(axis.Ticks) > 8, 0
+	for _, y := range slices.Sorted(maps.Keys(axis.Ticks)) {
+		if y > 0 && y < parallelHeight && (many || y-last < labelHeight) {
+			delete(axis.Ticks, y)
+		} else {
+			last = y
+		}
+	}
+	p.Axes = append(p.Axes, axis)
+}

@@ -1,0 +1,133 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/record/report"
+)
+
+const (
+	pageBoxes   = 24
+	pageDetails = 3 // points with a histogram and a curve of convergence
+)
+
+// plot adds the figures of an output, whose axes may be logarithmic.
+func (s *section) plot(log bool) {
+	y := report.Axis{Label: s.Name, Log: log}
+	var plotted []factor
+	for _, f := range s.Varied[:min(len(s.Varied), pageFactors)] {
+		if slices.Min(f.at) < slices.Max(f.at) {
+			plotted, s.Response = append(plotted, f), append(s.Response, s.response(f, y).Figure())
+		}
+	}
+	if len(plotted) > 1 {
+		s.Parallel = s.parallel(plotted, log)
+	}
+	var detailed []int
+	for i := range s.Points {
+		if o := s.at(i); o.N > 1 && len(o.Histogram) > 0 {
+			detailed = append(detailed, i)
+		}
+	}
+	if len(detailed) > 1 && !s.at(detailed[0]).Proportion {
+		s.Response = append(s.Response, s.boxes(y).Figure())
+	}
+	for _, i := range spread(detailed, pageDetails) {
+		s.Details = append(s.Details, s.histogram(i).Figure(), s.convergence(i).Figure())
+	}
+}
+
+func (e Estimate) mark(x float64) report.Mark {
+	return report.Mark{X: x, Y: float64(e.Mean), Low: float64(e.Interval[0]), High: float64(e.Interval[1])}
+}
+
+func (s *section) response(f factor, y report.Axis) report.Chart {
+	c := report.Chart{Title: "Mean by " + f.Name, X: f.axis, Y: y}
+	if f.curves == nil || f.axis.Names != nil {
+		c.Shape = report.Dots
+	}
+	if f.curves == nil {
+		f.curves = [][]int{s.sample}
+	}
+	for _, points := range f.curves {
+		curve := report.Curve{Name: settings(points[0], f.fixed)}
+		for _, i := range points {
+			curve.Marks = append(curve.Marks, s.at(i).mark(f.at[i]))
+		}
+		c.Curves = append(c.Curves, curve)
+	}
+	if f.allCurves > len(f.curves) {
+		c.Caption = fmt.Sprintf("%d of %s settings of the other parameters.", len(f.curves), s.Count(f.allCurves))
+	} else {
+		c.Caption = s.share(len(slices.Concat(f.curves...)))
+	}
+	return c
+}
+
+// share says that a plot has only n of the points; it is empty if those are all.
+func (s *section) share(n int) string {
+	if n == len(s.Points) {
+		return ""
+	}
+	return fmt.Sprintf("%s of %s points.", s.Count(n), s.Count(len(s.Points)))
+}
+
+func (s *section) boxes(y report.Axis) report.Chart {
+	rows := spread(s.Rows, pageBoxes)
+	x, name := report.Axis{Label: "point"}, strconv.Itoa
+	if len(s.Varied) == 1 && len(rows) <= pageBoxes/2 {
+		x.Label, name = s.Varied[0].Name, s.Varied[0].text
+	}
+	var marks []report.Mark
+	for i, r := range rows {
+		q := s.at(r.Index).Quantiles
+		x.Names = append(x.Names, name(r.Index))
+		marks = append(marks, report.Mark{X: float64(i), Y: float64(q.P50), Low: float64(q.P05), High: float64(q.P95), BoxLow: float64(q.P25), BoxHigh: float64(q.P75)})
+	}
+	return report.Chart{
+		Title: "Spread of single runs", Caption: "Median, quartiles, and 5th to 95th percentile. " + s.share(len(rows)),
+		X: x, Y: y, Shape: report.Boxes, Curves: []report.Curve{{Marks: marks}},
+	}
+}
+
+// detail returns a chart about one point.
+func (s *section) detail(title string, point int, marks []report.Mark) report.Chart {
+	if len(s.Points) > 1 {
+		title += fmt.Sprintf(" at point %d", point)
+	}
+	return report.Chart{Title: title, Caption: settings(point, s.Varied), Curves: []report.Curve{{Marks: marks}}}
+}
+
+func (s *section) histogram(point int) report.Chart {
+	o, x := s.at(point), report.Axis{Label: s.Name}
+	width := float64(o.Max-o.Min) / float64(len(o.Histogram))
+	first := float64(o.Min) + width/2
+	if o.Proportion {
+		x.Names, first, width = []string{"false", "true"}, float64(o.Min), 1
+	} else if width == 0 {
+		x.Names, first, width = []string{"", report.Number(first), ""}, 1, 1
+	}
+	var marks []report.Mark
+	for i, n := range o.Histogram {
+		marks = append(marks, report.Mark{X: first + fp.Unfused(float64(i)*width), Y: float64(n), Width: width})
+	}
+	c := s.detail("Distribution", point, marks)
+	c.X, c.Y.Label, c.Shape = x, "runs", report.Bars
+	return c
+}
+
+func (s *section) convergence(point int) report.Chart {
+	o := s.at(point)
+	var marks []report.Mark
+	for _, e := range o.Convergence {
+		if e.N >= min(o.N/10, 30) { // the first intervals would dwarf the rest
+			marks = append(marks, e.mark(float64(e.N)))
+		}
+	}
+	c := s.detail("Convergence", point, marks)
+	c.X, c.Y.Label = report.Axis{Label: "runs", Log: o.N > 300}, "mean so far"
+	return c
+}
