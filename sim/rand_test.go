@@ -59,7 +59,7 @@ func streamFrom(first uint64) *Rand {
 	before := words(hi, 0)
 	before.Sub(before, pcgDefaultIncrement())
 	before = low128(before.Mul(before, inverse))
-	return &randAt(new(big.Int).Rsh(before, 64).Uint64(), new(big.Int).And(before, new(big.Int).SetUint64(math.MaxUint64)).Uint64())
+	return randAt(new(big.Int).Rsh(before, 64).Uint64(), new(big.Int).And(before, new(big.Int).SetUint64(math.MaxUint64)).Uint64())
 }
 
 // extremes are draws at the ends and around the middle.
@@ -118,7 +118,7 @@ func TestPCGDXSMDefinitionAgreesWithTheReference(t *testing.T) {
 func TestRandFollowsTheDefinition(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		hi, lo := rapid.Uint64().Draw(t, "hi"), rapid.Uint64().Draw(t, "lo")
-		r, p := randAt(hi, lo)}, pcg{words(hi, lo), pcgDefaultIncrement()
+		r, p := randAt(hi, lo), pcg{words(hi, lo), pcgDefaultIncrement()}
 		for i := range 5 {
 			if got, want := r.Uint64(), p.next(); got != want {
 				t.Fatalf("draw %d = %#x, not %#x", i, got, want)
@@ -664,7 +664,8 @@ func TestStreamsGolden(t *testing.T) {
 	}
 }
 
-func randAt(hi, lo uint64) (r Rand) {
+func randAt(hi, lo uint64) *Rand {
+	r := new(Rand)
 	r.setState(hi, lo)
 	return r
 }
