@@ -27,10 +27,12 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"queue-network":    {"--end", "6 h", "--set", "params.warmup=0s"},
 	}
 	counts := []int{1, 2, 3, 4, 8}
+	threeOnly := []string{"epidemic-town", "epidemic-world", "grid-fault", "grid-rts79"} // to save time
 	if testing.Short() {
 		counts = []int{3}
 	}
 	if os.Getenv(longTests) != "" {
+		threeOnly = nil
 		for name := range short {
 			short[name] = nil
 		}
@@ -51,6 +53,10 @@ func TestShippedScenariosAgree(t *testing.T) {
 			out := t.TempDir()
 			agree(t, file, out, "alone", append([]string{"--regions", "5"}, args...)...)
 			want := agree(t, file, out, "alone-2", append([]string{"--regions", "2"}, args...)...)
+			counts := counts
+			if slices.Contains(threeOnly, name) {
+				counts = []int{3}
+			}
 			for _, n := range counts {
 				to := fmt.Sprint("nodes-", n)
 				got := agree(t, file, out, to, append([]string{"--nodes", fmt.Sprint(n)}, args...)...)

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
 )
 
 // shipped are the scenarios that ship, made small.
@@ -38,8 +39,7 @@ type answer struct {
 	files   string
 }
 
-// run runs a shipped scenario; with a level other than off it records to a folder and returns the files.
-func run(t *testing.T, name string, seed uint64, level record.Level, o node.Options) answer {
+func load(t *testing.T, name string, seed uint64) *scenario.Scenario {
 	t.Helper()
 	options := shipped()[name]
 	options.Models, options.Seed = models.All(), fmt.Sprint(seed)
@@ -47,6 +47,13 @@ func run(t *testing.T, name string, seed uint64, level record.Level, o node.Opti
 	if err != nil {
 		t.Fatal(err)
 	}
+	return s
+}
+
+// run runs a shipped scenario; with a level other than off it records to a folder and returns the files.
+func run(t *testing.T, name string, seed uint64, level record.Level, o node.Options) answer {
+	t.Helper()
+	s := load(t, name, seed)
 	dir := t.TempDir()
 	rec, err := record.New(s.Program, record.Options{Level: level, CSV: true, Parquet: level == record.Raw, Dir: dir})
 	if err != nil {
@@ -129,6 +136,26 @@ func TestTenSeeds(t *testing.T) {
 				t.Errorf("%s: seeds %d and %d give one digest", name, seed, other)
 			}
 			seen[one.digest] = seed
+		}
+	}
+}
+
+// TestResume stops each model just after half time, which in grid-fault is between the breaker and the islands, and
+// continues in three regions.
+func TestResume(t *testing.T) {
+	for name := range shipped() {
+		p := load(t, name, 1).Program
+		_, image, err := node.RunUntil(t.Context(), p, node.Until{Every: sim.Duration(p.End) / 100 * 51, Reached: func() bool { return true }})
+		if err != nil || image == nil {
+			t.Fatalf("%s: no checkpoint: %v", name, err)
+		}
+		restore := &node.Restore{At: image.At, Regions: image.Fork().Regions} // unlike a fork, it keeps the random streams
+		got, err := node.Run(t.Context(), load(t, name, 1).Program, node.Options{Regions: 3, Restore: restore})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if want := run(t, name, 1, record.Off, node.Options{}); got.Digest != want.digest {
+			t.Errorf("%s: digest %x, without the stop %x", name, got.Digest, want.digest)
 		}
 	}
 }

@@ -51,8 +51,9 @@ type model struct {
 	heartbeat  sim.Event[int]     // the bus
 	shed       sim.Event[float64] // in MW
 
-	capacity, demand, unserved, short, islands, lost sim.Gauge
+	capacity, unserved, short, islands, lost sim.Gauge
 
+	demand    sim.Sample
 	shortages sim.Counter
 	shedAt    sim.LabeledGauge
 	log       sim.Table[incident]
@@ -99,7 +100,7 @@ func (m *model) defineSeries(b *sim.Builder) {
 		names, installed = append(names, bus.Name), installed+m.installed[i]
 	}
 	m.capacity = sim.DefineGauge(b, "capacity", "MW", "capacity of the units in service", installed.mw())
-	m.demand = sim.DefineGauge(b, "daily_peak", "MW", "highest load of the day, before shedding", m.dailyPeak(0))
+	m.demand = sim.DefineSample(b, "daily_peak", "MW", "highest load of the day, before shedding")
 	m.unserved = sim.DefineGauge(b, "unserved", "MW", "load above the capacity of its island", 0)
 	m.short = sim.DefineGauge(b, "short", "", "1 while any load is unserved", 0)
 	m.shortages = sim.DefineCounter(b, "shortages", "", "periods with unserved load")

@@ -137,3 +137,14 @@ func BenchmarkYear(b *testing.B) {
 		modeltest.Run(b, v, seed, 1)
 	}
 }
+
+// A fork is refused if its series differ from those of the checkpoint.
+func TestSeriesDoNotDependOnThePeak(t *testing.T) {
+	_, low := modeltest.Run(t, modeltest.Open(t, Model(), "grid-fault", "params.peak=1 MW"), 1, 1)
+	_, high := modeltest.Run(t, modeltest.Open(t, Model(), "grid-fault"), 1, 1)
+	for i, s := range low.Program.Series {
+		if s.Start != high.Program.Series[i].Start {
+			t.Errorf("the start of %s depends on the peak", s.Name)
+		}
+	}
+}

@@ -58,7 +58,7 @@ func (m *model) dailyPeak(midnight sim.Time) (peak float64) {
 
 func (m *model) onHour(c *sim.Context, s *operator, _ sim.None) {
 	if c.Now()%sim.Time(sim.Day) == 0 {
-		m.demand.Set(c, m.dailyPeak(c.Now()))
+		m.demand.Observe(c, m.dailyPeak(c.Now()))
 	}
 	m.balance(c, s)
 	c.Again(sim.Hour)
