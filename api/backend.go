@@ -15,7 +15,7 @@ import (
 // Calls come from many goroutines at once. Those with a context end when it is done. An error of type
 // *Error is told to the caller; any other is logged and told as an internal error.
 type Backend interface {
-	// Submit adds a job and returns its id. The bundle is whole (scenario.CheckBundle) and at most
+	// Submit adds a job and returns its id. The bundle is whole (scenario.CheckBundle) or a sweep, and at most
 	// MaxBundle bytes, and the backend may keep it; that the scenario in it can be set up is for Submit
 	// to find (Invalid, with the problems as the text).
 	Submit(ctx context.Context, s Submission) (job string, err error)
@@ -120,6 +120,8 @@ type (
 		CheckpointTrouble string
 		// Load is nil until the job has regions, and in what Watch sends.
 		Load *Load
+		// Sweep is zero for a single run.
+		Sweep SweepProgress
 	}
 
 	// NodeStatus is a node.

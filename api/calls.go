@@ -352,7 +352,7 @@ func checkSubmission(s Submission) *Error {
 	if len(s.Name) > maxName || !printable(s.Name) {
 		return Errorf(Invalid, "name: expected at most %d bytes of printable text", maxName)
 	}
-	if s.From != "" {
+	if s.From != "" && !s.Spec.Sweep {
 		return checkFrom(s)
 	}
 	switch {
@@ -360,6 +360,8 @@ func checkSubmission(s Submission) *Error {
 		return Errorf(Invalid, "bundle: it is empty; simnode submit packs a scenario with all its files")
 	case len(s.Bundle) > MaxBundle:
 		return Errorf(Invalid, "bundle: %d bytes; at most %d are allowed", len(s.Bundle), MaxBundle)
+	case s.Spec.Sweep:
+		return checkSweep(s)
 	}
 	if _, err := scenario.CheckBundle(s.Bundle); err != nil {
 		return Errorf(Invalid, "%s", err.Error())
@@ -457,7 +459,7 @@ func (c calls) Save(ctx context.Context, r *connect.Request[pb.SaveRequest]) (*c
 	case missing != nil:
 		return nil, wireError(missing)
 	case takesNone(j):
-		return nil, wireError(noCheckpoints(id))
+		return nil, wireError(noCheckpoints(j))
 	case old != "":
 	case j.Phase.Ended() || j.Phase == control.Suspended || j.Epoch == 0:
 		return nil, wireError(Errorf(Conflict, "%s is %s: only an active job can be saved", id, j.Phase))
@@ -474,8 +476,11 @@ func (c calls) Save(ctx context.Context, r *connect.Request[pb.SaveRequest]) (*c
 
 func takesNone(j *control.Job) bool { return j.Spec.Checkpoints == (control.Checkpoints{}) }
 
-func noCheckpoints(id string) *Error {
-	return Errorf(Conflict, "%s takes no checkpoints, so it could not be resumed; resubmit it with --checkpoint-every 30s, or pause it", id)
+func noCheckpoints(j *control.Job) *Error {
+	if j.Spec.Sweep {
+		return Errorf(Conflict, "%s is a sweep, which stores each run as it ends and takes no checkpoints; pause or stop it instead", j.ID)
+	}
+	return Errorf(Conflict, "%s takes no checkpoints, so it could not be resumed; resubmit it with --checkpoint-every 30s, or pause it", j.ID)
 }
 
 func (c calls) Archives(ctx context.Context, _ *connect.Request[pb.ArchivesRequest]) (*connect.Response[pb.ArchivesResponse], error) {
@@ -509,7 +514,7 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 	live := j.Phase == control.Running || j.Phase == control.Paused
 	switch {
 	case to == control.Suspending && takesNone(j):
-		return wireError(noCheckpoints(id))
+		return wireError(noCheckpoints(j))
 	case old != "": // The phase may be another one by now.
 	case to == control.Suspending && j.Phase == control.Suspended:
 		return nil

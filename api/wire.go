@@ -97,13 +97,13 @@ func fromPhase(p pb.Phase) control.Phase {
 func toSpec(s control.Spec) *pb.Spec {
 	return &pb.Spec{Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record,
 		Regions: small(s.Regions), Nodes: small(s.Nodes), Workers: small(s.Workers),
-		Checkpoints: fromCheckpoints(s.Checkpoints), Pace: s.Pace, Balance: s.Balance}
+		Checkpoints: fromCheckpoints(s.Checkpoints), Pace: s.Pace, Balance: s.Balance, Sweep: s.Sweep}
 }
 
 func fromSpec(s *pb.Spec) control.Spec {
 	return control.Spec{Seed: s.GetSeed(), End: s.GetEnd(), Set: s.GetSet(), Record: s.GetRecord(),
 		Regions: int(s.GetRegions()), Nodes: int(s.GetNodes()), Workers: int(s.GetWorkers()),
-		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance()}
+		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance(), Sweep: s.GetSweep()}
 }
 
 // small is a count on the wire.
@@ -111,13 +111,14 @@ func small(n int) uint32 { return uint32(max(0, min(n, 1<<30))) }
 
 func toProgress(p Progress) *pb.Progress {
 	return &pb.Progress{Phase: toPhase(p.Phase), NowNs: int64(p.Now), EndNs: int64(p.End), Events: p.Events,
-		EventsPerS: p.Rate, WallS: p.Wall.Seconds(), Reason: p.Reason, CheckpointTrouble: p.CheckpointTrouble, Pace: p.Pace, Load: toLoad(p.Load)}
+		EventsPerS: p.Rate, WallS: p.Wall.Seconds(), Reason: p.Reason, CheckpointTrouble: p.CheckpointTrouble, Pace: p.Pace, Load: toLoad(p.Load),
+		Sweep: toSweep(p.Sweep)}
 }
 
 func fromProgress(p *pb.Progress) Progress {
 	return Progress{Phase: fromPhase(p.GetPhase()), Now: sim.Time(p.GetNowNs()), End: sim.Time(p.GetEndNs()), Events: p.GetEvents(),
 		Rate: p.GetEventsPerS(), Wall: time.Duration(p.GetWallS() * float64(time.Second)), Reason: p.GetReason(),
-		CheckpointTrouble: p.GetCheckpointTrouble(), Pace: p.GetPace(), Load: fromLoad(p.GetLoad())}
+		CheckpointTrouble: p.GetCheckpointTrouble(), Pace: p.GetPace(), Load: fromLoad(p.GetLoad()), Sweep: fromSweep(p.GetSweep())}
 }
 
 func toNode(n NodeStatus) *pb.Node {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -14,7 +15,7 @@ func (e *env) resultsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "results [JOB] [flags]",
 		Short: "Fetch the summary and files of a finished job",
-		Long: `Prints the summary of a finished job, in the same format as run. With --out, also downloads its files
+		Long: `Prints the summary of a finished job, in the same format as run or sweep. With --out, also downloads its files
 through any node. JOB defaults to the last finished job.
 
 ` + clientCodes,
@@ -29,7 +30,14 @@ through any node. JOB defaults to the last finished job.
 		if err != nil {
 			return err
 		}
-		s, err := session.Attach(c, job).Results(ctx, dir)
+		var s interface{ Print(io.Writer, string) error }
+		j := session.Attach(c, job)
+		status, err := j.Status(ctx)
+		if status.Spec.Sweep {
+			s, err = j.SweepResults(ctx, dir)
+		} else if err == nil {
+			s, err = j.Results(ctx, dir)
+		}
 		if err != nil {
 			return err
 		}

@@ -99,6 +99,8 @@ type progressJSON struct {
 	// Pace is how many simulated seconds may pass in a second; 0 is as fast as possible.
 	Pace   float64 `json:"pace,omitempty"`
 	Reason string  `json:"reason,omitempty"`
+	// Sweep is missing for a single run.
+	Sweep api.SweepProgress `json:"sweep,omitzero"`
 }
 
 func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
@@ -122,7 +124,7 @@ func newProgressJSON(p api.Progress) progressJSON {
 	if max(now, end) >= 1 {
 		now, end = toMillis(now), toMillis(end) // A run of less keeps what there is.
 	}
-	return progressJSON{p.Phase, now, end, p.Events, math.Round(p.Rate), toMillis(p.Wall.Seconds()), p.Pace, p.Reason}
+	return progressJSON{p.Phase, now, end, p.Events, math.Round(p.Rate), toMillis(p.Wall.Seconds()), p.Pace, p.Reason, p.Sweep}
 }
 
 // toMillis rounds seconds to milliseconds.
@@ -169,8 +171,11 @@ func (e *env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 	return e.describeCurrentLoad(jobs)
 }
 
-// percent is how much of the simulated time is done.
+// percent is how much of the simulated time, or of the runs of a sweep, is done.
 func percent(p api.Progress) string {
+	if all := p.Sweep.Runs + p.Sweep.Left; all > 0 {
+		return fmt.Sprintf("%d %%", 100*p.Sweep.Runs/all)
+	}
 	if p.End <= 0 {
 		return ""
 	}
@@ -180,6 +185,8 @@ func percent(p api.Progress) string {
 // reached tells how far a job is, as far as that is known.
 func reached(p api.Progress) (facts [][2]string) {
 	switch {
+	case p.Sweep.Status != "":
+		facts = append(facts, [2]string{"sweep", p.Sweep.Status}, [2]string{"done", percent(p)})
 	case p.End > 0:
 		facts = append(facts, [2]string{"time", fmt.Sprintf("%v of %v", roundTo(p.Now, p.End), p.End)}, [2]string{"done", percent(p)})
 	case p.Now > 0:

@@ -15,7 +15,7 @@ import (
 func (e *env) stopCommand() *cobra.Command {
 	return e.moveCommand("stop", control.Stopping, (*session.Job).Stop, "Stop a cluster job early",
 		`Stops a job at the simulated time it has reached. The output recorded so far is finalized and the summary
-is marked as interrupted. A queued job is dropped.`)
+is marked as interrupted. A queued job is dropped, and a sweep ends without results.`)
 }
 
 func (e *env) pauseCommand() *cobra.Command {

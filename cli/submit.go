@@ -10,18 +10,21 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 )
 
 func (e *env) submitCommand() *cobra.Command {
 	f, name, watch := e.newRunFlags(), "", false
+	design, once := newSweepFlags(), false
 	f.nodes.most, f.keep.most = node.MaxRegions, control.MostKept
 	cmd := &cobra.Command{
 		Use:   "submit FILE [flags]",
 		Short: "Submit a scenario to a cluster",
 		Long: `Validates the scenario in FILE, bundles it with the files it reads, submits it to a cluster and prints the job ID.
 With --watch, follows the job until it finishes; Ctrl-C stops watching and leaves the job running.
+
+A scenario with a sweep section, or any with --replications, --vary or --fork, is submitted as a sweep: the nodes
+share its runs, and the results are those of the sweep command. --once submits a single run instead.
 
 With --from NAME, resumes a run from the cluster's archive instead, on any number of nodes and regions. It uses
 the newest checkpoint, or the one selected with NAME@NUMBER; simnode archives lists the runs.
@@ -37,12 +40,15 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags.StringVar(&name, "name", "", "display `NAME` of the job (default: derived from FILE)")
 	f.addOverrides(flags)
 	f.addRecord(cmd, "override the scenario's recording level")
-	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with zero lookahead)")
+	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with zero lookahead or in a sweep)")
 	flags.Var(&f.nodes, "nodes", "number of worker nodes to wait for (default: the expected cluster size)")
-	flags.Var(&f.workers, "workers", "number of regions each node runs in parallel (default: its number of CPUs)")
+	flags.Var(&f.workers, "workers", "number of regions, or runs of a sweep, each node runs in parallel (default: its number of CPUs)")
 	f.balance.add(flags, "auto, or with --from that of the archived run")
 	f.addSchedule(flags)
 	flags.StringVar(&f.From, "from", "", "resume archived run `NAME`; NAME@N selects checkpoint N")
+	design.addDesign(flags)
+	flags.StringVar(&design.spec.From, "fork", "", "start every run of a sweep from the newest checkpoint in `DIR`, or from DIR@N")
+	flags.BoolVar(&once, "once", false, "submit a single run even if the scenario has a sweep section")
 	flags.BoolVar(&watch, "watch", false, "follow the job until it finishes and print its summary instead of its ID")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress with --watch")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, cf *clientFlags, args []string) error {
@@ -53,7 +59,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 			return err
 		}
 		f.Notify = e.notify
-		job, err := session.Submit(ctx, c, name, f.Options)
+		job, err := e.submitJob(cmd, c, name, f, design, once)
 		switch {
 		case err != nil:
 			return err

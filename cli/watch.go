@@ -42,6 +42,9 @@ func (e *env) watch(ctx context.Context, job *session.Job, format string, p *pro
 	err := job.Follow(ctx, func(now session.Progress) { p.see(job.ID, now) })
 	p.close()
 	if err == nil {
+		if s, _ := job.Status(ctx); s.Spec.Sweep && s.Progress != nil {
+			return e.printSweep(ctx, job, *s.Progress, format)
+		}
 		return e.printSummary(ctx, job, format)
 	}
 	if ctx.Err() != nil {
@@ -65,6 +68,8 @@ func (p *progress) see(job string, now session.Progress) {
 		}
 	case changed && now.Reason != "":
 		p.say(summary.OneLine(now.Reason))
+	case now.Sweep.Status != "":
+		p.showLine(now.Sweep.Status)
 	case now.End > 0 && now.Wall > 0:
 		p.show(node.Progress{Now: now.Now, End: now.End, Events: now.Events}, now.Wall, now.Pace)
 	}

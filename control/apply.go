@@ -67,6 +67,8 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.SetPace.Job, s.setPace(cmd.SetPace)
 	case cmd.Rebalance != nil:
 		return cmd.Rebalance.Job, s.rebalance(cmd.Rebalance)
+	case cmd.Sweep != nil:
+		return cmd.Sweep.Job, s.sweep(cmd.Sweep)
 	case cmd.Archived != nil:
 		return cmd.Archived.Job, s.archived(cmd.Archived)
 	}
@@ -110,7 +112,7 @@ func (s *State) Current() (current *Job) {
 	for _, j := range s.Jobs {
 		switch {
 		case j.Phase.Ended() || j.Phase == Suspended:
-		case j.Epoch != 0 && !j.Away:
+		case j.Epoch != 0 && !j.Away, j.sweeping():
 			return j
 		case current == nil:
 			current = j
@@ -233,6 +235,7 @@ func (s *State) put(j *Job) {
 	if !j.Phase.Ended() {
 		return
 	}
+	j.Rows = nil
 	if !s.needed(j.Bundle) {
 		s.dropBundle(j.Bundle)
 	}
@@ -256,7 +259,7 @@ func (s *State) start(c *Start) error {
 	if err != nil {
 		return err
 	}
-	if j.Phase != Initialising || j.Epoch != 0 {
+	if j.Phase != Initialising || j.Epoch != 0 || j.Spec.Sweep {
 		return fmt.Errorf("%s is %s in epoch %d: it cannot start", j.ID, j.Phase, j.Epoch)
 	}
 	if first := s.Current(); first.ID != j.ID {
@@ -283,9 +286,13 @@ func (s *State) move(c *Move) error {
 	if !movable(j, c) {
 		return fmt.Errorf("%s is %s: it cannot become %s", j.ID, j.Phase, c.To)
 	}
+	sweeping := j.sweeping()
 	j.Phase = c.To
 	if c.To == Stopping && j.Epoch == 0 {
 		j.Phase, j.Reason = Done, "stopped before it began"
+	}
+	if c.To == Stopping && sweeping {
+		j.Reason = "stopped by a user"
 	}
 	if c.To == Stopping && j.Away {
 		j.Phase, j.Reason = Done, "stopped while it was suspended"
@@ -309,7 +316,7 @@ func movable(j *Job, c *Move) bool {
 	case Stopping:
 		return !j.Phase.Ended() && j.Phase != Stopping
 	case Suspending:
-		return j.Phase == Running || j.Phase == Paused
+		return (j.Phase == Running || j.Phase == Paused) && !j.Spec.Sweep
 	case Suspended:
 		return j.Phase == Suspending && c.Epoch != 0 && c.Epoch == j.Epoch && len(j.Checkpoints) > 0
 	}
@@ -341,7 +348,7 @@ func (s *State) end(c *End) error {
 func (c *Command) check() error {
 	n := 0
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
-		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil} {
+		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil, c.Sweep != nil} {
 		if set {
 			n++
 		}
@@ -375,6 +382,8 @@ func (c *Command) check() error {
 		return c.SetPace.check()
 	case c.Rebalance != nil:
 		return c.Rebalance.check()
+	case c.Sweep != nil:
+		return c.Sweep.check()
 	case c.Archived != nil:
 		return checkText("job", c.Archived.Job, 1, 64)
 	}

@@ -118,7 +118,7 @@ func (c *Coordinator) drive() {
 		c.run, c.waiting = nil, ""
 	}
 	switch {
-	case job == nil:
+	case job == nil, job.Spec.Sweep:
 		return
 	case job.Epoch == 0:
 		clear(c.strikes)

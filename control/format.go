@@ -15,7 +15,9 @@ import (
 // A node skips commands that it cannot decode. A new version here therefore also needs a new server.Protocol and a new
 // version of the server's data directory, which keep older programs away from the log.
 func logFormat() stored.Format[stored.Document] {
-	return stored.Format[stored.Document]{Oldest: 1}
+	return stored.Format[stored.Document]{Oldest: 1, Migrations: []func(stored.Document) error{
+		func(stored.Document) error { return nil }, // version 2 adds sweeps
+	}}
 }
 
 // The kinds of document in logFormat.

@@ -79,6 +79,8 @@ type Job struct {
 	Damaged  []Damage `json:"damaged,omitempty"`
 	// Away says that nobody carries the job out, since it was suspended.
 	Away bool `json:"away,omitempty"`
+	// Rows are batches of the finished runs of a sweep, as the server encodes them; nil once it has ended.
+	Rows [][]byte `json:"rows,omitempty"`
 
 	// Reason why it failed, empty otherwise.
 	Reason string `json:"reason,omitempty"`
@@ -108,6 +110,8 @@ type Spec struct {
 	Balance string `json:"balance,omitempty"`
 	// Checkpoints to take.
 	Checkpoints Checkpoints `json:"checkpoints,omitzero"`
+	// Sweep says that the bundle is a sweep. Regions are then those of each run, and Workers the runs at once on a node.
+	Sweep bool `json:"sweep,omitempty"`
 }
 
 // Shape is what the coordinator must know of a program. Every member derives it from the bundle.

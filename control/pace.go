@@ -45,6 +45,9 @@ func (s *State) setPace(c *SetPace) error {
 	if j.Phase.Ended() {
 		return fmt.Errorf("%s has ended (%s): its pace cannot be changed", j.ID, j.Phase)
 	}
+	if j.Spec.Sweep {
+		return fmt.Errorf("%s is a sweep, which has no pace", j.ID)
+	}
 	j.Pace = c.Pace
 	s.put(j)
 	return nil

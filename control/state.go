@@ -79,6 +79,7 @@ type Command struct {
 	Archived  *Archived  `json:"archived,omitempty"`
 	Rebalance *Rebalance `json:"rebalance,omitempty"`
 	SetPace   *SetPace   `json:"set_pace,omitempty"`
+	Sweep     *Sweep     `json:"sweep,omitempty"`
 }
 
 type (

@@ -28,6 +28,9 @@ const watchEvery = 200 * time.Millisecond
 
 // Submit implements api.Backend.
 func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
+	if s.Spec.Sweep {
+		return b.submitSweep(ctx, s)
+	}
 	var from *control.Origin
 	var hash string
 	if s.From != "" {
@@ -44,25 +47,31 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	name, hash := cmp.Or(s.Name, session.ScenarioName(path)), stored.Hash(s.Bundle)
-	if have := b.machine.state.Load().Bundle(hash); have == nil || !have.Complete {
-		if err := b.upload(ctx, hash, s.Bundle); err != nil {
+	job := &control.Submit{Name: cmp.Or(s.Name, session.ScenarioName(path)), Spec: s.Spec, MostRegions: most, Pace: pace, From: from}
+	if p := b.config.Parent; p != nil {
+		if job.After = p.After; p.Start != nil {
+			job.From = control.NewOrigin("the run directory", *p.Start)
+		}
+	}
+	return b.enqueue(ctx, job, s.Bundle)
+}
+
+// enqueue puts a job and its bundle into the log, and returns the job's ID.
+func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte) (string, error) {
+	job.Bundle = stored.Hash(bundle)
+	if b.bundle(job.Bundle) == nil {
+		if err := b.upload(ctx, job.Bundle, bundle); err != nil {
 			return "", err
 		}
 	}
-	submit := control.Command{Submit: &control.Submit{Name: name, Bundle: hash, Spec: s.Spec, MostRegions: most, Pace: pace, From: from}}
-	if p := b.config.Parent; p != nil {
-		if submit.Submit.After = p.After; p.Start != nil {
-			submit.Submit.From = control.NewOrigin("the run directory", *p.Start)
-		}
-	}
+	submit := control.Command{Submit: job}
 	answer, err := b.order(ctx, submit)
 	for range 3 {
 		if err == nil || !control.BundleMissing(err.Error()) {
 			break
 		}
 		// It went with the last job that needed it, between the look or the upload and the order.
-		if err := b.upload(ctx, hash, s.Bundle); err != nil {
+		if err := b.upload(ctx, job.Bundle, bundle); err != nil {
 			return "", err
 		}
 		answer, err = b.order(ctx, submit)
@@ -211,7 +220,7 @@ func (b backend) far(ctx context.Context, job *control.Job) api.Progress {
 	p := api.Progress{Phase: job.Phase, Reason: job.Reason}
 	if job.Phase.Ended() {
 		if r, err := decodeResult(job); err == nil && r != nil {
-			p.Now, p.End, p.Events, p.Wall = r.Reached, r.End, r.Events, r.Wall
+			p.Now, p.End, p.Events, p.Wall, p.Sweep = r.Reached, r.End, r.Events, r.Wall, r.Sweep
 			if r.Wall > 0 {
 				p.Rate = float64(r.Events) / r.Wall.Seconds()
 			}
@@ -227,7 +236,7 @@ func (b backend) far(ctx context.Context, job *control.Job) api.Progress {
 	if job.Phase == control.Suspended {
 		return p
 	}
-	if job.Epoch == 0 || job.Away {
+	if job.Epoch == 0 && job.Phase == control.Initialising || job.Away {
 		p.Reason = b.waits(job)
 		return p
 	}
@@ -238,6 +247,7 @@ func (b backend) far(ctx context.Context, job *control.Job) api.Progress {
 	}
 	b.asked.last.fill(job.ID, job.Epoch, now)
 	p.Now, p.End, p.Events, p.Rate, p.Reason, p.CheckpointTrouble = now.Now, now.End, now.Events, now.Rate, now.Waits, now.Unsaved
+	p.Sweep = now.Sweep
 	return p
 }
 
@@ -473,6 +483,9 @@ func (n *Node) serve(ctx context.Context, q *question) (*answer, error) {
 	case askAdopt:
 		done, err := n.adopt(ctx, q.From, q.Job)
 		return &answer{Adopted: done}, err
+	case askBlock:
+		rows, err := n.takeBlock(ctx, q.Job, q.Block)
+		return &answer{Data: rows}, err
 	case askFile:
 		data, err := n.store.read(q.Job, q.File, q.Offset)
 		return &answer{Data: data}, err

@@ -15,7 +15,9 @@ import (
 // dataFormat lists the migrations of the layout of a node's data directory; the log and the checkpoint stores in it have
 // their own. A node runs them in place as soon as it holds the lock, on a new directory too.
 func dataFormat() stored.Format[string] {
-	return stored.Format[string]{Oldest: 1}
+	return stored.Format[string]{Oldest: 1, Migrations: []func(string) error{
+		func(string) error { return nil }, // in version 2 the log can hold sweeps
+	}}
 }
 
 // The first migration creates formatFile. A directory without it has unmarkedVersion.

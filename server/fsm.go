@@ -34,9 +34,10 @@ func (m *machine) Apply(_ uint64, command []byte) []byte {
 		return encodeAnswer(control.Answered{Error: err.Error()})
 	}
 	next, answer := m.state.Load().Apply(cmd)
-	if cmd.Move != nil && cmd.Move.Epoch != 0 && answer.Error == "" {
+	begins := cmd.Move != nil && cmd.Move.Epoch != 0 || cmd.Sweep != nil && cmd.Sweep.Rows == nil
+	if begins && answer.Error == "" {
 		m.mu.Lock()
-		m.began[cmd.Move.Job] = cmd.At
+		m.began[answer.Job] = cmd.At
 		m.mu.Unlock()
 	}
 	m.set(next)

@@ -27,7 +27,7 @@ import (
 )
 
 // Protocol is the version of what nodes say to one another. Nodes of another one are refused.
-const Protocol = 4
+const Protocol = 5
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -52,6 +52,8 @@ type Node struct {
 	frames  nodeloop.Frames
 	refused refusals
 	drain   *drain
+	sweeper *sweeper
+	crews   crews
 	// adopting is held while results of another node are copied here.
 	adopting sync.Mutex
 	// unwatch ends the watch of the disk.
@@ -116,7 +118,7 @@ func (n *Node) begin(ctx context.Context) error {
 	c := &n.config
 	n.orders.more = make(chan struct{}, 1)
 	n.peers = newPeers(n.ctx, n.log, n.serve)
-	n.asked = &far{Node: n}
+	n.asked, n.sweeper = &far{Node: n}, newSweeper(n)
 	n.exec = &executor{outside: outside{
 		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store, log: n.log,
 		input:   func(in control.Input) { n.loop.put(in) },
@@ -170,6 +172,7 @@ func (n *Node) begin(ctx context.Context) error {
 	n.group.Go(func() { n.loop.run(n.ctx) })
 	n.group.Go(n.propose)
 	n.group.Go(n.tidy)
+	n.group.Go(n.sweeper.run)
 	n.unwatch = n.watchDisk()
 	n.api = api.New(n.apiConfig())
 	n.group.Go(func() {
@@ -230,7 +233,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed,
 		Events: cluster.Events{
 			Lead:     n.lead,
-			Follow:   func() { n.loop.put(control.Follow{}) },
+			Follow:   n.follow,
 			Members:  n.members,
 			Received: n.received,
 			Replaced: func(peer, boot string) { n.log.Info("a node's process was replaced", "node", peer) },
@@ -272,11 +275,17 @@ func (n *Node) apiConfig() api.Config {
 // lead is told that this node leads the log.
 func (n *Node) lead(term uint64) {
 	n.loop.put(control.Lead{Term: term})
+	n.sweeper.beginTerm()
 	n.log.Info("this node is the coordinator", "term", term)
 	if s := n.machine.state.Load(); s.Cluster != n.config.Cluster || s.ID == "" {
 		id := strings.ToLower(rand.Text()[:8])
 		n.orders.put(control.Command{Key: "found/" + n.config.Cluster + "/" + id, Found: &control.Found{Cluster: n.config.Cluster, ID: id}})
 	}
+}
+
+func (n *Node) follow() {
+	n.loop.put(control.Follow{})
+	n.sweeper.endTerm()
 }
 
 func (n *Node) members(nodes []control.Node) {
@@ -465,6 +474,7 @@ func (n *Node) end(ctx context.Context) error {
 	go func() {
 		n.group.Wait()
 		n.peers.wait()
+		n.crews.group.Wait()
 		close(done)
 	}()
 	select {

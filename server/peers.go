@@ -17,7 +17,7 @@ import (
 
 // Bounds of what nodes ask one another.
 const (
-	maxQuestion = 4 << 10
+	maxQuestion = 64 << 10
 	maxAnswer   = 4 << 20
 	// maxServed is how many questions of all nodes are answered at once; more are refused.
 	maxServed = 32
@@ -37,6 +37,7 @@ const (
 	askKnows    = "knows"
 	askDrain    = "drain"
 	askAdopt    = "adopt"
+	askBlock    = "block"
 )
 
 // question is what a node asks another one.
@@ -56,6 +57,8 @@ type question struct {
 	// Poll asks about a drain without starting one. From is the node whose results are to be adopted.
 	Poll bool   `json:"poll,omitempty"`
 	From string `json:"from,omitempty"`
+	// Block is work for a sweep.
+	Block block `json:"block,omitzero"`
 }
 
 // answer is what it gets; fields that were not asked for are empty.
@@ -90,7 +93,8 @@ type progress struct {
 	// Unsaved tells of the last checkpoint that was given up, until a later one is committed.
 	Unsaved string `json:"unsaved,omitempty"`
 	// Load is how the work is spread.
-	Load *loadReading `json:"load,omitempty"`
+	Load  *loadReading      `json:"load,omitempty"`
+	Sweep api.SweepProgress `json:"sweep,omitzero"`
 }
 
 // peers lets nodes ask one another, over their links.

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -16,6 +17,9 @@ const silentFor = 5 * time.Second
 
 // own returns how far a job is by the coordinator of this node, nil if it has no such job.
 func (f *far) own(job string) *progress {
+	if r := f.sweeper.current.Load(); r != nil && r.job.ID == job {
+		return r.progress()
+	}
 	s := f.loop.shown.Load()
 	p := measure(&s.coord, job)
 	if p != nil {
@@ -106,6 +110,7 @@ func (l *lastKnown) fill(job string, epoch uint64, p *progress) {
 		p.Now, p.End = l.p.Now, l.p.End
 	}
 	p.Events = max(p.Events, l.p.Events)
+	p.Sweep = cmp.Or(p.Sweep, l.p.Sweep)
 	l.p = *p
 }
 

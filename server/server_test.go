@@ -26,9 +26,13 @@ import (
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	sweep.Init([]sim.Model{turnstile()})
+	goleak.VerifyTestMain(m)
+}
 
 // patience is how long a test waits for what must happen, far beyond how long it takes.
 const patience = 60 * time.Second

@@ -44,6 +44,8 @@ type result struct {
 	Wall time.Duration `json:"wall"`
 	// Load is nil for a run that failed, and for one of an earlier release.
 	Load *loadReading `json:"load,omitempty"`
+	// Sweep is zero for a single run.
+	Sweep api.SweepProgress `json:"sweep,omitzero"`
 }
 
 const (

@@ -51,8 +51,12 @@ func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, e
 		}
 		s.Name, s.Bundle = cmp.Or(name, ScenarioName(o.File)), p.Bundle
 	}
-	if o.Notify != nil {
-		defer explainWait(ctx, c, o.Notify)()
+	return submit(ctx, c, s, o.Notify)
+}
+
+func submit(ctx context.Context, c *api.Client, s api.Submission, notify func(string)) (*Job, error) {
+	if notify != nil {
+		defer explainWait(ctx, c, notify)()
 	}
 	id, err := c.Submit(ctx, s)
 	if err != nil {

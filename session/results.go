@@ -23,17 +23,29 @@ func (j *Job) Results(ctx context.Context, dir string) (*summary.Summary, error)
 	if err != nil {
 		return nil, err
 	}
+	status, _ := j.Status(ctx)
+	if status.Spec.Sweep {
+		return nil, fmt.Errorf("%s is a sweep: use SweepResults", j.ID)
+	}
 	s, err := summary.Parse(results.Summary)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", j.ID, err)
 	}
-	if status, _ := j.Status(ctx); status.Progress != nil {
+	if status.Progress != nil {
 		s.Planned = status.Progress.End
 	}
 	if dir == "" {
 		return s, nil
 	}
-	return s, j.download(ctx, s, results.Files, dir)
+	s.Outputs = []string{}
+	for _, f := range results.Files {
+		s.Outputs = append(s.Outputs, filepath.Join(dir, f.Name))
+	}
+	text, err := s.JSON()
+	if err != nil {
+		return nil, err
+	}
+	return s, j.download(ctx, text, results.Files, dir)
 }
 
 func (j *Job) results(ctx context.Context) (r api.Results, err error) {
@@ -44,14 +56,12 @@ func (j *Job) results(ctx context.Context) (r api.Results, err error) {
 	return r, err
 }
 
-// download writes the files to dir, the summary last, and makes the summary name them there.
-func (j *Job) download(ctx context.Context, s *summary.Summary, files []api.File, dir string) (err error) {
-	s.Outputs = []string{}
+// download writes the files to dir, and last the summary with the given text.
+func (j *Job) download(ctx context.Context, text []byte, files []api.File, dir string) (err error) {
 	for _, f := range files {
 		if !plainName(f.Name) {
 			return fmt.Errorf("%s: the cluster sent an invalid file name %q; nothing was written", j.ID, f.Name)
 		}
-		s.Outputs = append(s.Outputs, filepath.Join(dir, f.Name))
 	}
 	lock, err := saved.LockOutput(dir)
 	if err != nil {
@@ -59,16 +69,18 @@ func (j *Job) download(ctx context.Context, s *summary.Summary, files []api.File
 	}
 	defer func() { err = cmp.Or(err, lock.Close()) }()
 	err = saved.RemoveResults(dir)
-	for i, f := range files {
+	for _, f := range files {
 		if err == nil && f.Name != summary.File {
-			err = writeComplete(s.Outputs[i], func(to *os.File) error { return j.downloadFile(ctx, f, to) })
+			err = writeComplete(filepath.Join(dir, f.Name), func(to *os.File) error { return j.downloadFile(ctx, f, to) })
 		}
 	}
-	path := filepath.Join(dir, summary.File)
-	if err != nil || !slices.Contains(s.Outputs, path) {
+	if err != nil || !slices.ContainsFunc(files, func(f api.File) bool { return f.Name == summary.File }) {
 		return err
 	}
-	return writeComplete(path, func(to *os.File) error { return s.Print(to, "json") })
+	return writeComplete(filepath.Join(dir, summary.File), func(to *os.File) error {
+		_, err := to.Write(text)
+		return err
+	})
 }
 
 func (j *Job) downloadFile(ctx context.Context, f api.File, to *os.File) error {

@@ -58,6 +58,12 @@ func newFileLedger(dir, prefix string) *fileLedger {
 	return &fileLedger{dir: dir, prefix: prefix, index: map[spanKey][]span{}}
 }
 
+// NewScratchLedger returns an empty ledger with its files in dir, for a caller that keeps rows durably elsewhere.
+func NewScratchLedger(dir string) (_ Ledger, closeFiles func()) {
+	l := newFileLedger(dir, "")
+	return l, func() { _ = l.flush() }
+}
+
 func encodeLine(r Row) ([]byte, error) {
 	data, err := json.Marshal(r)
 	body := fmt.Appendf(nil, "%d %d %s\n", r.Point, r.Replication, data)

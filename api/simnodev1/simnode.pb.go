@@ -121,7 +121,10 @@ type Spec struct {
 	// How many simulated seconds may pass in a second, such as "1" for real time, or "none" for as fast as possible.
 	Pace string `protobuf:"bytes,9,opt,name=pace,proto3" json:"pace,omitempty"`
 	// When region borders move to even out the load: "auto" (the default), "off", or such as "every=30s".
-	Balance       string `protobuf:"bytes,10,opt,name=balance,proto3" json:"balance,omitempty"`
+	Balance string `protobuf:"bytes,10,opt,name=balance,proto3" json:"balance,omitempty"`
+	// The bundle is a sweep, as "simnode submit" packs it. Only nodes, regions (of each run) and workers (runs at once on
+	// each node) can be set with it.
+	Sweep         bool `protobuf:"varint,11,opt,name=sweep,proto3" json:"sweep,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -224,6 +227,13 @@ func (x *Spec) GetBalance() string {
 		return x.Balance
 	}
 	return ""
+}
+
+func (x *Spec) GetSweep() bool {
+	if x != nil {
+		return x.Sweep
+	}
+	return false
 }
 
 // Checkpoints say when a job takes checkpoints; 0 is none.
@@ -621,7 +631,9 @@ type Progress struct {
 	// How many simulated seconds may pass in a second; 0 is as fast as possible.
 	Pace float64 `protobuf:"fixed64,9,opt,name=pace,proto3" json:"pace,omitempty"`
 	// Set by Status, not by Watch, once the job has regions.
-	Load          *Load `protobuf:"bytes,10,opt,name=load,proto3" json:"load,omitempty"`
+	Load *Load `protobuf:"bytes,10,opt,name=load,proto3" json:"load,omitempty"`
+	// Set for a sweep, in place of now_ns and end_ns.
+	Sweep         *SweepProgress `protobuf:"bytes,11,opt,name=sweep,proto3" json:"sweep,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -726,6 +738,85 @@ func (x *Progress) GetLoad() *Load {
 	return nil
 }
 
+func (x *Progress) GetSweep() *SweepProgress {
+	if x != nil {
+		return x.Sweep
+	}
+	return nil
+}
+
+// SweepProgress is how far a sweep is.
+type SweepProgress struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Finished runs, and how many of them have failed.
+	Runs   int64 `protobuf:"varint,1,opt,name=runs,proto3" json:"runs,omitempty"`
+	Failed int64 `protobuf:"varint,2,opt,name=failed,proto3" json:"failed,omitempty"`
+	// An estimate when stopping by precision.
+	Left int64 `protobuf:"varint,3,opt,name=left,proto3" json:"left,omitempty"`
+	// A line for people, with the current intervals.
+	Status        string `protobuf:"bytes,4,opt,name=status,proto3" json:"status,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SweepProgress) Reset() {
+	*x = SweepProgress{}
+	mi := &file_simnode_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SweepProgress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SweepProgress) ProtoMessage() {}
+
+func (x *SweepProgress) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SweepProgress.ProtoReflect.Descriptor instead.
+func (*SweepProgress) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *SweepProgress) GetRuns() int64 {
+	if x != nil {
+		return x.Runs
+	}
+	return 0
+}
+
+func (x *SweepProgress) GetFailed() int64 {
+	if x != nil {
+		return x.Failed
+	}
+	return 0
+}
+
+func (x *SweepProgress) GetLeft() int64 {
+	if x != nil {
+		return x.Left
+	}
+	return 0
+}
+
+func (x *SweepProgress) GetStatus() string {
+	if x != nil {
+		return x.Status
+	}
+	return ""
+}
+
 // Load is how the work of a job is spread over its regions.
 type Load struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -744,7 +835,7 @@ type Load struct {
 
 func (x *Load) Reset() {
 	*x = Load{}
-	mi := &file_simnode_proto_msgTypes[5]
+	mi := &file_simnode_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -756,7 +847,7 @@ func (x *Load) String() string {
 func (*Load) ProtoMessage() {}
 
 func (x *Load) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[5]
+	mi := &file_simnode_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -769,7 +860,7 @@ func (x *Load) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Load.ProtoReflect.Descriptor instead.
 func (*Load) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{5}
+	return file_simnode_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Load) GetMap() []byte {
@@ -821,7 +912,7 @@ type RegionLoad struct {
 
 func (x *RegionLoad) Reset() {
 	*x = RegionLoad{}
-	mi := &file_simnode_proto_msgTypes[6]
+	mi := &file_simnode_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -833,7 +924,7 @@ func (x *RegionLoad) String() string {
 func (*RegionLoad) ProtoMessage() {}
 
 func (x *RegionLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[6]
+	mi := &file_simnode_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -846,7 +937,7 @@ func (x *RegionLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionLoad.ProtoReflect.Descriptor instead.
 func (*RegionLoad) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{6}
+	return file_simnode_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RegionLoad) GetNode() string {
@@ -902,7 +993,7 @@ type MapChange struct {
 
 func (x *MapChange) Reset() {
 	*x = MapChange{}
-	mi := &file_simnode_proto_msgTypes[7]
+	mi := &file_simnode_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -914,7 +1005,7 @@ func (x *MapChange) String() string {
 func (*MapChange) ProtoMessage() {}
 
 func (x *MapChange) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[7]
+	mi := &file_simnode_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -927,7 +1018,7 @@ func (x *MapChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapChange.ProtoReflect.Descriptor instead.
 func (*MapChange) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{7}
+	return file_simnode_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *MapChange) GetNumber() uint64 {
@@ -996,7 +1087,7 @@ type Node struct {
 
 func (x *Node) Reset() {
 	*x = Node{}
-	mi := &file_simnode_proto_msgTypes[8]
+	mi := &file_simnode_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1008,7 +1099,7 @@ func (x *Node) String() string {
 func (*Node) ProtoMessage() {}
 
 func (x *Node) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[8]
+	mi := &file_simnode_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1021,7 +1112,7 @@ func (x *Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Node.ProtoReflect.Descriptor instead.
 func (*Node) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{8}
+	return file_simnode_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Node) GetName() string {
@@ -1104,7 +1195,7 @@ type StatusRequest struct {
 
 func (x *StatusRequest) Reset() {
 	*x = StatusRequest{}
-	mi := &file_simnode_proto_msgTypes[9]
+	mi := &file_simnode_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1116,7 +1207,7 @@ func (x *StatusRequest) String() string {
 func (*StatusRequest) ProtoMessage() {}
 
 func (x *StatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[9]
+	mi := &file_simnode_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1129,7 +1220,7 @@ func (x *StatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusRequest.ProtoReflect.Descriptor instead.
 func (*StatusRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{9}
+	return file_simnode_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *StatusRequest) GetJob() string {
@@ -1156,7 +1247,7 @@ type StatusResponse struct {
 
 func (x *StatusResponse) Reset() {
 	*x = StatusResponse{}
-	mi := &file_simnode_proto_msgTypes[10]
+	mi := &file_simnode_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1168,7 +1259,7 @@ func (x *StatusResponse) String() string {
 func (*StatusResponse) ProtoMessage() {}
 
 func (x *StatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[10]
+	mi := &file_simnode_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1181,7 +1272,7 @@ func (x *StatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusResponse.ProtoReflect.Descriptor instead.
 func (*StatusResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{10}
+	return file_simnode_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *StatusResponse) GetCluster() string {
@@ -1234,7 +1325,7 @@ type NodesRequest struct {
 
 func (x *NodesRequest) Reset() {
 	*x = NodesRequest{}
-	mi := &file_simnode_proto_msgTypes[11]
+	mi := &file_simnode_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1246,7 +1337,7 @@ func (x *NodesRequest) String() string {
 func (*NodesRequest) ProtoMessage() {}
 
 func (x *NodesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[11]
+	mi := &file_simnode_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1259,7 +1350,7 @@ func (x *NodesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodesRequest.ProtoReflect.Descriptor instead.
 func (*NodesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{11}
+	return file_simnode_proto_rawDescGZIP(), []int{12}
 }
 
 type NodesResponse struct {
@@ -1272,7 +1363,7 @@ type NodesResponse struct {
 
 func (x *NodesResponse) Reset() {
 	*x = NodesResponse{}
-	mi := &file_simnode_proto_msgTypes[12]
+	mi := &file_simnode_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1284,7 +1375,7 @@ func (x *NodesResponse) String() string {
 func (*NodesResponse) ProtoMessage() {}
 
 func (x *NodesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[12]
+	mi := &file_simnode_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1297,7 +1388,7 @@ func (x *NodesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodesResponse.ProtoReflect.Descriptor instead.
 func (*NodesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{12}
+	return file_simnode_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *NodesResponse) GetNodes() []*Node {
@@ -1316,7 +1407,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_simnode_proto_msgTypes[13]
+	mi := &file_simnode_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1328,7 +1419,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[13]
+	mi := &file_simnode_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1341,7 +1432,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{13}
+	return file_simnode_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *WatchRequest) GetJob() string {
@@ -1360,7 +1451,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_simnode_proto_msgTypes[14]
+	mi := &file_simnode_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1372,7 +1463,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[14]
+	mi := &file_simnode_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1385,7 +1476,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{14}
+	return file_simnode_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *WatchResponse) GetProgress() *Progress {
@@ -1409,7 +1500,7 @@ type LogsRequest struct {
 
 func (x *LogsRequest) Reset() {
 	*x = LogsRequest{}
-	mi := &file_simnode_proto_msgTypes[15]
+	mi := &file_simnode_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1421,7 +1512,7 @@ func (x *LogsRequest) String() string {
 func (*LogsRequest) ProtoMessage() {}
 
 func (x *LogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[15]
+	mi := &file_simnode_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1434,7 +1525,7 @@ func (x *LogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogsRequest.ProtoReflect.Descriptor instead.
 func (*LogsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{15}
+	return file_simnode_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *LogsRequest) GetNode() string {
@@ -1467,7 +1558,7 @@ type LogsResponse struct {
 
 func (x *LogsResponse) Reset() {
 	*x = LogsResponse{}
-	mi := &file_simnode_proto_msgTypes[16]
+	mi := &file_simnode_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1479,7 +1570,7 @@ func (x *LogsResponse) String() string {
 func (*LogsResponse) ProtoMessage() {}
 
 func (x *LogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[16]
+	mi := &file_simnode_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1492,7 +1583,7 @@ func (x *LogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogsResponse.ProtoReflect.Descriptor instead.
 func (*LogsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{16}
+	return file_simnode_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *LogsResponse) GetLines() []*LogLine {
@@ -1515,7 +1606,7 @@ type LogLine struct {
 
 func (x *LogLine) Reset() {
 	*x = LogLine{}
-	mi := &file_simnode_proto_msgTypes[17]
+	mi := &file_simnode_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1527,7 +1618,7 @@ func (x *LogLine) String() string {
 func (*LogLine) ProtoMessage() {}
 
 func (x *LogLine) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[17]
+	mi := &file_simnode_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1540,7 +1631,7 @@ func (x *LogLine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogLine.ProtoReflect.Descriptor instead.
 func (*LogLine) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{17}
+	return file_simnode_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *LogLine) GetTimeMs() int64 {
@@ -1581,7 +1672,7 @@ type LogField struct {
 
 func (x *LogField) Reset() {
 	*x = LogField{}
-	mi := &file_simnode_proto_msgTypes[18]
+	mi := &file_simnode_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1593,7 +1684,7 @@ func (x *LogField) String() string {
 func (*LogField) ProtoMessage() {}
 
 func (x *LogField) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[18]
+	mi := &file_simnode_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1606,7 +1697,7 @@ func (x *LogField) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogField.ProtoReflect.Descriptor instead.
 func (*LogField) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{18}
+	return file_simnode_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *LogField) GetKey() string {
@@ -1632,7 +1723,7 @@ type ResultsRequest struct {
 
 func (x *ResultsRequest) Reset() {
 	*x = ResultsRequest{}
-	mi := &file_simnode_proto_msgTypes[19]
+	mi := &file_simnode_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1644,7 +1735,7 @@ func (x *ResultsRequest) String() string {
 func (*ResultsRequest) ProtoMessage() {}
 
 func (x *ResultsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[19]
+	mi := &file_simnode_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1657,7 +1748,7 @@ func (x *ResultsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResultsRequest.ProtoReflect.Descriptor instead.
 func (*ResultsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{19}
+	return file_simnode_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ResultsRequest) GetJob() string {
@@ -1669,7 +1760,8 @@ func (x *ResultsRequest) GetJob() string {
 
 type ResultsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The document that "simnode run -o json" prints.
+	// The document that "simnode run -o json" prints. For a sweep it is that of "simnode sweep", or empty if it is large:
+	// read the file summary.json then.
 	Summary       string      `protobuf:"bytes,1,opt,name=summary,proto3" json:"summary,omitempty"`
 	Files         []*FileInfo `protobuf:"bytes,2,rep,name=files,proto3" json:"files,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1678,7 +1770,7 @@ type ResultsResponse struct {
 
 func (x *ResultsResponse) Reset() {
 	*x = ResultsResponse{}
-	mi := &file_simnode_proto_msgTypes[20]
+	mi := &file_simnode_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1690,7 +1782,7 @@ func (x *ResultsResponse) String() string {
 func (*ResultsResponse) ProtoMessage() {}
 
 func (x *ResultsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[20]
+	mi := &file_simnode_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1703,7 +1795,7 @@ func (x *ResultsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResultsResponse.ProtoReflect.Descriptor instead.
 func (*ResultsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{20}
+	return file_simnode_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ResultsResponse) GetSummary() string {
@@ -1730,7 +1822,7 @@ type FileInfo struct {
 
 func (x *FileInfo) Reset() {
 	*x = FileInfo{}
-	mi := &file_simnode_proto_msgTypes[21]
+	mi := &file_simnode_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1742,7 +1834,7 @@ func (x *FileInfo) String() string {
 func (*FileInfo) ProtoMessage() {}
 
 func (x *FileInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[21]
+	mi := &file_simnode_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1755,7 +1847,7 @@ func (x *FileInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileInfo.ProtoReflect.Descriptor instead.
 func (*FileInfo) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{21}
+	return file_simnode_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *FileInfo) GetName() string {
@@ -1783,7 +1875,7 @@ type FileRequest struct {
 
 func (x *FileRequest) Reset() {
 	*x = FileRequest{}
-	mi := &file_simnode_proto_msgTypes[22]
+	mi := &file_simnode_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1795,7 +1887,7 @@ func (x *FileRequest) String() string {
 func (*FileRequest) ProtoMessage() {}
 
 func (x *FileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[22]
+	mi := &file_simnode_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1808,7 +1900,7 @@ func (x *FileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileRequest.ProtoReflect.Descriptor instead.
 func (*FileRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{22}
+	return file_simnode_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *FileRequest) GetJob() string {
@@ -1834,7 +1926,7 @@ type FileResponse struct {
 
 func (x *FileResponse) Reset() {
 	*x = FileResponse{}
-	mi := &file_simnode_proto_msgTypes[23]
+	mi := &file_simnode_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1846,7 +1938,7 @@ func (x *FileResponse) String() string {
 func (*FileResponse) ProtoMessage() {}
 
 func (x *FileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[23]
+	mi := &file_simnode_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1859,7 +1951,7 @@ func (x *FileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileResponse.ProtoReflect.Descriptor instead.
 func (*FileResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{23}
+	return file_simnode_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *FileResponse) GetData() []byte {
@@ -1885,7 +1977,7 @@ type SubmitRequest struct {
 
 func (x *SubmitRequest) Reset() {
 	*x = SubmitRequest{}
-	mi := &file_simnode_proto_msgTypes[24]
+	mi := &file_simnode_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1897,7 +1989,7 @@ func (x *SubmitRequest) String() string {
 func (*SubmitRequest) ProtoMessage() {}
 
 func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[24]
+	mi := &file_simnode_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1910,7 +2002,7 @@ func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitRequest.ProtoReflect.Descriptor instead.
 func (*SubmitRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{24}
+	return file_simnode_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *SubmitRequest) GetBundle() []byte {
@@ -1950,7 +2042,7 @@ type SubmitResponse struct {
 
 func (x *SubmitResponse) Reset() {
 	*x = SubmitResponse{}
-	mi := &file_simnode_proto_msgTypes[25]
+	mi := &file_simnode_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1962,7 +2054,7 @@ func (x *SubmitResponse) String() string {
 func (*SubmitResponse) ProtoMessage() {}
 
 func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[25]
+	mi := &file_simnode_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1975,7 +2067,7 @@ func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitResponse.ProtoReflect.Descriptor instead.
 func (*SubmitResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{25}
+	return file_simnode_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *SubmitResponse) GetJob() string {
@@ -1994,7 +2086,7 @@ type PauseRequest struct {
 
 func (x *PauseRequest) Reset() {
 	*x = PauseRequest{}
-	mi := &file_simnode_proto_msgTypes[26]
+	mi := &file_simnode_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2006,7 +2098,7 @@ func (x *PauseRequest) String() string {
 func (*PauseRequest) ProtoMessage() {}
 
 func (x *PauseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[26]
+	mi := &file_simnode_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2019,7 +2111,7 @@ func (x *PauseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseRequest.ProtoReflect.Descriptor instead.
 func (*PauseRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{26}
+	return file_simnode_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *PauseRequest) GetJob() string {
@@ -2037,7 +2129,7 @@ type PauseResponse struct {
 
 func (x *PauseResponse) Reset() {
 	*x = PauseResponse{}
-	mi := &file_simnode_proto_msgTypes[27]
+	mi := &file_simnode_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2049,7 +2141,7 @@ func (x *PauseResponse) String() string {
 func (*PauseResponse) ProtoMessage() {}
 
 func (x *PauseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[27]
+	mi := &file_simnode_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2062,7 +2154,7 @@ func (x *PauseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseResponse.ProtoReflect.Descriptor instead.
 func (*PauseResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{27}
+	return file_simnode_proto_rawDescGZIP(), []int{28}
 }
 
 type ResumeRequest struct {
@@ -2074,7 +2166,7 @@ type ResumeRequest struct {
 
 func (x *ResumeRequest) Reset() {
 	*x = ResumeRequest{}
-	mi := &file_simnode_proto_msgTypes[28]
+	mi := &file_simnode_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2086,7 +2178,7 @@ func (x *ResumeRequest) String() string {
 func (*ResumeRequest) ProtoMessage() {}
 
 func (x *ResumeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[28]
+	mi := &file_simnode_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2099,7 +2191,7 @@ func (x *ResumeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeRequest.ProtoReflect.Descriptor instead.
 func (*ResumeRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{28}
+	return file_simnode_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ResumeRequest) GetJob() string {
@@ -2117,7 +2209,7 @@ type ResumeResponse struct {
 
 func (x *ResumeResponse) Reset() {
 	*x = ResumeResponse{}
-	mi := &file_simnode_proto_msgTypes[29]
+	mi := &file_simnode_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2129,7 +2221,7 @@ func (x *ResumeResponse) String() string {
 func (*ResumeResponse) ProtoMessage() {}
 
 func (x *ResumeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[29]
+	mi := &file_simnode_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2142,7 +2234,7 @@ func (x *ResumeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeResponse.ProtoReflect.Descriptor instead.
 func (*ResumeResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{29}
+	return file_simnode_proto_rawDescGZIP(), []int{30}
 }
 
 type StopRequest struct {
@@ -2154,7 +2246,7 @@ type StopRequest struct {
 
 func (x *StopRequest) Reset() {
 	*x = StopRequest{}
-	mi := &file_simnode_proto_msgTypes[30]
+	mi := &file_simnode_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2166,7 +2258,7 @@ func (x *StopRequest) String() string {
 func (*StopRequest) ProtoMessage() {}
 
 func (x *StopRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[30]
+	mi := &file_simnode_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2179,7 +2271,7 @@ func (x *StopRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopRequest.ProtoReflect.Descriptor instead.
 func (*StopRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{30}
+	return file_simnode_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *StopRequest) GetJob() string {
@@ -2197,7 +2289,7 @@ type StopResponse struct {
 
 func (x *StopResponse) Reset() {
 	*x = StopResponse{}
-	mi := &file_simnode_proto_msgTypes[31]
+	mi := &file_simnode_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2209,7 +2301,7 @@ func (x *StopResponse) String() string {
 func (*StopResponse) ProtoMessage() {}
 
 func (x *StopResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[31]
+	mi := &file_simnode_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2222,7 +2314,7 @@ func (x *StopResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopResponse.ProtoReflect.Descriptor instead.
 func (*StopResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{31}
+	return file_simnode_proto_rawDescGZIP(), []int{32}
 }
 
 type DrainRequest struct {
@@ -2236,7 +2328,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2248,7 +2340,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2261,7 +2353,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{32}
+	return file_simnode_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *DrainRequest) GetNode() string {
@@ -2290,7 +2382,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2302,7 +2394,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2315,7 +2407,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{33}
+	return file_simnode_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *DrainResponse) GetState() string {
@@ -2343,7 +2435,7 @@ type SetPaceRequest struct {
 
 func (x *SetPaceRequest) Reset() {
 	*x = SetPaceRequest{}
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2355,7 +2447,7 @@ func (x *SetPaceRequest) String() string {
 func (*SetPaceRequest) ProtoMessage() {}
 
 func (x *SetPaceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2368,7 +2460,7 @@ func (x *SetPaceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPaceRequest.ProtoReflect.Descriptor instead.
 func (*SetPaceRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{34}
+	return file_simnode_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *SetPaceRequest) GetJob() string {
@@ -2393,7 +2485,7 @@ type SetPaceResponse struct {
 
 func (x *SetPaceResponse) Reset() {
 	*x = SetPaceResponse{}
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2405,7 +2497,7 @@ func (x *SetPaceResponse) String() string {
 func (*SetPaceResponse) ProtoMessage() {}
 
 func (x *SetPaceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2418,7 +2510,7 @@ func (x *SetPaceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPaceResponse.ProtoReflect.Descriptor instead.
 func (*SetPaceResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{35}
+	return file_simnode_proto_rawDescGZIP(), []int{36}
 }
 
 type SaveRequest struct {
@@ -2430,7 +2522,7 @@ type SaveRequest struct {
 
 func (x *SaveRequest) Reset() {
 	*x = SaveRequest{}
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2442,7 +2534,7 @@ func (x *SaveRequest) String() string {
 func (*SaveRequest) ProtoMessage() {}
 
 func (x *SaveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2455,7 +2547,7 @@ func (x *SaveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveRequest.ProtoReflect.Descriptor instead.
 func (*SaveRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{36}
+	return file_simnode_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *SaveRequest) GetJob() string {
@@ -2475,7 +2567,7 @@ type SaveResponse struct {
 
 func (x *SaveResponse) Reset() {
 	*x = SaveResponse{}
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2487,7 +2579,7 @@ func (x *SaveResponse) String() string {
 func (*SaveResponse) ProtoMessage() {}
 
 func (x *SaveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2500,7 +2592,7 @@ func (x *SaveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveResponse.ProtoReflect.Descriptor instead.
 func (*SaveResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{37}
+	return file_simnode_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *SaveResponse) GetAfter() uint64 {
@@ -2519,7 +2611,7 @@ type SuspendRequest struct {
 
 func (x *SuspendRequest) Reset() {
 	*x = SuspendRequest{}
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2531,7 +2623,7 @@ func (x *SuspendRequest) String() string {
 func (*SuspendRequest) ProtoMessage() {}
 
 func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2544,7 +2636,7 @@ func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendRequest.ProtoReflect.Descriptor instead.
 func (*SuspendRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{38}
+	return file_simnode_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *SuspendRequest) GetJob() string {
@@ -2562,7 +2654,7 @@ type SuspendResponse struct {
 
 func (x *SuspendResponse) Reset() {
 	*x = SuspendResponse{}
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2574,7 +2666,7 @@ func (x *SuspendResponse) String() string {
 func (*SuspendResponse) ProtoMessage() {}
 
 func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2587,7 +2679,7 @@ func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendResponse.ProtoReflect.Descriptor instead.
 func (*SuspendResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{39}
+	return file_simnode_proto_rawDescGZIP(), []int{40}
 }
 
 type ArchivesRequest struct {
@@ -2598,7 +2690,7 @@ type ArchivesRequest struct {
 
 func (x *ArchivesRequest) Reset() {
 	*x = ArchivesRequest{}
-	mi := &file_simnode_proto_msgTypes[40]
+	mi := &file_simnode_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2610,7 +2702,7 @@ func (x *ArchivesRequest) String() string {
 func (*ArchivesRequest) ProtoMessage() {}
 
 func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[40]
+	mi := &file_simnode_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2623,7 +2715,7 @@ func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesRequest.ProtoReflect.Descriptor instead.
 func (*ArchivesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{40}
+	return file_simnode_proto_rawDescGZIP(), []int{41}
 }
 
 type ArchivesResponse struct {
@@ -2638,7 +2730,7 @@ type ArchivesResponse struct {
 
 func (x *ArchivesResponse) Reset() {
 	*x = ArchivesResponse{}
-	mi := &file_simnode_proto_msgTypes[41]
+	mi := &file_simnode_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2650,7 +2742,7 @@ func (x *ArchivesResponse) String() string {
 func (*ArchivesResponse) ProtoMessage() {}
 
 func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[41]
+	mi := &file_simnode_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2663,7 +2755,7 @@ func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesResponse.ProtoReflect.Descriptor instead.
 func (*ArchivesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{41}
+	return file_simnode_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ArchivesResponse) GetWhere() string {
@@ -2697,7 +2789,7 @@ type ArchivedRun struct {
 
 func (x *ArchivedRun) Reset() {
 	*x = ArchivedRun{}
-	mi := &file_simnode_proto_msgTypes[42]
+	mi := &file_simnode_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2709,7 +2801,7 @@ func (x *ArchivedRun) String() string {
 func (*ArchivedRun) ProtoMessage() {}
 
 func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[42]
+	mi := &file_simnode_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2722,7 +2814,7 @@ func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedRun.ProtoReflect.Descriptor instead.
 func (*ArchivedRun) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{42}
+	return file_simnode_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ArchivedRun) GetName() string {
@@ -2771,7 +2863,7 @@ type ArchivedCheckpoint struct {
 
 func (x *ArchivedCheckpoint) Reset() {
 	*x = ArchivedCheckpoint{}
-	mi := &file_simnode_proto_msgTypes[43]
+	mi := &file_simnode_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2783,7 +2875,7 @@ func (x *ArchivedCheckpoint) String() string {
 func (*ArchivedCheckpoint) ProtoMessage() {}
 
 func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[43]
+	mi := &file_simnode_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2796,7 +2888,7 @@ func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedCheckpoint.ProtoReflect.Descriptor instead.
 func (*ArchivedCheckpoint) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{43}
+	return file_simnode_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ArchivedCheckpoint) GetNumber() uint64 {
@@ -2825,7 +2917,7 @@ var File_simnode_proto protoreflect.FileDescriptor
 const file_simnode_proto_rawDesc = "" +
 	"\n" +
 	"\rsimnode.proto\x12\n" +
-	"simnode.v1\"\x89\x02\n" +
+	"simnode.v1\"\x9f\x02\n" +
 	"\x04Spec\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\tR\x04seed\x12\x10\n" +
 	"\x03end\x18\x02 \x01(\tR\x03end\x12\x10\n" +
@@ -2837,7 +2929,8 @@ const file_simnode_proto_rawDesc = "" +
 	"\vcheckpoints\x18\b \x01(\v2\x17.simnode.v1.CheckpointsR\vcheckpoints\x12\x12\n" +
 	"\x04pace\x18\t \x01(\tR\x04pace\x12\x18\n" +
 	"\abalance\x18\n" +
-	" \x01(\tR\abalance\"\x9f\x01\n" +
+	" \x01(\tR\abalance\x12\x14\n" +
+	"\x05sweep\x18\v \x01(\bR\x05sweep\"\x9f\x01\n" +
 	"\vCheckpoints\x12\x19\n" +
 	"\bevery_ms\x18\x01 \x01(\x03R\aeveryMs\x12 \n" +
 	"\fevery_sim_ns\x18\x02 \x01(\x03R\n" +
@@ -2880,7 +2973,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\bentities\x18\x05 \x01(\x04R\bentities\x12\x16\n" +
 	"\x06events\x18\x06 \x01(\x04R\x06events\x12\x14\n" +
 	"\x05parts\x18\a \x01(\rR\x05parts\x12\x1a\n" +
-	"\barchived\x18\b \x01(\bR\barchived\"\xb3\x02\n" +
+	"\barchived\x18\b \x01(\bR\barchived\"\xe4\x02\n" +
 	"\bProgress\x12'\n" +
 	"\x05phase\x18\x01 \x01(\x0e2\x11.simnode.v1.PhaseR\x05phase\x12\x15\n" +
 	"\x06now_ns\x18\x02 \x01(\x03R\x05nowNs\x12\x15\n" +
@@ -2893,7 +2986,13 @@ const file_simnode_proto_rawDesc = "" +
 	"\x12checkpoint_trouble\x18\b \x01(\tR\x11checkpointTrouble\x12\x12\n" +
 	"\x04pace\x18\t \x01(\x01R\x04pace\x12$\n" +
 	"\x04load\x18\n" +
-	" \x01(\v2\x10.simnode.v1.LoadR\x04load\"\xbc\x01\n" +
+	" \x01(\v2\x10.simnode.v1.LoadR\x04load\x12/\n" +
+	"\x05sweep\x18\v \x01(\v2\x19.simnode.v1.SweepProgressR\x05sweep\"g\n" +
+	"\rSweepProgress\x12\x12\n" +
+	"\x04runs\x18\x01 \x01(\x03R\x04runs\x12\x16\n" +
+	"\x06failed\x18\x02 \x01(\x03R\x06failed\x12\x12\n" +
+	"\x04left\x18\x03 \x01(\x03R\x04left\x12\x16\n" +
+	"\x06status\x18\x04 \x01(\tR\x06status\"\xbc\x01\n" +
 	"\x04Load\x12\x10\n" +
 	"\x03map\x18\x01 \x01(\fR\x03map\x12\x1a\n" +
 	"\bmeasured\x18\x02 \x01(\bR\bmeasured\x120\n" +
@@ -3059,7 +3158,7 @@ func file_simnode_proto_rawDescGZIP() []byte {
 }
 
 var file_simnode_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
+var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
 var file_simnode_proto_goTypes = []any{
 	(Phase)(0),                 // 0: simnode.v1.Phase
 	(*Spec)(nil),               // 1: simnode.v1.Spec
@@ -3067,45 +3166,46 @@ var file_simnode_proto_goTypes = []any{
 	(*Job)(nil),                // 3: simnode.v1.Job
 	(*Checkpoint)(nil),         // 4: simnode.v1.Checkpoint
 	(*Progress)(nil),           // 5: simnode.v1.Progress
-	(*Load)(nil),               // 6: simnode.v1.Load
-	(*RegionLoad)(nil),         // 7: simnode.v1.RegionLoad
-	(*MapChange)(nil),          // 8: simnode.v1.MapChange
-	(*Node)(nil),               // 9: simnode.v1.Node
-	(*StatusRequest)(nil),      // 10: simnode.v1.StatusRequest
-	(*StatusResponse)(nil),     // 11: simnode.v1.StatusResponse
-	(*NodesRequest)(nil),       // 12: simnode.v1.NodesRequest
-	(*NodesResponse)(nil),      // 13: simnode.v1.NodesResponse
-	(*WatchRequest)(nil),       // 14: simnode.v1.WatchRequest
-	(*WatchResponse)(nil),      // 15: simnode.v1.WatchResponse
-	(*LogsRequest)(nil),        // 16: simnode.v1.LogsRequest
-	(*LogsResponse)(nil),       // 17: simnode.v1.LogsResponse
-	(*LogLine)(nil),            // 18: simnode.v1.LogLine
-	(*LogField)(nil),           // 19: simnode.v1.LogField
-	(*ResultsRequest)(nil),     // 20: simnode.v1.ResultsRequest
-	(*ResultsResponse)(nil),    // 21: simnode.v1.ResultsResponse
-	(*FileInfo)(nil),           // 22: simnode.v1.FileInfo
-	(*FileRequest)(nil),        // 23: simnode.v1.FileRequest
-	(*FileResponse)(nil),       // 24: simnode.v1.FileResponse
-	(*SubmitRequest)(nil),      // 25: simnode.v1.SubmitRequest
-	(*SubmitResponse)(nil),     // 26: simnode.v1.SubmitResponse
-	(*PauseRequest)(nil),       // 27: simnode.v1.PauseRequest
-	(*PauseResponse)(nil),      // 28: simnode.v1.PauseResponse
-	(*ResumeRequest)(nil),      // 29: simnode.v1.ResumeRequest
-	(*ResumeResponse)(nil),     // 30: simnode.v1.ResumeResponse
-	(*StopRequest)(nil),        // 31: simnode.v1.StopRequest
-	(*StopResponse)(nil),       // 32: simnode.v1.StopResponse
-	(*DrainRequest)(nil),       // 33: simnode.v1.DrainRequest
-	(*DrainResponse)(nil),      // 34: simnode.v1.DrainResponse
-	(*SetPaceRequest)(nil),     // 35: simnode.v1.SetPaceRequest
-	(*SetPaceResponse)(nil),    // 36: simnode.v1.SetPaceResponse
-	(*SaveRequest)(nil),        // 37: simnode.v1.SaveRequest
-	(*SaveResponse)(nil),       // 38: simnode.v1.SaveResponse
-	(*SuspendRequest)(nil),     // 39: simnode.v1.SuspendRequest
-	(*SuspendResponse)(nil),    // 40: simnode.v1.SuspendResponse
-	(*ArchivesRequest)(nil),    // 41: simnode.v1.ArchivesRequest
-	(*ArchivesResponse)(nil),   // 42: simnode.v1.ArchivesResponse
-	(*ArchivedRun)(nil),        // 43: simnode.v1.ArchivedRun
-	(*ArchivedCheckpoint)(nil), // 44: simnode.v1.ArchivedCheckpoint
+	(*SweepProgress)(nil),      // 6: simnode.v1.SweepProgress
+	(*Load)(nil),               // 7: simnode.v1.Load
+	(*RegionLoad)(nil),         // 8: simnode.v1.RegionLoad
+	(*MapChange)(nil),          // 9: simnode.v1.MapChange
+	(*Node)(nil),               // 10: simnode.v1.Node
+	(*StatusRequest)(nil),      // 11: simnode.v1.StatusRequest
+	(*StatusResponse)(nil),     // 12: simnode.v1.StatusResponse
+	(*NodesRequest)(nil),       // 13: simnode.v1.NodesRequest
+	(*NodesResponse)(nil),      // 14: simnode.v1.NodesResponse
+	(*WatchRequest)(nil),       // 15: simnode.v1.WatchRequest
+	(*WatchResponse)(nil),      // 16: simnode.v1.WatchResponse
+	(*LogsRequest)(nil),        // 17: simnode.v1.LogsRequest
+	(*LogsResponse)(nil),       // 18: simnode.v1.LogsResponse
+	(*LogLine)(nil),            // 19: simnode.v1.LogLine
+	(*LogField)(nil),           // 20: simnode.v1.LogField
+	(*ResultsRequest)(nil),     // 21: simnode.v1.ResultsRequest
+	(*ResultsResponse)(nil),    // 22: simnode.v1.ResultsResponse
+	(*FileInfo)(nil),           // 23: simnode.v1.FileInfo
+	(*FileRequest)(nil),        // 24: simnode.v1.FileRequest
+	(*FileResponse)(nil),       // 25: simnode.v1.FileResponse
+	(*SubmitRequest)(nil),      // 26: simnode.v1.SubmitRequest
+	(*SubmitResponse)(nil),     // 27: simnode.v1.SubmitResponse
+	(*PauseRequest)(nil),       // 28: simnode.v1.PauseRequest
+	(*PauseResponse)(nil),      // 29: simnode.v1.PauseResponse
+	(*ResumeRequest)(nil),      // 30: simnode.v1.ResumeRequest
+	(*ResumeResponse)(nil),     // 31: simnode.v1.ResumeResponse
+	(*StopRequest)(nil),        // 32: simnode.v1.StopRequest
+	(*StopResponse)(nil),       // 33: simnode.v1.StopResponse
+	(*DrainRequest)(nil),       // 34: simnode.v1.DrainRequest
+	(*DrainResponse)(nil),      // 35: simnode.v1.DrainResponse
+	(*SetPaceRequest)(nil),     // 36: simnode.v1.SetPaceRequest
+	(*SetPaceResponse)(nil),    // 37: simnode.v1.SetPaceResponse
+	(*SaveRequest)(nil),        // 38: simnode.v1.SaveRequest
+	(*SaveResponse)(nil),       // 39: simnode.v1.SaveResponse
+	(*SuspendRequest)(nil),     // 40: simnode.v1.SuspendRequest
+	(*SuspendResponse)(nil),    // 41: simnode.v1.SuspendResponse
+	(*ArchivesRequest)(nil),    // 42: simnode.v1.ArchivesRequest
+	(*ArchivesResponse)(nil),   // 43: simnode.v1.ArchivesResponse
+	(*ArchivedRun)(nil),        // 44: simnode.v1.ArchivedRun
+	(*ArchivedCheckpoint)(nil), // 45: simnode.v1.ArchivedCheckpoint
 }
 var file_simnode_proto_depIdxs = []int32{
 	2,  // 0: simnode.v1.Spec.checkpoints:type_name -> simnode.v1.Checkpoints
@@ -3114,53 +3214,54 @@ var file_simnode_proto_depIdxs = []int32{
 	5,  // 3: simnode.v1.Job.progress:type_name -> simnode.v1.Progress
 	4,  // 4: simnode.v1.Job.checkpoint:type_name -> simnode.v1.Checkpoint
 	0,  // 5: simnode.v1.Progress.phase:type_name -> simnode.v1.Phase
-	6,  // 6: simnode.v1.Progress.load:type_name -> simnode.v1.Load
-	7,  // 7: simnode.v1.Load.regions:type_name -> simnode.v1.RegionLoad
-	8,  // 8: simnode.v1.Load.last_change:type_name -> simnode.v1.MapChange
-	3,  // 9: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
-	9,  // 10: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
-	5,  // 11: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
-	18, // 12: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
-	19, // 13: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
-	22, // 14: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
-	1,  // 15: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
-	43, // 16: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
-	44, // 17: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
-	10, // 18: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
-	12, // 19: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
-	14, // 20: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
-	16, // 21: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
-	20, // 22: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
-	23, // 23: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
-	25, // 24: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
-	27, // 25: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
-	29, // 26: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
-	31, // 27: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
-	35, // 28: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
-	37, // 29: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
-	39, // 30: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
-	33, // 31: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
-	41, // 32: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
-	11, // 33: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
-	13, // 34: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
-	15, // 35: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
-	17, // 36: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
-	21, // 37: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
-	24, // 38: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
-	26, // 39: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
-	28, // 40: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
-	30, // 41: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
-	32, // 42: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
-	36, // 43: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
-	38, // 44: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
-	40, // 45: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
-	34, // 46: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
-	42, // 47: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
-	33, // [33:48] is the sub-list for method output_type
-	18, // [18:33] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	7,  // 6: simnode.v1.Progress.load:type_name -> simnode.v1.Load
+	6,  // 7: simnode.v1.Progress.sweep:type_name -> simnode.v1.SweepProgress
+	8,  // 8: simnode.v1.Load.regions:type_name -> simnode.v1.RegionLoad
+	9,  // 9: simnode.v1.Load.last_change:type_name -> simnode.v1.MapChange
+	3,  // 10: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
+	10, // 11: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
+	5,  // 12: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
+	19, // 13: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
+	20, // 14: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
+	23, // 15: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
+	1,  // 16: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
+	44, // 17: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
+	45, // 18: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
+	11, // 19: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
+	13, // 20: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
+	15, // 21: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
+	17, // 22: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
+	21, // 23: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
+	24, // 24: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
+	26, // 25: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
+	28, // 26: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
+	30, // 27: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
+	32, // 28: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
+	36, // 29: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
+	38, // 30: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
+	40, // 31: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
+	34, // 32: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
+	42, // 33: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
+	12, // 34: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
+	14, // 35: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
+	16, // 36: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
+	18, // 37: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
+	22, // 38: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
+	25, // 39: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
+	27, // 40: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
+	29, // 41: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
+	31, // 42: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
+	33, // 43: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
+	37, // 44: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
+	39, // 45: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
+	41, // 46: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
+	35, // 47: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
+	43, // 48: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
+	34, // [34:49] is the sub-list for method output_type
+	19, // [19:34] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_simnode_proto_init() }
@@ -3174,7 +3275,7 @@ func file_simnode_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_simnode_proto_rawDesc), len(file_simnode_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   44,
+			NumMessages:   45,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

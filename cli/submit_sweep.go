@@ -1,0 +1,76 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// firstGiven returns the first of some flags that is on the command line, or "".
+func firstGiven(flags *pflag.FlagSet, names ...string) string {
+	if i := slices.IndexFunc(names, flags.Changed); i >= 0 {
+		return names[i]
+	}
+	return ""
+}
+
+// submitJob submits a sweep if the flags or, unless once is set, the scenario ask for one, and otherwise a single run.
+func (e *env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *runFlags, design *sweepFlags, once bool) (*session.Job, error) {
+	flags, single := cmd.Flags(), once || f.From != ""
+	switch asked := firstGiven(flags, "replications", "vary", "fork"); {
+	case single && asked != "":
+		return nil, usage.Errorf("--%s makes a sweep, and --%s a single run: use only one", asked, firstGiven(flags, "from", "once"))
+	case single, asked == "" && !scenario.IsSweep(f.File, f.Set):
+		return session.Submit(cmd.Context(), c, name, f.Options)
+	}
+	if flag := firstGiven(flags, "pace", "record", "balance", "checkpoint-every", "checkpoint-every-sim", "mtbf", "keep", "keep-every"); flag != "" {
+		return nil, usage.Errorf("--%s does not apply to a sweep: omit it, or submit a single run with --once", flag)
+	}
+	if err := notEmpty(flags, "fork"); err != nil {
+		return nil, err
+	}
+	design.spec.Seed, design.spec.End, design.spec.Set = f.Seed, f.End, f.Set
+	s, err := e.loadSweep(cmd, design, f.File)
+	if err != nil {
+		return nil, err
+	}
+	return session.SubmitSweep(cmd.Context(), c, name, s, f.Options)
+}
+
+// printSweep prints the summary of a sweep that has ended with the progress last.
+func (e *env) printSweep(ctx context.Context, job *session.Job, last session.Progress, format string) error {
+	switch {
+	case last.Phase == control.Failed:
+		return errors.New(summary.Printable(last.Reason))
+	case last.Reason != "":
+		e.notify(phaseText(job.ID, last))
+		return errInterrupted
+	}
+	s, err := job.SweepResults(ctx, "")
+	if err != nil {
+		return err
+	}
+	if err := s.Print(e.stdout, format); err != nil || s.Failed < s.Runs {
+		return err
+	}
+	return errors.New("every run failed")
+}
+
+// showLine shows a line of progress if it is time to.
+func (p *progress) showLine(line string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.due() {
+		p.draw(summary.OneLine(line))
+	}
+}

@@ -1,0 +1,42 @@
+package cli
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/sweep"
+)
+
+func TestSubmitGivesWhatSweepGives(t *testing.T) {
+	t.Parallel()
+	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\nsweep: {replications: 4, outputs: [series.ticks.sum]}\n"})
+	a := daemonAt(t, dir, "a", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0")
+	ask := func(args ...string) result { return simnode(t.Context(), append(args, "--cluster", a.at.API)...) }
+	file, here, there := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "here"), filepath.Join(dir, "there")
+	want := simnode(t.Context(), "sweep", file, "--seed", "7", "-o", "json", "--out", here)
+	for _, args := range [][]string{{"submit", file, "--seed", "7", "--watch"}, {"results", "--out", there}} {
+		if r := ask(append(args, "-o", "json")...); r.code != Done || r.stdout != want.stdout {
+			t.Fatalf("%v: %+v, want %+v", args, r, want)
+		}
+	}
+	for _, name := range sweep.Files() {
+		if read(t, filepath.Join(here, name)) != read(t, filepath.Join(there, name)) {
+			t.Errorf("%s differs", name)
+		}
+	}
+	for _, c := range []struct {
+		args []string
+		code int
+		text string
+	}{
+		{[]string{"status", "job-1"}, Done, "4 runs"},
+		{[]string{"submit", file, "--once", "--watch"}, Done, "digest"},
+		{[]string{"submit", file, "--once", "--replications", "3"}, BadUsage, "use only one"},
+		{[]string{"submit", file, "--pace", "1"}, BadUsage, "does not apply to a sweep"},
+	} {
+		if r := ask(c.args...); r.code != c.code || !strings.Contains(r.stdout+r.stderr, c.text) {
+			t.Errorf("%v: %+v", c.args, r)
+		}
+	}
+}

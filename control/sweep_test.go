@@ -1,0 +1,41 @@
+package control
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+)
+
+func TestSweepKeepsItsTurnAndRows(t *testing.T) {
+	sweep := func(id string) *Job { return &Job{ID: id, Phase: Initialising, Spec: Spec{Sweep: true}} }
+	s := &State{LastEpoch: 1, Jobs: []*Job{
+		{ID: "job-1", Phase: Suspended, Away: true, Epoch: 1, Members: []string{"a"}, Boots: []string{"x"}, Owner: []int{0}},
+		sweep("job-2"), sweep("job-3"),
+	}}
+	apply := func(key string, accepted bool, c Command) {
+		t.Helper()
+		var a Answered
+		c.Key = key
+		if s, a = s.Apply(c); (a.Error == "") != accepted {
+			t.Fatalf("%s: %+v", key, a)
+		}
+	}
+	rows := Command{Sweep: &Sweep{Job: "job-2", Rows: []byte("rows")}}
+	apply("out of turn", false, Command{Sweep: &Sweep{Job: "job-3"}})
+	apply("start", true, Command{Sweep: &Sweep{Job: "job-2"}})
+	apply("resume the earlier job", true, Command{Move: &Move{Job: "job-1", To: Running}})
+	apply("rows", true, rows)
+	apply("suspend", false, Command{Move: &Move{Job: "job-2", To: Suspending}})
+
+	snapshot, _ := MarshalState(s)
+	if restored, err := UnmarshalState(snapshot); err != nil || !reflect.DeepEqual(restored, s) {
+		t.Fatalf("the snapshot restores %+v, %v", restored, err)
+	}
+	s.Job("job-2").Rows = slices.Repeat([][]byte{make([]byte, MaxPiece)}, MaxRows/MaxPiece)
+	apply("too many rows", false, rows)
+	apply("stop", true, Command{Move: &Move{Job: "job-2", To: Stopping}})
+	apply("late rows", false, rows)
+	if s.Job("job-2").Rows != nil || s.Current().ID != "job-1" {
+		t.Errorf("the sweep has kept its rows or its turn")
+	}
+}

@@ -1,0 +1,237 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
+)
+
+// The leader runs a sweep as a sweep.Drive. Its runner is a dispatcher, which hands blocks of replications to a crew on
+// each node, and its ledger is copied to the log, so the next leader just drives again. A replication may be computed
+// twice, but the drive counts each once.
+
+const (
+	// sweepFolder holds the leader's ledger.
+	sweepFolder = "sweep"
+	// sweepTick is the time between looks at the nodes and the job.
+	sweepTick = 50 * time.Millisecond
+	// parallelPoints is how many points are in progress at least, which leaves work for nodes that join later.
+	parallelPoints = 256
+)
+
+// sweeper drives sweeps while this node leads.
+type sweeper struct {
+	*Node
+	// terms holds a context that lasts while the node leads, and endTerm cancels it. Only cluster events set them.
+	terms   chan context.Context
+	endTerm context.CancelFunc
+	current atomic.Pointer[sweepRun]
+}
+
+// sweepRun is a sweep that is being driven.
+type sweepRun struct {
+	*dispatcher
+	drive *sweep.Drive
+	began time.Time
+}
+
+func newSweeper(n *Node) *sweeper {
+	return &sweeper{Node: n, terms: make(chan context.Context, 1), endTerm: func() {}}
+}
+
+func (w *sweeper) beginTerm() {
+	select {
+	case <-w.terms: // it ended before run saw it
+	default:
+	}
+	term, cancel := context.WithCancel(w.ctx)
+	w.endTerm = cancel
+	w.terms <- term
+}
+
+// run is the goroutine.
+func (w *sweeper) run() {
+	_ = os.RemoveAll(filepath.Join(w.config.Dir, sweepFolder)) // of a process that was killed; never read
+	for {
+		select {
+		case term := <-w.terms:
+			w.serveTerm(term)
+		case <-w.ctx.Done():
+			return
+		}
+	}
+}
+
+func (w *sweeper) serveTerm(ctx context.Context) {
+	for ctx.Err() == nil {
+		state, news := w.machine.watch()
+		var again <-chan time.Time
+		if job := state.Current(); job != nil && job.Spec.Sweep {
+			if job.Phase != control.Initialising {
+				w.conduct(ctx, job)
+			} else if w.nodes.working() >= cmp.Or(job.Spec.Nodes, w.config.JobNodes) {
+				_ = w.order(ctx, control.Command{Sweep: &control.Sweep{Job: job.ID}}) // retried in the next round
+			}
+			again = time.After(sweepTick)
+		}
+		select {
+		case <-news:
+		case <-again:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// conduct takes a sweep to its end, unless it is stopped or ctx is done first.
+func (w *sweeper) conduct(ctx context.Context, job *control.Job) {
+	ctx, cancel := w.whileLive(ctx, job.ID)
+	defer cancel()
+	defer w.current.Store(nil)
+	w.log.Info("coordinating a sweep", "job", job.ID)
+	end := &control.End{Job: job.ID, Phase: control.Done}
+	err := guard("the sweep", func() (err error) {
+		end.Result, err = w.complete(ctx, job)
+		return err
+	})
+	if errors.As(err, new(*sweep.Failure)) {
+		err = fmt.Errorf("%w\nto continue past failures, submit it with --set sweep.on_error=skip", err)
+	}
+	if err != nil {
+		end.Phase, end.Reason = control.Failed, fmt.Sprintf("%.8000s", err)
+	}
+	for w.drain.started() && sleep(ctx, sweepTick) { // the results would leave with this node
+	}
+	if ctx.Err() == nil && w.order(ctx, control.Command{End: end}) == nil {
+		w.log.Info("sweep ended", "job", job.ID, "phase", end.Phase)
+	}
+}
+
+// complete runs the missing replications, writes the results and returns what the log is to hold of them.
+func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error) {
+	s, err := session.UnpackSweep(w.bundle(job.Bundle), w.config.Models)
+	if err != nil {
+		return nil, err
+	}
+	dir := filepath.Join(w.config.Dir, sweepFolder)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	files, closeFiles := sweep.NewScratchLedger(dir)
+	defer closeFiles()
+	if err := replayRows(ctx, job.Rows, files); err != nil {
+		return nil, fmt.Errorf("restoring finished runs from the cluster log: %w", err)
+	}
+	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job)
+	drive := &sweep.Drive{Sweep: s, Ledger: ledger, Runner: d.run, Parallel: max(parallelPoints, 2*d.allWorkers())}
+	run := &sweepRun{d, drive, time.Now()}
+	w.current.Store(run)
+
+	var group sync.WaitGroup
+	defer group.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	group.Go(func() { d.employ(ctx) })
+	group.Go(func() {
+		err := ledger.replicate(ctx, func(batch []byte) error {
+			return w.order(ctx, control.Command{Sweep: &control.Sweep{Job: job.ID, Rows: batch}})
+		})
+		if ctx.Err() == nil {
+			w.log.Warn("further runs are kept on this node only; a new coordinator would repeat them", "job", job.ID, "reason", err)
+		}
+	})
+	if err := drive.Run(ctx); err != nil {
+		return nil, err
+	}
+	return run.writeResults(ctx)
+}
+
+func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
+	dir, err := r.store.create(r.job.ID)
+	if err != nil {
+		return nil, err
+	}
+	s, err := r.drive.Write(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+	p := r.progress()
+	res := &result{Recorder: r.config.Name, Events: p.Events, Wall: time.Since(r.began), Sweep: p.Sweep}
+	if began := r.machine.beganAt(r.job.ID); began > 0 {
+		res.Wall = max(res.Wall, time.Since(time.UnixMilli(began)))
+	}
+	res.Sweep.Status = summary.Group(uint64(s.Runs)) + " runs"
+	if text, err := summary.Encode(s); err == nil && len(text) < largestInLog/2 { // or clients read the file
+		res.Summary = string(text)
+	}
+	if res.Files, err = r.store.files(r.job.ID, nil); err != nil {
+		return nil, err
+	}
+	if err := r.store.finish(r.job.ID, res); err != nil {
+		return nil, err
+	}
+	return json.Marshal(res)
+}
+
+func (r *sweepRun) progress() *progress {
+	p, left, rate := r.drive.Progress(), "?", 0.0
+	if ran := p.Done - p.Reused; ran > 0 {
+		each := time.Since(r.began).Seconds() / float64(ran)
+		left = (time.Duration(min(each*float64(p.Left), 1e9)) * time.Second).String()
+		rate = float64(p.Events) / float64(p.Done) / each
+	}
+	return &progress{Events: p.Events, Rate: rate, Waits: r.trouble(), Sweep: api.SweepProgress{
+		Runs: int64(p.Done), Failed: int64(p.Failed), Left: int64(p.Left), Status: r.drive.Sweep.Status(p, left),
+	}}
+}
+
+// submitSweep checks a sweep and adds it to the queue.
+func (b backend) submitSweep(ctx context.Context, s api.Submission) (string, error) {
+	w, err := session.UnpackSweep(s.Bundle, b.config.Models)
+	if err != nil {
+		return "", api.Errorf(api.Invalid, "%v", err)
+	}
+	return b.enqueue(ctx, &control.Submit{Name: cmp.Or(s.Name, session.ScenarioName(w.Spec.Name)), Spec: s.Spec}, s.Bundle)
+}
+
+// whileLive returns a context that is also canceled when a job ends.
+func (n *Node) whileLive(ctx context.Context, id string) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	go func() {
+		defer cancel()
+		for ctx.Err() == nil {
+			state, news := n.machine.watch()
+			if job := state.Job(id); job == nil || job.Phase.Ended() {
+				return
+			}
+			select {
+			case <-news:
+			case <-ctx.Done():
+			}
+		}
+	}()
+	return ctx, cancel
+}
+
+// sleep waits for d, and reports false if ctx is done first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}

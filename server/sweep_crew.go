@@ -1,0 +1,142 @@
+package server
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sweep"
+)
+
+const (
+	// crewPoll is the longest that a crew waits before it answers. It ends when it was not asked for crewLease.
+	crewPoll  = 200 * time.Millisecond
+	crewLease = 2 * askFor
+)
+
+// block asks a crew to run replications, and for the rows that it has finished. The First one starts the crew, in place of
+// any other. After a request has failed, the leader does not know what the crew holds, and starts a new one.
+type block struct {
+	Crew  string   `json:"crew"`
+	First bool     `json:"first,omitempty"`
+	Runs  []runKey `json:"runs,omitempty"`
+}
+
+// crew is the worker processes of this node for a sweep.
+type crew struct {
+	id      string
+	workers int
+	ctx     context.Context
+	end     context.CancelCauseFunc
+	lease   *time.Timer
+	todo    chan runKey
+	rows    chan []byte
+	// held counts the replications whose rows have not been sent.
+	held int
+}
+
+// crews holds the current crew. Requests are served one at a time.
+type crews struct {
+	mu      sync.Mutex
+	current *crew
+	group   sync.WaitGroup
+}
+
+// takeBlock answers a block with rows in JSON.
+func (n *Node) takeBlock(ctx context.Context, id string, b block) ([]byte, error) {
+	job := n.machine.state.Load().Job(id)
+	if job == nil {
+		return nil, fmt.Errorf("it has not read %s from the cluster log yet", id)
+	}
+	n.crews.mu.Lock()
+	defer n.crews.mu.Unlock()
+	c := n.crews.current
+	if b.First {
+		if c != nil {
+			c.end(nil)
+		}
+		c = n.startCrew(job, b.Crew)
+		n.crews.current = c
+	}
+	if c == nil || c.id != b.Crew {
+		return nil, errors.New("its workers were restarted")
+	}
+	return c.exchange(ctx, b.Runs)
+}
+
+func (n *Node) startCrew(job *control.Job, id string) *crew {
+	c := &crew{id: id, workers: runsAtOnce(job, n.config.Workers), todo: make(chan runKey, maxBlock), rows: make(chan []byte, maxBlock)}
+	live, cancel := n.whileLive(n.ctx, job.ID)
+	c.ctx, c.end = context.WithCancelCause(live)
+	c.lease = time.AfterFunc(crewLease, func() { c.end(errors.New("it lost contact with the coordinator")) })
+	n.crews.group.Go(func() {
+		defer cancel()
+		s, err := session.UnpackSweep(n.bundle(job.Bundle), n.config.Models)
+		if err != nil {
+			c.end(err)
+			return
+		}
+		pool := s.NewPool(c.workers, job.Spec.Regions)
+		defer pool.Close()
+		var group sync.WaitGroup
+		for range c.workers {
+			group.Go(func() { c.end(c.work(pool)) })
+		}
+		group.Wait()
+	})
+	return c
+}
+
+func (c *crew) work(pool *sweep.Pool) (err error) {
+	for err == nil {
+		select {
+		case run := <-c.todo:
+			err = pool.Run(c.ctx, run[0], run[1:], c.finish)
+		case <-c.ctx.Done():
+			err = c.ctx.Err()
+		}
+	}
+	return err
+}
+
+func (c *crew) finish(r sweep.Row) error {
+	data, err := json.Marshal(r)
+	if len(data) > piece {
+		reason := fmt.Sprintf("its %d numeric results are too many: choose among them with sweep.outputs", len(r.Outputs))
+		data, err = json.Marshal(sweep.Row{Point: r.Point, Replication: r.Replication, Error: reason})
+	}
+	if err == nil {
+		c.rows <- data
+	}
+	return err
+}
+
+// exchange queues replications and returns finished rows: as soon as a worker runs out of work, or after crewPoll.
+func (c *crew) exchange(ctx context.Context, runs []runKey) (rows []byte, err error) {
+	if c.held+len(runs) > maxBlock {
+		return nil, fmt.Errorf("%d replications at once: the limit is %d", c.held+len(runs), maxBlock)
+	}
+	c.lease.Reset(crewLease)
+	c.held += len(runs)
+	for _, run := range runs {
+		c.todo <- run
+	}
+	ctx, cancel := context.WithTimeout(ctx, crewPoll)
+	defer cancel()
+	for c.held > 0 && len(rows) < piece && (rows == nil || c.held >= c.workers || len(c.rows) > 0) {
+		select {
+		case row := <-c.rows:
+			rows, c.held = append(rows, row...), c.held-1
+		case <-ctx.Done():
+			return rows, nil
+		case <-c.ctx.Done():
+			return nil, context.Cause(c.ctx)
+		}
+	}
+	return rows, context.Cause(c.ctx)
+}

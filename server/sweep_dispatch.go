@@ -1,0 +1,224 @@
+package server
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/sweep"
+)
+
+const (
+	// blockTime is about how much work a node holds, and maxBlock how many replications that can be.
+	blockTime = 500 * time.Millisecond
+	maxBlock  = 2048
+)
+
+// runKey is a point and a replication.
+type runKey [2]int
+
+// dispatcher hands the replications of a sweep to the nodes, and takes back those of a node that is lost.
+type dispatcher struct {
+	*Node
+	job *control.Job
+
+	mu sync.Mutex
+	// wanted says where the row of each unfinished replication goes. Each is either in queue or held by one node.
+	wanted map[runKey]chan<- sweep.Row
+	queue  []runKey
+	// queued is closed and replaced when the queue grows.
+	queued chan struct{}
+	// problems has, by node, why its last request failed.
+	problems map[string]string
+}
+
+func newDispatcher(n *Node, job *control.Job) *dispatcher {
+	return &dispatcher{Node: n, job: job, wanted: map[runKey]chan<- sweep.Row{}, queued: make(chan struct{}), problems: map[string]string{}}
+}
+
+// run is a sweep.Runner.
+func (d *dispatcher) run(ctx context.Context, point int, replications []int, done func(sweep.Row) error) error {
+	rows := make(chan sweep.Row, len(replications))
+	d.mu.Lock()
+	for _, i := range replications {
+		d.wanted[runKey{point, i}], d.queue = rows, append(d.queue, runKey{point, i})
+	}
+	d.announce()
+	d.mu.Unlock()
+	for range replications {
+		select {
+		case r := <-rows:
+			if err := done(r); err != nil {
+				return err
+			}
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// announce wakes idle nodes, with mu held.
+func (d *dispatcher) announce() {
+	close(d.queued)
+	d.queued = make(chan struct{})
+}
+
+func (d *dispatcher) takers() []control.Node { return d.job.Takers(d.nodes.except("")) }
+
+func (d *dispatcher) allWorkers() (n int) {
+	for _, node := range d.takers() {
+		n += runsAtOnce(d.job, node.Workers)
+	}
+	return n
+}
+
+// employ keeps every node busy that can work, until ctx is done.
+func (d *dispatcher) employ(ctx context.Context) {
+	var group sync.WaitGroup
+	defer group.Wait()
+	employed := map[control.Node]context.CancelFunc{}
+	for more := true; more; more = sleep(ctx, sweepTick) {
+		takers := d.takers()
+		for node, dismiss := range employed {
+			if !slices.Contains(takers, node) {
+				d.log.Info("a node left the sweep", "job", d.job.ID, "node", node.Name)
+				dismiss()
+				delete(employed, node)
+			}
+		}
+		for _, node := range takers {
+			if employed[node] != nil {
+				continue
+			}
+			d.log.Info("a node joined the sweep", "job", d.job.ID, "node", node.Name)
+			ctx, dismiss := context.WithCancel(ctx)
+			employed[node] = dismiss
+			group.Go(func() {
+				for err := d.feed(ctx, node); ctx.Err() == nil; err = d.feed(ctx, node) {
+					d.noteProblem(node.Name, err.Error())
+					sleep(ctx, blockTime)
+				}
+			})
+		}
+	}
+}
+
+// feed starts a crew on a node and exchanges replications for rows with it, until a request fails.
+func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
+	held, workers := map[runKey]bool{}, runsAtOnce(d.job, node.Workers)
+	defer d.takeBack(held)
+	// Lately, workers were busy for so long to finish so many runs.
+	var busy, finished float64
+	for b := (block{Crew: rand.Text(), First: true}); ctx.Err() == nil; b.First = false {
+		depth := max(1, int(finished*float64(blockTime)/max(busy, 1)))
+		var queued <-chan struct{}
+		b.Runs, queued = d.handOut(held, workers, depth)
+		began, before := time.Now(), len(held)
+		a, err := d.send(ctx, node.Name, question{Ask: askBlock, Job: d.job.ID, Block: b})
+		if err == nil {
+			err = d.collect(held, a.Data)
+		}
+		if err != nil {
+			return err
+		}
+		busy += float64(time.Since(began) * time.Duration(min(before, workers)))
+		if finished += float64(before - len(held)); finished > float64(8*workers) {
+			busy, finished = busy/2, finished/2
+		}
+		if !b.First {
+			d.noteProblem(node.Name, "")
+		}
+		if before == 0 {
+			select {
+			case <-queued:
+			case <-time.After(crewPoll):
+			case <-ctx.Done():
+			}
+		}
+	}
+	return ctx.Err()
+}
+
+func (d *dispatcher) send(ctx context.Context, node string, q question) (*answer, error) {
+	if node == d.config.Name {
+		return d.serve(ctx, &q)
+	}
+	return d.peers.ask(ctx, node, q)
+}
+
+// handOut tops up what a node holds to depth replications a worker, but not beyond its share of what is left.
+func (d *dispatcher) handOut(held map[runKey]bool, workers, depth int) (runs []runKey, queued <-chan struct{}) {
+	job, all := d.machine.state.Load().Job(d.job.ID), max(d.allWorkers(), 1)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if job == nil || job.Phase != control.Running {
+		return nil, d.queued
+	}
+	limit := min(workers*min(depth, (len(d.wanted)+all-1)/all), maxBlock)
+	for ; len(held) < limit && len(d.queue) > 0; d.queue = d.queue[1:] {
+		held[d.queue[0]], runs = true, append(runs, d.queue[0])
+	}
+	return runs, d.queued
+}
+
+// collect passes on the rows that a node has sent.
+func (d *dispatcher) collect(held map[runKey]bool, rows []byte) error {
+	return readRows(bytes.NewReader(rows), func(r sweep.Row) error {
+		key := runKey{r.Point, r.Replication}
+		if !held[key] {
+			return fmt.Errorf("it sent replication %d of point %d, which it does not hold", r.Replication, r.Point)
+		}
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.wanted[key] <- r
+		delete(d.wanted, key)
+		delete(held, key)
+		return nil
+	})
+}
+
+func (d *dispatcher) takeBack(held map[runKey]bool) {
+	runs := slices.SortedFunc(maps.Keys(held), func(a, b runKey) int { return slices.Compare(a[:], b[:]) })
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.queue = append(runs, d.queue...)
+	d.announce()
+}
+
+func (d *dispatcher) noteProblem(node, problem string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if problem != "" && problem != d.problems[node] {
+		d.log.Warn("a node cannot work on the sweep; retrying", "job", d.job.ID, "node", node, "error", problem)
+	}
+	d.problems[node] = problem
+}
+
+// trouble says what holds the sweep up, if anything does.
+func (d *dispatcher) trouble() string {
+	takers := d.takers()
+	if len(takers) == 0 {
+		return "waiting for a worker node"
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, node := range takers {
+		if problem := d.problems[node.Name]; problem != "" {
+			return fmt.Sprintf("node %s cannot work on the sweep: %s", node.Name, problem)
+		}
+	}
+	return ""
+}
+
+// runsAtOnce is how many replications of a sweep a node with so many workers runs at a time.
+func runsAtOnce(job *control.Job, workers int) int {
+	return cmp.Or(job.Spec.Workers, max(workers/max(job.Spec.Regions, 1), 1))
+}

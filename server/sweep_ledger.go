@@ -1,0 +1,90 @@
+package server
+
+import (
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"context"
+	"encoding/json"
+	"io"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/sweep"
+)
+
+// commitEvery is the time between batches of rows, and so about how much finished work is lost with a leader.
+const commitEvery = 500 * time.Millisecond
+
+// loggedLedger is a ledger whose new rows also go to the cluster log, in batches of gzipped JSON lines.
+type loggedLedger struct {
+	sweep.Ledger
+
+	mu      sync.Mutex
+	pending []sweep.Row
+	stopped bool
+}
+
+// Append implements sweep.Ledger.
+func (l *loggedLedger) Append(r sweep.Row) error {
+	l.mu.Lock()
+	if !l.stopped {
+		l.pending = append(l.pending, r)
+	}
+	l.mu.Unlock()
+	return l.Ledger.Append(r)
+}
+
+// take returns the pending rows. With stop, no more are collected.
+func (l *loggedLedger) take(stop bool) (rows []sweep.Row) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	rows, l.pending, l.stopped = l.pending, nil, stop
+	return rows
+}
+
+// replicate commits batches until one is refused or ctx is done.
+func (l *loggedLedger) replicate(ctx context.Context, commit func(batch []byte) error) (err error) {
+	defer l.take(true)
+	for err == nil && sleep(ctx, commitEvery) {
+		for rows := l.take(false); len(rows) > 0 && err == nil; {
+			var batch bytes.Buffer
+			zip := gzip.NewWriter(&batch)
+			for lines := json.NewEncoder(zip); len(rows) > 0 && batch.Len() < control.MaxPiece && err == nil; rows = rows[1:] {
+				err = lines.Encode(rows[0])
+			}
+			if err = cmp.Or(err, zip.Close()); err == nil {
+				err = commit(batch.Bytes())
+			}
+		}
+	}
+	return err
+}
+
+// replayRows appends the rows of committed batches to a ledger.
+func replayRows(ctx context.Context, batches [][]byte, to sweep.Ledger) error {
+	var zip gzip.Reader
+	for _, batch := range batches {
+		if err := cmp.Or(ctx.Err(), zip.Reset(bytes.NewReader(batch))); err != nil {
+			return err
+		}
+		if err := readRows(&zip, to.Append); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readRows calls each with the rows in a stream of JSON.
+func readRows(from io.Reader, each func(sweep.Row) error) (err error) {
+	for rows := json.NewDecoder(from); err == nil; {
+		var r sweep.Row
+		if err = rows.Decode(&r); err == io.EOF {
+			return nil
+		} else if err == nil {
+			err = each(r)
+		}
+	}
+	return err
+}

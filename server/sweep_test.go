@@ -1,0 +1,219 @@
+package server
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep"
+)
+
+// turnstile draws a number, and fails if that is large. While the directory Tickets exists, each run first waits until it
+// can remove an entry from it, so a test decides how far a sweep gets.
+func turnstile() sim.Model {
+	type params struct {
+		Tickets string
+		Mean    float64
+	}
+	return sim.Define(sim.Model{Name: "turnstile", Version: 1}, func(b *sim.Builder, p *params) error {
+		b.SetEnd(sim.Time(sim.Second))
+		kind, drawn := sim.DefineKind[probeState](b, "die", ""), sim.DefineSample(b, "drawn", "1", "")
+		sim.Add(kind, sim.Vec{}, probeState{})
+		sim.OnStart(kind, func(c *sim.Context, _ *probeState) { drawn.Observe(c, c.Rand().Exp(p.Mean)) })
+		b.Results(func(f *sim.Final) (map[string]any, error) {
+			for ; ; time.Sleep(5 * time.Millisecond) {
+				if left, err := os.ReadDir(p.Tickets); err != nil || len(left) > 0 && os.Remove(filepath.Join(p.Tickets, left[0].Name())) == nil {
+					break
+				}
+			}
+			if drawn.Of(f).Last > 3*p.Mean {
+				return nil, errors.New("too large")
+			}
+			return map[string]any{"x": drawn.Of(f).Last}, nil
+		})
+		return nil
+	})
+}
+
+func withTurnstile(c *Config) { c.Models = append(c.Models, turnstile()) }
+
+// gatedSweep is a sweep of turnstile on a cluster.
+type gatedSweep struct {
+	*testing.T
+	sweep   *sweep.Sweep
+	job     *session.Job
+	tickets string
+	ctx     context.Context
+}
+
+func submitGated(t *testing.T, n *Node, set ...string) *gatedSweep {
+	ctx, cancel := context.WithTimeout(t.Context(), 3*patience)
+	t.Cleanup(cancel)
+	g := &gatedSweep{T: t, tickets: t.TempDir(), ctx: ctx}
+	path := file(t, "model: turnstile\nparams: {tickets: '"+g.tickets+"'}\n"+
+		"sweep: {vary: {params.mean: [1, 2]}, until: {output: x, relative: 0.1}, fewest: 60, round: 20, on_error: skip}\n")
+	var err error
+	g.sweep, err = sweep.Load(ctx, sweep.Spec{Name: path, Set: set}, n.config.Models)
+	g.check(err)
+	g.job, err = session.SubmitSweep(ctx, client(t, n), "", g.sweep, session.Options{})
+	g.check(err)
+	return g
+}
+
+func (g *gatedSweep) check(err error) {
+	g.Helper()
+	if err != nil {
+		g.Fatal(err)
+	}
+}
+
+func (g *gatedSweep) until(what string, holds func() bool) {
+	g.Helper()
+	for !holds() {
+		if !sleep(g.ctx, 5*time.Millisecond) {
+			g.Fatalf("timed out waiting for %s", what)
+		}
+	}
+}
+
+// advance admits runs until the log of a node has more rows.
+func (g *gatedSweep) advance(n *Node) {
+	batches := func() int {
+		if job := n.machine.state.Load().Job(g.job.ID); job != nil {
+			return len(job.Rows)
+		}
+		return 0
+	}
+	before := batches()
+	g.until("rows in the log", func() bool {
+		if left, _ := os.ReadDir(g.tickets); len(left) == 0 {
+			g.check(os.Mkdir(filepath.Join(g.tickets, rand.Text()), 0o700))
+			time.Sleep(100 * time.Millisecond)
+		}
+		return batches() > before
+	})
+}
+
+// driver waits for a node that drives the sweep with a progress.
+func (g *gatedSweep) driver(nodes []*Node, with func(sweep.Progress) bool) (i int) {
+	g.Helper()
+	g.until("a coordinator", func() bool {
+		i = slices.IndexFunc(nodes, func(n *Node) bool { r := n.sweeper.current.Load(); return r != nil && with(r.drive.Progress()) })
+		return i >= 0
+	})
+	return i
+}
+
+// finish admits all runs, and compares the files with those of the same sweep on this machine.
+func (g *gatedSweep) finish(n *Node) {
+	g.check(os.RemoveAll(g.tickets))
+	c, got, want := client(g.T, n), g.TempDir(), g.TempDir()
+	last := wait(g.T, c, g.job.ID)
+	s, err := session.Attach(c, g.job.ID).SweepResults(g.ctx, got)
+	g.check(err)
+	_, err = g.sweep.Run(g.ctx, sweep.Options{Out: want, Workers: 1})
+	g.check(err)
+	for _, name := range sweep.Files() {
+		a, errA := os.ReadFile(filepath.Join(got, name))
+		b, errB := os.ReadFile(filepath.Join(want, name))
+		if g.check(errors.Join(errA, errB)); !bytes.Equal(a, b) {
+			g.Errorf("%s differs", name)
+		}
+	}
+	if p := last.Sweep; int(p.Runs) != s.Runs || int(p.Failed) != s.Failed || s.Failed == 0 || p.Left != 0 {
+		g.Errorf("progress %+v for %d runs, of which %d failed", p, s.Runs, s.Failed)
+	}
+	if n.machine.state.Load().Job(g.job.ID).Rows != nil {
+		g.Error("the rows are still in the state")
+	}
+}
+
+func reusing(p sweep.Progress) bool { return p.Reused > 0 }
+
+func TestSweepLosesANode(t *testing.T) {
+	t.Parallel()
+	for offset, victim := range []string{"coordinator", "worker"} {
+		t.Run(victim, func(t *testing.T) {
+			t.Parallel()
+			nodes := testCluster(t, 3, withTurnstile)
+			g := submitGated(t, nodes[0])
+			g.advance(nodes[0])
+			i := (g.driver(nodes, func(sweep.Progress) bool { return true }) + offset) % 3
+			g.until("the victim to hold a run", func() bool {
+				c := &nodes[i].crews
+				c.mu.Lock()
+				defer c.mu.Unlock()
+				return c.current != nil && c.current.held > 0
+			})
+			g.check(nodes[i].Close())
+			if nodes = slices.Delete(nodes, i, i+1); victim == "coordinator" {
+				g.driver(nodes, reusing)
+			}
+			g.finish(nodes[0])
+		})
+	}
+}
+
+// The only node comes back as a mere coordinator, so a newcomer has to do the rest.
+func TestSweepSurvivesARestart(t *testing.T) {
+	t.Parallel()
+	first := testNode(t, "a", withTurnstile)
+	g := submitGated(t, first)
+	g.advance(first)
+	g.check(first.Close())
+	a := testNode(t, "a", func(c *Config) { withTurnstile(c); c.Dir, c.Role = first.config.Dir, control.Coordinates })
+	g.driver([]*Node{a}, reusing)
+	testNode(t, "b", func(c *Config) { c.Role, c.Join = control.Works, []string{a.Address()} })
+	g.until("news of the node without the model", func() bool {
+		p, _ := backend{a}.Progress(g.job.ID)
+		return strings.Contains(p.Reason, "node b") && strings.Contains(p.Reason, "turnstile")
+	})
+	testNode(t, "c", func(c *Config) { withTurnstile(c); c.Role, c.Join = control.Works, []string{a.Address()} })
+	g.finish(a)
+}
+
+func TestSweepIsAJob(t *testing.T) {
+	t.Parallel()
+	n := testNode(t, "a", withTurnstile)
+	c, ctx := client(t, n), t.Context()
+	stopped, failing := submitGated(t, n), submitGated(t, n, "sweep.on_error=stop")
+	single, g := submit(t, c, file(t, "model: probe\n"), control.Spec{}), submitGated(t, n)
+	working := func(p sweep.Progress) bool { return p.Left > 0 }
+	g.driver([]*Node{n}, working)
+	_, saving := stopped.job.RequestSave(ctx)
+	_, garbage := c.Submit(ctx, api.Submission{Bundle: []byte("x"), Spec: control.Spec{Sweep: true}})
+	_, paced := c.Submit(ctx, api.Submission{Bundle: []byte("{}"), Spec: control.Spec{Sweep: true, Pace: "1"}})
+	for _, err := range []error{saving, stopped.job.Suspend(ctx), stopped.job.SetPace(ctx, 1), garbage, paced} {
+		if err == nil || !strings.Contains(err.Error(), "a sweep") {
+			t.Errorf("got %v, want a refusal", err)
+		}
+	}
+	g.check(errors.Join(stopped.job.Stop(ctx), os.Remove(failing.tickets)))
+	if p := wait(t, c, stopped.job.ID); p.Reason != "stopped by a user" {
+		t.Errorf("stopped: %+v", p)
+	}
+	if p := wait(t, c, failing.job.ID); p.Phase != control.Failed || !strings.Contains(p.Reason, "repeat it with") {
+		t.Errorf("failing: %+v", p)
+	}
+	if p := wait(t, c, single); p.Phase != control.Done {
+		t.Errorf("single run: %+v", p)
+	}
+	g.until("a pause", func() bool { return g.job.Pause(ctx) == nil })
+	g.driver([]*Node{n}, working)
+	if runs, _ := n.sweeper.current.Load().handOut(map[runKey]bool{}, 1, 1); runs != nil {
+		t.Fatalf("a paused sweep handed out %v", runs)
+	}
+	g.check(g.job.Continue(ctx))
+	g.finish(n)
+}

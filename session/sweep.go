@@ -1,0 +1,74 @@
+package session
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
+	"github.com/simnode/simnode/usage"
+)
+
+// packedSweep is, as JSON, the bundle of a job that is a sweep.
+type packedSweep struct {
+	sweep.Spec
+	Program      string `json:"program"`
+	ModelVersion int    `json:"model_version"`
+}
+
+// SubmitSweep hands a sweep to a cluster. Of the options, only Nodes, Notify, Workers (runs at once on each node) and
+// Regions (of each run) apply. An empty name is derived from the scenario.
+func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep, o Options) (*Job, error) {
+	bundle, err := json.Marshal(packedSweep{s.Spec, s.Program, s.Template.Model.Version})
+	if err != nil {
+		return nil, err
+	}
+	if len(bundle) > api.MaxBundle {
+		return nil, usage.Errorf("the sweep packs to %d MiB with its inputs and checkpoint, and a cluster takes at most %d: use sweep --part instead", len(bundle)>>20, api.MaxBundle>>20)
+	}
+	spec := control.Spec{Sweep: true, Nodes: o.Nodes, Workers: o.Workers, Regions: o.Regions}
+	return submit(ctx, c, api.Submission{Name: cmp.Or(name, ScenarioName(s.Spec.Name)), Bundle: bundle, Spec: spec}, o.Notify)
+}
+
+// UnpackSweep opens the bundle that SubmitSweep has sent.
+func UnpackSweep(bundle []byte, models []sim.Model) (*sweep.Sweep, error) {
+	var p packedSweep
+	if err := json.Unmarshal(bundle, &p); err != nil {
+		return nil, fmt.Errorf("the bundle is not a sweep as simnode submit packs it: %w", err)
+	}
+	s, err := sweep.Open(p.Spec, models)
+	if err != nil {
+		return nil, err
+	}
+	if m := s.Template.Model; m.Version != p.ModelVersion {
+		return nil, fmt.Errorf("the sweep is for version %d of model %s, but this node has version %d: use the same build everywhere", p.ModelVersion, m.Name, m.Version)
+	}
+	s.Program = cmp.Or(p.Program, s.Program)
+	return s, nil
+}
+
+// SweepResults is Results for a job that is a sweep.
+func (j *Job) SweepResults(ctx context.Context, dir string) (*sweep.Summary, error) {
+	results, err := j.results(ctx)
+	text := bytes.NewBuffer(results.Summary)
+	if err == nil && text.Len() == 0 { // it is too large for a message
+		err = j.ask(ctx, func(c *api.Client) error { return c.File(ctx, j.ID, summary.File, text) })
+	}
+	if err != nil {
+		return nil, err
+	}
+	s := new(sweep.Summary)
+	if err := json.Unmarshal(text.Bytes(), s); err != nil {
+		return nil, fmt.Errorf("%s: the summary cannot be read: %w", j.ID, err)
+	}
+	if dir == "" {
+		return s, nil
+	}
+	return s, j.download(ctx, text.Bytes(), results.Files, dir)
+}
