@@ -44,8 +44,6 @@ type Scenario struct {
 	// parameters, and the content of tables and files. Scenarios that differ in spelling, units,
 	// comments, title, pace or recording have one hash.
 	Hash [32]byte
-	// HasSweep reports whether there is a sweep section, which a single run checks and otherwise ignores.
-	HasSweep bool
 }
 
 // Setting is the value of one parameter.

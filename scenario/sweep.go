@@ -55,8 +55,7 @@ const (
 
 // readSweep reads the sweep section and the flags that amend it.
 func (l *loader) readSweep() {
-	l.scenario.HasSweep = l.root.get("sweep") != nil
-	if !l.scenario.HasSweep && !l.sweeping {
+	if l.root.get("sweep") == nil && !l.sweeping {
 		return
 	}
 	before := l.count

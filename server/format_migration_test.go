@@ -28,6 +28,7 @@ func TestDataDirectoryMigration(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := contents(t, dir)
+	delete(before, filepath.Join(dir, formatFile)) // it must change, as the refusal below shows
 
 	crash, calls := errors.New("crash"), 0
 	log, jobs := filepath.Join(dir, logFolder), filepath.Join(dir, "jobs")
