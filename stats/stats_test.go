@@ -104,3 +104,16 @@ func TestUnfitRunsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestHistogramOfEvenlySpacedValuesIsLevel(t *testing.T) {
+	var values []float64
+	for i := range 5000 {
+		values = append(values, float64(i/100)/50)
+	}
+	h := NewHistogram(values, 30)
+	near(t, "first", h.First, 0.01, 1e-9)
+	near(t, "width", h.Width, 0.04, 1e-9)
+	for _, n := range h.Counts {
+		near(t, "count", float64(n), 200, 0)
+	}
+}

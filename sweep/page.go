@@ -136,6 +136,18 @@ func (p *page) facts() []report.Fact {
 	}
 }
 
+// Columns are the headings of a pointRow's Cells.
+func (p *page) Columns() (names []string) {
+	for _, f := range p.Varied {
+		names = append(names, f.Name)
+	}
+	names = append(names, "n", "Mean", p.Level+" interval", "Min", "5 %", "Median", "95 %", "Max")
+	if p.Failed > 0 {
+		names = append(names, "Failed")
+	}
+	return names
+}
+
 // Count prints a whole number.
 func (*page) Count(n int) string { return report.Number(float64(n)) }
 
@@ -189,6 +201,9 @@ func (p *page) row(name string, index int) pointRow {
 	o := point.Outputs[name]
 	r := pointRow{Index: index, Where: report.Label(settings(index, p.Varied)), Mean: report.Number(float64(o.Mean)), Interval: "–",
 		Imprecise: point.Precise != nil && !*point.Precise}
+	if len(p.Varied) > 2 {
+		r.Where = fmt.Sprint("point ", index)
+	}
 	width := float64(o.Interval[1] - o.Interval[0])
 	if width > 0 {
 		mean, low, high := stats.Format(float64(o.Mean), float64(o.Interval[0]), float64(o.Interval[1]))

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -28,13 +29,14 @@ func (s *section) plot(log bool) {
 	}
 	var detailed []int
 	for i := range s.Points {
-		if o := s.at(i); o.N > 1 && len(o.Histogram) > 0 {
+		if o := s.at(i); o.N > 1 && o.Histogram != nil {
 			detailed = append(detailed, i)
 		}
 	}
 	if len(detailed) > 1 && !s.at(detailed[0]).Proportion {
 		s.Response = append(s.Response, s.boxes(y).Figure())
 	}
+	slices.SortStableFunc(detailed, func(a, b int) int { return cmp.Compare(s.at(a).Mean, s.at(b).Mean) })
 	for _, i := range spread(detailed, pageDetails) {
 		s.Details = append(s.Details, s.histogram(i).Figure(), s.convergence(i).Figure())
 	}
@@ -77,6 +79,9 @@ func (s *section) share(n int) string {
 
 func (s *section) boxes(y report.Axis) report.Chart {
 	rows := spread(s.Rows, pageBoxes)
+	if len(s.Points) > pagePoints { // their numbers need more room
+		rows = spread(s.Rows, pageBoxes/2)
+	}
 	x, name := report.Axis{Label: "point"}, strconv.Itoa
 	if len(s.Varied) == 1 && len(rows) <= pageBoxes/2 {
 		x.Label, name = s.Varied[0].Name, s.Varied[0].text
@@ -85,6 +90,9 @@ func (s *section) boxes(y report.Axis) report.Chart {
 	for i, r := range rows {
 		q := s.at(r.Index).Quantiles
 		x.Names = append(x.Names, name(r.Index))
+		if q.P05 <= 0 {
+			y.Log = false
+		}
 		marks = append(marks, report.Mark{X: float64(i), Y: float64(q.P50), Low: float64(q.P05), High: float64(q.P95), BoxLow: float64(q.P25), BoxHigh: float64(q.P75)})
 	}
 	return report.Chart{
@@ -103,15 +111,14 @@ func (s *section) detail(title string, point int, marks []report.Mark) report.Ch
 
 func (s *section) histogram(point int) report.Chart {
 	o, x := s.at(point), report.Axis{Label: s.Name}
-	width := float64(o.Max-o.Min) / float64(len(o.Histogram))
-	first := float64(o.Min) + width/2
+	first, width := o.Histogram.First, o.Histogram.Width
 	if o.Proportion {
-		x.Names, first, width = []string{"false", "true"}, float64(o.Min), 1
+		x.Names, width = []string{"false", "true"}, 1
 	} else if width == 0 {
 		x.Names, first, width = []string{"", report.Number(first), ""}, 1, 1
 	}
 	var marks []report.Mark
-	for i, n := range o.Histogram {
+	for i, n := range o.Histogram.Counts {
 		marks = append(marks, report.Mark{X: first + fp.Unfused(float64(i)*width), Y: float64(n), Width: width})
 	}
 	c := s.detail("Distribution", point, marks)

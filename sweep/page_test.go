@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/stats"
 )
 
 // madeUp returns a grid of a number by ten categories, in which every name and message begins with text.
@@ -22,7 +23,8 @@ func madeUp(points, outputs int, text string, mean func(point int) float64) *Sum
 	}
 	for i := range points {
 		x := Number(mean(i))
-		o := &Output{Estimate: Estimate{N: 9, Mean: x, Interval: [2]Number{x - 1, x + 1}}, Min: x - 2, Max: x + 2, Histogram: []int{4, 5}}
+		o := &Output{Estimate: Estimate{N: 9, Mean: x, Interval: [2]Number{x - 1, x + 1}}, Min: x - 2, Max: x + 2}
+		o.Histogram = stats.NewHistogram([]float64{float64(o.Min), float64(o.Max)}, maxBins)
 		o.Convergence = []Estimate{o.Estimate}
 		p := Point{Point: i, N: 9, Outputs: map[string]*Output{}, Values: []scenario.Value{{Number: float64(1 + i/10)}, {Text: fmt.Sprint(text, i%10)}}}
 		for _, name := range s.Outputs {
@@ -58,7 +60,7 @@ func pageWith(t *testing.T, s *Summary, wanted ...string) string {
 
 func TestPageOfASweep(t *testing.T) {
 	s, _ := ran(t, diceSweep(t, "on_error: skip, vary: {params.mean: [1, 2, 4], params.fault: [none, panic]}"), Options{})
-	text := pageWith(t, s, "Mean by mean", "Mean by fault", "fault = panic", "Distribution at point 5", "Convergence at point 0",
+	text := pageWith(t, s, "Mean by mean", "Mean by fault", "fault = panic", "Distribution at point", "Convergence at point",
 		"<polyline", "=unlucky", fmt.Sprint("--seed ", s.Failures[0].Seed), "runs failed", "Every value of this output is 0.", "too few values")
 	if text != pageWith(t, s) {
 		t.Error("the same summary gives another page")

@@ -72,10 +72,10 @@ type Output struct {
 	// Proportion says that the values are booleans, and the interval is Wilson's.
 	Proportion bool `json:"proportion,omitempty"`
 
-	// Histogram has equal bins from Min to Max, and Convergence the estimate at growing N. Both are kept for at most
+	// Histogram has the values behind Quantiles, and Convergence the estimate at growing N. Both are kept for at most
 	// maxDetailed points, evenly spread.
-	Histogram   []int      `json:"-"`
-	Convergence []Estimate `json:"-"`
+	Histogram   *stats.Histogram `json:"-"`
+	Convergence []Estimate       `json:"-"`
 }
 
 // Quantiles are those of the first maxSample values, which are a random sample of all.

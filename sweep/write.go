@@ -239,12 +239,8 @@ func (d *distributions) output(name string) *Output {
 	q := func(p float64) Number { return Number(stats.Quantile(sample, p)) }
 	o.Quantiles = Quantiles{q(0.05), q(0.25), q(0.5), q(0.75), q(0.95)}
 	o.Min, o.Max, o.Proportion, o.Convergence = Number(m.runs.Min), Number(m.runs.Max), m.proportion(), d.convergence[name]
-	if width := m.runs.Max - m.runs.Min; d.convergence != nil && finite(width) {
-		distinct := len(slices.Compact(slices.Clone(sample)))
-		o.Histogram = make([]int, min(maxBins, distinct, 1+int(math.Sqrt(float64(len(sample))))))
-		for _, x := range sample {
-			o.Histogram[min(int((x-m.runs.Min)/cmp.Or(width, 1)*float64(len(o.Histogram))), len(o.Histogram)-1)]++
-		}
+	if d.convergence != nil {
+		o.Histogram = stats.NewHistogram(sample, maxBins)
 	}
 	return o
 }
