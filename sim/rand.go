@@ -1,10 +1,10 @@
 package sim
 
 import (
-	"encoding/binary"
-	"errors"
+	"bytes"
 	"math"
-	"math/bits"
+	"math/rand/v2"
+	"unsafe"
 
 	"github.com/simnode/simnode/fp"
 )
@@ -15,26 +15,19 @@ import (
 // do. Continuous distributions are drawn by inversion where that is practical: one uniform a draw,
 // monotone in it, so that common and antithetic random numbers work.
 type Rand struct {
-	// The state is in bytes so that a Rand has no padding: the engine fits it in an entity's cache line.
-	hi, lo [8]byte
+	// state is a rand.PCG, as bytes so that a Rand has no padding: the engine fits it in an entity's cache line.
+	state [unsafe.Sizeof(rand.PCG{})]byte
 	// mirror is -1 in an antithetic stream, whose output has every bit inverted, and 0 otherwise.
 	mirror int8
 }
 
-func (r *Rand) state() (hi, lo uint64) {
-	return binary.LittleEndian.Uint64(r.hi[:]), binary.LittleEndian.Uint64(r.lo[:])
-}
-
-func (r *Rand) setState(hi, lo uint64) {
-	binary.LittleEndian.PutUint64(r.hi[:], hi)
-	binary.LittleEndian.PutUint64(r.lo[:], lo)
-}
+func (r *Rand) pcg() *rand.PCG { return (*rand.PCG)(unsafe.Pointer(&r.state)) }
 
 // NewRand returns the stream of the entity id in a run with the given seed.
 func NewRand(seed uint64, id EntityID) Rand {
 	a := mix64(seed ^ 0x9e3779b97f4a7c15)
 	var r Rand
-	r.setState(mix64(a+uint64(id)), mix64(a^mix64(uint64(id)+0x632be59bd9b4e019)))
+	r.pcg().Seed(mix64(a+uint64(id)), mix64(a^mix64(uint64(id)+0x632be59bd9b4e019)))
 	return r
 }
 
@@ -57,52 +50,32 @@ func mix64(z uint64) uint64 {
 	return z ^ z>>31
 }
 
-// One of these precedes an encoded state.
+// plainMark begins the encoding of a rand.PCG; an antithetic stream has mirrorMark instead.
 const plainMark, mirrorMark = "pcg:", "pcg~"
 
 // AppendState appends the state of the stream.
 func (r *Rand) AppendState(dst []byte) []byte {
-	mark := plainMark
+	out, _ := r.pcg().AppendBinary(dst)
 	if r.mirror != 0 {
-		mark = mirrorMark
+		copy(out[len(dst):], mirrorMark)
 	}
-	hi, lo := r.state()
-	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(append(dst, mark...), hi), lo)
+	return out
 }
 
 // LoadState sets the state that AppendState wrote.
 func (r *Rand) LoadState(data []byte) error {
-	switch string(data[:max(len(data)-16, 0)]) {
-	case plainMark:
-		r.mirror = 0
-	case mirrorMark:
-		r.mirror = -1
-	default:
-		return errors.New("invalid PCG encoding")
+	r.mirror = 0
+	if state, ok := bytes.CutPrefix(data, []byte(mirrorMark)); ok {
+		r.mirror, data = -1, append([]byte(plainMark), state...)
 	}
-	data = data[len(plainMark):]
-	r.setState(binary.BigEndian.Uint64(data), binary.BigEndian.Uint64(data[8:]))
-	return nil
+	return r.pcg().UnmarshalBinary(data)
 }
 
 // Uint64 returns 64 uniform bits.
-func (r *Rand) Uint64() uint64 {
-	const (
-		mulHi, mulLo = 2549297995355413924, 4865540595714422341
-		incHi, incLo = 6364136223846793005, 1442695040888963407
-	)
-	oldHi, oldLo := r.state()
-	hi, lo := bits.Mul64(oldLo, mulLo)
-	hi += oldHi*mulLo + oldLo*mulHi
-	lo, carry := bits.Add64(lo, incLo, 0)
-	hi, _ = bits.Add64(hi, incHi, carry)
-	r.setState(hi, lo)
-	hi = (hi ^ hi>>32) * 0xda942042e4dd58b5
-	return (hi^hi>>48)*(lo|1) ^ uint64(r.mirror)
-}
+func (r *Rand) Uint64() uint64 { return r.pcg().Uint64() ^ uint64(r.mirror) } // too large to inline, so hot paths repeat it
 
 // Float64 returns a uniform number in [0, 1) with 53 bits.
-func (r *Rand) Float64() float64 { return float64(r.Uint64()>>11) * 0x1p-53 }
+func (r *Rand) Float64() float64 { return float64((r.pcg().Uint64()^uint64(r.mirror))>>11) * 0x1p-53 }
 
 // open returns a uniform number in (0, 1).
 func (r *Rand) open() float64 { return openUnit(r.Uint64()) }
@@ -115,7 +88,7 @@ func (r *Rand) IntN(n int64) int64 {
 	if n <= 0 {
 		panic(breach("IntN(%d): the bound must be positive", n))
 	}
-	hi, lo := mul64(r.Uint64(), uint64(n))
+	hi, lo := mul64(r.pcg().Uint64()^uint64(r.mirror), uint64(n))
 	if lo < uint64(n) {
 		for limit := -uint64(n) % uint64(n); lo < limit; {
 			hi, lo = mul64(r.Uint64(), uint64(n))
@@ -154,11 +127,11 @@ func (r *Rand) Exp(mean float64) float64 {
 // nearest tick; it saturates at Forever.
 func (r *Rand) ExpDuration(mean Duration) Duration {
 	need(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
-	x := fp.Unfused(-float64(mean) * math.Log(openUnit(r.Uint64()))) // open, without its call
-	if x >= math.MaxInt64 {
+	negated := fp.Unfused(float64(mean) * math.Log(openUnit(r.pcg().Uint64()^uint64(r.mirror)))) // open, without its call
+	if negated <= -math.MaxInt64 {
 		return Forever
 	}
-	return Duration(x + 0.5)
+	return Duration(0.5 - negated)
 }
 
 // Normal returns a normal number with the given mean and standard deviation of 0 or more, by

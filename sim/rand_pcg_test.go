@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"math"
 	"math/rand/v2"
 	"testing"
 )
@@ -20,5 +21,9 @@ func TestRandIsTheStandardPCGOrItsMirror(t *testing.T) {
 	}
 	if want, _ := standard.MarshalBinary(); !bytes.Equal(plain.AppendState(nil), want) {
 		t.Error("the encoded states differ")
+	}
+	tail := func(r *Rand) float64 { return math.Exp(-r.ExpDuration(Second).Seconds()) }
+	if plain.IntN(10)+mirrored.IntN(10) != 9 || math.Abs(tail(&plain)+tail(&mirrored)-1) > 1e-8 {
+		t.Error("integers or durations are not mirrored")
 	}
 }

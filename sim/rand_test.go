@@ -666,6 +666,6 @@ func TestStreamsGolden(t *testing.T) {
 
 func randAt(hi, lo uint64) *Rand {
 	r := new(Rand)
-	r.setState(hi, lo)
+	r.pcg().Seed(hi, lo)
 	return r
 }
