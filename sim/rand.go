@@ -127,11 +127,11 @@ func (r *Rand) Exp(mean float64) float64 {
 // nearest tick; it saturates at Forever.
 func (r *Rand) ExpDuration(mean Duration) Duration {
 	need(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
-	negated := fp.Unfused(float64(mean) * math.Log(openUnit(r.pcg().Uint64()^uint64(r.mirror)))) // open, without its call
-	if negated <= -math.MaxInt64 {
+	x := fp.Unfused(-float64(mean) * math.Log(openUnit(r.pcg().Uint64()^uint64(r.mirror)))) // open, without its call
+	if x >= math.MaxInt64 {
 		return Forever
 	}
-	return Duration(0.5 - negated)
+	return Duration(x + 0.5)
 }
 
 // Normal returns a normal number with the given mean and standard deviation of 0 or more, by
