@@ -101,6 +101,8 @@ func partitionOf(j api.JobStatus) (report.Partition, error) {
 // noMap explains why a job has nothing to draw.
 func noMap(j api.JobStatus) error {
 	switch {
+	case j.Spec.Sweep:
+		return fmt.Errorf("%s is a sweep, which has no map", j.ID)
 	case j.Regions > 0:
 		return fmt.Errorf("the cluster does not report the map of %s: check that this program and the nodes have the same version", j.ID)
 	case j.Phase.Ended():

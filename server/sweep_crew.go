@@ -50,6 +50,9 @@ type crews struct {
 // takeBlock answers a block with rows in JSON.
 func (n *Node) takeBlock(ctx context.Context, id string, b block) ([]byte, error) {
 	job := n.machine.state.Load().Job(id)
+	if job == nil && n.catchUp(ctx) == nil {
+		job = n.machine.state.Load().Job(id)
+	}
 	if job == nil {
 		return nil, fmt.Errorf("it has not read %s from the cluster log yet", id)
 	}

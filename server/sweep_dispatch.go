@@ -122,7 +122,7 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		var queued <-chan struct{}
 		b.Runs, queued = d.handOut(held, workers, depth)
 		began, before := time.Now(), len(held)
-		a, err := d.send(ctx, node.Name, question{Ask: askBlock, Job: d.job.ID, Block: b})
+		a, err := d.send(ctx, node, question{Ask: askBlock, Job: d.job.ID, Block: b})
 		if err == nil {
 			err = d.collect(held, a.Data)
 		}
@@ -147,11 +147,16 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 	return ctx.Err()
 }
 
-func (d *dispatcher) send(ctx context.Context, node string, q question) (*answer, error) {
-	if node == d.config.Name {
+func (d *dispatcher) send(ctx context.Context, node control.Node, q question) (*answer, error) {
+	if node.Name == d.config.Name {
 		return d.serve(ctx, &q)
 	}
-	return d.peers.ask(ctx, node, q)
+	// A link drops what was sent before it reached a restarted node.
+	linking, cancel := context.WithTimeout(ctx, askFor)
+	defer cancel()
+	for d.cluster.Boot(node.Name) != node.Boot && sleep(linking, sweepTick) {
+	}
+	return d.peers.ask(ctx, node.Name, q)
 }
 
 // handOut tops up what a node holds to depth replications a worker, but not beyond its share of what is left.

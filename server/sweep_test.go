@@ -78,15 +78,6 @@ func (g *gatedSweep) check(err error) {
 	}
 }
 
-func (g *gatedSweep) until(what string, holds func() bool) {
-	g.Helper()
-	for !holds() {
-		if !sleep(g.ctx, 5*time.Millisecond) {
-			g.Fatalf("timed out waiting for %s", what)
-		}
-	}
-}
-
 // advance admits runs until the log of a node has more rows.
 func (g *gatedSweep) advance(n *Node) {
 	batches := func() int {
@@ -96,7 +87,7 @@ func (g *gatedSweep) advance(n *Node) {
 		return 0
 	}
 	before := batches()
-	g.until("rows in the log", func() bool {
+	eventually(g.T, "rows in the log", func() bool {
 		if left, _ := os.ReadDir(g.tickets); len(left) == 0 {
 			g.check(os.Mkdir(filepath.Join(g.tickets, rand.Text()), 0o700))
 			time.Sleep(100 * time.Millisecond)
@@ -108,7 +99,7 @@ func (g *gatedSweep) advance(n *Node) {
 // driver waits for a node that drives the sweep with a progress.
 func (g *gatedSweep) driver(nodes []*Node, with func(sweep.Progress) bool) (i int) {
 	g.Helper()
-	g.until("a coordinator", func() bool {
+	eventually(g.T, "a coordinator", func() bool {
 		i = slices.IndexFunc(nodes, func(n *Node) bool { r := n.sweeper.current.Load(); return r != nil && with(r.drive.Progress()) })
 		return i >= 0
 	})
@@ -147,10 +138,11 @@ func TestSweepLosesANode(t *testing.T) {
 		t.Run(victim, func(t *testing.T) {
 			t.Parallel()
 			nodes := testCluster(t, 3, withTurnstile)
+			allVote(t, nodes...)
 			g := submitGated(t, nodes[0])
 			g.advance(nodes[0])
 			i := (g.driver(nodes, func(sweep.Progress) bool { return true }) + offset) % 3
-			g.until("the victim to hold a run", func() bool {
+			eventually(g.T, "the victim to hold a run", func() bool {
 				c := &nodes[i].crews
 				c.mu.Lock()
 				defer c.mu.Unlock()
@@ -175,7 +167,7 @@ func TestSweepSurvivesARestart(t *testing.T) {
 	a := testNode(t, "a", func(c *Config) { withTurnstile(c); c.Dir, c.Role = first.config.Dir, control.Coordinates })
 	g.driver([]*Node{a}, reusing)
 	testNode(t, "b", func(c *Config) { c.Role, c.Join = control.Works, []string{a.Address()} })
-	g.until("news of the node without the model", func() bool {
+	eventually(g.T, "news of the node without the model", func() bool {
 		p, _ := backend{a}.Progress(g.job.ID)
 		return strings.Contains(p.Reason, "node b") && strings.Contains(p.Reason, "turnstile")
 	})
@@ -209,7 +201,7 @@ func TestSweepIsAJob(t *testing.T) {
 	if p := wait(t, c, single); p.Phase != control.Done {
 		t.Errorf("single run: %+v", p)
 	}
-	g.until("a pause", func() bool { return g.job.Pause(ctx) == nil })
+	eventually(g.T, "a pause", func() bool { return g.job.Pause(ctx) == nil })
 	g.driver([]*Node{n}, working)
 	if runs, _ := n.sweeper.current.Load().handOut(map[runKey]bool{}, 1, 1); runs != nil {
 		t.Fatalf("a paused sweep handed out %v", runs)

@@ -57,7 +57,7 @@ type Progress struct {
 	// stopping by precision.
 	Done, Reused, Failed, Left int
 	Events                     uint64
-	// Estimates are those of the earliest Point in progress.
+	// Estimates are those of the earliest Point in progress that has any.
 	Point     int
 	Estimates map[string]Estimate
 }
@@ -201,13 +201,13 @@ func (d *Drive) Progress() Progress {
 	s, p := d.Sweep, d.progress
 	fewest, most := float64(s.Fewest)/float64(s.sharers(d.Part)), float64(s.Most)/float64(s.sharers(d.Part))
 	total := float64(d.finishedRuns)
-	for i, point := range slices.Sorted(maps.Keys(d.active)) {
+	for _, point := range slices.Sorted(maps.Keys(d.active)) {
 		t := d.active[point]
 		needed := fewest
 		if excess := s.excessOf(d.Part, t); t.n > 1 {
 			needed = max(fewest, min(most, float64(t.n)*excess*excess))
 		}
-		if total += needed; i == 0 {
+		if total += needed; len(p.Estimates) == 0 {
 			p.Point, p.Estimates = point, map[string]Estimate{}
 			for name, m := range t.outputs {
 				p.Estimates[name] = m.estimate(s.Confidence)
