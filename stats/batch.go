@@ -25,26 +25,39 @@ const (
 	maxCorrelation = 0.5
 	// A series that changes less often says too little about its variance: think of a rare event that never happened.
 	minChanges = 2 * batches
+	// A series that has crossed its mean this often has forgotten how it started.
+	settledCrossings = 4
 )
 
 // MSER returns how many leading values to discard as warm-up: the number that minimizes the marginal standard
 // error of the rest (White 1997). It returns ErrUnsettled if that is more than half of them.
+//
+// That rule alone also cuts off chance peaks, which biases the mean of a queue. So the warm-up ends at the latest
+// when the values have crossed the mean of the rest a few times (Fishman 1973).
 func MSER(values []float64) (int, error) {
 	if len(values) < batches {
 		return 0, ErrTooShort
 	}
 	var rest Moments
-	cut, least := len(values), math.Inf(1)
+	cut, least, mean := len(values), math.Inf(1), 0.0
 	for i := len(values) - 1; i >= 0; i-- {
 		rest.Add(values[i])
 		n := float64(rest.N)
 		// A short tail can be calm by chance, so it is no candidate.
 		if e := rest.squares / (n * n); rest.N >= len(values)/4 && e <= least {
-			cut, least = i, e
+			cut, least, mean = i, e, rest.Mean
 		}
 	}
 	if cut > len(values)/2 {
 		return 0, ErrUnsettled
+	}
+	for i, crossed := 1, 0; i < cut; i++ {
+		if (values[i] > mean) != (values[i-1] > mean) {
+			crossed++
+		}
+		if crossed == settledCrossings {
+			return i, nil
+		}
 	}
 	return cut, nil
 }

@@ -81,7 +81,7 @@ func (p *parallel) add(f factor, x, length int, colours bool) {
 		}
 	}
 	// A few distinct values all get a label; of many, only the ends do.
-	many, last := len(axis.Ticks) > 8, 0
+	many, last := len(axis.Ticks) > 8 && f.axis.Names == nil, 0
 	for _, y := range slices.Sorted(maps.Keys(axis.Ticks)) {
 		if y > 0 && y < parallelHeight && (many || y-last < labelHeight) {
 			delete(axis.Ticks, y)

@@ -107,7 +107,7 @@ func TestIntervalsOfOneRunCoverTheTruth(t *testing.T) {
 		{series: 0, warmup: 10 * sim.Minute, truth: 4, least: 0.92},         // in_system
 		{series: 1, warmup: 10 * sim.Minute, truth: 4, least: 0.92},         // wait
 		{series: 2, warmup: 10 * sim.Minute, truth: 0.8 * 0.8, least: 0.92}, // delayed
-		{series: 0, warmup: sim.AutoWarmup, truth: 4, least: 0.85},
+		{series: 0, warmup: sim.AutoWarmup, truth: 4, least: 0.9},
 		{series: 2, warmup: sim.AutoWarmup, truth: 0.8 * 0.8, least: 0.9},
 	}
 	for seed := range runs {
