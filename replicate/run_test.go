@@ -193,6 +193,9 @@ func TestFailuresAreErrors(t *testing.T) {
 const tiny = "{model: phold, end: 1 s, params: {entities: 2}}"
 
 func TestRunsLeaveNothingBehind(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes a thousand runs or more")
+	}
 	setup := load(t, tiny)
 	heapAfter := func(runs int) int64 {
 		for range runs {

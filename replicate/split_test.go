@@ -34,6 +34,9 @@ func overflow(arrivals, seconds float64, n int) (total float64) {
 
 // Estimates are skewed, so they are compared by ratio. Each stage may add an error of a tenth.
 func TestSplittingMatchesTheory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes a thousand runs or more")
+	}
 	setup := load(t, "{model: queue, end: 150 s, params: {arrival_rate: 0.6 1/s, transit: 0 s}}")
 	split := levels("in_system", 1200, 9, 12, 15, 18, 21, 24, 27, 30)
 	got := run(t, setup, replicate.Options{Split: split})
@@ -48,6 +51,9 @@ func TestSplittingMatchesTheory(t *testing.T) {
 
 // Even three trials a stage, with rare forks, must be right on average.
 func TestSplittingIsUnbiasedAndRepeatable(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes a thousand runs or more")
+	}
 	setup := load(t, "{model: queue, end: 10 s, params: {arrival_rate: 0.6 1/s, transit: 0 s}}")
 	o := replicate.Options{Split: levels("in_system", 3, 2, 3, 4)}
 	o.Split.Every = 2 * sim.Second
