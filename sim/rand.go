@@ -78,7 +78,7 @@ func (r *Rand) Uint64() uint64 { return r.pcg().Uint64() ^ uint64(r.mirror) } //
 func (r *Rand) Float64() float64 { return float64((r.pcg().Uint64()^uint64(r.mirror))>>11) * 0x1p-53 }
 
 // open returns a uniform number in (0, 1).
-func (r *Rand) open() float64 { return openUnit(r.Uint64()) }
+func (r *Rand) open() float64 { return fp.Unfused(openUnit(r.Uint64())) }
 
 func openUnit(x uint64) float64 { return (float64(x>>12) + 0.5) * 0x1p-52 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"math"
-	"slices"
 	"time"
 )
 
@@ -35,7 +34,7 @@ func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*P
 	if len(s.Until) > 0 {
 		p.Round = s.Round
 	}
-	points := slices.Compact([]int{0, n / 2, n - 1})
+	points := s.trialPoints()
 	for _, point := range points {
 		r, err := s.trial(ctx, point, o.Regions, patience)
 		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {

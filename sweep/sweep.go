@@ -81,11 +81,21 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		return w, err
 	}
 	w.Spec.From = fmt.Sprintf("%s@%d", where, w.fork.Number)
-	first, err := w.Template.At(0)
-	if err != nil {
-		return nil, err
+	for _, point := range w.trialPoints() {
+		v, err := w.Template.At(point)
+		if err == nil {
+			err = usage.Wrap(w.fork.Check(v.Program))
+		}
+		if err != nil {
+			return nil, err
+		}
 	}
-	return w, usage.Wrap(w.fork.Check(first.Program))
+	return w, nil
+}
+
+// trialPoints are the first, middle and last point.
+func (s *Sweep) trialPoints() []int {
+	return slices.Compact([]int{0, s.Template.Points / 2, s.Template.Points - 1})
 }
 
 // Open checks a complete spec. It reads no file and runs no model code.

@@ -1,37 +1,19 @@
 package queue
 
 import (
-	"fmt"
 	"math"
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/sim"
 )
 
 // finish runs a shipped scenario.
 func finish(t *testing.T, name string, seed int, set string) *sim.Final {
 	t.Helper()
-	s, err := scenario.Load("../../scenarios/queue-"+name+".yaml",
-		scenario.Options{Models: []sim.Model{Model()}, Seed: fmt.Sprint(seed), Set: strings.Fields(set)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	rec, err := record.New(s.Program, record.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	out, err := node.Run(t.Context(), s.Program, node.Options{Regions: 1, Workers: 1, Sink: rec})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := rec.Finish(out.End); err != nil {
-		t.Fatal(err)
-	}
-	return out.Final(rec)
+	_, f := modeltest.Run(t, modeltest.Open(t, Model(), "../../scenarios/queue-"+name+".yaml", strings.Fields(set)...), seed, 1)
+	return f
 }
 
 // run returns the results of a shipped scenario, and the mean of each label as "series/label".
