@@ -129,7 +129,7 @@ func (r *Recorder) writeLabels() error {
 		return nil
 	}
 	columns := seriesColumns()
-	shared := len(columns) - len(ranks()) // all but the quantiles
+	shared := slices.IndexFunc(columns, func(c column) bool { return c.name == "p05" }) // labels have no quantiles
 	t, err := r.create(labelsName, slices.Insert(columns[:shared], 1, column{name: "label", typ: text}))
 	if err != nil {
 		return err
