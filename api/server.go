@@ -11,7 +11,6 @@ import (
 
 	"connectrpc.com/connect"
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
 )
@@ -148,7 +147,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 
 // routes are the handlers of all paths. What each needs stands in rules.
 func (s *Server) routes() *http.ServeMux {
-	mux := http.NewServeMux()
+	mux := probeRoutes(func() error { return s.config.Backend.Ready() }, s.config.Metrics, s.limits)
 	mux.Handle(simnodev1connect.NewClusterHandler(calls{s}, strict(),
 		connect.WithConditionalHandlerOptions(func(spec connect.Spec) []connect.HandlerOption {
 			return []connect.HandlerOption{connect.WithReadMaxBytes(int(bodyLimit(spec.Procedure)))}
@@ -157,12 +156,7 @@ func (s *Server) routes() *http.ServeMux {
 			s.log.Error("API call panicked", "call", spec.Procedure, "panic", cause)
 			return connect.NewError(connect.CodeInternal, errInternal)
 		})))
-	mux.HandleFunc("GET "+pathHealth, func(w http.ResponseWriter, _ *http.Request) { plain(w, http.StatusOK, "ok") })
-	mux.HandleFunc("GET "+pathReady, s.ready)
 	mux.HandleFunc("GET "+pathJobs+"{job}/files/{name}", s.download)
-	if s.config.Metrics != nil {
-		mux.Handle("GET "+pathMetrics, promhttp.HandlerFor(s.config.Metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: s.limits.Write}))
-	}
 	return mux
 }
 
@@ -172,17 +166,6 @@ func bodyLimit(path string) int64 {
 		return maxSubmitBody
 	}
 	return maxBody
-}
-
-// notReady starts the response of a node that is not ready; the reason follows.
-const notReady = "not ready: "
-
-func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
-	if err := s.config.Backend.Ready(); err != nil {
-		plain(w, http.StatusServiceUnavailable, notReady+err.Error())
-		return
-	}
-	plain(w, http.StatusOK, "ready")
 }
 
 // plain answers with a line of text.

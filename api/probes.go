@@ -1,0 +1,73 @@
+package api
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+)
+
+// Probes serves /healthz, /readyz and /metrics on a port of their own, over plain HTTP and without credentials, as a kubelet
+// needs them. Clients that crowd the API therefore cannot make a process look dead.
+type Probes struct {
+	addr net.Addr
+	http *http.Server
+	done chan struct{}
+}
+
+// ServeProbes listens on address until Close. A nil ready is always ready, and nil metrics are not served.
+func ServeProbes(address string, ready func() error, metrics prometheus.Gatherer) (*Probes, error) {
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("cannot listen for health checks: %w; choose another address with --health", err)
+	}
+	if ready == nil {
+		ready = func() error { return nil }
+	}
+	limits := Limits{}.withDefaults()
+	p := &Probes{addr: l.Addr(), done: make(chan struct{}), http: &http.Server{
+		Handler:     probeRoutes(ready, metrics, limits),
+		ReadTimeout: limits.Header, WriteTimeout: limits.Write, IdleTimeout: limits.Idle, MaxHeaderBytes: 16 << 10,
+	}}
+	go func() {
+		defer close(p.done)
+		_ = p.http.Serve(newCrowd(l, limits.Connections)) // if it fails, so do the probes
+	}()
+	return p, nil
+}
+
+// Addr is where the probes are served.
+func (p *Probes) Addr() string { return p.addr.String() }
+
+// Close stops serving.
+func (p *Probes) Close() error {
+	err := p.http.Close()
+	<-p.done
+	if errors.Is(err, net.ErrClosed) {
+		return nil
+	}
+	return err
+}
+
+// notReady starts the response of a node that is not ready; the reason follows.
+const notReady = "not ready: "
+
+// probeRoutes are the paths that the API and Probes share.
+func probeRoutes(ready func() error, metrics prometheus.Gatherer, limits Limits) *http.ServeMux {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET "+pathHealth, func(w http.ResponseWriter, _ *http.Request) { plain(w, http.StatusOK, "ok") })
+	mux.HandleFunc("GET "+pathReady, func(w http.ResponseWriter, _ *http.Request) {
+		if err := ready(); err != nil {
+			plain(w, http.StatusServiceUnavailable, notReady+err.Error())
+			return
+		}
+		plain(w, http.StatusOK, "ready")
+	})
+	if metrics != nil {
+		mux.Handle("GET "+pathMetrics, promhttp.HandlerFor(metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: limits.Write}))
+	}
+	return mux
+}
