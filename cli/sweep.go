@@ -8,13 +8,16 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
@@ -29,6 +32,7 @@ type sweepFlags struct {
 	options                        sweep.Options
 	replications, workers, regions count
 	yes, quiet                     bool
+	part, only, health             string
 	format                         *word
 }
 
@@ -64,7 +68,7 @@ func (e *env) loadSweep(cmd *cobra.Command, f *sweepFlags, file string) (*sweep.
 		return nil, err
 	}
 	f.spec.Name, f.spec.Replications = e.locate(file), f.replications.n
-	s, err := sweep.Load(cmd.Context(), f.spec, e.models)
+	s, err := loadUntilDone(cmd.Context(), f.spec, e.models)
 	if err != nil {
 		return nil, err
 	}
@@ -75,8 +79,25 @@ func (e *env) loadSweep(cmd *cobra.Command, f *sweepFlags, file string) (*sweep.
 	return s, nil
 }
 
+// loadUntilDone is sweep.Load, but returns when ctx is done: reading a file and a model's setup cannot be interrupted.
+func loadUntilDone(ctx context.Context, spec sweep.Spec, models []sim.Model) (*sweep.Sweep, error) {
+	var s *sweep.Sweep
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		s, err = sweep.Load(ctx, spec, models)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return s, err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
 func (e *env) sweepCommand() *cobra.Command {
-	f, part, only := newSweepFlags(), "", ""
+	f := newSweepFlags()
 	cmd := &cobra.Command{
 		Use:   "sweep FILE [flags]",
 		Short: "Run a scenario many times and estimate its outputs",
@@ -94,26 +115,66 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 75 interrupted and 
 	f.addSpec(flags)
 	f.addMachine(cmd)
 	flags.StringVar(&f.options.Out, "out", "", "output directory or s3:// URL `WHERE` (default out/NAME-sweep for NAME.yaml)")
-	flags.StringVar(&part, "part", "", "run only share `I/N`, counting from 0 or from 1; sweep merge combines the parts")
-	flags.StringVar(&only, "only", "", "run only `POINT:REPLICATION`, in this process, and print its row")
+	flags.StringVar(&f.part, "part", "", "run only share `I/N`, counting from 0 or from 1; sweep merge combines the parts")
+	flags.BoolVar(&f.options.Merge, "merge", false, "with --part: also merge, if all other parts have finished in the same --out")
+	flags.StringVar(&f.health, "health", "", "serve /healthz and /readyz for probes at `HOST:PORT`, over plain HTTP")
+	flags.StringVar(&f.only, "only", "", "run only `POINT:REPLICATION`, in this process, and print its row")
 	flags.BoolVar(&f.options.Fresh, "fresh", false, "discard the runs stored in --out")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
-		f.yes = f.yes || flags.Changed("only")
-		s, err := e.loadSweep(cmd, f, args[0])
-		if err == nil && flags.Changed("part") {
-			f.options.Part, err = sweep.ParsePart(part)
-		}
-		if err != nil {
-			return err
-		}
-		if flags.Changed("only") {
-			return e.sweepOnly(cmd.Context(), s, only, f.regions.n)
-		}
-		return e.runSweep(cmd.Context(), s, f, s.Run)
+		return e.sweepFile(cmd, f, args[0])
 	})
 	cmd.AddCommand(e.sweepPlan(), e.sweepMerge())
 	return cmd
+}
+
+// sweepFile carries out "sweep FILE".
+func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err error) {
+	ctx, flags := cmd.Context(), cmd.Flags()
+	if flags.Changed("part") {
+		f.options.Part, err = sweep.ParsePart(f.part)
+	} else if f.options.Merge {
+		err = usage.Errorf("--merge needs --part I/N: a sweep without parts writes its results anyway")
+	}
+	if err = cmp.Or(err, notEmpty(flags, "health")); err != nil {
+		return err
+	}
+	var loaded atomic.Bool
+	if f.health != "" {
+		probes, err := api.ServeProbes(f.health, func() error {
+			if !loaded.Load() {
+				return errors.New("the scenario is being loaded")
+			}
+			return nil
+		}, nil)
+		if err != nil {
+			return usage.Wrap(err)
+		}
+		defer probes.Close()
+		e.notify(fmt.Sprintf("answering probes at http://%s", probes.Addr()))
+	}
+	f.yes = f.yes || flags.Changed("only")
+	s, err := e.loadSweep(cmd, f, file)
+	if err != nil {
+		return stoppedOr(ctx, err, "before the first run")
+	}
+	loaded.Store(true)
+	if flags.Changed("only") {
+		return e.sweepOnly(ctx, s, f.only, f.regions.n)
+	}
+	return e.runSweep(ctx, s, f, s.Run)
+}
+
+// stoppedOr makes any error after a signal a stop: a scheduler should start the command again, and a fault that is real will
+// show then.
+func stoppedOr(ctx context.Context, err error, when string) error {
+	if ctx.Err() == nil {
+		return err
+	}
+	if !errors.Is(err, context.Canceled) {
+		when += fmt.Sprintf(" (%v)", err)
+	}
+	return &session.StoppedError{State: "stopped " + when, Command: "the same command"}
 }
 
 func (e *env) sweepOnly(ctx context.Context, s *sweep.Sweep, which string, regions int) error {
@@ -147,14 +208,17 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 		runs += fmt.Sprintf(" (%s already stored)", summary.Group(uint64(last.Reused)))
 	}
 	switch {
-	case errors.Is(err, context.Canceled):
-		return &session.StoppedError{State: "stopped after " + runs, Command: "the same command"}
+	case err != nil && ctx.Err() != nil:
+		return stoppedOr(ctx, err, "after "+runs)
 	case errors.As(err, new(*sweep.Failure)):
 		return fmt.Errorf("%w\nfinished runs are stored; to continue past failures, add --set sweep.on_error=skip", err)
 	case err != nil:
 		return err
 	case result == nil && f.format.text == "json":
 		return e.printJSON(map[string]any{"part": o.Part, "runs": last.Done, "reused": last.Reused, "failed": last.Failed})
+	case result == nil && o.Merge:
+		_, err = fmt.Fprintf(e.stdout, "part %v is done: %s, %d failed; the part that finishes last will merge\n", o.Part, runs, last.Failed)
+		return err
 	case result == nil:
 		_, err = fmt.Fprintf(e.stdout, "part %v is done: %s, %d failed; when all are, use %s sweep merge %s\n", o.Part, runs, last.Failed, e.program, usage.Quote(o.Out))
 		return err
@@ -193,7 +257,7 @@ those of a single machine. If the precision asked for needs more runs than the p
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
 		parts, err := sweep.FindParts(cmd.Context(), args, e.models)
 		if err != nil {
-			return err
+			return stoppedOr(cmd.Context(), err, "before the merge")
 		}
 		defer parts.Close()
 		if left := parts.Unfinished; len(left) > 0 && !complete {

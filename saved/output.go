@@ -20,6 +20,9 @@ import (
 // stays, since removing it could take the lock away from a run that has just started.
 const outputLock = ".lock"
 
+// ErrOutputLocked is in the error of LockOutput if another process has the lock.
+var ErrOutputLocked = errors.New("another run is writing")
+
 // LockOutput creates an output directory and keeps other writers out of it.
 func LockOutput(dir string) (io.Closer, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
@@ -30,7 +33,7 @@ func LockOutput(dir string) (io.Closer, error) {
 	case err != nil:
 		return nil, &record.DirError{Dir: dir, Err: err}
 	case !mine:
-		return nil, usage.Errorf("another run is writing to %s: choose another directory with --out", dir)
+		return nil, usage.Errorf("%w to %s: choose another directory with --out", ErrOutputLocked, dir)
 	}
 	return lock, nil
 }

@@ -3,13 +3,17 @@ package sweep
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -32,7 +36,6 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 		}
 	}()
 	var first marker
-	done := map[Part]bool{}
 	for i, where := range sources {
 		if _, err := os.Stat(filepath.Join(where, ledgerDir)); err != nil && !archive.IsURL(where) {
 			return nil, noParts(where)
@@ -53,18 +56,11 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 		if latest.Rule != first.Rule {
 			return nil, usage.Errorf("%s and %s hold parts of different sweeps: all parts need the same scenario, input files, seed and sweep settings", p.places[0], at)
 		}
-		for _, m := range markers {
-			done[m.Part] = done[m.Part] || m.Done && m.Rule == first.Rule
-		}
 	}
 	if len(sources) == 0 {
 		return nil, usage.Errorf("nothing to merge: specify the directories of the parts")
 	}
-	for i := range min(first.Part.Of, maxParts) {
-		if part := (Part{i, first.Part.Of}); !done[part] {
-			p.Unfinished = append(p.Unfinished, part)
-		}
-	}
+	p.Unfinished = unfinished(p.places, first.Rule, first.Part.Of)
 	var spec Spec
 	if err := p.places[0].read(ctx, first.Rule+".sweep", &spec); err != nil {
 		return nil, err
@@ -75,11 +71,19 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 	return p, err
 }
 
-// ErrNoParts is in the error for a place that no part has written to.
-var ErrNoParts = errors.New("holds no part of a sweep")
+// unfinished lists those of the n parts of a sweep that have finished in none of the places.
+func unfinished(places []*place, rule string, n int) (parts []Part) {
+	for i := range min(n, maxParts) {
+		part := Part{i, n}
+		if !slices.ContainsFunc(places, func(p *place) bool { return p.hasFinished(rule, part) }) {
+			parts = append(parts, part)
+		}
+	}
+	return parts
+}
 
 func noParts(where string) error {
-	return usage.Errorf("%s %w: specify what was passed as --out to sweep --part", where, ErrNoParts)
+	return usage.Errorf("%s holds no part of a sweep: specify what was passed as --out to sweep --part", where)
 }
 
 func (p *place) markers(ctx context.Context) (list []marker, err error) {
@@ -101,6 +105,38 @@ func (p *place) markers(ctx context.Context) (list []marker, err error) {
 func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 	o.Part, o.Fresh = Part{}, false
 	return p.Sweep.run(ctx, o.withDefaults(), p.places)
+}
+
+// mergeIfLast merges if all parts have finished in o.Out, and otherwise returns nil.
+//
+// Every part notes that it has finished before it looks, so the last one sees all notes. If several do, each merges: in a
+// directory one after the other, in an object store at once, which is safe because they replace whole objects with the same
+// bytes. None leaves the merge to another, which might be killed.
+func (s *Sweep) mergeIfLast(ctx context.Context, o Options) (*Summary, error) {
+	const lockRetry = 100 * time.Millisecond
+	at, err := openPlace(ctx, o.Out)
+	if err != nil {
+		return nil, err
+	}
+	parts := &Parts{Sweep: s, places: []*place{at}}
+	defer parts.Close()
+	if len(unfinished(parts.places, s.rule, o.Part.Of)) > 0 {
+		return nil, nil
+	}
+	o.Notify(fmt.Sprintf("part %v is done, and no other is left: merging", o.Part))
+	sayWaiting := sync.OnceFunc(func() { o.Notify(fmt.Sprintf("waiting for another process that is writing to %s", at)) })
+	for {
+		result, err := parts.Merge(ctx, o)
+		if !errors.Is(err, saved.ErrOutputLocked) {
+			return result, err
+		}
+		sayWaiting()
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(lockRetry):
+		}
+	}
 }
 
 // Close closes the places.

@@ -22,7 +22,8 @@ import (
 // A place is a directory or object store with the results of a sweep, and below ledgerDir with
 //
 //	RULE.sweep                     the Spec
-//	IofN.part                      which sweep part I of N has last worked on, and whether it has finished
+//	IofN.part                      which sweep part I of N has last worked on
+//	RULE-IofN.done                 empty; that part has stored all its rows, which stays true when it is started again
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
 //
 // Parts can share a place. Rows of other sweeps are left alone and are of use again when those come back.
@@ -51,7 +52,6 @@ type marker struct {
 	Part    Part      `json:"part"`
 	Rule    string    `json:"rule"`
 	Started time.Time `json:"started"`
-	Done    bool      `json:"done"`
 }
 
 type place struct {
@@ -99,10 +99,28 @@ func (p *place) read(ctx context.Context, name string, v any) error {
 	return json.Unmarshal(e.Content, v)
 }
 
+func doneName(rule string, part Part) string {
+	return fmt.Sprintf("%s-%dof%d.done", rule, part.Index, part.Of)
+}
+
+// hasFinished tells whether a part had finished when the place was opened.
+func (p *place) hasFinished(rule string, part Part) bool {
+	_, done := p.sizes[doneName(rule, part)]
+	return done
+}
+
+// finish notes that a part has finished. It does not replace the note, which a listing could miss meanwhile.
+func (p *place) finish(ctx context.Context, rule string, part Part) error {
+	if p.hasFinished(rule, part) {
+		return nil
+	}
+	return p.Put(ctx, ledgerDir+"/"+doneName(rule, part), bytes.NewReader(nil), 0)
+}
+
 // clear removes the ledgers of all sweeps.
 func (p *place) clear(ctx context.Context) error {
 	for name := range p.sizes {
-		if slices.Contains([]string{".rows", ".sweep", ".part"}, filepath.Ext(name)) {
+		if slices.Contains([]string{".rows", ".sweep", ".part", ".done"}, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {
 				return err
 			}

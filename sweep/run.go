@@ -27,6 +27,8 @@ type Options struct {
 	// Out is the directory or object store for the ledger and the results.
 	Out  string
 	Part Part
+	// Merge makes a part write the results if it finds that all others have finished in Out too.
+	Merge bool
 	// Workers is how many replications run at once, each in so many Regions. The defaults are one region, and as many
 	// workers as that leaves processors for.
 	Workers, Regions int
@@ -49,9 +51,14 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// Run runs the replications that o.Out lacks and writes the results. A part has no results, and its summary is nil.
+// Run runs the replications that o.Out lacks and writes the results. The summary of a part is nil unless it has merged.
 func (s *Sweep) Run(ctx context.Context, o Options) (*Summary, error) {
-	return s.run(ctx, o.withDefaults(), nil)
+	o = o.withDefaults()
+	result, err := s.run(ctx, o, nil)
+	if err == nil && o.Merge && o.Part.Of > 0 {
+		return s.mergeIfLast(ctx, o)
+	}
+	return result, err
 }
 
 // execution is a sweep on this machine.
@@ -185,8 +192,8 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 			return nil, err
 		}
 	}
-	m, markerName := marker{Part: e.Part, Rule: e.rule, Started: time.Now()}, fmt.Sprintf("%dof%d.part", e.Part.Index, e.Part.Of)
 	if e.Part.Of > 0 {
+		m, markerName := marker{Part: e.Part, Rule: e.rule, Started: time.Now()}, fmt.Sprintf("%dof%d.part", e.Part.Index, e.Part.Of)
 		if err := cmp.Or(e.place.write(ctx, e.rule+".sweep", e.Spec), e.place.write(ctx, markerName, m)); err != nil {
 			return nil, err
 		}
@@ -210,8 +217,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	if err = cmp.Or(endMirror(), err, e.ledger.flush()); err != nil || e.Part.Of == 0 {
 		return d, err
 	}
-	m.Done = true
-	return d, e.place.write(ctx, markerName, m)
+	return d, e.place.finish(ctx, e.rule, e.Part)
 }
 
 func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error) {

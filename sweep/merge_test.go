@@ -1,0 +1,103 @@
+package sweep
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/simnode/simnode/saved"
+)
+
+// rowsIn counts the lines in a ledger.
+func rowsIn(t *testing.T, out string) (n int) {
+	files, _ := filepath.Glob(filepath.Join(out, ledgerDir, "*.rows"))
+	for _, name := range files {
+		data, err := os.ReadFile(name)
+		check(t, err)
+		n += strings.Count(string(data), "\n")
+	}
+	return n
+}
+
+func TestPartsThatFinishTogetherMerge(t *testing.T) {
+	s, want := diceSweep(t, "replications: 12"), t.TempDir()
+	ran(t, s, Options{Out: want, Workers: 1})
+	for _, scheme := range []string{"", "file://"} { // a URL has no lock, like any object store
+		out := t.TempDir()
+		for _, how := range []string{"new", "all finished"} { // the second time, every part merges
+			var merged atomic.Int32
+			var parts sync.WaitGroup
+			for i := range 3 {
+				parts.Go(func() {
+					result, err := s.Run(t.Context(), Options{Out: scheme + out, Part: Part{i, 3}, Merge: true, Workers: 1})
+					if err != nil {
+						t.Error(err)
+					} else if result != nil {
+						merged.Add(1)
+					}
+				})
+			}
+			parts.Wait()
+			if n := rowsIn(t, out); merged.Load() == 0 || n != 12 {
+				t.Errorf("%s %s: %d parts merged, with %d rows for 12 runs", scheme, how, merged.Load(), n)
+			}
+			sameResults(t, scheme+how, out, want)
+		}
+	}
+}
+
+func TestTheLastPartMerges(t *testing.T) {
+	s, want, out := diceSweep(t, "until: {output: x, relative: 0.3}, round: 10"), t.TempDir(), t.TempDir()
+	ran(t, s, Options{Out: want, Workers: 1})
+	run := func(ctx context.Context, s *Sweep, o Options) (*Summary, error) {
+		o.Out, o.Merge, o.Workers = out, true, 1
+		return s.Run(ctx, o)
+	}
+	// Neither another sweep nor another number of parts finishes this one.
+	for _, c := range []struct {
+		s    *Sweep
+		part Part
+	}{{diceSweep(t, "replications: 2"), Part{1, 2}}, {s, Part{1, 3}}, {s, Part{0, 2}}} {
+		if result, err := run(t.Context(), c.s, Options{Part: c.part}); result != nil || err != nil {
+			t.Fatalf("part %v: %v, %v", c.part, result, err)
+		}
+	}
+
+	// A scheduler may start a finished part twice and end the spare one.
+	ctx, cancel := context.WithCancel(t.Context())
+	if _, err := run(ctx, s, Options{Part: Part{0, 2}, Progress: func(Progress) { cancel() }}); !errors.Is(err, context.Canceled) {
+		t.Fatalf("spare part: %v", err)
+	}
+
+	// The last part waits for the lock. It is stopped the first time, and gets the lock the second.
+	lock, err := saved.LockOutput(out)
+	check(t, err)
+	defer lock.Close()
+	whenWaiting := func(f func()) Options {
+		return Options{Part: Part{1, 2}, Notify: func(text string) {
+			if strings.HasPrefix(text, "waiting") {
+				f()
+			}
+		}}
+	}
+	ctx, cancel = context.WithCancel(t.Context())
+	if _, err := run(ctx, s, whenWaiting(cancel)); !errors.Is(err, context.Canceled) {
+		t.Fatalf("stopped while waiting: %v", err)
+	}
+	check(t, os.WriteFile(filepath.Join(out, runsFile+".partial"), []byte("left by a merge that was killed"), 0o600))
+	if result, err := run(t.Context(), s, whenWaiting(func() { _ = lock.Close() })); result == nil || err != nil {
+		t.Fatalf("last part: %v, %v", result, err)
+	}
+	sameResults(t, "merged", out, want)
+
+	rows := rowsIn(t, out)
+	if result, err := run(t.Context(), s, Options{Part: Part{0, 2}}); result == nil || err != nil || rowsIn(t, out) != rows {
+		t.Errorf("after the merge: %v, %v, %d rows instead of %d", result, err, rowsIn(t, out), rows)
+	}
+	sameResults(t, "merged again", out, want)
+}
