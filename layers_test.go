@@ -23,7 +23,7 @@ cluster/transport nodeloop
 cluster
 node scenarios
 record scenario
-record/report
+record/report k8s
 summary
 models
 api saved

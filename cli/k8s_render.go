@@ -1,0 +1,105 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/k8s"
+	"github.com/simnode/simnode/usage"
+)
+
+// maxClientSide is the largest packed scenario for a plain "kubectl apply", which copies the ConfigMap, in base64, into
+// an annotation of at most 256 KiB.
+const maxClientSide = 188 << 10
+
+func (e *env) k8sRenderCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "render [FILE] [flags]",
+		Short: "Print Kubernetes manifests for a scenario or a standing cluster",
+		Long: `Validates the scenario in FILE and prints manifests that run it, with the scenario and its tables inside. They are
+those of the Helm chart, and no cluster is contacted:
+
+  simnode k8s render airspace-us --ranks 4 --image IMAGE | kubectl apply -f -
+
+A scenario with a sweep section, or any with --replications or --vary, becomes a sweep; --once makes a single run
+instead. --shape cluster needs no FILE and makes a standing cluster for simnode submit.
+
+The output holds new secret keys unless --secret names a Secret, and a new claim for checkpoints and results unless
+--claim or --store is given. "kubectl delete -f" deletes that claim too.
+
+Exit codes: 0 done, 2 bad usage, values or scenario.`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return nil
+			}
+			return oneFile(cmd, args)
+		},
+		ValidArgsFunction: scenarioFiles,
+	}
+	f := e.releaseFlags(cmd)
+	shape := &word{allowed: []string{"run", "sweep", "cluster"}, name: "SHAPE"}
+	shape.add(cmd, "shape", "", "run, sweep or cluster (default: run or sweep, according to FILE)")
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		r, err := e.release(cmd, f, args)
+		if err != nil {
+			return err
+		}
+		if r.tooLarge {
+			return usage.Errorf("the scenario and its tables are %d KiB when packed, and a ConfigMap holds %d: write them to the claim or an "+
+				"object store with \"%s k8s pack %s --out WHERE\", and name that place with --packed-at", len(r.packed)>>10, maxInConfigMap>>10, e.program, args[0])
+		}
+		manifests, err := r.Render()
+		if err != nil {
+			return err
+		}
+		if len(r.packed) > maxClientSide && k8s.Get(r.Values, "scenario.packed") != nil {
+			fmt.Fprintf(e.stderr, "the packed scenario has %d KiB, too much for a plain kubectl apply: use kubectl apply --server-side\n", len(r.packed)>>10)
+		}
+		_, err = e.stdout.Write(manifests)
+		return err
+	})
+	return cmd
+}
+
+func (e *env) k8sPackCommand() *cobra.Command {
+	out := ""
+	cmd := &cobra.Command{
+		Use:   "pack FILE [flags]",
+		Short: "Pack a scenario and its tables into one file",
+		Long: `Validates the scenario in FILE and packs it with the files that it reads. Every command accepts the packed scenario
+as its FILE, also at an s3:// URL, and gives the same results as with the original.
+
+The flags select the files to pack, such as a table that only --set or --vary names. They are not stored: give them
+again when you run it.
+
+Exit codes: 0 done, 1 it could not be written, 2 bad usage or scenario.`,
+		Args:              oneFile,
+		ValidArgsFunction: scenarioFiles,
+	}
+	f := e.newK8sFlags(cmd.Flags())
+	cmd.Flags().StringVar(&out, "out", "", "file or s3://BUCKET/NAME.simnode to write, `WHERE` (default NAME.simnode for NAME.yaml)")
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		if err := f.run.parse(cmd.Flags()); err != nil {
+			return err
+		}
+		f.run.File = e.locate(args[0])
+		shape, err := f.pickShape(cmd.Context(), cmd.Flags(), "")
+		if err != nil {
+			return err
+		}
+		packed, err := e.packScenario(cmd, f, shape)
+		if err != nil {
+			return err
+		}
+		out = cmp.Or(out, releaseName(f.run.File)+".simnode")
+		if err := os.WriteFile(out, packed, 0o644); err != nil {
+			return err
+		}
+		_, err = fmt.Fprintf(e.stdout, "wrote %s (%d bytes)\n", out, len(packed))
+		return err
+	})
+	return cmd
+}

@@ -1,0 +1,8 @@
+apiVersion: v2
+name: simnode
+description: A simulation run, a parameter sweep or a standing cluster of simnode
+type: application
+version: 1.0.0
+# Jobs use podFailurePolicy and podReplacementPolicy.
+kubeVersion: ">=1.29.0-0"
+keywords: [simulation, batch]

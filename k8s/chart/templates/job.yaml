@@ -1,0 +1,43 @@
+{{- if ne .Values.shape "cluster" }}
+{{- $pods := ternary .Values.ranks .Values.sweep.parts (eq .Values.shape "run") | int }}
+apiVersion: batch/v1
+kind: Job
+{{ include "simnode.metadata" (list . .Release.Name) }}
+    {{- with .Values.queueName }}
+    kueue.x-k8s.io/queue-name: {{ quote . }}
+    {{- end }}
+  annotations:
+    simnode.io/results: {{ include "simnode.results" . | quote }}
+spec:
+  completionMode: Indexed
+  completions: {{ $pods }}
+  {{- if eq .Values.shape "run" }}
+  parallelism: {{ $pods }}
+  {{- else }}
+  parallelism: {{ .Values.sweep.parallelism | default $pods | min $pods }}
+  {{- end }}
+  {{- if .Values.job.suspend }}
+  suspend: true
+  {{- end }}
+  {{- if kindIs "invalid" .Values.job.backoffLimit }}
+  backoffLimit: {{ mul 3 $pods | max 6 }}
+  {{- end }}
+  {{- range $key, $value := omit .Values.job "suspend" }}
+  {{- if not (kindIs "invalid" $value) }}
+  {{ $key }}: {{ int $value }}
+  {{- end }}
+  {{- end }}
+  # Two pods must never have the same index at once.
+  podReplacementPolicy: Failed
+  # What no rule matches, such as 137 (killed) or 74 (disk), is retried up to backoffLimit.
+  podFailurePolicy:
+    rules:
+      - action: Ignore # evicted or preempted
+        onPodConditions: [{type: DisruptionTarget, status: "True"}]
+      - action: Ignore # told to end before the work was done
+        onExitCodes: {containerName: simnode, operator: In, values: [75]}
+      - action: FailJob # the run failed, its settings are wrong, or it was stopped
+        onExitCodes: {containerName: simnode, operator: In, values: [1, 2, 130]}
+  template:
+    {{- include "simnode.pod" . | nindent 4 }}
+{{- end }}

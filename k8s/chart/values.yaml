@@ -1,0 +1,183 @@
+# What the release is:
+#   run      one long run on several pods (an Indexed Job), which outlives any of them
+#   sweep    many runs, shared out among pods (an Indexed Job); the part that finishes last merges the results
+#   cluster  a standing cluster (a StatefulSet) that takes jobs from "simnode submit"
+shape: run
+
+# An image whose entry point is simnode, or your own model's program; "simnode k8s image" makes one.
+image: simnode:latest
+imagePullPolicy: IfNotPresent
+# Secrets with credentials for the registry, such as [{name: registry}].
+imagePullSecrets: []
+
+# Number of pods of a run or a cluster.
+ranks: 3
+# Threads of a rank, or runs at once in a part of a sweep. 0 is the pod's number of CPUs.
+workers: 0
+# Regions of a run, or of each run of a sweep. 0 lets simnode choose.
+regions: 0
+# Time for a final checkpoint when a pod is told to end. Kubernetes waits 15 seconds longer before it kills the pod.
+graceSeconds: 30
+
+# What a run or a sweep simulates. Set one of builtin, text, packed and location.
+scenario:
+  # Name of a scenario that is built into the image; "simnode examples" lists them.
+  builtin: ""
+  # The scenario itself: --set-file scenario.text=town.yaml
+  text: ""
+  # The tables that text reads, by the path that it uses: --set-file 'scenario.files.data/roads\.csv=data/roads.csv'
+  files: {}
+  # What "simnode k8s pack" writes, in base64. Like text and files it goes into a ConfigMap, which holds 1 MiB.
+  packed: ""
+  # Where the pods find a scenario of any size: a path below the root of the store, an absolute path in the pod,
+  # or an s3:// URL. In an object store it must be a packed one.
+  location: ""
+  # File name of text or packed in the pod, without extension; it appears in the results.
+  name: scenario
+  # Overrides, like the flags --seed, --end and --set. Quote a seed of more than 15 digits.
+  seed: ""
+  end: ""
+  set: []
+
+# For shape run; like the flags of "simnode run". Empty or 0 is the flag's default.
+run:
+  pace: ""
+  record: ""
+  balance: ""
+  checkpointEvery: ""
+  checkpointEverySim: ""
+  keep: 0
+  keepEvery: 0
+
+# For shape sweep.
+sweep:
+  # Number of shares that the runs are divided into: the completions of the Job.
+  parts: 4
+  # Number of parts that run at once; 0 is all. It can be changed while the sweep runs.
+  parallelism: 0
+  # Like the flags --replications, --vary and --yes of "simnode sweep".
+  replications: 0
+  vary: []
+  allowManyPoints: false
+
+# For shape cluster.
+cluster:
+  # Number of nodes that found the cluster, and that a job waits for unless it says otherwise. 0 is ranks.
+  expect: 0
+  # The claim of each node, for its log, checkpoints and results. An empty class is the default one.
+  size: 10Gi
+  storageClass: ""
+  # Make a claim for a store, and copy checkpoints to it. Setting storage.existingClaim or storage.url also copies them.
+  archive: false
+  # Type of the Service RELEASE-api, which leads clients to a node that is ready.
+  serviceType: ClusterIP
+
+# For shapes run and sweep.
+job:
+  # Create the Job suspended, or suspend it. A run takes a checkpoint, and goes on from there when resumed.
+  suspend: false
+  # How often pods may crash or be killed for memory before the Job fails; evictions do not count.
+  # null is three times the number of ranks or parts, and at least 6.
+  backoffLimit: null
+  # Time after which the Job is failed, and after which a finished Job is deleted. null is never.
+  activeDeadlineSeconds: null
+  ttlSecondsAfterFinished: null
+
+# The store holds PATH/checkpoints and PATH/results. Without existingClaim and url, the chart makes the claim
+# RELEASE-store, which "helm uninstall" keeps.
+storage:
+  # PATH; empty is the name of the release. A new release with the same store and path goes on with the same run.
+  path: ""
+  # A claim that all pods can write at once.
+  existingClaim: ""
+  # An object store: s3://BUCKET/PREFIX?region=REGION, with &endpoint=URL for others than Amazon's.
+  url: ""
+  # A Secret whose keys become environment variables: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  credentialsSecret: ""
+  # The claim that the chart makes. ReadWriteOnce will do if all pods are on one node.
+  size: 10Gi
+  storageClass: ""
+  accessMode: ReadWriteMany
+
+# Mutual TLS between the ranks of a run or a cluster, encrypted gossip, and credentials for the API.
+security:
+  # With false, anyone who can reach the pods is trusted.
+  enabled: true
+  # A Secret with the keys ca.crt, tls.crt, tls.key, gossip.key and tokens. The certificate must allow server and
+  # client authentication and list RELEASE-0, RELEASE-1 ... as DNS names, and 127.0.0.1 for "kubectl exec".
+  # If empty, the chart makes the Secret RELEASE, with a certificate for ten years and at least 64 ranks.
+  # "helm upgrade" keeps it. "helm template" and "simnode k8s render" make new keys each time, which Kubernetes
+  # refuses to put in place of those in use: to apply such output again, set this to RELEASE.
+  existingSecret: ""
+  # More DNS names for the certificate that the chart makes, such as that of a load balancer.
+  extraNames: []
+
+# Let a drain evict only one rank of a run or a cluster at a time.
+podDisruptionBudget:
+  enabled: true
+
+# Only the pods of the release may reach the port for cluster traffic. Outgoing traffic is not restricted.
+networkPolicy:
+  enabled: true
+  # Who else may reach the API, as peers of a NetworkPolicy. The default is all pods of the namespace.
+  apiFrom:
+    - podSelector: {}
+  # Who may reach the port for health and metrics. Empty is everyone.
+  metricsFrom: []
+
+# For shapes run and cluster. The rules and the dashboard cover all releases, so one release should install them.
+monitoring:
+  # These two need the Prometheus Operator.
+  podMonitor: false
+  prometheusRule: false
+  # A ConfigMap with the label grafana_dashboard, which Grafana's sidecar loads.
+  dashboard: false
+  # Time between scrapes.
+  interval: 15s
+  # Labels by which your Prometheus selects monitors and rules, such as {release: prometheus}.
+  labels: {}
+
+# Resources of each pod. simnode fits its threads and its heap to the limits; without a CPU limit or workers,
+# each pod uses all CPUs of its node.
+resources:
+  requests:
+    cpu: 100m
+    memory: 128Mi
+
+# Name of a LocalQueue of Kueue.
+queueName: ""
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+affinity: {}
+# A constraint without labelSelector applies to the pods of the release.
+topologySpreadConstraints:
+  - topologyKey: kubernetes.io/hostname
+    maxSkew: 1
+    whenUnsatisfiable: ScheduleAnyway
+
+# The pods never call Kubernetes and mount no token for it. An account can lend them a cloud role for storage.url.
+serviceAccountName: ""
+# These meet the Pod Security Standard "restricted". Where the platform assigns the IDs, set them to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+
+# Labels for all objects, and labels and annotations for the pods.
+labels: {}
+podLabels: {}
+podAnnotations: {}
+# More for the container. Any setting of a node has a variable, such as {name: SIMNODE_LOG_FORMAT, value: json}.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
