@@ -240,5 +240,5 @@ func scenarioFiles(_ *cobra.Command, args []string, _ string) ([]string, cobra.S
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	return []string{"yaml", "yml"}, cobra.ShellCompDirectiveFilterFileExt
+	return []string{"yaml", "yml", "simnode"}, cobra.ShellCompDirectiveFilterFileExt
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/k8s"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
@@ -87,7 +87,7 @@ func (e *env) releaseFlags(cmd *cobra.Command) *k8sFlags {
 	f := e.newK8sFlags(flags)
 	flags.StringVar(&f.name, "name", "", "`NAME` of the release and its objects (default: derived from FILE)")
 	flags.StringVarP(&f.namespace, "namespace", "n", "", "Kubernetes `NAMESPACE` (default: that of the current context)")
-	flags.String("image", "", "container `IMAGE` of this program (default SIMNODE_IMAGE, or simnode:latest)")
+	flags.String("image", "", "container `IMAGE` of this program (default SIMNODE_IMAGE, or localhost/simnode:dev)")
 	flags.Var(&count{most: 1024}, "ranks", "number of pods of a run or a cluster (default 3)")
 	flags.Var(&count{most: 100_000}, "parts", "number of shares of a sweep, each done by one pod (default 4)")
 	flags.Var(&count{most: 100_000}, "parallelism", "number of parts of a sweep that run at once (default: all)")
@@ -165,7 +165,7 @@ func (e *env) release(cmd *cobra.Command, f *k8sFlags, args []string) (*k8sRelea
 	}
 	switch {
 	case k8s.Get(all, "scenario.location") != "":
-	case strings.HasPrefix(f.run.File, "s3://"):
+	case archive.IsS3(f.run.File):
 		k8s.Set(values, "scenario.location", f.run.File)
 	case len(r.packed) > maxInConfigMap:
 		r.tooLarge = true
@@ -264,7 +264,7 @@ func (f *k8sFlags) pickShape(ctx context.Context, flags *pflag.FlagSet, shape st
 	case shape != "":
 	case f.once:
 		shape = "run"
-	case f.design.replications.n > 0, len(f.design.spec.Vary) > 0, scenario.IsSweep(f.run.File, f.run.Set):
+	case f.design.replications.n > 0, len(f.design.spec.Vary) > 0, session.IsSweep(ctx, f.run.Options):
 		shape = "sweep"
 	default:
 		shape = "run"

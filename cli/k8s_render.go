@@ -2,12 +2,17 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"os"
+	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/k8s"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -80,12 +85,16 @@ Exit codes: 0 done, 1 it could not be written, 2 bad usage or scenario.`,
 		ValidArgsFunction: scenarioFiles,
 	}
 	f := e.newK8sFlags(cmd.Flags())
-	cmd.Flags().StringVar(&out, "out", "", "file or s3://BUCKET/NAME.simnode to write, `WHERE` (default NAME.simnode for NAME.yaml)")
+	cmd.Flags().StringVar(&out, "out", "", "`WHERE` to write: NAME.simnode or s3://BUCKET/NAME.simnode?region=REGION (default NAME.simnode for NAME.yaml)")
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
 		if err := f.run.parse(cmd.Flags()); err != nil {
 			return err
 		}
 		f.run.File = e.locate(args[0])
+		out = cmp.Or(out, session.ScenarioName(f.run.File)+".simnode")
+		if name, _, _ := strings.Cut(out, "?"); filepath.Ext(name) != ".simnode" { // which also protects the original
+			return usage.Errorf("--out %q: expected the name of a file that ends in .simnode", out)
+		}
 		shape, err := f.pickShape(cmd.Context(), cmd.Flags(), "")
 		if err != nil {
 			return err
@@ -94,12 +103,21 @@ Exit codes: 0 done, 1 it could not be written, 2 bad usage or scenario.`,
 		if err != nil {
 			return err
 		}
-		out = cmp.Or(out, releaseName(f.run.File)+".simnode")
-		if err := os.WriteFile(out, packed, 0o644); err != nil {
+		if err := writePacked(cmd.Context(), out, packed); err != nil {
 			return err
 		}
 		_, err = fmt.Fprintf(e.stdout, "wrote %s (%d bytes)\n", out, len(packed))
 		return err
 	})
 	return cmd
+}
+
+func writePacked(ctx context.Context, where string, packed []byte) error {
+	if archive.IsURL(where) {
+		return archive.Upload(ctx, where, packed)
+	}
+	if err := os.MkdirAll(filepath.Dir(where), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(where, packed, 0o644)
 }

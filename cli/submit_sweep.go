@@ -10,7 +10,6 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -30,7 +29,7 @@ func (e *env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *runFl
 	switch asked := firstGiven(flags, "replications", "vary", "fork"); {
 	case single && asked != "":
 		return nil, usage.Errorf("--%s makes a sweep, and --%s a single run: use only one", asked, firstGiven(flags, "from", "once"))
-	case single, asked == "" && !scenario.IsSweep(f.File, f.Set):
+	case single, asked == "" && !session.IsSweep(cmd.Context(), f.Options):
 		return session.Submit(cmd.Context(), c, name, f.Options)
 	}
 	if flag := firstGiven(flags, "pace", "record", "balance", "checkpoint-every", "checkpoint-every-sim", "mtbf", "keep", "keep-every"); flag != "" {

@@ -35,19 +35,32 @@ func isFile(path string) bool {
 	return err == nil && !info.IsDir() || err != nil && !errors.Is(err, fs.ErrNotExist)
 }
 
-// find returns the text of the scenario at path, or of the example of that name, and the source of its files.
-func find(path string) ([]byte, source, error) {
+// found is a scenario that has been read but not parsed.
+type found struct {
+	path  string
+	text  []byte
+	files source
+}
+
+// find returns the scenario or packed scenario at path, or the example of that name.
+func find(path string, o Options) (*found, error) {
+	if o.Packed != nil {
+		return openPacked(path, o.Packed)
+	}
 	files := withBuiltin{disk{path}, map[string]bool{}}
 	example, ok := scenarios.Find(path)
 	if !ok || isFile(path) {
 		data, err := readScenario(path)
-		return data, files, err
+		if isPacked(data) {
+			return openPacked(path, data)
+		}
+		return &found{path, data, files}, err
 	}
 	for _, name := range example.Data {
 		files.allowBuiltin(name)
 	}
 	data, err := fs.ReadFile(scenarios.Files(), path+".yaml")
-	return data, files, err
+	return &found{path, data, files}, err
 }
 
 // withBuiltin is a disk whose missing files may come from the program: those of an example and the defaults of a model. A

@@ -32,7 +32,7 @@ const (
 const bundleFormat = 1
 
 // Bundle is a scenario with all the files that it reads, as one value that another machine can load
-// without any file.
+// without any file. Written to a file it is a packed scenario, which Load and Pack accept like the original.
 //
 // Data is a tar archive compressed with zstd (RFC 8878). It holds contents.json, scenario.yaml and
 // files/0, files/1 ...: the names that the scenario uses stand in contents.json and are never paths, so
@@ -67,8 +67,8 @@ type packedFile struct {
 // size.
 func Pack(path string, o Options) (*Bundle, error) {
 	var s *Scenario
-	packed, err := packRead(path, func(files source, data []byte) (err error) {
-		s, err = loadFrom(files, path, data, o)
+	packed, err := packRead(path, o, func(f *found) (err error) {
+		s, err = loadFrom(f.files, f.path, f.text, o)
 		return err
 	})
 	if err != nil {
@@ -79,16 +79,16 @@ func Pack(path string, o Options) (*Bundle, error) {
 }
 
 // packRead packs the scenario at path with the files that read opens.
-func packRead(path string, read func(files source, data []byte) error) ([]byte, error) {
-	data, from, err := find(path)
+func packRead(path string, o Options, read func(*found) error) ([]byte, error) {
+	f, err := find(path, o)
 	if err != nil {
 		return nil, err
 	}
-	files := &keeper{source: from, left: maxUnpacked - int64(len(data)), kept: map[string][]byte{}}
-	if err := read(files, data); err != nil {
+	files := &keeper{source: f.files, left: maxUnpacked - int64(len(f.text)), kept: map[string][]byte{}}
+	if err := read(&found{f.path, f.text, files}); err != nil {
 		return nil, err
 	}
-	packed, err := pack(path, data, files)
+	packed, err := pack(f.path, f.text, files)
 	if err != nil {
 		return nil, Problems{{File: path, Text: err.Error(), Help: "remove unused columns and files"}}
 	}

@@ -23,6 +23,8 @@ type Options struct {
 	Vary []string
 	// Replications, unless 0, replaces the replications or the until of a sweep.
 	Replications int
+	// Packed, unless nil, is the packed scenario that the caller has fetched from path.
+	Packed []byte
 }
 
 // Scenario is a scenario that has been checked and set up.
@@ -59,11 +61,11 @@ type Setting struct {
 // Load reads the scenario at path, or the example of that name, checks it whole and sets the model up. The error is of type
 // Problems and holds everything that is wrong.
 func Load(path string, o Options) (*Scenario, error) {
-	data, files, err := find(path)
+	f, err := find(path, o)
 	if err != nil {
 		return nil, err
 	}
-	return loadFrom(files, path, data, o)
+	return loadFrom(f.files, f.path, f.text, o)
 }
 
 // loadFrom is Load of a scenario that has been read.

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
@@ -101,13 +102,17 @@ func readWhole(file io.Reader, most int64) ([]byte, *fault) {
 	return data, nil
 }
 
-// readScenario reads the scenario file itself.
+// readScenario reads the scenario file itself, packed or not.
 func readScenario(path string) ([]byte, error) {
 	file, f := openFile(path)
 	var data []byte
 	if f == nil {
 		defer file.Close()
-		data, f = readWhole(file, maxScenario)
+		r, most := bufio.NewReader(file), int64(maxScenario)
+		if head, _ := r.Peek(len(zstdMagic)); isPacked(head) { // an error comes again below
+			most = MaxPacked
+		}
+		data, f = readWhole(r, most)
 	}
 	if f != nil {
 		f.help += exampleHelp(path)

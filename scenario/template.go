@@ -35,8 +35,8 @@ const maxParsed = 64
 // PackSweep checks the sweep at path and returns a bundle with every file that any point reads. OpenTemplate needs the
 // same options. The error is of type Problems.
 func PackSweep(path string, o Options) ([]byte, error) {
-	return packRead(path, func(files source, data []byte) error {
-		_, err := openTemplate(files, path, data, o)
+	return packRead(path, o, func(f *found) error {
+		_, err := openTemplate(f.files, f.path, f.text, o)
 		return err
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session/supervisor"
@@ -105,6 +106,9 @@ func (o *Options) resumeCommand() string { return o.Program + " resume " + usage
 
 // ScenarioName returns the name of a scenario file without its directory and extension.
 func ScenarioName(file string) string {
+	if archive.IsS3(file) {
+		file, _, _ = strings.Cut(file, "?")
+	}
 	name := filepath.Base(file)
 	return cmp.Or(strings.TrimSuffix(name, filepath.Ext(name)), name)
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
@@ -33,7 +34,11 @@ type Plan struct {
 // Load sets up the scenario in o.File. It returns ErrNotStarted as soon as ctx is done.
 func Load(ctx context.Context, o Options) (*Plan, error) {
 	return interruptibly(ctx, o.File, func() (*Plan, error) {
-		s, err := scenario.Load(o.File, overrides(o.Models, o.spec()))
+		options, err := o.fetch(ctx)
+		if err != nil {
+			return nil, err
+		}
+		s, err := scenario.Load(o.File, options)
 		if err != nil {
 			return nil, err
 		}
@@ -44,12 +49,32 @@ func Load(ctx context.Context, o Options) (*Plan, error) {
 // Pack is Load for a run that is saved or sent elsewhere.
 func Pack(ctx context.Context, o Options) (*Plan, error) {
 	return interruptibly(ctx, o.File, func() (*Plan, error) {
-		b, err := scenario.Pack(o.File, overrides(o.Models, o.spec()))
+		options, err := o.fetch(ctx)
+		if err != nil {
+			return nil, err
+		}
+		b, err := scenario.Pack(o.File, options)
 		if err != nil {
 			return nil, err
 		}
 		return newPlan(o.File, b.Scenario, b.Data, o.spec())
 	})
+}
+
+// IsSweep reports whether the scenario in o.File is a sweep; see scenario.IsSweep. One that cannot be read is none, and
+// loading it says why.
+func IsSweep(ctx context.Context, o Options) bool {
+	options, err := o.fetch(ctx)
+	return err == nil && scenario.IsSweep(o.File, options)
+}
+
+// fetch returns the options to load o.File with, which include its content if it is in an object store.
+func (o *Options) fetch(ctx context.Context) (options scenario.Options, err error) {
+	options = overrides(o.Models, o.spec())
+	if archive.IsS3(o.File) {
+		options.Packed, err = archive.Download(ctx, o.File, scenario.MaxPacked)
+	}
+	return options, err
 }
 
 // Unpack sets up a packed scenario.

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -61,7 +62,13 @@ type Sweep struct {
 
 // Load reads the scenario s.Name and the checkpoint s.From into the spec, and opens it.
 func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error) {
-	if s.Bundle, err = scenario.PackSweep(s.Name, s.options(models)); err != nil {
+	options := s.options(models)
+	if archive.IsS3(s.Name) {
+		if options.Packed, err = archive.Download(ctx, s.Name, scenario.MaxPacked); err != nil {
+			return nil, err
+		}
+	}
+	if s.Bundle, err = scenario.PackSweep(s.Name, options); err != nil {
 		return nil, err
 	}
 	where, number := s.From, uint64(saved.Latest)

@@ -5,7 +5,8 @@
 shape: run
 
 # An image whose entry point is simnode, or your own model's program; "simnode k8s image" makes one.
-image: simnode:latest
+# The default is its default tag, for an image that was imported on the nodes.
+image: localhost/simnode:dev
 imagePullPolicy: IfNotPresent
 # Secrets with credentials for the registry, such as [{name: registry}].
 imagePullSecrets: []
