@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/simnode/simnode/limits"
 )
 
 // Options say which seeds to run.
@@ -99,7 +100,7 @@ func Campaign(ctx context.Context, o Options) *Report {
 		c.o.MostFindings = 5
 	}
 	if c.o.Workers == 0 {
-		c.o.Workers = runtime.GOMAXPROCS(0)
+		c.o.Workers = limits.Processors()
 	}
 	start := time.Now()
 	var group sync.WaitGroup

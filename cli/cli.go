@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
@@ -43,11 +44,17 @@ const (
 
 // Main runs the command line of a program that simulates the given models, and exits with its code.
 // The first interrupt (SIGINT, SIGTERM, SIGHUP) ends a run cleanly, the second one at once.
+// In a container, Main keeps the process within its memory limit and writes the termination message.
 func Main(models ...sim.Model) {
+	limits.KeepWithinMemory()
 	session.Init()
 	sweep.Init(models)
 	e := &env{models: models, stdout: os.Stdout, stderr: os.Stderr, firstLine: firstLine}
-	os.Exit(e.carryOut(untilSignal(), os.Args))
+	var err error
+	if e.termination, err = limits.OpenTerminationLog(); err != nil {
+		fmt.Fprintln(e.stderr, summary.Printable(err.Error()))
+	}
+	os.Exit(e.carryOut(untilSignal(e.termination), os.Args))
 }
 
 // Run runs one command line and returns its exit code. args begins with the name of the program, as
@@ -70,7 +77,18 @@ func (e *env) carryOut(ctx context.Context, args []string) int {
 	e.stdout, e.unread = out, out.unread
 	root := e.root()
 	root.SetArgs(args)
-	return e.exit(byInterrupt(ctx, root.ExecuteContext(ctx)))
+	cmd, err := root.ExecuteContextC(ctx)
+	err = byInterrupt(ctx, err)
+	e.termination.End(lastWords(cmd, err))
+	return e.exit(err)
+}
+
+// lastWords is the termination message of a command that has returned.
+func lastWords(cmd *cobra.Command, err error) string {
+	if err == nil {
+		return cmd.CommandPath() + ": done"
+	}
+	return summary.Printable(strings.TrimSpace(err.Error()))
 }
 
 // byInterrupt replaces an error that only says that ctx is done, which would read as if something were broken.
@@ -95,6 +113,8 @@ type env struct {
 	// disk and hungAfter are the zero value but in tests: see session.Options.
 	disk      checkpoint.Disk
 	hungAfter time.Duration
+	// termination is nil unless the process has a termination log.
+	termination *limits.TerminationLog
 	// began tells errors of a command from those of its flags and arguments.
 	began bool
 }

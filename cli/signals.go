@@ -10,10 +10,12 @@ import (
 	"time"
 
 	"golang.org/x/term"
+
+	"github.com/simnode/simnode/limits"
 )
 
 // untilSignal returns a context that is done at the first SIGINT, SIGTERM or SIGHUP. A second signal exits the process.
-func untilSignal() context.Context {
+func untilSignal(termination *limits.TerminationLog) context.Context {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a write to a closed pipe fails instead of killing the process
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
@@ -23,6 +25,7 @@ func untilSignal() context.Context {
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		twice(signals, cancel)
+		termination.End("interrupted by a second signal, without waiting for a clean stop")
 		os.Exit(Interrupted)
 	}()
 	return ctx

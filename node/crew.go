@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -118,7 +119,7 @@ type pendingObs struct {
 
 func newCrew(w *world, workers int, p governor) *crew {
 	c := &crew{
-		w: w, governor: p, own: w.local(), workers: workers, spin: runtime.GOMAXPROCS(0) >= workers,
+		w: w, governor: p, own: w.local(), workers: workers, spin: limits.Processors() >= workers,
 		busy: make([]bool, w.regions), wanted: make([]bool, w.regions), inbox: make([][]*outbox, w.regions), taken: make([][]*outbox, w.regions),
 		stats: make([]RegionStats, w.regions), finished: make(chan struct{}), full: make(chan struct{}, 1),
 	}

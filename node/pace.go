@@ -1,10 +1,10 @@
 package node
 
 import (
-	"runtime"
 	"time"
 
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -48,7 +48,7 @@ func (c *conductor) takeSpeed(s Speed) {
 		s.Pace = 1
 	}
 	c.pace = lbts.NewPace(s.Pace, max(c.goal, min(c.reached(), c.w.prog.End)), time.Since(c.begun))
-	c.spin = s.Pace == 0 && runtime.GOMAXPROCS(0) >= c.workers
+	c.spin = s.Pace == 0 && limits.Processors() >= c.workers
 	c.restrain()
 }
 

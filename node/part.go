@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"sync"
 	"time"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -166,7 +166,7 @@ func newPart(w *world, shape control.Shape, o PartOptions) *Part {
 	own := len(w.local())
 	workers := o.Workers
 	if workers == 0 {
-		workers = runtime.GOMAXPROCS(0)
+		workers = limits.Processors()
 	}
 	p.crew = newCrew(w, max(min(workers, own), 1), p)
 	// Several processes may share the processors: a worker that waits for a grant must leave them alone.

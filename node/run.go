@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"sync"
 	"time"
 	"unsafe"
 
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
@@ -130,7 +130,7 @@ func (o Options) withDefaults() Options {
 		o.Regions = 1
 	}
 	if o.Workers == 0 {
-		o.Workers = runtime.GOMAXPROCS(0)
+		o.Workers = limits.Processors()
 	}
 	o.Workers = min(o.Workers, o.Regions)
 	if o.ChainLimit == 0 {

@@ -11,7 +11,6 @@ import (
 	"log/slog"
 	"net"
 	"os"
-	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -22,6 +21,7 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
@@ -116,7 +116,7 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 		Bind: r.address("bind", defaultBind), Advertise: r.address("advertise", ""),
 		API: r.address("api", defaultAPI), APIAdvertise: r.address("api-advertise", ""),
 		Join: r.join(), Dir: r.text("data", defaultData), Role: control.Role(r.choice("role", "both", "coordinator", "worker")),
-		Workers: r.count("workers", runtime.GOMAXPROCS(0), node.MaxRegions), Expected: r.count("expect", 1, control.MaxMembers),
+		Workers: r.count("workers", limits.Processors(), node.MaxRegions), Expected: r.count("expect", 1, control.MaxMembers),
 		Archive: r.archive(), Grace: r.duration("grace", defaultGrace), Capacity: r.capacity(),
 		Certs: r.certs(), GossipKey: r.gossipKey(), Tokens: r.tokens(), Compress: r.yes("compress"),
 	}

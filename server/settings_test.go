@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/limits"
 )
 
 // environment is a set of variables.
@@ -97,7 +97,7 @@ func TestDefaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c.Bind != "127.0.0.1:7374" || c.API != "127.0.0.1:7373" || c.Cluster != "simnode" || c.Role != control.Both || c.Workers != runtime.GOMAXPROCS(0) || c.Expected != 1 || c.JobNodes != 1 || c.Archive != "" || c.Grace != 30*time.Second {
+	if c.Bind != "127.0.0.1:7374" || c.API != "127.0.0.1:7373" || c.Cluster != "simnode" || c.Role != control.Both || c.Workers != limits.Processors() || c.Expected != 1 || c.JobNodes != 1 || c.Archive != "" || c.Grace != 30*time.Second {
 		t.Errorf("%+v", c)
 	}
 	if c, err = configOf(t, map[string]string{"expect": "3"}, environment(), ""); err != nil || c.JobNodes != 3 {

@@ -2,12 +2,12 @@ package session
 
 import (
 	"path/filepath"
-	"runtime"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/saved"
 )
 
@@ -53,7 +53,7 @@ func TestDefaultRegions(t *testing.T) {
 	if r, w := regionsAndWorkers(f, 0); r != 1 || w != 1 {
 		t.Errorf("lookahead 0: %d regions, %d workers", r, w)
 	}
-	if r, w := regionsAndWorkers(f, 5); w != runtime.GOMAXPROCS(0) || r != 2*w && r != 1 {
+	if r, w := regionsAndWorkers(f, 5); w != limits.Processors() || r != 2*w && r != 1 {
 		t.Errorf("%d regions, %d workers", r, w)
 	}
 	for workers, regions := range map[int]int{1: 1, 2: 4, 5: 10} {

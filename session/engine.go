@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"runtime"
 	"runtime/pprof"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -100,7 +100,7 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 
 // regionsAndWorkers fills in the defaults.
 func regionsAndWorkers(spec control.Spec, lookahead sim.Duration) (regions, workers int) {
-	regions, workers = spec.Regions, cmp.Or(spec.Workers, runtime.GOMAXPROCS(0))
+	regions, workers = spec.Regions, cmp.Or(spec.Workers, limits.Processors())
 	switch {
 	case regions > 0:
 	case lookahead == 0 || workers == 1:

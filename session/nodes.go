@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session/supervisor"
@@ -94,7 +94,7 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	defer func() { n.cluster.Stop(errors.Is(err, ErrNotStarted)) }()
 	spec := p.Spec
 	spec.Checkpoints = n.w.policy.Job()
-	spec.Workers = (cmp.Or(spec.Workers, runtime.GOMAXPROCS(0)) + spec.Nodes - 1) / spec.Nodes
+	spec.Workers = (cmp.Or(spec.Workers, limits.Processors()) + spec.Nodes - 1) / spec.Nodes
 	if err = n.cluster.Start(ctx, supervisor.Options{Nodes: spec.Nodes, Workers: spec.Workers, Paced: p.Pace > 0, Ticket: service.Ticket()}); err == nil {
 		s, err = n.supervise(ctx, api.Submission{Name: "run", Bundle: p.Bundle, Spec: spec})
 	}

@@ -10,11 +10,12 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"runtime"
 	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/simnode/simnode/limits"
 )
 
 // outsideKills is how often a replication is repeated whose process was killed by a signal, whatever on_error says.
@@ -117,6 +118,8 @@ type process struct {
 	in       *json.Encoder
 	out      *bufio.Reader
 	stderr   crashLog
+	// oomKills is limits.Kills from before the process started.
+	oomKills int64
 }
 
 func (p *Pool) start() (*process, error) {
@@ -127,8 +130,8 @@ func (p *Pool) start() (*process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
-	w := &process{cmd: exec.Command(self, "--sweep-worker"), greeting: &greeting{p.sweep.Spec, p.regions}}
-	w.cmd.Env = append(os.Environ(), workerVariable+"=1", fmt.Sprint("GOMAXPROCS=", min(p.regions, runtime.GOMAXPROCS(0))))
+	w := &process{cmd: exec.Command(self, "--sweep-worker"), greeting: &greeting{p.sweep.Spec, p.regions}, oomKills: limits.Kills()}
+	w.cmd.Env = append(os.Environ(), workerVariable+"=1", fmt.Sprint("GOMAXPROCS=", min(p.regions, limits.Processors())), limits.SharedBy(cap(p.idle)))
 	w.cmd.Stderr, w.cmd.WaitDelay = &w.stderr, time.Second
 	in, noInput := w.cmd.StdinPipe()
 	out, noOutput := w.cmd.StdoutPipe()
@@ -171,6 +174,9 @@ func (w *process) end() (reason string, bySignal bool) {
 	_ = w.cmd.Process.Kill()
 	_ = w.cmd.Wait()
 	if !w.cmd.ProcessState.Exited() {
+		if limits.Kills() > w.oomKills {
+			return limits.OutOfMemory() + "; give it more memory or use fewer --workers", true
+		}
 		return w.cmd.ProcessState.String() + " (out of memory? try fewer --workers)", true
 	}
 	if w.greeting != nil {

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +16,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/usage"
@@ -41,7 +41,7 @@ type Options struct {
 
 func (o Options) withDefaults() Options {
 	o.Regions = max(o.Regions, 1)
-	o.Workers = cmp.Or(o.Workers, max(runtime.GOMAXPROCS(0)/o.Regions, 1))
+	o.Workers = cmp.Or(o.Workers, max(limits.Processors()/o.Regions, 1))
 	if o.Progress == nil {
 		o.Progress = func(Progress) {}
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/limits"
 )
 
 const (
@@ -108,7 +109,7 @@ func (p *Cluster) Start(ctx context.Context, o Options) error {
 	}
 	var key [32]byte
 	_, _ = rand.Read(key[:]) // never fails
-	p.env = append(os.Environ(), TicketVariable+"="+o.Ticket,
+	p.env = append(os.Environ(), TicketVariable+"="+o.Ticket, limits.SharedBy(o.Nodes),
 		"SIMNODE_GOSSIP_KEY="+base64.StdEncoding.EncodeToString(key[:]), "SIMNODE_CLUSTER_NAME=run-"+strings.ToLower(rand.Text()))
 	n := o.Nodes
 	if !o.Paced {

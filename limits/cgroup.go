@@ -1,0 +1,103 @@
+package limits
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// cgroup is where one controller, such as "memory", has its files for this process.
+type cgroup struct {
+	root fs.FS
+	// dirs are the folders of the process's own group and then of those above it, as far as they are visible.
+	dirs []string
+	v1   bool
+}
+
+// ownCgroup finds a controller on this machine.
+func ownCgroup(controller string) cgroup { return findCgroup(os.DirFS("/"), controller) }
+
+// findCgroup finds a controller in a file system. Without one, the result has no folders and so no limits.
+func findCgroup(root fs.FS, controller string) cgroup {
+	c := cgroup{root: root}
+	var own string
+	for line := range strings.Lines(c.text("proc/self/cgroup")) {
+		// "4:cpu,cpuacct:/group" in v1, "0::/group" in v2. A machine may have both; v2 then has what v1 has not taken.
+		switch f := strings.SplitN(strings.TrimSuffix(line, "\n"), ":", 3); {
+		case len(f) < 3:
+		case listed(f[1], controller):
+			own, c.v1 = f[2], true
+		case f[1] == "" && !c.v1:
+			own = f[2]
+		}
+	}
+	if own == "" || slices.Contains(strings.Split(own, "/"), "..") { // ".." is outside the cgroup namespace
+		return c
+	}
+	for line := range strings.Lines(c.text("proc/self/mountinfo")) {
+		group, at, ok := c.mounted(line, controller)
+		below, inside := strings.CutPrefix(own+"/", strings.TrimSuffix(group, "/")+"/")
+		if !ok || !inside {
+			continue
+		}
+		c.dirs = nil // a later mount may hide an earlier one
+		for dir := path.Clean("/" + below); ; dir = path.Dir(dir) {
+			c.dirs = append(c.dirs, strings.TrimPrefix(path.Join(at, dir), "/"))
+			if dir == "/" {
+				break
+			}
+		}
+	}
+	return c
+}
+
+// mounted reads a line of mountinfo and says which group is mounted where, if the line is about the controller:
+//
+//	40 36 0:36 /group /sys/fs/cgroup/memory rw,relatime shared:9 - cgroup cgroup rw,memory
+func (c cgroup) mounted(line, controller string) (group, at string, ok bool) {
+	left, right, _ := strings.Cut(line, " - ")
+	mount, system := strings.Fields(left), strings.Fields(right)
+	if len(mount) < 5 || len(system) < 2 {
+		return "", "", false
+	}
+	ok = system[0] == "cgroup2"
+	if c.v1 {
+		ok = system[0] == "cgroup" && listed(system[len(system)-1], controller)
+	}
+	if !ok {
+		return "", "", false
+	}
+	unescape := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
+	return unescape.Replace(mount[3]), unescape.Replace(mount[4]), true
+}
+
+// listed reports whether a comma-separated list has a name.
+func listed(list, name string) bool { return slices.Contains(strings.Split(list, ","), name) }
+
+// text returns what is in a file, or nothing if it cannot be read.
+func (c cgroup) text(elements ...string) string {
+	data, _ := fs.ReadFile(c.root, path.Join(elements...))
+	return string(data)
+}
+
+// number returns the positive number in a text, or 0 for all else, such as the "max" and "-1" that stand for no limit.
+func number(text string) int64 {
+	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
+	if err != nil {
+		return 0
+	}
+	return max(n, 0)
+}
+
+// counter returns the number of a name in lines of "name number", or 0.
+func counter(text, name string) int64 {
+	for line := range strings.Lines(text) {
+		if key, value, _ := strings.Cut(line, " "); key == name {
+			return number(value)
+		}
+	}
+	return 0
+}

@@ -1,0 +1,114 @@
+package limits
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"strings"
+	"sync"
+)
+
+const (
+	// terminationVariable names another file than defaultTermination, or none if it is empty.
+	terminationVariable = "SIMNODE_TERMINATION_LOG"
+	defaultTermination  = "/dev/termination-log"
+	// maxMessage is how many bytes Kubernetes keeps.
+	maxMessage = 4096
+)
+
+// TerminationLog is the file in which a container says why it has ended. Kubernetes keeps that in the status of the pod.
+// A nil *TerminationLog does nothing. It is safe for concurrent use.
+type TerminationLog struct {
+	mu sync.Mutex
+	// file is nil after End. Its offset stays 0, so that the report of a crash overwrites the message.
+	file    *os.File
+	message string
+}
+
+// OpenTerminationLog takes over /dev/termination-log if it exists, or the file that SIMNODE_TERMINATION_LOG names. It returns
+// nil if there is none or another process has it: a parent, or the main process of the container into which this one was sent.
+//
+// A process that is killed has no time to write. So until End, the file has a message that is true in that case.
+func OpenTerminationLog() (*TerminationLog, error) {
+	name, named := os.LookupEnv(terminationVariable)
+	if !named {
+		l, _ := openTerminationLog(defaultTermination, 0, ownCgroup("memory")) // nobody has asked for it
+		return l, nil
+	}
+	if name == "" {
+		return nil, nil
+	}
+	l, err := openTerminationLog(name, os.O_CREATE, ownCgroup("memory"))
+	if err != nil {
+		return nil, fmt.Errorf("no termination message will be written: %w; set %s to a file that can be written", err, terminationVariable)
+	}
+	return l, nil
+}
+
+func openTerminationLog(name string, flags int, c cgroup) (*TerminationLog, error) {
+	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is not a regular file", name)
+	}
+	file, err := os.OpenFile(name, os.O_WRONLY|flags, 0o644)
+	if err != nil {
+		return nil, err
+	}
+	if taken(file) {
+		return nil, file.Close()
+	}
+	if err := debug.SetCrashOutput(file, debug.CrashOptions{}); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	l := &TerminationLog{file: file}
+	c.watch(func(m memory) bool {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.write(ifKilled(m))
+		return l.file != nil
+	})
+	return l, nil
+}
+
+// ifKilled is the message for a process that ends without a word. It is shorter than any report of a crash, which must cover it.
+func ifKilled(m memory) string {
+	if m.limit == 0 {
+		return "killed without warning: by SIGKILL, or because the machine had no memory left"
+	}
+	seen := fmt.Sprintf("%s of the limit of %s last seen in use", mebibytes(m.used), mebibytes(m.limit))
+	if m.exhausted {
+		return "out of memory: " + seen + "; raise the memory limit, or use more nodes or fewer workers"
+	}
+	return "killed by SIGKILL or out of memory: " + seen + "; if the reason is OOMKilled, raise the memory limit"
+}
+
+// End writes why the process ends. Only the first call counts.
+func (l *TerminationLog) End(message string) {
+	if l == nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.file == nil {
+		return
+	}
+	if len(message) >= maxMessage {
+		const more = " ..."
+		message = strings.ToValidUTF8(message[:maxMessage-len(more)-1], "") + more
+	}
+	l.write(message)
+	_ = debug.SetCrashOutput(nil, debug.CrashOptions{})
+	_ = l.file.Close()
+	l.file = nil
+}
+
+// write replaces the message. The file is never empty in between. Errors are dropped: the process has better things to report.
+func (l *TerminationLog) write(message string) {
+	if l.file == nil || message == l.message {
+		return
+	}
+	l.message = message
+	if n, err := l.file.WriteAt([]byte(message+"\n"), 0); err == nil {
+		_ = l.file.Truncate(int64(n))
+	}
+}
