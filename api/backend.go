@@ -70,6 +70,8 @@ type (
 		// newest checkpoint or from that one. Then Bundle is empty, and of Spec only Regions, Nodes, Workers,
 		// Checkpoints, Pace and Balance may be chosen: the rest is the archived run's.
 		From string
+		// Key makes retries harmless: while the cluster keeps a job with this key, that job is the answer. It may be empty.
+		Key string
 	}
 
 	// ArchivedRun is a run in an archive.

@@ -65,9 +65,9 @@ func (s *Server) fresh(ctx context.Context) (old string) {
 
 // noJob is the error for a job that is not among those known. old says why others may know more.
 func noJob(job string, known []*control.Job, old string) *Error {
-	number := jobNumber(job)
+	number := control.JobNumber(job)
 	for _, j := range known {
-		if number > 0 && number < jobNumber(j.ID) {
+		if number > 0 && number < control.JobNumber(j.ID) {
 			return Errorf(NotFound, "%s was removed: only the last %d finished jobs are kept", job, control.KeptJobs)
 		}
 	}
@@ -75,16 +75,6 @@ func noJob(job string, known []*control.Job, old string) *Error {
 		return Errorf(Unavailable, "job %q is unknown to this node, whose state may be stale: %s", clip(job), old)
 	}
 	return Errorf(NotFound, "no job %q; simnode status lists the jobs", clip(job))
-}
-
-// jobNumber is the number in the id of a job, 0 if it is no id. Numbers rise and are not used twice.
-func jobNumber(id string) uint64 {
-	text, ok := strings.CutPrefix(id, "job-")
-	n, err := strconv.ParseUint(text, 10, 64)
-	if !ok || err != nil || strconv.FormatUint(n, 10) != text {
-		return 0
-	}
-	return n
 }
 
 // job finds a job by its id, at least as far as any node has told. One that has ended does not change any more.
@@ -324,7 +314,7 @@ func contentType(name string) string {
 }
 
 func (c calls) Submit(ctx context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
-	s := Submission{Name: r.Msg.Name, Bundle: r.Msg.Bundle, Spec: fromSpec(r.Msg.Spec), From: r.Msg.From}
+	s := Submission{Name: r.Msg.Name, Bundle: r.Msg.Bundle, Spec: fromSpec(r.Msg.Spec), From: r.Msg.From, Key: r.Msg.Key}
 	if err := checkSubmission(s); err != nil {
 		return nil, wireError(err)
 	}
@@ -351,6 +341,9 @@ func checkSubmission(s Submission) *Error {
 	}
 	if len(s.Name) > maxName || !printable(s.Name) {
 		return Errorf(Invalid, "name: expected at most %d bytes of printable text", maxName)
+	}
+	if len(s.Key) > control.MaxKey || !printable(s.Key) {
+		return Errorf(Invalid, "key: expected at most %d bytes of printable text", control.MaxKey)
 	}
 	if s.From != "" && !s.Spec.Sweep {
 		return checkFrom(s)

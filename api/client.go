@@ -49,6 +49,9 @@ type JobStatus struct {
 	ArchiveTrouble string
 	// From is the archived run and checkpoint that it began from; empty for none.
 	From string
+	// Key is that of its submission. Stops say when and why nodes were stopped while it ran.
+	Key   string
+	Stops []string
 }
 
 // CheckpointStatus is a committed checkpoint.
@@ -280,12 +283,12 @@ func (c *Client) Nodes(ctx context.Context) ([]NodeStatus, error) {
 }
 
 // Submit hands a scenario in and returns the id of the job. After an *Unreachable the job may be there all
-// the same, if the connection broke before the answer came: Status tells.
+// the same, if the connection broke before the answer came: Status tells, and with a key it is safe to repeat.
 func (c *Client) Submit(ctx context.Context, s Submission) (job string, err error) {
-	q := &pb.SubmitRequest{Bundle: s.Bundle, Name: s.Name, Spec: toSpec(s.Spec), From: s.From}
+	q := &pb.SubmitRequest{Bundle: s.Bundle, Name: s.Name, Spec: toSpec(s.Spec), From: s.From, Key: s.Key}
 	a, err := call(ctx, c, writes, 20, q, func(node *endpoint, within context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
 		a, err := node.Submit(within, r)
-		if err == nil || isDialError(err) {
+		if err == nil || isDialError(err) || s.Key != "" {
 			return a, err
 		}
 		// The node may have taken it: handing it to another would make two jobs of it.

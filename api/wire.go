@@ -149,7 +149,7 @@ func fromMillis(ms int64) time.Time {
 func toJob(j *control.Job, p *pb.Progress) *pb.Job {
 	out := &pb.Job{Id: j.ID, Name: j.Name, Phase: toPhase(j.Phase), Spec: toSpec(j.Spec), SubmittedMs: j.Submitted,
 		Members: j.Members, Regions: small(len(j.Owner)), Epoch: j.Epoch, Reason: j.Reason, Progress: p,
-		Recoveries: small(j.Recoveries), LastLoss: j.LastLoss, SaveAsked: j.Asked}
+		Recoveries: small(j.Recoveries), LastLoss: j.LastLoss, SaveAsked: j.Asked, Key: j.Key, Stops: j.Stops}
 	if n := j.Newest(); n != nil {
 		out.Checkpoint = toCheckpoint(n)
 	}
@@ -171,7 +171,7 @@ func fromJob(j *pb.Job) JobStatus {
 	out := JobStatus{ID: j.GetId(), Name: j.GetName(), Phase: fromPhase(j.GetPhase()), Spec: fromSpec(j.GetSpec()), Submitted: fromMillis(j.GetSubmittedMs()),
 		Members: j.GetMembers(), Regions: int(j.GetRegions()), Epoch: j.GetEpoch(), Recorder: j.GetRecorder(), Reason: j.GetReason(),
 		SaveAsked: j.GetSaveAsked(), Recoveries: int(j.GetRecoveries()), LastLoss: j.GetLastLoss(),
-		ArchiveTrouble: j.GetArchiveTrouble(), Archived: j.GetArchived(), From: j.GetFrom()}
+		ArchiveTrouble: j.GetArchiveTrouble(), Archived: j.GetArchived(), From: j.GetFrom(), Key: j.GetKey(), Stops: j.GetStops()}
 	if c := j.GetCheckpoint(); c != nil {
 		out.Checkpoint = fromCheckpoint(c)
 	}

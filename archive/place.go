@@ -80,6 +80,23 @@ func Open(ctx context.Context, where string) (*Archive, error) {
 // IsURL tells whether a place is given as a URL and not as a path.
 func IsURL(where string) bool { return strings.Contains(where, "://") }
 
+// Join returns the place with a name beneath another.
+func Join(where, name string) string {
+	if !IsURL(where) {
+		return filepath.Join(where, name)
+	}
+	place := Shown(where)
+	return strings.TrimSuffix(place, "/") + "/" + name + where[len(place):]
+}
+
+// Shown returns a place without the parameters of its URL.
+func Shown(where string) string {
+	if IsURL(where) {
+		where, _, _ = strings.Cut(where, "?")
+	}
+	return where
+}
+
 // Over makes an archive of a bucket that the caller has opened; Close closes it. where names it in errors.
 func Over(bucket *blob.Bucket, where string) *Archive {
 	return &Archive{bucket: bucket, format: archiveFormat(), where: where, roots: make(map[increment]string)}

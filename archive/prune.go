@@ -1,9 +1,12 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"os"
 	"path"
+	"path/filepath"
 	"strings"
 
 	"github.com/simnode/simnode/checkpoint"
@@ -145,4 +148,21 @@ func finishedKey(key string) string {
 		return key
 	}
 	return strings.TrimSuffix(name, path.Ext(name))
+}
+
+// Clear removes a run with all its checkpoints. If it is interrupted, no checkpoint is left that lacks its data.
+func (a *Archive) Clear(ctx context.Context) error {
+	for _, folder := range []string{"checkpoints", "parts", "files"} {
+		all, err := a.list(ctx, folder)
+		for _, o := range all {
+			err = cmp.Or(err, a.remove(ctx, o.key))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := cmp.Or(a.remove(ctx, bundleObject), a.remove(ctx, runObject)); err != nil || a.dir == "" || a.prefix == "" {
+		return err
+	}
+	return os.RemoveAll(filepath.Join(a.dir, filepath.FromSlash(a.prefix))) // the empty directories
 }

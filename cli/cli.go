@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -35,6 +36,7 @@ const (
 	// Unreachable: no node of the cluster can be reached, or it cannot serve now.
 	Unreachable = 3
 	// DiskHangs: the disk of a run that takes checkpoints does not answer; the run can be resumed when it does.
+	// A rank (node --job) ends so after any failure of its own machine or storage.
 	DiskHangs = 74
 	// Stopped: a signal ended a run that takes checkpoints; it can be resumed.
 	Stopped = 75
@@ -158,7 +160,7 @@ func (e *env) exit(err error) int {
 	if errors.Is(err, session.ErrNotStarted) || errors.Is(err, errCancelled) {
 		return Interrupted
 	}
-	if errors.As(err, &hung) {
+	if errors.As(err, &hung) || errors.As(err, new(*server.RankError)) {
 		return DiskHangs
 	}
 	if !e.began || usage.Is(err) || errors.As(err, &dir) {

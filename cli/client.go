@@ -23,6 +23,8 @@ import (
 type clientFlags struct {
 	cluster, token, ca, cert, key string
 	format                        *word
+	// wait is a flag of submit and watch only.
+	wait waitFlag
 }
 
 // defaultCluster is a node on this machine.
@@ -129,7 +131,7 @@ func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 	if err := certs.CheckPrivate(f.key); err != nil {
 		cmd.PrintErrf("%s: warning: %v\n", cmd.Root().Name(), err)
 	}
-	c, err := api.NewClient(api.ClientOptions{Address: f.cluster, Token: f.token, TLS: config})
+	c, err := api.NewClient(api.ClientOptions{Address: f.cluster, Token: f.token, TLS: config, Patience: f.wait.Duration})
 	if err != nil {
 		return nil, usage.Wrap(err)
 	}

@@ -27,6 +27,7 @@ type nodeFlags struct {
 	config    string
 	temporary bool
 	format    *word
+	job       *jobFlags
 }
 
 // goodbye is how long a node may take to end in an orderly way, after its grace.
@@ -48,7 +49,12 @@ SIGTERM and Ctrl-C shut it down gracefully, within --grace: it hands its regions
 or else takes a final checkpoint, and transfers leadership. A second signal exits immediately.
 To remove a node permanently, use simnode drain.
 
-Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad usage.`,
+With --job FILE the node is a rank of a batch job: --expect ranks find each other, run this one scenario, write its
+results and exit. Whatever happens to them, the same command continues from the newest checkpoint in --archive.
+
+Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad usage.
+With --job: 0 done, 1 the run failed, 2 bad usage or scenario, 74 this rank or its storage failed,
+75 told to end before the run was done, 130 the job was stopped.`,
 		Args: noArguments,
 		RunE: e.begin(func(cmd *cobra.Command, _ []string) error { return e.node(cmd.Context(), cmd.Flags(), f) }),
 	}
@@ -64,15 +70,28 @@ Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad
 	}
 	flags.StringVar(&f.config, "config", "", "YAML configuration `FILE` (default SIMNODE_CONFIG)")
 	flags.BoolVar(&f.temporary, "temporary", false, "exit when standard input closes and remove the data directory, which must be new or empty (for single-run clusters)")
-	f.format.add(cmd, "output", "o", "format of the startup line with the node's addresses: text or json")
+	f.format.add(cmd, "output", "o", "format of the startup line with the node's addresses, or with --job of the summary: text or json")
+	f.job = e.addJobFlags(cmd)
 	return cmd
 }
 
 // node is the node command.
 func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) error {
+	if err := f.job.check(flags); err != nil {
+		return err
+	}
 	config, err := e.nodeConfig(flags, f)
 	if err != nil {
 		return usage.Wrap(err)
+	}
+	if config.Health != "" && !f.temporary { // the nodes of a local run share their environment
+		if config.Probes, err = server.ServeProbes(config.Health); err != nil {
+			return err
+		}
+		defer config.Probes.Close()
+	}
+	if f.job.File != "" {
+		return e.rank(ctx, config, f.job, f.format.text)
 	}
 	if f.temporary {
 		if err := supervisor.CheckNodeDir(config.Dir); err != nil {
@@ -118,27 +137,14 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	case <-n.Drained():
 	case <-ctx.Done():
 	}
-	closeSoon(n)
+	// What still writes would make files anew, or end the process when its folder is gone.
+	n.CloseWithin(3 * time.Second)
 	if err := supervisor.RemoveNodeDir(config.Dir); err != nil {
 		fmt.Fprintf(e.stderr, "%s: %v\n", e.program, err)
 		os.Exit(Failed)
 	}
 	os.Exit(Done)
 	return nil
-}
-
-// closeSoon closes a node whose data is about to be removed: what still writes would make files anew, or end
-// the process when its folder is gone. A handler that does not return must not keep the process.
-func closeSoon(n *server.Node) {
-	closed := make(chan struct{})
-	go func() {
-		defer close(closed)
-		_ = n.Close() // nobody is left to be told
-	}()
-	select {
-	case <-closed:
-	case <-time.After(3 * time.Second):
-	}
 }
 
 // endNode ends a node in an orderly way.

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -88,7 +89,8 @@ func (e *env) run(ctx context.Context, f *runFlags, format string) error {
 		endAnnouncing()
 	}
 	endSetUp()
-	return e.printSummary(untilEnd, run, format)
+	s, err := run.Wait(untilEnd)
+	return e.printSummary(s, err, format)
 }
 
 // announceStop says at once that an interrupt was noticed, since a handler may take long to return.
@@ -105,9 +107,8 @@ func announceStop(ctx context.Context, p *progress) (end func()) {
 	}
 }
 
-// printSummary waits for a run and prints how it has ended.
-func (e *env) printSummary(ctx context.Context, run session.Run, format string) error {
-	s, err := run.Wait(ctx)
+// printSummary prints how a run has ended, unless it did so with an error.
+func (e *env) printSummary(s *summary.Summary, err error, format string) error {
 	if err != nil {
 		return err
 	}

@@ -85,6 +85,9 @@ type jobJSON struct {
 	Archived       uint64 `json:"archived,omitempty"`
 	ArchiveTrouble string `json:"archive_trouble,omitempty"`
 	From           string `json:"from,omitempty"`
+	// Key is that of the submission. Stops say when and why nodes were stopped.
+	Key   string   `json:"key,omitempty"`
+	Stops []string `json:"stops,omitempty"`
 	// Load is missing until the job has regions.
 	Load *loadJSON `json:"load,omitempty"`
 }
@@ -109,7 +112,7 @@ func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
 		job := jobJSON{ID: j.ID, Name: j.Name, Phase: j.Phase, Submitted: stamp(j.Submitted), Spec: j.Spec, Members: append([]string{}, j.Members...),
 			Regions: j.Regions, Epoch: j.Epoch, Recorder: j.Recorder, Reason: j.Reason, Checkpoint: newSavedJSON(j.Checkpoint),
 			Recoveries: j.Recoveries, LastLoss: j.LastLoss, Archived: j.Archived, ArchiveTrouble: j.ArchiveTrouble, From: j.From,
-			Load: newLoadJSON(jobLoad(j))}
+			Key: j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j))}
 		if j.Progress != nil {
 			p := newProgressJSON(*j.Progress)
 			job.Progress, job.CheckpointTrouble = &p, j.Progress.CheckpointTrouble
@@ -221,11 +224,14 @@ func savedFacts(j api.JobStatus) (facts [][2]string) {
 	if j.Recoveries > 0 {
 		facts = append(facts, [2]string{"recoveries", strconv.Itoa(j.Recoveries)})
 	}
+	for _, stop := range j.Stops {
+		facts = append(facts, [2]string{"stop", stop})
+	}
 	return append(facts, [2]string{"last loss", j.LastLoss}, [2]string{"archive", j.ArchiveTrouble})
 }
 
 func (e *env) describeJob(j api.JobStatus) error {
-	facts := [][2]string{{"job", j.ID}, {"name", j.Name}, {"phase", string(j.Phase)}, {"submitted", stamp(j.Submitted)},
+	facts := [][2]string{{"job", j.ID}, {"name", j.Name}, {"key", j.Key}, {"phase", string(j.Phase)}, {"submitted", stamp(j.Submitted)},
 		{"nodes", strings.Join(j.Members, ", ")}, {"recorder", j.Recorder}}
 	if j.Regions > 0 {
 		facts = append(facts, [2]string{"regions", strconv.Itoa(j.Regions)})

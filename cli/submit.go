@@ -1,16 +1,24 @@
 package cli
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/textfile"
+	"github.com/simnode/simnode/usage"
 )
 
 func (e *env) submitCommand() *cobra.Command {
@@ -51,14 +59,18 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags.BoolVar(&once, "once", false, "submit a single run even if the scenario has a sweep section")
 	flags.BoolVar(&watch, "watch", false, "follow the job until it finishes and print its summary instead of its ID")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress with --watch")
-	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, cf *clientFlags, args []string) error {
+	flags.StringVar(&f.Out, "out", "", "with --watch, download the results to `DIR` when the job has finished")
+	flags.StringVar(&f.Key, "job-key", "", "make retries harmless: if the cluster has a job with key `K`, use that one; --key K does the same without --cert")
+	client := e.clientFlags(cmd)
+	client.wait.add(flags, "a cluster that is not there yet")
+	submit := func(ctx context.Context, c *api.Client, cf *clientFlags, args []string) error {
 		if len(args) > 0 {
 			f.File = e.locate(args[0])
 		}
 		if err := f.parse(flags); err != nil {
 			return err
 		}
-		f.Notify = e.notify
+		f.Notify, f.Patience = e.notify, cf.wait.Duration
 		job, err := e.submitJob(cmd, c, name, f, design, once)
 		switch {
 		case err != nil:
@@ -68,13 +80,47 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 			if !f.quiet {
 				p.say(summary.OneLine(job.ID) + " submitted")
 			}
-			return e.watch(ctx, job, cf.format.text, p)
+			return e.watch(ctx, job, cf.format.text, f.Out, p)
 		case cf.format.text == "json":
 			return e.printJSON(map[string]string{"job": job.ID})
 		}
 		_, err = fmt.Fprintln(e.stdout, summary.OneLine(job.ID))
 		return err
+	}
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		if err := cmp.Or(notEmpty(flags, "job-key", "key"), checkOut(flags, f.Out, watch)); err != nil {
+			return err
+		}
+		if isJobKey(flags, client.key) {
+			f.Key, client.key, flags.Lookup("key").Changed = client.key, "", false
+		}
+		return client.call(cmd, args, submit)
 	})
+	return cmd
+}
+
+// isJobKey reports whether --key is the job's. As a private key it needs a certificate, and names a file.
+func isJobKey(flags *pflag.FlagSet, key string) bool {
+	if !flags.Changed("key") || flags.Changed("job-key") || flags.Changed("cert") || os.Getenv("SIMNODE_CERT") != "" {
+		return false
+	}
+	data, _ := textfile.ReadFile(key)
+	return !bytes.Contains(data, []byte("PRIVATE KEY"))
+}
+
+// checkOut refuses, before the job is submitted, an --out that would fail after it.
+func checkOut(flags *pflag.FlagSet, out string, watch bool) error {
+	switch {
+	case flags.Changed("out") && !watch:
+		return usage.Errorf("--out needs --watch; without it, fetch the files later with results --out")
+	case out == "" || archive.IsURL(out):
+		return nil
+	}
+	lock, err := saved.LockOutput(out)
+	if err != nil {
+		return err
+	}
+	return lock.Close()
 }
 
 // submitted takes a scenario as the only argument, or none with --from.

@@ -47,7 +47,7 @@ func (e *env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *runFl
 }
 
 // printSweep prints the summary of a sweep that has ended with the progress last.
-func (e *env) printSweep(ctx context.Context, job *session.Job, last session.Progress, format string) error {
+func (e *env) printSweep(ctx context.Context, job *session.Job, last session.Progress, format, out string) error {
 	switch {
 	case last.Phase == control.Failed:
 		return errors.New(summary.Printable(last.Reason))
@@ -55,7 +55,7 @@ func (e *env) printSweep(ctx context.Context, job *session.Job, last session.Pro
 		e.notify(phaseText(job.ID, last))
 		return errInterrupted
 	}
-	s, err := job.SweepResults(ctx, "")
+	s, err := job.SweepResults(ctx, out)
 	if err != nil {
 		return err
 	}

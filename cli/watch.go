@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 // watchCodes are the exit codes of commands that wait for the end of a job: those of run, and 3.
@@ -28,24 +29,51 @@ JOB defaults to the only unfinished job, or to the last job if all have finished
 		Args: oneJob,
 	}
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
-	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
-		job, err := pickAny(ctx, c, args)
-		if err != nil {
-			return err
-		}
-		return e.watch(ctx, session.Attach(c, job), f.format.text, e.newProgress(quiet))
+	f := e.clientFlags(cmd)
+	f.wait.add(cmd.Flags(), "a cluster and a job that are not there yet")
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		return f.call(cmd, args, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+			if f.wait.Duration > 0 {
+				if err := session.Patiently(ctx, f.wait.Duration, e.notify, func() error { return hasJob(ctx, c, args) }); err != nil {
+					return err
+				}
+			}
+			job, err := pickAny(ctx, c, args)
+			if err != nil {
+				return err
+			}
+			return e.watch(ctx, session.Attach(c, job), f.format.text, "", e.newProgress(quiet))
+		})
 	})
+	return cmd
 }
 
-// watch follows a job to its end and prints its summary. An interrupt ends the watch alone.
-func (e *env) watch(ctx context.Context, job *session.Job, format string, p *progress) error {
+// hasJob returns session.ErrNoJob while the job that is named, or any if none is, may still come.
+func hasJob(ctx context.Context, c *api.Client, args []string) error {
+	_, jobs, err := c.Status(ctx, "")
+	if err != nil || len(args) > 0 && !control.IsJobID(args[0]) {
+		return err
+	}
+	if len(jobs) == 0 || len(args) > 0 && control.JobNumber(args[0]) > control.JobNumber(jobs[len(jobs)-1].ID) {
+		return usage.Wrap(session.ErrNoJob)
+	}
+	return nil
+}
+
+// watch follows a job to its end and prints its summary. Unless out is empty, it also fetches the files. An interrupt ends the
+// watch alone.
+func (e *env) watch(ctx context.Context, job *session.Job, format, out string, p *progress) error {
 	err := job.Follow(ctx, func(now session.Progress) { p.see(job.ID, now) })
 	p.close()
 	if err == nil {
 		if s, _ := job.Status(ctx); s.Spec.Sweep && s.Progress != nil {
-			return e.printSweep(ctx, job, *s.Progress, format)
+			return e.printSweep(ctx, job, *s.Progress, format, out)
 		}
-		return e.printSummary(ctx, job, format)
+		s, err := job.Wait(ctx)
+		if err == nil && out != "" {
+			s, err = job.Results(ctx, out)
+		}
+		return e.printSummary(s, err, format)
 	}
 	if ctx.Err() != nil {
 		p.say(fmt.Sprintf("%[1]s continues: follow it with %[2]s watch %[1]s, or stop it with %[2]s stop %[1]s", job.ID, e.program))

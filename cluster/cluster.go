@@ -72,6 +72,7 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	if err != nil {
 		return nil, errors.Join(err, folder.Unlock())
 	}
+	config.API = reachable(config.API, w.Addr().Addr())
 	c, err := start(config, w, nil)
 	if err != nil {
 		return nil, errors.Join(err, folder.Unlock())

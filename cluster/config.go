@@ -39,7 +39,8 @@ type Config struct {
 	// Advertise is where others reach this node, host:port, if that differs from Bind; a port left out
 	// or 0 is that of Bind.
 	Advertise string
-	// API is the address of the node's API, which others are told; at most 200 bytes.
+	// API is the address of the node's API, which others are told; at most 200 bytes. A host such as 0.0.0.0 is
+	// replaced by that of Advertise.
 	API string
 	// Join names nodes of the cluster, host:port or host with the port of Bind. All addresses of a name
 	// are tried, again and again.

@@ -251,6 +251,8 @@ func (g *gossip) joining(ctx context.Context) {
 		pause := g.c.Timing.Rejoin
 		if !g.joinOnce(ctx) {
 			pause = min(pause, 250*time.Millisecond)
+		} else if self := g.peer(g.c.Name); self == nil || !self.meta.running {
+			pause = min(pause, 500*time.Millisecond) // DNS learns of nodes that start together one by one
 		}
 		pause += rand.N(pause/4 + 1)
 		select {

@@ -3,6 +3,7 @@ package cluster
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -87,6 +88,18 @@ func (c *Cluster) WhyNoLeader() string {
 	}
 	return fmt.Sprintf("%s started with an empty data directory and cannot vote; if a majority of the voters lost their data, %s",
 		strings.Join(blank, ", "), wayOut(intact))
+}
+
+// Stranded reports whether this node remembers a cluster that has no leader, which keeps it from founding another. hopeless
+// says that there will never be one, since too many voters have lost their log.
+func (c *Cluster) Stranded() (stranded, hopeless bool) {
+	if leader, _ := c.Leader(); leader != "" {
+		return false, false
+	}
+	if rep := c.replica(); rep != nil {
+		return true, c.census(rep).hopeless()
+	}
+	return slices.ContainsFunc(c.gossip.all(), func(p *peer) bool { return !p.alive && p.meta.formation != 0 }), false
 }
 
 // noLeader is the error for a request that needs a leader while there is none.

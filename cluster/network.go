@@ -194,6 +194,15 @@ func advertised(c *Config, tcp *net.TCPAddr) (netip.AddrPort, error) {
 	return netip.AddrPortFrom(a.Unmap(), uint16(n)), nil
 }
 
+// reachable replaces a host that stands for all interfaces, such as 0.0.0.0, by the address that other nodes use.
+func reachable(address string, own netip.Addr) string {
+	host, port, err := net.SplitHostPort(address)
+	if err != nil || host != "" && !net.ParseIP(host).IsUnspecified() {
+		return address
+	}
+	return net.JoinHostPort(own.String(), port)
+}
+
 // outwards returns the address of this machine on the way to one of the others. Nothing is sent.
 func outwards(join []string) net.IP {
 	for _, j := range join {

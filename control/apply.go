@@ -69,6 +69,8 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.Rebalance.Job, s.rebalance(cmd.Rebalance)
 	case cmd.Sweep != nil:
 		return cmd.Sweep.Job, s.sweep(cmd.Sweep)
+	case cmd.NoteStop != nil:
+		return cmd.NoteStop.Job, s.noteStop(cmd.NoteStop)
 	case cmd.Archived != nil:
 		return cmd.Archived.Job, s.archived(cmd.Archived)
 	}
@@ -190,6 +192,12 @@ const noBundle = "is not here or not whole"
 func BundleMissing(refusal string) bool { return strings.Contains(refusal, noBundle) }
 
 func (s *State) submit(c *Submit, at int64) (string, error) {
+	if i := slices.IndexFunc(s.Jobs, func(j *Job) bool { return j.Key == c.Key }); i >= 0 && c.Key != "" {
+		if j := s.Jobs[i]; j.Bundle != c.Bundle || !j.Spec.equal(&c.Spec) {
+			return "", fmt.Errorf("key %q belongs to %s, which has another scenario or other settings: choose another key", c.Key, j.ID)
+		}
+		return s.Jobs[i].ID, nil
+	}
 	b := s.Bundle(c.Bundle)
 	if b == nil || !b.Complete {
 		return "", fmt.Errorf("bundle %s %s: upload it before the job", short(c.Bundle), noBundle)
@@ -205,7 +213,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 	}
 	s.NextJob++
 	j := &Job{
-		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, Bundle: c.Bundle, Spec: c.Spec,
+		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
 		MostRegions: c.MostRegions, Pace: c.Pace, Submitted: at, Phase: Initialising,
 	}
 	s.originate(j, c.From)
@@ -339,7 +347,7 @@ func (s *State) end(c *End) error {
 			return fmt.Errorf("%s can resume from checkpoint %d, which is in the archive", j.ID, n.Number)
 		}
 	}
-	j.Phase, j.Reason, j.Result = c.Phase, c.Reason, c.Result
+	j.Phase, j.Reason, j.Result, j.Unreadable = c.Phase, c.Reason, c.Result, c.Unreadable
 	s.put(j)
 	return nil
 }
@@ -348,7 +356,7 @@ func (s *State) end(c *End) error {
 func (c *Command) check() error {
 	n := 0
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
-		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil, c.Sweep != nil} {
+		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil, c.Sweep != nil, c.NoteStop != nil} {
 		if set {
 			n++
 		}
@@ -384,6 +392,8 @@ func (c *Command) check() error {
 		return c.Rebalance.check()
 	case c.Sweep != nil:
 		return c.Sweep.check()
+	case c.NoteStop != nil:
+		return c.NoteStop.check()
 	case c.Archived != nil:
 		return checkText("job", c.Archived.Job, 1, 64)
 	}
@@ -428,6 +438,9 @@ func (c *Submit) check() error {
 		return err
 	}
 	if err := checkText("name of a scenario", c.Name, 0, 4096); err != nil {
+		return err
+	}
+	if err := checkText("key of a job", c.Key, 0, MaxKey); err != nil {
 		return err
 	}
 	if c.MostRegions < 0 {

@@ -16,7 +16,7 @@ import (
 // version of the server's data directory, which keep older programs away from the log.
 func logFormat() stored.Format[stored.Document] {
 	return stored.Format[stored.Document]{Oldest: 1, Migrations: []func(stored.Document) error{
-		func(stored.Document) error { return nil }, // version 2 adds sweeps
+		func(stored.Document) error { return nil }, // version 2 adds sweeps, keys and stops
 	}}
 }
 

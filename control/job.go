@@ -1,6 +1,9 @@
 package control
 
 import (
+	"fmt"
+	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -33,6 +36,8 @@ type Job struct {
 	ID string `json:"id"`
 	// Name of the scenario.
 	Name string `json:"name"`
+	// Key was chosen by the submitter, so that a repeated submission finds this job; it may be empty.
+	Key string `json:"key,omitempty"`
 	// From is the archived checkpoint that the job begins from; nil for the scenario's beginning.
 	From *Origin `json:"from,omitempty"`
 	// Bundle is the SHA-256 of the scenario with all its files, in hexadecimal: see State.Bundles.
@@ -73,6 +78,8 @@ type Job struct {
 	Losses     []string `json:"losses,omitempty"`
 	// LastLoss is the reason for the last recovery that followed a loss, for people.
 	LastLoss string `json:"last_loss,omitempty"`
+	// Stops say when and why nodes were stopped, oldest first.
+	Stops []string `json:"stops,omitempty"`
 	// Excluded are processes that said that they cannot work for the job; Damaged are copies of parts of
 	// checkpoints that were found bad.
 	Excluded []string `json:"excluded,omitempty"`
@@ -84,6 +91,8 @@ type Job struct {
 
 	// Reason why it failed, empty otherwise.
 	Reason string `json:"reason,omitempty"`
+	// Unreadable says that it failed because none of its checkpoints could be read, which is no fault of the scenario.
+	Unreadable bool `json:"unreadable,omitempty"`
 	// Result as the recorder gave it, for a job that is done or failed; may be nil.
 	Result []byte `json:"result,omitempty"`
 }
@@ -114,6 +123,12 @@ type Spec struct {
 	Sweep bool `json:"sweep,omitempty"`
 }
 
+func (s *Spec) equal(t *Spec) bool {
+	a, b := *s, *t
+	a.Set, b.Set = nil, nil // an empty list comes back from a snapshot as none
+	return reflect.DeepEqual(a, b) && slices.Equal(s.Set, t.Set)
+}
+
 // Shape is what the coordinator must know of a program. Every member derives it from the bundle.
 type Shape struct {
 	End sim.Time
@@ -136,8 +151,14 @@ type Shape struct {
 }
 
 // IsJobID reports whether an id is one that the replicated state gives, and so may name a folder.
-func IsJobID(id string) bool {
-	number, ok := strings.CutPrefix(id, "job-")
-	n, err := strconv.ParseUint(number, 10, 64)
-	return ok && err == nil && strconv.FormatUint(n, 10) == number
+func IsJobID(id string) bool { return id == fmt.Sprintf("job-%d", JobNumber(id)) }
+
+// JobNumber is the number in the id of a job, 0 if it is no id. Numbers rise and are not used twice.
+func JobNumber(id string) uint64 {
+	text, ok := strings.CutPrefix(id, "job-")
+	n, err := strconv.ParseUint(text, 10, 64)
+	if !ok || err != nil || strconv.FormatUint(n, 10) != text {
+		return 0
+	}
+	return n
 }

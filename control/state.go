@@ -51,6 +51,8 @@ const (
 	// MaxBundle is the largest bundle in bytes; MaxPiece the largest piece of one in a command.
 	MaxBundle = 64 << 20
 	MaxPiece  = 256 << 10
+	// MaxKey is the length of a job's key in bytes.
+	MaxKey = 200
 	// keptKeys is how many answers are kept.
 	keptKeys = 4096
 	// maxText bounds names, keys and reasons in bytes.
@@ -80,6 +82,7 @@ type Command struct {
 	Rebalance *Rebalance `json:"rebalance,omitempty"`
 	SetPace   *SetPace   `json:"set_pace,omitempty"`
 	Sweep     *Sweep     `json:"sweep,omitempty"`
+	NoteStop  *NoteStop  `json:"note_stop,omitempty"`
 }
 
 type (
@@ -96,8 +99,10 @@ type (
 		Offset int    `json:"offset"`
 		Data   []byte `json:"data"`
 	}
-	// Submit adds a job with a complete bundle, which begins from an archived checkpoint if From is given.
+	// Submit adds a job with a complete bundle, which begins from an archived checkpoint if From is given. If a job
+	// has the Key already, that one is the answer.
 	Submit struct {
+		Key         string  `json:"key,omitempty"`
 		From        *Origin `json:"from,omitempty"`
 		Name        string  `json:"name"`
 		Bundle      string  `json:"bundle"`

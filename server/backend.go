@@ -47,7 +47,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	job := &control.Submit{Name: cmp.Or(s.Name, session.ScenarioName(path)), Spec: s.Spec, MostRegions: most, Pace: pace, From: from}
+	job := &control.Submit{Key: s.Key, Name: cmp.Or(s.Name, session.ScenarioName(path)), Spec: s.Spec, MostRegions: most, Pace: pace, From: from}
 	if p := b.config.Parent; p != nil {
 		if job.After = p.After; p.Start != nil {
 			job.From = control.NewOrigin("the run directory", *p.Start)

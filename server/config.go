@@ -36,6 +36,9 @@ type Config struct {
 	Bind, Advertise string
 	// API is where people reach it, APIAdvertise what they are told; empty for API.
 	API, APIAdvertise string
+	// Health is where the caller should serve Probes; empty for nowhere. Probes may be nil.
+	Health string
+	Probes *Probes
 	// Join are nodes of the cluster, HOST:PORT or HOST.
 	Join []string
 	// Dir is the folder for log and results.
@@ -90,6 +93,11 @@ type Config struct {
 	warnings []error
 }
 
+// logger writes to Log alone, for what happens while there is no node.
+func (c *Config) logger() *slog.Logger {
+	return slog.New(cmp.Or[slog.Handler](c.Log, slog.DiscardHandler))
+}
+
 const (
 	defaultBind    = "127.0.0.1:7374"
 	defaultAPI     = "127.0.0.1:7373"
@@ -114,7 +122,7 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	c = Config{
 		Name: r.name(), Cluster: r.word("cluster-name", defaultCluster),
 		Bind: r.address("bind", defaultBind), Advertise: r.address("advertise", ""),
-		API: r.address("api", defaultAPI), APIAdvertise: r.address("api-advertise", ""),
+		API: r.address("api", defaultAPI), APIAdvertise: r.address("api-advertise", ""), Health: r.address("health", ""),
 		Join: r.join(), Dir: r.text("data", defaultData), Role: control.Role(r.choice("role", "both", "coordinator", "worker")),
 		Workers: r.count("workers", limits.Processors(), node.MaxRegions), Expected: r.count("expect", 1, control.MaxMembers),
 		Archive: r.archive(), Grace: r.duration("grace", defaultGrace), Capacity: r.capacity(),

@@ -20,5 +20,5 @@
 // Files: settings*.go read flags, environment and file; node.go wires and ends; loop.go drives package nodeloop;
 // executor.go carries out a member's share of a job and recording.go what the recording member does
 // besides; store.go is the folder of results; peers.go lets nodes ask one another; backend.go answers the
-// API; logs.go keeps log lines; metrics.go counts.
+// API; logs.go keeps log lines; metrics.go counts; rank*.go run a node that exists for one run.
 package server

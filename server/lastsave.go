@@ -2,9 +2,11 @@ package server
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/simnode/simnode/control"
@@ -21,8 +23,8 @@ const (
 )
 
 // windDown uses the grace of a node that is told to end. The last checkpoint comes first: until it is stored, there is no
-// telling whether the other nodes stay.
-func (n *Node) windDown(ctx context.Context) {
+// telling whether the other nodes stay. forGood says that this one will not come back with its disk.
+func (n *Node) windDown(ctx context.Context, forGood bool) {
 	if n.config.Grace <= 0 {
 		return
 	}
@@ -34,7 +36,7 @@ func (n *Node) windDown(ctx context.Context) {
 	if !n.concerns(job) || !job.Uses(n.config.Name) {
 		return
 	}
-	if err := n.handOver(ctx, false); err != nil {
+	if err := n.handOver(ctx, forGood); err != nil {
 		n.log.Info("stopping without a hand-over", "job", job.ID, "reason", err)
 		return
 	}
@@ -190,4 +192,17 @@ func archivedUpTo(job *control.Job) (newest uint64) {
 		}
 	}
 	return newest
+}
+
+// stopNote is a line for control.Job.Stops.
+func stopNote(format string, args ...any) string {
+	text := time.Now().UTC().Format(time.RFC3339) + " " + fmt.Sprintf(format, args...)
+	return strings.ToValidUTF8(text[:min(len(text), control.MaxStop)], "")
+}
+
+// noteStop adds a note to the current job in the background, if there is a job and a leader.
+func (n *Node) noteStop(note string) {
+	if job := n.machine.state.Load().Current(); job != nil {
+		n.orders.put(control.Command{Key: rand.Text(), NoteStop: &control.NoteStop{Job: job.ID, Text: note}})
+	}
 }

@@ -62,6 +62,7 @@ type Node struct {
 	cluster *cluster.Cluster
 	api     *api.Server
 	apiAt   net.Addr
+	metrics *prometheus.Registry
 }
 
 // Start starts a node and returns when it listens. It goes on until Shutdown; ctx bounds the start alone.
@@ -174,6 +175,9 @@ func (n *Node) begin(ctx context.Context) error {
 	n.group.Go(n.tidy)
 	n.group.Go(n.sweeper.run)
 	n.unwatch = n.watchDisk()
+	n.metrics = prometheus.NewRegistry()
+	n.metrics.MustRegister(&collector{n})
+	c.Probes.show(n)
 	n.api = api.New(n.apiConfig())
 	n.group.Go(func() {
 		if err := n.api.Serve(door); err != nil {
@@ -256,10 +260,8 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 // loopback address without tokens.
 func (n *Node) apiConfig() api.Config {
 	c := &n.config
-	registry := prometheus.NewRegistry()
-	registry.MustRegister(&collector{n})
 	out := api.Config{
-		Backend: backend{n}, Metrics: registry, Log: n.log,
+		Backend: backend{n}, Metrics: n.metrics, Log: n.log,
 		Access: api.Access{Tokens: c.Tokens, Certificates: c.Certs != nil, Open: c.Tokens == nil && onLoopback(c.API)},
 	}
 	if c.Certs != nil {
@@ -414,7 +416,8 @@ func (n *Node) Shutdown(ctx context.Context) error {
 		// The API closes last, so that simnode drain returns only when the node has left.
 		return errors.Join(n.cluster.Leave(ctx), n.api.Shutdown(ctx), n.end(ctx))
 	}
-	n.windDown(ctx)
+	n.noteStop(stopNote("node %s was told to end", n.config.Name))
+	n.windDown(ctx, false)
 	err := n.api.Shutdown(ctx)
 	n.resign(ctx, fmt.Sprintf("node %s is shutting down", n.config.Name))
 	if n.config.Role == control.Works {
@@ -459,9 +462,23 @@ func (n *Node) Close() error {
 	return n.end(context.Background())
 }
 
+// CloseWithin closes a node whose state is of no use any more, but waits no longer than d for a handler or a disk.
+func (n *Node) CloseWithin(d time.Duration) {
+	closed := make(chan struct{})
+	go func() {
+		defer close(closed)
+		_ = n.Close() // nothing depends on it
+	}()
+	select {
+	case <-closed:
+	case <-time.After(d):
+	}
+}
+
 // end ends what begin began, in the opposite order, as far as it came.
 func (n *Node) end(ctx context.Context) error {
 	var errs []error
+	n.config.Probes.show(nil)
 	n.cancel()
 	n.endDrain()
 	if n.unwatch != nil {

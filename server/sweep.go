@@ -204,7 +204,7 @@ func (b backend) submitSweep(ctx context.Context, s api.Submission) (string, err
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
-	return b.enqueue(ctx, &control.Submit{Name: cmp.Or(s.Name, session.ScenarioName(w.Spec.Name)), Spec: s.Spec}, s.Bundle)
+	return b.enqueue(ctx, &control.Submit{Key: s.Key, Name: cmp.Or(s.Name, session.ScenarioName(w.Spec.Name)), Spec: s.Spec}, s.Bundle)
 }
 
 // whileLive returns a context that is also canceled when a job ends.

@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"sync/atomic"
 	"time"
@@ -35,30 +36,42 @@ func Attach(c *api.Client, id string) *Job {
 // Submit validates a scenario and hands it to a cluster, or resumes the archived run o.From there. The options for
 // directories on this machine do not apply, and Workers is per node. An empty name is derived from the scenario.
 func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, error) {
-	policy, err := o.Checkpoints.Over(saved.DefaultPolicy())
+	s, _, err := Prepare(ctx, name, o)
 	if err != nil {
 		return nil, err
 	}
-	s := api.Submission{Name: name, Spec: o.spec(), From: o.From}
-	s.Spec.Checkpoints = policy.Job()
-	if o.From == "" {
-		p, err := Pack(ctx, o)
-		if err == nil {
-			err = p.Check()
-		}
-		if err != nil {
-			return nil, err
-		}
-		s.Name, s.Bundle = cmp.Or(name, ScenarioName(o.File)), p.Bundle
-	}
-	return submit(ctx, c, s, o.Notify)
+	return submit(ctx, c, s, o)
 }
 
-func submit(ctx context.Context, c *api.Client, s api.Submission, notify func(string)) (*Job, error) {
-	if notify != nil {
-		defer explainWait(ctx, c, notify)()
+// Prepare returns what Submit would send, and the plan of the scenario unless o.From is set.
+func Prepare(ctx context.Context, name string, o Options) (s api.Submission, p *Plan, err error) {
+	policy, err := o.Checkpoints.Over(saved.DefaultPolicy())
+	if err != nil {
+		return s, nil, err
 	}
-	id, err := c.Submit(ctx, s)
+	s = api.Submission{Name: name, Spec: o.spec(), From: o.From}
+	if s.Spec.Checkpoints = policy.Job(); o.From != "" {
+		return s, nil, nil
+	}
+	if p, err = Pack(ctx, o); err != nil {
+		return s, nil, err
+	}
+	s.Name, s.Bundle = cmp.Or(name, ScenarioName(o.File)), p.Bundle
+	return s, p, p.Check()
+}
+
+func submit(ctx context.Context, c *api.Client, s api.Submission, o Options) (*Job, error) {
+	if o.Notify != nil {
+		defer explainWait(ctx, c, o.Notify)()
+	}
+	if s.Key = o.Key; s.Key == "" && o.Patience > 0 {
+		s.Key = rand.Text() // an attempt whose answer was lost may have made the job
+	}
+	var id string
+	err := Patiently(ctx, o.Patience, o.Notify, func() (err error) {
+		id, err = c.Submit(ctx, s)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -44,6 +44,11 @@ type Options struct {
 	At          uint64
 	Checkpoints saved.Policy
 
+	// Key makes it harmless to repeat Submit: while the cluster keeps a job with this key, that job is returned.
+	Key string
+	// Patience is how long Submit waits for a cluster that is not there yet.
+	Patience time.Duration
+
 	// Notify is told of what a user should know, such as a checkpoint that failed. It is called from any goroutine, and
 	// must not call the Run.
 	Notify func(message string)

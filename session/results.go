@@ -12,8 +12,10 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 // Results returns the summary of a finished job. Unless dir is empty, it also downloads the files there, in place of
@@ -27,25 +29,38 @@ func (j *Job) Results(ctx context.Context, dir string) (*summary.Summary, error)
 	if status.Spec.Sweep {
 		return nil, fmt.Errorf("%s is a sweep: use SweepResults", j.ID)
 	}
-	s, err := summary.Parse(results.Summary)
+	s, err := SaveResults(ctx, results, j.fetch, dir)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", j.ID, err)
 	}
 	if status.Progress != nil {
 		s.Planned = status.Progress.End
 	}
-	if dir == "" {
-		return s, nil
+	return s, nil
+}
+
+// Fetch copies a file of a finished job to w.
+type Fetch func(ctx context.Context, name string, w io.Writer) error
+
+func (j *Job) fetch(ctx context.Context, name string, w io.Writer) error {
+	return j.ask(ctx, func(c *api.Client) error { return c.File(ctx, j.ID, name, w) })
+}
+
+// SaveResults returns the summary of a run and, unless where is empty, writes its files to that directory or object store.
+func SaveResults(ctx context.Context, results api.Results, fetch Fetch, where string) (*summary.Summary, error) {
+	s, err := summary.Parse(results.Summary)
+	if err != nil || where == "" {
+		return s, err
 	}
 	s.Outputs = []string{}
 	for _, f := range results.Files {
-		s.Outputs = append(s.Outputs, filepath.Join(dir, f.Name))
+		s.Outputs = append(s.Outputs, archive.Join(archive.Shown(where), f.Name))
 	}
 	text, err := s.JSON()
 	if err != nil {
 		return nil, err
 	}
-	return s, j.download(ctx, text, results.Files, dir)
+	return s, download(ctx, fetch, text, results.Files, where)
 }
 
 func (j *Job) results(ctx context.Context) (r api.Results, err error) {
@@ -56,42 +71,82 @@ func (j *Job) results(ctx context.Context) (r api.Results, err error) {
 	return r, err
 }
 
-// download writes the files to dir, and last the summary with the given text.
-func (j *Job) download(ctx context.Context, text []byte, files []api.File, dir string) (err error) {
+// download writes the files to a directory or object store, and last the summary with the given text.
+func download(ctx context.Context, fetch Fetch, text []byte, files []api.File, where string) (err error) {
 	for _, f := range files {
 		if !plainName(f.Name) {
-			return fmt.Errorf("%s: the cluster sent an invalid file name %q; nothing was written", j.ID, f.Name)
+			return fmt.Errorf("the cluster sent an invalid file name %q; nothing was written", f.Name)
 		}
 	}
-	lock, err := saved.LockOutput(dir)
+	out, err := openOutput(ctx, where)
 	if err != nil {
 		return err
 	}
-	defer func() { err = cmp.Or(err, lock.Close()) }()
-	err = saved.RemoveResults(dir)
+	defer func() { err = cmp.Or(err, out.Close()) }()
 	for _, f := range files {
 		if err == nil && f.Name != summary.File {
-			err = writeComplete(filepath.Join(dir, f.Name), func(to *os.File) error { return j.downloadFile(ctx, f, to) })
+			err = out.write(f.Name, func(to *os.File) error { return downloadFile(ctx, fetch, f, to) })
 		}
 	}
 	if err != nil || !slices.ContainsFunc(files, func(f api.File) bool { return f.Name == summary.File }) {
 		return err
 	}
-	return writeComplete(filepath.Join(dir, summary.File), func(to *os.File) error {
+	return out.write(summary.File, func(to *os.File) error {
 		_, err := to.Write(text)
 		return err
 	})
 }
 
-func (j *Job) downloadFile(ctx context.Context, f api.File, to *os.File) error {
-	if err := j.ask(ctx, func(c *api.Client) error { return c.File(ctx, j.ID, f.Name, to) }); err != nil {
+func downloadFile(ctx context.Context, fetch Fetch, f api.File, to *os.File) error {
+	if err := fetch(ctx, f.Name, to); err != nil {
 		return err
 	}
 	size, err := to.Seek(0, io.SeekCurrent)
 	if err == nil && size != f.Size {
-		err = fmt.Errorf("%s: %s arrived with %d bytes instead of %d; fetch it again", j.ID, f.Name, size, f.Size)
+		err = fmt.Errorf("%s arrived with %d bytes instead of %d; fetch it again", f.Name, size, f.Size)
 	}
 	return err
+}
+
+// output is where downloaded files go. Each appears whole or not at all.
+type output struct {
+	io.Closer
+	write func(name string, fill func(*os.File) error) error
+}
+
+func openOutput(ctx context.Context, where string) (output, error) {
+	if archive.IsURL(where) {
+		a, err := archive.Open(ctx, where)
+		return output{a, func(name string, fill func(*os.File) error) error { return upload(ctx, a, name, fill) }}, usage.Wrap(err)
+	}
+	lock, err := saved.LockOutput(where)
+	if err != nil {
+		return output{}, err
+	}
+	if err := saved.RemoveResults(where); err != nil {
+		return output{}, errors.Join(err, lock.Close())
+	}
+	return output{lock, func(name string, fill func(*os.File) error) error {
+		return writeComplete(filepath.Join(where, name), fill)
+	}}, nil
+}
+
+// upload goes through a temporary file, since a store may need the content more than once.
+func upload(ctx context.Context, to *archive.Archive, name string, fill func(*os.File) error) error {
+	file, err := os.CreateTemp("", "simnode-result-")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(file.Name())
+	defer file.Close()
+	if err := fill(file); err != nil {
+		return err
+	}
+	size, err := file.Seek(0, io.SeekCurrent)
+	if err != nil {
+		return err
+	}
+	return to.Put(ctx, name, file, size)
 }
 
 // writeComplete writes a file under another name until it is complete.
@@ -101,7 +156,7 @@ func writeComplete(path string, write func(*os.File) error) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(write(file), file.Close()); err != nil {
+	if err := errors.Join(write(file), file.Sync(), file.Close()); err != nil {
 		return errors.Join(err, os.Remove(partial))
 	}
 	return os.Rename(partial, path)

@@ -22,8 +22,8 @@ type packedSweep struct {
 	ModelVersion int    `json:"model_version"`
 }
 
-// SubmitSweep hands a sweep to a cluster. Of the options, only Nodes, Notify, Workers (runs at once on each node) and
-// Regions (of each run) apply. An empty name is derived from the scenario.
+// SubmitSweep hands a sweep to a cluster. Of the options, only Key, Patience, Nodes, Notify, Workers (runs at once on each
+// node) and Regions (of each run) apply. An empty name is derived from the scenario.
 func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep, o Options) (*Job, error) {
 	bundle, err := json.Marshal(packedSweep{s.Spec, s.Program, s.Template.Model.Version})
 	if err != nil {
@@ -33,7 +33,7 @@ func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep
 		return nil, usage.Errorf("the sweep packs to %d MiB with its inputs and checkpoint, and a cluster takes at most %d: use sweep --part instead", len(bundle)>>20, api.MaxBundle>>20)
 	}
 	spec := control.Spec{Sweep: true, Nodes: o.Nodes, Workers: o.Workers, Regions: o.Regions}
-	return submit(ctx, c, api.Submission{Name: cmp.Or(name, ScenarioName(s.Spec.Name)), Bundle: bundle, Spec: spec}, o.Notify)
+	return submit(ctx, c, api.Submission{Name: cmp.Or(name, ScenarioName(s.Spec.Name)), Bundle: bundle, Spec: spec}, o)
 }
 
 // UnpackSweep opens the bundle that SubmitSweep has sent.
@@ -58,7 +58,7 @@ func (j *Job) SweepResults(ctx context.Context, dir string) (*sweep.Summary, err
 	results, err := j.results(ctx)
 	text := bytes.NewBuffer(results.Summary)
 	if err == nil && text.Len() == 0 { // it is too large for a message
-		err = j.ask(ctx, func(c *api.Client) error { return c.File(ctx, j.ID, summary.File, text) })
+		err = j.fetch(ctx, summary.File, text)
 	}
 	if err != nil {
 		return nil, err
@@ -70,5 +70,5 @@ func (j *Job) SweepResults(ctx context.Context, dir string) (*sweep.Summary, err
 	if dir == "" {
 		return s, nil
 	}
-	return s, j.download(ctx, text.Bytes(), results.Files, dir)
+	return s, download(ctx, j.fetch, text.Bytes(), results.Files, dir)
 }

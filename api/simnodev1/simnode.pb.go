@@ -346,7 +346,11 @@ type Job struct {
 	ArchiveTrouble string `protobuf:"bytes,15,opt,name=archive_trouble,json=archiveTrouble,proto3" json:"archive_trouble,omitempty"`
 	Archived       uint64 `protobuf:"varint,16,opt,name=archived,proto3" json:"archived,omitempty"`
 	// The archived run and checkpoint that it began from, such as "north-x1-job-3@17"; empty for none.
-	From          string `protobuf:"bytes,17,opt,name=from,proto3" json:"from,omitempty"`
+	From string `protobuf:"bytes,17,opt,name=from,proto3" json:"from,omitempty"`
+	// The key that it was submitted with, if any.
+	Key string `protobuf:"bytes,19,opt,name=key,proto3" json:"key,omitempty"`
+	// When and why nodes were stopped while it ran: the last 16, oldest first.
+	Stops         []string `protobuf:"bytes,20,rep,name=stops,proto3" json:"stops,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -505,6 +509,20 @@ func (x *Job) GetFrom() string {
 		return x.From
 	}
 	return ""
+}
+
+func (x *Job) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *Job) GetStops() []string {
+	if x != nil {
+		return x.Stops
+	}
+	return nil
 }
 
 // Checkpoint is a committed checkpoint.
@@ -1970,7 +1988,9 @@ type SubmitRequest struct {
 	// With from only regions, nodes, workers, checkpoints, pace and balance can be chosen.
 	Spec *Spec `protobuf:"bytes,3,opt,name=spec,proto3" json:"spec,omitempty"`
 	// A run in the archive of the node that is asked: NAME for its newest checkpoint, NAME@NUMBER for another.
-	From          string `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`
+	From string `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`
+	// Makes retries harmless: while the cluster keeps a job with this key, that job is the answer. At most 200 bytes.
+	Key           string `protobuf:"bytes,5,opt,name=key,proto3" json:"key,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2029,6 +2049,13 @@ func (x *SubmitRequest) GetSpec() *Spec {
 func (x *SubmitRequest) GetFrom() string {
 	if x != nil {
 		return x.From
+	}
+	return ""
+}
+
+func (x *SubmitRequest) GetKey() string {
+	if x != nil {
+		return x.Key
 	}
 	return ""
 }
@@ -2938,7 +2965,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\tkeep_last\x18\x03 \x01(\rR\bkeepLast\x12\x1d\n" +
 	"\n" +
 	"keep_every\x18\x04 \x01(\x04R\tkeepEvery\x12\x17\n" +
-	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\xb8\x04\n" +
+	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\xe0\x04\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12'\n" +
@@ -2963,7 +2990,9 @@ const file_simnode_proto_rawDesc = "" +
 	"\tlast_loss\x18\x0e \x01(\tR\blastLoss\x12'\n" +
 	"\x0farchive_trouble\x18\x0f \x01(\tR\x0earchiveTrouble\x12\x1a\n" +
 	"\barchived\x18\x10 \x01(\x04R\barchived\x12\x12\n" +
-	"\x04from\x18\x11 \x01(\tR\x04from\"\xd8\x01\n" +
+	"\x04from\x18\x11 \x01(\tR\x04from\x12\x10\n" +
+	"\x03key\x18\x13 \x01(\tR\x03key\x12\x14\n" +
+	"\x05stops\x18\x14 \x03(\tR\x05stops\"\xd8\x01\n" +
 	"\n" +
 	"Checkpoint\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x13\n" +
@@ -3069,12 +3098,13 @@ const file_simnode_proto_rawDesc = "" +
 	"\x03job\x18\x01 \x01(\tR\x03job\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"\"\n" +
 	"\fFileResponse\x12\x12\n" +
-	"\x04data\x18\x01 \x01(\fR\x04data\"u\n" +
+	"\x04data\x18\x01 \x01(\fR\x04data\"\x87\x01\n" +
 	"\rSubmitRequest\x12\x16\n" +
 	"\x06bundle\x18\x01 \x01(\fR\x06bundle\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12$\n" +
 	"\x04spec\x18\x03 \x01(\v2\x10.simnode.v1.SpecR\x04spec\x12\x12\n" +
-	"\x04from\x18\x04 \x01(\tR\x04from\"\"\n" +
+	"\x04from\x18\x04 \x01(\tR\x04from\x12\x10\n" +
+	"\x03key\x18\x05 \x01(\tR\x03key\"\"\n" +
 	"\x0eSubmitResponse\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\" \n" +
 	"\fPauseRequest\x12\x10\n" +

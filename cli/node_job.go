@@ -1,0 +1,68 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/usage"
+)
+
+// jobFlags are the flags of a node that exists for one run.
+type jobFlags struct {
+	*runFlags
+	// names are those that need --job.
+	names []string
+}
+
+func (e *env) addJobFlags(cmd *cobra.Command) *jobFlags {
+	f, own := &jobFlags{runFlags: e.newRunFlags()}, &cobra.Command{}
+	f.keep.most = control.MostKept
+	flags := own.Flags()
+	flags.StringVar(&f.Out, "out", "", "directory or s3:// URL `WHERE` for the results (default: results in --archive)")
+	flags.Var(&f.regions, "regions", "number of regions (default: two per worker)")
+	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	f.addOverrides(flags)
+	f.addRecord(own, "override the scenario's recording level")
+	f.balance.add(flags, "auto")
+	f.addSchedule(flags)
+	flags.VisitAll(func(flag *pflag.Flag) {
+		flag.Usage = "with --job: " + flag.Usage
+		f.names = append(f.names, flag.Name)
+		cmd.Flags().AddFlag(flag)
+	})
+	cmd.Flags().StringVar(&f.File, "job", "", "be one of --expect ranks that run the scenario in `FILE`, and exit when it has ended; needs --archive")
+	return f
+}
+
+// check completes the options, and refuses flags that would have no effect.
+func (f *jobFlags) check(flags *pflag.FlagSet) error {
+	switch stray := firstGiven(flags, f.names...); {
+	case !flags.Changed("job") && stray != "":
+		return usage.Errorf("--%s needs --job; for a standing cluster, pass it to submit", stray)
+	case !flags.Changed("job"):
+		return nil
+	case flags.Changed("temporary"):
+		return usage.Errorf("--temporary cannot be used with --job, which always removes its data")
+	case f.every == "none":
+		return usage.Errorf("--checkpoint-every none cannot be used with --job; to take only final checkpoints, use a long interval such as 1000d")
+	}
+	run := pflag.NewFlagSet("", pflag.ContinueOnError) // --grace and others mean the node's settings here
+	for _, name := range f.names {
+		run.AddFlag(flags.Lookup(name))
+	}
+	return cmp.Or(notEmpty(flags, "job"), f.parse(run))
+}
+
+// rank is the node command with --job.
+func (e *env) rank(ctx context.Context, config server.Config, f *jobFlags, format string) error {
+	p := e.newProgress(f.quiet)
+	p.bar = false // log lines come between
+	f.File = e.locate(f.File)
+	s, err := server.RunRank(ctx, config, f.Options, p.see)
+	return e.printSummary(s, err, format)
+}

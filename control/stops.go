@@ -1,0 +1,37 @@
+package control
+
+import "slices"
+
+// Limits of Job.Stops.
+const (
+	// KeptStops is how many are kept, and MaxStop the length of one in bytes.
+	KeptStops = 16
+	MaxStop   = 1024
+)
+
+// NoteStop tells a job why a node stopped while it ran. The node's own log may be gone with its machine or pod.
+type NoteStop struct {
+	Job string `json:"job"`
+	// Text starts with the wall time, so that stops sort in the order in which they happened.
+	Text string `json:"text"`
+}
+
+func (c *NoteStop) check() error {
+	if err := checkText("job", c.Job, 1, 64); err != nil {
+		return err
+	}
+	return checkText("reason for a stop", c.Text, 1, MaxStop)
+}
+
+func (s *State) noteStop(c *NoteStop) error {
+	j, err := s.find(c.Job)
+	if err != nil {
+		return err
+	}
+	stops := append(slices.Clone(j.Stops), c.Text)
+	slices.Sort(stops)
+	stops = slices.Compact(stops)
+	j.Stops = stops[max(len(stops)-KeptStops, 0):]
+	s.put(j)
+	return nil
+}

@@ -1,0 +1,48 @@
+package server
+
+import (
+	"errors"
+	"sync/atomic"
+
+	dto "github.com/prometheus/client_model/go"
+
+	"github.com/simnode/simnode/api"
+)
+
+// Probes answers health checks for the node that has it in its Config. It also answers while there is none: a rank loads its
+// scenario before it starts a node, and may start several in turn.
+type Probes struct {
+	*api.Probes
+	node atomic.Pointer[Node]
+}
+
+// ServeProbes listens on address until Close.
+func ServeProbes(address string) (p *Probes, err error) {
+	p = &Probes{}
+	if p.Probes, err = api.ServeProbes(address, p.ready, p); err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+func (p *Probes) ready() error {
+	if n := p.node.Load(); n != nil {
+		return backend{n}.Ready()
+	}
+	return errors.New("the node is starting or stopping")
+}
+
+// Gather implements prometheus.Gatherer.
+func (p *Probes) Gather() ([]*dto.MetricFamily, error) {
+	if n := p.node.Load(); n != nil {
+		return n.metrics.Gather()
+	}
+	return nil, nil
+}
+
+// show makes n the node that is asked; both may be nil.
+func (p *Probes) show(n *Node) {
+	if p != nil {
+		p.node.Store(n)
+	}
+}

@@ -1,0 +1,159 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/session"
+)
+
+// rankKey starts the key of a job that ranks submit. The scenario's hash and the ID of the job that it replaces follow.
+const rankKey = "rank/"
+
+// mostAttempts is how many jobs one cluster of ranks submits for want of readable checkpoints.
+const mostAttempts = 5
+
+// rankJob returns the last job that ranks have submitted, or nil.
+func rankJob(s *control.State) *control.Job {
+	for _, job := range slices.Backward(s.Jobs) {
+		if strings.HasPrefix(job.Key, rankKey) {
+			return job
+		}
+	}
+	return nil
+}
+
+// lead submits the run and writes its results whenever this node is the leader, until ctx is done. Each step is safe to repeat,
+// here or on the next leader.
+func (r *rank) lead(ctx context.Context, n *Node) {
+	worked, trouble := time.Now(), ""
+	for pause := rankTick; ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pause):
+		}
+		var err error
+		if leader, _ := n.cluster.Leader(); leader == n.Name() {
+			err = r.step(ctx, backend{n})
+		}
+		switch {
+		case err == nil || ctx.Err() != nil:
+			pause, worked, trouble = rankTick, time.Now(), ""
+		case time.Since(worked) > storeWait:
+			r.config.Failed(err)
+			return
+		default:
+			if pause = rankPoll; trouble != err.Error() {
+				trouble = err.Error()
+				r.log.Warn("cannot start or finish the run; retrying", "error", err)
+			}
+		}
+	}
+}
+
+func (r *rank) step(ctx context.Context, b backend) error {
+	if job := rankJob(b.machine.state.Load()); job != nil && !job.Phase.Ended() {
+		return nil
+	}
+	if b.Fresh(ctx) != nil { // a new leader may not have read its predecessor's submission yet
+		return nil
+	}
+	state := b.machine.state.Load()
+	job := rankJob(state)
+	if state.ID == "" || job != nil && !job.Phase.Ended() {
+		return nil
+	}
+	if end, err := r.store.ending(ctx, state.ID); end != nil || err != nil {
+		return err
+	}
+	if job == nil || job.Unreadable && state.NextJob < mostAttempts {
+		return r.submit(ctx, b, state, job)
+	}
+	end, err := r.finish(ctx, b, shown(job))
+	if errors.Is(err, errResultsLost) {
+		r.log.Warn("the results were lost with their node; repeating the end of the run", "job", job.ID)
+		return r.submit(ctx, b, state, job)
+	}
+	if err != nil {
+		return err
+	}
+	return r.store.end(ctx, state.ID, end)
+}
+
+// submit hands the run in from the newest archived checkpoint, if there is one. before is the job that it replaces, or nil.
+func (r *rank) submit(ctx context.Context, b backend, state *control.State, before *control.Job) (err error) {
+	s := r.run
+	if s.Key = r.store.key(); before != nil {
+		s.Key += before.ID
+	}
+	if s.From, err = r.store.newest(ctx, state.Jobs); err != nil {
+		return err
+	}
+	id, err := b.Submit(ctx, s)
+	if refusal, ok := errors.AsType[*api.Error](err); ok && (refusal.Kind == api.Invalid || refusal.Kind == api.Conflict) && rankJob(b.machine.state.Load()) == before {
+		return r.store.end(ctx, state.ID, &ending{Failure: refusal.Text})
+	}
+	if err != nil {
+		return err
+	}
+	r.log.Info("run submitted", "job", id, "from", cmp.Or(s.From, "the beginning"))
+	for _, note := range r.store.stops(ctx) {
+		b.noteStop(note)
+	}
+	if before == nil && s.From != "" && s.Spec.Checkpoints.KeepEvery == 0 {
+		r.store.prune(ctx, state, s.From)
+	}
+	return nil
+}
+
+var errResultsLost = errors.New("the results are lost")
+
+// finish writes the results of a job that has ended.
+func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending, error) {
+	logged, err := decodeResult(job)
+	if err != nil {
+		return nil, err
+	}
+	if job.Phase == control.Failed || logged == nil || logged.Recorder == "" {
+		return &ending{Failure: job.Reason}, nil
+	}
+	holder := b.holder(ctx, job.ID, logged)
+	if !b.nodes.there(holder) {
+		return nil, errResultsLost
+	}
+	if _, err := b.resultAt(ctx, holder, job.ID); err != nil {
+		if refusal, ok := errors.AsType[*api.Error](err); ok && refusal.Kind == api.NotFound {
+			return nil, errResultsLost
+		}
+		return nil, err
+	}
+	results, err := b.Results(ctx, job.ID)
+	if err != nil {
+		return nil, err
+	}
+	fetch := func(ctx context.Context, name string, w io.Writer) error {
+		f, err := b.OpenFile(ctx, job.ID, name)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		_, err = io.Copy(w, f)
+		return err
+	}
+	s, err := session.SaveResults(ctx, results, fetch, r.out)
+	if err != nil {
+		return nil, fmt.Errorf("writing the results: %w", err)
+	}
+	text, err := s.JSON()
+	return &ending{Summary: string(text), Out: archive.Shown(r.out), Final: !s.Interrupted}, err
+}

@@ -1,0 +1,255 @@
+package server
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// What ranks keep in the archive, beside one archived run for each job that they have submitted.
+const (
+	endingsFolder = "ranks/ended"
+	stopsFolder   = "ranks/stops"
+	// finished names the ending of the run; the others are named after their clusters.
+	finished     = "finished"
+	endingHeader = "simnode ending 1 "
+)
+
+// ending is how a run has ended. It is written after the results, and tells all ranks to exit.
+type ending struct {
+	// Hash is that of the scenario.
+	Hash string `json:"hash"`
+	// Final says that the run is complete. Any other ending holds for its cluster alone, so the run can be tried again.
+	Final bool `json:"final,omitempty"`
+	// Summary is the document of package summary, whose files are in Out. It is empty after a Failure.
+	Summary string `json:"summary,omitempty"`
+	Out     string `json:"out,omitempty"`
+	Failure string `json:"failure,omitempty"`
+}
+
+func (e *ending) summary() (*summary.Summary, error) {
+	if e.Summary == "" {
+		return nil, errors.New(summary.OneLine(e.Failure))
+	}
+	return summary.Parse([]byte(e.Summary))
+}
+
+// rankStore is the archive as ranks use it. It holds one run.
+type rankStore struct {
+	*archive.Archive
+	log  *slog.Logger
+	name string
+	// hash and until are the scenario's hash and end, and record is the level as it was given.
+	hash, record string
+	until        sim.Time
+}
+
+// openRankStore finds out before the run, and not at its end, whether the archive or the output is of no use.
+func openRankStore(ctx context.Context, c Config, plan *session.Plan, out string) (*rankStore, error) {
+	for _, where := range []string{c.Archive, out} {
+		if err := checkWritable(ctx, where, c.Name); err != nil {
+			return nil, &RankError{err}
+		}
+	}
+	a, err := archive.Open(ctx, c.Archive)
+	if err != nil {
+		return nil, &RankError{err}
+	}
+	s := &rankStore{a, c.logger(), c.Name, hex.EncodeToString(plan.Hash[:]), plan.Spec.Record, plan.Program.End}
+	if _, err = s.ending(ctx, ""); err == nil {
+		_, err = s.runs(ctx)
+	}
+	if err != nil && !usage.Is(err) {
+		err = &RankError{err}
+	}
+	if err != nil {
+		return nil, errors.Join(err, a.Close())
+	}
+	return s, nil
+}
+
+func checkWritable(ctx context.Context, where, name string) error {
+	if !archive.IsURL(where) {
+		if err := os.MkdirAll(where, 0o777); err != nil {
+			return fmt.Errorf("%w: all ranks need to write there", err)
+		}
+	}
+	a, err := archive.Open(ctx, where)
+	if err != nil {
+		return err
+	}
+	defer a.Close()
+	return look(ctx, func(ctx context.Context) error {
+		key := ".probe-" + name
+		return cmp.Or(a.Put(ctx, key, strings.NewReader(""), 0), a.Delete(ctx, key))
+	})
+}
+
+// key starts the keys of this run's jobs.
+func (s *rankStore) key() string { return rankKey + s.hash + "/" }
+
+func (s *rankStore) isOwn(job *control.Job) bool { return strings.HasPrefix(job.Key, s.key()) }
+
+func (s *rankStore) otherRun(how string) error {
+	return usage.Errorf("%s holds a run with %s: use the same as before, or another --archive", s, how)
+}
+
+const otherScenario = "another scenario, input file, seed, end or model version"
+
+// look bounds a call that moves little.
+func look(ctx context.Context, f func(context.Context) error) error {
+	_, err := within(ctx, ArchiveTiming{}.withDefaults().Look, f)
+	return err
+}
+
+// ending returns that of the run, or else of a cluster; nil if there is none yet.
+func (s *rankStore) ending(ctx context.Context, cluster string) (*ending, error) {
+	var data bytes.Buffer
+	err := look(ctx, func(ctx context.Context) error {
+		all, err := s.List(ctx, endingsFolder)
+		for _, name := range []string{finished, cluster} {
+			if _, ok := all[name]; ok {
+				return s.Get(ctx, endingsFolder+"/"+name, &data)
+			}
+		}
+		return err
+	})
+	if err != nil || data.Len() == 0 {
+		return nil, err
+	}
+	e := new(ending)
+	if err := stored.Unseal(endingHeader, data.Bytes(), e); err != nil {
+		return nil, usage.Errorf("a file in %s/%s is damaged: %v; remove it to repeat the end of the run", s, endingsFolder, err)
+	}
+	if e.Hash != s.hash {
+		return nil, s.otherRun(otherScenario)
+	}
+	return e, nil
+}
+
+func (s *rankStore) end(ctx context.Context, cluster string, e *ending) error {
+	if e.Hash = s.hash; e.Final {
+		cluster = finished
+	}
+	data, err := stored.Seal(endingHeader, e)
+	if err != nil {
+		return err
+	}
+	return look(ctx, func(ctx context.Context) error {
+		return s.Put(ctx, endingsFolder+"/"+cluster, bytes.NewReader(data), int64(len(data)))
+	})
+}
+
+// runs returns the archived runs by name, which must all be of this scenario and have its recording level.
+func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, error) {
+	names, err := s.Names(ctx)
+	if err != nil {
+		return nil, err
+	}
+	runs := map[string]*archive.Archive{}
+	for _, name := range names {
+		a, _ := s.Sub(name) // Names returns valid ones
+		run, err := a.Run(ctx)
+		if errors.Is(err, archive.ErrNone) { // pruned meanwhile
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		switch settings, err := saved.ArchivedSettings(a, run); {
+		case err != nil:
+			return nil, usage.Wrap(err)
+		case settings.Hash != s.hash:
+			return nil, s.otherRun(otherScenario)
+		case settings.Record != s.record:
+			return nil, s.otherRun("another --record")
+		}
+		runs[name] = a
+	}
+	return runs, nil
+}
+
+// newest returns RUN@NUMBER of the checkpoint that has come furthest, or "". It passes over those that jobs could not read.
+func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from string, err error) {
+	runs, err := s.runs(ctx)
+	if err != nil {
+		return "", err
+	}
+	var best *checkpoint.Manifest
+	for _, name := range slices.Sorted(maps.Keys(runs)) {
+		list, err := runs[name].Checkpoints(ctx)
+		if errors.As(err, new(*archive.DamageError)) {
+			s.log.Warn("passing over a damaged checkpoint", "error", err)
+		} else if err != nil {
+			return "", err
+		}
+		for _, c := range list {
+			m := c.Manifest
+			unreadable := slices.ContainsFunc(jobs, func(j *control.Job) bool {
+				return j.Unreadable && j.From != nil && j.From.Run == name && j.From.Checkpoint.Number == m.Number
+			})
+			if !unreadable && m.At < s.until && (best == nil || cmp.Or(cmp.Compare(m.At, best.At), cmp.Compare(m.Number, best.Number)) > 0) {
+				best, from = m, fmt.Sprintf("%s@%d", name, m.Number)
+			}
+		}
+	}
+	return from, nil
+}
+
+// prune removes what earlier clusters of this name have archived, except the run that the new job starts from.
+func (s *rankStore) prune(ctx context.Context, state *control.State, from string) {
+	earlier := regexp.MustCompile(`^` + regexp.QuoteMeta(state.Cluster) + `-([a-z2-7]{8})-job-\d+$`)
+	runs, err := s.runs(ctx)
+	for name, a := range runs {
+		if m := earlier.FindStringSubmatch(name); m != nil && m[1] != state.ID && !strings.HasPrefix(from, name+"@") {
+			err = errors.Join(err, a.Clear(ctx))
+		}
+	}
+	if err != nil {
+		s.log.Warn("cannot remove superseded checkpoints", "error", err)
+	}
+}
+
+// noteStop keeps a note for later clusters. A rank that is on its way out does not wait long for that.
+func (s *rankStore) noteStop(note string) {
+	when, _, _ := strings.Cut(note, " ")
+	key := fmt.Sprintf("%s/%s-%s", stopsFolder, strings.ReplaceAll(when, ":", ""), s.name)
+	_, err := within(context.Background(), leaveFor, func(ctx context.Context) error {
+		return s.Put(ctx, key, strings.NewReader(note+"\n"), int64(len(note)+1))
+	})
+	if err != nil {
+		s.log.Warn("cannot keep the reason for the stop", "error", err)
+	}
+}
+
+// stops returns the last notes, as far as they can be read.
+func (s *rankStore) stops(ctx context.Context) (notes []string) {
+	all, _ := s.List(ctx, stopsFolder)
+	names := slices.Sorted(maps.Keys(all))
+	for _, name := range names[max(len(names)-control.KeptStops, 0):] {
+		var note strings.Builder
+		if all[name] <= control.MaxStop+1 && s.Get(ctx, stopsFolder+"/"+name, &note) == nil && note.Len() > 0 {
+			notes = append(notes, strings.TrimSpace(note.String()))
+		}
+	}
+	return notes
+}

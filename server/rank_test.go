@@ -1,0 +1,341 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/models"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// ranked is a run on ranks. Its pace holds it back until release.
+type ranked struct {
+	*testing.T
+	options session.Options
+	archive string
+	ranks   map[string]*testRank
+}
+
+type testRank struct {
+	probes  Probes
+	term    context.CancelFunc
+	done    chan struct{}
+	summary *summary.Summary
+	err     error
+}
+
+func newRanked(t *testing.T) *ranked {
+	t.Parallel()
+	path := file(t, "model: phold\nseed: 3\nend: 60 s\nrecord: {level: raw, report: false}\nparams: {entities: 100}\n")
+	return &ranked{t, session.Options{Models: models.All(), File: path, Pace: "0.1", Checkpoints: saved.Policy{Every: 200 * time.Millisecond}}, t.TempDir(), map[string]*testRank{}}
+}
+
+// until waits for a condition.
+func (r *ranked) until(what string, met func() bool) {
+	r.Helper()
+	for end := time.Now().Add(patience); !met(); time.Sleep(5 * time.Millisecond) {
+		if time.Now().After(end) {
+			r.Fatalf("waited in vain for %s", what)
+		}
+	}
+}
+
+func (r *ranked) nodes() (list []*Node) {
+	for _, k := range r.ranks {
+		if n := k.probes.node.Load(); n != nil {
+			list = append(list, n)
+		}
+	}
+	return list
+}
+
+// start starts some of so many ranks, one for each letter of names.
+func (r *ranked) start(names string, of int) {
+	r.Helper()
+	for name := range strings.SplitSeq(names, "") {
+		k := &testRank{done: make(chan struct{})}
+		c := Config{
+			Name: name, Cluster: "test", Bind: "127.0.0.1:0", API: "127.0.0.1:0", Dir: r.TempDir(), Role: control.Both, Workers: 1,
+			Expected: of, JobNodes: of, Models: r.options.Models, Archive: r.archive, Grace: patience, Probes: &k.probes,
+		}
+		if testing.Verbose() {
+			c.Log = slog.NewTextHandler(logWriter{r, r.Name() + " " + name}, nil)
+		}
+		for _, n := range r.nodes() {
+			c.Join = append(c.Join, n.Address())
+		}
+		ctx, term := context.WithCancel(r.Context())
+		r.ranks[name], k.term = k, term
+		options := r.options
+		go func() {
+			defer close(k.done)
+			k.summary, k.err = RunRank(ctx, c, options, func(string, api.Progress) {})
+		}()
+		r.Cleanup(func() { <-k.done })
+		r.until("rank "+name, func() bool { return k.probes.node.Load() != nil || k.ended() })
+	}
+}
+
+func (k *testRank) ended() bool {
+	select {
+	case <-k.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// running waits until the job has these members, and a checkpoint of theirs is archived.
+func (r *ranked) running(members string) (job *control.Job) {
+	r.Helper()
+	r.until("a checkpoint of "+members, func() bool {
+		nodes := r.nodes()
+		return len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n *Node) bool {
+			job = rankJob(n.machine.state.Load())
+			return job == nil || strings.Join(slices.Sorted(slices.Values(job.Members)), "") != members ||
+				!slices.ContainsFunc(job.Checkpoints, func(c control.Checkpoint) bool {
+					return c.Epoch == job.Epoch && c.At > 0 && c.Number == archivedUpTo(job)
+				})
+		})
+	})
+	return job
+}
+
+// evict tells ranks to end, and kill ends them without a word.
+func (r *ranked) evict(names string) {
+	r.Helper()
+	for name := range strings.SplitSeq(names, "") {
+		r.ranks[name].term()
+	}
+	for name := range strings.SplitSeq(names, "") {
+		if _, err := r.wait(name); !errors.As(err, new(*session.StoppedError)) || !strings.Contains(err.Error(), "is archived") {
+			r.Fatalf("rank %s ended with %v", name, err)
+		}
+	}
+}
+
+func (r *ranked) kill(names string) {
+	r.Helper()
+	for name := range strings.SplitSeq(names, "") {
+		r.ranks[name].probes.node.Load().config.Failed(errors.New("killed"))
+	}
+	for name := range strings.SplitSeq(names, "") {
+		if _, err := r.wait(name); !errors.As(err, new(*RankError)) {
+			r.Fatalf("rank %s ended with %v", name, err)
+		}
+	}
+}
+
+func (r *ranked) wait(name string) (*summary.Summary, error) {
+	r.Helper()
+	k := r.ranks[name]
+	r.until("the end of rank "+name, k.ended)
+	delete(r.ranks, name)
+	return k.summary, k.err
+}
+
+// release lets the run go on at full speed, in this cluster and in later ones.
+func (r *ranked) release() {
+	r.Helper()
+	r.options.Pace = ""
+	n := r.nodes()[0]
+	if err := (backend{n}).SetPace(r.Context(), rankJob(n.machine.state.Load()).ID, 0); err != nil {
+		r.Fatal(err)
+	}
+}
+
+// finished waits for the ranks, and compares the results with those of one process.
+func (r *ranked) finished(names string) {
+	r.Helper()
+	want, err := local(r, r.options.File, control.Spec{})
+	if err != nil {
+		r.Fatal(err)
+	}
+	for name := range strings.SplitSeq(names, "") {
+		s, err := r.wait(name)
+		if err != nil {
+			r.Fatalf("rank %s: %v", name, err)
+		}
+		got := outcome{s, map[string][]byte{}}
+		for _, path := range s.Outputs {
+			if got.files[filepath.Base(path)], err = os.ReadFile(path); err != nil {
+				r.Fatal(err)
+			}
+		}
+		s.Outputs, s.Scenario = want.summary.Outputs, want.summary.Scenario
+		same(r, got, want)
+	}
+}
+
+func TestRanksEndWithTheirRun(t *testing.T) {
+	r := newRanked(t)
+	r.options.Pace = ""
+	r.start("abc", 3)
+	r.finished("abc")
+
+	r.start("b", 3) // late, and alone
+	r.finished("b")
+
+	r.options.Seed = "4"
+	r.start("a", 1)
+	if _, err := r.wait("a"); !usage.Is(err) || !strings.Contains(err.Error(), "another scenario") {
+		t.Errorf("another seed: %v", err)
+	}
+}
+
+func TestRankComesBack(t *testing.T) {
+	r := newRanked(t)
+	r.start("abc", 3)
+	r.running("abc")
+	r.evict("a")
+	if job := r.running("bc"); len(job.Stops) != 1 || !strings.HasSuffix(job.Stops[0], "node a was told to end") {
+		t.Errorf("stops: %q", job.Stops)
+	}
+	r.start("a", 3)
+	r.running("abc")
+	r.release()
+	r.finished("abc")
+}
+
+func TestRanksOutliveTheirMajority(t *testing.T) {
+	r := newRanked(t)
+	r.start("abc", 3)
+	r.running("abc")
+	r.kill("ab")
+	r.start("ab", 3)
+	r.until("a new cluster", func() bool {
+		return !slices.ContainsFunc(r.nodes(), func(n *Node) bool { job := rankJob(n.machine.state.Load()); return job == nil || job.From == nil })
+	})
+	if job := r.running("abc"); !strings.Contains(fmt.Sprint(job.Stops), "node c gave up its cluster") {
+		t.Errorf("stops: %q", job.Stops)
+	}
+	r.release()
+	r.finished("abc")
+}
+
+func TestRanksGoOnInOtherNumbers(t *testing.T) {
+	r := newRanked(t)
+	for i, names := range []string{"abc", "d", "ef"} {
+		r.start(names, len(names))
+		if job := r.running(names); (job.From != nil) != (i > 0) {
+			t.Fatalf("ranks %s started from %v", names, job.From)
+		}
+		r.evict(names)
+	}
+	if runs, _ := filepath.Glob(filepath.Join(r.archive, "test-*")); len(runs) != 2 {
+		t.Errorf("the archive holds %q: expected the last run and the one it started from", runs)
+	}
+	r.options.Pace = ""
+	r.start("a", 1)
+	r.finished("a")
+}
+
+func TestRanksPassOverDamagedCheckpoints(t *testing.T) {
+	r := newRanked(t)
+	r.options.Checkpoints.Keep = 1
+	r.start("a", 1)
+	r.running("a")
+	r.evict("a")
+	parts, _ := filepath.Glob(filepath.Join(r.archive, "test-*", "parts", "*"))
+	for _, part := range parts {
+		if err := os.Truncate(part, 10); err != nil {
+			t.Fatal(err)
+		}
+	}
+	r.options.Pace = ""
+	r.start("a", 1)
+	r.finished("a")
+}
+
+func TestRanksRepeatTheEndWhoseResultsAreLost(t *testing.T) {
+	r := newRanked(t)
+	r.options.Out = t.TempDir()
+	lock, err := saved.LockOutput(r.options.Out) // keeps the results on the recorder
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer lock.Close()
+	r.options.Pace = ""
+	r.start("abc", 3)
+	var job *control.Job
+	r.until("the end", func() bool {
+		job = rankJob(r.nodes()[0].machine.state.Load())
+		return job != nil && job.Phase == control.Done
+	})
+	recorder := job.Members[job.Recorder]
+	r.kill(recorder)
+	lock.Close()
+	r.start(recorder, 3)
+	r.finished("abc")
+}
+
+func TestRanksFailTogetherAndMayTryAgain(t *testing.T) {
+	r := newRanked(t)
+	r.start("ab", 2)
+	job := r.running("ab")
+	if err := (backend{r.nodes()[0]}).Move(t.Context(), job.ID, control.Stopping); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"a", "b"} {
+		if s, err := r.wait(name); err != nil || !s.Interrupted {
+			t.Fatalf("rank %s of a stopped job: %+v, %v", name, s, err)
+		}
+	}
+	r.options.Pace = ""
+	r.start("a", 1)
+	r.finished("a")
+}
+
+func TestRankRefusesAnOutputThatCannotBeWritten(t *testing.T) {
+	r := newRanked(t)
+	r.options.Out = filepath.Join(r.options.File, "results")
+	r.start("a", 1)
+	if _, err := r.wait("a"); !errors.As(err, new(*RankError)) || !strings.Contains(err.Error(), r.options.File) {
+		t.Error(err)
+	}
+}
+
+func TestProbesAnswerWithAndWithoutANode(t *testing.T) {
+	p, err := ServeProbes("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Close()
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	expect := func(path string, code int, text string) {
+		t.Helper()
+		a, err := client.Get("http://" + p.Addr() + path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer a.Body.Close()
+		if body, _ := io.ReadAll(a.Body); a.StatusCode != code || !strings.Contains(string(body), text) {
+			t.Errorf("%s: %d %s", path, a.StatusCode, body)
+		}
+	}
+	expect("/healthz", 200, "ok")
+	expect("/readyz", 503, "starting")
+	n := testNode(t, "a", func(c *Config) { c.Probes, c.API = p, "0.0.0.0:0" })
+	(&ranked{T: t}).until("a leader", func() bool { return p.ready() == nil })
+	expect("/readyz", 200, "ready")
+	expect("/metrics", 200, "simnode_")
+	expect("/simnode.v1.Cluster/Status", 404, "")
+	if told := n.cluster.Nodes()[0].API; !strings.HasPrefix(told, "127.0.0.1:") {
+		t.Errorf("others are told that the API is at %s", told)
+	}
+}

@@ -1,0 +1,50 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/simnode/simnode/api"
+)
+
+// Forever is a Patience without a limit.
+const Forever = time.Duration(math.MaxInt64)
+
+// retryEvery is the pause between attempts.
+const retryEvery = 500 * time.Millisecond
+
+// ErrNoJob makes Patiently try again.
+var ErrNoJob = errors.New("the job has not been submitted yet")
+
+// Patiently calls ask again while the cluster cannot be reached, has no leader, or lacks the job, until patience has run out.
+// It tells notify, which may be nil, what it is waiting for.
+func Patiently(ctx context.Context, patience time.Duration, notify func(string), ask func() error) error {
+	began, told := time.Now(), map[string]bool{}
+	for {
+		err := ask()
+		what := "the cluster"
+		switch {
+		case err == nil, patience == 0, ctx.Err() != nil:
+			return err
+		case errors.Is(err, ErrNoJob):
+			what = "the job"
+		case !errors.As(err, new(*api.Unreachable)) && !isKind(err, api.Unavailable):
+			return err
+		}
+		if time.Since(began) >= patience {
+			return fmt.Errorf("gave up waiting for %s after %v: %w", what, patience, err)
+		}
+		if notify != nil && !told[what] {
+			told[what] = true
+			notify(fmt.Sprintf("waiting for %s: %v", what, err))
+		}
+		select {
+		case <-time.After(retryEvery):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
