@@ -3,6 +3,8 @@
 #   docker build -f deploy/Dockerfile --build-arg VERSION="$(git describe --tags --always)" -t simnode .
 #   docker run --rm --user "$(id -u):$(id -g)" -v "$PWD:/data" simnode run airspace-us
 #
+# simnode k8s image makes the same image without Docker; keep the two in step (k8s/image).
+#
 # Give a node, or a run with --data, --stop-timeout 45: Docker's default of 10 s can cut the last checkpoint short.
 
 FROM golang:1.26 AS build
@@ -20,6 +22,6 @@ FROM scratch
 COPY --from=build /image/ /
 USER 65532:65532
 WORKDIR /data
-# The API, and the port for other nodes.
-EXPOSE 7373 7374 7374/udp
+# The API, the port for other nodes, and health checks.
+EXPOSE 7373 7374 7374/udp 7375
 ENTRYPOINT ["/simnode"]
