@@ -32,6 +32,7 @@ func (e *env) k8sCommand() *cobra.Command {
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(e.k8sRenderCommand(), e.k8sPackCommand())
+	cmd.AddCommand(e.k8sImageCommand())
 	for _, c := range cmd.Commands() {
 		c.DisableFlagsInUseLine = true
 	}

@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/k8s/image"
+	"github.com/simnode/simnode/usage"
+)
+
+func (e *env) k8sImageCommand() *cobra.Command {
+	var out, tag, executable string
+	cmd := &cobra.Command{
+		Use:   "image [flags]",
+		Short: "Make a container image of this program, without Docker",
+		Long: `Writes a container image with this program, its models and this machine's CA certificates to an OCI archive.
+Load it with ctr images import, docker load or kind load image-archive, or push it with skopeo.
+
+The executable must be a static Linux one: CGO_ENABLED=0 GOOS=linux go build.`,
+		Args: noArguments,
+	}
+	cmd.Flags().StringVar(&out, "out", "simnode-image.tar", "write the archive to `FILE`")
+	cmd.Flags().StringVar(&tag, "tag", image.DefaultTag, "name `REF` of the image")
+	cmd.Flags().StringVar(&executable, "executable", "", "pack the program in `FILE` (default: this one)")
+	cmd.RunE = e.begin(func(cmd *cobra.Command, _ []string) (err error) {
+		if err := notEmpty(cmd.Flags(), "out", "tag", "executable"); err != nil {
+			return err
+		}
+		if executable == "" {
+			if executable, err = os.Executable(); err != nil {
+				return usage.Errorf("cannot find this program's file: %w; name it with --executable", err)
+			}
+		}
+		m := image.Image{Tag: tag}
+		if m.Executable, err = os.ReadFile(executable); err != nil {
+			return usage.Errorf("reading the executable: %w", err)
+		}
+		if m.Certificates, err = image.SystemCertificates(); err != nil {
+			return err
+		}
+		digest, err := writeImage(m, out)
+		if err != nil {
+			return err
+		}
+		_, err = fmt.Fprintf(e.stdout, "wrote %s to %s\ndigest %s\n", tag, out, digest)
+		return err
+	})
+	return cmd
+}
+
+// writeImage writes the archive under another name until it is complete.
+func writeImage(m image.Image, path string) (digest string, err error) {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return "", usage.Errorf("--out %s is not a regular file: name one such as simnode-image.tar", path)
+	}
+	file, err := os.Create(path + ".partial")
+	if err != nil {
+		return "", usage.Errorf("--out %s: %w", path, err)
+	}
+	defer os.Remove(file.Name())
+	digest, err = m.Write(file)
+	if err := errors.Join(err, file.Close()); err != nil {
+		return "", err
+	}
+	return digest, os.Rename(file.Name(), path)
+}
