@@ -81,3 +81,10 @@ another scenario cannot change what a replaced pod of a running Job reads.
   {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* The metadata of an object for Prometheus, which selects it by monitoring.labels. */}}
+{{- define "simnode.monitoringMetadata" -}}
+{{- $values := deepCopy .Values }}
+{{- $_ := mergeOverwrite $values.labels $values.monitoring.labels }}
+{{- include "simnode.metadata" (list (dict "Release" .Release "Values" $values) .Release.Name) }}
+{{- end }}

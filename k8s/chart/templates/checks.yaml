@@ -35,6 +35,6 @@
 {{- if and .Values.monitoring.podMonitor (eq .Values.shape "sweep") }}
   {{- fail "the parts of a sweep serve no metrics: set monitoring.podMonitor to false" }}
 {{- end }}
-{{- range $key, $_ := pick .Values.labels "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/component" "app.kubernetes.io/managed-by" }}
+{{- range $key, $_ := pick (merge (dict) .Values.labels .Values.monitoring.labels) "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/component" "app.kubernetes.io/managed-by" }}
   {{- fail (printf "labels: the chart sets %s itself: remove it" $key) }}
 {{- end }}

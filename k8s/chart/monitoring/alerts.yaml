@@ -1,0 +1,72 @@
+# Prometheus alert rules for simnode. They take the label "job" for the cluster, so scrape each cluster as one job.
+groups:
+  - name: simnode
+    rules:
+      - alert: SimnodeNodeDown
+        expr: up == 0 and on (job, instance) max_over_time(simnode_term[1d])
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} does not answer"
+          description: Restart the node with its name and data directory, or remove it with simnode drain.
+      - alert: SimnodeNoCoordinator
+        expr: max by (job) (simnode_leader) == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has no coordinator"
+          description: No job advances until more than half of the voters can reach each other. simnode nodes says who is missing.
+      - alert: SimnodeFrequentElections
+        expr: max by (job) (changes(simnode_term[15m])) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: "The coordinator of {{ $labels.job }} keeps changing"
+          description: Look for nodes that are short of CPU time, slow disks and lost packets.
+      - alert: SimnodeLoopStuck
+        expr: simnode_loop_idle_seconds > 30
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The control loop of {{ $labels.instance }} is stuck"
+          description: Read the node's log and check its disk, then restart it.
+      - alert: SimnodeLogDiskFull
+        expr: simnode_log_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full"
+          description: The node cannot write the cluster log. Free space in its data directory, or enlarge the volume.
+      - alert: SimnodeCheckpointsFailing
+        expr: simnode_checkpoint_trouble == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job_id }} of {{ $labels.job }} cannot store checkpoints"
+          description: A failure would lose all work since the last one. simnode status gives the reason.
+      - alert: SimnodeArchiveFailing
+        expr: max by (job, job_id) (simnode_archive_trouble) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job_id }} of {{ $labels.job }} cannot copy checkpoints to the archive"
+          description: New checkpoints exist only on the nodes. Check the space and the credentials of the archive.
+      - alert: SimnodeFrequentRollbacks
+        expr: max by (job, job_id) (delta(simnode_recoveries[30m])) > 3.5
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job_id }} of {{ $labels.job }} keeps rolling back"
+          description: Nodes are being lost. Look for evictions and for nodes that run out of memory.
+      - alert: SimnodeJobStalled
+        expr: changes(simnode_simulated_seconds[5m]) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Simulated time stands still in {{ $labels.job }}"
+          description: Unless the job was paused on purpose, see what simnode status says that it waits for.
+      - alert: SimnodeLoadImbalance
+        expr: simnode_load_imbalance > 2
+        for: 30m
+        labels: {severity: info}
+        annotations:
+          summary: "One worker of {{ $labels.job }} has more than twice the mean load"
+          description: The others wait for it. Use more regions, or --balance auto.

@@ -1,0 +1,2 @@
+shape: sweep
+scenario: {builtin: grid-rts79}
