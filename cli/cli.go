@@ -61,7 +61,7 @@ func Main(models ...sim.Model) {
 
 // Run runs one command line and returns its exit code. args begins with the name of the program, as
 // os.Args does. When ctx is done a run ends early, as interrupted. Run starts no goroutine that outlives
-// it, but for a model's setup that goes on when ctx is done and a run with checkpoints that does not end within its
+// it, but for loading or a model's setup that goes on when ctx is done and a run with checkpoints that does not end within its
 // grace or whose disk hangs, and keeps no state, so that it may be called any number of times, also at once.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer, models ...sim.Model) int {
 	return (&env{models: models, stdout: stdout, stderr: stderr}).carryOut(ctx, args)

@@ -80,6 +80,7 @@ func TestSweepCommands(t *testing.T) {
 		{"sweep s.yaml" + million, BadUsage, "1,000,000 points"},
 		{"sweep s.yaml --set sweep.outputs=[anser]", BadUsage, `did you mean "answer"`},
 		{"sweep plan s.yaml --set sweep.outputs=[anser]", BadUsage, `did you mean "answer"`},
+		{"sweep s.yaml --set sweep.split.series=tocks --set sweep.split.levels=[1] --set sweep.split.every=1s", BadUsage, `no series "tocks"`},
 		{"sweep s.yaml --part 3/2", BadUsage, "expected I/N"},
 		{"sweep s.yaml --part 1/2 --fresh", BadUsage, "other parts"},
 		{"sweep s.yaml --merge", BadUsage, "needs --part"},

@@ -110,6 +110,17 @@ func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed u
 	return path{from.seed, from.antithetic, peak, image}, nil
 }
 
+// CheckSplit reports an error if the model lacks the series to split on. A setup that fails is left for the runs to report,
+// since that may depend on the seed.
+func CheckSplit(setup Setup, series string) error {
+	p, err := setup(0, false)
+	if err != nil {
+		return nil
+	}
+	_, err = findSeries(p, series)
+	return err
+}
+
 func findSeries(p *sim.Program, name string) (int, error) {
 	var names []string
 	for _, s := range p.Series {

@@ -84,20 +84,30 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		}
 	}
 	w, err := Open(s, models)
-	if err != nil || w.fork == nil {
+	if err != nil || w.fork == nil && w.Split == nil {
 		return w, err
 	}
-	w.Spec.From = fmt.Sprintf("%s@%d", where, w.fork.Number)
+	if w.fork != nil {
+		w.Spec.From = fmt.Sprintf("%s@%d", where, w.fork.Number)
+	}
 	for _, point := range w.trialPoints() {
-		v, err := w.Template.At(point)
-		if err == nil {
-			err = usage.Wrap(w.fork.Check(v.Program))
-		}
-		if err != nil {
+		if err := w.checkSetup(point); err != nil {
 			return nil, err
 		}
 	}
 	return w, nil
+}
+
+// checkSetup finds, before any run, a point that does not fit the checkpoint or lacks the series to split on.
+func (s *Sweep) checkSetup(point int) error {
+	v, err := s.Template.At(point)
+	if err == nil && s.fork != nil {
+		err = usage.Wrap(s.fork.Check(v.Program))
+	}
+	if err == nil && s.Split != nil {
+		err = replicate.CheckSplit(v.Program, s.Split.Series)
+	}
+	return err
 }
 
 // trialPoints are the first, middle and last point.
