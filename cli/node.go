@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/session/supervisor"
+	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
 )
@@ -105,6 +106,14 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 			if config.Parent, err = saved.Join(ticket, config.Name); err != nil {
 				return err
 			}
+		}
+	}
+	if e.termination != nil {
+		config.Failed = func(err error) { // as by default, but with the termination message
+			message := fmt.Sprintf("node %s is exiting: %v", config.Name, err)
+			e.notify(message)
+			e.termination.End(summary.Printable(message))
+			os.Exit(Failed)
 		}
 	}
 	began, cancel := context.WithTimeout(ctx, time.Minute)

@@ -3,6 +3,7 @@ package limits
 import (
 	"math"
 	"os"
+	"runtime"
 	"testing"
 	"testing/fstest"
 )
@@ -131,10 +132,13 @@ func TestAFullCgroupLeavesSomeRoom(t *testing.T) {
 	}
 }
 
-func TestReadHeapSeesWhatIsNeeded(t *testing.T) {
-	if h := readHeap(); h.needed <= 0 || h.garbage < 0 {
+func TestReadHeapCountsLiveMemoryAsNeeded(t *testing.T) {
+	kept := make([]byte, 32*mib)
+	runtime.GC()
+	if h := readHeap(); h.needed < 32*mib || h.garbage < 0 {
 		t.Errorf("%+v", h)
 	}
+	runtime.KeepAlive(kept)
 }
 
 func read(t *testing.T, name string) string {

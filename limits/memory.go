@@ -72,8 +72,10 @@ func (c cgroup) kills() int64 {
 }
 
 // OutOfMemory is the reason to give for a process of this cgroup that was killed while Kills went up.
-func OutOfMemory() string {
-	if m := ownCgroup("memory").memory(); m.limit > 0 {
+func OutOfMemory() string { return ownCgroup("memory").outOfMemory() }
+
+func (c cgroup) outOfMemory() string {
+	if m := c.memory(); m.limit > 0 {
 		return "out of memory at the limit of " + mebibytes(m.limit)
 	}
 	return "out of memory"

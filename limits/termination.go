@@ -20,6 +20,10 @@ const (
 // TerminationLog is the file in which a container says why it has ended. Kubernetes keeps that in the status of the pod.
 // A nil *TerminationLog does nothing. It is safe for concurrent use.
 type TerminationLog struct {
+	group cgroup
+	// kills is the group's count at the start.
+	kills int64
+
 	mu sync.Mutex
 	// file is nil after End. Its offset stays 0, so that the report of a crash overwrites the message.
 	file    *os.File
@@ -60,7 +64,7 @@ func openTerminationLog(name string, flags int, c cgroup) (*TerminationLog, erro
 	if err := debug.SetCrashOutput(file, debug.CrashOptions{}); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
-	l := &TerminationLog{file: file}
+	l := &TerminationLog{group: c, kills: c.kills(), file: file}
 	c.watch(func(m memory) bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -83,6 +87,8 @@ func ifKilled(m memory) string {
 }
 
 // End writes why the process ends. Only the first call counts.
+//
+// If child processes were killed for memory, it says that first, since the error that follows may only be a symptom.
 func (l *TerminationLog) End(message string) {
 	if l == nil {
 		return
@@ -91,6 +97,9 @@ func (l *TerminationLog) End(message string) {
 	defer l.mu.Unlock()
 	if l.file == nil {
 		return
+	}
+	if n := l.group.kills() - l.kills; n > 0 {
+		message = fmt.Sprintf("%s (processes killed: %d)\n%s", l.group.outOfMemory(), n, message)
 	}
 	if len(message) >= maxMessage {
 		const more = " ..."

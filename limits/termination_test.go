@@ -52,6 +52,21 @@ func TestTheFirstEndReplacesTheMessage(t *testing.T) {
 	}
 }
 
+func TestKilledChildrenAreTold(t *testing.T) {
+	const events = "sys/fs/cgroup/memory.events"
+	root := tree(map[string]string{groups: "0::/", mounts: mountV2, events: "oom_kill 1"})
+	name := filepath.Join(t.TempDir(), "log")
+	l, err := openTerminationLog(name, os.O_CREATE, findCgroup(root, "memory"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	root[events].Data = []byte("oom_kill 3\n")
+	l.End("the run failed")
+	if got := read(t, name); got != "out of memory (processes killed: 2)\nthe run failed\n" {
+		t.Errorf("%q", got)
+	}
+}
+
 func TestALongMessageKeepsItsBeginning(t *testing.T) {
 	l, name := open(t)
 	l.End("why " + strings.Repeat("é", maxMessage))
