@@ -98,22 +98,24 @@ func KeepWithinMemory() {
 		return
 	}
 	sharers := max(number(os.Getenv(sharersVariable)), 1)
-	c.watch(func(m memory) bool {
-		debug.SetMemoryLimit(softLimit(m, readHeap(), sharers))
-		return true
-	})
+	c.watch(nil, func(m memory) { debug.SetMemoryLimit(softLimit(m, readHeap(), sharers)) })
 }
 
-// watch calls see now and, if there is a limit, from a goroutine until it returns false: the less is free, the more often.
-func (c cgroup) watch(see func(memory) bool) {
+// watch calls see now and, if there is a limit, from a goroutine until stop is closed: the less is free, the more often.
+func (c cgroup) watch(stop <-chan struct{}, see func(memory)) {
 	m := c.memory()
-	if !see(m) || m.limit == 0 {
+	if see(m); m.limit == 0 {
 		return
 	}
 	go func() {
-		for more := true; more; more = see(m) {
-			time.Sleep(time.Duration(min(max((m.limit-m.used)/fastestGrowth, 10), 1000)) * time.Millisecond)
+		for {
+			select {
+			case <-stop:
+				return
+			case <-time.After(time.Duration(min(max((m.limit-m.used)/fastestGrowth, 10), 1000)) * time.Millisecond):
+			}
 			m = c.memory().after(m)
+			see(m)
 		}
 	}()
 }

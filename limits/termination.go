@@ -23,6 +23,7 @@ type TerminationLog struct {
 	group cgroup
 	// kills is the group's count at the start.
 	kills int64
+	ended chan struct{}
 
 	mu sync.Mutex
 	// file is nil after End. Its offset stays 0, so that the report of a crash overwrites the message.
@@ -64,12 +65,11 @@ func openTerminationLog(name string, flags int, c cgroup) (*TerminationLog, erro
 	if err := debug.SetCrashOutput(file, debug.CrashOptions{}); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
-	l := &TerminationLog{group: c, kills: c.kills(), file: file}
-	c.watch(func(m memory) bool {
+	l := &TerminationLog{group: c, kills: c.kills(), ended: make(chan struct{}), file: file}
+	c.watch(l.ended, func(m memory) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.write(ifKilled(m))
-		return l.file != nil
 	})
 	return l, nil
 }
@@ -109,6 +109,7 @@ func (l *TerminationLog) End(message string) {
 	_ = debug.SetCrashOutput(nil, debug.CrashOptions{})
 	_ = l.file.Close()
 	l.file = nil
+	close(l.ended)
 }
 
 // write replaces the message. The file is never empty in between. Errors are dropped: the process has better things to report.
