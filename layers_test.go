@@ -27,7 +27,7 @@ record/report k8s
 summary
 models
 api saved
-replicate
+replicate k8s/client
 sweep
 session
 server

@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
+	kube "github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/textfile"
@@ -44,9 +45,12 @@ func (e *env) clusterCommands() []*cobra.Command {
 func clusterCode(err error) int {
 	var lost *api.Unreachable
 	var refused *api.Error
+	var failure *k8sFailure
 	switch {
-	case errors.As(err, &lost):
+	case errors.As(err, &lost), errors.As(err, new(*kube.UnreachableError)):
 		return Unreachable
+	case errors.As(err, &failure):
+		return failure.code
 	case !errors.As(err, &refused):
 		return Failed
 	}

@@ -1,0 +1,236 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/k8s"
+	"github.com/simnode/simnode/k8s/client"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
+	"github.com/simnode/simnode/usage"
+)
+
+// kubeFlags choose a Kubernetes cluster.
+type kubeFlags struct{ client.Options }
+
+// newKubeFlags adds the flags that choose a cluster, and --namespace unless the command has it.
+func newKubeFlags(cmd *cobra.Command) *kubeFlags {
+	f, flags := &kubeFlags{}, cmd.Flags()
+	flags.StringVar(&f.Kubeconfig, "kubeconfig", "", "kubeconfig `FILE` (default KUBECONFIG, or ~/.kube/config)")
+	flags.StringVar(&f.Context, "context", "", "`NAME` of a context in the kubeconfig (default: the current one)")
+	if flags.Lookup("namespace") == nil {
+		flags.StringP("namespace", "n", "", "Kubernetes `NAMESPACE` (default: that of the current context)")
+	}
+	return f
+}
+
+// open makes a client that tells p what happens.
+func (f *kubeFlags) open(cmd *cobra.Command, p *progress) (*client.Client, error) {
+	if err := notEmpty(cmd.Flags(), "kubeconfig", "context", "namespace"); err != nil {
+		return nil, err
+	}
+	f.Namespace, f.Notify = cmd.Flags().Lookup("namespace").Value.String(), p.say
+	return client.Open(f.Options)
+}
+
+// k8sHint is a k8s command for the same cluster and namespace, ready to paste.
+func (e *env) k8sHint(f *kubeFlags, words ...string) string {
+	for _, flag := range [][2]string{{"--namespace", f.Namespace}, {"--context", f.Context}, {"--kubeconfig", f.Kubeconfig}} {
+		if flag[1] != "" {
+			words = append(words, flag[0], usage.Quote(flag[1]))
+		}
+	}
+	return e.program + " k8s " + strings.Join(words, " ")
+}
+
+// k8sFailure ends a command with the exit code of the pod that failed the job.
+type k8sFailure struct {
+	text string
+	code int
+}
+
+func (f *k8sFailure) Error() string { return f.text }
+
+func (e *env) k8sRunCommand() *cobra.Command {
+	out, quiet := "", false
+	cmd := &cobra.Command{
+		Use:   "run FILE [flags]",
+		Short: "Run a scenario or a sweep on Kubernetes and fetch its results",
+		Long: `Applies the manifests of k8s render with kubectl's kubeconfig, follows the job, fetches its results and prints its summary.
+
+Ctrl-C leaves the job running. The same command attaches to it again, and continues it after k8s stop.
+
+Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server is unreachable,
+75 the job was stopped and can be continued, 130 interrupted.`,
+		Args:              oneFile,
+		ValidArgsFunction: scenarioFiles,
+	}
+	f := e.releaseFlags(cmd)
+	kube, format := newKubeFlags(cmd), formatFlag(cmd)
+	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
+	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		ctx, p := cmd.Context(), e.newProgress(true)
+		if err := notEmpty(cmd.Flags(), "out"); err != nil {
+			return err
+		}
+		c, err := kube.open(cmd, p)
+		if err != nil {
+			return err
+		}
+		defer c.Close()
+		f.namespace = c.Namespace
+		r, err := e.release(cmd, f, args)
+		if err != nil {
+			return err
+		}
+		if out != "" { // an unusable directory should not be found only after the run
+			lock, err := saved.LockOutput(out)
+			if err != nil {
+				return err
+			}
+			lock.Close()
+		}
+		if err := startRelease(ctx, c, r, p); err != nil {
+			return err
+		}
+		j, err := c.Follow(ctx, r.Name, !quiet)
+		if err == nil {
+			err = e.k8sResults(ctx, c, kube, j, out, format.text)
+		}
+		if errors.Is(err, context.Canceled) || errors.As(err, new(*client.UnreachableError)) {
+			p.say(fmt.Sprintf("job %s stays on the cluster; come back to it with the same command, or stop it with: %s", r.Name, e.k8sHint(kube, "stop", r.Name)))
+		}
+		return err
+	})
+	return cmd
+}
+
+// startRelease applies a release. A scenario that is too large for a ConfigMap goes into the store.
+func startRelease(ctx context.Context, c *client.Client, r *k8sRelease, p *progress) error {
+	var upload *client.Upload
+	if r.tooLarge {
+		// The name follows from the content, so that another scenario makes another job.
+		upload = &client.Upload{Name: "scenario-" + stored.Hash(r.packed)[:10] + ".simnode", Data: r.packed}
+		place, _ := k8s.Get(r.Values, "storage.path").(string)
+		k8s.Set(r.Values, "scenario.location", cmp.Or(place, r.Name)+"/"+upload.Name)
+	}
+	objects, err := r.Objects()
+	if err != nil {
+		return err
+	}
+	outcome, err := c.Apply(ctx, objects, upload)
+	if err != nil {
+		return err
+	}
+	verb := map[client.Outcome]string{client.Created: "created", client.Attached: "attached to", client.Continued: "continuing"}[outcome]
+	p.say(fmt.Sprintf("%s job %s in namespace %s", verb, r.Name, c.Namespace))
+	return nil
+}
+
+func (e *env) k8sResultsCommand() *cobra.Command {
+	out := ""
+	cmd := &cobra.Command{
+		Use:   "results NAME [flags]",
+		Short: "Fetch the results of a finished job on Kubernetes",
+		Long: `Fetches the files of a finished run or sweep from its store, and prints its summary. The job may also have been
+made with k8s render or Helm. If it failed, the exit code is that of its run.
+
+` + k8sCodes,
+		Args: oneRelease,
+	}
+	format := formatFlag(cmd)
+	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
+	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
+		if err := notEmpty(cmd.Flags(), "out"); err != nil {
+			return err
+		}
+		j, err := c.Status(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		if j.State != client.Done && j.State != client.Failed {
+			return fmt.Errorf("job %s is %s and has no results yet; see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
+		}
+		return e.k8sResults(ctx, c, kube, j, out, format.text)
+	})
+}
+
+// k8sResults fetches and prints the results of a job that has ended, or says why it has none.
+func (e *env) k8sResults(ctx context.Context, c *client.Client, kube *kubeFlags, j *client.Job, dir, format string) error {
+	switch j.State {
+	case client.Stopped:
+		return &session.StoppedError{State: "job " + j.Name + " is stopped", Command: "the same command"}
+	case client.Failed:
+		return e.failureOf(kube, j)
+	}
+	dir = cmp.Or(dir, filepath.Join("out", j.Name))
+	text, err := c.Fetch(ctx, j, dir)
+	if err != nil {
+		return err
+	}
+	if j.Shape != "sweep" {
+		s, err := summary.Parse(text)
+		if err != nil {
+			return err
+		}
+		return s.Print(e.stdout, format)
+	}
+	var s sweep.Summary
+	if err := json.Unmarshal(text, &s); err != nil {
+		return fmt.Errorf("%s is not the summary of a sweep: %w", filepath.Join(dir, summary.File), err)
+	}
+	if err = s.Print(e.stdout, format); err == nil && format != "json" {
+		_, err = fmt.Fprintf(e.stdout, "\n%s has %s\n", dir, strings.Join(sweep.Files(), ", "))
+	}
+	return err
+}
+
+// failureOf tells why a job failed, in the words of its pod if that is still there.
+func (e *env) failureOf(kube *kubeFlags, j *client.Job) error {
+	why, code := strings.Join(j.Messages, "; "), Failed
+	if slices.Contains([]int{BadUsage, Interrupted}, j.ExitCode) {
+		code = j.ExitCode
+	}
+	if i := slices.IndexFunc(j.Pods, func(p client.Pod) bool {
+		return p.ExitCode != nil && *p.ExitCode == j.ExitCode && p.Message != ""
+	}); i >= 0 {
+		why = j.Pods[i].Message
+	}
+	return &k8sFailure{fmt.Sprintf("job %s failed: %s\nto start it again, first remove it with: %s", j.Name, why, e.k8sHint(kube, "stop", j.Name, "--delete")), code}
+}
+
+// k8sStoreCommand is what the transfer pods of package k8s/client run.
+func (e *env) k8sStoreCommand() *cobra.Command {
+	cmd := &cobra.Command{Use: "store", Short: "Copy files from and to a store, inside a pod", Hidden: true, Args: e.knownCommand}
+	cmd.AddCommand(&cobra.Command{
+		Use: "wait", Short: "Do nothing until interrupted", Args: noArguments,
+		RunE: e.begin(func(cmd *cobra.Command, _ []string) error {
+			<-cmd.Context().Done()
+			return nil
+		}),
+	}, &cobra.Command{
+		Use: "get WHERE", Short: "Write the results in WHERE to standard output as a tar stream", Args: cobra.ExactArgs(1),
+		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
+			return client.SendResults(cmd.Context(), args[0], e.stdout)
+		}),
+	}, &cobra.Command{
+		Use: "put WHERE", Short: "Store the file of the tar stream on standard input at WHERE", Args: cobra.ExactArgs(1),
+		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
+			return client.ReceiveFile(cmd.Context(), args[0], cmd.InOrStdin())
+		}),
+	})
+	return cmd
+}

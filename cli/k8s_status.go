@@ -1,0 +1,168 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/k8s/client"
+	"github.com/simnode/simnode/summary"
+)
+
+const k8sCodes = `Exit codes: 0 done, 1 the job's state does not allow it, 2 bad usage, unknown job or missing permission,
+3 the API server is unreachable.`
+
+// oneRelease takes the name of a job on Kubernetes.
+func oneRelease(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return fmt.Errorf("%s needs the name of a job, as k8s status lists them: %s", cmd.Name(), cmd.UseLine())
+	}
+	return atMostOneName(cmd, args)
+}
+
+// k8sClientCommand completes a command that talks to Kubernetes.
+func (e *env) k8sClientCommand(cmd *cobra.Command, run func(context.Context, *client.Client, *kubeFlags, []string) error) *cobra.Command {
+	kube := newKubeFlags(cmd)
+	cmd.ValidArgsFunction = cobra.NoFileCompletions
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		c, err := kube.open(cmd, e.newProgress(true))
+		if err != nil {
+			return err
+		}
+		defer c.Close()
+		return run(cmd.Context(), c, kube, args)
+	})
+	return cmd
+}
+
+func (e *env) k8sStatusCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "status [NAME] [flags]",
+		Short: "List the jobs on Kubernetes, or show one with its pods",
+		Long: `Lists the runs and sweeps in a namespace. With NAME, shows that job's pods with their exit codes and termination
+messages, and what it waits for.
+
+` + k8sCodes,
+		Args: atMostOneName,
+	}
+	format := formatFlag(cmd)
+	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
+		if len(args) == 0 {
+			return e.listK8sJobs(ctx, c, format.text)
+		}
+		j, err := c.Status(ctx, args[0])
+		switch {
+		case err != nil:
+			return err
+		case format.text == "json":
+			return e.printJSON(j)
+		}
+		return e.showK8sJob(j)
+	})
+}
+
+func (e *env) listK8sJobs(ctx context.Context, c *client.Client, format string) error {
+	jobs, err := c.List(ctx)
+	switch {
+	case err != nil:
+		return err
+	case format == "json":
+		return e.printJSON(map[string]any{"jobs": jobs})
+	case len(jobs) == 0:
+		_, err := fmt.Fprintf(e.stdout, "no jobs in namespace %s\n", c.Namespace)
+		return err
+	}
+	rows := [][]string{{"NAME", "SHAPE", "STATE", "ACTIVE", "DONE", "CREATED"}}
+	for _, j := range jobs {
+		rows = append(rows, []string{j.Name, j.Shape, string(j.State), strconv.Itoa(j.Active), fmt.Sprintf("%d/%d", j.Succeeded, j.Ranks), stamp(j.Created)})
+	}
+	return e.table(rows)
+}
+
+func (e *env) showK8sJob(j *client.Job) error {
+	facts := [][]string{
+		{"job", j.Name}, {"namespace", j.Namespace}, {"shape", j.Shape}, {"state", string(j.State)},
+		{j.Unit() + "s", fmt.Sprintf("%d, %d active, %d done", j.Ranks, j.Active, j.Succeeded)},
+		{"created", stamp(j.Created)}, {"results", j.Results},
+	}
+	for _, m := range j.Messages {
+		facts = append(facts, []string{"why", m})
+	}
+	if err := e.table(facts); err != nil || len(j.Pods) == 0 {
+		return err
+	}
+	rows := [][]string{{strings.ToUpper(j.Unit()), "POD", "STATE", "NODE", "EXIT", "MESSAGE"}}
+	for _, p := range j.Pods {
+		exit := ""
+		if p.ExitCode != nil {
+			exit = strconv.Itoa(*p.ExitCode)
+		}
+		rows = append(rows, []string{strconv.Itoa(p.Rank), p.Name, string(p.State), p.Node, exit, p.Why()})
+	}
+	fmt.Fprintln(e.stdout)
+	return e.table(rows)
+}
+
+func (e *env) k8sLogsCommand() *cobra.Command {
+	rank, follow := 0, false
+	cmd := &cobra.Command{
+		Use:   "logs NAME [flags]",
+		Short: "Print the log of a rank of a job on Kubernetes",
+		Long: `Prints the log of the newest pod of a rank, or of a part of a sweep. Logs vanish with their pods.
+
+` + k8sCodes,
+		Args: oneRelease,
+	}
+	cmd.Flags().IntVar(&rank, "rank", 0, "rank or part `I`, counting from 0")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "stream new lines, also of the pods that replace this one, until the rank ends")
+	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		defer context.AfterFunc(e.unread, cancel)()
+		err := c.Logs(ctx, args[0], rank, follow, func(line string) error {
+			_, err := fmt.Fprintln(e.stdout, summary.Printable(line))
+			return err
+		})
+		if e.unread.Err() != nil {
+			return nil
+		}
+		return err
+	})
+}
+
+func (e *env) k8sStopCommand() *cobra.Command {
+	remove := false
+	cmd := &cobra.Command{
+		Use:   "stop NAME [flags]",
+		Short: "Stop a job on Kubernetes with a checkpoint, or delete it",
+		Long: `Suspends a job and waits until its pods have saved their work. The k8s run that started it continues it.
+
+--delete also removes the job and the other objects of its release. The claim stays, with the checkpoints and results.
+
+` + k8sCodes,
+		Args: oneRelease,
+	}
+	cmd.Flags().BoolVar(&remove, "delete", false, "remove the job and its other objects, but not the claim")
+	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
+		if remove {
+			removed, err := c.Delete(ctx, args[0])
+			if err == nil {
+				_, err = fmt.Fprintf(e.stdout, "deleted %s\nthe store keeps the checkpoints and results\n", summary.OneLine(strings.Join(removed, ", ")))
+			}
+			return err
+		}
+		state, err := c.Stop(ctx, args[0])
+		if err != nil {
+			return err
+		}
+		next := "--delete removes it"
+		if state == client.Stopped {
+			next = "continue it with the k8s run that started it"
+		}
+		_, err = fmt.Fprintf(e.stdout, "job %s is %s; %s\n", args[0], state, next)
+		return err
+	})
+}

@@ -1,0 +1,207 @@
+// Package client runs simnode's Jobs on Kubernetes: it applies a release, follows it, stops it and fetches its results.
+//
+// The image has no shell and no tar, and the store may be a claim or an object store that only pods can reach. So files
+// travel through a short-lived pod that is derived from the Job's template and runs SendResults or ReceiveFile.
+//
+// Every program with simnode's command line links this package. It therefore sends plain JSON over client-go's REST
+// client: the typed clientset and discovery would add all of Kubernetes' API groups to the executable.
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/simnode/simnode/usage"
+)
+
+// Options say which cluster to use. All may be empty.
+type Options struct {
+	// Kubeconfig is a file; the default is the files in KUBECONFIG, or else ~/.kube/config.
+	Kubeconfig string
+	// Context and Namespace default to the kubeconfig's current ones.
+	Context, Namespace string
+	// Notify is given lines for people: states of pods, progress and the server's warnings. They are not safe for a
+	// terminal, and may come from several goroutines at once.
+	Notify func(line string)
+}
+
+// Client talks to one namespace of a cluster. Errors that the user can fix, such as a missing permission, are usage
+// errors.
+type Client struct {
+	// Namespace is where the releases are.
+	Namespace string
+
+	config *rest.Config
+	rest   *rest.RESTClient
+	notify func(string)
+	// poll is the time between two looks at something that is awaited.
+	poll time.Duration
+	// patience is how long a wait outlasts an unreachable server.
+	patience time.Duration
+}
+
+// requestTimeout limits every request but the streams.
+const requestTimeout = 30 * time.Second
+
+// UnreachableError says that the API server does not answer, or cannot serve now.
+type UnreachableError struct {
+	Server string
+	Err    error
+}
+
+func (e *UnreachableError) Error() string {
+	return fmt.Sprintf("cannot reach the Kubernetes API server at %s: %v; check the network, --kubeconfig and --context", e.Server, e.Err)
+}
+
+// Open reads the kubeconfig as kubectl does, but never falls back to a default address. It does not connect.
+func Open(o Options) (*Client, error) {
+	rules := clientcmd.NewDefaultClientConfigLoadingRules()
+	rules.ExplicitPath, rules.MigrationRules, rules.WarnIfAllMissing = o.Kubeconfig, nil, false
+	merged, err := rules.Load()
+	if err != nil {
+		return nil, usage.Errorf("reading the kubeconfig: %w", err)
+	}
+	overrides := &clientcmd.ConfigOverrides{}
+	overrides.Context.Namespace = o.Namespace
+	chosen := clientcmd.NewNonInteractiveClientConfig(*merged, o.Context, overrides, rules)
+	config, err := chosen.ClientConfig()
+	if clientcmd.IsEmptyConfig(err) || err == nil && config.Host == "" {
+		return nil, usage.Errorf("no Kubernetes cluster is chosen in %s: pass --kubeconfig or --context, or set KUBECONFIG", strings.Join(rules.GetLoadingPrecedence(), ", "))
+	}
+	c := &Client{notify: o.Notify, poll: 500 * time.Millisecond, patience: 2 * time.Minute}
+	if c.notify == nil {
+		c.notify = func(string) {}
+	}
+	if err == nil {
+		c.Namespace, _, err = chosen.Namespace()
+	}
+	if err == nil {
+		c.config = dynamic.ConfigFor(config)
+		c.config.UserAgent, c.config.QPS, c.config.WarningHandler = "simnode", -1, warnings{newOnce(c.notify)}
+		c.rest, err = rest.UnversionedRESTClientFor(c.config)
+	}
+	if err != nil {
+		return nil, usage.Errorf("the kubeconfig cannot be used: %w", err)
+	}
+	return c, checkName("namespace", c.Namespace)
+}
+
+// Close ends idle connections.
+func (c *Client) Close() { utilnet.CloseIdleConnectionsFor(c.rest.Client.Transport) }
+
+type warnings struct{ *once }
+
+// HandleWarningHeader implements rest.WarningHandler.
+func (w warnings) HandleWarningHeader(_ int, _, text string) { w.say(text, "warning: "+text) }
+
+// checkName keeps anything but a name out of paths and label selectors.
+func checkName(what, name string) error {
+	if len(validation.IsDNS1123Label(name)) > 0 {
+		return usage.Errorf("invalid %s %q: use up to 63 lower-case letters, digits and dashes", what, name)
+	}
+	return nil
+}
+
+// A resource is a kind of object, as the API's paths name it.
+type resource struct{ apiVersion, plural string }
+
+func jobs() resource { return resource{"batch/v1", "jobs"} }
+func pods() resource { return resource{"v1", "pods"} }
+
+// request starts a request for a resource. path is empty, a name, or a name and a subresource.
+func (c *Client) request(verb string, r resource, path ...string) *rest.Request {
+	root := "/api"
+	if strings.Contains(r.apiVersion, "/") {
+		root = "/apis"
+	}
+	return c.rest.Verb(verb).AbsPath(append([]string{root, r.apiVersion, "namespaces", c.Namespace, r.plural}, path...)...)
+}
+
+// do sends a request with body as JSON, and decodes the answer. Both may be nil.
+func (c *Client) do(ctx context.Context, r *rest.Request, body, answer any) error {
+	if body != nil {
+		data, err := json.Marshal(body)
+		if err != nil {
+			return err
+		}
+		r.Body(data)
+	}
+	result := r.Timeout(requestTimeout).Do(ctx)
+	if err := result.Error(); err != nil {
+		return c.classify(ctx, err)
+	}
+	if data, _ := result.Raw(); answer != nil {
+		if err := json.Unmarshal(data, answer); err != nil {
+			return &UnreachableError{c.config.Host, fmt.Errorf("the answer is not from Kubernetes: %w", err)}
+		}
+	}
+	return nil
+}
+
+func (c *Client) get(ctx context.Context, r resource, name string, answer any) error {
+	return c.do(ctx, c.request("GET", r, name), nil, answer)
+}
+
+// patchJob changes fields of a Job's spec.
+func (c *Client) patchJob(ctx context.Context, name string, spec map[string]any) error {
+	r := c.request("PATCH", jobs(), name).SetHeader("Content-Type", string(types.MergePatchType)).Param("fieldManager", fieldManager)
+	return c.do(ctx, r, map[string]any{"spec": spec}, nil)
+}
+
+// classify tells an unreachable server from a refusal.
+func (c *Client) classify(ctx context.Context, err error) error {
+	refusal, answered := errors.AsType[*apierrors.StatusError](err)
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case !answered || refusal.ErrStatus.Code >= 500 || apierrors.IsTooManyRequests(err):
+		if u, ok := errors.AsType[*url.Error](err); ok {
+			err = u.Err
+		}
+		return &UnreachableError{c.config.Host, err}
+	case apierrors.IsUnauthorized(err):
+		return usage.Errorf("%s does not accept the kubeconfig's credentials: log in again, or choose another --context", c.config.Host)
+	case apierrors.IsForbidden(err):
+		return usage.Errorf("%w; ask the cluster's administrator, or choose another --namespace", err)
+	}
+	return usage.Wrap(err)
+}
+
+// await calls look until it says done or fails. It outlasts short outages of the server.
+func (c *Client) await(ctx context.Context, look func() (done bool, err error)) error {
+	var lost time.Time
+	for {
+		began := time.Now()
+		done, err := look()
+		switch {
+		case !errors.As(err, new(*UnreachableError)):
+			if done || err != nil {
+				return err
+			}
+			lost = time.Time{}
+		case lost.IsZero():
+			lost = began
+			c.notify(fmt.Sprintf("the API server does not answer; trying again for %v", c.patience))
+		case time.Since(lost) > c.patience:
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(c.poll + min(4*time.Since(began), 10*c.poll)): // large jobs and busy servers are asked less often
+		}
+	}
+}

@@ -1,0 +1,220 @@
+package client
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/simnode/simnode/usage"
+)
+
+// once says each thing only the first time. It may be used from several goroutines.
+type once struct {
+	mu     sync.Mutex
+	said   map[string]bool
+	notify func(string)
+}
+
+func newOnce(notify func(string)) *once { return &once{said: map[string]bool{}, notify: notify} }
+
+func (o *once) say(key, line string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !o.said[key] {
+		o.said[key] = true
+		o.notify(line)
+	}
+}
+
+// obstacle tells why something waits, but not again for each pod that the text names in quotes.
+func (o *once) obstacle(prefix, why string) {
+	o.say(regexp.MustCompile(`pods "[^"]*"`).ReplaceAllString(why, ""), prefix+why)
+}
+
+// pod tells a pod's state. A reason for waiting is told for the first pod that has it.
+func (o *once) pod(who string, p Pod) {
+	key, why := p.uid+string(p.State), p.Why()
+	if why != "" {
+		why = ": " + why
+	}
+	switch {
+	case p.State == Waiting && why != "" && p.Reason != "ContainerCreating":
+		o.obstacle(who+" waits: ", p.Why())
+	case p.State == Running:
+		o.say(key, fmt.Sprintf("%s runs in pod %s on %s", who, p.Name, p.Node))
+	case p.State == Failed && p.ExitCode != nil:
+		o.say(key, fmt.Sprintf("%s ended with exit code %d%s", who, *p.ExitCode, why))
+	case p.State == Failed:
+		o.say(key, who+" was lost"+why)
+	case p.State == Done:
+		o.say(key, who+" is done")
+	}
+}
+
+// Follow waits until a job is Done, Failed or Stopped, and returns its last status. Meanwhile it notifies of what
+// happens to the pods and, with progress, passes on the progress lines of one of them.
+func (c *Client) Follow(ctx context.Context, name string, progress bool) (*Job, error) {
+	j, err := c.Status(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	uid, selector, unit, told := j.object.UID, podsOf(j.object), j.Unit(), newOnce(c.notify)
+	tell := func(p Pod) { told.pod(fmt.Sprint(unit, " ", p.Rank), p) }
+
+	var streams sync.WaitGroup
+	defer streams.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	streams.Go(func() { c.watchPods(ctx, selector, tell) })
+	live := make(chan Pod) // received from whenever no log is being read
+	if progress {
+		streams.Go(func() { c.showProgress(ctx, live, unit) })
+	}
+
+	err = c.await(ctx, func() (done bool, err error) {
+		j, err = c.Status(ctx, name)
+		if errors.As(err, new(*NotFoundError)) || err == nil && j.object.UID != uid {
+			err = fmt.Errorf("job %s was deleted before it ended", name)
+		}
+		if err != nil {
+			return false, err
+		}
+		for _, p := range j.Pods {
+			tell(p)
+		}
+		if j.State == Done || j.State == Failed || j.State == Stopped {
+			return true, nil
+		}
+		if j.State == Queued {
+			told.say(string(Queued), "waiting for admission to queue "+j.object.Labels[queueLabel])
+		}
+		for _, m := range j.Messages {
+			told.obstacle("", m)
+		}
+		if p := j.first(Running); p != nil {
+			select {
+			case live <- *p:
+			default:
+			}
+		}
+		return false, nil
+	})
+	return j, err
+}
+
+// watchPods reports every change of the selected pods until ctx is done. Polling alone would miss the termination
+// message of an evicted pod, which vanishes as soon as it has one.
+func (c *Client) watchPods(ctx context.Context, selector string, changed func(Pod)) {
+	for {
+		if stream, err := c.request("GET", pods()).Param("labelSelector", selector).Param("watch", "true").Stream(ctx); err == nil {
+			for events := json.NewDecoder(stream); ; {
+				var event struct{ Object corev1.Pod }
+				if events.Decode(&event) != nil {
+					break
+				}
+				changed(newPod(&event.Object))
+			}
+			stream.Close()
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(4 * c.poll):
+		}
+	}
+}
+
+// showProgress passes on the progress lines of one live pod after another. A log that cannot be read is no reason to
+// stop following the job.
+func (c *Client) showProgress(ctx context.Context, live <-chan Pod, unit string) {
+	// The log also has the pod's log records and its summary.
+	isProgress := regexp.MustCompile(`^(\d+ %  |[\d,]+ runs, |job-\d+ is |setting up |checkpointing recovered)|; the run continues and will retry$`)
+	for {
+		var p Pod
+		select {
+		case <-ctx.Done():
+			return
+		case p = <-live:
+		}
+		stream, err := c.request("GET", pods(), p.Name, "log").Param("container", containerName).Param("follow", "true").Param("tailLines", "1").Stream(ctx)
+		if err != nil {
+			continue
+		}
+		_ = eachLine(stream, func(line string) error {
+			if isProgress.MatchString(line) {
+				if unit == "part" { // a part knows only its own share
+					line = fmt.Sprintf("part %d: %s", p.Rank, line)
+				}
+				c.notify(line)
+			}
+			return nil
+		})
+		stream.Close()
+	}
+}
+
+// Logs passes each line of a rank's log to print. With follow it goes on through the pods that replace this one, until
+// the rank is done or the job has ended.
+func (c *Client) Logs(ctx context.Context, name string, rank int, follow bool, print func(line string) error) error {
+	j, err := c.Status(ctx, name)
+	if err != nil {
+		return err
+	}
+	if rank < 0 || rank >= j.Ranks {
+		return usage.Errorf("job %s has no %s %d: choose --rank from 0 to %d", name, j.Unit(), rank, j.Ranks-1)
+	}
+	shown := ""
+	return c.await(ctx, func() (done bool, err error) {
+		if j, err = c.Status(ctx, name); err != nil {
+			return false, err
+		}
+		var newest *Pod
+		for i, p := range j.Pods {
+			if p.Rank == rank && p.State != Waiting {
+				newest = &j.Pods[i]
+			}
+		}
+		last := !follow || j.State == Done || j.State == Failed || j.State == Stopped || newest != nil && newest.State == Done
+		switch {
+		case last && newest == nil && shown == "":
+			return true, fmt.Errorf("%s %d has no pod with a log, and job %s is %s: see k8s status %[3]s", j.Unit(), rank, name, j.State)
+		case newest == nil || newest.uid == shown:
+			return last, nil
+		case shown != "":
+			c.notify(fmt.Sprintf("%s %d goes on in pod %s", j.Unit(), rank, newest.Name))
+		}
+		stream, err := c.request("GET", pods(), newest.Name, "log").Param("container", containerName).Param("follow", fmt.Sprint(follow)).Stream(ctx)
+		if err != nil {
+			return true, c.classify(ctx, err)
+		}
+		defer stream.Close()
+		shown = newest.uid
+		return last, eachLine(stream, print)
+	})
+}
+
+// eachLine calls f with each line of r, however long.
+func eachLine(r io.Reader, f func(line string) error) error {
+	for lines := bufio.NewReader(r); ; {
+		line, err := lines.ReadString('\n')
+		if line != "" {
+			if err := f(strings.TrimSuffix(line, "\n")); err != nil {
+				return err
+			}
+		}
+		if err == io.EOF {
+			return nil
+		} else if err != nil {
+			return fmt.Errorf("reading the log: %w", err)
+		}
+	}
+}

@@ -1,0 +1,299 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/simnode/simnode/usage"
+)
+
+// What the chart puts on its objects.
+const (
+	nameLabel         = "app.kubernetes.io/name"
+	instanceLabel     = "app.kubernetes.io/instance"
+	componentLabel    = "app.kubernetes.io/component"
+	queueLabel        = "kueue.x-k8s.io/queue-name"
+	resultsAnnotation = "simnode.io/results"
+	containerName     = "simnode"
+)
+
+// State is where a job or a pod stands.
+type State string
+
+// The states. Only a job can be Queued or Stopped.
+const (
+	// Queued: Kueue has not admitted the job.
+	Queued   State = "queued"
+	Waiting  State = "waiting"
+	Running  State = "running"
+	Stopping State = "stopping"
+	// Stopped: the job is suspended and has no live pods.
+	Stopped State = "stopped"
+	Done    State = "done"
+	Failed  State = "failed"
+)
+
+// Job is the status of a release. Its JSON is the output of simnode k8s status.
+type Job struct {
+	Name      string `json:"name"`
+	Namespace string `json:"namespace"`
+	// Shape is "run" or "sweep".
+	Shape string `json:"shape"`
+	State State  `json:"state"`
+	// Ranks is the number of ranks, or of a sweep's parts. Active of them have a pod, and Succeeded are done.
+	Ranks     int       `json:"ranks"`
+	Active    int       `json:"active"`
+	Succeeded int       `json:"succeeded"`
+	Created   time.Time `json:"created"`
+	// Results is the place of the results as pods see it.
+	Results string `json:"results"`
+	// ExitCode is that of the pod that failed the job, or 1 if there was no such pod. It is 0 unless State is Failed.
+	ExitCode int `json:"exit_code,omitempty"`
+	// Messages say why the job failed or waits.
+	Messages []string `json:"messages,omitempty"`
+	// Pods are ordered by rank, then age. List leaves them out.
+	Pods []Pod `json:"pods,omitempty"`
+
+	object *batchv1.Job
+}
+
+// Pod is one attempt at a rank or part.
+type Pod struct {
+	Name  string `json:"name"`
+	Rank  int    `json:"rank"`
+	State State  `json:"state"`
+	Node  string `json:"node,omitempty"`
+	// ExitCode is nil until the process has ended.
+	ExitCode *int `json:"exit_code,omitempty"`
+	// Reason is Kubernetes' word for why the pod waits or ended, such as Unschedulable or OOMKilled.
+	Reason string `json:"reason,omitempty"`
+	// Message explains the wait, or is the termination message.
+	Message string `json:"message,omitempty"`
+
+	uid     string
+	created time.Time
+}
+
+// Unit is the word for what one index of the job does.
+func (j *Job) Unit() string {
+	if j.Shape == "sweep" {
+		return "part"
+	}
+	return "rank"
+}
+
+// List returns the namespace's jobs, by name.
+func (c *Client) List(ctx context.Context) ([]*Job, error) {
+	var list batchv1.JobList
+	if err := c.do(ctx, c.request("GET", jobs()).Param("labelSelector", nameLabel+"=simnode"), nil, &list); err != nil {
+		return nil, err
+	}
+	all := []*Job{}
+	for i := range list.Items {
+		all = append(all, newJob(&list.Items[i]))
+	}
+	return all, nil
+}
+
+// Status returns a job with its pods.
+func (c *Client) Status(ctx context.Context, name string) (*Job, error) {
+	object, err := c.job(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	var list corev1.PodList
+	if err := c.do(ctx, c.request("GET", pods()).Param("labelSelector", podsOf(object)), nil, &list); err != nil {
+		return nil, err
+	}
+	j := newJob(object)
+	for i := range list.Items {
+		j.Pods = append(j.Pods, newPod(&list.Items[i]))
+	}
+	slices.SortFunc(j.Pods, func(a, b Pod) int {
+		return cmp.Or(a.Rank-b.Rank, a.created.Compare(b.created), cmp.Compare(a.Name, b.Name))
+	})
+	switch {
+	case j.State == Waiting && j.first(Running) != nil:
+		j.State = Running
+	case j.State == Stopped && cmp.Or(j.first(Running), j.first(Stopping)) != nil:
+		j.State = Stopping
+	}
+	if j.State == Waiting || j.State == Running {
+		if p := j.first(Waiting); p != nil {
+			j.Messages = c.obstacles(ctx, *p, object.Spec.Template.Spec)
+		} else if j.Active < min(j.Ranks-j.Succeeded, count(object.Spec.Parallelism)) {
+			j.Messages = c.lastEvent(ctx, string(object.UID), corev1.EventTypeWarning)
+		}
+	}
+	return j, nil
+}
+
+// job returns the Job of a release.
+func (c *Client) job(ctx context.Context, name string) (*batchv1.Job, error) {
+	if err := checkName("name", name); err != nil {
+		return nil, err
+	}
+	object := new(batchv1.Job)
+	switch err := c.get(ctx, jobs(), name, object); {
+	case apierrors.IsNotFound(err):
+		return nil, usage.Wrap(&NotFoundError{name, c.Namespace})
+	case err != nil:
+		return nil, err
+	case object.Labels[nameLabel] != "simnode":
+		return nil, usage.Errorf("job %s in namespace %s is not one of simnode's: check the name and --namespace", name, c.Namespace)
+	}
+	return object, nil
+}
+
+// NotFoundError says that a namespace has no job of that name.
+type NotFoundError struct{ Name, Namespace string }
+
+func (e *NotFoundError) Error() string {
+	return fmt.Sprintf("no job %s in namespace %s: k8s status lists the jobs, and --namespace chooses another namespace", e.Name, e.Namespace)
+}
+
+// podsOf selects the pods of a Job, and not those of an earlier one with its name.
+func podsOf(job *batchv1.Job) string { return batchv1.ControllerUidLabel + "=" + string(job.UID) }
+
+func (j *Job) first(state State) *Pod {
+	if i := slices.IndexFunc(j.Pods, func(p Pod) bool { return p.State == state }); i >= 0 {
+		return &j.Pods[i]
+	}
+	return nil
+}
+
+func count(n *int32) int {
+	if n == nil {
+		return 0
+	}
+	return int(*n)
+}
+
+func suspended(job *batchv1.Job) bool { return job.Spec.Suspend != nil && *job.Spec.Suspend }
+
+func newJob(object *batchv1.Job) *Job {
+	j := &Job{
+		Name: object.Name, Namespace: object.Namespace, Shape: object.Labels[componentLabel], State: Waiting,
+		Ranks: count(object.Spec.Completions), Active: int(object.Status.Active), Succeeded: int(object.Status.Succeeded),
+		Created: object.CreationTimestamp.UTC(), Results: object.Annotations[resultsAnnotation], object: object,
+	}
+	switch {
+	case object.DeletionTimestamp != nil:
+		j.State = Stopping
+	case suspended(object) && object.Labels[queueLabel] != "":
+		j.State = Queued
+	case suspended(object) && j.Active+count(object.Status.Terminating) > 0:
+		j.State = Stopping
+	case suspended(object):
+		j.State = Stopped
+	case count(object.Status.Ready) > 0:
+		j.State = Running
+	}
+	for _, condition := range object.Status.Conditions {
+		switch {
+		case condition.Status != corev1.ConditionTrue:
+		case condition.Type == batchv1.JobComplete:
+			j.State = Done
+		case condition.Type == batchv1.JobFailed:
+			j.State, j.ExitCode, j.Messages = Failed, 1, []string{condition.Reason + ": " + condition.Message}
+			// The condition outlives the pod, and has its exit code only in this text.
+			if m := regexp.MustCompile(`failed with exit code (\d+)`).FindStringSubmatch(condition.Message); m != nil {
+				j.ExitCode, _ = strconv.Atoi(m[1])
+			}
+		}
+	}
+	return j
+}
+
+func newPod(object *corev1.Pod) Pod {
+	status := object.Status
+	p := Pod{
+		Name: object.Name, State: Waiting, Node: object.Spec.NodeName, Reason: status.Reason, Message: status.Message,
+		uid: string(object.UID), created: object.CreationTimestamp.Time,
+	}
+	p.Rank, _ = strconv.Atoi(object.Annotations[batchv1.JobCompletionIndexAnnotation])
+	for _, c := range status.Conditions {
+		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse || c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
+			p.Reason, p.Message = c.Reason, c.Message
+		}
+	}
+	var process corev1.ContainerState
+	for _, c := range status.ContainerStatuses {
+		if c.Name == containerName {
+			process = c.State
+		}
+	}
+	switch end := process.Terminated; {
+	case end != nil:
+		p.State, p.ExitCode, p.Message = Done, new(int(end.ExitCode)), cmp.Or(strings.TrimSpace(end.Message), p.Message)
+		if end.ExitCode != 0 {
+			p.State = Failed
+		}
+		if end.Reason != "Error" && end.Reason != "Completed" { // these only repeat the exit code
+			p.Reason = cmp.Or(end.Reason, p.Reason)
+		}
+	case status.Phase == corev1.PodFailed:
+		p.State = Failed
+	case object.DeletionTimestamp != nil:
+		p.State = Stopping
+	case process.Running != nil:
+		p.State = Running
+	case process.Waiting != nil:
+		p.Reason, p.Message = process.Waiting.Reason, process.Waiting.Message
+	}
+	return p
+}
+
+// Why joins the pod's reason and message.
+func (p Pod) Why() string {
+	if p.Reason == "" || p.Message == "" {
+		return p.Reason + p.Message
+	}
+	return p.Reason + ": " + p.Message
+}
+
+// obstacles finds what a waiting pod's own status does not tell: an unbound claim, or a volume that cannot be mounted.
+func (c *Client) obstacles(ctx context.Context, p Pod, spec corev1.PodSpec) (found []string) {
+	if p.Reason == "ContainerCreating" {
+		return c.lastEvent(ctx, p.uid, corev1.EventTypeWarning)
+	}
+	for _, v := range spec.Volumes {
+		if p.Node != "" || v.PersistentVolumeClaim == nil {
+			continue
+		}
+		var claim corev1.PersistentVolumeClaim
+		if c.get(ctx, claims(), v.PersistentVolumeClaim.ClaimName, &claim) == nil && claim.Status.Phase != corev1.ClaimBound {
+			why := c.lastEvent(ctx, string(claim.UID), "")
+			found = append(found, strings.Join(append([]string{"claim " + claim.Name + " is not bound to a volume"}, why...), ": "))
+		}
+	}
+	return found
+}
+
+func claims() resource { return resource{"v1", "persistentvolumeclaims"} }
+
+// lastEvent returns an object's newest event if that is of the given type ("" is any). Events are only hints, so it
+// returns nothing if they cannot be read.
+func (c *Client) lastEvent(ctx context.Context, uid, eventType string) []string {
+	var list corev1.EventList
+	r := c.request("GET", resource{"v1", "events"}).Param("fieldSelector", "involvedObject.uid="+uid)
+	if c.do(ctx, r, nil, &list) != nil || len(list.Items) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(list.Items, func(a, b corev1.Event) int { return a.LastTimestamp.Compare(b.LastTimestamp.Time) })
+	last := list.Items[len(list.Items)-1]
+	if eventType != "" && last.Type != eventType {
+		return nil
+	}
+	return []string{last.Reason + ": " + last.Message}
+}

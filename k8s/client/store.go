@@ -1,0 +1,144 @@
+package client
+
+import (
+	"archive/tar"
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// Both ends of the tar streams between the user's machine and a transfer pod.
+
+// isResult accepts only plain names of result files. That leaves out a sweep's ledger, locks and unfinished files.
+func isResult(name string) bool {
+	return regexp.MustCompile(`^[\w-][\w.-]{0,199}$`).MatchString(name) && saved.IsResult(name) && filepath.IsLocal(name)
+}
+
+// openParent opens the directory or s3:// prefix that holds where, and returns the name of where in it.
+func openParent(ctx context.Context, where string) (a *archive.Archive, name string, err error) {
+	query := ""
+	if i := strings.Index(where, "?"); i >= 0 && archive.IsURL(where) {
+		where, query = where[:i], where[i:]
+	}
+	parent, name := path.Split(filepath.ToSlash(where))
+	if parent == "" || name == "" {
+		return nil, "", usage.Errorf("%q is not a place in a store: expected a path or URL such as /store/NAME/results", where)
+	}
+	a, err = archive.Open(ctx, parent+query)
+	return a, name, err
+}
+
+// SendResults writes the result files in a directory or below an s3:// URL to w as a tar stream, the summary last.
+func SendResults(ctx context.Context, where string, w io.Writer) error {
+	a, dir, err := openParent(ctx, where)
+	if err != nil {
+		return err
+	}
+	defer a.Close()
+	sizes, err := a.List(ctx, dir)
+	if err != nil {
+		return err
+	}
+	if _, ok := sizes[summary.File]; !ok {
+		return fmt.Errorf("%s has no %s: the results were removed, or recording was off; k8s logs shows the summary", where, summary.File)
+	}
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(sizes)), func(name string) bool { return !isResult(name) || name == summary.File })
+	out := tar.NewWriter(w)
+	for _, name := range append(names, summary.File) {
+		if err := out.WriteHeader(&tar.Header{Name: name, Mode: 0o644, Size: sizes[name]}); err != nil {
+			return err
+		}
+		if err := a.Get(ctx, dir+"/"+name, out); err != nil {
+			return err
+		}
+	}
+	return out.Close()
+}
+
+// ReceiveFile stores the first file of a tar stream at a path or an s3:// URL, completely or not at all.
+func ReceiveFile(ctx context.Context, where string, r io.Reader) error {
+	in := tar.NewReader(r)
+	var data bytes.Buffer
+	_, err := in.Next()
+	if err == nil {
+		_, err = data.ReadFrom(in)
+	}
+	if err != nil {
+		return fmt.Errorf("receiving %s: %w", where, err)
+	}
+	a, name, err := openParent(ctx, where)
+	if err != nil {
+		return err
+	}
+	defer a.Close()
+	return a.Put(ctx, name, bytes.NewReader(data.Bytes()), int64(data.Len()))
+}
+
+// packFile returns the stream for ReceiveFile.
+func packFile(data []byte) (io.Reader, error) {
+	var b bytes.Buffer
+	out := tar.NewWriter(&b)
+	if err := out.WriteHeader(&tar.Header{Name: "file", Mode: 0o644, Size: int64(len(data))}); err != nil {
+		return nil, err
+	}
+	_, err := out.Write(data)
+	return &b, cmp.Or(err, out.Close())
+}
+
+// unpackResults writes the files of a stream from SendResults to an empty directory, and returns their names.
+func unpackResults(r io.Reader, dir string) (names []string, err error) {
+	for in := tar.NewReader(r); ; {
+		header, err := in.Next()
+		switch {
+		case err == io.EOF && len(names) > 0 && names[len(names)-1] == summary.File:
+			return names, nil
+		case err == io.EOF:
+			return nil, fmt.Errorf("the stream does not end with %s", summary.File)
+		case err != nil:
+			return nil, err
+		case header.Typeflag != tar.TypeReg || !isResult(header.Name):
+			return nil, fmt.Errorf("the pod sent %q, which is not a result file", header.Name)
+		}
+		file, err := os.OpenFile(filepath.Join(dir, header.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+		if err != nil {
+			return nil, err
+		}
+		_, err = io.Copy(file, in)
+		if err := errors.Join(err, file.Close()); err != nil {
+			return nil, fmt.Errorf("%s: %w", header.Name, err)
+		}
+		names = append(names, header.Name)
+	}
+}
+
+// replaceResults moves the files from one directory into an output directory in order, in place of an earlier run's.
+func replaceResults(names []string, from, dir string) error {
+	if err := saved.RemoveResults(dir); err != nil {
+		return err
+	}
+	// A sweep's summary does not list itself, and must not stand beside the new files.
+	if err := os.Remove(filepath.Join(dir, summary.File)); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	for _, name := range names {
+		if err := os.Rename(filepath.Join(from, name), filepath.Join(dir, name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
