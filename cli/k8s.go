@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/textfile"
@@ -67,7 +68,7 @@ func k8sValueFlags() []valueFlag {
 		{"seed", "scenario.seed", "run sweep"}, {"end", "scenario.end", "run sweep"}, {"set", "scenario.set", "run sweep"},
 		{"pace", "run.pace", "run"}, {"record", "run.record", "run"}, {"balance", "run.balance", "run"},
 		{"checkpoint-every", "run.checkpointEvery", "run"}, {"checkpoint-every-sim", "run.checkpointEverySim", "run"},
-		{"keep", "run.keep", "run"}, {"keep-every", "run.keepEvery", "run"},
+		{"mtbf", "run.mtbf", "run"}, {"keep", "run.keep", "run"}, {"keep-every", "run.keepEvery", "run"},
 		{"parts", "sweep.parts", "sweep"}, {"parallelism", "sweep.parallelism", "sweep"},
 		{"replications", "sweep.replications", "sweep"}, {"vary", "sweep.vary", "sweep"}, {"yes", "sweep.allowManyPoints", "sweep"},
 	}
@@ -108,13 +109,9 @@ func (e *env) releaseFlags(cmd *cobra.Command) *k8sFlags {
 	flags.Var(&f.run.workers, "workers", "number of regions, or runs of a sweep, each pod runs in parallel (default: its number of CPUs)")
 	f.run.balance.add(flags, "auto")
 	flags.StringVar(&f.run.grace, "grace", "", "time `T` allowed for the final checkpoint when a pod is told to end (default 30s)")
-	schedule := pflag.NewFlagSet("", pflag.ContinueOnError)
-	f.run.addSchedule(schedule)
-	schedule.VisitAll(func(flag *pflag.Flag) {
-		if flag.Name != "mtbf" {
-			flags.AddFlag(flag)
-		}
-	})
+	f.run.keep.most = control.MostKept
+	f.run.addSchedule(flags)
+	flags.Lookup("checkpoint-every").Usage = "wall time `T` between checkpoints; auto derives it from their cost and --mtbf (default 30s unless --checkpoint-every-sim is set)"
 	return f
 }
 

@@ -28,7 +28,8 @@ scenario:
   text: ""
   # The tables that text reads, by the path that it uses: --set-file 'scenario.files.data/roads\.csv=data/roads.csv'
   files: {}
-  # What "simnode k8s pack" writes, in base64. Like text and files it goes into a ConfigMap, which holds 1 MiB.
+  # What "simnode k8s pack" writes, in base64. Like text and files it goes into a ConfigMap, and twice into Helm's
+  # record of the release. Each holds 1 MiB, so use location for more than about 400 KiB.
   packed: ""
   # Where the pods find a scenario of any size: a path below the root of the store, an absolute path in the pod,
   # or an s3:// URL. In an object store it must be a packed one.
@@ -47,6 +48,7 @@ run:
   balance: ""
   checkpointEvery: ""
   checkpointEverySim: ""
+  mtbf: ""
   keep: 0
   keepEvery: 0
 
@@ -109,6 +111,7 @@ security:
   # If empty, the chart makes the Secret RELEASE, with a certificate for ten years and at least 64 ranks.
   # "helm upgrade" keeps it. "helm template" and "simnode k8s render" make new keys each time, which Kubernetes
   # refuses to put in place of those in use: to apply such output again, set this to RELEASE.
+  # The certificate is valid from the time of rendering, so that machine's clock must not be ahead of the cluster's.
   existingSecret: ""
   # More DNS names for the certificate that the chart makes, such as that of a load balancer.
   extraNames: []

@@ -32,6 +32,9 @@
 {{- if and .Values.storage.url .Values.storage.existingClaim }}
   {{- fail "a release has one store: set storage.url or storage.existingClaim, not both" }}
 {{- end }}
+{{- if eq .Values.run.checkpointEvery "none" }}
+  {{- fail "a run outlives its pods only with checkpoints: in place of none, use a long interval such as 1000d" }}
+{{- end }}
 {{- if and .Values.monitoring.podMonitor (eq .Values.shape "sweep") }}
   {{- fail "the parts of a sweep serve no metrics: set monitoring.podMonitor to false" }}
 {{- end }}
