@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session/supervisor"
