@@ -90,7 +90,8 @@ func startGossip(c *Config, n network, m meta, changed func()) (*gossip, error) 
 	mc.GossipInterval, mc.GossipNodes = t.Gossip, 4
 	mc.RetransmitMult, mc.PushPullInterval = 8, t.PushPull
 	mc.TCPTimeout = t.Request
-	mc.GossipToTheDeadTime, mc.DeadNodeReclaimTime = 10*time.Second, 10*time.Second
+	mc.GossipToTheDeadTime = 10 * time.Second
+	mc.DeadNodeReclaimTime = time.Second // a replaced pod has the old name and a new address
 	mc.EnableCompression = false
 	mc.Delegate, mc.Events, mc.Alive, mc.Merge, mc.Conflict, mc.Ping = delegate{g}, delegate{g}, delegate{g}, delegate{g}, delegate{g}, delegate{g}
 	mc.Logger = lineLogger(c.Log, "memberlist")

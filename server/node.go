@@ -353,6 +353,8 @@ func (n *Node) propose() {
 			n.log.Error("this node does not belong to this cluster", "error", answer.Error)
 		case answer.Error != "":
 			n.log.Debug("stale decision ignored", "key", cmd.Key, "answer", answer.Error)
+		case cmd.Move != nil && cmd.Move.To == control.Running: // proposed with the first grants
+			n.log.Info("job running", "job", cmd.Move.Job)
 		}
 	}
 }

@@ -1,0 +1,325 @@
+//go:build linux
+
+package e2e
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/sim"
+)
+
+// results returns the files in a directory. Those that tell of the run itself, and not of the simulation, are empty, except for
+// the digest in the summary.
+func results(t *testing.T, dir string) map[string]string {
+	t.Helper()
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := map[string]string{}
+	for _, e := range entries {
+		if e.IsDir() || e.Name() == ".lock" {
+			continue
+		}
+		data, err := os.ReadFile(filepath.Join(dir, e.Name()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		files[e.Name()] = string(data)
+	}
+	if digest := regexp.MustCompile(`"digest": "\w+"`).FindString(files["summary.json"]); digest != "" {
+		for name := range files {
+			if ext := filepath.Ext(name); ext == ".html" || ext == ".svg" {
+				files[name] = ""
+			}
+		}
+		files["summary.json"] = digest
+	}
+	return files
+}
+
+func (s *space) sameResults(dir string, want map[string]string) {
+	s.Helper()
+	got := results(s.T, dir)
+	if a, b := slices.Sorted(maps.Keys(got)), slices.Sorted(maps.Keys(want)); !slices.Equal(a, b) || len(a) < 3 {
+		s.Fatalf("the results are %q, not %q", a, b)
+	}
+	for name := range want {
+		if got[name] != want[name] {
+			s.Errorf("%s differs from that of one process: %.60q, not %.60q", name, got[name], want[name])
+		}
+	}
+}
+
+// local returns the results of a command on this machine.
+func (s *space) local(args ...string) map[string]string {
+	s.Helper()
+	dir := s.TempDir()
+	s.simnode(append(args, "--out", dir)...)
+	return results(s.T, dir)
+}
+
+// day is a run of air traffic. Its pace holds it back until the test lets it go.
+type day struct {
+	*space
+	name string
+	tls  *tls.Config
+}
+
+func (s *space) startDay(name string, ranks int) *day {
+	s.Helper()
+	s.apply(s.render(name, "airspace-us", "--path", "day", "--ranks", fmt.Sprint(ranks), "--pace", "10", "--checkpoint-every", "3s"))
+	d := &day{space: s, name: name}
+	var secret struct{ Data map[string][]byte }
+	s.must("", json.Unmarshal([]byte(s.kubectl("get", "secret", name, "-o", "json")), &secret))
+	pair, err := tls.X509KeyPair(secret.Data["tls.crt"], secret.Data["tls.key"])
+	s.must("", err)
+	d.tls = &tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: x509.NewCertPool(), ServerName: name + "-0"}
+	d.tls.RootCAs.AppendCertsFromPEM(secret.Data["ca.crt"])
+	return d
+}
+
+// ask calls f with the job and a client of the ranks until it returns true.
+func (d *day) ask(what string, f func(ctx context.Context, c *api.Client, leader string, job api.JobStatus) bool) {
+	d.Helper()
+	d.until(what, func() bool {
+		var addresses []string
+		for _, p := range d.live(d.name) {
+			addresses = append(addresses, p.Status.PodIP)
+		}
+		if len(addresses) == 0 {
+			return false
+		}
+		c, err := api.NewClient(api.ClientOptions{Address: strings.Join(addresses, ","), TLS: d.tls})
+		d.must("", err)
+		defer c.Close()
+		ctx, cancel := context.WithTimeout(d.Context(), 5*time.Second)
+		defer cancel()
+		cluster, jobs, err := c.Status(ctx, "")
+		return err == nil && cluster.Old == "" && len(jobs) > 0 && f(ctx, c, cluster.Leader, jobs[len(jobs)-1])
+	})
+}
+
+// running waits until so many ranks are at work, and an archived checkpoint of theirs is at or after a time.
+func (d *day) running(ranks int, from sim.Duration) (leader string, job api.JobStatus) {
+	d.Helper()
+	d.ask(fmt.Sprintf("%d ranks to pass %v", ranks, from), func(ctx context.Context, c *api.Client, l string, j api.JobStatus) bool {
+		if leader, job = l, j; j.Phase != control.Running || j.Progress == nil || len(j.Members) != ranks {
+			return false
+		}
+		if pace := max(10, sim.Time(from+sim.Hour).Sub(j.Progress.Now).Seconds()/4); pace != j.Progress.Pace {
+			_ = c.SetPace(ctx, j.ID, pace) // or the next time
+		}
+		return j.Checkpoint != nil && j.Checkpoint.Parts == ranks && j.Archived > 0 && j.Archived+1 >= j.Checkpoint.Number && j.Checkpoint.At >= sim.Time(from)
+	})
+	d.pace(10)
+	return leader, job
+}
+
+func (d *day) pace(pace float64) {
+	d.Helper()
+	d.ask("the pace", func(ctx context.Context, c *api.Client, _ string, j api.JobStatus) bool {
+		return c.SetPace(ctx, j.ID, pace) == nil
+	})
+}
+
+// replaced waits until none of some pods is left, and others have taken their places.
+func (d *day) replaced(all int, old ...pod) {
+	d.Helper()
+	d.until("new pods", func() bool {
+		live := d.live(d.name)
+		return len(live) == all && !slices.ContainsFunc(old, func(p pod) bool { return live[p.Spec.Hostname].Metadata.Name == p.Metadata.Name })
+	})
+}
+
+func (d *day) finish(want map[string]string) {
+	d.Helper()
+	d.pace(0)
+	if how := d.ended(d.name); how != "Complete" {
+		d.Fatalf("the Job ended with %s", how)
+	}
+	d.sameResults(filepath.Join(d.store, "day", "results"), want)
+}
+
+var wholeDay struct {
+	sync.Once
+	files map[string]string
+}
+
+func (s *space) wholeDay() map[string]string {
+	wholeDay.Do(func() { wholeDay.files = s.local("run", "airspace-us") })
+	return wholeDay.files
+}
+
+// The best of up to three starts counts, since the machine may be busy with something else.
+func TestDayOnFourRanks(t *testing.T) {
+	s := newSpace(t)
+	want, best := s.wholeDay(), patience
+	for i := 0; i < 3 && best > 10*time.Second; i++ {
+		name := fmt.Sprint("day", i)
+		manifests := s.render(name, "airspace-us", "--ranks", "4")
+		applied := time.Now()
+		s.apply(manifests)
+		if how := s.ended(name); how != "Complete" {
+			t.Fatalf("the Job ended with %s", how)
+		}
+		s.sameResults(filepath.Join(s.store, name, "results"), want)
+		nodes := map[string]int{}
+		for _, p := range s.pods(name) {
+			nodes[p.Spec.NodeName]++
+		}
+		log := s.kubectl("logs", "-l", "app.kubernetes.io/instance="+name, "--tail=-1")
+		line := regexp.MustCompile(`time=(\S+) .*msg="job running"`).FindStringSubmatch(log)
+		if len(nodes) != 2 || line == nil || strings.Count(log, `msg="run submitted"`) != 1 {
+			t.Fatalf("pods by node: %v; logs:\n%s", nodes, log)
+		}
+		granted, err := time.Parse(time.RFC3339Nano, line[1])
+		s.must("", err)
+		best = min(best, granted.Sub(applied))
+		t.Logf("from apply to the first grant: %v; to the Job's end: %v", granted.Sub(applied).Round(100*time.Millisecond), time.Since(applied).Round(time.Second))
+	}
+	if best > 10*time.Second {
+		t.Errorf("the first grant came %v after apply", best)
+	}
+}
+
+// It is not parallel: a drain concerns the pods of all tests.
+func TestDrainANode(t *testing.T) {
+	s := newSpace(t)
+	d := s.startDay("day", 4)
+	leader, _ := d.running(4, 5*sim.Hour)
+	pods := d.live("day")
+	node := pods[leader].Spec.NodeName
+	t.Cleanup(func() { s.kubectl("uncordon", node) })
+	s.kubectl("drain", node, "--pod-selector", "app.kubernetes.io/instance=day", "--delete-emptydir-data")
+	d.replaced(4, slices.DeleteFunc(slices.Collect(maps.Values(pods)), func(p pod) bool { return p.Spec.NodeName != node })...)
+	if _, job := d.running(4, 5*sim.Hour); len(job.Stops) == 0 || job.Recoveries > 0 {
+		t.Errorf("%d rollbacks (%s); stops: %q", job.Recoveries, job.LastLoss, job.Stops)
+	}
+	d.finish(s.wholeDay())
+}
+
+// One rank is lost at a time, and each comes back to work.
+func TestLoseSingleRanks(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	d := s.startDay("day", 4)
+	spared := map[string]bool{"day-0": true, "day-1": true, "day-2": true, "day-3": true}
+	for i, fault := range []struct {
+		name string
+		do   func(pod)
+	}{
+		{"kill the coordinator", func(p pod) { s.signal(p, syscall.SIGKILL) }},
+		{"evict", s.evict},
+		{"delete without grace", func(p pod) { s.kubectl("delete", "pod", p.Metadata.Name, "--grace-period=0", "--force") }},
+	} {
+		victim, _ := d.running(4, sim.Duration(3+i)*sim.Hour)
+		if i > 0 { // Kubernetes is slower to replace an index for the second time
+			victim = slices.Min(slices.Collect(maps.Keys(spared)))
+		}
+		delete(spared, victim)
+		t.Log(fault.name, victim)
+		p := d.live("day")[victim]
+		fault.do(p)
+		d.replaced(4, p)
+	}
+	if _, job := d.running(4, 6*sim.Hour); job.Recoveries == 0 || !strings.Contains(fmt.Sprint(job.Stops), "was told to end") {
+		t.Errorf("%d rollbacks; stops: %q", job.Recoveries, job.Stops)
+	}
+	d.finish(s.wholeDay())
+}
+
+func TestLoseAllRanks(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	d := s.startDay("day", 4)
+	s.kubectl("delete", "poddisruptionbudget", "day")
+	for i, fault := range []func([]pod){
+		func(pods []pod) {
+			for _, p := range pods {
+				s.evict(p)
+			}
+		},
+		func([]pod) {
+			s.kubectl("patch", "job", "day", "-p", `{"spec": {"suspend": true}}`)
+			s.until("no pods", func() bool { return len(s.pods("day")) == 0 })
+			s.kubectl("patch", "job", "day", "-p", `{"spec": {"suspend": false}}`)
+		},
+	} {
+		_, before := d.running(4, sim.Duration(3+i)*sim.Hour)
+		pods := slices.Collect(maps.Values(d.live("day")))
+		fault(pods)
+		d.replaced(4, pods...)
+		d.resumed(before)
+	}
+	d.finish(s.wholeDay())
+}
+
+// resumed checks that a new cluster has gone on from where another was, and knows why that one ended.
+func (d *day) resumed(before api.JobStatus) {
+	d.Helper()
+	d.ask("the job", func(_ context.Context, _ *api.Client, _ string, job api.JobStatus) bool {
+		if job.From == "" || job.Checkpoint.At < before.Checkpoint.At {
+			d.Fatalf("the job is at %+v, from %q; it had reached %+v", job.Checkpoint, job.From, before.Checkpoint)
+		}
+		return len(job.Stops) >= len(before.Stops)+len(before.Members)
+	})
+}
+
+func TestGoOnUnderANewName(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	d := s.startDay("four", 4)
+	_, before := d.running(4, 3*sim.Hour)
+	for _, ranks := range []int{2, 6} {
+		s.simnode("k8s", "stop", d.name, "--delete")
+		s.until("no pods", func() bool { return len(s.pods(d.name)) == 0 })
+		d = s.startDay(fmt.Sprint("on", ranks), ranks)
+		d.resumed(before)
+		_, before = d.running(ranks, sim.Duration(before.Checkpoint.At)+sim.Hour)
+	}
+	d.finish(s.wholeDay())
+}
+
+func TestSweepWithAnIndexKilled(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	s.apply(s.render("rts", "grid-rts79", "--parts", "3", "--parallelism", "1", "--cpu", "300m"))
+	ledger := filepath.Join(s.store, "rts", "results", "ledger")
+	var stored []byte
+	var rows []string
+	s.until("some runs", func() bool {
+		if rows, _ = filepath.Glob(filepath.Join(ledger, "*-0of3-*")); len(rows) > 0 {
+			stored, _ = os.ReadFile(rows[0])
+		}
+		return len(stored) > 2000 && len(s.live("rts")) > 0
+	})
+	s.signal(s.live("rts")["rts-0"], syscall.SIGKILL)
+	s.kubectl("patch", "job", "rts", "-p", `{"spec": {"parallelism": 3}}`)
+	if how := s.ended("rts"); how != "Complete" || !slices.ContainsFunc(s.terminations("rts"), func(e termination) bool { return e.ExitCode == 137 }) {
+		t.Fatalf("the Job ended with %s, its pods with %+v", how, s.terminations("rts"))
+	}
+	if now, _ := os.ReadFile(rows[0]); !bytes.HasPrefix(now, stored) {
+		t.Error("the runs of the killed pod are gone")
+	}
+	out := t.TempDir()
+	s.simnode("k8s", "results", "rts", "--out", out)
+	s.sameResults(out, s.local("sweep", "grid-rts79", "--workers", "1"))
+}
