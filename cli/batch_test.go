@@ -3,7 +3,6 @@ package cli
 import (
 	"io"
 	"net"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -93,11 +92,7 @@ func TestExitCodesOfARank(t *testing.T) {
 		return append([]string{"node", "--job", filepath.Join(dir, "s.yaml"), "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0",
 			"--data", t.TempDir(), "--archive", filepath.Join(dir, archive)}, more...)
 	}
-	log := filepath.Join(dir, "termination-log")
-	if err := os.WriteFile(log, nil, 0o666); err != nil {
-		t.Fatal(err)
-	}
-	cmd, _, _ := process(t, dir, []string{"SIMNODE_TERMINATION_LOG=" + log}, rank("a", "--pace", "0.01", "--checkpoint-every", "100ms")...)
+	cmd, _, _ := process(t, dir, nil, rank("a", "--pace", "0.01", "--checkpoint-every", "100ms")...)
 	var stderr lockedBuffer
 	cmd.Stderr = &stderr
 	if err := cmd.Start(); err != nil {
@@ -107,8 +102,8 @@ func TestExitCodesOfARank(t *testing.T) {
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if code := exitCode(cmd.Wait()); code != Stopped || !strings.Contains(read(t, log), "told to end before the run was done; checkpoint") {
-		t.Errorf("exit %d, message %q", code, read(t, log))
+	if code := exitCode(cmd.Wait()); code != Stopped || !strings.Contains(stderr.String(), "told to end before the run was done; checkpoint") {
+		t.Errorf("exit %d, message %q", code, stderr.String())
 	}
 	for _, c := range []struct {
 		args []string
