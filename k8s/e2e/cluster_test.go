@@ -164,7 +164,7 @@ func (s *space) apply(manifests string) {
 // render returns the manifests of a release that uses the claim.
 func (s *space) render(name string, args ...string) string {
 	s.Helper()
-	return s.simnode(append([]string{"k8s", "render", "--name", name, "--claim", "store", "--workers", "1", "--value", "resources.requests.cpu=10m"}, args...)...)
+	return s.simnode(append([]string{"k8s", "render", "--name", name, "--claim", "store", "--workers", "1"}, args...)...)
 }
 
 func (s *space) get(object, path string) string {

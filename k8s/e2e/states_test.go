@@ -5,6 +5,7 @@ package e2e
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -104,8 +105,8 @@ func TestStandingCluster(t *testing.T) {
 	}
 	s.apply(s.render("sim", "--shape", "cluster"))
 	s.until("the nodes", func() bool { return len(s.live("sim")) == 3 })
-	submit := []string{"exec", "sim-0", "--", "/simnode", "submit", "life-r-pentomino", "--end", "100 s", "--wait", "--job-key", "k", "--watch", "-o", "json"}
-	want := s.local("run", "life-r-pentomino", "--end", "100 s")["summary.json"]
+	submit := []string{"exec", "sim-0", "--", "/simnode", "submit", "queue-network", "--wait", "--job-key", "k", "--watch", "-o", "json"}
+	want := s.local("run", "queue-network")["summary.json"]
 	if got := s.kubectl(submit...); !strings.Contains(got, want) {
 		t.Errorf("no %s in %s", want, got)
 	}
@@ -119,5 +120,27 @@ func TestStandingCluster(t *testing.T) {
 	s.until("the nodes", func() bool { return len(s.live("sim")) == 3 })
 	if got := s.kubectl(submit...); !strings.Contains(got, want) || strings.Contains(s.kubectl("exec", "sim-1", "--", "/simnode", "status"), "job-2") {
 		t.Errorf("after a restart of all nodes, the same key gives another job: %s", got)
+	}
+}
+
+// The run needs 192 MiB: the peak of its anonymous memory with GOGC=10.
+func TestLimitsOfThePod(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	start := func(name, memory string) {
+		s.apply(s.simnode("k8s", "render", "phold", "--name", name, "--claim", "store", "--ranks", "1", "--set", "params.entities=500000",
+			"--end", "4s", "--regions", "4", "--checkpoint-every-sim", "1s", "--memory", memory, "--value", "resources.limits.cpu=1", "--value", "job.backoffLimit=0"))
+	}
+	start("enough", "240Mi")
+	if how := s.ended("enough"); how != "Complete" {
+		t.Errorf("with a quarter more than it needs, the Job ended with %s: %+v", how, s.terminations("enough"))
+	}
+	if log := s.kubectl("logs", "job/enough"); !regexp.MustCompile(`(?m)^workers +1$`).MatchString(log) {
+		t.Errorf("expected one worker for one CPU:\n%s", log)
+	}
+	start("short", "64Mi")
+	s.endedWith("short", 137, "out of memory")
+	if how := s.ended("short"); how != "BackoffLimitExceeded" {
+		t.Errorf("without enough memory, the Job ended with %s", how)
 	}
 }
