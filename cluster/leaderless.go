@@ -129,7 +129,7 @@ func (t *tender) complain(peers []*peer) {
 		if p.alive {
 			state = "there"
 			if !p.meta.running {
-				state = "present, log lost"
+				state = "present without a log"
 			}
 			if mayVote(p.meta.role) {
 				able++

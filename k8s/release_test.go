@@ -132,7 +132,7 @@ func TestJobSettings(t *testing.T) {
 	t.Parallel()
 	run := rendered("run-everything")
 	for key, want := range map[string]string{
-		"spec.completions": "100", "spec.parallelism": "100", "spec.suspend": "true", "spec.backoffLimit": "0", "spec.ttlSecondsAfterFinished": "0",
+		"spec.completions": "100", "spec.parallelism": "100", "spec.suspend": "true", "spec.backoffLimitPerIndex": "0", "spec.ttlSecondsAfterFinished": "0",
 		`metadata.labels.kueue\.x-k8s\.io/queue-name`: `"batch"`, `metadata.annotations.simnode\.io/results`: `"/store/team/town/results"`,
 		"spec.podFailurePolicy.rules": `[{"action":"Ignore","onPodConditions":[{"status":"True","type":"DisruptionTarget"}]},` +
 			`{"action":"Ignore","onExitCodes":{"containerName":"simnode","operator":"In","values":[75]}},` +
@@ -141,7 +141,7 @@ func TestJobSettings(t *testing.T) {
 		wantJSON(t, run["Job/sim"], key, want)
 	}
 	wantJSON(t, run["PodDisruptionBudget/sim"], "spec.minAvailable", "99")
-	for key, want := range map[string]string{"completions": "200", "parallelism": "10", "backoffLimit": "600", "suspend": "null"} {
+	for key, want := range map[string]string{"completions": "200", "parallelism": "10", "backoffLimitPerIndex": "4", "maxFailedIndexes": "0", "suspend": "null"} {
 		wantJSON(t, rendered("sweep-s3")["Job/sim"], "spec."+key, want)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -86,8 +87,11 @@ func (r *rank) carryOut(ctx context.Context, o session.Options) (end *ending, er
 	}
 	o.Nodes = r.config.JobNodes
 	var plan *session.Plan
-	if r.run, plan, err = session.Prepare(ctx, "", o); err != nil {
+	switch r.run, plan, err = session.Prepare(ctx, "", o); {
+	case usage.Is(err), errors.As(err, new(scenario.Problems)):
 		return nil, err
+	case err != nil: // such as an object store that does not answer
+		return nil, &RankError{err}
 	}
 	if r.run.Spec.Pace = "none"; plan.Pace > 0 { // and not that of an archived run
 		r.run.Spec.Pace = strconv.FormatFloat(plan.Pace, 'f', -1, 64)

@@ -79,9 +79,8 @@ cluster:
 job:
   # Create the Job suspended, or suspend it. A run takes a checkpoint, and goes on from there when resumed.
   suspend: false
-  # How often pods may crash or be killed for memory before the Job fails; evictions do not count.
-  # null is three times the number of ranks or parts, and at least 6.
-  backoffLimit: null
+  # How often one rank or part may crash or be killed for memory before the Job fails; evictions do not count.
+  backoffLimitPerIndex: 4
   # Time after which the Job is failed, and after which a finished Job is deleted. null is never.
   activeDeadlineSeconds: null
   ttlSecondsAfterFinished: null

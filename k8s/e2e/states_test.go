@@ -129,7 +129,7 @@ func TestLimitsOfThePod(t *testing.T) {
 	s := newSpace(t)
 	start := func(name, memory string) {
 		s.apply(s.simnode("k8s", "render", "phold", "--name", name, "--claim", "store", "--ranks", "1", "--set", "params.entities=500000",
-			"--end", "4s", "--regions", "4", "--checkpoint-every-sim", "1s", "--memory", memory, "--value", "resources.limits.cpu=1", "--value", "job.backoffLimit=0"))
+			"--end", "4s", "--regions", "4", "--checkpoint-every-sim", "1s", "--memory", memory, "--value", "resources.limits.cpu=1", "--value", "job.backoffLimitPerIndex=0"))
 	}
 	start("enough", "240Mi")
 	if how := s.ended("enough"); how != "Complete" {
@@ -140,7 +140,7 @@ func TestLimitsOfThePod(t *testing.T) {
 	}
 	start("short", "64Mi")
 	s.endedWith("short", 137, "out of memory")
-	if how := s.ended("short"); how != "BackoffLimitExceeded" {
+	if how := s.ended("short"); how != "MaxFailedIndexesExceeded" {
 		t.Errorf("without enough memory, the Job ended with %s", how)
 	}
 }

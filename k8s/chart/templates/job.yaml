@@ -19,9 +19,8 @@ spec:
   {{- if .Values.job.suspend }}
   suspend: true
   {{- end }}
-  {{- if kindIs "invalid" .Values.job.backoffLimit }}
-  backoffLimit: {{ mul 3 $pods | max 6 }}
-  {{- end }}
+  # Kubernetes doubles the delay before a new pod with each one that ends early. With a limit per index it counts per index too.
+  maxFailedIndexes: 0
   {{- range $key, $value := omit .Values.job "suspend" }}
   {{- if not (kindIs "invalid" $value) }}
   {{ $key }}: {{ int $value }}
@@ -29,7 +28,7 @@ spec:
   {{- end }}
   # Two pods must never have the same index at once.
   podReplacementPolicy: Failed
-  # What no rule matches, such as 137 (killed) or 74 (disk), is retried up to backoffLimit.
+  # What no rule matches, such as 137 (killed) or 74 (disk), is retried up to backoffLimitPerIndex times.
   podFailurePolicy:
     rules:
       - action: Ignore # evicted or preempted
