@@ -103,7 +103,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 			}
 			lock.Close()
 		}
-		if err := startRelease(ctx, c, r, p); err != nil {
+		if err := startRelease(ctx, c, r, releaseName(f.run.File), p); err != nil {
 			return err
 		}
 		j, err := c.Follow(ctx, r.Name, !quiet)
@@ -118,12 +118,12 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 	return cmd
 }
 
-// startRelease applies a release. A scenario that is too large for a ConfigMap goes into the store.
-func startRelease(ctx context.Context, c *client.Client, r *k8sRelease, p *progress) error {
+// startRelease applies a release. A scenario that is too large for a ConfigMap goes into the store, under name.
+func startRelease(ctx context.Context, c *client.Client, r *k8sRelease, name string, p *progress) error {
 	var upload *client.Upload
 	if r.tooLarge {
-		// The name follows from the content, so that another scenario makes another job.
-		upload = &client.Upload{Name: "scenario-" + stored.Hash(r.packed)[:10] + ".simnode", Data: r.packed}
+		// The path follows from the content, so that another scenario makes another job.
+		upload = &client.Upload{Name: "scenario-" + stored.Hash(r.packed)[:10] + "/" + name + ".simnode", Data: r.packed}
 		place, _ := k8s.Get(r.Values, "storage.path").(string)
 		k8s.Set(r.Values, "scenario.location", cmp.Or(place, r.Name)+"/"+upload.Name)
 	}

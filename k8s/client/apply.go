@@ -27,7 +27,7 @@ const (
 
 // Upload is a file that must be in the store before the pods start.
 type Upload struct {
-	// Name is that of the file in the run's place, beside the results.
+	// Name is the path of the file below the run's place in the store.
 	Name string
 	Data []byte
 }
@@ -87,7 +87,8 @@ func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Up
 	return Created, nil
 }
 
-// identify adds the identityAnnotation to a Job and decodes it.
+// identify adds the identityAnnotation to a Job and decodes it. It refuses unknown fields, which the server would report
+// as an internal error.
 func identify(o unstructured.Unstructured) (*batchv1.Job, error) {
 	spec, _ := o.Object["spec"].(map[string]any)
 	data, err := json.Marshal([]any{spec["template"], spec["completions"]})
@@ -96,7 +97,7 @@ func identify(o unstructured.Unstructured) (*batchv1.Job, error) {
 	}
 	job := new(batchv1.Job)
 	if err == nil {
-		err = runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, job)
+		err = runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(o.Object, job, true)
 	}
 	if err != nil {
 		return nil, usage.Errorf("the values do not make a valid Job: %w", err)

@@ -187,7 +187,7 @@ func (c *Client) await(ctx context.Context, look func() (done bool, err error)) 
 		began := time.Now()
 		done, err := look()
 		switch {
-		case !errors.As(err, new(*UnreachableError)):
+		case done || !errors.As(err, new(*UnreachableError)):
 			if done || err != nil {
 				return err
 			}

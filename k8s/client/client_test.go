@@ -53,6 +53,8 @@ func TestApplyAgain(t *testing.T) {
 	s.start(Attached)
 	_, err := s.Apply(t.Context(), s.release("scenario.seed=2"), nil)
 	wantRefusal(t, err, "other settings")
+	_, err = s.Apply(t.Context(), s.release("tolerations=[{kee: x}]"), nil)
+	wantRefusal(t, err, "tolerations[0].kee")
 	s.wrote()
 
 	if state, err := s.Stop(t.Context(), "town"); state != Stopped || err != nil {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/simnode/simnode/usage"
 )
@@ -194,7 +195,10 @@ func (c *Client) Logs(ctx context.Context, name string, rank int, follow bool, p
 		}
 		stream, err := c.request("GET", pods(), newest.Name, "log").Param("container", containerName).Param("follow", fmt.Sprint(follow)).Stream(ctx)
 		if err != nil {
-			return true, c.classify(ctx, err)
+			if follow && apierrors.IsNotFound(err) { // the pod has just gone
+				return false, nil
+			}
+			return last, c.classify(ctx, err)
 		}
 		defer stream.Close()
 		shown = newest.uid

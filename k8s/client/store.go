@@ -14,7 +14,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/saved"
@@ -29,13 +28,16 @@ func isResult(name string) bool {
 	return regexp.MustCompile(`^[\w-][\w.-]{0,199}$`).MatchString(name) && saved.IsResult(name) && filepath.IsLocal(name)
 }
 
+// splitPlace splits a path or URL at its last slash. query is empty or starts with "?".
+func splitPlace(where string) (parent, name, query string) {
+	place := archive.Shown(where)
+	parent, name = path.Split(filepath.ToSlash(place))
+	return parent, name, where[len(place):]
+}
+
 // openParent opens the directory or s3:// prefix that holds where, and returns the name of where in it.
 func openParent(ctx context.Context, where string) (a *archive.Archive, name string, err error) {
-	query := ""
-	if i := strings.Index(where, "?"); i >= 0 && archive.IsURL(where) {
-		where, query = where[:i], where[i:]
-	}
-	parent, name := path.Split(filepath.ToSlash(where))
+	parent, name, query := splitPlace(where)
 	if parent == "" || name == "" {
 		return nil, "", usage.Errorf("%q is not a place in a store: expected a path or URL such as /store/NAME/results", where)
 	}
@@ -55,7 +57,7 @@ func SendResults(ctx context.Context, where string, w io.Writer) error {
 		return err
 	}
 	if _, ok := sizes[summary.File]; !ok {
-		return fmt.Errorf("%s has no %s: the results were removed, or recording was off; k8s logs shows the summary", where, summary.File)
+		return fmt.Errorf("%s has no %s: the results were removed, or recording was off; k8s logs shows the summary", archive.Shown(where), summary.File)
 	}
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(sizes)), func(name string) bool { return !isResult(name) || name == summary.File })
 	out := tar.NewWriter(w)

@@ -100,15 +100,11 @@ func withOutputs(text []byte, dir string, names []string) ([]byte, error) {
 }
 
 func (c *Client) upload(ctx context.Context, job *batchv1.Job, u *Upload) error {
-	results, query, hasQuery := strings.Cut(job.Annotations[resultsAnnotation], "?")
-	where := strings.TrimSuffix(results, "results") + u.Name
-	c.notify(fmt.Sprintf("uploading %.1f MB to %s", float64(len(u.Data))/1e6, where))
-	if hasQuery {
-		where += "?" + query
-	}
+	place, _, query := splitPlace(job.Annotations[resultsAnnotation])
+	c.notify(fmt.Sprintf("uploading %.1f MB to %s", float64(len(u.Data))/1e6, place+u.Name))
 	stream, err := packFile(u.Data)
 	if err == nil {
-		err = c.inStore(ctx, job, []string{"put", where}, stream, io.Discard)
+		err = c.inStore(ctx, job, []string{"put", place + u.Name + query}, stream, io.Discard)
 	}
 	if err != nil {
 		return fmt.Errorf("uploading the scenario: %w", err)

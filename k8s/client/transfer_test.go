@@ -127,6 +127,13 @@ func TestUploadComesBeforeTheJob(t *testing.T) {
 	wantFiles(t, filepath.Join(s.store, "town"), u.Name)
 }
 
+func TestSplitPlace(t *testing.T) {
+	parent, name, query := splitPlace("s3://bucket/town/results?endpoint=http://store/")
+	if parent != "s3://bucket/town/" || name != "results" || query != "?endpoint=http://store/" {
+		t.Errorf("%q, %q, %q", parent, name, query)
+	}
+}
+
 func TestTransferPodIsNoRank(t *testing.T) {
 	objects := newServer(t).release("podLabels.identity=store", "storage.url=s3://b/p?region=r", "storage.credentialsSecret=keys")
 	job, err := identify(unstructured.Unstructured{Object: objects[len(objects)-1]})
