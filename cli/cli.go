@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -56,7 +57,7 @@ func Main(models ...sim.Model) {
 	if e.termination, err = limits.OpenTerminationLog(); err != nil {
 		fmt.Fprintln(e.stderr, summary.Printable(err.Error()))
 	}
-	os.Exit(e.carryOut(untilSignal(e.termination), os.Args))
+	os.Exit(e.carryOut(e.untilSignal(), os.Args))
 }
 
 // Run runs one command line and returns its exit code. args begins with the name of the program, as
@@ -117,6 +118,8 @@ type env struct {
 	hungAfter time.Duration
 	// termination is nil unless the process has a termination log.
 	termination *limits.TerminationLog
+	// batch says that the process is a rank or a part of a sweep, whose scheduler must replace it however it was told to end.
+	batch atomic.Bool
 	// began tells errors of a command from those of its flags and arguments.
 	began bool
 }

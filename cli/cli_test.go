@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 	if tests, err := strconv.Atoi(os.Getenv(asProgram)); err == nil {
 		go endWith(tests)
 		os.Args[0] = "simnode"
-		os.Exit(runSteadily(untilSignal(nil), os.Args, os.Stdout, os.Stderr))
+		os.Exit(runSteadily(new(env).untilSignal(), os.Args, os.Stdout, os.Stderr))
 	}
 	goleak.VerifyTestMain(m)
 }

@@ -60,6 +60,7 @@ func (f *jobFlags) check(flags *pflag.FlagSet) error {
 
 // rank is the node command with --job.
 func (e *env) rank(ctx context.Context, config server.Config, f *jobFlags, format string) error {
+	e.batch.Store(true)
 	p := e.newProgress(f.quiet)
 	p.bar = false // log lines come between
 	f.File = e.locate(f.File)

@@ -10,12 +10,10 @@ import (
 	"time"
 
 	"golang.org/x/term"
-
-	"github.com/simnode/simnode/limits"
 )
 
 // untilSignal returns a context that is done at the first SIGINT, SIGTERM or SIGHUP. A second signal exits the process.
-func untilSignal(termination *limits.TerminationLog) context.Context {
+func (e *env) untilSignal() context.Context {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a write to a closed pipe fails instead of killing the process
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
@@ -25,7 +23,10 @@ func untilSignal(termination *limits.TerminationLog) context.Context {
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		twice(signals, cancel)
-		termination.End("interrupted by a second signal, without waiting for a clean stop")
+		e.termination.End("interrupted by a second signal, without waiting for a clean stop")
+		if e.batch.Load() {
+			os.Exit(Stopped)
+		}
 		os.Exit(Interrupted)
 	}()
 	return ctx

@@ -132,6 +132,7 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 75 interrupted and 
 func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err error) {
 	ctx, flags := cmd.Context(), cmd.Flags()
 	if flags.Changed("part") {
+		e.batch.Store(true)
 		f.options.Part, err = sweep.ParsePart(f.part)
 	} else if f.options.Merge {
 		err = usage.Errorf("--merge needs --part I/N: a sweep without parts writes its results anyway")
