@@ -33,7 +33,7 @@ session
 server
 chaos examples
 cli
-cmd examples/flock examples/embed hosttest
+cmd examples/flock examples/embed hosttest k8s/e2e
 `
 
 func TestArrowsPointUpwards(t *testing.T) {

@@ -111,6 +111,7 @@ func TestExitCodesOfARank(t *testing.T) {
 		text string
 	}{
 		{rank("a"), Done, filepath.Join(dir, "a", "results", "rows.csv")},
+		{rank("off", "--record", "off"), Done, filepath.Join(dir, "off", "results", "summary.json")},
 		{rank("a", "--seed", "2"), BadUsage, "holds a run with another scenario"},
 		{rank("b", "--set", "params.mode=panic"), Failed, "panic"},
 		{rank("c", "--set", "params.mode=results-error"), Failed, "no results today"},

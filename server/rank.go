@@ -274,5 +274,5 @@ func safeUpTo(job *control.Job) (text string) {
 }
 
 func (r *rank) stopped(safe string) error {
-	return &session.StoppedError{State: fmt.Sprintf("node %s was told to end before the run was done%s", r.config.Name, safe), Command: "the same command"}
+	return &session.StoppedError{State: fmt.Sprintf("node %s was told to end before the run was done%s", r.config.Name, safe)}
 }

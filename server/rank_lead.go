@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
 )
 
 // rankKey starts the key of a job that ranks submit. The scenario's hash and the ID of the job that it replaces follow.
@@ -140,6 +141,9 @@ func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending
 	results, err := b.Results(ctx, job.ID)
 	if err != nil {
 		return nil, err
+	}
+	if len(results.Files) == 0 { // nothing was recorded, but the summary must outlive the pods' logs
+		results.Files = []api.File{{Name: summary.File}}
 	}
 	fetch := func(ctx context.Context, name string, w io.Writer) error {
 		f, err := b.OpenFile(ctx, job.ID, name)

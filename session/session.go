@@ -56,11 +56,16 @@ var (
 
 // StoppedError ends a run that was stopped and can be resumed from its run directory.
 type StoppedError struct {
-	// State says where the run stands, and Command is how to resume it.
+	// State says where the run stands, and Command is how to resume it, unless a scheduler does that.
 	State, Command string
 }
 
-func (e *StoppedError) Error() string { return e.State + "; resume with: " + e.Command }
+func (e *StoppedError) Error() string {
+	if e.Command == "" {
+		return e.State
+	}
+	return e.State + "; resume with: " + e.Command
+}
 
 // HungError ends a run whose disk does not respond.
 type HungError struct {
