@@ -15,7 +15,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -76,6 +75,11 @@ func (s *space) local(args ...string) map[string]string {
 	return results(s.T, dir)
 }
 
+// lightDay names air traffic that is cheap enough for several clusters at once on two cores.
+func lightDay(flags ...string) []string {
+	return append([]string{"airspace-us", "--set", "params.traffic=0.2", "--set", "params.lookahead=2m"}, flags...)
+}
+
 // day is a run of air traffic. Its pace holds it back until the test lets it go.
 type day struct {
 	*space
@@ -85,7 +89,7 @@ type day struct {
 
 func (s *space) startDay(name string, ranks int) *day {
 	s.Helper()
-	s.apply(s.render(name, "airspace-us", "--path", "day", "--ranks", fmt.Sprint(ranks), "--pace", "10", "--checkpoint-every", "3s"))
+	s.apply(s.render(name, lightDay("--path", "day", "--ranks", fmt.Sprint(ranks), "--pace", "10", "--checkpoint-every", "3s")...))
 	d := &day{space: s, name: name}
 	var secret struct{ Data map[string][]byte }
 	s.must("", json.Unmarshal([]byte(s.kubectl("get", "secret", name, "-o", "json")), &secret))
@@ -149,29 +153,19 @@ func (d *day) replaced(all int, old ...pod) {
 	})
 }
 
-func (d *day) finish(want map[string]string) {
+func (d *day) finish() {
 	d.Helper()
 	d.pace(0)
 	if how := d.ended(d.name); how != "Complete" {
 		d.Fatalf("the Job ended with %s", how)
 	}
-	d.sameResults(filepath.Join(d.store, "day", "results"), want)
-}
-
-var wholeDay struct {
-	sync.Once
-	files map[string]string
-}
-
-func (s *space) wholeDay() map[string]string {
-	wholeDay.Do(func() { wholeDay.files = s.local("run", "airspace-us") })
-	return wholeDay.files
+	d.sameResults(filepath.Join(d.store, "day", "results"), d.local(append([]string{"run"}, lightDay()...)...))
 }
 
 // The best of up to three starts counts, since the machine may be busy with something else.
 func TestDayOnFourRanks(t *testing.T) {
 	s := newSpace(t)
-	want, best := s.wholeDay(), patience
+	want, best := s.local("run", "airspace-us"), patience
 	for i := 0; i < 3 && best > 10*time.Second; i++ {
 		name := fmt.Sprint("day", i)
 		manifests := s.render(name, "airspace-us", "--ranks", "4")
@@ -213,7 +207,7 @@ func TestDrainANode(t *testing.T) {
 	if _, job := d.running(4, 5*sim.Hour); len(job.Stops) == 0 || job.Recoveries > 0 {
 		t.Errorf("%d rollbacks (%s); stops: %q", job.Recoveries, job.LastLoss, job.Stops)
 	}
-	d.finish(s.wholeDay())
+	d.finish()
 }
 
 // One rank is lost at a time, and each comes back to work.
@@ -243,7 +237,7 @@ func TestLoseSingleRanks(t *testing.T) {
 	if _, job := d.running(4, 6*sim.Hour); job.Recoveries == 0 || !strings.Contains(fmt.Sprint(job.Stops), "was told to end") {
 		t.Errorf("%d rollbacks; stops: %q", job.Recoveries, job.Stops)
 	}
-	d.finish(s.wholeDay())
+	d.finish()
 }
 
 func TestLoseAllRanks(t *testing.T) {
@@ -269,7 +263,7 @@ func TestLoseAllRanks(t *testing.T) {
 		d.replaced(4, pods...)
 		d.resumed(before)
 	}
-	d.finish(s.wholeDay())
+	d.finish()
 }
 
 // resumed checks that a new cluster has gone on from where another was, and knows why that one ended.
@@ -295,7 +289,7 @@ func TestGoOnUnderANewName(t *testing.T) {
 		d.resumed(before)
 		_, before = d.running(ranks, sim.Duration(before.Checkpoint.At)+sim.Hour)
 	}
-	d.finish(s.wholeDay())
+	d.finish()
 }
 
 func TestSweepWithAnIndexKilled(t *testing.T) {
