@@ -49,10 +49,10 @@ func TestClientSeesWhatTheNodeSays(t *testing.T) {
 	}
 	spec := control.Spec{Seed: "1", End: "6 h", Set: []string{"a=b"}, Record: "raw", Regions: 2, Nodes: 3, Workers: 4, Checkpoints: control.Checkpoints{Every: 5, EverySim: 6, KeepLast: 7, KeepEvery: 8, MTBF: 9}, Pace: "60"}
 	bundle := packed(t)
-	if job, err := c.Submit(t.Context(), Submission{"name", bundle, spec, ""}); err != nil || job != "job-9" {
+	if job, err := c.Submit(t.Context(), Submission{Name: "name", Bundle: bundle, Spec: spec}); err != nil || job != "job-9" {
 		t.Errorf("%q, %v", job, err)
 	}
-	if len(f.got) != 1 || !reflect.DeepEqual(f.got[0], Submission{"name", bundle, spec, ""}) {
+	if len(f.got) != 1 || !reflect.DeepEqual(f.got[0], Submission{Name: "name", Bundle: bundle, Spec: spec}) {
 		t.Errorf("the node got %d submissions", len(f.got))
 	}
 	results, err := c.Results(t.Context(), "job-1")
