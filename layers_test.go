@@ -28,7 +28,7 @@ summary
 models
 api saved
 replicate k8s/client
-sweep
+sweep simtest
 session
 server
 chaos examples

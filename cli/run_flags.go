@@ -41,9 +41,14 @@ func (e *env) newRunFlags() *runFlags {
 
 // addOverrides adds the flags that override values of the scenario.
 func (f *runFlags) addOverrides(flags *pflag.FlagSet) {
+	f.addInputs(flags)
+	flags.StringVar(&f.Pace, "pace", "", "run at most `X` simulated seconds per second: 1 is real time, none is unlimited (default: from the scenario)")
+}
+
+// addInputs adds those of them that can change a result.
+func (f *runFlags) addInputs(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Seed, "seed", "", "random seed `S` (default: from the scenario)")
 	flags.StringVar(&f.End, "end", "", "end time `T`, such as \"6 h\" (default: from the scenario)")
-	flags.StringVar(&f.Pace, "pace", "", "run at most `X` simulated seconds per second: 1 is real time, none is unlimited (default: from the scenario)")
 	flags.StringArrayVar(&f.Set, "set", nil, "override a scenario value with `path=value`, such as params.radars=10 (repeatable; the last one wins)")
 }
 

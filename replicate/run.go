@@ -1,5 +1,5 @@
 // Package replicate runs one replication of a scenario in memory: from its start, as a fork of a checkpoint, or as
-// an estimate of a rare event's probability. It writes no files and draws no pictures.
+// an estimate of a rare event's probability. It also compares runs that should be equal. It writes no files and draws no pictures.
 package replicate
 
 import (

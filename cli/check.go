@@ -1,0 +1,112 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// checkJSON is the output of check -o json.
+type checkJSON struct {
+	OK         bool                  `json:"ok"`
+	Regions    []int                 `json:"regions"`
+	Events     uint64                `json:"events,omitempty"`
+	Digest     string                `json:"digest,omitempty"`
+	Difference *replicate.Difference `json:"difference,omitempty"`
+}
+
+func (e *env) checkCommand() *cobra.Command {
+	f, list := e.newRunFlags(), ""
+	cmd := &cobra.Command{
+		Use:   "check FILE [flags]",
+		Short: "Check that a model gives one answer, and find where it does not",
+		Long: `Runs the scenario in FILE side by side in several numbers of regions, and compares what every handler does: what it
+sends, publishes and records, and the state that it leaves. If the runs differ, names the first event at which they do.
+It writes no files, and takes several times as long as run: shorten a long scenario with --end.
+
+Exit codes: 0 the runs agree, 1 they differ or fail, 2 bad usage or scenario, 130 interrupted.`,
+		Args:              oneFile,
+		ValidArgsFunction: scenarioFiles,
+	}
+	flags, format := cmd.Flags(), formatFlag(cmd)
+	f.addInputs(flags)
+	flags.StringVar(&list, "regions", "", "comma-separated `NUMBERS` of regions to compare (default 1,4,8; two runs in one region with zero lookahead)")
+	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		if err := notEmpty(flags, "regions", "seed", "end"); err != nil {
+			return err
+		}
+		f.File = e.locate(args[0])
+		return e.check(cmd.Context(), f, list, format.text)
+	})
+	return cmd
+}
+
+func (e *env) check(ctx context.Context, f *runFlags, list, format string) error {
+	plan, err := session.Pack(ctx, f.Options)
+	if err != nil {
+		return err
+	}
+	out := checkJSON{}
+	if out.Regions, err = regionsToCompare(list, plan.Program); err != nil {
+		return err
+	}
+	name, bundle, spec := plan.Name, plan.Bundle, plan.Spec
+	setup := func() (*sim.Program, error) {
+		p, err := session.Unpack(name, bundle, e.models, spec)
+		if err != nil {
+			return nil, err
+		}
+		return p.Program, nil
+	}
+	p := e.newProgress(f.quiet)
+	result, err := replicate.Compare(ctx, setup, out.Regions, func(now node.Progress) {
+		if !p.quiet {
+			p.show(now, time.Since(p.made), 0)
+		}
+	})
+	p.close()
+	if out.OK = err == nil; out.OK {
+		out.Events, out.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
+	}
+	switch {
+	case format == "json" && (out.OK || errors.As(err, &out.Difference)):
+		return errors.Join(err, e.printJSON(out))
+	case err != nil:
+		return err
+	}
+	_, err = fmt.Fprintf(e.stdout, "ok: %s events are the same in %s regions; digest %s\n",
+		summary.Group(out.Events), strings.ReplaceAll(strings.Trim(fmt.Sprint(out.Regions), "[]"), " ", ", "), out.Digest)
+	return err
+}
+
+func regionsToCompare(list string, p *sim.Program) (regions []int, err error) {
+	switch {
+	case list == "" && p.Limits.Lookahead == 0:
+		return []int{1, 1}, nil
+	case list == "":
+		return []int{1, 4, 8}, nil
+	}
+	for text := range strings.SplitSeq(list, ",") {
+		n := count{most: node.MaxRegions}
+		if err := n.Set(strings.TrimSpace(text)); err != nil {
+			return nil, usage.Errorf("--regions: %q: %w, as in 1,4,8", text, err)
+		}
+		if err := node.Check(p, node.Options{Regions: n.n}); err != nil {
+			return nil, usage.Wrap(err)
+		}
+		regions = append(regions, n.n)
+	}
+	return regions, nil
+}

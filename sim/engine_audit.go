@@ -1,0 +1,235 @@
+package sim
+
+import (
+	"encoding/binary"
+	"fmt"
+	"math"
+	"reflect"
+	"sync"
+	"unsafe"
+)
+
+// An account is all that one handler was given and did, as bytes that are equal if and only if it behaved the same. It is a
+// list of entries: a tag, the number of an event, kind or series, a length and the data.
+
+const (
+	entryPayload byte = iota
+	entrySchedule
+	entryAgain
+	entrySend
+	entryCancel
+	entryPublish
+	entrySpawn
+	entryObserve
+	entryRow
+	entryHide
+	entryRemove
+	entryStop
+	entryState
+	entryStream
+)
+
+// Audit makes each handler leave its account, as the Row of an Observation of TraceSeries. Call it before the program runs.
+// Handlers hold lock, so that a model which shares data among them gives different accounts and does not crash.
+func (p *Program) Audit(lock sync.Locker) {
+	a := &auditor{prog: p}
+	for kind, k := range p.Kinds {
+		audited := func(h Handler) Handler {
+			if h == nil {
+				return nil
+			}
+			return func(c *Context, state unsafe.Pointer, m *Message) {
+				lock.Lock()
+				defer lock.Unlock()
+				a.handle(h, uint16(kind), c, state, m)
+			}
+		}
+		for i, h := range k.Handlers {
+			k.Handlers[i] = audited(h)
+		}
+		k.Start = audited(k.Start)
+	}
+}
+
+// auditor stands between a handler and its engine.
+type auditor struct {
+	Engine
+	prog          *Program
+	account, data []byte
+	// rows and children are filled in by the handler after the engine has made room for them.
+	rows     []auditedRow
+	children []auditedChild
+}
+
+type (
+	auditedRow struct {
+		series uint16
+		data   []byte
+	}
+	auditedChild struct {
+		kind  uint16
+		state unsafe.Pointer
+	}
+)
+
+func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointer, m *Message) {
+	a.Engine, c.eng = c.eng, a
+	defer func() { c.eng = a.Engine }()
+	a.account, a.rows, a.children = a.account[:0], a.rows[:0], a.children[:0]
+	a.put(entryPayload, m.Event(), a.payload(a.words(), m.Event(), m.Body))
+	h(c, state, m)
+	for _, row := range a.rows {
+		a.put(entryRow, row.series, append(a.words(), row.data...))
+	}
+	for _, child := range a.children {
+		a.put(entryState, child.kind, a.prog.Kinds[child.kind].codec.append(a.words(1), child.state))
+	}
+	a.put(entryState, kind, a.prog.Kinds[kind].codec.append(a.words(0), state))
+	a.put(entryStream, 0, c.rng.AppendState(a.words()))
+	copy(a.Engine.ObserveRow(TraceSeries, len(a.account)), a.account)
+}
+
+// words starts the data of an entry.
+func (a *auditor) words(words ...uint64) []byte {
+	data := a.data[:0]
+	for _, w := range words {
+		data = binary.LittleEndian.AppendUint64(data, w)
+	}
+	return data
+}
+
+func (a *auditor) put(tag byte, which uint16, data []byte) {
+	a.account = binary.LittleEndian.AppendUint16(append(a.account, tag), which)
+	a.account = append(binary.LittleEndian.AppendUint32(a.account, uint32(len(data))), data...)
+	a.data = data
+}
+
+// payload appends the payload itself, since the Body of a large one only says where its region keeps it.
+func (a *auditor) payload(dst []byte, event uint16, b Body) []byte {
+	if int(event) >= len(a.prog.Events) {
+		return dst
+	}
+	if e := a.prog.Events[event]; e.Size > InlinePayload {
+		return e.AppendPayload(dst, a.Payload(&Message{Body: b}))
+	}
+	return a.prog.Events[event].codec.append(dst, unsafe.Pointer(&b))
+}
+
+func (a *auditor) Schedule(d Duration, event uint16, p Priority, b Body) Ref {
+	a.put(entrySchedule, event, a.payload(a.words(uint64(d)), event, b))
+	return a.Engine.Schedule(d, event, p, b)
+}
+
+func (a *auditor) Again(d Duration) Ref {
+	a.put(entryAgain, 0, a.words(uint64(d)))
+	return a.Engine.Again(d)
+}
+
+func (a *auditor) Send(to EntityID, d Duration, event uint16, p Priority, b Body) {
+	a.put(entrySend, event, a.payload(a.words(uint64(to), uint64(d)), event, b))
+	a.Engine.Send(to, d, event, p, b)
+}
+
+func (a *auditor) Cancel(r Ref) bool {
+	a.put(entryCancel, uint16(r.Seq), a.words(uint64(r.At), r.Seq>>16))
+	return a.Engine.Cancel(r)
+}
+
+func (a *auditor) Publish(m Motion, public Body) {
+	f := math.Float64bits
+	a.put(entryPublish, 0, a.words(uint64(m.Start), uint64(m.Stop), f(m.From.X), f(m.From.Y), f(m.From.Z), f(m.Vel.X), f(m.Vel.Y), f(m.Vel.Z),
+		public.A, public.B, public.C, public.D))
+	a.Engine.Publish(m, public)
+}
+
+func (a *auditor) Spawn(kind uint16, pos Vec) (EntityID, unsafe.Pointer) {
+	a.put(entrySpawn, kind, a.words(math.Float64bits(pos.X), math.Float64bits(pos.Y), math.Float64bits(pos.Z)))
+	id, state := a.Engine.Spawn(kind, pos)
+	a.children = append(a.children, auditedChild{kind, state})
+	return id, state
+}
+
+func (a *auditor) Observe(series uint16, op Op, v float64) {
+	a.put(entryObserve, series, a.words(uint64(op), math.Float64bits(v)))
+	a.Engine.Observe(series, op, v)
+}
+
+func (a *auditor) ObserveRow(series uint16, size int) []byte {
+	row := a.Engine.ObserveRow(series, size)
+	a.rows = append(a.rows, auditedRow{series, row})
+	return row
+}
+
+func (a *auditor) Hide()   { a.put(entryHide, 0, a.words()); a.Engine.Hide() }
+func (a *auditor) Remove() { a.put(entryRemove, 0, a.words()); a.Engine.Remove() }
+func (a *auditor) Stop()   { a.put(entryStop, 0, a.words()); a.Engine.Stop() }
+
+// Account puts an account that this program's Audit has made into words, a line for each entry.
+func (p *Program) Account(account []byte) (lines []string) {
+	const head = 7
+	for len(account) > 0 {
+		end := head + int(binary.LittleEndian.Uint32(account[3:]))
+		lines = append(lines, p.entryText(account[0], binary.LittleEndian.Uint16(account[1:]), account[head:end]))
+		account = account[end:]
+	}
+	return lines
+}
+
+func (p *Program) entryText(tag byte, which uint16, data []byte) string {
+	at := func(i int) uint64 { return word(data[8*i:]) }
+	vec := func(i int) Vec {
+		return Vec{math.Float64frombits(at(i)), math.Float64frombits(at(i + 1)), math.Float64frombits(at(i + 2))}
+	}
+	event := func(payload []byte) string {
+		if len(payload) == 0 {
+			return p.EventName(which)
+		}
+		return p.EventName(which) + p.Events[which].codec.text(payload)
+	}
+	switch tag {
+	case entryPayload:
+		return "handles " + event(data)
+	case entrySchedule:
+		return fmt.Sprintf("schedules %s after %v", event(data[8:]), Duration(at(0)))
+	case entryAgain:
+		return fmt.Sprintf("repeats the event after %v", Duration(at(0)))
+	case entrySend:
+		return fmt.Sprintf("sends %s to entity %d after %v", event(data[16:]), at(0), Duration(at(1)))
+	case entryCancel:
+		return fmt.Sprintf("cancels %s at %v (its number %d)", p.EventName(which), Time(at(0)), at(1))
+	case entryPublish:
+		return fmt.Sprintf("publishes %+v with attributes %x", Motion{Time(at(0)), Time(at(1)), vec(2), vec(5)}, data[64:])
+	case entrySpawn:
+		return fmt.Sprintf("spawns a %s at %+v", p.Kinds[which].Name, vec(0))
+	case entryObserve:
+		verb := map[Op]string{OpAdd: "adds %v to %s", OpSet: "records %v in %s"}[Op(at(0))]
+		return fmt.Sprintf(verb, math.Float64frombits(at(1)), p.Series[which].Name)
+	case entryRow:
+		return p.rowText(p.Series[which], data)
+	case entryState:
+		return []string{"leaves its state as ", "gives a child the state "}[at(0)] + p.Kinds[which].codec.text(data[8:])
+	case entryStream:
+		return fmt.Sprintf("leaves its random stream at %x", DigestBytes(0, data))
+	}
+	return map[byte]string{entryHide: "hides", entryRemove: "removes itself", entryStop: "stops the run"}[tag]
+}
+
+func (p *Program) rowText(s *SeriesInfo, row []byte) string {
+	if len(s.Labels) == 0 {
+		return fmt.Sprintf("writes %s to %s", s.codec.text(row), s.Name)
+	}
+	label, _, v := (&Observation{Row: row}).Labeled()
+	return fmt.Sprintf("records %v in %s for label number %d", v, s.Name, label)
+}
+
+// text shows an encoded value to people.
+func (c *codec) text(data []byte) string {
+	v := reflect.New(c.typ)
+	if _, err := c.load(v.UnsafePointer(), data); err != nil {
+		return fmt.Sprintf("{%x}", data)
+	}
+	if v.Elem().Kind() != reflect.Struct {
+		return fmt.Sprintf("{%+v}", v.Elem())
+	}
+	return fmt.Sprintf("%+v", v.Elem())
+}

@@ -1,0 +1,28 @@
+// Package simtest tests that a model is deterministic:
+//
+//	func TestDeterminism(t *testing.T) { simtest.Same(t, model(), "small.yaml", 1, 4, 8) }
+package simtest
+
+import (
+	"testing"
+
+	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// Same runs the scenario in file with each number of regions, and fails the test unless all runs agree. The message names the
+// first event whose handler did something else, and what that was. With one number or none, it compares two equal runs.
+func Same(t testing.TB, m sim.Model, file string, regions ...int) {
+	t.Helper()
+	setup := func() (*sim.Program, error) {
+		s, err := scenario.Load(file, scenario.Options{Models: []sim.Model{m}})
+		if err != nil {
+			return nil, err
+		}
+		return s.Program, nil
+	}
+	if _, err := replicate.Compare(t.Context(), setup, regions, nil); err != nil {
+		t.Errorf("%s: %v", file, err)
+	}
+}

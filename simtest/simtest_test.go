@@ -1,0 +1,138 @@
+package simtest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"github.com/simnode/simnode/sim"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+type (
+	state struct {
+		Ticks int64
+		Name  string
+	}
+	small struct{ N int32 }
+	large struct{ N [9]int64 }
+	row   struct {
+		N int64 `col:"n"`
+	}
+)
+
+// faulty is a model that does all that a handler can. Each run of it has its own number, which the fault lets into the run: at the
+// third tick of entity 7, unless it is one of the setup or the results.
+func faulty(fault string) sim.Model {
+	var runs atomic.Int64
+	return sim.Define(sim.Model{Name: "m", Summary: "breaks a rule", Doc: "A model for tests.", Source: "none", Check: "none", Version: 1},
+		func(b *sim.Builder, _ *struct{}) error {
+			run, shared := runs.Add(1), int64(0)
+			leak := func(where string) int64 {
+				if where == fault {
+					return run
+				}
+				return 0
+			}
+			b.SetEnd(sim.Time(6 * sim.Second))
+			b.SetSpace(sim.Space{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true, true}, Bounds: sim.Box{Max: sim.Vec{X: 100, Y: 100}}})
+			b.SetLimits(sim.Limits{Lookahead: sim.Second, Range: 10})
+			k := sim.DefineKind[state](b, "clock", "ticks")
+			tick, note, parcel := sim.DefineEvent[sim.None](b, "tick", sim.Planned), sim.DefineEvent[small](b, "note", sim.Planned), sim.DefineEvent[large](b, "parcel", sim.Planned)
+			count, rows := sim.DefineCounter(b, "count", "1", "ticks"), sim.DefineTable[row](b, "rows", "ticks")
+			sim.Handle(k, note, func(*sim.Context, *state, small) {})
+			sim.Handle(k, parcel, func(*sim.Context, *state, large) {})
+			sim.Handle(k, tick, func(c *sim.Context, s *state, _ sim.None) {
+				s.Ticks++
+				at := func(where string) int64 {
+					if c.Self() != 7 || s.Ticks != 3 {
+						return 0
+					}
+					return leak(where)
+				}
+				if shared++; fault == "shared" {
+					s.Name = fmt.Sprint(shared)
+				}
+				s.Name += strings.Repeat("x", int(at("state")))
+				note.Send(c, sim.EntityID(1+at("receiver")), sim.Second, small{int32(at("payload"))})
+				parcel.Send(c, 20, sim.Second, large{N: [9]int64{8: at("large")}})
+				c.Cancel(note.Schedule(c, sim.Duration(1+at("delay")), small{}))
+				c.Publish(sim.At(sim.Vec{X: c.Position().X, Y: float64(at("motion"))}))
+				count.Add(c, at("counter"))
+				rows.Write(c, row{at("row")})
+				sim.Spawn(c, k, c.Position(), state{Ticks: at("child")})
+				for range at("draws") {
+					c.Rand().IntN(2)
+				}
+				if at("remove") == 2 {
+					c.Remove()
+				}
+				if at("panic") == 2 || at("all panic") > 0 {
+					panic("boom")
+				}
+				c.Again(sim.Second)
+			})
+			for i := range 20 {
+				id := sim.Add(k, sim.Vec{X: float64(5 * i)}, state{Ticks: int64(i/19) * leak("setup")})
+				tick.Init(b, id, sim.Time(20-i)+sim.Time(leak("initial")), sim.None{})
+			}
+			b.Results(func(*sim.Final) (map[string]any, error) { return map[string]any{"a": 1, "b": leak("results")}, nil })
+			return nil
+		})
+}
+
+type listener struct {
+	testing.TB
+	said string
+}
+
+func (l *listener) Errorf(format string, args ...any) { l.said += fmt.Sprintf(format, args...) }
+
+func TestSameNamesTheFirstDifference(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "s.yaml")
+	if err := os.WriteFile(file, []byte("model: m\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	const event = "at 2.000000014s, when entity 7 of kind clock handles event tick from entity 7"
+	for fault, want := range map[string][]string{
+		"none":      nil,
+		"state":     {event, "leaves its state as {Ticks:3 Name:x}", "{Ticks:3 Name:xx}"},
+		"receiver":  {event, "sends note{N:0} to entity 2 after 1s", "to entity 3"},
+		"payload":   {event, "note{N:1}", "note{N:2}"},
+		"large":     {event, "parcel{N:[0 0 0 0 0 0 0 0 1]}", "0 2]}"},
+		"delay":     {event, "schedules note{N:0} after 2ns", "after 3ns"},
+		"motion":    {event, "publishes", "Y:1 ", "Y:2 "},
+		"counter":   {event, "adds 1 to count", "adds 2 to count"},
+		"row":       {event, "writes {N:1} to rows", "{N:2}"},
+		"child":     {event, "gives a child the state {Ticks:1 Name:}"},
+		"draws":     {event, "random stream"},
+		"remove":    {event, "does none of that", "removes itself"},
+		"panic":     {event, "boom"},
+		"all panic": {"s.yaml: the model panicked: boom (in entity 7"},
+		"shared":    {"handles event tick", "leaves its state as {Ticks:"},
+		"setup":     {"in their setup", "entity 20 is a clock with state {Ticks:1 Name:}"},
+		"initial":   {"in their setup", "initial event 1 is tick for entity 1 at 21ns"},
+		"results":   {"in their results", `"b": 1`, `"b": 2`},
+	} {
+		l := &listener{TB: t}
+		Same(l, faulty(fault), file, 1, 4, 8)
+		if want == nil && l.said != "" {
+			t.Errorf("a sound model: %s", l.said)
+		}
+		for _, text := range want {
+			if !strings.Contains(l.said, text) {
+				t.Errorf("fault %q: no %q in: %s", fault, text, l.said)
+			}
+		}
+	}
+	l := &listener{TB: t}
+	if Same(l, faulty("state"), file); !strings.Contains(l.said, event) {
+		t.Errorf("without regions: %s", l.said)
+	}
+}
