@@ -45,6 +45,11 @@ func (u *Unreachable) Error() string {
 	return fmt.Sprintf("cannot reach a node at %s: %v%s; %s, and http:// or https:// in the address", u.Address, u.Err, certificateNote(u.tls), check)
 }
 
+// Misconfigured reports whether the node answered, but does not agree with the client about TLS. Waiting does not help then.
+func (u *Unreachable) Misconfigured() bool {
+	return errors.Is(u.Err, errSpeaksTLS) || errors.Is(u.Err, http.ErrSchemeMismatch) || errors.As(u.Err, new(*tls.CertificateVerificationError))
+}
+
 func (u *Unreachable) Unwrap() error { return u.Err }
 
 func isUnreachable(err error) bool {

@@ -9,6 +9,11 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
 )
 
 // door stands for an address at which there is no cluster yet: it hangs up until it is given one to pass connections on to.
@@ -44,7 +49,9 @@ func TestSubmitAndWatchWaitAndCanBeRepeated(t *testing.T) {
 	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\n", "me-key.pem": "-----BEGIN PRIVATE KEY-----\n"})
 	file, out := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "fetched")
 	address, open := door(t)
-	ask := func(args ...string) result { return simnode(t.Context(), append(args, "--cluster", address)...) }
+	ask := func(args ...string) result {
+		return simnode(t.Context(), append([]string{args[0], "--cluster", address}, args[1:]...)...)
+	}
 	if r := ask("watch", "--wait=1ms"); r.code != Unreachable || !strings.Contains(r.stderr, "gave up waiting for the cluster") {
 		t.Errorf("%+v", r)
 	}
@@ -77,6 +84,7 @@ func TestSubmitAndWatchWaitAndCanBeRepeated(t *testing.T) {
 		{[]string{"submit", file, "--watch", "--out", file}, BadUsage, file},
 		{[]string{"submit", file, "--wait=soon"}, BadUsage, "--wait=10m"},
 		{[]string{"watch", "job-2", "--wait=1ms"}, BadUsage, "gave up waiting for the job"},
+		{[]string{"watch", "--wait", "--cluster", "https://" + address}, Unreachable, "does not use TLS"},
 		{[]string{"watch", "jbo-1", "--wait"}, BadUsage, "no job"},
 	} {
 		if r := ask(c.args...); r.code != c.code || !strings.Contains(r.stdout+r.stderr, c.text) {
@@ -124,5 +132,21 @@ func TestExitCodesOfARank(t *testing.T) {
 		if r := simnode(t.Context(), c.args...); r.code != c.code || !strings.Contains(r.stdout+r.stderr, c.text) {
 			t.Errorf("%v: %+v", c.args, r)
 		}
+	}
+}
+
+func TestProgressOfAJobFromAnArchive(t *testing.T) {
+	t.Parallel()
+	var out strings.Builder
+	p := &progress{w: &out, clock: time.Now}
+	for _, second := range []int{1, 11} {
+		p.next = time.Time{}
+		p.see("job-1", session.Progress{
+			Phase: control.Running, Wall: time.Duration(second) * time.Second, Events: 1e6 + 100*uint64(second),
+			Now: sim.Time(500+second) * sim.Time(sim.Second), End: sim.Time(1000 * sim.Second),
+		})
+	}
+	if !strings.HasSuffix(out.String(), "  100 events/s  8m9s left\n") {
+		t.Error(out.String())
 	}
 }

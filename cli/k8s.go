@@ -133,6 +133,10 @@ func (e *env) release(cmd *cobra.Command, f *k8sFlags, args []string) (*k8sRelea
 	if err := cmp.Or(f.run.parse(flags), notEmpty(flags, "namespace")); err != nil {
 		return nil, err
 	}
+	// Kubernetes takes 512m for half a byte, and the pod then fails in ways that do not say why.
+	if memory := flags.Lookup("memory"); memory.Changed && !regexp.MustCompile(`^(\d*\.?\d+[MGT]i?|\d{5,}(k|Ki)|\d{8,})$`).MatchString(memory.Value.String()) {
+		return nil, usage.Errorf("--memory %q: expected a size such as 512Mi or 8Gi", memory.Value)
+	}
 	values, err := f.chartValues(flags)
 	if err != nil {
 		return nil, err

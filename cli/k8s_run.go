@@ -131,7 +131,7 @@ func startRelease(ctx context.Context, c *client.Client, r *k8sRelease, name str
 	if err != nil {
 		return err
 	}
-	outcome, err := c.Apply(ctx, objects, upload)
+	outcome, err := c.Apply(ctx, objects, upload, k8s.Get(r.Values, "sweep.parallelism") != nil)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,8 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -65,5 +67,8 @@ func (e *env) rank(ctx context.Context, config server.Config, f *jobFlags, forma
 	p.bar = false // log lines come between
 	f.File = e.locate(f.File)
 	s, err := server.RunRank(ctx, config, f.Options, p.see)
-	return e.printSummary(s, err, format)
+	if err = e.printSummary(s, err, format); errors.Is(err, errInterrupted) {
+		return fmt.Errorf("%w by simnode stop at %v; its results so far are written, and new ranks would continue from the last checkpoint", err, s.End)
+	}
+	return err
 }

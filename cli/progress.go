@@ -50,6 +50,10 @@ type progress struct {
 	// advanced is when the simulated time last changed. The time left is estimated from it, so that the estimate does not
 	// climb during one long instant.
 	advanced look
+	// origin is the first look at a job, with its events by then. Estimates count from there, since the wall time of a job that
+	// began from an archive leaves out what came before. It is zero for a run of this command.
+	origin       look
+	originEvents uint64
 }
 
 // look is how far a run was after so much wall time.
@@ -102,7 +106,12 @@ func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 		return
 	}
 	done := float64(n.Now) / float64(n.End)
-	line := progressText(n, done, elapsed, timeLeft(done, p.advanced.elapsed)) + paceText(speed, pace)
+	left := timeLeft(done, p.advanced.elapsed)
+	if o := p.origin; o.elapsed > 0 && n.Now > o.now && n.Events >= p.originEvents && p.advanced.elapsed-o.elapsed >= speedEvery/4 {
+		left = timeLeft(float64(n.Now-o.now)/float64(n.End-o.now), p.advanced.elapsed-o.elapsed)
+		n.Events, elapsed = n.Events-p.originEvents, elapsed-o.elapsed
+	}
+	line := progressText(n, done, elapsed, left) + paceText(speed, pace)
 	if p.bar {
 		full := int(done * barWidth)
 		line = "[" + strings.Repeat("#", full) + strings.Repeat(".", barWidth-full) + "] " + line

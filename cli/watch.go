@@ -99,6 +99,9 @@ func (p *progress) see(job string, now session.Progress) {
 	case now.Sweep.Status != "":
 		p.showLine(now.Sweep.Status)
 	case now.End > 0 && now.Wall > 0:
+		if job != "" && now.Events > 0 && (p.origin.elapsed == 0 || now.Wall < p.origin.elapsed) { // or ranks have formed a new cluster
+			p.origin, p.originEvents = look{now.Wall, now.Now}, now.Events
+		}
 		p.show(node.Progress{Now: now.Now, End: now.End, Events: now.Events}, now.Wall, now.Pace)
 	}
 }

@@ -154,7 +154,7 @@ func (r *rank) live(ctx context.Context) (*ending, error) {
 	r.config.Bind, r.config.API = keepPort(r.config.Bind, n.Address()), keepPort(r.config.API, n.API())
 	n.group.Go(func() { r.lead(n.ctx, n) })
 
-	var polled, shown time.Time
+	polled, shown := time.Time{}, time.Now()
 	lost := lostSince(n)
 	for tick := time.Tick(rankTick); ; {
 		select {
@@ -178,6 +178,7 @@ func (r *rank) live(ctx context.Context) (*ending, error) {
 		if job != nil && job.Phase.Ended() || (job == nil || leader == "") && time.Since(polled) >= rankPoll {
 			polled = time.Now()
 			if end, _ := r.store.ending(ctx, state.ID); end != nil { // the leader tells of an archive that fails
+				time.Sleep(2 * rankTick) // the others learn that the job has ended, and do not take this node for lost
 				n.CloseWithin(leaveFor)
 				return end, nil
 			}
@@ -187,12 +188,21 @@ func (r *rank) live(ctx context.Context) (*ending, error) {
 			r.store.noteStop(stopNote("node %s gave up its cluster, which %s", n.Name(), why))
 			return nil, n.Close()
 		}
-		if job != nil && time.Since(shown) >= watchEvery*time.Duration(min(r.config.JobNodes, 25)) { // each asks the leader
+		if time.Since(shown) >= watchEvery*time.Duration(min(r.config.JobNodes, 25)) { // each rank asks the leader
 			shown = time.Now()
-			soon, cancel := context.WithTimeout(ctx, rankPoll)
-			r.see(job.ID, backend{n}.far(soon, job))
-			cancel()
+			r.show(ctx, n, job)
 		}
+	}
+}
+
+// show tells how far the job is, or how many ranks it still waits for.
+func (r *rank) show(ctx context.Context, n *Node, job *control.Job) {
+	if job != nil {
+		ctx, cancel := context.WithTimeout(ctx, rankPoll)
+		defer cancel()
+		r.see(job.ID, backend{n}.far(ctx, job))
+	} else if there := n.nodes.working(); there < r.config.JobNodes {
+		r.see("the run", api.Progress{Phase: control.Initialising, Reason: fmt.Sprintf("waiting for %d ranks, %d are there", r.config.JobNodes, there)})
 	}
 }
 

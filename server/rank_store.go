@@ -110,7 +110,7 @@ func (s *rankStore) key() string { return rankKey + s.hash + "/" }
 func (s *rankStore) isOwn(job *control.Job) bool { return strings.HasPrefix(job.Key, s.key()) }
 
 func (s *rankStore) otherRun(how string) error {
-	return usage.Errorf("%s holds a run with %s: use the same as before, or another --archive", s, how)
+	return usage.Errorf("%s holds a run with %s: use the same as before, or another --archive (on Kubernetes, another --name or --path)", s, how)
 }
 
 const otherScenario = "another scenario, input file, seed, end or model version"

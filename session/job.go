@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -56,8 +57,9 @@ func Prepare(ctx context.Context, name string, o Options) (s api.Submission, p *
 	if p, err = Pack(ctx, o); err != nil {
 		return s, nil, err
 	}
-	s.Name, s.Bundle = cmp.Or(name, ScenarioName(o.File)), p.Bundle
-	return s, p, p.Check()
+	source, err := scenario.CheckBundle(p.Bundle) // o.File, unless that was packed
+	s.Name, s.Bundle = cmp.Or(name, ScenarioName(source)), p.Bundle
+	return s, p, cmp.Or(err, p.Check())
 }
 
 func submit(ctx context.Context, c *api.Client, s api.Submission, o Options) (*Job, error) {

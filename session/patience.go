@@ -25,13 +25,14 @@ func Patiently(ctx context.Context, patience time.Duration, notify func(string),
 	began, told := time.Now(), map[string]bool{}
 	for {
 		err := ask()
+		lost, isLost := errors.AsType[*api.Unreachable](err)
 		what := "the cluster"
 		switch {
 		case err == nil, patience == 0, ctx.Err() != nil:
 			return err
 		case errors.Is(err, ErrNoJob):
 			what = "the job"
-		case !errors.As(err, new(*api.Unreachable)) && !isKind(err, api.Unavailable):
+		case isLost && lost.Misconfigured(), !isLost && !isKind(err, api.Unavailable):
 			return err
 		}
 		if time.Since(began) >= patience {

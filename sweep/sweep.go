@@ -71,6 +71,9 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	if s.Bundle, err = scenario.PackSweep(s.Name, options); err != nil {
 		return nil, err
 	}
+	if s.Name, err = scenario.CheckBundle(s.Bundle); err != nil { // a packed scenario keeps the name of its source
+		return nil, err
+	}
 	where, number := s.From, uint64(saved.Latest)
 	if i := strings.LastIndex(where, "@"); i >= 0 && !saved.HoldsRun(where) {
 		if number, err = saved.ParseNumber(where[i+1:]); err != nil {

@@ -45,8 +45,8 @@ const (
 )
 
 // Apply starts the job of a release, given its objects with the Job last. If the same job is there already, Apply
-// only continues it and sets its parallelism. Another job with the same name is a usage error. upload may be nil.
-func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Upload) (Outcome, error) {
+// only continues it and, with resize, sets its parallelism. Another job with the same name is a usage error. upload may be nil.
+func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Upload, resize bool) (Outcome, error) {
 	last := unstructured.Unstructured{Object: objects[len(objects)-1]}
 	if last.GetKind() != "Job" {
 		return 0, usage.Errorf("release %s is no run or sweep: apply the output of k8s render with kubectl", last.GetName())
@@ -57,7 +57,7 @@ func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Up
 	}
 	old, err := c.job(ctx, job.Name)
 	if err == nil {
-		return c.attach(ctx, old, job)
+		return c.attach(ctx, old, job, resize)
 	} else if !errors.As(err, new(*NotFoundError)) {
 		return 0, err
 	}
@@ -105,7 +105,7 @@ func identify(o unstructured.Unstructured) (*batchv1.Job, error) {
 	return job, nil
 }
 
-func (c *Client) attach(ctx context.Context, old, job *batchv1.Job) (Outcome, error) {
+func (c *Client) attach(ctx context.Context, old, job *batchv1.Job, resize bool) (Outcome, error) {
 	state := newJob(old).State
 	switch identity := old.Annotations[identityAnnotation]; {
 	case old.DeletionTimestamp != nil:
@@ -114,12 +114,12 @@ func (c *Client) attach(ctx context.Context, old, job *batchv1.Job) (Outcome, er
 		return 0, usage.Errorf("job %s in namespace %s (%s) was not started by k8s run: see it with k8s status and k8s results, or choose another --name", job.Name, c.Namespace, state)
 	case identity != job.Annotations[identityAnnotation]:
 		return 0, usage.Errorf("job %s in namespace %s (%s) has another scenario or other settings, and a job cannot be changed: "+
-			"choose another --name, or remove it with k8s stop %[1]s --delete", job.Name, c.Namespace, state)
+			"choose another --name, or remove it with k8s stop %[1]s --delete -n %[2]s", job.Name, c.Namespace, state)
 	case state == Done || state == Failed:
 		return Attached, nil
 	}
 	outcome, changes := Attached, map[string]any{}
-	if count(old.Spec.Parallelism) != count(job.Spec.Parallelism) {
+	if resize && count(old.Spec.Parallelism) != count(job.Spec.Parallelism) {
 		changes["parallelism"] = job.Spec.Parallelism
 	}
 	if suspended(old) && !suspended(job) && state != Queued {

@@ -51,9 +51,9 @@ func TestApplyAgain(t *testing.T) {
 	}
 	s.forget()
 	s.start(Attached)
-	_, err := s.Apply(t.Context(), s.release("scenario.seed=2"), nil)
+	_, err := s.Apply(t.Context(), s.release("scenario.seed=2"), nil, true)
 	wantRefusal(t, err, "other settings")
-	_, err = s.Apply(t.Context(), s.release("tolerations=[{kee: x}]"), nil)
+	_, err = s.Apply(t.Context(), s.release("tolerations=[{kee: x}]"), nil, true)
 	wantRefusal(t, err, "tolerations[0].kee")
 	s.wrote()
 
@@ -75,6 +75,9 @@ func TestParallelismMayChange(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, "shape=sweep")
 	s.start(Attached, "shape=sweep", "sweep.parallelism=1")
+	if _, err := s.Apply(t.Context(), s.release("shape=sweep"), nil, false); err != nil {
+		t.Fatal(err)
+	}
 	if got := k8s.Get(s.objects["jobs/town"], "spec.parallelism"); got != 1.0 {
 		t.Errorf("parallelism %v", got)
 	}
@@ -102,7 +105,7 @@ func TestRefusedReleaseLeavesNothing(t *testing.T) {
 	} {
 		s := newServer(t)
 		prepare(s)
-		_, err := s.Apply(t.Context(), s.release(), nil)
+		_, err := s.Apply(t.Context(), s.release(), nil, true)
 		wantRefusal(t, err, want)
 		s.wrote()
 	}

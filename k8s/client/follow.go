@@ -138,7 +138,7 @@ func (c *Client) watchPods(ctx context.Context, selector string, changed func(Po
 // stop following the job.
 func (c *Client) showProgress(ctx context.Context, live <-chan Pod, unit string) {
 	// The log also has the pod's log records and its summary.
-	isProgress := regexp.MustCompile(`^(\d+ %  |[\d,]+ runs, |job-\d+ is |setting up |checkpointing recovered)|; the run continues and will retry$`)
+	isProgress := regexp.MustCompile(`^(\d+ %  |[\d,]+ runs, |(job-\d+|the run) is |setting up |checkpointing recovered)|; the run continues and will retry$`)
 	for {
 		var p Pod
 		select {
@@ -187,7 +187,7 @@ func (c *Client) Logs(ctx context.Context, name string, rank int, follow bool, p
 		last := !follow || j.State == Done || j.State == Failed || j.State == Stopped || newest != nil && newest.State == Done
 		switch {
 		case last && newest == nil && shown == "":
-			return true, fmt.Errorf("%s %d has no pod with a log, and job %s is %s: see k8s status %[3]s", j.Unit(), rank, name, j.State)
+			return true, fmt.Errorf("%s %d has no pod with a log, and job %s is %s: see k8s status %[3]s -n %[5]s", j.Unit(), rank, name, j.State, c.Namespace)
 		case newest == nil || newest.uid == shown:
 			return last, nil
 		case shown != "":

@@ -201,7 +201,7 @@ func (s *server) release(assignments ...string) []object {
 // start applies the release and checks the outcome.
 func (s *server) start(want Outcome, assignments ...string) {
 	s.t.Helper()
-	if got, err := s.Apply(s.t.Context(), s.release(assignments...), nil); got != want || err != nil {
+	if got, err := s.Apply(s.t.Context(), s.release(assignments...), nil, true); got != want || err != nil {
 		s.t.Fatalf("outcome %d, want %d; %v", got, want, err)
 	}
 }

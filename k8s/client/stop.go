@@ -41,7 +41,7 @@ func (c *Client) Delete(ctx context.Context, name string) (removed []string, err
 	}
 	if missing == nil {
 		if release := job.Annotations["meta.helm.sh/release-name"]; release != "" {
-			return nil, usage.Errorf("job %s was installed by Helm: remove it with helm uninstall %s", name, release)
+			return nil, usage.Errorf("job %s was installed by Helm: remove it with helm uninstall %s -n %s", name, release, c.Namespace)
 		}
 		if err := c.remove(ctx, jobs(), name); err != nil {
 			return nil, err

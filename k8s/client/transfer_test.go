@@ -112,7 +112,7 @@ func TestBadStreamChangesNothing(t *testing.T) {
 func TestUploadComesBeforeTheJob(t *testing.T) {
 	s := newServer(t)
 	u := &Upload{Name: "large.simnode", Data: bytes.Repeat([]byte{0, 255}, 100_000)}
-	if _, err := s.Apply(t.Context(), s.release("shape=sweep", "storage.existingClaim=c", "networkPolicy.enabled=false"), u); err != nil {
+	if _, err := s.Apply(t.Context(), s.release("shape=sweep", "storage.existingClaim=c", "networkPolicy.enabled=false"), u, true); err != nil {
 		t.Fatal(err)
 	}
 	s.wrote("POST pods/town", "DELETE pods/town", "PATCH jobs/town")

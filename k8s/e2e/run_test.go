@@ -41,7 +41,7 @@ func results(t *testing.T, dir string) map[string]string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		files[e.Name()] = regexp.MustCompile(`/scenario/([\w-]+)\.simnode`).ReplaceAllString(string(data), "$1") // as a pod names it
+		files[e.Name()] = string(data)
 	}
 	if digest := regexp.MustCompile(`"digest": "\w+"`).FindString(files["summary.json"]); digest != "" {
 		for name := range files {
