@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
+	"sync"
 	"syscall"
 	"time"
 
@@ -81,6 +82,7 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	if err := f.job.check(flags); err != nil {
 		return err
 	}
+	e.stderr = &serialWriter{w: e.stderr}
 	config, err := e.nodeConfig(flags, f)
 	if err != nil {
 		return usage.Wrap(err)
@@ -154,6 +156,18 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	}
 	os.Exit(Done)
 	return nil
+}
+
+// serialWriter lets a node's log and its other messages share a writer. It is no terminal, so progress comes in lines.
+type serialWriter struct {
+	mu sync.Mutex
+	w  io.Writer
+}
+
+func (s *serialWriter) Write(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.w.Write(p)
 }
 
 // endNode ends a node in an orderly way.

@@ -64,7 +64,6 @@ func (f *jobFlags) check(flags *pflag.FlagSet) error {
 func (e *env) rank(ctx context.Context, config server.Config, f *jobFlags, format string) error {
 	e.batch.Store(true)
 	p := e.newProgress(f.quiet)
-	p.bar = false // log lines come between
 	f.File = e.locate(f.File)
 	s, err := server.RunRank(ctx, config, f.Options, p.see)
 	if err = e.printSummary(s, err, format); errors.Is(err, errInterrupted) {
