@@ -125,6 +125,7 @@ func TestExitCodesOfARank(t *testing.T) {
 		{rank("c", "--set", "params.mode=results-error"), Failed, "no results today"},
 		{rank("d", "--set", "params.mod=x"), BadUsage, "unknown key"},
 		{rank("s.yaml/below"), DiskHangs, "not a directory"},
+		{[]string{"sweep", "epidemic-town", "--part", "1/2", "--out", filepath.Join(dir, "s.yaml", "below")}, DiskHangs, "not a directory"},
 		{rank("e", "--checkpoint-every", "none"), BadUsage, "cannot be used with --job"},
 		{[]string{"node", "--job", "phold"}, BadUsage, "--job needs --archive"},
 		{[]string{"node", "--seed", "1"}, BadUsage, "--seed needs --job"},

@@ -37,7 +37,7 @@ const (
 	// Unreachable: no node of the cluster can be reached, or it cannot serve now.
 	Unreachable = 3
 	// DiskHangs: the disk of a run that takes checkpoints does not answer; the run can be resumed when it does.
-	// A rank (node --job) ends so after any failure of its own machine or storage.
+	// A rank (node --job) or a part of a sweep ends so after any failure of its own machine or storage.
 	DiskHangs = 74
 	// Stopped: a signal ended a run that takes checkpoints; it can be resumed.
 	Stopped = 75

@@ -60,7 +60,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags.BoolVar(&watch, "watch", false, "follow the job until it finishes and print its summary instead of its ID")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress with --watch")
 	flags.StringVar(&f.Out, "out", "", "with --watch, download the results to `DIR` when the job has finished")
-	flags.StringVar(&f.Key, "job-key", "", "make retries harmless: if the cluster has a job with key `K`, use that one; --key K does the same without --cert")
+	flags.StringVar(&f.Key, "job-key", "", "make retries harmless: if the cluster has a job with key `K`, use that one; --key K does the same unless --cert or SIMNODE_CERT is set")
 	client := e.clientFlags(cmd)
 	client.wait.add(flags, "a cluster that is not there yet")
 	submit := func(ctx context.Context, c *api.Client, cf *clientFlags, args []string) error {

@@ -16,6 +16,8 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -107,7 +109,8 @@ say. Writes a table of all runs, means with confidence intervals, and a report.
 Each run is stored when it ends. After Ctrl-C or a crash, the same command continues with the missing runs.
 Results do not depend on --workers, --regions, --part or interruptions.
 
-Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 75 interrupted and can be continued.`,
+Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a part failed,
+75 interrupted and can be continued.`,
 		Args:              oneFile,
 		ValidArgsFunction: scenarioFiles,
 	}
@@ -213,6 +216,8 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 		return stoppedOr(ctx, err, "after "+runs)
 	case errors.As(err, new(*sweep.Failure)):
 		return fmt.Errorf("%w\nfinished runs are stored; to continue past failures, add --set sweep.on_error=skip", err)
+	case err != nil && o.Part.Of > 0 && !usage.Is(err) && !errors.As(err, new(scenario.Problems)):
+		return &server.RankError{Err: err} // its storage has failed, so another pod may well succeed
 	case err != nil:
 		return err
 	case result == nil && f.format.text == "json":

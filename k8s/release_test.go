@@ -140,6 +140,15 @@ func TestJobSettings(t *testing.T) {
 	} {
 		wantJSON(t, run["Job/sim"], key, want)
 	}
+	pod := string(must(json.Marshal(Get(run["Job/sim"], "spec.template.spec"))))
+	for _, want := range []string{
+		`"priorityClassName":"low"`, `"tolerations":[{"effect":"NoExecute","key":"spot"`, `"topologyKey":"topology.kubernetes.io/zone"`,
+		`{"path":"/healthz","port":"health"}`, `{"path":"/readyz","port":"health"}`, `"startupProbe"`, `"livenessProbe"`, `"automountServiceAccountToken":false`,
+	} {
+		if !strings.Contains(pod, want) {
+			t.Errorf("no %s in %s", want, pod)
+		}
+	}
 	wantJSON(t, run["PodDisruptionBudget/sim"], "spec.minAvailable", "99")
 	for key, want := range map[string]string{"completions": "200", "parallelism": "10", "backoffLimitPerIndex": "4", "maxFailedIndexes": "0", "suspend": "null"} {
 		wantJSON(t, rendered("sweep-s3")["Job/sim"], "spec."+key, want)

@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -167,9 +169,22 @@ func (s *space) render(name string, args ...string) string {
 	return s.simnode(append([]string{"k8s", "render", "--name", name, "--claim", "store", "--workers", "1"}, args...)...)
 }
 
+// eventually repeats a kubectl command until it succeeds.
+func (s *space) eventually(args ...string) (out string) {
+	s.Helper()
+	s.until("kubectl "+strings.Join(args, " "), func() bool {
+		var err error
+		if out, err = s.try("", "kubectl", args...); err != nil {
+			s.Log(err)
+		}
+		return err == nil
+	})
+	return out
+}
+
 func (s *space) get(object, path string) string {
 	s.Helper()
-	return s.kubectl("get", object, "-o", "jsonpath="+path)
+	return s.eventually("get", object, "-o", "jsonpath="+path)
 }
 
 func (s *space) until(what string, met func() bool) {
@@ -212,7 +227,7 @@ type termination struct {
 func (s *space) pods(release string) []pod {
 	s.Helper()
 	var list struct{ Items []pod }
-	if err := json.Unmarshal([]byte(s.kubectl("get", "pods", "-l", "app.kubernetes.io/instance="+release, "-o", "json")), &list); err != nil {
+	if err := json.Unmarshal([]byte(s.eventually("get", "pods", "-l", "app.kubernetes.io/instance="+release, "-o", "json")), &list); err != nil {
 		s.Fatal(err)
 	}
 	return list.Items
@@ -230,6 +245,16 @@ func (s *space) live(release string) map[string]pod {
 	return live
 }
 
+// podOf waits until a host of a release has a running pod.
+func (s *space) podOf(release, host string) (p pod) {
+	s.Helper()
+	s.until("the pod of "+host, func() (ok bool) {
+		p, ok = s.live(release)[host]
+		return ok && len(p.Status.ContainerStatuses) > 0
+	})
+	return p
+}
+
 // terminations returns how the pods of a release have ended, as far as they are still there.
 func (s *space) terminations(release string) (list []termination) {
 	s.Helper()
@@ -243,13 +268,23 @@ func (s *space) terminations(release string) (list []termination) {
 	return list
 }
 
-// evict asks for an eviction, which honours the disruption budget, until it is granted.
-func (s *space) evict(p pod) {
+// evict asks for evictions, which honour the disruption budget, all at once and until they are granted.
+func (s *space) evict(pods ...pod) {
 	s.Helper()
-	body := fmt.Sprintf(`{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": %q}}`, p.Metadata.Name)
-	s.until("the eviction of "+p.Metadata.Name, func() bool {
-		_, err := s.try(body, "kubectl", "create", "--raw", "/api/v1/namespaces/"+s.namespace+"/pods/"+p.Metadata.Name+"/eviction", "-f", "-")
-		return err == nil
+	s.until("evictions", func() bool {
+		var group sync.WaitGroup
+		var refused atomic.Bool
+		for _, p := range pods {
+			group.Go(func() {
+				body := fmt.Sprintf(`{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": %q}}`, p.Metadata.Name)
+				_, err := s.try(body, "kubectl", "create", "--raw", "/api/v1/namespaces/"+s.namespace+"/pods/"+p.Metadata.Name+"/eviction", "-f", "-")
+				if err != nil && !strings.Contains(err.Error(), "NotFound") {
+					refused.Store(true)
+				}
+			})
+		}
+		group.Wait()
+		return !refused.Load()
 	})
 }
 

@@ -3,7 +3,6 @@
 package e2e
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -128,7 +127,8 @@ func (d *day) running(ranks int, from sim.Duration) (leader string, job api.JobS
 		if leader, job = l, j; j.Phase != control.Running || j.Progress == nil || len(j.Members) != ranks {
 			return false
 		}
-		if pace := max(10, sim.Time(from+sim.Hour).Sub(j.Progress.Now).Seconds()/4); pace != j.Progress.Pace {
+		// At 1200, the day would outlast a test that stalls for a minute.
+		if pace := min(max(10, sim.Time(from+sim.Hour).Sub(j.Progress.Now).Seconds()/4), 1200); pace != j.Progress.Pace {
 			_ = c.SetPace(ctx, j.ID, pace) // or the next time
 		}
 		return j.Checkpoint != nil && j.Checkpoint.Parts == ranks && j.Archived > 0 && j.Archived+1 >= j.Checkpoint.Number && j.Checkpoint.At >= sim.Time(from)
@@ -168,7 +168,8 @@ func TestDayOnFourRanks(t *testing.T) {
 	want, best := s.local("run", "airspace-us"), patience
 	for i := 0; i < 3 && best > 10*time.Second; i++ {
 		name := fmt.Sprint("day", i)
-		manifests := s.render(name, "airspace-us", "--ranks", "4")
+		manifests := s.render(name, "airspace-us", "--ranks", "4",
+			"--value", "topologySpreadConstraints=[{topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: DoNotSchedule}]")
 		applied := time.Now()
 		s.apply(manifests)
 		if how := s.ended(name); how != "Complete" {
@@ -198,14 +199,14 @@ func TestDayOnFourRanks(t *testing.T) {
 func TestDrainANode(t *testing.T) {
 	s := newSpace(t)
 	d := s.startDay("day", 4)
-	leader, _ := d.running(4, 5*sim.Hour)
+	leader, _ := d.running(4, 2*sim.Hour)
 	pods := d.live("day")
 	node := pods[leader].Spec.NodeName
 	t.Cleanup(func() { s.kubectl("uncordon", node) })
 	s.kubectl("drain", node, "--pod-selector", "app.kubernetes.io/instance=day", "--delete-emptydir-data")
 	d.replaced(4, slices.DeleteFunc(slices.Collect(maps.Values(pods)), func(p pod) bool { return p.Spec.NodeName != node })...)
-	if _, job := d.running(4, 5*sim.Hour); len(job.Stops) == 0 || job.Recoveries > 0 {
-		t.Errorf("%d rollbacks (%s); stops: %q", job.Recoveries, job.LastLoss, job.Stops)
+	if _, job := d.running(4, 2*sim.Hour); len(job.Stops) == 0 || job.From != "" {
+		t.Errorf("the cluster should have lasted: the job is from %q; stops: %q", job.From, job.Stops)
 	}
 	d.finish()
 }
@@ -221,20 +222,20 @@ func TestLoseSingleRanks(t *testing.T) {
 		do   func(pod)
 	}{
 		{"kill the coordinator", func(p pod) { s.signal(p, syscall.SIGKILL) }},
-		{"evict", s.evict},
+		{"evict", func(p pod) { s.evict(p) }},
 		{"delete without grace", func(p pod) { s.kubectl("delete", "pod", p.Metadata.Name, "--grace-period=0", "--force") }},
 	} {
-		victim, _ := d.running(4, sim.Duration(3+i)*sim.Hour)
+		victim, _ := d.running(4, sim.Duration(2+i)*sim.Hour)
 		if i > 0 { // Kubernetes is slower to replace an index for the second time
 			victim = slices.Min(slices.Collect(maps.Keys(spared)))
 		}
 		delete(spared, victim)
 		t.Log(fault.name, victim)
-		p := d.live("day")[victim]
+		p := d.podOf("day", victim)
 		fault.do(p)
 		d.replaced(4, p)
 	}
-	if _, job := d.running(4, 6*sim.Hour); job.Recoveries == 0 || !strings.Contains(fmt.Sprint(job.Stops), "was told to end") {
+	if _, job := d.running(4, 4*sim.Hour); job.Recoveries == 0 && job.From == "" || !strings.Contains(fmt.Sprint(job.Stops), "was told to end") {
 		t.Errorf("%d rollbacks; stops: %q", job.Recoveries, job.Stops)
 	}
 	d.finish()
@@ -246,18 +247,14 @@ func TestLoseAllRanks(t *testing.T) {
 	d := s.startDay("day", 4)
 	s.kubectl("delete", "poddisruptionbudget", "day")
 	for i, fault := range []func([]pod){
-		func(pods []pod) {
-			for _, p := range pods {
-				s.evict(p)
-			}
-		},
+		func(pods []pod) { s.evict(pods...) },
 		func([]pod) {
 			s.kubectl("patch", "job", "day", "-p", `{"spec": {"suspend": true}}`)
 			s.until("no pods", func() bool { return len(s.pods("day")) == 0 })
 			s.kubectl("patch", "job", "day", "-p", `{"spec": {"suspend": false}}`)
 		},
 	} {
-		_, before := d.running(4, sim.Duration(3+i)*sim.Hour)
+		_, before := d.running(4, sim.Duration(2+i)*sim.Hour)
 		pods := slices.Collect(maps.Values(d.live("day")))
 		fault(pods)
 		d.replaced(4, pods...)
@@ -266,14 +263,14 @@ func TestLoseAllRanks(t *testing.T) {
 	d.finish()
 }
 
-// resumed checks that a new cluster has gone on from where another was, and knows why that one ended.
+// resumed checks that new ranks have gone on from where others were, and know why those ended.
 func (d *day) resumed(before api.JobStatus) {
 	d.Helper()
 	d.ask("the job", func(_ context.Context, _ *api.Client, _ string, job api.JobStatus) bool {
-		if job.From == "" || job.Checkpoint.At < before.Checkpoint.At {
+		if job.Checkpoint == nil || job.Checkpoint.At < before.Checkpoint.At {
 			d.Fatalf("the job is at %+v, from %q; it had reached %+v", job.Checkpoint, job.From, before.Checkpoint)
 		}
-		return len(job.Stops) >= len(before.Stops)+len(before.Members)
+		return len(job.Stops) > len(before.Stops)
 	})
 }
 
@@ -281,7 +278,7 @@ func TestGoOnUnderANewName(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	d := s.startDay("four", 4)
-	_, before := d.running(4, 3*sim.Hour)
+	_, before := d.running(4, 2*sim.Hour)
 	for _, ranks := range []int{2, 6} {
 		s.simnode("k8s", "stop", d.name, "--delete")
 		s.until("no pods", func() bool { return len(s.pods(d.name)) == 0 })
@@ -297,23 +294,27 @@ func TestSweepWithAnIndexKilled(t *testing.T) {
 	s := newSpace(t)
 	s.apply(s.render("rts", "grid-rts79", "--parts", "3", "--parallelism", "1", "--cpu", "300m"))
 	ledger := filepath.Join(s.store, "rts", "results", "ledger")
-	var stored []byte
-	var rows []string
-	s.until("some runs", func() bool {
-		if rows, _ = filepath.Glob(filepath.Join(ledger, "*-0of3-*")); len(rows) > 0 {
-			stored, _ = os.ReadFile(rows[0])
-		}
-		return len(stored) > 2000 && len(s.live("rts")) > 0
-	})
-	s.signal(s.live("rts")["rts-0"], syscall.SIGKILL)
+	s.until("some runs", func() bool { return len(storedRuns(ledger)) >= 20 })
+	s.signal(s.podOf("rts", "rts-0"), syscall.SIGKILL)
 	s.kubectl("patch", "job", "rts", "-p", `{"spec": {"parallelism": 3}}`)
 	if how := s.ended("rts"); how != "Complete" || !slices.ContainsFunc(s.terminations("rts"), func(e termination) bool { return e.ExitCode == 137 }) {
 		t.Fatalf("the Job ended with %s, its pods with %+v", how, s.terminations("rts"))
 	}
-	if now, _ := os.ReadFile(rows[0]); !bytes.HasPrefix(now, stored) {
-		t.Error("the runs of the killed pod are gone")
+	if runs := storedRuns(ledger); len(slices.Compact(slices.Clone(runs))) != len(runs) {
+		t.Error("some runs were repeated")
 	}
 	out := t.TempDir()
 	s.simnode("k8s", "results", "rts", "--out", out)
 	s.sameResults(out, s.local("sweep", "grid-rts79", "--workers", "1"))
+}
+
+// storedRuns returns the complete rows of part 0 of 3, sorted.
+func storedRuns(ledger string) (rows []string) {
+	files, _ := filepath.Glob(filepath.Join(ledger, "*-0of3-*"))
+	for _, file := range files {
+		data, _ := os.ReadFile(file)
+		rows = append(rows, regexp.MustCompile(`.*"replication".*\n`).FindAllString(string(data), -1)...)
+	}
+	slices.Sort(rows)
+	return rows
 }

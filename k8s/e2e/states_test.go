@@ -27,8 +27,8 @@ func TestEveryRenderingIsAdmitted(t *testing.T) {
 		}
 	}
 	lax := s.render("x", "phold", "--value", "securityContext.allowPrivilegeEscalation=true")
-	if _, err := s.try(lax, "kubectl", "apply", "--dry-run=server", "--warnings-as-errors", "-f", "-"); err == nil {
-		t.Error("a pod that violates the standard was admitted")
+	if _, err := s.try(lax, "kubectl", "apply", "--dry-run=server", "--warnings-as-errors", "-f", "-"); err == nil || !strings.Contains(err.Error(), "PodSecurity") {
+		t.Errorf("a pod that violates the standard: %v", err)
 	}
 }
 
@@ -68,7 +68,7 @@ func TestExitCodes(t *testing.T) {
 		log, _ := s.try("", "kubectl", "logs", "job/paced")
 		return strings.Contains(log, "job running") && len(s.live("paced")) > 0
 	})
-	p := s.live("paced")["paced-0"]
+	p := s.podOf("paced", "paced-0")
 	s.signal(p, syscall.SIGTERM)
 	s.endedWith("paced", 75, "told to end")
 	d.replaced(1, p)
@@ -107,7 +107,7 @@ func TestStandingCluster(t *testing.T) {
 	s.until("the nodes", func() bool { return len(s.live("sim")) == 3 })
 	submit := []string{"exec", "sim-0", "--", "/simnode", "submit", "queue-network", "--wait", "--job-key", "k", "--watch", "-o", "json"}
 	want := s.local("run", "queue-network")["summary.json"]
-	if got := s.kubectl(submit...); !strings.Contains(got, want) {
+	if got := s.eventually(submit...); !strings.Contains(got, want) {
 		t.Errorf("no %s in %s", want, got)
 	}
 	nodes := s.kubectl("exec", "sim-0", "--", "/simnode", "nodes")
@@ -116,9 +116,14 @@ func TestStandingCluster(t *testing.T) {
 			t.Errorf("the API of %s is not at its address %s:\n%s", p.Metadata.Name, p.Status.PodIP, nodes)
 		}
 	}
+	submitted := func() string {
+		return regexp.MustCompile(`"submitted": "[^"]+"`).FindString(s.eventually("exec", "sim-0", "--", "/simnode", "status", "job-1", "-o", "json"))
+	}
+	before := submitted()
 	s.kubectl("delete", "pods", "--all")
 	s.until("the nodes", func() bool { return len(s.live("sim")) == 3 })
-	if got := s.kubectl(submit...); !strings.Contains(got, want) || strings.Contains(s.kubectl("exec", "sim-1", "--", "/simnode", "status"), "job-2") {
+	if got := s.eventually(submit...); !strings.Contains(got, want) || before == "" || submitted() != before ||
+		strings.Contains(s.eventually("exec", "sim-0", "--", "/simnode", "status"), "job-2") {
 		t.Errorf("after a restart of all nodes, the same key gives another job: %s", got)
 	}
 }
@@ -140,6 +145,9 @@ func TestLimitsOfThePod(t *testing.T) {
 	}
 	start("short", "64Mi")
 	s.endedWith("short", 137, "out of memory")
+	if ends := s.terminations("short"); !strings.Contains(ends[0].Message, "limit of 64 MiB") {
+		t.Errorf("the message does not name the limit: %+v", ends)
+	}
 	if how := s.ended("short"); how != "MaxFailedIndexesExceeded" {
 		t.Errorf("without enough memory, the Job ended with %s", how)
 	}
