@@ -187,7 +187,10 @@ func TestDayOnFourRanks(t *testing.T) {
 		}
 		granted, err := time.Parse(time.RFC3339Nano, line[1])
 		s.must("", err)
-		best = min(best, granted.Sub(applied))
+		if best = min(best, granted.Sub(applied)); best > 10*time.Second {
+			t.Logf("applied at %v; logs:\n%s", applied.UTC(), log)
+			s.dump()
+		}
 		t.Logf("from apply to the first grant: %v; to the Job's end: %v", granted.Sub(applied).Round(100*time.Millisecond), time.Since(applied).Round(time.Second))
 	}
 	if best > 10*time.Second {
