@@ -252,7 +252,7 @@ func (g *gossip) joining(ctx context.Context) {
 		pause := g.c.Timing.Rejoin
 		if !g.joinOnce(ctx) {
 			pause = min(pause, 250*time.Millisecond)
-		} else if self := g.peer(g.c.Name); self == nil || !self.meta.running {
+		} else if len(g.all()) < g.c.Expected {
 			pause = min(pause, 500*time.Millisecond) // DNS learns of nodes that start together one by one
 		}
 		pause += rand.N(pause/4 + 1)
