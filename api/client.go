@@ -124,23 +124,55 @@ func NewClient(o ClientOptions) (*Client, error) {
 // errSpeaksTLS is the answer of a server of TLS to clear text.
 var errSpeaksTLS = errors.New("requires TLS")
 
-// clearText notices that clear text was sent to a server of TLS: servers made with Go answer with an HTTP/1.0
-// response of one line, others end the connection.
+// clearText notices that clear text was sent to a server of TLS. Servers made with Go answer with an HTTP/1.0 response of
+// one line and close the connection. If part of the request is unread then, the connection is reset and the answer may be lost.
 type clearText struct{ *http.Transport }
 
 // RoundTrip implements http.RoundTripper.
 func (c clearText) RoundTrip(r *http.Request) (*http.Response, error) {
 	a, err := c.Transport.RoundTrip(r)
-	if err != nil || r.URL.Scheme != "http" || a.StatusCode != http.StatusBadRequest || a.ProtoMajor != 1 || a.ProtoMinor != 0 {
+	if r.URL.Scheme != "http" {
 		return a, err
 	}
-	defer a.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(a.Body, 1<<10))
-	if err == nil && strings.Contains(string(text), "HTTP request to an HTTPS server") {
+	if err == nil && !isTLSRefusal(a) {
+		return a, nil
+	}
+	if err == nil {
+		a.Body.Close()
 		return nil, errSpeaksTLS
 	}
+	if !isDialError(err) && c.refusesProbe(r) {
+		return nil, errSpeaksTLS
+	}
+	return nil, err
+}
+
+// refusesProbe asks the host of a failed request again, with a request so short that it is read whole.
+func (c clearText) refusesProbe(failed *http.Request) bool {
+	ctx, cancel := context.WithTimeout(failed.Context(), time.Second)
+	defer cancel()
+	probe, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+failed.URL.Host+pathHealth, nil)
+	if err != nil {
+		return false
+	}
+	probe.Close = true
+	a, err := c.Transport.RoundTrip(probe)
+	if err != nil {
+		return false
+	}
+	defer a.Body.Close()
+	return isTLSRefusal(a)
+}
+
+// isTLSRefusal reports whether a is that one line. It leaves the body to be read again.
+func isTLSRefusal(a *http.Response) bool {
+	if a.StatusCode != http.StatusBadRequest || a.ProtoMajor != 1 || a.ProtoMinor != 0 {
+		return false
+	}
+	defer a.Body.Close()
+	text, _ := io.ReadAll(io.LimitReader(a.Body, 1<<10)) // a reset may follow the line
 	a.Body = io.NopCloser(bytes.NewReader(text))
-	return a, err
+	return strings.Contains(string(text), "HTTP request to an HTTPS server")
 }
 
 // baseURL makes a URL of an address.

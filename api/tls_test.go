@@ -11,6 +11,7 @@ import (
 	"errors"
 	"math/big"
 	"net"
+	"net/http"
 	"strings"
 	"sync"
 	"testing"
@@ -125,5 +126,24 @@ func TestTLS(t *testing.T) {
 				t.Errorf("%s: %v", got, err)
 			}
 		})
+	}
+}
+
+// A server that closes with part of a request unread resets the connection, sooner the larger the request is.
+func TestClearTextIsExplainedDespiteResets(t *testing.T) {
+	ca := newAuthority(t)
+	config := openConfig(newFake())
+	config.TLS = &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{ca.issue(t)}}
+	_, address := serve(t, config)
+	client := &http.Client{Transport: clearText{&http.Transport{}}}
+	defer client.CloseIdleConnections()
+	for size := 1; size <= 16<<20; size *= 2 {
+		a, err := client.Post("http://"+address+"/", "text/plain", strings.NewReader(strings.Repeat("x", size)))
+		if err == nil {
+			a.Body.Close()
+		}
+		if !errors.Is(err, errSpeaksTLS) {
+			t.Errorf("%d bytes: %v", size, err)
+		}
 	}
 }
