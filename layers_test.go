@@ -10,7 +10,7 @@ import (
 // layers are the packages from the ground up, as docs/ARCHITECTURE.md has them: each may import those of lines
 // before its own, and of its own line none but those of its own folder.
 const layers = `
-usage limits watchdog hugepages prefetch textfile fp stored
+usage limits watchdog hugepages prefetch textfile fp stored web
 stats k8s/image
 sim
 spatial design
@@ -23,7 +23,7 @@ cluster/transport nodeloop
 cluster
 node scenarios
 record scenario
-record/report k8s
+record/report k8s view
 summary
 models
 api saved

@@ -81,7 +81,7 @@ func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []
 	defer stop()
 	var handlers sync.Mutex
 	for _, r := range runs {
-		r.prog.Audit(&handlers)
+		r.prog.Audit(0, &handlers)
 		r.ctx, r.progress, progress = running, progress, nil
 		group.Go(r.run)
 	}

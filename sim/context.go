@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"reflect"
 	"unsafe"
 )
@@ -144,6 +145,14 @@ func (c *Context) Remove() { c.eng.Remove() }
 // all entities alike.
 func (c *Context) Stop() { c.eng.Stop() }
 
+// Logf adds a line to the trace of the event being handled. It formats nothing unless the event is traced, and it is no
+// part of the digest.
+func (c *Context) Logf(format string, args ...any) {
+	if l, ok := c.eng.(Logger); ok && l.Logging() {
+		l.Log(fmt.Sprintf(format, args...))
+	}
+}
+
 // Public declares the attributes that entities publish beside their motion: plain data of at most 32
 // bytes.
 type Public[A any] struct {
@@ -157,6 +166,7 @@ func DefinePublic[A any](b *Builder) Public[A] {
 		b.fail("published attributes %T: at most %d bytes", *new(A), InlinePayload)
 	}
 	b.mustBePlain("published attributes", *new(A))
+	b.prog.public = append(b.prog.public, reflect.TypeFor[A]())
 	c, err := newCodec(reflect.TypeFor[A]())
 	if err == nil && c.fixed != int(unsafe.Sizeof(*new(A))) {
 		return Public[A]{c}

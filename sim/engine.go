@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/bits"
+	"reflect"
 	"unsafe"
 )
 
@@ -88,6 +89,13 @@ type Engine interface {
 	ObserveRow(series uint16, size int) []byte
 }
 
+// Logger is an Engine that can keep what Context.Logf writes.
+type Logger interface {
+	// Logging reports whether the event being handled is traced.
+	Logging() bool
+	Log(line string)
+}
+
 // NewContext returns a context of e, on cache lines of its own: it is written for every event, and a line
 // shared with another region's context would travel between processors each time.
 func NewContext(e Engine) *Context {
@@ -117,6 +125,7 @@ type KindInfo struct {
 	Handlers []Handler
 	// Start is the OnStart handler, or nil.
 	Start Handler
+	Style KindStyle
 
 	size     uintptr
 	codec    *codec
@@ -156,6 +165,7 @@ type Program struct {
 	Kinds     []*KindInfo
 	Events    []*EventInfo
 	Series    []*SeriesInfo
+	Plots     []Plot
 
 	// The entities of the scenario, by id - 1: kind, place of the state in the kind's initial store,
 	// position (empty without a space) and weight (empty if all weigh 1).
@@ -167,6 +177,7 @@ type Program struct {
 	Initial []InitialEvent
 
 	taken    bool
+	public   []reflect.Type
 	results  func(*Final) (map[string]any, error)
 	pictures func(*Final) ([]Picture, error)
 }

@@ -27,11 +27,13 @@ const (
 	entryStop
 	entryState
 	entryStream
+	entryLog
 )
 
-// Audit makes each handler leave its account, as the Row of an Observation of TraceSeries. Call it before the program runs.
+// Audit makes the handlers of one entity, or with 0 of all, leave their accounts, each as the Row of an Observation of
+// TraceSeries. Call it before the program runs.
 // Handlers hold lock, so that a model which shares data among them gives different accounts and does not crash.
-func (p *Program) Audit(lock sync.Locker) {
+func (p *Program) Audit(entity EntityID, lock sync.Locker) {
 	a := &auditor{prog: p}
 	for kind, k := range p.Kinds {
 		audited := func(h Handler) Handler {
@@ -39,6 +41,10 @@ func (p *Program) Audit(lock sync.Locker) {
 				return nil
 			}
 			return func(c *Context, state unsafe.Pointer, m *Message) {
+				if entity != 0 && c.self != entity {
+					h(c, state, m)
+					return
+				}
 				lock.Lock()
 				defer lock.Unlock()
 				a.handle(h, uint16(kind), c, state, m)
@@ -164,15 +170,53 @@ func (a *auditor) Hide()   { a.put(entryHide, 0, a.words()); a.Engine.Hide() }
 func (a *auditor) Remove() { a.put(entryRemove, 0, a.words()); a.Engine.Remove() }
 func (a *auditor) Stop()   { a.put(entryStop, 0, a.words()); a.Engine.Stop() }
 
+func (a *auditor) Logging() bool   { return true }
+func (a *auditor) Log(line string) { a.put(entryLog, 0, append(a.words(), line...)) }
+
+// Handling is an account for people.
+type Handling struct {
+	Payload []Field `json:"payload"`
+	// Effects say what the handler did, and Log holds what it wrote with Context.Logf.
+	Effects []string `json:"effects"`
+	Log     []string `json:"log"`
+	// State is as the handler left it.
+	State []Field `json:"state"`
+}
+
+// Handling reads an account that this program's Audit has made.
+func (p *Program) Handling(account []byte) Handling {
+	h := Handling{Payload: []Field{}, Effects: []string{}, Log: []string{}, State: []Field{}}
+	eachEntry(account, func(tag byte, which uint16, data []byte) {
+		switch {
+		case tag == entryStream:
+		case tag == entryPayload:
+			if len(data) > 0 {
+				h.Payload = p.Events[which].codec.decodedFields(data)
+			}
+		case tag == entryLog:
+			h.Log = append(h.Log, clipped(string(data)))
+		case tag == entryState && word(data) == 0:
+			h.State = append(h.State, p.Kinds[which].codec.decodedFields(data[8:])...)
+		default:
+			h.Effects = append(h.Effects, clipped(p.entryText(tag, which, data)))
+		}
+	})
+	return h
+}
+
 // Account puts an account that this program's Audit has made into words, a line for each entry.
 func (p *Program) Account(account []byte) (lines []string) {
+	eachEntry(account, func(tag byte, which uint16, data []byte) { lines = append(lines, p.entryText(tag, which, data)) })
+	return lines
+}
+
+func eachEntry(account []byte, yield func(tag byte, which uint16, data []byte)) {
 	const head = 7
 	for len(account) > 0 {
 		end := head + int(binary.LittleEndian.Uint32(account[3:]))
-		lines = append(lines, p.entryText(account[0], binary.LittleEndian.Uint16(account[1:]), account[head:end]))
+		yield(account[0], binary.LittleEndian.Uint16(account[1:]), account[head:end])
 		account = account[end:]
 	}
-	return lines
 }
 
 func (p *Program) entryText(tag byte, which uint16, data []byte) string {
@@ -198,7 +242,9 @@ func (p *Program) entryText(tag byte, which uint16, data []byte) string {
 	case entryCancel:
 		return fmt.Sprintf("cancels %s at %v (its number %d)", p.EventName(which), Time(at(0)), at(1))
 	case entryPublish:
-		return fmt.Sprintf("publishes %+v with attributes %x", Motion{Time(at(0)), Time(at(1)), vec(2), vec(5)}, data[64:])
+		return fmt.Sprintf("publishes %+v%s", Motion{Time(at(0)), Time(at(1)), vec(2), vec(5)}, p.publicText(Body{at(8), at(9), at(10), at(11)}))
+	case entryLog:
+		return "logs " + string(data)
 	case entrySpawn:
 		return fmt.Sprintf("spawns a %s at %+v", p.Kinds[which].Name, vec(0))
 	case entryObserve:
@@ -212,6 +258,13 @@ func (p *Program) entryText(tag byte, which uint16, data []byte) string {
 		return fmt.Sprintf("leaves its random stream at %x", DigestBytes(0, data))
 	}
 	return map[byte]string{entryHide: "hides", entryRemove: "removes itself", entryStop: "stops the run"}[tag]
+}
+
+func (p *Program) publicText(public Body) (text string) {
+	for _, t := range p.public {
+		text += fmt.Sprintf(" with %+v", value(t, unsafe.Pointer(&public)))
+	}
+	return text
 }
 
 func (p *Program) rowText(s *SeriesInfo, row []byte) string {

@@ -232,6 +232,7 @@ func (b *Builder) check() {
 		names[e.Name] = true
 	}
 	b.checkEntities()
+	b.checkDrawing()
 }
 
 // checkEntities names the first entity with a bad place and the first with a bad weight: if one is

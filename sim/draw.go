@@ -1,0 +1,76 @@
+package sim
+
+import (
+	"maps"
+	"slices"
+	"unsafe"
+)
+
+// Style says how the live view shows the entities of a kind. It affects no result, and every field is optional.
+type Style[S any] struct {
+	// Label names an entity for people, such as "ATL to LAX". It must not change the state.
+	Label func(s *S) string
+	// Derived are attributes computed from the state. Its numeric and boolean fields are attributes anyway.
+	Derived map[string]func(s *S) float64
+	// Colour and Size name the attributes that the map begins with.
+	Colour, Size string
+	// Side draws each entity as a square of so many metres, like a cell of a grid, instead of a dot.
+	Side float64
+	// Ring is the radius of its range ring in metres; the default is Limits.Range.
+	Ring float64
+	// Hidden leaves the kind off the map until the user asks for it.
+	Hidden bool
+}
+
+// Draw sets the style of a kind.
+func Draw[S any](k Kind[S], s Style[S]) {
+	info := k.b.prog.Kinds[k.id]
+	info.Style = KindStyle{Colour: s.Colour, Size: s.Size, Side: s.Side, Ring: s.Ring, Hidden: s.Hidden}
+	if s.Label != nil {
+		info.Style.label = func(state unsafe.Pointer) string { return s.Label((*S)(state)) }
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Derived)) {
+		derive := s.Derived[name]
+		info.Style.derived = append(info.Style.derived, Attribute{name, false, func(state unsafe.Pointer) float64 { return derive((*S)(state)) }})
+	}
+	if !(s.Side >= 0 && finite(s.Side) && s.Ring >= 0 && finite(s.Ring)) {
+		k.b.wrong("style of kind %s: side %g m and ring %g m must be 0 or more, and finite", info.Name, s.Side, s.Ring)
+	}
+}
+
+// Plot is a chart of several series over simulated time, on one axis.
+type Plot struct {
+	Title string `json:"title"`
+	// Series are the names of counters, gauges, samples or tables.
+	Series []string `json:"series"`
+}
+
+// Plot adds a chart of the named series to the live view and the report.
+func (b *Builder) Plot(title string, series ...string) {
+	b.prog.Plots = append(b.prog.Plots, Plot{title, slices.Clone(series)})
+}
+
+// checkDrawing runs after setup, since styles and plots may name what is declared later.
+func (b *Builder) checkDrawing() {
+	p := b.prog
+	for _, plot := range p.Plots {
+		if len(plot.Series) == 0 {
+			b.fail("plot %q has no series", plot.Title)
+		}
+		for _, name := range plot.Series {
+			if !slices.ContainsFunc(p.Series, func(s *SeriesInfo) bool { return s.Name == name }) {
+				b.fail("plot %q: series %q is not declared", plot.Title, name)
+			}
+		}
+	}
+	for i, k := range p.Kinds {
+		for _, name := range []string{k.Style.Colour, k.Style.Size} {
+			if name == "" {
+				continue
+			}
+			if _, ok := p.Attribute(uint16(i), name); !ok {
+				b.fail("style of kind %s: it has no attribute %q: name a numeric field of its state, or add it to Derived", k.Name, name)
+			}
+		}
+	}
+}

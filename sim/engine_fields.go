@@ -1,0 +1,242 @@
+package sim
+
+import (
+	"bytes"
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"unsafe"
+)
+
+// What follows shows states, payloads and rows to people, field by field.
+
+const (
+	// shownElements is how many elements of a list are shown, and shownText how many bytes of any value.
+	shownElements = 32
+	shownText     = 1000
+)
+
+// Field is one field of a value, for people. Those of nested structs have dotted names.
+type Field struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+	Unit  string `json:"unit,omitempty"`
+	// Number is the value of a finite number or a boolean. Times and durations are in seconds.
+	Number *float64 `json:"number,omitempty"`
+	// Entity says that Value is the id of an entity.
+	Entity bool `json:"entity,omitempty"`
+}
+
+// KindStyle is a Style without its type.
+type KindStyle struct {
+	Colour, Size string
+	Side, Ring   float64
+	Hidden       bool
+
+	label   func(state unsafe.Pointer) string
+	derived []Attribute
+}
+
+// Attribute is a number that each entity of a kind has.
+type Attribute struct {
+	Name string
+	// Public says that Read takes the entity's published Body and not its state.
+	Public bool
+	Read   func(unsafe.Pointer) float64
+}
+
+// publicPrefix starts the names of published attributes.
+const publicPrefix = "public."
+
+// Attributes lists the numeric fields of a kind's state, what its style derives from them, and those that can be published.
+func (p *Program) Attributes(kind uint16) (list []Attribute) {
+	add := func(t reflect.Type, prefix string) {
+		eachLeaf(t, func(f reflect.StructField) {
+			read := numberReader(f.Type)
+			if read != nil && !slices.ContainsFunc(list, func(a Attribute) bool { return a.Name == prefix+f.Name }) {
+				list = append(list, Attribute{prefix + f.Name, prefix != "", func(v unsafe.Pointer) float64 { return read(unsafe.Add(v, f.Offset)) }})
+			}
+		})
+	}
+	k := p.Kinds[kind]
+	list = slices.Clone(k.Style.derived)
+	add(k.codec.typ, "")
+	for _, t := range p.public {
+		add(t, publicPrefix)
+	}
+	return list
+}
+
+// Attribute finds one by name, in any letter case. The prefix of a published one is needed only if the state has the name too.
+func (p *Program) Attribute(kind uint16, name string) (Attribute, bool) {
+	for _, a := range p.Attributes(kind) {
+		if strings.EqualFold(a.Name, name) || strings.EqualFold(a.Name, publicPrefix+name) {
+			return a, true
+		}
+	}
+	return Attribute{}, false
+}
+
+// Label returns what the kind's style calls an entity, or nothing.
+func (k *KindInfo) Label(state unsafe.Pointer) string {
+	if k.Style.label == nil {
+		return ""
+	}
+	return clipped(k.Style.label(state))
+}
+
+// Fields shows a state, and what the kind's style derives from it.
+func (k *KindInfo) Fields(state unsafe.Pointer) []Field {
+	list := fieldsOf(k.codec.typ, state)
+	for _, a := range k.Style.derived {
+		v := a.Read(state)
+		list = append(list, Field{Name: a.Name, Value: strconv.FormatFloat(v, 'g', -1, 64), Number: finiteOrNil(v)})
+	}
+	return list
+}
+
+// PayloadFields shows the payload of an event.
+func (p *Program) PayloadFields(event uint16, payload unsafe.Pointer) []Field {
+	if int(event) >= len(p.Events) {
+		return nil
+	}
+	return fieldsOf(p.Events[event].codec.typ, payload)
+}
+
+// PublicFields shows published attributes, read as each type that the model declares for them.
+func (p *Program) PublicFields(public *Body) (list []Field) {
+	for _, t := range p.public {
+		list = append(list, fieldsOf(t, unsafe.Pointer(public))...)
+	}
+	return list
+}
+
+// RowFields shows a row of a table under the names of its columns.
+func (s *SeriesInfo) RowFields(row []byte) (list []Field) {
+	for _, c := range s.Columns {
+		v := reflect.New(c.Type).UnsafePointer()
+		copy(unsafe.Slice((*byte)(v), c.Type.Size()), row[c.Offset:])
+		list = append(list, fieldOf(reflect.StructField{Name: c.Name, Type: c.Type}, v))
+		list[len(list)-1].Unit = c.Unit
+	}
+	return list
+}
+
+// decodedFields shows an encoded value.
+func (c *codec) decodedFields(data []byte) []Field {
+	v := reflect.New(c.typ).UnsafePointer()
+	if _, err := c.load(v, data); err != nil {
+		return []Field{{Name: "value", Value: clipped(fmt.Sprintf("%x", data))}}
+	}
+	return fieldsOf(c.typ, v)
+}
+
+func fieldsOf(t reflect.Type, v unsafe.Pointer) (list []Field) {
+	eachLeaf(t, func(f reflect.StructField) { list = append(list, fieldOf(f, v)) })
+	return list
+}
+
+// eachLeaf yields the fields of t that are not structs, with their whole names and offsets.
+func eachLeaf(t reflect.Type, yield func(reflect.StructField)) {
+	if t.Kind() != reflect.Struct {
+		yield(reflect.StructField{Name: "value", Type: t})
+		return
+	}
+	for f := range t.Fields() {
+		switch {
+		case f.Name == "_":
+		case f.Type.Kind() != reflect.Struct || f.Type.Implements(reflect.TypeFor[fmt.Stringer]()):
+			yield(f)
+		default:
+			eachLeaf(f.Type, func(inner reflect.StructField) {
+				inner.Name, inner.Offset = f.Name+"."+inner.Name, f.Offset+inner.Offset
+				yield(inner)
+			})
+		}
+	}
+}
+
+func fieldOf(f reflect.StructField, within unsafe.Pointer) Field {
+	p := unsafe.Add(within, f.Offset)
+	field := Field{Name: f.Name, Value: valueText(value(f.Type, p)), Unit: f.Tag.Get("unit"), Entity: f.Type == reflect.TypeFor[EntityID]()}
+	if read := numberReader(f.Type); read != nil {
+		field.Number = finiteOrNil(read(p))
+	}
+	return field
+}
+
+func finiteOrNil(v float64) *float64 {
+	if !finite(v) {
+		return nil
+	}
+	return &v
+}
+
+func valueText(v reflect.Value) string {
+	if k := v.Kind(); k != reflect.Array && k != reflect.Slice || v.Type().Implements(reflect.TypeFor[fmt.Stringer]()) {
+		return clipped(fmt.Sprintf("%+v", v.Interface()))
+	}
+	if v.Type().Elem() == reflect.TypeFor[byte]() {
+		if text := bytes.TrimRight(v.Bytes(), "\x00"); isPrintable(text) {
+			return clipped(string(text))
+		}
+	}
+	if v.Len() > shownElements {
+		return clipped(fmt.Sprintf("%+v and %d more", v.Slice(0, shownElements).Interface(), v.Len()-shownElements))
+	}
+	return clipped(fmt.Sprintf("%+v", v.Interface()))
+}
+
+func isPrintable(text []byte) bool {
+	return !bytes.ContainsFunc(text, func(r rune) bool { return r == '\uFFFD' || !strconv.IsPrint(r) })
+}
+
+func clipped(s string) string {
+	if len(s) > shownText {
+		s = s[:shownText] + "…"
+	}
+	return strings.ToValidUTF8(s, "\uFFFD")
+}
+
+// numberReader returns what reads a number or boolean of type t, or nil for any other type and for ids.
+func numberReader(t reflect.Type) func(unsafe.Pointer) float64 {
+	switch t {
+	case reflect.TypeFor[EntityID]():
+		return nil
+	case reflect.TypeFor[Time](), reflect.TypeFor[Duration]():
+		return func(p unsafe.Pointer) float64 { return (*Duration)(p).Seconds() }
+	}
+	switch t.Kind() {
+	case reflect.Bool, reflect.Uint8:
+		return readAs[uint8]
+	case reflect.Uint16:
+		return readAs[uint16]
+	case reflect.Uint32:
+		return readAs[uint32]
+	case reflect.Uint64:
+		return readAs[uint64]
+	case reflect.Uint:
+		return readAs[uint]
+	case reflect.Int8:
+		return readAs[int8]
+	case reflect.Int16:
+		return readAs[int16]
+	case reflect.Int32:
+		return readAs[int32]
+	case reflect.Int64:
+		return readAs[int64]
+	case reflect.Int:
+		return readAs[int]
+	case reflect.Float32:
+		return readAs[float32]
+	case reflect.Float64:
+		return readAs[float64]
+	}
+	return nil
+}
+
+func readAs[N uint8 | uint16 | uint32 | uint64 | uint | int8 | int16 | int32 | int64 | int | float32 | float64](p unsafe.Pointer) float64 {
+	return float64(*(*N)(p))
+}
