@@ -1,15 +1,16 @@
 package sim
 
 import (
-	"maps"
+	"reflect"
 	"slices"
+	"strings"
 	"unsafe"
 )
 
 // Style says how the live view shows the entities of a kind. It affects no result, and every field is optional.
 type Style[S any] struct {
 	// Label names an entity for people, such as "ATL to LAX". It must not change the state.
-	Label func(s *S) string
+	Label func(id EntityID, s *S) string
 	// Derived are attributes computed from the state. Its numeric and boolean fields are attributes anyway.
 	Derived map[string]func(s *S) float64
 	// Colour and Size name the attributes that the map begins with.
@@ -26,13 +27,16 @@ type Style[S any] struct {
 func Draw[S any](k Kind[S], s Style[S]) {
 	info := k.b.prog.Kinds[k.id]
 	info.Style = KindStyle{Colour: s.Colour, Size: s.Size, Side: s.Side, Ring: s.Ring, Hidden: s.Hidden}
-	if s.Label != nil {
-		info.Style.label = func(state unsafe.Pointer) string { return s.Label((*S)(state)) }
+	if label := s.Label; label != nil {
+		info.Style.label = func(id EntityID, state unsafe.Pointer) string { return label(id, (*S)(state)) }
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.Derived)) {
-		derive := s.Derived[name]
+	for name, derive := range s.Derived {
+		if derive == nil {
+			k.b.fail("style of kind %s: derived attribute %q has no function", info.Name, name)
+		}
 		info.Style.derived = append(info.Style.derived, Attribute{name, false, func(state unsafe.Pointer) float64 { return derive((*S)(state)) }})
 	}
+	slices.SortFunc(info.Style.derived, func(a, b Attribute) int { return strings.Compare(a.Name, b.Name) })
 	if !(s.Side >= 0 && finite(s.Side) && s.Ring >= 0 && finite(s.Ring)) {
 		k.b.wrong("style of kind %s: side %g m and ring %g m must be 0 or more, and finite", info.Name, s.Side, s.Ring)
 	}
@@ -65,7 +69,7 @@ func (b *Builder) checkDrawing() {
 	}
 	for i, k := range p.Kinds {
 		for _, name := range []string{k.Style.Colour, k.Style.Size} {
-			if name == "" {
+			if name == "" || k.plainlyHas(name) {
 				continue
 			}
 			if _, ok := p.Attribute(uint16(i), name); !ok {
@@ -73,4 +77,16 @@ func (b *Builder) checkDrawing() {
 			}
 		}
 	}
+}
+
+// plainlyHas finds the usual attributes without listing all, which every run of a sweep would pay for.
+func (k *KindInfo) plainlyHas(name string) bool {
+	if slices.ContainsFunc(k.Style.derived, func(a Attribute) bool { return a.Name == name }) {
+		return true
+	}
+	if k.codec.typ.Kind() != reflect.Struct {
+		return false
+	}
+	f, ok := k.codec.typ.FieldByName(name)
+	return ok && len(f.Index) == 1 && name != "_" && numberReader(f.Type) != nil
 }

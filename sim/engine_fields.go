@@ -35,7 +35,7 @@ type KindStyle struct {
 	Side, Ring   float64
 	Hidden       bool
 
-	label   func(state unsafe.Pointer) string
+	label   func(id EntityID, state unsafe.Pointer) string
 	derived []Attribute
 }
 
@@ -80,11 +80,11 @@ func (p *Program) Attribute(kind uint16, name string) (Attribute, bool) {
 }
 
 // Label returns what the kind's style calls an entity, or nothing.
-func (k *KindInfo) Label(state unsafe.Pointer) string {
+func (k *KindInfo) Label(id EntityID, state unsafe.Pointer) string {
 	if k.Style.label == nil {
 		return ""
 	}
-	return clipped(k.Style.label(state))
+	return clipped(k.Style.label(id, state))
 }
 
 // Fields shows a state, and what the kind's style derives from it.

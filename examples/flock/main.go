@@ -30,6 +30,7 @@ func setup(b *sim.Builder, p *params) error {
 	birds := sim.DefineKind[bird](b, "bird", "flies straight and adjusts its heading once a second")
 	look := sim.DefineEvent[sim.None](b, "look", sim.Planned)
 	neighbours := sim.DefineSample(b, "neighbours", "birds", "birds that a bird sees when it looks around")
+	sim.Draw(birds, sim.Style[bird]{Colour: "Heading"})
 
 	sim.OnStart(birds, func(c *sim.Context, _ *bird) { look.Schedule(c, c.Rand().ExpDuration(sim.Second), sim.None{}) })
 	sim.Handle(birds, look, func(c *sim.Context, s *bird, _ sim.None) {

@@ -128,6 +128,7 @@ func newAirspace(b *sim.Builder, p *Params) (*airspace, error) {
 	})
 	m.declare(b)
 	m.populate(b)
+	m.draw(b)
 	return m, nil
 }
 

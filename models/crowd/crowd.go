@@ -112,9 +112,34 @@ func setup(b *sim.Builder, p *Params) error {
 	sim.Handle(w.kind, turn, w.turn)
 	w.populate(b)
 	w.survey = newSurvey(b)
+	w.draw(b)
 	b.Results(w.results)
 	b.Pictures(w.pictures)
 	return nil
+}
+
+// draw says how the live view shows the model.
+func (w *crowd) draw(b *sim.Builder) {
+	style := sim.Style[person]{
+		Label: func(_ sim.EntityID, s *person) string {
+			if s.Group == 0 {
+				return "in no group"
+			}
+			return fmt.Sprint("in group ", s.Group)
+		},
+		Derived: map[string]func(*person) float64{
+			"course": func(s *person) float64 {
+				return wrap(fp.Unfused(sim.Atan2(s.Heading.X, s.Heading.Y)*(180/math.Pi)), 360)
+			},
+		},
+		Colour: "course",
+	}
+	if w.members() > 0 {
+		style.Colour = "Group"
+	}
+	sim.Draw(w.kind, style)
+	b.Plot("Alignment of headings", "order")
+	b.Plot("Neighbours of a person", "neighbours")
 }
 
 func (p *Params) check() error {

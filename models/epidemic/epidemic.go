@@ -44,6 +44,10 @@ type town struct {
 	Leaping bool
 }
 
+func (s *town) population() int64 { return s.Susceptible + s.Infectious + s.Recovered }
+
+func (s *town) share(people int64) float64 { return float64(people) / float64(max(1, s.population())) }
+
 // model is what the handlers share. It does not change after setup.
 type model struct {
 	*Params
@@ -92,13 +96,32 @@ func setup(b *sim.Builder, p *Params) error {
 	sim.Handle(m.kind, m.step, m.onStep)
 	sim.Handle(m.kind, m.leap, m.onLeap)
 	sim.Handle(m.kind, m.arrive, m.onArrive)
+	m.draw(b)
 	b.Results(m.results)
 	return nil
 }
 
+// draw says how the live view shows the model.
+func (m *model) draw(b *sim.Builder) {
+	sim.Draw(m.kind, sim.Style[town]{
+		Label: func(id sim.EntityID, _ *town) string { return m.towns[id-1].Name },
+		Derived: map[string]func(*town) float64{
+			"population":       func(s *town) float64 { return float64(s.population()) },
+			"share_infectious": func(s *town) float64 { return s.share(s.Infectious) },
+			"share_infected":   func(s *town) float64 { return s.share(s.Infectious + s.Recovered) },
+		},
+		Colour: "share_infected", Size: "population",
+	})
+	b.Plot("Infectious people", "infectious")
+	b.Plot("New cases", "infections")
+	if m.hasTravel() {
+		b.Plot("Towns that have had a case", "towns_reached")
+	}
+}
+
 // rates returns a town's infections, recoveries and proposed journeys per day.
 func (m *model) rates(s *town) (infection, recovery, journey float64) {
-	infectious, others := float64(s.Infectious), max(1, s.Susceptible+s.Infectious+s.Recovered-1)
+	infectious, others := float64(s.Infectious), max(1, s.population()-1)
 	if m.hasTravel() {
 		journey = fp.Unfused(m.Travel * infectious)
 	}
@@ -179,6 +202,7 @@ func (m *model) onArrive(c *sim.Context, s *town, _ sim.None) {
 	if s.Reached == sim.Never {
 		s.Reached = c.Now()
 		m.reached.Add(c, 1)
+		c.Logf("first case, a traveller from %s", m.towns[c.Source()-1].Name)
 	}
 	if s.Leaping {
 		return

@@ -11,7 +11,7 @@ import (
 func (m *model) results(f *sim.Final) (map[string]any, error) {
 	var people, susceptible int64
 	sim.Each(f, m.kind, func(_ sim.EntityID, s *town) {
-		people += s.Susceptible + s.Infectious + s.Recovered
+		people += s.population()
 		susceptible += s.Susceptible
 	})
 	infectious := m.infectious.Of(f)

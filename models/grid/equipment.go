@@ -1,6 +1,10 @@
 package grid
 
-import "github.com/simnode/simnode/sim"
+import (
+	"fmt"
+
+	"github.com/simnode/simnode/sim"
+)
 
 type unit struct {
 	Row  int
@@ -14,8 +18,21 @@ func (m *model) addUnits(b *sim.Builder) {
 			sim.Add(units, sim.Vec{}, unit{Row: row})
 		}
 	}
+	sim.Draw(units, sim.Style[unit]{
+		Label:   m.unitLabel,
+		Derived: map[string]func(*unit) float64{"mw": func(s *unit) float64 { return m.Units[s.Row].MW }},
+		Colour:  "Down", Size: "mw",
+	})
 	sim.OnStart(units, m.startUnit)
 	sim.Handle(units, m.toggle, m.onToggle)
+}
+
+func (m *model) unitLabel(_ sim.EntityID, s *unit) string {
+	label := fmt.Sprintf("%g MW", m.Units[s.Row].MW)
+	if len(m.Buses) > 0 {
+		label += " at " + m.Units[s.Row].Bus
+	}
+	return label
 }
 
 // startUnit draws from the stationary distribution, so that a run needs no warm-up.
@@ -55,11 +72,26 @@ type line struct {
 	Trip   sim.Ref
 }
 
+func (s *line) open() float64 {
+	if s.Status.Open {
+		return 1
+	}
+	return 0
+}
+
 func (m *model) addLines(b *sim.Builder) {
 	lines := sim.DefineKind[line](b, "line", "a line with its breaker")
 	for row := range m.Lines {
 		sim.Add(lines, sim.Vec{}, line{Status: lineStatus{Row: row}})
 	}
+	sim.Draw(lines, sim.Style[line]{
+		Label: func(_ sim.EntityID, s *line) string {
+			l := &m.Lines[s.Status.Row]
+			return l.Name + ", " + l.From + " to " + l.To
+		},
+		Derived: map[string]func(*line) float64{"open": (*line).open},
+		Colour:  "open",
+	})
 	sim.Handle(lines, m.fault, func(c *sim.Context, s *line, _ sim.None) {
 		m.note(c, lineFault, s.Status.Row)
 		if s.Faults++; s.Faults == 1 {
@@ -82,6 +114,7 @@ func (m *model) addLines(b *sim.Builder) {
 func (m *model) switchBreaker(c *sim.Context, s *line, what incidentKind) {
 	s.Status.Open = what == breakerOpened
 	m.note(c, what, s.Status.Row)
+	c.Logf("%s on line %s", what, m.Lines[s.Status.Row].Name)
 	m.lineStatus.Send(c, operatorID, m.Islanding, s.Status)
 }
 
@@ -100,6 +133,7 @@ func (m *model) addBuses(b *sim.Builder) {
 			m.beat.Init(b, id, sim.Time(m.Heartbeat), sim.None{})
 		}
 	}
+	sim.Draw(buses, sim.Style[bus]{Label: func(_ sim.EntityID, s *bus) string { return m.buses[s.Row].Name }, Colour: "Shedding"})
 	sim.Handle(buses, m.shed, m.onShed)
 	sim.Handle(buses, m.beat, func(c *sim.Context, s *bus, _ sim.None) {
 		if s.Faults == 0 {

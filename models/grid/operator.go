@@ -28,6 +28,10 @@ func (m *model) addOperator(b *sim.Builder) {
 		s.Buses = append(s.Buses, busView{Capacity: w})
 	}
 	kind := sim.DefineKind[operator](b, "operator", "forms islands, orders load shedding and watches the agents")
+	sim.Draw(kind, sim.Style[operator]{Derived: map[string]func(*operator) float64{
+		"islands":     func(s *operator) float64 { return float64(len(s.Islands)) },
+		"unserved_mw": func(s *operator) float64 { return s.Unserved.mw() },
+	}})
 	sim.Add(kind, sim.Vec{}, s)
 	m.hour.Init(b, operatorID, 0, sim.None{})
 	if m.Heartbeat > 0 {
@@ -81,6 +85,7 @@ func (m *model) onLineStatus(c *sim.Context, s *operator, l lineStatus) {
 	switch {
 	case len(s.Islands) > before:
 		m.note(c, islanded, l.Row)
+		c.Logf("without line %s the network is in %d islands", m.Lines[l.Row].Name, len(s.Islands))
 	case len(s.Islands) < before:
 		m.note(c, rejoined, l.Row)
 	}
@@ -140,6 +145,7 @@ func (m *model) onRollCall(c *sim.Context, s *operator, _ sim.None) {
 			b.Lost = true
 			m.lost.Add(c, 1)
 			m.note(c, agentLost, i)
+			c.Logf("the agent of bus %s has missed %d heartbeats", m.buses[i].Name, b.Missed)
 		case b.Lost && b.Missed == 0:
 			b.Lost = false
 			m.lost.Add(c, -1)

@@ -180,6 +180,9 @@ func (g *grid) declare(b *sim.Builder) {
 	g.population = sim.DefineGauge(b, "population", "cells", "live cells", float64(len(g.start)), at...)
 	g.births = sim.DefineCounter(b, "births", "cells", "cells born")
 	g.deaths = sim.DefineCounter(b, "deaths", "cells", "cells that died")
+	sim.Draw(g.kind, sim.Style[cell]{Label: g.label, Colour: "Alive", Side: 1})
+	b.Plot("Live cells", "population")
+	b.Plot("Births and deaths", "births", "deaths")
 	b.Results(g.results)
 	b.Pictures(g.pictures)
 }
@@ -266,6 +269,11 @@ func (g *grid) changed(c *sim.Context, s *cell) {
 func (g *grid) place(id sim.EntityID) (col, row int) {
 	i := int(id - 1)
 	return i % g.width, i / g.width
+}
+
+func (g *grid) label(id sim.EntityID, _ *cell) string {
+	col, row := g.place(id)
+	return fmt.Sprintf("column %d, row %d", col, row)
 }
 
 // at returns the cell at a place, or 0 beyond a border that does not wrap.

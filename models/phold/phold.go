@@ -56,7 +56,9 @@ func setup(b *sim.Builder, p *Params) error {
 	b.SetEnd(sim.Time(60 * sim.Second))
 	pick := uniform(p.Entities)
 	space, place := sim.Space{}, func(int64) sim.Vec { return sim.Vec{} }
+	style := sim.Style[State]{Colour: "Count"}
 	if p.Destinations == "spatial" {
+		style.Side = 1
 		g := newGrid(p)
 		b.SetSpace(g.space())
 		space, pick, place = g.space(), g.pick, g.place
@@ -84,6 +86,7 @@ func setup(b *sim.Builder, p *Params) error {
 		s.Count++
 		send(c)
 	})
+	sim.Draw(k, style)
 	for i := range p.Entities {
 		sim.Add(k, place(i), State{})
 	}

@@ -91,8 +91,27 @@ func setup(b *sim.Builder, p *Params) error {
 	sim.Handle(sources, m.emit, m.onEmit)
 	sim.Handle(stations, m.arrive, m.onArrive)
 	sim.Handle(stations, m.finish, m.onFinish)
+	m.draw(b, stations, sources)
 	b.Results(m.results)
 	return nil
+}
+
+// draw says how the live view shows the model.
+func (m *model) draw(b *sim.Builder, stations sim.Kind[station], sources sim.Kind[source]) {
+	sim.Draw(stations, sim.Style[station]{
+		Label: func(_ sim.EntityID, s *station) string { return m.stations[s.Line.Label].Name },
+		Derived: map[string]func(*station) float64{
+			"queue_length": func(s *station) float64 { return float64(s.Line.Waiting()) },
+			"share_busy":   func(s *station) float64 { return float64(s.Line.Busy()) / float64(m.stations[s.Line.Label].Servers) },
+		},
+		Colour: "share_busy", Size: "queue_length",
+	})
+	sim.Draw(sources, sim.Style[source]{
+		Label:  func(_ sim.EntityID, s *source) string { return "arrivals at " + m.stations[s.Station].Name },
+		Hidden: true,
+	})
+	b.Plot("Customers", "in_system", "station_waiting", "station_busy")
+	b.Plot("Time waited for a server", "station_wait")
 }
 
 // stationID follows from the order of setup, which alternates stations and their sources.

@@ -1,0 +1,41 @@
+package airspace
+
+import (
+	"fmt"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// draw says how the live view shows the model.
+func (m *airspace) draw(b *sim.Builder) {
+	sim.Draw(m.routeKind, sim.Style[routeState]{
+		Label:  func(_ sim.EntityID, s *routeState) string { return "route " + m.routeLabel(s.Route) },
+		Hidden: true,
+	})
+	sim.Draw(m.aircraftKind, sim.Style[flight]{
+		Label: func(_ sim.EntityID, f *flight) string { return m.flightLabel(*f) },
+		Derived: map[string]func(*flight) float64{
+			"flight_hours": func(f *flight) float64 { return m.net.routes[f.Route].flightTime.Seconds() / sim.Hour.Seconds() },
+		},
+		Colour: "Level", Ring: m.p.Separation,
+	})
+	sim.Draw(m.radarKind, sim.Style[radarState]{
+		Label: func(_ sim.EntityID, s *radarState) string { return "radar " + m.net.codes[s.Airport].String() },
+		Ring:  m.p.RadarRange,
+	})
+	b.Plot("Aircraft in the air", "airborne")
+	b.Plot("Departures and arrivals", "departures", "arrivals")
+	b.Plot("Losses of separation", "conflicts")
+}
+
+func (m *airspace) routeLabel(i int32) string {
+	r := &m.net.routes[i]
+	return m.net.codes[r.origin].String() + " to " + m.net.codes[r.destination].String()
+}
+
+func (m *airspace) flightLabel(f flight) string {
+	if f.Level == 0 { // it is drawn at take-off
+		return m.routeLabel(f.Route)
+	}
+	return fmt.Sprintf("%s, FL%03d", m.routeLabel(f.Route), f.Level)
+}
