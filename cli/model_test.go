@@ -63,6 +63,9 @@ func probe() sim.Model {
 				level.Add(c, 1)
 				wait.Observe(c, c.Rand().Exp(1))
 				rows.Write(c, probeRow{s.N})
+				if s.N == 2 {
+					c.Logf("tick %d", s.N)
+				}
 				if s.N >= 3 {
 					misbehave(c, p.Mode, wait, tick)
 				}

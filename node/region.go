@@ -284,7 +284,7 @@ func (r *region) watch() *sim.Body {
 		r.load.open(m.Time, r.events)
 	}
 	if r.world.trace {
-		r.observe(sim.TraceSeries, sim.OpAdd, 0, nil)
+		r.trace()
 	}
 	if r.blobs.used > 0 && r.isLarge(m) {
 		r.digested.A = r.digestBlob(m)

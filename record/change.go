@@ -25,6 +25,10 @@ func (s *saved) find(o *output) int {
 func (r *Recorder) compareFiles(s *saved) error {
 	o := r.options
 	was, now := s.formats&formatsAsked, o.formatBits()
+	if details := s.formats&formatDetails != 0; s.traced() && details != r.prog.TraceDetails {
+		return &ChangeError{What: "setting record.details", Saved: fmt.Sprint(details), Asked: fmt.Sprint(!details),
+			Remedy: "the table of events has been started with other columns: resume with the saved settings, or start a new run"}
+	}
 	if s.level == o.Level && was == now {
 		return r.sameFiles(s)
 	}

@@ -30,7 +30,8 @@
 //
 // and at level raw also
 //
-//	events    every event handled: time_ns, priority, source, sequence, entity, kind, event
+//	events    every event handled: time_ns, priority, source, sequence, entity, kind, event; with
+//	          sim.Program.TraceDetails also payload and log
 //
 // A model with series by label also gets series.labels: one row per series and label, without quantiles.
 //

@@ -89,6 +89,8 @@ func stream(t *rapid.T, tb testing.TB, end sim.Time) []sim.Observation {
 			o.Op = rapid.SampledFrom([]sim.Op{sim.OpAdd, sim.OpSet}).Draw(t, "op")
 		case wait:
 			o.Op = sim.OpSet
+		case sim.TraceSeries:
+			o.Row = []byte(rapid.SampledFrom([]string{"", "1", "\nline", "{\"N\":1}\na, b\nc"}).Draw(t, "details"))
 		case contacts:
 			o.Op = sim.OpRow
 			o.Row = encode(tb, contact{Seen: true, Small: -3, Distance: o.Value, Since: now, Call: [8]byte{'A', 'B', ','}})

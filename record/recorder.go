@@ -131,7 +131,7 @@ func (r *Recorder) plan() {
 		tables[i].table, tables[i].late = r.planTable(name, columns)
 	}
 	if r.traced = r.traced || r.options.Level == Raw; r.traced {
-		r.events, r.lateEvents = r.planTable("events", eventColumns())
+		r.events, r.lateEvents = r.planTable("events", r.eventColumns())
 	}
 }
 
@@ -223,11 +223,6 @@ func (r *Recorder) Close() (err error) {
 		err = errors.Join(err, o.close())
 	}
 	return err
-}
-
-func eventColumns() []column {
-	return []column{{name: "time_ns", typ: integer}, {name: "priority", typ: text}, {name: "source", typ: unsigned},
-		{name: "sequence", typ: unsigned}, {name: "entity", typ: unsigned}, {name: "kind", typ: text}, {name: "event", typ: text}}
 }
 
 // Observe takes the next observations; see sim.Sink.
@@ -342,36 +337,6 @@ func (r *Recorder) kindName(kind uint16) string {
 		return r.prog.Kinds[kind].Name
 	}
 	return fmt.Sprintf("kind-%d", kind)
-}
-
-// trace writes one event of the raw record.
-func (r *Recorder) trace(o *sim.Observation) error {
-	if r.lateEvents != nil {
-		if err := r.spool.add(o); err != nil {
-			return err
-		}
-	}
-	if r.events == nil {
-		return nil
-	}
-	return r.events.write(r.eventRow(o))
-}
-
-func (r *Recorder) eventRow(o *sim.Observation) []cell {
-	m := sim.Message{Key: o.Key, Seq: o.Seq}
-	r.names.text = r.names.text[:0]
-	r.row = append(r.row[:0], intCell(int64(o.Time)), r.names.cell(m.Priority().String()), uintCell(uint64(m.Source())),
-		uintCell(o.Seq>>16), uintCell(uint64(o.Entity)), r.names.cell(r.kindName(o.Kind)), r.names.cell(r.prog.EventName(m.Event())))
-	return r.row
-}
-
-// arena holds the names in a row of events, so that none is allocated.
-type arena struct{ text []byte }
-
-func (a *arena) cell(s string) cell {
-	at := len(a.text)
-	a.text = append(a.text, s...)
-	return textCell(a.text[at:len(a.text):len(a.text)])
 }
 
 func (k *rows) add(o *sim.Observation) {

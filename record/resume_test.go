@@ -135,6 +135,7 @@ func TestResumedRunIsTheUndisturbedRun(t *testing.T) {
 		n++
 		end := sim.Time(rapid.Int64Range(0, 1e12).Draw(rt, "end"))
 		p := program(t, end, 0, end/2)
+		p.TraceDetails = rapid.Bool().Draw(rt, "details")
 		o := drawOptions(rt, filepath.Join(base, fmt.Sprint(n), "a"))
 		x := &interrupted{t: rt, p: p, o: o, obs: stream(rt, t, end)}
 		reached := end

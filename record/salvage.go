@@ -19,7 +19,7 @@ type Salvager struct {
 
 // NewSalvager returns a Salvager into o.Dir. It holds on to the program's declarations, not to its entities.
 func NewSalvager(p *sim.Program, o Options) *Salvager {
-	declared := &sim.Program{End: p.End, Series: p.Series}
+	declared := &sim.Program{End: p.End, Series: p.Series, TraceDetails: p.TraceDetails}
 	for _, k := range p.Kinds {
 		declared.Kinds = append(declared.Kinds, &sim.KindInfo{Name: k.Name})
 	}

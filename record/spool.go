@@ -20,13 +20,15 @@ const (
 	spoolBlock = 1 << 16
 	// blockHead is a block's length and the CRC-32C of its body, 4 bytes each, little endian.
 	blockHead = 8
+	// withDetails is added to the kind of an event if the length and the text of its details follow.
+	withDetails = 1 << 16
 )
 
 // spool keeps observations in a file of its own that is only appended to, in blocks of about 64 KB.
 //
 // An observation begins with its series + 1 (0: an event) and the time since the one before it in
-// the block. An event goes on with key, sequence, entity and kind; a row with its entity and its
-// bytes; a value with its operation and the value.
+// the block. An event goes on with key, sequence, entity and kind, and with details if the kind says so; a row with its
+// entity and its bytes; a value with its operation and the value.
 type spool struct {
 	*output
 	block []byte
@@ -45,7 +47,11 @@ func (s *spool) add(o *sim.Observation) error {
 		b = binary.AppendUvarint(b, o.Key)
 		b = binary.AppendUvarint(b, o.Seq)
 		b = binary.AppendUvarint(b, uint64(o.Entity))
-		b = binary.AppendUvarint(b, uint64(o.Kind))
+		if len(o.Row) == 0 {
+			b = binary.AppendUvarint(b, uint64(o.Kind))
+		} else {
+			b = appendString(binary.AppendUvarint(b, uint64(o.Kind)+withDetails), string(o.Row))
+		}
 	case o.Op == sim.OpRow:
 		b = append(binary.AppendUvarint(b, uint64(o.Entity)), o.Row...)
 	default:
@@ -151,7 +157,11 @@ func readObservation(r *reader, now sim.Time, series []*series) (o sim.Observati
 	o.Series = uint16(r.integer(int64(len(series)))) - 1
 	o.Time = now + sim.Time(r.integer(math.MaxInt64-int64(now)))
 	if o.Series == sim.TraceSeries {
-		o.Key, o.Seq, o.Entity, o.Kind = r.uvarint(), r.uvarint(), sim.EntityID(r.uvarint()), uint16(r.integer(math.MaxUint16))
+		o.Key, o.Seq, o.Entity = r.uvarint(), r.uvarint(), sim.EntityID(r.uvarint())
+		kind := r.integer(withDetails + math.MaxUint16)
+		if o.Kind = uint16(kind); kind >= withDetails {
+			o.Row = r.bytes(r.count())
+		}
 		return o
 	}
 	s := series[o.Series]

@@ -99,6 +99,8 @@ const (
 	// Of what was recorded before: Recorder.traced and Recorder.late.
 	formatTraced
 	formatLate
+	// formatDetails says that events have the columns of sim.Program.TraceDetails.
+	formatDetails
 	formatsEnd
 
 	formatsAsked = formatCSV | formatParquet | formatRebin
@@ -122,6 +124,9 @@ func (r *Recorder) formatBits() byte {
 	b := r.options.formatBits()
 	if r.traced {
 		b |= formatTraced
+	}
+	if r.traced && r.prog.TraceDetails {
+		b |= formatDetails
 	}
 	if r.late {
 		b |= formatLate

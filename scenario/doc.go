@@ -31,6 +31,7 @@
 //	  level: statistical    # off, summary, statistical (default) or raw
 //	  formats: [csv]        # csv, parquet
 //	  report: true          # write report.html
+//	  details: false        # at level raw, also payloads and log lines
 //
 // A plane takes min (default 0) and max, lists of two or three lengths; a torus takes size, min
 // (default 0) and periodic (a list of x, y, z; default: every axis).

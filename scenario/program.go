@@ -29,6 +29,7 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 		l.setupProblems(err)
 		return nil
 	}
+	program.TraceDetails = l.traceDetails
 	l.checkProgram(program)
 	return program
 }

@@ -15,7 +15,7 @@ type Record struct {
 	Report bool
 }
 
-func recordKeys() []string    { return []string{"level", "formats", "report"} }
+func recordKeys() []string    { return []string{"level", "formats", "report", "details"} }
 func recordLevels() []string  { return []string{"off", "summary", "statistical", "raw"} }
 func recordFormats() []string { return []string{"csv", "parquet"} }
 
@@ -26,10 +26,11 @@ func (l *loader) readRecord() {
 	text := reflect.TypeFor[string]()
 	level := &field{kind: textField, typ: text, enum: recordLevels()}
 	formats := &field{kind: listField, typ: reflect.TypeFor[[]string](), elem: &field{kind: textField, typ: text, enum: recordFormats()}}
-	report := &field{kind: boolField, typ: reflect.TypeFor[bool]()}
+	flag := &field{kind: boolField, typ: reflect.TypeFor[bool]()}
 	l.bindKey(n, "level", level, &r.Level)
 	l.bindKey(n, "formats", formats, &r.Formats)
-	l.bindKey(n, "report", report, &r.Report)
+	l.bindKey(n, "report", flag, &r.Report)
+	l.bindKey(n, "details", flag, &l.traceDetails)
 	if len(r.Formats) == 0 {
 		l.add(l.place("record.formats"), "record.formats", faultf("to record nothing write \"level: off\"; "+choose("", "formats", recordFormats()), "the list is empty"))
 	}

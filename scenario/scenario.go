@@ -87,6 +87,9 @@ func (l *loader) load(data []byte) error {
 // loader is one Load on its way.
 type loader struct {
 	report
+	// traceDetails is record.details, which goes into the program.
+	traceDetails bool
+
 	file      string
 	files     source
 	options   Options

@@ -160,6 +160,8 @@ type Program struct {
 	Limits Limits
 	// Antithetic says that every uniform u of the random streams is replaced by 1-u.
 	Antithetic bool
+	// TraceDetails says that a trace of events includes their payloads and what their handlers log; see Observation.Details.
+	TraceDetails bool
 	// StopEvery is between the times at which a run may be stopped by its entities; 0 means never.
 	StopEvery Duration
 	Kinds     []*KindInfo

@@ -178,10 +178,8 @@ func valueText(v reflect.Value) string {
 	if k := v.Kind(); k != reflect.Array && k != reflect.Slice || v.Type().Implements(reflect.TypeFor[fmt.Stringer]()) {
 		return clipped(fmt.Sprintf("%+v", v.Interface()))
 	}
-	if v.Type().Elem() == reflect.TypeFor[byte]() {
-		if text := bytes.TrimRight(v.Bytes(), "\x00"); isPrintable(text) {
-			return clipped(string(text))
-		}
+	if text, ok := textIn(v); ok {
+		return clipped(text)
 	}
 	if v.Len() > shownElements {
 		return clipped(fmt.Sprintf("%+v and %d more", v.Slice(0, shownElements).Interface(), v.Len()-shownElements))
@@ -189,8 +187,13 @@ func valueText(v reflect.Value) string {
 	return clipped(fmt.Sprintf("%+v", v.Interface()))
 }
 
-func isPrintable(text []byte) bool {
-	return !bytes.ContainsFunc(text, func(r rune) bool { return r == '\uFFFD' || !strconv.IsPrint(r) })
+// textIn returns the printable text that an array or slice of bytes holds before its padding of zeros.
+func textIn(list reflect.Value) (string, bool) {
+	if list.Type().Elem() != reflect.TypeFor[byte]() {
+		return "", false
+	}
+	text := bytes.TrimRight(list.Bytes(), "\x00")
+	return string(text), !bytes.ContainsFunc(text, func(r rune) bool { return r == '\uFFFD' || !strconv.IsPrint(r) })
 }
 
 func clipped(s string) string {

@@ -1,0 +1,31 @@
+package node
+
+import (
+	"unsafe"
+
+	"github.com/simnode/simnode/sim"
+)
+
+var _ sim.Logger = (*region)(nil)
+
+// trace observes the event that is about to be handled.
+func (r *region) trace() {
+	var details []byte
+	if r.Logging() {
+		payload := unsafe.Pointer(&r.msg.Body)
+		if r.isLarge(r.msg) {
+			payload = unsafe.Pointer(unsafe.SliceData(r.Payload(r.msg)))
+		}
+		details = r.world.prog.PayloadLine(r.msg.Event(), payload)
+	}
+	r.observe(sim.TraceSeries, sim.OpAdd, 0, details)
+}
+
+// Logging implements sim.Logger.
+func (r *region) Logging() bool { return r.world.trace && r.world.prog.TraceDetails }
+
+// Log implements sim.Logger. The trace of an event is the first of its observations, which stay in the batch until it is over.
+func (r *region) Log(line string) {
+	o := &r.obs.obs[len(r.obs.obs)-int(r.observed)]
+	o.Row = sim.AppendLog(o.Row, line)
+}
