@@ -11,7 +11,7 @@ import (
 // before its own, and of its own line none but those of its own folder.
 const layers = `
 usage limits watchdog hugepages prefetch textfile fp stored web
-stats k8s/image
+stats picture k8s/image
 sim
 spatial design
 partition

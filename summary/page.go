@@ -18,7 +18,7 @@ func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
 	}
 	doc := report.Report{
 		Title: title, Model: s.Model, Scenario: s.Scenario, Facts: s.facts(),
-		Results: json.RawMessage(s.Results), End: program.End, Pictures: pictures,
+		Results: json.RawMessage(s.Results), End: program.End, Pictures: pictures, ModelPlots: program.Plots,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(),
 	}
 	final := r.Outcome.Final(r.Recorder)

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/record/report"
 )
 
@@ -28,8 +29,8 @@ type parallelAxis struct {
 type parallelLine struct {
 	pointRow
 	Path string
-	// Heat places the mean between the lowest, 0, and the highest, 100.
-	Heat int
+	// Colour places the mean between the lowest and the highest.
+	Colour picture.Colour
 }
 
 func (s *section) parallel(factors []factor, log bool) *parallel {
@@ -74,7 +75,7 @@ func (p *parallel) add(f factor, x, length int, colours bool) {
 	for i, position := range positions {
 		l, y := &p.Lines[i], int(math.Round((high-position)/cmp.Or(high-low, 1)*parallelHeight))
 		if l.Path += fmt.Sprintf("%d,%d ", x, y); colours {
-			l.Heat = 100 - 100*y/parallelHeight
+			l.Colour = picture.Quantity(0.95 - 0.8*float64(y)/parallelHeight) // the very ends would not show on a light or a dark page
 		}
 		if position == low || position == high || y >= labelHeight && y <= parallelHeight-labelHeight {
 			axis.Ticks[y] = report.Shorten(f.text(l.Index), length)

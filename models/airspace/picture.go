@@ -13,13 +13,14 @@ import (
 	svg "github.com/ajstarks/svgo"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
 
 // The picture is drawn in tenths of a pixel, so that whole numbers are precise enough.
 const (
-	pictureWidth = 10000
-	legendHeight = 620
+	pictureWidth = 10 * picture.Width
+	legendHeight = 560
 	// maxTracks and maxConflicts bound the size of the picture.
 	maxTracks    = 3000
 	maxConflicts = 3000
@@ -32,13 +33,14 @@ func (m *airspace) pictures(f *sim.Final) ([]sim.Picture, error) {
 	}
 	var buf bytes.Buffer
 	d := drawing{m: m, frame: m.net.frame(pictureWidth), svg: svg.New(&buf)}
+	buf.WriteString(picture.Start(d.frame.width/10, (d.frame.height+legendHeight)/10))
 	d.draw(f, lines)
 	return []sim.Picture{{
 		Name:  "airspace",
 		Title: "Traffic, radars and losses of separation",
 		Caption: fmt.Sprintf("%d flights in %s; the stronger a line, the more flights on it. Equal-area map; coast and borders: Natural Earth.",
 			int64(m.departures.Of(f).Last), sim.Duration(f.End)),
-		SVG: buf.Bytes()[bytes.Index(buf.Bytes(), []byte("<svg")):],
+		SVG: buf.Bytes(),
 	}}, nil
 }
 
@@ -48,15 +50,17 @@ type drawing struct {
 	svg   *svg.SVG
 }
 
+func trackColour() picture.Colour { return picture.Category(0) }
+func radarColour() picture.Colour { return picture.Category(2) }
+
 func (d *drawing) draw(f *sim.Final, lines []outlineLine) {
 	s, w, h := d.svg, d.frame.width, d.frame.height
-	s.Startraw(fmt.Sprintf(`viewBox="0 0 %d %d"`, w, h+legendHeight), `width="100%"`, `font-family="system-ui, sans-serif"`)
-	s.Rect(0, 0, w, h+legendHeight, `fill="#ffffff"`)
+	s.Group(`transform="scale(0.1)"`, fmt.Sprintf(`font-size="%d"`, 10*picture.TextSize))
 	s.ClipPath(`id="airspace-frame"`)
 	s.Rect(0, 0, w, h)
 	s.ClipEnd()
 	s.Group(`clip-path="url(#airspace-frame)"`, `stroke-linejoin="round"`, `stroke-linecap="round"`)
-	s.Rect(0, 0, w, h, `fill="#dde8f0"`)
+	s.Rect(0, 0, w, h, picture.Backdrop.Fill())
 	d.land(lines)
 	d.tracks(f)
 	d.radarDiscs()
@@ -64,8 +68,9 @@ func (d *drawing) draw(f *sim.Final, lines []outlineLine) {
 	shown := d.conflicts(f)
 	d.airports()
 	s.Gend()
-	s.Rect(0, 0, w, h, `fill="none"`, `stroke="#9aa7b0"`, `stroke-width="12"`)
+	s.Rect(0, 0, w, h, `fill="none"`, picture.Rule.Stroke())
 	d.legend(f, shown)
+	s.Gend()
 	s.End()
 }
 
@@ -124,8 +129,8 @@ func (d *drawing) land(lines []outlineLine) {
 		}
 		coast.WriteString(d.path(l.points, true))
 	}
-	d.svg.Path(coast.String(), `fill="#f8f7f3"`, `stroke="#a3adb3"`, `stroke-width="10"`)
-	d.svg.Path(border.String(), `fill="none"`, `stroke="#a3adb3"`, `stroke-width="14"`, `stroke-dasharray="60 30 10 30"`)
+	d.svg.Path(coast.String(), picture.Paper.Fill(), picture.None.Stroke())
+	d.svg.Path(border.String(), `fill="none"`, picture.None.Stroke(), `stroke-dasharray="6 3 1 3"`)
 }
 
 func (d *drawing) regions(boxes []sim.Box) {
@@ -136,13 +141,13 @@ func (d *drawing) regions(boxes []sim.Box) {
 	for _, box := range boxes {
 		b.WriteString(d.path(boxEdge(box), false))
 	}
-	d.svg.Path(b.String(), `fill="none"`, `stroke="#4a2a68"`, `stroke-width="18"`, `stroke-opacity="0.7"`)
+	d.svg.Path(b.String(), `fill="none"`, picture.Border.Stroke())
 }
 
 // radarDiscs draws what each radar covers, as a circle on the sphere.
 func (d *drawing) radarDiscs() {
 	const corners = 48
-	d.svg.Group(`fill="#0b8a7a"`, `fill-opacity="0.06"`, `stroke="#0b8a7a"`, `stroke-opacity="0.75"`, `stroke-width="9"`)
+	d.svg.Group(radarColour().Fill(), `fill-opacity="0.06"`, radarColour().Stroke(), `stroke-opacity="0.75"`)
 	for _, a := range d.m.radar {
 		points := make([]sim.Vec, corners)
 		for i := range points {
@@ -202,8 +207,8 @@ func (d *drawing) tracks(f *sim.Final) {
 			if last >= 0 {
 				d.svg.Gend()
 			}
-			d.svg.Group(`fill="none"`, `stroke="#1d5fa6"`,
-				fmt.Sprintf(`stroke-width="%d"`, 5+3*class), fmt.Sprintf(`stroke-opacity="%.2f"`, 0.12+fp.Unfused(0.05*float64(class))))
+			d.svg.Group(`fill="none"`, trackColour().Stroke(),
+				fmt.Sprintf(`stroke-width="%.1f"`, float64(5+3*class)/10), fmt.Sprintf(`stroke-opacity="%.2f"`, 0.12+fp.Unfused(0.05*float64(class))))
 			last = class
 		}
 		if p := d.path(d.m.greatCircle(t.route), false); p != "" {
@@ -228,7 +233,7 @@ func (m *airspace) greatCircle(route int32) []sim.Vec {
 func (d *drawing) conflicts(f *sim.Final) int {
 	rows := d.m.conflictRows.Rows(f)
 	rows = rows[:min(len(rows), maxConflicts)]
-	d.svg.Group(`fill="#d62f3a"`, `fill-opacity="0.75"`)
+	d.svg.Group(picture.Alarm.Fill(), `fill-opacity="0.75"`)
 	for _, r := range rows {
 		x, y := d.frame.project(sim.Vec{X: r.Row.Longitude, Y: r.Row.Latitude})
 		if d.frame.inside(x, y) {
@@ -241,15 +246,15 @@ func (d *drawing) conflicts(f *sim.Final) int {
 
 // airports marks the airports with a radar, the busiest first, and names those whose name has room.
 func (d *drawing) airports() {
-	const labelWidth, labelHeight = 340, 130
+	const labelWidth, labelHeight = 360, 140
 	var placed [][2]float64
-	d.svg.Group(`font-size="120"`, `fill="#12343b"`, `stroke="#ffffff"`, `stroke-width="36"`, `paint-order="stroke"`, `font-weight="600"`)
+	d.svg.Group(picture.Paper.Stroke(), `stroke-width="3.5"`, `paint-order="stroke"`)
 	for _, a := range d.m.radar {
 		x, y := d.frame.project(d.m.net.place(a))
 		if !d.frame.inside(x, y) {
 			continue
 		}
-		d.svg.Circle(int(x), int(y), 26, `stroke-width="10"`)
+		d.svg.Circle(int(x), int(y), 26, `stroke-width="1"`)
 		room := !slices.ContainsFunc(placed, func(p [2]float64) bool {
 			return math.Abs(p[0]-x) < labelWidth && math.Abs(p[1]-y) < labelHeight
 		})
@@ -263,12 +268,11 @@ func (d *drawing) airports() {
 
 func (d *drawing) legend(f *sim.Final, shown int) {
 	s, y := d.svg, d.frame.height+190
-	s.Group(`font-size="150"`, `fill="#22313a"`)
-	s.Line(200, y, 520, y, `stroke="#1d5fa6"`, `stroke-width="24"`, `stroke-opacity="0.6"`)
+	s.Line(200, y, 520, y, trackColour().Stroke(), `stroke-width="2"`, `stroke-opacity="0.6"`)
 	s.Text(600, y+50, fmt.Sprintf("flights on great circles (%d)", int64(d.m.departures.Of(f).Last)))
-	s.Circle(360, y+240, 90, `fill="#0b8a7a"`, `fill-opacity="0.12"`, `stroke="#0b8a7a"`, `stroke-width="10"`)
+	s.Circle(360, y+240, 90, radarColour().Fill(), `fill-opacity="0.12"`, radarColour().Stroke())
 	s.Text(600, y+290, fmt.Sprintf("radars, range %.0f km (%d)", d.m.p.RadarRange/1000, len(d.m.radar)))
-	s.Circle(4060, y, 40, `fill="#d62f3a"`)
+	s.Circle(4060, y, 40, picture.Alarm.Fill())
 	total := d.m.conflictRows.Count(f)
 	text := fmt.Sprintf("losses of separation (%d)", total)
 	if int64(shown) < total {
@@ -276,11 +280,10 @@ func (d *drawing) legend(f *sim.Final, shown int) {
 	}
 	s.Text(4260, y+50, text)
 	if len(f.Regions) > 1 {
-		s.Line(3900, y+240, 4200, y+240, `stroke="#4a2a68"`, `stroke-width="18"`, `stroke-opacity="0.7"`)
+		s.Line(3900, y+240, 4200, y+240, picture.Border.Stroke())
 		s.Text(4260, y+290, fmt.Sprintf("borders of the %d regions", len(f.Regions)))
 	}
 	d.scale(y)
-	s.Gend()
 }
 
 // scale draws a bar of a round length near a tenth of the width; the projection is true to scale at
@@ -297,7 +300,7 @@ func (d *drawing) scale(y int) {
 	}
 	w := int(round / earthRadius * d.frame.unit)
 	x := d.frame.width - 300 - w
-	d.svg.Path(fmt.Sprintf("M%d %dv60h%dv-60", x, y, w), `fill="none"`, `stroke="#22313a"`, `stroke-width="14"`)
+	d.svg.Path(fmt.Sprintf("M%d %dv60h%dv-60", x, y, w), `fill="none"`, picture.Ink.Stroke())
 	d.svg.Text(x+w/2, y+260, fmt.Sprintf("%g km", round/1000), `text-anchor="middle"`)
 }
 

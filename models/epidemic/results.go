@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -33,8 +34,11 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 
 // pictures draws a map of the towns, coloured by the day of their first case.
 func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
-	const width, margin, unreached = 900, 20, "#bbb"
-	colours := []string{"#0d0887", "#6a00a8", "#b12a90", "#e16462", "#fca636", "#d8d020"}
+	const width, margin, unreached = picture.Width, 20, picture.None
+	colours := make([]picture.Colour, 6)
+	for i := range colours {
+		colours[i] = picture.Quantity(float64(i) / float64(len(colours)-1))
+	}
 	west, east, south, north, largest, lastDay := 180.0, -180.0, 90.0, -90.0, int64(0), 0
 	sim.Each(f, m.kind, func(id sim.EntityID, s *town) {
 		t := m.towns[id-1]
@@ -46,8 +50,7 @@ func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
 	})
 	scale := (width - 2*margin) / max(east-west, 1.5*(north-south), 0.001)
 	legend, daysEach := int((north-south)*scale)+3*margin, lastDay/len(colours)+1
-	svg := fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" font-size="13">`+
-		`<rect width="100%%" height="100%%" fill="#fff"/><g fill-opacity="0.8">`, width, legend+margin)
+	svg := []byte(picture.Start(width, legend+margin) + `<g fill-opacity="0.85">`)
 	sim.Each(f, m.kind, func(id sim.EntityID, s *town) {
 		t, colour := m.towns[id-1], unreached
 		if s.Reached != sim.Never {
@@ -57,7 +60,7 @@ func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
 			margin+fp.Unfused((north-t.Lat)*scale), max(0.7, 10*math.Sqrt(float64(t.Population)/float64(largest))), colour)
 	})
 	for i, colour := range append(colours, unreached) {
-		x, label := margin+125*i, fmt.Sprintf("day %d–%d", i*daysEach, (i+1)*daysEach)
+		x, label := margin+135*i, fmt.Sprintf("day %d–%d", i*daysEach, (i+1)*daysEach)
 		if colour == unreached {
 			label = "not reached"
 		}

@@ -106,7 +106,9 @@ func (m *model) defineSeries(b *sim.Builder) {
 	m.shortages = sim.DefineCounter(b, "shortages", "", "periods with unserved load")
 	m.shedAt = sim.DefineLabeledGauge(b, "shed", "MW", "load that the buses have shed", names)
 	m.log = sim.DefineTable[incident](b, "incidents", "faults and their consequences")
-	b.Plot("Capacity and load", "capacity", "daily_peak")
+	if b.End() > sim.Time(sim.Day) {
+		b.Plot("Capacity and load", "capacity", "daily_peak")
+	}
 	b.Plot("Load that is not served", "unserved", "shed")
 	if len(m.Lines) > 0 {
 		count := len(m.findIslands(make([]bool, len(m.Lines))))

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -68,25 +69,32 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 
 // pictures draws the first incidents, each with its place in the run.
 func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
-	const most, rowHeight, left, length = 30, 22, 480, 400
+	const most, rowHeight, left, length = 30, 22, 520, 420
 	rows := m.log.Rows(f)
 	if len(rows) == 0 {
 		return nil, nil
 	}
-	caption := fmt.Sprintf("Each bar spans the run, from 0 to %v.", f.End)
+	caption := fmt.Sprintf("Each bar spans the run, from 0 to %v. Orange dots are trouble, and blue ones recoveries.", f.End)
 	if len(rows) > most {
 		rows, caption = rows[:most], fmt.Sprintf("The first %d of %d incidents. %s", most, m.log.Count(f), caption)
 	}
-	svg := fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 900 %d" font-family="sans-serif" font-size="13">`+
-		`<rect width="100%%" height="100%%" fill="#fff"/>`, rowHeight*(len(rows)+1))
+	svg := []byte(picture.Start(picture.Width, rowHeight*(len(rows)+1)))
 	for i, r := range rows {
 		y := rowHeight * (i + 1)
 		svg = fmt.Appendf(svg, `<text x="10" y="%d">%v</text><text x="170" y="%[1]d">%[3]s</text>`,
 			y+4, r.Time-r.Time%sim.Time(sim.Millisecond), html.EscapeString(m.describe(r.Row)))
-		svg = fmt.Appendf(svg, `<path d="M%d %dh%d" stroke="#ddd" stroke-width="3"/><circle cx="%.1f" cy="%[2]d" r="5" fill="#37a"/>`,
-			left, y, length, left+length*float64(r.Time)/float64(f.End))
+		svg = fmt.Appendf(svg, `<path d="M%d %dh%d" %s stroke-width="3"/><circle cx="%.1f" cy="%[2]d" r="5" %[6]s/>`,
+			left, y, length, picture.Rule.Stroke(), left+length*float64(r.Time)/float64(f.End), r.Row.colour().Fill())
 	}
 	return []sim.Picture{{Name: "incidents", Title: "Sequence of incidents", Caption: caption, SVG: append(svg, "</svg>"...)}}, nil
+}
+
+func (i incident) colour() picture.Colour {
+	switch i.kind() {
+	case breakerClosed, rejoined, loadRestored, agentBack:
+		return picture.Category(0)
+	}
+	return picture.Alarm
 }
 
 func (m *model) describe(i incident) string {

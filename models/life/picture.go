@@ -7,12 +7,17 @@ import (
 
 	svg "github.com/ajstarks/svgo"
 
+	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
 
 const (
 	// unit is the side of a cell in the picture.
 	unit = 10
+	// tallest is the most height of the picture, in pixels.
+	tallest = 560
+	// countable is from how many pixels on cells are drawn apart.
+	countable = 8
 	// maxDrawn bounds the size of the picture.
 	maxDrawn = 50_000
 )
@@ -35,24 +40,32 @@ func (g *grid) picture(name string, n int64, live []Cell, regions []sim.Box) sim
 	var buf bytes.Buffer
 	s := svg.New(&buf)
 	x, y, w, h := g.window(live)
-	edge := max(w, h)/400 + 1
-	s.Startraw(fmt.Sprintf(`viewBox="%d %d %d %d"`, x, y, w, h), `width="100%"`)
-	s.Rect(x, y, w, h, `fill="#dfe3e6"`)
-	s.Rect(0, 0, g.width*unit, g.height*unit, `fill="#ffffff"`, `stroke="#9aa7b0"`, fmt.Sprintf(`stroke-width="%d"`, edge))
+	scale := min(picture.Width/float64(w), tallest/float64(h))
+	width, height := max(int(scale*float64(w)), 1), max(int(scale*float64(h)), 1)
+	buf.WriteString(picture.Start(width, height))
+	s.Gtransform(fmt.Sprintf("scale(%.6g) translate(%d %d)", scale, -x, -y))
+	s.Rect(x, y, w, h, picture.Backdrop.Fill())
+	s.Rect(0, 0, g.width*unit, g.height*unit, picture.Paper.Fill(), picture.Rule.Stroke())
 	if len(regions) > 1 {
-		s.Path(g.borders(regions), `fill="none"`, `stroke="#b0452c"`, `stroke-opacity="0.6"`, fmt.Sprintf(`stroke-width="%d"`, edge),
-			fmt.Sprintf(`stroke-dasharray="%d"`, 5*edge))
+		s.Path(g.borders(regions), `fill="none"`, picture.Border.Stroke(), `shape-rendering="crispEdges"`)
 	}
-	// A thin edge keeps single cells of a large grid visible.
-	s.Path(squares(live[:min(len(live), maxDrawn)]), `fill="#1b3a5c"`, `stroke="#1b3a5c"`, fmt.Sprintf(`stroke-width="%d"`, max(w, h)/700))
+	// The edge keeps single cells of a large grid visible.
+	s.Path(squares(live[:min(len(live), maxDrawn)]), picture.Category(0).Fill(), picture.Category(0).Stroke())
+	if scale*unit >= countable {
+		s.Path(gaps(live), `fill="none"`, picture.Paper.Stroke())
+	}
+	s.Gend()
 	s.End()
 	caption := fmt.Sprintf("%d live cells on a grid of %d x %d, rule %s; the picture shows the populated area.", len(live), g.width, g.height, g.rule)
+	if len(regions) > 1 {
+		caption += " Grey lines are the borders of regions."
+	}
 	if len(live) > maxDrawn {
 		caption += fmt.Sprintf(" The first %d are drawn.", maxDrawn)
 	}
 	return sim.Picture{
 		Name: name, Title: fmt.Sprintf("Generation %d", n), Caption: caption,
-		SVG: buf.Bytes()[bytes.Index(buf.Bytes(), []byte("<svg")):],
+		SVG: buf.Bytes(),
 	}
 }
 
@@ -83,6 +96,15 @@ func squares(live []Cell) string {
 		}
 		fmt.Fprintf(&b, "M%d %dh%dv%dh%dz", int(live[i].Col)*unit, int(live[i].Row)*unit, n*unit, unit, -n*unit)
 		i += n
+	}
+	return b.String()
+}
+
+// gaps is a path around each cell.
+func gaps(live []Cell) string {
+	var b strings.Builder
+	for i := range live {
+		b.WriteString(squares(live[i : i+1]))
 	}
 	return b.String()
 }

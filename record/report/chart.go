@@ -2,13 +2,15 @@ package report
 
 import (
 	"errors"
-	"image/color"
 	"math"
 	"slices"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/simnode/simnode/picture"
+	"github.com/simnode/simnode/sim"
 )
 
 // Chart is a plot of estimates with their uncertainty.
@@ -45,21 +47,35 @@ type Mark struct{ X, Y, Low, High, BoxLow, BoxHigh, Width float64 }
 
 // Figure draws the chart.
 func (c Chart) Figure() Figure {
-	svg, err := c.draw()
+	var svg []byte
+	p, err := c.plot()
+	if err == nil {
+		svg, err = render(p)
+	}
 	f := newFigure(clip(c.Title), clip(c.Caption), svg, err)
 	for i, curve := range c.Curves {
 		if curve.Name != "" {
-			f.Legend = append(f.Legend, newEntry(i%len(palette()), clip(curve.Name)))
+			f.Legend = append(f.Legend, newEntry(i, clip(curve.Name)))
 		}
 	}
 	return f
 }
 
-func (c Chart) draw() ([]byte, error) {
+// Picture draws the chart, without a legend, as a picture of a model.
+func (c Chart) Picture(name string) (sim.Picture, error) {
+	p, err := c.plot()
+	if err != nil {
+		return sim.Picture{}, err
+	}
+	svg, err := document(p, picture.Width, picture.Width*3/8)
+	return sim.Picture{Name: name, Title: c.Title, Caption: c.Caption, SVG: []byte(svg)}, err
+}
+
+func (c Chart) plot() (*plot.Plot, error) {
 	p := newPlot(c.X.Label, c.Y.Label)
 	var xs, ys []float64
 	for i, curve := range c.Curves {
-		l := layer{shape: c.Shape, colour: palette()[i%len(palette())]}
+		l := layer{shape: c.Shape, colour: picture.Category(i)}
 		for _, m := range curve.Marks {
 			m = Mark{c.X.Scale(m.X), c.Y.Scale(m.Y), c.Y.Scale(m.Low), c.Y.Scale(m.High), c.Y.Scale(m.BoxLow), c.Y.Scale(m.BoxHigh), m.Width}
 			if !fits(m.X) || !fits(m.Y) {
@@ -83,7 +99,7 @@ func (c Chart) draw() ([]byte, error) {
 	if c.Shape == Bars {
 		p.Y.Min = 0
 	}
-	return render(p)
+	return p, nil
 }
 
 func fits(x float64) bool { return math.Abs(x) <= largest }
@@ -91,7 +107,7 @@ func fits(x float64) bool { return math.Abs(x) <= largest }
 // layer draws a curve. Unlike gonum's plotters it puts all marks into three paths, which keeps the page small.
 type layer struct {
 	shape  Shape
-	colour color.NRGBA
+	colour picture.Colour
 	marks  []Mark
 }
 
@@ -108,7 +124,7 @@ func (l layer) Plot(c draw.Canvas, p *plot.Plot) {
 	box := func(x, half, low, high float64) vg.Path {
 		return vg.Rectangle{Min: at(x-half, low), Max: at(x+half, high)}.Path()
 	}
-	radius, width := vg.Length(2.4), vg.Length(1.4)
+	radius, width := vg.Length(2.8), vg.Length(lineWidth)
 	if len(l.marks) > crowd && l.shape == Dots {
 		radius, width = 1.5, 0.3
 	}
@@ -133,9 +149,9 @@ func (l layer) Plot(c draw.Canvas, p *plot.Plot) {
 			solid.Arc(centre, radius, 0, 2*math.Pi)
 		}
 	}
-	c.SetColor(color.NRGBA{l.colour.R, l.colour.G, l.colour.B, 0x38})
+	c.SetColor(l.colour.Opacity(0x38))
 	c.Fill(append(shaded, through(outline...)...))
-	c.SetLineStyle(draw.LineStyle{Color: l.colour, Width: width})
+	c.SetLineStyle(draw.LineStyle{Color: l.colour.Opacity(255), Width: width})
 	c.Stroke(append(lines, through(middle...)...))
 	c.Fill(solid)
 }

@@ -9,7 +9,7 @@
 //     list of what SVG may draw; one that wants more (scripts, references to elsewhere) is left out
 //     with a note that says why.
 //   - Every plot has its units on its axes and can be read in a light and a dark page, on paper, and
-//     without telling red from green (palette: M. Okabe, K. Ito, "Color universal design", 2008).
+//     without telling red from green (see package picture).
 //   - The page stays below 5 MB. It says what it leaves out and which file holds that.
 //   - A run of which there is little (no series, no events, a single region, values missing) gives a
 //     shorter page and never an error.

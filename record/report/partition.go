@@ -10,6 +10,7 @@ import (
 	svg "github.com/ajstarks/svgo"
 
 	"github.com/simnode/simnode/partition"
+	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -42,21 +43,25 @@ func (p Partition) Relative() (list []float64) {
 
 // level is a class of load relative to the mean, and how it looks.
 type level struct {
-	below       float64
-	name, fill  string
-	shade       rune
-	xtermColour int
+	below float64
+	name  string
+	// fill and ink are the colours of the area and of text on it; xterm has the nearest for a terminal.
+	fill, ink picture.Colour
+	xterm     xterm
+	shade     rune
 }
+
+type xterm struct{ fill, ink int }
 
 const legendTitle = "load / mean:"
 
 func levels() []level {
 	return []level{
-		{0.5, "< 0.5", "#87afd7", '·', 110},
-		{0.85, "0.5-0.85", "#c6e0f2", '░', 153},
-		{1.15, "0.85-1.15", "#f0eee4", '▒', 254},
-		{1.5, "1.15-1.5", "#ffc48f", '▓', 216},
-		{math.Inf(1), "> 1.5", "#f4795f", '█', 203},
+		{0.5, "< 0.5", picture.Quantity(0), picture.Paper, xterm{53, 231}, '·'},
+		{0.85, "0.5-0.85", picture.Quantity(0.25), picture.Paper, xterm{60, 231}, '░'},
+		{1.15, "0.85-1.15", picture.Quantity(0.5), picture.Paper, xterm{30, 231}, '▒'},
+		{1.5, "1.15-1.5", picture.Quantity(0.75), picture.Ink, xterm{77, 16}, '▓'},
+		{math.Inf(1), "> 1.5", picture.Quantity(1), picture.Ink, xterm{220, 16}, '█'},
 	}
 }
 
@@ -118,7 +123,7 @@ func (p Partition) tiles(width, height int) (list []tile) {
 	}
 	all, relative, classes := p.bounds(), p.Relative(), levels()
 	for region := range p.Load {
-		t := tile{level: level{fill: "#ffffff", shade: '.', xtermColour: 250}, labels: []string{fmt.Sprint(region)}}
+		t := tile{level: level{fill: picture.Paper, ink: picture.Ink, xterm: xterm{250, 16}, shade: '.'}, labels: []string{fmt.Sprint(region)}}
 		if len(p.Owners) > 0 {
 			t.labels = append(t.labels, p.Owners[region])
 		}
@@ -148,17 +153,17 @@ func (t tile) fitting(columns, lines int) []string {
 
 // SVG returns the drawing with its legend. Labels that do not fit are in a region's tooltip.
 func (p Partition) SVG() []byte {
-	const width, edge, letter, line, entry = 640, 8, 8, 16, 108
+	const width, edge, letter, line, entry = plotWidth - 16, 8, 9, 16, 106
 	var buf bytes.Buffer
 	s, height := svg.New(&buf), p.height(width)
-	s.Startraw(fmt.Sprintf(`viewBox="%d %d %d %d"`, -edge, -edge, width+2*edge, height+3*edge+line), `font-family="sans-serif" font-size="13" fill="#1d2329"`)
+	buf.WriteString(picture.Start(width+2*edge, height+3*edge+2*line+edge/2))
 	s.Title(p.Title)
 	s.Desc(p.Caption)
-	s.Rect(-edge, -edge, width+2*edge, height+3*edge+line, `fill="#ffffff"`)
+	s.Translate(edge, edge)
 	for _, t := range p.tiles(width, height) {
-		s.Group(`text-anchor="middle"`)
+		s.Group(`text-anchor="middle"`, t.ink.Fill())
 		s.Title("region " + strings.Join(t.labels, ", "))
-		s.Rect(t.x, t.y, t.width, t.height, `stroke="#5c6670" fill="`+t.fill+`"`)
+		s.Rect(t.x, t.y, t.width, t.height, picture.Border.Stroke(), t.fill.Fill())
 		labels := t.fitting(t.width/letter, t.height/line)
 		for i, label := range labels {
 			s.Text(t.x+t.width/2, t.y+(t.height-len(labels)*line)/2+i*line+3*line/4, label)
@@ -170,10 +175,11 @@ func (p Partition) SVG() []byte {
 	} else {
 		s.Text(0, base, legendTitle)
 		for i, l := range levels() {
-			s.Square((i+1)*entry, height+edge, line, `stroke="#5c6670" fill="`+l.fill+`"`)
-			s.Text((i+1)*entry+line+edge, base, l.name)
+			s.Square(i*entry, height+3*edge/2+line, line, l.fill.Fill())
+			s.Text(i*entry+line+edge/2, base+line+edge/2, l.name)
 		}
 	}
+	s.Gend()
 	s.End()
-	return buf.Bytes()[bytes.Index(buf.Bytes(), []byte("<svg")):]
+	return buf.Bytes()
 }

@@ -50,7 +50,7 @@ func TestPartitionShowsLoadAndNames(t *testing.T) {
 	if text := p.Text(false); !strings.Contains(text, "· 0.20 ·") || !strings.Contains(text, "█ east █") {
 		t.Errorf("shades:\n%s", text)
 	}
-	if text := p.Text(true); !strings.Contains(text, "48;5;203m") || strings.Contains(text, "█") {
+	if text := p.Text(true); !strings.Contains(text, "48;5;220m") || strings.Contains(text, "█") {
 		t.Errorf("colours: %q", text)
 	}
 	r := full()

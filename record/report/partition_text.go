@@ -43,7 +43,7 @@ func (p Partition) Text(colour bool) string {
 func (l level) paint(label string, columns int, colour bool) string {
 	free := columns - len([]rune(label))
 	if colour {
-		return fmt.Sprintf("\x1b[38;5;16;48;5;%dm%*s%s%*s\x1b[0m", l.xtermColour, free/2, "", label, free-free/2, "")
+		return fmt.Sprintf("\x1b[38;5;%d;48;5;%dm%*s%s%*s\x1b[0m", l.xterm.ink, l.xterm.fill, free/2, "", label, free-free/2, "")
 	}
 	if label != "" && free >= 4 {
 		label, free = " "+label+" ", free-2

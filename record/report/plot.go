@@ -1,28 +1,22 @@
 package report
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"image/color"
 	"math"
 	"strings"
 	"unicode"
 
 	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
-	"gonum.org/v1/plot/vg/vgsvg"
 
+	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
 
 const (
-	// Size of a plot in points; the page stretches it to its column.
-	plotWidth  vg.Length = 520
-	plotHeight vg.Length = 190
 	// maxSteps bounds the size of a line: more bins are averaged together.
 	maxSteps = 720
 	// maxBars is how many regions a bar chart shows.
@@ -31,23 +25,10 @@ const (
 	largest = 1e200
 )
 
-// palette returns the colours of lines, told apart by every common sort of colour vision and legible
-// on white and on black.
-func palette() []color.NRGBA {
-	return []color.NRGBA{
-		{0x00, 0x72, 0xb2, 0xff}, {0xd5, 0x5e, 0x00, 0xff}, {0x00, 0x9e, 0x73, 0xff}, {0xcc, 0x79, 0xa7, 0xff},
-		{0xe6, 0x9f, 0x00, 0xff}, {0x56, 0xb4, 0xe9, 0xff}, {0x94, 0x6c, 0x3d, 0xff}, {0x8a, 0x8a, 0x8a, 0xff},
-	}
-}
-
-// ink and faint stand for the page's own colours, which differ between light and dark.
-func ink() color.NRGBA   { return color.NRGBA{0x12, 0x34, 0x56, 0xff} }
-func faint() color.NRGBA { return color.NRGBA{0x65, 0x43, 0x21, 0xff} }
-
 // Line is a series over time: the values of equal intervals, NaN where there is none.
 type Line struct {
 	Values []float64
-	// Colour is an index into the palette.
+	// Colour is the number of a picture.Category.
 	Colour int
 }
 
@@ -63,26 +44,35 @@ func drawable(values []float64) bool {
 
 // PlotSeries draws a series over simulated time up to end.
 func PlotSeries(s Series, end sim.Time) ([]byte, error) {
-	label := s.Unit
+	return PlotLine(Line{Values: s.Stats.Bins}, end, quantity(s, end), s.counts())
+}
+
+// counts reports whether the values of the series are what was added in each interval.
+func (s Series) counts() bool { return s.Kind == sim.CounterSeries || s.Kind == sim.TableSeries }
+
+// quantity names what the values of a series are, with their unit.
+func quantity(s Series, end sim.Time) string {
 	switch s.Kind {
 	case sim.CounterSeries:
-		label = join(s.Unit, "per "+binWidth(len(s.Stats.Bins), end))
+		return join(s.Unit, "per "+binWidth(len(s.Stats.Bins), end))
 	case sim.TableSeries:
-		label = "rows per " + binWidth(len(s.Stats.Bins), end)
+		return "rows per " + binWidth(len(s.Stats.Bins), end)
 	case sim.GaugeSeries:
-		label = join(s.Unit, "(average)")
-	case sim.SampleSeries:
-		label = join(s.Unit, "(mean)")
+		return join(s.Unit, "(average)")
 	}
-	zero := s.Kind == sim.CounterSeries || s.Kind == sim.TableSeries
-	return PlotLine(Line{Values: s.Stats.Bins}, end, label, zero)
+	return join(s.Unit, "(mean)")
 }
 
 func join(unit, what string) string { return strings.TrimSpace(unit + " " + what) }
 
-// binWidth prints the length of one of n bins of [0, end).
+// binWidth prints the length of one of n bins of [0, end), to three digits if its exact text is long.
 func binWidth(n int, end sim.Time) string {
-	return sim.Duration(math.Round(float64(end) / float64(max(n, 1)))).String()
+	width := sim.Duration(math.Round(float64(end) / float64(max(n, 1))))
+	if exact := width.String(); len(exact) <= len("1m30s") {
+		return exact
+	}
+	unit := timeUnitOf(sim.Time(width))
+	return fmt.Sprintf("%.3g %s", width.Seconds()/unit.seconds, unit.name)
 }
 
 // PlotLine draws one line over simulated time; label names the quantity and its unit. With zero the
@@ -100,7 +90,7 @@ func PlotLoad(load [][]float64, end sim.Time) ([]byte, error) {
 		lines = append(lines, Line{values, i})
 		bins = max(bins, len(values))
 	}
-	if len(load) > len(palette()) {
+	if len(load) > picture.Categories {
 		lines = envelope(load, bins)
 	}
 	return plotLines(lines, end, "events per "+binWidth(bins, end), true)
@@ -138,8 +128,7 @@ func plotLines(lines []Line, end sim.Time, label string, zero bool) ([]byte, err
 			if err != nil {
 				return nil, err
 			}
-			colours := palette()
-			line.LineStyle = draw.LineStyle{Color: colours[l.Colour%len(colours)], Width: vg.Points(1.4)}
+			line.LineStyle = draw.LineStyle{Color: picture.Category(l.Colour).Opacity(255), Width: lineWidth}
 			p.Add(line)
 		}
 	}
@@ -222,34 +211,13 @@ func PlotRegions(events []uint64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	bars.Color, bars.LineStyle.Width = palette()[0], 0
+	bars.Color, bars.LineStyle.Width = picture.Category(0).Opacity(255), 0
 	p := newPlot("region", "events")
 	p.Add(bars)
 	p.X.Min, p.X.Max = -0.5, float64(len(events))-0.5
 	p.X.Tick.Marker = plot.TickerFunc(func(low, high float64) []plot.Tick { return ticks(max(low, 0), high, max(1, niceStep(high/12))) })
 	p.Y.Min, p.Y.Max = valueRange(0, p.Y.Max, true)
 	return render(p)
-}
-
-// newPlot returns an empty plot in the style of the page.
-func newPlot(x, y string) *plot.Plot {
-	p := plot.New()
-	p.BackgroundColor = nil
-	p.X.Label.Text, p.Y.Label.Text = Label(x), Label(y)
-	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
-		axis.Color, axis.Tick.Color = ink(), ink()
-		axis.Label.TextStyle.Color, axis.Tick.Label.Color = ink(), ink()
-		axis.Label.TextStyle.Font = font.Font{Typeface: "Liberation", Variant: "Sans", Size: 10}
-		axis.Tick.Label.Font = font.Font{Typeface: "Liberation", Variant: "Sans", Size: 9}
-		axis.Width, axis.Tick.Width = vg.Points(0.6), vg.Points(0.6)
-		axis.Padding = 0
-	}
-	p.Y.Tick.Marker = plot.TickerFunc(func(low, high float64) []plot.Tick { return ticks(low, high, niceStep((high-low)/6)) })
-	grid := plotter.NewGrid()
-	grid.Horizontal = draw.LineStyle{Color: faint(), Width: vg.Points(0.5)}
-	grid.Vertical = grid.Horizontal
-	p.Add(grid)
-	return p
 }
 
 // Label shortens a text to fit an axis or a cell of a table.
@@ -267,21 +235,4 @@ func Shorten(s string, n int) string {
 		return string(runes[:n-1]) + "…"
 	}
 	return s
-}
-
-// render draws the plot as an svg element that takes its text and grid colours from the page.
-func render(p *plot.Plot) ([]byte, error) {
-	canvas := vgsvg.New(plotWidth, plotHeight)
-	p.Draw(draw.Crop(draw.New(canvas), 2, -8, 2, -6))
-	var b bytes.Buffer
-	if _, err := canvas.WriteTo(&b); err != nil {
-		return nil, err
-	}
-	svg := strings.NewReplacer(
-		"#123456", "var(--ink,#222222)",
-		"#654321", "var(--grid,#dddddd)",
-		"font-family:Liberation Sans", "font-family:Liberation Sans,Arial,Helvetica,sans-serif",
-	).Replace(b.String())
-	out, err := inline([]byte(svg))
-	return []byte(out), err
 }

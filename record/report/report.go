@@ -10,6 +10,7 @@ import (
 	"math"
 	"strings"
 
+	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
 )
@@ -28,6 +29,8 @@ type Report struct {
 	Files []string
 	// Series are the observed series, in this order.
 	Series []Series
+	// ModelPlots are the model's own charts of them.
+	ModelPlots []sim.Plot
 	// End is the end that the bins of series, Rate and Load divide into equal intervals.
 	End sim.Time
 	// Rate is the number of events per simulated second in each bin, over all regions.
@@ -67,7 +70,13 @@ var layout string
 // Template parses a page in the style of the report. It may use the templates "head" (with a title), "facts", "figure"
 // and "note", and the functions clip and breaks, which shorten long text.
 func Template(text string) (*template.Template, error) {
-	return template.New("page").Funcs(template.FuncMap{"breaks": breaks, "clip": clip}).Parse(layout + text)
+	return template.New("page").Funcs(template.FuncMap{"breaks": breaks, "clip": clip, "style": style}).Parse(layout + text)
+}
+
+// style declares what the light page shares with the pictures.
+func style() template.CSS {
+	return template.CSS(fmt.Sprintf("--typeface: %s; --text: %dpx; --ink: %v; --paper: %v; --rule: %v; --accent: %v; --alarm: %v;",
+		picture.Typeface, picture.TextSize, picture.Ink, picture.Paper, picture.Rule, picture.Category(0), picture.Alarm))
 }
 
 // Write writes the page. Results that JSON cannot hold (NaN, an infinity) are replaced by a note; an
@@ -98,13 +107,14 @@ type view struct {
 	Tree     *tree
 	NoTree   string
 	Drawings []Figure
+	OwnPlots []Figure
 	Plots    []Figure
 	Loads    []Figure
 	Regions  []regionRow
 	Stats    []seriesRow
 	LongRun  []longRunRow
 	// Omitted says what each part leaves out.
-	Omitted struct{ Pictures, Warnings, Plots, Series, Regions string }
+	Omitted struct{ Pictures, Warnings, OwnPlots, Plots, Series, Regions string }
 }
 
 // Figure is a drawing with its text; Note stands in its place if it cannot be shown.
@@ -122,8 +132,7 @@ type entry struct {
 }
 
 func newEntry(colour int, name string) entry {
-	c := palette()[colour]
-	return entry{template.CSS(fmt.Sprintf("#%02x%02x%02x", c.R, c.G, c.B)), name}
+	return entry{template.CSS(picture.Category(colour).String()), name}
 }
 
 type regionRow struct{ Region, Events, Share, Busy string }
@@ -169,7 +178,7 @@ func (v *view) addStats() {
 		}
 		v.Stats = append(v.Stats, r)
 		if i := s.LongRun; i.High > i.Low && room.spend(markup, r.Name, r.Unit) {
-			if s.Kind == sim.CounterSeries || s.Kind == sim.TableSeries {
+			if s.counts() {
 				r.Unit = join(r.Unit, "per second")
 			}
 			mean, _, _ := stats.Format(i.Mean, i.Low, i.High)
@@ -226,8 +235,9 @@ func (v *view) addPlots() {
 		v.plot(&v.Plots, "Event rate", "", svg, err)
 	}
 	room, shown, all := plotBudget, 0, 0
+	v.addModelPlots(&room)
 	for _, s := range v.Series {
-		if !drawable(s.Stats.Bins) {
+		if !drawable(s.Stats.Bins) || v.hasOwnPlot(s) {
 			continue
 		}
 		if all++; shown == maxPlots || room < 0 {
@@ -277,7 +287,7 @@ func (v *view) addLoads() {
 // loadLegend explains the lines of PlotLoad.
 func loadLegend(regions int) (legend []entry) {
 	add := func(colour int, name string) { legend = append(legend, newEntry(colour, name)) }
-	if regions > len(palette()) {
+	if regions > picture.Categories {
 		add(1, "largest")
 		add(0, "mean")
 		add(2, "smallest")

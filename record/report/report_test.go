@@ -388,3 +388,32 @@ func TestChartsTakeAnyValues(t *testing.T) {
 		}
 	}
 }
+
+func TestPlotsOfTheModel(t *testing.T) {
+	series := func(name, unit string, bins ...float64) Series {
+		return Series{Name: name, Unit: unit, Kind: sim.GaugeSeries, Stats: sim.Stats{Bins: bins}}
+	}
+	var page strings.Builder
+	err := Write(&page, Report{
+		End:    sim.Time(sim.Hour),
+		Series: []Series{series("<in>", "MW", 1, 2), series("out", "MW", 2, 1), series("cost", "EUR", 3, 3), series("empty", "", math.NaN())},
+		ModelPlots: []sim.Plot{
+			{Title: "<Flows>", Series: []string{"<in>", "out", "empty"}},
+			{Title: "Mixed", Series: []string{"out", "cost"}},
+			{Title: "Alone", Series: []string{"cost"}},
+			{Title: "Nothing", Series: []string{"empty", "unknown"}},
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]bool{
+		"<h3>&lt;Flows&gt;</h3>": true, `#0072b2"></i>&lt;in&gt;<`: true, `#e69f00"></i>out<`: true, "</i>cost: EUR (average)<": true,
+		"<h3>Alone</h3>": true, "<h3>out</h3>": true, "<h3>cost</h3>": false, "Nothing": false, "</i>empty": false,
+		"Liberation": false, "ZgotmplZ": false, "stroke:var(--grid)": true,
+	} {
+		if strings.Contains(page.String(), text) != want {
+			t.Errorf("the page has %q: %v", text, !want)
+		}
+	}
+}

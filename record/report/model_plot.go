@@ -1,0 +1,74 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/picture"
+	"github.com/simnode/simnode/sim"
+)
+
+// addModelPlots draws the model's own plots. One without any value is left out.
+func (v *view) addModelPlots(room *budget) {
+	all := 0
+	for _, p := range v.ModelPlots {
+		series := v.drawableOf(p)
+		if len(series) == 0 {
+			continue
+		}
+		if all++; len(v.OwnPlots) == maxPlots || *room < 0 {
+			continue
+		}
+		f := together(p.Title, series, v.End)
+		texts := []string{f.Title, f.Caption}
+		for _, e := range f.Legend {
+			texts = append(texts, e.Name)
+		}
+		if room.spend(len(f.SVG), texts...) {
+			v.OwnPlots = append(v.OwnPlots, f)
+		}
+	}
+	v.Omitted.OwnPlots = omitted(len(v.OwnPlots), all, "plots", v.whereIs("timeline"))
+}
+
+func (v *view) drawableOf(p sim.Plot) (list []Series) {
+	for _, name := range p.Series {
+		if i := slices.IndexFunc(v.Series, func(s Series) bool { return s.Name == name }); i >= 0 && drawable(v.Series[i].Stats.Bins) {
+			list = append(list, v.Series[i])
+		}
+	}
+	return list
+}
+
+// together draws series on one axis. If they measure different things, the legend has the units.
+func together(title string, series []Series, end sim.Time) Figure {
+	shown := series[:min(len(series), picture.Categories)]
+	label := quantity(shown[0], end)
+	mixed := slices.ContainsFunc(shown, func(s Series) bool { return quantity(s, end) != label })
+	var lines []Line
+	var legend []entry
+	for i, s := range shown {
+		name := Label(s.Name)
+		if mixed {
+			name = fmt.Sprintf("%s: %s", name, Label(quantity(s, end)))
+		}
+		lines, legend = append(lines, Line{s.Stats.Bins, i}), append(legend, newEntry(i, name))
+	}
+	if mixed {
+		if label = shown[0].Unit; slices.ContainsFunc(shown, func(s Series) bool { return s.Unit != label }) {
+			label = ""
+		}
+	}
+	svg, err := plotLines(lines, end, label, slices.ContainsFunc(shown, Series.counts))
+	f := newFigure(clip(title), omitted(len(shown), len(series), "series", ""), svg, err)
+	f.Legend = legend
+	if len(series) == 1 {
+		f.Caption = clip(series[0].Doc)
+	}
+	return f
+}
+
+// hasOwnPlot reports whether one of the model's plots shows this series alone.
+func (v *view) hasOwnPlot(s Series) bool {
+	return v.Omitted.OwnPlots == "" && slices.ContainsFunc(v.ModelPlots, func(p sim.Plot) bool { return slices.Equal(p.Series, []string{s.Name}) })
+}
