@@ -29,7 +29,7 @@ const (
 	pathJobs    = "/jobs/"
 )
 
-// rules is what each path needs. A path that ends in a slash stands for all below it.
+// rules is what each path needs. pathJobs and pathAssets stand for all below them.
 func rules() map[string]Role {
 	return map[string]Role{
 		simnodev1connect.ClusterStatusProcedure:  Read,
@@ -53,13 +53,20 @@ func rules() map[string]Role {
 		pathReady:   Public,
 		pathMetrics: Read,
 		pathJobs:    Read,
+		pathPage:    Public,
+		pathAssets:  Public,
 	}
 }
 
 // need is what a path needs; without a rule it does not exist.
 func need(rules map[string]Role, path string) (Role, bool) {
-	if strings.HasPrefix(path, pathJobs) {
+	switch {
+	case isViewControl(path):
+		return Operate, true
+	case strings.HasPrefix(path, pathJobs):
 		path = pathJobs
+	case strings.HasPrefix(path, pathAssets):
+		path = pathAssets
 	}
 	role, is := rules[path]
 	return role, is

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/view"
 )
 
 // Backend is what the API asks of a node. Every node answers for the whole cluster.
@@ -55,6 +56,8 @@ type Backend interface {
 	Results(ctx context.Context, job string) (Results, error)
 	// OpenFile opens a file of a job that has ended; name is one that Results lists.
 	OpenFile(ctx context.Context, job, name string) (io.ReadCloser, error)
+	// View answers a call of a job's view.Viewer. A *view.Error is told to the caller too.
+	View(ctx context.Context, job string, c view.Call) ([]byte, error)
 	// Ready says why the node cannot serve yet, such as that there is no leader.
 	Ready() error
 }

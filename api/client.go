@@ -258,6 +258,8 @@ func (c *Client) reason(ctx context.Context, node *endpoint, err error) error {
 		return last.error
 	case ctx.Err() != nil:
 		return ctx.Err()
+	case errors.As(err, new(*Error)):
+		return err
 	case errors.As(err, &e) && e.Code() == connect.CodeDeadlineExceeded:
 		err = context.DeadlineExceeded
 	case errors.As(err, &e) && connect.IsWireError(err) && e.Code() == connect.CodeUnauthenticated:

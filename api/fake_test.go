@@ -3,6 +3,7 @@ package api
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"net"
@@ -20,6 +21,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/view"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -172,6 +174,14 @@ func (f *fake) OpenFile(_ context.Context, job, name string) (io.ReadCloser, err
 		return f.file, nil
 	}
 	return io.NopCloser(bytes.NewReader(bigFile())), nil
+}
+
+// View tells what it was asked.
+func (f *fake) View(_ context.Context, job string, c view.Call) ([]byte, error) {
+	if c.Name == "entity" {
+		return nil, &view.Error{Fault: view.NotFound, Text: "no entity <b>7</b>"}
+	}
+	return json.Marshal(view.State{Problem: job + " " + c.Name + " " + c.Query + string(c.Body)})
 }
 
 func (f *fake) Ready() error { return f.notReady }

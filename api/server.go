@@ -157,6 +157,7 @@ func (s *Server) routes() *http.ServeMux {
 			return connect.NewError(connect.CodeInternal, errInternal)
 		})))
 	mux.HandleFunc("GET "+pathJobs+"{job}/files/{name}", s.download)
+	s.viewRoutes(mux)
 	return mux
 }
 

@@ -24,6 +24,7 @@ import (
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/view"
 )
 
 // smallCluster is a cluster of one that runs a job in its call of Submit, in one process.
@@ -243,6 +244,10 @@ func (k *smallCluster) take(id string, to control.Phase) {
 
 func (k *smallCluster) Archives(context.Context) (string, []api.ArchivedRun, error) {
 	return k.where, k.archived, nil
+}
+
+func (k *smallCluster) View(context.Context, string, view.Call) ([]byte, error) {
+	return nil, api.Errorf(api.NotFound, "no view")
 }
 
 func (k *smallCluster) ArchiveTrouble(context.Context, string) string { return k.trouble }

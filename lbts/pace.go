@@ -84,3 +84,27 @@ func CheckPace(factor float64) error {
 	}
 	return nil
 }
+
+// Lag measures how late a run with a pace is. The zero value is ready for use.
+type Lag struct {
+	pace    float64
+	seen    time.Duration
+	reached sim.Time
+	late    time.Duration
+}
+
+// Move returns the wall time that the run has lost since its pace was set. The pace of a paused run is 0. A lag below
+// a quarter of a second is the jitter of reports, and is returned as 0.
+func (l *Lag) Move(now time.Duration, reached sim.Time, pace float64) time.Duration {
+	if pace == 0 || pace != l.pace || reached < l.reached {
+		l.late = 0
+	} else {
+		due := min(reached.Sub(l.reached).Seconds()/pace, math.MaxInt32)
+		l.late = max(0, l.late+now-l.seen-time.Duration(due*float64(time.Second)))
+	}
+	l.pace, l.seen, l.reached = pace, now, reached
+	if l.late < time.Second/4 {
+		return 0
+	}
+	return l.late
+}

@@ -20,9 +20,11 @@ type conductor struct {
 	goal    sim.Time
 	pace    lbts.Pace
 	horizon lbts.Horizon
-	// made and begun are before and after setting up. steered is a speed that is yet to be taken.
+	// made and begun are before and after setting up.
 	made, begun time.Time
-	steered     *Speed
+	// speed is the last one given; steered says that it is yet to be taken.
+	speed   Speed
+	steered bool
 	// stopAt is the next time at which entities may end the run; stopped says that they did.
 	stopAt  sim.Time
 	stopped bool
@@ -47,8 +49,9 @@ func newConductor(ctx context.Context, w *world, o Options, t sim.Time) (*conduc
 	if w.regions > 1 {
 		c.horizon = lbts.NewHorizon(horizonSpan, o.Workers, t, 0)
 	}
-	if o.Pace > 0 {
-		c.pace, c.spin = lbts.NewPace(o.Pace, t, 0), false
+	c.speed = Speed{Pace: o.Pace, Paused: o.Paused}
+	if pace := c.speed.factor(); pace > 0 {
+		c.pace, c.spin = lbts.NewPace(pace, t, 0), false
 	}
 	if c.saver != nil {
 		w.follow()
@@ -92,9 +95,9 @@ func (c *conductor) eager(*region) bool { return c.running == 0 }
 // held implements governor: no region runs, so that the end of a halted run can be set, or the cut for a checkpoint.
 func (c *conductor) held() {
 	c.capHere()
-	if s := c.steered; s != nil {
-		c.steered = nil
-		c.takeSpeed(*s)
+	if c.steered {
+		c.steered = false
+		c.takeSpeed()
 	}
 	c.hold = false
 }
@@ -210,7 +213,10 @@ func (c *conductor) observe(pending []pendingObs, floor sim.Time) error {
 
 func (c *conductor) progress() Progress {
 	c.mu.Lock()
-	p := Progress{Now: min(c.reached(), c.w.prog.End), End: c.w.prog.End, Events: c.w.past.events}
+	p := Progress{Now: min(c.reached(), c.w.prog.End), End: c.w.prog.End, Events: c.w.past.events, Speed: c.speed, Held: c.isHeld()}
+	if c.stopped {
+		p.Now = c.stopAt
+	}
 	c.mu.Unlock()
 	for _, r := range c.w.rs {
 		p.Events += r.shownEvents.Load()

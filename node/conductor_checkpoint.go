@@ -151,10 +151,12 @@ func (c *conductor) lastSave() error {
 	if !s.Final || !c.halted || c.stopped || c.failure != nil || c.fault != nil || c.solver.Floor() < c.cap || c.cap >= c.w.prog.End {
 		return nil
 	}
+	c.mu.Lock() // against looks
 	for _, r := range c.w.rs {
 		c.takeInbox(r)
 	}
 	k, err := c.capture(s.Number(), c.cap)
+	c.mu.Unlock()
 	if err != nil {
 		return err
 	}

@@ -72,6 +72,8 @@ type crew struct {
 	wanted         []bool
 	wants, slicing int
 	barred         bool
+	// looking counts the looks that wait for all regions to stand still.
+	looking int
 	// patient lets a checkpoint be written to its end though the run is over: a seam for tests.
 	patient bool
 	// inbox holds the batches sent to a region that it has not taken in.
@@ -146,7 +148,7 @@ func (c *crew) work(id int, done *bool) {
 			c.giveWay()
 			continue
 		}
-		if c.running+c.slicing+c.wants > 0 || c.governor.idle() {
+		if c.running+c.slicing+c.wants+c.looking > 0 || c.governor.idle() {
 			c.wait()
 		}
 	}
@@ -272,7 +274,7 @@ func (c *crew) newOutbox() *outbox {
 // one that can run at all will do. Among those the worker takes one of its own if it can, and of these
 // the one that is farthest behind.
 func (c *crew) choose(id int) (int, sim.Time) {
-	if c.hold {
+	if c.hold || c.looking > 0 {
 		return -1, 0
 	}
 	best, bestBound, bestRank, bestNext := -1, sim.Time(0), 0, sim.Never

@@ -28,5 +28,5 @@
 // runs events and actions.go is what handlers may do; publish.go and neighbours.go are what they show and see, which
 // view.go, owned.go and pending.go keep; cut.go is
 // migration and boundary lists; crew.go is workers, conductor.go grants; observe.go orders observations;
-// failure.go explains what a model did wrong; run.go is where a run begins and ends.
+// look*.go read a run for people, and stepper.go runs one event by event; failure.go explains what a model did wrong; run.go is where a run begins and ends.
 package node

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"sync"
 
@@ -24,7 +25,14 @@ type ImageChunk struct {
 
 // Fork returns a Restore in which every entity starts a new random stream, from the seed of the program.
 func (m *Image) Fork() *Restore {
-	r := &Restore{At: m.At, reseed: true}
+	r := m.Restore()
+	r.reseed = true
+	return r
+}
+
+// Restore returns what continues the same run.
+func (m *Image) Restore() *Restore {
+	r := &Restore{At: m.At}
 	for _, chunks := range m.Regions {
 		r.Regions = append(r.Regions, func(yield func(uint64, byte, []byte) error) error {
 			for _, c := range chunks {
@@ -51,78 +59,43 @@ type Until struct {
 // RunUntil runs a program in one region until the condition holds, and returns an image of that moment. The image is nil
 // if the run ends first. Neither depends on wall time. Outcome.Events leaves out those before u.Restore.
 func RunUntil(ctx context.Context, p *sim.Program, u Until) (*Outcome, *Image, error) {
-	c, err := prepare(ctx, p, Options{Restore: u.Restore, Sink: u.Sink})
+	s, err := NewStepper(ctx, p, u.Restore, u.Sink)
 	if err != nil {
 		return nil, nil, err
 	}
-	defer context.AfterFunc(ctx, c.preempt)()
-	r := c.w.rs[0]
-	out := &Outcome{prog: p, states: c.w.states}
+	reached := false
 	var worker sync.WaitGroup // a handler may end its goroutine
-	worker.Go(func() { out.End, out.Interrupted, err = c.stepUntil(ctx, u) })
+	worker.Go(func() { reached, err = s.stepUntil(ctx, u) })
 	worker.Wait()
-	if r.failure != nil {
-		return nil, nil, r.failure
+	if s.r.failure != nil {
+		return nil, nil, s.r.failure
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	out.Events = r.events
-	if out.Digest, err = r.digest(); err != nil || !out.Interrupted {
+	out := &Outcome{End: s.now, Interrupted: reached, Events: s.r.events, prog: p, states: s.c.w.states}
+	if out.Digest, err = s.r.digest(); err != nil || !reached {
 		return out, nil, err
 	}
-	image, err := c.image(out.End)
+	image, err := s.Image()
 	return out, image, err
 }
 
-// stepUntil returns the time at which the condition was reached, or else the end of the run.
-func (c *conductor) stepUntil(ctx context.Context, u Until) (t sim.Time, reached bool, err error) {
-	r, p := c.w.rs[0], c.w.prog
-	end := func() sim.Time {
-		if r.stopAsked {
-			return min(p.End, lbts.NextMultiple(r.now, p.StopEvery))
-		}
-		return p.End
-	}
+// stepUntil reports whether the condition was reached before the end of the run.
+func (s *Stepper) stepUntil(ctx context.Context, u Until) (bool, error) {
+	defer context.AfterFunc(ctx, s.c.preempt)()
 	for {
-		t = lbts.NextMultiple(r.next(), u.Every)
-		for r.next() < min(t, end()) {
-			r.pause.Store(r.events + loneTurn)
-			if err := ctx.Err(); err != nil {
-				return 0, false, err
-			}
-			if r.run(min(t, end(), lbts.NextMultiple(r.next(), p.StopEvery)), loneTurn); r.failure != nil {
-				return 0, false, r.failure
-			}
-			if r.view != nil {
-				r.view.advance(r.now)
-			}
-			c.collect.add(0, r.obs.obs)
-			r.obs.obs = r.obs.obs[:0]
-			if _, err := c.collect.take(r.next(), u.Sink); err != nil {
-				return 0, false, err
+		t := lbts.NextMultiple(s.r.next(), u.Every)
+		for s.now < min(t, s.End()) {
+			if err := cmp.Or(ctx.Err(), s.run(t, s.r.events+loneTurn)); err != nil || s.r.failure != nil {
+				return false, err
 			}
 		}
-		if t >= end() {
-			return end(), false, nil
+		if s.now >= s.End() {
+			return false, nil
 		}
 		if u.Reached() {
-			return t, true, nil
+			return true, nil
 		}
 	}
-}
-
-// image captures a run that has no workers at time t.
-func (c *conductor) image(t sim.Time) (*Image, error) {
-	c.w.follow()
-	k, err := c.capture(1, t)
-	if err != nil {
-		return nil, err
-	}
-	m := &Image{At: t, Regions: make([][]ImageChunk, c.w.regions)}
-	_, err = k.Write(func(region int, kind byte, data []byte) error {
-		m.Regions[region] = append(m.Regions[region], ImageChunk{k.number, kind, data})
-		return nil
-	})
-	return m, err
 }

@@ -22,6 +22,16 @@ type Speed struct {
 	// Pace is as in Options.
 	Pace   float64
 	Paused bool
+	// Until lets a paused run go on to that time, as fast as it can.
+	Until sim.Time
+}
+
+// factor is that of its lbts.Pace. A pause is a pace that is never stepped.
+func (s Speed) factor() float64 {
+	if s.Paused {
+		return 1
+	}
+	return s.Pace
 }
 
 // steps says when a run at this speed is let go on: never without a pace, or while it is paused.
@@ -36,20 +46,33 @@ func (s Speed) steps() <-chan time.Time {
 func (c *conductor) steer(s Speed) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.halted && !c.over {
-		c.steered = &s
+	further := s.Paused && c.speed.Paused && !c.steered && (s.Until >= c.pace.Line() || c.isHeld())
+	switch c.speed = s; {
+	case c.halted || c.over:
+	case further: // no region has to stop for it
+		c.pace.Lift(s.Until)
+		c.restrain()
+		c.changed()
+	default:
+		c.steered = true
 		c.setHold(true)
 	}
 }
 
-// takeSpeed applies it from the cut that capHere has set. A pause is a pace that is never stepped.
-func (c *conductor) takeSpeed(s Speed) {
+// takeSpeed applies it from the cut that capHere has set.
+func (c *conductor) takeSpeed() {
+	s := c.speed
+	c.pace = lbts.NewPace(s.factor(), max(c.goal, min(c.reached(), c.w.prog.End)), time.Since(c.begun))
 	if s.Paused {
-		s.Pace = 1
+		c.pace.Lift(s.Until)
 	}
-	c.pace = lbts.NewPace(s.Pace, max(c.goal, min(c.reached(), c.w.prog.End)), time.Since(c.begun))
-	c.spin = s.Pace == 0 && limits.Processors() >= c.workers
+	c.spin = s.factor() == 0 && limits.Processors() >= c.workers
 	c.restrain()
+}
+
+// isHeld reports whether a pause has taken effect.
+func (c *conductor) isHeld() bool {
+	return c.speed.Paused && !c.steered && !c.hold && c.running == 0 && c.solver.Floor() >= c.pace.Line() && c.pace.Line() < c.w.prog.End
 }
 
 // step lets the run go on as far as its pace allows now.

@@ -36,8 +36,11 @@ type Options struct {
 	Restore     *Restore
 	// Pace is how many simulated seconds may pass in a second; 0 is as fast as possible. See lbts.Pace.
 	Pace float64
-	// Steer changes the pace, or pauses the run; it may be nil.
-	Steer <-chan Speed
+	// Steer changes the pace, or pauses the run; it may be nil. Paused begins the run paused.
+	Steer  <-chan Speed
+	Paused bool
+	// Lens, if not nil, is pointed at the run.
+	Lens *Lens
 	// Balance says when the borders between regions move; the zero value is never.
 	Balance loadbalance.Policy
 	// StopWait is how long an interrupted run waits for all regions to reach one time; 0 waits as long as that takes. After
@@ -60,6 +63,9 @@ type Progress struct {
 	End sim.Time
 	// Events handled so far.
 	Events uint64
+	// Speed is the last that the run was given. Held says that it has paused accordingly, with all regions at Now.
+	Speed Speed
+	Held  bool
 }
 
 // Outcome is the end of a run.
@@ -149,6 +155,9 @@ func Run(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+	if o.Lens != nil {
+		o.Lens.run.Store(c)
+	}
 	return c.complete(ctx, o)
 }
 
@@ -220,7 +229,7 @@ func (c *conductor) attend(ctx context.Context, o Options) error {
 	done := ctx.Done()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	step := Speed{Pace: o.Pace}.steps()
+	step := Speed{Pace: o.Pace, Paused: o.Paused}.steps()
 	c.begun = time.Now()
 	var waited <-chan time.Time
 	for {

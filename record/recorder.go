@@ -5,13 +5,16 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync"
 	"unicode/utf8"
 
 	"github.com/simnode/simnode/sim"
 )
 
-// Recorder makes statistics and files from the observations of one run. It is used by one goroutine.
+// Recorder makes statistics and files from the observations of one run. It is used by one goroutine, except for Glance.
 type Recorder struct {
+	// mu is held while statistics change.
+	mu      sync.Mutex
 	prog    *sim.Program
 	options Options
 	cursor  cursor
@@ -230,6 +233,8 @@ func (r *Recorder) Observe(obs []sim.Observation) error {
 	if r.finished {
 		return errors.New("observations after the end of the recording: call Finish last")
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	err := r.take(obs)
 	if r.failed == nil {
 		r.failed = err
@@ -380,10 +385,12 @@ func (r *Recorder) Finish(end sim.Time) error {
 	}
 	r.finished = true
 	end = max(end, r.now)
+	r.mu.Lock()
 	for _, s := range r.series {
 		s.stats = s.meter.stats(end)
 		r.blank(s.stats.Bins, end)
 	}
+	r.mu.Unlock()
 	err := errors.Join(r.convert(), r.writeStatistics(end))
 	for _, o := range r.outputs {
 		if failed := o.finish(); failed != nil {

@@ -47,6 +47,15 @@ func NewScene(s *Space) *Scene {
 // Len returns the number of entities, visible or not.
 func (sc *Scene) Len() int { return sc.count }
 
+// All yields the visible entities in no order.
+func (sc *Scene) All(yield func(sim.EntityID, Handle) bool) {
+	for _, h := range sc.table {
+		if sc.Visible(h) && !yield(sc.at(h).id, h) {
+			return
+		}
+	}
+}
+
 // Find returns the handle of an entity, 0 if it is not there.
 func (sc *Scene) Find(id sim.EntityID) Handle { return sc.find(id) }
 

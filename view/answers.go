@@ -186,7 +186,7 @@ type Neighbour struct {
 }
 
 // Trace answers "trace?id=ID&limit=N&from=TIME" with the last N events that an entity has handled since From. Without
-// from, it looks back as far as the checkpoint before the nearest one.
+// from, it looks back over two checkpoints, or to the start if there are none.
 type Trace struct {
 	Entity sim.EntityID `json:"entity,string"`
 	From   Moment       `json:"from"`

@@ -1,0 +1,157 @@
+package api
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/simnode/simnode/view"
+	"github.com/simnode/simnode/web"
+)
+
+// The live view: its page, which holds no data and needs no credentials, and the calls of a job's view.Viewer.
+
+const (
+	pathPage   = "/"
+	pathAssets = "/assets/"
+	// viewPattern is below pathJobs, so reading needs role Read.
+	viewPattern = pathJobs + "{job}/view/{call}"
+	// maxViewAnswer bounds what a client takes in.
+	maxViewAnswer = 256 << 20
+)
+
+// isViewControl reports whether a path is that of the view's only call that steers.
+func isViewControl(path string) bool {
+	return strings.HasPrefix(path, pathJobs) && strings.HasSuffix(path, "/view/"+view.ControlCall)
+}
+
+func (s *Server) viewRoutes(mux *http.ServeMux) {
+	files := http.FileServerFS(web.Files())
+	page := func(w http.ResponseWriter, r *http.Request) {
+		h := w.Header()
+		h.Set("Content-Security-Policy", "default-src 'self'; img-src 'self' data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
+		h.Set("X-Content-Type-Options", "nosniff")
+		h.Set("Referrer-Policy", "no-referrer")
+		h.Set("Cache-Control", "no-cache")
+		files.ServeHTTP(w, r)
+	}
+	mux.HandleFunc("GET "+pathPage+"{$}", page)
+	mux.HandleFunc("GET "+pathAssets+"{name}", page)
+	mux.HandleFunc(viewPattern, s.view)
+}
+
+func viewMethod(call string) string {
+	if call == view.ControlCall {
+		return http.MethodPost
+	}
+	return http.MethodGet
+}
+
+func (s *Server) view(w http.ResponseWriter, r *http.Request) {
+	c := view.Call{Name: r.PathValue("call"), Query: r.URL.RawQuery}
+	if method := viewMethod(c.Name); r.Method != method {
+		w.Header().Set("Allow", method)
+		plain(w, http.StatusMethodNotAllowed, "this call takes the method "+method)
+		return
+	}
+	var err error
+	if c.Body, err = io.ReadAll(r.Body); err != nil {
+		plain(w, http.StatusBadRequest, "cannot read the request: "+err.Error())
+		return
+	}
+	ctx, cancel := calls{s}.streaming(r.Context())
+	defer cancel()
+	data, err := s.config.Backend.View(ctx, r.PathValue("job"), c)
+	var e *Error
+	switch {
+	case errors.As(ViewError(err), &e):
+		plain(w, httpStatus(e.Kind), e.Text)
+	case err != nil && ctx.Err() != nil:
+		plain(w, httpStatus(Unavailable), "the server is shutting down")
+	case err != nil:
+		s.log.Error("API call failed", "call", "view "+clip(c.Name), "error", err)
+		plain(w, http.StatusInternalServerError, errInternal.Error())
+	default:
+		h := w.Header()
+		if h.Set("Content-Type", "application/json"); c.Name == view.FrameCall {
+			h.Set("Content-Type", "application/octet-stream")
+		}
+		h.Set("X-Content-Type-Options", "nosniff")
+		h.Set("Cache-Control", "no-store")
+		_, _ = w.Write(data) // a client that has gone will ask again
+	}
+}
+
+// ViewError turns a *view.Error into an *Error, and leaves other errors as they are.
+func ViewError(err error) error {
+	e, ok := errors.AsType[*view.Error](err)
+	if !ok {
+		return err
+	}
+	kinds := map[view.Fault]Kind{view.Invalid: Invalid, view.NotFound: NotFound, view.Refused: Conflict, view.Early: Unavailable}
+	return &Error{kinds[e.Fault], e.Text}
+}
+
+// View makes a call of a job's view. It has no time limit but that of ctx, since a replay may take long.
+func (c *Client) View(ctx context.Context, job string, call view.Call) (data []byte, _ error) {
+	why := reads
+	if call.Name == view.ControlCall {
+		why = writes
+	}
+	err := c.each(ctx, why, func(node *endpoint) (err error) {
+		data, err = c.viewAt(ctx, node, job, call)
+		if why == writes && err != nil && !isDialError(err) {
+			return final{c.reason(ctx, node, err)} // a step must not be taken twice
+		}
+		return err
+	})
+	return data, err
+}
+
+func (c *Client) viewAt(ctx context.Context, node *endpoint, job string, call view.Call) ([]byte, error) {
+	address := node.url + pathJobs + url.PathEscape(job) + "/view/" + url.PathEscape(call.Name) + "?" + call.Query
+	request, err := http.NewRequestWithContext(ctx, viewMethod(call.Name), address, bytes.NewReader(call.Body))
+	if err != nil {
+		return nil, err
+	}
+	bearerToken(c.options.Token).add(request.Header)
+	response, err := c.http.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	data, err := io.ReadAll(io.LimitReader(response.Body, maxViewAnswer))
+	if err != nil || response.StatusCode == http.StatusOK {
+		return data, err
+	}
+	e := &Error{Text: strings.TrimSpace(string(data[:min(len(data), 4<<10)]))}
+	for kind := Invalid; kind <= Forbidden; kind++ {
+		if httpStatus(kind) == response.StatusCode {
+			e.Kind = kind
+		}
+	}
+	return nil, e
+}
+
+// Control gives a command to a job's view.
+func (c *Client) Control(ctx context.Context, job string, command view.Command) (*view.State, error) {
+	body, err := json.Marshal(command)
+	if err != nil {
+		return nil, err
+	}
+	return ViewAnswer[view.State](c.View(ctx, job, view.Call{Name: view.ControlCall, Body: body}))
+}
+
+// ViewAnswer decodes what View has returned.
+func ViewAnswer[A any](data []byte, err error) (*A, error) {
+	if err != nil {
+		return nil, err
+	}
+	answer := new(A)
+	return answer, json.Unmarshal(data, answer)
+}

@@ -1,0 +1,243 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// A look reads the regions of a process between their turns. It writes nothing, so it cannot change a result.
+
+// Question says what to look at. Like its Answer, it can be sent as JSON.
+type Question struct {
+	// At is the time that the run is known to have reached. Positions are for that time, or a later one that all regions of
+	// the process have reached.
+	At sim.Time
+	// Frame asks where entities are.
+	Frame *FrameQuestion
+	// Entity asks for all about one.
+	Entity sim.EntityID
+	// Name asks for the Briefs of these entities, and Search for those whose kind or label contains a text.
+	Name   []sim.EntityID
+	Search string
+	// Regions asks for their load.
+	Regions bool
+}
+
+// Answer is what a look has found.
+type Answer struct {
+	At     sim.Time
+	Frame  *Frame
+	Entity *Inspection
+	// Briefs are the first of Found entities.
+	Briefs  []Brief
+	Found   int
+	Regions []RegionView
+}
+
+// Brief tells an entity from others.
+type Brief struct {
+	ID       sim.EntityID
+	Kind     uint16
+	Label    string
+	Position sim.Vec
+}
+
+// RegionView is a region's load and place.
+type RegionView struct {
+	RegionStats
+	// Node is filled in by Merge.
+	Node string
+	// Box is nil without a space.
+	Box *sim.Box
+}
+
+// mostFound bounds the answer to a search.
+const mostFound = 50
+
+// Merge adds the answer of a node to those of others. The zero Answer is that of none.
+func (a *Answer) Merge(node string, b *Answer) {
+	a.At = max(a.At, b.At)
+	if b.Frame != nil {
+		a.Frame = a.Frame.merge(b.Frame)
+	}
+	if b.Entity != nil {
+		a.Entity, b.Entity.Node = b.Entity, node
+	}
+	a.Briefs, a.Found = append(a.Briefs, b.Briefs...), a.Found+b.Found
+	slices.SortFunc(a.Briefs, func(x, y Brief) int { return cmp.Compare(x.ID, y.ID) })
+	for _, r := range b.Regions {
+		r.Node = node
+		a.Regions = append(a.Regions, r)
+	}
+	slices.SortFunc(a.Regions, func(x, y RegionView) int { return cmp.Compare(x.Region, y.Region) })
+}
+
+// ErrNotRunning answers a look at a run that is not set up yet, or at a part that has been stopped in the middle of a cut.
+var ErrNotRunning = errors.New("the run is not under way")
+
+// ErrStyle answers a look in which a function of the model has panicked.
+var ErrStyle = errors.New("a label or derived attribute of the model panicked")
+
+// Lens lets other goroutines look at a run in one process, from when it is set up. It keeps the final state in memory.
+type Lens struct{ run atomic.Pointer[conductor] }
+
+// Look answers a question.
+func (l *Lens) Look(q Question) (*Answer, error) {
+	c := l.run.Load()
+	if c == nil {
+		return nil, ErrNotRunning
+	}
+	return c.Look(q)
+}
+
+// Progress returns how far the run is at this instant, or false if it is not set up yet.
+func (l *Lens) Progress() (Progress, bool) {
+	c := l.run.Load()
+	if c == nil {
+		return Progress{}, false
+	}
+	return c.progress(), true
+}
+
+// Look answers a question about the regions of this process, as soon as none of them runs. It may be called from any goroutine.
+func (c *crew) Look(q Question) (a *Answer, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.looking++
+	c.preempt()
+	defer func() {
+		c.looking--
+		c.changed()
+		if v := recover(); v != nil {
+			a, err = nil, fmt.Errorf("%w: %v", ErrStyle, v)
+		}
+	}()
+	for c.running+c.slicing > 0 || c.barred && !c.over {
+		c.sleep()
+	}
+	if c.barred {
+		return nil, ErrNotRunning
+	}
+	return c.answer(q), nil
+}
+
+func (c *crew) answer(q Question) *Answer {
+	a := &Answer{At: sim.Never}
+	for _, r := range c.own {
+		a.At = min(a.At, max(r.now, q.At))
+	}
+	if q.Frame != nil {
+		a.Frame = c.frame(q.Frame, a.At)
+	}
+	if r, slot := c.w.locate(q.Entity); r != nil {
+		a.Entity = r.inspect(slot, max(a.At, r.now), c.inbox[r.id])
+	}
+	for _, id := range q.Name {
+		if r, slot := c.w.locate(id); r != nil {
+			a.Briefs = append(a.Briefs, r.brief(slot, a.At))
+		}
+	}
+	if q.Search != "" {
+		c.search(strings.ToLower(q.Search), a)
+	}
+	if q.Regions {
+		a.Regions = c.regionViews()
+	}
+	return a
+}
+
+// locate returns the region and slot of an entity, or nil if this process does not own it.
+func (w *world) locate(id sim.EntityID) (*region, uint32) {
+	at := w.dir.find(id)
+	if id == 0 || at == nowhere || w.rs[at.region()] == nil {
+		return nil, 0
+	}
+	r := w.rs[at.region()]
+	if at.slot() >= r.ents.used || r.ents.at(at.slot()).id != id {
+		return nil, 0
+	}
+	return r, at.slot()
+}
+
+func (r *region) brief(slot uint32, t sim.Time) Brief {
+	e := r.ents.at(slot)
+	return Brief{e.id, e.kind, r.label(e), r.drawnAt(slot, t)}
+}
+
+func (r *region) label(e *entity) string {
+	return r.world.prog.Kinds[e.kind].Label(r.kinds[e.kind].store.At(e.state))
+}
+
+func (c *crew) search(text string, a *Answer) {
+	var kinds sim.KindSet
+	for i, k := range c.w.prog.Kinds {
+		if strings.Contains(strings.ToLower(k.Name), text) {
+			kinds |= 1 << i
+		}
+	}
+	for _, r := range c.own {
+		r.ents.each(func(slot uint32, e *entity) {
+			if kinds&(1<<e.kind) == 0 && !strings.Contains(strings.ToLower(r.label(e)), text) {
+				return
+			}
+			if a.Found++; a.Found <= mostFound {
+				a.Briefs = append(a.Briefs, r.brief(slot, a.At))
+			}
+		})
+	}
+}
+
+func (c *crew) regionViews() (list []RegionView) {
+	for _, r := range c.own {
+		v := RegionView{RegionStats: r.stats()}
+		v.Next = c.governor.effective(r.id)
+		if c.w.pmap != nil {
+			v.Box = new(c.w.pmap.DrawBox(r.id))
+		}
+		list = append(list, v)
+	}
+	return list
+}
+
+// eachPending yields the region's events in no order, those in its inbox too, until yield returns false. blob is a large payload.
+func (r *region) eachPending(inbox []*outbox, yield func(m *sim.Message, blob []byte) bool) {
+	more := true
+	visit := func(m *sim.Message, blobs [][]byte) {
+		at := place(m.Dst)
+		if _, cancelled := r.queue.cancelled[eventID{m.Key, m.Seq}]; cancelled || at.slot() >= r.ents.used || r.ents.at(at.slot()).gen != at.gen() {
+			return
+		}
+		var blob []byte
+		if r.isLarge(m) {
+			blob = blobs[m.Body.A]
+		}
+		more = yield(m, blob)
+	}
+	q := r.queue
+	for i := q.next; i < len(q.refs) && more; i++ {
+		visit(q.open.at(q.refs[i].i), r.blobs.data)
+	}
+	for i := 0; i < len(q.late) && more; i++ {
+		visit(&q.lateMsgs[q.late[i].i], r.blobs.data)
+	}
+	for day := range int64(ringDays + 1) {
+		b := &q.far
+		if day < ringDays {
+			b = &q.ring[(q.day+1+day)&(ringDays-1)]
+		}
+		for i := uint32(0); i < uint32(b.n) && more; i++ {
+			visit(b.at(i), r.blobs.data)
+		}
+	}
+	for _, o := range inbox {
+		for i := 0; i < len(o.msgs) && more; i++ {
+			visit(&o.msgs[i], o.blobs)
+		}
+	}
+}

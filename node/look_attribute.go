@@ -1,0 +1,102 @@
+package node
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Gauge reads an attribute of an entity: NaN if it has none of that name.
+type Gauge func(r *region, slot uint32, t sim.Time) float64
+
+// coordinates names the axes of a space.
+func coordinates(s sim.Space) []string {
+	switch s.Kind {
+	case sim.NoSpace:
+		return nil
+	case sim.Earth:
+		return []string{"longitude", "latitude", "altitude"}
+	}
+	return []string{"x", "y", "z"}[:s.Dims]
+}
+
+// Attributes lists those of a kind: the model's, and then what the engine knows of every entity.
+func Attributes(p *sim.Program, kind uint16) (names []string) {
+	for _, a := range p.Attributes(kind) {
+		names = append(names, a.Name)
+	}
+	engine := coordinates(p.Space)
+	if engine != nil {
+		engine = append(engine, "speed")
+	}
+	for _, name := range append(engine, "region") {
+		if _, shadowed := p.Attribute(kind, name); !shadowed {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// NewGauge returns what reads one of them, named in any letter case, or nil.
+func NewGauge(p *sim.Program, kind uint16, name string) Gauge {
+	if a, ok := p.Attribute(kind, name); ok {
+		return modelGauge(a)
+	}
+	name = strings.ToLower(name)
+	switch axis := slices.Index(coordinates(p.Space), name); {
+	case axis >= 0:
+		return func(r *region, slot uint32, t sim.Time) float64 {
+			at := r.view.position(slot, t)
+			return [3]float64{at.X, at.Y, at.Z}[axis]
+		}
+	case name == "speed" && p.Space.Kind != sim.NoSpace:
+		return speedOf
+	case name == "region":
+		return func(r *region, _ uint32, _ sim.Time) float64 { return float64(r.id) }
+	}
+	return nil
+}
+
+func modelGauge(a sim.Attribute) Gauge {
+	if !a.Public {
+		return func(r *region, slot uint32, _ sim.Time) float64 {
+			e := r.ents.at(slot)
+			return a.Read(r.kinds[e.kind].store.At(e.state))
+		}
+	}
+	public := new(sim.Body) // it escapes, so all calls share it
+	return func(r *region, slot uint32, _ sim.Time) float64 {
+		if r.view == nil || !r.view.shows(slot) {
+			return math.NaN()
+		}
+		*public = r.view.latestPublic(slot)
+		return a.Read(unsafe.Pointer(public))
+	}
+}
+
+func speedOf(r *region, slot uint32, t sim.Time) float64 {
+	if !r.view.published(slot) {
+		return 0
+	}
+	if m := r.view.latest(slot); t < m.Stop {
+		return r.world.space.Speed(m)
+	}
+	return 0
+}
+
+// gaugesOf returns a gauge for each kind.
+func (w *world) gaugesOf(names []string) []Gauge {
+	list := make([]Gauge, len(w.prog.Kinds))
+	for kind := range list {
+		if kind < len(names) && names[kind] != "" {
+			list[kind] = NewGauge(w.prog, uint16(kind), names[kind])
+		}
+		if list[kind] == nil {
+			list[kind] = func(*region, uint32, sim.Time) float64 { return math.NaN() }
+		}
+	}
+	return list
+}

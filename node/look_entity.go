@@ -1,0 +1,149 @@
+package node
+
+import (
+	"cmp"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// mostPending and mostSeen bound the lists of an Inspection.
+const mostPending, mostSeen = 50, 50
+
+// Inspection is all about one entity.
+type Inspection struct {
+	Brief
+	Region int
+	// Node is filled in by Answer.Merge.
+	Node  string
+	State []sim.Field
+	// Motion and Public are what it published last. Motion is nil if it has not, or has hidden since.
+	Motion *sim.Motion
+	Public []sim.Field
+	// Pending are the first of its PendingCount events.
+	Pending      []Event
+	PendingCount int
+	// Sees are the nearest of the SeesCount entities in range that it can see.
+	Sees      []Neighbour
+	SeesCount int
+}
+
+// Event is an event with its payload by field.
+type Event struct {
+	Time           sim.Time
+	Event, Kind    uint16
+	Entity, Source sim.EntityID
+	Payload        []sim.Field
+}
+
+// Neighbour is an entity as another one sees it, without a label.
+type Neighbour struct {
+	Brief
+	Distance float64
+}
+
+func (r *region) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
+	e, p := r.ents.at(slot), r.world.prog
+	x := &Inspection{Brief: r.brief(slot, t), Region: r.id, State: p.Kinds[e.kind].Fields(r.kinds[e.kind].store.At(e.state))}
+	type pending struct {
+		m    *sim.Message
+		blob []byte
+	}
+	var list []pending
+	r.eachPending(inbox, func(m *sim.Message, blob []byte) bool {
+		if place(m.Dst).slot() == slot {
+			list = append(list, pending{m, blob})
+		}
+		return true
+	})
+	slices.SortFunc(list, func(a, b pending) int {
+		return cmp.Or(cmp.Compare(a.m.Time, b.m.Time), cmp.Compare(a.m.Key, b.m.Key), cmp.Compare(a.m.Seq, b.m.Seq))
+	})
+	x.PendingCount = len(list)
+	for _, next := range list[:min(len(list), mostPending)] {
+		x.Pending = append(x.Pending, r.describe(e, next.m, next.blob))
+	}
+	if r.view == nil {
+		return x
+	}
+	if r.view.shows(slot) {
+		x.Motion, x.Public = new(r.view.latest(slot)), p.PublicFields(new(r.view.latestPublic(slot)))
+	}
+	x.Sees = r.view.seenFrom(x.Brief, t, inbox)
+	x.SeesCount, x.Sees = len(x.Sees), x.Sees[:min(len(x.Sees), mostSeen)]
+	return x
+}
+
+func (r *region) describe(e *entity, m *sim.Message, blob []byte) Event {
+	payload := unsafe.Pointer(&m.Body)
+	if blob != nil {
+		payload = unsafe.Pointer(unsafe.SliceData(blob))
+	}
+	return Event{m.Time, m.Event(), e.kind, e.id, m.Source(), r.world.prog.PayloadFields(m.Event(), payload)}
+}
+
+// shows reports whether the entity in a slot has published and not hidden since.
+func (v *view) shows(slot uint32) bool { return v.published(slot) && v.marks[slot]&hidden == 0 }
+
+// latestPublic returns the attributes that go with latest.
+func (v *view) latestPublic(slot uint32) sim.Body {
+	if v.unseen(slot) {
+		return v.sent.at(v.own(slot).sent - 1).public
+	}
+	h := v.own(slot).handle
+	_, _, public := v.scene.Shown(h)
+	if v.own(slot).sent == 0 && v.own(slot).at <= v.adopted { // it came from elsewhere, perhaps with publications still to be shown
+		seq := uint64(0)
+		v.heard.each(func(p *publication) {
+			if p.seq > seq && !p.hide && v.scene.Find(p.id) == h {
+				public, seq = p.public, p.seq
+			}
+		})
+	}
+	return public
+}
+
+// seenFrom returns what a query of the whole range would find at time t. A real query would move the view on to t, and the
+// region may not get there for a long time; so this one goes through everything, and applies what is due on the side.
+func (v *view) seenFrom(self Brief, t sim.Time, inbox []*outbox) (list []Neighbour) {
+	w := v.world
+	if w.limits.Range == 0 {
+		return nil
+	}
+	due := map[sim.EntityID]*publication{}
+	note := func(p *publication) {
+		if last := due[p.id]; p.visible <= t && (last == nil || p.seq > last.seq) {
+			due[p.id] = p
+		}
+	}
+	v.sent.each(note)
+	v.heard.each(func(p *publication) {
+		if !v.forgotten[p.id] {
+			note(p)
+		}
+	})
+	for _, o := range inbox {
+		for i := range o.pubs {
+			note(&o.pubs[i])
+		}
+	}
+	add := func(id sim.EntityID, kind uint16, at sim.Vec) {
+		if d := w.space.Distance(self.Position, at); d <= w.limits.Range && id != self.ID {
+			list = append(list, Neighbour{Brief{ID: id, Kind: kind, Position: at}, d})
+		}
+	}
+	for id, h := range v.scene.All {
+		if due[id] == nil {
+			_, kind, _ := v.scene.Shown(h)
+			add(id, kind, v.scene.Position(h, t))
+		}
+	}
+	for id, p := range due {
+		if !p.hide {
+			add(id, p.kind, w.space.Position(p.motion, t))
+		}
+	}
+	slices.SortFunc(list, func(a, b Neighbour) int { return cmp.Or(cmp.Compare(a.Distance, b.Distance), cmp.Compare(a.ID, b.ID)) })
+	return list
+}

@@ -1,0 +1,240 @@
+package node
+
+import (
+	"encoding/json"
+	"errors"
+	"math"
+	"unsafe"
+
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// DensityWidth and DensityHeight are the cells of Frame.Density.
+	DensityWidth, DensityHeight = 384, 256
+	// mostLinks bounds the links of a process, and linkSearch the events that it looks through for them.
+	mostLinks, linkSearch = 4000, 100_000
+)
+
+// FrameQuestion asks where entities are. Those that have hidden are left out.
+type FrameQuestion struct {
+	Kinds sim.KindSet
+	// Published leaves out those that others cannot see.
+	Published bool
+	// Colour and Size name an attribute for each kind, or none.
+	Colour, Size []string
+	// Box leaves out what is outside it in x or y; it may be nil.
+	Box *sim.Box
+	// Limit is the most dots.
+	Limit int
+	Links bool
+}
+
+// Frame has a dot for each entity or, beyond the limit, their density.
+type Frame struct {
+	Dots Dots
+	// Density counts the entities in each cell of Box, by rows.
+	Density []uint32
+	Box     sim.Box
+	Limit   int
+	// Kinds counts the entities of each kind, asked for or not.
+	Kinds []int
+	// Links are the senders and receivers of some pending events.
+	Links [][2]sim.EntityID
+}
+
+// Dot is an entity on the map.
+type Dot struct {
+	ID      sim.EntityID
+	X, Y, Z float64
+	// DX and DY are per second, for Moves seconds.
+	DX, DY, Moves float32
+	// Colour and Size are NaN without an attribute.
+	Colour, Size float32
+	Kind         uint32
+}
+
+// Dots are sent as their memory, since JSON would be slow and has no NaN.
+type Dots []Dot
+
+const dotSize = int(unsafe.Sizeof(Dot{}))
+
+func (d Dots) bytes() []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(d))), len(d)*dotSize)
+}
+
+// MarshalJSON implements json.Marshaler.
+func (d Dots) MarshalJSON() ([]byte, error) { return json.Marshal(d.bytes()) }
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (d *Dots) UnmarshalJSON(text []byte) error {
+	var data []byte
+	if err := json.Unmarshal(text, &data); err != nil {
+		return err
+	}
+	if len(data)%dotSize != 0 {
+		return errors.New("the dots of a frame are cut short")
+	}
+	*d = make(Dots, len(data)/dotSize)
+	copy(d.bytes(), data)
+	return nil
+}
+
+func (c *crew) frame(q *FrameQuestion, t sim.Time) *Frame {
+	w := c.w
+	f := &Frame{Box: Bounds(w.prog.Space, w.dense), Limit: q.Limit, Kinds: make([]int, len(w.prog.Kinds))}
+	if q.Box != nil {
+		f.Box = *q.Box
+	}
+	entities := 0
+	for _, r := range c.own {
+		entities += r.ents.len()
+	}
+	f.Dots = make(Dots, 0, min(entities, q.Limit+1))
+	colour, size := w.gaugesOf(q.Colour), w.gaugesOf(q.Size)
+	for _, r := range c.own {
+		v := r.view
+		r.ents.each(func(slot uint32, e *entity) {
+			f.Kinds[e.kind]++
+			public := v != nil && v.published(slot)
+			if q.Kinds&(1<<e.kind) == 0 || public && !v.shows(slot) || q.Published && !public {
+				return
+			}
+			at := r.drawnAt(slot, t)
+			if _, inside := f.cell(at.X, at.Y); !inside && q.Box != nil {
+				return
+			}
+			d := Dot{ID: e.id, X: at.X, Y: at.Y, Z: at.Z, Kind: uint32(e.kind)}
+			if f.Density == nil {
+				d.Colour, d.Size = float32(colour[e.kind](r, slot, t)), float32(size[e.kind](r, slot, t))
+				if public {
+					v.drift(&d, slot, t)
+				}
+			}
+			f.add(d)
+		})
+		if q.Links {
+			f.Links = append(f.Links, r.links(c.inbox[r.id], len(c.own))...)
+		}
+	}
+	return f
+}
+
+// drift fills in how a dot moves on.
+func (v *view) drift(d *Dot, slot uint32, t sim.Time) {
+	m := v.latest(slot)
+	if !m.Moving() || m.Stop <= t {
+		return
+	}
+	d.Moves = float32(m.Stop.Sub(t).Seconds())
+	if d.DX, d.DY = float32(m.Vel.X), float32(m.Vel.Y); v.looks.earth {
+		step := min(sim.Second, m.Stop.Sub(t))
+		next := v.position(slot, t.Add(step))
+		d.DX, d.DY = float32(math.Remainder(next.X-d.X, 360)/step.Seconds()), float32((next.Y-d.Y)/step.Seconds())
+	}
+}
+
+// links returns the region's share of them.
+func (r *region) links(inbox []*outbox, regions int) (list [][2]sim.EntityID) {
+	left := linkSearch / regions
+	r.eachPending(inbox, func(m *sim.Message, _ []byte) bool {
+		if to := r.ents.at(place(m.Dst).slot()).id; to != m.Source() {
+			list = append(list, [2]sim.EntityID{m.Source(), to})
+		}
+		left--
+		return left > 0 && len(list) < mostLinks/regions
+	})
+	return list
+}
+
+func (f *Frame) add(d Dot) {
+	if f.Density != nil {
+		if i, inside := f.cell(d.X, d.Y); inside {
+			f.Density[i]++
+		}
+	} else if f.Dots = append(f.Dots, d); len(f.Dots) > f.Limit {
+		f.condense()
+	}
+}
+
+// condense turns the dots into a density.
+func (f *Frame) condense() {
+	dots := f.Dots
+	f.Dots, f.Density = nil, make([]uint32, DensityWidth*DensityHeight)
+	for _, d := range dots {
+		f.add(d)
+	}
+}
+
+// cell returns the index of a position in Density. The edges of the box are inside it.
+func (f *Frame) cell(x, y float64) (i int, inside bool) {
+	x, width := x-f.Box.Min.X, f.Box.Max.X-f.Box.Min.X
+	if width < 0 { // across the antimeridian
+		if width += 360; x < 0 {
+			x += 360
+		}
+	}
+	x, y = x/width, (y-f.Box.Min.Y)/(f.Box.Max.Y-f.Box.Min.Y)
+	if !(x >= 0 && x <= 1 && y >= 0 && y <= 1) {
+		return 0, false
+	}
+	return min(int(y*DensityHeight), DensityHeight-1)*DensityWidth + min(int(x*DensityWidth), DensityWidth-1), true
+}
+
+// merge adds the frame of another process to f, which may be nil.
+func (f *Frame) merge(g *Frame) *Frame {
+	if f == nil {
+		return g
+	}
+	for i := range min(len(f.Kinds), len(g.Kinds)) {
+		f.Kinds[i] += g.Kinds[i]
+	}
+	if f.Links = append(f.Links, g.Links...); g.Density != nil && f.Density == nil {
+		f.condense()
+	}
+	for i := range min(len(f.Density), len(g.Density)) {
+		f.Density[i] += g.Density[i]
+	}
+	for _, d := range g.Dots {
+		f.add(d)
+	}
+	return f
+}
+
+// ringUpTo is how many entities without a space are drawn in a ring, where no link hides another. More form a square.
+const ringUpTo = 64
+
+// Bounds returns the box that a map begins with, for a scenario with so many entities. It has an area.
+func Bounds(s sim.Space, entities int) sim.Box {
+	b := s.Bounds
+	if s.Kind == sim.NoSpace {
+		side := layoutSide(entities)
+		b = sim.Box{Max: sim.Vec{X: side, Y: side}}
+	}
+	if b.Max.X == b.Min.X {
+		b.Min.X, b.Max.X = b.Min.X-1, b.Max.X+1
+	}
+	if b.Max.Y == b.Min.Y {
+		b.Min.Y, b.Max.Y = b.Min.Y-1, b.Max.Y+1
+	}
+	return b
+}
+
+func layoutSide(entities int) float64 { return math.Ceil(math.Sqrt(float64(max(entities, ringUpTo)))) }
+
+// drawnAt returns an entity's position or, without a space, a place that follows from its id.
+func (r *region) drawnAt(slot uint32, t sim.Time) sim.Vec {
+	if r.view != nil {
+		return r.view.position(slot, t)
+	}
+	i, n := uint64(r.ents.at(slot).id)-1, uint64(r.world.dense)
+	side := layoutSide(r.world.dense)
+	switch {
+	case i >= n: // spawned, so the id is a hash
+		return sim.Vec{X: side * float64(uint16(i)) / (1 << 16), Y: side * float64(uint16(i>>16)) / (1 << 16)}
+	case n <= ringUpTo:
+		sin, cos := math.Sincos(2 * math.Pi * float64(i) / float64(n))
+		return sim.Vec{X: float64(side*0.5) - float64(side*0.4*cos), Y: float64(side*0.5) + float64(side*0.4*sin)}
+	}
+	return sim.Vec{X: float64(i%uint64(side)) + 0.5, Y: side - float64(i/uint64(side)) - 0.5}
+}

@@ -1,0 +1,204 @@
+package node
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+	"unsafe"
+
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/sim"
+)
+
+// Stepper runs a program in one region, as far as it is told to, and can stop after any event. One goroutine at a time uses it.
+type Stepper struct {
+	c *conductor
+	r *region
+	// All events before now have run, and done of those at that time.
+	now  sim.Time
+	done uint64
+	// watcher is that of the current Run, and stopped its last answer.
+	watcher Watcher
+	stopped bool
+	handled Handled
+}
+
+// Watcher sees the events of a Stepper.
+type Watcher interface {
+	// Before is called before the handler, and After after it. After reports whether to stop there.
+	Before(e *Handled)
+	After(e *Handled) bool
+}
+
+// Handled is the event that a Stepper is handling.
+type Handled struct {
+	Message *sim.Message
+	Entity  sim.EntityID
+	Kind    uint16
+	// Observations are those that the handler has made.
+	Observations []sim.Observation
+
+	r *region
+}
+
+// Read returns an attribute of the entity.
+func (e *Handled) Read(g Gauge) float64 { return g(e.r, e.r.slot, e.Message.Time) }
+
+// Event describes the event.
+func (e *Handled) Event() Event {
+	var blob []byte
+	if e.r.isLarge(e.Message) {
+		blob = e.r.Payload(e.Message)
+	}
+	return e.r.describe(e.r.self, e.Message, blob)
+}
+
+// NewStepper sets a program up, at its start or at a checkpoint. The sink may be nil.
+func NewStepper(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sink) (*Stepper, error) {
+	c, err := prepare(ctx, p, Options{Restore: from, Sink: sink})
+	if err != nil {
+		return nil, err
+	}
+	s := &Stepper{c: c, r: c.w.rs[0]}
+	if from != nil {
+		s.now = from.At
+	}
+	return s, nil
+}
+
+// Count makes watchers and the count of Now work, at a small cost for each event. Call it once, before Run.
+func (s *Stepper) Count() {
+	for i := range s.r.kinds {
+		k := &s.r.kinds[i]
+		k.handlers, k.start = slices.Clone(k.handlers), s.counted(k.start)
+		for event, h := range k.handlers {
+			k.handlers[event] = s.counted(h)
+		}
+	}
+}
+
+func (s *Stepper) counted(h sim.Handler) sim.Handler {
+	if h == nil {
+		return nil
+	}
+	return func(c *sim.Context, state unsafe.Pointer, m *sim.Message) {
+		if m.Time != s.now {
+			s.now, s.done = m.Time, 0
+		}
+		s.done++
+		if s.watcher == nil {
+			h(c, state, m)
+			return
+		}
+		r, e, before := s.r, &s.handled, len(s.r.obs.obs)
+		*e = Handled{Message: m, Entity: r.self.id, Kind: r.self.kind, r: r}
+		s.watcher.Before(e)
+		h(c, state, m)
+		if e.Observations = r.obs.obs[before:]; s.watcher.After(e) {
+			s.stopped = true
+			r.pause.Store(0)
+		}
+	}
+}
+
+// Now returns the time before which all events have run, and how many of that time have.
+func (s *Stepper) Now() (t sim.Time, done uint64) { return s.now, s.done }
+
+// Events returns how many have been handled since the start of the scenario.
+func (s *Stepper) Events() uint64 { return s.c.w.past.events + s.r.events }
+
+// End returns when the run ends, as far as is known: an entity may bring that forward.
+func (s *Stepper) End() sim.Time {
+	p := s.c.w.prog
+	if s.r.stopAsked {
+		return min(p.End, lbts.NextMultiple(max(s.r.now, s.c.reshaped-1), p.StopEvery))
+	}
+	return p.End
+}
+
+// Run handles events before until for one turn, some milliseconds at most, and reports whether the watcher, which may be nil,
+// has stopped it. The sink gets the observations of all earlier times. A *Failure is final.
+func (s *Stepper) Run(until sim.Time, w Watcher) (stopped bool, err error) {
+	if s.r.failure == nil {
+		s.watcher, s.stopped = w, false
+		defer time.AfterFunc(longestTurn, s.c.preempt).Stop()
+		var worker sync.WaitGroup // a handler may end its goroutine
+		worker.Go(func() { err = s.run(until, s.r.events+loneTurn) })
+		worker.Wait()
+	}
+	if s.r.failure != nil {
+		return false, s.r.failure
+	}
+	return s.stopped, err
+}
+
+// run is one turn, which ends at the count of events last or earlier.
+func (s *Stepper) run(until sim.Time, last uint64) error {
+	r := s.r
+	if r.next() < min(until, s.End()) {
+		r.pause.Store(last)
+		r.run(min(until, s.End(), lbts.NextMultiple(r.next(), r.world.prog.StopEvery)), last-r.events)
+		if r.failure != nil {
+			return nil
+		}
+		if r.view != nil {
+			r.view.advance(r.now)
+		}
+		s.now = max(s.now, r.now)
+		s.c.collect.add(0, r.obs.obs)
+		r.obs.obs = r.obs.obs[:0]
+	}
+	if end := min(until, s.End()); r.next() >= end && end > s.now && !s.stopped {
+		s.now, s.done = end, 0
+	}
+	if r.world.sink == nil {
+		return nil
+	}
+	_, err := s.c.collect.take(s.now, r.world.sink)
+	return err
+}
+
+// Withheld returns the observations of the present time, which the sink has yet to get.
+func (s *Stepper) Withheld() []sim.Observation {
+	if len(s.c.collect.waiting) == 0 {
+		return nil
+	}
+	return s.c.collect.waiting[0]
+}
+
+// Look answers a question about the present.
+func (s *Stepper) Look(q Question) (*Answer, error) {
+	q.At = s.now
+	return s.c.Look(q)
+}
+
+// Outcome is that of a run that ends at the present time, without its digest.
+func (s *Stepper) Outcome() *Outcome {
+	w := s.c.w
+	return &Outcome{End: s.now, Interrupted: s.now < s.End(), Events: s.Events(), Map: w.firstMap, prog: w.prog, states: w.states}
+}
+
+// Digest returns that of a run that ends here.
+func (s *Stepper) Digest() (uint64, error) {
+	d, err := s.r.digest()
+	return d + s.c.w.past.gone, err
+}
+
+// Image captures the present, of whose events none may have run.
+func (s *Stepper) Image() (*Image, error) {
+	if s.r.track == nil {
+		s.c.w.follow()
+	}
+	k, err := s.c.capture(1, s.now)
+	if err != nil {
+		return nil, err
+	}
+	defer k.Abandon() // so that the next image is whole too
+	m := &Image{At: s.now, Regions: make([][]ImageChunk, 1)}
+	_, err = k.Write(func(region int, kind byte, data []byte) error {
+		m.Regions[region] = append(m.Regions[region], ImageChunk{k.number, kind, data})
+		return nil
+	})
+	return m, err
+}

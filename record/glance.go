@@ -1,0 +1,116 @@
+package record
+
+import (
+	"math"
+	"slices"
+	"sort"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// glanceRows is how many rows of each table a Glance has at most.
+const glanceRows = 200
+
+// Query says what to glance at. Like a Glance, it can be sent as JSON.
+type Query struct {
+	// Now is the time that the run has reached.
+	Now sim.Time
+	// Rows asks for those from From to To, both included, instead of the series.
+	Rows     bool
+	From, To sim.Time
+}
+
+// Glance is what a recording holds so far.
+type Glance struct {
+	// Starts are those of the intervals that have begun. Bins has sim.Stats.Bins for them by series, with nil for NaN.
+	Starts []sim.Time
+	Bins   [][]*float64
+	// Tables by series; those of other series are empty.
+	Tables []GlanceTable
+}
+
+// GlanceTable is an even choice among the Count rows that are kept for the time asked.
+type GlanceTable struct {
+	Count int
+	Rows  []sim.Row[[]sim.Field]
+}
+
+// Glance reads a recording without changing it. It may be called from any goroutine at any time.
+func (r *Recorder) Glance(q Query) *Glance {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	g, now := &Glance{}, max(q.Now, r.now)
+	if q.Rows {
+		for _, s := range r.series {
+			g.Tables = append(g.Tables, s.choose(q.From, q.To))
+		}
+		return g
+	}
+	for i, grid := 0, r.cursor.grid; i < grid.n && grid.start(i) < now; i++ {
+		g.Starts = append(g.Starts, grid.start(i))
+	}
+	for _, s := range r.series {
+		m := total(s.meter)
+		if level, ok := m.(*gauge); ok { // its stats would move it on
+			copied := *level
+			copied.bins, copied.at = slices.Clone(level.bins), slices.Clone(level.at)
+			m = &copied
+		}
+		bins := make([]*float64, len(g.Starts))
+		for i, v := range m.stats(now).Bins[:len(bins)] {
+			if !math.IsNaN(v) && !math.IsInf(v, 0) {
+				bins[i] = &v
+			}
+		}
+		g.Bins = append(g.Bins, bins)
+	}
+	return g
+}
+
+// total returns the meter of a series as a whole.
+func total(m meter) meter {
+	if l, ok := m.(*labeled); ok {
+		return l.total
+	}
+	return m
+}
+
+func (s *series) choose(from, to sim.Time) (t GlanceTable) {
+	k := &s.kept
+	first := sort.Search(len(k.times), func(i int) bool { return k.times[i] >= from })
+	t.Count = max(0, sort.Search(len(k.times), func(i int) bool { return k.times[i] > to })-first)
+	n := min(t.Count, glanceRows)
+	for j := range n {
+		i := first + j*t.Count/n
+		t.Rows = append(t.Rows, sim.Row[[]sim.Field]{Time: k.times[i], Entity: k.entities[i], Row: s.info.RowFields(k.data[i*s.size:][:s.size])})
+	}
+	return t
+}
+
+// Level returns a gauge's level, a counter's total, a sample's last value or a table's number of rows. It is NaN for a sample
+// without values.
+func (r *Recorder) Level(series int) float64 {
+	switch m := total(r.series[series].meter).(type) {
+	case *gauge:
+		return m.level
+	case *counter:
+		if m.rows {
+			return float64(m.count)
+		}
+		return m.total.value()
+	case *sample:
+		if m.quantiles.n > 0 {
+			return m.last
+		}
+	}
+	return math.NaN()
+}
+
+// Statistics returns a state for Fork, without the rows of tables.
+func (r *Recorder) Statistics() []byte {
+	bare := &Recorder{options: r.options, cursor: r.cursor, now: r.now}
+	for _, s := range r.series {
+		bare.series = append(bare.series, &series{info: s.info, meter: s.meter})
+	}
+	return bare.encode(nil)
+}

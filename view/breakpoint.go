@@ -1,0 +1,245 @@
+package view
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+// mostBreakpoints bounds what each event of a replay is compared with.
+const mostBreakpoints = 64
+
+// breakpoint is a Breakpoint that was checked. It does not change.
+type breakpoint struct {
+	Breakpoint
+	// time is negative for one that watches events.
+	time  sim.Time
+	kinds sim.KindSet
+	// event is negative for any.
+	event int
+	when  *condition
+}
+
+func (b *breakpoint) watches() bool { return b.time < 0 }
+
+// nextTime returns the first breakpoint by time after now, or nil.
+func nextTime(list []*breakpoint, now sim.Time) (next *breakpoint) {
+	for _, b := range list {
+		if b.time > now && (next == nil || b.time < next.time) {
+			next = b
+		}
+	}
+	return next
+}
+
+// changeBreakpoints carries out break and unbreak. The lock is held.
+func (v *Viewer) changeBreakpoints(c Command, d *description) error {
+	if c.Action == "unbreak" {
+		n := len(v.breakpoints)
+		v.breakpoints = slices.DeleteFunc(v.breakpoints, func(b *breakpoint) bool { return c.ID == 0 || b.ID == c.ID })
+		if c.ID != 0 && len(v.breakpoints) == n {
+			return errorf(NotFound, "there is no breakpoint %d", c.ID)
+		}
+		return nil
+	}
+	if len(v.breakpoints) == mostBreakpoints {
+		return errorf(Refused, "there are %d breakpoints already: remove some", mostBreakpoints)
+	}
+	b, err := d.breakpoint(c.Breakpoint)
+	if err != nil {
+		return err
+	}
+	v.lastID++
+	b.ID, v.breakpoints = v.lastID, append(v.breakpoints, b)
+	return nil
+}
+
+func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
+	if asked == nil || asked.Time+asked.Kind+asked.Event+asked.When == "" && asked.Entity == 0 {
+		return nil, errorf(Invalid, "a breakpoint needs a time, an entity, a kind, an event or a condition")
+	}
+	b = &breakpoint{Breakpoint: *asked, time: -1, kinds: sim.AnyKind, event: -1}
+	if b.Time != "" {
+		if b.Kind+b.Event+b.When != "" || b.Entity != 0 {
+			return nil, errorf(Invalid, "a breakpoint at a time takes nothing else: add two, or go to the time first")
+		}
+		b.time, err = d.timeOf(b.Time)
+		b.Time, b.Text = b.time.String(), "at "+b.time.String()
+		return b, err
+	}
+	var words []string
+	if b.Event != "" {
+		names := append(slices.Clone(d.about.Events), "start")
+		if b.event, err = find("event", b.Event, names); err != nil {
+			return nil, err
+		}
+		if b.Event = names[b.event]; b.event == len(names)-1 {
+			b.event = sim.StartEvent
+		}
+		words = append(words, "event "+b.Event)
+	}
+	if b.Kind != "" {
+		if b.kinds, err = d.kinds(b.Kind); err != nil {
+			return nil, err
+		}
+		words = append(words, "kind "+b.Kind)
+	}
+	if b.Entity != 0 {
+		if !d.mayExist(b.Entity) {
+			return nil, d.noEntity(b.Entity)
+		}
+		words = append(words, fmt.Sprintf("entity %d", b.Entity))
+	}
+	if b.When != "" {
+		if b.when, err = d.condition(b.When, b.kinds); err != nil {
+			return nil, err
+		}
+		words = append(words, "when "+strings.TrimSpace(b.When))
+	}
+	b.Text = strings.Join(words, ", ")
+	return b, nil
+}
+
+// condition compares a series, or else an attribute, with a number.
+type condition struct {
+	series int
+	// attribute is nil for a series, and has nil for the kinds that lack it.
+	attribute []node.Gauge
+	operator  string
+	number    float64
+}
+
+var conditionSyntax = regexp.MustCompile(`^\s*([^<>=!]*[^<>=!\s])\s*(<=|>=|==|!=|<|>|=)\s*([^<>=!]*[^<>=!\s])\s*$`)
+
+func (d *description) condition(text string, kinds sim.KindSet) (*condition, error) {
+	parts := conditionSyntax.FindStringSubmatch(text)
+	if parts == nil || len(text) > 200 {
+		return nil, errorf(Invalid, "cannot read the condition %q: expected a name, one of < <= > >= == != and a number, such as \"airborne > 500\"", clip(text))
+	}
+	c := &condition{operator: parts[2]}
+	var err error
+	if c.number, err = parseNumber(parts[3]); err != nil {
+		return nil, errorf(Invalid, "condition %q: %q is not a number, true, false or a duration", clip(text), clip(parts[3]))
+	}
+	var names []string
+	for _, s := range d.prog.Series {
+		names = append(names, s.Name)
+	}
+	if c.series, err = find("series", parts[1], names); err == nil {
+		return c, nil
+	}
+	c.attribute = make([]node.Gauge, len(d.prog.Kinds))
+	for i, k := range d.about.Kinds {
+		if kinds&(1<<i) == 0 {
+			continue
+		}
+		names = append(names, k.Attributes...)
+		name := parts[1]
+		if kind, rest, ok := strings.Cut(name, "."); ok && strings.EqualFold(kind, k.Name) {
+			name = rest
+		}
+		if !strings.EqualFold(name, "region") { // a replay has only one
+			c.attribute[i] = node.NewGauge(d.prog, uint16(i), name)
+		}
+	}
+	if !slices.ContainsFunc(c.attribute, func(g node.Gauge) bool { return g != nil }) {
+		return nil, unknown("series or attribute", parts[1], slices.DeleteFunc(names, func(n string) bool { return n == "region" }))
+	}
+	return c, nil
+}
+
+func parseNumber(text string) (float64, error) {
+	switch strings.ToLower(text) {
+	case "true":
+		return 1, nil
+	case "false":
+		return 0, nil
+	}
+	if x, err := strconv.ParseFloat(text, 64); err == nil && !math.IsNaN(x) {
+		return x, nil
+	}
+	t, err := parseTime(text)
+	return t.Seconds(), err
+}
+
+func (c *condition) holds(x float64) bool {
+	switch c.operator {
+	case "<":
+		return x < c.number
+	case "<=":
+		return x <= c.number
+	case ">":
+		return x > c.number
+	case ">=":
+		return x >= c.number
+	case "!=":
+		return x < c.number || x > c.number // not for NaN
+	}
+	return x == c.number
+}
+
+// watcher stops a replay at breakpoints.
+type watcher struct {
+	breakpoints []*breakpoint
+	// held says for each whether its condition did before the event.
+	held []bool
+	// levels takes observations as they are made, whereas the replay's recorder waits for the end of their time. It is nil if no
+	// condition is on a series.
+	levels *record.Recorder
+	// hit is the id of the breakpoint that has matched event.
+	hit   int
+	event node.Event
+}
+
+func newWatcher(r *replay, all []*breakpoint) (w *watcher, err error) {
+	w = &watcher{breakpoints: slices.DeleteFunc(slices.Clone(all), func(b *breakpoint) bool { return !b.watches() })}
+	w.held = make([]bool, len(w.breakpoints))
+	if !slices.ContainsFunc(all, func(b *breakpoint) bool { return b.when != nil && b.when.attribute == nil }) {
+		return w, nil
+	}
+	if w.levels, err = record.Fork(r.prog, r.recorder.Statistics()); err != nil {
+		return nil, err
+	}
+	return w, w.levels.Observe(r.Withheld())
+}
+
+func (b *breakpoint) concerns(e *node.Handled) bool {
+	return (b.Entity == 0 || b.Entity == e.Entity) && b.kinds&(1<<e.Kind) != 0 && (b.event < 0 || b.event == int(e.Message.Event()))
+}
+
+func (w *watcher) holds(c *condition, e *node.Handled) bool {
+	if c.attribute == nil {
+		return c.holds(w.levels.Level(c.series))
+	}
+	return c.attribute[e.Kind] != nil && c.holds(e.Read(c.attribute[e.Kind]))
+}
+
+// Before implements node.Watcher. No attribute holds before its entity starts.
+func (w *watcher) Before(e *node.Handled) {
+	for i, b := range w.breakpoints {
+		if b.when != nil && b.concerns(e) {
+			w.held[i] = (b.when.attribute == nil || e.Message.Event() != sim.StartEvent) && w.holds(b.when, e)
+		}
+	}
+}
+
+// After implements node.Watcher.
+func (w *watcher) After(e *node.Handled) bool {
+	if w.levels != nil && len(e.Observations) > 0 {
+		_ = w.levels.Observe(e.Observations) // the replay's own recorder reports a bad one
+	}
+	for i, b := range w.breakpoints {
+		if b.concerns(e) && (b.when == nil || !w.held[i] && w.holds(b.when, e)) {
+			w.hit, w.event = b.ID, e.Event()
+			return true
+		}
+	}
+	return false
+}

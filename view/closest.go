@@ -1,0 +1,99 @@
+package view
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"net/url"
+	"slices"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+func (v *Viewer) closest(ctx context.Context, d *description, q url.Values) (*Closest, error) {
+	limit, err := limitOf(q, 10, 100)
+	if err != nil {
+		return nil, err
+	}
+	if d.prog.Space.Kind == sim.NoSpace {
+		return nil, errorf(Refused, "model %s has no space, so no entity is closer than another", d.prog.Model.Name)
+	}
+	space, err := spatial.New(d.prog.Space)
+	if err != nil {
+		return nil, err
+	}
+	question := &node.FrameQuestion{Kinds: sim.AnyKind, Published: q.Get("kind") == "", Limit: mostDots}
+	if !question.Published {
+		if question.Kinds, err = d.kinds(q.Get("kind")); err != nil {
+			return nil, err
+		}
+	}
+	a, err := v.settledLook(ctx, node.Question{Frame: question})
+	if err != nil {
+		return nil, err
+	}
+	if a.Frame.Density != nil {
+		return nil, errorf(Refused, "closest pairs are found among at most %d entities: choose a kind that has fewer", mostDots)
+	}
+	pairs := closestPairs(space, a.Frame.Dots, limit)
+	var ids []sim.EntityID
+	for _, p := range pairs {
+		ids = append(ids, p.a.ID, p.b.ID)
+	}
+	names := v.names(ctx, ids)
+	brief := func(dot *node.Dot) Brief {
+		return d.brief(node.Brief{ID: dot.ID, Kind: uint16(dot.Kind), Label: names[dot.ID].Label, Position: placeOf(dot)})
+	}
+	c := &Closest{Time: moment(a.At), Pairs: []Pair{}}
+	for _, p := range pairs {
+		c.Pairs = append(c.Pairs, Pair{brief(p.a), brief(p.b), p.distance, math.Abs(p.a.Z - p.b.Z)})
+	}
+	return c, nil
+}
+
+func placeOf(d *node.Dot) sim.Vec { return sim.Vec{X: d.X, Y: d.Y, Z: d.Z} }
+
+type pair struct {
+	a, b     *node.Dot
+	distance float64
+}
+
+// closestPairs returns the n closest. They involve at most 2n dots, and those have the nearest neighbours of all.
+func closestPairs(space *spatial.Space, dots node.Dots, n int) (pairs []pair) {
+	index := spatial.NewIndex(space)
+	for i := range dots {
+		index.Put(dots[i].ID, uint32(i), sim.At(placeOf(&dots[i])), 0)
+	}
+	var hits []spatial.Hit
+	addNearest := func(d *node.Dot, k int) {
+		hits = index.Nearest(0, placeOf(d), k+1, hits[:0])
+		hits = slices.DeleteFunc(hits, func(h spatial.Hit) bool { return h.ID == d.ID })
+		for _, h := range hits[:min(k, len(hits))] {
+			pairs = append(pairs, pair{d, &dots[h.Slot], h.Dist})
+		}
+	}
+	order := func(p, q pair) int {
+		return cmp.Or(cmp.Compare(p.distance, q.distance), cmp.Compare(p.a.ID, q.a.ID), cmp.Compare(p.b.ID, q.b.ID))
+	}
+	for i := range dots {
+		addNearest(&dots[i], 1)
+	}
+	slices.SortFunc(pairs, order)
+	nearest := pairs[:min(len(pairs), 2*n)]
+	pairs = nil
+	for _, p := range nearest {
+		addNearest(p.a, n)
+	}
+	for i, p := range pairs {
+		if p.a.ID > p.b.ID {
+			p.a, p.b = p.b, p.a
+		}
+		p.distance = space.Distance(placeOf(p.a), placeOf(p.b)) // the same from both ends
+		pairs[i] = p
+	}
+	slices.SortFunc(pairs, order)
+	pairs = slices.Compact(pairs)
+	return pairs[:min(len(pairs), n)]
+}

@@ -1,0 +1,168 @@
+package view
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// description is a program without its entities. It turns people's words into the engine's numbers, and back.
+type description struct {
+	prog *sim.Program
+	// entities is how many the scenario has.
+	entities int
+	about    About
+}
+
+func describe(source *Source) (*description, error) {
+	p, err := source.Setup()
+	if err != nil {
+		return nil, err
+	}
+	d := &description{prog: p, entities: len(p.EntityKind)}
+	p.Release()
+	d.about = About{
+		Title: cmp.Or(source.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End),
+		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.Limits.Range, Pictures: p.HasPictures(),
+		Space: Space{
+			Kind:   map[sim.SpaceKind]string{sim.NoSpace: "none", sim.Plane: "plane", sim.Torus: "torus", sim.Earth: "earth"}[p.Space.Kind],
+			Bounds: boxOf(node.Bounds(p.Space, d.entities)), Periodic: [2]bool(p.Space.Periodic[:2]),
+		},
+		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots),
+	}
+	for i, k := range p.Kinds {
+		s := k.Style
+		d.about.Kinds = append(d.about.Kinds, Kind{k.Name, k.Doc, node.Attributes(p, uint16(i)), s.Colour, s.Size, s.Side, cmp.Or(s.Ring, p.Limits.Range), s.Hidden})
+	}
+	for _, e := range p.Events {
+		d.about.Events = append(d.about.Events, e.Name)
+	}
+	for _, s := range p.Series {
+		d.about.Series = append(d.about.Series, SeriesInfo{s.Name, s.Kind.String(), s.Unit, s.Doc})
+	}
+	return d, nil
+}
+
+// list makes nil an empty list for JSON.
+func list[T any](s []T) []T {
+	if s == nil {
+		return []T{}
+	}
+	return s
+}
+
+func boxOf(b sim.Box) Box { return Box{b.Min.X, b.Min.Y, b.Max.X, b.Max.Y} }
+
+func (d *description) event(e *node.Event) Event {
+	return Event{moment(e.Time), d.prog.EventName(e.Event), e.Entity, d.prog.Kinds[e.Kind].Name, e.Source, list(e.Payload)}
+}
+
+func (d *description) brief(b node.Brief) Brief {
+	return Brief{b.ID, d.prog.Kinds[b.Kind].Name, b.Label, Point{b.Position.X, b.Position.Y, b.Position.Z}}
+}
+
+var clockSyntax = regexp.MustCompile(`^(?:(\d+)\s*d\s*)?(\d+):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?$`)
+
+// parseTime reads a duration, 0, or a clock time such as "14:00" or "1d 2:00:30.5".
+func parseTime(text string) (sim.Time, error) {
+	text = strings.ToLower(strings.TrimSpace(text))
+	if c := clockSyntax.FindStringSubmatch(text); c != nil {
+		text = cmp.Or(c[1], "0") + "d" + c[2] + "h" + c[3] + "m" + cmp.Or(c[4], "0") + "s"
+	} else if text == "0" {
+		return 0, nil
+	}
+	d, err := sim.ParseDuration(text)
+	return sim.Time(d), err
+}
+
+// timeOf reads a time within the run.
+func (d *description) timeOf(text string) (sim.Time, error) {
+	switch strings.ToLower(strings.TrimSpace(text)) {
+	case "start":
+		return 0, nil
+	case "end":
+		return d.prog.End, nil
+	}
+	t, err := parseTime(text)
+	switch {
+	case err != nil:
+		return 0, errorf(Invalid, "cannot read the time %q: expected one since the start, such as 90s, 1h30m or 14:00, or start or end", clip(text))
+	case t > d.prog.End:
+		return 0, errorf(Invalid, "%v is after the end of the run at %v", t, d.prog.End)
+	}
+	return t, nil
+}
+
+// kinds reads names with commas between them.
+func (d *description) kinds(text string) (set sim.KindSet, _ error) {
+	var names []string
+	for _, k := range d.prog.Kinds {
+		names = append(names, k.Name)
+	}
+	if i := slices.Index(names, text); i >= 0 {
+		return 1 << i, nil
+	}
+	for name := range strings.SplitSeq(text, ",") {
+		i, err := find("kind", name, names)
+		if err != nil {
+			return 0, err
+		}
+		set |= 1 << i
+	}
+	return set, nil
+}
+
+// find returns the index of a name, in any letter case unless that is ambiguous.
+func find(what, name string, names []string) (int, error) {
+	i := slices.Index(names, name)
+	if i < 0 {
+		i = slices.IndexFunc(names, func(n string) bool { return strings.EqualFold(n, strings.TrimSpace(name)) })
+	}
+	if i < 0 {
+		return 0, unknown(what, name, names)
+	}
+	return i, nil
+}
+
+func unknown(what, name string, names []string) error {
+	const most = 40
+	slices.Sort(names)
+	if names = slices.Compact(names); len(names) > most {
+		names = append(names[:most], "…")
+	}
+	return errorf(Invalid, "the model has no %s %q; it has %s", what, clip(name), cmp.Or(strings.Join(names, ", "), "none"))
+}
+
+func (d *description) entityOf(text string) (sim.EntityID, error) {
+	id, err := strconv.ParseUint(strings.TrimSpace(text), 10, 64)
+	if err != nil {
+		return 0, errorf(Invalid, "%q is not the id of an entity: expected a number", clip(text))
+	}
+	if !d.mayExist(sim.EntityID(id)) {
+		return 0, d.noEntity(sim.EntityID(id))
+	}
+	return sim.EntityID(id), nil
+}
+
+// mayExist reports whether an id is one of the scenario's, or of the form that spawned entities have.
+func (d *description) mayExist(id sim.EntityID) bool {
+	return id > 0 && id <= sim.EntityID(d.entities) || id>>60 == 1
+}
+
+func (d *description) noEntity(id sim.EntityID) error {
+	return errorf(NotFound, "there is no entity %d: those of the scenario are 1 to %d, and spawned ones have ids of 19 digits", id, d.entities)
+}
+
+// clip cuts text from outside to a length for messages.
+func clip(s string) string {
+	const most = 60
+	if len(s) <= most {
+		return s
+	}
+	return strings.ToValidUTF8(s[:most], "") + "…"
+}

@@ -1,0 +1,165 @@
+package view
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"encoding/json"
+	"math"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// usualDots and mostDots are the default and the most of a frame's limit.
+const usualDots, mostDots = 150_000, 250_000
+
+func (v *Viewer) frame(ctx context.Context, d *description, q url.Values) (data []byte, _ error) {
+	question, err := d.frameQuestion(q)
+	if err != nil {
+		return nil, err
+	}
+	err = v.spaced(ctx, func() error {
+		a, err := v.look(ctx, node.Question{Frame: question})
+		if err == nil {
+			data, err = encodeFrame(a.At, a.Frame)
+		}
+		return err
+	})
+	return data, err
+}
+
+func (d *description) frameQuestion(q url.Values) (f *node.FrameQuestion, err error) {
+	f = &node.FrameQuestion{Kinds: sim.AnyKind, Links: q.Get("links") == "1"}
+	if f.Limit, err = limitOf(q, usualDots, mostDots); err != nil {
+		return nil, err
+	}
+	if names := q.Get("kinds"); names != "" {
+		if f.Kinds, err = d.kinds(names); err != nil {
+			return nil, err
+		}
+	} else if q.Has("kinds") {
+		f.Kinds = 0
+	}
+	if f.Colour, err = d.attributes(q.Get("colour"), func(k Kind) string { return k.Colour }); err != nil {
+		return nil, err
+	}
+	if f.Size, err = d.attributes(q.Get("size"), func(k Kind) string { return k.Size }); err != nil {
+		return nil, err
+	}
+	if q.Get("box") != "" {
+		f.Box, err = d.box(q.Get("box"))
+	}
+	return f, err
+}
+
+// attributes returns an attribute for each kind: the same for all, or that of its style.
+func (d *description) attributes(name string, style func(Kind) string) (names []string, _ error) {
+	var known []string
+	found := name == ""
+	for i, k := range d.about.Kinds {
+		if name == "style" {
+			names, found = append(names, style(k)), true
+			continue
+		}
+		names, known = append(names, name), append(known, k.Attributes...)
+		found = found || node.NewGauge(d.prog, uint16(i), name) != nil
+	}
+	if !found {
+		return nil, unknown("attribute", name, known)
+	}
+	return names, nil
+}
+
+func (d *description) box(text string) (*sim.Box, error) {
+	var b Box
+	parts := strings.Split(text, ",")
+	valid := len(parts) == len(b)
+	for i := 0; valid && i < len(b); i++ {
+		var err error
+		b[i], err = strconv.ParseFloat(parts[i], 64)
+		valid = err == nil && math.Abs(b[i]) <= math.MaxFloat32
+	}
+	if !valid || b[1] >= b[3] || b[0] == b[2] || b[0] > b[2] && d.prog.Space.Kind != sim.Earth {
+		return nil, errorf(Invalid, "box %q: expected least x, least y, most x and most y", clip(text))
+	}
+	return &sim.Box{Min: sim.Vec{X: b[0], Y: b[1]}, Max: sim.Vec{X: b[2], Y: b[3]}}, nil
+}
+
+// encodeFrame writes the format that FrameHeader describes.
+func encodeFrame(at sim.Time, f *node.Frame) ([]byte, error) {
+	dots := f.Dots
+	slices.SortFunc(dots, func(a, b node.Dot) int { return cmp.Compare(a.ID, b.ID) })
+	links := linksOf(f)
+	h := FrameHeader{
+		Time: moment(at), Count: len(dots), Links: len(links) / 4, Kinds: f.Kinds, Box: boxOf(f.Box),
+		Colour: extremes(dots, func(d *node.Dot) float32 { return d.Colour }), Size: extremes(dots, func(d *node.Dot) float32 { return d.Size }),
+	}
+	if f.Density != nil {
+		h.Width, h.Height = node.DensityWidth, node.DensityHeight
+	}
+	header, err := json.Marshal(h)
+	if err != nil {
+		return nil, err
+	}
+	for (4+len(header))%8 != 0 {
+		header = append(header, ' ')
+	}
+	le, n := binary.LittleEndian, len(dots)
+	data := make([]byte, 0, 4+len(header)+37*n+4*len(links)+4*len(f.Density))
+	data = append(le.AppendUint32(data, uint32(len(header))), header...)
+	ids, columns := data[len(data):][:8*n], data[len(data):cap(data)][8*n:][:28*n]
+	for i := range dots {
+		d := &dots[i]
+		le.PutUint64(ids[8*i:], uint64(d.ID))
+		for column, x := range [...]float32{float32(d.X), float32(d.Y), d.DX, d.DY, d.Moves, d.Colour, d.Size} {
+			le.PutUint32(columns[4*(column*n+i):], math.Float32bits(x))
+		}
+	}
+	data = data[:len(data)+36*n]
+	for _, x := range links {
+		data = le.AppendUint32(data, math.Float32bits(x))
+	}
+	for _, count := range f.Density {
+		data = le.AppendUint32(data, count)
+	}
+	for i := range dots {
+		data = append(data, byte(dots[i].Kind))
+	}
+	return data, nil
+}
+
+// linksOf returns the ends of the links between a frame's dots, which are sorted.
+func linksOf(f *node.Frame) (ends []float32) {
+	find := func(id sim.EntityID) (int, bool) {
+		return slices.BinarySearchFunc(f.Dots, id, func(d node.Dot, id sim.EntityID) int { return cmp.Compare(d.ID, id) })
+	}
+	for _, link := range f.Links {
+		from, sends := find(link[0])
+		if to, receives := find(link[1]); sends && receives {
+			ends = append(ends, float32(f.Dots[from].X), float32(f.Dots[from].Y), float32(f.Dots[to].X), float32(f.Dots[to].Y))
+		}
+	}
+	return ends
+}
+
+// extremes returns the least and the most of the finite values, or zeros.
+func extremes(dots node.Dots, value func(*node.Dot) float32) (span [2]float64) {
+	first := true
+	for i := range dots {
+		switch x := float64(value(&dots[i])); {
+		case math.IsNaN(x) || math.IsInf(x, 0):
+		case first:
+			span, first = [2]float64{x, x}, false
+		case x < span[0]:
+			span[0] = x
+		case x > span[1]:
+			span[1] = x
+		}
+	}
+	return span
+}

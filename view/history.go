@@ -1,0 +1,226 @@
+package view
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/url"
+	"slices"
+	"sync"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+// What has happened up to the time shown: series and rows from the records, traces and pictures from replays.
+
+// glance reads the run's records, or else those of the replay that has come furthest.
+func (v *Viewer) glance(ctx context.Context, q record.Query) (*record.Glance, error) {
+	if v.source.Records != nil {
+		st, err := v.source.Run.Status(ctx)
+		if err != nil {
+			return nil, err
+		}
+		q.Now = st.Now
+		if g, err := v.source.Records(ctx, q); !errors.Is(err, ErrGone) {
+			return g, err
+		}
+	}
+	var r *replay
+	var recorder *record.Recorder
+	v.locked(func() { r, recorder, q.Now = v.replay, v.furthest, v.furthestAt })
+	if r != nil {
+		if now, _ := r.now(); recorder == nil || now > q.Now {
+			recorder, q.Now = r.recorder, now
+		}
+	}
+	if recorder == nil {
+		return &record.Glance{}, nil
+	}
+	return recorder.Glance(q), nil
+}
+
+func (v *Viewer) series(ctx context.Context, d *description) (*Series, error) {
+	g, err := v.glance(ctx, record.Query{})
+	if err != nil {
+		return nil, err
+	}
+	s := &Series{Times: []float64{}, Values: map[string][]*float64{}}
+	for _, t := range g.Starts {
+		s.Times = append(s.Times, t.Seconds())
+	}
+	for i, info := range d.prog.Series {
+		if s.Values[info.Name] = []*float64{}; i < len(g.Bins) {
+			s.Values[info.Name] = list(g.Bins[i])
+		}
+	}
+	return s, nil
+}
+
+func (v *Viewer) marks(ctx context.Context, d *description, q url.Values) (*Marks, error) {
+	from, err := d.timeOf(cmp.Or(q.Get("from"), "start"))
+	if err != nil {
+		return nil, err
+	}
+	to, err := d.timeOf(cmp.Or(q.Get("to"), "end"))
+	if err != nil {
+		return nil, err
+	}
+	g, err := v.glance(ctx, record.Query{Rows: true, From: from, To: to})
+	if err != nil {
+		return nil, err
+	}
+	m := &Marks{Checkpoints: []CheckpointMark{}, Tables: []TableMarks{}}
+	for i, t := range g.Tables[:min(len(g.Tables), len(d.prog.Series))] {
+		if info := d.prog.Series[i]; info.Kind == sim.TableSeries {
+			table := TableMarks{Name: info.Name, Count: t.Count, Rows: []Row{}}
+			for _, row := range t.Rows {
+				table.Rows = append(table.Rows, Row{moment(row.Time), row.Entity, list(row.Row)})
+			}
+			m.Tables = append(m.Tables, table)
+		}
+	}
+	if v.source.Checkpoints == nil {
+		return m, nil
+	}
+	stored, err := v.source.Checkpoints(ctx)
+	for _, c := range stored {
+		m.Checkpoints = append(m.Checkpoints, CheckpointMark{c.Number, moment(c.At)})
+	}
+	return m, unlessGone(err)
+}
+
+// replayAside runs a replay of its own up to the time shown, from the origins that choose leaves.
+func (v *Viewer) replayAside(ctx context.Context, choose func([]Checkpoint) []Checkpoint, prepare func(*replay), use func(*replay) error) error {
+	if err := v.settle(ctx); err != nil {
+		return err
+	}
+	if err := admit(ctx, v.aside); err != nil {
+		return err
+	}
+	defer func() { <-v.aside }()
+	at, _, err := v.where(ctx)
+	if err != nil {
+		return err
+	}
+	r, err := v.library.open(ctx, choose(v.library.origins(ctx, at.time)), prepare)
+	if err != nil {
+		return err
+	}
+	if err := v.library.reach(ctx, r, at); err != nil {
+		return err
+	}
+	return use(r)
+}
+
+func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trace, error) {
+	id, err := d.entityOf(q.Get("id"))
+	if err != nil {
+		return nil, err
+	}
+	limit, err := limitOf(q, 20, 10_000)
+	if err != nil {
+		return nil, err
+	}
+	from, err := d.timeOf(cmp.Or(q.Get("from"), "start"))
+	if err != nil {
+		return nil, err
+	}
+	t := &Trace{Entity: id, Events: []Traced{}}
+	tracer := &tracer{entity: id, from: from, limit: limit}
+	choose := func(origins []Checkpoint) []Checkpoint {
+		if q.Get("from") == "" {
+			return origins[usualOrigin(origins):]
+		}
+		return slices.DeleteFunc(origins, func(c Checkpoint) bool { return c.At > from })
+	}
+	prepare := func(r *replay) {
+		r.watcher = tracer
+		r.prog.Audit(id, new(sync.Mutex))
+	}
+	return t, v.replayAside(ctx, choose, prepare, func(r *replay) error {
+		now, _ := r.Now()
+		t.From, t.To = moment(min(now, max(from, r.from))), moment(now)
+		t.Count = tracer.count
+		for _, o := range tracer.kept[max(0, len(tracer.kept)-limit):] {
+			m, h := sim.Message{Key: o.Key, Seq: o.Seq}, r.prog.Handling(o.Row)
+			t.Events = append(t.Events, Traced{d.event(&node.Event{Time: o.Time, Event: m.Event(), Kind: o.Kind, Entity: id, Source: m.Source(), Payload: h.Payload}), h.Effects, h.Log, h.State})
+		}
+		return nil
+	})
+}
+
+// tracer keeps the last accounts of an audited entity, in the order in which it handled their events.
+type tracer struct {
+	entity       sim.EntityID
+	from         sim.Time
+	limit, count int
+	kept         []sim.Observation
+}
+
+func (*tracer) Before(*node.Handled) {}
+
+func (t *tracer) After(e *node.Handled) bool {
+	if e.Entity != t.entity || e.Message.Time < t.from {
+		return false
+	}
+	if t.count++; len(t.kept) == 2*t.limit {
+		t.kept = slices.Delete(t.kept, 0, t.limit)
+	}
+	account := e.Observations[len(e.Observations)-1]
+	account.Row = slices.Clone(account.Row)
+	t.kept = append(t.kept, account)
+	return false
+}
+
+// usualOrigin is where a trace begins unless told: two stored checkpoints back, or as many images as make about two seconds
+// of work. The last origin is the start.
+func usualOrigin(origins []Checkpoint) int {
+	const stored, enough = 5, 10
+	work := 0
+	for i, c := range origins {
+		if work++; c.Number != 0 {
+			work += stored - 1
+		}
+		if work >= enough {
+			return i
+		}
+	}
+	return len(origins) - 1
+}
+
+func (v *Viewer) pictures(ctx context.Context, d *description) (*Pictures, error) {
+	p := &Pictures{Pictures: []Picture{}}
+	if !d.about.Pictures {
+		return p, nil
+	}
+	choose := func(origins []Checkpoint) []Checkpoint {
+		if slices.ContainsFunc(d.prog.Series, func(s *sim.SeriesInfo) bool { return s.Kind == sim.TableSeries }) {
+			return origins[len(origins)-1:] // only the start gives all rows
+		}
+		return origins
+	}
+	return p, v.replayAside(ctx, choose, nil, func(r *replay) (err error) {
+		defer func() {
+			if cause := recover(); cause != nil {
+				err = errorf(Refused, "the model's pictures panicked at %v: %v", p.Time.Text, cause)
+			}
+		}()
+		out := r.Outcome()
+		if p.Time = moment(out.End); out.End == 0 {
+			return nil
+		}
+		if err := r.recorder.Finish(out.End); err != nil {
+			return err
+		}
+		pictures, err := r.prog.Pictures(out.Final(r.recorder))
+		if err != nil {
+			return errorf(Refused, "the model cannot draw its pictures at %v: %v", out.End, err)
+		}
+		for _, picture := range pictures {
+			p.Pictures = append(p.Pictures, Picture{picture.Title, picture.Caption, string(picture.SVG)})
+		}
+		return nil
+	})
+}

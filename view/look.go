@@ -1,0 +1,257 @@
+package view
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+const (
+	// After a look, the next one waits for a multiple of what it took, so that all viewers together cost a run that goes as
+	// fast as it can a sixtieth of its time. A run with a pace has time to spare.
+	hurriedSpacing, pacedSpacing = 60, 2
+	longestSpacing               = 3 * time.Second
+)
+
+// spaced runs a look in its turn.
+func (v *Viewer) spaced(ctx context.Context, look func() error) error {
+	if err := admit(ctx, v.looking); err != nil {
+		return err
+	}
+	defer func() { <-v.looking }()
+	for {
+		s, err := v.State(ctx)
+		if err != nil {
+			return err
+		}
+		spacing := time.Duration(0)
+		switch {
+		case s.Phase == Running && s.Pace > 0 && s.Behind == 0, s.Phase == Moving && s.Replay:
+			spacing = pacedSpacing
+		case s.Phase == Running, s.Phase == Moving:
+			spacing = hurriedSpacing
+		}
+		left := min(spacing*v.lookCost, longestSpacing) - time.Since(v.looked)
+		if left <= 0 {
+			break
+		}
+		if err := sleep(ctx, min(left, 5*tick)); err != nil { // the run may pause meanwhile
+			return err
+		}
+	}
+	begun := time.Now()
+	defer func() { v.looked, v.lookCost = time.Now(), time.Since(begun) }()
+	return look()
+}
+
+// look asks what is shown. A run that is gone is replaced by a replay.
+func (v *Viewer) look(ctx context.Context, q node.Question) (a *node.Answer, err error) {
+	for {
+		if r := v.shownReplay(); r != nil {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			return told(r.Look(q))
+		}
+		if a, err = v.lookAtRun(ctx, q); !errors.Is(err, ErrGone) {
+			return told(a, err)
+		}
+		if err := v.awaitReplay(ctx); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// told makes the engine's errors those of a call.
+func told(a *node.Answer, err error) (*node.Answer, error) {
+	if errors.Is(err, node.ErrNotRunning) {
+		return nil, errorf(Early, "%v; try again in a moment", err)
+	}
+	if errors.Is(err, node.ErrStyle) {
+		return nil, errorf(Refused, "%v", err)
+	}
+	return a, err
+}
+
+func (v *Viewer) lookAtRun(ctx context.Context, q node.Question) (*node.Answer, error) {
+	st, err := v.source.Run.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	q.At = st.Now
+	return v.source.Run.Look(ctx, q)
+}
+
+// awaitReplay has a replay go to where the run has ended, and waits a little for it to begin.
+func (v *Viewer) awaitReplay(ctx context.Context) (err error) {
+	st, err := v.source.Run.Status(ctx)
+	if err != nil {
+		return err
+	}
+	v.locked(func() {
+		switch {
+		case v.shown || v.current != nil:
+		case v.problem != "":
+			err = errorf(Refused, "%s", v.problem)
+		default:
+			err = v.give(order{do: func(ctx context.Context) error { return v.goTo(ctx, st.Now) }}, false)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return sleep(ctx, tick)
+}
+
+// settledLook is look for a call that must not answer for a time on the way.
+func (v *Viewer) settledLook(ctx context.Context, q node.Question) (a *node.Answer, err error) {
+	if _, err := v.look(ctx, node.Question{}); err != nil {
+		return nil, err
+	}
+	if err := v.settle(ctx); err != nil {
+		return nil, err
+	}
+	err = v.spaced(ctx, func() (err error) {
+		a, err = v.look(ctx, q)
+		return err
+	})
+	return a, err
+}
+
+// settle waits until the view is not moving.
+func (v *Viewer) settle(ctx context.Context) error {
+	for {
+		if s, err := v.State(ctx); err != nil || s.Phase != Moving {
+			return err
+		}
+		if err := sleep(ctx, tick); err != nil {
+			return err
+		}
+	}
+}
+
+func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Entity, error) {
+	id, err := d.entityOf(q.Get("id"))
+	if err != nil {
+		return nil, err
+	}
+	a, err := v.settledLook(ctx, node.Question{Entity: id})
+	if err != nil {
+		return nil, err
+	}
+	x := a.Entity
+	if x == nil {
+		return nil, errorf(NotFound, "entity %d does not exist at %v: it has been removed or is yet to be spawned", id, a.At)
+	}
+	e := &Entity{
+		Brief: d.brief(x.Brief), Time: moment(a.At), Region: &x.Region, Node: x.Node, State: list(x.State), Motion: d.motion(x.Motion, a.At),
+		Public: list(x.Public), Pending: []Event{}, PendingCount: x.PendingCount, SeesCount: x.SeesCount, Sees: []Neighbour{},
+	}
+	for i := range x.Pending {
+		e.Pending = append(e.Pending, d.event(&x.Pending[i]))
+	}
+	var seen []sim.EntityID
+	for _, n := range x.Sees {
+		seen = append(seen, n.ID)
+	}
+	names := v.names(ctx, seen)
+	for _, n := range x.Sees {
+		n.Label = names[n.ID].Label
+		e.Sees = append(e.Sees, Neighbour{d.brief(n.Brief), n.Distance})
+	}
+	if v.shownReplay() != nil {
+		e.Region = nil
+		if run, err := v.lookAtRun(ctx, node.Question{Entity: id}); err == nil && run.Entity != nil {
+			e.Region, e.Node = &run.Entity.Region, run.Entity.Node
+		}
+	}
+	return e, nil
+}
+
+// names returns the briefs of those entities that it can find.
+func (v *Viewer) names(ctx context.Context, ids []sim.EntityID) map[sim.EntityID]node.Brief {
+	briefs := map[sim.EntityID]node.Brief{}
+	if len(ids) == 0 {
+		return briefs
+	}
+	if a, err := v.look(ctx, node.Question{Name: ids}); err == nil {
+		for _, b := range a.Briefs {
+			briefs[b.ID] = b
+		}
+	}
+	return briefs
+}
+
+// motion describes one as it is at time t.
+func (d *description) motion(m *sim.Motion, t sim.Time) []sim.Field {
+	space, err := spatial.New(d.prog.Space)
+	if m == nil || err != nil {
+		return []sim.Field{}
+	}
+	number := func(name, unit string, x float64) sim.Field {
+		return sim.Field{Name: name, Value: strconv.FormatFloat(x, 'g', 6, 64), Unit: unit, Number: &x}
+	}
+	v := space.Velocity(*m, t)
+	fields := []sim.Field{number("vx", "m/s", v.X), number("vy", "m/s", v.Y), number("vz", "m/s", v.Z)}[:max(d.prog.Space.Dims, 2)]
+	if d.prog.Space.Kind == sim.Earth {
+		fields = []sim.Field{number("course", "deg", v.X), number("speed", "m/s", v.Y), number("climb", "m/s", v.Z)}
+	}
+	return append(fields, sim.Field{Name: "since", Value: m.Start.String()}, sim.Field{Name: "until", Value: m.Stop.String()})
+}
+
+func (v *Viewer) search(ctx context.Context, d *description, q url.Values) (*Found, error) {
+	const most = 50
+	text := strings.TrimSpace(q.Get("text"))
+	if text == "" || len(text) > 200 {
+		return nil, errorf(Invalid, "search for %q: expected an id, or up to 200 bytes of a kind or label", clip(text))
+	}
+	question := node.Question{Search: text}
+	if id, err := d.entityOf(text); err == nil {
+		question = node.Question{Name: []sim.EntityID{id}}
+	}
+	a, err := v.settledLook(ctx, question)
+	if err != nil {
+		return nil, err
+	}
+	found := &Found{Entities: []Brief{}, Count: max(a.Found, len(a.Briefs))}
+	slices.SortFunc(a.Briefs, func(a, b node.Brief) int {
+		return strings.Compare(fmt.Sprintf("%s %20d", a.Label, a.ID), fmt.Sprintf("%s %20d", b.Label, b.ID))
+	})
+	for _, b := range a.Briefs[:min(len(a.Briefs), most)] {
+		found.Entities = append(found.Entities, d.brief(b))
+	}
+	return found, nil
+}
+
+func (v *Viewer) load(ctx context.Context) (*Load, error) {
+	l := &Load{Regions: []Region{}, Slowest: -1}
+	a, err := told(v.lookAtRun(ctx, node.Question{Regions: true}))
+	if l.Wall = time.Since(v.made).Seconds(); err != nil {
+		return l, unlessGone(err)
+	}
+	least := sim.Never
+	for _, r := range a.Regions {
+		if r.Next < least {
+			l.Slowest, least = r.Region, r.Next
+		}
+	}
+	for _, r := range a.Regions {
+		region := Region{Region: r.Region, Node: r.Node, Events: r.Events, Busy: r.Busy.Seconds(), Entities: r.Entities, Ghosts: r.Ghosts, Queued: r.Queued}
+		if r.Box != nil {
+			region.Box = new(boxOf(*r.Box))
+		}
+		if r.Next != sim.Never {
+			region.Lead = new(r.Next.Sub(least).Seconds())
+		}
+		l.Regions = append(l.Regions, region)
+	}
+	return l, nil
+}

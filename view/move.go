@@ -1,0 +1,320 @@
+package view
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// The orders of a viewer. One runs at a time.
+
+const (
+	// tick is the wall time between two bounds that the viewer gives, and between two looks at a run that is about to rest.
+	tick = 10 * time.Millisecond
+	// mostSteps bounds Command.Count.
+	mostSteps = 1_000_000_000
+)
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return ctx.Err()
+}
+
+// hold pauses the run, at until if that is ahead, and waits until it rests or is over.
+func (v *Viewer) hold(ctx context.Context, until sim.Time) (Status, error) {
+	run := v.source.Run
+	st, err := run.Status(ctx)
+	for wait, told := time.Millisecond, false; err == nil && !st.Over && !(st.Held && st.Now >= until); wait = min(2*wait, tick) {
+		// Again if somebody has continued it, or if a new coordinator has forgotten until.
+		if !told || !st.Paused || st.Held {
+			err, told = unlessGone(run.Hold(ctx, until)), true
+		}
+		if err = cmp.Or(err, sleep(ctx, wait)); err == nil {
+			st, err = run.Status(ctx)
+		}
+	}
+	return st, err
+}
+
+func (v *Viewer) pause(ctx context.Context) error {
+	if err := v.follow(ctx); err != nil {
+		return err
+	}
+	_, err := v.hold(ctx, 0)
+	return err
+}
+
+// rest pauses and returns the position, from which the view is about to move.
+func (v *Viewer) rest(ctx context.Context) (position, Status, error) {
+	v.locked(func() { v.last, v.hit = nil, 0 })
+	if err := v.pause(ctx); err != nil {
+		return position{}, Status{}, err
+	}
+	return v.where(ctx)
+}
+
+// follow lets the run catch up with a replay that is ahead of it.
+func (v *Viewer) follow(ctx context.Context) error {
+	r := v.shownReplay()
+	if r == nil {
+		return nil
+	}
+	_, err := v.hold(ctx, r.bound())
+	return err
+}
+
+// bound is how far the run may go while the replay leads.
+func (r *replay) bound() sim.Time {
+	now, _ := r.Now()
+	if now >= r.End() {
+		return sim.Never
+	}
+	return now
+}
+
+func (v *Viewer) goTo(ctx context.Context, to sim.Time) error {
+	v.locked(func() { v.target, v.last, v.hit = &to, nil, 0 })
+	st, err := v.source.Run.Status(ctx)
+	if err == nil && !st.Over {
+		if to >= st.Now {
+			v.locked(func() { v.shown = false })
+		}
+		st, err = v.hold(ctx, to)
+	}
+	if err != nil {
+		return err
+	}
+	if st.Now == to || st.Now < to && v.shownReplay() == nil && st.Over { // the run has ended on the way
+		if _, err := v.source.Run.Look(ctx, node.Question{}); err == nil {
+			v.locked(func() { v.shown = false })
+			return nil
+		}
+	}
+	_, err = v.seek(ctx, position{time: to})
+	return err
+}
+
+// seek shows a replay at a position.
+func (v *Viewer) seek(ctx context.Context, to position) (*replay, error) {
+	r, origins := v.replay, v.library.origins(ctx, to.time)
+	if r != nil {
+		if now, done := r.Now(); to.before(position{now, done}) || now < origins[0].At {
+			r = nil
+		}
+	}
+	if err := v.show(ctx, r, origins); err != nil {
+		return nil, err
+	}
+	return v.replay, v.library.reach(ctx, v.replay, to)
+}
+
+// show shows a replay, or if that is nil a new one.
+func (v *Viewer) show(ctx context.Context, r *replay, origins []Checkpoint) (err error) {
+	if r == nil {
+		if r, err = v.library.open(ctx, origins, nil); err != nil {
+			return err
+		}
+	}
+	v.locked(func() {
+		if old := v.replay; old != nil {
+			if now, _ := old.Now(); now >= v.furthestAt {
+				v.furthest, v.furthestAt = old.recorder, now
+			}
+		}
+		v.replay, v.shown = r, true
+	})
+	return nil
+}
+
+func (v *Viewer) stepOrder(c Command, d *description) (func(context.Context) error, error) {
+	count := cmp.Or(c.Count, 1)
+	if count > mostSteps || count < -mostSteps {
+		return nil, errorf(Invalid, "%d steps: at most %d are taken at once", count, mostSteps)
+	}
+	var by sim.Duration
+	switch unit := strings.ToLower(strings.TrimSpace(c.By)); unit {
+	case "", "event", "events":
+		return func(ctx context.Context) error { return v.stepEvents(ctx, count) }, nil
+	case "lookahead", "lookaheads":
+		if by = d.prog.Limits.Lookahead; by == 0 {
+			return nil, errorf(Refused, "model %s has lookahead 0: step by an event or a duration", d.prog.Model.Name)
+		}
+	default:
+		t, err := parseTime(unit)
+		if by = sim.Duration(t); err != nil || by == 0 {
+			return nil, errorf(Invalid, "cannot step by %q: expected event, lookahead or a duration above 0, such as 10s", clip(c.By))
+		}
+	}
+	by = by.Mul(int64(max(count, -count)))
+	return func(ctx context.Context) error {
+		at, _, err := v.rest(ctx)
+		if err != nil {
+			return err
+		}
+		if count < 0 {
+			return v.goTo(ctx, at.time-min(at.time, sim.Time(by)))
+		}
+		return v.goTo(ctx, min(at.time.Add(by), d.prog.End))
+	}, nil
+}
+
+func (v *Viewer) stepEvents(ctx context.Context, count int) error {
+	at, _, err := v.rest(ctx)
+	if err != nil {
+		return err
+	}
+	r, err := v.seek(ctx, at)
+	if err != nil {
+		return err
+	}
+	to := uint64(max(0, int64(r.Events())+int64(count)))
+	// A replay must begin before the event after which it is to stop. Its origin does not tell how many have run before it.
+	for before := at.time; count < 0 && r.Events() >= to && (r.Events() > 0 || r.from > 0); before = r.from - 1 {
+		if err := v.show(ctx, nil, v.library.origins(ctx, before)); err != nil {
+			return err
+		}
+		r = v.replay
+	}
+	last, err := v.library.step(ctx, r, to-r.Events())
+	if err != nil {
+		return err
+	}
+	v.locked(func() { v.last = last })
+	return v.follow(ctx)
+}
+
+// play goes on until a breakpoint or the end, or until the run can be left to itself.
+func (v *Viewer) play(ctx context.Context) error {
+	var breakpoints []*breakpoint
+	v.locked(func() { breakpoints, v.last, v.hit = slices.Clone(v.breakpoints), nil, 0 })
+	if left, err := v.leave(ctx, breakpoints); left || err != nil {
+		return err
+	}
+	at, st, err := v.rest(ctx)
+	if err != nil {
+		return err
+	}
+	p := &player{Viewer: v, breakpoints: breakpoints, stop: nextTime(breakpoints, at.time)}
+	if watched := slices.ContainsFunc(breakpoints, (*breakpoint).watches); watched || st.Over {
+		r, err := v.seek(ctx, at)
+		if err == nil && watched {
+			p.watcher, err = newWatcher(r, breakpoints)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	v.locked(func() { v.phase = Running })
+	for {
+		if done, err := p.turn(ctx); done || err != nil || ctx.Err() != nil {
+			return cmp.Or(err, ctx.Err())
+		}
+	}
+}
+
+// leave lets the run go on by itself if nothing is to stop it, and no replay is to be watched on its way to it.
+func (v *Viewer) leave(ctx context.Context, breakpoints []*breakpoint) (bool, error) {
+	at, st, err := v.where(ctx)
+	if err != nil || st.Over || at.time < st.Now && st.Pace > 0 || slices.ContainsFunc(breakpoints, func(b *breakpoint) bool { return b.watches() || b.time > at.time }) {
+		return false, err
+	}
+	v.locked(func() { v.shown = false })
+	return true, unlessGone(v.source.Run.Continue(ctx))
+}
+
+// player is the state of play.
+type player struct {
+	*Viewer
+	breakpoints []*breakpoint
+	// stop is the next breakpoint by time, and watcher finds the others; both may be nil.
+	stop    *breakpoint
+	watcher *watcher
+	line    lbts.Pace
+	// given is when the run was last given a bound.
+	given time.Time
+}
+
+// turn moves the view on for some milliseconds and reports whether it has stopped.
+func (p *player) turn(ctx context.Context) (done bool, err error) {
+	at, st, err := p.where(ctx)
+	if err != nil {
+		return false, err
+	}
+	r := p.shownReplay()
+	if p.stop != nil && at.time >= p.stop.time && (r != nil || st.Held) {
+		return true, p.stopAt(ctx, p.stop.ID, nil)
+	}
+	if r == nil && st.Over || r != nil && at.time >= r.End() {
+		return true, p.follow(ctx)
+	}
+	goal := p.goal(at.time, st)
+	if r == nil {
+		return false, cmp.Or(unlessGone(p.source.Run.Hold(ctx, goal)), sleep(ctx, tick))
+	}
+	if p.watcher == nil && !st.Over {
+		if at.time >= st.Now { // the run can take over
+			p.locked(func() { p.shown = false })
+			return p.leave(ctx, p.breakpoints)
+		}
+		goal = min(goal, st.Now)
+	}
+	if at.time >= goal {
+		return false, cmp.Or(p.lead(ctx, r, st), sleep(ctx, tick))
+	}
+	var w node.Watcher
+	if p.watcher != nil {
+		w = p.watcher
+	}
+	if hit, err := p.library.advance(r, goal, w); err != nil {
+		return true, cmp.Or(p.fail(ctx, st), err)
+	} else if hit {
+		return true, p.stopAt(ctx, p.watcher.hit, &p.watcher.event)
+	}
+	return false, p.lead(ctx, r, st)
+}
+
+// goal is how far the pace and the next breakpoint by time let the view go.
+func (p *player) goal(now sim.Time, st Status) sim.Time {
+	pace, wall := st.Pace, time.Since(p.made)
+	if st.Over {
+		p.locked(func() { pace = p.pace })
+	}
+	if pace != p.line.Factor() {
+		p.line = lbts.NewPace(pace, now, wall)
+	}
+	if p.line.Move(wall, now); p.stop != nil {
+		return min(p.line.Line(), p.stop.time)
+	}
+	return p.line.Line()
+}
+
+// lead bounds the run by a replay that is ahead of it.
+func (p *player) lead(ctx context.Context, r *replay, st Status) error {
+	if st.Over || r.bound() <= st.Now || time.Since(p.given) < tick {
+		return nil
+	}
+	p.given = time.Now()
+	return unlessGone(p.source.Run.Hold(ctx, r.bound()))
+}
+
+// fail lets the run come to the failure that its replay has met.
+func (p *player) fail(ctx context.Context, st Status) error {
+	if st.Over {
+		return nil
+	}
+	return unlessGone(p.source.Run.Continue(ctx))
+}
+
+func (p *player) stopAt(ctx context.Context, breakpoint int, after *node.Event) error {
+	p.locked(func() { p.phase, p.hit, p.last = Moving, breakpoint, after })
+	return p.pause(ctx)
+}

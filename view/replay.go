@@ -1,0 +1,232 @@
+package view
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// imageEvery is the least work of a replay between two images, and imageShare how many times their cost it is at least.
+	imageEvery = 200 * time.Millisecond
+	imageShare = 10
+	// imageBytes bounds the memory of all images.
+	imageBytes = 256 << 20
+)
+
+// replay is the program in one region. mu guards it while it is the one that is shown.
+type replay struct {
+	mu sync.Mutex
+	*node.Stepper
+	prog     *sim.Program
+	recorder *record.Recorder
+	// from is where it began, and imaged when an image was last due.
+	from, imaged sim.Time
+	// watcher sees the events on the way to a position; it may be nil.
+	watcher node.Watcher
+	// worked is the wall time spent since the last image, whose cost was imaging.
+	worked, imaging time.Duration
+}
+
+// now returns its position, for other goroutines.
+func (r *replay) now() (t sim.Time, done uint64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.Now()
+}
+
+// library knows where replays can begin: at the start, at the run's checkpoints, and at images that earlier replays have left in memory.
+type library struct {
+	source *Source
+
+	mu     sync.Mutex
+	images []image // by time
+}
+
+type image struct {
+	Checkpoint
+	bytes int
+}
+
+// origins lists the places at or before t to begin from, the latest first. The last is the start, which has no Read.
+func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
+	l.mu.Lock()
+	var list []Checkpoint
+	for _, m := range l.images {
+		list = append(list, m.Checkpoint)
+	}
+	l.mu.Unlock()
+	if l.source.Checkpoints != nil {
+		stored, _ := l.source.Checkpoints(ctx) // without them it only takes longer
+		list = append(list, stored...)
+	}
+	list = slices.DeleteFunc(list, func(c Checkpoint) bool { return c.At > t || c.At <= 0 })
+	slices.SortStableFunc(list, func(a, b Checkpoint) int { return cmp.Compare(b.At, a.At) })
+	return append(slices.CompactFunc(list, func(a, b Checkpoint) bool { return a.At == b.At }), Checkpoint{})
+}
+
+// open begins a replay at the first of the origins that can be read. prepare may change its program.
+func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*replay)) (r *replay, err error) {
+	for _, from := range origins {
+		r = &replay{from: from.At, imaged: from.At}
+		if r.prog, err = l.source.Setup(); err != nil {
+			return nil, err
+		}
+		if n, most := len(r.prog.EntityKind), l.source.MostEntities; most > 0 && n > most {
+			return nil, errorf(Refused, "this needs a copy of all %d entities in one process, and a node copies at most %d: "+
+				"restore the run from its archive on a machine of its own, and use resume --view or view there", n, most)
+		}
+		if prepare != nil {
+			prepare(r)
+		}
+		if from.Read == nil {
+			err = r.begin(ctx, nil, nil)
+		} else {
+			err = from.Read(ctx, func(regions *node.Restore, recording []byte) error { return r.begin(ctx, regions, recording) })
+		}
+		if err == nil || ctx.Err() != nil {
+			break
+		}
+	}
+	return r, err
+}
+
+func (r *replay) begin(ctx context.Context, from *node.Restore, recording []byte) (err error) {
+	if recording == nil {
+		r.recorder, err = record.New(r.prog, record.Options{})
+	} else {
+		r.recorder, err = record.Fork(r.prog, recording)
+	}
+	if err != nil {
+		return err
+	}
+	if r.Stepper, err = node.NewStepper(ctx, r.prog, from, r.recorder); err == nil {
+		r.Count()
+	}
+	return err
+}
+
+// advance runs a replay for one turn towards until, and leaves an image now and then.
+func (l *library) advance(r *replay, until sim.Time, w node.Watcher) (stopped bool, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	begun := time.Now()
+	now, done := r.Now()
+	if r.worked > max(imageEvery, imageShare*r.imaging) && now < r.End() {
+		if done == 0 {
+			l.keep(r)
+			r.worked, r.imaging = 0, time.Since(begun)
+		} else {
+			until = min(until, now.Add(1))
+		}
+	}
+	stopped, err = r.Run(until, w)
+	r.worked += time.Since(begun)
+	return stopped, err
+}
+
+// keep adds an image of a replay, unless it has just passed one. Beyond the limit of memory, those that shorten a replay
+// least make room.
+func (l *library) keep(r *replay) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	now, _ := r.Now()
+	i, exists := slices.BinarySearchFunc(l.images, now, func(m image, t sim.Time) int { return cmp.Compare(m.At, t) })
+	since := r.imaged
+	if r.imaged = now; exists || i > 0 && l.images[i-1].At > since {
+		return
+	}
+	regions, err := r.Image()
+	if err != nil {
+		return // the run's own checkpoints tell the user of a state that cannot be encoded
+	}
+	recording := r.recorder.Statistics()
+	m := image{Checkpoint{At: now, Read: func(_ context.Context, restore func(*node.Restore, []byte) error) error {
+		return restore(regions.Restore(), recording)
+	}}, len(recording)}
+	for _, c := range regions.Regions[0] {
+		m.bytes += len(c.Data)
+	}
+	for l.images = slices.Insert(l.images, i, m); l.bytes() > imageBytes; {
+		least := l.leastUseful()
+		l.images = slices.Delete(l.images, least, least+1)
+	}
+}
+
+func (l *library) bytes() (sum int) {
+	for _, m := range l.images {
+		sum += m.bytes
+	}
+	return sum
+}
+
+// leastUseful returns the image that is closest to the one before it.
+func (l *library) leastUseful() (least int) {
+	gap := l.images[0].At
+	for i := 1; i < len(l.images); i++ {
+		if g := l.images[i].At - l.images[i-1].At; g < gap {
+			least, gap = i, g
+		}
+	}
+	return least
+}
+
+// position is a place in the order of a replay's events: all before time have run, and done of those at it.
+type position struct {
+	time sim.Time
+	done uint64
+}
+
+func (p position) before(q position) bool {
+	return p.time < q.time || p.time == q.time && p.done < q.done
+}
+
+// reach runs a replay to a position, or to its end if that comes first.
+func (l *library) reach(ctx context.Context, r *replay, to position) error {
+	for now, _ := r.Now(); now < min(to.time, r.End()); now, _ = r.Now() {
+		if _, err := l.advance(r, to.time, r.watcher); err != nil || ctx.Err() != nil {
+			return cmp.Or(err, ctx.Err())
+		}
+	}
+	if now, done := r.Now(); now == to.time && done < to.done {
+		_, err := l.step(ctx, r, to.done-done)
+		return err
+	}
+	return nil
+}
+
+// step runs so many events and returns the last, or nil if the replay ends before it.
+func (l *library) step(ctx context.Context, r *replay, events uint64) (*node.Event, error) {
+	c := &countdown{left: events, also: r.watcher}
+	for now, _ := r.Now(); now < r.End() && c.left > 0; now, _ = r.Now() {
+		if _, err := l.advance(r, sim.Never, c); err != nil || ctx.Err() != nil {
+			return nil, cmp.Or(err, ctx.Err())
+		}
+	}
+	return c.last, nil
+}
+
+// countdown stops a replay after so many events.
+type countdown struct {
+	left uint64
+	last *node.Event
+	also node.Watcher
+}
+
+func (*countdown) Before(*node.Handled) {}
+
+func (c *countdown) After(e *node.Handled) bool {
+	if c.also != nil {
+		c.also.After(e)
+	}
+	if c.left--; c.left == 0 {
+		c.last = new(e.Event())
+	}
+	return c.left == 0
+}

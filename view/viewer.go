@@ -1,0 +1,319 @@
+package view
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+// mostOrders is how many steps may wait for their turn.
+const mostOrders = 100
+
+// Viewer shows and steers one run. It is safe for concurrent use, and does nothing until it is asked.
+type Viewer struct {
+	source  Source
+	library library
+	// program describes the model. It never runs.
+	program func() (*description, error)
+	made    time.Time
+
+	// closed ends all work, and working counts it.
+	closed  context.Context
+	close   context.CancelFunc
+	working sync.WaitGroup
+	// looking and aside each admit one call at a time: a look, and what needs a replay of its own.
+	looking, aside chan struct{}
+	// looked is when the last look ended, after lookCost. Both are guarded by looking.
+	looked   time.Time
+	lookCost time.Duration
+
+	mu sync.Mutex
+	// orders wait while current is carried out, by the only goroutine that changes replay and shown.
+	orders  []order
+	current *order
+	cancel  context.CancelFunc
+	// phase and target are those of the current order.
+	phase  Phase
+	target *sim.Time
+	// replay is the last one used, and shown says whether it or the run is what people see.
+	replay *replay
+	shown  bool
+	// furthest is the recorder of the replay that has come furthest, to furthestAt.
+	furthest   *record.Recorder
+	furthestAt sim.Time
+
+	// pace is that of replays once the run is over.
+	pace        float64
+	lag         lbts.Lag
+	breakpoints []*breakpoint
+	lastID      int
+	last        *node.Event
+	hit         int
+	problem     string
+}
+
+// order is a command that takes time.
+type order struct {
+	do func(ctx context.Context) error
+	// plays says that it goes on until something stops it.
+	plays bool
+}
+
+// New returns a viewer, which must be closed.
+func New(source Source) *Viewer {
+	v := &Viewer{source: source, made: time.Now(), looking: make(chan struct{}, 1), aside: make(chan struct{}, 1)}
+	v.library.source = &v.source
+	v.program = sync.OnceValues(func() (*description, error) { return describe(&v.source) })
+	v.closed, v.close = context.WithCancel(context.Background())
+	if source.Run == nil {
+		v.source.Run = endedRun{source.Reached}
+	}
+	return v
+}
+
+// endedRun stands for a run that is not there.
+type endedRun struct{ reached sim.Time }
+
+func (e endedRun) Status(context.Context) (Status, error) {
+	return Status{Now: e.reached, Over: true}, nil
+}
+func (endedRun) Hold(context.Context, sim.Time) error                      { return ErrGone }
+func (endedRun) Continue(context.Context) error                            { return ErrGone }
+func (endedRun) SetPace(context.Context, float64) error                    { return ErrGone }
+func (endedRun) Look(context.Context, node.Question) (*node.Answer, error) { return nil, ErrGone }
+
+// Close ends replays and waits for them. The run stays as it is, paused or not.
+func (v *Viewer) Close() {
+	v.mu.Lock()
+	v.close()
+	v.mu.Unlock()
+	v.working.Wait()
+}
+
+// Steers reports whether the viewer has breakpoints, shows a replay or is carrying out a command. Whoever pauses or
+// continues the run must then do it with Control.
+func (v *Viewer) Steers() bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.shown || v.current != nil || len(v.breakpoints) > 0
+}
+
+// give adds an order. One that is urgent replaces all others, and any ends one that plays. The lock is held.
+func (v *Viewer) give(o order, urgent bool) error {
+	if v.closed.Err() != nil {
+		return errorf(Early, "the view is being closed")
+	}
+	if v.orders = slices.DeleteFunc(v.orders, func(o order) bool { return urgent || o.plays }); len(v.orders) == mostOrders {
+		return errorf(Refused, "%d steps are waiting: wait for them, or pause", mostOrders)
+	}
+	v.orders, v.problem = append(v.orders, o), ""
+	if v.current == nil {
+		ctx := v.next()
+		v.working.Go(func() { v.work(ctx) })
+	} else if urgent || v.current.plays {
+		v.cancel()
+	}
+	return nil
+}
+
+// next begins the next order and returns its context, or nil if there is none. The lock is held.
+func (v *Viewer) next() (ctx context.Context) {
+	v.current, v.phase, v.target = nil, Moving, nil
+	if len(v.orders) > 0 && v.closed.Err() == nil {
+		v.current, v.orders = new(v.orders[0]), v.orders[1:]
+		ctx, v.cancel = context.WithCancel(v.closed)
+	}
+	return ctx
+}
+
+// work carries orders out until there are none.
+func (v *Viewer) work(ctx context.Context) {
+	for ctx != nil {
+		err := v.current.do(ctx)
+		v.mu.Lock()
+		if err != nil && ctx.Err() == nil {
+			v.problem, v.orders = err.Error(), nil
+		}
+		v.cancel()
+		ctx = v.next()
+		v.mu.Unlock()
+	}
+}
+
+// locked changes what State reads.
+func (v *Viewer) locked(change func()) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	change()
+}
+
+// shownReplay returns the replay that people see, or nil if they see the run.
+func (v *Viewer) shownReplay() *replay {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.shown {
+		return v.replay
+	}
+	return nil
+}
+
+// where returns the position shown and how the run stands.
+func (v *Viewer) where(ctx context.Context) (position, Status, error) {
+	st, err := v.source.Run.Status(ctx)
+	if r := v.shownReplay(); r != nil {
+		now, done := r.now()
+		return position{now, done}, st, err
+	}
+	return position{time: st.Now}, st, err
+}
+
+// State tells what the view is doing.
+func (v *Viewer) State(ctx context.Context) (*State, error) {
+	d, err := v.program()
+	if err != nil {
+		return nil, err
+	}
+	// The phase is read before the time, so that a paused view has arrived.
+	v.mu.Lock()
+	s := &State{Replay: v.shown, Pace: v.pace, Hit: v.hit, Problem: v.problem, Breakpoints: []Breakpoint{}}
+	if v.current != nil {
+		if s.Phase = v.phase; len(v.orders) > 0 {
+			s.Phase = Moving
+		}
+		if v.target != nil {
+			s.Target = new(moment(*v.target))
+		}
+	}
+	for _, b := range v.breakpoints {
+		s.Breakpoints = append(s.Breakpoints, b.Breakpoint)
+	}
+	if v.last != nil {
+		s.Last = new(d.event(v.last))
+	}
+	v.mu.Unlock()
+	at, st, err := v.where(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s.Now, s.Done, s.Reached, s.Live = moment(at.time), at.done, moment(st.Now), !st.Over
+	if s.Live {
+		s.Pace = st.Pace
+	}
+	if s.Problem == "" {
+		s.Problem = st.Problem
+	}
+	if s.Phase == "" {
+		s.Phase = v.restingPhase(at.time, st, d)
+	}
+	if s.Phase == Running && s.Last != nil { // somebody else has continued the run
+		s.Last, s.Hit = nil, 0
+	}
+	v.locked(func() {
+		pace := s.Pace
+		if s.Phase != Running {
+			pace = 0
+		}
+		s.Behind = v.lag.Move(time.Since(v.made), at.time, pace).Seconds()
+	})
+	return s, nil
+}
+
+// restingPhase is that of a viewer without an order.
+func (v *Viewer) restingPhase(now sim.Time, st Status, d *description) Phase {
+	if r := v.shownReplay(); r != nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if now >= r.End() {
+			return Ended
+		}
+		return Paused
+	}
+	switch {
+	case st.Over:
+		return Ended
+	case !st.Paused:
+		return Running
+	case st.Held && now < d.prog.End:
+		return Paused
+	}
+	return Moving
+}
+
+// Control gives a command.
+func (v *Viewer) Control(ctx context.Context, c Command) (*State, error) {
+	d, err := v.program()
+	if err != nil {
+		return nil, err
+	}
+	st, err := v.source.Run.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if c.Action == "pace" {
+		err = v.setPace(ctx, c.Pace, st)
+	} else {
+		v.locked(func() { err = v.command(c, d, st) })
+	}
+	if err != nil {
+		return nil, err
+	}
+	return v.State(ctx)
+}
+
+// command is Control with the lock held.
+func (v *Viewer) command(c Command, d *description, st Status) error {
+	switch c.Action {
+	case "pause":
+		return v.give(order{do: v.pause}, true)
+	case "continue":
+		return v.give(order{do: v.play, plays: true}, true)
+	case "goto":
+		to, err := d.timeOf(c.To)
+		if err != nil {
+			return err
+		}
+		return v.give(order{do: func(ctx context.Context) error { return v.goTo(ctx, to) }}, true)
+	case "step":
+		do, err := v.stepOrder(c, d)
+		if err != nil {
+			return err
+		}
+		return v.give(order{do: do}, false)
+	case "break", "unbreak":
+		if err := v.changeBreakpoints(c, d); err != nil {
+			return err
+		}
+		plays := v.current != nil && v.current.plays && len(v.orders) == 0 || slices.ContainsFunc(v.orders, func(o order) bool { return o.plays })
+		if plays || v.current == nil && !v.shown && !st.Paused && !st.Over {
+			return v.give(order{do: v.play, plays: true}, false) // anew, with these breakpoints
+		}
+		return nil
+	}
+	return errorf(Invalid, "unknown action %q: expected pause, continue, step, goto, pace, break or unbreak", clip(c.Action))
+}
+
+func (v *Viewer) setPace(ctx context.Context, pace float64, st Status) error {
+	if err := lbts.CheckPace(pace); err != nil {
+		return errorf(Invalid, "%v", err)
+	}
+	v.locked(func() { v.pace = pace })
+	if st.Over {
+		return nil
+	}
+	return unlessGone(v.source.Run.SetPace(ctx, pace))
+}
+
+// unlessGone drops the error of a run that has just ended: its status will tell.
+func unlessGone(err error) error {
+	if errors.Is(err, ErrGone) {
+		return nil
+	}
+	return err
+}
