@@ -35,7 +35,7 @@ func TestEveryCallHasARule(t *testing.T) {
 		}
 		delete(left, path)
 	}
-	want := map[string]Role{pathHealth: Public, pathReady: Public, pathMetrics: Read, pathJobs: Read}
+	want := map[string]Role{pathHealth: Public, pathReady: Public, pathMetrics: Read, pathJobs: Read, pathPage: Public, pathAssets: Public}
 	if !maps.Equal(left, want) {
 		t.Errorf("rules beside the calls: %v", left)
 	}
@@ -47,7 +47,7 @@ func TestNothingIsServedWithoutARule(t *testing.T) {
 	defer s.close()
 	s.rules = map[string]Role{pathHealth: Public}
 	_, address := serve(t, openConfig(newFake()))
-	for _, path := range []string{"/", "/healthz/", "/debug/pprof/", "/simnode.v1.Cluster/", "/simnode.v1.Cluster/Drop", "/simnode.v1.Other/Status", "/metrics/x", "//healthz", "/jobsx"} {
+	for _, path := range []string{"/page", "/healthz/", "/debug/pprof/", "/simnode.v1.Cluster/", "/simnode.v1.Cluster/Drop", "/simnode.v1.Other/Status", "/metrics/x", "//healthz", "/jobsx"} {
 		if code, text, _ := ask(t, "GET", "http://"+address+path, ""); code != 404 || !strings.Contains(text, "not found; the API is described in") {
 			t.Errorf("%s: %d %s", path, code, text)
 		}

@@ -171,7 +171,7 @@ func (r *region) brief(slot uint32, t sim.Time) Brief {
 }
 
 func (r *region) label(e *entity) string {
-	return r.world.prog.Kinds[e.kind].Label(r.kinds[e.kind].store.At(e.state))
+	return r.world.prog.Kinds[e.kind].Label(e.id, r.kinds[e.kind].store.At(e.state))
 }
 
 func (c *crew) search(text string, a *Answer) {
