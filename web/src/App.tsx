@@ -1,0 +1,96 @@
+import { useEffect, useLayoutEffect, useMemo, useReducer, useState } from "preact/hooks";
+import { Help, onKey } from "./keys";
+import { MapView } from "./map/MapView";
+import { Scene } from "./map/scene";
+import type { Page } from "./page";
+import { Panels } from "./panels/Panels";
+import { Search } from "./panels/Search";
+import { Entry } from "./parts/controls";
+import { IconButton } from "./parts/Icon";
+import type { Run } from "./run";
+import { Notices } from "./time/Notices";
+import { Timeline } from "./time/Timeline";
+import { Transport } from "./time/Transport";
+
+export function App({ page }: { page: Page }) {
+  const [, render] = useReducer((n: number, _: void) => n + 1, 0);
+  useLayoutEffect(() => page.listen(render), [page]);
+  const run = page.needsToken ? undefined : page.run;
+  return (
+    <div class="app">
+      <header>
+        <img src="assets/icon.svg" alt="" width={18} height={18} />
+        <h1>{run?.title ?? "simnode"}</h1>
+        <RunChoice page={page} />
+        {run && <Search key={run.id} run={run} />}
+        <CopyLink page={page} />
+        <IconButton icon="theme" label={page.dark ? "Light theme" : "Dark theme"} shortcut="D" onClick={() => page.toggleTheme()} />
+        <IconButton icon="help" label="Help" shortcut="?" onClick={() => page.help(true)} />
+      </header>
+      {run ? <RunView key={run.id} run={run} /> : <Waiting page={page} />}
+      {page.helping && <Help page={page} />}
+    </div>
+  );
+}
+
+function RunView({ run }: { run: Run }) {
+  const scene = useMemo(() => new Scene(run), [run]);
+  useLayoutEffect(() => {
+    const listener = (e: KeyboardEvent) => onKey(e, scene);
+    addEventListener("keydown", listener);
+    return () => {
+      removeEventListener("keydown", listener);
+      scene.close();
+    };
+  }, [scene]);
+  return (
+    <main>
+      <div class="stage">
+        <MapView scene={scene} />
+        <Notices run={run} />
+      </div>
+      <section class="time" aria-label="Time">
+        <Transport run={run} />
+        <Timeline run={run} />
+      </section>
+      <Panels scene={scene} />
+    </main>
+  );
+}
+
+function RunChoice({ page }: { page: Page }) {
+  const { jobs = [], address } = page;
+  if (jobs.every((job) => job.id === address.run)) return null;
+  return (
+    <select aria-label="Run" value={address.run} onChange={(e) => page.chooseRun(e.currentTarget.value)}>
+      {jobs.map((job) => <option value={job.id}>{job.name && job.name !== job.id ? `${job.id}: ${job.name}` : job.id}</option>)}
+    </select>
+  );
+}
+
+function CopyLink({ page }: { page: Page }) {
+  const [copied, setCopied] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setCopied(false), 1500);
+    return () => clearTimeout(timer);
+  }, [copied]);
+  // Only pages on loopback or HTTPS have a clipboard. The address bar has the same link.
+  if (!navigator.clipboard) return null;
+  const copy = () => navigator.clipboard.writeText(page.link).then(() => setCopied(true), () => prompt("Copy this link:", page.link));
+  return <IconButton icon={copied ? "tick" : "link"} label={copied ? "Copied" : "Copy a link to this view"} onClick={copy} />;
+}
+
+/** Waiting stands in for a run that cannot be shown yet. */
+function Waiting({ page }: { page: Page }) {
+  if (page.needsToken) {
+    return (
+      <main class="waiting">
+        <h2>This server needs a token</h2>
+        <p role="alert">{page.client.hasToken ? "It did not accept the last one." : "It is kept until you close this tab."}</p>
+        <Entry label="Token" type="password" button="Sign in" onEnter={(token) => page.signIn(token)} />
+      </main>
+    );
+  }
+  const idle = page.jobs?.length === 0 ? "This server has no run yet. One will be shown as soon as it is submitted." : "Loading…";
+  return <main class="waiting"><p role="status">{page.error ? page.error.message + (page.error.passing ? " Trying again…" : "") : idle}</p></main>;
+}

@@ -1,0 +1,92 @@
+// The state of the page, as the part of its address after "#".
+import type { Look } from "./map/projection";
+
+export const tabs = ["inspect", "closest", "plots", "breakpoints", "performance"] as const;
+export const layers = ["regions", "trails", "rings", "links"] as const;
+export type Tab = (typeof tabs)[number];
+export type Layer = (typeof layers)[number];
+
+/** mostSelected keeps the address short enough to share. */
+export const mostSelected = 200;
+
+export interface Address {
+  run: string;
+  /** time and done say where a paused run stands. */
+  time: string;
+  done: number;
+  /** Without a look, the map fits the entities. */
+  look?: Look;
+  selected: string[];
+  follow: string;
+  /** colour and size are an attribute, "style" or "kind". */
+  colour: string;
+  size: string;
+  /** flipped are the kinds that are shown although their style hides them, or the reverse. */
+  flipped: string[];
+  layers: Layer[];
+  tab: Tab;
+  /** pairs is the kind whose closest pairs are listed. */
+  pairs: string;
+  /** plots are the series plotted beside the model's own plots; without them the page chooses. */
+  plots?: string[];
+  compare: string[];
+  theme: "" | "light" | "dark";
+}
+
+export function parseAddress(hash: string): Address {
+  const p = new URLSearchParams(hash.replace(/^#/, ""));
+  const text = (key: string) => p.get(key) ?? "";
+  const list = (key: string) => [...new Set(p.getAll(key).filter(Boolean))];
+  const isID = (id: string) => /^\d{1,19}$/.test(id);
+  const [x, y, span] = text("look").split(",").map(Number);
+  return {
+    run: text("run"),
+    time: text("time"),
+    done: /^\d{1,9}$/.test(text("done")) ? Number(text("done")) : 0,
+    look: [x, y, span].every((v) => Math.abs(v) < 1e15) && span > 1e-9 ? { x, y, span } : undefined,
+    selected: [...new Set(text("select").split(",").filter(isID))].slice(0, mostSelected),
+    follow: isID(text("follow")) ? text("follow") : "",
+    colour: text("colour") || "style",
+    size: text("size") || "style",
+    flipped: list("flip"),
+    layers: p.has("layers") ? layers.filter((layer) => text("layers").split(",").includes(layer)) : ["regions"],
+    tab: tabs.find((tab) => tab === text("tab")) ?? "inspect",
+    pairs: text("pairs"),
+    plots: p.has("plot") ? list("plot") : undefined,
+    compare: list("compare"),
+    theme: (["light", "dark"] as const).find((theme) => theme === text("theme")) ?? "",
+  };
+}
+
+/** formatAddress leaves out what is as parseAddress would assume. */
+export function formatAddress(a: Address): string {
+  const p = new URLSearchParams();
+  const put = (key: string, value: string, usual = "") => value !== usual && p.append(key, value);
+  put("run", a.run);
+  put("time", a.time);
+  put("done", String(a.done), "0");
+  put("look", a.look ? formatLook(a.look) : "");
+  put("select", a.selected.join(","));
+  put("follow", a.follow);
+  put("colour", a.colour, "style");
+  put("size", a.size, "style");
+  for (const kind of a.flipped) put("flip", kind);
+  put("layers", a.layers.join(","), "regions");
+  put("tab", a.tab, "inspect");
+  put("pairs", a.pairs);
+  for (const name of a.plots?.length === 0 ? [""] : (a.plots ?? [])) p.append("plot", name);
+  for (const run of a.compare) put("compare", run);
+  put("theme", a.theme);
+  return "#" + p.toString().replaceAll("%2C", ",");
+}
+
+/** formatLook keeps the digits that make a difference on a screen. */
+function formatLook({ x, y, span }: Look): string {
+  const decimals = Math.max(0, 4 - Math.floor(Math.log10(span)));
+  return [x, y, span].map((v) => Number(v.toFixed(decimals))).join(",");
+}
+
+/** toggled returns list with item added or taken away. */
+export function toggled<T>(list: T[], item: T): T[] {
+  return list.includes(item) ? list.filter((other) => other !== item) : [...list, item];
+}

@@ -1,0 +1,113 @@
+// The JSON of the server's calls. view/answers.go explains each field.
+
+export interface Moment { text: string; s: number }
+export type Box = [number, number, number, number];
+export interface Field { name: string; value: string; unit?: string; number?: number; entity?: boolean }
+
+export interface About {
+  title: string;
+  model: string;
+  seed: string;
+  end: Moment;
+  lookahead: Moment;
+  range_m: number;
+  space: Space;
+  kinds: Kind[];
+  events: string[];
+  series: SeriesInfo[];
+  plots: Plot[];
+  pictures: boolean;
+}
+
+export interface Space { kind: "plane" | "torus" | "earth" | "none"; bounds: Box; periodic: [boolean, boolean] }
+export interface SeriesInfo { name: string; kind: "counter" | "gauge" | "sample" | "table"; unit: string; doc: string }
+export interface Plot { title: string; series: string[] }
+
+export interface Kind {
+  name: string;
+  doc: string;
+  attributes: string[];
+  colour: string;
+  size: string;
+  side_m: number;
+  ring_m: number;
+  hidden: boolean;
+}
+
+export interface State {
+  phase: "running" | "moving" | "paused" | "ended";
+  now: Moment;
+  done: number;
+  target?: Moment;
+  reached: Moment;
+  replay: boolean;
+  live: boolean;
+  pace: number;
+  behind_s: number;
+  last?: Event;
+  hit?: number;
+  breakpoints: Breakpoint[];
+  problem?: string;
+}
+
+export type Command =
+  | { action: "pause" | "continue" }
+  | { action: "step"; by: string; count: number }
+  | { action: "goto"; to: string }
+  | { action: "pace"; pace: number }
+  | { action: "break"; breakpoint: Breakpoint }
+  | { action: "unbreak"; id: number };
+
+export interface Breakpoint { id?: number; text?: string; time?: string; entity?: string; kind?: string; event?: string; when?: string }
+export interface Event { time: Moment; event: string; entity: string; kind: string; source: string; payload: Field[] }
+export interface Brief { id: string; kind: string; label?: string; position: [number, number, number] }
+
+export interface Entity extends Brief {
+  time: Moment;
+  region?: number;
+  node?: string;
+  state: Field[];
+  motion: Field[];
+  public: Field[];
+  pending: Event[];
+  pending_count: number;
+  sees: (Brief & { distance_m: number })[];
+  sees_count: number;
+}
+
+export interface Trace { entity: string; from: Moment; to: Moment; count: number; events: Traced[] }
+export interface Traced extends Event { effects: string[]; log: string[]; state: Field[] }
+export interface Found { entities: Brief[]; count: number }
+export interface Closest { time: Moment; pairs: Pair[] }
+export interface Pair { a: Brief; b: Brief; distance_m: number; vertical_m: number }
+export interface Series { times_s: number[]; values: Record<string, (number | null)[]> }
+export interface Marks { checkpoints: { number: number; time: Moment }[]; tables: { name: string; count: number; rows: Row[] }[] }
+export interface Row { time: Moment; entity: string; fields: Field[] }
+export interface Load { wall_s: number; regions: Region[]; slowest: number }
+export interface Pictures { time: Moment; pictures: Picture[] }
+export interface Picture { title: string; caption: string; svg: string }
+
+export interface Region {
+  region: number;
+  node: string;
+  box?: Box;
+  events: number;
+  busy_s: number;
+  entities: number;
+  ghosts: number;
+  queued: number;
+  lead_s?: number;
+}
+
+export interface FrameHeader {
+  time: Moment;
+  count: number;
+  links: number;
+  kinds: number[];
+  width: number;
+  height: number;
+  box: Box;
+}
+
+/** Job is the part of a job of api/simnode.proto that the page uses. */
+export interface Job { id: string; name?: string; phase?: string; spec?: { sweep?: boolean } }

@@ -1,0 +1,30 @@
+// The colours that the page shares with the report and the docs.
+
+/** categories are those of Okabe and Ito, which can be told apart without colour vision. */
+export const categories = ["#0072B2", "#E69F00", "#009E73", "#CC79A7", "#56B4E9", "#D55E00"];
+export const grey = "#8A8F98";
+export const alarm = "#D55E00";
+export const font = "13px system-ui, sans-serif";
+
+const viridisStops = ["#440154", "#472D7B", "#3B528B", "#2C728E", "#21918C", "#28AE80", "#5EC962", "#ADDC30", "#FDE725"];
+
+export function channels(colour: string): number[] {
+  return [1, 3, 5].map((i) => parseInt(colour.slice(i, i + 2), 16));
+}
+
+/** viridis is the colour of a quantity from 0 to 1, without the end that would be lost against the background. */
+export function viridis(quantity: number, dark: boolean): string {
+  const at = (dark ? 0.2 + 0.8 * quantity : 0.93 * quantity) * (viridisStops.length - 1);
+  const i = Math.min(Math.floor(at), viridisStops.length - 2);
+  const [from, to] = [channels(viridisStops[i]), channels(viridisStops[i + 1])];
+  return "#" + from.map((v, c) => Math.round(v + (to[c] - v) * (at - i)).toString(16).padStart(2, "0")).join("");
+}
+
+/** Theme has the colours of what is drawn on a canvas; page.css has the others. */
+export interface Theme { dark: boolean; text: string; muted: string; outside: string; inside: string; coast: string; grid: string }
+
+export function theme(dark: boolean): Theme {
+  return dark
+    ? { dark, text: "#E6E8EB", muted: "#A0A7B1", outside: "#101317", inside: "#1D2229", coast: "#414A56", grid: "#2A3038" }
+    : { dark, text: "#1C2128", muted: "#59616C", outside: "#E9EEF3", inside: "#FFFFFF", coast: "#BCC5CF", grid: "#EBEEF1" };
+}

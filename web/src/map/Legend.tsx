@@ -1,0 +1,113 @@
+import { useRef, useState } from "preact/hooks";
+import { type Layer, layers, toggled } from "../address";
+import type { Entity } from "../answers";
+import { query } from "../client";
+import { categories, grey, viridis } from "../colours";
+import { useFeed } from "../feed";
+import { formatNumber, formatShort } from "../format";
+import { Check } from "../parts/controls";
+import type { Run } from "../run";
+import type { Scene } from "./scene";
+import { circle, shapeOf, square } from "./shapes";
+import { palette, type Scale, sizeFactor } from "./styling";
+
+const layerNames: Record<Layer, string> = {
+  regions: "Regions and their load",
+  trails: "Trails",
+  rings: "Range rings",
+  links: "Who sends to whom",
+};
+
+/** Legend explains the map, and has the switches for what it shows. */
+export function Legend({ scene }: { scene: Scene }) {
+  const { run, styling, frame } = scene;
+  const { page, about } = run;
+  const [open] = useState(() => innerWidth > 760);
+  const colours = palette(page.dark);
+  const used = (scales: (Scale | undefined)[]) => [...new Set(scales.filter((s, k): s is Scale => !!s && !s.empty && scene.shown(k)))];
+  const dense = !!frame?.density.length;
+  return (
+    <details class="legend" open={open}>
+      <summary>Legend</summary>
+      {about.kinds.map((kind, k) => (
+        <Check checked={scene.shown(k)} title={kind.doc} onChange={() => page.set({ flipped: toggled(page.address.flipped, kind.name) })}>
+          <Swatch shape={kind.side_m ? square : shapeOf(k, scene.moving[k])} colour={colours[styling.kindColours[k]] ?? grey} />
+          <span class="grow">{kind.name}</span>
+          <span class="muted">{frame && formatNumber(frame.header.kinds[k])}</span>
+        </Check>
+      ))}
+      {dense && <Ramp title="Entities in a cell (log scale)" least={1} most={scene.density?.most ?? 1} dark={page.dark} />}
+      {dense && <p class="muted">Zoom in to see single entities.</p>}
+      {!dense && used(styling.colourScales).map((scale) => <ColourKey key={scale.attribute} run={run} scale={scale} />)}
+      {!dense && used(styling.sizeScales).map((scale) => <SizeKey scale={scale} />)}
+      <details>
+        <summary>Colour, size and layers</summary>
+        <AttributeChoice run={run} what="colour" label="Colour" plain="by kind" />
+        <AttributeChoice run={run} what="size" label="Size" plain="all alike" />
+        {layers.filter((layer) => layer !== "rings" || about.kinds.some((kind) => kind.ring_m)).map((layer) => (
+          <Check checked={page.address.layers.includes(layer)} onChange={() => page.set({ layers: toggled(page.address.layers, layer) })}>
+            {layerNames[layer]}
+          </Check>
+        ))}
+        {!scene.dots.few && <p class="muted">Zoom in for trails and rings.</p>}
+      </details>
+    </details>
+  );
+}
+
+function AttributeChoice({ run, what, label, plain }: { run: Run; what: "colour" | "size"; label: string; plain: string }) {
+  const attributes = [...new Set(run.about.kinds.flatMap((kind) => kind.attributes))];
+  return (
+    <label class="choice">
+      <span>{label}</span>
+      <select aria-label={label} value={run.page.address[what]} onChange={(e) => run.page.set({ [what]: e.currentTarget.value })}>
+        <option value="style">as the model says</option>
+        <option value="kind">{plain}</option>
+        {attributes.map((name) => <option value={name}>{name}</option>)}
+      </select>
+    </label>
+  );
+}
+
+function Swatch({ shape, colour, size = 1 }: { shape: number[]; colour: string; size?: number }) {
+  return <svg class="swatch" viewBox="-2 -2 4 4" aria-hidden="true"><polygon points={shape.map((v) => v * size).join(" ")} fill={colour} /></svg>;
+}
+
+function ColourKey({ run, scale }: { run: Run; scale: Scale }) {
+  if (!scale.categorical) {
+    const title = scale.attribute + (scale.logarithmic ? " (log scale)" : "");
+    return <Ramp title={title} least={scale.least} most={scale.most} dark={run.page.dark} />;
+  }
+  return (
+    <div class="key">
+      {scale.attribute}
+      <div class="categories">{scale.examples.map((_, value) => <Category key={value} run={run} scale={scale} value={value} />)}</div>
+    </div>
+  );
+}
+
+/** Category shows a value as the model writes it, such as "infected" for 2, which it learns from an entity that has it. */
+function Category({ run, scale, value }: { run: Run; scale: Scale; value: number }) {
+  const name = useRef<string>();
+  const { answer } = useFeed<Entity>(run, name.current ? undefined : query("entity", { id: scale.examples[value] }), "", 2000);
+  const wanted = scale.attribute.toLowerCase().replace(/^public\./, "");
+  const fields = answer ? [...answer.state, ...answer.public] : [];
+  name.current ??= fields.find((field) => field.name.toLowerCase() === wanted && field.number === value)?.value;
+  return <span><Swatch shape={circle} colour={categories[value]} size={1.2} />{name.current ?? value}</span>;
+}
+
+function Ramp({ title, least, most, dark }: { title: string; least: number; most: number; dark: boolean }) {
+  const stops = Array.from({ length: 9 }, (_, i) => viridis(i / 8, dark));
+  return (
+    <div class="key">
+      {title}
+      <div class="ramp" style={{ background: `linear-gradient(to right, ${stops})` }} />
+      <div class="ends muted"><span>{formatShort(least)}</span><span>{formatShort(most)}</span></div>
+    </div>
+  );
+}
+
+function SizeKey({ scale }: { scale: Scale }) {
+  const end = (share: number, value: number) => <span><Swatch shape={circle} colour={grey} size={0.75 * sizeFactor(share)} />{formatShort(value)}</span>;
+  return <div class="key">{scale.attribute}<div class="ends muted">{end(0, scale.least)}{end(1, scale.most)}</div></div>;
+}

@@ -1,0 +1,81 @@
+import { useEffect, useLayoutEffect, useMemo, useReducer, useRef, useState } from "preact/hooks";
+import type { Entity } from "../answers";
+import { query } from "../client";
+import { useFeed } from "../feed";
+import { formatDistance, formatNumber, nameOf, roundDown } from "../format";
+import { IconButton } from "../parts/Icon";
+import { Gestures } from "./gestures";
+import { Legend } from "./Legend";
+import type { Scene } from "./scene";
+
+export function MapView({ scene }: { scene: Scene }) {
+  const [, render] = useReducer((n: number, _: void) => n + 1, 0);
+  const gestures = useMemo(() => new Gestures(scene, render), [scene]);
+  const surface = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const element = surface.current!;
+    element.replaceChildren(scene.ground, scene.canvas);
+    const observer = new ResizeObserver(() => scene.resize(element.clientWidth, element.clientHeight));
+    observer.observe(element);
+    return () => observer.disconnect();
+  }, [scene]);
+
+  const { band, hovered } = gestures;
+  return (
+    <section class="map" aria-label="Map" aria-busy={scene.run.still && scene.feed.busy}>
+      <div ref={surface} class={hovered ? "surface pointing" : "surface"} tabIndex={0} role="application" onKeyDown={(e) => gestures.key(e)}
+        aria-label="Map. Arrow keys pan, plus and minus zoom, Enter selects the entity nearest the middle." />
+      {band && <div class="band" style={{ left: band[0], top: band[1], width: band[2] - band[0], height: band[3] - band[1] }} />}
+      {hovered && <Tip key={hovered.id} scene={scene} {...hovered} />}
+      <Legend scene={scene} />
+      <div class="zoom">
+        <IconButton icon="plus" label="Zoom in" shortcut="+" onClick={() => scene.zoom(1.6)} />
+        <IconButton icon="minus" label="Zoom out" shortcut="-" onClick={() => scene.zoom(1 / 1.6)} />
+        <IconButton icon="fit" label="Fit the map" shortcut="F" onClick={() => scene.fit()} />
+      </div>
+      <ScaleBar scene={scene} />
+      <Emptiness scene={scene} />
+    </section>
+  );
+}
+
+function Tip({ scene, id, at: [left, top] }: { scene: Scene; id: string; at: [number, number] }) {
+  const { run, frame, styling } = scene;
+  // The label is asked for only if the pointer stays.
+  const [stays, setStays] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setStays(true), 120);
+    return () => clearTimeout(timer);
+  }, []);
+  const { answer } = useFeed<Entity>(run, stays ? query("entity", { id }) : undefined, "");
+  const i = frame?.indexOf(id) ?? -1;
+  if (!frame || i < 0) return null;
+  const k = frame.kind[i];
+  const values = new Map([[styling.colourScales[k]?.attribute, frame.colour[i]], [styling.sizeScales[k]?.attribute, frame.size[i]]]);
+  const { width } = scene.projection;
+  return (
+    <div class="tip" role="tooltip" style={{ top: top + 14, ...(left < width / 2 ? { left: left + 14 } : { right: width - left + 14 }) }}>
+      <b>{nameOf(answer ?? { id, kind: run.about.kinds[k].name })}</b>
+      {[...values].map(([name, value]) => name && Number.isFinite(value) && <div>{name} {formatNumber(value)}</div>)}
+    </div>
+  );
+}
+
+function ScaleBar({ scene }: { scene: Scene }) {
+  const p = scene.projection;
+  if (p.space.kind === "none") return <div class="scale muted">No space: laid out by id</div>;
+  const perMetre = p.pixels(1, p.look.y)[0];
+  const metres = roundDown(140 / perMetre);
+  return <div class="scale">{formatDistance(metres)}<div style={{ width: metres * perMetre }} /></div>;
+}
+
+/** Emptiness says why there is nothing on the map. */
+function Emptiness({ scene }: { scene: Scene }) {
+  const { frame, feed, run } = scene;
+  let text = "";
+  if (feed.error && !run.lost) text = feed.error.message;
+  else if (!run.about.kinds.some((_, k) => scene.shown(k))) text = "Every kind is switched off.";
+  else if (!frame) text = "Loading…";
+  else if (run.still && !frame.header.kinds.some((count, k) => count && scene.shown(k))) text = "There is nothing to show at this time.";
+  return text ? <p class="emptiness">{text}</p> : null;
+}

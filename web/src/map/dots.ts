@@ -1,0 +1,145 @@
+// Draws the entities. A few are shapes on the canvas. Many are written straight into its pixels, which needs no GPU, and
+// without one is several times as fast as WebGL.
+import type { Kind } from "../answers";
+import { channels, type Theme } from "../colours";
+import { clamp } from "../format";
+import type { Frame } from "./frame";
+import type { Projection } from "./projection";
+import { outline, shapeOf } from "./shapes";
+import { palette, shades, type Styling } from "./styling";
+
+const mostShapes = 4000;
+
+export class Dots {
+  /** left and top are where each entity of the frame is on the screen, and visible lists those that are in sight. */
+  left = new Float32Array();
+  top = new Float32Array();
+  visible = new Uint32Array();
+  /** radius is that of an entity of usual size. It is smaller the more there are. */
+  radius = 4;
+  private indices = new Uint32Array();
+  private image?: ImageData;
+
+  constructor(private readonly kinds: Kind[]) {}
+
+  get few(): boolean {
+    return this.visible.length <= mostShapes;
+  }
+
+  /** place is Projection.point(Frame.position) for every entity, written out because it runs millions of times a second. */
+  place(frame: Frame, ahead: number, p: Projection): void {
+    const { count, x, y, dx, dy, stop } = frame;
+    if (this.left.length < count) {
+      const room = Math.ceil(count * 1.2);
+      [this.left, this.top, this.indices] = [new Float32Array(room), new Float32Array(room), new Uint32Array(room)];
+    }
+    const { left, top, indices } = this;
+    const { kx, ky, periodX, periodY, anchorX, anchorY, width, height } = p;
+    const [anchorLeft, anchorTop] = [p.left(anchorX), p.top(anchorY)];
+    const margin = 12 + Math.max(0, ...this.kinds.map((kind) => p.pixels(kind.side_m, p.look.y)[0]));
+    let n = 0;
+    for (let i = 0; i < count; i++) {
+      const t = ahead < stop[i] ? ahead : stop[i];
+      let east = x[i] + dx[i] * t - anchorX;
+      let north = y[i] + dy[i] * t - anchorY;
+      if (periodX && Math.abs(east) > periodX / 2) east -= periodX * Math.round(east / periodX);
+      if (periodY && Math.abs(north) > periodY / 2) north -= periodY * Math.round(north / periodY);
+      const l = (left[i] = anchorLeft + east * kx);
+      const u = (top[i] = anchorTop - north * ky);
+      if (l > -margin && l < width + margin && u > -margin && u < height + margin) indices[n++] = i;
+    }
+    this.visible = indices.subarray(0, n);
+    this.radius = clamp(0.2 * Math.sqrt((width * height) / (n + 1)), 0.75, n > 60 ? 4 : 7);
+  }
+
+  /** nearest returns the index of the entity at a point or within reach of it, or -1. */
+  nearest(left: number, top: number, reach: number): number {
+    let [best, least] = [-1, reach * reach];
+    for (const i of this.visible) {
+      const distance = (this.left[i] - left) ** 2 + (this.top[i] - top) ** 2;
+      if (distance <= least) [best, least] = [i, distance];
+    }
+    return best;
+  }
+
+  drawShapes(g: CanvasRenderingContext2D, frame: Frame, styling: Styling, p: Projection, theme: Theme): void {
+    const colours = palette(theme.dark);
+    const edged = this.visible.length < 1000;
+    g.strokeStyle = theme.inside;
+    g.lineWidth = 0.75;
+    // Cells lie below what stands, and that below what moves.
+    const level = (i: number) => (this.kinds[frame.kind[i]].side_m ? 0 : frame.moves(i) ? 2 : 1);
+    for (const drawn of [0, 1, 2]) {
+      for (const i of this.visible) {
+        if (level(i) !== drawn) continue;
+        g.fillStyle = colours[styling.colours[i]];
+        if (drawn === 0) {
+          const [w, h] = p.pixels(this.kinds[frame.kind[i]].side_m, frame.y[i]).map((side) => Math.max(1.5, side > 6 ? side - 1 : side));
+          g.fillRect(this.left[i] - w / 2, this.top[i] - h / 2, w, h);
+          continue;
+        }
+        const radius = this.radius * styling.sizes[i];
+        const heading = drawn === 2 ? Math.atan2(-frame.dy[i] * p.ky, frame.dx[i] * p.kx) : 0;
+        g.beginPath();
+        outline(g, shapeOf(frame.kind[i], drawn === 2), this.left[i], this.top[i], radius * Math.cos(heading), radius * Math.sin(heading));
+        g.fill();
+        if (edged) g.stroke();
+      }
+    }
+  }
+
+  /** drawPixels replaces all that is on the canvas. */
+  drawPixels(g: CanvasRenderingContext2D, frame: Frame, styling: Styling, p: Projection, theme: Theme): void {
+    const { width, height } = g.canvas;
+    if (this.image?.width !== width || this.image.height !== height) this.image = new ImageData(width, height);
+    const pixels = new Uint32Array(this.image.data.buffer).fill(0);
+    const ratio = width / p.width;
+    const inks = packed(palette(theme.dark));
+    const cells = Float32Array.from(this.kinds, (kind) => p.pixels(kind.side_m, p.look.y)[1] * ratio);
+    const { left, top, visible } = this;
+    const { colours, sizes } = styling;
+    const diameter = 2 * this.radius * ratio;
+    for (let n = 0; n < visible.length; n++) {
+      const i = visible[n];
+      const cell = cells[frame.kind[i]];
+      const side = cell ? Math.ceil(cell) : (diameter * sizes[i] + 0.5) | 0 || 1;
+      const x0 = Math.floor(left[i] * ratio - side / 2 + 0.5);
+      const y0 = Math.floor(top[i] * ratio - side / 2 + 0.5);
+      const ink = inks[colours[i]];
+      for (let y = Math.max(y0, 0), bottom = Math.min(y0 + side, height); y < bottom; y++) {
+        const corner = !cell && side > 3 && (y === y0 || y === y0 + side - 1) ? 1 : 0;
+        const end = y * width + Math.min(x0 + side - corner, width);
+        for (let at = y * width + Math.max(x0 + corner, 0); at < end; at++) pixels[at] = ink;
+      }
+    }
+    g.putImageData(this.image, 0, 0);
+  }
+}
+
+/** packed returns colours as the pixels of an ImageData. */
+function packed(colours: string[]): Uint32Array {
+  return new Uint32Array(Uint8Array.from(colours.flatMap((colour) => [...channels(colour), 255])).buffer);
+}
+
+/** Density is a picture of how many entities there are in each cell of a frame's box. */
+export class Density {
+  readonly most: number;
+  private readonly canvas = document.createElement("canvas");
+
+  constructor(readonly frame: Frame, readonly dark: boolean) {
+    const { width, height } = frame.header;
+    this.most = frame.density.reduce((a, b) => Math.max(a, b), 1);
+    const image = new ImageData(width, height);
+    const [pixels, inks] = [new Uint32Array(image.data.buffer), packed(palette(dark))];
+    const scale = (shades - 1) / Math.log(Math.max(2, this.most));
+    frame.density.forEach((n, cell) => {
+      if (n) pixels[(height - 1 - Math.floor(cell / width)) * width + (cell % width)] = inks[Math.round(Math.log(n) * scale)];
+    });
+    Object.assign(this.canvas, { width, height }).getContext("2d")!.putImageData(image, 0, 0);
+  }
+
+  draw(g: CanvasRenderingContext2D, p: Projection): void {
+    g.imageSmoothingEnabled = false;
+    for (const rectangle of p.rectangles(this.frame.header.box)) g.drawImage(this.canvas, ...rectangle);
+  }
+}

@@ -1,0 +1,62 @@
+import type { FrameHeader } from "../answers";
+
+/** Frame is the binary answer to "frame", which view/answers.go describes. Its arrays are views of the answer, not copies. */
+export class Frame {
+  readonly header: FrameHeader;
+  readonly count: number;
+  readonly ids: BigUint64Array;
+  readonly x: Float32Array;
+  readonly y: Float32Array;
+  readonly dx: Float32Array;
+  readonly dy: Float32Array;
+  readonly stop: Float32Array;
+  readonly colour: Float32Array;
+  readonly size: Float32Array;
+  readonly links: Float32Array;
+  readonly density: Uint32Array;
+  readonly kind: Uint8Array;
+
+  constructor(buffer: ArrayBuffer) {
+    const length = new DataView(buffer).getUint32(0, true);
+    this.header = JSON.parse(new TextDecoder().decode(new Uint8Array(buffer, 4, length)));
+    const { count, links, width, height } = this.header;
+    let offset = 4 + length;
+    const next = <T extends { byteLength: number }>(type: new (b: ArrayBuffer, offset: number, n: number) => T, n: number) => {
+      const array = new type(buffer, offset, n);
+      offset += array.byteLength;
+      return array;
+    };
+    this.count = count;
+    this.ids = next(BigUint64Array, count);
+    [this.x, this.y, this.dx, this.dy, this.stop, this.colour, this.size] = Array.from({ length: 7 }, () => next(Float32Array, count));
+    this.links = next(Float32Array, 4 * links);
+    this.density = next(Uint32Array, width * height);
+    this.kind = next(Uint8Array, count);
+  }
+
+  id(index: number): string {
+    return this.ids[index].toString();
+  }
+
+  /** indexOf returns -1 for an entity that is not in the frame. */
+  indexOf(id: string | bigint): number {
+    const wanted = BigInt(id);
+    let [low, high] = [0, this.count];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.ids[middle] < wanted) low = middle + 1;
+      else high = middle;
+    }
+    return this.ids[low] === wanted ? low : -1;
+  }
+
+  moves(index: number): boolean {
+    return (this.dx[index] !== 0 || this.dy[index] !== 0) && this.stop[index] > 0;
+  }
+
+  /** position is where an entity is so many seconds after the frame. */
+  position(index: number, ahead: number): [number, number] {
+    const t = Math.min(ahead, this.stop[index]);
+    return [this.x[index] + this.dx[index] * t, this.y[index] + this.dy[index] * t];
+  }
+}

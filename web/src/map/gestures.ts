@@ -1,0 +1,93 @@
+import { mostSelected, toggled } from "../address";
+import type { Box } from "../answers";
+import type { Scene } from "./scene";
+
+type Point = [number, number];
+
+/** Gestures turns the pointer and keys on the map into panning, zooming and selecting. */
+export class Gestures {
+  /** hovered is the entity under the pointer, and band the rectangle that is being dragged with Shift. */
+  hovered?: { id: string; at: Point };
+  band?: Box;
+  private readonly pointers = new Map<number, Point>();
+  private start: Point = [0, 0];
+  private dragged = false;
+  private banding = false;
+
+  constructor(private readonly scene: Scene, private readonly changed: () => void) {
+    const { canvas } = scene;
+    canvas.onpointerdown = (e) => this.down(e);
+    canvas.onpointermove = (e) => this.move(e);
+    canvas.onpointerup = canvas.onpointercancel = (e) => this.up(e);
+    canvas.onpointerleave = () => this.hover(undefined);
+    canvas.ondblclick = (e) => scene.zoom(2, e.offsetX, e.offsetY);
+    canvas.addEventListener("wheel", (e) => this.wheel(e), { passive: false });
+  }
+
+  key(e: KeyboardEvent): void {
+    const { scene } = this;
+    const arrows: Record<string, Point> = { ArrowLeft: [60, 0], ArrowRight: [-60, 0], ArrowUp: [0, 60], ArrowDown: [0, -60] };
+    const { width, height } = scene.projection;
+    if (e.altKey || e.ctrlKey || e.metaKey) return;
+    if (e.key in arrows) scene.pan(...arrows[e.key]);
+    else if (e.key === "Enter") this.click(scene.at(width / 2, height / 2, Infinity), e.shiftKey);
+    else return;
+    e.preventDefault();
+  }
+
+  private wheel(e: WheelEvent): void {
+    e.preventDefault();
+    // A pinch on a touchpad comes as a wheel with Ctrl, in small steps.
+    const pixels = e.deltaY * (e.deltaMode ? 30 : 1) * (e.ctrlKey ? 5 : 1);
+    this.scene.zoom(Math.exp(-Math.max(-300, Math.min(300, pixels)) / 400), e.offsetX, e.offsetY);
+  }
+
+  private down(e: PointerEvent): void {
+    if (e.button !== 0) return;
+    this.scene.canvas.setPointerCapture(e.pointerId);
+    this.start = [e.offsetX, e.offsetY];
+    this.pointers.set(e.pointerId, this.start);
+    this.dragged = this.pointers.size > 1;
+    this.banding = e.shiftKey;
+  }
+
+  private move(e: PointerEvent): void {
+    const [at, before] = [[e.offsetX, e.offsetY] as Point, this.pointers.get(e.pointerId)];
+    if (!before) return this.hover(at);
+    this.dragged ||= distance(at, this.start) > 4;
+    if (!this.dragged) return;
+    this.pointers.set(e.pointerId, at);
+    const other = [...this.pointers].find(([id]) => id !== e.pointerId)?.[1];
+    const [x, y] = this.start;
+    if (other) this.scene.zoom((distance(at, other) || 1) / (distance(before, other) || 1), ...other);
+    else if (this.banding) this.band = [Math.min(x, at[0]), Math.min(y, at[1]), Math.max(x, at[0]), Math.max(y, at[1])];
+    else this.scene.pan(at[0] - before[0], at[1] - before[1]);
+    this.hover(undefined);
+  }
+
+  private up(e: PointerEvent): void {
+    if (!this.pointers.delete(e.pointerId)) return;
+    const { scene, band } = this;
+    const { page } = scene.run;
+    this.band = undefined;
+    if (e.type === "pointercancel") return this.changed();
+    if (band) page.select([...page.address.selected, ...scene.within(band).slice(0, mostSelected).map((i) => scene.frame!.id(i))], "inspect");
+    else if (!this.dragged) this.click(scene.at(e.offsetX, e.offsetY), e.shiftKey);
+  }
+
+  private click(index: number, adding: boolean): void {
+    const { frame, run: { page } } = this.scene;
+    if (index >= 0) page.select(toggled(adding ? page.address.selected : [], frame!.id(index)), "inspect");
+    else if (!adding) page.select([]);
+  }
+
+  private hover(at: Point | undefined): void {
+    const index = at ? this.scene.at(...at) : -1;
+    this.hovered = at && index >= 0 ? { id: this.scene.frame!.id(index), at } : undefined;
+    this.changed();
+  }
+}
+
+function distance(a: Point, b: Point): number {
+  return Math.hypot(a[0] - b[0], a[1] - b[1]);
+}

@@ -1,0 +1,77 @@
+// What lies below the entities. It is drawn again only when the look, the theme or the regions change.
+import { font, grey, type Theme, viridis } from "../colours";
+import { formatShare, roundDown } from "../format";
+import type { RegionLoad } from "../meter";
+import type { Earth } from "./earth";
+import type { Projection } from "./projection";
+
+export function drawGround(g: CanvasRenderingContext2D, p: Projection, theme: Theme, earth: Earth | undefined): void {
+  g.fillStyle = p.space.kind === "none" ? theme.inside : theme.outside;
+  g.fillRect(0, 0, p.width, p.height);
+  g.lineWidth = 1;
+  if (p.earth) earth?.draw(g, p, theme);
+  else if (p.space.kind !== "none") drawPlane(g, p, theme);
+}
+
+/** crisp is the middle of a pixel, where a line of one pixel is sharp. */
+const crisp = (v: number) => Math.floor(v) + 0.5;
+
+/** cut returns the edges of a rectangle, moved to just outside the map if they are further, since canvases lose huge ones. */
+function cut([left, top, width, height]: number[], p: Projection): number[] {
+  const [x0, y0] = [Math.max(left, -2), Math.max(top, -2)];
+  return [x0, y0, Math.min(left + width, p.width + 2), Math.min(top + height, p.height + 2)].map(crisp);
+}
+
+function drawPlane(g: CanvasRenderingContext2D, p: Projection, theme: Theme): void {
+  const [x0, y0, x1, y1] = cut(p.rectangles(p.space.bounds)[0], p);
+  if (x1 <= x0 || y1 <= y0) return;
+  g.fillStyle = theme.inside;
+  g.fillRect(x0, y0, x1 - x0, y1 - y0);
+
+  const step = roundDown(140 / p.kx);
+  const [west, north] = p.unproject(x0, y0);
+  g.beginPath();
+  for (let left = p.left(Math.ceil(west / step) * step); left < x1; left += step * p.kx) line(g, crisp(left), y0, crisp(left), y1);
+  for (let top = p.top(Math.floor(north / step) * step); top < y1; top += step * p.ky) line(g, x0, crisp(top), x1, crisp(top));
+  g.strokeStyle = theme.grid;
+  g.stroke();
+
+  // An edge at which entities come round again is dashed.
+  g.strokeStyle = theme.coast;
+  for (const axis of [0, 1]) {
+    g.setLineDash(p.space.periodic[axis] ? [5, 4] : []);
+    g.beginPath();
+    if (axis === 0) for (const x of [x0, x1]) line(g, x, y0, x, y1);
+    else for (const y of [y0, y1]) line(g, x0, y, x1, y);
+    g.stroke();
+  }
+  g.setLineDash([]);
+}
+
+export function line(g: CanvasRenderingContext2D, x0: number, y0: number, x1: number, y1: number): void {
+  g.moveTo(x0, y0);
+  g.lineTo(x1, y1);
+}
+
+/** drawRegions draws borders, and in a corner of each region its share of the events. */
+export function drawRegions(g: CanvasRenderingContext2D, p: Projection, theme: Theme, regions: RegionLoad[]): void {
+  const most = Math.max(1e-9, ...regions.map((region) => region.share));
+  g.font = font;
+  g.textBaseline = "middle";
+  g.strokeStyle = grey;
+  for (const region of regions) {
+    for (const rectangle of region.box ? p.rectangles(region.box) : []) {
+      const [x0, y0, x1, y1] = cut(rectangle, p);
+      if (x1 <= x0 || y1 <= y0) continue;
+      g.strokeRect(x0, y0, x1 - x0, y1 - y0);
+      const texts = [`region ${region.region}: ${formatShare(region.share)}`, formatShare(region.share)];
+      const text = texts.find((t) => g.measureText(t).width + 34 < x1 - x0);
+      if (!text || y1 - y0 < 28) continue;
+      const left = x1 - g.measureText(text).width - 10;
+      g.fillStyle = viridis(region.share / most, theme.dark);
+      g.fillRect(left - 15, y1 - 20, 10, 10);
+      g.fillStyle = theme.muted;
+      g.fillText(text, left, y1 - 14);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+// What is drawn over the entities.
+import { alarm, font, grey, type Theme } from "../colours";
+import { line } from "./ground";
+import { nearest, type Projection } from "./projection";
+
+const mostLinks = 2000;
+
+/** drawLinks draws an arrow from each sender to its receiver; of very many, an even choice. */
+export function drawLinks(g: CanvasRenderingContext2D, links: Float32Array, p: Projection, theme: Theme): void {
+  const count = links.length / 4;
+  g.strokeStyle = theme.muted;
+  g.lineWidth = 1;
+  g.globalAlpha = count > 200 ? 0.25 : 0.7;
+  for (let i = 0; i < links.length; i += 4 * Math.ceil(count / mostLinks)) {
+    const [left, top] = p.point(links[i], links[i + 1]);
+    const right = nearest(links[i + 2] - links[i], p.periodX) * p.kx;
+    const down = -nearest(links[i + 3] - links[i + 1], p.periodY) * p.ky;
+    const length = Math.hypot(right, down);
+    g.beginPath();
+    line(g, left, top, left + right, top + down);
+    if (length > 30) {
+      const [x, y, u, v] = [left + 0.7 * right, top + 0.7 * down, (3 * right) / length, (3 * down) / length];
+      line(g, x, y, x - 2 * u - v, y - 2 * v + u);
+      line(g, x, y, x - 2 * u + v, y - 2 * v - u);
+    }
+    g.stroke();
+  }
+  g.globalAlpha = 1;
+}
+
+export function drawRing(g: CanvasRenderingContext2D, left: number, top: number, [rx, ry]: number[], selected: boolean): void {
+  if (!(ry > 2 && ry < 1e4)) return;
+  g.strokeStyle = selected ? alarm : grey;
+  g.lineWidth = 1;
+  g.globalAlpha = 0.6;
+  g.beginPath();
+  g.ellipse(left, top, rx, ry, 0, 0, 2 * Math.PI);
+  g.stroke();
+  g.globalAlpha = 1;
+}
+
+export interface Marked { left: number; top: number; radius: number; label: string }
+
+/** drawSelected circles entities. Labels go to the side that faces away from the others, so that those of a pair stay apart. */
+export function drawSelected(g: CanvasRenderingContext2D, marked: Marked[], theme: Theme): void {
+  const middle = marked.reduce((total, m) => total + m.top, 0) / marked.length;
+  g.font = font;
+  g.textAlign = "center";
+  g.textBaseline = "middle";
+  g.lineJoin = "round";
+  marked.forEach(({ left, top, radius, label }, i) => {
+    g.beginPath();
+    g.arc(left, top, radius, 0, 2 * Math.PI);
+    g.strokeStyle = alarm;
+    g.lineWidth = 2;
+    g.stroke();
+    if (marked.length > 8) return;
+    const below = Math.abs(top - middle) < 0.01 ? i % 2 === 1 : top > middle;
+    const y = top + (below ? 1 : -1) * (radius + 11);
+    g.strokeStyle = theme.inside;
+    g.lineWidth = 4;
+    g.strokeText(label, left, y);
+    g.fillStyle = theme.text;
+    g.fillText(label, left, y);
+  });
+}

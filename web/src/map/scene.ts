@@ -1,0 +1,256 @@
+import type { Box, Brief } from "../answers";
+import { query } from "../client";
+import { type Theme, theme } from "../colours";
+import { Feed } from "../feed";
+import { nameOf } from "../format";
+import { sum } from "../meter";
+import type { Run } from "../run";
+import { Clock } from "./clock";
+import { Density, Dots } from "./dots";
+import { Earth } from "./earth";
+import { grown, widened } from "./extent";
+import { Frame } from "./frame";
+import { drawGround, drawRegions } from "./ground";
+import { drawLinks, drawRing, drawSelected, type Marked } from "./marks";
+import { fit, type Look, nearest, Projection } from "./projection";
+import { Styling } from "./styling";
+import { Trails } from "./trails";
+
+/** With more entities than this, only those in sight are asked for. */
+const many = 20000;
+
+const wall = () => performance.now() / 1000;
+
+/** Scene asks for frames and draws the map, on one canvas for the ground and one for all that moves. */
+export class Scene {
+  readonly ground = document.createElement("canvas");
+  readonly canvas = document.createElement("canvas");
+  readonly feed: Feed<Frame>;
+  readonly dots: Dots;
+  frame?: Frame;
+  density?: Density;
+  styling: Styling;
+  /** moving says, by kind, whether any of it has been seen to move. */
+  readonly moving: boolean[] = [];
+
+  private width = 1;
+  private height = 1;
+  private earth?: Earth;
+  private extent?: Box;
+  private ahead = 0;
+  private readonly clock = new Clock();
+  private readonly trails = new Trails();
+  private groundDrawn = "";
+  private drawing = 0;
+  /** box is the part of the space that is asked for. It follows the look once that has been steady for a moment. */
+  private box = "";
+  private boxTimer?: number;
+  private boxAnswered = true;
+  private readonly unlisten: () => void;
+
+  constructor(readonly run: Run) {
+    const { about, page } = run;
+    this.dots = new Dots(about.kinds);
+    this.styling = new Styling(about.kinds, page.address.colour, page.address.size);
+    const get = async (call: string, signal: AbortSignal) => new Frame(await (await run.send(call, signal)).arrayBuffer());
+    this.feed = new Feed(get, () => this.take(), () => (run.still ? 0 : 100 + (this.frame?.count ?? 0) / 500));
+    this.unlisten = page.listen(() => this.update());
+    run.reveal = (entities, zoom) => this.reveal(entities, zoom);
+    // Without its coasts the map is still of use.
+    if (about.space.kind === "earth") Earth.load().then((earth) => ((this.earth = earth), this.update()), () => {});
+    this.update();
+  }
+
+  close(): void {
+    this.unlisten();
+    this.feed.stop();
+    cancelAnimationFrame(this.drawing);
+    clearTimeout(this.boxTimer);
+  }
+
+  resize(width: number, height: number): void {
+    [this.width, this.height] = [Math.max(1, width), Math.max(1, height)];
+    // Every pixel is written for each picture, so huge screens get fewer than they could show.
+    const ratio = Math.min(devicePixelRatio, Math.max(1, Math.sqrt(4e6 / (this.width * this.height))));
+    for (const canvas of [this.ground, this.canvas]) {
+      canvas.width = Math.round(this.width * ratio);
+      canvas.height = Math.round(this.height * ratio);
+      canvas.getContext("2d")!.scale(ratio, ratio);
+    }
+    this.groundDrawn = "";
+    this.draw();
+    this.run.page.changed();
+  }
+
+  get projection(): Projection {
+    const { about: { space }, page: { address } } = this.run;
+    const look = address.look ?? fit(space, this.extent ?? space.bounds, this.width, this.height);
+    const followed = address.follow ? this.locate(address.follow) : undefined;
+    if (!followed) return new Projection(space, look, this.width, this.height);
+    const [x, y] = space.kind === "earth" ? followed : new Projection(space, look, 1, 1).wrap(...followed);
+    return new Projection(space, { x, y, span: look.span }, this.width, this.height);
+  }
+
+  shown(kind: number): boolean {
+    const { name, hidden } = this.run.about.kinds[kind];
+    return hidden === this.run.page.address.flipped.includes(name);
+  }
+
+  /** pan ends following, and zoom does not. */
+  pan(right: number, down: number): void {
+    this.run.page.set({ look: this.projection.moved(right, down), follow: "" });
+  }
+
+  zoom(factor: number, left?: number, top?: number): void {
+    this.run.page.set({ look: this.projection.moved(0, 0, factor, left, top) });
+  }
+
+  fit(): void {
+    this.extent = this.frame && !this.box ? widened(undefined, this.frame, this.run.about) : undefined;
+    this.run.page.set({ look: undefined, follow: "" });
+  }
+
+  /** at returns the index in the frame of the entity at a point, or -1. */
+  at(left: number, top: number, reach = 14): number {
+    const p = this.projection;
+    return this.dots.nearest(left, top, Math.max(reach, ...this.run.about.kinds.map((kind) => 0.7 * p.pixels(kind.side_m, p.look.y)[1])));
+  }
+
+  within([x0, y0, x1, y1]: Box): number[] {
+    const { left, top, visible } = this.dots;
+    return [...visible.filter((i) => left[i] >= x0 && left[i] <= x1 && top[i] >= y0 && top[i] <= y1)];
+  }
+
+  private reveal(entities: Brief[], zoom: boolean): void {
+    const { run, projection: p } = this;
+    run.remember(...entities);
+    if (!zoom && entities.every(({ position: [x, y] }) => p.shows(...p.point(x, y), -10))) return run.page.changed();
+    const [x, y] = entities[0].position;
+    const xs = entities.map(({ position }) => x + nearest(position[0] - x, p.periodX));
+    const ys = entities.map(({ position }) => y + nearest(position[1] - y, p.periodY));
+    const box: Box = [Math.min(...xs), Math.min(...ys), Math.max(...xs), Math.max(...ys)];
+    const range = p.pixels(run.about.range_m, y)[1] / p.ky;
+    const margin = Math.max(2 * (box[2] - box[0]), 2 * (box[3] - box[1]), Math.min(1.1 * range, p.look.span / 2.2)) || p.look.span / 8;
+    const look: Look = fit(p.space, grown(box, margin), p.width, p.height);
+    run.page.set({ look: zoom ? look : { ...look, span: p.look.span }, follow: "" });
+  }
+
+  private locate(id: string): [number, number] | undefined {
+    const i = this.frame?.indexOf(id) ?? -1;
+    if (i >= 0) return this.frame!.position(i, this.ahead);
+    const known = this.run.known.get(id);
+    return known && [known.position[0], known.position[1]];
+  }
+
+  private update(): void {
+    const { run } = this;
+    const { colour, size, layers } = run.page.address;
+    const kinds = run.about.kinds.filter((_, k) => this.shown(k)).map((kind) => kind.name);
+    this.followLook();
+    const call = query("frame", {
+      kinds: kinds.length < run.about.kinds.length ? kinds.join(",") : "",
+      colour: colour === "kind" ? "" : colour,
+      size: size === "kind" ? "" : size,
+      links: layers.includes("links") ? 1 : "",
+      box: this.box,
+    });
+    // While the run goes on, every frame that arrives makes the next one wanted.
+    this.feed.want(kinds.length ? call : undefined, run.version + (run.still ? "" : wall()));
+    this.drawing ||= requestAnimationFrame(() => this.animate());
+  }
+
+  private followLook(): void {
+    const wanted = () => {
+      const crowded = this.run.page.address.look && sum(this.frame?.header.kinds ?? []) > many;
+      return crowded ? this.projection.box().map((v) => v.toPrecision(9)).join(",") : "";
+    };
+    if (wanted() === this.box) return;
+    // Another box aborts the frame under way, so one that glides along waits for it.
+    this.boxTimer ??= setTimeout(() => {
+      this.boxTimer = undefined;
+      if (!this.run.page.address.follow || this.boxAnswered) [this.box, this.boxAnswered] = [wanted(), false];
+      this.update();
+    }, 200);
+  }
+
+  private take(): void {
+    const { run, feed: { answer: frame } } = this;
+    const { colour, size } = run.page.address;
+    this.boxAnswered = true;
+    if (frame && frame !== this.frame) {
+      if (colour !== this.styling.colour || size !== this.styling.size) this.styling = new Styling(run.about.kinds, colour, size);
+      this.frame = frame;
+      this.styling.take(frame);
+      this.clock.arrived(frame.header.time.s, wall());
+      this.trails.take(frame, wall(), run.state.phase === "moving");
+      if (!this.box) this.extent = widened(this.extent, frame, run.about);
+      for (let i = 0; i < Math.min(frame.count, many); i++) this.moving[frame.kind[i]] ||= frame.moves(i);
+      this.place();
+    }
+    run.page.changed();
+  }
+
+  private animate(): void {
+    const gliding = this.run.state.phase === "running" && !this.run.lost && this.moving.includes(true) && this.frame?.count;
+    this.drawing = gliding ? requestAnimationFrame(() => this.animate()) : 0;
+    this.draw();
+  }
+
+  private place(): Projection {
+    this.ahead = this.clock.ahead(this.run.state, wall());
+    const p = this.projection;
+    if (this.frame) this.dots.place(this.frame, this.ahead, p);
+    return p;
+  }
+
+  private draw(): void {
+    const { frame, dots, run: { page } } = this;
+    const [p, colours, g] = [this.place(), theme(page.dark), this.canvas.getContext("2d")!];
+    this.drawGround(p, colours);
+    g.clearRect(0, 0, p.width + 1, p.height + 1);
+    if (!frame || !this.run.about.kinds.some((_, k) => this.shown(k))) return;
+
+    if (!frame.density.length) this.density = undefined;
+    else if (this.density?.frame !== frame || this.density.dark !== page.dark) this.density = new Density(frame, page.dark);
+    this.density?.draw(g, p);
+    if (!dots.few) dots.drawPixels(g, frame, this.styling, p, colours);
+    this.drawLayers(g, frame, p, colours);
+    if (dots.few) dots.drawShapes(g, frame, this.styling, p, colours);
+    this.drawSelection(g, frame, p, colours);
+  }
+
+  private drawGround(p: Projection, colours: Theme): void {
+    const { meter, page } = this.run;
+    const regions = page.address.layers.includes("regions") && meter.regions.length > 1 ? meter.regions : [];
+    const wanted = JSON.stringify([p.look, page.dark, !this.earth, regions.map((r) => [r.box, Math.round(r.share * 100)])]);
+    if (wanted === this.groundDrawn) return;
+    this.groundDrawn = wanted;
+    const g = this.ground.getContext("2d")!;
+    drawGround(g, p, colours, this.earth);
+    drawRegions(g, p, colours, regions);
+  }
+
+  private drawLayers(g: CanvasRenderingContext2D, frame: Frame, p: Projection, colours: Theme): void {
+    const { dots, run: { about, page: { address } } } = this;
+    const selected = address.selected.map((id) => frame.indexOf(id)).filter((i) => i >= 0);
+    drawLinks(g, frame.links, p, colours);
+    this.trails.draw(g, address.layers.includes("trails") && dots.few ? dots.visible : selected, dots, p);
+    if (!address.layers.includes("rings") || !dots.few) return;
+    for (const i of dots.visible) drawRing(g, dots.left[i], dots.top[i], p.pixels(about.kinds[frame.kind[i]].ring_m, frame.y[i]), false);
+  }
+
+  private drawSelection(g: CanvasRenderingContext2D, frame: Frame, p: Projection, colours: Theme): void {
+    const { about, known, page } = this.run;
+    const marked: Marked[] = [];
+    for (const id of page.address.selected) {
+      const [i, at] = [frame.indexOf(id), this.locate(id)];
+      const kind = i >= 0 ? about.kinds[frame.kind[i]] : about.kinds.find((k) => k.name === known.get(id)?.kind);
+      if (!at || !kind) continue;
+      const [left, top] = p.point(...at);
+      if (about.space.kind !== "none") drawRing(g, left, top, p.pixels(kind.ring_m || about.range_m, at[1]), true);
+      const radius = Math.max(1.6 * this.dots.radius * (this.styling.sizes[i] ?? 1), 0.7 * p.pixels(kind.side_m, at[1])[1]) + 4;
+      marked.push({ left, top, radius, label: nameOf(known.get(id) ?? { id, kind: kind.name }) });
+    }
+    drawSelected(g, marked, colours);
+  }
+}

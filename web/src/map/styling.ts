@@ -1,0 +1,113 @@
+// From attributes to colours and sizes.
+import type { Kind } from "../answers";
+import { categories, grey, viridis } from "../colours";
+import type { Frame } from "./frame";
+
+/** A palette has so many shades of viridis, then the categories, then grey. */
+export const shades = 64;
+const noValue = shades + categories.length;
+
+export function palette(dark: boolean): string[] {
+  return [...Array.from({ length: shades }, (_, i) => viridis(i / (shades - 1), dark)), ...categories, grey];
+}
+
+/** Scale is the range of an attribute. It only grows, so that a colour keeps its meaning from frame to frame. */
+export class Scale {
+  least = Infinity;
+  most = -Infinity;
+  private whole = true;
+  /** examples has an entity for each category that has been seen, from which the legend learns its name. */
+  readonly examples: string[] = [];
+
+  constructor(readonly attribute: string) {}
+
+  get empty(): boolean {
+    return this.least > this.most;
+  }
+
+  /** categorical is true of flags, sides, states and the like. */
+  get categorical(): boolean {
+    return this.whole && this.least >= 0 && this.most < categories.length;
+  }
+
+  /** logarithmic is true of counts that span many powers of ten. */
+  get logarithmic(): boolean {
+    return this.whole && this.least >= 0 && this.most > 1e5 && this.most > 1e3 * this.least;
+  }
+
+  add(value: number): void {
+    if (!Number.isFinite(value)) return;
+    if (value < this.least) this.least = value;
+    if (value > this.most) this.most = value;
+    this.whole &&= Number.isInteger(value);
+  }
+
+  /** share places a value between 0 and 1. */
+  share(value: number): number {
+    if (this.least === this.most) return 0.5;
+    return (value - this.least) / (this.most - this.least);
+  }
+
+  paletteIndex(value: number): number {
+    if (!Number.isFinite(value)) return noValue;
+    if (this.categorical) return shades + value;
+    const share = this.logarithmic ? Math.log1p(value - this.least) / Math.log1p(this.most - this.least) : this.share(value);
+    return Math.round(share * (shades - 1));
+  }
+}
+
+/** Styling has the colour and size of each entity of the last frame. */
+export class Styling {
+  /** colourScales and sizeScales are by kind; kinds that show the same attribute share a scale. */
+  readonly colourScales: (Scale | undefined)[];
+  readonly sizeScales: (Scale | undefined)[];
+  /** kindColours are the palette indices of the kinds that show no attribute. */
+  kindColours: number[] = [];
+  /** colours are palette indices, and sizes are factors. */
+  colours = new Uint8Array();
+  sizes = new Float32Array();
+
+  constructor(kinds: Kind[], readonly colour: string, readonly size: string) {
+    this.colourScales = scales(kinds, colour, (kind) => kind.colour);
+    this.sizeScales = scales(kinds, size, (kind) => kind.size);
+  }
+
+  take(frame: Frame): void {
+    const { count, kind, colour, size } = frame;
+    const { colourScales, sizeScales } = this;
+    for (let i = 0; i < count; i++) {
+      colourScales[kind[i]]?.add(colour[i]);
+      sizeScales[kind[i]]?.add(size[i]);
+    }
+    // Beside an attribute, the colour of a kind would be read as a value.
+    const byAttribute = colourScales.some((scale) => scale && !scale.empty);
+    this.kindColours = colourScales.map((_, k) => (byAttribute ? noValue : shades + (k % categories.length)));
+    const [colours, sizes] = [new Uint8Array(count), new Float32Array(count)];
+    for (let i = 0; i < count; i++) {
+      const [byColour, bySize] = [colourScales[kind[i]], sizeScales[kind[i]]];
+      colours[i] = byColour ? byColour.paletteIndex(colour[i]) : this.kindColours[kind[i]];
+      sizes[i] = bySize && Number.isFinite(size[i]) ? sizeFactor(bySize.least === bySize.most ? 0.1 : bySize.share(size[i])) : 1;
+      if (i % 64 === 0 || byColour?.examples[colour[i]] === undefined) noteExample(byColour, frame, i);
+    }
+    [this.colours, this.sizes] = [colours, sizes];
+  }
+}
+
+function noteExample(scale: Scale | undefined, frame: Frame, i: number): void {
+  if (scale?.categorical && Number.isFinite(frame.colour[i])) scale.examples[frame.colour[i]] = frame.id(i);
+}
+
+/** sizeFactor lets area grow with the value. */
+export function sizeFactor(share: number): number {
+  return Math.sqrt(0.4 + 6 * share);
+}
+
+function scales(kinds: Kind[], choice: string, styled: (kind: Kind) => string): (Scale | undefined)[] {
+  const byName = new Map<string, Scale>();
+  return kinds.map((kind) => {
+    const name = choice === "style" ? styled(kind) : choice !== "kind" && kind.attributes.find((a) => a === choice);
+    if (!name) return undefined;
+    if (!byName.has(name)) byName.set(name, new Scale(name));
+    return byName.get(name);
+  });
+}

@@ -1,0 +1,137 @@
+import { type Address, formatAddress, mostSelected, parseAddress } from "./address";
+import type { Job } from "./answers";
+import { Client, type Refusal, refusal } from "./client";
+import { Poll } from "./poll";
+import { Run } from "./run";
+
+/** Page is all that the page knows. Components read it, and are rendered again when it has changed. */
+export class Page {
+  address = parseAddress("");
+  jobs?: Job[];
+  run?: Run;
+  /** error is why there is no run to show. */
+  error?: Refusal;
+  needsToken = false;
+  helping = false;
+  readonly client = new Client(() => {
+    this.needsToken = true;
+    this.changed();
+  });
+  private readonly listeners = new Set<() => void>();
+  private readonly systemIsDark = matchMedia("(prefers-color-scheme: dark)");
+  private readonly poll = new Poll(() => this.refresh());
+  private writing?: number;
+
+  constructor() {
+    this.readAddress();
+    addEventListener("hashchange", () => this.readAddress());
+    this.systemIsDark.addEventListener("change", () => this.changed());
+  }
+
+  get dark(): boolean {
+    return this.address.theme ? this.address.theme === "dark" : this.systemIsDark.matches;
+  }
+
+  /** link is the address of the page as it is. */
+  get link(): string {
+    return new URL(formatAddress({ ...this.address, ...this.run?.place }), location.href).href;
+  }
+
+  /** listen returns what ends the listening. */
+  listen(listener: () => void): () => void {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
+  }
+
+  changed(): void {
+    document.documentElement.dataset.theme = this.dark ? "dark" : "light";
+    for (const listener of this.listeners) listener();
+    // Browsers limit how often a page may change its address.
+    this.writing ??= setTimeout(() => this.writeAddress(), 350);
+  }
+
+  set(change: Partial<Address>): void {
+    this.address = { ...this.address, ...change };
+    this.changed();
+  }
+
+  select(ids: string[], tab = this.address.tab): void {
+    const selected = [...new Set(ids)].slice(0, mostSelected);
+    this.set({ selected, tab, follow: selected.includes(this.address.follow) ? this.address.follow : "" });
+  }
+
+  toggleTheme(): void {
+    this.set({ theme: this.dark ? "light" : "dark" });
+  }
+
+  help(open: boolean): void {
+    this.helping = open;
+    this.changed();
+  }
+
+  chooseRun(run: string): void {
+    const { theme, tab } = this.address;
+    this.open({ ...parseAddress(""), run, theme, tab });
+  }
+
+  signIn(token: string): void {
+    this.client.setToken(token);
+    this.needsToken = false;
+    this.error = undefined;
+    this.closeRun();
+    this.open(this.address);
+  }
+
+  private readAddress(): void {
+    const address = parseAddress(location.hash);
+    // "+" is common in tokens, and would be read as a space.
+    const token = new URLSearchParams(location.hash.slice(1).replaceAll("+", "%2B")).get("token");
+    if (token !== null) {
+      history.replaceState(null, "", formatAddress(address));
+      this.signIn(token);
+    }
+    this.open(address);
+  }
+
+  private writeAddress(): void {
+    this.writing = undefined;
+    if (this.link !== location.href) history.replaceState(null, "", this.link);
+  }
+
+  private open(address: Address): void {
+    this.address = { ...address, run: address.run || (this.run?.id ?? "") };
+    if (this.run?.id === this.address.run) void this.run.visit(address);
+    else this.closeRun();
+    this.poll.hurry();
+    this.changed();
+  }
+
+  private closeRun(): void {
+    this.run?.close();
+    this.run = undefined;
+  }
+
+  private async refresh(): Promise<number> {
+    if (this.needsToken) return Infinity;
+    try {
+      this.jobs = await this.client.jobs();
+      if (!this.run) await this.openRun(this.jobs);
+      this.error = undefined;
+    } catch (error) {
+      this.error = refusal(error);
+    }
+    this.changed();
+    return this.run ? 5000 : 1000;
+  }
+
+  private async openRun(jobs: Job[]): Promise<void> {
+    const underWay = jobs.find((job) => job.phase === "PHASE_RUNNING" || job.phase === "PHASE_PAUSED");
+    const id = (this.address.run ||= (underWay ?? jobs[0])?.id ?? "");
+    if (!id) return;
+    const run = await Run.open(this, id);
+    if (id !== this.address.run) return run.close();
+    this.run = run;
+    document.title = `${run.title} – simnode`;
+    void run.visit(this.address);
+  }
+}

@@ -1,0 +1,60 @@
+import type { Breakpoint } from "../answers";
+import { Entry } from "../parts/controls";
+import { IconButton } from "../parts/Icon";
+import type { Run } from "../run";
+
+export function Breakpoints({ run }: { run: Run }) {
+  const { about, state: { breakpoints, hit } } = run;
+  const add = (breakpoint: Breakpoint) => run.control({ action: "break", breakpoint });
+  const submit = async (e: Event) => {
+    e.preventDefault();
+    const form = e.currentTarget as HTMLFormElement;
+    const filled = [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, value]) => value);
+    if (await add(Object.fromEntries(filled))) form.reset();
+  };
+  const names = [...new Set([...about.series.map((series) => series.name), ...about.kinds.flatMap((kind) => kind.attributes)])];
+  const example = about.series.find((series) => series.kind === "gauge")?.name ?? names[0] ?? "count";
+  return (
+    <>
+      <h2>Breakpoints</h2>
+      {!breakpoints.length && <p class="muted">There are none. Add one, then play.</p>}
+      <ul class="events" aria-label="Breakpoints">
+        {breakpoints.map(({ id = 0, text }) => (
+          <li class="row">
+            <span class="muted">{id}</span>
+            <span class="grow">{text} {id === hit && <b>(hit)</b>}</span>
+            <IconButton icon="close" label={`Remove breakpoint ${id}`} onClick={() => run.control({ action: "unbreak", id })} />
+          </li>
+        ))}
+      </ul>
+      {breakpoints.length > 1 && <button onClick={() => run.control({ action: "unbreak", id: 0 })}>Remove all</button>}
+
+      <h2>Pause after an event</h2>
+      <form class="form" onSubmit={submit}>
+        <Any label="Event" name="event" options={about.events} />
+        <Any label="Kind" name="kind" options={about.kinds.map((kind) => kind.name)} />
+        <label>
+          <span>Entity</span>
+          <input name="entity" list="selected" placeholder="any id" pattern="\s*\d{1,19}\s*" title="The id of an entity" autocomplete="off" />
+        </label>
+        <label><span>Condition</span><input name="when" list="quantities" placeholder={`${example} > 500`} autocomplete="off" /></label>
+        <p class="muted">All that you fill in must match. A condition on a series or an attribute matches when it becomes true.</p>
+        <button>Add breakpoint</button>
+      </form>
+      <datalist id="selected">{run.page.address.selected.map((id) => <option value={id}>{run.known.get(id)?.label}</option>)}</datalist>
+      <datalist id="quantities">{names.map((name) => <option value={`${name} > `} />)}</datalist>
+
+      <h2>Pause at a time</h2>
+      <Entry label="Time" button="Add" placeholder={run.time(run.length / 2)} onEnter={(time) => add({ time })} />
+    </>
+  );
+}
+
+function Any({ label, name, options }: { label: string; name: string; options: string[] }) {
+  return (
+    <label>
+      <span>{label}</span>
+      <select name={name} aria-label={label}><option value="">any</option>{options.map((option) => <option value={option}>{option}</option>)}</select>
+    </label>
+  );
+}

@@ -1,0 +1,69 @@
+import { useEffect } from "preact/hooks";
+import { toggled } from "../address";
+import type { Entity } from "../answers";
+import { query } from "../client";
+import { useFeed } from "../feed";
+import { formatDistance, formatNumber, nameOf } from "../format";
+import { Pending, Section } from "../parts/controls";
+import { EntityLink, EventItem, Fields } from "../parts/fields";
+import { IconButton } from "../parts/Icon";
+import type { Run } from "../run";
+import { History } from "./History";
+
+/** EntityCard shows one entity. Unless it is open, only its pending events are unfolded. */
+export function EntityCard({ run, id, open = false }: { run: Run; id: string; open?: boolean }) {
+  const { page } = run;
+  const feed = useFeed<Entity>(run, query("entity", { id }));
+  const { answer: entity, error } = feed;
+  useEffect(() => {
+    if (entity) run.remember(entity);
+    else if (error) run.known.delete(id);
+    page.changed();
+  }, [entity, error?.status]);
+
+  const name = entity ? nameOf(entity) : `Entity ${id}`;
+  const following = page.address.follow === id;
+  return (
+    <article aria-label={name} aria-busy={run.still && feed.busy}>
+      <div class="row">
+        <h2 class="grow">{name}</h2>
+        {entity && <button aria-pressed={following} onClick={() => page.set({ follow: following ? "" : id })}>Follow</button>}
+        <button title="Pause after each of its events" onClick={() => breakAt(run, id)}>Break</button>
+        <IconButton icon="close" label="Deselect" onClick={() => page.select(toggled(page.address.selected, id))} />
+      </div>
+      {entity ? <Present run={run} entity={entity} open={open} /> : <Pending feed={feed} />}
+      <Section title="History" open={open}><History run={run} id={id} /></Section>
+    </article>
+  );
+}
+
+async function breakAt(run: Run, entity: string): Promise<void> {
+  if (await run.control({ action: "break", breakpoint: { entity } })) run.page.set({ tab: "breakpoints" });
+}
+
+function Present({ run, entity, open }: { run: Run; entity: Entity; open: boolean }) {
+  const { pending, sees, region, node } = entity;
+  const some = (shown: number, count: number) => (shown < count ? `${shown} of ` : "") + formatNumber(count);
+  return (
+    <>
+      <p class="muted">{entity.kind} {entity.id}{region !== undefined && ` · region ${region}`}{node && ` on ${node}`}</p>
+      <Section title="About to do" note={some(pending.length, entity.pending_count)} open>
+        {!pending.length && <p class="muted">No event is pending.</p>}
+        <ol class="events" aria-label="Pending events">{pending.map((event) => <EventItem run={run} event={event} now={entity.time.s} />)}</ol>
+      </Section>
+      {entity.state.length > 0 && <Section title="State" open={open}><Fields run={run} fields={entity.state} /></Section>}
+      {entity.motion.length > 0 && <Section title="Motion"><Fields run={run} fields={entity.motion} /></Section>}
+      {entity.public.length > 0 && <Section title="Published"><Fields run={run} fields={entity.public} /></Section>}
+      {entity.sees_count > 0 && (
+        <Section title="Sees" note={some(sees.length, entity.sees_count)}>
+          {sees.map((other) => (
+            <div class="row">
+              <span class="grow"><EntityLink run={run} id={other.id}>{nameOf(other)}</EntityLink></span>
+              {formatDistance(other.distance_m)}
+            </div>
+          ))}
+        </Section>
+      )}
+    </>
+  );
+}

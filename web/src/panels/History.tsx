@@ -1,0 +1,69 @@
+import { useMemo, useState } from "preact/hooks";
+import type { Trace, Traced } from "../answers";
+import { query } from "../client";
+import { useFeed } from "../feed";
+import { formatNumber, formatTick } from "../format";
+import { Chart } from "../parts/Chart";
+import { Pending } from "../parts/controls";
+import { EventItem } from "../parts/fields";
+import type { Run } from "../run";
+
+const mostEvents = 200;
+const listedAtFirst = 8;
+
+/** History shows an entity's last events. The server runs them again to find them, so it is asked only while the run is still. */
+export function History({ run, id }: { run: Run; id: string }) {
+  const [fromStart, setFromStart] = useState(false);
+  const [listed, setListed] = useState(listedAtFirst);
+  const feed = useFeed<Trace>(run, run.still ? query("trace", { id, limit: mostEvents, from: fromStart ? "0s" : "" }) : undefined);
+  if (run.state.phase === "running") return <p><button onClick={() => run.playOrPause()}>Pause to see its history</button></p>;
+  const trace = run.still && !feed.busy ? feed.answer : undefined;
+  if (!trace) return <Pending feed={feed} text="Running its events again…" />;
+
+  const { events, count, from } = trace;
+  return (
+    <>
+      <p class="muted">
+        {formatNumber(count)} {count === 1 ? "event" : "events"} since {run.time(from.s)}.{" "}
+        {from.s > 0 && <button class="link" onClick={() => setFromStart(true)}>Look from the start</button>}
+      </p>
+      <StatePlot run={run} trace={trace} />
+      <ol class="events" aria-label="Last events">
+        {events.slice(-listed).reverse().map((event) => (
+          <EventItem run={run} event={event}>
+            {event.log.map((text) => <div class="log">{text}</div>)}
+            {event.effects.map((text) => <div class="effect muted">{text}</div>)}
+          </EventItem>
+        ))}
+      </ol>
+      {listed < events.length && <button onClick={() => setListed(listed + 40)}>Earlier events</button>}
+    </>
+  );
+}
+
+/** StatePlot plots one of the numeric fields that have changed. */
+function StatePlot({ run, trace }: { run: Run; trace: Trace }) {
+  const [chosen, setChosen] = useState("");
+  const changing = useMemo(() => changingFields(trace.events), [trace]);
+  if (!changing.size) return null;
+  const name = changing.has(chosen) ? chosen : [...changing.keys()][0];
+  const x = trace.events.map((event) => event.time.s);
+  return (
+    <>
+      <label class="row">
+        <span>Plot</span>
+        <select aria-label="Field to plot" value={name} onChange={(e) => setChosen(e.currentTarget.value)}>
+          {[...changing.keys()].map((field) => <option value={field}>{field}</option>)}
+        </select>
+      </label>
+      <Chart title={`History of ${name}`} lines={[{ label: name, x, y: changing.get(name)! }]} dark={run.page.dark} stepped height={120}
+        range={[x[0], Math.max(x.at(-1)!, x[0] + 1e-6)]} formatX={(t) => formatTick(t, run.length)} />
+    </>
+  );
+}
+
+function changingFields(events: Traced[]): Map<string, (number | null)[]> {
+  const names = new Set(events.flatMap((event) => event.state.map((field) => field.name)));
+  const values = (name: string) => events.map((event) => event.state.find((field) => field.name === name)?.number ?? null);
+  return new Map([...names].map((name) => [name, values(name)] as const).filter(([, y]) => new Set(y.filter((v) => v !== null)).size > 1));
+}

@@ -1,0 +1,64 @@
+import { mostSelected } from "../address";
+import type { Entity } from "../answers";
+import { query } from "../client";
+import { useFeed } from "../feed";
+import { formatDistance, formatDuration, nameOf } from "../format";
+import type { Scene } from "../map/scene";
+import { Section } from "../parts/controls";
+import type { Run } from "../run";
+import { EntityCard } from "./EntityCard";
+
+/** Only so many in a list are asked for their labels. */
+const mostLabelled = 20;
+
+/** Inspect shows the selected entities, or without any what the run is about. */
+export function Inspect({ scene }: { scene: Scene }) {
+  const { run } = scene;
+  const { selected } = run.page.address;
+  if (!selected.length) return <Overview run={run} />;
+  if (selected.length === 1) return <EntityCard key={selected[0]} run={run} id={selected[0]} open />;
+  return (
+    <>
+      <div class="row">
+        <h2 class="grow">{selected.length} selected{selected.length === mostSelected && ", which is the most"}</h2>
+        <button onClick={() => run.page.select([])}>Select none</button>
+      </div>
+      {selected.map((id, i) => selected.length === 2
+        ? <EntityCard key={id} run={run} id={id} />
+        : <Listed key={id} scene={scene} id={id} labelled={i < mostLabelled} />)}
+    </>
+  );
+}
+
+function Listed({ scene: { run, frame }, id, labelled }: { scene: Scene; id: string; labelled: boolean }) {
+  const { answer } = useFeed<Entity>(run, labelled ? query("entity", { id }) : undefined, "");
+  const kind = (frame && run.about.kinds[frame.kind[frame.indexOf(id)]]?.name) ?? "entity";
+  return <Section title={nameOf(answer ?? run.known.get(id) ?? { id, kind })}><EntityCard run={run} id={id} /></Section>;
+}
+
+function Overview({ run }: { run: Run }) {
+  const { about, page } = run;
+  const facts = [
+    ["Model", about.model],
+    ["Seed", about.seed],
+    ["Length", about.end.text === "never" ? "no end" : formatDuration(about.end.s)],
+    ["Lookahead", about.lookahead.text === "never" ? "unlimited" : formatDuration(about.lookahead.s)],
+    ["Space", about.space.kind],
+    ...(about.range_m ? [["Entities see", formatDistance(about.range_m)]] : []),
+  ];
+  return (
+    <>
+      <h2>Ask the run</h2>
+      <ul class="hints">
+        <li>Click an entity on the map to see its state, what it did and what it is about to do.</li>
+        <li>Click the timeline to go to any time, backwards too. The result stays the same.</li>
+        <li><button class="link" onClick={() => page.set({ tab: "closest" })}>Find which two are closest</button> at a time.</li>
+        <li><button class="link" onClick={() => page.set({ tab: "breakpoints" })}>Stop when something happens</button>.</li>
+      </ul>
+      <h2>This run</h2>
+      <dl class="fields">{facts.map(([name, value]) => <><dt>{name}</dt><dd>{value}</dd></>)}</dl>
+      <h2>Kinds of entities</h2>
+      <dl class="fields">{about.kinds.map((kind) => <><dt>{kind.name}</dt><dd>{kind.doc}</dd></>)}</dl>
+    </>
+  );
+}

@@ -1,0 +1,123 @@
+import { useEffect, useMemo, useReducer, useState } from "preact/hooks";
+import { toggled } from "../address";
+import type { Picture, Pictures, Plot, Series, SeriesInfo } from "../answers";
+import { refusal } from "../client";
+import { Feed, useFeed } from "../feed";
+import { formatDuration, formatTick } from "../format";
+import { Chart, type Line } from "../parts/Chart";
+import { Check, Pending } from "../parts/controls";
+import { IconButton } from "../parts/Icon";
+import { type Run, viewPath } from "../run";
+
+/** Source is the series of one run, or why they are missing. */
+interface Source { run: string; series?: Series; problem?: string }
+
+export function Plots({ run }: { run: Run }) {
+  const { about, page } = run;
+  const others = (page.jobs ?? []).filter((job) => job.id !== run.id);
+  const compared = page.address.compare.filter((id) => others.some((job) => job.id === id));
+  const own = useFeed<Series>(run, "series", run.version + run.state.reached.text, 1000);
+  const sources = [{ run: run.id, series: own.answer }, ...useOtherRuns(run, compared)];
+  const unplotted = about.series.map(({ name }) => name).filter((name) => !about.plots.some((plot) => plot.series.includes(name)));
+  const chosen = (page.address.plots ?? unplotted.slice(0, Math.max(0, 4 - about.plots.length)))
+    .filter((name) => about.series.some((series) => series.name === name));
+  const toggle = (name: string) => page.set({ plots: toggled(chosen, name) });
+  return (
+    <>
+      {!about.series.length ? <p class="muted">This model declares no series.</p> : (
+        <select aria-label="Add a plot" value="" onChange={(e) => toggle(e.currentTarget.value)}>
+          <option value="">Add a plot…</option>
+          {about.series.map(({ name }) => !chosen.includes(name) && <option key={name} value={name}>{name}</option>)}
+        </select>
+      )}
+      {others.map(({ id, name }) => (
+        <Check checked={compared.includes(id)} title={name} onChange={() => page.set({ compare: toggled(compared, id) })}>Compare with {id}</Check>
+      ))}
+      {sources.map((source: Source) => source.problem && <p class="muted">{source.run}: {source.problem}</p>)}
+      {!own.answer && <Pending feed={own} />}
+      {own.answer && chosen.toReversed().map((name) => (
+        <PlotView key={name} run={run} plot={{ title: name, series: [name] }} sources={sources} onRemove={() => toggle(name)} />
+      ))}
+      {own.answer && about.plots.map((plot) => <PlotView run={run} plot={plot} sources={sources} />)}
+      {about.pictures && <ModelPictures run={run} />}
+    </>
+  );
+}
+
+/** useOtherRuns asks for their series every few seconds. */
+function useOtherRuns(run: Run, ids: string[]): Source[] {
+  const [, render] = useReducer((n: number, _: void) => n + 1, 0);
+  const feed = useMemo(() => {
+    const get = (id: string, signal: AbortSignal): Promise<Source> => run.page.client.send(viewPath(id, "series"), undefined, signal)
+      .then(async (response) => ({ run: id, series: await response.json() }), (error) => ({ run: id, problem: refusal(error).message }));
+    return new Feed((list, signal) => Promise.all((JSON.parse(list) as string[]).map((id) => get(id, signal))), render, () => 0);
+  }, [run]);
+  useEffect(() => () => feed.stop(), [feed]);
+  feed.want(ids.length ? JSON.stringify(ids) : undefined, String(Math.floor(performance.now() / 3000)));
+  return (feed.answer ?? []).filter((source) => ids.includes(source.run));
+}
+
+function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sources: Source[]; onRemove?: () => void }) {
+  const lines = sources.flatMap(({ run: id, series }) => plot.series.flatMap((name): Line[] => {
+    if (!series || !Object.hasOwn(series.values, name)) return [];
+    return [{ label: sources.length > 1 ? `${name} (${id})` : name, x: series.times_s, y: series.values[name] }];
+  }));
+  const infos = run.about.series.filter(({ name }) => plot.series.includes(name));
+  const times = sources[0].series?.times_s ?? [];
+  const measures = new Set(infos.map((info) => measure(info, times[1] - times[0])));
+  const end = Math.max(run.length, ...lines.map((line) => line.x.at(-1) ?? 0));
+  return (
+    <section class="plot">
+      <div class="row">
+        <h2 class="grow">{plot.title} <span class="muted">{[...measures].filter(Boolean).join("; ")}</span></h2>
+        {onRemove && <IconButton icon="close" label={`Remove the plot of ${plot.title}`} onClick={onRemove} />}
+      </div>
+      {infos.length === 1 && infos[0].doc && <p class="muted">{infos[0].doc}</p>}
+      {!lines.length ? <p class="muted">Nothing is recorded yet.</p> : (
+        <Chart title={plot.title} lines={lines} dark={run.page.dark} range={[0, end]} now={run.state.now.s} formatX={(t) => formatTick(t, run.length)} />
+      )}
+    </section>
+  );
+}
+
+/** measure says what the values of a series are. */
+function measure({ kind, unit }: SeriesInfo, interval: number): string {
+  if (kind === "gauge") return unit;
+  if (kind === "sample") return unit ? `mean, ${unit}` : "mean";
+  return `${kind === "table" ? "rows" : unit} per ${interval > 0 ? formatDuration(interval) : "interval"}`.trim();
+}
+
+function ModelPictures({ run }: { run: Run }) {
+  const [asked, setAsked] = useState(0);
+  const feed = useFeed<Pictures>(run, asked ? "pictures" : undefined, String(asked));
+  const drawn = feed.busy ? undefined : feed.answer;
+  return (
+    <section class="plot">
+      <div class="row">
+        <h2 class="grow">Pictures {drawn && <span class="muted">at {run.time(drawn.time.s)}</span>}</h2>
+        <button onClick={() => setAsked(asked + 1)}>Draw the model's pictures</button>
+      </div>
+      {asked > 0 && !drawn && <Pending feed={feed} text="Drawing…" />}
+      {drawn?.pictures.length === 0 && <p class="muted">The model has none for this time.</p>}
+      {drawn?.pictures.map((picture) => <PictureView picture={picture} />)}
+    </section>
+  );
+}
+
+/** PictureView shows SVG as an image, in which it can neither run scripts nor reach the page. */
+function PictureView({ picture: { title, caption, svg } }: { picture: Picture }) {
+  const [large, setLarge] = useState(false);
+  const url = useMemo(() => {
+    const standalone = /<svg[^>]*\sxmlns=/.test(svg) ? svg : svg.replace("<svg", '<svg xmlns="http://www.w3.org/2000/svg"');
+    return URL.createObjectURL(new Blob([standalone], { type: "image/svg+xml" }));
+  }, [svg]);
+  useEffect(() => () => URL.revokeObjectURL(url), [url]);
+  return (
+    <figure>
+      <button class={large ? "picture large" : "picture"} title={large ? "Shrink" : "Enlarge"} onClick={() => setLarge(!large)}>
+        <img src={url} alt={title} />
+      </button>
+      <figcaption><b>{title}</b> <span class="muted">{caption}</span></figcaption>
+    </figure>
+  );
+}

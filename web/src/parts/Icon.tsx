@@ -1,0 +1,28 @@
+const paths = {
+  play: "M4.5 2.5v11l9-5.5z",
+  pause: "M4.5 3h1.5v10H4.5zM10 3h1.5v10H10z",
+  back: "M3.5 3v10M12.5 3.5v9L6 8z",
+  forwards: "M12.5 3v10M3.5 3.5v9L10 8z",
+  plus: "M8 3v10M3 8h10",
+  minus: "M3 8h10",
+  fit: "M2.5 6V2.5H6M10 2.5h3.5V6M13.5 10v3.5H10M6 13.5H2.5V10",
+  close: "M4 4l8 8M12 4l-8 8",
+  tick: "M3 8.5l3.5 3.5L13 4.5",
+  link: "M6 10l4-4M7.5 4.5l1-1a2.8 2.8 0 0 1 4 4l-1 1M8.5 11.5l-1 1a2.8 2.8 0 0 1-4-4l1-1",
+  theme: "M13.5 9.5A5.8 5.8 0 1 1 6.5 2.5a4.5 4.5 0 0 0 7 7z",
+  help: "M5.5 5.5a2.5 2.5 0 1 1 3.7 2.2C8.4 8.2 8 8.7 8 10M8 13v.1",
+};
+
+export function Icon({ icon }: { icon: keyof typeof paths }) {
+  return <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={paths[icon]} /></svg>;
+}
+
+interface Props { icon: keyof typeof paths; label: string; shortcut?: string; onClick: () => void }
+
+export function IconButton({ icon, label, shortcut, onClick }: Props) {
+  return (
+    <button type="button" class="square" aria-label={label} title={shortcut ? `${label} (${shortcut})` : label} onClick={onClick}>
+      <Icon icon={icon} />
+    </button>
+  );
+}

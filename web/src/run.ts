@@ -1,0 +1,204 @@
+import type { About, Brief, Command, Entity, Load, State } from "./answers";
+import { query, type Refusal, refusal } from "./client";
+import { formatTime } from "./format";
+import { Meter } from "./meter";
+import type { Page } from "./page";
+import { Poll } from "./poll";
+import { watchablePace } from "./time/presets";
+
+/** Place is a moment between two events. */
+export interface Place { time: string; done: number }
+
+export function viewPath(job: string, call: string): string {
+  return `jobs/${encodeURIComponent(job)}/view/${call}`;
+}
+
+/** Run follows the state of one run and steers it. */
+export class Run {
+  /** lost is why the state could not be read, and refused why the last command was not taken. */
+  lost?: Refusal;
+  refused = "";
+  /** offered is the place in the address, if going there would have interrupted the run. */
+  offered?: Place;
+  stepBy = "event";
+  /** known has what was last heard of some entities, for their labels and for those that no frame has. */
+  readonly known = new Map<string, Brief>();
+  readonly meter = new Meter();
+  /** reveal is set by the map, which brings entities into sight. */
+  reveal: (entities: Brief[], zoom: boolean) => void = () => {};
+
+  private readonly statePoll = new Poll(() => this.readState());
+  private readonly loadPoll = new Poll(() => this.readLoad());
+  private commands: Promise<unknown> = Promise.resolve();
+  /** turn is odd while a command is under way. A state that was read during one is stale. */
+  private turn = 0;
+  private visiting?: Place;
+  private waiters: (() => void)[] = [];
+
+  static async open(page: Page, id: string): Promise<Run> {
+    const get = async (call: string) => (await page.client.send(viewPath(id, call))).json();
+    const [about, state] = await Promise.all([get("about"), get("state")]);
+    return new Run(page, id, about, state);
+  }
+
+  private constructor(readonly page: Page, readonly id: string, readonly about: About, public state: State) {}
+
+  close(): void {
+    this.statePoll.stop();
+    this.loadPoll.stop();
+  }
+
+  get title(): string {
+    return this.about.title || this.about.model;
+  }
+
+  get still(): boolean {
+    return this.state.phase === "paused" || this.state.phase === "ended";
+  }
+
+  /** version changes whenever what is shown may have. */
+  get version(): string {
+    return `${this.state.phase} ${this.state.now.text} ${this.state.done} `;
+  }
+
+  /** length is that of the timeline in seconds. It grows if the run has no end. */
+  get length(): number {
+    const { about, state } = this;
+    if (about.end.text !== "never") return about.end.s || 1;
+    return 2 ** Math.ceil(Math.log2(Math.max(state.reached.s, state.now.s, 1)));
+  }
+
+  /** place is what the address says about time. */
+  get place(): Place {
+    const { now, done } = this.state;
+    return this.visiting ?? (this.still ? { time: now.text, done } : { time: "", done: 0 });
+  }
+
+  /** time writes seconds as suits the length of the run. */
+  time(seconds: number, decimals?: number): string {
+    return formatTime(seconds, this.length, decimals);
+  }
+
+  send(call: string, signal?: AbortSignal): Promise<Response> {
+    return this.page.client.send(viewPath(this.id, call), undefined, signal);
+  }
+
+  async get<T>(call: string, signal?: AbortSignal): Promise<T> {
+    return (await this.send(call, signal)).json();
+  }
+
+  remember(...entities: Brief[]): void {
+    for (const { id, kind, label, position } of entities) {
+      this.known.delete(id);
+      this.known.set(id, { id, kind, label, position });
+      if (this.known.size > 1000) this.known.delete(this.known.keys().next().value!);
+    }
+  }
+
+  /** control sends commands in the order given, and says whether this one was taken. */
+  control(command: Command): Promise<boolean> {
+    const taken = this.commands.then(() => this.post(command));
+    this.commands = taken;
+    return taken;
+  }
+
+  async playOrPause(): Promise<void> {
+    if (!this.still) return void (await this.control({ action: "pause" }));
+    if (this.state.phase === "ended") {
+      if (!(await this.goTo("0s"))) return;
+      if (!this.state.pace) await this.control({ action: "pace", pace: watchablePace(this.length) });
+    }
+    await this.control({ action: "continue" });
+  }
+
+  step(count: number): void {
+    void this.control({ action: "step", by: this.stepBy, count });
+  }
+
+  goTo(time: string): Promise<boolean> {
+    return this.move({ action: "goto", to: time });
+  }
+
+  /** move says, once the view is still again, whether the command was taken. */
+  private async move(command: Command): Promise<boolean> {
+    if (!(await this.control(command))) return false;
+    if (!this.still) await new Promise<void>((resolve) => this.waiters.push(resolve));
+    return true;
+  }
+
+  /** visit goes to the place of an address. Unless it insists, a run that is going on is left alone. */
+  async visit({ time, done }: Place, insist = false): Promise<void> {
+    this.offered = undefined;
+    if (!time || (time === this.place.time && done === this.place.done)) return;
+    if (this.still || insist) {
+      this.visiting = { time, done };
+      if ((await this.goTo(time)) && done) await this.move({ action: "step", by: "event", count: done });
+      this.visiting = undefined;
+    } else {
+      this.offered = { time, done };
+    }
+    this.page.changed();
+  }
+
+  /** inspect selects an entity and brings it into sight. */
+  async inspect(id: string, tab = this.page.address.tab): Promise<void> {
+    this.page.select([id], tab);
+    // The entity's card tells of a failure.
+    const entity = await this.get<Entity>(query("entity", { id })).catch(() => undefined);
+    if (entity && this.page.address.selected.includes(id)) this.reveal([entity], false);
+  }
+
+  private async post(command: Command): Promise<boolean> {
+    this.turn++;
+    try {
+      const state = await (await this.page.client.send(viewPath(this.id, "control"), command)).json();
+      this.refused = "";
+      this.take(state);
+    } catch (error) {
+      const { status, message } = refusal(error);
+      this.refused = status === 403 ? `You may watch this run but not steer it. ${message}` : message;
+      this.page.changed();
+    }
+    this.turn++;
+    this.statePoll.hurry();
+    return !this.refused;
+  }
+
+  private async readState(): Promise<number> {
+    if (this.page.needsToken) return Infinity;
+    const turn = this.turn;
+    try {
+      // A server that comes back may have another run under the same name.
+      if (this.lost && JSON.stringify(await this.get("about")) !== JSON.stringify(this.about)) location.reload();
+      const state = await this.get<State>("state");
+      if (turn === this.turn && turn % 2 === 0) this.take(state);
+      return { moving: 80, running: 250, paused: 1000, ended: 1000 }[state.phase];
+    } catch (error) {
+      this.lost = refusal(error);
+      this.page.changed();
+      return 1500;
+    }
+  }
+
+  private take(state: State): void {
+    const [version, before] = [this.version, this.state];
+    this.state = state;
+    this.lost = undefined;
+    if (state.phase !== before.phase) this.loadPoll.hurry();
+    if (this.still) for (const resolve of this.waiters.splice(0)) resolve();
+    // An address has its own selection.
+    if (this.still && state.last && version !== this.version && !this.visiting) void this.inspect(state.last.entity);
+    this.page.changed();
+  }
+
+  private async readLoad(): Promise<number> {
+    if (this.page.needsToken) return Infinity;
+    // readState tells of a failure.
+    const load = await this.get<Load>("load").catch(() => undefined);
+    if (!load) return 2000;
+    this.meter.add(load);
+    this.page.changed();
+    if (this.still) return 5000;
+    return this.page.address.tab === "performance" ? 500 : 1000;
+  }
+}

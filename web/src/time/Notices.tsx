@@ -1,0 +1,45 @@
+import { parseSeconds } from "../format";
+import { EntityLink, Payload } from "../parts/fields";
+import { IconButton } from "../parts/Icon";
+import type { Run } from "../run";
+
+/** Notices tell why the run has stopped, and of all that went wrong. */
+export function Notices({ run }: { run: Run }) {
+  const { lost, refused, offered, state: { problem } } = run;
+  const dismiss = (change: Partial<Run>) => {
+    Object.assign(run, change);
+    run.page.changed();
+  };
+  return (
+    <div class="notices">
+      {lost && <div class="notice alarm" role="alert">{lost.message} Trying again…</div>}
+      {problem && problem !== refused && <div class="notice alarm" role="alert">{problem}</div>}
+      {refused && (
+        <div class="notice alarm row" role="alert">
+          <span class="grow">{refused}</span>
+          <IconButton icon="close" label="Dismiss" onClick={() => dismiss({ refused: "" })} />
+        </div>
+      )}
+      {offered && (
+        <div class="notice row" role="status">
+          <span class="grow">This link is to {run.time(parseSeconds(offered.time))}, but the run is going on.</span>
+          <button onClick={() => run.visit(offered, true)}>Pause and go there</button>
+          <IconButton icon="close" label="Dismiss" onClick={() => dismiss({ offered: undefined })} />
+        </div>
+      )}
+      {run.still && <Stop run={run} />}
+    </div>
+  );
+}
+
+function Stop({ run }: { run: Run }) {
+  const { last, hit, breakpoints } = run.state;
+  if (!last && !hit) return null;
+  return (
+    <div class="notice" role="status" aria-label="Last event">
+      {!!hit && <div><b>Breakpoint {hit}</b> {breakpoints.find(({ id }) => id === hit)?.text}</div>}
+      {last && <div>After <b>{last.event}</b> at {last.kind} <EntityLink run={run} id={last.entity} /></div>}
+      {last && <Payload run={run} fields={last.payload} />}
+    </div>
+  );
+}

@@ -1,0 +1,30 @@
+// Builds dist from src. The same sources and package-lock.json give the same bytes.
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { build } from "esbuild";
+import { earth } from "./earth.js";
+
+const bundled = {
+  preact: "",
+  uplot: "",
+  "world-atlas": "Its data is Natural Earth, which is in the public domain.\n\n",
+};
+
+function licence([name, note]) {
+  const { version } = JSON.parse(readFileSync(`node_modules/${name}/package.json`, "utf8"));
+  return `=== ${name} ${version}\n\n${note}${readFileSync(`node_modules/${name}/LICENSE`, "utf8").trim()}\n`;
+}
+
+rmSync("dist", { recursive: true, force: true });
+await build({
+  entryPoints: [{ in: "src/main.tsx", out: "page" }, { in: "src/page.css", out: "page" }],
+  outdir: "dist/assets",
+  bundle: true,
+  minify: true,
+  format: "esm",
+  target: "es2022",
+  banner: { js: "// Contains Preact and uPlot: see licences.txt." },
+});
+copyFileSync("src/index.html", "dist/index.html");
+copyFileSync("src/icon.svg", "dist/assets/icon.svg");
+writeFileSync("dist/assets/earth.json", JSON.stringify(earth()));
+writeFileSync("dist/assets/licences.txt", Object.entries(bundled).map(licence).join("\n"));
