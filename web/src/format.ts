@@ -28,9 +28,9 @@ export function formatDuration(seconds: number): string {
   return `${Number((seconds / size).toPrecision(3))} ${name}`;
 }
 
-/** exactTime writes seconds for the server. */
-export function exactTime(seconds: number): string {
-  return `${seconds.toFixed(seconds < 1e6 ? 9 : 3)}s`;
+/** exactTime writes a time of a run that lasts length seconds for the server. */
+export function exactTime(seconds: number, length: number): string {
+  return seconds >= length ? "end" : `${Math.max(0, seconds).toFixed(seconds < 1e6 ? 9 : 3)}s`;
 }
 
 /** parseSeconds reads a Moment's text, such as "1d2h3m4.5s". */
@@ -68,8 +68,13 @@ export function formatField(field: Field): string {
   return field.unit && Number.isFinite(Number(field.value)) ? `${text} ${field.unit}` : text;
 }
 
+/** shortID is enough of the 19 digits of a spawned entity to tell it from others. */
+export function shortID(id: string): string {
+  return id.length > 12 ? `…${id.slice(-6)}` : id;
+}
+
 export function nameOf(entity: Pick<Brief, "id" | "kind" | "label">): string {
-  return entity.label || `${entity.kind} ${entity.id}`;
+  return entity.label || `${entity.kind} ${shortID(entity.id)}`;
 }
 
 /** roundDown returns the greatest of 1, 2 or 5 times a power of ten that is not above value. */

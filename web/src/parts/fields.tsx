@@ -1,11 +1,11 @@
 // Fields and events, as all panels show them.
 import type { ComponentChildren } from "preact";
 import type { Event, Field } from "../answers";
-import { formatDuration, formatField } from "../format";
+import { formatDuration, formatField, shortID } from "../format";
 import type { Run } from "../run";
 
 export function EntityLink({ run, id, children }: { run: Run; id: string; children?: ComponentChildren }) {
-  return <button class="link" title={`Inspect entity ${id}`} onClick={() => run.inspect(id, "inspect")}>{children ?? run.known.get(id)?.label ?? id}</button>;
+  return <button class="link" title={`Inspect entity ${id}`} onClick={() => run.inspect(id, "inspect")}>{children ?? run.known.get(id)?.label ?? shortID(id)}</button>;
 }
 
 function Value({ run, field }: { run: Run; field: Field }) {

@@ -1,0 +1,121 @@
+// Starts simnode and Chromium for the tests and the tools.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { delimiter, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { chromium } from "playwright-core";
+
+export const scenarios = fileURLToPath(new URL("../../scenarios", import.meta.url));
+
+/** patience is how long a condition may take, in milliseconds. Only a failing test waits for so long. */
+const patience = 120_000;
+
+export function simnode() {
+  if (!process.env.SIMNODE) throw new Error("set SIMNODE to the program: go build ./cmd/simnode");
+  return resolve(process.env.SIMNODE);
+}
+
+export function launch() {
+  const onPath = process.env.PATH.split(delimiter).flatMap((dir) => ["chromium", "chromium-browser"].map((name) => join(dir, name)));
+  const executablePath = process.env.CHROMIUM ?? onPath.find((path) => existsSync(path));
+  if (!executablePath) throw new Error("Chromium is not on PATH: install it, or set CHROMIUM");
+  return chromium.launch({ executablePath, args: ["--disable-gpu"] });
+}
+
+/** serve starts simnode with a view on a free port. */
+export async function serve(...args) {
+  const child = spawn(simnode(), [...args, "--view=127.0.0.1:0"], { stdio: ["ignore", "ignore", "pipe"] });
+  const closed = once(child, "close");
+  let printed = "";
+  const url = await new Promise((found, failed) => {
+    child.stderr.on("data", (text) => {
+      const address = (printed += text).match(/(http:\/\/\S+)\s/);
+      if (address) found(address[1]);
+    });
+    closed.then(() => failed(new Error(`simnode ended without an address:\n${printed}`)), failed);
+  });
+  return { url, stop: () => (child.kill("SIGKILL"), closed) };
+}
+
+export function servePaused(scenario, ...args) {
+  return serve("run", join(scenarios, scenario), "--paused", ...args);
+}
+
+/** weight is that of all of dist, in bytes. */
+export function weight() {
+  const dist = fileURLToPath(new URL("../dist", import.meta.url));
+  return readdirSync(dist, { recursive: true }).map((name) => statSync(join(dist, name))).reduce((n, file) => n + (file.isFile() ? file.size : 0), 0);
+}
+
+/** View is a browser tab with the page, and what a user does in it. */
+export class View {
+  /** errors are exceptions and complaints of the browser, such as those of the Content-Security-Policy. */
+  errors = [];
+
+  static async open(browser, url, options = {}) {
+    const view = new View(await browser.newPage({ viewport: { width: 1280, height: 760 }, ...options }));
+    await view.page.goto(url);
+    return view;
+  }
+
+  constructor(page) {
+    this.page = page;
+    page.setDefaultTimeout(patience);
+    page.on("pageerror", (error) => this.errors.push(error.message));
+    page.on("console", (message) => {
+      // The browser also logs every call that the server refuses, which the page tells in words.
+      const refusal = /^Failed to load resource/.test(message.text()) && !message.location().url.includes("/assets/");
+      if (message.type() === "error" && !refusal) this.errors.push(message.text());
+    });
+  }
+
+  click(name) {
+    return this.page.getByRole("button", { name, exact: true }).click();
+  }
+
+  tab(name) {
+    return this.page.getByRole("tab", { name }).click();
+  }
+
+  async enter(label, text) {
+    const field = this.page.getByRole("textbox", { name: label, exact: true });
+    await field.fill(text);
+    await field.press("Enter");
+  }
+
+  choose(name, label) {
+    return this.page.getByRole("combobox", { name, exact: true }).selectOption({ label });
+  }
+
+  /** shows waits until the page has a phase, and a time if one is given. */
+  shows(phase, time) {
+    return this.page.waitForFunction(([phase, time]) => {
+      const text = (selector) => document.querySelector(selector)?.textContent ?? "";
+      return text('[aria-label="Phase"]').startsWith(phase) && (!time || text('[role="timer"]') === time);
+    }, [phase, time]);
+  }
+
+  async goTo(time) {
+    await this.enter("Go to", time);
+    await this.shows("paused", time);
+  }
+
+  /** drawn waits until the map has its frame, and has painted some entity. */
+  drawn() {
+    return this.page.waitForFunction(() => {
+      const canvas = document.querySelector('.map[aria-busy="false"] canvas:last-child');
+      if (!canvas) return false;
+      // Reading a copy leaves the browser's way of drawing the map as it is.
+      const copy = new OffscreenCanvas(canvas.width, canvas.height).getContext("2d");
+      copy.drawImage(canvas, 0, 0);
+      return copy.getImageData(0, 0, canvas.width, canvas.height).data.some((value) => value);
+    }, undefined, { polling: 50 });
+  }
+
+  /** address waits until the page's address has some text, and returns it. */
+  async address(part) {
+    await this.page.waitForFunction((part) => location.hash.includes(part), part);
+    return this.page.evaluate(() => location.href);
+  }
+}
