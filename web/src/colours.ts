@@ -21,10 +21,10 @@ export function viridis(quantity: number, dark: boolean): string {
 }
 
 /** Theme has the colours of what is drawn on a canvas; page.css has the others. */
-export interface Theme { dark: boolean; text: string; muted: string; outside: string; inside: string; coast: string; grid: string }
+export interface Theme { dark: boolean; text: string; muted: string; outside: string; inside: string; coast: string; grid: string; edge: string }
 
 export function theme(dark: boolean): Theme {
   return dark
-    ? { dark, text: "#E6E8EB", muted: "#A0A7B1", outside: "#101317", inside: "#1D2229", coast: "#414A56", grid: "#2A3038" }
-    : { dark, text: "#1C2128", muted: "#59616C", outside: "#E9EEF3", inside: "#FFFFFF", coast: "#BCC5CF", grid: "#EBEEF1" };
+    ? { dark, text: "#E6E8EB", muted: "#A0A7B1", outside: "#101317", inside: "#1D2229", coast: "#414A56", grid: "#2A3038", edge: "#101317" }
+    : { dark, text: "#1C2128", muted: "#59616C", outside: "#E9EEF3", inside: "#FFFFFF", coast: "#BCC5CF", grid: "#EBEEF1", edge: "#1C212899" };
 }

@@ -31,7 +31,7 @@ export function Legend({ scene }: { scene: Scene }) {
       <summary>Legend</summary>
       {about.kinds.map((kind, k) => (
         <Check checked={scene.shown(k)} title={kind.doc} onChange={() => page.set({ flipped: toggled(page.address.flipped, kind.name) })}>
-          <Swatch shape={kind.side_m ? square : shapeOf(k, scene.moving[k])} colour={colours[styling.kindColours[k]] ?? grey} />
+          <Swatch shape={kind.side_m ? square : shapeOf(styling.ranks[k], scene.moving[k])} colour={colours[styling.kindColours[k]] ?? grey} />
           <span class="grow">{kind.name}</span>
           <span class="muted">{frame && formatNumber(frame.header.kinds[k])}</span>
         </Check>

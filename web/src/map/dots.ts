@@ -64,9 +64,9 @@ export class Dots {
 
   drawShapes(g: CanvasRenderingContext2D, frame: Frame, styling: Styling, p: Projection, theme: Theme): void {
     const colours = palette(theme.dark);
-    const edged = this.visible.length < 1000;
-    g.strokeStyle = theme.inside;
-    g.lineWidth = 0.75;
+    const edged = this.visible.length < 2000;
+    g.strokeStyle = theme.edge;
+    g.lineWidth = 0.6;
     // Cells lie below what stands, and that below what moves.
     const level = (i: number) => (this.kinds[frame.kind[i]].side_m ? 0 : frame.moves(i) ? 2 : 1);
     for (const drawn of [0, 1, 2]) {
@@ -80,8 +80,9 @@ export class Dots {
         }
         const radius = this.radius * styling.sizes[i];
         const heading = drawn === 2 ? Math.atan2(-frame.dy[i] * p.ky, frame.dx[i] * p.kx) : 0;
+        const shape = shapeOf(styling.ranks[frame.kind[i]], drawn === 2);
         g.beginPath();
-        outline(g, shapeOf(frame.kind[i], drawn === 2), this.left[i], this.top[i], radius * Math.cos(heading), radius * Math.sin(heading));
+        outline(g, shape, this.left[i], this.top[i], radius * Math.cos(heading), radius * Math.sin(heading));
         g.fill();
         if (edged) g.stroke();
       }

@@ -129,8 +129,8 @@ export class Scene {
     const xs = entities.map(({ position }) => x + nearest(position[0] - x, p.periodX));
     const ys = entities.map(({ position }) => y + nearest(position[1] - y, p.periodY));
     const box: Box = [Math.min(...xs), Math.min(...ys), Math.max(...xs), Math.max(...ys)];
-    const range = p.pixels(run.about.range_m, y)[1] / p.ky;
-    const margin = Math.max(2 * (box[2] - box[0]), 2 * (box[3] - box[1]), Math.min(1.1 * range, p.look.span / 2.2)) || p.look.span / 8;
+    const range = p.pixels(run.about.kinds.find((kind) => kind.name === entities[0].kind)?.ring_m ?? 0, y)[1] / p.ky;
+    const margin = Math.max(2 * (box[2] - box[0]), 2 * (box[3] - box[1]), Math.min(1.5 * range, p.look.span / 2.2)) || p.look.span / 8;
     const look: Look = fit(p.space, grown(box, margin), p.width, p.height);
     run.page.set({ look: zoom ? look : { ...look, span: p.look.span }, follow: "" });
   }
@@ -247,7 +247,7 @@ export class Scene {
       const kind = i >= 0 ? about.kinds[frame.kind[i]] : about.kinds.find((k) => k.name === known.get(id)?.kind);
       if (!at || !kind) continue;
       const [left, top] = p.point(...at);
-      if (about.space.kind !== "none") drawRing(g, left, top, p.pixels(kind.ring_m || about.range_m, at[1]), true);
+      if (about.space.kind !== "none") drawRing(g, left, top, p.pixels(kind.ring_m, at[1]), true);
       const radius = Math.max(1.6 * this.dots.radius * (this.styling.sizes[i] ?? 1), 0.7 * p.pixels(kind.side_m, at[1])[1]) + 4;
       marked.push({ left, top, radius, label: nameOf(known.get(id) ?? { id, kind: kind.name }) });
     }

@@ -18,8 +18,8 @@ const arrows = [
   [1.7, 0, 0.3, 0.8, -1.2, 0.8, -1.2, -0.8, 0.3, -0.8],
 ];
 
-export function shapeOf(kind: number, moving: boolean): number[] {
-  return moving ? arrows[kind % arrows.length] : shapes[kind % shapes.length];
+export function shapeOf(rank: number, moving: boolean): number[] {
+  return moving ? arrows[rank % arrows.length] : shapes[rank % shapes.length];
 }
 
 /** outline adds a shape to the path. cos and sin are those of its heading, times its radius. */

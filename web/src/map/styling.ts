@@ -63,11 +63,15 @@ export class Styling {
   readonly sizeScales: (Scale | undefined)[];
   /** kindColours are the palette indices of the kinds that show no attribute. */
   kindColours: number[] = [];
+  /** ranks number the kinds for their shapes and colours, the hidden ones last. */
+  readonly ranks: number[];
   /** colours are palette indices, and sizes are factors. */
   colours = new Uint8Array();
   sizes = new Float32Array();
 
   constructor(kinds: Kind[], readonly colour: string, readonly size: string) {
+    const ranked = kinds.toSorted((a, b) => Number(a.hidden) - Number(b.hidden));
+    this.ranks = kinds.map((kind) => ranked.indexOf(kind));
     this.colourScales = scales(kinds, colour, (kind) => kind.colour);
     this.sizeScales = scales(kinds, size, (kind) => kind.size);
   }
@@ -81,7 +85,7 @@ export class Styling {
     }
     // Beside an attribute, the colour of a kind would be read as a value.
     const byAttribute = colourScales.some((scale) => scale && !scale.empty);
-    this.kindColours = colourScales.map((_, k) => (byAttribute ? noValue : shades + (k % categories.length)));
+    this.kindColours = this.ranks.map((rank) => (byAttribute ? noValue : shades + (rank % categories.length)));
     const [colours, sizes] = [new Uint8Array(count), new Float32Array(count)];
     for (let i = 0; i < count; i++) {
       const [byColour, bySize] = [colourScales[kind[i]], sizeScales[kind[i]]];

@@ -45,7 +45,10 @@ function PairItem({ run, pair: { a, b, distance_m: distance, vertical_m: vertica
     <li>
       <button class="pair" aria-expanded={chosen} onClick={choose}>
         <span class="grow">{nameOf(a)}<br />{nameOf(b)}</span>
-        <span><b>{formatDistance(distance)}</b><br />{vertical !== 0 && <span class="muted">{formatDistance(Math.abs(vertical))} in height</span>}</span>
+        <span>
+          <b>{formatDistance(distance)}</b> {run.about.space.kind === "earth" ? "over the ground" : "apart"}
+          {vertical !== 0 && <div class="muted">{formatDistance(Math.abs(vertical))} in height</div>}
+        </span>
       </button>
       {chosen && [a, b].map(({ id }) => <EntityCard key={id} run={run} id={id} />)}
     </li>

@@ -10,8 +10,8 @@ import { IconButton } from "../parts/Icon";
 import type { Run } from "../run";
 import { History } from "./History";
 
-/** EntityCard shows one entity. Unless it is open, only its pending events are unfolded. */
-export function EntityCard({ run, id, open = false }: { run: Run; id: string; open?: boolean }) {
+/** EntityCard shows one entity: all of it, or as one of several only what it is about to do. */
+export function EntityCard({ run, id, whole = false }: { run: Run; id: string; whole?: boolean }) {
   const { page } = run;
   const feed = useFeed<Entity>(run, query("entity", { id }));
   const { answer: entity, error } = feed;
@@ -28,11 +28,13 @@ export function EntityCard({ run, id, open = false }: { run: Run; id: string; op
       <div class="row">
         <h2 class="grow">{name}</h2>
         {entity && <button aria-pressed={following} onClick={() => page.set({ follow: following ? "" : id })}>Follow</button>}
-        <button title="Pause after each of its events" onClick={() => breakAt(run, id)}>Break</button>
+        {whole && <button title="Pause after each of its events" onClick={() => breakAt(run, id)}>Break</button>}
+        {!whole && <button onClick={() => run.inspect(id, "inspect")}>Inspect</button>}
         <IconButton icon="close" label="Deselect" onClick={() => page.select(toggled(page.address.selected, id))} />
       </div>
-      {entity ? <Present run={run} entity={entity} open={open} /> : <Pending feed={feed} />}
-      <Section title="History" open={open}><History run={run} id={id} /></Section>
+      {entity ? <Next run={run} entity={entity} /> : <Pending feed={feed} />}
+      {whole && entity && <Present run={run} entity={entity} />}
+      {whole && <Section title="History" open><History run={run} id={id} /></Section>}
     </article>
   );
 }
@@ -41,17 +43,28 @@ async function breakAt(run: Run, entity: string): Promise<void> {
   if (await run.control({ action: "break", breakpoint: { entity } })) run.page.set({ tab: "breakpoints" });
 }
 
-function Present({ run, entity, open }: { run: Run; entity: Entity; open: boolean }) {
-  const { pending, sees, region, node } = entity;
-  const some = (shown: number, count: number) => (shown < count ? `${shown} of ` : "") + formatNumber(count);
+function some(shown: number, count: number): string {
+  return (shown < count ? `${shown} of ` : "") + formatNumber(count);
+}
+
+function Next({ run, entity }: { run: Run; entity: Entity }) {
+  const { pending, region, node } = entity;
   return (
     <>
       <p class="muted">{entity.kind} {entity.id}{region !== undefined && ` · region ${region}`}{node && ` on ${node}`}</p>
       <Section title="About to do" note={some(pending.length, entity.pending_count)} open>
         {!pending.length && <p class="muted">No event is pending.</p>}
-        <ol class="events" aria-label="Pending events">{pending.map((event) => <EventItem run={run} event={event} now={entity.time.s} />)}</ol>
+        <ol class="events pending" aria-label="Pending events">{pending.map((event) => <EventItem run={run} event={event} now={entity.time.s} />)}</ol>
       </Section>
-      {entity.state.length > 0 && <Section title="State" open={open}><Fields run={run} fields={entity.state} /></Section>}
+    </>
+  );
+}
+
+function Present({ run, entity }: { run: Run; entity: Entity }) {
+  const { sees } = entity;
+  return (
+    <>
+      {entity.state.length > 0 && <Section title="State" open><Fields run={run} fields={entity.state} /></Section>}
       {entity.motion.length > 0 && <Section title="Motion"><Fields run={run} fields={entity.motion} /></Section>}
       {entity.public.length > 0 && <Section title="Published"><Fields run={run} fields={entity.public} /></Section>}
       {entity.sees_count > 0 && (

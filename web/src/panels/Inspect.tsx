@@ -16,7 +16,7 @@ export function Inspect({ scene }: { scene: Scene }) {
   const { run } = scene;
   const { selected } = run.page.address;
   if (!selected.length) return <Overview run={run} />;
-  if (selected.length === 1) return <EntityCard key={selected[0]} run={run} id={selected[0]} open />;
+  if (selected.length === 1) return <EntityCard key={selected[0]} run={run} id={selected[0]} whole />;
   return (
     <>
       <div class="row">
