@@ -104,6 +104,9 @@ func (c *crew) frame(q *FrameQuestion, t sim.Time) *Frame {
 			if _, inside := f.cell(at.X, at.Y); !inside && q.Box != nil {
 				return
 			}
+			if w.prog.Kinds[e.kind].Style.Side > 0 && colour[e.kind](r, slot, t) == 0 {
+				return // an empty cell of a grid
+			}
 			d := Dot{ID: e.id, X: at.X, Y: at.Y, Z: at.Z, Kind: uint32(e.kind)}
 			if f.Density == nil {
 				d.Colour, d.Size = float32(colour[e.kind](r, slot, t)), float32(size[e.kind](r, slot, t))

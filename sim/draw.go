@@ -15,7 +15,8 @@ type Style[S any] struct {
 	Derived map[string]func(s *S) float64
 	// Colour and Size name the attributes that the map begins with.
 	Colour, Size string
-	// Side draws each entity as a square of so many metres, like a cell of a grid, instead of a dot.
+	// Side draws each entity as a square of so many metres, like a cell of a grid, instead of a dot. A cell whose colour
+	// attribute is 0 is empty, and is not drawn.
 	Side float64
 	// Ring is the radius of its range ring in metres; the default is Limits.Range.
 	Ring float64

@@ -311,7 +311,7 @@ type Picture struct {
 //	uint8[Count]      kind
 //
 // A colour or size that an entity lacks is NaN. If more than limit entities (default 150,000) are in the box, Count is 0
-// and the density is sent instead.
+// and the density is sent instead. Entities of a kind with a Side are left out if their colour is 0.
 type FrameHeader struct {
 	Time  Moment `json:"time"`
 	Count int    `json:"count"`

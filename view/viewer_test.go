@@ -269,6 +269,13 @@ func TestFrames(t *testing.T) {
 	}
 }
 
+func TestEmptyCellsAreNotInFrames(t *testing.T) {
+	b := watch(t, example("life-r-pentomino", shipped()["life-r-pentomino"]), 2)
+	if f := decodeFrame(t, must(b.Serve(t.Context(), Call{Name: FrameCall, Query: "colour=style"}))(t)); f.Count != 5 {
+		t.Errorf("the r-pentomino has 5 cells: %+v", f.FrameHeader)
+	}
+}
+
 func TestSeriesAndMarks(t *testing.T) {
 	s := walkers(nil)
 	live := watch(t, s, 2)
