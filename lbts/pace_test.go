@@ -68,3 +68,21 @@ func TestNoPace(t *testing.T) {
 		t.Errorf("the zero value has its line at %v and room for %v", p.Line(), p.Room())
 	}
 }
+
+func TestLag(t *testing.T) {
+	var l Lag
+	for i, c := range []struct {
+		wall, simulated, pace float64
+		want                  time.Duration
+	}{
+		{0, 0, 10, 0}, {1, 9, 10, 0}, // jitter
+		{2, 10, 10, time.Second}, {4, 10, 10, 3 * time.Second}, {5, 40, 10, time.Second},
+		{6, 90, 10, 0}, {7, 90, 10, time.Second}, // being early is not saved up
+		{8, 90, 0, 0}, {60, 90, 10, 0}, {61, 100, 10, 0}, // nor does a pause count
+	} {
+		got := l.Move(time.Duration(c.wall)*time.Second, sim.Time(sim.FromSeconds(c.simulated)), c.pace)
+		if got.Round(time.Millisecond) != c.want {
+			t.Errorf("step %d: %v late, want %v", i, got, c.want)
+		}
+	}
+}

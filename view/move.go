@@ -3,6 +3,7 @@ package view
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -99,7 +100,25 @@ func (v *Viewer) goTo(ctx context.Context, to sim.Time) error {
 			return nil
 		}
 	}
-	_, err = v.seek(ctx, position{time: to})
+	r, err := v.seek(ctx, position{time: to})
+	if err != nil {
+		return err
+	}
+	return v.verify(r)
+}
+
+// verify compares a replay with the run, if it is where that has ended.
+func (v *Viewer) verify(r *replay) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if now, done := r.Now(); v.source.Digest == 0 || now != v.source.Reached || done > 0 {
+		return nil
+	}
+	digest, err := r.Digest()
+	if err == nil && digest != v.source.Digest {
+		err = fmt.Errorf("this is not the stored run: it has digest %016x at %v, but its replay has %016x; "+
+			"use the program and the scenario that made it, or look for a fault in the model with the command check", v.source.Digest, v.source.Reached, digest)
+	}
 	return err
 }
 
@@ -203,6 +222,9 @@ func (v *Viewer) play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if d, _ := v.program(); at.time >= d.prog.End { // an order is given only with a program
+		return nil
+	}
 	p := &player{Viewer: v, breakpoints: breakpoints, stop: nextTime(breakpoints, at.time)}
 	if watched := slices.ContainsFunc(breakpoints, (*breakpoint).watches); watched || st.Over {
 		r, err := v.seek(ctx, at)
@@ -253,8 +275,11 @@ func (p *player) turn(ctx context.Context) (done bool, err error) {
 	if p.stop != nil && at.time >= p.stop.time && (r != nil || st.Held) {
 		return true, p.stopAt(ctx, p.stop.ID, nil)
 	}
-	if r == nil && st.Over || r != nil && at.time >= r.End() {
-		return true, p.follow(ctx)
+	if r == nil && st.Over {
+		return true, nil
+	}
+	if r != nil && at.time >= r.End() {
+		return true, cmp.Or(p.follow(ctx), p.verify(r))
 	}
 	goal := p.goal(at.time, st)
 	if r == nil {

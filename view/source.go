@@ -18,6 +18,8 @@ type Source struct {
 	// Run is the run itself. Without one, the view begins with a replay up to Reached.
 	Run     Run
 	Reached sim.Time
+	// Digest, unless 0, is that of the run at Reached. A replay that arrives there with another is reported.
+	Digest uint64
 	// Records reads the run's recording. If it is nil or returns ErrGone, those of replays are shown.
 	Records func(context.Context, record.Query) (*record.Glance, error)
 	// Checkpoints lists those that a replay can begin from; it may be nil.

@@ -216,6 +216,9 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 		s.Last, s.Hit = nil, 0
 	}
 	v.locked(func() {
+		if s.Live {
+			v.pace = s.Pace
+		}
 		pace := s.Pace
 		if s.Phase != Running {
 			pace = 0

@@ -298,6 +298,19 @@ func TestSeriesAndMarks(t *testing.T) {
 	}
 }
 
+func TestAStoredRunIsVerified(t *testing.T) {
+	s := walkers(nil)
+	digest := undisturbed(t, s, sim.Never).Digest
+	for _, stored := range []uint64{digest, digest + 1} {
+		b := &bench{Viewer: New(Source{Setup: s, Reached: second(100), Digest: stored}), t: t}
+		defer b.Close()
+		ask[Entity](b, "entity", "id=1")
+		if problem := must(b.State(t.Context()))(t).Problem; strings.Contains(problem, "not the stored run") != (stored != digest) {
+			t.Errorf("digest %x for %x: %q", stored, digest, problem)
+		}
+	}
+}
+
 func TestASlowRunIsBehind(t *testing.T) {
 	release := make(chan struct{})
 	b := watch(t, walkers(func(*sim.Builder, *sim.Context) { <-release }), 1)
