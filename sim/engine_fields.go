@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"bytes"
 	"fmt"
 	"reflect"
 	"slices"
@@ -11,12 +10,6 @@ import (
 )
 
 // What follows shows states, payloads and rows to people, field by field.
-
-const (
-	// shownElements is how many elements of a list are shown, and shownText how many bytes of any value.
-	shownElements = 32
-	shownText     = 1000
-)
 
 // Field is one field of a value, for people. Those of nested structs have dotted names.
 type Field struct {
@@ -172,35 +165,6 @@ func finiteOrNil(v float64) *float64 {
 		return nil
 	}
 	return &v
-}
-
-func valueText(v reflect.Value) string {
-	if k := v.Kind(); k != reflect.Array && k != reflect.Slice || v.Type().Implements(reflect.TypeFor[fmt.Stringer]()) {
-		return clipped(fmt.Sprintf("%+v", v.Interface()))
-	}
-	if text, ok := textIn(v); ok {
-		return clipped(text)
-	}
-	if v.Len() > shownElements {
-		return clipped(fmt.Sprintf("%+v and %d more", v.Slice(0, shownElements).Interface(), v.Len()-shownElements))
-	}
-	return clipped(fmt.Sprintf("%+v", v.Interface()))
-}
-
-// textIn returns the printable text that an array or slice of bytes holds before its padding of zeros.
-func textIn(list reflect.Value) (string, bool) {
-	if list.Type().Elem() != reflect.TypeFor[byte]() {
-		return "", false
-	}
-	text := bytes.TrimRight(list.Bytes(), "\x00")
-	return string(text), !bytes.ContainsFunc(text, func(r rune) bool { return r == '\uFFFD' || !strconv.IsPrint(r) })
-}
-
-func clipped(s string) string {
-	if len(s) > shownText {
-		s = s[:shownText] + "…"
-	}
-	return strings.ToValidUTF8(s, "\uFFFD")
 }
 
 // numberReader returns what reads a number or boolean of type t, or nil for any other type and for ids.

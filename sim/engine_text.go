@@ -1,0 +1,102 @@
+package sim
+
+import (
+	"bytes"
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+)
+
+const (
+	// shownElements is how many elements of a list are shown, shownDepth how deeply nested, and shownText how many bytes of
+	// any value.
+	shownElements = 32
+	shownDepth    = 6
+	shownText     = 1000
+)
+
+// valueText is like %+v of package fmt, but ends soon for any value: a state may be huge, and one with a StateCodec may contain
+// itself.
+func valueText(v reflect.Value) string { return clipped(string(appendValue(nil, v, shownDepth))) }
+
+func appendValue(dst []byte, v reflect.Value, depth int) []byte {
+	if depth == 0 || len(dst) > shownText {
+		return append(dst, "…"...)
+	}
+	if v.CanAddr() { // also that of an unexported field
+		v = value(v.Type(), v.Addr().UnsafePointer())
+	}
+	if v.CanInterface() && v.Type().Implements(reflect.TypeFor[fmt.Stringer]()) {
+		return fmt.Append(dst, v.Interface())
+	}
+	switch v.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		if v.IsNil() {
+			return append(dst, "<nil>"...)
+		}
+		return appendValue(dst, v.Elem(), depth-1)
+	case reflect.Struct:
+		return appendItems(dst, "{", "}", v.NumField(), func(dst []byte, i int) []byte {
+			return appendValue(append(dst, v.Type().Field(i).Name+":"...), v.Field(i), depth-1)
+		})
+	case reflect.Array, reflect.Slice:
+		if text, ok := textIn(v); ok {
+			return append(dst, text...)
+		}
+		return appendItems(dst, "[", "]", v.Len(), func(dst []byte, i int) []byte { return appendValue(dst, v.Index(i), depth-1) })
+	case reflect.Map:
+		return appendMap(dst, v, depth)
+	}
+	return fmt.Append(dst, v)
+}
+
+// appendMap orders the entries by the text of their keys.
+func appendMap(dst []byte, v reflect.Value, depth int) []byte {
+	type entry struct {
+		key   []byte
+		value reflect.Value
+	}
+	var entries []entry
+	for key, value := range v.Seq2() {
+		entries = append(entries, entry{appendValue(nil, key, depth-1), value})
+	}
+	slices.SortFunc(entries, func(a, b entry) int { return bytes.Compare(a.key, b.key) })
+	return appendItems(dst, "map[", "]", len(entries), func(dst []byte, i int) []byte {
+		return appendValue(append(append(dst, entries[i].key...), ':'), entries[i].value, depth-1)
+	})
+}
+
+func appendItems(dst []byte, open, end string, n int, item func(dst []byte, i int) []byte) []byte {
+	dst = append(dst, open...)
+	for i := range n {
+		if i > 0 {
+			dst = append(dst, ' ')
+		}
+		if i == shownElements {
+			dst = fmt.Appendf(dst, "and %d more", n-i)
+			break
+		}
+		dst = item(dst, i)
+	}
+	return append(dst, end...)
+}
+
+// textIn returns the printable text that an array or slice of bytes holds before its padding of zeros.
+func textIn(list reflect.Value) (string, bool) {
+	if list.Type().Elem() != reflect.TypeFor[byte]() || list.Kind() == reflect.Array && !list.CanAddr() {
+		return "", false
+	}
+	text := bytes.TrimRight(list.Bytes(), "\x00")
+	return string(text), !bytes.ContainsFunc(text, func(r rune) bool { return r == utf8.RuneError || !strconv.IsPrint(r) })
+}
+
+// clipped returns valid UTF-8 of a length that can be shown.
+func clipped(s string) string {
+	if len(s) > shownText {
+		return strings.ToValidUTF8(s[:shownText], "") + "…"
+	}
+	return strings.ToValidUTF8(s, "\uFFFD")
+}
