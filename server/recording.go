@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/api"
@@ -61,6 +62,8 @@ type recording struct {
 	dir      string
 	merger   *node.Merger
 	assembly *node.Assembly
+	// reached is the last floor that has come.
+	reached atomic.Int64
 
 	mu      sync.Mutex
 	more    *sync.Cond
@@ -153,6 +156,7 @@ func (r *recording) finish(at sim.Time, how control.Ending) {
 func (r *recording) run() {
 	stop := context.AfterFunc(r.task.ctx, func() { r.close(nil) })
 	defer stop()
+	defer r.startWallClock()()
 	var data []byte
 	err := guard("the recording", func() (err error) {
 		data, err = r.workOff()
@@ -256,6 +260,7 @@ func (r *recording) do(w *work) error {
 	case saveWork:
 		return r.beginSave(w)
 	case floorWork:
+		r.reached.Store(int64(w.at))
 		return r.floor(w)
 	case finishWork:
 		r.end = w

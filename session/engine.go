@@ -31,7 +31,7 @@ type engine struct {
 	recorder *record.Recorder
 	saver    *saver
 	began    time.Time
-	last     Progress
+	last     atomic.Pointer[Progress]
 
 	// steering is held while a change is sent on steer; speed is the last that the engine has taken.
 	steering sync.Mutex
@@ -52,7 +52,10 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 		return nil, err
 	}
 	e.began = time.Now()
+	e.last.Store(&Progress{Now: w.start.At, Pace: w.plan.Pace})
+	stopWallClock := w.plan.StartWallClock(func() Progress { return *e.last.Load() }, w.Notify)
 	out, err := e.runWithinGrace(ctx, o)
+	stopWallClock()
 	wall := w.start.Wall + time.Since(e.began)
 	var unsaved saveError
 	switch {
@@ -168,10 +171,10 @@ func (e *engine) report(n node.Progress) {
 	if speed.Paused {
 		p.Phase = control.Paused
 	}
-	if e.last.Phase != "" && p.Wall > e.last.Wall {
-		p.Rate = float64(p.Events-e.last.Events) / (p.Wall - e.last.Wall).Seconds()
+	if last := e.last.Load(); last.Phase != "" && p.Wall > last.Wall {
+		p.Rate = float64(p.Events-last.Events) / (p.Wall - last.Wall).Seconds()
 	}
-	e.last = p
+	e.last.Store(&p)
 	e.publish(p)
 }
 

@@ -1,0 +1,90 @@
+package session
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/sim"
+)
+
+// lagEvery is how often the lag is measured between wall-clock events, so that a pause between two is not taken for lag.
+const lagEvery = 100 * time.Millisecond
+
+// wallClock calls the functions that a model has given to sim.Builder.OnWallClock.
+type wallClock struct {
+	ctx   context.Context
+	began time.Time
+
+	// mu is held for the calls of progress and warn, so that none follows the stop.
+	mu       sync.Mutex
+	progress func() Progress
+	warn     func(string)
+	lag      lbts.Lag
+}
+
+// StartWallClock starts the model's wall-clock events. Of progress it needs Phase, Now and Pace. stop does not wait for a call
+// of the model that is under way.
+func (p *Plan) StartWallClock(progress func() Progress, warn func(string)) (stop func()) {
+	if len(p.Program.WallClock) == 0 {
+		return func() {}
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	w := &wallClock{ctx: ctx, began: time.Now(), progress: progress, warn: warn}
+	go w.repeat(sim.WallClockEvent{Every: lagEvery, Call: func(sim.Clock) {}})
+	for _, e := range p.Program.WallClock {
+		go w.repeat(e)
+	}
+	return func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		cancel()
+	}
+}
+
+func (w *wallClock) repeat(e sim.WallClockEvent) {
+	defer func() { w.ended(e, recover()) }()
+	tick := time.NewTicker(e.Every)
+	defer tick.Stop()
+	for {
+		clock, running := w.read()
+		if !running {
+			return
+		}
+		e.Call(clock)
+		select {
+		case <-tick.C:
+		case <-w.ctx.Done():
+		}
+	}
+}
+
+func (w *wallClock) read() (clock sim.Clock, running bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.ctx.Err() != nil {
+		return clock, false
+	}
+	p := w.progress()
+	due := p.Pace
+	if p.Phase != control.Running {
+		due = 0
+	}
+	return sim.Clock{Now: p.Now, Paused: p.Phase == control.Paused, Pace: p.Pace, Behind: w.lag.Move(time.Since(w.began), p.Now, due)}, true
+}
+
+// ended warns if the calls of e have ended before the run.
+func (w *wallClock) ended(e sim.WallClockEvent, panicked any) {
+	what := "exited its goroutine"
+	if panicked != nil {
+		what = fmt.Sprintf("panicked with %.200q", fmt.Sprint(panicked))
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.ctx.Err() == nil {
+		w.warn(fmt.Sprintf("the model's wall-clock event (every %v) %s and will not be called again; the run continues", e.Every, what))
+	}
+}
