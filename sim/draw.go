@@ -43,6 +43,30 @@ func Draw[S any](k Kind[S], s Style[S]) {
 	}
 }
 
+// Layout is where the live view draws the entities of a model that has no space.
+type Layout struct {
+	Space Space
+	Place func(id EntityID) Vec
+}
+
+// DrawIn has the live view draw each entity at a place of its own, and not by id. The places are for the eye only: queries and
+// regions know nothing of them. In a run that has a space, entities are drawn where they are.
+func (b *Builder) DrawIn(s Space, place func(id EntityID) Vec) {
+	low, high := s.Bounds.Min, s.Bounds.Max
+	if s.Kind == NoSpace || s.Kind > Earth || place == nil || !finite(high.X-low.X) || !finite(high.Y-low.Y) {
+		b.fail("DrawIn needs a plane, a torus or the earth with finite bounds, and a function")
+	}
+	b.prog.Layout = Layout{s, place}
+}
+
+// DrawnSpace returns the space of the live view's map.
+func (p *Program) DrawnSpace() Space {
+	if p.Space.Kind != NoSpace {
+		return p.Space
+	}
+	return p.Layout.Space
+}
+
 // Plot is a chart of several series over simulated time, on one axis.
 type Plot struct {
 	Title string `json:"title"`

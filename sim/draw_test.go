@@ -115,6 +115,7 @@ func TestFaultsOfStylesPlotsAndWallClockEvents(t *testing.T) {
 		"side -1 m":                 draw(Style[ship]{Side: -1}),
 		"ring NaN m":                draw(Style[ship]{Ring: math.NaN()}),
 		`"x" has no function`:       draw(Style[ship]{Derived: map[string]func(*ship) float64{"x": nil}}),
+		"DrawIn needs":              func(b *Builder) { b.DrawIn(Space{Kind: Plane}, nil) },
 		`"Empty" has no series`:     func(b *Builder) { b.Plot("Empty") },
 		`series "y" is not`:         func(b *Builder) { b.Plot("Early", "x", "y"); DefineCounter(b, "x", "", "") },
 		"must be at least 1ms":      func(b *Builder) { b.OnWallClock(0, func(Clock) {}) },

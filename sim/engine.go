@@ -168,6 +168,7 @@ type Program struct {
 	Events    []*EventInfo
 	Series    []*SeriesInfo
 	Plots     []Plot
+	Layout    Layout
 	WallClock []WallClockEvent
 
 	// The entities of the scenario, by id - 1: kind, place of the state in the kind's initial store,

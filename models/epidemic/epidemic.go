@@ -115,6 +115,7 @@ func (m *model) draw(b *sim.Builder) {
 	b.Plot("Infectious people", "infectious")
 	b.Plot("New cases", "infections")
 	if m.hasTravel() {
+		b.DrawIn(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: m.bounds()}, func(id sim.EntityID) sim.Vec { return m.place(int(id) - 1) })
 		b.Plot("Towns that have had a case", "towns_reached")
 	}
 }

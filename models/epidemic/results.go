@@ -39,11 +39,10 @@ func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
 	for i := range colours {
 		colours[i] = picture.Quantity(float64(i) / float64(len(colours)-1))
 	}
-	west, east, south, north, largest, lastDay := 180.0, -180.0, 90.0, -90.0, int64(0), 0
+	box := m.bounds()
+	west, east, south, north, largest, lastDay := box.Min.X, box.Max.X, box.Min.Y, box.Max.Y, int64(0), 0
 	sim.Each(f, m.kind, func(id sim.EntityID, s *town) {
-		t := m.towns[id-1]
-		west, east, south, north = min(west, t.Lon), max(east, t.Lon), min(south, t.Lat), max(north, t.Lat)
-		largest = max(largest, t.Population)
+		largest = max(largest, m.towns[id-1].Population)
 		if s.Reached != sim.Never {
 			lastDay = max(lastDay, day(s.Reached))
 		}

@@ -56,7 +56,15 @@ func (w *world) pickTown(r *sim.Rand) int {
 	return i
 }
 
-func (w *world) distance(from, to int) float64 {
-	a, b := &w.towns[from], &w.towns[to]
-	return w.earth.Distance(sim.Vec{X: a.Lon, Y: a.Lat}, sim.Vec{X: b.Lon, Y: b.Lat})
+func (w *world) place(town int) sim.Vec { return sim.Vec{X: w.towns[town].Lon, Y: w.towns[town].Lat} }
+
+func (w *world) distance(from, to int) float64 { return w.earth.Distance(w.place(from), w.place(to)) }
+
+// bounds is the least box around the towns.
+func (w *world) bounds() sim.Box {
+	b := sim.Box{Min: w.place(0), Max: w.place(0)}
+	for _, t := range w.towns {
+		b.Min.X, b.Max.X, b.Min.Y, b.Max.Y = min(b.Min.X, t.Lon), max(b.Max.X, t.Lon), min(b.Min.Y, t.Lat), max(b.Max.Y, t.Lat)
+	}
+	return b
 }
