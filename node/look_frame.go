@@ -82,7 +82,7 @@ func (d *Dots) UnmarshalJSON(text []byte) error {
 
 func (c *crew) frame(q *FrameQuestion, t sim.Time) *Frame {
 	w := c.w
-	f := &Frame{Box: Bounds(w.prog.Space, w.dense), Limit: q.Limit, Kinds: make([]int, len(w.prog.Kinds))}
+	f := &Frame{Box: Bounds(w.prog.DrawnSpace(), w.dense), Limit: q.Limit, Kinds: make([]int, len(w.prog.Kinds))}
 	if q.Box != nil {
 		f.Box = *q.Box
 	}
@@ -225,10 +225,13 @@ func Bounds(s sim.Space, entities int) sim.Box {
 
 func layoutSide(entities int) float64 { return math.Ceil(math.Sqrt(float64(max(entities, ringUpTo)))) }
 
-// drawnAt returns an entity's position or, without a space, a place that follows from its id.
+// drawnAt returns an entity's position or, without a space, its place in the model's layout or one that follows from its id.
 func (r *region) drawnAt(slot uint32, t sim.Time) sim.Vec {
 	if r.view != nil {
 		return r.view.position(slot, t)
+	}
+	if place := r.world.prog.Layout.Place; place != nil {
+		return place(r.ents.at(slot).id)
 	}
 	i, n := uint64(r.ents.at(slot).id)-1, uint64(r.world.dense)
 	side := layoutSide(r.world.dense)

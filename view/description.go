@@ -26,12 +26,13 @@ func describe(source *Source) (*description, error) {
 	}
 	d := &description{prog: p, entities: len(p.EntityKind)}
 	p.Release()
+	space := p.DrawnSpace()
 	d.about = About{
 		Title: cmp.Or(source.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End),
 		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.Limits.Range, Pictures: p.HasPictures(),
 		Space: Space{
-			Kind:   map[sim.SpaceKind]string{sim.NoSpace: "none", sim.Plane: "plane", sim.Torus: "torus", sim.Earth: "earth"}[p.Space.Kind],
-			Bounds: boxOf(node.Bounds(p.Space, d.entities)), Periodic: [2]bool(p.Space.Periodic[:2]),
+			Kind:   map[sim.SpaceKind]string{sim.NoSpace: "none", sim.Plane: "plane", sim.Torus: "torus", sim.Earth: "earth"}[space.Kind],
+			Bounds: boxOf(node.Bounds(space, d.entities)), Periodic: [2]bool(space.Periodic[:2]),
 		},
 		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots),
 	}

@@ -1,0 +1,19 @@
+package view
+
+import (
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+)
+
+func TestTownsWithoutASpaceAreDrawnOnTheEarth(t *testing.T) {
+	b := watch(t, example("epidemic-world", shipped()["epidemic-world"]), 2)
+	b.goTo(sim.Time(sim.Hour))
+	if space := ask[About](b, "about", "").Space; space.Kind != "earth" || space.Bounds[0] > -100 {
+		t.Errorf("%+v", space)
+	}
+	found := ask[Found](b, "search", "text=tokyo").Entities
+	if len(found) != 1 || int(found[0].Position[0]) != 139 || int(found[0].Position[1]) != 35 {
+		t.Errorf("%+v", found)
+	}
+}
