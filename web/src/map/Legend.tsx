@@ -1,4 +1,4 @@
-import { useRef, useState } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import { type Layer, layers, toggled } from "../address";
 import type { Entity } from "../answers";
 import { query } from "../client";
@@ -9,7 +9,7 @@ import { Check } from "../parts/controls";
 import type { Run } from "../run";
 import type { Scene } from "./scene";
 import { circle, shapeOf, square } from "./shapes";
-import { palette, type Scale, sizeFactor } from "./styling";
+import { palette, type Scale } from "./styling";
 
 const layerNames: Record<Layer, string> = {
   regions: "Regions and their load",
@@ -22,24 +22,26 @@ const layerNames: Record<Layer, string> = {
 export function Legend({ scene }: { scene: Scene }) {
   const { run, styling, frame } = scene;
   const { page, about } = run;
-  const [open] = useState(() => innerWidth > 760);
   const colours = palette(page.dark);
   const used = (scales: (Scale | undefined)[]) => [...new Set(scales.filter((s, k): s is Scale => !!s && !s.empty && scene.shown(k)))];
+  const shape = (k: number) => (about.kinds[k].side_m ? square : shapeOf(styling.ranks[k], scene.moving[k]));
   const dense = !!frame?.density.length;
   return (
-    <details class="legend" open={open}>
+    <details class="legend" open={scene.legendOpen} onToggle={(e) => ((scene.legendOpen = e.currentTarget.open), page.changed())}>
       <summary>Legend</summary>
       {about.kinds.map((kind, k) => (
         <Check checked={scene.shown(k)} title={kind.doc} onChange={() => page.set({ flipped: toggled(page.address.flipped, kind.name) })}>
-          <Swatch shape={kind.side_m ? square : shapeOf(styling.ranks[k], scene.moving[k])} colour={colours[styling.kindColours[k]] ?? grey} />
+          <Swatch shape={shape(k)} colour={colours[styling.kindColours[k]] ?? grey} />
           <span class="grow">{kind.name}</span>
           <span class="muted">{frame && formatNumber(frame.header.kinds[k])}</span>
         </Check>
       ))}
       {dense && <Ramp title="Entities in a cell (log scale)" least={1} most={scene.density?.most ?? 1} dark={page.dark} />}
       {dense && <p class="muted">Zoom in to see single entities.</p>}
-      {!dense && used(styling.colourScales).map((scale) => <ColourKey key={scale.attribute} run={run} scale={scale} />)}
-      {!dense && used(styling.sizeScales).map((scale) => <SizeKey scale={scale} />)}
+      {!dense && used(styling.colourScales).map((scale) => (
+        <ColourKey key={scale.attribute} run={run} scale={scale} shape={shape(styling.colourScales.indexOf(scale))} />
+      ))}
+      {!dense && used(styling.sizeScales).map((scale) => scale.least < scale.most && <SizeKey scale={scale} />)}
       <details>
         <summary>Colour, size and layers</summary>
         <AttributeChoice run={run} what="colour" label="Colour" plain="by kind" />
@@ -73,7 +75,7 @@ function Swatch({ shape, colour, size = 1 }: { shape: number[]; colour: string; 
   return <svg class="swatch" viewBox="-2 -2 4 4" aria-hidden="true"><polygon points={shape.map((v) => v * size).join(" ")} fill={colour} /></svg>;
 }
 
-function ColourKey({ run, scale }: { run: Run; scale: Scale }) {
+function ColourKey({ run, scale, shape }: { run: Run; scale: Scale; shape: number[] }) {
   if (!scale.categorical) {
     const title = scale.attribute + (scale.logarithmic ? " (log scale)" : "");
     return <Ramp title={title} least={scale.least} most={scale.most} dark={run.page.dark} />;
@@ -81,19 +83,19 @@ function ColourKey({ run, scale }: { run: Run; scale: Scale }) {
   return (
     <div class="key">
       {scale.attribute}
-      <div class="categories">{scale.examples.map((_, value) => <Category key={value} run={run} scale={scale} value={value} />)}</div>
+      <div class="categories">{scale.examples.map((_, value) => <Category key={value} run={run} scale={scale} shape={shape} value={value} />)}</div>
     </div>
   );
 }
 
 /** Category shows a value as the model writes it, such as "infected" for 2, which it learns from an entity that has it. */
-function Category({ run, scale, value }: { run: Run; scale: Scale; value: number }) {
+function Category({ run, scale, shape, value }: { run: Run; scale: Scale; shape: number[]; value: number }) {
   const name = useRef<string>();
   const { answer } = useFeed<Entity>(run, name.current ? undefined : query("entity", { id: scale.examples[value] }), "", 2000);
   const wanted = scale.attribute.toLowerCase().replace(/^public\./, "");
   const fields = answer ? [...answer.state, ...answer.public] : [];
   name.current ??= fields.find((field) => field.name.toLowerCase() === wanted && field.number === value)?.value;
-  return <span><Swatch shape={circle} colour={categories[value]} size={1.2} />{name.current ?? value}</span>;
+  return <span><Swatch shape={shape} colour={categories[value]} size={1.1} />{name.current ?? value}</span>;
 }
 
 function Ramp({ title, least, most, dark }: { title: string; least: number; most: number; dark: boolean }) {
@@ -108,6 +110,6 @@ function Ramp({ title, least, most, dark }: { title: string; least: number; most
 }
 
 function SizeKey({ scale }: { scale: Scale }) {
-  const end = (share: number, value: number) => <span><Swatch shape={circle} colour={grey} size={0.75 * sizeFactor(share)} />{formatShort(value)}</span>;
-  return <div class="key">{scale.attribute}<div class="ends muted">{end(0, scale.least)}{end(1, scale.most)}</div></div>;
+  const end = (value: number) => <span><Swatch shape={circle} colour={grey} size={0.8 * scale.sizeFactor(value)} />{formatShort(value)}</span>;
+  return <div class="key">{scale.attribute}<div class="ends muted">{end(scale.least)}{end(scale.most)}</div></div>;
 }

@@ -3,14 +3,14 @@ import { alarm, font, grey, type Theme } from "../colours";
 import { line } from "./ground";
 import { nearest, type Projection } from "./projection";
 
-const mostLinks = 2000;
+const mostLinks = 400;
 
 /** drawLinks draws an arrow from each sender to its receiver; of very many, an even choice. */
 export function drawLinks(g: CanvasRenderingContext2D, links: Float32Array, p: Projection, theme: Theme): void {
   const count = links.length / 4;
   g.strokeStyle = theme.muted;
   g.lineWidth = 1;
-  g.globalAlpha = count > 200 ? 0.25 : 0.7;
+  g.globalAlpha = count > 100 ? 0.35 : 0.7;
   for (let i = 0; i < links.length; i += 4 * Math.ceil(count / mostLinks)) {
     const [left, top] = p.point(links[i], links[i + 1]);
     const right = nearest(links[i + 2] - links[i], p.periodX) * p.kx;
@@ -44,10 +44,6 @@ export interface Marked { left: number; top: number; radius: number; label: stri
 /** drawSelected circles entities. Labels go to the side that faces away from the others, so that those of a pair stay apart. */
 export function drawSelected(g: CanvasRenderingContext2D, marked: Marked[], theme: Theme): void {
   const middle = marked.reduce((total, m) => total + m.top, 0) / marked.length;
-  g.font = font;
-  g.textAlign = "center";
-  g.textBaseline = "middle";
-  g.lineJoin = "round";
   marked.forEach(({ left, top, radius, label }, i) => {
     g.beginPath();
     g.arc(left, top, radius, 0, 2 * Math.PI);
@@ -56,11 +52,19 @@ export function drawSelected(g: CanvasRenderingContext2D, marked: Marked[], them
     g.stroke();
     if (marked.length > 8) return;
     const below = Math.abs(top - middle) < 0.01 ? i % 2 === 1 : top > middle;
-    const y = top + (below ? 1 : -1) * (radius + 11);
-    g.strokeStyle = theme.inside;
-    g.lineWidth = 4;
-    g.strokeText(label, left, y);
-    g.fillStyle = theme.text;
-    g.fillText(label, left, y);
+    write(g, label, left, top + (below ? 1 : -1) * (radius + 11), theme.text, theme);
   });
+}
+
+/** write centres text on a point, with a halo that keeps it legible. */
+export function write(g: CanvasRenderingContext2D, text: string, left: number, top: number, colour: string, theme: Theme): void {
+  g.font = font;
+  g.textAlign = "center";
+  g.textBaseline = "middle";
+  g.lineJoin = "round";
+  g.lineWidth = 4;
+  g.strokeStyle = theme.inside;
+  g.strokeText(text, left, top);
+  g.fillStyle = colour;
+  g.fillText(text, left, top);
 }

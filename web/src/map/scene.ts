@@ -2,7 +2,7 @@ import type { Box, Brief } from "../answers";
 import { query } from "../client";
 import { type Theme, theme } from "../colours";
 import { Feed } from "../feed";
-import { nameOf } from "../format";
+import { clamp, nameOf } from "../format";
 import { sum } from "../meter";
 import type { Run } from "../run";
 import { Clock } from "./clock";
@@ -11,6 +11,7 @@ import { Earth } from "./earth";
 import { grown, widened } from "./extent";
 import { Frame } from "./frame";
 import { drawGround, drawRegions } from "./ground";
+import { Labels } from "./labels";
 import { drawLinks, drawRing, drawSelected, type Marked } from "./marks";
 import { fit, type Look, nearest, Projection } from "./projection";
 import { Styling } from "./styling";
@@ -18,6 +19,7 @@ import { Trails } from "./trails";
 
 /** With more entities than this, only those in sight are asked for. */
 const many = 20000;
+const legendWidth = 220;
 
 const wall = () => performance.now() / 1000;
 
@@ -32,6 +34,7 @@ export class Scene {
   styling: Styling;
   /** moving says, by kind, whether any of it has been seen to move. */
   readonly moving: boolean[] = [];
+  legendOpen = innerWidth > 860;
 
   private width = 1;
   private height = 1;
@@ -40,6 +43,7 @@ export class Scene {
   private ahead = 0;
   private readonly clock = new Clock();
   private readonly trails = new Trails();
+  private readonly labels: Labels;
   private groundDrawn = "";
   private drawing = 0;
   /** box is the part of the space that is asked for. It follows the look once that has been steady for a moment. */
@@ -51,6 +55,7 @@ export class Scene {
   constructor(readonly run: Run) {
     const { about, page } = run;
     this.dots = new Dots(about.kinds);
+    this.labels = new Labels(run);
     this.styling = new Styling(about.kinds, page.address.colour, page.address.size);
     const get = async (call: string, signal: AbortSignal) => new Frame(await (await run.send(call, signal)).arrayBuffer());
     this.feed = new Feed(get, () => this.take(), () => (run.still ? 0 : 100 + (this.frame?.count ?? 0) / 500));
@@ -64,6 +69,7 @@ export class Scene {
   close(): void {
     this.unlisten();
     this.feed.stop();
+    this.labels.close();
     cancelAnimationFrame(this.drawing);
     clearTimeout(this.boxTimer);
   }
@@ -84,11 +90,20 @@ export class Scene {
 
   get projection(): Projection {
     const { about: { space }, page: { address } } = this.run;
-    const look = address.look ?? fit(space, this.extent ?? space.bounds, this.width, this.height);
+    const look = address.look ?? this.fitted();
     const followed = address.follow ? this.locate(address.follow) : undefined;
     if (!followed) return new Projection(space, look, this.width, this.height);
     const [x, y] = space.kind === "earth" ? followed : new Projection(space, look, 1, 1).wrap(...followed);
     return new Projection(space, { x, y, span: look.span }, this.width, this.height);
+  }
+
+  /** fitted keeps the entities clear of the legend, which may cover a corner of the earth. */
+  private fitted(): Look {
+    const { space } = this.run.about;
+    const covered = this.legendOpen && this.width > 600 && space.kind !== "earth" ? legendWidth : 0;
+    const { x, y, span } = fit(space, this.extent ?? space.bounds, this.width - covered, this.height);
+    const perPixel = span / Math.min(this.width - covered, this.height);
+    return { x: x - (perPixel * covered) / 2, y, span: perPixel * Math.min(this.width, this.height) };
   }
 
   shown(kind: number): boolean {
@@ -130,7 +145,9 @@ export class Scene {
     const ys = entities.map(({ position }) => y + nearest(position[1] - y, p.periodY));
     const box: Box = [Math.min(...xs), Math.min(...ys), Math.max(...xs), Math.max(...ys)];
     const range = p.pixels(run.about.kinds.find((kind) => kind.name === entities[0].kind)?.ring_m ?? 0, y)[1] / p.ky;
-    const margin = Math.max(2 * (box[2] - box[0]), 2 * (box[3] - box[1]), Math.min(1.5 * range, p.look.span / 2.2)) || p.look.span / 8;
+    // Their rings are shown too, if that leaves them apart.
+    const apart = Math.max(box[2] - box[0], box[3] - box[1]);
+    const margin = clamp(1.3 * range, 2 * apart, 6 * apart) || range || p.look.span / 8;
     const look: Look = fit(p.space, grown(box, margin), p.width, p.height);
     run.page.set({ look: zoom ? look : { ...look, span: p.look.span }, follow: "" });
   }
@@ -147,6 +164,7 @@ export class Scene {
     const { colour, size, layers } = run.page.address;
     const kinds = run.about.kinds.filter((_, k) => this.shown(k)).map((kind) => kind.name);
     this.followLook();
+    this.labels.want(this.frame, (k) => this.shown(k));
     const call = query("frame", {
       kinds: kinds.length < run.about.kinds.length ? kinds.join(",") : "",
       colour: colour === "kind" ? "" : colour,
@@ -216,6 +234,7 @@ export class Scene {
     if (!dots.few) dots.drawPixels(g, frame, this.styling, p, colours);
     this.drawLayers(g, frame, p, colours);
     if (dots.few) dots.drawShapes(g, frame, this.styling, p, colours);
+    this.labels.draw(g, frame, dots, this.styling.sizes, colours);
     this.drawSelection(g, frame, p, colours);
   }
 

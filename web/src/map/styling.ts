@@ -43,9 +43,15 @@ export class Scale {
   }
 
   /** share places a value between 0 and 1. */
-  share(value: number): number {
+  private share(value: number): number {
     if (this.least === this.most) return 0.5;
     return (value - this.least) / (this.most - this.least);
+  }
+
+  /** sizeFactor lets area grow with the value. */
+  sizeFactor(value: number): number {
+    const zero = Math.min(0, this.least);
+    return this.least === this.most ? 1 : Math.sqrt(0.5 + (5 * (value - zero)) / (this.most - zero));
   }
 
   paletteIndex(value: number): number {
@@ -90,7 +96,7 @@ export class Styling {
     for (let i = 0; i < count; i++) {
       const [byColour, bySize] = [colourScales[kind[i]], sizeScales[kind[i]]];
       colours[i] = byColour ? byColour.paletteIndex(colour[i]) : this.kindColours[kind[i]];
-      sizes[i] = bySize && Number.isFinite(size[i]) ? sizeFactor(bySize.least === bySize.most ? 0.1 : bySize.share(size[i])) : 1;
+      sizes[i] = bySize && Number.isFinite(size[i]) ? bySize.sizeFactor(size[i]) : 1;
       if (i % 64 === 0 || byColour?.examples[colour[i]] === undefined) noteExample(byColour, frame, i);
     }
     [this.colours, this.sizes] = [colours, sizes];
@@ -99,11 +105,6 @@ export class Styling {
 
 function noteExample(scale: Scale | undefined, frame: Frame, i: number): void {
   if (scale?.categorical && Number.isFinite(frame.colour[i])) scale.examples[frame.colour[i]] = frame.id(i);
-}
-
-/** sizeFactor lets area grow with the value. */
-export function sizeFactor(share: number): number {
-  return Math.sqrt(0.4 + 6 * share);
 }
 
 function scales(kinds: Kind[], choice: string, styled: (kind: Kind) => string): (Scale | undefined)[] {

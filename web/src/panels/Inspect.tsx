@@ -7,6 +7,7 @@ import type { Scene } from "../map/scene";
 import { Section } from "../parts/controls";
 import type { Run } from "../run";
 import { EntityCard } from "./EntityCard";
+import { FirstPlot } from "./Plots";
 
 /** Only so many in a list are asked for their labels. */
 const mostLabelled = 20;
@@ -52,9 +53,12 @@ function Overview({ run }: { run: Run }) {
       <ul class="hints">
         <li>Click an entity on the map to see its state, what it did and what it is about to do.</li>
         <li>Click the timeline to go to any time, backwards too. The result stays the same.</li>
-        <li><button class="link" onClick={() => page.set({ tab: "closest" })}>Find which two are closest</button> at a time.</li>
+        {about.space.kind !== "none" && (
+          <li><button class="link" onClick={() => page.set({ tab: "closest" })}>Find which two are closest</button> at a time.</li>
+        )}
         <li><button class="link" onClick={() => page.set({ tab: "breakpoints" })}>Stop when something happens</button>.</li>
       </ul>
+      <FirstPlot run={run} />
       <h2>This run</h2>
       <dl class="fields">{facts.map(([name, value]) => <><dt>{name}</dt><dd>{value}</dd></>)}</dl>
       <h2>Kinds of entities</h2>

@@ -18,16 +18,15 @@ export function Plots({ run }: { run: Run }) {
   const compared = page.address.compare.filter((id) => others.some((job) => job.id === id));
   const own = useFeed<Series>(run, "series", run.version + run.state.reached.text, 1000);
   const sources = [{ run: run.id, series: own.answer }, ...useOtherRuns(run, compared)];
-  const unplotted = about.series.map(({ name }) => name).filter((name) => !about.plots.some((plot) => plot.series.includes(name)));
-  const chosen = (page.address.plots ?? unplotted.slice(0, Math.max(0, 4 - about.plots.length)))
-    .filter((name) => about.series.some((series) => series.name === name));
+  const names = about.series.map(({ name }) => name);
+  const chosen = (page.address.plots ?? names.slice(0, about.plots.length ? 0 : 4)).filter((name) => names.includes(name));
   const toggle = (name: string) => page.set({ plots: toggled(chosen, name) });
   return (
     <>
       {!about.series.length ? <p class="muted">This model declares no series.</p> : (
         <select aria-label="Add a plot" value="" onChange={(e) => toggle(e.currentTarget.value)}>
           <option value="">Add a plot…</option>
-          {about.series.map(({ name }) => !chosen.includes(name) && <option key={name} value={name}>{name}</option>)}
+          {names.map((name) => !chosen.includes(name) && <option key={name} value={name}>{name}</option>)}
         </select>
       )}
       {others.map(({ id, name }) => (
@@ -42,6 +41,13 @@ export function Plots({ run }: { run: Run }) {
       {about.pictures && <ModelPictures run={run} />}
     </>
   );
+}
+
+/** FirstPlot is the model's first plot, if it has one. */
+export function FirstPlot({ run }: { run: Run }) {
+  const [plot] = run.about.plots;
+  const { answer } = useFeed<Series>(run, plot ? "series" : undefined, run.version + run.state.reached.text, 1000);
+  return answer ? <PlotView run={run} plot={plot} sources={[{ run: run.id, series: answer }]} /> : null;
 }
 
 /** useOtherRuns asks for their series every few seconds. */

@@ -87,7 +87,7 @@ function options(props: () => Props, width: number): uPlot.Options {
 
 function splits(least: number, most: number): number[] {
   if (!(most > least)) return [];
-  const step = roundDuration((most - least) / 2.1);
+  const step = roundDuration((most - least) / 2);
   const first = Math.ceil(least / step);
   return Array.from({ length: Math.floor(most / step + 1e-9) - first + 1 }, (_, i) => (first + i) * step);
 }
