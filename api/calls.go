@@ -473,7 +473,7 @@ func noCheckpoints(j *control.Job) *Error {
 	if j.Spec.Sweep {
 		return Errorf(Conflict, "%s is a sweep, which stores each run as it ends and takes no checkpoints; pause or stop it instead", j.ID)
 	}
-	return Errorf(Conflict, "%s takes no checkpoints, so it could not be resumed; resubmit it with --checkpoint-every 30s, or pause it", j.ID)
+	return Errorf(Conflict, "%s takes no checkpoints, so it could not be resumed; resubmit it with --checkpoint-every 30s (a local run needs --data), or pause it", j.ID)
 }
 
 func (c calls) Archives(ctx context.Context, _ *connect.Request[pb.ArchivesRequest]) (*connect.Response[pb.ArchivesResponse], error) {

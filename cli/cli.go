@@ -62,7 +62,7 @@ func Main(models ...sim.Model) {
 
 // Run runs one command line and returns its exit code. args begins with the name of the program, as
 // os.Args does. When ctx is done a run ends early, as interrupted. Run starts no goroutine that outlives
-// it, but for loading or a model's setup that goes on when ctx is done and a run with checkpoints that does not end within its
+// it, but for one that waits for a browser it has opened, loading or a model's setup that goes on when ctx is done and a run with checkpoints that does not end within its
 // grace or whose disk hangs, and keeps no state, so that it may be called any number of times, also at once.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer, models ...sim.Model) int {
 	return (&env{models: models, stdout: stdout, stderr: stderr}).carryOut(ctx, args)
@@ -133,6 +133,12 @@ var errCancelled = errors.New("interrupted")
 // errInvalid ends a validation whose problems have been printed.
 var errInvalid = errors.New("invalid scenario")
 
+// toldError is an error that has been printed, with its exit code.
+type toldError struct {
+	error
+	code int
+}
+
 // notify prints a message of the program.
 func (e *env) notify(message string) {
 	fmt.Fprintf(e.stderr, "%s: %s\n", e.program, summary.Printable(message))
@@ -143,9 +149,12 @@ func (e *env) exit(err error) int {
 	var problems scenario.Problems
 	var dir *record.DirError
 	var hung *session.HungError
+	var told toldError
 	switch {
 	case err == nil:
 		return Done
+	case errors.As(err, &told):
+		return told.code
 	case errors.Is(err, errInterrupted):
 		return Interrupted
 	case errors.As(err, new(*session.StoppedError)):

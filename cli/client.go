@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"net/url"
 	"strings"
 	"text/tabwriter"
 
@@ -124,6 +126,11 @@ func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 		if *flag.to, err = fallback(cmd, flag.name, flag.variable, *flag.to); err != nil {
 			return nil, err
 		}
+	}
+	var fragment string // of the address of a view
+	if f.cluster, fragment, _ = strings.Cut(f.cluster, "#"); fragment != "" && !cmd.Flags().Changed("token") {
+		values, _ := url.ParseQuery(fragment)
+		f.token = cmp.Or(values.Get("token"), f.token)
 	}
 	if f.cluster == "" {
 		f.cluster = defaultCluster()

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os"
+	"os/exec"
 
 	"golang.org/x/sys/windows"
 )
@@ -13,4 +14,10 @@ func enableEscapes(f *os.File) bool {
 	var mode uint32
 	return windows.GetConsoleMode(console, &mode) == nil &&
 		windows.SetConsoleMode(console, mode|windows.ENABLE_VIRTUAL_TERMINAL_PROCESSING) == nil
+}
+
+// startDetached starts a process that Ctrl-C does not reach.
+func startDetached(cmd *exec.Cmd) error {
+	cmd.SysProcAttr = &windows.SysProcAttr{CreationFlags: windows.CREATE_NEW_PROCESS_GROUP}
+	return cmd.Start()
 }

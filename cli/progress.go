@@ -39,6 +39,8 @@ type progress struct {
 	next  time.Time
 	drawn bool
 	quiet bool
+	// pauseShown says that the pause which the run is in has been shown.
+	pauseShown bool
 	// made is when setting up began; running says that it is over.
 	made    time.Time
 	running bool
@@ -51,7 +53,7 @@ type progress struct {
 	// climb during one long instant.
 	advanced look
 	// origin is the first look at a job, with its events by then. Estimates count from there, since the wall time of a job that
-	// began from an archive leaves out what came before. It is zero for a run of this command.
+	// began from an archive leaves out what came before. For a run of this command, it is the end of its last pause.
 	origin       look
 	originEvents uint64
 }
@@ -117,6 +119,17 @@ func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 		line = "[" + strings.Repeat("#", full) + strings.Repeat(".", barWidth-full) + "] " + line
 	}
 	p.draw(line)
+}
+
+// showPaused shows that a run of this command is paused: on a terminal in place of the bar, elsewhere once for each place.
+func (p *progress) showPaused(now session.Progress, moved bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.running, p.origin, p.originEvents, p.later = true, look{now.Wall, now.Now}, now.Events, look{} // the pause says nothing of its speed
+	if p.pauseShown = p.pauseShown && !moved; (p.bar || !p.pauseShown) && p.due() {
+		p.pauseShown = true
+		p.draw(fmt.Sprintf("paused at %v of %v", now.Now, now.End))
+	}
 }
 
 // due tells whether it is time to show something, and then sets the next time.

@@ -24,6 +24,8 @@ of a built-in scenario (see examples).
 With --nodes, the run uses a temporary cluster of local processes. If one dies, it is restarted and the run
 resumes from its last checkpoint. Results do not depend on --nodes, --regions or --workers.
 
+With --view, a page in the browser shows the run and steers it, as do pause, step, goto, break and continue.
+
 Ctrl-C stops the run cleanly and keeps the output recorded so far; a second Ctrl-C quits immediately.
 
 With --data, the run takes checkpoints and can be resumed after a stop or a crash (see resume).
@@ -71,9 +73,29 @@ func (f *runFlags) checkData(flags *pflag.FlagSet) error {
 	return nil
 }
 
-// run starts or resumes a run on this machine, shows its progress and prints its summary.
-func (e *env) run(ctx context.Context, f *runFlags, format string) error {
+// run starts or resumes a run on this machine, with its view if it has one.
+func (e *env) run(ctx context.Context, f *runFlags, format string) (err error) {
 	p := e.newProgress(f.quiet)
+	if f.view == "" {
+		return e.follow(ctx, f, p, format)
+	}
+	if f.View, err = e.openView(f.view, p.say); err != nil {
+		return err
+	}
+	defer f.View.Close()
+	if err = e.follow(ctx, f, p, format); !f.View.Shows() {
+		return err
+	}
+	code := e.exit(err) // why the run has failed is told before the wait
+	e.linger(ctx, f.View, p.say)
+	if err == nil {
+		return nil
+	}
+	return toldError{err, code}
+}
+
+// follow carries a run out, shows its progress and prints its summary.
+func (e *env) follow(ctx context.Context, f *runFlags, p *progress, format string) error {
 	f.Notify = p.say
 	endSetUp := p.whileSettingUp()
 	run := session.Start(ctx, f.Options)

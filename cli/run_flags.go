@@ -29,6 +29,8 @@ type runFlags struct {
 	balance                      balanceFlag
 	every, everySim, mtbf, grace string
 	quiet                        bool
+	// view is the address of the live view; empty for none.
+	view string
 }
 
 func (e *env) newRunFlags() *runFlags {
@@ -71,11 +73,12 @@ func (f *runFlags) addLocal(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Checkpoints.Archive, "archive", "", "copy each checkpoint to `WHERE`: a directory, preferably on another disk, or s3://BUCKET/NAME?region=REGION")
 	flags.StringVar(&f.grace, "grace", "", "time `T` allowed for the final checkpoint after SIGTERM or Ctrl-C (default 30s)")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	f.addView(flags)
 }
 
 // parse completes the options from the flags that were given.
 func (f *runFlags) parse(flags *pflag.FlagSet) error {
-	err := notEmpty(flags, "name", "seed", "end", "pace", "out", "data", "from", "archive")
+	err := notEmpty(flags, "name", "seed", "end", "pace", "out", "data", "from", "archive", "view")
 	duration := func(name, text, also string, least sim.Duration) sim.Duration {
 		if err != nil || !flags.Changed(name) {
 			return 0

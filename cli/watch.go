@@ -87,9 +87,12 @@ func (p *progress) see(job string, now session.Progress) {
 		return
 	}
 	changed := now.Phase != p.seen.Phase || now.Reason != p.seen.Reason
+	was := p.seen
 	p.seen = now
 	p.trouble.tell(p, now)
 	switch {
+	case now.Phase == control.Paused && job == "":
+		p.showPaused(now, changed || now.Now != was.Now)
 	case now.Phase != control.Running:
 		if job != "" && changed && !now.Phase.Ended() {
 			p.say(phaseText(job, now))

@@ -172,8 +172,12 @@ func (d *Dir) Restore(p Point) (*node.Restore, error) {
 	if p.Manifest == nil {
 		return nil, nil
 	}
-	regions, err := allRegions(d.store, p.Manifest)
-	r := &node.Restore{At: p.At}
+	return restoreOf(d.store, p.Manifest)
+}
+
+func restoreOf(from PartReader, m *checkpoint.Manifest) (*node.Restore, error) {
+	regions, err := allRegions(from, m)
+	r := &node.Restore{At: m.At}
 	for _, g := range regions {
 		r.Regions = append(r.Regions, g.Read)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/checkpoint"
@@ -23,6 +24,8 @@ type Writer struct {
 	// after is the highest checkpoint number that was used before.
 	after    uint64
 	archiver *archiver
+	// opened is the store once it is open, for readers that must not wait for a commit.
+	opened atomic.Pointer[checkpoint.Store]
 
 	// storing is held to open the store, to commit and to begin a part: the store only compacts between parts.
 	storing sync.Mutex
@@ -40,7 +43,7 @@ type Writer struct {
 // NewWriter returns a Writer for a run that starts at a point. If the store is not open, the first checkpoint creates it.
 func (d *Dir) NewWriter(run Run, start Point, notify func(string)) (w *Writer, err error) {
 	w = &Writer{dir: d, run: run, start: start, began: time.Now(), notify: notify, after: d.Settings.After, changed: make(chan struct{})}
-	if d.store != nil {
+	if w.opened.Store(d.store); d.store != nil {
 		w.after = max(w.after, d.store.Next()-1)
 	}
 	if start.Manifest != nil {
@@ -64,6 +67,7 @@ func (w *Writer) open() (s *checkpoint.Store, err error) {
 	defer w.storing.Unlock()
 	if w.dir.store == nil {
 		err = w.dir.OpenStore(false)
+		w.opened.Store(w.dir.store)
 	}
 	return w.dir.store, err
 }

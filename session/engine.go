@@ -32,6 +32,8 @@ type engine struct {
 	saver    *saver
 	began    time.Time
 	last     atomic.Pointer[Progress]
+	// lens is used only with a view.
+	lens node.Lens
 
 	// steering is held while a change is sent on steer; speed is the last that the engine has taken.
 	steering sync.Mutex
@@ -41,7 +43,7 @@ type engine struct {
 
 func newEngine(w *workspace, publish func(Progress)) *engine {
 	e := &engine{w: w, publish: publish, steer: make(chan node.Speed)}
-	e.speed.Store(&node.Speed{Pace: w.plan.Pace})
+	e.speed.Store(&node.Speed{Pace: w.plan.Pace, Paused: w.Paused})
 	return e
 }
 
@@ -80,6 +82,9 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	w, p := e.w, e.w.plan
 	o = node.Options{Trace: p.Traces(), Bins: p.Bins(), Pace: p.Pace, Steer: e.steer, Progress: e.report, StopWait: stopWait}
+	if w.View != nil {
+		o.Lens, o.Paused = &e.lens, w.Paused
+	}
 	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program.Limits.Lookahead)
 	if o.Balance, err = loadbalance.ParsePolicy(p.Spec.Balance); err != nil {
 		return o, err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/api"
@@ -13,6 +14,7 @@ import (
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
+	"github.com/simnode/simnode/view"
 )
 
 // backend executes a run that has been opened. It can be steered once it has reported progress.
@@ -43,6 +45,8 @@ type local struct {
 	ended     context.Context
 	summary   *summary.Summary
 	err       error
+	// job is set once the run is in a view.
+	job atomic.Pointer[viewJob]
 
 	mu       sync.Mutex
 	progress Progress
@@ -110,6 +114,9 @@ func (r *local) carryOut(ctx context.Context, w *workspace) (*summary.Summary, e
 	if r.backend = newEngine(w, r.publish); w.plan.Spec.Nodes > 0 {
 		r.backend = &nodes{w: w, publish: r.publish}
 	}
+	if w.View != nil {
+		r.show(w)
+	}
 	r.publish(Progress{Phase: control.Initialising, Now: w.start.At, End: w.plan.Program.End})
 	stopped := make(chan time.Time, 1)
 	unwatch := context.AfterFunc(ctx, func() { stopped <- time.Now() })
@@ -123,13 +130,35 @@ func (r *local) carryOut(ctx context.Context, w *workspace) (*summary.Summary, e
 
 func (r *local) publish(p Progress) {
 	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.progress.Phase == control.Initialising && p.Phase != control.Initialising {
+	begins := r.progress.Phase == control.Initialising && p.Phase != control.Initialising
+	if begins {
 		close(r.running)
 	}
 	r.progress = p
 	close(r.changed)
 	r.changed = make(chan struct{})
+	r.mu.Unlock()
+	if begins && r.job.Load() != nil {
+		r.workspace.View.ready()
+	}
+}
+
+// latest returns the last progress, or that of the end.
+func (r *local) latest() Progress {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.ended.Err() != nil {
+		return r.final(r.progress)
+	}
+	return r.progress
+}
+
+// failure returns the error of a run that has ended, and nil until then.
+func (r *local) failure() error {
+	if r.ended.Err() == nil {
+		return nil
+	}
+	return r.err
 }
 
 func (r *local) Follow(ctx context.Context, see func(Progress)) error {
@@ -140,6 +169,9 @@ func (r *local) Follow(ctx context.Context, see func(Progress)) error {
 		if r.ended.Err() != nil {
 			see(r.final(p))
 			return nil
+		}
+		if j := r.job.Load(); j != nil {
+			p = j.current(ctx, p)
 		}
 		see(p)
 		select {
@@ -181,8 +213,25 @@ func (r *local) steer(ctx context.Context, f func(backend, context.Context) erro
 	return err
 }
 
-func (r *local) Pause(ctx context.Context) error    { return r.steer(ctx, backend.Pause) }
-func (r *local) Continue(ctx context.Context) error { return r.steer(ctx, backend.Continue) }
+func (r *local) Pause(ctx context.Context) error { return r.command(ctx, "pause", backend.Pause) }
+func (r *local) Continue(ctx context.Context) error {
+	return r.command(ctx, "continue", backend.Continue)
+}
+
+// command steers through the viewer if this process has one for the run, since it may be leading the run.
+func (r *local) command(ctx context.Context, action string, direct func(backend, context.Context) error) error {
+	return r.steer(ctx, func(b backend, ctx context.Context) error {
+		j := r.job.Load()
+		if _, here := b.(*engine); !here || j == nil {
+			return direct(b, ctx)
+		}
+		if r.ended.Err() != nil {
+			return ErrEnded
+		}
+		_, err := j.viewer().Control(ctx, view.Command{Action: action})
+		return err
+	})
+}
 
 func (r *local) SetPace(ctx context.Context, pace float64) error {
 	if err := lbts.CheckPace(pace); err != nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/view"
 )
 
 // nodes is the backend that runs a Job on a temporary cluster of local processes. They write their checkpoints through
@@ -187,6 +188,24 @@ func (n *nodes) requestSave(ctx context.Context) (uint64, error) {
 		return 0, err
 	}
 	return c.Number, nil
+}
+
+// view passes a call on to the job's view. If the nodes cannot answer because the job has ended, it waits until ctx is done.
+func (n *nodes) view(ctx context.Context, c view.Call) (data []byte, err error) {
+	if n.final.Load() == nil {
+		lost := n.ask(ctx, func(client *api.Client) error {
+			data, err = client.View(ctx, n.ID, c)
+			return nil // to try again is up to the caller: a step must not be taken twice
+		})
+		if err = cmp.Or(lost, err); err != nil && !errors.As(err, new(*api.Error)) {
+			err = api.Errorf(api.Unavailable, "the nodes do not answer: %v", err)
+		}
+		if err == nil || n.final.Load() == nil {
+			return data, err
+		}
+	}
+	<-ctx.Done()
+	return nil, ctx.Err()
 }
 
 // halt stops the job. It returns nil if the job is going to end with results, and otherwise how the run ends.

@@ -44,6 +44,10 @@ type Options struct {
 	At          uint64
 	Checkpoints saved.Policy
 
+	// View shows the run, during it and after its end. Paused begins it paused, before its first event, and needs a View.
+	View   *View
+	Paused bool
+
 	// Key makes it harmless to repeat Submit: while the cluster keeps a job with this key, that job is returned.
 	Key string
 	// Patience is how long Submit waits for a cluster that is not there yet.
@@ -76,6 +80,10 @@ func (o *Options) check() error {
 		return usage.Errorf("checkpoints and resuming need --data, the directory for checkpoints")
 	case o.Checkpoints.Never && o.Data != "":
 		return usage.Errorf("--checkpoint-every none requires --nodes without --data; to take only a final checkpoint, use a long interval such as 1000d")
+	case o.Paused && o.View == nil:
+		return usage.Errorf("--paused needs --view, through which the run is continued")
+	case o.Paused && o.Nodes > 0:
+		return usage.Errorf("--paused cannot be used with --nodes: pause the run once it has begun, and go back with goto 0")
 	case o.HungAfter < 0:
 		return usage.Errorf("HungAfter is %v: use a positive duration, or 0 for the default", o.HungAfter)
 	case o.Nodes < 0 || o.Nodes > supervisor.MaxNodes:

@@ -51,7 +51,7 @@ func (w *workspace) open(ctx context.Context) (err error) {
 		return err
 	}
 	load := Pack
-	if w.Data == "" && w.Nodes == 0 {
+	if w.Data == "" && w.Nodes == 0 && w.View == nil {
 		load = Load
 	}
 	if w.plan, err = load(ctx, w.Options); err != nil {

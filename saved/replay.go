@@ -1,0 +1,60 @@
+package saved
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/view"
+)
+
+// Origins lists the checkpoints that a view can replay the run from. They can still be read after the directory is closed.
+func (w *Writer) Origins(context.Context) ([]view.Checkpoint, error) {
+	if s := w.opened.Load(); s != nil {
+		return w.dir.origins(s), nil
+	}
+	return nil, nil
+}
+
+// origins lists the checkpoints in a store that were not abandoned.
+func (d *Dir) origins(s *checkpoint.Store) (list []view.Checkpoint) {
+	for _, m := range s.Manifests() {
+		if d.Settings.isAbandoned(m.Number) {
+			continue
+		}
+		list = append(list, view.Checkpoint{Number: m.Number, At: m.At, Read: func(_ context.Context, restore func(*node.Restore, []byte) error) error {
+			if err := readOrigin(s, m, restore); !errors.Is(err, checkpoint.ErrClosed) {
+				return err
+			}
+			again, err := checkpoint.Open(d.storeOptions(true)) // only for this, so that the run can be resumed meanwhile
+			if err != nil {
+				return err
+			}
+			defer again.Close()
+			return readOrigin(again, m, restore)
+		}})
+	}
+	return list
+}
+
+func readOrigin(s *checkpoint.Store, m *checkpoint.Manifest, restore func(*node.Restore, []byte) error) error {
+	there, err := s.Manifest(m.Number)
+	if err != nil {
+		return err
+	}
+	if !slices.EqualFunc(there.Parts, m.Parts, func(a, b checkpoint.PartRef) bool { return a.Root == b.Root }) {
+		return fmt.Errorf("checkpoint %d has been replaced by that of another run", m.Number)
+	}
+	recording, err := recordingOf(s, m)
+	if err != nil {
+		return err
+	}
+	regions, err := restoreOf(s, m)
+	if err != nil {
+		return err
+	}
+	return restore(regions, recording.State)
+}

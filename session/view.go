@@ -1,0 +1,151 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"net"
+	"os"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/usage"
+)
+
+// closeWait is how long a View that closes waits for answers under way.
+const closeWait = time.Second
+
+// View serves the live view of runs on this machine, and the cluster API with each of them as a job. Runs come into it
+// through Options.View, and stay after their end.
+type View struct {
+	// Address is the HOST:PORT that clients use.
+	Address string
+	// Token is what they need unless the view listens on loopback only; then it is empty.
+	Token string
+
+	server *api.Server
+	// ready is called once, when there is something to see.
+	ready   func()
+	shows   atomic.Bool
+	working sync.WaitGroup
+
+	mu   sync.Mutex
+	jobs []*viewJob
+	// users counts the calls under way, and used is when the last one ended.
+	users int
+	used  time.Time
+}
+
+// OpenView listens on HOST:PORT, HOST, :PORT or PORT. The default host is loopback, and the default port that of the API
+// or, if that is taken, a free one. Unless it is nil, ready is called before the first event of the first run.
+func OpenView(address string, ready func(*View)) (*View, error) {
+	l, err := listen(address)
+	if err != nil {
+		return nil, usage.Errorf("the view cannot listen on %q: %w; specify another HOST:PORT, or port 0 for a free one", address, err)
+	}
+	at := l.Addr().(*net.TCPAddr)
+	v, access := &View{Address: at.String()}, api.Access{Open: true}
+	if !at.IP.IsLoopback() {
+		v.Token, access.Open = rand.Text(), false
+		if access.Tokens, err = api.ParseTokens([]byte("operate " + v.Token)); err != nil {
+			return nil, cmp.Or(err, l.Close())
+		}
+	}
+	if at.IP.IsUnspecified() {
+		host, _ := os.Hostname()
+		v.Address = net.JoinHostPort(cmp.Or(host, "localhost"), strconv.Itoa(at.Port))
+	}
+	v.ready = sync.OnceFunc(func() {
+		if v.shows.Store(true); ready != nil {
+			ready(v)
+		}
+	})
+	v.server = api.New(api.Config{Backend: viewBackend{v}, Access: access})
+	v.working.Go(func() { _ = v.server.Serve(l) }) // a listener that fails must not end a run
+	return v, nil
+}
+
+func listen(address string) (net.Listener, error) {
+	host, port, err := net.SplitHostPort(address)
+	switch {
+	case err == nil:
+	case strings.Trim(address, "0123456789") == "":
+		port = address
+	default:
+		host = strings.Trim(address, "[]")
+	}
+	if host = cmp.Or(host, "127.0.0.1"); port == "" {
+		if l, err := net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(api.DefaultPort))); err == nil {
+			return l, nil
+		}
+		port = "0"
+	}
+	return net.Listen("tcp", net.JoinHostPort(host, port))
+}
+
+// URL returns the address of the page, with the token if there is one.
+func (v *View) URL() string {
+	if v.Token != "" {
+		return "http://" + v.Address + "/#token=" + v.Token
+	}
+	return "http://" + v.Address + "/"
+}
+
+// Shows reports whether there is something to see, which there is not after a run that could not begin.
+func (v *View) Shows() bool { return v.shows.Load() }
+
+// Idle returns for how long nobody has looked at a run, steered it through its view or watched it. That is Forever if
+// nobody ever has.
+func (v *View) Idle() time.Duration {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	switch {
+	case v.users > 0:
+		return 0
+	case v.used.IsZero():
+		return Forever
+	}
+	return time.Since(v.used)
+}
+
+// use counts a call until done is called.
+func (v *View) use() (done func()) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.users++
+	return func() {
+		v.mu.Lock()
+		defer v.mu.Unlock()
+		v.users, v.used = v.users-1, time.Now()
+	}
+}
+
+// add makes a run the next job.
+func (v *View) add(j *viewJob) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	j.id, j.added = fmt.Sprintf("job-%d", len(v.jobs)+1), time.Now()
+	v.jobs = append(v.jobs, j)
+}
+
+func (v *View) list() []*viewJob {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.jobs
+}
+
+// Close stops serving and ends all replays. Call it when the runs have ended.
+func (v *View) Close() {
+	ctx, cancel := context.WithTimeout(context.Background(), closeWait)
+	defer cancel()
+	_ = v.server.Shutdown(ctx) // what is not answered by then is cut off
+	for _, j := range v.list() {
+		j.close()
+	}
+	v.working.Wait()
+}

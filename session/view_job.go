@@ -1,0 +1,223 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/view"
+)
+
+// viewJob is a run in a View.
+type viewJob struct {
+	id, name string
+	added    time.Time
+	spec     control.Spec
+	run      *local
+	out      string
+	// viewer returns that of a run in this process. Nodes have their own, so for them it must wait until the run has ended.
+	viewer func() *view.Viewer
+	// saving counts the checkpoints that are asked for.
+	saving atomic.Int32
+
+	mu sync.Mutex
+	// files are opened when they are first listed, so that a client can fetch them into the very directory that they are in.
+	files map[string]*os.File
+}
+
+// sourceOf returns what any view of a plan needs. The plan must be packed.
+func sourceOf(p *Plan, models []sim.Model) view.Source {
+	name, bundle, spec := p.Name, p.Bundle, p.Spec
+	return view.Source{Title: p.Title, Setup: func() (*sim.Program, error) {
+		again, err := Unpack(name, bundle, models, spec)
+		if err != nil {
+			return nil, err
+		}
+		return again.Program, nil
+	}}
+}
+
+// show puts a run that has been opened into its view.
+func (r *local) show(w *workspace) {
+	j := &viewJob{name: ScenarioName(w.plan.Name), spec: w.plan.Spec, run: r, out: w.out}
+	source := sourceOf(w.plan, w.Models)
+	if j.spec.Checkpoints = (control.Checkpoints{}); w.dir != nil {
+		j.spec.Checkpoints, source.Checkpoints = w.policy.Job(), w.writer.Origins
+	}
+	if e, ok := r.backend.(*engine); ok {
+		run := engineRun{r, e}
+		source.Run, source.Records = run, run.records
+	}
+	j.viewer = sync.OnceValue(func() *view.Viewer {
+		if source.Run == nil {
+			source.Reached = r.latest().Now
+		}
+		return view.New(source)
+	})
+	r.job.Store(j)
+	w.View.add(j)
+}
+
+// serve answers a call of the view, as soon as the run is set up.
+func (j *viewJob) serve(ctx context.Context, c view.Call) (data []byte, err error) {
+	r := j.run
+	err = r.steer(ctx, func(b backend, ctx context.Context) (err error) {
+		if n, ok := b.(*nodes); ok {
+			data, err = n.view(ctx, c)
+		}
+		return err
+	})
+	switch {
+	case data != nil, err != nil && !errors.Is(err, ErrEnded):
+		return data, err
+	case errors.Is(r.failure(), ErrNotStarted):
+		return nil, api.Errorf(api.Conflict, "%v", ErrNotStarted)
+	}
+	return j.viewer().Serve(ctx, c)
+}
+
+// current corrects the progress of a run in this process by its view: a run that the viewer leads is held all the time, but
+// only paused when the view is.
+func (j *viewJob) current(ctx context.Context, p Progress) Progress {
+	e, ok := j.run.backend.(*engine)
+	if !ok || p.Phase != control.Running && p.Phase != control.Paused {
+		return p
+	}
+	steers := j.viewer().Steers()
+	st, _ := engineRun{j.run, e}.Status(ctx)
+	if steers {
+		s, err := j.viewer().State(ctx)
+		st.Paused = err == nil && (s.Phase == view.Paused || s.Phase == view.Ended)
+	}
+	if p.Phase, p.Now, p.Pace = control.Running, st.Now, st.Pace; st.Paused {
+		p.Phase = control.Paused
+	}
+	return p
+}
+
+// progress is what the API tells. For it, a run that was stopped is done: it cannot continue here.
+func (j *viewJob) progress(ctx context.Context) Progress {
+	p := j.run.latest()
+	if p.Phase == control.Suspended {
+		p.Phase, p.Reason = control.Done, j.run.err.Error()
+	}
+	return j.current(ctx, p)
+}
+
+func (j *viewJob) describe() *control.Job {
+	asked := j.saving.Load() > 0
+	p := j.progress(context.Background())
+	job := &control.Job{ID: j.id, Name: j.name, Spec: j.spec, Pace: p.Pace, Submitted: j.added.UnixMilli(), Phase: p.Phase, Epoch: 1, Asked: asked}
+	if p.Phase.Ended() {
+		job.Reason = p.Reason
+	}
+	if w := j.run.workspace.writer; w != nil && w.Newest() != nil {
+		job.Checkpoints = []control.Checkpoint{*w.Newest()}
+	}
+	return job
+}
+
+// results returns those of a run that has ended, with the files that are still there.
+func (j *viewJob) results() (r api.Results, err error) {
+	if j.run.err != nil {
+		return r, api.Errorf(api.Conflict, "%s has no results: %s", j.id, summary.OneLine(j.run.err.Error()))
+	}
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if j.files == nil {
+		j.files = map[string]*os.File{}
+	}
+	for _, path := range j.run.summary.Outputs {
+		name := filepath.Base(path)
+		if j.files[name] == nil && plainName(name) {
+			j.files[name], _ = os.Open(filepath.Join(j.out, name))
+		}
+		if info, err := j.files[name].Stat(); err == nil {
+			r.Files = append(r.Files, api.File{Name: name, Size: info.Size()})
+		}
+	}
+	r.Summary, err = j.run.summary.JSON()
+	return r, err
+}
+
+// open opens a file that results has listed.
+func (j *viewJob) open(name string) (io.ReadCloser, error) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	info, err := j.files[name].Stat()
+	if err != nil {
+		return nil, err
+	}
+	return io.NopCloser(io.NewSectionReader(j.files[name], 0, info.Size())), nil
+}
+
+func (j *viewJob) close() {
+	j.viewer().Close()
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	for _, f := range j.files {
+		_ = f.Close() // it was only read
+	}
+}
+
+// engineRun is the engine as a viewer's Run. It is over once its files are written.
+type engineRun struct {
+	run    *local
+	engine *engine
+}
+
+func (r engineRun) change(ctx context.Context, edit func(*node.Speed)) error {
+	err := r.run.steer(ctx, func(_ backend, ctx context.Context) error { return r.engine.change(ctx, edit) })
+	if errors.Is(err, ErrEnded) {
+		return view.ErrGone
+	}
+	return err
+}
+
+func (r engineRun) Hold(ctx context.Context, until sim.Time) error {
+	return r.change(ctx, func(s *node.Speed) { s.Paused, s.Until = true, until })
+}
+
+func (r engineRun) Continue(ctx context.Context) error {
+	return r.change(ctx, func(s *node.Speed) { s.Paused, s.Until = false, 0 })
+}
+
+func (r engineRun) SetPace(ctx context.Context, pace float64) error {
+	return r.change(ctx, func(s *node.Speed) { s.Pace = pace })
+}
+
+func (r engineRun) Status(context.Context) (view.Status, error) {
+	s, speed := view.Status{Over: r.run.ended.Err() != nil}, *r.engine.speed.Load()
+	if s.Over && r.run.err != nil && !errors.As(r.run.err, new(*StoppedError)) {
+		s.Problem = r.run.err.Error()
+	}
+	p, _ := r.engine.lens.Progress()
+	s.Now, s.Pace, s.Paused, s.Held = p.Now, speed.Pace, speed.Paused, p.Held && p.Speed == speed
+	return s, nil
+}
+
+func (r engineRun) Look(_ context.Context, q node.Question) (*node.Answer, error) {
+	a, err := r.engine.lens.Look(q)
+	if errors.Is(err, node.ErrNotRunning) && r.run.ended.Err() != nil {
+		return nil, view.ErrGone
+	}
+	return a, err
+}
+
+func (r engineRun) records(_ context.Context, q record.Query) (*record.Glance, error) {
+	if r.engine.recorder == nil { // the run has failed to open it
+		return nil, view.ErrGone
+	}
+	return r.engine.recorder.Glance(q), nil
+}
