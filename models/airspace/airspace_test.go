@@ -227,7 +227,7 @@ func drawJob(t *rapid.T) job {
 
 func TestEqualsBruteForce(t *testing.T) {
 	var conflicts, hits int
-	rapid.Check(t, func(t *rapid.T) {
+	compare := func(t *rapid.T) {
 		j := drawJob(t)
 		j.regions = 1
 		one := j.run(t)
@@ -258,9 +258,13 @@ func TestEqualsBruteForce(t *testing.T) {
 			}
 			checkTotals(t, got, radars, wantHits)
 		}
-	})
-	if conflicts < 10 || hits < 500 {
-		t.Errorf("only %d conflicts and %d detections were compared", conflicts, hits)
+	}
+	// A round may happen to draw little traffic.
+	for round := 0; conflicts < 10 || hits < 500; round++ {
+		if round == 20 {
+			t.Fatalf("only %d conflicts and %d detections were compared", conflicts, hits)
+		}
+		rapid.Check(t, compare)
 	}
 }
 
