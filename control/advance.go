@@ -32,6 +32,7 @@ func (c *Coordinator) advance() {
 	if c.handingOver() || c.suspended() {
 		return
 	}
+	c.steer()
 	floor := r.reached()
 	c.schedule(floor)
 	r.pressBalance()
@@ -86,7 +87,7 @@ func (r *run) restrain(now time.Duration) {
 		r.pace.Lift(r.cap)
 	}
 	r.press()
-	braked := r.job.Phase == Paused || r.job.Phase == Suspending || r.heldForHandOver()
+	braked := r.job.Phase == Paused && !r.steered || r.job.Phase == Suspending || r.heldForHandOver()
 	for i := range r.members {
 		braked = braked || r.members[i].asides.Backlog
 	}
@@ -173,7 +174,11 @@ func (r *run) useful(region int) (wanted, now bool) {
 
 // cutSoon brings the next cut forward to the largest bound given so far.
 func (r *run) cutSoon() {
-	r.cap = min(r.cap, max(r.reach(), r.cutAt.Add(1)))
+	least := r.cutAt.Add(1)
+	if r.resting() && r.cutAt > 0 {
+		least = r.cutAt // a run that is held at a cut is cut there again, so that no event runs
+	}
+	r.cap = min(r.cap, max(r.reach(), least))
 	r.pace.Lift(r.cap)
 }
 

@@ -148,7 +148,7 @@ func (r *run) unadopted() bool {
 
 // pressBalance brings a cut about where the load calls for a plan, or the log has taken a map late.
 func (r *run) pressBalance() {
-	if (r.unadopted() || r.balance.Urgent()) && !r.braked && !r.halted && r.failure == nil {
+	if (r.unadopted() || r.balance.Urgent()) && !r.braked && !r.resting() && !r.halted && r.failure == nil {
 		r.cutSoon()
 	}
 }

@@ -19,6 +19,7 @@ type Coordinator struct {
 	term    uint64
 	run     *run
 	unsaved unsaved
+	hold    holding
 	counts  CoordinatorCounts
 	// strikes counts how often each node was lost since the last job began; never iterated.
 	strikes map[string]int
@@ -90,8 +91,11 @@ func (c *Coordinator) take(in Input) {
 	case Lead:
 		c.leading, c.term, c.run, c.unsaved = true, in.Term, nil, unsaved{}
 		c.proposed, c.proposals, c.waiting, c.awaySince = asking{}, 0, "", -1
+		c.hold = holding{}
 	case Follow:
 		c.leading, c.run = false, nil
+	case Hold:
+		c.hold.replace(in)
 	case Heard:
 		if c.run != nil && ForCoordinator(in.Message) {
 			c.hear(in)
@@ -111,6 +115,7 @@ func (c *Coordinator) drive() {
 		return
 	}
 	job := c.state.Current()
+	c.hold.expire(c.state, job)
 	if job == nil || !job.Away {
 		c.awaySince = -1
 	}

@@ -53,6 +53,10 @@
 // the first failure in the order of events ends the run. Each of these is worked out anew from what the
 // members state, so another coordinator comes to the same.
 //
+// A Hold lets a paused job go on to an exact time, through cuts and checkpoints, or to its end. It takes the place of the
+// pace. Only the coordinator knows of it: the job returns to that time after a recovery, and under another coordinator it
+// is merely paused.
+//
 // A member that has begun a cut or the end binds the next coordinator: what one has begun all complete.
 // What a coordinator said and nobody has begun is void, since it is refused once the next one is assumed.
 //

@@ -12,7 +12,7 @@ import (
 // keepPace lets a run go on as far as its pace allows at a time. A pause, or what is queued up, does not count.
 func (r *run) keepPace(now time.Duration) {
 	switch {
-	case r.step != going:
+	case r.step != going, r.steered:
 	case r.pace.Factor() != r.job.Pace:
 		if !r.halted && !r.saves.pressed { // else the run is on its way to a cut that no pace may hold up
 			r.pace = lbts.NewPace(r.job.Pace, max(r.reach(), min(r.reached(), r.shape.End)), now)

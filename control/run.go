@@ -49,8 +49,9 @@ type run struct {
 	// braked says that no bounds beyond brake are given: a pause, or a member with a backlog.
 	braked bool
 	brake  sim.Time
-	// pace bounds it by the time that has passed.
-	pace lbts.Pace
+	// pace bounds it by the time that has passed or, while it is steered, by a Hold.
+	pace    lbts.Pace
+	steered bool
 	// horizon bounds it by how fast the floor moves.
 	horizon lbts.Horizon
 	// halted says that cap is where a run that was stopped ends, since haltedAt.
@@ -467,7 +468,10 @@ func (c *Coordinator) resume() {
 		return
 	}
 	// What was recorded must not be beyond a later checkpoint, so the run is not held back before that again.
-	r.pace = lbts.NewPace(r.job.Pace, max(r.reach(), r.members[r.job.Recorder].frozen.Floor), c.clock.now)
+	least := max(r.reach(), r.members[r.job.Recorder].frozen.Floor)
+	if r.pace = lbts.NewPace(r.job.Pace, least, c.clock.now); c.hold.Job == r.job.ID {
+		c.holdFrom(least)
+	}
 	r.horizon = lbts.NewHorizon(c.cfg.Horizon, len(r.job.Owner), r.solver.Floor(), c.clock.now)
 	for i := range r.members {
 		r.members[i].frozen, r.members[i].full = nil, nil

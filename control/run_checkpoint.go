@@ -86,8 +86,8 @@ func (c *Coordinator) schedule(floor sim.Time) {
 		s.due = false
 		return
 	}
-	// A run that stands still needs no other checkpoint of the same time.
-	wall := spec.Every > 0 && floor > r.savedAt() && c.clock.now-s.since >= r.job.saveEvery()
+	// A run that stands still needs no other checkpoint of the same time, and one that is held at its start needs none.
+	wall := spec.Every > 0 && floor > r.savedAt() && (floor > 0 || !r.steered) && c.clock.now-s.since >= r.job.saveEvery()
 	s.due = c.clock.now >= s.notBefore && (wall || r.handOverDue() || r.job.Asked || r.job.Phase == Suspending || s.simAt <= floor)
 	if (s.due || spec.EverySim > 0) && !r.numbered() {
 		c.takeNumber()

@@ -87,7 +87,7 @@ func (m *member) lastSaid() string {
 // watchFloor tells of a run that stands still.
 func (c *Coordinator) watchFloor() {
 	r := c.run
-	if r.step != going || r.braked || r.floorNoted || c.clock.now-r.floorSince < 5*c.cfg.SilentAfter {
+	if r.step != going || r.braked || r.resting() || r.floorNoted || c.clock.now-r.floorSince < 5*c.cfg.SilentAfter {
 		return
 	}
 	r.floorNoted = true
@@ -134,7 +134,7 @@ func (c *Coordinator) awaited() string {
 	var who []string
 	switch r.step {
 	case going:
-		if r.braked {
+		if r.braked || r.resting() {
 			return r.braking()
 		}
 		who = r.holders()

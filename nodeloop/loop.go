@@ -115,7 +115,7 @@ func (l *Loop) route(in control.Input) {
 			l.forCoord.add(in)
 			return
 		}
-	case control.Lead, control.Follow, control.Members:
+	case control.Lead, control.Follow, control.Members, control.Hold:
 		l.forCoord.add(in)
 		return
 	case control.Applied, control.Tick:
