@@ -512,6 +512,9 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 	case to == control.Suspending && j.Phase == control.Suspended:
 		return nil
 	case j.Phase == to:
+		if b, ok := s.config.Backend.(Steerer); ok && to == control.Paused {
+			b.Steer(ctx, id, to)
+		}
 		return nil
 	case j.Phase.Ended():
 		return wireError(Errorf(Conflict, "%s has ended (%s) and cannot be %s", id, j.Phase, verb))

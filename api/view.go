@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/view"
 	"github.com/simnode/simnode/web"
 )
@@ -24,6 +25,12 @@ const (
 	// maxViewAnswer bounds what a client takes in.
 	maxViewAnswer = 256 << 20
 )
+
+// Steerer is a Backend whose jobs may count as paused while their view moves them on, as it does to find a breakpoint.
+type Steerer interface {
+	// Steer has the job's view pause or resume it, and reports false if no view steers the job.
+	Steer(ctx context.Context, job string, to control.Phase) bool
+}
 
 // isViewControl reports whether a path is that of the view's only call that steers.
 func isViewControl(path string) bool {
