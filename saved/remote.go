@@ -68,6 +68,8 @@ type Brief struct {
 	Wall  time.Duration
 	// After is Writer.After.
 	After uint64
+	// Paused says that the job is to be held before its first event, for its view to continue it.
+	Paused bool
 }
 
 // Service lets other processes on this machine use a Writer.

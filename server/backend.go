@@ -52,8 +52,15 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 		if job.After = p.After; p.Start != nil {
 			job.From = control.NewOrigin("the run directory", *p.Start)
 		}
+		if p.Paused {
+			job.Pace = standstill
+		}
 	}
-	return b.enqueue(ctx, job, s.Bundle)
+	id, err := b.enqueue(ctx, job, s.Bundle)
+	if err == nil && job.Pace == standstill {
+		b.group.Go(func() { b.pauseAtStart(id, pace) })
+	}
+	return id, err
 }
 
 // enqueue puts a job and its bundle into the log, and returns the job's ID.
@@ -342,6 +349,9 @@ func (b backend) changed(ctx context.Context, job *control.Job, news <-chan stru
 
 // Move implements api.Backend.
 func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
+	if b.Steer(ctx, id, to) {
+		return nil
+	}
 	_, err := b.order(ctx, control.Command{Move: &control.Move{Job: id, To: to}})
 	return err
 }
@@ -489,6 +499,16 @@ func (n *Node) serve(ctx context.Context, q *question) (*answer, error) {
 	case askFile:
 		data, err := n.store.read(q.Job, q.File, q.Offset)
 		return &answer{Data: data}, err
+	case askView:
+		return n.serveView(ctx, q.Job, q.Call)
+	case askSteer:
+		return n.serveSteer(ctx, q.Job, q.To)
+	case askLook:
+		return n.exec.look(ctx, q)
+	case askGlance:
+		return n.exec.glance(q)
+	case askPart, askChunks:
+		return n.exec.stored(q)
 	}
 	return nil, api.Errorf(api.Invalid, "node %s does not support request %q: it may be running another version", n.config.Name, q.Ask)
 }

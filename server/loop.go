@@ -46,6 +46,9 @@ type loop struct {
 	// woken says that the executor has something to collect.
 	woken  atomic.Bool
 	signal chan struct{}
+	// asks are where to send the coordinator's position. ended is closed when nobody does any more.
+	asks  chan chan control.Position
+	ended chan struct{}
 
 	mu     sync.Mutex
 	turned *sync.Cond
@@ -79,7 +82,7 @@ func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Lo
 	cfg.Horizon = cmp.Or(cfg.Horizon, 250*time.Millisecond)
 	l := &loop{
 		agent: control.NewAgent(self, boot, cfg, exec), coord: control.NewCoordinator(self, cfg), exec: exec,
-		log: log, start: time.Now(), signal: make(chan struct{}, 1),
+		log: log, start: time.Now(), signal: make(chan struct{}, 1), asks: make(chan chan control.Position), ended: make(chan struct{}),
 	}
 	l.turned = sync.NewCond(&l.mu)
 	l.answers = prometheus.NewHistogram(prometheus.HistogramOpts{
@@ -170,6 +173,10 @@ func (l *loop) run(ctx context.Context) {
 			for l.take() {
 				l.turn()
 			}
+		case to := <-l.asks:
+			l.take()
+			l.turn()
+			to <- l.coord.Position()
 		case <-retry.C:
 			l.turn()
 		case <-tick.C:
@@ -185,7 +192,21 @@ func (l *loop) run(ctx context.Context) {
 	}
 }
 
+// position returns that of the coordinator, once it has taken all inputs that were put before.
+func (l *loop) position(ctx context.Context) (control.Position, error) {
+	to := make(chan control.Position, 1)
+	select {
+	case l.asks <- to:
+		return <-to, nil
+	case <-l.ended:
+		return control.Position{}, context.Canceled
+	case <-ctx.Done():
+		return control.Position{}, ctx.Err()
+	}
+}
+
 func (l *loop) close() {
+	close(l.ended)
 	l.mu.Lock()
 	l.over = true
 	l.turned.Broadcast()

@@ -27,7 +27,7 @@ import (
 )
 
 // Protocol is the version of what nodes say to one another. Nodes of another one are refused.
-const Protocol = 5
+const Protocol = 6
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -54,6 +54,8 @@ type Node struct {
 	drain   *drain
 	sweeper *sweeper
 	crews   crews
+	views   views
+	bundles bundles
 	// adopting is held while results of another node are copied here.
 	adopting sync.Mutex
 	// unwatch ends the watch of the disk.
@@ -119,7 +121,8 @@ func (n *Node) begin(ctx context.Context) error {
 	c := &n.config
 	n.orders.more = make(chan struct{}, 1)
 	n.peers = newPeers(n.ctx, n.log, n.serve)
-	n.asked, n.sweeper = &far{Node: n}, newSweeper(n)
+	n.peers.last = uint64(time.Now().UnixNano()) // a late answer to the process before must match no question
+	n.asked, n.sweeper, n.views.node = &far{Node: n}, newSweeper(n), n
 	n.exec = &executor{outside: outside{
 		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store, log: n.log,
 		input:   func(in control.Input) { n.loop.put(in) },
@@ -150,7 +153,10 @@ func (n *Node) begin(ctx context.Context) error {
 	c.Control.LostAfter = cmp.Or(c.Control.LostAfter, lostAfter)
 	n.loop = newLoop(c.Name, boot, c.Control, n.exec, n.log)
 	n.loop.propose = n.orders.put
-	n.machine = newMachine(func(s *control.State) { n.loop.put(control.Applied{State: s}) })
+	n.machine = newMachine(func(s *control.State) {
+		n.loop.put(control.Applied{State: s})
+		n.bundles.remember(s)
+	})
 	n.exec.bundle = n.bundle
 
 	door, err := net.Listen("tcp", c.API)
@@ -240,7 +246,10 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 			Follow:   n.follow,
 			Members:  n.members,
 			Received: n.received,
-			Replaced: func(peer, boot string) { n.log.Info("a node's process was replaced", "node", peer) },
+			Replaced: func(peer, boot string) {
+				n.log.Info("a node's process was replaced", "node", peer)
+				n.peers.cancelCalls(peer)
+			},
 		},
 	}
 	out.Link.Memory = &n.frames
@@ -278,6 +287,7 @@ func (n *Node) apiConfig() api.Config {
 func (n *Node) lead(term uint64) {
 	n.loop.put(control.Lead{Term: term})
 	n.sweeper.beginTerm()
+	n.views.lead(true)
 	n.log.Info("this node is the coordinator", "term", term)
 	if s := n.machine.state.Load(); s.Cluster != n.config.Cluster || s.ID == "" {
 		id := strings.ToLower(rand.Text()[:8])
@@ -288,6 +298,7 @@ func (n *Node) lead(term uint64) {
 func (n *Node) follow() {
 	n.loop.put(control.Follow{})
 	n.sweeper.endTerm()
+	n.views.lead(false)
 }
 
 func (n *Node) members(nodes []control.Node) {
@@ -492,6 +503,7 @@ func (n *Node) end(ctx context.Context) error {
 	done := make(chan struct{})
 	go func() {
 		n.group.Wait()
+		n.views.wait()
 		n.peers.wait()
 		n.crews.group.Wait()
 		close(done)

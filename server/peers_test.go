@@ -202,3 +202,32 @@ func TestLogFieldsOfGroups(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// A call of a view has no short limit, takes no slot of other questions, and is cancelled where it runs.
+func TestCallsOfViewsWaitAndCancel(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b, _ := twoPeers(t.Context(), func(ctx context.Context, q *question) (*answer, error) {
+			if q.Ask == askView {
+				<-ctx.Done()
+			}
+			return &answer{}, ctx.Err()
+		})
+		ctx, cancel := context.WithCancel(t.Context())
+		var group sync.WaitGroup
+		for range maxCalls {
+			group.Go(func() { _, _ = a.ask(ctx, "b", question{Ask: askView}) })
+		}
+		time.Sleep(10 * askFor)
+		if _, err := a.ask(ctx, "b", question{Ask: askView}); err == nil || !strings.Contains(err.Error(), "busy") {
+			t.Errorf("one call too many: %v", err)
+		}
+		if _, err := a.ask(ctx, "b", question{Ask: askFile}); err != nil {
+			t.Error(err)
+		}
+		cancel()
+		group.Wait()
+		if synctest.Wait(); len(b.calls) > 0 {
+			t.Errorf("%d calls go on", len(b.calls))
+		}
+	})
+}

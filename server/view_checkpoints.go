@@ -1,0 +1,141 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/view"
+)
+
+// chunksInAnswer is after how many bytes an answer takes no further chunk of a checkpoint.
+const chunksInAnswer = 8 << 20
+
+// checkpoints is view.Source.Checkpoints.
+func (j *viewedJob) checkpoints(context.Context) (list []view.Checkpoint, _ error) {
+	job, _, _ := j.job()
+	if job == nil || job.Phase.Ended() && j.node.config.Parent == nil { // nodes have removed them
+		return nil, nil
+	}
+	for _, c := range job.Checkpoints {
+		list = append(list, view.Checkpoint{Number: c.Number, At: c.At, Read: func(ctx context.Context, restore func(*node.Restore, []byte) error) error {
+			return j.read(ctx, &c, restore)
+		}})
+	}
+	return list, nil
+}
+
+// read is view.Checkpoint.Read.
+func (j *viewedJob) read(ctx context.Context, c *control.Checkpoint, restore func(*node.Restore, []byte) error) error {
+	from := &node.Restore{At: c.At}
+	var recording saved.Recording
+	for i := range c.Parts {
+		p, store, err := j.findPart(ctx, c, i)
+		if err == nil && i == c.Recorder {
+			recording, err = saved.ReadRecording(store, c.Number, i)
+		}
+		if err != nil {
+			return err
+		}
+		for _, g := range saved.Regions(store, p) {
+			from.Regions = append(from.Regions, g.Read)
+		}
+	}
+	j.node.log.Debug("a replay begins from a checkpoint", "job", j.id, "checkpoint", c.Number)
+	return restore(from, recording.State)
+}
+
+// findPart returns a part of a checkpoint, and a store that has it.
+func (j *viewedJob) findPart(ctx context.Context, c *control.Checkpoint, i int) (p *checkpoint.Part, store saved.PartReader, err error) {
+	part := &c.Parts[i]
+	if parent := j.node.config.Parent; parent != nil {
+		p, err = saved.CommittedPart(parent, c.Number, i, part.Root)
+		return p, parent, err
+	}
+	err = errors.New("no node has a copy")
+	for _, name := range []string{part.Member, part.Partner} {
+		if !j.node.nodes.there(name) {
+			continue
+		}
+		store = farStore{ctx, j.node, name, j.id}
+		if p, err = saved.CommittedPart(store, c.Number, i, part.Root); err == nil {
+			break
+		}
+	}
+	return p, store, err
+}
+
+// farStore is a saved.PartReader for what a node has stored of a job.
+type farStore struct {
+	ctx         context.Context
+	node        *Node
+	holder, job string
+}
+
+// Part implements saved.PartReader.
+func (s farStore) Part(number uint64, part int) (*checkpoint.Part, error) {
+	a, err := s.node.askNode(s.ctx, s.holder, question{Ask: askPart, Job: s.job, Number: number, Part: part})
+	if err != nil {
+		return nil, err
+	}
+	if a.Part == nil {
+		return nil, errIncomplete
+	}
+	return a.Part, nil
+}
+
+// Read implements saved.PartReader.
+func (s farStore) Read(number uint64, part, region int, yield func(number uint64, kind byte, data []byte) error) error {
+	for q := (question{Ask: askChunks, Job: s.job, Number: number, Part: part, Region: region}); ; {
+		a, err := s.node.askNode(s.ctx, s.holder, q)
+		if err != nil {
+			return err
+		}
+		for _, c := range a.Chunks {
+			if err := yield(c.Number, c.Kind, c.Data); err != nil {
+				return err
+			}
+		}
+		if q.Offset += int64(len(a.Chunks)); !a.More {
+			return nil
+		}
+	}
+}
+
+// stored answers askPart and askChunks.
+func (e *executor) stored(q *question) (*answer, error) {
+	k := e.keeper.Load()
+	if k == nil || k.Job() != q.Job {
+		return nil, api.Errorf(api.NotFound, "node %s has no checkpoints of %s open", e.self, q.Job)
+	}
+	store, err := k.Open()
+	if err != nil {
+		return nil, err
+	}
+	a := &answer{}
+	if q.Ask == askPart {
+		a.Part, err = store.Part(q.Number, q.Part)
+		return a, err
+	}
+	skip, size := q.Offset, 0
+	err = store.Read(q.Number, q.Part, q.Region, func(number uint64, kind byte, data []byte) error {
+		if skip--; skip >= 0 {
+			return nil
+		}
+		if a.More = size >= chunksInAnswer; a.More {
+			return errors.New("the answer is full")
+		}
+		size += len(data)
+		a.Chunks = append(a.Chunks, node.ImageChunk{Number: number, Kind: kind, Data: slices.Clone(data)})
+		return nil
+	})
+	if a.More {
+		err = nil
+	}
+	return a, err
+}

@@ -1,0 +1,280 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/view"
+)
+
+const (
+	// readyWithin is how long a look waits for a job that is being set up or recovered, and readyEvery how often it checks.
+	readyWithin, readyEvery = 3 * time.Second, 5 * time.Millisecond
+	// mostLooks is how often a look is taken that cuts keep disturbing.
+	mostLooks = 5
+)
+
+// viewedJob is a job as the view.Run of a viewer on the leader.
+type viewedJob struct {
+	node *Node
+	id   string
+	// life is that of the viewer. Commands for the log use it: one that is cancelled may yet take effect after the next.
+	life context.Context
+	// now is the sim.Time that the coordinator told last.
+	now atomic.Int64
+	// ended is the status of a job that has ended, whose result is costly to decode.
+	ended atomic.Pointer[view.Status]
+}
+
+// job returns the job with its state, or view.ErrGone if no members will answer for it.
+func (j *viewedJob) job() (*control.Job, *control.State, error) {
+	state := j.node.machine.state.Load()
+	job := state.Job(j.id)
+	if job == nil || job.Phase.Ended() || job.Phase == control.Suspended {
+		return job, state, view.ErrGone
+	}
+	return job, state, nil
+}
+
+// Status implements view.Run.
+func (j *viewedJob) Status(ctx context.Context) (view.Status, error) {
+	job, state, gone := j.job()
+	if gone != nil {
+		return j.lastStatus(job), nil
+	}
+	at, err := j.node.loop.position(ctx)
+	if err == nil && at.Job == j.id && job.Phase == control.Paused && !at.Steered {
+		// Without a hold, a paused job has no exact time.
+		j.node.loop.put(control.Hold{Job: j.id, Paused: state.Applied})
+		at, err = j.node.loop.position(ctx)
+	}
+	s := view.Status{Pace: job.Pace, Paused: job.Phase == control.Paused}
+	if at.Job == j.id {
+		j.now.Store(int64(at.Now))
+		s.Held = s.Paused && at.Held
+	}
+	s.Now = sim.Time(j.now.Load())
+	return s, err
+}
+
+// lastStatus is that of a job that has ended, is suspended or, if it is nil, has been forgotten.
+func (j *viewedJob) lastStatus(job *control.Job) view.Status {
+	if s := j.ended.Load(); s != nil {
+		return *s
+	}
+	s := view.Status{Over: true}
+	if job == nil {
+		return s
+	}
+	if c := job.Newest(); c != nil {
+		s.Now = c.At
+	}
+	if r, _ := decodeResult(job); r != nil {
+		s.Now = r.Reached
+	}
+	if seen := shown(job); seen.Phase == control.Failed {
+		s.Problem = seen.Reason
+	}
+	if job.Phase.Ended() {
+		j.ended.Store(&s)
+	}
+	return s
+}
+
+// Hold implements view.Run.
+func (j *viewedJob) Hold(ctx context.Context, until sim.Time) error {
+	for {
+		job, state, err := j.job()
+		switch {
+		case err != nil:
+			return err
+		case job.Phase == control.Running:
+			err = j.move(control.Paused)
+		case job.Phase == control.Initialising: // only a running job can be paused
+			sleep(ctx, readyEvery)
+			err = ctx.Err()
+		case job.Phase == control.Paused:
+			j.node.loop.put(control.Hold{Job: j.id, Until: until, Paused: state.Applied})
+			return nil
+		default: // it is about to be over
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// Continue implements view.Run.
+func (j *viewedJob) Continue(context.Context) error {
+	job, _, err := j.job()
+	if err != nil || job.Phase != control.Paused {
+		return err
+	}
+	return j.move(control.Running)
+}
+
+// move changes the job's phase, unless somebody else has just changed it.
+func (j *viewedJob) move(to control.Phase) error {
+	_, err := backend{j.node}.order(j.life, control.Command{Move: &control.Move{Job: j.id, To: to}})
+	if e, ok := errors.AsType[*api.Error](err); ok && e.Kind == api.Conflict {
+		return nil
+	}
+	return err
+}
+
+// SetPace implements view.Run.
+func (j *viewedJob) SetPace(_ context.Context, pace float64) error {
+	err := backend{j.node}.SetPace(j.life, j.id, pace)
+	if _, _, gone := j.job(); gone != nil {
+		return gone
+	}
+	return err
+}
+
+// ask calls do when all members can answer. It tries again for a while if they fail, since a recovery may be about to begin.
+func (j *viewedJob) ask(ctx context.Context, do func(*control.Job, control.Position) error) error {
+	for end := time.Now().Add(readyWithin); ; {
+		job, _, err := j.job()
+		if err != nil {
+			return err
+		}
+		at, err := j.node.loop.position(ctx)
+		if err != nil {
+			return err
+		}
+		err = api.Errorf(api.Unavailable, "%s is being set up, recovered or finished; try again in a moment", j.id)
+		if at.Job == j.id && at.Epoch == job.Epoch {
+			err = do(job, at)
+		}
+		if e, ok := errors.AsType[*api.Error](err); !ok || e.Kind != api.Unavailable || time.Now().After(end) {
+			return err
+		}
+		if !sleep(ctx, readyEvery) {
+			return ctx.Err()
+		}
+	}
+}
+
+// Look implements view.Run. Members answer at different moments, so an entity that moves to another one at a cut between
+// them is seen twice or not at all. Such a look is repeated, except for a frame of a running job, which the next one replaces.
+func (j *viewedJob) Look(ctx context.Context, q node.Question) (a *node.Answer, err error) {
+	for range mostLooks {
+		var again bool
+		err = j.ask(ctx, func(job *control.Job, before control.Position) (err error) {
+			if a, err = j.lookAtMembers(ctx, job, q); err != nil {
+				return err
+			}
+			after, err := j.node.loop.position(ctx)
+			cut := before.Cutting || after.Cut != before.Cut
+			again = cut && (q.Entity != 0 && a.Entity == nil || after.Held)
+			return err
+		})
+		if err != nil || !again {
+			break
+		}
+	}
+	return a, err
+}
+
+func (j *viewedJob) lookAtMembers(ctx context.Context, job *control.Job, q node.Question) (*node.Answer, error) {
+	answers, errs := make([]*answer, len(job.Members)), make([]error, len(job.Members))
+	var group sync.WaitGroup
+	for i, name := range job.Members {
+		group.Go(func() {
+			answers[i], errs[i] = j.node.askNode(ctx, name, question{Ask: askLook, Job: j.id, Epoch: job.Epoch, Look: &q})
+		})
+	}
+	group.Wait()
+	if err := cmp.Or(ctx.Err(), cmp.Or(errs...)); err != nil {
+		return nil, err
+	}
+	all := &node.Answer{}
+	for i, a := range answers {
+		if a.Look == nil {
+			return nil, errIncomplete
+		}
+		all.Merge(job.Members[i], a.Look)
+	}
+	return all, nil
+}
+
+// records is view.Source.Records.
+func (j *viewedJob) records(ctx context.Context, q record.Query) (g *record.Glance, err error) {
+	err = j.ask(ctx, func(job *control.Job, _ control.Position) error {
+		a, err := j.node.askNode(ctx, job.Members[job.Recorder], question{Ask: askGlance, Job: j.id, Epoch: job.Epoch, Glance: &q})
+		if err != nil {
+			return err
+		}
+		if g = a.Glance; g == nil {
+			return view.ErrGone
+		}
+		return nil
+	})
+	return g, err
+}
+
+// notHere is the error of a member that has no such task, or none that can be looked at.
+func (e *executor) notHere(job string) error {
+	return api.Errorf(api.Unavailable, "node %s cannot show %s at present; try again in a moment", e.self, job)
+}
+
+// asked returns the task that a question is about, or nil unless it is set up.
+func (e *executor) asked(q *question) *task {
+	if s := e.shown.Load(); s != nil && s.job.ID == q.Job && s.job.Epoch == q.Epoch && s.ready.Load() {
+		return s
+	}
+	return nil
+}
+
+// look answers for this member's regions.
+func (e *executor) look(ctx context.Context, q *question) (*answer, error) {
+	if q.Look == nil {
+		return nil, errIncomplete
+	}
+	s := e.asked(q)
+	if s == nil {
+		return nil, e.notHere(q.Job)
+	}
+	a, done := &answer{}, make(chan error, 1)
+	go func() { // it waits for a cut to end, or for the task to be dropped
+		done <- guard("a label or derived attribute of the model", func() (err error) {
+			a.Look, err = s.part.Look(*q.Look)
+			return err
+		})
+	}()
+	select {
+	case err := <-done:
+		if err == nil {
+			return a, nil
+		}
+		if !errors.Is(err, node.ErrNotRunning) {
+			return nil, api.Errorf(api.Conflict, "%v", err)
+		}
+	case <-ctx.Done():
+	}
+	return nil, e.notHere(q.Job)
+}
+
+// glance answers for the recording, if this member has it.
+func (e *executor) glance(q *question) (*answer, error) {
+	s := e.asked(q)
+	switch {
+	case q.Glance == nil:
+		return nil, errIncomplete
+	case s == nil:
+		return nil, e.notHere(q.Job)
+	case s.recording == nil:
+		return &answer{}, nil
+	}
+	return &answer{Glance: s.recording.recorder.Glance(*q.Glance)}, nil
+}

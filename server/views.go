@@ -1,0 +1,207 @@
+package server
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/view"
+)
+
+const (
+	// mostViewers is how many jobs are viewed at once, and mostReplayed how many entities a replay may have. Together they
+	// bound the memory that views take from the leader.
+	mostViewers  = 3
+	mostReplayed = 2_000_000
+	// viewerIdle is how long a viewer is kept without a call.
+	viewerIdle = 10 * time.Minute
+	// keptBundleBytes bounds the scenarios that a node remembers.
+	keptBundleBytes = control.MaxBundle
+)
+
+// views are the viewers of a node. There are none unless it leads.
+type views struct {
+	node *Node
+	// group are the goroutines that close viewers.
+	group sync.WaitGroup
+
+	mu      sync.Mutex
+	leading bool
+	// list has the viewer that was called last at its end.
+	list []*viewer
+}
+
+// viewer is the view of a job.
+type viewer struct {
+	*view.Viewer
+	job   string
+	ctx   context.Context
+	close context.CancelFunc
+	// called is guarded by the lock of views.
+	called time.Time
+}
+
+// lead is told whether this node leads.
+func (s *views) lead(leading bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, v := range s.list {
+		v.close()
+	}
+	s.leading, s.list = leading, nil
+}
+
+// wait waits until all viewers are closed, and lets no other be made.
+func (s *views) wait() {
+	s.lead(false)
+	s.group.Wait()
+}
+
+// find returns the viewer of a job, or nil.
+func (s *views) find(job string) *viewer {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.touch(job)
+}
+
+// touch is find with the lock held.
+func (s *views) touch(job string) *viewer {
+	s.list = slices.DeleteFunc(s.list, func(v *viewer) bool { return v.ctx.Err() != nil })
+	i := slices.IndexFunc(s.list, func(v *viewer) bool { return v.job == job })
+	if i < 0 {
+		return nil
+	}
+	v := s.list[i]
+	v.called, s.list = time.Now(), append(slices.Delete(s.list, i, i+1), v)
+	return v
+}
+
+// open returns the viewer of a job, which it makes if there is none.
+func (s *views) open(id string) (*viewer, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.leading {
+		return nil, errNoViewer
+	}
+	job, err := viewable(s.node.machine.state.Load(), id)
+	if err != nil {
+		return nil, err
+	}
+	if v := s.touch(id); v != nil {
+		return v, nil
+	}
+	bundle := s.node.bundle(job.Bundle)
+	if bundle == nil {
+		bundle = s.node.bundles.find(job.Bundle)
+	}
+	if bundle == nil {
+		return nil, api.Errorf(api.Conflict, "%s has ended and the coordinator no longer has its scenario: submit it again to view it", id)
+	}
+	if len(s.list) == mostViewers { // only one job is under way, so there is a viewer to spare
+		i := max(0, slices.IndexFunc(s.list, func(v *viewer) bool { return !s.needed(v) }))
+		s.list[i].close()
+		s.list = slices.Delete(s.list, i, i+1)
+	}
+	v := &viewer{job: id, called: time.Now()}
+	v.ctx, v.close = context.WithCancel(s.node.ctx)
+	v.Viewer = view.New(s.node.viewSource(v.ctx, job, bundle))
+	s.list = append(s.list, v)
+	s.group.Go(func() { s.keep(v) })
+	return v, nil
+}
+
+// viewable returns a job, or why it has no view.
+func viewable(state *control.State, id string) (*control.Job, error) {
+	job, current := state.Job(id), state.Current()
+	switch {
+	case job == nil:
+		return nil, api.Errorf(api.NotFound, "no job %q", id)
+	case job.Spec.Sweep:
+		return nil, api.Errorf(api.Conflict, "%s is a sweep, which has no view: submit one of its runs as a job", id)
+	case !job.Phase.Ended() && job.Phase != control.Suspended && current.ID != id:
+		return nil, api.Errorf(api.Conflict, "%s is queued behind %s: it can be viewed when it has its turn", id, current.ID)
+	}
+	return job, nil
+}
+
+// needed reports whether closing a viewer would change how its job goes on.
+func (s *views) needed(v *viewer) bool {
+	job := s.node.machine.state.Load().Job(v.job)
+	return job != nil && underWay(job) && v.Steers()
+}
+
+// keep closes a viewer when it is told to, is idle or has lost its job.
+func (s *views) keep(v *viewer) {
+	defer v.Close()
+	for sleep(v.ctx, time.Second) {
+		s.mu.Lock()
+		if s.node.machine.state.Load().Job(v.job) == nil || time.Since(v.called) > viewerIdle && !s.needed(v) {
+			v.close()
+		}
+		s.mu.Unlock()
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.list = slices.DeleteFunc(s.list, func(other *viewer) bool { return other == v })
+}
+
+// viewSource describes a job to a viewer that lives as long as ctx.
+func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) view.Source {
+	run := &viewedJob{node: n, id: job.ID, life: ctx}
+	return view.Source{
+		Title: job.Name, Run: run, Records: run.records, Checkpoints: run.checkpoints, MostEntities: mostReplayed,
+		Setup: func() (p *sim.Program, err error) {
+			err = guard("the setup of "+job.ID, func() error {
+				plan, err := session.Unpack(job.Name, bundle, n.config.Models, job.Spec)
+				if err == nil {
+					p = plan.Program
+				}
+				return err
+			})
+			return p, err
+		},
+	}
+}
+
+// bundles remembers the scenarios of the latest jobs. The log drops one when its job ends, and a view needs it afterwards.
+type bundles struct {
+	mu   sync.Mutex
+	list []*control.Bundle // oldest first
+}
+
+// remember is told of every state.
+func (b *bundles) remember(state *control.State) {
+	job := state.Current()
+	if job == nil || job.Spec.Sweep {
+		return
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	bundle := state.Bundle(job.Bundle)
+	if bundle == nil || len(b.list) > 0 && b.list[len(b.list)-1].Hash == bundle.Hash {
+		return
+	}
+	b.list = append(slices.DeleteFunc(b.list, func(old *control.Bundle) bool { return old.Hash == bundle.Hash }), bundle)
+	size := 0
+	for i, kept := range slices.Backward(b.list) {
+		if size += kept.Size; size > keptBundleBytes || len(b.list)-i > control.KeptJobs {
+			b.list = slices.Delete(b.list, 0, i+1)
+			return
+		}
+	}
+}
+
+// find returns the data of a bundle, or nil.
+func (b *bundles) find(hash string) []byte {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if i := slices.IndexFunc(b.list, func(kept *control.Bundle) bool { return kept.Hash == hash }); i >= 0 {
+		return b.list[i].Data
+	}
+	return nil
+}
