@@ -72,26 +72,12 @@ type line struct {
 	Trip   sim.Ref
 }
 
-func (s *line) open() float64 {
-	if s.Status.Open {
-		return 1
-	}
-	return 0
-}
-
 func (m *model) addLines(b *sim.Builder) {
 	lines := sim.DefineKind[line](b, "line", "a line with its breaker")
 	for row := range m.Lines {
 		sim.Add(lines, sim.Vec{}, line{Status: lineStatus{Row: row}})
 	}
-	sim.Draw(lines, sim.Style[line]{
-		Label: func(_ sim.EntityID, s *line) string {
-			l := &m.Lines[s.Status.Row]
-			return l.Name + ", " + l.From + " to " + l.To
-		},
-		Derived: map[string]func(*line) float64{"open": (*line).open},
-		Colour:  "open",
-	})
+	sim.Draw(lines, sim.Style[line]{Label: func(_ sim.EntityID, s *line) string { return m.Lines[s.Status.Row].Name }, Colour: "Status.Open"})
 	sim.Handle(lines, m.fault, func(c *sim.Context, s *line, _ sim.None) {
 		m.note(c, lineFault, s.Status.Row)
 		if s.Faults++; s.Faults == 1 {

@@ -28,10 +28,13 @@ func (m *model) addOperator(b *sim.Builder) {
 		s.Buses = append(s.Buses, busView{Capacity: w})
 	}
 	kind := sim.DefineKind[operator](b, "operator", "forms islands, orders load shedding and watches the agents")
-	sim.Draw(kind, sim.Style[operator]{Derived: map[string]func(*operator) float64{
-		"islands":     func(s *operator) float64 { return float64(len(s.Islands)) },
-		"unserved_mw": func(s *operator) float64 { return s.Unserved.mw() },
-	}})
+	sim.Draw(kind, sim.Style[operator]{
+		Label: func(sim.EntityID, *operator) string { return "operator" },
+		Derived: map[string]func(*operator) float64{
+			"islands":     func(s *operator) float64 { return float64(len(s.Islands)) },
+			"unserved_mw": func(s *operator) float64 { return s.Unserved.mw() },
+		},
+	})
 	sim.Add(kind, sim.Vec{}, s)
 	m.hour.Init(b, operatorID, 0, sim.None{})
 	if m.Heartbeat > 0 {
