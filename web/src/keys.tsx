@@ -36,7 +36,7 @@ export function onKey(e: KeyboardEvent, scene: Scene): void {
   const target = e.target as HTMLElement;
   if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented || scene.run.page.helping) return;
   if (target.matches("input:not([type=checkbox]), select")) return void (e.key === "Escape" && target.blur());
-  if (e.key === " " && target.matches("button, summary, input")) return;
+  if (e.key === " " && target.matches("button:not([role=tab]), summary, input")) return;
   const key = e.key.length === 1 ? e.key.toLowerCase() : e.key;
   const shortcut = shortcuts.find(({ keys }) => keys.includes(key));
   if (!shortcut) return;

@@ -100,7 +100,7 @@ export class Page {
 
   private open(address: Address): void {
     this.address = { ...address, run: address.run || (this.run?.id ?? "") };
-    if (this.run?.id === this.address.run) void this.run.visit(address);
+    if (this.run?.id === this.address.run) this.visit(this.run);
     else this.closeRun();
     this.poll.hurry();
     this.changed();
@@ -132,6 +132,12 @@ export class Page {
     if (id !== this.address.run) return run.close();
     this.run = run;
     document.title = `${run.title} – simnode`;
+    this.visit(run);
+  }
+
+  /** visit hands the time of the address over to the run, so that it is gone to only once. */
+  private visit(run: Run): void {
     void run.visit(this.address);
+    this.set({ time: "", done: 0 });
   }
 }

@@ -169,7 +169,10 @@ export class Run {
     const turn = this.turn;
     try {
       // A server that comes back may have another run under the same name.
-      if (this.lost && JSON.stringify(await this.get("about")) !== JSON.stringify(this.about)) location.reload();
+      if (this.lost && JSON.stringify(await this.get("about")) !== JSON.stringify(this.about)) {
+        location.replace(location.pathname);
+        return Infinity;
+      }
       const state = await this.get<State>("state");
       if (turn === this.turn && turn % 2 === 0) this.take(state);
       return { moving: 80, running: 250, paused: 1000, ended: 1000 }[state.phase];

@@ -5,6 +5,12 @@ import { launch, servePaused, View } from "../test/harness.js";
 
 const directory = process.argv[2] ?? fileURLToPath(new URL("../../docs/images/view", import.meta.url));
 
+async function play(view) {
+  await view.choose("Pace", "10 s / s");
+  await view.click("Play");
+  await view.page.waitForTimeout(8000);
+}
+
 async function chooseClosest(view) {
   await view.page.locator(".pair").first().click();
   await view.page.getByRole("list", { name: "Pending events" }).nth(1).waitFor();
@@ -14,13 +20,12 @@ async function chooseClosest(view) {
 const pictures = [
   ["airspace", "airspace-us", "14:00:00", "tab=plots"],
   ["closest", "airspace-us", "14:00:00", "tab=closest&layers=&theme=dark", chooseClosest],
-  ["crowd", "crowd", "10 s", "tab=performance"],
-  ["epidemic-world", "epidemic-world", "90d 00:00:00", "tab=plots&layers=&theme=dark"],
-  ["epidemic-town", "epidemic-town", "15d 00:00:00", "tab=plots"],
+  ["crowd", "crowd", "10 s", "tab=performance", play],
+  ["epidemic", "epidemic-world", "130d 00:00:00", "tab=plots&layers=&theme=dark"],
   ["life", "life-r-pentomino", "00:03:20", "tab=plots"],
   ["queue", "queue-network", "2d 00:00:00", "select=3&layers=links"],
   ["grid", "grid-fault", "3 s", "tab=breakpoints&layers=links"],
-  ["phold", "phold", "5 s", "layers=links"],
+  ["phold", "phold", "5 s", "select=8000"],
 ];
 
 mkdirSync(directory, { recursive: true });
@@ -29,8 +34,8 @@ for (const [name, example, time, address, then] of pictures) {
   const server = await servePaused(`${example}.yaml`, "--regions", "4");
   const view = await View.open(browser, `${server.url}#${address}`, { viewport: { width: 1200, height: 720 } });
   await view.goTo(time);
-  await then?.(view);
   await view.drawn();
+  await then?.(view);
   await view.page.evaluate(() => document.activeElement.blur());
   await view.page.waitForTimeout(1500); // for the panels
   await view.page.screenshot({ path: `${directory}/${name}.png` });

@@ -40,6 +40,8 @@ export class Scene {
   private height = 1;
   private earth?: Earth;
   private extent?: Box;
+  /** followed is where following has led, instead of the look of the address. The map stays there when it ends. */
+  private followed?: { x: number; y: number; instead?: Look };
   private ahead = 0;
   private readonly clock = new Clock();
   private readonly trails = new Trails();
@@ -91,9 +93,12 @@ export class Scene {
   get projection(): Projection {
     const { about: { space }, page: { address } } = this.run;
     const look = address.look ?? this.fitted();
-    const followed = address.follow ? this.locate(address.follow) : undefined;
-    if (!followed) return new Projection(space, look, this.width, this.height);
-    const [x, y] = space.kind === "earth" ? followed : new Projection(space, look, 1, 1).wrap(...followed);
+    const at = address.follow ? this.locate(address.follow) : undefined;
+    if (at) {
+      const [x, y] = space.kind === "earth" ? at : new Projection(space, look, 1, 1).wrap(...at);
+      this.followed = { x, y, instead: address.look };
+    }
+    const { x, y } = this.followed && this.followed.instead === address.look ? this.followed : look;
     return new Projection(space, { x, y, span: look.span }, this.width, this.height);
   }
 
@@ -121,6 +126,7 @@ export class Scene {
   }
 
   fit(): void {
+    this.followed = undefined;
     this.extent = this.frame && !this.box ? widened(undefined, this.frame, this.run.about) : undefined;
     this.run.page.set({ look: undefined, follow: "" });
   }
@@ -155,15 +161,18 @@ export class Scene {
   private locate(id: string): [number, number] | undefined {
     const i = this.frame?.indexOf(id) ?? -1;
     if (i >= 0) return this.frame!.position(i, this.ahead);
+    // If the frame would have had it, it is gone.
     const known = this.run.known.get(id);
-    return known && [known.position[0], known.position[1]];
+    const k = this.run.about.kinds.findIndex((kind) => kind.name === known?.kind);
+    const leftOut = k >= 0 && (!this.shown(k) || this.box || this.frame?.density.length || this.run.about.kinds[k].side_m);
+    return known && leftOut ? [known.position[0], known.position[1]] : undefined;
   }
 
   private update(): void {
     const { run } = this;
     const { colour, size, layers } = run.page.address;
     const kinds = run.about.kinds.filter((_, k) => this.shown(k)).map((kind) => kind.name);
-    this.followLook();
+    this.moveBox();
     this.labels.want(this.frame, (k) => this.shown(k));
     const call = query("frame", {
       kinds: kinds.length < run.about.kinds.length ? kinds.join(",") : "",
@@ -177,7 +186,7 @@ export class Scene {
     this.drawing ||= requestAnimationFrame(() => this.animate());
   }
 
-  private followLook(): void {
+  private moveBox(): void {
     const wanted = () => {
       const crowded = this.run.page.address.look && sum(this.frame?.header.kinds ?? []) > many;
       return crowded ? this.projection.box().map((v) => v.toPrecision(9)).join(",") : "";

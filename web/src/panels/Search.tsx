@@ -1,4 +1,4 @@
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import type { Brief, Found } from "../answers";
 import { query } from "../client";
 import { useFeed } from "../feed";
@@ -21,10 +21,17 @@ export function Search({ run }: { run: Run }) {
     run.reveal([entity], false);
     if (!adding) document.getElementById("search")!.blur();
   };
+  // Enter may be pressed before the answer has come.
+  const [entered, setEntered] = useState<{ adding: boolean }>();
+  useEffect(() => {
+    if (!entered || !found) return;
+    setEntered(undefined);
+    if (entities[active]) choose(entities[active], entered.adding);
+  }, [entered, found]);
   const onKey = (e: KeyboardEvent) => {
     const step = { ArrowUp: entities.length - 1, ArrowDown: 1 }[e.key];
     if (step !== undefined && entities.length) setActive((active + step) % entities.length);
-    else if (e.key === "Enter" && entities[active]) choose(entities[active], e.shiftKey);
+    else if (e.key === "Enter" && asking) setEntered({ adding: e.shiftKey });
     else return;
     e.preventDefault();
   };
@@ -32,7 +39,7 @@ export function Search({ run }: { run: Run }) {
     <div class="search">
       <input id="search" type="text" role="combobox" aria-label="Search" placeholder="Search by id or label" autocomplete="off" value={text}
         aria-expanded={asking} aria-controls="found" aria-activedescendant={entities[active] && `found-${active}`}
-        onInput={(e) => (setText(e.currentTarget.value), setActive(0))} onKeyDown={onKey}
+        onInput={(e) => (setText(e.currentTarget.value), setActive(0), setEntered(undefined))} onKeyDown={onKey}
         onFocus={(e) => (setOpen(true), e.currentTarget.select())} onBlur={() => setOpen(false)} />
       {asking && (
         <div class="found" onMouseDown={(e) => e.preventDefault()}>
