@@ -1,7 +1,8 @@
 // Starts simnode and Chromium for the tests and the tools.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
@@ -9,7 +10,7 @@ import { chromium } from "playwright-core";
 export const scenarios = fileURLToPath(new URL("../../scenarios", import.meta.url));
 
 /** patience is how long a condition may take, in milliseconds. Only a failing test waits for so long. */
-const patience = 120_000;
+const patience = 20_000;
 
 export function simnode() {
   if (!process.env.SIMNODE) throw new Error("set SIMNODE to the program: go build ./cmd/simnode");
@@ -23,10 +24,11 @@ export function launch() {
   return chromium.launch({ executablePath, args: ["--disable-gpu"] });
 }
 
-/** serve starts simnode with a view on a free port. */
+/** serve starts simnode with a view on a free port, in a directory of its own for what it writes. */
 export async function serve(...args) {
-  const child = spawn(simnode(), [...args, "--view=127.0.0.1:0"], { stdio: ["ignore", "ignore", "pipe"] });
-  const closed = once(child, "close");
+  const cwd = mkdtempSync(join(tmpdir(), "simnode-web-"));
+  const child = spawn(simnode(), [...args, "--view=127.0.0.1:0"], { cwd, stdio: ["ignore", "ignore", "pipe"] });
+  const closed = once(child, "close").finally(() => rmSync(cwd, { recursive: true, force: true }));
   let printed = "";
   const url = await new Promise((found, failed) => {
     child.stderr.on("data", (text) => {
@@ -65,7 +67,8 @@ export class View {
     page.on("pageerror", (error) => this.errors.push(error.message));
     page.on("console", (message) => {
       // The browser also logs every call that the server refuses, which the page tells in words.
-      const refusal = /^Failed to load resource/.test(message.text()) && !message.location().url.includes("/assets/");
+      const missing = message.location().url.includes("/assets/") && message.text().includes("404");
+      const refusal = message.text().startsWith("Failed to load resource") && !missing;
       if (message.type() === "error" && !refusal) this.errors.push(message.text());
     });
   }

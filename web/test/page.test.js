@@ -8,7 +8,7 @@ import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { launch, scenarios, serve, servePaused, simnode, View, weight } from "./harness.js";
 
-const fewFlights = ["--set", "params.traffic=0.05", "--regions", "3"];
+const fewFlights = ["--set", "params.traffic=0.03", "--set", "params.radars=2"];
 const scratch = mkdtempSync(join(tmpdir(), "simnode-web-"));
 let browser;
 
@@ -30,7 +30,7 @@ async function open(t, server, hash = "", options = {}) {
 }
 
 function run(...args) {
-  return JSON.parse(execFileSync(simnode(), ["run", ...args, "-o", "json"], { stdio: "pipe" }));
+  return JSON.parse(execFileSync(simnode(), ["run", ...args, "-o", "json"], { cwd: scratch, stdio: "pipe" }));
 }
 
 /** ask makes a call of the view as any client would. */
@@ -53,7 +53,7 @@ async function summaryOf(directory) {
 test("the page weighs at most 1.5 MB", () => assert.ok(weight() <= 1.5e6, `${weight()} bytes`));
 
 test("a run that is paused, stepped, taken back and broken ends as an undisturbed one", async (t) => {
-  const settings = [...fewFlights, "--end", "2h"];
+  const settings = [...fewFlights, "--regions", "3", "--end", "3h"];
   const view = await open(t, await servePaused("airspace-us.yaml", ...settings, "--out", join(scratch, "steered")));
   const { page } = view;
   await view.shows("paused", "00:00:00");
@@ -90,14 +90,14 @@ test("a run that is paused, stepped, taken back and broken ends as an undisturbe
   await view.tab("Performance");
   await page.getByRole("table", { name: "Load by region" }).getByRole("row").nth(3).waitFor();
   await view.click("Play");
-  await view.shows("ended", "02:00:00");
+  await view.shows("ended", "03:00:00");
   const { digest } = run(join(scenarios, "airspace-us.yaml"), ...settings);
   assert.ok(digest);
   assert.equal((await summaryOf(join(scratch, "steered"))).digest, digest);
 });
 
 test("the closest aircraft at 14:00 and what they are about to do can be found, and shared", async (t) => {
-  const server = await servePaused("airspace-us.yaml", ...fewFlights, "--end", "15h");
+  const server = await servePaused("airspace-us.yaml", ...fewFlights, "--regions", "1", "--end", "15h");
   const view = await open(t, server);
   await view.click("Find which two are closest");
   await view.enter("At time", "14:00");

@@ -6,6 +6,12 @@ import { formatNumber, nameOf } from "../format";
 import { Pending } from "../parts/controls";
 import type { Run } from "../run";
 
+/** best puts exact matches first, and then labels that begin with the text. */
+function best(entities: Brief[], text: string): Brief[] {
+  const rank = ({ id, label = "" }: Brief) => (id === text || label.toLowerCase() === text ? 0 : label.toLowerCase().startsWith(text) ? 1 : 2);
+  return entities.toSorted((a, b) => rank(a) - rank(b) || nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
+}
+
 /** Search finds entities by id, label or kind. Shift adds one to the selection. */
 export function Search({ run }: { run: Run }) {
   const [text, setText] = useState("");
@@ -14,7 +20,7 @@ export function Search({ run }: { run: Run }) {
   const asking = open && text.trim() !== "";
   const feed = useFeed<Found>(run, asking ? query("search", { text: text.trim() }) : undefined, run.still ? run.version : "");
   const found = feed.busy ? undefined : feed.answer;
-  const entities = found?.entities.slice(0, 12) ?? [];
+  const entities = best(found?.entities ?? [], text.trim().toLowerCase()).slice(0, 12);
 
   const choose = (entity: Brief, adding: boolean) => {
     run.page.select([...(adding ? run.page.address.selected : []), entity.id], "inspect");
