@@ -5,9 +5,9 @@ export const [minute, hour, day] = [60, 3600, 86400];
 
 const two = (n: number) => String(n).padStart(2, "0");
 
-/** formatTime writes a time of a run that lasts length seconds: by the clock if that is 10 minutes or more. */
+/** formatTime writes a time of a run that lasts length seconds: by the clock if that is an hour or more. */
 export function formatTime(seconds: number, length: number, decimals = 3): string {
-  if (length < 10 * minute) return `${Number(seconds.toFixed(Math.min(9, decimals + (length < 1 ? 6 : 3))))} s`;
+  if (length < hour) return `${Number(seconds.toFixed(Math.min(9, decimals + (length < 1 ? 6 : 3))))} s`;
   const [whole, fraction = ""] = seconds.toFixed(decimals).split(".");
   const days = length > day ? Math.floor(Number(whole) / day) : 0;
   const rest = Number(whole) - days * day;

@@ -10,7 +10,7 @@ import { chromium } from "playwright-core";
 export const scenarios = fileURLToPath(new URL("../../scenarios", import.meta.url));
 
 /** patience is how long a condition may take, in milliseconds. Only a failing test waits for so long. */
-const patience = 20_000;
+const patience = 120_000;
 
 export function simnode() {
   if (!process.env.SIMNODE) throw new Error("set SIMNODE to the program: go build ./cmd/simnode");

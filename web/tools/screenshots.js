@@ -1,4 +1,5 @@
-// Makes the pictures of docs/view.md.
+// Makes the pictures of docs/view.md. It needs pngquant, which makes them small.
+import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { launch, servePaused, View } from "../test/harness.js";
@@ -6,9 +7,16 @@ import { launch, servePaused, View } from "../test/harness.js";
 const directory = process.argv[2] ?? fileURLToPath(new URL("../../docs/images/view", import.meta.url));
 
 async function play(view) {
-  await view.choose("Pace", "10 s / s");
+  await view.choose("Pace", "real time");
   await view.click("Play");
   await view.page.waitForTimeout(8000);
+}
+
+async function breakAtFault(view) {
+  await view.choose("Kind", "line");
+  await view.click("Add breakpoint");
+  await view.click("Play");
+  await view.page.getByRole("status", { name: "Last event" }).waitFor();
 }
 
 async function chooseClosest(view) {
@@ -22,9 +30,9 @@ const pictures = [
   ["closest", "airspace-us", "14:00:00", "tab=closest&layers=&theme=dark", chooseClosest],
   ["crowd", "crowd", "10 s", "tab=performance", play],
   ["epidemic", "epidemic-world", "130d 00:00:00", "tab=plots&layers=&theme=dark"],
-  ["life", "life-r-pentomino", "00:03:20", "tab=plots"],
-  ["queue", "queue-network", "2d 00:00:00", "select=3&layers=links"],
-  ["grid", "grid-fault", "3 s", "tab=breakpoints&layers=links"],
+  ["life", "life-r-pentomino", "200 s", "tab=plots"],
+  ["queue", "queue-network", "2d 00:00:00", "select=3"],
+  ["grid", "grid-fault", "3 s", "tab=breakpoints&layers=links", breakAtFault],
   ["phold", "phold", "5 s", "select=8000"],
 ];
 
@@ -38,7 +46,7 @@ for (const [name, example, time, address, then] of pictures) {
   await then?.(view);
   await view.page.evaluate(() => document.activeElement.blur());
   await view.page.waitForTimeout(1500); // for the panels
-  await view.page.screenshot({ path: `${directory}/${name}.png` });
+  execFileSync("pngquant", ["--force", "--nofs", "--output", `${directory}/${name}.png`, "-"], { input: await view.page.screenshot() });
   await view.page.close();
   await server.stop();
 }

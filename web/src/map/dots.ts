@@ -50,7 +50,7 @@ export class Dots {
     }
     this.visible = indices.subarray(0, n);
     // Without a space, entities are about one unit apart.
-    if (p.space.kind === "none") this.radius = ky < 8 ? Math.ceil(ky) / 2 : clamp(0.22 * ky, 4, 9);
+    if (p.space.kind === "none") this.radius = ky < 8 ? Math.ceil(ky) / 2 : clamp(0.22 * ky, 4, 7);
     else this.radius = clamp(0.2 * Math.sqrt((width * height) / (n + 1)), 0.75, n > 60 ? 4 : 7);
   }
 
@@ -110,7 +110,7 @@ export class Dots {
       const y0 = Math.floor(top[i] * ratio - side / 2 + 0.5);
       const ink = inks[colours[i]];
       for (let y = Math.max(y0, 0), bottom = Math.min(y0 + side, height); y < bottom; y++) {
-        const corner = !cell && side > 3 && (y === y0 || y === y0 + side - 1) ? 1 : 0;
+        const corner = !cell && side > 4 && (y === y0 || y === y0 + side - 1) ? 1 : 0;
         const end = y * width + Math.min(x0 + side - corner, width);
         for (let at = y * width + Math.max(x0 + corner, 0); at < end; at++) pixels[at] = ink;
       }

@@ -8,12 +8,12 @@ export function widened(shown: Box | undefined, frame: Frame, about: About): Box
   if (frame.density.length) return shown ?? frame.header.box;
   if (!frame.count) return shown;
   // A few remote places should not shrink a continent.
-  const outliers = kind === "earth" && frame.count > 20 ? 0.06 : 0;
+  const outliers = kind === "earth" && frame.count > 20 ? 0.12 : 0;
   const [[x0, x1], [y0, y1]] = [range(frame.x, outliers), range(frame.y, outliers)];
   if (shown && x0 >= shown[0] && y0 >= shown[1] && x1 <= shown[2] && y1 <= shown[3]) return shown;
 
   const size = Math.max(x1 - x0, y1 - y0);
-  if (kind === "earth") return x1 - x0 > 180 ? [-170, -58, 180, 78] : grown([x0, y0, x1, y1], Math.max(0.08 * size, 0.01));
+  if (kind === "earth") return x1 - x0 > 130 ? [-125, -50, 165, 70] : grown([x0, y0, x1, y1], Math.max(0.2 * size, 0.01));
   if (kind === "none") return grown([x0, y0, x1, y1], size > 10 ? 0.5 : 1.2);
   const whole = Math.max(bounds[2] - bounds[0], bounds[3] - bounds[1]);
   const cell = Math.max(...about.kinds.map((k) => k.side_m));

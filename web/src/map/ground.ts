@@ -1,7 +1,6 @@
-// What lies below the entities. It is drawn again only when the look, the theme or the regions change.
-import { font, grey, type Theme, viridis } from "../colours";
-import { formatShare, roundDown } from "../format";
-import type { RegionLoad } from "../meter";
+// What lies below the entities. It is drawn again only when the look or the theme changes.
+import type { Theme } from "../colours";
+import { roundDown } from "../format";
 import type { Earth } from "./earth";
 import type { Projection } from "./projection";
 
@@ -17,7 +16,7 @@ export function drawGround(g: CanvasRenderingContext2D, p: Projection, theme: Th
 const crisp = (v: number) => Math.floor(v) + 0.5;
 
 /** cut returns the edges of a rectangle, moved to just outside the map if they are further, since canvases lose huge ones. */
-function cut([left, top, width, height]: number[], p: Projection): number[] {
+export function cut([left, top, width, height]: number[], p: Projection): number[] {
   const [x0, y0] = [Math.max(left, -2), Math.max(top, -2)];
   return [x0, y0, Math.min(left + width, p.width + 2), Math.min(top + height, p.height + 2)].map(crisp);
 }
@@ -51,27 +50,4 @@ function drawPlane(g: CanvasRenderingContext2D, p: Projection, theme: Theme): vo
 export function line(g: CanvasRenderingContext2D, x0: number, y0: number, x1: number, y1: number): void {
   g.moveTo(x0, y0);
   g.lineTo(x1, y1);
-}
-
-/** drawRegions draws borders, and in a corner of each region its share of the events. */
-export function drawRegions(g: CanvasRenderingContext2D, p: Projection, theme: Theme, regions: RegionLoad[]): void {
-  const most = Math.max(1e-9, ...regions.map((region) => region.share));
-  g.font = font;
-  g.textBaseline = "middle";
-  g.strokeStyle = grey;
-  for (const region of regions) {
-    for (const rectangle of region.box ? p.rectangles(region.box) : []) {
-      const [x0, y0, x1, y1] = cut(rectangle, p);
-      if (x1 <= x0 || y1 <= y0) continue;
-      g.strokeRect(x0, y0, x1 - x0, y1 - y0);
-      const texts = [`region ${region.region}: ${formatShare(region.share)}`, formatShare(region.share)];
-      const text = texts.find((t) => g.measureText(t).width + 34 < x1 - x0);
-      if (!text || y1 - y0 < 28) continue;
-      const left = x1 - g.measureText(text).width - 10;
-      g.fillStyle = viridis(region.share / most, theme.dark);
-      g.fillRect(left - 15, y1 - 20, 10, 10);
-      g.fillStyle = theme.muted;
-      g.fillText(text, left, y1 - 14);
-    }
-  }
 }

@@ -1,6 +1,8 @@
 // What is drawn over the entities.
-import { alarm, font, grey, type Theme } from "../colours";
-import { line } from "./ground";
+import { alarm, font, grey, type Theme, viridis } from "../colours";
+import { clamp, formatShare } from "../format";
+import type { RegionLoad } from "../meter";
+import { cut, line } from "./ground";
 import { nearest, type Projection } from "./projection";
 
 const mostLinks = 400;
@@ -28,6 +30,33 @@ export function drawLinks(g: CanvasRenderingContext2D, links: Float32Array, p: P
   g.globalAlpha = 1;
 }
 
+/** drawRegions draws borders, and in a corner of each region its share of the events. */
+export function drawRegions(g: CanvasRenderingContext2D, regions: RegionLoad[], p: Projection, theme: Theme): void {
+  const most = Math.max(1e-9, ...regions.map((region) => region.share));
+  g.font = font;
+  g.textAlign = "left";
+  g.textBaseline = "middle";
+  g.lineWidth = 1;
+  g.strokeStyle = grey;
+  for (const region of regions) {
+    for (const rectangle of region.box ? p.rectangles(region.box) : []) {
+      const [x0, y0, x1, y1] = cut(rectangle, p);
+      if (x1 <= x0 || y1 <= y0) continue;
+      g.strokeRect(x0, y0, x1 - x0, y1 - y0);
+      const texts = [`region ${region.region}: ${formatShare(region.share)}`, formatShare(region.share)];
+      const text = texts.find((t) => g.measureText(t).width + 34 < x1 - x0);
+      if (!text || y1 - y0 < 28) continue;
+      const left = x1 - g.measureText(text).width - 8;
+      g.fillStyle = theme.inside + "CC";
+      g.fillRect(left - 19, y1 - 22, x1 - left + 16, 19);
+      g.fillStyle = viridis(region.share / most, theme.dark);
+      g.fillRect(left - 15, y1 - 18, 10, 10);
+      g.fillStyle = theme.muted;
+      g.fillText(text, left, y1 - 12);
+    }
+  }
+}
+
 export function drawRing(g: CanvasRenderingContext2D, left: number, top: number, [rx, ry]: number[], selected: boolean): void {
   if (!(ry > 2 && ry < 1e4)) return;
   g.strokeStyle = selected ? alarm : grey;
@@ -47,6 +76,9 @@ export function drawSelected(g: CanvasRenderingContext2D, marked: Marked[], them
   marked.forEach(({ left, top, radius, label }, i) => {
     g.beginPath();
     g.arc(left, top, radius, 0, 2 * Math.PI);
+    g.strokeStyle = theme.inside;
+    g.lineWidth = 4;
+    g.stroke();
     g.strokeStyle = alarm;
     g.lineWidth = 2;
     g.stroke();
@@ -59,6 +91,8 @@ export function drawSelected(g: CanvasRenderingContext2D, marked: Marked[], them
 /** write centres text on a point, with a halo that keeps it legible. */
 export function write(g: CanvasRenderingContext2D, text: string, left: number, top: number, colour: string, theme: Theme): void {
   g.font = font;
+  const [half, width] = [g.measureText(text).width / 2 + 4, g.canvas.width / g.getTransform().a];
+  if (left > 0 && left < width) left = clamp(left, half, width - half);
   g.textAlign = "center";
   g.textBaseline = "middle";
   g.lineJoin = "round";

@@ -10,16 +10,16 @@ import { Density, Dots } from "./dots";
 import { Earth } from "./earth";
 import { grown, widened } from "./extent";
 import { Frame } from "./frame";
-import { drawGround, drawRegions } from "./ground";
+import { drawGround } from "./ground";
 import { Labels } from "./labels";
-import { drawLinks, drawRing, drawSelected, type Marked } from "./marks";
+import { drawLinks, drawRegions, drawRing, drawSelected, type Marked } from "./marks";
 import { fit, type Look, nearest, Projection } from "./projection";
 import { Styling } from "./styling";
 import { Trails } from "./trails";
 
 /** With more entities than this, only those in sight are asked for. */
 const many = 20000;
-const legendWidth = 220;
+const legendWidth = 200;
 
 const wall = () => performance.now() / 1000;
 
@@ -102,10 +102,10 @@ export class Scene {
     return new Projection(space, { x, y, span: look.span }, this.width, this.height);
   }
 
-  /** fitted keeps the entities clear of the legend, which may cover a corner of the earth. */
+  /** fitted lets the legend cover a corner of a space, but keeps a layout clear of it. */
   private fitted(): Look {
     const { space } = this.run.about;
-    const covered = this.legendOpen && this.width > 600 && space.kind !== "earth" ? legendWidth : 0;
+    const covered = this.legendOpen && this.width > 600 && space.kind === "none" ? legendWidth : 0;
     const { x, y, span } = fit(space, this.extent ?? space.bounds, this.width - covered, this.height);
     const perPixel = span / Math.min(this.width - covered, this.height);
     return { x: x - (perPixel * covered) / 2, y, span: perPixel * Math.min(this.width, this.height) };
@@ -231,7 +231,7 @@ export class Scene {
   }
 
   private draw(): void {
-    const { frame, dots, run: { page } } = this;
+    const { frame, dots, run: { meter, page } } = this;
     const [p, colours, g] = [this.place(), theme(page.dark), this.canvas.getContext("2d")!];
     this.drawGround(p, colours);
     g.clearRect(0, 0, p.width + 1, p.height + 1);
@@ -243,19 +243,16 @@ export class Scene {
     if (!dots.few) dots.drawPixels(g, frame, this.styling, p, colours);
     this.drawLayers(g, frame, p, colours);
     if (dots.few) dots.drawShapes(g, frame, this.styling, p, colours);
+    if (page.address.layers.includes("regions") && meter.regions.length > 1) drawRegions(g, meter.regions, p, colours);
     this.labels.draw(g, frame, dots, this.styling.sizes, colours);
     this.drawSelection(g, frame, p, colours);
   }
 
   private drawGround(p: Projection, colours: Theme): void {
-    const { meter, page } = this.run;
-    const regions = page.address.layers.includes("regions") && meter.regions.length > 1 ? meter.regions : [];
-    const wanted = JSON.stringify([p.look, page.dark, !this.earth, regions.map((r) => [r.box, Math.round(r.share * 100)])]);
+    const wanted = JSON.stringify([p.look, colours.dark, !this.earth]);
     if (wanted === this.groundDrawn) return;
     this.groundDrawn = wanted;
-    const g = this.ground.getContext("2d")!;
-    drawGround(g, p, colours, this.earth);
-    drawRegions(g, p, colours, regions);
+    drawGround(this.ground.getContext("2d")!, p, colours, this.earth);
   }
 
   private drawLayers(g: CanvasRenderingContext2D, frame: Frame, p: Projection, colours: Theme): void {

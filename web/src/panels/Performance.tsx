@@ -19,7 +19,7 @@ export function Performance({ run }: { run: Run }) {
       {regions.length > 0 && (
         <dl class="fields muted">
           <dt>Load</dt><dd>its share of the events of the last seconds</dd>
-          <dt>Idle</dt><dd>the time it waits for others, for a core or for the pace</dd>
+          <dt>Idle</dt><dd>its time waiting for others, a core or the pace</dd>
           <dt>Slowest</dt><dd>how often the others were found waiting for it</dd>
           <dt>Ghosts</dt><dd>its copies of other regions' entities</dd>
         </dl>

@@ -64,26 +64,35 @@ function useOtherRuns(run: Run, ids: string[]): Source[] {
 }
 
 function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sources: Source[]; onRemove?: () => void }) {
-  const lines = sources.flatMap(({ run: id, series }) => plot.series.flatMap((name): Line[] => {
+  const infos = plot.series.flatMap((name) => run.about.series.filter((info) => info.name === name));
+  const lines = useMemo(() => sources.flatMap(({ run: id, series }) => infos.flatMap(({ name, kind }): Line[] => {
     if (!series || !Object.hasOwn(series.values, name)) return [];
-    return [{ label: sources.length > 1 ? `${name} (${id})` : name, x: series.times_s, y: series.values[name] }];
-  }));
-  const infos = run.about.series.filter(({ name }) => plot.series.includes(name));
+    const [x, y] = [series.times_s, series.values[name]];
+    return [{ label: sources.length > 1 ? `${name} (${id})` : name, x, y: kind === "counter" || kind === "table" ? finished(x, y, run.length) : y }];
+  })), sources.map((source) => source.series));
   const times = sources[0].series?.times_s ?? [];
   const measures = new Set(infos.map((info) => measure(info, times[1] - times[0])));
   const end = Math.max(run.length, ...lines.map((line) => line.x.at(-1) ?? 0));
   return (
     <section class="plot">
       <div class="row">
-        <h2 class="grow">{plot.title} <span class="muted">{[...measures].filter(Boolean).join("; ")}</span></h2>
+        <h2 class="grow" title={infos.map(({ name, doc }) => `${name}: ${doc}`).join("\n")}>
+          {plot.title} <span class="muted">{[...measures].filter(Boolean).join("; ")}</span>
+        </h2>
         {onRemove && <IconButton icon="close" label={`Remove the plot of ${plot.title}`} onClick={onRemove} />}
       </div>
-      {infos.length === 1 && infos[0].doc && <p class="muted">{infos[0].doc}</p>}
+      {onRemove && infos[0].doc && <p class="muted">{infos[0].doc}</p>}
       {!lines.length ? <p class="muted">Nothing is recorded yet.</p> : (
         <Chart title={plot.title} lines={lines} dark={run.page.dark} range={[0, end]} now={run.state.now.s} formatX={(t) => formatTick(t, run.length)} />
       )}
     </section>
   );
+}
+
+/** finished leaves out the interval that is still being counted, which would look like a fall. */
+function finished(times: number[], counts: (number | null)[], end: number): (number | null)[] {
+  const last = counts.findLastIndex((count) => count !== null);
+  return last > 0 && times[last] + 1.01 * (times[1] - times[0]) < end ? counts.with(last, null) : counts;
 }
 
 /** measure says what the values of a series are. */

@@ -64,7 +64,7 @@ function options(props: () => Props, width: number): uPlot.Options {
     cursor: { drag: { x: false, y: false }, y: false },
     scales: { x: { time: false, range: () => props().range } },
     axes: [
-      { ...axis, size: 24, splits: (_, __, least, most) => splits(least, most), values: (_, values) => values.map(props().formatX) },
+      { ...axis, size: 24, splits: (chart, _, least, most) => splits(least, most, chart.width, props().formatX), values: (_, values) => values.map(props().formatX) },
       { ...axis, size: 58, space: 28, values: (_, values) => values.map(formatShort) },
     ],
     series: [
@@ -85,11 +85,15 @@ function options(props: () => Props, width: number): uPlot.Options {
   };
 }
 
-function splits(least: number, most: number): number[] {
-  if (!(most > least)) return [];
-  const step = roundDuration((most - least) / 2);
-  const first = Math.ceil(least / step);
-  return Array.from({ length: Math.floor(most / step + 1e-9) - first + 1 }, (_, i) => (first + i) * step);
+/** splits returns as many round times as have room for their labels. */
+function splits(least: number, most: number, width: number, format: (seconds: number) => string): number[] {
+  for (let parts = 4; most > least && parts >= 1; parts--) {
+    const step = roundDuration((most - least) / parts);
+    const first = Math.ceil(least / step);
+    const times = Array.from({ length: Math.floor(most / step + 1e-9) - first + 1 }, (_, i) => (first + i) * step);
+    if (times.every((t) => (format(t).length + 1) * 8.5 * times.length < width)) return times;
+  }
+  return [];
 }
 
 function markNow(chart: uPlot, now: number | undefined): void {
