@@ -104,7 +104,7 @@ function Ramp({ title, least, most, dark }: { title: string; least: number; most
     <div class="key">
       {title}
       <div class="ramp" style={{ background: `linear-gradient(to right, ${stops})` }} />
-      <div class="ends muted"><span>{formatShort(least)}</span><span>{formatShort(most)}</span></div>
+      <div class="ends muted"><span>{formatShort(Math.abs(least) < 1e-4 * most && !Number.isInteger(least) ? 0 : least)}</span><span>{formatShort(most)}</span></div>
     </div>
   );
 }

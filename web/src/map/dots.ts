@@ -51,7 +51,7 @@ export class Dots {
     this.visible = indices.subarray(0, n);
     // Without a space, entities are about one unit apart.
     if (p.space.kind === "none") this.radius = ky < 8 ? Math.ceil(ky) / 2 : clamp(0.22 * ky, 4, 7);
-    else this.radius = clamp(0.2 * Math.sqrt((width * height) / (n + 1)), 0.75, n > 60 ? 4 : 7);
+    else this.radius = clamp(0.16 * Math.sqrt((width * height) / (n + 1)), 0.75, n > 60 ? 4 : 7);
   }
 
   /** nearest returns the index of the entity at a point or within reach of it, or -1. */

@@ -93,18 +93,19 @@ export class Styling {
     const byAttribute = colourScales.some((scale) => scale && !scale.empty);
     this.kindColours = this.ranks.map((rank) => (byAttribute ? noValue : shades + (rank % categories.length)));
     const [colours, sizes] = [new Uint8Array(count), new Float32Array(count)];
+    const noted = new Uint32Array(colourScales.length * categories.length);
     for (let i = 0; i < count; i++) {
-      const [byColour, bySize] = [colourScales[kind[i]], sizeScales[kind[i]]];
+      const byColour = colourScales[kind[i]];
+      const bySize = sizeScales[kind[i]];
       colours[i] = byColour ? byColour.paletteIndex(colour[i]) : this.kindColours[kind[i]];
       sizes[i] = bySize && Number.isFinite(size[i]) ? bySize.sizeFactor(size[i]) : 1;
-      if (i % 64 === 0 || byColour?.examples[colour[i]] === undefined) noteExample(byColour, frame, i);
+      const category = colours[i] - shades;
+      if (byColour && category >= 0 && colours[i] !== noValue && !noted[kind[i] * categories.length + category]++) {
+        byColour.examples[category] = frame.id(i);
+      }
     }
     [this.colours, this.sizes] = [colours, sizes];
   }
-}
-
-function noteExample(scale: Scale | undefined, frame: Frame, i: number): void {
-  if (scale?.categorical && Number.isFinite(frame.colour[i])) scale.examples[frame.colour[i]] = frame.id(i);
 }
 
 function scales(kinds: Kind[], choice: string, styled: (kind: Kind) => string): (Scale | undefined)[] {
