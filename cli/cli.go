@@ -116,6 +116,8 @@ type env struct {
 	// disk and hungAfter are the zero value but in tests: see session.Options.
 	disk      checkpoint.Disk
 	hungAfter time.Duration
+	// viewIdle replaces defaultViewIdle in tests.
+	viewIdle time.Duration
 	// termination is nil unless the process has a termination log.
 	termination *limits.TerminationLog
 	// batch says that the process is a rank or a part of a sweep, whose scheduler must replace it however it was told to end.
@@ -202,7 +204,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 	root.SetErr(e.stderr)
 	root.PersistentPreRunE = expandPaths
 	root.SetFlagErrorFunc(e.flagError)
-	root.AddCommand(e.runCommand(), e.sweepCommand(), e.nodeCommand(), e.validateCommand(), e.checkCommand(), e.examplesCommand(), e.modelsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
+	root.AddCommand(e.runCommand(), e.viewCommand(), e.sweepCommand(), e.nodeCommand(), e.validateCommand(), e.checkCommand(), e.examplesCommand(), e.modelsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
 	root.AddCommand(e.clusterCommands()...)
 	root.AddCommand(e.certsCommand(), e.chaosCommand(), e.checkpointCommand(), e.recoverCommand(), e.k8sCommand())
 	for _, c := range root.Commands() {

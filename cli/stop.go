@@ -13,14 +13,14 @@ import (
 )
 
 func (e *env) stopCommand() *cobra.Command {
-	return e.moveCommand("stop", control.Stopping, (*session.Job).Stop, "Stop a cluster job early",
+	return e.moveCommand("stop", control.Stopping, (*session.Job).Stop, "Stop a cluster job, or a run with --view, early",
 		`Stops a job at the simulated time it has reached. The output recorded so far is finalized and the summary
 is marked as interrupted. A queued job is dropped, and a sweep ends without results.`)
 }
 
 func (e *env) pauseCommand() *cobra.Command {
-	return e.moveCommand("pause", control.Paused, (*session.Job).Pause, "Pause a cluster job",
-		`Pauses a running job without affecting its results. Continue it with resume.`)
+	return e.moveCommand("pause", control.Paused, (*session.Job).Pause, "Pause a cluster job, or a run with --view",
+		`Pauses a running job without affecting its results. Continue it with resume or continue.`)
 }
 
 // moveCommand is a command that asks for another phase of a job.

@@ -1,21 +1,70 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/session"
 )
 
-// viewIdle is how long the view of a run that has ended stays open without being used, where nobody can press Ctrl-C.
-const viewIdle = 10 * time.Second
+// defaultViewIdle is how long the view of a run that has ended stays open without being used, where nobody can press Ctrl-C.
+const defaultViewIdle = 10 * time.Second
+
+func (e *env) viewCommand() *cobra.Command {
+	s, address, quiet := session.Stored{Models: e.models}, "", false
+	cmd := &cobra.Command{
+		Use:   "view DIR... [flags]",
+		Short: "Look at finished or stopped runs in the browser",
+		Long: `Serves the live view of finished or stopped runs until Ctrl-C, with a job for each DIR. Commands such as goto and
+inspect work on them too. Nothing in DIR is changed.
+
+DIR is a run directory (run --data) or an output directory (run --out). The latter does not hold its scenario, so the
+scenario that its summary names is run again first, and must end with the same digest.
+
+Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before the view was ready.`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 || slices.Contains(args, "") {
+				return fmt.Errorf("view needs a run directory or an output directory: %s", cmd.UseLine())
+			}
+			return nil
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&address, "listen", "", "address `HOST:PORT` of the view (default "+defaultCluster()+", or a free port if that is taken)")
+	flags.StringVar(&s.File, "scenario", "", "scenario `FILE` of an output directory (default: the one that its summary names)")
+	flags.StringArrayVar(&s.Set, "set", nil, "override `path=value` that the run of an output directory had, if its summary does not name it (repeatable)")
+	flags.BoolVar(&quiet, "no-progress", false, "do not show progress")
+	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+		if err := notEmpty(flags, "listen", "scenario"); err != nil {
+			return err
+		}
+		p := e.newProgress(quiet)
+		defer p.close()
+		v, err := e.openView(address, p.say)
+		if err != nil {
+			return err
+		}
+		defer v.Close()
+		s.Dirs, s.Notify, s.Progress = args, p.say, func(now session.Progress) { p.see("", now) }
+		if err := v.Show(cmd.Context(), s); err != nil {
+			return err
+		}
+		p.say("the view stays open until Ctrl-C")
+		<-cmd.Context().Done()
+		return nil
+	})
+	return cmd
+}
 
 // addView adds the flags for a live view.
 func (f *runFlags) addView(flags *pflag.FlagSet) {
@@ -79,7 +128,7 @@ func browserCommand(goos, browser, url string) []string {
 
 // linger keeps the view of a run that has ended open for whoever may still want it.
 func (e *env) linger(ctx context.Context, v *session.View, say func(string)) {
-	switch {
+	switch viewIdle := cmp.Or(e.viewIdle, defaultViewIdle); {
 	case ctx.Err() != nil:
 	case e.onTerminal():
 		say("the run has ended; its view stays open until Ctrl-C")

@@ -99,3 +99,34 @@ func RemoveResults(dir string) error {
 	}
 	return nil
 }
+
+// OutputOwner returns the run directory whose output is in dir, or "" if there is none.
+func OutputOwner(dir string) string {
+	owner, err := os.ReadFile(filepath.Join(dir, outputLock))
+	if err != nil || len(owner) == 0 {
+		return ""
+	}
+	d, err := Open(string(owner), false)
+	if err != nil {
+		return "" // it was removed or moved
+	}
+	defer d.Close()
+	if !d.WritesTo(dir) {
+		return ""
+	}
+	if !HasResults(dir) {
+		return d.Path
+	}
+	if s, err := d.Summary(); err != nil || !d.HasOutput(s) {
+		return "" // the results are those of another run
+	}
+	return d.Path
+}
+
+// OutputInUse reports whether a run is writing to an output directory.
+func OutputInUse(dir string) bool {
+	lock := flock.New(filepath.Join(dir, outputLock), flock.SetFlag(os.O_RDONLY))
+	defer lock.Close()
+	free, err := lock.TryRLock()
+	return err == nil && !free
+}

@@ -58,3 +58,13 @@ func readOrigin(s *checkpoint.Store, m *checkpoint.Manifest, restore func(*node.
 	}
 	return restore(regions, recording.State)
 }
+
+// Origins lists the checkpoints that a view can replay the run from, and leaves the store closed. If the run is under way, the
+// error is checkpoint.ErrInUse.
+func (d *Dir) Origins() ([]view.Checkpoint, error) {
+	s, err := checkpoint.Open(d.storeOptions(true))
+	if err != nil {
+		return nil, err
+	}
+	return d.origins(s), s.Close()
+}

@@ -109,7 +109,11 @@ func (r *local) carryOut(ctx context.Context, w *workspace) (*summary.Summary, e
 		return nil, w.refused(ctx, err)
 	}
 	if w.plan == nil {
-		return w.finishedBefore()
+		s, err := w.finishedBefore()
+		if err == nil && w.View != nil {
+			err = w.View.Show(ctx, Stored{Dirs: []string{w.Data}, Models: w.Models, Notify: w.Notify})
+		}
+		return s, err
 	}
 	if r.backend = newEngine(w, r.publish); w.plan.Spec.Nodes > 0 {
 		r.backend = &nodes{w: w, publish: r.publish}

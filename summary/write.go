@@ -46,6 +46,8 @@ type Run struct {
 	From sim.Time
 	// ShowBalance adds what load balancing did to the summary.
 	ShowBalance bool
+	// Set is Summary.Set.
+	Set []string
 }
 
 // Write asks the model for its results and pictures, writes the files that complete the folder, if Level
@@ -73,7 +75,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Scenario: r.Name, Model: program.Model.Name, Seed: program.Seed, Regions: r.Regions, Workers: r.Workers,
 		EndTime: out.End.Seconds(), Interrupted: out.Interrupted, Events: out.Events, Entities: out.Entities,
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: PeakRSS(),
-		Outputs: []string{}, Results: results, Warnings: warnings, End: out.End, Planned: program.End,
+		Outputs: []string{}, Results: results, Warnings: warnings, End: out.End, Planned: program.End, Set: r.Set,
 	}
 	if r.ShowBalance {
 		s.Balance = newBalance(out.Balanced)

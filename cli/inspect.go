@@ -1,0 +1,178 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+	"github.com/simnode/simnode/view"
+)
+
+func (e *env) inspectCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "inspect",
+		Short: "Show an entity of a run",
+		Long: `Shows the entity with the id ENTITY at the time that the run is at: its state, what it has published, its pending
+events and what it sees. It does not pause the run.`,
+	}
+	return e.onView(cmd, "ENTITY", func(ctx context.Context, v *jobView, id string) error {
+		x, err := askView[view.Entity](ctx, v, "entity", url.Values{"id": {id}})
+		if err != nil {
+			return err
+		}
+		return v.print(x, entityLines(x))
+	})
+}
+
+func (e *env) traceCommand() *cobra.Command {
+	from, limit := "", count{most: 10_000}
+	cmd := &cobra.Command{
+		Use:   "trace",
+		Short: "Show the last events of an entity",
+		Long: `Shows the last events that the entity with the id ENTITY has handled up to the time that the run is at, each with its
+payload, what the handler did and logged, and how the state changed. It finds them by running that time again.`,
+	}
+	cmd.Flags().StringVar(&from, "from", "", "look back as far as `TIME` (default: two checkpoints, or some seconds of work)")
+	cmd.Flags().Var(&limit, "limit", "number of events to show (default 20)")
+	return e.onView(cmd, "ENTITY", func(ctx context.Context, v *jobView, id string) error {
+		if err := notEmpty(cmd.Flags(), "from"); err != nil {
+			return err
+		}
+		query := url.Values{"id": {id}, "from": {from}}
+		if limit.n > 0 {
+			query.Set("limit", limit.String())
+		}
+		t, err := askView[view.Trace](ctx, v, "trace", query)
+		if err != nil {
+			return err
+		}
+		return v.print(t, traceLines(t))
+	})
+}
+
+func parseEntity(text string) (sim.EntityID, error) {
+	id, err := strconv.ParseUint(text, 10, 64)
+	if err != nil || id == 0 {
+		return 0, usage.Errorf("%q is not the id of an entity: expected a number from 1", text)
+	}
+	return sim.EntityID(id), nil
+}
+
+// briefText is such as "aircraft 17 (ATL-BOS)".
+func briefText(b view.Brief) string {
+	if b.Label == "" {
+		return fmt.Sprintf("%s %d", b.Kind, b.ID)
+	}
+	return fmt.Sprintf("%s %d (%s)", b.Kind, b.ID, b.Label)
+}
+
+func valueText(f sim.Field) string {
+	if f.Unit == "" || f.Unit == "1" {
+		return f.Value
+	}
+	return f.Value + " " + f.Unit
+}
+
+func fieldsText(fields []sim.Field) string {
+	var words []string
+	for _, f := range fields {
+		words = append(words, strings.TrimPrefix(f.Name+": ", ": ")+valueText(f))
+	}
+	return strings.Join(words, ", ")
+}
+
+// eventText is such as "ping {n: 3} from 7".
+func eventText(e view.Event) string {
+	text := e.Event
+	if len(e.Payload) > 0 {
+		text += " {" + fieldsText(e.Payload) + "}"
+	}
+	if e.Source != 0 && e.Source != e.Entity {
+		text += fmt.Sprintf(" from %d", e.Source)
+	}
+	return text
+}
+
+// section returns a heading and, indented, two columns; nothing without rows. It tells if there are more than those.
+func section(heading string, rows [][2]string, all int) []string {
+	if len(rows) == 0 {
+		return nil
+	}
+	lines, width := []string{heading}, 0
+	for _, row := range rows {
+		width = max(width, utf8.RuneCountInString(row[0]))
+	}
+	for _, row := range rows {
+		lines = append(lines, fmt.Sprintf("  %-*s  %s", width, row[0], row[1]))
+	}
+	if more := all - len(rows); more > 0 {
+		lines = append(lines, fmt.Sprintf("  ... %s more", summary.Group(uint64(more))))
+	}
+	return lines
+}
+
+func fieldSection(heading string, fields []sim.Field) []string {
+	var rows [][2]string
+	for _, f := range fields {
+		rows = append(rows, [2]string{f.Name, valueText(f)})
+	}
+	return section(heading, rows, 0)
+}
+
+func entityLines(x *view.Entity) []string {
+	head := fmt.Sprintf("%s at %s", briefText(x.Brief), x.Time.Text)
+	if x.Region != nil {
+		head += fmt.Sprintf(", in region %d", *x.Region)
+	}
+	if x.Node != "" {
+		head += " on node " + x.Node
+	}
+	var pending, sees [][2]string
+	for _, e := range x.Pending {
+		pending = append(pending, [2]string{e.Time.Text, eventText(e)})
+	}
+	for _, n := range x.Sees {
+		sees = append(sees, [2]string{briefText(n.Brief), fmt.Sprintf("%.6g m", n.Distance)})
+	}
+	lines := append([]string{head}, fieldSection("state", x.State)...)
+	lines = append(lines, fieldSection("motion", x.Motion)...)
+	lines = append(lines, fieldSection("public", x.Public)...)
+	lines = append(lines, section("pending", pending, x.PendingCount)...)
+	return append(lines, section("sees", sees, x.SeesCount)...)
+}
+
+// traceLines shows the whole state after the first event, and from then on the fields that change.
+func traceLines(t *view.Trace) []string {
+	lines := []string{fmt.Sprintf("entity %d, from %s to %s: the last %d of %d events", t.Entity, t.From.Text, t.To.Text, len(t.Events), t.Count)}
+	if len(t.Events) == 0 {
+		lines[0] = fmt.Sprintf("entity %d handled no events from %s to %s", t.Entity, t.From.Text, t.To.Text)
+	}
+	values := map[string]string{}
+	for _, e := range t.Events {
+		lines = append(lines, e.Time.Text+"  "+eventText(e.Event))
+		for _, effect := range e.Effects {
+			lines = append(lines, "  "+effect)
+		}
+		for _, line := range e.Log {
+			lines = append(lines, "  log: "+line)
+		}
+		var changed []sim.Field
+		for _, f := range e.State {
+			if was, known := values[f.Name]; !known || was != f.Value {
+				changed, values[f.Name] = append(changed, f), f.Value
+			}
+		}
+		if len(changed) > 0 {
+			lines = append(lines, "  state: "+fieldsText(changed))
+		}
+	}
+	return lines
+}

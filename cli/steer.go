@@ -1,0 +1,328 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+	"github.com/simnode/simnode/view"
+)
+
+// The commands that move the view of a job, which may be a run with --view.
+
+const (
+	// viewPatience is how long a command waits for a view that cannot answer yet, as while its job is set up or recovers.
+	viewPatience = 30 * time.Second
+	// viewPoll is the most time between two questions to a view that is on its way.
+	viewPoll = 100 * time.Millisecond
+)
+
+// viewHelp ends the help of the commands that use a view.
+const viewHelp = `
+
+It works on a cluster job, on run --view and on view. JOB defaults to the only unfinished job, or to the last job if
+all have finished.
+
+Exit codes: 0 done, 1 the request was refused or the run failed, 2 bad usage, 3 cluster unreachable, 130 interrupted.`
+
+// jobView is the view of a job as a command uses it.
+type jobView struct {
+	*env
+	client *api.Client
+	job    string
+	flags  *clientFlags
+}
+
+// onView completes a command that takes a job and at most one more argument, which is called what. It is required
+// unless what is in brackets.
+func (e *env) onView(cmd *cobra.Command, what string, run func(ctx context.Context, v *jobView, arg string) error) *cobra.Command {
+	cmd.Use = strings.Join(strings.Fields(cmd.Use+" "+what+" [JOB] [flags]"), " ")
+	cmd.Long += viewHelp
+	cmd.ValidArgsFunction = cobra.NoFileCompletions
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		_, _, err := splitJob(cmd, what, args)
+		return err
+	}
+	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+		arg, jobs, _ := splitJob(cmd, what, args)
+		job, err := pickAny(ctx, c, jobs)
+		if err != nil {
+			return err
+		}
+		return run(ctx, &jobView{e, c, job, f}, arg)
+	})
+}
+
+// splitJob tells the job, if one is named, from the other argument.
+func splitJob(cmd *cobra.Command, what string, args []string) (arg string, job []string, _ error) {
+	if i := slices.IndexFunc(args, control.IsJobID); i >= 0 {
+		job, args = []string{args[i]}, slices.Concat(args[:i], args[i+1:])
+	}
+	switch {
+	case len(args) > 0 && what == "":
+		return "", nil, fmt.Errorf("%s takes only a job ID such as job-1, got %q: %s", cmd.Name(), args[0], cmd.UseLine())
+	case len(args) > 1:
+		return "", nil, fmt.Errorf("%s got extra argument %q; quote an argument that has spaces: %s", cmd.Name(), args[1], cmd.UseLine())
+	case len(args) == 1 && args[0] == "":
+		return "", nil, fmt.Errorf("the argument is empty: %s", cmd.UseLine())
+	case len(args) == 0 && what != "" && what[0] != '[':
+		return "", nil, fmt.Errorf("%s needs the argument %s: %s", cmd.Name(), what, cmd.UseLine())
+	}
+	return cmp.Or(args...), job, nil
+}
+
+func pauseFor(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return ctx.Err()
+}
+
+// askView makes a call that changes nothing.
+func askView[A any](ctx context.Context, v *jobView, name string, query url.Values) (*A, error) {
+	for begun := time.Now(); ; {
+		answer, err := api.ViewAnswer[A](v.client.View(ctx, v.job, view.Call{Name: name, Query: query.Encode()}))
+		if e, ok := errors.AsType[*api.Error](err); !ok || e.Kind != api.Unavailable || time.Since(begun) > viewPatience {
+			return answer, err
+		}
+		if err := pauseFor(ctx, viewPoll); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// give gives a command once the view can take it. It is never given twice.
+func (v *jobView) give(ctx context.Context, c view.Command) (*view.State, error) {
+	if _, err := askView[view.State](ctx, v, "state", nil); err != nil {
+		return nil, err
+	}
+	return v.client.Control(ctx, v.job, c)
+}
+
+// move gives a command, waits until the view has come to rest and prints where.
+func (v *jobView) move(ctx context.Context, c view.Command) error {
+	s, err := v.give(ctx, c)
+	if err != nil {
+		return err
+	}
+	p := v.newProgress(false)
+	for wait := time.Millisecond; err == nil && (s.Phase == view.Moving || s.Phase == view.Running && c.Action == "continue"); wait = min(2*wait, viewPoll) {
+		if p.bar {
+			p.showLine(stateText(s))
+		}
+		if err = pauseFor(ctx, wait); err == nil {
+			s, err = askView[view.State](ctx, v, "state", nil)
+		}
+	}
+	if p.close(); err != nil {
+		if ctx.Err() != nil {
+			p.say(v.job + " goes on; only the waiting has ended")
+		}
+		return err
+	}
+	return cmp.Or(v.print(s, stateLines(s)), v.problem(ctx, s))
+}
+
+// problem returns why a move has failed. It has not if it only shows what came before the failure of a run.
+func (v *jobView) problem(ctx context.Context, s *view.State) error {
+	if s.Problem == "" {
+		return nil
+	}
+	if s.Phase == view.Paused && s.Now.Seconds < s.Reached.Seconds {
+		if j, _ := session.Attach(v.client, v.job).Status(ctx); j.Phase == control.Failed && j.Reason == s.Problem {
+			return nil
+		}
+	}
+	return errors.New(summary.OneLine(s.Problem))
+}
+
+// print prints an answer as JSON, or else its lines.
+func (v *jobView) print(answer any, lines []string) error {
+	if v.flags.format.text == "json" {
+		return v.printJSON(answer)
+	}
+	for _, line := range lines {
+		if _, err := fmt.Fprintln(v.stdout, summary.OneLine(line)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *env) stepCommand() *cobra.Command {
+	steps, back := count{most: 1_000_000_000}, false
+	cmd := &cobra.Command{
+		Use:   "step",
+		Short: "Move a run on, or back, by an event, a lookahead or a duration",
+		Long: `Pauses the run and moves it by BY, which is event (the default), lookahead or a duration such as 10s. It ignores
+breakpoints. Ctrl-C only ends the waiting.`,
+	}
+	cmd.Flags().Var(&steps, "count", "number of steps (default 1)")
+	cmd.Flags().BoolVar(&back, "back", false, "step backwards")
+	return e.onView(cmd, "[BY]", func(ctx context.Context, v *jobView, by string) error {
+		if n, err := strconv.Atoi(by); err == nil && n > 0 {
+			return usage.Errorf("%[1]d has no unit: use --count %[1]d for so many events, or a duration such as %[1]ds", n)
+		}
+		c := view.Command{Action: "step", By: by, Count: max(steps.n, 1)}
+		if back {
+			c.Count = -c.Count
+		}
+		return v.move(ctx, c)
+	})
+}
+
+func (e *env) gotoCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "goto",
+		Short: "Move a run to a time, forwards or backwards",
+		Long: `Moves the run to TIME as fast as it can and pauses there, before the events of that time. TIME is such as 90s, 1h30m,
+14:00, start or end. It ignores breakpoints. Ctrl-C only ends the waiting.`,
+	}
+	return e.onView(cmd, "TIME", func(ctx context.Context, v *jobView, to string) error {
+		return v.move(ctx, view.Command{Action: "goto", To: to})
+	})
+}
+
+func (e *env) continueCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "continue",
+		Short: "Continue a run and wait for a breakpoint or the end",
+		Long:  `Continues the run at its pace, waits until it pauses or ends, and tells where and why. Ctrl-C only ends the waiting.`,
+	}
+	return e.onView(cmd, "", func(ctx context.Context, v *jobView, _ string) error {
+		return v.move(ctx, view.Command{Action: "continue"})
+	})
+}
+
+func (e *env) paceCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "pace",
+		Short: "Change how fast a run may go",
+		Long: `Limits a run that has not ended to X simulated seconds per second: 1 is real time, none is unlimited. It does not
+change the results, and a paused run stays paused.`,
+	}
+	return e.onView(cmd, "X", func(ctx context.Context, v *jobView, text string) error {
+		pace, err := strconv.ParseFloat(text, 64)
+		if text != "none" && (err != nil || pace == 0 || lbts.CheckPace(pace) != nil) {
+			return usage.Errorf("pace %q: expected a number above 0, or none", text)
+		}
+		if err := v.client.SetPace(ctx, v.job, pace); err != nil {
+			return err
+		}
+		return v.told(v.flags, v.job, "pace", fmt.Sprintf("%s: pace %s requested", summary.OneLine(v.job), text))
+	})
+}
+
+func (e *env) breakCommand() *cobra.Command {
+	var b view.Breakpoint
+	var entity, remove string
+	cmd := &cobra.Command{
+		Use:   "break",
+		Short: "Add, list or delete breakpoints",
+		Long: `Adds a breakpoint, and lists all. It pauses the run at a TIME, or else after an event that matches all of CONDITION,
+--entity, --kind and --event. A CONDITION such as 'airborne > 500' compares a series or an attribute with a number, and
+matches when it becomes true. Without any of them, it only lists the breakpoints.`,
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&entity, "entity", "", "match the events of the entity with this `ID`")
+	flags.StringVar(&b.Kind, "kind", "", "match the events of entities of this `KIND`")
+	flags.StringVar(&b.Event, "event", "", "match events of this `NAME`")
+	flags.StringVar(&remove, "delete", "", "delete breakpoint `N`, or all")
+	return e.onView(cmd, "[TIME|CONDITION]", func(ctx context.Context, v *jobView, at string) error {
+		c, err := breakOrder(b, at, entity, remove)
+		if err = cmp.Or(notEmpty(flags, "entity", "kind", "event", "delete"), err); err != nil {
+			return err
+		}
+		var s *view.State
+		if c.Action == "" {
+			s, err = askView[view.State](ctx, v, "state", nil)
+		} else {
+			s, err = v.give(ctx, c)
+		}
+		if err != nil {
+			return err
+		}
+		return v.print(s, breakpointLines(s.Breakpoints))
+	})
+}
+
+// breakOrder returns what the arguments of break ask for. It has no action if they only list.
+func breakOrder(b view.Breakpoint, at, entity, remove string) (c view.Command, err error) {
+	if strings.ContainsAny(at, "<>=!") {
+		b.When = at
+	} else {
+		b.Time = at
+	}
+	if entity != "" {
+		if b.Entity, err = parseEntity(entity); err != nil {
+			return c, err
+		}
+	}
+	switch adds := b != (view.Breakpoint{}); {
+	case adds && remove != "":
+		return c, usage.Errorf("--delete cannot be combined with a new breakpoint: use two commands")
+	case adds:
+		return view.Command{Action: "break", Breakpoint: &b}, nil
+	case remove == "":
+		return c, nil
+	case remove != "all":
+		if c.ID, err = strconv.Atoi(remove); err != nil || c.ID < 1 {
+			return c, usage.Errorf("--delete %q: expected the number of a breakpoint, or all", remove)
+		}
+	}
+	c.Action = "unbreak"
+	return c, nil
+}
+
+// stateText is such as "paused at 1h" or "moving to 2h, at 1h5m".
+func stateText(s *view.State) string {
+	text := fmt.Sprintf("%s at %s", s.Phase, s.Now.Text)
+	if s.Target != nil {
+		text = fmt.Sprintf("%s to %s, at %s", s.Phase, s.Target.Text, s.Now.Text)
+	}
+	if s.Done > 0 {
+		text += fmt.Sprintf(", after %s of its events", summary.Group(s.Done))
+	}
+	if s.Live && s.Reached.Seconds > s.Now.Seconds {
+		text += "; the run itself has reached " + s.Reached.Text
+	}
+	return text
+}
+
+func stateLines(s *view.State) []string {
+	lines := []string{stateText(s)}
+	for _, b := range s.Breakpoints {
+		if b.ID == s.Hit {
+			lines = append(lines, fmt.Sprintf("hit breakpoint %d: %s", b.ID, b.Text))
+		}
+	}
+	if e := s.Last; e != nil {
+		lines = append(lines, fmt.Sprintf("%s %d handled %s", e.Kind, e.Entity, eventText(*e)))
+	}
+	return lines
+}
+
+func breakpointLines(list []view.Breakpoint) (lines []string) {
+	for _, b := range list {
+		lines = append(lines, fmt.Sprintf("breakpoint %d: %s", b.ID, b.Text))
+	}
+	if len(lines) == 0 {
+		return []string{"no breakpoints"}
+	}
+	return lines
+}

@@ -1,0 +1,233 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+	"github.com/simnode/simnode/view"
+)
+
+// Stored says which finished or stopped runs a View is to show.
+type Stored struct {
+	// Dirs are run directories or output directories. Nothing in them is changed.
+	Dirs   []string
+	Models []sim.Model
+	// File replaces the scenario that an output directory names, and Set adds to its overrides.
+	File string
+	Set  []string
+	// Notify is as in Options. Progress follows the run by which an output directory is verified. Both may be nil.
+	Notify   func(message string)
+	Progress func(Progress)
+}
+
+// Show adds stored runs to the view. An output directory does not hold its scenario, so that is run again first, and must end
+// with the stored digest.
+func (v *View) Show(ctx context.Context, s Stored) error {
+	if s.Notify == nil {
+		s.Notify = func(string) {}
+	}
+	for _, dir := range s.Dirs {
+		j, err := s.open(ctx, dir)
+		if err != nil {
+			return cmp.Or(ctx.Err(), err)
+		}
+		j.name = dir
+		v.add(j)
+	}
+	v.ready()
+	return nil
+}
+
+func (s *Stored) open(ctx context.Context, dir string) (*viewJob, error) {
+	told, owner := s.File != "" || len(s.Set) > 0, saved.OutputOwner(dir)
+	switch _, err := os.Stat(dir); {
+	case saved.IsArchive(dir):
+		return nil, usage.Errorf("%s is an archive: create a run directory from it with checkpoint import, and view that", dir)
+	case err != nil:
+		return nil, usage.Errorf("%w: specify the directory passed to run --data or --out", err)
+	case saved.HoldsRun(dir) && told:
+		return nil, usage.Errorf("%s is a run directory, which holds its scenario: --scenario and --set apply only to output directories", dir)
+	case saved.HoldsRun(dir):
+		return s.openRun(ctx, dir)
+	case owner != "" && !told:
+		return s.openRun(ctx, owner)
+	case saved.OutputInUse(dir):
+		return nil, inUse(dir)
+	case !saved.HasResults(dir):
+		return nil, usage.Errorf("%s contains no run: specify the directory passed to run --data, or an output directory with a %s", dir, summary.File)
+	}
+	return s.openOutput(ctx, dir)
+}
+
+func inUse(dir string) error {
+	return usage.Errorf("%s is in use by a run: wait for it to finish or stop it; to watch a run, start or resume it with --view", dir)
+}
+
+// endedRun returns a run that has nothing left to do.
+func endedRun(p Progress, s *summary.Summary, err error) *local {
+	ended, end := context.WithCancel(context.Background())
+	end()
+	return &local{stop: func(error) {}, workspace: new(workspace), ended: ended, progress: p, summary: s, err: err}
+}
+
+// openRun shows a run directory at the end of its run, or else at its newest checkpoint.
+func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
+	d, err := saved.Open(dir, false)
+	if err != nil {
+		return nil, err
+	}
+	defer d.Close()
+	if arch := d.Settings.Arch; arch != runtime.GOARCH {
+		return nil, d.Errorf("the run started on architecture %s, but this machine is %s: floating-point results may differ, so view it on %[1]s", arch, runtime.GOARCH)
+	}
+	origins, err := d.Origins()
+	if errors.Is(err, checkpoint.ErrInUse) {
+		return nil, inUse(dir)
+	} else if err != nil {
+		s.Notify(fmt.Sprintf("%s is shown without its checkpoints, which cannot be read: %v", dir, err))
+	}
+	p, err := LoadSaved(ctx, d, s.Models)
+	if err != nil {
+		return nil, err
+	}
+	j, source := &viewJob{spec: p.Spec, out: d.Out()}, sourceOf(p, s.Models)
+	source.Checkpoints = func(context.Context) ([]view.Checkpoint, error) { return origins, nil }
+	if d.Finished() {
+		result, err := d.Summary()
+		if err != nil {
+			return nil, err
+		}
+		if !d.HasOutput(result) {
+			result.Outputs = []string{} // the files that are there are those of another run
+		}
+		source.Reached = result.End
+		source.Digest, _ = strconv.ParseUint(result.Digest, 16, 64) // the summary has a checksum
+		j.run = endedRun(Progress{End: p.Program.End}, result, nil)
+	} else {
+		if len(origins) > 0 {
+			source.Reached = origins[len(origins)-1].At
+		}
+		j.run = endedRun(Progress{Now: source.Reached, End: p.Program.End}, nil, &StoppedError{State: fmt.Sprintf("stopped at %v", source.Reached)})
+	}
+	viewer := view.New(source)
+	j.viewer = func() *view.Viewer { return viewer }
+	// At once, so that its series are there for the plots of other runs.
+	if _, err := viewer.Control(ctx, view.Command{Action: "goto", To: source.Reached.String()}); err != nil {
+		viewer.Close()
+		return nil, err
+	}
+	return j, nil
+}
+
+// openOutput finds the run that has written an output directory.
+func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
+	data, err := os.ReadFile(filepath.Join(dir, summary.File))
+	if err != nil {
+		return nil, usage.Wrap(err)
+	}
+	stored, err := summary.Parse(data)
+	if err != nil || stored.Digest == "" || stored.End <= 0 {
+		return nil, usage.Errorf("%s in %s is not the summary of a single run that has begun", summary.File, dir)
+	}
+	o := Options{Models: s.Models, File: cmp.Or(s.File, stored.Scenario), Seed: strconv.FormatUint(stored.Seed, 10), Set: slices.Concat(stored.Set, s.Set)}
+	refuse := func(why error) error {
+		return usage.Errorf("cannot show %s: %s; specify the scenario as it was with --scenario FILE and its overrides with --set, "+
+			"or view the run directory if it had --data", dir, why) // not %w: problems of the scenario would be all that is printed
+	}
+	if s.File == "" && archive.IsS3(o.File) {
+		return nil, refuse(fmt.Errorf("its scenario %s is not on this machine", o.File))
+	}
+	p, err := Pack(ctx, o)
+	if err != nil {
+		return nil, refuse(err)
+	}
+	if p.Model.Name != stored.Model {
+		return nil, refuse(fmt.Errorf("it is a run of model %s, but %s has model %s", stored.Model, o.File, p.Model.Name))
+	}
+	s.Notify(fmt.Sprintf("running %s again to verify that it is the run in %s", o.File, dir))
+	var j *viewJob
+	for _, end := range possibleEnds(p.Program.End, stored) {
+		if end != o.End {
+			o.End = end
+			if p, err = Pack(ctx, o); err != nil {
+				continue
+			}
+		}
+		if j, err = s.rerun(ctx, p, stored); err == nil {
+			break
+		}
+	}
+	if err != nil && stored.Interrupted {
+		err = fmt.Errorf("%w (the regions of an interrupted run may have stopped at different times, which cannot be repeated)", err)
+	}
+	if err != nil {
+		return nil, refuse(err)
+	}
+	j.out = dir
+	return j, nil
+}
+
+// possibleEnds lists what --end may have been, the likelier first; "" stands for the scenario's. A summary only has the time reached.
+func possibleEnds(planned sim.Time, stored *summary.Summary) []string {
+	switch reached := stored.End.String(); {
+	case planned.Seconds() == stored.EndTime:
+		return []string{""}
+	case planned < stored.End:
+		return []string{reached}
+	case stored.Interrupted:
+		return []string{"", reached}
+	default: // or the model has stopped the run
+		return []string{reached, ""}
+	}
+}
+
+// rerun runs a plan in memory as far as a stored run has come, and shows it if it ends the same.
+func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_ *viewJob, err error) {
+	e, began, planned := new(engine), time.Now(), p.Program.End
+	e.speed.Store(new(node.Speed))
+	if e.recorder, err = record.New(p.Program, record.Options{}); err != nil {
+		return nil, err
+	}
+	if planned.Seconds() > stored.EndTime {
+		p.Program.End = stored.End
+	}
+	o := node.Options{Sink: e.recorder, Lens: &e.lens, StopWait: stopWait}
+	if s.Progress != nil {
+		o.Progress = func(n node.Progress) {
+			if n.Events > 0 {
+				s.Progress(Progress{Phase: control.Running, Now: n.Now, End: n.End, Events: n.Events, Wall: time.Since(began)})
+			}
+		}
+	}
+	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program.Limits.Lookahead)
+	out, err := node.Run(ctx, p.Program, o)
+	if err = cmp.Or(ctx.Err(), err); err != nil {
+		return nil, err
+	}
+	if digest := fmt.Sprintf("%016x", out.Digest); digest != stored.Digest {
+		return nil, fmt.Errorf("it has digest %s, but %s gives %s", stored.Digest, p.Name, digest)
+	}
+	j, source := &viewJob{spec: p.Spec, run: endedRun(Progress{End: planned}, stored, nil)}, sourceOf(p, s.Models)
+	run := engineRun{j.run, e}
+	source.Run, source.Records, source.Reached, source.Digest = run, run.records, out.End, out.Digest
+	viewer := view.New(source)
+	j.viewer = func() *view.Viewer { return viewer }
+	return j, nil
+}
