@@ -38,7 +38,7 @@ func TestMain(m *testing.M) {
 
 // runSteadily is Run without periodic lines of progress, which would come or not with the load of the machine.
 func runSteadily(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	return (&env{models: testModels(), stdout: stdout, stderr: stderr, firstLine: time.Hour}).carryOut(ctx, args)
+	return (&env{models: testModels(), stdout: stdout, stderr: stderr, firstLine: time.Hour, viewIdle: time.Hour}).carryOut(ctx, args)
 }
 
 type result struct {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -324,4 +325,27 @@ func TestTextOfAModelIsSafeForTerminals(t *testing.T) {
 	if err := v.print(nil, lines); err != nil || strings.Count(out.String(), `a\x1b[2J\nb`) != 2 {
 		t.Errorf("%v: %q", err, out.String())
 	}
+}
+
+func TestSteeringOnNodesChangesNoResult(t *testing.T) {
+	dir := savedFolder(t, "model: probe\n")
+	want, _ := reference(t, dir, "raw")
+	v := &viewed{t: t}
+	cmd, _, _ := process(t, dir, nil, "run", "s.yaml", "--nodes", "2", "--view=:0", "--paused", "--record", "raw", "--out", "out")
+	cmd.Stdout, cmd.Stderr = &v.stdout, &v.stderr
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	v.awaitAddress(func() bool { return strings.Contains(v.stderr.String(), "simnode: ") })
+	if s := answerOf[view.State](v, "break"); s.Phase != view.Paused || s.Reached.Seconds != 0 {
+		t.Errorf("at the start: %+v", s)
+	}
+	v.steerAround()
+	v.says(Done, "ended at 10s", "continue")
+	v.says(Done, want.digest, "watch")
+	v.says(Done, "paused at 1s", "goto", "1s") // the nodes are gone
+	if err := errors.Join(cmd.Process.Signal(os.Interrupt), cmd.Wait()); err != nil {
+		t.Errorf("%v: %s", err, v.stderr.String())
+	}
+	equalRuns(t, "steered", ranIn(t, filepath.Join(dir, "out")), want)
 }

@@ -27,6 +27,9 @@ type backend interface {
 	Continue(ctx context.Context) error
 	// requestSave asks for a checkpoint and returns the least number that it can have.
 	requestSave(ctx context.Context) (uint64, error)
+	// shown brings progress up to date with the run's view. A run that a viewer leads is held all the time, but is paused
+	// only when the view is.
+	shown(ctx context.Context, j *viewJob, p Progress) Progress
 }
 
 // errSuspended says that a run has stopped with a final checkpoint.
@@ -122,6 +125,9 @@ func (r *local) carryOut(ctx context.Context, w *workspace) (*summary.Summary, e
 		r.show(w)
 	}
 	r.publish(Progress{Phase: control.Initialising, Now: w.start.At, End: w.plan.Program.End})
+	if w.View != nil && w.plan.Spec.Nodes > 0 && !w.Paused { // nodes tell of their first event only afterwards
+		w.View.ready()
+	}
 	stopped := make(chan time.Time, 1)
 	unwatch := context.AfterFunc(ctx, func() { stopped <- time.Now() })
 	s, err := r.backend.execute(ctx)

@@ -19,7 +19,6 @@ import (
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
-	"github.com/simnode/simnode/view"
 )
 
 // nodes is the backend that runs a Job on a temporary cluster of local processes. They write their checkpoints through
@@ -34,6 +33,8 @@ type nodes struct {
 	last    Progress
 	// recorded says that the nodes have completed the recorded files.
 	recorded bool
+	// begun says that the job can be steered. One that begins paused is first held by a pace of the nodes' own.
+	begun bool
 }
 
 func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
@@ -81,7 +82,7 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, err error) {
 	p := n.w.plan
 	p.Program = nil // The nodes set the scenario up themselves; here it needs no memory.
-	brief := saved.Brief{Name: p.Name, Out: n.w.out}
+	brief := saved.Brief{Name: p.Name, Out: n.w.out, Paused: n.w.Paused}
 	if p.Level >= record.Summary {
 		if brief.RecordIn, err = filepath.Abs(recordIn); err != nil {
 			return nil, err
@@ -165,7 +166,8 @@ func (n *nodes) report(p Progress) {
 		n.writer.Failed(errors.New(summary.OneLine(p.CheckpointTrouble)), "shortly")
 	}
 	n.last = p
-	if p.Phase == control.Running || p.Phase == control.Paused { // the start and the end are the session's to report
+	n.begun = n.begun || !n.w.Paused || p.Phase == control.Paused && p.Pace == n.w.plan.Pace
+	if n.begun && (p.Phase == control.Running || p.Phase == control.Paused) { // the start and the end are the session's to report
 		p.Wall, p.CheckpointTrouble = p.Wall+n.w.start.Wall, ""
 		if !strings.HasPrefix(p.Reason, "nothing heard") {
 			p.Reason = "" // reportLoss says it better
@@ -188,24 +190,6 @@ func (n *nodes) requestSave(ctx context.Context) (uint64, error) {
 		return 0, err
 	}
 	return c.Number, nil
-}
-
-// view passes a call on to the job's view. If the nodes cannot answer because the job has ended, it waits until ctx is done.
-func (n *nodes) view(ctx context.Context, c view.Call) (data []byte, err error) {
-	if n.final.Load() == nil {
-		lost := n.ask(ctx, func(client *api.Client) error {
-			data, err = client.View(ctx, n.ID, c)
-			return nil // to try again is up to the caller: a step must not be taken twice
-		})
-		if err = cmp.Or(lost, err); err != nil && !errors.As(err, new(*api.Error)) {
-			err = api.Errorf(api.Unavailable, "the nodes do not answer: %v", err)
-		}
-		if err == nil || n.final.Load() == nil {
-			return data, err
-		}
-	}
-	<-ctx.Done()
-	return nil, ctx.Err()
 }
 
 // halt stops the job. It returns nil if the job is going to end with results, and otherwise how the run ends.

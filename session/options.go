@@ -82,8 +82,6 @@ func (o *Options) check() error {
 		return usage.Errorf("--checkpoint-every none requires --nodes without --data; to take only a final checkpoint, use a long interval such as 1000d")
 	case o.Paused && o.View == nil:
 		return usage.Errorf("--paused needs --view, through which the run is continued")
-	case o.Paused && o.Nodes > 0:
-		return usage.Errorf("--paused cannot be used with --nodes: pause the run once it has begun, and go back with goto 0")
 	case o.HungAfter < 0:
 		return usage.Errorf("HungAfter is %v: use a positive duration, or 0 for the default", o.HungAfter)
 	case o.Nodes < 0 || o.Nodes > supervisor.MaxNodes:

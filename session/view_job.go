@@ -61,7 +61,7 @@ func (r *local) show(w *workspace) {
 	}
 	j.viewer = sync.OnceValue(func() *view.Viewer {
 		if source.Run == nil {
-			source.Reached = r.latest().Now
+			source.Run, source.Reached = engineRun{r, idleEngine()}, r.latest().Now
 		}
 		return view.New(source)
 	})
@@ -87,18 +87,23 @@ func (j *viewJob) serve(ctx context.Context, c view.Call) (data []byte, err erro
 	return j.viewer().Serve(ctx, c)
 }
 
-// current corrects the progress of a run in this process by its view: a run that the viewer leads is held all the time, but
-// only paused when the view is.
+// current brings the progress of a run that is under way up to date.
 func (j *viewJob) current(ctx context.Context, p Progress) Progress {
-	e, ok := j.run.backend.(*engine)
-	if !ok || p.Phase != control.Running && p.Phase != control.Paused {
+	if p.Phase != control.Running && p.Phase != control.Paused {
 		return p
 	}
+	return j.run.backend.shown(ctx, j, p)
+}
+
+func rests(s *view.State) bool { return s.Phase == view.Paused || s.Phase == view.Ended }
+
+// shown implements backend. It asks only a viewer that steers, since any other may not have set the scenario up yet.
+func (e *engine) shown(ctx context.Context, j *viewJob, p Progress) Progress {
 	steers := j.viewer().Steers()
 	st, _ := engineRun{j.run, e}.Status(ctx)
 	if steers {
 		s, err := j.viewer().State(ctx)
-		st.Paused = err == nil && (s.Phase == view.Paused || s.Phase == view.Ended)
+		st.Paused = err == nil && rests(s)
 	}
 	if p.Phase, p.Now, p.Pace = control.Running, st.Now, st.Pace; st.Paused {
 		p.Phase = control.Paused
@@ -171,6 +176,13 @@ func (j *viewJob) close() {
 	}
 }
 
+// idleEngine returns an engine that is never executed, as the engineRun of a run that has ended elsewhere.
+func idleEngine() *engine {
+	e := new(engine)
+	e.speed.Store(new(node.Speed))
+	return e
+}
+
 // engineRun is the engine as a viewer's Run. It is over once its files are written.
 type engineRun struct {
 	run    *local
@@ -202,7 +214,10 @@ func (r engineRun) Status(context.Context) (view.Status, error) {
 	if s.Over && r.run.err != nil && !errors.As(r.run.err, new(*StoppedError)) {
 		s.Problem = r.run.err.Error()
 	}
-	p, _ := r.engine.lens.Progress()
+	p, here := r.engine.lens.Progress()
+	if !here {
+		p.Now = r.run.latest().Now
+	}
 	s.Now, s.Pace, s.Paused, s.Held = p.Now, speed.Pace, speed.Paused, p.Held && p.Speed == speed
 	return s, nil
 }

@@ -200,8 +200,7 @@ func possibleEnds(planned sim.Time, stored *summary.Summary) []string {
 
 // rerun runs a plan in memory as far as a stored run has come, and shows it if it ends the same.
 func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_ *viewJob, err error) {
-	e, began, planned := new(engine), time.Now(), p.Program.End
-	e.speed.Store(new(node.Speed))
+	e, began, planned := idleEngine(), time.Now(), p.Program.End
 	if e.recorder, err = record.New(p.Program, record.Options{}); err != nil {
 		return nil, err
 	}
