@@ -23,7 +23,7 @@
 // stream that keeps order and breaks, or datagrams that are lost, repeated, reordered and damaged), a
 // small random model, jobs, and a plan of faults: crashes, pauses, partitions of all kinds, resets,
 // elections, leaders that do not know that they are deposed, jumping clocks, slow nodes, slow disks, users
-// that pause, stop, suspend and ask for checkpoints. Processes with a role (coordinator, recorder, a node and
+// that pause, step, stop, suspend and ask for checkpoints. Processes with a role (coordinator, recorder, a node and
 // then its partner, any other) are killed in a phase (running, cut, writing, copying, committing, restoring,
 // migrating: while entities are on the way to other members); Kills counts all pairs. A disk loses what was not synced, tears it, is full; that of one node in a run may
 // lose or alter what it had said to be durable, or be put back as it was before. In some seeds there is an archive,
@@ -41,6 +41,7 @@
 //   - frames arrive once, in order and as they were sent, and at a cut none is on the way; no region has
 //     passed a cut or the end before it is there;
 //   - a cut conserves entities;
+//   - a job that is moved on in steps rests exactly where it was told to, and stays there;
 //   - a checkpoint that is committed has every part, with all increments that it needs, durable and whole at
 //     both holders, but for disks that were altered; its number, time and epoch never go back, but for an older
 //     one to begin from where no good copy of the newest is left;
@@ -57,7 +58,7 @@
 //   - The cluster: world.go, agenda.go, network.go, log.go, gossip.go, archive.go, user.go.
 //   - A node: host.go and disk.go outlive its processes; process.go drives the message loop over links.go;
 //     executor.go, recorder.go, saving.go, restoring.go and balance.go work on jobs.
-//   - Faults: fault.go, phase.go (who is killed when), moves.go (joins and drains), mutant.go.
+//   - Faults: fault.go, phase.go (who is killed when), moves.go (joins and drains), steer.go (steps), mutant.go.
 //   - Checks: probe.go taps messages; truth.go and judge.go hold the invariants and the comparison with reference.go.
 //   - Running seeds and reporting: run.go, campaign.go, trace.go.
 package chaos

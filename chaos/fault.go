@@ -73,6 +73,8 @@ func (w *world) cause(f *fault, a int) (end func()) {
 		w.user.brakes++
 		w.user.move(control.Paused)
 		return func() { w.user.brakes-- }
+	case steer:
+		return w.user.steer(f.by)
 	case stop:
 		w.user.move(control.Stopping)
 	case snipe:

@@ -28,6 +28,7 @@ const (
 	slowDisk  kind = "disk"      // a node writes results slowly
 	lag       kind = "lag"       // a node is told of the log late
 	brake     kind = "brake"     // a user pauses the job and resumes it
+	steer     kind = "steer"     // a user pauses the job and moves it on in steps
 	stop      kind = "stop"      // a user stops the job
 	snipe     kind = "snipe"     // a process with a role is killed in a phase of a checkpoint or restore
 	leave     kind = "leave"     // a node has a last checkpoint taken, says that it leaves, ends in a phase and joins again in one
@@ -54,7 +55,7 @@ type fault struct {
 	lasts time.Duration // 0 of a crash: for good
 	a, b  int           // nodes, where they matter
 	group uint          // of a partition: a bit for each node
-	by    time.Duration // of a jump; the period of a flap; how long a snipe or a leave waits for its phase
+	by    time.Duration // of a jump; the period of a flap or a steer; how long a snipe or a leave waits for its phase
 	role  role          // of a snipe, whom it kills
 	phase phase         // and when; in which a leave ends, and joins
 	saved bool          // only when a checkpoint was committed
@@ -102,7 +103,7 @@ func (f *fault) String() string {
 	case f.lasts > 0:
 		s += fmt.Sprintf(" for %.3f s", f.lasts.Seconds())
 	}
-	if f.kind == flap {
+	if f.kind == flap || f.kind == steer {
 		s += fmt.Sprintf(" every %v", f.by)
 	}
 	return s
@@ -156,6 +157,7 @@ func drawPlan(seed uint64, s *settings) *plan {
 	p.drawLosses(newStream(seed, streamLosses), s, window)
 	p.drawLeaves(newStream(seed, streamLeaves), s, window)
 	p.drawMoves(newStream(seed, streamMoves), s, window)
+	p.drawSteering(newStream(seed, streamSteering), window)
 	p.settle(s)
 	return p
 }

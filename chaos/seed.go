@@ -31,6 +31,8 @@ const (
 	streamPace
 	streamCapacities
 	streamMoves
+	streamSteering
+	streamSteps
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {

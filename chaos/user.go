@@ -17,6 +17,10 @@ type user struct {
 	keys int
 	// brakes counts why the user wants the job to pause.
 	brakes int
+	// steps draws how far a paused job is moved on, holds counts the steps, and steered is the last one.
+	steps   *stream
+	holds   int
+	steered steering
 	// wanted are the jobs that are to be done.
 	wanted []*wanted
 }
@@ -34,7 +38,7 @@ type wanted struct {
 }
 
 func newUser(w *world, seed uint64) *user {
-	u := &user{w: w, r: newStream(seed, streamUser)}
+	u := &user{w: w, r: newStream(seed, streamUser), steps: newStream(seed, streamSteps)}
 	for _, j := range w.settings.jobs {
 		u.wanted = append(u.wanted, &wanted{jobSettings: j, spec: jobSpec{j.program, j.trace}})
 	}
@@ -130,6 +134,9 @@ func (u *user) save() {
 
 // learned takes in a new state of the log.
 func (u *user) learned(answer control.Answered) {
+	if job := u.w.log.last().Current(); job == nil || job.Phase != control.Paused {
+		u.steered = steering{}
+	}
 	for _, x := range u.wanted {
 		switch {
 		case x.sought != answer.Key:
