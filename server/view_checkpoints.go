@@ -57,11 +57,14 @@ func (j *viewedJob) findPart(ctx context.Context, c *control.Checkpoint, i int) 
 		p, err = saved.CommittedPart(parent, c.Number, i, part.Root)
 		return p, parent, err
 	}
-	err = errors.New("no node has a copy")
-	for _, name := range []string{part.Member, part.Partner} {
-		if !j.node.nodes.there(name) {
-			continue
-		}
+	holders := []string{part.Member}
+	if part.Partner != "" {
+		holders = append(holders, part.Partner)
+	}
+	if !j.node.nodes.there(part.Member) { // it would take long not to answer
+		slices.Reverse(holders)
+	}
+	for _, name := range holders {
 		store = farStore{ctx, j.node, name, j.id}
 		if p, err = saved.CommittedPart(store, c.Number, i, part.Root); err == nil {
 			break

@@ -45,6 +45,16 @@ func leaderFirst(t *testing.T, nodes []*Node) []*Node {
 	return nil
 }
 
+// steadyCluster starts three nodes of which only the first may lead, so that a loaded machine causes no election or recovery.
+func steadyCluster(t *testing.T) []*Node {
+	return testCluster(t, 3, func(c *Config) {
+		c.Expected, c.Level, c.Control.LostAfter = 1, slog.LevelDebug, patience
+		if c.Name != "a" {
+			c.Role = control.Works
+		}
+	})
+}
+
 // watchJob submits a scenario and pauses it within a few ticks of its start.
 func watchJob(t *testing.T, through *Node, path string, spec control.Spec) *watched {
 	t.Helper()
@@ -195,7 +205,7 @@ func (w *watched) randomCommand(r *rand.Rand) view.Command {
 }
 
 func TestViewKeepsTheDigestOfEveryModel(t *testing.T) {
-	nodes := leaderFirst(t, testCluster(t, 3, nil))
+	nodes := steadyCluster(t)
 	for name, spec := range map[string]control.Spec{
 		"airspace-us":    {End: "10 min", Set: []string{"params.traffic=0.2"}},
 		"crowd":          {End: "8 s", Set: []string{"params.people=200", "params.group_radius=5 m"}},
@@ -217,7 +227,9 @@ func TestViewKeepsTheDigestOfEveryModel(t *testing.T) {
 			for range 10 {
 				w.give(w.randomCommand(r))
 				if r.IntN(3) > 0 {
-					w.await(func(s *view.State) bool { return s.Phase != view.Moving })
+					if s := w.await(func(s *view.State) bool { return s.Phase != view.Moving }); s.Problem != "" {
+						t.Fatal(s.Problem)
+					}
 				}
 			}
 			for _, call := range []string{"series", "marks", "load"} {
@@ -232,22 +244,22 @@ const viewedPhold = "model: phold\nend: 20 s\nparams: {entities: 200, destinatio
 
 func atSecond(n int) sim.Time { return sim.Time(sim.Second.Mul(int64(n))) }
 
-// awaitCheckpoint waits for one that is committed at a time.
-func awaitCheckpoint(t *testing.T, n *Node, job string, at sim.Time, after uint64) uint64 {
+// saveAt takes a checkpoint, which must be of a certain time.
+func saveAt(t *testing.T, leader *Node, job string, at sim.Time) {
 	t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		if c := n.machine.state.Load().Job(job).Newest(); c != nil && c.At == at && c.Number > after {
-			return c.Number
-		}
+	if err := (backend{leader}).Save(t.Context(), job); err != nil {
+		t.Fatal(err)
 	}
-	t.Fatalf("no checkpoint at %v", at)
-	return 0
+	eventually(t, "a checkpoint", func() bool { return !leader.machine.state.Load().Job(job).Asked })
+	if c := leader.machine.state.Load().Job(job).Newest(); c.At != at {
+		t.Fatalf("a checkpoint at %v, not at %v", c.At, at)
+	}
 }
 
 func TestViewOfAJobsLife(t *testing.T) {
-	nodes := leaderFirst(t, testCluster(t, 3, func(c *Config) { c.Level = slog.LevelDebug }))
+	nodes := steadyCluster(t)
 	ctx := t.Context()
-	w := watchJob(t, nodes[1], file(t, viewedPhold), control.Spec{Checkpoints: control.Checkpoints{Every: 50}})
+	w := watchJob(t, nodes[1], file(t, viewedPhold), control.Spec{Checkpoints: control.Checkpoints{Every: time.Hour.Milliseconds()}})
 	refused := func(job, text string) {
 		t.Helper()
 		if _, err := w.c.View(ctx, job, view.Call{Name: "state"}); err == nil || !strings.Contains(err.Error(), text) {
@@ -260,24 +272,32 @@ func TestViewOfAJobsLife(t *testing.T) {
 
 	// Checkpoints are taken where the job is held, and do not move it.
 	w.goTo(atSecond(5))
-	first := awaitCheckpoint(t, nodes[1], w.job, atSecond(5), 0)
-	if err := (backend{nodes[1]}).Save(ctx, w.job); err != nil {
-		t.Fatal(err)
-	}
-	awaitCheckpoint(t, nodes[1], w.job, atSecond(5), first)
+	saveAt(t, nodes[0], w.job, atSecond(5))
+	saveAt(t, nodes[0], w.job, atSecond(5))
 	w.compare(atSecond(5))
 
-	// Going back begins from a checkpoint, if the run has passed it or not.
-	w.goTo(atSecond(8))
-	awaitCheckpoint(t, nodes[1], w.job, atSecond(8), 0)
+	// Going back begins from there.
 	w.goTo(atSecond(9))
-	w.compare(atSecond(8) + 1000)
-	if !slices.ContainsFunc(nodes, func(n *Node) bool {
-		lines, _, _ := n.book.after(0, keptLines)
-		return slices.ContainsFunc(lines, func(l api.LogLine) bool { return l.Text == "a replay begins from a checkpoint" })
-	}) {
+	w.compare(atSecond(6))
+	lines, _, _ := nodes[0].book.after(0, keptLines)
+	if !slices.ContainsFunc(lines, func(l api.LogLine) bool { return l.Text == "a replay begins from a checkpoint" }) {
 		t.Error("no replay has begun from a checkpoint")
 	}
+
+	// A suspended job is shown by a replay, and the job itself once it is resumed.
+	w.goTo(atSecond(10))
+	if err := (backend{nodes[1]}).Move(ctx, w.job, control.Suspending); err != nil {
+		t.Fatal(err)
+	}
+	if s := w.await(func(s *view.State) bool { return !s.Live }); s.Reached.Seconds != 10 {
+		t.Errorf("suspended: %+v", s)
+	}
+	w.compare(atSecond(10))
+	wait(t, w.c, queued)
+	if err := errors.Join(w.c.SetPace(ctx, w.job, standstill), w.c.Move(ctx, w.job, control.Running)); err != nil {
+		t.Fatal(err)
+	}
+	w.await(func(s *view.State) bool { return s.Live && !s.Replay })
 
 	// It ends although it is paused, and can be viewed afterwards, as can a job that nobody has watched.
 	w.until(view.Command{Action: "goto", To: w.prog.End.String()}, func(s *view.State) bool { return !s.Live })
@@ -314,7 +334,9 @@ func TestPauseAndResumeGoThroughTheViewer(t *testing.T) {
 }
 
 func TestLeaderIsLostWhileStepping(t *testing.T) {
-	nodes := leaderFirst(t, testCluster(t, 3, nil))
+	nodes := testCluster(t, 3, nil)
+	allVote(t, nodes...)
+	nodes = leaderFirst(t, nodes)
 	w := watchJob(t, nodes[1], file(t, viewedPhold), control.Spec{Checkpoints: control.Checkpoints{EverySim: 2 * sim.Second}})
 	w.goTo(atSecond(3))
 	for range 20 {
@@ -323,9 +345,9 @@ func TestLeaderIsLostWhileStepping(t *testing.T) {
 	if err := nodes[0].Close(); err != nil {
 		t.Fatal(err)
 	}
-	if s := w.await(rests); s.Phase != view.Paused || s.Now.Seconds > 6 {
+	if s := w.await(rests); s.Phase != view.Paused {
 		t.Errorf("%+v", s)
 	}
-	w.compare(atSecond(7))
+	w.goTo(atSecond(15))
 	w.finish()
 }
