@@ -17,18 +17,18 @@ func (v *Viewer) closest(ctx context.Context, d *description, q url.Values) (*Cl
 	if err != nil {
 		return nil, err
 	}
-	if d.prog.Space.Kind == sim.NoSpace {
+	if d.prog.DrawnSpace().Kind == sim.NoSpace {
 		return nil, errorf(Refused, "model %s has no space, so no entity is closer than another", d.prog.Model.Name)
 	}
-	space, err := spatial.New(d.prog.Space)
+	space, err := spatial.New(d.prog.DrawnSpace())
 	if err != nil {
 		return nil, err
 	}
-	question := &node.FrameQuestion{Kinds: sim.AnyKind, Published: q.Get("kind") == "", Limit: mostDots}
-	if !question.Published {
-		if question.Kinds, err = d.kinds(q.Get("kind")); err != nil {
-			return nil, err
-		}
+	question := &node.FrameQuestion{Kinds: sim.AnyKind, Limit: mostDots}
+	if q.Get("kind") == "" {
+		question.Published = d.prog.Space.Kind != sim.NoSpace
+	} else if question.Kinds, err = d.kinds(q.Get("kind")); err != nil {
+		return nil, err
 	}
 	a, err := v.settledLook(ctx, node.Question{Frame: question})
 	if err != nil {

@@ -16,4 +16,7 @@ func TestTownsWithoutASpaceAreDrawnOnTheEarth(t *testing.T) {
 	if len(found) != 1 || int(found[0].Position[0]) != 139 || int(found[0].Position[1]) != 35 {
 		t.Errorf("%+v", found)
 	}
+	if pairs := ask[Closest](b, "closest", "limit=1").Pairs; len(pairs) != 1 || pairs[0].Distance > 50e3 {
+		t.Errorf("%+v", pairs)
+	}
 }
