@@ -126,7 +126,8 @@ func (c *crew) frame(q *FrameQuestion, t sim.Time) *Frame {
 // drift fills in how a dot moves on.
 func (v *view) drift(d *Dot, slot uint32, t sim.Time) {
 	m := v.latest(slot)
-	if !m.Moving() || m.Stop <= t {
+	// A motion that stops just now still gives a heading, since a model that goes by steps is about to publish the next.
+	if !m.Moving() || m.Stop < t || m.Stop == t && v.looks.earth {
 		return
 	}
 	d.Moves = float32(m.Stop.Sub(t).Seconds())
