@@ -85,6 +85,10 @@ test("a run that is paused, stepped, taken back and broken ends as an undisturbe
   await view.tab("Inspect");
   await page.getByRole("list", { name: "Last events" }).getByText("arrive", { exact: true }).waitFor();
 
+  await page.locator('.lane button[title^="flights at"]').first().click();
+  await page.getByRole("status", { name: "Last event" }).waitFor({ state: "detached" });
+  await view.shows("paused · replay");
+
   await view.tab("Breakpoints");
   await view.click("Remove breakpoint 1");
   await view.tab("Performance");
@@ -173,6 +177,16 @@ test("every example draws something", async (t) => {
       await view.drawn();
     });
   }
+});
+
+test("very many entities are a density until the map is zoomed in", async (t) => {
+  const view = await open(t, await servePaused("phold.yaml", "--set", "params.entities=160000"));
+  await view.page.getByText("Entities in a cell").waitFor();
+  await view.drawn();
+  await view.click("Zoom in");
+  await view.click("Zoom in");
+  await view.page.getByText("Entities in a cell").waitFor({ state: "detached" });
+  await view.drawn();
 });
 
 test("stored runs are chosen, compared and replayed", async (t) => {

@@ -129,14 +129,18 @@ export class Density {
   readonly most: number;
   private readonly canvas = document.createElement("canvas");
 
-  constructor(readonly frame: Frame, readonly dark: boolean) {
+  constructor(private readonly frame: Frame, readonly dark: boolean) {
     const { width, height } = frame.header;
     this.most = frame.density.reduce((a, b) => Math.max(a, b), 1);
     const image = new ImageData(width, height);
     const [pixels, inks] = [new Uint32Array(image.data.buffer), packed(palette(dark))];
     const scale = (shades - 1) / Math.log(Math.max(2, this.most));
     frame.density.forEach((n, cell) => {
-      if (n) pixels[(height - 1 - Math.floor(cell / width)) * width + (cell % width)] = inks[Math.round(Math.log(n) * scale)];
+      if (!n) return;
+      const [at, shade] = [(height - 1 - Math.floor(cell / width)) * width + (cell % width), Math.round(Math.log(n) * scale)];
+      pixels[at] = inks[shade];
+      // Nearly empty cells fade towards the empty ones, or they would look like noise.
+      image.data[4 * at + 3] = Math.min(255, 90 + 12 * shade);
     });
     Object.assign(this.canvas, { width, height }).getContext("2d")!.putImageData(image, 0, 0);
   }

@@ -51,7 +51,7 @@ export class Frame {
   }
 
   moves(index: number): boolean {
-    return (this.dx[index] !== 0 || this.dy[index] !== 0) && this.stop[index] > 0;
+    return this.dx[index] !== 0 || this.dy[index] !== 0;
   }
 
   /** position is where an entity is so many seconds after the frame. */

@@ -208,6 +208,7 @@ export class Scene {
       if (colour !== this.styling.colour || size !== this.styling.size) this.styling = new Styling(run.about.kinds, colour, size);
       this.frame = frame;
       this.styling.take(frame);
+      this.density = frame.density.length ? new Density(frame, run.page.dark) : undefined;
       this.clock.arrived(frame.header.time.s, wall());
       this.trails.take(frame, wall(), run.state.phase === "moving");
       if (!this.box) this.extent = widened(this.extent, frame, run.about);
@@ -237,8 +238,7 @@ export class Scene {
     g.clearRect(0, 0, p.width + 1, p.height + 1);
     if (!frame || !this.run.about.kinds.some((_, k) => this.shown(k))) return;
 
-    if (!frame.density.length) this.density = undefined;
-    else if (this.density?.frame !== frame || this.density.dark !== page.dark) this.density = new Density(frame, page.dark);
+    if (this.density && this.density.dark !== page.dark) this.density = new Density(frame, page.dark);
     this.density?.draw(g, p);
     if (!dots.few) dots.drawPixels(g, frame, this.styling, p, colours);
     this.drawLayers(g, frame, p, colours);

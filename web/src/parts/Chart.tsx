@@ -62,7 +62,7 @@ function options(props: () => Props, width: number): uPlot.Options {
     height,
     padding: [8, 22, 0, 0],
     cursor: { drag: { x: false, y: false }, y: false },
-    scales: { x: { time: false, range: () => props().range } },
+    scales: { x: { time: false, range: () => props().range }, y: { range: (_, least, most) => valueRange(least, most) } },
     axes: [
       { ...axis, size: 24, splits: (chart, _, least, most) => splits(least, most, chart.width, props().formatX), values: (_, values) => values.map(props().formatX) },
       { ...axis, size: 58, space: 28, values: (_, values) => values.map(formatShort) },
@@ -83,6 +83,12 @@ function options(props: () => Props, width: number): uPlot.Options {
     legend: { markers: { dash: (_, i) => (["solid", "dashed", "dotted", "double"] as const)[(i - 1) % dashes.length] } },
     hooks: { draw: [(chart) => markNow(chart, props().now)] },
   };
+}
+
+/** valueRange begins at 0 unless that would flatten the lines. */
+function valueRange(least: number | null, most: number | null): uPlot.Range.MinMax {
+  if (least === null || most === null) return [0, 1];
+  return uPlot.rangeNum(least > 0 && least < 0.7 * most ? 0 : least, most, 0.1, true);
 }
 
 /** splits returns as many round times as have room for their labels. */
