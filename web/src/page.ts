@@ -23,8 +23,9 @@ export class Page {
   private writing?: number;
 
   constructor() {
-    this.readAddress();
-    addEventListener("hashchange", () => this.readAddress());
+    this.readAddress(location.hash);
+    // By the time of this event, the page may have written its own address again.
+    addEventListener("hashchange", (e) => this.readAddress(new URL(e.newURL).hash));
     this.systemIsDark.addEventListener("change", () => this.changed());
   }
 
@@ -82,10 +83,10 @@ export class Page {
     this.open(this.address);
   }
 
-  private readAddress(): void {
-    const address = parseAddress(location.hash);
+  private readAddress(hash: string): void {
+    const address = parseAddress(hash);
     // "+" is common in tokens, and would be read as a space.
-    const token = new URLSearchParams(location.hash.slice(1).replaceAll("+", "%2B")).get("token");
+    const token = new URLSearchParams(hash.slice(1).replaceAll("+", "%2B")).get("token");
     if (token !== null) {
       history.replaceState(null, "", formatAddress(address));
       this.signIn(token);

@@ -85,7 +85,8 @@ test("a run that is paused, stepped, taken back and broken ends as an undisturbe
   await view.tab("Inspect");
   await page.getByRole("list", { name: "Last events" }).getByText("arrive", { exact: true }).waitFor();
 
-  await page.locator('.lane button[title^="flights at"]').first().click();
+  await page.getByTitle("flights at 00:00:00").first().waitFor();
+  await page.getByRole("slider", { name: "Timeline" }).press("[");
   await page.getByRole("status", { name: "Last event" }).waitFor({ state: "detached" });
   await view.shows("paused · replay");
 
@@ -121,18 +122,20 @@ test("the closest aircraft at 14:00 and what they are about to do can be found, 
   const { hash } = new URL(await view.address("theme=dark"));
   assert.match(hash, new RegExp(`time=14h&look=.*&select=${a.id},${b.id}&tab=closest`));
   await view.goTo("14:30:00");
+  await view.page.close();
   const other = await open(t, server, hash);
   await other.shows("paused", "14:00:00");
   await showsBoth(other);
-  await other.address(hash);
+  await other.page.getByRole("button", { name: "Light theme" }).waitFor();
 
   // A link does not interrupt a run that goes on.
   await other.choose("Pace", "real time");
   await other.click("Play");
   await other.shows("running");
-  const third = await open(t, server, hash);
-  await third.click("Pause and go there");
-  await third.shows("paused", "14:00:00");
+  await other.page.waitForFunction(() => !location.hash.includes("time="));
+  await other.page.evaluate((hash) => (location.hash = hash), hash);
+  await other.click("Pause and go there");
+  await other.shows("paused", "14:00:00");
 });
 
 test("entities are selected by search, keyboard and pointer", async (t) => {
@@ -191,12 +194,12 @@ test("very many entities are a density until the map is zoomed in", async (t) =>
 
 test("stored runs are chosen, compared and replayed", async (t) => {
   const directories = ["1", "2"].map((seed) => join(scratch, `seed-${seed}`));
-  directories.forEach((data, i) => run(join(scenarios, "queue-mm1.yaml"), "--seed", String(i + 1), "--data", data));
+  directories.forEach((data, i) => run(join(scenarios, "airspace-us.yaml"), ...fewFlights, "--end", "2h", "--seed", String(i + 1), "--data", data));
   const view = await open(t, await serve("view", ...directories), "#tab=plots");
   const { page } = view;
   await view.shows("ended", "02:00:00");
   await page.getByRole("checkbox", { name: "Compare with" }).check();
-  await page.getByRole("figure", { name: "Time waited for a server" }).getByText("station_wait (").nth(1).waitFor();
+  await page.getByRole("figure", { name: "Aircraft in the air" }).getByText("airborne (").nth(1).waitFor();
   await view.click("Draw the model's pictures");
   await page.waitForFunction(() => document.querySelector('figure img[src^="blob:"]')?.naturalWidth > 0);
 
