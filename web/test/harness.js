@@ -27,7 +27,8 @@ export function launch() {
 /** serve starts simnode with a view on a free port, in a directory of its own for what it writes. */
 export async function serve(...args) {
   const cwd = mkdtempSync(join(tmpdir(), "simnode-web-"));
-  const child = spawn(simnode(), [...args, args[0] === "view" ? "--listen=127.0.0.1:0" : "--view=127.0.0.1:0"], { cwd, stdio: ["ignore", "ignore", "pipe"] });
+  const listen = args[0] === "view" ? "--listen=127.0.0.1:0" : "--view=127.0.0.1:0";
+  const child = spawn(simnode(), [...args, listen], { cwd, env: { ...process.env, TMPDIR: cwd }, stdio: ["ignore", "ignore", "pipe"] });
   const closed = once(child, "close").finally(() => rmSync(cwd, { recursive: true, force: true }));
   let printed = "";
   const url = await new Promise((found, failed) => {

@@ -251,4 +251,5 @@ test("a token is asked for, taken out of the address, and told to be too weak", 
   await page.reload();
   await view.click("Play");
   await page.getByRole("alert").filter({ hasText: "watch this run but not steer it" }).waitFor();
+  await page.unrouteAll({ behavior: "ignoreErrors" });
 });
