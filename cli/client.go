@@ -39,7 +39,6 @@ const clientCodes = "Exit codes: 0 done, 1 the request was refused or failed, 2 
 // clusterCommands are those that ask a cluster.
 func (e *env) clusterCommands() []*cobra.Command {
 	return []*cobra.Command{e.submitCommand(), e.statusCommand(), e.mapCommand(), e.watchCommand(), e.pauseCommand(), e.resumeCommand(), e.stopCommand(),
-		e.paceCommand(), e.continueCommand(), e.stepCommand(), e.gotoCommand(), e.breakCommand(), e.inspectCommand(), e.traceCommand(),
 		e.saveCommand(), e.suspendCommand(), e.archivesCommand(),
 		e.resultsCommand(), e.nodesCommand(), e.drainCommand(), e.logsCommand()}
 }

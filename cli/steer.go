@@ -39,6 +39,10 @@ all have finished.
 
 Exit codes: 0 done, 1 the request was refused or the run failed, 2 bad usage, 3 cluster unreachable, 130 interrupted.`
 
+func (e *env) steeringCommands() []*cobra.Command {
+	return []*cobra.Command{e.stepCommand(), e.gotoCommand(), e.breakCommand(), e.continueCommand(), e.paceCommand(), e.inspectCommand(), e.traceCommand()}
+}
+
 // jobView is the view of a job as a command uses it.
 type jobView struct {
 	*env

@@ -26,7 +26,7 @@ func (e *env) viewCommand() *cobra.Command {
 		Use:   "view DIR... [flags]",
 		Short: "Look at finished or stopped runs in the browser",
 		Long: `Serves the live view of finished or stopped runs until Ctrl-C, with a job for each DIR. Commands such as goto and
-inspect work on them too. Nothing in DIR is changed.
+inspect work on them too. Nothing in DIR is changed, except that the checkpoints of a killed run are repaired.
 
 DIR is a run directory (run --data) or an output directory (run --out). The latter does not hold its scenario, so the
 scenario that its summary names is run again first, and must end with the same digest.

@@ -40,6 +40,8 @@ type Scenario struct {
 	Pace float64
 	// Settings are the model's parameters in the order of their declaration.
 	Settings []Setting
+	// Set are the overrides that it was loaded with: Options.Set.
+	Set []string
 	// Program is what an engine runs. It may be used for one run.
 	Program *sim.Program
 	// Hash is the SHA-256 of everything that can change a result: model and version, seed, end, space,
@@ -70,7 +72,7 @@ func Load(path string, o Options) (*Scenario, error) {
 
 // loadFrom is Load of a scenario that has been read.
 func loadFrom(files source, path string, data []byte, o Options) (*Scenario, error) {
-	l := &loader{file: path, files: files, options: o, scenario: &Scenario{Path: path}}
+	l := &loader{file: path, files: files, options: o, scenario: &Scenario{Path: path, Set: o.Set}}
 	if err := l.load(data); err != nil {
 		return nil, err
 	}

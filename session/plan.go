@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
@@ -172,20 +171,5 @@ func (p *Plan) OpenRecorder(o record.Options, from saved.Recording) (r *record.R
 // Summarize fills in what the plan knows of an ended run, has the model compute its results, and writes them.
 func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 	r.Scenario, r.Name, r.Level, r.ShowBalance = p.Scenario, p.Name, p.Level, p.Spec.Balance != ""
-	r.Set = setupOverrides(p.Spec.Set)
 	return r.Write()
-}
-
-// setupOverrides leaves out the overrides that a summary tells otherwise or that a resume may change, and all if they are too
-// long for one.
-func setupOverrides(set []string) []string {
-	set = slices.DeleteFunc(slices.Clone(set), func(s string) bool {
-		path, _, _ := strings.Cut(s, "=")
-		section, _, _ := strings.Cut(strings.TrimSpace(path), ".")
-		return slices.Contains([]string{"seed", "end", "pace", "record"}, section)
-	})
-	if len(set) == 0 || len(strings.Join(set, "")) > 4<<10 {
-		return nil
-	}
-	return set
 }

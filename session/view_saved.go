@@ -26,7 +26,7 @@ import (
 
 // Stored says which finished or stopped runs a View is to show.
 type Stored struct {
-	// Dirs are run directories or output directories. Nothing in them is changed.
+	// Dirs are run directories or output directories. Nothing in them is changed, but for the repair of a killed run's checkpoints.
 	Dirs   []string
 	Models []sim.Model
 	// File replaces the scenario that an output directory names, and Set adds to its overrides.
