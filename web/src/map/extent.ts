@@ -14,7 +14,7 @@ export function widened(shown: Box | undefined, frame: Frame, about: About): Box
 
   const size = Math.max(x1 - x0, y1 - y0);
   if (kind === "earth") return x1 - x0 > 130 ? [-125, -50, 165, 70] : grown([x0, y0, x1, y1], Math.max(0.2 * size, 0.01));
-  if (kind === "none") return grown([x0, y0, x1, y1], size > 10 ? 0.5 : 1.2);
+  if (kind === "none") return grown([x0, y0, x1, y1], size > 7 ? 0.5 : 1.8);
   const whole = Math.max(bounds[2] - bounds[0], bounds[3] - bounds[1]);
   const cell = Math.max(...about.kinds.map((k) => k.side_m));
   return size > whole / 3 || size + cell === 0 ? bounds : grown([x0, y0, x1, y1], Math.max(0.3 * size, 10 * cell));

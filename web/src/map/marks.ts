@@ -30,12 +30,9 @@ export function drawLinks(g: CanvasRenderingContext2D, links: Float32Array, p: P
   g.globalAlpha = 1;
 }
 
-/** drawRegions draws borders, and in a corner of each region its share of the events. */
+/** drawRegions draws borders, and for each region its share of the events. */
 export function drawRegions(g: CanvasRenderingContext2D, regions: RegionLoad[], p: Projection, theme: Theme): void {
-  const most = Math.max(1e-9, ...regions.map((region) => region.share));
-  g.font = font;
-  g.textAlign = "left";
-  g.textBaseline = "middle";
+  const most = Math.max(...regions.map((region) => region.share));
   g.lineWidth = 1;
   g.strokeStyle = grey;
   for (const region of regions) {
@@ -43,18 +40,32 @@ export function drawRegions(g: CanvasRenderingContext2D, regions: RegionLoad[], 
       const [x0, y0, x1, y1] = cut(rectangle, p);
       if (x1 <= x0 || y1 <= y0) continue;
       g.strokeRect(x0, y0, x1 - x0, y1 - y0);
-      const texts = [`region ${region.region}: ${formatShare(region.share)}`, formatShare(region.share)];
-      const text = texts.find((t) => g.measureText(t).width + 34 < x1 - x0);
-      if (!text || y1 - y0 < 28) continue;
-      const left = x1 - g.measureText(text).width - 8;
-      g.fillStyle = theme.inside + "CC";
-      g.fillRect(left - 19, y1 - 22, x1 - left + 16, 19);
-      g.fillStyle = viridis(region.share / most, theme.dark);
-      g.fillRect(left - 15, y1 - 18, 10, 10);
-      g.fillStyle = theme.muted;
-      g.fillText(text, left, y1 - 12);
+      if (!most || y1 - y0 < 28) continue;
+      // The label goes to the edge that is further from the middle, where the entities are, and clear of the legend and scale.
+      const above = y0 + y1 < p.height;
+      const top = above ? y0 + 14 : y1 - 13;
+      const from = Math.max(x0, top < 260 ? Math.min(240, p.width / 3) : top > p.height - 45 ? 150 : 0);
+      drawLoad(g, region, viridis(region.share / most, theme.dark), [from, x1], top, theme);
     }
   }
+}
+
+/** drawLoad writes as much as fits between from and to. */
+function drawLoad(g: CanvasRenderingContext2D, region: RegionLoad, colour: string, [from, to]: number[], top: number, theme: Theme): void {
+  g.font = font;
+  g.textAlign = "left";
+  g.textBaseline = "middle";
+  const texts = [`region ${region.region}: ${formatShare(region.share)}`, formatShare(region.share)];
+  const text = texts.find((t) => g.measureText(t).width + 30 < to - from);
+  if (!text) return;
+  const width = g.measureText(text).width + 24;
+  const left = Math.round((from + to - width) / 2);
+  g.fillStyle = theme.inside + "DD";
+  g.fillRect(left, top - 10, width, 19);
+  g.fillStyle = colour;
+  g.fillRect(left + 4, top - 6, 10, 10);
+  g.fillStyle = theme.muted;
+  g.fillText(text, left + 19, top);
 }
 
 export function drawRing(g: CanvasRenderingContext2D, left: number, top: number, [rx, ry]: number[], selected: boolean): void {

@@ -30,7 +30,9 @@ export function Plots({ run }: { run: Run }) {
         </select>
       )}
       {others.map(({ id, name }) => (
-        <Check checked={compared.includes(id)} title={name} onChange={() => page.set({ compare: toggled(compared, id) })}>Compare with {id}</Check>
+        <Check checked={compared.includes(id)} onChange={() => page.set({ compare: toggled(compared, id) })}>
+          <span class="grow">Compare with {id} <span class="muted">{name}</span></span>
+        </Check>
       ))}
       {sources.map((source: Source) => source.problem && <p class="muted">{source.run}: {source.problem}</p>)}
       {!own.answer && <Pending feed={own} />}
@@ -65,13 +67,13 @@ function useOtherRuns(run: Run, ids: string[]): Source[] {
 
 function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sources: Source[]; onRemove?: () => void }) {
   const infos = plot.series.flatMap((name) => run.about.series.filter((info) => info.name === name));
+  const interval = intervalOf(sources[0].series);
   const lines = useMemo(() => sources.flatMap(({ run: id, series }) => infos.flatMap(({ name, kind }): Line[] => {
     if (!series || !Object.hasOwn(series.values, name)) return [];
-    const [x, y] = [series.times_s, series.values[name]];
-    return [{ label: sources.length > 1 ? `${name} (${id})` : name, x, y: kind === "counter" || kind === "table" ? finished(x, y, run.length) : y }];
+    const y = kind === "counter" || kind === "table" ? counts(series, name, interval, run.length) : series.values[name];
+    return [{ label: sources.length > 1 ? `${name} (${id})` : name, x: series.times_s, y }];
   })), sources.map((source) => source.series));
-  const times = sources[0].series?.times_s ?? [];
-  const measures = new Set(infos.map((info) => measure(info, times[1] - times[0])));
+  const measures = new Set(infos.map((info) => measure(info, interval)));
   const end = Math.max(run.length, ...lines.map((line) => line.x.at(-1) ?? 0));
   return (
     <section class="plot">
@@ -89,16 +91,26 @@ function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sour
   );
 }
 
-/** finished leaves out the interval that is still being counted, which would look like a fall. */
-function finished(times: number[], counts: (number | null)[], end: number): (number | null)[] {
-  const last = counts.findLastIndex((count) => count !== null);
-  return last > 0 && times[last] + 1.01 * (times[1] - times[0]) < end ? counts.with(last, null) : counts;
+/** intervalOf is NaN until there are two times. */
+function intervalOf(series: Series | undefined): number {
+  return series ? series.times_s[1] - series.times_s[0] : NaN;
+}
+
+/**
+ * counts are per interval, so that runs of different lengths can be compared. One that is still being counted is left out,
+ * since it would look like a fall.
+ */
+function counts(series: Series, name: string, interval: number, end: number): (number | null)[] {
+  const [values, own] = [series.values[name], intervalOf(series)];
+  const last = values.findLastIndex((count) => count !== null);
+  const unfinished = last > 0 && series.times_s[last] + 1.01 * own < end ? last : -1;
+  return values.map((count, i) => (count === null || i === unfinished ? null : count * (interval / own || 1)));
 }
 
 /** measure says what the values of a series are. */
 function measure({ kind, unit }: SeriesInfo, interval: number): string {
   if (kind === "gauge") return unit;
-  if (kind === "sample") return unit ? `mean, ${unit}` : "mean";
+  if (kind === "sample") return unit || "mean";
   return `${kind === "table" ? "rows" : unit} per ${interval > 0 ? formatDuration(interval) : "interval"}`.trim();
 }
 
