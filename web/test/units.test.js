@@ -63,7 +63,10 @@ test("zooming keeps the place under the pointer, and a box can cross the antimer
 });
 
 test("rates come from two answers, and begin anew after a recovery", () => {
-  const load = (wall, a, b) => ({ wall_s: wall, slowest: 1, regions: [a, b].map((events, region) => ({ region, events, busy_s: events / 100 })) });
+  const load = (wall, a, b) => ({
+    wall_s: wall,
+    regions: [a, b].map((events, region) => ({ region, events, busy_s: events / 100, lead_s: 1 - region })),
+  });
   const meter = new Meter();
   const rates = () => meter.regions.map(({ rate, share, idle, waitedFor }) => [rate, share, idle, waitedFor]);
   meter.add(load(1, 100, 100));

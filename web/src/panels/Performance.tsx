@@ -58,7 +58,7 @@ function LoadTable({ run, by, groups }: { run: Run; by: string; groups: [name: s
           <div class="load" style={{ width: `${(100 * share) / most}%`, background: viridis(share / most, run.page.dark) }} />
         </td>
         <td>{measured ? formatShare(total(regions, (r) => r.idle!) / regions.length) : "–"}</td>
-        <td>{measured ? formatShare(total(regions, (r) => r.waitedFor)) : "–"}</td>
+        <td>{measured ? formatShare(Math.max(...regions.map((r) => r.waitedFor))) : "–"}</td>
         <td>{formatShort(total(regions, (r) => r.entities))}</td>
         <td>{formatShort(total(regions, (r) => r.ghosts))}</td>
         <td>{formatShort(total(regions, (r) => r.queued))}</td>
