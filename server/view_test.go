@@ -217,6 +217,9 @@ func TestViewKeepsTheDigestOfEveryModel(t *testing.T) {
 			"params.width=60", "params.height=60", "params.column=28", "params.row=28"}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if testing.Short() && name != "crowd" && name != "phold" {
+				t.Skip("two models are enough for the race detector")
+			}
 			seed := rand.Uint64()
 			t.Logf("seed %d", seed)
 			r := rand.New(rand.NewPCG(seed, 0))
