@@ -16,7 +16,6 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 	"github.com/simnode/simnode/view"
@@ -139,20 +138,19 @@ func (v *jobView) move(ctx context.Context, c view.Command) error {
 		}
 		return err
 	}
-	return cmp.Or(v.print(s, stateLines(s)), v.problem(ctx, s))
+	return cmp.Or(v.print(s, stateLines(s)), moveError(s))
 }
 
-// problem returns why a move has failed. It has not if it only shows what came before the failure of a run.
-func (v *jobView) problem(ctx context.Context, s *view.State) error {
-	if s.Problem == "" {
+// moveError returns why a move has failed. It has not if it only shows what came before the failure of a run.
+func moveError(s *view.State) error {
+	why := s.Problem
+	if why == "" && (s.Phase == view.Ended || s.Now.Seconds >= s.Reached.Seconds) {
+		why = s.Failure
+	}
+	if why == "" {
 		return nil
 	}
-	if s.Phase == view.Paused && s.Now.Seconds < s.Reached.Seconds {
-		if j, _ := session.Attach(v.client, v.job).Status(ctx); j.Phase == control.Failed && j.Reason == s.Problem {
-			return nil
-		}
-	}
-	return errors.New(summary.OneLine(s.Problem))
+	return errors.New(summary.OneLine(why))
 }
 
 // print prints an answer as JSON, or else its lines.

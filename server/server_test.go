@@ -238,7 +238,6 @@ func same(t testing.TB, got, want outcome) {
 		a, b := *g, *w
 		for _, s := range []*summary.Summary{&a, &b} {
 			s.Regions, s.Workers, s.Wall, s.EventsPerSec, s.PeakRSS, s.End, s.Planned = 0, 0, 0, 0, 0, 0, 0
-			s.Set = nil // tests slow a job down with a parameter
 		}
 		x, errX := a.JSON()
 		y, errY := b.JSON()

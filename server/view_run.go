@@ -82,7 +82,7 @@ func (j *viewedJob) lastStatus(job *control.Job) view.Status {
 		s.Now = r.Reached
 	}
 	if seen := shown(job); seen.Phase == control.Failed {
-		s.Problem = seen.Reason
+		s.Failure = seen.Reason
 	}
 	if job.Phase.Ended() {
 		j.ended.Store(&s)

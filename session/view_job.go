@@ -212,7 +212,7 @@ func (r engineRun) SetPace(ctx context.Context, pace float64) error {
 func (r engineRun) Status(context.Context) (view.Status, error) {
 	s, speed := view.Status{Over: r.run.ended.Err() != nil}, *r.engine.speed.Load()
 	if s.Over && r.run.err != nil && !errors.As(r.run.err, new(*StoppedError)) {
-		s.Problem = r.run.err.Error()
+		s.Failure = r.run.err.Error()
 	}
 	p, here := r.engine.lens.Progress()
 	if !here {

@@ -146,7 +146,7 @@ func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 	if err != nil || stored.Digest == "" || stored.End <= 0 {
 		return nil, usage.Errorf("%s in %s is not the summary of a single run that has begun", summary.File, dir)
 	}
-	o := Options{Models: s.Models, File: cmp.Or(s.File, stored.Scenario), Seed: strconv.FormatUint(stored.Seed, 10), Set: slices.Concat(stored.Set, s.Set)}
+	o := Options{Models: s.Models, File: cmp.Or(s.File, stored.Scenario), Seed: strconv.FormatUint(stored.Seed, 10), Set: slices.Concat(summary.Overrides(dir), s.Set)}
 	refuse := func(why error) error {
 		return usage.Errorf("cannot show %s: %s; specify the scenario as it was with --scenario FILE and its overrides with --set, "+
 			"or view the run directory if it had --data", dir, why) // not %w: problems of the scenario would be all that is printed

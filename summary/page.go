@@ -4,6 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record/report"
@@ -17,7 +21,7 @@ func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
 		title = program.Model.Name + ": " + program.Model.Summary
 	}
 	doc := report.Report{
-		Title: title, Model: s.Model, Scenario: s.Scenario, Facts: s.facts(),
+		Title: title, Model: s.Model, Scenario: s.Scenario, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
 		Results: json.RawMessage(s.Results), End: program.End, Pictures: pictures, ModelPlots: program.Plots,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(),
 	}
@@ -37,6 +41,27 @@ func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
 	var b bytes.Buffer
 	err := report.Write(&b, doc)
 	return b.Bytes(), err
+}
+
+// setupOverrides leaves out the overrides that a summary tells otherwise or that a resume may change, and all if they are too
+// long.
+func setupOverrides(set []string) []string {
+	set = slices.DeleteFunc(slices.Clone(set), func(s string) bool {
+		path, _, _ := strings.Cut(s, "=")
+		section, _, _ := strings.Cut(strings.TrimSpace(path), ".")
+		return slices.Contains([]string{"seed", "end", "pace", "record"}, section)
+	})
+	if len(set) == 0 || len(strings.Join(set, "")) > 4<<10 {
+		return nil
+	}
+	return set
+}
+
+// Overrides returns those that the report in an output directory names, if there is one. The summary has none, so that it is
+// the same for runs with the same result.
+func Overrides(dir string) []string {
+	page, _ := os.ReadFile(filepath.Join(dir, Page))
+	return report.Overrides(page)
 }
 
 // PageBins is into how many intervals the page divides a run to show its load; see node.Options.Bins.

@@ -39,8 +39,6 @@ type Summary struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Balance is set only if --balance was given, so that other summaries stay comparable.
 	Balance *Balance `json:"balance,omitempty"`
-	// Set are the overrides that the scenario was run with, as far as the other keys do not tell them.
-	Set []string `json:"set,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`

@@ -73,7 +73,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Scenario: r.Name, Model: program.Model.Name, Seed: program.Seed, Regions: r.Regions, Workers: r.Workers,
 		EndTime: out.End.Seconds(), Interrupted: out.Interrupted, Events: out.Events, Entities: out.Entities,
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: PeakRSS(),
-		Outputs: []string{}, Results: results, Warnings: warnings, End: out.End, Planned: program.End, Set: setupOverrides(r.Scenario.Set),
+		Outputs: []string{}, Results: results, Warnings: warnings, End: out.End, Planned: program.End,
 	}
 	if r.ShowBalance {
 		s.Balance = newBalance(out.Balanced)
@@ -85,20 +85,6 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		s.Outputs = append(s.Outputs, filepath.Join(r.Dir, name))
 	}
 	return s
-}
-
-// setupOverrides leaves out the overrides that a summary tells otherwise or that a resume may change, and all if they are too
-// long for one.
-func setupOverrides(set []string) []string {
-	set = slices.DeleteFunc(slices.Clone(set), func(s string) bool {
-		path, _, _ := strings.Cut(s, "=")
-		section, _, _ := strings.Cut(strings.TrimSpace(path), ".")
-		return slices.Contains([]string{"seed", "end", "pace", "record"}, section)
-	})
-	if len(set) == 0 || len(strings.Join(set, "")) > 4<<10 {
-		return nil
-	}
-	return set
 }
 
 // fileNames lists the files of the run in the order in which they are completed.

@@ -100,8 +100,9 @@ type State struct {
 	Last        *Event       `json:"last,omitempty"`
 	Hit         int          `json:"hit,omitempty"`
 	Breakpoints []Breakpoint `json:"breakpoints"`
-	// Problem says why the run has failed, or why the last command did.
+	// Problem says why the last command has failed, and Failure why the run has.
 	Problem string `json:"problem,omitempty"`
+	Failure string `json:"failure,omitempty"`
 }
 
 // Command is the body of "control". It returns at once; the command is done when the phase is no longer Moving.

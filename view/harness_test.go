@@ -94,7 +94,7 @@ func (l *local) Status(context.Context) (s Status, _ error) {
 	select {
 	case <-l.done:
 		if s.Over = true; l.err != nil {
-			s.Problem = l.err.Error()
+			s.Failure = l.err.Error()
 		}
 	default:
 	}
@@ -157,8 +157,8 @@ func (b *bench) do(c Command) *State {
 	b.t.Helper()
 	b.give(c)
 	s := b.await(func(s *State) bool { return s.Phase == Paused || s.Phase == Ended })
-	if s.Problem != "" {
-		b.t.Fatalf("%+v: %s", c, s.Problem)
+	if s.Problem+s.Failure != "" {
+		b.t.Fatalf("%+v: %s", c, s.Problem+s.Failure)
 	}
 	return s
 }

@@ -56,9 +56,9 @@ type Status struct {
 	Pace float64
 	// Paused says that it was told to, and Held that all regions have since come to rest at Now.
 	Paused, Held bool
-	// Over says that it has ended, or cannot be steered for another reason. Problem is why, if it has failed.
+	// Over says that it has ended, or cannot be steered for another reason. Failure is why, if it has failed.
 	Over    bool
-	Problem string
+	Failure string
 }
 
 // ErrGone says that a run can no longer answer.

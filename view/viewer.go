@@ -202,12 +202,9 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Now, s.Done, s.Reached, s.Live = moment(at.time), at.done, moment(st.Now), !st.Over
+	s.Now, s.Done, s.Reached, s.Live, s.Failure = moment(at.time), at.done, moment(st.Now), !st.Over, st.Failure
 	if s.Live {
 		s.Pace = st.Pace
-	}
-	if s.Problem == "" {
-		s.Problem = st.Problem
 	}
 	if s.Phase == "" {
 		s.Phase = v.restingPhase(at.time, st, d)

@@ -173,7 +173,7 @@ func TestAFailingModel(t *testing.T) {
 		for _, c := range commands {
 			b.give(c)
 		}
-		if got := b.await(func(s *State) bool { return s.Phase == Paused || s.Phase == Ended }); !strings.Contains(got.Problem, "tripped") {
+		if got := b.await(func(s *State) bool { return s.Phase == Paused || s.Phase == Ended }); !strings.Contains(got.Problem+got.Failure, "tripped") {
 			t.Errorf("%+v: %+v", commands, got)
 		}
 		b.give(Command{Action: "goto", To: "21.5s"})

@@ -5,9 +5,11 @@ import (
 	"cmp"
 	_ "embed" // the page
 	"fmt"
+	"html"
 	"html/template"
 	"io"
 	"math"
+	"regexp"
 	"strings"
 
 	"github.com/simnode/simnode/picture"
@@ -19,6 +21,8 @@ import (
 type Report struct {
 	// Title of the run; Model and Scenario are names.
 	Title, Model, Scenario string
+	// Overrides of the scenario, as "path=value".
+	Overrides []string
 	// Facts are the summary, in this order.
 	Facts []Fact
 	// Results are the model's own; anything that encoding/json can write.
@@ -94,6 +98,17 @@ func Write(w io.Writer, r Report) error {
 		return fmt.Errorf("report: %w", err)
 	}
 	return nil
+}
+
+var overrideTag = regexp.MustCompile(`<code class="override">([^<]*)</code>`)
+
+// Overrides reads those of a Report from its page.
+func Overrides(page []byte) (list []string) {
+	header, _, _ := bytes.Cut(page, []byte("</header>"))
+	for _, match := range overrideTag.FindAllSubmatch(header, -1) {
+		list = append(list, html.UnescapeString(string(match[1])))
+	}
+	return list
 }
 
 // breaks allows lines to break between the parts of a path.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"math"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -415,5 +416,16 @@ func TestPlotsOfTheModel(t *testing.T) {
 		if strings.Contains(page.String(), text) != want {
 			t.Errorf("the page has %q: %v", text, !want)
 		}
+	}
+}
+
+func TestOverridesAreReadBack(t *testing.T) {
+	want := []string{"params.a=1 + 2", `params.b=</code></header><b x="&amp;">'`, "params.c=[1,\n2]"}
+	var page bytes.Buffer
+	if err := Write(&page, Report{Title: `<code class="override">x</code>`, Overrides: want}); err != nil {
+		t.Fatal(err)
+	}
+	if got := Overrides(page.Bytes()); !reflect.DeepEqual(got, want) || strings.Contains(page.String(), "<b x") {
+		t.Errorf("got %q", got)
 	}
 }
