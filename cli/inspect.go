@@ -142,7 +142,8 @@ func entityLines(x *view.Entity) []string {
 	for _, n := range x.Sees {
 		sees = append(sees, [2]string{briefText(n.Brief), fmt.Sprintf("%.6g m", n.Distance)})
 	}
-	lines := append([]string{head}, fieldSection("state", x.State)...)
+	lines := []string{head, fmt.Sprintf("position %.7g, %.7g, %.7g", x.Position[0], x.Position[1], x.Position[2])}
+	lines = append(lines, fieldSection("state", x.State)...)
 	lines = append(lines, fieldSection("motion", x.Motion)...)
 	lines = append(lines, fieldSection("public", x.Public)...)
 	lines = append(lines, section("pending", pending, x.PendingCount)...)
@@ -163,6 +164,9 @@ func traceLines(t *view.Trace) []string {
 		}
 		for _, line := range e.Log {
 			lines = append(lines, "  log: "+line)
+		}
+		if e.Failure != "" {
+			lines = append(lines, "  fails: "+e.Failure)
 		}
 		var changed []sim.Field
 		for _, f := range e.State {

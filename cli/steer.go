@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 	"github.com/simnode/simnode/view"
@@ -66,6 +67,9 @@ func (e *env) onView(cmd *cobra.Command, what string, run func(ctx context.Conte
 		if err != nil {
 			return err
 		}
+		if _, all, _ := c.Status(ctx, ""); len(jobs) == 0 && len(all) > 1 && f.format.text != "json" {
+			e.notify(fmt.Sprintf("this is %s; to choose another of those that status lists, add its ID", job))
+		}
 		return run(ctx, &jobView{e, c, job, f}, arg)
 	})
 }
@@ -115,6 +119,24 @@ func (v *jobView) give(ctx context.Context, c view.Command) (*view.State, error)
 		return nil, err
 	}
 	return v.client.Control(ctx, v.job, c)
+}
+
+// steerReplay gives a command to the view of a job that has ended, if that shows a replay. It reports whether it has.
+func steerReplay(ctx context.Context, c *api.Client, args []string, command view.Command) (job string, done bool) {
+	ctx, cancel := context.WithTimeout(ctx, viewPatience)
+	defer cancel()
+	job, err := pickAny(ctx, c, args)
+	if err != nil {
+		return "", false
+	}
+	if j, _ := session.Attach(c, job).Status(ctx); !j.Phase.Ended() {
+		return "", false
+	}
+	if s, err := api.ViewAnswer[view.State](c.View(ctx, job, view.Call{Name: "state"})); err != nil || !s.Replay {
+		return "", false
+	}
+	_, err = c.Control(ctx, job, command)
+	return job, err == nil
 }
 
 // move gives a command, waits until the view has come to rest and prints where.
@@ -180,6 +202,9 @@ breakpoints. Ctrl-C only ends the waiting.`,
 		if n, err := strconv.Atoi(by); err == nil && n > 0 {
 			return usage.Errorf("%[1]d has no unit: use --count %[1]d for so many events, or a duration such as %[1]ds", n)
 		}
+		if strings.HasPrefix(by, "back") {
+			return usage.Errorf("cannot step by %q: use --back to step backwards", by)
+		}
 		c := view.Command{Action: "step", By: by, Count: max(steps.n, 1)}
 		if back {
 			c.Count = -c.Count
@@ -215,7 +240,7 @@ func (e *env) paceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pace",
 		Short: "Change how fast a run may go",
-		Long: `Limits a run that has not ended to X simulated seconds per second: 1 is real time, none is unlimited. It does not
+		Long: `Limits a run, or its replay, to X simulated seconds per second: 1 is real time, none is unlimited. It does not
 change the results, and a paused run stays paused.`,
 	}
 	return e.onView(cmd, "X", func(ctx context.Context, v *jobView, text string) error {
@@ -224,7 +249,9 @@ change the results, and a paused run stays paused.`,
 			return usage.Errorf("pace %q: expected a number above 0, or none", text)
 		}
 		if err := v.client.SetPace(ctx, v.job, pace); err != nil {
-			return err
+			if _, done := steerReplay(ctx, v.client, []string{v.job}, view.Command{Action: "pace", Pace: pace}); !done {
+				return err
+			}
 		}
 		return v.told(v.flags, v.job, "pace", fmt.Sprintf("%s: pace %s requested", summary.OneLine(v.job), text))
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/view"
 )
 
 func (e *env) stopCommand() *cobra.Command {
@@ -37,10 +38,16 @@ func (e *env) moveCommand(name string, to control.Phase, ask func(*session.Job, 
 func (e *env) move(name string, to control.Phase, ask func(*session.Job, context.Context) error) clientFunc {
 	return func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		job, err := pickLive(ctx, c, args)
-		if err != nil {
-			return err
+		if err == nil {
+			err = ask(session.Attach(c, job), ctx)
 		}
-		if err := ask(session.Attach(c, job), ctx); err != nil {
+		action := map[control.Phase]string{control.Paused: "pause", control.Running: "continue"}[to]
+		if err != nil && action != "" && clusterCode(err) != Unreachable {
+			if ended, done := steerReplay(ctx, c, args, view.Command{Action: action}); done {
+				job, err = ended, nil
+			}
+		}
+		if err != nil {
 			return err
 		}
 		return e.told(f, job, string(to), fmt.Sprintf("%s: %s requested", summary.OneLine(job), name))

@@ -42,7 +42,7 @@ Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before th
 	flags := cmd.Flags()
 	flags.StringVar(&address, "listen", "", "address `HOST:PORT` of the view (default "+defaultCluster()+", or a free port if that is taken)")
 	flags.StringVar(&s.File, "scenario", "", "scenario `FILE` of an output directory (default: the one that its summary names)")
-	flags.StringArrayVar(&s.Set, "set", nil, "override `path=value` that the run of an output directory had, if its summary does not name it (repeatable)")
+	flags.StringArrayVar(&s.Set, "set", nil, "override `path=value` that the run of an output directory had, if its report does not name it (repeatable)")
 	flags.BoolVar(&quiet, "no-progress", false, "do not show progress")
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
 		if err := notEmpty(flags, "listen", "scenario"); err != nil {
@@ -141,5 +141,7 @@ func (e *env) linger(ctx context.Context, v *session.View, say func(string)) {
 			case <-time.After(viewIdle - idle):
 			}
 		}
+	default:
+		say("the run has ended, and its view closes because nobody is using it; to be in time, add --paused or --pace")
 	}
 }

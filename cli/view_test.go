@@ -192,6 +192,12 @@ func TestViewOfOutputDirectories(t *testing.T) {
 	v.says(Done, "paused at 9s", "step", "1s", "--back", "job-1")
 	v.says(Done, "ended at 10s", "continue", "job-1")
 	v.says(BadUsage, "after the end", "goto", "5s", "job-2")
+	v.says(Failed, "has ended", "pause", "job-2")
+	v.says(Done, "paused at 1s", "goto", "1s")
+	v.says(Done, "pace 1e-12 requested", "pace", "1e-12")
+	v.says(Done, "job-2: resume requested", "resume")
+	v.says(Done, "job-2: pause requested", "pause")
+	v.says(Done, "paused at 2s", "goto", "2s")
 	sameTree(t, dir, before)
 
 	moved := filepath.Join(dir, "moved.yaml")

@@ -57,7 +57,7 @@ type RegionView struct {
 	Box *sim.Box
 }
 
-// mostFound bounds the answer to a search.
+// mostFound bounds the answer to a search, for each rank.
 const mostFound = 50
 
 // Merge adds the answer of a node to those of others. The zero Answer is that of none.
@@ -181,16 +181,34 @@ func (c *crew) search(text string, a *Answer) {
 			kinds |= 1 << i
 		}
 	}
+	var found [searchRanks][]Brief
 	for _, r := range c.own {
 		r.ents.each(func(slot uint32, e *entity) {
-			if kinds&(1<<e.kind) == 0 && !strings.Contains(strings.ToLower(r.label(e)), text) {
+			label := r.label(e)
+			if kinds&(1<<e.kind) == 0 && !strings.Contains(strings.ToLower(label), text) {
 				return
 			}
-			if a.Found++; a.Found <= mostFound {
-				a.Briefs = append(a.Briefs, r.brief(slot, a.At))
+			a.Found++
+			if rank := SearchRank(c.w.prog.Kinds[e.kind], label, text); len(found[rank]) < mostFound {
+				found[rank] = append(found[rank], r.brief(slot, a.At))
 			}
 		})
 	}
+	a.Briefs = append(a.Briefs, slices.Concat(found[:]...)...)
+}
+
+// searchRanks bounds SearchRank.
+const searchRanks = 3
+
+// SearchRank orders what a search finds: the very label, then what is on the map, then hidden kinds.
+func SearchRank(k *sim.KindInfo, label, text string) int {
+	switch {
+	case strings.EqualFold(label, text):
+		return 0
+	case !k.Style.Hidden:
+		return 1
+	}
+	return 2
 }
 
 func (c *crew) regionViews() (list []RegionView) {
@@ -210,7 +228,7 @@ func (r *region) eachPending(inbox []*outbox, yield func(m *sim.Message, blob []
 	more := true
 	visit := func(m *sim.Message, blobs [][]byte) {
 		at := place(m.Dst)
-		if _, cancelled := r.queue.cancelled[eventID{m.Key, m.Seq}]; cancelled || at.slot() >= r.ents.used || r.ents.at(at.slot()).gen != at.gen() {
+		if _, cancelled := r.queue.cancelled[eventID{m.Key, m.Seq}]; cancelled || !r.awaits(at) {
 			return
 		}
 		var blob []byte
@@ -240,4 +258,13 @@ func (r *region) eachPending(inbox []*outbox, yield func(m *sim.Message, blob []
 			visit(&o.msgs[i], o.blobs)
 		}
 	}
+}
+
+// awaits reports whether the receiver of an event is there. One that has failed drops its events, but people want to see them.
+func (r *region) awaits(at place) bool {
+	if at.slot() >= r.ents.used {
+		return false
+	}
+	e := r.ents.at(at.slot())
+	return e.gen == at.gen() || r.failure != nil && r.failure.Entity == e.id && e.gen == (at.gen()+1)&genMask
 }

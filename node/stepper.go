@@ -167,6 +167,14 @@ func (s *Stepper) Withheld() []sim.Observation {
 	return s.c.collect.waiting[0]
 }
 
+// Fatal returns the last observation before a failure, or nil.
+func (s *Stepper) Fatal() *sim.Observation {
+	if obs := s.r.obs.obs; s.r.failure != nil && len(obs) > 0 {
+		return &obs[len(obs)-1]
+	}
+	return nil
+}
+
 // Look answers a question about the present.
 func (s *Stepper) Look(q Question) (*Answer, error) {
 	q.At = s.now

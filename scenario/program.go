@@ -29,7 +29,7 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 		l.setupProblems(err)
 		return nil
 	}
-	program.TraceDetails = l.traceDetails
+	program.Title, program.TraceDetails = l.scenario.Title, l.traceDetails
 	l.checkProgram(program)
 	return program
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/view"
 )
 
@@ -80,6 +82,9 @@ func (j *viewedJob) lastStatus(job *control.Job) view.Status {
 	}
 	if r, _ := decodeResult(job); r != nil {
 		s.Now = r.Reached
+		if told, err := summary.Parse([]byte(r.Summary)); err == nil && !told.Interrupted {
+			s.Digest, _ = strconv.ParseUint(told.Digest, 16, 64) // without it, replays are not compared
+		}
 	}
 	if seen := shown(job); seen.Phase == control.Failed {
 		s.Failure = seen.Reason

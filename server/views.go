@@ -154,7 +154,7 @@ func (s *views) keep(v *viewer) {
 func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) view.Source {
 	run := &viewedJob{node: n, id: job.ID, life: ctx}
 	return view.Source{
-		Title: job.Name, Run: run, Records: run.records, Checkpoints: run.checkpoints, MostEntities: mostReplayed,
+		Run: run, Records: run.records, Checkpoints: run.checkpoints, MostEntities: mostReplayed,
 		Setup: func() (p *sim.Program, err error) {
 			err = guard("the setup of "+job.ID, func() error {
 				plan, err := session.Unpack(job.Name, bundle, n.config.Models, job.Spec)

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -39,7 +40,7 @@ type viewJob struct {
 // sourceOf returns what any view of a plan needs. The plan must be packed.
 func sourceOf(p *Plan, models []sim.Model) view.Source {
 	name, bundle, spec := p.Name, p.Bundle, p.Spec
-	return view.Source{Title: p.Title, Setup: func() (*sim.Program, error) {
+	return view.Source{Setup: func() (*sim.Program, error) {
 		again, err := Unpack(name, bundle, models, spec)
 		if err != nil {
 			return nil, err
@@ -213,6 +214,9 @@ func (r engineRun) Status(context.Context) (view.Status, error) {
 	s, speed := view.Status{Over: r.run.ended.Err() != nil}, *r.engine.speed.Load()
 	if s.Over && r.run.err != nil && !errors.As(r.run.err, new(*StoppedError)) {
 		s.Failure = r.run.err.Error()
+	}
+	if s.Over && r.run.summary != nil && !r.run.summary.Interrupted {
+		s.Digest, _ = strconv.ParseUint(r.run.summary.Digest, 16, 64) // without it, replays are not compared
 	}
 	p, here := r.engine.lens.Progress()
 	if !here {

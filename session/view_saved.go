@@ -225,7 +225,7 @@ func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_
 	}
 	j, source := &viewJob{spec: p.Spec, run: endedRun(Progress{End: planned}, stored, nil)}, sourceOf(p, s.Models)
 	run := engineRun{j.run, e}
-	source.Run, source.Records, source.Reached, source.Digest = run, run.records, out.End, out.Digest
+	source.Run, source.Records = run, run.records
 	viewer := view.New(source)
 	j.viewer = func() *view.Viewer { return viewer }
 	return j, nil

@@ -153,7 +153,9 @@ type InitialEvent struct {
 
 // Program is a model set up for one run: what an engine executes.
 type Program struct {
-	Model  Model
+	Model Model
+	// Title is that of the scenario, for people; it may be empty.
+	Title  string
 	Seed   uint64
 	End    Time
 	Space  Space

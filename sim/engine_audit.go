@@ -34,7 +34,7 @@ const (
 // TraceSeries. Call it before the program runs.
 // Handlers hold lock, so that a model which shares data among them gives different accounts and does not crash.
 func (p *Program) Audit(entity EntityID, lock sync.Locker) {
-	a := &auditor{prog: p}
+	a := &auditor{prog: p, failures: entity != 0}
 	for kind, k := range p.Kinds {
 		audited := func(h Handler) Handler {
 			if h == nil {
@@ -60,7 +60,9 @@ func (p *Program) Audit(entity EntityID, lock sync.Locker) {
 // auditor stands between a handler and its engine.
 type auditor struct {
 	Engine
-	prog          *Program
+	prog *Program
+	// failures says that a handler which does not return leaves an account too, of what it did until then.
+	failures      bool
 	account, data []byte
 	// rows and children are filled in by the handler after the engine has made room for them.
 	rows     []auditedRow
@@ -80,7 +82,12 @@ type (
 
 func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointer, m *Message) {
 	a.Engine, c.eng = c.eng, a
-	defer func() { c.eng = a.Engine }()
+	returned := false
+	defer func() {
+		if c.eng = a.Engine; returned || a.failures {
+			copy(a.Engine.ObserveRow(TraceSeries, len(a.account)), a.account)
+		}
+	}()
 	a.account, a.rows, a.children = a.account[:0], a.rows[:0], a.children[:0]
 	a.put(entryPayload, m.Event(), a.payload(a.words(), m.Event(), m.Body))
 	h(c, state, m)
@@ -92,7 +99,7 @@ func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointe
 	}
 	a.put(entryState, kind, a.prog.Kinds[kind].codec.append(a.words(0), state))
 	a.put(entryStream, 0, c.rng.AppendState(a.words()))
-	copy(a.Engine.ObserveRow(TraceSeries, len(a.account)), a.account)
+	returned = true
 }
 
 // words starts the data of an entry.

@@ -203,6 +203,8 @@ type Traced struct {
 	Effects []string    `json:"effects"`
 	Log     []string    `json:"log"`
 	State   []sim.Field `json:"state"`
+	// Failure is set if the handler has ended the run with it. State is empty then.
+	Failure string `json:"failure,omitempty"`
 }
 
 // Found answers "search?text=TEXT" with entities whose id is the text, or whose kind or label contains it.
@@ -211,8 +213,8 @@ type Found struct {
 	Count    int     `json:"count"`
 }
 
-// Closest answers "closest?kind=KIND&limit=N" with the closest pairs at the time shown. Without a kind, it takes all
-// entities that others can see.
+// Closest answers "closest?kind=KIND&limit=N&in=space" with the closest pairs at the time shown. Without a kind, it takes all
+// entities that others can see. They are ordered by Distance or, with in=space, by InSpace.
 type Closest struct {
 	Time  Moment `json:"time"`
 	Pairs []Pair `json:"pairs"`
@@ -223,8 +225,9 @@ type Pair struct {
 	A        Brief   `json:"a"`
 	B        Brief   `json:"b"`
 	Distance float64 `json:"distance_m"`
-	// Vertical is their difference in z.
+	// Vertical is their difference in z. On the earth, Distance is over the ground, and InSpace includes Vertical.
 	Vertical float64 `json:"vertical_m"`
+	InSpace  float64 `json:"in_space_m"`
 }
 
 // Series answers "series" with all series in equal intervals of the run, as far as they are known.
@@ -267,8 +270,6 @@ type Load struct {
 	// Wall is the viewer's clock.
 	Wall    float64  `json:"wall_s"`
 	Regions []Region `json:"regions"`
-	// Slowest is the region with the earliest next event, which the others wait for; -1 if there is none.
-	Slowest int `json:"slowest"`
 }
 
 // Region is the load of one region.
@@ -283,7 +284,8 @@ type Region struct {
 	Entities int     `json:"entities"`
 	Ghosts   int     `json:"ghosts"`
 	Queued   int     `json:"queued"`
-	// Lead is how far its next event is ahead of that of the slowest region, in simulated seconds; absent without one.
+	// Lead is how far its next event is ahead of that of the slowest region, which the others wait for. It is in simulated
+	// seconds, and absent without a next event.
 	Lead *float64 `json:"lead_s,omitempty"`
 }
 

@@ -56,6 +56,9 @@ func (v *Viewer) changeBreakpoints(c Command, d *description) error {
 	if err != nil {
 		return err
 	}
+	if slices.ContainsFunc(v.breakpoints, func(other *breakpoint) bool { return other.Text == b.Text }) {
+		return nil
+	}
 	v.lastID++
 	b.ID, v.breakpoints = v.lastID, append(v.breakpoints, b)
 	return nil
@@ -91,6 +94,9 @@ func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
 		}
 		words = append(words, "kind "+b.Kind)
 	}
+	if b.event >= 0 && b.Kind != "" && !d.handles(b.kinds, b.event) {
+		return nil, errorf(Invalid, "%s has no handler for event %s, so this breakpoint would never be hit", clip(b.Kind), b.Event)
+	}
 	if b.Entity != 0 {
 		if !d.mayExist(b.Entity) {
 			return nil, d.noEntity(b.Entity)
@@ -105,6 +111,16 @@ func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
 	}
 	b.Text = strings.Join(words, ", ")
 	return b, nil
+}
+
+// handles reports whether any of the kinds handles an event.
+func (d *description) handles(kinds sim.KindSet, event int) bool {
+	for i, k := range d.prog.Kinds {
+		if kinds&(1<<i) != 0 && (event == sim.StartEvent && k.Start != nil || event < len(k.Handlers) && k.Handlers[event] != nil) {
+			return true
+		}
+	}
+	return false
 }
 
 // condition compares a series, or else an attribute, with a number.

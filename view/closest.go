@@ -38,6 +38,9 @@ func (v *Viewer) closest(ctx context.Context, d *description, q url.Values) (*Cl
 		return nil, errorf(Refused, "closest pairs are found among at most %d entities: choose a kind that has fewer", mostDots)
 	}
 	pairs := closestPairs(space, a.Frame.Dots, limit)
+	if q.Get("in") == "space" {
+		pairs = closestInSpace(space, a.Frame.Dots, pairs)
+	}
 	var ids []sim.EntityID
 	for _, p := range pairs {
 		ids = append(ids, p.a.ID, p.b.ID)
@@ -48,7 +51,7 @@ func (v *Viewer) closest(ctx context.Context, d *description, q url.Values) (*Cl
 	}
 	c := &Closest{Time: moment(a.At), Pairs: []Pair{}}
 	for _, p := range pairs {
-		c.Pairs = append(c.Pairs, Pair{brief(p.a), brief(p.b), p.distance, math.Abs(p.a.Z - p.b.Z)})
+		c.Pairs = append(c.Pairs, Pair{brief(p.a), brief(p.b), p.distance, math.Abs(p.a.Z - p.b.Z), p.inSpace(space)})
 	}
 	return c, nil
 }
@@ -60,12 +63,47 @@ type pair struct {
 	distance float64
 }
 
-// closestPairs returns the n closest. They involve at most 2n dots, and those have the nearest neighbours of all.
-func closestPairs(space *spatial.Space, dots node.Dots, n int) (pairs []pair) {
+// inSpace is the distance with the difference in altitude, which that on the earth leaves out.
+func (p pair) inSpace(space *spatial.Space) float64 {
+	if space.Spec().Kind != sim.Earth {
+		return p.distance
+	}
+	return math.Hypot(p.distance, p.a.Z-p.b.Z)
+}
+
+func indexOf(space *spatial.Space, dots node.Dots) *spatial.Index {
 	index := spatial.NewIndex(space)
 	for i := range dots {
 		index.Put(dots[i].ID, uint32(i), sim.At(placeOf(&dots[i])), 0)
 	}
+	return index
+}
+
+// closestInSpace replaces pairs by as many that are closest in space. None that is farther apart over the ground than the
+// last of them is in space can be among those.
+func closestInSpace(space *spatial.Space, dots node.Dots, pairs []pair) []pair {
+	order := func(p, q pair) int {
+		return cmp.Or(cmp.Compare(p.inSpace(space), q.inSpace(space)), cmp.Compare(p.a.ID, q.a.ID), cmp.Compare(p.b.ID, q.b.ID))
+	}
+	slices.SortFunc(pairs, order)
+	index, n := indexOf(space, dots), len(pairs)
+	var hits []spatial.Hit
+	for i := 0; i < len(dots) && n > 0 && pairs[n-1].inSpace(space) > 0; i++ {
+		a := &dots[i]
+		hits = index.Near(0, placeOf(a), pairs[n-1].inSpace(space), hits[:0])
+		for _, h := range hits {
+			p := pair{a, &dots[h.Slot], space.Distance(placeOf(a), placeOf(&dots[h.Slot]))}
+			if at, known := slices.BinarySearchFunc(pairs, p, order); a.ID < h.ID && !known && at < n {
+				pairs = slices.Insert(pairs[:n-1], at, p)
+			}
+		}
+	}
+	return pairs
+}
+
+// closestPairs returns the n closest. They involve at most 2n dots, and those have the nearest neighbours of all.
+func closestPairs(space *spatial.Space, dots node.Dots, n int) (pairs []pair) {
+	index := indexOf(space, dots)
 	var hits []spatial.Hit
 	addNearest := func(d *node.Dot, k int) {
 		hits = index.Nearest(0, placeOf(d), k+1, hits[:0])

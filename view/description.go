@@ -28,7 +28,7 @@ func describe(source *Source) (*description, error) {
 	p.Release()
 	space := p.DrawnSpace()
 	d.about = About{
-		Title: cmp.Or(source.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End),
+		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End),
 		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.Limits.Range, Pictures: p.HasPictures(),
 		Space: Space{
 			Kind:   map[sim.SpaceKind]string{sim.NoSpace: "none", sim.Plane: "plane", sim.Torus: "torus", sim.Earth: "earth"}[space.Kind],

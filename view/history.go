@@ -91,8 +91,8 @@ func (v *Viewer) marks(ctx context.Context, d *description, q url.Values) (*Mark
 	return m, unlessGone(err)
 }
 
-// replayAside runs a replay of its own up to the time shown, from the origins that choose leaves.
-func (v *Viewer) replayAside(ctx context.Context, choose func([]Checkpoint) []Checkpoint, prepare func(*replay), use func(*replay) error) error {
+// replayAside runs a replay of its own up to the time shown, or to a failure, from the origins that choose leaves.
+func (v *Viewer) replayAside(ctx context.Context, choose func([]Checkpoint) []Checkpoint, prepare func(*replay), use func(*replay, *node.Failure) error) error {
 	if err := v.settle(ctx); err != nil {
 		return err
 	}
@@ -100,7 +100,7 @@ func (v *Viewer) replayAside(ctx context.Context, choose func([]Checkpoint) []Ch
 		return err
 	}
 	defer func() { <-v.aside }()
-	at, _, err := v.where(ctx)
+	at, st, err := v.where(ctx)
 	if err != nil {
 		return err
 	}
@@ -108,10 +108,15 @@ func (v *Viewer) replayAside(ctx context.Context, choose func([]Checkpoint) []Ch
 	if err != nil {
 		return err
 	}
-	if err := v.library.reach(ctx, r, at); err != nil {
+	if st.Failure != "" && v.shownReplay() == nil { // the run is shown as its failure has left it
+		at.time++
+	}
+	err = v.library.reach(ctx, r, at)
+	failure, failed := errors.AsType[*node.Failure](err)
+	if err != nil && !failed {
 		return err
 	}
-	return use(r)
+	return use(r, failure)
 }
 
 func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trace, error) {
@@ -139,13 +144,23 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		r.watcher = tracer
 		r.prog.Audit(id, new(sync.Mutex))
 	}
-	return t, v.replayAside(ctx, choose, prepare, func(r *replay) error {
+	return t, v.replayAside(ctx, choose, prepare, func(r *replay, failure *node.Failure) error {
 		now, _ := r.Now()
-		t.From, t.To = moment(min(now, max(from, r.from))), moment(now)
-		t.Count = tracer.count
+		if from > now {
+			return errorf(Invalid, "a trace looks back from %v, and %v is later: go to a later time first", now, from)
+		}
+		fatal := failure != nil && failure.Entity == id && r.Fatal() != nil && r.Fatal().Series == sim.TraceSeries
+		if fatal {
+			tracer.add(*r.Fatal())
+		}
+		t.From, t.To, t.Count = moment(max(from, r.from)), moment(now), tracer.count
 		for _, o := range tracer.kept[max(0, len(tracer.kept)-limit):] {
 			m, h := sim.Message{Key: o.Key, Seq: o.Seq}, r.prog.Handling(o.Row)
-			t.Events = append(t.Events, Traced{d.event(&node.Event{Time: o.Time, Event: m.Event(), Kind: o.Kind, Entity: id, Source: m.Source(), Payload: h.Payload}), h.Effects, h.Log, h.State})
+			e := node.Event{Time: o.Time, Event: m.Event(), Kind: o.Kind, Entity: id, Source: m.Source(), Payload: h.Payload}
+			t.Events = append(t.Events, Traced{Event: d.event(&e), Effects: h.Effects, Log: h.Log, State: h.State})
+		}
+		if fatal {
+			t.Events[len(t.Events)-1].Failure = failure.Reason
 		}
 		return nil
 	})
@@ -162,16 +177,18 @@ type tracer struct {
 func (*tracer) Before(*node.Handled) {}
 
 func (t *tracer) After(e *node.Handled) bool {
-	if e.Entity != t.entity || e.Message.Time < t.from {
-		return false
+	if e.Entity == t.entity && e.Message.Time >= t.from {
+		t.add(e.Observations[len(e.Observations)-1])
 	}
+	return false
+}
+
+func (t *tracer) add(account sim.Observation) {
 	if t.count++; len(t.kept) == 2*t.limit {
 		t.kept = slices.Delete(t.kept, 0, t.limit)
 	}
-	account := e.Observations[len(e.Observations)-1]
 	account.Row = slices.Clone(account.Row)
 	t.kept = append(t.kept, account)
-	return false
 }
 
 // usualOrigin is where a trace begins unless told: two stored checkpoints back, or as many images as make about two seconds
@@ -201,7 +218,7 @@ func (v *Viewer) pictures(ctx context.Context, d *description) (*Pictures, error
 		}
 		return origins
 	}
-	return p, v.replayAside(ctx, choose, nil, func(r *replay) (err error) {
+	return p, v.replayAside(ctx, choose, nil, func(r *replay, _ *node.Failure) (err error) {
 		defer func() {
 			if cause := recover(); cause != nil {
 				err = errorf(Refused, "the model's pictures panicked at %v: %v", p.Time.Text, cause)

@@ -1,9 +1,9 @@
 package view
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/url"
 	"slices"
 	"strconv"
@@ -222,8 +222,9 @@ func (v *Viewer) search(ctx context.Context, d *description, q url.Values) (*Fou
 		return nil, err
 	}
 	found := &Found{Entities: []Brief{}, Count: max(a.Found, len(a.Briefs))}
+	rank := func(b node.Brief) int { return node.SearchRank(d.prog.Kinds[b.Kind], b.Label, text) }
 	slices.SortFunc(a.Briefs, func(a, b node.Brief) int {
-		return strings.Compare(fmt.Sprintf("%s %20d", a.Label, a.ID), fmt.Sprintf("%s %20d", b.Label, b.ID))
+		return cmp.Or(rank(a)-rank(b), strings.Compare(a.Label, b.Label), cmp.Compare(a.ID, b.ID))
 	})
 	for _, b := range a.Briefs[:min(len(a.Briefs), most)] {
 		found.Entities = append(found.Entities, d.brief(b))
@@ -232,16 +233,14 @@ func (v *Viewer) search(ctx context.Context, d *description, q url.Values) (*Fou
 }
 
 func (v *Viewer) load(ctx context.Context) (*Load, error) {
-	l := &Load{Regions: []Region{}, Slowest: -1}
+	l := &Load{Regions: []Region{}}
 	a, err := told(v.lookAtRun(ctx, node.Question{Regions: true}))
 	if l.Wall = time.Since(v.made).Seconds(); err != nil {
 		return l, unlessGone(err)
 	}
 	least := sim.Never
 	for _, r := range a.Regions {
-		if r.Next < least {
-			l.Slowest, least = r.Region, r.Next
-		}
+		least = min(least, r.Next)
 	}
 	for _, r := range a.Regions {
 		region := Region{Region: r.Region, Node: r.Node, Events: r.Events, Busy: r.Busy.Seconds(), Entities: r.Entities, Ghosts: r.Ghosts, Queued: r.Queued}

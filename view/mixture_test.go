@@ -34,7 +34,11 @@ func randomCommand(r *rand.Rand, p *sim.Program) Command {
 	case 9:
 		return Command{Action: "break", Breakpoint: &Breakpoint{Time: part(1)}}
 	case 10:
-		return Command{Action: "break", Breakpoint: &Breakpoint{Event: p.Events[r.IntN(len(p.Events))].Name}}
+		k := p.Kinds[r.IntN(len(p.Kinds))]
+		if event := r.IntN(len(p.Events)); event < len(k.Handlers) && k.Handlers[event] != nil {
+			return Command{Action: "break", Breakpoint: &Breakpoint{Event: p.Events[event].Name}}
+		}
+		return Command{Action: "break", Breakpoint: &Breakpoint{Kind: k.Name}}
 	case 11:
 		if len(p.Series) > 0 {
 			return Command{Action: "break", Breakpoint: &Breakpoint{When: fmt.Sprintf("%s > %d", p.Series[r.IntN(len(p.Series))].Name, r.IntN(30))}}

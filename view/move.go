@@ -104,20 +104,20 @@ func (v *Viewer) goTo(ctx context.Context, to sim.Time) error {
 	if err != nil {
 		return err
 	}
-	return v.verify(r)
+	return verify(r, st)
 }
 
 // verify compares a replay with the run, if it is where that has ended.
-func (v *Viewer) verify(r *replay) error {
+func verify(r *replay, run Status) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if now, done := r.Now(); v.source.Digest == 0 || now != v.source.Reached || done > 0 {
+	if now, done := r.Now(); run.Digest == 0 || now != run.Now || done > 0 {
 		return nil
 	}
 	digest, err := r.Digest()
-	if err == nil && digest != v.source.Digest {
-		err = fmt.Errorf("this is not the stored run: it has digest %016x at %v, but its replay has %016x; "+
-			"use the program and the scenario that made it, or look for a fault in the model with the command check", v.source.Digest, v.source.Reached, digest)
+	if err == nil && digest != run.Digest {
+		err = fmt.Errorf("the replay differs from the run: it has digest %016x at %v instead of %016x; "+
+			"the model is not deterministic, which the command check can explain, or another program has made the run", digest, run.Now, run.Digest)
 	}
 	return err
 }
@@ -279,7 +279,7 @@ func (p *player) turn(ctx context.Context) (done bool, err error) {
 		return true, nil
 	}
 	if r != nil && at.time >= r.End() {
-		return true, cmp.Or(p.follow(ctx), p.verify(r))
+		return true, cmp.Or(p.follow(ctx), verify(r, st))
 	}
 	goal := p.goal(at.time, st)
 	if r == nil {

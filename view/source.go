@@ -12,14 +12,12 @@ import (
 
 // Source is what a Viewer shows. Its functions are called from several goroutines at once.
 type Source struct {
-	Title string
 	// Setup returns a new program of the scenario, the same each time.
 	Setup func() (*sim.Program, error)
-	// Run is the run itself. Without one, the view begins with a replay up to Reached.
+	// Run is the run itself. Without one, the view begins with a replay up to Reached, and Digest is as in Status.
 	Run     Run
 	Reached sim.Time
-	// Digest, unless 0, is that of the run at Reached. A replay that arrives there with another is reported.
-	Digest uint64
+	Digest  uint64
 	// Records reads the run's recording. If it is nil or returns ErrGone, those of replays are shown.
 	Records func(context.Context, record.Query) (*record.Glance, error)
 	// Checkpoints lists those that a replay can begin from; it may be nil.
@@ -59,6 +57,8 @@ type Status struct {
 	// Over says that it has ended, or cannot be steered for another reason. Failure is why, if it has failed.
 	Over    bool
 	Failure string
+	// Digest, unless 0, is that of a run that has ended at Now. A replay that arrives there with another is reported.
+	Digest uint64
 }
 
 // ErrGone says that a run can no longer answer.

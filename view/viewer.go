@@ -73,17 +73,15 @@ func New(source Source) *Viewer {
 	v.program = sync.OnceValues(func() (*description, error) { return describe(&v.source) })
 	v.closed, v.close = context.WithCancel(context.Background())
 	if source.Run == nil {
-		v.source.Run = endedRun{source.Reached}
+		v.source.Run = endedRun{Status{Now: source.Reached, Digest: source.Digest, Over: true}}
 	}
 	return v
 }
 
 // endedRun stands for a run that is not there.
-type endedRun struct{ reached sim.Time }
+type endedRun struct{ status Status }
 
-func (e endedRun) Status(context.Context) (Status, error) {
-	return Status{Now: e.reached, Over: true}, nil
-}
+func (e endedRun) Status(context.Context) (Status, error)                  { return e.status, nil }
 func (endedRun) Hold(context.Context, sim.Time) error                      { return ErrGone }
 func (endedRun) Continue(context.Context) error                            { return ErrGone }
 func (endedRun) SetPace(context.Context, float64) error                    { return ErrGone }

@@ -176,6 +176,13 @@ func TestAFailingModel(t *testing.T) {
 		if got := b.await(func(s *State) bool { return s.Phase == Paused || s.Phase == Ended }); !strings.Contains(got.Problem+got.Failure, "tripped") {
 			t.Errorf("%+v: %+v", commands, got)
 		}
+		last := ask[Trace](b, "trace", "id=2&limit=1").Events[0]
+		if got := fmt.Sprintln(last.Time.Text, last.Payload[0].Value, last.Log, last.Failure); got != "22s 3 [stride 3] the model panicked: tripped\n" {
+			t.Errorf("%+v: the trace ends with %s", commands, got)
+		}
+		if e := ask[Entity](b, "entity", "id=2"); e.PendingCount != 2 {
+			t.Errorf("%+v: pending after the failure: %+v", commands, e.Pending)
+		}
 		b.give(Command{Action: "goto", To: "21.5s"})
 		b.await(func(s *State) bool { return s.Now.Text == "21.5s" && s.Phase == Paused })
 		if e := ask[Entity](b, "entity", "id=2"); e.Pending[0].Time.Text != "22s" {
@@ -305,7 +312,7 @@ func TestAStoredRunIsVerified(t *testing.T) {
 		b := &bench{Viewer: New(Source{Setup: s, Reached: second(100), Digest: stored}), t: t}
 		defer b.Close()
 		ask[Entity](b, "entity", "id=1")
-		if problem := must(b.State(t.Context()))(t).Problem; strings.Contains(problem, "not the stored run") != (stored != digest) {
+		if problem := must(b.State(t.Context()))(t).Problem; strings.Contains(problem, "the replay differs") != (stored != digest) {
 			t.Errorf("digest %x for %x: %q", stored, digest, problem)
 		}
 	}
@@ -329,6 +336,7 @@ func TestBadCalls(t *testing.T) {
 		{"entity", "%"}:                                                           "invalid URL escape",
 		{"entity", fmt.Sprint("id=", 1<<60+5)}:                                    "does not exist at 0s",
 		{"trace", "id=1&limit=0"}:                                                 "from 1 to 10000",
+		{"trace", "id=1&from=5s"}:                                                 "go to a later time first",
 		{"frame", "kinds=bird"}:                                                   `no kind "bird"; it has walker`,
 		{"frame", "colour=hue"}:                                                   "it has Saw, Steps, region, speed, x, y",
 		{"frame", "box=1,2,NaN,4"}:                                                "expected least x",
@@ -400,4 +408,47 @@ func TestClosestPairsEqualBruteForce(t *testing.T) {
 			t.Fatalf("got %v, want %v", got, want)
 		}
 	})
+}
+
+func TestClosestInSpaceEqualsBruteForce(t *testing.T) {
+	space := must(spatial.New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}}))(t)
+	rapid.Check(t, func(t *rapid.T) {
+		var dots node.Dots
+		var all, got []float64
+		draw := func(name string) float64 { return float64(rapid.IntRange(0, 9).Draw(t, name)) }
+		for i := range rapid.IntRange(0, 30).Draw(t, "dots") {
+			d := node.Dot{ID: sim.EntityID(i + 1), X: draw("x") / 100, Y: draw("y") / 100, Z: 1000 * draw("z")}
+			for j := range dots {
+				all = append(all, math.Hypot(space.Distance(placeOf(&d), placeOf(&dots[j])), d.Z-dots[j].Z))
+			}
+			dots = append(dots, d)
+		}
+		slices.Sort(all)
+		n := rapid.IntRange(1, 12).Draw(t, "n")
+		for _, p := range closestInSpace(space, dots, closestPairs(space, dots, n)) {
+			got = append(got, p.inSpace(space))
+		}
+		if want := all[:min(n, len(all))]; !slices.EqualFunc(got, want, func(a, b float64) bool { return math.Abs(a-b) < 1e-3 }) {
+			t.Fatalf("got %v, want %v", got, want)
+		}
+	})
+}
+
+func TestSearchAndBreakpointsKnowTheKinds(t *testing.T) {
+	b := watch(t, example("airspace-us", shipped()["airspace-us"]), 2)
+	b.goTo(second(60))
+	if found := ask[Found](b, "search", "text=ord+to").Entities; found[0].Kind != "aircraft" || found[len(found)-1].Kind != "route" {
+		t.Errorf("hidden kinds come last: %+v", found)
+	}
+	if found := ask[Found](b, "search", "text=ord+to+lax").Entities; !strings.HasPrefix(found[0].Label, "ORD to LAX") {
+		t.Errorf("%+v", found)
+	}
+	_, err := b.Control(t.Context(), Command{Action: "break", Breakpoint: &Breakpoint{Kind: "radar", Event: "arrive"}})
+	if err == nil || !strings.Contains(err.Error(), "radar has no handler for event arrive") {
+		t.Error(err)
+	}
+	twice := Command{Action: "break", Breakpoint: &Breakpoint{Kind: "aircraft", Event: "arrive"}}
+	if b.give(twice); len(b.do(twice).Breakpoints) != 1 {
+		t.Error("the same breakpoint is there twice")
+	}
 }

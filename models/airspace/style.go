@@ -9,7 +9,7 @@ import (
 // draw says how the live view shows the model.
 func (m *airspace) draw(b *sim.Builder) {
 	sim.Draw(m.routeKind, sim.Style[routeState]{
-		Label:  func(_ sim.EntityID, s *routeState) string { return "route " + m.routeLabel(s.Route) },
+		Label:  func(_ sim.EntityID, s *routeState) string { return m.routeLabel(s.Route) },
 		Hidden: true,
 	})
 	sim.Draw(m.aircraftKind, sim.Style[flight]{
