@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useMemo, useReducer, useState } from "preact/hooks";
-import { Help, onKey } from "./keys";
+import { Help, onClick, onKey } from "./keys";
 import { MapView } from "./map/MapView";
 import { Scene } from "./map/scene";
 import type { Page } from "./page";
@@ -38,8 +38,10 @@ function RunView({ run }: { run: Run }) {
   useLayoutEffect(() => {
     const listener = (e: KeyboardEvent) => onKey(e, scene);
     addEventListener("keydown", listener);
+    addEventListener("click", onClick);
     return () => {
       removeEventListener("keydown", listener);
+      removeEventListener("click", onClick);
       scene.close();
     };
   }, [scene]);

@@ -27,6 +27,8 @@ export interface Address {
   tab: Tab;
   /** pairs is the kind whose closest pairs are listed. */
   pairs: string;
+  /** inSpace measures them with their heights, and not over the ground. */
+  inSpace: boolean;
   /** plots are the series plotted beside the model's own plots; without them the page chooses. */
   plots?: string[];
   compare: string[];
@@ -52,6 +54,7 @@ export function parseAddress(hash: string): Address {
     layers: p.has("layers") ? layers.filter((layer) => text("layers").split(",").includes(layer)) : ["regions"],
     tab: tabs.find((tab) => tab === text("tab")) ?? "inspect",
     pairs: text("pairs"),
+    inSpace: text("in") === "space",
     plots: p.has("plot") ? list("plot") : undefined,
     compare: list("compare"),
     theme: (["light", "dark"] as const).find((theme) => theme === text("theme")) ?? "",
@@ -74,6 +77,7 @@ export function formatAddress(a: Address): string {
   put("layers", a.layers.join(","), "regions");
   put("tab", a.tab, "inspect");
   put("pairs", a.pairs);
+  put("in", a.inSpace ? "space" : "");
   for (const name of a.plots?.length === 0 ? [""] : (a.plots ?? [])) p.append("plot", name);
   for (const run of a.compare) put("compare", run);
   put("theme", a.theme);

@@ -48,6 +48,7 @@ export interface State {
   hit?: number;
   breakpoints: Breakpoint[];
   problem?: string;
+  failure?: string;
 }
 
 export type Command =
@@ -76,14 +77,14 @@ export interface Entity extends Brief {
 }
 
 export interface Trace { entity: string; from: Moment; to: Moment; count: number; events: Traced[] }
-export interface Traced extends Event { effects: string[]; log: string[]; state: Field[] }
+export interface Traced extends Event { effects: string[]; log: string[]; state: Field[]; failure?: string }
 export interface Found { entities: Brief[]; count: number }
 export interface Closest { time: Moment; pairs: Pair[] }
-export interface Pair { a: Brief; b: Brief; distance_m: number; vertical_m: number }
+export interface Pair { a: Brief; b: Brief; distance_m: number; vertical_m: number; in_space_m: number }
 export interface Series { times_s: number[]; values: Record<string, (number | null)[]> }
 export interface Marks { checkpoints: { number: number; time: Moment }[]; tables: { name: string; count: number; rows: Row[] }[] }
 export interface Row { time: Moment; entity: string; fields: Field[] }
-export interface Load { wall_s: number; regions: Region[]; slowest: number }
+export interface Load { wall_s: number; regions: Region[] }
 export interface Pictures { time: Moment; pictures: Picture[] }
 export interface Picture { title: string; caption: string; svg: string }
 

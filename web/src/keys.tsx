@@ -7,8 +7,14 @@ import { IconButton } from "./parts/Icon";
 
 interface Shortcut { keys: string[]; shown?: string; does: string; act: (scene: Scene, which: number) => void }
 
-const focus = (id: string) => document.getElementById(id)?.focus();
 const toggleLayer = ({ run: { page } }: Scene, layer: Layer) => page.set({ layers: toggled(page.address.layers, layer) });
+
+/** focus selects the text of a field, so that typing replaces it. */
+function focus(id: string): void {
+  const field = document.getElementById(id) as HTMLInputElement;
+  field.focus();
+  field.select();
+}
 
 function follow({ run: { page } }: Scene): void {
   page.set({ follow: page.address.follow ? "" : (page.address.selected[0] ?? "") });
@@ -32,11 +38,20 @@ const shortcuts: Shortcut[] = [
   { keys: ["?"], does: "This help", act: ({ run }) => run.page.help(true) },
 ];
 
+/** pressable is what Space presses if it has the focus. */
+const pressable = "button:not([role=tab]), summary, input[type=checkbox]";
+
+/** onClick takes the focus from what the pointer has pressed, so that Space still pauses and plays. A key's click has no detail. */
+export function onClick(e: MouseEvent): void {
+  const focused = document.activeElement as HTMLElement | null;
+  if (e.detail && focused?.matches(pressable) && !focused.closest("dialog")) focused.blur();
+}
+
 export function onKey(e: KeyboardEvent, scene: Scene): void {
   const target = e.target as HTMLElement;
-  if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented || scene.run.page.helping) return;
+  if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented || document.querySelector("dialog[open]")) return;
   if (target.matches("input:not([type=checkbox]), select")) return void (e.key === "Escape" && target.blur());
-  if (e.key === " " && target.matches("button:not([role=tab]), summary, input")) return;
+  if (e.key === " " && target.matches(pressable)) return;
   const key = e.key.length === 1 ? e.key.toLowerCase() : e.key;
   const shortcut = shortcuts.find(({ keys }) => keys.includes(key));
   if (!shortcut) return;

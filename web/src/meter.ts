@@ -7,7 +7,7 @@ export interface RegionLoad extends Region {
   share: number;
   /** idle is the part of the time in which it did not work; it is absent until the run has been seen going on. */
   idle?: number;
-  /** waitedFor is the part of the samples in which others were ahead of it, and none behind. */
+  /** waitedFor is the part of the samples in which others were ahead of it, and none behind. Regions that tie share a sample. */
   waitedFor: number;
 }
 
@@ -46,7 +46,7 @@ export class Meter {
       rate: own / wall,
       share: own / growth(events),
       idle: Math.max(0, 1 - growth((l) => l.regions[i].busy_s) / wall),
-      waitedFor: this.steps.filter(([, after]) => holdsUp(after, i)).length / this.steps.length,
+      waitedFor: sum(this.steps.map(([, after]) => blame(after, i))) / this.steps.length,
     };
   }
 }
@@ -57,9 +57,10 @@ function continues(before: Load, after: Load): boolean {
     after.regions.every((r, i) => r.region === before.regions[i].region && r.events >= before.regions[i].events);
 }
 
-/** holdsUp is false of regions that are level, as those of a model that goes by steps often are. */
-function holdsUp({ regions }: Load, i: number): boolean {
-  return regions[i].lead_s === 0 && regions.some(({ lead_s: lead = 0 }) => lead > 0);
+/** blame is a region's part in holding up others. It is 0 if all are level, as those of a model that goes by steps often are. */
+function blame({ regions }: Load, i: number): number {
+  const holdsUp = regions[i].lead_s === 0 && regions.some(({ lead_s: lead = 0 }) => lead > 0);
+  return holdsUp ? 1 / regions.filter((region) => region.lead_s === 0).length : 0;
 }
 
 function events(load: Load): number {

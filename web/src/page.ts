@@ -115,8 +115,11 @@ export class Page {
   private async refresh(): Promise<number> {
     if (this.needsToken) return Infinity;
     try {
-      this.jobs = await this.client.jobs();
-      if (!this.run) await this.openRun(this.jobs);
+      const listed = this.client.jobs().then((jobs) => (this.jobs = jobs));
+      // Both end before the next try, or a run could be opened twice.
+      for (const result of await Promise.allSettled([listed, this.run ?? this.openRun(listed)])) {
+        if (result.status === "rejected") throw result.reason;
+      }
       this.error = undefined;
     } catch (error) {
       this.error = refusal(error);
@@ -125,7 +128,9 @@ export class Page {
     return this.run ? 5000 : 1000;
   }
 
-  private async openRun(jobs: Job[]): Promise<void> {
+  /** openRun waits for the list of jobs only if the address names none. */
+  private async openRun(listed: Promise<Job[]>): Promise<void> {
+    const jobs = this.address.run ? [] : await listed;
     const underWay = jobs.find((job) => job.phase === "PHASE_RUNNING" || job.phase === "PHASE_PAUSED");
     const id = (this.address.run ||= (underWay ?? jobs[0])?.id ?? "");
     if (!id) return;

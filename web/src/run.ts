@@ -20,6 +20,8 @@ export class Run {
   refused = "";
   /** offered is the place in the address, if going there would have interrupted the run. */
   offered?: Place;
+  /** visited is the place to which the address has just moved the run. */
+  visited?: Place;
   stepBy = "event";
   /** known has what was last heard of some entities, for their labels and for those that no frame has. */
   readonly known = new Map<string, Brief>();
@@ -132,12 +134,22 @@ export class Run {
     if (!time || (time === this.place.time && done === this.place.done)) return;
     if (this.still || insist) {
       this.visiting = { time, done };
-      if ((await this.goTo(time)) && done) await this.move({ action: "step", by: "event", count: done });
+      const taken = await this.goTo(time);
+      if (taken && done) await this.move({ action: "step", by: "event", count: done });
+      if (taken && !this.state.problem) this.tellOfVisit({ time: this.state.now.text, done });
       this.visiting = undefined;
     } else {
       this.offered = { time, done };
     }
     this.page.changed();
+  }
+
+  private tellOfVisit(place: Place): void {
+    this.visited = place;
+    setTimeout(() => {
+      if (this.visited === place) this.visited = undefined;
+      this.page.changed();
+    }, 6000);
   }
 
   /** inspect selects an entity and brings it into sight. */

@@ -67,8 +67,16 @@ test("a run that is paused, stepped, taken back and broken ends as an undisturbe
   await view.choose("Step", "10 min");
   await view.click("Step forwards");
   await view.shows("paused", "01:10:00");
+  // Space plays after a click on a button, and what is typed after G replaces the old time.
+  await page.keyboard.press("Space");
+  await view.shows("running");
+  await page.keyboard.press("Space");
+  await view.shows("paused");
+  await page.keyboard.press("g");
+  await page.keyboard.type("1:20\n");
+  await view.shows("paused", "01:20:00");
   await view.click("Step back");
-  await view.shows("paused · replay", "01:00:00");
+  await view.shows("paused · replay", "01:10:00");
 
   await view.choose("Step", "one event");
   await view.click("Step forwards");
@@ -107,7 +115,7 @@ test("the closest aircraft at 14:00 and what they are about to do can be found, 
   await view.click("Find which two are closest");
   await view.enter("At time", "14:00");
   await view.page.getByRole("heading", { name: "Closest at 14:00:00" }).waitFor();
-  await view.page.getByRole("list", { name: "Closest pairs" }).getByRole("button").first().click();
+  await view.page.getByRole("list", { name: "Closest pairs" }).getByRole("button").first().press("Enter");
 
   const [{ a, b }] = (await ask(view, "closest?kind=aircraft")).pairs;
   const showsBoth = async ({ page }) => {
@@ -127,6 +135,9 @@ test("the closest aircraft at 14:00 and what they are about to do can be found, 
   await other.shows("paused", "14:00:00");
   await showsBoth(other);
   await other.page.getByRole("button", { name: "Light theme" }).waitFor();
+  await other.choose("Distance", "in space");
+  await other.page.getByRole("list", { name: "Closest pairs" }).getByText(/\d k?m in space/).first().waitFor();
+  await other.address("in=space");
 
   // A link does not interrupt a run that goes on.
   await other.choose("Pace", "real time");
@@ -151,7 +162,12 @@ test("entities are selected by search, keyboard and pointer", async (t) => {
   await page.getByRole("article", { name: "repair" }).getByText("queue_length").first().waitFor();
   await page.getByRole("figure", { name: /^History of/ }).waitFor();
 
+  // The address holds where following has led.
+  await view.click("Follow");
+  await view.address("follow=");
   await page.keyboard.press("Escape");
+  await view.address("look=");
+  await page.keyboard.press("f");
   await page.getByText("Ask the run").waitFor();
   await page.keyboard.press("m");
   await page.keyboard.press("Enter");
@@ -202,6 +218,10 @@ test("stored runs are chosen, compared and replayed", async (t) => {
   await page.getByRole("figure", { name: "Aircraft in the air" }).getByText("airborne (").nth(1).waitFor();
   await view.click("Draw the model's pictures");
   await page.waitForFunction(() => document.querySelector('figure img[src^="blob:"]')?.naturalWidth > 0);
+  await page.getByTitle("Enlarge").first().click();
+  await page.getByRole("dialog").waitFor();
+  await page.keyboard.press("Escape");
+  await page.getByRole("dialog").waitFor({ state: "hidden" });
 
   const chooser = page.getByRole("combobox", { name: "Run", exact: true });
   await chooser.selectOption({ index: 1 });
@@ -229,6 +249,16 @@ test("hostile text stays text, mistakes are told, a narrow screen is enough, and
   }
   await server.stop();
   await page.getByRole("alert").filter({ hasText: "does not answer" }).waitFor();
+});
+
+test("a failure of the run is told once", async (t) => {
+  const view = await open(t, await servePaused("queue-mm1.yaml"));
+  await view.shows("paused");
+  const state = { ...(await ask(view, "state")), phase: "ended", failure: "out of luck", problem: "out of luck" };
+  await view.page.route(/\/view\/state$/, (route) => route.fulfill({ json: state }));
+  await view.shows("failed");
+  assert.deepEqual(await view.page.getByRole("alert").allTextContents(), ["The run has failed: out of luck"]);
+  await view.page.unrouteAll({ behavior: "ignoreErrors" });
 });
 
 test("a token is asked for, taken out of the address, and told to be too weak", async (t) => {

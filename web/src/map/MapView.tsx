@@ -4,8 +4,10 @@ import { query } from "../client";
 import { useFeed } from "../feed";
 import { formatDistance, formatNumber, nameOf, roundDown } from "../format";
 import { IconButton } from "../parts/Icon";
+import type { Run } from "../run";
 import { Gestures } from "./gestures";
 import { Legend } from "./Legend";
+import { mostNamed } from "./marks";
 import type { Scene } from "./scene";
 
 export function MapView({ scene }: { scene: Scene }) {
@@ -21,12 +23,14 @@ export function MapView({ scene }: { scene: Scene }) {
   }, [scene]);
 
   const { band, hovered } = gestures;
+  const { selected } = scene.run.page.address;
   return (
     <section class="map" aria-label="Map" aria-busy={scene.run.still && scene.feed.busy}>
       <div ref={surface} class={hovered ? "surface pointing" : "surface"} tabIndex={0} role="application" onKeyDown={(e) => gestures.key(e)}
         aria-label="Map. Arrow keys pan, plus and minus zoom, Enter selects the entity nearest the middle." />
       {band && <div class="band" style={{ left: band[0], top: band[1], width: band[2] - band[0], height: band[3] - band[1] }} />}
       {hovered && <Tip key={hovered.id} scene={scene} {...hovered} />}
+      {selected.length <= mostNamed && selected.map((id) => <Naming key={id} run={scene.run} id={id} />)}
       <Legend scene={scene} />
       <div class="zoom">
         <IconButton icon="plus" label="Zoom in" shortcut="+" onClick={() => scene.zoom(1.6)} />
@@ -37,6 +41,16 @@ export function MapView({ scene }: { scene: Scene }) {
       <Emptiness scene={scene} />
     </section>
   );
+}
+
+/** Naming learns the label of a selected entity for the map, whichever tab is open. */
+function Naming({ run, id }: { run: Run; id: string }) {
+  const { answer } = useFeed<Entity>(run, query("entity", { id }), run.version, 3000);
+  useEffect(() => {
+    if (answer) run.remember(answer);
+    run.page.changed();
+  }, [answer]);
+  return null;
 }
 
 function Tip({ scene, id, at: [left, top] }: { scene: Scene; id: string; at: [number, number] }) {

@@ -6,6 +6,8 @@ import { cut, line } from "./ground";
 import { nearest, type Projection } from "./projection";
 
 const mostLinks = 400;
+/** A selection of more than mostNamed has no labels. */
+export const mostNamed = 8;
 
 /** drawLinks draws an arrow from each sender to its receiver; of very many, an even choice. */
 export function drawLinks(g: CanvasRenderingContext2D, links: Float32Array, p: Projection, theme: Theme): void {
@@ -93,7 +95,7 @@ export function drawSelected(g: CanvasRenderingContext2D, marked: Marked[], them
     g.strokeStyle = alarm;
     g.lineWidth = 2;
     g.stroke();
-    if (marked.length > 8) return;
+    if (marked.length > mostNamed) return;
     const below = Math.abs(top - middle) < 0.01 ? i % 2 === 1 : top > middle;
     write(g, label, left, top + (below ? 1 : -1) * (radius + 11), theme.text, theme);
   });

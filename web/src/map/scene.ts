@@ -19,7 +19,7 @@ import { Trails } from "./trails";
 
 /** With more entities than this, only those in sight are asked for. */
 const many = 20000;
-const legendWidth = 200;
+const legendWidth = 220;
 
 const wall = () => performance.now() / 1000;
 
@@ -39,8 +39,9 @@ export class Scene {
   private width = 1;
   private height = 1;
   private earth?: Earth;
+  private earthAsked = false;
   private extent?: Box;
-  /** followed is where following has led, instead of the look of the address. The map stays there when it ends. */
+  /** followed is where following has led, instead of the look of the address. */
   private followed?: { x: number; y: number; instead?: Look };
   private ahead = 0;
   private readonly clock = new Clock();
@@ -63,8 +64,6 @@ export class Scene {
     this.feed = new Feed(get, () => this.take(), () => (run.still ? 0 : 100 + (this.frame?.count ?? 0) / 500));
     this.unlisten = page.listen(() => this.update());
     run.reveal = (entities, zoom) => this.reveal(entities, zoom);
-    // Without its coasts the map is still of use.
-    if (about.space.kind === "earth") Earth.load().then((earth) => ((this.earth = earth), this.update()), () => {});
     this.update();
   }
 
@@ -102,10 +101,10 @@ export class Scene {
     return new Projection(space, { x, y, span: look.span }, this.width, this.height);
   }
 
-  /** fitted lets the legend cover a corner of a space, but keeps a layout clear of it. */
+  /** fitted keeps clear of the legend. */
   private fitted(): Look {
     const { space } = this.run.about;
-    const covered = this.legendOpen && this.width > 600 && space.kind === "none" ? legendWidth : 0;
+    const covered = this.legendOpen && this.width > 600 ? legendWidth : 0;
     const { x, y, span } = fit(space, this.extent ?? space.bounds, this.width - covered, this.height);
     const perPixel = span / Math.min(this.width - covered, this.height);
     return { x: x - (perPixel * covered) / 2, y, span: perPixel * Math.min(this.width, this.height) };
@@ -170,7 +169,8 @@ export class Scene {
 
   private update(): void {
     const { run } = this;
-    const { colour, size, layers } = run.page.address;
+    const { colour, size, layers, follow } = run.page.address;
+    if (this.followed && !(follow && this.locate(follow))) return this.stay();
     const kinds = run.about.kinds.filter((_, k) => this.shown(k)).map((kind) => kind.name);
     this.moveBox();
     this.labels.want(this.frame, (k) => this.shown(k));
@@ -184,6 +184,14 @@ export class Scene {
     // While the run goes on, every frame that arrives makes the next one wanted.
     this.feed.want(kinds.length ? call : undefined, run.version + (run.still ? "" : wall()));
     this.drawing ||= requestAnimationFrame(() => this.animate());
+  }
+
+  /** stay puts the place to which following has led into the address. */
+  private stay(): void {
+    const { page } = this.run;
+    const look = this.followed?.instead === page.address.look ? this.projection.look : page.address.look;
+    this.followed = undefined;
+    page.set({ look });
   }
 
   private moveBox(): void {
@@ -205,7 +213,9 @@ export class Scene {
     const { colour, size } = run.page.address;
     this.boxAnswered = true;
     if (frame && frame !== this.frame) {
-      if (colour !== this.styling.colour || size !== this.styling.size) this.styling = new Styling(run.about.kinds, colour, size);
+      // At time 0 no start event has run, so its values would stretch the scales for good.
+      const started = this.frame?.header.time.s === 0 && frame.header.time.s > 0;
+      if (started || colour !== this.styling.colour || size !== this.styling.size) this.styling = new Styling(run.about.kinds, colour, size);
       this.frame = frame;
       this.styling.take(frame);
       this.density = frame.density.length ? new Density(frame, run.page.dark) : undefined;
@@ -222,6 +232,14 @@ export class Scene {
     const gliding = this.run.state.phase === "running" && !this.run.lost && this.moving.includes(true) && this.frame?.count;
     this.drawing = gliding ? requestAnimationFrame(() => this.animate()) : 0;
     this.draw();
+    if (!this.feed.busy || this.frame) this.loadEarth();
+  }
+
+  /** loadEarth comes after the first entities, which it would hold up. Without its coasts the map is still of use. */
+  private loadEarth(): void {
+    if (this.earthAsked || this.run.about.space.kind !== "earth") return;
+    this.earthAsked = true;
+    Earth.load().then((earth) => ((this.earth = earth), this.run.page.changed()), () => {});
   }
 
   private place(): Projection {

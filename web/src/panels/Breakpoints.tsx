@@ -37,7 +37,7 @@ export function Breakpoints({ run }: { run: Run }) {
           <span>Entity</span>
           <input name="entity" list="selected" placeholder="any id" pattern="\s*\d{1,19}\s*" title="The id of an entity" autocomplete="off" />
         </label>
-        <label><span>Condition</span><input name="when" list="quantities" placeholder={`${example} > 500`} autocomplete="off" /></label>
+        <label><span>Condition</span><input name="when" list="quantities" placeholder={`e.g. ${example} > 500`} autocomplete="off" /></label>
         <p class="muted">All that you fill in must match. A condition on a series or an attribute matches when it becomes true.</p>
         <button>Add breakpoint</button>
       </form>
@@ -45,7 +45,7 @@ export function Breakpoints({ run }: { run: Run }) {
       <datalist id="quantities">{names.map((name) => <option value={`${name} > `} />)}</datalist>
 
       <h2>Pause at a time</h2>
-      <Entry label="Time" button="Add" placeholder={run.time(run.length / 2)} onEnter={(time) => add({ time })} />
+      <Entry label="Time" button="Add" placeholder={`e.g. ${run.time(run.length / 2)}`} onEnter={(time) => add({ time })} />
     </>
   );
 }

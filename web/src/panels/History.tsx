@@ -31,6 +31,7 @@ export function History({ run, id }: { run: Run; id: string }) {
       <ol class="events" aria-label="Last events">
         {events.slice(-listed).reverse().map((event) => (
           <EventItem run={run} event={event}>
+            {event.failure && <div class="log failure" role="alert"><b>Failed:</b> {event.failure}</div>}
             {event.log.map((text) => <div class="log">{text}</div>)}
             {event.effects.map((text) => <div class="effect muted">{text}</div>)}
           </EventItem>

@@ -10,15 +10,18 @@ import type { Run } from "../run";
 export function Performance({ run }: { run: Run }) {
   const { regions } = run.meter;
   const nodes = [...new Set(regions.map((region) => region.node))].filter(Boolean).sort();
+  const { replay, now, reached } = run.state;
+  const waits = regions.length > 0 && replay && now.s < reached.s;
   return (
     <>
+      {waits && <p>The map shows a replay. These figures are those of the run itself, which waits at {run.time(reached.s, 0)}.</p>}
       {!regions.length && <p class="muted">The run is not under way, so there is no load to measure.</p>}
       {run.meter.history.length > 0 && <Rate run={run} />}
       {regions.length > 0 && <LoadTable run={run} by="Region" groups={regions.map((r) => [`${r.region} ${r.node}`, [r]])} />}
       {nodes.length > 0 && <LoadTable run={run} by="Node" groups={nodes.map((node) => [node, regions.filter((r) => r.node === node)])} />}
       {regions.length > 0 && (
         <dl class="fields muted">
-          <dt>Load</dt><dd>its share of the events of the last seconds</dd>
+          <dt>Load</dt><dd>its share of the events in the last seconds of running</dd>
           <dt>Idle</dt><dd>its time waiting for others, a core or the pace</dd>
           <dt>Slowest</dt><dd>how often the others were found waiting for it</dd>
           <dt>Ghosts</dt><dd>its copies of other regions' entities</dd>
@@ -58,7 +61,7 @@ function LoadTable({ run, by, groups }: { run: Run; by: string; groups: [name: s
           <div class="load" style={{ width: `${(100 * share) / most}%`, background: viridis(share / most, run.page.dark) }} />
         </td>
         <td>{measured ? formatShare(total(regions, (r) => r.idle!) / regions.length) : "–"}</td>
-        <td>{measured ? formatShare(Math.max(...regions.map((r) => r.waitedFor))) : "–"}</td>
+        <td>{measured ? formatShare(total(regions, (r) => r.waitedFor)) : "–"}</td>
         <td>{formatShort(total(regions, (r) => r.entities))}</td>
         <td>{formatShort(total(regions, (r) => r.ghosts))}</td>
         <td>{formatShort(total(regions, (r) => r.queued))}</td>

@@ -1,6 +1,6 @@
-import { useEffect, useMemo, useReducer, useState } from "preact/hooks";
+import { useEffect, useMemo, useReducer, useRef, useState } from "preact/hooks";
 import { toggled } from "../address";
-import type { Picture, Pictures, Plot, Series, SeriesInfo } from "../answers";
+import type { Job, Picture, Pictures, Plot, Series, SeriesInfo } from "../answers";
 import { refusal } from "../client";
 import { Feed, useFeed } from "../feed";
 import { formatDuration, formatTick } from "../format";
@@ -29,12 +29,12 @@ export function Plots({ run }: { run: Run }) {
           {names.map((name) => !chosen.includes(name) && <option key={name} value={name}>{name}</option>)}
         </select>
       )}
-      {others.map(({ id, name }) => (
+      {others.map(({ id }) => (
         <Check checked={compared.includes(id)} onChange={() => page.set({ compare: toggled(compared, id) })}>
-          <span class="grow">Compare with {id} <span class="muted">{name}</span></span>
+          <span class="grow">Compare with {runName(page.jobs, id)}</span>
         </Check>
       ))}
-      {sources.map((source: Source) => source.problem && <p class="muted">{source.run}: {source.problem}</p>)}
+      {sources.map((source: Source) => source.problem && <p class="muted">{runName(page.jobs, source.run)}: {source.problem}</p>)}
       {!own.answer && <Pending feed={own} />}
       {own.answer && chosen.toReversed().map((name) => (
         <PlotView key={name} run={run} plot={{ title: name, series: [name] }} sources={sources} onRemove={() => toggle(name)} />
@@ -43,6 +43,13 @@ export function Plots({ run }: { run: Run }) {
       {about.pictures && <ModelPictures run={run} />}
     </>
   );
+}
+
+/** runName has the id only if the name does not tell the run from the others. */
+function runName(jobs: Job[] = [], id: string): string {
+  const name = jobs.find((job) => job.id === id)?.name;
+  if (!name) return id;
+  return jobs.some((job) => job.id !== id && job.name === name) ? `${id}: ${name}` : name;
 }
 
 /** FirstPlot is the model's first plot, if it has one. */
@@ -68,10 +75,10 @@ function useOtherRuns(run: Run, ids: string[]): Source[] {
 function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sources: Source[]; onRemove?: () => void }) {
   const infos = plot.series.flatMap((name) => run.about.series.filter((info) => info.name === name));
   const interval = intervalOf(sources[0].series);
-  const lines = useMemo(() => sources.flatMap(({ run: id, series }) => infos.flatMap(({ name, kind }): Line[] => {
+  const lines = useMemo(() => sources.flatMap(({ run: id, series }, r) => infos.flatMap(({ name, kind }, s): Line[] => {
     if (!series || !Object.hasOwn(series.values, name)) return [];
     const y = kind === "counter" || kind === "table" ? counts(series, name, interval, run.length) : series.values[name];
-    return [{ label: sources.length > 1 ? `${name} (${id})` : name, x: series.times_s, y }];
+    return [{ label: sources.length > 1 ? `${name} (${runName(run.page.jobs, id)})` : name, x: series.times_s, y, series: s, run: r }];
   })), sources.map((source) => source.series));
   const measures = new Set(infos.map((info) => measure(info, interval)));
   const end = Math.max(run.length, ...lines.map((line) => line.x.at(-1) ?? 0));
@@ -133,7 +140,8 @@ function ModelPictures({ run }: { run: Run }) {
 
 /** PictureView shows SVG as an image, in which it can neither run scripts nor reach the page. */
 function PictureView({ picture: { title, caption, svg } }: { picture: Picture }) {
-  const [large, setLarge] = useState(false);
+  const large = useRef<HTMLDialogElement>(null);
+  const enlarge = () => large.current!.showModal();
   const url = useMemo(() => {
     const standalone = /<svg[^>]*\sxmlns=/.test(svg) ? svg : svg.replace("<svg", '<svg xmlns="http://www.w3.org/2000/svg"');
     return URL.createObjectURL(new Blob([standalone], { type: "image/svg+xml" }));
@@ -141,10 +149,12 @@ function PictureView({ picture: { title, caption, svg } }: { picture: Picture })
   useEffect(() => () => URL.revokeObjectURL(url), [url]);
   return (
     <figure>
-      <button class={large ? "picture large" : "picture"} title={large ? "Shrink" : "Enlarge"} onClick={() => setLarge(!large)}>
+      <button class="picture" title="Enlarge" onClick={enlarge}><img src={url} alt={title} /></button>
+      <dialog ref={large} class="large" aria-label={title} onClick={() => large.current!.close()}>
+        <div class="row"><h2 class="grow">{title}</h2><IconButton icon="close" label="Close" onClick={() => large.current!.close()} /></div>
         <img src={url} alt={title} />
-      </button>
-      <figcaption><b>{title}</b> <span class="muted">{caption}</span></figcaption>
+      </dialog>
+      <figcaption><b>{title}</b> <span class="muted">{caption}</span> <button class="link" onClick={enlarge}>Enlarge</button></figcaption>
     </figure>
   );
 }

@@ -52,7 +52,7 @@ export function Search({ run }: { run: Run }) {
           <ul id="found" role="listbox" aria-label="Found">
             {entities.map((entity, i) => (
               <li id={`found-${i}`} role="option" aria-selected={i === active} onClick={(e) => choose(entity, e.shiftKey)}>
-                {nameOf(entity)} {entity.label && <span class="muted">{entity.kind}</span>}
+                {nameOf(entity)} {!nameOf(entity).split(" ").includes(entity.kind) && <span class="muted">{entity.kind}</span>}
               </li>
             ))}
           </ul>

@@ -4,7 +4,8 @@ import { alarm, categories, font, theme } from "../colours";
 import { formatNumber, formatShort } from "../format";
 import { roundDuration } from "../time/presets";
 
-export interface Line { label: string; x: number[]; y: (number | null)[] }
+/** The colour of a Line tells its series, and its dashes tell its run. Both count from 0. */
+export interface Line { label: string; x: number[]; y: (number | null)[]; series?: number; run?: number }
 
 interface Props {
   title: string;
@@ -20,7 +21,7 @@ interface Props {
 
 const dashes = [[], [6, 3], [2, 2], [8, 3, 2, 3]];
 
-/** Chart draws lines over time on one axis. They differ by dashes as well as colour. */
+/** Chart draws lines over time on one axis. */
 export function Chart(props: Props) {
   const { lines, dark, range, now } = props;
   const element = useRef<HTMLDivElement>(null);
@@ -69,10 +70,10 @@ function options(props: () => Props, width: number): uPlot.Options {
     ],
     series: [
       { label: "at", value: (_, v) => (v === null ? "" : props().formatX(v)) },
-      ...lines.map((line, i): uPlot.Series => ({
-        label: line.label,
-        stroke: categories[i % categories.length],
-        dash: dashes[i % dashes.length].map((length) => length * devicePixelRatio),
+      ...lines.map(({ label, series = 0, run = 0 }, i): uPlot.Series => ({
+        label,
+        stroke: categories[series % categories.length] + (run ? "99" : ""),
+        dash: dashes[run % dashes.length].map((length) => length * devicePixelRatio),
         width: 1.5,
         spanGaps: true,
         points: { show: () => props().lines[i].y.filter((v) => v !== null).length < 12 },
@@ -80,7 +81,7 @@ function options(props: () => Props, width: number): uPlot.Options {
         value: (_, v) => (v === null ? "" : formatNumber(v)),
       })),
     ],
-    legend: { markers: { dash: (_, i) => (["solid", "dashed", "dotted", "double"] as const)[(i - 1) % dashes.length] } },
+    legend: { markers: { dash: (_, i) => (["solid", "dashed", "dotted", "double"] as const)[(lines[i - 1]?.run ?? 0) % dashes.length] } },
     hooks: { draw: [(chart) => markNow(chart, props().now)] },
   };
 }

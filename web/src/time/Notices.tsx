@@ -5,7 +5,7 @@ import type { Run } from "../run";
 
 /** Notices tell why the run has stopped, and of all that went wrong. */
 export function Notices({ run }: { run: Run }) {
-  const { lost, refused, offered, state: { problem } } = run;
+  const { lost, refused, offered, visited, state: { problem, failure } } = run;
   const dismiss = (change: Partial<Run>) => {
     Object.assign(run, change);
     run.page.changed();
@@ -13,8 +13,9 @@ export function Notices({ run }: { run: Run }) {
   return (
     <div class="notices">
       {lost && <div class="notice alarm" role="alert">{lost.message} Trying again…</div>}
-      {problem && problem !== refused && <div class="notice alarm" role="alert">{problem}</div>}
-      {refused && (
+      {failure && <div class="notice alarm" role="alert"><b>The run has failed:</b> {failure}</div>}
+      {problem && problem !== refused && problem !== failure && <div class="notice alarm" role="alert">{problem}</div>}
+      {refused && refused !== failure && (
         <div class="notice alarm row" role="alert">
           <span class="grow">{refused}</span>
           <IconButton icon="close" label="Dismiss" onClick={() => dismiss({ refused: "" })} />
@@ -27,6 +28,7 @@ export function Notices({ run }: { run: Run }) {
           <IconButton icon="close" label="Dismiss" onClick={() => dismiss({ offered: undefined })} />
         </div>
       )}
+      {visited && <div class="notice" role="status">This link has moved the run to {run.time(parseSeconds(visited.time))}, for all who watch it.</div>}
       {run.still && <Stop run={run} />}
     </div>
   );

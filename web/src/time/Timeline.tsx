@@ -1,5 +1,5 @@
 import { useMemo, useState } from "preact/hooks";
-import type { Marks, Moment } from "../answers";
+import type { About, Marks, Moment } from "../answers";
 import { categories } from "../colours";
 import { useFeed } from "../feed";
 import { clamp, exactTime, formatField, formatNumber, formatTick, parseSeconds } from "../format";
@@ -13,7 +13,7 @@ interface Lane { name: string; count: number; marks: Mark[] }
 export function Timeline({ run }: { run: Run }) {
   const { state, length } = run;
   const { answer } = useFeed<Marks>(run, "marks", run.version + state.reached.text, 2000);
-  const lanes = useMemo(() => (answer ? lanesOf(answer) : []), [answer]);
+  const lanes = useMemo(() => lanesOf(run.about, answer), [answer]);
   const drawnLanes = useMemo(() => lanes.map((lane, i) => <LaneView run={run} lane={lane} colour={categories[i % categories.length]} />), [lanes, length]);
   const [pointed, setPointed] = useState<number>();
   const at = (seconds: number) => percent(seconds, length);
@@ -23,7 +23,7 @@ export function Timeline({ run }: { run: Run }) {
     return clamp(Math.round((((e.clientX - left) / width) * length) / step) * step, 0, length);
   };
   return (
-    <div class={lanes.length ? "timeline with-lanes" : "timeline"}>
+    <div class="timeline">
       <div class="track" role="slider" tabIndex={0} aria-label="Timeline"
         aria-valuemin={0} aria-valuemax={length} aria-valuenow={state.now.s} aria-valuetext={run.time(state.now.s, 0)}
         onPointerMove={(e) => setPointed(timeAt(e))} onPointerLeave={() => setPointed(undefined)}
@@ -47,14 +47,17 @@ function percent(seconds: number, length: number): string {
   return `${clamp((100 * seconds) / length, 0, 100)}%`;
 }
 
-function lanesOf({ checkpoints, tables }: Marks): Lane[] {
-  const lanes = tables.map(({ name, count, rows }): Lane => ({
+/** lanesOf includes those without a mark, or the timeline would jump when the first appears. */
+function lanesOf(about: About, { checkpoints, tables }: Marks = { checkpoints: [], tables: [] }): Lane[] {
+  const declared = about.series.filter(({ kind }) => kind === "table");
+  const all = declared.map(({ name }) => tables.find((table) => table.name === name) ?? { name, count: 0, rows: [] });
+  const lanes = all.map(({ name, count, rows }): Lane => ({
     name,
     count,
     marks: rows.map(({ time, entity, fields }) => ({ time, entity, text: fields.map((f) => `${f.name}: ${formatField(f)}`).join("\n") })),
   }));
   const saved = checkpoints.map(({ number, time }) => ({ time, text: `number ${number}` }));
-  return [...lanes, { name: "checkpoints", count: saved.length, marks: saved }].filter((lane) => lane.marks.length);
+  return [...lanes, { name: "checkpoints", count: saved.length, marks: saved }];
 }
 
 function LaneView({ run, lane, colour }: { run: Run; lane: Lane; colour: string }) {
@@ -62,6 +65,7 @@ function LaneView({ run, lane, colour }: { run: Run; lane: Lane; colour: string 
   return (
     <div class="lane" style={{ color: colour }}>
       <span class="name muted" title={`${lane.name}: ${some}${formatNumber(lane.count)}`}>{lane.name}</span>
+      {!lane.marks.length && <span class="muted">none</span>}
       {lane.marks.map((mark) => (
         <button tabIndex={-1} title={`${lane.name} at ${run.time(mark.time.s)}\n${mark.text}`}
           style={{ left: percent(mark.time.s, run.length) }} onClick={() => goToMark(run, mark)} />

@@ -27,8 +27,9 @@ export function Transport({ run }: { run: Run }) {
 }
 
 function status(run: Run): string {
-  const { phase, target, replay, behind_s: behind } = run.state;
-  const words = [{ running: "running", paused: "paused", ended: "ended", moving: target ? `going to ${run.time(target.s)}…` : "stepping…" }[phase]];
+  const { phase, target, replay, failure, behind_s: behind } = run.state;
+  const moving = target ? `going to ${run.time(target.s)}…` : "stepping…";
+  const words = [{ running: "running", paused: "paused", ended: failure ? "failed" : "ended", moving }[phase]];
   if (replay && phase !== "ended") words.push("replay");
   if (phase === "running" && behind >= 0.5) words.push(`behind real time by ${formatNumber(behind, 2)} s`);
   return words.join(" · ");
@@ -38,7 +39,7 @@ export function GoTo({ run, label, id }: { run: Run; label: string; id?: string 
   const step = roundDuration(run.length / 10);
   const example = run.time(Math.round((0.58 * run.length) / step) * step).replace(/(:\d\d):00$/, "$1");
   // A bare number is taken as seconds.
-  return <Entry label={label} id={id} button="Go" placeholder={example} onEnter={(text) => run.goTo(/^[\d.]+$/.test(text) ? `${text}s` : text)} />;
+  return <Entry label={label} id={id} button="Go" placeholder={`e.g. ${example}`} onEnter={(text) => run.goTo(/^[\d.]+$/.test(text) ? `${text}s` : text)} />;
 }
 
 function StepChoice({ run }: { run: Run }) {
