@@ -43,11 +43,12 @@ export function drawRegions(g: CanvasRenderingContext2D, regions: RegionLoad[], 
       if (x1 <= x0 || y1 <= y0) continue;
       g.strokeRect(x0, y0, x1 - x0, y1 - y0);
       if (!most || y1 - y0 < 28) continue;
-      // The label goes to the edge that is further from the middle, where the entities are, and clear of the legend and scale.
+      // The label goes to the edge that is further from the middle, where the entities are, and clear of the controls.
       const above = y0 + y1 < p.height;
       const top = above ? y0 + 14 : y1 - 13;
       const from = Math.max(x0, top < 260 ? Math.min(240, p.width / 3) : top > p.height - 45 ? 150 : 0);
-      drawLoad(g, region, viridis(region.share / most, theme.dark), [from, x1], top, theme);
+      const to = Math.min(x1, top < 120 ? p.width - 40 : p.width);
+      drawLoad(g, region, viridis(region.share / most, theme.dark), [from, to], top, theme);
     }
   }
 }
