@@ -8,7 +8,10 @@ async function loadTime(browser) {
   const server = await servePaused("airspace-us.yaml");
   const times = [];
   for (let i = 0; i < 5; i++) {
-    const view = await View.open(browser, server.url);
+    // Opening a window keeps Chromium busy for a while, which is no part of loading the page. Nothing is cached in it.
+    const view = await View.open(browser, "about:blank");
+    await view.page.waitForTimeout(1200);
+    await view.page.goto(server.url);
     await view.drawn();
     times.push(await view.page.evaluate(() => performance.now()));
     await view.page.close();
