@@ -137,6 +137,10 @@ func (c *Client) viewAt(ctx context.Context, node *endpoint, job string, call vi
 		return data, err
 	}
 	e := &Error{Text: strings.TrimSpace(string(data[:min(len(data), 4<<10)]))}
+	var refusal struct{ Message string } // the guard takes some requests for those of Connect
+	if json.Unmarshal(data, &refusal) == nil && refusal.Message != "" {
+		e.Text = refusal.Message
+	}
 	for kind := Invalid; kind <= Forbidden; kind++ {
 		if httpStatus(kind) == response.StatusCode {
 			e.Kind = kind

@@ -56,3 +56,17 @@ func TestViewClient(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestViewClientWithoutAToken(t *testing.T) {
+	config := openConfig(newFake())
+	config.Access = Access{Tokens: testTokens(t)}
+	_, address := serve(t, config)
+	client := newTestClient(t, ClientOptions{Address: address})
+	_, reading := client.View(t.Context(), "job-1", view.Call{Name: "state"})
+	_, steering := client.Control(t.Context(), "job-1", view.Command{Action: "pause"})
+	for _, err := range []error{reading, steering} {
+		if e, ok := errors.AsType[*Error](err); !ok || e.Kind != Unauthenticated || !strings.HasPrefix(e.Text, "this request requires a token") {
+			t.Errorf("got %v", err)
+		}
+	}
+}

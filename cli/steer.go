@@ -37,7 +37,7 @@ const viewHelp = `
 It works on a cluster job, on run --view and on view. JOB defaults to the only unfinished job, or to the last job if
 all have finished.
 
-Exit codes: 0 done, 1 the request was refused or the run failed, 2 bad usage, 3 cluster unreachable, 130 interrupted.`
+Exit codes: 0 done, 1 the request was refused or the run failed, 2 bad usage or token, 3 cluster unreachable, 130 interrupted.`
 
 func (e *env) steeringCommands() []*cobra.Command {
 	return []*cobra.Command{e.stepCommand(), e.gotoCommand(), e.breakCommand(), e.continueCommand(), e.paceCommand(), e.inspectCommand(), e.traceCommand()}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"strings"
 	"sync"
 	"unsafe"
 )
@@ -276,7 +277,11 @@ func (p *Program) publicText(public Body) (text string) {
 
 func (p *Program) rowText(s *SeriesInfo, row []byte) string {
 	if len(s.Labels) == 0 {
-		return fmt.Sprintf("writes %s to %s", s.codec.text(row), s.Name)
+		var columns []string
+		for _, f := range s.codec.decodedFields(row) {
+			columns = append(columns, f.Name+":"+f.Value)
+		}
+		return fmt.Sprintf("writes {%s} to %s", strings.Join(columns, " "), s.Name)
 	}
 	label, _, v := (&Observation{Row: row}).Labeled()
 	return fmt.Sprintf("records %v in %s for label number %d", v, s.Name, label)

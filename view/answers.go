@@ -50,7 +50,7 @@ type Box [4]float64
 type Kind struct {
 	Name string `json:"name"`
 	Doc  string `json:"doc"`
-	// Attributes can be shown as colour or size and used in conditions.
+	// Attributes can be shown as colour or size and, except for region, used in conditions.
 	Attributes []string `json:"attributes"`
 	Colour     string   `json:"colour"`
 	Size       string   `json:"size"`
@@ -93,7 +93,8 @@ type State struct {
 	// Replay says that a replay is shown, and Live that the run itself is still under way.
 	Replay bool `json:"replay"`
 	Live   bool `json:"live"`
-	// Pace is the limit in simulated seconds a second, or 0. Behind is by how many seconds the run is late for it.
+	// Pace is the limit in simulated seconds a second, or 0. Behind is how many seconds the run has lost against it
+	// since it was set, or since the view was first asked.
 	Pace   float64 `json:"pace"`
 	Behind float64 `json:"behind_s"`
 	// Last is the event after which a step or a breakpoint has paused, and Hit the id of that breakpoint.

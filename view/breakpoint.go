@@ -165,10 +165,13 @@ func (d *description) condition(text string, kinds sim.KindSet) (*condition, err
 			c.attribute[i] = node.NewGauge(d.prog, uint16(i), name)
 		}
 	}
-	if !slices.ContainsFunc(c.attribute, func(g node.Gauge) bool { return g != nil }) {
-		return nil, unknown("series or attribute", parts[1], slices.DeleteFunc(names, func(n string) bool { return n == "region" }))
+	switch {
+	case slices.ContainsFunc(c.attribute, func(g node.Gauge) bool { return g != nil }):
+		return c, nil
+	case strings.EqualFold(parts[1], "region"):
+		return nil, errorf(Invalid, "a condition cannot use the region, which differs between runs of a scenario: use a coordinate")
 	}
-	return c, nil
+	return nil, unknown("series or attribute", parts[1], slices.DeleteFunc(names, func(n string) bool { return n == "region" }))
 }
 
 func parseNumber(text string) (float64, error) {

@@ -351,7 +351,7 @@ func TestBadCalls(t *testing.T) {
 		{"control", `{"action":"break"}`}:                                         "needs a time",
 		{"control", `{"action":"break","breakpoint":{"event":"x"}}`}:              "it has greet, start, stride",
 		{"control", `{"action":"break","breakpoint":{"when":"steps"}}`}:           "cannot read the condition",
-		{"control", `{"action":"break","breakpoint":{"when":"region>1"}}`}:        "no series or attribute",
+		{"control", `{"action":"break","breakpoint":{"when":"region>1"}}`}:        "cannot use the region",
 		{"control", `{"action":"break","breakpoint":{"when":"x>nan"}}`}:           "is not a number",
 		{"control", `{"action":"break","breakpoint":{"time":"1s","entity":"1"}}`}: "takes nothing else",
 	} {
