@@ -6,6 +6,7 @@ import (
 	"math"
 	"unsafe"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -240,7 +241,7 @@ func (r *region) drawnAt(slot uint32, t sim.Time) sim.Vec {
 	case i >= n: // spawned, so the id is a hash
 		return sim.Vec{X: side * float64(uint16(i)) / (1 << 16), Y: side * float64(uint16(i>>16)) / (1 << 16)}
 	case n <= ringUpTo:
-		sin, cos := math.Sincos(2 * math.Pi * float64(i) / float64(n))
+		sin, cos := fp.Sincos(2 * math.Pi * float64(i) / float64(n))
 		return sim.Vec{X: float64(side*0.5) - float64(side*0.4*cos), Y: float64(side*0.5) + float64(side*0.4*sin)}
 	}
 	return sim.Vec{X: float64(i%uint64(side)) + 0.5, Y: side - float64(i/uint64(side)) - 0.5}
