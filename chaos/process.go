@@ -113,6 +113,7 @@ func (p *process) turn() {
 	}
 	p.loop.Turn(p.now(), &p.inbox)
 	p.transmit()
+	p.w.user.noteHold(p)
 	p.w.truth.watch(p)
 }
 

@@ -70,8 +70,17 @@ func (u *user) step() {
 		until = pick(r, 0, at.Now+1, status.Cap, status.Cap, status.End)
 	}
 	u.steered = steering{p, status.Term, until, held && until >= at.Now && until > 0}
-	u.holds++
 	p.put(control.Hold{Job: job.ID, Until: until, Paused: state.Applied})
+}
+
+// noteHold remembers where a coordinator's job is while a hold is in force.
+func (u *user) noteHold(p *process) {
+	if at := p.coord.Position(); at.Steered {
+		if u.heldAt == nil {
+			u.heldAt = map[sim.Time]bool{} // looked up, never iterated
+		}
+		u.heldAt[at.Now] = true
+	}
 }
 
 // judgeHeld checks that a job rests where it was told to, and that all events before that time have run and no others.

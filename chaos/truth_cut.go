@@ -19,7 +19,7 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 		}
 		return
 	}
-	if at < j.cutAt || at == j.cutAt && w.user.holds == 0 { // a job that is held at a cut may take a checkpoint there
+	if at < j.cutAt || at == j.cutAt && !w.user.heldAt[at] { // only a job that is held at a cut may take a checkpoint there
 		w.fail("%s cuts at %v after a cut at %v", s.p.boot, at, j.cutAt)
 	}
 	w.stage()

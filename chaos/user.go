@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/sim"
 )
 
 // user submits jobs, and pauses and stops them.
@@ -17,9 +18,9 @@ type user struct {
 	keys int
 	// brakes counts why the user wants the job to pause.
 	brakes int
-	// steps draws how far a paused job is moved on, holds counts the steps, and steered is the last one.
+	// steps draws how far a paused job is moved on, and steered is the last one. heldAt are the times at which a hold had it.
 	steps   *stream
-	holds   int
+	heldAt  map[sim.Time]bool
 	steered steering
 	// wanted are the jobs that are to be done.
 	wanted []*wanted

@@ -1,6 +1,10 @@
 package node
 
-import "github.com/simnode/simnode/sim"
+import (
+	"unsafe"
+
+	"github.com/simnode/simnode/sim"
+)
 
 // blobs holds the payloads that do not fit a message. A message names its payload by the first word of
 // its body.
@@ -47,6 +51,14 @@ func (r *region) NewPayload(b *sim.Body, size int) []byte {
 
 // Payload implements sim.Engine.
 func (r *region) Payload(m *sim.Message) []byte { return r.blobs.data[m.Body.A] }
+
+// payloadAt points to the payload of a message, which is in its body or, if it is large, among blobs.
+func (r *region) payloadAt(m *sim.Message, blobs [][]byte) unsafe.Pointer {
+	if r.isLarge(m) {
+		return unsafe.Pointer(unsafe.SliceData(blobs[m.Body.A]))
+	}
+	return unsafe.Pointer(&m.Body)
+}
 
 // freeBlob gives the payload of a handled message back.
 func (r *region) freeBlob(m *sim.Message) {

@@ -223,19 +223,15 @@ func (c *crew) regionViews() (list []RegionView) {
 	return list
 }
 
-// eachPending yields the region's events in no order, those in its inbox too, until yield returns false. blob is a large payload.
-func (r *region) eachPending(inbox []*outbox, yield func(m *sim.Message, blob []byte) bool) {
+// eachPending yields the region's events in no order, those in its inbox too, until yield returns false. blobs has their large payloads.
+func (r *region) eachPending(inbox []*outbox, yield func(m *sim.Message, blobs [][]byte) bool) {
 	more := true
 	visit := func(m *sim.Message, blobs [][]byte) {
 		at := place(m.Dst)
 		if _, cancelled := r.queue.cancelled[eventID{m.Key, m.Seq}]; cancelled || !r.awaits(at) {
 			return
 		}
-		var blob []byte
-		if r.isLarge(m) {
-			blob = blobs[m.Body.A]
-		}
-		more = yield(m, blob)
+		more = yield(m, blobs)
 	}
 	q := r.queue
 	for i := q.next; i < len(q.refs) && more; i++ {

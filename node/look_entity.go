@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"slices"
-	"unsafe"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -47,13 +46,13 @@ func (r *region) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
 	e, p := r.ents.at(slot), r.world.prog
 	x := &Inspection{Brief: r.brief(slot, t), Region: r.id, State: p.Kinds[e.kind].Fields(r.kinds[e.kind].store.At(e.state))}
 	type pending struct {
-		m    *sim.Message
-		blob []byte
+		m     *sim.Message
+		blobs [][]byte
 	}
 	var list []pending
-	r.eachPending(inbox, func(m *sim.Message, blob []byte) bool {
+	r.eachPending(inbox, func(m *sim.Message, blobs [][]byte) bool {
 		if place(m.Dst).slot() == slot {
-			list = append(list, pending{m, blob})
+			list = append(list, pending{m, blobs})
 		}
 		return true
 	})
@@ -62,7 +61,7 @@ func (r *region) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
 	})
 	x.PendingCount = len(list)
 	for _, next := range list[:min(len(list), mostPending)] {
-		x.Pending = append(x.Pending, r.describe(e, next.m, next.blob))
+		x.Pending = append(x.Pending, r.describe(e, next.m, next.blobs))
 	}
 	if r.view == nil {
 		return x
@@ -75,12 +74,8 @@ func (r *region) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
 	return x
 }
 
-func (r *region) describe(e *entity, m *sim.Message, blob []byte) Event {
-	payload := unsafe.Pointer(&m.Body)
-	if blob != nil {
-		payload = unsafe.Pointer(unsafe.SliceData(blob))
-	}
-	return Event{m.Time, m.Event(), e.kind, e.id, m.Source(), r.world.prog.PayloadFields(m.Event(), payload)}
+func (r *region) describe(e *entity, m *sim.Message, blobs [][]byte) Event {
+	return Event{m.Time, m.Event(), e.kind, e.id, m.Source(), r.world.prog.PayloadFields(m.Event(), r.payloadAt(m, blobs))}
 }
 
 // shows reports whether the entity in a slot has published and not hidden since.

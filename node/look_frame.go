@@ -142,7 +142,7 @@ func (v *view) drift(d *Dot, slot uint32, t sim.Time) {
 // links returns the region's share of them.
 func (r *region) links(inbox []*outbox, regions int) (list [][2]sim.EntityID) {
 	left := linkSearch / regions
-	r.eachPending(inbox, func(m *sim.Message, _ []byte) bool {
+	r.eachPending(inbox, func(m *sim.Message, _ [][]byte) bool {
 		if to := r.ents.at(place(m.Dst).slot()).id; to != m.Source() {
 			list = append(list, [2]sim.EntityID{m.Source(), to})
 		}

@@ -46,13 +46,7 @@ type Handled struct {
 func (e *Handled) Read(g Gauge) float64 { return g(e.r, e.r.slot, e.Message.Time) }
 
 // Event describes the event.
-func (e *Handled) Event() Event {
-	var blob []byte
-	if e.r.isLarge(e.Message) {
-		blob = e.r.Payload(e.Message)
-	}
-	return e.r.describe(e.r.self, e.Message, blob)
-}
+func (e *Handled) Event() Event { return e.r.describe(e.r.self, e.Message, e.r.blobs.data) }
 
 // NewStepper sets a program up, at its start or at a checkpoint. The sink may be nil.
 func NewStepper(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sink) (*Stepper, error) {

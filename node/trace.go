@@ -1,10 +1,6 @@
 package node
 
-import (
-	"unsafe"
-
-	"github.com/simnode/simnode/sim"
-)
+import "github.com/simnode/simnode/sim"
 
 var _ sim.Logger = (*region)(nil)
 
@@ -12,11 +8,7 @@ var _ sim.Logger = (*region)(nil)
 func (r *region) trace() {
 	var details []byte
 	if r.Logging() {
-		payload := unsafe.Pointer(&r.msg.Body)
-		if r.isLarge(r.msg) {
-			payload = unsafe.Pointer(unsafe.SliceData(r.Payload(r.msg)))
-		}
-		details = r.world.prog.PayloadLine(r.msg.Event(), payload)
+		details = r.world.prog.PayloadLine(r.msg.Event(), r.payloadAt(r.msg, r.blobs.data))
 	}
 	r.observe(sim.TraceSeries, sim.OpAdd, 0, details)
 }
