@@ -78,6 +78,8 @@ type Outcome struct {
 	Interrupted bool
 	// Events handled, and events dropped because their receiver was gone.
 	Events, Dropped uint64
+	// Warnings name what the model did that is allowed but probably not meant, one line each.
+	Warnings []string
 	// Entities that exist at the end.
 	Entities int
 	// Digest covers every event handled, in the order of each entity, and every final state.

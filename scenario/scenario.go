@@ -42,6 +42,8 @@ type Scenario struct {
 	Settings []Setting
 	// Set are the overrides that it was loaded with: Options.Set.
 	Set []string
+	// Warnings name the input that was not used, and what was assumed about it. Each is one line.
+	Warnings []string
 	// Program is what an engine runs. It may be used for one run.
 	Program *sim.Program
 	// Hash is the SHA-256 of everything that can change a result: model and version, seed, end, space,

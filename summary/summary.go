@@ -35,7 +35,8 @@ type Summary struct {
 	PeakRSS int64           `json:"peak_rss_bytes"`
 	Outputs []string        `json:"outputs"`
 	Results json.RawMessage `json:"results"`
-	// Warnings name the results that were NaN or infinite and are null in Results.
+	// Warnings name input that was not used, doubtful actions of the model, and the results that
+	// were NaN or infinite and are null in Results.
 	Warnings []string `json:"warnings,omitempty"`
 	// Balance is set only if --balance was given, so that other summaries stay comparable.
 	Balance *Balance `json:"balance,omitempty"`

@@ -73,7 +73,8 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Scenario: r.Name, Model: program.Model.Name, Seed: program.Seed, Regions: r.Regions, Workers: r.Workers,
 		EndTime: out.End.Seconds(), Interrupted: out.Interrupted, Events: out.Events, Entities: out.Entities,
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: PeakRSS(),
-		Outputs: []string{}, Results: results, Warnings: warnings, End: out.End, Planned: program.End,
+		Outputs: []string{}, Results: results, End: out.End, Planned: program.End,
+		Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, warnings),
 	}
 	if r.ShowBalance {
 		s.Balance = newBalance(out.Balanced)
