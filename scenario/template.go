@@ -17,6 +17,8 @@ type Template struct {
 	Sweep   Sweep
 	Factors []Factor
 	Points  int
+	// Warnings are those of Scenario.Warnings, for all points together and each once.
+	Warnings []string
 	// Hash covers the model and its version, the seed, end, space, parameters, the content of inputs, and the points. It
 	// leaves out the rest of Sweep, the title, pace, recording and the path of the scenario.
 	Hash [32]byte
