@@ -10,8 +10,8 @@ import (
 // layers are the packages from the ground up, as docs/ARCHITECTURE.md has them: each may import those of lines
 // before its own, and of its own line none but those of its own folder.
 const layers = `
-usage limits watchdog hugepages prefetch textfile fp stored web
-stats picture k8s/image
+usage limits watchdog hugepages prefetch textfile fp stored web internal/version
+stats picture k8s/image internal/asrun
 sim
 spatial design
 partition

@@ -1,14 +1,12 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"io"
-	"runtime"
-	"runtime/debug"
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/version"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -40,37 +38,7 @@ func (e *env) versionCommand() *cobra.Command {
 	}
 }
 
-// releaseVersion is set by the linker in release builds and never changes at run time. Other builds, such as
-// go install ...@version, report the version that Go records.
-var releaseVersion string
-
-func (e *env) version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		info = &debug.BuildInfo{}
-	}
-	return versionText(e.program, info)
-}
-
-// versionText is such as "simnode v1.2.0, commit 0123456789ab, go1.26.0 linux/amd64".
-func versionText(program string, info *debug.BuildInfo) string {
-	version, commit, changed := cmp.Or(releaseVersion, info.Main.Version), "", ""
-	if version == "" || version == "(devel)" {
-		version = "(development)"
-	}
-	for _, s := range info.Settings {
-		switch {
-		case s.Key == "vcs.revision":
-			commit = s.Value[:min(len(s.Value), 12)]
-		case s.Key == "vcs.modified" && s.Value == "true":
-			changed = " (modified)"
-		}
-	}
-	if commit != "" {
-		version += ", commit " + commit + changed
-	}
-	return fmt.Sprintf("%s %s, %s %s/%s", program, version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
-}
+func (e *env) version() string { return e.program + " " + version.String() }
 
 func (e *env) completionCommand() *cobra.Command {
 	shells := []string{"bash", "zsh", "fish"}

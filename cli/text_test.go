@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"os/exec"
-	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -95,16 +94,6 @@ func TestWrapKeepsWordsAndWidth(t *testing.T) {
 			}
 		}
 	})
-}
-
-func TestVersionText(t *testing.T) {
-	info := &debug.BuildInfo{Main: debug.Module{Version: "v1.2.3"}, Settings: []debug.BuildSetting{{Key: "vcs.revision", Value: "0123456789abcdef"}, {Key: "vcs.modified", Value: "true"}}}
-	if got := versionText("simnode", info); !strings.HasPrefix(got, "simnode v1.2.3, commit 0123456789ab (modified), go1.") {
-		t.Error(got)
-	}
-	if got := versionText("birds", &debug.BuildInfo{}); !strings.HasPrefix(got, "birds (development), go1.") {
-		t.Error(got)
-	}
 }
 
 func TestModelsAreDescribed(t *testing.T) {

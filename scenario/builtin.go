@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/scenarios"
 )
 
@@ -18,6 +19,9 @@ func Locate(name string) string {
 	if _, ok := scenarios.Find(name); !ok {
 		if inside := filepath.Join(name, filepath.Base(name)+".yaml"); !isFile(name) && isFile(inside) {
 			return inside // NAME/, as a shell completes it
+		}
+		if inside := filepath.Join(name, asrun.Scenario); !isFile(name) && isFile(inside) {
+			return inside // an output directory
 		}
 		return name
 	}
@@ -54,7 +58,10 @@ func find(path string, o Options) (*found, error) {
 		if isPacked(data) {
 			return openPacked(path, data)
 		}
-		return &found{path, data, files}, err
+		if err != nil {
+			return nil, err
+		}
+		return openAsRun(&found{path, data, files})
 	}
 	for _, name := range example.Data {
 		files.allowBuiltin(name)

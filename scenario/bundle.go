@@ -105,7 +105,7 @@ func pack(path string, scenario []byte, files *keeper) ([]byte, error) {
 	if len(names) > maxNames {
 		return nil, fmt.Errorf("the scenario references %d files, but a bundle holds at most %d", len(names), maxNames)
 	}
-	c := contents{Format: bundleFormat, Scenario: strings.ToValidUTF8(path, "?"), Files: []packedFile{}, Tolerant: true}
+	c := contents{Format: bundleFormat, Scenario: strings.ToValidUTF8(path, "?"), Files: []packedFile{}, Tolerant: !isVerbatim(files)}
 	for _, name := range names {
 		c.Files = append(c.Files, packedFile{name, strings.ToValidUTF8(files.shown(name), "?")})
 	}

@@ -13,10 +13,7 @@ import (
 
 // verbatim reports whether the scenario comes from a bundle without contents.Tolerant. The program that packed it took
 // tables as plain CSV and doubted no number, and a stored run must resume with the values that it began with.
-func (l *loader) verbatim() bool {
-	b, packed := l.files.(*unpacked)
-	return packed && !b.tolerant
-}
+func (l *loader) verbatim() bool { return isVerbatim(l.files) }
 
 // readVerbatim reads a table as RFC 4180 has it: headings match exactly, text keeps its spaces, and every row is data.
 func (t *tableReader) readVerbatim() reflect.Value {

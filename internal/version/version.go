@@ -1,0 +1,48 @@
+// Package version describes the build of the running program.
+package version
+
+import (
+	"cmp"
+	"fmt"
+	"runtime"
+	"runtime/debug"
+)
+
+// release is set by the linker in release builds and never changes at run time. Other builds, such
+// as go install ...@version, report the version that Go records.
+var release string
+
+// String returns the version, such as "v1.2.0, commit 0123456789ab, go1.26.0 linux/amd64".
+func String() string { return describe(buildInfo()) }
+
+// Program returns the import path of the main package with its version.
+func Program() string {
+	info := buildInfo()
+	return cmp.Or(info.Path, "simnode") + " " + describe(info)
+}
+
+func buildInfo() *debug.BuildInfo {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		return info
+	}
+	return &debug.BuildInfo{}
+}
+
+func describe(info *debug.BuildInfo) string {
+	version, commit, changed := cmp.Or(release, info.Main.Version), "", ""
+	if version == "" || version == "(devel)" {
+		version = "(development)"
+	}
+	for _, s := range info.Settings {
+		switch {
+		case s.Key == "vcs.revision":
+			commit = s.Value[:min(len(s.Value), 12)]
+		case s.Key == "vcs.modified" && s.Value == "true":
+			changed = " (modified)"
+		}
+	}
+	if commit != "" {
+		version += ", commit " + commit + changed
+	}
+	return fmt.Sprintf("%s, %s %s/%s", version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+}

@@ -1,0 +1,261 @@
+package scenario
+
+import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/klauspost/compress/flate"
+
+	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/version"
+	"github.com/simnode/simnode/stored"
+)
+
+// AsRun is a scenario as an output directory holds it: as-run.yaml, a scenario with all overrides
+// applied, and as-run.inputs.zip, a copy of its input files. Load accepts the first and finds the
+// second beside it. Neither depends on the place, pace, regions or nodes of the run.
+type AsRun struct {
+	// Level, unless empty, overrides record.level.
+	Level string
+	// From is the checkpoint that the replications of a sweep start from, if any.
+	From string
+
+	path     string
+	text     []byte
+	options  Options
+	verbatim bool
+	inputs   []asRunInput
+	zip      []byte
+}
+
+// asRunInput describes an input file in the as_run section.
+type asRunInput struct {
+	// Name is the name that the scenario uses, and Copy the one in the zip file.
+	Name   string `yaml:"name"`
+	Copy   string `yaml:"copy"`
+	Bytes  int64  `yaml:"bytes"`
+	SHA256 string `yaml:"sha256"`
+}
+
+// LoadAsRun is Load that also keeps what it has read. Unlike Pack, it has no size limit of its own.
+func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
+	f, err := find(path, o)
+	if err != nil {
+		return nil, nil, err
+	}
+	files := &keeper{source: f.files, left: math.MaxInt64 - 1, kept: map[string][]byte{}}
+	s, err := loadFrom(files, f.path, f.text, o)
+	if err != nil {
+		return nil, nil, err
+	}
+	a := &AsRun{path: f.path, text: f.text, options: o, verbatim: isVerbatim(files)}
+	return s, a, a.compress(files.kept)
+}
+
+// BundleAsRun returns the scenario or sweep in a bundle, which has been loaded with o.
+func BundleAsRun(bundle []byte, o Options) (*AsRun, error) {
+	b, err := unpack(bundle, true)
+	if err != nil {
+		return nil, bundleProblem(err)
+	}
+	a := &AsRun{path: b.path, text: b.scenario, options: o, verbatim: isVerbatim(b)}
+	return a, a.compress(b.files)
+}
+
+// compress makes the zip file. Unpacking it by hand writes nothing outside the current directory.
+func (a *AsRun) compress(files map[string][]byte) error {
+	if len(files) == 0 {
+		return nil
+	}
+	date := time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC) // fixed, so that equal inputs give equal bytes
+	var out bytes.Buffer
+	z := zip.NewWriter(&out)
+	z.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
+		return flate.NewWriter(w, flate.BestSpeed)
+	})
+	for i, name := range slices.Sorted(maps.Keys(files)) {
+		data := files[name]
+		base := path.Base(strings.ReplaceAll(name, `\`, "/"))
+		in := asRunInput{name, fmt.Sprintf("%d-%s", i+1, base), int64(len(data)), stored.Hash(data)}
+		w, err := z.CreateHeader(&zip.FileHeader{Name: in.Copy, Method: zip.Deflate, Modified: date})
+		if err == nil {
+			_, err = w.Write(data)
+		}
+		if err != nil {
+			return err
+		}
+		a.inputs = append(a.inputs, in)
+	}
+	if err := z.SetComment(asrun.InputsComment); err != nil {
+		return err
+	}
+	err := z.Close()
+	a.zip = out.Bytes()
+	return err
+}
+
+// Write writes the files to a directory, in place of an earlier run's, and returns their names.
+// It refuses to replace a file that a user has written or edited.
+func (a *AsRun) Write(dir string) (names []string, err error) {
+	text, err := a.render()
+	if err == nil {
+		err = asrun.Write(dir, asrun.Seal(text), a.zip)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return asrun.Names(dir), nil
+}
+
+// overridden returns a loader whose tree has all overrides applied. It has read no parameter.
+func (a *AsRun) overridden() (*loader, error) {
+	o := a.options
+	l := &loader{file: a.path, options: o, scenario: &Scenario{}}
+	if l.root = parseYAML(l.file, a.text, &l.report); l.root == nil {
+		return nil, l.err()
+	}
+	l.root.kind = mapNode // An empty file gets everything from overrides.
+	l.applySets("model")
+	l.readModel()
+	l.applySets("")
+	l.applyVary()
+	flags := [][2]string{{"seed", o.Seed}, {"end", o.End}, {"record.level", a.Level}}
+	if o.Replications > 0 {
+		l.root.present("sweep").remove("until", "fewest", "most")
+		flags = append(flags, [2]string{"sweep.replications", strconv.Itoa(o.Replications)})
+	}
+	for _, flag := range flags {
+		if at := (place{file: setFlag}); flag[1] != "" {
+			if f := l.set(at, flag[0], &node{kind: scalarNode, at: at, text: flag[1]}); f != nil {
+				l.add(at, flag[0], f)
+			}
+		}
+	}
+	l.root.remove("pace")
+	return l, l.err()
+}
+
+func (n *node) remove(keys ...string) {
+	if n != nil {
+		n.entries = slices.DeleteFunc(n.entries, func(e *entry) bool { return contains(keys, e.key) })
+	}
+}
+
+// render returns as-run.yaml without its checksum.
+func (a *AsRun) render() ([]byte, error) {
+	l, err := a.overridden()
+	if err != nil {
+		return nil, err
+	}
+	w := &yamlWriter{file: a.path}
+	w.printf("# The scenario as it ran. To repeat it, give this file to the command run or sweep.\n")
+	for _, key := range sections() {
+		if e := l.root.get(key); e != nil {
+			w.entry("", e)
+		}
+		if key == "params" {
+			w.defaults(l)
+		}
+	}
+	w.printf("\n%s:\n  program: %s\n", asRunKey, yamlText(version.Program()))
+	w.printf("  model_version: %d\n", l.scenario.Model.Version)
+	if a.From != "" {
+		w.printf("  from: %s  # give this to sweep --from\n", yamlText(filepath.ToSlash(a.From)))
+	}
+	if a.verbatim {
+		w.printf("  verbatim: true  # tables are plain CSV, as an earlier release read them\n")
+	}
+	if len(a.inputs) > 0 {
+		w.printf("  inputs:  # read from their copies in %s\n", asrun.Inputs)
+	}
+	for _, in := range a.inputs {
+		w.printf("    - name: %q\n      copy: %q\n      bytes: %d\n      sha256: %q\n",
+			in.Name, in.Copy, in.Bytes, in.SHA256)
+	}
+	return w.Bytes(), nil
+}
+
+// yamlWriter writes the tree of a scenario so that parseYAML reads it back.
+type yamlWriter struct {
+	bytes.Buffer
+	// file is the place of the values that were not overridden.
+	file string
+}
+
+func (w *yamlWriter) printf(format string, args ...any) { fmt.Fprintf(w, format, args...) }
+
+func (w *yamlWriter) entry(indent string, e *entry) {
+	w.printf("%s%s:", indent, yamlText(e.key))
+	if e.value.kind == mapNode && len(e.value.entries) > 0 {
+		w.printf("\n")
+		for _, below := range e.value.entries {
+			w.entry(indent+"  ", below)
+		}
+		return
+	}
+	text, overridden := w.flow(e.value)
+	if w.printf(" %s", text); overridden {
+		w.printf("  # overridden")
+	}
+	w.printf("\n")
+}
+
+// flow returns a value on one line, and whether any of it comes from an override.
+func (w *yamlWriter) flow(n *node) (text string, overridden bool) {
+	overridden = n.at.file != w.file
+	var parts []string
+	add := func(prefix string, below *node) {
+		text, changed := w.flow(below)
+		parts, overridden = append(parts, prefix+text), overridden || changed
+	}
+	switch n.kind {
+	case scalarNode:
+		return yamlText(n.text), overridden
+	case listNode:
+		for _, item := range n.items {
+			add("", item)
+		}
+		return "[" + strings.Join(parts, ", ") + "]", overridden
+	case mapNode:
+		for _, e := range n.entries {
+			add(yamlText(e.key)+": ", e.value)
+		}
+		return "{" + strings.Join(parts, ", ") + "}", overridden
+	}
+	return "null", overridden
+}
+
+// defaults lists the parameters that were not given. They are comments, because a model may treat
+// a given value differently.
+func (w *yamlWriter) defaults(l *loader) {
+	vary := l.root.present("sweep").present("vary")
+	for _, f := range l.fields {
+		given := l.root.present("params").get(f.name) != nil || vary.get("params."+f.name) != nil
+		if given || f.fallback == "" {
+			continue
+		}
+		text, _ := w.flow(l.fallback(f).value)
+		w.printf("# default: params.%s: %s\n", f.name, text)
+	}
+}
+
+// plainText matches text that YAML reads as it stands, in a list as well as after a key.
+var plainText = regexp.MustCompile(`^-?[A-Za-z0-9_]( ?[A-Za-z0-9_./+%-])*$`)
+
+func yamlText(s string) string {
+	if plainText.MatchString(s) && !strings.EqualFold(s, "null") && !strings.Contains(s, " -") {
+		return s
+	}
+	return strconv.Quote(s)
+}

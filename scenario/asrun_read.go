@@ -1,0 +1,132 @@
+package scenario
+
+import (
+	"archive/zip"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/textfile"
+)
+
+// asRunKey is the section of as-run.yaml that describes the run and is no part of the scenario.
+const asRunKey = "as_run"
+
+// asRunSection matches that section up to the next line that is not indented.
+var asRunSection = regexp.MustCompile(`(?m)^` + asRunKey + `:.*(\n([ \t#].*|\r?$))*`)
+
+// asRunSource reads the files that an as_run section lists from their copies, and others from disk.
+type asRunSource struct {
+	source
+	inputs   []asRunInput
+	verbatim bool
+}
+
+// openAsRun takes the as_run section out of a scenario, if it has one.
+func openAsRun(f *found) (*found, error) {
+	text, err := textfile.DecodeYAML(f.text)
+	at := asRunSection.FindIndex(text)
+	if err != nil || at == nil {
+		return f, nil // The loader reports an encoding that it cannot read.
+	}
+	// Blank lines stand in for what is left out, so that problems have the right line numbers.
+	blank := func(b []byte) []byte { return bytes.Repeat([]byte("\n"), bytes.Count(b, []byte("\n"))) }
+	before, section, after := text[:at[0]], text[at[0]:at[1]], text[at[1]:]
+	var r report
+	var parsed map[string]struct {
+		Inputs   []asRunInput `yaml:"inputs"`
+		Verbatim bool         `yaml:"verbatim"`
+	}
+	if n := parseYAML(f.path, slices.Concat(blank(before), section), &r); n == nil || r.count > 0 {
+		return nil, r.err()
+	}
+	if err := yaml.Unmarshal(section, &parsed); err != nil {
+		r.add(place{f.path, len(blank(before)) + 1, 1}, asRunKey, faultf(
+			"restore the section, or remove it to read the input files from disk",
+			"cannot be read: %s", firstLine(err.Error())))
+		return nil, r.err()
+	}
+	files := asRunSource{f.files, parsed[asRunKey].Inputs, parsed[asRunKey].Verbatim}
+	return &found{f.path, slices.Concat(before, blank(section), after), files}, nil
+}
+
+func (s asRunSource) input(name string) (asRunInput, bool) {
+	i := slices.IndexFunc(s.inputs, func(in asRunInput) bool { return in.Name == name })
+	if i < 0 {
+		return asRunInput{}, false
+	}
+	return s.inputs[i], true
+}
+
+func (s asRunSource) shown(name string) string {
+	if in, ok := s.input(name); ok {
+		return filepath.Join(s.source.shown(asrun.Inputs), in.Copy)
+	}
+	return s.source.shown(name)
+}
+
+func (s asRunSource) open(name string) (io.ReadCloser, *fault) {
+	in, ok := s.input(name)
+	if !ok {
+		return s.source.open(name)
+	}
+	data, err := readCopy(s.source.shown(asrun.Inputs), in)
+	if err != nil {
+		help := fmt.Sprintf("keep it beside the scenario as the run wrote it, or remove %s "+
+			"from %s.inputs to read that file instead", quote(name), asRunKey)
+		return nil, faultf(help, "its copy in %s cannot be read: %s", asrun.Inputs, reason(err))
+	}
+	return io.NopCloser(bytes.NewReader(data)), nil
+}
+
+// readCopy reads and verifies an input file in the zip file at path.
+func readCopy(path string, in asRunInput) ([]byte, error) {
+	file, f := openFile(path)
+	if f != nil {
+		return nil, errors.New(f.text)
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	z, err := zip.NewReader(file, info.Size())
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(z.File, func(f *zip.File) bool { return f.Name == in.Copy })
+	if i < 0 {
+		return nil, fmt.Errorf("there is no entry %s", quote(in.Copy))
+	}
+	r, err := z.File[i].Open()
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	data, err := io.ReadAll(io.LimitReader(r, min(in.Bytes, maxUnpacked)+1))
+	if err == nil && stored.Hash(data) != in.SHA256 {
+		err = fmt.Errorf("entry %s does not have the hash in %s.inputs", quote(in.Copy), asRunKey)
+	}
+	return data, err
+}
+
+// isVerbatim reports whether the files of a source are read as loader.verbatim describes.
+func isVerbatim(s source) bool {
+	switch s := s.(type) {
+	case *keeper:
+		return isVerbatim(s.source)
+	case *unpacked:
+		return !s.tolerant
+	case asRunSource:
+		return s.verbatim
+	}
+	return false
+}
