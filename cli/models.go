@@ -99,6 +99,7 @@ type paramJSON struct {
 	Unique   bool        `json:"unique,omitempty"`
 	Doc      string      `json:"doc,omitempty"`
 	Columns  []paramJSON `json:"columns,omitempty"`
+	Used     string      `json:"used,omitempty"`
 }
 
 // modelsJSON prints one object with the models and their parameters.
@@ -122,7 +123,7 @@ func (e *env) modelsJSON(models []sim.Model) error {
 func paramsJSON(params []scenario.ParamDoc) []paramJSON {
 	list := make([]paramJSON, len(params))
 	for i, p := range params {
-		list[i] = paramJSON{p.Name, p.Type, p.Unit, p.Units, p.Default, p.Required, p.Allowed, p.Unique, p.Doc, paramsJSON(p.Columns)}
+		list[i] = paramJSON{p.Name, p.Type, p.Unit, p.Units, p.Default, p.Required, p.Allowed, p.Unique, p.Doc, paramsJSON(p.Columns), p.Used}
 	}
 	return list
 }
@@ -143,7 +144,7 @@ func (e *env) describeModel(m sim.Model) error {
 		b.WriteString("Parameters (under params: in the scenario)\n")
 	}
 	for _, p := range params {
-		describeParam(&b, p, "  ")
+		describeParam(&b, p, "  ", false)
 	}
 	_, err = io.WriteString(e.stdout, b.String())
 	return err
@@ -153,10 +154,13 @@ func (e *env) describeModel(m sim.Model) error {
 const lineWidth = 96
 
 // describeParam prints a parameter, or a column of a table, and what it may be.
-func describeParam(b *strings.Builder, p scenario.ParamDoc, indent string) {
+func describeParam(b *strings.Builder, p scenario.ParamDoc, indent string, column bool) {
 	facts := []string{p.Type}
 	if len(p.Units) > 0 {
 		facts = append(facts, "units "+strings.Join(p.Units, " "))
+		if column {
+			facts = append(facts, "a bare number is in "+p.Unit)
+		}
 	}
 	if p.Allowed != "" {
 		facts = append(facts, p.Allowed)
@@ -170,6 +174,9 @@ func describeParam(b *strings.Builder, p scenario.ParamDoc, indent string) {
 	case p.Default != "":
 		facts = append(facts, "default "+p.Default)
 	}
+	if p.Used != "" {
+		facts = append(facts, p.Used)
+	}
 	fmt.Fprintf(b, "%s%s\n", indent, p.Name)
 	within := indent + "    "
 	if p.Doc != "" {
@@ -180,7 +187,7 @@ func describeParam(b *strings.Builder, p scenario.ParamDoc, indent string) {
 		fmt.Fprintf(b, "%scolumns:\n", within)
 	}
 	for _, c := range p.Columns {
-		describeParam(b, c, within+"  ")
+		describeParam(b, c, within+"  ", true)
 	}
 }
 

@@ -21,7 +21,8 @@ func (e *env) validateCommand() *cobra.Command {
 		Use:   "validate FILE [flags]",
 		Short: "Check a scenario without running it",
 		Long: `Checks the scenario in FILE and prints every problem, one per line, with file:line:column, the field, the
-allowed values and a spelling suggestion. A valid scenario gets a one-line summary.
+allowed values and a spelling suggestion. A valid scenario gets a one-line summary, and on standard error a
+warning for all input that is not used or is read under an assumption.
 
 Exit codes: 0 valid, 2 invalid.`,
 		Args:              oneFile,
@@ -33,11 +34,18 @@ Exit codes: 0 valid, 2 invalid.`,
 			if errors.Is(err, session.ErrNotStarted) {
 				return err
 			}
+			var warnings []string
+			if err == nil {
+				warnings = inputWarnings(cmd.Context(), s, f.Options)
+			}
 			if format.text == "json" {
-				return e.validateJSON(file, s, err)
+				return e.validateJSON(file, s, warnings, err)
 			}
 			if err != nil {
 				return err
+			}
+			for _, w := range warnings {
+				fmt.Fprintf(e.stderr, "warning: %s\n", w)
 			}
 			_, err = fmt.Fprintf(e.stdout, "ok: %s: model %s, %s entities, end %v, %s\n", file, s.Model.Name,
 				summary.Group(uint64(len(s.Program.EntityKind))), s.Program.End, possibleRegions(s))
@@ -55,12 +63,34 @@ func loadOrFirstPoint(ctx context.Context, o session.Options) (*session.Plan, er
 	if !errors.As(err, new(scenario.Problems)) {
 		return p, err
 	}
-	s, noSweep := sweep.Load(ctx, sweep.Spec{Name: o.File, Seed: o.Seed, End: o.End, Set: o.Set}, o.Models)
+	s, noSweep := loadSweepOf(ctx, o)
 	if noSweep != nil || len(s.Template.Factors) == 0 {
 		return nil, err
 	}
 	o.Set = slices.Concat(o.Set, s.Describe(0))
 	return session.Load(ctx, o)
+}
+
+func loadSweepOf(ctx context.Context, o session.Options) (*sweep.Sweep, error) {
+	return sweep.Load(ctx, sweep.Spec{Name: o.File, Seed: o.Seed, End: o.End, Set: o.Set}, o.Models)
+}
+
+// inputWarnings returns the warnings of the scenario's run and of its sweep, if it has one.
+func inputWarnings(ctx context.Context, p *session.Plan, o session.Options) []string {
+	if !session.IsSweep(ctx, o) {
+		return p.Warnings
+	}
+	s, err := loadSweepOf(ctx, o)
+	if err != nil {
+		return p.Warnings // The sweep command says what is wrong.
+	}
+	warnings := s.Template.Warnings
+	for _, w := range p.Warnings {
+		if !slices.Contains(warnings, w) {
+			warnings = append(warnings, w)
+		}
+	}
+	return warnings
 }
 
 // possibleRegions says into how many regions a scenario can be cut.
@@ -76,6 +106,7 @@ type verdict struct {
 	File     string        `json:"file"`
 	OK       bool          `json:"ok"`
 	Problems []problemJSON `json:"problems"`
+	Warnings []string      `json:"warnings,omitempty"`
 	// What a scenario without problems is.
 	Model    string  `json:"model,omitempty"`
 	Entities int     `json:"entities,omitempty"`
@@ -94,8 +125,8 @@ type problemJSON struct {
 }
 
 // validateJSON prints one object; problems are part of it and are not printed again.
-func (e *env) validateJSON(file string, s *session.Plan, err error) error {
-	v := verdict{File: file, OK: err == nil, Problems: []problemJSON{}}
+func (e *env) validateJSON(file string, s *session.Plan, warnings []string, err error) error {
+	v := verdict{File: file, OK: err == nil, Problems: []problemJSON{}, Warnings: warnings}
 	var problems scenario.Problems
 	switch {
 	case err == nil:

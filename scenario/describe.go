@@ -25,6 +25,8 @@ type ParamDoc struct {
 	Doc    string
 	// Columns of a table.
 	Columns []ParamDoc
+	// Used says in which configurations the model uses it; empty if in all.
+	Used string
 }
 
 // Describe lists the parameters of a model in the order of their declaration. The error is a fault
@@ -43,7 +45,7 @@ func Describe(m sim.Model) ([]ParamDoc, error) {
 
 func (f *field) describe() ParamDoc {
 	d := ParamDoc{Name: f.name, Type: f.typeText(), Unit: f.measure.name, Default: f.fallback,
-		Required: !f.hasFallback && !f.optional, Allowed: f.allowedText(), Unique: f.key, Doc: f.doc}
+		Required: !f.hasFallback && !f.optional, Allowed: f.allowedText(), Unique: f.key, Doc: f.doc, Used: f.usedText()}
 	if f.measure.dimension != plain {
 		d.Units = unitNames(f.measure.dimension)
 	}

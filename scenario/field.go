@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/big"
@@ -47,6 +48,11 @@ type field struct {
 	elem *field
 	// columns of a table.
 	columns []*field
+	// step is the time between the rows of a table, if their places stand for times.
+	step sim.Duration
+	// needs must all hold for the model to use the field, and unless must not.
+	needs, unless []condition
+	tag           reflect.StructTag
 }
 
 // limit is a bound of the allowed range.
@@ -87,12 +93,17 @@ func paramFields(m sim.Model) (fields []*field, err error) {
 		f.index = i
 		fields = append(fields, f)
 	}
+	for _, f := range fields {
+		if err := f.setConditions(fields); err != nil {
+			return nil, fmt.Errorf("model %s: parameter %s: %w", m.Name, f.name, err)
+		}
+	}
 	return fields, nil
 }
 
 // newField reads the tags of one struct field; nameTag is "param" or "col".
 func newField(sf reflect.StructField, nameTag string) (*field, error) {
-	f := &field{name: sf.Tag.Get(nameTag), doc: sf.Tag.Get("doc"), typ: sf.Type, measure: newMeasure(sf.Tag.Get("unit"))}
+	f := &field{name: sf.Tag.Get(nameTag), doc: sf.Tag.Get("doc"), typ: sf.Type, tag: sf.Tag, measure: newMeasure(sf.Tag.Get("unit"))}
 	if f.name == "" {
 		f.name = strings.ToLower(sf.Name)
 	}
@@ -107,7 +118,22 @@ func newField(sf reflect.StructField, nameTag string) (*field, error) {
 	if err := f.setKind(sf); err != nil {
 		return nil, err
 	}
-	return f, f.setLimits(sf.Tag)
+	if err := f.setLimits(sf.Tag); err != nil {
+		return nil, err
+	}
+	cmp.Or(f.elem, f).setNotation()
+	return f, f.setStep()
+}
+
+func (f *field) setStep() error {
+	text, ok := f.tag.Lookup("step")
+	if !ok || f.kind != tableField {
+		return nil
+	}
+	if f.step, _ = parseDuration(text); f.step == 0 {
+		return fmt.Errorf("tag step: %s is not a duration above 0", quote(text))
+	}
+	return nil
 }
 
 func (f *field) setKind(sf reflect.StructField) error {

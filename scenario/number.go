@@ -159,11 +159,13 @@ func numberHelp(text string) string {
 	for _, h := range []struct{ pattern, help string }{
 		{`^(#[A-Z#]|Err:)`, "this is a spreadsheet's error value: correct the cell and export it again"},
 		{`^=`, "formulas are not calculated: export their values"},
-		{`%$`, "a percentage could mean 50 or 0.5: write the number without the percent sign"},
+		{`%$`, "a percentage is read as a fraction, and only where there is no unit"},
 		{`\p{Sc}`, "write the number without the currency sign"},
-		{`^\d+:\d\d`, `a clock time could mean hours or minutes: write units, as in "1h30m"`},
+		{`^\d+:\d\d`, `a clock time is a duration, written as in "1:30:00"`},
+		{`^\d{4}-\d\d-\d\d`, "dates are read only as times, in a column that holds nothing else"},
 		{`^\d+[-/]\d+[-/]\d+|^\d\d?\.\d\d?\.\d+$|^\d\d?(-|\. )[A-Z]\pL\pL$`, "this looks like a date: did a spreadsheet convert the number?"},
-		{`°\s*(\d|[NSEW]$)|\d\s*[NE]$`, "write decimal degrees, negative for south and west"},
+		{`°\s*(\d|\p{Lu}$)`, `write a coordinate as -34.6, 34.6 S or 34°36'12"S`},
+		{`\d\S*( \pL+)?[ ;]+[-+.]?[\d.]+($|[ ;\pL])`, "the values of a list are separated by commas"},
 		{`^[“”„‘]`, "remove the typographic quotes"},
 	} {
 		if regexp.MustCompile(h.pattern).MatchString(text) {

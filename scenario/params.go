@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/sim"
@@ -15,12 +16,9 @@ const maxFile = 64 << 20
 func (l *loader) readParams() {
 	l.params = l.scenario.Model.NewParams()
 	l.tables, l.spellings = map[string]*tableFile{}, spellings{}
+	l.calendar.forgetAssumed()
 	section := l.section("params")
-	names := make([]string, len(l.fields))
-	for i, f := range l.fields {
-		names[i] = f.name
-	}
-	l.knownKeys(section, "params", names)
+	l.knownKeys(section, "params", fieldNames(l.fields))
 	to := reflect.ValueOf(l.params).Elem()
 	for _, f := range l.fields {
 		l.readParam(f, section.get(f.name), to.Field(f.index))
@@ -64,6 +62,9 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 		return
 	}
 	l.bind(f, path, e.value, to)
+	if given && !l.varies(path) {
+		l.checkValueSpaces(f, path, e.value)
+	}
 	l.scenario.Settings = append(l.scenario.Settings, Setting{f.name, e.value.summary(), given})
 }
 
@@ -115,7 +116,20 @@ func (l *loader) bind(f *field, path string, n *node, to reflect.Value) {
 			return
 		}
 		to.Set(v)
+		l.warnOfReading(f, path, n)
 	}
+}
+
+// warnOfReading warns if a valid value has another reading than the one that was taken.
+func (l *loader) warnOfReading(f *field, path string, n *node) {
+	if assumed := f.measure.assumption(n.text); assumed != nil {
+		l.warn(n.at, path, assumed)
+	}
+}
+
+// varies reports whether the value at path comes from a list of the sweep.
+func (l *loader) varies(path string) bool {
+	return l.sweeping && slices.ContainsFunc(l.factors, func(f *factor) bool { return samePath(f.Path, path) })
 }
 
 // parse reads a single value of the scenario. Of whole numbers, 10,000 is clear and 10.000 is not.
@@ -149,8 +163,9 @@ func (l *loader) bindList(f *field, path string, n *node, to reflect.Value) {
 	to.Set(list)
 }
 
-// checkComma reports an element that looks like the thousands of the one before it.
+// checkComma reports an element that lacks commas, or looks like the thousands of the one before it.
 func (l *loader) checkComma(f *field, path string, items []*node, i int) {
+	l.checkElementSpaces(f, path, items, i)
 	if item := items[i]; i > 0 && f.numeric() && item.afterBareComma && digits(item.text) == 3 && item.text[0] == '0' && !l.verbatim() {
 		l.add(item.at, path, faultf("write numbers without thousands commas, and a space between elements",
 			"%s is ambiguous: a comma separates the elements of a list", quote(items[i-1].text+","+item.text)))
@@ -161,7 +176,7 @@ func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {
 	if n.text == "" && f.hasFallback && f.fallback == "" {
 		return // No file is what the default says.
 	}
-	if !l.openable(path, n) {
+	if !l.openable(path, n, maxFile, tooLargeFile(maxFile)) {
 		return
 	}
 	data, fault := readFile(l.files, n.text, maxFile)
@@ -172,19 +187,24 @@ func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {
 	to.Set(reflect.ValueOf(sim.File{Name: n.text, Data: data}))
 }
 
-// openable checks that the file named by n is there and is one whose reading ends.
-func (l *loader) openable(path string, n *node) bool {
+// openable checks, without reading it, that the file named by n is there, is one whose reading ends,
+// and has at most limit bytes.
+func (l *loader) openable(path string, n *node, limit int64, tooLarge *fault) bool {
 	if n.text == "" || strings.ContainsRune(n.text, 0) {
 		l.add(n.at, path, faultf("paths are relative to the scenario", "expected a file name"))
 		return false
 	}
-	file, fault := l.files.open(n.text)
+	file, fault := unkept(l.files).open(n.text)
 	if fault != nil {
 		fault.help = strings.TrimPrefix(fault.help+"; paths are relative to the scenario", "; ")
 		l.add(n.at, path, fault)
 		return false
 	}
-	file.Close()
+	defer file.Close()
+	if sizeOf(file) > limit {
+		l.add(n.at, path, faultf(tooLarge.help, "%s: %s", quote(n.text), tooLarge.text))
+		return false
+	}
 	return true
 }
 

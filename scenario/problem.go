@@ -66,16 +66,25 @@ func faultf(help, format string, args ...any) *fault {
 	return &fault{fmt.Sprintf(format, args...), help}
 }
 
-// report collects problems.
+// report collects problems and warnings.
 type report struct {
-	list  Problems
-	count int
+	list     Problems
+	count    int
+	warnings []Problem
+}
+
+func newProblem(at place, field string, f *fault) Problem {
+	return Problem{at.file, at.line, at.column, field, oneLine(f.text), oneLine(f.help)}
+}
+
+func comparePlaces(a, b Problem) int {
+	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
 }
 
 func (r *report) add(at place, field string, f *fault) {
 	r.count++
 	if r.count <= maxProblems {
-		r.list = append(r.list, Problem{at.file, at.line, at.column, field, oneLine(f.text), oneLine(f.help)})
+		r.list = append(r.list, newProblem(at, field, f))
 	}
 }
 
@@ -89,9 +98,7 @@ func (r *report) err() error {
 	if r.count == 0 {
 		return nil
 	}
-	slices.SortStableFunc(r.list, func(a, b Problem) int {
-		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
-	})
+	slices.SortStableFunc(r.list, comparePlaces)
 	if more := r.count - maxProblems; more > 0 {
 		last := r.list[len(r.list)-1]
 		r.list = append(r.list, Problem{File: last.File, Line: last.Line, Column: last.Column,

@@ -89,8 +89,14 @@ func (l *loader) setupProblems(err error) {
 	l.add(at, p.Path, faultf("", "%s", l.reason(err, p)))
 }
 
-// reason is that of a ParamError; of a duplicate it names the lines.
+// reason is that of a ParamError. Of a duplicate it names the lines, of an unknown name the nearest.
 func (l *loader) reason(err error, p *sim.ParamError) string {
+	var unknown *sim.NameError
+	if errors.As(err, &unknown) {
+		if near := nearest(unknown.Name, unknown.Known); near != "" {
+			return fmt.Sprintf("%s; did you mean %s?", p.Reason, quote(near))
+		}
+	}
 	var d *sim.DuplicateError
 	if !errors.As(err, &d) {
 		return p.Reason

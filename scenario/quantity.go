@@ -125,6 +125,9 @@ type measure struct {
 	dimension dimension
 	// ratio converts the unit to the base unit of its dimension.
 	ratio *big.Rat
+	// compass holds the letters that a coordinate may have, if its axis is known.
+	compass string
+	percent percentMode
 }
 
 func newMeasure(name string) measure {
@@ -132,7 +135,13 @@ func newMeasure(name string) measure {
 	if !ok {
 		return measure{name: name, ratio: big.NewRat(1, 1)}
 	}
-	return measure{name, u.dimension, u.ratio()}
+	return measure{name: name, dimension: u.dimension, ratio: u.ratio()}
+}
+
+// ticks returns the length of a unit of time.
+func (m measure) ticks() sim.Duration {
+	d, _ := roundTicks(new(big.Rat).Mul(m.ratio, big.NewRat(int64(sim.Second), 1)), "")
+	return d
 }
 
 // own reports whether the unit is one that only the model knows.
@@ -221,6 +230,11 @@ func (m measure) parse(text string, bare bool) (*big.Rat, *fault) {
 	if m.dimension == duration {
 		return m.parseDuration(text, bare)
 	}
+	if m.dimension == angle {
+		if x, f := m.parseCoordinate(text); x != nil || f != nil {
+			return x, f
+		}
+	}
 	number, name := cutNumber(text)
 	if number == "" {
 		return nil, faultf(m.expected(), "%s is not a number", quote(text))
@@ -233,6 +247,8 @@ func (m measure) parse(text string, bare bool) (*big.Rat, *fault) {
 	switch {
 	case name == "" && (bare || m.name == ""), m.own() && name == m.name:
 		return value, nil
+	case name == "%" && m.percent != noPercent:
+		return m.fromPercent(value), nil
 	case name == "":
 		return nil, faultf(m.expected(), "%s has no unit", quote(text))
 	}
@@ -261,10 +277,18 @@ func (m measure) unit(text, name string) (unit, *fault) {
 		return u, faultf(m.expected(), "unknown unit %s", quote(name))
 	}
 	help := m.expected()
-	if near := nearest(name, unitNames(m.dimension)); near != "" {
+	if near := nearUnit(name, m.dimension); near != "" {
 		help = fmt.Sprintf("did you mean %q? %s", near, help)
 	}
 	return u, faultf(help, "unknown unit %s in %s", quote(name), quote(text))
+}
+
+// nearUnit returns the unit of a dimension that name may stand for, or "".
+func nearUnit(name string, d dimension) string {
+	if u, ok := spelledUnit(name); ok && u.dimension == d {
+		return u.name
+	}
+	return nearest(name, unitNames(d))
 }
 
 // parseDuration reads a duration in the unit m by way of ticks, as every duration is read.
@@ -285,6 +309,9 @@ func parseDuration(text string) (sim.Duration, *fault) {
 	text, f := plainNumber(text)
 	if f != nil {
 		return 0, f
+	}
+	if d, ok, f := clockDuration(text); ok {
+		return d, f
 	}
 	m := newMeasure("s")
 	number, name := cutNumber(text)
@@ -323,7 +350,11 @@ func exactDuration(text, number, name string) (sim.Duration, *fault) {
 	}
 	d, err := sim.ParseDuration(text)
 	if err != nil {
-		return 0, faultf(newMeasure("s").expected(), "%s", shorten(err.Error()))
+		help := newMeasure("s").expected()
+		if near := nearUnit(name, duration); near != "" && near != name {
+			help = fmt.Sprintf("did you mean %q? %s", near, help)
+		}
+		return 0, faultf(help, "%s", shorten(err.Error()))
 	}
 	return d, nil
 }

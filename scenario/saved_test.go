@@ -194,7 +194,7 @@ func TestScenarioAsTyped(t *testing.T) {
 		t.Errorf("got %+v", p)
 	}
 	for params, want := range map[string]string{
-		"plain: 10.000": "ambiguous", "plain: 1, report: [1,000]": "ambiguous", "plain: 1, share: 0,5": "comma", "plain: 1, wait: 1:30": "clock time",
+		"plain: 10.000": "ambiguous", "plain: 1, report: [1,000]": "ambiguous", "plain: 1, share: 0,5": "comma", "plain: 1, range: 1:30": "clock time",
 	} {
 		wantProblems(t, "model: tower\nparams: {"+params+"}\n", nil, nil, "s.yaml:2:..."+want)
 	}

@@ -104,6 +104,7 @@ type loader struct {
 	space     sim.Space
 	tables    map[string]*tableFile
 	spellings spellings
+	calendar  calendar
 	scenario  *Scenario
 	// sweeping makes the loader read the first point of the sweep and stop before the setup.
 	sweeping bool
@@ -113,7 +114,7 @@ type loader struct {
 
 // sections are the keys of a scenario file.
 func sections() []string {
-	return []string{"model", "title", "seed", "end", "space", "params", "pace", "record", "sweep"}
+	return []string{"model", "title", "seed", "start", "end", "space", "params", "pace", "record", "sweep"}
 }
 
 func (l *loader) run() {
@@ -136,6 +137,7 @@ func (l *loader) run() {
 	l.readTitle()
 	before := l.count
 	l.readSeed()
+	l.readStart()
 	if hasModel {
 		l.readSweep()
 	}
@@ -156,6 +158,7 @@ func (l *loader) run() {
 	l.readPace()
 	l.readRecord()
 	if runnable && !l.sweeping {
+		l.scenario.Warnings = l.runWarnings() // Setup may change the parameters.
 		l.setUp()
 	}
 }
@@ -164,9 +167,22 @@ func (l *loader) run() {
 func (l *loader) knownKeys(n *node, path string, allowed []string) {
 	for _, e := range n.entries {
 		if !contains(allowed, e.key) {
-			l.add(e.at, join(path, e.key), faultf(keyHelp(e)+choose(e.key, "keys here", allowed), "unknown key"))
+			help := keyHelp(e) + l.misplacedHelp(path, e.key, allowed) + choose(e.key, "keys here", allowed)
+			l.add(e.at, join(path, e.key), faultf(help, "unknown key"))
 		}
 	}
+}
+
+// misplacedHelp points to the section in which a key belongs, if it resembles none where it stands.
+func (l *loader) misplacedHelp(path, key string, allowed []string) string {
+	switch param := nearest(key, fieldNames(l.fields)); {
+	case nearest(key, allowed) != "":
+	case path == "" && param != "":
+		return fmt.Sprintf("did you mean %q? ", join("params", param))
+	case path == "params" && contains(sections(), key):
+		return fmt.Sprintf("did you mean %q outside params? ", key)
+	}
+	return ""
 }
 
 // keyHelp explains a key that was not meant to be one.
@@ -282,12 +298,14 @@ func (l *loader) readEnd() {
 	}
 }
 
+func endField() *field { return &field{kind: durationField, measure: newMeasure("s")} }
+
 func (l *loader) takeEnd(e *entry, text string) {
 	if number, _ := cutNumber(strings.TrimSpace(text)); strings.HasPrefix(number, "-") {
 		l.add(e.value.at, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "%s is before the start", quote(text)))
 		return
 	}
-	d, fault := parseDuration(text)
+	d, fault := l.parseEnd(text)
 	switch {
 	case fault != nil:
 		l.add(e.value.at, "end", fault)
@@ -295,6 +313,8 @@ func (l *loader) takeEnd(e *entry, text string) {
 		l.add(e.value.at, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "the run ends when it starts"))
 	default:
 		l.end = sim.Time(d)
+		l.warnOfReading(endField(), "end", e.value)
+		l.checkValueSpaces(endField(), "end", e.value)
 	}
 }
 

@@ -14,8 +14,8 @@ import (
 type object = map[string]any
 
 // Schema returns the JSON Schema (draft 2020-12) of scenario files that use the given models, for
-// editors. What Load accepts is valid by it, but for quoted numbers; ranges across units, files and the
-// models' own checks are beyond it.
+// editors. What Load accepts is valid by it, but for quoted numbers and other notations of them, such
+// as percentages; ranges across units, files and the models' own checks are beyond it.
 func Schema(models []sim.Model) ([]byte, error) {
 	definitions := object{}
 	var names []string
@@ -39,7 +39,8 @@ func Schema(models []sim.Model) ([]byte, error) {
 			"model":  object{"enum": names, "description": "The model to run."},
 			"title":  object{"type": scalarTypes(), "description": "A title for reports."},
 			"seed":   object{"type": "integer", "minimum": 0, "maximum": uint64(math.MaxUint64), "default": 1, "description": "The random seed."},
-			"end":    withDoc(durationSchema(), "End time of the run (exclusive), such as \"1 d\". Optional if the model sets an end."),
+			"start":  withDoc(dateSchema(), "The date at time 0, from which dates in tables and in end are counted."),
+			"end":    withDoc(object{"anyOf": []any{durationSchema(), dateSchema()}}, "End time of the run (exclusive), such as \"1 d\". Optional if the model sets an end."),
 			"space":  spaceSchema(),
 			"params": object{"type": []string{"object", "null"}, "description": "The model's own parameters."},
 			"pace":   paceSchema(),
@@ -232,6 +233,10 @@ func durationSchema() object {
 	units := `ns|us|µs|μs|ms|s|sec|seconds?|m|min|minutes?|h|hours?|d|days?|w|weeks?`
 	one := `([0-9]+(\.[0-9]*)?|\.[0-9]+) *(` + units + `)`
 	return object{"type": "string", "pattern": `^\s*` + one + `( *` + one + `)*\s*$`, "examples": []string{"80 ms", "1h30m", "1 d"}}
+}
+
+func dateSchema() object {
+	return object{"type": "string", "pattern": datePattern.String(), "examples": []string{"2024-01-31", "2024-01-31 06:00"}}
 }
 
 func lengthSchema() object { return lengthField().typeSchema() }

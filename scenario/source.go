@@ -51,6 +51,33 @@ type keeper struct {
 	kept map[string][]byte
 }
 
+// unkept returns the source from which s reads, so that a file can be examined before it is kept.
+func unkept(s source) source {
+	if k, ok := s.(*keeper); ok {
+		return unkept(k.source)
+	}
+	return s
+}
+
+// sizeOf returns the size of a file on disk, and 0 for any other reader.
+func sizeOf(r io.Reader) int64 {
+	if file, ok := r.(fs.File); ok {
+		if info, err := file.Stat(); err == nil {
+			return info.Size()
+		}
+	}
+	return 0
+}
+
+// readAtMost reads up to limit bytes and one more, by which the caller can tell that there are too many.
+func readAtMost(r io.Reader, limit int64) ([]byte, *fault) {
+	data := bytes.NewBuffer(make([]byte, 0, min(sizeOf(r), limit)+bytes.MinRead))
+	if _, err := data.ReadFrom(io.LimitReader(r, limit+1)); err != nil {
+		return nil, faultf("", "cannot be read: %s", reason(err))
+	}
+	return data.Bytes(), nil
+}
+
 func (k *keeper) open(name string) (io.ReadCloser, *fault) {
 	data, is := k.kept[name]
 	if !is {
@@ -69,12 +96,16 @@ func (k *keeper) keep(name string) ([]byte, *fault) {
 		return nil, f
 	}
 	defer file.Close()
-	data, err := io.ReadAll(io.LimitReader(file, k.left+1))
-	if err != nil {
-		return nil, faultf("", "cannot be read: %s", reason(err))
+	tooLarge := faultf("remove unused columns and files", "the scenario and its files are larger than %s", size(maxUnpacked))
+	if sizeOf(file) > k.left {
+		return nil, tooLarge
+	}
+	data, f := readAtMost(file, k.left)
+	if f != nil {
+		return nil, f
 	}
 	if int64(len(data)) > k.left {
-		return nil, faultf("remove unused columns and files", "the scenario and its files are larger than %s", size(maxUnpacked))
+		return nil, tooLarge
 	}
 	k.left -= int64(len(data))
 	k.kept[name] = data
@@ -92,14 +123,15 @@ func readFile(s source, name string, most int64) ([]byte, *fault) {
 }
 
 func readWhole(file io.Reader, most int64) ([]byte, *fault) {
-	data, err := io.ReadAll(io.LimitReader(file, most+1))
-	if err != nil {
-		return nil, faultf("", "cannot be read: %s", reason(err))
-	}
+	data, f := readAtMost(file, most)
 	if int64(len(data)) > most {
-		return nil, faultf("put large data into a CSV table", "the file is larger than %s", size(most))
+		return nil, tooLargeFile(most)
 	}
-	return data, nil
+	return data, f
+}
+
+func tooLargeFile(limit int64) *fault {
+	return faultf("put large data into a CSV table", "the file is larger than %s", size(limit))
 }
 
 // readScenario reads the scenario file itself, packed or not.

@@ -116,7 +116,11 @@ func lengthField() *field {
 
 // angleField is an angle of at most that many degrees either way.
 func angleField(most float64) *field {
-	return &field{kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("deg"),
+	degrees := newMeasure("deg")
+	if degrees.compass = eastWest; most == 90 {
+		degrees.compass = northSouth
+	}
+	return &field{kind: floatField, typ: reflect.TypeFor[float64](), measure: degrees,
 		min: &limit{fmt.Sprint(-most), -most}, max: &limit{fmt.Sprint(most), most}}
 }
 

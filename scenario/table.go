@@ -1,9 +1,7 @@
 package scenario
 
 import (
-	"bytes"
 	"io"
-	"io/fs"
 	"reflect"
 	"slices"
 	"strings"
@@ -25,6 +23,8 @@ type tableFile struct {
 	path string
 	// lines of the data rows.
 	lines []int32
+	// headings holds the place of each declared column that has values.
+	headings map[string]place
 }
 
 // bindTable reads the table that n names.
@@ -32,7 +32,7 @@ func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 	if n.text == "" && f.hasFallback && f.fallback == "" {
 		return // No table is what the default says.
 	}
-	if !l.openable(path, n) {
+	if !l.openable(path, n, maxTable, tooLargeTable()) {
 		return
 	}
 	file, fault := l.files.open(n.text)
@@ -43,13 +43,19 @@ func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 	defer file.Close()
 	name := l.files.shown(n.text)
 	r := newTableReader(f, path, name, file, &l.report)
-	r.spellings = l.spellings
+	r.spellings, r.calendar = l.spellings, &l.calendar
 	if l.verbatim() {
 		to.Set(r.readVerbatim())
 	} else {
 		to.Set(r.read())
 	}
-	l.tables[f.name] = &tableFile{name, r.lines}
+	table := &tableFile{name, r.lines, map[string]place{}}
+	for _, c := range r.columns {
+		if c.at >= 0 && r.hasValues[c.at] {
+			table.headings[c.name] = place{name, r.header[c.at].line, r.header[c.at].column}
+		}
+	}
+	l.tables[f.name] = table
 }
 
 // tableReader reads one table, however a spreadsheet or a person wrote it: it gives the rows of the clean
@@ -61,6 +67,7 @@ type tableReader struct {
 	input     io.Reader
 	report    *report
 	spellings spellings
+	calendar  *calendar
 	// found counts problems; last is the place of the last one listed.
 	found int
 	last  place
@@ -77,31 +84,33 @@ type tableReader struct {
 	// proven are the decimal marks in use, once the table has been surveyed.
 	proven   marks
 	surveyed bool
+	// hasValues is by column of the header; gaps are the empty rows above data rows.
+	hasValues []bool
+	gaps      doubt
 }
 
 func newTableReader(f *field, path, file string, r io.Reader, to *report) *tableReader {
-	return &tableReader{field: f, path: path, file: file, input: r, report: to, spellings: spellings{}}
+	return &tableReader{field: f, path: path, file: file, input: r, report: to, spellings: spellings{}, calendar: &calendar{}}
 }
 
-// readTableText reads and decodes a whole table. A file on disk that is too large is refused unread.
+func tooLargeTable() *fault {
+	return faultf("remove unused columns and rows", "the table is larger than %s", size(maxTable))
+}
+
+// readTableText reads, unpacks and decodes a whole table.
 func readTableText(r io.Reader) (string, *fault) {
-	tooLarge := faultf("remove unused columns", "the table is larger than %s", size(maxTable))
-	var data bytes.Buffer
-	if file, ok := r.(fs.File); ok {
-		if info, err := file.Stat(); err == nil {
-			if info.Size() > maxTable {
-				return "", tooLarge
-			}
-			data.Grow(int(info.Size()) + bytes.MinRead)
-		}
+	data, f := readAtMost(r, maxTable)
+	if f != nil {
+		return "", f
 	}
-	if _, err := data.ReadFrom(io.LimitReader(r, maxTable+1)); err != nil {
-		return "", faultf("", "cannot be read: %s", reason(err))
+	if len(data) > maxTable {
+		return "", tooLargeTable()
 	}
-	if data.Len() > maxTable {
-		return "", tooLarge
+	data, err := textfile.Gunzip(data, maxTable)
+	if err != nil {
+		return "", faultf("", "%v", err)
 	}
-	text, err := textfile.Decode(data.Bytes())
+	text, err := textfile.Decode(data)
 	if err != nil {
 		return "", faultf("", "%v", err)
 	}
@@ -119,6 +128,7 @@ func (t *tableReader) read() reflect.Value {
 	if !t.readHeader(text) {
 		return rows
 	}
+	t.findDates()
 	value := reflect.New(t.field.typ.Elem()).Elem()
 	buffer := make([]cell, 0, len(t.header)+1)
 	for {
@@ -131,6 +141,9 @@ func (t *tableReader) read() reflect.Value {
 		if row == nil {
 			break
 		}
+		if row[0].line > t.nextLine {
+			t.gaps.note(cell{line: t.nextLine})
+		}
 		if !t.isDecoration(row) && !t.isSummary(row) && t.readRow(row, value) {
 			rows = reflect.Append(rows, value)
 			t.lines = append(t.lines, int32(row[0].line))
@@ -138,6 +151,9 @@ func (t *tableReader) read() reflect.Value {
 	}
 	if more := t.found - maxTableProblems; more > 0 {
 		t.report.add(t.last, t.path, faultf("fix these first", "and %d more problems in this table", more))
+	}
+	if t.found == 0 {
+		t.review()
 	}
 	return rows
 }
@@ -173,12 +189,15 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 		t.problem(row[0].line, 1, "", fault)
 		return false
 	}
+	for i, c := range row[:min(len(row), len(t.header))] {
+		t.hasValues[i] = t.hasValues[i] || c.text != ""
+	}
 	to.SetZero()
 	before := t.found
 	for _, c := range t.columns {
 		at := c.in(row)
-		// Tab-separated files commonly have no quoting at all.
-		if i := strings.IndexByte(at.text, '"'); i >= 0 && !at.quoted && t.scanner.separator != '\t' {
+		// Tab-separated files commonly have no quoting at all, and in an angle a quote marks seconds.
+		if i := strings.IndexByte(at.text, '"'); i >= 0 && !at.quoted && t.scanner.separator != '\t' && c.measure.dimension != angle {
 			t.problem(at.line, at.column+i, "", misplacedQuote())
 			continue
 		}
@@ -193,6 +212,7 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 			if !c.lacks(at.text) {
 				c.total += magnitude(v)
 				c.subtotal += magnitude(v)
+				c.noteAssumptions(at, v)
 			}
 		}
 	}

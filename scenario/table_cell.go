@@ -17,6 +17,14 @@ type column struct {
 	at int
 	// unit is the one that the header gives, if any.
 	unit string
+	// clockUnit is h or min if the header says what the first part of a time like 1:30 counts.
+	clockUnit string
+	// unitAssumed is set if neither the header nor the column's name gives the unit of bare numbers.
+	unitAssumed bool
+	// bare are the cells that were read in that unit, assumed those with another assumption.
+	bare, assumed doubt
+	// dated is set if the cells are dates.
+	dated bool
 	// seen holds the line of each value of a key column.
 	seen map[any]int
 	// proven are the decimal marks that its cells prove; see surveyMarks.
@@ -70,6 +78,8 @@ func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) 
 		text = strings.TrimSpace(text)
 	}
 	switch given := !c.lacks(text); {
+	case given && c.dated:
+		return t.date(c, text)
 	case given && c.numeric():
 		return t.number(c, text)
 	case given:
@@ -125,6 +135,8 @@ func (c *column) number(n numeral, mark marks) (reflect.Value, *fault) {
 	}
 	if _, rest := cutNumber(text); rest == "" && c.converts() {
 		text += " " + c.unit
+	} else if c.clockUnit != "" && isShortClock(text) {
+		text += " " + c.clockUnit
 	}
 	return c.parse(text, true)
 }

@@ -84,15 +84,20 @@ func (t *tableReader) readHeader(text string) bool {
 		return false
 	}
 	if t.header == nil {
-		t.problem(1, 1, "", faultf("begin with a header: "+strings.Join(t.wanted(), ","), "the table is empty"))
+		t.problem(1, 1, "", faultf("begin with a header: "+strings.Join(fieldNames(t.field.columns), ","), "the table is empty"))
 		return false
 	}
+	t.hasValues = make([]bool, len(t.header))
 	for _, f := range t.field.columns {
 		t.columns = append(t.columns, t.findColumn(f))
 	}
 	t.readUnitRow()
 	t.body = t.scanner
+	if len(separators(text)) > 1 && t.isColumnWithCommas() {
+		t.scanner.separator, t.body.separator = '\t', '\t'
+	}
 	for _, c := range t.columns {
+		c.unitAssumed = c.unit == "" && !c.impliesUnit()
 		if c.at < 0 {
 			t.checkAbsent(c)
 		}
@@ -105,12 +110,18 @@ func (t *tableReader) readHeader(text string) bool {
 	return t.found == 0
 }
 
-func (t *tableReader) wanted() []string {
-	var names []string
-	for _, c := range t.field.columns {
-		names = append(names, c.name)
+// isColumnWithCommas reports whether the table is one column of numbers with commas in them. Such a
+// file has no separator, so spreadsheets do not quote its cells.
+func (t *tableReader) isColumnWithCommas() bool {
+	if len(t.header) > 1 {
+		return false
 	}
-	return names
+	for row := range t.rows {
+		if t.splitsNumber(row) {
+			return true
+		}
+	}
+	return false
 }
 
 func (t *tableReader) findColumn(f *field) *column {
@@ -132,9 +143,11 @@ func (t *tableReader) findColumn(f *field) *column {
 
 // setUnit makes name, which is written in h, the unit of the column's bare numbers.
 func (t *tableReader) setUnit(c *column, h cell, name string) {
-	u, known := spelledUnit(name)
-	switch {
+	u, known := c.headingUnit(name)
+	switch clock := clockFormatUnit(name); {
 	case name == "", c.measure.own() && name == c.measure.name:
+	case clock != "" && c.measure.dimension == duration:
+		c.clockUnit = clock
 	case !known || u.dimension != c.measure.dimension:
 		t.problem(h.line, h.column, c.name, faultf(fmt.Sprintf("convert the values if necessary and name the column just %q; %s", c.name, c.cellHelp()),
 			"the heading %s gives the unit %s, which this column cannot be converted from", quote(h.text), quote(name)))
@@ -142,6 +155,9 @@ func (t *tableReader) setUnit(c *column, h cell, name string) {
 		t.problem(h.line, h.column, c.name, faultf("keep one", "the header gives two units, %s and %s", c.unit, u.name))
 	default:
 		c.unit = u.name
+		if u.name == "h" || u.name == "min" {
+			c.clockUnit = u.name
+		}
 	}
 }
 
@@ -155,7 +171,7 @@ func (t *tableReader) readUnitRow() {
 		if !c.numeric() || name == "" {
 			continue
 		}
-		u, known := spelledUnit(name)
+		u, known := c.headingUnit(name)
 		if !known && newNumeral(name).body != "" {
 			return
 		}
@@ -181,11 +197,11 @@ func (t *tableReader) checkAbsent(c *column) {
 			continue
 		}
 		if !c.optional {
-			rename = fmt.Sprintf("rename the column %s? ", quote(h.text))
+			rename = fmt.Sprintf("did you mean the column %s? then rename it; ", quote(h.text))
 			break
 		}
 		if t.couldHold(&column{field: c.field, at: i}) {
-			t.problem(h.line, h.column, c.name, faultf(fmt.Sprintf("rename it or, if it is something else, add an empty column %q", c.name),
+			t.problem(h.line, h.column, c.name, faultf(fmt.Sprintf("did you mean %q? rename it or, if it is something else, add an empty column %[1]q", c.name),
 				"the heading %s may mean the optional column %q", quote(h.text), c.name))
 			return
 		}

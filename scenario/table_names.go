@@ -45,7 +45,7 @@ func (f *field) namedBy(heading string) (_ likeness, unit string) {
 			continue
 		}
 		unit = bareUnit(rest)
-		_, known := spelledUnit(unit)
+		_, known := f.headingUnit(unit)
 		bracketed := strings.IndexAny(strings.TrimSpace(rest), "([") == 0 && strings.IndexAny(rest, ")]") == len(rest)-1
 		switch {
 		case unit == "" && form == name:
@@ -103,12 +103,40 @@ func spelledUnit(s string) (unit, bool) {
 		"ms millis milliseconds", "s sec secs second seconds", "min min mins minute minutes", "h hr hrs hour hours", "d day days",
 		"deg deg degree degrees decimal_degrees degrees_north degrees_east °n °e", "rad rad radians",
 		"kg kg kilograms", "g grams", "t tonnes", "W watts", "kW kw", "Hz hz",
+		"1/s per_s per_sec per_second", "1/min per_min per_minute", "1/h per_h per_hr per_hour", "1/d per_d per_day",
 	} {
 		if list := strings.Fields(names); slices.Contains(list[1:], strings.ReplaceAll(strings.ToLower(s), " ", "_")) {
 			return findUnit(list[0])
 		}
 	}
 	return unit{}, false
+}
+
+// headingUnit is spelledUnit for the heading of a column, which may also be in capitals or in percent.
+func (f *field) headingUnit(s string) (unit, bool) {
+	if u, ok := spelledUnit(s); ok || s == "" {
+		return u, ok
+	}
+	if f.measure.percent != noPercent && slices.Contains([]string{"%", "pct", "percent"}, strings.ToLower(s)) {
+		return unit{name: "%"}, true
+	}
+	for _, u := range units() {
+		if u.dimension == f.measure.dimension && strings.ToUpper(u.name) == s {
+			return u, true
+		}
+	}
+	return unit{}, false
+}
+
+// clockFormatUnit returns the unit of the first part of a format such as hh:mm, or "".
+func clockFormatUnit(format string) string {
+	switch strings.ToLower(format) {
+	case "h:mm", "hh:mm", "h:mm:ss", "hh:mm:ss":
+		return "h"
+	case "m:ss", "mm:ss":
+		return "min"
+	}
+	return ""
 }
 
 // resembles reports whether a heading may be the column's name mistyped, shortened or with more words.

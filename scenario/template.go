@@ -69,6 +69,7 @@ func openTemplate(files source, path string, data []byte, o Options) (*Template,
 			return nil, err
 		}
 	}
+	t.Warnings = l.sweepWarnings()
 	return t, nil
 }
 
@@ -130,14 +131,10 @@ func (t *Template) At(i int) (*Variant, error) {
 		return nil, err
 	}
 	l := inputs.movedTo(levels)
-	params := reflect.New(reflect.TypeOf(l.params).Elem())
-	params.Elem().Set(reflect.ValueOf(l.params).Elem())
-	l.params = params.Interface()
+	l.params = l.shallowParams()
 	for _, f := range l.factors {
 		if p := f.param; p != nil && !f.readsFile() {
-			to := params.Elem().Field(p.index)
-			to.SetZero()
-			l.readParam(p, l.section("params").get(p.name), to)
+			l.rereadParam(p)
 		}
 	}
 	if err := l.err(); err != nil {
@@ -178,6 +175,7 @@ func (l *loader) variedFiles(levels []level) (names string) {
 // movedTo returns a copy of l with the tree, end and space of another point.
 func (l *loader) movedTo(levels []level) *loader {
 	c := *l
+	c.warnings = nil
 	c.root, c.scenario = l.root.clone(), &Scenario{Model: l.scenario.Model, Seed: l.scenario.Seed}
 	c.setLevels(levels)
 	c.readEnd()

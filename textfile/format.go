@@ -23,7 +23,7 @@ func checkFormat(data []byte) error {
 		{zip, "Index/Document.iwa", "a Numbers or Pages document", export + " or plain text"},
 		{zip, "", "a zip archive", unpack},
 		{"\xd0\xcf\x11\xe0", "", "an Excel workbook (.xls) or another Office document", export + " or plain text"},
-		{"\x1f\x8b", "", "a gzip archive", unpack},
+		{gzipMagic, "", "a gzip archive", unpack},
 		{"BZh", "1AY&SY", "a bzip2 archive", unpack},
 		{"\xfd7zXZ", "", "an xz archive", unpack},
 		{"7z\xbc\xaf", "", "a 7-Zip archive", unpack},

@@ -95,6 +95,15 @@ func indexAirports(p *Params) (map[string]int32, error) {
 	return index, nil
 }
 
+func unknownAirport(p *Params, i int, column, name string) error {
+	codes := make([]string, len(p.Airports))
+	for k, a := range p.Airports {
+		codes[k] = a.Code
+	}
+	return sim.UnknownName("params.flights", i+1, name, codes,
+		"%s %.20q is not in the table of airports: %s", column, name, unknownHelp(p, name))
+}
+
 // unknownHelp says what to do about a code that no airport has.
 func unknownHelp(p *Params, name string) string {
 	if name == "" {
@@ -117,9 +126,9 @@ func newPairs(p *Params, index map[string]int32) ([]pair, error) {
 		d, okD := index[f.Destination]
 		switch {
 		case !okO:
-			return nil, badRow("params.flights", i, "origin %.20q is not in the table of airports: %s", f.Origin, unknownHelp(p, f.Origin))
+			return nil, unknownAirport(p, i, "origin", f.Origin)
 		case !okD:
-			return nil, badRow("params.flights", i, "destination %.20q is not in the table of airports: %s", f.Destination, unknownHelp(p, f.Destination))
+			return nil, unknownAirport(p, i, "destination", f.Destination)
 		case o == d:
 			return nil, badRow("params.flights", i, "origin and destination are both %s: such a flight has no great circle; remove the row", f.Origin)
 		case f.Count < 0:

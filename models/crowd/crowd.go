@@ -20,12 +20,12 @@ type Params struct {
 	Radius      float64      `param:"radius" default:"3 m" unit:"m" min:"0.01 m" doc:"distance within which people align"`
 	Noise       float64      `param:"noise" default:"1" min:"0" max:"6.2832" doc:"width in radians of the uniform random turn at each step"`
 	Groups      int          `param:"groups" default:"5" min:"0" max:"1000" doc:"number of groups; 0 gives the plain Vicsek model"`
-	Grouped     float64      `param:"grouped" default:"0.7" min:"0" max:"1" doc:"fraction of the people who belong to a group"`
-	GroupRadius float64      `param:"group_radius" default:"36 m" unit:"m" min:"0.01 m" max:"1000 km" doc:"radius of the disc that a group fills"`
-	Spacing     float64      `param:"spacing" default:"40 m" unit:"m" min:"0 m" max:"1000 km" doc:"distance between groups at the start, and at which they pass a waypoint"`
-	Drift       float64      `param:"drift" default:"1.15 m/s" unit:"m/s" min:"0 m/s" doc:"speed of the groups' centres; at most that of people"`
-	RouteX      []float64    `param:"route_x" default:"[0.68, 0.68, 0.32, 0.32]" doc:"waypoints that the groups visit in a loop, as fractions of the width"`
-	RouteY      []float64    `param:"route_y" default:"[0.62, 0.25, 0.25, 0.62]" doc:"the same waypoints, as fractions of the height"`
+	Grouped     float64      `param:"grouped" default:"0.7" min:"0" max:"1" needs:"groups" doc:"fraction of the people who belong to a group"`
+	GroupRadius float64      `param:"group_radius" default:"36 m" unit:"m" min:"0.01 m" max:"1000 km" needs:"groups,grouped" doc:"radius of the disc that a group fills"`
+	Spacing     float64      `param:"spacing" default:"40 m" unit:"m" min:"0 m" max:"1000 km" needs:"groups,grouped" doc:"distance between groups at the start, and at which they pass a waypoint"`
+	Drift       float64      `param:"drift" default:"1.15 m/s" unit:"m/s" min:"0 m/s" needs:"groups,grouped" doc:"speed of the groups' centres; at most that of people"`
+	RouteX      []float64    `param:"route_x" default:"[0.68, 0.68, 0.32, 0.32]" needs:"groups,grouped,drift" doc:"waypoints that the groups visit in a loop, as fractions of the width"`
+	RouteY      []float64    `param:"route_y" default:"[0.62, 0.25, 0.25, 0.62]" needs:"groups,grouped,drift" doc:"the same waypoints, as fractions of the height"`
 	Surveyed    int          `param:"surveyed" default:"300" min:"1" max:"10000000" doc:"how many people the series are measured on"`
 	Warmup      sim.Duration `param:"warmup" default:"0 s" doc:"time before which nothing is measured"`
 }

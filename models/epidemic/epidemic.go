@@ -11,13 +11,13 @@ type Params struct {
 	Beta       float64      `param:"beta" default:"2" min:"0" max:"1000" doc:"contacts per day of an infectious person; each infects a susceptible one"`
 	Gamma      float64      `param:"gamma" default:"1" min:"0.0001" max:"1000" doc:"rate of recovery per day"`
 	Infected   int64        `param:"infected" default:"1" min:"1" doc:"people who are infectious at the start"`
-	Population int64        `param:"population" default:"50" min:"1" max:"10000000000" doc:"without a towns table: people in the only town"`
+	Population int64        `param:"population" default:"50" min:"1" max:"10000000000" unless:"towns" doc:"without a towns table: people in the only town"`
 	Towns      []Town       `param:"towns" table:"yes" default:"" doc:"the towns"`
 	Origin     string       `param:"origin" default:"" doc:"name of the town of the first cases; by default the first town"`
-	Travel     float64      `param:"travel" default:"0.001" min:"0" max:"1" doc:"journeys per person and day if distance did not matter"`
-	Reach      float64      `param:"reach" default:"500 km" unit:"m" min:"1 m" doc:"distance from which travel falls off"`
-	Decay      float64      `param:"decay" default:"2" min:"0" max:"10" doc:"exponent with which travel falls off"`
-	Transit    sim.Duration `param:"transit" default:"12 h" min:"0 s" doc:"duration of a journey; also how far regions may run apart"`
+	Travel     float64      `param:"travel" default:"0.001" min:"0" max:"1" needs:"towns>1" doc:"journeys per person and day if distance did not matter"`
+	Reach      float64      `param:"reach" default:"500 km" unit:"m" min:"1 m" needs:"towns>1,travel,decay" doc:"distance from which travel falls off"`
+	Decay      float64      `param:"decay" default:"2" min:"0" max:"10" needs:"towns>1,travel" doc:"exponent with which travel falls off"`
+	Transit    sim.Duration `param:"transit" default:"12 h" min:"0 s" needs:"towns>1,travel" doc:"duration of a journey; also how far regions may run apart"`
 	Exact      int64        `param:"exact" default:"1000" min:"50" doc:"a town with more infectious people than this advances in leaps, not case by case"`
 }
 

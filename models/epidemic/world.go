@@ -1,6 +1,7 @@
 package epidemic
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/simnode/simnode/sim"
@@ -35,7 +36,11 @@ func newWorld(p *Params) (*world, error) {
 	}
 	if p.Origin != "" {
 		if w.origin = slices.IndexFunc(p.Towns, func(t Town) bool { return t.Name == p.Origin }); w.origin < 0 {
-			return nil, sim.BadParam("params.origin", "unknown town %q: use a name from params.towns", p.Origin)
+			var names []string
+			for _, t := range p.Towns {
+				names = append(names, t.Name)
+			}
+			return nil, sim.UnknownName("params.origin", 0, p.Origin, names, "unknown town %q: use a name from params.towns", p.Origin)
 		}
 	}
 	if n := w.towns[w.origin].Population; p.Infected > n {
@@ -46,6 +51,17 @@ func newWorld(p *Params) (*world, error) {
 		w.cumulative = append(w.cumulative, w.people)
 	}
 	return w, nil
+}
+
+// Warnings implements sim.Warner.
+func (p *Params) Warnings() []sim.ParamError {
+	named := func(t Town) bool { return t.Name == p.Origin }
+	first := slices.IndexFunc(p.Towns, named)
+	if p.Origin == "" || first < 0 || !slices.ContainsFunc(p.Towns[first+1:], named) {
+		return nil
+	}
+	return []sim.ParamError{{Path: "params.towns", Row: first + 1, Reason: fmt.Sprintf(
+		"several towns are called %q, and params.origin is taken to be this one; rename it if another is meant", p.Origin)}}
 }
 
 func (w *world) hasTravel() bool { return len(w.towns) > 1 }

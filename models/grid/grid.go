@@ -2,22 +2,36 @@
 // faults that split the network into islands.
 package grid
 
-import "github.com/simnode/simnode/sim"
+import (
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
 
 // Params are the parameters of the model.
 type Params struct {
 	Units     []Unit       `param:"units" table:"yes" doc:"the generating units"`
 	Peak      float64      `param:"peak" unit:"MW" min:"0 MW" max:"10000 GW" doc:"peak load of the whole system"`
-	Load      []Hour       `param:"load" table:"yes" default:"" doc:"the load of each hour, repeated at its end; without it the load stays at the peak"`
+	Load      []Hour       `param:"load" table:"yes" default:"" step:"1 h" doc:"the load of each hour, repeated at its end; without it the load stays at the peak"`
 	Buses     []Bus        `param:"buses" table:"yes" default:"" doc:"the buses; without them, all units and load are on one bus"`
 	Lines     []Line       `param:"lines" table:"yes" default:"" doc:"the lines between buses"`
 	Faults    []Fault      `param:"faults" table:"yes" default:"" doc:"faults of lines and agents at given times"`
-	Breaker   sim.Duration `param:"breaker_delay" default:"80 ms" min:"0 s" doc:"time from a line fault until its breaker is open"`
-	Islanding sim.Duration `param:"islanding_delay" default:"120 ms" above:"0 s" doc:"time from a breaker's switching until the operator has formed the islands"`
+	Breaker   sim.Duration `param:"breaker_delay" default:"80 ms" min:"0 s" needs:"faults.kind=line" doc:"time from a line fault until its breaker is open"`
+	Islanding sim.Duration `param:"islanding_delay" default:"120 ms" above:"0 s" needs:"faults.kind=line" doc:"time from a breaker's switching until the operator has formed the islands"`
 	Shedding  sim.Duration `param:"shedding_delay" default:"30 ms" above:"0 s" doc:"time from a shortage until the buses have shed load"`
 	Latency   sim.Duration `param:"latency" default:"10 ms" above:"0 s" doc:"time for a heartbeat or a unit's status to reach the operator"`
 	Heartbeat sim.Duration `param:"heartbeat" default:"0 s" min:"0 s" doc:"time between the heartbeats of each bus's agent; 0 means none"`
-	Missed    int64        `param:"missed" default:"3" min:"1" doc:"number of heartbeats missing in a row that mark an agent as lost"`
+	Missed    int64        `param:"missed" default:"3" min:"1" needs:"heartbeat" doc:"number of heartbeats missing in a row that mark an agent as lost"`
+}
+
+// Warnings implements sim.Warner.
+func (p *Params) Warnings() []sim.ParamError {
+	row := slices.IndexFunc(p.Faults, func(f Fault) bool { return f.Kind == "agent" })
+	if row < 0 || p.Heartbeat > 0 {
+		return nil
+	}
+	return []sim.ParamError{{Path: "params.faults", Row: row + 1,
+		Reason: "faults of agents have no effect, because params.heartbeat is 0; set it, or remove them"}}
 }
 
 // Model returns the model.
@@ -131,7 +145,7 @@ func (m *model) addFaults(b *sim.Builder) error {
 		}
 		i, ok := index[f.Name]
 		if !ok {
-			return badRow("faults", row, "unknown %s %q: use a name from params.%s", f.Kind, f.Name, table)
+			return unknownName("faults", row, f.Kind, f.Name, table, index)
 		}
 		m.fault.Init(b, id(i), sim.Time(f.At), sim.None{})
 		if f.Duration > 0 {

@@ -2,7 +2,9 @@ package grid
 
 import (
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -13,7 +15,7 @@ type Unit struct {
 	Count int          `col:"count" default:"1" min:"0" max:"1000000" doc:"number of such units"`
 	MTTF  sim.Duration `col:"mttf" min:"0 s" doc:"mean time to failure; 0 means that the unit never fails"`
 	MTTR  sim.Duration `col:"mttr" min:"0 s" doc:"mean time to repair"`
-	Bus   string       `col:"bus" default:"" doc:"with a buses table: the bus that the units feed"`
+	Bus   string       `col:"bus" default:"" needs:"buses" doc:"with a buses table: the bus that the units feed"`
 }
 
 // Hour is a row of the load table.
@@ -77,7 +79,6 @@ func newNetwork(p *Params) (*network, error) {
 	if n.shares == 0 {
 		return nil, sim.BadParam("params.buses", "no bus takes the load: give at least one a share above 0")
 	}
-	const unknownBus = "unknown bus %q: use a name from params.buses"
 	n.installed, n.links = make([]watts, len(n.buses)), make([][]link, len(n.buses))
 	units := 0
 	for row, u := range p.Units {
@@ -85,7 +86,7 @@ func newNetwork(p *Params) (*network, error) {
 		units += u.Count
 		switch {
 		case !ok && len(p.Buses) > 0:
-			return nil, badRow("units", row, unknownBus, u.Bus)
+			return nil, unknownName("units", row, "bus", u.Bus, "buses", n.busIndex)
 		case u.MTTF > 0 && u.MTTR == 0:
 			return nil, badRow("units", row, "mttr is 0: give a time to repair, or set mttf to 0 for a unit that never fails")
 		case units > maxUnits:
@@ -97,7 +98,7 @@ func newNetwork(p *Params) (*network, error) {
 	for row, l := range p.Lines {
 		for _, name := range []string{l.From, l.To} {
 			if _, ok := n.busIndex[name]; !ok {
-				return nil, badRow("lines", row, unknownBus, name)
+				return nil, unknownName("lines", row, "bus", name, "buses", n.busIndex)
 			}
 		}
 		from, to := n.busIndex[l.From], n.busIndex[l.To]
@@ -111,6 +112,12 @@ func newNetwork(p *Params) (*network, error) {
 
 func badRow(table string, i int, format string, args ...any) error {
 	return &sim.ParamError{Path: "params." + table, Row: i + 1, Reason: fmt.Sprintf(format, args...)}
+}
+
+// unknownName reports a row that names something which is not in the table known.
+func unknownName(table string, i int, what, name, known string, index map[string]int) error {
+	return sim.UnknownName("params."+table, i+1, name, slices.Sorted(maps.Keys(index)),
+		"unknown %s %q: use a name from params.%s", what, name, known)
 }
 
 // findIslands returns the buses of each part of the network that stays connected without the open lines.

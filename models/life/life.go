@@ -15,7 +15,7 @@ type Params struct {
 	Report      []int64  `param:"report" default:"[]" doc:"generations whose population is reported in the results"`
 	Width       int      `param:"width" default:"0" min:"0" max:"100000" doc:"columns of the grid; 0 means the pattern's width plus twice the margin"`
 	Height      int      `param:"height" default:"0" min:"0" max:"100000" doc:"rows of the grid; 0 means the pattern's height plus twice the margin"`
-	Margin      int      `param:"margin" default:"20" min:"0" max:"50000" doc:"empty cells around the pattern where width or height is 0"`
+	Margin      int      `param:"margin" default:"20" min:"0" max:"50000" unless:"width,height" doc:"empty cells around the pattern where width or height is 0"`
 	Col         int      `param:"column" default:"-1" min:"-1" max:"100000" doc:"column of the pattern's left edge; -1 puts it in the middle"`
 	Row         int      `param:"row" default:"-1" min:"-1" max:"100000" doc:"row of the pattern's upper edge; -1 puts it in the middle"`
 	Wrap        string   `param:"wrap" default:"none" enum:"none,x,y,both" doc:"axes on which the grid wraps around; cells beyond other borders are dead"`

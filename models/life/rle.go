@@ -133,6 +133,9 @@ func (e *SyntaxError) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.Name, e.Line, e.Column, e.Text)
 }
 
+// maxUnpacked bounds the text of a pattern that is compressed with gzip.
+const maxUnpacked = 64 << 20
+
 // ParseRLE reads a pattern in the run length encoded format (LifeWiki, "Run Length Encoded"): lines
 // that begin with # are comments; the header is "x = 3, y = 3, rule = B3/S23", the rule being
 // optional or given by a line "#r 23/3"; then runs of b (dead), o (live) and $ (end of row), each
@@ -141,7 +144,10 @@ func (e *SyntaxError) Error() string {
 // Memory and time are in proportion to the text and the live cells, which are bounded by the header
 // and MaxLive, whatever the counts say.
 func ParseRLE(name string, text []byte) (Pattern, error) {
-	text, err := textfile.Decode(text)
+	text, err := textfile.Gunzip(text, maxUnpacked)
+	if err == nil {
+		text, err = textfile.Decode(text)
+	}
 	r := reader{name: name, text: text, line: 1}
 	if err != nil {
 		return Pattern{}, r.fail(0, "%v", err)

@@ -18,7 +18,7 @@ type Params struct {
 	Mean         sim.Duration `param:"mean" default:"1 s" above:"0 s" doc:"mean delay of an event, including the lookahead; the remainder is exponential"`
 	Remote       float64      `param:"remote" default:"0.5" min:"0" max:"1" doc:"fraction of events that go to another entity"`
 	Destinations string       `param:"destinations" default:"uniform" enum:"uniform,spatial" doc:"where remote events go: to any entity, or to one within the radius on a torus"`
-	Radius       int64        `param:"radius" default:"3" min:"1" max:"1000" doc:"with spatial destinations, the maximum number of grid steps a remote event travels along each axis"`
+	Radius       int64        `param:"radius" default:"3" min:"1" max:"1000" needs:"destinations=spatial,remote" doc:"with spatial destinations, the maximum number of grid steps a remote event travels along each axis"`
 }
 
 // maxInFlight bounds the events in flight, and with them memory.

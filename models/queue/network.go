@@ -2,6 +2,11 @@ package queue
 
 import (
 	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -44,24 +49,82 @@ func newNetwork(p *Params) (*network, error) {
 		index[s.Name] = i
 	}
 	n.exits = make([][]exit, len(n.stations))
+	totals := addUp(p.Routes)
 	sums := make([]float64, len(n.stations))
 	for i, r := range p.Routes {
 		for _, name := range []string{r.From, r.To} {
 			if _, ok := index[name]; !ok {
-				return nil, badRoute(i, "unknown station %q: use a name from params.stations", name)
+				return nil, sim.UnknownName("params.routes", i+1, name, slices.Sorted(maps.Keys(index)),
+					"unknown station %q: use a name from params.stations", name)
 			}
 		}
-		from := index[r.From]
-		if sums[from] += r.Probability; sums[from] > 1+1e-9 {
-			return nil, badRoute(i, "the probabilities of the routes from %q add up to %.10g: lower them to a total of at most 1", r.From, sums[from])
+		from, total := index[r.From], totals[r.From]
+		sums[from] += r.Probability
+		cumulative := sums[from]
+		if total.sum > 1+exactly {
+			if cumulative > 1+exactly && !total.roundsToOne() {
+				return nil, &sim.ParamError{Path: "params.routes", Row: i + 1, Reason: fmt.Sprintf(
+					"the probabilities of the routes from %q add up to %.10g: lower them to a total of at most 1", r.From, total.sum)}
+			}
+			cumulative /= total.sum
 		}
-		n.exits[from] = append(n.exits[from], exit{index[r.To], sums[from]})
+		n.exits[from] = append(n.exits[from], exit{index[r.To], cumulative})
 	}
 	return n, nil
 }
 
-func badRoute(i int, format string, args ...any) error {
-	return &sim.ParamError{Path: "params.routes", Row: i + 1, Reason: fmt.Sprintf(format, args...)}
+const (
+	// exactly is the tolerance within which probabilities add up to 1 as they are.
+	exactly = 1e-9
+	// negligible is the difference from 1 that needs no warning.
+	negligible = 1e-6
+)
+
+// total adds up the routes from one station.
+type total struct {
+	sum float64
+	// routes counts those above 0, and decimals is the most that any probability has.
+	routes, decimals int
+	lastRow          int
+}
+
+func addUp(routes []Route) map[string]total {
+	totals := map[string]total{}
+	for i, r := range routes {
+		t := totals[r.From]
+		_, fraction, _ := strings.Cut(strconv.FormatFloat(r.Probability, 'f', -1, 64), ".")
+		t.sum, t.decimals, t.lastRow = t.sum+r.Probability, max(t.decimals, len(fraction)), i+1
+		if r.Probability > 0 {
+			t.routes++
+		}
+		totals[r.From] = t
+	}
+	return totals
+}
+
+// roundsToOne reports whether the probabilities may have added up to 1 before they were rounded.
+// Nobody rounds them to fewer than two decimals.
+func (t total) roundsToOne() bool {
+	rounding := float64(t.routes) / 2 / math.Pow10(max(t.decimals, 2))
+	return math.Abs(t.sum-1) < max(rounding-exactly, negligible)
+}
+
+// Warnings implements sim.Warner.
+func (p *Params) Warnings() (warnings []sim.ParamError) {
+	totals := addUp(p.Routes)
+	for i, r := range p.Routes {
+		t := totals[r.From]
+		if t.lastRow != i+1 || math.Abs(t.sum-1) < negligible || !t.roundsToOne() {
+			continue
+		}
+		effect := "they are scaled to a total of 1"
+		if t.sum < 1 {
+			effect = "the other customers leave"
+		}
+		warnings = append(warnings, sim.ParamError{Path: "params.routes", Row: i + 1, Reason: fmt.Sprintf(
+			"the probabilities of the routes from %q add up to %.10g, and %s; if they are rounded, give more digits", r.From, t.sum, effect)})
+	}
+	return warnings
 }
 
 // next draws the station that a customer visits next; ok is false if the customer leaves.

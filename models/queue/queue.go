@@ -5,10 +5,10 @@ import "github.com/simnode/simnode/sim"
 
 // Params are the parameters of the model.
 type Params struct {
-	Arrivals float64      `param:"arrival_rate" default:"0.8 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" doc:"without a stations table: rate of arrivals"`
-	Service  sim.Duration `param:"service" default:"1 s" above:"0 s" doc:"without a stations table: mean service time"`
-	Servers  int          `param:"servers" default:"1" min:"1" doc:"without a stations table: number of servers"`
-	Patience sim.Duration `param:"patience" default:"0 s" min:"0 s" doc:"without a stations table: mean time until a waiting customer gives up; 0 means never"`
+	Arrivals float64      `param:"arrival_rate" default:"0.8 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" unless:"stations" doc:"without a stations table: rate of arrivals"`
+	Service  sim.Duration `param:"service" default:"1 s" above:"0 s" unless:"stations" doc:"without a stations table: mean service time"`
+	Servers  int          `param:"servers" default:"1" min:"1" unless:"stations" doc:"without a stations table: number of servers"`
+	Patience sim.Duration `param:"patience" default:"0 s" min:"0 s" unless:"stations" doc:"without a stations table: mean time until a waiting customer gives up; 0 means never"`
 	Stations []Station    `param:"stations" table:"yes" default:"" doc:"the stations of a network"`
 	Routes   []Route      `param:"routes" table:"yes" default:"" doc:"where customers go after service; the rest leave"`
 	Traffic  float64      `param:"traffic" default:"1" min:"0" max:"100" doc:"scale factor of every arrival rate"`

@@ -1,0 +1,99 @@
+package scenario
+
+import (
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Groups: date, hours and minutes, seconds, zone.
+var datePattern = regexp.MustCompile(
+	`^(\d{4}-\d\d-\d\d)(?:[T ](\d\d?:\d\d)(:\d\d(?:[.,]\d{1,9})?)? ?(Z|UTC|[-+]\d\d(?::?\d\d)?)?)?$`)
+
+// parseDate reads an ISO 8601 date with an optional time. Without an offset it is taken as UTC, so
+// that the machine's time zone cannot reach a result.
+func parseDate(text string) (time.Time, bool) {
+	if len(text) < len(time.DateOnly) || text[4] != '-' {
+		return time.Time{}, false
+	}
+	g := datePattern.FindStringSubmatch(text)
+	if g == nil {
+		return time.Time{}, false
+	}
+	clock, zone := "00:00:00", "+0000"
+	if g[2] != "" {
+		clock = g[2] + g[3]
+		if g[3] == "" {
+			clock += ":00"
+		}
+	}
+	if strings.ContainsAny(g[4], "+-") {
+		zone = (strings.ReplaceAll(g[4], ":", "") + "00")[:len(zone)]
+	}
+	t, err := time.ParseInLocation(time.DateTime+"-0700", g[1]+" "+clock+zone, time.UTC)
+	return t, err == nil
+}
+
+func formatDate(t time.Time) string {
+	if _, offset := t.Zone(); offset != 0 {
+		return t.Format("2006-01-02 15:04:05Z07:00")
+	}
+	return t.Format(time.DateTime)
+}
+
+func midnight(t time.Time) time.Time {
+	return time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, t.Location())
+}
+
+// calendar ties dates to simulated time.
+type calendar struct {
+	// start is the date at time 0, if known. It is given if the scenario has the key start, and
+	// otherwise assumed from the first table with dates.
+	start        time.Time
+	known, given bool
+}
+
+// forgetAssumed is called before tables are read again.
+func (c *calendar) forgetAssumed() { c.known = c.given }
+
+// since converts a date, which was written as text, to the time since the start.
+func (c *calendar) since(date time.Time, text string) (sim.Duration, *fault) {
+	d := sim.Duration(date.Sub(c.start)) // Sub saturates at sim.Forever.
+	switch {
+	case d < 0:
+		return 0, faultf("set start in the scenario to an earlier date",
+			"%s is before the start of the run, %s", quote(text), formatDate(c.start))
+	case d == sim.Forever:
+		return 0, faultf("", "%s is beyond the largest simulated time (292 years)", quote(text))
+	}
+	return d, nil
+}
+
+func (l *loader) readStart() {
+	e := l.root.get("start")
+	if e == nil {
+		return
+	}
+	text, ok := l.text(e, "start")
+	start, valid := parseDate(text)
+	if ok && !valid {
+		l.add(e.value.at, "start", faultf(`expected an ISO date such as "2024-01-31" or "2024-01-31 06:00"`,
+			"%s is not a date", quote(text)))
+	}
+	l.calendar = calendar{start, valid, valid}
+}
+
+// parseEnd reads the end as a duration, or as a date.
+func (l *loader) parseEnd(text string) (sim.Duration, *fault) {
+	date, ok := parseDate(text)
+	switch {
+	case !ok:
+		return parseDuration(text)
+	case !l.calendar.given:
+		return 0, faultf("add start with the date at time 0, or give a duration such as \"1 d\"",
+			"%s is a date, but the scenario has no start", quote(text))
+	}
+	return l.calendar.since(date, text)
+}

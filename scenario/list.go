@@ -1,0 +1,108 @@
+package scenario
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Spaces may stand inside one value, as in "50 100" and "1 h 30 min". In other programs they
+// separate the elements of a list.
+
+// listDoubt says how much a valid value looks like several.
+type listDoubt uint8
+
+const (
+	oneValue listDoubt = iota
+	perhapsSeveral
+	probablySeveral
+)
+
+// durationTerm matches a number and its unit, and captures the unit.
+var durationTerm = regexp.MustCompile(`[\d.]+ *(\pL+)`)
+
+func (f *field) listDoubt(text string) listDoubt {
+	// Typographic spaces separate thousands only.
+	if text = strings.TrimSpace(text); !f.numeric() || !strings.Contains(text, " ") {
+		return oneValue
+	}
+	if _, fault := f.measure.parse(text, false); fault != nil {
+		return oneValue
+	}
+	if terms := durationTerm.FindAllStringSubmatch(text, -1); f.measure.dimension == duration && len(terms) > 1 {
+		return termsDoubt(text, terms)
+	}
+	n := newNumeral(text)
+	groups := strings.Split(n.body, " ")[1:]
+	padded := func(group string) bool { return group[0] == '0' }
+	switch {
+	case len(groups) == 0, !strings.Contains(text, n.body):
+		return oneValue
+	case !slices.ContainsFunc(groups, padded):
+		return probablySeveral
+	case len(groups) > 2 && slices.ContainsFunc(groups[1:], func(g string) bool { return !padded(g) }):
+		return perhapsSeveral // 100 000 200 000
+	}
+	return oneValue
+}
+
+// termsDoubt rates a duration of several terms. Nobody writes one whose units do not fall.
+func termsDoubt(text string, terms [][]string) listDoubt {
+	previous := sim.Forever
+	for _, term := range terms {
+		unit, err := sim.ParseDuration("1 " + term[1])
+		if err != nil {
+			return oneValue
+		}
+		if unit >= previous {
+			return probablySeveral
+		}
+		previous = unit
+	}
+	if strings.Contains(text, terms[0][0]+" ") {
+		return perhapsSeveral
+	}
+	return oneValue
+}
+
+// checkElementSpaces reports an element of a list that looks like several. It is refused if the list has no
+// commas at all, except in a bundle: a stored run must resume with the values that it began with.
+func (l *loader) checkElementSpaces(f *field, path string, items []*node, i int) {
+	n, alone := items[i], len(items) == 1
+	switch doubt := f.listDoubt(n.text); {
+	case doubt == probablySeveral && alone && !l.fromBundle():
+		l.add(n.at, path, faultf("separate values with commas, or write one value without spaces",
+			"%s is ambiguous: it may be one value or several", quote(n.text)))
+	case doubt == probablySeveral, doubt == perhapsSeveral && alone:
+		l.warn(n.at, path, f.readAsOne(n.text, "separate values with commas"))
+	}
+}
+
+// checkValueSpaces warns of a single value that looks like several. A scenario may well say 3 600 s,
+// but on a command line that may be an attempt to vary a parameter.
+func (l *loader) checkValueSpaces(f *field, path string, n *node) {
+	sum := len(durationTerm.FindAllString(n.text, 2)) > 1
+	if (sum || n.at.file == setFlag) && f.listDoubt(n.text) == probablySeveral {
+		l.warn(n.at, path, f.readAsOne(n.text, "to try several values, use sweep --vary with commas"))
+	}
+}
+
+func (f *field) readAsOne(text, help string) *fault {
+	one, _ := plainNumber(text)
+	if d, fault := parseDuration(text); f.measure.dimension == duration && fault == nil {
+		one = d.String()
+	}
+	return faultf(fmt.Sprintf("%s; if one value is meant, write %s", help, one), "%s is read as one value", quote(text))
+}
+
+// fromBundle reports whether the scenario was accepted once before, when it was packed.
+func (l *loader) fromBundle() bool {
+	switch unkept(l.files).(type) {
+	case *unpacked, packedScenario:
+		return true
+	}
+	return false
+}

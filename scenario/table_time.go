@@ -1,0 +1,175 @@
+package scenario
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// findDates marks the duration columns that hold nothing but dates. If the scenario has no start,
+// it assumes midnight before the earliest of them.
+func (t *tableReader) findDates() {
+	var earliest time.Time
+	var first *column
+	for _, c := range t.columns {
+		if c.at < 0 || c.measure.dimension != duration {
+			continue
+		}
+		if date, ok := t.earliestDate(c); ok {
+			c.dated = true
+			if first == nil || date.Before(earliest) {
+				first, earliest = c, date
+			}
+		}
+	}
+	if first == nil || t.calendar.given {
+		return
+	}
+	if !t.calendar.known {
+		t.calendar.start, t.calendar.known = midnight(earliest), true
+	}
+	t.warn(t.header[first.at], first.name, faultf("set start in the scenario to the date at time 0",
+		"dates are read as the time since %s", formatDate(t.calendar.start)))
+}
+
+// earliestDate returns false unless the column has dates and no other values.
+func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
+	for row := range t.rows {
+		text := strings.TrimSpace(c.in(row).text)
+		if c.lacks(text) {
+			continue
+		}
+		date, ok := parseDate(text)
+		if !ok && !datePattern.MatchString(text) {
+			return earliest, false
+		}
+		if ok && (!found || date.Before(earliest)) {
+			earliest, found = date, true
+		}
+	}
+	return earliest, found
+}
+
+// date reads a cell of a column of dates.
+func (t *tableReader) date(c *column, text string) (reflect.Value, *fault) {
+	date, ok := parseDate(text)
+	if !ok {
+		return reflect.Value{}, faultf("write year, month and day in this order", "%s is not a date", quote(text))
+	}
+	d, fault := t.calendar.since(date, text)
+	if fault != nil {
+		return reflect.Value{}, fault
+	}
+	return c.parse(d.String(), true)
+}
+
+// timeline is an undeclared column that holds the times of the rows, in a table whose rows the
+// model takes as consecutive steps; see the tag step.
+type timeline struct {
+	*column
+	// origin is time 0 if the cells are dates.
+	origin time.Time
+}
+
+// timeOf returns the time in a cell.
+func (tl timeline) timeOf(text string) (sim.Duration, bool) {
+	if tl.dated {
+		date, ok := parseDate(text)
+		return sim.Duration(date.Sub(tl.origin)), ok
+	}
+	v, fault := tl.number(cellNumeral(text), decimalPoint)
+	if fault != nil {
+		return 0, false
+	}
+	return sim.Duration(v.Int()), true
+}
+
+// findTimeline returns column i as a timeline if its heading or its first cell says that it is one.
+func (t *tableReader) findTimeline(i int) (timeline, bool) {
+	f := &field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: newMeasure("s")}
+	tl := timeline{column: &column{field: f, at: i}}
+	for _, word := range words(t.header[i].text) {
+		if u, ok := spelledUnit(word); ok && u.dimension == duration {
+			tl.unit = u.name
+		}
+	}
+	for row := range t.rows {
+		text := tl.in(row).text
+		date, dated := parseDate(text)
+		switch {
+		case dated && t.field.step < sim.Day && !strings.Contains(text, ":") && !t.hasTimeOfDay(tl.column):
+			return tl, false
+		case dated && t.calendar.known:
+			tl.dated, tl.origin = true, t.calendar.start
+		case dated:
+			tl.dated, tl.origin = true, midnight(date)
+		case cellNumeral(text).rest == "" && newMeasure(tl.unit).ticks() > t.field.step:
+			return tl, false // such as the number of the day, beside that of the hour
+		case cellNumeral(text).rest == "" && tl.unit == "":
+			return tl, false
+		}
+		_, ok := tl.timeOf(text)
+		return tl, ok
+	}
+	return tl, false
+}
+
+// hasTimeOfDay reports whether any cell of a column of dates has a time: some programs omit midnight.
+func (t *tableReader) hasTimeOfDay(c *column) bool {
+	for row := range t.rows {
+		if strings.Contains(c.in(row).text, ":") {
+			return true
+		}
+	}
+	return false
+}
+
+// checkTimelines compares the first unused column of times, if any, with the places of the rows.
+// It returns the columns that remain unused.
+func (t *tableReader) checkTimelines(unused []int) []int {
+	if t.field.step == 0 {
+		return unused
+	}
+	for k, i := range unused {
+		if tl, ok := t.findTimeline(i); ok {
+			t.checkTimeline(tl)
+			if tl.dated && !t.calendar.known {
+				t.calendar.start, t.calendar.known = tl.origin, true
+			}
+			return slices.Delete(unused, k, k+1)
+		}
+	}
+	return unused
+}
+
+// checkTimeline warns of the first row that the model takes for another time than its cell gives.
+// Times may begin at one step, as when hours are counted from 1, and may restart every day.
+func (t *tableReader) checkTimeline(tl timeline) {
+	step := t.field.step
+	var offset sim.Duration
+	n := 0
+	for row := range t.rows {
+		if n == len(t.lines) || int32(row[0].line) != t.lines[n] {
+			continue // a totals row
+		}
+		at := tl.in(row)
+		got, ok := tl.timeOf(at.text)
+		if n == 0 && got == step {
+			offset = step
+		}
+		taken := step.Mul(int64(n))
+		n++
+		if off := got - offset - taken; ok && (off == 0 || !tl.dated && got <= sim.Day && off%sim.Day == 0) {
+			continue
+		}
+		at.line = row[0].line
+		t.warn(at, "", faultf(fmt.Sprintf("give one row for every %v, in order and without gaps", step),
+			"the column %s is not used: this row says %s, but is taken for time %v because it is row %d",
+			quote(t.header[tl.at].text), quote(at.text), taken, n))
+		return
+	}
+}

@@ -1,0 +1,163 @@
+package scenario
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// maxNamedColumns bounds the unused columns that the warning of one table names.
+const maxNamedColumns = 40
+
+// notesPrefix begins the heading of a column that is unused on purpose.
+const notesPrefix = "_"
+
+// doubt is something that is warned of once, however often it occurs.
+type doubt struct {
+	first cell
+	count int
+}
+
+func (d *doubt) note(at cell) {
+	if d.count++; d.count == 1 {
+		d.first = at
+	}
+}
+
+func (t *tableReader) warn(at cell, name string, f *fault) {
+	path := t.path
+	if name != "" {
+		path = join(path, name)
+	}
+	t.report.warn(place{t.file, at.line, max(at.column, 1)}, path, f)
+}
+
+// warnOf reports a doubt at its first occurrence.
+func (t *tableReader) warnOf(d doubt, name string, f *fault) {
+	if d.count > 1 {
+		f.text += fmt.Sprintf(" (and %d more like it)", d.count-1)
+	}
+	t.warn(d.first, name, f)
+}
+
+// review warns of what was not used or was assumed in a table that has been read without problems.
+func (t *tableReader) review() {
+	if len(t.lines) == 0 {
+		t.warn(t.header[0], "", faultf("add the rows; was it exported with a filter on?",
+			"the table has a header but no rows, so nothing in it is used"))
+		return
+	}
+	for _, c := range t.columns {
+		if c.bare.count > 0 {
+			t.warnOf(c.bare, c.name, faultf(
+				fmt.Sprintf("write the unit in the cells or in the heading, as in %q", c.name+" ("+c.measure.name+")"),
+				"%s has no unit and is read in %s", quote(c.bare.first.text), c.measure.name))
+		}
+		if c.assumed.count > 0 {
+			t.warnOf(c.assumed, c.name, c.measure.assumption(c.assumed.first.text))
+		}
+	}
+	// In a table of one column, an empty line is an empty cell.
+	if t.gaps.count > 0 && (t.field.step > 0 || len(t.header) == 1) {
+		t.warnOf(t.gaps, "", faultf("fill in the missing value, or remove the line",
+			"this empty row is skipped, which moves the later rows up"))
+	}
+	t.warnOfColumns(t.checkTimelines(t.unusedColumns()))
+}
+
+// noteAssumptions remembers what was assumed to read v from a cell.
+func (c *column) noteAssumptions(at cell, v reflect.Value) {
+	if c.unitAssumed && magnitude(v) != 0 { // 0 is the same in every unit.
+		if _, rest := cutNumber("1" + cellNumeral(at.text).rest); rest == "" {
+			c.bare.note(at)
+		}
+	}
+	if c.clockUnit == "" && c.unit != "%" && c.measure.assumption(at.text) != nil {
+		c.assumed.note(at)
+	}
+}
+
+// impliesUnit reports whether the column's name leaves no doubt about the unit of a bare number, as
+// mw, range_km and latitude do.
+func (f *field) impliesUnit() bool {
+	if f.measure.dimension == plain || f.measure.compass != "" && f.measure.name != "rad" {
+		return true
+	}
+	list := words(f.name)
+	for i := range list {
+		ending := strings.Join(list[i:], "_")
+		if u, ok := spelledUnit(ending); ok && u.dimension == f.measure.dimension && u.ratio().Cmp(f.measure.ratio) == 0 ||
+			ending == strings.ToLower(f.measure.name) {
+			return true
+		}
+	}
+	return false
+}
+
+// unusedColumns returns the indexes of the columns that the model does not declare, without notes
+// and without those that have neither a heading nor values.
+func (t *tableReader) unusedColumns() []int {
+	var unused []int
+	for i, h := range t.header {
+		declared := slices.ContainsFunc(t.columns, func(c *column) bool { return c.at == i })
+		if !declared && !strings.HasPrefix(h.text, notesPrefix) && (h.text != "" || t.hasValues[i]) {
+			unused = append(unused, i)
+		}
+	}
+	return unused
+}
+
+// warnOfColumns names unused columns: alone if they resemble a missing one, and the others together.
+func (t *tableReader) warnOfColumns(unused []int) {
+	var missing []string
+	for _, c := range t.columns {
+		if c.at >= 0 {
+			continue
+		}
+		k := slices.IndexFunc(unused, func(i int) bool { return c.recalls(t.header[i].text) })
+		if k < 0 {
+			missing = append(missing, c.name)
+			continue
+		}
+		h := t.header[unused[k]]
+		t.warn(h, "", faultf(fmt.Sprintf("did you mean %q? without that column, its default is used", c.name),
+			"the column %s is not used", quote(h.text)))
+		unused = slices.Delete(unused, k, k+1)
+	}
+	if len(unused) == 0 {
+		return
+	}
+	var names []string
+	for _, i := range unused[:min(len(unused), maxNamedColumns)] {
+		name := quote(t.header[i].text)
+		if t.header[i].text == "" {
+			name = fmt.Sprintf("%d (no heading)", i+1)
+		}
+		names = append(names, name)
+	}
+	if more := len(unused) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	text, help := "the column %s is not used", "begin a heading with "+notesPrefix+" to keep its column as notes"
+	if len(unused) > 1 {
+		text = "the columns %s are not used"
+	}
+	if len(missing) > 0 {
+		help = "optional columns that are missing and take their defaults: " + strings.Join(missing, ", ") + "; " + help
+	}
+	t.warn(t.header[unused[0]], "", faultf(help, text, strings.Join(names, ", ")))
+}
+
+// recalls is looser than resembles, which can refuse a table: one word in common is enough.
+func (f *field) recalls(heading string) bool {
+	if heading == "" || len(heading) > maxHeading {
+		return false
+	}
+	for _, word := range words(f.name) {
+		if len(word) > 2 && hasWord(heading, inflections(word)...) {
+			return true
+		}
+	}
+	return f.resembles(heading) || nearest(fold(heading), []string{fold(f.name)}) != ""
+}

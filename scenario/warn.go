@@ -1,0 +1,159 @@
+package scenario
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// maxWarnings bounds how many warnings are listed; the others are counted.
+	maxWarnings = 50
+	// maxReviewed bounds the values of one factor that are reviewed for warnings.
+	maxReviewed = 32
+)
+
+// warn notes input that is accepted, but is not used or may be misread.
+func (r *report) warn(at place, field string, f *fault) {
+	r.warnings = append(r.warnings, newWarning(at, field, f))
+}
+
+// newWarning names a varied parameter by its own path, so that its warnings are not listed twice.
+func newWarning(at place, field string, f *fault) Problem {
+	return newProblem(at, strings.TrimPrefix(field, "sweep.vary."), f)
+}
+
+// warningLines returns distinct warnings in order of file, line and column.
+func warningLines(warnings []Problem) []string {
+	var lines []string
+	seen := map[Problem]bool{}
+	for _, w := range slices.SortedStableFunc(slices.Values(warnings), comparePlaces) {
+		if !seen[w] {
+			seen[w], lines = true, append(lines, oneLine(w.String()))
+		}
+	}
+	if more := len(lines) - maxWarnings; more > 0 {
+		return append(lines[:maxWarnings], fmt.Sprintf("and %d more warnings", more))
+	}
+	return lines
+}
+
+// runWarnings returns the warnings of a scenario that has been read without problems.
+func (l *loader) runWarnings() []string {
+	return warningLines(slices.Concat(l.warnings, l.unused(), l.modelWarnings()))
+}
+
+// unused names the parameters and columns that were given, but whose conditions do not hold.
+func (l *loader) unused() (warnings []Problem) {
+	for _, f := range l.fields {
+		path := join("params", f.name)
+		if e := l.root.present("params").get(f.name); e != nil {
+			if why := l.whyUnused(f); why != "" {
+				warnings = append(warnings, newWarning(e.at, path, faultf("remove it", "not used, because %s", why)))
+				continue
+			}
+		}
+		if t := l.tables[f.name]; t != nil {
+			for _, c := range f.columns {
+				at, given := t.headings[c.name]
+				if why := l.whyUnused(c); given && why != "" {
+					warnings = append(warnings, newWarning(at, join(path, c.name),
+						faultf("remove it", "the column is not used, because %s", why)))
+				}
+			}
+		}
+	}
+	return warnings
+}
+
+// modelWarnings asks the parameters for their own warnings; see sim.Warner.
+func (l *loader) modelWarnings() (warnings []Problem) {
+	w, ok := l.params.(sim.Warner)
+	if !ok {
+		return nil
+	}
+	defer func() {
+		if r := recover(); r != nil {
+			warnings = append(warnings, newWarning(l.place("model"), "model",
+				faultf(modelsFault, "its Warnings method panicked: %s (at %s)", shorten(fmt.Sprint(r)), panicLine())))
+		}
+	}()
+	for _, p := range w.Warnings() {
+		warnings = append(warnings, newWarning(l.rowPlace(&p, l.place(p.Path)), p.Path, faultf("", "%s", shorten(p.Reason))))
+	}
+	return warnings
+}
+
+// sweepWarnings returns the warnings of a sweep whose first point l has read. A fixed parameter is
+// unused if no reviewed point uses it. A varied one is named as soon as one point does not, since
+// the results would then suggest that it does not matter.
+func (l *loader) sweepWarnings() []string {
+	warnings := slices.Clone(l.warnings)
+	unused := l.unused()
+	for point := range l.reviewedPoints {
+		here := point.unused()
+		unused = slices.DeleteFunc(unused, func(w Problem) bool {
+			return !slices.ContainsFunc(here, func(h Problem) bool { return h.Field == w.Field })
+		})
+		varied := slices.DeleteFunc(here, func(w Problem) bool {
+			return !slices.ContainsFunc(l.factors, func(f *factor) bool { return within(f.Path, w.Field) })
+		})
+		warnings = slices.Concat(warnings, varied, point.modelWarnings())
+	}
+	return warningLines(append(warnings, unused...))
+}
+
+// reviewedPoints yields the first and last point of a sweep, and the first with each parameter in
+// turn moved over its values. Points with problems are left for their runs to report.
+func (l *loader) reviewedPoints(yield func(*loader) bool) {
+	first := l.levels(0)
+	try := func(levels []level) bool {
+		point := l.movedTo(levels)
+		point.params, point.tables, point.spellings = l.shallowParams(), maps.Clone(l.tables), spellings{}
+		for i, f := range l.factors {
+			if f.param != nil && levels[i].Text != first[i].Text {
+				delete(point.tables, f.param.name)
+				point.rereadParam(f.param)
+			}
+		}
+		return point.count > 0 || yield(point)
+	}
+	if !try(first) || !try(l.levels(l.points-1)) {
+		return
+	}
+	for _, f := range l.factors {
+		for k := 1; f.param != nil && k < min(f.size, maxReviewed); k++ {
+			levels := slices.Clone(first)
+			for i, g := range l.factors {
+				if g.axis == f.axis {
+					levels[i] = g.level(k)
+				}
+			}
+			if !try(levels) {
+				return
+			}
+		}
+	}
+}
+
+// shallowParams returns a copy of the parameters that shares their lists and tables.
+func (l *loader) shallowParams() any {
+	params := reflect.New(reflect.TypeOf(l.params).Elem())
+	params.Elem().Set(reflect.ValueOf(l.params).Elem())
+	return params.Interface()
+}
+
+// rereadParam reads a parameter again after its value in the tree has changed.
+func (l *loader) rereadParam(f *field) {
+	to := l.valueOf(f)
+	to.SetZero()
+	l.readParam(f, l.section("params").get(f.name), to)
+}
+
+func (l *loader) valueOf(f *field) reflect.Value {
+	return reflect.ValueOf(l.params).Elem().Field(f.index)
+}

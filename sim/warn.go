@@ -1,0 +1,29 @@
+package sim
+
+import "fmt"
+
+// Warner is implemented by a parameter struct that can tell when valid input is probably not what
+// the user meant. The warnings are shown with their place in the scenario or table, and the run
+// proceeds. For a parameter that is ignored in some configurations, use the tags needs and unless.
+//
+// Warnings is called before setup, and in a sweep for some of the points. It must not change the
+// parameters, and must allow for values that setup will refuse.
+type Warner interface {
+	Warnings() []ParamError
+}
+
+// NameError is a ParamError of a name that refers to nothing. The scenario package suggests the
+// known name that is spelled most like it.
+type NameError struct {
+	ParamError
+	Name  string
+	Known []string
+}
+
+// Unwrap returns the ParamError.
+func (e *NameError) Unwrap() error { return &e.ParamError }
+
+// UnknownName makes a NameError. Row is the row of a table (the first data row is 1), or 0.
+func UnknownName(path string, row int, name string, known []string, format string, args ...any) error {
+	return &NameError{ParamError{path, row, fmt.Sprintf(format, args...)}, name, known}
+}
