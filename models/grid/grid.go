@@ -97,8 +97,9 @@ func setup(b *sim.Builder, p *Params) error {
 		heartbeat:  sim.DefineEvent[int](b, "heartbeat", sim.Planned),
 		shed:       sim.DefineEvent[float64](b, "shed", sim.Planned),
 	}
-	m.defineSeries(b)
-	m.addOperator(b)
+	operator := m.newOperator()
+	m.defineSeries(b, len(operator.Islands))
+	m.addOperator(b, operator)
 	m.addBuses(b)
 	m.addLines(b)
 	m.addUnits(b)
@@ -107,7 +108,7 @@ func setup(b *sim.Builder, p *Params) error {
 	return m.addFaults(b)
 }
 
-func (m *model) defineSeries(b *sim.Builder) {
+func (m *model) defineSeries(b *sim.Builder, islands int) {
 	var names []string
 	var installed watts
 	for i, bus := range m.buses {
@@ -125,8 +126,7 @@ func (m *model) defineSeries(b *sim.Builder) {
 	}
 	b.Plot("Load that is not served", "unserved", "shed")
 	if len(m.Lines) > 0 {
-		count := len(m.findIslands(make([]bool, len(m.Lines))))
-		m.islands = sim.DefineGauge(b, "islands", "", "connected parts of the network", float64(count))
+		m.islands = sim.DefineGauge(b, "islands", "", "connected parts of the network", float64(islands))
 	}
 	if m.Heartbeat > 0 {
 		m.lost = sim.DefineGauge(b, "agents_lost", "", "agents that are marked as lost", 0)

@@ -119,24 +119,3 @@ func unknownName(table string, i int, what, name, known string, index map[string
 	return sim.UnknownName("params."+table, i+1, name, slices.Sorted(maps.Keys(index)),
 		"unknown %s %q: use a name from params.%s", what, name, known)
 }
-
-// findIslands returns the buses of each part of the network that stays connected without the open lines.
-func (n *network) findIslands(open []bool) (islands [][]int) {
-	seen := make([]bool, len(n.buses))
-	for first := range n.buses {
-		if seen[first] {
-			continue
-		}
-		seen[first] = true
-		island := []int{first}
-		for i := 0; i < len(island); i++ {
-			for _, l := range n.links[island[i]] {
-				if !open[l.line] && !seen[l.to] {
-					seen[l.to], island = true, append(island, l.to)
-				}
-			}
-		}
-		islands = append(islands, island)
-	}
-	return islands
-}

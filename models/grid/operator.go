@@ -5,8 +5,8 @@ import "github.com/simnode/simnode/sim"
 // The operator knows the system only through the messages of units, lines and agents.
 type operator struct {
 	Buses []busView
-	// Open is by line.
-	Open     []bool
+	Open  breakers
+	// Islands holds the buses of each island, in order of the lowest.
 	Islands  [][]int
 	Unserved watts
 }
@@ -21,12 +21,21 @@ type busView struct {
 	Lost   bool
 }
 
-func (m *model) addOperator(b *sim.Builder) {
-	s := operator{Open: make([]bool, len(m.Lines))}
-	s.Islands = m.findIslands(s.Open)
+func (m *model) newOperator() operator {
+	s := operator{Open: breakers{open: make([]bool, len(m.Lines)), islandOf: make([]*island, len(m.buses))}}
 	for _, w := range m.installed {
 		s.Buses = append(s.Buses, busView{Capacity: w})
 	}
+	for bus := range m.buses {
+		if s.Open.islandOf[bus] == nil {
+			s.Islands = append(s.Islands, m.formIsland(&s, bus, 1).buses)
+		}
+	}
+	s.Open.islandOf = nil
+	return s
+}
+
+func (m *model) addOperator(b *sim.Builder, s operator) {
 	kind := sim.DefineKind[operator](b, "operator", "forms islands, orders load shedding and watches the agents")
 	sim.Draw(kind, sim.Style[operator]{
 		Label: func(sim.EntityID, *operator) string { return "operator" },
@@ -67,7 +76,7 @@ func (m *model) onHour(c *sim.Context, s *operator, _ sim.None) {
 	if c.Now()%sim.Time(sim.Day) == 0 {
 		m.demand.Observe(c, m.dailyPeak(c.Now()))
 	}
-	m.balance(c, s)
+	m.balance(c, s, s.Unserved)
 	c.Again(sim.Hour)
 }
 
@@ -76,30 +85,44 @@ func (m *model) onUnitStatus(c *sim.Context, s *operator, u unit) {
 	if u.Down {
 		change = -change
 	}
-	s.Buses[m.unitBus[u.Row]].Capacity += change
+	bus := m.unitBus[u.Row]
+	is := m.islandsByBus(s)[bus]
+	s.Buses[bus].Capacity += change
+	is.capacity += change
 	m.capacity.Add(c, change.mw())
-	m.balance(c, s)
+	m.balance(c, s, s.Unserved, is)
 }
 
 func (m *model) onLineStatus(c *sim.Context, s *operator, l lineStatus) {
-	before := len(s.Islands)
-	s.Open[l.Row] = l.Open
-	s.Islands = m.findIslands(s.Open)
+	old, formed := m.switchLine(s, l)
 	switch {
-	case len(s.Islands) > before:
+	case len(formed) > len(old):
 		m.note(c, islanded, l.Row)
 		c.Logf("without line %s the network is in %d islands", m.Lines[l.Row].Name, len(s.Islands))
-	case len(s.Islands) < before:
+	case len(formed) < len(old):
 		m.note(c, rejoined, l.Row)
 	}
 	m.islands.Set(c, float64(len(s.Islands)))
-	m.balance(c, s)
+	unserved := s.Unserved
+	for _, is := range old {
+		unserved -= is.deficit
+	}
+	m.balance(c, s, unserved, formed...)
 }
 
-func (m *model) balance(c *sim.Context, s *operator) {
-	var unserved watts
-	for _, island := range s.Islands {
-		unserved += m.balanceIsland(c, s, island)
+// balance has the islands that have changed shed load, or all of them if the load has changed.
+// unserved is the sum of the islands' deficits so far.
+func (m *model) balance(c *sim.Context, s *operator, unserved watts, changed ...*island) {
+	islandOf := m.islandsByBus(s)
+	if load := m.loadAt(c.Now()); load != s.Open.load {
+		s.Open.load, unserved, changed = load, 0, nil
+		for _, buses := range s.Islands {
+			unserved += m.balanceIsland(c, s, islandOf[buses[0]])
+		}
+	}
+	for _, is := range changed {
+		unserved -= is.deficit
+		unserved += m.balanceIsland(c, s, is)
 	}
 	switch {
 	case unserved == s.Unserved:
@@ -115,18 +138,16 @@ func (m *model) balance(c *sim.Context, s *operator) {
 }
 
 // balanceIsland returns an island's deficit, and has its buses shed that in proportion to their load.
-func (m *model) balanceIsland(c *sim.Context, s *operator, island []int) watts {
-	var capacity watts
-	var shares float64
-	for _, bus := range island {
-		capacity += s.Buses[bus].Capacity
-		shares += m.buses[bus].Share
+func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
+	deficit := max(0, fromMW(s.Open.load*is.shares/m.shares)-is.capacity)
+	if is.balanced && deficit == is.deficit {
+		return deficit
 	}
-	deficit := max(0, fromMW(m.loadAt(c.Now())*shares/m.shares)-capacity)
-	for _, bus := range island {
+	is.deficit, is.balanced = deficit, true
+	for _, bus := range is.buses {
 		shed := 0.0
 		if deficit > 0 {
-			shed = deficit.mw() * m.buses[bus].Share / shares
+			shed = deficit.mw() * m.buses[bus].Share / is.shares
 		}
 		if shed != s.Buses[bus].Shed {
 			s.Buses[bus].Shed = shed

@@ -1,0 +1,116 @@
+package grid
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// island is a connected part of the network, with the sums that spare a pass over its buses each
+// time a unit fails or returns.
+type island struct {
+	// buses are in breadth-first order from the lowest. Shares are added in this order.
+	buses    []int
+	shares   float64
+	capacity watts
+	// deficit is what the buses were last ordered to shed; it is valid if balanced is set.
+	deficit  watts
+	balanced bool
+}
+
+// breakers holds which lines are open, and the islands that follow from that. Only the former is
+// saved; the islands are derived again when they are first needed.
+type breakers struct {
+	// open is by line.
+	open []bool
+	// islandOf is by bus, or nil.
+	islandOf []*island
+	// load is the system's load in MW when all islands were last balanced, or negative.
+	load float64
+}
+
+// AppendState implements sim.StateCodec. Its bytes are those of a []bool, as stored runs have them.
+func (b *breakers) AppendState(dst []byte) []byte {
+	for _, open := range b.open {
+		if open {
+			dst = append(dst, 1)
+		} else {
+			dst = append(dst, 0)
+		}
+	}
+	return dst
+}
+
+// LoadState implements sim.StateCodec.
+func (b *breakers) LoadState(data []byte) error {
+	*b = breakers{open: make([]bool, len(data))}
+	for i, open := range data {
+		b.open[i] = open != 0
+	}
+	return nil
+}
+
+func (b breakers) String() string { return fmt.Sprint(b.open) }
+
+// islandsByBus returns the island of each bus.
+func (m *model) islandsByBus(s *operator) []*island {
+	if s.Open.islandOf == nil {
+		s.Open.islandOf, s.Open.load = make([]*island, len(s.Buses)), -1
+		for _, buses := range s.Islands {
+			m.formIsland(s, buses[0], len(buses))
+		}
+	}
+	return s.Open.islandOf
+}
+
+// formIsland collects the buses that closed lines connect to first, none of which has an island.
+// size is a guess at their number.
+func (m *model) formIsland(s *operator, first, size int) *island {
+	is, islandOf := &island{}, s.Open.islandOf
+	buses := append(make([]int, 0, size), first)
+	islandOf[first] = is
+	for i := 0; i < len(buses); i++ {
+		bus := buses[i]
+		is.capacity += s.Buses[bus].Capacity
+		is.shares += m.buses[bus].Share
+		for _, l := range m.links[bus] {
+			if !s.Open.open[l.line] && islandOf[l.to] == nil {
+				islandOf[l.to], buses = is, append(buses, l.to)
+			}
+		}
+	}
+	if is.buses = buses; len(buses) < size {
+		is.buses = slices.Clone(buses) // A small island must not hold on to the room of a large one.
+	}
+	return is
+}
+
+// switchLine opens or closes a line, and replaces the islands at its ends. It returns the old and
+// the new ones, in the order of s.Islands.
+func (m *model) switchLine(s *operator, l lineStatus) (old, formed []*island) {
+	islandOf, line := m.islandsByBus(s), m.Lines[l.Row]
+	old = slices.Compact([]*island{islandOf[m.busIndex[line.From]], islandOf[m.busIndex[line.To]]})
+	s.Open.open[l.Row] = l.Open
+	var loose []int
+	for _, is := range old {
+		at := s.placeOf(is)
+		s.Islands, loose = slices.Delete(s.Islands, at, at+1), append(loose, is.buses...)
+	}
+	for _, bus := range loose {
+		islandOf[bus] = nil
+	}
+	for len(loose) > 0 {
+		is := m.formIsland(s, slices.Min(loose), len(loose))
+		s.Islands, formed = slices.Insert(s.Islands, s.placeOf(is), is.buses), append(formed, is)
+		loose = slices.DeleteFunc(loose, func(bus int) bool { return islandOf[bus] != nil })
+	}
+	return old, formed
+}
+
+// placeOf returns where an island is or belongs in s.Islands.
+func (s *operator) placeOf(is *island) int {
+	at, _ := slices.BinarySearchFunc(s.Islands, is.buses[0], func(buses []int, first int) int {
+		return cmp.Compare(buses[0], first)
+	})
+	return at
+}
