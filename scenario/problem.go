@@ -148,6 +148,14 @@ func nearest(word string, candidates []string) string {
 	return best
 }
 
+// nearestName is nearest among many candidates. Of equals it prefers those that begin like name.
+func nearestName(name string, candidates []string) string {
+	alike := slices.DeleteFunc(slices.Clone(candidates), func(c string) bool {
+		return c == "" || name == "" || !strings.EqualFold(c[:1], name[:1])
+	})
+	return nearest(name, append(alike, candidates...))
+}
+
 // editDistance counts insertions, deletions, changes and swaps of neighbours (optimal string
 // alignment; F. Damerau, "A technique for computer detection and correction of spelling errors",
 // 1964).

@@ -93,7 +93,7 @@ func (l *loader) setupProblems(err error) {
 func (l *loader) reason(err error, p *sim.ParamError) string {
 	var unknown *sim.NameError
 	if errors.As(err, &unknown) {
-		if near := nearest(unknown.Name, unknown.Known); near != "" {
+		if near := nearestName(unknown.Name, unknown.Known); near != "" {
 			return fmt.Sprintf("%s; did you mean %s?", p.Reason, quote(near))
 		}
 	}

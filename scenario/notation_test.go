@@ -1,0 +1,140 @@
+package scenario
+
+import (
+	"bytes"
+	"compress/gzip"
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+)
+
+func TestCoordinates(t *testing.T) {
+	for text, want := range map[string]float64{
+		"34.6 S": -34.6, "34.6°S": -34.6, "S34.6": -34.6, "s 34,6": -34.6, "34.6N": 34.6, "034.5 deg N": 34.5,
+		`34°36'S`: -34.6, `34° 36′ 18″ N`: 34.605, `34°36'18"S`: -34.605, `34°35'60"`: 0, "34 36 18 S": -34.605,
+		"-0°30'": -0.5, "34:36:18": 34.605, "N34°36.3'": 34.605, "08-09-00N": 8.15, `34°36'09,0''S`: -34.6025,
+		// 0 stands for a refusal.
+		"34.6 W": 0, "-34.6 S": 0, "N 34.6 S": 0, "34.5°30'": 0, "3436S": 0, "34 36": 0,
+	} {
+		lines, p := loadDepot(t, "params: {vans: t.csv}", "name;lat\na;"+text)
+		if want == 0 && len(lines) == 1 && strings.HasPrefix(lines[0], "refused") {
+			continue
+		}
+		if len(lines) > 0 || p.Vans[0].Lat != want {
+			t.Errorf("%s: got %v, %q; want %v", text, p.Vans, lines, want)
+		}
+	}
+}
+
+func TestClockTimes(t *testing.T) {
+	for text, want := range map[string]string{
+		"1:30:00": "1h30m", "01:30": "1h30m", "1:30 min": "1m30s", "100:00:00.5": "4d4h0.5s", "08:09": "8h9m",
+		"12:15 AM": "15m", "12:15 pm": "12h15m", "8:30 p.m.": "20h30m", "2 days 01:00:00": "2d1h",
+		"PT1H30M": "1h30m", "P1DT0.5S": "1d0.5s",
+		"1:60": "", "13:00 pm": "", "P1M": "", "PT": "", "1:30:00 min": "", "9999999999:00": "",
+	} {
+		d, fault := parseDuration(text)
+		if wanted, _ := sim.ParseDuration(want); d != wanted || (fault != nil) != (want == "") {
+			t.Errorf("%s: got %v, %v; want %s", text, d, fault, want)
+		}
+	}
+}
+
+func TestTablesInOtherNotations(t *testing.T) {
+	for table, want := range map[string]string{
+		"name,load,gain\na,12.5%,-3 %":                                    "[{a 0s 0s 1 0 0 0.125 -0.03}]",
+		"name;load (%);gain_pct\na;12,5;7":                                "[{a 0s 0s 1 0 0 0.125 0.07}]",
+		"name,service (min),DUE_H\na,1:30,1:30":                           "[{a 1m30s 1h30m 1 0 0 0 0}]",
+		"name,due\na,2024-03-02\nb,2024-03-01T06:00":                      "[{a 0s 1d 1 0 0 0 0} {b 0s 6h 1 0 0 0 0}]",
+		"name,service,due\na,2024-03-01 23:00:30Z,2024-03-02T02:00+02:00": "[{a 23h30s 1d 1 0 0 0 0}]",
+	} {
+		if lines, p := loadDepot(t, "params: {vans: t.csv}", table); fmt.Sprint(p.Vans) != want {
+			t.Errorf("%q: got %v, %q", table, p.Vans, lines)
+		}
+	}
+	if _, p := loadDepot(t, "params: {demand: t.csv}", "factor\r\n0,5371\r\n1\r\n1,250\r\n"); fmt.Sprint(p.Demand) != "[{0.5371} {1} {1.25}]" {
+		t.Errorf("one column with decimal commas: got %v", p.Demand)
+	}
+}
+
+func TestDatesCountFromTheStart(t *testing.T) {
+	o, p := depot(t, "start: 2024-02-28 12:00\nend: 2024-03-02\nparams: {vans: t.csv}", "name,due\na,2024-03-01")
+	s, err := Load("s.yaml", o)
+	if err != nil || len(s.Warnings) > 0 || p.Vans[0].Due != 36*sim.Hour || s.Program.End != sim.Time(60*sim.Hour) {
+		t.Fatalf("got %v, %v", p.Vans, err)
+	}
+	for text, want := range map[string]string{
+		"start: 2024-03-02\nparams: {vans: t.csv}": `t.csv:2:3: .*before the start`,
+		"start: 2024-02-30":                        `start: "2024-02-30" is not a date`,
+		"end: 2024-03-02":                          `has no start`,
+	} {
+		got, _ := loadDepot(t, text, "name,due\na,2024-03-01")
+		wantLines(t, text, got, "^refused: .*"+want)
+	}
+}
+
+func gzipped(t *testing.T, text string) string {
+	var b bytes.Buffer
+	z := gzip.NewWriter(&b)
+	if _, err := z.Write([]byte(text)); err != nil || z.Close() != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func TestGzipTables(t *testing.T) {
+	whole := gzipped(t, "name\na\n") + gzipped(t, "b\n")
+	if lines, p := loadDepot(t, "params: {vans: t.csv}", whole); len(lines) > 0 || len(p.Vans) != 2 {
+		t.Errorf("got %v, %q", p.Vans, lines)
+	}
+	lines, _ := loadDepot(t, "params: {vans: t.csv}", whole[:len(whole)-3])
+	wantLines(t, "cut short", lines, `^refused: t.csv.*gzip file is damaged`)
+}
+
+func TestLargeTablesAreRefusedUnread(t *testing.T) {
+	bomb := strings.Repeat(gzipped(t, strings.Repeat("a\n", 1<<19)), maxTable>>20+1)
+	for _, table := range []string{"", bomb} {
+		o, _ := depot(t, "params: {vans: t.csv}", table)
+		if table == "" {
+			if err := os.Truncate("t.csv", maxTable+1); err != nil {
+				t.Fatal(err)
+			}
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, err := Pack("s.yaml", o)
+		runtime.ReadMemStats(&after)
+		wantLines(t, "large", []string{fmt.Sprint(err)}, `larger than 256 MB`)
+		if used := after.TotalAlloc - before.TotalAlloc; used > maxTable/8 {
+			t.Errorf("the refusal took %d MB", used>>20)
+		}
+	}
+}
+
+// FuzzNotations: any cell ends in a value or a problem, and in warnings of one line.
+func FuzzNotations(f *testing.F) {
+	for _, seed := range []string{`34°36'18"S`, "N 1,5", "1:30", "2 d 1:30:00 pm", "PT1,5H", "50 %", "2024-01-01T00:00+01", "50 100", "1 h 1 h"} {
+		f.Add(seed)
+	}
+	fields, err := paramFields(sim.Define(sim.Model{}, func(*sim.Builder, *depotParams) error { return nil }))
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		var r report
+		for _, c := range fields[0].columns {
+			c.listDoubt(text)
+			newTableReader(fields[0], "vans", "t.csv", strings.NewReader("name\t"+c.name+"\na\t"+text), &r).read()
+		}
+		newTableReader(fields[1], "demand", "t.csv", strings.NewReader("factor\thour\n1\t"+text+"\n1\t"+text), &r).read()
+		for _, w := range r.warnings {
+			if w.Line < 1 || w.Column < 1 || strings.Contains(w.String(), "\n") {
+				t.Errorf("warning %q", w)
+			}
+		}
+	})
+}
