@@ -35,6 +35,11 @@ type Result struct {
 	Events, Digest uint64
 	// Results are as in summary.json.
 	Results json.RawMessage
+	// Infinite has the sign of each result that is infinite, and so null in Results. Its keys are
+	// such as queues.2.wait.
+	Infinite map[string]int
+	// Warnings are those of node.Outcome.
+	Warnings []string
 	// Series has the statistics by name; it is empty with Options.Split.
 	Series map[string]sim.Stats
 }
@@ -57,7 +62,8 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 		r.Series[s.Name] = recorder.Stats(i)
 	}
 	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p.Model) }}
-	r.Results, _, err = summary.Results(out.Final(m))
+	r.Warnings = out.Warnings
+	r.Results, r.Infinite, err = summary.ResultsAndInfinities(out.Final(m))
 	return r, cmp.Or(m.err, err)
 }
 

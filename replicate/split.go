@@ -105,6 +105,9 @@ func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed u
 	if err != nil {
 		return path{}, err
 	}
+	if len(s.result.Warnings) == 0 { // one trial's stand for all
+		s.result.Warnings = out.Warnings
+	}
 	s.result.Events += out.Events
 	s.result.Digest = sim.Digest(s.result.Digest, out.Digest, uint64(out.End))
 	return path{from.seed, from.antithetic, peak, image}, nil

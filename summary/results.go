@@ -9,6 +9,8 @@ import (
 	"math"
 	"reflect"
 	"strings"
+
+	"github.com/simnode/simnode/sim"
 )
 
 // maxWarnings is how many non-finite results are named.
@@ -20,6 +22,18 @@ const maxWarnings = 100
 // To leave struct tags, embedding and the like to encoding/json, two copies of the results are encoded,
 // with different digits standing in for such numbers. The nulls go where the two texts differ.
 func encodeResults(results map[string]any) (data json.RawMessage, warnings []string, err error) {
+	return new(nuller).encode(results)
+}
+
+// ResultsAndInfinities is Results for a sweep. In place of warnings it returns the sign of each
+// infinite result, by a name such as queues.2.wait.
+func ResultsAndInfinities(f *sim.Final) (data json.RawMessage, signs map[string]int, err error) {
+	n := new(nuller)
+	data, _, err = askResults(f, n.encode)
+	return data, n.signs, err
+}
+
+func (n *nuller) encode(results map[string]any) (data json.RawMessage, warnings []string, err error) {
 	if results == nil {
 		return json.RawMessage("{}"), nil, nil
 	}
@@ -38,9 +52,10 @@ func encodeResults(results map[string]any) (data json.RawMessage, warnings []str
 	if len(marked) != len(other) {
 		return nil, nil, errors.New("they differ each time they are encoded")
 	}
-	n := nuller{dec: json.NewDecoder(bytes.NewReader(marked)), marked: marked, other: other}
+	n.dec, n.marked, n.other = json.NewDecoder(bytes.NewReader(marked)), marked, other
+	n.signs = map[string]int{}
 	n.dec.UseNumber()
-	if err := n.value(""); err != nil {
+	if err := n.value("", ""); err != nil {
 		return nil, nil, err
 	}
 	if n.unnamed > 0 {
@@ -161,17 +176,18 @@ type nuller struct {
 	copied             int
 	warnings           []string
 	unnamed            uint64
+	signs              map[string]int
 }
 
-// value reads the next value, whose path is such as .queues[2].wait.
-func (n *nuller) value(path string) error {
+// value reads the next value, whose path is such as .queues[2].wait, or dotted .queues.2.wait.
+func (n *nuller) value(path, dotted string) error {
 	from := int(n.dec.InputOffset())
 	token, err := n.dec.Token()
 	if err != nil {
 		return err
 	}
 	if opening, ok := token.(json.Delim); ok {
-		return n.members(path, opening)
+		return n.members(path, dotted, opening)
 	}
 	to := int(n.dec.InputOffset())
 	if bytes.Equal(n.marked[from:to], n.other[from:to]) {
@@ -179,6 +195,9 @@ func (n *nuller) value(path string) error {
 	}
 	from = to - len(bytes.TrimLeft(n.marked[from:to], ":, \n"))
 	n.out, n.copied = append(append(n.out, n.marked[n.copied:from]...), "null"...), to
+	if sign := map[string]int{"+Inf": 1, "-Inf": -1}[nameOf(token)]; sign != 0 {
+		n.signs[strings.TrimPrefix(dotted, ".")] = sign
+	}
 	if len(n.warnings) == maxWarnings {
 		n.unnamed++
 		return nil
@@ -188,17 +207,18 @@ func (n *nuller) value(path string) error {
 }
 
 // members reads the rest of an array or object.
-func (n *nuller) members(path string, opening json.Delim) error {
+func (n *nuller) members(path, dotted string, opening json.Delim) error {
 	for i := 0; n.dec.More(); i++ {
-		step := fmt.Sprintf("[%d]", i)
+		step, dottedStep := fmt.Sprintf("[%d]", i), fmt.Sprint(".", i)
 		if opening == '{' {
 			key, err := n.dec.Token()
 			if err != nil {
 				return err
 			}
 			step = fmt.Sprint(".", key)
+			dottedStep = step
 		}
-		if err := n.value(path + step); err != nil {
+		if err := n.value(path+step, dotted+dottedStep); err != nil {
 			return err
 		}
 	}

@@ -146,6 +146,12 @@ func WriteFile(dir, name string, data []byte) error {
 
 // Results asks the model for its results and encodes them as Summary.Results and Summary.Warnings.
 func Results(f *sim.Final) (encoded json.RawMessage, warnings []string, err error) {
+	return askResults(f, encodeResults)
+}
+
+type resultEncoder func(map[string]any) (json.RawMessage, []string, error)
+
+func askResults(f *sim.Final, encode resultEncoder) (encoded json.RawMessage, warnings []string, err error) {
 	var results map[string]any
 	err = askModel(f, "results", func() (err error) {
 		results, err = f.Program.Results(f)
@@ -154,7 +160,7 @@ func Results(f *sim.Final) (encoded json.RawMessage, warnings []string, err erro
 	if err != nil {
 		return nil, nil, err
 	}
-	if encoded, warnings, err = encodeResults(results); err != nil {
+	if encoded, warnings, err = encode(results); err != nil {
 		return nil, nil, fmt.Errorf("model %s: its results cannot be written as JSON: %w", f.Program.Model.Name, err)
 	}
 	return encoded, warnings, nil
