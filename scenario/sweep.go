@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -27,6 +28,8 @@ type Sweep struct {
 	Skip    bool
 	Retries int
 	Split   *Split
+	// Timeout is the wall time after which a run fails; 0 means no limit.
+	Timeout time.Duration
 }
 
 // Target is the half-width that the interval of an output must reach. Either Relative or Absolute is set.
@@ -71,6 +74,7 @@ func (l *loader) readSweep() {
 		l.checkOutputs()
 	}
 	l.readOnError(keys.OnError)
+	l.sweep.Timeout = time.Duration(keys.Timeout)
 	l.readSplit(n.present("split"))
 	l.readDesign(n, keys.Points)
 }

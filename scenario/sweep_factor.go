@@ -26,6 +26,14 @@ type Value struct {
 	Number float64
 }
 
+// Plain returns the value as the user gave it, without the quotation marks that Text may need.
+func (v Value) Plain() string {
+	if text, err := strconv.Unquote(v.Text); err == nil {
+		return text
+	}
+	return v.Text
+}
+
 // factor is a Factor with its values: a list or a span.
 type factor struct {
 	Factor

@@ -9,17 +9,18 @@ import (
 // The plain keys of the sweep section are declared like a model's parameters, for both the loader and the schema.
 type (
 	sweepKeys struct {
-		Replications int      `min:"1" max:"1000000000" doc:"Runs per point; default 30"`
-		Design       string   `enum:"grid,latin,sobol" doc:"How points are placed; default grid."`
-		Points       int      `min:"1" max:"100000000" doc:"Size of a latin or sobol design"`
-		Common       bool     `doc:"Use the same seeds at every point."`
-		Antithetic   bool     `doc:"Run replications in antithetic pairs."`
-		Fewest       int      `min:"2" max:"1000000000" doc:"Minimum runs per point with until; default 30"`
-		Most         int      `min:"2" max:"1000000000" doc:"Maximum runs per point with until; default 100000"`
-		Round        int      `min:"1" max:"1000000000" doc:"Runs between checks of precision; default 100"`
-		Confidence   float64  `above:"0" doc:"Level of the intervals shown, such as 0.95"`
-		Outputs      []string `doc:"Outputs to keep; default all."`
-		OnError      string   `param:"on_error" doc:"stop (the default), skip or retry(N)."`
+		Replications int          `min:"1" max:"1000000000" doc:"Runs per point; default 30"`
+		Design       string       `enum:"grid,latin,sobol" doc:"How points are placed; default grid."`
+		Points       int          `min:"1" max:"100000000" doc:"Size of a latin or sobol design"`
+		Common       bool         `doc:"Use the same seeds at every point."`
+		Antithetic   bool         `doc:"Run replications in antithetic pairs."`
+		Fewest       int          `min:"2" max:"1000000000" doc:"Minimum runs per point with until; default 30"`
+		Most         int          `min:"2" max:"1000000000" doc:"Maximum runs per point with until; default 100000"`
+		Round        int          `min:"1" max:"1000000000" doc:"Runs between checks of precision; default 100"`
+		Confidence   float64      `above:"0" doc:"Level of the intervals shown, such as 0.95"`
+		Outputs      []string     `doc:"Outputs to keep; default all."`
+		OnError      string       `param:"on_error" doc:"stop (the default), skip or retry(N)."`
+		Timeout      sim.Duration `min:"0" doc:"Wall time after which a run fails; default 0 s, no limit"`
 	}
 	targetKeys struct {
 		Output     string  `doc:"The output whose interval is checked."`
