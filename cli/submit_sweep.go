@@ -48,14 +48,20 @@ func (e *env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *runFl
 
 // printSweep prints the summary of a sweep that has ended with the progress last.
 func (e *env) printSweep(ctx context.Context, job *session.Job, last session.Progress, format, out string) error {
-	switch {
-	case last.Phase == control.Failed:
-		return errors.New(summary.Printable(last.Reason))
-	case last.Reason != "":
+	s, err := job.SweepResults(ctx, out)
+	if last.Reason != "" || last.Phase == control.Failed { // it has partial results, or none
+		if err == nil {
+			err = s.Print(e.stdout, format)
+		}
+		if told, ok := errors.AsType[*api.Error](err); err != nil && (!ok || told.Kind != api.NotFound) {
+			e.notify(err.Error())
+		}
+		if last.Phase == control.Failed {
+			return errors.New(summary.Printable(last.Reason))
+		}
 		e.notify(phaseText(job.ID, last))
 		return errInterrupted
 	}
-	s, err := job.SweepResults(ctx, out)
 	if err != nil {
 		return err
 	}

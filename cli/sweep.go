@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -15,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/server"
@@ -78,6 +81,9 @@ func (e *env) loadSweep(cmd *cobra.Command, f *sweepFlags, file string) (*sweep.
 		return nil, usage.Errorf("the design has %s points and at least %s runs: check it with sweep plan, and add --yes to run it",
 			summary.Group(uint64(s.Template.Points)), summary.Group(uint64(s.Template.Points*s.Fewest)))
 	}
+	for _, warning := range s.Template.Warnings {
+		fmt.Fprintf(e.stderr, "warning: %s\n", summary.OneLine(warning))
+	}
 	return s, nil
 }
 
@@ -107,6 +113,7 @@ func (e *env) sweepCommand() *cobra.Command {
 say. Writes a table of all runs, means with confidence intervals, and a report.
 
 Each run is stored when it ends. After Ctrl-C or a crash, the same command continues with the missing runs.
+A sweep that is stopped, or ended by a failed run, writes its results so far and marks them as partial.
 Results do not depend on --workers, --regions, --part or interruptions.
 
 Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a part failed,
@@ -200,9 +207,15 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 	p, o := e.newProgress(f.quiet), f.options
 	o.Out = cmp.Or(o.Out, filepath.Join("out", session.ScenarioName(s.Spec.Name)+"-sweep"))
 	var last sweep.Progress
+	if o.Brief = true; f.format.text == "json" {
+		o.JSON = afterProgress{p, e.stdout}
+	}
+	hint := sync.OnceFunc(func() { p.say(slowHint(s, last.Timing)) })
 	o.Workers, o.Regions, o.Notify = f.workers.n, f.regions.n, p.say
 	o.Progress = func(now sweep.Progress) {
-		last = now
+		if last = now; now.Timing.Slow() && now.Timing.Finished > 0 && s.Timeout == 0 && !f.quiet {
+			hint()
+		}
 		p.showSweep(s, now)
 	}
 	result, err := run(ctx, o)
@@ -210,6 +223,14 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 	runs := fmt.Sprintf("%s runs", summary.Group(uint64(last.Done)))
 	if last.Reused > 0 {
 		runs += fmt.Sprintf(" (%s already stored)", summary.Group(uint64(last.Reused)))
+	}
+	if result != nil && f.format.text != "json" {
+		printed := result.Print(e.stdout, f.format.text)
+		if files := strings.Join(append(sweep.Files(), asrun.Scenario), ", "); printed == nil {
+			took := time.Since(p.made).Round(10 * time.Millisecond)
+			_, printed = fmt.Fprintf(e.stdout, "\n%s in %v; %s has %s\n", runs, took, o.Out, files)
+		}
+		err = cmp.Or(err, printed)
 	}
 	switch {
 	case err != nil && ctx.Err() != nil:
@@ -228,14 +249,27 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 	case result == nil:
 		_, err = fmt.Fprintf(e.stdout, "part %v is done: %s, %d failed; when all are, use %s sweep merge %s\n", o.Part, runs, last.Failed, e.program, usage.Quote(o.Out))
 		return err
+	case result.Failed == result.Runs:
+		return errors.New("every run failed")
 	}
-	if err = result.Print(e.stdout, f.format.text); err == nil && f.format.text != "json" {
-		_, err = fmt.Fprintf(e.stdout, "\n%s in %v; %s has %s\n", runs, time.Since(p.made).Round(10*time.Millisecond), o.Out, strings.Join(sweep.Files(), ", "))
-	}
-	if err == nil && result.Failed == result.Runs {
-		err = errors.New("every run failed")
-	}
-	return err
+	return nil
+}
+
+// afterProgress is a writer that first takes the progress bar away.
+type afterProgress struct {
+	progress *progress
+	to       io.Writer
+}
+
+func (w afterProgress) Write(data []byte) (int, error) {
+	w.progress.close()
+	return w.to.Write(data)
+}
+
+// slowHint says how to look into a slow run, and how to keep it from holding up the sweep.
+func slowHint(s *sweep.Sweep, t sweep.Timing) string {
+	return fmt.Sprintf("%v; repeat it with: %s\nto make such runs fail and continue past them, "+
+		"add --set sweep.timeout=DURATION --set sweep.on_error=skip", t, s.Command(t.Point, t.Replication))
 }
 
 // showSweep shows a sweep's progress if it is time to.

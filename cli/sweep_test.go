@@ -90,6 +90,9 @@ func TestSweepCommands(t *testing.T) {
 		{"sweep s.yaml --only 1:0", BadUsage, "from 0 to 0"},
 		{"sweep s.yaml --set params.mode=panic", Failed, "repeat it with: simnode run s.yaml --set params.mode=panic --seed "},
 		{"sweep s.yaml --set params.mode=panic --set sweep.on_error=skip", Failed, "every run failed"},
+		{"sweep s.yaml --set params.mode=panic --workers 1 -o json", Failed, `"partial": true`},
+		{"sweep s.yaml --set sweep.timeout=-1s", BadUsage, "sweep.timeout"},
+		{"sweep s.yaml --set sweep.timeout=0s --replications 1", Done, "1 runs"},
 		{"sweep plan s.yaml --vary params.entities=1,2 -o json", Done, `"runs": 60`},
 		{"validate varied.yaml", Done, "end 1s"},
 		{"sweep merge a", BadUsage, "no part"},
@@ -105,6 +108,21 @@ func TestSweepCommands(t *testing.T) {
 		r := simnode(t.Context(), strings.Fields(c.args)...)
 		if r.code != c.code || !strings.Contains(r.stdout+r.stderr, c.want) || c.code == BadUsage && strings.Count(r.stderr, "\n") != 1 {
 			t.Errorf("%s: exit %d: %s%s", c.args, r.code, r.stdout, r.stderr)
+		}
+	}
+}
+
+func TestSweepWarnsOfUnusedInput(t *testing.T) {
+	t.Parallel()
+	dir := folder(t, map[string]string{
+		"s.csv":  "name,service,arrival_rate\ndesk,5 min,10 1/h\n",
+		"q.yaml": "model: queue\nend: 1 h\nparams: {stations: s.csv}\nsweep: {replications: 1, vary: {params.servers: [1, 2]}}\n",
+	})
+	file, out := filepath.Join(dir, "q.yaml"), filepath.Join(dir, "o")
+	for _, args := range [][]string{{"sweep", "plan", file}, {"sweep", file, "--out", out, "--no-progress"}} {
+		r := simnode(t.Context(), args...)
+		if r.code != Done || strings.Count(r.stderr, "warning: ") != 1 || !strings.Contains(r.stderr, "params.servers") {
+			t.Errorf("%v: %+v", args, r)
 		}
 	}
 }

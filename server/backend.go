@@ -349,7 +349,7 @@ func (b backend) changed(ctx context.Context, job *control.Job, news <-chan stru
 
 // Move implements api.Backend.
 func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
-	if b.Steer(ctx, id, to) {
+	if b.Steer(ctx, id, to) || to == control.Stopping && b.stopSweep(ctx, id) {
 		return nil
 	}
 	_, err := b.order(ctx, control.Command{Move: &control.Move{Job: id, To: to}})
@@ -494,8 +494,9 @@ func (n *Node) serve(ctx context.Context, q *question) (*answer, error) {
 		done, err := n.adopt(ctx, q.From, q.Job)
 		return &answer{Adopted: done}, err
 	case askBlock:
-		rows, err := n.takeBlock(ctx, q.Job, q.Block)
-		return &answer{Data: rows}, err
+		return n.takeBlock(ctx, q.Job, q.Block)
+	case askStopSweep:
+		return n.sweeper.serveStop(q.Job), nil
 	case askFile:
 		data, err := n.store.read(q.Job, q.File, q.Offset)
 		return &answer{Data: data}, err

@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/view"
 )
 
@@ -52,6 +53,8 @@ const (
 	askGlance   = "glance"
 	askPart     = "part"
 	askChunks   = "chunks"
+	// askStopSweep goes to the leader, which ends the sweep with its results so far.
+	askStopSweep = "stop-sweep"
 	// askCancel withdraws the askView with the same ID. It has no answer.
 	askCancel = "cancel"
 )
@@ -105,6 +108,8 @@ type answer struct {
 	Progress *progress `json:"progress,omitempty"`
 	Result   *result   `json:"result,omitempty"`
 	Data     []byte    `json:"data,omitempty"`
+	// Timing is that of a sweep's runs on the node.
+	Timing sweep.Timing `json:"timing,omitzero"`
 	// Lines of a log, and the number of the last one.
 	Lines []api.LogLine `json:"lines,omitempty"`
 	After uint64        `json:"after,omitempty"`

@@ -30,7 +30,14 @@ const (
 	sweepTick = 50 * time.Millisecond
 	// parallelPoints is how many points are in progress at least, which leaves work for nodes that join later.
 	parallelPoints = 256
+	// stopWait is how long a stop waits for the sweep to write its results and end. Another stop
+	// after stopGrace ends it without them.
+	stopWait  = 2 * time.Second
+	stopGrace = time.Minute
 )
+
+// errSweepStopped is the reason of a sweep that has ended with partial results after a stop.
+var errSweepStopped = errors.New("stopped by a user")
 
 // sweeper drives sweeps while this node leads.
 type sweeper struct {
@@ -46,6 +53,8 @@ type sweepRun struct {
 	*dispatcher
 	drive *sweep.Drive
 	began time.Time
+	// stop ends the drive, and returns when it was first called.
+	stop func() time.Time
 }
 
 func newSweeper(n *Node) *sweeper {
@@ -109,10 +118,16 @@ func (w *sweeper) conduct(ctx context.Context, job *control.Job) {
 	if errors.As(err, new(*sweep.Failure)) {
 		err = fmt.Errorf("%w\nto continue past failures, submit it with --set sweep.on_error=skip", err)
 	}
-	if err != nil {
+	stopped := errors.Is(err, errSweepStopped)
+	if stopped {
+		end.Reason = err.Error()
+	} else if err != nil {
 		end.Phase, end.Reason = control.Failed, fmt.Sprintf("%.8000s", err)
 	}
-	for w.drain.started() && sleep(ctx, sweepTick) { // the results would leave with this node
+	for !stopped && w.drain.started() && sleep(ctx, sweepTick) { // the results would leave with this node
+	}
+	if stopped && w.drain.started() { // the next leader would know nothing of the stop
+		end.Result = nil
 	}
 	if ctx.Err() == nil && w.order(ctx, control.Command{End: end}) == nil {
 		w.log.Info("sweep ended", "job", job.ID, "phase", end.Phase)
@@ -120,6 +135,7 @@ func (w *sweeper) conduct(ctx context.Context, job *control.Job) {
 }
 
 // complete runs the missing replications, writes the results and returns what the log is to hold of them.
+// After a stop or a failed run, it returns partial results along with the error.
 func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error) {
 	s, err := session.UnpackSweep(w.bundle(job.Bundle), w.config.Models)
 	if err != nil {
@@ -136,27 +152,62 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 		return nil, fmt.Errorf("restoring finished runs from the cluster log: %w", err)
 	}
 	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job)
-	drive := &sweep.Drive{Sweep: s, Ledger: ledger, Runner: d.run, Parallel: max(parallelPoints, 2*d.allWorkers())}
-	run := &sweepRun{d, drive, time.Now()}
+	drive := &sweep.Drive{Sweep: s, Ledger: ledger, Runner: d.run, Parallel: max(parallelPoints, 2*d.allWorkers()), Brief: true}
+	driving, cancel := context.WithCancelCause(ctx)
+	run := &sweepRun{d, drive, time.Now(), sync.OnceValue(func() time.Time {
+		cancel(errSweepStopped)
+		return time.Now()
+	})}
 	w.current.Store(run)
 
 	var group sync.WaitGroup
 	defer group.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	group.Go(func() { d.employ(ctx) })
+	defer cancel(nil)
+	group.Go(func() { d.employ(driving) })
 	group.Go(func() {
-		err := ledger.replicate(ctx, func(batch []byte) error {
-			return w.order(ctx, control.Command{Sweep: &control.Sweep{Job: job.ID, Rows: batch}})
+		err := ledger.replicate(driving, func(batch []byte) error {
+			return w.order(driving, control.Command{Sweep: &control.Sweep{Job: job.ID, Rows: batch}})
 		})
-		if ctx.Err() == nil {
+		if driving.Err() == nil {
 			w.log.Warn("further runs are kept on this node only; a new coordinator would repeat them", "job", job.ID, "reason", err)
 		}
 	})
-	if err := drive.Run(ctx); err != nil {
+	if err = drive.Run(driving); err == nil {
+		return run.writeResults(ctx)
+	}
+	cancel(err)
+	if err = context.Cause(driving); ctx.Err() != nil || drive.Progress().Done == 0 ||
+		!errors.Is(err, errSweepStopped) && !errors.As(err, new(*sweep.Failure)) {
 		return nil, err
 	}
-	return run.writeResults(ctx)
+	partial, unwritten := run.writeResults(ctx)
+	if unwritten != nil {
+		w.log.Warn("the results so far cannot be written", "job", job.ID, "error", unwritten)
+	}
+	return partial, err
+}
+
+// stopSweep has the leader end a sweep with its results so far, and reports whether it does. If
+// not, the caller stops the job through the log, which discards its runs.
+func (b backend) stopSweep(ctx context.Context, id string) bool {
+	if job := b.job(id); job == nil || !job.Spec.Sweep {
+		return false
+	}
+	if a, err := b.askLeader(ctx, question{Ask: askStopSweep, Job: id}); err != nil || !a.Steered {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, stopWait)
+	defer cancel()
+	live, release := b.whileLive(ctx, id)
+	defer release()
+	<-live.Done()
+	return true
+}
+
+// serveStop stops the sweep that this node drives. The answer says whether it is about to end.
+func (w *sweeper) serveStop(id string) *answer {
+	r := w.current.Load()
+	return &answer{Steered: r != nil && r.job.ID == id && time.Since(r.stop()) < stopGrace}
 }
 
 func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
@@ -173,8 +224,15 @@ func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
 	if began := r.machine.beganAt(r.job.ID); began > 0 {
 		res.Wall = max(res.Wall, time.Since(time.UnixMilli(began)))
 	}
-	res.Sweep.Status = summary.Group(uint64(s.Runs)) + " runs"
-	if text, err := summary.Encode(s); err == nil && len(text) < largestInLog/2 { // or clients read the file
+	if res.Sweep.Status = summary.Group(uint64(s.Runs)) + " runs"; s.Partial {
+		res.Sweep.Status += " (partial results)"
+	}
+	path := filepath.Join(dir, summary.File)
+	if info, err := os.Stat(path); err == nil && info.Size() < largestInLog/2 { // or clients read the file
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
 		res.Summary = string(text)
 	}
 	if res.Files, err = r.store.files(r.job.ID, nil); err != nil {
@@ -188,6 +246,7 @@ func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
 
 func (r *sweepRun) progress() *progress {
 	p, left, rate := r.drive.Progress(), "?", 0.0
+	p.Timing = r.timing()
 	if ran := p.Done - p.Reused; ran > 0 {
 		each := time.Since(r.began).Seconds() / float64(ran)
 		left = (time.Duration(min(each*float64(p.Left), 1e9)) * time.Second).String()

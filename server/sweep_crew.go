@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/control"
@@ -36,6 +37,8 @@ type crew struct {
 	lease   *time.Timer
 	todo    chan runKey
 	rows    chan []byte
+	// pool is nil until the sweep has been opened.
+	pool atomic.Pointer[sweep.Pool]
 	// held counts the replications whose rows have not been sent.
 	held int
 }
@@ -47,8 +50,8 @@ type crews struct {
 	group   sync.WaitGroup
 }
 
-// takeBlock answers a block with rows in JSON.
-func (n *Node) takeBlock(ctx context.Context, id string, b block) ([]byte, error) {
+// takeBlock answers a block with rows in JSON, and the timing of the node's runs.
+func (n *Node) takeBlock(ctx context.Context, id string, b block) (*answer, error) {
 	job := n.machine.state.Load().Job(id)
 	if job == nil && n.catchUp(ctx) == nil {
 		job = n.machine.state.Load().Job(id)
@@ -69,7 +72,12 @@ func (n *Node) takeBlock(ctx context.Context, id string, b block) ([]byte, error
 	if c == nil || c.id != b.Crew {
 		return nil, errors.New("its workers were restarted")
 	}
-	return c.exchange(ctx, b.Runs)
+	rows, err := c.exchange(ctx, b.Runs)
+	a := &answer{Data: rows}
+	if pool := c.pool.Load(); pool != nil {
+		a.Timing = pool.Timing()
+	}
+	return a, err
 }
 
 func (n *Node) startCrew(job *control.Job, id string) *crew {
@@ -86,6 +94,7 @@ func (n *Node) startCrew(job *control.Job, id string) *crew {
 		}
 		pool := s.NewPool(c.workers, job.Spec.Regions)
 		defer pool.Close()
+		c.pool.Store(pool)
 		var group sync.WaitGroup
 		for range c.workers {
 			group.Go(func() { c.end(c.work(pool)) })

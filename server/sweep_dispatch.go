@@ -37,10 +37,15 @@ type dispatcher struct {
 	queued chan struct{}
 	// problems has, by node, why its last request failed.
 	problems map[string]string
+	// timings has, by node, what its crew reported last.
+	timings map[string]sweep.Timing
 }
 
 func newDispatcher(n *Node, job *control.Job) *dispatcher {
-	return &dispatcher{Node: n, job: job, wanted: map[runKey]chan<- sweep.Row{}, queued: make(chan struct{}), problems: map[string]string{}}
+	return &dispatcher{
+		Node: n, job: job, wanted: map[runKey]chan<- sweep.Row{}, queued: make(chan struct{}),
+		problems: map[string]string{}, timings: map[string]sweep.Timing{},
+	}
 }
 
 // run is a sweep.Runner.
@@ -115,6 +120,7 @@ func (d *dispatcher) employ(ctx context.Context) {
 func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 	held, workers := map[runKey]bool{}, runsAtOnce(d.job, node.Workers)
 	defer d.takeBack(held)
+	defer d.noteTiming(node.Name, sweep.Timing{})
 	// Lately, workers were busy for so long to finish so many runs.
 	var busy, finished float64
 	for b := (block{Crew: rand.Text(), First: true}); ctx.Err() == nil; b.First = false {
@@ -129,6 +135,7 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		if err != nil {
 			return err
 		}
+		d.noteTiming(node.Name, a.Timing)
 		busy += float64(time.Since(began) * time.Duration(min(before, workers)))
 		if finished += float64(before - len(held)); finished > float64(8*workers) {
 			busy, finished = busy/2, finished/2
@@ -205,6 +212,22 @@ func (d *dispatcher) noteProblem(node, problem string) {
 		d.log.Warn("a node cannot work on the sweep; retrying", "job", d.job.ID, "node", node, "error", problem)
 	}
 	d.problems[node] = problem
+}
+
+func (d *dispatcher) noteTiming(node string, t sweep.Timing) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.timings[node] = t
+}
+
+// timing covers the runs of all nodes.
+func (d *dispatcher) timing() (all sweep.Timing) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, t := range d.timings {
+		all = all.Add(t)
+	}
+	return all
 }
 
 // trouble says what holds the sweep up, if anything does.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
@@ -173,6 +174,42 @@ func TestSweepSurvivesARestart(t *testing.T) {
 	})
 	testNode(t, "c", func(c *Config) { withTurnstile(c); c.Role, c.Join = control.Works, []string{a.Address()} })
 	g.finish(a)
+}
+
+// partial fetches the results of a sweep that has ended early.
+func (g *gatedSweep) partial() *sweep.Summary {
+	g.Helper()
+	dir := g.TempDir()
+	s, err := g.job.SweepResults(g.ctx, dir)
+	g.check(err)
+	_, err = os.Stat(filepath.Join(dir, asrun.Scenario))
+	if g.check(err); !s.Partial || s.Runs == 0 {
+		g.Errorf("results %+v", s)
+	}
+	return s
+}
+
+func TestStoppedSweepKeepsItsResults(t *testing.T) {
+	t.Parallel()
+	a := testNode(t, "a", func(c *Config) { withTurnstile(c); c.Role = control.Coordinates })
+	b := testNode(t, "b", func(c *Config) { withTurnstile(c); c.Role, c.Join = control.Works, []string{a.Address()} })
+	g := submitGated(t, b)
+	g.advance(a)
+	eventually(t, "the timing of the runs on b", func() bool {
+		timing := a.sweeper.current.Load().timing()
+		return timing.Finished > 0 && timing.Running > 0
+	})
+	g.check(g.job.Stop(g.ctx))
+	if p := wait(t, client(t, a), g.job.ID); p.Phase != control.Done || p.Reason != "stopped by a user" {
+		t.Errorf("stopped: %+v", p)
+	}
+	g.partial()
+
+	g = submitGated(t, b, "sweep.timeout=10ms", "sweep.on_error=stop")
+	wait(t, client(t, a), g.job.ID)
+	if f := g.partial().Failures; len(f) == 0 || !strings.Contains(f[0].Reason, "sweep.timeout") {
+		t.Errorf("failures %v", f)
+	}
 }
 
 func TestSweepIsAJob(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -123,7 +124,7 @@ func openOutput(ctx context.Context, where string) (output, error) {
 	if err != nil {
 		return output{}, err
 	}
-	if err := saved.RemoveResults(where); err != nil {
+	if err := cmp.Or(saved.RemoveResults(where), asrun.Remove(where)); err != nil {
 		return output{}, errors.Join(err, lock.Close())
 	}
 	return output{lock, func(name string, fill func(*os.File) error) error {
@@ -165,5 +166,6 @@ func writeComplete(path string, write func(*os.File) error) error {
 // plainName tells the names of files that a run writes from all others, such as paths.
 func plainName(name string) bool {
 	const signs = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_."
-	return name != "" && len(name) <= 200 && name[0] != '.' && strings.Trim(name, signs) == "" && saved.IsResult(name)
+	return name != "" && len(name) <= 200 && name[0] != '.' && strings.Trim(name, signs) == "" &&
+		(saved.IsResult(name) || asrun.Is(name))
 }

@@ -40,14 +40,18 @@ type Drive struct {
 	Part   Part
 	// Parallel is how many points are worked on at once: the number of workers keeps all of them busy.
 	Parallel int
+	// Brief is as in Options.
+	Brief bool
 
 	mu sync.Mutex
 	// counts are the replications that count, by point. columns tells of each output whether it is numeric.
 	counts  []int32
 	columns map[string]bool
 	active  map[int]*tally
-	// finished points have had finishedRuns rows.
-	finished, finishedRuns int
+	// unfinished marks the points at which Write has counted what a stopped Run has left.
+	unfinished map[int]bool
+	// finished points, and those in unfinished, have had runs rows, of which some have failed.
+	finished, runs, failed int
 	progress               Progress
 }
 
@@ -60,12 +64,15 @@ type Progress struct {
 	// Estimates are those of the earliest Point in progress that has any.
 	Point     int
 	Estimates map[string]Estimate
+	// Timing comes from the pools of workers; Drive.Progress leaves it empty.
+	Timing Timing
 }
 
 // Run returns when every point has all the rows that it needs. Under on_error stop, the error can be a *Failure.
 func (d *Drive) Run(ctx context.Context) error {
 	d.mu.Lock()
 	d.counts, d.columns, d.active = make([]int32, d.Sweep.Template.Points), map[string]bool{}, map[int]*tally{}
+	d.unfinished = map[int]bool{}
 	d.mu.Unlock()
 	group, inner := errgroup.WithContext(ctx)
 	group.SetLimit(max(d.Parallel, 1))
@@ -97,7 +104,13 @@ func (d *Drive) point(ctx context.Context, point int) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	delete(d.active, point)
-	d.counts[point], d.finished, d.finishedRuns = int32(n), d.finished+1, d.finishedRuns+t.n+t.failed
+	d.finished++
+	return d.settle(point, n, t)
+}
+
+// settle notes, with mu held, that the rows of a point before replication n count.
+func (d *Drive) settle(point, n int, t *tally) error {
+	d.counts[point], d.runs, d.failed = int32(n), d.runs+t.n+t.failed, d.failed+t.failed
 	for name, m := range t.outputs {
 		d.columns[name] = d.columns[name] || m.numeric
 	}
@@ -200,7 +213,7 @@ func (d *Drive) Progress() Progress {
 	defer d.mu.Unlock()
 	s, p := d.Sweep, d.progress
 	fewest, most := float64(s.Fewest)/float64(s.sharers(d.Part)), float64(s.Most)/float64(s.sharers(d.Part))
-	total := float64(d.finishedRuns)
+	total := float64(d.runs)
 	for _, point := range slices.Sorted(maps.Keys(d.active)) {
 		t := d.active[point]
 		needed := fewest
@@ -224,6 +237,7 @@ func (d *Drive) Progress() Progress {
 }
 
 // Status puts progress into a line, such as "1,200 runs, about 3,400 left (5s)  lole 9.41 [8.50, 10.32]".
+// A slow run takes the place of the estimates.
 func (s *Sweep) Status(p Progress, timeLeft string) string {
 	line := summary.Group(uint64(p.Done)) + " runs, "
 	if p.Failed > 0 {
@@ -233,6 +247,9 @@ func (s *Sweep) Status(p Progress, timeLeft string) string {
 		line += "about "
 	}
 	line += fmt.Sprintf("%s left (%s)", summary.Group(uint64(p.Left)), timeLeft)
+	if t := p.Timing; t.Slow() {
+		return line + "  " + t.String()
+	}
 	names := s.order(maps.Keys(p.Estimates))
 	if s.Template.Points > 1 && len(names) > 0 {
 		line += fmt.Sprintf("  point %d:", p.Point)

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -106,7 +105,7 @@ func (l *fileLedger) note(point, replication int, line span) {
 	}
 }
 
-// Read implements Ledger. Files have no order, so two rows of a replication are combined: success beats failure.
+// Read implements Ledger. Files have no order, so two rows of a replication are combined.
 func (l *fileLedger) Read(point, from, to int) (map[int]Row, error) {
 	var spans []span
 	l.mu.Lock()
@@ -125,11 +124,10 @@ func (l *fileLedger) Read(point, from, to int) (map[int]Row, error) {
 			if p, i, data, ok := decodeLine(line); !ok || p != point || i < from || i >= to || json.Unmarshal(data, &r) != nil || r.Replication != i || r.Point != p {
 				continue
 			}
-			if was, twice := rows[r.Replication]; twice && was.Outputs != nil {
-				maps.Copy(was.Outputs, r.Outputs)
-			} else if !twice || was.Error != "" || r.Error == "" {
-				rows[r.Replication] = r
+			if was, twice := rows[r.Replication]; twice {
+				r = was.combine(r)
 			}
+			rows[r.Replication] = r
 		}
 	}
 	return rows, nil

@@ -5,6 +5,7 @@ import (
 	_ "embed" // the page
 	"fmt"
 	"html/template"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -63,7 +64,8 @@ type section struct {
 
 // pointRow is an output at a point.
 type pointRow struct {
-	Index                 int
+	// Index is the place in Summary.Points, which is not the Point's number if they are partial.
+	Index, Point          int
 	Where, Mean, Interval string
 	Cells                 []pageCell
 	Imprecise             bool
@@ -107,16 +109,22 @@ func newPage(s *Summary) *page {
 	if len(s.Points) == 0 {
 		return p
 	}
-	p.Facts, p.Varied = p.facts(), s.varied()
-	// Every nth point would follow the pattern of a grid or a Sobol sequence.
-	n := pageCells / min(max(len(s.Outputs), 1), pageOutputs) / (10 + len(p.Varied))
-	p.sample = rand.New(rand.NewPCG(1, 1)).Perm(len(s.Points))[:min(n, pagePoints, len(s.Points))]
+	p.Facts, p.Varied, p.sample = p.facts(), s.varied(), s.sample()
 	for _, name := range s.Outputs[:min(len(s.Outputs), pageListed)] {
 		lowest, highest := p.extremes(name)
 		p.Overview = append(p.Overview, overview{name, p.row(name, lowest), p.row(name, highest)})
 	}
 	return p
 }
+
+// sample picks points at random. Every nth would follow the pattern of a grid or a Sobol sequence.
+func (s *Summary) sample() []int {
+	n := pageCells / min(max(len(s.Outputs), 1), pageOutputs) / (10 + len(s.Factors))
+	return rand.New(rand.NewPCG(1, 1)).Perm(len(s.Points))[:min(n, pagePoints, len(s.Points))]
+}
+
+// Mark follows the heading.
+func (p *page) Mark() string { return p.mark() }
 
 func (p *page) facts() []report.Fact {
 	fewest, most := p.Points[0].N, 0
@@ -171,8 +179,12 @@ func (p *page) extremes(name string) (lowest, highest int) {
 	return lowest, highest
 }
 
+// mean is NaN at a point that a brief summary leaves out.
 func (p *page) mean(name string, point int) float64 {
-	return float64(p.Points[point].Outputs[name].Mean)
+	if o := p.Points[point].Outputs[name]; o != nil {
+		return float64(o.Mean)
+	}
+	return math.NaN()
 }
 
 func (p *page) section(index int) *section {
@@ -183,10 +195,12 @@ func (p *page) section(index int) *section {
 	for _, i := range slices.Compact(shown) {
 		s.Rows = append(s.Rows, p.row(o.Name, i))
 	}
-	switch lowest, highest := s.at(o.Lowest.Index), s.at(o.Highest.Index); {
+	lowest, highest := s.at(o.Lowest.Index), s.at(o.Highest.Index)
+	higher := func(p Point) bool { return p.Outputs != nil && p.Outputs[o.Name].Max > lowest.Min }
+	switch {
 	case !finite(float64(lowest.Mean)):
 		s.Note = "There are too few values to estimate this output."
-	case !slices.ContainsFunc(p.Points, func(p Point) bool { return p.Outputs[o.Name].Max > lowest.Min }) && !highest.Proportion:
+	case !slices.ContainsFunc(p.Points, higher) && !highest.Proportion:
 		s.Note = "Every value of this output is " + o.Lowest.Mean + "."
 	default:
 		s.plot(lowest.Mean > 0 && highest.Mean > 1000*lowest.Mean)
@@ -199,10 +213,10 @@ func (s *section) at(point int) *Output { return s.Points[point].Outputs[s.Name]
 func (p *page) row(name string, index int) pointRow {
 	point := p.Points[index]
 	o := point.Outputs[name]
-	r := pointRow{Index: index, Where: report.Label(settings(index, p.Varied)), Mean: report.Number(float64(o.Mean)), Interval: "–",
+	r := pointRow{Index: index, Point: point.Point, Where: report.Label(settings(index, p.Varied)), Mean: report.Number(float64(o.Mean)), Interval: "–",
 		Imprecise: point.Precise != nil && !*point.Precise}
 	if len(p.Varied) > 2 {
-		r.Where = fmt.Sprint("point ", index)
+		r.Where = fmt.Sprint("point ", point.Point)
 	}
 	width := float64(o.Interval[1] - o.Interval[0])
 	if width > 0 {

@@ -50,7 +50,7 @@ func (s *Summary) factor(index int) factor {
 		v := p.Values[index]
 		if !from.Numeric {
 			if _, seen := categories[v.Text]; !seen {
-				categories[v.Text], f.axis.Names = len(f.axis.Names), append(f.axis.Names, v.Text)
+				categories[v.Text], f.axis.Names = len(f.axis.Names), append(f.axis.Names, v.Plain())
 			}
 			v.Number = float64(categories[v.Text])
 		}

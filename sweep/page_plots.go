@@ -29,7 +29,7 @@ func (s *section) plot(log bool) {
 	}
 	var detailed []int
 	for i := range s.Points {
-		if o := s.at(i); o.N > 1 && o.Histogram != nil {
+		if o := s.at(i); o != nil && o.N > 1 && o.Histogram != nil {
 			detailed = append(detailed, i)
 		}
 	}
@@ -82,7 +82,7 @@ func (s *section) boxes(y report.Axis) report.Chart {
 	if len(s.Points) > pagePoints { // their numbers need more room
 		rows = spread(s.Rows, pageBoxes/2)
 	}
-	x, name := report.Axis{Label: "point"}, strconv.Itoa
+	x, name := report.Axis{Label: "point"}, func(i int) string { return strconv.Itoa(s.Points[i].Point) }
 	if len(s.Varied) == 1 && len(rows) <= pageBoxes/2 {
 		x.Label, name = s.Varied[0].Name, s.Varied[0].text
 	}
@@ -104,7 +104,7 @@ func (s *section) boxes(y report.Axis) report.Chart {
 // detail returns a chart about one point.
 func (s *section) detail(title string, point int, marks []report.Mark) report.Chart {
 	if len(s.Points) > 1 {
-		title += fmt.Sprintf(" at point %d", point)
+		title += fmt.Sprintf(" at point %d", s.Points[point].Point)
 	}
 	return report.Chart{Title: title, Caption: settings(point, s.Varied), Curves: []report.Curve{{Marks: marks}}}
 }

@@ -24,12 +24,14 @@ import (
 //	RULE.sweep                     the Spec
 //	IofN.part                      which sweep part I of N has last worked on
 //	RULE-IofN.done                 empty; that part has stored all its rows, which stays true when it is started again
+//	RULE.results                   empty; any results in the place are of that sweep
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
 //
 // Parts can share a place. Rows of other sweeps are left alone and are of use again when those come back.
 const (
-	ledgerDir = "ledger"
-	header    = "simnode sweep, sha256 "
+	ledgerDir     = "ledger"
+	header        = "simnode sweep, sha256 "
+	resultsEnding = ".results"
 	// uploadEvery is how often new rows go to an object store.
 	uploadEvery = 5 * time.Second
 )
@@ -120,7 +122,7 @@ func (p *place) finish(ctx context.Context, rule string, part Part) error {
 // clear removes the ledgers of all sweeps.
 func (p *place) clear(ctx context.Context) error {
 	for name := range p.sizes {
-		if slices.Contains([]string{".rows", ".sweep", ".part", ".done"}, filepath.Ext(name)) {
+		if slices.Contains([]string{".rows", ".sweep", ".part", ".done", resultsEnding}, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {
 				return err
 			}

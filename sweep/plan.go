@@ -3,7 +3,10 @@ package sweep
 import (
 	"context"
 	"errors"
+	"maps"
 	"math"
+	"runtime"
+	"slices"
 	"time"
 )
 
@@ -22,7 +25,7 @@ type Plan struct {
 	Time     float64 `json:"time_s"`
 	MostTime float64 `json:"most_time_s"`
 	AtLeast  bool    `json:"at_least,omitempty"`
-	// Memory is that of all workers.
+	// Memory is that of all workers and of the process that writes the results.
 	Memory int64 `json:"memory_bytes"`
 }
 
@@ -34,7 +37,7 @@ func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*P
 	if len(s.Until) > 0 {
 		p.Round = s.Round
 	}
-	points := s.trialPoints()
+	points, outputs := s.trialPoints(), 0
 	for _, point := range points {
 		r, err := s.trial(ctx, point, o.Regions, patience)
 		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
@@ -44,10 +47,35 @@ func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*P
 		}
 		p.RunTime += r.Wall.Seconds() / float64(len(points))
 		p.Memory = max(p.Memory, r.Memory*int64(p.Workers))
+		names := slices.Collect(maps.Keys(r.Row.Outputs))
+		outputs = max(outputs, len(slices.DeleteFunc(names, func(name string) bool { return !s.shows(name) })))
+	}
+	if p.Memory > 0 {
+		p.Memory += s.ownMemory(min(outputs, maxOutputs))
 	}
 	p.Time = p.RunTime * math.Ceil(float64(p.Runs)/float64(p.Workers))
 	p.MostTime = p.RunTime * math.Ceil(float64(p.MostRuns)/float64(p.Workers))
 	return p, nil
+}
+
+// ownMemory estimates what the process that drives a sweep needs besides the executable, which it
+// shares with the workers. The sizes are measured, and include room for garbage.
+func (s *Sweep) ownMemory(outputs int) int64 {
+	const (
+		perPoint, perValue = 550, 100
+		perPageCell        = 350
+		// A row group of runs.parquet is in memory until it is full.
+		groupRows, fixedColumns, perRunCell = 1 << 16, 6, 40
+		perSampleValue                      = 16
+	)
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m) // covers the input files
+	points, factors := int64(s.Template.Points), int64(len(s.Template.Factors))
+	cells := min(min(points, pagePoints)*int64(min(outputs, pageOutputs))*(10+factors), pageCells)
+	rows := min(points*int64(s.Most), groupRows)
+	return int64(m.HeapInuse) + points*(perPoint+factors*perValue) + cells*perPageCell +
+		rows*(fixedColumns+factors+int64(outputs))*perRunCell +
+		int64(min(s.Most, maxSample)*outputs)*perSampleValue
 }
 
 // trial times a replication of a point or, if that is short, the mean of a few after the one that reads the input files.

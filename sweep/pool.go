@@ -26,12 +26,14 @@ type Pool struct {
 	sweep   *Sweep
 	regions int
 	// idle has an entry for each worker that is free; nil is one without a process.
-	idle chan *process
+	idle  chan *process
+	watch *stopwatch
 }
 
 // NewPool returns a pool for so many replications at once, each in so many regions with a thread each.
 func (s *Sweep) NewPool(workers, regions int) *Pool {
-	p := &Pool{s, max(regions, 1), make(chan *process, max(workers, 1))}
+	p := &Pool{sweep: s, regions: max(regions, 1), idle: make(chan *process, max(workers, 1))}
+	p.watch = &stopwatch{running: map[*Row]time.Time{}}
 	for range cap(p.idle) {
 		p.idle <- nil
 	}
@@ -46,6 +48,9 @@ func (p *Pool) Close() {
 		}
 	}
 }
+
+// Timing can be called at any time.
+func (p *Pool) Timing() Timing { return p.watch.timing(time.Now()) }
 
 // Run is a Runner.
 func (p *Pool) Run(ctx context.Context, point int, replications []int, done func(Row) error) error {
@@ -90,13 +95,17 @@ func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, e
 				return r, err
 			}
 		}
-		if r, err = (*w).ask(ctx, task); err != nil {
+		stop := p.watch.start(task, time.Now())
+		r, err = (*w).ask(ctx, task, p.sweep.Timeout)
+		if stop(r); err != nil {
 			dead := *w
 			*w = nil
 			reason, killed := dead.end()
 			switch r.Row = task.failedWith("its process crashed: " + reason); {
 			case ctx.Err() != nil:
 				return r, ctx.Err()
+			case errors.Is(err, errTimeout):
+				r = reply{Row: task.timedOut(p.sweep.Timeout), Wall: p.sweep.Timeout}
 			case killed && kills > 0:
 				kills--
 				continue
@@ -145,8 +154,11 @@ func (p *Pool) start() (*process, error) {
 	return w, nil
 }
 
-// ask has the process fill in a row. After an error it is of no more use.
-func (w *process) ask(ctx context.Context, task Row) (r reply, err error) {
+// ask has the process fill in a row. After an error it is of no more use. The timeout
+// leaves out the start of the process, and kills it, since a model's code cannot be interrupted.
+func (w *process) ask(ctx context.Context, task Row, timeout time.Duration) (r reply, err error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
 	defer context.AfterFunc(ctx, func() { _ = w.cmd.Process.Kill() })()
 	if w.greeting != nil {
 		err = w.in.Encode(w.greeting)
@@ -158,6 +170,13 @@ func (w *process) ask(ctx context.Context, task Row) (r reply, err error) {
 		}
 		w.greeting = nil
 	}
+	if timeout > 0 {
+		go func() {
+			if sleepAwake(ctx, timeout) {
+				cancel(errTimeout)
+			}
+		}()
+	}
 	err = cmp.Or(ctx.Err(), w.in.Encode(task))
 	for err == nil {
 		var line []byte
@@ -166,7 +185,7 @@ func (w *process) ask(ctx context.Context, task Row) (r reply, err error) {
 			return r, json.Unmarshal(line[i:], &r)
 		}
 	}
-	return r, err
+	return r, cmp.Or(context.Cause(ctx), err)
 }
 
 // end ends the process, and says why it had ended if it had.

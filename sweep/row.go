@@ -3,12 +3,14 @@ package sweep
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/scenario"
@@ -18,6 +20,8 @@ const (
 	// maxOutputs is how many outputs a table can have, and maxError how many bytes of an error are kept.
 	maxOutputs = 200
 	maxError   = 2000
+	// maxRowWarnings is how many warnings of a run are kept.
+	maxRowWarnings = 10
 	// seriesPrefix begins the outputs that are statistics of a series, such as series.wait.mean.
 	seriesPrefix = "series."
 )
@@ -30,17 +34,79 @@ type Row struct {
 	Digest      string `json:"digest,omitempty"`
 	// Outputs are float64, bool, or nil where the model's result is not finite.
 	Outputs map[string]any `json:"outputs,omitempty"`
-	Error   string         `json:"error,omitempty"`
+	// Infinite has the sign of each output that is nil because it is infinite.
+	Infinite map[string]int `json:"infinite,omitempty"`
+	// Warnings name what the model did that is probably not meant.
+	Warnings []string `json:"warnings,omitempty"`
+	Error    string   `json:"error,omitempty"`
+	// Timeout is the limit that the run has exceeded, if that is the error.
+	Timeout time.Duration `json:"timeout,omitempty"`
+}
+
+// output returns an output as a float64 that may be infinite, a bool, or nil.
+func (r Row) output(name string) any {
+	if sign := r.Infinite[name]; sign != 0 {
+		return math.Inf(sign)
+	}
+	return r.Outputs[name]
+}
+
+func (r *Row) setInfinite(name string, sign int) {
+	if r.Infinite == nil {
+		r.Infinite = map[string]int{}
+	}
+	r.Infinite[name] = sign
+}
+
+// combine returns what counts of two rows of one replication, whichever came first. A success
+// beats a failure, any other failure beats a timeout, and a longer timeout beats a shorter one.
+func (r Row) combine(other Row) Row {
+	switch {
+	case r.Error == "" && other.Error == "":
+		if r.Outputs == nil {
+			return other
+		}
+		maps.Copy(r.Outputs, other.Outputs)
+		for name, sign := range other.Infinite {
+			r.setInfinite(name, sign)
+		}
+		if len(r.Warnings) == 0 {
+			r.Warnings = other.Warnings
+		}
+		return r
+	case r.Error == "", other.Timeout > 0 && (r.Timeout == 0 || r.Timeout > other.Timeout):
+		return r
+	}
+	return other
+}
+
+// clip makes a message fit for a row.
+func clip(text string) string { return strings.ToValidUTF8(text[:min(len(text), maxError)], "?") }
+
+func (r Row) timedOut(limit time.Duration) Row {
+	r.Timeout = limit
+	return r.failedWith(fmt.Sprintf("it did not end within sweep.timeout (%v)", limit))
 }
 
 func (r Row) failedWith(reason string) Row {
-	r.Error = strings.ToValidUTF8(reason[:min(len(reason), maxError)], "?")
+	r.Error = clip(reason)
 	return r
 }
 
-// Replicate runs one replication in this process, in so many regions.
+// Replicate runs one replication in this process, in so many regions. If it returns because of ctx
+// or the timeout, model code that hangs keeps running.
 func (s *Sweep) Replicate(ctx context.Context, point, replication, regions int) Row {
-	return (&replicator{Sweep: s, regions: regions}).run(ctx, Row{Point: point, Replication: replication})
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	r, task := &replicator{Sweep: s, regions: regions}, Row{Point: point, Replication: replication}
+	row, err := within(ctx, s.Timeout, func() Row { return r.run(ctx, task) })
+	switch {
+	case errors.Is(err, errTimeout):
+		return task.timedOut(s.Timeout)
+	case err != nil:
+		return task.failedWith(err.Error())
+	}
+	return row
 }
 
 // replicator keeps the last point, since the next replication is most likely of the same.
@@ -65,12 +131,16 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	if err != nil {
 		return row.failedWith(err.Error())
 	}
-	row.Events, row.Digest, row.Outputs = result.Events, fmt.Sprintf("%016x", result.Digest), r.outputsOf(result)
+	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
+	r.setOutputs(&row, result)
+	for _, warning := range result.Warnings[:min(len(result.Warnings), maxRowWarnings)] {
+		row.Warnings = append(row.Warnings, clip(warning))
+	}
 	return row
 }
 
-// outputsOf keeps all results unless there are too many, so that choosing other outputs later repeats no run.
-func (s *Sweep) outputsOf(r replicate.Result) map[string]any {
+// setOutputs keeps all results unless there are too many, so that choosing other outputs later repeats no run.
+func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 	var results map[string]any
 	_ = json.Unmarshal(r.Results, &results) // a model without results has none
 	all := map[string]any{}
@@ -79,6 +149,11 @@ func (s *Sweep) outputsOf(r replicate.Result) map[string]any {
 	}
 	if len(all) > maxOutputs && len(s.Outputs) > 0 {
 		maps.DeleteFunc(all, func(name string, _ any) bool { return !s.shows(name) })
+	}
+	for name, sign := range r.Infinite {
+		if _, kept := all[name]; kept {
+			row.setInfinite(name, sign)
+		}
 	}
 	for _, name := range s.wanted {
 		rest, ok := strings.CutPrefix(name, seriesPrefix)
@@ -91,10 +166,12 @@ func (s *Sweep) outputsOf(r replicate.Result) map[string]any {
 		if known {
 			if all[name] = nil; finite(v) {
 				all[name] = v
+			} else if !math.IsNaN(v) {
+				row.setInfinite(name, int(math.Copysign(1, v)))
 			}
 		}
 	}
-	return all
+	row.Outputs = all
 }
 
 // flatten adds the numbers and booleans in a decoded JSON value, under names such as stations.2.wait.
@@ -121,10 +198,11 @@ func (s *Sweep) shows(name string) bool {
 	return len(s.Outputs) == 0 && !strings.HasPrefix(name, seriesPrefix) || slices.Contains(s.wanted, name)
 }
 
-// reusable reports whether a stored row can stand, or was made before on_error or outputs changed.
+// reusable reports whether a stored row can stand, or was made before on_error or outputs
+// changed, or before the timeout was raised.
 func (s *Sweep) reusable(r Row) bool {
 	if r.Error != "" {
-		return s.Skip
+		return s.Skip && (r.Timeout == 0 || 0 < s.Timeout && s.Timeout <= r.Timeout)
 	}
 	return !slices.ContainsFunc(s.wanted, func(name string) bool { _, has := r.Outputs[name]; return !has })
 }

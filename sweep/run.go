@@ -34,6 +34,11 @@ type Options struct {
 	Workers, Regions int
 	// Fresh discards the rows that Out has.
 	Fresh bool
+	// Brief saves memory: the returned Summary has the Params and Outputs of only those points that
+	// Print shows as text, and Page. The files have everything.
+	Brief bool
+	// JSON, unless nil, gets a copy of summary.json once that is written.
+	JSON io.Writer
 	// Progress is called several times a second and at the end, and Notify with what a user should know.
 	Progress func(Progress)
 	Notify   func(string)
@@ -52,6 +57,8 @@ func (o Options) withDefaults() Options {
 }
 
 // Run runs the replications that o.Out lacks and writes the results. The summary of a part is nil unless it has merged.
+// If a whole sweep ends early, because ctx is done or with a *Failure, Run writes partial results
+// and returns their summary along with the error.
 func (s *Sweep) Run(ctx context.Context, o Options) (*Summary, error) {
 	o = o.withDefaults()
 	result, err := s.run(ctx, o, nil)
@@ -106,10 +113,10 @@ func (s *Sweep) run(ctx context.Context, o Options, sources []*place) (_ *Summar
 		return nil, err
 	}
 	d, err := e.drive(ctx, sources != nil)
-	if err != nil || o.Part.Of > 0 {
+	if d == nil || o.Part.Of > 0 {
 		return nil, err
 	}
-	return e.writeResults(ctx, d)
+	return e.conclude(ctx, d, err)
 }
 
 func (e *execution) openLedger(ctx context.Context, sources []*place) (err error) {
@@ -166,6 +173,11 @@ func (e *execution) verifyBuilds(ctx context.Context) error {
 			continue
 		}
 		err := e.pool.Run(ctx, was.Point, []int{was.Replication}, func(now Row) error {
+			if now.Timeout > 0 {
+				return usage.Errorf("%s has runs of another program, and replication %d of point %d, repeated to "+
+					"compare them, failed: %s; raise it, or start over with sweep --fresh",
+					e.Out, was.Replication, was.Point, now.Error)
+			}
 			same := now.Digest == was.Digest
 			for name, v := range now.Outputs {
 				old, had := was.Outputs[name]
@@ -192,13 +204,16 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 			return nil, err
 		}
 	}
+	if err := e.claim(ctx); err != nil {
+		return nil, err
+	}
 	if e.Part.Of > 0 {
 		m, markerName := marker{Part: e.Part, Rule: e.rule, Started: time.Now()}, fmt.Sprintf("%dof%d.part", e.Part.Index, e.Part.Of)
 		if err := cmp.Or(e.place.write(ctx, e.rule+".sweep", e.Spec), e.place.write(ctx, markerName, m)); err != nil {
 			return nil, err
 		}
 	}
-	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers}
+	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers, Brief: e.Brief}
 	d.Runner = func(ctx context.Context, point int, replications []int, done func(Row) error) error {
 		if err := verify(); err != nil {
 			return err
@@ -209,7 +224,11 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	if e.dir != e.Out {
 		endMirror = e.place.mirror(e.dir, e.ledger, e.Notify)
 	}
-	report := func() { e.Progress(d.Progress()) }
+	report := func() {
+		p := d.Progress()
+		p.Timing = e.pool.Timing()
+		e.Progress(p)
+	}
 	stop := every(200*time.Millisecond, report)
 	err := d.Run(ctx)
 	stop()
@@ -218,17 +237,4 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		return d, err
 	}
 	return d, e.place.finish(ctx, e.rule, e.Part)
-}
-
-func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error) {
-	if err := saved.RemoveResults(e.dir); err != nil { // of a single run
-		return nil, err
-	}
-	s, err := d.Write(ctx, e.dir)
-	for _, name := range Files() {
-		if err == nil && e.dir != e.Out {
-			_, err = e.place.upload(ctx, e.dir, name, -1)
-		}
-	}
-	return s, err
 }

@@ -28,12 +28,15 @@ type Summary struct {
 	// Runs counts the replications in the table, of which Failed have failed.
 	Runs   int `json:"runs"`
 	Failed int `json:"failed"`
+	// Partial is set if the sweep was stopped or has failed. Points without runs are then left out.
+	Partial bool `json:"partial,omitempty"`
 	// Outputs are the names of all outputs: those that the sweep names, and then the others.
 	Outputs []string `json:"output_names"`
 	Points  []Point  `json:"points"`
 	// Failures are the first maxFailures; the table has all.
 	Failures []*Failure `json:"failures"`
-	// Warnings say why a number may be less trustworthy than it looks.
+	// Warnings name unused input and doubtful actions of the model, and say why a number may be
+	// less trustworthy than it looks.
 	Warnings []string `json:"warnings,omitempty"`
 
 	Factors []scenario.Factor `json:"-"`
@@ -71,6 +74,10 @@ type Output struct {
 	Max       Number    `json:"max"`
 	// Proportion says that the values are booleans, and the interval is Wilson's.
 	Proportion bool `json:"proportion,omitempty"`
+	// Missing and Infinite count the successful runs that are left out of N and of all statistics,
+	// because the output is NaN or absent, or infinite.
+	Missing  int `json:"missing,omitempty"`
+	Infinite int `json:"infinite,omitempty"`
 
 	// Histogram has the values behind Quantiles, and Convergence the estimate at growing N. Both are kept for at most
 	// maxDetailed points, evenly spread.
@@ -117,9 +124,12 @@ func (e Estimate) String() string {
 	return mean + " [" + from + ", " + to + "]"
 }
 
+// maxLines is how many estimates Print shows as text.
+const maxLines = 60
+
 // Print writes the summary as "json", or else as text with as much as fits on a screen.
 func (s *Summary) Print(w io.Writer, format string) error {
-	const maxLines, maxShown = 60, 5
+	const maxShown = 5
 	if format == "json" {
 		data, err := summary.Encode(s)
 		if err == nil {
@@ -128,7 +138,8 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		return err
 	}
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs\n\n", summary.OneLine(s.Scenario), summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)))
+	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s\n\n", summary.OneLine(s.Scenario),
+		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), s.mark())
 	points := s.Points[:min(len(s.Points), maxLines)]
 	outputs := s.Outputs[:min(len(s.Outputs), maxLines/max(len(points), 1))]
 	fmt.Fprintf(t, "OUTPUT\tPOINT\tN\tMEAN [%.6g %% INTERVAL]\n", 100*s.Confidence)
@@ -149,6 +160,14 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		fmt.Fprintf(t, "\nwarning: %s\n", summary.OneLine(warning))
 	}
 	return t.Flush()
+}
+
+// mark ends a heading.
+func (s *Summary) mark() string {
+	if s.Partial {
+		return " (partial results)"
+	}
+	return ""
 }
 
 // Label is such as "radars=10, range=200 km", or "-" if nothing is varied.

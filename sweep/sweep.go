@@ -8,10 +8,12 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -94,7 +96,11 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		w.Spec.From = fmt.Sprintf("%s@%d", where, w.fork.Number)
 	}
 	for _, point := range w.trialPoints() {
-		if err := w.checkSetup(point); err != nil {
+		refusal, err := within(ctx, w.Timeout, func() error { return w.checkSetup(point) })
+		if errors.Is(err, errTimeout) {
+			break // the runs report it
+		}
+		if err = cmp.Or(err, refusal); err != nil {
 			return nil, err
 		}
 	}

@@ -88,7 +88,7 @@ func misbehave(p *diceParams) {
 	}
 }
 
-func testModels() []sim.Model { return append(models.All(), dice()) }
+func testModels() []sim.Model { return append(models.All(), dice(), odd()) }
 
 func TestMain(m *testing.M) {
 	checkpoint.Probing()

@@ -2,7 +2,9 @@ package sweep
 
 import (
 	"math"
+	"slices"
 
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stats"
 )
 
@@ -22,7 +24,7 @@ func (t *tally) add(r Row) {
 		return
 	}
 	t.n++
-	for name, v := range r.Outputs {
+	for name := range r.Outputs {
 		if !t.sweep.shows(name) {
 			continue
 		}
@@ -31,7 +33,7 @@ func (t *tally) add(r Row) {
 			m = &measure{paired: t.sweep.Antithetic, previous: -1}
 			t.outputs[name] = m
 		}
-		m.add(r.Replication, v)
+		m.add(r.Replication, r.output(name))
 	}
 }
 
@@ -42,6 +44,8 @@ type measure struct {
 	numeric bool
 	// units are the independent observations: the runs, or the means of complete antithetic pairs.
 	runs, units stats.Moments
+	// infinite counts the values that are left out because they are infinite.
+	infinite int
 	// last is the value of replication previous.
 	previous int
 	last     float64
@@ -55,6 +59,10 @@ func (m *measure) add(replication int, value any) {
 	if _, is := value.(float64); is {
 		m.numeric = true
 	}
+	if math.IsInf(x, 0) {
+		m.infinite++
+		return
+	}
 	m.runs.Add(x)
 	if !m.paired {
 		m.units.Add(x)
@@ -65,6 +73,12 @@ func (m *measure) add(replication int, value any) {
 }
 
 func (m *measure) proportion() bool { return !m.numeric && m.runs.N > 0 }
+
+// constant reports whether all observations of a number are equal, apart from rounding errors.
+// The interval of such an output says nothing about rarer values.
+func (m *measure) constant() bool {
+	return m.numeric && m.units.N > 1 && m.units.Max-m.units.Min <= 1e-12*math.Abs(m.units.Mean)
+}
 
 func (m *measure) estimate(confidence float64) Estimate {
 	nan := Number(math.NaN())
@@ -85,7 +99,8 @@ func (m *measure) estimate(confidence float64) Estimate {
 	return e
 }
 
-// excess is how many times wider than its target the worst interval is; at most 1 means that all targets are met.
+// excess is how many times wider than its target the worst interval is; at most 1 means that
+// the point needs no more runs.
 func (t *tally) excess() (worst float64) {
 	for _, target := range t.sweep.Until {
 		m := t.outputs[target.Output]
@@ -94,10 +109,31 @@ func (t *tally) excess() (worst float64) {
 		}
 		e := m.estimate(target.Confidence)
 		half := float64(e.Interval[1]-e.Interval[0]) / 2
-		if math.IsNaN(half) || half == 0 && e.Mean == 0 { // all zeros say nothing about a rare event
+		size := math.Abs(float64(e.Mean))
+		tolerance := max(target.Absolute, target.Relative*size)
+		switch {
+		case math.IsNaN(half) || m.constant() && size == 0: // all zeros say nothing about a rare event
 			return math.Inf(1)
+		case m.constant():
+			// The rule of three: after so many equal values, the share of other values is too
+			// small to matter, unless they differ by more than the mean.
+			enough := -math.Log(1-target.Confidence) * size / tolerance
+			worst = max(worst, math.Sqrt(enough/float64(m.units.N)))
+		default:
+			worst = max(worst, half/tolerance)
 		}
-		worst = max(worst, half/max(target.Absolute, target.Relative*math.Abs(float64(e.Mean))))
 	}
 	return worst
+}
+
+// precise reports whether all targets are met by intervals that mean something.
+func (t *tally) precise() bool {
+	return t.excess() <= 1 && !slices.ContainsFunc(t.sweep.Until, func(target scenario.Target) bool {
+		m := t.outputs[target.Output]
+		return m.constant() || m.infinite > 0
+	})
+}
+
+func (s *Sweep) isTarget(output string) bool {
+	return slices.ContainsFunc(s.Until, func(t scenario.Target) bool { return t.Output == output })
 }

@@ -3,7 +3,6 @@ package sweep
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"iter"
 	"maps"
 	"math"
@@ -11,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/summary"
 )
@@ -26,7 +27,7 @@ const (
 	maxBins     = 30
 )
 
-// Files lists what Write creates, the summary last.
+// Files lists the results that Write creates, the summary last.
 func Files() []string { return []string{runsFile, pointsFile, failedFile, summary.Page, summary.File} }
 
 // writer makes the results, one point at a time.
@@ -34,31 +35,78 @@ type writer struct {
 	*Drive
 	summary              *Summary
 	runs, points, failed *record.Table
+	json                 *summaryFile
+	// excerpt is nil unless the summary is brief.
+	excerpt *excerpt
+	doubts  doubts
 }
 
-// Write writes the results to a directory, after Run has completed the whole sweep.
+// Write writes the scenario as it ran and the results to a directory, after Run of the whole sweep
+// has returned. If that has not completed the sweep, the results are partial.
 func (d *Drive) Write(ctx context.Context, dir string) (*Summary, error) {
-	s, t := d.Sweep, d.Sweep.Template
-	w := &writer{Drive: d, summary: &Summary{
-		Scenario: s.Spec.Name, Title: t.Title, Model: t.Model.Name, Seed: t.Seed, Design: s.Design, Confidence: s.Confidence,
-		Outputs: s.order(maps.Keys(d.columns)), Failures: []*Failure{}, Factors: t.Factors,
-	}}
+	if _, err := d.Sweep.writeScenario(dir); err != nil {
+		return nil, err
+	}
+	if err := d.settleRest(ctx); err != nil {
+		return nil, err
+	}
+	return d.write(ctx, dir)
+}
+
+// writeScenario writes the files from which the sweep can be repeated, and returns their names.
+func (s *Sweep) writeScenario(dir string) ([]string, error) {
+	a, err := scenario.BundleAsRun(s.Spec.Bundle, s.Spec.options([]sim.Model{s.Template.Model}))
+	if err != nil {
+		return nil, err
+	}
+	a.From = s.Spec.From
+	return a.Write(dir)
+}
+
+func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
+	w := d.newWriter()
+	if w.json, err = createSummary(dir, w.summary); err != nil {
+		return nil, err
+	}
+	defer w.json.discard()
 	if err := w.writeTables(ctx, dir); err != nil {
 		return nil, err
 	}
-	w.warn()
+	w.summary.Warnings = w.warnings()
+	if w.excerpt != nil {
+		w.excerpt.restore(w.summary)
+	}
 	page, err := w.summary.Page()
 	if err == nil {
 		err = summary.WriteFile(dir, summary.Page, page)
 	}
+	if err == nil {
+		err = w.json.finish(w.summary)
+	}
 	if err != nil {
 		return nil, err
 	}
-	data, err := summary.Encode(w.summary)
-	if err != nil {
-		return nil, err
+	return w.summary, nil
+}
+
+// newWriter lists the points that have runs, with only their numbers and values so far.
+func (d *Drive) newWriter() *writer {
+	s, t := d.Sweep, d.Sweep.Template
+	w := &writer{Drive: d, doubts: newDoubts(), summary: &Summary{
+		Scenario: s.Spec.Name, Title: t.Title, Model: t.Model.Name, Seed: t.Seed, Design: s.Design,
+		Confidence: s.Confidence, Runs: d.runs, Failed: d.failed, Partial: d.finished < t.Points,
+		Outputs: s.order(maps.Keys(d.columns)), Failures: []*Failure{}, Factors: t.Factors,
+		Points: make([]Point, 0, d.finished+len(d.unfinished)),
+	}}
+	for point, count := range d.counts {
+		if count > 0 {
+			w.summary.Points = append(w.summary.Points, Point{Point: point, Values: t.Point(point)})
+		}
 	}
-	return w.summary, summary.WriteFile(dir, summary.File, data)
+	if d.Brief {
+		w.excerpt = newExcerpt(w.summary)
+	}
+	return w
 }
 
 // order sorts names of outputs: those that the sweep names come first.
@@ -75,7 +123,7 @@ func (w *writer) writeTables(ctx context.Context, dir string) (err error) {
 		return list
 	}
 	key := columns(0, "point")
-	for i, like := range w.key(0)[1:] {
+	for i, like := range w.key(Point{Values: w.Sweep.Template.Point(0)})[1:] {
 		f := w.summary.Factors[i]
 		key = append(key, columns(like, strings.TrimSuffix(f.Path+"_"+f.Unit, "_"))...)
 	}
@@ -89,7 +137,8 @@ func (w *writer) writeTables(ctx context.Context, dir string) (err error) {
 	}
 	defer func() { err = w.runs.Close(err) }()
 	if w.points, err = record.NewTable(dir, pointsFile, slices.Concat(key, columns("", "output"), columns(0, "n", "failed"),
-		columns(0.0, "mean", "stderr", "low", "high", "min", "p05", "p25", "p50", "p75", "p95", "max"))); err != nil {
+		columns(0.0, "mean", "stderr", "low", "high", "min", "p05", "p25", "p50", "p75", "p95", "max"),
+		columns(0, "missing", "infinite"))); err != nil {
 		return err
 	}
 	defer func() { err = w.points.Close(err) }()
@@ -97,17 +146,17 @@ func (w *writer) writeTables(ctx context.Context, dir string) (err error) {
 		return err
 	}
 	defer func() { err = w.failed.Close(err) }()
-	for point := 0; point < len(w.counts) && err == nil; point++ {
-		err = w.writePoint(ctx, point)
+	for i := 0; i < len(w.summary.Points) && err == nil; i++ {
+		err = w.writePoint(ctx, i)
 	}
 	return err
 }
 
 // key returns the cells that begin each row of a point.
-func (w *writer) key(point int) []any {
-	cells := []any{point}
-	for i, v := range w.Sweep.Template.Point(point) {
-		if cells = append(cells, v.Text); w.summary.Factors[i].Numeric {
+func (w *writer) key(p Point) []any {
+	cells := []any{p.Point}
+	for i, v := range p.Values {
+		if cells = append(cells, v.Plain()); w.summary.Factors[i].Numeric {
 			cells[i+1] = v.Number
 		}
 	}
@@ -122,57 +171,61 @@ func (w *writer) cell(name string, value any) any {
 	return value
 }
 
-func (w *writer) writePoint(ctx context.Context, point int) error {
-	s, count, key := w.Sweep, int(w.counts[point]), w.key(point)
+// writePoint writes the point with an index in the summary.
+func (w *writer) writePoint(ctx context.Context, index int) error {
+	s, p := w.Sweep, w.summary.Points[index]
 	d := &distributions{tally: s.newTally(), samples: map[string][]float64{}}
-	if point%((len(w.counts)+maxDetailed-1)/maxDetailed) == 0 {
+	if isDetailed(index, len(w.summary.Points)) {
 		d.convergence = map[string][]Estimate{}
 	}
-	for from := 0; from < count; from += pageSize {
-		to := min(from+pageSize, count)
-		rows, err := w.Ledger.Read(point, from, to)
-		if err == nil && len(rows) != to-from {
-			err = fmt.Errorf("rows of point %d have disappeared from the ledger: run the command again", point)
-		}
-		for i := from; i < to && err == nil; i++ {
-			d.add(rows[i], i == count-1)
-			err = w.writeRun(key, rows[i])
-		}
-		if err = cmp.Or(err, ctx.Err()); err != nil {
-			return err
-		}
+	count, key := int(w.counts[p.Point]), w.key(p)
+	err := w.eachRow(ctx, p.Point, count, func(r Row) error {
+		d.add(r, r.Replication == count-1)
+		w.doubts.addRow(r)
+		return w.writeRun(key, r)
+	})
+	if err != nil {
+		return err
 	}
-	p := Point{Point: point, Params: map[string]any{}, N: d.n, Failed: d.failed, Outputs: map[string]*Output{}, Values: s.Template.Point(point)}
+	p.N, p.Failed, p.Params, p.Outputs = d.n, d.failed, map[string]any{}, map[string]*Output{}
 	for i, f := range w.summary.Factors {
 		if p.Params[f.Path] = key[i+1]; f.Unit != "" {
-			p.Params[f.Path] = p.Values[i].Text
+			p.Params[f.Path] = p.Values[i].Plain()
 		}
 	}
-	if len(s.Until) > 0 {
-		p.Precise = new(d.excess() <= 1)
+	if finished := !w.unfinished[p.Point]; len(s.Until) > 0 {
+		if p.Precise = new(finished && d.precise()); finished {
+			w.doubts.addPrecision(d.tally)
+		}
 	}
-	w.summary.Points = append(w.summary.Points, p)
 	for _, name := range w.summary.Outputs {
 		o := d.output(name)
 		p.Outputs[name] = o
+		w.doubts.addOutput(name, o, slices.Contains(s.wanted, name))
 		q, cells := o.Quantiles, append(key, name, o.N, p.Failed)
 		for _, x := range []Number{o.Mean, o.StdErr, o.Interval[0], o.Interval[1], o.Min, q.P05, q.P25, q.P50, q.P75, q.P95, o.Max} {
 			cells = append(cells, float64(x))
 		}
-		if err := w.points.Write(cells); err != nil {
+		if err := w.points.Write(append(cells, o.Missing, o.Infinite)); err != nil {
 			return err
 		}
 	}
-	return nil
+	if w.summary.Points[index] = p; w.excerpt != nil {
+		w.summary.Points[index] = w.excerpt.trim(index, p)
+	}
+	return w.json.add(p)
 }
+
+// isDetailed reports whether a point among so many gets histograms and curves of convergence.
+func isDetailed(index, points int) bool { return index%((points+maxDetailed-1)/maxDetailed) == 0 }
 
 func (w *writer) writeRun(key []any, r Row) error {
 	seed, _ := w.Sweep.Seed(r.Point, r.Replication)
 	key = slices.Clip(append(key, r.Replication, int(seed)))
 	cells := append(key, int(r.Events), r.Digest, nil)
-	if w.summary.Runs++; r.Error != "" {
+	if r.Error != "" {
 		f := w.Sweep.failure(r)
-		if w.summary.Failed++; w.summary.Failed <= maxFailures {
+		if len(w.summary.Failures) < maxFailures {
 			w.summary.Failures = append(w.summary.Failures, f)
 		}
 		if err := w.failed.Write(append(key, f.Reason, f.Command)); err != nil {
@@ -181,27 +234,9 @@ func (w *writer) writeRun(key []any, r Row) error {
 		cells = append(key, nil, nil, r.Error)
 	}
 	for _, name := range w.summary.Outputs {
-		cells = append(cells, w.cell(name, r.Outputs[name]))
+		cells = append(cells, w.cell(name, r.output(name)))
 	}
 	return w.runs.Write(cells)
-}
-
-func (w *writer) warn() {
-	s, imprecise := w.summary, 0
-	for _, p := range s.Points {
-		if p.Precise != nil && !*p.Precise {
-			imprecise++
-		}
-	}
-	if imprecise > 0 {
-		s.Warnings = append(s.Warnings, fmt.Sprintf("%d of %d points did not reach the precision asked for; raise sweep.most (%d) to continue", imprecise, len(s.Points), w.Sweep.Most))
-	}
-	if s.Failed > 0 {
-		s.Warnings = append(s.Warnings, fmt.Sprintf("%d of %d runs failed and are left out, which biases the statistics if failure depends on the outcome; see %s", s.Failed, s.Runs, failedFile))
-	}
-	if len(s.Outputs) == 0 && s.Failed < s.Runs {
-		s.Warnings = append(s.Warnings, "the model has no numeric results; list its series in sweep.outputs, such as series.NAME.mean")
-	}
 }
 
 // distributions is a tally that also keeps what quantiles and pictures need.
@@ -232,6 +267,7 @@ func (d *distributions) add(r Row, last bool) {
 func (d *distributions) output(name string) *Output {
 	m, sample, nan := cmp.Or(d.outputs[name], &measure{}), d.samples[name], Number(math.NaN())
 	o := &Output{Estimate: m.estimate(d.sweep.Confidence), Quantiles: Quantiles{nan, nan, nan, nan, nan}, Min: nan, Max: nan}
+	o.Missing, o.Infinite = d.n-o.N-m.infinite, m.infinite
 	if len(sample) == 0 {
 		return o
 	}

@@ -1,0 +1,64 @@
+package sweep
+
+import "slices"
+
+// excerpt chooses the points of a brief summary that keep their outputs: those that Print and Page
+// read. Their number does not grow with the size of the sweep.
+type excerpt struct {
+	// shown has the indexes of the points that are read whatever their outputs are.
+	shown  map[int]bool
+	points int
+	// extremes has, by output, the first points with the lowest mean, the highest mean and the
+	// highest value.
+	extremes map[string]*[3]extreme
+}
+
+type extreme struct {
+	index int
+	point *Point
+	score Number
+}
+
+// newExcerpt needs only the values of the summary's points.
+func newExcerpt(s *Summary) *excerpt {
+	e := &excerpt{shown: map[int]bool{}, points: len(s.Points), extremes: map[string]*[3]extreme{}}
+	shown := s.sample()
+	for _, f := range s.varied() {
+		shown = append(shown, slices.Concat(f.curves...)...)
+	}
+	for _, i := range shown {
+		e.shown[i] = true
+	}
+	for _, name := range s.Outputs {
+		e.extremes[name] = new([3]extreme)
+	}
+	return e
+}
+
+// trim returns what the summary keeps of a point. Points must come in order.
+func (e *excerpt) trim(index int, p Point) Point {
+	whole := p
+	for name, extremes := range e.extremes {
+		o := p.Outputs[name]
+		for i, score := range [3]Number{-o.Mean, o.Mean, o.Max} {
+			if x := &extremes[i]; finite(float64(score)) && (x.point == nil || score > x.score) {
+				*x = extreme{index, &whole, score}
+			}
+		}
+	}
+	if index >= maxLines && !e.shown[index] && !isDetailed(index, e.points) {
+		p.Params, p.Outputs = nil, nil
+	}
+	return p
+}
+
+// restore puts the extremes back after the last point.
+func (e *excerpt) restore(s *Summary) {
+	for _, extremes := range e.extremes {
+		for _, x := range extremes {
+			if x.point != nil {
+				s.Points[x.index] = *x.point
+			}
+		}
+	}
+}

@@ -1,0 +1,59 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+)
+
+// settleRest counts the stored rows of the points that Run has not finished. They may have gaps:
+// a run that hangs must not hide those after it.
+func (d *Drive) settleRest(ctx context.Context) error {
+	for point, count := range d.counts {
+		if count > 0 {
+			continue
+		}
+		t, n := d.Sweep.newTally(), 0
+		err := d.eachRow(ctx, point, d.Sweep.Most, func(r Row) error {
+			t.add(r)
+			n = r.Replication + 1
+			return nil
+		})
+		if err == nil && n > 0 {
+			d.mu.Lock()
+			d.unfinished[point] = true
+			err = d.settle(point, n, t)
+			d.mu.Unlock()
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// eachRow passes f the rows of a point before replication n, in order. A finished point must have
+// them all. Of another, it passes those that can stand, up to the first page without any.
+func (d *Drive) eachRow(ctx context.Context, point, n int, f func(Row) error) error {
+	s, finished := d.Sweep, d.counts[point] > 0 && !d.unfinished[point]
+	for from := 0; from < n; from += pageSize {
+		to := min(from+pageSize, n)
+		rows, err := d.Ledger.Read(point, from, to)
+		switch err = cmp.Or(err, ctx.Err()); {
+		case err != nil:
+			return err
+		case finished && len(rows) != to-from:
+			return fmt.Errorf("rows of point %d have disappeared from the ledger: run the command again", point)
+		case len(rows) == 0:
+			return nil
+		}
+		for i := from; i < to; i++ {
+			if r, have := rows[i]; have && (finished || r.Error != "" || s.reusable(r)) {
+				if err := f(r); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}

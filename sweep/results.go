@@ -1,0 +1,136 @@
+package sweep
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/summary"
+)
+
+// shared reports whether other processes may work on the sweep in Out, now or after the results
+// are complete: the execution is a part, or the merge that follows one.
+func (e *execution) shared() bool { return e.Part.Of > 0 || e.Merge }
+
+// claim makes Out the place of this sweep before its first run: it removes the results that are
+// there and writes the scenario. However the sweep ends, no older results pass for its own.
+func (e *execution) claim(ctx context.Context) error {
+	mark := e.rule + resultsEnding
+	names, err := e.place.List(ctx, ledgerDir)
+	if err != nil {
+		return err
+	}
+	_, claimed := names[mark]
+	if claimed && e.Part.Of > 0 { // another part has done it, and may have merged since
+		return nil
+	}
+	if err := asrun.Check(e.dir); err != nil {
+		return err
+	}
+	if !claimed || !e.shared() {
+		if err := e.removeResults(ctx, names, mark); err != nil {
+			return err
+		}
+	}
+	if err := e.putScenario(ctx); err != nil || claimed {
+		return err
+	}
+	return e.place.Put(ctx, ledgerDir+"/"+mark, bytes.NewReader(nil), 0)
+}
+
+// removeResults also removes, of the names in the ledger, the marks of other sweeps.
+func (e *execution) removeResults(ctx context.Context, names map[string]int64, mark string) error {
+	if err := saved.RemoveResults(e.dir); err != nil { // of a single run
+		return err
+	}
+	keys := Files()
+	for name := range names {
+		if filepath.Ext(name) == resultsEnding && name != mark {
+			keys = append(keys, ledgerDir+"/"+name)
+		}
+	}
+	for _, key := range slices.Backward(keys) {
+		if err := e.place.Delete(ctx, key); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// putScenario writes the files elsewhere first, since parts may replace them at the same moment.
+func (e *execution) putScenario(ctx context.Context) error {
+	dir, err := os.MkdirTemp(e.dir, ".scenario-")
+	if err != nil {
+		return &record.DirError{Dir: e.dir, Err: err}
+	}
+	defer os.RemoveAll(dir)
+	names, err := e.writeScenario(dir)
+	if err == nil && !slices.Contains(names, asrun.Inputs) {
+		err = e.place.Delete(ctx, asrun.Inputs)
+	}
+	for _, name := range names {
+		if err == nil && e.dir == e.Out {
+			err = os.Rename(filepath.Join(dir, name), filepath.Join(e.dir, name))
+		} else if err == nil {
+			_, err = e.place.upload(ctx, dir, name, -1)
+		}
+	}
+	return err
+}
+
+// conclude writes the results of a drive that has ended with the error ended, or with nil.
+func (e *execution) conclude(ctx context.Context, d *Drive, ended error) (*Summary, error) {
+	early := ctx.Err() != nil || errors.As(ended, new(*Failure))
+	if ended != nil && (!early || e.shared()) { // partial results must not replace another's merge
+		return nil, ended
+	}
+	if !e.shared() {
+		ctx = context.WithoutCancel(ctx)
+	}
+	s, err := e.writeResults(ctx, d)
+	switch {
+	case ended == nil:
+		return s, err
+	case err != nil:
+		e.Notify(fmt.Sprintf("the results so far cannot be written: %v", err))
+	}
+	return s, ended
+}
+
+// writeResults writes nothing if there is no run.
+func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error) {
+	if err := d.settleRest(ctx); err != nil || d.runs == 0 {
+		return nil, err
+	}
+	s, err := d.write(ctx, e.dir)
+	for _, name := range Files() {
+		if err == nil && e.dir != e.Out {
+			_, err = e.place.upload(ctx, e.dir, name, -1)
+		}
+	}
+	if err == nil && e.JSON != nil {
+		err = copyFile(e.JSON, filepath.Join(e.dir, summary.File))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+func copyFile(to io.Writer, path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = io.Copy(to, f)
+	return err
+}

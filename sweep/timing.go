@@ -1,0 +1,131 @@
+package sweep
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+)
+
+const (
+	// A run is slow once it has taken slowFactor times the mean of the finished runs, and at least
+	// slowAfter.
+	slowFactor = 10
+	slowAfter  = 3 * time.Second
+	// slowAloneAfter replaces that rule until a run has finished.
+	slowAloneAfter = 10 * time.Second
+)
+
+var errTimeout = errors.New("sweep.timeout has passed")
+
+// Timing is the wall time of the runs of one or more pools. It affects no result.
+type Timing struct {
+	// Finished runs have succeeded, in Total time.
+	Finished int           `json:"finished"`
+	Total    time.Duration `json:"total"`
+	// Running is the age of the oldest run in progress, which is Replication of Point.
+	Running     time.Duration `json:"running"`
+	Point       int           `json:"point"`
+	Replication int           `json:"replication"`
+}
+
+// Add combines the timings of two pools.
+func (t Timing) Add(other Timing) Timing {
+	if other.Running > t.Running {
+		t, other = other, t
+	}
+	t.Finished, t.Total = t.Finished+other.Finished, t.Total+other.Total
+	return t
+}
+
+// Slow reports whether the oldest run in progress takes far longer than the others.
+func (t Timing) Slow() bool {
+	if t.Finished == 0 {
+		return t.Running >= slowAloneAfter
+	}
+	return t.Running >= max(slowAfter, slowFactor*t.mean())
+}
+
+func (t Timing) mean() time.Duration { return t.Total / time.Duration(t.Finished) }
+
+// String is such as "replication 7 of point 0 has run for 12s, others for 35ms".
+func (t Timing) String() string {
+	text := fmt.Sprintf("replication %d of point %d has run for %v",
+		t.Replication, t.Point, t.Running.Round(time.Second))
+	if t.Finished == 0 {
+		return text
+	}
+	unit := time.Microsecond
+	for t.mean() >= 100*unit {
+		unit *= 10
+	}
+	return fmt.Sprintf("%s, others for %v", text, t.mean().Round(unit))
+}
+
+// stopwatch times the runs of a pool.
+type stopwatch struct {
+	mu       sync.Mutex
+	running  map[*Row]time.Time
+	finished Timing
+}
+
+// start notes that a run has started. Its reply, which is empty after an error, goes to stop.
+func (w *stopwatch) start(task Row, now time.Time) (stop func(reply)) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.running[&task] = now
+	return func(r reply) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		delete(w.running, &task)
+		if r.Row.Digest != "" {
+			w.finished = w.finished.Add(Timing{Finished: 1, Total: r.Wall})
+		}
+	}
+}
+
+func (w *stopwatch) timing(now time.Time) Timing {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	t := w.finished
+	for task, began := range w.running {
+		t = t.Add(Timing{Running: now.Sub(began), Point: task.Point, Replication: task.Replication})
+	}
+	return t
+}
+
+// sleepAwake waits for d, and reports false if ctx is done first. It waits in steps, so that a
+// sweep that is suspended, by Ctrl-Z or a scheduler, loses at most one step of its timeout.
+func sleepAwake(ctx context.Context, d time.Duration) bool {
+	step := min(max(d/10, time.Millisecond), time.Second)
+	for ; d > 0; d -= step {
+		select {
+		case <-time.After(min(d, step)):
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return true
+}
+
+// within returns what f returns. It abandons f when ctx is done, or with errTimeout after a
+// timeout other than 0.
+func within[T any](ctx context.Context, timeout time.Duration, f func() T) (result T, err error) {
+	waiting, done := context.WithCancel(ctx)
+	defer done()
+	results := make(chan T, 1)
+	go func() {
+		results <- f()
+		done()
+	}()
+	if timeout > 0 && sleepAwake(waiting, timeout) {
+		return result, errTimeout
+	}
+	select {
+	case result = <-results:
+		return result, nil
+	case <-ctx.Done():
+		return result, ctx.Err()
+	}
+}

@@ -1,0 +1,133 @@
+package sweep
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+)
+
+// maxOfAKind is how many warnings about outputs, and how many of the model, a summary has.
+const maxOfAKind = 20
+
+// doubts collects, in the order of the rows, what the summary is to warn of.
+type doubts struct {
+	// imprecise counts the points that have run out of replications. constant counts, by output,
+	// those that have stopped on equal values.
+	imprecise int
+	constant  map[string]int
+	leftOut   map[string]leftOut
+	// notes are the model's warnings. Those that differ only in numbers are the same.
+	notes     []*note
+	moreNotes bool
+	numbers   *regexp.Regexp
+}
+
+// leftOut counts the values of an output that its statistics lack.
+type leftOut struct{ missing, infinite int }
+
+// note is a warning of the model, as the first run with it has worded it.
+type note struct {
+	pattern, text string
+	// first and last are a point and a replication.
+	first, last [2]int
+	runs        int
+}
+
+func newDoubts() doubts {
+	return doubts{
+		constant: map[string]int{}, leftOut: map[string]leftOut{},
+		numbers: regexp.MustCompile(`-?\b\d([.,]?[\wµ])*`),
+	}
+}
+
+func (d *doubts) addRow(r Row) {
+	run := [2]int{r.Point, r.Replication}
+	for _, text := range r.Warnings {
+		pattern := d.numbers.ReplaceAllLiteralString(text, "0")
+		switch i := slices.IndexFunc(d.notes, func(n *note) bool { return n.pattern == pattern }); {
+		case i >= 0 && d.notes[i].last != run:
+			d.notes[i].last = run
+			d.notes[i].runs++
+		case i < 0 && len(d.notes) < maxOfAKind:
+			d.notes = append(d.notes, &note{pattern, text, run, run, 1})
+		case i < 0:
+			d.moreNotes = true
+		}
+	}
+}
+
+// addPrecision takes the tally of a finished point.
+func (d *doubts) addPrecision(t *tally) {
+	if t.excess() > 1 {
+		d.imprecise++
+		return
+	}
+	for name, m := range t.outputs {
+		if m.constant() {
+			d.constant[name]++
+		}
+	}
+}
+
+// addOutput takes an output at a point. One without any value there has no statistics that could
+// mislead, so it counts only if the sweep names it.
+func (d *doubts) addOutput(name string, o *Output, wanted bool) {
+	if o.N+o.Infinite > 0 || wanted {
+		was := d.leftOut[name]
+		d.leftOut[name] = leftOut{was.missing + o.Missing, was.infinite + o.Infinite}
+	}
+}
+
+func (w *writer) warnings() (list []string) {
+	s, d := w.summary, &w.doubts
+	add := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
+	if s.Partial {
+		add("these results are partial: the sweep ended early, with %d of %d points complete; "+
+			"runs that take long may be under-represented", w.finished, len(w.counts))
+	}
+	list = append(list, w.Sweep.Template.Warnings...)
+	for _, n := range d.notes {
+		add("%s (in %d of %d runs, first in replication %d of point %d)",
+			n.text, n.runs, s.Runs, n.first[1], n.first[0])
+	}
+	if d.moreNotes {
+		add("the model gave further warnings, which single runs show")
+	}
+	if d.imprecise > 0 {
+		add("%d of %d points did not reach the precision asked for; raise sweep.most (%d) to continue",
+			d.imprecise, len(s.Points), w.Sweep.Most)
+	}
+	for _, name := range s.Outputs {
+		if n := d.constant[name]; n > 0 && w.Sweep.isTarget(name) {
+			add("%s did not vary at %d of %d points, so its precision there is unknown: a rare other "+
+				"value may have been missed; raise sweep.fewest to look further", name, n, len(s.Points))
+		}
+	}
+	if s.Failed > 0 {
+		add("%d of %d runs failed and are left out, which biases the statistics if failure depends on "+
+			"the outcome; see %s", s.Failed, s.Runs, failedFile)
+	}
+	if len(s.Outputs) == 0 && s.Failed < s.Runs {
+		add("the model has no numeric results; list its series in sweep.outputs, such as series.NAME.mean")
+	}
+	return append(list, d.aboutOutputs(s)...)
+}
+
+func (d *doubts) aboutOutputs(s *Summary) (list []string) {
+	var missing []string
+	for _, name := range s.Outputs {
+		if n := d.leftOut[name].infinite; n > 0 {
+			list = append(list, fmt.Sprintf("%s is infinite in %d of %d runs; its mean, extremes and "+
+				"quantiles are those of the finite values only", name, n, s.Runs))
+		}
+		if n := d.leftOut[name].missing; n > 0 {
+			missing = append(missing, fmt.Sprintf("%s is NaN or missing in %d of %d runs, which its "+
+				"statistics leave out", name, n, s.Runs))
+		}
+	}
+	if list = append(list, missing...); len(list) > maxOfAKind {
+		list = append(list[:maxOfAKind], fmt.Sprintf("further outputs lack values; see the columns "+
+			"missing and infinite of %s", pointsFile))
+	}
+	return list
+}
