@@ -129,10 +129,10 @@ func (t *tableReader) hasTimeOfDay(c *column) bool {
 }
 
 // checkTimelines compares the first unused column of times, if any, with the places of the rows.
-// It returns the columns that remain unused.
-func (t *tableReader) checkTimelines(unused []int) []int {
+// It returns the columns that remain unused, and whether there was such a column.
+func (t *tableReader) checkTimelines(unused []int) (_ []int, timed bool) {
 	if t.field.step == 0 {
-		return unused
+		return unused, false
 	}
 	for k, i := range unused {
 		if tl, ok := t.findTimeline(i); ok {
@@ -140,10 +140,10 @@ func (t *tableReader) checkTimelines(unused []int) []int {
 			if tl.dated && !t.calendar.known {
 				t.calendar.start, t.calendar.known = tl.origin, true
 			}
-			return slices.Delete(unused, k, k+1)
+			return slices.Delete(unused, k, k+1), true
 		}
 	}
-	return unused
+	return unused, false
 }
 
 // checkTimeline warns of the first row that the model takes for another time than its cell gives.

@@ -58,12 +58,13 @@ func (t *tableReader) review() {
 			t.warnOf(c.assumed, c.name, c.measure.assumption(c.assumed.first.text))
 		}
 	}
+	unused, timed := t.checkTimelines(t.unusedColumns())
+	t.warnOfColumns(unused)
 	// In a table of one column, an empty line is an empty cell.
-	if t.gaps.count > 0 && (t.field.step > 0 || len(t.header) == 1) {
+	if t.gaps.count > 0 && (t.field.step > 0 && !timed || len(t.header) == 1) {
 		t.warnOf(t.gaps, "", faultf("fill in the missing value, or remove the line",
 			"this empty row is skipped, which moves the later rows up"))
 	}
-	t.warnOfColumns(t.checkTimelines(t.unusedColumns()))
 }
 
 // noteAssumptions remembers what was assumed to read v from a cell.

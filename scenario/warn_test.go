@@ -104,7 +104,7 @@ func TestRowsThatAreSteps(t *testing.T) {
 	}
 	for table, want := range map[string][]string{
 		days:                            nil,
-		"hour,factor\n0,1\n1,1\n2,1":    nil,
+		"hour,factor\n0,1\n\n1,1\n2,1":  nil,
 		"time,factor\n00:00,1\n01:00,1": nil,
 		"time,factor\n2024-03-31T00:00+01,1\n2024-03-31T01:00+01,1\n2024-03-31T03:00+02,1": nil,
 
