@@ -10,7 +10,8 @@
 //     hang, or memory without bound.
 //   - A value with a dimension always names its unit ("250 km", "80 ms", "450 kt"). It is converted
 //     exactly and rounded once, so equal values in different units are equal bit for bit.
-//   - Input that is accepted but not used, or read under an assumption, is named in Scenario.Warnings.
+//   - Input that is accepted but not used, or read under an assumption, is named in
+//     Scenario.Warnings.
 //   - Scenario.Hash covers everything that can change a result and nothing that cannot.
 //   - A Bundle holds a scenario and all files that it reads in one value; loading it gives the same
 //     scenario, hash and problems on any machine, and opens no file.
@@ -38,7 +39,8 @@
 // (default 0) and periodic (a list of x, y, z; default: every axis).
 //
 // Tables are CSV files named relative to the scenario, with a header. Columns are found by name and
-// others are ignored with a warning. A cell is a plain number in the unit of its column, or names its unit.
+// others are ignored with a warning. A cell is a plain number in the unit of its column, or names
+// its unit.
 // The encoding, the separator, the header row and the decimal mark are detected; what has more than one
 // reading is a problem that names the cause.
 package scenario

@@ -68,8 +68,9 @@ func termsDoubt(text string, terms [][]string) listDoubt {
 	return oneValue
 }
 
-// checkElementSpaces reports an element of a list that looks like several. It is refused if the list has no
-// commas at all, except in a bundle: a stored run must resume with the values that it began with.
+// checkElementSpaces reports an element of a list that looks like several. It is refused if the
+// list has no commas at all, except in a bundle: a stored run must resume with the values that it
+// began with.
 func (l *loader) checkElementSpaces(f *field, path string, items []*node, i int) {
 	n, alone := items[i], len(items) == 1
 	switch doubt := f.listDoubt(n.text); {
@@ -81,8 +82,8 @@ func (l *loader) checkElementSpaces(f *field, path string, items []*node, i int)
 	}
 }
 
-// checkValueSpaces warns of a single value that looks like several. A scenario may well say 3 600 s,
-// but on a command line that may be an attempt to vary a parameter.
+// checkValueSpaces warns of a single value that looks like several. A scenario may well say 3 600
+// s, but on a command line that may be an attempt to vary a parameter.
 func (l *loader) checkValueSpaces(f *field, path string, n *node) {
 	sum := len(durationTerm.FindAllString(n.text, 2)) > 1
 	if (sum || n.at.file == setFlag) && f.listDoubt(n.text) == probablySeveral {

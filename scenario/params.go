@@ -163,7 +163,8 @@ func (l *loader) bindList(f *field, path string, n *node, to reflect.Value) {
 	to.Set(list)
 }
 
-// checkComma reports an element that lacks commas, or looks like the thousands of the one before it.
+// checkComma reports an element that lacks commas, or looks like the thousands of the one before
+// it.
 func (l *loader) checkComma(f *field, path string, items []*node, i int) {
 	l.checkElementSpaces(f, path, items, i)
 	if item := items[i]; i > 0 && f.numeric() && item.afterBareComma && digits(item.text) == 3 && item.text[0] == '0' && !l.verbatim() {
@@ -187,8 +188,8 @@ func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {
 	to.Set(reflect.ValueOf(sim.File{Name: n.text, Data: data}))
 }
 
-// openable checks, without reading it, that the file named by n is there, is one whose reading ends,
-// and has at most limit bytes.
+// openable checks, without reading it, that the file named by n is there, is one whose reading
+// ends, and has at most limit bytes.
 func (l *loader) openable(path string, n *node, limit int64, tooLarge *fault) bool {
 	if n.text == "" || strings.ContainsRune(n.text, 0) {
 		l.add(n.at, path, faultf("paths are relative to the scenario", "expected a file name"))

@@ -89,7 +89,8 @@ func (l *loader) setupProblems(err error) {
 	l.add(at, p.Path, faultf("", "%s", l.reason(err, p)))
 }
 
-// reason is that of a ParamError. Of a duplicate it names the lines, of an unknown name the nearest.
+// reason is that of a ParamError. Of a duplicate it names the lines, of an unknown name the
+// nearest.
 func (l *loader) reason(err error, p *sim.ParamError) string {
 	var unknown *sim.NameError
 	if errors.As(err, &unknown) {

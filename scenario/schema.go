@@ -14,8 +14,8 @@ import (
 type object = map[string]any
 
 // Schema returns the JSON Schema (draft 2020-12) of scenario files that use the given models, for
-// editors. What Load accepts is valid by it, but for quoted numbers and other notations of them, such
-// as percentages; ranges across units, files and the models' own checks are beyond it.
+// editors. What Load accepts is valid by it, but for quoted numbers and other notations of them,
+// such as percentages; ranges across units, files and the models' own checks are beyond it.
 func Schema(models []sim.Model) ([]byte, error) {
 	definitions := object{}
 	var names []string

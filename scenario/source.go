@@ -69,7 +69,8 @@ func sizeOf(r io.Reader) int64 {
 	return 0
 }
 
-// readAtMost reads up to limit bytes and one more, by which the caller can tell that there are too many.
+// readAtMost reads up to limit bytes and one more, by which the caller can tell that there are too
+// many.
 func readAtMost(r io.Reader, limit int64) ([]byte, *fault) {
 	data := bytes.NewBuffer(make([]byte, 0, min(sizeOf(r), limit)+bytes.MinRead))
 	if _, err := data.ReadFrom(io.LimitReader(r, limit+1)); err != nil {

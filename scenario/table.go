@@ -196,7 +196,8 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 	before := t.found
 	for _, c := range t.columns {
 		at := c.in(row)
-		// Tab-separated files commonly have no quoting at all, and in an angle a quote marks seconds.
+		// Tab-separated files commonly have no quoting at all, and in an angle a quote marks
+		// seconds.
 		if i := strings.IndexByte(at.text, '"'); i >= 0 && !at.quoted && t.scanner.separator != '\t' && c.measure.dimension != angle {
 			t.problem(at.line, at.column+i, "", misplacedQuote())
 			continue

@@ -19,7 +19,8 @@ type column struct {
 	unit string
 	// clockUnit is h or min if the header says what the first part of a time like 1:30 counts.
 	clockUnit string
-	// unitAssumed is set if neither the header nor the column's name gives the unit of bare numbers.
+	// unitAssumed is set if neither the header nor the column's name gives the unit of bare
+	// numbers.
 	unitAssumed bool
 	// bare are the cells that were read in that unit, assumed those with another assumption.
 	bare, assumed doubt

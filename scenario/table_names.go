@@ -112,7 +112,8 @@ func spelledUnit(s string) (unit, bool) {
 	return unit{}, false
 }
 
-// headingUnit is spelledUnit for the heading of a column, which may also be in capitals or in percent.
+// headingUnit is spelledUnit for the heading of a column, which may also be in capitals or in
+// percent.
 func (f *field) headingUnit(s string) (unit, bool) {
 	if u, ok := spelledUnit(s); ok || s == "" {
 		return u, ok

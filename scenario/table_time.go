@@ -118,7 +118,8 @@ func (t *tableReader) findTimeline(i int) (timeline, bool) {
 	return tl, false
 }
 
-// hasTimeOfDay reports whether any cell of a column of dates has a time: some programs omit midnight.
+// hasTimeOfDay reports whether any cell of a column of dates has a time: some programs omit
+// midnight.
 func (t *tableReader) hasTimeOfDay(c *column) bool {
 	for row := range t.rows {
 		if strings.Contains(c.in(row).text, ":") {

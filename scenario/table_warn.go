@@ -109,7 +109,8 @@ func (t *tableReader) unusedColumns() []int {
 	return unused
 }
 
-// warnOfColumns names unused columns: alone if they resemble a missing one, and the others together.
+// warnOfColumns names unused columns: alone if they resemble a missing one, and the others
+// together.
 func (t *tableReader) warnOfColumns(unused []int) {
 	var missing []string
 	for _, c := range t.columns {
