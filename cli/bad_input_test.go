@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	airportsCSV = "iata,name,city,state,country,latitude,longitude\nAAA,A,A,A,US,40,-100\nBBB,B,B,B,US,41,-99\n"
+	airportsCSV = "iata,_name,_city,_state,_country,latitude,longitude\nAAA,A,A,A,US,40,-100\nBBB,B,B,B,US,41,-99\n"
 	flightsCSV  = "origin,destination,count\nAAA,BBB,5000\nBBB,AAA,5000\n"
 	traffic     = "model: airspace\nend: 1 h\nparams: {radars: 1, airports: airports.csv, flights: flights.csv}\n"
 )
