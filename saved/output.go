@@ -88,16 +88,38 @@ func IsResult(name string) bool {
 
 // RemoveResults removes the files that the summary in an output directory names, so that two runs never mix there.
 func RemoveResults(dir string) error {
-	var old summary.Summary
-	if data, err := os.ReadFile(filepath.Join(dir, summary.File)); err != nil || json.Unmarshal(data, &old) != nil {
-		return nil // no run has finished here
-	}
-	for _, path := range slices.DeleteFunc(old.Outputs, func(path string) bool { return !IsResult(path) }) {
+	for _, path := range slices.DeleteFunc(listedFiles(dir), func(path string) bool { return !IsResult(path) }) {
 		if err := os.Remove(filepath.Join(dir, filepath.Base(path))); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return &record.DirError{Dir: dir, Err: err}
 		}
 	}
 	return nil
+}
+
+// listedFiles returns the files of the run or sweep whose summary is in dir, if any. It reads only
+// the start of a sweep's summary, which can have gigabytes.
+func listedFiles(dir string) (paths []string) {
+	f, err := os.Open(filepath.Join(dir, summary.File))
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	dec := json.NewDecoder(f)
+	token, err := dec.Token()
+	for object := token == json.Delim('{'); object && err == nil && dec.More(); {
+		switch token, _ = dec.Token(); token {
+		case "output_names":
+			return []string{summary.File, summary.Page, "failed.csv", "points.csv", "runs.parquet"}
+		case "outputs":
+			err = dec.Decode(&paths)
+		default:
+			err = dec.Decode(new(json.RawMessage))
+		}
+	}
+	if _, ended := dec.Token(); err != nil || ended != nil {
+		return nil
+	}
+	return paths
 }
 
 // OutputOwner returns the run directory whose output is in dir, or "" if there is none.

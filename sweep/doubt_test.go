@@ -19,15 +19,16 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
 
 type oddParams struct {
 	Text string `default:""`
-	// While the file Hang exists, some runs never leave the place Where.
+	// While the file Hang exists, some runs never leave the place Where; with always, no setup ends.
 	Hang  string `default:""`
-	Where string `default:"handler" enum:"setup,handler,results"`
+	Where string `default:"handler" enum:"setup,handler,results,always"`
 }
 
 // odd draws a uniform number u. Runs with u < 0.2 hang or give odd results.
@@ -35,7 +36,7 @@ func odd() sim.Model {
 	return sim.Define(sim.Model{Name: "odd", Version: 1}, func(b *sim.Builder, p *oddParams) error {
 		u := b.Stream("u").Uniform(0, 1)
 		hang := func(where string) {
-			for _, err := os.Stat(p.Hang); err == nil && where == p.Where && u < 0.2; {
+			for _, err := os.Stat(p.Hang); err == nil && (where == p.Where && u < 0.2 || p.Where == "always"); {
 				time.Sleep(time.Hour)
 			}
 		}
@@ -244,6 +245,15 @@ func TestTimeoutAppliesInThisProcess(t *testing.T) {
 	}
 }
 
+func TestTimeoutEndsTheCheckOfASetup(t *testing.T) {
+	set, _ := hanging(t)
+	s := oddSweep(t, "timeout: 10 ms, split: {series: s, levels: [1], every: 1 s}", append(set, "params.where=always")...)
+	_, err := s.Run(t.Context(), Options{Out: t.TempDir(), Workers: 1})
+	if f, ok := errors.AsType[*Failure](err); !ok || !strings.Contains(f.Reason, "sweep.timeout") {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestRowsOfAReplicationCombineInAnyOrder(t *testing.T) {
 	worstFirst := []Row{Row{}.timedOut(1), Row{}.timedOut(2), {Error: "panic"}, {Digest: "1"}}
 	for i, better := range worstFirst {
@@ -332,6 +342,17 @@ func TestAPartRemovesOnlyTheResultsOfAnotherSweep(t *testing.T) {
 			if named := bytes.Contains(content(t, out, asrun.Scenario), []byte("7919")); (err == nil) != (s == a) || named != (s == b) {
 				t.Errorf("%q, same sweep %v: summary %v, scenario of the second %v", scheme, s == a, err, named)
 			}
+		}
+	}
+}
+
+func TestARunRemovesTheResultsOfASweep(t *testing.T) {
+	out := t.TempDir()
+	ran(t, diceSweep(t, "replications: 1"), Options{Out: out})
+	check(t, saved.RemoveResults(out))
+	for _, name := range Files() {
+		if _, err := os.Stat(filepath.Join(out, name)); err == nil {
+			t.Errorf("%s is still there", name)
 		}
 	}
 }
