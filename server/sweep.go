@@ -215,11 +215,11 @@ func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	p := r.progress()
 	s, err := r.drive.Write(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	p := r.progress()
 	res := &result{Recorder: r.config.Name, Events: p.Events, Wall: time.Since(r.began), Sweep: p.Sweep}
 	if began := r.machine.beganAt(r.job.ID); began > 0 {
 		res.Wall = max(res.Wall, time.Since(time.UnixMilli(began)))

@@ -48,7 +48,7 @@ func (e *execution) claim(ctx context.Context) error {
 
 // removeResults also removes, of the names in the ledger, the marks of other sweeps.
 func (e *execution) removeResults(ctx context.Context, names map[string]int64, mark string) error {
-	if err := saved.RemoveResults(e.dir); err != nil { // of a single run
+	if err := saved.RemoveResults(e.dir); err != nil { // they may be of a single run
 		return err
 	}
 	keys := Files()

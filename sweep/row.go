@@ -139,7 +139,8 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	return row
 }
 
-// setOutputs keeps all results unless there are too many, so that choosing other outputs later repeats no run.
+// setOutputs keeps all results unless there are too many, so that choosing other outputs later
+// repeats no run.
 func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 	var results map[string]any
 	_ = json.Unmarshal(r.Results, &results) // a model without results has none
