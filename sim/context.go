@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"unsafe"
 )
 
@@ -17,6 +18,8 @@ type Context struct {
 	rng  *Rand
 	cur  *Message
 	eng  Engine
+	// public is the type of the attributes in the last call of Engine.Publish.
+	public uint16
 }
 
 // Ref names a scheduled event, for Cancel. It is plain data and may be kept in the state; the zero Ref
@@ -88,7 +91,13 @@ func (c *Context) Cancel(r Ref) bool { return c.eng.Cancel(r) }
 // Publish makes the entity's motion visible to others from now + lookahead on, and is where the
 // engine takes its position from. A motion that has begun before now is taken as it stands; one that
 // begins later is refused.
-func (c *Context) Publish(m Motion) { c.eng.Publish(m, Body{}) }
+//
+// A publication replaces the one before it as a whole, so the entity has no attributes after this
+// one. To keep them, use Public.Publish every time.
+func (c *Context) Publish(m Motion) {
+	c.public = 0
+	c.eng.Publish(m, Body{})
+}
 
 // Hide ends the entity's publication: from now + lookahead on nobody sees it.
 func (c *Context) Hide() { c.eng.Hide() }
@@ -109,6 +118,9 @@ type Seen struct {
 	Motion *Motion
 	// Kind is the number of its kind; Kind.Is compares.
 	Kind uint16
+	// PublicType numbers the type of the attributes from 1, in the order of DefinePublic. It is 0 if
+	// there are none, or if the model has only one type.
+	PublicType uint16
 	// Public holds the published attributes; Public.Of reads them.
 	Public Body
 }
@@ -126,14 +138,19 @@ func (c *Context) Near(radius float64, kinds KindSet) []Seen { return c.eng.Near
 func (c *Context) Nearest(k int, kinds KindSet) []Seen { return c.eng.Nearest(k, kinds) }
 
 // Within returns the visible entities of the given kinds that are in the box and within the declared
-// range of the entity, itself left out, ordered by id; Distance is from the entity.
+// range of the entity, itself left out, ordered by id; Distance is from the entity. A box that
+// reaches beyond the range gets a warning, once in a run.
 func (c *Context) Within(box Box, kinds KindSet) []Seen { return c.eng.Within(box, kinds) }
 
 // Spawn adds an entity of kind k at pos, with the given state, now. Its OnStart handler runs at this
-// time. Its id derives from the parent's id and sequence.
+// time. Its id derives from the parent's id and sequence. It gets its own copy of the state, with
+// every slice in it.
 func Spawn[S any](c *Context, k Kind[S], pos Vec, state S) EntityID {
 	id, p := c.eng.Spawn(k.id, pos)
 	*(*S)(p) = state
+	if codec := k.b.prog.Kinds[k.id].codec; !codec.plain() {
+		codec.detach(p)
+	}
 	return id
 }
 
@@ -158,6 +175,8 @@ func (c *Context) Logf(format string, args ...any) {
 type Public[A any] struct {
 	// padded tells the stretches of memory that hold data, where A has padding between them.
 	padded *codec
+	// id is the PublicType.
+	id uint16
 }
 
 // DefinePublic declares published attributes of type A.
@@ -166,20 +185,32 @@ func DefinePublic[A any](b *Builder) Public[A] {
 		b.fail("published attributes %T: at most %d bytes", *new(A), InlinePayload)
 	}
 	b.mustBePlain("published attributes", *new(A))
-	b.prog.public = append(b.prog.public, reflect.TypeFor[A]())
-	c, err := newCodec(reflect.TypeFor[A]())
-	if err == nil && c.fixed != int(unsafe.Sizeof(*new(A))) {
-		return Public[A]{c}
+	t := reflect.TypeFor[A]()
+	if !slices.Contains(b.prog.public, t) {
+		if len(b.prog.public) == MaxPublicTypes {
+			b.fail("published attributes %v: a model has at most %d types of them", t, MaxPublicTypes)
+		}
+		b.prog.public = append(b.prog.public, t)
 	}
-	return Public[A]{}
+	p := Public[A]{id: uint16(slices.Index(b.prog.public, t) + 1)}
+	if c, err := newCodec(t); err == nil && c.fixed != int(t.Size()) {
+		p.padded = c
+	}
+	return p
 }
 
 // Publish is Context.Publish with attributes.
 func (p Public[A]) Publish(c *Context, m Motion, a A) {
 	var b Body
 	putPlain(unsafe.Pointer(&b), &a, p.padded)
+	c.public = p.id
 	c.eng.Publish(m, b)
 }
 
-// Of returns the attributes that s published, or zero if it published none.
-func (Public[A]) Of(s *Seen) A { return *(*A)(unsafe.Pointer(&s.Public)) }
+// Of returns the attributes that s published, or zero if it published none of type A.
+func (p Public[A]) Of(s *Seen) (a A) {
+	if s.PublicType != 0 && s.PublicType != p.id && p.id != 0 {
+		return a
+	}
+	return *(*A)(unsafe.Pointer(&s.Public))
+}

@@ -115,6 +115,15 @@ func (c *Context) Begin(now Time, self EntityID, rng *Rand, m *Message) {
 // Message returns the event being handled.
 func (c *Context) Message() *Message { return c.cur }
 
+// PublicType returns the type of the attributes that are being published; see Seen.PublicType.
+func (c *Context) PublicType() uint16 { return c.public }
+
+// PublicTypes returns how many types of attributes the model has declared.
+func (p *Program) PublicTypes() int { return len(p.public) }
+
+// MaxPublicTypes is the most types of attributes that a model may declare.
+const MaxPublicTypes = 1<<10 - 1
+
 // Handler handles one event; state points to the entity's state.
 type Handler func(c *Context, state unsafe.Pointer, m *Message)
 
@@ -131,6 +140,8 @@ type KindInfo struct {
 	codec    *codec
 	newPages func(n int) unsafe.Pointer
 	initial  *Store
+	// given holds, during setup, the states that were passed to Add, if they can share slices.
+	given *Store
 }
 
 // EventInfo is a declared type of event.
@@ -172,6 +183,8 @@ type Program struct {
 	Plots     []Plot
 	Layout    Layout
 	WallClock []WallClockEvent
+	// Warnings name what setup did that is allowed but probably not meant, one line each.
+	Warnings []string
 
 	// The entities of the scenario, by id - 1: kind, place of the state in the kind's initial store,
 	// position (empty without a space) and weight (empty if all weigh 1).
@@ -182,8 +195,11 @@ type Program struct {
 	// Initial events in the order in which they were declared.
 	Initial []InitialEvent
 
-	taken    bool
-	public   []reflect.Type
+	taken  bool
+	public []reflect.Type
+	// input and audit are what Rebuild needs to repeat setup and Audit; either may be nil.
+	input    *setupInput
+	audit    func(*Program)
 	results  func(*Final) (map[string]any, error)
 	pictures func(*Final) ([]Picture, error)
 }

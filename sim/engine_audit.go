@@ -1,9 +1,11 @@
 package sim
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"math"
+	"math/bits"
 	"reflect"
 	"strings"
 	"sync"
@@ -12,6 +14,9 @@ import (
 
 // An account is all that one handler was given and did, as bytes that are equal if and only if it behaved the same. It is a
 // list of entries: a tag, the number of an event, kind or series, a length and the data.
+
+// entryHead is the size of an entry without its data.
+const entryHead = 7
 
 const (
 	entryPayload byte = iota
@@ -34,8 +39,18 @@ const (
 // Audit makes the handlers of one entity, or with 0 of all, leave their accounts, each as the Row of an Observation of
 // TraceSeries. Call it before the program runs.
 // Handlers hold lock, so that a model which shares data among them gives different accounts and does not crash.
-func (p *Program) Audit(entity EntityID, lock sync.Locker) {
-	a := &auditor{prog: p, failures: entity != 0}
+func (p *Program) Audit(entity EntityID, lock sync.Locker) { p.auditWith(entity, lock, nil) }
+
+// AuditSparingly is Audit of all entities at a bounded cost per event. An account holds the state
+// only if that takes no more than about budget(entity, time) bytes; a state n times as large is in
+// one account in n, chosen by the event alone. Compare such accounts with SameAccounts.
+func (p *Program) AuditSparingly(lock sync.Locker, budget func(EntityID, Time) int) {
+	p.auditWith(0, lock, budget)
+}
+
+func (p *Program) auditWith(entity EntityID, lock sync.Locker, budget func(EntityID, Time) int) {
+	p.audit = func(q *Program) { q.auditWith(entity, lock, budget) }
+	a := &auditor{prog: p, failures: entity != 0, budget: budget, sizes: map[EntityID]int{}}
 	for kind, k := range p.Kinds {
 		audited := func(h Handler) Handler {
 			if h == nil {
@@ -61,10 +76,16 @@ func (p *Program) Audit(entity EntityID, lock sync.Locker) {
 // auditor stands between a handler and its engine.
 type auditor struct {
 	Engine
-	prog *Program
+	prog    *Program
+	context *Context
 	// failures says that a handler which does not return leaves an account too, of what it did until then.
 	failures      bool
 	account, data []byte
+	// budget is that of AuditSparingly, or nil. sizes has the last encoded size of each large state.
+	budget func(EntityID, Time) int
+	sizes  map[EntityID]int
+	// removed is true once the handler has removed its entity.
+	removed bool
 	// rows and children are filled in by the handler after the engine has made room for them.
 	rows     []auditedRow
 	children []auditedChild
@@ -82,14 +103,14 @@ type (
 )
 
 func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointer, m *Message) {
-	a.Engine, c.eng = c.eng, a
+	a.Engine, c.eng, a.context = c.eng, a, c
 	returned := false
 	defer func() {
 		if c.eng = a.Engine; returned || a.failures {
 			copy(a.Engine.ObserveRow(TraceSeries, len(a.account)), a.account)
 		}
 	}()
-	a.account, a.rows, a.children = a.account[:0], a.rows[:0], a.children[:0]
+	a.account, a.rows, a.children, a.removed = a.account[:0], a.rows[:0], a.children[:0], false
 	a.put(entryPayload, m.Event(), a.payload(a.words(), m.Event(), m.Body))
 	h(c, state, m)
 	for _, row := range a.rows {
@@ -98,9 +119,48 @@ func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointe
 	for _, child := range a.children {
 		a.put(entryState, child.kind, a.prog.Kinds[child.kind].codec.append(a.words(1), child.state))
 	}
-	a.put(entryState, kind, a.prog.Kinds[kind].codec.append(a.words(0), state))
 	a.put(entryStream, 0, c.rng.AppendState(a.words()))
+	if a.removed || a.affords(c.self, m) {
+		a.put(entryState, kind, a.prog.Kinds[kind].codec.append(a.words(0), state))
+		if delete(a.sizes, c.self); a.budget != nil && !a.removed && len(a.data) > a.budget(c.self, m.Time) {
+			a.sizes[c.self] = len(a.data)
+		}
+	}
 	returned = true
+}
+
+// affords reports whether the account of an event holds the state. The odds are powers of two, so
+// that two runs which know different sizes still have events in common.
+func (a *auditor) affords(id EntityID, m *Message) bool {
+	size := a.sizes[id]
+	if size == 0 {
+		return true
+	}
+	odds := uint64(1) << bits.Len(uint(size/a.budget(id, m.Time)))
+	return mix64(Digest(uint64(m.Time), m.Key, m.Seq))%odds == 0
+}
+
+// SameAccounts reports whether two handlers behaved the same as far as their accounts tell, and
+// whether that includes the states which they left.
+func SameAccounts(a, b []byte) (same, withState bool) {
+	a, stateA := cutState(a)
+	b, stateB := cutState(b)
+	withState = len(stateA) > 0 && len(stateB) > 0
+	return bytes.Equal(a, b) && (!withState || bytes.Equal(stateA, stateB)), withState
+}
+
+// cutState splits an account after the random stream, which only the state can follow.
+func cutState(account []byte) (actions, state []byte) {
+	end := 0
+	eachEntry(account, func(tag byte, _ uint16, data []byte) {
+		if end += entryHead + len(data); tag == entryStream {
+			actions, state = account[:end], account[end:]
+		}
+	})
+	if actions == nil {
+		return account, nil
+	}
+	return actions, state
 }
 
 // words starts the data of an entry.
@@ -151,7 +211,7 @@ func (a *auditor) Cancel(r Ref) bool {
 
 func (a *auditor) Publish(m Motion, public Body) {
 	f := math.Float64bits
-	a.put(entryPublish, 0, a.words(uint64(m.Start), uint64(m.Stop), f(m.From.X), f(m.From.Y), f(m.From.Z), f(m.Vel.X), f(m.Vel.Y), f(m.Vel.Z),
+	a.put(entryPublish, a.context.public, a.words(uint64(m.Start), uint64(m.Stop), f(m.From.X), f(m.From.Y), f(m.From.Z), f(m.Vel.X), f(m.Vel.Y), f(m.Vel.Z),
 		public.A, public.B, public.C, public.D))
 	a.Engine.Publish(m, public)
 }
@@ -174,9 +234,14 @@ func (a *auditor) ObserveRow(series uint16, size int) []byte {
 	return row
 }
 
-func (a *auditor) Hide()   { a.put(entryHide, 0, a.words()); a.Engine.Hide() }
-func (a *auditor) Remove() { a.put(entryRemove, 0, a.words()); a.Engine.Remove() }
-func (a *auditor) Stop()   { a.put(entryStop, 0, a.words()); a.Engine.Stop() }
+func (a *auditor) Hide() { a.put(entryHide, 0, a.words()); a.Engine.Hide() }
+func (a *auditor) Stop() { a.put(entryStop, 0, a.words()); a.Engine.Stop() }
+
+func (a *auditor) Remove() {
+	a.put(entryRemove, 0, a.words())
+	a.removed = true
+	a.Engine.Remove()
+}
 
 func (a *auditor) Logging() bool   { return true }
 func (a *auditor) Log(line string) { a.put(entryLog, 0, append(a.words(), line...)) }
@@ -219,10 +284,9 @@ func (p *Program) Account(account []byte) (lines []string) {
 }
 
 func eachEntry(account []byte, yield func(tag byte, which uint16, data []byte)) {
-	const head = 7
 	for len(account) > 0 {
-		end := head + int(binary.LittleEndian.Uint32(account[3:]))
-		yield(account[0], binary.LittleEndian.Uint16(account[1:]), account[head:end])
+		end := entryHead + int(binary.LittleEndian.Uint32(account[3:]))
+		yield(account[0], binary.LittleEndian.Uint16(account[1:]), account[entryHead:end])
 		account = account[end:]
 	}
 }
@@ -250,7 +314,7 @@ func (p *Program) entryText(tag byte, which uint16, data []byte) string {
 	case entryCancel:
 		return fmt.Sprintf("cancels %s at %v (its number %d)", p.EventName(which), Time(at(0)), at(1))
 	case entryPublish:
-		return fmt.Sprintf("publishes %+v%s", Motion{Time(at(0)), Time(at(1)), vec(2), vec(5)}, p.publicText(Body{at(8), at(9), at(10), at(11)}))
+		return fmt.Sprintf("publishes %+v%s", Motion{Time(at(0)), Time(at(1)), vec(2), vec(5)}, p.publicText(which, Body{at(8), at(9), at(10), at(11)}))
 	case entryLog:
 		return "logs " + string(data)
 	case entrySpawn:
@@ -268,11 +332,11 @@ func (p *Program) entryText(tag byte, which uint16, data []byte) string {
 	return map[byte]string{entryHide: "hides", entryRemove: "removes itself", entryStop: "stops the run"}[tag]
 }
 
-func (p *Program) publicText(public Body) (text string) {
-	for _, t := range p.public {
-		text += fmt.Sprintf(" with %+v", value(t, unsafe.Pointer(&public)))
+func (p *Program) publicText(publicType uint16, public Body) string {
+	if publicType == 0 {
+		return ""
 	}
-	return text
+	return fmt.Sprintf(" with %+v", value(p.public[publicType-1], unsafe.Pointer(&public)))
 }
 
 func (p *Program) rowText(s *SeriesInfo, row []byte) string {

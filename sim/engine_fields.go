@@ -106,6 +106,29 @@ func (p *Program) PublicFields(public *Body) (list []Field) {
 	return list
 }
 
+// PublicFieldsOf is PublicFields for attributes whose Seen.PublicType is known.
+func (p *Program) PublicFieldsOf(publicType uint16, public *Body) []Field {
+	if publicType == 0 {
+		return p.PublicFields(public)
+	}
+	return fieldsOf(p.public[publicType-1], unsafe.Pointer(public))
+}
+
+// PublicReaders returns what reads a published attribute, by Seen.PublicType. An entry is nil where
+// the type has no such attribute.
+func (p *Program) PublicReaders(a Attribute) []func(unsafe.Pointer) float64 {
+	readers := make([]func(unsafe.Pointer) float64, 1+len(p.public))
+	readers[0] = a.Read
+	for i, t := range p.public {
+		eachLeaf(t, func(f reflect.StructField) {
+			if read := numberReader(f.Type); read != nil && publicPrefix+f.Name == a.Name {
+				readers[i+1] = func(v unsafe.Pointer) float64 { return read(unsafe.Add(v, f.Offset)) }
+			}
+		})
+	}
+	return readers
+}
+
 // RowFields shows a row of a table under the names of its columns.
 func (s *SeriesInfo) RowFields(row []byte) (list []Field) {
 	for _, c := range s.Columns {

@@ -48,7 +48,8 @@ type Space struct {
 type Motion struct {
 	// Start is when the segment begins, at From.
 	Start Time
-	// Stop is when the movement ends; Never if it goes on.
+	// Stop is when the movement ends; Never if it goes on. If it is left out the entity stands still,
+	// whatever its velocity, and the run warns of that.
 	Stop Time
 	// From is the position at Start.
 	From Vec

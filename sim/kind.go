@@ -2,6 +2,7 @@ package sim
 
 import (
 	"reflect"
+	"slices"
 	"unsafe"
 )
 
@@ -93,6 +94,9 @@ func DefineKind[S any](b *Builder, name, doc string) Kind[S] {
 	info := &KindInfo{Name: name, Doc: doc, codec: codec, size: unsafe.Sizeof(*new(S)),
 		newPages: func(n int) unsafe.Pointer { return unsafe.Pointer(unsafe.SliceData(make([]S, n*pageSize))) }}
 	info.initial = info.NewStore()
+	if err == nil && !codec.hook && slices.ContainsFunc(codec.fields, func(f run) bool { return f.isShareable() }) {
+		info.given = info.NewStore()
+	}
 	p.Kinds = append(p.Kinds, info)
 	return Kind[S]{b, uint16(len(p.Kinds) - 1)}
 }
@@ -151,9 +155,17 @@ func OnStart[S any](k Kind[S], h func(c *Context, s *S)) {
 
 // Add adds an entity of kind k at the start of the run. pos is where it is; without a space it is
 // ignored. An entity is seen by others only once it publishes.
+//
+// The entity gets its own copy of the state, with every slice in it, so one value can serve as the
+// template of many. What setup later fills into a slice that it gave to one entity is copied too.
 func Add[S any](k Kind[S], pos Vec, state S) EntityID {
-	i := k.b.add(k.id, pos)
-	*(*S)(k.b.prog.Kinds[k.id].initial.At(i)) = state
+	info := k.b.prog.Kinds[k.id]
+	if info.given != nil {
+		*(*S)(info.given.At(info.given.Add())) = state
+	}
+	own := info.initial.At(k.b.add(k.id, pos))
+	*(*S)(own) = state
+	info.codec.detach(own)
 	return EntityID(len(k.b.prog.EntityKind))
 }
 

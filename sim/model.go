@@ -84,20 +84,40 @@ type Limits struct {
 	// LocalSends says that sends go only to entities that are visible within Range; a farther send
 	// is an error. Far regions may then run farther apart in time.
 	LocalSends bool
+	// Hop is the longest jump in metres: the distance from where an entity is to the position that
+	// it publishes, as when it steps from cell to cell of a grid. It needs a Speed, which bounds the
+	// jumps too. Unlike the other limits it may be exceeded: the results are the same, but a run in
+	// several regions has to go back and repeat work, and the summary warns of it.
+	Hop float64
 }
 
 // Builder is what setup declares a model with. Faults are collected and reported together.
 type Builder struct {
 	prog *Program
 	errs []error
+	// streams counts the calls of Stream by name.
+	streams map[string]int
+	// restarted is true once a name was asked for twice.
+	restarted bool
+	// endSet and spaceSet are true once a call of SetEnd or SetSpace has taken effect.
+	endSet, spaceSet bool
 }
 
 // Seed returns the seed of the run, for drawing initial conditions: use Stream.
 func (b *Builder) Seed() uint64 { return b.prog.Seed }
 
 // Stream returns a random stream for initial conditions. Streams of different names are independent
-// of one another and of all entities'.
+// of one another and of all entities'. Every call starts the stream anew, so call it once for each
+// name and keep the result; a second call gets a warning.
 func (b *Builder) Stream(name string) *Rand {
+	if b.streams == nil {
+		b.streams = map[string]int{}
+	}
+	if b.streams[name]++; b.streams[name] == 2 && !b.restarted {
+		b.restarted = true
+		b.warn("setup calls Stream(%q) more than once, and each call returns the same numbers again: "+
+			"call it once and keep the result, or use different names", name)
+	}
 	h := b.prog.Seed
 	for _, c := range []byte(name) {
 		h = mix64(h ^ uint64(c))
@@ -109,10 +129,14 @@ func (b *Builder) Stream(name string) *Rand {
 // End returns the end that the scenario gives, or Never if it gives none.
 func (b *Builder) End() Time { return b.prog.End }
 
-// SetEnd sets the end of a run whose scenario gives none.
+// SetEnd sets the end of a run whose scenario gives none. The first call counts; a later one with
+// another time gets a warning.
 func (b *Builder) SetEnd(t Time) {
-	if b.prog.End == Never {
-		b.prog.End = t
+	switch {
+	case b.prog.End == Never:
+		b.prog.End, b.endSet = t, true
+	case b.endSet && t != b.prog.End:
+		b.warn("setup calls SetEnd(%v) after SetEnd(%v), and only the first call counts: call it once", t, b.prog.End)
 	}
 }
 
@@ -130,15 +154,19 @@ func (b *Builder) SetStopEvery(d Duration) {
 func (b *Builder) Space() Space { return b.prog.Space }
 
 // SetSpace sets the space of a run whose scenario gives none. It must come before the first entity.
+// The first call counts; a later one with another space gets a warning.
 func (b *Builder) SetSpace(s Space) {
 	if b.prog.Space.Kind != NoSpace {
+		if b.spaceSet && s != b.prog.Space {
+			b.warn("setup calls SetSpace twice with different spaces, and only the first call counts: call it once")
+		}
 		return
 	}
 	if len(b.prog.EntityKind) > 0 && s.Kind != NoSpace {
 		b.fail("the space is set after %d entities were added: set it before the first", len(b.prog.EntityKind))
 		return
 	}
-	b.prog.Space = s
+	b.prog.Space, b.spaceSet = s, true
 }
 
 // SetLimits declares lookahead, range and speed. A model that does not call it has lookahead 0.
@@ -152,6 +180,12 @@ func (b *Builder) SetLimits(l Limits) {
 	if !(l.Speed >= 0 && l.Speed <= math.MaxFloat64) {
 		b.wrong("speed %g m/s must be 0 or more, and finite (0 if positions may jump)", l.Speed)
 	}
+	switch {
+	case !(l.Hop >= 0 && l.Hop <= math.MaxFloat64):
+		b.wrong("hop %g m must be 0 or more, and finite", l.Hop)
+	case l.Hop > 0 && l.Speed == 0:
+		b.wrong("hop %g m needs a speed: declare the length of a jump divided by the shortest time between two", l.Hop)
+	}
 	b.prog.Limits = l
 }
 
@@ -161,6 +195,11 @@ func (b *Builder) Results(f func(f *Final) (map[string]any, error)) { b.prog.res
 
 // Pictures sets the function that draws the model's own pictures for the report.
 func (b *Builder) Pictures(f func(f *Final) ([]Picture, error)) { b.prog.pictures = f }
+
+// warn is for what setup may do, but probably does by mistake.
+func (b *Builder) warn(format string, args ...any) {
+	b.prog.Warnings = append(b.prog.Warnings, fmt.Sprintf(format, args...))
+}
 
 // wrong is for what the parameters may be the cause of.
 func (b *Builder) wrong(format string, args ...any) {
@@ -189,13 +228,46 @@ func build(p *Program, params any) (*Program, error) {
 	if p.Model.setup == nil {
 		return b.prog, fmt.Errorf("model %q has no setup: create it with sim.Define", p.Model.Name)
 	}
+	given := &setupInput{cloneParams(params), p.Space, p.End, p.Seed, p.Antithetic}
 	if err := b.runSetup(params); err != nil {
 		b.errs = append(b.errs, err)
 	}
 	if len(b.errs) == 0 {
+		b.settleAdded()
 		b.check()
 	}
+	if p.Limits.Speed > 0 {
+		p.input = given
+	}
 	return b.prog, errors.Join(b.errs...)
+}
+
+// setupInput is what setup was given. Setup may change the first three, and a fork the last two.
+type setupInput struct {
+	params     any
+	space      Space
+	end        Time
+	seed       uint64
+	antithetic bool
+}
+
+// Rebuild runs setup again and returns a program like p that has not run. An engine needs it to go
+// back after a jump longer than Limits.Hop, so only a program with a Limits.Speed can be rebuilt.
+func (p *Program) Rebuild() (*Program, error) {
+	if p.input == nil {
+		return nil, fmt.Errorf("model %s declares no speed and cannot be set up again", p.Model.Name)
+	}
+	in := p.input
+	q := &Program{Model: p.Model, Seed: in.seed, End: in.end, Space: in.space, Antithetic: in.antithetic}
+	if _, err := build(q, cloneParams(in.params)); err != nil {
+		return nil, fmt.Errorf("setting model %s up again: %w", p.Model.Name, err)
+	}
+	q.Title, q.TraceDetails, q.End, q.Limits = p.Title, p.TraceDetails, p.End, p.Limits
+	q.Seed, q.Antithetic = p.Seed, p.Antithetic
+	if p.audit != nil {
+		p.audit(q)
+	}
+	return q, nil
 }
 
 // runSetup turns a Breach that setup ran into (a bad argument to a random draw, a negative time)

@@ -147,6 +147,30 @@ func (s *Space) BoxDistance(p sim.Vec, b sim.Box) float64 {
 	return s.norm(d[0], d[1], d[2])
 }
 
+// Farthest returns the distance in metres from p to the farthest point of b, or 0 if b is empty. On
+// the earth, altitude does not count.
+func (s *Space) Farthest(p sim.Vec, b sim.Box) float64 {
+	p = s.Wrap(p)
+	if s.spec.Kind == sim.Earth {
+		near := s.BoxDistance(sim.Vec{X: p.X + 180, Y: -p.Y}, b) // from the antipode
+		return max(fp.Unfused(math.Pi*EarthRadius)-near, 0)
+	}
+	var d [3]float64
+	for i := range s.spec.Dims {
+		a, xs, x := &s.axes[i], s.span(&b, i), at(p, i)
+		switch {
+		case xs.kind == empty:
+			return 0
+		case a.periodic:
+			half := fp.Unfused(a.period / 2)
+			d[i] = half - a.toSpan(a.wrap(x+half), xs)
+		default:
+			d[i] = max(x-xs.lo, xs.hi-x)
+		}
+	}
+	return s.norm(d[0], d[1], d[2])
+}
+
 // toSpan returns how far x is from a span that is not empty.
 func (a *axis) toSpan(x float64, sp span) float64 {
 	switch {

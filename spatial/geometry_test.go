@@ -473,3 +473,29 @@ func TestPieces(t *testing.T) {
 		}
 	})
 }
+
+// Farthest is at least the distance to any point of a box, and some point is nearly that far.
+func TestFarthestAgainstSamples(t *testing.T) {
+	r := sim.NewRand(1, 1)
+	for _, spec := range []sim.Space{
+		{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 100, Y: 100}}},
+		{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true}, Bounds: sim.Box{Max: sim.Vec{X: 100, Y: 100}}},
+		{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90}}},
+	} {
+		s, err := New(spec)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for range 100 {
+			p, low := sim.Vec{X: r.Uniform(-180, 180), Y: r.Uniform(-90, 90)}, sim.Vec{X: r.Uniform(-180, 180), Y: r.Uniform(-90, 0)}
+			width, height, most := r.Uniform(1, 90), r.Uniform(1, 90), 0.0
+			for i := range 41 * 41 {
+				most = max(most, s.Distance(p, sim.Vec{X: low.X + width*float64(i%41)/40, Y: low.Y + height*float64(i/41)/40}))
+			}
+			box := sim.Box{Min: low, Max: sim.Vec{X: low.X + width, Y: low.Y + height}}
+			if got := s.Farthest(p, box); got < most*(1-1e-9) || got > most*1.03 {
+				t.Errorf("space %d: %g from %v to %v, and %g by samples", spec.Kind, got, p, box, most)
+			}
+		}
+	}
+}

@@ -1,0 +1,158 @@
+package sim
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+)
+
+// built runs a setup and returns the program with the initial states of its only kind.
+func built[S any](t *testing.T, setup func(b *Builder, k Kind[S])) (*Program, []*S) {
+	t.Helper()
+	m := Define(Model{Name: "m"}, func(b *Builder, _ *struct{}) error {
+		setup(b, DefineKind[S](b, "cell", ""))
+		return nil
+	})
+	p, err := NewProgram(m, m.NewParams(), Space{}, 1, Never)
+	if err != nil && !strings.Contains(err.Error(), "end") {
+		t.Fatal(err)
+	}
+	var states []*S
+	for _, i := range p.EntityState {
+		states = append(states, (*S)(p.Kinds[0].InitialStore().At(i)))
+	}
+	return p, states
+}
+
+// ledger has hooks, and leaves its owner out of its encoding.
+type ledger struct {
+	owner  *string
+	counts map[byte]byte
+}
+
+func (l *ledger) AppendState(dst []byte) []byte { return append(dst, l.counts[0]) }
+
+func (l *ledger) LoadState(data []byte) error {
+	l.counts = map[byte]byte{0: data[0]}
+	return nil
+}
+
+type deep struct {
+	Flat   []int
+	Nested [][]int
+	Inner  struct{ Rows [2][]struct{ Cells []uint8 } }
+	Ledger ledger
+	Spare  []int
+}
+
+func TestAddCopiesSlicesAtAnyDepth(t *testing.T) {
+	fresh := func() (d deep) {
+		d.Flat, d.Nested, d.Ledger.counts, d.Spare = []int{1}, [][]int{{2}, nil, {}}, map[byte]byte{0: 4}, make([]int, 0, 4)
+		d.Inner.Rows[1] = []struct{ Cells []uint8 }{{[]uint8{3}}}
+		return d
+	}
+	template := fresh()
+	p, states := built(t, func(_ *Builder, k Kind[deep]) {
+		Add(k, Vec{}, template)
+		Add(k, Vec{}, template)
+	})
+	s := states[0]
+	s.Flat[0], s.Nested[0][0], s.Inner.Rows[1][0].Cells[0], s.Ledger.counts[0], s.Spare[:1][0] = 9, 9, 9, 9, 9
+	for _, other := range []deep{*states[1], template} {
+		if !reflect.DeepEqual(other, fresh()) || other.Spare[:1][0] != 0 || len(p.Warnings) > 0 {
+			t.Errorf("writing to one entity leaves another as %+v; warnings %q", other, p.Warnings)
+		}
+	}
+}
+
+func TestAddKeepsWhatAHookDoesNotEncode(t *testing.T) {
+	owner := new("bank")
+	_, states := built(t, func(_ *Builder, k Kind[ledger]) { Add(k, Vec{}, ledger{owner, map[byte]byte{0: 1}}) })
+	if states[0].owner != owner {
+		t.Errorf("the state is %+v", states[0])
+	}
+}
+
+func TestSlicesThatSetupWritesAfterAdd(t *testing.T) {
+	type node struct{ Links struct{ To []int } }
+	add := func(k Kind[node], to []int) { Add(k, Vec{}, node{struct{ To []int }{to}}) }
+	for name, c := range map[string]struct {
+		setup         func(k Kind[node])
+		want, warning string
+	}{
+		"a buffer is reused": {func(k Kind[node]) {
+			buf := []int{0}
+			for buf[0] = 0; buf[0] < 3; buf[0]++ {
+				add(k, buf)
+			}
+		}, "[0][1][2]", ""},
+		"each has its own, filled in later": {func(k Kind[node]) {
+			a, b := []int{0}, []int{7}
+			add(k, a)
+			add(k, b)
+			a[0], b[0] = 2, 1
+		}, "[2][1]", ""},
+		"all have one, filled in as they are added": {func(k Kind[node]) {
+			all := make([]int, 2)
+			for i := range all {
+				add(k, all)
+				all[i] = i + 1
+			}
+		}, "[1 2][1 2]", "kind cell, field Links.To: setup wrote to a slice"},
+	} {
+		p, states := built(t, func(_ *Builder, k Kind[node]) { c.setup(k) })
+		got := ""
+		for _, s := range states {
+			got += fmt.Sprint(s.Links.To)
+			s.Links.To[0] = -1 // must not show in the next
+		}
+		if said := strings.Join(p.Warnings, "\n"); got != c.want || !strings.HasPrefix(said, c.warning) || (said == "") != (c.warning == "") {
+			t.Errorf("%s: states %s with warnings %q, want %s with %q", name, got, said, c.want, c.warning)
+		}
+	}
+}
+
+func TestSetupIsWarnedOfCallsThatItRepeats(t *testing.T) {
+	plane := Space{Kind: Plane, Dims: 2}
+	for want, setup := range map[string]func(b *Builder){
+		"SetEnd(2s) after SetEnd(1s)": func(b *Builder) { b.SetEnd(Time(Second)); b.SetEnd(Time(2 * Second)) },
+		`Stream("a") more than once`:  func(b *Builder) { b.Stream("a"); b.Stream("b"); b.Stream("a"); b.Stream("a"); b.Stream("b") },
+		"SetSpace twice":              func(b *Builder) { b.SetSpace(plane); b.SetSpace(Space{Kind: Earth}) },
+		"":                            func(b *Builder) { b.SetEnd(5); b.SetEnd(5); b.SetSpace(plane); b.SetSpace(plane); b.Stream("a") },
+	} {
+		p, _ := built(t, func(b *Builder, k Kind[int]) {
+			setup(b)
+			Add(k, Vec{}, 0)
+		})
+		if len(p.Warnings) != min(len(want), 1) || !strings.Contains(strings.Join(p.Warnings, ""), want) {
+			t.Errorf("warnings %q, want %q", p.Warnings, want)
+		}
+	}
+}
+
+func TestRebuildIgnoresWhatSetupDidToItsParameters(t *testing.T) {
+	type params struct {
+		Scale float64
+		Rows  []float64
+	}
+	m := Define(Model{Name: "m"}, func(b *Builder, p *params) error {
+		b.SetLimits(Limits{Speed: 1})
+		b.SetEnd(9)
+		p.Scale *= 2
+		p.Rows[0] *= p.Scale
+		Add(DefineKind[float64](b, "cell", ""), Vec{}, p.Rows[0]+b.Stream("s").Float64())
+		return nil
+	})
+	p, err := NewProgram(m, &params{3, []float64{5}}, Space{}, 1, Never)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := p.Kinds[0].InitialStore().Text(0)
+	p.Seed = 77 // as a fork does
+	for range 2 {
+		if p, err = p.Rebuild(); err != nil || p.Kinds[0].InitialStore().Text(0) != want || p.Seed != 77 || p.End != 9 {
+			t.Fatalf("%+v, %v; want the state %s", p, err, want)
+		}
+	}
+}
