@@ -102,7 +102,7 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 		return err
 	}
 	o := node.PartOptions{
-		Checkpoints: true, Map: s.job.Map(), Memory: &e.p.frames,
+		Checkpoints: true, Map: s.job.Map(), Hop: s.job.Hop, Memory: &e.p.frames,
 		Owner: s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.turnEvents,
 		Wake: func() { s.woken = true },
 	}

@@ -118,9 +118,12 @@ func (w *world) judgeRecovery(before, after *control.State) {
 		return
 	}
 	if was := before.Job(job.ID); was != nil && was.Epoch != 0 && was.Epoch != job.Epoch {
-		if was.Away || job.Recoveries > was.Recoveries {
+		switch {
+		case was.Away || job.Recoveries > was.Recoveries:
 			w.recoveries++
-		} else {
+		case job.Hop > was.Hop:
+			w.widenings++
+		default:
 			w.judgeHandOver(was, job)
 		}
 	}

@@ -16,6 +16,7 @@ func newProgram(seed uint64, end sim.Time) (*sim.Program, error) {
 		return newPhold(r, seed, end)
 	}
 	p := drawCrowd(r)
+	p.hops = p.limits.Speed > 0 && newStream(seed, streamHops).Bernoulli(0.2)
 	if end < 0 {
 		end = p.end
 	}
@@ -44,7 +45,9 @@ type crowd struct {
 	limits    sim.Limits
 	step      sim.Duration
 	clustered bool
-	end       sim.Time
+	// hops makes entities jump instead of glide, ever farther, without declaring it.
+	hops bool
+	end  sim.Time
 	// stopEvery, if not 0, lets the entity stopper end the run from stopFrom on.
 	stopEvery sim.Duration
 	stopFrom  sim.Time
@@ -321,7 +324,7 @@ func (m *crowdParts) move(c *sim.Context, s *personState) {
 			to.From.Y = r.Uniform(m.space.Bounds.Min.Y, m.space.Bounds.Max.Y)
 		}
 	}
-	if r.Bernoulli(0.8) {
+	if m.hops || r.Bernoulli(0.8) {
 		v := speed * r.Float64() * 0.7
 		if m.space.Kind == sim.Earth {
 			to.Vel = sim.Vec{X: r.Uniform(0, 360), Y: v, Z: r.Uniform(-1, 1)}
@@ -330,7 +333,9 @@ func (m *crowdParts) move(c *sim.Context, s *personState) {
 			to.Vel = sim.Vec{X: v * math.Cos(a), Y: v * math.Sin(a)}
 		}
 	}
-	if r.Bernoulli(0.3) {
+	if m.hops { // the motion of up to one step is over already; only the first tick may come sooner
+		to.Start, to.Stop = c.Now()-min(c.Now()/16, sim.Time(m.step))*sim.Time(min(len(s.List), 1)), c.Now()
+	} else if r.Bernoulli(0.3) {
 		to.Stop = c.Now().Add(r.ExpDuration(4 * m.step))
 	}
 	m.public.Publish(c, to, mood{s.Level, c.Now().Seconds()})

@@ -38,6 +38,8 @@ type Counts struct {
 	// HandOvers are epochs that began without a loss, in which nodes Joined; nodes that Drained ended with nothing left on
 	// them; Upsets are kills and elections during a hand-over.
 	HandOvers, Joined, Drained, Upsets uint64
+	// Widenings counts how often a job went back after a jump beyond its ghost margins.
+	Widenings uint64
 	// Restores of a checkpoint by all members of an epoch.
 	Restores uint64
 	// Kills of processes.
@@ -69,7 +71,7 @@ func (c *Counts) Add(o *Counts) {
 func (c *Counts) all() []*uint64 {
 	return []*uint64{
 		&c.Commits, &c.Abandoned, &c.Unfit, &c.Surrendered, &c.Archived, &c.Fetched, &c.Older, &c.Restores,
-		&c.HandOvers, &c.Joined, &c.Drained, &c.Upsets,
+		&c.HandOvers, &c.Joined, &c.Drained, &c.Upsets, &c.Widenings,
 		&c.Nodes, &c.Jobs, &c.Epochs, &c.Members, &c.Recoveries, &c.Failed,
 		&c.Faults, &c.Crashes, &c.Elections, &c.Takeovers, &c.MidCut, &c.AtEnd,
 		&c.Frames, &c.FramesLost, &c.Repeated, &c.Damaged, &c.Turns, &c.Bounds, &c.Cuts, &c.Migrated, &c.Balances,
@@ -102,6 +104,7 @@ func (w *world) count(c *Counts) {
 		Commits: t.commits, Abandoned: t.abandoned, Unfit: t.unfit, Surrendered: w.surrendered, Restores: t.restores, Kills: t.kills,
 	}
 	c.Older = w.lost
+	c.Widenings = w.widenings
 	c.HandOvers, c.Joined, c.Drained, c.Upsets = w.moves.handOvers, w.moves.joined, w.moves.drained, w.moves.upsets
 	if a := w.archive; a != nil {
 		c.Archived, c.Fetched = a.copied, a.read

@@ -33,6 +33,7 @@ const (
 	streamMoves
 	streamSteering
 	streamSteps
+	streamHops
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {

@@ -49,6 +49,8 @@ type world struct {
 	// recoveries count epochs that a job began after the loss of a member, failed the jobs that failed as
 	// their model does.
 	recoveries, failed uint64
+	// widenings counts the epochs that began after a jump beyond the ghost margins.
+	widenings uint64
 	// surrendered counts jobs that failed since nobody had a good copy of a part of their checkpoint.
 	surrendered uint64
 	// lost counts jobs that went back to an older checkpoint than the newest, for the same reason.

@@ -108,6 +108,7 @@ type chaosCountsJSON struct {
 	Joined     uint64 `json:"joined"`
 	Drained    uint64 `json:"drained"`
 	Upsets     uint64 `json:"upsets"`
+	Widenings  uint64 `json:"widenings"`
 	// Of checkpoints.
 	Commits     uint64 `json:"checkpoints_committed"`
 	Abandoned   uint64 `json:"shares_given_up"`
@@ -153,7 +154,7 @@ func (e *env) tellChaos(r *chaos.Report, first uint64, asJSON bool) error {
 	fmt.Fprintf(&b, "%d frames (%d lost), %d turns, %d bounds checked\n", c.Frames, c.FramesLost, c.Turns, c.Bounds)
 	fmt.Fprintf(&b, "%d checkpoints committed, %d parts abandoned, %d restores, %d copies found bad, %d jobs without a good copy\n", c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered)
 	fmt.Fprintf(&b, "%d entities migrated to other members\n", c.Migrated)
-	fmt.Fprintf(&b, "%d new maps adopted\n", c.Balances)
+	fmt.Fprintf(&b, "%d new maps adopted, %d margins widened after a long jump\n", c.Balances, c.Widenings)
 	fmt.Fprintf(&b, "%d hand-overs (%d nodes joined, %d drained), %d kills and elections aimed at them\n", c.HandOvers, c.Joined, c.Drained, c.Upsets)
 	tellKills(&b, &c.Kills)
 	_, err := fmt.Fprint(e.stdout, b.String())
@@ -183,7 +184,7 @@ func newChaosJSON(r *chaos.Report, first uint64) *chaosJSON {
 		Seed: first, Seeds: r.Seeds, Twice: r.Again, Steps: r.Steps, Seconds: r.Time.Seconds(), Wall: r.Elapsed.Seconds(),
 		Counts: chaosCountsJSON{
 			c.Nodes, c.Jobs, c.Recoveries, c.Failed, c.Faults, c.Crashes, c.Elections, c.Takeovers, c.Frames, c.FramesLost, c.Turns, c.Bounds, c.Cuts,
-			c.Migrated, c.Balances, c.HandOvers, c.Joined, c.Drained, c.Upsets, c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered, nil,
+			c.Migrated, c.Balances, c.HandOvers, c.Joined, c.Drained, c.Upsets, c.Widenings, c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered, nil,
 		},
 		Findings: []chaosFindingJSON{},
 	}

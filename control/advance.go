@@ -29,7 +29,7 @@ func (c *Coordinator) advance() {
 	if r.job.Phase == Initialising {
 		c.propose(fmt.Sprintf("running/%s/%d", r.job.ID, r.job.Epoch), Command{Move: &Move{Job: r.job.ID, To: Running, Epoch: r.job.Epoch}})
 	}
-	if c.handingOver() || c.suspended() {
+	if c.widen() || c.handingOver() || c.suspended() {
 		return
 	}
 	c.steer()

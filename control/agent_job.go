@@ -210,6 +210,7 @@ func (a *Agent) pass(c *Collected) {
 	}
 	s.asides.StopAsked = s.asides.StopAsked || c.StopAsked
 	s.asides.Backlog = c.Backlog
+	s.asides.Hop = max(s.asides.Hop, c.Hop)
 	s.asides.Events = max(s.asides.Events, c.Events)
 	if f := c.Failure; f != nil && (s.asides.Failure == nil || f.before(s.asides.Failure)) {
 		s.asides.Failure = f

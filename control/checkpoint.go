@@ -143,11 +143,13 @@ type (
 		Owner    []int    `json:"owner"`
 		Recorder int      `json:"recorder"`
 		Restore  *Restore `json:"restore,omitempty"`
-		// Reason is the loss; empty for a hand-over and for a job that was suspended.
+		// Reason is the loss; empty for a hand-over, a new Hop, and a job that was suspended.
 		Reason string `json:"reason,omitempty"`
 		// Excluded are processes that cannot work for the job, Damaged copies found bad.
 		Excluded []string `json:"excluded,omitempty"`
 		Damaged  []Damage `json:"damaged,omitempty"`
+		// Hop, if not 0, is the new Job.Hop.
+		Hop float64 `json:"hop,omitempty"`
 	}
 )
 
@@ -353,7 +355,8 @@ func (s *State) recover(c *Recover) error {
 	s.LastEpoch++
 	j.Epoch = s.LastEpoch
 	j.Members, j.Boots, j.Owner, j.Recorder, j.Restore = c.Members, c.Boots, c.Owner, c.Recorder, c.Restore
-	j.Asked = j.Asked || c.Reason == "" && !j.Away // after a hand-over the new members need copies of their own
+	j.Asked = j.Asked || c.Reason == "" && c.Hop == 0 && !j.Away // after a hand-over the new members need copies of their own
+	j.Hop = max(j.Hop, c.Hop)
 	j.Away = false
 	if c.Reason != "" {
 		j.Recoveries++
@@ -527,6 +530,9 @@ func (c *Recover) check() error {
 	}
 	if err := checkText("reason", c.Reason, 0, maxLoss); err != nil {
 		return err
+	}
+	if c.Hop < 0 {
+		return fmt.Errorf("hop of %g m: it must not be negative", c.Hop)
 	}
 	if len(c.Excluded) > maxExcluded || len(c.Damaged) > maxDamaged {
 		return fmt.Errorf("%d excluded processes and %d damaged copies: the limits are %d and %d", len(c.Excluded), len(c.Damaged), maxExcluded, maxDamaged)

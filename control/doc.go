@@ -119,6 +119,9 @@
 // and after the first Full comes a cut at the checkpoint's time, which shows entities to the regions that need
 // ghosts of them. After Unfit another epoch begins, in which the other holder reads.
 //
+// A member whose entity jumps beyond the ghost margins reports a Hop. The coordinator proposes Recover with it, which
+// counts as no loss, and the new epoch has wider margins.
+//
 // A job that is told to suspend takes a last checkpoint; then nobody carries it out (Job.Away) until it is told
 // to run, which is a recovery without a loss. Other jobs have their turn meanwhile.
 //

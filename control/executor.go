@@ -105,6 +105,9 @@ type Collected struct {
 	// Failure is the first failure of a model here so far. The region that failed runs nothing above
 	// its time, and reports a next event above it when nothing at it is left to run either.
 	Failure *Failure
+	// Hop, if not 0, reports that an entity has jumped beyond the ghost margins. Its region has
+	// stopped there, as after a Failure, and the job must go back with this as its Job.Hop.
+	Hop float64
 	// Fault is an error of the engine itself; where it is a *Unable (errors.As), of this node alone.
 	Fault error
 }

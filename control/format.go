@@ -17,6 +17,7 @@ import (
 func logFormat() stored.Format[stored.Document] {
 	return stored.Format[stored.Document]{Oldest: 1, Migrations: []func(stored.Document) error{
 		func(stored.Document) error { return nil }, // version 2 adds sweeps, keys and stops
+		func(stored.Document) error { return nil }, // version 3 adds the hop of a job
 	}}
 }
 

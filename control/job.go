@@ -63,6 +63,9 @@ type Job struct {
 	Recorder int `json:"recorder"`
 	// Balance is the last change of the map; nil if there was none.
 	Balance *Rebalance `json:"balance,omitempty"`
+	// Hop is the jump in metres that the ghost margins must allow for, after an entity has jumped
+	// farther than its model declares; 0 until then. It changes no result.
+	Hop float64 `json:"hop,omitempty"`
 
 	// Checkpoints that are kept, in order of number; Begun is the highest number that one was begun with.
 	Checkpoints []Checkpoint `json:"checkpoints,omitempty"`

@@ -199,6 +199,8 @@ type Asides struct {
 	Counters []loadbalance.Counters
 	// Failure is the first failure of a model there so far, or nil.
 	Failure *Failure
+	// Hop is Collected.Hop.
+	Hop float64
 }
 
 // RegionState is what a full report says of a region.

@@ -14,6 +14,8 @@ type losing struct {
 	// excluded are processes that cannot work for the job, damaged the copies found bad.
 	excluded []string
 	damaged  []Damage
+	// hop is Collected.Hop, if that is the cause.
+	hop float64
 }
 
 // lose has the job go on without member i, from the last checkpoint. Others may be lost before it does.
@@ -46,6 +48,22 @@ func (c *Coordinator) goBack(reason string) {
 		where = "resumes from another copy or an older checkpoint" // recover finds out which
 	}
 	c.note(Warn, reason+": the job "+where, "job", r.job.ID)
+}
+
+// widen takes the job back to its last checkpoint if an entity has jumped beyond the ghost margins,
+// and reports whether it did. That is no loss: it happens a few times at most, since the margins
+// double each time.
+func (c *Coordinator) widen() bool {
+	r := c.run
+	for i := range r.members {
+		r.losing.hop = max(r.losing.hop, r.members[i].asides.Hop)
+	}
+	if r.losing.hop == 0 {
+		return false
+	}
+	r.step, r.losing.since = recovering, c.clock.now
+	c.note(Warn, "an entity jumps farther than the model declares as Limits.Hop: the job repeats that with wider margins, from "+r.job.whence(), "job", r.job.ID)
+	return true
 }
 
 // whence tells where a job goes back to.
@@ -91,7 +109,7 @@ func (c *Coordinator) recover(job *Job, l *losing, absent func(Node) bool) {
 		}
 		return
 	}
-	rec.Reason, rec.Excluded, rec.Damaged = l.reason, l.excluded, l.damaged
+	rec.Reason, rec.Excluded, rec.Damaged, rec.Hop = l.reason, l.excluded, l.damaged, l.hop
 	c.propose(fmt.Sprintf("recover/%s/%d", job.ID, job.Epoch), Command{Recover: rec})
 }
 

@@ -2,6 +2,7 @@ package control
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -945,5 +946,5 @@ func toyNumber(data []byte) (uint64, []byte) {
 
 // The toy has no space, so it is never balanced.
 func (*toyExecutor) Counters() []loadbalance.Counters        { return nil }
-func (*toyExecutor) Remap([]byte) error                      { panic("a map for the toy") }
-func (*toyExecutor) Samples(sim.Time) [][]loadbalance.Sample { panic("samples of the toy") }
+func (*toyExecutor) Remap([]byte) error                      { return errors.New("a map for the toy") }
+func (*toyExecutor) Samples(sim.Time) [][]loadbalance.Sample { return nil }

@@ -160,6 +160,7 @@ const (
 	asideStop byte = 1 << iota
 	asideBacklog
 	asideFailure
+	asideHop
 )
 
 func appendAsides(dst []byte, a *Asides) []byte {
@@ -173,9 +174,15 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	if a.Failure != nil {
 		bits |= asideFailure
 	}
+	if a.Hop != 0 {
+		bits |= asideHop
+	}
 	dst = appendCounters(number(number(append(dst, bits), a.Observed), a.Events), a.Counters)
 	if f := a.Failure; f != nil {
 		dst = text(number(number(moment(dst, f.Time), f.Key), f.Seq), f.Text)
+	}
+	if a.Hop != 0 {
+		dst = float(dst, a.Hop)
 	}
 	return dst
 }
@@ -394,13 +401,18 @@ func (r *reader) reports() []lbts.Report {
 
 func (r *reader) asides() Asides {
 	bits := r.byte("asides")
-	if bits&^(asideStop|asideBacklog|asideFailure) != 0 {
+	if bits&^(asideStop|asideBacklog|asideFailure|asideHop) != 0 {
 		r.fail("asides %#x are unknown", bits)
 	}
 	a := Asides{StopAsked: bits&asideStop != 0, Backlog: bits&asideBacklog != 0}
 	a.Observed, a.Events, a.Counters = r.number("observed"), r.number("events"), r.counters()
 	if bits&asideFailure != 0 {
 		a.Failure = &Failure{r.time("failure"), r.number("key"), r.number("sequence"), r.text("failure")}
+	}
+	if bits&asideHop != 0 {
+		if a.Hop = r.float("hop"); a.Hop <= 0 {
+			r.fail("a hop of %g m", a.Hop)
+		}
 	}
 	return a
 }

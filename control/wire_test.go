@@ -46,6 +46,9 @@ func drawMessage(t *rapid.T) Message {
 		if flag() {
 			a.Failure = &Failure{moment(), number(), number(), text()}
 		}
+		if flag() {
+			a.Hop = 1 + float64(number())
+		}
 		return a
 	}
 	h := Header{number(), number()}

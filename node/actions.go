@@ -206,8 +206,9 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 	if w.dir.spawned(id) {
 		r.breach("the id of the spawned entity is in use: entity %d spawned it twice", r.self.id)
 	}
+	lead := 0.0
 	if w.space != nil {
-		r.checkBirth(pos)
+		lead = r.checkBirth(pos)
 		pos = w.space.Wrap(pos)
 	}
 	depth := uint32(0)
@@ -215,6 +216,10 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 		depth = r.checkBirths()
 	}
 	slot := r.settle(id, kind, pos)
+	if w.space != nil {
+		r.view.setLead(slot, lead)
+		r.view.spawned = true
+	}
 	e := r.ents.at(slot)
 	store := r.kinds[kind].store
 	e.state = store.Add()

@@ -44,6 +44,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	var digest, events, dropped uint64
 	entities := 0
 	var loads []byte
+	all := p.w.past.warnings
 	for _, r := range p.own {
 		p.takeInbox(r)
 		if next := r.next(); next < at && p.failure == nil {
@@ -56,6 +57,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 		digest += sum
 		events += r.events
 		dropped += r.dropped
+		all.add(&r.warnings)
 		entities += r.ents.len()
 		loads = appendLoad(loads, r)
 	}
@@ -65,7 +67,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	piece := le.AppendUint64(nil, digest)
 	piece = le.AppendUint64(piece, events)
 	piece = le.AppendUint64(piece, dropped)
-	piece = le.AppendUint64(piece, uint64(entities))
+	piece = le.AppendUint64(all.append(piece), uint64(entities))
 	piece = le.AppendUint64(piece, uint64(p.cuts))
 	piece = le.AppendUint64(piece, uint64(p.migrated))
 	piece = appendPartition(appendPartition(piece, p.w.firstMap), p.w.pmap)
@@ -139,12 +141,13 @@ func (r *region) states(piece []byte, yield func([]byte, bool) error) (rest []by
 
 // Assembly puts the results of all members together, on the member that records.
 type Assembly struct {
-	prog    *sim.Program
-	started []bool
-	ended   []bool
-	out     Outcome
-	stores  []*sim.Store
-	final   []finalState
+	prog     *sim.Program
+	started  []bool
+	ended    []bool
+	out      Outcome
+	warnings warnings
+	stores   []*sim.Store
+	final    []finalState
 }
 
 type finalState struct {
@@ -187,6 +190,7 @@ func (a *Assembly) readSummary(d *reader) {
 	o.Digest += d.u64()
 	o.Events += d.u64()
 	o.Dropped += d.u64()
+	a.warnings.add(new(d.warnings()))
 	o.Entities += int(d.u64())
 	o.Cuts = max(o.Cuts, int(d.u64()))
 	o.Migrated += int(d.u64())
@@ -235,6 +239,7 @@ func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 		return 1
 	})
 	o := a.out
+	o.Warnings = a.warnings.lines(a.prog)
 	o.End = min(at, a.prog.End)
 	o.Stopped = how == control.EndStopped
 	o.Interrupted = !o.Stopped && o.End < a.prog.End

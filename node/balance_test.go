@@ -39,15 +39,15 @@ func changes(out *node.Outcome) uint64 {
 // digest and observations are those of the reference.
 func TestBalancedStormsEqualReference(t *testing.T) {
 	seeds, maps, moved := 40, uint64(0), 0
-	if n, err := strconv.Atoi(os.Getenv("STORM_SEEDS")); err == nil {
+	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
 	} else if testing.Short() {
 		seeds = 6
 	}
 	for seed := range uint64(seeds) {
-		want := runReference(stormProgram(t, seed))
+		want := runReference(tameProgram(t, seed))
 		for i, regions := range []int{1, 2, 4, 8, 16} {
-			name, p, got := fmt.Sprintf("seed %d, %d regions", seed, regions), stormProgram(t, seed), &tape{}
+			name, p, got := fmt.Sprintf("seed %d, %d regions", seed, regions), tameProgram(t, seed), &tape{}
 			o := node.Options{Regions: regions, Workers: 1 + i%2, Sink: got, Trace: true, Balance: erraticPolicy(seed)}
 			var wrong error
 			if seed%2 == 0 {

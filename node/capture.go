@@ -127,7 +127,7 @@ func (r *region) freeze(n uint64, at sim.Time) *regionCapture {
 	r.flip(n, at)
 	s := &regionCapture{
 		r: r, queue: r.queue.freeze(), blobs: slices.Clone(r.blobs.data), taken: t.taken, used: r.ents.used,
-		counts:   counts{r.events, r.dropped, r.gone, r.stopAsked},
+		counts:   counts{r.events, r.dropped, r.gone, r.stopAsked, r.warnings},
 		entities: r.ents.len(), events: eventChunk{kind: ChunkEvents}, added: eventChunk{kind: ChunkAdded}, held: t.held,
 	}
 	s.info = CapturedRegion{Region: r.id, Base: t.base(), Entities: uint64(s.entities), Events: uint64(s.queue.n)}

@@ -112,12 +112,12 @@ func (c *kept) digest() (sum uint64) {
 // digest of a checkpoint is that of a run that ends at its time.
 func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 	seeds := 60
-	if n, err := strconv.Atoi(os.Getenv("STORM_SEEDS")); err == nil {
+	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
 	}
 	taken, resumed, later := 0, 0, 0
 	for seed := range uint64(seeds) {
-		want := runReference(stormProgram(t, seed))
+		want := runReference(tameProgram(t, seed))
 		draw := sim.NewRand(seed, 5)
 		o := node.Options{Regions: []int{1, 2, 3, 8}[draw.IntN(4)], Workers: 2, Trace: true}
 		s := &shelf{}
@@ -138,7 +138,7 @@ func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 				return s.save(k, lines, k.Number()%4 == 3)
 			},
 		}
-		out, err := node.RunPatient(context.Background(), stormProgram(t, seed), o)
+		out, err := node.RunPatient(context.Background(), tameProgram(t, seed), o)
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
@@ -149,15 +149,13 @@ func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 				later++
 			}
 			if c.at > 0 {
-				cut, err := sim.NewProgram(stormModel(), first(drawStorm(seed)), sim.Space{}, seed, c.at)
-				if err != nil {
-					t.Fatal(err)
-				}
+				cut := tameProgram(t, seed)
+				cut.End = c.at
 				if end := mustRun(t, cut, node.Options{}); end.Digest != c.digest() {
 					t.Errorf("seed %d: checkpoint %d at %v has digest %x, a run that ends there %x", seed, c.number, c.at, c.digest(), end.Digest)
 				}
 			}
-			savedAddsUp(t, stormProgram(t, seed), s, c)
+			savedAddsUp(t, tameProgram(t, seed), s, c)
 			if draw.IntN(3) > 0 && i != len(s.taken)-1 {
 				continue
 			}
@@ -165,7 +163,7 @@ func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 				resumed++
 				tail := &tape{lines: slices.Clone(got.lines[:c.lines])}
 				name := fmt.Sprintf("seed %d, checkpoint %d at %v of %d regions resumed on %d", seed, c.number, c.at, o.Regions, regions)
-				out, err := node.Run(context.Background(), stormProgram(t, seed), node.Options{Regions: regions, Workers: 2, Trace: true, Sink: tail, Restore: s.restore(c)})
+				out, err := node.Run(context.Background(), tameProgram(t, seed), node.Options{Regions: regions, Workers: 2, Trace: true, Sink: tail, Restore: s.restore(c)})
 				if err != nil {
 					t.Fatalf("%s: %v", name, err)
 				}
@@ -200,8 +198,6 @@ func savedAddsUp(t *testing.T, p *sim.Program, s *shelf, c *kept) {
 	}
 }
 
-func first[A, B any](a A, _ B) A { return a }
-
 func equalsReference(t *testing.T, name string, out *node.Outcome, got *tape, want refOutcome) {
 	t.Helper()
 	if out.Digest != want.digest || out.Events != want.events || out.Entities != want.entities {
@@ -218,12 +214,12 @@ func equalsReference(t *testing.T, name string, out *node.Outcome, got *tape, wa
 func TestSuspended(t *testing.T) {
 	suspended := 0
 	for seed := range uint64(60) {
-		want := runReference(stormProgram(t, seed))
+		want := runReference(tameProgram(t, seed))
 		s := &shelf{}
 		got := &tape{}
 		ctx, cancel := context.WithCancel(context.Background())
 		stop := time.AfterFunc(time.Duration(seed%12)*200*time.Microsecond, cancel)
-		_, err := node.Run(ctx, stormProgram(t, seed), node.Options{Regions: 1 + int(seed%4), Trace: true, Sink: got, Checkpoints: &node.Checkpoints{
+		_, err := node.Run(ctx, tameProgram(t, seed), node.Options{Regions: 1 + int(seed%4), Trace: true, Sink: got, Checkpoints: &node.Checkpoints{
 			Final: true, Number: s.next, Save: func(k *node.Capture, _ []byte) error { return s.save(k, len(got.lines), false) },
 		}})
 		stop.Stop()
@@ -234,7 +230,7 @@ func TestSuspended(t *testing.T) {
 		for _, c := range s.taken {
 			suspended++
 			tail := &tape{lines: got.lines}
-			out := mustRun(t, stormProgram(t, seed), node.Options{Regions: 2, Trace: true, Sink: tail, Restore: s.restore(c)})
+			out := mustRun(t, tameProgram(t, seed), node.Options{Regions: 2, Trace: true, Sink: tail, Restore: s.restore(c)})
 			equalsReference(t, fmt.Sprintf("seed %d suspended at %v", seed, c.at), out, tail, want)
 		}
 	}

@@ -30,6 +30,8 @@ type conductor struct {
 	stopped bool
 	// halted says that the run is to end before its end, at goal.
 	halted bool
+	// until is the end of the program, or the time that a run catches up to after going back.
+	until sim.Time
 
 	// saver takes checkpoints; nil if none are taken. reshaped is the time of the last cut at which entities
 	// changed hands.
@@ -44,7 +46,7 @@ type conductor struct {
 
 // newConductor returns what runs a world from time t on.
 func newConductor(ctx context.Context, w *world, o Options, t sim.Time) (*conductor, error) {
-	c := &conductor{saver: newSaver(o.Checkpoints, t), reshaped: t, made: time.Now()}
+	c := &conductor{saver: newSaver(o.Checkpoints, t), reshaped: t, made: time.Now(), until: w.prog.End}
 	c.crew = newCrew(w, o.Workers, c)
 	if w.regions > 1 {
 		c.horizon = lbts.NewHorizon(horizonSpan, o.Workers, t, 0)
@@ -105,7 +107,7 @@ func (c *conductor) held() {
 // setCut sets the cut after one at time t.
 func (c *conductor) setCut(t sim.Time) {
 	c.goal, c.stopAt = c.w.cutSchedule().Next(t, c.reshaped)
-	c.goal = min(c.goal, c.balancer.Next(t))
+	c.goal = min(c.goal, c.balancer.Next(t), c.until)
 	if c.saver != nil {
 		c.goal = min(c.goal, c.saver.next)
 	}
@@ -142,7 +144,7 @@ func (c *conductor) advance() {
 	case c.stopAt <= floor && c.stopAt < c.w.prog.End && c.stopAsked():
 		c.stopped = true
 		c.end(nil)
-	case c.halted || c.goal >= c.w.prog.End || floor >= c.w.prog.End:
+	case c.halted || c.goal >= c.until || floor >= c.until:
 		c.end(nil)
 	default:
 		c.cut(floor)

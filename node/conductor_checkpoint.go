@@ -26,6 +26,10 @@ type Checkpoints struct {
 	// Save writes a checkpoint, by Capture.Write, and commits it; sink is what Snapshot returned. It runs beside
 	// the simulation, which goes on whatever it returns: an error means that there is no such checkpoint.
 	Save func(k *Capture, sink []byte) error
+	// Newest calls read with the newest checkpoint that Save has committed, or else the one that the
+	// run started from, and not at all if there is none. A run goes back to it after a jump that is
+	// longer than Limits.Hop. If Newest is nil or fails, it goes back to where it started.
+	Newest func(read func(*Restore) error) error
 }
 
 // Restore is a checkpoint that a run begins from instead of the scenario's beginning.
@@ -51,6 +55,8 @@ type saver struct {
 	// taken is the capture that waits for the sink's state; saving says that one is being written.
 	taken  *Capture
 	saving bool
+	// lost is true if the last one was given up because the run was over.
+	lost bool
 	// saved is closed when the last one is written.
 	saved chan struct{}
 }
@@ -126,13 +132,14 @@ func (c *conductor) write() {
 // written writes a checkpoint; broken says that the sink has no state to keep.
 func (c *conductor) written(k *Capture, state []byte, broken error) {
 	k.sink = broken
-	if err := c.saver.Save(k, state); err != nil || broken != nil {
+	err := c.saver.Save(k, state)
+	if err != nil || broken != nil {
 		k.Abandon()
 	} else {
 		k.Keep()
 	}
 	c.mu.Lock()
-	c.saver.saving = false
+	c.saver.saving, c.saver.lost = false, errors.Is(err, ErrOver)
 	c.mu.Unlock()
 }
 
@@ -145,7 +152,7 @@ func (c *conductor) lastSave() error {
 	}
 	<-s.saved
 	if k := s.taken; k != nil {
-		s.taken = nil
+		s.taken, s.lost = nil, true
 		k.Abandon()
 	}
 	if !s.Final || !c.halted || c.stopped || c.failure != nil || c.fault != nil || c.solver.Floor() < c.cap || c.cap >= c.w.prog.End {
@@ -178,7 +185,7 @@ func (c *conductor) lastSave() error {
 func (w *world) restore(ctx context.Context, from *Restore) error {
 	x := newRestorer(w, from.At)
 	for _, chunks := range from.Regions {
-		if err := readRegion(ctx, len(w.prog.Kinds), from.At, chunks, x, now); err != nil {
+		if err := readRegion(ctx, kindsOf(w.prog), from.At, chunks, x, now); err != nil {
 			return fmt.Errorf("restoring the checkpoint at %v: %w", from.At, err)
 		}
 	}

@@ -176,6 +176,7 @@ func (r *region) handOver(slot uint32, to *region) place {
 	*n = *e
 	n.gen = gen
 	n.state = to.kinds[e.kind].store.Take(r.kinds[e.kind].store, e.state)
+	to.view.setLead(there, r.view.lead(slot))
 	if r.view.published(slot) {
 		m := r.view.latest(slot)
 		to.view.adopt(there, e.id, &m, r.view.own(slot).at, r.view.marks[slot])
@@ -233,8 +234,8 @@ func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
 	if v.words == 0 {
 		return nil, nil
 	}
-	if w.remapped {
-		leaving = r.stranded()
+	if w.remapped || v.spawned {
+		leaving, v.spawned = r.stranded(), false
 	}
 	want := make(regionSet, v.words)
 	for i, m := range v.marks {
@@ -263,13 +264,14 @@ func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
 	return leaving, renewals
 }
 
-// stranded returns the entities that have never published and that a new map puts into another region.
+// stranded returns the entities that have never published and are in another region: the map has
+// changed, or a parent that had left the region spawned them.
 func (r *region) stranded() (leaving []leaver) {
 	for slot := range r.ents.used {
-		if r.view.published(slot) {
+		if r.view.published(slot) || r.ents.at(slot).flags&flagLive == 0 {
 			continue
 		}
-		if to := r.world.pmap.Region(r.view.places[slot]); to != r.id && r.ents.at(slot).flags&flagLive != 0 {
+		if to := r.world.pmap.Region(r.view.places[slot]); to != r.id {
 			leaving = append(leaving, leaver{slot, to})
 		}
 	}
@@ -327,7 +329,7 @@ type ghost struct {
 // welcome begins to show an entity.
 func (v *view) welcome(g *ghost, t sim.Time) {
 	if g.visible {
-		v.scene.Show(v.scene.Enter(g.id), &g.seen.motion, g.seen.kind, &g.seen.public, t)
+		v.scene.Show(v.scene.Enter(g.id), &g.seen.motion, uint16(g.seen.kind), &g.seen.public, t)
 	}
 	for k := range g.waiting {
 		v.hear(&g.waiting[k])

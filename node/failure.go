@@ -25,9 +25,15 @@ type Failure struct {
 
 	// key and seq complete the place of the event in the order of events.
 	key, seq uint64
+	// hop, if not 0, marks a jump beyond the margins rather than a fault of the model. The run has to
+	// go back, and allow for jumps of so many metres.
+	hop float64
 }
 
 func (f *Failure) Error() string {
+	if f.hop > 0 {
+		return f.Reason
+	}
 	at := ""
 	if f.Where != "" {
 		at = " at " + f.Where
@@ -56,11 +62,7 @@ func (r *region) explain() {
 	case r.msg == nil:
 		panic(v) // not in a handler: a fault of the engine
 	}
-	f := &Failure{
-		Entity: r.self.id, Kind: r.world.prog.Kinds[r.self.kind].Name,
-		Event: r.world.prog.EventName(r.msg.Event()), Source: r.msg.Source(), Time: r.msg.Time,
-		key: r.msg.Key, seq: r.msg.Seq, Where: modelLine(),
-	}
+	f := r.here()
 	switch v := v.(type) {
 	case *sim.Breach:
 		f.Reason = v.Reason
@@ -71,8 +73,22 @@ func (r *region) explain() {
 	}
 	r.msg = nil
 	r.self.gen = (r.self.gen + 1) & genMask // drops what is still to come for the entity
+	r.fail(f)
+}
+
+// fail keeps the first failure in the order of events.
+func (r *region) fail(f *Failure) {
 	if r.failure == nil || f.before(r.failure) {
 		r.failure = f
+	}
+}
+
+// here returns a Failure without a reason for the event being handled.
+func (r *region) here() *Failure {
+	return &Failure{
+		Entity: r.self.id, Kind: r.world.prog.Kinds[r.self.kind].Name,
+		Event: r.world.prog.EventName(r.msg.Event()), Source: r.msg.Source(), Time: r.msg.Time,
+		key: r.msg.Key, seq: r.msg.Seq, Where: modelLine(),
 	}
 }
 

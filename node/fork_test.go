@@ -12,11 +12,11 @@ import (
 func TestImagesHoldTheWholeRun(t *testing.T) {
 	for seed := range uint64(12) {
 		whole, got := &tape{}, &tape{}
-		want := mustRun(t, stormProgram(t, seed), node.Options{Sink: whole})
+		want := mustRun(t, tameProgram(t, seed), node.Options{Sink: whole})
 		u := node.Until{Sink: got, Every: 1700 * sim.Millisecond, Reached: func() bool { return true }}
 		for {
 			tail := &tape{lines: slices.Clone(got.lines)}
-			_, image, err := node.RunUntil(t.Context(), stormProgram(t, seed), u)
+			_, image, err := node.RunUntil(t.Context(), tameProgram(t, seed), u)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -24,7 +24,7 @@ func TestImagesHoldTheWholeRun(t *testing.T) {
 				u.Restore = &node.Restore{At: image.At, Regions: image.Fork().Regions}
 				continue
 			}
-			out := mustRun(t, stormProgram(t, seed), node.Options{Regions: 3, Restore: u.Restore, Sink: tail})
+			out := mustRun(t, tameProgram(t, seed), node.Options{Regions: 3, Restore: u.Restore, Sink: tail})
 			if u.Restore == nil || out.Digest != want.Digest || !slices.Equal(got.lines, whole.lines) || !slices.Equal(tail.lines, whole.lines) {
 				t.Errorf("seed %d: digest %x and %d observations, want %x and %d", seed, out.Digest, len(got.lines), want.Digest, len(whole.lines))
 			}

@@ -23,7 +23,7 @@ func Contents(p *sim.Program, data []byte, yield func(Content)) error {
 	for len(d.data) > 0 && d.err == nil {
 		switch kind := d.u8(); kind {
 		case segmentEvents:
-			yield(d.content(len(p.Kinds)))
+			yield(d.content(kindsOf(p)))
 		case segmentBirths:
 			yield(Content{From: d.region(MaxRegions), To: -1, Events: sim.Never})
 			d.take(8 * d.count(8))
@@ -39,7 +39,7 @@ func Contents(p *sim.Program, data []byte, yield func(Content)) error {
 	return nil
 }
 
-func (d *reader) content(kinds int) Content {
+func (d *reader) content(kinds kindLimits) Content {
 	c := Content{From: d.region(MaxRegions), To: d.region(MaxRegions), Events: sim.Never}
 	for range d.count(leastMessage) {
 		var m sim.Message

@@ -43,7 +43,7 @@ func Attributes(p *sim.Program, kind uint16) (names []string) {
 // NewGauge returns what reads one of them, named in any letter case, or nil.
 func NewGauge(p *sim.Program, kind uint16, name string) Gauge {
 	if a, ok := p.Attribute(kind, name); ok {
-		return modelGauge(a)
+		return modelGauge(p, a)
 	}
 	name = strings.ToLower(name)
 	switch axis := slices.Index(coordinates(p.Space), name); {
@@ -60,7 +60,7 @@ func NewGauge(p *sim.Program, kind uint16, name string) Gauge {
 	return nil
 }
 
-func modelGauge(a sim.Attribute) Gauge {
+func modelGauge(p *sim.Program, a sim.Attribute) Gauge {
 	if !a.Public {
 		return func(r *region, slot uint32, _ sim.Time) float64 {
 			e := r.ents.at(slot)
@@ -68,12 +68,16 @@ func modelGauge(a sim.Attribute) Gauge {
 		}
 	}
 	public := new(sim.Body) // it escapes, so all calls share it
+	readers := p.PublicReaders(a)
 	return func(r *region, slot uint32, _ sim.Time) float64 {
 		if r.view == nil || !r.view.shows(slot) {
 			return math.NaN()
 		}
-		*public = r.view.latestPublic(slot)
-		return a.Read(unsafe.Pointer(public))
+		var publicType uint16
+		if publicType, *public = r.view.latestPublic(slot); readers[publicType] == nil {
+			return math.NaN()
+		}
+		return readers[publicType](unsafe.Pointer(public))
 	}
 }
 

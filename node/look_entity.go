@@ -67,7 +67,8 @@ func (r *region) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
 		return x
 	}
 	if r.view.shows(slot) {
-		x.Motion, x.Public = new(r.view.latest(slot)), p.PublicFields(new(r.view.latestPublic(slot)))
+		publicType, public := r.view.latestPublic(slot)
+		x.Motion, x.Public = new(r.view.latest(slot)), p.PublicFieldsOf(publicType, &public)
 	}
 	x.Sees = r.view.seenFrom(x.Brief, t, inbox)
 	x.SeesCount, x.Sees = len(x.Sees), x.Sees[:min(len(x.Sees), mostSeen)]
@@ -81,22 +82,23 @@ func (r *region) describe(e *entity, m *sim.Message, blobs [][]byte) Event {
 // shows reports whether the entity in a slot has published and not hidden since.
 func (v *view) shows(slot uint32) bool { return v.published(slot) && v.marks[slot]&hidden == 0 }
 
-// latestPublic returns the attributes that go with latest.
-func (v *view) latestPublic(slot uint32) sim.Body {
+// latestPublic returns the attributes that go with latest, and their type.
+func (v *view) latestPublic(slot uint32) (uint16, sim.Body) {
 	if v.unseen(slot) {
-		return v.sent.at(v.own(slot).sent - 1).public
+		p := v.sent.at(v.own(slot).sent - 1)
+		return p.kind.publicType(), p.public
 	}
 	h := v.own(slot).handle
-	_, _, public := v.scene.Shown(h)
+	_, kind, public := v.scene.Shown(h)
 	if v.own(slot).sent == 0 && v.own(slot).at <= v.adopted { // it came from elsewhere, perhaps with publications still to be shown
 		seq := uint64(0)
 		v.heard.each(func(p *publication) {
 			if p.seq > seq && !p.hide && v.scene.Find(p.id) == h {
-				public, seq = p.public, p.seq
+				kind, public, seq = uint16(p.kind), p.public, p.seq
 			}
 		})
 	}
-	return public
+	return taggedKind(kind).publicType(), public
 }
 
 // seenFrom returns what a query of the whole range would find at time t. A real query would move the view on to t, and the
@@ -131,12 +133,12 @@ func (v *view) seenFrom(self Brief, t sim.Time, inbox []*outbox) (list []Neighbo
 	for id, h := range v.scene.All {
 		if due[id] == nil {
 			_, kind, _ := v.scene.Shown(h)
-			add(id, kind, v.scene.Position(h, t))
+			add(id, taggedKind(kind).kind(), v.scene.Position(h, t))
 		}
 	}
 	for id, p := range due {
 		if !p.hide {
-			add(id, p.kind, w.space.Position(p.motion, t))
+			add(id, p.kind.kind(), w.space.Position(p.motion, t))
 		}
 	}
 	slices.SortFunc(list, func(a, b Neighbour) int { return cmp.Or(cmp.Compare(a.Distance, b.Distance), cmp.Compare(a.ID, b.ID)) })

@@ -47,19 +47,37 @@ func (r *region) Near(radius float64, kinds sim.KindSet) []sim.Seen {
 	if r.view.scene.Large() {
 		r.expectNear(radius)
 	}
-	return r.view.scene.Near(q)
+	return r.untag(r.view.scene.Near(q))
 }
 
 // Nearest implements sim.Engine.
 func (r *region) Nearest(k int, kinds sim.KindSet) []sim.Seen {
 	r.needSpace("Nearest")
-	return r.view.scene.Nearest(r.query(r.world.limits.Range, kinds), k)
+	return r.untag(r.view.scene.Nearest(r.query(r.world.limits.Range, kinds), k))
 }
 
 // Within implements sim.Engine.
 func (r *region) Within(box sim.Box, kinds sim.KindSet) []sim.Seen {
 	r.needSpace("Within")
-	return r.view.scene.Within(r.query(r.world.limits.Range, kinds), box)
+	w := r.world
+	if r.wants(clippedBox) {
+		if far := w.space.Farthest(r.Position(), box); far > w.limits.Range+w.tolerance {
+			r.warn(clippedBox, "Within was given a box that reaches %.4g m, but finds only what is within the range of %g m: "+
+				"raise Limits.Range or shrink the box", far, w.limits.Range)
+		}
+	}
+	return r.untag(r.view.scene.Within(r.query(w.limits.Range, kinds), box))
+}
+
+// untag takes apart the taggedKind that the scene returns as the kind.
+func (r *region) untag(list []sim.Seen) []sim.Seen {
+	if r.world.tagged {
+		for i := range list {
+			t := taggedKind(list[i].Kind)
+			list[i].Kind, list[i].PublicType = t.kind(), t.publicType()
+		}
+	}
+	return list
 }
 
 // query brings the view up to date for the entity that handles the event, and returns what it asks.

@@ -24,6 +24,10 @@ type owned struct {
 	aside      map[uint32]sim.Motion
 	// adopted is from when on the motions that entities published before they came here are visible.
 	adopted sim.Time
+	// leads holds the lead of each entity, up to the last slot that has had one; see checkJump.
+	leads []float32
+	// spawned is set by a spawn and cleared by the next cut.
+	spawned bool
 }
 
 // own is what is known of an entity that has published.
@@ -71,6 +75,24 @@ func (o *owned) place(slot uint32, pos sim.Vec) {
 		o.places = append(o.places, sim.Vec{})
 	}
 	o.places[slot] = pos
+	o.setLead(slot, 0)
+}
+
+func (o *owned) lead(slot uint32) float64 {
+	if int(slot) < len(o.leads) {
+		return float64(o.leads[slot])
+	}
+	return 0
+}
+
+func (o *owned) setLead(slot uint32, lead float64) {
+	if more := int(slot) + 1 - len(o.leads); more > 0 {
+		if lead == 0 {
+			return
+		}
+		o.leads = append(o.leads, make([]float32, more)...)
+	}
+	o.leads[slot] = float32(lead)
 }
 
 // enrol makes the entity in a slot one that has published, at a time.

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/sim"
@@ -40,6 +41,7 @@ type packed struct {
 	to     int
 	header entity
 	state  []byte
+	lead   float64
 	// What it published.
 	marks    marks
 	motion   sim.Motion
@@ -69,7 +71,7 @@ func (p *parcel) ghost(region int, comes bool, g *ghost) {
 // pack copies an entity with its state and publication.
 func (r *region) pack(slot uint32, to int) *packed {
 	e := r.ents.at(slot)
-	a := &packed{to: to, header: *e}
+	a := &packed{to: to, header: *e, lead: r.view.lead(slot)}
 	a.state = r.kinds[e.kind].store.Append(nil, e.state)
 	r.kinds[e.kind].store.Free(e.state)
 	if !r.view.published(slot) {
@@ -118,7 +120,7 @@ func appendGhost(dst []byte, g *ghost) []byte {
 		dst = append(dst, 1)
 		dst = appendMotion(dst, &g.seen.motion)
 		dst = appendBody(dst, &g.seen.public)
-		dst = le.AppendUint16(dst, g.seen.kind)
+		dst = le.AppendUint16(dst, uint16(g.seen.kind))
 	} else {
 		dst = append(dst, 0)
 	}
@@ -139,7 +141,7 @@ func (a *packed) append(dst []byte) []byte {
 	dst = le.AppendUint64(dst, e.digest)
 	dst = le.AppendUint64(dst, uint64(e.last))
 	dst = le.AppendUint32(dst, e.zero)
-	dst = appendVec(dst, a.anchor)
+	dst = le.AppendUint64(appendVec(dst, a.anchor), math.Float64bits(a.lead))
 	dst = appendBytes(dst, a.state)
 	dst = a.appendOwn(dst)
 	dst = le.AppendUint32(dst, uint32(len(a.events)))
@@ -218,15 +220,15 @@ func (d *reader) localRegion(w *world) int {
 func (w *world) readGhost(d *reader) *ghost {
 	g := &ghost{id: sim.EntityID(d.u64())}
 	if g.visible = d.u8() == 1; g.visible {
-		g.seen = seenEntity{motion: d.motion(), public: d.body(), kind: d.kind(len(w.prog.Kinds))}
+		g.seen = seenEntity{motion: d.motion(), public: d.body(), kind: d.taggedKind(uint64(d.u16()), kindsOf(w.prog))}
 	}
 	for range d.count(publicationSize) {
-		g.waiting = append(g.waiting, d.publication(len(w.prog.Kinds)))
+		g.waiting = append(g.waiting, d.publication(kindsOf(w.prog)))
 	}
 	return g
 }
 
-const leastPacked = 2 + 8 + 2 + 4 + 8 + 8 + 8 + 4 + 24 + 4 + 1 + 4
+const leastPacked = 2 + 8 + 2 + 4 + 8 + 8 + 8 + 4 + 24 + 8 + 4 + 1 + 4
 
 // readPacked takes in an entity that a region of this process owns from now on.
 func (w *world) readPacked(d *reader) {
@@ -234,7 +236,7 @@ func (w *world) readPacked(d *reader) {
 	e := entity{id: sim.EntityID(d.u64()), kind: d.kind(len(w.prog.Kinds)), flags: flagLive}
 	rng := d.bytes()
 	e.seq, e.digest, e.last, e.zero = d.u64(), d.u64(), d.time(), d.u32()
-	pos, state := d.vec(), d.bytes()
+	pos, lead, state := d.vec(), d.float(), d.bytes()
 	if d.err != nil {
 		return
 	}
@@ -244,6 +246,7 @@ func (w *world) readPacked(d *reader) {
 	}
 	r := w.rs[to]
 	slot := r.settle(e.id, e.kind, pos)
+	r.view.setLead(slot, lead)
 	n := r.ents.at(slot)
 	e.gen = n.gen
 	store := r.kinds[e.kind].store

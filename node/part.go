@@ -25,6 +25,8 @@ type PartOptions struct {
 	Workers int
 	// Map is the encoded map to start with; nil is the one that follows from the scenario.
 	Map []byte
+	// Hop is control.Job.Hop.
+	Hop float64
 	// Capacity is that of loadbalance.Node.
 	Capacity float64
 	// Observe says that what is observed is wanted, Trace that every event handled is.
@@ -106,7 +108,7 @@ func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) 
 	if err != nil {
 		return nil, err
 	}
-	options := Options{Regions: len(o.Owner), Workers: o.Workers, Trace: o.Trace, Bins: o.Bins, ChainLimit: o.ChainLimit}
+	options := Options{Regions: len(o.Owner), Workers: o.Workers, Trace: o.Trace, Bins: o.Bins, ChainLimit: o.ChainLimit, hop: o.Hop}
 	if o.Restore != nil {
 		options.Restore = &Restore{At: o.Restore.At}
 		if o.Restore.At >= p.End {

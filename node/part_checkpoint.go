@@ -52,7 +52,7 @@ func (p *Part) Restore(ctx context.Context, regions []RegionChunks, yield func(t
 		return err
 	}
 	for _, chunks := range regions {
-		if err := readRegion(ctx, len(p.w.prog.Kinds), x.at, chunks, x, do); err != nil {
+		if err := readRegion(ctx, kindsOf(p.w.prog), x.at, chunks, x, do); err != nil {
 			return fmt.Errorf("restoring the checkpoint at %v: %w", x.at, err)
 		}
 	}
@@ -92,6 +92,9 @@ func (p *Part) EndRestore() error {
 	p.w.finishRestore(at)
 	p.setCap(at)
 	p.stopAsked = p.w.past.stop
+	if lead := p.w.past.warnings.lead; lead > p.w.mostLead {
+		p.failure, p.changes = overshoot(lead, at), true // the jump may not be visible yet
+	}
 	for _, r := range p.own {
 		if next := r.next(); next < at {
 			return fmt.Errorf("the checkpoint at %v holds an event for region %d at %v", at, r.id, next)

@@ -21,6 +21,8 @@ type checkpointed struct {
 	*troupe
 	shelf *shelf
 	got   *tape
+	// odds is the share of cuts that take one.
+	odds float64
 	// open is the checkpoint being written, by member.
 	open *kept
 	left int
@@ -28,7 +30,7 @@ type checkpointed struct {
 }
 
 func (c *checkpointed) cutEnded(at sim.Time) {
-	if c.open != nil || c.rand.Bernoulli(0.3) {
+	if c.open != nil || !c.rand.Bernoulli(c.odds) {
 		return
 	}
 	c.must(c.merger.Floor(at, c.nextObs))
@@ -76,9 +78,15 @@ func (c *checkpointed) written(captures []*node.Capture) {
 
 // restored is a troupe that begins from a checkpoint, whose regions its members read as their sources.
 func restored(t *testing.T, seed uint64, members, each int, s *shelf, k *kept, sink sim.Sink) *troupe {
-	c := newTroupeOf(t, seed, members, each, func() *sim.Program { return stormProgram(t, seed) }, sink, func(_ int, o *node.PartOptions) {
+	c := newTroupeOf(t, seed, members, each, func() *sim.Program { return tameProgram(t, seed) }, sink, func(_ int, o *node.PartOptions) {
 		o.Restore = &node.RestoredFrom{At: k.at}
 	})
+	c.restore(s, k)
+	return c
+}
+
+func (c *troupe) restore(s *shelf, k *kept) {
+	members := len(c.parts)
 	given := make([][][]byte, members*members)
 	for m, p := range c.parts {
 		var mine []node.RegionChunks
@@ -105,24 +113,23 @@ func restored(t *testing.T, seed uint64, members, each int, s *shelf, k *kept, s
 	c.newSolver()
 	c.must(c.solver.Resume(make([]sim.Time, len(c.owner)), c.nexts()))
 	c.cut(k.at)
-	return c
 }
 
 // TestPartsResume takes checkpoints of random models in parts, under random schedules in which the writing of a
 // checkpoint goes on between events, and resumes them in other parts.
 func TestPartsResume(t *testing.T) {
 	seeds := 40
-	if n, err := strconv.Atoi(os.Getenv("STORM_SEEDS")); err == nil {
+	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
 	}
 	taken, resumed, added := 0, 0, 0
 	for seed := range uint64(seeds) {
-		want := runReference(stormProgram(t, seed))
+		want := runReference(tameProgram(t, seed))
 		got := &tape{}
 		s := &shelf{}
 		members := 1 + int(seed%3)
-		c := &checkpointed{shelf: s, got: got}
-		c.troupe = newTroupeOf(t, seed, members, 2, func() *sim.Program { return stormProgram(t, seed) }, got, func(_ int, o *node.PartOptions) {
+		c := &checkpointed{shelf: s, got: got, odds: 0.7}
+		c.troupe = newTroupeOf(t, seed, members, 2, func() *sim.Program { return tameProgram(t, seed) }, got, func(_ int, o *node.PartOptions) {
 			o.Checkpoints = true
 		})
 		c.after = c.cutEnded
@@ -159,7 +166,7 @@ func FuzzSavedChunk(f *testing.F) {
 	const seed = 4
 	s := &shelf{}
 	for _, c := range []uint64{seed, 18} {
-		out, err := node.RunPatient(context.Background(), stormProgram(f, c), node.Options{Regions: 2, Checkpoints: &node.Checkpoints{
+		out, err := node.RunPatient(context.Background(), tameProgram(f, c), node.Options{Regions: 2, Checkpoints: &node.Checkpoints{
 			Every: 3 * sim.Second, Number: s.next, Save: func(k *node.Capture, _ []byte) error { return s.save(k, 0, false) },
 		}})
 		if err != nil || out == nil {
@@ -183,12 +190,12 @@ func FuzzSavedChunk(f *testing.F) {
 	f.Fuzz(func(t *testing.T, kind byte, data []byte) {
 		at := sim.Time(3 * sim.Second)
 		chunks := func(yield func(number uint64, kind byte, data []byte) error) error { return yield(1, kind, data) }
-		p := stormProgram(t, seed)
+		p := tameProgram(t, seed)
 		_, _ = node.ReadSaved(context.Background(), p, at, chunks, func(e *node.SavedEntity) error {
 			_, err := node.StateText(p, e)
 			return err
 		}, nil)
-		part, err := node.NewPart(context.Background(), stormProgram(t, seed), node.PartOptions{
+		part, err := node.NewPart(context.Background(), tameProgram(t, seed), node.PartOptions{
 			Owner: []int{0, 1}, Me: 0, Workers: 1, Restore: &node.RestoredFrom{At: at},
 		})
 		if err != nil {

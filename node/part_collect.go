@@ -43,7 +43,9 @@ func (p *Part) Collect() control.Collected {
 		c.Reports = p.reports()
 		p.changes = false
 	}
-	if f := p.failure; f != nil {
+	if f := p.failure; f != nil && f.hop > 0 {
+		c.Hop = f.hop
+	} else if f != nil {
 		c.Failure = &control.Failure{Time: f.Time, Key: f.key, Seq: f.seq, Text: f.Error()}
 	}
 	pending := p.pending

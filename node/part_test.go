@@ -2,10 +2,7 @@ package node_test
 
 import (
 	"context"
-	"fmt"
-	"os"
 	"slices"
-	"strconv"
 	"testing"
 
 	"github.com/simnode/simnode/control"
@@ -27,7 +24,12 @@ type troupe struct {
 	links [][]func() // by from*(n+1)+to, to the coordinator at to = n
 	late  []func()   // grants, which may overtake one another
 
-	cap      sim.Time
+	// cap is the next cut, stopAt the next time at which entities may end the run.
+	cap, stopAt sim.Time
+	stopAsked   bool
+	// failure is the first that was reported, and hop the largest Collected.Hop.
+	failure  *control.Failure
+	hop      float64
 	nextObs  []uint64
 	merger   *node.Merger
 	assembly *node.Assembly
@@ -123,8 +125,8 @@ func (c *troupe) nexts() (next []sim.Time) {
 }
 
 func (c *troupe) must(err error) {
-	c.t.Helper()
 	if err != nil {
+		c.t.Helper()
 		c.t.Fatal(err)
 	}
 }
@@ -132,14 +134,22 @@ func (c *troupe) must(err error) {
 func (c *troupe) reopen(at sim.Time) {
 	c.shape = c.parts[0].Shape()
 	c.must(c.solver.Reopen(at, c.matrix(), c.nexts()))
-	c.cap = min(c.shape.End, at.Add(c.shape.CutEvery))
-	c.solver.Cap(c.cap)
+	c.cap, c.stopAt = lbts.Cuts{Regions: len(c.owner), End: c.shape.End, Every: c.shape.CutEvery, StopEvery: c.shape.StopEvery}.Next(at, at)
 	c.grant()
 }
 
 // grant sends each region what it may do.
 func (c *troupe) grant() {
+	if c.hop > 0 {
+		return
+	}
+	if c.solver.Cap(c.cap); c.failure != nil {
+		c.solver.Cap(min(c.cap, c.failure.Time+1))
+	}
 	for i, m := range c.owner {
+		if bound := c.solver.Offer(i); bound == c.solver.Given(i) || bound <= c.solver.Effective(i) && c.rand.Bernoulli(0.8) {
+			continue
+		}
 		g := c.solver.Grant(i, nil)
 		c.late = append(c.late, func() { c.must(c.parts[m].Grant([]lbts.Grant{g})) })
 	}
@@ -150,9 +160,7 @@ func (c *troupe) flush(m int) {
 	n := len(c.parts)
 	got := c.parts[m].Collect()
 	c.must(got.Fault)
-	if got.Failure != nil {
-		c.t.Fatal(got.Failure.Text)
-	}
+	c.stopAsked = c.stopAsked || got.StopAsked
 	for _, b := range got.Batches {
 		c.show("events", b.To, b.Data)
 		c.links[m*(n+1)+b.To] = append(c.links[m*(n+1)+b.To], func() { c.must(c.parts[b.To].Receive(m, b.Number, b.Data)) })
@@ -164,69 +172,50 @@ func (c *troupe) flush(m int) {
 	}
 	if got.Changed {
 		c.links[m*(n+1)+n] = append(c.links[m*(n+1)+n], func() {
-			c.report(got.Reports)
+			if f := got.Failure; f != nil && (c.failure == nil || failedEvent(f).Before(failedEvent(c.failure))) {
+				c.failure = f
+			}
+			c.hop = max(c.hop, got.Hop)
+			c.must(c.solver.ReportAll(got.Reports))
 			c.grant()
 		})
 	}
 }
 
-// report hands reports of one moment over: those that lower a region's next event first, since what
-// lowered it has raised another's.
-func (c *troupe) report(reports []lbts.Report) {
-	slices.SortStableFunc(reports, func(a, b lbts.Report) int {
-		lowers := func(r lbts.Report) int {
-			if r.Next <= c.solver.Effective(r.Region) {
-				return 0
-			}
-			return 1
-		}
-		return lowers(a) - lowers(b)
-	})
-	for _, r := range reports {
-		c.must(c.solver.Report(r))
-	}
+func failedEvent(f *control.Failure) *sim.Message {
+	return &sim.Message{Time: f.Time, Key: f.Key, Seq: f.Seq}
 }
 
-// step does one thing at random; false if nothing is left to do.
+// step does one thing at random; false if nothing was left to do but turns.
 func (c *troupe) step() bool {
-	var todo []func()
-	for i, l := range c.links {
-		if len(l) > 0 {
-			todo = append(todo, func() {
-				c.links[i] = c.links[i][1:]
-				l[0]()
-			})
+	link := slices.IndexFunc(c.links, func(l []func()) bool { return len(l) > 0 })
+	pick := func(n int) int { return int(c.rand.IntN(int64(n))) }
+	switch what := pick(4); {
+	case what == 0 && link >= 0:
+		for link = pick(len(c.links)); len(c.links[link]) == 0; {
+			link = pick(len(c.links))
 		}
+		deliver := c.links[link][0]
+		c.links[link] = c.links[link][1:]
+		deliver()
+	case what == 1 && len(c.late) > 0:
+		i := pick(len(c.late))
+		grant := c.late[i]
+		c.late = slices.Delete(c.late, i, i+1)
+		grant()
+	case what == 2 && len(c.also) > 0:
+		if i := pick(len(c.also)); !c.also[i]() {
+			c.also = slices.Delete(c.also, i, i+1)
+		}
+	default:
+		m := pick(len(c.parts))
+		ran := c.parts[m].Turn()
+		if c.rand.Bernoulli(0.5) {
+			c.flush(m)
+		}
+		return ran || link >= 0 || len(c.late) > 0
 	}
-	if len(c.late) > 0 {
-		todo = append(todo, func() {
-			i := int(c.rand.IntN(int64(len(c.late))))
-			what := c.late[i]
-			c.late = slices.Delete(c.late, i, i+1)
-			what()
-		})
-	}
-	busy := len(todo) > 0
-	for m, p := range c.parts {
-		todo = append(todo, func() {
-			if p.Turn() {
-				busy = true
-			}
-			if c.rand.Bernoulli(0.5) {
-				c.flush(m)
-			}
-		})
-	}
-	if len(c.also) > 0 {
-		todo = append(todo, func() {
-			busy = true
-			if i := int(c.rand.IntN(int64(len(c.also)))); !c.also[i]() {
-				c.also = slices.Delete(c.also, i, i+1)
-			}
-		})
-	}
-	todo[c.rand.IntN(int64(len(todo)))]()
-	return busy
+	return true
 }
 
 // settle lets everything come to rest: no turn to take, nothing on the way.
@@ -250,18 +239,34 @@ func (c *troupe) settle() {
 	}
 }
 
-// run runs to the end and returns the outcome.
+// run runs a model that does not fail.
 func (c *troupe) run() *node.Outcome {
+	out := c.play()
+	if out == nil {
+		c.t.Fatalf("failure %v, hop %g", c.failure, c.hop)
+	}
+	return out
+}
+
+// play runs to the end and returns the outcome, or nil after a failure or a long jump.
+func (c *troupe) play() *node.Outcome {
 	for {
 		c.settle()
-		floor := c.solver.Floor()
-		if floor < c.cap || !c.solver.Drained() {
+		floor, end := c.solver.Floor(), c.shape.End
+		switch {
+		case c.hop > 0:
+			return nil
+		case c.failure != nil:
+			c.must(c.merger.Floor(c.failure.Time, c.nextObs))
+			return nil
+		case floor < c.cap || !c.solver.Drained():
 			c.t.Fatalf("stuck below %v: %s", c.cap, c.solver.Describe())
+		case c.stopAsked && c.stopAt <= floor && c.stopAt < end:
+			return c.finish(c.stopAt, control.EndStopped)
+		case c.cap >= end || floor >= end:
+			return c.finish(end, control.EndReached)
 		}
-		c.must(c.merger.Floor(min(floor, c.shape.End), c.nextObs))
-		if c.cap >= c.shape.End || floor >= c.shape.End {
-			return c.finish()
-		}
+		c.must(c.merger.Floor(floor, c.nextObs))
 		c.cut(floor)
 	}
 }
@@ -296,54 +301,21 @@ func (c *troupe) cut(at sim.Time) {
 	c.reopen(at)
 }
 
-func (c *troupe) finish() *node.Outcome {
+func (c *troupe) finish(at sim.Time, how control.Ending) *node.Outcome {
+	c.must(c.merger.Floor(at, c.nextObs))
 	for len(c.also) > 0 {
 		if !c.also[0]() {
 			c.also = c.also[1:]
 		}
 	}
 	for m, p := range c.parts {
-		c.must(p.Result(c.shape.End, func(piece []byte, last bool) error {
+		c.must(p.Result(at, func(piece []byte, last bool) error {
 			c.show("result", 0, piece)
 			_, err := c.assembly.Take(m, piece, last)
 			return err
 		}))
 	}
-	out, err := c.assembly.Outcome(c.shape.End, control.EndReached)
+	out, err := c.assembly.Outcome(at, how)
 	c.must(err)
 	return out
-}
-
-// TestPartsEqualReference runs random models in parts under random schedules: digests and observations
-// are those of the reference.
-func TestPartsEqualReference(t *testing.T) {
-	seeds := 100
-	if n, err := strconv.Atoi(os.Getenv("STORM_SEEDS")); err == nil {
-		seeds = n
-	}
-	if testing.Short() {
-		seeds = 20
-	}
-	cuts, migrated := 0, 0
-	for seed := range uint64(seeds) {
-		want := runReference(stormProgram(t, seed))
-		for _, shape := range [][2]int{{1, 2}, {2, 1}, {3, 2}} {
-			got := &tape{}
-			c := newTroupe(t, seed, shape[0], shape[1], func() *sim.Program { return stormProgram(t, seed) }, got)
-			out := c.run()
-			cuts, migrated = cuts+out.Cuts, migrated+out.Migrated
-			name := fmt.Sprintf("seed %d, %d members with %d regions", seed, shape[0], shape[1])
-			if out.Digest != want.digest || out.Events != want.events || out.Entities != want.entities {
-				t.Errorf("%s: digest %x after %d events with %d entities; reference %x, %d, %d",
-					name, out.Digest, out.Events, out.Entities, want.digest, want.events, want.entities)
-			}
-			if i := firstDifference(got.lines, want.tape.lines); i >= 0 {
-				t.Fatalf("%s: observation %d of %d (reference %d):\n%s\nreference:\n%s", name, i,
-					len(got.lines), len(want.tape.lines), lineAt(got.lines, i), lineAt(want.tape.lines, i))
-			}
-		}
-	}
-	if t.Logf("%d cuts, %d entities migrated", cuts, migrated); cuts == 0 || migrated == 0 {
-		t.Error("the storms must bring about cuts and migrations between members")
-	}
 }

@@ -16,12 +16,25 @@ type publication struct {
 	seq     uint64
 	// handle is that of the entity in the scene of its own region; 0 once it has left.
 	handle spatial.Handle
-	kind   uint16
+	kind   taggedKind
 	// hide ends what was published before; final says that nothing will follow.
 	hide, final bool
 	motion      sim.Motion
 	public      sim.Body
 }
+
+// taggedKind is the kind of an entity and, above it, the sim.Seen.PublicType of what it published.
+type taggedKind uint16
+
+const kindBits = 6
+
+func (t taggedKind) kind() uint16       { return uint16(t) & (1<<kindBits - 1) }
+func (t taggedKind) publicType() uint16 { return uint16(t) >> kindBits }
+
+// kindLimits are the numbers of kinds and of types of attributes that a taggedKind may name.
+type kindLimits struct{ kinds, publicTypes int }
+
+func kindsOf(p *sim.Program) kindLimits { return kindLimits{len(p.Kinds), p.PublicTypes()} }
 
 const sentPageSize = 128
 

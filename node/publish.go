@@ -29,6 +29,10 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 	if r.world.limits.Speed > 0 {
 		r.checkJump(at, now)
 	}
+	kind := taggedKind(r.self.kind)
+	if r.world.tagged {
+		kind |= taggedKind(r.ctx.PublicType() << kindBits)
+	}
 	if !v.published(slot) {
 		v.enrol(slot, r.self.id, now)
 		if v.words > 0 {
@@ -38,7 +42,7 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 	}
 	v.mark(slot, published)
 	p := v.sent.push()
-	p.motion, p.public, p.kind, p.hide, p.final = m, public, r.self.kind, false, false
+	p.motion, p.public, p.kind, p.hide, p.final = m, public, kind, false, false
 	own := v.own(slot)
 	own.at, own.sent = now, v.sent.tail
 	r.announce(p)
@@ -102,33 +106,41 @@ func (r *region) checkMotion(m *sim.Motion, now sim.Time) {
 			r.breach("published speed %g m/s is above the %g m/s that the model declares", v, limit)
 		}
 	}
+	if m.Start == 0 || m.Stop < m.Start {
+		r.checkTimes(m, now)
+	}
 }
 
-// checkJump refuses a position that the entity cannot have reached since it published last.
-func (r *region) checkJump(at sim.Vec, now sim.Time) {
-	before := now
-	if r.view.published(r.slot) {
-		before = r.view.own(r.slot).at
-	}
-	anchor := r.view.position(r.slot, before)
-	limit := r.world.limits.Speed
-	far := r.world.space.Distance(anchor, at)
-	if reach := limit*now.Sub(before).Seconds() + r.world.tolerance; far > reach {
-		r.breach("published position jumps %g m in %v, more than the declared speed of %g m/s allows; declare speed 0 if positions may jump",
-			far, now.Sub(before), limit)
+// checkTimes warns of a motion whose Start or Stop seems to have been left out.
+func (r *region) checkTimes(m *sim.Motion, now sim.Time) {
+	w := r.world
+	switch {
+	case w.space.Speed(*m) == 0 && (m.Vel.Z == 0 || w.prog.Space.Dims == 2):
+	case m.Stop == 0 || m.Stop < m.Start:
+		if r.wants(missingStop) {
+			r.warn(missingStop, "a published motion has a velocity, but its Stop of %v is not after its Start of %v, so the entity "+
+				"stands still: set Motion.Stop to sim.Never, or to the time of arrival", m.Stop, m.Start)
+		}
+	case now > 0 && r.wants(missingStart) && m.From == r.Position():
+		r.warn(missingStart, "a motion was published from the entity's present position, but its Start is 0, so the entity "+
+			"is moved on as if it had left then: set Motion.Start to c.Now()")
 	}
 }
 
 // checkBirth refuses to spawn an entity where its parent is not: it could not see what is around it
-// before the next cut.
-func (r *region) checkBirth(pos sim.Vec) {
+// before the next cut. It returns the lead that the child starts with; see checkJump.
+func (r *region) checkBirth(pos sim.Vec) (lead float64) {
 	if !finite(pos) {
 		r.breach("entity spawned at %v, which is not finite", pos)
 	}
 	if r.world.limits.Speed <= 0 {
-		return
+		return 0
 	}
-	if far := r.world.space.Distance(r.Position(), pos); far > r.world.tolerance {
+	far := r.world.space.Distance(r.Position(), pos)
+	if far > r.world.tolerance {
 		r.breach("entity spawned %g m away from its parent: with a declared speed, entities are spawned where the parent is", far)
 	}
+	lead = r.view.lead(r.slot) + far
+	r.checkLead(lead)
+	return lead
 }

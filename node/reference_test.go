@@ -1,11 +1,10 @@
 package node_test
 
 import (
-	"context"
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
-	"testing"
 	"unsafe"
 
 	"github.com/simnode/simnode/node"
@@ -13,29 +12,31 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// The reference is an engine as plain as can be: one list of events in order, every query over all
-// entities. It shares no code with the engine but the digest of an event.
+// reference is an engine as plain as can be: one sorted list of events, every query over all
+// entities, no regions. Of the engine it uses only the digest of an event.
 type reference struct {
 	prog  *sim.Program
 	space *spatial.Space
 	ctx   *sim.Context
 	queue []refEvent
 	ents  map[sim.EntityID]*refEntity
-	order []sim.EntityID
-	large map[uint64][]byte
-	next  uint64
+	order []*refEntity
+	large [][]byte
 
-	msg      sim.Message
-	self     *refEntity
-	index    uint32
-	events   uint64
-	gone     uint64
+	// The event being handled, its entity, and the observations that it has made.
+	msg   sim.Message
+	self  *refEntity
+	index uint32
+
+	refOutcome
 	observed []sim.Observation
-	stop     bool
+	// instant counts the events without delay that were sent at time instantAt.
+	instant   int
+	instantAt sim.Time
 }
 
 type refEvent struct {
-	m  sim.Message
+	sim.Message
 	to sim.EntityID
 }
 
@@ -45,14 +46,15 @@ type refEntity struct {
 	rng    sim.Rand
 	seq    uint64
 	digest uint64
-	store  *sim.Store
-	state  uint32
-	pos    sim.Vec
-	moving bool
+	state  *sim.Store // with one state
+	// motion is what it published last, at time at; before that it stands where it was put.
 	motion sim.Motion
-	dead   bool
-	out    bool
+	at     sim.Time
 	pubs   []refPub
+	// chain counts the events without delay that it was sent at time last.
+	chain          int
+	last           sim.Time
+	removing, gone bool
 }
 
 // refPub is a publication, or the end of one.
@@ -61,35 +63,52 @@ type refPub struct {
 	hidden  bool
 	motion  sim.Motion
 	public  sim.Body
+	// publicType is that of sim.Seen.
+	publicType uint16
 }
 
 type refOutcome struct {
-	digest, events uint64
-	entities       int
-	tape           tape
+	digest, events, dropped uint64
+	entities                int
+	end                     sim.Time
+	stopped                 bool
+	tape                    tape
+	// failure has a phrase of the engine's message as its Reason, and no source line.
+	failure *node.Failure
+	// failed is the event of the failure.
+	failed sim.Message
+}
+
+// chainLimit is Options.ChainLimit for the random models.
+const chainLimit = 60
+
+func tolerance(s sim.Space, l sim.Limits) float64 {
+	if s.Kind == sim.Earth {
+		return 2
+	}
+	return 1e-6 * (l.Range + l.Speed)
 }
 
 func runReference(p *sim.Program) refOutcome {
-	r := &reference{prog: p, ents: make(map[sim.EntityID]*refEntity), large: make(map[uint64][]byte)}
-	r.ctx = sim.NewContext(r)
+	r := &reference{prog: p, ents: map[sim.EntityID]*refEntity{}}
+	r.ctx, r.end = sim.NewContext(r), p.End
 	if p.Space.Kind != sim.NoSpace {
 		r.space, _ = spatial.New(p.Space)
 	}
 	for i, kind := range p.EntityKind {
 		var pos sim.Vec
 		if r.space != nil {
-			pos = r.space.Wrap(p.EntityPos[i])
+			pos = p.EntityPos[i]
 		}
-		e := r.add(sim.EntityID(i+1), kind, pos)
-		e.store, e.state = p.Kinds[kind].InitialStore(), p.EntityState[i]
+		r.add(sim.EntityID(i+1), kind, pos).load(p.Kinds[kind].InitialStore().Append(nil, p.EntityState[i]))
 	}
 	for _, ev := range p.Initial {
-		e := r.ents[ev.Entity]
-		e.seq++
-		r.push(refEvent{sim.Message{Time: ev.At, Key: sim.MakeKey(p.Events[ev.Event].Priority, e.id), Seq: e.seq<<16 | uint64(ev.Event), Body: ev.Body}, e.id})
+		r.self = r.ents[ev.Entity]
+		r.post(ev.Entity, ev.At, ev.Event, p.Events[ev.Event].Priority, ev.Body)
 	}
-	for len(r.queue) > 0 && r.queue[0].m.Time < p.End {
-		if every := sim.Time(p.StopEvery); r.stop && r.queue[0].m.Time >= (r.msg.Time/every+1)*every {
+	for len(r.queue) > 0 && r.queue[0].Time < r.end {
+		// The other events at the time of a failure still run: one that fails too may come first.
+		if r.failure != nil && (r.queue[0].Time > r.failure.Time || p.Limits.Lookahead == 0) {
 			break
 		}
 		ev := r.queue[0]
@@ -100,212 +119,270 @@ func runReference(p *sim.Program) refOutcome {
 }
 
 func (r *reference) finish() refOutcome {
-	out := refOutcome{digest: r.gone, events: r.events}
-	for _, id := range r.order {
-		if e := r.ents[id]; !e.dead {
-			out.digest += r.digestOf(e)
-			out.entities++
+	if r.failure != nil {
+		r.end, r.stopped = r.failure.Time, false
+	}
+	for _, e := range r.order {
+		if !e.gone {
+			r.digest += e.sum()
+			r.entities++
 		}
 	}
-	slices.SortStableFunc(r.observed, func(a, b sim.Observation) int {
-		switch {
-		case a.Time != b.Time:
-			return int(a.Time - b.Time)
-		case a.Key != b.Key:
-			return map[bool]int{true: -1, false: 1}[a.Key < b.Key]
-		case a.Seq != b.Seq:
-			return map[bool]int{true: -1, false: 1}[a.Seq < b.Seq]
-		}
-		return int(a.Index) - int(b.Index)
+	slices.SortFunc(r.observed, func(a, b sim.Observation) int {
+		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.Index, b.Index))
 	})
-	out.tape.Observe(r.observed)
-	return out
+	_ = r.tape.Observe(slices.DeleteFunc(r.observed, func(o sim.Observation) bool { return o.Time >= r.end }))
+	return r.refOutcome
 }
 
 func (r *reference) add(id sim.EntityID, kind uint16, pos sim.Vec) *refEntity {
-	e := &refEntity{id: id, kind: kind, pos: pos, rng: sim.NewRand(r.prog.Seed, id)}
-	r.ents[id] = e
-	r.order = append(r.order, id)
+	e := &refEntity{id: id, kind: kind, motion: sim.At(pos), rng: r.prog.Stream(id), state: r.prog.Kinds[kind].NewStore(), last: r.msg.Time}
+	e.state.Add()
+	r.ents[id], r.order = e, append(r.order, e)
 	if r.prog.Kinds[kind].Start != nil {
 		r.push(refEvent{sim.Message{Time: r.msg.Time, Key: sim.MakeKey(sim.System, id), Seq: sim.StartEvent}, id})
 	}
 	return e
 }
 
+func (e *refEntity) load(encoded []byte) {
+	if err := e.state.Load(0, encoded); err != nil {
+		panic(err)
+	}
+}
+
+// sum is the entity's share of the digest.
+func (e *refEntity) sum() uint64 {
+	buf := e.state.Append(e.rng.AppendState(nil), 0)
+	return sim.Finish(sim.Digest(sim.DigestBytes(e.digest^uint64(e.kind), buf), e.seq, 1), e.id)
+}
+
 func (r *reference) push(ev refEvent) {
-	if ev.m.Time == sim.Never {
+	if ev.Time == sim.Never {
 		return
 	}
 	i, _ := slices.BinarySearchFunc(r.queue, ev, func(a, b refEvent) int {
-		if a.m.Before(&b.m) {
-			return -1
-		}
-		return 1
+		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Seq, b.Seq))
 	})
 	r.queue = slices.Insert(r.queue, i, ev)
 }
 
 func (r *reference) handle(ev refEvent) {
 	e := r.ents[ev.to]
-	if e == nil || e.dead {
+	if e == nil || e.gone {
+		r.dropped++
 		return
 	}
-	r.msg, r.self, r.index = ev.m, e, 0
-	r.events++
-	b := ev.m.Body
-	if r.isLarge(ev.m.Event()) {
-		b = sim.Body{A: sim.DigestBytes(0, r.large[ev.m.Body.A])}
+	r.msg, r.self, r.index = ev.Message, e, 0
+	if r.events++; ev.Time != e.last {
+		e.last, e.chain = ev.Time, 0
 	}
-	e.digest = node.FoldEvent(e.digest, &ev.m, &b)
-	r.ctx.Begin(ev.m.Time, e.id, &e.rng, &r.msg)
+	body, k, event := ev.Body, r.prog.Kinds[e.kind], ev.Event()
+	if event != sim.StartEvent && r.prog.Events[event].Size > sim.InlinePayload {
+		body = sim.Body{A: sim.DigestBytes(0, r.Payload(&ev.Message))}
+	}
+	e.digest = node.FoldEvent(e.digest, &ev.Message, &body)
+	r.ctx.Begin(ev.Time, e.id, &e.rng, &r.msg)
 	r.observe(sim.TraceSeries, sim.OpAdd, 0, nil)
-	k := r.prog.Kinds[e.kind]
-	if ev.m.Event() == sim.StartEvent {
-		k.Start(r.ctx, e.store.At(e.state), &r.msg)
-	} else {
-		k.Handlers[ev.m.Event()](r.ctx, e.store.At(e.state), &r.msg)
+	handler := k.Start
+	defer r.recover()
+	if event != sim.StartEvent {
+		r.require(int(event) < len(k.Handlers) && k.Handlers[event] != nil, "has no handler")
+		handler = k.Handlers[event]
 	}
-	if e.out {
+	e.load(e.state.Append(nil, 0)) // so that it shares no memory, whatever package sim does
+	handler(r.ctx, e.state.At(0), &r.msg)
+	if e.removing {
 		if len(e.pubs) > 0 {
-			e.seq++
+			r.announce(refPub{hidden: true})
 		}
-		e.pubs = append(e.pubs, refPub{visible: r.visible(), hidden: true})
-		r.gone += r.digestOf(e)
-		e.dead = true
+		r.digest += e.sum()
+		e.gone = true
 	}
 }
 
-func (r *reference) isLarge(event uint16) bool {
-	return int(event) < len(r.prog.Events) && r.prog.Events[event].Size > sim.InlinePayload
+// require fails the run unless a rule is kept.
+func (r *reference) require(kept bool, phrase string) {
+	if !kept {
+		panic(phrase)
+	}
 }
 
-func (r *reference) digestOf(e *refEntity) uint64 {
-	buf := e.store.Append(e.rng.AppendState(nil), e.state)
-	return sim.Finish(sim.Digest(sim.DigestBytes(e.digest^uint64(e.kind), buf), e.seq, 1), e.id)
+func (r *reference) recover() {
+	v := recover()
+	if v == nil {
+		return
+	}
+	e, m := r.self, r.msg
+	if e.gone = true; r.failure == nil || m.Before(&r.failed) {
+		r.failed, r.failure = m, &node.Failure{
+			Entity: e.id, Kind: r.prog.Kinds[e.kind].Name, Event: r.prog.EventName(m.Event()), Source: m.Source(), Time: m.Time, Reason: fmt.Sprint(v),
+		}
+	}
 }
 
-func (r *reference) visible() sim.Time { return r.msg.Time.Add(r.prog.Limits.Lookahead) }
+func (r *reference) post(to sim.EntityID, at sim.Time, event uint16, p sim.Priority, b sim.Body) sim.Ref {
+	r.self.seq++
+	m := sim.Message{Time: at, Key: sim.MakeKey(p, r.self.id), Seq: r.self.seq<<16 | uint64(event), Body: b}
+	r.push(refEvent{m, to})
+	return sim.Ref{At: at, Key: m.Key, Seq: m.Seq}
+}
+
+// countInstant counts an event without delay.
+func (r *reference) countInstant(to *refEntity) {
+	if r.prog.Limits.Lookahead == 0 {
+		if r.instantAt != r.msg.Time {
+			r.instantAt, r.instant = r.msg.Time, 0
+		}
+		alive := len(slices.DeleteFunc(slices.Clone(r.order), func(e *refEntity) bool { return e.gone }))
+		r.instant++
+		r.require(r.instant <= 4*chainLimit+100*alive, "endless chain")
+	}
+	to.chain++
+	r.require(to.chain <= chainLimit, "endless chain")
+}
 
 func (r *reference) Schedule(d sim.Duration, event uint16, p sim.Priority, b sim.Body) sim.Ref {
-	r.self.seq++
-	m := sim.Message{Time: r.msg.Time.Add(d), Key: sim.MakeKey(p, r.self.id), Seq: r.self.seq<<16 | uint64(event), Body: b}
-	r.push(refEvent{m, r.self.id})
-	return sim.Ref{At: m.Time, Key: m.Key, Seq: m.Seq}
+	if r.require(d >= 0, "in the past"); d == 0 {
+		r.countInstant(r.self)
+	}
+	return r.post(r.self.id, r.msg.Time.Add(d), event, p, b)
 }
 
 func (r *reference) Again(d sim.Duration) sim.Ref {
+	r.require(r.msg.Event() != sim.StartEvent, "cannot be repeated")
 	return r.Schedule(d, r.msg.Event(), r.msg.Priority(), r.msg.Body)
 }
 
 func (r *reference) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
-	r.self.seq++
-	r.push(refEvent{sim.Message{Time: r.msg.Time.Add(d), Key: sim.MakeKey(p, r.self.id), Seq: r.self.seq<<16 | uint64(event), Body: b}, to})
+	if to == r.self.id {
+		r.Schedule(d, event, p, b)
+		return
+	}
+	l := r.prog.Limits
+	if r.require(d >= l.Lookahead, "less than the lookahead"); l.LocalSends {
+		r.require(slices.ContainsFunc(r.Near(l.Range, sim.AnyKind), func(s sim.Seen) bool { return s.ID == to }), "not visible within the range")
+	}
+	e := r.ents[to]
+	if r.require(e != nil || to >= 1<<60, "never existed"); d == 0 && e != nil && !e.gone {
+		r.countInstant(e)
+	}
+	r.post(to, r.msg.Time.Add(d), event, p, b)
 }
 
 func (r *reference) Cancel(ref sim.Ref) bool {
-	for i, ev := range r.queue {
-		if ev.m.Key == ref.Key && ev.m.Seq == ref.Seq {
-			r.queue = slices.Delete(r.queue, i, i+1)
-			return true
-		}
-	}
-	return false
+	source := (&sim.Message{Key: ref.Key}).Source()
+	r.require(ref == sim.Ref{} || source == r.self.id, "cannot cancel")
+	before := len(r.queue)
+	r.queue = slices.DeleteFunc(r.queue, func(ev refEvent) bool { return ev.Key == ref.Key && ev.Seq == ref.Seq })
+	return len(r.queue) < before
 }
 
 func (r *reference) NewPayload(b *sim.Body, size int) []byte {
-	r.next++
-	b.A = r.next
 	words := make([]uint64, (size+7)/8)
-	r.large[r.next] = unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(words))), len(words)*8)[:size]
-	return r.large[r.next]
+	b.A, r.large = uint64(len(r.large)), append(r.large, unsafe.Slice((*byte)(unsafe.Pointer(&words[0])), size))
+	return r.large[b.A]
 }
 
 func (r *reference) Payload(m *sim.Message) []byte { return r.large[m.Body.A] }
 
+func isFinite(v sim.Vec) bool { return !math.IsNaN(v.X*0 + v.Y*0 + v.Z*0) }
+
 func (r *reference) Publish(m sim.Motion, public sim.Body) {
+	e, now, l := r.self, r.msg.Time, r.prog.Limits
+	r.require(r.space != nil, "needs a space")
+	r.require(isFinite(m.From) && isFinite(m.Vel), "not finite")
+	r.require(m.Start <= now, "in the future")
+	if len(e.pubs) == 0 {
+		e.at = now
+	}
+	if l.Speed > 0 {
+		r.require(r.space.Speed(m) <= l.Speed*(1+1e-9), "is above")
+		far := r.space.Distance(r.space.Position(e.motion, e.at), r.space.Position(m, now))
+		r.require(far <= l.Speed*now.Sub(e.at).Seconds()+tolerance(r.prog.Space, l), "jumps")
+	}
+	e.motion, e.at = m, now
+	p := refPub{motion: m, public: public}
+	if r.prog.PublicTypes() > 1 {
+		p.publicType = r.ctx.PublicType()
+	}
+	r.announce(p)
+}
+
+func (r *reference) announce(p refPub) {
+	p.visible = r.msg.Time.Add(r.prog.Limits.Lookahead)
 	r.self.seq++
-	r.self.motion, r.self.moving = m, true
-	r.self.pubs = append(r.self.pubs, refPub{r.visible(), false, m, public})
+	r.self.pubs = append(r.self.pubs, p)
 }
 
 func (r *reference) Hide() {
-	if n := len(r.self.pubs); n == 0 || r.self.pubs[n-1].hidden {
-		return
+	r.require(r.space != nil, "needs a space")
+	if n := len(r.self.pubs); n > 0 && !r.self.pubs[n-1].hidden {
+		r.announce(refPub{hidden: true})
 	}
-	r.self.seq++
-	r.self.pubs = append(r.self.pubs, refPub{visible: r.visible(), hidden: true})
 }
 
 func (r *reference) Position() sim.Vec {
-	if r.self.moving {
-		return r.space.Position(r.self.motion, r.msg.Time)
-	}
-	return r.self.pos
+	r.require(r.space != nil, "needs a space")
+	return r.space.Position(r.self.motion, r.msg.Time)
 }
 
-// look lists what the entity can see within a distance, by (distance, id).
-func (r *reference) look(radius float64, kinds sim.KindSet) (list []sim.Seen) {
-	pos := r.Position()
-	for _, id := range r.order {
-		e := r.ents[id]
-		if id == r.self.id || kinds&(1<<e.kind) == 0 {
+func (r *reference) Near(radius float64, kinds sim.KindSet) (list []sim.Seen) {
+	here := r.Position()
+	r.require(radius <= r.prog.Limits.Range, "exceeds the range")
+	for _, e := range r.order {
+		n := len(e.pubs)
+		for n > 0 && e.pubs[n-1].visible > r.msg.Time {
+			n--
+		}
+		if e == r.self || kinds&(1<<e.kind) == 0 || n == 0 || e.pubs[n-1].hidden {
 			continue
 		}
-		var now *refPub
-		for i := range e.pubs {
-			if e.pubs[i].visible <= r.msg.Time {
-				now = &e.pubs[i]
-			}
-		}
-		if now == nil || now.hidden {
-			continue
-		}
-		at := r.space.Position(now.motion, r.msg.Time)
-		if d := r.space.Distance(pos, at); d <= radius {
-			m := now.motion
-			list = append(list, sim.Seen{ID: id, Distance: d, Position: at, Motion: &m, Kind: e.kind, Public: now.public})
+		p := &e.pubs[n-1]
+		at := r.space.Position(p.motion, r.msg.Time)
+		if d := r.space.Distance(here, at); d <= radius {
+			list = append(list, sim.Seen{ID: e.id, Distance: d, Position: at, Motion: &p.motion, Kind: e.kind, PublicType: p.publicType, Public: p.public})
 		}
 	}
-	slices.SortFunc(list, func(a, b sim.Seen) int {
-		if a.Distance < b.Distance || a.Distance == b.Distance && a.ID < b.ID {
-			return -1
-		}
-		return 1
-	})
+	slices.SortFunc(list, func(a, b sim.Seen) int { return cmp.Or(cmp.Compare(a.Distance, b.Distance), cmp.Compare(a.ID, b.ID)) })
 	return list
 }
 
-func (r *reference) Near(radius float64, kinds sim.KindSet) []sim.Seen { return r.look(radius, kinds) }
-
 func (r *reference) Nearest(k int, kinds sim.KindSet) []sim.Seen {
-	list := r.look(r.prog.Limits.Range, kinds)
-	return list[:min(k, len(list))]
+	list := r.Near(r.prog.Limits.Range, kinds)
+	return list[:max(min(k, len(list)), 0)]
 }
 
-func (r *reference) Within(box sim.Box, kinds sim.KindSet) (list []sim.Seen) {
-	for _, s := range r.look(r.prog.Limits.Range, kinds) {
-		if r.space.Contains(box, s.Position) {
-			list = append(list, s)
-		}
-	}
-	slices.SortFunc(list, func(a, b sim.Seen) int { return map[bool]int{true: -1, false: 1}[a.ID < b.ID] })
+func (r *reference) Within(box sim.Box, kinds sim.KindSet) []sim.Seen {
+	list := slices.DeleteFunc(r.Near(r.prog.Limits.Range, kinds), func(s sim.Seen) bool { return !r.space.Contains(box, s.Position) })
+	slices.SortFunc(list, func(a, b sim.Seen) int { return cmp.Compare(a.ID, b.ID) })
 	return list
 }
 
 func (r *reference) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) {
-	r.self.seq++
-	if r.space != nil {
-		pos = r.space.Wrap(pos)
+	if l := r.prog.Limits; r.space != nil {
+		r.require(isFinite(pos), "not finite")
+		r.require(l.Speed == 0 || r.space.Distance(r.Position(), pos) <= tolerance(r.prog.Space, l), "away from its parent")
 	}
+	starts := r.prog.Kinds[kind].Start != nil
+	r.require(!starts || r.self.chain < chainLimit, "endless chain")
+	r.self.seq++
 	e := r.add(sim.ChildID(r.self.id, r.self.seq), kind, pos)
-	e.store = r.prog.Kinds[kind].NewStore()
-	e.state = e.store.Add()
-	return e.id, e.store.At(e.state)
+	if starts {
+		e.chain = r.self.chain + 1
+	}
+	return e.id, e.state.At(0)
 }
 
-func (r *reference) Stop() { r.stop = true }
+func (r *reference) Stop() {
+	every := sim.Time(r.prog.StopEvery)
+	r.require(every > 0, "SetStopEvery")
+	if at := (r.msg.Time/every + 1) * every; at < r.end {
+		r.end, r.stopped = at, true
+	}
+}
 
-func (r *reference) Remove() { r.self.out = true }
+func (r *reference) Remove() { r.self.removing = true }
 
 func (r *reference) Observe(series uint16, op sim.Op, v float64) { r.observe(series, op, v, nil) }
 
@@ -320,15 +397,3 @@ func (r *reference) observe(series uint16, op sim.Op, v float64, row []byte) {
 		Value: v, Row: row, Index: r.index, Series: series, Kind: r.self.kind, Op: op})
 	r.index++
 }
-
-func mustRun(t testing.TB, p *sim.Program, o node.Options) *node.Outcome {
-	t.Helper()
-	out, err := node.Run(context.Background(), p, o)
-	if err != nil {
-		t.Fatalf("%d regions, %d workers: %v", o.Regions, o.Workers, err)
-	}
-	return out
-}
-
-var _ = fmt.Sprint
-var _ = math.Pi

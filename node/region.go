@@ -69,6 +69,7 @@ type region struct {
 	flipped sim.Time
 	// stopAsked says that an entity wants the run to end.
 	stopAsked bool
+	warnings  warnings
 	// failure is set when a handler broke the contract.
 	failure *Failure
 

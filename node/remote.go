@@ -273,7 +273,7 @@ func (w *world) readBatch(d *reader, a *arrival, to recipient) {
 		o = to.inboxOf(a.to)
 	}
 	for range n {
-		o.pubs = append(o.pubs, d.publication(len(w.prog.Kinds)))
+		o.pubs = append(o.pubs, d.publication(kindsOf(w.prog)))
 	}
 }
 

@@ -158,7 +158,7 @@ type taker interface {
 }
 
 // readRegion puts the increments of one region of a checkpoint at time at together. Each step of it is done by do.
-func readRegion(ctx context.Context, kinds int, at sim.Time, chunks RegionChunks, to taker, do func(func() error) error) error {
+func readRegion(ctx context.Context, kinds kindLimits, at sim.Time, chunks RegionChunks, to taker, do func(func() error) error) error {
 	g := &regionReading{to: to, kinds: kinds, at: at, slots: map[uint32]*[pageOfSlots]slotRead{}}
 	err := chunks(func(number uint64, kind byte, data []byte) error {
 		if err := ctx.Err(); err != nil {
@@ -177,7 +177,7 @@ func now(f func() error) error { return f() }
 
 type regionReading struct {
 	to     taker
-	kinds  int
+	kinds  kindLimits
 	at     sim.Time
 	number uint64
 	newest uint64
@@ -291,7 +291,9 @@ func (g *regionReading) pending(data []byte, counts func(*slotRead) bool) error 
 		switch {
 		case !counts(at) || m.Time < g.at:
 		case at.id == 0 || at.gen != to.gen():
-			g.to.orphan(m.Time)
+			if !cancelled { // it would count as dropped
+				g.to.orphan(m.Time)
+			}
 		default:
 			m.Dst = uint64(at.id)
 			g.to.event(d, &m, blob, cancelled)
@@ -450,13 +452,17 @@ func (x *restorer) rest(d *reader) {
 		if d.err == nil {
 			w.past.add(c)
 		}
+	case savedWarnings:
+		if list := d.warnings(); d.err == nil {
+			w.past.warnings.add(&list)
+		}
 	case savedWaiting:
-		p := d.publication(len(w.prog.Kinds))
+		p := d.publication(kindsOf(w.prog))
 		if d.err == nil {
 			x.hear(&p)
 		}
 	case savedRemnant:
-		m := d.remnant(len(w.prog.Kinds))
+		m := d.remnant(kindsOf(w.prog))
 		if d.err == nil {
 			w.takeRemnant(&m, x.at)
 			for to := range x.out {
@@ -540,7 +546,7 @@ func (w *world) takeGiven(heard map[heardID]bool, from int, data []byte, at sim.
 }
 
 func (w *world) given(d *reader, heard map[heardID]bool, at sim.Time) {
-	kinds := len(w.prog.Kinds)
+	kinds := kindsOf(w.prog)
 	switch kind := d.u8(); kind {
 	case givenEntity:
 		to := d.region(w.regions)

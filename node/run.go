@@ -53,6 +53,9 @@ type Options struct {
 	// ChainLimit is how many events without delay an entity may be sent at one time; 0 means
 	// 1,000,000.
 	ChainLimit uint32
+
+	// hop, if it is more than Limits.Hop, takes the place of that.
+	hop float64
 }
 
 // Progress tells how far a run is.
@@ -157,9 +160,6 @@ func Run(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.Lens != nil {
-		o.Lens.run.Store(c)
-	}
 	return c.complete(ctx, o)
 }
 
@@ -184,14 +184,27 @@ func prepare(ctx context.Context, p *sim.Program, o Options) (*conductor, error)
 		if err := w.restore(ctx, from); err != nil {
 			return nil, err
 		}
+		if lead := w.past.warnings.lead; lead > w.mostLead {
+			w.hop = wider(lead)
+			w.measure()
+		}
 	}
 	return newConductor(ctx, w, o, at)
 }
 
 // complete runs to the end.
 func (c *conductor) complete(ctx context.Context, o Options) (*Outcome, error) {
+	o = o.withDefaults()
 	start := time.Now()
-	err := c.conduct(ctx, o.withDefaults())
+	err := c.conduct(ctx, o)
+	for c.overshot(err) {
+		var next *conductor
+		if next, err = c.goBack(ctx, o); next == nil {
+			break
+		}
+		c = next
+		err = c.conduct(ctx, o)
+	}
 	elapsed := time.Since(start)
 	out, broken := c.outcome()
 	if err == nil {
@@ -206,6 +219,9 @@ func (c *conductor) complete(ctx context.Context, o Options) (*Outcome, error) {
 
 // conduct runs the workers and, on the calling goroutine, hands over observations and progress.
 func (c *conductor) conduct(ctx context.Context, o Options) error {
+	if o.Lens != nil {
+		o.Lens.run.Store(c)
+	}
 	if o.Progress != nil {
 		o.Progress(c.progress())
 	}
@@ -231,7 +247,7 @@ func (c *conductor) attend(ctx context.Context, o Options) error {
 	done := ctx.Done()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	step := Speed{Pace: o.Pace, Paused: o.Paused}.steps()
+	step := c.speed.steps()
 	c.begun = time.Now()
 	var waited <-chan time.Time
 	for {
@@ -275,15 +291,18 @@ func (c *conductor) outcome() (*Outcome, error) {
 	}
 	out.Interrupted = !out.Stopped && out.End < w.prog.End
 	out.Events, out.Dropped, out.Digest = w.past.events, w.past.dropped, w.past.gone
+	all := w.past.warnings
 	digests, broken := make([]uint64, w.regions), make([]error, w.regions)
 	var group sync.WaitGroup
 	for i, r := range w.rs {
 		group.Go(func() { digests[i], broken[i] = r.digest() })
 		out.Events += r.events
 		out.Dropped += r.dropped
+		all.add(&r.warnings)
 		out.Entities += r.ents.len()
 		out.Regions = append(out.Regions, RegionLoad{r.events, r.ents.len(), time.Duration(r.busy), r.load.close(r.events)})
 	}
+	out.Warnings = all.lines(w.prog)
 	group.Wait()
 	for _, d := range digests {
 		out.Digest += d

@@ -44,7 +44,7 @@ func scenarios() map[string]func(t testing.TB, seed uint64) *sim.Program {
 		"phold in space": func(t testing.TB, seed uint64) *sim.Program {
 			return smallPHOLD(t, seed, func(p *phold.Params) { p.Destinations = "spatial" })
 		},
-		"storm": stormProgram,
+		"storm": tameProgram,
 	}
 }
 
@@ -105,7 +105,7 @@ func TestStormInside(t *testing.T) {
 	}
 	cuts := 0
 	for seed := range seeds {
-		p := stormProgram(t, seed)
+		p := tameProgram(t, seed)
 		var wrong error
 		out, err := node.RunInside(context.Background(), p, node.Options{Regions: 5, Workers: 2}, func(in node.Inside, at sim.Time) {
 			if wrong == nil && at < p.End {
@@ -509,7 +509,7 @@ func TestFewerEntitiesThanRegions(t *testing.T) {
 func TestStatesInOrder(t *testing.T) {
 	var first []sim.EntityID
 	for _, regions := range []int{1, 2, 8} {
-		out := mustRun(t, stormProgram(t, 4), node.Options{Regions: regions})
+		out := mustRun(t, tameProgram(t, 4), node.Options{Regions: regions})
 		var ids []sim.EntityID
 		final := out.Final(nil)
 		final.States(func(id sim.EntityID, _ uint16, state unsafe.Pointer) bool {

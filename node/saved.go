@@ -136,7 +136,7 @@ func (s *saved) append(dst []byte, near *neighbour) []byte {
 	offset := uint64(s.id) - uint64(s.slot)
 	dst = binary.AppendVarint(dst, int64(offset-near.offset))
 	near.offset = offset
-	dst = binary.AppendUvarint(dst, uint64(s.kind))
+	dst = binary.AppendUvarint(dst, uint64(s.kind)|uint64(s.seen.kind)) // with the tag of what is seen
 	dst = binary.AppendUvarint(dst, s.seq)
 	dst = le.AppendUint64(dst, s.digest)
 	dst = near.appendTime(dst, s.last)
@@ -165,7 +165,7 @@ func (s *saved) append(dst []byte, near *neighbour) []byte {
 }
 
 // saved reads a saved entity of a program with so many kinds.
-func (d *reader) saved(near *neighbour, kinds int) (s saved) {
+func (d *reader) saved(near *neighbour, kinds kindLimits) (s saved) {
 	s.flags = d.u8()
 	slot := int64(near.slot) + d.varint()
 	if slot < 0 || slot > maxSlots || s.flags&savedLive == 0 && s.flags&^savedGen != 0 {
@@ -180,7 +180,8 @@ func (d *reader) saved(near *neighbour, kinds int) (s saved) {
 		return s
 	}
 	near.offset += uint64(d.varint())
-	s.id, s.kind = sim.EntityID(near.offset+uint64(s.slot)), uint16(d.below(uint64(kinds), "kind"))
+	tagged := d.taggedKind(d.uvarint(), kinds)
+	s.id, s.kind = sim.EntityID(near.offset+uint64(s.slot)), tagged.kind()
 	s.seq, s.digest, s.last = d.uvarint(), d.u64(), d.timeNear(near)
 	if s.flags&savedZero != 0 {
 		s.zero = uint32(d.below(1<<32, "count"))
@@ -200,7 +201,7 @@ func (d *reader) saved(near *neighbour, kinds int) (s saved) {
 		s.motion, s.anchor, s.anchorAt = d.motion(), d.vec(), d.time()
 	}
 	if s.flags&savedVisible != 0 {
-		s.seen = seenEntity{d.motion(), d.body(), s.kind}
+		s.seen = seenEntity{d.motion(), d.body(), tagged}
 	}
 	return s
 }
@@ -222,12 +223,15 @@ const (
 	savedRemnant
 	// savedOrphan: the time of a pending event for nobody.
 	savedOrphan
+	// savedWarnings: the warnings of the region, if it has any.
+	savedWarnings
 )
 
 // counts are totals of a region that no entity holds.
 type counts struct {
 	events, dropped, gone uint64
 	stop                  bool
+	warnings              warnings
 }
 
 func (c *counts) append(dst []byte) []byte {
@@ -235,19 +239,25 @@ func (c *counts) append(dst []byte) []byte {
 	for _, v := range [...]uint64{c.events, c.dropped, c.gone} {
 		dst = le.AppendUint64(dst, v)
 	}
-	if c.stop {
-		return append(dst, 1)
+	if dst = append(dst, 0); c.stop {
+		dst[len(dst)-1] = 1
 	}
-	return append(dst, 0)
+	if c.warnings != (warnings{}) {
+		dst = c.warnings.append(append(dst, savedWarnings))
+	}
+	return dst
 }
 
-func (d *reader) counts() counts { return counts{d.u64(), d.u64(), d.u64(), d.u8() == 1} }
+func (d *reader) counts() counts {
+	return counts{events: d.u64(), dropped: d.u64(), gone: d.u64(), stop: d.u8() == 1}
+}
 
 func (c *counts) add(o counts) {
 	c.events += o.events
 	c.dropped += o.dropped
 	c.gone += o.gone
 	c.stop = c.stop || o.stop
+	c.warnings.add(&o.warnings)
 }
 
 // remnant is an entity that is gone and that others still see, or saw until a moment ago and will be told so.
@@ -263,13 +273,13 @@ func (m *remnant) append(dst []byte) []byte {
 		return append(dst, 0)
 	}
 	dst = appendMotion(append(dst, 1), &m.seen.motion)
-	return le.AppendUint16(appendBody(dst, &m.seen.public), m.seen.kind)
+	return le.AppendUint16(appendBody(dst, &m.seen.public), uint16(m.seen.kind))
 }
 
-func (d *reader) remnant(kinds int) remnant {
+func (d *reader) remnant(kinds kindLimits) remnant {
 	m := remnant{id: sim.EntityID(d.u64())}
 	if m.visible = d.u8() == 1; m.visible {
-		m.seen = seenEntity{d.motion(), d.body(), d.kind(kinds)}
+		m.seen = seenEntity{d.motion(), d.body(), d.taggedKind(uint64(d.u16()), kinds)}
 	}
 	return m
 }

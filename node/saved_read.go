@@ -49,7 +49,7 @@ func ReadSaved(ctx context.Context, p *sim.Program, at sim.Time, chunks RegionCh
 		}
 		s.position = space.Position
 	}
-	if err := readRegion(ctx, len(p.Kinds), at, chunks, s, now); err != nil {
+	if err := readRegion(ctx, kindsOf(p), at, chunks, s, now); err != nil {
 		return s.sum, fmt.Errorf("reading the checkpoint at %v: %w", at, err)
 	}
 	return s.sum, nil
@@ -105,11 +105,13 @@ func (r *savedReader) event(d *reader, m *sim.Message, _ []byte, cancelled bool)
 func (r *savedReader) orphan(sim.Time) { r.sum.Events++ }
 
 func (r *savedReader) rest(d *reader) {
-	kinds := len(r.prog.Kinds)
+	kinds := kindsOf(r.prog)
 	switch kind := d.u8(); kind {
 	case savedCounts:
 		c := d.counts()
 		r.sum.Digest += c.gone
+	case savedWarnings:
+		d.warnings()
 	case savedWaiting:
 		d.publication(kinds)
 	case savedRemnant:

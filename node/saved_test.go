@@ -23,7 +23,7 @@ func drawVec(t *rapid.T, name string) sim.Vec {
 
 func drawTime(t *rapid.T, name string) sim.Time { return sim.Time(edge(t, name, 1<<63)) }
 
-const testKinds = 1 << 16
+const testKinds = 1 << kindBits
 
 func drawSaved(t *rapid.T) saved {
 	s := saved{slot: uint32(edge(t, "slot", maxSlots+1))}
@@ -42,6 +42,10 @@ func drawSaved(t *rapid.T) saved {
 		s.flags |= savedPublished
 		s.anchor, s.anchorAt = drawVec(t, "anchor"), drawTime(t, "anchored")
 		s.motion = sim.Motion{Start: drawTime(t, "start"), From: drawVec(t, "from"), Vel: drawVec(t, "velocity")}
+		if rapid.Bool().Draw(t, "visible") {
+			s.flags |= savedVisible
+			s.seen = seenEntity{s.motion, sim.Body{D: s.digest}, taggedKind(uint64(s.kind) | edge(t, "public type", sim.MaxPublicTypes+1)<<kindBits)}
+		}
 	}
 	return s
 }
@@ -70,7 +74,7 @@ func TestSavedEntitiesAreReadAsWritten(t *testing.T) {
 		d := &reader{data: again}
 		near = d.begin()
 		for i, s := range want {
-			if got := d.saved(&near, testKinds); got.text() != s.text() || d.err != nil {
+			if got := d.saved(&near, kindLimits{testKinds, sim.MaxPublicTypes}); got.text() != s.text() || d.err != nil {
 				t.Fatalf("entity %d is read as\n%s, %v; written was\n%s", i, got.text(), d.err, s.text())
 			}
 		}

@@ -134,7 +134,8 @@ func (s *Stepper) run(until sim.Time, last uint64) error {
 		r.pause.Store(last)
 		r.run(min(until, s.End(), lbts.NextMultiple(r.next(), r.world.prog.StopEvery)), last-r.events)
 		if r.failure != nil {
-			return nil
+			s.c.collect.add(0, r.obs.obs) // they stay, for Fatal
+			return s.deliver(r.failure.Time)
 		}
 		if r.view != nil {
 			r.view.advance(r.now)
@@ -146,10 +147,15 @@ func (s *Stepper) run(until sim.Time, last uint64) error {
 	if end := min(until, s.End()); r.next() >= end && end > s.now && !s.stopped {
 		s.now, s.done = end, 0
 	}
-	if r.world.sink == nil {
+	return s.deliver(s.now)
+}
+
+// deliver gives the sink the observations before t.
+func (s *Stepper) deliver(t sim.Time) error {
+	if s.c.w.sink == nil {
 		return nil
 	}
-	_, err := s.c.collect.take(s.now, r.world.sink)
+	_, err := s.c.collect.take(t, s.c.w.sink)
 	return err
 }
 
@@ -178,7 +184,14 @@ func (s *Stepper) Look(q Question) (*Answer, error) {
 // Outcome is that of a run that ends at the present time, without its digest.
 func (s *Stepper) Outcome() *Outcome {
 	w := s.c.w
-	return &Outcome{End: s.now, Interrupted: s.now < s.End(), Events: s.Events(), Map: w.firstMap, prog: w.prog, states: w.states}
+	return &Outcome{End: s.now, Interrupted: s.now < s.End(), Events: s.Events(), Map: w.firstMap, prog: w.prog, states: w.states,
+		Dropped: w.past.dropped + s.r.dropped, Warnings: s.warnings()}
+}
+
+func (s *Stepper) warnings() []string {
+	all := s.c.w.past.warnings
+	all.add(&s.r.warnings)
+	return all.lines(s.c.w.prog)
 }
 
 // Digest returns that of a run that ends here.

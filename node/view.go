@@ -34,7 +34,7 @@ type view struct {
 type seenEntity struct {
 	motion sim.Motion
 	public sim.Body
-	kind   uint16
+	kind   taggedKind
 }
 
 func newView(w *world, id int) *view {
@@ -127,7 +127,7 @@ func (v *view) show(h spatial.Handle, p *publication, now sim.Time) {
 	case p.hide:
 		v.scene.Hide(h)
 	default:
-		v.scene.Show(h, &p.motion, p.kind, &p.public, now)
+		v.scene.Show(h, &p.motion, uint16(p.kind), &p.public, now)
 	}
 }
 
@@ -137,8 +137,8 @@ func (v *view) seen(id sim.EntityID) (s seenEntity, ok bool) {
 	if !v.scene.Visible(h) {
 		return s, false
 	}
-	s.motion, s.kind, s.public = v.scene.Shown(h)
-	return s, true
+	motion, kind, public := v.scene.Shown(h)
+	return seenEntity{motion, public, taggedKind(kind)}, true
 }
 
 // ghosts returns how many entities are there that the region does not own.

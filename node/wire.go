@@ -219,7 +219,7 @@ func appendPublication(dst []byte, p *publication) []byte {
 	dst = le.AppendUint64(dst, p.seq)
 	dst = appendMotion(dst, &p.motion)
 	dst = appendBody(dst, &p.public)
-	dst = le.AppendUint16(dst, p.kind)
+	dst = le.AppendUint16(dst, uint16(p.kind))
 	flags := byte(0)
 	if p.hide {
 		flags |= 1
@@ -230,8 +230,9 @@ func appendPublication(dst []byte, p *publication) []byte {
 	return append(dst, flags)
 }
 
-func (d *reader) publication(kinds int) publication {
-	p := publication{visible: d.time(), id: sim.EntityID(d.u64()), seq: d.u64(), motion: d.motion(), public: d.body(), kind: d.kind(kinds)}
+func (d *reader) publication(kinds kindLimits) publication {
+	p := publication{visible: d.time(), id: sim.EntityID(d.u64()), seq: d.u64(), motion: d.motion(), public: d.body()}
+	p.kind = d.taggedKind(uint64(d.u16()), kinds)
 	flags := d.u8()
 	if flags > 3 {
 		d.fail("publication of entity %d with mark %#x", p.id, flags)
@@ -271,4 +272,14 @@ func (d *reader) region(regions int) int {
 		return 0
 	}
 	return r
+}
+
+// taggedKind checks a number that was read.
+func (d *reader) taggedKind(n uint64, most kindLimits) taggedKind {
+	t := taggedKind(n)
+	if n > math.MaxUint16 || int(t.kind()) >= most.kinds || int(t.publicType()) > most.publicTypes {
+		d.fail("kind %d of %d with attributes of type %d of %d", t.kind(), most.kinds, n>>kindBits, most.publicTypes)
+		return 0
+	}
+	return t
 }

@@ -12,7 +12,7 @@ import (
 const fuzzSeed = 11
 
 func fuzzPart(t testing.TB, me int) *node.Part {
-	p, err := node.NewPart(context.Background(), stormProgram(t, fuzzSeed), node.PartOptions{Owner: []int{0, 0, 1, 1}, Me: me, Workers: 1, Observe: true, Trace: true, Bins: 3})
+	p, err := node.NewPart(context.Background(), tameProgram(t, fuzzSeed), node.PartOptions{Owner: []int{0, 0, 1, 1}, Me: me, Workers: 1, Observe: true, Trace: true, Bins: 3})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,7 +21,7 @@ func fuzzPart(t testing.TB, me int) *node.Part {
 
 // recordFrames runs the storm in two parts and returns frames of each sort that member 0 was sent.
 func recordFrames(f *testing.F, keep func(sort string, data []byte)) {
-	c := newTroupe(f, fuzzSeed, 2, 2, func() *sim.Program { return stormProgram(f, fuzzSeed) }, &tape{})
+	c := newTroupe(f, fuzzSeed, 2, 2, func() *sim.Program { return tameProgram(f, fuzzSeed) }, &tape{})
 	c.keep = keep
 	c.run()
 }
@@ -41,7 +41,7 @@ func FuzzEventFrame(f *testing.F) {
 // FuzzContents looks at malformed event frames: what can be taken in can be looked at.
 func FuzzContents(f *testing.F) {
 	seedFrames(f, "events")
-	prog := stormProgram(f, fuzzSeed)
+	prog := tameProgram(f, fuzzSeed)
 	p := fuzzPart(f, 0)
 	n := uint64(0)
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -78,7 +78,7 @@ func FuzzParcel(f *testing.F) {
 // FuzzObservationFrame takes in malformed observations.
 func FuzzObservationFrame(f *testing.F) {
 	seedFrames(f, "observations")
-	m := node.NewMerger(stormProgram(f, fuzzSeed), 1, &tape{})
+	m := node.NewMerger(tameProgram(f, fuzzSeed), 1, &tape{})
 	n := uint64(0)
 	f.Fuzz(func(_ *testing.T, data []byte) {
 		if m.Take(0, n+1, data) == nil {
@@ -91,7 +91,7 @@ func FuzzObservationFrame(f *testing.F) {
 func FuzzResultPiece(f *testing.F) {
 	seedFrames(f, "result")
 	f.Fuzz(func(t *testing.T, data []byte) {
-		a := node.NewAssembly(stormProgram(t, fuzzSeed), 1)
+		a := node.NewAssembly(tameProgram(t, fuzzSeed), 1)
 		if complete, err := a.Take(0, data, true); err == nil && !complete {
 			t.Fatal("the last piece of the only member does not complete the result")
 		}

@@ -36,6 +36,8 @@ type world struct {
 	bins       int
 	// large says that some event has a payload too large for a message.
 	large bool
+	// tagged is true if the model has several types of attributes, which publications must tell apart.
+	tagged bool
 
 	// space and pmap are nil without a space.
 	space *spatial.Space
@@ -51,6 +53,9 @@ type world struct {
 	slack, margin float64
 	// tolerance is how far a published position may be from where it can be, for rounding.
 	tolerance float64
+	// hop is the longest jump that the margin is made for, in metres: the declared one, or more after
+	// the run has gone back. mostLead is the lead that the margin therefore covers; see checkJump.
+	hop, mostLead float64
 	// cutEvery is the time between cuts; Forever if none are needed.
 	cutEvery sim.Duration
 
@@ -104,6 +109,7 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 		lookahead: p.Limits.Lookahead, localSends: p.Limits.LocalSends,
 		chainLimit: o.ChainLimit, trace: o.Trace && o.Sink != nil, sink: o.Sink, bins: o.Bins,
 		cutEvery: sim.Forever, buffers: make([][]byte, o.Regions),
+		tagged: p.PublicTypes() > 1, hop: max(p.Limits.Hop, o.hop), mostLead: math.Inf(1),
 	}
 	w.large = slices.ContainsFunc(p.Events, func(e *sim.EventInfo) bool { return e.Size > sim.InlinePayload })
 	w.dir = newDirectory(w.dense, w.divided())
@@ -224,9 +230,17 @@ func (w *world) measure() {
 	aged := fp.Unfused(l.Speed * l.Lookahead.Seconds())
 	w.slack = max(l.Range/4, w.width()/64, 8*aged)
 	w.cutEvery = max(sim.FromSeconds(w.slack/l.Speed), 1)
-	// Between cuts both the observer and the observed leave their places by up to slack, and what is
-	// seen is up to one lookahead old; the tenth allows for tolerated rounding.
-	w.margin = l.Range + 2*w.slack + 2*aged + fp.Unfused(0.1*w.slack) + fp.Unfused(100*w.tolerance)
+	// Between cuts both the observer and the observed leave their places by up to slack + mostLead.
+	// What is seen of an entity was published a lookahead ago and is no farther off, since the slack
+	// is several times what it covers in that time. The margin is a little more than it must be.
+	w.mostLead = w.hop + w.freeHop()
+	w.margin = l.Range + 2*w.slack + 2*aged + fp.Unfused(0.1*w.slack) + fp.Unfused(100*w.tolerance) + 2*w.hop
+}
+
+// freeHop is the jump in metres that every margin covers, and that a model need not declare.
+func (w *world) freeHop() float64 {
+	l := w.limits
+	return fp.Unfused(l.Speed*l.Lookahead.Seconds()) + l.Range/100 + fp.Unfused(40*w.tolerance)
 }
 
 // width is the mean side of a region in metres.

@@ -175,7 +175,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 	s.run = &run
 	o := node.PartOptions{
 		Owner: s.job.Owner, Map: s.job.Map(), Me: s.me, Workers: e.workers, Observe: len(program.Series) > 0, Trace: s.plan.Traces(), Bins: s.plan.Bins(), Wake: e.wake,
-		Capacity: e.capacity, Checkpoints: true, // any job may be handed over
+		Capacity: e.capacity, Hop: s.job.Hop, Checkpoints: true, // any job may be handed over
 	}
 	if e.frames != nil {
 		o.Memory = e.frames

@@ -17,6 +17,7 @@ import (
 func dataFormat() stored.Format[string] {
 	return stored.Format[string]{Oldest: 1, Migrations: []func(string) error{
 		func(string) error { return nil }, // in version 2 the log can hold sweeps
+		func(string) error { return nil }, // in version 3 it can hold the hop of a job
 	}}
 }
 

@@ -47,6 +47,7 @@ func (s *saver) checkpoints(ctx context.Context) *node.Checkpoints {
 			}
 			return state, nil
 		},
+		Newest: s.newest,
 		Save: func(c *node.Capture, recording []byte) error {
 			err := s.save(c, recording)
 			if err == nil {
@@ -58,6 +59,17 @@ func (s *saver) checkpoints(ctx context.Context) *node.Checkpoints {
 			return saveError{err}
 		},
 	}
+}
+
+// newest reads the checkpoint that the run would resume from, if there is one.
+func (s *saver) newest(read func(*node.Restore) error) error {
+	origins, err := s.w.writer.Origins(context.Background())
+	for _, o := range origins {
+		if c := s.w.writer.Newest(); c != nil && c.Number == o.Number {
+			return o.Read(context.Background(), func(r *node.Restore, _ []byte) error { return read(r) })
+		}
+	}
+	return err
 }
 
 // request asks for a checkpoint and returns the least number that it can have.

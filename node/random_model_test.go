@@ -1,0 +1,451 @@
+package node_test
+
+import (
+	"encoding/binary"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// core is the state of a plain kind. Hash takes in all that the entity learns.
+type core struct {
+	Hash   uint64
+	Flag   bool // padding after it
+	Kin    int32
+	Timers [3]sim.Ref
+	Known  [3]sim.EntityID
+	// Published is true once the entity has; it was at Anchor then, at time At.
+	Published bool
+	Anchor    sim.Vec
+	At        sim.Time
+}
+
+func (s *core) fold(x uint64) { s.Hash = sim.Digest(s.Hash, x, s.Hash>>7) }
+
+func (s *core) foldFloats(list ...float64) {
+	for _, x := range list {
+		s.fold(math.Float64bits(x))
+	}
+}
+
+// rich is the state of a rich kind.
+type rich struct {
+	Core   core
+	Name   string
+	List   []int16
+	Nested []struct{ Inner [2][]uint32 }
+	Tally  tally
+	Line   sim.Queue[uint32]
+}
+
+// tally is a state with hooks.
+type tally struct{ counts map[uint8]uint8 }
+
+func (t *tally) AppendState(dst []byte) []byte {
+	for _, k := range slices.Sorted(maps.Keys(t.counts)) {
+		dst = append(dst, k, t.counts[k])
+	}
+	return dst
+}
+
+func (t *tally) LoadState(data []byte) error {
+	t.counts = map[uint8]uint8{}
+	for ; len(data) >= 2; data = data[2:] {
+		t.counts[data[0]] = data[1]
+	}
+	return nil
+}
+
+type (
+	letter struct {
+		Hash  uint64
+		Small uint8 // padding after it
+		About sim.EntityID
+	}
+	parcel struct {
+		Words [40]uint64
+		Small uint8
+	}
+	mood struct {
+		Level int32
+		Age   float64
+	}
+	wealth   struct{ Coins [4]uint64 }
+	sighting struct {
+		Other sim.EntityID `col:"other"`
+		Dist  float64      `col:"distance" unit:"m"`
+		Tag   [5]byte      `col:"tag"`
+	}
+)
+
+// randomModel is a recipe that has been declared.
+type randomModel struct {
+	*recipe
+	space *spatial.Space
+
+	tick, loop, orphan sim.Event[sim.None]
+	notes              []sim.Event[letter] // one for each priority
+	parcel             sim.Event[parcel]
+	served             sim.Event[uint32]
+
+	kinds []randomKind
+	sets  []sim.KindSet
+	// breeder is a kind whose entities spawn one another without end.
+	breeder sim.Kind[sim.None]
+
+	mood   sim.Public[mood]
+	wealth sim.Public[wealth]
+	size   sim.Public[uint16]
+
+	counter   sim.Counter
+	gauge     sim.Gauge
+	sample    sim.Sample
+	labeled   sim.LabeledGauge
+	sightings sim.Table[sighting]
+}
+
+// randomKind hides whether a kind is plain or rich.
+type randomKind struct {
+	add   func(sim.Vec) sim.EntityID
+	spawn func(c *sim.Context, at sim.Vec, s core, parent *rich) sim.EntityID
+}
+
+// agent is the entity that handles an event; rich and resource are nil for a plain kind.
+type agent struct {
+	*randomModel
+	*core
+	c        *sim.Context
+	r        *sim.Rand
+	habits   *habits
+	rich     *rich
+	resource *sim.Resource[rich, uint32]
+}
+
+func setUpRandom(b *sim.Builder, p *recipe) (err error) {
+	m := &randomModel{recipe: p}
+	b.SetSpace(p.Space)
+	b.SetLimits(p.Limits)
+	if p.StopEvery > 0 {
+		b.SetStopEvery(p.StopEvery)
+	}
+	if p.Space.Kind != sim.NoSpace {
+		if m.space, err = spatial.New(p.Space); err != nil {
+			return err
+		}
+	}
+	m.declare(b)
+	for i := range p.Kinds {
+		if p.Kinds[i].Rich {
+			m.declareRich(b, i)
+		} else {
+			m.declarePlain(b, i)
+		}
+	}
+	m.breeder = sim.DefineKind[sim.None](b, "breeder", "")
+	sim.OnStart(m.breeder, func(c *sim.Context, _ *sim.None) { sim.Spawn(c, m.breeder, m.position(c), sim.None{}) })
+	r := b.Stream("places")
+	for range p.Entities {
+		id := oneOf(r, m.kinds...).add(m.place(r))
+		b.SetWeight(id, oneOf(r, 1, 1, 0, 9.0))
+		if r.Bernoulli(0.3) {
+			oneOf(r, m.notes...).Init(b, id, oneOf(r, 0, sim.Time(p.Step), p.End-1, p.End, sim.Never), letter{Small: 5})
+		}
+	}
+	return nil
+}
+
+func (m *randomModel) declare(b *sim.Builder) {
+	m.tick = sim.DefineEvent[sim.None](b, "tick", sim.Planned)
+	m.loop = sim.DefineEvent[sim.None](b, "loop", sim.State)
+	m.orphan = sim.DefineEvent[sim.None](b, "orphan", sim.Interaction)
+	for p := sim.System; p <= sim.Statistics; p++ {
+		m.notes = append(m.notes, sim.DefineEvent[letter](b, "note-"+p.String(), p))
+	}
+	m.parcel = sim.DefineEvent[parcel](b, "parcel", sim.State)
+	m.served = sim.DefineEvent[uint32](b, "served", sim.State)
+	m.mood = sim.DefinePublic[mood](b)
+	if m.PublicTypes > 1 {
+		m.wealth = sim.DefinePublic[wealth](b)
+	}
+	if m.PublicTypes > 2 {
+		m.size = sim.DefinePublic[uint16](b)
+	}
+	m.counter = sim.DefineCounter(b, "counter", "1", "")
+	m.gauge = sim.DefineGauge(b, "gauge", "1", "", 0)
+	m.sample = sim.DefineSample(b, "sample", "m", "")
+	m.labeled = sim.DefineLabeledGauge(b, "labeled", "1", "", []string{"a", "b", "c"})
+	m.sightings = sim.DefineTable[sighting](b, "sightings", "")
+}
+
+func (m *randomModel) declarePlain(b *sim.Builder, i int) {
+	k := sim.DefineKind[core](b, fmt.Sprint("plain", i), "")
+	handleAll(m, k, func(c *sim.Context, s *core) agent { return agent{m, s, c, c.Rand(), &m.Kinds[i], nil, nil} })
+	m.kinds = append(m.kinds, randomKind{
+		add:   func(at sim.Vec) sim.EntityID { return sim.Add(k, at, core{}) },
+		spawn: func(c *sim.Context, at sim.Vec, s core, _ *rich) sim.EntityID { return sim.Spawn(c, k, at, s) },
+	})
+}
+
+// declareRich declares a kind whose entities all start from one template, or from their parent.
+func (m *randomModel) declareRich(b *sim.Builder, i int) {
+	k := sim.DefineKind[rich](b, fmt.Sprint("rich", i), "")
+	resource := sim.DefineResource(b, k, sim.ResourceSpec[rich, uint32]{
+		Name: fmt.Sprint("desk", i), Labels: []string{"desk"}, Servers: []int{1 + i%2},
+		Queue: func(s *rich) *sim.Queue[uint32] { return &s.Line },
+		Start: func(c *sim.Context, s *rich, job uint32, waited sim.Duration) {
+			s.Core.fold(uint64(waited))
+			m.served.Schedule(c, c.Rand().ExpDuration(2*m.Step), job)
+		},
+		Renege: func(_ *sim.Context, s *rich, job uint32) { s.Core.fold(uint64(job)) },
+	})
+	sim.Handle(k, m.served, func(c *sim.Context, s *rich, _ uint32) { resource.Release(c, s) })
+	handleAll(m, k, func(c *sim.Context, s *rich) agent { return agent{m, &s.Core, c, c.Rand(), &m.Kinds[i], s, resource} })
+	template := rich{List: make([]int16, 2, 4), Nested: []struct{ Inner [2][]uint32 }{{[2][]uint32{{1}, {2, 3}}}}, Tally: tally{map[uint8]uint8{}}}
+	m.kinds = append(m.kinds, randomKind{
+		add: func(at sim.Vec) sim.EntityID { return sim.Add(k, at, template) },
+		spawn: func(c *sim.Context, at sim.Vec, s core, parent *rich) sim.EntityID {
+			child := template
+			if parent != nil {
+				child = *parent
+			}
+			child.Core, child.Line = s, sim.Queue[uint32]{}
+			return sim.Spawn(c, k, at, child)
+		},
+	})
+}
+
+func handleAll[S any](m *randomModel, k sim.Kind[S], as func(*sim.Context, *S) agent) {
+	m.sets = append(m.sets, k.Set())
+	sim.OnStart(k, func(c *sim.Context, s *S) { as(c, s).start() })
+	sim.Handle(k, m.tick, func(c *sim.Context, s *S, _ sim.None) { as(c, s).onTick() })
+	sim.Handle(k, m.loop, func(c *sim.Context, _ *S, _ sim.None) { c.Again(0) })
+	for _, e := range m.notes {
+		sim.Handle(k, e, func(c *sim.Context, s *S, n letter) { as(c, s).onNote(n) })
+	}
+	sim.Handle(k, m.parcel, func(c *sim.Context, s *S, p parcel) {
+		as(c, s).fold(p.Words[0] + p.Words[39] + uint64(p.Small))
+		if c.Rand().Bernoulli(0.2) {
+			c.Again(oneOf(c.Rand(), 0, m.Step))
+		}
+	})
+}
+
+func (m *randomModel) place(r *sim.Rand) sim.Vec {
+	share := func() float64 {
+		switch m.Placing {
+		case clustered:
+			return oneOf(r, r.Float64(), 0.5+r.Float64()/100)
+		case lattice:
+			return float64(r.IntN(16)) / 16
+		case onePoint:
+			return 0.5
+		case outside:
+			return r.Uniform(-0.3, 1.3)
+		}
+		return r.Float64()
+	}
+	if m.space == nil {
+		return sim.Vec{}
+	}
+	lo, hi := m.Space.Bounds.Min, m.Space.Bounds.Max
+	if hi.X < lo.X {
+		hi.X += 360
+	}
+	at := sim.Vec{X: lo.X + (hi.X-lo.X)*share(), Y: lo.Y + (hi.Y-lo.Y)*share()}
+	if m.Space.Dims == 3 {
+		at.Z = lo.Z + (hi.Z-lo.Z)*share()
+	}
+	return m.space.Wrap(at)
+}
+
+func (m *randomModel) position(c *sim.Context) sim.Vec {
+	if m.space == nil {
+		return sim.Vec{}
+	}
+	return c.Position()
+}
+
+func (a agent) start() {
+	a.fold(a.r.Uint64())
+	if !a.r.Bernoulli(a.habits.Shy) {
+		a.do([]action{glide, hop}[a.r.Pick([]float64{0.1 + a.habits.Weights[glide], a.habits.Weights[hop]})])
+	}
+	a.tick.Schedule(a.c, oneOf(a.r, 0, a.pause()), sim.None{})
+}
+
+// pause returns the time until the next tick.
+func (a agent) pause() sim.Duration {
+	step := a.Step
+	if a.r.Bernoulli(a.habits.Rests) {
+		step *= 5
+	}
+	if a.habits.Lockstep {
+		return step - sim.Duration(a.c.Now())%a.Step
+	}
+	return 1 + a.r.ExpDuration(step)
+}
+
+func (a agent) onTick() {
+	if len(a.Faults) > 0 && a.c.Now() >= a.FaultsFrom && a.r.IntN(a.FaultOdds) == 0 {
+		a.commit(oneOf(a.r, a.Faults...))
+	}
+	if a.StopEvery > 0 && a.c.Now() >= a.StopFrom && a.r.Bernoulli(0.1) {
+		a.c.Stop()
+	}
+	for range 1 + a.r.IntN(a.habits.PerTick) {
+		a.do(action(a.r.Pick(a.habits.Weights)))
+	}
+	if a.Rush {
+		a.see(a.c.Near(a.Limits.Range, sim.AnyKind))
+	}
+	a.c.Again(a.pause())
+}
+
+func (a agent) onNote(n letter) {
+	a.fold(n.Hash ^ uint64(n.Small)<<40 ^ uint64(a.c.Source()))
+	a.learn(n.About)
+	a.c.Logf("note from %d", a.c.Source())
+	if a.r.Bernoulli(0.1) {
+		a.do(oneOf(a.r, lookNear, cancelTimer, action(a.r.Pick(a.habits.Weights))))
+	}
+}
+
+func (a agent) learn(id sim.EntityID) { a.Known[a.r.IntN(3)] = id }
+
+func (a agent) do(what action) {
+	c, r := a.c, a.r
+	switch what {
+	case tell:
+		if to, ok := a.receiver(); ok {
+			oneOf(r, a.notes...).Send(c, to, a.delay(), letter{a.Hash, 7, oneOf(r, c.Self(), a.Known[0])})
+		}
+	case sendLarge:
+		if to, ok := a.receiver(); ok {
+			a.parcel.Send(c, to, a.delay(), parcel{Words: [40]uint64{0: a.Hash, 39: 2}, Small: 9})
+		}
+	case setTimer:
+		timer, d := &a.Timers[r.IntN(3)], oneOf(r, 0, 1, a.Step, r.ExpDuration(3*a.Step), sim.Forever)
+		if *timer = oneOf(r, a.notes...).ScheduleAt(c, c.Now().Add(d), letter{Small: 1}); r.Bernoulli(0.3) {
+			*timer = a.parcel.Schedule(c, d, parcel{Small: 2})
+		}
+	case cancelTimer:
+		a.Flag = c.Cancel(a.Timers[r.IntN(3)])
+		a.fold(map[bool]uint64{true: 77}[a.Flag])
+	case burst:
+		for i := range a.Timers {
+			a.Timers[i] = oneOf(r, a.notes...).Schedule(c, 0, letter{Small: uint8(i)})
+		}
+	case spawn:
+		a.spawn(a.position(c))
+	case remove:
+		c.Remove()
+	case observe:
+		a.counter.Add(c, r.IntN(5))
+		a.gauge.Set(c, r.Normal(0, 1))
+		a.labeled.Add(c, int(r.IntN(3)), r.Float64())
+	case scribble, request:
+		if a.rich != nil {
+			a.doRich(what)
+		}
+	default:
+		if a.space != nil {
+			a.doInSpace(what)
+		}
+	}
+}
+
+func (a agent) doRich(what action) {
+	s, r := a.rich, a.r
+	if what == request {
+		a.resource.Request(a.c, s, uint32(a.Hash), int(r.IntN(3)), oneOf(r, 0, a.Step, sim.Forever))
+		return
+	}
+	inner := s.Nested[0].Inner[r.IntN(2)]
+	a.fold(uint64(s.List[0]) + uint64(inner[0]) + uint64(s.Tally.counts[0]))
+	s.List[0]++
+	inner[0]++
+	s.Tally.counts[uint8(r.IntN(3))]++
+	s.List = append(s.List[:min(len(s.List), 1+int(r.IntN(5)))], int16(a.Hash))
+	s.Name = string(binary.AppendUvarint(nil, a.Hash%1000))
+}
+
+// delay returns that of a send: often the least that is allowed.
+func (a agent) delay() sim.Duration {
+	l := a.Limits.Lookahead
+	if a.r.Bernoulli(0.02) {
+		return sim.Forever
+	}
+	return oneOf(a.r, l, l+a.r.ExpDuration(a.Step), l+a.Step-sim.Duration(a.c.Now().Add(l))%a.Step)
+}
+
+// receiver returns an entity that may be sent to. It may have been removed.
+func (a agent) receiver() (sim.EntityID, bool) {
+	if a.space != nil && (a.Limits.LocalSends || a.r.Bernoulli(0.3)) {
+		seen := a.c.Near(a.Limits.Range, sim.AnyKind)
+		if len(seen) == 0 {
+			return a.c.Self(), true
+		}
+		return seen[oneOf(a.r, len(seen)-1, int(a.r.IntN(int64(len(seen)))))].ID, true
+	}
+	to := oneOf(a.r, a.Known[a.r.IntN(3)], sim.EntityID(1+a.r.IntN(int64(a.Entities))))
+	return to, to != 0
+}
+
+// spawn bounds the size of a family, not its age.
+func (a agent) spawn(at sim.Vec) {
+	if a.Kin >= 3 {
+		return
+	}
+	if a.Kin++; a.space != nil && a.Limits.Speed == 0 && a.r.Bernoulli(0.5) {
+		at = a.place(a.r)
+	}
+	child := core{Hash: a.Hash, Kin: a.Kin + 1, Known: a.Known}
+	if a.r.Bernoulli(0.3) {
+		child.Kin, a.Kin = a.Kin-1, 3
+	}
+	id := oneOf(a.r, a.kinds...).spawn(a.c, at, child, a.rich)
+	if a.learn(id); a.rich != nil {
+		a.doRich(scribble)
+	}
+}
+
+// commit breaks a rule, if the model has what that takes.
+func (a agent) commit(f offence) {
+	c := a.c
+	switch f {
+	case pastEvent:
+		a.tick.Schedule(c, -1, sim.None{})
+	case earlySend:
+		a.tick.Send(c, sim.EntityID(1+a.r.IntN(int64(a.Entities))), a.Limits.Lookahead-1, sim.None{})
+	case farSend:
+		a.notes[0].Send(c, oneOf(a.r, sim.EntityID(1+a.r.IntN(int64(a.Entities))), max(a.Known[0], 1)), a.delay(), letter{})
+	case unknownReceiver:
+		a.notes[0].Send(c, oneOf(a.r, 0, sim.EntityID(a.Entities+1), 1<<60+5), a.delay(), letter{})
+	case unhandledEvent:
+		if to, ok := a.receiver(); ok {
+			a.orphan.Send(c, to, a.delay(), sim.None{})
+		}
+	case foreignCancel:
+		c.Cancel(sim.Ref{At: sim.Never - 1, Key: sim.MakeKey(sim.State, c.Self()+1)})
+	case endlessChain:
+		a.loop.Schedule(c, 0, sim.None{})
+	case endlessSpawning:
+		sim.Spawn(c, a.breeder, a.position(c), sim.None{})
+	case undeclaredStop:
+		c.Stop()
+	case modelPanic:
+		panic(fmt.Sprint("hash ", a.Hash))
+	case badLabel:
+		a.labeled.Set(c, 3, 1)
+	case idleRelease:
+		if a.rich != nil && a.rich.Line.Busy() == 0 {
+			a.resource.Release(c, a.rich)
+		}
+	default:
+		a.commitInSpace(f)
+	}
+}

@@ -1,0 +1,288 @@
+package node_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/partition"
+	"github.com/simnode/simnode/sim"
+)
+
+// randomSeeds returns the seeds of a test: the usual number of them from 0, or what SIMNODE_SEEDS
+// says, as "1000" or "500-1000".
+func randomSeeds(usual uint64) (first, end uint64) {
+	from, to, isRange := strings.Cut(os.Getenv("SIMNODE_SEEDS"), "-")
+	if !isRange {
+		from, to = "0", from
+	}
+	first, _ = strconv.ParseUint(from, 10, 64)
+	if end, err := strconv.ParseUint(to, 10, 64); err == nil {
+		return first, end
+	}
+	if testing.Short() {
+		return 0, usual / 5
+	}
+	return 0, usual
+}
+
+// TestRandomModelsEqualReference runs each random model in one region, and then in three random
+// layouts, of which the later ones mostly resume from a checkpoint of the one before.
+func TestRandomModelsEqualReference(t *testing.T) {
+	first, end := randomSeeds(400)
+	defer debug.SetGCPercent(debug.SetGCPercent(800)) // many small worlds, little that lives
+	met, wrong := map[string]int{}, 0
+	for seed := first; seed < end && wrong < 10; seed++ {
+		if err := compareLayouts(t, drawRecipe(seed), met); err != nil {
+			t.Errorf("seed %d (repeat with SIMNODE_SEEDS=%d-%d): %v", seed, seed, seed+1, err)
+			wrong++
+		}
+	}
+	t.Log(met)
+	for _, what := range []string{"failures", "stops", "drops", "warnings", "migrations", "new maps", "resumes", "clusters", "clusters that went back"} {
+		if met[what] == 0 && end-first >= 50 {
+			t.Errorf("the seeds must bring about %s", what)
+		}
+	}
+}
+
+// trial is one random model on its way through layouts.
+type trial struct {
+	t      testing.TB
+	recipe *recipe
+	rand   *sim.Rand
+	met    map[string]int
+	// from is the checkpoint that the next layout starts from, or nil; shelf holds it.
+	from  *kept
+	shelf *shelf
+	// got is what the last layout observed.
+	got *tape
+}
+
+// ending is how a layout has ended: with an outcome, or else the message of a failure.
+type ending struct {
+	layout  string
+	out     *node.Outcome
+	failure string
+}
+
+func compareLayouts(t testing.TB, p *recipe, met map[string]int) error {
+	want := runReference(p.program(t))
+	x := &trial{t: t, recipe: p, rand: new(sim.NewRand(p.Seed, 7)), met: met, got: &tape{}}
+	out, err := node.Run(t.Context(), p.program(t), node.Options{Sink: x.got, Trace: true, ChainLimit: chainLimit})
+	if err := sameFailure(err, want.failure); err != nil {
+		return err
+	}
+	one := ending{layout: "one region", out: out}
+	if err != nil {
+		one = ending{layout: one.layout, failure: err.Error()}
+	}
+	x.count("failures", err != nil)
+	x.count("stops", want.stopped)
+	x.count("drops", want.dropped > 0)
+	x.count("warnings", len(out.Warnings) > 0)
+	met["events"] += int(want.events)
+	for got, i := one, 0; ; i++ {
+		if err := x.compare(got, one, &want); err != nil {
+			return fmt.Errorf("%s: %w", got.layout, err)
+		}
+		if i == 3 {
+			return nil
+		}
+		got = x.next()
+	}
+}
+
+func (x *trial) count(what string, happened bool) {
+	if happened {
+		x.met[what]++
+	}
+}
+
+func sameFailure(err error, want *node.Failure) error {
+	if err == nil && want == nil {
+		return nil
+	}
+	f, ok := errors.AsType[*node.Failure](err)
+	if ok && want != nil && strings.Contains(f.Reason, want.Reason) &&
+		f.Entity == want.Entity && f.Kind == want.Kind && f.Event == want.Event && f.Source == want.Source && f.Time == want.Time {
+		return nil
+	}
+	return fmt.Errorf("one region ends with %v\nthe reference with %v", err, want)
+}
+
+// compare takes the wording of failures and warnings from the run in one region.
+func (x *trial) compare(got, one ending, want *refOutcome) error {
+	if i := firstDifference(x.got.lines, want.tape.lines); i >= 0 {
+		return fmt.Errorf("observation %d is\n%s\nin the reference\n%s\nfailure: %q", i, lineAt(x.got.lines, i), lineAt(want.tape.lines, i), got.failure)
+	}
+	if got.failure != one.failure {
+		return fmt.Errorf("it fails with %q, one region with %q", got.failure, one.failure)
+	}
+	if got.failure != "" {
+		return nil
+	}
+	const format = "digest %x, %d events, %d dropped, %d entities, end %v, stopped %t, warnings %q"
+	o := got.out
+	have := fmt.Sprintf(format, o.Digest, o.Events, o.Dropped, o.Entities, o.End, o.Stopped, o.Warnings)
+	if right := fmt.Sprintf(format, want.digest, want.events, want.dropped, want.entities, want.end, want.stopped, one.out.Warnings); have != right {
+		return fmt.Errorf("%s\nwant %s", have, right)
+	}
+	x.count("migrations", o.Migrated > 0)
+	x.count("new maps", o.Balanced.Moved > 0)
+	return nil
+}
+
+// next runs the model in another layout, and picks the checkpoint for the one after that.
+func (x *trial) next() (e ending) {
+	regions := oneOf(x.rand, 1, 2, 3, 4, 6, 8, 16)
+	if x.recipe.Limits.Lookahead == 0 {
+		regions = 1
+	}
+	taken, start := &shelf{}, "from the start"
+	if x.count("resumes", x.from != nil); x.from != nil {
+		start = fmt.Sprintf("resumed at %v", x.from.at)
+	}
+	if x.rewind(x.from); x.rand.Bernoulli(0.5) {
+		e = x.inOneProcess(regions, taken)
+	} else {
+		e = x.inCluster(regions, taken)
+	}
+	if x.from, x.shelf = nil, taken; len(taken.taken) > 0 && x.rand.Bernoulli(0.7) {
+		x.from = oneOf(x.rand, taken.taken...)
+	}
+	e.layout += ", " + start
+	return e
+}
+
+// rewind cuts the observations back to a checkpoint, or to the start.
+func (x *trial) rewind(to *kept) {
+	lines := 0
+	if to != nil {
+		lines = to.lines
+	}
+	x.got = &tape{slices.Clone(x.got.lines[:lines])}
+}
+
+func (x *trial) inOneProcess(regions int, taken *shelf) ending {
+	r := x.rand
+	o := node.Options{Regions: regions, Workers: 1 + int(r.IntN(3)), Sink: x.got, Trace: true, ChainLimit: chainLimit}
+	if r.Bernoulli(0.4) {
+		o.Balance = erraticPolicy(r.Uint64())
+		o.Balance.Every *= sim.Duration(1 + r.IntN(10))
+	}
+	if x.from != nil {
+		o.Restore = x.shelf.restore(x.from)
+	}
+	o.Checkpoints = &node.Checkpoints{
+		Every: oneOf(r, 2*sim.Second, 3*sim.Second+1, sim.Second+r.ExpDuration(3*sim.Second)), Number: taken.next,
+		Snapshot: func() ([]byte, error) { return []byte(strconv.Itoa(len(x.got.lines))), nil },
+		Save: func(k *node.Capture, sink []byte) error {
+			lines, _ := strconv.Atoi(string(sink))
+			return taken.save(k, lines, k.Number()%4 == 3)
+		},
+	}
+	if r.Bernoulli(0.7) {
+		o.Checkpoints.Newest = func(read func(*node.Restore) error) error {
+			if n := len(taken.taken); n > 0 {
+				return read(taken.restore(taken.taken[n-1]))
+			}
+			return nil
+		}
+	}
+	e := ending{layout: fmt.Sprintf("%d regions, %d workers, balanced %t", regions, o.Workers, o.Balance.Mode != loadbalance.Off)}
+	out, err := node.RunPatient(x.t.Context(), x.recipe.program(x.t), o)
+	if e.out = out; err != nil {
+		e.failure = err.Error()
+	}
+	return e
+}
+
+// inCluster goes back after a long jump as a coordinator does.
+func (x *trial) inCluster(regions int, taken *shelf) ending {
+	members := min(regions, 1+int(x.rand.IntN(4)))
+	balanced := x.rand.Bernoulli(0.4) && x.recipe.Space.Kind != sim.NoSpace
+	e := ending{layout: fmt.Sprintf("%d members with %d regions each, balanced %t", members, regions/members, balanced)}
+	x.count("clusters", true)
+	for hop, from, on := 0.0, x.from, x.shelf; ; {
+		c := &checkpointed{shelf: taken, got: x.got, odds: 0.15}
+		program := func() *sim.Program { return x.recipe.program(x.t) }
+		c.troupe = newTroupeOf(x.t, x.rand.Uint64(), members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
+			o.Checkpoints, o.ChainLimit, o.Hop, o.TurnEvents = true, chainLimit, hop, oneOf[uint64](x.rand, 1, 8, 100)
+			if from != nil {
+				o.Restore = &node.RestoredFrom{At: from.at}
+			}
+		})
+		if from != nil {
+			c.restore(on, from)
+		}
+		if c.after = c.cutEnded; balanced {
+			c.before = c.remapAtRandom
+		}
+		if e.out = c.play(); c.hop == 0 {
+			if c.failure != nil {
+				e.failure = c.failure.Text
+			}
+			return e
+		}
+		x.count("clusters that went back", hop == 0)
+		if hop = c.hop; len(taken.taken) > 0 {
+			from, on = taken.taken[len(taken.taken)-1], taken
+		}
+		x.rewind(from)
+	}
+}
+
+// remapAtRandom gives some cuts a map that has nothing to do with the load.
+func (c *troupe) remapAtRandom() {
+	if c.rand.Bernoulli(0.7) {
+		return
+	}
+	old := new(partition.Map)
+	c.must(old.UnmarshalBinary(c.shape.Map))
+	var points []partition.Point
+	for range 3 * len(c.owner) {
+		b := old.DrawBox(int(c.rand.IntN(int64(len(c.owner)))))
+		at := sim.Vec{X: b.Min.X + (b.Max.X-b.Min.X)*c.rand.Float64(), Y: b.Min.Y + (b.Max.Y-b.Min.Y)*c.rand.Float64()}
+		points = append(points, partition.Point{Pos: old.Space().Wrap(at), Weight: 1})
+	}
+	m, err := partition.Build(old.Space(), points, len(c.owner))
+	c.must(err)
+	encoded, _ := m.MarshalBinary()
+	for _, p := range c.parts {
+		c.must(p.Remap(encoded))
+	}
+}
+
+// These models are too large for the reference, and for the cache: memory is fetched ahead, and
+// regions survey side by side at cuts.
+func TestLargeRandomModelsHaveOneAnswer(t *testing.T) {
+	done := map[sim.SpaceKind]bool{sim.NoSpace: true, sim.Plane: testing.Short(), sim.Earth: testing.Short()}
+	for seed := range uint64(200) {
+		p := tameRecipe(seed)
+		l := &p.Limits
+		if done[p.Space.Kind] || l.Speed < l.Range/2 || l.Lookahead != 100*sim.Millisecond || p.Placing != uniform || p.Kinds[0].Shy > 0 {
+			continue
+		}
+		done[p.Space.Kind] = true
+		p.Entities, p.End, l.Range, l.Hop, p.Kinds = 14_000, sim.Time(6*sim.Second), l.Range/50, 0, p.Kinds[:1]
+		p.Kinds[0].Weights[spawn] /= 10
+		want := mustRun(t, p.program(t), node.Options{})
+		for _, regions := range []int{2, 16} {
+			out := mustRun(t, p.program(t), node.Options{Regions: regions})
+			if out.Digest != want.Digest || regions == 16 && out.Migrated == 0 {
+				t.Errorf("seed %d, %d regions: digest %x, %d migrations; want digest %x and some migrations", seed, regions, out.Digest, out.Migrated, want.Digest)
+			}
+		}
+	}
+	if !done[sim.Plane] || !done[sim.Torus] || !done[sim.Earth] {
+		t.Errorf("spaces tried: %v", done)
+	}
+}

@@ -1,0 +1,111 @@
+package node
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// topic is something that a handler may do, but probably does by mistake.
+type topic int
+
+// Checkpoints hold these numbers.
+const (
+	clippedBox topic = iota
+	missingStop
+	missingStart
+	topics
+)
+
+// warnings holds the first warning on each topic in the order of events, and the longest jump. The
+// sum over all regions is therefore the same in any layout.
+type warnings struct {
+	first [topics]warning
+	// hop is the longest jump beyond Limits.Hop, and lead the largest lead beyond it, in metres; 0
+	// if there was none. See checkJump.
+	hop, lead float64
+}
+
+// warning is a text with the event that caused it; the zero value is none.
+type warning struct {
+	time     sim.Time
+	key, seq uint64
+	text     string
+}
+
+// follows reports whether w is none, or was caused by an event after m.
+func (w *warning) follows(m *sim.Message) bool {
+	return w.text == "" || m.Before(&sim.Message{Time: w.time, Key: w.key, Seq: w.seq})
+}
+
+// wants reports whether a warning from the event being handled would be the first on its topic.
+func (r *region) wants(t topic) bool { return r.warnings.first[t].follows(r.msg) }
+
+func (r *region) warn(t topic, format string, args ...any) {
+	f := r.here()
+	f.Reason = fmt.Sprintf(format, args...)
+	r.warnings.first[t] = warning{f.Time, f.key, f.seq, f.Error()}
+}
+
+func (w *warnings) add(o *warnings) {
+	for t, x := range o.first {
+		if x.text != "" && w.first[t].follows(&sim.Message{Time: x.time, Key: x.key, Seq: x.seq}) {
+			w.first[t] = x
+		}
+	}
+	w.hop, w.lead = max(w.hop, o.hop), max(w.lead, o.lead)
+}
+
+// lines returns Outcome.Warnings.
+func (w *warnings) lines(p *sim.Program) []string {
+	list := slices.Clone(p.Warnings)
+	for _, x := range w.first {
+		if x.text != "" {
+			list = append(list, x.text)
+		}
+	}
+	if w.hop > 0 {
+		list = append(list, fmt.Sprintf("entities jump up to %.4g m, and the model declares a Limits.Hop of %g m: the results are right, "+
+			"but a run in several regions has to go back and repeat work; to make it fast, declare Hop: %g", w.hop, p.Limits.Hop, roundUp(w.hop)))
+	}
+	return list
+}
+
+// roundUp rounds to two digits, upwards unless that would only cover a rounding error.
+func roundUp(x float64) float64 {
+	round := func(x float64) float64 {
+		y, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'e', 1, 64), 64)
+		return y
+	}
+	for y := x; ; y *= 1.004 {
+		if round(y) >= x*(1-1e-9) {
+			return round(y)
+		}
+	}
+}
+
+func (w *warnings) append(dst []byte) []byte {
+	dst = le.AppendUint64(le.AppendUint64(dst, math.Float64bits(w.hop)), math.Float64bits(w.lead))
+	dst = append(dst, byte(topics))
+	for _, x := range w.first {
+		dst = le.AppendUint64(le.AppendUint64(le.AppendUint64(dst, uint64(x.time)), x.key), x.seq)
+		dst = appendBytes(dst, []byte(x.text))
+	}
+	return dst
+}
+
+func (d *reader) warnings() (w warnings) {
+	w.hop, w.lead = d.float(), d.float()
+	n := topic(d.u8())
+	if n > topics || !(w.hop >= 0 && w.lead >= 0) {
+		d.fail("warnings on %d topics, with a hop of %g m and a lead of %g m", n, w.hop, w.lead)
+		return warnings{}
+	}
+	for t := range n {
+		w.first[t] = warning{d.time(), d.u64(), d.u64(), string(d.bytes())}
+	}
+	return w
+}

@@ -1,0 +1,83 @@
+package node_test
+
+import (
+	"math"
+	"strings"
+	"testing"
+	"unsafe"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+func TestDoubtfulActionsAreWarnedOfOnce(t *testing.T) {
+	east := sim.Vec{X: 1}
+	for name, c := range map[string]struct {
+		do   func(c *sim.Context)
+		want string
+	}{
+		"no stop":  {func(c *sim.Context) { c.Publish(sim.Motion{Start: c.Now(), From: c.Position(), Vel: east}) }, "set Motion.Stop"},
+		"no start": {func(c *sim.Context) { c.Publish(sim.Motion{Stop: sim.Never, From: c.Position(), Vel: east}) }, "set Motion.Start"},
+		"a rest":   {func(c *sim.Context) { c.Publish(sim.Motion{Start: c.Now(), From: c.Position()}) }, ""},
+		"a motion since 0": {func(c *sim.Context) {
+			c.Publish(sim.Motion{Stop: sim.Never, From: at(1, 1), Vel: east})
+		}, ""},
+		"a wide box": {func(c *sim.Context) { c.Within(around(c.Position(), 4), sim.AnyKind) }, "a box that reaches 5.657 m"},
+		"a box that just fits": {func(c *sim.Context) {
+			c.Within(around(c.Position(), 5/math.Sqrt2), sim.AnyKind)
+		}, ""},
+	} {
+		y := &play{Space: torus(100, 100), Limits: sim.Limits{Lookahead: sim.Second, Range: 5}}
+		for i := range 10 {
+			y.Actors = append(y.Actors, actor{Pos: at(10*float64(i), 0),
+				Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Duration(10-i)*sim.Second, 0) },
+				Cue:   func(ctx *sim.Context, _ *part, _ *props, _ int64) { c.do(ctx) }})
+		}
+		for _, regions := range []int{1, 4} {
+			got := strings.Join(mustRun(t, y.program(t, 20*sim.Second), node.Options{Regions: regions}).Warnings, "\n")
+			placed := strings.Contains(got, "in entity 10 of kind actor") && strings.Contains(got, "time 1s at node/warnings_test.go:")
+			if c.want == "" && got != "" || c.want != "" && (!strings.Contains(got, c.want) || !placed || strings.Contains(got, "\n")) {
+				t.Errorf("%s, %d regions: warnings %q, want %q", name, regions, got, c.want)
+			}
+		}
+	}
+}
+
+func around(p sim.Vec, half float64) sim.Box {
+	return sim.Box{Min: at(p.X-half, p.Y-half), Max: at(p.X+half, p.Y+half)}
+}
+
+func TestAttributesOfAnotherTypeAreZero(t *testing.T) {
+	type hunger struct{ Energy float64 }
+	type fleece struct{ Age int64 }
+	type sight struct {
+		Hunger, Same hunger
+		Fleece       fleece
+		Wolf         bool
+	}
+	m := sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {
+		b.SetSpace(torus(100, 100))
+		b.SetLimits(sim.Limits{Lookahead: sim.Second, Range: 5})
+		sheep, wolves := sim.DefineKind[sight](b, "sheep", ""), sim.DefineKind[sim.None](b, "wolf", "")
+		ofWolf, ofSheep, again := sim.DefinePublic[hunger](b), sim.DefinePublic[fleece](b), sim.DefinePublic[hunger](b)
+		look := sim.DefineEvent[sim.None](b, "look", sim.Planned)
+		sim.OnStart(wolves, func(c *sim.Context, _ *sim.None) { ofWolf.Publish(c, sim.At(c.Position()), hunger{2.5}) })
+		sim.Handle(sheep, look, func(c *sim.Context, s *sight, _ sim.None) {
+			o := &c.Near(5, wolves.Set())[0]
+			*s = sight{ofWolf.Of(o), again.Of(o), ofSheep.Of(o), wolves.Is(o)}
+		})
+		look.Init(b, sim.Add(sheep, at(2, 1), sight{}), sim.Time(2*sim.Second), sim.None{})
+		sim.Add(wolves, at(1, 1), sim.None{})
+		return nil
+	})
+	p, err := sim.NewProgram(m, m.NewParams(), sim.Space{}, 1, sim.Time(5*sim.Second))
+	if err != nil {
+		t.Fatal(err)
+	}
+	mustRun(t, p, node.Options{Regions: 2}).States(func(_ sim.EntityID, _ uint16, s unsafe.Pointer) bool {
+		if got, want := *(*sight)(s), (sight{hunger{2.5}, hunger{2.5}, fleece{}, true}); got != want {
+			t.Errorf("the sheep sees %+v, want %+v", got, want)
+		}
+		return false
+	})
+}
