@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,6 +25,7 @@ type checkJSON struct {
 	Events     uint64                `json:"events,omitempty"`
 	Digest     string                `json:"digest,omitempty"`
 	Difference *replicate.Difference `json:"difference,omitempty"`
+	Warnings   []string              `json:"warnings,omitempty"`
 }
 
 func (e *env) checkCommand() *cobra.Command {
@@ -31,8 +33,9 @@ func (e *env) checkCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check FILE [flags]",
 		Short: "Check that a model gives one answer, and find where it does not",
-		Long: `Runs the scenario in FILE side by side in several numbers of regions, and compares what every handler does: what it
-sends, publishes and records, and the state that it leaves. If the runs differ, names the first event at which they do.
+		Long: `Runs the scenario in FILE side by side in several numbers of regions, and once more with checkpoints and
+resumes. Compares what every handler does: what it sends, publishes and records, and the state that it leaves. If the
+runs differ, names the first event at which they do, and the cause as far as further runs can tell.
 It writes no files, and takes several times as long as run: shorten a long scenario with --end.
 
 Exit codes: 0 the runs agree, 1 they differ or fail, 2 bad usage or scenario, 130 interrupted.`,
@@ -79,6 +82,7 @@ func (e *env) check(ctx context.Context, f *runFlags, list, format string) error
 	p.close()
 	if out.OK = err == nil; out.OK {
 		out.Events, out.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
+		out.Warnings = slices.Concat(plan.Warnings, result.Warnings)
 	}
 	switch {
 	case format == "json" && (out.OK || errors.As(err, &out.Difference)):
@@ -86,7 +90,10 @@ func (e *env) check(ctx context.Context, f *runFlags, list, format string) error
 	case err != nil:
 		return err
 	}
-	_, err = fmt.Fprintf(e.stdout, "ok: %s events are the same in %s regions; digest %s\n",
+	for _, w := range out.Warnings {
+		fmt.Fprintln(e.stderr, "warning:", w)
+	}
+	_, err = fmt.Fprintf(e.stdout, "ok: %s events are the same in %s regions and after resumes; digest %s\n",
 		summary.Group(out.Events), strings.ReplaceAll(strings.Trim(fmt.Sprint(out.Regions), "[]"), " ", ", "), out.Digest)
 	return err
 }

@@ -2,7 +2,6 @@ package replicate
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,9 +11,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/summary"
 )
 
 // Difference is where two runs of one scenario part.
@@ -29,12 +26,16 @@ type Difference struct {
 	Source sim.EntityID `json:"source,omitempty"`
 	// Runs says what happens there in each of the two, as far as it differs.
 	Runs [2]Side `json:"runs"`
+	// Cause says why, as far as further runs can tell, and what to do.
+	Cause string `json:"cause"`
 }
 
 // Side is one run's part of a Difference.
 type Side struct {
 	Regions int      `json:"regions"`
 	Lines   []string `json:"lines"`
+	// Resumed is true for the run that is resumed from checkpoints along the way.
+	Resumed bool `json:"resumed,omitempty"`
 }
 
 func (d *Difference) Error() string {
@@ -45,15 +46,20 @@ func (d *Difference) Error() string {
 		fmt.Fprintf(&b, "the runs first differ in their %s", d.Where)
 	}
 	for _, side := range d.Runs {
-		fmt.Fprintf(&b, "\n  with --regions %d:\n    %s", side.Regions, strings.Join(side.Lines, "\n    "))
+		layout := fmt.Sprintf("with --regions %d", side.Regions)
+		if side.Resumed {
+			layout += ", after a checkpoint and a resume"
+		}
+		fmt.Fprintf(&b, "\n  %s:\n    %s", layout, strings.Join(side.Lines, "\n    "))
 	}
-	b.WriteString("\nlook there for map iteration, the wall clock, random numbers that are not the engine's, or a variable that handlers share")
-	return b.String()
+	return b.String() + "\n" + d.Cause
 }
 
-// Compare runs a scenario side by side in several numbers of regions, and checks that every handler does the same in each: what it
-// sends, publishes and records, and the state that it leaves. It returns the common Result without its Series, or the first
-// *Difference, or the failure that all runs share. A single number is compared with itself. progress may be nil.
+// Compare runs a scenario side by side in several numbers of regions, and once more with checkpoints
+// and resumes. It checks that every handler does the same in each: what it sends, publishes and
+// records, and the state that it leaves. It returns the common Result without its Series, or the
+// first *Difference, or the failure that all runs share. A single number is compared with itself.
+// progress may be nil.
 func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []int, progress func(node.Progress)) (Result, error) {
 	switch len(regions) {
 	case 0:
@@ -61,16 +67,60 @@ func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []
 	case 1:
 		regions = []int{regions[0], regions[0]}
 	}
-	var runs []*audit
+	var layouts []Side
 	for _, n := range regions {
-		p, err := setup()
+		layouts = append(layouts, Side{Regions: n})
+	}
+	c := &comparison{setup: setup, layouts: append(layouts, Side{Regions: 1, Resumed: true}), progress: progress}
+	result, err := c.run(ctx)
+	d, ok := errors.AsType[*Difference](err)
+	if !ok {
+		return result, err
+	}
+	d = c.narrow(ctx, d)
+	if d.Cause = c.cause(ctx, d); ctx.Err() != nil {
+		return Result{}, ctx.Err()
+	}
+	return Result{}, d
+}
+
+// stateBudget is how many bytes of state are compared for each event, on average. To compare a
+// growing state after every event would take time quadratic in the length of the run.
+const stateBudget = 512
+
+// comparison is a set of runs that should be equal.
+type comparison struct {
+	setup    func() (*sim.Program, error)
+	layouts  []Side
+	progress func(node.Progress)
+	// unchecked has the entities whose state was not compared after their last events, with the time
+	// of the first of these.
+	unchecked map[sim.EntityID]sim.Time
+	// suspects were unchecked when an earlier attempt found a difference. From those times on they
+	// get a stateBudget that is larger by the factor zoom.
+	suspects map[sim.EntityID]sim.Time
+	zoom     int
+}
+
+func (c *comparison) budget(id sim.EntityID, t sim.Time) int {
+	if from, ok := c.suspects[id]; ok && t >= from {
+		return stateBudget * c.zoom
+	}
+	return stateBudget
+}
+
+func (c *comparison) run(ctx context.Context) (Result, error) {
+	c.unchecked = map[sim.EntityID]sim.Time{}
+	var runs []*audit
+	for _, layout := range c.layouts {
+		p, err := c.setup()
 		if err == nil {
-			err = node.Check(p, node.Options{Regions: n})
+			err = node.Check(p, node.Options{Regions: layout.Regions})
 		}
 		if err != nil {
 			return Result{}, err
 		}
-		runs = append(runs, &audit{prog: p, regions: n, batches: make(chan []sim.Observation, 1)})
+		runs = append(runs, &audit{Side: layout, of: c, prog: p, batches: make(chan []sim.Observation, 1)})
 		if d := compareSetups(runs[0], runs[len(runs)-1]); d != nil {
 			return Result{}, d
 		}
@@ -79,13 +129,14 @@ func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []
 	defer group.Wait()
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	var handlers sync.Mutex
+	handlers := new(sync.Mutex)
+	runs[0].progress = c.progress
 	for _, r := range runs {
-		r.prog.Audit(0, &handlers)
-		r.ctx, r.progress, progress = running, progress, nil
+		r.ctx, r.handlers = running, handlers
+		r.prog.AuditSparingly(handlers, c.budget)
 		group.Go(r.run)
 	}
-	err := compareEvents(runs)
+	err := c.compareEvents(runs)
 	if ctx.Err() != nil {
 		return Result{}, ctx.Err()
 	}
@@ -100,65 +151,20 @@ func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []
 	return runs[0].result, runs[0].err
 }
 
-// audit is one of the runs. It is the sink that passes accounts on, and all else to its recorder.
-type audit struct {
-	ctx      context.Context
-	prog     *sim.Program
-	regions  int
-	progress func(node.Progress)
-	recorder *record.Recorder
-	batches  chan []sim.Observation
-	// result and err are set when batches is closed.
-	result Result
-	err    error
-	// batch is the rest of the one that next reads.
-	batch []sim.Observation
-}
-
-func (a *audit) run() {
-	defer close(a.batches)
-	if a.recorder, a.err = record.New(a.prog, record.Options{}); a.err != nil {
-		return
-	}
-	out, err := node.Run(a.ctx, a.prog, node.Options{Regions: a.regions, Workers: 1, Sink: a, Progress: a.progress})
-	if a.err = cmp.Or(err, a.ctx.Err()); a.err != nil {
-		return
-	}
-	a.result = Result{End: out.End, Events: out.Events, Digest: out.Digest}
-	if a.err = a.recorder.Finish(out.End); a.err == nil {
-		a.result.Results, _, a.err = summary.Results(out.Final(a.recorder))
-	}
-}
-
-// Observe implements sim.Sink.
-func (a *audit) Observe(obs []sim.Observation) error {
-	var accounts, others []sim.Observation
-	for _, o := range obs {
-		if o.Series == sim.TraceSeries {
-			o.Row = bytes.Clone(o.Row)
-			accounts = append(accounts, o)
-		} else {
-			others = append(others, o)
+// narrow repeats the runs with a closer look at large states, which may have differed unnoticed
+// before d.
+func (c *comparison) narrow(ctx context.Context, d *Difference) *Difference {
+	for c.zoom = 64; len(c.unchecked) > 0 && d.Where != "results" && c.zoom <= 1<<18; c.zoom *= 64 {
+		c.suspects = c.unchecked
+		_, err := c.run(ctx)
+		closer, ok := errors.AsType[*Difference](err)
+		if !ok {
+			break
 		}
+		d = closer
 	}
-	select {
-	case a.batches <- accounts:
-		return a.recorder.Observe(others)
-	case <-a.ctx.Done():
-		return a.ctx.Err()
-	}
-}
-
-// next returns the account of the next event, or nil when the run has ended.
-func (a *audit) next() *sim.Observation {
-	for open := true; len(a.batch) == 0; {
-		if a.batch, open = <-a.batches; !open {
-			return nil
-		}
-	}
-	o := &a.batch[0]
-	a.batch = a.batch[1:]
-	return o
+	c.suspects = nil
+	return d
 }
 
 func message(o *sim.Observation) *sim.Message {
@@ -169,17 +175,27 @@ func sameEvent(a, b *sim.Observation) bool {
 	return a != nil && b != nil && *message(a) == *message(b) && a.Entity == b.Entity
 }
 
-func compareEvents(runs []*audit) error {
+func (c *comparison) compareEvents(runs []*audit) error {
 	for {
-		first := runs[0].next()
+		first, checked := runs[0].next(), true
 		for _, r := range runs[1:] {
 			other := r.next()
-			if (first != nil || other != nil) && !(sameEvent(first, other) && bytes.Equal(first.Row, other.Row)) {
+			same, withState := first == nil && other == nil, false
+			if sameEvent(first, other) {
+				same, withState = sim.SameAccounts(first.Row, other.Row)
+			}
+			if !same {
 				return eventDifference([2]*audit{runs[0], r}, [2]*sim.Observation{first, other})
 			}
+			checked = checked && withState
 		}
 		if first == nil {
 			return nil
+		}
+		if _, since := c.unchecked[first.Entity]; checked {
+			delete(c.unchecked, first.Entity)
+		} else if !since {
+			c.unchecked[first.Entity] = first.Time
 		}
 	}
 }
@@ -218,7 +234,7 @@ func eventDifference(runs [2]*audit, events [2]*sim.Observation) *Difference {
 
 // between fills in the sides, without the lines that both start or end with.
 func (d *Difference) between(runs [2]*audit, lines [2][]string) *Difference {
-	a, b := lines[0], lines[1]
+	a, b := slices.Clone(lines[0]), slices.Clone(lines[1])
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] && !slices.Equal(a, b) {
 		a, b = a[1:], b[1:]
 	}
@@ -233,9 +249,37 @@ func (d *Difference) between(runs [2]*audit, lines [2][]string) *Difference {
 		case len(own) > most:
 			own = append(own[:most:most], fmt.Sprintf("and %d more", len(own)-most))
 		}
-		d.Runs[i] = Side{runs[i].regions, own}
+		for k, line := range own {
+			own[k] = excerpt(line, lines[1-i])
+		}
+		d.Runs[i] = Side{runs[i].Regions, own, runs[i].Resumed}
 	}
 	return d
+}
+
+// excerpt shortens a long line to its start and the place where it departs from the most similar of
+// the other run's lines.
+func excerpt(line string, others []string) string {
+	const context = 100
+	if len(line) <= 5*context {
+		return line
+	}
+	common := 0
+	for _, other := range others {
+		n := 0
+		for n < min(len(line), len(other)) && line[n] == other[n] {
+			n++
+		}
+		common = max(common, n)
+	}
+	text := line[:min(common+context, len(line))]
+	if len(text) < len(line) {
+		text += " ..."
+	}
+	if common > 3*context {
+		text = text[:context] + " ... " + text[common-context:]
+	}
+	return strings.ToValidUTF8(text, "")
 }
 
 func compareSetups(a, b *audit) *Difference {
@@ -278,6 +322,11 @@ func compareSetups(a, b *audit) *Difference {
 
 // compareEnds compares runs whose events were the same.
 func compareEnds(a, b *audit) error {
+	fa, _ := errors.AsType[*node.Failure](a.err)
+	fb, _ := errors.AsType[*node.Failure](b.err)
+	if fa != nil && fb != nil && b.Resumed && fa.Time == fb.Time {
+		return nil // a Stepper stops at the first failure that it meets in an instant, not the least
+	}
 	var ends, results [2][]string
 	for i, r := range [2]*audit{a, b} {
 		ends[i] = []string{fmt.Sprintf("it ends at %v with digest %016x", r.result.End, r.result.Digest)}

@@ -11,8 +11,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Same runs the scenario in file with each number of regions, and fails the test unless all runs agree. The message names the
-// first event whose handler did something else, and what that was. With one number or none, it compares two equal runs.
+// Same runs the scenario in file with each number of regions, and once more with checkpoints and
+// resumes. It fails the test unless all runs agree. The message names the first event whose handler
+// did something else, what that was, and the likely cause. With one number or none, it compares two
+// equal runs.
 func Same(t testing.TB, m sim.Model, file string, regions ...int) {
 	t.Helper()
 	setup := func() (*sim.Program, error) {

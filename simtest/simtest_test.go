@@ -106,7 +106,7 @@ func TestSameNamesTheFirstDifference(t *testing.T) {
 		"receiver":  {event, "sends note{N:0} to entity 2 after 1s", "to entity 3"},
 		"payload":   {event, "note{N:1}", "note{N:2}"},
 		"large":     {event, "parcel{N:[0 0 0 0 0 0 0 0 1]}", "0 2]}"},
-		"delay":     {event, "schedules note{N:0} after 2ns", "after 3ns"},
+		"delay":     {event, "schedules note{N:0} after 2ns", "after 3ns", "even two runs in one region differ"},
 		"motion":    {event, "publishes", "Y:1 ", "Y:2 "},
 		"counter":   {event, "adds 1 to count", "adds 2 to count"},
 		"row":       {event, "writes {N:1} to rows", "{N:2}"},
@@ -115,10 +115,10 @@ func TestSameNamesTheFirstDifference(t *testing.T) {
 		"remove":    {event, "does none of that", "removes itself"},
 		"panic":     {event, "boom"},
 		"all panic": {"s.yaml: the model panicked: boom (in entity 7"},
-		"shared":    {"handles event tick", "leaves its state as {Ticks:"},
-		"setup":     {"in their setup", "entity 20 is a clock with state {Ticks:1 Name:}"},
+		"shared":    {"handles event tick", "leaves its state as {Ticks:", "outside the state that handlers write"},
+		"setup":     {"in their setup", "entity 20 is a clock with state {Ticks:1 Name:}", "setup gives another result"},
 		"initial":   {"in their setup", "initial event 1 is tick for entity 1 at 21ns"},
-		"results":   {"in their results", `"b": 1`, `"b": 2`},
+		"results":   {"in their results", `"b": 1`, `"b": 2`, "all events agree"},
 	} {
 		l := &listener{TB: t}
 		Same(l, faulty(fault), file, 1, 4, 8)

@@ -1,0 +1,59 @@
+package replicate
+
+import (
+	"context"
+	"errors"
+
+	"github.com/simnode/simnode/node"
+)
+
+// chance lists what makes equal calls give different results.
+const chance = "map iteration, the wall clock, random numbers that are not the engine's, or a package-level variable"
+
+// cause finds out why the runs differ, by ruling out one explanation after another.
+func (c *comparison) cause(ctx context.Context, d *Difference) string {
+	if d.Where == "setup" {
+		return "setup gives another result each time: look there for " + chance
+	}
+	twins := &comparison{setup: c.setup, layouts: []Side{{Regions: 1}, {Regions: 1}}}
+	_, err := twins.run(ctx)
+	_, unsteady := errors.AsType[*Difference](err)
+	if a, b := d.Runs[0], d.Runs[1]; a.Regions == 1 && b.Regions == 1 && !b.Resumed {
+		unsteady = true
+	}
+	switch {
+	case d.Where == "results" && unsteady:
+		return "all events agree, and the function given to Results does not: look there for " + chance
+	case d.Where == "results":
+		return "all events agree, so the function given to Results reads something besides states and series: " +
+			"Final.Regions, or a variable that handlers write; keep such data in a state or a series"
+	case unsteady:
+		return "even two runs in one region differ, so regions and checkpoints are not the cause: look there for " + chance
+	}
+	if flaw := c.stateFlaw(ctx, d); flaw != "" {
+		return flaw
+	}
+	if d.Runs[1].Resumed {
+		return "runs without a resume agree, so the model depends on something that a checkpoint does not hold: a variable outside " +
+			"the state that handlers write, a slice's capacity, or whether an empty slice is nil; keep all that changes in the state"
+	}
+	return "two runs in one region agree, so the result depends on the order in which different entities run: " +
+		"look there for a variable or slice outside the state that handlers write, and keep it in a state"
+}
+
+// stateFlaw looks at the states at the time of the difference; see sim.Program.StateFlaw.
+func (c *comparison) stateFlaw(ctx context.Context, d *Difference) string {
+	p, err := c.setup()
+	if err != nil {
+		return ""
+	}
+	s, err := node.NewStepper(ctx, p, nil, nil)
+	if err != nil || stepTo(ctx, s, d.Time, nil) != nil {
+		return ""
+	}
+	flaw := p.StateFlaw(d.Entity, s.Outcome().States)
+	if flaw == "" && stepTo(ctx, s, d.Time.Add(1), nil) == nil {
+		flaw = p.StateFlaw(d.Entity, s.Outcome().States)
+	}
+	return flaw
+}

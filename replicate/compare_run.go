@@ -1,0 +1,151 @@
+package replicate
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"sync"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+// audit is one run of a comparison. It is the sink that passes accounts on, and all else to its
+// recorder.
+type audit struct {
+	Side
+	of       *comparison
+	ctx      context.Context
+	prog     *sim.Program
+	progress func(node.Progress)
+	// handlers is held by every handler of every run.
+	handlers *sync.Mutex
+	recorder *record.Recorder
+	batches  chan []sim.Observation
+	// result and err are set when batches is closed.
+	result Result
+	err    error
+	// batch is the rest of the one that next reads.
+	batch []sim.Observation
+}
+
+func (a *audit) run() {
+	defer close(a.batches)
+	if a.recorder, a.err = record.New(a.prog, record.Options{}); a.err != nil {
+		return
+	}
+	var out *node.Outcome
+	if a.Resumed {
+		out, a.err = a.runResuming()
+	} else {
+		out, a.err = node.Run(a.ctx, a.prog, node.Options{Regions: a.Regions, Workers: 1, Sink: a, Progress: a.progress})
+	}
+	if a.err = cmp.Or(a.err, a.ctx.Err()); a.err != nil {
+		return
+	}
+	a.result = Result{End: out.End, Events: out.Events, Digest: out.Digest, Warnings: out.Warnings}
+	if a.err = a.recorder.Finish(out.End); a.err == nil {
+		a.result.Results, _, a.err = summary.Results(out.Final(a.recorder))
+	}
+}
+
+// runResuming takes a checkpoint and resumes from it with a new setup, each time the number of
+// events has doubled. That tries short runs and long ones alike, at a cost that grows with the run.
+func (a *audit) runResuming() (*node.Outcome, error) {
+	p, due := a.prog, uint64(len(a.prog.EntityKind))
+	for from := (*node.Restore)(nil); ; {
+		s, err := node.NewStepper(a.ctx, p, from, a)
+		if err != nil {
+			return nil, err
+		}
+		s.Count()
+		if err := stepPast(a.ctx, s, due); err != nil {
+			return nil, err
+		}
+		if now, _ := s.Now(); now >= s.End() {
+			out := s.Outcome()
+			out.Digest, err = s.Digest()
+			return out, err
+		}
+		image, err := s.Image()
+		if err != nil {
+			return nil, err
+		}
+		from, due = image.Restore(), 2*s.Events()
+		if p, err = a.setUpAgain(); err != nil {
+			return nil, err
+		}
+	}
+}
+
+func (a *audit) setUpAgain() (*sim.Program, error) {
+	a.handlers.Lock()
+	defer a.handlers.Unlock()
+	p, err := a.of.setup()
+	if err == nil {
+		p.AuditSparingly(a.handlers, a.of.budget)
+	}
+	return p, err
+}
+
+// stepPast runs to the end of the instant in which the number of events reaches n.
+func stepPast(ctx context.Context, s *node.Stepper, n uint64) error {
+	if err := stepTo(ctx, s, sim.Never, eventLimit{s, n}); err != nil {
+		return err
+	}
+	now, _ := s.Now()
+	return stepTo(ctx, s, now.Add(1), nil)
+}
+
+// stepTo runs until a time, the end, or a stop by the watcher, which may be nil.
+func stepTo(ctx context.Context, s *node.Stepper, t sim.Time, w node.Watcher) error {
+	for now, _ := s.Now(); now < min(t, s.End()); now, _ = s.Now() {
+		stopped, err := s.Run(t, w)
+		if err = cmp.Or(err, ctx.Err()); err != nil || stopped {
+			return err
+		}
+	}
+	return nil
+}
+
+// eventLimit is a watcher that stops a Stepper after its nth event.
+type eventLimit struct {
+	s *node.Stepper
+	n uint64
+}
+
+func (eventLimit) Before(*node.Handled)       {}
+func (l eventLimit) After(*node.Handled) bool { return l.s.Events() >= l.n }
+
+// Observe implements sim.Sink.
+func (a *audit) Observe(obs []sim.Observation) error {
+	var accounts, others []sim.Observation
+	for _, o := range obs {
+		if o.Series == sim.TraceSeries {
+			o.Row = bytes.Clone(o.Row)
+			accounts = append(accounts, o)
+		} else {
+			others = append(others, o)
+		}
+	}
+	select {
+	case a.batches <- accounts:
+		return a.recorder.Observe(others)
+	case <-a.ctx.Done():
+		return a.ctx.Err()
+	}
+}
+
+// next returns the account of the next event, or nil when the run has ended.
+func (a *audit) next() *sim.Observation {
+	for open := true; len(a.batch) == 0; {
+		if a.batch, open = <-a.batches; !open {
+			return nil
+		}
+	}
+	o := &a.batch[0]
+	a.batch = a.batch[1:]
+	return o
+}
