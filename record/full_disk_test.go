@@ -79,7 +79,7 @@ func TestFullDiskKeepsWholeCSVRows(t *testing.T) {
 }
 
 func TestFullDiskKeepsParquetReadable(t *testing.T) {
-	room := 100_000
+	room := 1_000_000
 	for _, groups := range []int{2, 1} {
 		dir := t.TempDir()
 		if err := fillUp(t, Options{Level: Raw, Parquet: true, Dir: dir}, room).Finish(1); !errors.Is(err, syscall.ENOSPC) {

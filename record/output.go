@@ -27,6 +27,8 @@ type output struct {
 	durable bool
 	// saved files are part of what Save saves.
 	saved bool
+	// delta is Recorder.delta.
+	delta bool
 }
 
 const partial = ".partial"
@@ -57,7 +59,7 @@ func (o *output) begin() (err error) {
 		_, err := o.out.Write([]byte(spoolMagic))
 		return err
 	case strings.HasSuffix(o.name, parquetEnding):
-		o.rows = newParquet(o.out, o.columns)
+		o.rows = newParquet(o.out, o.columns, o.delta)
 		return nil
 	}
 	if o.rows, err = newCSV(o.out, o.columns); err != nil {

@@ -45,9 +45,11 @@ func (f *parquetFile) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func newParquet(to *appender, columns []column) *parquetWriter {
+// newParquet begins a file. Whole numbers are not delta-encoded unless delta is set, because
+// fastparquet misreads differences of more than 32 bits.
+func newParquet(to *appender, columns []column, delta bool) *parquetWriter {
 	w := &parquetFile{to: to}
-	schema := parquet.NewSchema("row", newRoot(columns))
+	schema := parquet.NewSchema("row", newRoot(columns, delta))
 	return &parquetWriter{file: w, columns: columns, out: parquet.NewGenericWriter[any](w, schema,
 		parquet.Compression(&parquet.Snappy), parquet.MaxRowsPerRowGroup(groupRows), parquet.CreatedBy("simnode", "1", ""))}
 }
@@ -61,10 +63,10 @@ type root struct {
 // Fields returns the columns in their order.
 func (r root) Fields() []parquet.Field { return r.order }
 
-func newRoot(columns []column) root {
+func newRoot(columns []column, delta bool) root {
 	r := root{Group: parquet.Group{}}
 	for _, c := range columns {
-		r.Group[c.name] = c.node()
+		r.Group[c.name] = c.node(delta)
 	}
 	byName := make(map[string]parquet.Field, len(columns))
 	for _, f := range r.Group.Fields() {
@@ -76,14 +78,20 @@ func newRoot(columns []column) root {
 	return r
 }
 
-func (c column) node() (n parquet.Node) {
+func (c column) node(delta bool) (n parquet.Node) {
+	whole := func(n parquet.Node) parquet.Node {
+		if delta {
+			return parquet.Encoded(n, &parquet.DeltaBinaryPacked)
+		}
+		return parquet.Encoded(n, &parquet.Plain)
+	}
 	switch c.typ {
 	case boolean:
 		n = parquet.Leaf(parquet.BooleanType)
 	case integer:
-		n = parquet.Encoded(parquet.Int(64), &parquet.DeltaBinaryPacked)
+		n = whole(parquet.Int(64))
 	case unsigned:
-		n = parquet.Encoded(parquet.Uint(64), &parquet.DeltaBinaryPacked)
+		n = whole(parquet.Uint(64))
 	case float32s:
 		n = parquet.Leaf(parquet.FloatType)
 	case float64s:

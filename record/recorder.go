@@ -36,6 +36,9 @@ type Recorder struct {
 	complete []string
 	row      []cell
 	names    arena
+	// delta is set for a Parquet recording that an earlier release began. It keeps that release's
+	// encoding, so that its files are those of an uninterrupted run.
+	delta bool
 }
 
 var (
@@ -139,7 +142,7 @@ func (r *Recorder) plan() {
 }
 
 func (r *Recorder) output(name string, columns []column) *output {
-	return &output{dir: r.options.Dir, name: name, columns: columns, durable: r.options.Resumable}
+	return &output{dir: r.options.Dir, name: name, columns: columns, durable: r.options.Resumable, delta: r.delta}
 }
 
 // planTable names a table's file in every format: those written as the rows come, and those that

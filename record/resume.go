@@ -97,7 +97,7 @@ func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, err
 	if err != nil {
 		return nil, nil, err
 	}
-	r.traced, r.late = s.traced(), s.late()
+	r.traced, r.late, r.delta = s.traced(), s.late(), s.delta
 	if o.Level != Off {
 		r.plan()
 	}

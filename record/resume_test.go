@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/parquet-go/parquet-go"
 	"pgregory.net/rapid"
 
 	"github.com/simnode/simnode/sim"
@@ -749,10 +750,47 @@ func TestSaveRefusals(t *testing.T) {
 func TestResumeOtherVersion(t *testing.T) {
 	r, state := resumable(t, Options{})
 	state = bytes.Clone(state[:len(state)-stateSum])
-	state[len(stateMagic)]++
+	state[len(stateMagic)] = plainVersion + 1
 	_, err := Resume(r.prog, r.options, sealState(state))
-	if err == nil || !strings.Contains(err.Error(), "format version 2: this version of simnode reads version 1") {
+	if err == nil || !strings.Contains(err.Error(), "format version 3: this version of simnode reads up to version 2") {
 		t.Errorf("error %v", err)
+	}
+}
+
+// Only a recording that an earlier release began has delta-encoded columns, which fastparquet misreads.
+func TestParquetKeepsTheEncodingThatItBeganWith(t *testing.T) {
+	for version, want := range map[byte]bool{stateVersion: true, plainVersion: false} {
+		r, state := resumable(t, Options{Level: Raw, Parquet: true, Dir: t.TempDir()})
+		state = bytes.Clone(state[:len(state)-stateSum])
+		if state[len(stateMagic)] != plainVersion {
+			t.Errorf("a new recording has version %d", state[len(stateMagic)])
+		}
+		state[len(stateMagic)] = version
+		state = sealState(state)
+		for range 2 {
+			err := r.Close()
+			if err == nil {
+				r, err = Resume(r.prog, r.options, state)
+			}
+			if err == nil {
+				state, err = r.Save()
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := r.Finish(100); err != nil {
+			t.Fatal(err)
+		}
+		data, _ := os.ReadFile(filepath.Join(r.options.Dir, "events.parquet"))
+		f, err := parquet.OpenFile(bytes.NewReader(data), int64(len(data)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		encoding := f.Root().Column("entity").Encoding()
+		if (encoding.Encoding() == parquet.DeltaBinaryPacked.Encoding()) != want {
+			t.Errorf("version %d: entity has the encoding %v", version, encoding)
+		}
 	}
 }
 

@@ -20,10 +20,12 @@ import (
 //	series  their number, and of each its declaration, the times asked for, its meter, and of a table
 //	        the number of rows kept, which follow if the spool does not have them
 //
-// and the XXH64 of all that, 8 bytes, little endian.
+// and the XXH64 of all that, 8 bytes, little endian. Version 2 has the same layout. It is used for
+// recordings with Parquet files, and says that these have no delta encoding.
 const (
 	stateMagic   = "simrec\x00"
 	stateVersion = 1
+	plainVersion = 2
 	stateHead    = len(stateMagic) + 1
 	stateSum     = 8
 )
@@ -53,8 +55,8 @@ func openState(state []byte) (*reader, error) {
 	if len(state) < stateHead+stateSum || string(state[:len(stateMagic)]) != stateMagic {
 		return nil, &DamageError{"", reason(nil, "%d bytes without a valid recording header", len(state))}
 	}
-	if v := state[len(stateMagic)]; v != stateVersion {
-		return nil, fmt.Errorf("saved recording of format version %d: this version of simnode reads version %d: resume with the version that saved it", v, stateVersion)
+	if v := state[len(stateMagic)]; v != stateVersion && v != plainVersion {
+		return nil, fmt.Errorf("saved recording of format version %d: this version of simnode reads up to version %d: resume with the version that saved it", v, plainVersion)
 	}
 	body := state[:len(state)-stateSum]
 	if xxhash.Sum64(body) != binary.LittleEndian.Uint64(state[len(body):]) {
@@ -139,6 +141,7 @@ type saved struct {
 	files   []FileState
 	level   Level
 	formats byte
+	delta   bool
 	grid    grid
 	now     sim.Time
 	series  []savedSeries
@@ -156,6 +159,9 @@ type savedSeries struct {
 // encode returns the state of the recording with the given files.
 func (r *Recorder) encode(files []FileState) []byte {
 	b := append([]byte(stateMagic), stateVersion)
+	if r.options.Parquet && !r.delta {
+		b[len(stateMagic)] = plainVersion
+	}
 	b = appendFiles(b, files)
 	b = append(b, byte(r.options.Level), r.formatBits())
 	b = binary.AppendUvarint(b, uint64(r.cursor.grid.n))
@@ -204,6 +210,7 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 		return nil, err
 	}
 	s.level, s.formats = Level(r.byte()), r.byte()
+	s.delta = state[len(stateMagic)] == stateVersion && s.formats&formatParquet != 0
 	s.grid.n = int(r.integer(maxBins))
 	s.grid.end = sim.Time(r.integer(math.MaxInt64))
 	s.now = sim.Time(r.integer(math.MaxInt64))

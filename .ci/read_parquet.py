@@ -1,0 +1,132 @@
+"""Usage: read_parquet.py PROGRAM DIR
+
+Has PROGRAM (record/testdata/columns) write runs and a sweep below DIR, and compares what DuckDB,
+pyarrow and fastparquet read from each Parquet file with the CSV files.
+"""
+
+import csv
+import math
+import struct
+import subprocess
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import duckdb
+import pandas
+import pyarrow.parquet
+
+Columns = dict[str, list[Any]]
+
+RUNS = {
+    "columns": ["columns.yaml", "--set", "record.details=true"],
+    "checkpointed": ["columns.yaml", "--set", "params.rows=500", "--data", "data"],
+    "air": ["airspace-us", "--end", "5min", "--set", "params.record_detections=true"],
+    "labels": ["queue-network", "--end", "1d"],
+}
+
+SCENARIO = "model: columns\n"
+SWEEP = """model: columns
+sweep:
+  vary: {params.rows: [3, 40], params.label: [fine, broken]}
+  replications: 40
+  on_error: skip
+"""
+
+
+def read_duckdb(path: Path) -> Columns:
+    result = duckdb.execute("select * from read_parquet(?)", [str(path)])
+    names = [column[0] for column in result.description]
+    rows = result.fetchall()
+    return {name: [row[i] for row in rows] for i, name in enumerate(names)}
+
+
+def read_pyarrow(path: Path) -> Columns:
+    return dict(pyarrow.parquet.read_table(path).to_pydict())
+
+
+def read_fastparquet(path: Path) -> Columns:
+    frame = pandas.read_parquet(path, engine="fastparquet")
+    return {name: [None if pandas.isna(v) else v for v in frame[name].tolist()] for name in frame}
+
+
+READERS: list[Callable[[Path], Columns]] = [read_duckdb, read_pyarrow, read_fastparquet]
+
+
+def read_csv(path: Path) -> Columns:
+    with path.open(newline="", encoding="utf-8") as file:
+        names, *rows = csv.reader(file)
+    return {name: [row[i] for row in rows] for i, name in enumerate(names)}
+
+
+def same(value: Any, text: str) -> bool:
+    """Reports whether a value is exactly what a CSV cell says."""
+    if value is None or isinstance(value, float) and math.isnan(value):
+        return text in ("", "NaN")
+    if isinstance(value, bool):
+        return text == str(value).lower()
+    if isinstance(value, float):
+        single = struct.unpack("f", struct.pack("f", value))[0] == value
+        return value == float(text) or single and struct.pack("f", value) == pack_single(text)
+    return str(value) == text
+
+
+def pack_single(text: str) -> bytes:
+    """Rounds a cell to 32 bits. Whole numbers must not be rounded, so they match nothing."""
+    return b"" if text.lstrip("-").isdigit() else struct.pack("f", float(text))
+
+
+def compare(what: str, got: Columns, want: Columns) -> None:
+    assert list(got) == list(want), f"{what}: columns {list(got)}, not {list(want)}"
+    for name, cells in want.items():
+        for row, (value, text) in enumerate(zip(got[name], cells, strict=True)):
+            assert same(value, text), f"{what}: {name} in row {row} is {value!r}, not {text!r}"
+
+
+def check_run(out: Path) -> None:
+    tables = sorted(out.glob("*.csv"))
+    assert tables and len(tables) == len(list(out.glob("*.parquet"))), f"{out}: files are missing"
+    for table in tables:
+        want, path = read_csv(table), table.with_suffix(".parquet")
+        for read in READERS:
+            compare(f"{read.__name__} {path}", read(path), want)
+
+
+def check_sweep(out: Path) -> None:
+    """runs.parquet has no CSV twin, so it is compared with failed.csv and points.csv."""
+    path, failed, points = out / "runs.parquet", out / "failed.csv", out / "points.csv"
+    failures, means = read_csv(failed), read_csv(points)
+    del failures["command"]
+    assert len(failures["seed"]) == 80 and means["mean"], f"{out}: rows are missing"
+    for read in READERS:
+        what, runs = f"{read.__name__} {path}", read(path)
+        assert runs == read_pyarrow(path), f"{what}: differs from pyarrow"
+        bad = [i for i, error in enumerate(runs["error"]) if error]
+        compare(what, {name: [runs[name][i] for i in bad] for name in failures}, failures)
+        for point, output, mean in zip(means["point"], means["output"], means["mean"]):
+            pairs = zip(runs["point"], runs[output])
+            values = [v for p, v in pairs if p == int(point) and v is not None]
+            right = math.isclose(sum(values) / len(values), float(mean)) if values else not mean
+            assert right, f"{what}: {output} at point {point} does not have the mean {mean}"
+
+
+def main(program: str, work: Path) -> None:
+    def simnode(*args: str) -> None:
+        command = [program, *args, "--no-progress"]
+        subprocess.run(command, cwd=work, check=True, stdout=subprocess.DEVNULL)
+
+    work.mkdir()
+    (work / "columns.yaml").write_text(SCENARIO)
+    (work / "sweep.yaml").write_text(SWEEP)
+    for name, args in RUNS.items():
+        formats = "record.formats=[csv, parquet]"
+        simnode("run", *args, "--record", "raw", "--set", formats, "--out", name)
+        check_run(work / name)
+    simnode("sweep", "sweep.yaml", "--out", "sweep")
+    check_sweep(work / "sweep")
+    print(f"{len(list(work.glob('*/*.parquet')))} Parquet files are read alike by all three")
+
+
+if __name__ == "__main__":
+    main(sys.argv[1], Path(sys.argv[2]))
