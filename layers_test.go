@@ -10,7 +10,7 @@ import (
 // layers are the packages from the ground up, as docs/ARCHITECTURE.md has them: each may import those of lines
 // before its own, and of its own line none but those of its own folder.
 const layers = `
-usage limits watchdog hugepages prefetch textfile fp stored web internal/version
+usage limits watchdog hugepages prefetch textfile fp stored web internal/version internal/stopwatch
 stats picture k8s/image internal/asrun
 sim
 spatial design
@@ -25,7 +25,7 @@ node scenarios
 record scenario
 record/report k8s view
 summary
-models
+models internal/spotcheck
 api saved
 replicate k8s/client
 sweep simtest

@@ -17,6 +17,7 @@ import (
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -207,8 +208,13 @@ func (c calls) Results(ctx context.Context, r *connect.Request[pb.ResultsRequest
 		return nil, c.tell("Results", err)
 	}
 	out := &pb.ResultsResponse{Summary: string(results.Summary)}
+	// The clients of earlier releases, which have the library's user agent, refuse all results if
+	// they include the scenario's files.
+	earlier := strings.HasPrefix(r.Header().Get("User-Agent"), "connect-go/")
 	for _, f := range results.Files {
-		out.Files = append(out.Files, &pb.FileInfo{Name: f.Name, Size: f.Size})
+		if !earlier || !asrun.Is(f.Name) {
+			out.Files = append(out.Files, &pb.FileInfo{Name: f.Name, Size: f.Size})
+		}
 	}
 	return connect.NewResponse(out), nil
 }

@@ -239,6 +239,7 @@ func (b bearerToken) WrapStreamingHandler(next connect.StreamingHandlerFunc) con
 }
 
 func (b bearerToken) add(h http.Header) {
+	h.Set("User-Agent", "simnode") // see calls.Results
 	if b != "" {
 		h.Set("Authorization", "Bearer "+string(b))
 	}

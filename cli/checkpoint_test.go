@@ -109,7 +109,7 @@ func TestFault26BitFlip(t *testing.T) {
 	data := filepath.Join(dir, "d")
 	saved := tree(t, dir)
 	for name, text := range saved {
-		if strings.HasSuffix(name, "ballast") || strings.HasSuffix(name, "s.yaml") || len(text) == 0 {
+		if strings.HasSuffix(name, "ballast") || strings.HasSuffix(name, ".yaml") || len(text) == 0 {
 			continue // nothing is stored in it
 		}
 		alter(t, name, len(text)/2)

@@ -122,6 +122,8 @@ type env struct {
 	termination *limits.TerminationLog
 	// batch says that the process is a rank or a part of a sweep, whose scheduler must replace it however it was told to end.
 	batch atomic.Bool
+	// warned are the warnings that were printed before the run.
+	warned []string
 	// began tells errors of a command from those of its flags and arguments.
 	began bool
 }

@@ -64,9 +64,9 @@ func TestRunWritesWhatTheSummaryNames(t *testing.T) {
 		want  []string
 	}{
 		{"off", nil},
-		{"summary", []string{"dot.svg", "report.html", "summary.json"}},
-		{"statistical", []string{"rows.csv", "series.csv", "timeline.csv", "dot.svg", "report.html", "summary.json"}},
-		{"raw", []string{"rows.csv", "events.csv", "series.csv", "timeline.csv", "dot.svg", "report.html", "summary.json"}},
+		{"summary", []string{"as-run.yaml", "dot.svg", "report.html", "summary.json"}},
+		{"statistical", []string{"rows.csv", "series.csv", "timeline.csv", "as-run.yaml", "dot.svg", "report.html", "summary.json"}},
+		{"raw", []string{"rows.csv", "events.csv", "series.csv", "timeline.csv", "as-run.yaml", "dot.svg", "report.html", "summary.json"}},
 	} {
 		t.Run(c.level, func(t *testing.T) {
 			file, out := probeFile(t, "")
@@ -141,6 +141,7 @@ func TestJSONHasFixedKeysInOrder(t *testing.T) {
   "events_per_s": 0,
   "peak_rss_bytes": 0,
   "outputs": [
+    "out/probe/as-run.yaml",
     "out/probe/summary.json"
   ],
   "results": {
@@ -222,7 +223,7 @@ func TestFolderHoldsOneRun(t *testing.T) {
 			t.Fatal(r.stderr)
 		}
 	}
-	if got, want := names(t, out), []string{"dot.svg", "report.html", "summary.json"}; !slices.Equal(got, want) {
+	if got, want := names(t, out), []string{"as-run.yaml", "dot.svg", "report.html", "summary.json"}; !slices.Equal(got, want) {
 		t.Errorf("the directory holds %q, not %q", got, want)
 	}
 }
@@ -263,7 +264,7 @@ func TestFailedRunLeavesNoSummary(t *testing.T) {
 	if r.code != Failed || r.stdout != "" {
 		t.Fatalf("exit %d, output %q", r.code, r.stdout)
 	}
-	if got, want := names(t, out), []string{"rows.csv", "series.csv", "timeline.csv"}; !slices.Equal(got, want) {
+	if got, want := names(t, out), []string{"as-run.yaml", "rows.csv", "series.csv", "timeline.csv"}; !slices.Equal(got, want) {
 		t.Errorf("the directory holds %q, not %q", got, want)
 	}
 }

@@ -138,6 +138,16 @@ func (k *smallCluster) Submit(ctx context.Context, s api.Submission) (string, er
 	if err := rec.Finish(out.End); err != nil {
 		return "", err
 	}
+	if level >= record.Summary {
+		asRun, err := scenario.BundleAsRun(s.Bundle, o)
+		if err != nil {
+			return "", err
+		}
+		asRun.Level = s.Spec.Record
+		if _, err := asRun.Write(dir); err != nil {
+			return "", err
+		}
+	}
 	run := summary.Run{Scenario: sc, Name: sc.Path, Dir: dir, Level: level, Regions: options.Regions, Workers: 1, Recorder: rec, Outcome: out, Wall: time.Since(start)}
 	sum, err := run.Write()
 	if err != nil {

@@ -302,6 +302,7 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 	if err != nil {
 		return nil, err
 	}
+	e.warn(plan.Warnings)
 	return plan.Bundle, plan.Check()
 }
 

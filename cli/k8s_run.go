@@ -186,7 +186,7 @@ func (e *env) k8sResults(ctx context.Context, c *client.Client, kube *kubeFlags,
 		if err != nil {
 			return err
 		}
-		return s.Print(e.stdout, format)
+		return e.withoutRepeats(s, format).Print(e.stdout, format)
 	}
 	var s sweep.Summary
 	if err := json.Unmarshal(text, &s); err != nil {

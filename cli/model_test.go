@@ -15,7 +15,7 @@ import (
 
 // probeParams choose what goes wrong.
 type probeParams struct {
-	Mode      string       `param:"mode" default:"fine" enum:"fine,slow,panic,breach,chain,results-error,results-panic,results-nan,picture-error,picture-panic,picture-name,hang,nan,setup-hang,setup-goexit" doc:"what goes wrong"`
+	Mode      string       `param:"mode" default:"fine" enum:"fine,slow,panic,breach,chain,results-error,results-panic,results-nan,picture-error,picture-panic,picture-name,hang,nan,setup-hang,setup-goexit,drop" doc:"what goes wrong"`
 	Lookahead sim.Duration `param:"lookahead" default:"100 ms"`
 	Reach     float64      `param:"reach" unit:"m" default:"10 m"`
 	Entities  int          `param:"entities" default:"20" min:"1"`
@@ -26,6 +26,9 @@ type probeState struct{ N int64 }
 type probeRow struct {
 	N int64 `col:"n"`
 }
+
+// editedProbe, set in the environment, stands for an edit of the probe model that keeps its version.
+const editedProbe = "TEST_EDITED_PROBE"
 
 // probe is a model of entities that count and record, and do what the mode says in their third second.
 func probe() sim.Model {
@@ -49,7 +52,14 @@ func probe() sim.Model {
 			level := sim.DefineGauge(b, "level", "1", "how many", 0)
 			wait := sim.DefineSample(b, "wait", "s", "how long")
 			rows := sim.DefineTable[probeRow](b, "rows", "what was counted")
-			sim.OnStart(k, func(c *sim.Context, _ *probeState) { tick.Schedule(c, c.Rand().ExpDuration(sim.Second), sim.None{}) })
+			first := int64(len(os.Getenv(editedProbe)))
+			sim.OnStart(k, func(c *sim.Context, s *probeState) {
+				if s.N = first; p.Mode == "drop" {
+					sendToRemoved(c, tick)
+					return
+				}
+				tick.Schedule(c, c.Rand().ExpDuration(sim.Second), sim.None{})
+			})
 			sim.Handle(k, tick, func(c *sim.Context, s *probeState, _ sim.None) {
 				s.N++
 				if p.Mode == "slow" {
@@ -100,6 +110,18 @@ func probe() sim.Model {
 		})
 }
 
+// sendToRemoved has entity 1 send 37 events to entity 2, which removes itself.
+func sendToRemoved(c *sim.Context, tick sim.Event[sim.None]) {
+	switch c.Self() {
+	case 1:
+		for range 37 {
+			tick.Send(c, 2, sim.Second, sim.None{})
+		}
+	case 2:
+		c.Remove()
+	}
+}
+
 // misbehave does what the mode says.
 func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.None]) {
 	switch mode {
@@ -111,7 +133,8 @@ func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.
 	case "nan":
 		wait.Observe(c, math.NaN())
 	case "hang":
-		if err := os.WriteFile("hangs", nil, 0o666); err != nil {
+		before, _ := os.ReadFile("hangs")
+		if err := os.WriteFile("hangs", append(before, 'x'), 0o666); err != nil {
 			panic(err)
 		}
 		select {}

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -57,8 +58,8 @@ func ranIn(t testing.TB, out string) ran {
 	}
 	r.digest, r.events, r.results = s.Digest, s.Events, string(s.Results)
 	for _, name := range names(t, out) {
-		if strings.HasSuffix(name, ".svg") || name == summary.File || name == summary.Page {
-			continue // these draw regions, or tell wall times
+		if strings.HasSuffix(name, ".svg") || name == summary.File || name == summary.Page || name == asrun.Scenario {
+			continue // these draw regions, or tell wall times or overrides
 		}
 		r.files[name] = read2(t, filepath.Join(out, name))
 	}

@@ -19,7 +19,7 @@ func (e *env) runCommand() *cobra.Command {
 		Use:   "run FILE [flags]",
 		Short: "Run a scenario",
 		Long: `Runs the scenario in FILE, prints a summary and writes the results to a directory. FILE can also be the name
-of a built-in scenario (see examples).
+of a built-in scenario (see examples), or an output directory, whose as-run.yaml repeats its run.
 
 With --nodes, the run uses a temporary cluster of local processes. If one dies, it is restarted and the run
 resumes from its last checkpoint. Results do not depend on --nodes, --regions or --workers.
@@ -96,7 +96,7 @@ func (e *env) run(ctx context.Context, f *runFlags, format string) (err error) {
 
 // follow carries a run out, shows its progress and prints its summary.
 func (e *env) follow(ctx context.Context, f *runFlags, p *progress, format string) error {
-	f.Notify = p.say
+	f.Notify, f.Warn = p.say, e.warnWith(p.say)
 	endSetUp := p.whileSettingUp()
 	run := session.Start(ctx, f.Options)
 	var endAnnouncing func()
@@ -134,7 +134,7 @@ func (e *env) printSummary(s *summary.Summary, err error, format string) error {
 	if err != nil {
 		return err
 	}
-	if err := s.Print(e.stdout, format); err != nil || !s.Interrupted {
+	if err := e.withoutRepeats(s, format).Print(e.stdout, format); err != nil || !s.Interrupted {
 		return err
 	}
 	return errInterrupted

@@ -449,7 +449,7 @@ func TestGraceAndSecondSignal(t *testing.T) {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		waitForFile(t, filepath.Join(dir, "hangs"))
+		waitForSecondHang(t, dir)
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		var text bytes.Buffer
 		if c.code == Interrupted {
@@ -469,6 +469,15 @@ func TestGraceAndSecondSignal(t *testing.T) {
 }
 
 // waitForFile waits until a file is there.
+// waitForSecondHang waits for the run itself to hang, after its sample for the spot check has.
+func waitForSecondHang(t *testing.T, dir string) {
+	t.Helper()
+	eventually(t, func() bool {
+		hangs, _ := os.ReadFile(filepath.Join(dir, "hangs"))
+		return len(hangs) > 1
+	})
+}
+
 func waitForFile(t *testing.T, path string) {
 	t.Helper()
 	for range 3000 {

@@ -70,7 +70,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		if err := f.parse(flags); err != nil {
 			return err
 		}
-		f.Notify, f.Patience = e.notify, cf.wait.Duration
+		f.Notify, f.Warn, f.Patience = e.notify, e.warn, cf.wait.Duration
 		job, err := e.submitJob(cmd, c, name, f, design, once)
 		switch {
 		case err != nil:

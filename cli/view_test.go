@@ -185,6 +185,8 @@ func TestViewOfOutputDirectories(t *testing.T) {
 	file, a, b := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "a"), filepath.Join(dir, "b")
 	succeeds(t, "run", file, "--out", a)
 	succeeds(t, "run", file, "--out", b, "--set", "params.entities=30", "--seed", "5", "--end", "4s")
+	asEarlierRelease(t, a)
+	asEarlierRelease(t, b)
 	before := tree(t, dir)
 	v := startView(t, 0, "view", a, b, "--listen", ":0")
 	v.says(Done, "counter 30 at 4s", "inspect", "30")

@@ -15,6 +15,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/spotcheck"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -42,6 +43,8 @@ type Dir struct {
 	lock *flock.Flock
 	// store is nil until OpenStore.
 	store *checkpoint.Store
+	// sample is that of the Writer, for Finish.
+	sample *spotcheck.Sample
 }
 
 // HoldsRun reports whether a directory is a run directory.

@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/spotcheck"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -19,6 +20,8 @@ type runEnd struct {
 	At sim.Time `json:"at"`
 	// Summary is the JSON as it was printed.
 	Summary string `json:"summary"`
+	// Sample is nil in the runs of earlier releases.
+	Sample *spotcheck.Sample `json:"sample,omitempty"`
 }
 
 // damagedEnd says that endFile cannot be read.
@@ -35,7 +38,7 @@ func (d *Dir) Finish(s *summary.Summary) error {
 	if err != nil {
 		return err
 	}
-	end := runEnd{s.End, string(data)}
+	end := runEnd{s.End, string(data), d.sample}
 	err = d.write(endFile, end)
 	if errors.Is(err, syscall.ENOSPC) && d.closeStore() == nil && checkpoint.GiveSpace(d.file(checkpointsName)) == nil {
 		err = d.write(endFile, end)
@@ -58,6 +61,13 @@ func (d *Dir) Summary() (*summary.Summary, error) {
 	}
 	s.End = end.At
 	return s, nil
+}
+
+// FinalSample returns the sample of the program that has finished the run, or nil.
+func (d *Dir) FinalSample() *spotcheck.Sample {
+	var end runEnd
+	_ = d.read(endFile, &end) // Summary reports a damaged file.
+	return end.Sample
 }
 
 // HasOutput reports whether the output directory still holds the results that s describes.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/spotcheck"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
@@ -20,12 +21,14 @@ type meta struct {
 	Entities uint64 `json:"entities"`
 	Events   uint64 `json:"events"`
 	Digest   string `json:"digest"`
-	// Wall is how long the run has taken so far.
+	// Wall is how long the run has taken so far, without pauses.
 	Wall  time.Duration `json:"wall"`
 	End   sim.Time      `json:"end"`
 	Level string        `json:"level"`
 	// Recorder is the part that holds the recording.
 	Recorder int `json:"recorder,omitempty"`
+	// Sample is nil in the checkpoints of earlier releases.
+	Sample *spotcheck.Sample `json:"sample,omitempty"`
 }
 
 func metaOf(m *checkpoint.Manifest) (out meta, err error) {
@@ -42,6 +45,8 @@ type Run struct {
 	Seed     uint64
 	End      sim.Time
 	Level    record.Level
+	// Sample identifies the program; it may be nil.
+	Sample *spotcheck.Sample
 }
 
 // Manifest returns the manifest of a checkpoint that was taken after the given wall time.
@@ -52,7 +57,7 @@ func (r *Run) Manifest(c *control.Checkpoint, wall time.Duration) *checkpoint.Ma
 		Scenario: s.Hash, Model: fmt.Sprintf("%s %d", s.Model, s.ModelVersion), Seed: strconv.FormatUint(r.Seed, 10), Arch: s.Arch,
 		Written: time.UnixMilli(c.Committed),
 	}
-	about := meta{Nodes: len(c.Parts), Wall: wall, End: r.End, Level: r.Level.String(), Recorder: c.Recorder}
+	about := meta{Nodes: len(c.Parts), Wall: wall, End: r.End, Level: r.Level.String(), Recorder: c.Recorder, Sample: r.Sample}
 	digest := uint64(0)
 	for i, p := range c.Parts {
 		about.Regions += len(p.Regions)

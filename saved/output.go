@@ -11,6 +11,7 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -23,8 +24,12 @@ const outputLock = ".lock"
 // ErrOutputLocked is in the error of LockOutput if another process has the lock.
 var ErrOutputLocked = errors.New("another run is writing")
 
-// LockOutput creates an output directory and keeps other writers out of it.
+// LockOutput creates an output directory and keeps other writers out of it. It refuses a
+// directory in which the scenario of a run would replace a user's file.
 func LockOutput(dir string) (io.Closer, error) {
+	if err := asrun.Check(dir); err != nil {
+		return nil, err
+	}
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, &record.DirError{Dir: dir, Err: err}
 	}
@@ -87,6 +92,7 @@ func IsResult(name string) bool {
 }
 
 // RemoveResults removes the files that the summary in an output directory names, so that two runs never mix there.
+// It leaves the scenario, which may be the one that is about to run.
 func RemoveResults(dir string) error {
 	for _, path := range slices.DeleteFunc(listedFiles(dir), func(path string) bool { return !IsResult(path) }) {
 		if err := os.Remove(filepath.Join(dir, filepath.Base(path))); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/spotcheck"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -38,6 +39,17 @@ type Point struct {
 	// At is the simulated time, and Wall how long the run took to get there.
 	At   sim.Time
 	Wall time.Duration
+	// Sample identifies the program that wrote the checkpoint; it may be nil.
+	Sample *spotcheck.Sample
+}
+
+// PointOf returns what a manifest, which may be nil, says about its point. It has no Recording.
+func PointOf(m *checkpoint.Manifest) Point {
+	if m == nil {
+		return Point{}
+	}
+	about, _ := metaOf(m) // A restore reports a manifest that cannot be read.
+	return Point{Manifest: m, At: m.At, Wall: about.Wall, Sample: about.Sample}
 }
 
 // usable lists the checkpoints that were not abandoned, oldest first.
@@ -124,11 +136,11 @@ func (d *Dir) before(m *checkpoint.Manifest, fits func(*checkpoint.Manifest) boo
 }
 
 func (d *Dir) readPoint(ctx context.Context, m *checkpoint.Manifest, out string) (Point, error) {
-	about, err := metaOf(m)
+	_, err := metaOf(m)
 	if err != nil {
 		return Point{}, err
 	}
-	p := Point{Manifest: m, At: m.At, Wall: about.Wall}
+	p := PointOf(m)
 	if p.Recording, err = recordingOf(d.store, m); err != nil {
 		return p, err
 	}

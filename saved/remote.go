@@ -31,6 +31,7 @@ const (
 	verbRead
 	verbClaim
 	verbEvict
+	verbWall
 )
 
 type request struct {
@@ -40,6 +41,7 @@ type request struct {
 	Part, Region int
 	Chain        []uint64
 	Checkpoint   control.Checkpoint
+	Wall         time.Duration
 }
 
 // message is a chunk, unless it is the last in its direction.
@@ -54,6 +56,7 @@ type message struct {
 	Regions []checkpoint.RegionPart
 	Part    *checkpoint.Part
 	Brief   Brief
+	Wall    time.Duration
 }
 
 // Brief is what the nodes of a local run need to know about it.
@@ -144,9 +147,13 @@ func (s *Service) answer(x *call, q *request, reply *message) (err error) {
 	case verbWrite:
 		reply.Part, err = s.write(x, q)
 	case verbCommit:
-		if err = s.w.Commit(q.Checkpoint); err != nil {
+		if err = s.w.CommitAfter(q.Checkpoint, q.Wall); err != nil {
 			s.w.Failed(err, "when the next one is due")
 		}
+	case verbWall:
+		s.w.mu.Lock()
+		defer s.w.mu.Unlock()
+		reply.Wall = s.w.wall
 	case verbPart, verbRead:
 		reply.Part, err = s.read(x, q)
 	case verbClaim, verbEvict:
@@ -298,9 +305,18 @@ func (r *Remote) Write(ctx context.Context, number uint64, part int, chain []uin
 }
 
 // Commit is Writer.Commit.
-func (r *Remote) Commit(c control.Checkpoint) error {
-	_, err := r.ask(request{Verb: verbCommit, Checkpoint: c}, nil)
+func (r *Remote) Commit(c control.Checkpoint) error { return r.CommitAfter(c, 0) }
+
+// CommitAfter is Writer.CommitAfter.
+func (r *Remote) CommitAfter(c control.Checkpoint, wall time.Duration) error {
+	_, err := r.ask(request{Verb: verbCommit, Checkpoint: c, Wall: wall}, nil)
 	return err
+}
+
+// NewestWall returns how long the run took up to its newest checkpoint, or 0 if the parent is gone.
+func (r *Remote) NewestWall() time.Duration {
+	reply, _ := r.ask(request{Verb: verbWall}, nil)
+	return reply.Wall
 }
 
 // Part implements PartReader.

@@ -1,6 +1,7 @@
 package saved
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -32,6 +33,8 @@ type Writer struct {
 
 	mu     sync.Mutex
 	newest *control.Checkpoint
+	// wall is how long the run took to get there.
+	wall time.Duration
 	// failures counts failed checkpoints. failure is the last reason, until one succeeds; told is when it was reported.
 	failures int
 	failure  error
@@ -42,7 +45,8 @@ type Writer struct {
 
 // NewWriter returns a Writer for a run that starts at a point. If the store is not open, the first checkpoint creates it.
 func (d *Dir) NewWriter(run Run, start Point, notify func(string)) (w *Writer, err error) {
-	w = &Writer{dir: d, run: run, start: start, began: time.Now(), notify: notify, after: d.Settings.After, changed: make(chan struct{})}
+	d.sample = run.Sample
+	w = &Writer{dir: d, run: run, start: start, wall: start.Wall, began: time.Now(), notify: notify, after: d.Settings.After, changed: make(chan struct{})}
 	if w.opened.Store(d.store); d.store != nil {
 		w.after = max(w.after, d.store.Next()-1)
 	}
@@ -86,7 +90,12 @@ func (w *Writer) Write(number uint64, part int, chain []uint64) (PartWriter, err
 }
 
 // Commit completes a checkpoint whose parts are written. It ignores one that is not new, so every node may call it.
-func (w *Writer) Commit(c control.Checkpoint) error {
+func (w *Writer) Commit(c control.Checkpoint) error { return w.CommitAfter(c, 0) }
+
+// CommitAfter is Commit for a run that has taken so long since its beginning, without pauses. With 0,
+// all the time since NewWriter counts.
+func (w *Writer) CommitAfter(c control.Checkpoint, wall time.Duration) error {
+	wall = cmp.Or(wall, w.start.Wall+time.Since(w.began))
 	s, err := w.open()
 	if err != nil {
 		return err
@@ -100,7 +109,7 @@ func (w *Writer) Commit(c control.Checkpoint) error {
 	if c.Number <= c.Parent {
 		return nil
 	}
-	m := w.run.Manifest(&c, w.start.Wall+time.Since(w.began))
+	m := w.run.Manifest(&c, wall)
 	if err := s.Commit(m); err != nil {
 		return err
 	}
@@ -112,7 +121,7 @@ func (w *Writer) Commit(c control.Checkpoint) error {
 	if w.failure != nil {
 		w.notify(fmt.Sprintf("checkpointing recovered: checkpoint %d at %v", c.Number, c.At))
 	}
-	w.newest, w.failure = &c, nil
+	w.newest, w.wall, w.failure = &c, wall, nil
 	w.announce()
 	return nil
 }

@@ -35,8 +35,10 @@ type AsRun struct {
 	text     []byte
 	options  Options
 	verbatim bool
-	inputs   []asRunInput
-	zip      []byte
+	// files are the inputs until Write has compressed them into inputs and zip.
+	files  map[string][]byte
+	inputs []asRunInput
+	zip    []byte
 }
 
 // asRunInput describes an input file in the as_run section.
@@ -59,8 +61,8 @@ func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	a := &AsRun{path: f.path, text: f.text, options: o, verbatim: isVerbatim(files)}
-	return s, a, a.compress(files.kept)
+	a := &AsRun{path: f.path, text: f.text, options: o, verbatim: isVerbatim(files), files: files.kept}
+	return s, a, nil
 }
 
 // BundleAsRun returns the scenario or sweep in a bundle, which has been loaded with o.
@@ -69,13 +71,14 @@ func BundleAsRun(bundle []byte, o Options) (*AsRun, error) {
 	if err != nil {
 		return nil, bundleProblem(err)
 	}
-	a := &AsRun{path: b.path, text: b.scenario, options: o, verbatim: isVerbatim(b)}
-	return a, a.compress(b.files)
+	a := &AsRun{path: b.path, text: b.scenario, options: o, verbatim: isVerbatim(b), files: b.files}
+	return a, nil
 }
 
 // compress makes the zip file. Unpacking it by hand writes nothing outside the current directory.
-func (a *AsRun) compress(files map[string][]byte) error {
-	if len(files) == 0 {
+func (a *AsRun) compress() error {
+	files := a.files
+	if a.files = nil; len(files) == 0 {
 		return nil
 	}
 	date := time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC) // fixed, so that equal inputs give equal bytes
@@ -108,6 +111,9 @@ func (a *AsRun) compress(files map[string][]byte) error {
 // Write writes the files to a directory, in place of an earlier run's, and returns their names.
 // It refuses to replace a file that a user has written or edited.
 func (a *AsRun) Write(dir string) (names []string, err error) {
+	if err := a.compress(); err != nil {
+		return nil, err
+	}
 	text, err := a.render()
 	if err == nil {
 		err = asrun.Write(dir, asrun.Seal(text), a.zip)

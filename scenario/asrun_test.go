@@ -43,7 +43,7 @@ func TestAsRunRepeatsTheScenarioWithoutItsFiles(t *testing.T) {
 		"params.radars=5", "params.airports=" + filepath.Join(dir, "data", "b.csv"), `title="a: #b\n'c'"`}}
 	want, a := mustLoadAsRun(t, filepath.Join(dir, "s.yaml"), o)
 	packed, err := BundleAsRun(mustPack(t, filepath.Join(dir, "s.yaml"), o).Data, o)
-	if err != nil || !reflect.DeepEqual(packed.zip, a.zip) {
+	if err != nil || !reflect.DeepEqual(packed.files, a.files) {
 		t.Errorf("a bundle gives other inputs: %v", err)
 	}
 	a.Level = "raw"
@@ -76,6 +76,8 @@ func TestAsRunRefusesAnotherRunsInputs(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, second := mustLoadAsRun(t, filepath.Join(dir, "s.yaml"), o)
+	writeAsRun(t, first)
+	writeAsRun(t, second)
 	first.zip = second.zip
 	path, _ := writeAsRun(t, first)
 	if _, err := Load(path, o); err == nil || !strings.Contains(err.Error(), "does not have the hash") {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
@@ -32,10 +33,11 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 		return b.submitSweep(ctx, s)
 	}
 	var from *control.Origin
+	var manifest *checkpoint.Manifest
 	var hash string
 	if s.From != "" {
 		var err error
-		if from, hash, err = b.origin(ctx, &s); err != nil {
+		if from, manifest, hash, err = b.origin(ctx, &s); err != nil {
 			return "", err
 		}
 	}
@@ -43,7 +45,12 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
-	most, pace, err := b.try(ctx, s, func(sc *scenario.Scenario) error { return fits(sc, from, hash) })
+	most, pace, err := b.try(ctx, s, func(plan *session.Plan) error {
+		if err := fits(plan.Scenario, from, hash); err != nil {
+			return err
+		}
+		return checkOrigin(ctx, plan, from, manifest)
+	})
 	if err != nil {
 		return "", err
 	}
@@ -88,7 +95,7 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte
 
 // try sets a submission up as members will, and returns in how many regions it can run and its pace. more checks what
 // else must be.
-func (b backend) try(ctx context.Context, s api.Submission, more func(*scenario.Scenario) error) (most int, pace float64, err error) {
+func (b backend) try(ctx context.Context, s api.Submission, more func(*session.Plan) error) (most int, pace float64, err error) {
 	done := make(chan error, 1)
 	go func() {
 		done <- guard("the scenario's setup", func() error {
@@ -100,7 +107,7 @@ func (b backend) try(ctx context.Context, s api.Submission, more func(*scenario.
 				return err
 			}
 			sc := plan.Scenario
-			if err := more(sc); err != nil {
+			if err := more(plan); err != nil {
 				return err
 			}
 			if most = control.MaxRegions; sc.Program.Limits.Lookahead == 0 {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -92,13 +93,13 @@ func (b backend) ArchiveTrouble(ctx context.Context, id string) string {
 
 // origin finds the archived checkpoint that a submission goes on with and fills in what it takes from the run: the
 // scenario, and all choices that can change a result. hash is that of the scenario with these choices.
-func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.Origin, hash string, err error) {
+func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.Origin, m *checkpoint.Manifest, hash string, err error) {
 	name, number, bad := api.ParseFrom(s.From)
 	if bad != nil {
-		return nil, "", bad
+		return nil, nil, "", bad
 	}
 	if b.exec.archive == nil {
-		return nil, "", api.Errorf(api.Invalid, "node %s has no archive: start it with --archive, or use a node that has one", b.config.Name)
+		return nil, nil, "", api.Errorf(api.Invalid, "node %s has no archive: start it with --archive, or use a node that has one", b.config.Name)
 	}
 	var settings saved.Settings
 	var c *archive.Checkpoint
@@ -127,13 +128,13 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	var other *stored.FormatError
 	switch {
 	case errors.As(err, &told):
-		return nil, "", told
+		return nil, nil, "", told
 	case errors.As(err, &damage), errors.As(err, &other):
-		return nil, "", api.Errorf(api.Conflict, "archived run %s: %v", name, err)
+		return nil, nil, "", api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 	case err != nil:
-		return nil, "", api.Errorf(api.Unavailable, "the archive of node %s cannot be read: %v", b.config.Name, err)
+		return nil, nil, "", api.Errorf(api.Unavailable, "the archive of node %s cannot be read: %v", b.config.Name, err)
 	case settings.Arch != runtime.GOARCH:
-		return nil, "", api.Errorf(api.Conflict, "run %s started on architecture %s, but this machine is %s: floating-point results may differ, so resume it on %s", name, settings.Arch, runtime.GOARCH, settings.Arch)
+		return nil, nil, "", api.Errorf(api.Conflict, "run %s started on architecture %s, but this machine is %s: floating-point results may differ, so resume it on %s", name, settings.Arch, runtime.GOARCH, settings.Arch)
 	}
 	if s.Name == "" {
 		s.Name = settings.Name
@@ -143,11 +144,11 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	s.Spec.Balance = cmp.Or(s.Spec.Balance, settings.Balance)
 	start, err := saved.Logged(c.Manifest)
 	if err != nil {
-		return nil, "", api.Errorf(api.Conflict, "checkpoint %d of archived run %s: %v", c.Manifest.Number, name, err)
+		return nil, nil, "", api.Errorf(api.Conflict, "checkpoint %d of archived run %s: %v", c.Manifest.Number, name, err)
 	}
 	from = control.NewOrigin(name, *start)
 	from.After = settings.After
-	return from, settings.Hash, nil
+	return from, c.Manifest, settings.Hash, nil
 }
 
 // pickCheckpoint returns a checkpoint of a run, the newest for number 0.

@@ -96,6 +96,7 @@ type task struct {
 	me     int
 	ctx    context.Context
 	cancel context.CancelFunc
+	clock  jobClock
 
 	// Set before the input Prepared, used after it.
 	plan *session.Plan
@@ -133,6 +134,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 	s.keeper = e.keep(job)
 	e.task, e.backlog = s, false
 	e.shown.Store(s)
+	s.clock.follow(job)
 	data := e.bundle(job.Bundle)
 	e.group.Go(func() {
 		err := errors.New("its scenario is not in the log of this node")
@@ -171,8 +173,12 @@ func (e *executor) prepare(s *task, data []byte) error {
 	if s.ctx.Err() != nil {
 		return errDropped
 	}
+	sample, err := e.spotCheck(s)
+	if err != nil {
+		return err
+	}
 	program, run := s.plan.Program, s.plan.Saved(saved.PolicyOf(spec.Checkpoints))
-	s.run = &run
+	s.run, run.Sample = &run, sample
 	o := node.PartOptions{
 		Owner: s.job.Owner, Map: s.job.Map(), Me: s.me, Workers: e.workers, Observe: len(program.Series) > 0, Trace: s.plan.Traces(), Bins: s.plan.Bins(), Wake: e.wake,
 		Capacity: e.capacity, Hop: s.job.Hop, Checkpoints: true, // any job may be handed over
@@ -276,6 +282,7 @@ func (e *executor) Grant(grants []lbts.Grant) error {
 	if err != nil {
 		return err
 	}
+	s.clock.grant()
 	return s.part.Grant(grants)
 }
 
@@ -285,8 +292,8 @@ func (e *executor) Hold(on bool) {
 	if err != nil {
 		return
 	}
-	if !on && s.recording != nil {
-		s.recording.began() // also where the regions of this member have nothing to do
+	if !on {
+		s.clock.begin() // also where the regions of this member have nothing to do
 	}
 	s.part.Hold(on)
 }
@@ -365,6 +372,8 @@ func (e *executor) Finish(at sim.Time, how control.Ending, _ string) {
 		return
 	}
 	s.ended = true
+	s.clock.grant()
+	s.clock.end()
 	s.saves.cancel()
 	if s.recording != nil {
 		s.recording.finish(at, how)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
@@ -193,13 +192,10 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 	if i < 0 {
 		return
 	}
-	wall := time.Duration(0)
-	if s.recording != nil {
-		wall = s.recording.wall()
-	}
+	wall := s.clock.Elapsed()
 	commit := func() error { return s.keeper.Commit(s.run.Manifest(&kept[i], wall)) }
 	if e.parent != nil {
-		commit = func() error { return e.parent.Commit(kept[i]) }
+		commit = func() error { return e.parent.CommitAfter(kept[i], wall) }
 	}
 	if a := e.archives(s); a != nil {
 		a.committed(n, wall)

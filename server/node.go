@@ -154,6 +154,7 @@ func (n *Node) begin(ctx context.Context) error {
 	n.loop = newLoop(c.Name, boot, c.Control, n.exec, n.log)
 	n.loop.propose = n.orders.put
 	n.machine = newMachine(func(s *control.State) {
+		n.exec.followPhase(s)
 		n.loop.put(control.Applied{State: s})
 		n.bundles.remember(s)
 	})

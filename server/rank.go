@@ -101,7 +101,11 @@ func (r *rank) carryOut(ctx context.Context, o session.Options) (end *ending, er
 		return nil, err
 	}
 	defer r.store.Close()
-	if end, _ = r.store.ending(ctx, ""); end != nil {
+	end, _ = r.store.ending(ctx, "")
+	if err := r.spotCheck(ctx, plan, end); err != nil {
+		return nil, err
+	}
+	if end != nil {
 		r.log.Info("the run has already finished", "results", end.Out)
 		return end, nil
 	}

@@ -97,7 +97,7 @@ func (r *rank) submit(ctx context.Context, b backend, state *control.State, befo
 	if s.Key = r.store.key(); before != nil {
 		s.Key += before.ID
 	}
-	if s.From, err = r.store.newest(ctx, state.Jobs); err != nil {
+	if s.From, _, err = r.store.newest(ctx, state.Jobs); err != nil {
 		return err
 	}
 	id, err := b.Submit(ctx, s)

@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/spotcheck"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -44,6 +45,8 @@ type ending struct {
 	Summary string `json:"summary,omitempty"`
 	Out     string `json:"out,omitempty"`
 	Failure string `json:"failure,omitempty"`
+	// Sample identifies the program. It is nil in the endings of earlier releases.
+	Sample *spotcheck.Sample `json:"sample,omitempty"`
 }
 
 func (e *ending) summary() (*summary.Summary, error) {
@@ -61,6 +64,8 @@ type rankStore struct {
 	// hash and until are the scenario's hash and end, and record is the level as it was given.
 	hash, record string
 	until        sim.Time
+	// sample goes into the ending.
+	sample *spotcheck.Sample
 }
 
 // openRankStore finds out before the run, and not at its end, whether the archive or the output is of no use.
@@ -74,7 +79,7 @@ func openRankStore(ctx context.Context, c Config, plan *session.Plan, out string
 	if err != nil {
 		return nil, &RankError{err}
 	}
-	s := &rankStore{a, c.logger(), c.Name, hex.EncodeToString(plan.Hash[:]), plan.Spec.Record, plan.Program.End}
+	s := &rankStore{a, c.logger(), c.Name, hex.EncodeToString(plan.Hash[:]), plan.Spec.Record, plan.Program.End, nil}
 	if _, err = s.ending(ctx, ""); err == nil {
 		_, err = s.runs(ctx)
 	}
@@ -147,7 +152,7 @@ func (s *rankStore) ending(ctx context.Context, cluster string) (*ending, error)
 }
 
 func (s *rankStore) end(ctx context.Context, cluster string, e *ending) error {
-	if e.Hash = s.hash; e.Final {
+	if e.Hash, e.Sample = s.hash, s.sample; e.Final {
 		cluster = finished
 	}
 	data, err := stored.Seal(endingHeader, e)
@@ -188,19 +193,19 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 	return runs, nil
 }
 
-// newest returns RUN@NUMBER of the checkpoint that has come furthest, or "". It passes over those that jobs could not read.
-func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from string, err error) {
+// newest returns RUN@NUMBER of the checkpoint that has come furthest and its manifest, or "" and nil.
+// It passes over those that jobs could not read.
+func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from string, best *checkpoint.Manifest, err error) {
 	runs, err := s.runs(ctx)
 	if err != nil {
-		return "", err
+		return "", nil, err
 	}
-	var best *checkpoint.Manifest
 	for _, name := range slices.Sorted(maps.Keys(runs)) {
 		list, err := runs[name].Checkpoints(ctx)
 		if errors.As(err, new(*archive.DamageError)) {
 			s.log.Warn("passing over a damaged checkpoint", "error", err)
 		} else if err != nil {
-			return "", err
+			return "", nil, err
 		}
 		for _, c := range list {
 			m := c.Manifest
@@ -212,7 +217,7 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from strin
 			}
 		}
 	}
-	return from, nil
+	return from, best, nil
 }
 
 // prune removes what earlier clusters of this name have archived, except the run that the new job starts from.

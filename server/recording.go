@@ -8,7 +8,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
@@ -80,11 +79,6 @@ type recording struct {
 	end    *work
 	// save waits until the recording holds exactly what came before its time; later is a floor beyond it.
 	save, later *work
-
-	clock struct {
-		sync.Mutex
-		start, end time.Time
-	}
 }
 
 // newRecording opens the files of a job in dir.
@@ -99,29 +93,6 @@ func newRecording(o outside, s *task, dir string) (r *recording, err error) {
 	}
 	r.merger, r.assembly = node.NewMerger(program, members, r.recorder), node.NewAssembly(program, members)
 	return r, nil
-}
-
-// began notes that the run goes on from now, if it has not.
-func (r *recording) began() {
-	r.clock.Lock()
-	defer r.clock.Unlock()
-	if r.clock.start.IsZero() {
-		r.clock.start = time.Now()
-	}
-}
-
-// wall is how long the events took so far.
-func (r *recording) wall() time.Duration {
-	r.clock.Lock()
-	defer r.clock.Unlock()
-	end := r.clock.end
-	if end.IsZero() {
-		end = time.Now()
-	}
-	if r.clock.start.IsZero() {
-		return 0
-	}
-	return end.Sub(r.clock.start)
 }
 
 // put adds work. It does not wait.
@@ -146,9 +117,6 @@ func (r *recording) full() bool {
 
 // finish says that the run has ended at a time.
 func (r *recording) finish(at sim.Time, how control.Ending) {
-	r.clock.Lock()
-	r.clock.end = time.Now()
-	r.clock.Unlock()
 	r.put(work{kind: finishWork, at: at, how: how})
 }
 
@@ -351,11 +319,11 @@ func (r *recording) conclude() ([]byte, error) {
 
 func (r *recording) summarise(out *node.Outcome) (*summary.Summary, error) {
 	job := r.task.job
-	out.Elapsed = r.wall()
+	out.Elapsed = r.task.clock.Elapsed()
 	plan := *r.task.plan
 	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}
 	if p := r.parent; p != nil {
-		plan.Name, run.Dir, run.From, run.Wall = p.Name, p.Out, p.At, p.Wall+run.Wall
+		plan.Name, run.Dir, run.From = p.Name, p.Out, p.At
 	}
 	return plan.Summarize(run)
 }
@@ -393,7 +361,7 @@ func (r *recording) keep(s *summary.Summary, load *loadReading, failure error) (
 		}
 	}
 	res := &result{
-		Recorder: r.self, Files: files, Reached: min(r.end.at, r.task.plan.Program.End), End: planned(r.task.plan.Program), Wall: r.wall(),
+		Recorder: r.self, Files: files, Reached: min(r.end.at, r.task.plan.Program.End), End: planned(r.task.plan.Program), Wall: r.task.clock.Elapsed(),
 		Load: load,
 	}
 	if failure != nil {

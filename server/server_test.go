@@ -19,9 +19,11 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -198,7 +200,7 @@ func local(t testing.TB, path string, spec control.Spec) (outcome, error) {
 		t.Fatal(err)
 	}
 	dir, level := t.TempDir(), s.Level
-	recorder, err := record.New(s.Program, s.RecordOptions(dir, false))
+	recorder, err := s.OpenRecorder(s.RecordOptions(dir, false), saved.Recording{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -250,6 +252,7 @@ func same(t testing.TB, got, want outcome) {
 		case got.files[name] == nil:
 			t.Errorf("%s is missing", name)
 		case name == summary.File || name == summary.Page || strings.HasSuffix(name, ".svg"):
+		case name == asrun.Scenario: // Many tests compare a slowed scenario with a fast one.
 		case !bytes.Equal(got.files[name], data):
 			t.Errorf("%s differs: %d bytes, not %d", name, len(got.files[name]), len(data))
 		}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/stopwatch"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
@@ -31,7 +32,9 @@ type engine struct {
 	recorder *record.Recorder
 	saver    *saver
 	began    time.Time
-	last     atomic.Pointer[Progress]
+	// clock is the wall time of the whole run without pauses.
+	clock stopwatch.Stopwatch
+	last  atomic.Pointer[Progress]
 	// lens is used only with a view.
 	lens node.Lens
 
@@ -39,6 +42,8 @@ type engine struct {
 	steering sync.Mutex
 	steer    chan node.Speed
 	speed    atomic.Pointer[node.Speed]
+	// timing is held to change speed or to stop the clock, so that a late report cannot stop it.
+	timing sync.Mutex
 }
 
 func newEngine(w *workspace, publish func(Progress)) *engine {
@@ -54,11 +59,13 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 		return nil, err
 	}
 	e.began = time.Now()
+	e.clock.Add(w.start.Wall)
+	e.clock.Start()
 	e.last.Store(&Progress{Now: w.start.At, Pace: w.plan.Pace})
 	stopWallClock := w.plan.StartWallClock(func() Progress { return *e.last.Load() }, w.Notify)
 	out, err := e.runWithinGrace(ctx, o)
 	stopWallClock()
-	wall := w.start.Wall + time.Since(e.began)
+	wall := e.clock.Elapsed()
 	var unsaved saveError
 	switch {
 	case w.leftBehind:
@@ -98,7 +105,7 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	if w.dir == nil {
 		return o, nil
 	}
-	e.saver = newSaver(w, e.recorder)
+	e.saver = newSaver(w, e.recorder, &e.clock)
 	o.Checkpoints, o.StopWait = e.saver.checkpoints(ctx), 0
 	if o.Restore, err = w.dir.Restore(w.start); err != nil {
 		return o, errors.Join(err, e.abandon())
@@ -124,6 +131,7 @@ func (e *engine) abandon() error {
 	if e.w.start.Manifest != nil {
 		return e.recorder.Close()
 	}
+	e.w.plan.removeAsRun(e.w.out)
 	return e.recorder.Discard()
 }
 
@@ -171,6 +179,7 @@ func profiled(name string, run func() error) (err error) {
 }
 
 func (e *engine) report(n node.Progress) {
+	e.stopClockIfHeld(n)
 	speed := e.speed.Load()
 	p := Progress{Phase: control.Running, Now: n.Now, End: n.End, Events: n.Events, Pace: speed.Pace, Wall: e.w.start.Wall + time.Since(e.began)}
 	if speed.Paused {
@@ -183,6 +192,15 @@ func (e *engine) report(n node.Progress) {
 	e.publish(p)
 }
 
+// stopClockIfHeld stops the clock once a pause has taken effect. Until then, events still run.
+func (e *engine) stopClockIfHeld(n node.Progress) {
+	e.timing.Lock()
+	defer e.timing.Unlock()
+	if n.Held && n.Speed == *e.speed.Load() {
+		e.clock.Stop()
+	}
+}
+
 func (e *engine) change(ctx context.Context, edit func(*node.Speed)) error {
 	e.steering.Lock()
 	defer e.steering.Unlock()
@@ -190,7 +208,12 @@ func (e *engine) change(ctx context.Context, edit func(*node.Speed)) error {
 	edit(&speed)
 	select {
 	case e.steer <- speed:
+		e.timing.Lock()
+		defer e.timing.Unlock()
 		e.speed.Store(&speed)
+		if !speed.Paused || speed.Until > 0 {
+			e.clock.Start()
+		}
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

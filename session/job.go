@@ -57,6 +57,7 @@ func Prepare(ctx context.Context, name string, o Options) (s api.Submission, p *
 	if p, err = Pack(ctx, o); err != nil {
 		return s, nil, err
 	}
+	o.warn(p)
 	source, err := scenario.CheckBundle(p.Bundle) // o.File, unless that was packed
 	s.Name, s.Bundle = cmp.Or(name, ScenarioName(source)), p.Bundle
 	return s, p, cmp.Or(err, p.Check())

@@ -118,6 +118,7 @@ func (r *local) carryOut(ctx context.Context, w *workspace) (*summary.Summary, e
 		}
 		return s, err
 	}
+	w.warn(w.plan)
 	if r.backend = newEngine(w, r.publish); w.plan.Spec.Nodes > 0 {
 		r.backend = &nodes{w: w, publish: r.publish}
 	}

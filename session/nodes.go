@@ -47,7 +47,7 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	}
 	defer func() { err = cmp.Or(err, n.cluster.Close()) }()
 	if w.plan.Level < record.Summary { // otherwise they stay until there are new ones
-		if err := saved.RemoveResults(w.out); err != nil {
+		if err := w.plan.takeOver(w.out); err != nil {
 			return nil, err
 		}
 	}
@@ -68,12 +68,12 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	_ = scratch.Close() // its checkpoints are about to be removed
 	switch {
 	case n.recorded:
-		err = errors.Join(err, saved.RemoveResults(w.out), moveResults(scratch.Out(), w.out))
+		err = errors.Join(err, w.plan.takeOver(w.out), moveResults(scratch.Out(), w.out))
 	case errors.Is(err, ErrNotStarted):
 	case w.plan.Level >= record.Statistical:
-		err = errors.Join(err, saved.RemoveResults(w.out), n.salvage(salvager, scratch.Out()))
+		err = errors.Join(err, w.plan.takeOver(w.out), n.salvage(salvager, scratch.Out()))
 	default:
-		err = errors.Join(err, saved.RemoveResults(w.out))
+		err = errors.Join(err, w.plan.takeOver(w.out))
 	}
 	return s, err
 }

@@ -56,6 +56,8 @@ type Options struct {
 	// Notify is told of what a user should know, such as a checkpoint that failed. It is called from any goroutine, and
 	// must not call the Run.
 	Notify func(message string)
+	// Warn, if not nil, gets the warnings about the scenario before the run starts. The summary has them too.
+	Warn func(warnings []string)
 	// Program is the command that messages suggest; the default is "simnode".
 	Program string
 	// Profile is a file for a CPU profile of the run.
@@ -111,6 +113,12 @@ func (o *Options) policy(base saved.Policy) (saved.Policy, error) {
 // changesResults reports whether a resumed run may end with other files than it would have.
 func (o *Options) changesResults() bool {
 	return o.Seed != "" || o.End != "" || o.Record != "" || len(o.Set) > 0
+}
+
+func (o *Options) warn(p *Plan) {
+	if o.Warn != nil && p != nil && len(p.Warnings) > 0 {
+		o.Warn(p.Warnings)
+	}
 }
 
 func (o *Options) resumeCommand() string { return o.Program + " resume " + usage.Quote(o.Data) }

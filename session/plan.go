@@ -5,10 +5,14 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/spotcheck"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -29,6 +33,10 @@ type Plan struct {
 	Level record.Level
 	// Bundle is the scenario packed with its input files; nil after Load.
 	Bundle []byte
+	// asRun is set only by Load, since it can otherwise be made from Bundle.
+	asRun *scenario.AsRun
+	// sample is set by SpotCheck.
+	sample *spotcheck.Sample
 }
 
 // Load sets up the scenario in o.File. It returns ErrNotStarted as soon as ctx is done.
@@ -38,11 +46,13 @@ func Load(ctx context.Context, o Options) (*Plan, error) {
 		if err != nil {
 			return nil, err
 		}
-		s, err := scenario.Load(o.File, options)
+		s, asRun, err := scenario.LoadAsRun(o.File, options)
 		if err != nil {
 			return nil, err
 		}
-		return newPlan(o.File, s, nil, o.spec())
+		p, err := newPlan(o.File, s, nil, o.spec())
+		p.asRun = asRun
+		return p, err
 	})
 }
 
@@ -93,7 +103,7 @@ func overrides(models []sim.Model, spec control.Spec) scenario.Options {
 func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec) (*Plan, error) {
 	s.Record.Level = cmp.Or(spec.Record, s.Record.Level)
 	level, err := record.ParseLevel(s.Record.Level)
-	return &Plan{s, name, spec, level, bundle}, usage.Wrap(err)
+	return &Plan{Scenario: s, Name: name, Spec: spec, Level: level, Bundle: bundle}, usage.Wrap(err)
 }
 
 // interruptibly leaves setUp behind when ctx is done: a model's setup may take any time.
@@ -129,7 +139,7 @@ func (p *Plan) hash() string { return hex.EncodeToString(p.Hash[:]) }
 // Saved describes the run for its checkpoints and its archive.
 func (p *Plan) Saved(policy saved.Policy) saved.Run {
 	settings := saved.NewSettings(p.Name, p.Scenario, p.Bundle, p.Spec, policy)
-	return saved.Run{Settings: settings, Bundle: p.Bundle, Seed: p.Program.Seed, End: p.Program.End, Level: p.Level}
+	return saved.Run{Settings: settings, Bundle: p.Bundle, Seed: p.Program.Seed, End: p.Program.End, Level: p.Level, Sample: p.sample}
 }
 
 // Traces reports whether every event is recorded.
@@ -152,7 +162,7 @@ func (p *Plan) RecordOptions(dir string, checkpoints bool) record.Options {
 }
 
 // OpenRecorder begins a recording, or cuts its files back to a checkpoint and continues it. Then it removes the results of
-// an earlier run.
+// an earlier run, and writes the scenario as it runs.
 func (p *Plan) OpenRecorder(o record.Options, from saved.Recording) (r *record.Recorder, err error) {
 	if from.State == nil {
 		r, err = record.New(p.Program, o)
@@ -162,10 +172,40 @@ func (p *Plan) OpenRecorder(o record.Options, from saved.Recording) (r *record.R
 	if err != nil || o.Dir == "" {
 		return r, err
 	}
-	if err := saved.RemoveResults(o.Dir); err != nil {
+	if err := p.takeOver(o.Dir); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
 	return r, nil
+}
+
+// takeOver removes the results of an earlier run from an output directory, and replaces its scenario.
+func (p *Plan) takeOver(dir string) (err error) {
+	if err := saved.RemoveResults(dir); err != nil {
+		return err
+	}
+	if p.Level < record.Summary {
+		p.asRun = nil // It holds the input files.
+		p.removeAsRun(dir)
+		return nil
+	}
+	asRun := p.asRun
+	if asRun == nil {
+		options := overrides([]sim.Model{p.Model}, p.Spec)
+		if asRun, err = scenario.BundleAsRun(p.Bundle, options); err != nil {
+			return err
+		}
+	}
+	asRun.Level = p.Spec.Record
+	_, err = asRun.Write(dir)
+	return err
+}
+
+// removeAsRun removes the scenario from a directory without results, unless it is the one that runs.
+func (p *Plan) removeAsRun(dir string) {
+	own, _ := os.Stat(p.Path)
+	if there, err := os.Stat(filepath.Join(dir, asrun.Scenario)); err == nil && !os.SameFile(own, there) {
+		_ = asrun.Remove(dir) // It leaves a file that the user has edited.
+	}
 }
 
 // Summarize fills in what the plan knows of an ended run, has the model compute its results, and writes them.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/stopwatch"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -21,6 +22,7 @@ type saveError struct{ error }
 type saver struct {
 	w         *workspace
 	recorder  *record.Recorder
+	clock     *stopwatch.Stopwatch
 	schedule  *schedule
 	number    atomic.Uint64
 	requested atomic.Bool
@@ -28,8 +30,8 @@ type saver struct {
 	chain []uint64
 }
 
-func newSaver(w *workspace, r *record.Recorder) *saver {
-	s := &saver{w: w, recorder: r, schedule: newSchedule(w.policy)}
+func newSaver(w *workspace, r *record.Recorder, clock *stopwatch.Stopwatch) *saver {
+	s := &saver{w: w, recorder: r, clock: clock, schedule: newSchedule(w.policy)}
 	s.number.Store(w.writer.After())
 	return s
 }
@@ -89,9 +91,9 @@ func (s *saver) save(c *node.Capture, recording []byte) error {
 	if err != nil {
 		return err
 	}
-	err = s.w.writer.Commit(control.Checkpoint{
+	err = s.w.writer.CommitAfter(control.Checkpoint{
 		Number: c.Number(), At: c.At(), Committed: time.Now().UnixMilli(), Chain: saved.Chain(part), Parts: []control.CheckpointPart{saved.SumUp(part)},
-	})
+	}, s.clock.Elapsed())
 	if err == nil {
 		s.chain = saved.Chain(part)
 		s.schedule.wrote(time.Since(began))

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/view"
@@ -39,11 +41,18 @@ type viewJob struct {
 
 // sourceOf returns what any view of a plan needs. The plan must be packed.
 func sourceOf(p *Plan, models []sim.Model) view.Source {
-	name, bundle, spec := p.Name, p.Bundle, p.Spec
+	path, hash, bundle, options := p.Path, p.Hash, p.Bundle, overrides(models, p.Spec)
+	load := func() (*scenario.Scenario, error) { return scenario.LoadBundle(bundle, options) }
+	if bundle == nil {
+		load = func() (*scenario.Scenario, error) { return scenario.Load(path, options) }
+	}
 	return view.Source{Setup: func() (*sim.Program, error) {
-		again, err := Unpack(name, bundle, models, spec)
+		again, err := load()
 		if err != nil {
 			return nil, err
+		}
+		if again.Hash != hash {
+			return nil, fmt.Errorf("%s has changed since the view was opened: open it again", path)
 		}
 		return again.Program, nil
 	}}
@@ -221,6 +230,8 @@ func (r engineRun) Status(context.Context) (view.Status, error) {
 	p, here := r.engine.lens.Progress()
 	if !here {
 		p.Now = r.run.latest().Now
+	} else {
+		r.engine.stopClockIfHeld(p) // sooner than the next report
 	}
 	s.Now, s.Pace, s.Paused, s.Held = p.Now, speed.Pace, speed.Paused, p.Held && p.Speed == speed
 	return s, nil

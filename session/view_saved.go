@@ -10,11 +10,13 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -29,7 +31,7 @@ type Stored struct {
 	// Dirs are run directories or output directories. Nothing in them is changed, but for the repair of a killed run's checkpoints.
 	Dirs   []string
 	Models []sim.Model
-	// File replaces the scenario that an output directory names, and Set adds to its overrides.
+	// File replaces the scenario that an output directory holds, and Set adds to its overrides.
 	File string
 	Set  []string
 	// Notify is as in Options. Progress follows the run by which an output directory is verified. Both may be nil.
@@ -37,7 +39,7 @@ type Stored struct {
 	Progress func(Progress)
 }
 
-// Show adds stored runs to the view. An output directory does not hold its scenario, so that is run again first, and must end
+// Show adds stored runs to the view. An output directory has no checkpoints, so its scenario is run again first, and must end
 // with the stored digest.
 func (v *View) Show(ctx context.Context, s Stored) error {
 	if s.Notify == nil {
@@ -146,7 +148,11 @@ func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 	if err != nil || stored.Digest == "" || stored.End <= 0 {
 		return nil, usage.Errorf("%s in %s is not the summary of a single run that has begun", summary.File, dir)
 	}
+	// Earlier releases left only the path of the scenario, and its overrides in the report.
 	o := Options{Models: s.Models, File: cmp.Or(s.File, stored.Scenario), Seed: strconv.FormatUint(stored.Seed, 10), Set: slices.Concat(summary.Overrides(dir), s.Set)}
+	if s.File == "" && slices.ContainsFunc(stored.Outputs, isAsRun) {
+		o.File, o.Set = filepath.Join(dir, asrun.Scenario), s.Set
+	}
 	refuse := func(why error) error {
 		return usage.Errorf("cannot show %s: %s; specify the scenario as it was with --scenario FILE and its overrides with --set, "+
 			"or view the run directory if it had --data", dir, why) // not %w: problems of the scenario would be all that is printed
@@ -154,7 +160,7 @@ func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 	if s.File == "" && archive.IsS3(o.File) {
 		return nil, refuse(fmt.Errorf("its scenario %s is not on this machine", o.File))
 	}
-	p, err := Pack(ctx, o)
+	p, err := packIfItFits(ctx, o)
 	if err != nil {
 		return nil, refuse(err)
 	}
@@ -166,7 +172,7 @@ func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 	for _, end := range possibleEnds(p.Program.End, stored) {
 		if end != o.End {
 			o.End = end
-			if p, err = Pack(ctx, o); err != nil {
+			if p, err = packIfItFits(ctx, o); err != nil {
 				continue
 			}
 		}
@@ -183,6 +189,17 @@ func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 	j.out = dir
 	return j, nil
 }
+
+// packIfItFits is Pack, or Load for inputs that are too large for a bundle.
+func packIfItFits(ctx context.Context, o Options) (*Plan, error) {
+	if p, err := Pack(ctx, o); err == nil {
+		return p, nil
+	}
+	return Load(ctx, o)
+}
+
+// isAsRun reports whether an output, which may be a path of another system, is the run's scenario.
+func isAsRun(output string) bool { return strings.HasSuffix(output, asrun.Scenario) }
 
 // possibleEnds lists what --end may have been, the likelier first; "" stands for the scenario's. A summary only has the time reached.
 func possibleEnds(planned sim.Time, stored *summary.Summary) []string {

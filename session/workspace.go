@@ -98,6 +98,9 @@ func (w *workspace) begin(ctx context.Context) (err error) {
 	if err := w.dir.Begin(s, w.plan.Bundle); err != nil {
 		return err
 	}
+	if _, err := w.plan.SpotCheck(ctx, nil, false); err != nil {
+		return err
+	}
 	return w.openWriter(ctx, true)
 }
 
@@ -133,7 +136,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 			s.Name, s.Model, w.difference(ctx, given), "resume "+usage.Quote(d.Path))
 	}
 	if d.Disk, w.plan = w.Disk, nil; d.Finished() {
-		return nil
+		return w.checkFinished(ctx)
 	}
 	how := saved.Resume{Number: w.At, Program: w.Program}
 	if w.Out != "" {
@@ -153,6 +156,9 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	}
 	w.policy, w.out, how.End = d.Settings.Policy, cmp.Or(how.Out, d.Out()), w.plan.Program.End
 	if w.start, err = d.FindPoint(ctx, how); err != nil {
+		return err
+	}
+	if err := w.spotCheck(ctx, w.plan, w.start.Sample, false); err != nil {
 		return err
 	}
 	if state := w.start.Recording.State; state != nil {

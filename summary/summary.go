@@ -28,7 +28,7 @@ type Summary struct {
 	Entities    int     `json:"entities"`
 	// Digest of all events handled and all final states: 16 hexadecimal digits.
 	Digest string `json:"digest"`
-	// Wall is how long the events took, without reading the scenario and writing the report.
+	// Wall is how long the events took, without reading the scenario, pauses and writing the report.
 	Wall         float64 `json:"wall_s"`
 	EventsPerSec float64 `json:"events_per_s"`
 	// PeakRSS is the most memory that the process held which wrote this.
@@ -40,6 +40,8 @@ type Summary struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Balance is set only if --balance was given, so that other summaries stay comparable.
 	Balance *Balance `json:"balance,omitempty"`
+	// Dropped counts the events whose receiver had been removed. They are not among Events.
+	Dropped uint64 `json:"dropped_events,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -98,6 +100,9 @@ func (s *Summary) facts() []report.Fact {
 		{Name: "wall", Value: time.Duration(s.Wall * float64(time.Second)).Round(time.Millisecond).String()},
 		{Name: "rate", Value: Group(uint64(s.EventsPerSec)) + " events/s"},
 		{Name: "peak RSS", Value: megabytes(s.PeakRSS)},
+	}
+	if s.Dropped > 0 {
+		facts = append(facts, report.Fact{Name: "dropped", Value: Group(s.Dropped) + " events to removed entities"})
 	}
 	if s.Balance != nil {
 		facts = append(facts, report.Fact{Name: "balance", Value: s.Balance.String()})

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -74,7 +75,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		EndTime: out.End.Seconds(), Interrupted: out.Interrupted, Events: out.Events, Entities: out.Entities,
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: PeakRSS(),
 		Outputs: []string{}, Results: results, End: out.End, Planned: program.End,
-		Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, warnings),
+		Dropped: out.Dropped, Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, warnings),
 	}
 	if r.ShowBalance {
 		s.Balance = newBalance(out.Balanced)
@@ -94,6 +95,7 @@ func (r Run) fileNames(pictures []sim.Picture) []string {
 	if r.Level < record.Summary {
 		return names
 	}
+	names = append(names, asrun.Names(cmp.Or(r.Path, r.Dir))...)
 	if r.Scenario.Record.Report {
 		for _, p := range pictures {
 			names = append(names, p.Name+".svg")

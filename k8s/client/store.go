@@ -16,6 +16,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -25,7 +26,8 @@ import (
 
 // isResult accepts only plain names of result files. That leaves out a sweep's ledger, locks and unfinished files.
 func isResult(name string) bool {
-	return regexp.MustCompile(`^[\w-][\w.-]{0,199}$`).MatchString(name) && saved.IsResult(name) && filepath.IsLocal(name)
+	return regexp.MustCompile(`^[\w-][\w.-]{0,199}$`).MatchString(name) && filepath.IsLocal(name) &&
+		(saved.IsResult(name) || asrun.Is(name))
 }
 
 // splitPlace splits a path or URL at its last slash. query is empty or starts with "?".
@@ -130,7 +132,7 @@ func unpackResults(r io.Reader, dir string) (names []string, err error) {
 
 // replaceResults moves the files from one directory into an output directory in order, in place of an earlier run's.
 func replaceResults(names []string, from, dir string) error {
-	if err := saved.RemoveResults(dir); err != nil {
+	if err := cmp.Or(saved.RemoveResults(dir), asrun.Remove(dir)); err != nil {
 		return err
 	}
 	// A sweep's summary does not list itself, and must not stand beside the new files.

@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -72,6 +73,21 @@ func TestFetch(t *testing.T) {
 	data, _ := os.ReadFile(filepath.Join(dir, "trips.csv"))
 	if got.Digest != "abc" || !slices.Equal(got.Outputs, []string{filepath.Join(dir, "trips.csv"), filepath.Join(dir, summary.File)}) || string(data) != large {
 		t.Errorf("summary %s; %d bytes", text, len(data))
+	}
+}
+
+func TestFetchBringsTheScenarioAsItRan(t *testing.T) {
+	s, j, dir := finished(t)
+	writeFiles(t, dir, map[string]string{asrun.Scenario: string(asrun.Seal([]byte("earlier\n")))})
+	writeFiles(t, filepath.Join(s.store, "town", "results"), map[string]string{
+		summary.File: `{"digest": "abc"}`, asrun.Scenario: "fetched", "other.yaml": "",
+	})
+	if _, err := s.Fetch(t.Context(), j, dir); err != nil {
+		t.Fatal(err)
+	}
+	wantFiles(t, dir, ".lock", asrun.Scenario, "notes.txt", summary.File)
+	if data, _ := os.ReadFile(filepath.Join(dir, asrun.Scenario)); string(data) != "fetched" {
+		t.Errorf("the scenario is %q", data)
 	}
 }
 

@@ -27,7 +27,7 @@ type Report struct {
 	Facts []Fact
 	// Results are the model's own; anything that encoding/json can write.
 	Results any
-	// Warnings are shown below the results.
+	// Warnings are shown at the top.
 	Warnings []string
 	// Files are the names of the recorded tables, to which the page refers for what it leaves out.
 	Files []string

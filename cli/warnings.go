@@ -1,0 +1,47 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/simnode/simnode/summary"
+)
+
+// warnWith returns a function that prints the warnings about a scenario through say.
+func (e *env) warnWith(say func(line string)) func(warnings []string) {
+	return func(warnings []string) {
+		e.warned = warnings
+		for _, w := range warnings {
+			say("warning: " + summary.OneLine(w))
+		}
+	}
+}
+
+// warn prints the warnings about a scenario where no progress is shown.
+func (e *env) warn(warnings []string) {
+	e.warnWith(func(line string) { fmt.Fprintln(e.stderr, line) })(warnings)
+}
+
+// withoutRepeats returns the summary to print. If its reader has seen the warnings about the
+// scenario before the run, one line refers to them.
+func (e *env) withoutRepeats(s *summary.Summary, format string) *summary.Summary {
+	if format == "json" || len(e.warned) == 0 || !e.sharesOutput() {
+		return s
+	}
+	short := *s
+	short.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool {
+		return slices.Contains(e.warned, w)
+	})
+	above := fmt.Sprintf("%d about the scenario, shown above", len(e.warned))
+	short.Warnings = slices.Insert(short.Warnings, 0, above)
+	return &short
+}
+
+// sharesOutput reports whether standard output and standard error go to one terminal, pipe or file.
+func (e *env) sharesOutput() bool {
+	stderr, _ := e.stderr.(*os.File)
+	a, _ := stderr.Stat() // Without a file the result is nil, which is the same as nothing.
+	b, _ := e.stdoutFile.Stat()
+	return os.SameFile(a, b)
+}

@@ -1,0 +1,68 @@
+package server
+
+import (
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/stopwatch"
+)
+
+// stepGap is the longest time between two grants to a paused job that counts as running. A view
+// lets a paused job advance, which a member only sees from its grants.
+const stepGap = 250 * time.Millisecond
+
+// jobClock measures on one member how long a job has run, without its pauses.
+type jobClock struct {
+	stopwatch.Stopwatch
+
+	mu                   sync.Mutex
+	begun, paused, ended bool
+	// granted is the time of the last grant in this pause.
+	granted time.Time
+}
+
+// set changes one of the clock's flags.
+func (c *jobClock) set(flag *bool, to bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if *flag == to {
+		return
+	}
+	*flag, c.granted = to, time.Time{}
+	if c.begun && !c.paused && !c.ended {
+		c.Start()
+	} else {
+		c.Stop()
+	}
+}
+
+func (c *jobClock) begin() { c.set(&c.begun, true) }
+func (c *jobClock) end()   { c.set(&c.ended, true) }
+
+// follow pauses the clock with the job, which may be nil.
+func (c *jobClock) follow(job *control.Job) {
+	if job != nil {
+		c.set(&c.paused, job.Phase == control.Paused)
+	}
+}
+
+// grant notes that the job advances.
+func (c *jobClock) grant() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.paused || c.ended {
+		return
+	}
+	if gap := time.Since(c.granted); gap <= stepGap {
+		c.Add(gap)
+	}
+	c.granted = time.Now()
+}
+
+// followPhase pauses the clock of the current job when that is paused.
+func (e *executor) followPhase(state *control.State) {
+	if s := e.shown.Load(); s != nil {
+		s.clock.follow(state.Job(s.job.ID))
+	}
+}

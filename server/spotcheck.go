@@ -1,0 +1,119 @@
+package server
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/spotcheck"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/usage"
+)
+
+// mostSampled is the largest number of entities for which one of several nodes takes a sample. A
+// sample runs the whole scenario, and a node may have memory only for its share.
+const mostSampled = 500_000
+
+// sampleOn is Plan.SpotCheck on one of so many nodes, and returns the sample to store.
+func sampleOn(ctx context.Context, nodes int, p *session.Plan, was *spotcheck.Sample) (s *spotcheck.Sample, note string, err error) {
+	if nodes > 1 && len(p.Program.EntityKind) > mostSampled && (was == nil || was.At == 0) {
+		if was != nil && !was.IsOwn() {
+			note, err = was.Compare(nil, false)
+		}
+		return spotcheck.Empty(), note, err
+	}
+	note, err = p.SpotCheck(ctx, was, false)
+	return p.Sample(), note, err
+}
+
+// spotCheck compares this program with the one that wrote the checkpoint that a task starts from,
+// and returns the sample to store. A node with another program is unable to work for the job.
+func (e *executor) spotCheck(s *task) (*spotcheck.Sample, error) {
+	from := e.startingPoint(s)
+	s.clock.Add(from.Wall)
+	if e.parent != nil { // It has made the check, and writes the manifests.
+		return nil, nil
+	}
+	sample, note, err := sampleOn(s.ctx, len(s.job.Members), s.plan, from.Sample)
+	if usage.Is(err) {
+		return nil, &control.Unable{Err: fmt.Errorf("%w: restart the node with that program", err)}
+	}
+	if note != "" {
+		e.log.Warn(note, "job", s.job.ID)
+	}
+	return sample, err
+}
+
+// startingPoint returns what this node can learn about the checkpoint that a task starts from. A
+// node that has just joined knows nothing, unless it reads from the archive.
+func (e *executor) startingPoint(s *task) saved.Point {
+	c := restoring(s.job)
+	if c == nil {
+		return saved.Point{}
+	}
+	if e.parent != nil {
+		return saved.Point{Wall: e.parent.NewestWall()}
+	}
+	// Errors are left to the restore, which reads the same places.
+	var m *checkpoint.Manifest
+	for part, source := range s.job.Restore.Sources {
+		switch {
+		case m != nil || source.Node != e.self:
+		case source.Archive:
+			_ = e.fromArchive(s, c, part, func(ctx context.Context, a *archive.Archive) error {
+				archived, err := a.Checkpoint(ctx, c.Number)
+				if err == nil {
+					m = archived.Manifest
+				}
+				return err
+			})
+		default:
+			if store, err := s.keeper.Open(); err == nil {
+				if m, err = store.Manifest(c.Number); err != nil {
+					m = store.Latest()
+				}
+			}
+		}
+	}
+	return saved.PointOf(m)
+}
+
+// checkOrigin refuses to continue an archived run that this program would compute differently.
+func checkOrigin(ctx context.Context, plan *session.Plan, from *control.Origin, m *checkpoint.Manifest) error {
+	was := saved.PointOf(m).Sample
+	if was == nil || was.At == 0 {
+		return nil
+	}
+	_, err := plan.SpotCheck(ctx, was, false) // The members log the note.
+	if usage.Is(err) {
+		return api.Errorf(api.Conflict, "archived run %s: %v: resume with that program", from.Run, err)
+	}
+	return err
+}
+
+// spotCheck refuses a store whose results or newest checkpoint this program would not give, and
+// keeps a sample for the ending. end is nil unless the run has finished.
+func (r *rank) spotCheck(ctx context.Context, plan *session.Plan, end *ending) (err error) {
+	note := ""
+	if end == nil {
+		var newest *checkpoint.Manifest
+		if _, newest, err = r.store.newest(ctx, nil); err != nil {
+			return &RankError{err}
+		}
+		r.store.sample, note, err = sampleOn(ctx, r.config.JobNodes, plan, saved.PointOf(newest).Sample)
+	} else if end.Sample != nil {
+		note, err = plan.SpotCheck(ctx, end.Sample, true)
+	}
+	if usage.Is(err) {
+		return usage.Errorf("%s: %v: use that program, or another --archive (on Kubernetes, "+
+			"another --name or --path)", r.store, err)
+	}
+	if note != "" {
+		r.log.Warn(note)
+	}
+	return err
+}

@@ -1,0 +1,27 @@
+package session_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/simnode/simnode/models"
+	"github.com/simnode/simnode/session"
+)
+
+func TestWallTimeLeavesOutPauses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx := t.Context()
+		run := session.Start(ctx, session.Options{Models: models.All(), File: "phold", End: "4s",
+			Set: []string{"params.entities=30"}, Pace: "1", Record: "off", Out: t.TempDir()})
+		time.Sleep(time.Second)
+		check(t, run.Pause(ctx))
+		time.Sleep(time.Minute)
+		check(t, run.Continue(ctx))
+		s, err := run.Wait(ctx)
+		check(t, err)
+		if s.Wall < 3 || s.Wall > 5 || s.EventsPerSec < float64(s.Events)/6 {
+			t.Errorf("4 s at pace 1 took %v s, at %v events/s", s.Wall, s.EventsPerSec)
+		}
+	})
+}

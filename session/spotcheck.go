@@ -1,0 +1,94 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/spotcheck"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
+)
+
+// SpotCheck gives a packed plan the sample that Saved stores with its checkpoints. If was is nil,
+// it takes one. If another executable has taken was, it repeats it, and returns a usage error if
+// the two differ, or else a note for the user. finished says that the stored results are wanted.
+//
+// It replaces the plan's Program, so it must be called before that is used.
+func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bool) (note string, err error) {
+	switch {
+	case was != nil && was.IsOwn():
+		p.sample = was
+		return "", nil
+	case was == nil || was.At == 0:
+		p.sample = spotcheck.Take(ctx, p.Program)
+	default:
+		if was.End != p.Program.End { // a resume has changed it
+			spec := p.Spec
+			spec.End = fmt.Sprintf("%d ns", int64(was.End))
+			if err := p.setUpAgain(ctx, spec); err != nil {
+				return "", err
+			}
+		}
+		if p.sample, err = was.Repeat(ctx, p.Program); err != nil {
+			return "", err
+		}
+	}
+	if was != nil {
+		if note, err = was.Compare(p.sample, finished); err != nil {
+			return "", usage.Wrap(&otherProgramError{err})
+		}
+	}
+	return note, p.setUpAgain(ctx, p.Spec)
+}
+
+// Sample returns the sample of SpotCheck, or nil.
+func (p *Plan) Sample() *spotcheck.Sample { return p.sample }
+
+// otherProgramError says how a stored run differs from what this program computes.
+type otherProgramError struct{ error }
+
+// setUpAgain replaces a program that is used up. It frees that first, so that a large one does not
+// take its memory twice.
+func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec) error {
+	const large = 100_000
+	name, bundle, models := p.Name, p.Bundle, []sim.Model{p.Model}
+	entities := len(p.Program.EntityKind)
+	if p.Program = nil; entities > large {
+		runtime.GC()
+	}
+	again, err := interruptibly(ctx, name, func() (*Plan, error) {
+		return Unpack(name, bundle, models, spec)
+	})
+	if err == nil {
+		p.Program = again.Program
+	}
+	return err
+}
+
+// spotCheck is Plan.SpotCheck for the run in the run directory.
+func (w *workspace) spotCheck(ctx context.Context, p *Plan, was *spotcheck.Sample, finished bool) error {
+	note, err := p.SpotCheck(ctx, was, finished)
+	if errors.As(err, new(*otherProgramError)) {
+		return w.dir.Errorf("%v: use that program, or start over with run --fresh", err)
+	}
+	if note != "" {
+		w.Notify(fmt.Sprintf("%s: %s: %s", w.Program, w.Data, note))
+	}
+	return err
+}
+
+// checkFinished refuses the results of a finished run that this program would not give.
+func (w *workspace) checkFinished(ctx context.Context) error {
+	was := w.dir.FinalSample()
+	if was == nil || was.IsOwn() {
+		return nil
+	}
+	p, err := LoadSaved(ctx, w.dir, w.Models)
+	if err != nil {
+		return err
+	}
+	return w.spotCheck(ctx, p, was, true)
+}
