@@ -3,6 +3,7 @@ package scenario
 import (
 	"archive/zip"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -35,10 +36,7 @@ type AsRun struct {
 	text     []byte
 	options  Options
 	verbatim bool
-	// files are the inputs until Write has compressed them into inputs and zip.
-	files  map[string][]byte
-	inputs []asRunInput
-	zip    []byte
+	files    map[string][]byte
 }
 
 // asRunInput describes an input file in the as_run section.
@@ -75,48 +73,47 @@ func BundleAsRun(bundle []byte, o Options) (*AsRun, error) {
 	return a, nil
 }
 
-// compress makes the zip file. Unpacking it by hand writes nothing outside the current directory.
-func (a *AsRun) compress() error {
-	files := a.files
-	if a.files = nil; len(files) == 0 {
-		return nil
+// inputs describes the input files in the order of their names. A copy's name has no directory, so
+// that unpacking the zip file by hand is safe.
+func (a *AsRun) inputs() (list []asRunInput) {
+	for i, name := range slices.Sorted(maps.Keys(a.files)) {
+		data, base := a.files[name], path.Base(strings.ReplaceAll(name, `\`, "/"))
+		entry := fmt.Sprintf("%d-%s", i+1, base)
+		list = append(list, asRunInput{name, entry, int64(len(data)), stored.Hash(data)})
 	}
-	date := time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC) // fixed, so that equal inputs give equal bytes
-	var out bytes.Buffer
-	z := zip.NewWriter(&out)
+	return list
+}
+
+// writeZip writes the copies of the inputs. Equal inputs give equal bytes.
+func (a *AsRun) writeZip(to io.Writer, inputs []asRunInput) error {
+	date := time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+	z := zip.NewWriter(to)
 	z.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
 		return flate.NewWriter(w, flate.BestSpeed)
 	})
-	for i, name := range slices.Sorted(maps.Keys(files)) {
-		data := files[name]
-		base := path.Base(strings.ReplaceAll(name, `\`, "/"))
-		in := asRunInput{name, fmt.Sprintf("%d-%s", i+1, base), int64(len(data)), stored.Hash(data)}
+	for _, in := range inputs {
 		w, err := z.CreateHeader(&zip.FileHeader{Name: in.Copy, Method: zip.Deflate, Modified: date})
 		if err == nil {
-			_, err = w.Write(data)
+			_, err = w.Write(a.files[in.Name])
 		}
 		if err != nil {
 			return err
 		}
-		a.inputs = append(a.inputs, in)
 	}
-	if err := z.SetComment(asrun.InputsComment); err != nil {
-		return err
-	}
-	err := z.Close()
-	a.zip = out.Bytes()
-	return err
+	return errors.Join(z.SetComment(asrun.InputsComment), z.Close())
 }
 
 // Write writes the files to a directory, in place of an earlier run's, and returns their names.
 // It refuses to replace a file that a user has written or edited.
 func (a *AsRun) Write(dir string) (names []string, err error) {
-	if err := a.compress(); err != nil {
-		return nil, err
+	inputs := a.inputs()
+	var writeZip func(io.Writer) error
+	if len(inputs) > 0 {
+		writeZip = func(to io.Writer) error { return a.writeZip(to, inputs) }
 	}
-	text, err := a.render()
+	text, err := a.render(inputs)
 	if err == nil {
-		err = asrun.Write(dir, asrun.Seal(text), a.zip)
+		err = asrun.Write(dir, asrun.Seal(text), writeZip)
 	}
 	if err != nil {
 		return nil, err
@@ -159,7 +156,7 @@ func (n *node) remove(keys ...string) {
 }
 
 // render returns as-run.yaml without its checksum.
-func (a *AsRun) render() ([]byte, error) {
+func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 	l, err := a.overridden()
 	if err != nil {
 		return nil, err
@@ -182,10 +179,10 @@ func (a *AsRun) render() ([]byte, error) {
 	if a.verbatim {
 		w.printf("  verbatim: true  # tables are plain CSV, as an earlier release read them\n")
 	}
-	if len(a.inputs) > 0 {
+	if len(inputs) > 0 {
 		w.printf("  inputs:  # read from their copies in %s\n", asrun.Inputs)
 	}
-	for _, in := range a.inputs {
+	for _, in := range inputs {
 		w.printf("    - name: %q\n      copy: %q\n      bytes: %d\n      sha256: %q\n",
 			in.Name, in.Copy, in.Bytes, in.SHA256)
 	}

@@ -84,7 +84,7 @@ func (s asRunSource) open(name string) (io.ReadCloser, *fault) {
 			"from %s.inputs to read that file instead", quote(name), asRunKey)
 		return nil, faultf(help, "its copy in %s cannot be read: %s", asrun.Inputs, reason(err))
 	}
-	return io.NopCloser(bytes.NewReader(data)), nil
+	return memoryFile{bytes.NewReader(data)}, nil
 }
 
 // readCopy reads and verifies an input file in the zip file at path.

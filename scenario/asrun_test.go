@@ -76,15 +76,18 @@ func TestAsRunRefusesAnotherRunsInputs(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, second := mustLoadAsRun(t, filepath.Join(dir, "s.yaml"), o)
-	writeAsRun(t, first)
-	writeAsRun(t, second)
-	first.zip = second.zip
 	path, _ := writeAsRun(t, first)
+	other, _ := writeAsRun(t, second)
+	inputs := filepath.Join(filepath.Dir(path), asrun.Inputs)
+	if err := os.Rename(filepath.Join(filepath.Dir(other), asrun.Inputs), inputs); err != nil {
+		t.Fatal(err)
+	}
 	if _, err := Load(path, o); err == nil || !strings.Contains(err.Error(), "does not have the hash") {
 		t.Errorf("with other inputs: %v", err)
 	}
-	first.zip = nil
-	path, _ = writeAsRun(t, first)
+	if err := os.Remove(inputs); err != nil {
+		t.Fatal(err)
+	}
 	if _, err := Load(path, o); err == nil || !strings.Contains(err.Error(), asrun.Inputs) {
 		t.Errorf("without inputs: %v", err)
 	}

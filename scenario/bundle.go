@@ -173,6 +173,11 @@ func bundleProblem(err error) Problems {
 	return Problems{{File: "bundle", Text: oneLine(err.Error()), Help: "resubmit the scenario with this version of the program"}}
 }
 
+// memoryFile is an open file that is in memory. Its size is known, so reading it needs one buffer.
+type memoryFile struct{ *bytes.Reader }
+
+func (memoryFile) Close() error { return nil }
+
 // unpacked is the source of a scenario in a bundle.
 type unpacked struct {
 	path     string
@@ -196,7 +201,7 @@ func (u *unpacked) open(name string) (io.ReadCloser, *fault) {
 	if !is {
 		return nil, faultf("resubmit the scenario with the same --set", "there is no file %s in the bundle", quote(name))
 	}
-	return io.NopCloser(bytes.NewReader(data)), nil
+	return memoryFile{bytes.NewReader(data)}, nil
 }
 
 // unpack reads an archive whole; the files' data is left out unless keep.

@@ -61,6 +61,9 @@ func unkept(s source) source {
 
 // sizeOf returns the size of a file on disk, and 0 for any other reader.
 func sizeOf(r io.Reader) int64 {
+	if file, ok := r.(memoryFile); ok {
+		return file.Size()
+	}
 	if file, ok := r.(fs.File); ok {
 		if info, err := file.Stat(); err == nil {
 			return info.Size()
@@ -87,7 +90,7 @@ func (k *keeper) open(name string) (io.ReadCloser, *fault) {
 			return nil, f
 		}
 	}
-	return io.NopCloser(bytes.NewReader(data)), nil
+	return memoryFile{bytes.NewReader(data)}, nil
 }
 
 // keep reads a file for the first time.

@@ -180,15 +180,15 @@ func (p *Plan) OpenRecorder(o record.Options, from saved.Recording) (r *record.R
 
 // takeOver removes the results of an earlier run from an output directory, and replaces its scenario.
 func (p *Plan) takeOver(dir string) (err error) {
+	asRun := p.asRun
+	p.asRun = nil // It holds the input files.
 	if err := saved.RemoveResults(dir); err != nil {
 		return err
 	}
 	if p.Level < record.Summary {
-		p.asRun = nil // It holds the input files.
 		p.removeAsRun(dir)
 		return nil
 	}
-	asRun := p.asRun
 	if asRun == nil {
 		options := overrides([]sim.Model{p.Model}, p.Spec)
 		if asRun, err = scenario.BundleAsRun(p.Bundle, options); err != nil {

@@ -97,8 +97,9 @@ func Remove(dir string) error {
 	return nil
 }
 
-// Write replaces the files in dir. scenario is sealed, and inputs may be nil.
-func Write(dir string, scenario, inputs []byte) error {
+// Write replaces the files in dir. scenario is sealed, and inputs, which may be nil, writes the
+// content of Inputs.
+func Write(dir string, scenario []byte, inputs func(io.Writer) error) error {
 	err := Check(dir)
 	if err != nil {
 		return err
@@ -111,17 +112,20 @@ func Write(dir string, scenario, inputs []byte) error {
 	if err != nil {
 		return err
 	}
-	return replace(filepath.Join(dir, Scenario), scenario)
+	return replace(filepath.Join(dir, Scenario), func(w io.Writer) error {
+		_, err := w.Write(scenario)
+		return err
+	})
 }
 
 // replace syncs the file before it renames it: one torn by a crash would be taken for a user's.
-func replace(path string, data []byte) error {
+func replace(path string, write func(io.Writer) error) error {
 	partial := path + ".partial"
 	f, err := os.Create(partial)
 	if err != nil {
 		return err
 	}
-	if _, err = f.Write(data); err == nil {
+	if err = write(f); err == nil {
 		err = f.Sync()
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
