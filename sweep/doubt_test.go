@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/saved"
@@ -26,6 +27,8 @@ import (
 
 type oddParams struct {
 	Text string `default:""`
+	// Twice sets the end a second time, which the engine warns of.
+	Twice bool `default:"false"`
 	// While the file Hang exists, some runs never leave the place Where; with always, no setup ends.
 	Hang  string `default:""`
 	Where string `default:"handler" enum:"setup,handler,results,always"`
@@ -41,7 +44,9 @@ func odd() sim.Model {
 			}
 		}
 		hang("setup")
-		b.SetEnd(sim.Time(sim.Second))
+		if b.SetEnd(sim.Time(sim.Second)); p.Twice {
+			b.SetEnd(sim.Time(u * float64(sim.Hour)))
+		}
 		type state struct{ X float64 }
 		kind := sim.DefineKind[state](b, "thing", "")
 		sim.Add(kind, sim.Vec{}, state{})
@@ -161,6 +166,30 @@ func TestWarningsOfInputAndRunsAreShownOnce(t *testing.T) {
 	for _, name := range []string{summary.File, summary.Page} {
 		if !bytes.Contains(content(t, out, name), []byte(want[0])) {
 			t.Errorf("%s lacks the warning", name)
+		}
+	}
+}
+
+func TestWarningsOfTheEngineReachTheSummary(t *testing.T) {
+	s, out := oddSweep(t, "replications: 3, outputs: [u], vary: {params.twice: [false, true]}"), t.TempDir()
+	for _, how := range []string{"new", "from the ledger"} {
+		result, _ := ran(t, s, Options{Out: out})
+		if w := result.Warnings; len(w) != 1 || !strings.HasSuffix(w[0], "(in 3 of 6 runs, first in replication 0 of point 1)") {
+			t.Errorf("%s: %q", how, w)
+		}
+	}
+}
+
+// fastparquet misreads that encoding for large numbers, such as seeds.
+func TestRunsAreNotDeltaEncoded(t *testing.T) {
+	out := t.TempDir()
+	ran(t, diceSweep(t, "replications: 2"), Options{Out: out})
+	data := content(t, out, runsFile)
+	f, err := parquet.OpenFile(bytes.NewReader(data), int64(len(data)))
+	check(t, err)
+	for _, c := range f.Metadata().RowGroups[0].Columns {
+		if slices.Contains(c.MetaData.Encoding, format.DeltaBinaryPacked) {
+			t.Errorf("column %v has %v", c.MetaData.PathInSchema, c.MetaData.Encoding)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package sweep
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -13,9 +14,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cespare/xxhash/v2"
-
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/version"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -150,18 +150,10 @@ func (e *execution) openLedger(ctx context.Context, sources []*place) (err error
 }
 
 func thisBuild() (string, error) {
-	self, err := os.Executable()
-	if err != nil {
-		return "", err
+	if build := version.Build(); build != "" {
+		return build, nil
 	}
-	f, err := os.Open(self)
-	if err != nil {
-		return "", err
-	}
-	defer f.Close()
-	hash := xxhash.New()
-	_, err = io.Copy(hash, f)
-	return fmt.Sprintf("%016x", hash.Sum64()), err
+	return "", errors.New("a sweep must read its own executable, and cannot: check its permissions")
 }
 
 // verifyBuilds repeats a replication of each other executable in the ledger. A model that was edited without a new version,

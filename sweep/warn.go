@@ -36,7 +36,7 @@ type note struct {
 func newDoubts() doubts {
 	return doubts{
 		constant: map[string]int{}, leftOut: map[string]leftOut{},
-		numbers: regexp.MustCompile(`-?\b\d([.,]?[\wµ])*`),
+		numbers: regexp.MustCompile(`-?\b\d([.,]?[\wµ]|[+-]\d)*`),
 	}
 }
 
