@@ -478,17 +478,6 @@ func waitForSecondHang(t *testing.T, dir string) {
 	})
 }
 
-func waitForFile(t *testing.T, path string) {
-	t.Helper()
-	for range 3000 {
-		if _, err := os.Stat(path); err == nil {
-			return
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	t.Fatalf("%s is not there", path)
-}
-
 // A folder of somebody else is left as it was.
 func TestRefusedFolderIsLeftAlone(t *testing.T) {
 	t.Parallel()

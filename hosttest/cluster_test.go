@@ -382,7 +382,7 @@ func absent(err error) bool {
 	return strings.Contains(err.Error(), "whose state may be stale") || strings.Contains(err.Error(), "cannot reach a node")
 }
 
-// sameFiles compares two folders of results; some files tell wall time, or draw the borders of regions.
+// sameFiles compares two folders of results; some files tell wall time or overrides, or draw the borders of regions.
 func sameFiles(t *testing.T, got, want string, but ...string) {
 	t.Helper()
 	a, b := names(t, got), names(t, want)
@@ -391,7 +391,7 @@ func sameFiles(t *testing.T, got, want string, but ...string) {
 		return
 	}
 	for _, name := range a {
-		if name == "report.html" || name == "summary.json" || strings.HasSuffix(name, ".svg") || slices.Contains(but, name) {
+		if name == "report.html" || name == "summary.json" || name == "as-run.yaml" || strings.HasSuffix(name, ".svg") || slices.Contains(but, name) {
 			continue
 		}
 		x, err := os.ReadFile(filepath.Join(got, name))

@@ -757,7 +757,7 @@ func TestResumeOtherVersion(t *testing.T) {
 	}
 }
 
-// Only a recording that an earlier release began has delta-encoded columns, which fastparquet misreads.
+// Only the recordings of earlier releases have delta-encoded columns, which fastparquet misreads.
 func TestParquetKeepsTheEncodingThatItBeganWith(t *testing.T) {
 	for version, want := range map[byte]bool{stateVersion: true, plainVersion: false} {
 		r, state := resumable(t, Options{Level: Raw, Parquet: true, Dir: t.TempDir()})

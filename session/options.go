@@ -56,7 +56,7 @@ type Options struct {
 	// Notify is told of what a user should know, such as a checkpoint that failed. It is called from any goroutine, and
 	// must not call the Run.
 	Notify func(message string)
-	// Warn, if not nil, gets the warnings about the scenario before the run starts. The summary has them too.
+	// Warn, if not nil, gets the scenario's warnings before the run starts. The summary has them too.
 	Warn func(warnings []string)
 	// Program is the command that messages suggest; the default is "simnode".
 	Program string

@@ -39,8 +39,8 @@ type Stored struct {
 	Progress func(Progress)
 }
 
-// Show adds stored runs to the view. An output directory has no checkpoints, so its scenario is run again first, and must end
-// with the stored digest.
+// Show adds stored runs to the view. An output directory has no checkpoints, so its scenario is
+// run again first, and must end with the stored digest.
 func (v *View) Show(ctx context.Context, s Stored) error {
 	if s.Notify == nil {
 		s.Notify = func(string) {}

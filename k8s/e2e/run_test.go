@@ -44,7 +44,7 @@ func results(t *testing.T, dir string) map[string]string {
 	}
 	if digest := regexp.MustCompile(`"digest": "\w+"`).FindString(files["summary.json"]); digest != "" {
 		for name := range files {
-			if ext := filepath.Ext(name); ext == ".html" || ext == ".svg" {
+			if ext := filepath.Ext(name); ext == ".html" || ext == ".svg" || ext == ".yaml" {
 				files[name] = ""
 			}
 		}
