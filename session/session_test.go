@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"os"
+	"sync/atomic"
 	"testing"
 
 	"go.uber.org/goleak"
@@ -24,7 +25,7 @@ import (
 func TestMain(m *testing.M) {
 	session.Init()
 	if len(os.Args) > 1 && os.Args[1] == "node" {
-		cli.Main(models.All()...)
+		cli.Main(append(models.All(), hoppers(new(atomic.Int64)))...)
 	}
 	goleak.VerifyTestMain(m)
 }

@@ -1,0 +1,79 @@
+package session_test
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
+)
+
+// hoppers are 500 agents that jump 9 m every 5 s from the first minute on, and do not declare it.
+// starts counts the start events that this process handles.
+func hoppers(starts *atomic.Int64) sim.Model {
+	return sim.Define(sim.Model{Name: "hoppers", Summary: "jump on a torus", Version: 1}, func(b *sim.Builder, _ *struct{}) error {
+		b.SetSpace(sim.Space{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true, true}, Bounds: sim.Box{Max: sim.Vec{X: 200, Y: 200}}})
+		b.SetLimits(sim.Limits{Lookahead: 100 * sim.Millisecond, Range: 5, Speed: 2})
+		k, hop := sim.DefineKind[sim.None](b, "agent", ""), sim.DefineEvent[sim.None](b, "hop", sim.Planned)
+		seen := sim.DefineSample(b, "seen", "", "neighbours")
+		sim.OnStart(k, func(c *sim.Context, _ *sim.None) {
+			starts.Add(1)
+			c.Publish(sim.At(c.Position()))
+			hop.Schedule(c, sim.Duration(c.Rand().IntN(5))*sim.Second, sim.None{})
+		})
+		sim.Handle(k, hop, func(c *sim.Context, _ *sim.None, _ sim.None) {
+			if at := c.Position(); c.Now() >= sim.Time(sim.Minute) {
+				east, north := sim.Sincos(c.Rand().Uniform(0, 7))
+				c.Publish(sim.At(sim.Vec{X: at.X + 9*east, Y: at.Y + 9*north}))
+			}
+			seen.Observe(c, float64(len(c.Near(5, sim.AnyKind))))
+			c.Again(5 * sim.Second)
+		})
+		r := b.Stream("places")
+		for range 500 {
+			sim.Add(k, sim.Vec{X: r.Uniform(0, 200), Y: r.Uniform(0, 200)}, sim.None{})
+		}
+		return nil
+	})
+}
+
+func TestLongJumpsGiveOneAnswerInEveryBackend(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "s.yaml")
+	check(t, os.WriteFile(file, []byte("model: hoppers\nend: 2 min\nrecord: {level: raw, report: false}\n"), 0o666))
+	run := func(o session.Options) (result []string, starts int64) {
+		var counted atomic.Int64
+		o.Models, o.File, o.Out = []sim.Model{hoppers(&counted)}, file, t.TempDir()
+		r := session.Start(t.Context(), o)
+		if o.Data != "" { // so that there is a checkpoint to go back to
+			until(t, r, func(p session.Progress) bool { return p.Now > 0 })
+			_, err := r.Save(t.Context())
+			check(t, err)
+			check(t, r.SetPace(t.Context(), 0))
+		}
+		s, err := r.Wait(t.Context())
+		check(t, err)
+		events, err := os.ReadFile(filepath.Join(o.Out, "events.csv"))
+		check(t, err)
+		return []string{s.Digest, strings.Join(s.Warnings, "\n"), string(events)}, counted.Load()
+	}
+	want, _ := run(session.Options{Regions: 1})
+	if !strings.HasSuffix(want[1], "declare Hop: 9") {
+		t.Errorf("warnings: %s", want[1])
+	}
+	for name, c := range map[string]struct {
+		session.Options
+		starts int64
+	}{
+		"from the start":    {session.Options{Regions: 8}, 1000},
+		"from a checkpoint": {session.Options{Regions: 4, Data: t.TempDir(), Pace: "0.001"}, 500},
+		"on nodes":          {session.Options{Nodes: 2}, 0},
+	} {
+		if got, starts := run(c.Options); !slices.Equal(got, want) || starts != c.starts {
+			t.Errorf("%s: %.200q after %d starts, want %.200q after %d", name, got, starts, want, c.starts)
+		}
+	}
+}
