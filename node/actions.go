@@ -218,7 +218,9 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 	slot := r.settle(id, kind, pos)
 	if w.space != nil {
 		r.view.setLead(slot, lead)
-		r.view.spawned = true
+		if w.regions > 1 {
+			r.view.spawned = append(r.view.spawned, slot)
+		}
 	}
 	e := r.ents.at(slot)
 	store := r.kinds[kind].store

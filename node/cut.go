@@ -234,9 +234,7 @@ func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
 	if v.words == 0 {
 		return nil, nil
 	}
-	if w.remapped || v.spawned {
-		leaving, v.spawned = r.stranded(), false
-	}
+	leaving = r.stranded()
 	want := make(regionSet, v.words)
 	for i, m := range v.marks {
 		slot := uint32(i)
@@ -267,14 +265,26 @@ func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
 // stranded returns the entities that have never published and are in another region: the map has
 // changed, or a parent that had left the region spawned them.
 func (r *region) stranded() (leaving []leaver) {
-	for slot := range r.ents.used {
-		if r.view.published(slot) || r.ents.at(slot).flags&flagLive == 0 {
-			continue
+	v := r.view
+	check := func(slot uint32) {
+		if v.published(slot) || r.ents.at(slot).flags&flagLive == 0 {
+			return
 		}
-		if to := r.world.pmap.Region(r.view.places[slot]); to != r.id {
+		if to := r.world.pmap.Region(v.places[slot]); to != r.id {
 			leaving = append(leaving, leaver{slot, to})
 		}
 	}
+	if r.world.remapped {
+		for slot := range r.ents.used {
+			check(slot)
+		}
+	} else {
+		slices.Sort(v.spawned)
+		for _, slot := range slices.Compact(v.spawned) {
+			check(slot)
+		}
+	}
+	v.spawned = v.spawned[:0]
 	return leaving
 }
 

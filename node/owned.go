@@ -26,8 +26,8 @@ type owned struct {
 	adopted sim.Time
 	// leads holds the lead of each entity, up to the last slot that has had one; see checkJump.
 	leads []float32
-	// spawned is set by a spawn and cleared by the next cut.
-	spawned bool
+	// spawned lists the slots that were given to children since the last cut, if there are cuts.
+	spawned []uint32
 }
 
 // own is what is known of an entity that has published.

@@ -73,7 +73,7 @@ func TestLongJumpsGiveOneAnswerInEveryBackend(t *testing.T) {
 		"on nodes":          {session.Options{Nodes: 2}, 0},
 	} {
 		if got, starts := run(c.Options); !slices.Equal(got, want) || starts != c.starts {
-			t.Errorf("%s: %.200q after %d starts, want %.200q after %d", name, got, starts, want, c.starts)
+			t.Errorf("%s: %d starts, want %d; results %.200q, want %.200q", name, starts, c.starts, got, want)
 		}
 	}
 }
