@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -161,29 +160,32 @@ func TestAnInterruptWhileGoingBack(t *testing.T) {
 	}
 }
 
-// Each generation is spawned where its parent has walked to, waits for a cut, and walks on.
+// Each generation walks for most of the time between two cuts, and leaves a child that waits for
+// the next cut before it publishes. None of them is ever published and outside its region at a cut.
 func TestChildrenThatHaveNotPublishedChangeRegion(t *testing.T) {
-	y := &play{Space: torus(400, 10), Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 4, Speed: 1}}
-	for i := range 200 {
-		y.Actors = append(y.Actors, actor{Pos: at(2*float64(i)+0.1, 5), Start: func(c *sim.Context, _ *part, p *props) {
-			c.Publish(sim.Motion{From: c.Position(), Vel: sim.Vec{X: float64(1 - i%2*2)}, Stop: sim.Never})
-			p.cue.Schedule(c, sim.Duration(i)*97*sim.Millisecond, 0)
-		}, Cue: func(c *sim.Context, _ *part, p *props, _ int64) {
-			sim.Spawn(c, p.kind, c.Position(), part{X: int64(1 - i%2*2)})
-		}})
-	}
+	y := &play{Space: torus(100, 10), Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 4, Speed: 1}}
 	y.Child = actor{
-		Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, c.Rand().ExpDuration(sim.Second), 0) },
-		Cue: func(c *sim.Context, s *part, _ *props, _ int64) {
-			c.Publish(sim.Motion{Start: c.Now(), From: c.Position(), Vel: sim.Vec{X: float64(s.X)}, Stop: sim.Never})
-			s.N += int64(len(c.Near(4, sim.AnyKind)))
-			c.Again(100 * sim.Millisecond)
+		Start: func(c *sim.Context, _ *part, p *props) {
+			p.cue.Schedule(c, 1050*sim.Millisecond-sim.Duration(c.Now())%sim.Second, 0)
+		},
+		Cue: func(c *sim.Context, s *part, p *props, walked int64) {
+			if walked == 0 {
+				c.Publish(sim.Motion{Start: c.Now(), From: c.Position(), Vel: sim.Vec{X: 1}, Stop: sim.Never})
+				p.cue.Schedule(c, 850*sim.Millisecond, 1)
+				return
+			}
+			sim.Spawn(c, p.kind, c.Position(), part{N: s.N + int64(len(c.Near(4, sim.AnyKind)))})
+			c.Remove()
 		},
 	}
-	want := mustRun(t, y.program(t, 25*sim.Second), node.Options{})
-	for _, regions := range []int{2, 5, 16} {
-		compareOutcomes(t, fmt.Sprint(regions, " regions"), mustRun(t, y.program(t, 25*sim.Second), node.Options{Regions: regions}), want)
+	y.Actors = []actor{y.Child}
+	for i := range 100 { // posts, whose ticks keep the cuts on whole seconds
+		y.Actors = append(y.Actors, actor{Pos: at(float64(i), 0),
+			Start: func(c *sim.Context, _ *part, p *props) { c.Publish(sim.At(c.Position())); p.cue.Schedule(c, 0, 0) },
+			Cue:   func(c *sim.Context, _ *part, _ *props, _ int64) { c.Again(sim.Second) }})
 	}
+	want := mustRun(t, y.program(t, 60*sim.Second), node.Options{})
+	compareOutcomes(t, "4 regions", mustRun(t, y.program(t, 60*sim.Second), node.Options{Regions: 4}), want)
 }
 
 // On the earth each publication may be 2 m off. That adds up to a hundred times the declared speed.

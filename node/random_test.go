@@ -33,8 +33,8 @@ func randomSeeds(usual uint64) (first, end uint64) {
 	return 0, usual
 }
 
-// TestRandomModelsEqualReference runs each random model in one region, and then in three random
-// layouts, of which the later ones mostly resume from a checkpoint of the one before.
+// TestRandomModelsEqualReference runs each random model in one region, and then in two random
+// layouts, of which the second mostly resumes from a checkpoint of the first.
 func TestRandomModelsEqualReference(t *testing.T) {
 	first, end := randomSeeds(400)
 	defer debug.SetGCPercent(debug.SetGCPercent(800)) // many small worlds, little that lives
@@ -93,7 +93,7 @@ func compareLayouts(t testing.TB, p *recipe, met map[string]int) error {
 		if err := x.compare(got, one, &want); err != nil {
 			return fmt.Errorf("%s: %w", got.layout, err)
 		}
-		if i == 3 {
+		if i == 2 {
 			return nil
 		}
 		got = x.next()

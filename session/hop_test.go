@@ -60,7 +60,7 @@ func TestLongJumpsGiveOneAnswerInEveryBackend(t *testing.T) {
 		check(t, err)
 		return []string{s.Digest, strings.Join(s.Warnings, "\n"), string(events)}, counted.Load()
 	}
-	want, _ := run(session.Options{Regions: 1})
+	want, once := run(session.Options{Regions: 1, Data: t.TempDir(), Pace: "0.001"})
 	if !strings.HasSuffix(want[1], "declare Hop: 9") {
 		t.Errorf("warnings: %s", want[1])
 	}
@@ -69,7 +69,7 @@ func TestLongJumpsGiveOneAnswerInEveryBackend(t *testing.T) {
 		starts int64
 	}{
 		"from the start":    {session.Options{Regions: 8}, 1000},
-		"from a checkpoint": {session.Options{Regions: 4, Data: t.TempDir(), Pace: "0.001"}, 500},
+		"from a checkpoint": {session.Options{Regions: 4, Data: t.TempDir(), Pace: "0.001"}, once},
 		"on nodes":          {session.Options{Nodes: 2}, 0},
 	} {
 		if got, starts := run(c.Options); !slices.Equal(got, want) || starts != c.starts {
