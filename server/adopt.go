@@ -15,12 +15,15 @@ import (
 	"github.com/simnode/simnode/saved"
 )
 
-// The results of a finished job lie on the node that recorded it. When that node is drained, another one adopts them.
+// The results of a finished job are stored on its recorder. When that node is drained, another node
+// adopts them by copying them.
 
-// adoptFor is how long a node copies before it answers; it continues when it is asked again.
+// adoptFor is how long a node copies results before it answers. The next request continues the
+// copy.
 const adoptFor = askFor / 5
 
-// holder returns a node that has the result that the log describes, or its recorder if none is found.
+// holder returns the name of a live node that stores the logged result want, or the result's
+// recorder if it finds none.
 func (b backend) holder(ctx context.Context, job string, want *result) string {
 	for _, name := range append([]string{b.config.Name, want.Recorder}, b.nodes.names()...) {
 		if !b.nodes.there(name) {
@@ -33,15 +36,15 @@ func (b backend) holder(ctx context.Context, job string, want *result) string {
 	return want.Recorder
 }
 
-// is tells a result from that of an attempt that was never logged.
+// is reports whether r is the logged result, and not that of an attempt that was never logged.
 func (r *result) is(logged *result) bool {
 	return r != nil && logged != nil && r.Recorder == logged.Recorder && r.Wall == logged.Wall
 }
 
-// bequeath has another node adopt the results that this one holds.
+// bequeath makes other nodes adopt all job results that this node stores.
 func (n *Node) bequeath(ctx context.Context) error {
 	for _, job := range n.machine.state.Load().Jobs {
-		logged, _ := decodeResult(job) // what cannot be read cannot be served either
+		logged, _ := decodeResult(job) // a result that cannot be decoded cannot be served either
 		if own, _ := n.store.load(job.ID); !own.is(logged) {
 			continue
 		}
@@ -66,7 +69,8 @@ func (n *Node) bequeathJob(ctx context.Context, job string) error {
 	return err
 }
 
-// adopt copies the results of a job from another node for a while, and reports whether they are complete.
+// adopt copies a job's results from another node for about adoptFor, and reports whether the copy
+// is complete.
 func (n *Node) adopt(ctx context.Context, from, job string) (done bool, err error) {
 	n.adopting.Lock()
 	defer n.adopting.Unlock()
@@ -92,13 +96,14 @@ func (n *Node) adopt(ctx context.Context, from, job string) (done bool, err erro
 		return false, err
 	}
 	err = n.store.finish(job, r)
-	if n.drain.started() { // checked last: a drain that starts later passes these results on
+	if n.drain.started() { // check for a drain last: one that starts later passes these results on
 		err = fmt.Errorf("node %s is draining too", n.config.Name)
 	}
 	return err == nil, err
 }
 
-// continueCopy appends what is missing of a file in dir, until it is complete or the time is up.
+// continueCopy appends the missing bytes to the copy of file in dir, until the copy is complete or
+// the deadline until has passed.
 func continueCopy(dir string, file api.File, source *farFile, until time.Time) (err error) {
 	f, err := os.OpenFile(filepath.Join(dir, filepath.Base(file.Name)), os.O_WRONLY|os.O_CREATE, 0o600)
 	if err != nil {

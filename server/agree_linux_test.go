@@ -9,10 +9,10 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// longTests makes tests that take long run.
+// longTests names the environment variable that enables long tests.
 const longTests = "SIMNODE_LONG_TESTS"
 
-// shipped are the scenarios that ship, made small.
+// shipped returns small versions of shipped scenarios.
 func shipped() []shippedScenario {
 	return []shippedScenario{
 		{"airspace", "../scenarios/airspace-us.yaml", control.Spec{End: "3 min", Record: "raw", Set: []string{"params.traffic=0.05"}}},
@@ -27,8 +27,8 @@ type shippedScenario struct {
 	spec       control.Spec
 }
 
-// Digest, results and files of every model are those of one process on any number of nodes, with links that are fast
-// and with ones that hold packets up for 5 ms and lose one in a hundred.
+// Each model's digest, results and files equal those of one process, on any number of nodes. That
+// holds on fast links, and on links with a delay of 5 ms and 1% packet loss.
 func TestShippedModelsAgree(t *testing.T) {
 	t.Parallel() // It waits most of the time.
 	type row struct {

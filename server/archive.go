@@ -11,12 +11,16 @@ import (
 	"github.com/simnode/simnode/archive"
 )
 
-// ArchiveTiming bounds what a node does with its archive; what is 0 has the default.
+// ArchiveTiming holds the timeouts of a node's archive operations. A zero field selects its
+// default.
 type ArchiveTiming struct {
-	// Copy is how long a part of a checkpoint, or what was recorded, may take to be copied or fetched; default 10
-	// minutes. Look is how long a call may that moves little; default 30 s.
+	// Copy is the timeout for copying or fetching a checkpoint part or the recorded files. The
+	// default is 10 minutes.
+	//
+	// Look is the timeout for a call that transfers little data. The default is 30 s.
 	Copy, Look time.Duration
-	// Pause is before the second attempt after one that failed; default 1 s. It doubles up to 30 s.
+	// Pause is the delay before the first retry. It doubles with each retry, up to 30 s. The
+	// default is 1 s.
 	Pause time.Duration
 }
 
@@ -24,10 +28,11 @@ func (t ArchiveTiming) withDefaults() ArchiveTiming {
 	return ArchiveTiming{cmp.Or(t.Copy, 10*time.Minute), cmp.Or(t.Look, 30*time.Second), cmp.Or(t.Pause, time.Second)}
 }
 
-// mostPause is the longest pause between attempts.
+// mostPause is the longest delay between retries of an archive operation.
 const mostPause = 30 * time.Second
 
-// lazyArchive is the archive of a node, which is opened when it is needed: a node starts without it, too.
+// lazyArchive opens a node's archive on first use, so that the node can start while the archive is
+// unreachable.
 type lazyArchive struct {
 	where string
 	times ArchiveTiming
@@ -43,7 +48,7 @@ func newLazyArchive(where string, times ArchiveTiming) *lazyArchive {
 	return &lazyArchive{where: where, times: times.withDefaults()}
 }
 
-// all returns the archive.
+// all returns the whole archive, and opens it if necessary. It fails if v is nil.
 func (v *lazyArchive) all(ctx context.Context) (*archive.Archive, error) {
 	if v == nil {
 		return nil, errors.New("this node has no archive: start it with the same --archive as the other nodes")
@@ -60,7 +65,7 @@ func (v *lazyArchive) all(ctx context.Context) (*archive.Archive, error) {
 	return v.open, nil
 }
 
-// run returns the place of a run in the archive.
+// run returns the subtree of the archive that holds the named run.
 func (v *lazyArchive) run(ctx context.Context, name string) (*archive.Archive, error) {
 	a, err := v.all(ctx)
 	if err != nil {
@@ -83,8 +88,9 @@ func (v *lazyArchive) close() error {
 	return a.Close()
 }
 
-// within calls f, whose context ends after d. If f does not return for that, as on a file system that hangs, it is left
-// to itself, and left is closed when it has returned; otherwise left is nil.
+// within calls f with a context that expires after d. If f does not return soon after that, as on a
+// hung file system, within abandons the call and returns a channel that is closed when f does
+// return. Otherwise left is nil.
 func within(ctx context.Context, d time.Duration, f func(context.Context) error) (left <-chan struct{}, err error) {
 	ctx, cancel := context.WithTimeout(ctx, d)
 	done, returned := make(chan error, 1), make(chan struct{})
@@ -98,7 +104,7 @@ func within(ctx context.Context, d time.Duration, f func(context.Context) error)
 		return nil, err
 	case <-ctx.Done():
 	}
-	select { // it is about to return, most likely
+	select { // give f a moment to notice that its context is done
 	case err = <-done:
 		return nil, err
 	case <-time.After(time.Second):

@@ -17,12 +17,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// slower takes some seconds, with a checkpoint in each simulated one.
+// slower returns a spec that takes a few seconds, with one checkpoint per simulated second.
 func slower(pause int) control.Spec {
 	return control.Spec{Set: []string{fmt.Sprintf("params.pause=%d", pause)}, Checkpoints: control.Checkpoints{EverySim: sim.Second}}
 }
 
-// undisturbed is what the run of slowly comes to.
+// undisturbed writes the scenario slowly, and returns its path and its outcome in one process.
 func undisturbed(t *testing.T) (path string, want outcome) {
 	t.Helper()
 	path = file(t, slowly)
@@ -33,7 +33,7 @@ func undisturbed(t *testing.T) (path string, want outcome) {
 	return path, want
 }
 
-// await waits until a job is as f wants it.
+// await waits until f accepts a job's status.
 func await(t *testing.T, c *api.Client, job, what string, f func(j *api.JobStatus) bool) api.JobStatus {
 	t.Helper()
 	var last api.JobStatus
@@ -49,13 +49,15 @@ func await(t *testing.T, c *api.Client, job, what string, f func(j *api.JobStatu
 	return last
 }
 
-// archived waits until a checkpoint of a job is in the archive, after so many others.
+// archived waits until a job has an archived checkpoint numbered least or higher, and returns its
+// number.
 func archived(t *testing.T, c *api.Client, job string, least uint64) uint64 {
 	t.Helper()
 	return await(t, c, job, "a checkpoint in the archive", func(j *api.JobStatus) bool { return j.Archived >= least }).Archived
 }
 
-// A job is suspended, another one has its turn, and it goes on with the digest and the files of an undisturbed run.
+// A job is suspended while another runs. It then resumes, and gives the digest and files of an
+// undisturbed run.
 func TestSuspendAndResume(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -91,7 +93,8 @@ func TestSuspendAndResume(t *testing.T) {
 	same(t, fetch(t, c, job), want)
 }
 
-// All nodes are lost with their disks. A new cluster, of more nodes or fewer, goes on from the archive.
+// All nodes are lost with their disks. A new cluster of more or fewer nodes resumes from the
+// archive.
 func TestFault08AllNodesLostWithTheirDisks(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -133,7 +136,7 @@ func TestFault08AllNodesLostWithTheirDisks(t *testing.T) {
 	}
 }
 
-// A member and its partner are lost with their disks: the third goes on with what is in the archive.
+// A member and its partner are lost with their disks. The third member resumes from the archive.
 func TestFault06MemberAndPartnerLostAndTheArchiveUsed(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -150,7 +153,7 @@ func TestFault06MemberAndPartnerLostAndTheArchiveUsed(t *testing.T) {
 	spec.Checkpoints.KeepLast = 32
 	job := submit(t, c, path, spec)
 	archived(t, c, job, 2)
-	for _, n := range nodes[:2] { // the one that records is among them
+	for _, n := range nodes[:2] { // these include the recorder
 		if err := n.Close(); err != nil {
 			t.Error(err)
 		}
@@ -165,7 +168,7 @@ func TestFault06MemberAndPartnerLostAndTheArchiveUsed(t *testing.T) {
 	same(t, fetch(t, c, job), want)
 }
 
-// An archive that cannot be used holds nothing up; it is told, and used when it can be.
+// An unusable archive does not delay the run. It is reported, and used once it works.
 func TestArchiveThatCannotBeUsed(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -231,8 +234,8 @@ func removeFile(t *testing.T, path string) {
 	}
 }
 
-// A job that began from an archive loses a member before it has taken a checkpoint of its own: it begins from the archive
-// again.
+// A job that resumed from the archive loses a member before its first own checkpoint. It resumes
+// from the archive again.
 func TestFault07LostAfterABeginFromAnArchive(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -272,7 +275,7 @@ func TestFault07LostAfterABeginFromAnArchive(t *testing.T) {
 	same(t, fetch(t, c, job), want)
 }
 
-// What is damaged in an archive is refused by name, and an older checkpoint that is intact is used where there is one.
+// A damaged checkpoint in the archive is refused by number, and an older, intact one can be used.
 func TestFault26DamagedArchive(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -296,7 +299,7 @@ func TestFault26DamagedArchive(t *testing.T) {
 	run := runs[0]
 	newest, before := run.Checkpoints[len(run.Checkpoints)-1], run.Checkpoints[len(run.Checkpoints)-2]
 	flip(t, filepath.Join(where, run.Name, fmt.Sprintf("parts/%019d-00000", newest.Number)))
-	// It is found when the part is read.
+	// The damage is found when the part is read.
 	job, err = c.Submit(t.Context(), api.Submission{From: run.Name})
 	if err != nil {
 		t.Fatal(err)
@@ -338,7 +341,7 @@ func flip(t *testing.T, path string) {
 	}
 }
 
-// The recorded files of the node that records are damaged while it is down: its partner's are used.
+// The recorder's files are damaged while the job is suspended, so its partner's copies are used.
 func TestFault26DamagedRecording(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -375,7 +378,7 @@ func TestFault26DamagedRecording(t *testing.T) {
 	same(t, fetch(t, c, job), want)
 }
 
-// A node that cannot set a job up says so.
+// A job fails with the reason if its node cannot set it up.
 func TestSetupThatFails(t *testing.T) {
 	t.Parallel()
 	n := testNode(t, "a", nil)
@@ -389,7 +392,7 @@ func TestSetupThatFails(t *testing.T) {
 	}
 }
 
-// An archive that takes connections and never answers holds nothing up, be it that it hangs from the beginning or later.
+// An archive that accepts connections but never responds delays neither the run nor a shutdown.
 func TestArchiveThatHangs(t *testing.T) {
 	path, want := undisturbed(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "x")

@@ -14,21 +14,23 @@ import (
 	"github.com/simnode/simnode/saved/replica"
 )
 
-// Times of copying to the archive.
 const (
-	// Pauses between looks at what the others have copied.
+	// firstLook is the initial interval at which the recorder polls the other members for the parts
+	// that they have archived.
 	firstLook = 50 * time.Millisecond
-	mostLook  = time.Second
-	// mostPut is how many copied increments are remembered.
+	// mostLook is the limit up to which that interval doubles.
+	mostLook = time.Second
+	// mostPut is the number of archived increments that an archiver remembers.
 	mostPut = 256
 )
 
-// archiver copies the checkpoints of a job, as this member has them in one epoch, to the archive: in the background, so
-// that neither the run nor a commit waits for it. Each member copies its own part. The one that records copies the
-// recorded files too, makes the checkpoint complete there when the others say that they have copied theirs, and
-// has the log note it. What goes wrong is told once, and tried again.
+// archiver copies a job's checkpoints of one epoch from this member to the archive. It works in the
+// background, so that neither the run nor a commit waits for it. Each member copies its own part.
+// Once the others report theirs as copied, the recorder copies the recorded files, completes the
+// checkpoint in the archive and notes that in the Raft log. A failure is logged once, and the copy
+// is retried.
 //
-// It outlives its task: the last checkpoint of a job that is suspended is copied as well.
+// An archiver outlives its task, so that the last checkpoint of a suspended job is copied too.
 type archiver struct {
 	e      *executor
 	keeper *replica.Store
@@ -42,16 +44,19 @@ type archiver struct {
 	done   chan struct{}
 
 	mu sync.Mutex
-	// newest committed checkpoint of the epoch, wall how long the run had taken then.
+	// newest is the number of the epoch's newest committed checkpoint.
 	newest uint64
-	wall   time.Duration
-	// put are the checkpoints whose own part is in the archive, with all that it needs.
+	// wall is the run's wall time at that checkpoint.
+	wall time.Duration
+	// put is the set of checkpoints for which this member's part is in the archive, with all
+	// increments that it needs.
 	put map[uint64]bool
-	// noted is the newest one that is complete there.
-	noted   uint64
+	// noted is the number of the newest checkpoint that is complete in the archive.
+	noted uint64
+	// trouble is the error of the last attempt, or empty if it succeeded.
 	trouble string
 
-	// Of the goroutine alone.
+	// copier is not guarded by mu. Only run and the calls that it makes use it.
 	copier *saved.Copier
 }
 
@@ -64,7 +69,7 @@ func newArchiver(e *executor, s *task) *archiver {
 	return a
 }
 
-// committed tells of a checkpoint that was committed.
+// committed notifies the archiver that checkpoint n was committed.
 func (a *archiver) committed(n uint64, wall time.Duration) {
 	a.mu.Lock()
 	a.newest, a.wall = max(a.newest, n), wall
@@ -75,14 +80,14 @@ func (a *archiver) committed(n uint64, wall time.Duration) {
 	}
 }
 
-// has lists the checkpoints whose part is in the archive, and what is wrong.
+// has returns the checkpoints for which this member's part is archived, and the current error.
 func (a *archiver) has() (list []uint64, trouble string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return slices.Sorted(maps.Keys(a.put)), a.trouble
 }
 
-// status is the newest checkpoint that is complete in the archive, and what is wrong.
+// status returns the newest checkpoint that is complete in the archive, and the current error.
 func (a *archiver) status() (noted uint64, trouble string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -91,7 +96,7 @@ func (a *archiver) status() (noted uint64, trouble string) {
 
 func (a *archiver) records() bool { return a.me == a.job.Recorder }
 
-// run is the goroutine; it ends with stop.
+// run copies checkpoints until stop is called.
 func (a *archiver) run() {
 	defer close(a.done)
 	times := a.e.archive.times
@@ -114,7 +119,7 @@ func (a *archiver) run() {
 		}
 		if left != nil {
 			a.note(err)
-			select { // more calls would hang as well
+			select { // wait for the hung call, since further calls would hang too
 			case <-left:
 			case <-a.ctx.Done():
 			}
@@ -132,7 +137,7 @@ func (a *archiver) run() {
 	}
 }
 
-// sleep waits for news, or for d if it is not 0.
+// sleep waits for a commit or for stop, but no longer than d unless d is 0.
 func (a *archiver) sleep(d time.Duration) {
 	var over <-chan time.Time
 	if d > 0 {
@@ -147,7 +152,7 @@ func (a *archiver) sleep(d time.Duration) {
 	}
 }
 
-// note tells of what goes wrong, and when it is well again.
+// note records the outcome of an attempt, and logs it if it differs from the previous one.
 func (a *archiver) note(err error) {
 	if a.ctx.Err() != nil {
 		return
@@ -169,7 +174,7 @@ func (a *archiver) note(err error) {
 	}
 }
 
-// begin makes the job's place in the archive.
+// begin creates the job's run in the archive, unless it has done so already.
 func (a *archiver) begin(ctx context.Context) error {
 	to, err := a.e.archive.run(ctx, a.e.runName(a.job.ID))
 	if err == nil && a.copier == nil {
@@ -178,7 +183,8 @@ func (a *archiver) begin(ctx context.Context) error {
 	return err
 }
 
-// copyPart copies what a checkpoint needs of the own part and is not there yet.
+// copyPart copies the increments of this member's part that checkpoint n needs and the archive
+// lacks.
 func (a *archiver) copyPart(ctx context.Context, n uint64) error {
 	store, err := a.keeper.Open()
 	if err != nil {
@@ -200,11 +206,11 @@ func (a *archiver) hasPut(n uint64) {
 	}
 }
 
-// errSuperseded ends the wait for the others' parts of a checkpoint after which another one was committed.
+// errSuperseded ends the wait for the other members' parts when a newer checkpoint is committed.
 var errSuperseded = errors.New("another checkpoint was committed")
 
-// complete makes the newest checkpoint complete of which every member has copied its part. It waits until that is the
-// newest of all, or there is a newer one.
+// complete seals the newest checkpoint whose parts all members have archived. It polls until the
+// newest committed checkpoint is sealed, or returns errSuperseded at the next commit.
 func (a *archiver) complete(ctx context.Context) error {
 	for pause := firstLook; ; pause = min(2*pause, mostLook) {
 		a.mu.Lock()
@@ -235,8 +241,8 @@ func (a *archiver) complete(ctx context.Context) error {
 	}
 }
 
-// common returns the newest checkpoint of the epoch that all members have copied their parts of, and what one of them
-// says that keeps it from copying.
+// common returns the epoch's newest checkpoint whose parts all members have archived, and the
+// archive error of another member, if one reports any.
 func (a *archiver) common(ctx context.Context) (newest *control.Checkpoint, trouble string) {
 	have, _ := a.has()
 	for i, name := range a.job.Members {
@@ -245,7 +251,7 @@ func (a *archiver) common(ctx context.Context) (newest *control.Checkpoint, trou
 		}
 		answer, err := a.e.ask(ctx, name, question{Ask: askArchived, Job: a.job.ID, Epoch: a.job.Epoch})
 		if err != nil {
-			return nil, "" // it may be lost, or busy
+			return nil, "" // the member may be lost or busy
 		}
 		if answer.Trouble != "" {
 			trouble = fmt.Sprintf("node %s: %s", name, answer.Trouble)
@@ -264,7 +270,7 @@ func (a *archiver) common(ctx context.Context) (newest *control.Checkpoint, trou
 	return newest, trouble
 }
 
-// seal completes a checkpoint in the archive.
+// seal commits a checkpoint in the archive, notes that in the Raft log and prunes the archive.
 func (a *archiver) seal(ctx context.Context, c *control.Checkpoint) error {
 	store, err := a.keeper.Open()
 	if err != nil {
@@ -290,10 +296,11 @@ func (a *archiver) seal(ctx context.Context, c *control.Checkpoint) error {
 	return a.copier.Prune(ctx)
 }
 
-// stop ends the copying; what is under way is given up.
+// stop ends the archiver and cancels any copy in progress.
 func (a *archiver) stop() { a.cancel() }
 
-// archives returns what copies the checkpoints of a task, nil if the node has no archive.
+// archives returns the archiver of a task's epoch, and starts one if necessary. It returns nil if
+// the node has no archive or the job is not saved.
 func (e *executor) archives(s *task) *archiver {
 	if e.archive == nil || s.job.Unsaved() {
 		return nil
@@ -310,14 +317,14 @@ func (e *executor) archives(s *task) *archiver {
 	return a
 }
 
-// stopArchiver ends the copying to the archive.
 func (e *executor) stopArchiver() {
 	if a := e.archiver.Swap(nil); a != nil {
 		a.stop()
 	}
 }
 
-// archived tells which parts of a job's checkpoints this node has copied to the archive, and what is wrong with it.
+// archived returns the checkpoints of a job for which this node has archived its part, and its
+// current archive error. Epoch 0 matches any epoch.
 func (e *executor) archived(job string, epoch uint64) (numbers []uint64, trouble string) {
 	if s := e.shown.Load(); s != nil && s.job.ID == job && (epoch == 0 || s.job.Epoch == epoch) {
 		if p := s.trouble.Load(); p != nil && *p != "" {

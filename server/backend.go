@@ -19,12 +19,12 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// backend answers the API.
+// backend implements api.Backend for a node.
 type backend struct{ *Node }
 
 var _ api.Backend = backend{}
 
-// watchEvery is between looks at how far a watched job is.
+// watchEvery is the interval at which the progress of a watched job is polled.
 const watchEvery = 200 * time.Millisecond
 
 // Submit implements api.Backend.
@@ -70,7 +70,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	return id, err
 }
 
-// enqueue puts a job and its bundle into the log, and returns the job's ID.
+// enqueue appends a job and its bundle to the Raft log, and returns the job's ID.
 func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte) (string, error) {
 	job.Bundle = stored.Hash(bundle)
 	if b.bundle(job.Bundle) == nil {
@@ -84,7 +84,7 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte
 		if err == nil || !control.BundleMissing(err.Error()) {
 			break
 		}
-		// It went with the last job that needed it, between the look or the upload and the order.
+		// The bundle was dropped with the last job that used it, after the check or upload above.
 		if err := b.upload(ctx, job.Bundle, bundle); err != nil {
 			return "", err
 		}
@@ -93,8 +93,8 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte
 	return answer.Job, err
 }
 
-// try sets a submission up as members will, and returns in how many regions it can run and its pace. more checks what
-// else must be.
+// try sets up a submission as its members will, and returns its maximum number of regions and its
+// pace. It calls more for additional checks of the plan.
 func (b backend) try(ctx context.Context, s api.Submission, more func(*session.Plan) error) (most int, pace float64, err error) {
 	done := make(chan error, 1)
 	go func() {
@@ -129,7 +129,7 @@ func (b backend) try(ctx context.Context, s api.Submission, more func(*session.P
 	return most, pace, err
 }
 
-// upload puts a bundle into the log; pieces that are there already change nothing.
+// upload appends a bundle to the Raft log in pieces. Repeating a piece has no effect.
 func (b backend) upload(ctx context.Context, hash string, data []byte) error {
 	for at := 0; at < len(data); at += control.MaxPiece {
 		part := data[at:min(at+control.MaxPiece, len(data))]
@@ -140,8 +140,8 @@ func (b backend) upload(ctx context.Context, hash string, data []byte) error {
 	return nil
 }
 
-// order appends a command to the log and waits for the answer, and until this node has applied it too: who
-// is answered finds what was asked for.
+// order appends a command to the Raft log and returns its answer. It waits until this node has
+// applied the command too, so that the client's next read sees the change.
 func (b backend) order(ctx context.Context, cmd control.Command) (control.Answered, error) {
 	cmd.Key, cmd.At = rand.Text(), time.Now().UnixMilli()
 	ctx, cancel := context.WithTimeout(ctx, b.config.OrderFor)
@@ -156,7 +156,7 @@ func (b backend) order(ctx context.Context, cmd control.Command) (control.Answer
 	return answer, b.applied(ctx, cmd.Key)
 }
 
-// applied waits until this node has applied the command with a key.
+// applied waits until this node has applied the command with the given key.
 func (b backend) applied(ctx context.Context, key string) error {
 	for {
 		state, news := b.machine.watch()
@@ -173,7 +173,7 @@ func (b backend) applied(ctx context.Context, key string) error {
 	}
 }
 
-// apply appends a command that has its key.
+// apply appends a command to the Raft log and returns its answer. The caller sets cmd.Key.
 func (n *Node) apply(ctx context.Context, cmd control.Command) (answer control.Answered, err error) {
 	data, err := control.MarshalCommand(cmd)
 	if err != nil {
@@ -203,7 +203,7 @@ func (b backend) Jobs() []*control.Job {
 	return list
 }
 
-// job returns a job as people see it, or nil.
+// job returns a job as it is shown to users, or nil if there is no such job.
 func (b backend) job(id string) *control.Job {
 	job := b.machine.state.Load().Job(id)
 	if job == nil {
@@ -212,8 +212,8 @@ func (b backend) job(id string) *control.Job {
 	return shown(job)
 }
 
-// shown is a job as people see it: one whose model could not make its results has failed, though it ran to
-// its end; one that a user stopped says so.
+// shown returns a job as it is shown to users. A job whose model could not compute its results is
+// shown as failed, although it ran to its end. A job that a user stopped gets that as its reason.
 func shown(job *control.Job) *control.Job {
 	r, err := decodeResult(job)
 	if err != nil || r == nil {
@@ -229,7 +229,7 @@ func shown(job *control.Job) *control.Job {
 	return &seen
 }
 
-// far tells how far a job is.
+// far returns the progress of a job.
 func (b backend) far(ctx context.Context, job *control.Job) api.Progress {
 	p := api.Progress{Phase: job.Phase, Reason: job.Reason}
 	if job.Phase.Ended() {
@@ -265,7 +265,7 @@ func (b backend) far(ctx context.Context, job *control.Job) api.Progress {
 	return p
 }
 
-// waits says what a job waits for that has no members.
+// waits describes what a job without members is waiting for.
 func (b backend) waits(job *control.Job) string {
 	if first := b.machine.state.Load().Current(); first != nil && first.ID != job.ID {
 		return "queued behind " + first.ID
@@ -280,7 +280,7 @@ func (b backend) waits(job *control.Job) string {
 	return fmt.Sprintf("waiting for %d worker nodes, %d available", need, b.nodes.working())
 }
 
-// decodeResult returns what the log holds of a job's result; nil if there is none.
+// decodeResult returns a job's result as the Raft log holds it, or nil if there is none.
 func decodeResult(job *control.Job) (*result, error) {
 	if len(job.Result) == 0 {
 		return nil, nil
@@ -334,7 +334,8 @@ func (b backend) watch(ctx context.Context, id string, out chan<- api.Progress) 
 	}
 }
 
-// changed waits until it is time to look at a job again, or its phase is another; false if nobody looks.
+// changed waits for the next tick or for a change of the job's phase. It returns false if the watch
+// is cancelled or the node shuts down.
 func (b backend) changed(ctx context.Context, job *control.Job, news <-chan struct{}, tick <-chan time.Time) bool {
 	for {
 		select {
@@ -433,7 +434,8 @@ func (b backend) passLines(ctx context.Context, lines []api.LogLine, out chan<- 
 	return true
 }
 
-// otherLogs asks another node for lines until there are no more or, if they are followed, again and again.
+// otherLogs streams the log lines of another node, starting with those in a. It returns after the
+// last line, or keeps polling if q.Follow is set.
 func (b backend) otherLogs(ctx context.Context, q api.LogQuery, a *answer, out chan<- api.LogLine) {
 	for {
 		if !b.passLines(ctx, a.Lines, out) || len(a.Lines) == 0 && !q.Follow {
@@ -470,7 +472,7 @@ func (b backend) Ready() error {
 	return nil
 }
 
-// serve answers a question of another node.
+// serve answers a request from another node.
 func (n *Node) serve(ctx context.Context, q *question) (*answer, error) {
 	switch q.Ask {
 	case askProgress:
@@ -521,14 +523,15 @@ func (n *Node) serve(ctx context.Context, q *question) (*answer, error) {
 	return nil, api.Errorf(api.Invalid, "node %s does not support request %q: it may be running another version", n.config.Name, q.Ask)
 }
 
-// far keeps what was learned lately of how far jobs are.
+// far obtains the progress of jobs from the coordinator, and caches it.
 type far struct {
 	*Node
 	cache cache
 	last  lastKnown
 }
 
-// progress returns how far a job is that has not ended; nil and why where nobody knows.
+// progress returns the progress of a job that has not ended. If that is unknown, p is nil and why
+// may give the reason.
 func (f *far) progress(ctx context.Context, job string) (p *progress, why string) {
 	leader, _ := f.cluster.Leader()
 	switch leader {
@@ -547,11 +550,11 @@ func (f *far) progress(ctx context.Context, job string) (p *progress, why string
 		}
 		return a.Progress
 	})
-	known := *p // The cache keeps its own.
+	known := *p // copy, so that the caller cannot modify the cached value
 	return &known, ""
 }
 
-// planned is the end of a program, 0 if it has none.
+// planned returns the end time of a program, or 0 if it has none.
 func planned(p *sim.Program) sim.Time {
 	if p.End == sim.Never {
 		return 0

@@ -40,7 +40,7 @@ func (b backend) Archives(ctx context.Context) (where string, runs []api.Archive
 	return where, runs, nil
 }
 
-// archivedRun tells of a run.
+// archivedRun describes a run in the archive. Any error goes into the Problem field.
 func archivedRun(ctx context.Context, all *archive.Archive, name string) api.ArchivedRun {
 	out := api.ArchivedRun{Name: name}
 	err := func() error {
@@ -86,13 +86,14 @@ func (b backend) ArchiveTrouble(ctx context.Context, id string) string {
 	defer cancel()
 	a, err := b.peers.ask(ctx, recorder, question{Ask: askArchived, Job: id})
 	if err != nil {
-		return "" // that it is not heard is told elsewhere
+		return "" // an unresponsive node is reported elsewhere
 	}
 	return a.Trouble
 }
 
-// origin finds the archived checkpoint that a submission goes on with and fills in what it takes from the run: the
-// scenario, and all choices that can change a result. hash is that of the scenario with these choices.
+// origin finds the archived checkpoint that a submission resumes from. It fills in s with the
+// archived run's scenario and all choices that can change a result. The returned hash is that of
+// the scenario with those choices.
 func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.Origin, m *checkpoint.Manifest, hash string, err error) {
 	name, number, bad := api.ParseFrom(s.From)
 	if bad != nil {
@@ -151,7 +152,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	return from, c.Manifest, settings.Hash, nil
 }
 
-// pickCheckpoint returns a checkpoint of a run, the newest for number 0.
+// pickCheckpoint returns the given checkpoint of a run, or the newest if number is 0.
 func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number uint64) (*archive.Checkpoint, error) {
 	if number > 0 {
 		c, err := a.Checkpoint(ctx, number)
@@ -174,8 +175,8 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 	}
 }
 
-// fits reports whether a scenario is that of an archived run and goes on after its checkpoint; hash is what the scenario
-// had when it was archived.
+// fits returns an error unless sc has the hash of the archived run and ends after the checkpoint
+// that it resumes from.
 func fits(sc *scenario.Scenario, from *control.Origin, hash string) error {
 	switch {
 	case from == nil:

@@ -35,7 +35,7 @@ func (b backend) Results(ctx context.Context, id string) (api.Results, error) {
 	return api.Results{Summary: []byte(r.Summary), Files: r.Files}, nil
 }
 
-// resultAt returns the result that a node keeps of a job.
+// resultAt returns the result of a job that is stored on the given node.
 func (b backend) resultAt(ctx context.Context, node, id string) (*result, error) {
 	if node == b.config.Name {
 		r, err := b.store.load(id)
@@ -76,7 +76,7 @@ func (b backend) OpenFile(ctx context.Context, id, name string) (io.ReadCloser, 
 	return nil, api.Errorf(api.NotFound, "%s has no file %q", id, name)
 }
 
-// farFile reads a file of another node, a piece at a time.
+// farFile reads a result file from another node, one piece at a time.
 type farFile struct {
 	ctx             context.Context
 	peers           *peers

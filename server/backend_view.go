@@ -10,10 +10,11 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// maxViewCall bounds the query and body of a call in bytes, so that it fits into a question however it is escaped.
+// maxViewCall is the size limit of a view call in bytes. It ensures that the call fits into
+// maxQuestion however it is escaped.
 const maxViewCall = 8 << 10
 
-// View implements api.Backend. The leader has the viewers, and other nodes forward to it.
+// View implements api.Backend. Viewers live on the leader, so other nodes forward the call.
 func (b backend) View(ctx context.Context, job string, call view.Call) ([]byte, error) {
 	if size := len(job) + len(call.Name) + len(call.Query) + len(call.Body); size > maxViewCall {
 		return nil, api.Errorf(api.Invalid, "a call of %d bytes: the limit is %d", size, maxViewCall)
@@ -25,10 +26,11 @@ func (b backend) View(ctx context.Context, job string, call view.Call) ([]byte, 
 	return a.Data, nil
 }
 
-// errNoViewer answers a call whose viewer has been closed, or that has reached a node that does not lead.
+// errNoViewer is returned for a call whose viewer was closed, or that reached a node other than the
+// leader.
 var errNoViewer = api.Errorf(api.Unavailable, "the view is not available while the coordinator changes; try again in a moment")
 
-// askLeader asks once, and waits for as long as the same node leads.
+// askLeader sends a request to the leader, without retries. It gives up if the leader changes.
 func (n *Node) askLeader(ctx context.Context, q question) (*answer, error) {
 	leader, _ := n.cluster.Leader()
 	if leader == "" {
@@ -50,7 +52,7 @@ func (n *Node) askLeader(ctx context.Context, q question) (*answer, error) {
 	return a, err
 }
 
-// askNode asks any node, this one included.
+// askNode sends a request to any node, including this one.
 func (n *Node) askNode(ctx context.Context, name string, q question) (*answer, error) {
 	if name != n.config.Name {
 		return n.peers.ask(ctx, name, q)
@@ -60,7 +62,7 @@ func (n *Node) askNode(ctx context.Context, name string, q question) (*answer, e
 	return n.serve(ctx, &q)
 }
 
-// serveView answers a call on the leader.
+// serveView answers a view call on the leader.
 func (n *Node) serveView(ctx context.Context, job string, call *view.Call) (*answer, error) {
 	if call == nil {
 		return nil, errIncomplete
@@ -87,7 +89,8 @@ func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, b.config.OrderFor)
 	defer cancel()
-	for to == control.Paused { // the viewer's order takes a moment, and the caller expects to find the job paused
+	// The viewer's command takes a moment, and the caller expects to find the job paused.
+	for to == control.Paused {
 		state, news := b.machine.watch()
 		if job := state.Job(id); job == nil || job.Phase != control.Running {
 			break
@@ -101,7 +104,7 @@ func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 	return true
 }
 
-// serveSteer is Steer on the leader.
+// serveSteer is the leader's side of Steer.
 func (n *Node) serveSteer(ctx context.Context, id string, to control.Phase) (*answer, error) {
 	v, job := n.views.find(id), n.machine.state.Load().Job(id)
 	if v == nil || job == nil || !v.Steers() {
@@ -109,7 +112,7 @@ func (n *Node) serveSteer(ctx context.Context, id string, to control.Phase) (*an
 	}
 	if !underWay(job) {
 		if job.Phase == control.Suspended && to == control.Running {
-			v.close() // it would go on showing its replay
+			v.close() // otherwise the viewer would keep showing its replay
 		}
 		return &answer{}, nil
 	}
@@ -126,10 +129,12 @@ func underWay(job *control.Job) bool {
 	return (job.Phase == control.Running || job.Phase == control.Paused) && !job.Away
 }
 
-// standstill is a pace at which no tick passes. A job that is to begin paused has it until it is running and can be paused.
+// standstill is a pace at which simulated time does not advance. A job that is to start paused has
+// this pace until it is running and can be paused.
 const standstill = 1e-30
 
-// pauseAtStart has the viewer hold a job that stands still, and then gives the job its pace.
+// pauseAtStart makes the viewer pause a job that was submitted at standstill, and then sets the
+// job's real pace.
 func (b backend) pauseAtStart(id string, pace float64) {
 	pause, _ := json.Marshal(view.Command{Action: "pause"}) // never fails
 	for given := false; sleep(b.ctx, readyEvery); {

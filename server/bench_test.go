@@ -10,9 +10,9 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// BenchmarkNodes runs PHOLD with lookahead 0.1 and mean 1 on clusters of nodes in one process, which talk
-// over loopback. With 1,024 entities a node has some ten events to run between two grants, so that nearly
-// all time is that of the protocol; with 262,144 it is the other way round. Repeat it with
+// BenchmarkNodes runs PHOLD with lookahead 0.1 and mean 1 on nodes in one process, which
+// communicate over loopback. With 1,024 entities, a node runs about ten events between two grants,
+// so the protocol dominates. With 262,144, the events dominate. Run it with
 //
 //	go test ./server -run XXX -bench Nodes -benchtime 3x
 func BenchmarkNodes(b *testing.B) {

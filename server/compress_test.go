@@ -6,8 +6,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// TestCompressedLinks runs a job on nodes that compress what they send, and on nodes of which none does: the
-// results are the same, and fewer bytes travel.
+// TestCompressedLinks runs a job with and without compression. The results are the same, and
+// compression sends fewer bytes.
 func TestCompressedLinks(t *testing.T) {
 	path := file(t, phold)
 	want, err := local(t, path, control.Spec{})

@@ -28,72 +28,79 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// Config is what a node is made of. Settings.Config makes one that is valid.
+// Config is the configuration of a node. Settings.Config returns a valid one.
 type Config struct {
-	// Name of the node, Cluster that of the cluster.
+	// Name is the name of the node, and Cluster the name of its cluster.
 	Name, Cluster string
-	// Bind is where other nodes reach this one, Advertise what they are told; empty for Bind.
+	// Bind is the listen address for cluster traffic. Advertise is the address that other nodes
+	// use; it defaults to Bind.
 	Bind, Advertise string
-	// API is where people reach it, APIAdvertise what they are told; empty for API.
+	// API is the listen address of the API. APIAdvertise is the address that clients are given; it
+	// defaults to API.
 	API, APIAdvertise string
-	// Health is where the caller should serve Probes; empty for nowhere. Probes may be nil.
+	// Health is the address at which the caller should serve Probes, or empty for none.
 	Health string
+	// Probes answers health checks for the node. It may be nil.
 	Probes *Probes
-	// Join are nodes of the cluster, HOST:PORT or HOST.
+	// Join lists nodes of the cluster to contact, as HOST:PORT or HOST.
 	Join []string
-	// Dir is the folder for log and results.
+	// Dir is the data directory, which holds the Raft log, checkpoints and results.
 	Dir  string
 	Role control.Role
-	// Workers is how many regions are worked on at once.
+	// Workers is the number of regions that the node runs in parallel.
 	Workers int
-	// Capacity is the speed of a worker relative to others; 0 has it measured, and control.NoCapacity takes no regions.
+	// Capacity is the speed of one worker relative to those of other nodes. If it is 0, it is
+	// measured. A node with control.NoCapacity takes no regions.
 	Capacity float64
-	// Expected is how many nodes that may coordinate the cluster begins with; JobNodes how many working
-	// nodes a job waits for unless it says otherwise.
+	// Expected is the number of nodes able to coordinate that the cluster starts with. JobNodes is
+	// the number of worker nodes that a job waits for by default.
 	Expected, JobNodes int
-	// Archive is where checkpoints are copied, as archive.Open takes it; empty for nowhere.
+	// Archive is the location to which checkpoints are copied, as archive.Open takes it, or empty
+	// for none.
 	Archive       string
 	ArchiveTiming ArchiveTiming
-	// Parent is set for a node of a local run. That node stores no checkpoints and results itself: they go to the process
-	// that started it.
+	// Parent is set for a node of a local run. Such a node sends its checkpoints and results to the
+	// process that started it, and stores none itself.
 	Parent *saved.Remote
-	// Grace is how long a node that is told to end waits for a last checkpoint and for others to take its regions; 0 asks
-	// for neither.
+	// Grace is how long Shutdown waits for a final checkpoint and for the handover of the node's
+	// regions. If it is 0, the node requests neither.
 	Grace time.Duration
-	// Certs is nil for clear text.
+	// Certs holds the node's TLS certificates. If it is nil, traffic is not encrypted.
 	Certs *certs.Files
-	// GossipKey encrypts gossip; nil for clear text.
+	// GossipKey encrypts gossip. If it is nil, gossip is not encrypted.
 	GossipKey []byte
-	// Compress says that messages to other nodes are compressed; others need not do the same.
+	// Compress enables compression of messages to other nodes. Nodes may differ in this setting.
 	Compress bool
-	// Tokens of the API; nil for none.
+	// Tokens holds the API tokens. It may be nil.
 	Tokens *api.Tokens
-	// Models that scenarios may name.
+	// Models lists the models that scenarios may name.
 	Models []sim.Model
-	// Log takes the log lines besides those kept for people; nil for none. Level is the least that is
-	// kept.
-	Log   slog.Handler
+	// Log receives the log records, in addition to the buffer that the API serves. It may be nil.
+	Log slog.Handler
+	// Level is the lowest level that is logged.
 	Level slog.Level
-	// Control holds the times of the protocol; the zero value has the defaults.
+	// Control holds the timeouts of the control protocol. The zero value selects the defaults.
 	Control control.Config
-	// Timing of the cluster; the zero value is that of one machine or of a local network, by Bind.
+	// Timing holds the timeouts of membership and consensus. The zero value selects those for one
+	// machine or for a local network, depending on Bind.
 	Timing cluster.Timing
-	// OrderFor is how long a request that changes something waits for a coordinator that takes it; default 30 s.
+	// OrderFor is how long a request that changes state waits for a coordinator to accept it. The
+	// default is 30 s.
 	OrderFor time.Duration
-	// Failed is called when this node can go on no longer, since the disk of its log or of its checkpoints hangs or fails:
-	// see cluster.Config. By default it ends the process.
+	// Failed is called when the node cannot continue because the disk of its Raft log or
+	// checkpoints hangs or fails; see cluster.Config. The default exits the process.
 	Failed func(error)
-	// disk of the checkpoints, and how long it may take no changes until the node is given up; default hungAfter. Tests
-	// set them.
-	disk      checkpoint.Disk
+	// disk replaces the disk operations of the checkpoint store in tests.
+	disk checkpoint.Disk
+	// hungAfter overrides the constant of that name in tests.
 	hungAfter time.Duration
-	// Version of the program, for people.
+	// Version is the version of the program, for display.
 	Version string
-	// warnings about the settings, logged when the node starts.
+	// warnings holds warnings about the settings, which are logged when the node starts.
 	warnings []error
 }
 
-// logger writes to Log alone, for what happens while there is no node.
+// logger returns a logger that writes only to Log, for use while no node is running.
 func (c *Config) logger() *slog.Logger {
 	return slog.New(cmp.Or[slog.Handler](c.Log, slog.DiscardHandler))
 }
@@ -105,18 +112,18 @@ const (
 	defaultData    = "simnode-data"
 	defaultGrace   = 30 * time.Second
 	maxNodeName    = 63
-	// compressAbove is the size in bytes from which on compression can pay.
+	// compressAbove is the message size in bytes above which compression can pay.
 	compressAbove = 512
 )
 
-// reading is Settings.Config on its way; faults are collected.
+// reading converts Settings into a Config and collects all errors.
 type reading struct {
 	s    Settings
 	errs []error
 }
 
-// Config checks all settings at once and makes the configuration, without Models, Log and Version.
-// logFormat is text or json. The error names every fault and where the value was given.
+// Config validates all settings and returns the configuration, without Models, Log and Version.
+// logFormat is "text" or "json". The error lists every invalid value and its source.
 func (s Settings) Config() (c Config, logFormat string, err error) {
 	r := &reading{s: s}
 	c = Config{
@@ -164,7 +171,7 @@ func (r *reading) name() string {
 	return host
 }
 
-// hostWord makes a name of a node of one of a host.
+// hostWord converts a host name into a valid node name.
 func hostWord(host string) string {
 	host = strings.Map(func(c rune) rune {
 		if strings.ContainsRune(nameSigns, c) {
@@ -177,7 +184,7 @@ func hostWord(host string) string {
 
 const nameSigns = "abcdefghijklmnopqrstuvwxyz0123456789-."
 
-// word is a name that can stand in a certificate.
+// word reads a name that must be valid in a certificate.
 func (r *reading) word(name, def string) string {
 	text := r.text(name, def)
 	if len(text) > maxNodeName || strings.Trim(strings.ToLower(text), nameSigns) != "" || text != strings.Trim(text, "-.") {
@@ -256,7 +263,7 @@ func (r *reading) capacity() float64 {
 	return cmp.Or(x, control.NoCapacity)
 }
 
-// choice is one of a few words, the first of which is the default.
+// choice reads a setting that must be one of words. The first word is the default.
 func (r *reading) choice(name string, words ...string) string {
 	g, ok := r.s.values[name]
 	if !ok {
@@ -283,7 +290,8 @@ func (r *reading) yes(name string) bool {
 	return yes
 }
 
-// archive is a place that could be one; whether it can be reached is found out later.
+// archive reads the archive's location and checks its form. Whether it is reachable is found out
+// later.
 func (r *reading) archive() string {
 	where := r.text("archive", "")
 	if !archive.IsURL(where) {
@@ -354,7 +362,7 @@ func (r *reading) gossipKey() []byte {
 	return nil
 }
 
-// decodeKey decodes a key, which no error repeats.
+// decodeKey decodes a gossip key. Its error never includes the key.
 func (r *reading) decodeKey(g given) []byte {
 	key, err := base64.StdEncoding.DecodeString(strings.TrimSpace(g.text))
 	if n := len(key); err != nil || n != 16 && n != 24 && n != 32 {
@@ -379,7 +387,7 @@ func (r *reading) tokens() *api.Tokens {
 	return tokens
 }
 
-// exposed refuses to listen beyond this machine in clear text.
+// exposed rejects listen addresses other than loopback without TLS, unless insecure is set.
 func (r *reading) exposed(c *Config, insecure bool) {
 	if c.Certs != nil || insecure {
 		return

@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// endless are the scenarios that ship, made small and without an end that a test would come to.
+// endless returns small versions of shipped scenarios whose end no test reaches.
 func endless() []shippedScenario {
 	return []shippedScenario{
 		{"airspace", "../scenarios/airspace-us.yaml", control.Spec{End: "36500 d", Set: []string{"params.traffic=0.05", "record.level=statistical"}}},
@@ -22,10 +22,10 @@ func endless() []shippedScenario {
 	}
 }
 
-// failoverLimit makes tests fail where one failover takes longer, such as 3s.
+// failoverLimit names the environment variable that limits the duration of a failover, such as 3s.
 const failoverLimit = "SIMNODE_FAILOVER_LIMIT"
 
-// losses is how often a coordinator is lost in a run.
+// losses returns how many times a run loses its coordinator.
 func losses() int {
 	switch {
 	case os.Getenv(longTests) != "":
@@ -36,19 +36,18 @@ func losses() int {
 	return 3
 }
 
-// TestFault2CoordinatorStepsDownWhereItOwnsRegions has the coordinator, which owns regions, hand the coordination over
-// again and again while a job runs.
+// The coordinator, which owns regions, steps down repeatedly while a job runs.
 func TestFault2CoordinatorStepsDownWhereItOwnsRegions(t *testing.T) {
 	loseCoordinators(t, func(t *testing.T, _ *lan, leader *Node, _ func() bool) (mend func()) {
 		if err := leader.StepDown(t.Context()); err != nil {
-			t.Log(err) // Perhaps it leads no longer.
+			t.Log(err) // it may no longer be the leader
 		}
 		return func() {}
 	})
 }
 
-// TestFault2CoordinatorCutOffWhereItOwnsRegions cuts the coordinator, which owns regions, off from all others again
-// and again, until one of these has taken the job over, while the job runs. It takes no node for lost.
+// The coordinator, which owns regions, is repeatedly cut off from the other nodes until one of them
+// takes the running job over. No node counts as lost.
 func TestFault2CoordinatorCutOffWhereItOwnsRegions(t *testing.T) {
 	loseCoordinators(t, func(_ *testing.T, l *lan, leader *Node, taken func() bool) (mend func()) {
 		l.cut(leader.Name())
@@ -59,9 +58,9 @@ func TestFault2CoordinatorCutOffWhereItOwnsRegions(t *testing.T) {
 	})
 }
 
-// loseCoordinators runs every model on three nodes that lose their coordinator again and again, stops the run when it
-// has gone on under the last one, and compares it with one in one process that ends at that time. Each loss counts
-// once a node of a later term has taken the job over and simulated time has moved under it.
+// loseCoordinators runs each model on three nodes that repeatedly lose their coordinator. It then
+// stops the run, and compares it with a run in one process that ends at the same time. A loss
+// counts once a coordinator of a later term has taken the job over and advanced simulated time.
 func loseCoordinators(t *testing.T, lose func(t *testing.T, l *lan, leader *Node, taken func() bool) (mend func())) {
 	for _, s := range endless() {
 		t.Run(s.name, func(t *testing.T) {
@@ -97,7 +96,7 @@ func loseCoordinators(t *testing.T, lose func(t *testing.T, l *lan, leader *Node
 	}
 }
 
-// limit compares how long a failover took with a limit, if there is one.
+// limit fails the test if a failover took longer than failoverLimit allows.
 func limit(t *testing.T, took time.Duration) {
 	t.Helper()
 	text := os.Getenv(failoverLimit)
@@ -113,21 +112,21 @@ func limit(t *testing.T, took time.Duration) {
 	}
 }
 
-// watcher looks at a job from within its nodes.
+// watcher observes a job through the internal state of its nodes.
 type watcher struct {
 	t     *testing.T
 	nodes []*Node
 	job   string
 }
 
-// moment is a coordinator that gives bounds, and how far the job is under it.
+// moment identifies a coordinator that issues grants, and the floor that the job has reached.
 type moment struct {
 	node *Node
 	term uint64
 	at   sim.Time
 }
 
-// takeovers is how often the job was taken over from another coordinator.
+// takeovers returns the number of takeovers on all nodes.
 func (w *watcher) takeovers() (n uint64) {
 	for _, node := range w.nodes {
 		n += node.loop.shown.Load().coordCounts.Takeovers
@@ -135,7 +134,7 @@ func (w *watcher) takeovers() (n uint64) {
 	return n
 }
 
-// moves waits until a coordinator of a term after one given has the job, which the log says to run, beyond a time.
+// moves waits until a coordinator of a term after term has advanced the job beyond at.
 func (w *watcher) moves(term uint64, at sim.Time) moment {
 	w.t.Helper()
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
@@ -180,7 +179,7 @@ func (w *watcher) stopped(c *api.Client, s shippedScenario) {
 		w.t.Fatal(err)
 	}
 	got.summary.Interrupted = false
-	// It is drawn in parts of the time that the run was to take.
+	// The timeline's bins depend on the planned end, which differs.
 	delete(got.files, "timeline.csv")
 	delete(want.files, "timeline.csv")
 	same(w.t, got, want)

@@ -7,8 +7,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// checkSecrets warns about secret files that are open to all users. It does not refuse them, because Kubernetes
-// and Docker mount secrets that way by default.
+// checkSecrets warns about secret files that are open to all users. It does not refuse them,
+// because Kubernetes and Docker mount secrets that way by default.
 func (r *reading) checkSecrets(c *Config) {
 	for _, name := range []string{"key", "gossip-key-file", "tokens"} {
 		g := r.s.values[name]
@@ -18,8 +18,8 @@ func (r *reading) checkSecrets(c *Config) {
 	}
 }
 
-// checkCertificate refuses a certificate that no other node would accept. A node that can run alone only gets a
-// warning, because it may need the certificate for nothing but its API.
+// checkCertificate refuses a certificate that no other node would accept. A node that can run alone
+// only gets a warning, because it may need the certificate for nothing but its API.
 func (r *reading) checkCertificate(c *Config) {
 	if c.Certs == nil {
 		return

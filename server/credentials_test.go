@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/cluster/certs"
 )
 
-// tlsFlags returns the flags of node a with a certificate issued to holder.
+// tlsFlags returns the flags of node "a" with a certificate issued to holder.
 func tlsFlags(t *testing.T, holder string) map[string]string {
 	t.Helper()
 	dir := t.TempDir()

@@ -12,22 +12,24 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// lingerFor is how long a drained node waits for a client to learn of it before it leaves.
+// lingerFor is how long a drained node waits for a client to see the end of the drain before it
+// leaves.
 const lingerFor = 2 * time.Second
 
 // drain is the state of this node's drain.
 type drain struct {
-	// drained is closed when the node should be shut down; release closes it.
+	// drained is closed when the node should be shut down.
 	drained chan struct{}
+	// release closes drained. It may be called more than once.
 	release func()
 	running sync.WaitGroup
 
 	mu     sync.Mutex
-	status api.DrainStatus // zero while there is no drain
-	// failure is why there is none.
+	status api.DrainStatus // zero if there is no drain
+	// failure is the reason why no drain is in progress.
 	failure error
 	cancel  context.CancelFunc
-	// stopping says that none may start any more.
+	// stopping is set at shutdown, after which no drain may start.
 	stopping bool
 }
 
@@ -49,7 +51,8 @@ func (d *drain) started() bool {
 	return d.status.State != ""
 }
 
-// Drained is closed when the node has been drained. Its owner should then call Shutdown.
+// Drained returns a channel that is closed when the node has been drained. The node's owner should
+// then call Shutdown.
 func (n *Node) Drained() <-chan struct{} { return n.drain.drained }
 
 // Drain implements api.Backend.
@@ -73,7 +76,8 @@ func (b backend) Drain(ctx context.Context, name string, poll bool) (api.DrainSt
 	return a.Drain, nil
 }
 
-// drainSelf starts to drain this node, unless poll is set or it is draining already, and reports how far it is.
+// drainSelf starts to drain this node, unless poll is set or a drain is in progress. It returns the
+// drain's status.
 func (n *Node) drainSelf(ctx context.Context, poll bool) (api.DrainStatus, error) {
 	d := n.drain
 	if !poll && !d.started() {
@@ -99,14 +103,15 @@ func (n *Node) drainSelf(ctx context.Context, poll bool) (api.DrainStatus, error
 	return d.status, nil
 }
 
-// catchUp waits until this node has applied all of the log.
+// catchUp waits until this node has applied all committed entries of the Raft log.
 func (n *Node) catchUp(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, askFor-time.Second) // in time to answer another node
+	// Leave time to answer the requesting node.
+	ctx, cancel := context.WithTimeout(ctx, askFor-time.Second)
 	defer cancel()
 	return n.cluster.Fresh(ctx)
 }
 
-// runDrain moves everything off the node. If that fails, the node goes on working.
+// runDrain moves all work and results off the node. If that fails, the node stays in service.
 func (n *Node) runDrain(ctx context.Context) {
 	n.log.Info("draining", "node", n.config.Name)
 	n.cluster.SetDraining(true)
@@ -132,7 +137,8 @@ func (n *Node) runDrain(ctx context.Context) {
 	}
 }
 
-// endDrain stops a drain that is under way and allows no other. It reports whether one was completed.
+// endDrain cancels any drain in progress and prevents new ones. It reports whether a drain was
+// completed.
 func (n *Node) endDrain() bool {
 	d := n.drain
 	d.mu.Lock()
@@ -143,8 +149,8 @@ func (n *Node) endDrain() bool {
 	return d.started()
 }
 
-// handOver waits until the running job no longer uses this node, which must have announced that it is draining. forGood
-// says that the node will not come back.
+// handOver waits until the running job no longer uses this node, which must have announced that it
+// is draining. forGood is true if the node will not come back.
 func (n *Node) handOver(ctx context.Context, forGood bool) error {
 	led, storing := n.leaderSince(), n.storingSince(ctx)
 	for {
@@ -165,7 +171,8 @@ func (n *Node) handOver(ctx context.Context, forGood bool) error {
 			n.drain.report("waiting for a checkpoint of " + job.ID + " on the other nodes")
 			if !job.Asked {
 				soon, cancel := context.WithTimeout(ctx, proposeFor)
-				_, _ = backend{n}.order(soon, control.Command{Save: &control.Save{Job: job.ID}}) // retried in the next round
+				// A failed request is retried in the next round.
+				_, _ = backend{n}.order(soon, control.Command{Save: &control.Save{Job: job.ID}})
 				cancel()
 			}
 		}
@@ -178,7 +185,8 @@ func (n *Node) handOver(ctx context.Context, forGood bool) error {
 	}
 }
 
-// storingSince returns a function that reports whether a checkpoint was given up since it was first called.
+// storingSince returns a function that fails if a checkpoint has been abandoned since the
+// function's first call.
 func (n *Node) storingSince(ctx context.Context) func(job string) error {
 	var first *progress
 	return func(job string) error {
@@ -194,7 +202,7 @@ func (n *Node) storingSince(ctx context.Context) func(job string) error {
 	}
 }
 
-// obstacle returns why the cluster cannot do without this node.
+// obstacle returns the reason why the cluster cannot spare this node, or nil.
 func (n *Node) obstacle(state *control.State, forGood bool) error {
 	others := n.nodes.except(n.config.Name)
 	for _, job := range state.Jobs {
@@ -215,7 +223,8 @@ func (n *Node) obstacle(state *control.State, forGood bool) error {
 	return n.cluster.CheckMajority(forGood)
 }
 
-// holdsOnlyCopy reports whether a node has a part of a job's newest checkpoint that neither others nor the archive have.
+// holdsOnlyCopy reports whether node holds a part of a job's newest checkpoint that neither the
+// other nodes nor the archive have.
 func holdsOnlyCopy(node string, job *control.Job, others []control.Node) bool {
 	c := job.Newest()
 	return c != nil && slices.ContainsFunc(c.Parts, func(p control.CheckpointPart) bool {

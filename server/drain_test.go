@@ -24,7 +24,7 @@ func eventually(t testing.TB, what string, holds func() bool) {
 	}
 }
 
-// runsOn waits until a job has exactly these members and has stored what it was asked to.
+// runsOn waits until a job has exactly these members and no pending checkpoint request.
 func runsOn(t testing.TB, n *Node, job string, members ...string) (j *control.Job) {
 	t.Helper()
 	eventually(t, fmt.Sprint("members ", members), func() bool {
@@ -130,7 +130,7 @@ func TestRollingRestartLeavesNoNodeIdle(t *testing.T) {
 	finishesWithoutLoss(t, nodes[0], job, want)
 }
 
-// A job without checkpoints of its own moves to another node, and its results to a third.
+// A job that takes no checkpoints moves to another node, and its results move to a third.
 func TestJoinAndDrain(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -154,7 +154,7 @@ func TestJoinAndDrain(t *testing.T) {
 	drainRefused(t, c, "idle", "only voter")
 }
 
-// The recording moves with the job, also if it has no files.
+// The recording moves with the job, even if it has no files.
 func TestDrainOfTheRecorder(t *testing.T) {
 	t.Parallel()
 	for _, level := range []string{"off", "summary", "statistical"} {
@@ -222,8 +222,9 @@ func TestCapacitySetting(t *testing.T) {
 	}
 }
 
-// BenchmarkHandOver measures how long a run with a million entities stands still when a fourth node joins, and when it
-// is drained: from the cut until bounds are given again, to within a tick of 50 ms. Repeat it with
+// BenchmarkHandOver measures how long a run with a million entities stalls when a fourth node
+// joins, and when that node is drained. It times from the cut to the next grants, to within a tick
+// of 50 ms. Run it with
 //
 //	go test ./server -run XXX -bench HandOver -benchtime 3x
 func BenchmarkHandOver(b *testing.B) {
@@ -265,7 +266,7 @@ func coordinatorOf(nodes []*Node) (s control.CoordinatorStatus) {
 	return s
 }
 
-// pauseOf times the hand-over that start brings about.
+// pauseOf times the handover that start triggers.
 func pauseOf(b *testing.B, nodes []*Node, start func()) time.Duration {
 	epoch := nodes[0].machine.state.Load().LastEpoch
 	start()

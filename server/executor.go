@@ -19,78 +19,82 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// outside is what an executor needs of the node around it. All of it may be called from any goroutine.
+// outside holds what an executor needs from its node. Its functions may be called from any
+// goroutine.
 type outside struct {
-	// models that a scenario may name.
+	// models lists the models that a scenario may name.
 	models []sim.Model
-	// frames is where event frames have their memory; nil in some tests.
+	// frames provides the memory for event frames. It is nil in some tests.
 	frames *nodeloop.Frames
 	// self is the name of the node.
 	self string
-	// workers is how many regions this node works on at once unless the job says otherwise.
+	// workers is the number of regions that this node runs in parallel, unless the job overrides
+	// it.
 	workers int
-	// capacity is that of node.PartOptions.
+	// capacity is passed on as node.PartOptions.Capacity.
 	capacity float64
-	// workersAt is workers for any node; 1 if unknown.
+	// workersAt returns the number of workers of any node, or 1 if that is unknown.
 	workersAt func(node string) int
 	store     store
 	// parent is Config.Parent.
 	parent *saved.Remote
-	// disk of the checkpoints; the zero value but in tests.
+	// disk is Config.disk.
 	disk checkpoint.Disk
 	log  *slog.Logger
-	// input hands the agent an input.
+	// input passes an input to the agent.
 	input func(control.Input)
-	// deliver sends a payload to a node and waits for room on its link.
+	// deliver sends a payload to a node, waiting while the link is full.
 	deliver func(ctx context.Context, to string, payload []byte) error
-	// wake says that Collect has something; it does not block.
+	// wake signals the loop to call Collect. It does not block.
 	wake func()
-	// archive is the archive, nil if there is none; runName is the name of a job's run in it.
+	// archive is nil if the node has no archive.
 	archive *lazyArchive
+	// runName returns the name of a job's run in the archive.
 	runName func(job string) string
-	// job returns a job of the replicated state, nil if it is not there; order appends a command to the log; ask asks
-	// another node.
-	job   func(id string) *control.Job
+	// job returns a job from the replicated state, or nil.
+	job func(id string) *control.Job
+	// order appends a command to the Raft log.
 	order func(context.Context, control.Command) error
-	ask   func(ctx context.Context, node string, q question) (*answer, error)
-	// room waits until the links can take another piece of a result for a node.
+	// ask sends a request to another node and waits for the response.
+	ask func(ctx context.Context, node string, q question) (*answer, error)
+	// room waits until the links can take another piece of a result or restored checkpoint.
 	room func(ctx context.Context, to string) error
-	// full reports whether the links have more to send than they should.
+	// full reports whether the links are backlogged.
 	full func() bool
 }
 
-// executor carries out this member's share of jobs, one at a time. It implements control.Executor: its
-// methods are called from the loop and do not wait.
+// executor runs this member's part of one job at a time. It implements control.Executor, whose
+// methods are called from the loop and do not block.
 type executor struct {
 	outside
-	// bundle returns the data of a bundle of the replicated state, nil if it is not there. It is called
-	// from the loop.
+	// bundle returns the data of a bundle in the replicated state, or nil. It is called from the
+	// loop.
 	bundle func(hash string) []byte
 	task   *task
-	// keeper keeps the checkpoints of the job that was prepared last; nil if there is none.
+	// keeper stores the checkpoints of the job that was prepared last. It may be nil.
 	keeper atomic.Pointer[replica.Store]
-	// replaced is the keeper before that one, which may still be closing.
+	// replaced is the previous keeper, which may still be closing.
 	replaced *replica.Store
-	// archiver copies its checkpoints to the archive; nil while there are none to copy.
+	// archiver copies the job's checkpoints to the archive. It is nil while there are none to copy.
 	archiver atomic.Pointer[archiver]
-	// group are the goroutines of all tasks.
+	// group tracks the goroutines of all tasks.
 	group sync.WaitGroup
-	// written is closed when the last recording that was begun here writes no more.
+	// written.end is closed when the latest recording on this node has stopped writing.
 	written struct {
 		sync.Mutex
 		end chan struct{}
 	}
-	// shown is the share of which the node tells; nil where there is none.
+	// shown is the current task, or nil, for readers outside the loop.
 	shown atomic.Pointer[task]
-	// backlog is what Collect said last.
+	// backlog is the value of Backlog that Collect returned last.
 	backlog bool
-	// resigned is why this node can work no longer; nil while it can.
+	// resigned is the reason why this node can no longer work, or nil while it can.
 	resigned atomic.Pointer[string]
 }
 
 var _ control.Executor = (*executor)(nil)
 
-// task is this member's share of one job.
+// task is this member's part of one epoch of a job.
 type task struct {
 	job    *control.Job
 	me     int
@@ -98,30 +102,30 @@ type task struct {
 	cancel context.CancelFunc
 	clock  jobClock
 
-	// Set before the input Prepared, used after it.
+	// These fields are set before the Prepared input is sent, and used only after it.
 	plan *session.Plan
 	run  *saved.Run
-	// start is the recording at the checkpoint that the epoch starts from.
+	// start is the state of the recording at the checkpoint that the epoch resumes from.
 	start     saved.Recording
 	part      *node.Part
-	recording *recording // on the recording member only
+	recording *recording // nil except on the recorder
 	keeper    *replica.Store
 	saves     saves
 	retrieval retrieval
 	fetched   *fetched
-	// trouble is why the archive cannot be read.
+	// trouble is the reason why the archive cannot be read, if any.
 	trouble atomic.Pointer[string]
 	ended   bool
-	// ready says that the fields above are set.
+	// ready is set once prepare has succeeded.
 	ready atomic.Bool
 }
 
 func (s *task) records() bool { return s.me == s.job.Recorder }
 
-// errDropped ends what a job that was dropped has begun.
+// errDropped ends work that belongs to a dropped task.
 var errDropped = errors.New("the job was dropped")
 
-// errNotPrepared is a call for a job that has not been set up.
+// errNotPrepared is returned by calls that need a prepared task when there is none.
 var errNotPrepared = errors.New("internal error: no job is set up here; please report it")
 
 // Prepare implements control.Executor.
@@ -142,7 +146,8 @@ func (e *executor) Prepare(job *control.Job, me int) {
 			err = guard("the setup of "+job.ID, func() error { return e.prepare(s, data) })
 		}
 		s.ready.Store(err == nil)
-		dropped := s.ctx.Err() != nil // Drop leaves what is not ready to this goroutine
+		// Drop leaves the release of an unready task to this goroutine.
+		dropped := s.ctx.Err() != nil
 		if err != nil || dropped {
 			s.release()
 		}
@@ -151,7 +156,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 		}
 		var bad *unreadable
 		if errors.As(err, &bad) {
-			e.input(bad.told(s)) // another epoch begins
+			e.input(bad.told(s)) // the coordinator starts another epoch
 			return
 		}
 		p := control.Prepared{Epoch: job.Epoch}
@@ -163,7 +168,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 	})
 }
 
-// prepare sets a task up. It may take long.
+// prepare sets up a task. It may take a long time.
 func (e *executor) prepare(s *task, data []byte) error {
 	spec := s.job.Spec
 	var err error
@@ -191,7 +196,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 	}
 	if from := s.job.Restore; from != nil {
 		o.Restore = &node.RestoredFrom{At: from.At}
-		s.retrieval.waits = len(s.job.Members) // for itself too
+		s.retrieval.waits = len(s.job.Members) // this member counts too
 	}
 	if s.part, err = node.NewPart(s.ctx, program, o); err != nil {
 		return err
@@ -214,8 +219,8 @@ func (e *executor) prepare(s *task, data []byte) error {
 	return nil
 }
 
-// turnToWrite waits until an earlier recording, perhaps of the same job, has let go of its files, and returns what is
-// to be called when this one has.
+// turnToWrite waits until the previous recording, possibly of the same job, has released its files.
+// It returns the function to call when this recording has released its own.
 func (e *executor) turnToWrite(s *task) (func(), error) {
 	if e.parent != nil {
 		return e.parent.ClaimRecording(s.ctx)
@@ -233,7 +238,7 @@ func (e *executor) turnToWrite(s *task) (func(), error) {
 	case <-before:
 		return end, nil
 	case <-s.ctx.Done():
-		go func() { // who comes next waits for both
+		go func() { // the next recording must still wait for the previous one
 			<-before
 			end()
 		}()
@@ -241,7 +246,7 @@ func (e *executor) turnToWrite(s *task) (func(), error) {
 	}
 }
 
-// release ends what a task holds. It waits for handlers that are running.
+// release frees a task's resources. It waits for running handlers.
 func (s *task) release() {
 	s.cancel()
 	if s.part != nil {
@@ -250,7 +255,7 @@ func (s *task) release() {
 	s.fetched.close()
 }
 
-// current returns the task that was set up.
+// current returns the current task, or errNotPrepared unless that is ready.
 func (e *executor) current() (*task, error) {
 	if e.task == nil || !e.task.ready.Load() {
 		return nil, errNotPrepared
@@ -293,7 +298,7 @@ func (e *executor) Hold(on bool) {
 		return
 	}
 	if !on {
-		s.clock.begin() // also where the regions of this member have nothing to do
+		s.clock.begin() // start the clock even if this member's regions have no events
 	}
 	s.part.Hold(on)
 }
@@ -330,7 +335,8 @@ func (e *executor) Receive(from int, n uint64, data []byte) error {
 	return s.part.Receive(from, n, data)
 }
 
-// Cut implements control.Executor. It moves states, whose encoding may be a model's code.
+// Cut implements control.Executor. It recovers from panics, because encoding the states of
+// migrating entities may run model code.
 func (e *executor) Cut(t sim.Time) (parcels [][]byte, err error) {
 	s, err := e.current()
 	if err != nil {
@@ -386,8 +392,8 @@ func (e *executor) Finish(at sim.Time, how control.Ending, _ string) {
 	})
 }
 
-// hand hands over the member's part of the result, as fast as the links take it. Of a run that a model's
-// failure ended there is none.
+// hand sends this member's part of the result to the recorder, as fast as the links take it. After
+// a model failure it sends only an empty last piece.
 func (e *executor) hand(s *task, at sim.Time, how control.Ending) error {
 	if how == control.EndFailed {
 		e.input(control.FinalPart{Epoch: s.job.Epoch, Last: true})
@@ -447,13 +453,14 @@ func (e *executor) recorded(f func(*recording)) error {
 	return nil
 }
 
-// resign lets this node's part in the job fail. It may be called from any goroutine.
+// resign makes the next Collect report that this node cannot work for the job. It may be called
+// from any goroutine.
 func (e *executor) resign(why string) {
 	e.resigned.Store(&why)
 	e.wake()
 }
 
-// stop drops the job and waits for everything that was begun, or until ctx is done.
+// stop drops the job and waits until all of the executor's goroutines have ended or ctx is done.
 func (e *executor) stop(ctx context.Context) error {
 	e.Drop("the node is shutting down")
 	done := make(chan struct{})

@@ -13,14 +13,15 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// retrieval is the restore of a task: it ends when this member has read its parts and every other one has handed over
-// the last piece for this one.
+// retrieval tracks the restore of a task. The restore ends when this member has read its parts and
+// has received the last piece from every other member.
 type retrieval struct {
 	mu    sync.Mutex
 	waits int
 }
 
-// done notes that a member, this one included, has handed over everything; it reports whether all have.
+// done notes that one member, possibly this one, has delivered all its pieces. It reports whether
+// all members have.
 func (r *retrieval) done() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -28,7 +29,8 @@ func (r *retrieval) done() bool {
 	return r.waits == 0
 }
 
-// record opens the recording of a task, or continues that of the checkpoint that it starts from.
+// record opens a task's recording, or continues the recording of the checkpoint that the task
+// resumes from.
 func (e *executor) record(s *task) (err error) {
 	c, source := restoring(s.job), recordingSource(s.job)
 	archived := false
@@ -49,7 +51,8 @@ func (e *executor) record(s *task) (err error) {
 	if err != nil {
 		return err
 	}
-	// Where a node records there is no mirror, so that one that is there is newer than what it recorded itself.
+	// The recorder keeps no mirror of the files. That way, a mirror on a node is always newer than
+	// the files that the node recorded itself.
 	if err := s.keeper.DropMirror(); err != nil {
 		return err
 	}
@@ -59,7 +62,8 @@ func (e *executor) record(s *task) (err error) {
 	return err
 }
 
-// recordedFiles returns the directory to record in, with the files of checkpoint c in it unless that is nil.
+// recordedFiles returns the directory to record in. Unless c is nil, the directory holds the
+// recorded files of checkpoint c.
 func (e *executor) recordedFiles(s *task, c *control.Checkpoint, archived bool) (string, error) {
 	dir, err := e.store.job(s.job.ID)
 	switch dir = filesOf(dir); {
@@ -78,7 +82,7 @@ func (e *executor) recordedFiles(s *task, c *control.Checkpoint, archived bool) 
 	return dir, nil
 }
 
-// open returns a part of a checkpoint that this node is to read, and the store that it is in.
+// open returns a checkpoint part that this node is to read, and the store that holds it.
 func (e *executor) open(s *task, c *control.Checkpoint, part int, archived bool) (p *checkpoint.Part, store saved.PartReader, err error) {
 	switch {
 	case e.parent != nil:
@@ -91,7 +95,8 @@ func (e *executor) open(s *task, c *control.Checkpoint, part int, archived bool)
 		store, err = s.keeper.Open()
 	}
 	if errors.As(err, new(*stored.FormatError)) {
-		return nil, nil, &control.Unable{Err: err} // it is a good copy for another version of the program
+		// The copy is intact, but needs another version of the program.
+		return nil, nil, &control.Unable{Err: err}
 	}
 	if err == nil {
 		p, err = saved.CommittedPart(store, c.Number, part, c.Parts[part].Root)
@@ -102,7 +107,7 @@ func (e *executor) open(s *task, c *control.Checkpoint, part int, archived bool)
 	return p, store, nil
 }
 
-// restoring returns the checkpoint that a job begins from.
+// restoring returns the checkpoint that a job resumes from, or nil.
 func restoring(job *control.Job) *control.Checkpoint {
 	for i := range job.Checkpoints {
 		if c := &job.Checkpoints[i]; job.Restore != nil && c.Number == job.Restore.Number {
@@ -112,7 +117,7 @@ func restoring(job *control.Job) *control.Checkpoint {
 	return nil
 }
 
-// recordingSource returns which source reads the part that holds the recording, -1 if none does.
+// recordingSource returns the index of the source that reads the recorder's part, or -1.
 func recordingSource(job *control.Job) int {
 	c := restoring(job)
 	if c == nil {
@@ -143,7 +148,7 @@ func (e *executor) Retrieve() {
 	})
 }
 
-// unreadable is a part that has no good copy here.
+// unreadable is the error for a checkpoint part of which this node has no intact copy.
 type unreadable struct {
 	part int
 	err  error
@@ -155,7 +160,8 @@ func (u *unreadable) told(s *task) control.Unreadable {
 	return control.Unreadable{Epoch: s.job.Epoch, Number: s.job.Restore.Number, Part: u.part, Reason: u.err.Error()}
 }
 
-// retrieve reads the parts of which this member is the source.
+// retrieve reads the parts for which this member is the source, and sends the other members their
+// pieces.
 func (e *executor) retrieve(s *task) error {
 	c := restoring(s.job)
 	if c == nil {
@@ -183,7 +189,8 @@ func (e *executor) retrieve(s *task) error {
 	})
 }
 
-// marked makes errors of the store tell which part they are of.
+// marked wraps read so that errors of the store, but not those of yield, become an *unreadable for
+// the given part.
 func marked(part int, read node.RegionChunks) node.RegionChunks {
 	return func(yield func(number uint64, kind byte, data []byte) error) error {
 		var own error
@@ -211,7 +218,8 @@ func (e *executor) TakeRestored(from int, data []byte, last bool) error {
 	return err
 }
 
-// restored notes that a member has handed over everything.
+// restored notes that one member has delivered all its pieces, and ends the restore after the last
+// member.
 func (e *executor) restored(s *task) {
 	if !s.retrieval.done() {
 		return

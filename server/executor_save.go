@@ -14,17 +14,20 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// saves are the checkpoints of a task.
+// saves tracks the checkpoints of a task.
 type saves struct {
 	mu sync.Mutex
-	// open are those under way, chain those of this epoch that were committed.
-	open  map[uint64]*saving
+	// open holds the checkpoints in progress, by number.
+	open map[uint64]*saving
+	// chain lists the committed checkpoints of this epoch.
 	chain []uint64
-	// ending are those that were committed or given up and of which the regions are still to take note.
+	// ending counts the committed or abandoned checkpoints whose outcome the regions have yet to
+	// note.
 	ending sync.WaitGroup
 }
 
-// from lists the committed checkpoints from base on, on which the next one builds.
+// from drops the checkpoints before base from the chain, and returns the rest. The next checkpoint
+// builds on them.
 func (s *saves) from(base uint64) (chain []uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -37,7 +40,7 @@ func (s *saves) from(base uint64) (chain []uint64) {
 	return chain
 }
 
-// saving is one.
+// saving is a checkpoint in progress.
 type saving struct {
 	capture *node.Capture
 	cancel  context.CancelCauseFunc
@@ -46,13 +49,13 @@ type saving struct {
 	err     error
 }
 
-// errAbandoned ends the writing of a checkpoint that was given up.
+// errAbandoned cancels the writing of an abandoned checkpoint.
 var errAbandoned = fmt.Errorf("the checkpoint was abandoned")
 
-// beginSave begins checkpoint n at a cut that has just ended, and calls done when this member's part and its copy are
-// durable, or cannot be.
+// beginSave starts checkpoint n at a cut that has just ended. It calls done once this member's part
+// and the partner's copy are durable, or writing them has failed.
 func (e *executor) beginSave(s *task, n uint64, at sim.Time, partner string, done func(*checkpoint.Part, error)) error {
-	// They only wait for regions not to be run, which none is now.
+	// This wait is short: those goroutines only wait for regions to be idle, and all are now.
 	s.saves.ending.Wait()
 	capture, err := s.part.Checkpoint(n, at)
 	if err != nil {
@@ -88,7 +91,7 @@ type savedState struct {
 	err error
 }
 
-// save writes a checkpoint when the recording was saved.
+// save waits for the state of the recording, and then writes this member's part of a checkpoint.
 func (e *executor) save(ctx context.Context, s *task, c *node.Capture, partner string, state <-chan savedState) (*checkpoint.Part, error) {
 	select {
 	case got := <-state:
@@ -99,7 +102,8 @@ func (e *executor) save(ctx context.Context, s *task, c *node.Capture, partner s
 		if e.parent == nil {
 			return s.keeper.Save(ctx, c, s.job.Epoch, s.me, partner, chain, got.rec)
 		}
-		w, err := e.parent.Write(ctx, c.Number(), s.me, chain) // there the partner can read it too
+		// No copy is needed, since the partner can read the parent's store too.
+		w, err := e.parent.Write(ctx, c.Number(), s.me, chain)
 		if err != nil {
 			return nil, err
 		}
@@ -109,7 +113,7 @@ func (e *executor) save(ctx context.Context, s *task, c *node.Capture, partner s
 	}
 }
 
-// cancel gives up the writing of all that are under way.
+// cancel abandons the writing of all checkpoints in progress.
 func (s *saves) cancel() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -118,7 +122,7 @@ func (s *saves) cancel() {
 	}
 }
 
-// endSave ends a checkpoint that was committed or given up.
+// endSave ends checkpoint n, which was committed if kept is true and abandoned otherwise.
 func (e *executor) endSave(s *task, n uint64, kept bool) {
 	s.saves.mu.Lock()
 	v := s.saves.open[n]

@@ -10,7 +10,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// A node that cannot store its part of checkpoints holds nothing up. It is told, until a checkpoint is committed.
+// A node that cannot store its checkpoint part does not delay the run. The problem is reported
+// until a checkpoint is committed.
 func TestCheckpointsThatCannotBeStored(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)

@@ -14,10 +14,11 @@ import (
 	"github.com/simnode/simnode/saved/replica"
 )
 
-// checkpointsFolder is where a node keeps checkpoints, a folder for each job.
+// checkpointsFolder is the subdirectory of the data directory that holds checkpoints, in one
+// directory per job.
 const checkpointsFolder = "checkpoints"
 
-// keep returns what keeps the checkpoints of a job.
+// keep returns the checkpoint store of a job, and closes that of the previous job.
 func (e *executor) keep(job *control.Job) *replica.Store {
 	old := e.keeper.Load()
 	if old != nil && old.Job() == job.ID {
@@ -34,7 +35,8 @@ func (e *executor) keep(job *control.Job) *replica.Store {
 	k := replica.New(dir, job.ID, checkpoint.Options{
 		Job: job.ID + " " + job.Bundle, Node: e.self, KeepLast: spec.KeepLast, KeepEvery: int(spec.KeepEvery), Log: e.log, Disk: e.disk,
 	}, e.log, e.deliver)
-	// Without a checkpoint of its own to go on from, what is there is of an earlier life of the cluster.
+	// Unless the job has a checkpoint of its own to resume from, any data in the directory is left
+	// over from an earlier cluster.
 	newest := job.Newest()
 	k.Replace(e.replaced, newest == nil || job.Origin(newest))
 	k.Begin(job.Epoch)
@@ -51,7 +53,7 @@ func (e *executor) closeKeeper(k *replica.Store) {
 	}
 }
 
-// discard removes the checkpoints of a job that has ended. It may wait for what is under way.
+// discard removes the checkpoints of a job that has ended. It may wait for operations in progress.
 func (e *executor) discard(job string, failed bool) error {
 	if k := e.keeper.Load(); k != nil && k.Job() == job && e.keeper.CompareAndSwap(k, nil) {
 		e.closeKeeper(k)
@@ -67,16 +69,16 @@ func (e *executor) discard(job string, failed bool) error {
 	return errors.Join(err, record.Release(filesOf(dir)))
 }
 
-// prune removes the checkpoints of jobs that have ended or are forgotten.
+// prune removes the checkpoints of jobs that have ended or are no longer in the replicated state.
 func (e *executor) prune(state *control.State) error {
 	dir := filepath.Join(e.store.dir, checkpointsFolder)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return nil // there are none
+		return nil // there are no checkpoints
 	}
 	var errs []error
 	for _, entry := range entries {
-		// A job that is not known may be one that the log has not told of yet.
+		// An unknown job may be one that this node has not read from the Raft log yet.
 		if job := state.Job(entry.Name()); job != nil && job.Phase.Ended() || job == nil && wasGiven(entry.Name(), state) {
 			errs = append(errs, e.discard(entry.Name(), job != nil && job.Phase == control.Failed))
 		}
@@ -84,13 +86,13 @@ func (e *executor) prune(state *control.State) error {
 	return errors.Join(errs...)
 }
 
-// wasGiven reports whether a job of an id has been, by what a state knows.
+// wasGiven reports whether the cluster has already assigned the job ID, according to state.
 func wasGiven(id string, state *control.State) bool {
 	n, err := strconv.ParseUint(strings.TrimPrefix(id, "job-"), 10, 64)
 	return control.IsJobID(id) && err == nil && n <= state.NextJob
 }
 
-// deliver sends a payload and waits for room.
+// deliver sends a payload, waiting while the link is full.
 func (n *Node) deliver(ctx context.Context, to string, payload []byte) error {
 	return n.peers.sendRaw(ctx, to, payload)
 }

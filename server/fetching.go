@@ -18,19 +18,20 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// fetchedFolder holds, in the data folder, what is fetched from the archive, for as long as it is needed: a folder for each
-// epoch.
+// fetchedFolder is the subdirectory of the data directory that temporarily holds data fetched from
+// the archive, in one directory per epoch.
 const fetchedFolder = "fetched"
 
-// fetched is what a task takes from the archive: parts of a checkpoint, each in a store of its own, and recorded files.
-// When the task has ended, who leaves the folder last removes it: a call that hangs may write there for long.
+// fetched holds what a task fetches from the archive: checkpoint parts, each in its own store, and
+// recorded files. After close, the last writer to finish removes the directory, because a hung call
+// may write there long after the task has ended.
 type fetched struct {
 	dir string
 	log *slog.Logger
 
 	mu     sync.Mutex
 	stores map[int]*checkpoint.Store
-	// writers counts who may write in the folder.
+	// writers is the number of calls of write in progress.
 	writers int
 	closed  bool
 }
@@ -39,7 +40,8 @@ func newFetched(data string, epoch uint64, log *slog.Logger) *fetched {
 	return &fetched{dir: filepath.Join(data, fetchedFolder, strconv.FormatUint(epoch, 10)), log: log, stores: map[int]*checkpoint.Store{}}
 }
 
-// write lets do make what is called name in the folder anew, unless the task has ended.
+// write calls do to create the entry name in the directory afresh. It returns errDropped after
+// close.
 func (f *fetched) write(name string, do func(path string) error) error {
 	f.mu.Lock()
 	if f.closed {
@@ -50,7 +52,7 @@ func (f *fetched) write(name string, do func(path string) error) error {
 	f.mu.Unlock()
 	defer f.leave()
 	path := filepath.Join(f.dir, name)
-	if err := os.RemoveAll(path); err != nil { // of an attempt that was given up
+	if err := os.RemoveAll(path); err != nil { // remove the remains of an abandoned attempt
 		return err
 	}
 	return do(path)
@@ -63,7 +65,7 @@ func (f *fetched) leave() {
 	f.tidy()
 }
 
-// tidy removes the folder if nobody needs it any more; mu is held.
+// tidy removes the directory if f is closed and has no writers. f.mu must be held.
 func (f *fetched) tidy() {
 	if !f.closed || f.writers > 0 {
 		return
@@ -73,14 +75,14 @@ func (f *fetched) tidy() {
 	}
 }
 
-// of returns the store of a part that was fetched before, nil if it was not.
+// of returns the store of a part that has been fetched, or nil.
 func (f *fetched) of(part int) *checkpoint.Store {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.stores[part]
 }
 
-// add keeps a store, or closes it if the task has ended.
+// add registers the store of a part, or closes the store if f is closed.
 func (f *fetched) add(part int, s *checkpoint.Store) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -91,7 +93,7 @@ func (f *fetched) add(part int, s *checkpoint.Store) error {
 	return nil
 }
 
-// close ends the use of what was fetched.
+// close closes all stores. The directory is removed as soon as it has no writers.
 func (f *fetched) close() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -105,7 +107,7 @@ func (f *fetched) close() {
 	f.tidy()
 }
 
-// archivedRun is the name of the run in the archive that a checkpoint of a job belongs to.
+// archivedRun returns the name of the archived run that a job's checkpoint belongs to.
 func (e *executor) archivedRun(job *control.Job, c *control.Checkpoint) string {
 	if job.Origin(c) {
 		return job.From.Run
@@ -113,8 +115,9 @@ func (e *executor) archivedRun(job *control.Job, c *control.Checkpoint) string {
 	return e.runName(job.ID)
 }
 
-// fromArchive calls f with the run that a checkpoint belongs to in the archive, again and again while the archive
-// cannot be reached: there is nothing else to go on from. What is damaged or missing there is an *unreadable.
+// fromArchive calls f with the archived run that a checkpoint belongs to. It retries for as long as
+// the archive is unreachable, because there is no other copy to resume from. It returns an
+// *unreadable if the data is damaged or missing.
 func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(context.Context, *archive.Archive) error) error {
 	if e.archive == nil {
 		_, err := e.archive.all(s.ctx)
@@ -158,7 +161,7 @@ func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(
 	}
 }
 
-// troubled notes why a checkpoint cannot be read from the archive, nothing if it can.
+// troubled records why the archive cannot be read, and logs a new reason. An empty text clears it.
 func (e *executor) troubled(s *task, text string) {
 	was := ""
 	if p := s.trouble.Swap(&text); p != nil {
@@ -169,10 +172,10 @@ func (e *executor) troubled(s *task, text string) {
 	}
 }
 
-// fetch returns a store with a part of a checkpoint from the archive.
+// fetch fetches a checkpoint part from the archive, and returns the store that holds it.
 func (e *executor) fetch(s *task, c *control.Checkpoint, part int) (*checkpoint.Store, error) {
 	err := e.fromArchive(s, c, part, func(ctx context.Context, a *archive.Archive) error {
-		if s.fetched.of(part) != nil { // also by an attempt that took too long
+		if s.fetched.of(part) != nil { // already fetched, possibly by an attempt that timed out
 			return nil
 		}
 		return s.fetched.write(strconv.Itoa(part), func(dir string) error {
@@ -189,8 +192,8 @@ func (e *executor) fetch(s *task, c *control.Checkpoint, part int) (*checkpoint.
 	return nil, cmp.Or(err, errDropped)
 }
 
-// fetchFiles brings the recorded files of a checkpoint from the archive into a folder, which it makes anew when it has all
-// of them.
+// fetchFiles fetches the recorded files of a checkpoint from the archive. It replaces dir only once
+// it has all of them.
 func (e *executor) fetchFiles(s *task, c *control.Checkpoint, dir string) error {
 	const name = "files"
 	err := e.fromArchive(s, c, c.Recorder, func(ctx context.Context, a *archive.Archive) error {

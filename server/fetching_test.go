@@ -16,7 +16,7 @@ import (
 	"github.com/simnode/simnode/models"
 )
 
-// notes is a log to be read.
+// notes is a log buffer that is safe for concurrent use.
 type notes struct {
 	mu   sync.Mutex
 	text bytes.Buffer
@@ -34,7 +34,7 @@ func (n *notes) String() string {
 	return n.text.String()
 }
 
-// A call that hangs writes on when the task has ended. What it wrote goes when it returns.
+// A hung call keeps writing after the task has ended. Its data is removed when it returns.
 func TestWhoLeavesLastRemovesWhatWasFetched(t *testing.T) {
 	told := &notes{}
 	f := newFetched(t.TempDir(), 7, slog.New(slog.NewTextHandler(told, nil)))
@@ -59,8 +59,8 @@ func TestWhoLeavesLastRemovesWhatWasFetched(t *testing.T) {
 	}
 }
 
-// An epoch ends while parts are fetched from the archive: nothing is removed under the hands of who fetches, and nothing
-// stays on the disk.
+// An epoch ends while parts are fetched from the archive. Nothing is removed while a fetch uses it,
+// and nothing stays on disk.
 func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 	t.Parallel()
 	where := t.TempDir()
@@ -97,7 +97,7 @@ func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 	if err := e.stop(t.Context()); err != nil {
 		t.Error(err)
 	}
-	// A disk may be slow to end what was begun: it is left to itself then.
+	// A slow fetch may have been abandoned, and cleans up only when it returns.
 	for end := time.Now().Add(patience); len(onDisk(t, e, "*")) > 0; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("left on the disk: %v", onDisk(t, e, "*"))
@@ -111,7 +111,7 @@ func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 	}
 }
 
-// dropWhileFetching lets an executor begin to fetch what a job goes on from, and drops the job.
+// dropWhileFetching makes an executor start to fetch a job's checkpoint, and then drops the job.
 func dropWhileFetching(t *testing.T, e *executor, job *control.Job, inputs <-chan control.Input) {
 	t.Helper()
 	e.Prepare(job, 0)
@@ -129,7 +129,7 @@ func dropWhileFetching(t *testing.T, e *executor, job *control.Job, inputs <-cha
 	}
 }
 
-// onDisk lists what an executor has fetched, by a pattern.
+// onDisk lists an executor's fetched files that match a pattern.
 func onDisk(t *testing.T, e *executor, pattern string) []string {
 	t.Helper()
 	list, err := filepath.Glob(filepath.Join(e.store.dir, fetchedFolder, pattern))

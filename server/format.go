@@ -12,8 +12,9 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// dataFormat lists the migrations of the layout of a node's data directory; the log and the checkpoint stores in it have
-// their own. A node runs them in place as soon as it holds the lock, on a new directory too.
+// dataFormat lists the migrations of the layout of a node's data directory. The Raft log and the
+// checkpoint stores in it have their own. A node runs the migrations in place as soon as it holds
+// the lock, even on a new directory.
 func dataFormat() stored.Format[string] {
 	return stored.Format[string]{Oldest: 1, Migrations: []func(string) error{
 		func(string) error { return nil }, // in version 2 the log can hold sweeps
@@ -28,7 +29,8 @@ const (
 	unmarkedVersion = 1
 )
 
-// dataVersion returns the version of a data directory, or a *stored.FormatError if format does not support it.
+// dataVersion returns the version of a data directory, or a *stored.FormatError if format does not
+// support it.
 func dataVersion(dir string, format stored.Format[string]) (int, error) {
 	version := unmarkedVersion
 	data, err := os.ReadFile(filepath.Join(dir, formatFile))
@@ -57,8 +59,9 @@ func upgradeData(dir string, format stored.Format[string]) error {
 	})
 }
 
-// refuseOtherFormat refuses a data directory whose layout or checkpoints have an unsupported format, and changes nothing
-// in it. Its jobs could not resume here: they would fail, and failed jobs are removed.
+// refuseOtherFormat rejects a data directory whose layout or checkpoints have an unsupported
+// format, without changing it. Its jobs would fail to resume, and the checkpoints of failed jobs
+// are removed.
 func refuseOtherFormat(dir string) error {
 	if _, err := dataVersion(dir, dataFormat()); err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// The next version renames two subdirectories. Its first attempt ends between the two.
+// A migration renames two subdirectories. Its first attempt crashes between the two.
 func TestDataDirectoryMigration(t *testing.T) {
 	config, _, err := Settings{}.Config()
 	if err != nil {
@@ -28,7 +28,8 @@ func TestDataDirectoryMigration(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := contents(t, dir)
-	delete(before, filepath.Join(dir, formatFile)) // it must change, as the refusal below shows
+	// The format file must change, as the refusal below shows.
+	delete(before, filepath.Join(dir, formatFile))
 
 	crash, calls := errors.New("crash"), 0
 	log, jobs := filepath.Join(dir, logFolder), filepath.Join(dir, "jobs")

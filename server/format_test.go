@@ -19,7 +19,7 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// withStore returns the directory of a job's checkpoints, with a store that is not open.
+// withStore returns a job's checkpoint directory with a closed store in it.
 func withStore(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -35,7 +35,7 @@ func replicaIn(dir string) *replica.Store {
 	return replica.New(dir, "job-1", checkpoint.Options{Job: "job-1", Node: "a"}, slog.New(slog.DiscardHandler), nil)
 }
 
-// setFormat makes a store one that a version of the program with another format wrote.
+// setFormat rewrites a store's identity file to state another format.
 func setFormat(t *testing.T, store string, format int) {
 	t.Helper()
 	path := filepath.Join(store, "identity")
@@ -55,7 +55,7 @@ func setFormat(t *testing.T, store string, format int) {
 	}
 }
 
-// contents are the names of all that is in a folder, with the content of files.
+// contents maps every path under dir to its content.
 func contents(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
@@ -73,7 +73,7 @@ func contents(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// A node does not start in a folder with checkpoints that another version must go on with, and leaves it as it is.
+// A node refuses a data directory whose checkpoints have another format, and leaves it unchanged.
 func TestFolderOfOtherFormatIsRefused(t *testing.T) {
 	kept := withStore(t)
 	dir := t.TempDir()
@@ -103,8 +103,8 @@ func TestFolderOfOtherFormatIsRefused(t *testing.T) {
 	}
 }
 
-// A store of another format that is met later is neither a damaged copy, of which the log would note that it is lost, nor
-// set aside for a new one.
+// A store of another format that is found after the start is not treated as damaged, which would
+// log the copy as lost. Nor is it set aside for a new one.
 func TestOtherFormatIsNoDamage(t *testing.T) {
 	kept := withStore(t)
 	k := replicaIn(kept)

@@ -8,14 +8,15 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// machine is the replicated state: package cluster applies commands to it, the loop is told.
+// machine holds the replicated state. Package cluster applies the commands of the Raft log to it.
 type machine struct {
 	state atomic.Pointer[control.State]
-	// changed is told of each new state.
+	// changed is called with each new state.
 	changed func(*control.State)
 
 	mu sync.Mutex
-	// began is the wall time at which a job's epoch began to run, in Unix milliseconds, for people.
+	// began maps a job's ID to the wall time at which its epoch started to run, in Unix
+	// milliseconds. It is only for display.
 	began map[string]int64
 	// news is closed and replaced when the state changes.
 	news chan struct{}
@@ -47,7 +48,7 @@ func (m *machine) Apply(_ uint64, command []byte) []byte {
 func encodeAnswer(a control.Answered) []byte {
 	data, err := json.Marshal(a)
 	if err != nil {
-		panic(err) // it is made of strings
+		panic(err) // unreachable: an answer holds only strings
 	}
 	return data
 }
@@ -82,14 +83,14 @@ func (m *machine) set(state *control.State) {
 	m.changed(state)
 }
 
-// watch returns the state and a channel that is closed when there is another one.
+// watch returns the current state and a channel that is closed at the next change.
 func (m *machine) watch() (*control.State, <-chan struct{}) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.state.Load(), m.news
 }
 
-// beganAt is when a job began to run, in Unix milliseconds, or 0 if that is not known here.
+// beganAt returns when a job started to run, in Unix milliseconds, or 0 if this node does not know.
 func (m *machine) beganAt(job string) int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -5,8 +5,8 @@ import (
 	"runtime/debug"
 )
 
-// guard runs f, which calls a model's code, on a goroutine of its own, and makes a panic or the end of the
-// goroutine an error like any other.
+// guard runs f, which calls model code, on its own goroutine and waits for it. It turns a panic or
+// runtime.Goexit into an error.
 func guard(what string, f func() error) error {
 	done := make(chan error, 1)
 	go func() {
@@ -22,7 +22,7 @@ func guard(what string, f func() error) error {
 	return <-done
 }
 
-// caught makes a panic of f an error. It is for short calls on the loop's goroutine.
+// caught calls f and turns a panic into an error. It is for short calls on the loop's goroutine.
 func caught(what string, f func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {

@@ -11,11 +11,13 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 )
 
-// hungAfter is how long the disk of the checkpoints may take no changes until the node is given up: others can go on.
+// hungAfter is how long the checkpoint disk may be unresponsive before the node gives up, so that
+// the other nodes can continue.
 const hungAfter = 30 * time.Second
 
-// watchDisk ends this node when the disk of its checkpoints hangs. No checkpoint would be committed any more, and whoever
-// waits for the disk can be ended by nobody else. It returns what ends the watch.
+// watchDisk fails this node when its checkpoint disk hangs, because no further checkpoint could be
+// committed, and a call blocked on the disk cannot be cancelled. It returns a function that stops
+// the watch.
 func (n *Node) watchDisk() (end func()) {
 	dir := filepath.Join(n.config.Dir, checkpointsFolder)
 	return checkpoint.WatchDisk(dir, n.config.disk, cmp.Or(n.config.hungAfter, hungAfter), func(err error) {
@@ -25,7 +27,7 @@ func (n *Node) watchDisk() (end func()) {
 	})
 }
 
-// failed ends the process of a node that can go on no longer.
+// failed returns the default for Config.Failed, which exits the process.
 func failed(name string) func(error) {
 	return func(err error) {
 		fmt.Fprintf(os.Stderr, "simnode: node %s is exiting: %v\n", name, err)

@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// TestFault23DiskOfAMemberHangs lets the disk of a member's checkpoints hang: it says so and gives up, and the others go on
-// from the last checkpoint that was committed.
+// A member's checkpoint disk hangs. The member reports that and gives up, and the others resume
+// from the last committed checkpoint.
 func TestFault23DiskOfAMemberHangs(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -43,7 +43,7 @@ func TestFault23DiskOfAMemberHangs(t *testing.T) {
 	}
 	saved := nodes[0].machine.state.Load().Job(job).Newest().Number
 	closed := make(chan error)
-	go func() { closed <- nodes[1].Close() }() // the process would end here
+	go func() { closed <- nodes[1].Close() }() // a real process would exit here
 	if p := wait(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
@@ -53,6 +53,6 @@ func TestFault23DiskOfAMemberHangs(t *testing.T) {
 	same(t, fetch(t, c, job), want)
 	close(released)
 	if err := <-closed; err != nil {
-		t.Log(err) // what waited for the disk has found the node closed
+		t.Log(err) // calls that were blocked on the disk find the node closed
 	}
 }

@@ -18,11 +18,11 @@ type jobClock struct {
 
 	mu                   sync.Mutex
 	begun, paused, ended bool
-	// granted is the time of the last grant in this pause.
+	// granted is the wall time of the last grant in the current pause.
 	granted time.Time
 }
 
-// set changes one of the clock's flags.
+// set changes one of the clock's flags, and starts or stops the stopwatch accordingly.
 func (c *jobClock) set(flag *bool, to bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -40,14 +40,15 @@ func (c *jobClock) set(flag *bool, to bool) {
 func (c *jobClock) begin() { c.set(&c.begun, true) }
 func (c *jobClock) end()   { c.set(&c.ended, true) }
 
-// follow pauses the clock with the job, which may be nil.
+// follow pauses or resumes the clock according to the job's phase. job may be nil.
 func (c *jobClock) follow(job *control.Job) {
 	if job != nil {
 		c.set(&c.paused, job.Phase == control.Paused)
 	}
 }
 
-// grant notes that the job advances.
+// grant notes a grant. During a pause, the time since the previous grant counts as running if it is
+// at most stepGap.
 func (c *jobClock) grant() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -60,7 +61,7 @@ func (c *jobClock) grant() {
 	c.granted = time.Now()
 }
 
-// followPhase pauses the clock of the current job when that is paused.
+// followPhase pauses or resumes the current task's clock according to its job's phase.
 func (e *executor) followPhase(state *control.State) {
 	if s := e.shown.Load(); s != nil {
 		s.clock.follow(state.Job(s.job.ID))

@@ -10,22 +10,25 @@ import (
 	"time"
 )
 
-// lan is the network between the nodes of a test: each is reached through a door of its own, which holds up what
-// passes, loses packets, and can be shut. It needs nothing of the system, so that tests with slow links run
-// everywhere.
+// lan simulates the network between a test's nodes. Each node is reached through its own proxy,
+// which can delay, lose and block traffic. It needs no support from the operating system, so tests
+// with slow links need no privileges.
 type lan struct {
 	t testing.TB
-	// delay is how long a packet is on the way; one packet of each so many is lost, none if that is 0.
-	delay  time.Duration
+	// delay is the latency of a packet.
+	delay time.Duration
+	// losing makes one in every so many packets get lost. If it is 0, none is lost.
 	losing int64
 
 	mu sync.Mutex
-	// shut are the nodes that are cut off; moved is closed and made anew when they change.
-	shut  map[string]bool
+	// shut is the set of nodes that are cut off.
+	shut map[string]bool
+	// moved is closed and replaced when shut changes.
 	moved chan struct{}
-	// at is the node at an address from which packets come.
+	// at maps the source address of a datagram to its node.
 	at map[netip.AddrPort]string
-	// carried and lost count packets, the lost among the carried; strangers the streams of which it is not known who dialled.
+	// carried counts all packets, and lost the lost ones among them. strangers counts the streams
+	// whose dialling node is unknown.
 	carried, lost, strangers atomic.Int64
 
 	group sync.WaitGroup
@@ -33,9 +36,10 @@ type lan struct {
 }
 
 const (
-	// again is how long it takes until a packet of a stream that was lost is sent again; what follows it waits.
+	// again is the retransmission delay of a stream's lost packet. Later packets wait behind it.
 	again = 40 * time.Millisecond
-	// packet is how much of a stream one packet carries, onTheWay how many of a stream are on the way at most.
+	// packet is the number of stream bytes per packet, and onTheWay the maximum number of a
+	// stream's packets in flight.
 	packet, onTheWay = 1460, 1024
 )
 
@@ -48,13 +52,14 @@ func newLAN(t testing.TB, delay time.Duration, losing int64) *lan {
 	return l
 }
 
-// plug makes the door of a node: the node listens behind it and tells the others the address of the door.
+// plug creates a node's proxy. The node listens behind the proxy and advertises the proxy's
+// address.
 func (l *lan) plug(c *Config) {
 	l.t.Helper()
 	var tcp *net.TCPListener
 	var udp *net.UDPConn
 	var err error
-	for range 20 { // A port is chosen for TCP; for UDP it may be taken.
+	for range 20 { // the port that is chosen for TCP may be taken for UDP
 		if tcp, err = net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}); err != nil {
 			break
 		}
@@ -67,7 +72,7 @@ func (l *lan) plug(c *Config) {
 		l.t.Fatal(err)
 	}
 	c.Advertise = tcp.Addr().String()
-	// The same port of another address of this machine is the node's own.
+	// The node listens on the same port of another loopback address.
 	behind := netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 2}), udp.LocalAddr().(*net.UDPAddr).AddrPort().Port())
 	c.Bind = behind.String()
 	l.mu.Lock()
@@ -82,8 +87,7 @@ func (l *lan) plug(c *Config) {
 	l.group.Go(func() { l.packets(udp, c.Name, behind) })
 }
 
-// cut cuts nodes off from all others, until mend: what is on the way to them or from them waits, and packets are
-// lost.
+// cut isolates nodes from all others until mend. Their streams stall and their datagrams are lost.
 func (l *lan) cut(names ...string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -97,7 +101,8 @@ func (l *lan) cut(names ...string) {
 
 func (l *lan) mend() { l.cut() }
 
-// passes reports whether something passes between two nodes, and returns what is closed when that may change.
+// passes reports whether traffic passes between two nodes, and returns a channel that is closed
+// when that may change.
 func (l *lan) passes(a, b string) (bool, <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -114,7 +119,7 @@ func (l *lan) loses() bool {
 	return false
 }
 
-// packets hands datagrams to a node when they are due.
+// packets forwards datagrams to a node after the delay.
 func (l *lan) packets(door *net.UDPConn, name string, behind netip.AddrPort) {
 	buffer := make([]byte, 1<<16)
 	for {
@@ -129,11 +134,12 @@ func (l *lan) packets(door *net.UDPConn, name string, behind netip.AddrPort) {
 			continue
 		}
 		data := append([]byte(nil), buffer[:n]...)
-		time.AfterFunc(l.delay, func() { _, _ = door.WriteToUDPAddrPort(data, behind) }) // Both may be closed.
+		// Either socket may be closed by then.
+		time.AfterFunc(l.delay, func() { _, _ = door.WriteToUDPAddrPort(data, behind) })
 	}
 }
 
-// streams takes connections for a node.
+// streams accepts and forwards connections to a node.
 func (l *lan) streams(door *net.TCPListener, name string, behind netip.AddrPort) {
 	for {
 		from, err := door.AcceptTCP()
@@ -162,13 +168,13 @@ func (l *lan) streams(door *net.TCPListener, name string, behind netip.AddrPort)
 	}
 }
 
-// wireStream is a connection through a door.
+// wireStream is a connection through a proxy.
 type wireStream struct {
 	lan *lan
 	to  string
 
 	mu sync.Mutex
-	// from is the node that dialled, by how its stream begins.
+	// from is the node that dialled, according to the stream's first bytes.
 	from string
 	once sync.Once
 	over chan struct{}
@@ -179,7 +185,7 @@ type delayed struct {
 	data []byte
 }
 
-// carry carries one direction of a connection until either end is closed.
+// carry forwards one direction of a connection until either end is closed.
 func (s *wireStream) carry(from, to *net.TCPConn, begins bool) {
 	defer s.end()
 	way := make(chan delayed, onTheWay)
@@ -215,7 +221,7 @@ func (s *wireStream) carry(from, to *net.TCPConn, begins bool) {
 	}
 }
 
-// deliver hands over what is due, in order, while the door is open.
+// deliver writes packets in order when they are due, and waits while either node is cut off.
 func (s *wireStream) deliver(to *net.TCPConn, way <-chan delayed) {
 	defer s.end()
 	for d := range way {
@@ -244,8 +250,9 @@ func (s *wireStream) deliver(to *net.TCPConn, way <-chan delayed) {
 
 func (s *wireStream) end() { s.once.Do(func() { close(s.over) }) }
 
-// dialler is the node that dialled, as a stream in clear text begins: four letters, the version in four bytes, a
-// byte, and texts after their length, of which the second is the name.
+// dialler returns the name of the dialling node from the header of an unencrypted stream. The
+// header has four letters, a four-byte version, one more byte, and length-prefixed strings, of
+// which the second is the name.
 func dialler(head []byte) string {
 	const texts = 9
 	if len(head) < texts {
@@ -266,7 +273,7 @@ func lanCluster(t testing.TB, l *lan, n int, change func(*Config)) []*Node {
 	t.Helper()
 	return testCluster(t, n, func(c *Config) {
 		l.plug(c)
-		// A busy machine is no lost node.
+		// A busy machine must not cause a node to count as lost.
 		c.Control.LostAfter, c.Control.GoneAfter = patience, patience
 		if change != nil {
 			change(c)

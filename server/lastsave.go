@@ -13,17 +13,21 @@ import (
 )
 
 const (
-	// leaderless is how long a node that is to end waits for a coordinator: without one nothing can be saved.
+	// leaderless is how long a node that is shutting down waits for a coordinator, without which no
+	// checkpoint can be committed.
 	leaderless = 5 * time.Second
-	// spreadFor is how long a node that leads waits, before it ends, for the others to learn of the last checkpoint.
+	// spreadFor is how long a node that is shutting down waits for the others to learn of the final
+	// checkpoint.
 	spreadFor = 3 * time.Second
-	// waitStep is between looks where nothing tells of news, troubleStep between questions after trouble.
-	waitStep    = 50 * time.Millisecond
+	// waitStep is the polling interval for conditions that have no notification.
+	waitStep = 50 * time.Millisecond
+	// troubleStep paces and bounds the queries for checkpoint and archive errors.
 	troubleStep = 500 * time.Millisecond
 )
 
-// windDown uses the grace of a node that is told to end. The last checkpoint comes first: until it is stored, there is no
-// telling whether the other nodes stay. forGood says that this one will not come back with its disk.
+// windDown takes a final checkpoint and then hands the node's regions over, within Config.Grace.
+// The checkpoint comes first, because the other nodes may be shutting down too. forGood is true if
+// the node will not come back with its disk.
 func (n *Node) windDown(ctx context.Context, forGood bool) {
 	if n.config.Grace <= 0 {
 		return
@@ -47,11 +51,14 @@ func (n *Node) windDown(ctx context.Context, forGood bool) {
 	}
 }
 
-// lastSave takes a last checkpoint of the job that is carried out, if it takes any, and waits until it is committed, and
-// in the archive if there is one. Of several nodes that are told to end at once each asks, those too that only
-// coordinate: without them nothing would be committed. One checkpoint that was begun since does for all of them, and none
-// ends before the others know of it: with the one that ends might go what they need to learn it. What is not done when
-// the grace is over is told, and the node ends.
+// lastSave takes a final checkpoint of the running job, if the job takes checkpoints. It waits
+// until the checkpoint is committed and, if there is an archive, archived. If ctx expires first, it
+// logs a warning and returns.
+//
+// When several nodes shut down at once, each requests the checkpoint. That includes nodes that only
+// coordinate, since nothing can be committed without them. One checkpoint that starts after the
+// requests serves them all. No node exits before the others know of it, because they might need
+// that node to learn of it.
 func (n *Node) lastSave(ctx context.Context) {
 	job := n.machine.state.Load().Current()
 	if job == nil || !n.concerns(job) || job.Spec.Checkpoints == (control.Checkpoints{}) {
@@ -73,7 +80,8 @@ func (n *Node) lastSave(ctx context.Context) {
 	}
 }
 
-// concerns reports whether a job is carried out and this node works for it or may coordinate it.
+// concerns reports whether a job is in progress and this node is a member of it or may coordinate
+// it.
 func (n *Node) concerns(job *control.Job) bool {
 	if job == nil || job.Epoch == 0 || job.Away || job.Phase.Ended() {
 		return false
@@ -81,10 +89,11 @@ func (n *Node) concerns(job *control.Job) bool {
 	return n.config.Role != control.Works || slices.Contains(job.Members, n.config.Name)
 }
 
-// saveSince has a checkpoint of a job taken that comes after the one with number newest, and waits until it is committed. It
-// returns 0 if the job needs none any more.
+// saveSince requests a checkpoint of a job with a number above newest, waits for its commit and
+// returns its number. It returns 0 if the job no longer needs one.
 func (n *Node) saveSince(ctx context.Context, id string, newest uint64) (uint64, error) {
-	asked, led := false, n.leaderSince() // asked: by this node or another, as far as this node has learned
+	// Asked is set once this node knows of a request, its own or another node's.
+	asked, led := false, n.leaderSince()
 	for {
 		state, news := n.machine.watch()
 		job := state.Job(id)
@@ -113,7 +122,8 @@ func (n *Node) saveSince(ctx context.Context, id string, newest uint64) (uint64,
 	}
 }
 
-// leaderSince returns what reports that there has been no coordinator for a while.
+// leaderSince returns a function that fails once its calls have found no coordinator for longer
+// than leaderless.
 func (n *Node) leaderSince() func() error {
 	var alone time.Time
 	return func() error {
@@ -129,7 +139,8 @@ func (n *Node) leaderSince() func() error {
 	}
 }
 
-// spread waits until the other nodes that are there know of a checkpoint.
+// spread waits, for at most spreadFor, until all other live nodes know that a checkpoint is
+// committed.
 func (n *Node) spread(ctx context.Context, id string, number uint64) {
 	ctx, cancel := context.WithTimeout(ctx, spreadFor)
 	defer cancel()
@@ -153,7 +164,8 @@ func (n *Node) knows(id string, number uint64) bool {
 	return job == nil || job.Phase.Ended() || job.Newest() != nil && job.Newest().Number >= number
 }
 
-// inArchive waits until a checkpoint is in the archive, if it can be.
+// inArchive waits until a checkpoint is archived. It returns nil at once if there is no archive,
+// and an error if archiving fails.
 func (n *Node) inArchive(ctx context.Context, id string, number uint64) error {
 	if n.exec.archive == nil {
 		return nil
@@ -166,7 +178,7 @@ func (n *Node) inArchive(ctx context.Context, id string, number uint64) error {
 			return nil
 		}
 		if err := led(); err != nil {
-			return nil // it may be there, but nothing takes a note of it any more
+			return nil // the checkpoint may be archived, but no leader can log that
 		}
 		if time.Since(looked) > troubleStep {
 			looked = time.Now()
@@ -183,7 +195,8 @@ func (n *Node) inArchive(ctx context.Context, id string, number uint64) error {
 	}
 }
 
-// archivedUpTo is the newest checkpoint that a job has taken and that is in the archive, 0 if none is.
+// archivedUpTo returns the number of the newest archived checkpoint that the job itself has taken,
+// or 0.
 func archivedUpTo(job *control.Job) (newest uint64) {
 	for i := range job.Checkpoints {
 		c := &job.Checkpoints[i]
@@ -194,7 +207,7 @@ func archivedUpTo(job *control.Job) (newest uint64) {
 	return newest
 }
 
-// stopNote is a line for control.Job.Stops.
+// stopNote formats a timestamped line for control.Job.Stops.
 func stopNote(format string, args ...any) string {
 	text := time.Now().UTC().Format(time.RFC3339) + " " + fmt.Sprintf(format, args...)
 	return strings.ToValidUTF8(text[:min(len(text), control.MaxStop)], "")

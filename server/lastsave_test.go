@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// All nodes are told to end at once. They take one last checkpoint, and the job goes on from it when they are started
-// again with their folders.
+// All nodes shut down at once. They take one final checkpoint, and the job resumes from it when
+// they restart with their data directories.
 func TestFault35AllNodesToldToEnd(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -33,14 +33,14 @@ func TestFault35AllNodesToldToEnd(t *testing.T) {
 			nodes := testCluster(t, n, own)
 			c := client(t, nodes[0])
 			spec := slower(4000)
-			spec.Checkpoints = control.Checkpoints{Every: 3600_000} // none but the last
+			spec.Checkpoints = control.Checkpoints{Every: 3600_000} // only the final checkpoint
 			job := submit(t, c, path, spec)
 			reach(t, c, job, sim.Time(2*sim.Second))
 			endAll(t, nodes)
 
 			nodes = testCluster(t, n, func(c *Config) {
 				own(c)
-				if c.Join != nil { // ports are others now
+				if c.Join != nil { // the ports have changed
 					c.Join = c.Join[:1]
 				}
 			})
@@ -62,7 +62,7 @@ func TestFault35AllNodesToldToEnd(t *testing.T) {
 	}
 }
 
-// endAll tells nodes to end, all at once.
+// endAll shuts nodes down concurrently.
 func endAll(t *testing.T, nodes []*Node) {
 	t.Helper()
 	var group sync.WaitGroup
@@ -78,7 +78,7 @@ func endAll(t *testing.T, nodes []*Node) {
 	group.Wait()
 }
 
-// A member that is told to end leaves a checkpoint behind, from which the others go on.
+// A member that shuts down leaves a checkpoint, from which the others resume.
 func TestFault35MemberToldToEnd(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -103,7 +103,7 @@ func TestFault35MemberToldToEnd(t *testing.T) {
 	same(t, fetch(t, c, job), want)
 }
 
-// Without a coordinator, or with a disk that takes nothing, a node ends all the same.
+// A node shuts down even if it has no coordinator to commit its final checkpoint.
 func TestLastSaveInVain(t *testing.T) {
 	t.Parallel()
 	nodes := testCluster(t, 2, func(c *Config) { c.Grace = 300 * time.Millisecond })

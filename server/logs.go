@@ -9,13 +9,13 @@ import (
 	"github.com/simnode/simnode/api"
 )
 
-// keptLines is how many of the last log lines a node keeps for people.
+// keptLines is the number of recent log lines that a node keeps for the API.
 const keptLines = 10_000
 
-// logbook keeps the last log lines. Lines are numbered from 1.
+// logbook holds the most recent log lines. Lines are numbered from 1.
 type logbook struct {
 	mu    sync.Mutex
-	lines []api.LogLine // a ring once it is full
+	lines []api.LogLine // a ring buffer once it is full
 	last  uint64
 	// news is closed and replaced when a line is added.
 	news chan struct{}
@@ -36,8 +36,8 @@ func (b *logbook) add(l api.LogLine) {
 	b.news = make(chan struct{})
 }
 
-// after returns at most most lines that follow line number n, and the number of the last one returned.
-// Lines that are no longer kept are passed over.
+// after returns up to most lines that follow line number n, the number of the last line returned,
+// and a channel that is closed when a line is added. It skips lines that are no longer kept.
 func (b *logbook) after(n uint64, most int) (lines []api.LogLine, last uint64, news <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -48,7 +48,7 @@ func (b *logbook) after(n uint64, most int) (lines []api.LogLine, last uint64, n
 	return lines, n, b.news
 }
 
-// before returns the number after which the last most lines come.
+// before returns the line number to pass to after in order to get the last most lines.
 func (b *logbook) before(most int) uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -59,9 +59,10 @@ func (b *logbook) before(most int) uint64 {
 type bookHandler struct {
 	book  *logbook
 	level slog.Level
-	also  slog.Handler // nil for none
-	// fields and prefix are those of With.
+	also  slog.Handler // may be nil
+	// fields holds the attributes from WithAttrs.
 	fields []api.LogField
+	// prefix holds the group names from WithGroup, each followed by a dot.
 	prefix string
 }
 

@@ -15,16 +15,16 @@ import (
 )
 
 const (
-	// tickEvery is between the ticks that the protocol's machines get. Nothing that a run waits for
-	// waits for one.
+	// tickEvery is the interval between ticks of the protocol's state machines. A run's progress
+	// never depends on a tick.
 	tickEvery = 50 * time.Millisecond
-	// retryEvery is between attempts to hand over what a link had no room for.
+	// retryEvery is the interval between attempts to send on a full link.
 	retryEvery = time.Millisecond
-	// fullInputs is how many bytes of inputs may wait until what receives them waits.
+	// fullInputs is the size of the inbox in bytes above which receiving from links blocks.
 	fullInputs = 64 << 20
-	// fullOutputs is how many bytes may wait for links until the run slows down.
+	// fullOutputs is the size of the outbox in bytes above which the run slows down.
 	fullOutputs = 8 << 20
-	// fullFinals is how many pieces of a result may wait for the loop.
+	// fullFinals is the maximum number of result pieces in the inbox.
 	fullFinals = 8
 )
 
@@ -38,26 +38,27 @@ type loop struct {
 	agent *control.Agent
 	coord *control.Coordinator
 	exec  *executor
-	// propose appends a command to the log in the background.
+	// propose appends a command to the Raft log in the background.
 	propose func(control.Command)
 	log     *slog.Logger
 	start   time.Time
 
-	// woken says that the executor has something to collect.
+	// woken is set when the executor has something to collect.
 	woken  atomic.Bool
 	signal chan struct{}
-	// asks are where to send the coordinator's position. ended is closed when nobody does any more.
-	asks  chan chan control.Position
+	// asks carries requests for the coordinator's position, each a channel for the reply.
+	asks chan chan control.Position
+	// ended is closed when the loop has exited.
 	ended chan struct{}
 
 	mu     sync.Mutex
 	turned *sync.Cond
 	inbox  nodeloop.Inbox
-	// bytes is the size of the messages in the inbox, and finals the number of pieces of a result.
+	// bytes is the size of the messages in the inbox, and finals the number of result pieces in it.
 	bytes, finals int
 	over          bool
 
-	// Of the goroutine alone.
+	// taken holds the inputs being processed. Only the loop's goroutine uses it.
 	taken   nodeloop.Inbox
 	answers prometheus.Histogram
 	samples sampler
@@ -65,7 +66,7 @@ type loop struct {
 	shown atomic.Pointer[loopStatus]
 }
 
-// loopStatus is what the loop shows of itself.
+// loopStatus is a snapshot of the loop's state for other goroutines.
 type loopStatus struct {
 	coord       control.CoordinatorStatus
 	coordCounts control.CoordinatorCounts
@@ -73,7 +74,7 @@ type loopStatus struct {
 	agentCounts control.AgentCounts
 	inputs      int
 	outputs     int64
-	// rate is events a second in the job that is coordinated here.
+	// rate is the number of events per second in the job that this node coordinates.
 	rate float64
 	at   time.Time
 }
@@ -96,7 +97,7 @@ func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Lo
 	return l
 }
 
-// wake says that the executor has something to collect. It does not block.
+// wake signals that the executor has something to collect. It does not block.
 func (l *loop) wake() {
 	if !l.woken.Swap(true) {
 		l.notify()
@@ -110,7 +111,7 @@ func (l *loop) notify() {
 	}
 }
 
-// put adds an input. It does not wait.
+// put adds an input to the inbox. It does not block.
 func (l *loop) put(in control.Input) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -126,7 +127,8 @@ func (l *loop) add(in control.Input, size int) {
 	l.notify()
 }
 
-// hear adds a message of another node, of so many bytes. It waits while too much waits already.
+// hear adds a message of size bytes from another node to the inbox. It blocks while the inbox is
+// full.
 func (l *loop) hear(in control.Input, size int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -136,7 +138,7 @@ func (l *loop) hear(in control.Input, size int) {
 	l.add(in, size)
 }
 
-// room waits until another piece of a result can be put in and sent.
+// room waits until both the inbox and the links can take another piece of a result.
 func (l *loop) room(ctx context.Context, _ string) error {
 	stop := context.AfterFunc(ctx, l.unblock)
 	defer stop()
@@ -148,17 +150,17 @@ func (l *loop) room(ctx context.Context, _ string) error {
 	return ctx.Err()
 }
 
-// unblock makes those who wait for room check again.
+// unblock wakes the goroutines that are blocked in room or hear, so that they check again.
 func (l *loop) unblock() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.turned.Broadcast()
 }
 
-// full reports whether more waits for the links than should.
+// full reports whether the outbox is backlogged.
 func (l *loop) full() bool { return l.core.Outbox().Backlogged() }
 
-// run is the goroutine; it ends with ctx.
+// run processes inputs until ctx is done.
 func (l *loop) run(ctx context.Context) {
 	tick := time.NewTicker(tickEvery)
 	defer tick.Stop()
@@ -192,7 +194,7 @@ func (l *loop) run(ctx context.Context) {
 	}
 }
 
-// position returns that of the coordinator, once it has taken all inputs that were put before.
+// position returns the coordinator's position after it has processed all earlier inputs.
 func (l *loop) position(ctx context.Context) (control.Position, error) {
 	to := make(chan control.Position, 1)
 	select {
@@ -260,7 +262,7 @@ func (l *loop) Note(n control.Note) {
 	l.log.Log(context.Background(), level, n.Text, fields...)
 }
 
-// show publishes what the machines are doing.
+// show publishes a new loopStatus.
 func (l *loop) show(inputs int) {
 	s := &loopStatus{
 		coord: l.coord.Status(), coordCounts: l.coord.Counts(), agent: l.agent.Status(), agentCounts: l.agent.Counts(),
@@ -269,7 +271,7 @@ func (l *loop) show(inputs int) {
 	if s.coord.Running {
 		s.rate = l.samples.rate(s.coord.Job, eventsOf(&s.coord), s.at)
 	} else {
-		l.samples = sampler{} // the count jumps when members have restored a checkpoint
+		l.samples = sampler{} // the event count jumps when members restore a checkpoint
 	}
 	l.shown.Store(s)
 }

@@ -33,7 +33,7 @@ func quietLoop(l links) *loop {
 	return loop
 }
 
-// A link that stays full makes the run slow down; when it has room again the run goes on.
+// A link that stays full slows the run down. The run continues when the link has room again.
 func TestLoopBacklog(t *testing.T) {
 	l := &gate{}
 	loop := quietLoop(l)
@@ -51,7 +51,7 @@ func TestLoopBacklog(t *testing.T) {
 	if loop.full() || !loop.woken.Load() {
 		t.Error("the backlog has ended, and the run does not go on")
 	}
-	// What waits for a run that has ended is dropped.
+	// Queued messages of a run that has ended are dropped.
 	l.open = false
 	loop.core.Outbox().Send("b", "", make([]byte, 100))
 	loop.put(control.Applied{State: &control.State{Jobs: []*control.Job{{ID: "job-2", Phase: control.Running, Epoch: 2}}}})
@@ -62,7 +62,8 @@ func TestLoopBacklog(t *testing.T) {
 	}
 }
 
-// Who hands in pieces of a result, or messages of other nodes, waits until the loop has taken those before.
+// Senders of result pieces and of other nodes' messages block until the loop has emptied a full
+// inbox.
 func TestLoopHoldsBackInputs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		loop := quietLoop(&gate{})
@@ -91,7 +92,7 @@ func TestLoopHoldsBackInputs(t *testing.T) {
 		if len(passed) != 2 {
 			t.Errorf("%d go on, not 2", len(passed))
 		}
-		// The end of the job, or of the loop, ends the wait.
+		// Cancelling the context ends the wait.
 		ctx, cancel := context.WithCancel(t.Context())
 		for range fullFinals {
 			loop.put(control.FinalPart{})
@@ -106,7 +107,7 @@ func TestLoopHoldsBackInputs(t *testing.T) {
 	})
 }
 
-// A recording that does not keep up slows the run down until little is left to do.
+// A recording that falls behind slows the run down until its queue is nearly empty.
 func TestRecordingBacklog(t *testing.T) {
 	woken := 0
 	r := &recording{outside: outside{wake: func() { woken++ }}}
@@ -134,7 +135,7 @@ func TestRecordingBacklog(t *testing.T) {
 	}
 }
 
-// FAULTS row 32: what cannot be read is refused and counted.
+// Malformed messages are refused and counted.
 func TestFault32MalformedMessages(t *testing.T) {
 	loop := quietLoop(&gate{})
 	n := &Node{loop: loop, log: loop.log, peers: newPeers(t.Context(), loop.log, nil)}

@@ -9,20 +9,22 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// collector tells the metrics of a node, all of the moment at which they are asked for. Times are in
-// seconds; what a node does not know it leaves out.
+// collector computes a node's metrics at the time of each scrape. Times are in seconds. Values that
+// the node does not know are omitted.
 type collector struct{ n *Node }
 
-// Describe implements prometheus.Collector: the metrics depend on what is going on, so none is promised.
+// Describe implements prometheus.Collector. It describes nothing, because the set of metrics
+// depends on the node's state.
 func (c *collector) Describe(chan<- *prometheus.Desc) {}
 
-// jobLabel holds the id of a job. It cannot be "job": Prometheus sets that label to the name of the scrape job.
+// jobLabel is the label for a job's ID. It cannot be "job": Prometheus sets that label to the name
+// of the scrape job.
 const jobLabel = "job_id"
 
-// samples gathers metrics.
+// samples sends metrics to a scrape.
 type samples struct{ to chan<- prometheus.Metric }
 
-// labels are pairs of name and value.
+// put sends one metric. labels alternates names and values.
 func (s samples) put(kind prometheus.ValueType, name, help string, value float64, labels ...string) {
 	var names, values []string
 	for i := 0; i+1 < len(labels); i += 2 {
@@ -52,7 +54,7 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 	c.n.loop.answers.Collect(to)
 }
 
-// saved tells of checkpoints and their copies in the archive.
+// saved collects the metrics of checkpoints and their copies in the archive.
 func (c *collector) saved(s samples) {
 	for _, job := range c.n.machine.state.Load().Jobs {
 		if job.Phase.Ended() {
@@ -111,7 +113,7 @@ func truth(b bool) float64 {
 	return 0
 }
 
-// coordinator tells what the coordinator knows, on the node that coordinates.
+// coordinator collects the coordinator's metrics. Only the leader has those of the current job.
 func (c *collector) coordinator(s samples, status *loopStatus) {
 	k, n := &status.coord, &status.coordCounts
 	const refused = "Messages refused, by reason: wrong epoch, coordinator term or member process."
@@ -154,7 +156,6 @@ func (c *collector) coordinator(s samples, status *loopStatus) {
 
 func lag(to, given sim.Time) float64 { return max(seconds(to)-seconds(given), 0) }
 
-// seconds is a time, as far as a float can hold it.
 func seconds(t sim.Time) float64 { return t.Seconds() }
 
 func (c *collector) agent(s samples, status *loopStatus) {
@@ -172,7 +173,7 @@ func (c *collector) agent(s samples, status *loopStatus) {
 	s.gauge("stage", "1 for the current job state of this node.", 1, "stage", string(status.agent.Stage))
 }
 
-// regions tells of the regions of this node.
+// regions collects the metrics of this node's regions.
 func (c *collector) regions(s samples) {
 	share := c.n.exec.shown.Load()
 	if share == nil || !share.ready.Load() {
@@ -189,7 +190,7 @@ func (c *collector) regions(s samples) {
 	}
 }
 
-// links tells of the links with other nodes, and of the port that they share.
+// links collects the metrics of the links to other nodes and of their shared port.
 func (c *collector) links(s samples) {
 	for _, p := range c.n.cluster.LinkStats() {
 		l := &p.Link

@@ -26,7 +26,7 @@ import (
 	"github.com/simnode/simnode/saved"
 )
 
-// Protocol is the version of what nodes say to one another. Nodes of another one are refused.
+// Protocol is the version of the protocol between nodes. Nodes with another version are refused.
 const Protocol = 7
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
@@ -39,7 +39,7 @@ type Node struct {
 
 	ctx    context.Context
 	cancel context.CancelFunc
-	// group are the goroutines that end with ctx.
+	// group tracks the goroutines that end with ctx.
 	group sync.WaitGroup
 
 	machine *machine
@@ -56,9 +56,9 @@ type Node struct {
 	crews   crews
 	views   views
 	bundles bundles
-	// adopting is held while results of another node are copied here.
+	// adopting is held while results are copied from another node.
 	adopting sync.Mutex
-	// unwatch ends the watch of the disk.
+	// unwatch stops watchDisk.
 	unwatch func()
 
 	cluster *cluster.Cluster
@@ -67,7 +67,8 @@ type Node struct {
 	metrics *prometheus.Registry
 }
 
-// Start starts a node and returns when it listens. It goes on until Shutdown; ctx bounds the start alone.
+// Start starts a node and returns once it is listening. The node runs until Shutdown; ctx bounds
+// only the start.
 func Start(ctx context.Context, c Config) (*Node, error) {
 	n := &Node{config: c, book: newLogbook(), store: store{c.Dir}, drain: newDrain()}
 	n.log = slog.New(&bookHandler{book: n.book, level: c.Level, also: c.Log})
@@ -85,7 +86,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	return n, nil
 }
 
-// open makes the data folder and keeps other processes out of it.
+// open creates, locks and migrates the data directory.
 func (n *Node) open() error {
 	if saved.HoldsRun(n.config.Dir) {
 		return fmt.Errorf("directory %s holds a run created by run --data: give the node its own directory with --data", n.config.Dir)
@@ -109,19 +110,22 @@ func (n *Node) open() error {
 	if err := upgradeData(n.config.Dir, dataFormat()); err != nil {
 		return errors.Join(err, n.held.Unlock())
 	}
-	if err := os.RemoveAll(filepath.Join(n.config.Dir, fetchedFolder)); err != nil { // of a process that was killed
+	// A killed process may have left fetched data behind.
+	if err := os.RemoveAll(filepath.Join(n.config.Dir, fetchedFolder)); err != nil {
 		n.log.Warn("cannot remove data fetched from the archive", "error", err)
 	}
 	return nil
 }
 
-// begin wires everything, from the inside out: state, loop, links and log, and last the door.
+// begin wires and starts the node's components from the inside out: the state, the loop, the links
+// and Raft log, and finally the API.
 func (n *Node) begin(ctx context.Context) error {
 	boot := rand.Text()
 	c := &n.config
 	n.orders.more = make(chan struct{}, 1)
 	n.peers = newPeers(n.ctx, n.log, n.serve)
-	n.peers.last = uint64(time.Now().UnixNano()) // a late answer to the process before must match no question
+	// Start at a new ID, so that a late response to the previous process matches no request.
+	n.peers.last = uint64(time.Now().UnixNano())
 	n.asked, n.sweeper, n.views.node = &far{Node: n}, newSweeper(n), n
 	n.exec = &executor{outside: outside{
 		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store, log: n.log,
@@ -135,7 +139,7 @@ func (n *Node) begin(ctx context.Context) error {
 			if id := n.machine.state.Load().ID; id != "" {
 				return fmt.Sprintf("%s-%s-%s", c.Cluster, id, job)
 			}
-			return "" // the cluster was founded a moment ago
+			return "" // the cluster is new and has no ID yet
 		},
 		disk:   c.disk,
 		parent: c.Parent,
@@ -195,17 +199,19 @@ func (n *Node) begin(ctx context.Context) error {
 	return nil
 }
 
-// lostAfter is how long a member is silent until it counts as lost. Package cluster has doubted long enough when it tells that
-// a node is not alive, or knows that its process has ended.
+// lostAfter is how long a member may be silent before it counts as lost. It is short because
+// package cluster reports a node as not alive only after its own timeout, or when it knows that the
+// node's process has ended.
 const lostAfter = 300 * time.Millisecond
 
-// settingHint names the other ways to give a setting.
+// settingHint names the environment variable and the file key of a setting, for error messages.
 func settingHint(name string) string {
 	s := Setting{Name: name}
 	return fmt.Sprintf("%s, or %s in the --config file", s.Env(), s.Key())
 }
 
-// lateLinks are links that are there once ready is closed.
+// lateLinks stands in for the links while the cluster starts. Its methods block until ready or done
+// is closed.
 type lateLinks struct {
 	ready chan struct{}
 	done  <-chan struct{}
@@ -266,8 +272,8 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 	return out
 }
 
-// apiConfig says who may use the API: tokens and verified certificates where there are any, everybody on a
-// loopback address without tokens.
+// apiConfig returns the configuration of the API. Clients authenticate with tokens or certificates,
+// if those are configured. On a loopback address without tokens, access is open.
 func (n *Node) apiConfig() api.Config {
 	c := &n.config
 	out := api.Config{
@@ -284,7 +290,7 @@ func (n *Node) apiConfig() api.Config {
 	return out
 }
 
-// lead is told that this node leads the log.
+// lead is called when this node becomes the leader.
 func (n *Node) lead(term uint64) {
 	n.loop.put(control.Lead{Term: term})
 	n.sweeper.beginTerm()
@@ -307,7 +313,7 @@ func (n *Node) members(nodes []control.Node) {
 	n.loop.put(control.Members{Nodes: nodes})
 }
 
-// received takes in what came over a link. What cannot be read is counted and left.
+// received handles a payload from a link. A payload that cannot be handled is counted and dropped.
 func (n *Node) received(from, boot string, payload []byte) {
 	if err := n.hear(from, boot, payload); err != nil {
 		if n.refused.count() {
@@ -344,7 +350,7 @@ func (n *Node) bundle(hash string) []byte {
 	return nil
 }
 
-// propose appends to the log what the coordinator decides, one after another.
+// propose appends the queued commands to the Raft log, one at a time, until the node stops.
 func (n *Node) propose() {
 	for {
 		cmd, ok := n.orders.next(n.ctx)
@@ -371,7 +377,8 @@ func (n *Node) propose() {
 	}
 }
 
-// order appends a command to the log, and returns why it was not taken.
+// order appends a command to the Raft log. It returns an error if that fails or the command is
+// rejected.
 func (n *Node) order(ctx context.Context, cmd control.Command) error {
 	cmd.Key, cmd.At = rand.Text(), time.Now().UnixMilli()
 	answer, err := n.apply(ctx, cmd)
@@ -381,10 +388,12 @@ func (n *Node) order(ctx context.Context, cmd control.Command) error {
 	return err
 }
 
-// proposeFor bounds an attempt to append a decision; the coordinator decides anew afterwards.
+// proposeFor is the timeout for appending one of the coordinator's commands. After a timeout, the
+// coordinator decides again.
 const proposeFor = 5 * time.Second
 
-// tidy removes the results of jobs that the cluster has forgotten.
+// tidy removes the results of forgotten jobs and the checkpoints of ended ones, until the node
+// stops.
 func (n *Node) tidy() {
 	seen := uint64(0)
 	for {
@@ -406,24 +415,25 @@ func (n *Node) tidy() {
 	}
 }
 
-// Name of the node.
+// Name returns the name of the node.
 func (n *Node) Name() string { return n.config.Name }
 
-// Address is where other nodes reach this one, API where people do.
+// Address returns the address at which other nodes reach this one.
 func (n *Node) Address() string { return n.cluster.Addr() }
 
-// API is where people reach the node.
+// API returns the address on which the API listens.
 func (n *Node) API() string { return n.apiAt.String() }
 
-// StepDown hands the coordination over, if this node has it.
+// StepDown transfers leadership to another node, if this node is the leader.
 func (n *Node) StepDown(ctx context.Context) error { return n.cluster.StepDown(ctx) }
 
-// Shutdown ends the node in an orderly way: a last checkpoint of the job that it works for is taken, for as long as the
-// grace of the configuration lasts; then the door closes, the others are told to go on with the job without this node, the
-// coordination is handed over, and all is ended as Close does. A node that only works leaves the cluster; one that may
-// coordinate keeps its place for when it comes back. What is not done when ctx is done is given up.
+// Shutdown stops the node gracefully. Within Config.Grace, it takes a final checkpoint of the
+// current job and hands its regions over if other nodes can take them. It then closes the API,
+// resigns from the job, transfers leadership and stops everything as Close does. Steps that are
+// unfinished when ctx is done are abandoned.
 //
-// If others can take its regions, they are handed over within the grace. A node that was drained leaves whatever its role.
+// A node that only works leaves the cluster. One that may coordinate stays in the cluster's
+// configuration for its return, unless it was drained.
 func (n *Node) Shutdown(ctx context.Context) error {
 	n.log.Info("the node is shutting down", "node", n.config.Name)
 	if n.endDrain() {
@@ -445,10 +455,11 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	return errors.Join(err, n.end(ctx))
 }
 
-// resignFor is how long a node waits for the others to learn that it ends.
+// resignFor is how long a node waits for the others to learn of its resignation.
 const resignFor = time.Second
 
-// resign tells the others why this node works for the job no longer, so that they go on at once and not after a silence.
+// resign reports why this node can no longer work for the job, so that the others recover at once
+// and not after a timeout.
 func (n *Node) resign(ctx context.Context, why string) {
 	ctx, cancel := context.WithTimeout(ctx, resignFor)
 	defer cancel()
@@ -467,8 +478,7 @@ func (n *Node) resign(ctx context.Context, why string) {
 	}
 }
 
-// Close ends the node at once, as the loss of its process would, but for handlers that are running: those are
-// waited for.
+// Close stops the node at once, as a crash would, except that it waits for running handlers.
 func (n *Node) Close() error {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -476,7 +486,8 @@ func (n *Node) Close() error {
 	return n.end(context.Background())
 }
 
-// CloseWithin closes a node whose state is of no use any more, but waits no longer than d for a handler or a disk.
+// CloseWithin closes a node whose state is no longer needed. It waits at most d for a handler or a
+// disk.
 func (n *Node) CloseWithin(d time.Duration) {
 	closed := make(chan struct{})
 	go func() {
@@ -489,7 +500,7 @@ func (n *Node) CloseWithin(d time.Duration) {
 	}
 }
 
-// end ends what begin began, in the opposite order, as far as it came.
+// end stops the components that begin has started, in reverse order. begin may have failed midway.
 func (n *Node) end(ctx context.Context) error {
 	var errs []error
 	n.config.Probes.show(nil)
@@ -511,7 +522,7 @@ func (n *Node) end(ctx context.Context) error {
 	}()
 	select {
 	case <-done:
-		errs = append(errs, n.exec.stop(ctx)) // the loop, which owned it, has ended
+		errs = append(errs, n.exec.stop(ctx)) // the loop, which owned the executor, has ended
 	case <-ctx.Done():
 		errs = append(errs, ctx.Err())
 	}
@@ -521,7 +532,8 @@ func (n *Node) end(ctx context.Context) error {
 	return errors.Join(append(errs, n.held.Close())...)
 }
 
-// orders are commands that wait to be appended to the log. One whose key waits already is left out.
+// orders is a queue of commands to append to the Raft log. It drops a command whose key is already
+// queued.
 type orders struct {
 	mu   sync.Mutex
 	list []control.Command
@@ -560,7 +572,7 @@ func (o *orders) next(ctx context.Context) (cmd control.Command, ok bool) {
 	}
 }
 
-// refusals counts messages that could not be read, and tells seldom enough which of them to log.
+// refusals counts refused messages, and limits their logging to once a second.
 type refusals struct {
 	mu     sync.Mutex
 	n      uint64

@@ -21,22 +21,23 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// Bounds of what nodes ask one another.
+// Limits of requests between nodes. Sizes are in bytes.
 const (
 	maxQuestion = 64 << 10
 	maxAnswer   = 48 << 20
-	// maxServed is how many questions of all nodes are answered at once; more are refused.
+	// maxServed is the number of requests that a node serves at once. Further ones are dropped.
 	maxServed = 32
-	// askFor is how long an answer may take unless the caller's context ends before.
+	// askFor is the timeout of a request.
 	askFor = 5 * time.Second
-	// maxCalls and callFor take their place for calls of views, which may wait for a replay.
+	// maxCalls replaces maxServed for view calls, which may wait for a replay.
 	maxCalls = 64
-	callFor  = time.Hour
-	// linesInAnswer is how many log lines go into an answer.
+	// callFor replaces askFor for view calls.
+	callFor = time.Hour
+	// linesInAnswer is the maximum number of log lines in one response.
 	linesInAnswer = 500
 )
 
-// What nodes ask one another.
+// The kinds of request between nodes.
 const (
 	askProgress = "progress"
 	askLogs     = "logs"
@@ -55,44 +56,51 @@ const (
 	askChunks   = "chunks"
 	// askStopSweep goes to the leader, which ends the sweep with its results so far.
 	askStopSweep = "stop-sweep"
-	// askCancel withdraws the askView with the same ID. It has no answer.
+	// askCancel cancels the askView request with the same ID. It has no response.
 	askCancel = "cancel"
 )
 
-// errIncomplete is a question or answer without the field that its kind needs.
+// errIncomplete is returned for a request or response that lacks a field that its kind needs.
 var errIncomplete = errors.New("internal error: a message between nodes is incomplete; please report it")
 
-// question is what a node asks another one.
+// question is a request from one node to another.
 type question struct {
 	ID  uint64 `json:"id"`
 	Ask string `json:"ask"`
 	Job string `json:"job,omitempty"`
-	// File and Offset say which part of a file is wanted. For askChunks, Offset counts chunks.
-	File   string `json:"file,omitempty"`
-	Offset int64  `json:"offset,omitempty"`
-	// After is the number of a log line; Last asks for that many of the last lines instead.
+	// File is the name of the result file to read.
+	File string `json:"file,omitempty"`
+	// Offset is the position to read from, in bytes, or in chunks for askChunks.
+	Offset int64 `json:"offset,omitempty"`
+	// After requests the log lines after this line number.
 	After uint64 `json:"after,omitempty"`
-	Last  int    `json:"last,omitempty"`
-	// Epoch of the job, and Number of a checkpoint.
-	Epoch  uint64 `json:"epoch,omitempty"`
+	// Last, if positive, requests that many of the most recent lines instead.
+	Last int `json:"last,omitempty"`
+	// Epoch is an epoch of the job.
+	Epoch uint64 `json:"epoch,omitempty"`
+	// Number is the number of a checkpoint.
 	Number uint64 `json:"number,omitempty"`
-	// Poll asks about a drain without starting one. From is the node whose results are to be adopted.
-	Poll bool   `json:"poll,omitempty"`
+	// Poll requests the status of a drain without starting one.
+	Poll bool `json:"poll,omitempty"`
+	// From is the node whose results are to be adopted.
 	From string `json:"from,omitempty"`
 	// Block is work for a sweep.
 	Block block `json:"block,omitzero"`
-	// Call is for a job's viewer, and To the phase that it is to steer the job to.
-	Call *view.Call    `json:"call,omitempty"`
-	To   control.Phase `json:"to,omitempty"`
-	// Look is for a member's regions, Glance for its recording.
-	Look   *node.Question `json:"look,omitempty"`
-	Glance *record.Query  `json:"glance,omitempty"`
-	// Part and Region of a checkpoint.
-	Part   int `json:"part,omitempty"`
+	// Call is a call to the job's viewer.
+	Call *view.Call `json:"call,omitempty"`
+	// To is the phase to which the viewer is to steer the job.
+	To control.Phase `json:"to,omitempty"`
+	// Look is a query of a member's regions.
+	Look *node.Question `json:"look,omitempty"`
+	// Glance is a query of the recorder's recording.
+	Glance *record.Query `json:"glance,omitempty"`
+	// Part is the index of a checkpoint part.
+	Part int `json:"part,omitempty"`
+	// Region is the region to read from that part.
 	Region int `json:"region,omitempty"`
 }
 
-// patience is how long the answer may take.
+// patience returns the timeout of the request.
 func (q *question) patience() time.Duration {
 	if q.Ask == askView {
 		return callFor
@@ -100,7 +108,7 @@ func (q *question) patience() time.Duration {
 	return askFor
 }
 
-// answer is what it gets; fields that were not asked for are empty.
+// answer is the response to a request. Only the fields for the request's kind are set.
 type answer struct {
 	ID       uint64    `json:"id"`
 	Kind     api.Kind  `json:"kind,omitempty"`
@@ -108,49 +116,54 @@ type answer struct {
 	Progress *progress `json:"progress,omitempty"`
 	Result   *result   `json:"result,omitempty"`
 	Data     []byte    `json:"data,omitempty"`
-	// Timing is that of a sweep's runs on the node.
+	// Timing covers a sweep's runs on the node.
 	Timing sweep.Timing `json:"timing,omitzero"`
-	// Lines of a log, and the number of the last one.
+	// Lines holds log lines.
 	Lines []api.LogLine `json:"lines,omitempty"`
-	After uint64        `json:"after,omitempty"`
-	// Numbers of checkpoints whose part is in the archive, and what keeps others from it.
+	// After is the number of the last of Lines.
+	After uint64 `json:"after,omitempty"`
+	// Numbers lists the checkpoints for which the node has archived its part.
 	Numbers []uint64 `json:"numbers,omitempty"`
-	Trouble string   `json:"trouble,omitempty"`
-	// Knows says that a checkpoint is known to be committed.
+	// Trouble is the node's current archive error, if any.
+	Trouble string `json:"trouble,omitempty"`
+	// Knows is set if the node knows that the checkpoint is committed.
 	Knows bool `json:"knows,omitempty"`
-	// Drain is how far a drain is. Adopted says that the copy of the results is complete.
-	Drain   api.DrainStatus `json:"drain,omitzero"`
-	Adopted bool            `json:"adopted,omitempty"`
-	// Steered says that a viewer has taken the command.
+	// Drain is the status of the node's drain.
+	Drain api.DrainStatus `json:"drain,omitzero"`
+	// Adopted is set once the copy of the results is complete.
+	Adopted bool `json:"adopted,omitempty"`
+	// Steered is set if a viewer has accepted the command, or a sweep the stop.
 	Steered bool           `json:"steered,omitempty"`
 	Look    *node.Answer   `json:"look,omitempty"`
 	Glance  *record.Glance `json:"glance,omitempty"`
-	// Part of a checkpoint, or some Chunks of one of its regions, of which there may be More.
-	Part   *checkpoint.Part  `json:"part,omitempty"`
+	// Part describes a checkpoint part.
+	Part *checkpoint.Part `json:"part,omitempty"`
+	// Chunks holds consecutive chunks of one region of a part.
 	Chunks []node.ImageChunk `json:"chunks,omitempty"`
-	More   bool              `json:"more,omitempty"`
+	// More is set if further chunks follow.
+	More bool `json:"more,omitempty"`
 }
 
-// progress is what a coordinator knows of how far a job is.
+// progress is the progress of a job as its coordinator sees it.
 type progress struct {
 	Now    sim.Time `json:"now"`
 	End    sim.Time `json:"end"`
 	Events uint64   `json:"events"`
 	Rate   float64  `json:"rate"`
-	// Waits says what the job waits for.
+	// Waits describes what the job is waiting for.
 	Waits string `json:"waits,omitempty"`
-	// Unsaved tells of the last checkpoint that was given up, until a later one is committed.
+	// Unsaved describes the last abandoned checkpoint, until a later one is committed.
 	Unsaved string `json:"unsaved,omitempty"`
-	// Load is how the work is spread.
+	// Load is the load of the job's regions.
 	Load  *loadReading      `json:"load,omitempty"`
 	Sweep api.SweepProgress `json:"sweep,omitzero"`
 }
 
-// peers lets nodes ask one another, over their links.
+// peers implements requests and responses between nodes, over their links.
 type peers struct {
 	links links
 	log   *slog.Logger
-	// serve answers a question of another node.
+	// serve answers a request from another node.
 	serve func(context.Context, *question) (*answer, error)
 	ctx   context.Context
 	slots chan struct{}
@@ -159,7 +172,7 @@ type peers struct {
 	mu    sync.Mutex
 	last  uint64
 	asked map[uint64]asked
-	// calls are the askView being answered.
+	// calls holds the cancel functions of the askView requests being served.
 	calls map[callID]context.CancelFunc
 }
 
@@ -168,7 +181,7 @@ type callID struct {
 	id   uint64
 }
 
-// asked is a question that waits for its answer.
+// asked is a request that awaits its response.
 type asked struct {
 	node string
 	to   chan *answer
@@ -178,7 +191,7 @@ func newPeers(ctx context.Context, log *slog.Logger, serve func(context.Context,
 	return &peers{log: log, serve: serve, ctx: ctx, slots: make(chan struct{}, maxServed), asked: map[uint64]asked{}, calls: map[callID]context.CancelFunc{}}
 }
 
-// ask asks a node and waits for the answer.
+// ask sends a request to a node and waits for the response.
 func (p *peers) ask(ctx context.Context, node string, q question) (*answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, q.patience())
 	defer cancel()
@@ -213,7 +226,7 @@ func (p *peers) ask(ctx context.Context, node string, q question) (*answer, erro
 	}
 }
 
-// send sends a question or answer, waiting for room.
+// send encodes and sends a request or response, waiting while the link is full.
 func (p *peers) send(ctx context.Context, node string, kind byte, v any) error {
 	data, err := json.Marshal(v)
 	if err != nil {
@@ -222,7 +235,7 @@ func (p *peers) send(ctx context.Context, node string, kind byte, v any) error {
 	return p.sendRaw(ctx, node, append([]byte{kind}, data...))
 }
 
-// sendRaw sends a payload, waiting for room.
+// sendRaw sends a payload, waiting while the link is full.
 func (p *peers) sendRaw(ctx context.Context, node string, payload []byte) error {
 	for {
 		err := p.links.Send(node, payload)
@@ -237,7 +250,7 @@ func (p *peers) sendRaw(ctx context.Context, node string, payload []byte) error 
 	}
 }
 
-// hear takes a question or answer in. It does not wait.
+// hear handles a received request or response. It does not block.
 func (p *peers) hear(from string, kind byte, data []byte) error {
 	if kind == nodeloop.KindAnswer {
 		return p.answered(from, data)
@@ -264,7 +277,8 @@ func (p *peers) hear(from string, kind byte, data []byte) error {
 	return nil
 }
 
-// hearCall begins or cancels a call of a view. Calls take no slots, since they would keep other questions out for long.
+// hearCall starts or cancels a view call. Such calls take no slots, because they would block other
+// requests for a long time.
 func (p *peers) hearCall(from string, q *question) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -290,7 +304,7 @@ func (p *peers) hearCall(from string, q *question) error {
 	return nil
 }
 
-// cancelCalls cancels the calls of a node whose process has ended.
+// cancelCalls cancels the view calls from a node whose process has ended.
 func (p *peers) cancelCalls(from string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -318,7 +332,7 @@ func (p *peers) answered(from string, data []byte) error {
 	return nil
 }
 
-// reply answers a question.
+// reply serves a request and sends the response.
 func (p *peers) reply(ctx context.Context, to string, q *question) {
 	ctx, cancel := context.WithTimeout(ctx, q.patience())
 	defer cancel()
@@ -334,7 +348,7 @@ func (p *peers) reply(ctx context.Context, to string, q *question) {
 	p.answer(to, a)
 }
 
-// answer sends an answer or, if the other node would refuse it, why.
+// answer sends a response, or an error in its place if it is too large or cannot be encoded.
 func (p *peers) answer(to string, a *answer) {
 	data, err := json.Marshal(a)
 	if len(data) > maxAnswer {
@@ -351,5 +365,5 @@ func (p *peers) answer(to string, a *answer) {
 	}
 }
 
-// wait waits for answers being made; the context given at first must be done.
+// wait waits for the requests being served. The context passed to newPeers must be done.
 func (p *peers) wait() { p.group.Wait() }

@@ -19,7 +19,7 @@ import (
 	"github.com/simnode/simnode/nodeloop"
 )
 
-// wires carry payloads between peers in a test; while full, they take nothing.
+// wires carries payloads between peers in a test. It refuses them while full is set.
 type wires struct {
 	mu   sync.Mutex
 	to   map[string]*peers
@@ -46,7 +46,7 @@ func (w *wires) Send(to string, payload []byte) error {
 	return w.to[to].hear(w.from, payload[0], payload[1:])
 }
 
-// twoPeers are nodes a and b; b answers with serve.
+// twoPeers returns connected peers a and b, which answer requests with serve.
 func twoPeers(ctx context.Context, serve func(context.Context, *question) (*answer, error)) (a, b *peers, w *wires) {
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))
 	a, b = newPeers(ctx, log, serve), newPeers(ctx, log, serve)
@@ -86,7 +86,7 @@ func TestPeersAnswer(t *testing.T) {
 	b.wait()
 }
 
-// An answer that does not come, a link that stays full and the end of the node end a question.
+// A request times out if its response never comes or its link stays full.
 func TestPeersGiveUp(t *testing.T) {
 	for _, full := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
@@ -107,7 +107,7 @@ func TestPeersGiveUp(t *testing.T) {
 	}
 }
 
-// What comes is never taken for the answer of another node, and never ends in a panic.
+// A response from one node is never matched with a request to another.
 func TestPeersTakeNoOthersAnswers(t *testing.T) {
 	a, _, w := twoPeers(t.Context(), nil)
 	w.lose = true
@@ -160,7 +160,7 @@ func FuzzPeersHear(f *testing.F) {
 	})
 }
 
-// The logbook hands out every line once and in order, or those that it still keeps.
+// The logbook returns every line that it still keeps, once and in order.
 func TestLogbook(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		b := newLogbook()
@@ -203,7 +203,8 @@ func TestLogFieldsOfGroups(t *testing.T) {
 	}
 }
 
-// A call of a view has no short limit, takes no slot of other questions, and is cancelled where it runs.
+// A view call has no short timeout, takes no slot from other requests, and is cancelled on the node
+// that serves it.
 func TestCallsOfViewsWaitAndCancel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b, _ := twoPeers(t.Context(), func(ctx context.Context, q *question) (*answer, error) {

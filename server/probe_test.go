@@ -9,10 +9,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// probeParams choose what the model for tests does.
+// probeParams selects the behaviour of the test model.
 type probeParams struct {
 	Mode string `param:"mode" default:"fine" enum:"fine,panic,breach,nan,slow,stop,setup-panic,setup-goexit,results-error,results-panic,results-goexit,picture-name" doc:"what goes wrong"`
-	// Pause of wall time in each event, in microseconds, in mode slow.
+	// Pause is the wall time that each event sleeps, in microseconds.
 	Pause     int          `param:"pause" default:"0" min:"0"`
 	Lookahead sim.Duration `param:"lookahead" default:"100 ms"`
 }
@@ -25,7 +25,8 @@ type probeRow struct {
 
 const probes = 40
 
-// probe is a model of entities that count and record, and do what the mode says in their third event.
+// probe returns a test model whose entities count and record. From their third event on, they
+// misbehave as the mode selects.
 func probe() sim.Model {
 	return sim.Define(sim.Model{Name: "probe", Summary: "counts <and> records", Doc: "A model for tests.", Source: "none", Check: "none", Version: 1}, setUpProbe)
 }
@@ -83,7 +84,7 @@ func setUpProbe(b *sim.Builder, p *probeParams) error {
 	return nil
 }
 
-// misbehave does what the mode says.
+// misbehave commits the error, or makes the stop, that mode selects.
 func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.None]) {
 	switch mode {
 	case "panic":

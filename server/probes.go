@@ -9,8 +9,9 @@ import (
 	"github.com/simnode/simnode/api"
 )
 
-// Probes answers health checks for the node that has it in its Config. It also answers while there is none: a rank loads its
-// scenario before it starts a node, and may start several in turn.
+// Probes answers health checks for the node whose Config refers to it. It also answers while no
+// node is running: a rank loads its scenario before it starts a node, and may start several nodes
+// in turn.
 type Probes struct {
 	*api.Probes
 	node atomic.Pointer[Node]
@@ -40,7 +41,7 @@ func (p *Probes) Gather() ([]*dto.MetricFamily, error) {
 	return nil, nil
 }
 
-// show makes n the node that is asked; both may be nil.
+// show sets the node that the probes check. Both p and n may be nil.
 func (p *Probes) show(n *Node) {
 	if p != nil {
 		p.node.Store(n)

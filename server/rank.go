@@ -23,25 +23,30 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// A rank is a node that exists for one run, as in a batch job. Only the archive outlives it. The cluster that the ranks form
-// is disposable: when it is lost, they form another, whose leader submits the run again from the newest archived checkpoint.
-// Each cluster archives under a name of its own, so a straggler of an old one cannot disturb the new one.
+// A rank is a node that exists for one run, as in a batch job. Only the archive outlives it. The
+// cluster that the ranks form is disposable: when it is lost, they form another, whose leader
+// submits the run again from the newest archived checkpoint. Each cluster archives under its own
+// name, so a straggler of an old cluster cannot disturb the new one.
 
-// Times of a rank.
+// Intervals and timeouts of a rank.
 const (
-	// rankTick is between looks at the cluster, and rankPoll between those at an archive that is unlikely to have news.
+	// rankTick is the interval at which a rank polls the cluster's state.
 	rankTick = 100 * time.Millisecond
+	// rankPoll is the interval at which it polls an archive that is unlikely to have changed.
 	rankPoll = time.Second
-	// A cluster without a leader is given up after strandedFor, or after hopelessFor if it cannot elect one.
+	// strandedFor is how long a cluster may have no leader before it is abandoned.
 	strandedFor = 30 * time.Second
+	// hopelessFor replaces strandedFor for a cluster that cannot elect a leader.
 	hopelessFor = 1500 * time.Millisecond
 	// storeWait is how long a leader tries to use the archive or the output before it gives up.
 	storeWait = 2 * time.Minute
-	// leaveFor is how long a rank that has handed its work over waits for the others to take it out of the cluster.
+	// leaveFor is how long an exiting rank waits for each step, such as its removal from the
+	// cluster.
 	leaveFor = 5 * time.Second
 )
 
-// RankError ends a rank that cannot go on, although the run can: on another machine, or once the storage works.
+// RankError reports that a rank cannot continue, although the run can: on another machine, or once
+// the storage works.
 type RankError struct{ Err error }
 
 func (e *RankError) Error() string { return e.Err.Error() }
@@ -51,18 +56,21 @@ type rank struct {
 	config Config
 	log    *slog.Logger
 	see    func(job string, p api.Progress)
-	// run is what the leader submits unless the archive has a checkpoint. Results go to out.
-	run   api.Submission
+	// run is what the leader submits unless the archive has a checkpoint.
+	run api.Submission
+	// out is the location of the results.
 	out   string
 	store *rankStore
-	// failed receives why the disk of the node is of no use any more.
+	// failed receives the error when the node cannot continue, such as after a disk failure.
 	failed chan error
 }
 
-// RunRank runs a node until the run that o describes has ended, and returns its summary. The c.Expected ranks need the same
-// o and c.Archive; the results go to o.Out, by default "results" in the archive. see is told of the progress.
+// RunRank runs a node until the run that o describes has ended, and returns its summary. All
+// c.Expected ranks need the same o and c.Archive. The results go to o.Out, by default "results" in
+// the archive. see is called with the progress.
 //
-// When ctx is done, the rank saves and hands over its work and returns a *session.StoppedError.
+// When ctx is done, the rank takes a checkpoint, hands its work over and returns a
+// *session.StoppedError.
 func RunRank(ctx context.Context, c Config, o session.Options, see func(job string, p api.Progress)) (*summary.Summary, error) {
 	r := &rank{config: c, log: c.logger(), see: see, failed: make(chan error, 1)}
 	r.config.Failed = func(err error) {
@@ -90,10 +98,11 @@ func (r *rank) carryOut(ctx context.Context, o session.Options) (end *ending, er
 	switch r.run, plan, err = session.Prepare(ctx, "", o); {
 	case usage.Is(err), errors.As(err, new(scenario.Problems)):
 		return nil, err
-	case err != nil: // such as an object store that does not answer
+	case err != nil: // for example, an object store does not respond
 		return nil, &RankError{err}
 	}
-	if r.run.Spec.Pace = "none"; plan.Pace > 0 { // and not that of an archived run
+	// Always set the pace, so that an archived run's pace does not apply.
+	if r.run.Spec.Pace = "none"; plan.Pace > 0 {
 		r.run.Spec.Pace = strconv.FormatFloat(plan.Pace, 'f', -1, 64)
 	}
 	r.out = cmp.Or(o.Out, archive.Join(r.config.Archive, "results"))
@@ -137,7 +146,8 @@ func claimScratch(c Config) (dir string, release func(), err error) {
 		removed := make(chan struct{})
 		go func() {
 			defer close(removed)
-			_ = errors.Join(os.RemoveAll(dir), lock.Close()) // the next rank of this name removes what is left
+			// The next rank with this name removes any leftovers.
+			_ = errors.Join(os.RemoveAll(dir), lock.Close())
 		}()
 		select {
 		case <-removed:
@@ -146,7 +156,7 @@ func claimScratch(c Config) (dir string, release func(), err error) {
 	}, nil
 }
 
-// live runs one node with an empty disk. It returns neither an ending nor an error if its cluster is lost.
+// live runs one node with an empty data directory. It returns nil, nil if the cluster is lost.
 func (r *rank) live(ctx context.Context) (*ending, error) {
 	if err := os.RemoveAll(r.config.Dir); err != nil {
 		return nil, &RankError{err}
@@ -181,8 +191,11 @@ func (r *rank) live(ctx context.Context) (*ending, error) {
 		leader, _ := n.cluster.Leader()
 		if job != nil && job.Phase.Ended() || (job == nil || leader == "") && time.Since(polled) >= rankPoll {
 			polled = time.Now()
-			if end, _ := r.store.ending(ctx, state.ID); end != nil { // the leader tells of an archive that fails
-				time.Sleep(2 * rankTick) // the others learn that the job has ended, and do not take this node for lost
+			// Only the leader reports archive errors.
+			if end, _ := r.store.ending(ctx, state.ID); end != nil {
+				// Let the others learn that the job has ended, so that they do not count this node
+				// as lost.
+				time.Sleep(2 * rankTick)
 				n.CloseWithin(leaveFor)
 				return end, nil
 			}
@@ -192,14 +205,15 @@ func (r *rank) live(ctx context.Context) (*ending, error) {
 			r.store.noteStop(stopNote("node %s gave up its cluster, which %s", n.Name(), why))
 			return nil, n.Close()
 		}
-		if time.Since(shown) >= watchEvery*time.Duration(min(r.config.JobNodes, 25)) { // each rank asks the leader
+		// Every rank polls the leader, so larger clusters poll less often.
+		if time.Since(shown) >= watchEvery*time.Duration(min(r.config.JobNodes, 25)) {
 			shown = time.Now()
 			r.show(ctx, n, job)
 		}
 	}
 }
 
-// show tells how far the job is, or how many ranks it still waits for.
+// show reports the job's progress, or the number of ranks that it is still waiting for.
 func (r *rank) show(ctx context.Context, n *Node, job *control.Job) {
 	if job != nil {
 		ctx, cancel := context.WithTimeout(ctx, rankPoll)
@@ -210,7 +224,8 @@ func (r *rank) show(ctx context.Context, n *Node, job *control.Job) {
 	}
 }
 
-// keepPort returns an address to listen on with the port that was in use, so that port 0 is resolved only once.
+// keepPort returns address with port 0 replaced by the port of used, so that the rank's next node
+// listens on the same port.
 func keepPort(address, used string) string {
 	host, port, _ := net.SplitHostPort(address)
 	if port == "0" {
@@ -219,7 +234,8 @@ func keepPort(address, used string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// lostSince returns a function that tells why the node's cluster should be given up, or "".
+// lostSince returns a function that gives the reason to abandon the node's cluster, or "" if there
+// is none.
 func lostSince(n *Node) func() string {
 	led, hoped := time.Now(), time.Now()
 	return func() string {
@@ -240,8 +256,8 @@ func lostSince(n *Node) func() string {
 	}
 }
 
-// leave ends a rank that was told to. It leaves the cluster for good: its replacement has an empty disk, and a voter without its
-// log would count against the majority.
+// leave shuts a rank down on request. The rank leaves the cluster permanently, because its
+// replacement has an empty disk, and a voter without its log would count against the majority.
 func (r *rank) leave(n *Node) (*ending, error) {
 	note := stopNote("node %s was told to end", n.Name())
 	n.noteStop(note)
@@ -253,7 +269,8 @@ func (r *rank) leave(n *Node) (*ending, error) {
 	}
 	state := n.machine.state.Load()
 	job := rankJob(state)
-	for job != nil && job.Phase.Ended() && ctx.Err() == nil { // the leader may need this node's files
+	// The leader may still need this node's files.
+	for job != nil && job.Phase.Ended() && ctx.Err() == nil {
 		if end, _ := r.store.ending(ctx, state.ID); end != nil {
 			n.CloseWithin(leaveFor)
 			return end, nil
@@ -274,7 +291,8 @@ func (r *rank) leave(n *Node) (*ending, error) {
 	return nil, r.stopped(safeUpTo(job))
 }
 
-// safeUpTo names the newest checkpoint of a job that is in the archive, if there is one.
+// safeUpTo describes a job's newest archived checkpoint for a message, or returns "" if there is
+// none.
 func safeUpTo(job *control.Job) (text string) {
 	if job == nil {
 		return ""

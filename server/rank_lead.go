@@ -17,10 +17,12 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// rankKey starts the key of a job that ranks submit. The scenario's hash and the ID of the job that it replaces follow.
+// rankKey is the key prefix of jobs that ranks submit. The scenario's hash and the ID of the
+// replaced job follow it.
 const rankKey = "rank/"
 
-// mostAttempts is how many jobs one cluster of ranks submits for want of readable checkpoints.
+// mostAttempts limits the number of jobs that one cluster of ranks submits because of unreadable
+// checkpoints.
 const mostAttempts = 5
 
 // rankJob returns the last job that ranks have submitted, or nil.
@@ -33,8 +35,8 @@ func rankJob(s *control.State) *control.Job {
 	return nil
 }
 
-// lead submits the run and writes its results whenever this node is the leader, until ctx is done. Each step is safe to repeat,
-// here or on the next leader.
+// lead submits the run and writes its results whenever this node is the leader, until ctx is done.
+// Each step is safe to repeat, on this node or on the next leader.
 func (r *rank) lead(ctx context.Context, n *Node) {
 	worked, trouble := time.Now(), ""
 	for pause := rankTick; ; {
@@ -91,7 +93,8 @@ func (r *rank) step(ctx context.Context, b backend) error {
 	return r.store.end(ctx, state.ID, end)
 }
 
-// submit hands the run in from the newest archived checkpoint, if there is one. before is the job that it replaces, or nil.
+// submit submits the run, from the newest archived checkpoint if there is one. before is the job
+// that it replaces, or nil.
 func (r *rank) submit(ctx context.Context, b backend, state *control.State, before *control.Job) (err error) {
 	s := r.run
 	if s.Key = r.store.key(); before != nil {
@@ -142,7 +145,8 @@ func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending
 	if err != nil {
 		return nil, err
 	}
-	if len(results.Files) == 0 { // nothing was recorded, but the summary must outlive the pods' logs
+	// Nothing was recorded, but the summary must outlive the pods' logs.
+	if len(results.Files) == 0 {
 		results.Files = []api.File{{Name: summary.File}}
 	}
 	fetch := func(ctx context.Context, name string, w io.Writer) error {

@@ -26,26 +26,28 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// What ranks keep in the archive, beside one archived run for each job that they have submitted.
+// Names of what ranks store in the archive, in addition to one archived run per submitted job.
 const (
 	endingsFolder = "ranks/ended"
 	stopsFolder   = "ranks/stops"
-	// finished names the ending of the run; the others are named after their clusters.
+	// finished is the name of the run's final ending. Other endings are named after their clusters.
 	finished     = "finished"
 	endingHeader = "simnode ending 1 "
 )
 
-// ending is how a run has ended. It is written after the results, and tells all ranks to exit.
+// ending records how a run ended. It is written after the results, and makes all ranks exit.
 type ending struct {
-	// Hash is that of the scenario.
+	// Hash is the hash of the scenario.
 	Hash string `json:"hash"`
-	// Final says that the run is complete. Any other ending holds for its cluster alone, so the run can be tried again.
+	// Final is set if the run is complete. Any other ending applies only to its cluster, so that
+	// the run can be tried again.
 	Final bool `json:"final,omitempty"`
-	// Summary is the document of package summary, whose files are in Out. It is empty after a Failure.
+	// Summary is the run summary in JSON. It is empty if Failure is set.
 	Summary string `json:"summary,omitempty"`
+	// Out is the location of the result files.
 	Out     string `json:"out,omitempty"`
 	Failure string `json:"failure,omitempty"`
-	// Sample identifies the program. It is nil in the endings of earlier releases.
+	// Sample identifies the program. It is nil in endings that earlier releases wrote.
 	Sample *spotcheck.Sample `json:"sample,omitempty"`
 }
 
@@ -61,14 +63,16 @@ type rankStore struct {
 	*archive.Archive
 	log  *slog.Logger
 	name string
-	// hash and until are the scenario's hash and end, and record is the level as it was given.
+	// hash is the scenario's hash, and record the recording level as the user gave it.
 	hash, record string
-	until        sim.Time
-	// sample goes into the ending.
+	// until is the scenario's end time.
+	until sim.Time
+	// sample is stored in the ending.
 	sample *spotcheck.Sample
 }
 
-// openRankStore finds out before the run, and not at its end, whether the archive or the output is of no use.
+// openRankStore opens the archive. It checks that the archive and the output are usable, so that a
+// problem shows before the run and not at its end.
 func openRankStore(ctx context.Context, c Config, plan *session.Plan, out string) (*rankStore, error) {
 	for _, where := range []string{c.Archive, out} {
 		if err := checkWritable(ctx, where, c.Name); err != nil {
@@ -109,7 +113,7 @@ func checkWritable(ctx context.Context, where, name string) error {
 	})
 }
 
-// key starts the keys of this run's jobs.
+// key returns the key prefix of this run's jobs.
 func (s *rankStore) key() string { return rankKey + s.hash + "/" }
 
 func (s *rankStore) isOwn(job *control.Job) bool { return strings.HasPrefix(job.Key, s.key()) }
@@ -120,13 +124,13 @@ func (s *rankStore) otherRun(how string) error {
 
 const otherScenario = "another scenario, input file, seed, end or model version"
 
-// look bounds a call that moves little.
+// look calls f with the timeout for archive calls that transfer little data.
 func look(ctx context.Context, f func(context.Context) error) error {
 	_, err := within(ctx, ArchiveTiming{}.withDefaults().Look, f)
 	return err
 }
 
-// ending returns that of the run, or else of a cluster; nil if there is none yet.
+// ending returns the run's final ending, or else the ending of the given cluster, or else nil.
 func (s *rankStore) ending(ctx context.Context, cluster string) (*ending, error) {
 	var data bytes.Buffer
 	err := look(ctx, func(ctx context.Context) error {
@@ -164,7 +168,8 @@ func (s *rankStore) end(ctx context.Context, cluster string, e *ending) error {
 	})
 }
 
-// runs returns the archived runs by name, which must all be of this scenario and have its recording level.
+// runs returns the archived runs by name. It fails unless all have this scenario and recording
+// level.
 func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, error) {
 	names, err := s.Names(ctx)
 	if err != nil {
@@ -172,9 +177,9 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 	}
 	runs := map[string]*archive.Archive{}
 	for _, name := range names {
-		a, _ := s.Sub(name) // Names returns valid ones
+		a, _ := s.Sub(name) // Names returns only valid names
 		run, err := a.Run(ctx)
-		if errors.Is(err, archive.ErrNone) { // pruned meanwhile
+		if errors.Is(err, archive.ErrNone) { // the run was pruned meanwhile
 			continue
 		}
 		if err != nil {
@@ -193,8 +198,8 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 	return runs, nil
 }
 
-// newest returns RUN@NUMBER of the checkpoint that has come furthest and its manifest, or "" and nil.
-// It passes over those that jobs could not read.
+// newest returns RUN@NUMBER and the manifest of the checkpoint with the latest simulated time, or
+// "" and nil. It skips checkpoints that any of jobs found unreadable.
 func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from string, best *checkpoint.Manifest, err error) {
 	runs, err := s.runs(ctx)
 	if err != nil {
@@ -220,7 +225,8 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from strin
 	return from, best, nil
 }
 
-// prune removes what earlier clusters of this name have archived, except the run that the new job starts from.
+// prune removes the runs that earlier clusters with this name have archived, except the one that
+// the new job resumes from.
 func (s *rankStore) prune(ctx context.Context, state *control.State, from string) {
 	earlier := regexp.MustCompile(`^` + regexp.QuoteMeta(state.Cluster) + `-([a-z2-7]{8})-job-\d+$`)
 	runs, err := s.runs(ctx)
@@ -234,7 +240,8 @@ func (s *rankStore) prune(ctx context.Context, state *control.State, from string
 	}
 }
 
-// noteStop keeps a note for later clusters. A rank that is on its way out does not wait long for that.
+// noteStop stores a note in the archive for later clusters. Its timeout is short, because the rank
+// may be exiting.
 func (s *rankStore) noteStop(note string) {
 	when, _, _ := strings.Cut(note, " ")
 	key := fmt.Sprintf("%s/%s-%s", stopsFolder, strings.ReplaceAll(when, ":", ""), s.name)
@@ -246,7 +253,7 @@ func (s *rankStore) noteStop(note string) {
 	}
 }
 
-// stops returns the last notes, as far as they can be read.
+// stops returns the most recent stop notes, skipping those that cannot be read.
 func (s *rankStore) stops(ctx context.Context) (notes []string) {
 	all, _ := s.List(ctx, stopsFolder)
 	names := slices.Sorted(maps.Keys(all))

@@ -23,7 +23,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// ranked is a run on ranks. Its pace holds it back until release.
+// ranked is a test run on ranks. A slow pace holds it back until release.
 type ranked struct {
 	*testing.T
 	options session.Options
@@ -64,7 +64,7 @@ func (r *ranked) nodes() (list []*Node) {
 	return list
 }
 
-// start starts some of so many ranks, one for each letter of names.
+// start starts one rank for each letter of names. of is the number of ranks in the cluster.
 func (r *ranked) start(names string, of int) {
 	r.Helper()
 	for name := range strings.SplitSeq(names, "") {
@@ -116,7 +116,7 @@ func (r *ranked) running(members string) (job *control.Job) {
 	return job
 }
 
-// evict tells ranks to end, and kill ends them without a word.
+// evict shuts ranks down gracefully, whereas kill makes them fail without a handover.
 func (r *ranked) evict(names string) {
 	r.Helper()
 	for name := range strings.SplitSeq(names, "") {
@@ -149,7 +149,7 @@ func (r *ranked) wait(name string) (*summary.Summary, error) {
 	return k.summary, k.err
 }
 
-// release lets the run go on at full speed, in this cluster and in later ones.
+// release lets the run continue at full speed, in this cluster and in later ones.
 func (r *ranked) release() {
 	r.Helper()
 	r.options.Pace = ""
@@ -188,7 +188,7 @@ func TestRanksEndWithTheirRun(t *testing.T) {
 	r.start("abc", 3)
 	r.finished("abc")
 
-	r.start("b", 3) // late, and alone
+	r.start("b", 3) // a late rank, on its own
 	r.finished("b")
 
 	r.options.Seed = "4"

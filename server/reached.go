@@ -12,10 +12,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// silentFor is how long a member is silent until people are told.
+// silentFor is how long a member may be silent before the job's progress mentions it.
 const silentFor = 5 * time.Second
 
-// own returns how far a job is by the coordinator of this node, nil if it has no such job.
+// own returns a job's progress from this node's coordinator, or nil if that does not run the job.
 func (f *far) own(job string) *progress {
 	if r := f.sweeper.current.Load(); r != nil && r.job.ID == job {
 		return r.progress()
@@ -28,7 +28,8 @@ func (f *far) own(job string) *progress {
 	return p
 }
 
-// measure returns how far a coordinator is with a job, nil if it has another one or none.
+// measure derives a job's progress from a coordinator's status. It returns nil if the coordinator
+// does not run the job.
 func measure(c *control.CoordinatorStatus, job string) *progress {
 	if !c.Leading || c.Job != job {
 		return nil
@@ -57,7 +58,8 @@ func eventsOf(c *control.CoordinatorStatus) (n uint64) {
 	return n
 }
 
-// plainly says for people what a coordinator waits for, nothing while a run goes on.
+// plainly describes for users what a coordinator is waiting for. It returns "" for the normal waits
+// of a running job.
 func plainly(awaited string) string {
 	what, who, named := strings.Cut(awaited, ": ")
 	if !named {
@@ -90,8 +92,8 @@ func plainly(awaited string) string {
 	return "waiting for " + awaited
 }
 
-// lastKnown keeps how far the last job was that was asked for, since a coordinator that has just taken over does
-// not know.
+// lastKnown remembers the progress of the job that was queried last, because a coordinator does not
+// know it just after a takeover.
 type lastKnown struct {
 	mu    sync.Mutex
 	job   string
@@ -99,7 +101,7 @@ type lastKnown struct {
 	p     progress
 }
 
-// fill remembers p, or fills in what it lacks.
+// fill completes p with the last known values of the same job and epoch, and remembers the result.
 func (l *lastKnown) fill(job string, epoch uint64, p *progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -114,7 +116,7 @@ func (l *lastKnown) fill(job string, epoch uint64, p *progress) {
 	l.p = *p
 }
 
-// keepReached puts into the end of a job that failed how far it was, so that people find it afterwards.
+// keepReached adds a failed job's progress to its End command, so that users can see it afterwards.
 func (n *Node) keepReached(end *control.End) *control.End {
 	if end.Phase != control.Failed {
 		return end
@@ -149,7 +151,7 @@ func (n *Node) keepReached(end *control.End) *control.End {
 	return &kept
 }
 
-// stopText says when a user stopped a run, as exactly as people want to know.
+// stopText describes the time at which a user stopped a run, truncated to a readable precision.
 func stopText(at sim.Time) string {
 	switch {
 	case at >= sim.Time(sim.Hour):

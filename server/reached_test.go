@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// People are not told of the protocol, whatever it waits for.
+// Descriptions of waits hide the protocol's terms from users.
 func TestWaitsAreSaidPlainly(t *testing.T) {
 	for awaited, want := range map[string]string{
 		"": "", "reports": "", "reports: region 3 of node a at 1s with a bound of 2s": "", "members to complete a cut: b": "",
@@ -29,7 +29,7 @@ func TestWaitsAreSaidPlainly(t *testing.T) {
 			t.Errorf("%q becomes %q, not %q", awaited, got, want)
 		}
 	}
-	// Every step that package control names is known here.
+	// plainly covers every step that package control names.
 	source, err := os.ReadFile("../control/run.go")
 	if err != nil {
 		t.Fatal(err)
@@ -64,7 +64,8 @@ func TestSilentMemberIsNamed(t *testing.T) {
 	}
 }
 
-// How far a job was is not forgotten while a coordinator does not know, and does not go over to another epoch.
+// A job's progress is remembered while the coordinator does not know it, but does not carry over to
+// another epoch.
 func TestLastKnown(t *testing.T) {
 	var l lastKnown
 	look := func(job string, epoch uint64, p progress) progress {

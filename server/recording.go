@@ -19,8 +19,8 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// Bounds of what waits for the recording, in bytes: above the first the run slows down, below the second
-// it goes on.
+// Watermarks of the recording's queue, in bytes. Backpressure starts above fullQueue and ends below
+// emptyQueue.
 const (
 	fullQueue  = 32 << 20
 	emptyQueue = 4 << 20
@@ -36,7 +36,7 @@ const (
 	saveWork
 )
 
-// work is something for the recording to do.
+// work is an item in the recording's queue.
 type work struct {
 	kind   workKind
 	from   int
@@ -46,22 +46,22 @@ type work struct {
 	at     sim.Time
 	frames []uint64
 	how    control.Ending
-	// saved takes the state of the recording at time at.
+	// saved is called with the state of the recording at time at.
 	saved func(replica.Recorded, error)
 }
 
-// recording is what the recording member does besides: it brings the observations of all members into
-// order, writes them, and makes the results. A goroutine of its own does the work, so that a slow disk
-// holds up nothing but the run.
+// recording is the recorder's additional work for a task: it merges the observations of all
+// members, writes them and produces the results. It has its own goroutine, so that a slow disk
+// delays only the run.
 type recording struct {
 	outside
 	task     *task
 	recorder *record.Recorder
-	// dir is the folder of its files.
+	// dir is the directory of the recorded files.
 	dir      string
 	merger   *node.Merger
 	assembly *node.Assembly
-	// reached is the last floor that has come.
+	// reached is the latest floor received, as a sim.Time.
 	reached atomic.Int64
 
 	mu      sync.Mutex
@@ -72,12 +72,13 @@ type recording struct {
 	over    bool
 	failure error
 
-	// Of the goroutine alone.
+	// Only the recording's goroutine uses the remaining fields.
 	frames []uint64
 	ended  []bool
 	given  []bool
 	end    *work
-	// save waits until the recording holds exactly what came before its time; later is a floor beyond it.
+	// save is a checkpoint that waits until exactly the observations before its time are recorded.
+	// later is a floor at or after that time, which is held back until then.
 	save, later *work
 }
 
@@ -95,7 +96,7 @@ func newRecording(o outside, s *task, dir string) (r *recording, err error) {
 	return r, nil
 }
 
-// put adds work. It does not wait.
+// put queues work. It does not block.
 func (r *recording) put(w work) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -108,19 +109,19 @@ func (r *recording) put(w work) {
 	r.more.Signal()
 }
 
-// full reports whether more waits than should.
+// full reports whether the queue calls for backpressure.
 func (r *recording) full() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.crowded
 }
 
-// finish says that the run has ended at a time.
+// finish notifies the recording that the run has ended at the given time.
 func (r *recording) finish(at sim.Time, how control.Ending) {
 	r.put(work{kind: finishWork, at: at, how: how})
 }
 
-// run is the goroutine.
+// run processes the queue, and reports the result or error to the agent.
 func (r *recording) run() {
 	stop := context.AfterFunc(r.task.ctx, func() { r.close(nil) })
 	defer stop()
@@ -134,7 +135,7 @@ func (r *recording) run() {
 		r.input(control.Recording{Epoch: r.task.job.Epoch, Result: data})
 		return
 	}
-	err = errors.Join(err, r.recorder.Close()) // another epoch may go on with the files
+	err = errors.Join(err, r.recorder.Close()) // another epoch may continue the files
 	if errors.Is(err, errDropped) {
 		return
 	}
@@ -144,8 +145,8 @@ func (r *recording) run() {
 	r.input(control.Recording{Epoch: r.task.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, &unable)})
 }
 
-// ofNode makes an error of a recording one of this node alone, since another has another disk. An observation that cannot
-// be recorded is the model's: no node does better.
+// ofNode marks a recording error as specific to this node, since another node has another disk. An
+// observation that cannot be recorded is the model's error, and would fail on any node.
 func ofNode(err error) error {
 	var bad *record.ObservationError
 	if err == nil || errors.Is(err, errDropped) || errors.As(err, &bad) {
@@ -162,14 +163,14 @@ func (r *recording) close(err error) {
 	r.more.Signal()
 }
 
-// failed returns why the recording cannot go on, or nil.
+// failed returns the error that ended the recording, or nil.
 func (r *recording) failed() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.failure
 }
 
-// workOff does what is put until the result is complete.
+// workOff processes queued work until the result is complete, and returns the result.
 func (r *recording) workOff() ([]byte, error) {
 	for {
 		list, err := r.take()
@@ -187,7 +188,7 @@ func (r *recording) workOff() ([]byte, error) {
 	}
 }
 
-// take waits for work. What is taken counts as waiting until the next call.
+// take waits for work and returns all of it. Its bytes count as queued until done is called.
 func (r *recording) take() ([]work, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -202,7 +203,7 @@ func (r *recording) take() ([]work, error) {
 	return list, nil
 }
 
-// done takes finished work off the count, and lets a run go on that waited.
+// done subtracts n processed bytes from the queue's size, and ends backpressure below emptyQueue.
 func (r *recording) done(n int) {
 	r.mu.Lock()
 	r.bytes -= n
@@ -236,15 +237,15 @@ func (r *recording) do(w *work) error {
 	}
 	r.ended[w.from] = r.ended[w.from] || w.last
 	if len(w.data) == 0 && !r.given[w.from] {
-		return nil // A run that failed has no result.
+		return nil // a failed run has no result
 	}
 	r.given[w.from] = true
 	_, err := r.assembly.Take(w.from, w.data, w.last)
 	return err
 }
 
-// beginSave lets the recording be saved at a time. An earlier save that still waits was given up; a floor that waited
-// for it lies before this time.
+// beginSave schedules saving the recording at time w.at. Any earlier save that is still pending was
+// abandoned, and a floor that was held back for it lies before w.at.
 func (r *recording) beginSave(w *work) error {
 	later := r.later
 	r.save, r.later = w, nil
@@ -254,7 +255,8 @@ func (r *recording) beginSave(w *work) error {
 	return r.floor(later)
 }
 
-// floor hands on what came before a floor. One beyond the time of a checkpoint waits until the recording was saved.
+// floor records the observations before a floor. If the floor has reached a pending checkpoint,
+// those from the checkpoint's time on are held back until the recording is saved.
 func (r *recording) floor(w *work) error {
 	if r.save == nil || w.at < r.save.at {
 		return r.merger.Floor(w.at, w.frames)
@@ -268,7 +270,8 @@ func (r *recording) floor(w *work) error {
 	return r.saveIfDue()
 }
 
-// saveIfDue saves the recording if a checkpoint waits for that and all before its time has been recorded.
+// saveIfDue saves the recording if a checkpoint is pending and all observations before its time are
+// recorded.
 func (r *recording) saveIfDue() error {
 	if r.save == nil || r.merger.Done() < r.save.at {
 		return nil
@@ -287,8 +290,8 @@ func (r *recording) saveIfDue() error {
 	return r.merger.Floor(later.at, later.frames)
 }
 
-// conclude makes the results of a run whose members have all handed theirs over. Their observations came
-// before, since links keep order.
+// conclude produces the results once all members have sent their parts. Their observations have
+// arrived already, because links preserve order.
 func (r *recording) conclude() ([]byte, error) {
 	if r.save != nil {
 		r.save.saved(replica.Recorded{}, errors.New("the run ended before the recording was saved"))
@@ -346,15 +349,15 @@ func (r *recording) workersOf(job *control.Job) int {
 	return n
 }
 
-// keep keeps the result in the folder and returns what the log is to hold of it. There is no summary where
-// the model failed, be it in its results.
+// keep stores the job's result on disk, and returns its encoding for the Raft log. The result has
+// no summary if the model failed, whether during the run or in computing its results.
 func (r *recording) keep(s *summary.Summary, load *loadReading, failure error) ([]byte, error) {
 	id := r.task.job.ID
 	if failure != nil {
 		s = nil
 	}
 	var files []api.File
-	if r.parent == nil { // a parent has them already
+	if r.parent == nil { // a parent already has the files
 		var err error
 		if files, err = r.store.files(id, s); err != nil {
 			return nil, fmt.Errorf("listing the files of %s: %w", id, err)

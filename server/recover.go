@@ -8,10 +8,11 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// logFolder is the part of a data folder that belongs to package cluster.
+// logFolder is the subdirectory of the data directory that belongs to package cluster.
 const logFolder = "log"
 
-// Recover runs [cluster.Recover] on the data folder of a stopped node and also returns the jobs in its log.
+// Recover runs [cluster.Recover] on the data directory of a stopped node, and also returns the jobs
+// in its log.
 func Recover(dir string, dryRun bool) (cluster.Survivor, []*control.Job, error) {
 	if _, err := dataVersion(dir, dataFormat()); err != nil {
 		return cluster.Survivor{}, nil, fmt.Errorf("cannot recover from %s: %w", dir, err)
@@ -27,12 +28,13 @@ func Recover(dir string, dryRun bool) (cluster.Survivor, []*control.Job, error) 
 // epochsSkipped keeps epochs unique even if the survivor missed some.
 const epochsSkipped = 1000
 
-// recovered is a machine whose snapshot is the state that a recovered cluster starts from. Nothing else uses its state,
-// so it is changed in place.
+// recovered wraps a machine so that its snapshot is the state that a recovered cluster starts from.
+// Nothing else uses that state, so it is changed in place.
 type recovered struct{ *machine }
 
-// Snapshot disowns the processes that work for the current job: they drop their regions along with their old log. The
-// job then resumes from its last checkpoint, as after a restart of all nodes.
+// Snapshot invalidates the boot IDs of the current job's members, because they drop their regions
+// along with their old log. The job then resumes from its last checkpoint, as after a restart of
+// all nodes.
 func (r recovered) Snapshot() ([]byte, error) {
 	state := r.state.Load()
 	state.LastEpoch += epochsSkipped

@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// roster is who is there, as gossip said last.
+// roster holds the cluster's nodes, as gossip last reported them.
 type roster struct {
 	mu    sync.Mutex
 	nodes []control.Node
@@ -30,7 +30,7 @@ func (r *roster) workers(name string) int {
 	return 1
 }
 
-// names lists the nodes that are known.
+// names returns the names of all known nodes.
 func (r *roster) names() (list []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -40,7 +40,7 @@ func (r *roster) names() (list []string) {
 	return list
 }
 
-// there reports whether a node is.
+// there reports whether the named node is alive and not leaving.
 func (r *roster) there(name string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -59,7 +59,7 @@ func (r *roster) working() (n int) {
 	return n
 }
 
-// except returns all nodes but one.
+// except returns all nodes but the named one.
 func (r *roster) except(name string) []control.Node {
 	r.mu.Lock()
 	defer r.mu.Unlock()

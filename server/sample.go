@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// sampler tells the rate of a count over about the last second, by looks at it that come more often.
+// sampler estimates the rate of a counter over about the last second, from more frequent readings.
 type sampler struct {
 	job      string
 	old, new sample
@@ -16,10 +16,10 @@ type sample struct {
 	n  uint64
 }
 
-// sampleFor is how long two samples are apart at least.
+// sampleFor is the minimum time between two retained samples.
 const sampleFor = 500 * time.Millisecond
 
-// rate takes a look at the count and returns its rate per second.
+// rate takes a reading n of the counter, and returns the counter's rate per second.
 func (s *sampler) rate(job string, n uint64, at time.Time) float64 {
 	if job != s.job || n < s.new.n {
 		s.job, s.old, s.new = job, sample{at, n}, sample{at, n}
@@ -35,7 +35,7 @@ func (s *sampler) rate(job string, n uint64, at time.Time) float64 {
 	return rate
 }
 
-// cache keeps the last answer about a job for a short while, so that many who watch ask once.
+// cache briefly keeps the last progress of a job, so that many watchers share one request.
 type cache struct {
 	mu  sync.Mutex
 	job string
@@ -43,7 +43,7 @@ type cache struct {
 	p   *progress
 }
 
-// cachedFor is how long an answer is good.
+// cachedFor is how long cached progress is valid.
 const cachedFor = watchEvery / 2
 
 func (c *cache) get(job string, ask func() *progress) *progress {

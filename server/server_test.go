@@ -36,10 +36,10 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// patience is how long a test waits for what must happen, far beyond how long it takes.
+// patience is the timeout for things that must happen. It is far longer than they take.
 const patience = 60 * time.Second
 
-// testNode starts a node on loopback with ports of its own.
+// testNode starts a node on free loopback ports.
 func testNode(t testing.TB, name string, change func(*Config)) *Node {
 	t.Helper()
 	c := Config{
@@ -74,7 +74,7 @@ func (w logWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// testCluster starts n nodes that form a cluster, each of which knows all others.
+// testCluster starts a cluster of n nodes, and waits until each knows all others.
 func testCluster(t testing.TB, n int, change func(*Config)) []*Node {
 	t.Helper()
 	var nodes []*Node
@@ -97,7 +97,7 @@ func testCluster(t testing.TB, n int, change func(*Config)) []*Node {
 	return nodes
 }
 
-// client asks a node.
+// client returns an API client for a node.
 func client(t testing.TB, n *Node) *api.Client {
 	t.Helper()
 	c, err := api.NewClient(api.ClientOptions{Address: n.API(), Call: patience, Patience: patience})
@@ -108,7 +108,7 @@ func client(t testing.TB, n *Node) *api.Client {
 	return c
 }
 
-// file writes a scenario.
+// file writes a scenario to a temporary directory, and returns its path.
 func file(t testing.TB, text string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -122,7 +122,7 @@ func file(t testing.TB, text string) string {
 	return path
 }
 
-// submit hands a scenario in, when the cluster takes it.
+// submit submits a scenario, and returns the job's ID.
 func submit(t testing.TB, c *api.Client, path string, spec control.Spec) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -134,7 +134,7 @@ func submit(t testing.TB, c *api.Client, path string, spec control.Spec) string 
 	return job
 }
 
-// packed is the bundle of a scenario.
+// packed returns the bundle of a scenario.
 func packed(t testing.TB, path string) []byte {
 	t.Helper()
 	bundle, err := scenario.Pack(path, scenario.Options{Models: append(models.All(), probe())})
@@ -230,7 +230,7 @@ func local(t testing.TB, path string, spec control.Spec) (outcome, error) {
 	return o, failure
 }
 
-// same compares two outcomes, but for what tells wall time or how the run was cut.
+// same compares two outcomes, except for values that depend on wall time or the partition.
 func same(t testing.TB, got, want outcome) {
 	t.Helper()
 	if (got.summary == nil) != (want.summary == nil) {
@@ -287,7 +287,7 @@ func TestRunEqualsOneProcess(t *testing.T) {
 	}
 }
 
-// One cluster runs one job after another: models, recordings, failures.
+// One cluster runs a series of jobs with different models, recording levels and failures.
 func TestJobsEqualOneProcess(t *testing.T) {
 	nodes := testCluster(t, 2, nil)
 	c := client(t, nodes[0])
@@ -328,7 +328,7 @@ func TestJobsEqualOneProcess(t *testing.T) {
 			same(t, fetch(t, other, job), want)
 		})
 	}
-	// What ends its goroutine or cannot be recorded fails the job and not the node.
+	// A call of runtime.Goexit, or a value that cannot be recorded, fails the job and not the node.
 	for mode, want := range map[string]string{"results-goexit": "runtime.Goexit", "nan": "the value is NaN"} {
 		job := submit(t, c, file(t, "model: probe\nparams: {mode: "+mode+"}\n"), control.Spec{})
 		if p := wait(t, c, job); p.Phase != control.Failed || !strings.Contains(p.Reason, want) {
@@ -337,7 +337,7 @@ func TestJobsEqualOneProcess(t *testing.T) {
 	}
 }
 
-// A submission that cannot run is refused at once, with what is wrong.
+// A submission that cannot run is refused at once, with the reason.
 func TestSubmissionsThatCannotRun(t *testing.T) {
 	n := testNode(t, "a", nil)
 	c := client(t, n)
@@ -389,7 +389,7 @@ func reach(t testing.TB, c *api.Client, job string, at sim.Time) {
 
 const slowly = "model: probe\nend: 20 s\nparams: {mode: slow, pause: 2000}\nrecord: {level: raw}\n"
 
-// FAULTS row 2 with nodes that own regions: the coordination changes hands again and again.
+// Leadership changes repeatedly among nodes that own regions.
 func TestFault2CoordinatorStepsDown(t *testing.T) {
 	path := file(t, slowly)
 	want, err := local(t, path, control.Spec{Set: []string{"params.pause=0"}})
@@ -463,7 +463,7 @@ func TestPauseResumeStop(t *testing.T) {
 	if !o.summary.Interrupted || o.summary.Events == 0 || o.summary.End < sim.Time(sim.Second) {
 		t.Errorf("%+v", o.summary)
 	}
-	// What an interrupted run tells is that of a run whose end is the time that was reached.
+	// An interrupted run gives the results of a run that ends at the time that it reached.
 	shorter, err := local(t, file(t, strings.ReplaceAll(slowly, "20 s", fmt.Sprintf("%d ns", int64(o.summary.End)))), control.Spec{Set: []string{"params.pause=0"}})
 	if err != nil || shorter.summary.Digest != o.summary.Digest || !bytes.Equal(shorter.files["events.csv"], o.files["events.csv"]) {
 		t.Errorf("digest %s, not %s (%v)", o.summary.Digest, shorter.summary.Digest, err)
@@ -473,8 +473,7 @@ func TestPauseResumeStop(t *testing.T) {
 	}
 }
 
-// A node that is told to end says so, and the others go on with the job, from the beginning where there is no
-// checkpoint.
+// When a member shuts down, the others continue the job. Without a checkpoint, they start it again.
 func TestShutdownOfAMember(t *testing.T) {
 	nodes := testCluster(t, 3, nil)
 	c := client(t, nodes[0])
@@ -496,8 +495,9 @@ func TestShutdownOfAMember(t *testing.T) {
 	same(t, fetch(t, c, job), want)
 }
 
-// A job that takes checkpoints survives the loss of any member, the recording one and the coordinator included: it
-// goes on from the last checkpoint, and digest and files are those of an undisturbed run.
+// A job that takes checkpoints survives the loss of any member, including the recorder and the
+// coordinator. It resumes from the last checkpoint, and gives the digest and files of an
+// undisturbed run.
 func TestFault1LostMember(t *testing.T) {
 	t.Parallel()
 	path := file(t, slowly)
@@ -528,7 +528,7 @@ func TestFault1LostMember(t *testing.T) {
 	}
 }
 
-// committed waits until so many checkpoints of a job are committed.
+// committed waits until a job has a committed checkpoint with at least the given number.
 func committed(t *testing.T, n *Node, job string, number uint64) {
 	t.Helper()
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
@@ -539,7 +539,7 @@ func committed(t *testing.T, n *Node, job string, number uint64) {
 	t.Fatalf("checkpoint %d of %s was waited for in vain", number, job)
 }
 
-// Who learns from one node that a job has ended is told so by any other at once, and gets the results there.
+// Once one node reports that a job has ended, every other node does too, and serves its results.
 func TestResultsOfAnyNodeAtOnce(t *testing.T) {
 	nodes := testCluster(t, 3, nil)
 	path := file(t, "model: probe\nend: 1 s\n")
@@ -562,7 +562,7 @@ func TestResultsOfAnyNodeAtOnce(t *testing.T) {
 	}
 }
 
-// A node that comes back has the jobs that it had, and their results.
+// A restarted node still has its jobs and their results.
 func TestRestartKeepsResults(t *testing.T) {
 	dir := t.TempDir()
 	keep := func(c *Config) { c.Dir = dir }
@@ -587,7 +587,7 @@ func TestRestartKeepsResults(t *testing.T) {
 	}
 }
 
-// A run's folder is not made a node's.
+// A run directory is refused as a node's data directory.
 func TestFolderOfRunIsRefused(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"settings", "scenario"} {
@@ -611,7 +611,7 @@ func TestFolderOfRunIsRefused(t *testing.T) {
 	}
 }
 
-// With certificates nodes and clients know one another, and tokens have roles.
+// Nodes and clients authenticate with certificates, and tokens have roles.
 func TestTLSAndTokens(t *testing.T) {
 	dir := t.TempDir()
 	if err := certs.Create(dir, []string{"a", "b", "client"}, []string{"127.0.0.1"}); err != nil {
@@ -689,7 +689,7 @@ func TestLogsOfAnyNode(t *testing.T) {
 	}
 }
 
-// measured returns the metrics of a node by name, each summed up over its labels.
+// measured returns a node's metrics by name, each summed over its labels.
 func measured(t *testing.T, n *Node) map[string]float64 {
 	t.Helper()
 	registry := prometheus.NewRegistry()
@@ -732,7 +732,7 @@ func TestMetrics(t *testing.T) {
 	wait(t, c, job)
 }
 
-// What a node keeps of jobs that the cluster has forgotten is removed, and nothing else.
+// Pruning removes the results of forgotten jobs, and nothing else.
 func TestPrune(t *testing.T) {
 	s := store{t.TempDir()}
 	for _, name := range []string{"job-1", "job-2", "job-3", "job-07", "notes"} {
@@ -756,7 +756,7 @@ func TestPrune(t *testing.T) {
 	}
 }
 
-// No name from elsewhere reaches a file that is not in the list of the job.
+// No name from the network can open a file that the job's result does not list.
 func TestStoreOpensWhatIsListed(t *testing.T) {
 	s := store{t.TempDir()}
 	dir, err := s.create("job-1")
@@ -787,7 +787,7 @@ func TestStoreOpensWhatIsListed(t *testing.T) {
 	}
 }
 
-// What no coordinator takes is given up, with the reason.
+// A command that no coordinator accepts times out, with the reason.
 func TestOrderWithoutCoordinator(t *testing.T) {
 	n := testNode(t, "a", func(c *Config) { c.Expected, c.OrderFor = 3, 300*time.Millisecond })
 	c := client(t, n)
@@ -796,14 +796,14 @@ func TestOrderWithoutCoordinator(t *testing.T) {
 	if !errors.As(err, &e) || e.Kind != api.Unavailable || !strings.Contains(e.Text, "no coordinator accepted the request within 300ms") || !strings.Contains(e.Text, "no leader") {
 		t.Error(err)
 	}
-	// What it knows it tells, and that it may be old.
+	// The node still reports its state, and warns that it may be stale.
 	k, _, err := c.Status(t.Context(), "")
 	if err != nil || !strings.Contains(k.Old, "no leader") {
 		t.Errorf("%+v: %v", k, err)
 	}
 }
 
-// A port that is taken is told with the ways to choose another.
+// The error for a port in use names the ways to choose another.
 func TestPortsInUse(t *testing.T) {
 	n := testNode(t, "a", nil)
 	for want, change := range map[string]func(*Config){

@@ -10,28 +10,29 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// Setting is one thing that can be set about a node, by a flag, an environment variable or a line of a
-// file; the first of them that is given counts.
+// Setting describes one setting of a node. A flag takes precedence over an environment variable,
+// and that over the configuration file.
 type Setting struct {
-	// Name of the flag, without dashes; in a file with _ instead of -.
+	// Name is the name of the flag, without the leading dashes.
 	Name string
-	// Value is what the value is, for help.
+	// Value is the placeholder for the value in help.
 	Value string
-	// Doc says what it does and what the default is.
+	// Doc describes the setting and its default.
 	Doc string
-	// Switch is a setting that is true or false; a flag needs no value.
+	// Switch is true for a boolean setting, whose flag needs no value.
 	Switch bool
 }
 
-// Env is the name of the environment variable.
+// Env returns the name of the setting's environment variable.
 func (s Setting) Env() string {
 	return "SIMNODE_" + strings.ToUpper(strings.ReplaceAll(s.Name, "-", "_"))
 }
 
-// Key is the name in a file.
+// Key returns the setting's key in the configuration file.
 func (s Setting) Key() string { return strings.ReplaceAll(s.Name, "-", "_") }
 
-// IsPath reports whether a setting or flag takes a path, going by the placeholder of its value in help.
+// IsPath reports whether a setting or flag takes a path, going by the placeholder of its value in
+// help.
 func IsPath(placeholder string) bool {
 	return slices.Contains([]string{"FILE", "DIR", "PATH", "WHERE"}, placeholder)
 }
@@ -67,26 +68,28 @@ func SettingsOfNode() []Setting {
 	}
 }
 
-// EnvGossipKey holds the gossip key itself. There is no such flag, since others can see flags.
+// EnvGossipKey is the environment variable that holds the gossip key itself. There is no such flag,
+// since other users can see flags.
 const EnvGossipKey = "SIMNODE_GOSSIP_KEY"
 
-// given is a value as it was given and where: "--role", "SIMNODE_ROLE", "node.yaml:3".
+// given is a setting's raw value and its source, such as "--role", "SIMNODE_ROLE" or "node.yaml:3".
 type given struct{ text, from string }
 
-// Settings are the values that were given, by the names of settings.
+// Settings holds the raw values that the user has given, by setting name.
 type Settings struct {
 	values map[string]given
-	// gossipKey is from the environment.
+	// gossipKey is the value of EnvGossipKey.
 	gossipKey given
 }
 
-// Gather puts together what flags, environment and file say. Flags are by name of the setting. file names
-// the file in errors, data is what it holds; both are empty where there is none. With an error the settings are
-// what could be read.
+// Gather merges the values from flags, the environment and a configuration file. flags is keyed by
+// setting name. file is the file's name for errors and data its content; both are empty if there is
+// no file. On error, the result holds the values that could be read.
 func Gather(flags map[string]string, env func(string) (string, bool), file string, data []byte) (Settings, error) {
 	s := Settings{values: map[string]given{}}
 	lines, err := parseFile(file, data)
-	for _, setting := range SettingsOfNode() { // also if lines are wrong: what is wrong with the others is told with them
+	// Continue after errors in the file, so that all errors are reported together.
+	for _, setting := range SettingsOfNode() {
 		if v, ok := lines[setting.Key()]; ok {
 			s.values[setting.Name] = v
 		}
@@ -107,12 +110,12 @@ func Gather(flags map[string]string, env func(string) (string, bool), file strin
 	return s, err
 }
 
-// fault is a value that will not do.
+// fault returns an error about the value, prefixed with its source.
 func (g given) fault(format string, args ...any) error {
 	return fmt.Errorf("%s: %s", g.from, fmt.Sprintf(format, args...))
 }
 
-// unknownKey refuses a key of a file, with the nearest that is one.
+// unknownKey returns the error for an unknown key in the file, and suggests the nearest valid key.
 func unknownKey(at, key string) error {
 	var keys []string
 	for _, s := range SettingsOfNode() {

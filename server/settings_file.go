@@ -14,13 +14,14 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// Bounds of a file of settings. The parser recurses, so the tokens are counted before it sees them.
+// Limits of a configuration file. The parser recurses, so the tokens are counted before it sees
+// them.
 const (
 	maxFile   = 64 << 10
 	maxTokens = 2000
 )
 
-// parseFile reads a file of settings: a YAML mapping of keys to single values or lists of such.
+// parseFile parses a configuration file: a YAML mapping from keys to scalars or lists of scalars.
 func parseFile(file string, data []byte) (values map[string]given, err error) {
 	if len(data) > maxFile {
 		return nil, fmt.Errorf("%s: %d bytes: the limit for a configuration file is %d", file, len(data), maxFile)
@@ -95,7 +96,7 @@ func parseEntry(file string, e *ast.MappingValueNode, values map[string]given) e
 	return nil
 }
 
-// parseValue reads a value; a list is put together with commas.
+// parseValue returns a scalar's text, or a list's items joined with commas.
 func parseValue(n ast.Node) (string, error) {
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {

@@ -14,7 +14,7 @@ import (
 	"github.com/simnode/simnode/limits"
 )
 
-// environment is a set of variables.
+// environment returns a lookup function for alternating variable names and values.
 func environment(pairs ...string) func(string) (string, bool) {
 	return func(name string) (string, bool) {
 		for i := 0; i+1 < len(pairs); i += 2 {
@@ -26,7 +26,7 @@ func environment(pairs ...string) func(string) (string, bool) {
 	}
 }
 
-// configOf reads settings.
+// configOf returns the configuration that flags, an environment and a file's content give.
 func configOf(t testing.TB, flags map[string]string, env func(string) (string, bool), file string) (Config, error) {
 	t.Helper()
 	s, err := Gather(flags, env, "node.yaml", []byte(file))
@@ -37,7 +37,7 @@ func configOf(t testing.TB, flags map[string]string, env func(string) (string, b
 	return c, err
 }
 
-// A flag counts before the environment, and that before the file, whichever of them is given.
+// A flag takes precedence over the environment, and the environment over the file.
 func TestFlagBeforeEnvironmentBeforeFile(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		flags, file, pairs := map[string]string{}, "", []string(nil)
@@ -105,7 +105,7 @@ func TestDefaults(t *testing.T) {
 	}
 }
 
-// Every fault is told at once, with where the value was given; secrets are not repeated.
+// All invalid settings are reported together, each with its source. Secrets are not repeated.
 func TestFaultsNameTheirSource(t *testing.T) {
 	_, err := configOf(t, map[string]string{"workers": "many", "grace": "-1s", "archive": "ftp://x", "name": "archive"}, environment("SIMNODE_ROLE", "chief", EnvGossipKey, "not-a-secret-key"), "# file\n\napi: nowhere\nbind: 192.0.2.1:99999\n")
 	if err == nil {
@@ -172,7 +172,7 @@ func FuzzSettingsFile(f *testing.F) {
 		}
 		for name, g := range s.values {
 			if name == "tokens" || strings.HasSuffix(name, "file") || name == "ca" || name == "cert" || name == "key" {
-				return // These would be read.
+				return // Config would read the files that these settings name
 			}
 			if !strings.HasPrefix(g.from, "node.yaml:") {
 				t.Errorf("%s is from %q", name, g.from)

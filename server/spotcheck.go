@@ -18,7 +18,8 @@ import (
 // sample runs the whole scenario, and a node may have memory only for its share.
 const mostSampled = 500_000
 
-// sampleOn is Plan.SpotCheck on one of so many nodes, and returns the sample to store.
+// sampleOn runs Plan.SpotCheck on a node of a job with the given number of nodes, subject to
+// mostSampled. It returns the sample to store.
 func sampleOn(ctx context.Context, nodes int, p *session.Plan, was *spotcheck.Sample) (s *spotcheck.Sample, note string, err error) {
 	if nodes > 1 && len(p.Program.EntityKind) > mostSampled && (was == nil || was.At == 0) {
 		if was != nil && !was.IsOwn() {
@@ -30,12 +31,12 @@ func sampleOn(ctx context.Context, nodes int, p *session.Plan, was *spotcheck.Sa
 	return p.Sample(), note, err
 }
 
-// spotCheck compares this program with the one that wrote the checkpoint that a task starts from,
+// spotCheck compares this program with the one that wrote the checkpoint that a task resumes from,
 // and returns the sample to store. A node with another program is unable to work for the job.
 func (e *executor) spotCheck(s *task) (*spotcheck.Sample, error) {
 	from := e.startingPoint(s)
 	s.clock.Add(from.Wall)
-	if e.parent != nil { // It has made the check, and writes the manifests.
+	if e.parent != nil { // the parent has made the check, and writes the manifests
 		return nil, nil
 	}
 	sample, note, err := sampleOn(s.ctx, len(s.job.Members), s.plan, from.Sample)
@@ -48,7 +49,7 @@ func (e *executor) spotCheck(s *task) (*spotcheck.Sample, error) {
 	return sample, err
 }
 
-// startingPoint returns what this node can learn about the checkpoint that a task starts from. A
+// startingPoint returns what this node can learn about the checkpoint that a task resumes from. A
 // node that has just joined knows nothing, unless it reads from the archive.
 func (e *executor) startingPoint(s *task) saved.Point {
 	c := restoring(s.job)
@@ -82,7 +83,7 @@ func (e *executor) startingPoint(s *task) saved.Point {
 	return saved.PointOf(m)
 }
 
-// checkOrigin refuses to continue an archived run that this program would compute differently.
+// checkOrigin refuses to resume an archived run that this program would compute differently.
 func checkOrigin(ctx context.Context, plan *session.Plan, from *control.Origin, m *checkpoint.Manifest) error {
 	was := saved.PointOf(m).Sample
 	if was == nil || was.At == 0 {

@@ -69,7 +69,7 @@ func finalLoad(out *node.Outcome) *loadReading {
 	return l
 }
 
-// readLoad returns nil if nobody knows the load.
+// readLoad returns a job's current or final load, or nil if that is unknown.
 func (b backend) readLoad(ctx context.Context, job *control.Job) *loadReading {
 	switch {
 	case job.Phase.Ended():
@@ -84,7 +84,8 @@ func (b backend) readLoad(ctx context.Context, job *control.Job) *loadReading {
 	return nil
 }
 
-// describeLoad joins what the log holds of a job with a reading, which may be missing or of another epoch.
+// describeLoad combines a job's replicated state with a load reading, which may be nil or from
+// another epoch.
 func describeLoad(job *control.Job, reading *loadReading) *api.Load {
 	l := &api.Load{Map: job.Map(), Regions: make([]api.RegionLoad, len(job.Owner))}
 	for i, owner := range job.Owner {
@@ -100,7 +101,7 @@ func describeLoad(job *control.Job, reading *loadReading) *api.Load {
 	for i, r := range reading.Regions {
 		l.Regions[i].Load = loadbalance.Load(r)
 	}
-	if l.Last != nil && reading.Version > l.Last.Number { // it has been adopted
+	if l.Last != nil && reading.Version > l.Last.Number { // the new map has been adopted
 		l.Last.Pause = reading.Pause
 	}
 	return l

@@ -19,30 +19,31 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// store is the folder of results: DIR/jobs/JOB/files holds what a run in one process would leave in its
-// folder, DIR/jobs/JOB/result.json says so.
+// store holds job results on disk. DIR/jobs/JOB/files has the files that a run in one process would
+// leave in its output directory, and DIR/jobs/JOB/result.json describes them.
 type store struct{ dir string }
 
-// result is what is kept of a job that has ended, and what the log holds of it.
+// result describes a job that has ended. It is stored on disk and in the Raft log.
 type result struct {
-	// Recorder is the node that has the files; empty for a job that has left none, of which only is known how far
-	// it was.
+	// Recorder is the node that wrote the files. It is empty if the job left none, in which case
+	// only its progress is known.
 	Recorder string `json:"recorder"`
-	// Summary is the document of package summary; left out of the log where it is large, and empty for a
-	// run that failed.
+	// Summary is the run summary in JSON. It is empty for a failed run, and is omitted from the
+	// Raft log if it is large.
 	Summary string     `json:"summary,omitempty"`
 	Files   []api.File `json:"files"`
-	// Failure is why the model's results could not be made; the run itself went well.
+	// Failure is the reason why the model could not compute its results after a successful run.
 	Failure string `json:"failure,omitempty"`
-	// Reached is the simulated time that was reached, End that of the scenario.
+	// Reached is the simulated time that the run reached.
 	Reached sim.Time `json:"reached"`
-	End     sim.Time `json:"end"`
-	Events  uint64   `json:"events"`
-	// Interrupted says that a user ended the run early.
+	// End is the scenario's end time.
+	End    sim.Time `json:"end"`
+	Events uint64   `json:"events"`
+	// Interrupted is set if a user stopped the run early.
 	Interrupted bool `json:"interrupted,omitempty"`
-	// Wall is how long the events took.
+	// Wall is the wall time that the run took.
 	Wall time.Duration `json:"wall"`
-	// Load is nil for a run that failed, and for one of an earlier release.
+	// Load is nil for a failed run, and in results that an earlier release wrote.
 	Load *loadReading `json:"load,omitempty"`
 	// Sweep is zero for a single run.
 	Sweep api.SweepProgress `json:"sweep,omitzero"`
@@ -51,7 +52,7 @@ type result struct {
 const (
 	resultFile  = "result.json"
 	filesFolder = "files"
-	// largestInLog is how large a result may be in the log.
+	// largestInLog is the size in bytes above which a result is logged without its summary.
 	largestInLog = control.MaxResult / 4
 )
 
@@ -62,11 +63,11 @@ func (s store) job(id string) (string, error) {
 	return filepath.Join(s.dir, "jobs", id), nil
 }
 
-// filesOf is the folder of files in that of a job.
+// filesOf returns the subdirectory of a job's directory that holds its result files.
 func filesOf(dir string) string { return filepath.Join(dir, filesFolder) }
 
-// create makes an empty folder for the files of a job. One that is there is of an earlier life of the
-// cluster, or of an earlier try.
+// create makes an empty directory for a job's files. It removes any existing one, which is left
+// over from an earlier cluster or attempt.
 func (s store) create(id string) (files string, err error) {
 	dir, err := s.job(id)
 	if err != nil {
@@ -79,7 +80,7 @@ func (s store) create(id string) (files string, err error) {
 	return files, os.MkdirAll(files, 0o700)
 }
 
-// remove removes what is kept of a job.
+// remove deletes a job's results.
 func (s store) remove(id string) error {
 	dir, err := s.job(id)
 	if err != nil {
@@ -88,7 +89,7 @@ func (s store) remove(id string) error {
 	return os.RemoveAll(dir)
 }
 
-// finish keeps the result of a job whose files are complete.
+// finish writes the result of a job whose files are complete.
 func (s store) finish(id string, r *result) error {
 	dir, err := s.job(id)
 	if err != nil {
@@ -104,7 +105,7 @@ func (s store) finish(id string, r *result) error {
 	return stored.WriteFile(filepath.Join(dir, resultFile), data)
 }
 
-// files lists what is in the folder of files, in the order of the summary if there is one.
+// files lists a job's result files, in the order of the summary if there is one.
 func (s store) files(id string, sum *summary.Summary) (list []api.File, err error) {
 	dir, err := s.job(id)
 	if err != nil {
@@ -126,7 +127,7 @@ func (s store) files(id string, sum *summary.Summary) (list []api.File, err erro
 	return list, nil
 }
 
-// complete lists the complete files of a folder in order of name.
+// complete lists the regular files in dir that are not partial, sorted by name.
 func complete(dir string) (names []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -140,7 +141,7 @@ func complete(dir string) (names []string, err error) {
 	return names, nil
 }
 
-// load returns the result of a job, or nil where none is kept.
+// load returns a job's result, or nil if this node does not store it.
 func (s store) load(id string) (*result, error) {
 	dir, err := s.job(id)
 	if err != nil {
@@ -187,10 +188,10 @@ func (s store) open(id, name string) (*os.File, error) {
 	return nil, api.Errorf(api.NotFound, "%s has no file %q", id, name)
 }
 
-// piece is the largest part of a file that goes into one answer to another node.
+// piece is the maximum number of bytes of a file in one response to another node.
 const piece = 256 << 10
 
-// read returns a part of a file.
+// read returns up to piece bytes of a result file, starting at offset.
 func (s store) read(id, name string, offset int64) ([]byte, error) {
 	f, err := s.open(id, name)
 	if err != nil {
@@ -205,7 +206,7 @@ func (s store) read(id, name string, offset int64) ([]byte, error) {
 	return data[:n], err
 }
 
-// prune removes what is kept of jobs that the cluster has forgotten.
+// prune removes the results of jobs that are no longer in the replicated state.
 func (s store) prune(state *control.State) error {
 	entries, err := os.ReadDir(filepath.Join(s.dir, "jobs"))
 	if err != nil {

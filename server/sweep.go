@@ -19,20 +19,22 @@ import (
 	"github.com/simnode/simnode/sweep"
 )
 
-// The leader runs a sweep as a sweep.Drive. Its runner is a dispatcher, which hands blocks of replications to a crew on
-// each node, and its ledger is copied to the log, so the next leader just drives again. A replication may be computed
-// twice, but the drive counts each once.
+// The leader runs a sweep as a sweep.Drive. Its runner is a dispatcher, which hands blocks of
+// replications to the worker processes on each node. Its ledger is copied to the Raft log, so the
+// next leader simply drives the sweep again. A replication may be computed twice, but the drive
+// counts it once.
 
 const (
-	// sweepFolder holds the leader's ledger.
+	// sweepFolder is the subdirectory of the data directory that holds the leader's ledger.
 	sweepFolder = "sweep"
-	// sweepTick is the time between looks at the nodes and the job.
+	// sweepTick is the interval at which the nodes and the job are polled.
 	sweepTick = 50 * time.Millisecond
-	// parallelPoints is how many points are in progress at least, which leaves work for nodes that join later.
+	// parallelPoints is the minimum number of points in progress, which leaves work for nodes that
+	// join later.
 	parallelPoints = 256
-	// stopWait is how long a stop waits for the sweep to write its results and end. Another stop
-	// after stopGrace ends it without them.
-	stopWait  = 2 * time.Second
+	// stopWait is how long a stop waits for the sweep to write its results and end.
+	stopWait = 2 * time.Second
+	// stopGrace is the time after which a second stop ends the sweep without results.
 	stopGrace = time.Minute
 )
 
@@ -42,8 +44,9 @@ var errSweepStopped = errors.New("stopped by a user")
 // sweeper drives sweeps while this node leads.
 type sweeper struct {
 	*Node
-	// terms holds a context that lasts while the node leads, and endTerm cancels it. Only cluster events set them.
-	terms   chan context.Context
+	// terms passes run a context that lasts for as long as this node is the leader.
+	terms chan context.Context
+	// endTerm cancels that context. Only cluster events use the field.
 	endTerm context.CancelFunc
 	current atomic.Pointer[sweepRun]
 }
@@ -63,7 +66,7 @@ func newSweeper(n *Node) *sweeper {
 
 func (w *sweeper) beginTerm() {
 	select {
-	case <-w.terms: // it ended before run saw it
+	case <-w.terms: // that term ended before run saw it
 	default:
 	}
 	term, cancel := context.WithCancel(w.ctx)
@@ -71,9 +74,10 @@ func (w *sweeper) beginTerm() {
 	w.terms <- term
 }
 
-// run is the goroutine.
+// run drives sweeps during each term of leadership, until the node stops.
 func (w *sweeper) run() {
-	_ = os.RemoveAll(filepath.Join(w.config.Dir, sweepFolder)) // of a process that was killed; never read
+	// A killed process may have left a ledger, which is never read.
+	_ = os.RemoveAll(filepath.Join(w.config.Dir, sweepFolder))
 	for {
 		select {
 		case term := <-w.terms:
@@ -92,7 +96,8 @@ func (w *sweeper) serveTerm(ctx context.Context) {
 			if job.Phase != control.Initialising {
 				w.conduct(ctx, job)
 			} else if w.nodes.working() >= cmp.Or(job.Spec.Nodes, w.config.JobNodes) {
-				_ = w.order(ctx, control.Command{Sweep: &control.Sweep{Job: job.ID}}) // retried in the next round
+				// A failed command is retried in the next round.
+				_ = w.order(ctx, control.Command{Sweep: &control.Sweep{Job: job.ID}})
 			}
 			again = time.After(sweepTick)
 		}
@@ -104,7 +109,7 @@ func (w *sweeper) serveTerm(ctx context.Context) {
 	}
 }
 
-// conduct takes a sweep to its end, unless it is stopped or ctx is done first.
+// conduct runs a sweep and logs its end, unless the job ends otherwise or ctx is done first.
 func (w *sweeper) conduct(ctx context.Context, job *control.Job) {
 	ctx, cancel := w.whileLive(ctx, job.ID)
 	defer cancel()
@@ -124,9 +129,10 @@ func (w *sweeper) conduct(ctx context.Context, job *control.Job) {
 	} else if err != nil {
 		end.Phase, end.Reason = control.Failed, fmt.Sprintf("%.8000s", err)
 	}
-	for !stopped && w.drain.started() && sleep(ctx, sweepTick) { // the results would leave with this node
+	// A draining node must not end the sweep, because the results would leave with it.
+	for !stopped && w.drain.started() && sleep(ctx, sweepTick) {
 	}
-	if stopped && w.drain.started() { // the next leader would know nothing of the stop
+	if stopped && w.drain.started() { // the next leader would not know of the stop
 		end.Result = nil
 	}
 	if ctx.Err() == nil && w.order(ctx, control.Command{End: end}) == nil {
@@ -134,8 +140,8 @@ func (w *sweeper) conduct(ctx context.Context, job *control.Job) {
 	}
 }
 
-// complete runs the missing replications, writes the results and returns what the log is to hold of them.
-// After a stop or a failed run, it returns partial results along with the error.
+// complete runs the missing replications, writes the results and returns their encoding for the
+// Raft log. After a stop or a failed run, it returns partial results along with the error.
 func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error) {
 	s, err := session.UnpackSweep(w.bundle(job.Bundle), w.config.Models)
 	if err != nil {
@@ -187,8 +193,8 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	return partial, err
 }
 
-// stopSweep has the leader end a sweep with its results so far, and reports whether it does. If
-// not, the caller stops the job through the log, which discards its runs.
+// stopSweep asks the leader to end a sweep with its results so far, and reports whether it agreed.
+// If not, the caller stops the job through the Raft log, which discards its runs.
 func (b backend) stopSweep(ctx context.Context, id string) bool {
 	if job := b.job(id); job == nil || !job.Spec.Sweep {
 		return false
@@ -204,7 +210,7 @@ func (b backend) stopSweep(ctx context.Context, id string) bool {
 	return true
 }
 
-// serveStop stops the sweep that this node drives. The answer says whether it is about to end.
+// serveStop stops the sweep that this node drives. The response says whether it is about to end.
 func (w *sweeper) serveStop(id string) *answer {
 	r := w.current.Load()
 	return &answer{Steered: r != nil && r.job.ID == id && time.Since(r.stop()) < stopGrace}
@@ -228,7 +234,8 @@ func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
 		res.Sweep.Status += " (partial results)"
 	}
 	path := filepath.Join(dir, summary.File)
-	if info, err := os.Stat(path); err == nil && info.Size() < largestInLog/2 { // or clients read the file
+	// Clients read a larger summary from its file.
+	if info, err := os.Stat(path); err == nil && info.Size() < largestInLog/2 {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return nil, err

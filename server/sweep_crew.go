@@ -15,20 +15,22 @@ import (
 )
 
 const (
-	// crewPoll is the longest that a crew waits before it answers. It ends when it was not asked for crewLease.
-	crewPoll  = 200 * time.Millisecond
+	// crewPoll is the longest that a node waits for rows before it responds.
+	crewPoll = 200 * time.Millisecond
+	// crewLease is the time without a request after which a node stops its workers.
 	crewLease = 2 * askFor
 )
 
-// block asks a crew to run replications, and for the rows that it has finished. The First one starts the crew, in place of
-// any other. After a request has failed, the leader does not know what the crew holds, and starts a new one.
+// block asks a node's workers to run replications and to return the rows that they have finished. A
+// block with First set starts new workers in place of any others. After a failed request, the
+// leader does not know which replications the workers hold, so it starts new ones.
 type block struct {
 	Crew  string   `json:"crew"`
 	First bool     `json:"first,omitempty"`
 	Runs  []runKey `json:"runs,omitempty"`
 }
 
-// crew is the worker processes of this node for a sweep.
+// crew manages this node's worker processes for a sweep.
 type crew struct {
 	id      string
 	workers int
@@ -43,14 +45,15 @@ type crew struct {
 	held int
 }
 
-// crews holds the current crew. Requests are served one at a time.
+// crews holds this node's current sweep workers. Requests are served one at a time.
 type crews struct {
 	mu      sync.Mutex
 	current *crew
 	group   sync.WaitGroup
 }
 
-// takeBlock answers a block with rows in JSON, and the timing of the node's runs.
+// takeBlock serves a block. The response holds finished rows in JSON and the timing of the node's
+// runs.
 func (n *Node) takeBlock(ctx context.Context, id string, b block) (*answer, error) {
 	job := n.machine.state.Load().Job(id)
 	if job == nil && n.catchUp(ctx) == nil {
@@ -128,7 +131,8 @@ func (c *crew) finish(r sweep.Row) error {
 	return err
 }
 
-// exchange queues replications and returns finished rows: as soon as a worker runs out of work, or after crewPoll.
+// exchange queues replications and returns finished rows, as soon as a worker runs out of work or
+// else after crewPoll.
 func (c *crew) exchange(ctx context.Context, runs []runKey) (rows []byte, err error) {
 	if c.held+len(runs) > maxBlock {
 		return nil, fmt.Errorf("%d replications at once: the limit is %d", c.held+len(runs), maxBlock)

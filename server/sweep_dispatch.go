@@ -16,28 +16,31 @@ import (
 )
 
 const (
-	// blockTime is about how much work a node holds, and maxBlock how many replications that can be.
+	// blockTime is the approximate amount of work that a node holds at a time.
 	blockTime = 500 * time.Millisecond
-	maxBlock  = 2048
+	// maxBlock is the maximum number of replications that a node holds.
+	maxBlock = 2048
 )
 
 // runKey is a point and a replication.
 type runKey [2]int
 
-// dispatcher hands the replications of a sweep to the nodes, and takes back those of a node that is lost.
+// dispatcher hands the replications of a sweep to the nodes, and takes back those of a node that is
+// lost.
 type dispatcher struct {
 	*Node
 	job *control.Job
 
 	mu sync.Mutex
-	// wanted says where the row of each unfinished replication goes. Each is either in queue or held by one node.
+	// wanted maps each unfinished replication to the channel for its row. Each is either in queue
+	// or held by one node.
 	wanted map[runKey]chan<- sweep.Row
 	queue  []runKey
 	// queued is closed and replaced when the queue grows.
 	queued chan struct{}
-	// problems has, by node, why its last request failed.
+	// problems maps a node's name to the error of its last request.
 	problems map[string]string
-	// timings has, by node, what its crew reported last.
+	// timings maps a node's name to the timing that it reported last.
 	timings map[string]sweep.Timing
 }
 
@@ -70,7 +73,7 @@ func (d *dispatcher) run(ctx context.Context, point int, replications []int, don
 	return nil
 }
 
-// announce wakes idle nodes, with mu held.
+// announce wakes the goroutines that feed idle nodes. d.mu must be held.
 func (d *dispatcher) announce() {
 	close(d.queued)
 	d.queued = make(chan struct{})
@@ -85,7 +88,7 @@ func (d *dispatcher) allWorkers() (n int) {
 	return n
 }
 
-// employ keeps every node busy that can work, until ctx is done.
+// employ feeds every node that can work, until ctx is done.
 func (d *dispatcher) employ(ctx context.Context) {
 	var group sync.WaitGroup
 	defer group.Wait()
@@ -116,12 +119,14 @@ func (d *dispatcher) employ(ctx context.Context) {
 	}
 }
 
-// feed starts a crew on a node and exchanges replications for rows with it, until a request fails.
+// feed starts workers on a node, and then sends them replications and collects their rows until a
+// request fails.
 func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 	held, workers := map[runKey]bool{}, runsAtOnce(d.job, node.Workers)
 	defer d.takeBack(held)
 	defer d.noteTiming(node.Name, sweep.Timing{})
-	// Lately, workers were busy for so long to finish so many runs.
+	// busy is the workers' recent busy time in nanoseconds, and finished the number of runs that
+	// they completed in it.
 	var busy, finished float64
 	for b := (block{Crew: rand.Text(), First: true}); ctx.Err() == nil; b.First = false {
 		depth := max(1, int(finished*float64(blockTime)/max(busy, 1)))
@@ -166,7 +171,8 @@ func (d *dispatcher) send(ctx context.Context, node control.Node, q question) (*
 	return d.peers.ask(ctx, node.Name, q)
 }
 
-// handOut tops up what a node holds to depth replications a worker, but not beyond its share of what is left.
+// handOut tops a node up to depth replications per worker, but not beyond its share of the
+// remaining ones.
 func (d *dispatcher) handOut(held map[runKey]bool, workers, depth int) (runs []runKey, queued <-chan struct{}) {
 	job, all := d.machine.state.Load().Job(d.job.ID), max(d.allWorkers(), 1)
 	d.mu.Lock()
@@ -230,7 +236,7 @@ func (d *dispatcher) timing() (all sweep.Timing) {
 	return all
 }
 
-// trouble says what holds the sweep up, if anything does.
+// trouble describes what is delaying the sweep, or returns "".
 func (d *dispatcher) trouble() string {
 	takers := d.takers()
 	if len(takers) == 0 {
@@ -246,7 +252,8 @@ func (d *dispatcher) trouble() string {
 	return ""
 }
 
-// runsAtOnce is how many replications of a sweep a node with so many workers runs at a time.
+// runsAtOnce returns how many replications a node with the given number of workers runs in
+// parallel.
 func runsAtOnce(job *control.Job, workers int) int {
 	return cmp.Or(job.Spec.Workers, max(workers/max(job.Spec.Regions, 1), 1))
 }

@@ -14,10 +14,12 @@ import (
 	"github.com/simnode/simnode/sweep"
 )
 
-// commitEvery is the time between batches of rows, and so about how much finished work is lost with a leader.
+// commitEvery is the interval between batches of rows, and so about how much finished work is lost
+// with a leader.
 const commitEvery = 500 * time.Millisecond
 
-// loggedLedger is a ledger whose new rows also go to the cluster log, in batches of gzipped JSON lines.
+// loggedLedger is a ledger whose new rows also go to the Raft log, in batches of gzipped JSON
+// lines.
 type loggedLedger struct {
 	sweep.Ledger
 
@@ -36,7 +38,7 @@ func (l *loggedLedger) Append(r sweep.Row) error {
 	return l.Ledger.Append(r)
 }
 
-// take returns the pending rows. With stop, no more are collected.
+// take returns and clears the pending rows. If stop is true, no more are collected.
 func (l *loggedLedger) take(stop bool) (rows []sweep.Row) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -76,7 +78,7 @@ func replayRows(ctx context.Context, batches [][]byte, to sweep.Ledger) error {
 	return nil
 }
 
-// readRows calls each with the rows in a stream of JSON.
+// readRows calls each for every row in a JSON stream.
 func readRows(from io.Reader, each func(sweep.Row) error) (err error) {
 	for rows := json.NewDecoder(from); err == nil; {
 		var r sweep.Row

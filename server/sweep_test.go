@@ -20,8 +20,9 @@ import (
 	"github.com/simnode/simnode/sweep"
 )
 
-// turnstile draws a number, and fails if that is large. While the directory Tickets exists, each run first waits until it
-// can remove an entry from it, so a test decides how far a sweep gets.
+// turnstile returns a model that draws a number and fails if it is large. While the directory
+// Tickets exists, each run waits until it can remove an entry from it, so a test controls how far a
+// sweep gets.
 func turnstile() sim.Model {
 	type params struct {
 		Tickets string
@@ -79,7 +80,7 @@ func (g *gatedSweep) check(err error) {
 	}
 }
 
-// advance admits runs until the log of a node has more rows.
+// advance admits runs until a node's replicated state has more rows.
 func (g *gatedSweep) advance(n *Node) {
 	batches := func() int {
 		if job := n.machine.state.Load().Job(g.job.ID); job != nil {
@@ -97,7 +98,8 @@ func (g *gatedSweep) advance(n *Node) {
 	})
 }
 
-// driver waits for a node that drives the sweep with a progress.
+// driver waits until a node drives the sweep with a progress that with accepts, and returns its
+// index.
 func (g *gatedSweep) driver(nodes []*Node, with func(sweep.Progress) bool) (i int) {
 	g.Helper()
 	eventually(g.T, "a coordinator", func() bool {
@@ -158,7 +160,7 @@ func TestSweepLosesANode(t *testing.T) {
 	}
 }
 
-// The only node comes back as a mere coordinator, so a newcomer has to do the rest.
+// The only node restarts as a pure coordinator, so a new node has to run the rest.
 func TestSweepSurvivesARestart(t *testing.T) {
 	t.Parallel()
 	first := testNode(t, "a", withTurnstile)

@@ -13,13 +13,14 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// chunksInAnswer is after how many bytes an answer takes no further chunk of a checkpoint.
+// chunksInAnswer is the size in bytes at which a response takes no further checkpoint chunks.
 const chunksInAnswer = 8 << 20
 
 // checkpoints is view.Source.Checkpoints.
 func (j *viewedJob) checkpoints(context.Context) (list []view.Checkpoint, _ error) {
 	job, _, _ := j.job()
-	if job == nil || job.Phase.Ended() && j.node.config.Parent == nil { // nodes have removed them
+	// The nodes remove the checkpoints of an ended job.
+	if job == nil || job.Phase.Ended() && j.node.config.Parent == nil {
 		return nil, nil
 	}
 	for _, c := range job.Checkpoints {
@@ -61,7 +62,8 @@ func (j *viewedJob) findPart(ctx context.Context, c *control.Checkpoint, i int) 
 	if part.Partner != "" {
 		holders = append(holders, part.Partner)
 	}
-	if !j.node.nodes.there(part.Member) { // it would take long not to answer
+	// Try the partner first, because a request to a dead node takes long to fail.
+	if !j.node.nodes.there(part.Member) {
 		slices.Reverse(holders)
 	}
 	for _, name := range holders {
@@ -73,7 +75,7 @@ func (j *viewedJob) findPart(ctx context.Context, c *control.Checkpoint, i int) 
 	return p, store, err
 }
 
-// farStore is a saved.PartReader for what a node has stored of a job.
+// farStore is a saved.PartReader that reads a job's checkpoints from a node.
 type farStore struct {
 	ctx         context.Context
 	node        *Node
@@ -110,7 +112,7 @@ func (s farStore) Read(number uint64, part, region int, yield func(number uint64
 	}
 }
 
-// stored answers askPart and askChunks.
+// stored serves askPart and askChunks.
 func (e *executor) stored(q *question) (*answer, error) {
 	k := e.keeper.Load()
 	if k == nil || k.Job() != q.Job {

@@ -19,25 +19,28 @@ import (
 )
 
 const (
-	// readyWithin is how long a look waits for a job that is being set up or recovered, and readyEvery how often it checks.
+	// readyWithin is how long a look waits for a job that is being set up or recovered, and
+	// readyEvery is its polling interval.
 	readyWithin, readyEvery = 3 * time.Second, 5 * time.Millisecond
-	// mostLooks is how often a look is taken that cuts keep disturbing.
+	// mostLooks is the maximum number of attempts at a look that cuts keep disturbing.
 	mostLooks = 5
 )
 
-// viewedJob is a job as the view.Run of a viewer on the leader.
+// viewedJob implements view.Run for a job, on the leader.
 type viewedJob struct {
 	node *Node
 	id   string
-	// life is that of the viewer. Commands for the log use it: one that is cancelled may yet take effect after the next.
+	// life is the viewer's context. Commands for the Raft log use it and not the call's context,
+	// because a cancelled command could still take effect after the next one.
 	life context.Context
-	// now is the sim.Time that the coordinator told last.
+	// now is the sim.Time that the coordinator reported last.
 	now atomic.Int64
-	// ended is the status of a job that has ended, whose result is costly to decode.
+	// ended caches the status of a job that has ended, whose result is costly to decode.
 	ended atomic.Pointer[view.Status]
 }
 
-// job returns the job with its state, or view.ErrGone if no members will answer for it.
+// job returns the job and the replicated state. The error is view.ErrGone if the job has ended, is
+// suspended or is unknown.
 func (j *viewedJob) job() (*control.Job, *control.State, error) {
 	state := j.node.machine.state.Load()
 	job := state.Job(j.id)
@@ -68,7 +71,8 @@ func (j *viewedJob) Status(ctx context.Context) (view.Status, error) {
 	return s, err
 }
 
-// lastStatus is that of a job that has ended, is suspended or, if it is nil, has been forgotten.
+// lastStatus returns the status of a job that has ended or is suspended. job is nil if it has been
+// forgotten.
 func (j *viewedJob) lastStatus(job *control.Job) view.Status {
 	if s := j.ended.Load(); s != nil {
 		return *s
@@ -83,7 +87,8 @@ func (j *viewedJob) lastStatus(job *control.Job) view.Status {
 	if r, _ := decodeResult(job); r != nil {
 		s.Now = r.Reached
 		if told, err := summary.Parse([]byte(r.Summary)); err == nil && !told.Interrupted {
-			s.Digest, _ = strconv.ParseUint(told.Digest, 16, 64) // without it, replays are not compared
+			// Without a digest, replays are not compared.
+			s.Digest, _ = strconv.ParseUint(told.Digest, 16, 64)
 		}
 	}
 	if seen := shown(job); seen.Phase == control.Failed {
@@ -110,7 +115,7 @@ func (j *viewedJob) Hold(ctx context.Context, until sim.Time) error {
 		case job.Phase == control.Paused:
 			j.node.loop.put(control.Hold{Job: j.id, Until: until, Paused: state.Applied})
 			return nil
-		default: // it is about to be over
+		default: // the job is about to end or be suspended
 			return nil
 		}
 		if err != nil {
@@ -128,7 +133,7 @@ func (j *viewedJob) Continue(context.Context) error {
 	return j.move(control.Running)
 }
 
-// move changes the job's phase, unless somebody else has just changed it.
+// move changes the job's phase. A conflict with a concurrent change is not an error.
 func (j *viewedJob) move(to control.Phase) error {
 	_, err := backend{j.node}.order(j.life, control.Command{Move: &control.Move{Job: j.id, To: to}})
 	if e, ok := errors.AsType[*api.Error](err); ok && e.Kind == api.Conflict {
@@ -146,7 +151,8 @@ func (j *viewedJob) SetPace(_ context.Context, pace float64) error {
 	return err
 }
 
-// ask calls do when all members can answer. It tries again for a while if they fail, since a recovery may be about to begin.
+// ask calls do once all members can answer. While they are unavailable, it retries for up to
+// readyWithin, since a recovery may be about to start.
 func (j *viewedJob) ask(ctx context.Context, do func(*control.Job, control.Position) error) error {
 	for end := time.Now().Add(readyWithin); ; {
 		job, _, err := j.job()
@@ -170,8 +176,9 @@ func (j *viewedJob) ask(ctx context.Context, do func(*control.Job, control.Posit
 	}
 }
 
-// Look implements view.Run. Members answer at different moments, so an entity that moves to another one at a cut between
-// them is seen twice or not at all. Such a look is repeated, except for a frame of a running job, which the next one replaces.
+// Look implements view.Run. Members answer at different moments, so an entity that migrates at a
+// cut between their answers is seen twice or not at all. Such a look is repeated, except for a
+// frame of a running job, which the next frame replaces anyway.
 func (j *viewedJob) Look(ctx context.Context, q node.Question) (a *node.Answer, err error) {
 	for range mostLooks {
 		var again bool
@@ -228,12 +235,12 @@ func (j *viewedJob) records(ctx context.Context, q record.Query) (g *record.Glan
 	return g, err
 }
 
-// notHere is the error of a member that has no such task, or none that can be looked at.
+// notHere returns the error of a member that has no task for the job, or none that can be read.
 func (e *executor) notHere(job string) error {
 	return api.Errorf(api.Unavailable, "node %s cannot show %s at present; try again in a moment", e.self, job)
 }
 
-// asked returns the task that a question is about, or nil unless it is set up.
+// asked returns the task that a request refers to, or nil unless that task is ready.
 func (e *executor) asked(q *question) *task {
 	if s := e.shown.Load(); s != nil && s.job.ID == q.Job && s.job.Epoch == q.Epoch && s.ready.Load() {
 		return s
@@ -241,7 +248,7 @@ func (e *executor) asked(q *question) *task {
 	return nil
 }
 
-// look answers for this member's regions.
+// look serves a look at this member's regions.
 func (e *executor) look(ctx context.Context, q *question) (*answer, error) {
 	if q.Look == nil {
 		return nil, errIncomplete
@@ -251,7 +258,7 @@ func (e *executor) look(ctx context.Context, q *question) (*answer, error) {
 		return nil, e.notHere(q.Job)
 	}
 	a, done := &answer{}, make(chan error, 1)
-	go func() { // it waits for a cut to end, or for the task to be dropped
+	go func() { // Look blocks until a cut ends or the task is dropped
 		done <- guard("a label or derived attribute of the model", func() (err error) {
 			a.Look, err = s.part.Look(*q.Look)
 			return err
@@ -270,7 +277,7 @@ func (e *executor) look(ctx context.Context, q *question) (*answer, error) {
 	return nil, e.notHere(q.Job)
 }
 
-// glance answers for the recording, if this member has it.
+// glance serves a query of the recording. The response is empty unless this member is the recorder.
 func (e *executor) glance(q *question) (*answer, error) {
 	s := e.asked(q)
 	switch {

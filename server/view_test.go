@@ -22,7 +22,7 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// watched is a job whose view is called through a node that does not lead.
+// watched is a job whose view is called through a node other than the leader.
 type watched struct {
 	t     *testing.T
 	c     *api.Client
@@ -31,7 +31,8 @@ type watched struct {
 	setup func() (*sim.Program, error)
 }
 
-// leaderFirst waits until the nodes agree on a leader among them, and returns them with that one first.
+// leaderFirst waits until the nodes agree on a leader among them, and returns them with that one
+// first.
 func leaderFirst(t *testing.T, nodes []*Node) []*Node {
 	t.Helper()
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
@@ -45,7 +46,8 @@ func leaderFirst(t *testing.T, nodes []*Node) []*Node {
 	return nil
 }
 
-// steadyCluster starts three nodes of which only the first may lead, so that a loaded machine causes no election or recovery.
+// steadyCluster starts three nodes of which only the first may lead, so that a loaded machine
+// causes no election or recovery.
 func steadyCluster(t *testing.T) []*Node {
 	return testCluster(t, 3, func(c *Config) {
 		c.Expected, c.Level, c.Control.LostAfter = 1, slog.LevelDebug, patience
@@ -76,7 +78,8 @@ func watchJob(t *testing.T, through *Node, path string, spec control.Spec) *watc
 	return w
 }
 
-// serve makes a call, and again if the leader is changing. That can happen at any time on a loaded machine.
+// serve makes a call, and retries while the leader is changing. That can happen at any time on a
+// loaded machine.
 func (w *watched) serve(c view.Call) []byte {
 	w.t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) {
@@ -125,7 +128,8 @@ func (w *watched) await(ok func(*view.State) bool) *view.State {
 
 func rests(s *view.State) bool { return s.Phase == view.Paused || s.Phase == view.Ended }
 
-// until gives a command that may be repeated, and does so if a new leader has forgotten it.
+// until sends an idempotent command and waits until ok accepts the state. It repeats the command in
+// case a new leader has forgotten it.
 func (w *watched) until(c view.Command, ok func(*view.State) bool) *view.State {
 	w.t.Helper()
 	w.give(c)
@@ -247,7 +251,7 @@ const viewedPhold = "model: phold\nend: 20 s\nparams: {entities: 200, destinatio
 
 func atSecond(n int) sim.Time { return sim.Time(sim.Second.Mul(int64(n))) }
 
-// saveAt takes a checkpoint, which must be of a certain time.
+// saveAt takes a checkpoint, and checks that its time is at.
 func saveAt(t *testing.T, leader *Node, job string, at sim.Time) {
 	t.Helper()
 	if err := (backend{leader}).Save(t.Context(), job); err != nil {
@@ -279,7 +283,7 @@ func TestViewOfAJobsLife(t *testing.T) {
 	saveAt(t, nodes[0], w.job, atSecond(5))
 	w.compare(atSecond(5))
 
-	// Going back begins from there.
+	// A replay of an earlier time starts from that checkpoint.
 	w.goTo(atSecond(9))
 	w.compare(atSecond(6))
 	lines, _, _ := nodes[0].book.after(0, keptLines)
@@ -287,7 +291,7 @@ func TestViewOfAJobsLife(t *testing.T) {
 		t.Error("no replay has begun from a checkpoint")
 	}
 
-	// A suspended job is shown by a replay, and the job itself once it is resumed.
+	// The view shows a replay while the job is suspended, and the job itself once it is resumed.
 	w.goTo(atSecond(10))
 	if err := (backend{nodes[1]}).Move(ctx, w.job, control.Suspending); err != nil {
 		t.Fatal(err)
@@ -302,7 +306,8 @@ func TestViewOfAJobsLife(t *testing.T) {
 	}
 	w.await(func(s *view.State) bool { return s.Live && !s.Replay })
 
-	// It ends although it is paused, and can be viewed afterwards, as can a job that nobody has watched.
+	// The job ends although it is paused. It can be viewed afterwards, as can a job that was never
+	// watched.
 	w.until(view.Command{Action: "goto", To: w.prog.End.String()}, func(s *view.State) bool { return !s.Live })
 	w.checkDigest()
 	w.compare(atSecond(3))
@@ -314,7 +319,8 @@ func TestViewOfAJobsLife(t *testing.T) {
 	w.compare(atSecond(2))
 }
 
-// Pause and Resume reach a viewer that has a breakpoint, though the job is paused in the log all the while.
+// Pause and Resume reach a viewer that has a breakpoint, although the Raft log has the job as
+// paused throughout.
 func TestPauseAndResumeGoThroughTheViewer(t *testing.T) {
 	n := testCluster(t, 1, nil)[0]
 	w := watchJob(t, n, file(t, viewedPhold), control.Spec{})

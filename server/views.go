@@ -14,25 +14,26 @@ import (
 )
 
 const (
-	// mostViewers is how many jobs are viewed at once, and mostReplayed how many entities a replay may have. Together they
-	// bound the memory that views take from the leader.
-	mostViewers  = 3
+	// mostViewers is the maximum number of jobs that are viewed at once.
+	mostViewers = 3
+	// mostReplayed is the maximum number of entities in a replay. With mostViewers, it bounds the
+	// memory that views take on the leader.
 	mostReplayed = 2_000_000
 	// viewerIdle is how long a viewer is kept without a call.
 	viewerIdle = 10 * time.Minute
-	// keptBundleBytes bounds the scenarios that a node remembers.
+	// keptBundleBytes limits the total size of the bundles that a node remembers.
 	keptBundleBytes = control.MaxBundle
 )
 
-// views are the viewers of a node. There are none unless it leads.
+// views holds a node's viewers. There are none unless the node is the leader.
 type views struct {
 	node *Node
-	// group are the goroutines that close viewers.
+	// group tracks the goroutines that close viewers.
 	group sync.WaitGroup
 
 	mu      sync.Mutex
 	leading bool
-	// list has the viewer that was called last at its end.
+	// list holds the viewers, least recently used first.
 	list []*viewer
 }
 
@@ -42,11 +43,11 @@ type viewer struct {
 	job   string
 	ctx   context.Context
 	close context.CancelFunc
-	// called is guarded by the lock of views.
+	// called is the time of the last call. It is guarded by views.mu.
 	called time.Time
 }
 
-// lead is told whether this node leads.
+// lead closes all viewers, and records whether this node is the leader.
 func (s *views) lead(leading bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -56,7 +57,7 @@ func (s *views) lead(leading bool) {
 	s.leading, s.list = leading, nil
 }
 
-// wait waits until all viewers are closed, and lets no other be made.
+// wait closes all viewers, prevents new ones and waits until they have stopped.
 func (s *views) wait() {
 	s.lead(false)
 	s.group.Wait()
@@ -69,7 +70,7 @@ func (s *views) find(job string) *viewer {
 	return s.touch(job)
 }
 
-// touch is find with the lock held.
+// touch returns a job's viewer, or nil, and marks it as most recently used. s.mu must be held.
 func (s *views) touch(job string) *viewer {
 	s.list = slices.DeleteFunc(s.list, func(v *viewer) bool { return v.ctx.Err() != nil })
 	i := slices.IndexFunc(s.list, func(v *viewer) bool { return v.job == job })
@@ -81,7 +82,7 @@ func (s *views) touch(job string) *viewer {
 	return v
 }
 
-// open returns the viewer of a job, which it makes if there is none.
+// open returns a job's viewer, and creates one if necessary.
 func (s *views) open(id string) (*viewer, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -102,7 +103,7 @@ func (s *views) open(id string) (*viewer, error) {
 	if bundle == nil {
 		return nil, api.Errorf(api.Conflict, "%s has ended and the coordinator no longer has its scenario: submit it again to view it", id)
 	}
-	if len(s.list) == mostViewers { // only one job is under way, so there is a viewer to spare
+	if len(s.list) == mostViewers { // only one job runs at a time, so some viewer is not needed
 		i := max(0, slices.IndexFunc(s.list, func(v *viewer) bool { return !s.needed(v) }))
 		s.list[i].close()
 		s.list = slices.Delete(s.list, i, i+1)
@@ -115,7 +116,7 @@ func (s *views) open(id string) (*viewer, error) {
 	return v, nil
 }
 
-// viewable returns a job, or why it has no view.
+// viewable returns a job, or an error if it cannot be viewed.
 func viewable(state *control.State, id string) (*control.Job, error) {
 	job, current := state.Job(id), state.Current()
 	switch {
@@ -129,13 +130,14 @@ func viewable(state *control.State, id string) (*control.Job, error) {
 	return job, nil
 }
 
-// needed reports whether closing a viewer would change how its job goes on.
+// needed reports whether a viewer steers a job in progress, so that closing it would affect the
+// job.
 func (s *views) needed(v *viewer) bool {
 	job := s.node.machine.state.Load().Job(v.job)
 	return job != nil && underWay(job) && v.Steers()
 }
 
-// keep closes a viewer when it is told to, is idle or has lost its job.
+// keep closes a viewer once it is cancelled, is idle or has lost its job.
 func (s *views) keep(v *viewer) {
 	defer v.Close()
 	for sleep(v.ctx, time.Second) {
@@ -168,13 +170,14 @@ func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) 
 	}
 }
 
-// bundles remembers the scenarios of the latest jobs. The log drops one when its job ends, and a view needs it afterwards.
+// bundles remembers the bundles of recent jobs. The replicated state drops a bundle when its job
+// ends, but a view needs it afterwards.
 type bundles struct {
 	mu   sync.Mutex
 	list []*control.Bundle // oldest first
 }
 
-// remember is told of every state.
+// remember adds the current job's bundle and evicts old ones. It is called with every new state.
 func (b *bundles) remember(state *control.State) {
 	job := state.Current()
 	if job == nil || job.Spec.Sweep {

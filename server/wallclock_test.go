@@ -15,7 +15,7 @@ type beat struct {
 	node string
 }
 
-// beating waits with each wall-clock event until the test takes it or ends.
+// beating returns a model whose wall-clock events block until the test receives them or ends.
 func beating(t *testing.T, node string, beats chan<- beat) sim.Model {
 	return sim.Define(sim.Model{Name: "beating"}, func(b *sim.Builder, _ *struct{}) error {
 		b.SetLimits(sim.Limits{Lookahead: sim.Hour})
@@ -63,7 +63,8 @@ func TestWallClockGoesOnWhileAJobIsPaused(t *testing.T) {
 		}
 	}
 	until(func(c sim.Clock) bool { return c.Now > 0 && c.Pace == 2 && !c.Paused })
-	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) { // events may run before the log says that the job does
+	// Events may run before the log says that the job does.
+	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) {
 		err := c.Move(t.Context(), job, control.Paused)
 		if err == nil || time.Now().After(end) {
 			must(err)
