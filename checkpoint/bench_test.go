@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// cpuTime is what the process has used so far.
+// cpuTime returns the CPU time that the process has used.
 func cpuTime() time.Duration {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
@@ -20,8 +20,8 @@ func cpuTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// BenchmarkWrite takes checkpoints of 64 MiB, of which three are kept, in chunks of several sizes. It reports what a
-// CPU-second writes, compaction and sums included, and the most memory that was in use.
+// BenchmarkWrite writes checkpoints of 64 MiB in chunks of several sizes, keeping three. It reports
+// throughput per CPU second, including compaction and checksums, and the peak heap size.
 func BenchmarkWrite(b *testing.B) {
 	for _, size := range []int{1 << 10, 4 << 10, 16 << 10, 64 << 10, 1 << 20} {
 		b.Run(fmt.Sprintf("chunk=%dKiB", size>>10), func(b *testing.B) {
@@ -84,7 +84,7 @@ func writeChunks(s *Store, data []byte, total int) error {
 	return s.Commit(manifest(n, n-1, nil, p))
 }
 
-// watchHeap returns the most heap in use until stop is closed.
+// watchHeap samples the heap until stop is closed, and then sends the peak on most.
 func watchHeap() (most chan uint64, stop chan struct{}) {
 	most, stop = make(chan uint64, 1), make(chan struct{})
 	go func() {

@@ -2,7 +2,7 @@
 
 package checkpoint
 
-// childVariable tells the test binary that it is a child; there are none on this system.
+// childVariable marks the test binary as a child process. No test starts one on this system.
 const childVariable = "SIMNODE_CHECKPOINT_TEST_CHILD"
 
 func child() {}

@@ -11,14 +11,15 @@ import (
 
 const (
 	defaultKeep = 3
-	// compactFloor is how much may be dead in the database before it is worth a compaction, in memtables.
+	// compactFloor is the amount of dead data, in memtables, below which a commit does not compact
+	// the database.
 	compactFloor = 4
 )
 
-// retention says which checkpoints are kept: the last few, and the first at or after each multiple of every.
+// retention is the policy for keeping checkpoints. See Options.KeepLast and Options.KeepEvery.
 type retention struct{ last, every int }
 
-// keeps reports for each of the manifests, ascending, whether it is kept.
+// keeps reports which of the manifests to keep. They must be in ascending order.
 func (r retention) keeps(all []*manifestRecord) []bool {
 	keep := make([]bool, len(all))
 	for i, m := range all {
@@ -30,11 +31,12 @@ func (r retention) keeps(all []*manifestRecord) []bool {
 	return keep
 }
 
-// Commit makes a checkpoint of finished parts: from its return on it exists, whatever happens. Of the parts that the
-// manifest names, those that are here must have the root that it gives; a store that holds none of them keeps the
-// manifest alone. Then checkpoints that need not be kept are removed.
+// Commit durably turns finished parts into a checkpoint, and then removes the checkpoints that the
+// retention policy no longer keeps. Each part that is stored here must have the root that the
+// manifest gives it. A store that holds none of the parts stores only the manifest.
 //
-// When it fails, the checkpoint may exist all the same, as after a crash; the same manifest may be committed again.
+// After an error, as after a crash, the checkpoint may or may not exist. It is safe to commit the
+// same manifest again.
 func (s *Store) Commit(m *Manifest) error {
 	done, err := s.use()
 	if err != nil {
@@ -48,19 +50,19 @@ func (s *Store) Commit(m *Manifest) error {
 		return err
 	}
 	if known {
-		return s.writeHead() // which may be what failed before
+		return s.writeHead() // an earlier attempt may have failed at this step
 	}
 	if err := s.commit(m); err != nil {
 		return err
 	}
-	// The checkpoint is there; what fails from here on is tried again at the next.
+	// The checkpoint is committed. If pruning fails, the next commit retries it.
 	if err := s.prune(s.keep); err != nil {
 		s.log.Warn("cannot remove old checkpoints", "dir", s.dir, "error", err)
 	}
 	return nil
 }
 
-// mayCommit checks a manifest against what is here; known says that it was committed before.
+// mayCommit validates m against the store. known is true if m is already committed.
 func (s *Store) mayCommit(m *Manifest) (known bool, err error) {
 	if err := m.Check(); err != nil {
 		return false, err
@@ -147,7 +149,8 @@ func (s *Store) index(number uint64) (int, bool) {
 	})
 }
 
-// Manifests returns the committed checkpoints that are kept, oldest first. They must not be changed.
+// Manifests returns the manifests of the retained checkpoints, oldest first. The caller must not
+// modify them.
 func (s *Store) Manifests() []*Manifest {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -158,7 +161,7 @@ func (s *Store) Manifests() []*Manifest {
 	return all
 }
 
-// Manifest returns a committed checkpoint; an error is ErrUnknown.
+// Manifest returns the manifest of a committed checkpoint, or an error that wraps ErrUnknown.
 func (s *Store) Manifest(number uint64) (*Manifest, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -178,7 +181,8 @@ func (s *Store) Latest() *Manifest {
 	return nil
 }
 
-// Part returns a finished part that is here, committed or not; an error is ErrUnknown. It must not be changed.
+// Part returns a finished part, committed or not, or an error that wraps ErrUnknown. The caller
+// must not modify the part.
 func (s *Store) Part(number uint64, part int) (*Part, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -188,8 +192,9 @@ func (s *Store) Part(number uint64, part int) (*Part, error) {
 	return nil, fmt.Errorf("checkpoint %d, part %d: %w in %s", number, part, ErrUnknown, s.dir)
 }
 
-// Prune removes all checkpoints but the last few, and the first at or after each multiple of every (0: no more), and
-// compacts what is left. It returns the numbers of those it removed. Increments that are being read stay until later.
+// Prune removes checkpoints, compacts the database, and returns the numbers that it removed. last
+// and every select the checkpoints to keep, like Options.KeepLast and Options.KeepEvery, but last
+// must be at least 1. Increments that are being read are left for a later pruning.
 func (s *Store) Prune(last, every int) ([]uint64, error) {
 	if last < 1 || every < 0 {
 		return nil, errors.New("at least one checkpoint must be kept")
@@ -221,8 +226,8 @@ func (s *Store) Prune(last, every int) ([]uint64, error) {
 	return gone, err
 }
 
-// prune removes manifests that need not be kept, then the increments that no manifest needs. The head comes first:
-// what it does not name is never looked for.
+// prune removes the manifests that r does not keep, then the increments that no manifest needs. The
+// head is written first, so that it never names a record that has been removed.
 func (s *Store) prune(r retention) error {
 	s.forgetManifests(r)
 	if len(s.dropped) > 0 {
@@ -240,7 +245,7 @@ func (s *Store) prune(r retention) error {
 	return s.sumTables()
 }
 
-// forgetManifests drops those that are not kept.
+// forgetManifests moves the manifests that r does not keep to s.dropped.
 func (s *Store) forgetManifests(r retention) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -259,9 +264,9 @@ func (s *Store) forgetManifests(r retention) {
 	s.head.Commits = slices.DeleteFunc(s.head.Commits, func(c commit) bool { return gone[c.Number] })
 }
 
-// forgetParts makes litter of the finished increments that no kept checkpoint needs, that nobody reads, and that no
-// checkpoint still to be committed can need; and of numbers that need not be known as used any more, since all up to
-// the newest committed one are refused.
+// forgetParts marks for removal the finished increments that have no reader and that neither a
+// retained nor a pending checkpoint needs. It also marks obsolete keyUsed records: numbers up to
+// the newest committed one are refused without them.
 func (s *Store) forgetParts() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -280,7 +285,8 @@ func (s *Store) forgetParts() {
 	}
 }
 
-// needed returns the increments that a kept checkpoint, a finished part after the newest, or a writer needs.
+// needed returns the increments that are required by a retained checkpoint, by a finished part that
+// is newer than the newest checkpoint, or by an open writer. s.mu must be held.
 func (s *Store) needed() map[increment]bool {
 	needed := make(map[increment]bool)
 	need := func(id increment, chain []Link) {
@@ -317,8 +323,9 @@ func (i increment) compare(j increment) int {
 	return i.part - j.part
 }
 
-// clearLitter removes the records of manifests that are gone, and of parts that were given up, pruned, or not finished
-// before a crash. Chunks without the record of their part are dead; they are removed by the next compaction.
+// clearLitter removes the records of dropped manifests, and of parts that were aborted, pruned or
+// interrupted by a crash. The chunks of those parts become dead, and the next compaction removes
+// them.
 func (s *Store) clearLitter() error {
 	var prefixes [][]byte
 	for _, n := range s.dropped {

@@ -7,18 +7,19 @@ import (
 	"strings"
 )
 
-// Stats are sizes in bytes.
+// Stats describes the contents and size of a store.
 type Stats struct {
-	// Checkpoints and Increments count what is kept.
+	// Checkpoints and Increments are the numbers of retained checkpoints and increments.
 	Checkpoints, Increments int
-	// Live is what the chunks of the kept increments take, Tables what the tables of the database take on the disk,
-	// removed data that was not compacted yet included, Logs what its logs may take besides.
+	// Live is the estimated size of the retained increments. Tables is the size of the database's
+	// tables on disk, including dead data. Logs is the additional space that its write-ahead logs
+	// may take. All are in bytes.
 	Live, Tables, Logs int64
-	// Written counts the bytes of all chunks put since the store was opened.
+	// Written is the number of chunk bytes in the parts finished since the store was opened.
 	Written uint64
 }
 
-// Stats returns sizes.
+// Stats returns the store's current statistics.
 func (s *Store) Stats() (Stats, error) {
 	done, err := s.use()
 	if err != nil {
@@ -35,8 +36,8 @@ func (s *Store) Stats() (Stats, error) {
 	return st, nil
 }
 
-// Size returns how many bytes of chunks a kept checkpoint wrote itself, and how many of older increments it shares,
-// counting the parts that are here.
+// Size returns the number of chunk bytes that a retained checkpoint wrote itself, and the number
+// that it needs from older increments. Only the parts in this store count.
 func (s *Store) Size(number uint64) (written, shared uint64, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -54,7 +55,7 @@ func (s *Store) Size(number uint64) (written, shared uint64, err error) {
 	return written, shared, nil
 }
 
-// live is about what the kept increments take in the database, with s.mu held.
+// live estimates the size in bytes of the retained increments. s.mu must be held.
 func (s *Store) live() int64 {
 	var n int64
 	for _, p := range s.parts {
@@ -72,10 +73,12 @@ func (s *Store) tables() (bytes int64, count int) {
 	return bytes, len(all)
 }
 
-// compact removes dead chunks from the tables when they take as much as what lives, and more than floor. Tables that
-// hold nothing else are removed, others rewritten without them; so every byte is rewritten about once, and the disk
-// holds about twice what lives. The new tables are there beside the old ones for a while: without room for that it is
-// left for better times, and also while a part is being written, since the database refuses writes meanwhile.
+// compact removes dead chunks once they take at least as much space as the live data and at least
+// floor bytes, or at once if floor is 0. Tables with only dead chunks are deleted and the others
+// are rewritten, so each byte is rewritten about once and the disk holds about twice the live data.
+//
+// Old and new tables coexist for a while, so compact fails if there is no room for both. It does
+// nothing while a part is being written, because the database refuses writes during a compaction.
 func (s *Store) compact(floor int64) error {
 	s.mu.Lock()
 	live := s.live()
@@ -101,7 +104,8 @@ func (s *Store) compact(floor int64) error {
 	return s.buried(dead)
 }
 
-// roomToCompact checks that there is room for all that lives, and for what the database has in memory.
+// roomToCompact checks that the disk has room for a copy of the live data and for the memtables,
+// and that there are enough file descriptors.
 func (s *Store) roomToCompact(live int64) error {
 	if err := s.room(s.reserve/4 + live + 3*s.memtable); err != nil {
 		return err
@@ -113,7 +117,8 @@ func (s *Store) roomToCompact(live int64) error {
 	return nil
 }
 
-// buried takes increments from the dead if nothing is left of them: the database does not tell of all its failures.
+// buried removes from s.dead those of ids that have no chunks left. It checks because the database
+// does not report every failure to drop a prefix.
 func (s *Store) buried(ids []increment) error {
 	for _, id := range ids {
 		left, err := s.keys(id.key(keyChunk), 1)
@@ -131,7 +136,7 @@ func (s *Store) buried(ids []increment) error {
 	return nil
 }
 
-// sumTables adds the tables that are new to the sums, and takes out those that are gone.
+// sumTables adds the checksums of new tables to the sums file, and drops those of deleted tables.
 func (s *Store) sumTables() error {
 	u := sums{Memory: s.sums.Memory}
 	known := len(s.sums.Files)

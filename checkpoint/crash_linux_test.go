@@ -13,21 +13,22 @@ import (
 	"time"
 )
 
-// childVariable tells the test binary that it is a child that will be killed; its value is a childRequest.
+// childVariable marks the test binary as a child process. Its value is a childRequest in JSON.
 const childVariable = "SIMNODE_CHECKPOINT_TEST_CHILD"
 
 type childRequest struct {
 	Dir string
-	// KillAtSync ends the child at that call of Disk.Sync, before or after it; 0 does not.
+	// KillAtSync, if not 0, kills the child at that call of Disk.Sync: before the sync, or after it
+	// if After is set.
 	KillAtSync int
 	After      bool
-	// Task is what it does instead, to the end.
+	// Task, if set, names an entry of tasks that the child runs instead.
 	Task string
 }
 
 const crashRegions = 5
 
-// child takes checkpoints until it is killed, and says on its output what it did.
+// child writes checkpoints until it is killed, and prints its progress.
 func child() {
 	var r childRequest
 	if err := json.Unmarshal([]byte(os.Getenv(childVariable)), &r); err != nil {
@@ -87,8 +88,8 @@ func child() {
 	}
 }
 
-// TestFault3And4KillAtEachStep kills a process that takes checkpoints at random moments, again and again. What it said
-// was committed is there and whole; what it did not say is whole or not there.
+// TestFault3And4KillAtEachStep repeatedly kills a process that writes checkpoints, at random
+// moments. A checkpoint reported as committed must be intact; any other must be intact or absent.
 func TestFault3And4KillAtEachStep(t *testing.T) {
 	t.Parallel()
 	kills := 50
@@ -136,7 +137,7 @@ func TestFault3And4KillAtEachStep(t *testing.T) {
 	}
 }
 
-// killed runs a child until it is killed, and returns the last number it began.
+// killed runs a child until it is killed, and returns the last checkpoint number that it started.
 func killed(t *testing.T, r *rand.Rand, dir string, committed *uint64) (began uint64) {
 	t.Helper()
 	request := childRequest{Dir: dir}
@@ -157,7 +158,7 @@ func killed(t *testing.T, r *rand.Rand, dir string, committed *uint64) (began ui
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	// Killed a random moment after a random line.
+	// Kill the child after a random line of output and a random delay.
 	after := r.IntN(8)
 	delay := time.Duration(r.IntN(15_000)) * time.Microsecond
 	lines := 0

@@ -18,8 +18,8 @@ func long() bool { return os.Getenv("SIMNODE_LONG_TESTS") != "" }
 
 const damageRegions = 3
 
-// damageStore makes a small store whose data is in tables and, until it is closed, in a log too. It returns what a
-// crash at its end would leave, and the folder after it was closed.
+// damageStore creates a small store with data both in tables and, until it is closed, in a log. It
+// returns the directory as a crash would leave it, and after a clean close.
 func damageStore(t *testing.T) (crashed, closed string) {
 	t.Helper()
 	closed, crashed = filepath.Join(t.TempDir(), "closed"), filepath.Join(t.TempDir(), "crashed")
@@ -36,7 +36,7 @@ func damageStore(t *testing.T) (crashed, closed string) {
 	return crashed, closed
 }
 
-// copyTree copies a folder; what is zero is left out, since logs are mostly empty.
+// copyTree copies a directory. The copies are sparse, because logs are mostly zeros.
 func copyTree(t testing.TB, from, to string) {
 	t.Helper()
 	err := filepath.WalkDir(from, func(path string, d os.DirEntry, err error) error {
@@ -107,8 +107,8 @@ func files(t testing.TB, dir string) []string {
 	return out
 }
 
-// rightOrDamaged opens a store that was made by damageStore and then harmed: it has exactly what was committed, or
-// says that it is damaged.
+// rightOrDamaged opens a store from damageStore that a test has corrupted. It returns an error
+// unless the store holds exactly what was committed or reports damage.
 func rightOrDamaged(dir string) (damage bool, err error) {
 	s, err := Open(small(dir))
 	if err == nil {
@@ -162,7 +162,7 @@ func TestFault26BitFlip(t *testing.T) {
 	}
 }
 
-// places returns about n bits of a file, most of them in the part that is not empty.
+// places returns about n bit offsets in a file, most of them before its trailing zeros.
 func places(t testing.TB, path string, n int) []int64 {
 	t.Helper()
 	data, err := os.ReadFile(path)
@@ -202,7 +202,7 @@ func flip(t testing.TB, path string, bit int64) {
 	}
 }
 
-// TestFault28FilesHarmed cuts, removes and exchanges files.
+// TestFault28FilesHarmed truncates, removes, swaps and adds files.
 func TestFault28FilesHarmed(t *testing.T) {
 	crashed, closed := damageStore(t)
 	for name, from := range map[string]string{"closed": closed, "crashed": crashed} {
@@ -258,7 +258,8 @@ func swap(a, b string) error {
 	return os.Rename(a+"-", b)
 }
 
-// TestFault27StaleDisk puts an old copy of the folder back, whole or in part, and another node's.
+// TestFault27StaleDisk opens an old copy of the directory, a mix of old and new files, and another
+// node's directory.
 func TestFault27StaleDisk(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "s")
 	s := mustOpen(t, small(dir))
@@ -304,8 +305,8 @@ func TestFault27StaleDisk(t *testing.T) {
 	}
 }
 
-// TestFault24TornWrite cuts the log of a crashed store at many places: what was not committed may be lost, and what was
-// is there or missed.
+// TestFault24TornWrite truncates the log of a crashed store at many offsets. Uncommitted data may
+// be lost; committed data must be intact or reported as damaged.
 func TestFault24TornWrite(t *testing.T) {
 	crashed, _ := damageStore(t)
 	logs, err := filepath.Glob(filepath.Join(crashed, dbName, "*.mem"))
@@ -346,7 +347,8 @@ func TestProbeNeedsProbing(t *testing.T) {
 	}
 }
 
-// TestFault22ReadFails takes the tables away under an open store: reading is a fault of memory, and says so.
+// TestFault22ReadFails truncates the tables of an open store. The resulting memory faults must be
+// reported as damage.
 func TestFault22ReadFails(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, small(dir))
@@ -375,7 +377,7 @@ func TestFault22ReadFails(t *testing.T) {
 	}
 }
 
-// TestOneProbeAtATime has another process at work in a folder that was not closed.
+// TestOneProbeAtATime opens a crashed directory while another repair holds its lock.
 func TestOneProbeAtATime(t *testing.T) {
 	crashed, _ := damageStore(t)
 	other := flock.New(filepath.Join(crashed, probingName))
@@ -388,7 +390,7 @@ func TestOneProbeAtATime(t *testing.T) {
 	if err := other.Close(); err != nil {
 		t.Fatal(err)
 	}
-	// A reader puts it in order too.
+	// A read-only open also repairs the directory.
 	o := small(crashed)
 	o.ReadOnly = true
 	s := mustOpen(t, o)
@@ -397,7 +399,7 @@ func TestOneProbeAtATime(t *testing.T) {
 	}
 }
 
-// TestPanicOfTheReaderIsItsOwn has the function that Read calls panic.
+// TestPanicOfTheReaderIsItsOwn checks that a panic in Read's callback is not reported as damage.
 func TestPanicOfTheReaderIsItsOwn(t *testing.T) {
 	s := mustOpen(t, small(t.TempDir()))
 	mustStep(t, s, 1, 3)
@@ -415,7 +417,8 @@ func TestPanicOfTheReaderIsItsOwn(t *testing.T) {
 	t.Error("no panic")
 }
 
-// TestChunksAreCheckedOneByOne alters chunks behind the database's back, with checksums of its own that fit.
+// TestChunksAreCheckedOneByOne alters chunks through the database, so that Badger's own checksums
+// remain valid.
 func TestChunksAreCheckedOneByOne(t *testing.T) {
 	for name, harm := range map[string]func(s *Store, a, b []byte) error{
 		"a bit": func(s *Store, a, _ []byte) error {
@@ -440,7 +443,7 @@ func TestChunksAreCheckedOneByOne(t *testing.T) {
 			defer txn.Discard()
 			return errors.Join(txn.Delete(a), txn.CommitAt(2, nil))
 		},
-		"hashed anew": func(s *Store, a, _ []byte) error { // only the root of the region tells
+		"hashed anew": func(s *Store, a, _ []byte) error { // only the region's root detects this
 			v := value(s, a)
 			v[len(v)-1] ^= 4
 			h := header(a[:chunkPrefix], v[0], v[chunkHeader:])
@@ -483,7 +486,6 @@ func TestChunksAreCheckedOneByOne(t *testing.T) {
 	}
 }
 
-// value returns the value of a key.
 func value(s *Store, key []byte) []byte {
 	txn := s.db.NewTransactionAt(1<<62, false)
 	defer txn.Discard()

@@ -14,15 +14,17 @@ import (
 const (
 	defaultMemory  = 64 << 20
 	defaultReserve = 256 << 20
-	// A memtable holds at least minMemtable bytes: a transaction takes 15 % of it, and a piece must fit into that.
+	// minMemtable is the minimum size of a memtable, in bytes. A transaction is limited to 15% of a
+	// memtable, and must be able to hold a piece.
 	minMemtable = 4 << 20
 	maxMemtable = 64 << 20
 	// maxPiece is the largest value handed to the database, in bytes; larger chunks are split.
 	maxPiece = 128 << 10
 )
 
-// memtableFor returns the size of a memtable so that the database stays within memory. It holds up to three, a table
-// that is built, indices up to an eighth, and what waits to be written.
+// memtableFor returns a memtable size that keeps the database within memory bytes. The database
+// holds up to three memtables, a table under construction, pending writes, and indexes of up to an
+// eighth of memory.
 func memtableFor(memory int64) int64 {
 	return max(minMemtable, min(maxMemtable, memory/16))
 }
@@ -38,7 +40,7 @@ func openDatabase(dir string, memory int64, readOnly bool, log *slog.Logger) (db
 	o := badger.DefaultOptions(filepath.Join(dir, dbName))
 	o.Logger = badgerLog{log}
 	o.ReadOnly = readOnly
-	o.SyncWrites = !syncCoversMaps // or else persist does it
+	o.SyncWrites = !syncCoversMaps // otherwise persist syncs the logs
 	o.NumVersionsToKeep = 1
 	o.DetectConflicts = false
 	o.MetricsEnabled = false
@@ -49,12 +51,13 @@ func openDatabase(dir string, memory int64, readOnly bool, log *slog.Logger) (db
 	o.MemTableSize = memtable
 	o.BaseTableSize = memtable / 2
 	o.NumMemtables = 2
-	o.ValueThreshold = 2 * maxPiece // all values stay in the tables: there is no value log to be collected
+	// Keep all values in the tables, so that no value log needs garbage collection.
+	o.ValueThreshold = 2 * maxPiece
 	o.ValueLogFileSize = 1 << 20
 	o.ChecksumVerificationMode = options.OnTableAndBlockRead
-	o.BypassLockGuard = true // the folder has a lock of its own
-	// No compaction in the background: compact runs it where space can be checked, from level 0 into the only other.
-	// Nothing else empties level 0, so that writing must never wait for it.
+	o.BypassLockGuard = true // the store locks the directory itself
+	// Disable background compaction: Store.compact checks the free space and then compacts level 0
+	// into the only other level. Nothing else empties level 0, so writes must never stall on it.
 	o.MaxLevels = 2
 	o.NumCompactors = 0
 	o.NumLevelZeroTablesStall = math.MaxInt32
@@ -63,13 +66,14 @@ func openDatabase(dir string, memory int64, readOnly bool, log *slog.Logger) (db
 		return nil, err
 	}
 	if !readOnly {
-		// Keys are written once and removed once, and nothing is removed that is being read.
+		// Old versions can always be discarded: each key is written once and deleted once, and
+		// never deleted while it is being read.
 		db.SetDiscardTs(math.MaxUint64 - 1)
 	}
 	return db, nil
 }
 
-// badgerLog passes what matters of Badger's log on.
+// badgerLog forwards Badger's errors and warnings to a slog.Logger.
 type badgerLog struct{ log *slog.Logger }
 
 func (b badgerLog) Errorf(f string, a ...any) {

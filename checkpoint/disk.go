@@ -8,18 +8,18 @@ import (
 	"path/filepath"
 )
 
-// Disk is how the store asks for space and durability. Its functions are there to be replaced by tests; nil is the
-// machine's own.
+// Disk lets tests replace the store's calls for free space and durability. A nil function means the
+// operating system's.
 type Disk struct {
-	// Free returns how many bytes and inodes an ordinary user may still take on the disk that holds dir.
+	// Free returns the bytes and inodes available to an unprivileged user on dir's file system.
 	Free func(dir string) (bytes, inodes uint64, err error)
 	// Sync makes what was written to a file durable.
 	Sync func(f *os.File) error
 }
 
 const (
-	// spareInodes and spareFiles are kept for what the database makes beside what it is given: it does not survive
-	// a file that it cannot make.
+	// spareInodes and spareFiles are the inodes and file descriptors kept free for the database,
+	// which does not survive a failure to create a file.
 	spareInodes = 64
 	spareFiles  = 16
 	ballastName = "ballast"
@@ -39,8 +39,8 @@ func (d *Disk) sync(f *os.File) error {
 	return f.Sync()
 }
 
-// access says with an *AccessError if the folder or a file of its database cannot be written to. Whoever finds that out
-// in the midst of it, as the database does, takes it for damage.
+// access returns an *AccessError if the directory or a database file is not writable. Without this
+// check, the database would fail later with an error that would be reported as damage.
 func (s *Store) access() error {
 	names, err := dbFiles(s.dir)
 	if err != nil {
@@ -61,10 +61,10 @@ func (s *Store) access() error {
 	return nil
 }
 
-// room says with a *FullError if less than need bytes are free, or too few inodes or file descriptors. It is asked before
-// the database is given more to write, and does not return while the disk takes no changes.
+// room returns a *FullError if fewer than need bytes, or too few inodes or file descriptors, are
+// free. It is called before the database is given more to write, and blocks while the disk hangs.
 func (s *Store) room(need int64) error {
-	_ = touch(s.dir) // what is wrong with it shows below, or in what writes
+	_ = touch(s.dir) // any error recurs below or in the write that follows
 	bytes, inodes, err := s.disk.free(s.dir)
 	if err != nil {
 		return err
@@ -81,7 +81,7 @@ func (s *Store) room(need int64) error {
 	return nil
 }
 
-// spareDescriptors counts up to n files that can be opened now.
+// spareDescriptors returns how many more files the process can open, up to n.
 func spareDescriptors(dir string, n int) int {
 	held := make([]*os.File, 0, n)
 	defer func() {
@@ -99,21 +99,21 @@ func spareDescriptors(dir string, n int) int {
 	return len(held)
 }
 
-// ballastSize is what the database may need to write out all it holds in memory.
+// ballastSize is the space in bytes that the database may need to flush its memtables.
 func (s *Store) ballastSize() int64 { return 4 * s.memtable }
 
-// dropBallast gives the space set aside to the database.
+// dropBallast deletes the ballast file, which frees its space for the database.
 func (s *Store) dropBallast() {
 	s.ballast.Lock()
 	defer s.ballast.Unlock()
 	_ = os.Remove(filepath.Join(s.dir, ballastName))
 }
 
-// GiveSpace removes what the store in a folder has set aside, which nobody may have open, so that something else has room.
-// The store sets it aside again when it is opened.
+// GiveSpace frees the disk space that the store in dir has reserved in its ballast file. The store
+// must not be open. It reserves the space again when it is next opened.
 func GiveSpace(dir string) error { return os.Remove(filepath.Join(dir, ballastName)) }
 
-// layBallast sets space aside if there is enough.
+// layBallast creates the ballast file, if the disk has enough free space.
 func (s *Store) layBallast() {
 	s.ballast.Lock()
 	defer s.ballast.Unlock()

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// syncCoversMaps says that Disk.Sync makes durable what was written to a file through memory that it is mapped into.
+// syncCoversMaps is true if syncing a file also makes writes to its memory mappings durable.
 const syncCoversMaps = true
 
 func freeSpace(dir string) (bytes, inodes uint64, err error) {
@@ -17,13 +17,13 @@ func freeSpace(dir string) (bytes, inodes uint64, err error) {
 		return 0, 0, fmt.Errorf("free space of %s: %w", dir, err)
 	}
 	inodes = st.Ffree
-	if st.Files == 0 { // a file system without a number of inodes
+	if st.Files == 0 { // the file system has no inode limit
 		inodes = math.MaxUint64
 	}
 	return st.Bavail * uint64(st.Bsize), inodes, nil
 }
 
-// mayWrite says why a file or folder cannot be written to.
+// mayWrite returns an error if the file or directory is not writable.
 func mayWrite(path string) error {
 	if err := unix.Faccessat(unix.AT_FDCWD, path, unix.W_OK, unix.AT_EACCESS); err != nil {
 		return &os.PathError{Op: "write to", Path: path, Err: err}
@@ -31,7 +31,7 @@ func mayWrite(path string) error {
 	return nil
 }
 
-// allocate makes f size bytes long, all of them on the disk.
+// allocate extends f to size bytes and allocates disk blocks for all of them.
 func allocate(f *os.File, size int64) error {
 	return unix.Fallocate(int(f.Fd()), 0, 0, size)
 }

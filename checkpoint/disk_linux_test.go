@@ -19,7 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// mountTmpfs makes a small disk, or skips the test.
+// mountTmpfs mounts a small file system, or skips the test.
 func mountTmpfs(t *testing.T, options string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -34,7 +34,7 @@ func mountTmpfs(t *testing.T, options string) string {
 	return dir
 }
 
-// fill takes bytes of a disk until only rest are free; negative rest takes all.
+// fill creates a file that leaves only rest bytes of the disk free.
 func fill(t testing.TB, disk string, rest int64) (path string) {
 	t.Helper()
 	free, _, err := freeSpace(disk)
@@ -54,7 +54,7 @@ func fill(t testing.TB, disk string, rest int64) (path string) {
 	return f.Name()
 }
 
-// putMuch puts bytes until there is an error.
+// putMuch puts the given number of random bytes, and stops at the first error.
 func putMuch(w *Writer, bytes int) error {
 	r := rand.New(rand.NewPCG(1, 1))
 	data := make([]byte, 16<<10)
@@ -76,7 +76,7 @@ func TestFault18DiskFull(t *testing.T) {
 	for n := uint64(1); n <= 3; n++ {
 		mustStep(t, s, n, 3)
 	}
-	// Refused before anything is written.
+	// The write is refused before it starts.
 	filler := fill(t, disk, 20<<20)
 	_, err := s.Write(4, 0, nil, 8<<20)
 	if e := as[*FullError](err); e == nil || e.What != "bytes" || e.Need < 24<<20 || e.Free > 20<<20 {
@@ -87,7 +87,7 @@ func TestFault18DiskFull(t *testing.T) {
 	}
 	mustStep(t, s, 4, 3)
 
-	// More is put than was said, until the reserve is reached.
+	// The writer exceeds its estimate until it reaches the reserve.
 	w, err := s.Write(5, 0, nil, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -104,7 +104,7 @@ func TestFault18DiskFull(t *testing.T) {
 	if err := checkAll(s, 3); err != nil {
 		t.Fatal(err)
 	}
-	// What was given up is removed and compacted away, and it goes on.
+	// Pruning reclaims the space of the failed part, and checkpoints succeed again.
 	if _, err := s.Prune(3, 0); err != nil {
 		t.Fatal(err)
 	}
@@ -123,7 +123,7 @@ func TestFault18DiskFull(t *testing.T) {
 	want := numbers(s)
 	waitForFlush(t, o.Dir)
 	filler = fill(t, disk, 0)
-	mustClose(t, s) // with the help of the ballast
+	mustClose(t, s) // succeeds by dropping the ballast
 	rest := fill(t, disk, 0)
 	s, err = Open(o)
 	if as[*FullError](err) == nil {
@@ -138,7 +138,7 @@ func TestFault18DiskFull(t *testing.T) {
 	}
 }
 
-// putSome leaves bytes in the memory of the database.
+// putSome writes an uncommitted part of the given size, which leaves data in the memtables.
 func putSome(s *Store, bytes int) error {
 	w, err := s.Write(s.Next(), 0, nil, int64(bytes))
 	if err != nil {
@@ -154,7 +154,8 @@ func putSome(s *Store, bytes int) error {
 	return err
 }
 
-// TestFault18DiskFillsUp has another program fill the disk, twice as fast as checkpoints are written.
+// TestFault18DiskFillsUp fills the disk with another file, twice as fast as checkpoints are
+// written.
 func TestFault18DiskFillsUp(t *testing.T) {
 	disk := mountTmpfs(t, "size=160m")
 	o := Options{Dir: filepath.Join(disk, "s"), Reserve: 32 << 20}
@@ -221,8 +222,8 @@ func putBesideHog(s *Store, hog *os.File) error {
 	return err
 }
 
-// waitForFlush waits until the database has no log but the one it writes: what it began before the disk was found too
-// full goes on into the reserve.
+// waitForFlush waits until only the current log remains. Flushes that started before the disk was
+// found to be full continue into the reserve.
 func waitForFlush(t *testing.T, dir string) {
 	t.Helper()
 	for {
@@ -237,7 +238,8 @@ func waitForFlush(t *testing.T, dir string) {
 	}
 }
 
-// TestReadOnlyDisk: a folder that cannot be written to is not called damaged, whatever state it is in.
+// TestReadOnlyDisk checks that an unwritable directory is not reported as damaged, whether or not
+// it was closed cleanly.
 func TestReadOnlyDisk(t *testing.T) {
 	disk := mountTmpfs(t, "size=96m")
 	crashed, closed := damageStore(t)
@@ -306,7 +308,7 @@ func TestFault20NoInodes(t *testing.T) {
 	mustStep(t, s, 2, 3)
 }
 
-// fewDescriptors is a child that runs out of file descriptors.
+// fewDescriptors is a child task that runs out of file descriptors.
 func fewDescriptors(dir string) error {
 	s, err := Open(small(dir))
 	if err != nil {
@@ -343,14 +345,14 @@ func fewDescriptors(dir string) error {
 	return s.Close()
 }
 
-// tasks are what a child may be told to do.
+// tasks maps each childRequest.Task to its function.
 var tasks = map[string]func(dir string) error{"descriptors": fewDescriptors, "failing logs": failingLogs, "failing tables": failingTables}
 
 func TestFault20NoDescriptors(t *testing.T) {
 	runChild(t, exec.Command(os.Args[0]), childRequest{Dir: filepath.Join(t.TempDir(), "s"), Task: "descriptors"})
 }
 
-// runChild runs a child that does a task and says "done".
+// runChild runs a task in a child process, requires it to print "done", and returns its output.
 func runChild(t *testing.T, cmd *exec.Cmd, r childRequest) string {
 	t.Helper()
 	value, err := json.Marshal(r)
@@ -365,7 +367,7 @@ func runChild(t *testing.T, cmd *exec.Cmd, r childRequest) string {
 	return string(out)
 }
 
-// TestFault21FsyncFails has the durability of the folder's own files fail.
+// TestFault21FsyncFails fails the syncs of the store's own files, but not the database's.
 func TestFault21FsyncFails(t *testing.T) {
 	o := small(t.TempDir())
 	bad := false
@@ -400,8 +402,8 @@ func TestFault21FsyncFails(t *testing.T) {
 	}
 }
 
-// TestFault21LogIsLost has the disk say once that it lost what was written to the database's log: nothing of that may
-// count as durable, though the next sync succeeds.
+// TestFault21LogIsLost fails one sync of the database's log. The affected writes must not count as
+// durable, although the next sync succeeds.
 func TestFault21LogIsLost(t *testing.T) {
 	o := small(t.TempDir())
 	bad := 0
@@ -426,7 +428,7 @@ func TestFault21LogIsLost(t *testing.T) {
 			break
 		}
 		if s.Latest().Number != newest {
-			// What failed is the removal of older ones, after the commit.
+			// The failure hit the pruning after the commit.
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -446,13 +448,14 @@ func TestFault21LogIsLost(t *testing.T) {
 	}
 }
 
-// failingLogs is a child for which some syncs of the database's logs fail: the store goes on when they do not.
+// failingLogs is a child task in which some syncs of the logs fail. The store must commit again
+// once they succeed.
 func failingLogs(dir string) error {
 	s, err := Open(small(dir))
 	if err != nil {
 		return err
 	}
-	failures, after := 0, 0 // after are the checkpoints since the first failure
+	failures, after := 0, 0 // after counts the commits since the first failure
 	// Each thread fails twice, and there may be many.
 	for n := 0; n < 25 || after == 0 && n < 1000; n++ {
 		switch err := stepNext(s, 3); {
@@ -469,10 +472,11 @@ func failingLogs(dir string) error {
 	if failures == 0 || after == 0 {
 		return fmt.Errorf("%d checkpoints failed, and %d were committed after the first of them", failures, after)
 	}
-	return nil // not closed
+	return nil // leaves the store unclosed
 }
 
-// failingTables is a child for which some tables cannot be made durable: the database makes others, and has its logs.
+// failingTables is a child task in which some syncs of tables fail. The database still has the
+// logs, and writes the tables again.
 func failingTables(dir string) error {
 	s, err := Open(small(dir))
 	if err != nil {
@@ -482,10 +486,10 @@ func failingTables(dir string) error {
 		return err
 	}
 	fmt.Println("committed", s.Latest().Number)
-	return nil // not closed
+	return nil // leaves the store unclosed
 }
 
-// TestFault21WriteFails has some of the database's calls that make logs and tables durable fail with EIO.
+// TestFault21WriteFails uses strace to inject EIO into some syncs of logs and tables.
 func TestFault21WriteFails(t *testing.T) {
 	strace, err := exec.LookPath("strace")
 	if err != nil {
@@ -499,7 +503,7 @@ func TestFault21WriteFails(t *testing.T) {
 	for i := range 30 {
 		logs = append(logs, "-P", filepath.Join(dir, dbName, fmt.Sprintf("%05d.mem", i)))
 	}
-	// Each thread counts its own calls.
+	// strace counts the calls of each thread separately.
 	for _, c := range []struct {
 		task string
 		args []string
@@ -528,8 +532,8 @@ func TestFault21WriteFails(t *testing.T) {
 	}
 }
 
-// TestFault21DiskComesBack: after the database has failed to write, the store takes nothing while the disk fails, and
-// goes on where it was when it does not.
+// TestFault21DiskComesBack checks that after a write failure the store refuses writes while the
+// disk fails, and continues once the disk works again.
 func TestFault21DiskComesBack(t *testing.T) {
 	o := small(t.TempDir())
 	bad := false
@@ -578,7 +582,8 @@ func TestFault21DiskComesBack(t *testing.T) {
 	}
 }
 
-// TestFault25PowerLoss takes the disk away under a process that takes checkpoints, losing all that was not flushed.
+// TestFault25PowerLoss shuts down the file system under a process that writes checkpoints, which
+// loses all unsynced data.
 func TestFault25PowerLoss(t *testing.T) {
 	if !long() {
 		t.Skip("skipped: a long test (SIMNODE_LONG_TESTS=1)")
@@ -615,7 +620,7 @@ func TestFault25PowerLoss(t *testing.T) {
 	t.Logf("%d checkpoints", committed)
 }
 
-// powerLoss runs a child and shuts the file system down a moment after a line of it.
+// powerLoss runs a child, and shuts down the file system delay after its output line number after.
 func powerLoss(t *testing.T, disk string, committed *uint64, after int, delay time.Duration) {
 	t.Helper()
 	value, err := json.Marshal(childRequest{Dir: filepath.Join(disk, "s")})
@@ -642,7 +647,8 @@ func powerLoss(t *testing.T, disk string, committed *uint64, after int, delay ti
 		_, _ = fmt.Sscanf(in.Text(), "committed %d", committed)
 		if lines == after {
 			time.AfterFunc(delay, func() {
-				const shutdown, noLogFlush = 0x8004587d, 2 // EXT4_IOC_SHUTDOWN, EXT4_GOING_FLAGS_NOLOGFLUSH
+				// EXT4_IOC_SHUTDOWN, EXT4_GOING_FLAGS_NOLOGFLUSH
+				const shutdown, noLogFlush = 0x8004587d, 2
 				err := unix.IoctlSetPointerInt(int(root.Fd()), shutdown, noLogFlush)
 				_ = cmd.Process.Kill()
 				lost <- err
@@ -655,7 +661,7 @@ func powerLoss(t *testing.T, disk string, committed *uint64, after int, delay ti
 	}
 }
 
-// diskUse returns what the files of a folder take on the disk, in bytes.
+// diskUse returns the disk space allocated to the files in dir, in bytes.
 func diskUse(t testing.TB, dir string) int64 {
 	t.Helper()
 	var n int64
@@ -676,7 +682,7 @@ func diskUse(t testing.TB, dir string) int64 {
 	return n
 }
 
-// TestPruningKeepsTheDiskBounded takes a thousand checkpoints, or some hundreds.
+// TestPruningKeepsTheDiskBounded tracks the disk use over hundreds of checkpoints.
 func TestPruningKeepsTheDiskBounded(t *testing.T) {
 	t.Parallel()
 	o := small(t.TempDir())
@@ -725,14 +731,14 @@ func TestPruningKeepsTheDiskBounded(t *testing.T) {
 	}
 	live := int64(each * (window + 3))
 	t.Logf("%d MiB written, %d MiB live, at most %d MiB on the disk", written>>20, live>>20, most>>20)
-	// Twice what lives, the floor under which no compaction runs, and the logs.
+	// Allow twice the live data, plus the compaction floor and the logs.
 	if bound := 2*live + (compactFloor+3)*s.memtable; most > bound {
 		t.Errorf("the disk held %d bytes; %d are allowed", most, bound)
 	}
 	if err := s.Verify(nil); err != nil {
 		t.Error(err)
 	}
-	// All but the last is removed, and the disk is given back.
+	// Pruning all but the last checkpoint frees the space.
 	if gone, err := s.Prune(1, 0); err != nil || !slices.Equal(gone, []uint64{count - 2, count - 1}) {
 		t.Errorf("removed are %v, %v", gone, err)
 	}

@@ -8,15 +8,16 @@ import (
 	"os"
 )
 
-// syncCoversMaps: not every system does it.
+// syncCoversMaps is false because not every system syncs a file's memory mappings with the file.
 const syncCoversMaps = false
 
-// freeSpace knows of no limit on this system: a full disk is not noticed before it is met.
+// freeSpace reports unlimited space on this system, so a full disk is noticed only by a failed
+// write.
 func freeSpace(string) (bytes, inodes uint64, err error) {
 	return math.MaxUint64, math.MaxUint64, nil
 }
 
-// mayWrite cannot tell on this system.
+// mayWrite checks nothing on this system.
 func mayWrite(string) error { return nil }
 
 func allocate(*os.File, int64) error {

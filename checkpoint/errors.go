@@ -7,31 +7,33 @@ import (
 )
 
 var (
-	// ErrInUse says that another process, or another Store of this one, has the folder open.
+	// ErrInUse means that another process, or another Store in this process, has the directory
+	// open.
 	ErrInUse = errors.New("in use by another process")
-	// ErrClosed says that the store was closed.
+	// ErrClosed is returned by operations on a closed store.
 	ErrClosed = errors.New("the checkpoint store is closed")
-	// ErrReadOnly says that the store was opened to be read.
+	// ErrReadOnly is returned by attempts to modify a read-only store.
 	ErrReadOnly = errors.New("the checkpoint store is read-only")
-	// ErrUnknown says that there is no such checkpoint, or that it is not kept any more.
+	// ErrUnknown means that the checkpoint never existed or has been pruned.
 	ErrUnknown = errors.New("no such checkpoint")
-	// ErrUsed says that a number cannot be written, since it was used before.
+	// ErrUsed means that a checkpoint number cannot be written because it was used before.
 	ErrUsed = errors.New("the checkpoint number was used before")
 )
 
-// DamageError says that something stored is not what was written. Nothing that it concerns was handed out beyond the
-// chunks already seen, and the checkpoint must be taken from another copy, or an older one be used.
+// DamageError reports that stored data differs from what was written. No more of the affected data
+// is returned. The caller must use another copy of the checkpoint, or an older checkpoint.
 type DamageError struct {
-	// Dir is the folder of the store, or the file for an exported checkpoint.
+	// Dir is the store's directory, or the name of an exported file.
 	Dir string
-	// File is the file in it, relative to Dir; empty if it is not known.
+	// File is the damaged file, relative to Dir, or empty if unknown.
 	File string
-	// Offset is the place in the file, -1 if it is not known.
+	// Offset is the byte offset in the file, or -1 if unknown.
 	Offset int64
-	// Number, Part, Region and Chunk say whose data it is; Number is 0 and the others -1 where they do not apply.
+	// Number is the damaged checkpoint, or 0 if none applies. Part, Region and Chunk locate the
+	// damage within it; each is -1 if it does not apply.
 	Number              uint64
 	Part, Region, Chunk int
-	// Detail says what is wrong.
+	// Detail describes the damage.
 	Detail string
 }
 
@@ -61,17 +63,18 @@ func (e *DamageError) Error() string {
 	return b.String()
 }
 
-// damaged returns a DamageError that concerns the folder as a whole or a file of it.
+// damaged returns a DamageError for a file in dir, or for all of dir if file is empty.
 func damaged(dir, file, format string, a ...any) *DamageError {
 	return &DamageError{Dir: dir, File: file, Offset: -1, Part: -1, Region: -1, Chunk: -1, Detail: fmt.Sprintf(format, a...)}
 }
 
-// FullError says that the disk has no room for a checkpoint. What is stored is unharmed; it may be tried again.
+// FullError reports that the disk has no room for a checkpoint. Stored data is unharmed, and the
+// operation may be retried.
 type FullError struct {
 	Dir string
-	// What is short: "bytes", "inodes" or "descriptors".
+	// What is the exhausted resource: "bytes", "inodes" or "descriptors".
 	What string
-	// Need is what must be free, the reserve included; Free is what is.
+	// Need is the amount required, including the reserve, and Free is the amount available.
 	Need, Free uint64
 }
 
@@ -82,11 +85,12 @@ func (e *FullError) Error() string {
 	return fmt.Sprintf("no space for a checkpoint in %s: %d %s needed, %d available", e.Dir, e.Need, e.What, e.Free)
 }
 
-// AccessError says that the folder must be written to and cannot be: by this user, or on this disk. Nothing in it was
-// changed, and what it holds may well be sound.
+// AccessError reports that the directory must be writable but is not, because of permissions or a
+// read-only disk. The directory is unchanged, and the error does not imply damage.
 type AccessError struct {
 	Dir string
-	// ToRead says that the folder was to be read only. It was not closed, and must be put in order before.
+	// ToRead is true if the directory was opened read-only, but needs a repair because it was not
+	// closed cleanly.
 	ToRead bool
 	Err    error
 }
@@ -101,10 +105,11 @@ func (e *AccessError) Error() string {
 // Unwrap returns the cause.
 func (e *AccessError) Unwrap() error { return e.Err }
 
-// IdentityError says that the folder belongs to something else. Nothing in it was changed.
+// IdentityError reports that the directory belongs to another job or node. It is left unchanged.
 type IdentityError struct {
 	Dir string
-	// What differs: "job" or "node"; Have is what the folder has, Want what was asked for.
+	// What is the field that differs, "job" or "node". Have is its stored value, and Want is the
+	// requested one.
 	What, Have, Want string
 }
 
@@ -112,10 +117,11 @@ func (e *IdentityError) Error() string {
 	return fmt.Sprintf("checkpoint directory %s belongs to %s %q, not %q: use the matching directory or an empty one", e.Dir, e.What, e.Have, e.Want)
 }
 
-// StaleError says that the folder is an old copy: it lacks checkpoints that are known to have been committed.
+// StaleError reports that the directory is an old copy: it lacks a checkpoint that is known to have
+// been committed.
 type StaleError struct {
 	Dir string
-	// Newest is the newest checkpoint that the folder has, AtLeast the one it must have.
+	// Newest is the directory's newest checkpoint, and AtLeast is the one that it must have.
 	Newest, AtLeast uint64
 }
 

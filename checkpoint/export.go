@@ -9,19 +9,21 @@ import (
 	"path/filepath"
 )
 
-// An exported checkpoint is one file: a stream of records (stream.go) in the order header, then for each part its
-// increments, oldest first, each a list and the chunks of its regions in order, then the manifest.
+// An exported checkpoint is a stream of records (see stream.go): a header, the increments of each
+// part from oldest to newest, and the manifest. An increment is its Part followed by the chunks of
+// its regions in order.
 
-// exportHeader begins an exported checkpoint.
+// exportHeader is the first record of an exported checkpoint.
 type exportHeader struct {
 	Format int    `json:"format"`
 	Number uint64 `json:"number"`
 	Job    string `json:"job"`
-	// Bytes is about how much the chunks take.
+	// Bytes is the approximate total size of the chunks.
 	Bytes int64 `json:"bytes"`
 }
 
-// Export writes a committed checkpoint as one file that Import reads on any machine. All its parts must be here.
+// Export writes a committed checkpoint as one file, which Import can read on any machine. The store
+// must hold all of its parts.
 func (s *Store) Export(number uint64, w io.Writer) error {
 	release, err := s.Hold(number)
 	if err != nil {
@@ -72,9 +74,9 @@ func (s *Store) exportPart(out *streamWriter, p *Part) error {
 	})
 }
 
-// Import reads an exported checkpoint into a folder that must not exist, or be empty. o says the folder and the node;
-// an empty Job is that of the file, another than the file's is refused. A file that is cut short or altered is refused
-// with a *DamageError that says where; then nothing is left behind.
+// Import reads an exported checkpoint into a new store in o.Dir, which must be empty or not exist.
+// If o.Job is set, it must match the file's job. A truncated or altered file is refused with a
+// *DamageError that locates the damage, and nothing is left behind.
 func Import(r io.Reader, o Options) (m *Manifest, err error) {
 	if err := mustBeEmpty(o.Dir); err != nil {
 		return nil, err
@@ -122,7 +124,7 @@ func mustBeEmpty(dir string) error {
 	return err
 }
 
-// streamName names what is read, in errors.
+// streamName returns a name for r in error messages.
 func streamName(r io.Reader) string {
 	if f, ok := r.(interface{ Name() string }); ok {
 		return f.Name()
@@ -130,21 +132,23 @@ func streamName(r io.Reader) string {
 	return "the exported checkpoint"
 }
 
-// partVisitor takes what an exported increment holds, in order. What it gets was checked, each by itself.
+// partVisitor receives the contents of an exported increment in order. Each record has been checked
+// against its own hash, but not yet against the others.
 type partVisitor interface {
 	part(p *Part) error
 	chunk(region int, kind byte, data []byte) error
 	partEnd(p *Part) error
 }
 
-// exportVisitor takes what an exported checkpoint holds, in order.
+// exportVisitor receives the contents of an exported checkpoint in order.
 type exportVisitor interface {
 	header(h exportHeader) error
 	partVisitor
 	end(m *Manifest) error
 }
 
-// readExport reads an exported checkpoint. An error that is not of the visitor is a *DamageError or a *stored.FormatError.
+// readExport reads an exported checkpoint. It fails with an error from v, a *DamageError or a
+// *stored.FormatError.
 func readExport(r io.Reader, name string, format streamFormat, v exportVisitor) error {
 	in, err := newStreamReader(r, name, streamMagic, format)
 	if err != nil {
@@ -175,7 +179,7 @@ func readExport(r io.Reader, name string, format streamFormat, v exportVisitor) 
 	}
 }
 
-// readPart reads the list that is the current record, and the chunks behind it.
+// readPart decodes the current record as a Part, and reads the chunks that follow it.
 func (in *streamReader) readPart(v partVisitor) error {
 	p := new(Part)
 	if err := in.decode(p); err != nil {
@@ -204,7 +208,8 @@ func (in *streamReader) readPart(v partVisitor) error {
 	return v.partEnd(p)
 }
 
-// readEnd takes the manifest, which is the current record, once the file is known to be whole.
+// readEnd decodes the current record as the manifest, and passes it to v after verifying the
+// checksum of the whole file.
 func (in *streamReader) readEnd(h exportHeader, v exportVisitor) error {
 	m := new(Manifest)
 	if err := in.decode(m); err != nil {

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// exported returns a checkpoint of two parts and a chain, as a file.
+// exported returns an exported checkpoint that has two parts and a chain.
 func exported(t testing.TB) []byte {
 	t.Helper()
 	s := mustOpen(t, small(filepath.Join(t.TempDir(), "s")))
@@ -104,7 +104,7 @@ func TestImportRefusesWhatIsNotWhole(t *testing.T) {
 	}
 	try("one byte short", file[:len(file)-1])
 	try("one byte more", append(bytes.Clone(file), 0))
-	// All of it without a store, more densely.
+	// Repeat at many more offsets, without a store.
 	for at := 0; at < len(file); at += 1 + len(file)/800 {
 		b := bytes.Clone(file)
 		b[at] ^= 1 << (at % 8)
@@ -120,7 +120,7 @@ func TestImportRefusesWhatIsNotWhole(t *testing.T) {
 	}
 }
 
-// ignore takes an exported checkpoint and does nothing with it.
+// ignore is an exportVisitor that does nothing.
 type ignore struct{}
 
 func (ignore) header(exportHeader) error     { return nil }
@@ -164,7 +164,7 @@ func FuzzRecords(f *testing.F) {
 		f.Add(b[32:])
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		// The checksum would keep the rest from being reached.
+		// Add a valid checksum, or decoding would stop there.
 		b, err := encodeRecord(rawJSON(body))
 		if err != nil {
 			return

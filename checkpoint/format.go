@@ -8,32 +8,34 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// Format is the current version of checkpoint directories and of the manifests in them. To raise it, append a migration
-// to both directoryFormat and manifestFormat.
+// Format is the current version of checkpoint directories and of the manifests in them. To raise
+// it, append a migration to both directoryFormat and manifestFormat.
 const Format = 2
 
-// directoryFormat lists the migrations of a checkpoint directory. Open runs them in place, under the exclusive lock,
-// before it reads anything but the identity. The directory may not have been closed cleanly.
+// directoryFormat lists the migrations of a checkpoint directory. Open runs them in place, under
+// the exclusive lock, before it reads anything but the identity. The directory may not have been
+// closed cleanly.
 func directoryFormat() stored.Format[string] {
 	return stored.Format[string]{Oldest: 2}
 }
 
-// manifestFormat lists the migrations of a manifest. They run in memory whenever one is decoded, be it from a store, an
-// export or an archive.
+// manifestFormat lists the migrations of a manifest. They run in memory whenever one is decoded, be
+// it from a store, an export or an archive.
 func manifestFormat() stored.Format[stored.Document] {
 	return stored.Format[stored.Document]{Oldest: 2}
 }
 
-// exportFormat lists the migrations of exported checkpoints and increments. They run in memory on each record, after its
-// checksum was verified. Manifests and cluster logs refer to parts by Root, so a migration should preserve it.
+// exportFormat lists the migrations of exported checkpoints and increments. They run in memory on
+// each record, after its checksum was verified. Manifests and cluster logs refer to parts by Root,
+// so a migration should preserve it.
 func exportFormat() streamFormat {
 	return streamFormat{Oldest: 2}
 }
 
 type streamFormat = stored.Format[*streamRecord]
 
-// CheckFormat returns a *stored.FormatError if Open would refuse the format of a checkpoint directory. It changes nothing, and
-// leaves it to Open to tell what is missing or damaged.
+// CheckFormat returns a *stored.FormatError if Open would refuse the format of a checkpoint
+// directory. It changes nothing, and leaves missing or damaged files for Open to report.
 func CheckFormat(dir string) error {
 	var have identity
 	if err := readSealed(dir, identityName, &have); err != nil {
@@ -59,7 +61,8 @@ func (s *Store) upgrade(id identity) error {
 	})
 }
 
-// UnmarshalJSON decodes a manifest and migrates it to the current Format. An unsupported format is a *stored.FormatError.
+// UnmarshalJSON decodes a manifest and migrates it to the current Format. An unsupported format is
+// a *stored.FormatError.
 func (m *Manifest) UnmarshalJSON(data []byte) error { return m.decode(manifestFormat(), data) }
 
 func (m *Manifest) decode(format stored.Format[stored.Document], data []byte) error {

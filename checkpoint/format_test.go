@@ -19,7 +19,8 @@ func TestFormatMatchesMigrations(t *testing.T) {
 	}
 }
 
-// The next version reserves the checkpoint numbers below 1000. Its first attempt ends before the version is recorded.
+// The test's migration reserves the checkpoint numbers below 1000. Its first attempt fails before
+// the new version is recorded.
 func TestDirectoryMigration(t *testing.T) {
 	for _, readOnly := range []bool{false, true} {
 		o := small(t.TempDir())

@@ -8,15 +8,16 @@ import (
 	"io"
 )
 
-// An exported increment is a stream of records (stream.go) in the order header, list, the chunks of its regions.
+// An exported increment is a stream of records (see stream.go): a header, the Part, and the chunks
+// of its regions.
 
-// incrementHeader begins an exported increment.
+// incrementHeader is the first record of an exported increment.
 type incrementHeader struct {
 	Format int `json:"format"`
 }
 
-// ExportIncrement writes what checkpoint number wrote of a part, committed or not, as ImportIncrement reads it on any
-// machine. Equal parts are written as equal bytes.
+// ExportIncrement writes one increment of a part, committed or not, in a form that ImportIncrement
+// can read on any machine. Equal parts give identical bytes.
 func (s *Store) ExportIncrement(number uint64, part int, w io.Writer) error {
 	p, err := s.Part(number, part)
 	if err != nil {
@@ -32,10 +33,10 @@ func (s *Store) ExportIncrement(number uint64, part int, w io.Writer) error {
 	return out.close()
 }
 
-// ImportIncrement takes in an exported increment as a finished part, which Commit then makes a checkpoint of. What it
-// builds on need not be here; to Read it, it must be. name is that of what r reads, for errors. root is the root that
-// the part must have, empty if any will do: then, and when something is altered or cut short, a *DamageError says so
-// and the part is not here.
+// ImportIncrement stores an exported increment as a finished part, ready for Commit. The increments
+// that it builds on need not be present until it is Read. name identifies r in errors. If root is
+// not empty, the part must have that root. A wrong root, or altered or truncated data, gives a
+// *DamageError, and the part is not stored.
 func (s *Store) ImportIncrement(r io.Reader, name, root string) (*Part, error) {
 	im := &incrementImporter{store: s, name: name, root: root}
 	defer im.abort()
@@ -46,7 +47,7 @@ func (s *Store) ImportIncrement(r io.Reader, name, root string) (*Part, error) {
 	return im.writer.Close()
 }
 
-// CheckIncrement reads an exported increment whole and returns its list. A *DamageError says what is altered.
+// CheckIncrement verifies a whole exported increment and returns its Part, or a *DamageError.
 func CheckIncrement(r io.Reader, name string) (*Part, error) {
 	h := &partHasher{name: name}
 	if err := readIncrement(r, name, exportFormat(), h); err != nil {
@@ -55,13 +56,14 @@ func CheckIncrement(r io.Reader, name string) (*Part, error) {
 	return h.list, nil
 }
 
-// ReadIncrementList returns the list at the beginning of an exported increment, without a look at its chunks.
+// ReadIncrementList returns the Part at the start of an exported increment, without reading the
+// chunks.
 func ReadIncrementList(r io.Reader, name string) (*Part, error) {
 	_, p, err := incrementList(r, name, exportFormat())
 	return p, err
 }
 
-// incrementList reads an exported increment up to its list, which is then the current record.
+// incrementList reads an exported increment up to its Part, which becomes the current record.
 func incrementList(r io.Reader, name string, format streamFormat) (*streamReader, *Part, error) {
 	in, err := newStreamReader(r, name, incrementMagic, format)
 	if err != nil {
@@ -77,7 +79,7 @@ func incrementList(r io.Reader, name string, format streamFormat) (*streamReader
 	return in, p, nil
 }
 
-// readIncrement reads an exported increment. An error that is not of the visitor is a *DamageError, or a
+// readIncrement reads an exported increment. It fails with an error from v, a *DamageError or a
 // *stored.FormatError.
 func readIncrement(r io.Reader, name string, format streamFormat, v partVisitor) error {
 	in, _, err := incrementList(r, name, format)
@@ -125,7 +127,7 @@ func (im *incrementImporter) chunk(region int, kind byte, data []byte) error {
 	return im.writer.Put(region, kind, data)
 }
 
-// partEnd compares what was put with the list before it is closed.
+// partEnd checks the root of the imported chunks against p before the writer is closed.
 func (im *incrementImporter) partEnd(p *Part) error {
 	got, err := im.writer.part()
 	if err == nil && got.Root != p.Root {
@@ -134,7 +136,7 @@ func (im *incrementImporter) partEnd(p *Part) error {
 	return err
 }
 
-// partHasher makes the roots of the regions of an exported increment anew.
+// partHasher recomputes and checks the root of each region in an exported increment.
 type partHasher struct {
 	name  string
 	list  *Part

@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// increments returns those that checkpoint 6 needs, which are not all that the older ones needed, as files.
+// increments exports the increments that checkpoint 6 needs. The older ones among them build on
+// increments that are not included.
 func increments(t testing.TB) (numbers []uint64, files [][]byte) {
 	t.Helper()
 	s := mustOpen(t, small(filepath.Join(t.TempDir(), "s")))
@@ -31,7 +32,7 @@ func increments(t testing.TB) (numbers []uint64, files [][]byte) {
 	return numbers, files
 }
 
-// A store is made of exported increments, though what the oldest built on is not there.
+// A store can be built from exported increments without those that the oldest one builds on.
 func TestIncrementsMakeAStore(t *testing.T) {
 	numbers, files := increments(t)
 	if numbers[0] == 1 {
@@ -108,7 +109,7 @@ func TestIncrementsThatAreNotWholeAreRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Chunks of another increment behind a sound list: all checksums of the stream are right.
+	// Write other chunks after a valid Part, so that all of the stream's checksums are right.
 	swapped := func(change func([]chunk) []chunk) []byte {
 		var b bytes.Buffer
 		out := newStreamWriter(&b, incrementMagic)

@@ -2,13 +2,14 @@ package checkpoint
 
 import "encoding/binary"
 
-// Kinds of keys. Integers are big-endian, so that keys sort by number, part, region and place.
+// The first byte of a key is its kind. Each comment lists the rest of the key, then the value.
+// Integers are big-endian, so that keys sort by their fields in order.
 const (
 	keyChunk    = 'c' // number, part, region, index, piece: a piece of a chunk
 	keyPart     = 'p' // number, part: the Part
 	keyManifest = 'm' // number: the manifest
-	keyUsed     = 'u' // number, part: the number was handed to a writer
-	keyFiller   = 'f' // fills logs, and is never there
+	keyUsed     = 'u' // number, part: empty; marks the number as given to a writer
+	keyFiller   = 'f' // no fields: padding that endLog writes and deletes at once
 )
 
 const (
@@ -18,7 +19,7 @@ const (
 	chunkKeyLen     = chunkPrefix + 2
 )
 
-// increment is the share of one checkpoint that one part holds.
+// increment identifies what one checkpoint wrote of one part.
 type increment struct {
 	number uint64
 	part   int
@@ -32,7 +33,7 @@ func (i increment) key(kind byte) []byte {
 	return k
 }
 
-// next is the least increment after i in the order of keys.
+// next returns the successor of i in key order, and false if there is none.
 func (i increment) next() (increment, bool) {
 	if i.part < maxIndex {
 		return increment{i.number, i.part + 1}, true
@@ -51,7 +52,7 @@ func (i increment) regionKey(region int) []byte {
 	return binary.BigEndian.AppendUint16(i.key(keyChunk), uint16(region))
 }
 
-// chunkKey is the key of a chunk without the number of the piece.
+// chunkKey returns the common prefix of the keys of a chunk's pieces.
 func (i increment) chunkKey(region int, index uint32) []byte {
 	return binary.BigEndian.AppendUint32(i.regionKey(region), index)
 }

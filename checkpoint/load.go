@@ -11,7 +11,7 @@ import (
 	"slices"
 )
 
-// load reads all records and checks that they are those that the head names.
+// load reads all records from the database and checks them against the head.
 func (s *Store) load() error {
 	s.forget()
 	if err := s.records(keyPart, s.loadPart); err != nil {
@@ -54,8 +54,9 @@ func (s *Store) loadPart(key, value []byte) error {
 	return nil
 }
 
-// loadManifests takes the manifests that the head names, and newer ones: the crash came before the head was written.
-// Older ones that it does not name were about to be removed.
+// loadManifests loads the manifests that the head names. It also loads newer ones, whose commit
+// crashed before the head was written. Older ones that the head omits were being pruned, and are
+// dropped.
 func (s *Store) loadManifests() error {
 	newest := s.head.newest()
 	found := make(map[uint64]string)
@@ -98,7 +99,8 @@ func (s *Store) badManifest(n uint64, detail string) error {
 	return &DamageError{Dir: s.dir, Offset: -1, Number: n, Part: -1, Region: -1, Chunk: -1, Detail: "manifest: " + detail}
 }
 
-// checkParts checks that the parts that a committed checkpoint needs, and that were here, are here.
+// checkParts checks that the parts which this store held when m was committed, and the increments
+// that they build on, are present and have the right roots.
 func (s *Store) checkParts(m *manifestRecord) error {
 	for _, part := range m.Held {
 		ref, _ := m.Manifest.Part(part)
@@ -119,7 +121,7 @@ func (s *Store) checkParts(m *manifestRecord) error {
 	return nil
 }
 
-// findLitter looks for chunks of parts that were not finished. It jumps from increment to increment.
+// findLitter finds the chunks that belong to no finished part. It visits one key per increment.
 func (s *Store) findLitter() (err error) {
 	defer guard(&err, s.dir)()
 	txn := s.db.NewTransactionAt(math.MaxUint64, false)

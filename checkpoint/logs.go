@@ -14,23 +14,24 @@ import (
 	"github.com/dgraph-io/badger/v4"
 )
 
-// The database writes all it is given to a log, in a file that is mapped into memory, and once that is full to a table.
-// The table is durable before the log is removed. So a log need not reach the disk unless something must be durable that
-// is in no table yet: the store makes the logs durable itself where it promises that, and not after each transaction, as
-// the database would. Most of what is written then goes to the disk once and not twice.
+// Badger appends writes to a memory-mapped write-ahead log, and flushes a full log to a table. The
+// table is durable before the log is deleted, so a log needs a sync only if data that is in no
+// table yet must be durable. The store therefore syncs the logs itself, where it promises
+// durability, instead of letting Badger sync each transaction. Most data then reaches the disk
+// once, not twice.
 
-// tablePatience is how long it is waited for the tables of full logs, which spares the disk these logs. After that, on a
-// slow disk or while somebody reads from them, the logs are made durable.
+// tablePatience is how long to wait for full logs to be flushed to tables, which saves syncing
+// them. Logs that remain, because the disk is slow or they have a reader, are then synced.
 const tablePatience = 500 * time.Millisecond
 
-// persist makes durable all that the database was given before.
+// persist makes all earlier writes to the database durable.
 func (s *Store) persist() error {
 	if !syncCoversMaps {
-		return nil // the database does it
+		return nil // Badger syncs each write
 	}
 	s.persisting.Lock()
 	defer s.persisting.Unlock()
-	// A disk tells of a failure once: who comes after must not take the next success for theirs.
+	// A disk reports a failed sync only once, so a later successful sync proves nothing.
 	s.mu.Lock()
 	err := s.failed
 	s.mu.Unlock()
@@ -40,8 +41,8 @@ func (s *Store) persist() error {
 	return s.fail(err)
 }
 
-// endLog has the database begin another log, so that the one with the end of a large part becomes a table too. It fills
-// that log with one key, written over and over: the table takes it once.
+// endLog forces the database to start a new log, so that the log with the end of a large part is
+// also flushed to a table. It fills the log by rewriting one key, which the table stores only once.
 func (s *Store) endLog(version uint64) error {
 	full, err := newestLog(s.dir)
 	if err != nil {
@@ -51,7 +52,8 @@ func (s *Store) endLog(version uint64) error {
 	for range s.memtable/maxPiece + 1 {
 		for _, write := range []func(*badger.Txn) error{
 			func(t *badger.Txn) error { return t.Set([]byte{keyFiller}, filler) },
-			func(t *badger.Txn) error { return t.Delete([]byte{keyFiller}) }, // which begins the next log, if it is time
+			// This write starts the next log if the current one is full.
+			func(t *badger.Txn) error { return t.Delete([]byte{keyFiller}) },
 		} {
 			if err := s.transact(version, write); err != nil {
 				return err
@@ -64,7 +66,8 @@ func (s *Store) endLog(version uint64) error {
 	return nil
 }
 
-// syncLogs makes the logs durable, oldest first, and the names of the files that took the place of others.
+// syncLogs syncs the logs, oldest first, and then the database's directory, so that the names of
+// new tables are durable too.
 func (s *Store) syncLogs() error {
 	logs, err := dbLogs(s.dir)
 	if err != nil {
@@ -85,7 +88,7 @@ func (s *Store) syncLogs() error {
 	return s.disk.syncDir(filepath.Join(s.dir, dbName))
 }
 
-// awaitTables waits for a while until full logs are removed, since their tables are there.
+// awaitTables waits up to tablePatience for the logs to be flushed to tables and deleted.
 func (s *Store) awaitTables(logs []string) {
 	end := time.Now().Add(tablePatience)
 	for _, name := range logs {
@@ -98,7 +101,7 @@ func (s *Store) awaitTables(logs []string) {
 	}
 }
 
-// syncLog makes a log durable. One that is not there has become a table.
+// syncLog syncs a log. A missing log has been flushed to a table and needs no sync.
 func (s *Store) syncLog(name string) error {
 	f, err := os.Open(filepath.Join(s.dir, dbName, name))
 	if errors.Is(err, fs.ErrNotExist) {

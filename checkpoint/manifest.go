@@ -14,18 +14,20 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// rootVersion is hashed into every Root. It does not follow Format: stored roots must stay valid after a migration.
+// rootVersion is hashed into every Root. It does not follow Format: stored roots must stay valid
+// after a migration.
 const rootVersion = 2
 
-// maxIndex is the largest number of a region and of a part.
+// maxIndex is the largest valid region or part number.
 const maxIndex = 1<<16 - 1
 
-// A Part is what one member stores of a checkpoint: its regions. Equal content has an equal Root, wherever it is.
+// A Part describes the regions that one process stores for a checkpoint. Parts with equal content
+// have the same Root in every store.
 type Part struct {
 	Number uint64 `json:"number"`
 	Part   int    `json:"part"`
-	// Chain names the older increments that this part builds on, oldest first, none below the least base of its
-	// regions.
+	// Chain names the older increments that this part builds on, oldest first. None is older than
+	// the oldest Base of its regions.
 	Chain []Link `json:"chain,omitempty"`
 	// Regions are in ascending order.
 	Regions []RegionPart `json:"regions"`
@@ -39,15 +41,16 @@ type Link struct {
 	Root   string `json:"root"`
 }
 
-// A RegionPart is what a part holds of one region.
+// A RegionPart describes one region of a part.
 type RegionPart struct {
 	Region int `json:"region"`
-	// Chunks and Bytes count what this checkpoint wrote of the region; Root is the SHA-256, in hex, over the kind,
-	// length and hash of each chunk in order. The Writer fills them in.
+	// Chunks and Bytes count what this checkpoint wrote of the region. The Writer sets them and
+	// Root, the SHA-256 in hex of the kind, hash and length of each chunk in order.
 	Chunks int    `json:"chunks"`
 	Bytes  uint64 `json:"bytes"`
 	Root   string `json:"root"`
-	// Base is the oldest checkpoint whose increment the region needs; the rest is the caller's.
+	// Base is the oldest checkpoint whose increment the region needs. The store does not interpret
+	// the fields after it.
 	Base     uint64 `json:"base"`
 	Entities uint64 `json:"entities"`
 	Events   uint64 `json:"events"`
@@ -65,31 +68,34 @@ type PartRef struct {
 	Holders []string `json:"holders,omitempty"`
 }
 
-// A Manifest makes parts a checkpoint. All but Number, Parts and Chain mean nothing to the store.
+// A Manifest names the parts of a checkpoint. The store interprets only Format, Number, Parent,
+// Chain and Parts.
 type Manifest struct {
 	Format int `json:"format"`
-	// Number is that of the checkpoint, Parent that of the one it came after (0: none), Epoch the cluster's.
+	// Number identifies the checkpoint. Parent is the previous checkpoint, or 0 if there is none.
+	// Epoch is the epoch of the cluster job.
 	Number uint64 `json:"number"`
 	Parent uint64 `json:"parent"`
 	Epoch  uint64 `json:"epoch"`
-	// Chain are the increments that it needs, ascending, its own last.
+	// Chain lists the checkpoints whose increments are needed, ascending and ending with Number.
 	Chain []uint64 `json:"chain"`
 	// At is the simulated time of the cut: every event before it has run, and none other.
 	At sim.Time `json:"at"`
-	// Scenario and Model are hashes or names, Arch the machine's architecture, as the caller gives them.
+	// Scenario, Model, Seed and Arch identify the run and the CPU architecture, in a form that the
+	// caller chooses.
 	Scenario string `json:"scenario"`
 	Model    string `json:"model"`
 	Seed     string `json:"seed"`
 	Arch     string `json:"arch"`
 	// Parts are in ascending order.
 	Parts []PartRef `json:"parts"`
-	// Written is the wall time of the commit; it is shown and never used.
+	// Written is the wall time of the commit. It is for display only.
 	Written time.Time `json:"written"`
-	// Meta is the caller's: regions, nodes, positions in files.
+	// Meta holds the caller's data, such as regions, nodes and file positions.
 	Meta json.RawMessage `json:"meta,omitempty"`
 }
 
-// Ref returns what a manifest says of the part.
+// Ref returns the manifest entry for p.
 func (p *Part) Ref(holders ...string) PartRef {
 	r := PartRef{Part: p.Part, Root: p.Root, Base: p.base(), Holders: holders}
 	for _, g := range p.Regions {
@@ -99,7 +105,7 @@ func (p *Part) Ref(holders ...string) PartRef {
 	return r
 }
 
-// Region returns what the part holds of a region.
+// Region returns the description of a region, and whether p contains that region.
 func (p *Part) Region(region int) (RegionPart, bool) {
 	i, ok := slices.BinarySearchFunc(p.Regions, region, func(g RegionPart, r int) int { return g.Region - r })
 	if !ok {
@@ -108,7 +114,7 @@ func (p *Part) Region(region int) (RegionPart, bool) {
 	return p.Regions[i], true
 }
 
-// base is the oldest increment that the part needs.
+// base returns the number of the oldest increment that p needs.
 func (p *Part) base() uint64 {
 	b := p.Number
 	for _, g := range p.Regions {
@@ -151,7 +157,7 @@ func (p *Part) root() string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// check says what is wrong with a part that was read or is to be stored.
+// check validates a part that was read or is about to be stored.
 func (p *Part) check() error {
 	if p.Number == 0 || p.Number > maxNumber || p.Part < 0 || p.Part > maxIndex {
 		return fmt.Errorf("checkpoint %d, part %d: numbers are from 1 and parts from 0 to %d", p.Number, p.Part, maxIndex)
@@ -175,7 +181,7 @@ func (p *Part) check() error {
 	return nil
 }
 
-// has reports whether the part builds on the increment of number n, or is it.
+// has reports whether n is the number of p or of an increment in its chain.
 func (p *Part) has(n uint64) bool {
 	if n == p.Number {
 		return true
@@ -191,7 +197,7 @@ func (p *Part) has(n uint64) bool {
 	return ok
 }
 
-// Check says what is wrong with a manifest; that it has another format is a *stored.FormatError.
+// Check validates the manifest. A format other than the current one gives a *stored.FormatError.
 func (m *Manifest) Check() error {
 	if m.Format != Format {
 		return &stored.FormatError{What: fmt.Sprintf("checkpoint %d", m.Number), Have: m.Format, Want: Format}
@@ -221,7 +227,7 @@ func (m *Manifest) Check() error {
 	return nil
 }
 
-// Part returns what the manifest says of a part.
+// Part returns the manifest's entry for a part, and whether there is one.
 func (m *Manifest) Part(part int) (PartRef, bool) {
 	i, ok := slices.BinarySearchFunc(m.Parts, part, func(p PartRef, n int) int { return p.Part - n })
 	if !ok {
@@ -230,13 +236,13 @@ func (m *Manifest) Part(part int) (PartRef, bool) {
 	return m.Parts[i], true
 }
 
-// manifestRecord is a manifest as one store keeps it, with the parts of it that it holds.
+// manifestRecord is the stored form of a manifest. Held lists the parts that this store holds.
 type manifestRecord struct {
 	Manifest *Manifest `json:"manifest"`
 	Held     []int     `json:"held"`
 }
 
-// encodeRecord returns v as JSON behind its SHA-256.
+// encodeRecord returns the JSON encoding of v, preceded by its SHA-256.
 func encodeRecord(v any) ([]byte, error) {
 	body, err := json.Marshal(v)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// model is what a store must hold, kept as plainly as possible.
+// model is a simple reference for what a store must hold.
 type model struct {
 	r        *rand.Rand
 	o        Options
@@ -18,7 +18,7 @@ type model struct {
 	all      []*Manifest // committed, ascending
 	forever  map[uint64]bool
 	bases    map[increment][]uint64 // by region
-	chains   map[increment][]uint64 // what was handed to Write
+	chains   map[increment][]uint64 // the chain passed to Write, plus the increment's own number
 	highest  uint64                 // the highest number ever used
 	newest   uint64                 // the highest number committed
 	releases []func()
@@ -26,7 +26,8 @@ type model struct {
 
 const modelRegions = 3
 
-// TestAgainstModel does random things to a store, closing and crashing included, and compares it with the model.
+// TestAgainstModel applies random operations to a store, including closes and crashes, and compares
+// it with the model.
 func TestAgainstModel(t *testing.T) {
 	t.Parallel()
 	runs := 5
@@ -112,7 +113,8 @@ func (m *model) abort() error {
 	return nil
 }
 
-// checkpoint writes two parts that go on from the newest checkpoint, or begin a lineage, and mostly commits.
+// checkpoint writes two parts, either full or building on the newest checkpoint, and usually
+// commits them.
 func (m *model) checkpoint() error {
 	n := m.number()
 	var chain []uint64
@@ -121,7 +123,8 @@ func (m *model) checkpoint() error {
 		last := m.all[k-1]
 		parent = last.Number
 		if m.r.IntN(6) > 0 {
-			base := max(last.Parts[0].Base, last.Parts[1].Base) // of both parts, all since then is there
+			// Both parts have all increments from this base on.
+			base := max(last.Parts[0].Base, last.Parts[1].Base)
 			for _, c := range last.Chain {
 				if c >= base && len(last.Chain) < 12 || c == last.Number {
 					chain = append(chain, c)
@@ -157,7 +160,7 @@ func (m *model) checkpoint() error {
 		parts = append(parts, p)
 	}
 	if m.r.IntN(5) == 0 {
-		return nil // the commit never comes
+		return nil // leave the parts uncommitted
 	}
 	c := manifest(n, parent, chain, parts...)
 	if err := m.s.Commit(c); err != nil {

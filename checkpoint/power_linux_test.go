@@ -12,13 +12,13 @@ import (
 	"time"
 )
 
-// volatileDisk knows what a power loss may leave of a folder. Of a log that is all that was synced, and of what was
-// written since any pages; what else the database keeps it makes durable itself.
+// volatileDisk models what a power loss may leave of a directory. A log keeps its synced contents
+// and any subset of the pages written since. The database syncs its other files itself.
 type volatileDisk struct {
 	dir    string
-	synced map[string][]byte // logs as they were when they were synced
+	synced map[string][]byte // contents of each log at its last sync
 	r      *rand.Rand
-	// power is held by what makes something durable, and while the power is lost.
+	// power is held during a sync and during a simulated power loss.
 	power sync.Mutex
 }
 
@@ -33,8 +33,8 @@ func (d *volatileDisk) sync(f *os.File) error {
 	return err
 }
 
-// lose copies the folder as the loss leaves it. Logs come first: one that is gone has become a table, which the others
-// then have.
+// lose copies the directory as a power loss would leave it. Logs are copied first: one that has
+// disappeared was flushed to a table, which the later copy includes.
 func (d *volatileDisk) lose(to string) error {
 	if err := os.MkdirAll(filepath.Join(to, dbName), 0o700); err != nil {
 		return err
@@ -43,7 +43,7 @@ func (d *volatileDisk) lose(to string) error {
 	if err != nil {
 		return err
 	}
-	part := d.r.IntN(3) // of the pages that were not synced: none, some, all
+	part := d.r.IntN(3) // how many unsynced pages survive: none, some or all
 	for i, name := range logs {
 		now, err := os.ReadFile(filepath.Join(d.dir, dbName, name))
 		if err != nil || len(now) == 0 {
@@ -52,7 +52,7 @@ func (d *volatileDisk) lose(to string) error {
 		lost := make([]byte, len(now))
 		copy(lost, d.synced[name])
 		for at := 0; at < len(now); at += 4096 {
-			// Nothing keeps the disk from taking the newest log first.
+			// The disk is free to write the newest log first.
 			if part == 2 || part == 1 && (i == len(logs)-1 || d.r.IntN(2) == 0) {
 				copy(lost[at:], now[at:min(at+4096, len(now))])
 			}
@@ -61,7 +61,7 @@ func (d *volatileDisk) lose(to string) error {
 			return err
 		}
 	}
-	// The list of the tables comes before them.
+	// Copy Badger's list of tables before the tables.
 	const list = "MANIFEST"
 	rest := []string{identityName, headName, sumsName, filepath.Join(dbName, list)}
 	if err := copyFiles(d.dir, to, rest...); err != nil {
@@ -89,8 +89,8 @@ func copyFiles(from, to string, names ...string) error {
 	return nil
 }
 
-// TestFault25NothingButWhatWasSynced looks again and again at what a power loss would leave: each checkpoint that was
-// committed, and of others only parts that are whole.
+// TestFault25NothingButWhatWasSynced simulates repeated power losses. Every committed checkpoint
+// must survive, and every part that appears finished must be complete.
 func TestFault25NothingButWhatWasSynced(t *testing.T) {
 	losses := 20
 	if testing.Short() {
@@ -121,7 +121,7 @@ func TestFault25NothingButWhatWasSynced(t *testing.T) {
 			return
 		default:
 		}
-		// Larger than a log, or not.
+		// Some parts are larger than a log, and some smaller.
 		if err := errors.Join(stepNext(s, 3), putSome(s, r.IntN(9<<20))); err != nil {
 			t.Error(err)
 			<-ended
@@ -130,9 +130,9 @@ func TestFault25NothingButWhatWasSynced(t *testing.T) {
 	}
 }
 
-// lossOf has the power fail, and looks at what is left.
+// lossOf simulates a power loss and verifies what remains.
 func lossOf(s *Store, d *volatileDisk, left Options) error {
-	s.gate.RLock() // no compaction, which removes tables
+	s.gate.RLock() // blocks compaction, which deletes tables
 	d.power.Lock()
 	if m := s.Latest(); m != nil {
 		left.AtLeast = m.Number
@@ -149,7 +149,7 @@ func lossOf(s *Store, d *volatileDisk, left Options) error {
 	return nil
 }
 
-// afterLoss reads all that there is, what was not committed too.
+// afterLoss reads every part, including uncommitted ones.
 func afterLoss(o Options) error {
 	defer os.RemoveAll(o.Dir)
 	s, err := Open(o)
@@ -165,7 +165,7 @@ func afterLoss(o Options) error {
 	return checkAll(s, 3)
 }
 
-// TestRecordsInPieces looks at a record at each moment at which it is made durable: its first piece comes last and goes
+// TestRecordsInPieces checks at each sync that a record's first piece is written last and deleted
 // first.
 func TestRecordsInPieces(t *testing.T) {
 	o := small(t.TempDir())
@@ -198,8 +198,8 @@ func TestRecordsInPieces(t *testing.T) {
 	}
 }
 
-// TestFullLogsReachTheDisk has somebody read from a log, so that the database cannot remove it when it is full: then it is
-// made durable once, before the record that says that a part is there.
+// TestFullLogsReachTheDisk keeps a reader on a log, so that the database cannot delete it when it
+// is full. The log must be synced once, before the record that marks the part as finished.
 func TestFullLogsReachTheDisk(t *testing.T) {
 	o := small(t.TempDir())
 	var s *Store

@@ -15,13 +15,14 @@ import (
 	"github.com/gofrs/flock"
 )
 
-// probeVariable tells a process that it is to put a folder in order and nothing else.
+// probeVariable is the environment variable that makes a process repair a directory and exit.
 const probeVariable = "SIMNODE_CHECKPOINT_PROBE"
 
-// probeSound is what such a process says when all is well. A program that does not call Probing never says it.
+// probeSound is the answer of a successful repair. It distinguishes success from the normal exit of
+// a program that does not call Probing.
 const probeSound = "checkpoint directory is sound"
 
-// probeRequest is the value of the variable, probeAnswer what the process writes.
+// probeRequest is the value of probeVariable, as JSON. The process prints a probeAnswer.
 type probeRequest struct {
 	Dir    string `json:"dir"`
 	Memory int64  `json:"memory"`
@@ -35,8 +36,8 @@ type probeAnswer struct {
 	Error  string       `json:"error,omitempty"`
 }
 
-// Probing must be called by main before all else, and by TestMain. In a process that Probe started it does the work
-// and ends the process; in every other it does nothing.
+// Probing must be called first in main and in TestMain. In a process that Probe started, it repairs
+// the directory and exits. In any other process it does nothing.
 func Probing() {
 	request := os.Getenv(probeVariable)
 	if request == "" {
@@ -64,9 +65,10 @@ func Probing() {
 	os.Exit(0)
 }
 
-// repair opens a folder that was not closed, reads all that is in it, and closes it.
+// repair opens a directory that was not closed cleanly, verifies its contents, and closes it.
 func repair(r probeRequest) error {
-	// Whoever started this process may have been killed, and with it went the folder's lock.
+	// Take a separate lock: the parent process may have been killed, which releases its lock on the
+	// directory.
 	lock := flock.New(filepath.Join(r.Dir, probingName), flock.SetPermissions(0o600))
 	if ok, err := lock.TryLock(); errors.Is(err, fs.ErrNotExist) {
 		return damaged(r.Dir, "", "%v", err)
@@ -94,16 +96,16 @@ func repair(r probeRequest) error {
 		err = s.Verify(nil)
 	}
 	if err == nil {
-		err = s.writeHead() // with a checkpoint whose commit a crash cut short
+		err = s.writeHead() // adds any checkpoint whose commit was interrupted
 	}
 	if err != nil {
-		return err // the process ends: the database is left as it is
+		return err // the process exits without closing the database
 	}
 	return s.shut(nil)
 }
 
-// removeEmpty removes logs of no length, which the database does not open: a crash came between making one and its
-// first byte.
+// removeEmpty removes empty logs, which the database refuses to open. They result from a crash
+// between a log's creation and its first write.
 func removeEmpty(dir string) error {
 	names, err := dbFiles(dir)
 	if err != nil {
@@ -126,9 +128,10 @@ func removeEmpty(dir string) error {
 	return nil
 }
 
-// Probe puts a folder that was not closed in order, in a process of its own: the program is started again, and its
-// Probing does the work. The caller holds the folder's lock. The database may end that process; then, as for anything
-// else that is wrong with the data, there is a *DamageError. memory is as in Options.
+// Probe repairs a directory that was not closed cleanly. Damaged files can crash the database, so
+// Probe runs the program again as a child process, in which Probing does the work. Such a crash,
+// like any other damage, gives a *DamageError. The caller must hold the directory's lock. memory is
+// as Options.Memory.
 func Probe(dir string, memory int64) error {
 	program, err := os.Executable()
 	if err != nil {
@@ -174,7 +177,7 @@ func firstLine(s string) string {
 	return line
 }
 
-// recoverUnclean recovers a folder that was not closed.
+// recoverUnclean repairs a directory that was not closed cleanly.
 func (s *Store) recoverUnclean(memory int64) error {
 	if s.readOnly {
 		return s.recoverReadOnly(memory)
@@ -194,13 +197,13 @@ func (s *Store) recoverUnclean(memory int64) error {
 	return nil
 }
 
-// recoverReadOnly takes the lock of a reader for itself meanwhile.
+// recoverReadOnly repairs the directory of a read-only store under a temporary exclusive lock.
 func (s *Store) recoverReadOnly(memory int64) error {
 	busy := fmt.Errorf("checkpoint directory %s was not closed cleanly and is %w", s.dir, ErrInUse)
 	if err := s.asWriter(busy, func() error { return s.recoverUnclean(memory) }); err != nil {
 		return err
 	}
-	// Another may have come between.
+	// Another process may have opened the directory while the lock was exchanged.
 	if err := s.readHead(); err != nil {
 		return err
 	}
@@ -210,7 +213,8 @@ func (s *Store) recoverReadOnly(memory int64) error {
 	return nil
 }
 
-// asWriter lets a read-only store call write under the exclusive lock. It returns busy if others use the directory.
+// asWriter lets a read-only store call write under the exclusive lock. It returns busy if others
+// use the directory.
 func (s *Store) asWriter(busy error, write func() error) error {
 	if err := s.lock.Unlock(); err != nil {
 		return err

@@ -4,5 +4,5 @@ package checkpoint
 
 import "os"
 
-// stopped cannot tell on this system whether a process was ended by somebody.
+// stopped always returns false: this system cannot tell a killed process from a crashed one.
 func stopped(*os.ProcessState) bool { return false }

@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-// stopped reports whether a process was ended by somebody, and not by what it did.
+// stopped reports whether a process was terminated from outside, as opposed to crashing.
 func stopped(p *os.ProcessState) bool {
 	status, ok := p.Sys().(syscall.WaitStatus)
 	if !ok || !status.Signaled() {

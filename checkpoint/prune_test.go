@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestFault38PruningRacesARestore reads checkpoints while newer ones push them out.
+// TestFault38PruningRacesARestore reads checkpoints while newer commits prune them.
 func TestFault38PruningRacesARestore(t *testing.T) {
 	o := small(t.TempDir())
 	o.KeepLast = 1
@@ -29,7 +29,7 @@ func TestFault38PruningRacesARestore(t *testing.T) {
 				m := s.Latest()
 				release, err := s.Hold(m.Number)
 				if errors.Is(err, ErrUnknown) {
-					continue // it went between the two
+					continue // pruned between Latest and Hold
 				}
 				if err == nil {
 					err = readHeld(s, m)
@@ -65,7 +65,7 @@ func TestFault38PruningRacesARestore(t *testing.T) {
 	}
 }
 
-// readHeld compares a checkpoint that is held, and may not be listed any more, with the rule.
+// readHeld compares a held checkpoint, which may no longer be listed, with content.
 func readHeld(s *Store, m *Manifest) error {
 	for region := range 3 {
 		err := s.Read(m.Number, 0, region, func(n uint64, _ byte, data []byte) error {
@@ -109,7 +109,7 @@ func TestHoldKeeps(t *testing.T) {
 	}
 }
 
-// TestRetention compares what is kept, over restarts, with a list kept by the rule.
+// TestRetention compares repeated pruning with the policy applied to the whole history.
 func TestRetention(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		r := retention{rapid.IntRange(1, 4).Draw(rt, "last"), rapid.IntRange(0, 5).Draw(rt, "every")}
@@ -147,7 +147,7 @@ func TestRetention(t *testing.T) {
 	})
 }
 
-// TestNoCompactionUnderAWriter prunes while a part is written: the writer goes on undisturbed.
+// TestNoCompactionUnderAWriter checks that pruning does not disturb an open writer.
 func TestNoCompactionUnderAWriter(t *testing.T) {
 	s := mustOpen(t, small(t.TempDir()))
 	for n := uint64(1); n <= 12; n++ {

@@ -12,18 +12,19 @@ import (
 	"github.com/simnode/simnode/watchdog"
 )
 
-// A disk that hangs gives no error. Whoever writes to it waits, and neither a signal nor the end of the process wakes them.
-// With the database it is worse: it writes into files that are mapped into memory, and a thread that waits for a page of
-// such a file cannot be stopped for the garbage collector, so that every other one soon waits for it. So the store makes a
-// small change by an ordinary call, which may wait alone, before it gives the database more to write.
+// A hung disk returns no error: a write blocks, and neither a signal nor the exit of the process
+// interrupts it. With Badger it is worse. A thread that waits for a page of a memory-mapped file
+// cannot be stopped for garbage collection, so all other goroutines soon block too. Before it gives
+// the database more to write, the store therefore makes a small change with an ordinary system
+// call, which blocks only its caller.
 
-// looks is how often within the limit it is looked whether a disk answers.
+// looks is the number of disk probes in one timeout.
 const looks = 8
 
-// HungError says that the disk of a folder does not answer.
+// HungError reports that the disk that holds Dir is unresponsive.
 type HungError struct {
 	Dir string
-	// After is how long it was waited for.
+	// After is the timeout that expired.
 	After time.Duration
 }
 
@@ -31,9 +32,10 @@ func (e *HungError) Error() string {
 	return fmt.Sprintf("the disk holding %s is unresponsive: no write completed within %v; check the disk and its connection", e.Dir, e.After)
 }
 
-// WatchDisk calls hung with a *HungError, once and on a goroutine of its own, when the disk that holds a folder takes no
-// change for so long; the folder need not be there yet. Time for which the process was stopped does not count. The function
-// that it returns ends the watch and does not wait, since a disk that hangs holds up whoever looks at it.
+// WatchDisk probes the disk that holds dir, which need not exist yet. If a probe takes longer than
+// limit, it calls hung with a *HungError, at most once and on a separate goroutine. Time during
+// which the process was suspended does not count. end stops the watch without waiting, because a
+// probe may be blocked on the disk.
 func WatchDisk(dir string, disk Disk, limit time.Duration, hung func(error)) (end func()) {
 	ended := make(chan struct{})
 	late := sync.OnceFunc(func() {
@@ -58,8 +60,8 @@ func WatchDisk(dir string, disk Disk, limit time.Duration, hung func(error)) (en
 	return sync.OnceFunc(func() { close(ended) })
 }
 
-// change makes the smallest change to a folder, or to the one above if it is not there, and makes it durable. What fails is
-// for others to tell.
+// change touches and syncs dir, or its nearest existing ancestor. It ignores errors, which real
+// writes will report.
 func (d *Disk) change(dir string) {
 	for errors.Is(touch(dir), fs.ErrNotExist) && dir != filepath.Dir(dir) {
 		dir = filepath.Dir(dir)
@@ -72,5 +74,5 @@ func (d *Disk) change(dir string) {
 	_ = d.sync(f)
 }
 
-// touch notes on the disk that a folder was looked at. It waits for as long as the disk takes no changes.
+// touch updates the access time of dir. It blocks while the disk accepts no writes.
 func touch(dir string) error { return os.Chtimes(dir, time.Now(), time.Time{}) }

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// TestFault23HangingDiskIsNoticed lets a disk hang after a while, for a folder that is there and one that is not yet.
+// TestFault23HangingDiskIsNoticed makes the disk hang, for an existing and for a missing directory.
 func TestFault23HangingDiskIsNoticed(t *testing.T) {
 	for _, dir := range []string{t.TempDir(), filepath.Join(t.TempDir(), "not", "yet")} {
 		synctest.Test(t, func(t *testing.T) {
@@ -57,7 +57,7 @@ func TestFault23HangingDiskIsNoticed(t *testing.T) {
 	}
 }
 
-// Who has ended the watch of a disk that hangs is told nothing, and does not wait.
+// Ending the watch of a hung disk does not block, and suppresses the callback.
 func TestWatchOfAHangingDiskEnds(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"github.com/dgraph-io/badger/v4"
 )
 
-// Hold keeps a checkpoint's increments, however many checkpoints follow, until release is called. A restore holds what
-// it reads.
+// Hold protects a checkpoint's increments from pruning until release is called. A restore holds the
+// checkpoint that it reads.
 func (s *Store) Hold(number uint64) (release func(), err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -30,7 +30,7 @@ func (s *Store) Hold(number uint64) (release func(), err error) {
 	return s.hold(ids), nil
 }
 
-// chain returns the increments of a part, newest first, with s.mu held.
+// chain returns id and the increments that it builds on, newest first. s.mu must be held.
 func (s *Store) chain(id increment) []increment {
 	ids := []increment{id}
 	for _, l := range slices.Backward(s.parts[id].Chain) {
@@ -39,7 +39,7 @@ func (s *Store) chain(id increment) []increment {
 	return ids
 }
 
-// hold keeps increments from being removed, with s.mu held.
+// hold protects increments from pruning. s.mu must be held, but not when release is called.
 func (s *Store) hold(ids []increment) (release func()) {
 	for _, id := range ids {
 		s.held[id]++
@@ -60,12 +60,12 @@ func (s *Store) hold(ids []increment) (release func()) {
 	}
 }
 
-// Read calls f with the chunks of a region as a part of checkpoint number has it: increment by increment, the newest
-// first, and within one in the order in which they were put. data is f's only until it returns. The part need not be
-// committed. An error of f ends it.
+// Read calls f with each chunk of a region at checkpoint number: increment by increment, newest
+// first, and within an increment in the order of Put. data is valid only until f returns. The part
+// need not be committed. An error from f stops the read.
 //
-// Each chunk is checked before f sees it, and each increment for completeness after its last one: a *DamageError says
-// that what f saw must not be used.
+// Each chunk is verified before f sees it, but an increment is verified as a whole only after its
+// last chunk. After a *DamageError the caller must discard everything that f received.
 func (s *Store) Read(number uint64, part, region int, f func(number uint64, kind byte, data []byte) error) error {
 	return s.read(increment{number, part}, func(newest, p *Part) error {
 		g, ok := newest.Region(region)
@@ -79,8 +79,8 @@ func (s *Store) Read(number uint64, part, region int, f func(number uint64, kind
 	})
 }
 
-// ReadIncrement calls f with the chunks that checkpoint number wrote of a part, region by region: what a copy of that
-// part consists of.
+// ReadIncrement calls f with the chunks of a single increment, region by region. These are what a
+// copy of the part must contain.
 func (s *Store) ReadIncrement(number uint64, part int, f func(region int, kind byte, data []byte) error) error {
 	done, err := s.use()
 	if err != nil {
@@ -94,7 +94,7 @@ func (s *Store) ReadIncrement(number uint64, part int, f func(region int, kind b
 		s.mu.Unlock()
 		return fmt.Errorf("checkpoint %d, part %d: %w in %s", number, part, ErrUnknown, s.dir)
 	}
-	// Not what it builds on: an increment is kept for newer ones when older ones that it needed are gone.
+	// Hold only this increment: it may be retained for newer ones after its own chain was pruned.
 	release := s.hold([]increment{id})
 	s.mu.Unlock()
 	defer release()
@@ -111,7 +111,7 @@ func (s *Store) readPart(p *Part, f func(region int, kind byte, data []byte) err
 	return nil
 }
 
-// read calls f with each increment that a part needs, newest first, and keeps them until it returns.
+// read calls f with each increment that a part needs, newest first. It holds them until it returns.
 func (s *Store) read(id increment, f func(newest, p *Part) error) error {
 	done, err := s.use()
 	if err != nil {
@@ -148,7 +148,7 @@ func (s *Store) read(id increment, f func(newest, p *Part) error) error {
 func (s *Store) readRegion(p *Part, region int, f func(kind byte, data []byte) error) error {
 	g, ok := p.Region(region)
 	if !ok {
-		return nil // nothing of it changed
+		return nil // the region has nothing in this increment
 	}
 	r := reader{s: s, part: p, want: g}
 	txn := s.db.NewTransactionAt(p.Number, false)
@@ -174,7 +174,7 @@ func (s *Store) readRegion(p *Part, region int, f func(kind byte, data []byte) e
 	return nil
 }
 
-// reader puts chunks together from their pieces.
+// reader reassembles chunks from their pieces.
 type reader struct {
 	s    *Store
 	part *Part
@@ -190,7 +190,8 @@ func (r *reader) begin(txn *badger.Txn) (it *badger.Iterator, err error) {
 	return it, nil
 }
 
-// discard ends a transaction. It panics over an iterator that could not be begun, for which there is an error already.
+// discard discards txn. Badger panics here if creating the iterator failed; that failure is already
+// reported, so the panic is ignored.
 func (r *reader) discard(txn *badger.Txn) {
 	var err error
 	defer guard(&err, r.s.dir)()
@@ -201,7 +202,8 @@ func (r *reader) damage(chunk int, detail string) error {
 	return &DamageError{Dir: r.s.dir, Offset: -1, Number: r.part.Number, Part: r.part.Part, Region: r.want.Region, Chunk: chunk, Detail: detail}
 }
 
-// chunk reads the chunk at an index, which is the next of the iterator, and checks its hash.
+// chunk reads the chunk at the iterator, which must have the given index, into r.data and verifies
+// its hash.
 func (r *reader) chunk(it *badger.Iterator, index uint32) (err error) {
 	defer guard(&err, r.s.dir)()
 	key := r.part.increment().chunkKey(r.want.Region, index)
@@ -235,8 +237,8 @@ func (r *reader) chunk(it *badger.Iterator, index uint32) (err error) {
 	return nil
 }
 
-// Verify reads every chunk of every kept checkpoint, and says with a *DamageError what is not as it was written. It
-// calls progress, unless that is nil, after each increment.
+// Verify reads every chunk of every retained checkpoint, and returns a *DamageError for the first
+// damage. If progress is not nil, it is called after each increment.
 func (s *Store) Verify(progress func(number uint64, part int)) error {
 	done, err := s.use()
 	if err != nil {

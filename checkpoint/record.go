@@ -10,10 +10,11 @@ import (
 	"github.com/dgraph-io/badger/v4"
 )
 
-// A record is a value under one of the keys that are not chunks. One larger than a piece continues under the same key
-// with the number of the piece behind it; the first piece is written last, so that a record is there whole or not.
+// A record is the value of any key that is not a chunk's. A record larger than maxPiece continues
+// under the same key with a piece number appended. The first piece is written last, so that a
+// record appears atomically.
 
-// recordKeyLen are the lengths of the keys of records.
+// recordKeyLen returns the key length of a kind of record, without a piece number.
 func recordKeyLen(kind byte) int {
 	if kind == keyManifest {
 		return 1 + 8
@@ -21,7 +22,7 @@ func recordKeyLen(kind byte) int {
 	return incrementPrefix
 }
 
-// setRecord writes a record, durable on return.
+// setRecord writes a record durably.
 func (s *Store) setRecord(version uint64, key, value []byte) error {
 	first, rest := value[:min(len(value), maxPiece)], value[min(len(value), maxPiece):]
 	if len(rest) > 0 {
@@ -44,7 +45,7 @@ func (s *Store) setRecord(version uint64, key, value []byte) error {
 	return s.set(version, key, first)
 }
 
-// set writes one key, durable on return.
+// set writes one key durably.
 func (s *Store) set(version uint64, key, value []byte) error {
 	if err := s.transact(version, func(txn *badger.Txn) error { return txn.Set(key, value) }); err != nil {
 		return err
@@ -52,7 +53,7 @@ func (s *Store) set(version uint64, key, value []byte) error {
 	return s.persist()
 }
 
-// transact hands one transaction to the database.
+// transact commits one transaction, without making it durable.
 func (s *Store) transact(version uint64, write func(*badger.Txn) error) error {
 	txn := s.db.NewTransactionAt(version, true)
 	defer txn.Discard()
@@ -62,7 +63,7 @@ func (s *Store) transact(version uint64, write func(*badger.Txn) error) error {
 	return s.fail(txn.CommitAt(version, nil))
 }
 
-// records calls f with the key and value of each record of a kind, in order, as they are at the newest version.
+// records calls f with the key and newest value of each record of a kind, in key order.
 func (s *Store) records(kind byte, f func(key, value []byte) error) (err error) {
 	defer guard(&err, s.dir)()
 	txn := s.db.NewTransactionAt(math.MaxUint64, false)
@@ -104,8 +105,8 @@ func keysOnly(prefix []byte) badger.IteratorOptions {
 	return o
 }
 
-// guard is deferred, called, by what reads from the database: it turns a panic into a *DamageError, and so too a fault
-// of the disk under the memory that the database maps.
+// guard converts a panic during a database read into a *DamageError. That includes a memory fault
+// from a disk error under a mapped file. Use it as: defer guard(&err, dir)().
 func guard(err *error, dir string) func() {
 	faults := debug.SetPanicOnFault(true)
 	return func() {
@@ -116,8 +117,8 @@ func guard(err *error, dir string) func() {
 	}
 }
 
-// remove deletes all records with one of the prefixes, in their order, durably. Of one in several pieces the first goes
-// first, so that a crash does not leave a part of it.
+// remove durably deletes all records that have one of the prefixes, in the order given. First
+// pieces are deleted before the others, so that a crash leaves no partial record visible.
 func (s *Store) remove(prefixes ...[]byte) error {
 	var first, rest [][]byte
 	for _, prefix := range prefixes {
@@ -160,7 +161,7 @@ func (s *Store) delete(keys [][]byte) error {
 	return s.persist()
 }
 
-// keys returns the keys with a prefix, at most a number of them.
+// keys returns up to most keys that have the prefix.
 func (s *Store) keys(prefix []byte, most int) (keys [][]byte, err error) {
 	defer guard(&err, s.dir)()
 	txn := s.db.NewTransactionAt(math.MaxUint64, false)

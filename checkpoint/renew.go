@@ -1,11 +1,10 @@
 package checkpoint
 
-// renew opens the database again if it has failed to write, as on a disk that was away for a moment: what it holds then
-// is put in order as after a crash. Where that cannot be done now, because the disk still fails or somebody reads or
-// writes, the next call tries again.
+// renew reopens the database after a write failure, such as a brief disk outage, and repairs it as
+// after a crash. If the disk still fails or the store is in use, the next call tries again.
 func (s *Store) renew() error {
 	if !s.hasFailed() || !s.closing.TryLock() {
-		return nil // the caller meets the failure
+		return nil // after a failure, the caller's own checks report it
 	}
 	defer s.closing.Unlock()
 	s.mu.Lock()
@@ -14,7 +13,8 @@ func (s *Store) renew() error {
 	if busy {
 		return failure
 	}
-	// The database does not close before it has written out what is in its memory, however long the disk fails.
+	// Test the disk first: closing the database blocks until its memtables are flushed, however
+	// long the disk fails.
 	if err := s.disk.writeSealed(s.dir, sumsName, s.sums); err != nil {
 		return failure
 	}
@@ -44,7 +44,7 @@ func (s *Store) hasFailed() bool {
 	return s.failed != nil
 }
 
-// closeFailedDB closes a database that has failed, with s.closing held.
+// closeFailedDB closes the database after a write failure. s.closing must be held.
 func (s *Store) closeFailedDB() (err error) {
 	if s.db == nil {
 		return nil
@@ -55,8 +55,8 @@ func (s *Store) closeFailedDB() (err error) {
 	return db.Close()
 }
 
-// takeOver takes all that another store of the same folder has read, with s.closing and s.mu held. A number that was used
-// stays so, and what is held since stays held.
+// takeOver adopts the database and loaded state of o, a new store for the same directory. It
+// preserves s.held and never lowers the next checkpoint number. s.closing and s.mu must be held.
 func (s *Store) takeOver(o *Store) {
 	o.head.Next = max(o.head.Next, s.head.Next)
 	s.db, s.failed, s.settled = o.db, nil, o.settled

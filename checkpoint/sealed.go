@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// maxSealed bounds what is read of a sealed file, in bytes.
+// maxSealed is the maximum number of bytes read from a sealed (checksummed) file.
 const maxSealed = 256 << 20
 
 func sealedHeader(name string) string { return "simnode checkpoints, " + name + ", sha256 " }
@@ -48,7 +48,8 @@ func (d *Disk) syncDir(dir string) error {
 	return nil
 }
 
-// readSealed reads a sealed file; what is wrong with it is a *DamageError, unless it cannot be read at all.
+// readSealed decodes a sealed file into v. Every error is a *DamageError, except a failure to open
+// a file that exists.
 func readSealed(dir, name string, v any) error {
 	f, err := os.Open(filepath.Join(dir, name))
 	if errors.Is(err, fs.ErrNotExist) {

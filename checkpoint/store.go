@@ -17,34 +17,36 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// Options say where checkpoints are kept, whose they are, and what they may take.
+// Options configure a Store.
 type Options struct {
-	// Dir is the folder. It is made if it is missing.
+	// Dir is the store's directory. It is created if it is missing.
 	Dir string
-	// Job says what may be stored here, say a hash of scenario and settings, and Node whose folder it is. A folder
-	// of another job or node is refused with an *IdentityError. Empty when the folder exists: any.
+	// Job identifies the run, for example by a hash of its scenario and settings, and Node
+	// identifies the directory's owner. A directory of another job or node is refused with an
+	// *IdentityError. An empty value matches any existing directory.
 	Job, Node string
-	// AtLeast is the newest checkpoint that is known to have been committed: a folder without it is an old copy and
-	// refused with a *StaleError. 0: not known.
+	// AtLeast is the newest checkpoint known to be committed, or 0 if none is known. A directory
+	// that has not reached it is an old copy, and is refused with a *StaleError.
 	AtLeast uint64
-	// Memory bounds the live memory of the database, in bytes; 0 is 64 MiB, and it does not go below that. The
-	// garbage collector and the disk's cache may hold more.
+	// Memory bounds the database's live memory, in bytes. The default and effective minimum is 64
+	// MiB. Uncollected garbage and the page cache do not count.
 	Memory int64
-	// Reserve is kept free on the disk, in bytes; 0 is 256 MiB. The database dies when it meets a full disk.
+	// Reserve is the disk space to keep free, in bytes, because the database does not survive a
+	// full disk. The default is 256 MiB.
 	Reserve int64
-	// KeepLast is how many of the newest checkpoints are kept; 0 is 3. KeepEvery keeps besides the first at or after
-	// each multiple of it; 0 is none.
+	// KeepLast is the number of newest checkpoints to keep; the default is 3. If KeepEvery is not
+	// 0, the first checkpoint at or after each multiple of it is also kept.
 	KeepLast, KeepEvery int
-	// ReadOnly opens the folder to be read, by any number of processes, and changes nothing in it; but a folder that
-	// was not closed is put in order first, and one of an older format is upgraded.
+	// ReadOnly opens the directory for reading, which any number of processes may do at once. The
+	// directory is modified only to repair it after an unclean close or to upgrade its format.
 	ReadOnly bool
-	// Log takes what is worth telling; nil is nowhere.
+	// Log receives log messages. If it is nil, they are discarded.
 	Log *slog.Logger
 	// Disk replaces the machine's disk in tests.
 	Disk Disk
 }
 
-// Store is a folder of checkpoints. Its methods may be called from several goroutines.
+// Store is a directory of checkpoints. It is safe for concurrent use.
 type Store struct {
 	options  Options
 	format   stored.Format[string]
@@ -60,40 +62,42 @@ type Store struct {
 	lock     *flock.Flock
 	db       *badger.DB
 	ballast  sync.Mutex
-	// tidy is held by what commits, prunes and compacts, one at a time. It guards dropped and sums.
+	// tidy serializes commits, pruning and compaction. It guards dropped and sums.
 	tidy sync.Mutex
-	// gate is held for reading by each open writer: the database takes no writes while it compacts.
+	// gate is read-locked by each open Writer and locked by compact, because the database refuses
+	// writes during a compaction.
 	gate sync.RWMutex
-	// persisting is held by what makes the logs of the database durable. It guards settled, the newest log that is full and
-	// durable.
+	// persisting serializes syncs of the logs. It guards settled, the name of the newest log that
+	// is both full and durable.
 	persisting sync.Mutex
 	settled    string
-	// closing is held for reading by what uses the database.
+	// closing is read-locked while the database is in use, and locked to close it.
 	closing sync.RWMutex
 
-	// dropped are the numbers of manifests whose records are to be removed, once the head does not name them.
+	// dropped lists the manifests whose records are to be removed once the head omits them.
 	dropped []uint64
 
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	closed bool
-	// failed is set by the first error of the database on writing. What it holds is not known then, until renew has
-	// opened it again.
+	// failed is the database's first write error. Its contents are uncertain from then until renew
+	// reopens it.
 	failed error
 	head   head
 	sums   sums
-	// manifests are the committed checkpoints that are kept, ascending.
+	// manifests are the retained checkpoints, in ascending order.
 	manifests []*manifestRecord
-	// parts are the finished parts that are here, committed or not.
+	// parts are the finished parts in this store, committed or not.
 	parts map[increment]*Part
-	// used are the increments given to a writer whose number is not below the newest committed one; open are those
-	// being written; litter are those whose records are to be removed, dead those of which only chunks are left.
+	// used holds the increments that were given to a writer and still have a keyUsed record. open
+	// holds those being written, litter those whose records are to be removed, and dead those of
+	// which only chunks remain.
 	used   map[increment]bool
 	open   map[increment]*Writer
 	litter map[increment]bool
 	dead   map[increment]bool
-	// held counts, for each increment, who reads it.
+	// held counts the readers of each increment.
 	held map[increment]int
-	// written counts the bytes of chunks put since the store was opened.
+	// written is the number of chunk bytes in the parts finished since the store was opened.
 	written uint64
 }
 
@@ -103,7 +107,8 @@ type identity struct {
 	Node   string `json:"node"`
 }
 
-// head is what must be found in the database: it is written after each commit and before anything is removed.
+// head lists the checkpoints that the database must contain. It is written after each commit and
+// before anything is removed.
 type head struct {
 	Next    uint64   `json:"next"`
 	Commits []commit `json:"commits"`
@@ -129,8 +134,8 @@ const (
 	probingName  = "probing"
 )
 
-// Open opens a folder of checkpoints, and makes it if it is missing. It checks all that is in it against what was
-// written before the database is opened; what it refuses it leaves as it is.
+// Open opens a checkpoint directory, and creates it if it is missing. It verifies the files against
+// their checksums before it opens the database, and does not modify a directory that it refuses.
 func Open(o Options) (*Store, error) { return openStore(o, directoryFormat()) }
 
 func openStore(o Options, format stored.Format[string]) (*Store, error) {
@@ -168,7 +173,7 @@ func newStore(o Options, format stored.Format[string]) (*Store, error) {
 	return s, nil
 }
 
-// forget empties what was read from the database.
+// forget resets the state that is loaded from the database.
 func (s *Store) forget() {
 	s.manifests, s.dropped = nil, nil
 	s.parts = make(map[increment]*Part)
@@ -186,7 +191,8 @@ func orDefault(v, d int64) int64 {
 	return v
 }
 
-// acquire makes the folder and takes its lock: shared to read, alone to write.
+// acquire locks the directory: shared for reading, exclusive for writing. For writing, it first
+// creates the directory.
 func (s *Store) acquire() error {
 	if !s.readOnly {
 		if err := os.MkdirAll(s.dir, 0o700); err != nil {
@@ -211,7 +217,7 @@ func (s *Store) acquire() error {
 	return nil
 }
 
-// begin brings a locked folder from whatever state it is in to an open database.
+// begin validates the locked directory, repairs it if necessary, and opens the database.
 func (s *Store) begin(o Options) error {
 	if !s.readOnly {
 		if err := s.access(); err != nil {
@@ -232,14 +238,14 @@ func (s *Store) begin(o Options) error {
 			return err
 		}
 	}
-	// The head of a folder in order is exact.
+	// After a clean close or a repair, the head lists every committed checkpoint.
 	if newest := s.head.newest(); newest < o.AtLeast {
 		return &StaleError{Dir: s.dir, Newest: newest, AtLeast: o.AtLeast}
 	}
 	return s.start(o)
 }
 
-// readHead reads the two lists that say what the database must hold.
+// readHead reads the head and sums files, which describe what the database must contain.
 func (s *Store) readHead() error {
 	s.head, s.sums = head{}, sums{}
 	if err := readSealed(s.dir, headName, &s.head); err != nil {
@@ -248,7 +254,8 @@ func (s *Store) readHead() error {
 	return readSealed(s.dir, sumsName, &s.sums)
 }
 
-// identify compares the folder's identity with what is asked for and upgrades its format. An empty folder gets one.
+// identify checks the directory's identity against the options and upgrades its format. It
+// initializes an empty directory.
 func (s *Store) identify() error {
 	var have identity
 	err := readSealed(s.dir, identityName, &have)
@@ -274,8 +281,8 @@ func (s *Store) identify() error {
 	return s.sweep()
 }
 
-// create makes a new folder; the identity comes last, so that a folder with one is whole. It refuses to do so where
-// anything else is.
+// create initializes the directory, unless it holds other files. The identity is written last, so a
+// directory that has one is complete.
 func (s *Store) create() error {
 	entries, err := os.ReadDir(s.dir)
 	if err != nil {
@@ -303,7 +310,7 @@ func (s *Store) create() error {
 	return s.disk.writeSealed(s.dir, identityName, identity{Format: s.format.Version(), Job: s.job, Node: s.node})
 }
 
-// sweep removes what a crash left of unfinished files.
+// sweep removes temporary files left by a crash.
 func (s *Store) sweep() error {
 	if s.readOnly {
 		return nil
@@ -316,7 +323,7 @@ func (s *Store) sweep() error {
 	return nil
 }
 
-// start opens the database of a folder whose files are known to be sound.
+// start opens and loads the database. Its files must already be verified.
 func (s *Store) start(o Options) error {
 	memory := orDefault(o.Memory, defaultMemory)
 	if !s.readOnly {
@@ -329,7 +336,8 @@ func (s *Store) start(o Options) error {
 			return err
 		}
 	}
-	if len(s.sums.Files) == 0 && s.readOnly { // nothing was ever written, and the database would want to begin
+	// Nothing was ever written, and Badger would try to create its files.
+	if len(s.sums.Files) == 0 && s.readOnly {
 		return nil
 	}
 	db, err := openDatabase(s.dir, memory, s.readOnly, s.log)
@@ -350,7 +358,8 @@ func (s *Store) start(o Options) error {
 
 func isTable(name string) bool { return filepath.Ext(name) == ".sst" }
 
-// roomToOpen sees to it that the database can make its files and write out what its logs hold.
+// roomToOpen checks that the database has room to create its files and flush its logs. It drops the
+// ballast if necessary.
 func (s *Store) roomToOpen() error {
 	if s.room(2*s.memtable) == nil {
 		return nil
@@ -359,8 +368,8 @@ func (s *Store) roomToOpen() error {
 	return s.room(2 * s.memtable)
 }
 
-// Close ends all writers, as Abort does, and closes the folder. What was committed is kept. A *DamageError says that a
-// file is not any more as it was written.
+// Close aborts all writers and closes the store. Committed checkpoints are kept. It returns a
+// *DamageError if a file has changed since it was written.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	if s.closed {
@@ -370,7 +379,7 @@ func (s *Store) Close() error {
 	s.closed = true
 	failed := s.failed
 	s.mu.Unlock()
-	s.closing.Lock() // whoever uses the database has ended
+	s.closing.Lock() // waits for all users of the database
 	defer s.closing.Unlock()
 	for _, w := range s.open {
 		w.batch.Cancel()
@@ -382,19 +391,19 @@ func (s *Store) Close() error {
 	return err
 }
 
-// shut closes the database and writes down what its files are.
+// shut closes the database and records the checksums of its files.
 func (s *Store) shut(failed error) error {
 	if s.db == nil {
 		return nil
 	}
 	if !s.readOnly && s.room(2*s.memtable) != nil {
-		s.dropBallast() // the database writes out what it has in memory
+		s.dropBallast() // closing flushes the memtables
 	}
 	if err := s.db.Close(); err != nil {
 		return fmt.Errorf("close checkpoint directory %s: %w", s.dir, err)
 	}
 	if s.readOnly || failed != nil {
-		return nil // what a failed database left is looked at when it is opened again
+		return nil // after a failure, the next Open repairs the directory
 	}
 	u, err := sumAll(s.dir, &s.sums)
 	if err != nil {
@@ -403,7 +412,7 @@ func (s *Store) shut(failed error) error {
 	return s.disk.writeSealed(s.dir, sumsName, u)
 }
 
-// use keeps the database open until the function it returns is called.
+// use keeps the database open until done is called.
 func (s *Store) use() (done func(), err error) {
 	s.closing.RLock()
 	s.mu.Lock()
@@ -421,7 +430,7 @@ func (s *Store) use() (done func(), err error) {
 	return s.closing.RUnlock, nil
 }
 
-// writable says why nothing can be written, with s.mu held.
+// writable returns an error if the store accepts no writes. s.mu must be held.
 func (s *Store) writable() error {
 	switch {
 	case s.closed:
@@ -434,7 +443,7 @@ func (s *Store) writable() error {
 	return nil
 }
 
-// fail notes that the database failed to write.
+// fail records err as a write failure of the database, and returns it wrapped. It ignores nil.
 func (s *Store) fail(err error) error {
 	if err == nil {
 		return nil
@@ -447,7 +456,7 @@ func (s *Store) fail(err error) error {
 	return fmt.Errorf("write to checkpoint directory %s: %w", s.dir, err)
 }
 
-// Next returns a number larger than any that was ever used here.
+// Next returns a checkpoint number larger than any that this store has used.
 func (s *Store) Next() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -460,6 +469,6 @@ func (s *Store) usedNumber(n uint64) {
 	}
 }
 
-// Job and Node say whose folder it is.
+// Job returns the job that the directory belongs to.
 func (s *Store) Job() string  { return s.job }
 func (s *Store) Node() string { return s.node }

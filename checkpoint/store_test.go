@@ -18,7 +18,7 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// small are the settings of most tests.
+// small returns the options that most tests use.
 func small(dir string) Options {
 	return Options{Dir: dir, Job: "job", Node: "node", Reserve: 1 << 20}
 }
@@ -47,7 +47,8 @@ type chunk struct {
 	data   []byte
 }
 
-// content returns the chunks of a region in an increment, by a rule, so that any process knows what must be there.
+// content returns the chunks of a region in an increment. They are deterministic, so any process
+// can check them.
 func content(number uint64, part, region int) []chunk {
 	r := rand.New(rand.NewPCG(number, uint64(part)<<16|uint64(region)))
 	if r.IntN(6) == 0 {
@@ -68,7 +69,8 @@ func content(number uint64, part, region int) []chunk {
 	return out
 }
 
-// put writes a part by that rule, its regions interleaved; base is that of all regions.
+// put writes a part with the chunks from content, interleaving its regions. All regions get the
+// same base.
 func put(s *Store, number uint64, part, regions int, chain []uint64, base uint64) (*Part, error) {
 	w, err := s.Write(number, part, chain, 1<<20)
 	if err != nil {
@@ -92,7 +94,7 @@ func put(s *Store, number uint64, part, regions int, chain []uint64, base uint64
 				w.Abort()
 				return nil, err
 			}
-			clear(data) // it was to be copied
+			clear(data) // Put must have copied it
 		}
 	}
 	for region := range regions {
@@ -132,13 +134,13 @@ func chainOf(number uint64) (chain []uint64, base uint64) {
 	return chain, base
 }
 
-// step takes one checkpoint of one part.
+// step writes and commits a checkpoint of one part.
 func step(s *Store, number uint64, regions int) error {
 	chain, base := chainOf(number)
 	return stepOn(s, number, regions, number-1, chain, base)
 }
 
-// stepNext takes the next checkpoint, whatever numbers were given up.
+// stepNext commits the next checkpoint, skipping aborted numbers.
 func stepNext(s *Store, regions int) error {
 	n := s.Next()
 	m := s.Latest()
@@ -164,7 +166,7 @@ func mustStep(t testing.TB, s *Store, number uint64, regions int) {
 	}
 }
 
-// check reads all of a checkpoint made by step, and compares it with the rule.
+// check reads a checkpoint that step wrote, and compares it with content.
 func check(s *Store, number uint64, regions int) error {
 	m, err := s.Manifest(number)
 	if err != nil {
@@ -190,7 +192,7 @@ func check(s *Store, number uint64, regions int) error {
 	return nil
 }
 
-// checkAll compares all that a store of step's checkpoints has.
+// checkAll runs check on every retained checkpoint, and then Verify.
 func checkAll(s *Store, regions int) error {
 	for _, m := range s.Manifests() {
 		if err := check(s, m.Number, regions); err != nil {
@@ -313,7 +315,7 @@ func TestPartsAndCopies(t *testing.T) {
 		}
 		parts = append(parts, p)
 	}
-	// A copy of part 1, made from what is stored.
+	// Copy part 1 from store a to store b.
 	w, err := b.Write(7, 1, nil, int64(parts[1].bytes()))
 	if err != nil {
 		t.Fatal(err)
@@ -458,7 +460,7 @@ func TestFoldersOfOthers(t *testing.T) {
 	}
 }
 
-// otherFormat opens a folder as a later version of the program may have left it.
+// otherFormat checks that a directory in a newer format is refused and left unchanged.
 func otherFormat(t *testing.T, dir string) {
 	t.Helper()
 	var own identity
@@ -491,14 +493,14 @@ func otherFormat(t *testing.T, dir string) {
 	}
 }
 
-// as returns the error of a type in err, or nil.
+// as returns the first error of type E in err's tree, or nil.
 func as[E error](err error) E {
 	var e E
 	errors.As(err, &e)
 	return e
 }
 
-// sumTree returns a text that differs when any file but the lock does.
+// sumTree returns a string that changes when any file other than the lock does.
 func sumTree(t testing.TB, dir string) string {
 	t.Helper()
 	var out []string

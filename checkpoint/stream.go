@@ -16,8 +16,9 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// A stream is a line that says what it is, and records: kind, length and hash of what follows, 13 bytes, then that.
-// The hash covers kind and length too. The last record holds the SHA-256 of all before it.
+// A stream is a magic line followed by records. Each record has a 13-byte header with its kind, its
+// length, and a hash of kind, length and payload. The last record holds the SHA-256 of everything
+// before it.
 
 const (
 	streamMagic    = "simnode exported checkpoint\n"
@@ -32,7 +33,7 @@ const (
 	recordEnd      = 'e'
 )
 
-// maxRecord is the most that a record holds, in bytes.
+// maxRecord is the maximum size of a record's payload, in bytes.
 const maxRecord = MaxChunk + 1
 
 type streamWriter struct {
@@ -110,13 +111,13 @@ type streamRecord struct {
 
 type streamReader struct {
 	format  streamFormat
-	version int // of the stream
+	version int // format version of the stream
 
 	r    *bufio.Reader
 	name string
 	sum  hash.Hash
 	at   int64 // offset of the current record
-	read int64 // offset behind it
+	read int64 // offset of the next record
 	data []byte
 	buf  bytes.Buffer
 }
@@ -169,7 +170,7 @@ func (in *streamReader) next() (byte, error) {
 	if n > maxRecord {
 		return 0, in.damage("a record has an impossible length of %d bytes", n)
 	}
-	in.buf.Reset() // it grows with what is there, whatever the length says
+	in.buf.Reset() // grows only as data arrives, in case the length is corrupt
 	if got, err := io.CopyN(&in.buf, in.r, n); err != nil || got != n {
 		return 0, in.short(err)
 	}
@@ -192,7 +193,7 @@ func (in *streamReader) short(err error) error {
 	return in.damage("cannot be read: %v", err)
 }
 
-// json reads the next record, which must be of a kind, into v.
+// json decodes the next record, which must be of the given kind, into v.
 func (in *streamReader) json(kind byte, v any) error {
 	got, err := in.next()
 	if err != nil {
@@ -215,7 +216,7 @@ func (in *streamReader) decode(v any) error {
 	return nil
 }
 
-// close reads the end.
+// close reads the last record, verifies the stream's SHA-256, and checks that nothing follows.
 func (in *streamReader) close() error {
 	want := in.sum.Sum(nil)
 	kind, err := in.next()

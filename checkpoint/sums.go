@@ -12,12 +12,13 @@ import (
 	"strings"
 )
 
-// sums are the sizes and hashes of the files of the database that will not change any more.
+// sums holds the sizes and hashes of the database's immutable files.
 type sums struct {
-	// Clean says that the store was closed: these are all its files.
+	// Clean is true if the store was closed cleanly, in which case Files lists every file.
 	Clean bool      `json:"clean"`
 	Files []fileSum `json:"files"`
-	// Memory is the bound with which the database was opened: what its logs hold fits into that.
+	// Memory is the limit in bytes with which the database was opened. A repair needs as much to
+	// replay the logs.
 	Memory int64 `json:"memory,omitempty"`
 }
 
@@ -48,7 +49,7 @@ func sumFile(dir, name string) (fileSum, error) {
 	return fileSum{Name: name, Size: n, Sum: hex.EncodeToString(h.Sum(nil))}, err
 }
 
-// dbFiles lists the files of the database; a folder that is not there has none.
+// dbFiles lists the files of the database. A missing directory gives an empty list.
 func dbFiles(dir string) ([]string, error) {
 	entries, err := os.ReadDir(filepath.Join(dir, dbName))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -61,7 +62,7 @@ func dbFiles(dir string) ([]string, error) {
 	return names, err
 }
 
-// sumAll returns the sums of a database that is closed. Files that were sealed before must be as they were.
+// sumAll returns the sums of a closed database. Files listed in sealed must be unchanged.
 func sumAll(dir string, sealed *sums) (*sums, error) {
 	names, err := dbFiles(dir)
 	if err != nil {
@@ -81,8 +82,8 @@ func sumAll(dir string, sealed *sums) (*sums, error) {
 	return u, nil
 }
 
-// verify compares the files with the sums. After a crash the database may have removed some and made others: only
-// those of the sums that are there are compared.
+// verify checks the files against the sums. After an unclean close the database may have deleted or
+// added files, so only the listed files that still exist are checked.
 func (u *sums) verify(dir string) error {
 	names, err := dbFiles(dir)
 	if err != nil {
@@ -103,7 +104,8 @@ func (u *sums) verify(dir string) error {
 			continue
 		}
 		if !u.Clean && isEmpty(dir, want.Name) {
-			continue // the database empties a file before it removes it; if it misses it, it will not open
+			// Badger truncates a file before deleting it, and fails to open if it still needs it.
+			continue
 		}
 		if err := want.compare(dir); err != nil {
 			return err

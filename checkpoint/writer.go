@@ -14,27 +14,29 @@ import (
 )
 
 const (
-	// MaxChunk is the most that a chunk holds, in bytes.
+	// MaxChunk is the maximum size of a chunk, in bytes.
 	MaxChunk = 64 << 20
-	// ChunkSize is how large a chunk should be made, in bytes, where the caller has the choice. Smaller ones cost
-	// more time per byte, larger ones write more that did not change.
+	// ChunkSize is the recommended size of a chunk, in bytes. Smaller chunks cost more time per
+	// byte, and larger ones write more unchanged data.
 	ChunkSize = 16 << 10
-	// chunkHeader stands before a chunk: kind, hash, length.
+	// chunkHeader is the size in bytes of a chunk's header: kind, hash and length.
 	chunkHeader = 1 + 8 + 4
-	// maxNumber is the largest number of a checkpoint; what is removed has the version after it.
+	// maxNumber is the largest checkpoint number. It leaves room for deletions, which use the next
+	// higher version.
 	maxNumber = 1<<63 - 1
-	// watchEvery is how many bytes are written between two looks at the free space.
+	// watchEvery is the number of bytes written between checks of the free space.
 	watchEvery = 512 << 10
 )
 
-// Writer writes one part of a checkpoint. One goroutine at a time uses it; it ends with Close or Abort.
+// Writer writes one part of a checkpoint. It is not safe for concurrent use, and must be ended with
+// Close or Abort.
 type Writer struct {
 	s       *Store
 	id      increment
 	batch   *badger.WriteBatch
 	links   []Link
 	regions map[int]*regionWriter
-	unseen  int // bytes since the last look at the free space
+	unseen  int // bytes written since the last check of the free space
 	err     error
 	done    bool
 }
@@ -45,11 +47,13 @@ type regionWriter struct {
 	described bool
 }
 
-// Write begins a part of a checkpoint. chain are the numbers of the checkpoints it builds on, ascending; it is empty
-// for the first of a lineage, which writes everything. Their parts with the same number must be here. estimate is how
-// many bytes will be put: a *FullError says that the disk has no room for them.
+// Write starts a part of a checkpoint. chain lists the checkpoints that it builds on, in ascending
+// order, and is empty for a full checkpoint. The store must hold the same part of each of them.
+// estimate is the expected size in bytes; if the disk has no room for it, Write returns a
+// *FullError.
 //
-// A number and part may be written once, also if it is aborted, and not after a newer checkpoint was committed.
+// Each pair of number and part can be written only once, even if it is aborted, and number must be
+// larger than that of the newest committed checkpoint.
 func (s *Store) Write(number uint64, part int, chain []uint64, estimate int64) (*Writer, error) {
 	if err := s.renew(); err != nil {
 		return nil, err
@@ -94,7 +98,7 @@ func (s *Store) write(id increment, links []Link, estimate int64) (*Writer, erro
 	if err != nil {
 		return nil, err
 	}
-	s.gate.RLock() // until the writer ends
+	s.gate.RLock() // released when the writer ends
 	w, err := s.beginPart(id, links, estimate)
 	if err != nil {
 		s.gate.RUnlock()
@@ -103,7 +107,7 @@ func (s *Store) write(id increment, links []Link, estimate int64) (*Writer, erro
 }
 
 func (s *Store) beginPart(id increment, links []Link, estimate int64) (*Writer, error) {
-	// The logs of the database take space beside its tables until these are written.
+	// Allow for the logs, which take extra space until they are flushed to tables.
 	if err := s.room(s.reserve + estimate + min(estimate, 3*s.memtable)); err != nil {
 		s.makeRoom(err)
 		return nil, err
@@ -116,14 +120,14 @@ func (s *Store) beginPart(id increment, links []Link, estimate int64) (*Writer, 
 	return w, nil
 }
 
-// makeRoom gives the ballast to the database when the disk is filling up.
+// makeRoom drops the ballast if err shows that less than half the reserve is free.
 func (s *Store) makeRoom(err error) {
 	if full := (*FullError)(nil); errors.As(err, &full) && full.What == "bytes" && full.Free < uint64(s.reserve/2) {
 		s.dropBallast()
 	}
 }
 
-// reserveNumber makes durable that the number was used.
+// reserveNumber registers w and durably marks its number as used.
 func (s *Store) reserveNumber(w *Writer) error {
 	s.mu.Lock()
 	newest := s.head.newest()
@@ -168,7 +172,7 @@ func (w *Writer) Put(region int, kind byte, data []byte) error {
 	}
 	defer done()
 	if w.err = w.put(w.region(region), kind, data); w.err != nil {
-		w.batch.Cancel() // what is on its way ends here
+		w.batch.Cancel() // ends the pending writes
 	}
 	return w.err
 }
@@ -211,7 +215,7 @@ func (w *Writer) put(g *regionWriter, kind byte, data []byte) error {
 	return nil
 }
 
-// header returns what stands before a chunk. The hash covers its place too.
+// header returns a chunk's header. The hash also covers the key, so a misplaced chunk is detected.
 func header(key []byte, kind byte, data []byte) (h [chunkHeader]byte) {
 	h[0] = kind
 	binary.BigEndian.PutUint32(h[9:], uint32(len(data)))
@@ -225,8 +229,9 @@ func header(key []byte, kind byte, data []byte) (h [chunkHeader]byte) {
 	return h
 }
 
-// Describe says of a region what the store cannot know: Base, Entities, Events and Digest; the counts and the root are
-// not looked at. Every region of the part is described, also one of which nothing changed: the others are not in it.
+// Describe sets the Base, Entities, Events and Digest of a region, and ignores d's counts and root.
+// It must be called for every region of the part, including unchanged ones: the part contains only
+// the described regions.
 func (w *Writer) Describe(d RegionPart) error {
 	if d.Region < 0 || d.Region > maxIndex {
 		return fmt.Errorf("checkpoint %d: region %d is not from 0 to %d", w.id.number, d.Region, maxIndex)
@@ -240,7 +245,7 @@ func (w *Writer) Describe(d RegionPart) error {
 	return nil
 }
 
-// Close makes the part durable and returns it. After an error there is no such part.
+// Close makes the part durable and returns it. After an error the part does not exist.
 func (w *Writer) Close() (*Part, error) {
 	if w.done {
 		return nil, errors.New("the checkpoint's writer was closed")
@@ -267,7 +272,7 @@ func (w *Writer) finish() (*Part, error) {
 	if err != nil {
 		return nil, err
 	}
-	// What is flushed and written now still has the reserve to itself.
+	// Check that some of the reserve is left for the final writes.
 	if err := w.s.room(w.s.reserve / 4); err != nil {
 		w.s.makeRoom(err)
 		return nil, err
@@ -284,13 +289,14 @@ func (w *Writer) finish() (*Part, error) {
 			return nil, err
 		}
 	}
-	if err := w.s.persist(); err != nil { // before the record, which says that all of it is there
+	// The chunks must be durable before the record that marks the part as finished.
+	if err := w.s.persist(); err != nil {
 		return nil, err
 	}
 	return p, w.s.setRecord(w.id.number, w.id.key(keyPart), value)
 }
 
-// part puts together what is known of the part.
+// part builds the Part from the chunks and descriptions received so far.
 func (w *Writer) part() (*Part, error) {
 	p := &Part{Number: w.id.number, Part: w.id.part}
 	for region, g := range w.regions {
@@ -311,21 +317,22 @@ func (w *Writer) part() (*Part, error) {
 	return p, p.check()
 }
 
-// Abort gives the part up. Nothing of it is ever seen, and its number is not used again.
+// Abort discards the part. None of it becomes visible, and its number cannot be reused.
 func (w *Writer) Abort() {
 	if w.done {
 		return
 	}
 	done, err := w.s.use()
 	if err != nil {
-		return // Close of the store did it
+		return // Store.Close has already aborted the writer
 	}
 	defer done()
 	w.end(nil)
 	w.s.gate.RUnlock()
 }
 
-// end takes the writer from the list; without a part, what it wrote is removed at the next occasion.
+// end unregisters the writer and adds p to the store. If p is nil, it marks the written data for
+// removal.
 func (w *Writer) end(p *Part) {
 	w.done = true
 	w.batch.Cancel()
