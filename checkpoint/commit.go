@@ -43,8 +43,8 @@ func (s *Store) Commit(m *Manifest) error {
 		return err
 	}
 	defer done()
-	s.tidy.Lock()
-	defer s.tidy.Unlock()
+	s.commitMu.Lock()
+	defer s.commitMu.Unlock()
 	known, err := s.mayCommit(m)
 	if err != nil {
 		return err
@@ -95,7 +95,7 @@ func (s *Store) mayCommit(m *Manifest) (known bool, err error) {
 
 // commit writes the manifest, then the head.
 func (s *Store) commit(m *Manifest) error {
-	if err := s.room(s.reserve / 4); err != nil {
+	if err := s.checkSpace(s.reserve / 4); err != nil {
 		return err
 	}
 	c := &manifestRecord{Manifest: m.clone()}
@@ -204,8 +204,8 @@ func (s *Store) Prune(last, every int) ([]uint64, error) {
 		return nil, err
 	}
 	defer done()
-	s.tidy.Lock()
-	defer s.tidy.Unlock()
+	s.commitMu.Lock()
+	defer s.commitMu.Unlock()
 	s.mu.Lock()
 	err = s.writable()
 	before := slices.Clone(s.manifests)
@@ -236,7 +236,7 @@ func (s *Store) prune(r retention) error {
 		}
 	}
 	s.forgetParts()
-	if err := s.clearLitter(); err != nil {
+	if err := s.removeGarbage(); err != nil {
 		return err
 	}
 	if err := s.compact(compactFloor * s.memtable); err != nil {
@@ -275,12 +275,12 @@ func (s *Store) forgetParts() {
 	for i := range s.parts {
 		if !needed[i] && i.number < newest && s.held[i] == 0 {
 			delete(s.parts, i)
-			s.litter[i] = true
+			s.garbage[i] = true
 		}
 	}
 	for i := range s.used {
 		if i.number <= newest && s.parts[i] == nil && s.open[i] == nil {
-			s.litter[i] = true
+			s.garbage[i] = true
 		}
 	}
 }
@@ -323,19 +323,19 @@ func (i increment) compare(j increment) int {
 	return i.part - j.part
 }
 
-// clearLitter removes the records of dropped manifests, and of parts that were aborted, pruned or
+// removeGarbage removes the records of dropped manifests, and of parts that were aborted, pruned or
 // interrupted by a crash. The chunks of those parts become dead, and the next compaction removes
 // them.
-func (s *Store) clearLitter() error {
+func (s *Store) removeGarbage() error {
 	var prefixes [][]byte
 	for _, n := range s.dropped {
 		prefixes = append(prefixes, manifestKey(n))
 	}
 	s.mu.Lock()
 	newest := s.head.newest()
-	litter := slices.SortedFunc(maps.Keys(s.litter), increment.compare)
+	garbage := slices.SortedFunc(maps.Keys(s.garbage), increment.compare)
 	s.mu.Unlock()
-	for _, i := range litter {
+	for _, i := range garbage {
 		prefixes = append(prefixes, i.key(keyPart))
 		if i.number <= newest {
 			prefixes = append(prefixes, i.key(keyUsed))
@@ -347,8 +347,8 @@ func (s *Store) clearLitter() error {
 	s.dropped = nil
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, i := range litter {
-		delete(s.litter, i)
+	for _, i := range garbage {
+		delete(s.garbage, i)
 		s.dead[i] = true
 		if i.number <= newest {
 			delete(s.used, i)

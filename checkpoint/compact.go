@@ -87,11 +87,11 @@ func (s *Store) compact(floor int64) error {
 	if size, _ := s.tables(); len(dead) == 0 || floor > 0 && size-live < max(floor, live) {
 		return nil
 	}
-	if !s.gate.TryLock() {
+	if !s.compactMu.TryLock() {
 		return nil
 	}
-	defer s.gate.Unlock()
-	if err := s.roomToCompact(live); err != nil {
+	defer s.compactMu.Unlock()
+	if err := s.checkSpaceToCompact(live); err != nil {
 		return fmt.Errorf("compaction: %w", err)
 	}
 	prefixes := make([][]byte, len(dead))
@@ -101,13 +101,13 @@ func (s *Store) compact(floor int64) error {
 	if err := s.db.DropPrefix(prefixes...); err != nil {
 		return s.fail(err)
 	}
-	return s.buried(dead)
+	return s.confirmRemoved(dead)
 }
 
-// roomToCompact checks that the disk has room for a copy of the live data and for the memtables,
-// and that there are enough file descriptors.
-func (s *Store) roomToCompact(live int64) error {
-	if err := s.room(s.reserve/4 + live + 3*s.memtable); err != nil {
+// checkSpaceToCompact checks that the disk has room for a copy of the live data and for the
+// memtables, and that there are enough file descriptors.
+func (s *Store) checkSpaceToCompact(live int64) error {
+	if err := s.checkSpace(s.reserve/4 + live + 3*s.memtable); err != nil {
 		return err
 	}
 	_, count := s.tables()
@@ -117,9 +117,9 @@ func (s *Store) roomToCompact(live int64) error {
 	return nil
 }
 
-// buried removes from s.dead those of ids that have no chunks left. It checks because the database
-// does not report every failure to drop a prefix.
-func (s *Store) buried(ids []increment) error {
+// confirmRemoved removes from s.dead those of ids that have no chunks left. It checks because the
+// database does not report every failure to drop a prefix.
+func (s *Store) confirmRemoved(ids []increment) error {
 	for _, id := range ids {
 		left, err := s.keys(id.key(keyChunk), 1)
 		if err != nil {

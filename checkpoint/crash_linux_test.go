@@ -88,9 +88,9 @@ func child() {
 	}
 }
 
-// TestFault3And4KillAtEachStep repeatedly kills a process that writes checkpoints, at random
+// TestCommitsSurviveKills repeatedly kills a process that writes checkpoints, at random
 // moments. A checkpoint reported as committed must be intact; any other must be intact or absent.
-func TestFault3And4KillAtEachStep(t *testing.T) {
+func TestCommitsSurviveKills(t *testing.T) {
 	t.Parallel()
 	kills := 50
 	switch {
@@ -108,7 +108,7 @@ func TestFault3And4KillAtEachStep(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "s")
 	committed := uint64(0)
 	for kill := range kills {
-		began := killed(t, r, dir, &committed)
+		began := runUntilKilled(t, r, dir, &committed)
 		o := small(dir)
 		o.AtLeast = committed
 		s, err := Open(o)
@@ -126,7 +126,7 @@ func TestFault3And4KillAtEachStep(t *testing.T) {
 		if s.Next() < committed+1 {
 			t.Fatalf("kill %d: next is %d, committed %d", kill, s.Next(), committed)
 		}
-		if n := len(s.litter); n != 0 {
+		if n := len(s.garbage); n != 0 {
 			t.Fatalf("kill %d: records of %d unfinished parts are left", kill, n)
 		}
 		mustClose(t, s)
@@ -137,8 +137,9 @@ func TestFault3And4KillAtEachStep(t *testing.T) {
 	}
 }
 
-// killed runs a child until it is killed, and returns the last checkpoint number that it started.
-func killed(t *testing.T, r *rand.Rand, dir string, committed *uint64) (began uint64) {
+// runUntilKilled runs a child until it is killed, and returns the last checkpoint number that it
+// started.
+func runUntilKilled(t *testing.T, r *rand.Rand, dir string, committed *uint64) (began uint64) {
 	t.Helper()
 	request := childRequest{Dir: dir}
 	if r.IntN(2) == 0 {

@@ -18,9 +18,9 @@ func long() bool { return os.Getenv("SIMNODE_LONG_TESTS") != "" }
 
 const damageRegions = 3
 
-// damageStore creates a small store with data both in tables and, until it is closed, in a log. It
-// returns the directory as a crash would leave it, and after a clean close.
-func damageStore(t *testing.T) (crashed, closed string) {
+// storeToDamage creates a small store with data both in tables and, until it is closed, in a log.
+// It returns the directory as a crash would leave it, and after a clean close.
+func storeToDamage(t *testing.T) (crashed, closed string) {
 	t.Helper()
 	closed, crashed = filepath.Join(t.TempDir(), "closed"), filepath.Join(t.TempDir(), "crashed")
 	s := mustOpen(t, small(closed))
@@ -107,9 +107,9 @@ func files(t testing.TB, dir string) []string {
 	return out
 }
 
-// rightOrDamaged opens a store from damageStore that a test has corrupted. It returns an error
+// intactOrDamaged opens a store from storeToDamage that a test has corrupted. It returns an error
 // unless the store holds exactly what was committed or reports damage.
-func rightOrDamaged(dir string) (damage bool, err error) {
+func intactOrDamaged(dir string) (damage bool, err error) {
 	s, err := Open(small(dir))
 	if err == nil {
 		defer s.Close()
@@ -124,22 +124,22 @@ func rightOrDamaged(dir string) (damage bool, err error) {
 	return false, err
 }
 
-func TestFault26BitFlip(t *testing.T) {
+func TestBitFlipsAreDetected(t *testing.T) {
 	each := 6
 	if long() {
 		each = 150
 	}
-	crashed, closed := damageStore(t)
+	crashed, closed := storeToDamage(t)
 	for name, from := range map[string]string{"closed": closed, "crashed": crashed} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			noticed, flips := 0, 0
 			for _, file := range files(t, from) {
-				for _, at := range places(t, filepath.Join(from, file), each) {
+				for _, at := range bitOffsets(t, filepath.Join(from, file), each) {
 					dir := filepath.Join(t.TempDir(), "s")
 					copyTree(t, from, dir)
 					flip(t, filepath.Join(dir, file), at)
-					damage, err := rightOrDamaged(dir)
+					damage, err := intactOrDamaged(dir)
 					if err != nil {
 						t.Errorf("%s, bit %d: %v", file, at, err)
 					}
@@ -162,8 +162,8 @@ func TestFault26BitFlip(t *testing.T) {
 	}
 }
 
-// places returns about n bit offsets in a file, most of them before its trailing zeros.
-func places(t testing.TB, path string, n int) []int64 {
+// bitOffsets returns about n bit offsets in a file, most of them before its trailing zeros.
+func bitOffsets(t testing.TB, path string, n int) []int64 {
 	t.Helper()
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -202,9 +202,9 @@ func flip(t testing.TB, path string, bit int64) {
 	}
 }
 
-// TestFault28FilesHarmed truncates, removes, swaps and adds files.
-func TestFault28FilesHarmed(t *testing.T) {
-	crashed, closed := damageStore(t)
+// TestDamagedFilesAreDetected truncates, removes, swaps and adds files.
+func TestDamagedFilesAreDetected(t *testing.T) {
+	crashed, closed := storeToDamage(t)
 	for name, from := range map[string]string{"closed": closed, "crashed": crashed} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -215,7 +215,7 @@ func TestFault28FilesHarmed(t *testing.T) {
 				if err := harm(dir); err != nil {
 					t.Fatal(err)
 				}
-				damage, err := rightOrDamaged(dir)
+				damage, err := intactOrDamaged(dir)
 				if err != nil {
 					t.Errorf("%s: %v", what, err)
 				}
@@ -258,9 +258,9 @@ func swap(a, b string) error {
 	return os.Rename(a+"-", b)
 }
 
-// TestFault27StaleDisk opens an old copy of the directory, a mix of old and new files, and another
-// node's directory.
-func TestFault27StaleDisk(t *testing.T) {
+// TestStaleDirectoryIsRefused opens an old copy of the directory, a mix of old and new files, and
+// another node's directory.
+func TestStaleDirectoryIsRefused(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "s")
 	s := mustOpen(t, small(dir))
 	for n := uint64(1); n <= 4; n++ {
@@ -298,17 +298,17 @@ func TestFault27StaleDisk(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		damage, err := rightOrDamaged(mixed)
+		damage, err := intactOrDamaged(mixed)
 		if err != nil || !damage {
 			t.Errorf("old %v: damage %v, %v", part, damage, err)
 		}
 	}
 }
 
-// TestFault24TornWrite truncates the log of a crashed store at many offsets. Uncommitted data may
-// be lost; committed data must be intact or reported as damaged.
-func TestFault24TornWrite(t *testing.T) {
-	crashed, _ := damageStore(t)
+// TestTornLogLosesNoCommitSilently truncates the log of a crashed store at many offsets.
+// Uncommitted data may be lost; committed data must be intact or reported as damaged.
+func TestTornLogLosesNoCommitSilently(t *testing.T) {
+	crashed, _ := storeToDamage(t)
 	logs, err := filepath.Glob(filepath.Join(crashed, dbName, "*.mem"))
 	if err != nil || len(logs) == 0 {
 		t.Fatal(logs, err)
@@ -327,11 +327,11 @@ func TestFault24TornWrite(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, dbName, filepath.Base(log)), torn, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := rightOrDamaged(dir); err != nil {
+		if _, err := intactOrDamaged(dir); err != nil {
 			t.Errorf("torn at %d: %v", len(torn), err)
 		}
 	}
-	if damage, err := rightOrDamaged(crashed); err != nil || damage {
+	if damage, err := intactOrDamaged(crashed); err != nil || damage {
 		t.Errorf("not torn: damage %v, %v", damage, err)
 	}
 }
@@ -347,9 +347,9 @@ func TestProbeNeedsProbing(t *testing.T) {
 	}
 }
 
-// TestFault22ReadFails truncates the tables of an open store. The resulting memory faults must be
+// TestReadFaultIsDamage truncates the tables of an open store. The resulting memory faults must be
 // reported as damage.
-func TestFault22ReadFails(t *testing.T) {
+func TestReadFaultIsDamage(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, small(dir))
 	for n := uint64(1); n <= 3; n++ {
@@ -379,7 +379,7 @@ func TestFault22ReadFails(t *testing.T) {
 
 // TestOneProbeAtATime opens a crashed directory while another repair holds its lock.
 func TestOneProbeAtATime(t *testing.T) {
-	crashed, _ := damageStore(t)
+	crashed, _ := storeToDamage(t)
 	other := flock.New(filepath.Join(crashed, probingName))
 	if ok, err := other.TryLock(); err != nil || !ok {
 		t.Fatal(ok, err)
@@ -399,8 +399,8 @@ func TestOneProbeAtATime(t *testing.T) {
 	}
 }
 
-// TestPanicOfTheReaderIsItsOwn checks that a panic in Read's callback is not reported as damage.
-func TestPanicOfTheReaderIsItsOwn(t *testing.T) {
+// TestCallbackPanicPropagates checks that a panic in Read's callback is not reported as damage.
+func TestCallbackPanicPropagates(t *testing.T) {
 	s := mustOpen(t, small(t.TempDir()))
 	mustStep(t, s, 1, 3)
 	defer func() {

@@ -39,9 +39,9 @@ func (d *Disk) sync(f *os.File) error {
 	return f.Sync()
 }
 
-// access returns an *AccessError if the directory or a database file is not writable. Without this
-// check, the database would fail later with an error that would be reported as damage.
-func (s *Store) access() error {
+// checkWritable returns an *AccessError if the directory or a database file is not writable.
+// Without this check, the database would fail later with an error that would be reported as damage.
+func (s *Store) checkWritable() error {
 	names, err := dbFiles(s.dir)
 	if err != nil {
 		return &AccessError{s.dir, s.readOnly, err}
@@ -61,9 +61,10 @@ func (s *Store) access() error {
 	return nil
 }
 
-// room returns a *FullError if fewer than need bytes, or too few inodes or file descriptors, are
-// free. It is called before the database is given more to write, and blocks while the disk hangs.
-func (s *Store) room(need int64) error {
+// checkSpace returns a *FullError if fewer than need bytes, or too few inodes or file descriptors,
+// are free. It is called before the database is given more to write, and blocks while the disk
+// hangs.
+func (s *Store) checkSpace(need int64) error {
 	_ = touch(s.dir) // any error recurs below or in the write that follows
 	bytes, inodes, err := s.disk.free(s.dir)
 	if err != nil {
@@ -113,8 +114,8 @@ func (s *Store) dropBallast() {
 // must not be open. It reserves the space again when it is next opened.
 func GiveSpace(dir string) error { return os.Remove(filepath.Join(dir, ballastName)) }
 
-// layBallast creates the ballast file, if the disk has enough free space.
-func (s *Store) layBallast() {
+// createBallast creates the ballast file, if the disk has enough free space.
+func (s *Store) createBallast() {
 	s.ballast.Lock()
 	defer s.ballast.Unlock()
 	path := filepath.Join(s.dir, ballastName)

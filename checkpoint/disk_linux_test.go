@@ -69,7 +69,7 @@ func putMuch(w *Writer, bytes int) error {
 	return nil
 }
 
-func TestFault18DiskFull(t *testing.T) {
+func TestFullDiskKeepsCheckpoints(t *testing.T) {
 	disk := mountTmpfs(t, "size=96m")
 	o := Options{Dir: filepath.Join(disk, "s"), Reserve: 16 << 20}
 	s := mustOpen(t, o)
@@ -154,9 +154,9 @@ func putSome(s *Store, bytes int) error {
 	return err
 }
 
-// TestFault18DiskFillsUp fills the disk with another file, twice as fast as checkpoints are
+// TestDiskFillsDuringWrite fills the disk with another file, twice as fast as checkpoints are
 // written.
-func TestFault18DiskFillsUp(t *testing.T) {
+func TestDiskFillsDuringWrite(t *testing.T) {
 	disk := mountTmpfs(t, "size=160m")
 	o := Options{Dir: filepath.Join(disk, "s"), Reserve: 32 << 20}
 	s := mustOpen(t, o)
@@ -242,7 +242,7 @@ func waitForFlush(t *testing.T, dir string) {
 // it was closed cleanly.
 func TestReadOnlyDisk(t *testing.T) {
 	disk := mountTmpfs(t, "size=96m")
-	crashed, closed := damageStore(t)
+	crashed, closed := storeToDamage(t)
 	copyTree(t, crashed, filepath.Join(disk, "crashed"))
 	copyTree(t, closed, filepath.Join(disk, "closed"))
 	remount := func(flags uintptr) {
@@ -273,13 +273,13 @@ func TestReadOnlyDisk(t *testing.T) {
 	}
 	remount(0)
 	for _, name := range []string{"crashed", "closed"} {
-		if damage, err := rightOrDamaged(filepath.Join(disk, name)); damage || err != nil {
+		if damage, err := intactOrDamaged(filepath.Join(disk, name)); damage || err != nil {
 			t.Errorf("%s was changed: %v", name, err)
 		}
 	}
 }
 
-func TestFault20NoInodes(t *testing.T) {
+func TestOutOfInodes(t *testing.T) {
 	disk := mountTmpfs(t, "size=128m,nr_inodes=200")
 	o := Options{Dir: filepath.Join(disk, "s"), Reserve: 1 << 20}
 	s := mustOpen(t, o)
@@ -348,7 +348,7 @@ func fewDescriptors(dir string) error {
 // tasks maps each childRequest.Task to its function.
 var tasks = map[string]func(dir string) error{"descriptors": fewDescriptors, "failing logs": failingLogs, "failing tables": failingTables}
 
-func TestFault20NoDescriptors(t *testing.T) {
+func TestOutOfDescriptors(t *testing.T) {
 	runChild(t, exec.Command(os.Args[0]), childRequest{Dir: filepath.Join(t.TempDir(), "s"), Task: "descriptors"})
 }
 
@@ -367,8 +367,9 @@ func runChild(t *testing.T, cmd *exec.Cmd, r childRequest) string {
 	return string(out)
 }
 
-// TestFault21FsyncFails fails the syncs of the store's own files, but not the database's.
-func TestFault21FsyncFails(t *testing.T) {
+// TestCommitRetriesAfterFailedSync fails the syncs of the store's own files, but not the
+// database's.
+func TestCommitRetriesAfterFailedSync(t *testing.T) {
 	o := small(t.TempDir())
 	bad := false
 	o.Disk.Sync = func(f *os.File) error {
@@ -402,9 +403,9 @@ func TestFault21FsyncFails(t *testing.T) {
 	}
 }
 
-// TestFault21LogIsLost fails one sync of the database's log. The affected writes must not count as
-// durable, although the next sync succeeds.
-func TestFault21LogIsLost(t *testing.T) {
+// TestFailedLogSyncIsNotDurable fails one sync of the database's log. The affected writes must not
+// count as durable, although the next sync succeeds.
+func TestFailedLogSyncIsNotDurable(t *testing.T) {
 	o := small(t.TempDir())
 	bad := 0
 	o.Disk.Sync = func(f *os.File) error {
@@ -489,8 +490,8 @@ func failingTables(dir string) error {
 	return nil // leaves the store unclosed
 }
 
-// TestFault21WriteFails uses strace to inject EIO into some syncs of logs and tables.
-func TestFault21WriteFails(t *testing.T) {
+// TestCommitsSurviveIOErrors uses strace to inject EIO into some syncs of logs and tables.
+func TestCommitsSurviveIOErrors(t *testing.T) {
 	strace, err := exec.LookPath("strace")
 	if err != nil {
 		t.Skip("skipped: strace is not here")
@@ -532,9 +533,9 @@ func TestFault21WriteFails(t *testing.T) {
 	}
 }
 
-// TestFault21DiskComesBack checks that after a write failure the store refuses writes while the
-// disk fails, and continues once the disk works again.
-func TestFault21DiskComesBack(t *testing.T) {
+// TestStoreReopensAfterDiskFailure checks that after a write failure the store refuses writes while
+// the disk fails, and continues once the disk works again.
+func TestStoreReopensAfterDiskFailure(t *testing.T) {
 	o := small(t.TempDir())
 	bad := false
 	o.Disk.Sync = func(f *os.File) error {
@@ -582,9 +583,9 @@ func TestFault21DiskComesBack(t *testing.T) {
 	}
 }
 
-// TestFault25PowerLoss shuts down the file system under a process that writes checkpoints, which
-// loses all unsynced data.
-func TestFault25PowerLoss(t *testing.T) {
+// TestCommitsSurvivePowerLoss shuts down the file system under a process that writes checkpoints,
+// which loses all unsynced data.
+func TestCommitsSurvivePowerLoss(t *testing.T) {
 	if !long() {
 		t.Skip("skipped: a long test (SIMNODE_LONG_TESTS=1)")
 	}

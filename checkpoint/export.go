@@ -245,7 +245,7 @@ func (im *importer) header(h exportHeader) error {
 		return err
 	}
 	im.store = s
-	return s.room(s.reserve + max(0, h.Bytes))
+	return s.checkSpace(s.reserve + max(0, h.Bytes))
 }
 
 func (im *importer) part(p *Part) error {

@@ -79,7 +79,7 @@ func TestExportAndImport(t *testing.T) {
 	}
 }
 
-func TestImportRefusesWhatIsNotWhole(t *testing.T) {
+func TestImportRefusesDamagedFiles(t *testing.T) {
 	file := exported(t)
 	try := func(name string, data []byte) {
 		t.Helper()

@@ -84,7 +84,7 @@ func TestIncrementsMakeAStore(t *testing.T) {
 	}
 }
 
-func TestIncrementsThatAreNotWholeAreRefused(t *testing.T) {
+func TestDamagedIncrementsAreRefused(t *testing.T) {
 	_, files := increments(t)
 	file := files[1]
 	s := mustOpen(t, small(filepath.Join(t.TempDir(), "s")))

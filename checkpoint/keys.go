@@ -9,7 +9,7 @@ const (
 	keyPart     = 'p' // number, part: the Part
 	keyManifest = 'm' // number: the manifest
 	keyUsed     = 'u' // number, part: empty; marks the number as given to a writer
-	keyFiller   = 'f' // no fields: padding that endLog writes and deletes at once
+	keyFiller   = 'f' // no fields: padding that rotateLog writes and deletes at once
 )
 
 const (

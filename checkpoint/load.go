@@ -29,7 +29,7 @@ func (s *Store) load() error {
 	}); err != nil {
 		return err
 	}
-	if err := s.findLitter(); err != nil {
+	if err := s.findGarbage(); err != nil {
 		return err
 	}
 	for _, m := range s.manifests {
@@ -121,9 +121,9 @@ func (s *Store) checkParts(m *manifestRecord) error {
 	return nil
 }
 
-// findLitter finds the chunks that belong to no finished part. It visits one key per increment.
-func (s *Store) findLitter() (err error) {
-	defer guard(&err, s.dir)()
+// findGarbage finds the chunks that belong to no finished part. It visits one key per increment.
+func (s *Store) findGarbage() (err error) {
+	defer catchPanic(&err, s.dir)()
 	txn := s.db.NewTransactionAt(math.MaxUint64, false)
 	defer txn.Discard()
 	it := txn.NewIterator(keysOnly([]byte{keyChunk}))
@@ -134,7 +134,7 @@ func (s *Store) findLitter() (err error) {
 			return damaged(s.dir, "", "a chunk has a key of %d bytes", len(it.Item().Key()))
 		}
 		if s.parts[i] == nil {
-			s.litter[i] = true
+			s.garbage[i] = true
 		}
 		s.usedNumber(i.number)
 		n, ok := i.next()

@@ -20,17 +20,17 @@ import (
 // durability, instead of letting Badger sync each transaction. Most data then reaches the disk
 // once, not twice.
 
-// tablePatience is how long to wait for full logs to be flushed to tables, which saves syncing
+// tableFlushTimeout is how long to wait for full logs to be flushed to tables, which saves syncing
 // them. Logs that remain, because the disk is slow or they have a reader, are then synced.
-const tablePatience = 500 * time.Millisecond
+const tableFlushTimeout = 500 * time.Millisecond
 
 // persist makes all earlier writes to the database durable.
 func (s *Store) persist() error {
 	if !syncCoversMaps {
 		return nil // Badger syncs each write
 	}
-	s.persisting.Lock()
-	defer s.persisting.Unlock()
+	s.syncMu.Lock()
+	defer s.syncMu.Unlock()
 	// A disk reports a failed sync only once, so a later successful sync proves nothing.
 	s.mu.Lock()
 	err := s.failed
@@ -41,9 +41,9 @@ func (s *Store) persist() error {
 	return s.fail(err)
 }
 
-// endLog forces the database to start a new log, so that the log with the end of a large part is
+// rotateLog forces the database to start a new log, so that the log with the end of a large part is
 // also flushed to a table. It fills the log by rewriting one key, which the table stores only once.
-func (s *Store) endLog(version uint64) error {
+func (s *Store) rotateLog(version uint64) error {
 	full, err := newestLog(s.dir)
 	if err != nil {
 		return err
@@ -73,7 +73,7 @@ func (s *Store) syncLogs() error {
 	if err != nil {
 		return err
 	}
-	logs = slices.DeleteFunc(logs, func(name string) bool { return compareLogs(name, s.settled) <= 0 })
+	logs = slices.DeleteFunc(logs, func(name string) bool { return compareLogs(name, s.lastSyncedLog) <= 0 })
 	if len(logs) > 0 {
 		s.awaitTables(logs[:len(logs)-1])
 	}
@@ -82,15 +82,15 @@ func (s *Store) syncLogs() error {
 			return err
 		}
 		if i < len(logs)-1 {
-			s.settled = name
+			s.lastSyncedLog = name
 		}
 	}
 	return s.disk.syncDir(filepath.Join(s.dir, dbName))
 }
 
-// awaitTables waits up to tablePatience for the logs to be flushed to tables and deleted.
+// awaitTables waits up to tableFlushTimeout for the logs to be flushed to tables and deleted.
 func (s *Store) awaitTables(logs []string) {
-	end := time.Now().Add(tablePatience)
+	end := time.Now().Add(tableFlushTimeout)
 	for _, name := range logs {
 		for time.Now().Before(end) {
 			if _, err := os.Stat(filepath.Join(s.dir, dbName, name)); err != nil {

@@ -89,9 +89,9 @@ func copyFiles(from, to string, names ...string) error {
 	return nil
 }
 
-// TestFault25NothingButWhatWasSynced simulates repeated power losses. Every committed checkpoint
+// TestCommitsSurviveLossOfUnsyncedPages simulates repeated power losses. Every committed checkpoint
 // must survive, and every part that appears finished must be complete.
-func TestFault25NothingButWhatWasSynced(t *testing.T) {
+func TestCommitsSurviveLossOfUnsyncedPages(t *testing.T) {
 	losses := 20
 	if testing.Short() {
 		losses = 8
@@ -105,7 +105,7 @@ func TestFault25NothingButWhatWasSynced(t *testing.T) {
 	go func() {
 		for range losses {
 			time.Sleep(time.Duration(d.r.IntN(50)) * time.Millisecond)
-			if err := lossOf(s, d, small(o.Dir+"-lost")); err != nil {
+			if err := simulatePowerLoss(s, d, small(o.Dir+"-lost")); err != nil {
 				ended <- err
 				return
 			}
@@ -130,16 +130,16 @@ func TestFault25NothingButWhatWasSynced(t *testing.T) {
 	}
 }
 
-// lossOf simulates a power loss and verifies what remains.
-func lossOf(s *Store, d *volatileDisk, left Options) error {
-	s.gate.RLock() // blocks compaction, which deletes tables
+// simulatePowerLoss simulates a power loss and verifies what remains.
+func simulatePowerLoss(s *Store, d *volatileDisk, left Options) error {
+	s.compactMu.RLock() // blocks compaction, which deletes tables
 	d.power.Lock()
 	if m := s.Latest(); m != nil {
 		left.AtLeast = m.Number
 	}
 	err := d.lose(left.Dir)
 	d.power.Unlock()
-	s.gate.RUnlock()
+	s.compactMu.RUnlock()
 	if err == nil {
 		err = afterLoss(left)
 	}

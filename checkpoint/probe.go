@@ -101,7 +101,7 @@ func repair(r probeRequest) error {
 	if err != nil {
 		return err // the process exits without closing the database
 	}
-	return s.shut(nil)
+	return s.closeDatabase(nil)
 }
 
 // removeEmpty removes empty logs, which the database refuses to open. They result from a crash
@@ -149,7 +149,7 @@ func Probe(dir string, memory int64) error {
 	if exit := (*exec.ExitError)(nil); err != nil && !errors.As(err, &exit) {
 		return fmt.Errorf("checkpoint directory %s was not closed cleanly and must be checked: start %s: %w", dir, program, err)
 	}
-	if err != nil && stopped(cmd.ProcessState) {
+	if err != nil && wasKilled(cmd.ProcessState) {
 		return fmt.Errorf("checkpoint directory %s was not closed cleanly, and the recovery process was terminated: %w", dir, err)
 	}
 	if err != nil {
@@ -182,7 +182,7 @@ func (s *Store) recoverUnclean(memory int64) error {
 	if s.readOnly {
 		return s.recoverReadOnly(memory)
 	}
-	if err := s.roomToOpen(); err != nil {
+	if err := s.checkSpaceToOpen(); err != nil {
 		return err
 	}
 	if err := Probe(s.dir, memory); err != nil {
@@ -222,7 +222,7 @@ func (s *Store) asWriter(busy error, write func() error) error {
 	if ok, err := s.lock.TryLock(); err != nil || !ok {
 		return errors.Join(busy, err)
 	}
-	if err := s.access(); err != nil {
+	if err := s.checkWritable(); err != nil {
 		return err
 	}
 	s.readOnly = false

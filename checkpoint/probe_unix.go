@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// stopped reports whether a process was terminated from outside, as opposed to crashing.
-func stopped(p *os.ProcessState) bool {
+// wasKilled reports whether a process was terminated from outside, as opposed to crashing.
+func wasKilled(p *os.ProcessState) bool {
 	status, ok := p.Sys().(syscall.WaitStatus)
 	if !ok || !status.Signaled() {
 		return false

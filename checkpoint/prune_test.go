@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestFault38PruningRacesARestore reads checkpoints while newer commits prune them.
-func TestFault38PruningRacesARestore(t *testing.T) {
+// TestPruningDuringRestore reads checkpoints while newer commits prune them.
+func TestPruningDuringRestore(t *testing.T) {
 	o := small(t.TempDir())
 	o.KeepLast = 1
 	s := mustOpen(t, o)

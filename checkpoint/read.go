@@ -184,7 +184,7 @@ type reader struct {
 
 // begin returns an iterator at the first piece of the region.
 func (r *reader) begin(txn *badger.Txn) (it *badger.Iterator, err error) {
-	defer guard(&err, r.s.dir)()
+	defer catchPanic(&err, r.s.dir)()
 	it = txn.NewIterator(keysOnly(r.part.increment().regionKey(r.want.Region)))
 	it.Rewind()
 	return it, nil
@@ -194,7 +194,7 @@ func (r *reader) begin(txn *badger.Txn) (it *badger.Iterator, err error) {
 // reported, so the panic is ignored.
 func (r *reader) discard(txn *badger.Txn) {
 	var err error
-	defer guard(&err, r.s.dir)()
+	defer catchPanic(&err, r.s.dir)()
 	txn.Discard()
 }
 
@@ -205,7 +205,7 @@ func (r *reader) damage(chunk int, detail string) error {
 // chunk reads the chunk at the iterator, which must have the given index, into r.data and verifies
 // its hash.
 func (r *reader) chunk(it *badger.Iterator, index uint32) (err error) {
-	defer guard(&err, r.s.dir)()
+	defer catchPanic(&err, r.s.dir)()
 	key := r.part.increment().chunkKey(r.want.Region, index)
 	r.data = r.data[:0]
 	length := chunkHeader

@@ -65,7 +65,7 @@ func (s *Store) transact(version uint64, write func(*badger.Txn) error) error {
 
 // records calls f with the key and newest value of each record of a kind, in key order.
 func (s *Store) records(kind byte, f func(key, value []byte) error) (err error) {
-	defer guard(&err, s.dir)()
+	defer catchPanic(&err, s.dir)()
 	txn := s.db.NewTransactionAt(math.MaxUint64, false)
 	defer txn.Discard()
 	it := txn.NewIterator(keysOnly([]byte{kind}))
@@ -105,9 +105,9 @@ func keysOnly(prefix []byte) badger.IteratorOptions {
 	return o
 }
 
-// guard converts a panic during a database read into a *DamageError. That includes a memory fault
-// from a disk error under a mapped file. Use it as: defer guard(&err, dir)().
-func guard(err *error, dir string) func() {
+// catchPanic converts a panic during a database read into a *DamageError. That includes a memory
+// fault from a disk error under a mapped file. Use it as: defer catchPanic(&err, dir)().
+func catchPanic(err *error, dir string) func() {
 	faults := debug.SetPanicOnFault(true)
 	return func() {
 		debug.SetPanicOnFault(faults)
@@ -122,7 +122,7 @@ func guard(err *error, dir string) func() {
 func (s *Store) remove(prefixes ...[]byte) error {
 	var first, rest [][]byte
 	for _, prefix := range prefixes {
-		if err := s.room(s.reserve / 4); err != nil {
+		if err := s.checkSpace(s.reserve / 4); err != nil {
 			return err
 		}
 		keys, err := s.keys(prefix, math.MaxInt)
@@ -163,7 +163,7 @@ func (s *Store) delete(keys [][]byte) error {
 
 // keys returns up to most keys that have the prefix.
 func (s *Store) keys(prefix []byte, most int) (keys [][]byte, err error) {
-	defer guard(&err, s.dir)()
+	defer catchPanic(&err, s.dir)()
 	txn := s.db.NewTransactionAt(math.MaxUint64, false)
 	defer txn.Discard()
 	it := txn.NewIterator(keysOnly(prefix))

@@ -62,25 +62,25 @@ type Store struct {
 	lock     *flock.Flock
 	db       *badger.DB
 	ballast  sync.Mutex
-	// tidy serializes commits, pruning and compaction. It guards dropped and sums.
-	tidy sync.Mutex
-	// gate is read-locked by each open Writer and locked by compact, because the database refuses
-	// writes during a compaction.
-	gate sync.RWMutex
-	// persisting serializes syncs of the logs. It guards settled, the name of the newest log that
+	// commitMu serializes commits, pruning and compaction. It guards dropped and sums.
+	commitMu sync.Mutex
+	// compactMu is read-locked by each open Writer and locked by compact, because the database
+	// refuses writes during a compaction.
+	compactMu sync.RWMutex
+	// syncMu serializes syncs of the logs. It guards lastSyncedLog, the name of the newest log that
 	// is both full and durable.
-	persisting sync.Mutex
-	settled    string
-	// closing is read-locked while the database is in use, and locked to close it.
-	closing sync.RWMutex
+	syncMu        sync.Mutex
+	lastSyncedLog string
+	// dbMu is read-locked while the database is in use, and locked to close it.
+	dbMu sync.RWMutex
 
 	// dropped lists the manifests whose records are to be removed once the head omits them.
 	dropped []uint64
 
 	mu     sync.Mutex // guards the fields below
 	closed bool
-	// failed is the database's first write error. Its contents are uncertain from then until renew
-	// reopens it.
+	// failed is the database's first write error. Its contents are uncertain from then until
+	// reopenIfFailed reopens it.
 	failed error
 	head   head
 	sums   sums
@@ -89,12 +89,12 @@ type Store struct {
 	// parts are the finished parts in this store, committed or not.
 	parts map[increment]*Part
 	// used holds the increments that were given to a writer and still have a keyUsed record. open
-	// holds those being written, litter those whose records are to be removed, and dead those of
+	// holds those being written, garbage those whose records are to be removed, and dead those of
 	// which only chunks remain.
-	used   map[increment]bool
-	open   map[increment]*Writer
-	litter map[increment]bool
-	dead   map[increment]bool
+	used    map[increment]bool
+	open    map[increment]*Writer
+	garbage map[increment]bool
+	dead    map[increment]bool
 	// held counts the readers of each increment.
 	held map[increment]int
 	// written is the number of chunk bytes in the parts finished since the store was opened.
@@ -179,7 +179,7 @@ func (s *Store) forget() {
 	s.parts = make(map[increment]*Part)
 	s.used = make(map[increment]bool)
 	s.open = make(map[increment]*Writer)
-	s.litter = make(map[increment]bool)
+	s.garbage = make(map[increment]bool)
 	s.dead = make(map[increment]bool)
 	s.held = make(map[increment]int)
 }
@@ -220,7 +220,7 @@ func (s *Store) acquire() error {
 // begin validates the locked directory, repairs it if necessary, and opens the database.
 func (s *Store) begin(o Options) error {
 	if !s.readOnly {
-		if err := s.access(); err != nil {
+		if err := s.checkWritable(); err != nil {
 			return err
 		}
 	}
@@ -278,7 +278,7 @@ func (s *Store) identify() error {
 	if err := s.upgrade(have); err != nil {
 		return err
 	}
-	return s.sweep()
+	return s.removeTempFiles()
 }
 
 // create initializes the directory, unless it holds other files. The identity is written last, so a
@@ -298,7 +298,7 @@ func (s *Store) create() error {
 			return fmt.Errorf("%s is neither empty nor a checkpoint directory (it contains %s): choose another", s.dir, e.Name())
 		}
 	}
-	if err := s.room(s.reserve); err != nil {
+	if err := s.checkSpace(s.reserve); err != nil {
 		return err
 	}
 	if err := s.disk.writeSealed(s.dir, headName, head{Next: 1}); err != nil {
@@ -310,8 +310,8 @@ func (s *Store) create() error {
 	return s.disk.writeSealed(s.dir, identityName, identity{Format: s.format.Version(), Job: s.job, Node: s.node})
 }
 
-// sweep removes temporary files left by a crash.
-func (s *Store) sweep() error {
+// removeTempFiles removes temporary files left by a crash.
+func (s *Store) removeTempFiles() error {
 	if s.readOnly {
 		return nil
 	}
@@ -327,7 +327,7 @@ func (s *Store) sweep() error {
 func (s *Store) start(o Options) error {
 	memory := orDefault(o.Memory, defaultMemory)
 	if !s.readOnly {
-		if err := s.roomToOpen(); err != nil {
+		if err := s.checkSpaceToOpen(); err != nil {
 			return err
 		}
 		s.sums.Clean, s.sums.Memory = false, memory
@@ -346,8 +346,8 @@ func (s *Store) start(o Options) error {
 	}
 	s.db = db
 	if err = s.load(); err == nil && !s.readOnly {
-		s.layBallast()
-		err = s.clearLitter()
+		s.createBallast()
+		err = s.removeGarbage()
 	}
 	if err != nil {
 		_ = db.Close()
@@ -358,14 +358,14 @@ func (s *Store) start(o Options) error {
 
 func isTable(name string) bool { return filepath.Ext(name) == ".sst" }
 
-// roomToOpen checks that the database has room to create its files and flush its logs. It drops the
-// ballast if necessary.
-func (s *Store) roomToOpen() error {
-	if s.room(2*s.memtable) == nil {
+// checkSpaceToOpen checks that the database has room to create its files and flush its logs. It
+// drops the ballast if necessary.
+func (s *Store) checkSpaceToOpen() error {
+	if s.checkSpace(2*s.memtable) == nil {
 		return nil
 	}
 	s.dropBallast()
-	return s.room(2 * s.memtable)
+	return s.checkSpace(2 * s.memtable)
 }
 
 // Close aborts all writers and closes the store. Committed checkpoints are kept. It returns a
@@ -379,24 +379,24 @@ func (s *Store) Close() error {
 	s.closed = true
 	failed := s.failed
 	s.mu.Unlock()
-	s.closing.Lock() // waits for all users of the database
-	defer s.closing.Unlock()
+	s.dbMu.Lock() // waits for all users of the database
+	defer s.dbMu.Unlock()
 	for _, w := range s.open {
 		w.batch.Cancel()
 	}
-	err := s.shut(failed)
+	err := s.closeDatabase(failed)
 	if e := s.lock.Close(); err == nil {
 		err = e
 	}
 	return err
 }
 
-// shut closes the database and records the checksums of its files.
-func (s *Store) shut(failed error) error {
+// closeDatabase closes the database and records the checksums of its files.
+func (s *Store) closeDatabase(failed error) error {
 	if s.db == nil {
 		return nil
 	}
-	if !s.readOnly && s.room(2*s.memtable) != nil {
+	if !s.readOnly && s.checkSpace(2*s.memtable) != nil {
 		s.dropBallast() // closing flushes the memtables
 	}
 	if err := s.db.Close(); err != nil {
@@ -414,7 +414,7 @@ func (s *Store) shut(failed error) error {
 
 // use keeps the database open until done is called.
 func (s *Store) use() (done func(), err error) {
-	s.closing.RLock()
+	s.dbMu.RLock()
 	s.mu.Lock()
 	switch {
 	case s.closed:
@@ -424,10 +424,10 @@ func (s *Store) use() (done func(), err error) {
 	}
 	s.mu.Unlock()
 	if err != nil {
-		s.closing.RUnlock()
+		s.dbMu.RUnlock()
 		return nil, err
 	}
-	return s.closing.RUnlock, nil
+	return s.dbMu.RUnlock, nil
 }
 
 // writable returns an error if the store accepts no writes. s.mu must be held.

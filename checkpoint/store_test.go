@@ -210,7 +210,7 @@ func numbers(s *Store) []uint64 {
 	return out
 }
 
-func TestCheckpointsComeBack(t *testing.T) {
+func TestCheckpointsSurviveReopen(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	s := mustOpen(t, small(dir))
 	if s.Latest() != nil || s.Next() != 1 {
@@ -425,7 +425,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-func TestFoldersOfOthers(t *testing.T) {
+func TestForeignDirectoriesAreRefused(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, small(dir))
 	mustStep(t, s, 1, 1)

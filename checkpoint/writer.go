@@ -24,21 +24,21 @@ const (
 	// maxNumber is the largest checkpoint number. It leaves room for deletions, which use the next
 	// higher version.
 	maxNumber = 1<<63 - 1
-	// watchEvery is the number of bytes written between checks of the free space.
-	watchEvery = 512 << 10
+	// spaceCheckBytes is the number of bytes written between checks of the free space.
+	spaceCheckBytes = 512 << 10
 )
 
 // Writer writes one part of a checkpoint. It is not safe for concurrent use, and must be ended with
 // Close or Abort.
 type Writer struct {
-	s       *Store
-	id      increment
-	batch   *badger.WriteBatch
-	links   []Link
-	regions map[int]*regionWriter
-	unseen  int // bytes written since the last check of the free space
-	err     error
-	done    bool
+	s              *Store
+	id             increment
+	batch          *badger.WriteBatch
+	links          []Link
+	regions        map[int]*regionWriter
+	uncheckedBytes int // bytes written since the last check of the free space
+	err            error
+	done           bool
 }
 
 type regionWriter struct {
@@ -55,7 +55,7 @@ type regionWriter struct {
 // Each pair of number and part can be written only once, even if it is aborted, and number must be
 // larger than that of the newest committed checkpoint.
 func (s *Store) Write(number uint64, part int, chain []uint64, estimate int64) (*Writer, error) {
-	if err := s.renew(); err != nil {
+	if err := s.reopenIfFailed(); err != nil {
 		return nil, err
 	}
 	done, err := s.use()
@@ -98,21 +98,21 @@ func (s *Store) write(id increment, links []Link, estimate int64) (*Writer, erro
 	if err != nil {
 		return nil, err
 	}
-	s.gate.RLock() // released when the writer ends
+	s.compactMu.RLock() // released when the writer ends
 	w, err := s.beginPart(id, links, estimate)
 	if err != nil {
-		s.gate.RUnlock()
+		s.compactMu.RUnlock()
 	}
 	return w, err
 }
 
 func (s *Store) beginPart(id increment, links []Link, estimate int64) (*Writer, error) {
 	// Allow for the logs, which take extra space until they are flushed to tables.
-	if err := s.room(s.reserve + estimate + min(estimate, 3*s.memtable)); err != nil {
-		s.makeRoom(err)
+	if err := s.checkSpace(s.reserve + estimate + min(estimate, 3*s.memtable)); err != nil {
+		s.dropBallastIfFull(err)
 		return nil, err
 	}
-	s.layBallast()
+	s.createBallast()
 	w := &Writer{s: s, id: id, links: links, regions: make(map[int]*regionWriter)}
 	if err := s.reserveNumber(w); err != nil {
 		return nil, err
@@ -120,8 +120,8 @@ func (s *Store) beginPart(id increment, links []Link, estimate int64) (*Writer, 
 	return w, nil
 }
 
-// makeRoom drops the ballast if err shows that less than half the reserve is free.
-func (s *Store) makeRoom(err error) {
+// dropBallastIfFull drops the ballast if err shows that less than half the reserve is free.
+func (s *Store) dropBallastIfFull(err error) {
 	if full := (*FullError)(nil); errors.As(err, &full) && full.What == "bytes" && full.Free < uint64(s.reserve/2) {
 		s.dropBallast()
 	}
@@ -187,10 +187,10 @@ func (w *Writer) region(region int) *regionWriter {
 }
 
 func (w *Writer) put(g *regionWriter, kind byte, data []byte) error {
-	if w.unseen += len(data) + chunkHeader; w.unseen >= watchEvery {
-		w.unseen = 0
-		if err := w.s.room(w.s.reserve / 2); err != nil {
-			w.s.makeRoom(err)
+	if w.uncheckedBytes += len(data) + chunkHeader; w.uncheckedBytes >= spaceCheckBytes {
+		w.uncheckedBytes = 0
+		if err := w.s.checkSpace(w.s.reserve / 2); err != nil {
+			w.s.dropBallastIfFull(err)
 			return err
 		}
 	}
@@ -260,7 +260,7 @@ func (w *Writer) Close() (*Part, error) {
 		p = nil
 	}
 	w.end(p)
-	w.s.gate.RUnlock()
+	w.s.compactMu.RUnlock()
 	return p, err
 }
 
@@ -273,8 +273,8 @@ func (w *Writer) finish() (*Part, error) {
 		return nil, err
 	}
 	// Check that some of the reserve is left for the final writes.
-	if err := w.s.room(w.s.reserve / 4); err != nil {
-		w.s.makeRoom(err)
+	if err := w.s.checkSpace(w.s.reserve / 4); err != nil {
+		w.s.dropBallastIfFull(err)
 		return nil, err
 	}
 	if err := w.batch.Flush(); err != nil {
@@ -284,8 +284,8 @@ func (w *Writer) finish() (*Part, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.bytes() >= uint64(w.s.memtable) && w.s.room(w.s.reserve/4+w.s.memtable) == nil {
-		if err := w.s.endLog(w.id.number); err != nil {
+	if p.bytes() >= uint64(w.s.memtable) && w.s.checkSpace(w.s.reserve/4+w.s.memtable) == nil {
+		if err := w.s.rotateLog(w.id.number); err != nil {
 			return nil, err
 		}
 	}
@@ -328,7 +328,7 @@ func (w *Writer) Abort() {
 	}
 	defer done()
 	w.end(nil)
-	w.s.gate.RUnlock()
+	w.s.compactMu.RUnlock()
 }
 
 // end unregisters the writer and adds p to the store. If p is nil, it marks the written data for
@@ -341,7 +341,7 @@ func (w *Writer) end(p *Part) {
 	defer s.mu.Unlock()
 	delete(s.open, w.id)
 	if p == nil {
-		s.litter[w.id] = true
+		s.garbage[w.id] = true
 		return
 	}
 	s.parts[w.id] = p

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// TestFault23HangingDiskIsNoticed makes the disk hang, for an existing and for a missing directory.
-func TestFault23HangingDiskIsNoticed(t *testing.T) {
+// TestHungDiskIsDetected makes the disk hang, for an existing and for a missing directory.
+func TestHungDiskIsDetected(t *testing.T) {
 	for _, dir := range []string{t.TempDir(), filepath.Join(t.TempDir(), "not", "yet")} {
 		synctest.Test(t, func(t *testing.T) {
 			const limit = time.Minute

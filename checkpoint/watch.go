@@ -18,8 +18,8 @@ import (
 // the database more to write, the store therefore makes a small change with an ordinary system
 // call, which blocks only its caller.
 
-// looks is the number of disk probes in one timeout.
-const looks = 8
+// probesPerTimeout is the number of disk probes in one timeout.
+const probesPerTimeout = 8
 
 // HungError reports that the disk that holds Dir is unresponsive.
 type HungError struct {
@@ -48,21 +48,21 @@ func WatchDisk(dir string, disk Disk, limit time.Duration, hung func(error)) (en
 	go func() {
 		for {
 			answered := watchdog.Watch(limit, late)
-			disk.change(dir)
+			disk.probe(dir)
 			answered()
 			select {
 			case <-ended:
 				return
-			case <-time.After(limit / looks):
+			case <-time.After(limit / probesPerTimeout):
 			}
 		}
 	}()
 	return sync.OnceFunc(func() { close(ended) })
 }
 
-// change touches and syncs dir, or its nearest existing ancestor. It ignores errors, which real
+// probe touches and syncs dir, or its nearest existing ancestor. It ignores errors, which real
 // writes will report.
-func (d *Disk) change(dir string) {
+func (d *Disk) probe(dir string) {
 	for errors.Is(touch(dir), fs.ErrNotExist) && dir != filepath.Dir(dir) {
 		dir = filepath.Dir(dir)
 	}

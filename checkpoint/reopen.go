@@ -1,12 +1,13 @@
 package checkpoint
 
-// renew reopens the database after a write failure, such as a brief disk outage, and repairs it as
-// after a crash. If the disk still fails or the store is in use, the next call tries again.
-func (s *Store) renew() error {
-	if !s.hasFailed() || !s.closing.TryLock() {
+// reopenIfFailed reopens the database after a write failure, such as a brief disk outage, and
+// repairs it as after a crash. If the disk still fails or the store is in use, the next call tries
+// again.
+func (s *Store) reopenIfFailed() error {
+	if !s.hasFailed() || !s.dbMu.TryLock() {
 		return nil // after a failure, the caller's own checks report it
 	}
-	defer s.closing.Unlock()
+	defer s.dbMu.Unlock()
 	s.mu.Lock()
 	failure, busy := s.writable(), s.closed || s.failed == nil || len(s.open)+len(s.held) > 0
 	s.mu.Unlock()
@@ -33,7 +34,7 @@ func (s *Store) renew() error {
 		s.failed = err
 		return s.writable()
 	}
-	s.takeOver(again)
+	s.adopt(again)
 	s.log.Info("checkpoint database reopened after a write failure", "dir", s.dir)
 	return nil
 }
@@ -44,22 +45,22 @@ func (s *Store) hasFailed() bool {
 	return s.failed != nil
 }
 
-// closeFailedDB closes the database after a write failure. s.closing must be held.
+// closeFailedDB closes the database after a write failure. s.dbMu must be held.
 func (s *Store) closeFailedDB() (err error) {
 	if s.db == nil {
 		return nil
 	}
-	defer guard(&err, s.dir)()
+	defer catchPanic(&err, s.dir)()
 	db := s.db
 	s.db = nil
 	return db.Close()
 }
 
-// takeOver adopts the database and loaded state of o, a new store for the same directory. It
-// preserves s.held and never lowers the next checkpoint number. s.closing and s.mu must be held.
-func (s *Store) takeOver(o *Store) {
+// adopt adopts the database and loaded state of o, a new store for the same directory. It
+// preserves s.held and never lowers the next checkpoint number. s.dbMu and s.mu must be held.
+func (s *Store) adopt(o *Store) {
 	o.head.Next = max(o.head.Next, s.head.Next)
-	s.db, s.failed, s.settled = o.db, nil, o.settled
+	s.db, s.failed, s.lastSyncedLog = o.db, nil, o.lastSyncedLog
 	s.head, s.sums, s.manifests, s.dropped = o.head, o.sums, o.manifests, o.dropped
-	s.parts, s.used, s.open, s.litter, s.dead = o.parts, o.used, o.open, o.litter, o.dead
+	s.parts, s.used, s.open, s.garbage, s.dead = o.parts, o.used, o.open, o.garbage, o.dead
 }
