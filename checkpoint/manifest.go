@@ -44,11 +44,13 @@ type Link struct {
 // A RegionPart describes one region of a part.
 type RegionPart struct {
 	Region int `json:"region"`
-	// Chunks and Bytes count what this checkpoint wrote of the region. The Writer sets them and
-	// Root, the SHA-256 in hex of the kind, hash and length of each chunk in order.
-	Chunks int    `json:"chunks"`
-	Bytes  uint64 `json:"bytes"`
-	Root   string `json:"root"`
+	// Chunks is the number of chunks that this checkpoint wrote for the region. The Writer sets it,
+	// as well as Bytes and Root.
+	Chunks int `json:"chunks"`
+	// Bytes is the total size of those chunks.
+	Bytes uint64 `json:"bytes"`
+	// Root is the SHA-256, in hex, of the kind, hash and length of each chunk in order.
+	Root string `json:"root"`
 	// Base is the oldest checkpoint whose increment the region needs. The store does not interpret
 	// the fields after it.
 	Base     uint64 `json:"base"`
@@ -72,11 +74,12 @@ type PartRef struct {
 // Chain and Parts.
 type Manifest struct {
 	Format int `json:"format"`
-	// Number identifies the checkpoint. Parent is the previous checkpoint, or 0 if there is none.
-	// Epoch is the epoch of the cluster job.
+	// Number identifies the checkpoint.
 	Number uint64 `json:"number"`
+	// Parent is the number of the previous checkpoint, or 0 if there is none.
 	Parent uint64 `json:"parent"`
-	Epoch  uint64 `json:"epoch"`
+	// Epoch is the epoch of the cluster job.
+	Epoch uint64 `json:"epoch"`
 	// Chain lists the checkpoints whose increments are needed, ascending and ending with Number.
 	Chain []uint64 `json:"chain"`
 	// At is the simulated time of the cut: every event before it has run, and none other.

@@ -67,9 +67,9 @@ type Store struct {
 	// compactMu is read-locked by each open Writer and locked by compact, because the database
 	// refuses writes during a compaction.
 	compactMu sync.RWMutex
-	// syncMu serializes syncs of the logs. It guards lastSyncedLog, the name of the newest log that
-	// is both full and durable.
-	syncMu        sync.Mutex
+	// syncMu serializes syncs of the logs. It guards lastSyncedLog.
+	syncMu sync.Mutex
+	// lastSyncedLog is the name of the newest log that is both full and durable.
 	lastSyncedLog string
 	// dbMu is read-locked while the database is in use, and locked to close it.
 	dbMu sync.RWMutex
@@ -88,13 +88,14 @@ type Store struct {
 	manifests []*manifestRecord
 	// parts are the finished parts in this store, committed or not.
 	parts map[increment]*Part
-	// used holds the increments that were given to a writer and still have a keyUsed record. open
-	// holds those being written, garbage those whose records are to be removed, and dead those of
-	// which only chunks remain.
-	used    map[increment]bool
-	open    map[increment]*Writer
+	// used holds the increments that were given to a writer and still have a keyUsed record.
+	used map[increment]bool
+	// open holds the increments that are being written.
+	open map[increment]*Writer
+	// garbage holds the increments whose records are to be removed.
 	garbage map[increment]bool
-	dead    map[increment]bool
+	// dead holds the increments of which only chunks remain.
+	dead map[increment]bool
 	// held counts the readers of each increment.
 	held map[increment]int
 	// written is the number of chunk bytes in the parts finished since the store was opened.
@@ -470,5 +471,7 @@ func (s *Store) usedNumber(n uint64) {
 }
 
 // Job returns the job that the directory belongs to.
-func (s *Store) Job() string  { return s.job }
+func (s *Store) Job() string { return s.job }
+
+// Node returns the node that the directory belongs to.
 func (s *Store) Node() string { return s.node }
