@@ -43,7 +43,7 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// chunk is the one chunk of a region in an increment, by a rule.
+// chunk returns the deterministic content of a region's only chunk in an increment.
 func chunk(number uint64, part, region int) []byte {
 	r := rand.New(rand.NewPCG(number, uint64(part)<<16|uint64(region)))
 	data := make([]byte, 8*r.IntN(40))
@@ -53,7 +53,7 @@ func chunk(number uint64, part, region int) []byte {
 	return data
 }
 
-// recorded are the first bytes of a recorded file.
+// recorded returns the first n bytes of a deterministic recorded file.
 func recorded(name string, n int64) []byte {
 	r := rand.New(rand.NewPCG(uint64(len(name)), uint64(name[0])))
 	data := make([]byte, n)
@@ -65,7 +65,7 @@ func recorded(name string, n int64) []byte {
 
 const regions = 2
 
-// source is a store of a run with some parts, whose checkpoints build on the four before.
+// source is a checkpoint store in which each checkpoint builds on the previous four.
 type source struct {
 	*checkpoint.Store
 	parts int
@@ -81,7 +81,7 @@ func newSource(t testing.TB, parts int) *source {
 
 const window = 4
 
-// take takes a checkpoint.
+// take writes and commits a checkpoint.
 func (s *source) take(t testing.TB, number uint64) *checkpoint.Manifest {
 	t.Helper()
 	m := &checkpoint.Manifest{Format: checkpoint.Format, Number: number, Parent: number - 1, At: 7}
@@ -106,7 +106,7 @@ func (s *source) take(t testing.TB, number uint64) *checkpoint.Manifest {
 	return m
 }
 
-// checkStore compares a store with what the source has of a checkpoint.
+// checkStore checks that s holds only checkpoint m, with the content that a source wrote.
 func checkStore(t testing.TB, s *checkpoint.Store, m *checkpoint.Manifest, parts ...int) {
 	t.Helper()
 	must(t, s.Verify(nil))
@@ -183,10 +183,12 @@ func putRows(ctx context.Context, a *Archive, epoch uint64, length int64) error 
 	return a.PutFile(ctx, epoch, name, min(have, length), length, bytes.NewReader(recorded(name, length)))
 }
 
-// storeVariable names an object store, as Open takes it, that is tried besides.
+// storeVariable is the environment variable that names an additional object store to test, in the
+// form that Open accepts.
 const storeVariable = "SIMNODE_TEST_ARCHIVE"
 
-// What was archived is fetched again, from a folder, from memory and from an object store if there is one.
+// Archived checkpoints can be fetched from a directory, from memory and, if one is configured, from
+// an object store.
 func TestArchiveAndFetch(t *testing.T) {
 	places := []string{filepath.Join(t.TempDir(), "deep", "a"), "file://" + filepath.Join(t.TempDir(), "b c"), "mem://"}
 	store := os.Getenv(storeVariable)
@@ -196,7 +198,7 @@ func TestArchiveAndFetch(t *testing.T) {
 	for _, where := range places {
 		where = strings.ReplaceAll(where, "b c", "b%20c")
 		root := openAt(t, where)
-		if where == store { // others may have used it
+		if where == store { // the store may hold other data
 			var err error
 			root, err = root.Sub(crypto.Text())
 			must(t, err)
@@ -240,7 +242,7 @@ func TestArchiveAndFetch(t *testing.T) {
 	}
 }
 
-// Whoever writes the same again changes nothing; other content is refused and nothing is changed.
+// Repeating a write changes nothing. Different content is refused, and also changes nothing.
 func TestWritesAreIdempotentAndNeverReplace(t *testing.T) {
 	dir := t.TempDir()
 	a := begun(t, dir)
@@ -296,7 +298,7 @@ func TestWritesAreIdempotentAndNeverReplace(t *testing.T) {
 	}
 }
 
-// What lacks something cannot be committed.
+// A checkpoint cannot be committed while an increment or part of a file is missing.
 func TestCommitRefusesWhatIsNotWhole(t *testing.T) {
 	dir := t.TempDir()
 	a := begun(t, dir)
@@ -338,7 +340,7 @@ func TestCommitRefusesWhatIsNotWhole(t *testing.T) {
 	}
 }
 
-// tree is all that is in a folder.
+// tree returns the content of every file under dir, by relative path.
 func tree(t testing.TB, dir string) map[string]string {
 	t.Helper()
 	all := make(map[string]string)
@@ -420,8 +422,8 @@ func TestPlaces(t *testing.T) {
 	}
 }
 
-// putIncrements stores all increments that a checkpoint needs, of all its parts, and that are not here yet. The store
-// must have them; it is to hold the checkpoint meanwhile.
+// putIncrements copies every increment that a checkpoint needs to the archive. The store must keep
+// them until it returns.
 func (a *Archive) putIncrements(ctx context.Context, from *checkpoint.Store, m *checkpoint.Manifest) error {
 	for _, ref := range m.Parts {
 		p, err := from.Part(m.Number, ref.Part)

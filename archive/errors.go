@@ -7,19 +7,20 @@ import (
 )
 
 var (
-	// ErrNone says that there is no archive of a run in a place.
+	// ErrNone means that the location holds no archived run.
 	ErrNone = errors.New("no archived run found")
-	// ErrUnknown says that an archive has no such checkpoint, or that it was pruned.
+	// ErrUnknown means that the checkpoint was never committed to the archive, or has been pruned.
 	ErrUnknown = errors.New("no such checkpoint")
 )
 
-// DamageError says that an object is not what was written. Nothing of it was handed out.
+// DamageError reports that an object is missing or differs from what was written. Its contents must
+// not be used.
 type DamageError struct {
-	// Where is the archive, Object the name of the object in it.
+	// Where is the archive's location, and Object is the name of the damaged object.
 	Where, Object string
-	// Number is the checkpoint that needs it, 0 if it is not known.
+	// Number is the checkpoint that needs the object, or 0 if unknown.
 	Number uint64
-	// Err says what is wrong.
+	// Err describes the damage.
 	Err error
 }
 
@@ -35,9 +36,10 @@ func (e *DamageError) Error() string {
 
 func (e *DamageError) Unwrap() error { return e.Err }
 
-// OtherRunError says that an archive is of another run. Nothing in it was changed.
+// OtherRunError reports that an archive belongs to another run. The archive is left unchanged.
 type OtherRunError struct {
-	// Where is the archive; Have is the run that it holds, Want the one that it was to take.
+	// Where is the archive's location. Have is the ID of the run that it holds, and Want is the ID
+	// of the caller's run.
 	Where, Have, Want string
 }
 
@@ -45,10 +47,11 @@ func (e *OtherRunError) Error() string {
 	return fmt.Sprintf("archive %s belongs to run %.12s, not %.12s: choose an empty location or a subdirectory", e.Where, e.Have, e.Want)
 }
 
-// ConflictError says that an object is there with other content than was to be written. Nothing was changed.
+// ConflictError reports that an object already exists with different content. The object is left
+// unchanged.
 type ConflictError struct {
 	Where, Object string
-	// Detail says what differs.
+	// Detail describes the difference.
 	Detail string
 }
 

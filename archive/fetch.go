@@ -14,9 +14,10 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// Fetch makes a store of a checkpoint and returns it open: in to.Dir, which must not exist, or be empty, it has the
-// manifest, the parts (nil: all) and every increment that they need. When something is damaged or missing, a
-// *DamageError names it; then, and after any other error, nothing is left behind.
+// Fetch copies a checkpoint into a new store in to.Dir, which must be empty or not exist, and
+// returns the open store. It copies the manifest, the given parts (all if parts is nil) and every
+// increment that they need. A damaged or missing object gives a *DamageError. A failed copy leaves
+// nothing behind.
 func (a *Archive) Fetch(ctx context.Context, number uint64, parts []int, to checkpoint.Options) (*checkpoint.Store, error) {
 	c, err := a.Checkpoint(ctx, number)
 	if err != nil {
@@ -62,7 +63,7 @@ func (a *Archive) Fetch(ctx context.Context, number uint64, parts []int, to chec
 	return checkpoint.Open(to)
 }
 
-// fill makes a store of parts of a checkpoint and closes it.
+// fill creates a store, adds the given parts of a checkpoint to it, and closes it.
 func (a *Archive) fill(ctx context.Context, m *checkpoint.Manifest, refs []checkpoint.PartRef, o checkpoint.Options) (err error) {
 	s, err := checkpoint.Open(o)
 	if err != nil {
@@ -72,7 +73,7 @@ func (a *Archive) fill(ctx context.Context, m *checkpoint.Manifest, refs []check
 	return a.add(ctx, m, refs, s)
 }
 
-// add takes what a store lacks of parts of a checkpoint into it, and commits the checkpoint there.
+// add imports the increments of the given parts that s lacks, and commits the checkpoint in s.
 func (a *Archive) add(ctx context.Context, m *checkpoint.Manifest, refs []checkpoint.PartRef, s *checkpoint.Store) error {
 	want, err := a.needs(ctx, m, refs)
 	if err != nil {
@@ -93,8 +94,8 @@ func (a *Archive) add(ctx context.Context, m *checkpoint.Manifest, refs []checkp
 	return s.Commit(m)
 }
 
-// passOn is check, for an increment that is read into a store: what is wrong with the store does not concern the
-// archive.
+// passOn is like check, for the result of an import into a store. It marks the store's own errors
+// as unrelated, so that they are not reported as damage to the archive.
 func (i increment) passOn(p *checkpoint.Part, err error) error {
 	var damage *checkpoint.DamageError
 	if err != nil && (!errors.As(err, &damage) || damage.Dir != i.key()) {
@@ -109,7 +110,8 @@ type needed struct {
 	root string
 }
 
-// needs lists the increments of parts of a checkpoint, ascending, by the lists of the parts.
+// needs lists the increments that the given parts need, in ascending order. It reads the chain from
+// each part's own object.
 func (a *Archive) needs(ctx context.Context, m *checkpoint.Manifest, refs []checkpoint.PartRef) (list []needed, err error) {
 	for _, ref := range refs {
 		id := increment{m.Number, ref.Part}
@@ -143,8 +145,8 @@ func mustBeEmpty(dir string) error {
 	return err
 }
 
-// FetchFiles writes the recorded files of a checkpoint, as far as they belong to it, to a folder, which is made if it
-// is missing. Files of the same names must not be there. After an error none is left.
+// FetchFiles writes the recorded files, as they were at a checkpoint, to dir, and creates dir if
+// necessary. The files must not exist yet. After an error, it removes those that it created.
 func (a *Archive) FetchFiles(ctx context.Context, number uint64, dir string) (err error) {
 	c, err := a.Checkpoint(ctx, number)
 	if err != nil {
@@ -179,7 +181,7 @@ func (a *Archive) FetchFiles(ctx context.Context, number uint64, dir string) (er
 	return stored.SyncDir(dir)
 }
 
-// writeFile writes a file of a checkpoint to w, from a place in it on.
+// writeFile writes a checkpoint's file to w, starting at byte offset from.
 func (a *Archive) writeFile(ctx context.Context, number uint64, f File, from int64, w io.Writer) error {
 	at := from
 	for _, p := range f.Pieces {

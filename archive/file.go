@@ -16,16 +16,16 @@ import (
 	"strings"
 )
 
-// File is what of a recorded file belongs to a checkpoint: its first Length bytes.
+// File describes a recorded file at a checkpoint, which covers its first Length bytes.
 type File struct {
 	Name   string `json:"name"`
 	Length int64  `json:"length"`
-	// Pieces are those that it consists of, in order. Commit fills them in.
+	// Pieces hold the file's contents, in order. Commit sets them.
 	Pieces []Piece `json:"pieces,omitempty"`
 }
 
-// Piece is an object with the bytes [From, To) of a recorded file, of which those up to Until are used, from where the
-// piece before ends.
+// Piece refers to an object that holds bytes [From, To) of a recorded file. The checkpoint uses the
+// bytes from the previous piece's Until up to this one's.
 type Piece struct {
 	Epoch uint64 `json:"epoch"`
 	From  int64  `json:"from"`
@@ -33,8 +33,8 @@ type Piece struct {
 	Until int64  `json:"until"`
 }
 
-// pieceMagic begins an object with a piece. There follow the length of a pieceHeader, 4 bytes, the header, the bytes of
-// the file, and the SHA-256 over all of that.
+// pieceMagic starts a piece's object. It is followed by the length of the pieceHeader (4 bytes),
+// the header, the file's bytes, and the SHA-256 of all of these.
 const pieceMagic = "simnode archived file\n"
 
 type pieceHeader struct {
@@ -44,7 +44,7 @@ type pieceHeader struct {
 	To    int64  `json:"to"`
 }
 
-// mostPieceHeader bounds a header, in bytes.
+// mostPieceHeader is the maximum size of a header, in bytes.
 const mostPieceHeader = 1 << 16
 
 func (h *pieceHeader) key() string {
@@ -65,7 +65,7 @@ func parsePiece(key string) (h pieceHeader, ok bool) {
 	return h, errors.Join(err, e1, e2) == nil && h.check() == nil && h.key() == key
 }
 
-// check says whether such a piece may be.
+// check validates the file name and the byte range.
 func (h *pieceHeader) check() error {
 	if err := checkName(h.Name); err != nil {
 		return err
@@ -76,7 +76,7 @@ func (h *pieceHeader) check() error {
 	return nil
 }
 
-// checkName refuses names that are not those of plain files, on any system.
+// checkName refuses a name that is not a plain file name on every system.
 func checkName(name string) error {
 	bad := name == "" || len(name) > 255 || name == "." || name == ".." || strings.HasSuffix(name, ".tmp") || strings.HasSuffix(name, ".attrs")
 	bad = bad || strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r == 0x7f || r == 0xfffd || strings.ContainsRune(`/\<>:"|?*`, r) })
@@ -86,7 +86,7 @@ func checkName(name string) error {
 	return nil
 }
 
-// encode returns what stands before the bytes of the file.
+// encode returns the magic line, the header's length and the header.
 func (h *pieceHeader) encode() ([]byte, error) {
 	text, err := json.Marshal(h)
 	if err != nil {
@@ -96,9 +96,9 @@ func (h *pieceHeader) encode() ([]byte, error) {
 	return append(b, text...), nil
 }
 
-// PutFile stores the bytes [from, to) of a recorded file, which r has there; in an epoch they are written in one order
-// and do not change. An equal piece that is here already is left. A piece may repeat what older ones have: of several,
-// Commit takes that of the newest epoch.
+// PutFile stores bytes [from, to) of a recorded file, reading them from the same offsets in r.
+// Within an epoch, a file's bytes must not change once written. Storing an identical piece again
+// has no effect. Pieces may overlap; Commit takes each byte from the newest epoch.
 func (a *Archive) PutFile(ctx context.Context, epoch uint64, name string, from, to int64, r io.ReaderAt) error {
 	if from == to && from >= 0 {
 		return checkName(name)
@@ -143,7 +143,7 @@ func (h *pieceHeader) write(w io.Writer, r io.ReaderAt) ([]byte, error) {
 	return end, err
 }
 
-// samePiece compares a piece that is here with what was to be written.
+// samePiece returns a *ConflictError if the stored piece differs from the bytes in r.
 func (a *Archive) samePiece(ctx context.Context, h *pieceHeader, r io.ReaderAt) error {
 	want, err := h.write(io.Discard, r)
 	if err != nil {
@@ -160,8 +160,9 @@ func (a *Archive) samePiece(ctx context.Context, h *pieceHeader, r io.ReaderAt) 
 	return err
 }
 
-// read reads an object of size bytes, which must be this piece, and returns its checksum. It calls f with the bytes of
-// the file and where they are in it; they are sound if there is no error in the end.
+// read verifies that an object of size bytes is this piece, and returns its checksum. It calls f
+// with each block of the file and its offset. The blocks can be trusted only if read returns no
+// error.
 func (h *pieceHeader) read(r io.Reader, size int64, f func(at int64, data []byte) error) ([]byte, error) {
 	sum := sha256.New()
 	in := io.TeeReader(r, sum)
@@ -227,7 +228,7 @@ func readSum(r io.Reader, sum hash.Hash) ([]byte, error) {
 	return end[:n], nil
 }
 
-// pieces lists those of a recorded file, ascending by epoch and place.
+// pieces lists the pieces of a recorded file, ordered by epoch and offset.
 func (a *Archive) pieces(ctx context.Context, name string) (list []pieceHeader, err error) {
 	all, err := a.list(ctx, "files/"+name)
 	if err != nil {
@@ -241,7 +242,8 @@ func (a *Archive) pieces(ctx context.Context, name string) (list []pieceHeader, 
 	return list, nil
 }
 
-// Covered returns up to where the pieces that are here have a recorded file: the next to put begins there.
+// Covered returns the length of the prefix of a recorded file that the archive holds without gaps.
+// The next PutFile should start there.
 func (a *Archive) Covered(ctx context.Context, name string) (int64, error) {
 	if err := checkName(name); err != nil {
 		return 0, err
@@ -258,8 +260,8 @@ func (a *Archive) Covered(ctx context.Context, name string) (int64, error) {
 	return end, nil
 }
 
-// cover chooses the pieces that have the first bytes of a file, of each byte that of the newest epoch, and returns up
-// to where they have them.
+// cover chooses pieces for the first length bytes of a file, taking each byte from the newest epoch
+// that has it. end is less than length if there is a gap at that offset.
 func cover(list []pieceHeader, length int64) (chosen []Piece, end int64) {
 	for at := int64(0); at < length; {
 		var best *pieceHeader
@@ -283,7 +285,7 @@ func cover(list []pieceHeader, length int64) (chosen []Piece, end int64) {
 	return chosen, length
 }
 
-// checkFiles says what is wrong with the files of a checkpoint.
+// checkFiles checks that the names are valid and unique, and that the pieces cover each file.
 func checkFiles(files []File) error {
 	for i, f := range files {
 		if err := checkName(f.Name); err != nil {

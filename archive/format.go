@@ -11,20 +11,22 @@ import (
 // Format is the current version of archives. To raise it, append a migration to archiveFormat.
 const Format = 1
 
-// archiveFormat lists the migrations of an archive's JSON objects, whose kinds are runObject and manifestKind. They run
-// in memory on every read, so an archive may be read-only and may mix versions. Package checkpoint migrates the
-// increments and manifests within.
+// archiveFormat lists the migrations of an archive's JSON objects, whose kinds are runObject and
+// manifestKind. They run in memory on every read, so an archive may be read-only and may mix
+// versions. Package checkpoint migrates the increments and manifests within.
 func archiveFormat() stored.Format[stored.Document] {
 	return stored.Format[stored.Document]{Oldest: 1}
 }
 
-// Objects of JSON begin with a line: what they are, and the SHA-256 of the rest.
+// sealedHeader returns the start of a JSON object's first line, which gives the object's kind. The
+// SHA-256 of the remaining content follows it.
 
 func sealedHeader(what string) string { return "simnode archive, " + what + ", sha256 " }
 
 func seal(what string, v any) ([]byte, error) { return stored.SealCompact(sealedHeader(what), v) }
 
-// decode verifies a sealed object, migrates it and decodes it into v. what names it in a *stored.FormatError.
+// decode verifies a sealed object, migrates it and decodes it into v. what names it in a
+// *stored.FormatError.
 func (a *Archive) decode(kind, what string, data []byte, v any) error {
 	var body json.RawMessage
 	err := stored.Unseal(sealedHeader(kind), data, &body)

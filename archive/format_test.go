@@ -13,7 +13,8 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// A checkpoint that another version of the program wrote is refused as such, not called damaged, and nothing is removed.
+// A checkpoint in another format is refused with a format error, not as damage, and nothing is
+// removed.
 func TestOtherFormatIsNoDamage(t *testing.T) {
 	dir := t.TempDir()
 	a := begun(t, dir)
@@ -50,7 +51,7 @@ func TestFormatMatchesMigrations(t *testing.T) {
 	}
 }
 
-// The next version nests the settings and names the architecture of checkpoints that had none.
+// The test's migration nests the settings, and sets the architecture of checkpoints that had none.
 func TestMigration(t *testing.T) {
 	ctx, dir, source := t.Context(), t.TempDir(), newSource(t, 1)
 	current := begun(t, dir)

@@ -9,8 +9,8 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 )
 
-// FetchInto makes a checkpoint that is here one of a store that is open and may have older ones of the same run. What
-// of its increments the store has already is not read again.
+// FetchInto copies a checkpoint into an open store, which may hold older checkpoints of the same
+// run. It skips the increments that the store already has.
 func (a *Archive) FetchInto(ctx context.Context, number uint64, s *checkpoint.Store) error {
 	c, err := a.Checkpoint(ctx, number)
 	if err != nil {
@@ -19,7 +19,7 @@ func (a *Archive) FetchInto(ctx context.Context, number uint64, s *checkpoint.St
 	return a.add(ctx, c.Manifest, c.Manifest.Parts, s)
 }
 
-// ReadFile writes to w what of a recorded file belongs to a checkpoint, from a place in it on.
+// ReadFile writes a recorded file, as it was at a checkpoint, to w, starting at byte offset from.
 func (a *Archive) ReadFile(ctx context.Context, number uint64, name string, from int64, w io.Writer) error {
 	c, err := a.Checkpoint(ctx, number)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 )
 
-// One checkpoint after the other is taken into the same store, which then has all of them.
+// Successive checkpoints fetched into one store accumulate there.
 func TestFetchInto(t *testing.T) {
 	a := begun(t, "mem://")
 	list := archived(t, a, newSource(t, 2), 1, 7)

@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 )
 
-// Checkpoint is one that was committed here.
+// Checkpoint is a checkpoint that was committed to the archive.
 type Checkpoint struct {
 	Manifest *checkpoint.Manifest
 	Files    []File
@@ -33,7 +33,7 @@ func parseManifest(key string) (uint64, bool) {
 	return n, err == nil && manifestKey(n) == key
 }
 
-// Numbers lists the checkpoints that were committed here, ascending, damaged ones included.
+// Numbers lists the archive's checkpoints in ascending order, including damaged ones.
 func (a *Archive) Numbers(ctx context.Context) (list []uint64, err error) {
 	all, err := a.list(ctx, "checkpoints")
 	if err != nil {
@@ -47,9 +47,10 @@ func (a *Archive) Numbers(ctx context.Context) (list []uint64, err error) {
 	return list, nil
 }
 
-// Commit makes a checkpoint: from its return on it exists here. All increments that its parts need must be here, and
-// all bytes of the files, of which Name and Length say what belongs to it. The same may be committed again; older
-// ones than the newest are refused.
+// Commit writes a checkpoint's manifest, after which the checkpoint exists in the archive. The
+// archive must already hold every increment that the parts need, and the first Length bytes of each
+// file. Committing the same checkpoint again has no effect. Any other checkpoint that is older than
+// the newest is refused.
 func (a *Archive) Commit(ctx context.Context, m *checkpoint.Manifest, files []File) error {
 	if err := m.Check(); err != nil {
 		return fmt.Errorf("archive %s: %w", a.where, err)
@@ -89,7 +90,7 @@ func (a *Archive) Commit(ctx context.Context, m *checkpoint.Manifest, files []Fi
 	return err
 }
 
-// haveParts says whether the increments of a checkpoint are here.
+// haveParts returns an error unless the archive holds all increments that m needs.
 func (a *Archive) haveParts(ctx context.Context, m *checkpoint.Manifest) error {
 	here, err := a.increments(ctx)
 	if err != nil {
@@ -119,7 +120,7 @@ func (a *Archive) haveParts(ctx context.Context, m *checkpoint.Manifest) error {
 	return nil
 }
 
-// coverFile finds the pieces of a file.
+// coverFile returns f with its Pieces set.
 func (a *Archive) coverFile(ctx context.Context, f File) (File, error) {
 	if err := checkName(f.Name); err != nil {
 		return f, fmt.Errorf("archive %s: %w", a.where, err)
@@ -135,7 +136,7 @@ func (a *Archive) coverFile(ctx context.Context, f File) (File, error) {
 	return File{f.Name, f.Length, pieces}, nil
 }
 
-// sameCheckpoint compares a checkpoint that is here with what was to be committed.
+// sameCheckpoint returns a *ConflictError if the stored checkpoint differs from m and files.
 func (a *Archive) sameCheckpoint(ctx context.Context, m *checkpoint.Manifest, files []File) error {
 	c, err := a.Checkpoint(ctx, m.Number)
 	if err != nil {
@@ -150,8 +151,8 @@ func (a *Archive) sameCheckpoint(ctx context.Context, m *checkpoint.Manifest, fi
 	return nil
 }
 
-// Checkpoint returns one that was committed here; an error is ErrUnknown if it was not, and a *stored.FormatError if
-// another version of the program must be used.
+// Checkpoint returns a committed checkpoint. The error wraps ErrUnknown if there is none with that
+// number, and a *stored.FormatError if it needs another version of the program.
 func (a *Archive) Checkpoint(ctx context.Context, number uint64) (*Checkpoint, error) {
 	key := manifestKey(number)
 	there, err := a.exists(ctx, key)
@@ -189,8 +190,8 @@ func (a *Archive) decodeCommitted(data []byte) (*committed, error) {
 	return c, checkFiles(c.Files)
 }
 
-// Checkpoints returns those that were committed here, ascending. Manifests that are damaged are left out and reported:
-// the error is one, or several joined, *DamageError, and what is returned are the others.
+// Checkpoints returns the committed checkpoints in ascending order. If some manifests are damaged,
+// it returns the other checkpoints together with the joined *DamageErrors.
 func (a *Archive) Checkpoints(ctx context.Context) ([]Checkpoint, error) {
 	numbers, err := a.Numbers(ctx)
 	if err != nil {
@@ -205,7 +206,7 @@ func (a *Archive) Checkpoints(ctx context.Context) ([]Checkpoint, error) {
 			list = append(list, *c)
 		case errors.As(err, &damage):
 			bad = append(bad, err)
-		case errors.Is(err, ErrUnknown): // removed meanwhile
+		case errors.Is(err, ErrUnknown): // pruned since the listing
 		default:
 			return nil, err
 		}
@@ -213,11 +214,11 @@ func (a *Archive) Checkpoints(ctx context.Context) ([]Checkpoint, error) {
 	return list, errors.Join(bad...)
 }
 
-// Size is how many bytes the increments of a checkpoint take: those that it wrote itself, and the older ones that it
-// shares.
+// Size is the size in bytes of a checkpoint's increments: those that it wrote, and the older ones
+// that it needs.
 type Size struct{ Written, Shared int64 }
 
-// Sizes returns that of each checkpoint.
+// Sizes returns the Size of each checkpoint in list.
 func (a *Archive) Sizes(ctx context.Context, list []Checkpoint) ([]Size, error) {
 	all, err := a.list(ctx, "parts")
 	if err != nil {

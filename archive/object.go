@@ -19,7 +19,7 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// object is what a listing says of an object.
+// object is an entry in a listing.
 type object struct {
 	key  string
 	size int64
@@ -29,7 +29,8 @@ func (a *Archive) failed(doing, key string, err error) error {
 	return fmt.Errorf("archive %s: %s%s %s: %w", a.where, a.hint(err), doing, key, err)
 }
 
-// hint says what to do about an error of an object store, whose own words are for those who know it well.
+// hint returns advice for an object store's error, whose own text is hard for users to act on. It
+// returns "" if it has none.
 func (a *Archive) hint(err error) string {
 	const credentials = "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the files in ~/.aws"
 	switch text := err.Error(); {
@@ -50,7 +51,7 @@ func (a *Archive) hint(err error) string {
 	return ""
 }
 
-// damage returns a *DamageError, unless the object is sound and has the format of another version of the program.
+// damage wraps err in a *DamageError, unless err only says that the object has another format.
 func (a *Archive) damage(number uint64, key string, err error) error {
 	var other *stored.FormatError
 	if errors.As(err, &other) {
@@ -71,12 +72,13 @@ func (a *Archive) exists(ctx context.Context, key string) (bool, error) {
 	return there, nil
 }
 
-// minUploadPart is the least size of the parts in which a large object is sent; a store takes up to 10,000 of them.
+// minUploadPart is the minimum part size of a multipart upload, in bytes. An object store accepts
+// up to 10,000 parts.
 const minUploadPart = 8 << 20
 
-// put writes an object: f writes its content, of about size bytes. It is not there before it is whole, in a folder
-// durably. An object that is there already is replaced only if replace is set; otherwise exists is true.
-// f is called once per attempt and must write the whole content each time.
+// put writes an object of about size bytes atomically and, in a directory, durably. f is called
+// once per attempt and must write the whole content each time. If the object exists and replace is
+// false, put leaves it unchanged and reports exists.
 func (a *Archive) put(ctx context.Context, key string, size int64, replace bool, f func(w io.Writer) error) (exists bool, err error) {
 	err = retryConflicts(ctx, func() (err error) {
 		exists, err = a.putOnce(ctx, key, size, replace, f)
@@ -85,7 +87,8 @@ func (a *Archive) put(ctx context.Context, key string, size int64, replace bool,
 	return exists, err
 }
 
-// objectWriter keeps the store's error to itself, so that whoever produces the content cannot mistake it for damage.
+// objectWriter records the object store's write error and returns a generic one, so that the
+// producer of the content cannot mistake it for damage.
 type objectWriter struct {
 	to  io.Writer
 	err error
@@ -125,7 +128,7 @@ func (a *Archive) putOnce(ctx context.Context, key string, size int64, replace b
 		err = file.Sync()
 	}
 	if err != nil {
-		cancel() // closing would complete it
+		cancel() // otherwise Close would complete the object
 		if e := w.Close(); e != nil && ctx.Err() == nil {
 			err = errors.Join(err, e)
 		}
@@ -145,7 +148,7 @@ func (a *Archive) putOnce(ctx context.Context, key string, size int64, replace b
 	return false, nil
 }
 
-// open returns a reader of an object; an error is as errMissing if there is none.
+// open returns a reader for an object, or errMissing if the object does not exist.
 func (a *Archive) open(ctx context.Context, key string) (*objectReader, error) {
 	r, err := a.bucket.NewReader(ctx, a.prefix+key, nil)
 	if err != nil {
@@ -157,7 +160,7 @@ func (a *Archive) open(ctx context.Context, key string) (*objectReader, error) {
 	return &objectReader{Reader: r, size: r.Size()}, nil
 }
 
-// objectReader keeps apart what cannot be read from what is altered.
+// objectReader records read errors, so that they can be told apart from damaged content.
 type objectReader struct {
 	*blob.Reader
 	size int64
@@ -172,8 +175,8 @@ func (r *objectReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// use calls f with an object. Its errors, and that the object is missing, are damage, unless the object could not be
-// read or the context has ended. An unrelatedError of f is passed on.
+// use opens an object and calls f with it. A missing object or an error from f is reported as
+// damage to checkpoint number, unless a read failed, ctx is done, or f returned an *unrelatedError.
 func (a *Archive) use(ctx context.Context, number uint64, key string, f func(r *objectReader) error) error {
 	r, err := a.open(ctx, key)
 	if errors.Is(err, errMissing) {
@@ -198,16 +201,16 @@ func (a *Archive) use(ctx context.Context, number uint64, key string, f func(r *
 	return a.damage(number, key, err)
 }
 
-// unrelatedError is an error that does not concern the object that is read.
+// unrelatedError marks an error that the object being read did not cause.
 type unrelatedError struct{ error }
 
-// readAll returns an object of at most so many bytes.
+// readAll returns the content of an object, which may have up to most bytes.
 func (a *Archive) readAll(ctx context.Context, key string, most int64) (data []byte, err error) {
 	err = a.use(ctx, 0, key, func(r *objectReader) error {
 		if r.size > most {
 			return fmt.Errorf("it has %d bytes; the limit is %d", r.size, most)
 		}
-		var b bytes.Buffer // grows with what is there, whatever the size says
+		var b bytes.Buffer // grows only as data arrives, in case the size is wrong
 		_, err := io.Copy(&b, io.LimitReader(r, most+1))
 		if err == nil && int64(b.Len()) != r.size {
 			err = fmt.Errorf("it has %d bytes instead of %d", b.Len(), r.size)
@@ -218,8 +221,8 @@ func (a *Archive) readAll(ctx context.Context, key string, most int64) (data []b
 	return data, err
 }
 
-// list returns the objects whose names begin with a folder's name and a slash, ascending. Temporary files of a folder
-// are among them.
+// list returns the objects under a subdirectory, sorted by name. In a directory archive, this
+// includes temporary files.
 func (a *Archive) list(ctx context.Context, folder string) (all []object, err error) {
 	if a.dir != "" {
 		all, err = a.walk(folder)
@@ -247,7 +250,7 @@ func (a *Archive) page(ctx context.Context, folder string) (all []object, err er
 	}
 }
 
-// walk lists a folder itself: the driver leaves out what it cannot read.
+// walk lists a directory archive without the blob driver, which silently skips unreadable entries.
 func (a *Archive) walk(folder string) (all []object, err error) {
 	top := filepath.Join(a.dir, filepath.FromSlash(a.prefix))
 	err = filepath.WalkDir(filepath.Join(top, folder), func(name string, e fs.DirEntry, err error) error {
@@ -267,7 +270,8 @@ func (a *Archive) walk(folder string) (all []object, err error) {
 	return all, err
 }
 
-// ignoreGone lets pass what another process has removed or renamed meanwhile, and a folder that is not there yet.
+// ignoreGone returns nil for a missing file: another process may have removed or renamed it, or the
+// directory may not exist yet.
 func ignoreGone(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -275,7 +279,8 @@ func ignoreGone(err error) error {
 	return err
 }
 
-// reach tells an object store without the bucket from one that only lacks an object: both say of it that it is not there.
+// reach checks that the bucket exists. An object store gives the same answer for a missing object
+// and a missing bucket.
 func (a *Archive) reach(ctx context.Context) error {
 	if a.dir != "" {
 		return nil
@@ -286,7 +291,7 @@ func (a *Archive) reach(ctx context.Context) error {
 	return nil
 }
 
-// folders returns the names of what is like a folder beneath the place.
+// folders returns the names of the location's immediate subdirectories.
 func (a *Archive) folders(ctx context.Context) (names []string, err error) {
 	if a.dir != "" {
 		entries, err := os.ReadDir(filepath.Join(a.dir, filepath.FromSlash(a.prefix)))
@@ -315,7 +320,7 @@ func (a *Archive) folders(ctx context.Context) (names []string, err error) {
 	}
 }
 
-// remove deletes an object; that it is gone already is no error.
+// remove deletes an object. A missing object is not an error.
 func (a *Archive) remove(ctx context.Context, key string) error {
 	err := retryConflicts(ctx, func() error { return a.bucket.Delete(ctx, a.prefix+key) })
 	if err != nil && !isMissing(err) {
@@ -324,7 +329,7 @@ func (a *Archive) remove(ctx context.Context, key string) error {
 	return nil
 }
 
-// writeBytes is for put.
+// writeBytes returns a content function for put that writes data.
 func writeBytes(data []byte) func(io.Writer) error {
 	return func(w io.Writer) error {
 		_, err := w.Write(data)

@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 )
 
-// increment names what one checkpoint wrote of one part.
+// increment identifies what one checkpoint wrote of one part.
 type increment struct {
 	number uint64
 	part   int
@@ -38,8 +38,8 @@ func parseIncrement(key string) (i increment, ok bool) {
 	return i, err == nil && e == nil && i.key() == key
 }
 
-// PutPart stores what checkpoint number wrote of a part, which is finished in the store, committed or not. An equal
-// one that is here already is left.
+// PutPart copies one increment of a finished part, committed or not, from a store to the archive.
+// Storing an identical increment again has no effect.
 func (a *Archive) PutPart(ctx context.Context, from *checkpoint.Store, number uint64, part int) error {
 	p, err := from.Part(number, part)
 	if err != nil {
@@ -58,7 +58,7 @@ func (a *Archive) PutPart(ctx context.Context, from *checkpoint.Store, number ui
 	if err != nil {
 		return err
 	}
-	if there { // another has put it meanwhile
+	if there { // another writer stored it first
 		root, err := a.root(ctx, id)
 		if err != nil {
 			return err
@@ -82,7 +82,7 @@ func (a *Archive) know(id increment, root string) {
 	a.roots[id] = root
 }
 
-// root returns the root of an increment that is here, "" if it is not.
+// root returns the root hash of an increment, or "" if the archive does not hold it.
 func (a *Archive) root(ctx context.Context, id increment) (string, error) {
 	a.mu.Lock()
 	root := a.roots[id]
@@ -102,7 +102,7 @@ func (a *Archive) root(ctx context.Context, id increment) (string, error) {
 	return p.Root, nil
 }
 
-// partList reads the list at the beginning of an increment that checkpoint number needs.
+// partList reads the Part at the start of an increment. Damage is attributed to checkpoint number.
 func (a *Archive) partList(ctx context.Context, number uint64, id increment) (p *checkpoint.Part, err error) {
 	err = a.use(ctx, number, id.key(), func(r *objectReader) error {
 		p, err = checkpoint.ReadIncrementList(r, id.key())
@@ -111,7 +111,8 @@ func (a *Archive) partList(ctx context.Context, number uint64, id increment) (p 
 	return p, err
 }
 
-// check says whether a list is that of the increment.
+// check takes the result of reading increment i, and returns an error if the read failed or p is
+// another increment.
 func (i increment) check(p *checkpoint.Part, err error) error {
 	var damage *checkpoint.DamageError
 	switch {
@@ -123,7 +124,7 @@ func (i increment) check(p *checkpoint.Part, err error) error {
 	return err
 }
 
-// increments lists those that are here.
+// increments returns the set of increments in the archive.
 func (a *Archive) increments(ctx context.Context) (map[increment]bool, error) {
 	all, err := a.list(ctx, "parts")
 	if err != nil {
@@ -138,7 +139,7 @@ func (a *Archive) increments(ctx context.Context) (map[increment]bool, error) {
 	return here, nil
 }
 
-// Next returns a number larger than that of any checkpoint, or part of one, that is here.
+// Next returns a number larger than that of any checkpoint or increment in the archive.
 func (a *Archive) Next(ctx context.Context) (uint64, error) {
 	newest := uint64(0)
 	numbers, err := a.Numbers(ctx)

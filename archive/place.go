@@ -22,37 +22,38 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// Archive is a place that holds a run, or places beneath it that do. Its methods may be called from several goroutines
-// and processes.
+// Archive is a location that holds one run, or subdirectories that each hold one. It is safe for
+// concurrent use, and several processes may use the same location.
 type Archive struct {
 	bucket *blob.Bucket
 	format stored.Format[stored.Document]
-	// dir is the folder of the bucket; empty if it is none.
+	// dir is the bucket's directory, or empty if the bucket is not a directory.
 	dir string
-	// prefix begins the names of objects; empty or ending with a slash.
+	// prefix is prepended to object names. It is empty or ends with a slash.
 	prefix string
 	where  string
-	// beneath says that it is not for this one to close the bucket.
+	// beneath is set by Sub: the bucket belongs to the parent, and Close leaves it open.
 	beneath bool
 
 	mu sync.Mutex
-	// roots are those of increments that are known to be here.
+	// roots caches the root hashes of increments that are known to be in the archive.
 	roots map[increment]string
 }
 
-// Open opens a place, which is the path of a folder or a URL:
+// Open opens a location, which is a directory path or a URL:
 //
-//	DIR, file:///DIR       a folder, which is made if it is missing
+//	DIR, file:///DIR  a directory, created if it is missing
 //	s3://BUCKET/PREFIX?region=R&endpoint=URL
-//	                       an object store that speaks the interface of S3; see below
-//	mem://                 nothing that lasts: for tests, and each time another
+//	                  an S3-compatible object store
+//	mem://            a new, empty archive in memory, for tests
 //
-// The store's credentials are taken from where its tools look for them: the variables AWS_ACCESS_KEY_ID and
-// AWS_SECRET_ACCESS_KEY, the files in ~/.aws, or the machine's role. Parameters are those of
-// gocloud.dev/blob/s3blob.URLOpener. With an endpoint, which other stores than Amazon's need, use_path_style is true,
-// request_checksum_calculation is when_required and region is us-east-1 or what AWS_REGION says, unless they are given.
+// S3 credentials come from the usual sources: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, the
+// files in ~/.aws, or the machine's role. The parameters are those of
+// gocloud.dev/blob/s3blob.URLOpener. Stores other than Amazon's need an endpoint, which changes
+// these defaults: use_path_style is true, request_checksum_calculation is when_required, and region
+// is AWS_REGION, AWS_DEFAULT_REGION or us-east-1.
 //
-// Open looks at nothing in an object store: one that cannot be reached is found by the first use.
+// Open does not contact an object store, so an unreachable one fails only on first use.
 func Open(ctx context.Context, where string) (*Archive, error) {
 	scheme, rest, isURL := strings.Cut(where, "://")
 	switch {
@@ -77,10 +78,10 @@ func Open(ctx context.Context, where string) (*Archive, error) {
 	return nil, fmt.Errorf("archive %s: expected a directory, file:///directory or s3://bucket/name; use the S3 API for other object stores", where)
 }
 
-// IsURL tells whether a place is given as a URL and not as a path.
+// IsURL reports whether a location is a URL rather than a path.
 func IsURL(where string) bool { return strings.Contains(where, "://") }
 
-// Join returns the place with a name beneath another.
+// Join returns the location of a subdirectory of where, keeping any URL parameters.
 func Join(where, name string) string {
 	if !IsURL(where) {
 		return filepath.Join(where, name)
@@ -89,7 +90,7 @@ func Join(where, name string) string {
 	return strings.TrimSuffix(place, "/") + "/" + name + where[len(place):]
 }
 
-// Shown returns a place without the parameters of its URL.
+// Shown returns a location without its URL parameters, for display.
 func Shown(where string) string {
 	if IsURL(where) {
 		where, _, _ = strings.Cut(where, "?")
@@ -97,7 +98,7 @@ func Shown(where string) string {
 	return where
 }
 
-// Over makes an archive of a bucket that the caller has opened; Close closes it. where names it in errors.
+// Over returns an archive in an open bucket, which Close closes. where names the archive in errors.
 func Over(bucket *blob.Bucket, where string) *Archive {
 	return &Archive{bucket: bucket, format: archiveFormat(), where: where, roots: make(map[increment]string)}
 }
@@ -113,7 +114,8 @@ func openFolder(dir string) (*Archive, error) {
 	if err := os.MkdirAll(abs, folderMode); err != nil {
 		return nil, fmt.Errorf("archive %s: %w: choose a writable directory", dir, err)
 	}
-	// Temporary files are next to those they become, and what an object is stands in itself.
+	// Create temporary files beside their destinations, and write no metadata files: each object
+	// describes itself.
 	b, err := fileblob.OpenBucket(abs, &fileblob.Options{DirFileMode: folderMode, NoTempDir: true, Metadata: fileblob.MetadataDontWrite})
 	if err != nil {
 		return nil, fmt.Errorf("archive %s: %w", dir, err)
@@ -159,11 +161,11 @@ func openS3(ctx context.Context, where string) (*Archive, error) {
 	return a, nil
 }
 
-// String is the place, for people.
+// String returns the location, for display.
 func (a *Archive) String() string { return a.where }
 
-// Close ends the connection. It is for the Archive that was opened and does nothing to one that Sub returned, which
-// cannot be used after that.
+// Close releases the connection, after which archives returned by Sub are unusable too. Closing one
+// of those does nothing.
 func (a *Archive) Close() error {
 	if a.beneath {
 		return nil
@@ -173,14 +175,14 @@ func (a *Archive) Close() error {
 
 var subName = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,200}$`)
 
-// isSub tells whether a place beneath may have a name.
+// isSub reports whether name is valid for Sub.
 func isSub(name string) bool {
 	taken := slices.Contains([]string{".", "..", runObject, bundleObject, "checkpoints", "parts", "files"}, name)
 	return subName.MatchString(name) && !taken && !strings.HasSuffix(name, ".attrs")
 }
 
-// Sub returns the place with a name beneath this one; it shares the connection. A name has up to 200 letters, digits,
-// dots, dashes and underscores.
+// Sub returns the archive in a subdirectory, which shares a's connection. The name may have up to
+// 200 letters, digits, dots, dashes and underscores.
 func (a *Archive) Sub(name string) (*Archive, error) {
 	if !isSub(name) {
 		return nil, fmt.Errorf("archive %s: invalid run name %q: use letters, digits, dots, dashes and underscores; run, scenario, checkpoints, parts and files are reserved", a.where, name)
@@ -190,7 +192,7 @@ func (a *Archive) Sub(name string) (*Archive, error) {
 	return s, nil
 }
 
-// Names returns the names of the places beneath that hold a run, ascending.
+// Names returns the sorted names of the subdirectories that hold a run.
 func (a *Archive) Names(ctx context.Context) ([]string, error) {
 	dirs, err := a.folders(ctx)
 	if err != nil {
@@ -213,7 +215,7 @@ func (a *Archive) Names(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
-// syncNames makes the names on the way to an object of a folder durable, where the system can.
+// syncNames syncs each directory on the path to an object, where the system supports it.
 func (a *Archive) syncNames(key string) error {
 	for at := path.Dir(a.prefix + key); ; at = path.Dir(at) {
 		if err := stored.SyncDir(filepath.Join(a.dir, filepath.FromSlash(at))); err != nil {

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// Plain objects have no checksum and belong to no run. They let other data, such as that of a sweep, use the same places.
+// Plain objects have no checksum and belong to no run. They let other data, such as that of a
+// sweep, use the same locations.
 
 // List returns the size of each object in a directory, by name.
 func (a *Archive) List(ctx context.Context, dir string) (map[string]int64, error) {

@@ -12,12 +12,13 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 )
 
-// Prune removes all checkpoints but the last few, and the first at or after each multiple of every (0: no more), as
-// checkpoint.Store does; then the increments and pieces of files that no kept one needs. What may be about to be
-// committed stays: numbers above the newest checkpoint, bytes of files beyond what it has, and epochs after its own.
-// A checkpoint that is being fetched may become incomplete; Fetch tells so then.
+// Prune removes old checkpoints, and then the increments and file pieces that no remaining one
+// needs. Like checkpoint.Store.Prune, it keeps the newest last checkpoints and, unless every is 0,
+// the first at or after each multiple of every.
 //
-// It removes nothing when a manifest is damaged.
+// It keeps whatever a pending commit may need: increments after the newest checkpoint, file bytes
+// beyond that checkpoint's lengths, and pieces of later epochs. A concurrent Fetch of a pruned
+// checkpoint may fail. If a manifest is damaged, Prune removes nothing.
 func (a *Archive) Prune(ctx context.Context, last, every int) error {
 	if last < 1 || every < 0 {
 		return errors.New("at least one checkpoint must be kept")
@@ -32,7 +33,7 @@ func (a *Archive) Prune(ctx context.Context, last, every int) error {
 			kept = append(kept, c)
 			continue
 		}
-		// Manifests come first: what they name may be gone afterwards.
+		// Remove manifests first, so that none names a removed object.
 		if err := a.remove(ctx, manifestKey(c.Manifest.Number)); err != nil {
 			return err
 		}
@@ -47,12 +48,12 @@ func (a *Archive) Prune(ctx context.Context, last, every int) error {
 	return a.removeUnfinished(ctx, newest.Manifest.Number)
 }
 
-// keeps tells whether a checkpoint is kept that is so many from the end.
+// keeps reports whether to keep a checkpoint. fromEnd is 1 for the newest.
 func keeps(m *checkpoint.Manifest, fromEnd, last int, every uint64) bool {
 	return fromEnd <= last || every > 0 && m.Number/every != m.Parent/every
 }
 
-// pruneParts removes increments up to the newest checkpoint that no kept one needs.
+// pruneParts removes the increments numbered up to newest that no kept checkpoint needs.
 func (a *Archive) pruneParts(ctx context.Context, kept []Checkpoint, newest uint64) error {
 	needed := make(map[increment]bool)
 	for _, c := range kept {
@@ -83,7 +84,7 @@ func (a *Archive) pruneParts(ctx context.Context, kept []Checkpoint, newest uint
 	return nil
 }
 
-// prunePieces removes pieces of files that no kept checkpoint needs and no later one can.
+// prunePieces removes the file pieces that neither a kept nor a future checkpoint needs.
 func (a *Archive) prunePieces(ctx context.Context, kept []Checkpoint, newest Checkpoint) error {
 	needed := make(map[string]bool)
 	for _, c := range kept {
@@ -119,7 +120,7 @@ func (a *Archive) prunePieces(ctx context.Context, kept []Checkpoint, newest Che
 	return nil
 }
 
-// removeUnfinished removes what a writer of manifests to a folder left that was killed.
+// removeUnfinished removes the temporary manifest files that killed writers left in a directory.
 func (a *Archive) removeUnfinished(ctx context.Context, newest uint64) error {
 	if a.dir == "" {
 		return nil
@@ -140,8 +141,8 @@ func (a *Archive) removeUnfinished(ctx context.Context, newest uint64) error {
 	return nil
 }
 
-// finishedKey is the name that an unfinished file of a folder was to have: its own is that, a dot, a number and .tmp.
-// Other names are returned as they are.
+// finishedKey returns the final name of a temporary file, which has the form NAME.NUMBER.tmp. It
+// returns other names unchanged.
 func finishedKey(key string) string {
 	name, ok := strings.CutSuffix(key, ".tmp")
 	if !ok || path.Ext(name) == "" {
@@ -150,7 +151,8 @@ func finishedKey(key string) string {
 	return strings.TrimSuffix(name, path.Ext(name))
 }
 
-// Clear removes a run with all its checkpoints. If it is interrupted, no checkpoint is left that lacks its data.
+// Clear removes a run with all its checkpoints. If it is interrupted, no checkpoint is left that
+// lacks its data.
 func (a *Archive) Clear(ctx context.Context) error {
 	for _, folder := range []string{"checkpoints", "parts", "files"} {
 		all, err := a.list(ctx, folder)
@@ -164,5 +166,6 @@ func (a *Archive) Clear(ctx context.Context) error {
 	if err := cmp.Or(a.remove(ctx, bundleObject), a.remove(ctx, runObject)); err != nil || a.dir == "" || a.prefix == "" {
 		return err
 	}
-	return os.RemoveAll(filepath.Join(a.dir, filepath.FromSlash(a.prefix))) // the empty directories
+	// Only empty directories remain.
+	return os.RemoveAll(filepath.Join(a.dir, filepath.FromSlash(a.prefix)))
 }

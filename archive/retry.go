@@ -10,12 +10,14 @@ import (
 
 const (
 	conflictAttempts = 6
-	// conflictPause is the shortest pause after the first attempt; it doubles with each further one.
+	// conflictPause is the shortest pause after the first attempt; it doubles with each further
+	// one.
 	conflictPause = 50 * time.Millisecond
 )
 
-// retryConflicts repeats an operation while the object store answers 409, as S3 does when two requests for the
-// same object overlap. The SDK does not retry these: a multipart upload has to start over.
+// retryConflicts repeats an operation while the object store answers 409, as S3 does when two
+// requests for the same object overlap. The SDK does not retry these: a multipart upload has to
+// start over.
 func retryConflicts(ctx context.Context, operation func() error) error {
 	pause := conflictPause
 	for attempt := 1; ; attempt++ {

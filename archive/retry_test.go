@@ -16,7 +16,7 @@ type mockStore struct {
 	mu       sync.Mutex
 	statuses []int
 	bodies   [][]byte
-	uploads  int // multipart uploads begun
+	uploads  int // number of multipart uploads started
 }
 
 func (s *mockStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {

@@ -13,25 +13,25 @@ import (
 const (
 	runObject    = "run"
 	bundleObject = "scenario"
-	// maxSealed and maxBundle bound what is read of one object, in bytes.
+	// maxSealed and maxBundle are the maximum sizes in bytes of a JSON object and of the bundle.
 	maxSealed = 64 << 20
 	maxBundle = 1 << 30
 )
 
-// Run says whose archive it is.
+// Run identifies the run that an archive belongs to.
 type Run struct {
 	Format int `json:"format"`
-	// ID of the run: an archive takes nothing of another.
+	// ID identifies the run. An archive refuses any other run.
 	ID string `json:"id"`
-	// Settings are the caller's.
+	// Settings are opaque to this package.
 	Settings json.RawMessage `json:"settings,omitempty"`
-	// Bundle is the SHA-256, in hex, of the packed scenario.
+	// Bundle is the SHA-256 of the bundle, in hex.
 	Bundle string `json:"bundle"`
 }
 
-// Begin makes an empty place the archive of a run; bundle is its packed scenario. An archive of the same run it leaves
-// as it is, but for the settings, which it replaces if they differ. That of another is refused with an *OtherRunError.
-// Format and Bundle of run may be left empty.
+// Begin initializes an empty location as the archive of a run, and stores its bundle. If the
+// location already holds the same run, Begin only updates the settings. Another run's archive is
+// refused with an *OtherRunError. run.Format and run.Bundle may be left empty.
 func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 	if run.ID == "" {
 		return errors.New("an archive needs the id of the run")
@@ -74,7 +74,7 @@ func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 	return err
 }
 
-// mustBeFree refuses a place without a run that has something of one, whose object run was lost.
+// mustBeFree reports damage if a location without a run object holds checkpoints or increments.
 func (a *Archive) mustBeFree(ctx context.Context) error {
 	for _, folder := range []string{"checkpoints", "parts"} {
 		all, err := a.list(ctx, folder)
@@ -103,7 +103,7 @@ func (a *Archive) putBundle(ctx context.Context, hash string, bundle []byte) err
 	return err
 }
 
-// Run returns whose archive it is; an error is ErrNone if there is none in the place.
+// Run returns the run that the archive belongs to. The error wraps ErrNone if there is none.
 func (a *Archive) Run(ctx context.Context) (*Run, error) {
 	there, err := a.exists(ctx, runObject)
 	if err != nil {
@@ -134,7 +134,7 @@ func (a *Archive) Run(ctx context.Context) (*Run, error) {
 	return r, nil
 }
 
-// Bundle returns the packed scenario.
+// Bundle returns the run's bundle, the scenario packed with its input files.
 func (a *Archive) Bundle(ctx context.Context) ([]byte, error) {
 	run, err := a.Run(ctx)
 	if err != nil {

@@ -15,7 +15,8 @@ import (
 // IsS3 reports whether where is in an object store.
 func IsS3(where string) bool { return strings.HasPrefix(where, "s3://") }
 
-// Download returns the object at s3://BUCKET/KEY?QUERY, which may have at most most bytes. The query is as for Open.
+// Download returns the object at s3://BUCKET/KEY?QUERY, which may have up to most bytes. The query
+// is as for Open.
 func Download(ctx context.Context, where string, most int64) ([]byte, error) {
 	a, key, err := openAbove(ctx, where)
 	if err != nil {
@@ -49,7 +50,7 @@ func Upload(ctx context.Context, where string, data []byte) error {
 	return errors.Join(a.Put(ctx, key, bytes.NewReader(data), int64(len(data))), a.Close())
 }
 
-// openAbove opens the place that holds an object, and returns the object's name in it.
+// openAbove opens the location that contains an object, and returns the object's name in it.
 func openAbove(ctx context.Context, where string) (a *Archive, key string, err error) {
 	u, err := url.Parse(where)
 	if err == nil {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// An object store that refuses is told with what to do about it. The answers are those of a real one.
+// A refusal by an object store is reported with advice. The responses are those of a real store.
 func TestObjectStoreRefuses(t *testing.T) {
 	t.Setenv("AWS_ACCESS_KEY_ID", "key")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")

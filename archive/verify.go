@@ -7,18 +7,18 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 )
 
-// Verdict is what Verify finds of a checkpoint; Number 0 is what all of them need.
+// Verdict is the result of verifying one checkpoint or, if Number is 0, the run object and bundle.
 type Verdict struct {
 	Number uint64
-	// Checkpoint is nil for Number 0, or if its manifest cannot be read.
+	// Checkpoint is nil if Number is 0 or the manifest cannot be read.
 	Checkpoint *Checkpoint
-	// Damage is a *DamageError, the first that was found; nil if all is intact.
+	// Damage is the first *DamageError found, or nil.
 	Damage error
 }
 
-// Verify reads everything that the checkpoints here need and says what is damaged or missing: the error is one, or
-// several joined, *DamageError. It calls progress, unless that is nil, with each verdict, first what all of them
-// need, then the checkpoints, the oldest first. An error that is no *DamageError ends it.
+// Verify reads every object that the checkpoints need, and returns the joined *DamageErrors. Any
+// other error stops it. If progress is not nil, it receives the verdict with Number 0 and then that
+// of each checkpoint, oldest first.
 func (a *Archive) Verify(ctx context.Context, progress func(Verdict)) error {
 	if progress == nil {
 		progress = func(Verdict) {}
@@ -37,7 +37,7 @@ func (a *Archive) Verify(ctx context.Context, progress func(Verdict)) error {
 	for _, n := range numbers {
 		c, err := v.checkpoint(ctx, n)
 		if errors.Is(err, ErrUnknown) {
-			continue // removed meanwhile
+			continue // pruned since the listing
 		}
 		if err != nil && !isDamage(err) {
 			return err
@@ -60,13 +60,13 @@ func isDamage(err error) bool {
 	return errors.As(err, &damage)
 }
 
-// verifier reads each object once.
+// verifier caches results, so that an object shared by several checkpoints is verified once.
 type verifier struct {
 	a    *Archive
 	seen map[string]error
 }
 
-// checkpoint reads one with all that it needs.
+// checkpoint reads a manifest and verifies the objects that it needs.
 func (v *verifier) checkpoint(ctx context.Context, number uint64) (*Checkpoint, error) {
 	c, err := v.a.Checkpoint(ctx, number)
 	if err != nil {
@@ -75,7 +75,7 @@ func (v *verifier) checkpoint(ctx context.Context, number uint64) (*Checkpoint, 
 	return c, v.objects(ctx, c)
 }
 
-// objects returns what is wrong with what a checkpoint needs: a *DamageError, the first that is found.
+// objects verifies the increments and file pieces of c, and returns the first error.
 func (v *verifier) objects(ctx context.Context, c *Checkpoint) error {
 	number := c.Manifest.Number
 	list, err := v.a.needs(ctx, c.Manifest, c.Manifest.Parts)
