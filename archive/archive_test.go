@@ -29,7 +29,7 @@ func openAt(t testing.TB, where string) *Archive {
 	return a
 }
 
-func begun(t testing.TB, where string) *Archive {
+func openWithRun(t testing.TB, where string) *Archive {
 	t.Helper()
 	a := openAt(t, where)
 	must(t, a.Begin(t.Context(), Run{ID: "run", Settings: json.RawMessage(`{"x":1}`)}, bundle))
@@ -190,12 +190,12 @@ const storeVariable = "SIMNODE_TEST_ARCHIVE"
 // Archived checkpoints can be fetched from a directory, from memory and, if one is configured, from
 // an object store.
 func TestArchiveAndFetch(t *testing.T) {
-	places := []string{filepath.Join(t.TempDir(), "deep", "a"), "file://" + filepath.Join(t.TempDir(), "b c"), "mem://"}
+	locations := []string{filepath.Join(t.TempDir(), "deep", "a"), "file://" + filepath.Join(t.TempDir(), "b c"), "mem://"}
 	store := os.Getenv(storeVariable)
 	if store != "" {
-		places = append(places, store)
+		locations = append(locations, store)
 	}
-	for _, where := range places {
+	for _, where := range locations {
 		where = strings.ReplaceAll(where, "b c", "b%20c")
 		root := openAt(t, where)
 		if where == store { // the store may hold other data
@@ -245,11 +245,11 @@ func TestArchiveAndFetch(t *testing.T) {
 // Repeating a write changes nothing. Different content is refused, and also changes nothing.
 func TestWritesAreIdempotentAndNeverReplace(t *testing.T) {
 	dir := t.TempDir()
-	a := begun(t, dir)
+	a := openWithRun(t, dir)
 	s := newSource(t, 1)
 	list := archived(t, a, s, 1, 3)
 	before := tree(t, dir)
-	again := begun(t, dir) // another process
+	again := openWithRun(t, dir) // another process
 	must(t, again.putIncrements(t.Context(), s.Store, list[2]))
 	must(t, putRows(t.Context(), again, 1, 300))
 	must(t, again.PutFile(t.Context(), 1, "rows.csv.partial", 100, 200, bytes.NewReader(recorded("rows.csv.partial", 200))))
@@ -299,9 +299,9 @@ func TestWritesAreIdempotentAndNeverReplace(t *testing.T) {
 }
 
 // A checkpoint cannot be committed while an increment or part of a file is missing.
-func TestCommitRefusesWhatIsNotWhole(t *testing.T) {
+func TestCommitRefusesIncompleteCheckpoint(t *testing.T) {
 	dir := t.TempDir()
-	a := begun(t, dir)
+	a := openWithRun(t, dir)
 	s := newSource(t, 2)
 	m1, m2 := s.take(t, 1), s.take(t, 2)
 	rows := []File{{Name: "rows", Length: 50}}
@@ -371,7 +371,7 @@ func sameTree(t testing.TB, dir string, before map[string]string) {
 	}
 }
 
-func TestPlaces(t *testing.T) {
+func TestInvalidLocationsAndNames(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "f")
 	must(t, os.WriteFile(file, nil, 0o600))
 	for where, want := range map[string]string{

@@ -38,7 +38,7 @@ func (a *Archive) Fetch(ctx context.Context, number uint64, parts []int, to chec
 		return nil, err
 	}
 	final := filepath.Clean(to.Dir)
-	if err := os.MkdirAll(filepath.Dir(final), folderMode); err != nil {
+	if err := os.MkdirAll(filepath.Dir(final), dirMode); err != nil {
 		return nil, err
 	}
 	work, err := os.MkdirTemp(filepath.Dir(final), filepath.Base(final)+".fetch")
@@ -83,9 +83,9 @@ func (a *Archive) add(ctx context.Context, m *checkpoint.Manifest, refs []checkp
 		if p, err := s.Part(n.id.number, n.id.part); err == nil && p.Root == n.root {
 			continue
 		}
-		err := a.use(ctx, m.Number, n.id.key(), func(r *objectReader) error {
+		err := a.withObject(ctx, m.Number, n.id.key(), func(r *objectReader) error {
 			p, err := s.ImportIncrement(r, n.id.key(), n.root)
-			return n.id.passOn(p, err)
+			return n.id.checkImport(p, err)
 		})
 		if err != nil {
 			return err
@@ -94,9 +94,9 @@ func (a *Archive) add(ctx context.Context, m *checkpoint.Manifest, refs []checkp
 	return s.Commit(m)
 }
 
-// passOn is like check, for the result of an import into a store. It marks the store's own errors
-// as unrelated, so that they are not reported as damage to the archive.
-func (i increment) passOn(p *checkpoint.Part, err error) error {
+// checkImport is like check, for the result of an import into a store. It marks the store's own
+// errors as unrelated, so that they are not reported as damage to the archive.
+func (i increment) checkImport(p *checkpoint.Part, err error) error {
 	var damage *checkpoint.DamageError
 	if err != nil && (!errors.As(err, &damage) || damage.Dir != i.key()) {
 		return &unrelatedError{err}
@@ -115,7 +115,7 @@ type needed struct {
 func (a *Archive) needs(ctx context.Context, m *checkpoint.Manifest, refs []checkpoint.PartRef) (list []needed, err error) {
 	for _, ref := range refs {
 		id := increment{m.Number, ref.Part}
-		p, err := a.partList(ctx, m.Number, id)
+		p, err := a.readPartHeader(ctx, m.Number, id)
 		if err != nil {
 			return nil, err
 		}
@@ -152,7 +152,7 @@ func (a *Archive) FetchFiles(ctx context.Context, number uint64, dir string) (er
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(dir, folderMode); err != nil {
+	if err := os.MkdirAll(dir, dirMode); err != nil {
 		return err
 	}
 	var made []string
@@ -189,7 +189,7 @@ func (a *Archive) writeFile(ctx context.Context, number uint64, f File, from int
 			continue
 		}
 		h := pieceHeader{f.Name, p.Epoch, p.From, p.To}
-		err := a.use(ctx, number, h.key(), func(r *objectReader) error {
+		err := a.withObject(ctx, number, h.key(), func(r *objectReader) error {
 			_, err := h.read(r, r.size, func(from int64, data []byte) error {
 				begin := min(max(at-from, 0), int64(len(data)))
 				end := min(max(p.Until-from, begin), int64(len(data)))

@@ -44,8 +44,8 @@ type pieceHeader struct {
 	To    int64  `json:"to"`
 }
 
-// mostPieceHeader is the maximum size of a header, in bytes.
-const mostPieceHeader = 1 << 16
+// maxPieceHeader is the maximum size of a header, in bytes.
+const maxPieceHeader = 1 << 16
 
 func (h *pieceHeader) key() string {
 	return fmt.Sprintf("files/%s/%020d-%019d-%019d", h.Name, h.Epoch, h.From, h.To)
@@ -150,7 +150,7 @@ func (a *Archive) samePiece(ctx context.Context, h *pieceHeader, r io.ReaderAt) 
 		return a.failed("compare", h.key(), err)
 	}
 	var have []byte
-	err = a.use(ctx, 0, h.key(), func(in *objectReader) (err error) {
+	err = a.withObject(ctx, 0, h.key(), func(in *objectReader) (err error) {
 		have, err = h.read(in, in.size, func(int64, []byte) error { return nil })
 		return err
 	})
@@ -188,7 +188,7 @@ func readPieceHeader(r io.Reader) (h pieceHeader, length int64, err error) {
 		return h, 0, errors.New("its first line is not a file segment header")
 	}
 	n := binary.BigEndian.Uint32(head[len(pieceMagic):])
-	if n > mostPieceHeader {
+	if n > maxPieceHeader {
 		return h, 0, fmt.Errorf("its header has %d bytes", n)
 	}
 	text := make([]byte, n)

@@ -17,7 +17,7 @@ import (
 // removed.
 func TestOtherFormatIsNoDamage(t *testing.T) {
 	dir := t.TempDir()
-	a := begun(t, dir)
+	a := openWithRun(t, dir)
 	m := archived(t, a, newSource(t, 1), 1, 2)[1]
 	c, err := a.Checkpoint(t.Context(), m.Number)
 	must(t, err)
@@ -54,7 +54,7 @@ func TestFormatMatchesMigrations(t *testing.T) {
 // The test's migration nests the settings, and sets the architecture of checkpoints that had none.
 func TestMigration(t *testing.T) {
 	ctx, dir, source := t.Context(), t.TempDir(), newSource(t, 1)
-	current := begun(t, dir)
+	current := openWithRun(t, dir)
 	m := archived(t, current, source, 1, 2)[1]
 	before := tree(t, dir)
 

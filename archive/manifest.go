@@ -65,7 +65,7 @@ func (a *Archive) Commit(ctx context.Context, m *checkpoint.Manifest, files []Fi
 	if n := len(numbers); n > 0 && numbers[n-1] > m.Number {
 		return fmt.Errorf("archive %s: checkpoint %d is already committed, so %d cannot be", a.where, numbers[n-1], m.Number)
 	}
-	if err := a.haveParts(ctx, m); err != nil {
+	if err := a.checkParts(ctx, m); err != nil {
 		return err
 	}
 	c := &committed{Format: a.format.Version(), Manifest: m}
@@ -90,8 +90,8 @@ func (a *Archive) Commit(ctx context.Context, m *checkpoint.Manifest, files []Fi
 	return err
 }
 
-// haveParts returns an error unless the archive holds all increments that m needs.
-func (a *Archive) haveParts(ctx context.Context, m *checkpoint.Manifest) error {
+// checkParts returns an error unless the archive holds all increments that m needs.
+func (a *Archive) checkParts(ctx context.Context, m *checkpoint.Manifest) error {
 	here, err := a.increments(ctx)
 	if err != nil {
 		return err
@@ -101,7 +101,7 @@ func (a *Archive) haveParts(ctx context.Context, m *checkpoint.Manifest) error {
 		if !here[id] {
 			return fmt.Errorf("archive %s: checkpoint %d cannot be committed: %s is missing", a.where, m.Number, id.key())
 		}
-		p, err := a.partList(ctx, m.Number, id)
+		p, err := a.readPartHeader(ctx, m.Number, id)
 		if err != nil {
 			return err
 		}

@@ -175,9 +175,10 @@ func (r *objectReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// use opens an object and calls f with it. A missing object or an error from f is reported as
-// damage to checkpoint number, unless a read failed, ctx is done, or f returned an *unrelatedError.
-func (a *Archive) use(ctx context.Context, number uint64, key string, f func(r *objectReader) error) error {
+// withObject opens an object and calls f with it. A missing object or an error from f is reported
+// as damage to checkpoint number, unless a read failed, ctx is done, or f returned an
+// *unrelatedError.
+func (a *Archive) withObject(ctx context.Context, number uint64, key string, f func(r *objectReader) error) error {
 	r, err := a.open(ctx, key)
 	if errors.Is(err, errMissing) {
 		return a.damage(number, key, err)
@@ -206,7 +207,7 @@ type unrelatedError struct{ error }
 
 // readAll returns the content of an object, which may have up to most bytes.
 func (a *Archive) readAll(ctx context.Context, key string, most int64) (data []byte, err error) {
-	err = a.use(ctx, 0, key, func(r *objectReader) error {
+	err = a.withObject(ctx, 0, key, func(r *objectReader) error {
 		if r.size > most {
 			return fmt.Errorf("it has %d bytes; the limit is %d", r.size, most)
 		}
@@ -223,21 +224,21 @@ func (a *Archive) readAll(ctx context.Context, key string, most int64) (data []b
 
 // list returns the objects under a subdirectory, sorted by name. In a directory archive, this
 // includes temporary files.
-func (a *Archive) list(ctx context.Context, folder string) (all []object, err error) {
+func (a *Archive) list(ctx context.Context, subdir string) (all []object, err error) {
 	if a.dir != "" {
-		all, err = a.walk(folder)
+		all, err = a.listDir(subdir)
 	} else {
-		all, err = a.page(ctx, folder)
+		all, err = a.listBucket(ctx, subdir)
 	}
 	if err != nil {
-		return nil, a.failed("list", folder, err)
+		return nil, a.failed("list", subdir, err)
 	}
 	slices.SortFunc(all, func(x, y object) int { return strings.Compare(x.key, y.key) })
 	return all, ctx.Err()
 }
 
-func (a *Archive) page(ctx context.Context, folder string) (all []object, err error) {
-	it := a.bucket.List(&blob.ListOptions{Prefix: a.prefix + folder + "/"})
+func (a *Archive) listBucket(ctx context.Context, subdir string) (all []object, err error) {
+	it := a.bucket.List(&blob.ListOptions{Prefix: a.prefix + subdir + "/"})
 	for {
 		o, err := it.Next(ctx)
 		if errors.Is(err, io.EOF) {
@@ -250,10 +251,11 @@ func (a *Archive) page(ctx context.Context, folder string) (all []object, err er
 	}
 }
 
-// walk lists a directory archive without the blob driver, which silently skips unreadable entries.
-func (a *Archive) walk(folder string) (all []object, err error) {
+// listDir lists a directory archive without the blob driver, which silently skips unreadable
+// entries.
+func (a *Archive) listDir(subdir string) (all []object, err error) {
 	top := filepath.Join(a.dir, filepath.FromSlash(a.prefix))
-	err = filepath.WalkDir(filepath.Join(top, folder), func(name string, e fs.DirEntry, err error) error {
+	err = filepath.WalkDir(filepath.Join(top, subdir), func(name string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return ignoreGone(err)
 		}
@@ -279,9 +281,9 @@ func ignoreGone(err error) error {
 	return err
 }
 
-// reach checks that the bucket exists. An object store gives the same answer for a missing object
-// and a missing bucket.
-func (a *Archive) reach(ctx context.Context) error {
+// checkBucket checks that the bucket exists. An object store gives the same answer for a missing
+// object and a missing bucket.
+func (a *Archive) checkBucket(ctx context.Context) error {
 	if a.dir != "" {
 		return nil
 	}
@@ -291,8 +293,8 @@ func (a *Archive) reach(ctx context.Context) error {
 	return nil
 }
 
-// folders returns the names of the location's immediate subdirectories.
-func (a *Archive) folders(ctx context.Context) (names []string, err error) {
+// subdirs returns the names of the location's immediate subdirectories.
+func (a *Archive) subdirs(ctx context.Context) (names []string, err error) {
 	if a.dir != "" {
 		entries, err := os.ReadDir(filepath.Join(a.dir, filepath.FromSlash(a.prefix)))
 		if err != nil {

@@ -65,7 +65,7 @@ func (a *Archive) PutPart(ctx context.Context, from *checkpoint.Store, number ui
 		}
 		return a.sameRoot(id, root, p.Root)
 	}
-	a.know(id, p.Root)
+	a.cacheRoot(id, p.Root)
 	return nil
 }
 
@@ -76,7 +76,7 @@ func (a *Archive) sameRoot(id increment, have, want string) error {
 	return &ConflictError{a.where, id.key(), fmt.Sprintf("its root is %.12s instead of %.12s", have, want)}
 }
 
-func (a *Archive) know(id increment, root string) {
+func (a *Archive) cacheRoot(id increment, root string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.roots[id] = root
@@ -94,17 +94,18 @@ func (a *Archive) root(ctx context.Context, id increment) (string, error) {
 	if err != nil || !there {
 		return "", err
 	}
-	p, err := a.partList(ctx, id.number, id)
+	p, err := a.readPartHeader(ctx, id.number, id)
 	if err != nil {
 		return "", err
 	}
-	a.know(id, p.Root)
+	a.cacheRoot(id, p.Root)
 	return p.Root, nil
 }
 
-// partList reads the Part at the start of an increment. Damage is attributed to checkpoint number.
-func (a *Archive) partList(ctx context.Context, number uint64, id increment) (p *checkpoint.Part, err error) {
-	err = a.use(ctx, number, id.key(), func(r *objectReader) error {
+// readPartHeader reads the Part at the start of an increment. Damage is attributed to checkpoint
+// number.
+func (a *Archive) readPartHeader(ctx context.Context, number uint64, id increment) (p *checkpoint.Part, err error) {
+	err = a.withObject(ctx, number, id.key(), func(r *objectReader) error {
 		p, err = checkpoint.ReadIncrementList(r, id.key())
 		return id.check(p, err)
 	})

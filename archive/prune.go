@@ -109,8 +109,8 @@ func (a *Archive) prunePieces(ctx context.Context, kept []Checkpoint, newest Che
 	}
 	for _, o := range objects {
 		h, ok := parsePiece(finishedKey(o.key))
-		mayComeYet := h.Epoch > epoch || h.Epoch == epoch && h.To > length[h.Name]
-		if !ok || mayComeYet || needed[o.key] {
+		pending := h.Epoch > epoch || h.Epoch == epoch && h.To > length[h.Name]
+		if !ok || pending || needed[o.key] {
 			continue
 		}
 		if err := a.remove(ctx, o.key); err != nil {
@@ -154,8 +154,8 @@ func finishedKey(key string) string {
 // Clear removes a run with all its checkpoints. If it is interrupted, no checkpoint is left that
 // lacks its data.
 func (a *Archive) Clear(ctx context.Context) error {
-	for _, folder := range []string{"checkpoints", "parts", "files"} {
-		all, err := a.list(ctx, folder)
+	for _, subdir := range []string{"checkpoints", "parts", "files"} {
+		all, err := a.list(ctx, subdir)
 		for _, o := range all {
 			err = cmp.Or(err, a.remove(ctx, o.key))
 		}

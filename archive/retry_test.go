@@ -84,7 +84,7 @@ func TestConflictRestartsAMultipartUpload(t *testing.T) {
 }
 
 func TestConflictRestartsACopy(t *testing.T) {
-	from := begun(t, "mem://")
+	from := openWithRun(t, "mem://")
 	source := newSource(t, 1)
 	list := archived(t, from, source, 1, 1)
 	a, store := openMock(t, http.StatusConflict)

@@ -53,7 +53,7 @@ func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 	have, err := a.Run(ctx)
 	switch {
 	case errors.Is(err, ErrNone):
-		if err := a.mustBeFree(ctx); err != nil {
+		if err := a.checkNoCheckpoints(ctx); err != nil {
 			return err
 		}
 	case err != nil:
@@ -74,10 +74,11 @@ func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 	return err
 }
 
-// mustBeFree reports damage if a location without a run object holds checkpoints or increments.
-func (a *Archive) mustBeFree(ctx context.Context) error {
-	for _, folder := range []string{"checkpoints", "parts"} {
-		all, err := a.list(ctx, folder)
+// checkNoCheckpoints reports damage if a location without a run object holds checkpoints or
+// increments.
+func (a *Archive) checkNoCheckpoints(ctx context.Context) error {
+	for _, subdir := range []string{"checkpoints", "parts"} {
+		all, err := a.list(ctx, subdir)
 		if err != nil {
 			return err
 		}
@@ -110,7 +111,7 @@ func (a *Archive) Run(ctx context.Context) (*Run, error) {
 		return nil, err
 	}
 	if !there {
-		if err := a.reach(ctx); err != nil {
+		if err := a.checkBucket(ctx); err != nil {
 			return nil, err
 		}
 		return nil, fmt.Errorf("%w in %s", ErrNone, a.where)

@@ -18,7 +18,7 @@ func IsS3(where string) bool { return strings.HasPrefix(where, "s3://") }
 // Download returns the object at s3://BUCKET/KEY?QUERY, which may have up to most bytes. The query
 // is as for Open.
 func Download(ctx context.Context, where string, most int64) ([]byte, error) {
-	a, key, err := openAbove(ctx, where)
+	a, key, err := openParent(ctx, where)
 	if err != nil {
 		return nil, err
 	}
@@ -43,15 +43,15 @@ func Download(ctx context.Context, where string, most int64) ([]byte, error) {
 
 // Upload creates or replaces the object at s3://BUCKET/KEY?QUERY.
 func Upload(ctx context.Context, where string, data []byte) error {
-	a, key, err := openAbove(ctx, where)
+	a, key, err := openParent(ctx, where)
 	if err != nil {
 		return err
 	}
 	return errors.Join(a.Put(ctx, key, bytes.NewReader(data), int64(len(data))), a.Close())
 }
 
-// openAbove opens the location that contains an object, and returns the object's name in it.
-func openAbove(ctx context.Context, where string) (a *Archive, key string, err error) {
+// openParent opens the location that contains an object, and returns the object's name in it.
+func openParent(ctx context.Context, where string) (a *Archive, key string, err error) {
 	u, err := url.Parse(where)
 	if err == nil {
 		u.Path, key = path.Split(u.Path)

@@ -108,7 +108,7 @@ func (v *verifier) once(what string, f func() error) error {
 }
 
 func (v *verifier) increment(ctx context.Context, number uint64, n needed) error {
-	return v.a.use(ctx, number, n.id.key(), func(r *objectReader) error {
+	return v.a.withObject(ctx, number, n.id.key(), func(r *objectReader) error {
 		p, err := checkpoint.CheckIncrement(r, n.id.key())
 		if err := n.id.check(p, err); err != nil {
 			return err
@@ -121,7 +121,7 @@ func (v *verifier) increment(ctx context.Context, number uint64, n needed) error
 }
 
 func (v *verifier) piece(ctx context.Context, number uint64, h pieceHeader) error {
-	return v.a.use(ctx, number, h.key(), func(r *objectReader) error {
+	return v.a.withObject(ctx, number, h.key(), func(r *objectReader) error {
 		_, err := h.read(r, r.size, func(int64, []byte) error { return nil })
 		return err
 	})

@@ -10,7 +10,7 @@ import (
 
 // Successive checkpoints fetched into one store accumulate there.
 func TestFetchInto(t *testing.T) {
-	a := begun(t, "mem://")
+	a := openWithRun(t, "mem://")
 	list := archived(t, a, newSource(t, 2), 1, 7)
 	to, err := checkpoint.Open(checkpoint.Options{Dir: filepath.Join(t.TempDir(), "to"), Job: "run", Reserve: 1 << 20, KeepLast: 100})
 	must(t, err)
@@ -26,7 +26,7 @@ func TestFetchInto(t *testing.T) {
 }
 
 func TestReadFile(t *testing.T) {
-	a := begun(t, "mem://")
+	a := openWithRun(t, "mem://")
 	archived(t, a, newSource(t, 1), 1, 3)
 	const name = "rows.csv.partial"
 	for from := range int64(301) {

@@ -32,8 +32,8 @@ type Archive struct {
 	// prefix is prepended to object names. It is empty or ends with a slash.
 	prefix string
 	where  string
-	// beneath is set by Sub: the bucket belongs to the parent, and Close leaves it open.
-	beneath bool
+	// sharedBucket is set by Sub: the bucket belongs to the parent, and Close leaves it open.
+	sharedBucket bool
 
 	mu sync.Mutex
 	// roots caches the root hashes of increments that are known to be in the archive.
@@ -60,7 +60,7 @@ func Open(ctx context.Context, where string) (*Archive, error) {
 	case where == "":
 		return nil, errors.New("an archive needs a location: a directory, or a URL such as s3://bucket/name")
 	case !isURL:
-		return openFolder(where)
+		return openDir(where)
 	case scheme == "file":
 		if !strings.HasPrefix(rest, "/") {
 			return nil, fmt.Errorf("archive %s: a directory URL must be file:/// followed by an absolute path", where)
@@ -69,7 +69,7 @@ func Open(ctx context.Context, where string) (*Archive, error) {
 		if err != nil {
 			return nil, fmt.Errorf("archive %s: %w", where, err)
 		}
-		return openFolder(filepath.FromSlash(dir))
+		return openDir(filepath.FromSlash(dir))
 	case scheme == "s3":
 		return openS3(ctx, where)
 	case scheme == "mem" && rest == "":
@@ -86,8 +86,8 @@ func Join(where, name string) string {
 	if !IsURL(where) {
 		return filepath.Join(where, name)
 	}
-	place := Shown(where)
-	return strings.TrimSuffix(place, "/") + "/" + name + where[len(place):]
+	location := Shown(where)
+	return strings.TrimSuffix(location, "/") + "/" + name + where[len(location):]
 }
 
 // Shown returns a location without its URL parameters, for display.
@@ -103,7 +103,7 @@ func Over(bucket *blob.Bucket, where string) *Archive {
 	return &Archive{bucket: bucket, format: archiveFormat(), where: where, roots: make(map[increment]string)}
 }
 
-func openFolder(dir string) (*Archive, error) {
+func openDir(dir string) (*Archive, error) {
 	if dir == "" {
 		return nil, errors.New("an archive needs a directory")
 	}
@@ -111,12 +111,12 @@ func openFolder(dir string) (*Archive, error) {
 	if err != nil {
 		return nil, fmt.Errorf("archive %s: %w", dir, err)
 	}
-	if err := os.MkdirAll(abs, folderMode); err != nil {
+	if err := os.MkdirAll(abs, dirMode); err != nil {
 		return nil, fmt.Errorf("archive %s: %w: choose a writable directory", dir, err)
 	}
 	// Create temporary files beside their destinations, and write no metadata files: each object
 	// describes itself.
-	b, err := fileblob.OpenBucket(abs, &fileblob.Options{DirFileMode: folderMode, NoTempDir: true, Metadata: fileblob.MetadataDontWrite})
+	b, err := fileblob.OpenBucket(abs, &fileblob.Options{DirFileMode: dirMode, NoTempDir: true, Metadata: fileblob.MetadataDontWrite})
 	if err != nil {
 		return nil, fmt.Errorf("archive %s: %w", dir, err)
 	}
@@ -126,8 +126,8 @@ func openFolder(dir string) (*Archive, error) {
 }
 
 const (
-	folderMode = 0o700
-	fileMode   = 0o600
+	dirMode  = 0o700
+	fileMode = 0o600
 )
 
 func openS3(ctx context.Context, where string) (*Archive, error) {
@@ -167,7 +167,7 @@ func (a *Archive) String() string { return a.where }
 // Close releases the connection, after which archives returned by Sub are unusable too. Closing one
 // of those does nothing.
 func (a *Archive) Close() error {
-	if a.beneath {
+	if a.sharedBucket {
 		return nil
 	}
 	return a.bucket.Close()
@@ -188,13 +188,13 @@ func (a *Archive) Sub(name string) (*Archive, error) {
 		return nil, fmt.Errorf("archive %s: invalid run name %q: use letters, digits, dots, dashes and underscores; run, scenario, checkpoints, parts and files are reserved", a.where, name)
 	}
 	s := Over(a.bucket, strings.TrimSuffix(a.where, "/")+"/"+name)
-	s.dir, s.prefix, s.beneath = a.dir, a.prefix+name+"/", true
+	s.dir, s.prefix, s.sharedBucket = a.dir, a.prefix+name+"/", true
 	return s, nil
 }
 
 // Names returns the sorted names of the subdirectories that hold a run.
 func (a *Archive) Names(ctx context.Context) ([]string, error) {
-	dirs, err := a.folders(ctx)
+	dirs, err := a.subdirs(ctx)
 	if err != nil {
 		return nil, err
 	}
