@@ -13,16 +13,19 @@ import (
 )
 
 const (
-	// archiveTimeout bounds a call to an archive that moves little data.
+	// archiveTimeout is the timeout for archive calls that transfer little data.
 	archiveTimeout = 2 * time.Minute
-	// A copy may take copyTimeout plus its size at copyRate bytes a second, so that one that hangs does not block the next.
+	// The timeout for copying a checkpoint is copyTimeout plus its size at copyRate bytes per
+	// second. It keeps a hung copy from blocking the next.
 	copyTimeout = 5 * time.Minute
 	copyRate    = 1 << 20
-	// lingerFor is how long the last copy may take in silence, and how long a cancelled one is waited for.
+	// lingerFor is how long CloseArchive waits for the last copy before it notifies the user, and
+	// how long it waits for a cancelled copy to stop.
 	lingerFor = 2 * time.Second
 )
 
-// AheadError says that an archive has checkpoints that the run directory has not: the run has continued elsewhere.
+// AheadError reports that an archive has checkpoints that the run directory lacks, which means that
+// the run has continued elsewhere.
 type AheadError struct {
 	Where  string
 	Number uint64
@@ -32,17 +35,18 @@ func (e *AheadError) Error() string {
 	return fmt.Sprintf("archive %s has checkpoint %d, which this run did not take: use resume %s --data with a new directory, or choose another --archive", e.Where, e.Number, usage.Quote(e.Where))
 }
 
-// Archived is what a place holds.
+// Archived describes the run in an archive.
 type Archived struct {
-	// Where is the place as messages name it.
+	// Where is the archive's location, for messages.
 	Where    string
 	Settings Settings
-	// After is the highest number of a checkpoint or of a part of one; Checkpoints counts those that are complete.
-	After       uint64
+	// After is the highest number of any checkpoint or increment in the archive.
+	After uint64
+	// Checkpoints is the number of committed checkpoints.
 	Checkpoints int
 }
 
-// LookAt returns what an archive holds, or nil if it is empty.
+// LookAt describes the run in an archive. It returns nil if the archive holds no run.
 func LookAt(ctx context.Context, where string) (found *Archived, err error) {
 	ctx, cancel := context.WithTimeout(ctx, archiveTimeout)
 	defer cancel()
@@ -63,8 +67,8 @@ func LookAt(ctx context.Context, where string) (found *Archived, err error) {
 	return &Archived{a.String(), settings, next - 1, len(numbers)}, cmp.Or(unread, unlisted, err)
 }
 
-// archiver copies a Writer's checkpoints to the archive in the background. Of those that are committed during a copy,
-// only the newest is copied next.
+// archiver copies a Writer's checkpoints to the archive in the background. If several are committed
+// during one copy, only the newest is copied next.
 type archiver struct {
 	w      *Writer
 	store  *checkpoint.Store
@@ -76,14 +80,14 @@ type archiver struct {
 	done   chan struct{}
 }
 
-// held is a checkpoint that the store keeps until release is called.
+// held is a checkpoint that is protected from pruning until release is called.
 type held struct {
 	*checkpoint.Manifest
 	release func()
 }
 
-// OpenArchive starts copying to the run's archive, if it has one. One that cannot be reached is an error if it is
-// required, and otherwise retried at each checkpoint.
+// OpenArchive starts copying checkpoints to the run's archive, if it has one. An unreachable
+// archive is an error if required is set, and is otherwise retried at each checkpoint.
 func (w *Writer) OpenArchive(ctx context.Context, required bool) error {
 	where := w.run.Settings.Policy.Archive
 	if where == "" {
@@ -128,11 +132,12 @@ func (a *archiver) begin(ctx context.Context) error {
 	return nil
 }
 
-// offer queues a checkpoint in place of any that is waiting. It is called by one goroutine at a time.
+// offer queues a checkpoint for copying, replacing any that is already queued. Calls must not
+// overlap.
 func (a *archiver) offer(m *checkpoint.Manifest) {
 	release, err := a.store.Hold(m.Number)
 	if err != nil {
-		return // it has been pruned, so there is a newer one
+		return // already pruned, so a newer checkpoint exists
 	}
 	select {
 	case old := <-a.next:
@@ -149,7 +154,7 @@ func (a *archiver) run(ctx context.Context) {
 		err := a.copy(ctx, m.Manifest)
 		m.release()
 		switch {
-		case ctx.Err() != nil: // CloseArchive has said so
+		case ctx.Err() != nil: // CloseArchive has reported the cancellation
 		case err != nil:
 			a.w.notify(fmt.Sprintf("checkpoint %d was not copied to archive %s: %v; will retry at the next checkpoint", m.Number, a.to, err))
 		case failing:
@@ -186,7 +191,8 @@ func (a *archiver) copy(ctx context.Context, m *checkpoint.Manifest) (err error)
 	return a.copier.Prune(ctx)
 }
 
-// CloseArchive waits up to patience for the copy of the newest checkpoint. Nothing may be committed after it.
+// CloseArchive stops archiving, after waiting up to patience for the newest checkpoint to be
+// copied. No checkpoint may be committed afterwards.
 func (w *Writer) CloseArchive(patience time.Duration) {
 	a := w.archiver
 	if w.archiver = nil; a == nil {
@@ -202,7 +208,9 @@ func (w *Writer) CloseArchive(patience time.Duration) {
 		}
 	}
 	if !a.wait(lingerFor) {
-		w.dir.store = nil // The copy hangs in a file system, and closing the store would wait for it.
+		// The copy is blocked in the file system. Leave the store open, because closing it would
+		// block too.
+		w.dir.store = nil
 	} else if err := a.to.Close(); err != nil {
 		w.notify(fmt.Sprintf("archive %s: %v", a.to, err))
 	}

@@ -10,17 +10,20 @@ import (
 	"github.com/simnode/simnode/record"
 )
 
-// Copier copies a run to its archive. In a cluster, each member copies its parts and the recorder commits.
+// Copier copies a run to its archive. In a cluster, each member copies its parts and the recorder
+// commits.
 type Copier struct {
 	to    *archive.Archive
 	run   *Run
 	epoch uint64
-	// start has the lengths of the recorded files when the epoch began. Pieces of earlier epochs do not count beyond them.
+	// start holds the lengths of the recorded files at the start of the epoch. Bytes that earlier
+	// epochs archived beyond these lengths are obsolete.
 	start  map[string]int64
 	copied map[string]int64
 }
 
-// NewCopier makes a place the archive of a run, which records in an epoch that began with start.
+// NewCopier initializes to as the archive of a run, and returns a Copier for one epoch. start is
+// the state of the recording at the start of that epoch.
 func NewCopier(ctx context.Context, to *archive.Archive, run *Run, epoch uint64, start Recording) (*Copier, error) {
 	settings, err := json.Marshal(run.Settings.portable())
 	if err != nil {
@@ -28,7 +31,8 @@ func NewCopier(ctx context.Context, to *archive.Archive, run *Run, epoch uint64,
 	}
 	owner := archive.Run{ID: run.Settings.ID, Settings: settings}
 	if err = to.Begin(ctx, owner, run.Bundle); err != nil {
-		if have, e := to.Run(ctx); e == nil && have.ID == owner.ID { // another member began at the same moment
+		// Another member initialized the archive concurrently.
+		if have, e := to.Run(ctx); e == nil && have.ID == owner.ID {
 			err = to.Begin(ctx, owner, run.Bundle)
 		}
 	}
@@ -38,7 +42,8 @@ func NewCopier(ctx context.Context, to *archive.Archive, run *Run, epoch uint64,
 	return &Copier{to, run, epoch, start.lengths(), map[string]int64{}}, nil
 }
 
-// Part copies the increments that a part needs and the archive lacks. It returns the numbers of those that are there.
+// Part copies the increments that a part needs and the archive lacks. It returns the numbers of
+// those known to be in the archive, even after an error.
 func (c *Copier) Part(ctx context.Context, from *checkpoint.Store, number uint64, part int) ([]uint64, error) {
 	p, err := from.Part(number, part)
 	if err != nil {
@@ -53,7 +58,8 @@ func (c *Copier) Part(ctx context.Context, from *checkpoint.Store, number uint64
 	return chain, nil
 }
 
-// Commit copies what was recorded in dir up to a checkpoint whose parts are in the archive, and completes it there.
+// Commit copies the recorded files in dir up to their lengths at checkpoint m, and commits m in the
+// archive. Its parts must already be there.
 func (c *Copier) Commit(ctx context.Context, from PartReader, m *checkpoint.Manifest, dir string) error {
 	r, err := recordingOf(from, m)
 	if err != nil {

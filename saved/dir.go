@@ -20,7 +20,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Entries of a run directory. The settings are written last and removed first: without them there is no run.
+// The entries of a run directory. The settings file is written last and removed first, because its
+// presence is what marks a run.
 const (
 	settingsFile    = "settings"
 	scenarioFile    = "scenario"
@@ -43,21 +44,23 @@ type Dir struct {
 	lock *flock.Flock
 	// store is nil until OpenStore.
 	store *checkpoint.Store
-	// sample is that of the Writer, for Finish.
+	// sample is set by NewWriter and stored by Finish.
 	sample *spotcheck.Sample
 }
 
 // HoldsRun reports whether a directory is a run directory.
 func HoldsRun(path string) bool { return isFile(filepath.Join(path, settingsFile)) }
 
-// Create makes and locks a directory for a new run. A run that is there is an error, unless fresh is set: then it is
-// removed, provided that ready finds nothing else in the way.
+// Create creates and locks a directory for a new run. An existing run is an error unless fresh is
+// set, in which case it is removed. ready is called before anything is removed, and an error from
+// it aborts the call.
 func Create(path string, fresh bool, ready func() error) (*Dir, error) {
 	if err := os.MkdirAll(path, 0o700); err != nil {
 		return nil, usage.Errorf("--data: %w: choose a writable directory", err)
 	}
 	d := &Dir{Path: path}
-	if _, err := d.leftovers(); err != nil { // before locking, which would leave a file in a foreign directory
+	// Check before locking, which would leave a lock file in an unrelated directory.
+	if _, err := d.leftovers(); err != nil {
 		return nil, err
 	}
 	if err := d.acquire(); err != nil {
@@ -69,7 +72,7 @@ func Create(path string, fresh bool, ready func() error) (*Dir, error) {
 	return d, nil
 }
 
-// Open opens the directory of an existing run, and with lock keeps other runs out of it.
+// Open opens the directory of an existing run. If lock is set, it locks out other runs.
 func Open(path string, lock bool) (*Dir, error) { return openAs(runFormat(), path, lock) }
 
 func openAs(f format, path string, lock bool) (*Dir, error) {
@@ -86,7 +89,8 @@ func openAs(f format, path string, lock bool) (*Dir, error) {
 	return d, nil
 }
 
-// readSettings also migrates a directory in an older format, which takes the lock in any case.
+// readSettings reads the settings and migrates a directory in an older format. A migration takes
+// the lock even if lock is false.
 func (d *Dir) readSettings(f format, lock bool) (err error) {
 	if lock {
 		if err := d.acquire(); err != nil {
@@ -112,7 +116,7 @@ func (d *Dir) Errorf(format string, args ...any) error {
 	return usage.Errorf("run directory %s: %s", d.Path, fmt.Sprintf(format, args...))
 }
 
-// archiveHint ends a message about lost data.
+// archiveHint returns advice to append to a message about lost data, or "" without an archive.
 func (d *Dir) archiveHint() string {
 	if where := d.Settings.Policy.Archive; where != "" {
 		return fmt.Sprintf("; to restore the run from its archive, use resume %s --data with a new directory", usage.Quote(where))
@@ -130,7 +134,8 @@ func (d *Dir) Out() string {
 	return d.file(d.Settings.Out)
 }
 
-// acquire locks the directory. The system releases the lock however the process ends.
+// acquire locks the directory. The operating system releases the lock when the process ends, even
+// in a crash.
 func (d *Dir) acquire() error {
 	lock := flock.New(d.file(lockFile))
 	switch mine, err := lock.TryLock(); {
@@ -143,7 +148,7 @@ func (d *Dir) acquire() error {
 	return nil
 }
 
-// Close closes the checkpoints and releases the directory.
+// Close closes the checkpoint store and unlocks the directory.
 func (d *Dir) Close() error {
 	err := d.closeStore()
 	if d.lock != nil {
@@ -152,13 +157,15 @@ func (d *Dir) Close() error {
 	return err
 }
 
-// leftovers lists what killed processes have left in the directory. Anything that is not part of a run is an error.
+// leftovers lists the temporary entries that killed processes left in the directory. It fails on
+// any entry that does not belong to a run.
 func (d *Dir) leftovers() (names []string, err error) {
 	entries, err := os.ReadDir(d.Path)
 	if err != nil {
 		return nil, usage.Errorf("--data: %w", err)
 	}
-	known := append(runEntries(), lockFile, resultsName, "lost+found") // the last is in the root of a new volume
+	// The root of a new volume contains lost+found.
+	known := append(runEntries(), lockFile, resultsName, "lost+found")
 	for _, e := range entries {
 		switch name := e.Name(); {
 		case strings.HasPrefix(name, checkpointsName+"."), strings.HasPrefix(name, pendingPrefix):
@@ -196,7 +203,8 @@ func (d *Dir) remove(names []string) error {
 	return nil
 }
 
-// discard undoes a failed import or restore. It removes the directory itself if that was created for it.
+// discard undoes a failed import or restore. It removes the directory itself if that was created
+// for it.
 func (d *Dir) discard(created bool) error {
 	if created {
 		return os.RemoveAll(d.Path)
@@ -204,7 +212,7 @@ func (d *Dir) discard(created bool) error {
 	return d.remove(append(runEntries(), resultsName))
 }
 
-// occupied says which run is in the directory, and what to do about it.
+// occupied returns an error that describes the run in the directory and the user's options.
 func (d *Dir) occupied() error {
 	what := "a run that cannot be read"
 	if err := d.read(settingsFile, &d.Settings); err == nil {
@@ -216,7 +224,7 @@ func (d *Dir) occupied() error {
 	return d.Errorf("it contains %s: continue it with \"resume %s\" or run --resume, start over with run --fresh, or choose another directory", what, usage.Quote(d.Path))
 }
 
-// Begin stores a new run and opens its checkpoints.
+// Begin stores the bundle and settings of a new run, and opens its checkpoint store.
 func (d *Dir) Begin(s Settings, bundle []byte) error {
 	d.Settings = s
 	if err := stored.WriteFile(d.file(scenarioFile), bundle); err != nil {
@@ -228,7 +236,7 @@ func (d *Dir) Begin(s Settings, bundle []byte) error {
 	return d.SaveSettings()
 }
 
-// Bundle returns the packed scenario.
+// Bundle returns the run's bundle, after verifying its hash.
 func (d *Dir) Bundle() ([]byte, error) {
 	data, err := os.ReadFile(d.file(scenarioFile))
 	if err != nil {
@@ -247,7 +255,7 @@ func (d *Dir) storeOptions(readOnly bool) checkpoint.Options {
 	}
 }
 
-// OpenStore opens the checkpoints, or reopens them in another mode.
+// OpenStore opens the checkpoint store, closing it first if it is open.
 func (d *Dir) OpenStore(readOnly bool) (err error) {
 	const tries, pause = 50, 100 * time.Millisecond
 	if err := d.closeStore(); err != nil {
@@ -259,13 +267,15 @@ func (d *Dir) OpenStore(readOnly bool) (err error) {
 	}
 	d.store, err = checkpoint.Open(o)
 	for try := 0; errors.Is(err, checkpoint.ErrInUse) && d.lock != nil && try < tries; try++ {
-		time.Sleep(pause) // No run is here, but the probe process of a killed one may be about to exit.
+		// No other run holds the directory, but a killed run's repair process (see
+		// checkpoint.Probe) may be about to exit.
+		time.Sleep(pause)
 		d.store, err = checkpoint.Open(o)
 	}
 	return usage.Wrap(err)
 }
 
-// Store returns the checkpoints that OpenStore has opened.
+// Store returns the checkpoint store that OpenStore opened, or nil.
 func (d *Dir) Store() *checkpoint.Store { return d.store }
 
 func (d *Dir) closeStore() error {
@@ -279,7 +289,7 @@ func (d *Dir) closeStore() error {
 // SaveSettings writes the settings if they have changed.
 func (d *Dir) SaveSettings() error { return d.write(settingsFile, &d.Settings) }
 
-// header begins the checksummed file of a name.
+// header returns the stored.Seal header for the named file.
 func header(name string) string { return "simnode run, " + name + ", sha256 " }
 
 func (d *Dir) write(name string, v any) error {

@@ -18,13 +18,13 @@ import (
 // runEnd is the content of endFile.
 type runEnd struct {
 	At sim.Time `json:"at"`
-	// Summary is the JSON as it was printed.
+	// Summary is the summary's JSON, exactly as printed.
 	Summary string `json:"summary"`
 	// Sample is nil in the runs of earlier releases.
 	Sample *spotcheck.Sample `json:"sample,omitempty"`
 }
 
-// damagedEnd says that endFile cannot be read.
+// damagedEnd reports that endFile cannot be read.
 type damagedEnd struct{ error }
 
 func (e damagedEnd) Unwrap() error { return e.error }
@@ -32,7 +32,7 @@ func (e damagedEnd) Unwrap() error { return e.error }
 // Finished reports whether the run has reached its end.
 func (d *Dir) Finished() bool { return isFile(d.file(endFile)) }
 
-// Finish marks a run as finished whose output is complete.
+// Finish marks the run as finished and calls Tidy. The output must be complete.
 func (d *Dir) Finish(s *summary.Summary) error {
 	data, err := s.JSON()
 	if err != nil {
@@ -63,7 +63,7 @@ func (d *Dir) Summary() (*summary.Summary, error) {
 	return s, nil
 }
 
-// FinalSample returns the sample of the program that has finished the run, or nil.
+// FinalSample returns the spot-check sample of the program that finished the run, or nil.
 func (d *Dir) FinalSample() *spotcheck.Sample {
 	var end runEnd
 	_ = d.read(endFile, &end) // Summary reports a damaged file.
@@ -80,7 +80,8 @@ func (d *Dir) HasOutput(s *summary.Summary) bool {
 	return err == nil && there.Digest == s.Digest
 }
 
-// Tidy removes from the output of a finished run what only a resume needs, and what killed processes have left.
+// Tidy removes the files that only a resume needs, and the leftovers of killed processes, from the
+// output directory of a finished run.
 func (d *Dir) Tidy(s *summary.Summary) error {
 	if len(s.Outputs) == 0 {
 		return nil // level off has no output directory
@@ -89,9 +90,10 @@ func (d *Dir) Tidy(s *summary.Summary) error {
 	for _, path := range s.Outputs {
 		names = append(names, filepath.Base(path)+partialSuffix)
 	}
-	entries, _ := os.ReadDir(d.Out()) // if it cannot be read, removing from it fails too
+	entries, _ := os.ReadDir(d.Out()) // if reading fails, so does the removal below
 	for _, e := range entries {
-		if strings.HasPrefix(e.Name(), ".probe-") && strings.HasSuffix(e.Name(), partialSuffix) { // see record.New
+		// see record.New
+		if strings.HasPrefix(e.Name(), ".probe-") && strings.HasSuffix(e.Name(), partialSuffix) {
 			names = append(names, e.Name())
 		}
 	}

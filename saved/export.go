@@ -18,14 +18,16 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// An exported run is a ZIP file with the settings, the scenario, one checkpoint and the recorded files.
+// An exported run is a ZIP file with the settings, the scenario, one checkpoint and the recorded
+// files.
 const (
 	checkpointEntry = "checkpoint"
 	recordingEntry  = "recording/"
 	maxSettings     = 16 << 20
 )
 
-// Export writes a checkpoint to a new file, which gets its name when it is complete.
+// Export writes a checkpoint, with the run's settings, bundle and recorded files, to a new file.
+// The file appears under its name only when it is complete.
 func (d *Dir) Export(m *checkpoint.Manifest, file string) error {
 	switch _, err := os.Lstat(file); {
 	case d.Finished():
@@ -71,7 +73,7 @@ func (d *Dir) writeExport(m *checkpoint.Manifest, z *zip.Writer) error {
 	return cmp.Or(err, z.Close())
 }
 
-// Import creates a run directory from an exported file. After an error, nothing is left.
+// Import creates a run directory from an exported file. A failed import leaves nothing behind.
 func Import(file, path string) (*checkpoint.Manifest, error) {
 	return importAs(runFormat(), file, path)
 }

@@ -11,10 +11,11 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// The nodes of a local run record into one directory, so a new recorder must be sure that the old one has stopped: that
-// of an earlier epoch, or one whose parent was killed a moment ago. A recording node locks the directory itself.
+// The nodes of a local run record into one directory, so a new recorder must be sure that the old
+// one has stopped. The old one may belong to an earlier epoch, or to a parent process that was just
+// killed. The recorder therefore holds a lock on the directory itself.
 
-// fenceWait is how long an old recorder gets to let go of the files.
+// fenceWait is how long to wait for an old recorder to release the lock.
 const fenceWait = 5 * time.Second
 
 func lockRecording(ctx context.Context, dir string) (*flock.Flock, error) {
@@ -25,8 +26,9 @@ func lockRecording(ctx context.Context, dir string) (*flock.Flock, error) {
 	return lock, err
 }
 
-// ClaimRecording makes this node the only writer of the recorded files until release is called. A node that keeps them
-// for too long, such as a stopped process, is killed.
+// ClaimRecording makes this node the only writer of the recorded files until release is called. If
+// the previous recorder holds the lock for too long, for example because its process is suspended,
+// the parent process kills it.
 func (r *Remote) ClaimRecording(ctx context.Context) (release func(), err error) {
 	if r.RecordIn == "" {
 		return func() {}, nil
@@ -38,7 +40,8 @@ func (r *Remote) ClaimRecording(ctx context.Context) (release func(), err error)
 		}
 	}
 	if err == nil {
-		_, err = r.ask(request{Verb: verbClaim}, nil) // fails without a parent: then another run may own the files
+		// This fails if the parent process is gone, in which case another run may own the files.
+		_, err = r.ask(request{Verb: verbClaim}, nil)
 	}
 	if err != nil {
 		return nil, errors.Join(err, lock.Close())
@@ -46,11 +49,12 @@ func (r *Remote) ClaimRecording(ctx context.Context) (release func(), err error)
 	return func() { _ = lock.Close() }, nil
 }
 
-// awaitRecorder waits until no node of a killed run writes to an output directory.
+// awaitRecorder waits up to fenceWait for any node of a killed run to stop writing to dir.
 func awaitRecorder(dir string) error {
 	lock, err := lockRecording(context.Background(), dir)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return usage.Errorf("a node of an earlier run is still writing to %s: end its process, or choose another directory with --out", dir)
 	}
-	return lock.Close() // where directories cannot be locked, no node has recorded
+	// Ignore other errors: if the directory cannot be locked, no node has recorded into it.
+	return lock.Close()
 }

@@ -8,19 +8,20 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// runFormat is the format of run directories, exported files and the settings in an archive. To change it, append a
-// migration here. Checkpoints and archives have formats of their own.
+// runFormat is the format of run directories, exported files and the settings in an archive. To
+// change it, append a migration here. Checkpoints and archives have formats of their own.
 func runFormat() format { return format{Oldest: 1} }
 
 type format = stored.Format[*oldRun]
 
-// oldRun is what a migration works on.
+// oldRun is the run that a migration modifies.
 type oldRun struct {
 	settings map[string]json.RawMessage
-	// dir is the locked run directory, if the run is in one. Its settings are replaced last, so a migration must be
-	// repeatable after a crash.
+	// dir is the locked run directory, if the run is in one. Its settings are replaced last, so a
+	// migration must be repeatable after a crash.
 	dir string
-	// export is the content of the exported file, if the run is in one. A migration can replace it with another view.
+	// export is the content of the exported file, if the run is in one. A migration can replace it
+	// with another view.
 	export fs.FS
 }
 
@@ -42,7 +43,7 @@ func (r *oldRun) upgrade(f format, what string, data []byte) (s Settings, err er
 	return s, nil
 }
 
-// versionOf returns the format version of settings, or 0 if they have none.
+// versionOf returns the format version in the settings' JSON, or 0 if there is none.
 func versionOf(settings []byte) int {
 	var head struct{ Format int }
 	_ = json.Unmarshal(settings, &head)

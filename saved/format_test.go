@@ -56,7 +56,8 @@ func check(t *testing.T, err error) {
 	}
 }
 
-// A next format that keeps the pace among the overrides opens directories and exports of this one.
+// The test's migration moves the pace into the overrides. It must apply to both run directories and
+// exports.
 func TestMigration(t *testing.T) {
 	next, calls := runFormat(), 0
 	next.Migrations = append(next.Migrations, func(r *oldRun) (err error) {

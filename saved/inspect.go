@@ -14,7 +14,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Inspect opens a run directory with its checkpoints, to read them or, with write, to prune them.
+// Inspect opens a run directory and its checkpoint store, for reading or, if write is set, for
+// pruning.
 func Inspect(ctx context.Context, path string, write bool, notify func(string)) (*Dir, error) {
 	d, err := Open(path, write)
 	if err == nil && d.Settings.Pending != "" && d.lock == nil {
@@ -35,7 +36,8 @@ func Inspect(ctx context.Context, path string, write bool, notify func(string)) 
 	return d, nil
 }
 
-// Find returns the checkpoint that a user names, even an abandoned one.
+// Find returns the checkpoint with the given number or "latest". A number may name an abandoned
+// checkpoint.
 func (d *Dir) Find(name string) (*checkpoint.Manifest, error) {
 	number, err := ParseNumber(name)
 	if err != nil {
@@ -55,7 +57,8 @@ func (d *Dir) find(number uint64) (*checkpoint.Manifest, error) {
 	return m, err
 }
 
-// Entry describes a checkpoint. It is the JSON of checkpoint ls, so keys and their order stay.
+// Entry describes a checkpoint. It is the JSON output of "checkpoint ls", so its keys and their
+// order must not change.
 type Entry struct {
 	Number       uint64  `json:"number"`
 	Parent       uint64  `json:"parent"`
@@ -69,7 +72,7 @@ type Entry struct {
 	Entities     uint64  `json:"entities"`
 	Events       uint64  `json:"pending_events"`
 	GivenUp      bool    `json:"given_up,omitempty"`
-	// Time is At, exactly.
+	// Time is At without rounding.
 	Time sim.Time `json:"-"`
 }
 
@@ -97,7 +100,8 @@ func (d *Dir) List() ([]Entry, error) {
 	return list, nil
 }
 
-// ListArchive describes the checkpoints in an archive, and returns what is wrong with those that it has to leave out.
+// ListArchive describes the checkpoints in an archive. It omits those with damaged manifests, and
+// reports them in damage.
 func ListArchive(ctx context.Context, where string) (list []Entry, damage, err error) {
 	a, _, err := openArchive(ctx, where)
 	if err != nil {
@@ -121,7 +125,8 @@ func ListArchive(ctx context.Context, where string) (list []Entry, damage, err e
 	return list, damage, nil
 }
 
-// Each calls entity and event, unless they are nil, for all that a checkpoint of the program holds.
+// Each calls entity for each entity in checkpoint m of program p, and event for each pending event.
+// Either function may be nil.
 func (d *Dir) Each(ctx context.Context, p *sim.Program, m *checkpoint.Manifest, entity func(*node.SavedEntity) error, event func(*node.SavedEvent) error) error {
 	regions, err := allRegions(d.store, m)
 	for _, g := range regions {
@@ -132,13 +137,14 @@ func (d *Dir) Each(ctx context.Context, p *sim.Program, m *checkpoint.Manifest, 
 	return err
 }
 
-// Verdict says whether a checkpoint is intact. It is the JSON of checkpoint verify, so keys and their order stay.
+// Verdict reports whether a checkpoint is intact. It is the JSON output of "checkpoint verify", so
+// its keys and their order must not change.
 type Verdict struct {
 	Number   uint64   `json:"number"`
 	At       float64  `json:"at_s"`
 	Intact   bool     `json:"intact"`
 	Problems []string `json:"problems"`
-	// Time is At, exactly.
+	// Time is At without rounding.
 	Time sim.Time `json:"-"`
 }
 
@@ -153,7 +159,8 @@ func newVerdict(number uint64, at sim.Time, problems ...error) Verdict {
 	return v
 }
 
-// Verify reads all checkpoints, recomputes their digests and checks the recorded files that they need.
+// Verify reads all checkpoints, recomputes their digests and checks the recorded files that they
+// need.
 func (d *Dir) Verify(ctx context.Context, p *sim.Program) (list []Verdict, err error) {
 	for _, m := range d.store.Manifests() {
 		list = append(list, newVerdict(m.Number, m.At, d.verifyDigests(ctx, p, m), d.verifyFiles(m)))
@@ -204,7 +211,8 @@ func (d *Dir) verifyDigests(ctx context.Context, p *sim.Program, m *checkpoint.M
 	return nil
 }
 
-// VerifyArchive checks everything in an archive. Damage to what all checkpoints need is returned as the error.
+// VerifyArchive verifies every checkpoint in an archive. Damage to the objects that all checkpoints
+// share is returned as the error.
 func VerifyArchive(ctx context.Context, where string) (list []Verdict, err error) {
 	a, _, err := openArchive(ctx, where)
 	if err != nil {

@@ -14,18 +14,18 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// meta is what a manifest says about its run.
+// meta is the content of checkpoint.Manifest.Meta.
 type meta struct {
 	Regions  int    `json:"regions"`
 	Nodes    int    `json:"nodes"`
 	Entities uint64 `json:"entities"`
 	Events   uint64 `json:"events"`
 	Digest   string `json:"digest"`
-	// Wall is how long the run has taken so far, without pauses.
+	// Wall is the run's wall time so far, excluding pauses.
 	Wall  time.Duration `json:"wall"`
 	End   sim.Time      `json:"end"`
 	Level string        `json:"level"`
-	// Recorder is the part that holds the recording.
+	// Recorder is the number of the part that holds the recorder's state.
 	Recorder int `json:"recorder,omitempty"`
 	// Sample is nil in the checkpoints of earlier releases.
 	Sample *spotcheck.Sample `json:"sample,omitempty"`
@@ -38,7 +38,7 @@ func metaOf(m *checkpoint.Manifest) (out meta, err error) {
 	return out, nil
 }
 
-// Run is what manifests and archives say about the run that they belong to.
+// Run holds the facts about a run that are stored in its manifests and its archive.
 type Run struct {
 	Settings Settings
 	Bundle   []byte
@@ -49,7 +49,7 @@ type Run struct {
 	Sample *spotcheck.Sample
 }
 
-// Manifest returns the manifest of a checkpoint that was taken after the given wall time.
+// Manifest returns the manifest for checkpoint c. wall is the run's wall time up to c.
 func (r *Run) Manifest(c *control.Checkpoint, wall time.Duration) *checkpoint.Manifest {
 	s := &r.Settings
 	m := &checkpoint.Manifest{
@@ -68,11 +68,11 @@ func (r *Run) Manifest(c *control.Checkpoint, wall time.Duration) *checkpoint.Ma
 		m.Parts = append(m.Parts, checkpoint.PartRef{Part: i, Root: p.Root, Base: p.Base, Chunks: p.Chunks, Bytes: p.Bytes, Holders: holders})
 	}
 	about.Digest = fmt.Sprintf("%016x", digest)
-	m.Meta, _ = json.Marshal(about) // numbers and strings
+	m.Meta, _ = json.Marshal(about) // cannot fail for numbers and strings
 	return m
 }
 
-// SumUp returns what a manifest and a cluster's log need to know about a part.
+// SumUp summarizes a part for a manifest and for a cluster's log.
 func SumUp(p *checkpoint.Part) control.CheckpointPart {
 	ref := p.Ref()
 	out := control.CheckpointPart{Root: p.Root, Base: ref.Base, Chunks: ref.Chunks, Bytes: ref.Bytes}
@@ -93,7 +93,8 @@ func Chain(p *checkpoint.Part) (numbers []uint64) {
 	return append(numbers, p.Number)
 }
 
-// Logged is the inverse of Run.Manifest. A manifest only has the totals of entities and events; they go to part 0.
+// Logged is the inverse of Run.Manifest. A manifest has only the total numbers of entities and
+// events, which Logged assigns to part 0.
 func Logged(m *checkpoint.Manifest) (*control.Checkpoint, error) {
 	about, err := metaOf(m)
 	if err != nil {

@@ -17,15 +17,16 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// outputLock is locked while a run writes to an output directory, and holds the path of its run directory. The file
-// stays, since removing it could take the lock away from a run that has just started.
+// outputLock is the file that is locked while a run writes to an output directory. It contains the
+// path of the run directory. It is never removed, because that could take the lock away from a run
+// that has just started.
 const outputLock = ".lock"
 
-// ErrOutputLocked is in the error of LockOutput if another process has the lock.
+// ErrOutputLocked is wrapped by LockOutput's error if another process holds the lock.
 var ErrOutputLocked = errors.New("another run is writing")
 
-// LockOutput creates an output directory and keeps other writers out of it. It refuses a
-// directory in which the scenario of a run would replace a user's file.
+// LockOutput creates an output directory and locks out other writers. It refuses a directory in
+// which the run's copy of the scenario would replace a user's file.
 func LockOutput(dir string) (io.Closer, error) {
 	if err := asrun.Check(dir); err != nil {
 		return nil, err
@@ -43,13 +44,13 @@ func LockOutput(dir string) (io.Closer, error) {
 	return lock, nil
 }
 
-// ClaimOutput reserves a locked output directory for the run in the directory data, which may be empty. It refuses one with
-// files that another run needs to resume.
+// ClaimOutput records that the locked output directory dir belongs to the run directory data, which
+// may be "". It refuses a directory whose files another run needs in order to resume.
 func ClaimOutput(dir, data string) error {
 	name := filepath.Join(dir, outputLock)
 	owner, err := os.ReadFile(name)
 	if err != nil {
-		return nil // Windows lets nobody read a locked file, and has no run directories.
+		return nil // Windows cannot read a locked file, and has no run directories
 	}
 	if data != "" {
 		if data, err = filepath.Abs(data); err != nil {
@@ -73,11 +74,11 @@ func ClaimOutput(dir, data string) error {
 	return nil
 }
 
-// needs reports whether a run directory holds an unfinished run with its output in dir.
+// needs reports whether the run directory data holds an unfinished run whose output is in dir.
 func needs(data, dir string) bool {
 	d, err := Open(data, false)
 	if err != nil {
-		return false // it was removed or moved
+		return false // the run directory was removed or moved
 	}
 	defer d.Close()
 	return !d.Finished() && d.WritesTo(dir)
@@ -91,8 +92,8 @@ func IsResult(name string) bool {
 	return slices.Contains([]string{".csv", ".parquet", ".svg", ".html", ".json"}, filepath.Ext(name))
 }
 
-// RemoveResults removes the files that the summary in an output directory names, so that two runs never mix there.
-// It leaves the scenario, which may be the one that is about to run.
+// RemoveResults removes the result files that the summary in dir lists, so that the outputs of two
+// runs never mix. It keeps the scenario, which may be the one that is about to run.
 func RemoveResults(dir string) error {
 	for _, path := range slices.DeleteFunc(listedFiles(dir), func(path string) bool { return !IsResult(path) }) {
 		if err := os.Remove(filepath.Join(dir, filepath.Base(path))); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -103,7 +104,7 @@ func RemoveResults(dir string) error {
 }
 
 // listedFiles returns the files of the run or sweep whose summary is in dir, if any. It reads only
-// the start of a sweep's summary, which can have gigabytes.
+// the start of a sweep's summary, which can be gigabytes long.
 func listedFiles(dir string) (paths []string) {
 	f, err := os.Open(filepath.Join(dir, summary.File))
 	if err != nil {
@@ -136,7 +137,7 @@ func OutputOwner(dir string) string {
 	}
 	d, err := Open(string(owner), false)
 	if err != nil {
-		return "" // it was removed or moved
+		return "" // the run directory was removed or moved
 	}
 	defer d.Close()
 	if !d.WritesTo(dir) {

@@ -11,13 +11,14 @@ import (
 	"github.com/simnode/simnode/record"
 )
 
-// The recorder's state is stored as a region that no map has, in chunks of recordingChunk bytes.
+// The recorder's state is stored under a region number that no map uses, in chunks of
+// recordingChunk bytes.
 const (
 	recordingRegion = 1 << 15
 	recordingChunk  = 256 << 10
 )
 
-// PartWriter takes one part of a checkpoint, as a *checkpoint.Writer does.
+// PartWriter writes one part of a checkpoint. *checkpoint.Writer implements it.
 type PartWriter interface {
 	Put(region int, kind byte, data []byte) error
 	Describe(checkpoint.RegionPart) error
@@ -25,13 +26,14 @@ type PartWriter interface {
 	Abort()
 }
 
-// PartReader reads parts of checkpoints, as a *checkpoint.Store does.
+// PartReader reads parts of checkpoints. *checkpoint.Store implements it.
 type PartReader interface {
 	Part(number uint64, part int) (*checkpoint.Part, error)
 	Read(number uint64, part, region int, f func(number uint64, kind byte, data []byte) error) error
 }
 
-// WritePart writes a process's regions, and the recorder's state unless that is nil. It closes or aborts w.
+// WritePart writes the captured regions of a process and, unless recording is nil, the recorder's
+// state. It always closes or aborts w.
 func WritePart(ctx context.Context, w PartWriter, c *node.Capture, recording []byte) (*checkpoint.Part, error) {
 	defer w.Abort()
 	regions, err := c.Write(func(region int, kind byte, data []byte) error {
@@ -59,7 +61,7 @@ func WritePart(ctx context.Context, w PartWriter, c *node.Capture, recording []b
 	return w.Close()
 }
 
-// Region is a region in a checkpoint.
+// Region is a region in a checkpoint, with a function that reads its chunks.
 type Region struct {
 	checkpoint.RegionPart
 	Read node.RegionChunks
@@ -88,13 +90,14 @@ func allRegions(from PartReader, m *checkpoint.Manifest) (list []Region, err err
 	return list, nil
 }
 
-// Recording is the recorder at a checkpoint. A resume cuts the files back to the lengths given here.
+// Recording is the recorder's state at a checkpoint. A resume truncates the recorded files to the
+// lengths in Files.
 type Recording struct {
 	State []byte
 	Files []record.FileState
 }
 
-// NewRecording decodes what record.Recorder.Save has returned.
+// NewRecording decodes the result of record.Recorder.Save.
 func NewRecording(state []byte) (Recording, error) {
 	files, err := record.Files(state)
 	return Recording{state, files}, err
@@ -121,7 +124,7 @@ func recordingOf(from PartReader, m *checkpoint.Manifest) (Recording, error) {
 	return ReadRecording(from, m.Number, meta.Recorder)
 }
 
-// CommittedPart returns a part of a checkpoint if it has the root that was committed.
+// CommittedPart returns a part of a checkpoint, or an error if its root is not the committed one.
 func CommittedPart(from PartReader, number uint64, part int, root string) (*checkpoint.Part, error) {
 	p, err := from.Part(number, part)
 	if err == nil && p.Root != root {
@@ -130,7 +133,7 @@ func CommittedPart(from PartReader, number uint64, part int, root string) (*chec
 	return p, err
 }
 
-// IsDamage reports whether an error says that saved data is not as it was written.
+// IsDamage reports whether err means that saved data differs from what was written.
 func IsDamage(err error) bool {
 	return errors.As(err, new(*checkpoint.DamageError)) || errors.As(err, new(*record.DamageError)) ||
 		errors.As(err, new(*archive.DamageError)) || errors.As(err, new(damagedEnd))

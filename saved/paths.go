@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// IsArchive reports whether a place that a user names is an archive: a URL, or a directory that holds one.
+// IsArchive reports whether where is a URL or a directory that holds an archive.
 func IsArchive(where string) bool {
 	return archive.IsURL(where) || isFile(filepath.Join(where, "run")) && !HoldsRun(where)
 }
@@ -19,7 +19,8 @@ func isFile(path string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-// ResolveArchive makes the place of an archive absolute, and refuses one inside the run directory.
+// ResolveArchive makes an archive's location absolute. It refuses a location inside the run
+// directory data.
 func ResolveArchive(where, data string) (place string, err error) {
 	place, path := where, ""
 	if archive.IsURL(where) {
@@ -36,7 +37,8 @@ func ResolveArchive(where, data string) (place string, err error) {
 	return place, err
 }
 
-// ResolveOut makes an output directory absolute, and refuses one among the files of the run directory.
+// ResolveOut makes an output directory's path absolute. It refuses a path inside the run directory
+// data, except under its results subdirectory.
 func ResolveOut(out, data string) (string, error) {
 	if results := filepath.Join(data, resultsName); isInside(out, data) && !isInside(out, results) {
 		return "", usage.Errorf("--out %s is inside the run directory %s: choose %s or a location outside it", out, data, results)
@@ -47,9 +49,11 @@ func ResolveOut(out, data string) (string, error) {
 // WritesTo reports whether out is the run's output directory, under any name.
 func (d *Dir) WritesTo(out string) bool { return isInside(out, d.Out()) && isInside(d.Out(), out) }
 
-// isInside reports whether path is dir or leads into it, also through links. Neither has to exist.
+// isInside reports whether path is dir or lies inside it, following symbolic links. Neither has to
+// exist.
 func isInside(path, dir string) bool {
-	path, _ = filepath.Abs(path) // Without a working directory, whatever uses the paths fails.
+	// Abs fails only without a working directory, and then so does any use of the paths.
+	path, _ = filepath.Abs(path)
 	dir, _ = filepath.Abs(dir)
 	there, _ := os.Stat(dir)
 	for at := path; ; at = filepath.Dir(at) {

@@ -18,21 +18,24 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// This file only serves directories that release 9c528e1 wrote with --nodes. It left the nodes' checkpoints and recorded
-// files in an archive inside the run directory, which Settings.Pending names.
+// This file supports only the run directories that release 9c528e1 wrote with --nodes. That release
+// left the nodes' checkpoints and recorded files in an archive inside the run directory, which
+// Settings.Pending names.
 
 const (
 	pendingPrefix = "nodes-"
-	// pendingOrigin is the copy in that archive of what the nodes started from.
+	// pendingOrigin is the subdirectory of that archive that holds the nodes' starting state.
 	pendingOrigin = "origin"
 	newStore      = checkpointsName + ".new"
 	oldStore      = checkpointsName + ".old"
-	// mergeMemory lets the new store take in large checkpoints without waiting for the disk.
+	// mergeMemory is the new store's memory in bytes, enough to import large checkpoints without
+	// waiting for the disk.
 	mergeMemory = 256 << 20
 )
 
-// MergePending moves pending checkpoints into the store of a locked directory, and what was recorded with them into the
-// output directory. It can be killed and repeated. A damaged checkpoint is an error unless r asks for a specific one.
+// MergePending moves pending checkpoints into the store of a locked directory, and their recorded
+// data into the output directory. It is safe to repeat after a crash. A damaged checkpoint is an
+// error unless r asks for a specific one.
 func (d *Dir) MergePending(ctx context.Context, r Resume, notify func(string)) error {
 	if d.Settings.Pending != "" {
 		notify("importing the checkpoints left by nodes in " + d.Path)
@@ -50,7 +53,7 @@ func (d *Dir) MergePending(ctx context.Context, r Resume, notify func(string)) e
 	entries, err := os.ReadDir(d.Path)
 	for _, e := range entries {
 		if strings.HasPrefix(e.Name(), pendingPrefix) {
-			_ = os.RemoveAll(d.file(e.Name())) // or the next command does
+			_ = os.RemoveAll(d.file(e.Name())) // on failure, the next command retries
 		}
 	}
 	return err
@@ -77,13 +80,15 @@ func (d *Dir) mergeArchive(ctx context.Context, r Resume) (err error) {
 	return m.run(ctx)
 }
 
-// merge builds a new store from the directory's own checkpoints and the pending ones, and swaps it in.
+// merge builds a new store from the directory's own checkpoints and the pending ones, and swaps it
+// in.
 type merge struct {
 	dir     *Dir
 	resume  Resume
 	from    *archive.Archive
 	numbers []uint64
-	// own is the directory's own newest checkpoint, or 0, and recording what belongs to it.
+	// own is the number of the directory's own newest checkpoint, or 0. recording is the recorder's
+	// state at that checkpoint.
 	own       uint64
 	recording Recording
 }
@@ -108,14 +113,16 @@ func (m *merge) run(ctx context.Context) error {
 	return m.dir.swap()
 }
 
-// fill returns the newest pending checkpoint that it has put into s.
+// fill copies the directory's own checkpoints and then the pending ones into s. It returns the
+// number of the newest pending checkpoint in s, or 0.
 func (m *merge) fill(ctx context.Context, s *checkpoint.Store) (newest uint64, err error) {
 	if err := cmp.Or(m.copyOwn(s), m.dir.closeStore()); err != nil {
 		return 0, err
 	}
 	for _, n := range m.numbers {
 		var err error
-		if last := s.Latest(); last == nil || n > last.Number { // or a killed process has merged it
+		// Skip the checkpoints that an interrupted merge has already copied.
+		if last := s.Latest(); last == nil || n > last.Number {
 			err = m.from.FetchInto(ctx, n, s)
 		}
 		switch {

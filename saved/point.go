@@ -20,7 +20,7 @@ import (
 // Latest stands for the newest checkpoint where a number is expected.
 const Latest = 0
 
-// ParseNumber reads a checkpoint number, or "latest".
+// ParseNumber parses a checkpoint number, or "latest".
 func ParseNumber(text string) (uint64, error) {
 	if text == "latest" {
 		return Latest, nil
@@ -32,23 +32,25 @@ func ParseNumber(text string) (uint64, error) {
 	return n, nil
 }
 
-// Point is where a run starts. The zero value is the beginning.
+// Point is the state from which a run resumes. The zero value means the start of the scenario.
 type Point struct {
 	Manifest  *checkpoint.Manifest
 	Recording Recording
-	// At is the simulated time, and Wall how long the run took to get there.
-	At   sim.Time
+	// At is the simulated time.
+	At sim.Time
+	// Wall is the run's wall time up to At.
 	Wall time.Duration
 	// Sample identifies the program that wrote the checkpoint; it may be nil.
 	Sample *spotcheck.Sample
 }
 
-// PointOf returns what a manifest, which may be nil, says about its point. It has no Recording.
+// PointOf returns the Point of a manifest, without its Recording. For nil it returns the zero
+// Point.
 func PointOf(m *checkpoint.Manifest) Point {
 	if m == nil {
 		return Point{}
 	}
-	about, _ := metaOf(m) // A restore reports a manifest that cannot be read.
+	about, _ := metaOf(m) // a restore reports unreadable metadata
 	return Point{Manifest: m, At: m.At, Wall: about.Wall, Sample: about.Sample}
 }
 
@@ -57,7 +59,8 @@ func (d *Dir) usable() []*checkpoint.Manifest {
 	return slices.DeleteFunc(d.store.Manifests(), func(m *checkpoint.Manifest) bool { return d.Settings.isAbandoned(m.Number) })
 }
 
-// pick returns a usable checkpoint. For Latest it returns nil if there is none.
+// pick returns the checkpoint with the given number, unless it was abandoned. For Latest it returns
+// the newest usable checkpoint, or nil if there is none.
 func (d *Dir) pick(number uint64) (*checkpoint.Manifest, error) {
 	var numbers []uint64
 	list := d.usable()
@@ -83,18 +86,19 @@ func available(numbers []uint64) string {
 	return "available: " + strings.ReplaceAll(strings.Trim(fmt.Sprint(numbers), "[]"), " ", ", ")
 }
 
-// Resume says how a run is to be resumed.
+// Resume holds the options for resuming a run.
 type Resume struct {
 	Number uint64
 	// End is the end time of the resumed run.
 	End sim.Time
 	// Out is the absolute path of a new output directory, or empty.
 	Out string
-	// Program is the command that messages suggest.
+	// Program is the name of the executable, for commands suggested in messages.
 	Program string
 }
 
-// FindPoint chooses the checkpoint to resume from and reads all of it to see that it is intact. Nothing on disk changes.
+// FindPoint chooses the checkpoint to resume from, and reads all of it to verify that it is intact.
+// It changes nothing on disk.
 func (d *Dir) FindPoint(ctx context.Context, r Resume) (Point, error) {
 	if err := d.OpenStore(true); err != nil {
 		return Point{}, err
@@ -125,7 +129,7 @@ func (d *Dir) FindPoint(ctx context.Context, r Resume) (Point, error) {
 		m.Number, err, intact.Number, intact.At, r.Program, usage.Quote(d.Path), intact.Number)
 }
 
-// before returns the newest usable checkpoint before m that fits, or nil.
+// before returns the newest usable checkpoint older than m that satisfies fits, or nil.
 func (d *Dir) before(m *checkpoint.Manifest, fits func(*checkpoint.Manifest) bool) *checkpoint.Manifest {
 	for _, older := range slices.Backward(d.usable()) {
 		if older.Number < m.Number && fits(older) {
@@ -159,8 +163,9 @@ func (d *Dir) readPoint(ctx context.Context, m *checkpoint.Manifest, out string)
 	return p, d.verifyRecording(p.Recording)
 }
 
-// Rewind prepares to run from p: it opens the checkpoints for writing, copies the recorded files to out unless that is
-// empty, and marks later checkpoints as abandoned. The changes count once SaveSettings is called.
+// Rewind prepares to run from p. It opens the store for writing, copies the recorded files to out
+// unless out is empty, and marks later checkpoints as abandoned. The changed settings are not
+// stored until SaveSettings is called.
 func (d *Dir) Rewind(p Point, out string) error {
 	if err := d.OpenStore(false); err != nil {
 		return err
@@ -179,7 +184,7 @@ func (d *Dir) Rewind(p Point, out string) error {
 	return nil
 }
 
-// Restore returns what the engine needs to start from p, which is nil for the beginning.
+// Restore returns what the engine needs to resume from p, or nil if p is the zero Point.
 func (d *Dir) Restore(p Point) (*node.Restore, error) {
 	if p.Manifest == nil {
 		return nil, nil

@@ -15,10 +15,11 @@ import (
 	"github.com/simnode/simnode/record"
 )
 
-// partialSuffix ends the name of a recorded file until it is complete.
+// partialSuffix is appended to the name of a recorded file until the file is complete.
 const partialSuffix = ".partial"
 
-// openRecorded opens a recorded file, whether or not it has been completed since.
+// openRecorded opens a recorded file by its partial name or, if it has been completed, its final
+// name.
 func openRecorded(dir, name string) (*os.File, error) {
 	f, err := os.Open(filepath.Join(dir, name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -29,7 +30,8 @@ func openRecorded(dir, name string) (*os.File, error) {
 	return f, err
 }
 
-// readRecorded writes the saved part of a file to w. If that has changed, the error is a *record.DamageError.
+// readRecorded copies the first was.Length bytes of a recorded file to w. It returns a
+// *record.DamageError if they are missing or have changed.
 func readRecorded(dir string, was record.FileState, w io.Writer) error {
 	f, err := openRecorded(dir, was.Name)
 	if err != nil {
@@ -49,7 +51,8 @@ func readRecorded(dir string, was record.FileState, w io.Writer) error {
 	return nil
 }
 
-// In reports whether dir has all the files with at least their saved lengths. It does not read them.
+// In reports whether dir has all the files with at least their saved lengths. It does not read
+// them.
 func (r Recording) In(dir string) bool {
 	return !slices.ContainsFunc(r.Files, func(f record.FileState) bool {
 		info, err := os.Stat(filepath.Join(dir, f.Name))
@@ -99,8 +102,9 @@ func (d *Dir) verifyRecording(r Recording) error {
 	return err
 }
 
-// relocate makes out the output directory if the files are there already, as after both directories were copied. Damage
-// there only counts if there are no files in the old place.
+// relocate makes out the output directory if the recorded files are already there, as after a user
+// has copied both directories. Damaged files in out qualify only if the old output directory's
+// files are missing.
 func (d *Dir) relocate(out string, r Recording) {
 	err := r.verify(out)
 	if err == nil || !errors.Is(err, fs.ErrNotExist) && errors.Is(r.verify(d.Out()), fs.ErrNotExist) {
@@ -108,7 +112,7 @@ func (d *Dir) relocate(out string, r Recording) {
 	}
 }
 
-// ReplaceDir moves the directory by to dir, which need not exist.
+// ReplaceDir renames the directory by to dir, removing any existing dir first.
 func ReplaceDir(dir, by string) error {
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(filepath.Dir(dir), 0o700)); err != nil {
 		return err

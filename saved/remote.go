@@ -18,8 +18,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Only one process can open a checkpoint store, so the nodes of a local run use that of their parent. Each call is a
-// loopback connection: a secret, a request, and then messages in either direction. Both ends are the same executable.
+// Only one process can open a checkpoint store, so the nodes of a local run use their parent
+// process's. Each call is a loopback connection that carries a secret, a request, and then messages
+// in either direction. Both ends are the same executable.
 
 type verb int
 
@@ -44,7 +45,7 @@ type request struct {
 	Wall         time.Duration
 }
 
-// message is a chunk, unless it is the last in its direction.
+// message carries a chunk or, if Last is set, ends its direction of a call.
 type message struct {
 	Number uint64
 	Region int
@@ -59,19 +60,20 @@ type message struct {
 	Wall    time.Duration
 }
 
-// Brief is what the nodes of a local run need to know about it.
+// Brief is the information about a local run that its nodes receive when they join.
 type Brief struct {
 	// Name and Out are the scenario and the output directory as the summary shows them.
 	Name, Out string
-	// RecordIn is the absolute path of the directory that the recorder writes to; empty at level off.
+	// RecordIn is the absolute path of the directory that the recorder writes to; empty at level
+	// off.
 	RecordIn string
-	// Start is the checkpoint to start from, or nil. At and Wall are those of its Point.
+	// Start is the checkpoint to resume from, or nil. At and Wall are those of its Point.
 	Start *control.Checkpoint
 	At    sim.Time
 	Wall  time.Duration
 	// After is Writer.After.
 	After uint64
-	// Paused says that the job is to be held before its first event, for its view to continue it.
+	// Paused makes the job pause before its first event, until the view continues it.
 	Paused bool
 }
 
@@ -89,7 +91,8 @@ type Service struct {
 	recorder string
 }
 
-// Serve starts a Service. It fills in where the run starts; kill ends a node that does not let go of the recorded files.
+// Serve starts a Service, and sets the Start, At, Wall and After of its Brief. kill must terminate
+// a node that does not release the recorded files.
 func (w *Writer) Serve(b Brief, kill func(node string)) (*Service, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -103,14 +106,14 @@ func (w *Writer) Serve(b Brief, kill func(node string)) (*Service, error) {
 			if c, err := l.Accept(); err == nil {
 				s.calls.Go(func() { s.serve(ctx, c) })
 			} else if ctx.Err() == nil {
-				time.Sleep(10 * time.Millisecond) // out of descriptors
+				time.Sleep(10 * time.Millisecond) // probably out of file descriptors
 			}
 		}
 	})
 	return s, nil
 }
 
-// Ticket returns what Join needs. It is a secret.
+// Ticket returns the address and secret that Join needs. It must not be disclosed.
 func (s *Service) Ticket() string { return s.secret + "@" + s.listener.Addr().String() }
 
 // Close aborts the calls in progress and waits for them.
@@ -181,7 +184,8 @@ func (s *Service) read(x *call, q *request) (*checkpoint.Part, error) {
 	})
 }
 
-// write reads a part to its end even after a failure, since the node only listens for the reply then.
+// write receives a part. It reads to the end even after a failure, because the node does not read
+// the reply until it has sent everything.
 func (s *Service) write(x *call, q *request) (*checkpoint.Part, error) {
 	w, failure := s.w.Write(q.Number, q.Part, q.Chain)
 	if failure == nil {
@@ -313,7 +317,8 @@ func (r *Remote) CommitAfter(c control.Checkpoint, wall time.Duration) error {
 	return err
 }
 
-// NewestWall returns how long the run took up to its newest checkpoint, or 0 if the parent is gone.
+// NewestWall returns the run's wall time up to its newest checkpoint, or 0 if the parent process is
+// gone.
 func (r *Remote) NewestWall() time.Duration {
 	reply, _ := r.ask(request{Verb: verbWall}, nil)
 	return reply.Wall

@@ -32,7 +32,7 @@ func TestRemoteReadsAndRefuses(t *testing.T) {
 	}
 	w, err := remote.Write(t.Context(), 1, 0, nil)
 	check(t, err)
-	for range 20 { // more than a socket holds
+	for range 20 { // more than the socket buffers hold
 		check(t, w.Put(0, 0, make([]byte, 1<<20)))
 	}
 	if _, err := w.Close(); err == nil || !strings.Contains(err.Error(), checkpoint.ErrUsed.Error()) {

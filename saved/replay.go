@@ -11,7 +11,8 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// Origins lists the checkpoints that a view can replay the run from. They can still be read after the directory is closed.
+// Origins lists the checkpoints that a view can replay the run from. They can still be read after
+// the directory is closed.
 func (w *Writer) Origins(context.Context) ([]view.Checkpoint, error) {
 	if s := w.opened.Load(); s != nil {
 		return w.dir.origins(s), nil
@@ -29,7 +30,8 @@ func (d *Dir) origins(s *checkpoint.Store) (list []view.Checkpoint) {
 			if err := readOrigin(s, m, restore); !errors.Is(err, checkpoint.ErrClosed) {
 				return err
 			}
-			again, err := checkpoint.Open(d.storeOptions(true)) // only for this, so that the run can be resumed meanwhile
+			// The store is closed. Open it only for this read, so that it does not block a resume.
+			again, err := checkpoint.Open(d.storeOptions(true))
 			if err != nil {
 				return err
 			}
@@ -59,8 +61,8 @@ func readOrigin(s *checkpoint.Store, m *checkpoint.Manifest, restore func(*node.
 	return restore(regions, recording.State)
 }
 
-// Origins lists the checkpoints that a view can replay the run from, and leaves the store closed. If the run is under way, the
-// error is checkpoint.ErrInUse.
+// Origins lists the checkpoints that a view can replay the run from, and leaves the store closed.
+// If the run is active, the error wraps checkpoint.ErrInUse.
 func (d *Dir) Origins() ([]view.Checkpoint, error) {
 	s, err := checkpoint.Open(d.storeOptions(true))
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 // openArchive opens an archive that holds a run.
 func openArchive(ctx context.Context, where string) (*archive.Archive, *archive.Run, error) {
 	if !archive.IsURL(where) {
-		if _, err := os.Stat(where); err != nil { // opening would create it
+		if _, err := os.Stat(where); err != nil { // archive.Open would create it
 			return nil, nil, usage.Wrap(err)
 		}
 	}
@@ -51,8 +51,8 @@ func ArchivedSettings(a *archive.Archive, run *archive.Run) (Settings, error) {
 	return s, err
 }
 
-// Restore creates a run directory from a checkpoint in an archive. Before the checkpoint is fetched, check can refuse the
-// run or change its settings. After an error, nothing is left.
+// Restore creates a run directory from a checkpoint in an archive. Before the checkpoint is
+// fetched, check can refuse the run or change its settings. A failed restore leaves nothing behind.
 func Restore(ctx context.Context, where string, number uint64, path string, check func(*Dir) error) (m *checkpoint.Manifest, err error) {
 	a, run, err := openArchive(ctx, where)
 	if err != nil {
@@ -120,7 +120,8 @@ func (d *Dir) fetchCheckpoint(ctx context.Context, a *archive.Archive, number ui
 	return d.store.Latest(), nil
 }
 
-// createRecorded creates and verifies the recorded files of the only checkpoint in a new run directory.
+// createRecorded creates and verifies the recorded files of the only checkpoint in a new run
+// directory.
 func (d *Dir) createRecorded(fill func(record.FileState, io.Writer) error) error {
 	r, err := recordingOf(d.store, d.store.Latest())
 	if err != nil || len(r.Files) == 0 {
@@ -135,7 +136,7 @@ func (d *Dir) createRecorded(fill func(record.FileState, io.Writer) error) error
 	return r.verify(d.Out())
 }
 
-// intactBefore returns the newest intact checkpoint of an archive before a number, or 0.
+// intactBefore returns the archive's newest intact checkpoint older than number, or 0.
 func intactBefore(ctx context.Context, a *archive.Archive, number uint64) uint64 {
 	numbers, _ := a.Numbers(ctx)
 	for _, n := range slices.Backward(numbers) {

@@ -14,17 +14,19 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Settings say how a run is carried out. Of those that affect results, only the end time ever changes.
+// Settings are the stored options of a run. Of those that affect results, only the end time can
+// change.
 type Settings struct {
 	Format int `json:"format"`
-	// ID tells this run's checkpoints and archive from those of others.
+	// ID distinguishes this run's checkpoints and archive from those of other runs.
 	ID string `json:"id"`
 	// Name is the scenario as the user gave it.
 	Name         string `json:"name"`
 	Model        string `json:"model"`
 	ModelVersion int    `json:"model_version"`
-	// Hash is that of the scenario with Seed, End and Set applied; Bundle is that of the packed file.
-	Hash    string   `json:"hash"`
+	// Hash is the hash of the scenario with Seed, End and Set applied.
+	Hash string `json:"hash"`
+	// Bundle is the hash of the bundle.
 	Bundle  string   `json:"bundle"`
 	Arch    string   `json:"arch"`
 	Seed    string   `json:"seed,omitempty"`
@@ -42,9 +44,10 @@ type Settings struct {
 	// Pending is set only by earlier releases; see Dir.MergePending.
 	Pending string `json:"pending,omitempty"`
 	Policy  Policy `json:"saving"`
-	// After is the highest checkpoint number that the run has used elsewhere, such as in its archive.
+	// After is the highest checkpoint number that the run has used elsewhere, such as in its
+	// archive.
 	After uint64 `json:"after,omitempty"`
-	// Abandoned are the checkpoints that a resume from an older one left behind.
+	// Abandoned lists the checkpoints that became obsolete when the run resumed from an older one.
 	Abandoned []Range `json:"dropped,omitempty"`
 }
 
@@ -54,7 +57,7 @@ type Range struct {
 	Last  uint64 `json:"last"`
 }
 
-// NewSettings returns the settings of a new run of a scenario that was loaded from bundle with spec.
+// NewSettings returns the settings of a new run of s, which was loaded from bundle with spec.
 func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.Spec, policy Policy) Settings {
 	hash, packed := hex.EncodeToString(s.Hash[:]), stored.Hash(bundle)
 	return Settings{
@@ -65,7 +68,7 @@ func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.
 	}
 }
 
-// Spec returns the settings as the choices of a job.
+// Spec returns the settings as a job's spec.
 func (s *Settings) Spec() control.Spec {
 	return control.Spec{
 		Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record, Pace: s.Pace, Balance: s.Balance,
@@ -77,38 +80,40 @@ func (s *Settings) isAbandoned(n uint64) bool {
 	return slices.ContainsFunc(s.Abandoned, func(r Range) bool { return r.First <= n && n <= r.Last })
 }
 
-// portable returns the settings without what only holds in their run directory.
+// portable returns the settings without those that apply only to their run directory.
 func (s Settings) portable() Settings {
 	s.Out, s.Policy.Archive, s.Abandoned, s.Pending = resultsName, "", nil, ""
 	return s
 }
 
-// Policy says when checkpoints are taken, and which are kept where.
+// Policy determines when checkpoints are taken, which are kept, and where they are archived.
 type Policy struct {
-	// Every is the wall time between checkpoints. With Auto, it only applies to the first; later ones follow from their
-	// cost and MTBF, the machine's mean time between failures.
+	// Every is the wall time between checkpoints. With Auto, it applies only to the first interval.
 	Every time.Duration `json:"every,omitempty"`
-	Auto  bool          `json:"auto,omitempty"`
+	// Auto derives the later intervals from the cost of a checkpoint and from MTBF.
+	Auto bool `json:"auto,omitempty"`
 	// EverySim is the simulated time between checkpoints.
-	EverySim sim.Duration  `json:"every_sim,omitempty"`
-	MTBF     time.Duration `json:"mtbf"`
-	// Keep is the number of recent checkpoints to keep. KeepEvery also keeps the first at or after each of its multiples.
+	EverySim sim.Duration `json:"every_sim,omitempty"`
+	// MTBF is the machine's mean time between failures.
+	MTBF time.Duration `json:"mtbf"`
+	// Keep is the number of recent checkpoints to keep.
 	Keep      int `json:"keep"`
 	KeepEvery int `json:"keep_every,omitempty"`
 	// Archive is a directory or URL that each checkpoint is copied to.
 	Archive string `json:"archive,omitempty"`
 	// Grace is how long a stopping run may take for its final checkpoint.
 	Grace time.Duration `json:"grace"`
-	// Never asks for no checkpoints by wall time.
+	// Never disables checkpoints by wall time.
 	Never bool `json:"-"`
 }
 
-// DefaultPolicy is the policy of a run that is given none.
+// DefaultPolicy returns the default checkpoint policy.
 func DefaultPolicy() Policy {
 	return Policy{Every: 30 * time.Second, MTBF: 24 * time.Hour, Keep: control.DefaultKeepLast, Grace: 30 * time.Second}
 }
 
-// Over returns base with the non-zero fields of p. The schedule (Every, Auto, EverySim) is replaced as a whole.
+// Over returns base overridden by the non-zero fields of p. The schedule (Every, Auto, EverySim) is
+// replaced as a whole.
 func (p Policy) Over(base Policy) (Policy, error) {
 	if p.Every < 0 || p.EverySim < 0 || p.MTBF < 0 || p.Keep < 0 || p.KeepEvery < 0 || p.Grace < 0 {
 		return base, usage.Errorf("checkpoint intervals and counts must not be negative: use 0 for the default")
@@ -130,7 +135,8 @@ func (p Policy) Over(base Policy) (Policy, error) {
 	return base, nil
 }
 
-// Job returns the policy as a cluster's log holds it, which tracks fewer checkpoints than a run directory can keep.
+// Job converts the policy to its form in a cluster's log. The log tracks at most control.MostKept
+// checkpoints, fewer than a run directory can keep.
 func (p Policy) Job() control.Checkpoints {
 	if p.Every == 0 && p.EverySim == 0 {
 		return control.Checkpoints{}

@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// All settings that can be written are read again; what was altered is not.
+// Sealed settings can be read back, and any alteration is detected.
 func TestSealedFiles(t *testing.T) {
 	data, err := stored.Seal(header(settingsFile), Settings{Format: 1, Name: "x", Set: []string{"a=b"}})
 	if err != nil {

@@ -12,38 +12,42 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// repeatAfter is how often a run says that its checkpoints still fail.
+// repeatAfter is the minimum interval between notices that checkpoints are still failing.
 const repeatAfter = time.Minute
 
-// Writer adds checkpoints to a run directory and copies them to the run's archive. It is safe for concurrent use.
+// Writer adds checkpoints to a run directory and copies them to the run's archive. It is safe for
+// concurrent use.
 type Writer struct {
 	dir    *Dir
 	run    Run
 	start  Point
 	began  time.Time
 	notify func(string)
-	// after is the highest checkpoint number that was used before.
+	// after is the highest checkpoint number used before this Writer was created.
 	after    uint64
 	archiver *archiver
 	// opened is the store once it is open, for readers that must not wait for a commit.
 	opened atomic.Pointer[checkpoint.Store]
 
-	// storing is held to open the store, to commit and to begin a part: the store only compacts between parts.
+	// storing is held while the store is opened and during a commit.
 	storing sync.Mutex
 
 	mu     sync.Mutex
 	newest *control.Checkpoint
-	// wall is how long the run took to get there.
+	// wall is the run's wall time up to newest.
 	wall time.Duration
-	// failures counts failed checkpoints. failure is the last reason, until one succeeds; told is when it was reported.
+	// failures counts the failed checkpoints.
 	failures int
-	failure  error
-	told     time.Time
+	// failure is the latest failure, or nil once a checkpoint succeeds.
+	failure error
+	// told is when the user was last notified of a failure.
+	told time.Time
 	// changed is closed and replaced when a checkpoint succeeds or fails.
 	changed chan struct{}
 }
 
-// NewWriter returns a Writer for a run that starts at a point. If the store is not open, the first checkpoint creates it.
+// NewWriter returns a Writer for a run that starts or resumes at start. If the store is not open,
+// the first checkpoint opens it.
 func (d *Dir) NewWriter(run Run, start Point, notify func(string)) (w *Writer, err error) {
 	d.sample = run.Sample
 	w = &Writer{dir: d, run: run, start: start, wall: start.Wall, began: time.Now(), notify: notify, after: d.Settings.After, changed: make(chan struct{})}
@@ -56,7 +60,7 @@ func (d *Dir) NewWriter(run Run, start Point, notify func(string)) (w *Writer, e
 	return w, err
 }
 
-// After returns the number that those of new checkpoints must exceed.
+// After returns the highest checkpoint number already used. New checkpoints must exceed it.
 func (w *Writer) After() uint64 { return w.after }
 
 // Newest returns the checkpoint that the run would resume from, or nil.
@@ -76,7 +80,7 @@ func (w *Writer) open() (s *checkpoint.Store, err error) {
 	return w.dir.store, err
 }
 
-// Write begins a part of a checkpoint that builds on those in chain.
+// Write starts a part of a checkpoint that builds on the checkpoints in chain.
 func (w *Writer) Write(number uint64, part int, chain []uint64) (PartWriter, error) {
 	s, err := w.open()
 	if err != nil {
@@ -89,11 +93,12 @@ func (w *Writer) Write(number uint64, part int, chain []uint64) (PartWriter, err
 	return s.Write(number, part, chain, estimate)
 }
 
-// Commit completes a checkpoint whose parts are written. It ignores one that is not new, so every node may call it.
+// Commit commits a checkpoint whose parts are written. It ignores a checkpoint that is not newer
+// than the newest, so every node may call it.
 func (w *Writer) Commit(c control.Checkpoint) error { return w.CommitAfter(c, 0) }
 
-// CommitAfter is Commit for a run that has taken so long since its beginning, without pauses. With 0,
-// all the time since NewWriter counts.
+// CommitAfter is like Commit, but takes the run's total wall time, excluding pauses. If wall is 0,
+// it uses the starting Point's wall time plus all the time since NewWriter.
 func (w *Writer) CommitAfter(c control.Checkpoint, wall time.Duration) error {
 	wall = cmp.Or(wall, w.start.Wall+time.Since(w.began))
 	s, err := w.open()
@@ -126,8 +131,8 @@ func (w *Writer) CommitAfter(c control.Checkpoint, wall time.Duration) error {
 	return nil
 }
 
-// Failed reports that a checkpoint was not written, at most once a minute while that lasts. retry says when the next
-// attempt comes.
+// Failed records that a checkpoint was not written, and notifies the user at most once a minute
+// while failures last. retry tells the user when the next attempt will be.
 func (w *Writer) Failed(err error, retry string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -145,8 +150,8 @@ func (w *Writer) announce() {
 	w.changed = make(chan struct{})
 }
 
-// Await calls request, which asks for a checkpoint and returns the least number that it can have. It then waits until
-// such a checkpoint is committed, or any one fails.
+// Await calls request, which must ask for a checkpoint and return the lowest number that it can
+// have. Await then waits until such a checkpoint is committed, or any checkpoint fails.
 func (w *Writer) Await(ctx context.Context, request func(context.Context) (uint64, error)) error {
 	w.mu.Lock()
 	failures := w.failures
