@@ -13,13 +13,13 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 )
 
-// incoming is a copy that is being received: its messages are taken in one after the other by a goroutine.
+// incoming is a copy that is being received. One goroutine processes its messages in order.
 type incoming struct {
 	from     string
 	messages chan copyMessage
 }
 
-// Hear takes in a message of a copy. It does not wait.
+// Hear handles a replication message from another node. It does not block.
 func (k *Store) Hear(from string, data []byte) error {
 	m, err := parseCopy(data)
 	if err != nil {
@@ -58,7 +58,7 @@ func (k *Store) Hear(from string, data []byte) error {
 	}
 }
 
-// receive takes in a copy.
+// receive stores an incoming copy and replies to each of its messages.
 func (k *Store) receive(in *incoming) {
 	r := &receiver{k: k}
 	defer r.abort()
@@ -69,7 +69,7 @@ func (k *Store) receive(in *incoming) {
 			reply.Error = err.Error()
 			k.log.Warn("checkpoint replication abandoned", "job", k.job, "checkpoint", m.number, "from", in.from, "error", err)
 		}
-		data, _ := json.Marshal(reply) // a struct of one string
+		data, _ := json.Marshal(reply) // cannot fail for a struct of one string
 		if err := k.send(context.Background(), in.from, append(m.head(copyAnswer, m.serial), data...)); err != nil {
 			k.log.Debug("cannot send replication response", "to", in.from, "error", err)
 		}
@@ -88,7 +88,7 @@ func (k *Store) forget(id copyID, in *incoming) {
 	}
 }
 
-// receiver stores a copy.
+// receiver writes an incoming copy to the store and the mirror.
 type receiver struct {
 	k     *Store
 	w     *checkpoint.Writer
@@ -124,8 +124,8 @@ func (r *receiver) begin(m *copyMessage) error {
 	return err
 }
 
-// file adds bytes to the mirror of a recorded file. When the epoch is over the mirror is left alone: the files in it may be
-// those that this node goes on with by now.
+// file writes bytes to the mirror of a recorded file. It refuses once the epoch has ended, because
+// this node may since have become the recorder and taken over those files.
 func (r *receiver) file(epoch uint64, rest []byte) error {
 	if len(rest) < 4 || uint64(binary.LittleEndian.Uint32(rest)) > uint64(len(rest)-4) {
 		return errors.New("a piece of a recorded file is truncated")
@@ -164,7 +164,7 @@ func (r *receiver) file(epoch uint64, rest []byte) error {
 	return err
 }
 
-// end makes the copy durable.
+// end verifies the copy's root and makes the copy durable.
 func (r *receiver) end(rest []byte) error {
 	var sum copySum
 	if err := json.Unmarshal(rest, &sum); err != nil {
@@ -200,7 +200,7 @@ func (r *receiver) closeFiles(sync bool) error {
 	return errors.Join(errs...)
 }
 
-// abort gives up what is not complete.
+// abort discards an unfinished part and closes the mirrored files.
 func (r *receiver) abort() {
 	if r.w != nil {
 		r.w.Abort()

@@ -14,27 +14,33 @@ import (
 	"github.com/simnode/simnode/nodeloop"
 )
 
-// Each part of a checkpoint is copied to a partner while it is written. A copy is a row of messages over the link
-// between the two nodes, of which at most copyWindow are not answered: it must not crowd out events.
+// Each part of a checkpoint is copied to a partner while it is written. A copy is a sequence of
+// messages on the link between the two nodes. At most copyWindow of them are unacknowledged, so
+// that the copy does not crowd out events.
 //
-// A message is: what it is, epoch, number of the checkpoint, part, number of the message, and the rest by what it is.
+// A message consists of an operation, the epoch, the checkpoint number, the part, a serial number,
+// and a body that depends on the operation.
 const (
-	// copyBegin: JSON of copyStart.
+	// copyBegin starts a copy. Its body is a copyStart in JSON.
 	copyBegin byte = iota + 1
-	// copyChunks: region (2 bytes), kind (1), length (4), data; as often as there is room.
+	// copyChunks carries any number of chunks, each as region (2 bytes), kind (1), length (4) and
+	// data.
 	copyChunks
-	// copyFile: length of JSON of copyPiece (4), that, bytes of a file of the recording.
+	// copyFile carries bytes of a recorded file. They follow a copyPiece in JSON, which follows its
+	// own length (4 bytes).
 	copyFile
-	// copyEnd: JSON of copySum.
+	// copyEnd completes a copy. Its body is a copySum in JSON.
 	copyEnd
-	// copyAnswer: JSON of copyReply; it goes back, with the number of the message that it answers.
+	// copyAnswer acknowledges the message with the same serial number. Its body is a copyReply in
+	// JSON.
 	copyAnswer
 )
 
 const (
 	copyHead   = 1 + 8 + 8 + 2 + 4
 	copyWindow = 8
-	// copyPieceSize is from how many bytes on a message is sent.
+	// copyPieceSize is the size in bytes at which buffered chunks are sent, and the most bytes of a
+	// file in one message.
 	copyPieceSize = 256 << 10
 )
 
@@ -57,7 +63,7 @@ type copyReply struct {
 	Error string `json:"error,omitempty"`
 }
 
-// copyID names a copy.
+// copyID identifies a copy.
 type copyID struct {
 	epoch, number uint64
 	part          int
@@ -71,7 +77,7 @@ func (id copyID) head(op byte, serial uint32) []byte {
 	return binary.LittleEndian.AppendUint32(b, serial)
 }
 
-// copyMessage is a message without its payload byte.
+// copyMessage is a parsed message, without the leading nodeloop.KindCopy byte.
 type copyMessage struct {
 	copyID
 	op     byte
@@ -89,7 +95,7 @@ func parseCopy(b []byte) (m copyMessage, err error) {
 	}, nil
 }
 
-// eachChunk reads the rest of a copyChunks.
+// eachChunk calls f for each chunk in the body of a copyChunks message.
 func eachChunk(b []byte, f func(region int, kind byte, data []byte) error) error {
 	for len(b) > 0 {
 		if len(b) < 7 {
@@ -115,7 +121,7 @@ type copier struct {
 	buf  []byte
 
 	serial uint32
-	open   chan struct{} // one element for each message that is not answered
+	open   chan struct{} // one element per unacknowledged message
 	failed chan struct{}
 	once   sync.Once
 	err    error
@@ -125,7 +131,7 @@ func newCopier(id copyID, to string, send func(context.Context, string, []byte) 
 	return &copier{id: id, to: to, send: send, open: make(chan struct{}, copyWindow), failed: make(chan struct{})}
 }
 
-// answer takes an answer of the other side in.
+// answer handles the partner's reply, which frees one slot in the window.
 func (c *copier) answer(r copyReply) {
 	if r.Error != "" {
 		c.once.Do(func() {
@@ -139,7 +145,7 @@ func (c *copier) answer(r copyReply) {
 	}
 }
 
-// post sends a message when there is room in the window.
+// post waits for a free slot in the window and sends a message.
 func (c *copier) post(ctx context.Context, op byte, rest ...[]byte) error {
 	select {
 	case c.open <- struct{}{}:
@@ -164,7 +170,7 @@ func (c *copier) postJSON(ctx context.Context, op byte, v any) error {
 	return c.post(ctx, op, data)
 }
 
-// put sends a chunk, in its time.
+// put buffers a chunk, and sends the buffer once it reaches copyPieceSize.
 func (c *copier) put(ctx context.Context, region int, kind byte, data []byte) error {
 	c.buf = binary.LittleEndian.AppendUint16(c.buf, uint16(region))
 	c.buf = append(c.buf, kind)
@@ -185,7 +191,7 @@ func (c *copier) flush(ctx context.Context) error {
 	return err
 }
 
-// file sends bytes of a file of the recording, from an offset up to a length.
+// file sends bytes [from, to) of a recorded file, in at least one message.
 func (c *copier) file(ctx context.Context, dir, name string, from, to int64) error {
 	f, err := os.Open(filepath.Join(dir, name))
 	if err != nil {
@@ -211,7 +217,7 @@ func (c *copier) file(ctx context.Context, dir, name string, from, to int64) err
 	return nil
 }
 
-// end sends the sum and waits until everything is durable on the other side.
+// end completes the copy and waits until it is durable on the partner.
 func (c *copier) end(ctx context.Context, sum copySum) error {
 	if err := c.flush(ctx); err != nil {
 		return err
@@ -219,7 +225,7 @@ func (c *copier) end(ctx context.Context, sum copySum) error {
 	if err := c.postJSON(ctx, copyEnd, sum); err != nil {
 		return err
 	}
-	for range copyWindow { // the window is empty when it can be filled
+	for range copyWindow { // every slot is free only after the last reply
 		select {
 		case c.open <- struct{}{}:
 		case <-c.failed:

@@ -1,5 +1,6 @@
-// Package replica keeps a job's checkpoints on a node of a standing cluster. Each part is copied to a partner node while it
-// is written, together with what was recorded since the last one, so that the job survives the loss of either.
+// Package replica keeps a job's checkpoints on a node of a standing cluster. Each part is copied to
+// a partner node while it is written, together with the data recorded since the previous
+// checkpoint, so that the job survives the loss of either node.
 package replica
 
 import (
@@ -16,19 +17,21 @@ import (
 	"github.com/simnode/simnode/saved"
 )
 
-// Store keeps the checkpoints of one job on this node: the own part of each, and the copies of others' parts,
-// in the folder DIR/checkpoints/JOB: store is the database, mirror the recorded files of another node.
+// Store keeps one job's checkpoints on this node: the node's own parts, and copies of other
+// members' parts. In its directory, DIR/checkpoints/JOB, "store" is the checkpoint store and
+// "mirror" holds copies of another node's recorded files.
 type Store struct {
 	dir  string
 	job  string
 	log  *slog.Logger
 	send func(ctx context.Context, to string, payload []byte) error
 
-	// fresh says that what is in the folder is of no use: it is removed before the store is opened.
+	// fresh is true if the existing checkpoint store is obsolete, and must be removed before
+	// opening.
 	fresh bool
-	// before is closed when the Store that was there before, perhaps of the same folder, has closed its store; nil if
-	// there was none. gone is closed when this one has.
+	// before is the gone channel of the previous Store, which may use the same directory, or nil.
 	before <-chan struct{}
+	// gone is closed when Close has finished.
 	gone   chan struct{}
 	closed bool
 
@@ -40,17 +43,18 @@ type Store struct {
 	epoch  uint64
 	copies map[copyID]*incoming // being received
 	sent   map[copyID]*copier   // being sent
-	// mirrored is how much of each recorded file the partner has, in this epoch.
+	// mirrored is the number of bytes of each recorded file that the partner received in this
+	// epoch.
 	mirrored map[string]int64
 	partner  string
 	group    sync.WaitGroup
-	// committing is held by who commits, one after the other.
+	// committing serializes commits.
 	committing sync.Mutex
-	// mirroring is held by who writes into the mirror, removes it or takes it away.
+	// mirroring is held while the mirror is written, removed or moved.
 	mirroring sync.Mutex
 }
 
-// DatabaseDir is the folder of the database in that of a job's checkpoints.
+// DatabaseDir returns the path of the checkpoint store within a job's checkpoint directory.
 func DatabaseDir(dir string) string { return filepath.Join(dir, "store") }
 
 // New returns the store of a job in dir, which is opened when it is first needed.
@@ -61,8 +65,9 @@ func New(dir, job string, o checkpoint.Options, log *slog.Logger, send func(cont
 	}
 }
 
-// Replace makes k wait until old, which may be nil or use the same directory, is closed. With fresh, what is in the
-// directory is then removed. It must be called before any other method.
+// Replace makes k wait to open until old is closed. old may be nil, and may use the same directory.
+// If fresh is set, the existing checkpoint store is then removed. Replace must be called before any
+// other method.
 func (k *Store) Replace(old *Store, fresh bool) {
 	if k.fresh = fresh; old != nil {
 		k.before = old.gone
@@ -72,12 +77,12 @@ func (k *Store) Replace(old *Store, fresh bool) {
 // Job returns the ID of the job.
 func (k *Store) Job() string { return k.job }
 
-// Open opens the store, the first time it is needed, to read what is in it.
+// Open returns the checkpoint store for reading, and opens it on first use.
 func (k *Store) Open() (*checkpoint.Store, error) { return k.opened(false) }
 
-// openToWrite opens the store for new parts. If what is in it is damaged, an empty one takes its place: the parts in it
-// have good copies elsewhere or none at all, and the first checkpoint that a process writes builds on no other. A job
-// would else take no checkpoints any more as long as this node works for it.
+// openToWrite is like Open, but replaces a damaged store with an empty one; otherwise the job could
+// take no checkpoints while this node is a member. That is safe: the damaged parts either have good
+// copies elsewhere or are lost already, and a process's first checkpoint builds on no other.
 func (k *Store) openToWrite() (*checkpoint.Store, error) { return k.opened(true) }
 
 func (k *Store) opened(toWrite bool) (*checkpoint.Store, error) {
@@ -112,7 +117,7 @@ func (k *Store) opened(toWrite bool) (*checkpoint.Store, error) {
 	return s, nil
 }
 
-// setAside gives a damaged store another name, under which it stays until the job has ended.
+// setAside renames a damaged store, which then remains until the job has ended.
 func (k *Store) setAside(damage error) error {
 	aside := filepath.Join(k.dir, "damaged")
 	if err := os.RemoveAll(aside); err != nil {
@@ -125,7 +130,7 @@ func (k *Store) setAside(damage error) error {
 	return nil
 }
 
-// Close ends what is under way and closes the store.
+// Close aborts the copies in progress and closes the store.
 func (k *Store) Close() error {
 	defer close(k.gone)
 	k.Begin(0)
@@ -141,7 +146,8 @@ func (k *Store) Close() error {
 	return s.Close()
 }
 
-// Begin gives up what is under way of earlier epochs and takes no more of it.
+// Begin starts an epoch. It aborts the copies of the previous epoch and refuses their later
+// messages.
 func (k *Store) Begin(epoch uint64) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -160,20 +166,21 @@ func (k *Store) Begin(epoch uint64) {
 	k.mirrored, k.partner = map[string]int64{}, ""
 }
 
-// Recorded is the recording at a checkpoint, with the directory of its files. It is zero except on the recorder.
+// Recorded is the recorder's state at a checkpoint, with the directory of its files. It is zero on
+// members other than the recorder.
 type Recorded struct {
 	saved.Recording
 	Dir string
 }
 
-// Save writes the own part of a checkpoint, which builds on those of chain, and its copy, if there is a partner. It
-// returns when both are durable.
+// Save writes this node's part of a checkpoint that builds on chain and, unless partner is empty,
+// copies it to the partner. It returns when both are durable.
 func (k *Store) Save(ctx context.Context, c *node.Capture, epoch uint64, part int, partner string, chain []uint64, rec Recorded) (*checkpoint.Part, error) {
 	store, err := k.openToWrite()
 	if err != nil {
 		return nil, err
 	}
-	const estimate = 16 << 20 // what is needed at least; a full disk is noticed while writing too
+	const estimate = 16 << 20 // a minimum; free space is also checked while writing
 	w, err := store.Write(c.Number(), part, chain, estimate)
 	if err != nil {
 		return nil, err
@@ -260,21 +267,21 @@ func (k *Store) mirroredUpTo(rec Recorded) {
 
 func (k *Store) mirrorDir() string { return filepath.Join(k.dir, "mirror") }
 
-// during reports whether an epoch goes on.
+// during reports whether epoch is the current epoch.
 func (k *Store) during(epoch uint64) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.epoch == epoch
 }
 
-// DropMirror removes what another node recorded.
+// DropMirror removes the copies of another node's recorded files.
 func (k *Store) DropMirror() error {
 	k.mirroring.Lock()
 	defer k.mirroring.Unlock()
 	return os.RemoveAll(k.mirrorDir())
 }
 
-// Commit notes that a checkpoint exists.
+// Commit commits a checkpoint in this node's store.
 func (k *Store) Commit(m *checkpoint.Manifest) error {
 	k.committing.Lock()
 	defer k.committing.Unlock()
@@ -285,8 +292,9 @@ func (k *Store) Commit(m *checkpoint.Manifest) error {
 	return s.Commit(m)
 }
 
-// TakeFiles sees to it that the recorded files of a job are in the folder own: as the mirror of who recorded it last,
-// which becomes its own, or since this node did. There is no mirror on a node that records.
+// TakeFiles ensures that the job's recorded files are in the directory own. It moves the mirror of
+// the previous recorder's files there, unless this node was that recorder and already has them. A
+// recorder has no mirror.
 func (k *Store) TakeFiles(own string, r saved.Recording) error {
 	k.mirroring.Lock()
 	defer k.mirroring.Unlock()

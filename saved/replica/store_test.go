@@ -25,7 +25,7 @@ import (
 type pair struct {
 	a, b *Store
 	mu   sync.Mutex
-	// spoil, if not nil, changes what goes from a to b; it may drop it.
+	// spoil, if not nil, alters each message from a to b, or drops it by returning nil.
 	spoil func(payload []byte) []byte
 }
 
@@ -59,7 +59,7 @@ func newPair(t *testing.T) *pair {
 	return p
 }
 
-// captured is a checkpoint of a run at its beginning.
+// captured returns a program and a capture of its initial state, as checkpoint n.
 func captured(t *testing.T, n uint64) (*sim.Program, *node.Capture) {
 	params := &holding.Params{Entities: 5000, Population: 1, Lookahead: 100 * sim.Millisecond, Mean: sim.Second, Remote: 0.5, Destinations: "uniform", Radius: 3}
 	program := func() *sim.Program {
@@ -115,7 +115,7 @@ func TestPartnerHasAllOfACheckpoint(t *testing.T) {
 	if entities != 5000 {
 		t.Errorf("%d entities", entities)
 	}
-	got, err := saved.ReadRecording(store, 3, 0) // it cannot be decoded, since it is made up
+	got, err := saved.ReadRecording(store, 3, 0) // fails to decode the made-up state
 	if state := got.State; !bytes.Equal(state, rec.State) {
 		t.Errorf("state of the recording: %d bytes, %v", len(state), err)
 	}
@@ -131,8 +131,8 @@ func TestPartnerHasAllOfACheckpoint(t *testing.T) {
 	}
 }
 
-// TestDamagedStoreTakesNewCheckpoints: a node whose store is found damaged when it comes back tells so to who reads it,
-// and stores the next checkpoint and the copies of others all the same.
+// TestDamagedStoreTakesNewCheckpoints restarts a node with a damaged store. Reads must report the
+// damage, but the node must still store its next part and copies of other members' parts.
 func TestDamagedStoreTakesNewCheckpoints(t *testing.T) {
 	for _, whose := range []string{"own", "copy"} {
 		t.Run(whose, func(t *testing.T) {
@@ -202,7 +202,8 @@ func TestCopiesThatCannotBeMade(t *testing.T) {
 			_, c := captured(t, 3)
 			ctx, cancel := context.WithCancel(context.Background())
 			if name == "another epoch" {
-				go func() { p.a.Begin(8); cancel() }() // nobody answers what is refused: the next epoch ends it
+				// A refused message gets no reply, so only the next epoch ends the copy.
+				go func() { p.a.Begin(8); cancel() }()
 			}
 			if part, err := p.a.Save(ctx, c, 7, 0, "b", nil, recordedFile(t, "1,2\n")); err == nil {
 				t.Errorf("saved %+v", part)
@@ -221,7 +222,8 @@ func TestFault29CopyOfAnEarlierEpochIsRefused(t *testing.T) {
 	}
 }
 
-// What is still to be taken in of a copy when its epoch ends does not touch the recorded files: this node may record now.
+// Messages still queued when their epoch ends must not touch the recorded files, because this node
+// may now be the recorder.
 func TestMirrorOfAnEarlierEpochIsLeftAlone(t *testing.T) {
 	p := newPair(t)
 	r := &receiver{k: p.b}
