@@ -19,9 +19,9 @@ const (
 	// second. It keeps a hung copy from blocking the next.
 	copyTimeout = 5 * time.Minute
 	copyRate    = 1 << 20
-	// lingerFor is how long CloseArchive waits for the last copy before it notifies the user, and
-	// how long it waits for a cancelled copy to stop.
-	lingerFor = 2 * time.Second
+	// lingerTimeout is how long CloseArchive waits for the last copy before it notifies the user,
+	// and how long it waits for a cancelled copy to stop.
+	lingerTimeout = 2 * time.Second
 )
 
 // AheadError reports that an archive has checkpoints that the run directory lacks, which means that
@@ -75,13 +75,13 @@ type archiver struct {
 	out    string
 	to     *archive.Archive
 	copier *Copier // nil until the archive has been reached
-	next   chan held
+	next   chan heldCheckpoint
 	cancel context.CancelFunc
 	done   chan struct{}
 }
 
-// held is a checkpoint that is protected from pruning until release is called.
-type held struct {
+// heldCheckpoint is a checkpoint that is protected from pruning until release is called.
+type heldCheckpoint struct {
 	*checkpoint.Manifest
 	release func()
 }
@@ -97,7 +97,7 @@ func (w *Writer) OpenArchive(ctx context.Context, required bool) error {
 	if err != nil {
 		return usage.Wrap(err)
 	}
-	a := &archiver{w: w, store: w.dir.store, out: w.dir.Out(), to: to, next: make(chan held, 1), done: make(chan struct{})}
+	a := &archiver{w: w, store: w.dir.store, out: w.dir.Out(), to: to, next: make(chan heldCheckpoint, 1), done: make(chan struct{})}
 	if err := a.begin(ctx); err != nil {
 		if required || IsDamage(err) || errors.As(err, new(*archive.OtherRunError)) || errors.As(err, new(*AheadError)) {
 			return usage.Wrap(errors.Join(err, to.Close()))
@@ -144,7 +144,7 @@ func (a *archiver) offer(m *checkpoint.Manifest) {
 		old.release()
 	default:
 	}
-	a.next <- held{m, release}
+	a.next <- heldCheckpoint{m, release}
 }
 
 func (a *archiver) run(ctx context.Context) {
@@ -191,23 +191,23 @@ func (a *archiver) copy(ctx context.Context, m *checkpoint.Manifest) (err error)
 	return a.copier.Prune(ctx)
 }
 
-// CloseArchive stops archiving, after waiting up to patience for the newest checkpoint to be
+// CloseArchive stops archiving, after waiting up to timeout for the newest checkpoint to be
 // copied. No checkpoint may be committed afterwards.
-func (w *Writer) CloseArchive(patience time.Duration) {
+func (w *Writer) CloseArchive(timeout time.Duration) {
 	a := w.archiver
 	if w.archiver = nil; a == nil {
 		return
 	}
 	defer a.cancel()
 	close(a.next)
-	if newest := w.Newest(); newest != nil && newest.Number > w.after && !a.wait(min(patience, lingerFor)) {
+	if newest := w.Newest(); newest != nil && newest.Number > w.after && !a.wait(min(timeout, lingerTimeout)) {
 		w.notify(fmt.Sprintf("waiting for checkpoint %d to be copied to archive %s", newest.Number, a.to))
-		if !a.wait(patience - lingerFor) {
+		if !a.wait(timeout - lingerTimeout) {
 			w.notify(fmt.Sprintf("checkpoint %d was not copied to archive %s: timed out", newest.Number, a.to))
 			a.cancel()
 		}
 	}
-	if !a.wait(lingerFor) {
+	if !a.wait(lingerTimeout) {
 		// The copy is blocked in the file system. Leave the store open, because closing it would
 		// block too.
 		w.dir.store = nil
@@ -216,11 +216,11 @@ func (w *Writer) CloseArchive(patience time.Duration) {
 	}
 }
 
-func (a *archiver) wait(patience time.Duration) bool {
+func (a *archiver) wait(timeout time.Duration) bool {
 	select {
 	case <-a.done:
 		return true
-	case <-time.After(patience):
+	case <-time.After(timeout):
 		return false
 	}
 }

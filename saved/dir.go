@@ -183,7 +183,7 @@ func (d *Dir) clear(fresh bool, ready func() error) error {
 		return err
 	}
 	if HoldsRun(d.Path) && !fresh {
-		return d.occupied()
+		return d.occupiedError()
 	}
 	if err := ready(); err != nil {
 		return err
@@ -212,8 +212,8 @@ func (d *Dir) discard(created bool) error {
 	return d.remove(append(runEntries(), resultsName))
 }
 
-// occupied returns an error that describes the run in the directory and the user's options.
-func (d *Dir) occupied() error {
+// occupiedError returns an error that describes the run in the directory and the user's options.
+func (d *Dir) occupiedError() error {
 	what := "a run that cannot be read"
 	if err := d.read(settingsFile, &d.Settings); err == nil {
 		what = fmt.Sprintf("a run of %s (model %s)", d.Settings.Name, d.Settings.Model)

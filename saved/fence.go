@@ -35,13 +35,13 @@ func (r *Remote) ClaimRecording(ctx context.Context) (release func(), err error)
 	}
 	lock, err := lockRecording(ctx, r.RecordIn)
 	for errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		if _, err = r.ask(request{Verb: verbEvict}, nil); err == nil {
+		if _, err = r.roundTrip(request{Verb: verbEvict}, nil); err == nil {
 			lock, err = lockRecording(ctx, r.RecordIn)
 		}
 	}
 	if err == nil {
 		// This fails if the parent process is gone, in which case another run may own the files.
-		_, err = r.ask(request{Verb: verbClaim}, nil)
+		_, err = r.roundTrip(request{Verb: verbClaim}, nil)
 	}
 	if err != nil {
 		return nil, errors.Join(err, lock.Close())

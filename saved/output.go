@@ -65,7 +65,7 @@ func ClaimOutput(dir, data string) error {
 	if string(owner) == data {
 		return nil
 	}
-	if len(owner) > 0 && needs(string(owner), dir) {
+	if len(owner) > 0 && needsOutput(string(owner), dir) {
 		return usage.Errorf("%s holds the output of the unfinished run in %s: choose another directory with --out, or resume that run first", dir, owner)
 	}
 	if err := os.WriteFile(name, []byte(data), 0o666); err != nil {
@@ -74,8 +74,9 @@ func ClaimOutput(dir, data string) error {
 	return nil
 }
 
-// needs reports whether the run directory data holds an unfinished run whose output is in dir.
-func needs(data, dir string) bool {
+// needsOutput reports whether the run directory data holds an unfinished run whose output is in
+// dir.
+func needsOutput(data, dir string) bool {
 	d, err := Open(data, false)
 	if err != nil {
 		return false // the run directory was removed or moved

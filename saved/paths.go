@@ -21,20 +21,20 @@ func isFile(path string) bool {
 
 // ResolveArchive makes an archive's location absolute. It refuses a location inside the run
 // directory data.
-func ResolveArchive(where, data string) (place string, err error) {
-	place, path := where, ""
+func ResolveArchive(where, data string) (location string, err error) {
+	location, path := where, ""
 	if archive.IsURL(where) {
 		if u, err := url.Parse(where); err == nil && u.Scheme == "file" {
 			path = filepath.FromSlash(u.Path)
 		}
 	} else if where != "" {
-		place, err = filepath.Abs(where)
-		path = place
+		location, err = filepath.Abs(where)
+		path = location
 	}
 	if path != "" && isInside(path, data) {
 		return "", usage.Errorf("--archive %s is inside the run directory %s and would be lost with it: choose a location outside it", where, data)
 	}
-	return place, err
+	return location, err
 }
 
 // ResolveOut makes an output directory's path absolute. It refuses a path inside the run directory

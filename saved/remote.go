@@ -272,7 +272,7 @@ type Remote struct {
 func Join(ticket, node string) (*Remote, error) {
 	r := &Remote{node: node}
 	r.secret, r.address, _ = strings.Cut(ticket, "@")
-	reply, err := r.ask(request{Verb: verbJoin}, nil)
+	reply, err := r.roundTrip(request{Verb: verbJoin}, nil)
 	r.Brief = reply.Brief
 	return r, err
 }
@@ -294,7 +294,7 @@ func (r *Remote) dial(ctx context.Context, q request) (*call, error) {
 	return x, nil
 }
 
-func (r *Remote) ask(q request, chunk func(*message) error) (message, error) {
+func (r *Remote) roundTrip(q request, chunk func(*message) error) (message, error) {
 	x, err := r.dial(context.Background(), q)
 	if err != nil {
 		return message{}, err
@@ -313,25 +313,25 @@ func (r *Remote) Commit(c control.Checkpoint) error { return r.CommitAfter(c, 0)
 
 // CommitAfter is Writer.CommitAfter.
 func (r *Remote) CommitAfter(c control.Checkpoint, wall time.Duration) error {
-	_, err := r.ask(request{Verb: verbCommit, Checkpoint: c, Wall: wall}, nil)
+	_, err := r.roundTrip(request{Verb: verbCommit, Checkpoint: c, Wall: wall}, nil)
 	return err
 }
 
 // NewestWall returns the run's wall time up to its newest checkpoint, or 0 if the parent process is
 // gone.
 func (r *Remote) NewestWall() time.Duration {
-	reply, _ := r.ask(request{Verb: verbWall}, nil)
+	reply, _ := r.roundTrip(request{Verb: verbWall}, nil)
 	return reply.Wall
 }
 
 // Part implements PartReader.
 func (r *Remote) Part(number uint64, part int) (*checkpoint.Part, error) {
-	reply, err := r.ask(request{Verb: verbPart, Number: number, Part: part}, nil)
+	reply, err := r.roundTrip(request{Verb: verbPart, Number: number, Part: part}, nil)
 	return reply.Part, err
 }
 
 // Read implements PartReader.
 func (r *Remote) Read(number uint64, part, region int, f func(number uint64, kind byte, data []byte) error) error {
-	_, err := r.ask(request{Verb: verbRead, Number: number, Part: part, Region: region}, func(m *message) error { return f(m.Number, m.Kind, m.Data) })
+	_, err := r.roundTrip(request{Verb: verbRead, Number: number, Part: part, Region: region}, func(m *message) error { return f(m.Number, m.Kind, m.Data) })
 	return err
 }

@@ -51,7 +51,7 @@ func TestRemoteReadsAndRefuses(t *testing.T) {
 	}
 }
 
-func TestRecorderThatHangsIsKilledBeforeAnotherWrites(t *testing.T) {
+func TestHungRecorderIsKilledBeforeAnotherWrites(t *testing.T) {
 	t.Parallel()
 	_, service := stoppedRun(t)
 	var release func()

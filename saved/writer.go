@@ -12,25 +12,25 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// repeatAfter is the minimum interval between notices that checkpoints are still failing.
-const repeatAfter = time.Minute
+// failureNoticeInterval is the minimum interval between notices that checkpoints are still failing.
+const failureNoticeInterval = time.Minute
 
 // Writer adds checkpoints to a run directory and copies them to the run's archive. It is safe for
 // concurrent use.
 type Writer struct {
-	dir    *Dir
-	run    Run
-	start  Point
-	began  time.Time
-	notify func(string)
+	dir     *Dir
+	run     Run
+	start   Point
+	started time.Time
+	notify  func(string)
 	// after is the highest checkpoint number used before this Writer was created.
 	after    uint64
 	archiver *archiver
 	// opened is the store once it is open, for readers that must not wait for a commit.
 	opened atomic.Pointer[checkpoint.Store]
 
-	// storing is held while the store is opened and during a commit.
-	storing sync.Mutex
+	// storeMu is held while the store is opened and during a commit.
+	storeMu sync.Mutex
 
 	mu     sync.Mutex
 	newest *control.Checkpoint
@@ -40,8 +40,8 @@ type Writer struct {
 	failures int
 	// failure is the latest failure, or nil once a checkpoint succeeds.
 	failure error
-	// told is when the user was last notified of a failure.
-	told time.Time
+	// lastNotified is when the user was last notified of a failure.
+	lastNotified time.Time
 	// changed is closed and replaced when a checkpoint succeeds or fails.
 	changed chan struct{}
 }
@@ -50,7 +50,7 @@ type Writer struct {
 // the first checkpoint opens it.
 func (d *Dir) NewWriter(run Run, start Point, notify func(string)) (w *Writer, err error) {
 	d.sample = run.Sample
-	w = &Writer{dir: d, run: run, start: start, wall: start.Wall, began: time.Now(), notify: notify, after: d.Settings.After, changed: make(chan struct{})}
+	w = &Writer{dir: d, run: run, start: start, wall: start.Wall, started: time.Now(), notify: notify, after: d.Settings.After, changed: make(chan struct{})}
 	if w.opened.Store(d.store); d.store != nil {
 		w.after = max(w.after, d.store.Next()-1)
 	}
@@ -71,8 +71,8 @@ func (w *Writer) Newest() *control.Checkpoint {
 }
 
 func (w *Writer) open() (s *checkpoint.Store, err error) {
-	w.storing.Lock()
-	defer w.storing.Unlock()
+	w.storeMu.Lock()
+	defer w.storeMu.Unlock()
 	if w.dir.store == nil {
 		err = w.dir.OpenStore(false)
 		w.opened.Store(w.dir.store)
@@ -100,13 +100,13 @@ func (w *Writer) Commit(c control.Checkpoint) error { return w.CommitAfter(c, 0)
 // CommitAfter is like Commit, but takes the run's total wall time, excluding pauses. If wall is 0,
 // it uses the starting Point's wall time plus all the time since NewWriter.
 func (w *Writer) CommitAfter(c control.Checkpoint, wall time.Duration) error {
-	wall = cmp.Or(wall, w.start.Wall+time.Since(w.began))
+	wall = cmp.Or(wall, w.start.Wall+time.Since(w.started))
 	s, err := w.open()
 	if err != nil {
 		return err
 	}
-	w.storing.Lock()
-	defer w.storing.Unlock()
+	w.storeMu.Lock()
+	defer w.storeMu.Unlock()
 	c.Parent = 0
 	if newest := w.Newest(); newest != nil {
 		c.Parent = newest.Number
@@ -127,7 +127,7 @@ func (w *Writer) CommitAfter(c control.Checkpoint, wall time.Duration) error {
 		w.notify(fmt.Sprintf("checkpointing recovered: checkpoint %d at %v", c.Number, c.At))
 	}
 	w.newest, w.wall, w.failure = &c, wall, nil
-	w.announce()
+	w.signalChange()
 	return nil
 }
 
@@ -136,16 +136,16 @@ func (w *Writer) CommitAfter(c control.Checkpoint, wall time.Duration) error {
 func (w *Writer) Failed(err error, retry string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.failure == nil || time.Since(w.told) >= repeatAfter {
-		w.told = time.Now()
+	if w.failure == nil || time.Since(w.lastNotified) >= failureNoticeInterval {
+		w.lastNotified = time.Now()
 		w.notify(fmt.Sprintf("no checkpoint was written: %v; the run continues and will retry %s", err, retry))
 	}
 	w.failure = err
 	w.failures++
-	w.announce()
+	w.signalChange()
 }
 
-func (w *Writer) announce() {
+func (w *Writer) signalChange() {
 	close(w.changed)
 	w.changed = make(chan struct{})
 }
