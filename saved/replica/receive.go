@@ -29,7 +29,7 @@ func (k *Store) Hear(from string, data []byte) error {
 	defer k.mu.Unlock()
 	if m.op == copyAnswer {
 		var r copyReply
-		if err := json.Unmarshal(m.rest, &r); err != nil {
+		if err := json.Unmarshal(m.body, &r); err != nil {
 			return fmt.Errorf("malformed replication response: %w", err)
 		}
 		if c := k.sent[m.copyID]; c != nil && c.to == from {
@@ -49,7 +49,7 @@ func (k *Store) Hear(from string, data []byte) error {
 	if in == nil || in.from != from {
 		return fmt.Errorf("a message of a copy of checkpoint %d that was not begun", m.number)
 	}
-	m.rest = append([]byte(nil), m.rest...)
+	m.body = append([]byte(nil), m.body...)
 	select {
 	case in.messages <- m:
 		return nil
@@ -63,7 +63,7 @@ func (k *Store) receive(in *incoming) {
 	r := &receiver{k: k}
 	defer r.abort()
 	for m := range in.messages {
-		err := r.take(&m)
+		err := r.handle(&m)
 		reply := copyReply{}
 		if err != nil {
 			reply.Error = err.Error()
@@ -95,7 +95,7 @@ type receiver struct {
 	files map[string]*os.File
 }
 
-func (r *receiver) take(m *copyMessage) error {
+func (r *receiver) handle(m *copyMessage) error {
 	if m.op == copyBegin {
 		return r.begin(m)
 	}
@@ -104,16 +104,16 @@ func (r *receiver) take(m *copyMessage) error {
 	}
 	switch m.op {
 	case copyChunks:
-		return eachChunk(m.rest, r.w.Put)
+		return eachChunk(m.body, r.w.Put)
 	case copyFile:
-		return r.file(m.epoch, m.rest)
+		return r.file(m.epoch, m.body)
 	}
-	return r.end(m.rest)
+	return r.end(m.body)
 }
 
 func (r *receiver) begin(m *copyMessage) error {
 	var start copyStart
-	if err := json.Unmarshal(m.rest, &start); err != nil {
+	if err := json.Unmarshal(m.body, &start); err != nil {
 		return err
 	}
 	store, err := r.k.openToWrite()
@@ -126,21 +126,21 @@ func (r *receiver) begin(m *copyMessage) error {
 
 // file writes bytes to the mirror of a recorded file. It refuses once the epoch has ended, because
 // this node may since have become the recorder and taken over those files.
-func (r *receiver) file(epoch uint64, rest []byte) error {
-	if len(rest) < 4 || uint64(binary.LittleEndian.Uint32(rest)) > uint64(len(rest)-4) {
+func (r *receiver) file(epoch uint64, body []byte) error {
+	if len(body) < 4 || uint64(binary.LittleEndian.Uint32(body)) > uint64(len(body)-4) {
 		return errors.New("a piece of a recorded file is truncated")
 	}
-	n := binary.LittleEndian.Uint32(rest)
+	n := binary.LittleEndian.Uint32(body)
 	var p copyPiece
-	if err := json.Unmarshal(rest[4:4+n], &p); err != nil {
+	if err := json.Unmarshal(body[4:4+n], &p); err != nil {
 		return err
 	}
 	if p.Name == "" || p.Name != filepath.Base(p.Name) || strings.HasPrefix(p.Name, ".") || p.Offset < 0 {
 		return fmt.Errorf("a piece of a recorded file called %q at %d", p.Name, p.Offset)
 	}
-	r.k.mirroring.Lock()
-	defer r.k.mirroring.Unlock()
-	if !r.k.during(epoch) {
+	r.k.mirrorMu.Lock()
+	defer r.k.mirrorMu.Unlock()
+	if !r.k.inEpoch(epoch) {
 		return fmt.Errorf("epoch %d is over", epoch)
 	}
 	f := r.files[p.Name]
@@ -160,14 +160,14 @@ func (r *receiver) file(epoch uint64, rest []byte) error {
 			return err
 		}
 	}
-	_, err := f.WriteAt(rest[4+n:], p.Offset)
+	_, err := f.WriteAt(body[4+n:], p.Offset)
 	return err
 }
 
 // end verifies the copy's root and makes the copy durable.
-func (r *receiver) end(rest []byte) error {
+func (r *receiver) end(body []byte) error {
 	var sum copySum
-	if err := json.Unmarshal(rest, &sum); err != nil {
+	if err := json.Unmarshal(body, &sum); err != nil {
 		return err
 	}
 	for _, d := range sum.Regions {

@@ -82,7 +82,7 @@ type copyMessage struct {
 	copyID
 	op     byte
 	serial uint32
-	rest   []byte
+	body   []byte
 }
 
 func parseCopy(b []byte) (m copyMessage, err error) {
@@ -91,7 +91,7 @@ func parseCopy(b []byte) (m copyMessage, err error) {
 	}
 	return copyMessage{
 		copyID: copyID{binary.LittleEndian.Uint64(b[1:]), binary.LittleEndian.Uint64(b[9:]), int(binary.LittleEndian.Uint16(b[17:]))},
-		op:     b[0], serial: binary.LittleEndian.Uint32(b[19:]), rest: b[copyHead:],
+		op:     b[0], serial: binary.LittleEndian.Uint32(b[19:]), body: b[copyHead:],
 	}, nil
 }
 
@@ -120,15 +120,15 @@ type copier struct {
 	send func(ctx context.Context, to string, payload []byte) error
 	buf  []byte
 
-	serial uint32
-	open   chan struct{} // one element per unacknowledged message
-	failed chan struct{}
-	once   sync.Once
-	err    error
+	serial  uint32
+	unacked chan struct{} // one element per unacknowledged message
+	failed  chan struct{}
+	once    sync.Once
+	err     error
 }
 
 func newCopier(id copyID, to string, send func(context.Context, string, []byte) error) *copier {
-	return &copier{id: id, to: to, send: send, open: make(chan struct{}, copyWindow), failed: make(chan struct{})}
+	return &copier{id: id, to: to, send: send, unacked: make(chan struct{}, copyWindow), failed: make(chan struct{})}
 }
 
 // answer handles the partner's reply, which frees one slot in the window.
@@ -140,15 +140,15 @@ func (c *copier) answer(r copyReply) {
 		})
 	}
 	select {
-	case <-c.open:
+	case <-c.unacked:
 	default:
 	}
 }
 
 // post waits for a free slot in the window and sends a message.
-func (c *copier) post(ctx context.Context, op byte, rest ...[]byte) error {
+func (c *copier) post(ctx context.Context, op byte, body ...[]byte) error {
 	select {
-	case c.open <- struct{}{}:
+	case c.unacked <- struct{}{}:
 	case <-c.failed:
 		return c.err
 	case <-ctx.Done():
@@ -156,7 +156,7 @@ func (c *copier) post(ctx context.Context, op byte, rest ...[]byte) error {
 	}
 	c.serial++
 	payload := c.id.head(op, c.serial)
-	for _, b := range rest {
+	for _, b := range body {
 		payload = append(payload, b...)
 	}
 	return c.send(ctx, c.to, payload)
@@ -227,7 +227,7 @@ func (c *copier) end(ctx context.Context, sum copySum) error {
 	}
 	for range copyWindow { // every slot is free only after the last reply
 		select {
-		case c.open <- struct{}{}:
+		case c.unacked <- struct{}{}:
 		case <-c.failed:
 			return c.err
 		case <-ctx.Done():

@@ -29,13 +29,13 @@ type Store struct {
 	// fresh is true if the existing checkpoint store is obsolete, and must be removed before
 	// opening.
 	fresh bool
-	// before is the gone channel of the previous Store, which may use the same directory, or nil.
-	before <-chan struct{}
-	// gone is closed when Close has finished.
-	gone   chan struct{}
-	closed bool
+	// prevClosed is the closedCh of the previous Store, which may use the same directory, or nil.
+	prevClosed <-chan struct{}
+	// closedCh is closed when Close has finished.
+	closedCh chan struct{}
+	closed   bool
 
-	opening sync.Mutex
+	openMu  sync.Mutex
 	options checkpoint.Options
 	store   *checkpoint.Store
 
@@ -48,10 +48,10 @@ type Store struct {
 	mirrored map[string]int64
 	partner  string
 	group    sync.WaitGroup
-	// committing serializes commits.
-	committing sync.Mutex
-	// mirroring is held while the mirror is written, removed or moved.
-	mirroring sync.Mutex
+	// commitMu serializes commits.
+	commitMu sync.Mutex
+	// mirrorMu is held while the mirror is written, removed or moved.
+	mirrorMu sync.Mutex
 }
 
 // DatabaseDir returns the path of the checkpoint store within a job's checkpoint directory.
@@ -61,7 +61,7 @@ func DatabaseDir(dir string) string { return filepath.Join(dir, "store") }
 func New(dir, job string, o checkpoint.Options, log *slog.Logger, send func(context.Context, string, []byte) error) *Store {
 	o.Dir = DatabaseDir(dir)
 	return &Store{
-		dir: dir, job: job, log: log, send: send, options: o, gone: make(chan struct{}), copies: map[copyID]*incoming{}, sent: map[copyID]*copier{}, mirrored: map[string]int64{},
+		dir: dir, job: job, log: log, send: send, options: o, closedCh: make(chan struct{}), copies: map[copyID]*incoming{}, sent: map[copyID]*copier{}, mirrored: map[string]int64{},
 	}
 }
 
@@ -70,7 +70,7 @@ func New(dir, job string, o checkpoint.Options, log *slog.Logger, send func(cont
 // other method.
 func (k *Store) Replace(old *Store, fresh bool) {
 	if k.fresh = fresh; old != nil {
-		k.before = old.gone
+		k.prevClosed = old.closedCh
 	}
 }
 
@@ -78,19 +78,19 @@ func (k *Store) Replace(old *Store, fresh bool) {
 func (k *Store) Job() string { return k.job }
 
 // Open returns the checkpoint store for reading, and opens it on first use.
-func (k *Store) Open() (*checkpoint.Store, error) { return k.opened(false) }
+func (k *Store) Open() (*checkpoint.Store, error) { return k.openStore(false) }
 
 // openToWrite is like Open, but replaces a damaged store with an empty one; otherwise the job could
 // take no checkpoints while this node is a member. That is safe: the damaged parts either have good
 // copies elsewhere or are lost already, and a process's first checkpoint builds on no other.
-func (k *Store) openToWrite() (*checkpoint.Store, error) { return k.opened(true) }
+func (k *Store) openToWrite() (*checkpoint.Store, error) { return k.openStore(true) }
 
-func (k *Store) opened(toWrite bool) (*checkpoint.Store, error) {
-	if k.before != nil {
-		<-k.before
+func (k *Store) openStore(toWrite bool) (*checkpoint.Store, error) {
+	if k.prevClosed != nil {
+		<-k.prevClosed
 	}
-	k.opening.Lock()
-	defer k.opening.Unlock()
+	k.openMu.Lock()
+	defer k.openMu.Unlock()
 	switch {
 	case k.store != nil:
 		return k.store, nil
@@ -132,11 +132,11 @@ func (k *Store) setAside(damage error) error {
 
 // Close aborts the copies in progress and closes the store.
 func (k *Store) Close() error {
-	defer close(k.gone)
+	defer close(k.closedCh)
 	k.Begin(0)
 	k.group.Wait()
-	k.opening.Lock()
-	defer k.opening.Unlock()
+	k.openMu.Lock()
+	defer k.openMu.Unlock()
 	k.closed = true
 	if k.store == nil {
 		return nil
@@ -267,8 +267,8 @@ func (k *Store) mirroredUpTo(rec Recorded) {
 
 func (k *Store) mirrorDir() string { return filepath.Join(k.dir, "mirror") }
 
-// during reports whether epoch is the current epoch.
-func (k *Store) during(epoch uint64) bool {
+// inEpoch reports whether epoch is the current epoch.
+func (k *Store) inEpoch(epoch uint64) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.epoch == epoch
@@ -276,15 +276,15 @@ func (k *Store) during(epoch uint64) bool {
 
 // DropMirror removes the copies of another node's recorded files.
 func (k *Store) DropMirror() error {
-	k.mirroring.Lock()
-	defer k.mirroring.Unlock()
+	k.mirrorMu.Lock()
+	defer k.mirrorMu.Unlock()
 	return os.RemoveAll(k.mirrorDir())
 }
 
 // Commit commits a checkpoint in this node's store.
 func (k *Store) Commit(m *checkpoint.Manifest) error {
-	k.committing.Lock()
-	defer k.committing.Unlock()
+	k.commitMu.Lock()
+	defer k.commitMu.Unlock()
 	s, err := k.Open()
 	if err != nil {
 		return err
@@ -296,8 +296,8 @@ func (k *Store) Commit(m *checkpoint.Manifest) error {
 // the previous recorder's files there, unless this node was that recorder and already has them. A
 // recorder has no mirror.
 func (k *Store) TakeFiles(own string, r saved.Recording) error {
-	k.mirroring.Lock()
-	defer k.mirroring.Unlock()
+	k.mirrorMu.Lock()
+	defer k.mirrorMu.Unlock()
 	if len(r.Files) == 0 { // nothing was mirrored
 		return errors.Join(os.RemoveAll(own), os.MkdirAll(own, 0o700))
 	}

@@ -25,18 +25,18 @@ import (
 type pair struct {
 	a, b *Store
 	mu   sync.Mutex
-	// spoil, if not nil, alters each message from a to b, or drops it by returning nil.
-	spoil func(payload []byte) []byte
+	// corrupt, if not nil, alters each message from a to b, or drops it by returning nil.
+	corrupt func(payload []byte) []byte
 }
 
 func newPair(t *testing.T) *pair {
 	p := &pair{}
-	hand := func(to **Store, from string, spoiled bool) func(context.Context, string, []byte) error {
+	hand := func(to **Store, from string, corrupted bool) func(context.Context, string, []byte) error {
 		return func(_ context.Context, _ string, payload []byte) error {
 			p.mu.Lock()
 			defer p.mu.Unlock()
-			if spoiled && p.spoil != nil {
-				if payload = p.spoil(bytes.Clone(payload)); payload == nil {
+			if corrupted && p.corrupt != nil {
+				if payload = p.corrupt(bytes.Clone(payload)); payload == nil {
 					return nil
 				}
 			}
@@ -180,7 +180,7 @@ func TestDamagedStoreTakesNewCheckpoints(t *testing.T) {
 }
 
 func TestCopiesThatCannotBeMade(t *testing.T) {
-	for name, spoil := range map[string]func([]byte) []byte{
+	for name, corrupt := range map[string]func([]byte) []byte{
 		"a flipped bit": func(b []byte) []byte {
 			if b[1] == copyChunks {
 				b[len(b)-1] ^= 1
@@ -198,7 +198,7 @@ func TestCopiesThatCannotBeMade(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPair(t)
-			p.spoil = spoil
+			p.corrupt = corrupt
 			_, c := captured(t, 3)
 			ctx, cancel := context.WithCancel(context.Background())
 			if name == "another epoch" {
@@ -213,7 +213,7 @@ func TestCopiesThatCannotBeMade(t *testing.T) {
 	}
 }
 
-func TestFault29CopyOfAnEarlierEpochIsRefused(t *testing.T) {
+func TestCopyOfAnEarlierEpochIsRefused(t *testing.T) {
 	p := newPair(t)
 	p.b.Begin(8)
 	id := copyID{7, 3, 0}
@@ -230,10 +230,10 @@ func TestMirrorOfAnEarlierEpochIsLeftAlone(t *testing.T) {
 	defer r.abort()
 	piece := func(text string) *copyMessage {
 		head := `{"name":"rows.csv.partial","offset":0}`
-		rest := append(binary.LittleEndian.AppendUint32(nil, uint32(len(head))), head...)
-		return &copyMessage{copyID: copyID{7, 3, 0}, op: copyFile, rest: append(rest, text...)}
+		body := append(binary.LittleEndian.AppendUint32(nil, uint32(len(head))), head...)
+		return &copyMessage{copyID: copyID{7, 3, 0}, op: copyFile, body: append(body, text...)}
 	}
-	if err := errors.Join(r.take(&copyMessage{copyID: copyID{7, 3, 0}, op: copyBegin, rest: []byte("{}")}), r.take(piece("1,2\n"))); err != nil {
+	if err := errors.Join(r.handle(&copyMessage{copyID: copyID{7, 3, 0}, op: copyBegin, body: []byte("{}")}), r.handle(piece("1,2\n"))); err != nil {
 		t.Fatal(err)
 	}
 	p.b.Begin(8)
@@ -241,7 +241,7 @@ func TestMirrorOfAnEarlierEpochIsLeftAlone(t *testing.T) {
 	if err := p.b.TakeFiles(own, saved.Recording{Files: []record.FileState{{Name: "rows.csv.partial", Length: 4}}}); err != nil {
 		t.Fatal(err)
 	}
-	if err := r.take(piece("old")); err == nil {
+	if err := r.handle(piece("old")); err == nil {
 		t.Error("a piece of epoch 7 was taken in during epoch 8")
 	}
 	if data, err := os.ReadFile(filepath.Join(own, "rows.csv.partial")); err != nil || string(data) != "1,2\n" {
@@ -259,17 +259,17 @@ func FuzzCopyMessage(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if again := append(m.head(m.op, m.serial)[1:], m.rest...); !bytes.Equal(again, b) {
+		if again := append(m.head(m.op, m.serial)[1:], m.body...); !bytes.Equal(again, b) {
 			t.Fatalf("%x became %x", b, again)
 		}
 		n := 0
-		if err := eachChunk(m.rest, func(_ int, _ byte, data []byte) error {
-			if n += 7 + len(data); n > len(m.rest) {
+		if err := eachChunk(m.body, func(_ int, _ byte, data []byte) error {
+			if n += 7 + len(data); n > len(m.body) {
 				return fmt.Errorf("more than there is")
 			}
 			return nil
-		}); err == nil && n != len(m.rest) {
-			t.Fatalf("%d of %d bytes", n, len(m.rest))
+		}); err == nil && n != len(m.body) {
+			t.Fatalf("%d of %d bytes", n, len(m.body))
 		}
 	})
 }
