@@ -5,15 +5,16 @@ import (
 	"fmt"
 )
 
-// A Document is a JSON object being migrated. Its fields stay encoded, so a migration can rename them or change their
-// type, and the others lose no precision.
+// A Document is a JSON object being migrated. Its fields stay encoded, so a migration can rename
+// them or change their type, and the others lose no precision.
 type Document struct {
-	// Kind tells apart the kinds of object that share a format.
+	// Kind distinguishes the kinds of object that share a format.
 	Kind   string
 	Fields map[string]json.RawMessage
 }
 
-// UpgradeJSON migrates a JSON object from version have to the current one. A current object is returned unparsed.
+// UpgradeJSON migrates a JSON object from version have to the current one. A current object is
+// returned unparsed.
 func UpgradeJSON(f Format[Document], what string, have int, kind string, data []byte) ([]byte, error) {
 	if err := f.Check(what, have); err != nil {
 		return nil, err

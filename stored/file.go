@@ -8,11 +8,12 @@ import (
 	"runtime"
 )
 
-// TempSuffix ends the name of a file that is still being written. A crash may leave such a file behind.
+// TempSuffix is appended to the name of a file while it is written. A crash may leave such a file
+// behind.
 const TempSuffix = ".tmp"
 
-// WriteFile replaces a file atomically and durably: a crash leaves either the old content or the new. Only the owner
-// can read the file. Calls for the same path must not overlap.
+// WriteFile replaces a file atomically and durably: a crash leaves either the old content or the
+// new. Only the owner can read the file. Calls for the same path must not overlap.
 func WriteFile(path string, data []byte) error {
 	if err := Syncer((*os.File).Sync).WriteFile(path, data); err != nil {
 		return fmt.Errorf("writing %s: %w", path, err)
@@ -20,7 +21,8 @@ func WriteFile(path string, data []byte) error {
 	return nil
 }
 
-// SyncDir makes the names in a directory durable. It does nothing on Windows, which has no such call.
+// SyncDir makes the names in a directory durable. It does nothing on Windows, which has no such
+// call.
 func SyncDir(dir string) error { return Syncer((*os.File).Sync).SyncDir(dir) }
 
 // A Syncer stands in for [os.File.Sync], for callers whose tests inject disk faults.
