@@ -1,4 +1,5 @@
-// Package watchdog notices calls that do not return, as those of a disk that hangs, which gives no error.
+// Package watchdog detects calls that hang without returning an error, such as I/O on a failing
+// disk.
 package watchdog
 
 import (
@@ -6,13 +7,14 @@ import (
 	"time"
 )
 
-// steps is how many timers one after another make up a limit.
+// steps is the number of consecutive timers into which a limit is divided.
 const steps = 8
 
-// Watch calls late, once and on a goroutine of its own, unless the function that it returns is called within limit.
+// Watch calls late, once and on a separate goroutine, unless end is called within limit.
 //
-// Only time in which this process ran counts. One that was stopped, by SIGSTOP, a debugger or a frozen container, finds its
-// timers due when it goes on, though nothing was late but itself: of a stop no more than an eighth of the limit counts.
+// If the process is suspended, by SIGSTOP, a debugger or a frozen container, its timers expire
+// although the watched call was not slow. A suspension therefore counts for at most an eighth of
+// the limit.
 func Watch(limit time.Duration, late func()) (end func()) {
 	w := &watch{step: limit / steps, left: steps, late: late}
 	w.mu.Lock()
@@ -27,10 +29,10 @@ type watch struct {
 
 	mu    sync.Mutex
 	timer *time.Timer
-	left  int // steps; 0 when it has ended
+	left  int // steps remaining; 0 once the watch has ended
 }
 
-// pass ends a step.
+// pass runs when a step's timer expires, and calls late after the last step.
 func (w *watch) pass() {
 	if w.last() {
 		w.late()

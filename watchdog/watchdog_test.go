@@ -43,14 +43,15 @@ func TestCallThatReturnsIsNotLate(t *testing.T) {
 	})
 }
 
-// A process that was stopped finds one timer due, however long ago, and no more.
+// A suspension, however long, uses up only one step.
 func TestStoppedProcessIsNotLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const limit = 8 * time.Second
 		var calls atomic.Int64
 		w := &watch{step: limit / steps, left: steps, late: func() { calls.Add(1) }}
 		w.mu.Lock()
-		w.timer = time.AfterFunc(time.Hour, w.pass) // as late as a timer of a process that was stopped for an hour
+		// as if the process had been suspended for an hour
+		w.timer = time.AfterFunc(time.Hour, w.pass)
 		w.mu.Unlock()
 		time.Sleep(time.Hour)
 		synctest.Wait()
