@@ -19,7 +19,7 @@ func Watch(limit time.Duration, late func()) (end func()) {
 	w := &watch{step: limit / steps, left: steps, late: late}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.timer = time.AfterFunc(limit-(steps-1)*w.step, w.pass)
+	w.timer = time.AfterFunc(limit-(steps-1)*w.step, w.onTimer)
 	return w.end
 }
 
@@ -32,14 +32,14 @@ type watch struct {
 	left  int // steps remaining; 0 once the watch has ended
 }
 
-// pass runs when a step's timer expires, and calls late after the last step.
-func (w *watch) pass() {
-	if w.last() {
+// onTimer runs when a step's timer expires, and calls late after the last step.
+func (w *watch) onTimer() {
+	if w.advance() {
 		w.late()
 	}
 }
 
-func (w *watch) last() bool {
+func (w *watch) advance() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.left == 0 {

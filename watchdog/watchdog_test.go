@@ -51,7 +51,7 @@ func TestStoppedProcessIsNotLate(t *testing.T) {
 		w := &watch{step: limit / steps, left: steps, late: func() { calls.Add(1) }}
 		w.mu.Lock()
 		// as if the process had been suspended for an hour
-		w.timer = time.AfterFunc(time.Hour, w.pass)
+		w.timer = time.AfterFunc(time.Hour, w.onTimer)
 		w.mu.Unlock()
 		time.Sleep(time.Hour)
 		synctest.Wait()
