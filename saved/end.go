@@ -92,7 +92,7 @@ func (d *Dir) Tidy(s *summary.Summary) error {
 	}
 	entries, _ := os.ReadDir(d.Out()) // if reading fails, so does the removal below
 	for _, e := range entries {
-		// see record.New
+		// record.New creates such files to test that the directory is writable.
 		if strings.HasPrefix(e.Name(), ".probe-") && strings.HasSuffix(e.Name(), partialSuffix) {
 			names = append(names, e.Name())
 		}

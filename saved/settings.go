@@ -97,7 +97,8 @@ type Policy struct {
 	// MTBF is the machine's mean time between failures.
 	MTBF time.Duration `json:"mtbf"`
 	// Keep is the number of recent checkpoints to keep.
-	Keep      int `json:"keep"`
+	Keep int `json:"keep"`
+	// KeepEvery also keeps the first checkpoint at or after each of its multiples, unless it is 0.
 	KeepEvery int `json:"keep_every,omitempty"`
 	// Archive is a directory or URL that each checkpoint is copied to.
 	Archive string `json:"archive,omitempty"`

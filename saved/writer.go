@@ -29,7 +29,8 @@ type Writer struct {
 	// opened is the store once it is open, for readers that must not wait for a commit.
 	opened atomic.Pointer[checkpoint.Store]
 
-	// storeMu is held while the store is opened and during a commit.
+	// storeMu is held to open the store and to commit. Write takes it too, so that a new part waits
+	// for a commit in progress: the store compacts only between parts.
 	storeMu sync.Mutex
 
 	mu     sync.Mutex

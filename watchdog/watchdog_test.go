@@ -50,7 +50,7 @@ func TestStoppedProcessIsNotLate(t *testing.T) {
 		var calls atomic.Int64
 		w := &watch{step: limit / steps, left: steps, late: func() { calls.Add(1) }}
 		w.mu.Lock()
-		// as if the process had been suspended for an hour
+		// The first timer fires as if the process had been suspended for an hour.
 		w.timer = time.AfterFunc(time.Hour, w.onTimer)
 		w.mu.Unlock()
 		time.Sleep(time.Hour)
