@@ -10,7 +10,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// file is what an appender needs of an *os.File.
+// file is the part of *os.File that an appender uses.
 type file interface {
 	io.Writer
 	io.ReaderAt
@@ -24,22 +24,25 @@ var _ file = (*os.File)(nil)
 
 const bufferSize = 1 << 16
 
-// appender appends to a file through a buffer. What a full disk did not take stays in the buffer and
-// is tried again; after any other failure nobody knows what the disk holds, and the appender is broken.
+// appender appends to a file through a buffer. Bytes that did not fit on a full disk stay in the
+// buffer and are retried. After any other failure the file's content is unknown, and the appender
+// keeps returning that error.
 type appender struct {
 	file file
 	buf  []byte
-	// length and hash are those of what the file has taken; hash is nil where none is wanted.
+	// length is the number of bytes written to the file.
 	length int64
-	hash   *xxhash.Digest
-	// synced is how much of the file is known to be on the disk.
+	// hash is the hash of those bytes, or nil if none is needed.
+	hash *xxhash.Digest
+	// synced is the number of bytes known to be durable.
 	synced int64
 	broken error
-	// torn is how many bytes the file has taken since the buffer was last emptied: they may end within a row.
+	// torn is the number of bytes written since the buffer was last emptied. They may end within a
+	// row.
 	torn int64
 }
 
-// Write never loses p: an error says that the buffer could not be emptied.
+// Write always buffers all of p. An error means that the buffer could not be flushed.
 func (a *appender) Write(p []byte) (int, error) {
 	a.buf = append(a.buf, p...)
 	if len(a.buf) < bufferSize {
@@ -48,7 +51,7 @@ func (a *appender) Write(p []byte) (int, error) {
 	return len(p), a.flush()
 }
 
-// flush hands the buffer to the file.
+// flush writes the buffer to the file.
 func (a *appender) flush() error {
 	if a.broken != nil || len(a.buf) == 0 {
 		return a.broken
@@ -70,12 +73,13 @@ func (a *appender) flush() error {
 	return err
 }
 
-// DiskFull reports whether an error is for lack of space or quota.
+// DiskFull reports whether err is caused by a lack of disk space or quota.
 func DiskFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
-// dropTornRow cuts a CSV file back to its last whole row, so that half a number is not read as a number.
+// dropTornRow truncates a CSV file to its last whole row, so that a truncated number is not read as
+// a valid one.
 func (a *appender) dropTornRow() error {
 	if a.torn == 0 {
 		return nil
@@ -95,8 +99,8 @@ func (a *appender) dropTornRow() error {
 	return a.file.Truncate(start + int64(whole))
 }
 
-// sync brings everything to the disk. What a failed one lost is lost (the system forgets it), so that
-// it is not tried again.
+// sync flushes the buffer and syncs the file. A failed sync is never retried, because the operating
+// system may have dropped the unwritten data.
 func (a *appender) sync() error {
 	if err := a.flush(); err != nil || a.synced == a.length {
 		return err
@@ -108,7 +112,8 @@ func (a *appender) sync() error {
 	return nil
 }
 
-// syncDir brings the names in a folder to the disk. Windows has no such call.
+// syncDir makes the names in a directory durable. It does nothing on Windows, which has no such
+// call.
 func syncDir(dir string) error {
 	if runtime.GOOS == "windows" {
 		return nil

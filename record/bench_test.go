@@ -59,7 +59,7 @@ func BenchmarkSeries(b *testing.B) {
 	}
 }
 
-// BenchmarkSave: 1,000 rows after a million.
+// BenchmarkSave saves 1,000 new rows in a recording that already has a million.
 func BenchmarkSave(b *testing.B) {
 	r, err := New(program(b, 1e15), Options{Level: Raw, CSV: true, Resumable: true, Dir: b.TempDir()})
 	if err != nil {

@@ -12,16 +12,18 @@ import (
 // traced reports whether events were recorded, now or before the level was lowered.
 func (s *saved) traced() bool { return s.level == Raw || s.formats&formatTraced != 0 }
 
-// late reports whether the spool lacks what was observed at level off.
+// late reports whether the recording is or was at level off, in which case the spool lacks the
+// observations of that time.
 func (s *saved) late() bool { return s.level == Off || s.formats&formatLate != 0 }
 
-// find returns the index of an output in the saved files, -1 if it is not among them.
+// find returns the index of o in s.files, or -1.
 func (s *saved) find(o *output) int {
 	name := filepath.Base(o.partial())
 	return slices.IndexFunc(s.files, func(f FileState) bool { return f.Name == name })
 }
 
-// compareFiles refuses another level or other formats where a file would break off, or lack what came before.
+// compareFiles refuses a change of level or formats that would leave a file incomplete or without
+// its earlier rows.
 func (r *Recorder) compareFiles(s *saved) error {
 	o := r.options
 	was, now := s.formats&formatsAsked, o.formatBits()
@@ -33,7 +35,7 @@ func (r *Recorder) compareFiles(s *saved) error {
 		return r.sameFiles(s)
 	}
 	if s.level == Off {
-		return nil // nothing was begun
+		return nil // no file has been started
 	}
 	e := changeOfFiles(s, &o)
 	if (was^now)&formatRebin != 0 || !o.Rebin {
@@ -59,7 +61,7 @@ func (r *Recorder) compareFiles(s *saved) error {
 	return nil
 }
 
-// changeOfFiles names the setting that differs.
+// changeOfFiles returns a ChangeError that names the setting that differs.
 func changeOfFiles(s *saved, o *Options) *ChangeError {
 	was, now := s.formats&formatsAsked, o.formatBits()
 	switch {
@@ -71,7 +73,7 @@ func changeOfFiles(s *saved, o *Options) *ChangeError {
 	return &ChangeError{What: "option Rebin", Saved: fmt.Sprint(was&formatRebin != 0), Asked: fmt.Sprint(o.Rebin)}
 }
 
-// sameFiles checks that a state lists the files that it must have.
+// sameFiles checks that the saved state lists exactly the files that r writes during the run.
 func (r *Recorder) sameFiles(s *saved) error {
 	growing := r.growing()
 	if len(growing) != len(s.files) {
@@ -85,7 +87,7 @@ func (r *Recorder) sameFiles(s *saved) error {
 	return nil
 }
 
-// brokenOff names a file that was begun and would not be gone on with, if there is one.
+// brokenOff returns the name of a started file that r would not continue, or "".
 func (r *Recorder) brokenOff(s *saved) string {
 	growing := r.growing()
 	for _, f := range s.files {
@@ -94,12 +96,12 @@ func (r *Recorder) brokenOff(s *saved) string {
 		}
 	}
 	if s.traced() && r.options.Level < Statistical {
-		return "events" + parquetEnding // which is made from the spool
+		return "events" + parquetEnding // Finish makes this file from the spool
 	}
 	return ""
 }
 
-// add makes files that the recording did not have so far, with what the spool has for them.
+// add creates the files that are new to the recording, and fills them from the spool.
 func (r *Recorder) add(fresh []*output) error {
 	if len(fresh) == 0 {
 		return nil
@@ -115,7 +117,7 @@ func (r *Recorder) add(fresh []*output) error {
 	return r.catchUp(fresh)
 }
 
-// catchUp writes to new files what the spool has for them.
+// catchUp writes the spooled rows and events to the new files.
 func (r *Recorder) catchUp(fresh []*output) error {
 	if slices.Contains(fresh, r.spool.output) {
 		return nil

@@ -14,12 +14,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// without returns observations without events.
+// without returns obs without the traced events.
 func without(obs []sim.Observation) []sim.Observation {
 	return slices.DeleteFunc(slices.Clone(obs), func(o sim.Observation) bool { return o.Series == sim.TraceSeries })
 }
 
-// seenAt is what an engine observes at a level.
+// seenAt returns the observations that an engine delivers at level l.
 func seenAt(l Level, obs []sim.Observation) []sim.Observation {
 	if l == Raw {
 		return obs
@@ -27,9 +27,9 @@ func seenAt(l Level, obs []sim.Observation) []sim.Observation {
 	return without(obs)
 }
 
-// TestResumeWithAnotherLevel: from the resume on events are recorded or not, as the new level says, and all else is as
-// if the recording had had that level and those formats from the beginning; or the change is refused, and then a file
-// would have broken off.
+// TestResumeWithAnotherLevel resumes with another level and formats. Events are recorded from then
+// on if the new level says so; everything else must be as if the new settings had applied from the
+// start. A change may be refused only if it would leave a file incomplete.
 func TestResumeWithAnotherLevel(t *testing.T) {
 	base := t.TempDir()
 	n, changed, refused := 0, 0, 0
@@ -69,7 +69,7 @@ func TestResumeWithAnotherLevel(t *testing.T) {
 		x.r, x.o, x.at = r, second, x.saved
 		x.observe(rapid.IntRange(0, 20).Draw(rt, "observe"))
 		x.save()
-		x.crash() // what was changed is saved as any other
+		x.crash() // the changed settings survive a save and resume
 		x.observe(len(x.obs))
 		x.must(x.r.Finish(end))
 		got := outcome(t, x.r)
@@ -79,7 +79,7 @@ func TestResumeWithAnotherLevel(t *testing.T) {
 		plain := second
 		plain.Resumable, plain.Rebin, plain.Dir = false, false, filepath.Join(base, fmt.Sprint(n), "b")
 		if first.Level == Raw {
-			plain.Level = Raw // the events that were recorded stay
+			plain.Level = Raw // events already recorded are kept
 		}
 		if want := outcome(t, record(t, p, plain, end, x.obs)); got != want {
 			rt.Fatalf("%+v to %+v: %s", first, second, differ(got, want))
@@ -90,11 +90,12 @@ func TestResumeWithAnotherLevel(t *testing.T) {
 	}
 }
 
-// TestEventsThatStoppedDoNotGoOn: the table of events never has a gap. Each level holds for a stretch of three events.
+// TestEventsThatStoppedDoNotGoOn checks that the event table never has a gap. Each level applies to
+// a stretch of three events.
 func TestEventsThatStoppedDoNotGoOn(t *testing.T) {
 	for _, c := range []struct {
 		levels  []Level
-		refused bool // the last level
+		refused bool // whether the last level is refused
 		events  int
 	}{
 		{[]Level{Raw, Statistical, Raw}, true, 3},
@@ -164,7 +165,7 @@ func stretches(t *testing.T, o Options, levels []Level) (states [][]byte) {
 	return states
 }
 
-// stretch observes three events, and as many other things, after those of the n stretches before.
+// stretch observes three events and three counter values, after n earlier stretches.
 func stretch(t *testing.T, r *Recorder, l Level, n int) {
 	t.Helper()
 	var obs []sim.Observation
@@ -177,8 +178,8 @@ func stretch(t *testing.T, r *Recorder, l Level, n int) {
 	}
 }
 
-// TestRecordingBeginsAfterLevelOff: tables and events begin where the level is raised, statistics and rows for the
-// model's results are whole.
+// TestRecordingBeginsAfterLevelOff raises the level from off. Table and event files start at that
+// point, but the statistics and the kept rows cover the whole run.
 func TestRecordingBeginsAfterLevelOff(t *testing.T) {
 	base := t.TempDir()
 	n := 0

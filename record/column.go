@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// cellType is the sort of a column's cells.
+// cellType is the type of a column's cells.
 type cellType uint8
 
 const (
@@ -25,15 +25,15 @@ const (
 	text
 )
 
-// column of a file.
+// column describes a column of an output file.
 type column struct {
 	name string
 	typ  cellType
-	// optional cells may be null.
+	// optional is true if cells may be null.
 	optional bool
 }
 
-// cell is one value on its way into a file. Its meaning follows its column.
+// cell is one value in a row. Its column's type determines how it is interpreted.
 type cell struct {
 	bits uint64
 	text []byte
@@ -45,7 +45,7 @@ func uintCell(v uint64) cell   { return cell{bits: v} }
 func floatCell(v float64) cell { return cell{bits: math.Float64bits(v)} }
 func textCell(v []byte) cell   { return cell{text: v} }
 
-// floatOrNull makes NaN a null.
+// floatOrNull returns a cell for v, which is null if v is NaN.
 func floatOrNull(v float64) cell {
 	if math.IsNaN(v) {
 		return cell{null: true}
@@ -53,8 +53,8 @@ func floatOrNull(v float64) cell {
 	return floatCell(v)
 }
 
-// header joins a name and its unit to the name of a column. What a reader of CSV or Parquet would
-// trip over becomes an underscore.
+// header joins a name and its unit into a column name. Characters that could confuse a CSV or
+// Parquet reader become underscores.
 func header(name, unit string) string {
 	if unit != "" && unit != "1" {
 		name += "_" + unit
@@ -70,7 +70,7 @@ func header(name, unit string) string {
 	}, name)
 }
 
-// distinct numbers names that repeat: a, a_2, a_3.
+// distinct makes repeated column names unique by numbering them: a, a_2, a_3.
 func distinct(columns []column) []column {
 	seen := make(map[string]bool)
 	for i := range columns {
@@ -83,7 +83,7 @@ func distinct(columns []column) []column {
 	return columns
 }
 
-// field reads one column of a table from the encoding of a row.
+// field locates one column in the binary encoding of a table's row.
 type field struct {
 	name   string
 	offset int
@@ -91,7 +91,7 @@ type field struct {
 	kind   reflect.Kind
 }
 
-// tableColumns returns the columns of a table's file and how to read them from a row.
+// tableColumns returns the columns of a table's file, and the fields that decode its rows.
 func tableColumns(info *sim.SeriesInfo) ([]column, []field) {
 	columns := []column{{name: "time_s", typ: float64s}, {name: "time_ns", typ: integer}, {name: "entity", typ: unsigned}}
 	var fields []field
@@ -107,7 +107,7 @@ func tableColumns(info *sim.SeriesInfo) ([]column, []field) {
 	return distinct(columns), fields
 }
 
-// rowSize is the length of the encoding of a row.
+// rowSize returns the size of an encoded row, in bytes.
 func rowSize(fields []field) int {
 	if len(fields) == 0 {
 		return 0

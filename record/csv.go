@@ -7,15 +7,15 @@ import (
 	"strconv"
 )
 
-// csvWriter writes rows as CSV (RFC 4180, lines end in a line feed). It is a writer of its own
-// because encoding/csv takes strings only, which would cost an allocation for each number.
+// csvWriter writes rows as CSV (RFC 4180, but lines end in a line feed). It replaces encoding/csv,
+// which accepts only strings and so would allocate for each number.
 type csvWriter struct {
 	out     io.Writer
 	columns []column
 	line    []byte
 }
 
-// newCSV begins a file with its header. The writer does not buffer.
+// newCSV writes the header line and returns an unbuffered writer.
 func newCSV(w io.Writer, columns []column) (*csvWriter, error) {
 	c := &csvWriter{out: w, columns: columns}
 	for i, col := range columns {
@@ -65,7 +65,8 @@ func (v cell) appendCSV(dst []byte, t cellType) []byte {
 	return appendText(dst, v.text)
 }
 
-// isFormula reports whether a spreadsheet would evaluate s. A signed number and a lone sign are harmless.
+// isFormula reports whether a spreadsheet would evaluate s. A signed number and a lone sign are
+// harmless.
 func isFormula(s []byte) bool {
 	s = bytes.TrimLeft(s, " \t\r\n")
 	if len(s) < 2 {
@@ -78,8 +79,8 @@ func isFormula(s []byte) bool {
 	return s[0] == '=' || s[0] == '@'
 }
 
-// appendText quotes text that a reader would otherwise take apart; empty text is quoted so that it
-// is not taken for a missing value. An apostrophe keeps a spreadsheet from evaluating text as a formula.
+// appendText appends a text field, quoted if necessary. Empty text is quoted to distinguish it from
+// a missing value. A leading apostrophe keeps a spreadsheet from evaluating text as a formula.
 func appendText(dst, s []byte) []byte {
 	if isFormula(s) {
 		s = append([]byte{'\''}, s...)

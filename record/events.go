@@ -18,7 +18,7 @@ func textOrNull(text []byte) cell {
 	return textCell(text)
 }
 
-// trace writes one event of the raw record.
+// trace records one handled event, at level raw.
 func (r *Recorder) trace(o *sim.Observation) error {
 	if r.lateEvents != nil {
 		if err := r.spool.add(o); err != nil {
@@ -43,7 +43,7 @@ func (r *Recorder) eventRow(o *sim.Observation) []cell {
 	return r.row
 }
 
-// arena holds the names in a row of events, so that none is allocated.
+// arena is a reusable buffer for the names in an event's row, which avoids allocations.
 type arena struct{ text []byte }
 
 func (a *arena) cell(s string) cell {

@@ -8,9 +8,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Fork returns a recorder without files whose statistics continue from a state that Save returned. It needs none of
-// that recording's files, so Rows yields only the rows that follow, and if the program has another end, the saved bins
-// are spread over the new ones. All other statistics are exact.
+// Fork returns a recorder without files whose statistics continue from a state that Save returned.
+// It needs none of that recording's files. As a result, Rows yields only later rows, and if the
+// program has another end time, the saved bins are redistributed approximately over the new ones.
+// All other statistics are exact.
 func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 	r, err := prepare(p, Options{})
 	if err != nil {
@@ -37,12 +38,12 @@ func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 	return r, nil
 }
 
-// LacksRows reports whether a table of a fork had rows before it, which Rows leaves out.
+// LacksRows reports whether a table had rows before the fork, which Rows omits.
 func (r *Recorder) LacksRows(series int) bool {
 	return series >= 0 && series < len(r.series) && r.series[series].kept.lacking
 }
 
-// PrependRows gives such a table those rows, from a recording that ended where the fork began.
+// PrependRows supplies the rows that a forked table lacks, from a recording that ended at the fork.
 func (r *Recorder) PrependRows(series int, past *Recorder) {
 	s, first := r.series[series], &past.series[series].kept
 	n := min(len(s.kept.times), keptRows-len(first.times))
@@ -53,7 +54,8 @@ func (r *Recorder) PrependRows(series int, past *Recorder) {
 	}
 }
 
-// ask replaces the times whose level is asked for. A new one that has passed gets NaN.
+// ask changes the times at which the gauge's level is sampled, from before to times. A new time
+// that has already passed gets NaN.
 func (g *gauge) ask(before, times []sim.Time) {
 	known := g.at
 	for g.at, g.asked = nil, times; len(g.asked) > 0 && g.count > 0 && g.asked[0] <= g.since; g.asked = g.asked[1:] {
@@ -65,7 +67,7 @@ func (g *gauge) ask(before, times []sim.Time) {
 	}
 }
 
-// regrid moves the bins of a meter, which has observed nothing from until on, to another grid.
+// regrid moves a meter's bins to another grid. All of its observations must be earlier than until.
 func regrid(m meter, from, to grid, until sim.Time) {
 	switch m := m.(type) {
 	case *labeled:
@@ -85,7 +87,7 @@ func regrid(m meter, from, to grid, until sim.Time) {
 	}
 }
 
-// spread shares each bin among the new bins that it overlaps before until.
+// spread divides each bin among the new bins in proportion to their overlap before until.
 func spread(bins []float64, from, to grid, until sim.Time) []float64 {
 	out := make([]float64, to.n)
 	for i, total := range bins {

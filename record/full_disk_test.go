@@ -92,7 +92,7 @@ func TestFullDiskKeepsParquetReadable(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		room = int(info.Size()) - 1 // the groups fit, their footer does not
+		room = int(info.Size()) - 1 // the row groups fit, but their footer does not
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// FuzzText: any text comes back from a CSV file as it was (a reader takes CR LF for LF), a formula
-// with an apostrophe before it.
+// FuzzText checks that any text survives a round trip through CSV, except that the reader turns CR
+// LF into LF and a formula gains an apostrophe.
 func FuzzText(f *testing.F) {
 	for _, s := range []string{"", "a,b", `"`, "a\r\nb", "\r", " a ", "\xff", "=1+2", "é"} {
 		f.Add([]byte(s))
@@ -45,11 +45,12 @@ func FuzzText(f *testing.F) {
 	})
 }
 
-// FuzzRow: any bytes of the right length are a row, read as encoding/binary reads them.
+// FuzzRow checks that any bytes of the right length decode as they do with encoding/binary.
 func FuzzRow(f *testing.F) {
 	f.Add(encode(f, contact{Call: [8]byte{'A'}}))
 	f.Add(bytes.Repeat([]byte{0xff}, 80))
-	f.Add([]byte("000000000000000000\x80\xff0000000000000000000000000\x0000000000000000")) // a signalling NaN
+	// a signalling NaN
+	f.Add([]byte("000000000000000000\x80\xff0000000000000000000000000\x0000000000000000"))
 	f.Add([]byte{})
 	p := program(f, 10)
 	size := rowSize(mustFields(p))
@@ -107,13 +108,15 @@ func checkRow(t *testing.T, fields []field, data []byte, want contact) {
 	}
 }
 
-// sameFloat32 compares bits, but for NaNs: on the way through binary.Read a signalling one becomes quiet.
+// sameFloat32 compares bits, but treats all NaNs as equal: binary.Read makes a signalling NaN
+// quiet.
 func sameFloat32(bits uint32, want float32) bool {
 	got := math.Float32frombits(bits)
 	return bits == math.Float32bits(want) || got != got && want != want
 }
 
-// FuzzResume: no state makes Resume panic, and what it takes can be saved, resumed and finished.
+// FuzzResume checks that no state makes Resume panic, and that an accepted state can be saved,
+// resumed and finished.
 func FuzzResume(f *testing.F) {
 	for _, o := range []Options{{}, {Level: Raw, CSV: true, Parquet: true, Rebin: true, Dir: f.TempDir()}} {
 		r, state := resumable(f, o)
@@ -155,7 +158,7 @@ func FuzzResume(f *testing.F) {
 		if second, err := r.Save(); err != nil || !bytes.Equal(first, second) {
 			t.Fatalf("saved %x and then %x: %v", first, second, err)
 		}
-		// Sums of any bits may be no numbers, times may have gone far: only panics count.
+		// Arbitrary states may hold NaN sums or very late times, so only a panic is a failure.
 		_ = r.Observe([]sim.Observation{{Time: 99, Series: wait, Op: sim.OpSet, Value: 3}, {Time: 99, Series: airborne, Op: sim.OpSet, Value: 3}})
 		if err := r.Finish(100); err != nil {
 			t.Fatal(err)
@@ -163,7 +166,8 @@ func FuzzResume(f *testing.F) {
 	})
 }
 
-// FuzzSpool: no spool makes the reader panic, and what it reads comes back when it is written again.
+// FuzzSpool checks that no spool makes the reader panic, and that what it reads survives a round
+// trip.
 func FuzzSpool(f *testing.F) {
 	r, _ := resumable(f, Options{Level: Raw, Parquet: true, Rebin: true, Dir: f.TempDir()})
 	whole := make([]byte, r.spool.out.length)

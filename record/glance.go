@@ -8,28 +8,29 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// glanceRows is how many rows of each table a Glance has at most.
+// glanceRows is the maximum number of rows per table in a Glance.
 const glanceRows = 200
 
-// Query says what to glance at. Like a Glance, it can be sent as JSON.
+// Query selects the contents of a Glance. Both types can be encoded as JSON.
 type Query struct {
 	// Now is the time that the run has reached.
 	Now sim.Time
-	// Rows asks for those from From to To, both included, instead of the series.
+	// Rows selects the table rows with times in [From, To], instead of the series' bins.
 	Rows     bool
 	From, To sim.Time
 }
 
-// Glance is what a recording holds so far.
+// Glance is a snapshot of a recording in progress.
 type Glance struct {
-	// Starts are those of the intervals that have begun. Bins has sim.Stats.Bins for them by series, with nil for NaN.
+	// Starts are the start times of the bins that the run has reached.
 	Starts []sim.Time
-	Bins   [][]*float64
-	// Tables by series; those of other series are empty.
+	// Bins holds each series' sim.Stats.Bins for those bins, with nil for NaN and infinities.
+	Bins [][]*float64
+	// Tables is indexed by series. The entries of series that are not tables are empty.
 	Tables []GlanceTable
 }
 
-// GlanceTable is an even choice among the Count rows that are kept for the time asked.
+// GlanceTable holds evenly spaced rows out of the Count kept rows in the queried interval.
 type GlanceTable struct {
 	Count int
 	Rows  []sim.Row[[]sim.Field]
@@ -51,7 +52,7 @@ func (r *Recorder) Glance(q Query) *Glance {
 	}
 	for _, s := range r.series {
 		m := total(s.meter)
-		if level, ok := m.(*gauge); ok { // its stats would move it on
+		if level, ok := m.(*gauge); ok { // stats advances a gauge, so use a copy
 			copied := *level
 			copied.bins, copied.at = slices.Clone(level.bins), slices.Clone(level.at)
 			m = &copied
@@ -67,7 +68,7 @@ func (r *Recorder) Glance(q Query) *Glance {
 	return g
 }
 
-// total returns the meter of a series as a whole.
+// total returns the meter for all labels of a series together.
 func total(m meter) meter {
 	if l, ok := m.(*labeled); ok {
 		return l.total
@@ -87,8 +88,8 @@ func (s *series) choose(from, to sim.Time) (t GlanceTable) {
 	return t
 }
 
-// Level returns a gauge's level, a counter's total, a sample's last value or a table's number of rows. It is NaN for a sample
-// without values.
+// Level returns a gauge's level, a counter's total, a sample's last value or a table's number of
+// rows. It is NaN for a sample without values.
 func (r *Recorder) Level(series int) float64 {
 	switch m := total(r.series[series].meter).(type) {
 	case *gauge:

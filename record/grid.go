@@ -6,20 +6,20 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// grid cuts the run [0, end) into n equal intervals, in integers: tick t is in bin floor(t*n/end).
-// What happens at or after the end counts in the last bin.
+// grid divides the run [0, end) into n equal bins, using integers: tick t is in bin floor(t*n/end).
+// Times at or after end belong to the last bin.
 type grid struct {
 	n   int
 	end sim.Time
 }
 
-// newGrid has no interval shorter than a tick.
+// newGrid returns a grid of n bins, or fewer if a bin would be shorter than a tick.
 func newGrid(n int, end sim.Time) grid {
 	end = max(end, 1)
 	return grid{n: int(min(int64(n), int64(end))), end: end}
 }
 
-// bin returns the interval of t.
+// bin returns the index of the bin that contains t.
 func (g grid) bin(t sim.Time) int {
 	if t >= g.end {
 		return g.n - 1
@@ -29,7 +29,7 @@ func (g grid) bin(t sim.Time) int {
 	return int(i)
 }
 
-// start returns the first tick of interval i: ceil(i*end/n).
+// start returns the first tick of bin i: ceil(i*end/n).
 func (g grid) start(i int) sim.Time {
 	hi, lo := bits.Mul64(uint64(i), uint64(g.end))
 	q, r := bits.Div64(hi, lo, uint64(g.n))
@@ -39,7 +39,7 @@ func (g grid) start(i int) sim.Time {
 	return sim.Time(q)
 }
 
-// stop returns the first tick after interval i; the last one has no end.
+// stop returns the first tick after bin i, or sim.Never for the last bin.
 func (g grid) stop(i int) sim.Time {
 	if i >= g.n-1 {
 		return sim.Never
@@ -47,7 +47,7 @@ func (g grid) stop(i int) sim.Time {
 	return g.start(i + 1)
 }
 
-// cursor is the bin of a time that never decreases.
+// cursor tracks the bin of a time that never decreases.
 type cursor struct {
 	grid grid
 	bin  int

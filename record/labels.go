@@ -8,15 +8,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// labelsName is the file of statistics by label. No table can take its name, which contains a dot.
+// labelsName is the name of the file of statistics by label. It contains a dot, so no table's file
+// can have the same name.
 const labelsName = "series.labels"
 
-// labeled measures a series by label: the total like any other series, and each label without bins and
-// quantiles, in about 200 bytes.
+// labeled is the meter of a series with labels. It measures the total like any other series, and
+// each label without bins and quantiles, in about 200 bytes.
 type labeled struct {
 	total meter
 	each  []meter
-	// levels is the sum of a gauge's levels, compensated so that it does not drift away from them.
+	// levels is the sum of a gauge's levels over all labels, compensated against rounding drift.
 	levels sum
 	// decoded is the current observation; a local variable would escape to the heap.
 	decoded sim.Observation
@@ -112,7 +113,7 @@ func (s *smallSample) load(r *reader, _ sim.Time) {
 
 func (s *series) hasLabels() bool { return len(s.info.Labels) > 0 }
 
-// checkLabeled returns what is wrong with the contents of an observation by label, or nothing.
+// checkLabeled describes what is wrong with a labeled observation's label or value, or returns "".
 func (s *series) checkLabeled(o *sim.Observation) string {
 	switch label, _, v := o.Labeled(); {
 	case label >= len(s.info.Labels):
@@ -123,13 +124,15 @@ func (s *series) checkLabeled(o *sim.Observation) string {
 	return ""
 }
 
-// writeLabels writes a row for each label of each series, and no file if there are no labels.
+// writeLabels writes a row for each label of each series. It creates no file if no series has
+// labels.
 func (r *Recorder) writeLabels() error {
 	if !slices.ContainsFunc(r.series, (*series).hasLabels) {
 		return nil
 	}
 	columns := seriesColumns()
-	shared := slices.IndexFunc(columns, func(c column) bool { return c.name == "p05" }) // labels have no quantiles
+	// labels have no quantiles
+	shared := slices.IndexFunc(columns, func(c column) bool { return c.name == "p05" })
 	t, err := r.create(labelsName, slices.Insert(columns[:shared], 1, column{name: "label", typ: text}))
 	if err != nil {
 		return err

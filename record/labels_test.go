@@ -26,7 +26,8 @@ func byLabel(second sim.Duration, series uint16, label byte, op sim.Op, v float6
 		Row: binary.LittleEndian.AppendUint64([]byte{label, 0, 0, 0, byte(op)}, math.Float64bits(v))}
 }
 
-// The recording is interrupted at every observation. With another end, it is rebuilt from the spool.
+// The recording is interrupted at every observation. With another end, it is rebuilt from the
+// spool.
 func TestLabelsSurviveAResume(t *testing.T) {
 	obs := []sim.Observation{
 		byLabel(0, 1, 0, sim.OpSet, 4), byLabel(1, 0, 1, sim.OpAdd, 3), byLabel(2, 2, 0, sim.OpSet, 5), byLabel(4, 1, 1, sim.OpAdd, 6),

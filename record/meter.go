@@ -7,12 +7,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// meter makes the statistics of one series. bin is the interval of the observation's time.
+// meter computes the statistics of one series. In observe, bin is the bin of the observation's
+// time.
 type meter interface {
 	observe(o *sim.Observation, bin int)
 	stats(end sim.Time) sim.Stats
-	// save appends the meter's state, and load reads it into a new meter; now is the time reached.
+	// save appends the meter's state to b.
 	save(b []byte) []byte
+	// load reads a saved state into a new meter. now is the time that the run had reached.
 	load(r *reader, now sim.Time)
 }
 
@@ -31,7 +33,7 @@ func newMeter(info *sim.SeriesInfo, g grid) meter {
 	return &counter{bins: make([]float64, g.n), rows: true}
 }
 
-// counter counts what is added or, for a table, the rows.
+// counter sums the observed values or, for a table, counts the rows.
 type counter struct {
 	rows  bool
 	count int64
@@ -54,7 +56,7 @@ func (c *counter) stats(sim.Time) sim.Stats {
 	return sim.Stats{Count: c.count, Sum: total, Last: total, Bins: c.bins}
 }
 
-// sample describes single values.
+// sample computes the distribution of the observed values.
 type sample struct {
 	moments   moments
 	total     sum
@@ -88,17 +90,18 @@ func (s *sample) stats(sim.Time) sim.Stats {
 	return st
 }
 
-// gauge follows one level. Lengths of time are exact integers of ticks before they become floats.
+// gauge tracks a level over time. Durations are computed in whole ticks before conversion to float.
 type gauge struct {
 	count    int64
 	level    float64
 	min, max float64
-	// since is up to when the level is accounted for.
+	// since is the time up to which the level has been integrated.
 	since sim.Time
-	// integral of the level over ticks: exact for whole levels while below 2^53.
+	// integral is the integral of the level over ticks. It is exact for whole-number levels while
+	// it stays below 2^53.
 	integral sum
 	moments  moments
-	// asked are the times still to come whose level is asked for.
+	// asked are the remaining times at which to sample the level.
 	asked  []sim.Time
 	at     []float64
 	cursor cursor
@@ -116,8 +119,8 @@ func (g *gauge) observe(o *sim.Observation, _ int) {
 	g.min, g.max = min(g.min, g.level), max(g.max, g.level)
 }
 
-// advance accounts for the level up to t. What is asked for at t itself is the level before the
-// events of t.
+// advance integrates the level up to t. A sample at exactly t gets the level before the events at
+// t.
 func (g *gauge) advance(t sim.Time) {
 	for len(g.asked) > 0 && g.asked[0] <= t {
 		g.at = append(g.at, g.level)

@@ -2,8 +2,9 @@ package record
 
 import "math"
 
-// The products below are converted to float64 before they are added, which forbids the compiler to
-// fuse the two operations: processors with and without fused multiply-add give the same bits.
+// The products below are explicitly converted to float64 before they are added. That stops the
+// compiler from fusing the two operations, so results are identical with and without fused
+// multiply-add.
 
 // sum adds floats with a running compensation (A. Neumaier, 1974): its error does not grow with the
 // number of terms.
@@ -26,8 +27,8 @@ func (s *sum) value() float64 {
 	return s.total + s.lost
 }
 
-// moments keeps mean and squared deviations of weighted values in one pass (D. West, "Updating mean
-// and variance estimates", 1979; with weights of 1 it is Welford's method).
+// moments computes the mean and the sum of squared deviations of weighted values in one pass (D.
+// West, "Updating mean and variance estimates", 1979). With weights of 1 it is Welford's method.
 type moments struct{ weight, mean, squares float64 }
 
 func (m *moments) add(x, weight float64) {

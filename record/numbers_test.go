@@ -45,7 +45,7 @@ func TestCursorIsTheBin(t *testing.T) {
 	})
 }
 
-// exactQuantile is type 7 on sorted values.
+// exactQuantile returns the quantile of sorted values by Hyndman and Fan's type 7.
 func exactQuantile(sorted []float64, p float64) float64 {
 	place := p * float64(len(sorted)-1)
 	k := int(place)
@@ -69,7 +69,8 @@ func TestQuantilesExactWhileFew(t *testing.T) {
 	})
 }
 
-// TestQuantilesOfMany: within the promised 0.1 % of the values around the quantile, for any order.
+// TestQuantilesOfMany checks that histogram quantiles are within 0.1% of the exact ones, for any
+// order of the values.
 func TestQuantilesOfMany(t *testing.T) {
 	shapes := map[string]func(r *sim.Rand) float64{
 		"uniform":     func(r *sim.Rand) float64 { return r.Uniform(0, 1) },

@@ -6,14 +6,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Level says how much of a run is written to files.
+// Level determines how much of a run is written to files.
 type Level uint8
 
-// The levels; each writes what the ones before it write and more.
+// The recording levels. Each includes the output of the lower ones.
 const (
-	// Off writes nothing and makes no folder.
+	// Off writes nothing and creates no directory.
 	Off Level = iota
-	// Summary writes nothing here either; the folder is made for the caller's own summary.
+	// Summary only creates the output directory, for the caller's summary.
 	Summary
 	// Statistical writes the statistics of each series, the timeline and the tables.
 	Statistical
@@ -21,7 +21,7 @@ const (
 	Raw
 )
 
-// Levels returns the names of all levels in their order.
+// Levels returns the names of all levels, lowest first.
 func Levels() []string { return []string{"off", "summary", "statistical", "raw"} }
 
 // String returns the name of the level.
@@ -32,7 +32,7 @@ func (l Level) String() string {
 	return fmt.Sprintf("level-%d", uint8(l))
 }
 
-// ParseLevel reads the name of a level.
+// ParseLevel parses the name of a level.
 func ParseLevel(text string) (Level, error) {
 	for i, name := range Levels() {
 		if name == text {
@@ -42,36 +42,36 @@ func ParseLevel(text string) (Level, error) {
 	return Off, fmt.Errorf("recording level %q: use off, summary, statistical or raw", text)
 }
 
-// Options say what to record and where.
+// Options determine what is recorded and where.
 type Options struct {
-	// Level of detail of the files.
+	// Level selects which files are written.
 	Level Level
-	// CSV and Parquet choose the formats of the files; with neither they are CSV.
+	// CSV and Parquet select the file formats. If neither is set, the format is CSV.
 	CSV, Parquet bool
-	// Dir is the folder of the files. It is made if it does not exist.
+	// Dir is the output directory. It is created if it does not exist.
 	Dir string
-	// Bins is into how many equal intervals the run is cut for series over time; 0 means 288, which
-	// are five minutes of a day.
+	// Bins is the number of equal intervals into which the run is divided for time series. The
+	// default is 288, which gives five minutes each in a run of one day.
 	Bins int
-	// Resumable makes a recording whose state Save returns, so that Resume can go on with it. From
-	// level summary on it keeps rows in a file of its own (a spool), from which Finish makes the Parquet
-	// files, and brings files to the disk before it gives them their names.
+	// Resumable enables Save and Resume. At level summary and above, the recorder then keeps rows
+	// in an extra file, the spool, from which Finish makes the Parquet files. It also syncs each
+	// file before giving it its final name.
 	Resumable bool
-	// Rebin keeps every value that was observed in the spool as well, about 10 bytes each, so that a
-	// resumed run may have another end or other bins: all bins move then, and there is no other way to
-	// what the run to that end would have had. It needs Resumable and has no effect at level off, which
-	// has no folder.
+	// Rebin also keeps every observed value in the spool, at about 10 bytes each, so that a resumed
+	// run can have another end time or number of bins. Either change moves all bins, and only the
+	// original values give the exact result. Rebin requires Resumable, and has no effect at level
+	// off, which has no spool.
 	Rebin bool
 }
 
 const (
 	defaultBins = 288
 	maxBins     = 1 << 20
-	// keptRows is how many rows of each table Rows gives back (sim.Measured promises 100,000).
+	// keptRows is the number of rows per table that Rows returns, as sim.Measured promises.
 	keptRows = 100_000
 )
 
-// DirError says that the output folder cannot be made or written to.
+// DirError reports that the output directory cannot be created or written to.
 type DirError struct {
 	Dir string
 	Err error
@@ -84,13 +84,13 @@ func (e *DirError) Error() string {
 // Unwrap returns the cause.
 func (e *DirError) Unwrap() error { return e.Err }
 
-// ObservationError says that a model observed something that cannot be recorded.
+// ObservationError reports an observation that cannot be recorded.
 type ObservationError struct {
-	// Series and Kind are names.
+	// Series and Kind are the names of the series and of the observing entity's kind.
 	Series, Kind string
 	Entity       sim.EntityID
 	Time         sim.Time
-	// Reason says what is wrong and what is expected.
+	// Reason describes what is wrong and what is expected.
 	Reason string
 }
 
@@ -98,11 +98,11 @@ func (e *ObservationError) Error() string {
 	return fmt.Sprintf("series %s: observation of entity %d (%s) at %v: %s", e.Series, e.Entity, e.Kind, e.Time, e.Reason)
 }
 
-// DamageError says that a file of a saved recording, or the saved state itself, is not what was saved.
+// DamageError reports that a saved state, or one of its files, differs from what was saved.
 type DamageError struct {
-	// File is the name in the output folder, empty for the state itself.
+	// File is the file's name in the output directory, or empty if the state itself is damaged.
 	File string
-	// Err says what is wrong.
+	// Err describes the damage.
 	Err error
 }
 
@@ -116,7 +116,7 @@ func (e *DamageError) Error() string {
 // Unwrap returns the cause.
 func (e *DamageError) Unwrap() error { return e.Err }
 
-// reason is the cause of a DamageError: what is wrong and, if it is not nil, the error behind it.
+// reason formats the cause of a DamageError, and wraps err if it is not nil.
 func reason(err error, format string, args ...any) error {
 	if err != nil {
 		return fmt.Errorf(format+": %w", append(args, err)...)
@@ -124,11 +124,11 @@ func reason(err error, format string, args ...any) error {
 	return fmt.Errorf(format, args...)
 }
 
-// ChangeError says that a recording cannot be resumed with other settings than it was saved with.
+// ChangeError reports a changed setting with which a recording cannot be resumed.
 type ChangeError struct {
-	// What differs, as it was saved and as it is asked for now.
+	// What names the setting. Saved is its saved value, and Asked is the requested one.
 	What, Saved, Asked string
-	// Remedy says what to do; empty for the usual: resume with what was saved.
+	// Remedy is advice for the user. If it is empty, the advice is to use the saved settings.
 	Remedy string
 }
 
@@ -140,8 +140,7 @@ func (e *ChangeError) Error() string {
 	return fmt.Sprintf("saved recording: the %s was %s and is now %s: %s", e.What, e.Saved, e.Asked, remedy)
 }
 
-// FinishedError says that a recording cannot be resumed since it was finished and released: its files
-// are complete.
+// FinishedError reports that a recording cannot be resumed because it was finished and released.
 type FinishedError struct {
 	Dir string
 	// File is one of the complete files.

@@ -10,22 +10,22 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// rowWriter is a format of files.
+// rowWriter encodes rows in one file format.
 type rowWriter interface {
 	write(row []cell) error
 	close() error
 }
 
-// output is one file being written, under its name with ".partial" until it is complete.
+// output is a file being written. Its name ends in ".partial" until it is complete.
 type output struct {
 	dir, name string
 	columns   []column
-	// out is nil while the file is not yet begun.
+	// out is nil until the file is created or reopened.
 	out  *appender
 	rows rowWriter
-	// durable files are brought to the disk before they get their name.
+	// durable is true if the file is synced before it gets its final name.
 	durable bool
-	// saved files are part of what Save saves.
+	// saved is true if Save records the file's length and hash.
 	saved bool
 	// delta is Recorder.delta.
 	delta bool
@@ -36,7 +36,7 @@ const partial = ".partial"
 func (o *output) path() string    { return filepath.Join(o.dir, o.name) }
 func (o *output) partial() string { return o.path() + partial }
 
-// create makes the file.
+// create creates the file under its partial name.
 func (o *output) create() error {
 	f, err := os.Create(o.partial())
 	if err != nil {
@@ -49,7 +49,7 @@ func (o *output) create() error {
 	return nil
 }
 
-// begin makes the file ready for the first row.
+// begin creates the file and prepares it for the first row.
 func (o *output) begin() (err error) {
 	if err := o.create(); err != nil {
 		return err
@@ -72,7 +72,7 @@ func (o *output) fail(err error) error {
 	return fmt.Errorf("writing %s: %w: check the free space of %q", o.name, err, o.dir)
 }
 
-// finish completes the file and gives it its name.
+// finish completes the file and renames it to its final name.
 func (o *output) finish() error {
 	err := o.rows.close()
 	if err == nil {
@@ -90,7 +90,8 @@ func (o *output) finish() error {
 	return nil
 }
 
-// keep leaves the rows of a file that could not be completed under its partial name, and says so.
+// keep returns the error for a file that could not be completed. The file keeps its partial name,
+// or is removed if it is empty and no saved state needs it.
 func (o *output) keep(cause error) error {
 	if info, err := os.Stat(o.partial()); err == nil && info.Size() == 0 && !o.saved {
 		return errors.Join(o.fail(cause), os.Remove(o.partial()))
@@ -98,7 +99,7 @@ func (o *output) keep(cause error) error {
 	return fmt.Errorf("%w; the rows written so far are in %s", o.fail(cause), o.name+partial)
 }
 
-// discard removes a file that is not wanted.
+// discard closes and removes the file.
 func (o *output) discard() error {
 	if o.out == nil {
 		return nil
@@ -106,7 +107,7 @@ func (o *output) discard() error {
 	return errors.Join(o.out.file.Close(), os.Remove(o.partial()))
 }
 
-// close leaves the file under its partial name.
+// close closes the file and leaves it under its partial name.
 func (o *output) close() error {
 	if o.out == nil {
 		return nil
@@ -117,7 +118,7 @@ func (o *output) close() error {
 	return o.out.file.Close()
 }
 
-// table is one set of rows in every format asked for.
+// table is one set of rows, with an output for each requested format.
 type table []*output
 
 func (t table) write(row []cell) error {
@@ -134,7 +135,7 @@ const (
 	parquetEnding = ".parquet"
 )
 
-// formats returns the endings of the files.
+// formats returns the file extensions of the requested formats.
 func (o Options) formats() (endings []string) {
 	if o.CSV || !o.Parquet {
 		endings = append(endings, csvEnding)
@@ -145,8 +146,8 @@ func (o Options) formats() (endings []string) {
 	return endings
 }
 
-// fileNames turns the names of tables into names of files: what is not a letter, digit, dash or
-// underscore becomes a dash, and names that are taken get a number.
+// fileNames converts table names to file names. Characters other than ASCII letters, digits, dashes
+// and underscores become dashes, and a name that is already taken gets a number.
 func fileNames(tables []string) []string {
 	taken := map[string]bool{"series": true, "timeline": true, "events": true, "summary": true, "report": true}
 	names := make([]string, len(tables))
@@ -175,7 +176,7 @@ func fileRune(r rune) rune {
 	return '-'
 }
 
-// makeDir makes the folder and tries whether files can be made in it.
+// makeDir creates the directory and checks that files can be created in it.
 func makeDir(dir string) error {
 	if dir == "" {
 		return &DirError{dir, errors.New("no directory specified")}

@@ -12,25 +12,26 @@ import (
 )
 
 const (
-	// batchRows are handed to the library at once.
+	// batchRows is the number of rows passed to the Parquet library at once.
 	batchRows = 256
-	// groupRows make a row group, which the library holds in memory until it is written.
+	// groupRows is the number of rows in a row group, which the library holds in memory until it is
+	// written.
 	groupRows = 1 << 16
 )
 
-// parquetWriter writes rows as Parquet, compressed with Snappy. The bytes depend on the rows
-// alone: batches are counted in rows and the file names no time and no version of a library.
+// parquetWriter writes rows as Parquet, compressed with Snappy. The output depends only on the
+// rows: batches have a fixed number of rows, and the file contains no timestamp or library version.
 type parquetWriter struct {
 	out     *parquet.GenericWriter[any]
 	file    *parquetFile
 	columns []column
 	rows    []parquet.Row
-	// text of the rows waiting, which outlives the caller's.
+	// text holds copies of the pending rows' text, because the caller reuses its buffers.
 	text []byte
 }
 
-// parquetFile hides write errors from the library, which would otherwise never hand out the metadata of the
-// row groups that were written.
+// parquetFile hides write errors from the library. After an error, the library would not return the
+// metadata of the row groups already written, which salvage needs.
 type parquetFile struct {
 	to     *appender
 	length int64
@@ -39,13 +40,14 @@ type parquetFile struct {
 
 func (f *parquetFile) Write(p []byte) (int, error) {
 	if f.err == nil {
-		n, err := f.to.file.Write(p) // the library has a buffer of its own
+		// Bypass the appender's buffer, because the library has its own.
+		n, err := f.to.file.Write(p)
 		f.length, f.err = f.length+int64(n), err
 	}
 	return len(p), nil
 }
 
-// newParquet begins a file. Whole numbers are not delta-encoded unless delta is set, because
+// newParquet starts a Parquet file. Integers are not delta-encoded unless delta is set, because
 // fastparquet misreads differences of more than 32 bits.
 func newParquet(to *appender, columns []column, delta bool) *parquetWriter {
 	w := &parquetFile{to: to}
@@ -165,8 +167,8 @@ func (p *parquetWriter) close() error {
 	return err
 }
 
-// salvage makes a file readable after a failed write. It keeps as many row groups as leave room for a footer;
-// a file without any is emptied.
+// salvage makes a file readable after a failed write. It keeps as many row groups as leave room for
+// a footer; a file without any is emptied.
 func (p *parquetWriter) salvage() error {
 	if p.file.length == 0 {
 		return nil
@@ -185,7 +187,7 @@ func (p *parquetWriter) salvage() error {
 				return err
 			}
 			footer = append(binary.LittleEndian.AppendUint32(footer, uint32(len(footer))), "PAR1"...)
-			// Overwrite first and cut afterwards, or another writer could take the freed space.
+			// Write the footer before truncating, or another writer could take the freed space.
 			if _, err = f.WriteAt(footer, end); err == nil {
 				return f.Truncate(end + int64(len(footer)))
 			}

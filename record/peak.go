@@ -7,21 +7,23 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Peak is a sink that keeps only the highest value of one series: of a gauge's level, a counter's total, a sample's
-// values or a table's number of rows. The labels of a series count together.
+// Peak is a sink that keeps only the maximum of one series: of a gauge's level, a counter's total,
+// a sample's values or a table's number of rows. The labels of a series count together.
 type Peak struct {
 	Max float64
 
 	index int
-	// series, without its meter, and the names of kinds check observations. They keep no program alive.
+	// series, which has no meter, and kinds, the names of the entity kinds, are used to check
+	// observations. Neither keeps the program from being garbage collected.
 	series *series
 	kinds  []string
 	value  sum
-	// levels are those of a gauge's labels.
+	// levels holds a gauge's level for each label.
 	levels []float64
 }
 
-// Peak follows a series from its present value on. It does not change the recorder.
+// Peak returns a Peak for a series, starting from its current value. It does not change the
+// recorder.
 func (r *Recorder) Peak(index int) *Peak {
 	s := r.series[index]
 	p := &Peak{index: index, series: &series{info: s.info, fields: s.fields, size: s.size}}

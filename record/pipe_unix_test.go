@@ -11,7 +11,8 @@ import (
 	"testing"
 )
 
-// TestResumePipe: a pipe in place of a file is refused; to open it would take for ever.
+// TestResumePipe checks that a pipe in place of a file is refused, since opening it could block
+// forever.
 func TestResumePipe(t *testing.T) {
 	o := both(t.TempDir())
 	r, state := resumable(t, o)

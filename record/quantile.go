@@ -7,21 +7,22 @@ import (
 
 const (
 	exactValues = 4096
-	// mantissaBits of a value decide its bucket: a bucket is 2^-9 of its lower end wide.
+	// mantissaBits is the number of mantissa bits that select a value's bucket, so a bucket's width
+	// is at most 2^-9 of its lower bound.
 	mantissaBits = 9
 	dropBits     = 52 - mantissaBits
 	pageBits     = 10
 	pages        = 1 << (64 - dropBits - pageBits)
 )
 
-// ranks returns the quantiles that sim.Stats holds.
+// ranks returns the probabilities of the quantiles in sim.Stats.
 func ranks() [6]float64 { return [6]float64{0.05, 0.25, 0.5, 0.75, 0.95, 0.99} }
 
-// quantiles keeps the first 4,096 values exactly and then counts values in buckets by sign, exponent
-// and the first 9 bits of the mantissa (the log-linear histogram of G. Tene's HdrHistogram, over all
-// of float64). The bucket is read from the bits of the value: no logarithm is rounded, so the result
-// is the same on every machine and in any order of the values. Memory is 8 KB for each two octaves
-// seen and at most 16 MB.
+// quantiles keeps up to 4,096 values exactly. Beyond that, it counts values in buckets by sign,
+// exponent and the first 9 bits of the mantissa (the log-linear histogram of G. Tene's
+// HdrHistogram, over all of float64). The bucket comes from the value's bits, without a rounded
+// logarithm, so the result is the same on every machine and for any order of the values. It uses 8
+// KB for every two octaves seen, and at most 16 MB.
 type quantiles struct {
 	exact    []float64
 	counts   *[pages]*[1 << pageBits]int64
@@ -30,7 +31,7 @@ type quantiles struct {
 }
 
 func (q *quantiles) add(v float64) {
-	v += 0 // -0 and 0 are one value
+	v += 0 // turns -0 into 0
 	if q.n == 0 {
 		q.min, q.max = v, v
 	}
@@ -61,7 +62,7 @@ func (q *quantiles) count(v float64) {
 	(*page)[b&(1<<pageBits-1)]++
 }
 
-// bucket numbers the buckets in the order of the values.
+// bucket returns the index of v's bucket. Indexes are ordered like the values.
 func bucket(v float64) uint64 {
 	b := math.Float64bits(v)
 	if b>>63 == 1 {
@@ -70,7 +71,7 @@ func bucket(v float64) uint64 {
 	return (b | 1<<63) >> dropBits
 }
 
-// middle returns the value that stands for a bucket: its middle, and 0 for the one at 0.
+// middle returns the value that represents a bucket: its midpoint, or 0 for a bucket next to 0.
 func middle(b uint64) float64 {
 	low := b << dropBits
 	high := low | (1<<dropBits - 1)
@@ -86,7 +87,7 @@ func middle(b uint64) float64 {
 	return x + float64((y-x)/2)
 }
 
-// values returns the wanted quantiles, or zeros if there was no value.
+// values returns the quantiles at ranks(), or zeros if there are no values.
 func (q *quantiles) values() (out [6]float64) {
 	if q.n == 0 {
 		return out
@@ -103,7 +104,7 @@ func (q *quantiles) values() (out [6]float64) {
 	return out
 }
 
-// order returns the k-th smallest value, k from 0.
+// order returns the k-th smallest value, counting from 0.
 func (q *quantiles) order(sorted []float64, k int64) float64 {
 	switch {
 	case q.counts == nil:

@@ -47,7 +47,7 @@ const (
 	contacts
 )
 
-// program declares one series of each sort, in the order of the constants above.
+// program declares one series of each kind, in the order of the constants above.
 func program(t testing.TB, end sim.Time, at ...sim.Time) *sim.Program {
 	t.Helper()
 	m := sim.Define(sim.Model{Name: "test"}, func(b *sim.Builder, _ *struct{}) error {
@@ -104,7 +104,7 @@ func both(dir string) Options {
 	return Options{Level: Raw, CSV: true, Parquet: true, Dir: dir, Bins: 7}
 }
 
-// record runs a stream through a recorder in pieces of the given sizes and returns it finished.
+// record passes obs to a new recorder in batches of the given sizes, and returns it finished.
 func record(t testing.TB, p *sim.Program, o Options, end sim.Time, obs []sim.Observation, cuts ...int) *Recorder {
 	t.Helper()
 	r, err := New(p, o)
@@ -323,7 +323,7 @@ func TestCounterAndTableBins(t *testing.T) {
 	}
 }
 
-// TestObserversMustNotDisturb: the level of recording changes no statistic.
+// TestObserversMustNotDisturb checks that the recording level changes no statistic.
 func TestObserversMustNotDisturb(t *testing.T) {
 	base := t.TempDir()
 	n := 0
@@ -358,7 +358,7 @@ func readCSV(t testing.TB, path string) [][]string {
 	return records
 }
 
-// readParquet returns the file as text, as the CSV file has it.
+// readParquet returns the rows of a Parquet file, formatted as in CSV.
 func readParquet(t testing.TB, path string) [][]string {
 	t.Helper()
 	data, err := os.ReadFile(path)
@@ -487,7 +487,7 @@ contacts,table,"",0,,,,,,,,,,,,
 	}
 }
 
-// TestBorderCrossingInRecords: one leave and one enter at the same time stay in their order.
+// TestBorderCrossingInRecords checks that two rows with the same time keep their order.
 func TestBorderCrossingInRecords(t *testing.T) {
 	var obs []sim.Observation
 	for i, call := range []string{"leave", "enter"} {
@@ -684,7 +684,7 @@ func TestOptions(t *testing.T) {
 	}
 }
 
-// TestHostileNames: names of tables and columns neither leave the folder nor collide.
+// TestHostileNames checks that table and column names neither escape the directory nor collide.
 func TestHostileNames(t *testing.T) {
 	var columns []sim.Column
 	for i, name := range []string{"a,b\"c", "time_ns", "1/s.x", "größe", "", "tab\tand\nline", "bad\xff", "a,b\"c"} {
@@ -711,7 +711,7 @@ func TestHostileNames(t *testing.T) {
 	}
 }
 
-// TestManyRows: more rows than a row group and than are kept.
+// TestManyRows records more rows than fit in a row group, and more than keptRows.
 func TestManyRows(t *testing.T) {
 	dir := t.TempDir()
 	r, err := New(program(t, 1e9), Options{Level: Statistical, Parquet: true, Dir: dir})
@@ -757,7 +757,7 @@ func TestManyRows(t *testing.T) {
 	}
 }
 
-// TestNoAllocationPerObservation: what is observed all the time costs no garbage.
+// TestNoAllocationPerObservation checks that frequent kinds of observation do not allocate.
 func TestNoAllocationPerObservation(t *testing.T) {
 	for _, o := range []Options{{Level: Raw, CSV: true}, {Level: Raw, CSV: true, Parquet: true, Resumable: true, Rebin: true}} {
 		o.Dir = t.TempDir()

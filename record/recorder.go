@@ -11,9 +11,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Recorder makes statistics and files from the observations of one run. It is used by one goroutine, except for Glance.
+// Recorder computes statistics and writes files from the observations of one run. Except for
+// Glance, its methods must not be called concurrently.
 type Recorder struct {
-	// mu is held while statistics change.
+	// mu guards the statistics against Glance.
 	mu      sync.Mutex
 	prog    *sim.Program
 	options Options
@@ -23,12 +24,13 @@ type Recorder struct {
 	events  table
 	// outputs are the files to be completed, in the order of Outputs.
 	outputs []*output
-	// lateEvents are the files of events that Finish makes from the spool.
+	// lateEvents are the event files that Finish makes from the spool.
 	lateEvents table
-	// spool is nil unless the recording is resumable and has a folder.
+	// spool is nil unless the recording is resumable and its level is above off.
 	spool *spool
-	// traced says that events have files, though the level may be a lower one by now. late says that the recording
-	// was at level off before: the spool does not have what was observed then.
+	// traced is true if there are event files, even if the level has since been lowered. late is
+	// true if the recording was once at level off, so that the spool lacks the observations of that
+	// time.
 	traced, late bool
 	// failed is the first error of Observe.
 	failed   error
@@ -36,8 +38,8 @@ type Recorder struct {
 	complete []string
 	row      []cell
 	names    arena
-	// delta is set for a Parquet recording that an earlier release began. It keeps that release's
-	// encoding, so that its files are those of an uninterrupted run.
+	// delta is set for a Parquet recording that an earlier release started. It keeps that release's
+	// encoding, so that the files match those of an uninterrupted run.
 	delta bool
 }
 
@@ -59,18 +61,18 @@ type series struct {
 	late table
 }
 
-// rows are the first rows of a table.
+// rows holds the first keptRows rows of a table.
 type rows struct {
 	times    []sim.Time
 	entities []sim.EntityID
 	data     []byte
-	// lacking says that the rows from before a fork are missing.
+	// lacking is true if the rows from before a fork are missing.
 	lacking bool
 }
 
-// New returns a recorder of the program's series. From level summary on it makes the folder; one that
-// cannot be written to is a *DirError. The files of the level are opened, so that Finish must be
-// called even if nothing was observed.
+// New returns a recorder for the program's series. At level summary and above it creates the output
+// directory, and returns a *DirError if that is not writable. It opens the level's files, so Finish
+// must be called even if nothing was observed.
 func New(p *sim.Program, o Options) (*Recorder, error) {
 	r, err := prepare(p, o)
 	if err != nil || o.Level == Off {
@@ -116,7 +118,7 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 	return r, nil
 }
 
-// plan names the files that are written while the run goes on.
+// plan sets up the outputs for the spool, the tables and the events, without opening them.
 func (r *Recorder) plan() {
 	if r.options.Resumable {
 		r.spool = newSpool(r.output(spoolName, nil))
@@ -145,8 +147,9 @@ func (r *Recorder) output(name string, columns []column) *output {
 	return &output{dir: r.options.Dir, name: name, columns: columns, durable: r.options.Resumable, delta: r.delta}
 }
 
-// planTable names a table's file in every format: those written as the rows come, and those that
-// Finish makes. A Parquet file cannot be cut back, so that one of a resumable recording is made last.
+// planTable sets up a table's output in every format. now are written as rows arrive, and late are
+// made by Finish. A resumable recording's Parquet files are late, because Parquet cannot be
+// truncated to a saved length.
 func (r *Recorder) planTable(name string, columns []column) (now, late table) {
 	for _, ending := range r.options.formats() {
 		o := r.output(name+ending, columns)
@@ -161,7 +164,7 @@ func (r *Recorder) planTable(name string, columns []column) (now, late table) {
 	return now, late
 }
 
-// growing returns the files that are written now, the spool first.
+// growing returns the files that are written during the run, the spool first.
 func (r *Recorder) growing() (files []*output) {
 	if r.spool != nil {
 		files = append(files, r.spool.output)
@@ -172,7 +175,7 @@ func (r *Recorder) growing() (files []*output) {
 	return append(files, r.events...)
 }
 
-// begin makes the planned files.
+// begin creates the planned files.
 func (r *Recorder) begin() error {
 	for _, o := range r.growing() {
 		if err := o.begin(); err != nil {
@@ -185,7 +188,7 @@ func (r *Recorder) begin() error {
 	return r.syncDir()
 }
 
-// syncDir makes sure that the files keep their names.
+// syncDir makes the names in the output directory durable.
 func (r *Recorder) syncDir() error {
 	if err := syncDir(r.options.Dir); err != nil {
 		return &DirError{r.options.Dir, err}
@@ -193,7 +196,7 @@ func (r *Recorder) syncDir() error {
 	return nil
 }
 
-// create makes a table in every format.
+// create creates a table's file in every format.
 func (r *Recorder) create(name string, columns []column) (t table, err error) {
 	for _, ending := range r.options.formats() {
 		o := r.output(name+ending, columns)
@@ -206,7 +209,7 @@ func (r *Recorder) create(name string, columns []column) (t table, err error) {
 	return t, nil
 }
 
-// Discard ends a recording of a run that never began, and removes its files.
+// Discard ends the recording of a run that never started, and removes its files.
 func (r *Recorder) Discard() (err error) {
 	r.finished = true
 	if r.spool != nil {
@@ -231,7 +234,7 @@ func (r *Recorder) Close() (err error) {
 	return err
 }
 
-// Observe takes the next observations; see sim.Sink.
+// Observe records the next observations. It implements sim.Sink.
 func (r *Recorder) Observe(obs []sim.Observation) error {
 	if r.finished {
 		return errors.New("observations after the end of the recording: call Finish last")
@@ -289,7 +292,7 @@ func (r *Recorder) observe(o *sim.Observation) error {
 	return s.table.write(r.tableRow(s, o))
 }
 
-// spools tells whether the next observation of a series goes into the spool.
+// spools reports whether the next observation of s goes into the spool.
 func (r *Recorder) spools(s *series) bool {
 	if r.options.Rebin {
 		return true
@@ -308,7 +311,7 @@ func (r *Recorder) tableRow(s *series, o *sim.Observation) []cell {
 // takesRows reports whether the observations of the series are rows.
 func (s *series) takesRows() bool { return s.info.Kind == sim.TableSeries || s.hasLabels() }
 
-// check returns what is wrong with an observation, or nothing.
+// check describes what is wrong with an observation, or returns "".
 func (s *series) check(o *sim.Observation) string {
 	isRow := s.takesRows()
 	switch {
@@ -356,8 +359,8 @@ func (k *rows) add(o *sim.Observation) {
 	k.data = append(k.data, o.Row...)
 }
 
-// Stats returns the statistics of a series after Finish; before it, and for a series that does not
-// exist, they are zero.
+// Stats returns the statistics of a series. They are zero before Finish, and for a series that does
+// not exist.
 func (r *Recorder) Stats(series int) sim.Stats {
 	if series < 0 || series >= len(r.series) {
 		return sim.Stats{}
@@ -378,10 +381,10 @@ func (r *Recorder) Rows(series int, yield func(t sim.Time, entity sim.EntityID, 
 	}
 }
 
-// Finish ends the recording at simulated time end: it completes the statistics and the files. It is
-// called once, also after a run that was interrupted or failed, with the time that was reached. Files
-// that could not be completed are reported and keep their whole rows under the partial name. A resumable
-// recording can still be resumed after it, until Release.
+// Finish ends the recording at simulated time end, and completes the statistics and files. Call it
+// also after an interrupted or failed run, with the time reached. A file that cannot be completed
+// causes an error, and keeps its whole rows under its partial name. A resumable recording can still
+// be resumed afterwards, until Release.
 func (r *Recorder) Finish(end sim.Time) error {
 	if r.finished {
 		return nil
@@ -417,7 +420,7 @@ func (r *Recorder) lateOutputs() (late []*output) {
 	return append(late, r.lateEvents...)
 }
 
-// convert makes the files that are made from the spool. If one fails, none is made.
+// convert writes the late files from the spool. If one fails, it discards them all.
 func (r *Recorder) convert() error {
 	late := r.lateOutputs()
 	if len(late) == 0 {
@@ -454,7 +457,7 @@ func (r *Recorder) fill(late []*output) error {
 	})
 }
 
-// blank marks the bins that an interrupted run did not reach.
+// blank sets the bins that an interrupted run did not reach to NaN.
 func (r *Recorder) blank(bins []float64, end sim.Time) {
 	for i := range bins {
 		if end < r.cursor.grid.end && r.cursor.grid.start(i) >= end {
@@ -463,6 +466,6 @@ func (r *Recorder) blank(bins []float64, end sim.Time) {
 	}
 }
 
-// Outputs returns the names of the files that Finish completed, relative to Dir: tables in the order
-// of declaration, events, series, series.labels, timeline.
+// Outputs returns the names of the files that Finish completed, relative to Dir: tables in the
+// order of declaration, events, series, series.labels, timeline.
 func (r *Recorder) Outputs() []string { return slices.Clone(r.complete) }

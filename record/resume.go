@@ -15,13 +15,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Save brings everything observed so far to the disk and returns the state of the recording, with
-// which Resume goes on from here. The recording goes on too. It costs in proportion to what was
-// observed since the last Save and to the size of the statistics; at level off, which has no spool,
-// also to the rows kept.
+// Save makes all observations so far durable and returns a state from which Resume can continue.
+// The recording also continues. The cost is proportional to the observations since the last Save
+// and to the size of the statistics; at level off, which has no spool, also to the kept rows.
 //
-// After an error nothing is lost unless the disk failed for good, in which case every later call fails
-// as well: on a full disk the recording goes on and the next Save can succeed.
+// If the disk is full, nothing is lost and a later Save can succeed. After any other disk error,
+// all later calls fail too.
 func (r *Recorder) Save() ([]byte, error) {
 	switch {
 	case !r.options.Resumable:
@@ -46,17 +45,21 @@ func (r *Recorder) Save() ([]byte, error) {
 	return r.encode(files), nil
 }
 
-// Resume goes on with a recording whose state Save returned, in the folder of Options, which holds the
-// files it had then, or longer ones: they are cut back to what was saved. The recording is resumable
-// again, and its end is byte for byte that of one that was never interrupted.
+// Resume continues a recording from a state that Save returned. o.Dir must hold the files of that
+// state; longer ones are truncated to their saved lengths. The new recorder is resumable, and its
+// final output is byte-identical to that of an uninterrupted recording.
 //
-// The program must declare the same series. Another level or other formats hold from here on, if no file that was
-// begun would break off and Rebin was and is set (or the level was off): tables that were not written so far are whole,
-// but after level off they begin here, as events do; events that were recorded and then no more cannot go on. Another end of the run or number of bins needs Rebin as well, and
-// that the level was never off. What cannot be changed is a *ChangeError.
+// The program must declare the same series. Other changes are limited, and a refused one gives a
+// *ChangeError:
 //
-// A file that is missing, shorter or altered is a *DamageError that names it, and so is a damaged state; a recording
-// that was released is a *FinishedError. With any of these errors nothing is changed.
+//   - The level and formats may change if no started file would be left incomplete, and either
+//     Rebin was and is set or the saved level is off. Tables that were not written before are
+//     complete, except after level off, when they start at the resume, as events do. Event
+//     recording cannot be restarted once it has been stopped.
+//   - The end time and the number of bins may change if Rebin is set and the level was never off.
+//
+// A damaged state, or a missing, short or altered file, gives a *DamageError. A released recording
+// gives a *FinishedError. None of these errors changes anything on disk.
 func Resume(p *sim.Program, o Options, state []byte) (*Recorder, error) {
 	r, s, err := planResume(p, o, state)
 	if err != nil {
@@ -80,13 +83,15 @@ func Resume(p *sim.Program, o Options, state []byte) (*Recorder, error) {
 	return r, nil
 }
 
-// CheckResume reports why Resume would refuse the state or the options, without a look at files.
+// CheckResume returns the error with which Resume would refuse the state or the options. It reads
+// no files.
 func CheckResume(p *sim.Program, o Options, state []byte) error {
 	_, _, err := planResume(p, o, state)
 	return err
 }
 
-// planResume returns a recorder that names its files and has opened none, and the state that it is to go on from.
+// planResume decodes and checks a state, and returns it with a recorder whose files are planned but
+// not open.
 func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, error) {
 	o.Resumable = true
 	r, err := prepare(p, o)
@@ -104,7 +109,7 @@ func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, err
 	return r, s, r.compare(s)
 }
 
-// compare refuses what may not change.
+// compare refuses the changes of settings that a resume does not allow.
 func (r *Recorder) compare(s *saved) error {
 	o := r.options
 	if err := r.compareFiles(s); err != nil {
@@ -124,8 +129,8 @@ func (r *Recorder) compare(s *saved) error {
 	return nil
 }
 
-// changed tells whether bins, or the times asked for, are others than those saved, so that the
-// statistics must be made anew.
+// changed reports whether the bins or a gauge's sample times differ from the saved ones, in which
+// case the statistics must be recomputed.
 func (r *Recorder) changed(s *saved) bool {
 	for i, declared := range r.series {
 		if !slices.Equal(declared.info.At, s.series[i].at) {
@@ -150,7 +155,8 @@ func formatNames(bits byte) string {
 	return strings.Join(names, "+")
 }
 
-// reopen opens the files and checks them, without a change to them. It returns those that are still to be made.
+// reopen opens and verifies the saved files, without modifying them. It returns the outputs that
+// have no file yet.
 func (r *Recorder) reopen(s *saved) (fresh []*output, err error) {
 	for _, o := range r.growing() {
 		i := s.find(o)
@@ -165,8 +171,8 @@ func (r *Recorder) reopen(s *saved) (fresh []*output, err error) {
 	return fresh, nil
 }
 
-// reopenFile opens a file under the name it had or, since Finish may have been under way, under the
-// name it gets at the end.
+// reopenFile opens and verifies a file under its partial name or, because Finish may have renamed
+// it, under its final name.
 func (r *Recorder) reopenFile(o *output, was FileState) error {
 	f, err := openRegular(o.partial(), was.Name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -199,8 +205,8 @@ func (r *Recorder) reopenFile(o *output, was FileState) error {
 	return errors.Join(&DamageError{was.Name, err}, f.Close())
 }
 
-// openRegular opens a file for reading and writing. What is not a plain file is damage: to open a pipe
-// could take for ever.
+// openRegular opens a file for reading and writing. Anything but a regular file counts as damage,
+// because opening a pipe could block forever.
 func openRegular(path, name string) (*os.File, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -216,7 +222,8 @@ func openRegular(path, name string) (*os.File, error) {
 	return f, nil
 }
 
-// released returns the name of a complete file if the spool is gone, as it is after Release.
+// released returns the name of a completed file if the spool is missing, as it is after Release.
+// Otherwise it returns "".
 func (r *Recorder) released() string {
 	if _, err := os.Stat(r.spool.partial()); !errors.Is(err, fs.ErrNotExist) {
 		return ""
@@ -238,8 +245,8 @@ func (r *Recorder) released() string {
 	return ""
 }
 
-// restore takes over the statistics, and from the spool the rows kept; where bins have changed, all
-// statistics are made anew from the spool.
+// restore loads the saved statistics, and reads the kept rows from the spool. If the bins have
+// changed, it recomputes all statistics from the spool.
 func (r *Recorder) restore(s *saved) error {
 	anew := r.changed(s)
 	missing := 0
@@ -274,11 +281,11 @@ func (r *Recorder) restore(s *saved) error {
 	return err
 }
 
-// cut cuts the files back to what was saved, ready for the next row.
+// cut truncates the files to their saved lengths, ready for the next row.
 func (r *Recorder) cut() error {
 	for _, o := range r.growing() {
 		if o.out == nil {
-			continue // it is still to be made
+			continue // not created yet
 		}
 		if err := o.cut(); err != nil {
 			return &DirError{o.dir, err}
@@ -287,7 +294,7 @@ func (r *Recorder) cut() error {
 	return nil
 }
 
-// cut cuts one file back, and gives it back the name of an unfinished file.
+// cut restores the file's partial name and truncates it to its saved length.
 func (o *output) cut() error {
 	f := o.out.file.(*os.File)
 	if f.Name() != o.partial() {
@@ -307,8 +314,8 @@ func (o *output) cut() error {
 	return nil
 }
 
-// Release removes from an output folder what only Resume needs, once the run is over and no recovery
-// will go back to a state saved before. A folder without such a thing is left as it is.
+// Release removes the spool, which only Resume needs, from an output directory. Call it once the
+// run is over and no recovery can return to a saved state. A missing spool is not an error.
 func Release(dir string) error {
 	err := os.Remove(filepath.Join(dir, spoolName+partial))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

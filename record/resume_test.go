@@ -18,7 +18,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// outcome is everything that a finished recording gives: statistics, rows and files.
+// outcome returns the statistics, rows and files of a finished recording as text.
 func outcome(t testing.TB, r *Recorder) string {
 	t.Helper()
 	var b strings.Builder
@@ -39,7 +39,7 @@ func outcome(t testing.TB, r *Recorder) string {
 	return b.String()
 }
 
-// differ tells where two outcomes part.
+// differ describes the first difference between two outcomes.
 func differ(got, want string) string {
 	a, b := strings.Split(got, "\n"), strings.Split(want, "\n")
 	for i := range min(len(a), len(b)) {
@@ -50,7 +50,7 @@ func differ(got, want string) string {
 	return fmt.Sprintf("got %d lines, want %d", len(a), len(b))
 }
 
-// interrupted is a recording that is saved, crashes and is resumed.
+// interrupted drives a recording through saves, crashes and resumes.
 type interrupted struct {
 	t     *rapid.T
 	p     *sim.Program
@@ -59,7 +59,7 @@ type interrupted struct {
 	r     *Recorder
 	at    int
 	state []byte
-	// saved is how many observations are in state.
+	// saved is the number of observations that state covers.
 	saved int
 }
 
@@ -69,7 +69,7 @@ func (x *interrupted) must(err error) {
 	}
 }
 
-// observe hands over up to n observations.
+// observe passes up to n further observations to the recorder.
 func (x *interrupted) observe(n int) {
 	n = min(n, len(x.obs)-x.at)
 	x.must(x.r.Observe(x.obs[x.at : x.at+n]))
@@ -82,15 +82,15 @@ func (x *interrupted) save() {
 	x.state, x.saved = state, x.at
 }
 
-// crash leaves the files at any length beyond the one saved, with a torn end, and goes back.
+// crash leaves the files longer than saved and with torn ends, and resumes from the saved state.
 func (x *interrupted) crash() {
 	x.observe(rapid.IntRange(0, 20).Draw(x.t, "lost"))
 	switch rapid.IntRange(0, 3).Draw(x.t, "end") {
 	case 0:
-		_, err := x.r.Save() // reached the disk, but nobody knows of it
+		_, err := x.r.Save() // durable, but its state is lost
 		x.must(errors.Join(err, x.r.Close()))
 	case 1:
-		x.must(x.r.Finish(x.p.End)) // died before the end was made known
+		x.must(x.r.Finish(x.p.End)) // the process dies before it records the end
 	default:
 		x.must(x.r.Close())
 	}
@@ -111,7 +111,7 @@ func (x *interrupted) resume() {
 func tear(t *rapid.T, path string) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
 	if errors.Is(err, fs.ErrNotExist) {
-		return // it got its name at the end
+		return // Finish has renamed it
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -127,8 +127,8 @@ func drawOptions(t *rapid.T, dir string) Options {
 		Parquet: rapid.Bool().Draw(t, "parquet"), Bins: rapid.IntRange(1, 9).Draw(t, "bins")}
 }
 
-// TestResumedRunIsTheUndisturbedRun: files, statistics and rows are those of a recording that cannot
-// even be resumed, however often it is saved, torn and resumed.
+// TestResumedRunIsTheUndisturbedRun checks that after any number of saves, crashes and resumes, the
+// files, statistics and rows equal those of a non-resumable recording.
 func TestResumedRunIsTheUndisturbedRun(t *testing.T) {
 	base := t.TempDir()
 	n := 0
@@ -169,7 +169,7 @@ func TestResumedRunIsTheUndisturbedRun(t *testing.T) {
 	})
 }
 
-// checkFolder: there is nothing but the outputs.
+// checkFolder checks that the output directory holds only the outputs.
 func checkFolder(t *rapid.T, o Options, outputs []string) {
 	if o.Level == Off {
 		if _, err := os.Stat(o.Dir); !errors.Is(err, fs.ErrNotExist) {
@@ -188,8 +188,8 @@ func checkFolder(t *rapid.T, o Options, outputs []string) {
 	}
 }
 
-// TestResumeWithAnotherEnd: with Rebin the result is that of an undisturbed run to the new end, with
-// the new bins and the new times asked for.
+// TestResumeWithAnotherEnd checks that with Rebin, the result equals that of an uninterrupted run
+// with the new end, bins and sample times.
 func TestResumeWithAnotherEnd(t *testing.T) {
 	base := t.TempDir()
 	n := 0
@@ -223,7 +223,7 @@ func TestResumeWithAnotherEnd(t *testing.T) {
 		x.resume()
 		x.save()
 		x.must(x.r.Close())
-		x.resume() // what was made anew is saved as any other
+		x.resume() // the recomputed statistics survive a save and resume
 		x.observe(len(obs))
 		x.must(x.r.Finish(second))
 		if got := outcome(t, x.r); got != want {
@@ -232,7 +232,7 @@ func TestResumeWithAnotherEnd(t *testing.T) {
 	})
 }
 
-// resumable returns options and a recording that has seen a little of everything and was saved.
+// resumable returns a recorder with one observation of each kind, and its saved state.
 func resumable(t testing.TB, o Options) (*Recorder, []byte) {
 	t.Helper()
 	o.Resumable = true
@@ -265,7 +265,7 @@ func mustClose(t testing.TB, r *Recorder) {
 	}
 }
 
-// TestResumeRefusesChanges: what may not change is named, and nothing on the disk is touched.
+// TestResumeRefusesChanges checks that a refusal names the setting and changes nothing on disk.
 func TestResumeRefusesChanges(t *testing.T) {
 	o := both(t.TempDir())
 	r, state := resumable(t, o)
@@ -296,7 +296,7 @@ func TestResumeRefusesChanges(t *testing.T) {
 	}
 }
 
-// snapshot is everything in a folder.
+// snapshot returns the names and contents of the files in dir.
 func snapshot(t testing.TB, dir string) string {
 	t.Helper()
 	var b strings.Builder
@@ -330,7 +330,8 @@ func TestResumeWithAnEndThatIsPast(t *testing.T) {
 	mustClose(t, r)
 }
 
-// TestFault28FileTruncatedOrMissing: each file in turn is shorter, gone, or no file.
+// TestFault28FileTruncatedOrMissing truncates each file, removes it, and replaces it by a
+// directory.
 func TestFault28FileTruncatedOrMissing(t *testing.T) {
 	o := both(t.TempDir())
 	r, state := resumable(t, o)
@@ -373,7 +374,7 @@ func TestFault28FileTruncatedOrMissing(t *testing.T) {
 	mustClose(t, r)
 }
 
-// snapshotNames is the names and sizes in a folder.
+// snapshotNames returns the names, modes and sizes of the entries in dir.
 func snapshotNames(t testing.TB, dir string) (s string) {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
@@ -390,7 +391,7 @@ func snapshotNames(t testing.TB, dir string) (s string) {
 	return s
 }
 
-// TestFault26BitFlip: any bit of any file or of the state.
+// TestFault26BitFlip flips bits in each file and in the state.
 func TestFault26BitFlip(t *testing.T) {
 	o := both(t.TempDir())
 	r, state := resumable(t, o)
@@ -438,8 +439,8 @@ func TestFault26BitFlip(t *testing.T) {
 	}
 }
 
-// TestFault26BitFlipInTheSpool: what changes between Save and Finish is found by Finish, which makes
-// no Parquet file of it.
+// TestFault26BitFlipInTheSpool damages the spool after Save. Finish must detect that, and make no
+// Parquet file from it.
 func TestFault26BitFlipInTheSpool(t *testing.T) {
 	o := both(t.TempDir())
 	r, state := resumable(t, o)
@@ -460,7 +461,8 @@ func TestFault26BitFlipInTheSpool(t *testing.T) {
 	}
 }
 
-// TestResumeFinished: until Release a finished recording can be resumed, and then it says so.
+// TestResumeFinished checks that a finished recording can be resumed until Release, and gives a
+// FinishedError afterwards.
 func TestResumeFinished(t *testing.T) {
 	for _, o := range []Options{{Level: Raw, CSV: true}, {Level: Raw, Parquet: true}, {Level: Statistical, CSV: true, Parquet: true}} {
 		o.Dir = t.TempDir()
@@ -497,7 +499,8 @@ func TestResumeFinished(t *testing.T) {
 	}
 }
 
-// TestResumeElsewhere: the files named by Files, cut to their lengths, are all that is needed.
+// TestResumeElsewhere checks that a resume needs only the files that Files lists, up to their saved
+// lengths.
 func TestResumeElsewhere(t *testing.T) {
 	o := both(t.TempDir())
 	r, _ := resumable(t, o)
@@ -533,10 +536,10 @@ func TestResumeElsewhere(t *testing.T) {
 	}
 }
 
-// disk is a file on a disk that gets full or fails.
+// disk wraps a file to simulate a full or failing disk.
 type disk struct {
 	file
-	// room is how many bytes it still takes; then writes fail with err.
+	// room is the number of bytes that can still be written. Further writes fail with err.
 	room    int
 	err     error
 	syncErr error
@@ -558,8 +561,8 @@ func (d *disk) Sync() error {
 	return errors.Join(d.file.Sync(), d.syncErr)
 }
 
-// TestFault18DiskFull: a save on a full disk fails and the recording goes on; with room again it
-// succeeds, and nothing was lost or doubled.
+// TestFault18DiskFull checks that the recording continues after Save fails on a full disk. Once
+// there is room, Save succeeds, and no row is lost or duplicated.
 func TestFault18DiskFull(t *testing.T) {
 	base := t.TempDir()
 	n := 0
@@ -597,8 +600,8 @@ func TestFault18DiskFull(t *testing.T) {
 	})
 }
 
-// TestFault18DiskFullWhileObserving: the run ends with an error, no state is given for what was lost,
-// and the last one saved is good.
+// TestFault18DiskFullWhileObserving checks that after Observe fails on a full disk, Save is refused
+// and the last saved state is still usable.
 func TestFault18DiskFullWhileObserving(t *testing.T) {
 	o := both(t.TempDir())
 	r, state := resumable(t, o)
@@ -632,7 +635,8 @@ func TestFault18DiskFullWhileObserving(t *testing.T) {
 	}
 }
 
-// TestFault21FailedSync: what a failed sync or write lost is not tried again as if nothing had been.
+// TestFault21FailedSync checks that the error of a failed sync or write persists, even if the disk
+// recovers.
 func TestFault21FailedSync(t *testing.T) {
 	for _, d := range []*disk{{room: 1 << 30, syncErr: syscall.EIO}, {err: syscall.EIO}} {
 		o := both(t.TempDir())
@@ -662,7 +666,7 @@ func TestFault21FailedSync(t *testing.T) {
 	}
 }
 
-// TestFault25PowerLoss: Save syncs exactly the files that have grown.
+// TestFault25PowerLoss checks that Save syncs exactly the files that have grown.
 func TestFault25PowerLoss(t *testing.T) {
 	r, _ := resumable(t, Options{Level: Raw, CSV: true, Dir: t.TempDir()})
 	var disks []*disk
@@ -686,7 +690,7 @@ func TestFault25PowerLoss(t *testing.T) {
 	mustClose(t, r)
 }
 
-// TestFault25PowerLossAtTheEnd: no file gets its name before what is in it is on the disk.
+// TestFault25PowerLossAtTheEnd checks that no file gets its final name before it is synced.
 func TestFault25PowerLossAtTheEnd(t *testing.T) {
 	o := both(t.TempDir())
 	r, _ := resumable(t, o)
@@ -703,7 +707,7 @@ func TestFault25PowerLossAtTheEnd(t *testing.T) {
 	}
 }
 
-// TestAnotherEndAtLevelOff: without a folder no values are kept, whatever Rebin says.
+// TestAnotherEndAtLevelOff checks that Rebin keeps no values at level off.
 func TestAnotherEndAtLevelOff(t *testing.T) {
 	_, state := resumable(t, Options{Rebin: true})
 	_, err := Resume(program(t, 200, 2, 50), Options{Rebin: true}, state)
@@ -746,7 +750,7 @@ func TestSaveRefusals(t *testing.T) {
 	}
 }
 
-// TestResumeOtherVersion: a state of another format version is named as such.
+// TestResumeOtherVersion checks that the error for an unsupported state version names that version.
 func TestResumeOtherVersion(t *testing.T) {
 	r, state := resumable(t, Options{})
 	state = bytes.Clone(state[:len(state)-stateSum])
@@ -794,7 +798,7 @@ func TestParquetKeepsTheEncodingThatItBeganWith(t *testing.T) {
 	}
 }
 
-// TestResumeLargeRun: more values than are kept exactly, more rows than are kept, many blocks.
+// TestResumeLargeRun exceeds exactValues and keptRows, and fills many spool blocks.
 func TestResumeLargeRun(t *testing.T) {
 	const n = keptRows + 5000
 	p := program(t, 1e9, 7)
@@ -852,8 +856,8 @@ func TestResumeLargeRun(t *testing.T) {
 	}
 }
 
-// TestAlteredStates: a state with any byte altered and its checksum made right is refused, or goes on
-// without a panic.
+// TestAlteredStates alters each byte of a state and corrects its checksum. The state must be
+// refused or resume without a panic.
 func TestAlteredStates(t *testing.T) {
 	few, state := resumable(t, Options{})
 	for i := range exactValues {
@@ -884,7 +888,7 @@ func TestAlteredStates(t *testing.T) {
 	}
 }
 
-// goesOn resumes, observes and finishes; it tells whether the state was taken.
+// goesOn resumes, observes and finishes. It reports whether Resume accepted the state.
 func goesOn(t *testing.T, p *sim.Program, state []byte) bool {
 	t.Helper()
 	r, err := Resume(p, Options{}, state)

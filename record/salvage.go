@@ -12,13 +12,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Salvager rescues the rows of a recording that broke off in another process and will never be resumed.
+// Salvager rescues the rows of a recording that was interrupted in another process and will never
+// be resumed.
 type Salvager struct {
 	prog    *sim.Program
 	options Options
 }
 
-// NewSalvager returns a Salvager into o.Dir. It holds on to the program's declarations, not to its entities.
+// NewSalvager returns a Salvager that moves files into o.Dir. It retains the program's
+// declarations, but not its entities.
 func NewSalvager(p *sim.Program, o Options) *Salvager {
 	declared := &sim.Program{End: p.End, Series: p.Series, TraceDetails: p.TraceDetails}
 	for _, k := range p.Kinds {
@@ -31,8 +33,9 @@ func NewSalvager(p *sim.Program, o Options) *Salvager {
 	return &Salvager{declared, o}
 }
 
-// Take moves the files out of a folder on the same disk, which needs no free space, and returns how many
-// there are. Rows that were waiting in the spool become Parquet files whose names end in ".partial".
+// Take moves the files out of the directory from, and returns how many it moved. from must be on
+// the same file system, so that moving needs no free space. Spooled rows are first converted to
+// Parquet files whose names end in ".partial".
 func (s *Salvager) Take(from string) (files int, err error) {
 	err = s.unspool(from)
 	entries, unread := os.ReadDir(from)
@@ -49,8 +52,8 @@ func (s *Salvager) Take(from string) (files int, err error) {
 	return files, errors.Join(err, unread)
 }
 
-// unspool makes the Parquet files that are missing. While they do not fit on the disk, the last quarter of
-// the spool is given up to make room: nobody else can read it.
+// unspool makes the missing Parquet files from the spool. While they do not fit on the disk, it
+// drops the last quarter of the spool to make room, since no other program can read a spool.
 func (s *Salvager) unspool(dir string) error {
 	f, err := os.OpenFile(filepath.Join(dir, spoolName+partial), os.O_RDWR, 0)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -75,7 +78,8 @@ func (s *Salvager) unspool(dir string) error {
 	return err
 }
 
-// wholeBlocks returns where the last block ends that lies within the first limit bytes of a spool.
+// wholeBlocks returns the end offset of the last block that lies within the first limit bytes of a
+// spool.
 func wholeBlocks(f *os.File, limit int64) int64 {
 	var head [blockHead]byte
 	for end := int64(len(spoolMagic)); ; {

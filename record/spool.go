@@ -10,25 +10,28 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// spoolName is the name of the spool in the output folder; it ends in ".partial" for ever.
+// spoolName is the spool's name in the output directory, without the ".partial" suffix that the
+// file always keeps.
 const spoolName = "observations.rows"
 
-// spoolMagic begins a spool, with the version of its format.
+// spoolMagic starts a spool, and includes the version of its format.
 const spoolMagic = "simspl\x00\x01"
 
 const (
 	spoolBlock = 1 << 16
-	// blockHead is a block's length and the CRC-32C of its body, 4 bytes each, little endian.
+	// blockHead is the size of a block's header: the length and the CRC-32C of its body, 4 bytes
+	// each, little endian.
 	blockHead = 8
-	// withDetails is added to the kind of an event if the length and the text of its details follow.
+	// withDetails is added to the kind of an event if the length and the text of its details
+	// follow.
 	withDetails = 1 << 16
 )
 
-// spool keeps observations in a file of its own that is only appended to, in blocks of about 64 KB.
+// spool is an append-only file of observations, in blocks of about 64 KB.
 //
-// An observation begins with its series + 1 (0: an event) and the time since the one before it in
-// the block. An event goes on with key, sequence, entity and kind, and with details if the kind says so; a row with its
-// entity and its bytes; a value with its operation and the value.
+// An observation starts with its series + 1 (0 for an event) and the time since the previous one in
+// the block. An event continues with key, sequence, entity, kind and optional details; a row with
+// its entity and bytes; and a value with its operation and the value.
 type spool struct {
 	*output
 	block []byte
@@ -64,7 +67,7 @@ func (s *spool) add(o *sim.Observation) error {
 	return s.seal()
 }
 
-// seal ends the block.
+// seal completes the current block and appends it to the file's buffer.
 func (s *spool) seal() error {
 	if len(s.block) == blockHead {
 		return nil
@@ -80,7 +83,7 @@ func (s *spool) seal() error {
 	return nil
 }
 
-// flush hands everything to the file, so that it can be read.
+// flush writes all observations to the file, so that they can be read.
 func (s *spool) flush() error {
 	if err := s.seal(); err != nil {
 		return err
@@ -96,8 +99,9 @@ func (s *spool) read(series []*series, yield func(o *sim.Observation) (bool, err
 	return readSpool(s.out.file, s.out.length, series, yield)
 }
 
-// readSpool calls yield with the observations in the first length bytes of a spool until it returns
-// false. An observation and its row are valid during the call. What is damaged is a *DamageError.
+// readSpool calls yield with each observation in the first length bytes of a spool, until yield
+// returns false. An observation and its row are valid only during the call. Damage gives a
+// *DamageError.
 func readSpool(f io.ReaderAt, length int64, series []*series, yield func(o *sim.Observation) (bool, error)) error {
 	in := bufio.NewReaderSize(io.NewSectionReader(f, 0, length), spoolBlock)
 	head := make([]byte, len(spoolMagic))
@@ -129,7 +133,7 @@ func readSpool(f io.ReaderAt, length int64, series []*series, yield func(o *sim.
 	return nil
 }
 
-// grow returns a slice of n bytes, b if it is long enough.
+// grow returns a slice of n bytes, reusing b if its capacity suffices.
 func grow(b []byte, n int) []byte {
 	if cap(b) < n {
 		return make([]byte, n)
@@ -152,7 +156,7 @@ func readBlock(body []byte, at int64, series []*series, yield func(o *sim.Observ
 	return true, nil
 }
 
-// readObservation reads one that follows one at now.
+// readObservation decodes an observation. now is the time of the previous one in the block.
 func readObservation(r *reader, now sim.Time, series []*series) (o sim.Observation) {
 	o.Series = uint16(r.integer(int64(len(series)))) - 1
 	o.Time = now + sim.Time(r.integer(math.MaxInt64-int64(now)))

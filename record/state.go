@@ -13,15 +13,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A saved state is stateMagic, the version (1 byte), and, encoded as wire.go says:
+// A saved state consists of stateMagic, the version (1 byte), and these sections, encoded as in
+// wire.go:
 //
-//	files   their number, and of each its name, length and hash (8 bytes)
+//	files   their number, then each file's name, length and hash (8 bytes)
 //	run     level and formats (1 byte each), number of bins, end, time reached
-//	series  their number, and of each its declaration, the times asked for, its meter, and of a table
-//	        the number of rows kept, which follow if the spool does not have them
+//	series  their number, then each series' declaration, sample times and meter; for a
+//	        table also the number of kept rows, and the rows if the spool lacks them
 //
-// and the XXH64 of all that, 8 bytes, little endian. Version 2 has the same layout. It is used for
-// recordings with Parquet files, and says that these have no delta encoding.
+// The XXH64 of all this follows (8 bytes, little endian). Version 2 has the same layout. It is used
+// for recordings with Parquet files, and means that these have no delta encoding.
 const (
 	stateMagic   = "simrec\x00"
 	stateVersion = 1
@@ -30,18 +31,18 @@ const (
 	stateSum     = 8
 )
 
-// FileState is an unfinished file of a saved recording.
+// FileState describes an unfinished file of a saved recording.
 type FileState struct {
-	// Name in the output folder.
+	// Name is the file's name in the output directory.
 	Name string
-	// Length in bytes of the part that belongs to the saved state; the file itself may be longer.
+	// Length is the number of bytes that belong to the saved state. The file may be longer.
 	Length int64
-	// Sum is the XXH64 of that part.
+	// Sum is the XXH64 of those bytes.
 	Sum uint64
 }
 
-// Files returns the unfinished files of a saved state, none if it has no folder. A state that is
-// damaged or of another version is an error.
+// Files returns the unfinished files of a saved state; there are none at level off. A damaged state
+// or an unsupported version is an error.
 func Files(state []byte) ([]FileState, error) {
 	r, err := openState(state)
 	if err != nil {
@@ -50,7 +51,7 @@ func Files(state []byte) ([]FileState, error) {
 	return readFiles(r)
 }
 
-// openState checks everything around the contents.
+// openState checks a state's magic, version and checksum, and returns a reader for its contents.
 func openState(state []byte) (*reader, error) {
 	if len(state) < stateHead+stateSum || string(state[:len(stateMagic)]) != stateMagic {
 		return nil, &DamageError{"", reason(nil, "%d bytes without a valid recording header", len(state))}
@@ -93,15 +94,15 @@ func readFiles(r *reader) (files []FileState, err error) {
 	return files, nil
 }
 
-// The formats of a recording in one byte.
+// The bits of a saved state's formats byte.
 const (
 	formatCSV = 1 << iota
 	formatParquet
 	formatRebin
-	// Of what was recorded before: Recorder.traced and Recorder.late.
+	// formatTraced and formatLate store Recorder.traced and Recorder.late.
 	formatTraced
 	formatLate
-	// formatDetails says that events have the columns of sim.Program.TraceDetails.
+	// formatDetails is set if events have the columns of sim.Program.TraceDetails.
 	formatDetails
 	formatsEnd
 
@@ -121,7 +122,7 @@ func (o Options) formatBits() (b byte) {
 	return b
 }
 
-// formatBits are those of the options and of what was recorded before.
+// formatBits returns the formats byte for the recorder's options and history.
 func (r *Recorder) formatBits() byte {
 	b := r.options.formatBits()
 	if r.traced {
@@ -148,10 +149,10 @@ type saved struct {
 }
 
 type savedSeries struct {
-	// at are the times asked for.
+	// at are a gauge's sample times.
 	at    []sim.Time
 	meter meter
-	// kept is how many rows are kept, and rows are they if the spool does not have them.
+	// kept is the number of kept rows. rows holds them if the spool does not.
 	kept int
 	rows rows
 }
@@ -183,7 +184,7 @@ func (r *Recorder) encode(files []FileState) []byte {
 	return sealState(b)
 }
 
-// declaration is what makes a series the same series.
+// declaration describes the properties of a series that must not change in a resume.
 func (s *series) declaration() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %q of unit %q", s.info.Kind, s.info.Name, s.info.Unit)
@@ -259,7 +260,7 @@ func (s *saved) readSeries(r *reader, declared *series) (out savedSeries, err er
 	return out, nil
 }
 
-// appendTimes writes times that ascend.
+// appendTimes delta-encodes ascending times.
 func appendTimes(b []byte, times []sim.Time) []byte {
 	last := sim.Time(0)
 	for _, t := range times {
@@ -289,7 +290,7 @@ func (k *rows) save(b []byte) []byte {
 	return append(b, k.data...)
 }
 
-// load reads n rows of a size.
+// load reads n rows of size bytes each.
 func (k *rows) load(r *reader, n, size int) {
 	if n > len(r.rest) {
 		r.fail()
@@ -352,7 +353,7 @@ func (g *gauge) save(b []byte) []byte {
 	return appendFloats(b, g.bins)
 }
 
-// load leaves the cursor at its start, from where it finds its bin.
+// load leaves the cursor at the first bin; it catches up on its next use.
 func (g *gauge) load(r *reader, now sim.Time) {
 	g.count = r.integer(math.MaxInt64)
 	g.level, g.min, g.max = r.float(), r.float(), r.float()
@@ -367,8 +368,8 @@ func (g *gauge) load(r *reader, now sim.Time) {
 	r.floats(g.bins)
 }
 
-// save writes the exact values or, of the histogram, each bucket that has any: how far it is from the
-// one before, and its count.
+// save appends the exact values or, for a histogram, each non-empty bucket's distance from the
+// previous one and its count.
 func (q *quantiles) save(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(q.n))
 	b = appendFloats(b, []float64{q.min, q.max})
@@ -392,7 +393,7 @@ func (q *quantiles) save(b []byte) []byte {
 	return b
 }
 
-// load reads as many values as there are: exact ones, or buckets until their counts reach the number.
+// load reads n exact values or, for a histogram, buckets until their counts add up to n.
 func (q *quantiles) load(r *reader) {
 	q.n = r.integer(math.MaxInt64)
 	q.min, q.max = r.finite(), r.finite()

@@ -6,7 +6,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// writeStatistics writes the files that are known only at the end.
+// writeStatistics writes the files whose content is known only at the end of the run.
 func (r *Recorder) writeStatistics(end sim.Time) error {
 	if r.options.Level < Statistical {
 		return nil
@@ -35,7 +35,8 @@ func (r *Recorder) writeSeries() error {
 	return nil
 }
 
-// describe returns the row of a series or of one of its labels; what it does not have is null.
+// describe returns the statistics row of a series or of one of its labels. Statistics that do not
+// apply are null.
 func (s *series) describe(st *sim.Stats) []cell {
 	kind := s.info.Kind
 	number := func(has bool, v float64) cell {

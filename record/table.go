@@ -5,19 +5,21 @@ import (
 	"strings"
 )
 
-// Column is a column of a Table. Like is any value of its type: bool, int, uint64, float64 or string.
+// Column is a column of a Table. Like is any value of its type: bool, int, uint64, float64 or
+// string.
 type Column struct {
 	Name string
 	Like any
 }
 
-// Table writes a file that belongs to no recording, in the same way. It has its name once it is complete.
+// Table writes a standalone file in the same format as a recording's tables. The file gets its
+// final name only when it is complete.
 type Table struct {
 	file output
 	row  []cell
 }
 
-// NewTable begins a CSV or Parquet file, according to the extension of its name.
+// NewTable creates a CSV or Parquet file, according to the extension of name.
 func NewTable(dir, name string, columns []Column) (*Table, error) {
 	t := &Table{file: output{dir: dir, name: name, durable: true}}
 	taken := map[string]bool{}
@@ -62,7 +64,7 @@ func (t *Table) Write(values []any) error {
 	return table{&t.file}.write(t.row)
 }
 
-// Close completes the file, or removes it and returns failure if that is not nil.
+// Close completes the file. If failure is not nil, it instead removes the file and returns failure.
 func (t *Table) Close(failure error) error {
 	if failure != nil {
 		return errors.Join(failure, t.file.discard())

@@ -6,8 +6,9 @@ import (
 	"math/bits"
 )
 
-// The encodings of saved states and spooled observations: whole numbers as varints, floats as the
-// varint of their reversed bytes, which is short for round values, text with its length before it.
+// Saved states and spooled observations use these encodings: an integer is a varint; a float is the
+// varint of its reversed bytes, which is short for round values; and text is preceded by its
+// length.
 
 func appendFloat(b []byte, v float64) []byte {
 	return binary.AppendUvarint(b, bits.ReverseBytes64(math.Float64bits(v)))
@@ -24,7 +25,7 @@ func appendString(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
-// reader takes an encoding apart. After the first thing that does not fit it is bad and gives zeros.
+// reader decodes these encodings. After the first invalid value it sets bad and returns zeros.
 type reader struct {
 	rest []byte
 	bad  bool
@@ -54,7 +55,7 @@ func (r *reader) varint() int64 {
 	return v
 }
 
-// integer reads a whole number up to most.
+// integer reads an integer in [0, most].
 func (r *reader) integer(most int64) int64 {
 	v := r.uvarint()
 	if v > uint64(most) {
@@ -64,14 +65,14 @@ func (r *reader) integer(most int64) int64 {
 	return int64(v)
 }
 
-// count reads the number of things to come, each of which takes at least one byte.
+// count reads the number of items that follow, each of which takes at least one byte.
 func (r *reader) count() int { return int(r.integer(int64(len(r.rest)))) }
 
 func (r *reader) float() float64 {
 	return math.Float64frombits(bits.ReverseBytes64(r.uvarint()))
 }
 
-// finite reads a float that is a number.
+// finite reads a float that must be neither NaN nor infinite.
 func (r *reader) finite() float64 {
 	v := r.float()
 	if math.IsNaN(v) || math.IsInf(v, 0) {
@@ -87,7 +88,7 @@ func (r *reader) floats(vs []float64) {
 	}
 }
 
-// bytes returns the next n bytes, which stay part of the input.
+// bytes returns the next n bytes, without copying them.
 func (r *reader) bytes(n int) []byte {
 	if n < 0 || n > len(r.rest) {
 		r.fail()
