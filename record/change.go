@@ -45,7 +45,7 @@ func (r *Recorder) compareFiles(s *saved) error {
 		e.Remedy = "recording cannot be switched off once started: resume with the saved settings or a higher level"
 		return e
 	}
-	if name := r.brokenOff(s); name != "" {
+	if name := r.abandonedFile(s); name != "" {
 		e.Remedy = fmt.Sprintf("%s has been started and would be left incomplete: resume with the saved settings, or record more", name)
 		return e
 	}
@@ -87,8 +87,8 @@ func (r *Recorder) sameFiles(s *saved) error {
 	return nil
 }
 
-// brokenOff returns the name of a started file that r would not continue, or "".
-func (r *Recorder) brokenOff(s *saved) string {
+// abandonedFile returns the name of a started file that r would not continue, or "".
+func (r *Recorder) abandonedFile(s *saved) string {
 	growing := r.growing()
 	for _, f := range s.files {
 		if !slices.ContainsFunc(growing, func(o *output) bool { return filepath.Base(o.partial()) == f.Name }) {
@@ -96,7 +96,7 @@ func (r *Recorder) brokenOff(s *saved) string {
 		}
 	}
 	if s.traced() && r.options.Level < Statistical {
-		return "events" + parquetEnding // Finish makes this file from the spool
+		return "events" + parquetExt // Finish makes this file from the spool
 	}
 	return ""
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// without returns obs without the traced events.
-func without(obs []sim.Observation) []sim.Observation {
+// withoutEvents returns obs without the traced events.
+func withoutEvents(obs []sim.Observation) []sim.Observation {
 	return slices.DeleteFunc(slices.Clone(obs), func(o sim.Observation) bool { return o.Series == sim.TraceSeries })
 }
 
@@ -24,7 +24,7 @@ func seenAt(l Level, obs []sim.Observation) []sim.Observation {
 	if l == Raw {
 		return obs
 	}
-	return without(obs)
+	return withoutEvents(obs)
 }
 
 // TestResumeWithAnotherLevel resumes with another level and formats. Events are recorded from then
@@ -74,7 +74,7 @@ func TestResumeWithAnotherLevel(t *testing.T) {
 		x.must(x.r.Finish(end))
 		got := outcome(t, x.r)
 		x.must(Release(second.Dir))
-		checkFolder(rt, second, x.r.Outputs())
+		checkOutputDir(rt, second, x.r.Outputs())
 
 		plain := second
 		plain.Resumable, plain.Rebin, plain.Dir = false, false, filepath.Join(base, fmt.Sprint(n), "b")
@@ -90,9 +90,9 @@ func TestResumeWithAnotherLevel(t *testing.T) {
 	}
 }
 
-// TestEventsThatStoppedDoNotGoOn checks that the event table never has a gap. Each level applies to
-// a stretch of three events.
-func TestEventsThatStoppedDoNotGoOn(t *testing.T) {
+// TestEventRecordingCannotRestart checks that the event table never has a gap. Each level applies
+// to a stretch of three events.
+func TestEventRecordingCannotRestart(t *testing.T) {
 	for _, c := range []struct {
 		levels  []Level
 		refused bool // whether the last level is refused
@@ -178,9 +178,9 @@ func stretch(t *testing.T, r *Recorder, l Level, n int) {
 	}
 }
 
-// TestRecordingBeginsAfterLevelOff raises the level from off. Table and event files start at that
+// TestRecordingStartsAfterLevelOff raises the level from off. Table and event files start at that
 // point, but the statistics and the kept rows cover the whole run.
-func TestRecordingBeginsAfterLevelOff(t *testing.T) {
+func TestRecordingStartsAfterLevelOff(t *testing.T) {
 	base := t.TempDir()
 	n := 0
 	rapid.Check(t, func(rt *rapid.T) {
@@ -197,7 +197,7 @@ func TestRecordingBeginsAfterLevelOff(t *testing.T) {
 		if err != nil {
 			rt.Fatal(err)
 		}
-		before := without(obs[:cut])
+		before := withoutEvents(obs[:cut])
 		x := &interrupted{t: rt, p: p, o: o, obs: append(before, seenAt(level, obs[cut:])...), r: r}
 		x.observe(len(before))
 		x.save()

@@ -29,7 +29,7 @@ func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 	for i, to := range r.series {
 		to.meter, to.kept.lacking = s.series[i].meter, s.series[i].kept > 0
 		if g, ok := to.meter.(*gauge); ok {
-			g.ask(s.series[i].at, to.info.At)
+			g.setSampleTimes(s.series[i].at, to.info.At)
 		}
 		if s.grid != r.cursor.grid {
 			regrid(to.meter, s.grid, r.cursor.grid, s.now.Add(1))
@@ -54,9 +54,9 @@ func (r *Recorder) PrependRows(series int, past *Recorder) {
 	}
 }
 
-// ask changes the times at which the gauge's level is sampled, from before to times. A new time
-// that has already passed gets NaN.
-func (g *gauge) ask(before, times []sim.Time) {
+// setSampleTimes changes the times at which the gauge's level is sampled, from before to times. A
+// new time that has already passed gets NaN.
+func (g *gauge) setSampleTimes(before, times []sim.Time) {
 	known := g.at
 	for g.at, g.asked = nil, times; len(g.asked) > 0 && g.count > 0 && g.asked[0] <= g.since; g.asked = g.asked[1:] {
 		level := math.NaN()

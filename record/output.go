@@ -58,7 +58,7 @@ func (o *output) begin() (err error) {
 	case o.name == spoolName:
 		_, err := o.out.Write([]byte(spoolMagic))
 		return err
-	case strings.HasSuffix(o.name, parquetEnding):
+	case strings.HasSuffix(o.name, parquetExt):
 		o.rows = newParquet(o.out, o.columns, o.delta)
 		return nil
 	}
@@ -112,7 +112,7 @@ func (o *output) close() error {
 	if o.out == nil {
 		return nil
 	}
-	if strings.HasSuffix(o.name, csvEnding) {
+	if strings.HasSuffix(o.name, csvExt) {
 		return errors.Join(o.out.dropTornRow(), o.out.file.Close())
 	}
 	return o.out.file.Close()
@@ -131,19 +131,19 @@ func (t table) write(row []cell) error {
 }
 
 const (
-	csvEnding     = ".csv"
-	parquetEnding = ".parquet"
+	csvExt     = ".csv"
+	parquetExt = ".parquet"
 )
 
 // formats returns the file extensions of the requested formats.
-func (o Options) formats() (endings []string) {
+func (o Options) formats() (exts []string) {
 	if o.CSV || !o.Parquet {
-		endings = append(endings, csvEnding)
+		exts = append(exts, csvExt)
 	}
 	if o.Parquet {
-		endings = append(endings, parquetEnding)
+		exts = append(exts, parquetExt)
 	}
-	return endings
+	return exts
 }
 
 // fileNames converts table names to file names. Characters other than ASCII letters, digits, dashes

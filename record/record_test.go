@@ -137,7 +137,7 @@ func contents(t testing.TB, dir string, r *Recorder) map[string][]byte {
 	return files
 }
 
-func TestCutsOfTheStreamDoNotMatter(t *testing.T) {
+func TestBatchSizesDoNotMatter(t *testing.T) {
 	base := t.TempDir()
 	n := 0
 	rapid.Check(t, func(rt *rapid.T) {
@@ -323,8 +323,8 @@ func TestCounterAndTableBins(t *testing.T) {
 	}
 }
 
-// TestObserversMustNotDisturb checks that the recording level changes no statistic.
-func TestObserversMustNotDisturb(t *testing.T) {
+// TestLevelChangesNoStatistic checks that the recording level changes no statistic.
+func TestLevelChangesNoStatistic(t *testing.T) {
 	base := t.TempDir()
 	n := 0
 	rapid.Check(t, func(rt *rapid.T) {
@@ -610,7 +610,7 @@ func TestOutOfOrderAndAfterTheEnd(t *testing.T) {
 	}
 }
 
-func TestUnwritableFolder(t *testing.T) {
+func TestUnwritableDirectory(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)

@@ -151,9 +151,9 @@ func (r *Recorder) output(name string, columns []column) *output {
 // made by Finish. A resumable recording's Parquet files are late, because Parquet cannot be
 // truncated to a saved length.
 func (r *Recorder) planTable(name string, columns []column) (now, late table) {
-	for _, ending := range r.options.formats() {
-		o := r.output(name+ending, columns)
-		if ending == parquetEnding && r.options.Resumable {
+	for _, ext := range r.options.formats() {
+		o := r.output(name+ext, columns)
+		if ext == parquetExt && r.options.Resumable {
 			late = append(late, o)
 		} else {
 			o.saved = r.options.Resumable
@@ -198,8 +198,8 @@ func (r *Recorder) syncDir() error {
 
 // create creates a table's file in every format.
 func (r *Recorder) create(name string, columns []column) (t table, err error) {
-	for _, ending := range r.options.formats() {
-		o := r.output(name+ending, columns)
+	for _, ext := range r.options.formats() {
+		o := r.output(name+ext, columns)
 		if err := o.begin(); err != nil {
 			return nil, err
 		}

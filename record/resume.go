@@ -233,8 +233,8 @@ func (r *Recorder) released() string {
 		names = append(names, o.name)
 	}
 	if r.options.Level >= Statistical {
-		for _, ending := range r.options.formats() {
-			names = append(names, "series"+ending, "timeline"+ending)
+		for _, ext := range r.options.formats() {
+			names = append(names, "series"+ext, "timeline"+ext)
 		}
 	}
 	for _, name := range names {
@@ -248,17 +248,17 @@ func (r *Recorder) released() string {
 // restore loads the saved statistics, and reads the kept rows from the spool. If the bins have
 // changed, it recomputes all statistics from the spool.
 func (r *Recorder) restore(s *saved) error {
-	anew := r.changed(s)
+	recompute := r.changed(s)
 	missing := 0
 	for i, to := range r.series {
-		if !anew {
+		if !recompute {
 			to.meter = s.series[i].meter
 		}
 		to.kept = s.series[i].rows
 		missing += s.series[i].kept - len(to.kept.times)
 	}
 	r.now = s.now
-	if r.spool == nil || missing == 0 && !anew {
+	if r.spool == nil || missing == 0 && !recompute {
 		return nil
 	}
 	err := r.spool.read(r.series, func(o *sim.Observation) (bool, error) {
@@ -266,14 +266,14 @@ func (r *Recorder) restore(s *saved) error {
 			return true, nil
 		}
 		to := r.series[o.Series]
-		if anew {
+		if recompute {
 			to.meter.observe(o, r.cursor.at(o.Time))
 		}
 		if o.Op == sim.OpRow && len(to.kept.times) < s.series[o.Series].kept {
 			to.kept.add(o)
 			missing--
 		}
-		return anew || missing > 0, nil
+		return recompute || missing > 0, nil
 	})
 	if err == nil && missing > 0 {
 		err = &DamageError{spoolName + partial, reason(nil, "%d rows are missing", missing)}

@@ -165,12 +165,12 @@ func TestResumedRunIsTheUndisturbedRun(t *testing.T) {
 			rt.Fatal(differ(got, want))
 		}
 		x.must(Release(x.o.Dir))
-		checkFolder(rt, x.o, x.r.Outputs())
+		checkOutputDir(rt, x.o, x.r.Outputs())
 	})
 }
 
-// checkFolder checks that the output directory holds only the outputs.
-func checkFolder(t *rapid.T, o Options, outputs []string) {
+// checkOutputDir checks that the output directory holds only the outputs.
+func checkOutputDir(t *rapid.T, o Options, outputs []string) {
 	if o.Level == Off {
 		if _, err := os.Stat(o.Dir); !errors.Is(err, fs.ErrNotExist) {
 			t.Fatalf("level off makes a directory: %v", err)
@@ -240,7 +240,7 @@ func resumable(t testing.TB, o Options) (*Recorder, []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := r.Observe(little(t)); err != nil {
+	if err := r.Observe(oneOfEach(t)); err != nil {
 		t.Fatal(err)
 	}
 	state, err := r.Save()
@@ -250,7 +250,7 @@ func resumable(t testing.TB, o Options) (*Recorder, []byte) {
 	return r, state
 }
 
-func little(t testing.TB) []sim.Observation {
+func oneOfEach(t testing.TB) []sim.Observation {
 	return []sim.Observation{
 		{Time: 1, Series: departures, Value: 1}, {Time: 2, Series: airborne, Value: 1}, {Time: 3, Series: wait, Op: sim.OpSet, Value: 0.5},
 		{Time: 4, Entity: 7, Series: contacts, Op: sim.OpRow, Row: encode(t, contact{Call: [8]byte{'a'}})},
@@ -330,9 +330,9 @@ func TestResumeWithAnEndThatIsPast(t *testing.T) {
 	mustClose(t, r)
 }
 
-// TestFault28FileTruncatedOrMissing truncates each file, removes it, and replaces it by a
+// TestResumeRefusesTruncatedOrMissingFiles truncates each file, removes it, and replaces it by a
 // directory.
-func TestFault28FileTruncatedOrMissing(t *testing.T) {
+func TestResumeRefusesTruncatedOrMissingFiles(t *testing.T) {
 	o := both(t.TempDir())
 	r, state := resumable(t, o)
 	mustClose(t, r)
@@ -391,8 +391,8 @@ func snapshotNames(t testing.TB, dir string) (s string) {
 	return s
 }
 
-// TestFault26BitFlip flips bits in each file and in the state.
-func TestFault26BitFlip(t *testing.T) {
+// TestResumeDetectsBitFlips flips bits in each file and in the state.
+func TestResumeDetectsBitFlips(t *testing.T) {
 	o := both(t.TempDir())
 	r, state := resumable(t, o)
 	mustClose(t, r)
@@ -439,9 +439,9 @@ func TestFault26BitFlip(t *testing.T) {
 	}
 }
 
-// TestFault26BitFlipInTheSpool damages the spool after Save. Finish must detect that, and make no
+// TestFinishDetectsDamagedSpool damages the spool after Save. Finish must detect that, and make no
 // Parquet file from it.
-func TestFault26BitFlipInTheSpool(t *testing.T) {
+func TestFinishDetectsDamagedSpool(t *testing.T) {
 	o := both(t.TempDir())
 	r, state := resumable(t, o)
 	f := r.spool.out.file.(*os.File)
@@ -561,9 +561,9 @@ func (d *disk) Sync() error {
 	return errors.Join(d.file.Sync(), d.syncErr)
 }
 
-// TestFault18DiskFull checks that the recording continues after Save fails on a full disk. Once
-// there is room, Save succeeds, and no row is lost or duplicated.
-func TestFault18DiskFull(t *testing.T) {
+// TestSaveRecoversFromFullDisk checks that the recording continues after Save fails on a full disk.
+// Once there is room, Save succeeds, and no row is lost or duplicated.
+func TestSaveRecoversFromFullDisk(t *testing.T) {
 	base := t.TempDir()
 	n := 0
 	rapid.Check(t, func(rt *rapid.T) {
@@ -600,9 +600,9 @@ func TestFault18DiskFull(t *testing.T) {
 	})
 }
 
-// TestFault18DiskFullWhileObserving checks that after Observe fails on a full disk, Save is refused
-// and the last saved state is still usable.
-func TestFault18DiskFullWhileObserving(t *testing.T) {
+// TestFullDiskInObserveKeepsLastState checks that after Observe fails on a full disk, Save is
+// refused and the last saved state is still usable.
+func TestFullDiskInObserveKeepsLastState(t *testing.T) {
 	o := both(t.TempDir())
 	r, state := resumable(t, o)
 	for _, f := range r.growing() {
@@ -635,9 +635,9 @@ func TestFault18DiskFullWhileObserving(t *testing.T) {
 	}
 }
 
-// TestFault21FailedSync checks that the error of a failed sync or write persists, even if the disk
-// recovers.
-func TestFault21FailedSync(t *testing.T) {
+// TestFailedSyncIsNotRetried checks that the error of a failed sync or write persists, even if the
+// disk recovers.
+func TestFailedSyncIsNotRetried(t *testing.T) {
 	for _, d := range []*disk{{room: 1 << 30, syncErr: syscall.EIO}, {err: syscall.EIO}} {
 		o := both(t.TempDir())
 		r, state := resumable(t, o)
@@ -666,8 +666,8 @@ func TestFault21FailedSync(t *testing.T) {
 	}
 }
 
-// TestFault25PowerLoss checks that Save syncs exactly the files that have grown.
-func TestFault25PowerLoss(t *testing.T) {
+// TestSaveSyncsGrownFiles checks that Save syncs exactly the files that have grown.
+func TestSaveSyncsGrownFiles(t *testing.T) {
 	r, _ := resumable(t, Options{Level: Raw, CSV: true, Dir: t.TempDir()})
 	var disks []*disk
 	for _, o := range r.growing() {
@@ -690,8 +690,8 @@ func TestFault25PowerLoss(t *testing.T) {
 	mustClose(t, r)
 }
 
-// TestFault25PowerLossAtTheEnd checks that no file gets its final name before it is synced.
-func TestFault25PowerLossAtTheEnd(t *testing.T) {
+// TestFinishSyncsBeforeRenaming checks that no file gets its final name before it is synced.
+func TestFinishSyncsBeforeRenaming(t *testing.T) {
 	o := both(t.TempDir())
 	r, _ := resumable(t, o)
 	d := &disk{file: r.events[0].out.file, room: 1 << 30, syncErr: syscall.EIO}
@@ -762,7 +762,7 @@ func TestResumeOtherVersion(t *testing.T) {
 }
 
 // Only the recordings of earlier releases have delta-encoded columns, which fastparquet misreads.
-func TestParquetKeepsTheEncodingThatItBeganWith(t *testing.T) {
+func TestResumeKeepsParquetEncoding(t *testing.T) {
 	for version, want := range map[byte]bool{stateVersion: true, plainVersion: false} {
 		r, state := resumable(t, Options{Level: Raw, Parquet: true, Dir: t.TempDir()})
 		state = bytes.Clone(state[:len(state)-stateSum])
@@ -876,7 +876,7 @@ func TestAlteredStates(t *testing.T) {
 			was := body[i]
 			for _, b := range []byte{0, 1, 0x7f, 0x80, 0xff, was + 1, was - 1} {
 				body[i] = b
-				if !goesOn(t, few.prog, sealState(bytes.Clone(body))) {
+				if !resumesAndFinishes(t, few.prog, sealState(bytes.Clone(body))) {
 					refused++
 				}
 			}
@@ -888,8 +888,8 @@ func TestAlteredStates(t *testing.T) {
 	}
 }
 
-// goesOn resumes, observes and finishes. It reports whether Resume accepted the state.
-func goesOn(t *testing.T, p *sim.Program, state []byte) bool {
+// resumesAndFinishes resumes, observes and finishes. It reports whether Resume accepted the state.
+func resumesAndFinishes(t *testing.T, p *sim.Program, state []byte) bool {
 	t.Helper()
 	r, err := Resume(p, Options{}, state)
 	if err != nil {
