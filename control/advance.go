@@ -8,12 +8,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Uneven is the reason in the Finish of a stopped job whose regions did not reach one time soon enough. What is recorded
-// ends at the time of the Finish, but some entities have handled later events.
+// Uneven is the Finish.Reason of a stopped job whose regions did not reach a common time soon
+// enough. The recording ends at Finish.At, but some entities have handled later events.
 const Uneven = "the regions stopped at different times"
 
-// setCap sets how far the run may go after a cut at time t: the end, the next cut, or the next time at
-// which entities may end it.
+// setCap sets the cap after a cut at time t. It is the earliest of the end, the next cut and the
+// next time at which entities may end the run.
 func (r *run) setCap(t sim.Time) {
 	cuts := lbts.Cuts{Regions: len(r.job.Owner), End: r.shape.End, Every: r.shape.CutEvery, StopEvery: r.shape.StopEvery}
 	r.cap, r.stopAt = cuts.Next(t, t)
@@ -22,7 +22,8 @@ func (r *run) setCap(t sim.Time) {
 	r.limit = -1
 }
 
-// advance goes past a cut or to the end where all regions are, and gives bounds.
+// advance drives a running job. It starts a cut or ends the run if all regions have reached the
+// cap, and otherwise sends grants.
 func (c *Coordinator) advance() {
 	r := c.run
 	c.mark()
@@ -57,7 +58,7 @@ func (c *Coordinator) advance() {
 		}
 		c.finishAt(at, how, "")
 		return
-	case r.saves.due && !r.ready(): // the log is about to give it a number
+	case r.saves.due && !r.ready(): // wait for the log to reserve the checkpoint's number
 	case r.solver.Drained() && c.planned(floor):
 		c.openCut(floor)
 		return
@@ -69,7 +70,7 @@ func (c *Coordinator) advance() {
 	}
 }
 
-// stopAsked reports whether an entity has asked for the end of the run.
+// stopAsked reports whether an entity has requested the end of the run.
 func (r *run) stopAsked() bool {
 	for i := range r.members {
 		if r.members[i].asides.StopAsked {
@@ -79,10 +80,11 @@ func (r *run) stopAsked() bool {
 	return false
 }
 
-// restrain tells the solver how far bounds may go now.
+// restrain caps the solver's bounds by the cap, a stop, a pause, a backlog, a failure, the pace and
+// the horizon.
 func (r *run) restrain(now time.Duration) {
 	if r.job.Phase == Stopping && !r.halted {
-		// The region farthest ahead may have run up to the largest bound given: all stop there.
+		// Some region may already have run to the largest bound granted, so all regions stop there.
 		r.halted, r.haltedAt, r.cap = true, now, min(r.cap, r.reach())
 		r.pace.Lift(r.cap)
 	}
@@ -99,7 +101,7 @@ func (r *run) restrain(now time.Duration) {
 	limit := r.cap
 	switch {
 	case r.failure != nil:
-		// An earlier failure can only be at that time or before it.
+		// Only events up to this time can cause a failure that is earlier in event order.
 		limit = min(limit, r.failure.Time.Add(1))
 	case r.braked && !r.saves.pressed:
 		limit = min(limit, r.brake)
@@ -112,13 +114,13 @@ func (r *run) restrain(now time.Duration) {
 	}
 }
 
-// held reports whether a pause or a backlog keeps a run from going past its cap. A checkpoint it does not, and
-// a job to be suspended that is at its end ends.
+// held reports whether a pause or a backlog keeps the run from passing its cap. Neither delays the
+// cut for a checkpoint, nor the end of a suspending job that has reached its end time.
 func (r *run) held(floor sim.Time) bool {
 	return r.braked && (!r.saves.pressed || floor >= r.shape.End) && r.job.Phase != Suspending
 }
 
-// reach returns the largest bound given.
+// reach returns the largest bound granted to any region.
 func (r *run) reach() sim.Time {
 	t := sim.Time(0)
 	for i := range r.job.Owner {
@@ -127,7 +129,8 @@ func (r *run) reach() sim.Time {
 	return t
 }
 
-// grant sends bounds where they are useful.
+// grant sends Grants to each member that is waiting for that message or has a region with an urgent
+// grant.
 func (c *Coordinator) grant() {
 	r := c.run
 	for i := range r.members {
@@ -160,29 +163,31 @@ func (c *Coordinator) grant() {
 	}
 }
 
-// useful reports whether a region could go on with a larger bound, and whether it should be told at once:
-// it has run all that it may, as far as is known, or the bound would more than double what is left to run.
+// useful reports whether a larger bound would let a region run more events (wanted), and whether
+// the grant is urgent (now). It is urgent if the region is known to have run all that it may, or if
+// the new bound would more than double the time that it has left to run.
 func (r *run) useful(region int) (wanted, now bool) {
 	bound, given, next := r.solver.Offer(region), r.solver.Given(region), r.solver.Effective(region)
 	if bound <= given || bound <= next {
-		// Another coordinator finds out from the bounds how far a run with a pace is where no event comes for long.
+		// A paced run gets grants even during a long gap between events, because the next
+		// coordinator derives the run's time from the bounds.
 		late := r.job.Pace > 0 && bound > given && bound.Sub(given) >= r.pace.Room()
 		return late, late
 	}
 	return true, next >= given || bound-given > given-next
 }
 
-// cutSoon brings the next cut forward to the largest bound given so far.
+// cutSoon brings the next cut forward to the largest bound granted so far.
 func (r *run) cutSoon() {
 	least := r.cutAt.Add(1)
 	if r.resting() && r.cutAt > 0 {
-		least = r.cutAt // a run that is held at a cut is cut there again, so that no event runs
+		least = r.cutAt // a run held at a cut is cut again at the same time, so no event runs
 	}
 	r.cap = min(r.cap, max(r.reach(), least))
 	r.pace.Lift(r.cap)
 }
 
-// openCut begins a cut at time t, which all regions have reached with nothing on the way.
+// openCut starts a cut at time t. All regions have reached t, and nothing is in flight.
 func (c *Coordinator) openCut(t sim.Time) {
 	r := c.run
 	r.cut++
@@ -195,7 +200,7 @@ func (c *Coordinator) openCut(t sim.Time) {
 	c.ask()
 }
 
-// reopen goes on from a cut that all members have completed.
+// reopen continues the run after all members have completed a cut.
 func (c *Coordinator) reopen() {
 	r := c.run
 	next := make([]sim.Time, 0, len(r.job.Owner))
@@ -220,13 +225,13 @@ func (c *Coordinator) reopen() {
 	r.braked, r.stirred, r.step = false, true, going
 }
 
-// tellFloor tells the member that records how far all regions are.
+// tellFloor sends the floor to the recorder if it has advanced, at most once per Config.FloorEvery.
 func (c *Coordinator) tellFloor(floor sim.Time) {
 	r := c.run
 	if floor > r.floor {
 		r.floor, r.floorSince, r.floorNoted = floor, c.clock.now, false
 	}
-	// Nothing at the cap has run, and what ran beyond a failure does not count.
+	// No event at the cap has run, and events that ran after a failure must not be recorded.
 	floor = min(floor, r.cap)
 	if r.failure != nil {
 		floor = min(floor, r.failure.Time)

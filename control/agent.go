@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Agent is a node's control part: it carries out what the coordinator asks, through an Executor. It is not
-// safe for concurrent use.
+// Agent is the state machine on each node that follows the coordinator, and runs the node's part of
+// a job through an Executor. It is not safe for concurrent use.
 type Agent struct {
 	self, boot string
 	exec       Executor
@@ -22,18 +22,20 @@ type Agent struct {
 	out        []Output
 }
 
-// AgentCounts are what an Agent counted since it was made.
+// AgentCounts holds an Agent's counters since its creation.
 type AgentCounts struct {
-	// OtherEpoch, OldTerm and OtherProcess are messages refused since they spoke of another epoch, came
-	// from a coordinator of an earlier term, or from a process that is not the member's.
+	// OtherEpoch, OldTerm and OtherProcess count refused messages: those of another epoch, those of
+	// an earlier term (and stale Grants), and those from a process that is not a member.
 	OtherEpoch, OldTerm, OtherProcess uint64
-	// Unkept are messages of an epoch yet to come for which there was no room.
+	// Unkept counts the messages of a future epoch that were dropped because the buffer was full.
 	Unkept uint64
-	// Batches and bytes of events, sent and received.
+	// BatchesOut, BytesOut, BatchesIn and BytesIn count the event frames sent and received, and
+	// their bytes.
 	BatchesOut, BytesOut, BatchesIn, BytesIn uint64
-	// ObservedOut are observation frames handed to the member that records, ObservedBytes their size.
+	// ObservedOut and ObservedBytes count the observation frames passed to the recorder, and their
+	// bytes.
 	ObservedOut, ObservedBytes uint64
-	// Reports sent, and grants of a region taken.
+	// Reports counts the Report messages sent, and Grants the grants that raised a region's bound.
 	Reports, Grants uint64
 }
 
@@ -42,48 +44,49 @@ type Stage string
 
 // Stages of an agent.
 const (
-	// Idle has no job.
+	// Idle means that the agent has no job.
 	Idle Stage = "idle"
-	// Preparing sets the job up.
+	// Preparing means that the executor is setting the job up.
 	Preparing Stage = "setting the job up"
-	// Ready waits for a coordinator.
+	// Ready means that the job is set up and the agent is waiting for Assume.
 	Ready Stage = "waiting for the coordinator"
-	// Freezing waits for the turns under way to end.
+	// Freezing means that the agent is waiting for the current time slices to end.
 	Freezing Stage = "ending turns for a new coordinator"
-	// Stopped answered Frozen.
+	// Stopped means that the agent has answered Frozen.
 	Stopped Stage = "stopped for a new coordinator"
-	// Settling waits for what other members sent.
+	// Settling means that the agent is waiting for frames in flight from other members.
 	Settling Stage = "waiting for what other members sent"
-	// Settled answered Full.
+	// Settled means that the agent has answered Full.
 	Settled Stage = "waiting for grants"
-	// Going runs.
+	// Going means that regions are running.
 	Going Stage = "running"
-	// AtCut has begun a cut and has no grants beyond it.
+	// AtCut means that the agent has started a cut and has received no Grants since.
 	AtCut Stage = "at a cut"
-	// Restoring reads the checkpoint that the epoch begins from, or waits for what others read.
+	// Restoring means that the member is reading the checkpoint that the epoch resumes from, or is
+	// waiting for the data that other members read.
 	Restoring Stage = "restoring a checkpoint"
-	// Finishing ends the run.
+	// Finishing means that the agent is ending the run.
 	Finishing Stage = "ending the run"
-	// Wrecked cannot go on.
+	// Wrecked means that the member has failed and cannot continue.
 	Wrecked Stage = "unable to go on"
-	// Replaced is a process that was started after the job: the job's is another one.
+	// Replaced means that the job's member is another process of this node: the boot IDs differ.
 	Replaced Stage = "started after the job"
 )
 
 const (
-	// maxEarly and maxEarlySize bound what is kept of an epoch yet to come.
+	// maxEarly and maxEarlySize limit the number and bytes of buffered messages of a future epoch.
 	maxEarly     = 1024
 	maxEarlySize = 4 << 20
 )
 
-// NewAgent returns the agent of a node; boot tells its process from earlier ones of that name.
+// NewAgent returns the agent for the node with the given name and boot ID.
 func NewAgent(self, boot string, cfg Config, exec Executor) *Agent {
 	cfg = cfg.withDefaults()
 	return &Agent{self: self, boot: boot, exec: exec, clock: clock{most: cfg.SilentAfter / 2}}
 }
 
-// Step takes an input at a time since the agent was made and returns what is to be done, in order. The
-// outputs are valid until the next call.
+// Step processes one input and returns the actions to perform, in order. The time now is measured
+// from the agent's creation. The result is valid until the next call.
 func (a *Agent) Step(now time.Duration, in Input) []Output {
 	a.clock.step(now)
 	a.out = a.out[:0]
@@ -131,10 +134,10 @@ func (a *Agent) Step(now time.Duration, in Input) []Output {
 	return a.out
 }
 
-// Counts returns what was counted so far.
+// Counts returns the current counters.
 func (a *Agent) Counts() AgentCounts { return a.counts }
 
-// at returns the assignment if it is that of an epoch.
+// at returns the assignment if it belongs to the given epoch, and nil otherwise.
 func (a *Agent) at(epoch uint64) *assignment {
 	if a.assignment == nil || a.assignment.epoch != epoch {
 		return nil
@@ -157,8 +160,8 @@ func (a *Agent) tell(m Message) {
 	}
 }
 
-// follow takes in the replicated state: a job that ended is dropped, one that began with this node as a
-// member is set up.
+// follow handles a new replicated state. It drops the assignment if its epoch is over, and sets up
+// a new epoch of which this node is a member.
 func (a *Agent) follow(state *State) {
 	a.state = state
 	job := state.Current()
@@ -167,7 +170,7 @@ func (a *Agent) follow(state *State) {
 	}
 	if s := a.assignment; s != nil && (job == nil || job.Epoch != s.epoch) {
 		if last := state.Job(s.job.ID); last != nil && last.Away && last.Epoch == s.epoch {
-			a.committed(last) // one state may tell both of its last checkpoint and that it is suspended
+			a.committed(last) // one state may bring both the final checkpoint and the suspension
 		}
 		a.drop(s)
 	}
@@ -217,7 +220,7 @@ func (a *Agent) join(job *Job) {
 	a.exec.Prepare(job, me)
 }
 
-// lastEpoch is that of the state as far as it was applied here.
+// lastEpoch returns the highest epoch in this node's copy of the state.
 func (a *Agent) lastEpoch() uint64 {
 	if a.state == nil {
 		return 0
@@ -225,7 +228,8 @@ func (a *Agent) lastEpoch() uint64 {
 	return a.state.LastEpoch
 }
 
-// keep keeps a message of an epoch that the log has not told of here yet.
+// keep buffers a message whose epoch is not yet in this node's copy of the state. It answers a Ping
+// at once.
 func (a *Agent) keep(h Heard) {
 	if ping, ok := h.Message.(*Ping); ok {
 		a.send(h.From, &Pong{ping.Header, "reading the log"})
@@ -240,7 +244,7 @@ func (a *Agent) keep(h Heard) {
 	a.earlySize += size
 }
 
-// weight is about how much memory a message takes.
+// weight estimates the memory that a message takes, in bytes.
 func weight(m Message) int {
 	switch m := m.(type) {
 	case *Batch:
@@ -267,8 +271,8 @@ func (a *Agent) hearEarly() {
 	}
 }
 
-// ForCoordinator reports whether a message is for the coordinator. The others are for the agent of the
-// node that they are sent to.
+// ForCoordinator reports whether a message is for the coordinator, as opposed to the receiving
+// node's agent.
 func ForCoordinator(m Message) bool {
 	switch m.(type) {
 	case *Frozen, *Full, *Report, *CutDone, *Recorded, *Broken, *Pong, *Retrieved, *Unfit, *Stored, *Surveyed:
@@ -301,7 +305,8 @@ func (a *Agent) hear(h Heard) {
 	}
 }
 
-// hearCoordinator takes in what comes from a coordinator that was assumed.
+// hearCoordinator handles a coordinator's message other than Assume. Except for Ping, it accepts
+// messages only from the sender of the last accepted Assume.
 func (a *Agent) hearCoordinator(h Heard) {
 	s := a.assignment
 	head := h.Message.Head()
@@ -351,7 +356,7 @@ func (a *Agent) replaced() string {
 	return fmt.Sprintf("the process of node %s was replaced during the job", a.self)
 }
 
-// hearMember takes in what comes from another member.
+// hearMember handles a message from another member.
 func (a *Agent) hearMember(h Heard) {
 	s := a.assignment
 	from := s.member(h.From)
@@ -386,7 +391,7 @@ func (a *Agent) tick() {
 	}
 }
 
-// try wrecks the assignment if the executor failed, and reports whether it did not.
+// try fails the assignment if err is not nil, and reports whether err is nil.
 func (a *Agent) try(err error) bool {
 	if err != nil {
 		a.wreckBy(err)
@@ -400,7 +405,7 @@ func (a *Agent) wreckBy(err error) {
 	a.wreck(err.Error())
 }
 
-// wreck ends this member's part in the job.
+// wreck stops this member's work on the job, and sends Broken to the coordinator.
 func (a *Agent) wreck(reason string) {
 	s := a.assignment
 	if s.stage == Wrecked {
@@ -413,38 +418,41 @@ func (a *Agent) wreck(reason string) {
 	a.tell(&Broken{s.header(), reason, s.elsewhere})
 }
 
-// AgentStatus is what an Agent does at a moment.
+// AgentStatus is a snapshot of an Agent.
 type AgentStatus struct {
 	Stage Stage
-	// Job, Epoch, Member and Recorder are those of the job; the rest is zero if Idle.
+	// Job, Epoch, Member and Recorder describe the assignment. If Stage is Idle, all other fields
+	// except Early are zero.
 	Job              string
 	Epoch            uint64
 	Member, Recorder int
-	// Term and Coordinator that was assumed last.
+	// Term and Coordinator come from the last accepted Assume.
 	Term        uint64
 	Coordinator string
-	// Sent and Received are event frames to and from each member.
+	// Sent and Received count the event frames to and from each member.
 	Sent, Received []uint64
-	// Observed are observation frames sent.
+	// Observed counts the observation frames sent.
 	Observed uint64
-	// Cut is the last cut begun, CutAt its time.
+	// Cut is the number of the last cut started, and CutAt is its time.
 	Cut   uint64
 	CutAt sim.Time
-	// Save is the last checkpoint begun, SaveAt its time, SaveOpen that it is neither committed nor given up.
-	Save     uint64
-	SaveAt   sim.Time
+	// Save is the number of the last checkpoint started.
+	Save uint64
+	// SaveAt is the time of that checkpoint.
+	SaveAt sim.Time
+	// SaveOpen is set while that checkpoint is neither committed nor abandoned.
 	SaveOpen bool
-	// Restored says that what the epoch began from is in.
+	// Restored is set once the checkpoint that the epoch resumes from is restored.
 	Restored bool
-	// Held is the largest bound that each region was granted by a coordinator, 0 for those of others.
+	// Held is the largest bound granted to each region, and 0 for other members' regions.
 	Held []sim.Time
-	// Early is how many messages of an epoch yet to come are kept.
+	// Early is the number of buffered messages of a future epoch.
 	Early int
-	// Reason says why it is Wrecked.
+	// Reason is the cause of the stage Wrecked.
 	Reason string
 }
 
-// Status tells what the agent does. It shares nothing with the agent.
+// Status returns a snapshot that shares no memory with the agent.
 func (a *Agent) Status() AgentStatus {
 	s := a.assignment
 	if s == nil {

@@ -6,19 +6,20 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// save is the last checkpoint that was begun here.
+// save is the last checkpoint that this member started.
 type save struct {
 	number uint64
 	at     sim.Time
-	// open says that it is neither committed nor given up, as far as is known here; givenUp that it was.
+	// open is set until the member learns that the checkpoint is committed or abandoned. givenUp is
+	// set if it was abandoned.
 	open, givenUp bool
-	// stored is what was told of it, nil while it is being written.
+	// stored is the Stored message that was sent, or nil while the part is being written.
 	stored *Stored
-	// told is the last committed one that the executor was told of with those that are kept.
+	// told is the last checkpoint passed to Executor.Committed together with the retained ones.
 	told uint64
 }
 
-// lastCommitted is the number of the newest checkpoint, 0 if there is none.
+// lastCommitted returns the number of the newest checkpoint, or 0.
 func (j *Job) lastCommitted() uint64 {
 	if c := j.Newest(); c != nil {
 		return c.Number
@@ -26,10 +27,10 @@ func (j *Job) lastCommitted() uint64 {
 	return 0
 }
 
-// works reports whether the assignment is one that the executor works on.
+// works reports whether the executor is working on the assignment.
 func (s *assignment) works() bool { return s.stage != Wrecked && s.stage != Replaced }
 
-// doing is what the member does, for people.
+// doing returns the member's stage for display, which includes Restoring.
 func (s *assignment) doing() Stage {
 	if s.retrieving && !s.restored && s.works() {
 		return Restoring
@@ -37,8 +38,9 @@ func (s *assignment) doing() Stage {
 	return s.stage
 }
 
-// beginSave begins a checkpoint at the cut that has just ended. The one before may be unsettled here still: the
-// log, or the word that it was given up, can be later than the cut.
+// beginSave starts a checkpoint at the cut that has just ended. The previous checkpoint may still
+// be open on this member, because the cut can overtake its commit in the log or its Abandon.
+// Agenda.Last decides its outcome.
 func (a *Agent) beginSave(at sim.Time, c Agenda) {
 	s := a.assignment
 	if s.save.open && s.save.number == c.Last {
@@ -54,7 +56,7 @@ func (a *Agent) beginSave(at sim.Time, c Agenda) {
 	a.exec.Checkpoint(c.Save, at, partner)
 }
 
-// abandon gives a checkpoint up unless it is settled.
+// abandon abandons a checkpoint if it is still open.
 func (a *Agent) abandon(number uint64) {
 	if s := a.assignment; s.save.open && s.save.number == number {
 		s.save.open, s.save.givenUp = false, true
@@ -62,7 +64,7 @@ func (a *Agent) abandon(number uint64) {
 	}
 }
 
-// saved tells that the own part is durable, or why not.
+// saved sends Stored for this member's part of the open checkpoint.
 func (a *Agent) saved(in Saved) {
 	s := a.assignment
 	if !s.save.open || s.save.number != in.Number || s.save.stored != nil {
@@ -79,7 +81,7 @@ func (a *Agent) tellStored() {
 	a.tell(&m)
 }
 
-// committed tells the executor of a checkpoint that the log committed.
+// committed notifies the executor of a newly committed checkpoint.
 func (a *Agent) committed(job *Job) {
 	s := a.assignment
 	c := job.Newest()
@@ -93,7 +95,8 @@ func (a *Agent) committed(job *Job) {
 	a.exec.Committed(c.Number, job.Checkpoints)
 }
 
-// retrieve begins to read the checkpoint that the epoch begins from.
+// retrieve starts reading the checkpoint that the epoch resumes from, or repeats the earlier
+// answer.
 func (a *Agent) retrieve() {
 	s := a.assignment
 	switch {
@@ -139,7 +142,7 @@ func (a *Agent) restoreEnded(in RestoreEnded) {
 	}
 }
 
-// unreadable tells that a part is not good here.
+// unreadable sends Unfit for a part that this member cannot read.
 func (a *Agent) unreadable(in Unreadable) {
 	a.assignment.unfit = &Unfit{Number: in.Number, Part: in.Part, Reason: in.Reason}
 	a.tellUnfit()

@@ -8,59 +8,67 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// assignment is what an agent knows of the job that its node takes part in.
+// assignment is the agent's state for the epoch of which its node is a member.
 type assignment struct {
 	job   *Job
 	epoch uint64
 	me    int
 	stage Stage
-	// reason says why it is Wrecked, elsewhere that another node might not be.
-	reason    string
+	// reason is the cause of the stage Wrecked.
+	reason string
+	// elsewhere is set if another node might not have failed.
 	elsewhere bool
 
-	// term and coordinator that was assumed last; serial is that of its last grants.
+	// term and coordinator come from the last accepted Assume.
 	term        uint64
 	coordinator string
-	serial      uint64
-	// froze says that Frozen was answered in this term.
+	// serial is the Serial of the last Grants accepted in this term.
+	serial uint64
+	// froze is set once Frozen has been sent in this term.
 	froze   bool
 	waiting *Settle
 
-	// Event frames to and from each member, observation frames from each.
+	// sent and got count the event frames to and from each member. observed counts the observation
+	// frames from each member.
 	sent, got, observed []uint64
 	asides              Asides
 	held                []sim.Time
-	// floor is below what all has run, as this member was told in order to record.
+	// floor is the highest floor that this member has received as the recorder.
 	floor sim.Time
-	// wanted says that the executor has something that was not collected.
+	// wanted is set while the executor has output that has not been collected.
 	wanted bool
 
 	cut  cut
 	save save
-	// retrieving says that the checkpoint to begin from is being read, restored that it is in; unfit is
-	// what was told of it otherwise.
+	// retrieving is set once the member has started to read the checkpoint that the epoch resumes
+	// from, and restored once its regions are complete.
 	retrieving, restored bool
-	unfit                *Unfit
+	// unfit is the report of an unreadable part, kept so that it can be repeated.
+	unfit *Unfit
 
-	// finishing is the Finish that was received; begun says that the executor was told.
+	// finishing is the Finish that was received, or nil.
 	finishing *Finish
-	begun     bool
-	finals    []finalPiece
-	recorded  *Recorded
+	// begun is set once Executor.Finish has been called.
+	begun    bool
+	finals   []finalPiece
+	recorded *Recorded
 }
 
-// cut is the last cut that was begun, or is to be begun when no region is run.
+// cut is the member's latest cut, which may still be waiting for time slices to end.
 type cut struct {
 	number uint64
 	at     sim.Time
 	agenda Agenda
-	// pending says that it waits until no region is run, done that it is complete here.
+	// pending is set while the cut waits for time slices to end. done is set once this member has
+	// completed it.
 	pending, done bool
-	// parcels of members, taken in order of member up to taken.
+	// parcels holds each member's parcel until it is passed to the executor.
 	parcels [][]byte
-	have    []bool
-	taken   int
-	// next event of each region at its end.
+	// have[m] is set once the parcel of member m has arrived.
+	have []bool
+	// taken is the next member whose parcel is to be passed to the executor.
+	taken int
+	// next holds each region's next event time at the end of the cut.
 	next []sim.Time
 }
 
@@ -79,10 +87,10 @@ func newAssignment(job *Job, me int) *assignment {
 	}
 }
 
-// header of what goes to the coordinator.
+// header returns the header for messages to the coordinator.
 func (s *assignment) header() Header { return Header{s.epoch, s.term} }
 
-// between is the header of what goes to members.
+// between returns the header for messages to other members.
 func (s *assignment) between() Header { return Header{Epoch: s.epoch} }
 
 func (s *assignment) member(name string) int { return slices.Index(s.job.Members, name) }
@@ -101,7 +109,7 @@ func (a *Agent) prepared(in Prepared) {
 	}
 }
 
-// assume takes a coordinator for that of the job, unless it is an earlier one.
+// assume accepts the sender as the job's coordinator, unless its term is stale.
 func (a *Agent) assume(from string, m *Assume) {
 	s := a.assignment
 	if m.Term < s.term || m.Term == s.term && from != s.coordinator {
@@ -128,7 +136,7 @@ func (a *Agent) assume(from string, m *Assume) {
 	}
 }
 
-// freeze stops taking turns and answers Frozen when those under way have ended.
+// freeze stops scheduling regions. Frozen is sent once the current time slices have ended.
 func (a *Agent) freeze() {
 	a.exec.Hold(true)
 	a.assignment.stage = Freezing
@@ -147,7 +155,8 @@ func (a *Agent) answerFrozen() {
 	}
 }
 
-// progress looks whether there is something to collect, and whether it is the time.
+// progress calls collect if the agent is waiting for time slices to end, or if it is running and
+// the executor has output.
 func (a *Agent) progress() {
 	s := a.assignment
 	switch {
@@ -158,8 +167,8 @@ func (a *Agent) progress() {
 	}
 }
 
-// collect sends what the executor has to send and, while the job runs, reports. When no region is run any
-// more, it does what waited for that.
+// collect sends the executor's frames and, in the stage Going, its reports. If no region is in a
+// time slice, it also performs the actions that were waiting for that.
 func (a *Agent) collect() {
 	s := a.assignment
 	s.wanted = false
@@ -183,7 +192,7 @@ func (a *Agent) collect() {
 	}
 }
 
-// pass sends frames on and notes what goes with reports.
+// pass sends the collected frames, and updates the status that accompanies reports.
 func (a *Agent) pass(c *Collected) {
 	s := a.assignment
 	for _, b := range c.Batches {
@@ -228,7 +237,8 @@ func (f *Failure) before(o *Failure) bool {
 	return f.Seq < o.Seq
 }
 
-// calm does what waits until no region is run.
+// calm performs the actions that must wait until no region is in a time slice: the end of the run,
+// a cut, and the answer to Assume.
 func (a *Agent) calm() {
 	s := a.assignment
 	if s.finishing != nil {
@@ -246,7 +256,8 @@ func (a *Agent) calm() {
 	}
 }
 
-// settle answers Full as soon as all that others sent is here.
+// settle handles Settle. Full is sent as soon as all frames in flight from other members have
+// arrived.
 func (a *Agent) settle(m *Settle) {
 	s := a.assignment
 	switch s.stage {
@@ -269,7 +280,7 @@ func (a *Agent) settled() {
 			return
 		}
 	}
-	// What there is to report stands in the full report.
+	// The collected reports are discarded, because Full supersedes them.
 	c := a.exec.Collect()
 	s.wanted = false
 	if len(c.Batches) > 0 || c.Busy {
@@ -292,7 +303,7 @@ func (a *Agent) answerFull(whole bool) {
 	a.tell(&Full{s.header(), a.exec.State(), shape, a.asides()})
 }
 
-// grants raises bounds and lets regions run. What would not raise one is left out.
+// grants raises bounds and lets regions run. It ignores grants that would not raise a bound.
 func (a *Agent) grants(m *Grants) {
 	s := a.assignment
 	if s.stage != Settled && s.stage != Going && s.stage != AtCut || m.Cut != s.cut.number || !s.cut.done || m.Serial <= s.serial {
@@ -327,7 +338,7 @@ func (a *Agent) grants(m *Grants) {
 func (a *Agent) batch(from int, m *Batch) {
 	s := a.assignment
 	if s.finishing != nil {
-		return // of a time after the end
+		return // its events are after the end
 	}
 	if want := s.got[from] + 1; m.Number != want {
 		a.wreck(fmt.Sprintf("internal error: event frame %d of node %s came where %d was next: a link lost or repeated a message", m.Number, s.job.Members[from], want))
@@ -344,13 +355,14 @@ func (a *Agent) batch(from int, m *Batch) {
 	}
 }
 
-// hearCut begins a cut, or answers again for one that is complete.
+// hearCut starts a cut, or repeats CutDone for a cut that is already complete.
 func (a *Agent) hearCut(number uint64, at sim.Time, agenda Agenda) {
 	s := a.assignment
 	switch {
 	case s.finishing != nil:
 	case number < s.cut.number:
-		// Parcels of other members were faster than the coordinator: this cut is long complete here.
+		// The other members' parcels overtook the coordinator's message, and this cut is already
+		// complete.
 	case number == s.cut.number && at == s.cut.at:
 		if s.cut.done {
 			a.answerCut()
@@ -394,7 +406,8 @@ func (a *Agent) beginCut() {
 	a.takeParcels()
 }
 
-// parcel takes in another member's parcel. It may come before the coordinator's word, and begins the cut.
+// parcel handles another member's parcel. A parcel that arrives before the coordinator's Cut starts
+// the cut.
 func (a *Agent) parcel(from int, m *Parcel) {
 	s := a.assignment
 	if s.finishing != nil {
@@ -416,7 +429,7 @@ func (a *Agent) parcel(from int, m *Parcel) {
 	}
 }
 
-// takeParcels hands parcels to the executor in the order of members, and ends the cut after the last.
+// takeParcels passes parcels to the executor in member order, and ends the cut after the last one.
 func (a *Agent) takeParcels() {
 	s := a.assignment
 	c := &s.cut
@@ -450,7 +463,7 @@ func (a *Agent) answerCut() {
 	a.tell(done)
 }
 
-// asides returns what goes with a report now.
+// asides returns the member's current status, to accompany a report.
 func (a *Agent) asides() Asides {
 	asides := a.assignment.asides
 	asides.Counters = a.exec.Counters()
@@ -467,7 +480,7 @@ func (a *Agent) observed(from int, m *Observed) {
 	a.try(a.exec.Record(from, m.Number, m.Data))
 }
 
-// finish ends the run when no region is run any more.
+// finish handles Finish. The run ends once no region is in a time slice.
 func (a *Agent) finish(m *Finish) {
 	s := a.assignment
 	if s.finishing != nil {
@@ -497,8 +510,8 @@ func (a *Agent) beginFinish() {
 	}
 }
 
-// final takes in a piece of a member's part of the result; those that come before the end has begun here
-// wait for it.
+// final handles a piece of another member's part of the result. Pieces that arrive before
+// Executor.Finish has been called are buffered.
 func (a *Agent) final(from int, m *Final) {
 	s := a.assignment
 	switch {

@@ -12,9 +12,9 @@ import (
 	"github.com/simnode/simnode/loadbalance"
 )
 
-// Apply returns the state after a command, and its answer. Neither the old state nor what it points to is
-// changed. A command whose key was applied already changes nothing and gets the answer that it got then.
-// A command that the state does not allow is answered with an error that says why.
+// Apply returns the state after a command, and the command's answer. It does not modify s or
+// anything that s points to. A command whose key was already applied changes nothing and returns
+// its original answer. A command that the state does not allow is answered with an error.
 func (s *State) Apply(cmd Command) (*State, Answered) {
 	if cmd.Key == "" {
 		return s, Answered{Error: "a command needs a unique key"}
@@ -39,7 +39,8 @@ func (s *State) Apply(cmd Command) (*State, Answered) {
 	return &next, answer
 }
 
-// apply changes s, which shares slices with the state before: they are replaced, never written to.
+// apply modifies s, which shares its slices with the previous state. They must be replaced, never
+// written to.
 func (s *State) apply(cmd *Command) (job string, err error) {
 	if err := cmd.check(); err != nil {
 		return "", err
@@ -88,7 +89,7 @@ func (s *State) found(c *Found) error {
 	return nil
 }
 
-// Bundle returns the bundle with a hash, or nil.
+// Bundle returns the bundle with the given hash, or nil.
 func (s *State) Bundle(hash string) *Bundle {
 	for _, b := range s.Bundles {
 		if b.Hash == hash {
@@ -98,7 +99,7 @@ func (s *State) Bundle(hash string) *Bundle {
 	return nil
 }
 
-// Job returns the job with an id, or nil.
+// Job returns the job with the given ID, or nil.
 func (s *State) Job(id string) *Job {
 	for _, j := range s.Jobs {
 		if j.ID == id {
@@ -108,8 +109,8 @@ func (s *State) Job(id string) *Job {
 	return nil
 }
 
-// Current returns the job whose turn it is: the one that is carried out, or else the first that has not ended
-// and is not suspended; nil if there is none. A job that is told to go on waits for the one that took its place.
+// Current returns the job that is being run, or else the first job that has not ended and is not
+// suspended, or else nil. A resumed job therefore waits for the job that took its place.
 func (s *State) Current() (current *Job) {
 	for _, j := range s.Jobs {
 		switch {
@@ -153,7 +154,7 @@ func (s *State) upload(c *Upload) error {
 	return nil
 }
 
-// short returns enough of a hash to tell it from others.
+// short abbreviates a hash for messages.
 func short(hash string) string { return hash[:min(12, len(hash))] }
 
 func (s *State) dropBundle(hash string) {
@@ -165,7 +166,7 @@ func (s *State) needed(hash string) bool {
 	return slices.ContainsFunc(s.Jobs, func(j *Job) bool { return j.Bundle == hash && !j.Phase.Ended() })
 }
 
-// dropIdle drops the oldest bundles that no job needs if there are too many.
+// dropIdle drops the oldest bundles that no job needs, until at most MaxIdle of them remain.
 func (s *State) dropIdle() {
 	idle := 0
 	for _, b := range s.Bundles {
@@ -187,8 +188,9 @@ func (s *State) dropIdle() {
 
 const noBundle = "is not here or not whole"
 
-// BundleMissing reports whether a job was refused, with this text, because its bundle is not in the log. That it
-// was there before means nothing: it is dropped with the last job that needs it.
+// BundleMissing reports whether refusal, the error text of a Submit, says that the job's bundle is
+// not in the state. This can happen even after an upload, because a bundle is dropped when the last
+// job that needs it ends.
 func BundleMissing(refusal string) bool { return strings.Contains(refusal, noBundle) }
 
 func (s *State) submit(c *Submit, at int64) (string, error) {
@@ -222,7 +224,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 	return j.ID, nil
 }
 
-// find returns a copy of a job to change.
+// find returns a shallow copy of a job, for the caller to modify and pass to put.
 func (s *State) find(id string) (*Job, error) {
 	j := s.Job(id)
 	if j == nil {
@@ -232,7 +234,8 @@ func (s *State) find(id string) (*Job, error) {
 	return &n, nil
 }
 
-// put replaces a job, and forgets what its end makes needless.
+// put replaces a job. If the job has ended, put drops its rows, its bundle unless another job needs
+// it, and the oldest ended jobs beyond KeptJobs.
 func (s *State) put(j *Job) {
 	s.Jobs = slices.Clone(s.Jobs)
 	for i := range s.Jobs {
@@ -306,7 +309,7 @@ func (s *State) move(c *Move) error {
 		j.Phase, j.Reason = Done, "stopped while it was suspended"
 	}
 	if c.To == Suspending && j.Away {
-		j.Phase = Suspended // it waits for its turn, and has its last checkpoint
+		j.Phase = Suspended // it has not run since its final checkpoint
 	}
 	if c.To == Suspended {
 		j.Away = true
@@ -352,7 +355,7 @@ func (s *State) end(c *End) error {
 	return nil
 }
 
-// check reports what is wrong with a command whatever the state.
+// check validates a command independently of the state.
 func (c *Command) check() error {
 	n := 0
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
@@ -455,7 +458,7 @@ func (c *Submit) check() error {
 	return c.Spec.Check()
 }
 
-// Check reports what is wrong with the choices for a run, whatever the scenario.
+// Check validates the settings independently of the scenario.
 func (s *Spec) Check() error {
 	switch {
 	case s.Regions < 0 || s.Regions > MaxRegions:
@@ -488,8 +491,8 @@ func (c *Start) check() error {
 	return checkMembers(c.Members, c.Boots, c.Owner, c.Recorder)
 }
 
-// checkMembers reports what is wrong with who runs what: names twice, members without a region, regions
-// of a member that are not consecutive.
+// checkMembers validates an assignment of regions to members. Names must be unique, and each member
+// must own a non-empty block of consecutive regions, in member order.
 func checkMembers(members, boots []string, owner []int, recorder int) error {
 	switch {
 	case len(members) < 1 || len(members) > MaxMembers:

@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// Able reports whether the node can own regions. One that is draining gets some only as a last resort.
+// Able reports whether the node can own regions. A draining node can, but gets them only as a last
+// resort.
 func (n Node) Able() bool {
 	return n.Role != Coordinates && n.Capacity != NoCapacity && n.Alive && !n.Leaving
 }
@@ -22,17 +23,19 @@ func ableOf(nodes []Node) []Node {
 	return able
 }
 
-// Takers returns the nodes that can take on work for the job, sorted by name.
+// Takers returns the nodes that can own regions of the job and are neither draining nor excluded,
+// sorted by name.
 func (j *Job) Takers(nodes []Node) []Node {
 	return slices.DeleteFunc(ableOf(nodes), func(n Node) bool { return n.Draining || slices.Contains(j.Excluded, bootOf(n)) })
 }
 
-// named returns the index of the node with a name, or -1.
+// named returns the index of the node with the given name, or -1.
 func named(nodes []Node, name string) int {
 	return slices.IndexFunc(nodes, func(n Node) bool { return n.Name == name })
 }
 
-// assign chooses the first members and owners of a job. It says what is missing if there are too few nodes.
+// assign chooses the first members and region owners of a job. If there are too few nodes, it
+// returns nil and an explanation.
 func assign(job *Job, nodes []Node, expected int) (*Start, string) {
 	working := job.Takers(nodes)
 	if need := cmp.Or(job.Spec.Nodes, expected); len(working) < max(need, 1) {
@@ -47,16 +50,17 @@ func (j *Job) workersAt(n Node) float64 {
 	return float64(min(max(cmp.Or(j.Spec.Workers, n.Workers), 1), MaxRegions))
 }
 
-// weight is how much of the job's work a node should do, relative to others.
+// weight returns the node's relative share of the job's work.
 func (j *Job) weight(n Node) float64 { return j.workersAt(n) * n.speed() }
 
-// RegionLimit is the most regions that the job can have, and so the most members.
+// RegionLimit returns the maximum number of regions of the job, which also limits its members.
 func (j *Job) RegionLimit() int {
 	return min(cmp.Or(j.Spec.Regions, MaxRegions), cmp.Or(j.MostRegions, MaxRegions))
 }
 
-// regionsFor is how many regions the job should have on some nodes. Unless the user has fixed the number, the slowest
-// workers count for two each, and faster ones for up to eight, so that shares can follow capacities.
+// regionsFor returns the number of regions that the job should have on the given nodes. Unless the
+// user has fixed the number, each of the slowest workers adds two regions and each faster one up to
+// eight, so that shares can be proportional to capacities.
 func (j *Job) regionsFor(nodes []Node) int {
 	slowest, regions := math.Inf(1), 0
 	for _, n := range nodes {
@@ -68,10 +72,12 @@ func (j *Job) regionsFor(nodes []Node) int {
 	return min(cmp.Or(j.Spec.Regions, regions), j.RegionLimit())
 }
 
-// seat gives each node a block of regions in proportion to its weight, and at least one. If there are too few regions,
-// readers of checkpoint parts come first, then current members, then the strongest of the rest.
+// seat gives each node a block of at least one region, in proportion to its weight. If there are
+// fewer regions than nodes, it prefers the readers of checkpoint parts, then current members, then
+// the nodes with the greatest weight.
 func (j *Job) seat(nodes []Node, readers []string, regions int) (members, boots []string, owner []int) {
-	regions = max(regions, len(readers)) // an old checkpoint may have more parts than the job now has regions
+	// An old checkpoint may have more parts than the job now has regions.
+	regions = max(regions, len(readers))
 	if len(nodes) > regions {
 		nodes = slices.SortedStableFunc(slices.Values(nodes), func(a, b Node) int {
 			return cmp.Or(
@@ -99,7 +105,8 @@ func (j *Job) seat(nodes []Node, readers []string, regions int) (members, boots 
 	return members, boots, owner
 }
 
-// lineUp orders nodes so that few regions change hands: members keep their order, and newcomers fill vacancies first.
+// lineUp orders nodes so that few regions change owner: members keep their order, and new nodes
+// first take the places of members that have left.
 func (j *Job) lineUp(nodes []Node) (line []Node) {
 	fresh := slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return slices.Contains(j.Members, n.Name) })
 	for _, name := range j.Members {

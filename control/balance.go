@@ -11,24 +11,26 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// maxMap bounds an encoded map in bytes.
+// maxMap is the maximum size of an encoded map in bytes.
 const maxMap = 1<<10 + 10*MaxRegions
 
-// Rebalance is the command that gives a job a new map. Members adopt it at the next cut, and a new epoch with the same number
-// of regions starts with it.
+// Rebalance is the command that gives a job a new map. Members adopt it at the next cut, and a new
+// epoch with the same number of regions starts with it.
 type Rebalance struct {
 	Job   string `json:"job"`
 	Epoch uint64 `json:"epoch"`
-	// Number counts the changes of the job from 1. Map is the encoded partition.Map, whose version is Number+1.
+	// Number counts the job's changes of map, from 1.
 	Number uint64 `json:"number"`
-	Map    []byte `json:"map"`
-	// Regions is how many the map has.
+	// Map is the encoded partition.Map, whose version is Number+1.
+	Map []byte `json:"map"`
+	// Regions is the number of regions in the map.
 	Regions int `json:"regions"`
-	// At is the simulated time of the plan. Moved, Before and After are its estimates; see loadbalance.Change.
-	At     sim.Time `json:"at"`
-	Moved  int      `json:"moved"`
-	Before float64  `json:"before"`
-	After  float64  `json:"after"`
+	// At is the simulated time of the plan.
+	At sim.Time `json:"at"`
+	// Moved, Before and After are the plan's estimates; see loadbalance.Change.
+	Moved  int     `json:"moved"`
+	Before float64 `json:"before"`
+	After  float64 `json:"after"`
 }
 
 func (c *Rebalance) check() error {
@@ -61,7 +63,7 @@ func (s *State) rebalance(c *Rebalance) error {
 	return nil
 }
 
-// changes is how many maps the log has given the job.
+// changes returns the number of Rebalance commands that have been applied to the job.
 func (j *Job) changes() uint64 {
 	if j.Balance == nil {
 		return 0
@@ -69,7 +71,8 @@ func (j *Job) changes() uint64 {
 	return j.Balance.Number
 }
 
-// Map returns the encoded map that the job should use; nil for the one that follows from the scenario.
+// Map returns the encoded map that the job should use, or nil for the map that is derived from the
+// scenario.
 func (j *Job) Map() []byte {
 	if j.Balance == nil || j.Balance.Regions != len(j.Owner) {
 		return nil
@@ -77,21 +80,23 @@ func (j *Job) Map() []byte {
 	return j.Balance.Map
 }
 
-// balancing is what a coordinator knows of the load of a run.
+// balancing is the coordinator's load balancing state for a run.
 type balancing struct {
 	*loadbalance.Balancer
 	// current is the map that the members use; nil without a space.
 	current  *partition.Map
 	counters []loadbalance.Counters
-	// surveyed and planned are the last cuts for which samples were asked and a plan was made.
+	// surveyed and planned are the numbers of the last cuts for which samples were requested and a
+	// plan was made.
 	surveyed, planned uint64
-	// stopped is when the regions reached the last cut, deadline until when it waits for the log.
+	// stopped is when the regions reached the last cut. deadline is when that cut stops waiting for
+	// the log to commit a new map.
 	stopped, deadline time.Duration
-	// pause is how long the last cut took that adopted a map.
+	// pause is the duration of the last cut that adopted a map.
 	pause time.Duration
 }
 
-// startBalancing starts from the full reports of the members.
+// startBalancing creates the balancer from the members' Full messages.
 func (c *Coordinator) startBalancing() error {
 	r := c.run
 	policy, err := loadbalance.ParsePolicy(r.job.Spec.Balance)
@@ -126,7 +131,7 @@ func (b *balancing) use(encoded []byte) error {
 	return b.current.UnmarshalBinary(encoded)
 }
 
-// counters returns those of all regions, as last reported.
+// counters returns the last reported load counters of all regions.
 func (r *run) counters() []loadbalance.Counters {
 	for i := range r.members {
 		copy(r.balance.counters[r.first[i]:r.first[i+1]], r.members[i].asides.Counters)
@@ -134,7 +139,7 @@ func (r *run) counters() []loadbalance.Counters {
 	return r.balance.counters
 }
 
-// observeLoad gives the balancer a reading.
+// observeLoad passes the current counters to the balancer.
 func (r *run) observeLoad(now time.Duration) {
 	if r.step == going || r.step == cutting {
 		r.balance.Observe(now, r.reached(), r.counters())
@@ -146,15 +151,16 @@ func (r *run) unadopted() bool {
 	return r.balance.current != nil && r.job.Map() != nil && r.job.changes() >= r.balance.current.Version()
 }
 
-// pressBalance brings a cut about where the load calls for a plan, or the log has taken a map late.
+// pressBalance brings the next cut forward if the load urgently needs a plan, or if a map was
+// committed too late for its cut.
 func (r *run) pressBalance() {
 	if (r.unadopted() || r.balance.Urgent()) && !r.braked && !r.resting() && !r.halted && r.failure == nil {
 		r.cutSoon()
 	}
 }
 
-// planned reports whether the cut that all regions wait at may begin. If a plan is due it takes samples first, and then
-// waits for the log to take the new map, though not for long.
+// planned reports whether the cut that all regions have reached may start. If a plan is due, it
+// first collects samples, and then waits up to Config.AskEvery for the log to commit the new map.
 func (c *Coordinator) planned(floor sim.Time) bool {
 	r := c.run
 	b, cut := &r.balance, r.cut+1
@@ -178,14 +184,15 @@ func (c *Coordinator) planned(floor sim.Time) bool {
 	return r.unadopted() || c.clock.now >= b.deadline
 }
 
-// survey answers a Survey that is about the next cut.
+// survey answers a Survey if it refers to the next cut.
 func (a *Agent) survey(m *Survey) {
 	if s := a.assignment; s.cut.number+1 == m.Cut && s.cut.done && s.finishing == nil {
 		a.tell(&Surveyed{s.header(), m.Cut, a.exec.Samples(m.At)})
 	}
 }
 
-// closeBalance follows up the agenda of a cut that all members have completed. It returns the lookahead of a new map, or nil.
+// closeBalance switches to the map on the agenda of a completed cut, and returns its lookahead
+// matrix. It returns nil if the agenda has no map.
 func (c *Coordinator) closeBalance() (*lbts.Matrix, error) {
 	r := c.run
 	b := &r.balance
@@ -223,9 +230,9 @@ func (c *Coordinator) planBalance(at sim.Time) {
 
 // LoadStatus is what a Coordinator knows of the load of a job.
 type LoadStatus struct {
-	// Map is the one in use; nil without a space.
+	// Map is the map in use, or nil if there is no space.
 	Map *partition.Map
-	// Regions are those of Job.Owner.
+	// Regions is indexed like Job.Owner.
 	Regions []loadbalance.Load
 	// Imbalance is the load of the busiest worker relative to the mean.
 	Imbalance float64

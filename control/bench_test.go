@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// generated are members of a run that do nothing but report: they take grants, run events up to them that
-// lie a random time apart, send to regions that they can reach, and receive.
+// generated simulates members that only report. They accept grants, run events at random intervals
+// up to their bounds, and exchange frames with the regions that they can reach.
 type generated struct {
 	c       *Coordinator
 	rng     *rand.Rand
@@ -21,8 +21,8 @@ type generated struct {
 	shape   Shape
 	next    []sim.Time
 	bound   []sim.Time
-	waits   [][]lbts.Grant // bounds that wait for frames
-	frames  [][]uint64     // by member, then member
+	waits   [][]lbts.Grant // grants that are waiting for frames
+	frames  [][]uint64     // frames sent, by sender and then receiver
 	took    [][]uint64
 	queue   []int // members with something to report
 	queued  []bool
@@ -34,9 +34,9 @@ type generated struct {
 
 const benchGap = 1000 // mean time between events of a region, in ticks
 
-// newGenerated makes a run of nodes with regions each. Spatial regions stand on a square, send to their
-// neighbours, and reach others the later the farther they are; else each sends to any other with one
-// lookahead.
+// newGenerated returns a run of the given number of nodes, with perNode regions each. If spatial is
+// set, the regions form a square grid, send to their neighbours, and have a lookahead that grows
+// with distance. Otherwise every region sends to any other, with a uniform lookahead.
 func newGenerated(b *testing.B, nodes, perNode int, spatial bool) *generated {
 	n := nodes * perNode
 	g := &generated{
@@ -95,7 +95,7 @@ func (g *generated) hear(m int, message Message) {
 
 func (g *generated) name(m int) string { return g.state.Jobs[0].Members[m] }
 
-// take takes grants.
+// take applies the grants in out.
 func (g *generated) take(out []Output) {
 	for _, o := range out {
 		s, ok := o.(Send)
@@ -111,7 +111,8 @@ func (g *generated) take(out []Output) {
 	}
 }
 
-// wake lets the grants of a region count whose frames are in, and queues its member if it can run.
+// wake applies those grants of region i whose frames have arrived, and queues the region's member
+// if it has work.
 func (g *generated) wake(i int) {
 	m := i / g.perNode
 	keep := g.waits[i][:0]
@@ -133,7 +134,7 @@ func (g *generated) wake(i int) {
 	}
 }
 
-// turn runs all regions of the next member and returns its report; frames arrive at once.
+// turn runs all regions of a random queued member and returns its report. Frames arrive at once.
 func (g *generated) turn() (m int, r *Report) {
 	k := g.rng.IntN(len(g.queue))
 	m = g.queue[k]
@@ -175,7 +176,7 @@ func (g *generated) turn() (m int, r *Report) {
 	return m, r
 }
 
-// latest keeps the last of each channel.
+// latest merges the last entry of list into an earlier entry for the same channel, if any.
 func latest(list []lbts.Received) []lbts.Received {
 	last := len(list) - 1
 	for k := range last {
@@ -194,7 +195,7 @@ func (g *generated) ahead(from, to int) sim.Duration {
 	return g.shape.Lookahead[to*g.n+from]
 }
 
-// other is a region to send to.
+// other picks a region for region i to send to, or returns -1.
 func (g *generated) other(i int) int {
 	if len(g.shape.Lookahead) == 1 {
 		return (i + 1 + g.rng.IntN(g.n-1)) % g.n
@@ -207,8 +208,8 @@ func (g *generated) other(i int) int {
 	return -1
 }
 
-// BenchmarkCoordinator tells what a report costs and how many grants follow from it. A batch is how many
-// reports wait while one step is made.
+// BenchmarkCoordinator measures the cost of a report and the number of grants that it causes. The
+// parameter batch is the number of reports per step.
 func BenchmarkCoordinator(b *testing.B) {
 	for _, size := range []struct{ nodes, perNode int }{{8, 2}, {64, 2}, {256, 2}, {1000, 1}} {
 		for _, spatial := range []bool{false, true} {

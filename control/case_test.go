@@ -11,21 +11,22 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The tests of this file are faults and known ways to get conservative time management wrong, each with
-// the right answer at the level of these machines.
+// The tests in this file check the coordinator and the agent against faults and against known
+// pitfalls of conservative synchronization.
 
-// driver is a coordinator whose members the test plays.
+// driver wraps a coordinator whose members are played by the test.
 type driver struct {
 	t     testing.TB
 	c     *Coordinator
 	now   time.Duration
 	state *State
 	shape Shape
-	// told is up to where the members say that they were told that all has run.
+	// told is the floor that the members report in Frozen.
 	told sim.Time
 }
 
-// newDriver has n members with one region each, which hold the next events given, and lets them go.
+// newDriver starts a job with one single-region member for each next event time, and returns the
+// outputs with the first grants.
 func newDriver(t testing.TB, shape Shape, next ...sim.Time) (*driver, []Output) {
 	return newDriverOf(t, Submit{}, shape, next...)
 }
@@ -47,7 +48,7 @@ func newDriverOf(t testing.TB, job Submit, shape Shape, next ...sim.Time) (*driv
 	return d, d.lead(1, make([]sim.Time, len(next)), next)
 }
 
-// lead makes the coordinator begin a term with members that hold bounds and next events.
+// lead starts a term in which the members report the given bounds and next event times.
 func (d *driver) lead(term uint64, held, next []sim.Time) (out []Output) {
 	d.step(Lead{term})
 	n := len(next)
@@ -84,7 +85,7 @@ func (d *driver) report(i int, next sim.Time, more ...any) []Output {
 	return d.hear(i, &Report{Header: d.head(), Regions: []lbts.Report{r}})
 }
 
-// granted lists the grants in outputs.
+// granted formats the grants in out.
 func granted(out []Output) string {
 	var list []string
 	for _, o := range out {
@@ -110,18 +111,18 @@ func (d *driver) want(out []Output, grants string) {
 	}
 }
 
-// chain is lookahead 1 from region 0 to 1 and 5 from 1 to 2.
+// chain returns a shape with a lookahead of 1 from region 0 to 1, and of 5 from region 1 to 2.
 func chain() Shape {
 	f := sim.Forever
 	return Shape{End: 1000, CutEvery: f, Lookahead: []sim.Duration{f, f, f, 1, f, f, f, 5, f}}
 }
 
-// A message is on the way while its sender already reports a later time.
+// A message is still in flight when its sender reports a later time.
 func TestCase01TransientMessage(t *testing.T) {
 	d, out := newDriver(t, chain(), 0, sim.Never, 3)
 	d.want(out, "0<1000, 2<6")
 	d.want(d.report(0, 101, lbts.Sent{To: 1, Batch: 1, Least: 1}), "1<102 after 0#1")
-	d.want(d.report(2, 6), "") // 1 + 5 is as far as it may go
+	d.want(d.report(2, 6), "") // its bound cannot exceed 1 + 5
 	d.want(d.report(1, 1, lbts.Received{From: 0, Batch: 1}), "")
 	d.want(d.report(1, sim.Never), "2<107")
 }
@@ -137,7 +138,7 @@ func TestCase02ReportsAtDifferentMoments(t *testing.T) {
 	d.want(d.report(0, 21), "2<22")
 }
 
-// A participant that is idle says so; one that does not report is named.
+// An idle region reports that it is idle. A region that does not report is named in a warning.
 func TestCase03IdleParticipant(t *testing.T) {
 	d, _ := newDriver(t, Shape{End: 100, CutEvery: sim.Forever, Lookahead: []sim.Duration{1}}, 5, sim.Never, 7)
 	d.report(0, sim.Never)
@@ -176,7 +177,8 @@ func finishes(out []Output) bool {
 	return false
 }
 
-// What comes to a region at a cut may lie before the times of others, never before the cut.
+// An event that migrates to a region at a cut may be earlier than other regions' events, but not
+// earlier than the cut.
 func TestCase11Join(t *testing.T) {
 	d, out := newDriver(t, Shape{End: 100, CutEvery: 10, Lookahead: []sim.Duration{2}}, 1, sim.Never, 30)
 	d.want(out, "0<5")
@@ -190,14 +192,14 @@ func TestCase11Join(t *testing.T) {
 			t.Errorf("a bound of %v after a cut at 21", r.Given)
 		}
 	}
-	// A region that states something before the cut is refused.
+	// A report of a time before the cut is refused.
 	out = d.report(0, 20)
 	if p, ok := out[len(out)-1].(Propose); !ok || p.Command.End == nil || !strings.Contains(p.Command.End.Reason, "node m000: report of region 0 refused") {
 		t.Errorf("%+v", out)
 	}
 }
 
-// Another coordinator begins from full reports; no bound that was given goes back.
+// A new coordinator starts from the Full messages, and no granted bound decreases.
 func TestCase15CoordinatorChanges(t *testing.T) {
 	d, out := newDriver(t, Shape{End: 1000, CutEvery: sim.Forever, Lookahead: []sim.Duration{3}}, 10, 11, 12)
 	d.want(out, "0<14, 1<13, 2<13")
@@ -215,7 +217,7 @@ func TestCase15CoordinatorChanges(t *testing.T) {
 	}
 }
 
-// TestFault02CoordinatorKilled loses the leader 20 times in one run, wherever it is.
+// TestFault02CoordinatorKilled kills the leader at random points, up to 20 times in one run.
 func TestFault02CoordinatorKilled(t *testing.T) {
 	for seed := range uint64(20) {
 		r := rand.New(rand.NewPCG(seed, 4))
@@ -233,7 +235,7 @@ func TestFault02CoordinatorKilled(t *testing.T) {
 				return nil
 			}
 			return []toyAction{{"kill", func() {
-				// What the old one sent and was sent is lost with it.
+				// The old leader's uncommitted proposals are lost with it.
 				killed++
 				old := c.leader
 				c.nodes[old].leads = false
@@ -251,7 +253,8 @@ func TestFault02CoordinatorKilled(t *testing.T) {
 	}
 }
 
-// failedScene plays two members under coordinator c until a batch was sent.
+// failedScene runs two members under coordinator c until a Batch has been sent. The returned
+// function runs the cluster until nothing more can happen.
 func failedScene(t *testing.T) (*toyCluster, func()) {
 	m := &toyModel{seed: 5, entities: 4, ahead: 2, end: 60, cutEvery: sim.Forever, stopper: -1}
 	for e := range m.entities {
@@ -295,8 +298,8 @@ func (c *toyCluster) ticks(d time.Duration, settle func()) {
 	}
 }
 
-// TestFault09StoppedAndContinued: a member stands still for 30 s, the job goes on without it in a new epoch;
-// when it goes on, all it sends is refused.
+// A member is frozen for 30 s, and the job continues without it in a new epoch. When the member
+// wakes up, all its messages are refused.
 func TestFault09StoppedAndContinued(t *testing.T) {
 	c, settle := failedScene(t)
 	b := c.nodes[1]
@@ -310,7 +313,7 @@ func TestFault09StoppedAndContinued(t *testing.T) {
 		t.Fatal(wrong)
 	}
 	before := c.nodes[0].agent.Counts().OtherEpoch
-	// It wakes up, runs what it may, and sends before it reads the log.
+	// The member wakes up, runs up to its bounds, and sends frames before it reads the log.
 	b.stopped = false
 	b.now += 30 * time.Second
 	for range 50 {
@@ -341,8 +344,8 @@ func TestFault09StoppedAndContinued(t *testing.T) {
 	}
 }
 
-// TestFault10CoordinatorPaused: grants of a coordinator that slept while another one took over are
-// refused, and it takes nobody for silent when it wakes up.
+// A coordinator is frozen while another takes over. When it wakes up, its grants are refused and it
+// considers no member silent.
 func TestFault10CoordinatorPaused(t *testing.T) {
 	c, settle := failedScene(t)
 	old := c.nodes[2]
@@ -357,7 +360,7 @@ func TestFault10CoordinatorPaused(t *testing.T) {
 	old = c.nodes[2]
 	old.stopped = true
 	c.lead(3)
-	for range 40 { // up to where members answer to the new one
+	for range 40 { // until the members follow the new coordinator
 		list := c.actions(3)
 		list[0].do()
 	}
@@ -381,8 +384,8 @@ func TestFault10CoordinatorPaused(t *testing.T) {
 	}
 }
 
-// TestFault14LossDuplicationReordering: links keep each message, once and in order. An event frame that
-// comes twice or out of turn is a fault that is named at once; questions and answers may come twice.
+// Links deliver each message once and in order, so a lost, duplicated or reordered event frame
+// fails the job at once. Requests and their answers may be duplicated.
 func TestFault14LossDuplicationReordering(t *testing.T) {
 	for name, x := range map[string]struct {
 		numbers []uint64
@@ -434,7 +437,7 @@ func TestFault14LossDuplicationReordering(t *testing.T) {
 	}
 }
 
-// repeatable tells questions and answers from what is counted.
+// repeatable reports whether a message may be duplicated, unlike numbered frames and reports.
 func repeatable(data []byte) bool {
 	m, _ := Parse(data)
 	switch m.(type) {
@@ -444,7 +447,7 @@ func repeatable(data []byte) bool {
 	return false
 }
 
-// TestFault17ClockJumps: clocks that jump back and forth by hours lose nobody and change nothing.
+// Clocks that jump back and forth by hours cause no loss of a member and change no result.
 func TestFault17ClockJumps(t *testing.T) {
 	for seed := range uint64(100) {
 		r := rand.New(rand.NewPCG(seed, 5))
@@ -461,8 +464,7 @@ func TestFault17ClockJumps(t *testing.T) {
 	}
 }
 
-// TestFault29ZombieAfterItsReplacement: a process that was replaced does no harm with what it still
-// sends, and the job goes on with the new one.
+// Late messages from a replaced process are harmless, and the job continues with the new process.
 func TestFault29ZombieAfterItsReplacement(t *testing.T) {
 	c, settle := failedScene(t)
 	next := c.nodes[1].agent.Status().Sent[0] + 1
@@ -484,7 +486,7 @@ func TestFault29ZombieAfterItsReplacement(t *testing.T) {
 	if wrong := c.verdict(c.nodes[0].exec.model); wrong != "" {
 		t.Error(wrong)
 	}
-	// The new process is a member of the new epoch and never was one of the old.
+	// The new process was a member only of the new epoch.
 	if s := c.nodes[1].agent.Status(); s.Stage != Idle || c.nodes[1].exec.prepares != 1 {
 		t.Errorf("%d jobs were set up, %+v", c.nodes[1].exec.prepares, s)
 	}
@@ -493,8 +495,8 @@ func TestFault29ZombieAfterItsReplacement(t *testing.T) {
 	}
 }
 
-// A member that is silent is lost once gossip too takes it for gone, or after a long time in any case; one
-// that answers pings never is.
+// A silent member is lost once gossip also considers it dead, or after GoneAfter in any case. A
+// member that answers pings is never lost.
 func TestSilence(t *testing.T) {
 	shape := Shape{End: 100, CutEvery: sim.Forever, Lookahead: []sim.Duration{1}}
 	node := func(name, boot string, alive bool) Node {
@@ -518,7 +520,7 @@ func TestSilence(t *testing.T) {
 			if x.nodes != nil {
 				d.step(Members{x.nodes})
 			}
-			// Without gossip, no node is known to go on with: then it is the note that tells.
+			// Without gossip there is no node to recover on, so only the note shows the loss.
 			lost := func(o Output) (reason string, ok bool) {
 				switch o := o.(type) {
 				case Propose:
@@ -554,7 +556,7 @@ func TestSilence(t *testing.T) {
 	}
 }
 
-// Messages of an epoch that the log has not told of yet are kept, up to a bound.
+// Messages of an epoch that is not yet in the node's state are buffered, up to a limit.
 func TestMessagesBeforeTheirEpoch(t *testing.T) {
 	var inputs []Input
 	exec := &toyExecutor{model: &toyModel{seed: 1, entities: 2, ahead: 1, end: 9, cutEvery: sim.Forever, stopper: -1}, wrong: t.Errorf, input: func(in Input) { inputs = append(inputs, in) }}
@@ -580,7 +582,7 @@ func TestMessagesBeforeTheirEpoch(t *testing.T) {
 	}
 }
 
-// TestMembersNameTheProcess: what only one process of a member can use, and nobody sends again, names it.
+// Messages between members are never resent, so they must be addressed to the member's boot ID.
 func TestMembersNameTheProcess(t *testing.T) {
 	job := &Job{Members: []string{"a", "b"}, Boots: []string{"1", "2"}, Epoch: 1}
 	a := NewAgent("a", "1", Config{}, nil)
@@ -599,7 +601,7 @@ func TestMembersNameTheProcess(t *testing.T) {
 	}
 }
 
-// TestMembersThatDiffer: nodes that would compute different things are named.
+// Members that would compute different results fail the job, and the error names them.
 func TestMembersThatDiffer(t *testing.T) {
 	m := &toyModel{seed: 5, entities: 2, ahead: 2, end: 60, cutEvery: sim.Forever, stopper: -1, first: []toyEvent{{1, 0, 0, 1, 3}}}
 	c := newToyCluster(m, []string{"a", "b"}, []Role{Both, Both}, Config{})
@@ -614,7 +616,7 @@ func TestMembersThatDiffer(t *testing.T) {
 	}
 }
 
-// TestSetupThatFails: a member that cannot set the job up ends it with its reason.
+// A member whose setup fails ends the job with its reason.
 func TestSetupThatFails(t *testing.T) {
 	m := &toyModel{seed: 5, entities: 2, ahead: 2, end: 60, cutEvery: sim.Forever, stopper: -1}
 	c := newToyCluster(m, []string{"a", "b"}, []Role{Both, Both}, Config{})
@@ -629,8 +631,8 @@ func TestSetupThatFails(t *testing.T) {
 	}
 }
 
-// TestNobodyIsAble: a job ends with its reasons when all nodes have said that they cannot go on with it, and with its
-// result when one can.
+// A job fails, with every node's reason, if all nodes report that they cannot continue. It
+// completes if one node can.
 func TestNobodyIsAble(t *testing.T) {
 	for _, able := range []bool{false, true} {
 		m := &toyModel{seed: 5, entities: 2, ahead: 2, end: 60, cutEvery: sim.Forever, stopper: -1}
@@ -657,7 +659,8 @@ func TestNobodyIsAble(t *testing.T) {
 	}
 }
 
-// TestCrashedNodeIsWaitedFor: one node cannot go on with a job and stays, the other crashes. The job waits for that one.
+// One node cannot continue the job but stays up, and the other crashes. The job waits for the
+// crashed node to return.
 func TestCrashedNodeIsWaitedFor(t *testing.T) {
 	d, _ := newDriver(t, Shape{End: 1000, CutEvery: sim.Forever, Lookahead: []sim.Duration{1}}, 1, 1)
 	nodes := func(boot string, alive bool) Members {
@@ -726,7 +729,7 @@ func TestAssign(t *testing.T) {
 	}
 }
 
-// A member that answers pings but not what it is asked for is named, whatever it is asked for.
+// A member that answers pings but not the coordinator's request is named in a warning.
 func TestCase3SlowAnswerIsNamed(t *testing.T) {
 	c := NewCoordinator("m000", Config{})
 	state := &State{LastEpoch: 1, Jobs: []*Job{{

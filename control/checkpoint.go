@@ -8,132 +8,146 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Checkpoints say when checkpoints of a job are taken and which are kept. They change no result.
+// Checkpoints is a job's checkpoint schedule and retention policy. It does not affect results.
 type Checkpoints struct {
-	// Every is the wall time between checkpoints in milliseconds; 0 takes none by it.
+	// Every is the wall time between checkpoints in milliseconds. 0 disables this trigger.
 	Every int64 `json:"every,omitempty"`
-	// EverySim is the simulated time between checkpoints in ticks; 0 takes none by it.
+	// EverySim is the simulated time between checkpoints in ticks. 0 disables this trigger.
 	EverySim sim.Duration `json:"every_sim,omitempty"`
-	// MTBF is the mean time between failures in milliseconds. If it is not 0, the wall time between checkpoints follows
-	// from it and their cost by YoungInterval, and Every is that before the first.
+	// MTBF is the mean time between failures in milliseconds. If it is not 0, YoungInterval derives
+	// the wall time between checkpoints from it and their measured cost, and Every applies only
+	// while no cost is known.
 	MTBF int64 `json:"mtbf,omitempty"`
-	// KeepLast is how many of the newest are kept; 0 is DefaultKeepLast.
+	// KeepLast is the number of newest checkpoints to retain. 0 means DefaultKeepLast.
 	KeepLast int `json:"keep_last,omitempty"`
-	// KeepEvery keeps besides the first at or after each multiple of it; 0 keeps none.
+	// KeepEvery also retains the first checkpoint whose number is at or above each multiple of it.
+	// 0 disables this.
 	KeepEvery uint64 `json:"keep_every,omitempty"`
 }
 
-// Checkpoint is a committed checkpoint: every event below At has run, none other, and all parts are durable
-// where they say.
+// Checkpoint describes a committed checkpoint. Exactly the events before At have run, and every
+// part is durable on the nodes that it names.
 type Checkpoint struct {
-	// Number rises and is never used twice in a job.
+	// Number increases, and is never reused within a job.
 	Number uint64 `json:"number"`
-	// Parent is the committed one before it, 0 for the first.
+	// Parent is the number of the previous committed checkpoint, or 0.
 	Parent uint64 `json:"parent,omitempty"`
-	// Epoch in which it was taken. The first of an epoch needs no other one.
+	// Epoch is the epoch in which the checkpoint was taken. The first checkpoint of an epoch
+	// depends on no other.
 	Epoch uint64   `json:"epoch"`
 	At    sim.Time `json:"at"`
-	// Committed is the wall time at which it was committed, in Unix milliseconds: for people, never for results.
+	// Committed is the wall time of the commit in Unix milliseconds. It is for display only.
 	Committed int64 `json:"committed,omitempty"`
-	// Cost is the wall time in milliseconds from its cut until all of it was durable; 0 if nobody has measured it.
+	// Cost is the wall time in milliseconds from the cut until all parts were durable, or 0 if it
+	// was not measured.
 	Cost int64 `json:"cost,omitempty"`
-	// Chain are the checkpoints of the epoch whose increments it may need, ascending, itself last.
+	// Chain lists the checkpoints of the epoch whose increments this one may need, in ascending
+	// order and ending with Number.
 	Chain []uint64 `json:"chain"`
-	// Recorder is the part that holds what was recorded.
+	// Recorder is the index of the part that holds the recording.
 	Recorder int `json:"recorder"`
-	// Parts in order of the members that took it.
+	// Parts holds one part for each member, in member order.
 	Parts []CheckpointPart `json:"parts"`
 }
 
 // CheckpointPart is what one member stored of a checkpoint.
 type CheckpointPart struct {
-	// Member is the node that stored it, Boot its process; Partner the node that holds a copy, empty if there
-	// is none. Archived says that there is another copy in the archive.
-	Member   string `json:"member"`
-	Boot     string `json:"boot"`
-	Partner  string `json:"partner,omitempty"`
-	Archived bool   `json:"archived,omitempty"`
-	// Regions in it, ascending.
+	// Member is the name of the node that stored the part.
+	Member string `json:"member"`
+	// Boot is that node's boot ID.
+	Boot string `json:"boot"`
+	// Partner is the name of the node that holds a copy, or empty.
+	Partner string `json:"partner,omitempty"`
+	// Archived is set if the archive holds a copy.
+	Archived bool `json:"archived,omitempty"`
+	// Regions lists the part's regions in ascending order.
 	Regions []int `json:"regions"`
-	// Root is a hash over all of it, as its store makes it, in hexadecimal.
+	// Root is the store's hash of the whole part, in hexadecimal.
 	Root string `json:"root,omitempty"`
-	// Base is the oldest checkpoint whose increment it needs.
+	// Base is the oldest checkpoint whose increment the part needs.
 	Base uint64 `json:"base"`
-	// Chunks, Bytes of this increment; Entities and pending Events of its regions; Digest of their state.
-	Chunks   int    `json:"chunks,omitempty"`
-	Bytes    uint64 `json:"bytes,omitempty"`
+	// Chunks is the number of chunks in this increment.
+	Chunks int `json:"chunks,omitempty"`
+	// Bytes is the size of this increment.
+	Bytes uint64 `json:"bytes,omitempty"`
+	// Entities is the number of entities in the part's regions.
 	Entities uint64 `json:"entities,omitempty"`
-	Events   uint64 `json:"events,omitempty"`
-	Digest   uint64 `json:"digest,omitempty"`
+	// Events is the number of pending events in the part's regions.
+	Events uint64 `json:"events,omitempty"`
+	// Digest is the digest of the state of the part's regions.
+	Digest uint64 `json:"digest,omitempty"`
 }
 
-// Restore is the checkpoint that an epoch begins from.
+// Restore is the checkpoint that an epoch resumes from.
 type Restore struct {
 	Number uint64   `json:"number"`
 	At     sim.Time `json:"at"`
-	// Sources say who reads each part, in order of part.
+	// Sources holds the reader of each part, in part order.
 	Sources []Source `json:"sources"`
 }
 
-// Source says that a member reads a part of a checkpoint, from its own store or from the archive.
+// Source names the member that reads a checkpoint part, from its own store or from the archive.
 type Source struct {
 	Part    int    `json:"part"`
 	Node    string `json:"node"`
 	Archive bool   `json:"archive,omitempty"`
 }
 
-// Damage says that a node has no good copy of a part of a checkpoint. Node Archive is the archive.
+// Damage identifies an unreadable copy of a checkpoint part. Node is Archive for the archive's
+// copy.
 type Damage struct {
 	Number uint64 `json:"number"`
 	Part   int    `json:"part"`
 	Node   string `json:"node"`
 }
 
-// Archive is the name of the archive where a holder is named.
+// Archive stands for the archive in fields that name the node which holds a part.
 const Archive = "archive"
 
-// Limits of what a job keeps of its checkpoints.
+// Limits on the checkpoint records of a job.
 const (
-	// DefaultKeepLast is how many checkpoints are kept unless told otherwise, MostKept how many at most.
+	// DefaultKeepLast is the default of Checkpoints.KeepLast.
 	DefaultKeepLast = 3
-	MostKept        = 32
-	// MaxChain is the longest chain of a checkpoint.
+	// MostKept is the maximum number of retained checkpoints.
+	MostKept = 32
+	// MaxChain is the maximum length of Checkpoint.Chain.
 	MaxChain = 4096
-	// maxDamaged, maxExcluded and maxLosses bound the lists of a job; maxLoss is the longest reason in bytes.
+	// These limit the lengths of Job.Damaged, Job.Excluded and Job.Losses.
 	maxDamaged, maxExcluded, maxLosses = 4096, 256, 16
-	maxLoss                            = 2048
+	// maxLoss is the maximum length in bytes of the reason for a loss.
+	maxLoss = 2048
 )
 
 type (
-	// Begin takes a number for a checkpoint that the coordinator is about to bring about. It must be above
-	// all that were begun.
+	// Begin reserves the number of a checkpoint that the coordinator is about to start. The number
+	// must be above Job.Begun.
 	Begin struct {
 		Job    string `json:"job"`
 		Epoch  uint64 `json:"epoch"`
 		Number uint64 `json:"number"`
 	}
-	// Commit makes a checkpoint valid, of which every part and copy is durable. Epoch must be that of the
-	// job, the number one that was begun and above all that were committed. Parent and Chain follow from
-	// those before and must be left empty.
+	// Commit records a checkpoint whose parts and copies are all durable. Its epoch must be the
+	// job's, and its number must be reserved and above all committed ones. Parent and Chain are
+	// derived from earlier checkpoints and must be left empty.
 	Commit struct {
 		Job        string     `json:"job"`
 		Checkpoint Checkpoint `json:"checkpoint"`
-		// Asked says that it is what a user asked for.
+		// Asked is set if the checkpoint satisfies the request in Job.Asked.
 		Asked bool `json:"asked,omitempty"`
 	}
-	// Save asks for a checkpoint as soon as may be.
+	// Save requests a checkpoint as soon as possible.
 	Save struct {
 		Job string `json:"job"`
 	}
-	// Archived says that all of a checkpoint is in the archive.
+	// Archived records that all parts of a checkpoint are in the archive.
 	Archived struct {
 		Job    string `json:"job"`
 		Number uint64 `json:"number"`
 	}
-	// Recover gives a job that lost members a new epoch, which begins from the newest committed checkpoint,
-	// or from the beginning if there is none. Epoch is the old one. Where no good copy of a part of the newest
-	// is left, Lost is its number, and the epoch begins from an older one that is kept; those after that are
-	// forgotten.
+	// Recover gives a job a new epoch, which resumes from the newest committed checkpoint, or
+	// starts from the scenario if there is none. Epoch is the old epoch. If a part of the newest
+	// checkpoint has no good copy left, Lost is that checkpoint's number; the epoch then resumes
+	// from an older retained checkpoint, and all later ones are dropped.
 	Recover struct {
 		Lost     uint64   `json:"lost,omitempty"`
 		Job      string   `json:"job"`
@@ -143,11 +157,13 @@ type (
 		Owner    []int    `json:"owner"`
 		Recorder int      `json:"recorder"`
 		Restore  *Restore `json:"restore,omitempty"`
-		// Reason is the loss; empty for a hand-over, a new Hop, and a job that was suspended.
+		// Reason describes the loss. It is empty for a handover, a new Hop, or the resumption of a
+		// suspended job.
 		Reason string `json:"reason,omitempty"`
-		// Excluded are processes that cannot work for the job, Damaged copies found bad.
+		// Excluded is appended to Job.Excluded.
 		Excluded []string `json:"excluded,omitempty"`
-		Damaged  []Damage `json:"damaged,omitempty"`
+		// Damaged is appended to Job.Damaged.
+		Damaged []Damage `json:"damaged,omitempty"`
 		// Hop, if not 0, is the new Job.Hop.
 		Hop float64 `json:"hop,omitempty"`
 	}
@@ -161,7 +177,7 @@ func (j *Job) Newest() *Checkpoint {
 	return &j.Checkpoints[len(j.Checkpoints)-1]
 }
 
-// Base is the oldest checkpoint whose increment it needs.
+// Base returns the oldest checkpoint whose increment c needs.
 func (c *Checkpoint) Base() uint64 {
 	base := c.Number
 	for i := range c.Parts {
@@ -184,7 +200,7 @@ func Needed(kept []Checkpoint) (list []uint64) {
 	return slices.Compact(list)
 }
 
-// keep returns the checkpoints that are kept of a list.
+// keep returns the checkpoints in list that the policy retains.
 func (s *Checkpoints) keep(list []Checkpoint) (kept []Checkpoint) {
 	last := s.KeepLast
 	if last == 0 {
@@ -211,7 +227,8 @@ func (s *Checkpoints) check() error {
 	return nil
 }
 
-// at returns a copy of a job in an epoch to change.
+// inEpoch is like find, but fails if the job has ended or is not in the given epoch. The error
+// names the command by what.
 func (s *State) inEpoch(id string, epoch uint64, what string) (*Job, error) {
 	j, err := s.find(id)
 	switch {
@@ -270,7 +287,7 @@ func (s *State) commit(c *Commit, at int64) error {
 	return nil
 }
 
-// fits reports whether the parts are those of the job's members, with their regions.
+// fits returns an error unless the parts match the job's members, regions and recorder.
 func (c *Checkpoint) fits(j *Job) error {
 	if len(c.Parts) != len(j.Members) || c.Recorder != j.Recorder {
 		return fmt.Errorf("checkpoint %d of %s has %d parts with what part %d recorded: %d members, of which member %d records, are expected",
@@ -355,12 +372,13 @@ func (s *State) recover(c *Recover) error {
 	s.LastEpoch++
 	j.Epoch = s.LastEpoch
 	j.Members, j.Boots, j.Owner, j.Recorder, j.Restore = c.Members, c.Boots, c.Owner, c.Recorder, c.Restore
-	j.Asked = j.Asked || c.Reason == "" && c.Hop == 0 && !j.Away // after a hand-over the new members need copies of their own
+	// after a handover the new members need copies of their own
+	j.Asked = j.Asked || c.Reason == "" && c.Hop == 0 && !j.Away
 	j.Hop = max(j.Hop, c.Hop)
 	j.Away = false
 	if c.Reason != "" {
 		j.Recoveries++
-		if len(c.Damaged) == 0 { // copies that are found bad come to an end
+		if len(c.Damaged) == 0 { // damage is not counted, because the number of copies is finite
 			j.Fruitless++
 		}
 		j.LastLoss = c.Reason
@@ -372,7 +390,8 @@ func (s *State) recover(c *Recover) error {
 	return nil
 }
 
-// appendBounded returns a new list with more at its end, and no more than the last most.
+// appendBounded appends more to list, without modifying list, and returns at most the last most
+// elements.
 func appendBounded[T any](list []T, most int, more ...T) []T {
 	if len(more) == 0 {
 		return list
@@ -381,7 +400,8 @@ func appendBounded[T any](list []T, most int, more ...T) []T {
 	return list[max(0, len(list)-most):]
 }
 
-// fits reports whether a restore is from the newest checkpoint there is, with a member to read each part.
+// fits returns an error unless r refers to the checkpoint newest and assigns a member to read each
+// part.
 func (r *Restore) fits(newest *Checkpoint, members []string) error {
 	switch {
 	case r == nil && newest == nil:
@@ -403,7 +423,8 @@ func (r *Restore) fits(newest *Checkpoint, members []string) error {
 	return nil
 }
 
-// before returns the checkpoint of a recovery from an older one than the newest, which is lost.
+// before returns the older checkpoint that a recovery resumes from when the newest one is lost. It
+// returns nil if an Unsaved job starts again from the scenario.
 func (j *Job) before(recovery *Recover) (*Checkpoint, error) {
 	lost, r := recovery.Lost, recovery.Restore
 	if j.lastCommitted() != lost {
@@ -423,7 +444,8 @@ func (j *Job) before(recovery *Recover) (*Checkpoint, error) {
 	return nil, fmt.Errorf("%s cannot begin from a checkpoint before %d that is not kept", j.ID, lost)
 }
 
-// inArchive reports whether all of a checkpoint is in the archive, as far as is known, with what was found bad lately.
+// inArchive reports whether every part of c is in the archive, with no archived copy listed in
+// j.Damaged or damaged.
 func (j *Job) inArchive(c *Checkpoint, damaged []Damage) bool {
 	for i := range c.Parts {
 		bad := Damage{c.Number, i, Archive}
@@ -434,7 +456,8 @@ func (j *Job) inArchive(c *Checkpoint, damaged []Damage) bool {
 	return true
 }
 
-// archived notes that a checkpoint is in the archive. One that is not kept any more changes nothing.
+// archived marks all parts of a checkpoint as archived. It ignores a checkpoint that is no longer
+// retained.
 func (s *State) archived(c *Archived) error {
 	j, err := s.find(c.Job)
 	if err != nil {
@@ -471,7 +494,7 @@ func (c *Commit) check() error {
 	return c.Checkpoint.check()
 }
 
-// check reports what is wrong with a checkpoint whatever the job.
+// check validates a checkpoint independently of its job.
 func (c *Checkpoint) check() error {
 	switch {
 	case c.Number == 0 || c.Parent >= c.Number || c.Epoch == 0 || c.At < 0 || c.Cost < 0:
@@ -578,7 +601,7 @@ func (r *Restore) check() error {
 	return nil
 }
 
-// checkSaved reports what is wrong with what a job says of its checkpoints.
+// checkSaved validates the job's checkpoint and recovery fields.
 func (j *Job) checkSaved() error {
 	if len(j.Checkpoints) > MostKept || len(j.Losses) > maxLosses || len(j.Excluded) > maxExcluded || len(j.Damaged) > maxDamaged {
 		return fmt.Errorf("%d checkpoints, %d losses, %d excluded processes, %d damaged copies: more than may be",

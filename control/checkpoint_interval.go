@@ -11,19 +11,20 @@ const (
 	MostInterval  = time.Hour
 )
 
-// YoungInterval is the interval between checkpoints that costs least where one takes cost and failures come every
-// mtbf on average: the root of 2 cost mtbf (J. W. Young, "A first order approximation to the optimum checkpoint
-// interval", 1974). It is from LeastInterval to MostInterval.
+// YoungInterval returns the optimal interval between checkpoints, given the cost of one and the
+// mean time between failures: sqrt(2 × cost × mtbf) (J. W. Young, "A first order approximation to
+// the optimum checkpoint interval", 1974). The result is clamped between LeastInterval and
+// MostInterval.
 func YoungInterval(cost, mtbf time.Duration) time.Duration {
 	t := math.Sqrt(2 * cost.Seconds() * mtbf.Seconds())
 	return min(max(time.Duration(t*float64(time.Second)), LeastInterval), MostInterval)
 }
 
-// RememberedCosts is over how many checkpoints their cost is averaged for YoungInterval.
+// RememberedCosts is the number of recent checkpoints whose cost is averaged for YoungInterval.
 const RememberedCosts = 4
 
-// saveEvery is the wall time to the next checkpoint after one. What the last ones cost stands in the log, so that
-// another coordinator goes on alike.
+// saveEvery returns the wall time between checkpoints. The costs are kept in the replicated state,
+// so that the next coordinator computes the same interval.
 func (j *Job) saveEvery() time.Duration {
 	spec := &j.Spec.Checkpoints
 	sum, n := int64(0), int64(0)

@@ -9,7 +9,7 @@ import (
 
 func TestYoungInterval(t *testing.T) {
 	for _, c := range []struct{ cost, mtbf, want time.Duration }{
-		{2 * time.Second, 100 * time.Hour, 20 * time.Minute}, // the root of 2 x 2 s x 360,000 s is 1200 s
+		{2 * time.Second, 100 * time.Hour, 20 * time.Minute}, // sqrt(2 x 2 s x 360,000 s) = 1200 s
 		{500 * time.Millisecond, 10 * time.Second, 3162277660},
 		{0, 24 * time.Hour, LeastInterval},
 		{time.Hour, 1000 * time.Hour, MostInterval},
@@ -28,7 +28,7 @@ func TestYoungInterval(t *testing.T) {
 	})
 }
 
-// TestCheckpointsFollowTheirCost: the interval follows what the last checkpoints cost, as the log has it.
+// The interval depends on the cost of the latest checkpoints in the replicated state.
 func TestCheckpointsFollowTheirCost(t *testing.T) {
 	j := &Job{Spec: Spec{Checkpoints: Checkpoints{Every: 30_000, MTBF: 1_000_000}}}
 	want := func(d time.Duration) {
@@ -39,7 +39,7 @@ func TestCheckpointsFollowTheirCost(t *testing.T) {
 	}
 	want(30 * time.Second)
 	j.Checkpoints = []Checkpoint{{Cost: 1e9}, {Cost: 40}, {}, {Cost: 60}, {Cost: 50}}
-	want(10 * time.Second) // the root of 2 x 50 ms x 1000 s
+	want(10 * time.Second) // sqrt(2 x 50 ms x 1000 s)
 	j.Spec.Checkpoints.MTBF = 0
 	want(30 * time.Second)
 }

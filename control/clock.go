@@ -2,9 +2,10 @@ package control
 
 import "time"
 
-// clock is time as a machine lives it. A stretch in which the machine was not stepped (the process was
-// stopped, the computer slept) counts for no more than most, and a clock that is set back for nothing: a
-// machine that wakes up must not take everybody for silent before it has looked at what they sent.
+// clock is a state machine's monotonic view of wall time. A gap between two steps (the process was
+// stopped, or the computer slept) advances it by no more than most, and a step backwards is
+// ignored. Otherwise a machine that wakes up would consider all its peers silent before it had read
+// their messages.
 type clock struct {
 	most  time.Duration
 	seen  time.Duration

@@ -14,8 +14,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// This file plays whole clusters: nodes with agents, coordinators and toy executors, links that keep order
-// and delay at will, and a log whose leader changes.
+// This file simulates whole clusters: nodes with agents, coordinators and toy executors, ordered
+// links with arbitrary delays, and a log whose leader changes.
 
 type toyNode struct {
 	name, boot string
@@ -24,12 +24,12 @@ type toyNode struct {
 	agent      *Agent
 	coord      *Coordinator
 	exec       *toyExecutor
-	inputs     []Input // of the executor, in order
-	gathered   []Input // for the coordinator, where it takes several at once
+	inputs     []Input // from the executor, in order
+	gathered   []Input // for the coordinator's next StepAll
 	applied    int
 	state      *State
 	leads      bool
-	stopped    bool // the process stands still
+	stopped    bool // the process is frozen
 	notes      []Note
 }
 
@@ -38,8 +38,8 @@ type toyCluster struct {
 	nodes  []*toyNode
 	links  map[[2]int][][]byte
 	log    []Command
-	latest *State    // after all of log
-	unsure []Command // proposed, may be applied yet
+	latest *State    // the state after all of log
+	unsure []Command // proposed, but not committed yet
 	term   uint64
 	leader int // -1: none
 	held   map[string][]sim.Time
@@ -48,28 +48,29 @@ type toyCluster struct {
 	steps  int
 	tally  map[string]int
 	trace  func(string, ...any)
-	// mutate changes a message on its way, nil loses it.
+	// mutate modifies a message in flight, or drops it by returning nil.
 	mutate func(Message) Message
-	// jump says that clocks jump.
+	// jump makes clocks jump.
 	jump bool
-	// harsh says that the leader changes often.
+	// harsh makes the leader change often.
 	harsh bool
-	// gather says that coordinators take what comes to them several at once.
+	// gather makes coordinators take their inputs in batches, through StepAll.
 	gather bool
-	// early is what executors say too early to be durable.
+	// early is the toyExecutor.early of new executors.
 	early string
-	// ends are how epochs ended.
+	// ends holds the outcome of each epoch.
 	ends map[uint64]toyEnd
-	// disks of the nodes by name.
+	// disks holds each node's disk, by name.
 	disks map[string]*toyDisk
-	// crashes is how many processes are still to be killed, saves how often a user asks for a checkpoint.
+	// crashes and saves are the remaining numbers of process kills and of checkpoint requests.
 	crashes, saves int
-	// archives says that checkpoints are archived, rots how many parts in the archive are still to be lost.
+	// archives enables the archiving of checkpoints.
 	archives bool
-	rots     int
-	// wipes is how many disks are still to be lost with a process, suspends how often the job is suspended.
+	// rots is the remaining number of archived parts to lose.
+	rots int
+	// wipes and suspends are the remaining numbers of disk losses and of suspensions.
 	wipes, suspends int
-	// stuck links keep what is sent on them.
+	// stuck marks the links that hold back their messages.
 	stuck map[[2]int]bool
 }
 
@@ -106,13 +107,13 @@ func (c *toyCluster) newExec(n *toyNode, m *toyModel) *toyExecutor {
 	}}
 }
 
-// toyEnd is what the member that records had at the end of an epoch.
+// toyEnd is the recorder's state at the end of an epoch.
 type toyEnd struct {
 	finished *toyOutcome
 	seen     []string
 }
 
-// restart replaces the process of a node: it forgets all but the log.
+// restart replaces the process of a node. Only the log and the disk survive.
 func (c *toyCluster) restart(i int) {
 	n := c.nodes[i]
 	n.boot += "'"
@@ -133,7 +134,7 @@ func (c *toyCluster) index(name string) int {
 	return slices.IndexFunc(c.nodes, func(n *toyNode) bool { return n.name == name })
 }
 
-// give hands an input to both machines of a node.
+// give passes an input to those machines of node i that handle it.
 func (c *toyCluster) give(i int, in Input) {
 	n := c.nodes[i]
 	switch x := in.(type) {
@@ -191,7 +192,7 @@ func (c *toyCluster) show(format string, args ...any) {
 	}
 }
 
-// check looks at what must never happen.
+// check verifies that the epoch and bounds of node i never decrease.
 func (c *toyCluster) check(i int) {
 	n := c.nodes[i]
 	s := n.agent.Status()
@@ -221,7 +222,7 @@ func (c *toyCluster) commit(cmd Command) {
 	}
 }
 
-// judge looks at what a command that was applied must have found.
+// judge verifies an applied Recover or Commit against the contents of the disks.
 func (c *toyCluster) judge(before *State, cmd *Command) {
 	if cmd.Recover != nil {
 		c.tally["Recover"]++
@@ -256,7 +257,7 @@ func (c *toyCluster) judge(before *State, cmd *Command) {
 			}
 			whole, ok := c.disks[name].parts[toyPartOf(job, n.Number, i)]
 			if !ok && c.disks[name].wiped {
-				continue // after it had said so
+				continue // the disk was wiped after Stored
 			}
 			if !ok {
 				c.fail("checkpoint %d is committed and part %d is not on node %s", n.Number, i, name)
@@ -282,7 +283,7 @@ func (c *toyCluster) apply(i int) {
 	c.give(i, Applied{next})
 }
 
-// lead makes a node leader; the old one does not know.
+// lead makes node i the leader, without telling the old one.
 func (c *toyCluster) lead(i int) {
 	n := c.nodes[i]
 	for n.applied < len(c.log) {
@@ -302,7 +303,7 @@ func (c *toyCluster) members() (list []Node) {
 	return list
 }
 
-// deliver hands over the next message from node i to j.
+// deliver delivers the next message from node i to node j.
 func (c *toyCluster) deliver(i, j int) {
 	link := c.links[[2]int{i, j}]
 	c.links[[2]int{i, j}] = link[1:]
@@ -341,7 +342,7 @@ type toyAction struct {
 	do   func()
 }
 
-// actions lists what may happen next; user adds what people do.
+// actions lists everything that can happen next. A time slice runs at most most events.
 func (c *toyCluster) actions(most int) (list []toyAction) {
 	for i, n := range c.nodes {
 		if n.stopped {
@@ -411,7 +412,8 @@ func (c *toyCluster) tick(d time.Duration) {
 	}
 }
 
-// play runs until the job has ended everywhere or nothing happens any more.
+// play performs random actions until the job has ended everywhere or the cluster is stuck. user
+// supplies additional actions. The result describes the failure, if any.
 func (c *toyCluster) play(pick func(int) int, user func() []toyAction) string {
 	idle := 0
 	for c.wrong == "" {
@@ -460,7 +462,7 @@ func (c *toyCluster) describe() string {
 	return b.String()
 }
 
-// verdict compares the end of the job to one queue in order.
+// verdict compares the job's outcome with that of a sequential run, and describes any difference.
 func (c *toyCluster) verdict(m *toyModel) string {
 	job := c.job()
 	if !job.Phase.Ended() {
@@ -499,7 +501,8 @@ func (c *toyCluster) verdict(m *toyModel) string {
 	return ""
 }
 
-// lostPart reports whether of each of the job's checkpoints all copies of a part are gone with a disk.
+// lostPart reports whether injected faults have destroyed all copies of some part of each of the
+// job's checkpoints.
 func (c *toyCluster) lostPart(job *Job) bool {
 	if c.tally["wipe"]+c.tally["rot"] == 0 {
 		return false
@@ -512,7 +515,7 @@ func (c *toyCluster) lostPart(job *Job) bool {
 	return len(job.Checkpoints) > 0
 }
 
-// lacks reports whether there is no copy of a part of a checkpoint.
+// lacks reports whether some part of a checkpoint has no copy.
 func (c *toyCluster) lacks(job *Job, n *Checkpoint) bool {
 	for i, p := range n.Parts {
 		key, there := toyPartOf(job, n.Number, i), false
@@ -529,7 +532,7 @@ func (c *toyCluster) lacks(job *Job, n *Checkpoint) bool {
 	return false
 }
 
-// archive copies a checkpoint of the job at work to the archive, and has the log note it.
+// archive copies a checkpoint of the current job to the archive, and records that in the log.
 func (c *toyCluster) archive(pick func(int) int) {
 	job := c.latest.Current()
 	if job == nil || len(job.Checkpoints) == 0 {
@@ -554,7 +557,7 @@ func (c *toyCluster) archive(pick func(int) int) {
 	c.commit(Command{Key: fmt.Sprint("archived", len(c.log)), Archived: &Archived{Job: job.ID, Number: n.Number}})
 }
 
-// rot loses a part in the archive.
+// rot deletes a random part from the archive.
 func (c *toyCluster) rot(pick func(int) int) {
 	keys := slices.SortedFunc(maps.Keys(c.disks[Archive].parts), func(a, b toyPart) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 	if len(keys) > 0 {
@@ -593,7 +596,8 @@ func drawCluster(r *rand.Rand) (*toyCluster, *toyModel) {
 	return drawOn(r, m, nil), m
 }
 
-// drawOn draws a cluster with a job for a program, from its beginning or from an archived checkpoint.
+// drawOn draws a cluster with a job for model m, which resumes from an archived checkpoint if from
+// is not nil.
 func drawOn(r *rand.Rand, m *toyModel, from *Origin) *toyCluster {
 	var names []string
 	var roles []Role
@@ -629,7 +633,7 @@ func drawOn(r *rand.Rand, m *toyModel, from *Origin) *toyCluster {
 	if r.IntN(6) == 0 {
 		c.suspends = 1 + r.IntN(2)
 	}
-	// By the model's seed, so that what else is drawn for a seed stays.
+	// This depends on the model's seed, so that it does not disturb the other draws from r.
 	if c.archives = m.seed%5 < 2; c.archives {
 		c.rots = int(m.seed / 5 % 3)
 		c.wipes += 2
@@ -637,7 +641,7 @@ func drawOn(r *rand.Rand, m *toyModel, from *Origin) *toyCluster {
 	return c
 }
 
-// saveActions are checkpoints that a user asks for, and disks that fail to write one.
+// saveActions returns the actions that request a checkpoint or make a disk fail to write one.
 func (c *toyCluster) saveActions(pick func(int) int) (list []toyAction) {
 	if c.saves > 0 {
 		list = append(list, toyAction{"save", func() {
@@ -653,7 +657,7 @@ func (c *toyCluster) saveActions(pick func(int) int) (list []toyAction) {
 	return list
 }
 
-// crash kills a process; another one of the node begins at once.
+// crash kills the process of node i and restarts it at once.
 func (c *toyCluster) crash(i int) {
 	led := c.leader == i
 	c.restart(i)
@@ -693,7 +697,7 @@ func (c *toyCluster) disturb(m *toyModel, r *rand.Rand, pick func(int) int) stri
 		if c.leader < 0 {
 			return []toyAction{{"lead", func() { c.lead(r.IntN(len(c.nodes))) }}}
 		}
-		// What was held up goes on in any case.
+		// A pause, suspension or backlog always ends eventually.
 		if job := c.latest.Job("job-1"); job != nil && job.Phase == Paused && pick(20) == 0 {
 			return []toyAction{{"resume", propose(Running)}}
 		}
@@ -766,8 +770,8 @@ func (c *toyCluster) disturb(m *toyModel, r *rand.Rand, pick func(int) int) stri
 	return c.verdict(m)
 }
 
-// TestMutantsAreFound shows that the checks can fail: machines that forget part of the protocol, played by
-// changing their messages, are caught.
+// TestMutantsAreFound shows that the checks can fail. It simulates machines that omit part of the
+// protocol by modifying their messages, and expects each to be caught.
 func TestMutantsAreFound(t *testing.T) {
 	cases := []struct {
 		name   string
@@ -870,8 +874,8 @@ func TestMutantsAreFound(t *testing.T) {
 			return m
 		}},
 	}
-	// Few schedules catch these, so the search begins at one that does. Where the protocol has changed it goes on from
-	// there, and logs the number to put here.
+	// Few schedules catch these mutants, so the search starts at a seed that does. If the protocol
+	// changes, the search continues from there and logs the seed to put here.
 	first := map[string]uint64{
 		"does not wait for frames on the way at a takeover": 279,
 		"grants without what they need":                     459,
@@ -900,7 +904,7 @@ func TestMutantsAreFound(t *testing.T) {
 	}
 }
 
-// withoutFloor loses the floors at the times of checkpoints.
+// withoutFloor returns a mutation that drops the Floor at the time of each checkpoint.
 func withoutFloor() func(Message) Message {
 	at := sim.Time(-1)
 	return func(m Message) Message {
@@ -918,7 +922,8 @@ func withoutFloor() func(Message) Message {
 	}
 }
 
-// TestStoresThatLie plays executors that say too early that a part or its copy is durable.
+// TestStoresThatLie checks that an executor is caught if it reports a part or its copy as durable
+// without writing it.
 func TestStoresThatLie(t *testing.T) {
 	for _, early := range []string{"own", "copy"} {
 		t.Run(early, func(t *testing.T) {
@@ -983,8 +988,8 @@ func TestSchedules(t *testing.T) {
 	t.Logf("%v", tally)
 }
 
-// TestSchedulesFromAnArchive plays clusters until they have archived a checkpoint, and then others, of other nodes and
-// regions, that go on from it.
+// TestSchedulesFromAnArchive runs a cluster until it has archived a checkpoint, and then resumes
+// from that in another cluster, with different nodes and regions.
 func TestSchedulesFromAnArchive(t *testing.T) {
 	count := uint64(400)
 	if os.Getenv("SIMNODE_LONG_TESTS") == "1" {

@@ -2,45 +2,53 @@ package control
 
 import "time"
 
-// Config holds the times of both machines. They affect when something happens and never a result.
+// Config holds the timing settings of the Coordinator and the Agent. They affect when something
+// happens, but never a result.
 type Config struct {
-	// PingEvery is between pings of a member that sent nothing else; default 250 ms.
+	// PingEvery is the interval between pings of a member that has sent nothing else. The default
+	// is 250 ms.
 	PingEvery time.Duration
-	// SilentAfter is how long a member is silent before the watchdog names it in a note; default 2 s.
+	// SilentAfter is how long a member may be silent before the coordinator warns about it. The
+	// default is 2 s.
 	SilentAfter time.Duration
-	// LostAfter is how long a member may be silent, while gossip too takes it for dead, until it
-	// counts as lost; default 3 s. One that answers pings is never lost however slow it is.
+	// LostAfter is how long a member that gossip reports as dead may be silent before it counts as
+	// lost. A member that answers pings is never lost, however slow. The default is 3 s.
 	LostAfter time.Duration
-	// GoneAfter is how long a member may be silent whatever gossip says; default 60 s.
+	// GoneAfter is how long a member may be silent before it counts as lost, regardless of gossip.
+	// The default is 60 s.
 	GoneAfter time.Duration
-	// AskEvery is between repetitions of a question (Assume, Settle, Cut, Finish) that was not
-	// answered; links lose nothing, so it matters only when the other process forgot; default 1 s.
+	// AskEvery is the interval at which an unanswered request (Assume, Settle, Cut, Retrieve,
+	// Finish) or proposal is repeated. Links lose no messages, so a repeated request matters only
+	// if the receiver discarded the first. The default is 1 s.
 	AskEvery time.Duration
-	// FloorEvery is between Floor messages while a job runs; default 50 ms.
+	// FloorEvery is the interval between Floor messages while a job runs. The default is 50 ms.
 	FloorEvery time.Duration
-	// Horizon is about how long the slowest region should need to reach the largest bound given; see lbts.Horizon. A
-	// stopped job waits twice as long for that, and then ends with its regions where they are. 0 limits neither.
+	// Horizon is roughly the wall time that the slowest region should need to reach the largest
+	// bound granted; see lbts.Horizon. A stopped job waits twice as long for that, and then ends
+	// with its regions at different times. 0 disables both limits.
 	Horizon time.Duration
-	// ExpectedNodes is how many working nodes a job waits for if it does not say itself; default 1.
+	// ExpectedNodes is the number of worker nodes that a job waits for, unless Spec.Nodes is set.
+	// The default is 1.
 	ExpectedNodes int
-	// SaveWait is how long a checkpoint may take until it is given up; default 5 minutes.
+	// SaveWait is how long a checkpoint may take before it is abandoned. The default is 5 minutes.
 	SaveWait time.Duration
-	// RetryAfter is how long after a checkpoint that was given up the next one is tried; default 10 s.
+	// RetryAfter is the delay between an abandoned checkpoint and the next attempt. The default is
+	// 10 s.
 	RetryAfter time.Duration
-	// HolderWait is how long a job waits for a node that holds a part of the checkpoint to go on from;
-	// default 2 minutes.
+	// HolderWait is how long a recovery waits for a node that holds a checkpoint part, before it
+	// falls back to an older checkpoint or fails the job. The default is 2 minutes.
 	HolderWait time.Duration
-	// ArchiveAfter is how long a job waits for a node that holds a part before it is read from the archive;
-	// default 5 s.
+	// ArchiveAfter is how long a recovery waits for a node that holds a checkpoint part, before it
+	// reads the part from the archive. The default is 5 s.
 	ArchiveAfter time.Duration
-	// UnableWait is how long a job waits for another node when the last one has said that it cannot go on with it;
-	// default 2 minutes.
+	// UnableWait is how long a job waits for another node after the last usable one has reported
+	// that it cannot continue. The default is 2 minutes.
 	UnableWait time.Duration
-	// GatherFor is how long a hand-over waits for more nodes to join, so that one serves them all; default 1 s. It waits
-	// half as long if a node is draining.
+	// GatherFor is how long a handover waits for more nodes to join, so that one handover serves
+	// them all. The wait is halved if a node is draining. The default is 1 s.
 	GatherFor time.Duration
-	// MostRecoveries is how often a job may go back without a new checkpoint in between until it fails;
-	// default 10.
+	// MostRecoveries is the number of recoveries allowed without a new checkpoint in between. The
+	// next loss fails the job. The default is 10.
 	MostRecoveries int
 }
 

@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// Coordinator gives jobs their members, and regions their bounds, while its node leads the log. It is not
-// safe for concurrent use.
+// Coordinator assigns members to jobs and grants bounds to regions while its node is the leader. It
+// is not safe for concurrent use.
 type Coordinator struct {
 	self  string
 	cfg   Config
 	clock clock
 	state *State
 	nodes []Node
-	// gossip says that nodes were told.
+	// gossip is set once a Members input has arrived.
 	gossip  bool
 	leading bool
 	term    uint64
@@ -21,47 +21,50 @@ type Coordinator struct {
 	unsaved unsaved
 	hold    holding
 	counts  CoordinatorCounts
-	// strikes counts how often each node was lost since the last job began; never iterated.
+	// strikes counts the losses of each node since the last job started. It is never iterated.
 	strikes map[string]int
-	// Of the last proposal: what for, when, and how many of the term.
-	proposed  asking
+	// proposed is the last proposal made through propose.
+	proposed asking
+	// proposals counts the proposals of this term, which makes their keys unique.
 	proposals uint64
-	// awaySince is since when a suspended job is to go on, negative if none is.
+	// awaySince is when the current job was first seen waiting to resume from a suspension. It is
+	// negative if no job is waiting.
 	awaySince time.Duration
-	// waiting says that it was noted what a job waits for.
+	// waiting is the text of the last note on why a job waits or fails. It suppresses duplicates.
 	waiting string
 	out     []Output
 }
 
-// CoordinatorCounts are what a Coordinator counted since it was made.
+// CoordinatorCounts holds a Coordinator's counters since its creation.
 type CoordinatorCounts struct {
-	// OtherEpoch and OtherTerm are messages ignored since they spoke of another epoch or answered
-	// another term.
+	// OtherEpoch and OtherTerm count the messages that were ignored because of their epoch or term.
 	OtherEpoch, OtherTerm uint64
-	// Reports are frames of reports, Regions the reports of regions in them.
+	// Reports counts Report messages, and Regions the region reports in them.
 	Reports, Regions uint64
-	// Messages of grants, and Grants in them.
+	// Messages counts Grants messages, and Grants the grants in them.
 	Messages, Grants uint64
 	Cuts             uint64
-	// Balances are cuts that adopted a new map.
+	// Balances counts the cuts that adopted a new map.
 	Balances uint64
-	// Takeovers of jobs that had begun under another coordinator.
+	// Takeovers counts the jobs that were continued from another coordinator.
 	Takeovers uint64
-	// Saves are checkpoints begun, Abandoned those given up; Losses are how often a job had to go back.
+	// Saves counts the checkpoints started, Abandoned the checkpoints abandoned, and Losses the
+	// rollbacks after a loss.
 	Saves, Abandoned, Losses uint64
 }
 
-// NewCoordinator returns the coordinator of a node, which leads nothing yet.
+// NewCoordinator returns the coordinator for the node named self. It is inactive until it receives
+// Lead.
 func NewCoordinator(self string, cfg Config) *Coordinator {
 	cfg = cfg.withDefaults()
 	return &Coordinator{self: self, cfg: cfg, clock: clock{most: cfg.SilentAfter / 2}, awaySince: -1, strikes: map[string]int{}}
 }
 
-// Counts returns what was counted so far.
+// Counts returns the current counters.
 func (c *Coordinator) Counts() CoordinatorCounts { return c.counts }
 
-// Step takes an input at a time since the coordinator was made and returns what is to be done, in order.
-// The outputs are valid until the next call.
+// Step processes one input and returns the actions to perform, in order. The time now is measured
+// from the coordinator's creation. The result is valid until the next call.
 func (c *Coordinator) Step(now time.Duration, in Input) []Output {
 	c.clock.step(now)
 	c.out = c.out[:0]
@@ -70,8 +73,8 @@ func (c *Coordinator) Step(now time.Duration, in Input) []Output {
 	return c.out
 }
 
-// StepAll takes several inputs of one moment and works out once what follows from all of them: cheaper
-// than one by one, and with fewer messages.
+// StepAll is like Step for several inputs at once. It computes the outputs only once, which is
+// cheaper and sends fewer messages.
 func (c *Coordinator) StepAll(now time.Duration, ins []Input) []Output {
 	c.clock.step(now)
 	c.out = c.out[:0]
@@ -109,7 +112,7 @@ func (c *Coordinator) take(in Input) {
 	}
 }
 
-// drive does what the state and what was heard call for.
+// drive advances the current job as far as the replicated state and the received messages allow.
 func (c *Coordinator) drive() {
 	if !c.leading || c.state == nil {
 		return
@@ -146,7 +149,7 @@ func (c *Coordinator) drive() {
 	c.goOn()
 }
 
-// begin proposes members for a job as soon as enough nodes are there.
+// begin proposes the first epoch of a job as soon as enough nodes are available.
 func (c *Coordinator) begin(job *Job) {
 	start, missing := assign(job, c.nodes, c.cfg.ExpectedNodes)
 	if start == nil {
@@ -167,7 +170,7 @@ func (c *Coordinator) begin(job *Job) {
 	c.propose("start/"+job.ID, Command{Start: start})
 }
 
-// revive lets a suspended job go on that was told to.
+// revive proposes a new epoch for a suspended job that a user has resumed.
 func (c *Coordinator) revive(job *Job) {
 	if c.awaySince < 0 {
 		c.awaySince = c.clock.now
@@ -175,10 +178,12 @@ func (c *Coordinator) revive(job *Job) {
 	c.recover(job, &losing{since: c.awaySince}, func(Node) bool { return false })
 }
 
-// propose asks to append a command unless the same was asked for a short while ago.
+// propose proposes a command, unless the previous proposal had the same name, what, and was made
+// within Config.AskEvery.
 func (c *Coordinator) propose(what string, cmd Command) { c.proposeBy(&c.proposed, what, cmd) }
 
-// proposeBy is propose for what may be asked for beside the rest.
+// proposeBy is like propose, but detects repeats with last. This lets independent proposals be
+// outstanding at the same time.
 func (c *Coordinator) proposeBy(last *asking, what string, cmd Command) {
 	if last.what == what && c.clock.now-last.at < c.cfg.AskEvery {
 		return

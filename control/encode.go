@@ -7,10 +7,11 @@ import (
 	"fmt"
 )
 
-// maxCommand bounds a command as text: its data grow by a third.
+// maxCommand is the maximum size of an encoded command in bytes. It allows for base64, which
+// expands data by a third.
 const maxCommand = 2*MaxResult + 8*maxText
 
-// MarshalState writes a state as JSON, for a snapshot of the log. Equal states give equal bytes.
+// MarshalState encodes a state as JSON, for a snapshot of the log. Equal states give equal bytes.
 func MarshalState(s *State) ([]byte, error) {
 	data, err := encodeVersioned(logFormat(), s)
 	if err != nil {
@@ -19,7 +20,8 @@ func MarshalState(s *State) ([]byte, error) {
 	return data, nil
 }
 
-// UnmarshalState reads what MarshalState wrote. A state that no commands lead to is refused.
+// UnmarshalState decodes the output of MarshalState. It refuses a state that violates the
+// invariants which commands maintain.
 func UnmarshalState(data []byte) (*State, error) {
 	s := new(State)
 	if err := decodeVersioned(logFormat(), stateDocument, data, s); err != nil {
@@ -31,7 +33,7 @@ func UnmarshalState(data []byte) (*State, error) {
 	return s, nil
 }
 
-// MarshalCommand writes a command as JSON, for an entry of the log.
+// MarshalCommand encodes a command as JSON, for an entry of the log.
 func MarshalCommand(c Command) ([]byte, error) {
 	data, err := encodeVersioned(logFormat(), c)
 	if err != nil {
@@ -40,8 +42,8 @@ func MarshalCommand(c Command) ([]byte, error) {
 	return data, nil
 }
 
-// UnmarshalCommand reads what MarshalCommand wrote. One that Apply could not make sense of whatever the
-// state is refused.
+// UnmarshalCommand decodes the output of MarshalCommand. It refuses a command that would be invalid
+// in any state.
 func UnmarshalCommand(data []byte) (Command, error) {
 	var c Command
 	if len(data) > maxCommand {

@@ -6,114 +6,119 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Executor carries out a member's share of a job. The agent calls it and never waits in it: what takes
-// long is begun, and its end comes as an input of the agent. Package node implements it; data in frames
-// is its own affair.
+// Executor runs a member's part of a job for the Agent. Its methods must not block: a long
+// operation runs in the background, and its completion reaches the agent as an Input. Package node
+// implements Executor and defines the contents of the frames.
 //
 // Calls come from one goroutine at a time.
 type Executor interface {
-	// Prepare begins to set the job up, with the regions of member me; the end comes as Prepared. With
-	// Job.Restore the regions are empty: what is in them comes by Retrieve and TakeRestored.
+	// Prepare starts setting up the job with the regions of member me, and completes with the input
+	// Prepared. If Job.Restore is set, the regions are empty until Retrieve and TakeRestored fill
+	// them.
 	Prepare(job *Job, me int)
-	// Retrieve begins to read the parts of the checkpoint in Job.Restore of which this member is the source,
-	// for its own regions and, as inputs RestorePiece, for those of every other member. The end comes
-	// as RestoreEnded, when the last pieces of all other members are in as well. A part that is not good is
-	// told by Unreadable in its place.
+	// Retrieve starts reading the parts of Job.Restore that are assigned to this member. Data for
+	// other members' regions is delivered as RestorePiece inputs. Retrieve completes with
+	// RestoreEnded once the last pieces from all other members have arrived too, or with Unreadable
+	// if a part is damaged.
 	Retrieve()
-	// TakeRestored takes in a piece of what another member restored for the regions of this one. It may come
-	// before Retrieve; pieces of a member come in order.
+	// TakeRestored accepts a piece of the data that another member has read for this member's
+	// regions. It may be called before Retrieve. Each member's pieces come in order.
 	TakeRestored(from int, data []byte, last bool) error
 	// Grant raises the bounds of regions.
 	Grant(grants []lbts.Grant) error
-	// Hold keeps regions from being run, or lets them run again. Turns that are under way end in
-	// their own time: Collected.Busy tells.
+	// Hold stops or restarts the scheduling of regions. Time slices in progress run to their end;
+	// Collected.Busy reports whether any remain.
 	Hold(on bool)
-	// Collect takes what there is to send and to report since the last call: first the frames, then
-	// the report that counts on them.
+	// Collect returns the frames and reports produced since the last call. The frames must be sent
+	// first, because the reports refer to them.
 	Collect() Collected
-	// Receive takes in event frame number n of a member; frames of a member come in order.
+	// Receive accepts event frame n from a member. Each member's frames come in order.
 	Receive(from int, n uint64, data []byte) error
-	// Counters returns those of each of the member's regions, in order of region.
+	// Counters returns the load counters of the member's regions, in region order.
 	Counters() []loadbalance.Counters
-	// Remap sets the encoded map that the Cut which follows adopts. Shape then describes it.
+	// Remap sets the encoded map that the next Cut adopts. Shape then describes the new map.
 	Remap(encoded []byte) error
-	// Samples returns samples of each of the member's regions, which have all reached time t and are not running.
+	// Samples returns load samples of each of the member's regions. All of them have reached time
+	// t, and none is running.
 	Samples(t sim.Time) [][]loadbalance.Sample
-	// Cut does the member's share of a cut at t, which every region has reached, and returns the
-	// parcel for each member (nil for itself). No region is run then, nor until the next Hold(false).
+	// Cut starts the member's part of a cut at time t, which every region has reached. It returns
+	// the parcel for each member, with nil for this one. No region runs during the call, nor until
+	// the next Hold(false).
 	Cut(t sim.Time) ([][]byte, error)
-	// TakeParcel takes in the parcel of another member for the cut under way. Parcels come in order of
-	// member, whatever the order in which they arrived.
+	// TakeParcel accepts another member's parcel for the current cut. Parcels are passed in member
+	// order, regardless of the order of arrival.
 	TakeParcel(from int, data []byte) error
-	// EndCut ends a cut whose parcels are all taken in and returns the next event of each of the
-	// member's regions, in order of region.
+	// EndCut completes the cut after all parcels have been taken. It returns the next event time of
+	// each of the member's regions, in region order.
 	EndCut() ([]sim.Time, error)
-	// Shape returns what the coordinator must know of the program.
+	// Shape returns the properties of the program that the coordinator needs.
 	Shape() Shape
-	// State returns the state of the member's regions, in order of region.
+	// State returns the state of the member's regions, in region order.
 	State() []RegionState
-	// Checkpoint begins checkpoint n of the member's regions at time at, that of the cut that has just
-	// ended. It returns at once; part and copy are written while the regions run on, and the end comes as
-	// Saved. Partner is the member that gets the copy, -1 if there is none. On the member that records the
-	// part holds the recording exactly up to at: Floor is called with at before any later time.
+	// Checkpoint starts checkpoint n of the member's regions at the time of the cut that has just
+	// ended. The part and its copy are written while the regions run, and the input Saved reports
+	// completion. The copy goes to member partner, which is -1 if there is none. The recorder's
+	// part holds the recording up to exactly time at: Floor is called with that time before any
+	// later one.
 	Checkpoint(n uint64, at sim.Time, partner int)
-	// Abandon gives checkpoint n up, which was begun and is not committed, written or not. What it should
-	// have held is due in the next one.
+	// Abandon cancels checkpoint n, which was started and is not committed, whether or not it has
+	// been written. The next checkpoint must include the changes that n would have held.
 	Abandon(n uint64)
-	// Committed says that checkpoint n is committed: the next ones may build on it. With kept, all others
-	// may be removed but for what those need (Needed); it may be called first with kept nil, when that is
-	// not known here yet.
+	// Committed reports that checkpoint n is committed, so that later ones may build on it.
+	// Checkpoints that are neither in kept nor Needed by it may be removed. If the member does not
+	// know the retained checkpoints yet, Committed is first called with kept nil.
 	Committed(n uint64, kept []Checkpoint)
-	// Finish begins to end the run at time at; the member's part of the result comes as inputs
-	// FinalPart. A checkpoint that was not told by Saved is given up before.
+	// Finish starts ending the run at time at. The member's part of the result is delivered as
+	// FinalPart inputs. A checkpoint whose Saved is still outstanding is abandoned beforehand.
 	Finish(at sim.Time, how Ending, reason string)
-	// Drop ends the job here at once and forgets it.
+	// Drop ends the job on this member at once and discards its state.
 	Drop(reason string)
 
-	// The rest is called on the member that records only.
+	// The remaining methods are called only on the recorder.
 
-	// Record takes in observations of a member, its own included.
+	// Record accepts observation frame n from a member, which may be the recorder itself.
 	Record(from int, n uint64, data []byte) error
-	// Floor tells that all below at has run, once frames[m] observation frames of each member m have
-	// been taken in.
+	// Floor reports that all events before time at have run. It takes effect once frames[m]
+	// observation frames from each member m have been accepted.
 	Floor(at sim.Time, frames []uint64) error
-	// RecordFinal takes in a piece of a member's part of the result, its own included, after Finish.
-	// When all are complete the end comes as the input Recording.
+	// RecordFinal accepts a piece of a member's part of the result, including the recorder's own.
+	// It is called after Finish. When all parts are complete, the input Recording follows.
 	RecordFinal(from int, data []byte, last bool) error
 }
 
-// Collected is what an executor has to send and to report.
+// Collected is the output of an Executor since the last call of Collect.
 type Collected struct {
-	// Busy says that some region is being run.
+	// Busy is set if a region is in a time slice.
 	Busy bool
 	// Batches are event frames, at most one for each member.
 	Batches []Outgoing
-	// Observations are for the member that records; nil if there are none.
+	// Observations is a frame for the recorder, or nil.
 	Observations []byte
-	// Reports of the regions that changed, all of one moment. Batch numbers in Sent and Received are
-	// the numbers of frames between members.
+	// Reports holds the reports of the regions that changed, all taken at the same moment. The
+	// batch numbers in Sent and Received are the numbers of frames between members.
 	Reports []lbts.Report
-	// Changed says that there is something to report, be it in Asides alone.
+	// Changed is set if there is anything to report, even if only in Asides.
 	Changed bool
-	// StopAsked says that an entity has asked for the end of the run.
+	// StopAsked is set if an entity has requested the end of the run.
 	StopAsked bool
-	// Backlog says that the member cannot take more. What waits for the floor to pass is no backlog: it
-	// waits for bounds that a backlog keeps back.
+	// Backlog is set while the member needs back-pressure. Data that waits for the floor to advance
+	// must not count, because a backlog withholds the very grants that advance it.
 	Backlog bool
-	// Events handled so far.
+	// Events is the number of events handled so far.
 	Events uint64
-	// Failure is the first failure of a model here so far. The region that failed runs nothing above
-	// its time, and reports a next event above it when nothing at it is left to run either.
+	// Failure is the earliest model failure on this member so far. The failed region runs no event
+	// after the time of the failure. It reports a later next event time once it has no event left
+	// to run at that time.
 	Failure *Failure
 	// Hop, if not 0, reports that an entity has jumped beyond the ghost margins. Its region has
-	// stopped there, as after a Failure, and the job must go back with this as its Job.Hop.
+	// stopped there, as after a Failure, and the job must roll back with this value as Job.Hop.
 	Hop float64
-	// Fault is an error of the engine itself; where it is a *Unable (errors.As), of this node alone.
+	// Fault is an error of the engine itself. If it wraps an *Unable, it affects only this node.
 	Fault error
 }
 
-// Unable is an error for which this node cannot go on with a job, while another one may: a disk that fails, or
-// a node that is about to end.
+// Unable is an error that keeps this node from continuing a job, although another node could.
+// Examples are a failing disk and a node that is shutting down.
 type Unable struct{ Err error }
 
 func (e *Unable) Error() string { return e.Err.Error() }
@@ -126,7 +131,8 @@ type Outgoing struct {
 	To     int
 	Number uint64
 	Data   []byte
-	// Room is memory right before Data, for what a message puts there (FrameRoom bytes): Data is then sent from where
-	// it is. It has the capacity to reach to the end of Data. Without room, which is nil, Data is copied.
+	// Room is FrameRoom bytes of memory directly before Data, with a capacity that extends to the
+	// end of Data. The message header is written there, so that Data is sent without a copy. If
+	// Room is nil, Data is copied.
 	Room []byte
 }

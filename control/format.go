@@ -9,11 +9,12 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// logFormat lists the migrations of what the cluster log holds: commands in its entries and states in its snapshots.
-// They run in memory on every node and must be deterministic.
+// logFormat lists the migrations of the documents in the Raft log: commands in its entries and
+// states in its snapshots. The migrations run in memory on every node and must be deterministic.
 //
-// A node skips commands that it cannot decode. A new version here therefore also needs a new server.Protocol and a new
-// version of the server's data directory, which keep older programs away from the log.
+// A node skips commands that it cannot decode. A new version here therefore also needs a new
+// server.Protocol and a new version of the server's data directory, which keep older programs away
+// from the log.
 func logFormat() stored.Format[stored.Document] {
 	return stored.Format[stored.Document]{Oldest: 1, Migrations: []func(stored.Document) error{
 		func(stored.Document) error { return nil }, // version 2 adds sweeps, keys and stops

@@ -9,23 +9,26 @@ import (
 	"github.com/simnode/simnode/loadbalance"
 )
 
-// handOver is what a coordinator knows of a planned change of members.
+// handOver is the coordinator's state for a planned change of members.
 type handOver struct {
-	// answered is when each process that is not a member last said that it is idle, by bootOf; never iterated.
+	// answered holds the time of the last idle Pong from each process that is not a member, keyed
+	// by bootOf. It is never iterated.
 	answered map[string]time.Duration
 	pinged   time.Duration
-	// movers are the nodes that are to join or leave. They were first seen at since and last changed at changed.
-	movers         []string
+	// movers lists the nodes that are to join or leave.
+	movers []string
+	// since is when movers became non-empty, and changed is when it last changed.
 	since, changed time.Duration
-	// due asks for the checkpoint, stored says that it is committed, and next is the epoch that starts from it.
+	// due requests the handover's checkpoint, and stored is set when that is committed.
 	due, stored bool
-	next        *Recover
-	// failures counts the checkpoints that could not be stored for these movers.
+	// next is the epoch that resumes from that checkpoint.
+	next *Recover
+	// failures counts the postponed handovers for the current movers.
 	failures  int
 	notBefore time.Duration
 }
 
-// backOff doubles a delay n times, up to a limit.
+// backOff doubles d n times, but at most 8 times.
 func backOff(d time.Duration, n int) time.Duration { return d << min(max(n, 0), 8) }
 
 // draining lists the members that want to give up their regions.
@@ -38,7 +41,7 @@ func (c *Coordinator) draining() (names []string) {
 	return names
 }
 
-// candidates lists the nodes that are not members and that the job has a use for.
+// candidates lists the nodes that are not members and that the job could use.
 func (c *Coordinator) candidates() []Node {
 	r := c.run
 	policy, _ := loadbalance.ParsePolicy(r.job.Spec.Balance) // checked at submission
@@ -48,8 +51,9 @@ func (c *Coordinator) candidates() []Node {
 	return slices.DeleteFunc(r.job.Takers(c.nodes), func(n Node) bool { return r.find(n.Name) >= 0 })
 }
 
-// movers returns the nodes that are to join and to leave; none if a hand-over would achieve nothing. A node joins only
-// if it answers: gossip also vouches for nodes that this coordinator cannot reach, or that have yet to read the log.
+// movers returns the nodes that are to join and to leave, or none if a handover would achieve
+// nothing. A node joins only if it answers pings, because gossip also lists nodes that this
+// coordinator cannot reach, or that have not caught up with the log.
 func (c *Coordinator) movers() (joining, leaving []string) {
 	r := c.run
 	for _, n := range c.candidates() {
@@ -64,7 +68,7 @@ func (c *Coordinator) movers() (joining, leaving []string) {
 	return joining, leaving
 }
 
-// watchMovers pings the candidates and decides whether a hand-over is due.
+// watchMovers pings the candidates and decides whether a handover is due.
 func (c *Coordinator) watchMovers() {
 	h, now := &c.run.handOver, c.clock.now
 	if now-h.pinged >= c.cfg.PingEvery {
@@ -93,24 +97,27 @@ func (c *Coordinator) watchMovers() {
 	h.due = now-h.changed >= wait || now-h.since >= 10*wait
 }
 
-// handOverDue reports whether the next checkpoint is one to hand over from.
+// handOverDue reports whether the next checkpoint is for a handover.
 func (r *run) handOverDue() bool {
 	return r.handOver.due && (r.job.Phase == Running || r.job.Phase == Paused)
 }
 
-// heldForHandOver reports whether the run must stay at its last cut, since the next epoch starts there.
+// heldForHandOver reports whether the run must stay at its last cut, since the next epoch starts
+// there.
 func (r *run) heldForHandOver() bool {
 	return r.saves.open != nil && r.saves.open.handOver || r.handOver.next != nil
 }
 
-// postponeHandOver lets the job run on after a hand-over that could not be stored.
+// postponeHandOver delays the next attempt at a handover, with exponential backoff. The job runs in
+// the meantime.
 func (c *Coordinator) postponeHandOver() {
 	h := &c.run.handOver
 	h.due, h.notBefore = false, c.clock.now+backOff(c.cfg.RetryAfter, h.failures)
 	h.failures++
 }
 
-// handingOver proposes the next epoch once its checkpoint is committed, and reports whether this one is over.
+// handingOver proposes the next epoch once the handover's checkpoint is committed, and reports
+// whether the current epoch is over.
 func (c *Coordinator) handingOver() bool {
 	r := c.run
 	h := &r.handOver
@@ -128,7 +135,8 @@ func (c *Coordinator) handingOver() bool {
 	return h.next != nil
 }
 
-// planHandOver returns the next epoch, or nil if the hand-over is no longer wanted or a member is in doubt.
+// planHandOver returns the next epoch. It returns nil if the handover is no longer wanted, or if
+// gossip does not show every member as able to work.
 func (c *Coordinator) planHandOver() *Recover {
 	r := c.run
 	joining, leaving := c.movers()
@@ -149,26 +157,28 @@ func (c *Coordinator) planHandOver() *Recover {
 	return nextEpoch(r.job, able, from, restore, r.job.regionsFor)
 }
 
-// proven reports whether a member's process has run the job before: it wrote a part of the newest checkpoint.
+// proven reports whether a member's process has run the job before: it wrote a part of the newest
+// checkpoint.
 func (r *run) proven(m member) bool {
 	c := r.job.Newest()
 	return c != nil && slices.ContainsFunc(c.Parts, func(p CheckpointPart) bool { return p.Member == m.name && p.Boot == m.boot })
 }
 
-// newcomer reports whether member i is new to a job that other members have run. If it cannot set the job up as they
-// do, it is at fault and not the job.
+// newcomer reports whether member i is new to a job that other members have run. If its setup fails
+// or differs from theirs, the member is excluded and the job does not fail.
 func (r *run) newcomer(i int) bool {
 	return !r.proven(r.members[i]) && slices.ContainsFunc(r.members, r.proven)
 }
 
-// exclude has the job go on without the process of member i, for good.
+// exclude permanently bars the process of member i from the job, and starts a recovery.
 func (c *Coordinator) exclude(i int, reason string) {
 	r := c.run
 	r.losing.excluded = appendNew(r.losing.excluded, bootOf(Node{Name: r.members[i].name, Boot: r.members[i].boot}))
 	c.lose(i, reason)
 }
 
-// Uses reports whether a node is a member of the job or holds a copy of a part of its newest checkpoint.
+// Uses reports whether a node is a member of the job or holds a copy of a part of its newest
+// checkpoint.
 func (j *Job) Uses(node string) bool {
 	c := j.Newest()
 	return slices.Contains(j.Members, node) ||

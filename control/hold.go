@@ -7,12 +7,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Hold is an input of a Coordinator that lets a paused job go on to exactly Until, whatever its pace, or to its end. It
-// replaces the one before. It is not in the log: it lasts until the job is resumed or the coordinator changes.
+// Hold is a Coordinator input that lets a paused job run to exactly Until, or to its end,
+// regardless of its pace. It replaces any earlier Hold. It is not in the log, and lasts until the
+// job is resumed or the coordinator changes.
 type Hold struct {
 	Job   string
 	Until sim.Time
-	// Paused is State.Applied of a state in which the job is paused. The coordinator may not have seen that state yet.
+	// Paused is State.Applied of a state in which the job is paused. The coordinator may not have
+	// seen that state yet.
 	Paused uint64
 }
 
@@ -21,9 +23,10 @@ func (Hold) input() {}
 // holding is the Hold in force, if Job is set.
 type holding struct {
 	Hold
-	// fresh says that the run has not taken it up yet.
+	// fresh is set until the hold has been applied to the run.
 	fresh bool
-	// reached is how far the job has come under holds. It returns there after a recovery.
+	// reached is the latest time that the job has reached under a Hold. After a recovery the job
+	// runs to that time again.
 	reached sim.Time
 }
 
@@ -34,14 +37,14 @@ func (h *holding) replace(by Hold) {
 	h.Hold, h.fresh = by, true
 }
 
-// expire forgets a hold whose job has been resumed or is over.
+// expire clears the hold if its job has been resumed or is no longer the current job.
 func (h *holding) expire(s *State, current *Job) {
 	if h.Job != "" && s.Applied >= h.Paused && (current == nil || current.ID != h.Job || current.Phase == Running) {
 		*h = holding{}
 	}
 }
 
-// steer takes up a new hold, or gives the run its pace back.
+// steer applies a new hold, or restores the job's pace after a hold has expired.
 func (c *Coordinator) steer() {
 	r, h := c.run, &c.hold
 	switch wanted := h.Job == r.job.ID; {
@@ -56,40 +59,44 @@ func (c *Coordinator) steer() {
 	}
 }
 
-// holdFrom bounds the run by the hold, but not before a time. A hold is a pace whose line does not move.
+// holdFrom caps the run at the hold's time, or at least if that is later. A hold is implemented as
+// a pace whose line is never moved.
 func (c *Coordinator) holdFrom(least sim.Time) {
 	r, h := c.run, &c.hold
 	r.steered, h.fresh = true, false
 	r.repace(1, max(least, h.Until, h.reached), c.clock.now)
 }
 
-// repace replaces the pace without holding up a cut that has been decided on.
+// repace replaces the pace, without delaying a cut or stop that has already been decided on.
 func (r *run) repace(factor float64, at sim.Time, now time.Duration) {
 	if r.pace = lbts.NewPace(factor, at, now); r.halted || r.saves.pressed {
 		r.pace.Lift(r.cap)
 	}
 }
 
-// resting reports whether every event before the time of a hold has run.
+// resting reports whether the run has reached the time of a hold, short of its end.
 func (r *run) resting() bool {
 	return r.steered && r.solver.Floor() >= r.pace.Line() && r.pace.Line() < r.shape.End
 }
 
-// Position is where a Coordinator's job is, for those who watch and steer it.
+// Position describes the progress of a Coordinator's job, for callers that watch and steer it.
 type Position struct {
-	// Job and Epoch are empty unless every member has its regions set up or restored, and the run has not ended.
+	// Job and Epoch are zero unless every member has set up or restored its regions, and the run
+	// has not ended.
 	Job   string
 	Epoch uint64
 	// Now is the time before which all events have run.
 	Now sim.Time
-	// Steered says that a Hold is in force, and Held that all regions rest at Now because of it, with no event on the way.
+	// Steered is set while a Hold is in force. Held is set if all regions have stopped at Now
+	// because of it, with no event in flight.
 	Steered, Held bool
-	// Cut is the last one begun. While Cutting, entities may be between members.
-	Cut     uint64
+	// Cut is the number of the last cut started.
+	Cut uint64
+	// Cutting is set during a cut, when entities may be in transit between members.
 	Cutting bool
 }
 
-// Position is much cheaper than Status.
+// Position returns the job's progress. It is much cheaper than Status.
 func (c *Coordinator) Position() Position {
 	r := c.run
 	if r == nil || r.step != going && (r.step != cutting || r.cut == 1 && r.job.Restore != nil) {

@@ -1,42 +1,44 @@
 package control
 
-// Input is what happens to a Coordinator or an Agent.
+// Input is an event that is passed to a Coordinator or an Agent.
 type Input interface{ input() }
 
 // Inputs of both machines.
 type (
-	// Applied says that the replicated state has changed. State is never changed afterwards.
+	// Applied delivers a new version of the replicated state. State is immutable.
 	Applied struct{ State *State }
-	// Heard is a message from a node: its name and the boot id of its process.
+	// Heard delivers a received message, with the sender's node name and boot ID.
 	Heard struct {
 		From, Boot string
 		Message    Message
 	}
-	// Tick says that time has passed; both machines want one several times a second.
+	// Tick signals that time has passed. Both machines need several ticks per second.
 	Tick struct{}
 )
 
 // Inputs of a Coordinator.
 type (
-	// Lead says that this node leads the log from now on and has applied all of it. Term is the
-	// log's own.
+	// Lead signals that this node has become the leader and has applied the whole log. Term is the
+	// Raft term.
 	Lead struct{ Term uint64 }
-	// Follow says that it leads no longer.
+	// Follow signals that this node is no longer the leader.
 	Follow struct{}
-	// Members tells which nodes are there, as far as gossip knows, in order of name.
+	// Members lists the nodes that gossip knows, sorted by name.
 	Members struct{ Nodes []Node }
 )
 
-// Inputs of an Agent: what the executor began has ended. Epoch is that of the job it was begun for.
+// Inputs of an Agent, which report on the executor's background operations. Epoch is the epoch in
+// which the operation was started.
 type (
-	// Prepared ends Executor.Prepare; Err is empty if it went well. Elsewhere says that another node might do
-	// better.
+	// Prepared completes Executor.Prepare. Err is empty on success. Elsewhere is set if another
+	// node might succeed.
 	Prepared struct {
 		Epoch     uint64
 		Err       string
 		Elsewhere bool
 	}
-	// Progress says that regions have been run, or otherwise that Executor.Collect has something.
+	// Progress signals that Executor.Collect has something to return, usually because regions have
+	// run.
 	Progress struct{ Epoch uint64 }
 	// FinalPart is a piece of this member's part of the result.
 	FinalPart struct {
@@ -44,35 +46,36 @@ type (
 		Data  []byte
 		Last  bool
 	}
-	// Recording ends the work of the member that records: the job's result, or why there is none. Elsewhere says
-	// that another node might do better.
+	// Recording completes the recorder's work with the job's result or an error. Elsewhere is set
+	// if another node might succeed.
 	Recording struct {
 		Epoch     uint64
 		Result    []byte
 		Err       string
 		Elsewhere bool
 	}
-	// RestorePiece is a piece of what Executor.Retrieve read for the regions of member To; Last ends it.
+	// RestorePiece is a piece of the data that Executor.Retrieve has read for the regions of member
+	// To. Last marks the final piece.
 	RestorePiece struct {
 		Epoch uint64
 		To    int
 		Data  []byte
 		Last  bool
 	}
-	// RestoreEnded says that everything for this member's regions is in, or why it cannot be.
+	// RestoreEnded reports that all of this member's regions are restored, unless Err is set.
 	RestoreEnded struct {
 		Epoch     uint64
 		Err       string
 		Elsewhere bool
 	}
-	// Unreadable says that a part that this member is the source of has no good copy where it is to be read.
+	// Unreadable reports that this member cannot read a checkpoint part from its assigned source.
 	Unreadable struct {
 		Epoch, Number uint64
 		Part          int
 		Reason        string
 	}
-	// Saved ends Executor.Checkpoint: the part and its copy are durable, or Err says why not. The agent
-	// fills in Member and Boot.
+	// Saved completes Executor.Checkpoint: the part and its copy are durable, unless Err is set.
+	// The agent fills in Part.Member and Part.Boot.
 	Saved struct {
 		Epoch, Number uint64
 		Part          CheckpointPart
@@ -84,19 +87,20 @@ type (
 type Node struct {
 	Name, Boot string
 	Role       Role
-	// Workers is how many regions it can work on at once.
+	// Workers is the number of regions that the node can run concurrently.
 	Workers int
-	// Alive is false for a node that gossip suspects to be gone.
+	// Alive is false if gossip suspects that the node is dead.
 	Alive bool
-	// Leaving says that it announced to leave.
+	// Leaving is set if the node has announced that it is leaving the cluster.
 	Leaving bool
-	// Draining says that it still works but wants to give up its regions.
+	// Draining is set if the node still works but wants to give up its regions.
 	Draining bool
-	// Capacity is the speed of one of its workers relative to others: 0 if it was not given, or NoCapacity.
+	// Capacity is the relative speed of one of the node's workers, 0 if unspecified, or NoCapacity.
 	Capacity float64
 }
 
-// NoCapacity is the capacity of a node that takes no regions. MinCapacity and MaxCapacity bound that of one that does.
+// NoCapacity is the capacity of a node that takes no regions. MinCapacity and MaxCapacity bound the
+// capacity of any other node.
 const NoCapacity, MinCapacity, MaxCapacity = -1, 0.001, 1000
 
 // ValidCapacity reports whether x can be a Node's Capacity.
@@ -104,32 +108,32 @@ func ValidCapacity(x float64) bool {
 	return x == 0 || x == NoCapacity || x >= MinCapacity && x <= MaxCapacity
 }
 
-// Role says what a node is for.
+// Role determines whether a node votes in Raft, owns regions, or both.
 type Role string
 
-// A node coordinates (votes in the log) and works (owns regions) unless told otherwise.
+// The roles of a node. By default it both coordinates (votes in Raft) and works (owns regions).
 const (
 	Both        Role = "both"
 	Coordinates Role = "coordinator"
 	Works       Role = "worker"
 )
 
-// Output is what a Coordinator or an Agent asks for.
+// Output is an action that a Coordinator or an Agent asks its caller to perform.
 type Output interface{ output() }
 
 type (
-	// Send puts a message on the link to a node; to the own node too. Where Boot is not empty it is for
-	// that process of the node: as long as the link leads to another one, or to none, the message waits. A
-	// link that meets another process drops what the one before had not taken, and nobody would send it
-	// again.
+	// Send puts a message on the link to a node, which may be the local one. If Boot is not empty,
+	// the message waits until the link is connected to the process with that boot ID. Otherwise it
+	// could be lost: a link that connects to a new process drops the messages that the old one had
+	// not received, and they are never resent.
 	Send struct {
 		To, Boot string
 		Message  Message
 	}
-	// Propose asks to append a command to the log. It may be lost, and may be applied later even if
-	// it seemed lost; commands are idempotent by their Key.
+	// Propose asks to append a command to the log. The proposal may be lost, or be applied after it
+	// seemed lost; the command's Key makes it idempotent.
 	Propose struct{ Command Command }
-	// Note tells of something that people should know of. Fields come in pairs of key and value.
+	// Note is a log message for the operator. Fields holds alternating keys and values.
 	Note struct {
 		Level  Level
 		Text   string
@@ -137,7 +141,7 @@ type (
 	}
 )
 
-// Level of a Note.
+// Level is the severity of a Note.
 type Level byte
 
 // Levels of notes.

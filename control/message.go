@@ -6,73 +6,78 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Message is what nodes send to one another about a job. To names it on the wire; see Append and Parse.
+// Message is a protocol message about a job, sent between nodes. Append encodes it and Parse
+// decodes it.
 type Message interface {
 	kind() byte
 	// Head returns the header.
 	Head() *Header
 }
 
-// Header stands in every message: which run of which job it speaks of. A message whose Epoch is not that
-// of the receiver's job is refused and counted.
+// Header is part of every message. A message whose Epoch is not the epoch of the receiver's job is
+// refused and counted.
 type Header struct {
 	Epoch uint64
-	// Term of the coordinator that the message comes from or answers to; 0 between members.
+	// Term is the term of the coordinator that sends the message or is being answered. It is 0
+	// between members.
 	Term uint64
 }
 
-// Head implements Message for all that embed a Header.
+// Head implements Message for every type that embeds a Header.
 func (h *Header) Head() *Header { return h }
 
-// From the coordinator to a member.
+// Messages from the coordinator to a member.
 type (
-	// Assume says who coordinates from now on, and asks for Frozen. It is sent again until answered.
+	// Assume announces the sender as the coordinator, and requests Frozen. It is repeated until it
+	// is answered.
 	Assume struct{ Header }
-	// Settle asks for Full once Frames[m] event frames of each member m have been received.
+	// Settle requests Full once Frames[m] event frames have been received from each member m.
 	Settle struct {
 		Header
 		Frames []uint64
-		// Shape asks for the lookahead as well.
+		// Shape requests the lookahead and the map as well.
 		Shape bool
 	}
-	// Grants allow regions to run, and end the wait after Full or CutDone. Serial counts the grants of a
-	// term, Cut is the last cut before them.
+	// Grants raises the bounds of regions, and lets the member run again after Full or CutDone.
+	// Serial numbers the Grants messages of a term. Cut is the number of the preceding cut.
 	Grants struct {
 		Header
 		Serial uint64
 		Cut    uint64
 		Grants []lbts.Grant
 	}
-	// Cut asks for cut number Number at time At, which every region has reached.
+	// Cut starts the cut with the given Number at time At, which every region has reached.
 	Cut struct {
 		Header
 		Number uint64
 		At     sim.Time
 		Agenda
 	}
-	// Retrieve asks a member to read the parts of the checkpoint that the epoch begins from of which it is
-	// the source, and for Retrieved. All members have set the job up.
+	// Retrieve asks a member to read its assigned parts of the checkpoint that the epoch resumes
+	// from, and to answer Retrieved. It is sent after all members have set the job up.
 	Retrieve struct{ Header }
-	// Abandon gives up a checkpoint that is not committed.
+	// Abandon cancels a checkpoint that is not committed.
 	Abandon struct {
 		Header
 		Number uint64
 	}
-	// Floor tells the member that records below which time all has run, once it has received
-	// Frames[m] observation frames of each member m.
+	// Floor gives the recorder the floor, At. It takes effect once the recorder has received
+	// Frames[m] observation frames from each member m.
 	Floor struct {
 		Header
 		At     sim.Time
 		Frames []uint64
 	}
-	// Finish ends the run at time At. A member sends its part of the result to the one that records.
+	// Finish ends the run at time At. Each member then sends its part of the result to the
+	// recorder.
 	Finish struct {
 		Header
 		At     sim.Time
 		How    Ending
 		Reason string
 	}
-	// Survey asks for Surveyed. Every region has reached time At, and cut number Cut is about to begin.
+	// Survey requests load samples (Surveyed). Every region has reached time At, and the cut with
+	// the number Cut is about to start.
 	Survey struct {
 		Header
 		Cut uint64
@@ -82,79 +87,83 @@ type (
 	Ping struct{ Header }
 )
 
-// From a member to the coordinator.
+// Messages from a member to the coordinator.
 type (
-	// Frozen answers Assume: no region runs any more, Sent[m] event frames and Observed observation
-	// frames were sent, CutNumber at CutAt is the last cut begun (0 at 0: none), Ending tells of a
-	// Finish that was received. What was stored of a checkpoint that is not committed is told again after it.
+	// Frozen answers Assume once no region of the member is running. The member has sent Sent[m]
+	// event frames to each member m, and Observed observation frames. CutNumber and CutAt identify
+	// the last cut that it started, and are 0 if there is none. If it has sent Stored for a
+	// checkpoint that is not committed, it repeats that message after Frozen.
 	Frozen struct {
 		Header
 		Sent      []uint64
 		Observed  uint64
 		CutNumber uint64
 		CutAt     sim.Time
-		// CutDone says that the cut is complete here.
+		// CutDone is set if the member has completed the cut.
 		CutDone bool
-		// CutAgenda is what the cut was begun with.
+		// CutAgenda is the agenda of the cut.
 		CutAgenda Agenda
-		// Save is the last checkpoint begun here, at SaveAt (0: none); SaveGivenUp says that it was given up.
-		Save        uint64
-		SaveAt      sim.Time
+		// Save is the number of the last checkpoint that the member started, or 0.
+		Save uint64
+		// SaveAt is the time of that checkpoint.
+		SaveAt sim.Time
+		// SaveGivenUp is set if that checkpoint was abandoned.
 		SaveGivenUp bool
-		// Restored says that this member has done what Retrieve asks for.
+		// Restored is set if the member has completed Retrieve.
 		Restored bool
-		// Floor is below what all has run, as far as this member was told in order to record.
+		// Floor is the highest floor that the member has received as the recorder.
 		Floor sim.Time
-		// Finishing is a Finish that was received before, or nil.
+		// Finishing is the Finish that the member has received, or nil.
 		Finishing *Finish
 	}
-	// Full answers Settle: the state of each of the member's regions, in order of region.
+	// Full answers Settle with the state of each of the member's regions, in region order.
 	Full struct {
 		Header
 		Regions []RegionState
 		Shape   Shape
 		Asides
 	}
-	// Report tells of all regions of the member that changed since the last report, at one moment.
+	// Report holds the reports of the member's regions that changed since its last Report. They are
+	// all taken at the same moment.
 	Report struct {
 		Header
 		Regions []lbts.Report
 		Asides
 	}
-	// CutDone tells that a cut is complete here, with the next event of each of the member's regions.
+	// CutDone reports that the member has completed a cut, with the next event time of each of its
+	// regions.
 	CutDone struct {
 		Header
 		Number uint64
 		Next   []sim.Time
-		// Lookahead is that of Shape, from the first member after a new map.
+		// Lookahead is the new Shape.Lookahead. Only member 0 sends it, after a change of map.
 		Lookahead []sim.Duration
 		Asides
 	}
-	// Recorded tells that the results are complete and where they can be had; from the member that
-	// records.
+	// Recorded is the recorder's report that the results are complete.
 	Recorded struct {
 		Header
 		Result []byte
 	}
-	// Broken tells that the member cannot go on: setting up failed, the engine broke its own rules, or
-	// results cannot be written. Elsewhere says that another node might: the job goes back to the last
-	// checkpoint without this process.
+	// Broken reports that the member cannot continue: setup failed, the engine violated an
+	// invariant, or the results cannot be written. Elsewhere is set if another node might succeed;
+	// the job then recovers from the last checkpoint without this process.
 	Broken struct {
 		Header
 		Reason    string
 		Elsewhere bool
 	}
-	// Retrieved answers Retrieve: everything for this member's regions is in.
+	// Retrieved answers Retrieve once all of the member's regions are restored.
 	Retrieved struct{ Header }
-	// Unfit tells that the member has no good copy of a part that it is to read: where it is the source, of
-	// its own store or of the archive.
+	// Unfit reports that a checkpoint part which the member must read, from its own store or from
+	// the archive, is unreadable.
 	Unfit struct {
 		Header
 		Number uint64
 		Part   int
 		Reason string
 	}
-	// Stored tells that the member's part of a checkpoint and its copy are durable, or why not.
+	// Stored reports that the member's checkpoint part and its copy are durable, unless Err is set.
 	Stored struct {
 		Header
 		Number uint64
@@ -167,43 +176,45 @@ type (
 		Cut     uint64
 		Samples [][]loadbalance.Sample
 	}
-	// Pong answers Ping: the agent lives. Busy tells what it is doing, for the watchdog.
+	// Pong answers Ping. Busy describes what the agent is doing, for the coordinator's warnings.
 	Pong struct {
 		Header
 		Busy string
 	}
 )
 
-// Agenda is what a cut is to do besides handing entities over.
+// Agenda is what members must do at a cut besides migrating entities.
 type Agenda struct {
 	// Save is the number of the checkpoint to take at the cut, 0 for none.
 	Save uint64
-	// Last is the last committed checkpoint of the epoch, 0 for none; one that was begun later was given up.
+	// Last is the last committed checkpoint of the epoch, or 0. Any checkpoint that was started
+	// after it has been abandoned.
 	Last uint64
 	// Map is the encoded map to adopt, empty for none.
 	Map string
 }
 
-// Asides go with what a member reports.
+// Asides is the member-wide status that accompanies a member's reports.
 type Asides struct {
-	// StopAsked says that an entity asked for the end of the run.
+	// StopAsked is set once an entity has requested the end of the run.
 	StopAsked bool
-	// Backlog says that the member cannot take more: observations wait for a slow disk, or its links
-	// are full. The coordinator gives no further bounds until it is gone.
+	// Backlog is set while the member needs back-pressure: its observations are waiting for a slow
+	// disk, or its links are full. The coordinator raises no bound beyond the largest one granted
+	// until the backlog clears.
 	Backlog bool
-	// Observed is how many observation frames the member has sent.
+	// Observed is the number of observation frames that the member has sent.
 	Observed uint64
-	// Events handled by the member so far.
+	// Events is the number of events that the member has handled.
 	Events uint64
-	// Counters of each of its regions.
+	// Counters holds the load counters of each of the member's regions.
 	Counters []loadbalance.Counters
-	// Failure is the first failure of a model there so far, or nil.
+	// Failure is the earliest model failure on the member so far, or nil.
 	Failure *Failure
 	// Hop is Collected.Hop.
 	Hop float64
 }
 
-// RegionState is what a full report says of a region.
+// RegionState is the state of one region in a Full message.
 type RegionState struct {
 	Region int
 	Next   sim.Time
@@ -211,17 +222,17 @@ type RegionState struct {
 	Held sim.Time
 }
 
-// Between members.
+// Messages between members.
 type (
-	// Batch is a frame of events and publications; Number counts the frames from one member to another. Room is that
-	// of Outgoing and is not sent.
+	// Batch is a frame of events and publications. Number counts the frames from one member to
+	// another. Room is Outgoing.Room, and is not transmitted.
 	Batch struct {
 		Header
 		Number uint64
 		Data   []byte
 		Room   []byte
 	}
-	// Parcel is what one member hands to another at a cut.
+	// Parcel holds the entities and ghost changes that one member sends another at a cut.
 	Parcel struct {
 		Header
 		Number uint64
@@ -229,19 +240,20 @@ type (
 		Agenda
 		Data []byte
 	}
-	// Restored is a piece of what a member restored for the regions of another one; Last ends it.
+	// Restored is a piece of the checkpoint data that a member has read for another member's
+	// regions. Last marks the final piece.
 	Restored struct {
 		Header
 		Data []byte
 		Last bool
 	}
-	// Observed is a frame of observations for the member that records; Number counts them by sender.
+	// Observed is a frame of observations for the recorder. Number counts the sender's frames.
 	Observed struct {
 		Header
 		Number uint64
 		Data   []byte
 	}
-	// Final is a piece of a member's part of the result; Last ends it.
+	// Final is a piece of a member's part of the result. Last marks the final piece.
 	Final struct {
 		Header
 		Data []byte
@@ -249,7 +261,7 @@ type (
 	}
 )
 
-// Failure is a model that broke its contract, placed in the order of events.
+// Failure describes a model's violation of a rule. Time, Key and Seq place it in event order.
 type Failure struct {
 	Time     sim.Time
 	Key, Seq uint64
@@ -260,13 +272,13 @@ type Failure struct {
 type Ending byte
 
 const (
-	// EndReached is the end of the scenario.
+	// EndReached means that the run reached the scenario's end time.
 	EndReached Ending = iota + 1
-	// EndStopped is an end that an entity asked for.
+	// EndStopped means that an entity requested the end.
 	EndStopped
-	// EndInterrupted is an end that a user asked for.
+	// EndInterrupted means that a user requested the end.
 	EndInterrupted
-	// EndFailed is a run that a model's failure ended.
+	// EndFailed means that a model failure ended the run.
 	EndFailed
 )
 

@@ -5,26 +5,27 @@ import (
 	"slices"
 )
 
-// Origin is what a job begins from that goes on with an archived run.
+// Origin is the checkpoint of an archived run that a job resumes from.
 type Origin struct {
 	// Run is the name of the run in the nodes' archive.
 	Run string `json:"run"`
-	// Checkpoint that it begins from. Its parts are nobody's: they are read from the archive.
+	// Checkpoint is the checkpoint to resume from. No node holds its parts; they are read from the
+	// archive.
 	Checkpoint Checkpoint `json:"checkpoint"`
-	// After is the highest number that the run used for a checkpoint, if that is above the one it begins from: the job
-	// uses higher ones.
+	// After is the highest checkpoint number that the run has used, if that is above
+	// Checkpoint.Number. The job uses higher numbers.
 	After uint64 `json:"after,omitempty"`
 }
 
-// NewOrigin returns the origin for a checkpoint of an archived run: all of its parts are in the archive and
-// nowhere else.
+// NewOrigin returns the Origin for a checkpoint of an archived run, with every part marked as held
+// only by the archive.
 func NewOrigin(run string, c Checkpoint) *Origin {
 	c.Parts = slices.Clone(c.Parts)
 	for i := range c.Parts {
 		p := &c.Parts[i]
 		p.Member, p.Boot, p.Partner, p.Archived = Archive, "", "", true
 	}
-	c.Epoch = max(c.Epoch, 1) // a run in one process has none
+	c.Epoch = max(c.Epoch, 1) // a run in one process has no epoch
 	return &Origin{Run: run, Checkpoint: c}
 }
 
@@ -52,8 +53,8 @@ func (o *Origin) check() error {
 	return nil
 }
 
-// originate lets a job begin from an archived checkpoint: its own ones have higher numbers, and its epochs come
-// after that in which it was taken.
+// originate makes a job resume from an archived checkpoint. The job's own checkpoint numbers and
+// epochs will be higher than those of that checkpoint.
 func (s *State) originate(j *Job, o *Origin) {
 	if o == nil {
 		return
@@ -62,7 +63,7 @@ func (s *State) originate(j *Job, o *Origin) {
 	s.LastEpoch = max(s.LastEpoch, o.Checkpoint.Epoch)
 }
 
-// Origin reports whether a checkpoint is the archived one that the job began from.
+// Origin reports whether c is the archived checkpoint that the job resumed from.
 func (j *Job) Origin(c *Checkpoint) bool {
 	return j.From != nil && c.Number == j.From.Checkpoint.Number
 }

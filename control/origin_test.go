@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// foreign is a checkpoint of another cluster, taken in epoch 9 by three members.
+// foreign returns a checkpoint that three members of another cluster took in epoch 9.
 func foreign() Checkpoint {
 	return Checkpoint{Number: 20, Parent: 19, Epoch: 9, At: 500, Chain: []uint64{18, 19, 20}, Recorder: 2, Parts: []CheckpointPart{
 		{Member: "x", Boot: "7", Partner: "y", Root: "00", Base: 18}, {Root: "01", Base: 20}, {Root: "02", Base: 19},
@@ -58,7 +58,7 @@ func TestOriginInTheLog(t *testing.T) {
 	if j.Epoch != 10 || j.Restore == nil {
 		t.Errorf("%+v", j)
 	}
-	// The first checkpoint of the new epoch needs none of the old ones, be their numbers what they are.
+	// The first checkpoint of the new epoch depends on no earlier one, whatever their numbers.
 	s = must(t, s, Command{Key: "b", Begin: &Begin{Job: "job-1", Epoch: 10, Number: 21}})
 	c := saved(21, 10, 600, 21)
 	s = must(t, s, Command{Key: "c", Commit: c, At: 77})
@@ -106,7 +106,7 @@ func TestOlderCheckpointInTheLog(t *testing.T) {
 	refused(t, s, Command{Key: "b", Recover: lost(3, 3, 30)}, "cannot begin from a checkpoint before 3 that is not kept")
 	refused(t, s, Command{Key: "c", Recover: lost(3, 2, 25)}, "begins from checkpoint 2 at 25ns")
 	refused(t, s, Command{Key: "d", Recover: lost(3, 0, 0)}, "is not kept")
-	// What is in the archive by now is not given up, but for a copy there that is bad.
+	// An archived checkpoint cannot be declared lost unless its archived copy is damaged.
 	kept := must(t, s, Command{Key: "ar", Archived: &Archived{Job: "job-1", Number: 3}})
 	refused(t, kept, Command{Key: "f", Recover: lost(3, 2, 20)}, "checkpoint 3 of job-1 is in the archive")
 	end := &End{Job: "job-1", Epoch: 1, Phase: Failed, Unreadable: true}
@@ -125,7 +125,8 @@ func TestOlderCheckpointInTheLog(t *testing.T) {
 	refused(t, s, Command{Key: "third", Begin: &Begin{Job: "job-1", Epoch: 2, Number: 3}}, "was begun already")
 }
 
-// Another job has its turn while one is suspended, which waits for its end when it is to go on.
+// Another job may run while one is suspended. If the suspended job is resumed, it waits for that
+// job to end.
 func TestTurnsInTheLog(t *testing.T) {
 	s := running(t, Checkpoints{})
 	s = must(t, s, Command{Key: "s2", Submit: &Submit{Bundle: s.Job("job-1").Bundle}})
@@ -142,7 +143,7 @@ func TestTurnsInTheLog(t *testing.T) {
 	s = must(t, s, Command{Key: "m2", Move: &Move{Job: "job-1", To: Suspended, Epoch: 1}})
 	turn("job-2")
 	s = must(t, s, Command{Key: "go", Move: &Move{Job: "job-1", To: Running}})
-	turn("job-1") // the other has not begun
+	turn("job-1") // job-2 has not started
 	s = must(t, s, Command{Key: "m3", Recover: recovery(1, 1, 10)})
 	turn("job-1")
 	s = must(t, s, Command{Key: "m4", Move: &Move{Job: "job-1", To: Suspending}})
@@ -196,7 +197,8 @@ func TestPlansWithAnArchive(t *testing.T) {
 			t.Errorf("case %d: %s, expected %s", i, got, x.want)
 		}
 	}
-	// What was archived by others has holders of the names of these nodes, who do not have it.
+	// The checkpoint of another cluster names holders with the same names as these nodes, which do
+	// not have its parts.
 	job = &Job{ID: "job-1", Epoch: 10, Members: []string{"a"}, Boots: []string{"1"}, Owner: []int{0}, Spec: Spec{Regions: 1}, From: NewOrigin("r", at(3, false))}
 	job.Checkpoints = []Checkpoint{job.From.Checkpoint}
 	rec, missing := plan(job, []Node{node("a"), node(Archive)}, nil, patience{true, true})
@@ -205,7 +207,7 @@ func TestPlansWithAnArchive(t *testing.T) {
 	}
 }
 
-// lastHeard is an executor that notes the last checkpoint that it hears of before its job is dropped.
+// lastHeard is an executor that records the last checkpoint committed before its job is dropped.
 type lastHeard struct {
 	Executor
 	committed, atDrop uint64

@@ -9,12 +9,13 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// keepPace lets a run go on as far as its pace allows at a time. A pause, or what is queued up, does not count.
+// keepPace advances the pace to the wall time now. Time spent in a pause or a backlog does not
+// count.
 func (r *run) keepPace(now time.Duration) {
 	switch {
 	case r.step != going, r.steered:
 	case r.pace.Factor() != r.job.Pace:
-		if !r.halted && !r.saves.pressed { // else the run is on its way to a cut that no pace may hold up
+		if !r.halted && !r.saves.pressed { // a new pace must not delay a pending stop or cut
 			r.pace = lbts.NewPace(r.job.Pace, max(r.reach(), min(r.reached(), r.shape.End)), now)
 		}
 	case r.braked:
@@ -24,10 +25,11 @@ func (r *run) keepPace(now time.Duration) {
 	}
 }
 
-// reached is the time below which every event has run. Where no event comes for long, time passes at the pace too.
+// reached returns the floor, capped by the pace, so that time also follows the pace during a long
+// gap between events.
 func (r *run) reached() sim.Time { return min(r.solver.Floor(), r.pace.Line()) }
 
-// SetPace gives a job another pace.
+// SetPace is the command that changes a job's pace.
 type SetPace struct {
 	Job  string  `json:"job"`
 	Pace float64 `json:"pace"`

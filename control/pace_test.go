@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// pass lets time pass. Members answer, and those that run report an event at each bound as soon as they have it. It
-// returns the largest bound.
+// pass advances wall time and returns the largest bound. Members answer pings. If run is set, they
+// also answer each grant at once, with a next event at the new bound.
 func (d *driver) pass(wall time.Duration, run bool) (most sim.Time) {
 	d.t.Helper()
 	for i, r := range d.c.Status().Regions {
@@ -60,8 +60,8 @@ func (d *driver) become(to Phase) {
 	d.step(Applied{d.state})
 }
 
-// TestPaceOfAJob: bounds follow the time that passes; what a pause, slow members or a change of the coordinator takes is
-// not made up for, but for a second.
+// Bounds follow wall time. The run makes up for at most lbts.CatchUp of the time that it loses to a
+// pause, slow members or a takeover.
 func TestPaceOfAJob(t *testing.T) {
 	d, out := newDriverOf(t, Submit{Pace: 3}, Shape{End: sim.Time(sim.Hour), CutEvery: sim.Forever, Lookahead: []sim.Duration{sim.Minute}}, 0, 0)
 	d.want(out, "")
@@ -82,8 +82,8 @@ func TestPaceOfAJob(t *testing.T) {
 	d.near("after another coordinator took over", d.pass(time.Second, true), held.Add(3*sim.Second))
 }
 
-// TestPaceWithoutEvents: time passes at the pace where no event comes for long, another coordinator knows how far, and
-// the run ends when its time has passed.
+// Time follows the pace during a long gap between events. A new coordinator continues from the same
+// time, and the run does not end early.
 func TestPaceWithoutEvents(t *testing.T) {
 	d, _ := newDriverOf(t, Submit{Pace: 60}, Shape{End: sim.Time(sim.Hour), CutEvery: sim.Forever, Lookahead: []sim.Duration{sim.Minute}},
 		sim.Time(50*sim.Minute), sim.Never)
@@ -108,8 +108,8 @@ func TestPaceWithoutEvents(t *testing.T) {
 	}
 }
 
-// TestPaceGoesNotBackBeforeTheRecording: a grant was lost with its coordinator, by which time had passed as far as the
-// recording was told. The next one takes no checkpoint of a time before that.
+// A grant was lost with its coordinator, but the recorder had already received the corresponding
+// floor. The next coordinator must not take a checkpoint before that floor.
 func TestPaceGoesNotBackBeforeTheRecording(t *testing.T) {
 	far := sim.Time(sim.Minute)
 	d, _ := newDriverOf(t, Submit{Pace: 1}, Shape{End: sim.Time(sim.Hour), CutEvery: sim.Forever, Lookahead: []sim.Duration{sim.Second}}, far, far)

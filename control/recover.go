@@ -7,18 +7,20 @@ import (
 	"time"
 )
 
-// losing is why a job goes back to its last checkpoint.
+// losing describes why a job is rolling back to its last checkpoint.
 type losing struct {
 	reason string
 	since  time.Duration
-	// excluded are processes that cannot work for the job, damaged the copies found bad.
+	// excluded lists the processes to add to Job.Excluded.
 	excluded []string
-	damaged  []Damage
+	// damaged lists the copies to add to Job.Damaged.
+	damaged []Damage
 	// hop is Collected.Hop, if that is the cause.
 	hop float64
 }
 
-// lose has the job go on without member i, from the last checkpoint. Others may be lost before it does.
+// lose marks member i as lost and starts a recovery. More members may be lost before the new epoch
+// starts.
 func (c *Coordinator) lose(i int, reason string) {
 	r := c.run
 	if r.step != recovering {
@@ -28,7 +30,7 @@ func (c *Coordinator) lose(i int, reason string) {
 	c.goBack(reason)
 }
 
-// goBack has the job go on from its last checkpoint.
+// goBack starts a recovery from the last checkpoint, or fails the job after too many recoveries.
 func (c *Coordinator) goBack(reason string) {
 	r := c.run
 	if r.step == ending || r.step == recovering {
@@ -50,9 +52,9 @@ func (c *Coordinator) goBack(reason string) {
 	c.note(Warn, reason+": the job "+where, "job", r.job.ID)
 }
 
-// widen takes the job back to its last checkpoint if an entity has jumped beyond the ghost margins,
-// and reports whether it did. That is no loss: it happens a few times at most, since the margins
-// double each time.
+// widen rolls the job back to its last checkpoint if an entity has jumped beyond the ghost margins,
+// and reports whether it did. This does not count as a loss: it happens a few times at most, since
+// the margins double each time.
 func (c *Coordinator) widen() bool {
 	r := c.run
 	for i := range r.members {
@@ -66,7 +68,7 @@ func (c *Coordinator) widen() bool {
 	return true
 }
 
-// whence tells where a job goes back to.
+// whence describes the point that the job would roll back to.
 func (j *Job) whence() string {
 	if n := j.Newest(); n != nil {
 		return fmt.Sprintf("checkpoint %d at %v", n.Number, n.At)
@@ -74,13 +76,16 @@ func (j *Job) whence() string {
 	return "its beginning, since no checkpoint was committed"
 }
 
-// recover proposes a new epoch as soon as all that it needs is there.
+// recover proposes a new epoch as soon as the nodes and checkpoint parts for it are available. It
+// fails the job if waiting cannot help or has timed out.
 func (c *Coordinator) recover(job *Job, l *losing, absent func(Node) bool) {
 	var there, unable []Node
 	for _, n := range c.nodes {
 		switch {
 		case slices.Contains(l.excluded, bootOf(n)):
-			unable = append(unable, n) // not those of earlier losses: this one may be a crash, and its node come back
+			// Processes excluded by earlier losses do not count: this loss may be a crash, after
+			// which the node returns.
+			unable = append(unable, n)
 		case !absent(n) && !slices.Contains(job.Excluded, bootOf(n)):
 			there = append(there, n)
 		}
@@ -88,7 +93,8 @@ func (c *Coordinator) recover(job *Job, l *losing, absent func(Node) bool) {
 	waited := c.clock.now - l.since
 	rec, missing := plan(job, there, l.damaged, patience{waited < c.cfg.ArchiveAfter, waited < c.cfg.HolderWait})
 	if missing != nil && missing.part && job.Unsaved() && (missing.hopeless || waited >= c.cfg.HolderWait) {
-		// Without its hand-overs the job would have no checkpoint to miss, and would start again.
+		// The job's only checkpoints come from handovers. Without them it would start again from
+		// the scenario, so it does that instead of failing.
 		rec, missing = nextEpoch(job, ableOf(there), nil, nil, job.regionsFor), nil
 		rec.Lost = job.lastCommitted()
 	}
@@ -113,11 +119,11 @@ func (c *Coordinator) recover(job *Job, l *losing, absent func(Node) bool) {
 	c.propose(fmt.Sprintf("recover/%s/%d", job.ID, job.Epoch), Command{Recover: rec})
 }
 
-// bootOf names a process among those of all nodes.
+// bootOf returns "name/boot ID", which identifies a process in the cluster.
 func bootOf(n Node) string { return n.Name + "/" + n.Boot }
 
-// absent reports whether a node is one that this coordinator takes for gone, whatever gossip says, or
-// has not heard for a while.
+// absent reports whether n is a member that is lost or has been silent for Config.SilentAfter,
+// regardless of gossip.
 func (c *Coordinator) absent(n Node) bool {
 	for i := range c.run.members {
 		m := &c.run.members[i]
@@ -128,19 +134,20 @@ func (c *Coordinator) absent(n Node) bool {
 	return false
 }
 
-// patience says whether a job still waits for nodes that hold a part: rather than to read it from the archive,
-// and rather than to begin from an older checkpoint.
+// patience says whether a recovery still waits for the nodes that hold a part, instead of reading
+// the part from the archive (archive) or falling back to an older checkpoint (older).
 type patience struct{ archive, older bool }
 
-// plan works out the next epoch of a job from the nodes that are there: who reads the parts of the newest
-// checkpoint, or of an older one where that has no good copy of a part any more, who are the members, who owns
-// what; or what is missing for it.
+// plan computes the next epoch of a job from the available nodes: its checkpoint, the reader of
+// each part, the members and the region owners. It uses an older checkpoint if a part of the newest
+// has no good copy left. If no epoch is possible, it returns what is missing.
 func plan(job *Job, there []Node, damaged []Damage, wait patience) (*Recover, *lack) {
 	able := ableOf(there)
 	if len(able) == 0 {
 		return nil, &lack{text: fmt.Sprintf("%s is waiting for a worker node to resume from %s: none is available", job.ID, job.whence())}
 	}
-	// Fewer nodes keep the regions, and so the map. More nodes need more regions for even shares.
+	// With fewer nodes the job keeps its number of regions, and thus its map. More nodes need more
+	// regions for even shares.
 	regions := func(nodes []Node) int { return max(len(job.Owner), job.regionsFor(nodes)) }
 	newest := job.Newest()
 	if newest == nil {
@@ -157,8 +164,9 @@ func plan(job *Job, there []Node, damaged []Damage, wait patience) (*Recover, *l
 	return rec, nil
 }
 
-// nextEpoch chooses members, owners and recorder for an epoch that starts from a checkpoint, or from the beginning if from
-// is nil. A draining node is a member only if it must read a part or if all nodes are draining.
+// nextEpoch chooses the members, owners and recorder of an epoch that resumes from the checkpoint
+// from, or starts from the scenario if that is nil. A draining node is a member only if it must
+// read a part or if all nodes are draining.
 func nextEpoch(job *Job, able []Node, from *Checkpoint, restore *Restore, regions func([]Node) int) *Recover {
 	readers := restore.holders()
 	if len(job.Takers(able)) > 0 {
@@ -188,8 +196,9 @@ func (r *Restore) holders() (names []string) {
 	return names
 }
 
-// choose returns the newest checkpoint of which every part has a copy that can be read, and who reads it; or
-// what is missing of the newest of all.
+// choose returns the newest checkpoint of which every part has a readable copy, and the readers of
+// its parts. Otherwise it returns what is missing: for the checkpoint that is worth waiting for, or
+// else for the newest one.
 func choose(job *Job, able []Node, damaged []Damage, wait patience) (*Checkpoint, *Restore, *lack) {
 	var first *lack
 	for i := len(job.Checkpoints) - 1; i >= 0; i-- {
@@ -208,7 +217,7 @@ func choose(job *Job, able []Node, damaged []Damage, wait patience) (*Checkpoint
 	return nil, nil, first
 }
 
-// spread lets the members take turns in reading from the archive.
+// spread assigns the parts that are read from the archive to the members, round-robin.
 func (r *Restore) spread(members []string) {
 	for i := range r.Sources {
 		if r.Sources[i].Archive {
@@ -217,20 +226,20 @@ func (r *Restore) spread(members []string) {
 	}
 }
 
-// reader is the member that reads a part.
+// reader returns the index of the member that reads a part.
 func (r *Restore) reader(part int, members []string) int {
 	return max(slices.Index(members, r.Sources[part].Node), 0)
 }
 
-// lack is what a job cannot go on without: a part of its checkpoint, or any node. Hopeless says that waiting
-// does not help.
+// lack describes what blocks a recovery: a missing checkpoint part if part is set, and otherwise
+// the lack of any usable node. hopeless is set if waiting cannot help.
 type lack struct {
 	text           string
 	part, hopeless bool
 }
 
-// sourcesOf chooses who reads each part of a checkpoint: the node that stored it, or its partner, or some member
-// from the archive.
+// sourcesOf chooses the source of each part of a checkpoint: the node that stored it, that node's
+// partner, or the archive.
 func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait patience) (*Restore, *lack) {
 	r := &Restore{Number: c.Number, At: c.At}
 	for i := range c.Parts {
@@ -247,7 +256,7 @@ func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait pati
 				continue
 			}
 			rank := 2
-			if able[k].Draining { // Readers stay members, so use as few of these as possible.
+			if able[k].Draining { // Readers stay members, so use as few draining nodes as possible.
 				rank = isIn(r.holders(), name)
 			}
 			if rank > best {

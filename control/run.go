@@ -10,7 +10,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Step names what a coordinator waits for in a job.
+// step is the coordinator's state within an epoch. Its value describes what the coordinator is
+// waiting for.
 type step string
 
 const (
@@ -25,55 +26,64 @@ const (
 	ending     step = "the log to commit the end of the job"
 )
 
-// run is a job under one coordinator.
+// run is the coordinator's state for one epoch of a job, in one term.
 type run struct {
 	job     *Job
 	step    step
 	members []member
-	// first region of each member; regions of a member are consecutive.
+	// first[m] is the first region of member m, which owns the regions up to first[m+1].
 	first []int
-	// asked is when the members were asked last for what step waits for.
+	// asked is when the current step's request was last sent.
 	asked time.Duration
 
 	solver *lbts.Solver
 	shape  Shape
 	serial uint64
-	// cut is the last cut begun, at cutAt.
+	// cut is the number of the last cut started, and cutAt is its time.
 	cut   uint64
 	cutAt sim.Time
-	// cap is the next cut, stop time or end: nothing at or above it runs. stopAt is the next time at which
-	// entities may end the run.
+	// cap is the next cut, stop time or end; no event at or after it runs. stopAt is the next time
+	// at which entities may end the run.
 	cap, stopAt sim.Time
-	// limit is what the solver was told: cap, or less.
+	// limit is the cap last passed to the solver. It is at most cap.
 	limit sim.Time
-	// braked says that no bounds beyond brake are given: a pause, or a member with a backlog.
+	// braked is set while a pause, a suspension, a handover or a member's backlog withholds grants.
 	braked bool
-	brake  sim.Time
-	// pace bounds it by the time that has passed or, while it is steered, by a Hold.
-	pace    lbts.Pace
+	// brake is the time that bounds may not exceed while braked is set.
+	brake sim.Time
+	// pace caps bounds by the elapsed wall time, or by a Hold.
+	pace lbts.Pace
+	// steered is set while pace represents a Hold.
 	steered bool
-	// horizon bounds it by how fast the floor moves.
+	// horizon caps bounds by the speed at which the floor advances.
 	horizon lbts.Horizon
-	// halted says that cap is where a run that was stopped ends, since haltedAt.
-	halted   bool
+	// halted is set once the job has been stopped. The run then ends at cap.
+	halted bool
+	// haltedAt is when halted was set.
 	haltedAt time.Duration
-	// stirred says that something was reported or changed since grants were considered.
+	// stirred is set when a report arrives or the limit changes, and cleared when grants are
+	// computed.
 	stirred bool
 	failure *Failure
 
-	// told is the floor that the recording member knows, at toldAt.
-	told   sim.Time
+	// told is the last floor sent to the recorder.
+	told sim.Time
+	// toldAt is when that floor was sent.
 	toldAt time.Duration
-	// floor is the last that was seen, since when.
-	floor      sim.Time
+	// floor is the highest floor seen.
+	floor sim.Time
+	// floorSince is when the floor last advanced.
 	floorSince time.Duration
+	// floorNoted is set after the first warning about a stalled floor.
 	floorNoted bool
-	// waiting is what the run waits for besides reports, since when; waitingNoted says that people were told.
-	waiting      string
+	// waiting is what the run is waiting for, other than reports.
+	waiting string
+	// waitingSince is when waiting last changed.
 	waitingSince time.Duration
+	// waitingNoted is set after the warning about the current wait.
 	waitingNoted bool
 
-	// agenda is what the last cut was begun with, saves the checkpoints, losing why the job goes back.
+	// agenda is the agenda of the last cut.
 	agenda Agenda
 	saves  saves
 	losing losing
@@ -89,30 +99,35 @@ type run struct {
 // member is what the coordinator knows of a member.
 type member struct {
 	name, boot string
-	// heard is when it was last heard, ever says that it was at all; said is the kind of what it said.
-	heard  time.Duration
-	ever   bool
-	said   byte
+	// heard is when the member's last message arrived, or when the run was created.
+	heard time.Duration
+	// ever is set once any message has arrived from the member.
+	ever bool
+	// said is the kind of the member's last message.
+	said byte
+	// pinged is when the member was last pinged.
 	pinged time.Duration
-	// noted says that its silence was noted.
+	// noted is set after the warning about the member's current silence.
 	noted bool
-	// busy is what it said it does.
+	// busy is the activity from the member's last Pong.
 	busy string
-	// frozen, full and cut are its answers; cut is the last cut that it completed.
+	// frozen and full answer Assume and Settle. They are cleared when the solver starts.
 	frozen *Frozen
 	full   *Full
-	cut    uint64
-	done   *CutDone
-	// surveyed is its last answer to a Survey.
+	// cut is the number of the last cut that the member completed.
+	cut  uint64
+	done *CutDone
+	// surveyed is the member's last answer to a Survey.
 	surveyed *Surveyed
-	// greet says that it waits for grants, be they none.
+	// greet is set while the member needs a Grants message, even an empty one, to run again.
 	greet  bool
 	asides Asides
-	// restored says that it has what the epoch begins from, stored is what it told of a checkpoint, gone
-	// that it is lost.
+	// restored is set once the member has restored the checkpoint that the epoch resumes from.
 	restored bool
-	stored   *Stored
-	gone     bool
+	// stored is the member's last Stored message.
+	stored *Stored
+	// gone is set while the member counts as lost.
+	gone bool
 }
 
 func newRun(job *Job, now time.Duration) *run {
@@ -129,7 +144,7 @@ func newRun(job *Job, now time.Duration) *run {
 	return r
 }
 
-// hear takes in what a member says.
+// hear handles a message from a node.
 func (c *Coordinator) hear(h Heard) {
 	r := c.run
 	i := r.find(h.From)
@@ -144,7 +159,7 @@ func (c *Coordinator) hear(h Heard) {
 	}
 	m := &r.members[i]
 	if h.Boot != m.boot {
-		// Gossip may not know yet.
+		// The node has restarted, although gossip may not show it yet.
 		c.exclude(i, fmt.Sprintf("node %s was restarted while running %s", m.name, r.job.ID))
 		return
 	}
@@ -167,8 +182,8 @@ func (c *Coordinator) hear(h Heard) {
 	}
 }
 
-// find returns the member of a name, -1 if there is none. Members stand in the order of their names where
-// this coordinator or one like it chose them.
+// find returns the index of the member with the given name, or -1. Members are sorted by name in a
+// job's first epoch, but not necessarily in later ones.
 func (r *run) find(name string) int {
 	if i, ok := slices.BinarySearch(r.job.Members, name); ok {
 		return i
@@ -176,7 +191,7 @@ func (r *run) find(name string) int {
 	return slices.Index(r.job.Members, name)
 }
 
-// answer takes in an answer or a report of member i.
+// answer handles an answer or a report from member i.
 func (c *Coordinator) answer(i int, message Message) error {
 	r := c.run
 	m := &r.members[i]
@@ -248,7 +263,7 @@ func (r *run) checkFull(i int, x *Full) error {
 	return nil
 }
 
-// report takes in a frame of reports.
+// report passes the region reports of member i to the solver.
 func (c *Coordinator) report(i int, x *Report) error {
 	r := c.run
 	for k := range x.Regions {
@@ -268,14 +283,14 @@ func (c *Coordinator) report(i int, x *Report) error {
 	return nil
 }
 
-// fails notes a failure of a model if it comes before those known.
+// fails records a model failure if it is the earliest so far.
 func (r *run) fails(f *Failure) {
 	if f != nil && (r.failure == nil || f.before(r.failure)) {
 		r.failure = f
 	}
 }
 
-// all reports whether all members have something.
+// all reports whether has is true for every member.
 func (r *run) all(has func(*member) bool) bool {
 	for i := range r.members {
 		if !has(&r.members[i]) {
@@ -285,7 +300,7 @@ func (r *run) all(has func(*member) bool) bool {
 	return true
 }
 
-// lacks lists the members that have not answered what the step waits for.
+// lacks lists the members that have not answered the current step's request.
 func (r *run) lacks() (list []int) {
 	for i := range r.members {
 		m := &r.members[i]
@@ -309,7 +324,7 @@ func (r *run) lacks() (list []int) {
 	return list
 }
 
-// ask asks all members that have not answered for what the step waits for.
+// ask sends the current step's request to every member that has not answered it.
 func (c *Coordinator) ask() {
 	r := c.run
 	r.asked = c.clock.now
@@ -331,7 +346,7 @@ func (c *Coordinator) ask() {
 	}
 }
 
-// framesTo returns how many frames each member sent to member i.
+// framesTo returns the number of event frames that each member has sent to member i.
 func (r *run) framesTo(i int) []uint64 {
 	frames := make([]uint64, len(r.members))
 	for m := range r.members {
@@ -340,7 +355,7 @@ func (r *run) framesTo(i int) []uint64 {
 	return frames
 }
 
-// goOn does what is next, for as long as there is something.
+// goOn advances through the steps until one of them has to wait.
 func (c *Coordinator) goOn() {
 	r := c.run
 	c.saving()
@@ -382,7 +397,8 @@ func (c *Coordinator) goOn() {
 	}
 }
 
-// assumed goes on from where the members are: the end of the run, a cut that was begun, or in between.
+// assumed chooses the next step once all members have answered Frozen. It continues an end, a
+// restore or a cut that is in progress, and otherwise drains the links.
 func (c *Coordinator) assumed() {
 	r := c.run
 	for i := range r.members {
@@ -431,7 +447,7 @@ func (r *run) lacking() (list []int) {
 	return list
 }
 
-// resume starts the solver from full reports.
+// resume starts the solver from the members' Full messages.
 func (c *Coordinator) resume() {
 	r := c.run
 	if i, reason := r.differ(); reason != "" {
@@ -467,7 +483,8 @@ func (c *Coordinator) resume() {
 		c.fail(fmt.Sprintf("internal error: %v; please report it", err))
 		return
 	}
-	// What was recorded must not be beyond a later checkpoint, so the run is not held back before that again.
+	// A later checkpoint must not precede what is already recorded, so the pace must not cap the
+	// run before the recorder's floor.
 	least := max(r.reach(), r.members[r.job.Recorder].frozen.Floor)
 	if r.pace = lbts.NewPace(r.job.Pace, least, c.clock.now); c.hold.Job == r.job.ID {
 		c.holdFrom(least)
@@ -477,18 +494,19 @@ func (c *Coordinator) resume() {
 		r.members[i].frozen, r.members[i].full = nil, nil
 	}
 	if r.cut == 0 && r.job.Restore != nil {
-		// It shows entities to the regions that need ghosts of them.
+		// This cut creates the ghosts of the restored entities.
 		c.openCut(r.job.Restore.At)
 		return
 	}
 	r.step, r.stirred = going, true
 	r.setCap(r.cutAt)
 	if o := r.saves.open; o != nil {
-		c.sendFloor(o.at) // the coordinator before may not have
+		c.sendFloor(o.at) // the previous coordinator may not have sent it
 	}
 }
 
-// unfit takes in that a member has no good copy of a part of the checkpoint that the epoch begins from.
+// unfit handles a member's report that it cannot read a part of the checkpoint that the epoch
+// resumes from.
 func (c *Coordinator) unfit(m *member, x *Unfit) error {
 	r := c.run
 	from := r.job.Restore
@@ -511,7 +529,8 @@ func appendNew[T comparable](list []T, x T) []T {
 	return append(list, x)
 }
 
-// differ returns a member that would compute something else than the others, and says so; no reason if there is none.
+// differ returns a member whose Shape disagrees with the reference member's, and an explanation.
+// The reason is empty if all members agree.
 func (r *run) differ() (odd int, reason string) {
 	a := &r.members[max(slices.IndexFunc(r.members, r.proven), 0)]
 	for i := range r.members {
@@ -524,7 +543,7 @@ func (r *run) differ() (odd int, reason string) {
 	return 0, ""
 }
 
-// matrix closes the lookahead of a shape.
+// matrix builds the lookahead matrix from Shape.Lookahead and closes it over shortest paths.
 func matrix(regions int, ahead []sim.Duration) (*lbts.Matrix, error) {
 	m := lbts.NewMatrix(regions)
 	if regions > 1 && len(ahead) != 1 && len(ahead) != regions*regions {
@@ -544,5 +563,5 @@ func matrix(regions int, ahead []sim.Duration) (*lbts.Matrix, error) {
 	return m, m.Close()
 }
 
-// mark stamps the reports that follow with the time in milliseconds.
+// mark sets the wall time, in milliseconds, with which the solver stamps subsequent reports.
 func (c *Coordinator) mark() { c.run.solver.Mark(uint64(c.clock.now / time.Millisecond)) }

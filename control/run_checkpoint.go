@@ -8,55 +8,58 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// saves is what a coordinator knows of the checkpoints of a run.
+// saves is the coordinator's checkpoint state for a run.
 type saves struct {
-	// due says that one is wanted now, pressed that the cap was lowered for it.
+	// due is set while a checkpoint is wanted. pressed is set once the cap has been lowered for it.
 	due, pressed bool
-	// simAt is the simulated time at which the next is due, sim.Never if none is by it.
+	// simAt is the simulated time at which the next checkpoint is due, or sim.Never.
 	simAt sim.Time
-	// since is when the last one was committed or this coordinator took over; notBefore is when one may be
-	// tried again.
+	// since is when the last checkpoint was committed, or when this coordinator took over.
+	// notBefore is the earliest time for a retry after an abandoned checkpoint.
 	since, notBefore time.Duration
-	// number is the one asked of the log for the next checkpoint, 0 for none; used is the highest that was
-	// used.
+	// number is the number requested from the log for the next checkpoint, or 0. used is the
+	// highest number with which a checkpoint was started.
 	number, used uint64
-	// final is the one that was taken in order to suspend the job, once it is committed.
+	// final is the number of the checkpoint that suspends the job, once it is committed.
 	final  uint64
 	asking asking
 	open   *opened
 }
 
-// unsaved is the last checkpoint that was given up, until a later one is committed. It outlives the epoch: what keeps a
-// node from storing its part mostly does too.
+// unsaved records the last abandoned checkpoint until a later one is committed. It outlives the
+// epoch, because the cause usually does too.
 type unsaved struct {
 	job    string
 	number uint64
 	why    string
 }
 
-// over reports whether it tells nothing of a job any more.
+// over reports whether the record is obsolete: job is a different job, or has committed a later
+// checkpoint.
 func (u *unsaved) over(job *Job) bool { return job.ID != u.job || job.lastCommitted() > u.number }
 
-// opened is a checkpoint under way.
+// opened is a checkpoint in progress.
 type opened struct {
 	number uint64
 	at     sim.Time
 	begun  time.Duration
-	// asked says that a user asked for it, final that the job was to be suspended when it was begun.
+	// asked is set if Job.Asked was set when the checkpoint started, and final if the job was
+	// suspending.
 	asked, final bool
-	// handOver says that the next epoch is to start from it.
+	// handOver is set if the next epoch is to resume from this checkpoint.
 	handOver bool
-	// cost is the wall time that it has taken until all of it was durable; negative if another coordinator began it.
+	// cost is the wall time from the start until all parts were durable. It is negative if another
+	// coordinator started the checkpoint.
 	cost time.Duration
 }
 
-// asking remembers what was proposed last, and when.
+// asking records the name and time of the last proposal.
 type asking struct {
 	what string
 	at   time.Duration
 }
 
-// inEpoch is the newest committed checkpoint of this epoch, 0 if there is none.
+// inEpoch returns the number of the newest checkpoint committed in this epoch, or 0.
 func (r *run) inEpoch() uint64 {
 	if c := r.job.Newest(); c != nil && c.Epoch == r.job.Epoch {
 		return c.Number
@@ -64,7 +67,7 @@ func (r *run) inEpoch() uint64 {
 	return 0
 }
 
-// savedAt is the time of the last checkpoint, before everything if there is none.
+// savedAt returns the time of the newest checkpoint, or -1 if there is none.
 func (r *run) savedAt() sim.Time {
 	if c := r.job.Newest(); c != nil {
 		return c.At
@@ -72,13 +75,13 @@ func (r *run) savedAt() sim.Time {
 	return -1
 }
 
-// saveCap is up to where the run may go until a checkpoint is due by simulated time after one at t.
+// saveCap records and returns the first simulated time after t at which a checkpoint is due.
 func (r *run) saveCap(t sim.Time) sim.Time {
 	r.saves.simAt = lbts.NextMultiple(t, r.job.Spec.Checkpoints.EverySim)
 	return r.saves.simAt
 }
 
-// schedule decides whether a checkpoint is due, and has the log give it a number.
+// schedule decides whether a checkpoint is due, and reserves a number for it in the log.
 func (c *Coordinator) schedule(floor sim.Time) {
 	r := c.run
 	s, spec := &r.saves, &r.job.Spec.Checkpoints
@@ -86,7 +89,8 @@ func (c *Coordinator) schedule(floor sim.Time) {
 		s.due = false
 		return
 	}
-	// A run that stands still needs no other checkpoint of the same time, and one that is held at its start needs none.
+	// A run that has not advanced since its last checkpoint needs no new one, and neither does a
+	// run that is held at its start.
 	wall := spec.Every > 0 && floor > r.savedAt() && (floor > 0 || !r.steered) && c.clock.now-s.since >= r.job.saveEvery()
 	s.due = c.clock.now >= s.notBefore && (wall || r.handOverDue() || r.job.Asked || r.job.Phase == Suspending || s.simAt <= floor)
 	if (s.due || spec.EverySim > 0) && !r.numbered() {
@@ -94,7 +98,7 @@ func (c *Coordinator) schedule(floor sim.Time) {
 	}
 }
 
-// takeNumber asks the log for a number.
+// takeNumber proposes to reserve the next checkpoint number.
 func (c *Coordinator) takeNumber() {
 	r := c.run
 	s := &r.saves
@@ -105,13 +109,13 @@ func (c *Coordinator) takeNumber() {
 		Command{Begin: &Begin{Job: r.job.ID, Epoch: r.job.Epoch, Number: s.number}})
 }
 
-// numbered reports whether the log has given the next checkpoint its number.
+// numbered reports whether the log has reserved an unused number for the next checkpoint.
 func (r *run) numbered() bool { return r.saves.number > r.saves.used && r.saves.number == r.job.Begun }
 
 // ready reports whether a checkpoint is due and can be taken at the next cut.
 func (r *run) ready() bool { return r.saves.due && r.numbered() }
 
-// press brings a cut about for a checkpoint that is ready, at the largest bound given so far.
+// press brings the next cut forward, to the largest bound granted, if a checkpoint is ready.
 func (r *run) press() {
 	if r.ready() && !r.saves.pressed {
 		r.saves.pressed = true
@@ -119,7 +123,7 @@ func (r *run) press() {
 	}
 }
 
-// openSave begins a checkpoint with the cut that is begun, if one is ready.
+// openSave resets the agenda for the cut that is starting, and adds a checkpoint if one is ready.
 func (c *Coordinator) openSave() {
 	r := c.run
 	r.agenda = Agenda{Last: r.inEpoch()}
@@ -136,7 +140,8 @@ func (c *Coordinator) openSave() {
 	c.counts.Saves++
 }
 
-// saving takes a checkpoint under way further.
+// saving advances the checkpoint in progress. It proposes the commit once all parts are stored, and
+// abandons the checkpoint on an error or a timeout.
 func (c *Coordinator) saving() {
 	r := c.run
 	s := &r.saves
@@ -183,7 +188,7 @@ func (c *Coordinator) saving() {
 	c.proposeBy(&s.asking, fmt.Sprintf("commit/%s/%d/%d", r.job.ID, r.job.Epoch, o.number), Command{Commit: commit})
 }
 
-// checkCommit reports why the log would refuse a checkpoint.
+// checkCommit returns an error if the log would refuse the checkpoint's contents.
 func (c *Coordinator) checkCommit(x *Commit) error {
 	if err := x.check(); err != nil {
 		return err
@@ -195,8 +200,8 @@ func (c *Coordinator) checkCommit(x *Commit) error {
 	return err
 }
 
-// giveUp gives a checkpoint up that was not proposed to the log: some member has no part of it. The run goes on
-// with the last one, and the next is tried later.
+// giveUp abandons the checkpoint in progress, whose commit must not have been proposed. The run
+// continues, and the next checkpoint is tried after Config.RetryAfter.
 func (c *Coordinator) giveUp(why string) {
 	r := c.run
 	s := &r.saves
@@ -217,7 +222,8 @@ func (c *Coordinator) giveUp(why string) {
 	}
 }
 
-// inherit takes over what the coordinator before had begun of a checkpoint, as the members tell.
+// inherit takes over a checkpoint that the previous coordinator started, as described by the
+// members' Frozen messages.
 func (c *Coordinator) inherit() {
 	r := c.run
 	s := &r.saves
@@ -247,7 +253,8 @@ func (c *Coordinator) inherit() {
 	}
 }
 
-// suspended has the log note that the job's last checkpoint is committed, if it is to be suspended.
+// suspended proposes the phase Suspended once a suspending job's final checkpoint is committed, and
+// reports whether that point has been reached.
 func (c *Coordinator) suspended() bool {
 	r := c.run
 	if r.job.Phase != Suspending || r.saves.final == 0 {

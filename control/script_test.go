@@ -15,18 +15,18 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Scripts in testdata are scenes that people can read: lines that begin with > say what is done, the
-// lines after each tell all that the machines do because of it. Run with -rewrite to write down what they
-// do now.
+// TestScripts replays the scripts in testdata. A line that starts with > is a command, and the
+// lines after it list everything that the machines do in response. Run with -rewrite to update
+// the scripts to the current behaviour.
 //
-//	> cluster a b c:coordinator ahead=2 end=30 cut=10 regions=2 hops=4
-//	> submit nodes=2
-//	> lead a                 a leads the log from now on; who led before learns it with "depose"
-//	> run [MESSAGE]          what can happen happens, in a fixed order, up to the first MESSAGE sent
-//	> step N                 N things happen
+//	> cluster a b c:coordinator ahead=2 end=30 cut=10 hops=4
+//	> submit nodes=2 regions=2
+//	> lead a                 a becomes the leader; the old leader learns of it by "depose"
+//	> run [MESSAGE]          perform actions in a fixed order, until MESSAGE is first sent
+//	> step N                 perform N actions
 //	> stop a; wake a; restart a; stuck a b; free a b; tick 3s; depose a
-//	> pause; resume; halt    what a user asks for
-//	> beat 300ms             time passes, and nothing happens yet
+//	> pause; resume; halt    requests of a user
+//	> beat 300ms             advance the clocks without performing any action
 //	> save; suspend; revive; full a; wipe a
 //	> backlog a; no-backlog a; jobs; status a; counts a
 func TestScripts(t *testing.T) {
@@ -232,7 +232,7 @@ func (s *script) say(format string, args ...any) {
 	fmt.Fprintln(&s.out, strings.TrimRight("  "+fmt.Sprintf(format, args...), " "))
 }
 
-// run lets up to n things happen, nodes in turn.
+// run performs up to n actions, round-robin.
 func (s *script) run(n int) {
 	for range n {
 		list := s.c.actions(4)

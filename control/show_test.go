@@ -14,7 +14,7 @@ func hashOf(data []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// showMessage writes a message on a line, for scripts that people read.
+// showMessage formats a message as one line of a script.
 func showMessage(m Message) string {
 	h := m.Head()
 	name := strings.TrimPrefix(fmt.Sprintf("%T", m), "*control.")

@@ -1,29 +1,31 @@
 package control
 
-// State is what the log decides: a value that every node has a copy of. It changes by commands alone.
+// State is the state that the Raft log replicates to every node. Only commands change it.
 type State struct {
-	// Applied counts the commands.
+	// Applied counts the commands that have been applied.
 	Applied uint64 `json:"applied"`
-	// Cluster is the name of the cluster and ID tells it from others of that name, both set by Found; empty
-	// until then.
+	// Cluster is the name of the cluster. It is empty until a Found command sets it.
 	Cluster string `json:"cluster"`
-	ID      string `json:"id,omitempty"`
-	// NextJob numbers jobs, LastEpoch epochs; neither goes back.
-	NextJob   uint64 `json:"next_job"`
+	// ID distinguishes the cluster from others with the same name. Found sets it.
+	ID string `json:"id,omitempty"`
+	// NextJob is the number of the most recently submitted job. It never decreases.
+	NextJob uint64 `json:"next_job"`
+	// LastEpoch is the highest epoch of any job. It never decreases.
 	LastEpoch uint64 `json:"last_epoch"`
-	// Jobs in order of submission: those that have not ended and the last KeptJobs that have.
+	// Jobs holds all jobs that have not ended and the last KeptJobs that have, in order of
+	// submission.
 	Jobs []*Job `json:"jobs"`
-	// Bundles of the jobs, complete or being uploaded.
+	// Bundles holds the jobs' bundles, both complete and partly uploaded.
 	Bundles []*Bundle `json:"bundles"`
-	// Keys of commands applied lately, with their answers.
+	// Keys holds the keys and answers of the most recent commands.
 	Keys []Answered `json:"keys"`
 }
 
-// Bundle is a scenario with all its files, compressed, in pieces.
+// Bundle is a compressed scenario with all its input files. It is uploaded in pieces.
 type Bundle struct {
 	// Hash is the SHA-256 of the data, in hexadecimal.
 	Hash string `json:"hash"`
-	// Size in bytes when complete; len(Data) so far.
+	// Size is the length in bytes of the complete bundle, of which len(Data) have been uploaded.
 	Size     int    `json:"size"`
 	Data     []byte `json:"data"`
 	Complete bool   `json:"complete"`
@@ -38,32 +40,35 @@ type Answered struct {
 
 // Limits of the replicated state.
 const (
-	// KeptJobs is how many ended jobs are kept.
+	// KeptJobs is the number of ended jobs that are retained.
 	KeptJobs = 64
-	// MaxJobs is how many jobs may wait.
+	// MaxJobs is the maximum number of jobs that have not ended.
 	MaxJobs = 1024
-	// MaxIdle is how many bundles are kept that no job has needed yet.
+	// MaxIdle is the maximum number of retained bundles that no job needs.
 	MaxIdle = 16
-	// MaxRegions and MaxMembers bound a job, MaxResult its result in bytes.
+	// MaxRegions is the maximum number of regions of a job.
 	MaxRegions = 1024
+	// MaxMembers is the maximum number of members of a job.
 	MaxMembers = 1024
-	MaxResult  = 1 << 20
-	// MaxBundle is the largest bundle in bytes; MaxPiece the largest piece of one in a command.
+	// MaxResult is the maximum size of a job's result in bytes.
+	MaxResult = 1 << 20
+	// MaxBundle is the maximum size of a bundle in bytes.
 	MaxBundle = 64 << 20
-	MaxPiece  = 256 << 10
-	// MaxKey is the length of a job's key in bytes.
+	// MaxPiece is the maximum number of bytes in one Upload.
+	MaxPiece = 256 << 10
+	// MaxKey is the maximum length of a job's key in bytes.
 	MaxKey = 200
-	// keptKeys is how many answers are kept.
+	// keptKeys is the maximum length of State.Keys.
 	keptKeys = 4096
-	// maxText bounds names, keys and reasons in bytes.
+	// maxText is the maximum length in bytes of a reason, and of a job's settings together.
 	maxText = 64 << 10
 )
 
 // Command changes the State. Exactly one of the pointers is set.
 type Command struct {
-	// Key makes the command idempotent: one that was applied is not applied again.
+	// Key makes the command idempotent: a command whose key is in State.Keys is not applied again.
 	Key string `json:"key"`
-	// At is the wall time of the proposer in Unix milliseconds: for people, never for results.
+	// At is the proposer's wall time in Unix milliseconds. It is for display only.
 	At int64 `json:"at,omitempty"`
 
 	Found  *Found  `json:"found,omitempty"`
@@ -86,21 +91,22 @@ type Command struct {
 }
 
 type (
-	// Found names the cluster. Another name than the one it has is an error; the first ID stays.
+	// Found sets the name and ID of the cluster. Changing the name is an error, and the first ID is
+	// kept.
 	Found struct {
 		Cluster string `json:"cluster"`
 		ID      string `json:"id,omitempty"`
 	}
-	// Upload adds a piece to a bundle at Offset; pieces come in order, and one that is there already is
-	// taken for done.
+	// Upload adds a piece to a bundle at Offset. Pieces must come in order; a duplicate succeeds
+	// without effect.
 	Upload struct {
 		Hash   string `json:"hash"`
 		Size   int    `json:"size"`
 		Offset int    `json:"offset"`
 		Data   []byte `json:"data"`
 	}
-	// Submit adds a job with a complete bundle, which begins from an archived checkpoint if From is given. If a job
-	// has the Key already, that one is the answer.
+	// Submit adds a job, whose bundle must be complete. If From is set, the job resumes from that
+	// archived checkpoint. If a job with the same Key exists, Submit returns that job instead.
 	Submit struct {
 		Key         string  `json:"key,omitempty"`
 		From        *Origin `json:"from,omitempty"`
@@ -109,11 +115,11 @@ type (
 		Spec        Spec    `json:"spec"`
 		MostRegions int     `json:"most_regions"`
 		Pace        float64 `json:"pace,omitempty"`
-		// After is the highest checkpoint number that is taken in the store that the job writes to.
+		// After is the highest checkpoint number already used in the store that the job writes to.
 		After uint64 `json:"after,omitempty"`
 	}
-	// Start gives an initialising job its members, a new epoch and owners. Restore is the checkpoint that it
-	// begins from, if it does.
+	// Start gives an initialising job its first epoch, members and region owners. Restore is the
+	// checkpoint that it resumes from, if any.
 	Start struct {
 		Restore  *Restore `json:"restore,omitempty"`
 		Job      string   `json:"job"`
@@ -122,24 +128,29 @@ type (
 		Owner    []int    `json:"owner"`
 		Recorder int      `json:"recorder"`
 	}
-	// Move takes a job from one phase to another: running (from paused; from initialising by the
-	// coordinator; from suspended), paused (from running), stopping (from any that has not ended),
-	// suspending (from running, paused), suspended (from suspending by the coordinator). Any other is an
-	// error. A job that is told to stop before it has members is done at once.
+	// Move changes the phase of a job. Only these transitions are allowed:
+	//   - to Running from Paused or Suspended, or by the coordinator from Initialising;
+	//   - to Paused from Running;
+	//   - to Stopping from any other phase that is not final;
+	//   - to Suspending from Running or Paused;
+	//   - to Suspended from Suspending, by the coordinator.
+	//
+	// A job that is stopped before it has members is done at once.
 	Move struct {
 		Job string `json:"job"`
 		To  Phase  `json:"to"`
-		// Epoch is that of the job where the coordinator says that every member has set it up, or that
-		// its last checkpoint is committed, and 0 otherwise.
+		// Epoch is the job's epoch if the coordinator makes the move, because every member has set
+		// the job up or its final checkpoint is committed. Otherwise it is 0.
 		Epoch uint64 `json:"epoch,omitempty"`
 	}
-	// End ends a job in phase done or failed. Unreadable says that it fails since none of its checkpoints can be read
-	// any more, with what was found bad lately in Damaged: where one is in the archive by now, it does not.
+	// End moves a job to Done or Failed. Unreadable is set if the job fails because none of its
+	// checkpoints can be read; Damaged then lists the newly found bad copies. Such an End is
+	// refused if a checkpoint has reached the archive in the meantime.
 	End struct {
 		Unreadable bool     `json:"unreadable,omitempty"`
 		Damaged    []Damage `json:"damaged,omitempty"`
 		Job        string   `json:"job"`
-		// Epoch must be that of the job, so that a late end of an earlier run does nothing.
+		// Epoch must be the job's epoch, so that a delayed End from an earlier epoch has no effect.
 		Epoch  uint64 `json:"epoch"`
 		Phase  Phase  `json:"phase"`
 		Reason string `json:"reason,omitempty"`

@@ -22,7 +22,7 @@ func must(t testing.TB, s *State, c Command) *State {
 	return next
 }
 
-// refused applies a command that must be refused with a sign in its error, and change nothing.
+// refused applies a command that must fail with an error containing sign, and must change nothing.
 func refused(t testing.TB, s *State, c Command, sign string) {
 	t.Helper()
 	next, a := s.Apply(c)
@@ -81,7 +81,7 @@ func TestLifecycle(t *testing.T) {
 	refused(t, s, Command{Key: "e2", End: &End{Job: "job-1", Epoch: 1, Phase: Failed}}, "job-1 is already done")
 	refused(t, s, Command{Key: "x2", Move: &Move{Job: "job-1", To: Stopping}}, "job-1 is done")
 
-	// One that has no members is done at once, and the next one's turn comes.
+	// A stopped job without members is done at once, and the next job becomes current.
 	s = must(t, s, Command{Key: "x3", Move: &Move{Job: "job-2", To: Stopping}})
 	if j := s.Job("job-2"); j.Phase != Done || j.Reason != "stopped before it began" {
 		t.Errorf("%+v", j)
@@ -179,7 +179,7 @@ func TestStartsThatAreRefused(t *testing.T) {
 	refused(t, s, Command{Key: "f2", Found: &Found{Cluster: "two"}}, `this cluster is "one"`)
 }
 
-// saved is a checkpoint of startOf's members.
+// saved returns the Commit of a checkpoint taken by the members of startOf.
 func saved(n, epoch uint64, at sim.Time, base uint64) *Commit {
 	return &Commit{Job: "job-1", Checkpoint: Checkpoint{Number: n, Epoch: epoch, At: at, Parts: []CheckpointPart{
 		{Member: "a", Boot: "1", Partner: "b", Regions: []int{0, 1}, Root: "00", Base: base},
@@ -216,7 +216,8 @@ func TestCheckpointsInTheLog(t *testing.T) {
 	refused(t, s, Command{Key: "x1", Begin: &Begin{Job: "job-1", Epoch: 1, Number: 1}}, "begun already")
 	refused(t, s, Command{Key: "x2", Begin: &Begin{Job: "job-1", Epoch: 2, Number: 9}}, "does not concern it")
 	do(2, 20, 1)
-	s = must(t, s, Command{Key: "x3", Begin: &Begin{Job: "job-1", Epoch: 1, Number: 4}}) // 3 is never used
+	// Number 3 is never used.
+	s = must(t, s, Command{Key: "x3", Begin: &Begin{Job: "job-1", Epoch: 1, Number: 4}})
 	for sign, change := range map[string]func(*Commit){
 		"does not concern it":                 func(c *Commit) { c.Checkpoint.Epoch = 2 },
 		"before checkpoint 2":                 func(c *Commit) { c.Checkpoint.At = 5 },
@@ -292,7 +293,7 @@ func TestRecoveriesInTheLog(t *testing.T) {
 	refused(t, s, Command{Key: "foreign", Recover: foreign}, "a member is expected")
 	s = must(t, s, Command{Key: "r2", Recover: recovery(1, 2, 20)})
 	refused(t, s, Command{Key: "zombie", Commit: saved(3, 1, 30, 1)}, "is in epoch 2")
-	// A lineage begins anew: its first checkpoint needs no other.
+	// The first checkpoint of an epoch must not depend on an earlier one.
 	s = must(t, s, Command{Key: "b3", Begin: &Begin{Job: "job-1", Epoch: 2, Number: 3}})
 	c := &Commit{Job: "job-1", Checkpoint: Checkpoint{Number: 3, Epoch: 2, At: 40, Parts: []CheckpointPart{{Member: "b", Boot: "2", Regions: []int{0, 1, 2}, Base: 2}}}}
 	refused(t, s, Command{Key: "c3", Commit: c}, "needs checkpoint 2: [3]")
@@ -327,7 +328,7 @@ func TestSuspendingInTheLog(t *testing.T) {
 	}
 }
 
-// TestPlans draws jobs, nodes and damages, and looks at what is planned.
+// TestPlans checks the recovery plans for random jobs, nodes and damaged copies.
 func TestPlans(t *testing.T) {
 	planned, waited := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
@@ -436,7 +437,7 @@ func (r *Restore) sources() []Source {
 	return r.Sources
 }
 
-// TestRegionsStayWhereTheyWere looks at who gets what in plain cases.
+// TestRegionsStayWhereTheyWere checks the assignment of regions and readers in simple cases.
 func TestRegionsStayWhereTheyWere(t *testing.T) {
 	node := func(name string) Node { return Node{Name: name, Boot: "1", Role: Both, Alive: true} }
 	job := &Job{ID: "job-1", Epoch: 1, Members: []string{"a", "b", "c"}, Boots: []string{"1", "1", "1"}, Owner: []int{0, 0, 1, 1, 2, 2}, Recorder: 1}
@@ -457,7 +458,7 @@ func TestRegionsStayWhereTheyWere(t *testing.T) {
 			t.Errorf("with %d nodes: %s, expected %s", len(x.there), got, x.want)
 		}
 	}
-	// Who has a copy of what was recorded records.
+	// The member that reads the recorder's part becomes the recorder.
 	job.Checkpoints = []Checkpoint{{Number: 1, Epoch: 1, At: 5, Chain: []uint64{1}, Recorder: 1, Parts: []CheckpointPart{
 		{Member: "a", Partner: "b", Base: 1}, {Member: "b", Partner: "c", Base: 1}, {Member: "c", Partner: "a", Base: 1},
 	}}}
@@ -465,7 +466,7 @@ func TestRegionsStayWhereTheyWere(t *testing.T) {
 	if got := fmt.Sprint(rec.Members, rec.Recorder, rec.Restore.Sources); got != "[a c] 1 [{0 a false} {1 c false} {2 c false}]" {
 		t.Error(got)
 	}
-	// What is missing is named.
+	// The error names the missing part.
 	_, missing := plan(job, []Node{node("b")}, []Damage{{1, 1, "b"}}, patience{archive: true, older: true})
 	if missing == nil || missing.text != "job-1 cannot resume from checkpoint 1 at 5ns: part 1 (no region) was held by node b and node c, and no such node is available" || missing.hopeless || !missing.part {
 		t.Errorf("%+v", missing)
@@ -481,7 +482,7 @@ func TestRegionsStayWhereTheyWere(t *testing.T) {
 	}
 }
 
-// drawCommand draws commands that are often right.
+// drawCommand draws a random command, which is often valid.
 func drawCommand(t *rapid.T, k int) Command {
 	c := Command{Key: fmt.Sprint("k", rapid.IntRange(max(0, k-2), k).Draw(t, "key"))}
 	job := fmt.Sprint("job-", rapid.IntRange(1, 3).Draw(t, "job"))
@@ -597,7 +598,7 @@ func FuzzUnmarshalState(f *testing.F) {
 		if again, _ := MarshalState(back); !bytes.Equal(again, text) {
 			t.Fatalf("%s\n%s", again, text)
 		}
-		// Whatever it is, it takes commands.
+		// Any state that decodes must accept commands without panicking.
 		for _, c := range []Command{
 			{Key: "1", Submit: &Submit{Bundle: hash}}, {Key: "2", Start: startOf("job-1")},
 			{Key: "3", Move: &Move{Job: "job-1", To: Stopping}}, {Key: "5", Begin: &Begin{Job: "job-1", Epoch: 1, Number: 9}}, {Key: "6", Commit: saved(9, 1, 90, 9)}, {Key: "7", Recover: recovery(1, 1, 10)},

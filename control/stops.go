@@ -4,12 +4,14 @@ import "slices"
 
 // Limits of Job.Stops.
 const (
-	// KeptStops is how many are kept, and MaxStop the length of one in bytes.
+	// KeptStops is the number of entries that are retained.
 	KeptStops = 16
-	MaxStop   = 1024
+	// MaxStop is the maximum length of an entry in bytes.
+	MaxStop = 1024
 )
 
-// NoteStop tells a job why a node stopped while it ran. The node's own log may be gone with its machine or pod.
+// NoteStop is the command that records why a node stopped during a job. The node's own log may have
+// disappeared with its machine or pod.
 type NoteStop struct {
 	Job string `json:"job"`
 	// Text starts with the wall time, so that stops sort in the order in which they happened.

@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// submitter applies commands to a state, which goes through a snapshot after each.
+// submitter applies commands to a state, and round-trips it through a snapshot after each one.
 type submitter struct {
 	*testing.T
 	state *State

@@ -5,13 +5,15 @@ import (
 	"slices"
 )
 
-// A sweep is a job without members or an epoch. Coordinator and Agent leave it alone: the server of the leading node drives
-// it, and stores finished rows in the state so that the next leader need not repeat them.
+// A sweep is a job without members or an epoch. Coordinator and Agent ignore it. The leader's
+// server drives it, and stores finished rows in the state so that the next leader need not repeat
+// them.
 
-// MaxRows is how many bytes of rows the state holds. Only the current job has any.
+// MaxRows is the maximum size in bytes of the rows in the state. Only the current job has rows.
 const MaxRows = 64 << 20
 
-// Sweep starts a sweep whose turn it is, and adds a batch of rows if there is one.
+// Sweep is the command that starts a sweep, which must be the current job, and appends a batch of
+// rows if Rows is not empty.
 type Sweep struct {
 	Job  string `json:"job"`
 	Rows []byte `json:"rows,omitempty"`

@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file is a program in miniature and an executor for it: entities that send events to one another
-// with a lookahead, change regions at cuts, observe, ask for the end and fail.
+// This file holds a miniature model and an Executor for it. Its entities send each other events
+// with a lookahead, migrate at cuts, record observations, request the end and fail.
 
 type toyEvent struct {
 	at       sim.Time
@@ -55,15 +55,16 @@ type toyModel struct {
 	ahead               sim.Duration
 	end                 sim.Time
 	cutEvery, stopEvery sim.Duration
-	// stopper asks for the end when it has run stopAfter events; failers fail at their failAfter-th.
+	// stopper is the entity that requests the end once it has handled stopAfter events.
 	stopper, stopAfter int
-	failers            []int
-	failAfter          int
-	first              []toyEvent
-	version            uint64
+	// failers are the entities that fail at their event number failAfter.
+	failers   []int
+	failAfter int
+	first     []toyEvent
+	version   uint64
 }
 
-// place is the region of an entity after a cut.
+// place returns the region of entity e after the cut at the given time.
 func (m *toyModel) place(e int, cut sim.Time) int {
 	return int(toyMix(uint64(e)<<32^uint64(cut)^m.seed) % uint64(m.regions))
 }
@@ -76,7 +77,7 @@ func (m *toyModel) fresh() []toyEntity {
 	return list
 }
 
-// handle runs an event; it reports a failure and whether the entity asks for the end.
+// handle runs an event, and reports whether the entity failed and whether it requests the end.
 func (m *toyModel) handle(n *toyEntity, e toyEvent, emit func(toyEvent)) (failed, stop bool) {
 	n.digest = toyMix(n.digest ^ uint64(e.at))
 	n.digest = toyMix(n.digest ^ uint64(e.src)<<20 ^ e.seq)
@@ -90,7 +91,7 @@ func (m *toyModel) handle(n *toyEntity, e toyEvent, emit func(toyEvent)) (failed
 	}
 	for range n.draw(3) {
 		dst := n.draw(m.entities)
-		delay := sim.Duration(1 + n.draw(5)) // at once, an event could come before its cause in order
+		delay := sim.Duration(1 + n.draw(5)) // with no delay, an event could sort before its cause
 		if dst != e.dst {
 			delay += m.ahead - 1
 		}
@@ -114,7 +115,7 @@ func toyFirst(queue []toyEvent) sim.Time {
 
 func toyLine(e toyEvent) string { return fmt.Sprintf("%d:%d>%d#%d", int64(e.at), e.src, e.dst, e.seq) }
 
-// toyOutcome is the end of a run.
+// toyOutcome is the outcome of a run.
 type toyOutcome struct {
 	at      sim.Time
 	how     Ending
@@ -128,7 +129,7 @@ func (o *toyOutcome) result() string {
 	return fmt.Sprintf("at %d how %d digest %x events %d", int64(o.at), o.how, o.digest, o.events)
 }
 
-// sequential is the oracle: one queue in order, up to end.
+// sequential is the oracle. It runs the model in a single queue, up to end.
 func (m *toyModel) sequential(end sim.Time) *toyOutcome {
 	o := &toyOutcome{at: m.end, how: EndReached}
 	list := m.fresh()
@@ -145,7 +146,7 @@ func (m *toyModel) sequential(end sim.Time) *toyOutcome {
 		failed, stop := m.handle(&list[e.dst], e, func(f toyEvent) { queue = toyInsert(queue, f) })
 		if failed {
 			o.at, o.how, o.failure = e.at, EndFailed, fmt.Sprintf("entity %d failed at %d", e.dst, int64(e.at))
-			// What was observed at the time of the failure does not count.
+			// Observations at the time of the failure do not count.
 			for len(o.seen) > 0 && strings.HasPrefix(o.seen[len(o.seen)-1], fmt.Sprintf("%d:", int64(e.at))) {
 				o.seen = o.seen[:len(o.seen)-1]
 			}
@@ -171,13 +172,13 @@ type toyRegion struct {
 	id      int
 	queue   []toyEvent
 	inbox   []toyEvent
-	next    sim.Time // as others know it
+	next    sim.Time // the next event time to report
 	bound   sim.Time
 	now     sim.Time
 	waits   []lbts.Grant
 	dirty   bool
 	busy    bool
-	out     []toyEvent // of the turn under way
+	out     []toyEvent // sent in the current time slice
 	sent    []sim.Time
 	got     []uint64
 	failure *Failure
@@ -185,10 +186,11 @@ type toyRegion struct {
 
 type toyExecutor struct {
 	model *toyModel
-	input func(Input) // what it began has ended
+	input func(Input) // passes an input to the agent
 	wrong func(string, ...any)
-	// refuse makes setting up fail; elsewhere says that it is this node's fault.
-	refuse    string
+	// refuse, if not empty, is the error with which setup fails.
+	refuse string
+	// elsewhere marks that error as specific to this node.
 	elsewhere bool
 
 	job      *Job
@@ -196,7 +198,7 @@ type toyExecutor struct {
 	epoch    uint64
 	held     bool
 	ents     []toyEntity
-	regions  []*toyRegion // nil for those of others
+	regions  []*toyRegion // nil for other members' regions
 	cutAt    sim.Time
 	cutting  bool
 	frames   []uint64
@@ -210,7 +212,7 @@ type toyExecutor struct {
 	backlog  bool
 	finished *toyOutcome
 
-	// of the member that records
+	// The recorder's state.
 	waiting  []toyEvent
 	seen     []string
 	got      []uint64
@@ -221,30 +223,34 @@ type toyExecutor struct {
 	dropped  string
 	prepares int
 
-	// disks are those of all nodes by name, self the own name.
+	// disks holds every node's disk, by name.
 	disks map[string]*toyDisk
-	self  string
+	// self is this node's name.
+	self string
 	// committed reports whether the log has committed a checkpoint of the job.
 	committed func(n uint64) bool
-	// open is the checkpoint that is neither committed nor given up, writing what is left to do for it.
-	open    uint64
+	// open is the checkpoint that is neither committed nor abandoned.
+	open uint64
+	// writing is the state of that checkpoint while it is being written.
 	writing *toyWriting
 	// failSave makes writing fail.
 	failSave bool
-	// early is what is said to be durable and is not: "own" or "copy".
+	// early names what is reported as durable without being written: "own" or "copy".
 	early string
-	// lastsIn counts the members whose pieces of a restore are in; retrieved says that the own are out.
-	lastsIn             int
+	// lastsIn counts the members whose last Restored piece has arrived.
+	lastsIn int
+	// retrieved is set once this member has sent its own pieces, and restored once it has all.
 	retrieved, restored bool
 }
 
-// toyPart names a part of a checkpoint of a job; the job of what others have archived is empty.
+// toyPart identifies a part of a job's checkpoint. The job is empty for a checkpoint that another
+// cluster archived.
 type toyPart struct {
 	job          string
 	number, part uint64
 }
 
-// toyPartOf names a part of a checkpoint of a job.
+// toyPartOf returns the key of a part of checkpoint n of job j.
 func toyPartOf(j *Job, n uint64, part int) toyPart {
 	if j.From != nil && n == j.From.Checkpoint.Number {
 		return toyPart{"", n, uint64(part)}
@@ -252,10 +258,10 @@ func toyPartOf(j *Job, n uint64, part int) toyPart {
 	return toyPart{j.ID, n, uint64(part)}
 }
 
-// toyDisk is what a node has stored: parts by number of the checkpoint and part.
+// toyDisk holds the checkpoint parts that a node has stored.
 type toyDisk struct {
 	parts map[toyPart][]byte
-	// wiped says that it was lost once.
+	// wiped is set if the disk's contents were ever lost.
 	wiped bool
 }
 
@@ -265,8 +271,8 @@ type toyWriting struct {
 	at      sim.Time
 	partner int
 	data    []byte
-	own     bool // written here
-	// lines are what was recorded up to at, on the recorder once known.
+	own     bool // the local copy is written
+	// lines is the recording up to time at. It is set on the recorder once the floor is there.
 	lines  []string
 	logged bool
 }
@@ -307,7 +313,7 @@ func (x *toyExecutor) Prepare(job *Job, me int) {
 	x.input(Prepared{Epoch: x.epoch, Err: x.refuse, Elsewhere: x.elsewhere})
 }
 
-// part encodes what the member's regions hold: entities with their events, and what was recorded.
+// part encodes the member's entities with their pending events.
 func (x *toyExecutor) part() []byte {
 	var p []byte
 	for e, n := range x.ents {
@@ -351,7 +357,7 @@ func (x *toyExecutor) Checkpoint(n uint64, at sim.Time, partner int) {
 // canWrite reports whether there is something to write for a checkpoint.
 func (x *toyExecutor) canWrite() bool { return x.job != nil && x.writing != nil && x.writing.logged }
 
-// write writes the next piece of a checkpoint: here, then at the partner.
+// write performs the next step of writing a checkpoint: first the local copy, then the partner's.
 func (x *toyExecutor) write() {
 	w := x.writing
 	lines := []byte(strings.Join(w.lines, "\n"))
@@ -506,7 +512,7 @@ func (x *toyExecutor) takePieces(data []byte) {
 	}
 }
 
-// takeEntity takes in an entity with its events, and returns what follows.
+// takeEntity decodes an entity with its events into its region, and returns the remaining data.
 func (x *toyExecutor) takeEntity(data []byte) []byte {
 	e, rest := toyNumber(data)
 	n := &x.ents[e]
@@ -527,7 +533,7 @@ func (x *toyExecutor) takeEntity(data []byte) []byte {
 	return rest[size:]
 }
 
-// endRestore ends a restore when all is in.
+// endRestore completes the restore if all pieces have arrived.
 func (x *toyExecutor) endRestore() {
 	if !x.retrieved || x.lastsIn < len(x.job.Members)-1 || x.restored {
 		return
@@ -549,7 +555,7 @@ func (x *toyExecutor) own() (list []*toyRegion) {
 	return list
 }
 
-// runnable lists the regions that a turn could begin with.
+// runnable lists the regions that can start a time slice.
 func (x *toyExecutor) runnable() (list []*toyRegion) {
 	if x.held || x.cutting || x.job == nil {
 		return nil
@@ -562,7 +568,7 @@ func (x *toyExecutor) runnable() (list []*toyRegion) {
 	return list
 }
 
-// stopAt is the bound of a region, that of a failure included.
+// stopAt returns the bound of a region, capped by any failure.
 func (x *toyExecutor) stopAt(r *toyRegion) sim.Time {
 	if x.failure != nil {
 		return min(r.bound, x.failure.Time.Add(1))
@@ -570,7 +576,8 @@ func (x *toyExecutor) stopAt(r *toyRegion) sim.Time {
 	return r.bound
 }
 
-// beginTurn runs up to most events of a region; they show when the turn ends.
+// beginTurn starts a time slice of up to most events. The events that it sends become visible when
+// the time slice ends.
 func (x *toyExecutor) beginTurn(r *toyRegion, most int) {
 	r.busy = true
 	for _, e := range r.inbox {
@@ -869,7 +876,7 @@ func (x *toyExecutor) Floor(at sim.Time, frames []uint64) error {
 	return nil
 }
 
-// pour hands over what lies below floors whose frames are in.
+// pour records the observations before each floor whose frames have all arrived.
 func (x *toyExecutor) pour() {
 	for len(x.floors) > 0 {
 		f := x.floors[0]
@@ -882,7 +889,7 @@ func (x *toyExecutor) pour() {
 			}
 		}
 		x.floors = x.floors[1:]
-		x.floor = max(x.floor, f.at) // one of the coordinator before may come late
+		x.floor = max(x.floor, f.at) // the previous coordinator's floor may arrive late
 		for toyFirst(x.waiting) < f.at {
 			x.seen = append(x.seen, toyLine(x.waiting[0]))
 			x.waiting = x.waiting[1:]

@@ -8,7 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// watch asks again, pings, and names who is silent or lost.
+// watch runs on each tick. It repeats unanswered requests, pings members, and detects silent or
+// lost members and a stalled run.
 func (c *Coordinator) watch() {
 	r := c.run
 	if r.step == ending {
@@ -50,7 +51,7 @@ func (c *Coordinator) watchMember(i int) {
 	}
 }
 
-// dead reports whether gossip takes the process of a member for gone.
+// dead reports whether gossip considers a member's process dead.
 func (c *Coordinator) dead(m *member) bool {
 	if !c.gossip {
 		return false
@@ -84,7 +85,7 @@ func (m *member) lastSaid() string {
 	return said
 }
 
-// watchFloor tells of a run that stands still.
+// watchFloor warns once if the floor has stalled.
 func (c *Coordinator) watchFloor() {
 	r := c.run
 	if r.step != going || r.braked || r.resting() || r.floorNoted || c.clock.now-r.floorSince < 5*c.cfg.SilentAfter {
@@ -103,8 +104,8 @@ func (c *Coordinator) watchFloor() {
 	c.note(Warn, fmt.Sprintf("no region has passed %v for %v", r.floor, (c.clock.now-r.floorSince).Round(100*time.Millisecond)), fields...)
 }
 
-// watchStep tells of a job that waits long for the same thing: for answers, or for a backlog to go. A pause is no
-// such thing, and reports are the matter of watchFloor.
+// watchStep warns once if the job has waited a long time for the same answers, or for a backlog to
+// clear. It ignores pauses, and leaves the wait for reports to watchFloor.
 func (c *Coordinator) watchStep() {
 	r := c.run
 	at := string(r.step)
@@ -125,10 +126,10 @@ func (c *Coordinator) watchStep() {
 	c.note(Warn, fmt.Sprintf("%s has waited for %v", r.job.ID, long.Round(100*time.Millisecond)), "job", r.job.ID, "awaited", c.awaited())
 }
 
-// maxListed bounds what is listed in a note.
+// maxListed limits the length of the lists in a note.
 const maxListed = 16
 
-// awaited tells whom the job waits for.
+// awaited describes what the job is waiting for, and from which nodes.
 func (c *Coordinator) awaited() string {
 	r := c.run
 	var who []string
@@ -158,7 +159,7 @@ func (c *Coordinator) awaited() string {
 	return string(r.step) + ": " + strings.Join(who, ", ")
 }
 
-// braking tells what holds bounds back on purpose.
+// braking describes why the coordinator is deliberately withholding grants.
 func (r *run) braking() string {
 	if r.heldForHandOver() {
 		return "regions to be handed over"
@@ -178,7 +179,7 @@ func (r *run) braking() string {
 	return "queued output to drain: " + strings.Join(who, ", ")
 }
 
-// holders tells which regions hold the floor back.
+// holders describes the regions that hold the floor back.
 func (r *run) holders() (list []string) {
 	floor := r.solver.Floor()
 	for region, m := range r.job.Owner {
@@ -203,38 +204,39 @@ func kindName(kind byte) string {
 	return ""
 }
 
-// CoordinatorStatus is what a Coordinator does at a moment.
+// CoordinatorStatus is a snapshot of a Coordinator.
 type CoordinatorStatus struct {
 	Leading bool
 	Term    uint64
-	// Job and Epoch that it coordinates, empty and 0 if there is none.
-	Job   string
+	// Job is the ID of the job being coordinated, or empty.
+	Job string
+	// Epoch is that job's epoch, or 0.
 	Epoch uint64
-	// Running says that regions are given bounds: the times below mean something.
+	// Running is set once the solver has started. Floor, Cap, Limit and End are valid only then.
 	Running bool
-	// Floor is below what all has run; Cap is the next cut, stop time or end; Limit what bounds do not
-	// pass at present; End that of the run.
+	// Floor is the time before which all events have run. Cap is the next cut, stop time or end.
+	// Limit is the time that bounds may not exceed at present. End is the end time of the run.
 	Floor, Cap, Limit, End sim.Time
-	// Cut is the last one begun, CutAt its time.
+	// Cut is the number of the last cut started, and CutAt is its time.
 	Cut   uint64
 	CutAt sim.Time
-	// Braked says that a pause or a backlog holds bounds back, Halted that the run ends at Cap since it
-	// was stopped.
+	// Braked is set while a pause or a backlog withholds grants. Halted is set if the run was
+	// stopped and ends at Cap.
 	Braked, Halted bool
 	Failure        *Failure
-	// Finish is how the run ends, nil while it does not.
+	// Finish describes how the run ends. It is nil until the run is ending.
 	Finish *Finish
-	// Saving is the checkpoint under way, at SavingAt; 0 if there is none.
+	// Saving is the number of the checkpoint in progress, or 0, and SavingAt is its time.
 	Saving   uint64
 	SavingAt sim.Time
-	// HandingOver says that the run stands still for a change of members.
+	// HandingOver is set while the run is held at a cut for a handover.
 	HandingOver bool
-	// Unsaved tells which checkpoint was given up last and why, until a later one is committed.
+	// Unsaved describes the last abandoned checkpoint, until a later one is committed.
 	Unsaved string
-	// Awaited tells what the job waits for and from whom.
+	// Awaited describes what the job is waiting for, and from which nodes.
 	Awaited string
 	Members []MemberStatus
-	// Regions are those of Job.Owner, while Running.
+	// Regions is indexed like Job.Owner. It is empty unless Running is set.
 	Regions []RegionStatus
 	Load    LoadStatus
 }
@@ -242,10 +244,12 @@ type CoordinatorStatus struct {
 // MemberStatus is what a Coordinator knows of a member.
 type MemberStatus struct {
 	Name string
-	// Silent is for how long it was not heard, Said the kind of its last message.
+	// Silent is the time since the member's last message.
 	Silent time.Duration
-	Said   string
-	// Events handled and observation frames sent there, as it last reported.
+	// Said is the kind of that message.
+	Said string
+	// Events and Observed are the numbers of events handled and observation frames sent, as last
+	// reported.
 	Events, Observed uint64
 	Backlog          bool
 }
@@ -253,11 +257,12 @@ type MemberStatus struct {
 // RegionStatus is what a Coordinator knows of a region.
 type RegionStatus struct {
 	Member int
-	// Effective is the least of its next event and what is on the way to it; Given its largest bound.
+	// Effective is the earliest time among the region's next event and the events in flight to it.
+	// Given is the largest bound granted to it.
 	Effective, Given sim.Time
 }
 
-// Status tells what the coordinator does. It shares nothing with it that changes.
+// Status returns a snapshot that shares no mutable state with the coordinator.
 func (c *Coordinator) Status() CoordinatorStatus {
 	s := CoordinatorStatus{Leading: c.leading, Term: c.term}
 	r := c.run

@@ -9,8 +9,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Append appends a message as it goes over a link: a byte for its kind, then its fields in order, numbers
-// as varints (base 128, as in protocol buffers), lists and texts with their length before them.
+// Append appends the wire encoding of m to dst: one byte for its kind, then its fields. Numbers are
+// base-128 varints, as in protocol buffers. Lists and strings are prefixed with their length.
 func Append(dst []byte, m Message) []byte {
 	dst = append(dst, m.kind())
 	h := m.Head()
@@ -67,14 +67,14 @@ func Append(dst []byte, m Message) []byte {
 	case *Final:
 		return blob(flag(dst, m.Last), m.Data)
 	}
-	return dst // Assume, Retrieve, Retrieved and Ping have nothing more
+	return dst // Assume, Retrieve, Retrieved and Ping have only a header
 }
 
-// FrameRoom is how many bytes stand before the data of a Batch at most, with one that Payload puts first.
+// FrameRoom is the maximum number of bytes that Payload puts before the data of a Batch.
 const FrameRoom = 2 + 4*binary.MaxVarintLen64
 
-// Payload returns an encoded message behind a byte that says what it is. It may share memory with the message, which is
-// not to be used any more.
+// Payload returns the byte first, followed by the encoding of m. The result may share memory with
+// m, which must not be used afterwards.
 func Payload(first byte, m Message) []byte {
 	b, ok := m.(*Batch)
 	if !ok || len(b.Room) < FrameRoom {
@@ -88,7 +88,7 @@ func Payload(first byte, m Message) []byte {
 	return b.Room[begin : len(b.Room)+len(b.Data)]
 }
 
-// IsBatch reports whether a message, as Append writes it, holds events.
+// IsBatch reports whether an encoded message is a Batch.
 func IsBatch(message []byte) bool { return len(message) > 0 && message[0] == kindBatch }
 
 func appendPart(dst []byte, p *CheckpointPart) []byte {
@@ -155,7 +155,7 @@ func appendReports(dst []byte, reports []lbts.Report) []byte {
 	return dst
 }
 
-// Bits of the byte that begins Asides.
+// Flags in the first byte of an encoded Asides.
 const (
 	asideStop byte = 1 << iota
 	asideBacklog
@@ -208,9 +208,9 @@ func appendFull(dst []byte, m *Full) []byte {
 	return appendAsides(appendShape(dst, &m.Shape), &m.Asides)
 }
 
-// Malformed is the error of bytes that are no message.
+// Malformed is the error for bytes that are not a valid message.
 type Malformed struct {
-	// At is the byte where it was noticed, Reason what is wrong there.
+	// At is the offset at which the error was detected.
 	At     int
 	Reason string
 }
@@ -219,9 +219,9 @@ func (e *Malformed) Error() string {
 	return fmt.Sprintf("malformed message at byte %d: %s", e.At, e.Reason)
 }
 
-// Parse reads a message that Append wrote, and refuses all else with a *Malformed. What it allocates is
-// bounded by the length of data. Payloads (Data and Result) are parts of data, which must not be changed
-// as long as they are in use.
+// Parse decodes a message that Append wrote, and returns a *Malformed for any other input. Its
+// allocations are bounded by the length of data. Payloads (Data and Result) alias data, which must
+// not be modified while they are in use.
 func Parse(data []byte) (Message, error) {
 	r := &reader{data: data}
 	m := r.message(r.byte("kind"))
@@ -234,7 +234,7 @@ func Parse(data []byte) (Message, error) {
 	return m, nil
 }
 
-// reader takes fields off the front of data; after an error all fields are zero.
+// reader decodes consecutive fields of data. After an error, every field reads as zero.
 type reader struct {
 	data []byte
 	at   int
@@ -506,7 +506,8 @@ func (r *reader) index(what string, most int) int {
 	return int(n)
 }
 
-// count reads the length of a list of at most most elements, each of at least size bytes.
+// count reads the length of a list that has no more than most elements, each of at least size
+// bytes.
 func (r *reader) count(what string, most, size int) int {
 	n := r.number(what)
 	if n > uint64(most) || n*uint64(size) > uint64(len(r.data)-r.at) {
@@ -526,7 +527,8 @@ func (r *reader) blob(what string) []byte {
 	return b
 }
 
-// rest reads data that end the message, with the memory behind it: who is given them may use all of it.
+// rest is like blob for the last field of a message, but keeps the buffer's spare capacity for the
+// receiver to use.
 func (r *reader) rest(what string) []byte {
 	n := r.count(what, math.MaxInt32, 1)
 	if n == 0 {

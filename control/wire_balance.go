@@ -9,12 +9,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The parts of messages that concern maps and load.
+// This file encodes the message fields for maps and load balancing.
 
-// maxSamples bounds the samples of one region.
+// maxSamples is the maximum number of samples of one region.
 const maxSamples = 1 << 12
 
-// float appends a number with its bytes reversed, which makes round ones short.
+// float appends x with its bytes reversed, which makes the varint of a round number short.
 func float(dst []byte, x float64) []byte {
 	return number(dst, bits.ReverseBytes64(math.Float64bits(x)))
 }

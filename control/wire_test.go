@@ -15,7 +15,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// drawMessage draws any message; lists are nil where they are empty, as Parse gives them.
+// drawMessage draws a random message. Empty lists are nil, as Parse returns them.
 func drawMessage(t *rapid.T) Message {
 	u := rapid.OneOf(rapid.Uint64(), rapid.Uint64Range(0, 300))
 	number := func() uint64 { return u.Draw(t, "number") }
@@ -165,7 +165,7 @@ func TestMessagesComeBackAsTheyWere(t *testing.T) {
 		if !reflect.DeepEqual(got, m) {
 			t.Fatalf("got %#v\nwant %#v", got, m)
 		}
-		// No part of a message is a message, nor is one with more after it.
+		// Neither a prefix nor an extension of a message is a valid message.
 		cut := rapid.IntRange(0, len(data)-1).Draw(t, "cut")
 		for _, wrong := range [][]byte{data[:cut], append(bytes.Clone(data), 0)} {
 			var malformed *Malformed
@@ -176,7 +176,7 @@ func TestMessagesComeBackAsTheyWere(t *testing.T) {
 	})
 }
 
-// TestPayload: a message is the same where its data is sent from where it is.
+// Payload gives the same bytes as Append, even when it encodes a Batch in place.
 func TestPayload(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := drawMessage(t)
@@ -192,7 +192,7 @@ func TestPayload(t *testing.T) {
 	})
 }
 
-// TestFault32MalformedMessages: a message that claims to be huge is refused without room for it.
+// A message that claims a huge length is refused without allocating that much.
 func TestFault32MalformedMessages(t *testing.T) {
 	huge := binary.AppendUvarint(nil, 1<<32)
 	for kind := byte(0); kind < 40; kind++ {
@@ -237,7 +237,7 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-// TestMessagesOfAnyKindNeverPanic feeds both machines messages that nobody would send.
+// TestMessagesOfAnyKindNeverPanic feeds random messages to both machines.
 func TestMessagesOfAnyKindNeverPanic(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := &toyModel{seed: 1, entities: 3, regions: 2, ahead: 2, end: 30, cutEvery: 10, stopper: -1, first: []toyEvent{{1, 0, 1, 1, 5}}}
@@ -263,7 +263,7 @@ func TestMessagesOfAnyKindNeverPanic(t *testing.T) {
 	})
 }
 
-// safeForToy leaves out payloads, which the toy does not check.
+// safeForToy reports whether the toy executor can take m. It does not validate payloads.
 func safeForToy(m Message) bool {
 	switch m := m.(type) {
 	case *Batch, *Parcel, *Observed, *Final, *Restored, *Retrieve, *Abandon:
