@@ -17,8 +17,8 @@ const Uneven = "the regions stopped at different times"
 func (r *run) setCap(t sim.Time) {
 	cuts := lbts.Cuts{Regions: len(r.job.Owner), End: r.shape.End, Every: r.shape.CutEvery, StopEvery: r.shape.StopEvery}
 	r.cap, r.stopAt = cuts.Next(t, t)
-	r.cap = min(r.cap, r.saveCap(t), r.balance.Next(t))
-	r.saves.pressed = false
+	r.cap = min(r.cap, r.nextCheckpointTime(t), r.balance.Next(t))
+	r.checkpoints.capLowered = false
 	r.limit = -1
 }
 
@@ -30,42 +30,42 @@ func (c *Coordinator) advance() {
 	if r.job.Phase == Initialising {
 		c.propose(fmt.Sprintf("running/%s/%d", r.job.ID, r.job.Epoch), Command{Move: &Move{Job: r.job.ID, To: Running, Epoch: r.job.Epoch}})
 	}
-	if c.widen() || c.handingOver() || c.suspended() {
+	if c.widenMargins() || c.advanceHandover() || c.suspended() {
 		return
 	}
 	c.steer()
 	floor := r.reached()
-	c.schedule(floor)
-	r.pressBalance()
-	r.restrain(c.clock.now)
+	c.scheduleCheckpoint(floor)
+	r.advanceCutForBalance()
+	r.updateLimit(c.clock.now)
 	switch {
 	case r.failure != nil:
 		if floor > r.failure.Time {
 			c.finishAt(r.failure.Time, EndFailed, r.failure.Text)
 			return
 		}
-	case floor < r.cap && r.halted && c.cfg.Horizon > 0 && c.clock.now-r.haltedAt >= 2*c.cfg.Horizon:
+	case floor < r.cap && r.stopping && c.cfg.Horizon > 0 && c.clock.now-r.stoppingSince >= 2*c.cfg.Horizon:
 		c.finishAt(floor, EndInterrupted, Uneven)
 		return
 	case floor < r.cap || r.held(floor):
 	case r.stopAt <= floor && r.stopAt < r.shape.End && r.stopAsked():
 		c.finishAt(r.stopAt, EndStopped, "")
 		return
-	case r.halted || r.cap >= r.shape.End || floor >= r.shape.End:
+	case r.stopping || r.cap >= r.shape.End || floor >= r.shape.End:
 		at, how := min(floor, r.shape.End), EndReached
 		if at < r.shape.End {
 			how = EndInterrupted
 		}
 		c.finishAt(at, how, "")
 		return
-	case r.saves.due && !r.ready(): // wait for the log to reserve the checkpoint's number
+	case r.checkpoints.due && !r.checkpointReady(): // wait for the log to reserve the checkpoint's number
 	case r.solver.Drained() && c.planned(floor):
-		c.openCut(floor)
+		c.startCut(floor)
 		return
 	}
-	c.tellFloor(floor)
-	if r.stirred {
-		r.stirred = false
+	c.maybeSendFloor(floor)
+	if r.dirty {
+		r.dirty = false
 		c.grant()
 	}
 }
@@ -73,43 +73,43 @@ func (c *Coordinator) advance() {
 // stopAsked reports whether an entity has requested the end of the run.
 func (r *run) stopAsked() bool {
 	for i := range r.members {
-		if r.members[i].asides.StopAsked {
+		if r.members[i].status.StopAsked {
 			return true
 		}
 	}
 	return false
 }
 
-// restrain caps the solver's bounds by the cap, a stop, a pause, a backlog, a failure, the pace and
-// the horizon.
-func (r *run) restrain(now time.Duration) {
-	if r.job.Phase == Stopping && !r.halted {
+// updateLimit caps the solver's bounds by the cap, a stop, a pause, a backlog, a failure, the pace
+// and the horizon.
+func (r *run) updateLimit(now time.Duration) {
+	if r.job.Phase == Stopping && !r.stopping {
 		// Some region may already have run to the largest bound granted, so all regions stop there.
-		r.halted, r.haltedAt, r.cap = true, now, min(r.cap, r.reach())
+		r.stopping, r.stoppingSince, r.cap = true, now, min(r.cap, r.maxGranted())
 		r.pace.Lift(r.cap)
 	}
-	r.press()
-	braked := r.job.Phase == Paused && !r.steered || r.job.Phase == Suspending || r.heldForHandOver()
+	r.advanceCutForCheckpoint()
+	braked := r.job.Phase == Paused && !r.steered || r.job.Phase == Suspending || r.heldForHandover()
 	for i := range r.members {
-		braked = braked || r.members[i].asides.Backlog
+		braked = braked || r.members[i].status.Backlog
 	}
-	braked = braked && !r.halted
-	if braked && !r.braked {
-		r.brake = r.reach()
+	braked = braked && !r.stopping
+	if braked && !r.withholding {
+		r.withholdAt = r.maxGranted()
 	}
-	r.braked = braked
+	r.withholding = braked
 	limit := r.cap
 	switch {
 	case r.failure != nil:
 		// Only events up to this time can cause a failure that is earlier in event order.
 		limit = min(limit, r.failure.Time.Add(1))
-	case r.braked && !r.saves.pressed:
-		limit = min(limit, r.brake)
+	case r.withholding && !r.checkpoints.capLowered:
+		limit = min(limit, r.withholdAt)
 	}
 	r.horizon.Move(now, r.solver.Floor())
 	limit = min(limit, r.pace.Line(), r.horizon.Line())
 	if limit != r.limit {
-		r.limit, r.stirred = limit, true
+		r.limit, r.dirty = limit, true
 		r.solver.Cap(limit)
 	}
 }
@@ -117,11 +117,11 @@ func (r *run) restrain(now time.Duration) {
 // held reports whether a pause or a backlog keeps the run from passing its cap. Neither delays the
 // cut for a checkpoint, nor the end of a suspending job that has reached its end time.
 func (r *run) held(floor sim.Time) bool {
-	return r.braked && (!r.saves.pressed || floor >= r.shape.End) && r.job.Phase != Suspending
+	return r.withholding && (!r.checkpoints.capLowered || floor >= r.shape.End) && r.job.Phase != Suspending
 }
 
-// reach returns the largest bound granted to any region.
-func (r *run) reach() sim.Time {
+// maxGranted returns the largest bound granted to any region.
+func (r *run) maxGranted() sim.Time {
 	t := sim.Time(0)
 	for i := range r.job.Owner {
 		t = max(t, r.solver.Given(i))
@@ -135,9 +135,9 @@ func (c *Coordinator) grant() {
 	r := c.run
 	for i := range r.members {
 		m := &r.members[i]
-		useful, urgent := 0, m.greet
+		useful, urgent := 0, m.awaitsGrants
 		for region := r.first[i]; region < r.first[i+1]; region++ {
-			wanted, now := r.useful(region)
+			wanted, now := r.needsGrant(region)
 			if wanted {
 				useful++
 			}
@@ -146,14 +146,14 @@ func (c *Coordinator) grant() {
 		if !urgent {
 			continue
 		}
-		m.greet = false
+		m.awaitsGrants = false
 		r.serial++
 		g := &Grants{Header: c.header(), Serial: r.serial, Cut: r.cut}
 		if useful > 0 {
 			g.Grants = make([]lbts.Grant, 0, useful)
 		}
 		for region := r.first[i]; region < r.first[i+1]; region++ {
-			if wanted, _ := r.useful(region); wanted {
+			if wanted, _ := r.needsGrant(region); wanted {
 				g.Grants = append(g.Grants, r.solver.Grant(region, nil))
 			}
 		}
@@ -163,10 +163,10 @@ func (c *Coordinator) grant() {
 	}
 }
 
-// useful reports whether a larger bound would let a region run more events (wanted), and whether
-// the grant is urgent (now). It is urgent if the region is known to have run all that it may, or if
-// the new bound would more than double the time that it has left to run.
-func (r *run) useful(region int) (wanted, now bool) {
+// needsGrant reports whether a larger bound would let a region run more events (wanted), and
+// whether the grant is urgent (now). It is urgent if the region is known to have run all that it
+// may, or if the new bound would more than double the time that it has left to run.
+func (r *run) needsGrant(region int) (wanted, now bool) {
 	bound, given, next := r.solver.Offer(region), r.solver.Given(region), r.solver.Effective(region)
 	if bound <= given || bound <= next {
 		// A paced run gets grants even during a long gap between events, because the next
@@ -180,21 +180,21 @@ func (r *run) useful(region int) (wanted, now bool) {
 // cutSoon brings the next cut forward to the largest bound granted so far.
 func (r *run) cutSoon() {
 	least := r.cutAt.Add(1)
-	if r.resting() && r.cutAt > 0 {
+	if r.atHold() && r.cutAt > 0 {
 		least = r.cutAt // a run held at a cut is cut again at the same time, so no event runs
 	}
-	r.cap = min(r.cap, max(r.reach(), least))
+	r.cap = min(r.cap, max(r.maxGranted(), least))
 	r.pace.Lift(r.cap)
 }
 
-// openCut starts a cut at time t. All regions have reached t, and nothing is in flight.
-func (c *Coordinator) openCut(t sim.Time) {
+// startCut starts a cut at time t. All regions have reached t, and nothing is in flight.
+func (c *Coordinator) startCut(t sim.Time) {
 	r := c.run
 	r.cut++
-	r.cutAt, r.step = t, cutting
+	r.cutAt, r.step = t, stepCutting
 	c.counts.Cuts++
-	c.openSave()
-	if r.unadopted() {
+	c.startCheckpoint()
+	if r.mapPending() {
 		r.agenda.Map = string(r.job.Map())
 	}
 	c.ask()
@@ -206,7 +206,7 @@ func (c *Coordinator) reopen() {
 	next := make([]sim.Time, 0, len(r.job.Owner))
 	for i := range r.members {
 		next = append(next, r.members[i].done.Next...)
-		r.members[i].greet = true
+		r.members[i].awaitsGrants = true
 	}
 	c.mark()
 	closed, err := c.closeBalance()
@@ -222,21 +222,22 @@ func (c *Coordinator) reopen() {
 	}
 	r.pace.Lift(r.cutAt)
 	r.setCap(r.cutAt)
-	r.braked, r.stirred, r.step = false, true, going
+	r.withholding, r.dirty, r.step = false, true, stepRunning
 }
 
-// tellFloor sends the floor to the recorder if it has advanced, at most once per Config.FloorEvery.
-func (c *Coordinator) tellFloor(floor sim.Time) {
+// maybeSendFloor sends the floor to the recorder if it has advanced, at most once per
+// Config.FloorEvery.
+func (c *Coordinator) maybeSendFloor(floor sim.Time) {
 	r := c.run
 	if floor > r.floor {
-		r.floor, r.floorSince, r.floorNoted = floor, c.clock.now, false
+		r.floor, r.floorSince, r.floorWarned = floor, c.clock.now, false
 	}
 	// No event at the cap has run, and events that ran after a failure must not be recorded.
 	floor = min(floor, r.cap)
 	if r.failure != nil {
 		floor = min(floor, r.failure.Time)
 	}
-	if floor <= r.told || c.clock.now-r.toldAt < c.cfg.FloorEvery {
+	if floor <= r.floorSent || c.clock.now-r.floorSentAt < c.cfg.FloorEvery {
 		return
 	}
 	c.sendFloor(floor)
@@ -244,10 +245,10 @@ func (c *Coordinator) tellFloor(floor sim.Time) {
 
 func (c *Coordinator) sendFloor(at sim.Time) {
 	r := c.run
-	r.told, r.toldAt = at, c.clock.now
+	r.floorSent, r.floorSentAt = at, c.clock.now
 	frames := make([]uint64, len(r.members))
 	for i := range r.members {
-		frames[i] = r.members[i].asides.Observed
+		frames[i] = r.members[i].status.Observed
 	}
 	c.send(r.job.Recorder, &Floor{c.header(), at, frames})
 }
@@ -261,7 +262,7 @@ func (c *Coordinator) finishAt(at sim.Time, how Ending, reason string) {
 func (c *Coordinator) finishRun() {
 	r := c.run
 	c.sendFloor(r.finish.At)
-	r.step = finishing
+	r.step = stepFinishing
 	c.ask()
 }
 
@@ -272,16 +273,16 @@ func (c *Coordinator) recorded(m *Recorded) {
 	if r.finish.How == EndFailed {
 		end.Phase, end.Reason = Failed, r.finish.Reason
 	}
-	r.end, r.step = end, ending
+	r.end, r.step = end, stepEnding
 }
 
 // fail ends the job without results.
 func (c *Coordinator) fail(reason string) {
 	r := c.run
-	if r.step == ending {
+	if r.step == stepEnding {
 		return
 	}
-	r.end, r.step = c.failed(r.job, reason), ending
+	r.end, r.step = c.failed(r.job, reason), stepEnding
 }
 
 func (c *Coordinator) failed(job *Job, reason string) *End {

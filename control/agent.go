@@ -82,7 +82,7 @@ const (
 // NewAgent returns the agent for the node with the given name and boot ID.
 func NewAgent(self, boot string, cfg Config, exec Executor) *Agent {
 	cfg = cfg.withDefaults()
-	return &Agent{self: self, boot: boot, exec: exec, clock: clock{most: cfg.SilentAfter / 2}}
+	return &Agent{self: self, boot: boot, exec: exec, clock: clock{maxStep: cfg.SilentAfter / 2}}
 }
 
 // Step processes one input and returns the actions to perform, in order. The time now is measured
@@ -94,7 +94,7 @@ func (a *Agent) Step(now time.Duration, in Input) []Output {
 	case Applied:
 		a.follow(in.State)
 	case Heard:
-		a.hear(in)
+		a.handleMessage(in)
 	case Tick:
 		a.tick()
 	case Prepared:
@@ -103,7 +103,7 @@ func (a *Agent) Step(now time.Duration, in Input) []Output {
 		}
 	case Progress:
 		if s := a.at(in.Epoch); s != nil {
-			s.wanted = true
+			s.uncollected = true
 			a.progress()
 		}
 	case FinalPart:
@@ -115,19 +115,19 @@ func (a *Agent) Step(now time.Duration, in Input) []Output {
 			a.recording(in)
 		}
 	case RestorePiece:
-		if s := a.at(in.Epoch); s != nil && s.works() {
+		if s := a.at(in.Epoch); s != nil && s.active() {
 			a.restorePiece(in)
 		}
 	case RestoreEnded:
-		if s := a.at(in.Epoch); s != nil && s.works() {
+		if s := a.at(in.Epoch); s != nil && s.active() {
 			a.restoreEnded(in)
 		}
 	case Unreadable:
-		if s := a.at(in.Epoch); s != nil && s.works() {
+		if s := a.at(in.Epoch); s != nil && s.active() {
 			a.unreadable(in)
 		}
 	case Saved:
-		if s := a.at(in.Epoch); s != nil && s.works() {
+		if s := a.at(in.Epoch); s != nil && s.active() {
 			a.saved(in)
 		}
 	}
@@ -153,8 +153,8 @@ func (a *Agent) sendMember(m int, message Message) {
 	a.out = append(a.out, Send{job.Members[m], job.Boots[m], message})
 }
 
-// tell sends a message to the coordinator, if there is one.
-func (a *Agent) tell(m Message) {
+// sendCoordinator sends a message to the coordinator, if there is one.
+func (a *Agent) sendCoordinator(m Message) {
 	if s := a.assignment; s.coordinator != "" {
 		a.send(s.coordinator, m)
 	}
@@ -181,7 +181,7 @@ func (a *Agent) follow(state *State) {
 	default:
 		a.committed(job)
 	}
-	a.hearEarly()
+	a.replayEarly()
 }
 
 func (a *Agent) drop(s *assignment) {
@@ -228,14 +228,14 @@ func (a *Agent) lastEpoch() uint64 {
 	return a.state.LastEpoch
 }
 
-// keep buffers a message whose epoch is not yet in this node's copy of the state. It answers a Ping
-// at once.
-func (a *Agent) keep(h Heard) {
+// bufferEarly buffers a message whose epoch is not yet in this node's copy of the state. It answers
+// a Ping at once.
+func (a *Agent) bufferEarly(h Heard) {
 	if ping, ok := h.Message.(*Ping); ok {
 		a.send(h.From, &Pong{ping.Header, "reading the log"})
 		return
 	}
-	size := weight(h.Message)
+	size := messageSize(h.Message)
 	if len(a.early) >= maxEarly || a.earlySize+size > maxEarlySize {
 		a.counts.Unkept++
 		return
@@ -244,8 +244,8 @@ func (a *Agent) keep(h Heard) {
 	a.earlySize += size
 }
 
-// weight estimates the memory that a message takes, in bytes.
-func weight(m Message) int {
+// messageSize estimates the memory that a message takes, in bytes.
+func messageSize(m Message) int {
 	switch m := m.(type) {
 	case *Batch:
 		return len(m.Data)
@@ -263,11 +263,11 @@ func weight(m Message) int {
 	return 64
 }
 
-func (a *Agent) hearEarly() {
+func (a *Agent) replayEarly() {
 	early := a.early
 	a.early, a.earlySize = nil, 0
 	for _, h := range early {
-		a.hear(h)
+		a.handleMessage(h)
 	}
 }
 
@@ -281,14 +281,14 @@ func ForCoordinator(m Message) bool {
 	return false
 }
 
-func (a *Agent) hear(h Heard) {
+func (a *Agent) handleMessage(h Heard) {
 	if ForCoordinator(h.Message) {
 		return
 	}
 	epoch := h.Message.Head().Epoch
 	switch {
 	case epoch > a.lastEpoch():
-		a.keep(h)
+		a.bufferEarly(h)
 	case a.assignment == nil && epoch == a.lastEpoch() && h.Message.kind() == kindPing:
 		a.send(h.From, &Pong{*h.Message.Head(), string(Idle)}) // ready to join
 	case a.at(epoch) == nil:
@@ -296,18 +296,18 @@ func (a *Agent) hear(h Heard) {
 	default:
 		switch m := h.Message.(type) {
 		case *Batch, *Parcel, *Observed, *Final, *Restored:
-			a.hearMember(h)
+			a.handleMember(h)
 		case *Assume:
 			a.assume(h.From, m)
 		default:
-			a.hearCoordinator(h)
+			a.handleCoordinator(h)
 		}
 	}
 }
 
-// hearCoordinator handles a coordinator's message other than Assume. Except for Ping, it accepts
+// handleCoordinator handles a coordinator's message other than Assume. Except for Ping, it accepts
 // messages only from the sender of the last accepted Assume.
-func (a *Agent) hearCoordinator(h Heard) {
+func (a *Agent) handleCoordinator(h Heard) {
 	s := a.assignment
 	head := h.Message.Head()
 	if ping, ok := h.Message.(*Ping); ok && head.Term >= s.term {
@@ -327,7 +327,7 @@ func (a *Agent) hearCoordinator(h Heard) {
 	case *Grants:
 		a.grants(m)
 	case *Cut:
-		a.hearCut(m.Number, m.At, m.Agenda)
+		a.handleCut(m.Number, m.At, m.Agenda)
 	case *Survey:
 		a.survey(m)
 	case *Retrieve:
@@ -349,15 +349,15 @@ func (a *Agent) pong(to string, ping *Ping) {
 		a.send(to, &Broken{Header: ping.Header, Reason: a.replaced()})
 		return
 	}
-	a.send(to, &Pong{ping.Header, string(a.assignment.doing())})
+	a.send(to, &Pong{ping.Header, string(a.assignment.displayStage())})
 }
 
 func (a *Agent) replaced() string {
 	return fmt.Sprintf("the process of node %s was replaced during the job", a.self)
 }
 
-// hearMember handles a message from another member.
-func (a *Agent) hearMember(h Heard) {
+// handleMember handles a message from another member.
+func (a *Agent) handleMember(h Heard) {
 	s := a.assignment
 	from := s.member(h.From)
 	if from < 0 || from == s.me || h.Boot != s.job.Boots[from] {
@@ -368,7 +368,7 @@ func (a *Agent) hearMember(h Heard) {
 		return
 	}
 	if s.stage == Preparing {
-		a.wreck(fmt.Sprintf("internal error: node %s sent a frame before this node had set the job up", h.From))
+		a.fail(fmt.Sprintf("internal error: node %s sent a frame before this node had set the job up", h.From))
 		return
 	}
 	switch m := h.Message.(type) {
@@ -394,19 +394,19 @@ func (a *Agent) tick() {
 // try fails the assignment if err is not nil, and reports whether err is nil.
 func (a *Agent) try(err error) bool {
 	if err != nil {
-		a.wreckBy(err)
+		a.failWith(err)
 	}
 	return err == nil
 }
 
-func (a *Agent) wreckBy(err error) {
+func (a *Agent) failWith(err error) {
 	var unable *Unable
 	a.assignment.elsewhere = errors.As(err, &unable)
-	a.wreck(err.Error())
+	a.fail(err.Error())
 }
 
-// wreck stops this member's work on the job, and sends Broken to the coordinator.
-func (a *Agent) wreck(reason string) {
+// fail stops this member's work on the job, and sends Broken to the coordinator.
+func (a *Agent) fail(reason string) {
 	s := a.assignment
 	if s.stage == Wrecked {
 		return
@@ -415,7 +415,7 @@ func (a *Agent) wreck(reason string) {
 		a.exec.Hold(true)
 	}
 	s.stage, s.reason = Wrecked, reason
-	a.tell(&Broken{s.header(), reason, s.elsewhere})
+	a.sendCoordinator(&Broken{s.header(), reason, s.elsewhere})
 }
 
 // AgentStatus is a snapshot of an Agent.
@@ -459,10 +459,10 @@ func (a *Agent) Status() AgentStatus {
 		return AgentStatus{Stage: Idle, Early: len(a.early)}
 	}
 	return AgentStatus{
-		Stage: s.doing(), Job: s.job.ID, Epoch: s.epoch, Member: s.me, Recorder: s.job.Recorder,
+		Stage: s.displayStage(), Job: s.job.ID, Epoch: s.epoch, Member: s.me, Recorder: s.job.Recorder,
 		Term: s.term, Coordinator: s.coordinator,
-		Sent: append([]uint64(nil), s.sent...), Received: append([]uint64(nil), s.got...), Observed: s.asides.Observed,
-		Save: s.save.number, SaveAt: s.save.at, SaveOpen: s.save.open, Restored: s.restored,
+		Sent: append([]uint64(nil), s.sent...), Received: append([]uint64(nil), s.received...), Observed: s.status.Observed,
+		Save: s.checkpoint.number, SaveAt: s.checkpoint.at, SaveOpen: s.checkpoint.open, Restored: s.restored,
 		Cut: s.cut.number, CutAt: s.cut.at, Held: append([]sim.Time(nil), s.held...), Early: len(a.early), Reason: s.reason,
 	}
 }

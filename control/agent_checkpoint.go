@@ -6,17 +6,17 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// save is the last checkpoint that this member started.
-type save struct {
+// memberCheckpoint is the last checkpoint that this member started.
+type memberCheckpoint struct {
 	number uint64
 	at     sim.Time
-	// open is set until the member learns that the checkpoint is committed or abandoned. givenUp is
-	// set if it was abandoned.
-	open, givenUp bool
+	// open is set until the member learns that the checkpoint is committed or abandoned. abandoned
+	// is set if it was abandoned.
+	open, abandoned bool
 	// stored is the Stored message that was sent, or nil while the part is being written.
 	stored *Stored
-	// told is the last checkpoint passed to Executor.Committed together with the retained ones.
-	told uint64
+	// notified is the last checkpoint passed to Executor.Committed together with the retained ones.
+	notified uint64
 }
 
 // lastCommitted returns the number of the newest checkpoint, or 0.
@@ -27,28 +27,28 @@ func (j *Job) lastCommitted() uint64 {
 	return 0
 }
 
-// works reports whether the executor is working on the assignment.
-func (s *assignment) works() bool { return s.stage != Wrecked && s.stage != Replaced }
+// active reports whether the executor is working on the assignment.
+func (s *assignment) active() bool { return s.stage != Wrecked && s.stage != Replaced }
 
-// doing returns the member's stage for display, which includes Restoring.
-func (s *assignment) doing() Stage {
-	if s.retrieving && !s.restored && s.works() {
+// displayStage returns the member's stage for display, which includes Restoring.
+func (s *assignment) displayStage() Stage {
+	if s.retrieving && !s.restored && s.active() {
 		return Restoring
 	}
 	return s.stage
 }
 
-// beginSave starts a checkpoint at the cut that has just ended. The previous checkpoint may still
-// be open on this member, because the cut can overtake its commit in the log or its Abandon.
+// startCheckpoint starts a checkpoint at the cut that has just ended. The previous checkpoint may
+// still be open on this member, because the cut can overtake its commit in the log or its Abandon.
 // Agenda.Last decides its outcome.
-func (a *Agent) beginSave(at sim.Time, c Agenda) {
+func (a *Agent) startCheckpoint(at sim.Time, c Agenda) {
 	s := a.assignment
-	if s.save.open && s.save.number == c.Last {
-		s.save.open = false
+	if s.checkpoint.open && s.checkpoint.number == c.Last {
+		s.checkpoint.open = false
 		a.exec.Committed(c.Last, nil)
 	}
-	a.abandon(s.save.number)
-	s.save = save{number: c.Save, at: at, open: true, told: s.save.told}
+	a.abandon(s.checkpoint.number)
+	s.checkpoint = memberCheckpoint{number: c.Save, at: at, open: true, notified: s.checkpoint.notified}
 	partner := -1
 	if n := len(s.sent); n > 1 {
 		partner = (s.me + 1) % n
@@ -58,8 +58,8 @@ func (a *Agent) beginSave(at sim.Time, c Agenda) {
 
 // abandon abandons a checkpoint if it is still open.
 func (a *Agent) abandon(number uint64) {
-	if s := a.assignment; s.save.open && s.save.number == number {
-		s.save.open, s.save.givenUp = false, true
+	if s := a.assignment; s.checkpoint.open && s.checkpoint.number == number {
+		s.checkpoint.open, s.checkpoint.abandoned = false, true
 		a.exec.Abandon(number)
 	}
 }
@@ -67,30 +67,30 @@ func (a *Agent) abandon(number uint64) {
 // saved sends Stored for this member's part of the open checkpoint.
 func (a *Agent) saved(in Saved) {
 	s := a.assignment
-	if !s.save.open || s.save.number != in.Number || s.save.stored != nil {
+	if !s.checkpoint.open || s.checkpoint.number != in.Number || s.checkpoint.stored != nil {
 		return
 	}
 	in.Part.Member, in.Part.Boot = a.self, a.boot
-	s.save.stored = &Stored{Number: in.Number, Part: in.Part, Err: in.Err}
-	a.tellStored()
+	s.checkpoint.stored = &Stored{Number: in.Number, Part: in.Part, Err: in.Err}
+	a.sendStored()
 }
 
-func (a *Agent) tellStored() {
-	m := *a.assignment.save.stored
+func (a *Agent) sendStored() {
+	m := *a.assignment.checkpoint.stored
 	m.Header = a.assignment.header()
-	a.tell(&m)
+	a.sendCoordinator(&m)
 }
 
 // committed notifies the executor of a newly committed checkpoint.
 func (a *Agent) committed(job *Job) {
 	s := a.assignment
 	c := job.Newest()
-	if c == nil || c.Number <= s.save.told || !s.works() || s.stage == Preparing {
+	if c == nil || c.Number <= s.checkpoint.notified || !s.active() || s.stage == Preparing {
 		return
 	}
-	s.save.told = c.Number
-	if s.save.number == c.Number {
-		s.save.open = false
+	s.checkpoint.notified = c.Number
+	if s.checkpoint.number == c.Number {
+		s.checkpoint.open = false
 	}
 	a.exec.Committed(c.Number, job.Checkpoints)
 }
@@ -101,11 +101,11 @@ func (a *Agent) retrieve() {
 	s := a.assignment
 	switch {
 	case s.restored:
-		a.tell(&Retrieved{s.header()})
+		a.sendCoordinator(&Retrieved{s.header()})
 	case s.job.Restore == nil:
-		a.wreck("internal error: a checkpoint is to be restored in an epoch that begins without one")
+		a.fail("internal error: a checkpoint is to be restored in an epoch that begins without one")
 	case s.unfit != nil:
-		a.tellUnfit()
+		a.sendUnfit()
 	case !s.retrieving:
 		s.retrieving = true
 		a.exec.Retrieve()
@@ -115,16 +115,16 @@ func (a *Agent) retrieve() {
 func (a *Agent) restorePiece(in RestorePiece) {
 	s := a.assignment
 	if in.To < 0 || in.To >= len(s.sent) || in.To == s.me {
-		a.wreck(fmt.Sprintf("internal error: a piece of a checkpoint for member %d of %d", in.To, len(s.sent)))
+		a.fail(fmt.Sprintf("internal error: a piece of a checkpoint for member %d of %d", in.To, len(s.sent)))
 		return
 	}
-	a.sendMember(in.To, &Restored{s.between(), in.Data, in.Last})
+	a.sendMember(in.To, &Restored{s.memberHeader(), in.Data, in.Last})
 }
 
 func (a *Agent) takeRestored(from int, m *Restored) {
 	s := a.assignment
 	if s.job.Restore == nil || s.restored {
-		a.wreck(fmt.Sprintf("internal error: node %s sent a piece of a checkpoint when all was in", s.job.Members[from]))
+		a.fail(fmt.Sprintf("internal error: node %s sent a piece of a checkpoint when all was in", s.job.Members[from]))
 		return
 	}
 	a.try(a.exec.TakeRestored(from, m.Data, m.Last))
@@ -135,21 +135,21 @@ func (a *Agent) restoreEnded(in RestoreEnded) {
 	switch {
 	case in.Err != "":
 		s.elsewhere = in.Elsewhere
-		a.wreck("the checkpoint cannot be restored: " + in.Err)
+		a.fail("the checkpoint cannot be restored: " + in.Err)
 	case s.retrieving && !s.restored:
 		s.restored = true
-		a.tell(&Retrieved{s.header()})
+		a.sendCoordinator(&Retrieved{s.header()})
 	}
 }
 
 // unreadable sends Unfit for a part that this member cannot read.
 func (a *Agent) unreadable(in Unreadable) {
 	a.assignment.unfit = &Unfit{Number: in.Number, Part: in.Part, Reason: in.Reason}
-	a.tellUnfit()
+	a.sendUnfit()
 }
 
-func (a *Agent) tellUnfit() {
+func (a *Agent) sendUnfit() {
 	m := *a.assignment.unfit
 	m.Header = a.assignment.header()
-	a.tell(&m)
+	a.sendCoordinator(&m)
 }

@@ -28,18 +28,18 @@ type assignment struct {
 	froze   bool
 	waiting *Settle
 
-	// sent and got count the event frames to and from each member. observed counts the observation
-	// frames from each member.
-	sent, got, observed []uint64
-	asides              Asides
-	held                []sim.Time
+	// sent and received count the event frames to and from each member. observed counts the
+	// observation frames from each member.
+	sent, received, observed []uint64
+	status                   Asides
+	held                     []sim.Time
 	// floor is the highest floor that this member has received as the recorder.
 	floor sim.Time
-	// wanted is set while the executor has output that has not been collected.
-	wanted bool
+	// uncollected is set while the executor has output that has not been collected.
+	uncollected bool
 
-	cut  cut
-	save save
+	cut        cut
+	checkpoint memberCheckpoint
 	// retrieving is set once the member has started to read the checkpoint that the epoch resumes
 	// from, and restored once its regions are complete.
 	retrieving, restored bool
@@ -48,10 +48,10 @@ type assignment struct {
 
 	// finishing is the Finish that was received, or nil.
 	finishing *Finish
-	// begun is set once Executor.Finish has been called.
-	begun    bool
-	finals   []finalPiece
-	recorded *Recorded
+	// finishStarted is set once Executor.Finish has been called.
+	finishStarted bool
+	finals        []finalPiece
+	recorded      *Recorded
 }
 
 // cut is the member's latest cut, which may still be waiting for time slices to end.
@@ -82,16 +82,16 @@ func newAssignment(job *Job, me int) *assignment {
 	n := len(job.Members)
 	return &assignment{
 		job: job, epoch: job.Epoch, me: me, stage: Preparing,
-		sent: make([]uint64, n), got: make([]uint64, n), observed: make([]uint64, n), held: make([]sim.Time, len(job.Owner)),
-		cut: cut{done: true}, save: save{told: job.lastCommitted()},
+		sent: make([]uint64, n), received: make([]uint64, n), observed: make([]uint64, n), held: make([]sim.Time, len(job.Owner)),
+		cut: cut{done: true}, checkpoint: memberCheckpoint{notified: job.lastCommitted()},
 	}
 }
 
 // header returns the header for messages to the coordinator.
 func (s *assignment) header() Header { return Header{s.epoch, s.term} }
 
-// between returns the header for messages to other members.
-func (s *assignment) between() Header { return Header{Epoch: s.epoch} }
+// memberHeader returns the header for messages to other members.
+func (s *assignment) memberHeader() Header { return Header{Epoch: s.epoch} }
 
 func (s *assignment) member(name string) int { return slices.Index(s.job.Members, name) }
 
@@ -99,7 +99,7 @@ func (a *Agent) prepared(in Prepared) {
 	s := a.assignment
 	if in.Err != "" {
 		s.elsewhere = in.Elsewhere
-		a.wreck("the job cannot be set up: " + in.Err)
+		a.fail("the job cannot be set up: " + in.Err)
 		return
 	}
 	a.exec.Hold(true)
@@ -120,11 +120,11 @@ func (a *Agent) assume(from string, m *Assume) {
 	s.term, s.coordinator = m.Term, from
 	switch {
 	case s.stage == Replaced:
-		a.tell(&Broken{Header: s.header(), Reason: a.replaced()})
+		a.sendCoordinator(&Broken{Header: s.header(), Reason: a.replaced()})
 	case s.stage == Wrecked:
-		a.tell(&Broken{s.header(), s.reason, s.elsewhere})
+		a.sendCoordinator(&Broken{s.header(), s.reason, s.elsewhere})
 	case s.unfit != nil:
-		a.tellUnfit()
+		a.sendUnfit()
 	case s.stage == Preparing:
 	case again && s.stage == Stopped || s.stage == Finishing:
 		s.serial, s.froze = 0, true
@@ -145,13 +145,13 @@ func (a *Agent) freeze() {
 
 func (a *Agent) answerFrozen() {
 	s := a.assignment
-	a.tell(&Frozen{
-		Header: s.header(), Sent: slices.Clone(s.sent), Observed: s.asides.Observed,
+	a.sendCoordinator(&Frozen{
+		Header: s.header(), Sent: slices.Clone(s.sent), Observed: s.status.Observed,
 		CutNumber: s.cut.number, CutAt: s.cut.at, CutDone: s.cut.done, CutAgenda: s.cut.agenda, Finishing: s.finishing,
-		Save: s.save.number, SaveAt: s.save.at, SaveGivenUp: s.save.givenUp, Restored: s.restored, Floor: s.floor,
+		Save: s.checkpoint.number, SaveAt: s.checkpoint.at, SaveGivenUp: s.checkpoint.abandoned, Restored: s.restored, Floor: s.floor,
 	})
-	if s.save.stored != nil && !s.save.givenUp {
-		a.tellStored()
+	if s.checkpoint.stored != nil && !s.checkpoint.abandoned {
+		a.sendStored()
 	}
 }
 
@@ -160,9 +160,9 @@ func (a *Agent) answerFrozen() {
 func (a *Agent) progress() {
 	s := a.assignment
 	switch {
-	case s.stage == Freezing, s.cut.pending, s.finishing != nil && !s.begun:
+	case s.stage == Freezing, s.cut.pending, s.finishing != nil && !s.finishStarted:
 		a.collect()
-	case s.stage == Going && s.wanted:
+	case s.stage == Going && s.uncollected:
 		a.collect()
 	}
 }
@@ -171,58 +171,58 @@ func (a *Agent) progress() {
 // time slice, it also performs the actions that were waiting for that.
 func (a *Agent) collect() {
 	s := a.assignment
-	s.wanted = false
+	s.uncollected = false
 	c := a.exec.Collect()
 	if c.Fault != nil {
-		a.wreckBy(c.Fault)
+		a.failWith(c.Fault)
 		return
 	}
 	if s.finishing == nil {
-		a.pass(&c)
+		a.sendFrames(&c)
 	}
 	if s.stage == Wrecked {
 		return
 	}
 	if s.stage == Going && c.Changed {
 		a.counts.Reports++
-		a.tell(&Report{s.header(), c.Reports, a.asides()})
+		a.sendCoordinator(&Report{s.header(), c.Reports, a.memberStatus()})
 	}
 	if !c.Busy {
-		a.calm()
+		a.runDeferred()
 	}
 }
 
-// pass sends the collected frames, and updates the status that accompanies reports.
-func (a *Agent) pass(c *Collected) {
+// sendFrames sends the collected frames, and updates the status that accompanies reports.
+func (a *Agent) sendFrames(c *Collected) {
 	s := a.assignment
 	for _, b := range c.Batches {
 		if b.To < 0 || b.To >= len(s.sent) || b.To == s.me || b.Number != s.sent[b.To]+1 {
-			a.wreck(fmt.Sprintf("internal error: event frame %d for member %d of %d", b.Number, b.To, len(s.sent)))
+			a.fail(fmt.Sprintf("internal error: event frame %d for member %d of %d", b.Number, b.To, len(s.sent)))
 			return
 		}
 		s.sent[b.To] = b.Number
 		a.counts.BatchesOut++
 		a.counts.BytesOut += uint64(len(b.Data))
-		a.sendMember(b.To, &Batch{s.between(), b.Number, b.Data, b.Room})
+		a.sendMember(b.To, &Batch{s.memberHeader(), b.Number, b.Data, b.Room})
 	}
 	if len(c.Observations) > 0 {
-		s.asides.Observed++
+		s.status.Observed++
 		a.counts.ObservedOut++
 		a.counts.ObservedBytes += uint64(len(c.Observations))
 		if s.me == s.job.Recorder {
-			if !a.try(a.exec.Record(s.me, s.asides.Observed, c.Observations)) {
+			if !a.try(a.exec.Record(s.me, s.status.Observed, c.Observations)) {
 				return
 			}
 		} else {
-			a.sendMember(s.job.Recorder, &Observed{s.between(), s.asides.Observed, c.Observations})
+			a.sendMember(s.job.Recorder, &Observed{s.memberHeader(), s.status.Observed, c.Observations})
 		}
 	}
-	s.asides.StopAsked = s.asides.StopAsked || c.StopAsked
-	s.asides.Backlog = c.Backlog
-	s.asides.Hop = max(s.asides.Hop, c.Hop)
-	s.asides.Events = max(s.asides.Events, c.Events)
-	if f := c.Failure; f != nil && (s.asides.Failure == nil || f.before(s.asides.Failure)) {
-		s.asides.Failure = f
+	s.status.StopAsked = s.status.StopAsked || c.StopAsked
+	s.status.Backlog = c.Backlog
+	s.status.Hop = max(s.status.Hop, c.Hop)
+	s.status.Events = max(s.status.Events, c.Events)
+	if f := c.Failure; f != nil && (s.status.Failure == nil || f.before(s.status.Failure)) {
+		s.status.Failure = f
 	}
 }
 
@@ -237,18 +237,18 @@ func (f *Failure) before(o *Failure) bool {
 	return f.Seq < o.Seq
 }
 
-// calm performs the actions that must wait until no region is in a time slice: the end of the run,
-// a cut, and the answer to Assume.
-func (a *Agent) calm() {
+// runDeferred performs the actions that must wait until no region is in a time slice: the end of
+// the run, a cut, and the answer to Assume.
+func (a *Agent) runDeferred() {
 	s := a.assignment
 	if s.finishing != nil {
-		if !s.begun {
-			a.beginFinish()
+		if !s.finishStarted {
+			a.startFinish()
 		}
 		return
 	}
 	if s.cut.pending {
-		a.beginCut()
+		a.performCut()
 	}
 	if s.stage == Freezing {
 		s.stage, s.froze = Stopped, true
@@ -264,8 +264,8 @@ func (a *Agent) settle(m *Settle) {
 	case Settled:
 		a.answerFull(m.Shape)
 	case Stopped:
-		if len(m.Frames) != len(s.got) {
-			a.wreck(fmt.Sprintf("internal error: frames of %d members to wait for, in a job of %d", len(m.Frames), len(s.got)))
+		if len(m.Frames) != len(s.received) {
+			a.fail(fmt.Sprintf("internal error: frames of %d members to wait for, in a job of %d", len(m.Frames), len(s.received)))
 			return
 		}
 		s.stage, s.waiting = Settling, m
@@ -276,18 +276,18 @@ func (a *Agent) settle(m *Settle) {
 func (a *Agent) settled() {
 	s := a.assignment
 	for m, n := range s.waiting.Frames {
-		if m != s.me && s.got[m] < n {
+		if m != s.me && s.received[m] < n {
 			return
 		}
 	}
 	// The collected reports are discarded, because Full supersedes them.
 	c := a.exec.Collect()
-	s.wanted = false
+	s.uncollected = false
 	if len(c.Batches) > 0 || c.Busy {
-		a.wreck("internal error: a region ran while the member was stopped")
+		a.fail("internal error: a region ran while the member was stopped")
 		return
 	}
-	if a.pass(&c); s.stage == Wrecked {
+	if a.sendFrames(&c); s.stage == Wrecked {
 		return
 	}
 	s.stage = Settled
@@ -300,7 +300,7 @@ func (a *Agent) answerFull(whole bool) {
 	if !whole {
 		shape.Lookahead, shape.Map = nil, nil
 	}
-	a.tell(&Full{s.header(), a.exec.State(), shape, a.asides()})
+	a.sendCoordinator(&Full{s.header(), a.exec.State(), shape, a.memberStatus()})
 }
 
 // grants raises bounds and lets regions run. It ignores grants that would not raise a bound.
@@ -314,7 +314,7 @@ func (a *Agent) grants(m *Grants) {
 	list := make([]lbts.Grant, 0, len(m.Grants))
 	for _, g := range m.Grants {
 		if g.Region < 0 || g.Region >= len(s.held) || s.job.Owner[g.Region] != s.me {
-			a.wreck(fmt.Sprintf("internal error: a grant for region %d, which is not of node %s", g.Region, a.self))
+			a.fail(fmt.Sprintf("internal error: a grant for region %d, which is not of node %s", g.Region, a.self))
 			return
 		}
 		if g.Bound > s.held[g.Region] {
@@ -329,7 +329,7 @@ func (a *Agent) grants(m *Grants) {
 	if s.stage != Going {
 		s.stage = Going
 		a.exec.Hold(false)
-		if s.wanted {
+		if s.uncollected {
 			a.collect()
 		}
 	}
@@ -340,14 +340,14 @@ func (a *Agent) batch(from int, m *Batch) {
 	if s.finishing != nil {
 		return // its events are after the end
 	}
-	if want := s.got[from] + 1; m.Number != want {
-		a.wreck(fmt.Sprintf("internal error: event frame %d of node %s came where %d was next: a link lost or repeated a message", m.Number, s.job.Members[from], want))
+	if want := s.received[from] + 1; m.Number != want {
+		a.fail(fmt.Sprintf("internal error: event frame %d of node %s came where %d was next: a link lost or repeated a message", m.Number, s.job.Members[from], want))
 		return
 	}
 	if !a.try(a.exec.Receive(from, m.Number, m.Data)) {
 		return
 	}
-	s.got[from] = m.Number
+	s.received[from] = m.Number
 	a.counts.BatchesIn++
 	a.counts.BytesIn += uint64(len(m.Data))
 	if s.stage == Settling {
@@ -355,8 +355,8 @@ func (a *Agent) batch(from int, m *Batch) {
 	}
 }
 
-// hearCut starts a cut, or repeats CutDone for a cut that is already complete.
-func (a *Agent) hearCut(number uint64, at sim.Time, agenda Agenda) {
+// handleCut starts a cut, or repeats CutDone for a cut that is already complete.
+func (a *Agent) handleCut(number uint64, at sim.Time, agenda Agenda) {
 	s := a.assignment
 	switch {
 	case s.finishing != nil:
@@ -368,13 +368,13 @@ func (a *Agent) hearCut(number uint64, at sim.Time, agenda Agenda) {
 			a.answerCut()
 		}
 	case number == s.cut.number+1 && s.cut.done:
-		a.openCut(number, at, agenda)
+		a.startCut(number, at, agenda)
 	default:
-		a.wreck(fmt.Sprintf("internal error: cut %d at %v after cut %d at %v", number, at, s.cut.number, s.cut.at))
+		a.fail(fmt.Sprintf("internal error: cut %d at %v after cut %d at %v", number, at, s.cut.number, s.cut.at))
 	}
 }
 
-func (a *Agent) openCut(number uint64, at sim.Time, agenda Agenda) {
+func (a *Agent) startCut(number uint64, at sim.Time, agenda Agenda) {
 	s := a.assignment
 	n := len(s.sent)
 	s.cut = cut{number: number, at: at, agenda: agenda, pending: true, parcels: make([][]byte, n), have: make([]bool, n)}
@@ -382,7 +382,7 @@ func (a *Agent) openCut(number uint64, at sim.Time, agenda Agenda) {
 	a.collect()
 }
 
-func (a *Agent) beginCut() {
+func (a *Agent) performCut() {
 	s := a.assignment
 	s.cut.pending = false
 	if m := s.cut.agenda.Map; m != "" && !a.try(a.exec.Remap([]byte(m))) {
@@ -400,7 +400,7 @@ func (a *Agent) beginCut() {
 	}
 	for m, data := range parcels {
 		if m != s.me {
-			a.sendMember(m, &Parcel{s.between(), s.cut.number, s.cut.at, s.cut.agenda, data})
+			a.sendMember(m, &Parcel{s.memberHeader(), s.cut.number, s.cut.at, s.cut.agenda, data})
 		}
 	}
 	a.takeParcels()
@@ -414,13 +414,13 @@ func (a *Agent) parcel(from int, m *Parcel) {
 		return
 	}
 	if m.Number == s.cut.number+1 && s.cut.done {
-		a.openCut(m.Number, m.At, m.Agenda)
+		a.startCut(m.Number, m.At, m.Agenda)
 	}
 	if s.stage == Wrecked {
 		return
 	}
 	if m.Number != s.cut.number || m.At != s.cut.at || s.cut.done || s.cut.have[from] {
-		a.wreck(fmt.Sprintf("internal error: parcel of node %s for cut %d at %v came at cut %d at %v", s.job.Members[from], m.Number, m.At, s.cut.number, s.cut.at))
+		a.fail(fmt.Sprintf("internal error: parcel of node %s for cut %d at %v came at cut %d at %v", s.job.Members[from], m.Number, m.At, s.cut.number, s.cut.at))
 		return
 	}
 	s.cut.parcels[from], s.cut.have[from] = m.Data, true
@@ -449,23 +449,23 @@ func (a *Agent) takeParcels() {
 	}
 	c.next, c.done = next, true
 	if c.agenda.Save > 0 {
-		a.beginSave(c.at, c.agenda)
+		a.startCheckpoint(c.at, c.agenda)
 	}
 	a.answerCut()
 }
 
 func (a *Agent) answerCut() {
 	s := a.assignment
-	done := &CutDone{Header: s.header(), Number: s.cut.number, Next: s.cut.next, Asides: a.asides()}
+	done := &CutDone{Header: s.header(), Number: s.cut.number, Next: s.cut.next, Asides: a.memberStatus()}
 	if s.cut.agenda.Map != "" && s.me == 0 {
 		done.Lookahead = a.exec.Shape().Lookahead
 	}
-	a.tell(done)
+	a.sendCoordinator(done)
 }
 
-// asides returns the member's current status, to accompany a report.
-func (a *Agent) asides() Asides {
-	asides := a.assignment.asides
+// memberStatus returns the member's current status, to accompany a report.
+func (a *Agent) memberStatus() Asides {
+	asides := a.assignment.status
 	asides.Counters = a.exec.Counters()
 	return asides
 }
@@ -473,7 +473,7 @@ func (a *Agent) asides() Asides {
 func (a *Agent) observed(from int, m *Observed) {
 	s := a.assignment
 	if s.me != s.job.Recorder || m.Number != s.observed[from]+1 {
-		a.wreck(fmt.Sprintf("internal error: observation frame %d of node %s came to node %s after frame %d", m.Number, s.job.Members[from], a.self, s.observed[from]))
+		a.fail(fmt.Sprintf("internal error: observation frame %d of node %s came to node %s after frame %d", m.Number, s.job.Members[from], a.self, s.observed[from]))
 		return
 	}
 	s.observed[from] = m.Number
@@ -494,11 +494,11 @@ func (a *Agent) finish(m *Finish) {
 	a.collect()
 }
 
-func (a *Agent) beginFinish() {
+func (a *Agent) startFinish() {
 	s := a.assignment
-	s.begun = true
-	if s.save.open && (s.save.stored == nil || s.save.stored.Err != "") {
-		a.abandon(s.save.number)
+	s.finishStarted = true
+	if s.checkpoint.open && (s.checkpoint.stored == nil || s.checkpoint.stored.Err != "") {
+		a.abandon(s.checkpoint.number)
 	}
 	a.exec.Finish(s.finishing.At, s.finishing.How, s.finishing.Reason)
 	pieces := s.finals
@@ -516,8 +516,8 @@ func (a *Agent) final(from int, m *Final) {
 	s := a.assignment
 	switch {
 	case s.me != s.job.Recorder:
-		a.wreck(fmt.Sprintf("internal error: node %s sent its part of the result to node %s, which does not record", s.job.Members[from], a.self))
-	case !s.begun:
+		a.fail(fmt.Sprintf("internal error: node %s sent its part of the result to node %s, which does not record", s.job.Members[from], a.self))
+	case !s.finishStarted:
 		s.finals = append(s.finals, finalPiece{from, m.Data, m.Last})
 	default:
 		a.try(a.exec.RecordFinal(from, m.Data, m.Last))
@@ -530,7 +530,7 @@ func (a *Agent) finalPart(in FinalPart) {
 		a.try(a.exec.RecordFinal(s.me, in.Data, in.Last))
 		return
 	}
-	a.sendMember(s.job.Recorder, &Final{s.between(), in.Data, in.Last})
+	a.sendMember(s.job.Recorder, &Final{s.memberHeader(), in.Data, in.Last})
 }
 
 func (a *Agent) recording(in Recording) {
@@ -538,9 +538,9 @@ func (a *Agent) recording(in Recording) {
 	switch {
 	case in.Err != "":
 		s.elsewhere = in.Elsewhere
-		a.wreck("the results cannot be written: " + in.Err)
+		a.fail("the results cannot be written: " + in.Err)
 	case len(in.Result) > MaxResult:
-		a.wreck(fmt.Sprintf("the summary of the results has %d bytes: the limit is %d", len(in.Result), MaxResult))
+		a.fail(fmt.Sprintf("the summary of the results has %d bytes: the limit is %d", len(in.Result), MaxResult))
 	default:
 		s.recorded = &Recorded{Result: in.Result}
 		a.answerRecorded()
@@ -549,5 +549,5 @@ func (a *Agent) recording(in Recording) {
 
 func (a *Agent) answerRecorded() {
 	s := a.assignment
-	a.tell(&Recorded{s.header(), s.recorded.Result})
+	a.sendCoordinator(&Recorded{s.header(), s.recorded.Result})
 }

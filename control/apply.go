@@ -218,7 +218,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
 		MostRegions: c.MostRegions, Pace: c.Pace, Submitted: at, Phase: Initialising,
 	}
-	s.originate(j, c.From)
+	s.setOrigin(j, c.From)
 	j.Begun = max(j.Begun, c.After)
 	s.Jobs = append(slices.Clip(s.Jobs), j)
 	return j.ID, nil

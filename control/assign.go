@@ -26,7 +26,7 @@ func ableOf(nodes []Node) []Node {
 // Takers returns the nodes that can own regions of the job and are neither draining nor excluded,
 // sorted by name.
 func (j *Job) Takers(nodes []Node) []Node {
-	return slices.DeleteFunc(ableOf(nodes), func(n Node) bool { return n.Draining || slices.Contains(j.Excluded, bootOf(n)) })
+	return slices.DeleteFunc(ableOf(nodes), func(n Node) bool { return n.Draining || slices.Contains(j.Excluded, processID(n)) })
 }
 
 // named returns the index of the node with the given name, or -1.
@@ -42,7 +42,7 @@ func assign(job *Job, nodes []Node, expected int) (*Start, string) {
 		return nil, fmt.Sprintf("%s is waiting for %d worker nodes, %d available", job.ID, need, len(working))
 	}
 	start := &Start{Job: job.ID}
-	start.Members, start.Boots, start.Owner = job.seat(working, nil, job.regionsFor(working))
+	start.Members, start.Boots, start.Owner = job.assignRegions(working, nil, job.regionsFor(working))
 	return start, ""
 }
 
@@ -72,10 +72,10 @@ func (j *Job) regionsFor(nodes []Node) int {
 	return min(cmp.Or(j.Spec.Regions, regions), j.RegionLimit())
 }
 
-// seat gives each node a block of at least one region, in proportion to its weight. If there are
-// fewer regions than nodes, it prefers the readers of checkpoint parts, then current members, then
-// the nodes with the greatest weight.
-func (j *Job) seat(nodes []Node, readers []string, regions int) (members, boots []string, owner []int) {
+// assignRegions gives each node a block of at least one region, in proportion to its weight. If
+// there are fewer regions than nodes, it prefers the readers of checkpoint parts, then current
+// members, then the nodes with the greatest weight.
+func (j *Job) assignRegions(nodes []Node, readers []string, regions int) (members, boots []string, owner []int) {
 	// An old checkpoint may have more parts than the job now has regions.
 	regions = max(regions, len(readers))
 	if len(nodes) > regions {
@@ -86,7 +86,7 @@ func (j *Job) seat(nodes []Node, readers []string, regions int) (members, boots 
 				cmp.Compare(j.weight(b), j.weight(a)))
 		})[:regions]
 	}
-	nodes = j.lineUp(nodes)
+	nodes = j.orderMembers(nodes)
 	shares := slices.Repeat([]int{1}, len(nodes))
 	loadWithOneMore := func(i int) float64 { return float64(shares[i]+1) / j.weight(nodes[i]) }
 	for range regions - len(nodes) {
@@ -105,9 +105,9 @@ func (j *Job) seat(nodes []Node, readers []string, regions int) (members, boots 
 	return members, boots, owner
 }
 
-// lineUp orders nodes so that few regions change owner: members keep their order, and new nodes
-// first take the places of members that have left.
-func (j *Job) lineUp(nodes []Node) (line []Node) {
+// orderMembers orders nodes so that few regions change owner: members keep their order, and new
+// nodes first take the places of members that have left.
+func (j *Job) orderMembers(nodes []Node) (line []Node) {
 	fresh := slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return slices.Contains(j.Members, n.Name) })
 	for _, name := range j.Members {
 		if i := named(nodes, name); i >= 0 {

@@ -134,27 +134,27 @@ func (b *balancing) use(encoded []byte) error {
 // counters returns the last reported load counters of all regions.
 func (r *run) counters() []loadbalance.Counters {
 	for i := range r.members {
-		copy(r.balance.counters[r.first[i]:r.first[i+1]], r.members[i].asides.Counters)
+		copy(r.balance.counters[r.first[i]:r.first[i+1]], r.members[i].status.Counters)
 	}
 	return r.balance.counters
 }
 
 // observeLoad passes the current counters to the balancer.
 func (r *run) observeLoad(now time.Duration) {
-	if r.step == going || r.step == cutting {
+	if r.step == stepRunning || r.step == stepCutting {
 		r.balance.Observe(now, r.reached(), r.counters())
 	}
 }
 
-// unadopted reports whether the log holds a map that the members do not use yet.
-func (r *run) unadopted() bool {
+// mapPending reports whether the log holds a map that the members do not use yet.
+func (r *run) mapPending() bool {
 	return r.balance.current != nil && r.job.Map() != nil && r.job.changes() >= r.balance.current.Version()
 }
 
-// pressBalance brings the next cut forward if the load urgently needs a plan, or if a map was
-// committed too late for its cut.
-func (r *run) pressBalance() {
-	if (r.unadopted() || r.balance.Urgent()) && !r.braked && !r.resting() && !r.halted && r.failure == nil {
+// advanceCutForBalance brings the next cut forward if the load urgently needs a plan, or if a map
+// was committed too late for its cut.
+func (r *run) advanceCutForBalance() {
+	if (r.mapPending() || r.balance.Urgent()) && !r.withholding && !r.atHold() && !r.stopping && r.failure == nil {
 		r.cutSoon()
 	}
 }
@@ -166,12 +166,12 @@ func (c *Coordinator) planned(floor sim.Time) bool {
 	b, cut := &r.balance, r.cut+1
 	if b.surveyed < cut {
 		b.stopped = c.clock.now
-		if r.unadopted() || !b.Due(c.clock.now, floor) {
+		if r.mapPending() || !b.Due(c.clock.now, floor) {
 			return true
 		}
 		b.surveyed = cut
 		for i := range r.members {
-			c.send(i, &Survey{c.header(), cut, max(r.reach(), r.cutAt)})
+			c.send(i, &Survey{c.header(), cut, max(r.maxGranted(), r.cutAt)})
 		}
 	}
 	if !r.all(func(m *member) bool { return m.surveyed != nil && m.surveyed.Cut == cut }) {
@@ -181,13 +181,13 @@ func (c *Coordinator) planned(floor sim.Time) bool {
 		b.planned, b.deadline = cut, 0
 		c.planBalance(floor)
 	}
-	return r.unadopted() || c.clock.now >= b.deadline
+	return r.mapPending() || c.clock.now >= b.deadline
 }
 
 // survey answers a Survey if it refers to the next cut.
 func (a *Agent) survey(m *Survey) {
 	if s := a.assignment; s.cut.number+1 == m.Cut && s.cut.done && s.finishing == nil {
-		a.tell(&Surveyed{s.header(), m.Cut, a.exec.Samples(m.At)})
+		a.sendCoordinator(&Surveyed{s.header(), m.Cut, a.exec.Samples(m.At)})
 	}
 }
 
@@ -222,7 +222,7 @@ func (c *Coordinator) planBalance(at sim.Time) {
 	number := r.job.changes() + 1
 	encoded, _ := change.Map.WithVersion(number + 1).MarshalBinary() // never fails
 	r.balance.deadline = c.clock.now + c.cfg.AskEvery
-	c.proposeBy(&asking{}, fmt.Sprintf("rebalance/%s/%d/%d", r.job.ID, r.job.Epoch, number), Command{Rebalance: &Rebalance{
+	c.proposeBy(&proposal{}, fmt.Sprintf("rebalance/%s/%d/%d", r.job.ID, r.job.Epoch, number), Command{Rebalance: &Rebalance{
 		Job: r.job.ID, Epoch: r.job.Epoch, Number: number, Map: encoded, Regions: len(r.job.Owner),
 		At: at, Moved: int(change.Moved), Before: change.Before, After: change.After,
 	}})

@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-func TestTheLogTakesEachMapOnce(t *testing.T) {
+func TestRebalanceIsAppliedOnce(t *testing.T) {
 	space, err := spatial.New(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}})
 	if err != nil {
 		t.Fatal(err)

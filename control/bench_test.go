@@ -11,9 +11,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// generated simulates members that only report. They accept grants, run events at random intervals
-// up to their bounds, and exchange frames with the regions that they can reach.
-type generated struct {
+// benchCluster simulates members that only report. They accept grants, run events at random
+// intervals up to their bounds, and exchange frames with the regions that they can reach.
+type benchCluster struct {
 	c       *Coordinator
 	rng     *rand.Rand
 	n       int // regions
@@ -34,12 +34,12 @@ type generated struct {
 
 const benchGap = 1000 // mean time between events of a region, in ticks
 
-// newGenerated returns a run of the given number of nodes, with perNode regions each. If spatial is
-// set, the regions form a square grid, send to their neighbours, and have a lookahead that grows
+// newBenchCluster returns a run of the given number of nodes, with perNode regions each. If spatial
+// is set, the regions form a square grid, send to their neighbours, and have a lookahead that grows
 // with distance. Otherwise every region sends to any other, with a uniform lookahead.
-func newGenerated(b *testing.B, nodes, perNode int, spatial bool) *generated {
+func newBenchCluster(b *testing.B, nodes, perNode int, spatial bool) *benchCluster {
 	n := nodes * perNode
-	g := &generated{
+	g := &benchCluster{
 		c: NewCoordinator("n", Config{FloorEvery: time.Hour, ExpectedNodes: nodes}), rng: rand.New(rand.NewPCG(1, 2)), n: n, perNode: perNode,
 		next: make([]sim.Time, n), bound: make([]sim.Time, n), waits: make([][]lbts.Grant, n), queued: make([]bool, nodes), inbox: make([][]lbts.Received, n),
 		frames: make([][]uint64, nodes), took: make([][]uint64, nodes),
@@ -88,15 +88,15 @@ func newGenerated(b *testing.B, nodes, perNode int, spatial bool) *generated {
 
 func abs(x int) int { return max(x, -x) }
 
-func (g *generated) hear(m int, message Message) {
+func (g *benchCluster) hear(m int, message Message) {
 	g.now += time.Microsecond
 	g.take(g.c.Step(g.now, Heard{g.name(m), "1", message}))
 }
 
-func (g *generated) name(m int) string { return g.state.Jobs[0].Members[m] }
+func (g *benchCluster) name(m int) string { return g.state.Jobs[0].Members[m] }
 
 // take applies the grants in out.
-func (g *generated) take(out []Output) {
+func (g *benchCluster) take(out []Output) {
 	for _, o := range out {
 		s, ok := o.(Send)
 		if !ok {
@@ -113,7 +113,7 @@ func (g *generated) take(out []Output) {
 
 // wake applies those grants of region i whose frames have arrived, and queues the region's member
 // if it has work.
-func (g *generated) wake(i int) {
+func (g *benchCluster) wake(i int) {
 	m := i / g.perNode
 	keep := g.waits[i][:0]
 	for _, x := range g.waits[i] {
@@ -134,8 +134,9 @@ func (g *generated) wake(i int) {
 	}
 }
 
-// turn runs all regions of a random queued member and returns its report. Frames arrive at once.
-func (g *generated) turn() (m int, r *Report) {
+// runMember runs all regions of a random queued member and returns its report. Frames arrive at
+// once.
+func (g *benchCluster) runMember() (m int, r *Report) {
 	k := g.rng.IntN(len(g.queue))
 	m = g.queue[k]
 	g.queue[k] = g.queue[len(g.queue)-1]
@@ -188,7 +189,7 @@ func latest(list []lbts.Received) []lbts.Received {
 	return list
 }
 
-func (g *generated) ahead(from, to int) sim.Duration {
+func (g *benchCluster) ahead(from, to int) sim.Duration {
 	if len(g.shape.Lookahead) == 1 {
 		return g.shape.Lookahead[0]
 	}
@@ -196,7 +197,7 @@ func (g *generated) ahead(from, to int) sim.Duration {
 }
 
 // other picks a region for region i to send to, or returns -1.
-func (g *generated) other(i int) int {
+func (g *benchCluster) other(i int) int {
 	if len(g.shape.Lookahead) == 1 {
 		return (i + 1 + g.rng.IntN(g.n-1)) % g.n
 	}
@@ -219,7 +220,7 @@ func BenchmarkCoordinator(b *testing.B) {
 					shape = "spatial"
 				}
 				b.Run(fmt.Sprintf("nodes=%d/regions=%d/%s/batch=%d", size.nodes, size.nodes*size.perNode, shape, batch), func(b *testing.B) {
-					g := newGenerated(b, size.nodes, size.perNode, spatial)
+					g := newBenchCluster(b, size.nodes, size.perNode, spatial)
 					b.ResetTimer()
 					b.StopTimer()
 					before := g.c.Counts()
@@ -227,7 +228,7 @@ func BenchmarkCoordinator(b *testing.B) {
 					for g.reports < b.N {
 						var ins []Input
 						for len(ins) < batch && len(g.queue) > 0 && g.reports < b.N {
-							m, r := g.turn()
+							m, r := g.runMember()
 							ins = append(ins, Heard{g.name(m), "1", r})
 						}
 						if len(ins) == 0 {

@@ -227,8 +227,8 @@ func (s *Checkpoints) check() error {
 	return nil
 }
 
-// inEpoch is like find, but fails if the job has ended or is not in the given epoch. The error
-// names the command by what.
+// lastCommittedInEpoch is like find, but fails if the job has ended or is not in the given epoch.
+// The error names the command by what.
 func (s *State) inEpoch(id string, epoch uint64, what string) (*Job, error) {
 	j, err := s.find(id)
 	switch {
@@ -361,7 +361,7 @@ func (s *State) recover(c *Recover) error {
 	}
 	from := j.Newest()
 	if c.Lost != 0 {
-		if from, err = j.before(c); err != nil {
+		if from, err = j.fallback(c); err != nil {
 			return err
 		}
 	}
@@ -423,9 +423,9 @@ func (r *Restore) fits(newest *Checkpoint, members []string) error {
 	return nil
 }
 
-// before returns the older checkpoint that a recovery resumes from when the newest one is lost. It
-// returns nil if an Unsaved job starts again from the scenario.
-func (j *Job) before(recovery *Recover) (*Checkpoint, error) {
+// fallback returns the older checkpoint that a recovery resumes from when the newest one is lost.
+// It returns nil if an Unsaved job starts again from the scenario.
+func (j *Job) fallback(recovery *Recover) (*Checkpoint, error) {
 	lost, r := recovery.Lost, recovery.Restore
 	if j.lastCommitted() != lost {
 		return nil, fmt.Errorf("checkpoint %d of %s is not the newest, which is %d: it cannot be abandoned", lost, j.ID, j.lastCommitted())

@@ -23,9 +23,9 @@ func YoungInterval(cost, mtbf time.Duration) time.Duration {
 // RememberedCosts is the number of recent checkpoints whose cost is averaged for YoungInterval.
 const RememberedCosts = 4
 
-// saveEvery returns the wall time between checkpoints. The costs are kept in the replicated state,
-// so that the next coordinator computes the same interval.
-func (j *Job) saveEvery() time.Duration {
+// checkpointInterval returns the wall time between checkpoints. The costs are kept in the
+// replicated state, so that the next coordinator computes the same interval.
+func (j *Job) checkpointInterval() time.Duration {
 	spec := &j.Spec.Checkpoints
 	sum, n := int64(0), int64(0)
 	for _, c := range j.Checkpoints[max(0, len(j.Checkpoints)-RememberedCosts):] {

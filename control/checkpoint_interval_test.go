@@ -33,7 +33,7 @@ func TestCheckpointsFollowTheirCost(t *testing.T) {
 	j := &Job{Spec: Spec{Checkpoints: Checkpoints{Every: 30_000, MTBF: 1_000_000}}}
 	want := func(d time.Duration) {
 		t.Helper()
-		if got := j.saveEvery(); got != d {
+		if got := j.checkpointInterval(); got != d {
 			t.Errorf("with %d checkpoints: every %v, not %v", len(j.Checkpoints), got, d)
 		}
 	}

@@ -7,15 +7,15 @@ import "time"
 // ignored. Otherwise a machine that wakes up would consider all its peers silent before it had read
 // their messages.
 type clock struct {
-	most  time.Duration
-	seen  time.Duration
-	now   time.Duration
-	begun bool
+	maxStep   time.Duration
+	lastInput time.Duration
+	now       time.Duration
+	started   bool
 }
 
 func (c *clock) step(now time.Duration) {
-	if c.begun {
-		c.now += min(max(now-c.seen, 0), c.most)
+	if c.started {
+		c.now += min(max(now-c.lastInput, 0), c.maxStep)
 	}
-	c.seen, c.begun = now, true
+	c.lastInput, c.started = now, true
 }

@@ -34,20 +34,20 @@ type toyNode struct {
 }
 
 type toyCluster struct {
-	cfg    Config
-	nodes  []*toyNode
-	links  map[[2]int][][]byte
-	log    []Command
-	latest *State    // the state after all of log
-	unsure []Command // proposed, but not committed yet
-	term   uint64
-	leader int // -1: none
-	held   map[string][]sim.Time
-	epochs map[string]uint64
-	wrong  string
-	steps  int
-	tally  map[string]int
-	trace  func(string, ...any)
+	cfg         Config
+	nodes       []*toyNode
+	links       map[[2]int][][]byte
+	log         []Command
+	latest      *State    // the state after all of log
+	uncommitted []Command // proposed, but not committed yet
+	term        uint64
+	leader      int // -1: none
+	held        map[string][]sim.Time
+	epochs      map[string]uint64
+	wrong       string
+	steps       int
+	tally       map[string]int
+	trace       func(string, ...any)
 	// mutate modifies a message in flight, or drops it by returning nil.
 	mutate func(Message) Message
 	// jump makes clocks jump.
@@ -66,8 +66,8 @@ type toyCluster struct {
 	crashes, saves int
 	// archives enables the archiving of checkpoints.
 	archives bool
-	// rots is the remaining number of archived parts to lose.
-	rots int
+	// archiveLosses is the remaining number of archived parts to lose.
+	archiveLosses int
 	// wipes and suspends are the remaining numbers of disk losses and of suspensions.
 	wipes, suspends int
 	// stuck marks the links that hold back their messages.
@@ -177,7 +177,7 @@ func (c *toyCluster) outputs(i int, out []Output) {
 				c.fail("command: %v", err)
 			}
 			if c.leader == i {
-				c.unsure = append(c.unsure, cmd)
+				c.uncommitted = append(c.uncommitted, cmd)
 			}
 		case Note:
 			c.show("%s notes: %s", c.nodes[i].name, o.Text)
@@ -218,12 +218,12 @@ func (c *toyCluster) commit(cmd Command) {
 	var answer Answered
 	c.latest, answer = before.Apply(cmd)
 	if answer.Error == "" && c.latest != before {
-		c.judge(before, &cmd)
+		c.checkApplied(before, &cmd)
 	}
 }
 
-// judge verifies an applied Recover or Commit against the contents of the disks.
-func (c *toyCluster) judge(before *State, cmd *Command) {
+// checkApplied verifies an applied Recover or Commit against the contents of the disks.
+func (c *toyCluster) checkApplied(before *State, cmd *Command) {
 	if cmd.Recover != nil {
 		c.tally["Recover"]++
 		if cmd.Recover.Lost > 0 {
@@ -369,12 +369,12 @@ func (c *toyCluster) actions(most int) (list []toyAction) {
 			list = append(list, toyAction{"write", func() { n.exec.write() }})
 		}
 		for _, r := range n.exec.runnable() {
-			list = append(list, toyAction{"turn", func() { n.exec.beginTurn(r, most) }})
+			list = append(list, toyAction{"turn", func() { n.exec.startSlice(r, most) }})
 		}
 		if n.exec.job != nil {
 			for _, r := range n.exec.own() {
 				if r.busy {
-					list = append(list, toyAction{"end of turn", func() { n.exec.endTurn(r) }})
+					list = append(list, toyAction{"end of turn", func() { n.exec.endSlice(r) }})
 				}
 			}
 		}
@@ -390,10 +390,10 @@ func (c *toyCluster) actions(most int) (list []toyAction) {
 			}})
 		}
 	}
-	for k := range c.unsure {
+	for k := range c.uncommitted {
 		list = append(list, toyAction{"commit", func() {
-			c.commit(c.unsure[k])
-			c.unsure = slices.Delete(c.unsure, k, k+1)
+			c.commit(c.uncommitted[k])
+			c.uncommitted = slices.Delete(c.uncommitted, k, k+1)
 		}})
 	}
 	return list
@@ -557,8 +557,8 @@ func (c *toyCluster) archive(pick func(int) int) {
 	c.commit(Command{Key: fmt.Sprint("archived", len(c.log)), Archived: &Archived{Job: job.ID, Number: n.Number}})
 }
 
-// rot deletes a random part from the archive.
-func (c *toyCluster) rot(pick func(int) int) {
+// loseArchivedPart deletes a random part from the archive.
+func (c *toyCluster) loseArchivedPart(pick func(int) int) {
 	keys := slices.SortedFunc(maps.Keys(c.disks[Archive].parts), func(a, b toyPart) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 	if len(keys) > 0 {
 		delete(c.disks[Archive].parts, keys[pick(len(keys))])
@@ -635,7 +635,7 @@ func drawOn(r *rand.Rand, m *toyModel, from *Origin) *toyCluster {
 	}
 	// This depends on the model's seed, so that it does not disturb the other draws from r.
 	if c.archives = m.seed%5 < 2; c.archives {
-		c.rots = int(m.seed / 5 % 3)
+		c.archiveLosses = int(m.seed / 5 % 3)
 		c.wipes += 2
 	}
 	return c
@@ -724,8 +724,8 @@ func (c *toyCluster) disturb(m *toyModel, r *rand.Rand, pick func(int) int) stri
 		list = append(list, c.saveActions(pick)...)
 		if c.archives {
 			list = append(list, toyAction{"archive", func() { c.archive(pick) }})
-			if c.rots > 0 && pick(4) == 0 {
-				list = append(list, toyAction{"rot", func() { c.rots--; c.rot(pick) }})
+			if c.archiveLosses > 0 && pick(4) == 0 {
+				list = append(list, toyAction{"rot", func() { c.archiveLosses--; c.loseArchivedPart(pick) }})
 			}
 		}
 		if c.crashes > 0 {
@@ -1026,7 +1026,7 @@ func TestSchedulesFromAnArchive(t *testing.T) {
 			}
 		}
 		if seed%2 == 0 {
-			c.rots = 0
+			c.archiveLosses = 0
 		}
 		if wrong := c.disturb(m, r, r.IntN); wrong != "" {
 			t.Fatalf("schedule %d: %s", seed, wrong)

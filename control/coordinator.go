@@ -13,23 +13,23 @@ type Coordinator struct {
 	clock clock
 	state *State
 	nodes []Node
-	// gossip is set once a Members input has arrived.
-	gossip  bool
-	leading bool
-	term    uint64
-	run     *run
-	unsaved unsaved
-	hold    holding
-	counts  CoordinatorCounts
-	// strikes counts the losses of each node since the last job started. It is never iterated.
-	strikes map[string]int
+	// haveGossip is set once a Members input has arrived.
+	haveGossip bool
+	leading    bool
+	term       uint64
+	run        *run
+	abandoned  abandonedCheckpoint
+	hold       activeHold
+	counts     CoordinatorCounts
+	// losses counts the losses of each node since the last job started. It is never iterated.
+	losses map[string]int
 	// proposed is the last proposal made through propose.
-	proposed asking
+	proposed proposal
 	// proposals counts the proposals of this term, which makes their keys unique.
 	proposals uint64
-	// awaySince is when the current job was first seen waiting to resume from a suspension. It is
-	// negative if no job is waiting.
-	awaySince time.Duration
+	// resumingSince is when the current job was first seen waiting to resume from a suspension. It
+	// is negative if no job is waiting.
+	resumingSince time.Duration
 	// waiting is the text of the last note on why a job waits or fails. It suppresses duplicates.
 	waiting string
 	out     []Output
@@ -57,7 +57,7 @@ type CoordinatorCounts struct {
 // Lead.
 func NewCoordinator(self string, cfg Config) *Coordinator {
 	cfg = cfg.withDefaults()
-	return &Coordinator{self: self, cfg: cfg, clock: clock{most: cfg.SilentAfter / 2}, awaySince: -1, strikes: map[string]int{}}
+	return &Coordinator{self: self, cfg: cfg, clock: clock{maxStep: cfg.SilentAfter / 2}, resumingSince: -1, losses: map[string]int{}}
 }
 
 // Counts returns the current counters.
@@ -68,7 +68,7 @@ func (c *Coordinator) Counts() CoordinatorCounts { return c.counts }
 func (c *Coordinator) Step(now time.Duration, in Input) []Output {
 	c.clock.step(now)
 	c.out = c.out[:0]
-	c.take(in)
+	c.handleInput(in)
 	c.drive()
 	return c.out
 }
@@ -79,29 +79,29 @@ func (c *Coordinator) StepAll(now time.Duration, ins []Input) []Output {
 	c.clock.step(now)
 	c.out = c.out[:0]
 	for _, in := range ins {
-		c.take(in)
+		c.handleInput(in)
 	}
 	c.drive()
 	return c.out
 }
 
-func (c *Coordinator) take(in Input) {
+func (c *Coordinator) handleInput(in Input) {
 	switch in := in.(type) {
 	case Applied:
 		c.state = in.State
 	case Members:
-		c.nodes, c.gossip = in.Nodes, true
+		c.nodes, c.haveGossip = in.Nodes, true
 	case Lead:
-		c.leading, c.term, c.run, c.unsaved = true, in.Term, nil, unsaved{}
-		c.proposed, c.proposals, c.waiting, c.awaySince = asking{}, 0, "", -1
-		c.hold = holding{}
+		c.leading, c.term, c.run, c.abandoned = true, in.Term, nil, abandonedCheckpoint{}
+		c.proposed, c.proposals, c.waiting, c.resumingSince = proposal{}, 0, "", -1
+		c.hold = activeHold{}
 	case Follow:
 		c.leading, c.run = false, nil
 	case Hold:
 		c.hold.replace(in)
 	case Heard:
 		if c.run != nil && ForCoordinator(in.Message) {
-			c.hear(in)
+			c.handleMessage(in)
 		}
 	case Tick:
 		if c.run != nil {
@@ -120,7 +120,7 @@ func (c *Coordinator) drive() {
 	job := c.state.Current()
 	c.hold.expire(c.state, job)
 	if job == nil || !job.Away {
-		c.awaySince = -1
+		c.resumingSince = -1
 	}
 	if c.run != nil && (job == nil || job.Epoch != c.run.job.Epoch || job.Away) {
 		c.run, c.waiting = nil, ""
@@ -129,11 +129,11 @@ func (c *Coordinator) drive() {
 	case job == nil, job.Spec.Sweep:
 		return
 	case job.Epoch == 0:
-		clear(c.strikes)
-		c.begin(job)
+		clear(c.losses)
+		c.startJob(job)
 		return
 	case job.Away:
-		c.revive(job)
+		c.resumeSuspended(job)
 		return
 	case c.run == nil:
 		c.run = newRun(job, c.clock.now)
@@ -143,17 +143,17 @@ func (c *Coordinator) drive() {
 		c.ask()
 	}
 	c.run.job = job
-	if c.unsaved.over(job) {
-		c.unsaved = unsaved{}
+	if c.abandoned.obsolete(job) {
+		c.abandoned = abandonedCheckpoint{}
 	}
-	c.goOn()
+	c.advanceSteps()
 }
 
-// begin proposes the first epoch of a job as soon as enough nodes are available.
-func (c *Coordinator) begin(job *Job) {
+// startJob proposes the first epoch of a job as soon as enough nodes are available.
+func (c *Coordinator) startJob(job *Job) {
 	start, missing := assign(job, c.nodes, c.cfg.ExpectedNodes)
 	if start == nil {
-		if c.waiting != missing && c.gossip {
+		if c.waiting != missing && c.haveGossip {
 			c.waiting = missing
 			c.note(Info, missing)
 		}
@@ -170,12 +170,12 @@ func (c *Coordinator) begin(job *Job) {
 	c.propose("start/"+job.ID, Command{Start: start})
 }
 
-// revive proposes a new epoch for a suspended job that a user has resumed.
-func (c *Coordinator) revive(job *Job) {
-	if c.awaySince < 0 {
-		c.awaySince = c.clock.now
+// resumeSuspended proposes a new epoch for a suspended job that a user has resumed.
+func (c *Coordinator) resumeSuspended(job *Job) {
+	if c.resumingSince < 0 {
+		c.resumingSince = c.clock.now
 	}
-	c.recover(job, &losing{since: c.awaySince}, func(Node) bool { return false })
+	c.recover(job, &rollback{since: c.resumingSince}, func(Node) bool { return false })
 }
 
 // propose proposes a command, unless the previous proposal had the same name, what, and was made
@@ -184,7 +184,7 @@ func (c *Coordinator) propose(what string, cmd Command) { c.proposeBy(&c.propose
 
 // proposeBy is like propose, but detects repeats with last. This lets independent proposals be
 // outstanding at the same time.
-func (c *Coordinator) proposeBy(last *asking, what string, cmd Command) {
+func (c *Coordinator) proposeBy(last *proposal, what string, cmd Command) {
 	if last.what == what && c.clock.now-last.at < c.cfg.AskEvery {
 		return
 	}

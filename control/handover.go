@@ -9,10 +9,10 @@ import (
 	"github.com/simnode/simnode/loadbalance"
 )
 
-// handOver is the coordinator's state for a planned change of members.
-type handOver struct {
+// handover is the coordinator's state for a planned change of members.
+type handover struct {
 	// answered holds the time of the last idle Pong from each process that is not a member, keyed
-	// by bootOf. It is never iterated.
+	// by processID. It is never iterated.
 	answered map[string]time.Duration
 	pinged   time.Duration
 	// movers lists the nodes that are to join or leave.
@@ -57,7 +57,7 @@ func (c *Coordinator) candidates() []Node {
 func (c *Coordinator) movers() (joining, leaving []string) {
 	r := c.run
 	for _, n := range c.candidates() {
-		if at, ok := r.handOver.answered[bootOf(n)]; ok && c.clock.now-at < c.cfg.SilentAfter {
+		if at, ok := r.handover.answered[processID(n)]; ok && c.clock.now-at < c.cfg.SilentAfter {
 			joining = append(joining, n.Name)
 		}
 	}
@@ -70,7 +70,7 @@ func (c *Coordinator) movers() (joining, leaving []string) {
 
 // watchMovers pings the candidates and decides whether a handover is due.
 func (c *Coordinator) watchMovers() {
-	h, now := &c.run.handOver, c.clock.now
+	h, now := &c.run.handover, c.clock.now
 	if now-h.pinged >= c.cfg.PingEvery {
 		h.pinged = now
 		for _, n := range c.candidates() {
@@ -91,40 +91,40 @@ func (c *Coordinator) watchMovers() {
 	wait := c.cfg.GatherFor / 2
 	if len(leaving) == 0 {
 		// A node that fails whenever it gets work must not keep stopping the job.
-		steadiest := slices.MinFunc(joining, func(a, b string) int { return c.strikes[a] - c.strikes[b] })
-		wait = backOff(c.cfg.GatherFor, c.strikes[steadiest]-1)
+		steadiest := slices.MinFunc(joining, func(a, b string) int { return c.losses[a] - c.losses[b] })
+		wait = backOff(c.cfg.GatherFor, c.losses[steadiest]-1)
 	}
 	h.due = now-h.changed >= wait || now-h.since >= 10*wait
 }
 
-// handOverDue reports whether the next checkpoint is for a handover.
-func (r *run) handOverDue() bool {
-	return r.handOver.due && (r.job.Phase == Running || r.job.Phase == Paused)
+// handoverDue reports whether the next checkpoint is for a handover.
+func (r *run) handoverDue() bool {
+	return r.handover.due && (r.job.Phase == Running || r.job.Phase == Paused)
 }
 
-// heldForHandOver reports whether the run must stay at its last cut, since the next epoch starts
+// heldForHandover reports whether the run must stay at its last cut, since the next epoch starts
 // there.
-func (r *run) heldForHandOver() bool {
-	return r.saves.open != nil && r.saves.open.handOver || r.handOver.next != nil
+func (r *run) heldForHandover() bool {
+	return r.checkpoints.open != nil && r.checkpoints.open.handover || r.handover.next != nil
 }
 
-// postponeHandOver delays the next attempt at a handover, with exponential backoff. The job runs in
+// postponeHandover delays the next attempt at a handover, with exponential backoff. The job runs in
 // the meantime.
-func (c *Coordinator) postponeHandOver() {
-	h := &c.run.handOver
+func (c *Coordinator) postponeHandover() {
+	h := &c.run.handover
 	h.due, h.notBefore = false, c.clock.now+backOff(c.cfg.RetryAfter, h.failures)
 	h.failures++
 }
 
-// handingOver proposes the next epoch once the handover's checkpoint is committed, and reports
+// advanceHandover proposes the next epoch once the handover's checkpoint is committed, and reports
 // whether the current epoch is over.
-func (c *Coordinator) handingOver() bool {
+func (c *Coordinator) advanceHandover() bool {
 	r := c.run
-	h := &r.handOver
+	h := &r.handover
 	if h.stored {
 		h.stored = false
-		if h.next = c.planHandOver(); h.next == nil {
-			c.postponeHandOver()
+		if h.next = c.planHandover(); h.next == nil {
+			c.postponeHandover()
 			return false
 		}
 		c.note(Info, fmt.Sprintf("handing over at %v: %d regions on %s", h.next.Restore.At, len(h.next.Owner), strings.Join(h.next.Members, ", ")), "job", r.job.ID)
@@ -135,9 +135,9 @@ func (c *Coordinator) handingOver() bool {
 	return h.next != nil
 }
 
-// planHandOver returns the next epoch. It returns nil if the handover is no longer wanted, or if
+// planHandover returns the next epoch. It returns nil if the handover is no longer wanted, or if
 // gossip does not show every member as able to work.
-func (c *Coordinator) planHandOver() *Recover {
+func (c *Coordinator) planHandover() *Recover {
 	r := c.run
 	joining, leaving := c.movers()
 	able := slices.DeleteFunc(ableOf(c.nodes), func(n Node) bool {
@@ -150,7 +150,7 @@ func (c *Coordinator) planHandOver() *Recover {
 		return nil
 	}
 	from := r.job.Newest()
-	restore, missing := sourcesOf(r.job, from, able, nil, patience{})
+	restore, missing := sourcesOf(r.job, from, able, nil, holderWait{})
 	if missing != nil {
 		return nil
 	}
@@ -173,7 +173,7 @@ func (r *run) newcomer(i int) bool {
 // exclude permanently bars the process of member i from the job, and starts a recovery.
 func (c *Coordinator) exclude(i int, reason string) {
 	r := c.run
-	r.losing.excluded = appendNew(r.losing.excluded, bootOf(Node{Name: r.members[i].name, Boot: r.members[i].boot}))
+	r.rollback.excluded = appendNew(r.rollback.excluded, processID(Node{Name: r.members[i].name, Boot: r.members[i].boot}))
 	c.lose(i, reason)
 }
 

@@ -20,8 +20,8 @@ type Hold struct {
 
 func (Hold) input() {}
 
-// holding is the Hold in force, if Job is set.
-type holding struct {
+// activeHold is the Hold in force, if Job is set.
+type activeHold struct {
 	Hold
 	// fresh is set until the hold has been applied to the run.
 	fresh bool
@@ -30,7 +30,7 @@ type holding struct {
 	reached sim.Time
 }
 
-func (h *holding) replace(by Hold) {
+func (h *activeHold) replace(by Hold) {
 	if by.Job != h.Job {
 		h.reached = 0
 	}
@@ -38,9 +38,9 @@ func (h *holding) replace(by Hold) {
 }
 
 // expire clears the hold if its job has been resumed or is no longer the current job.
-func (h *holding) expire(s *State, current *Job) {
+func (h *activeHold) expire(s *State, current *Job) {
 	if h.Job != "" && s.Applied >= h.Paused && (current == nil || current.ID != h.Job || current.Phase == Running) {
-		*h = holding{}
+		*h = activeHold{}
 	}
 }
 
@@ -51,11 +51,11 @@ func (c *Coordinator) steer() {
 	case wanted:
 		now := min(r.reached(), r.shape.End)
 		if h.reached = max(h.reached, now); h.fresh || !r.steered {
-			c.holdFrom(max(r.reach(), now))
+			c.holdFrom(max(r.maxGranted(), now))
 		}
 	case r.steered:
 		r.steered = false
-		r.repace(r.job.Pace, max(r.reach(), min(r.reached(), r.shape.End)), c.clock.now)
+		r.resetPace(r.job.Pace, max(r.maxGranted(), min(r.reached(), r.shape.End)), c.clock.now)
 	}
 }
 
@@ -64,18 +64,18 @@ func (c *Coordinator) steer() {
 func (c *Coordinator) holdFrom(least sim.Time) {
 	r, h := c.run, &c.hold
 	r.steered, h.fresh = true, false
-	r.repace(1, max(least, h.Until, h.reached), c.clock.now)
+	r.resetPace(1, max(least, h.Until, h.reached), c.clock.now)
 }
 
-// repace replaces the pace, without delaying a cut or stop that has already been decided on.
-func (r *run) repace(factor float64, at sim.Time, now time.Duration) {
-	if r.pace = lbts.NewPace(factor, at, now); r.halted || r.saves.pressed {
+// resetPace replaces the pace, without delaying a cut or stop that has already been decided on.
+func (r *run) resetPace(factor float64, at sim.Time, now time.Duration) {
+	if r.pace = lbts.NewPace(factor, at, now); r.stopping || r.checkpoints.capLowered {
 		r.pace.Lift(r.cap)
 	}
 }
 
-// resting reports whether the run has reached the time of a hold, short of its end.
-func (r *run) resting() bool {
+// atHold reports whether the run has reached the time of a hold, short of its end.
+func (r *run) atHold() bool {
 	return r.steered && r.solver.Floor() >= r.pace.Line() && r.pace.Line() < r.shape.End
 }
 
@@ -99,11 +99,11 @@ type Position struct {
 // Position returns the job's progress. It is much cheaper than Status.
 func (c *Coordinator) Position() Position {
 	r := c.run
-	if r == nil || r.step != going && (r.step != cutting || r.cut == 1 && r.job.Restore != nil) {
+	if r == nil || r.step != stepRunning && (r.step != stepCutting || r.cut == 1 && r.job.Restore != nil) {
 		return Position{}
 	}
-	p := Position{Job: r.job.ID, Epoch: r.job.Epoch, Now: min(r.reached(), r.shape.End), Cut: r.cut, Cutting: r.step == cutting}
+	p := Position{Job: r.job.ID, Epoch: r.job.Epoch, Now: min(r.reached(), r.shape.End), Cut: r.cut, Cutting: r.step == stepCutting}
 	p.Steered = c.hold.Job == r.job.ID
-	p.Held = p.Steered && !c.hold.fresh && r.resting() && r.solver.Drained() && r.failure == nil
+	p.Held = p.Steered && !c.hold.fresh && r.atHold() && r.solver.Drained() && r.failure == nil
 	return p
 }

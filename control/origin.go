@@ -53,9 +53,9 @@ func (o *Origin) check() error {
 	return nil
 }
 
-// originate makes a job resume from an archived checkpoint. The job's own checkpoint numbers and
+// setOrigin makes a job resume from an archived checkpoint. The job's own checkpoint numbers and
 // epochs will be higher than those of that checkpoint.
-func (s *State) originate(j *Job, o *Origin) {
+func (s *State) setOrigin(j *Job, o *Origin) {
 	if o == nil {
 		return
 	}

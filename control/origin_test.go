@@ -127,7 +127,7 @@ func TestOlderCheckpointInTheLog(t *testing.T) {
 
 // Another job may run while one is suspended. If the suspended job is resumed, it waits for that
 // job to end.
-func TestTurnsInTheLog(t *testing.T) {
+func TestSuspendedJobYieldsToTheNext(t *testing.T) {
 	s := running(t, Checkpoints{})
 	s = must(t, s, Command{Key: "s2", Submit: &Submit{Bundle: s.Job("job-1").Bundle}})
 	turn := func(want string) {
@@ -170,23 +170,23 @@ func TestPlansWithAnArchive(t *testing.T) {
 	for i, x := range []struct {
 		damaged []Damage
 		there   []Node
-		wait    patience
+		wait    holderWait
 		want    string
 	}{
-		{nil, []Node{node("a"), node("b"), node("c")}, patience{true, true}, "3 lost 0 [{0 a false} {1 b false} {2 c false}] recorder 1"},
-		{nil, []Node{node("a")}, patience{true, true}, "checkpoint 3 at 3ns: part 1"},
-		{nil, []Node{node("a")}, patience{false, true}, "checkpoint 3 at 3ns: part 1"},
-		{nil, []Node{node("a")}, patience{false, false}, "2 lost 3 [{0 a false} {1 a true} {2 a false}] recorder 0"},
-		{gone, []Node{node("a")}, patience{true, true}, "checkpoint 2 at 2ns: part 1"},
-		{gone, []Node{node("a")}, patience{false, true}, "2 lost 3 [{0 a false} {1 a true} {2 a false}] recorder 0"},
-		{append(gone, Damage{2, 1, Archive}, Damage{2, 1, "b"}, Damage{2, 1, "c"}), []Node{node("a")}, patience{false, true}, "1 lost 3 [{0 a false} {1 a true} {2 a false}] recorder 0"},
-		{append(gone, Damage{2, 1, Archive}, Damage{2, 1, "b"}, Damage{2, 1, "c"}, Damage{1, 1, Archive}, Damage{1, 1, "b"}, Damage{1, 1, "c"}), []Node{node("a")}, patience{false, true}, "hopeless"},
-		{append(gone, Damage{2, 1, "b"}, Damage{2, 1, "c"}), []Node{node("a"), node("b")}, patience{true, true}, "2 lost 3 [{0 a false} {1 b true} {2 a false}] recorder 1"},
+		{nil, []Node{node("a"), node("b"), node("c")}, holderWait{true, true}, "3 lost 0 [{0 a false} {1 b false} {2 c false}] recorder 1"},
+		{nil, []Node{node("a")}, holderWait{true, true}, "checkpoint 3 at 3ns: part 1"},
+		{nil, []Node{node("a")}, holderWait{false, true}, "checkpoint 3 at 3ns: part 1"},
+		{nil, []Node{node("a")}, holderWait{false, false}, "2 lost 3 [{0 a false} {1 a true} {2 a false}] recorder 0"},
+		{gone, []Node{node("a")}, holderWait{true, true}, "checkpoint 2 at 2ns: part 1"},
+		{gone, []Node{node("a")}, holderWait{false, true}, "2 lost 3 [{0 a false} {1 a true} {2 a false}] recorder 0"},
+		{append(gone, Damage{2, 1, Archive}, Damage{2, 1, "b"}, Damage{2, 1, "c"}), []Node{node("a")}, holderWait{false, true}, "1 lost 3 [{0 a false} {1 a true} {2 a false}] recorder 0"},
+		{append(gone, Damage{2, 1, Archive}, Damage{2, 1, "b"}, Damage{2, 1, "c"}, Damage{1, 1, Archive}, Damage{1, 1, "b"}, Damage{1, 1, "c"}), []Node{node("a")}, holderWait{false, true}, "hopeless"},
+		{append(gone, Damage{2, 1, "b"}, Damage{2, 1, "c"}), []Node{node("a"), node("b")}, holderWait{true, true}, "2 lost 3 [{0 a false} {1 b true} {2 a false}] recorder 1"},
 	} {
-		rec, missing := plan(job, x.there, x.damaged, x.wait)
+		rec, missing := planRecovery(job, x.there, x.damaged, x.wait)
 		got := ""
 		switch {
-		case missing != nil && missing.hopeless:
+		case missing != nil && missing.permanent:
 			got = "hopeless"
 		case missing != nil:
 			got = missing.text
@@ -201,24 +201,24 @@ func TestPlansWithAnArchive(t *testing.T) {
 	// not have its parts.
 	job = &Job{ID: "job-1", Epoch: 10, Members: []string{"a"}, Boots: []string{"1"}, Owner: []int{0}, Spec: Spec{Regions: 1}, From: NewOrigin("r", at(3, false))}
 	job.Checkpoints = []Checkpoint{job.From.Checkpoint}
-	rec, missing := plan(job, []Node{node("a"), node(Archive)}, nil, patience{true, true})
+	rec, missing := planRecovery(job, []Node{node("a"), node(Archive)}, nil, holderWait{true, true})
 	if missing != nil || fmt.Sprint(rec.Restore.Sources) != "[{0 a true} {1 a true} {2 a true}]" {
 		t.Errorf("%+v %+v", rec, missing)
 	}
 }
 
-// lastHeard is an executor that records the last checkpoint committed before its job is dropped.
-type lastHeard struct {
+// commitSpy is an executor that records the last checkpoint committed before its job is dropped.
+type commitSpy struct {
 	Executor
 	committed, atDrop uint64
 }
 
-func (x *lastHeard) Committed(n uint64, _ []Checkpoint) { x.committed = n }
-func (x *lastHeard) Drop(string)                        { x.atDrop = x.committed }
+func (x *commitSpy) Committed(n uint64, _ []Checkpoint) { x.committed = n }
+func (x *commitSpy) Drop(string)                        { x.atDrop = x.committed }
 
 // A member that reads the log late must still copy its part of the last checkpoint to the archive.
 func TestCommitAndSuspensionInOneState(t *testing.T) {
-	s, x := running(t, Checkpoints{}), &lastHeard{}
+	s, x := running(t, Checkpoints{}), &commitSpy{}
 	a := NewAgent("a", "1", Config{}, x)
 	a.assignment = newAssignment(s.Job("job-1"), 0)
 	a.assignment.stage = Going

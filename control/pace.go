@@ -13,12 +13,12 @@ import (
 // count.
 func (r *run) keepPace(now time.Duration) {
 	switch {
-	case r.step != going, r.steered:
+	case r.step != stepRunning, r.steered:
 	case r.pace.Factor() != r.job.Pace:
-		if !r.halted && !r.saves.pressed { // a new pace must not delay a pending stop or cut
-			r.pace = lbts.NewPace(r.job.Pace, max(r.reach(), min(r.reached(), r.shape.End)), now)
+		if !r.stopping && !r.checkpoints.capLowered { // do not delay a pending stop or cut
+			r.pace = lbts.NewPace(r.job.Pace, max(r.maxGranted(), min(r.reached(), r.shape.End)), now)
 		}
-	case r.braked:
+	case r.withholding:
 		r.pace.Hold(now)
 	default:
 		r.pace.Move(now, r.solver.Floor())

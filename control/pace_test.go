@@ -110,12 +110,12 @@ func TestPaceWithoutEvents(t *testing.T) {
 
 // A grant was lost with its coordinator, but the recorder had already received the corresponding
 // floor. The next coordinator must not take a checkpoint before that floor.
-func TestPaceGoesNotBackBeforeTheRecording(t *testing.T) {
+func TestTakeoverKeepsPaceAtRecordedFloor(t *testing.T) {
 	far := sim.Time(sim.Minute)
 	d, _ := newDriverOf(t, Submit{Pace: 1}, Shape{End: sim.Time(sim.Hour), CutEvery: sim.Forever, Lookahead: []sim.Duration{sim.Second}}, far, far)
-	d.told = sim.Time(5 * sim.Second)
+	d.floor = sim.Time(5 * sim.Second)
 	d.lead(2, make([]sim.Time, 2), []sim.Time{far, far})
-	if at := d.c.Status().Floor; at < d.told {
-		t.Errorf("the run is at %v, and %v was recorded", at, d.told)
+	if at := d.c.Status().Floor; at < d.floor {
+		t.Errorf("the run is at %v, and %v was recorded", at, d.floor)
 	}
 }

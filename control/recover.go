@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// losing describes why a job is rolling back to its last checkpoint.
-type losing struct {
+// rollback describes why a job is rolling back to its last checkpoint.
+type rollback struct {
 	reason string
 	since  time.Duration
 	// excluded lists the processes to add to Job.Excluded.
@@ -23,53 +23,53 @@ type losing struct {
 // starts.
 func (c *Coordinator) lose(i int, reason string) {
 	r := c.run
-	if r.step != recovering {
-		c.strikes[r.members[i].name]++
+	if r.step != stepRecovering {
+		c.losses[r.members[i].name]++
 	}
-	r.members[i].gone = true
-	c.goBack(reason)
+	r.members[i].lost = true
+	c.rollBack(reason)
 }
 
-// goBack starts a recovery from the last checkpoint, or fails the job after too many recoveries.
-func (c *Coordinator) goBack(reason string) {
+// rollBack starts a recovery from the last checkpoint, or fails the job after too many recoveries.
+func (c *Coordinator) rollBack(reason string) {
 	r := c.run
-	if r.step == ending || r.step == recovering {
+	if r.step == stepEnding || r.step == stepRecovering {
 		return
 	}
 	reason = reason[:min(len(reason), maxLoss)]
-	if r.job.Fruitless >= c.cfg.MostRecoveries && len(r.losing.damaged) == 0 {
+	if r.job.Fruitless >= c.cfg.MostRecoveries && len(r.rollback.damaged) == 0 {
 		reasons := append(slices.Clone(r.job.Losses), reason)
 		c.fail(fmt.Sprintf("%s rolled back %d times without a new checkpoint: %s", r.job.ID, r.job.Fruitless, strings.Join(reasons, "; ")))
 		return
 	}
-	r.losing.reason, r.losing.since = reason, c.clock.now
-	r.step = recovering
+	r.rollback.reason, r.rollback.since = reason, c.clock.now
+	r.step = stepRecovering
 	c.counts.Losses++
-	where := "rolls back to " + r.job.whence()
-	if len(r.losing.damaged) > 0 {
+	where := "rolls back to " + r.job.rollbackTarget()
+	if len(r.rollback.damaged) > 0 {
 		where = "resumes from another copy or an older checkpoint" // recover finds out which
 	}
 	c.note(Warn, reason+": the job "+where, "job", r.job.ID)
 }
 
-// widen rolls the job back to its last checkpoint if an entity has jumped beyond the ghost margins,
-// and reports whether it did. This does not count as a loss: it happens a few times at most, since
-// the margins double each time.
-func (c *Coordinator) widen() bool {
+// widenMargins rolls the job back to its last checkpoint if an entity has jumped beyond the ghost
+// margins, and reports whether it did. This does not count as a loss: it happens a few times at
+// most, since the margins double each time.
+func (c *Coordinator) widenMargins() bool {
 	r := c.run
 	for i := range r.members {
-		r.losing.hop = max(r.losing.hop, r.members[i].asides.Hop)
+		r.rollback.hop = max(r.rollback.hop, r.members[i].status.Hop)
 	}
-	if r.losing.hop == 0 {
+	if r.rollback.hop == 0 {
 		return false
 	}
-	r.step, r.losing.since = recovering, c.clock.now
-	c.note(Warn, "an entity jumps farther than the model declares as Limits.Hop: the job repeats that with wider margins, from "+r.job.whence(), "job", r.job.ID)
+	r.step, r.rollback.since = stepRecovering, c.clock.now
+	c.note(Warn, "an entity jumps farther than the model declares as Limits.Hop: the job repeats that with wider margins, from "+r.job.rollbackTarget(), "job", r.job.ID)
 	return true
 }
 
-// whence describes the point that the job would roll back to.
-func (j *Job) whence() string {
+// rollbackTarget describes the point that the job would roll back to.
+func (j *Job) rollbackTarget() string {
 	if n := j.Newest(); n != nil {
 		return fmt.Sprintf("checkpoint %d at %v", n.Number, n.At)
 	}
@@ -78,21 +78,21 @@ func (j *Job) whence() string {
 
 // recover proposes a new epoch as soon as the nodes and checkpoint parts for it are available. It
 // fails the job if waiting cannot help or has timed out.
-func (c *Coordinator) recover(job *Job, l *losing, absent func(Node) bool) {
+func (c *Coordinator) recover(job *Job, l *rollback, absent func(Node) bool) {
 	var there, unable []Node
 	for _, n := range c.nodes {
 		switch {
-		case slices.Contains(l.excluded, bootOf(n)):
+		case slices.Contains(l.excluded, processID(n)):
 			// Processes excluded by earlier losses do not count: this loss may be a crash, after
 			// which the node returns.
 			unable = append(unable, n)
-		case !absent(n) && !slices.Contains(job.Excluded, bootOf(n)):
+		case !absent(n) && !slices.Contains(job.Excluded, processID(n)):
 			there = append(there, n)
 		}
 	}
 	waited := c.clock.now - l.since
-	rec, missing := plan(job, there, l.damaged, patience{waited < c.cfg.ArchiveAfter, waited < c.cfg.HolderWait})
-	if missing != nil && missing.part && job.Unsaved() && (missing.hopeless || waited >= c.cfg.HolderWait) {
+	rec, missing := planRecovery(job, there, l.damaged, holderWait{waited < c.cfg.ArchiveAfter, waited < c.cfg.HolderWait})
+	if missing != nil && missing.part && job.Unsaved() && (missing.permanent || waited >= c.cfg.HolderWait) {
 		// The job's only checkpoints come from handovers. Without them it would start again from
 		// the scenario, so it does that instead of failing.
 		rec, missing = nextEpoch(job, ableOf(there), nil, nil, job.regionsFor), nil
@@ -101,9 +101,9 @@ func (c *Coordinator) recover(job *Job, l *losing, absent func(Node) bool) {
 	if missing != nil {
 		if !missing.part && waited >= c.cfg.UnableWait && len(ableOf(unable)) > 0 {
 			reasons := append(slices.Clone(job.Losses), l.reason)
-			missing = &lack{text: fmt.Sprintf("%s cannot continue because no usable node is left: %s", job.ID, strings.Join(reasons, "; ")), hopeless: true}
+			missing = &shortfall{text: fmt.Sprintf("%s cannot continue because no usable node is left: %s", job.ID, strings.Join(reasons, "; ")), permanent: true}
 		}
-		if missing.hopeless || missing.part && waited >= c.cfg.HolderWait {
+		if missing.permanent || missing.part && waited >= c.cfg.HolderWait {
 			end := c.failed(job, missing.text)
 			end.Unreadable, end.Damaged = missing.part, l.damaged
 			c.propose(fmt.Sprintf("end/%s/%d", job.ID, job.Epoch), Command{End: end})
@@ -119,8 +119,8 @@ func (c *Coordinator) recover(job *Job, l *losing, absent func(Node) bool) {
 	c.propose(fmt.Sprintf("recover/%s/%d", job.ID, job.Epoch), Command{Recover: rec})
 }
 
-// bootOf returns "name/boot ID", which identifies a process in the cluster.
-func bootOf(n Node) string { return n.Name + "/" + n.Boot }
+// processID returns "name/boot ID", which identifies a process in the cluster.
+func processID(n Node) string { return n.Name + "/" + n.Boot }
 
 // absent reports whether n is a member that is lost or has been silent for Config.SilentAfter,
 // regardless of gossip.
@@ -128,23 +128,23 @@ func (c *Coordinator) absent(n Node) bool {
 	for i := range c.run.members {
 		m := &c.run.members[i]
 		if m.name == n.Name && m.boot == n.Boot {
-			return m.gone || c.clock.now-m.heard >= c.cfg.SilentAfter
+			return m.lost || c.clock.now-m.lastHeard >= c.cfg.SilentAfter
 		}
 	}
 	return false
 }
 
-// patience says whether a recovery still waits for the nodes that hold a part, instead of reading
+// holderWait says whether a recovery still waits for the nodes that hold a part, instead of reading
 // the part from the archive (archive) or falling back to an older checkpoint (older).
-type patience struct{ archive, older bool }
+type holderWait struct{ archive, older bool }
 
-// plan computes the next epoch of a job from the available nodes: its checkpoint, the reader of
-// each part, the members and the region owners. It uses an older checkpoint if a part of the newest
-// has no good copy left. If no epoch is possible, it returns what is missing.
-func plan(job *Job, there []Node, damaged []Damage, wait patience) (*Recover, *lack) {
+// planRecovery computes the next epoch of a job from the available nodes: its checkpoint, the
+// reader of each part, the members and the region owners. It uses an older checkpoint if a part of
+// the newest has no good copy left. If no epoch is possible, it returns what is missing.
+func planRecovery(job *Job, there []Node, damaged []Damage, wait holderWait) (*Recover, *shortfall) {
 	able := ableOf(there)
 	if len(able) == 0 {
-		return nil, &lack{text: fmt.Sprintf("%s is waiting for a worker node to resume from %s: none is available", job.ID, job.whence())}
+		return nil, &shortfall{text: fmt.Sprintf("%s is waiting for a worker node to resume from %s: none is available", job.ID, job.rollbackTarget())}
 	}
 	// With fewer nodes the job keeps its number of regions, and thus its map. More nodes need more
 	// regions for even shares.
@@ -153,7 +153,7 @@ func plan(job *Job, there []Node, damaged []Damage, wait patience) (*Recover, *l
 	if newest == nil {
 		return nextEpoch(job, able, nil, nil, regions), nil
 	}
-	from, restore, missing := choose(job, able, append(slices.Clip(job.Damaged), damaged...), wait)
+	from, restore, missing := chooseCheckpoint(job, able, append(slices.Clip(job.Damaged), damaged...), wait)
 	if missing != nil {
 		return nil, missing
 	}
@@ -173,7 +173,7 @@ func nextEpoch(job *Job, able []Node, from *Checkpoint, restore *Restore, region
 		able = slices.DeleteFunc(slices.Clone(able), func(n Node) bool { return n.Draining && !slices.Contains(readers, n.Name) })
 	}
 	rec := &Recover{Job: job.ID, Epoch: job.Epoch, Restore: restore}
-	rec.Members, rec.Boots, rec.Owner = job.seat(able, readers, regions(able))
+	rec.Members, rec.Boots, rec.Owner = job.assignRegions(able, readers, regions(able))
 	if from == nil {
 		rec.Recorder = max(slices.Index(rec.Members, job.Members[job.Recorder]), 0)
 		return rec
@@ -196,11 +196,11 @@ func (r *Restore) holders() (names []string) {
 	return names
 }
 
-// choose returns the newest checkpoint of which every part has a readable copy, and the readers of
-// its parts. Otherwise it returns what is missing: for the checkpoint that is worth waiting for, or
-// else for the newest one.
-func choose(job *Job, able []Node, damaged []Damage, wait patience) (*Checkpoint, *Restore, *lack) {
-	var first *lack
+// chooseCheckpoint returns the newest checkpoint of which every part has a readable copy, and the
+// readers of its parts. Otherwise it returns what is missing: for the checkpoint that is worth
+// waiting for, or else for the newest one.
+func chooseCheckpoint(job *Job, able []Node, damaged []Damage, wait holderWait) (*Checkpoint, *Restore, *shortfall) {
+	var first *shortfall
 	for i := len(job.Checkpoints) - 1; i >= 0; i-- {
 		from := &job.Checkpoints[i]
 		r, missing := sourcesOf(job, from, able, damaged, wait)
@@ -210,7 +210,7 @@ func choose(job *Job, able []Node, damaged []Damage, wait patience) (*Checkpoint
 		if first == nil {
 			first = missing
 		}
-		if !missing.hopeless && wait.older {
+		if !missing.permanent && wait.older {
 			return nil, nil, missing
 		}
 	}
@@ -231,16 +231,16 @@ func (r *Restore) reader(part int, members []string) int {
 	return max(slices.Index(members, r.Sources[part].Node), 0)
 }
 
-// lack describes what blocks a recovery: a missing checkpoint part if part is set, and otherwise
-// the lack of any usable node. hopeless is set if waiting cannot help.
-type lack struct {
-	text           string
-	part, hopeless bool
+// shortfall describes what blocks a recovery: a missing checkpoint part if part is set, and
+// otherwise the lack of any usable node. hopeless is set if waiting cannot help.
+type shortfall struct {
+	text            string
+	part, permanent bool
 }
 
 // sourcesOf chooses the source of each part of a checkpoint: the node that stored it, that node's
 // partner, or the archive.
-func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait patience) (*Restore, *lack) {
+func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait holderWait) (*Restore, *shortfall) {
 	r := &Restore{Number: c.Number, At: c.At}
 	for i := range c.Parts {
 		p := &c.Parts[i]
@@ -269,7 +269,7 @@ func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait pati
 			source.Archive = true
 		default:
 			hopeless = hopeless && !archived
-			return nil, &lack{missingPart(job, c, i, hopeless), true, hopeless}
+			return nil, &shortfall{missingPart(job, c, i, hopeless), true, hopeless}
 		}
 		r.Sources = append(r.Sources, source)
 	}

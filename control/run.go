@@ -15,15 +15,15 @@ import (
 type step string
 
 const (
-	assuming   step = "members to stop for this coordinator"
-	mending    step = "members to complete a cut that the last coordinator began"
-	settling   step = "members to drain their messages and report their state"
-	going      step = "reports"
-	cutting    step = "members to complete a cut"
-	recovering step = "nodes to resume from the last checkpoint"
-	restoring  step = "members to restore the checkpoint"
-	finishing  step = "the recorder to complete the results"
-	ending     step = "the log to commit the end of the job"
+	stepAssuming      step = "members to stop for this coordinator"
+	stepCompletingCut step = "members to complete a cut that the last coordinator began"
+	stepSettling      step = "members to drain their messages and report their state"
+	stepRunning       step = "reports"
+	stepCutting       step = "members to complete a cut"
+	stepRecovering    step = "nodes to resume from the last checkpoint"
+	stepRestoring     step = "members to restore the checkpoint"
+	stepFinishing     step = "the recorder to complete the results"
+	stepEnding        step = "the log to commit the end of the job"
 )
 
 // run is the coordinator's state for one epoch of a job, in one term.
@@ -47,48 +47,49 @@ type run struct {
 	cap, stopAt sim.Time
 	// limit is the cap last passed to the solver. It is at most cap.
 	limit sim.Time
-	// braked is set while a pause, a suspension, a handover or a member's backlog withholds grants.
-	braked bool
-	// brake is the time that bounds may not exceed while braked is set.
-	brake sim.Time
+	// withholding is set while a pause, a suspension, a handover or a member's backlog withholds
+	// grants.
+	withholding bool
+	// withholdAt is the time that bounds may not exceed while withholding is set.
+	withholdAt sim.Time
 	// pace caps bounds by the elapsed wall time, or by a Hold.
 	pace lbts.Pace
 	// steered is set while pace represents a Hold.
 	steered bool
 	// horizon caps bounds by the speed at which the floor advances.
 	horizon lbts.Horizon
-	// halted is set once the job has been stopped. The run then ends at cap.
-	halted bool
-	// haltedAt is when halted was set.
-	haltedAt time.Duration
-	// stirred is set when a report arrives or the limit changes, and cleared when grants are
+	// stopping is set once the job has been stopped. The run then ends at cap.
+	stopping bool
+	// stoppingSince is when stopping was set.
+	stoppingSince time.Duration
+	// dirty is set when a report arrives or the limit changes, and cleared when grants are
 	// computed.
-	stirred bool
+	dirty   bool
 	failure *Failure
 
-	// told is the last floor sent to the recorder.
-	told sim.Time
-	// toldAt is when that floor was sent.
-	toldAt time.Duration
+	// floorSent is the last floor sent to the recorder.
+	floorSent sim.Time
+	// floorSentAt is when that floor was sent.
+	floorSentAt time.Duration
 	// floor is the highest floor seen.
 	floor sim.Time
 	// floorSince is when the floor last advanced.
 	floorSince time.Duration
-	// floorNoted is set after the first warning about a stalled floor.
-	floorNoted bool
+	// floorWarned is set after the first warning about a stalled floor.
+	floorWarned bool
 	// waiting is what the run is waiting for, other than reports.
 	waiting string
 	// waitingSince is when waiting last changed.
 	waitingSince time.Duration
-	// waitingNoted is set after the warning about the current wait.
-	waitingNoted bool
+	// waitingWarned is set after the warning about the current wait.
+	waitingWarned bool
 
 	// agenda is the agenda of the last cut.
-	agenda Agenda
-	saves  saves
-	losing losing
+	agenda      Agenda
+	checkpoints checkpointState
+	rollback    rollback
 
-	handOver handOver
+	handover handover
 
 	balance balancing
 
@@ -99,16 +100,16 @@ type run struct {
 // member is what the coordinator knows of a member.
 type member struct {
 	name, boot string
-	// heard is when the member's last message arrived, or when the run was created.
-	heard time.Duration
-	// ever is set once any message has arrived from the member.
-	ever bool
-	// said is the kind of the member's last message.
-	said byte
+	// lastHeard is when the member's last message arrived, or when the run was created.
+	lastHeard time.Duration
+	// everHeard is set once any message has arrived from the member.
+	everHeard bool
+	// lastKind is the kind of the member's last message.
+	lastKind byte
 	// pinged is when the member was last pinged.
 	pinged time.Duration
-	// noted is set after the warning about the member's current silence.
-	noted bool
+	// silenceWarned is set after the warning about the member's current silence.
+	silenceWarned bool
 	// busy is the activity from the member's last Pong.
 	busy string
 	// frozen and full answer Assume and Settle. They are cleared when the solver starts.
@@ -119,23 +120,23 @@ type member struct {
 	done *CutDone
 	// surveyed is the member's last answer to a Survey.
 	surveyed *Surveyed
-	// greet is set while the member needs a Grants message, even an empty one, to run again.
-	greet  bool
-	asides Asides
+	// awaitsGrants is set while the member needs a Grants message, even an empty one, to run again.
+	awaitsGrants bool
+	status       Asides
 	// restored is set once the member has restored the checkpoint that the epoch resumes from.
 	restored bool
 	// stored is the member's last Stored message.
 	stored *Stored
-	// gone is set while the member counts as lost.
-	gone bool
+	// lost is set while the member counts as lost.
+	lost bool
 }
 
 func newRun(job *Job, now time.Duration) *run {
-	r := &run{job: job, step: assuming, members: make([]member, len(job.Members)), first: make([]int, len(job.Members)+1), floorSince: now}
-	r.saves.since = now
-	r.handOver.answered = map[string]time.Duration{}
+	r := &run{job: job, step: stepAssuming, members: make([]member, len(job.Members)), first: make([]int, len(job.Members)+1), floorSince: now}
+	r.checkpoints.since = now
+	r.handover.answered = map[string]time.Duration{}
 	for i := range r.members {
-		r.members[i] = member{name: job.Members[i], boot: job.Boots[i], heard: now, pinged: now}
+		r.members[i] = member{name: job.Members[i], boot: job.Boots[i], lastHeard: now, pinged: now}
 	}
 	r.first[len(job.Members)] = len(job.Owner)
 	for region := len(job.Owner) - 1; region >= 0; region-- {
@@ -144,13 +145,13 @@ func newRun(job *Job, now time.Duration) *run {
 	return r
 }
 
-// hear handles a message from a node.
-func (c *Coordinator) hear(h Heard) {
+// handleMessage handles a message from a node.
+func (c *Coordinator) handleMessage(h Heard) {
 	r := c.run
 	i := r.find(h.From)
 	head := h.Message.Head()
 	if pong, ok := h.Message.(*Pong); ok && i < 0 && head.Epoch == r.job.Epoch && pong.Busy == string(Idle) {
-		r.handOver.answered[bootOf(Node{Name: h.From, Boot: h.Boot})] = c.clock.now
+		r.handover.answered[processID(Node{Name: h.From, Boot: h.Boot})] = c.clock.now
 		return
 	}
 	if i < 0 || head.Epoch != r.job.Epoch {
@@ -163,10 +164,10 @@ func (c *Coordinator) hear(h Heard) {
 		c.exclude(i, fmt.Sprintf("node %s was restarted while running %s", m.name, r.job.ID))
 		return
 	}
-	m.gone = false // it may be a member of the next epoch
-	m.heard, m.ever, m.said = c.clock.now, true, h.Message.kind()
-	if m.noted {
-		m.noted = false
+	m.lost = false // it may be a member of the next epoch
+	m.lastHeard, m.everHeard, m.lastKind = c.clock.now, true, h.Message.kind()
+	if m.silenceWarned {
+		m.silenceWarned = false
 		c.note(Info, fmt.Sprintf("node %s is reachable again", m.name), "job", r.job.ID)
 	}
 	if pong, ok := h.Message.(*Pong); ok {
@@ -177,7 +178,7 @@ func (c *Coordinator) hear(h Heard) {
 		c.counts.OtherTerm++
 		return
 	}
-	if err := c.answer(i, h.Message); err != nil {
+	if err := c.handleAnswer(i, h.Message); err != nil {
 		c.fail(fmt.Sprintf("internal error: node %s: %v; please report it", m.name, err))
 	}
 }
@@ -191,8 +192,8 @@ func (r *run) find(name string) int {
 	return slices.Index(r.job.Members, name)
 }
 
-// answer handles an answer or a report from member i.
-func (c *Coordinator) answer(i int, message Message) error {
+// handleAnswer handles an answer or a report from member i.
+func (c *Coordinator) handleAnswer(i int, message Message) error {
 	r := c.run
 	m := &r.members[i]
 	switch x := message.(type) {
@@ -204,7 +205,7 @@ func (c *Coordinator) answer(i int, message Message) error {
 		}
 		c.exclude(i, reason)
 	case *Unfit:
-		return c.unfit(m, x)
+		return c.handleUnfit(m, x)
 	case *Stored:
 		m.stored = x
 	case *Surveyed:
@@ -212,17 +213,17 @@ func (c *Coordinator) answer(i int, message Message) error {
 	case *Retrieved:
 		m.restored = true
 	case *Frozen:
-		if r.step == assuming && m.frozen == nil {
+		if r.step == stepAssuming && m.frozen == nil {
 			m.frozen = x
 			return r.checkFrozen(x)
 		}
 	case *Full:
-		if r.step == settling && m.full == nil {
+		if r.step == stepSettling && m.full == nil {
 			m.full = x
 			return r.checkFull(i, x)
 		}
 	case *Report:
-		if r.step != going && r.step != cutting {
+		if r.step != stepRunning && r.step != stepCutting {
 			return nil
 		}
 		return c.report(i, x)
@@ -234,10 +235,10 @@ func (c *Coordinator) answer(i int, message Message) error {
 			return fmt.Errorf("%d next events after a cut for %d regions", len(x.Next), want)
 		}
 		m.cut, m.done = x.Number, x
-		m.asides = x.Asides
-		r.fails(x.Failure)
+		m.status = x.Asides
+		r.recordFailure(x.Failure)
 	case *Recorded:
-		if r.step == finishing {
+		if r.step == stepFinishing {
 			c.recorded(x)
 		}
 	}
@@ -277,14 +278,14 @@ func (c *Coordinator) report(i int, x *Report) error {
 	c.counts.Reports++
 	c.counts.Regions += uint64(len(x.Regions))
 	m := &r.members[i]
-	m.asides = x.Asides
-	r.fails(x.Failure)
-	r.stirred = true
+	m.status = x.Asides
+	r.recordFailure(x.Failure)
+	r.dirty = true
 	return nil
 }
 
-// fails records a model failure if it is the earliest so far.
-func (r *run) fails(f *Failure) {
+// recordFailure records a model failure if it is the earliest so far.
+func (r *run) recordFailure(f *Failure) {
 	if f != nil && (r.failure == nil || f.before(r.failure)) {
 		r.failure = f
 	}
@@ -300,21 +301,21 @@ func (r *run) all(has func(*member) bool) bool {
 	return true
 }
 
-// lacks lists the members that have not answered the current step's request.
-func (r *run) lacks() (list []int) {
+// unanswered lists the members that have not answered the current step's request.
+func (r *run) unanswered() (list []int) {
 	for i := range r.members {
 		m := &r.members[i]
 		missing := false
 		switch r.step {
-		case assuming:
+		case stepAssuming:
 			missing = m.frozen == nil
-		case settling:
+		case stepSettling:
 			missing = m.full == nil
-		case mending, cutting:
+		case stepCompletingCut, stepCutting:
 			missing = m.cut != r.cut
-		case restoring:
+		case stepRestoring:
 			missing = !m.restored
-		case finishing:
+		case stepFinishing:
 			missing = true
 		}
 		if missing {
@@ -328,17 +329,17 @@ func (r *run) lacks() (list []int) {
 func (c *Coordinator) ask() {
 	r := c.run
 	r.asked = c.clock.now
-	for _, i := range r.lacks() {
+	for _, i := range r.unanswered() {
 		switch r.step {
-		case assuming:
+		case stepAssuming:
 			c.send(i, &Assume{c.header()})
-		case settling:
+		case stepSettling:
 			c.send(i, &Settle{c.header(), r.framesTo(i), i == 0})
-		case mending, cutting:
+		case stepCompletingCut, stepCutting:
 			c.send(i, &Cut{c.header(), r.cut, r.cutAt, r.agenda})
-		case restoring:
+		case stepRestoring:
 			c.send(i, &Retrieve{c.header()})
-		case finishing:
+		case stepFinishing:
 			f := *r.finish
 			f.Header = c.header()
 			c.send(i, &f)
@@ -355,40 +356,40 @@ func (r *run) framesTo(i int) []uint64 {
 	return frames
 }
 
-// goOn advances through the steps until one of them has to wait.
-func (c *Coordinator) goOn() {
+// advanceSteps advances through the steps until one of them has to wait.
+func (c *Coordinator) advanceSteps() {
 	r := c.run
-	c.saving()
+	c.advanceCheckpoint()
 	for {
 		before := r.step
 		switch r.step {
-		case assuming:
+		case stepAssuming:
 			if r.all(func(m *member) bool { return m.frozen != nil }) {
-				c.assumed()
+				c.afterFrozen()
 			}
-		case mending:
+		case stepCompletingCut:
 			if r.all(func(m *member) bool { return m.cut == r.cut }) {
-				r.step = settling
+				r.step = stepSettling
 				c.ask()
 			}
-		case restoring:
+		case stepRestoring:
 			if r.all(func(m *member) bool { return m.restored }) {
-				r.step = settling
+				r.step = stepSettling
 				c.ask()
 			}
-		case recovering:
-			c.recover(r.job, &r.losing, c.absent)
-		case settling:
+		case stepRecovering:
+			c.recover(r.job, &r.rollback, c.absent)
+		case stepSettling:
 			if r.all(func(m *member) bool { return m.full != nil }) {
-				c.resume()
+				c.startSolver()
 			}
-		case going:
+		case stepRunning:
 			c.advance()
-		case cutting:
+		case stepCutting:
 			if r.all(func(m *member) bool { return m.cut == r.cut }) {
 				c.reopen()
 			}
-		case ending:
+		case stepEnding:
 			c.propose(fmt.Sprintf("end/%s/%d", r.job.ID, r.job.Epoch), Command{End: r.end})
 		}
 		if r.step == before {
@@ -397,9 +398,9 @@ func (c *Coordinator) goOn() {
 	}
 }
 
-// assumed chooses the next step once all members have answered Frozen. It continues an end, a
+// afterFrozen chooses the next step once all members have answered Frozen. It continues an end, a
 // restore or a cut that is in progress, and otherwise drains the links.
-func (c *Coordinator) assumed() {
+func (c *Coordinator) afterFrozen() {
 	r := c.run
 	for i := range r.members {
 		f := r.members[i].frozen
@@ -412,7 +413,7 @@ func (c *Coordinator) assumed() {
 	}
 	for i := range r.members {
 		m := &r.members[i]
-		m.asides.Observed, m.restored = m.frozen.Observed, m.frozen.Restored
+		m.status.Observed, m.restored = m.frozen.Observed, m.frozen.Restored
 		if m.frozen.CutNumber == r.cut && m.frozen.CutDone {
 			m.cut = r.cut
 		}
@@ -421,24 +422,24 @@ func (c *Coordinator) assumed() {
 			return
 		}
 	}
-	c.inherit()
+	c.inheritCheckpoint()
 	switch {
 	case r.finish != nil:
 		c.finishRun()
 	case r.cut == 0 && r.job.Restore != nil:
-		r.step = restoring
+		r.step = stepRestoring
 		c.ask()
-	case len(r.lacking()) > 0:
-		r.step = mending
+	case len(r.behindCut()) > 0:
+		r.step = stepCompletingCut
 		c.ask()
 	default:
-		r.step = settling
+		r.step = stepSettling
 		c.ask()
 	}
 }
 
-// lacking lists members that have not completed the last cut.
-func (r *run) lacking() (list []int) {
+// behindCut lists members that have not completed the last cut.
+func (r *run) behindCut() (list []int) {
 	for i := range r.members {
 		if r.members[i].cut != r.cut {
 			list = append(list, i)
@@ -447,10 +448,10 @@ func (r *run) lacking() (list []int) {
 	return list
 }
 
-// resume starts the solver from the members' Full messages.
-func (c *Coordinator) resume() {
+// startSolver starts the solver from the members' Full messages.
+func (c *Coordinator) startSolver() {
 	r := c.run
-	if i, reason := r.differ(); reason != "" {
+	if i, reason := r.findMismatch(); reason != "" {
 		if r.newcomer(i) {
 			c.exclude(i, reason)
 		} else {
@@ -474,9 +475,9 @@ func (c *Coordinator) resume() {
 		for _, s := range m.full.Regions {
 			held, next = append(held, s.Held), append(next, s.Next)
 		}
-		m.asides = m.full.Asides
-		r.fails(m.asides.Failure)
-		m.greet = true
+		m.status = m.full.Asides
+		r.recordFailure(m.status.Failure)
+		m.awaitsGrants = true
 	}
 	c.mark()
 	if err := errors.Join(r.solver.Resume(held, next), c.startBalancing()); err != nil {
@@ -485,7 +486,7 @@ func (c *Coordinator) resume() {
 	}
 	// A later checkpoint must not precede what is already recorded, so the pace must not cap the
 	// run before the recorder's floor.
-	least := max(r.reach(), r.members[r.job.Recorder].frozen.Floor)
+	least := max(r.maxGranted(), r.members[r.job.Recorder].frozen.Floor)
 	if r.pace = lbts.NewPace(r.job.Pace, least, c.clock.now); c.hold.Job == r.job.ID {
 		c.holdFrom(least)
 	}
@@ -495,19 +496,19 @@ func (c *Coordinator) resume() {
 	}
 	if r.cut == 0 && r.job.Restore != nil {
 		// This cut creates the ghosts of the restored entities.
-		c.openCut(r.job.Restore.At)
+		c.startCut(r.job.Restore.At)
 		return
 	}
-	r.step, r.stirred = going, true
+	r.step, r.dirty = stepRunning, true
 	r.setCap(r.cutAt)
-	if o := r.saves.open; o != nil {
+	if o := r.checkpoints.open; o != nil {
 		c.sendFloor(o.at) // the previous coordinator may not have sent it
 	}
 }
 
-// unfit handles a member's report that it cannot read a part of the checkpoint that the epoch
+// handleUnfit handles a member's report that it cannot read a part of the checkpoint that the epoch
 // resumes from.
-func (c *Coordinator) unfit(m *member, x *Unfit) error {
+func (c *Coordinator) handleUnfit(m *member, x *Unfit) error {
 	r := c.run
 	from := r.job.Restore
 	if from == nil || x.Number != from.Number || x.Part >= len(from.Sources) {
@@ -517,8 +518,8 @@ func (c *Coordinator) unfit(m *member, x *Unfit) error {
 	if from.Sources[x.Part].Archive {
 		d.Node = Archive
 	}
-	r.losing.damaged = appendNew(r.losing.damaged, d)
-	c.goBack(fmt.Sprintf("node %s has no good copy of part %d of checkpoint %d: %s", m.name, x.Part, x.Number, x.Reason))
+	r.rollback.damaged = appendNew(r.rollback.damaged, d)
+	c.rollBack(fmt.Sprintf("node %s has no good copy of part %d of checkpoint %d: %s", m.name, x.Part, x.Number, x.Reason))
 	return nil
 }
 
@@ -529,9 +530,9 @@ func appendNew[T comparable](list []T, x T) []T {
 	return append(list, x)
 }
 
-// differ returns a member whose Shape disagrees with the reference member's, and an explanation.
-// The reason is empty if all members agree.
-func (r *run) differ() (odd int, reason string) {
+// findMismatch returns a member whose Shape disagrees with the reference member's, and an
+// explanation. The reason is empty if all members agree.
+func (r *run) findMismatch() (odd int, reason string) {
 	a := &r.members[max(slices.IndexFunc(r.members, r.proven), 0)]
 	for i := range r.members {
 		b := &r.members[i]

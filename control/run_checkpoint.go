@@ -8,10 +8,11 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// saves is the coordinator's checkpoint state for a run.
-type saves struct {
-	// due is set while a checkpoint is wanted. pressed is set once the cap has been lowered for it.
-	due, pressed bool
+// checkpointState is the coordinator's checkpoint state for a run.
+type checkpointState struct {
+	// due is set while a checkpoint is wanted. capLowered is set once the cap has been lowered for
+	// it.
+	due, capLowered bool
 	// simAt is the simulated time at which the next checkpoint is due, or sim.Never.
 	simAt sim.Time
 	// since is when the last checkpoint was committed, or when this coordinator took over.
@@ -21,117 +22,124 @@ type saves struct {
 	// highest number with which a checkpoint was started.
 	number, used uint64
 	// final is the number of the checkpoint that suspends the job, once it is committed.
-	final  uint64
-	asking asking
-	open   *opened
+	final    uint64
+	proposed proposal
+	open     *openCheckpoint
 }
 
-// unsaved records the last abandoned checkpoint until a later one is committed. It outlives the
-// epoch, because the cause usually does too.
-type unsaved struct {
+// abandonedCheckpoint records the last abandoned checkpoint until a later one is committed. It
+// outlives the epoch, because the cause usually does too.
+type abandonedCheckpoint struct {
 	job    string
 	number uint64
 	why    string
 }
 
-// over reports whether the record is obsolete: job is a different job, or has committed a later
+// obsolete reports whether the record is obsolete: job is a different job, or has committed a later
 // checkpoint.
-func (u *unsaved) over(job *Job) bool { return job.ID != u.job || job.lastCommitted() > u.number }
+func (u *abandonedCheckpoint) obsolete(job *Job) bool {
+	return job.ID != u.job || job.lastCommitted() > u.number
+}
 
-// opened is a checkpoint in progress.
-type opened struct {
-	number uint64
-	at     sim.Time
-	begun  time.Duration
+// openCheckpoint is a checkpoint in progress.
+type openCheckpoint struct {
+	number  uint64
+	at      sim.Time
+	started time.Duration
 	// asked is set if Job.Asked was set when the checkpoint started, and final if the job was
 	// suspending.
 	asked, final bool
-	// handOver is set if the next epoch is to resume from this checkpoint.
-	handOver bool
+	// handover is set if the next epoch is to resume from this checkpoint.
+	handover bool
 	// cost is the wall time from the start until all parts were durable. It is negative if another
 	// coordinator started the checkpoint.
 	cost time.Duration
 }
 
-// asking records the name and time of the last proposal.
-type asking struct {
+// proposal records the name and time of the last proposal.
+type proposal struct {
 	what string
 	at   time.Duration
 }
 
-// inEpoch returns the number of the newest checkpoint committed in this epoch, or 0.
-func (r *run) inEpoch() uint64 {
+// lastCommittedInEpoch returns the number of the newest checkpoint committed in this epoch, or 0.
+func (r *run) lastCommittedInEpoch() uint64 {
 	if c := r.job.Newest(); c != nil && c.Epoch == r.job.Epoch {
 		return c.Number
 	}
 	return 0
 }
 
-// savedAt returns the time of the newest checkpoint, or -1 if there is none.
-func (r *run) savedAt() sim.Time {
+// lastCheckpointTime returns the time of the newest checkpoint, or -1 if there is none.
+func (r *run) lastCheckpointTime() sim.Time {
 	if c := r.job.Newest(); c != nil {
 		return c.At
 	}
 	return -1
 }
 
-// saveCap records and returns the first simulated time after t at which a checkpoint is due.
-func (r *run) saveCap(t sim.Time) sim.Time {
-	r.saves.simAt = lbts.NextMultiple(t, r.job.Spec.Checkpoints.EverySim)
-	return r.saves.simAt
+// nextCheckpointTime records and returns the first simulated time after t at which a checkpoint is
+// due.
+func (r *run) nextCheckpointTime(t sim.Time) sim.Time {
+	r.checkpoints.simAt = lbts.NextMultiple(t, r.job.Spec.Checkpoints.EverySim)
+	return r.checkpoints.simAt
 }
 
-// schedule decides whether a checkpoint is due, and reserves a number for it in the log.
-func (c *Coordinator) schedule(floor sim.Time) {
+// scheduleCheckpoint decides whether a checkpoint is due, and reserves a number for it in the log.
+func (c *Coordinator) scheduleCheckpoint(floor sim.Time) {
 	r := c.run
-	s, spec := &r.saves, &r.job.Spec.Checkpoints
-	if r.halted || r.failure != nil || s.open != nil || r.job.Phase == Initialising || floor >= r.shape.End {
+	s, spec := &r.checkpoints, &r.job.Spec.Checkpoints
+	if r.stopping || r.failure != nil || s.open != nil || r.job.Phase == Initialising || floor >= r.shape.End {
 		s.due = false
 		return
 	}
 	// A run that has not advanced since its last checkpoint needs no new one, and neither does a
 	// run that is held at its start.
-	wall := spec.Every > 0 && floor > r.savedAt() && (floor > 0 || !r.steered) && c.clock.now-s.since >= r.job.saveEvery()
-	s.due = c.clock.now >= s.notBefore && (wall || r.handOverDue() || r.job.Asked || r.job.Phase == Suspending || s.simAt <= floor)
-	if (s.due || spec.EverySim > 0) && !r.numbered() {
-		c.takeNumber()
+	wall := spec.Every > 0 && floor > r.lastCheckpointTime() && (floor > 0 || !r.steered) && c.clock.now-s.since >= r.job.checkpointInterval()
+	s.due = c.clock.now >= s.notBefore && (wall || r.handoverDue() || r.job.Asked || r.job.Phase == Suspending || s.simAt <= floor)
+	if (s.due || spec.EverySim > 0) && !r.numberReserved() {
+		c.reserveNumber()
 	}
 }
 
-// takeNumber proposes to reserve the next checkpoint number.
-func (c *Coordinator) takeNumber() {
+// reserveNumber proposes to reserve the next checkpoint number.
+func (c *Coordinator) reserveNumber() {
 	r := c.run
-	s := &r.saves
+	s := &r.checkpoints
 	if s.number <= max(r.job.Begun, s.used) {
 		s.number = max(r.job.Begun, s.used) + 1
 	}
-	c.proposeBy(&s.asking, fmt.Sprintf("begin/%s/%d/%d", r.job.ID, r.job.Epoch, s.number),
+	c.proposeBy(&s.proposed, fmt.Sprintf("begin/%s/%d/%d", r.job.ID, r.job.Epoch, s.number),
 		Command{Begin: &Begin{Job: r.job.ID, Epoch: r.job.Epoch, Number: s.number}})
 }
 
-// numbered reports whether the log has reserved an unused number for the next checkpoint.
-func (r *run) numbered() bool { return r.saves.number > r.saves.used && r.saves.number == r.job.Begun }
+// numberReserved reports whether the log has reserved an unused number for the next checkpoint.
+func (r *run) numberReserved() bool {
+	return r.checkpoints.number > r.checkpoints.used && r.checkpoints.number == r.job.Begun
+}
 
-// ready reports whether a checkpoint is due and can be taken at the next cut.
-func (r *run) ready() bool { return r.saves.due && r.numbered() }
+// checkpointReady reports whether a checkpoint is due and can be taken at the next cut.
+func (r *run) checkpointReady() bool { return r.checkpoints.due && r.numberReserved() }
 
-// press brings the next cut forward, to the largest bound granted, if a checkpoint is ready.
-func (r *run) press() {
-	if r.ready() && !r.saves.pressed {
-		r.saves.pressed = true
+// advanceCutForCheckpoint brings the next cut forward, to the largest bound granted, if a
+// checkpoint is ready.
+func (r *run) advanceCutForCheckpoint() {
+	if r.checkpointReady() && !r.checkpoints.capLowered {
+		r.checkpoints.capLowered = true
 		r.cutSoon()
 	}
 }
 
-// openSave resets the agenda for the cut that is starting, and adds a checkpoint if one is ready.
-func (c *Coordinator) openSave() {
+// startCheckpoint resets the agenda for the cut that is starting, and adds a checkpoint if one is
+// ready.
+func (c *Coordinator) startCheckpoint() {
 	r := c.run
-	r.agenda = Agenda{Last: r.inEpoch()}
-	if !r.ready() {
+	r.agenda = Agenda{Last: r.lastCommittedInEpoch()}
+	if !r.checkpointReady() {
 		return
 	}
-	s := &r.saves
-	s.open = &opened{number: s.number, at: r.cutAt, begun: c.clock.now, asked: r.job.Asked, final: r.job.Phase == Suspending, handOver: r.handOverDue()}
+	s := &r.checkpoints
+	s.open = &openCheckpoint{number: s.number, at: r.cutAt, started: c.clock.now, asked: r.job.Asked, final: r.job.Phase == Suspending, handover: r.handoverDue()}
 	s.used = s.number
 	r.agenda.Save = s.number
 	for i := range r.members {
@@ -140,19 +148,19 @@ func (c *Coordinator) openSave() {
 	c.counts.Saves++
 }
 
-// saving advances the checkpoint in progress. It proposes the commit once all parts are stored, and
-// abandons the checkpoint on an error or a timeout.
-func (c *Coordinator) saving() {
+// advanceCheckpoint advances the checkpoint in progress. It proposes the commit once all parts are
+// stored, and abandons the checkpoint on an error or a timeout.
+func (c *Coordinator) advanceCheckpoint() {
 	r := c.run
-	s := &r.saves
+	s := &r.checkpoints
 	o := s.open
-	if o == nil || r.step != going && r.step != cutting {
+	if o == nil || r.step != stepRunning && r.step != stepCutting {
 		return
 	}
 	if r.job.lastCommitted() >= o.number {
 		s.open = nil
 		s.since = c.clock.now
-		r.handOver.stored = o.handOver
+		r.handover.stored = o.handover
 		if o.final {
 			s.final = o.number
 		}
@@ -166,26 +174,26 @@ func (c *Coordinator) saving() {
 			continue
 		}
 		if x.Err != "" {
-			c.giveUp(fmt.Sprintf("node %s cannot store its part: %s", r.members[i].name, x.Err))
+			c.abandonCheckpoint(fmt.Sprintf("node %s cannot store its part: %s", r.members[i].name, x.Err))
 			return
 		}
 		commit.Checkpoint.Parts = append(commit.Checkpoint.Parts, x.Part)
 	}
 	if len(commit.Checkpoint.Parts) < len(r.members) {
-		if c.clock.now-o.begun >= c.cfg.SaveWait {
-			c.giveUp(fmt.Sprintf("it was not durable everywhere after %v", c.cfg.SaveWait))
+		if c.clock.now-o.started >= c.cfg.SaveWait {
+			c.abandonCheckpoint(fmt.Sprintf("it was not durable everywhere after %v", c.cfg.SaveWait))
 		}
 		return
 	}
 	if o.cost == 0 {
-		o.cost = max(c.clock.now-o.begun, time.Millisecond)
+		o.cost = max(c.clock.now-o.started, time.Millisecond)
 	}
 	commit.Checkpoint.Cost = int64(max(o.cost, 0) / time.Millisecond)
 	if err := c.checkCommit(commit); err != nil {
-		c.giveUp("internal error: " + err.Error())
+		c.abandonCheckpoint("internal error: " + err.Error())
 		return
 	}
-	c.proposeBy(&s.asking, fmt.Sprintf("commit/%s/%d/%d", r.job.ID, r.job.Epoch, o.number), Command{Commit: commit})
+	c.proposeBy(&s.proposed, fmt.Sprintf("commit/%s/%d/%d", r.job.ID, r.job.Epoch, o.number), Command{Commit: commit})
 }
 
 // checkCommit returns an error if the log would refuse the checkpoint's contents.
@@ -200,14 +208,14 @@ func (c *Coordinator) checkCommit(x *Commit) error {
 	return err
 }
 
-// giveUp abandons the checkpoint in progress, whose commit must not have been proposed. The run
-// continues, and the next checkpoint is tried after Config.RetryAfter.
-func (c *Coordinator) giveUp(why string) {
+// abandonCheckpoint abandons the checkpoint in progress, whose commit must not have been proposed.
+// The run continues, and the next checkpoint is tried after Config.RetryAfter.
+func (c *Coordinator) abandonCheckpoint(why string) {
 	r := c.run
-	s := &r.saves
+	s := &r.checkpoints
 	number := s.open.number
-	if s.open.handOver {
-		c.postponeHandOver()
+	if s.open.handover {
+		c.postponeHandover()
 	}
 	s.open, s.notBefore = nil, c.clock.now+c.cfg.RetryAfter
 	c.counts.Abandoned++
@@ -215,18 +223,18 @@ func (c *Coordinator) giveUp(why string) {
 		r.members[i].stored = nil
 		c.send(i, &Abandon{c.header(), number})
 	}
-	known := why == c.unsaved.why
-	c.unsaved = unsaved{r.job.ID, number, why}
+	known := why == c.abandoned.why
+	c.abandoned = abandonedCheckpoint{r.job.ID, number, why}
 	if !known {
 		c.note(Alarm, fmt.Sprintf("checkpoint %d was abandoned, the run continues: %s", number, why), "job", r.job.ID)
 	}
 }
 
-// inherit takes over a checkpoint that the previous coordinator started, as described by the
-// members' Frozen messages.
-func (c *Coordinator) inherit() {
+// inheritCheckpoint takes over a checkpoint that the previous coordinator started, as described by
+// the members' Frozen messages.
+func (c *Coordinator) inheritCheckpoint() {
 	r := c.run
-	s := &r.saves
+	s := &r.checkpoints
 	newest := r.job.lastCommitted()
 	for i := range r.members {
 		f := r.members[i].frozen
@@ -235,11 +243,11 @@ func (c *Coordinator) inherit() {
 			r.agenda = f.CutAgenda
 		}
 		if f.Save > newest && (s.open == nil || f.Save > s.open.number) {
-			s.open = &opened{number: f.Save, at: f.SaveAt, begun: c.clock.now, cost: -1}
+			s.open = &openCheckpoint{number: f.Save, at: f.SaveAt, started: c.clock.now, cost: -1}
 		}
 	}
 	if n := r.agenda.Save; n > newest && r.cut > 0 && (s.open == nil || n > s.open.number) {
-		s.open = &opened{number: n, at: r.cutAt, begun: c.clock.now, cost: -1}
+		s.open = &openCheckpoint{number: n, at: r.cutAt, started: c.clock.now, cost: -1}
 	}
 	if s.open == nil {
 		return
@@ -247,7 +255,7 @@ func (c *Coordinator) inherit() {
 	for i := range r.members {
 		m := &r.members[i]
 		if f := m.frozen; f.Save == s.open.number && f.SaveGivenUp {
-			c.giveUp(fmt.Sprintf("node %s reports that the previous coordinator abandoned it", m.name))
+			c.abandonCheckpoint(fmt.Sprintf("node %s reports that the previous coordinator abandoned it", m.name))
 			return
 		}
 	}
@@ -257,7 +265,7 @@ func (c *Coordinator) inherit() {
 // reports whether that point has been reached.
 func (c *Coordinator) suspended() bool {
 	r := c.run
-	if r.job.Phase != Suspending || r.saves.final == 0 {
+	if r.job.Phase != Suspending || r.checkpoints.final == 0 {
 		return false
 	}
 	c.propose(fmt.Sprintf("suspended/%s/%d", r.job.ID, r.job.Epoch), Command{Move: &Move{Job: r.job.ID, To: Suspended, Epoch: r.job.Epoch}})

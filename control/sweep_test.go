@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestSweepKeepsItsTurnAndRows(t *testing.T) {
+func TestSweepStaysCurrentAndKeepsRows(t *testing.T) {
 	sweep := func(id string) *Job { return &Job{ID: id, Phase: Initialising, Spec: Spec{Sweep: true}} }
 	s := &State{LastEpoch: 1, Jobs: []*Job{
 		{ID: "job-1", Phase: Suspended, Away: true, Epoch: 1, Members: []string{"a"}, Boots: []string{"x"}, Owner: []int{0}},

@@ -351,7 +351,7 @@ func (x *toyExecutor) Checkpoint(n uint64, at sim.Time, partner int) {
 	}
 	x.open = n
 	x.writing = &toyWriting{number: n, at: at, partner: partner, data: append(stop, x.part()...), logged: x.me != x.job.Recorder}
-	x.pour()
+	x.flushObservations()
 }
 
 // canWrite reports whether there is something to write for a checkpoint.
@@ -403,7 +403,7 @@ func (x *toyExecutor) Abandon(n uint64) {
 	key := toyPartOf(x.job, n, x.me)
 	delete(x.disks[x.self].parts, key)
 	delete(x.disks[x.job.Members[(x.me+1)%len(x.job.Members)]].parts, key)
-	x.pour()
+	x.flushObservations()
 }
 
 func (x *toyExecutor) Committed(n uint64, kept []Checkpoint) {
@@ -576,9 +576,9 @@ func (x *toyExecutor) stopAt(r *toyRegion) sim.Time {
 	return r.bound
 }
 
-// beginTurn starts a time slice of up to most events. The events that it sends become visible when
+// startSlice starts a time slice of up to most events. The events that it sends become visible when
 // the time slice ends.
-func (x *toyExecutor) beginTurn(r *toyRegion, most int) {
+func (x *toyExecutor) startSlice(r *toyRegion, most int) {
 	r.busy = true
 	for _, e := range r.inbox {
 		r.queue = toyInsert(r.queue, e)
@@ -617,7 +617,7 @@ func (x *toyExecutor) beginTurn(r *toyRegion, most int) {
 	}
 }
 
-func (x *toyExecutor) endTurn(r *toyRegion) {
+func (x *toyExecutor) endSlice(r *toyRegion) {
 	r.busy = false
 	for _, e := range r.out {
 		j := x.model.place(e.dst, x.cutAt)
@@ -866,18 +866,18 @@ func (x *toyExecutor) Record(from int, n uint64, data []byte) error {
 		}
 		x.waiting = toyInsert(x.waiting, e)
 	}
-	x.pour()
+	x.flushObservations()
 	return nil
 }
 
 func (x *toyExecutor) Floor(at sim.Time, frames []uint64) error {
 	x.floors = append(x.floors, toyFloor{at, frames})
-	x.pour()
+	x.flushObservations()
 	return nil
 }
 
-// pour records the observations before each floor whose frames have all arrived.
-func (x *toyExecutor) pour() {
+// flushObservations records the observations before each floor whose frames have all arrived.
+func (x *toyExecutor) flushObservations() {
 	for len(x.floors) > 0 {
 		f := x.floors[0]
 		if w := x.writing; w != nil && !w.logged && f.at > w.at {
@@ -922,7 +922,7 @@ func (x *toyExecutor) RecordFinal(from int, data []byte, last bool) error {
 }
 
 func appendToy(dst []byte, e toyEvent) []byte {
-	return number(number(number(number(moment(dst, e.at), uint64(e.src)), uint64(e.dst)), e.seq), uint64(e.hops))
+	return number(number(number(number(appendTime(dst, e.at), uint64(e.src)), uint64(e.dst)), e.seq), uint64(e.hops))
 }
 
 func appendToys(dst []byte, list []toyEvent) []byte {

@@ -12,7 +12,7 @@ import (
 // lost members and a stalled run.
 func (c *Coordinator) watch() {
 	r := c.run
-	if r.step == ending {
+	if r.step == stepEnding {
 		return
 	}
 	if c.clock.now-r.asked >= c.cfg.AskEvery {
@@ -20,7 +20,7 @@ func (c *Coordinator) watch() {
 	}
 	for i := range r.members {
 		c.watchMember(i)
-		if r.step == ending {
+		if r.step == stepEnding {
 			return
 		}
 	}
@@ -32,28 +32,28 @@ func (c *Coordinator) watch() {
 func (c *Coordinator) watchMember(i int) {
 	r := c.run
 	m := &r.members[i]
-	silent := c.clock.now - m.heard
-	if c.clock.now-max(m.heard, m.pinged) >= c.cfg.PingEvery {
+	silent := c.clock.now - m.lastHeard
+	if c.clock.now-max(m.lastHeard, m.pinged) >= c.cfg.PingEvery {
 		m.pinged = c.clock.now
 		c.send(i, &Ping{c.header()})
 	}
-	if m.gone {
+	if m.lost {
 		return
 	}
 	if silent >= c.cfg.GoneAfter || silent >= c.cfg.LostAfter && c.dead(m) {
-		c.lose(i, c.lost(m, silent))
+		c.lose(i, c.lossReason(m, silent))
 		return
 	}
-	if silent >= c.cfg.SilentAfter && !m.noted {
-		m.noted = true
+	if silent >= c.cfg.SilentAfter && !m.silenceWarned {
+		m.silenceWarned = true
 		c.note(Warn, fmt.Sprintf("node %s has been silent for %v", m.name, silent.Round(100*time.Millisecond)),
-			"job", r.job.ID, "said", m.lastSaid(), "awaited", c.awaited())
+			"job", r.job.ID, "said", m.lastMessage(), "awaited", c.awaited())
 	}
 }
 
 // dead reports whether gossip considers a member's process dead.
 func (c *Coordinator) dead(m *member) bool {
-	if !c.gossip {
+	if !c.haveGossip {
 		return false
 	}
 	for _, n := range c.nodes {
@@ -64,22 +64,22 @@ func (c *Coordinator) dead(m *member) bool {
 	return true
 }
 
-func (c *Coordinator) lost(m *member, silent time.Duration) string {
+func (c *Coordinator) lossReason(m *member, silent time.Duration) string {
 	r := c.run
 	ago := silent.Round(100 * time.Millisecond)
 	when := fmt.Sprintf("was last heard %v ago", ago)
-	if !m.ever {
+	if !m.everHeard {
 		when = fmt.Sprintf("was never heard in the %v since node %s became coordinator", ago, c.self)
 	}
 	return fmt.Sprintf("node %s of %s %s and is lost", m.name, r.job.ID, when)
 }
 
-func (m *member) lastSaid() string {
-	if !m.ever {
+func (m *member) lastMessage() string {
+	if !m.everHeard {
 		return "nothing"
 	}
-	said := kindName(m.said)
-	if m.said == kindPong && m.busy != "" {
+	said := kindName(m.lastKind)
+	if m.lastKind == kindPong && m.busy != "" {
 		said += " (" + m.busy + ")"
 	}
 	return said
@@ -88,10 +88,10 @@ func (m *member) lastSaid() string {
 // watchFloor warns once if the floor has stalled.
 func (c *Coordinator) watchFloor() {
 	r := c.run
-	if r.step != going || r.braked || r.resting() || r.floorNoted || c.clock.now-r.floorSince < 5*c.cfg.SilentAfter {
+	if r.step != stepRunning || r.withholding || r.atHold() || r.floorWarned || c.clock.now-r.floorSince < 5*c.cfg.SilentAfter {
 		return
 	}
-	r.floorNoted = true
+	r.floorWarned = true
 	fields := []string{"job", r.job.ID, "awaited", c.awaited()}
 	var absent []string
 	for _, a := range r.solver.Absent(uint64(max(c.clock.now-c.cfg.SilentAfter, 0) / time.Millisecond)) {
@@ -109,20 +109,20 @@ func (c *Coordinator) watchFloor() {
 func (c *Coordinator) watchStep() {
 	r := c.run
 	at := string(r.step)
-	if r.step == going {
+	if r.step == stepRunning {
 		at = ""
-		if r.braked && r.job.Phase != Paused {
+		if r.withholding && r.job.Phase != Paused {
 			at = "backlog"
 		}
 	}
 	if at != r.waiting {
-		r.waiting, r.waitingSince, r.waitingNoted = at, c.clock.now, false
+		r.waiting, r.waitingSince, r.waitingWarned = at, c.clock.now, false
 	}
 	long := c.clock.now - r.waitingSince
-	if at == "" || r.waitingNoted || long < 5*c.cfg.SilentAfter {
+	if at == "" || r.waitingWarned || long < 5*c.cfg.SilentAfter {
 		return
 	}
-	r.waitingNoted = true
+	r.waitingWarned = true
 	c.note(Warn, fmt.Sprintf("%s has waited for %v", r.job.ID, long.Round(100*time.Millisecond)), "job", r.job.ID, "awaited", c.awaited())
 }
 
@@ -134,19 +134,19 @@ func (c *Coordinator) awaited() string {
 	r := c.run
 	var who []string
 	switch r.step {
-	case going:
-		if r.braked || r.resting() {
-			return r.braking()
+	case stepRunning:
+		if r.withholding || r.atHold() {
+			return r.withholdReason()
 		}
-		who = r.holders()
-	case recovering:
+		who = r.floorHolders()
+	case stepRecovering:
 		if c.waiting != "" {
 			return c.waiting
 		}
-	case finishing:
+	case stepFinishing:
 		who = []string{r.job.Members[r.job.Recorder]}
 	default:
-		for _, i := range r.lacks() {
+		for _, i := range r.unanswered() {
 			who = append(who, r.members[i].name)
 		}
 	}
@@ -159,9 +159,9 @@ func (c *Coordinator) awaited() string {
 	return string(r.step) + ": " + strings.Join(who, ", ")
 }
 
-// braking describes why the coordinator is deliberately withholding grants.
-func (r *run) braking() string {
-	if r.heldForHandOver() {
+// withholdReason describes why the coordinator is deliberately withholding grants.
+func (r *run) withholdReason() string {
+	if r.heldForHandover() {
 		return "regions to be handed over"
 	}
 	switch r.job.Phase {
@@ -172,15 +172,15 @@ func (r *run) braking() string {
 	}
 	var who []string
 	for i := range r.members {
-		if r.members[i].asides.Backlog && len(who) < maxListed {
+		if r.members[i].status.Backlog && len(who) < maxListed {
 			who = append(who, r.members[i].name)
 		}
 	}
 	return "queued output to drain: " + strings.Join(who, ", ")
 }
 
-// holders describes the regions that hold the floor back.
-func (r *run) holders() (list []string) {
+// floorHolders describes the regions that hold the floor back.
+func (r *run) floorHolders() (list []string) {
 	floor := r.solver.Floor()
 	for region, m := range r.job.Owner {
 		if floor < sim.Never && r.solver.Effective(region) == floor && len(list) <= maxListed {
@@ -270,17 +270,17 @@ func (c *Coordinator) Status() CoordinatorStatus {
 		return s
 	}
 	s.Job, s.Epoch, s.Awaited = r.job.ID, r.job.Epoch, c.awaited()
-	s.Cut, s.CutAt, s.Braked, s.Halted, s.Failure, s.Finish = r.cut, r.cutAt, r.braked, r.halted, r.failure, r.finish
-	s.HandingOver = r.heldForHandOver()
-	if o := r.saves.open; o != nil {
+	s.Cut, s.CutAt, s.Braked, s.Halted, s.Failure, s.Finish = r.cut, r.cutAt, r.withholding, r.stopping, r.failure, r.finish
+	s.HandingOver = r.heldForHandover()
+	if o := r.checkpoints.open; o != nil {
 		s.Saving, s.SavingAt = o.number, o.at
 	}
-	if u := &c.unsaved; u.why != "" {
+	if u := &c.abandoned; u.why != "" {
 		s.Unsaved = fmt.Sprintf("checkpoint %d was abandoned: %s", u.number, u.why)
 	}
 	for i := range r.members {
 		m := &r.members[i]
-		s.Members = append(s.Members, MemberStatus{m.name, c.clock.now - m.heard, m.lastSaid(), m.asides.Events, m.asides.Observed, m.asides.Backlog})
+		s.Members = append(s.Members, MemberStatus{m.name, c.clock.now - m.lastHeard, m.lastMessage(), m.status.Events, m.status.Observed, m.status.Backlog})
 	}
 	if r.solver == nil {
 		return s

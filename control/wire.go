@@ -23,9 +23,9 @@ func Append(dst []byte, m Message) []byte {
 	case *Grants:
 		return appendGrants(number(number(dst, m.Serial), m.Cut), m.Grants)
 	case *Cut:
-		return appendAgenda(moment(number(dst, m.Number), m.At), m.Agenda)
+		return appendAgenda(appendTime(number(dst, m.Number), m.At), m.Agenda)
 	case *Survey:
-		return moment(number(dst, m.Cut), m.At)
+		return appendTime(number(dst, m.Cut), m.At)
 	case *Surveyed:
 		return appendSamples(number(dst, m.Cut), m.Samples)
 	case *Abandon:
@@ -37,9 +37,9 @@ func Append(dst []byte, m Message) []byte {
 	case *Restored:
 		return blob(flag(dst, m.Last), m.Data)
 	case *Floor:
-		return numbers(moment(dst, m.At), m.Frames)
+		return numbers(appendTime(dst, m.At), m.Frames)
 	case *Finish:
-		return text(append(moment(dst, m.At), byte(m.How)), m.Reason)
+		return text(append(appendTime(dst, m.At), byte(m.How)), m.Reason)
 	case *Frozen:
 		return appendFrozen(dst, m)
 	case *Full:
@@ -49,7 +49,7 @@ func Append(dst []byte, m Message) []byte {
 	case *CutDone:
 		dst = number(number(dst, m.Number), uint64(len(m.Next)))
 		for _, t := range m.Next {
-			dst = moment(dst, t)
+			dst = appendTime(dst, t)
 		}
 		return appendAsides(appendLookahead(dst, m.Lookahead), &m.Asides)
 	case *Recorded:
@@ -61,7 +61,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Batch:
 		return blob(number(dst, m.Number), m.Data)
 	case *Parcel:
-		return blob(appendAgenda(moment(number(dst, m.Number), m.At), m.Agenda), m.Data)
+		return blob(appendAgenda(appendTime(number(dst, m.Number), m.At), m.Agenda), m.Data)
 	case *Observed:
 		return blob(number(dst, m.Number), m.Data)
 	case *Final:
@@ -104,11 +104,11 @@ func appendPart(dst []byte, p *CheckpointPart) []byte {
 	return dst
 }
 
-func number(dst []byte, n uint64) []byte       { return binary.AppendUvarint(dst, n) }
-func moment(dst []byte, t sim.Time) []byte     { return binary.AppendUvarint(dst, uint64(t)) }
-func length(dst []byte, d sim.Duration) []byte { return binary.AppendUvarint(dst, uint64(d)) }
-func blob(dst, data []byte) []byte             { return append(number(dst, uint64(len(data))), data...) }
-func text(dst []byte, s string) []byte         { return append(number(dst, uint64(len(s))), s...) }
+func number(dst []byte, n uint64) []byte               { return binary.AppendUvarint(dst, n) }
+func appendTime(dst []byte, t sim.Time) []byte         { return binary.AppendUvarint(dst, uint64(t)) }
+func appendDuration(dst []byte, d sim.Duration) []byte { return binary.AppendUvarint(dst, uint64(d)) }
+func blob(dst, data []byte) []byte                     { return append(number(dst, uint64(len(data))), data...) }
+func text(dst []byte, s string) []byte                 { return append(number(dst, uint64(len(s))), s...) }
 
 func flag(dst []byte, on bool) []byte {
 	if on {
@@ -129,7 +129,7 @@ func appendGrants(dst []byte, grants []lbts.Grant) []byte {
 	dst = number(dst, uint64(len(grants)))
 	for i := range grants {
 		g := &grants[i]
-		dst = moment(number(dst, uint64(g.Region)), g.Bound)
+		dst = appendTime(number(dst, uint64(g.Region)), g.Bound)
 		dst = number(dst, uint64(len(g.Needs)))
 		for _, n := range g.Needs {
 			dst = number(number(dst, uint64(n.From)), n.Batch)
@@ -142,10 +142,10 @@ func appendReports(dst []byte, reports []lbts.Report) []byte {
 	dst = number(dst, uint64(len(reports)))
 	for i := range reports {
 		r := &reports[i]
-		dst = moment(number(dst, uint64(r.Region)), r.Next)
+		dst = appendTime(number(dst, uint64(r.Region)), r.Next)
 		dst = number(dst, uint64(len(r.Sent)))
 		for _, s := range r.Sent {
-			dst = moment(number(number(dst, uint64(s.To)), s.Batch), s.Least)
+			dst = appendTime(number(number(dst, uint64(s.To)), s.Batch), s.Least)
 		}
 		dst = number(dst, uint64(len(r.Received)))
 		for _, s := range r.Received {
@@ -179,7 +179,7 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	}
 	dst = appendCounters(number(number(append(dst, bits), a.Observed), a.Events), a.Counters)
 	if f := a.Failure; f != nil {
-		dst = text(number(number(moment(dst, f.Time), f.Key), f.Seq), f.Text)
+		dst = text(number(number(appendTime(dst, f.Time), f.Key), f.Seq), f.Text)
 	}
 	if a.Hop != 0 {
 		dst = float(dst, a.Hop)
@@ -189,13 +189,13 @@ func appendAsides(dst []byte, a *Asides) []byte {
 
 func appendFrozen(dst []byte, m *Frozen) []byte {
 	dst = number(numbers(dst, m.Sent), m.Observed)
-	dst = appendAgenda(flag(moment(number(dst, m.CutNumber), m.CutAt), m.CutDone), m.CutAgenda)
-	dst = flag(flag(moment(number(dst, m.Save), m.SaveAt), m.SaveGivenUp), m.Restored)
-	dst = moment(dst, m.Floor)
+	dst = appendAgenda(flag(appendTime(number(dst, m.CutNumber), m.CutAt), m.CutDone), m.CutAgenda)
+	dst = flag(flag(appendTime(number(dst, m.Save), m.SaveAt), m.SaveGivenUp), m.Restored)
+	dst = appendTime(dst, m.Floor)
 	dst = flag(dst, m.Finishing != nil)
 	if f := m.Finishing; f != nil {
 		dst = number(number(dst, f.Epoch), f.Term)
-		dst = text(append(moment(dst, f.At), byte(f.How)), f.Reason)
+		dst = text(append(appendTime(dst, f.At), byte(f.How)), f.Reason)
 	}
 	return dst
 }
@@ -203,7 +203,7 @@ func appendFrozen(dst []byte, m *Frozen) []byte {
 func appendFull(dst []byte, m *Full) []byte {
 	dst = number(dst, uint64(len(m.Regions)))
 	for _, r := range m.Regions {
-		dst = moment(moment(number(dst, uint64(r.Region)), r.Next), r.Held)
+		dst = appendTime(appendTime(number(dst, uint64(r.Region)), r.Next), r.Held)
 	}
 	return appendAsides(appendShape(dst, &m.Shape), &m.Asides)
 }

@@ -36,7 +36,7 @@ func (r *reader) agenda() Agenda {
 }
 
 func appendShape(dst []byte, s *Shape) []byte {
-	dst = length(length(moment(dst, s.End), s.CutEvery), s.StopEvery)
+	dst = appendDuration(appendDuration(appendTime(dst, s.End), s.CutEvery), s.StopEvery)
 	dst = number(appendLookahead(dst, s.Lookahead), s.Digest)
 	return float(number(float(blob(dst, s.Map), s.Margin), uint64(s.Workers)), s.Capacity)
 }
@@ -51,7 +51,7 @@ func (r *reader) shape() Shape {
 func appendLookahead(dst []byte, list []sim.Duration) []byte {
 	dst = number(dst, uint64(len(list)))
 	for _, d := range list {
-		dst = length(dst, d)
+		dst = appendDuration(dst, d)
 	}
 	return dst
 }

@@ -154,7 +154,7 @@ func drawMessage(t *rapid.T) Message {
 	return &Final{h, data(), flag()}
 }
 
-func TestMessagesComeBackAsTheyWere(t *testing.T) {
+func TestMessageRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := drawMessage(t)
 		data := Append([]byte("before"), m)[6:]
@@ -193,7 +193,7 @@ func TestPayload(t *testing.T) {
 }
 
 // A message that claims a huge length is refused without allocating that much.
-func TestFault32MalformedMessages(t *testing.T) {
+func TestMalformedMessagesAllocateLittle(t *testing.T) {
 	huge := binary.AppendUvarint(nil, 1<<32)
 	for kind := byte(0); kind < 40; kind++ {
 		for _, tail := range [][]byte{nil, huge, bytes.Repeat(huge, 3), bytes.Repeat([]byte{0xff}, 40), bytes.Repeat([]byte{0x80}, 12)} {

@@ -21,8 +21,8 @@ type driver struct {
 	now   time.Duration
 	state *State
 	shape Shape
-	// told is the floor that the members report in Frozen.
-	told sim.Time
+	// floor is the floor that the members report in Frozen.
+	floor sim.Time
 }
 
 // newDriver starts a job with one single-region member for each next event time, and returns the
@@ -53,7 +53,7 @@ func (d *driver) lead(term uint64, held, next []sim.Time) (out []Output) {
 	d.step(Lead{term})
 	n := len(next)
 	for i := range next {
-		d.hear(i, &Frozen{Header: d.head(), Sent: make([]uint64, n), CutDone: true, Floor: d.told})
+		d.hear(i, &Frozen{Header: d.head(), Sent: make([]uint64, n), CutDone: true, Floor: d.floor})
 	}
 	for i, t := range next {
 		out = d.hear(i, &Full{Header: d.head(), Regions: []RegionState{{i, t, held[i]}}, Shape: d.shape})
@@ -118,7 +118,7 @@ func chain() Shape {
 }
 
 // A message is still in flight when its sender reports a later time.
-func TestCase01TransientMessage(t *testing.T) {
+func TestMessageInFlightLimitsBounds(t *testing.T) {
 	d, out := newDriver(t, chain(), 0, sim.Never, 3)
 	d.want(out, "0<1000, 2<6")
 	d.want(d.report(0, 101, lbts.Sent{To: 1, Batch: 1, Least: 1}), "1<102 after 0#1")
@@ -128,7 +128,7 @@ func TestCase01TransientMessage(t *testing.T) {
 }
 
 // Reports are taken at different moments.
-func TestCase02ReportsAtDifferentMoments(t *testing.T) {
+func TestReportsAtDifferentMoments(t *testing.T) {
 	f := sim.Forever
 	d, out := newDriver(t, Shape{End: 1000, CutEvery: f, Lookahead: []sim.Duration{f, 1, f, f, f, f, 1, f, f}}, 10, 5, 4)
 	d.want(out, "1<1000, 2<7")
@@ -139,7 +139,7 @@ func TestCase02ReportsAtDifferentMoments(t *testing.T) {
 }
 
 // An idle region reports that it is idle. A region that does not report is named in a warning.
-func TestCase03IdleParticipant(t *testing.T) {
+func TestSilentRegionIsNamed(t *testing.T) {
 	d, _ := newDriver(t, Shape{End: 100, CutEvery: sim.Forever, Lookahead: []sim.Duration{1}}, 5, sim.Never, 7)
 	d.report(0, sim.Never)
 	var text string
@@ -179,7 +179,7 @@ func finishes(out []Output) bool {
 
 // An event that migrates to a region at a cut may be earlier than other regions' events, but not
 // earlier than the cut.
-func TestCase11Join(t *testing.T) {
+func TestMigrationAtCut(t *testing.T) {
 	d, out := newDriver(t, Shape{End: 100, CutEvery: 10, Lookahead: []sim.Duration{2}}, 1, sim.Never, 30)
 	d.want(out, "0<5")
 	d.want(d.report(0, 21), "") // all have reached 10: a cut at 21
@@ -200,7 +200,7 @@ func TestCase11Join(t *testing.T) {
 }
 
 // A new coordinator starts from the Full messages, and no granted bound decreases.
-func TestCase15CoordinatorChanges(t *testing.T) {
+func TestTakeoverKeepsBounds(t *testing.T) {
 	d, out := newDriver(t, Shape{End: 1000, CutEvery: sim.Forever, Lookahead: []sim.Duration{3}}, 10, 11, 12)
 	d.want(out, "0<14, 1<13, 2<13")
 	out = d.lead(2, []sim.Time{14, 13, 13}, []sim.Time{15, 16, 12})
@@ -217,8 +217,8 @@ func TestCase15CoordinatorChanges(t *testing.T) {
 	}
 }
 
-// TestFault02CoordinatorKilled kills the leader at random points, up to 20 times in one run.
-func TestFault02CoordinatorKilled(t *testing.T) {
+// TestJobSurvivesRepeatedTakeovers kills the leader at random points, up to 20 times in one run.
+func TestJobSurvivesRepeatedTakeovers(t *testing.T) {
 	for seed := range uint64(20) {
 		r := rand.New(rand.NewPCG(seed, 4))
 		m := drawToy(r)
@@ -240,7 +240,7 @@ func TestFault02CoordinatorKilled(t *testing.T) {
 				old := c.leader
 				c.nodes[old].leads = false
 				c.give(old, Follow{})
-				c.unsure = nil
+				c.uncommitted = nil
 				c.lead(r.IntN(4))
 			}}}
 		})
@@ -253,9 +253,9 @@ func TestFault02CoordinatorKilled(t *testing.T) {
 	}
 }
 
-// failedScene runs two members under coordinator c until a Batch has been sent. The returned
+// runToFirstBatch runs two members under coordinator c until a Batch has been sent. The returned
 // function runs the cluster until nothing more can happen.
-func failedScene(t *testing.T) (*toyCluster, func()) {
+func runToFirstBatch(t *testing.T) (*toyCluster, func()) {
 	m := &toyModel{seed: 5, entities: 4, ahead: 2, end: 60, cutEvery: sim.Forever, stopper: -1}
 	for e := range m.entities {
 		m.first = append(m.first, toyEvent{sim.Time(1 + 3*e), e, e, uint64(e), 8})
@@ -300,8 +300,8 @@ func (c *toyCluster) ticks(d time.Duration, settle func()) {
 
 // A member is frozen for 30 s, and the job continues without it in a new epoch. When the member
 // wakes up, all its messages are refused.
-func TestFault09StoppedAndContinued(t *testing.T) {
-	c, settle := failedScene(t)
+func TestFrozenMemberIsReplacedAndRefused(t *testing.T) {
+	c, settle := runToFirstBatch(t)
 	b := c.nodes[1]
 	b.stopped = true
 	c.ticks(30*time.Second, settle)
@@ -319,9 +319,9 @@ func TestFault09StoppedAndContinued(t *testing.T) {
 	for range 50 {
 		for _, r := range b.exec.own() {
 			if r.busy {
-				b.exec.endTurn(r)
+				b.exec.endSlice(r)
 			} else if len(b.exec.runnable()) > 0 {
-				b.exec.beginTurn(b.exec.runnable()[0], 5)
+				b.exec.startSlice(b.exec.runnable()[0], 5)
 				break
 			}
 		}
@@ -346,8 +346,8 @@ func TestFault09StoppedAndContinued(t *testing.T) {
 
 // A coordinator is frozen while another takes over. When it wakes up, its grants are refused and it
 // considers no member silent.
-func TestFault10CoordinatorPaused(t *testing.T) {
-	c, settle := failedScene(t)
+func TestStaleCoordinatorIsRefused(t *testing.T) {
+	c, settle := runToFirstBatch(t)
 	old := c.nodes[2]
 	old.stopped = true
 	c.lead(3)
@@ -356,7 +356,7 @@ func TestFault10CoordinatorPaused(t *testing.T) {
 		t.Fatalf("%s: %s", job.Phase, job.Reason)
 	}
 
-	c, settle = failedScene(t)
+	c, settle = runToFirstBatch(t)
 	old = c.nodes[2]
 	old.stopped = true
 	c.lead(3)
@@ -386,7 +386,7 @@ func TestFault10CoordinatorPaused(t *testing.T) {
 
 // Links deliver each message once and in order, so a lost, duplicated or reordered event frame
 // fails the job at once. Requests and their answers may be duplicated.
-func TestFault14LossDuplicationReordering(t *testing.T) {
+func TestLostDuplicatedAndReorderedMessages(t *testing.T) {
 	for name, x := range map[string]struct {
 		numbers []uint64
 		sign    string
@@ -396,7 +396,7 @@ func TestFault14LossDuplicationReordering(t *testing.T) {
 		"out of turn": {[]uint64{2, 1}, "event frame 2 of node b came where 1 was next"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c, settle := failedScene(t)
+			c, settle := runToFirstBatch(t)
 			c.links = map[[2]int][][]byte{}
 			for _, n := range x.numbers {
 				c.links[[2]int{1, 0}] = append(c.links[[2]int{1, 0}], Append(nil, &Batch{Header: Header{Epoch: 1}, Number: n}))
@@ -448,7 +448,7 @@ func repeatable(data []byte) bool {
 }
 
 // Clocks that jump back and forth by hours cause no loss of a member and change no result.
-func TestFault17ClockJumps(t *testing.T) {
+func TestClockJumpsAreHarmless(t *testing.T) {
 	for seed := range uint64(100) {
 		r := rand.New(rand.NewPCG(seed, 5))
 		c, m := drawCluster(r)
@@ -465,8 +465,8 @@ func TestFault17ClockJumps(t *testing.T) {
 }
 
 // Late messages from a replaced process are harmless, and the job continues with the new process.
-func TestFault29ZombieAfterItsReplacement(t *testing.T) {
-	c, settle := failedScene(t)
+func TestReplacedProcessIsRefused(t *testing.T) {
+	c, settle := runToFirstBatch(t)
 	next := c.nodes[1].agent.Status().Sent[0] + 1
 	zombie := Append(nil, &Batch{Header: Header{Epoch: 1}, Number: next, Data: appendToys(nil, []toyEvent{{1, 1, 0, 1, 1}})})
 	c.restart(1)
@@ -583,13 +583,13 @@ func TestMessagesBeforeTheirEpoch(t *testing.T) {
 }
 
 // Messages between members are never resent, so they must be addressed to the member's boot ID.
-func TestMembersNameTheProcess(t *testing.T) {
+func TestMemberMessagesCarryBootID(t *testing.T) {
 	job := &Job{Members: []string{"a", "b"}, Boots: []string{"1", "2"}, Epoch: 1}
 	a := NewAgent("a", "1", Config{}, nil)
 	a.assignment = newAssignment(job, 0)
-	a.pass(&Collected{Batches: []Outgoing{{To: 1, Number: 1}}})
+	a.sendFrames(&Collected{Batches: []Outgoing{{To: 1, Number: 1}}})
 	a.assignment.job.Recorder = 1
-	a.pass(&Collected{Observations: []byte{1}})
+	a.sendFrames(&Collected{Observations: []byte{1}})
 	a.finalPart(FinalPart{Epoch: 1})
 	if len(a.out) != 3 {
 		t.Fatalf("%d messages", len(a.out))
@@ -633,7 +633,7 @@ func TestSetupThatFails(t *testing.T) {
 
 // A job fails, with every node's reason, if all nodes report that they cannot continue. It
 // completes if one node can.
-func TestNobodyIsAble(t *testing.T) {
+func TestJobFailsOnlyIfNoNodeCanContinue(t *testing.T) {
 	for _, able := range []bool{false, true} {
 		m := &toyModel{seed: 5, entities: 2, ahead: 2, end: 60, cutEvery: sim.Forever, stopper: -1}
 		c := newToyCluster(m, []string{"a", "b", "c"}, []Role{Both, Both, Coordinates}, Config{UnableWait: 10 * time.Second})
@@ -730,7 +730,7 @@ func TestAssign(t *testing.T) {
 }
 
 // A member that answers pings but not the coordinator's request is named in a warning.
-func TestCase3SlowAnswerIsNamed(t *testing.T) {
+func TestSlowAnswerIsNamed(t *testing.T) {
 	c := NewCoordinator("m000", Config{})
 	state := &State{LastEpoch: 1, Jobs: []*Job{{
 		ID: "job-1", Phase: Running, Epoch: 1, Members: []string{"m000", "m001"}, Boots: []string{"x", "x"}, Owner: []int{0, 1},
