@@ -9,19 +9,20 @@ import (
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
 )
 
-// Access says who may do what. The zero value refuses everything but /healthz and /readyz.
+// Access configures authentication. The zero value refuses every request except those to public
+// paths, such as /healthz and /readyz.
 type Access struct {
-	// Tokens that are accepted; nil for none.
+	// Tokens holds the accepted bearer tokens. It may be nil.
 	Tokens *Tokens
-	// Certificates gives role Operate to a client certificate that TLS has verified. Config.TLS must ask
-	// for one.
+	// Certificates grants role Operate to clients whose certificate TLS has verified. Config.TLS
+	// must request client certificates.
 	Certificates bool
-	// Open gives role Operate to everybody who names the server by a loopback host. It is for servers
-	// that listen on loopback and have no tokens.
+	// Open grants role Operate to any request whose Host header names a loopback host. It is for
+	// servers that listen on loopback and have no tokens.
 	Open bool
 }
 
-// Paths beside the calls.
+// The HTTP paths other than the RPCs.
 const (
 	pathHealth  = "/healthz"
 	pathReady   = "/readyz"
@@ -29,7 +30,8 @@ const (
 	pathJobs    = "/jobs/"
 )
 
-// rules is what each path needs. pathJobs and pathAssets stand for all below them.
+// rules returns the role that each path requires. The entries for pathJobs and pathAssets cover all
+// paths below them.
 func rules() map[string]Role {
 	return map[string]Role{
 		simnodev1connect.ClusterStatusProcedure:  Read,
@@ -58,7 +60,8 @@ func rules() map[string]Role {
 	}
 }
 
-// need is what a path needs; without a rule it does not exist.
+// need returns the role that a path requires. It returns false for a path without a rule, which is
+// treated as not found.
 func need(rules map[string]Role, path string) (Role, bool) {
 	switch {
 	case isViewControl(path):
@@ -72,7 +75,7 @@ func need(rules map[string]Role, path string) (Role, bool) {
 	return role, is
 }
 
-// check says whether a request has a role; nil if so.
+// check returns an error unless the request has at least the role need.
 func (a Access) check(r *http.Request, need Role) *Error {
 	if need == Public {
 		return nil
@@ -87,7 +90,8 @@ func (a Access) check(r *http.Request, need Role) *Error {
 	return nil
 }
 
-// role finds who asks. A token that is given must be right, whatever else would do.
+// role authenticates a request and returns its role. If the server has tokens, an invalid token is
+// refused even if a certificate or open access would admit the request.
 func (a Access) role(r *http.Request) (Role, *Error) {
 	if header := r.Header.Get("Authorization"); header != "" && a.Tokens != nil {
 		scheme, text, _ := strings.Cut(header, " ")
@@ -109,7 +113,7 @@ func (a Access) role(r *http.Request) (Role, *Error) {
 	return Operate, nil
 }
 
-// wanted names what would do.
+// wanted describes the credentials that the server accepts, for an error message.
 func (a Access) wanted() string {
 	token := "a token: use --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\""
 	certificate := "a client certificate: use --ca, --cert and --key"
@@ -124,7 +128,7 @@ func (a Access) wanted() string {
 	return "a token or a client certificate, but the node has neither tokens nor a CA configured"
 }
 
-// loopback tells whether a Host header names this machine alone.
+// loopback reports whether a Host header names a loopback host.
 func loopback(host string) bool {
 	if h, _, err := net.SplitHostPort(host); err == nil {
 		host = h
@@ -137,7 +141,7 @@ func loopback(host string) bool {
 	return err == nil && addr.Zone() == "" && addr.Unmap().IsLoopback()
 }
 
-// clip cuts text from outside to a length for messages.
+// clip truncates untrusted text for use in a message.
 func clip(s string) string {
 	const most = 60
 	if len(s) <= most {

@@ -18,7 +18,7 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// A call without a rule, or a rule without a call, is a mistake.
+// Every RPC has a rule, and every rule has an RPC or a known path.
 func TestEveryCallHasARule(t *testing.T) {
 	left := rules()
 	methods := pb.File_simnode_proto.Services().ByName("Cluster").Methods()
@@ -41,7 +41,7 @@ func TestEveryCallHasARule(t *testing.T) {
 	}
 }
 
-// What is not in the table does not exist, whoever asks.
+// A path without a rule is not found, whatever the client's role.
 func TestNothingIsServedWithoutARule(t *testing.T) {
 	s := New(openConfig(newFake()))
 	defer s.close()
@@ -78,7 +78,7 @@ func (d *deadEnd) Header() http.Header         { return d.header }
 func (d *deadEnd) WriteHeader(code int)        { d.code = code }
 func (d *deadEnd) Write(p []byte) (int, error) { return d.body.Write(p) }
 
-// Each path, with each kind of caller, by each kind of access.
+// Each path is requested with each kind of credentials, under each access configuration.
 func TestRoles(t *testing.T) {
 	var log bytes.Buffer
 	for name, c := range map[string]struct {
@@ -123,7 +123,8 @@ func TestRoles(t *testing.T) {
 	}
 }
 
-// A web page that reaches loopback under its own name, or asks from another origin, gets nothing.
+// An open server refuses a web page that reaches loopback under its own host name, or from another
+// origin.
 func TestOpenServerAnswersNoWebPage(t *testing.T) {
 	f := newFake()
 	_, address := serve(t, openConfig(f))
@@ -195,7 +196,8 @@ func TestTokenFiles(t *testing.T) {
 	}
 }
 
-// FuzzTokens: any bytes end in tokens that are all accepted, or in an error that holds none of them.
+// FuzzTokens checks that any input gives either tokens that are all accepted, or an error of
+// bounded size.
 func FuzzTokens(f *testing.F) {
 	f.Add([]byte("read " + readToken + "\n# x\noperate " + operateToken))
 	f.Add([]byte("read \x00\nread"))
@@ -221,7 +223,7 @@ func FuzzTokens(f *testing.F) {
 	})
 }
 
-// FuzzLoopback: no host that can be looked up elsewhere counts as loopback.
+// FuzzLoopback checks that no host name that DNS could resolve elsewhere counts as loopback.
 func FuzzLoopback(f *testing.F) {
 	for _, host := range []string{"localhost", "127.0.0.1:80", "[::1]:1", "::1", "127.0.0.1.example.org", "", "[", "::ffff:127.0.0.1", "LOCALHOST:0", "127.0.0.1:k"} {
 		f.Add(host)

@@ -11,80 +11,84 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// Backend is what the API asks of a node. Every node answers for the whole cluster.
+// Backend is the interface through which the API reaches a node. Every node answers for the whole
+// cluster.
 //
-// Calls come from many goroutines at once. Those with a context end when it is done. An error of type
-// *Error is told to the caller; any other is logged and told as an internal error.
+// Its methods are called concurrently. Those with a context return when it is done. An *Error is
+// passed to the client; any other error is logged and reported as an internal error.
 type Backend interface {
-	// Submit adds a job and returns its id. The bundle is whole (scenario.CheckBundle) or a sweep, and at most
-	// MaxBundle bytes, and the backend may keep it; that the scenario in it can be set up is for Submit
-	// to find (Invalid, with the problems as the text).
+	// Submit adds a job and returns its ID. The bundle is a sweep or has passed
+	// scenario.CheckBundle, has at most MaxBundle bytes, and may be retained by the backend. Submit
+	// must check that the scenario can be set up, and otherwise return an Invalid error that lists
+	// the problems.
 	Submit(ctx context.Context, s Submission) (job string, err error)
-	// Fresh waits, until ctx is done, until this node knows all that any other one knew when it was called. Its
-	// error says why it may not.
+	// Fresh is a read barrier: it waits until this node knows everything that any node knew at the
+	// time of the call. An error explains why the node's state may be stale.
 	Fresh(ctx context.Context) error
-	// Cluster tells of the cluster as this node sees it.
+	// Cluster returns this node's view of the cluster.
 	Cluster() ClusterStatus
-	// Jobs in order of submission. They are not changed afterwards, by either side.
+	// Jobs returns the jobs in order of submission. Neither side modifies them afterwards.
 	Jobs() []*control.Job
-	// Progress of a job, false where that is not known, as before it has begun.
+	// Progress returns a job's progress, or false if that is unknown.
 	Progress(job string) (Progress, bool)
-	// Watch sends how far a job is now and whenever it changes, several times a second at most. After
-	// the last one, which is Done or Failed, or when ctx is done, the channel is closed.
+	// Watch sends a job's current progress and then its changes, at most several times a second.
+	// The channel is closed after a progress with phase Done or Failed, or when ctx is done.
 	Watch(ctx context.Context, job string) (<-chan Progress, error)
-	// Move asks for another phase: control.Paused, Running, Suspending or Stopping. That the job allows it is
-	// for Move to find.
+	// Move requests a change of phase to control.Paused, Running, Suspending or Stopping. Move must
+	// check that the job allows the change.
 	Move(ctx context.Context, job string, to control.Phase) error
-	// SetPace changes how fast a job may run.
+	// SetPace sets a job's pace.
 	SetPace(ctx context.Context, job string, pace float64) error
-	// Save asks for a checkpoint as soon as may be.
+	// Save requests a checkpoint as soon as possible.
 	Save(ctx context.Context, job string) error
-	// Archives lists the runs in this node's archive in order of name. where is empty if the node has none.
+	// Archives lists the runs in this node's archive, sorted by name. where is the archive's
+	// location, or empty if the node has none.
 	Archives(ctx context.Context) (where string, runs []ArchivedRun, err error)
-	// ArchiveTrouble says what is wrong with the copying of a job's checkpoints to the archive, nothing if all
-	// is well.
+	// ArchiveTrouble returns the current error in archiving a job's checkpoints, or "".
 	ArchiveTrouble(ctx context.Context, job string) string
-	// Nodes in order of name.
+	// Nodes returns the cluster's nodes, sorted by name.
 	Nodes() []NodeStatus
-	// Drain starts to drain a node, unless poll is set, and reports how far that is. A drain that is refused or has
-	// failed is a Conflict.
+	// Drain starts to drain a node, unless poll is set, and returns the drain's status. The error
+	// for a refused or failed drain has kind Conflict.
 	Drain(ctx context.Context, node string, poll bool) (DrainStatus, error)
-	// Logs sends log lines of a node; see LogQuery. The channel is closed after the last one, or when
-	// ctx is done.
+	// Logs sends log lines of a node; see LogQuery. The channel is closed after the last one, or
+	// when ctx is done.
 	Logs(ctx context.Context, q LogQuery) (<-chan LogLine, error)
-	// Results of a job that has ended.
+	// Results returns the results of a job that has ended.
 	Results(ctx context.Context, job string) (Results, error)
-	// OpenFile opens a file of a job that has ended; name is one that Results lists.
+	// OpenFile opens a file of a job that has ended. name is one that Results lists.
 	OpenFile(ctx context.Context, job, name string) (io.ReadCloser, error)
-	// View answers a call of a job's view.Viewer. A *view.Error is told to the caller too.
+	// View serves a call of a job's view.Viewer. A *view.Error is passed to the client too.
 	View(ctx context.Context, job string, c view.Call) ([]byte, error)
-	// Ready says why the node cannot serve yet, such as that there is no leader.
+	// Ready returns the reason why the node cannot serve yet, such as the lack of a leader, or nil.
 	Ready() error
 }
 
 type (
-	// Submission is a job to be added.
+	// Submission is a request to add a job.
 	Submission struct {
-		// Name for people; empty for that of the scenario.
+		// Name is the job's display name. It defaults to the scenario's name.
 		Name   string
 		Bundle []byte
 		Spec   control.Spec
-		// From is NAME or NAME@NUMBER of a run in the archive of the node that is asked, to go on with from its
-		// newest checkpoint or from that one. Then Bundle is empty, and of Spec only Regions, Nodes, Workers,
-		// Checkpoints, Pace and Balance may be chosen: the rest is the archived run's.
+		// From names a run in the receiving node's archive to resume: NAME for its newest
+		// checkpoint, or NAME@NUMBER. Bundle must then be empty, and Spec may set only Regions,
+		// Nodes, Workers, Checkpoints, Pace and Balance. The other settings come from the archived
+		// run.
 		From string
-		// Key makes retries harmless: while the cluster keeps a job with this key, that job is the answer. It may be empty.
+		// Key is an optional idempotency key. While the cluster keeps a job with this key, a
+		// submission returns that job.
 		Key string
 	}
 
 	// ArchivedRun is a run in an archive.
 	ArchivedRun struct {
 		Name string
-		// Title is the name of the job or scenario, Model that of the model.
+		// Title is the name of the job or scenario, and Model the name of the model.
 		Title, Model string
-		// Checkpoints, oldest first.
+		// Checkpoints lists the run's checkpoints, oldest first.
 		Checkpoints []ArchivedCheckpoint
-		// Problem is why it cannot be read, empty if it can.
+		// Problem is the error in reading the run, or empty.
 		Problem string
 	}
 
@@ -101,27 +105,29 @@ type (
 		// Leader is empty while there is none.
 		Leader string
 		Term   uint64
-		// Old says why the answer may be older than what another node has told; empty if it is not. It is
-		// set for clients alone.
+		// Old is the reason why the response may be stale, or empty if it is current. It is set
+		// only in what a Client returns.
 		Old string
 	}
 
-	// Progress is how far a job is.
+	// Progress is the progress of a job.
 	Progress struct {
 		Phase control.Phase
-		// Now is the simulated time below which all has run, End that of the scenario.
+		// Now is the floor: all events before this simulated time have run. End is the scenario's
+		// end time.
 		Now, End sim.Time
 		Events   uint64
-		// Rate is events handled a second of wall time, lately.
+		// Rate is the recent number of events per second of wall time.
 		Rate float64
-		// Pace is how many simulated seconds may pass in a second; 0 is as fast as possible.
+		// Pace is the limit in simulated seconds per second of wall time. 0 means unlimited.
 		Pace float64
-		// Wall time since the job began to run.
+		// Wall is the wall time since the job started to run.
 		Wall time.Duration
-		// Reason why the job failed or ended early, what it waits for, or whom nothing is heard of.
+		// Reason says why the job failed or ended early, what it is waiting for, or which members
+		// are silent.
 		Reason string
-		// CheckpointTrouble tells of the last checkpoint that could not be stored, and why; empty as soon as a later
-		// one is.
+		// CheckpointTrouble describes the last checkpoint that could not be stored. It is cleared
+		// when a later one is stored.
 		CheckpointTrouble string
 		// Load is nil until the job has regions, and in what Watch sends.
 		Load *Load
@@ -129,29 +135,29 @@ type (
 		Sweep SweepProgress
 	}
 
-	// NodeStatus is a node.
+	// NodeStatus describes a node.
 	NodeStatus struct {
 		Name    string
 		Role    control.Role
 		Address string
 		API     string
 		Workers int
-		// State is alive; draining; suspect for one that is not heard; stopping or stopped for one that ended in order
-		// and may come back; leaving or gone for one that left for good.
+		// State is "alive", "draining", "suspect" for a silent node, "stopping" or "stopped" for
+		// one that shut down and may return, or "leaving" or "gone" for one that left permanently.
 		State         string
 		Voter, Leader bool
-		// Heard is when the node that answers last heard of it; zero if unknown.
+		// Heard is when the responding node last heard from this node, or zero if that is unknown.
 		Heard   time.Time
 		Version string
 	}
 
-	// LogQuery asks for log lines.
+	// LogQuery selects log lines.
 	LogQuery struct {
-		// Node by name; empty for this one.
+		// Node is the node's name, or empty for the node that receives the query.
 		Node string
-		// Follow goes on with the lines that follow.
+		// Follow keeps the stream open for new lines.
 		Follow bool
-		// Lines is how many of the last lines to begin with.
+		// Lines is the number of recent lines to start with.
 		Lines int
 	}
 
@@ -163,14 +169,14 @@ type (
 		Fields []LogField
 	}
 
-	// LogField is a fact of a log line.
+	// LogField is an attribute of a log line.
 	LogField struct{ Key, Value string }
 
-	// Results of a job.
+	// Results holds the results of a job.
 	Results struct {
 		// Summary is the JSON document that "simnode run -o json" prints.
 		Summary []byte
-		// Files in the order in which the summary names them, each a plain name such as rows.csv.
+		// Files lists the files in the summary's order. Each has a base name, such as rows.csv.
 		Files []File
 	}
 
@@ -181,30 +187,31 @@ type (
 	}
 )
 
-// MaxBundle is the largest bundle in bytes.
+// MaxBundle is the maximum size of a bundle in bytes.
 const MaxBundle = control.MaxBundle
 
-// Kind is what sort of thing went wrong.
+// Kind classifies an Error.
 type Kind int
 
 const (
-	// Invalid is a request that can never do.
+	// Invalid means that the request can never succeed.
 	Invalid Kind = iota + 1
-	// NotFound is a job, node or file that is not there.
+	// NotFound means that a job, node or file does not exist.
 	NotFound
-	// Conflict is a request that the state of the job does not allow.
+	// Conflict means that the job's state does not allow the request.
 	Conflict
-	// Unavailable is a cluster that cannot do it now, as without a leader; it may be tried again.
+	// Unavailable means that the cluster cannot serve the request now, for example because it has
+	// no leader. The request may be retried.
 	Unavailable
-	// Exhausted is a limit that is reached.
+	// Exhausted means that a limit has been reached.
 	Exhausted
-	// Unauthenticated is a request without a valid token or certificate.
+	// Unauthenticated means that the request has no valid token or certificate.
 	Unauthenticated
-	// Forbidden is a request beyond the role of who asks.
+	// Forbidden means that the client's role does not allow the request.
 	Forbidden
 )
 
-// Error is a fault that the caller is told of: what happened, and what to do.
+// Error is an error that is passed to the client. Its text says what happened and what to do.
 type Error struct {
 	Kind Kind
 	Text string
@@ -212,7 +219,7 @@ type Error struct {
 
 func (e *Error) Error() string { return e.Text }
 
-// Errorf makes an Error.
+// Errorf returns an Error of the given kind with a formatted text.
 func Errorf(kind Kind, format string, args ...any) *Error {
 	return &Error{kind, fmt.Sprintf(format, args...)}
 }

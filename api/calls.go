@@ -23,7 +23,8 @@ import (
 	"github.com/simnode/simnode/scenario"
 )
 
-// calls answers the calls of simnode.proto: it checks what is asked, asks the backend and translates.
+// calls implements the RPCs of simnode.proto. Each validates its request, calls the backend and
+// converts the result.
 type calls struct{ *Server }
 
 func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest]) (*connect.Response[pb.StatusResponse], error) {
@@ -51,10 +52,11 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 	return connect.NewResponse(out), nil
 }
 
-// freshFor is how long a node may take to learn what others know already.
+// freshFor is the timeout of a read barrier.
 const freshFor = time.Second
 
-// fresh lets this node learn what others may have told already, and returns why it may not have, or nothing.
+// fresh runs the backend's read barrier. It returns the reason why this node's state may be stale,
+// or "".
 func (s *Server) fresh(ctx context.Context) (old string) {
 	ctx, cancel := context.WithTimeout(ctx, freshFor)
 	defer cancel()
@@ -64,7 +66,8 @@ func (s *Server) fresh(ctx context.Context) (old string) {
 	return ""
 }
 
-// noJob is the error for a job that is not among those known. old says why others may know more.
+// noJob returns the error for a job that is not in known. old is the reason why known may be stale,
+// or "".
 func noJob(job string, known []*control.Job, old string) *Error {
 	number := control.JobNumber(job)
 	for _, j := range known {
@@ -78,7 +81,8 @@ func noJob(job string, known []*control.Job, old string) *Error {
 	return Errorf(NotFound, "no job %q; simnode status lists the jobs", clip(job))
 }
 
-// job finds a job by its id, at least as far as any node has told. One that has ended does not change any more.
+// job looks up a job by ID, after a read barrier. It skips the barrier for a job that has ended,
+// which no longer changes. old is the reason why the result may be stale, or "".
 func (s *Server) job(ctx context.Context, id string) (j *control.Job, old string, _ *Error) {
 	if id == "" {
 		return nil, "", Errorf(Invalid, "no job specified; pass a job ID such as job-1")
@@ -110,14 +114,15 @@ func (c calls) Nodes(context.Context, *connect.Request[pb.NodesRequest]) (*conne
 	return connect.NewResponse(out), nil
 }
 
-// streaming ends with the call or when the server shuts down.
+// streaming returns a context that is also cancelled when the server shuts down.
 func (s *Server) streaming(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(s.closing, cancel)
 	return ctx, func() { stop(); cancel() }
 }
 
-// ended is how a stream ends whose context may be done.
+// ended returns the error with which a stream ends, or nil unless the server is shutting down or
+// ctx is done.
 func (s *Server) ended(ctx context.Context) error {
 	if s.closing.Err() != nil {
 		return wireError(Errorf(Unavailable, "this node is shutting down; try another node"))
@@ -143,11 +148,11 @@ func (c calls) Watch(ctx context.Context, r *connect.Request[pb.WatchRequest], t
 	return c.ended(ctx)
 }
 
-// Bounds of a log query.
+// Limits of a log query.
 const (
 	usualLines = 100
 	maxLines   = 10_000
-	// linesPerMessage are sent in one go if they are there.
+	// linesPerMessage is the maximum number of lines in one stream message.
 	linesPerMessage = 256
 )
 
@@ -176,7 +181,7 @@ func (c calls) Logs(ctx context.Context, r *connect.Request[pb.LogsRequest], to 
 	return c.ended(ctx)
 }
 
-// gather takes the lines that are there already with the first.
+// gather batches first with the lines that are already waiting in from.
 func gather(first LogLine, from <-chan LogLine) []*pb.LogLine {
 	lines := []*pb.LogLine{toLine(first)}
 	for len(lines) < linesPerMessage {
@@ -219,7 +224,7 @@ func (c calls) Results(ctx context.Context, r *connect.Request[pb.ResultsRequest
 	return connect.NewResponse(out), nil
 }
 
-// results are those of a job that has ended.
+// results returns the results of a job that has ended.
 func (s *Server) results(ctx context.Context, id string) (Results, error) {
 	j, old, missing := s.job(ctx, id)
 	switch {
@@ -233,7 +238,7 @@ func (s *Server) results(ctx context.Context, id string) (Results, error) {
 	return s.config.Backend.Results(ctx, id)
 }
 
-// open opens a file of a job: only one that the job's own list names.
+// open opens a file of a job, but only one that the job's results list.
 func (s *Server) open(ctx context.Context, job, name string) (io.ReadCloser, error) {
 	results, err := s.results(ctx, job)
 	if err != nil {
@@ -252,7 +257,7 @@ func (s *Server) open(ctx context.Context, job, name string) (io.ReadCloser, err
 	return nil, Errorf(NotFound, "%s has no file %q; it has %s", job, clip(name), strings.Join(names, ", "))
 }
 
-// pieceSize is how much of a file goes into a message.
+// pieceSize is the maximum number of bytes of a file in one stream message.
 const pieceSize = 64 << 10
 
 func (c calls) File(ctx context.Context, r *connect.Request[pb.FileRequest], to *connect.ServerStream[pb.FileResponse]) error {
@@ -282,7 +287,7 @@ func (c calls) File(ctx context.Context, r *connect.Request[pb.FileRequest], to 
 	}
 }
 
-// download is File for browsers and curl.
+// download serves a job's file over plain HTTP, for browsers and curl.
 func (s *Server) download(w http.ResponseWriter, r *http.Request) {
 	name := r.PathValue("name")
 	file, err := s.open(r.Context(), r.PathValue("job"), name)
@@ -300,15 +305,15 @@ func (s *Server) download(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Content-Type", contentType(name))
 	h.Set("X-Content-Type-Options", "nosniff")
-	// A page that a model made must not act for who looks at it.
+	// A page that a model generated must not act with the user's authority.
 	h.Set("Content-Security-Policy", "sandbox allow-scripts")
 	if _, err := io.Copy(w, file); err != nil {
 		s.log.Warn("file transfer incomplete", "file", name, "error", err)
-		panic(http.ErrAbortHandler) // So that the client sees that the file is not whole.
+		panic(http.ErrAbortHandler) // so that the client sees that the file is incomplete
 	}
 }
 
-// contentType of a file by its name, the same on every machine.
+// contentType returns a file's media type. Its table is fixed, so that all machines agree.
 func contentType(name string) string {
 	kind := map[string]string{
 		".html": "text/html; charset=utf-8", ".json": "application/json", ".csv": "text/csv; charset=utf-8", ".svg": "image/svg+xml",
@@ -331,7 +336,7 @@ func (c calls) Submit(ctx context.Context, r *connect.Request[pb.SubmitRequest])
 	return connect.NewResponse(&pb.SubmitResponse{Job: job}), nil
 }
 
-// Bounds of a submission.
+// Limits of a submission.
 const (
 	maxName   = 200
 	maxWord   = 200
@@ -340,7 +345,7 @@ const (
 	maxCounts = 1024
 )
 
-// checkSubmission finds what is wrong without loading the scenario.
+// checkSubmission validates a submission as far as possible without loading the scenario.
 func checkSubmission(s Submission) *Error {
 	if err := checkSpec(s.Spec); err != nil {
 		return err
@@ -368,7 +373,7 @@ func checkSubmission(s Submission) *Error {
 	return nil
 }
 
-// checkFrom finds what is wrong with a submission that goes on with an archived run.
+// checkFrom validates a submission that resumes an archived run.
 func checkFrom(s Submission) *Error {
 	switch {
 	case len(s.Bundle) > 0:
@@ -380,7 +385,8 @@ func checkFrom(s Submission) *Error {
 	return err
 }
 
-// ParseFrom reads NAME or NAME@NUMBER of an archived run; number 0 is the newest checkpoint.
+// ParseFrom parses NAME or NAME@NUMBER of an archived run. Number 0 stands for the newest
+// checkpoint.
 func ParseFrom(text string) (name string, number uint64, _ *Error) {
 	name, digits, numbered := strings.Cut(text, "@")
 	if len(name) == 0 || len(name) > maxName || strings.HasPrefix(name, ".") || strings.Trim(name, runSigns) != "" {
@@ -396,7 +402,7 @@ func ParseFrom(text string) (name string, number uint64, _ *Error) {
 	return name, number, nil
 }
 
-// runSigns are those of names of archived runs.
+// runSigns holds the characters that are valid in the name of an archived run.
 const runSigns = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_"
 
 func checkSpec(s control.Spec) *Error {
@@ -494,7 +500,7 @@ func (c calls) Archives(ctx context.Context, _ *connect.Request[pb.ArchivesReque
 	return connect.NewResponse(out), nil
 }
 
-// answer is an empty answer or an error.
+// answer returns err, or else the empty response.
 func answer[T any](empty *T, err error) (*connect.Response[T], error) {
 	if err != nil {
 		return nil, err
@@ -502,8 +508,8 @@ func answer[T any](empty *T, err error) (*connect.Response[T], error) {
 	return connect.NewResponse(empty), nil
 }
 
-// move asks for another phase of a job. Asking for the one that it is in does nothing; that a job may go
-// there otherwise is for the backend to say, but what can be told now is told well.
+// move requests a change of a job's phase. Requesting the current phase is not an error. The
+// backend has the last word on a change, but move rejects what it can with a clearer message.
 func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 	j, old, missing := s.job(ctx, id)
 	if missing != nil {
@@ -514,7 +520,7 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 	switch {
 	case to == control.Suspending && takesNone(j):
 		return wireError(noCheckpoints(j))
-	case old != "": // The phase may be another one by now.
+	case old != "": // the phase may have changed, so leave the decision to the backend
 	case to == control.Suspending && j.Phase == control.Suspended:
 		return nil
 	case j.Phase == to:

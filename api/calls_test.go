@@ -76,7 +76,8 @@ func TestPhasesOnTheWire(t *testing.T) {
 	}
 }
 
-// gRPC over HTTP/2 without TLS, gRPC-web, and the protocol of connect in binary and JSON, on one port.
+// One port serves gRPC over unencrypted HTTP/2, gRPC-web, and the Connect protocol in binary and
+// JSON.
 func TestProtocolsOnOnePort(t *testing.T) {
 	_, address := serve(t, Config{Backend: newFake(), Access: Access{Tokens: testTokens(t)}})
 	protocols := &http.Protocols{}
@@ -158,7 +159,7 @@ func TestJSONAsCurlSendsIt(t *testing.T) {
 	} {
 		code, text, _ := ask(t, "POST", base+c.path, c.body, "Content-Type", c.kind)
 		if name == "wrong phase" && code == 200 {
-			continue // Asking for the phase that it is in does nothing.
+			continue // requesting the current phase is not an error
 		}
 		if code != c.want || !strings.Contains(text, c.text) {
 			t.Errorf("%s: %d %s", name, code, text)
@@ -246,7 +247,7 @@ func TestCompressedFlood(t *testing.T) {
 	}
 }
 
-// What the backend did not mean to tell is not told, and is logged.
+// The text of an unexpected backend error is logged, and hidden from the client.
 func TestInternalErrorsKeepTheirText(t *testing.T) {
 	var log syncBuffer
 	f := newFake()
@@ -302,7 +303,7 @@ func TestFilesAreOnlyThoseOfTheJob(t *testing.T) {
 	}
 }
 
-// A file that ends early is an error at the other end, and never a whole file.
+// A file whose transfer ends early is an error for the client, and never looks complete.
 func TestBrokenFileIsNotTakenForWhole(t *testing.T) {
 	f := newFake()
 	f.file = newBrokenFile()
@@ -321,7 +322,7 @@ func TestBrokenFileIsNotTakenForWhole(t *testing.T) {
 func TestWatchEndsWithTheJob(t *testing.T) {
 	f := newFake()
 	config := openConfig(f)
-	config.Limits.Body = 20 * time.Millisecond // The stream lasts longer than a body may take.
+	config.Limits.Body = 20 * time.Millisecond // the stream outlasts the timeout for a body
 	_, address := serve(t, config)
 	c := newTestClient(t, ClientOptions{Address: address})
 	var seen []sim.Time
@@ -350,7 +351,7 @@ func TestWatchEndsWithTheJob(t *testing.T) {
 	}
 }
 
-// The watch goes on with another node when the one that served it goes away.
+// A watch continues on another node when its node shuts down.
 func TestFault10WatchGoesOnAtAnotherNode(t *testing.T) {
 	f := newFake()
 	first, addressA := serve(t, openConfig(f))
@@ -388,7 +389,7 @@ func TestUnreachable(t *testing.T) {
 	if err := c.Watch(t.Context(), "job-1", nil); !isUnreachable(err) {
 		t.Errorf("got %v", err)
 	}
-	// A listener that says nothing.
+	// A listener that never responds.
 	if l, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 		t.Fatal(err)
 	}
@@ -402,7 +403,7 @@ func TestUnreachable(t *testing.T) {
 	if _, err := silent.Nodes(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
 	}
-	// A dead node before one that lives.
+	// A dead node is listed before a live one.
 	_, good := serve(t, openConfig(newFake()))
 	if _, err := newTestClient(t, ClientOptions{Address: address + "," + good}).Nodes(t.Context()); err != nil {
 		t.Errorf("got %v", err)
@@ -498,7 +499,7 @@ func TestHealthReadyMetrics(t *testing.T) {
 	}
 }
 
-// At most so many submissions at once: the next one waits, and is told to come again.
+// A submission beyond the concurrency limit waits, and is then refused as Exhausted.
 func TestSubmissionsAtOnce(t *testing.T) {
 	f := newFake()
 	f.hold = make(chan struct{})
@@ -554,8 +555,8 @@ func TestStreamsAtOnce(t *testing.T) {
 	}
 }
 
-// Connections that say nothing, or never end their request, are closed in time; meanwhile others are
-// served.
+// Connections that send nothing, or never finish their request, time out. Other clients are served
+// meanwhile.
 func TestHalfOpenConnections(t *testing.T) {
 	config := openConfig(newFake())
 	config.Limits = Limits{Header: 50 * time.Millisecond, Body: 50 * time.Millisecond}
@@ -630,7 +631,7 @@ func TestConnectionsAreBounded(t *testing.T) {
 	for _, c := range conns {
 		c.Close()
 	}
-	// Those that left make room.
+	// Closed connections free their slots.
 	for range 1000 {
 		if conn, err := net.Dial("tcp", address); err == nil {
 			_, _ = io.WriteString(conn, "GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
@@ -645,7 +646,7 @@ func TestConnectionsAreBounded(t *testing.T) {
 	t.Error("there is no room after all have left")
 }
 
-// A client that reads nothing does not hold a stream for ever.
+// A client that reads nothing does not hold a stream forever.
 func TestSlowReaderIsCutOff(t *testing.T) {
 	f := newFake()
 	endless := make(chan struct{})
@@ -673,7 +674,7 @@ type endlessFile struct{ closed chan struct{} }
 func (endlessFile) Read(p []byte) (int, error) { return len(p), nil }
 func (e endlessFile) Close() error             { close(e.closed); return nil }
 
-// Shutdown ends streams at once and waits for the rest.
+// Shutdown ends streams at once and waits for other requests.
 func TestShutdown(t *testing.T) {
 	f := newFake()
 	f.hold = make(chan struct{})
@@ -722,7 +723,7 @@ func TestSubmitIsNotHandedInTwice(t *testing.T) {
 	}
 }
 
-// A node that is behind another one says nothing that the other one has told better.
+// A lagging node catches up before it responds.
 func TestAnswersAreNotOld(t *testing.T) {
 	b := newFake()
 	_, address := serve(t, openConfig(b))
@@ -742,7 +743,7 @@ func TestAnswersAreNotOld(t *testing.T) {
 		t.Error(err)
 	}
 
-	// Where it cannot learn, it says so, and does not say that something is not there.
+	// A node that cannot catch up says so, and does not claim that a job does not exist.
 	b.fresh = func(context.Context) error { return errors.New("there is no leader") }
 	k, jobs, err := c.Status(t.Context(), "")
 	if err != nil || len(jobs) != 3 || k.Old != "there is no leader" {
@@ -758,13 +759,13 @@ func TestAnswersAreNotOld(t *testing.T) {
 	if _, _, err := c.Status(t.Context(), "job-8"); !errors.As(err, &e) || e.Kind != Unavailable || !strings.Contains(e.Text, "no leader") {
 		t.Error(err)
 	}
-	// The phase that is known may not be the last: whether the job may go there is not for this node to say.
+	// The known phase may be stale, so this node does not reject the change.
 	if err := c.Move(t.Context(), "job-2", control.Running); err != nil {
 		t.Error(err)
 	}
 }
 
-// Ended jobs beyond those that are kept are not said never to have been.
+// The error for an old job that was removed differs from that for a job that never existed.
 func TestRemovedJob(t *testing.T) {
 	b := newFake()
 	_, address := serve(t, openConfig(b))

@@ -34,67 +34,73 @@ type JobStatus struct {
 	Epoch     uint64
 	Recorder  string
 	Reason    string
-	// Progress is nil where it is not known.
+	// Progress is nil if it is unknown.
 	Progress *Progress
-	// Checkpoint is the newest one, nil if there is none; SaveAsked says that one was asked for that is not there
-	// yet.
+	// Checkpoint is the newest checkpoint, or nil.
 	Checkpoint *CheckpointStatus
-	SaveAsked  bool
-	// Recoveries is how often it went back to a checkpoint, LastLoss why it did last.
+	// SaveAsked is set while a requested checkpoint is pending.
+	SaveAsked bool
+	// Recoveries is the number of times that the job has rolled back.
 	Recoveries int
-	LastLoss   string
-	// Archived is the newest checkpoint in the archive, 0 if there is none; ArchiveTrouble is what is wrong with
-	// copying to it.
-	Archived       uint64
+	// LastLoss is the cause of the last recovery.
+	LastLoss string
+	// Archived is the number of the newest archived checkpoint, or 0.
+	Archived uint64
+	// ArchiveTrouble is the current error in archiving, or empty.
 	ArchiveTrouble string
-	// From is the archived run and checkpoint that it began from; empty for none.
+	// From is the archived run and checkpoint that the job resumed from, or empty.
 	From string
-	// Key is that of its submission. Stops say when and why nodes were stopped while it ran.
-	Key   string
+	// Key is the key of the job's submission.
+	Key string
+	// Stops notes when and why nodes were stopped while the job ran.
 	Stops []string
 }
 
 // CheckpointStatus is a committed checkpoint.
 type CheckpointStatus struct {
 	Number uint64
-	// At is its simulated time, Committed when it was committed.
-	At        sim.Time
+	// At is the checkpoint's simulated time.
+	At sim.Time
+	// Committed is the wall time of its commit.
 	Committed time.Time
-	// Bytes that it wrote; Entities and pending Events that it holds.
+	// Bytes is the amount of data written. Entities and Events count the entities and pending
+	// events that the checkpoint holds.
 	Bytes, Entities, Events uint64
-	// Parts is how many nodes stored a part of it, Archived that all of it is in the archive.
-	Parts    int
+	// Parts is the number of parts, one per member.
+	Parts int
+	// Archived is set if all parts are in the archive.
 	Archived bool
 }
 
-// ClientOptions say where a cluster is and who asks.
+// ClientOptions holds a cluster's addresses and the client's credentials.
 type ClientOptions struct {
-	// Address is HOST:PORT of any node, or several with commas between, which are tried in turn; the
-	// port may be left out (DefaultPort), and the host if it is this machine. HOST may begin with http:// or
-	// https://.
+	// Address is the HOST:PORT of any node, or a comma-separated list of addresses to try in turn.
+	// The port defaults to DefaultPort, and the host to this machine. HOST may start with http://
+	// or https://.
 	Address string
 	Token   string
-	// TLS of the connection; nil for clear text.
+	// TLS configures the connections. If it is nil, they are not encrypted unless an address starts
+	// with https://.
 	TLS *tls.Config
-	// Call bounds a call without a stream, default 30 s; a submission has 20 times as long.
+	// Call is the timeout of a unary call. The default is 30 s. Submit gets 20 times as long.
 	Call time.Duration
-	// Patience is how long Watch looks for a node that answers when one that did no longer does, default
-	// 30 s.
+	// Patience is how long Watch and Drain keep retrying after they lose contact with the cluster.
+	// The default is 30 s.
 	Patience time.Duration
 }
 
-// Client asks a cluster. Its methods may be called from many goroutines. An error is an *Error that the
-// cluster answered with, an *Unreachable, or that of the context. If several addresses all fail, it wraps the
-// error of each.
+// Client is a client of a cluster's API. It is safe for concurrent use. Its methods return an
+// *Error from the cluster, an *Unreachable, or the context's error. If several addresses all fail,
+// the error wraps the error of each.
 type Client struct {
 	options ClientOptions
 	http    *http.Client
 	nodes   []*endpoint
-	// last is the node that answered last.
+	// last is the index of the node that responded last.
 	last atomic.Int32
 }
 
-// NewClient makes a client; it connects with the first call.
+// NewClient returns a client. It connects on the first call.
 func NewClient(o ClientOptions) (*Client, error) {
 	if o.Call == 0 {
 		o.Call = 30 * time.Second
@@ -121,11 +127,12 @@ func NewClient(o ClientOptions) (*Client, error) {
 	return c, nil
 }
 
-// errSpeaksTLS is the answer of a server of TLS to clear text.
+// errSpeaksTLS means that an unencrypted request reached a TLS server.
 var errSpeaksTLS = errors.New("requires TLS")
 
-// clearText notices that clear text was sent to a server of TLS. Servers made with Go answer with an HTTP/1.0 response of
-// one line and close the connection. If part of the request is unread then, the connection is reset and the answer may be lost.
+// clearText is a transport that detects unencrypted requests to a TLS server. Go servers reply to
+// those with a one-line HTTP/1.0 response and close the connection. If part of the request is still
+// unread, the connection is reset and the response may be lost.
 type clearText struct{ *http.Transport }
 
 // RoundTrip implements http.RoundTripper.
@@ -147,7 +154,8 @@ func (c clearText) RoundTrip(r *http.Request) (*http.Response, error) {
 	return nil, err
 }
 
-// refusesProbe asks the host of a failed request again, with a request so short that it is read whole.
+// refusesProbe reports whether the host of a failed request requires TLS. It sends a request so
+// short that the server reads all of it.
 func (c clearText) refusesProbe(failed *http.Request) bool {
 	ctx, cancel := context.WithTimeout(failed.Context(), time.Second)
 	defer cancel()
@@ -164,7 +172,8 @@ func (c clearText) refusesProbe(failed *http.Request) bool {
 	return isTLSRefusal(a)
 }
 
-// isTLSRefusal reports whether a is that one line. It leaves the body to be read again.
+// isTLSRefusal reports whether a is a Go server's response to an unencrypted request on a TLS port.
+// The body remains readable.
 func isTLSRefusal(a *http.Response) bool {
 	if a.StatusCode != http.StatusBadRequest || a.ProtoMajor != 1 || a.ProtoMinor != 0 {
 		return false
@@ -175,7 +184,7 @@ func isTLSRefusal(a *http.Response) bool {
 	return strings.Contains(string(text), "HTTP request to an HTTPS server")
 }
 
-// baseURL makes a URL of an address.
+// baseURL converts an address into a URL.
 func baseURL(address string, withTLS bool) (string, error) {
 	scheme, rest, given := strings.Cut(address, "://")
 	if !given {
@@ -211,10 +220,10 @@ func baseURL(address string, withTLS bool) (string, error) {
 	return u.String(), nil
 }
 
-// hostSigns are those of names and addresses.
+// hostSigns holds the characters that are valid in host names and IP addresses.
 const hostSigns = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_:"
 
-// bearer adds the token to calls.
+// bearer returns an interceptor that adds the token to calls.
 func bearer(token string) connect.Interceptor { return bearerToken(token) }
 
 type bearerToken string
@@ -245,10 +254,10 @@ func (b bearerToken) add(h http.Header) {
 	}
 }
 
-// Close ends the connections that are not in use.
+// Close closes idle connections.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// reason turns an error of a call into one of a Client.
+// reason converts the error of a call into one of the errors that Client documents.
 func (c *Client) reason(ctx context.Context, node *endpoint, err error) error {
 	var e *connect.Error
 	var last final
@@ -276,7 +285,8 @@ func (c *Client) reason(ctx context.Context, node *endpoint, err error) error {
 	return c.unreachable(node, err)
 }
 
-// call makes a call without a stream.
+// call makes a unary call, with failover. The timeout of each attempt is long times
+// ClientOptions.Call.
 func call[Q, A any](ctx context.Context, c *Client, why intent, long int, q *Q, do func(*endpoint, context.Context, *connect.Request[Q]) (*connect.Response[A], error)) (*A, error) {
 	var out *A
 	err := c.each(ctx, why, func(node *endpoint) error {
@@ -291,7 +301,8 @@ func call[Q, A any](ctx context.Context, c *Client, why intent, long int, q *Q, 
 	return out, err
 }
 
-// Status tells of the cluster and of one job or, if job is empty, of all in order of submission.
+// Status returns the status of the cluster and of one job or, if job is empty, of all jobs in order
+// of submission.
 func (c *Client) Status(ctx context.Context, job string) (ClusterStatus, []JobStatus, error) {
 	a, err := call(ctx, c, reads, 1, &pb.StatusRequest{Job: job}, (*endpoint).Status)
 	if err != nil {
@@ -317,8 +328,9 @@ func (c *Client) Nodes(ctx context.Context) ([]NodeStatus, error) {
 	return nodes, nil
 }
 
-// Submit hands a scenario in and returns the id of the job. After an *Unreachable the job may be there all
-// the same, if the connection broke before the answer came: Status tells, and with a key it is safe to repeat.
+// Submit submits a job and returns its ID. After an *Unreachable the job may exist anyway, if the
+// connection broke before the response. Status shows whether it does, and a submission with a key
+// is safe to repeat.
 func (c *Client) Submit(ctx context.Context, s Submission) (job string, err error) {
 	q := &pb.SubmitRequest{Bundle: s.Bundle, Name: s.Name, Spec: toSpec(s.Spec), From: s.From, Key: s.Key}
 	a, err := call(ctx, c, writes, 20, q, func(node *endpoint, within context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
@@ -326,7 +338,7 @@ func (c *Client) Submit(ctx context.Context, s Submission) (job string, err erro
 		if err == nil || isDialError(err) || s.Key != "" {
 			return a, err
 		}
-		// The node may have taken it: handing it to another would make two jobs of it.
+		// The node may have accepted the job, so a retry on another node could duplicate it.
 		if err = c.reason(ctx, node, err); len(c.nodes) > 1 && mayPass(err) {
 			err = fmt.Errorf("%w; %s may have accepted the job, so it was not sent elsewhere: check simnode status before submitting again", err, node.address)
 		}
@@ -335,14 +347,15 @@ func (c *Client) Submit(ctx context.Context, s Submission) (job string, err erro
 	return a.GetJob(), err
 }
 
-// Save asks for a checkpoint of a job and returns the number of the newest one before. It is there when Status
-// has a newer one and SaveAsked is false.
+// Save requests a checkpoint of a job, and returns the number of the newest checkpoint before the
+// request. The checkpoint is complete when Status shows a newer one and SaveAsked is false.
 func (c *Client) Save(ctx context.Context, job string) (after uint64, err error) {
 	a, err := call(ctx, c, writes, 1, &pb.SaveRequest{Job: job}, (*endpoint).Save)
 	return a.GetAfter(), err
 }
 
-// Archives lists the runs in the archive of the node that answers; where is empty if it has none.
+// Archives lists the runs in the responding node's archive. where is the archive's location, or
+// empty if the node has none.
 func (c *Client) Archives(ctx context.Context) (where string, runs []ArchivedRun, err error) {
 	a, err := call(ctx, c, reads, 4, &pb.ArchivesRequest{}, (*endpoint).Archives)
 	for _, r := range a.GetRuns() {
@@ -351,7 +364,7 @@ func (c *Client) Archives(ctx context.Context) (where string, runs []ArchivedRun
 	return a.GetWhere(), runs, err
 }
 
-// Move asks for another phase of a job: control.Paused, Running, Suspending or Stopping.
+// Move requests a change of a job's phase to control.Paused, Running, Suspending or Stopping.
 func (c *Client) Move(ctx context.Context, job string, to control.Phase) error {
 	var err error
 	switch to {
@@ -369,7 +382,7 @@ func (c *Client) Move(ctx context.Context, job string, to control.Phase) error {
 	return err
 }
 
-// Results of a job that has ended.
+// Results returns the results of a job that has ended.
 func (c *Client) Results(ctx context.Context, job string) (Results, error) {
 	a, err := call(ctx, c, reads, 1, &pb.ResultsRequest{Job: job}, (*endpoint).Results)
 	if err != nil {
@@ -382,8 +395,9 @@ func (c *Client) Results(ctx context.Context, job string) (Results, error) {
 	return out, nil
 }
 
-// Watch calls see with how far a job is, until the job has ended; the last one is Done or Failed. When a
-// node no longer answers or is cut off, it goes on with another. An error of see ends it and is returned.
+// Watch calls see with a job's progress until the job has ended; the last phase is Done or Failed.
+// If a node stops responding or is cut off, Watch continues on another. If see returns an error,
+// Watch stops and returns it.
 func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error) error {
 	var lost time.Time
 	for {
@@ -397,7 +411,7 @@ func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error
 		if heard {
 			lost = time.Now()
 		}
-		// Where nobody has ever answered, waiting would hide a wrong address.
+		// If no node has ever responded, retrying would hide a wrong address.
 		if err == nil || !mayPass(err) || lost.IsZero() || time.Since(lost) > c.options.Patience {
 			return err
 		}
@@ -420,7 +434,7 @@ func (c *Client) watchAt(ctx context.Context, node *endpoint, job string, see fu
 		if err := see(p); err != nil {
 			return err
 		}
-		// A job that seems to wait may be running on, out of this node's sight.
+		// A job that seems to be waiting may be running, if this node is cut off.
 		if !ended && p.Reason != "" && time.Since(probed) > probeTimeout {
 			if c.cutOff(ctx, node) {
 				return Errorf(Unavailable, "the node at %s is cut off from the coordinator", node.address)
@@ -435,13 +449,13 @@ func (c *Client) watchAt(ctx context.Context, node *endpoint, job string, see fu
 	return err
 }
 
-// mayPass tells whether an error may be gone soon.
+// mayPass reports whether an error may be transient.
 func mayPass(err error) bool {
 	var e *Error
 	return isUnreachable(err) || errors.As(err, &e) && e.Kind == Unavailable
 }
 
-// Logs calls see with log lines. An error of see ends it and is returned.
+// Logs calls see with each log line. If see returns an error, Logs stops and returns it.
 func (c *Client) Logs(ctx context.Context, q LogQuery, see func(LogLine) error) error {
 	begun := false
 	return c.each(ctx, reads, func(node *endpoint) error {
@@ -473,7 +487,8 @@ func (c *Client) File(ctx context.Context, job, name string, w io.Writer) error 
 	})
 }
 
-// noRetryOnceBegun keeps a stream that has begun from being begun again at another node.
+// noRetryOnceBegun marks the error of a stream as final if the stream has delivered data, so that
+// it is not repeated on another node.
 func (c *Client) noRetryOnceBegun(ctx context.Context, node *endpoint, begun bool, err error) error {
 	if err == nil || !begun {
 		return err
@@ -481,7 +496,7 @@ func (c *Client) noRetryOnceBegun(ctx context.Context, node *endpoint, begun boo
 	return final{c.reason(ctx, node, err)}
 }
 
-// final is an error that asking another node does not mend.
+// final wraps an error that must not be retried on another node.
 type final struct{ error }
 
 // receive calls take with each message of a stream. Errors of take are final.

@@ -5,8 +5,9 @@ import (
 	"sync"
 )
 
-// crowd is a listener that bounds connections, in all and of one address: those beyond are closed at
-// once, so that a flood of them neither blocks others nor uses descriptors without bound.
+// crowd is a listener that limits the number of connections, in total and per remote host. It
+// closes excess connections at once, so that a flood neither blocks other clients nor exhausts file
+// descriptors.
 type crowd struct {
 	net.Listener
 	most, mostOfOne int
@@ -20,7 +21,7 @@ func newCrowd(l net.Listener, most int) *crowd {
 	return &crowd{Listener: l, most: most, mostOfOne: max(1, most/4), of: map[string]int{}}
 }
 
-// Accept returns the next connection for which there is room.
+// Accept returns the next connection that is within the limits.
 func (c *crowd) Accept() (net.Conn, error) {
 	for {
 		conn, err := c.Listener.Accept()
@@ -59,7 +60,7 @@ func (c *crowd) leave(host string) {
 	}
 }
 
-// guest is a connection that leaves the crowd when it is closed.
+// guest is a connection that releases its slot in the listener when it is closed.
 type guest struct {
 	net.Conn
 	leave func()

@@ -1,23 +1,25 @@
-// Package api is the door of a cluster for people and programs: one port that speaks gRPC, gRPC-web and
-// JSON over HTTP (simnode.proto), and the client of it.
+// Package api is the gRPC and HTTP API of a cluster, and its client. One port serves gRPC, gRPC-web
+// and JSON over HTTP; see simnode.proto.
 //
-// # What it promises
+// # Guarantees
 //
-//   - Nothing is served without a rule: every call and every path has a role (Public, Read, Operate) in
-//     one table, and what is not in it does not exist.
-//   - Who asks is known before the body of a request is read: by a bearer token (Tokens) or by a verified
-//     client certificate. Tokens are compared in constant time and are never logged. Without tokens and
-//     certificates everything is refused, unless the server is open (Access.Open), which is meant for
-//     loopback: then a request must name a loopback host, so that no web page reaches it under another
-//     name.
-//   - Everything is bounded: connections, time to send headers and bodies, bytes of a request before and
-//     after decompression, submissions at once, time that a slow reader may take.
-//   - No name from the network is a path: a job is known by its id, a file by being in the job's own list.
-//   - What is wrong comes back as a code and a sentence that says what to do (Error). What is no Error is
-//     logged here and told as an internal error without its text.
+//   - One table gives every RPC and path its required role: Public, Read or Operate. Anything that
+//     is not in the table is not served.
+//   - A request is authenticated before its body is read, by a bearer token (Tokens) or a verified
+//     client certificate. Tokens are compared in constant time and never logged. Without tokens and
+//     certificates, only public paths are served, unless Access.Open is set. That is meant for
+//     loopback, and a request must then name a loopback host, so that no web page can reach the
+//     server under another name.
+//   - Resources are bounded: connections, the time to send headers and bodies, the size of a
+//     request before and after decompression, concurrent submissions, and the time that a slow
+//     reader may take.
+//   - No name from the network is used as a path. A job is looked up by its ID, and a file in the
+//     job's own list.
+//   - An Error reaches the client as a code and a sentence that says what to do. Any other error is
+//     logged, and reported as an internal error without its text.
 //
-// Beside the calls there are GET /healthz (the process lives), /readyz (Backend.Ready), /metrics
-// (Prometheus) and /jobs/JOB/files/NAME (a file of a job that has ended).
+// Besides the RPCs, the server answers GET on /healthz (the process is alive), /readyz
+// (Backend.Ready), /metrics (Prometheus) and /jobs/JOB/files/NAME (a file of a job that has ended).
 package api
 
 // The generated code, made with protoc 3.21.12 and the plugins at the versions of go.mod:

@@ -16,7 +16,7 @@ const (
 	Gone     = "gone"
 )
 
-// DrainStatus is how far the drain of a node is. Step says what a draining node is doing.
+// DrainStatus is the status of a node's drain. Step describes what a draining node is doing.
 type DrainStatus struct{ State, Step string }
 
 const drainPollInterval = 100 * time.Millisecond
@@ -32,15 +32,16 @@ func (c calls) Drain(ctx context.Context, r *connect.Request[pb.DrainRequest]) (
 	return connect.NewResponse(&pb.DrainResponse{State: s.State, Step: s.Step}), nil
 }
 
-// Drain moves a node's work to the others and waits until it has left, calling see with each new step. The drain
-// continues if ctx is cancelled.
+// Drain moves a node's work to the others and waits until it has left, calling see with each new
+// step. The drain continues if ctx is cancelled.
 func (c *Client) Drain(ctx context.Context, node string, see func(step string)) error {
 	var last DrainStatus
 	var heard time.Time
 	for why := writes; ; why = reads {
 		a, err := call(ctx, c, why, 1, &pb.DrainRequest{Node: node, Poll: why == reads}, (*endpoint).Drain)
 		switch {
-		case a.GetState() == Gone, err != nil && last.State == Leaving: // it may have been the one that answered
+		case a.GetState() == Gone, err != nil && last.State == Leaving:
+			// The node that has left may be the one that was responding.
 			return nil
 		case err == nil:
 			if a.Step != "" && a.Step != last.Step {

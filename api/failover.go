@@ -16,12 +16,12 @@ import (
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
 )
 
-// A client with several addresses probes a node before it sends a request. Sending first and moving on after a
-// failure would not do: a node without a leader holds on to a submission, and nobody can tell afterwards whether
-// it became a job.
+// A client with several addresses probes a node before it sends a request. Sending first and
+// failing over afterwards would not work: a node without a leader holds on to a submission, and the
+// client cannot tell afterwards whether it became a job.
 
 const (
-	// probeTimeout is how long a silent node keeps the client from trying the next one.
+	// probeTimeout is how long the client waits for a silent node before it tries the next one.
 	probeTimeout = 3 * time.Second
 	// probeInterval is the pause between rounds while no node has a leader.
 	probeInterval = 100 * time.Millisecond
@@ -34,12 +34,12 @@ type endpoint struct {
 	address, url string
 }
 
-// intent is what a request does to the cluster.
+// intent says whether a request reads or changes the cluster's state.
 type intent int
 
 const (
-	reads  intent = iota // a node without a leader may answer as a last resort
-	writes               // only a node with a leader can help
+	reads  intent = iota // a node without a leader may serve it as a last resort
+	writes               // only a node with a leader can serve it
 )
 
 // health is the result of a probe.
@@ -52,8 +52,8 @@ const (
 	down              // no connection
 )
 
-// each sends a request to one node after another until one serves it or the error is final. A write waits for
-// an election, as a single node would.
+// each sends a request to one node after another until one serves it or the error is final. A write
+// waits for an election, as a single node would.
 func (c *Client) each(ctx context.Context, why intent, ask func(*endpoint) error) error {
 	if len(c.nodes) == 1 {
 		_, err := c.try(ctx, c.nodes[0], ask)
@@ -73,8 +73,8 @@ func (c *Client) each(ctx context.Context, why intent, ask func(*endpoint) error
 	}
 }
 
-// round tries the healthy nodes, starting with the one that answered last, and then the others that might answer.
-// again reports that the request is waiting for a leader.
+// round tries the healthy nodes, starting with the one that answered last, and then the others that
+// might answer. again reports that the request is waiting for a leader.
 func (c *Client) round(ctx context.Context, why intent, ask func(*endpoint) error) (again bool, _ error) {
 	reasons := make(failures, len(c.nodes))
 	found := map[health][]*endpoint{}
@@ -106,7 +106,7 @@ func (c *Client) round(ctx context.Context, why intent, ask func(*endpoint) erro
 	return false, reasons
 }
 
-// try sends a request to one node. done reports that no other node should be asked.
+// try sends a request to one node. done reports that no other node should be tried.
 func (c *Client) try(ctx context.Context, node *endpoint, ask func(*endpoint) error) (done bool, _ error) {
 	err := ask(node)
 	if last, ok := errors.AsType[final](err); ok {
@@ -119,7 +119,8 @@ func (c *Client) try(ctx context.Context, node *endpoint, ask func(*endpoint) er
 	return true, err
 }
 
-// probe finds out whether a node can serve a request and, if not, why. It changes nothing in the cluster.
+// probe finds out whether a node can serve a request and, if not, why. It changes nothing in the
+// cluster.
 func (c *Client) probe(ctx context.Context, node *endpoint, why intent) (health, error) {
 	within, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -171,11 +172,12 @@ func (c *Client) cutOff(ctx context.Context, node *endpoint) bool {
 	return len(c.nodes) > 1 && is(node, leaderless) && slices.ContainsFunc(c.nodes, func(n *endpoint) bool { return is(n, healthy) })
 }
 
-// failures holds the reason why each address did not serve a request, in the order the addresses were given.
+// failures holds the reason why each address did not serve a request, in the order the addresses
+// were given.
 type failures []error
 
 func (f failures) set(node *endpoint, err error) {
-	if !isUnreachable(err) { // which names the address itself
+	if !isUnreachable(err) { // an Unreachable names the address itself
 		err = fmt.Errorf("%s: %w", node.address, err)
 	}
 	f[node.index] = err

@@ -14,7 +14,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// electing is a node whose leader comes and goes.
+// electing is a backend that may or may not have a leader.
 type electing struct {
 	*fake
 	hasLeader func() bool

@@ -26,7 +26,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// fake is a Backend with one running and one ended job.
+// fake is a Backend with one ended, one running and one paused job.
 type fake struct {
 	mu       sync.Mutex
 	jobs     []*control.Job
@@ -38,10 +38,10 @@ type fake struct {
 	err      error
 	notReady error
 	panics   bool
-	// fresh is Fresh, if it is not nil.
+	// fresh implements Fresh, unless it is nil.
 	fresh func(context.Context) error
 	file  io.ReadCloser
-	// hold makes Submit wait.
+	// hold, unless it is nil, blocks Submit until it is closed.
 	hold chan struct{}
 }
 
@@ -166,7 +166,7 @@ func (f *fake) Results(context.Context, string) (Results, error) {
 	return Results{[]byte(`{"digest": "x"}`), []File{{"rows.csv", 200_000}, {"report.html", 3}, {"odd.bin", 1}}}, f.err
 }
 
-// bigFile is what rows.csv holds.
+// bigFile returns the content of rows.csv.
 func bigFile() []byte { return bytes.Repeat([]byte("0123456789"), 20_000) }
 
 func (f *fake) OpenFile(_ context.Context, job, name string) (io.ReadCloser, error) {
@@ -176,7 +176,7 @@ func (f *fake) OpenFile(_ context.Context, job, name string) (io.ReadCloser, err
 	return io.NopCloser(bytes.NewReader(bigFile())), nil
 }
 
-// View tells what it was asked.
+// View echoes its arguments.
 func (f *fake) View(_ context.Context, job string, c view.Call) ([]byte, error) {
 	if c.Name == "entity" {
 		return nil, &view.Error{Fault: view.NotFound, Text: "no entity <b>7</b>"}
@@ -186,7 +186,7 @@ func (f *fake) View(_ context.Context, job string, c view.Call) ([]byte, error) 
 
 func (f *fake) Ready() error { return f.notReady }
 
-// brokenFile fails in its middle.
+// brokenFile fails partway through.
 type brokenFile struct{ io.Reader }
 
 func (brokenFile) Close() error { return nil }
@@ -235,7 +235,7 @@ func serve(t testing.TB, c Config) (*Server, string) {
 	return s, l.Addr().String()
 }
 
-// open is a config of a server without tokens.
+// openConfig returns the configuration of a server with open access.
 func openConfig(f *fake) Config {
 	return Config{Backend: f, Access: Access{Open: true}, Metrics: prometheus.NewRegistry()}
 }
@@ -250,7 +250,7 @@ func newTestClient(t testing.TB, o ClientOptions) *Client {
 	return c
 }
 
-// packed is a bundle of a small scenario.
+// packed returns the bundle of a small scenario.
 func packed(t testing.TB) []byte {
 	t.Helper()
 	type params struct {
@@ -276,7 +276,7 @@ func packed(t testing.TB) []byte {
 	return b.Data
 }
 
-// ask makes an HTTP request and returns status and body.
+// ask makes an HTTP request and returns the response's status, body and headers.
 func ask(t testing.TB, method, url, body string, headers ...string) (int, string, http.Header) {
 	t.Helper()
 	r, err := http.NewRequest(method, url, strings.NewReader(body))

@@ -9,14 +9,16 @@ import (
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
 )
 
-// guard stands before every handler: rules, roles and limits, all before a byte of the body is read.
+// guard is the middleware in front of every handler. It enforces rules, roles and limits before any
+// of the body is read.
 func (s *Server) guard(next http.Handler) http.Handler {
 	browsers := http.NewCrossOriginProtection()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		control, own := http.NewResponseController(w), w
 		w = &patientWriter{w, control, s.limits.Write}
 		if r.ContentLength != 0 {
-			// At once, and not with the first read: a body that no handler wants is waited for as well.
+			// Set the deadline now and not at the first read, because the server also waits for a
+			// body that no handler reads.
 			_ = control.SetReadDeadline(time.Now().Add(s.bodyTime(r.URL.Path)))
 		}
 		role, is := need(s.rules, r.URL.Path)
@@ -40,7 +42,8 @@ func (s *Server) guard(next http.Handler) http.Handler {
 		}
 		defer leave()
 		if r.ContentLength != 0 {
-			// A copy, for net/http must find its own body to see that it was not read to its end.
+			// Use a copy of the request: net/http must find its own body in the original to see
+			// whether it was read to the end.
 			r = r.WithContext(r.Context())
 			r.Body = &timedBody{http.MaxBytesReader(own, r.Body, bodyLimit(r.URL.Path)), control}
 		}
@@ -48,7 +51,7 @@ func (s *Server) guard(next http.Handler) http.Handler {
 	})
 }
 
-// bodyTime is how long the body of a request to a path may take.
+// bodyTime returns the timeout for reading the body of a request to path.
 func (s *Server) bodyTime(path string) time.Duration {
 	if path == simnodev1connect.ClusterSubmitProcedure {
 		return s.limits.SubmitBody
@@ -56,12 +59,12 @@ func (s *Server) bodyTime(path string) time.Duration {
 	return s.limits.Body
 }
 
-// refuse answers in the protocol of the request.
+// refuse sends an error in the protocol of the request.
 func (s *Server) refuse(w http.ResponseWriter, r *http.Request, e *Error) {
 	if e.Kind == Unauthenticated {
 		w.Header().Set("WWW-Authenticate", "Bearer")
 	}
-	// What follows on this connection would be a body that nobody reads.
+	// Close the connection, because the unread body would come next on it.
 	if r.ProtoMajor == 1 && r.ContentLength != 0 {
 		w.Header().Set("Connection", "close")
 	}
@@ -72,7 +75,7 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, e *Error) {
 	plain(w, httpStatus(e.Kind), e.Text)
 }
 
-// enter takes a place among the requests that take long; the function returned gives it back.
+// enter acquires a slot for a submission or a stream, and returns the function that releases it.
 func (s *Server) enter(r *http.Request) (leave func(), _ *Error) {
 	switch r.URL.Path {
 	case simnodev1connect.ClusterSubmitProcedure:
@@ -97,8 +100,8 @@ func (s *Server) enter(r *http.Request) (leave func(), _ *Error) {
 	return func() {}, nil
 }
 
-// patientWriter gives each write to a client its own deadline, so that a stream may last while a client
-// that reads nothing may not.
+// patientWriter gives each write its own deadline, so that a stream can last indefinitely but a
+// client that stops reading is cut off.
 type patientWriter struct {
 	http.ResponseWriter
 	control *http.ResponseController
@@ -112,17 +115,17 @@ func (p *patientWriter) Write(data []byte) (int, error) {
 	return p.ResponseWriter.Write(data)
 }
 
-// Flush is a write too: of what is buffered.
+// Flush writes the buffered data, with a deadline of its own.
 func (p *patientWriter) Flush() {
 	p.extend()
 	_ = p.control.Flush()
 }
 
-// Unwrap is for http.ResponseController.
+// Unwrap returns the underlying writer, for http.ResponseController.
 func (p *patientWriter) Unwrap() http.ResponseWriter { return p.ResponseWriter }
 
-// timedBody ends the deadline of a body with the body: from then on the connection is read to notice a
-// client that went away.
+// timedBody clears the read deadline at the end of the body. From then on, the server reads the
+// connection only to detect a disconnected client.
 type timedBody struct {
 	io.ReadCloser
 	control *http.ResponseController

@@ -8,16 +8,18 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Load is how the work of a job is spread over its regions.
+// Load describes how a job's work is spread over its regions.
 type Load struct {
-	// Map is the encoded partition.Map; nil without a space, or if it is not known.
+	// Map is the encoded partition.Map. It is nil if the model has no space or the map is unknown.
 	Map []byte
-	// Measured says that Regions hold numbers and not only owners: recent ones, or averages once the job has ended.
+	// Measured is set if Regions holds measurements and not only owners. They are recent values, or
+	// averages once the job has ended.
 	Measured bool
 	Regions  []RegionLoad
-	// Imbalance is the load of the busiest worker relative to the mean; 0 unless the job is under way.
+	// Imbalance is the load of the busiest worker relative to the mean. It is 0 unless the job is
+	// in progress.
 	Imbalance float64
-	// Last is the last change of the map; nil if there was none.
+	// Last is the last change of the map, or nil.
 	Last *MapChange
 }
 
@@ -29,13 +31,14 @@ type RegionLoad struct {
 
 // MapChange is a change of a job's map.
 type MapChange struct {
-	// Number counts from 1. At is the simulated time of the plan.
+	// Number counts the changes, from 1.
 	Number uint64
-	At     sim.Time
+	// At is the simulated time at which the change was planned.
+	At sim.Time
 	// Moved, Before and After are estimates; see loadbalance.Change.
 	Moved         int
 	Before, After float64
-	// Pause is how long the run stopped; 0 if that is not known.
+	// Pause is how long the run stopped for the change, or 0 if that is unknown.
 	Pause time.Duration
 }
 

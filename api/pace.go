@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/lbts"
 )
 
-// SetPace limits a job to so many simulated seconds a second; 0 is unlimited.
+// SetPace limits a job to pace simulated seconds per second of wall time. 0 means unlimited.
 func (c *Client) SetPace(ctx context.Context, job string, pace float64) error {
 	_, err := call(ctx, c, writes, 1, &pb.SetPaceRequest{Job: job, Pace: pace}, (*endpoint).SetPace)
 	return err

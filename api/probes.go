@@ -10,15 +10,17 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// Probes serves /healthz, /readyz and /metrics on a port of their own, over plain HTTP and without credentials, as a kubelet
-// needs them. Clients that crowd the API therefore cannot make a process look dead.
+// Probes serves /healthz, /readyz and /metrics on a separate port, over plain HTTP and without
+// credentials, as a kubelet needs them. Clients that overload the API therefore cannot make a
+// process look dead.
 type Probes struct {
 	addr net.Addr
 	http *http.Server
 	done chan struct{}
 }
 
-// ServeProbes listens on address until Close. A nil ready is always ready, and nil metrics are not served.
+// ServeProbes listens on address until Close. If ready is nil, the process is always ready. If
+// metrics is nil, /metrics is not served.
 func ServeProbes(address string, ready func() error, metrics prometheus.Gatherer) (*Probes, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
@@ -34,12 +36,12 @@ func ServeProbes(address string, ready func() error, metrics prometheus.Gatherer
 	}}
 	go func() {
 		defer close(p.done)
-		_ = p.http.Serve(newCrowd(l, limits.Connections)) // if it fails, so do the probes
+		_ = p.http.Serve(newCrowd(l, limits.Connections)) // a failure shows as failing probes
 	}()
 	return p, nil
 }
 
-// Addr is where the probes are served.
+// Addr returns the listen address.
 func (p *Probes) Addr() string { return p.addr.String() }
 
 // Close stops serving.
@@ -52,10 +54,10 @@ func (p *Probes) Close() error {
 	return err
 }
 
-// notReady starts the response of a node that is not ready; the reason follows.
+// notReady is the prefix of the response of a node that is not ready. The reason follows it.
 const notReady = "not ready: "
 
-// probeRoutes are the paths that the API and Probes share.
+// probeRoutes returns the routes that the API and Probes share.
 func probeRoutes(ready func() error, metrics prometheus.Gatherer, limits Limits) *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+pathHealth, func(w http.ResponseWriter, _ *http.Request) { plain(w, http.StatusOK, "ok") })

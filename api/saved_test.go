@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// savedJobs are jobs with checkpoints in all phases that matter.
+// savedJobs returns jobs with checkpoints, in all relevant phases.
 func savedJobs() []*control.Job {
 	spec := control.Spec{Checkpoints: control.Checkpoints{Every: 1000}}
 	part := func(archived bool) control.CheckpointPart {
@@ -47,7 +47,7 @@ func TestStatusTellsOfCheckpoints(t *testing.T) {
 	if j := jobs[1]; j.Phase != control.Suspended || j.Checkpoint != nil || j.Archived != 0 || j.ArchiveTrouble != "" {
 		t.Errorf("%+v", j)
 	}
-	// What a job began from is no copy of what it has done.
+	// The checkpoint that a job resumed from does not count as archived by that job.
 	if j := jobs[4]; j.From != "north-1-job-2@20" || j.Archived != 0 || !j.Checkpoint.Archived || j.Checkpoint.At != sim.Time(50) {
 		t.Errorf("%+v, %+v", j, j.Checkpoint)
 	}

@@ -15,40 +15,43 @@ import (
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
 )
 
-// DefaultPort is where nodes serve the API unless told otherwise.
+// DefaultPort is the default port of the API.
 const DefaultPort = 7373
 
-// Config is what a Server is made of.
+// Config is the configuration of a Server.
 type Config struct {
 	Backend Backend
 	Access  Access
-	// TLS of the port; nil for clear text. To let clients choose between tokens and certificates,
+	// TLS enables TLS unless it is nil. To let clients choose between tokens and certificates,
 	// ClientAuth should be tls.VerifyClientCertIfGiven.
 	TLS *tls.Config
-	// Metrics are served at /metrics; nil for none.
+	// Metrics is served at /metrics. It may be nil.
 	Metrics prometheus.Gatherer
-	// Log of refused and failed requests; nil for none. Tokens are never in it.
+	// Log receives refused and failed requests, never with their tokens. It may be nil.
 	Log    *slog.Logger
 	Limits Limits
 }
 
-// Limits bound what clients can take. A field that is 0 has its default.
+// Limits bounds the resources that clients can use. A zero field selects its default.
 type Limits struct {
-	// Connections at once, default 512. A quarter of them is the most of one address.
+	// Connections is the maximum number of open connections. One remote host may have a quarter of
+	// them. The default is 512.
 	Connections int
-	// Submits at once, default 2: each may need some times MaxBundle of memory.
+	// Submits is the maximum number of concurrent submissions, each of which may need several times
+	// MaxBundle of memory. The default is 2.
 	Submits int
-	// Streams is how many Watch, Logs and File calls are served at once, default 256.
+	// Streams is the maximum number of concurrent Watch, Logs and File calls. The default is 256.
 	Streams int
-	// Header is the time for TLS and the headers of a request, default 5 s.
+	// Header is the timeout for the TLS handshake and a request's headers. The default is 5 s.
 	Header time.Duration
-	// Body is the time for the body of a request, default 20 s; of Submit SubmitBody, default 10 min.
+	// Body is the timeout for a request's body; the default is 20 s. SubmitBody replaces it for
+	// Submit; the default is 10 min.
 	Body, SubmitBody time.Duration
-	// Write is the time that each write to a client may take, default 20 s.
+	// Write is the timeout of each write to a client. The default is 20 s.
 	Write time.Duration
-	// Idle is how long a connection without requests is kept, default 60 s.
+	// Idle is how long an idle connection stays open. The default is 60 s.
 	Idle time.Duration
-	// Wait is how long a submission waits for others to end, default 20 s.
+	// Wait is how long a submission waits for a free slot. The default is 20 s.
 	Wait time.Duration
 }
 
@@ -75,7 +78,8 @@ func (l Limits) withDefaults() Limits {
 	return l
 }
 
-// Largest bodies in bytes. JSON holds a bundle in base64, four bytes for three.
+// Size limits of request bodies, in bytes. JSON encodes a bundle in base64, which takes four bytes
+// for every three.
 const (
 	maxBody       = 64 << 10
 	maxSubmitBody = MaxBundle/3*4 + 1<<20
@@ -92,12 +96,12 @@ type Server struct {
 	http    *http.Server
 
 	submits, streams chan struct{}
-	// closing ends streams when the server shuts down.
+	// closing is cancelled at shutdown, which ends all streams.
 	closing context.Context
 	close   context.CancelFunc
 }
 
-// New makes a server. It does nothing until Serve.
+// New returns a server. It does nothing until Serve is called.
 func New(c Config) *Server {
 	s := &Server{config: c, limits: c.Limits.withDefaults(), log: c.Log, rules: rules(), errors: connect.NewErrorWriter(strict())}
 	if s.log == nil {
@@ -119,10 +123,10 @@ func New(c Config) *Server {
 	return s
 }
 
-// Handler is what the server serves, with all its rules, for a listener of one's own.
+// Handler returns the server's handler, including access control, for use with another http.Server.
 func (s *Server) Handler() http.Handler { return s.handler }
 
-// Serve takes connections until Shutdown; it then returns nil. It closes l.
+// Serve accepts connections until Shutdown, and then returns nil. It closes l.
 func (s *Server) Serve(l net.Listener) error {
 	l = newCrowd(l, s.limits.Connections)
 	var err error
@@ -145,7 +149,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	return errors.Join(err, s.http.Close())
 }
 
-// routes are the handlers of all paths. What each needs stands in rules.
+// routes returns the handlers of all paths. Their required roles are in rules.
 func (s *Server) routes() *http.ServeMux {
 	mux := probeRoutes(func() error { return s.config.Backend.Ready() }, s.config.Metrics, s.limits)
 	mux.Handle(simnodev1connect.NewClusterHandler(calls{s}, strict(),
@@ -161,7 +165,7 @@ func (s *Server) routes() *http.ServeMux {
 	return mux
 }
 
-// bodyLimit is the largest body of a request to a path.
+// bodyLimit returns the size limit in bytes for the body of a request to path.
 func bodyLimit(path string) int64 {
 	if path == simnodev1connect.ClusterSubmitProcedure {
 		return maxSubmitBody
@@ -169,7 +173,7 @@ func bodyLimit(path string) int64 {
 	return maxBody
 }
 
-// plain answers with a line of text.
+// plain sends a response of one line of text.
 func plain(w http.ResponseWriter, code int, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("X-Content-Type-Options", "nosniff")

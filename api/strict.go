@@ -8,11 +8,11 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// strictJSON is JSON of messages as usual, but for keys that are not known: they are refused, so that a
-// misspelt one is not left out silently.
+// strictJSON is a JSON codec that rejects unknown keys, so that a misspelt key is not silently
+// ignored.
 type strictJSON struct{ name string }
 
-// strict are the options that replace the usual JSON.
+// strict returns the option that replaces the default JSON codecs with strictJSON.
 func strict() connect.HandlerOption {
 	return connect.WithHandlerOptions(connect.WithCodec(strictJSON{"json"}), connect.WithCodec(strictJSON{"json; charset=utf-8"}))
 }

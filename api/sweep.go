@@ -5,13 +5,15 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// SweepProgress is how far a sweep is. Its JSON is part of status -o json.
+// SweepProgress is the progress of a sweep. Its JSON is part of the output of status -o json.
 type SweepProgress struct {
-	// Runs are finished, and Failed of them have failed. Left is an estimate when stopping by precision.
-	Runs   int64 `json:"runs"`
+	// Runs is the number of finished runs.
+	Runs int64 `json:"runs"`
+	// Failed is the number of failed runs among them.
 	Failed int64 `json:"failed"`
-	Left   int64 `json:"left"`
-	// Status is a line for people, with the current intervals.
+	// Left is the number of remaining runs. It is an estimate if the sweep stops by precision.
+	Left int64 `json:"left"`
+	// Status is a line for display, with the current confidence intervals.
 	Status string `json:"status"`
 }
 

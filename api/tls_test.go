@@ -20,7 +20,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// syncBuffer is a buffer for a log that is written by several goroutines.
+// syncBuffer is a log buffer that is safe for concurrent use.
 type syncBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -81,7 +81,7 @@ func (a *authority) issue(t *testing.T) tls.Certificate {
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
 }
 
-// Either a token or a certificate of the right CA lets in, and nothing else.
+// Only a valid token or a certificate from the right CA grants access.
 func TestTLS(t *testing.T) {
 	ca, other := newAuthority(t), newAuthority(t)
 	config := openConfig(newFake())
@@ -129,7 +129,8 @@ func TestTLS(t *testing.T) {
 	}
 }
 
-// A server that closes with part of a request unread resets the connection, sooner the larger the request is.
+// A server that closes with part of a request unread resets the connection. The larger the request,
+// the more likely that is.
 func TestClearTextIsExplainedDespiteResets(t *testing.T) {
 	ca := newAuthority(t)
 	config := openConfig(newFake())

@@ -14,15 +14,16 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// Role is what a request needs and what who asks has; each includes those before it.
+// Role is a level of access that a request requires and a client has. Each role includes those
+// before it.
 type Role byte
 
 const (
-	// Public is for everybody.
+	// Public needs no credentials.
 	Public Role = iota + 1
-	// Read sees everything and changes nothing.
+	// Read allows reading everything, but no changes.
 	Read
-	// Operate submits, pauses, resumes and stops jobs.
+	// Operate also allows changes, such as submitting, pausing, resuming and stopping jobs.
 	Operate
 )
 
@@ -38,18 +39,18 @@ func (r Role) String() string {
 	return "none"
 }
 
-// Bounds of a file of tokens.
+// Limits of a token file.
 const (
 	maxTokenFile = 1 << 20
 	maxTokens    = 1000
 	minToken     = 16
 	maxToken     = 256
-	// maxWrong is how many lines are named that are wrong.
+	// maxWrong is the maximum number of invalid lines that an error lists.
 	maxWrong = 20
 )
 
-// Tokens are the bearer tokens (RFC 6750) that a server accepts. They are kept as digests and print as
-// their number.
+// Tokens holds the bearer tokens (RFC 6750) that a server accepts. It stores only their hashes, and
+// prints only their count.
 type Tokens struct{ list []token }
 
 type token struct {
@@ -83,9 +84,9 @@ func LoadTokens(path string) (*Tokens, error) {
 	return t, nil
 }
 
-// ParseTokens reads lines "role token", with role read or operate and a token of 16 to 256 letters, digits
-// and -._~+/=. Blank lines and those that begin with # are left out. The error names all lines that are wrong, up
-// to a bound, and never repeats what stands there.
+// ParseTokens parses lines of the form "role token". The role is read or operate, and the token has
+// 16 to 256 letters, digits and -._~+/=. Blank lines and lines that start with # are ignored. The
+// error lists the invalid lines by number, up to a limit, and never quotes them.
 func ParseTokens(data []byte) (*Tokens, error) {
 	if len(data) > maxTokenFile {
 		return nil, fmt.Errorf("more than %d bytes; is this a token file?", maxTokenFile)
@@ -122,7 +123,7 @@ func ParseTokens(data []byte) (*Tokens, error) {
 	return t, nil
 }
 
-// add takes in the words of a line.
+// add validates the words of one line and adds its token.
 func (t *Tokens) add(words []string, line int) error {
 	if len(words) != 2 {
 		return fmt.Errorf("%d words; expected a role and a token, such as \"operate TOKEN\"", len(words))
@@ -150,7 +151,8 @@ func (t *Tokens) add(words []string, line int) error {
 
 const tokenSigns = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~+/="
 
-// role finds the role of a token, in a time that does not depend on how much of it is right.
+// role returns the role of a token. Its running time does not depend on how much of the token
+// matches.
 func (t *Tokens) role(text string) (Role, bool) {
 	if t == nil {
 		return 0, false
@@ -164,7 +166,7 @@ func (t *Tokens) role(text string) (Role, bool) {
 	return Role(found), found != 0
 }
 
-// String tells how many there are and nothing more.
+// String returns only the number of tokens.
 func (t *Tokens) String() string {
 	if t == nil {
 		return "no tokens"
@@ -172,5 +174,5 @@ func (t *Tokens) String() string {
 	return fmt.Sprintf("%d tokens", len(t.list))
 }
 
-// GoString keeps digests out of %#v.
+// GoString keeps the hashes out of %#v.
 func (t *Tokens) GoString() string { return t.String() }

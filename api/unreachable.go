@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/cluster/certs"
 )
 
-// Unreachable says that the node at an address did not answer, or that TLS with it failed.
+// Unreachable is the error for a node that did not respond, or with which TLS failed.
 type Unreachable struct {
 	Address string
 	Err     error
@@ -45,7 +45,8 @@ func (u *Unreachable) Error() string {
 	return fmt.Sprintf("cannot reach a node at %s: %v%s; %s, and http:// or https:// in the address", u.Address, u.Err, certificateNote(u.tls), check)
 }
 
-// Misconfigured reports whether the node answered, but does not agree with the client about TLS. Waiting does not help then.
+// Misconfigured reports whether the node responded, but disagrees with the client about TLS.
+// Retrying does not help then.
 func (u *Unreachable) Misconfigured() bool {
 	return errors.Is(u.Err, errSpeaksTLS) || errors.Is(u.Err, http.ErrSchemeMismatch) || errors.As(u.Err, new(*tls.CertificateVerificationError))
 }
@@ -62,8 +63,9 @@ func isDialError(err error) bool {
 	return ok && op.Op == "dial"
 }
 
-// certificateNote returns a clause that says what is wrong with the client's own certificate, if anything. The
-// node cannot be relied on for that: under TLS 1.3 its rejection often arrives as a broken connection.
+// certificateNote returns a clause that says what is wrong with the client's own certificate, if
+// anything. The node cannot be relied on for that: under TLS 1.3 its rejection often arrives as a
+// broken connection.
 func certificateNote(config *tls.Config) string {
 	if config == nil || len(config.Certificates) == 0 {
 		return ""

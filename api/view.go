@@ -15,24 +15,27 @@ import (
 	"github.com/simnode/simnode/web"
 )
 
-// The live view: its page, which holds no data and needs no credentials, and the calls of a job's view.Viewer.
+// The paths of the live view: its page, which holds no data and needs no credentials, and the calls
+// of a job's view.Viewer.
 
 const (
 	pathPage   = "/"
 	pathAssets = "/assets/"
 	// viewPattern is below pathJobs, so reading needs role Read.
 	viewPattern = pathJobs + "{job}/view/{call}"
-	// maxViewAnswer bounds what a client takes in.
+	// maxViewAnswer is the maximum number of bytes that a client reads of a response.
 	maxViewAnswer = 256 << 20
 )
 
-// Steerer is a Backend whose jobs may count as paused while their view moves them on, as it does to find a breakpoint.
+// Steerer is implemented by a Backend whose jobs may count as paused while their view advances
+// them, as it does to find a breakpoint.
 type Steerer interface {
-	// Steer has the job's view pause or resume it, and reports false if no view steers the job.
+	// Steer makes the job's view pause or resume the job. It returns false if no view steers the
+	// job.
 	Steer(ctx context.Context, job string, to control.Phase) bool
 }
 
-// isViewControl reports whether a path is that of the view's only call that steers.
+// isViewControl reports whether path is the view's control call, the only one that steers.
 func isViewControl(path string) bool {
 	return strings.HasPrefix(path, pathJobs) && strings.HasSuffix(path, "/view/"+view.ControlCall)
 }
@@ -90,7 +93,7 @@ func (s *Server) view(w http.ResponseWriter, r *http.Request) {
 		}
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("Cache-Control", "no-store")
-		_, _ = w.Write(data) // a client that has gone will ask again
+		_, _ = w.Write(data) // a client that was disconnected will retry
 	}
 }
 
@@ -104,7 +107,7 @@ func ViewError(err error) error {
 	return &Error{kinds[e.Fault], e.Text}
 }
 
-// View makes a call of a job's view. It has no time limit but that of ctx, since a replay may take long.
+// View calls a job's view. Only ctx limits its duration, since a replay may take long.
 func (c *Client) View(ctx context.Context, job string, call view.Call) (data []byte, _ error) {
 	why := reads
 	if call.Name == view.ControlCall {
@@ -137,7 +140,8 @@ func (c *Client) viewAt(ctx context.Context, node *endpoint, job string, call vi
 		return data, err
 	}
 	e := &Error{Text: strings.TrimSpace(string(data[:min(len(data), 4<<10)]))}
-	var refusal struct{ Message string } // the guard takes some requests for those of Connect
+	// Server.refuse answers some requests in Connect's JSON format.
+	var refusal struct{ Message string }
 	if json.Unmarshal(data, &refusal) == nil && refusal.Message != "" {
 		e.Text = refusal.Message
 	}
@@ -149,7 +153,7 @@ func (c *Client) viewAt(ctx context.Context, node *endpoint, job string, call vi
 	return nil, e
 }
 
-// Control gives a command to a job's view.
+// Control sends a command to a job's view.
 func (c *Client) Control(ctx context.Context, job string, command view.Command) (*view.State, error) {
 	body, err := json.Marshal(command)
 	if err != nil {

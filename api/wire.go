@@ -14,7 +14,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// codes of the kinds of errors, on the wire and as HTTP status for plain paths.
+// codes returns the Connect code and the HTTP status for a kind of error.
 func codes(k Kind) (connect.Code, int) {
 	switch k {
 	case Invalid:
@@ -37,13 +37,14 @@ func codes(k Kind) (connect.Code, int) {
 
 func httpStatus(k Kind) int { _, status := codes(k); return status }
 
-// wireError is an error as it is sent.
+// wireError converts an Error into a Connect error.
 func wireError(e *Error) *connect.Error {
 	code, _ := codes(e.Kind)
 	return connect.NewError(code, e)
 }
 
-// kindOf is the kind that a code on the wire stands for; 0 for a fault of the other side.
+// kindOf returns the kind for a Connect code, or 0 for any other code, such as that of an internal
+// error.
 func kindOf(code connect.Code) Kind {
 	for k := Invalid; k <= Forbidden; k++ {
 		if c, _ := codes(k); c == code {
@@ -55,7 +56,8 @@ func kindOf(code connect.Code) Kind {
 
 var errInternal = errors.New("internal error on the node; see its log for details (simnode logs)")
 
-// tell turns an error of the backend into one for the caller.
+// tell converts a backend's error into one for the client. It logs unexpected errors and hides
+// their text.
 func (s *Server) tell(call string, err error) error {
 	var e *Error
 	switch {
@@ -72,7 +74,7 @@ func (s *Server) tell(call string, err error) error {
 	return connect.NewError(connect.CodeInternal, errInternal)
 }
 
-// phases in the order of the enumeration on the wire.
+// phases returns the phases in the order of the protobuf enumeration.
 func phases() []control.Phase {
 	return []control.Phase{"", control.Initialising, control.Running, control.Paused, control.Stopping, control.Done, control.Failed,
 		control.Suspending, control.Suspended}
@@ -106,7 +108,7 @@ func fromSpec(s *pb.Spec) control.Spec {
 		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance(), Sweep: s.GetSweep()}
 }
 
-// small is a count on the wire.
+// small clamps a count for a uint32 field.
 func small(n int) uint32 { return uint32(max(0, min(n, 1<<30))) }
 
 func toProgress(p Progress) *pb.Progress {
@@ -145,7 +147,7 @@ func fromMillis(ms int64) time.Time {
 	return time.UnixMilli(ms)
 }
 
-// toJob leaves out what only the cluster is concerned with.
+// toJob converts a job for clients, without the fields that are internal to the cluster.
 func toJob(j *control.Job, p *pb.Progress) *pb.Job {
 	out := &pb.Job{Id: j.ID, Name: j.Name, Phase: toPhase(j.Phase), Spec: toSpec(j.Spec), SubmittedMs: j.Submitted,
 		Members: j.Members, Regions: small(len(j.Owner)), Epoch: j.Epoch, Reason: j.Reason, Progress: p,
@@ -198,7 +200,7 @@ func fromCheckpoint(c *pb.Checkpoint) *CheckpointStatus {
 		Bytes: c.GetBytes(), Entities: c.GetEntities(), Events: c.GetEvents(), Parts: int(c.GetParts()), Archived: c.GetArchived()}
 }
 
-// DescribeCheckpoint returns what a client is told of a checkpoint, and nil for nil.
+// DescribeCheckpoint returns a checkpoint's status as clients see it, or nil if c is nil.
 func DescribeCheckpoint(c *control.Checkpoint) *CheckpointStatus {
 	if c == nil {
 		return nil
