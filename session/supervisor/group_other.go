@@ -4,5 +4,5 @@ package supervisor
 
 import "os/exec"
 
-// ownGroup keeps signals of the terminal from a process, where that can be told.
+// ownGroup does nothing on systems without process groups.
 func ownGroup(*exec.Cmd) {}

@@ -7,5 +7,5 @@ import (
 	"syscall"
 )
 
-// ownGroup keeps signals of the terminal from a process.
+// ownGroup puts a process in its own process group, so that it gets no signals from the terminal.
 func ownGroup(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} }

@@ -14,20 +14,23 @@ import (
 )
 
 const (
-	// dirPrefix begins the names of the folders that hold the nodes' data of a run with --nodes.
+	// dirPrefix is the name prefix of the directory that holds the nodes' data of a run with
+	// --nodes.
 	dirPrefix = ".simnode-run-"
-	// ownerFile in such a folder is locked as long as the process that made it lives. The system lets go of the
-	// lock however the process ends.
+	// ownerFile is a file in that directory, locked by the process that created it. The system
+	// releases the lock however the process ends.
 	ownerFile = "owner"
-	// tokensFile holds the token that its nodes take.
+	// tokensFile holds the API token that the nodes accept.
 	tokensFile = "tokens"
-	// nodePrefix begins the names of the nodes and of their directories.
+	// nodePrefix is the name prefix of the nodes and of their directories.
 	nodePrefix = "node-"
-	// youngFolder is how old a folder without an owner may be that is being made.
+	// youngFolder is the age up to which a directory without an owner file is assumed to be still
+	// under creation.
 	youngFolder = time.Minute
 )
 
-// makeDir makes a folder for a run's nodes in dir and locks it. What dead processes left there is removed.
+// makeDir creates and locks a directory for a run's nodes in dir. It first removes the leftovers of
+// dead processes.
 func makeDir(dir string) (path string, owner *flock.Flock, err error) {
 	if dir == "" {
 		dir = os.TempDir()
@@ -42,7 +45,7 @@ func makeDir(dir string) (path string, owner *flock.Flock, err error) {
 		if _, gone := os.Stat(owner.Path()); mine && gone == nil {
 			return path, owner, nil
 		}
-		// Another run took it for a leftover before it was locked.
+		// Another run mistook the directory for a leftover before it was locked.
 		if err := errors.Join(err, owner.Close(), os.RemoveAll(path)); err != nil {
 			return "", nil, err
 		}
@@ -50,7 +53,8 @@ func makeDir(dir string) (path string, owner *flock.Flock, err error) {
 	return "", nil, errors.New("cannot lock the nodes' directory: another process keeps removing it")
 }
 
-// RemoveLeftovers removes the folders of runs whose process is dead, as far as that can be done here.
+// RemoveLeftovers removes the node directories in dir of runs whose process is dead. It ignores
+// errors.
 func RemoveLeftovers(dir string) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -63,7 +67,7 @@ func RemoveLeftovers(dir string) {
 	}
 }
 
-// removeDead removes the folder of a run unless the process that made it lives, or may.
+// removeDead removes a run's directory of nodes, unless the process that created it may be alive.
 func removeDead(path string) {
 	info, err := os.Lstat(filepath.Join(path, ownerFile))
 	if err != nil {
@@ -79,19 +83,19 @@ func removeDead(path string) {
 	if dead, err := owner.TryLock(); err == nil && dead {
 		_ = os.RemoveAll(path)
 		_ = owner.Close()
-		_ = os.RemoveAll(path) // where a file in use cannot be removed
+		_ = os.RemoveAll(path) // again, for systems that cannot remove an open file
 		return
 	}
 	_ = owner.Close()
 }
 
-// isNodesFolder tells whether a folder is one that a run with --nodes has made for the data of its nodes.
+// isNodesFolder reports whether a run with --nodes created path for the data of its nodes.
 func isNodesFolder(path string) bool {
 	_, err := os.Stat(filepath.Join(path, ownerFile))
 	return err == nil && strings.HasPrefix(filepath.Base(path), dirPrefix)
 }
 
-// removeLast removes the folder of a run if no node's data is left in it and its process is dead.
+// removeLast removes a run's directory of nodes if it holds no node's data and its owner is dead.
 func removeLast(path string) {
 	entries, err := os.ReadDir(path)
 	if err != nil || !strings.HasPrefix(filepath.Base(path), dirPrefix) {
@@ -105,8 +109,9 @@ func removeLast(path string) {
 	removeDead(path)
 }
 
-// CheckNodeDir refuses a folder for temporary data that has something in it which was there before: it is removed with
-// all that it holds. Only a node of a run that is started in the place of another one goes on with what that has left.
+// CheckNodeDir rejects a temporary data directory that is not empty, because it will be removed
+// with all its content. The exception is the directory of a local run's node, which a restarted
+// node reuses.
 func CheckNodeDir(dir string) error {
 	if isNodesFolder(filepath.Dir(dir)) {
 		return nil
@@ -123,14 +128,14 @@ func CheckNodeDir(dir string) error {
 	return nil
 }
 
-// RemoveNodeDir removes a data folder that is still in use, and the one that held the folders of all nodes of a run
-// if it was the last and nobody else will.
+// RemoveNodeDir removes a node's data directory, which may still be in use. It also removes the
+// run's directory of nodes if this was the last node and the owner is dead.
 func RemoveNodeDir(dir string) (err error) {
 	for range 50 {
 		if err = os.RemoveAll(dir); err == nil {
 			break
 		}
-		time.Sleep(20 * time.Millisecond) // A file was made meanwhile.
+		time.Sleep(20 * time.Millisecond) // a file was created meanwhile
 	}
 	removeLast(filepath.Dir(dir))
 	return err

@@ -11,7 +11,7 @@ import (
 	"github.com/gofrs/flock"
 )
 
-// A run removes what runs left whose process is dead, and nothing else.
+// A run removes the leftovers of runs whose process is dead, and nothing else.
 func TestLeftoversOfDeadRuns(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{".simnode-run-dead/owner", ".simnode-run-dead/tokens", ".simnode-run-dead/node-1/data",
@@ -53,7 +53,7 @@ func TestLeftoversOfDeadRuns(t *testing.T) {
 		t.Errorf("the new directory is not locked: %v", err)
 	}
 
-	// The last node removes the folder only when nobody owns it and no other node uses it.
+	// The last node removes the directory only if it has no owner and no other node uses it.
 	for _, step := range []struct {
 		name string
 		do   func() error

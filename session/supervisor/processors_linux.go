@@ -9,29 +9,32 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// lateTimers is how late timers may be in processes that have one processor.
+// lateTimers is the timer slack of processes that have one processor.
 const lateTimers = 4 * time.Millisecond
 
-// startOn calls start, which starts a process, so that the process has share i of n of the processors that this one may
-// use. Nodes on one machine wait for one another in each lookahead: where the system moves them about, two of them
-// often share a processor while another one is idle.
+// startOn calls start, which starts a process, such that the process is pinned to share i of n of
+// this process's processors. Nodes on one machine wait for one another in each lookahead, and if
+// the system moves them around, two often share a processor while another is idle.
 //
-// Timers of a process with one processor may be late by lateTimers. The monitor thread of the Go runtime sleeps for 20
-// microseconds at a time while there is work, and would take the processor from the simulation as often, and give it to
-// another node after that. The price: a system call that waits for a disk keeps the other goroutines for as long.
+// A process with one processor gets a timer slack of lateTimers. Otherwise the Go runtime's monitor
+// thread, which sleeps for 20 microseconds at a time while there is work, would preempt the
+// simulation that often, and the processor would then pass to another node. The price is that a
+// system call that waits for a disk can delay the other goroutines by as much.
 //
-// Nodes that share a processor do not take it from one another when a message comes, but when they have nothing to do.
+// Nodes that share a processor do not preempt one another when a message arrives. They switch when
+// one becomes idle.
 func startOn(i, n int, start func() error) error {
 	done := make(chan error)
 	go func() {
-		// A process begins with the processors of the thread that starts it. The thread ends with this goroutine, since it
-		// is never unlocked.
+		// A process inherits the affinity of the thread that starts it. The thread ends with this
+		// goroutine, since it is never unlocked.
 		runtime.LockOSThread()
 		var all unix.CPUSet
 		if unix.SchedGetaffinity(0, &all) == nil {
 			mine := shareOf(&all, i, n)
 			if mine.Count() > 0 {
-				_ = unix.SchedSetaffinity(0, &mine) // If it is not allowed, the system decides as ever.
+				// If this is not allowed, the system places the process.
+				_ = unix.SchedSetaffinity(0, &mine)
 			}
 			if mine.Count() == 1 {
 				_ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(lateTimers), 0, 0, 0)
@@ -45,23 +48,25 @@ func startOn(i, n int, start func() error) error {
 	return <-done
 }
 
-// takeTurns makes this thread, and the processes it starts, one that does not take the processor from others when it
-// wakes up.
+// takeTurns gives this thread, and the processes that it starts, the policy SCHED_BATCH, under
+// which they do not preempt others on waking.
 func takeTurns() error {
 	a, err := unix.SchedGetAttr(0, 0)
 	if err != nil || a.Policy != unix.SCHED_NORMAL {
-		return err // somebody chose another policy
+		return err // keep a policy that the user has chosen
 	}
 	a.Policy = unix.SCHED_BATCH
 	return unix.SchedSetAttr(0, a, 0)
 }
 
-// latencyFile takes how many microseconds a processor may need to wake up; that holds while the file is open.
+// latencyFile sets the maximum wake-up latency of processors, in microseconds, for as long as it is
+// open.
 const latencyFile = "/dev/cpu_dma_latency"
 
-// stayAwake keeps the processors of this machine from falling asleep until undo is called or this process ends. Nodes
-// that share processors wait for one another thousands of times a second, mostly for less time than it takes to wake up.
-// It is done where every processor has a node of n, and where the system allows it, mostly to root alone.
+// stayAwake keeps this machine's processors out of sleep states until undo is called or this
+// process ends. Nodes that share processors wait for one another thousands of times a second,
+// mostly for less time than a wake-up takes. It has an effect only if the n nodes occupy every
+// processor and the system permits it, which usually takes root.
 func stayAwake(n int) (undo func()) {
 	undo = func() {}
 	var mine unix.CPUSet
@@ -79,7 +84,8 @@ func stayAwake(n int) (undo func()) {
 	return func() { _ = f.Close() }
 }
 
-// processors returns how many processors this machine has, whether this process may use them or not; 0 if unknown.
+// processors returns the number of processors of this machine, including those that this process
+// may not use, or 0 if that is unknown.
 func processors() (n int) {
 	stat, err := os.ReadFile("/proc/stat")
 	if err != nil {
@@ -93,7 +99,8 @@ func processors() (n int) {
 	return n
 }
 
-// shareOf returns share i of n of some processors; none if they cannot be divided evenly.
+// shareOf returns share i of n of a set of processors. The share is empty if they cannot be divided
+// evenly.
 func shareOf(all *unix.CPUSet, i, n int) (mine unix.CPUSet) {
 	c := all.Count()
 	if c == 0 || c%n != 0 && n%c != 0 {

@@ -46,7 +46,7 @@ func TestShareOf(t *testing.T) {
 	}
 }
 
-// A process has its share of the processors, and this one keeps all.
+// A child process gets its share of the processors, and this process keeps all.
 func TestStartOn(t *testing.T) {
 	allowed := func() string {
 		out, err := exec.Command("grep", "Cpus_allowed:", "/proc/self/status").Output()
@@ -71,7 +71,7 @@ func TestStartOn(t *testing.T) {
 	}
 }
 
-// Processes that are more than the processors do not take them from one another; others do as ever.
+// Processes get SCHED_BATCH only if they outnumber the processors.
 func TestProcessesTakeTurns(t *testing.T) {
 	var all unix.CPUSet
 	if err := unix.SchedGetaffinity(0, &all); err != nil {
@@ -99,7 +99,7 @@ func TestProcessesTakeTurns(t *testing.T) {
 	}
 }
 
-// Processors may sleep again when it is undone. Where it is not allowed, nothing happens.
+// undo lets the processors sleep again. Without permission, stayAwake does nothing.
 func TestStayAwake(t *testing.T) {
 	open := func() (n int) {
 		entries, err := os.ReadDir("/proc/self/fd")

@@ -2,8 +2,9 @@
 
 package supervisor
 
-// startOn calls start, which starts a process. Here the system decides on which processors it runs.
+// startOn calls start, which starts a process. On this system, the process is not pinned to
+// processors.
 func startOn(_, _ int, start func() error) error { return start() }
 
-// stayAwake does nothing here: processors sleep when the system lets them.
+// stayAwake does nothing on this system.
 func stayAwake(int) (undo func()) { return func() {} }

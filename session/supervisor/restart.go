@@ -13,18 +13,19 @@ import (
 )
 
 const (
-	// shortLife is how soon after its start a node process ends that may end again and again. After mostShort such
-	// ends in a row the run is given up.
+	// shortLife is the lifetime below which a node's exit counts towards a crash loop.
 	shortLife = 10 * time.Second
+	// mostShort is the number of such exits in a row at which the run fails.
 	mostShort = 10
-	// startTries is how often the start of a process in the place of one that ended is tried, restartPause the time
-	// between. The last half of them take other ports, since somebody may have taken the old ones.
-	startTries   = 10
+	// startTries is the number of attempts to restart a node. The second half use new ports, since
+	// another process may have taken the old ones.
+	startTries = 10
+	// restartPause is the delay between attempts.
 	restartPause = 200 * time.Millisecond
 )
 
-// Watch starts a new process in the place of each that ends, until ctx is done. lost is told of each that ended and was
-// replaced. When that does not help it gives up.
+// Watch restarts each node process that exits, until ctx is done. It calls lost after each restart.
+// If a node cannot be restarted or keeps exiting, it calls giveUp and returns.
 func (p *Cluster) Watch(ctx context.Context, lost func(what string), giveUp func(error)) {
 	short := make([]int, len(p.children))
 	gone := make(chan int)
@@ -69,14 +70,15 @@ func (p *Cluster) Watch(ctx context.Context, lost func(what string), giveUp func
 	}
 }
 
-// list is the processes that are there now.
+// list returns the current node processes.
 func (p *Cluster) list() []*child {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return append([]*child(nil), p.children...)
 }
 
-// replace starts the process of node i anew, with its data, where others know it to be.
+// replace restarts node i with its data directory and, if possible, its old addresses. It waits
+// until the node listens.
 func (p *Cluster) replace(ctx context.Context, i int) (*child, error) {
 	var err error
 	for try := range startTries {
@@ -94,7 +96,7 @@ func (p *Cluster) replace(ctx context.Context, i int) (*child, error) {
 		if err = p.started(ctx, c); err == nil {
 			return c, nil
 		}
-		c.kill() // it may be there all the same
+		c.kill() // the process may be running despite the error
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
@@ -102,10 +104,10 @@ func (p *Cluster) replace(ctx context.Context, i int) (*child, error) {
 	return nil, err
 }
 
-// errStopping says that no process is started any more.
+// errStopping is returned for a restart after Stop.
 var errStopping = errors.New("the run is ending")
 
-// restart puts a new process in the place of node i.
+// restart starts a new process for node i, on new ports if elsewhere is set.
 func (p *Cluster) restart(i int, elsewhere bool) (*child, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -121,13 +123,13 @@ func (p *Cluster) restart(i int, elsewhere bool) (*child, error) {
 		return nil, err
 	}
 	if !elsewhere {
-		c.at = at // also if it says nothing
+		c.at = at // keep the addresses even if the process never reports them
 	}
 	p.children[i] = c
 	return c, nil
 }
 
-// end tells in a few words how a process came to its end.
+// end describes briefly how a process ended.
 func (c *child) end() string {
 	var exit *exec.ExitError
 	switch {
@@ -144,10 +146,11 @@ func (c *child) end() string {
 	return "exited (" + summary.OneLine(text) + ")"
 }
 
-// silentFor is how long no node of a run may answer until it is given up.
+// silentFor is how long all nodes may be unresponsive before Ask gives up.
 const silentFor = 2 * time.Minute
 
-// Ask asks the nodes, again where one that was asked is lost, or they do not agree yet on who leads.
+// Ask calls question with a client of the nodes. It retries while the nodes are unreachable or have
+// no leader.
 func (p *Cluster) Ask(ctx context.Context, question func(*api.Client) error) error {
 	var since time.Time
 	for {
@@ -161,10 +164,12 @@ func (p *Cluster) Ask(ctx context.Context, question func(*api.Client) error) err
 		switch {
 		case err == nil || !mayPass(err):
 			return err
-		case since.IsZero(), time.Since(asked) > silentFor/2: // a stream that has lasted so long was answered
+		case since.IsZero(), time.Since(asked) > silentFor/2:
+			// A stream that lasted this long had a response.
 			since = time.Now()
 		case time.Since(since) > silentFor:
-			return fmt.Errorf("the nodes have not responded for %v: %v", silentFor, err) // no cluster of others
+			// Not %w: the cause is no unreachable external cluster.
+			return fmt.Errorf("the nodes have not responded for %v: %v", silentFor, err)
 		}
 		select {
 		case <-time.After(restartPause):
@@ -174,7 +179,7 @@ func (p *Cluster) Ask(ctx context.Context, question func(*api.Client) error) err
 	}
 }
 
-// mayPass tells whether the nodes may answer if they are asked again.
+// mayPass reports whether an error may be transient.
 func mayPass(err error) bool {
 	var none *api.Unreachable
 	var told *api.Error

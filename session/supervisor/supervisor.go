@@ -1,5 +1,5 @@
-// Package supervisor runs a temporary cluster of node processes on this machine, and restarts those that exit. The nodes
-// are this executable, so its main function must call cli.Main.
+// Package supervisor runs a temporary cluster of node processes on this machine, and restarts those
+// that exit. The nodes are this executable, so its main function must call cli.Main.
 package supervisor
 
 import (
@@ -27,27 +27,28 @@ import (
 )
 
 const (
-	// MaxNodes is how many node processes a run starts at most.
+	// MaxNodes is the maximum number of node processes of a run.
 	MaxNodes = 64
-	// childStart is how long a node process may take to start, childEnd to end before it is killed.
+	// childStart is how long a node process may take to start.
 	childStart = 30 * time.Second
-	childEnd   = 5 * time.Second
-	// keptOutput is how much of a node process's last output is told when it fails.
+	// childEnd is how long it may take to exit before it is killed.
+	childEnd = 5 * time.Second
+	// keptOutput is the number of bytes of a node's last output that are reported when it fails.
 	keptOutput = 4 << 10
 )
 
-// Cluster is the node processes of a run. They end when their standard input does, so that none stays behind
-// however this process ends.
+// Cluster is the set of node processes of a run. They exit when their standard input closes, so
+// that none outlives this process, however it ends.
 type Cluster struct {
 	dir   string
-	owner *flock.Flock // of dir
+	owner *flock.Flock // the lock on dir
 	token string
-	// env is the environment of the nodes, args are the arguments that all have.
+	// env is the environment of the nodes, and args holds their common arguments.
 	env, args []string
-	// letSleep undoes stayAwake; nil if nothing was done.
+	// letSleep undoes stayAwake. It is nil if that was not called.
 	letSleep func()
 
-	// mu guards what follows: a child that ends is replaced, and then none is once closed is set.
+	// mu guards children and closed. A child that exits is replaced, unless closed is set.
 	mu       sync.Mutex
 	children []*child
 	closed   bool
@@ -61,7 +62,7 @@ type child struct {
 	output *tail
 	at     Address
 	says   chan said
-	// ended is closed when the process has ended, with err.
+	// ended is closed when the process has exited and err is set.
 	ended chan struct{}
 	err   error
 	began time.Time
@@ -70,17 +71,17 @@ type child struct {
 // TicketVariable is the environment variable in which a node gets Options.Ticket.
 const TicketVariable = "SIMNODE_RUN_TICKET"
 
-// UnableWait is how long a run waits when its last node cannot continue. It is short because a node that exits is
-// restarted at once, and all have the same disk.
+// UnableWait is how long a run waits when its last node cannot continue. It is short because a node
+// that exits is restarted at once, and all have the same disk.
 const UnableWait = 10 * time.Second
 
-// Options describe the nodes.
+// Options describes the nodes.
 type Options struct {
-	// Workers is per node.
+	// Nodes is the number of nodes, and Workers the number of workers per node.
 	Nodes, Workers int
-	// Paced says that the nodes will mostly wait, so the processors may sleep.
+	// Paced is set if the nodes will mostly wait, so that the processors may sleep.
 	Paced bool
-	// Ticket is for saved.Join.
+	// Ticket is passed to the nodes for saved.Join.
 	Ticket string
 }
 
@@ -91,14 +92,15 @@ type Address struct {
 	API     string `json:"api"`
 }
 
-// New creates a directory for the nodes in parent, or among the temporary files if that is empty.
+// New returns a cluster without nodes, and creates its directory in parent, or in the system's
+// temporary directory if parent is empty.
 func New(parent string) (p *Cluster, err error) {
 	p = &Cluster{token: rand.Text()}
 	p.dir, p.owner, err = makeDir(parent)
 	return p, err
 }
 
-// Dir is removed with all that is in it when the run ends, however it ends.
+// Dir returns the cluster's directory, which is removed with all its content however the run ends.
 func (p *Cluster) Dir() string { return p.dir }
 
 // Start starts the nodes and waits until they listen. Stop must be called even if it fails.
@@ -140,10 +142,11 @@ func (p *Cluster) Start(ctx context.Context, o Options) error {
 	return nil
 }
 
-// anyPort is an address on this machine that is free.
+// anyPort is the listen address for a free loopback port.
 const anyPort = "127.0.0.1:0"
 
-// startNode starts the process of node i of n, to listen at the addresses. Others that were started are told to it.
+// startNode starts the process of node i of n on the given listen addresses. The node joins those
+// that have already started.
 func (p *Cluster) startNode(i, n int, bind, api string) (*child, error) {
 	name := fmt.Sprintf("%s%0*d", nodePrefix, len(strconv.Itoa(n)), i+1)
 	args := append(slices.Clone(p.args), "--name", name, "--data", filepath.Join(p.dir, name), "--bind", bind, "--api", api)
@@ -157,7 +160,8 @@ func (p *Cluster) startNode(i, n int, bind, api string) (*child, error) {
 		args = append(args, "--join", strings.Join(others, ","))
 	}
 	if i > 0 {
-		// The first founds the cluster by itself, since nobody else could: the others wait for it.
+		// The first node founds the cluster alone, since the others are started only once it
+		// listens.
 		args = append(args, "--expect", strconv.Itoa(n))
 	}
 	return p.startChild(i, n, name, args)
@@ -188,7 +192,7 @@ func (p *Cluster) startChild(i, n int, name string, args []string) (*child, erro
 	return c, nil
 }
 
-// attend reads where the node listens and waits for the end of the process.
+// attend reads the addresses that the node prints, and waits for its process to exit.
 func (c *child) attend(stdout io.Reader) {
 	var at Address
 	err := json.NewDecoder(io.LimitReader(stdout, keptOutput)).Decode(&at)
@@ -198,7 +202,7 @@ func (c *child) attend(stdout io.Reader) {
 	close(c.ended)
 }
 
-// said is what a process says when it has started.
+// said is the outcome of reading the addresses that a node prints at its start.
 type said struct {
 	at  Address
 	err error
@@ -228,13 +232,13 @@ func (p *Cluster) started(ctx context.Context, c *child) error {
 	}
 }
 
-// kill ends a process at once, if it has not ended, and waits for that.
+// kill kills a process, if it is still running, and waits for it to exit.
 func (c *child) kill() {
 	_ = c.cmd.Process.Kill()
 	<-c.ended
 }
 
-// failure tells why a process has ended that should not have.
+// failure returns the error for a process that exited unexpectedly.
 func (c *child) failure() error {
 	why := "it exited"
 	if c.err != nil {
@@ -246,13 +250,13 @@ func (c *child) failure() error {
 	return fmt.Errorf("the process of %s is gone: %s", c.name, why)
 }
 
-// client asks the nodes.
+// client returns an API client for the nodes.
 func (p *Cluster) client() (*api.Client, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var addresses []string
 	for _, c := range p.children {
-		if c.at.API != "" { // it listens
+		if c.at.API != "" { // the node is listening
 			addresses = append(addresses, c.at.API)
 		}
 	}
@@ -289,7 +293,7 @@ func (p *Cluster) Stop(kill bool) {
 		case <-c.ended:
 			continue
 		case <-patience.C:
-			patience.Reset(0) // for the others too
+			patience.Reset(0) // the deadline has passed for the remaining nodes too
 		}
 		c.kill()
 	}
@@ -303,7 +307,7 @@ func (p *Cluster) Close() error {
 	return nil
 }
 
-// tail keeps the end of what is written to it.
+// tail is a writer that keeps the last keptOutput bytes.
 type tail struct {
 	mu   sync.Mutex
 	data []byte
