@@ -16,7 +16,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// LoadSaved sets up the scenario of a run directory, and checks that this program does so as the one that started the run.
+// LoadSaved sets up the scenario of a run directory. It fails if the model version or the
+// scenario's hash differs from that of the program that started the run.
 func LoadSaved(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, error) {
 	s := &d.Settings
 	p, err := unpackSaved(ctx, d, models)
@@ -41,7 +42,8 @@ func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, 
 	return interruptibly(ctx, name, func() (*Plan, error) { return Unpack(name, bundle, models, spec) })
 }
 
-// replan sets up the run in a directory with the changes that o asks for. It updates the settings in memory only.
+// replan sets up the run in a run directory, with the changes that o requests. It updates the
+// settings in memory only.
 func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) {
 	s := &d.Settings
 	if s.Arch != runtime.GOARCH {
@@ -52,11 +54,12 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	}
 	s.Balance = cmp.Or(o.Balance, s.Balance)
 	before := *s
-	if o.File != "" { // The options describe the whole run, not changes to it.
+	if o.File != "" { // the options describe the whole run, not changes to it
 		s.Seed, s.End, s.Set, s.Pace, s.Record = o.Seed, o.End, o.Set, o.Pace, o.Record
 		s.Regions, s.Workers, s.Nodes = o.Regions, o.Workers, o.Nodes
 	}
-	if p, err = LoadSaved(ctx, d, o.Models); err != nil && o.File != "" { // an override has moved into the file
+	// An override may have moved into the file.
+	if p, err = LoadSaved(ctx, d, o.Models); err != nil && o.File != "" {
 		s.Seed, s.End, s.Set = before.Seed, before.End, before.Set
 		p, err = LoadSaved(ctx, d, o.Models)
 	}
@@ -81,7 +84,8 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	return p, p.Check()
 }
 
-// override applies o to the settings. Its fields beat its Set, which beats all that the run has had so far.
+// override applies o to the settings. The fields of o take precedence over o.Set, and that over the
+// run's earlier settings.
 func override(s *saved.Settings, o *Options) {
 	if s.Set = slices.Clone(s.Set); s.Record != "" {
 		s.Set = append(s.Set, "record.level="+s.Record)
@@ -93,14 +97,15 @@ func override(s *saved.Settings, o *Options) {
 		case "pace":
 			s.Pace = ""
 		case "seed":
-			s.Seed = "" // so that another seed is noticed
+			s.Seed = "" // so that a change of the seed is detected
 		}
 	}
 	s.Set, s.Record = append(s.Set, o.Set...), o.Record
 	s.Seed, s.End, s.Pace = cmp.Or(o.Seed, s.Seed), cmp.Or(o.End, s.End), cmp.Or(o.Pace, s.Pace)
 }
 
-// sameRun says what of a scenario differs that must not.
+// sameRun returns an error that lists the differences between two scenarios that a resume does not
+// allow.
 func sameRun(was, now *scenario.Scenario) error {
 	var list []string
 	differs := func(what string, a, b any) {
@@ -126,8 +131,7 @@ func sameRun(was, now *scenario.Scenario) error {
 	return nil
 }
 
-// sameSetup tells whether two programs begin with the same entities and events, those at or after the earlier end
-// left out.
+// sameSetup reports whether two programs start with the same limits, entities and events.
 func sameSetup(a, b *sim.Program) bool {
 	if a.Limits != b.Limits || a.StopEvery != b.StopEvery || !slices.Equal(a.EntityKind, b.EntityKind) || !slices.Equal(a.EntityPos, b.EntityPos) {
 		return false

@@ -76,7 +76,7 @@ func TestScenarioName(t *testing.T) {
 	}
 }
 
-// FuzzPlainName: a name that passes stays in the folder.
+// FuzzPlainName checks that an accepted name cannot escape its directory.
 func FuzzPlainName(f *testing.F) {
 	for _, name := range []string{"rows.csv", "../x.csv", "a/b.csv", "a\\b.csv", ".csv", "nul.csv", "x.csv\x00"} {
 		f.Add(name)

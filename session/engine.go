@@ -22,7 +22,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// stopWait is how long a stopped run without checkpoints waits for its regions to reach the same time.
+// stopWait is how long a stopped run without checkpoints waits for its regions to reach the same
+// time.
 const stopWait = 250 * time.Millisecond
 
 // engine is the backend that runs in this process.
@@ -32,16 +33,17 @@ type engine struct {
 	recorder *record.Recorder
 	saver    *saver
 	began    time.Time
-	// clock is the wall time of the whole run without pauses.
+	// clock measures the wall time of the whole run, without pauses.
 	clock stopwatch.Stopwatch
 	last  atomic.Pointer[Progress]
 	// lens is used only with a view.
 	lens node.Lens
 
-	// steering is held while a change is sent on steer; speed is the last that the engine has taken.
+	// steering is held while a change is sent on steer.
 	steering sync.Mutex
 	steer    chan node.Speed
-	speed    atomic.Pointer[node.Speed]
+	// speed is the last value that the engine has received from steer.
+	speed atomic.Pointer[node.Speed]
 	// timing is held to change speed or to stop the clock, so that a late report cannot stop it.
 	timing sync.Mutex
 }
@@ -113,7 +115,7 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	return o, nil
 }
 
-// regionsAndWorkers fills in the defaults.
+// regionsAndWorkers returns the numbers of regions and workers, with defaults applied.
 func regionsAndWorkers(spec control.Spec, lookahead sim.Duration) (regions, workers int) {
 	regions, workers = spec.Regions, cmp.Or(spec.Workers, limits.Processors())
 	switch {
@@ -121,12 +123,14 @@ func regionsAndWorkers(spec control.Spec, lookahead sim.Duration) (regions, work
 	case lookahead == 0 || workers == 1:
 		regions = 1
 	default:
-		regions = min(2*workers, node.MaxRegions) // so that a worker has another region when one must wait
+		// So that a worker has another region when one must wait.
+		regions = min(2*workers, node.MaxRegions)
 	}
 	return regions, min(workers, regions)
 }
 
-// abandon ends a recording to which nothing was added.
+// abandon ends a recording to which nothing was added. It removes the files unless the run was
+// resumed.
 func (e *engine) abandon() error {
 	if e.w.start.Manifest != nil {
 		return e.recorder.Close()
@@ -135,7 +139,8 @@ func (e *engine) abandon() error {
 	return e.recorder.Discard()
 }
 
-// runWithinGrace leaves a stopping run behind if its final checkpoint takes too long.
+// runWithinGrace runs the engine. After a stop, it abandons the engine if the final checkpoint
+// outlasts the grace period.
 func (e *engine) runWithinGrace(ctx context.Context, o node.Options) (*node.Outcome, error) {
 	var out *node.Outcome
 	done := make(chan error, 1)
@@ -161,7 +166,7 @@ func (e *engine) runWithinGrace(ctx context.Context, o node.Options) (*node.Outc
 	}
 }
 
-// profiled writes a CPU profile of run to a file, unless its name is empty.
+// profiled calls run and, unless name is empty, writes its CPU profile to that file.
 func profiled(name string, run func() error) (err error) {
 	if name == "" {
 		return run()

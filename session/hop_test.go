@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// hoppers are 500 agents that jump 9 m every 5 s from the first minute on, and do not declare it.
-// starts counts the start events that this process handles.
+// hoppers returns a model of 500 agents that jump 9 m every 5 s from the first minute on, without
+// declaring a hop. starts counts the start events that this process handles.
 func hoppers(starts *atomic.Int64) sim.Model {
 	return sim.Define(sim.Model{Name: "hoppers", Summary: "jump on a torus", Version: 1}, func(b *sim.Builder, _ *struct{}) error {
 		b.SetSpace(sim.Space{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true, true}, Bounds: sim.Box{Max: sim.Vec{X: 200, Y: 200}}})
@@ -48,7 +48,7 @@ func TestLongJumpsGiveOneAnswerInEveryBackend(t *testing.T) {
 		var counted atomic.Int64
 		o.Models, o.File, o.Out = []sim.Model{hoppers(&counted)}, file, t.TempDir()
 		r := session.Start(t.Context(), o)
-		if o.Data != "" { // so that there is a checkpoint to go back to
+		if o.Data != "" { // so that there is a checkpoint to roll back to
 			until(t, r, func(p session.Progress) bool { return p.Now > 0 })
 			_, err := r.Save(t.Context())
 			check(t, err)

@@ -23,7 +23,7 @@ type Job struct {
 	ID string
 	// ask calls a function with a client of the cluster.
 	ask func(context.Context, func(*api.Client) error) error
-	// final is the last progress, once Follow has seen it.
+	// final is the job's final progress, once Follow has seen it.
 	final atomic.Pointer[Progress]
 }
 
@@ -34,8 +34,9 @@ func Attach(c *api.Client, id string) *Job {
 	return &Job{ID: id, ask: func(_ context.Context, f func(*api.Client) error) error { return f(c) }}
 }
 
-// Submit validates a scenario and hands it to a cluster, or resumes the archived run o.From there. The options for
-// directories on this machine do not apply, and Workers is per node. An empty name is derived from the scenario.
+// Submit validates a scenario and submits it to a cluster, or resumes the archived run o.From
+// there. The options for directories on this machine do not apply, and Workers is per node. An
+// empty name is derived from the scenario.
 func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, error) {
 	s, _, err := Prepare(ctx, name, o)
 	if err != nil {
@@ -58,7 +59,7 @@ func Prepare(ctx context.Context, name string, o Options) (s api.Submission, p *
 		return s, nil, err
 	}
 	o.warn(p)
-	source, err := scenario.CheckBundle(p.Bundle) // o.File, unless that was packed
+	source, err := scenario.CheckBundle(p.Bundle) // source is o.File, unless that is a bundle
 	s.Name, s.Bundle = cmp.Or(name, ScenarioName(source)), p.Bundle
 	return s, p, cmp.Or(err, p.Check())
 }
@@ -68,7 +69,7 @@ func submit(ctx context.Context, c *api.Client, s api.Submission, o Options) (*J
 		defer explainWait(ctx, c, o.Notify)()
 	}
 	if s.Key = o.Key; s.Key == "" && o.Patience > 0 {
-		s.Key = rand.Text() // an attempt whose answer was lost may have made the job
+		s.Key = rand.Text() // an attempt whose response was lost may have created the job
 	}
 	var id string
 	err := Patiently(ctx, o.Patience, o.Notify, func() (err error) {
@@ -113,7 +114,7 @@ func (j *Job) Stop(ctx context.Context) error { return j.move(ctx, control.Stopp
 // Suspend asks the job to take a final checkpoint and release its nodes.
 func (j *Job) Suspend(ctx context.Context) error { return j.move(ctx, control.Suspending) }
 
-// AwaitSuspended waits until it has.
+// AwaitSuspended waits until the job is suspended.
 func (j *Job) AwaitSuspended(ctx context.Context) (*api.JobStatus, error) {
 	return j.await(ctx, func(s *api.JobStatus) (bool, error) {
 		switch {
@@ -131,7 +132,8 @@ func (j *Job) SetPace(ctx context.Context, pace float64) error {
 	return j.ask(ctx, func(c *api.Client) error { return c.SetPace(ctx, j.ID, pace) })
 }
 
-// RequestSave asks for a checkpoint and returns the number of the newest one before it.
+// RequestSave requests a checkpoint, and returns the number of the newest checkpoint before the
+// request.
 func (j *Job) RequestSave(ctx context.Context) (after uint64, err error) {
 	err = j.ask(ctx, func(c *api.Client) (err error) {
 		after, err = c.Save(ctx, j.ID)
@@ -140,7 +142,7 @@ func (j *Job) RequestSave(ctx context.Context) (after uint64, err error) {
 	return after, err
 }
 
-// AwaitSaved waits for the checkpoint that RequestSave has asked for.
+// AwaitSaved waits for the checkpoint that RequestSave requested.
 func (j *Job) AwaitSaved(ctx context.Context, after uint64) (*api.JobStatus, error) {
 	return j.await(ctx, func(s *api.JobStatus) (bool, error) {
 		if s.Phase.Ended() {
@@ -166,7 +168,8 @@ func (j *Job) Checkpoint(ctx context.Context) (*Checkpoint, error) {
 	return s.Checkpoint, err
 }
 
-// Status returns what the cluster knows about the job. With an error, the status is empty but not nil.
+// Status returns what the cluster knows about the job. With an error, the status is empty but not
+// nil.
 func (j *Job) Status(ctx context.Context) (*api.JobStatus, error) {
 	s := new(api.JobStatus)
 	return s, j.ask(ctx, func(c *api.Client) error {
@@ -209,7 +212,7 @@ func (j *Job) Wait(ctx context.Context) (*summary.Summary, error) {
 	return j.Results(ctx, "")
 }
 
-// isKind reports whether a cluster has answered with an error of a kind.
+// isKind reports whether err is an *api.Error of the given kind.
 func isKind(err error, kind api.Kind) bool {
 	var answer *api.Error
 	return errors.As(err, &answer) && answer.Kind == kind

@@ -11,14 +11,14 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// Times of explainWait.
+// explainWait stays silent for quietFor, and then queries the nodes with the timeout explainFor.
 const (
 	quietFor   = time.Second
 	explainFor = 2 * time.Second
 )
 
-// explainWait says what a request that takes long waits for, if it is a coordinator. The function that it returns
-// ends it.
+// explainWait notifies the user if a slow request is waiting for a coordinator. It returns a
+// function that stops it.
 func explainWait(ctx context.Context, c *api.Client, notify func(string)) (stop func()) {
 	over, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
@@ -43,7 +43,7 @@ func explainWait(ctx context.Context, c *api.Client, notify func(string)) (stop 
 	}
 }
 
-// whoIsThere tells which nodes that may coordinate are there and which are not.
+// whoIsThere lists the available and the missing nodes among those that may coordinate.
 func whoIsThere(nodes []api.NodeStatus) string {
 	var there, missing []string
 	for _, n := range nodes {

@@ -19,49 +19,50 @@ import (
 
 // backend executes a run that has been opened. It can be steered once it has reported progress.
 type backend interface {
-	// execute stops the run when ctx is done. With a run directory, the error then is errSuspended, an unsavedError or
-	// ErrNotStarted.
+	// execute runs the simulation, and stops it when ctx is done. With a run directory, the error
+	// then is errSuspended, an unsavedError or ErrNotStarted.
 	execute(ctx context.Context) (*summary.Summary, error)
 	SetPace(ctx context.Context, pace float64) error
 	Pause(ctx context.Context) error
 	Continue(ctx context.Context) error
-	// requestSave asks for a checkpoint and returns the least number that it can have.
+	// requestSave requests a checkpoint and returns the lowest number that it can have.
 	requestSave(ctx context.Context) (uint64, error)
-	// shown brings progress up to date with the run's view. A run that a viewer leads is held all the time, but is paused
-	// only when the view is.
+	// shown adjusts progress to the state of the run's view. A run that a viewer leads is always
+	// held, but counts as paused only when the view is paused.
 	shown(ctx context.Context, j *viewJob, p Progress) Progress
 }
 
-// errSuspended says that a run has stopped with a final checkpoint.
+// errSuspended means that a run has stopped with a final checkpoint.
 var errSuspended = errors.New("suspended")
 
-// unsavedError says how a run has stopped without one.
+// unsavedError describes a run that has stopped without a final checkpoint.
 type unsavedError struct{ error }
 
 // local is a Run on this machine.
 type local struct {
 	stop context.CancelCauseFunc
-	// running is closed when backend and workspace are set, and ended is done when summary and err are.
+	// running is closed once the run is running; backend and workspace are set by then.
 	running   chan struct{}
 	backend   backend
 	workspace *workspace
-	ended     context.Context
-	summary   *summary.Summary
-	err       error
+	// ended is done once summary and err are set.
+	ended   context.Context
+	summary *summary.Summary
+	err     error
 	// job is set once the run is in a view.
 	job atomic.Pointer[viewJob]
 
 	mu       sync.Mutex
 	progress Progress
-	// changed is closed and replaced with each progress.
+	// changed is closed and replaced at each update of progress.
 	changed chan struct{}
 }
 
-// Start starts a run on this machine and returns at once. Every error, also one in the options, comes from Wait. When ctx
-// is done, the run stops as if Stop were called.
+// Start starts a run on this machine and returns at once. Wait returns every error, including those
+// in the options. When ctx is done, the run stops as if Stop were called.
 //
-// No goroutine outlives the run, except for a model's setup that is interrupted, a handler that outlasts the grace
-// period, and calls to a disk that hangs.
+// No goroutine outlives the run, except for a model's setup that is interrupted, a handler that
+// outlasts the grace period, and calls to a disk that hangs.
 func Start(ctx context.Context, o Options) Run {
 	o.Program = cmp.Or(o.Program, "simnode")
 	if o.Notify == nil {
@@ -79,7 +80,8 @@ func Start(ctx context.Context, o Options) Run {
 	return r
 }
 
-// unlessHung carries the run out, but leaves it behind if its disk hangs: nothing can wake a call that waits for one.
+// unlessHung performs the run, but abandons it if its disk hangs, because a call blocked on a disk
+// cannot be cancelled.
 func (r *local) unlessHung(ctx context.Context, o Options) (*summary.Summary, error) {
 	hung := make(chan error, 1)
 	if o.Data != "" {
@@ -98,7 +100,7 @@ func (r *local) unlessHung(ctx context.Context, o Options) (*summary.Summary, er
 	case err := <-hung:
 		err = &HungError{err, o.resumeCommand()}
 		r.stop(err)
-		select { // for node processes to end
+		select { // give node processes time to exit
 		case <-done:
 		case <-time.After(5 * time.Second):
 		}
@@ -106,7 +108,7 @@ func (r *local) unlessHung(ctx context.Context, o Options) (*summary.Summary, er
 	}
 }
 
-// carryOut is the way of every run on this machine: open, execute, conclude.
+// carryOut takes a local run through its steps: open, execute, conclude.
 func (r *local) carryOut(ctx context.Context, w *workspace) (*summary.Summary, error) {
 	if err := w.open(ctx); err != nil {
 		return nil, w.refused(ctx, err)
@@ -126,7 +128,8 @@ func (r *local) carryOut(ctx context.Context, w *workspace) (*summary.Summary, e
 		r.show(w)
 	}
 	r.publish(Progress{Phase: control.Initialising, Now: w.start.At, End: w.plan.Program.End})
-	if w.View != nil && w.plan.Spec.Nodes > 0 && !w.Paused { // nodes tell of their first event only afterwards
+	// Nodes report their first event only after it has run.
+	if w.View != nil && w.plan.Spec.Nodes > 0 && !w.Paused {
 		w.View.ready()
 	}
 	stopped := make(chan time.Time, 1)
@@ -154,7 +157,7 @@ func (r *local) publish(p Progress) {
 	}
 }
 
-// latest returns the last progress, or that of the end.
+// latest returns the last progress, or the final one if the run has ended.
 func (r *local) latest() Progress {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -194,7 +197,7 @@ func (r *local) Follow(ctx context.Context, see func(Progress)) error {
 	}
 }
 
-// final turns the last progress into that of the end.
+// final derives the final progress of a run that has ended from its last progress.
 func (r *local) final(p Progress) Progress {
 	switch {
 	case r.err == nil:
@@ -229,7 +232,8 @@ func (r *local) Continue(ctx context.Context) error {
 	return r.command(ctx, "continue", backend.Continue)
 }
 
-// command steers through the viewer if this process has one for the run, since it may be leading the run.
+// command steers through the viewer if this process has one for the run, since it may be leading
+// the run.
 func (r *local) command(ctx context.Context, action string, direct func(backend, context.Context) error) error {
 	return r.steer(ctx, func(b backend, ctx context.Context) error {
 		j := r.job.Load()

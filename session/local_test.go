@@ -63,7 +63,8 @@ func TestFailingCheckpointsAreReportedOnceAndTheRunContinues(t *testing.T) {
 	w := opened(t, func(o *Options, dir string) {
 		o.Data, o.Checkpoints.EverySim, o.Notify = filepath.Join(dir, "d"), sim.Second, func(m string) { said = append(said, m) }
 	})
-	if err := w.dir.Store().Close(); err != nil { // it refuses all writes, as on a full disk
+	// The closed store refuses all writes, like a full disk.
+	if err := w.dir.Store().Close(); err != nil {
 		t.Fatal(err)
 	}
 	if got, err := executed(t.Context(), w); err != nil || got.Digest != want.Digest {

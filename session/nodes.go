@@ -21,9 +21,10 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// nodes is the backend that runs a Job on a temporary cluster of local processes. They write their checkpoints through
-// the workspace's Writer and record straight into its output directory, so the run leaves what one process would.
-// Without a run directory, both are in the cluster's temporary directory, and the files are moved out at the end.
+// nodes is the backend that runs a Job on a temporary cluster of local processes. They write their
+// checkpoints through the workspace's Writer and record directly into its output directory, so the
+// run leaves the same files as one process. Without a run directory, both are in the cluster's
+// temporary directory, and the files are moved out at the end.
 type nodes struct {
 	*Job
 	w       *workspace
@@ -31,9 +32,10 @@ type nodes struct {
 	cluster *supervisor.Cluster
 	writer  *saved.Writer
 	last    Progress
-	// recorded says that the nodes have completed the recorded files.
+	// recorded is set once the nodes have completed the recorded files.
 	recorded bool
-	// begun says that the job can be steered. One that begins paused is first held by a pace of the nodes' own.
+	// begun is set once the job can be steered. A job that starts paused is first held by a special
+	// pace that the nodes set.
 	begun bool
 }
 
@@ -46,7 +48,7 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 		return nil, err
 	}
 	defer func() { err = cmp.Or(err, n.cluster.Close()) }()
-	if w.plan.Level < record.Summary { // otherwise they stay until there are new ones
+	if w.plan.Level < record.Summary { // otherwise, earlier results stay until there are new ones
 		if err := w.plan.takeOver(w.out); err != nil {
 			return nil, err
 		}
@@ -78,10 +80,10 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	return s, err
 }
 
-// run starts the nodes, has them carry out the job, and ends them.
+// run starts the nodes, runs the job on them, and stops them.
 func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, err error) {
 	p := n.w.plan
-	p.Program = nil // The nodes set the scenario up themselves; here it needs no memory.
+	p.Program = nil // free the program, since the nodes set the scenario up themselves
 	brief := saved.Brief{Name: p.Name, Out: n.w.out, Paused: n.w.Paused}
 	if p.Level >= record.Summary {
 		if brief.RecordIn, err = filepath.Abs(recordIn); err != nil {
@@ -108,7 +110,8 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 
 // supervise submits the job and follows it to its end, while nodes that exit are restarted.
 func (n *nodes) supervise(ctx context.Context, job api.Submission) (s *summary.Summary, err error) {
-	// alive outlasts ctx, which only asks the job to stop. Its cause is why the job is no longer waited for.
+	// alive outlasts ctx, which only asks the job to stop. Its cause is the reason for giving up on
+	// the job.
 	alive, giveUp := context.WithCancelCause(context.Background())
 	var watchers sync.WaitGroup
 	defer func() {
@@ -149,7 +152,7 @@ func (n *nodes) submit(ctx context.Context, s api.Submission) error {
 	return n.cluster.Ask(ctx, func(c *api.Client) error {
 		var id string
 		_, jobs, err := c.Status(ctx, "")
-		if len(jobs) > 0 { // the answer to an earlier attempt was lost
+		if len(jobs) > 0 { // the response to an earlier attempt was lost
 			id = jobs[0].ID
 		} else if err == nil {
 			id, err = c.Submit(ctx, s)
@@ -167,10 +170,11 @@ func (n *nodes) report(p Progress) {
 	}
 	n.last = p
 	n.begun = n.begun || !n.w.Paused || p.Phase == control.Paused && p.Pace == n.w.plan.Pace
-	if n.begun && (p.Phase == control.Running || p.Phase == control.Paused) { // the start and the end are the session's to report
+	// The session itself reports the start and the end.
+	if n.begun && (p.Phase == control.Running || p.Phase == control.Paused) {
 		p.Wall, p.CheckpointTrouble = p.Wall+n.w.start.Wall, ""
 		if !strings.HasPrefix(p.Reason, "nothing heard") {
-			p.Reason = "" // reportLoss says it better
+			p.Reason = "" // reportLoss gives a better message
 		}
 		n.publish(p)
 	}
@@ -192,7 +196,8 @@ func (n *nodes) requestSave(ctx context.Context) (uint64, error) {
 	return c.Number, nil
 }
 
-// halt stops the job. It returns nil if the job is going to end with results, and otherwise how the run ends.
+// halt stops the job. It returns nil if the job will end with results, and otherwise the error that
+// ends the run.
 func (n *nodes) halt(ctx context.Context, cause error) error {
 	if errors.As(cause, new(*HungError)) {
 		return cause
@@ -203,13 +208,14 @@ func (n *nodes) halt(ctx context.Context, cause error) error {
 	if s, _ := n.Status(ctx); s.Phase == control.Initialising && (s.Progress == nil || s.Progress.Events == 0) {
 		return ErrNotStarted // nothing has been recorded, and setting up may take long
 	}
-	if err := n.Stop(ctx); err != nil && !isKind(err, api.Conflict) { // it may be over
+	// A conflict means that the job may have ended already.
+	if err := n.Stop(ctx); err != nil && !isKind(err, api.Conflict) {
 		return fmt.Errorf("the run could not be stopped: %w", err)
 	}
 	return nil
 }
 
-// suspend has the nodes take a final checkpoint within the grace period.
+// suspend makes the nodes take a final checkpoint within the grace period.
 func (n *nodes) suspend(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, n.w.policy.Grace)
 	defer cancel()
@@ -234,8 +240,8 @@ func (n *nodes) suspend(ctx context.Context) error {
 	return err
 }
 
-// watchDisk gives up a run that stands still on a full disk. Its nodes cannot, since even a failure has to be
-// written to their log.
+// watchDisk fails a run that is stalled on a full disk. Its nodes cannot do that, since even a
+// failure has to be written to their Raft log.
 func (n *nodes) watchDisk(ctx context.Context, giveUp func(error)) {
 	reached := sim.Time(-1)
 	for {
@@ -259,7 +265,7 @@ func (n *nodes) watchDisk(ctx context.Context, giveUp func(error)) {
 	}
 }
 
-// salvage moves the rows of a recording that broke off to the output directory.
+// salvage moves the rows of an aborted recording to the output directory.
 func (n *nodes) salvage(s *record.Salvager, from string) error {
 	files, err := s.Take(from)
 	if files > 0 {

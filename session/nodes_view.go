@@ -11,10 +11,12 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// phaseWait is how long the nodes may take to tell whether their job is paused, before its last progress has to do.
+// phaseWait is the timeout for asking the nodes whether their job is paused. After it, the last
+// progress is used.
 const phaseWait = 2 * time.Second
 
-// view passes a call on to the job's view. If the nodes cannot answer because the job has ended, it waits until ctx is done.
+// view forwards a call to the job's view. If the nodes cannot answer because the job has ended, it
+// waits until ctx is done.
 func (n *nodes) view(ctx context.Context, c view.Call) ([]byte, error) {
 	if n.final.Load() == nil {
 		if data, err := n.askView(ctx, c); err == nil || n.final.Load() == nil {
@@ -25,7 +27,7 @@ func (n *nodes) view(ctx context.Context, c view.Call) ([]byte, error) {
 	return nil, ctx.Err()
 }
 
-// askView asks only once, since a step must not be taken twice.
+// askView calls the job's view without retries, since a step must not be taken twice.
 func (n *nodes) askView(ctx context.Context, c view.Call) (data []byte, err error) {
 	lost := n.ask(ctx, func(client *api.Client) error {
 		data, err = client.View(ctx, n.ID, c)

@@ -15,19 +15,21 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Options describe a run. They mean what the flags of run and resume mean; zero values are the defaults or, for a
-// resumed run, what it has had so far.
+// Options describes a run. The fields correspond to the flags of run and resume. A zero value
+// selects the default or, for a resumed run, its previous setting.
 type Options struct {
-	// Models are those that the scenario may name.
+	// Models lists the models that the scenario may name.
 	Models []sim.Model
 	// File is the scenario. Without it, the run in Data or From is resumed.
 	File string
-	// Seed, End, Pace, Record and Set override the scenario, in its syntax: End "6 h", Set "params.radars=10".
+	// Seed, End, Pace, Record and Set override the scenario, in its syntax: End "6 h", Set
+	// "params.radars=10".
 	Seed, End, Pace, Record string
 	Set                     []string
 
 	Regions, Workers int
-	// Nodes is the number of node processes. With Start they are this executable, whose main must call cli.Main.
+	// Nodes is the number of node processes. With Start they are this executable, whose main must
+	// call cli.Main.
 	Nodes int
 	// Balance is "auto", "off" or "every=T".
 	Balance string
@@ -36,35 +38,41 @@ type Options struct {
 	Out string
 	// Data is the run directory, which makes the run resumable. The program must call Init.
 	Data string
-	// A run that Data already holds is an error. Fresh deletes it instead, and Resume continues it if it is that of File.
+	// By default, it is an error if Data already holds a run. Fresh deletes that run instead, and
+	// Resume resumes it if it is a run of File.
 	Fresh, Resume bool
-	// From is an archive to restore into Data or, with Submit, the name of a run in the cluster's archive.
+	// From is an archive to restore into Data or, with Submit, the name of a run in the cluster's
+	// archive.
 	From string
 	// At is the number of the checkpoint to resume from; the default is the newest.
 	At          uint64
 	Checkpoints saved.Policy
 
-	// View shows the run, during it and after its end. Paused begins it paused, before its first event, and needs a View.
-	View   *View
+	// View shows the run, both while it runs and afterwards.
+	View *View
+	// Paused starts the run paused before its first event. It needs a View.
 	Paused bool
 
-	// Key makes it harmless to repeat Submit: while the cluster keeps a job with this key, that job is returned.
+	// Key is an idempotency key for Submit: while the cluster keeps a job with this key, that job
+	// is returned.
 	Key string
-	// Patience is how long Submit waits for a cluster that is not there yet.
+	// Patience is how long Submit waits for a cluster that is not available yet.
 	Patience time.Duration
 
-	// Notify is told of what a user should know, such as a checkpoint that failed. It is called from any goroutine, and
-	// must not call the Run.
+	// Notify receives messages for the user, such as about a failed checkpoint. It may be called
+	// from any goroutine, and must not call the Run.
 	Notify func(message string)
-	// Warn, if not nil, gets the scenario's warnings before the run starts. The summary has them too.
+	// Warn, if not nil, receives the scenario's warnings before the run starts. The summary has
+	// them too.
 	Warn func(warnings []string)
 	// Program is the command that messages suggest; the default is "simnode".
 	Program string
 	// Profile is a file for a CPU profile of the run.
 	Profile string
-	// HungAfter is how long the disk of Data may complete no write before the run is aborted; the default is a minute.
+	// HungAfter is how long the disk of Data may complete no write before the run is aborted; the
+	// default is a minute.
 	HungAfter time.Duration
-	// Disk replaces that disk in tests.
+	// Disk replaces the disk operations on Data in tests.
 	Disk checkpoint.Disk
 }
 
@@ -101,7 +109,7 @@ func (o *Options) spec() control.Spec {
 	}
 }
 
-// policy returns base with the changes of Checkpoints.
+// policy returns base with the changes in o.Checkpoints applied.
 func (o *Options) policy(base saved.Policy) (saved.Policy, error) {
 	p, err := o.Checkpoints.Over(base)
 	if err == nil {
@@ -110,7 +118,7 @@ func (o *Options) policy(base saved.Policy) (saved.Policy, error) {
 	return p, err
 }
 
-// changesResults reports whether a resumed run may end with other files than it would have.
+// changesResults reports whether the options may change the output of a resumed run.
 func (o *Options) changesResults() bool {
 	return o.Seed != "" || o.End != "" || o.Record != "" || len(o.Set) > 0
 }

@@ -16,11 +16,11 @@ const Forever = time.Duration(math.MaxInt64)
 // retryEvery is the pause between attempts.
 const retryEvery = 500 * time.Millisecond
 
-// ErrNoJob makes Patiently try again.
+// ErrNoJob is the error with which a function makes Patiently wait for a job's submission.
 var ErrNoJob = errors.New("the job has not been submitted yet")
 
-// Patiently calls ask again while the cluster cannot be reached, has no leader, or lacks the job, until patience has run out.
-// It tells notify, which may be nil, what it is waiting for.
+// Patiently retries ask while the cluster is unreachable, has no leader or lacks the job, for at
+// most patience. It reports what it is waiting for to notify, which may be nil.
 func Patiently(ctx context.Context, patience time.Duration, notify func(string), ask func() error) error {
 	began, told := time.Now(), map[string]bool{}
 	for {

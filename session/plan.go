@@ -23,17 +23,18 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Plan is a scenario that is set up with a user's choices. It says what to run and what to record, in this process and
-// on every node of a cluster alike.
+// Plan is a scenario that is set up with a user's choices. It determines what to run and what to
+// record, both in this process and on every node of a cluster.
 type Plan struct {
 	*scenario.Scenario
 	// Name is the scenario as the user gave it.
 	Name  string
 	Spec  control.Spec
 	Level record.Level
-	// Bundle is the scenario packed with its input files; nil after Load.
+	// Bundle is the scenario packed with its input files. It is nil after Load.
 	Bundle []byte
-	// asRun is set only by Load, since it can otherwise be made from Bundle.
+	// asRun is the scenario as it runs, for the output directory. Only Load sets it, since it can
+	// otherwise be derived from Bundle.
 	asRun *scenario.AsRun
 	// sample is set by SpotCheck.
 	sample *spotcheck.Sample
@@ -71,14 +72,15 @@ func Pack(ctx context.Context, o Options) (*Plan, error) {
 	})
 }
 
-// IsSweep reports whether the scenario in o.File is a sweep; see scenario.IsSweep. One that cannot be read is none, and
-// loading it says why.
+// IsSweep reports whether the scenario in o.File is a sweep; see scenario.IsSweep. It returns false
+// for a file that cannot be read, and leaves the error to Load.
 func IsSweep(ctx context.Context, o Options) bool {
 	options, err := o.fetch(ctx)
 	return err == nil && scenario.IsSweep(o.File, options)
 }
 
-// fetch returns the options to load o.File with, which include its content if it is in an object store.
+// fetch returns the options to load o.File with, which include its content if it is in an object
+// store.
 func (o *Options) fetch(ctx context.Context) (options scenario.Options, err error) {
 	options = overrides(o.Models, o.spec())
 	if archive.IsS3(o.File) {
@@ -106,7 +108,8 @@ func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec
 	return &Plan{Scenario: s, Name: name, Spec: spec, Level: level, Bundle: bundle}, usage.Wrap(err)
 }
 
-// interruptibly leaves setUp behind when ctx is done: a model's setup may take any time.
+// interruptibly calls setUp, but abandons it when ctx is done, because a model's setup may take
+// arbitrarily long.
 func interruptibly(ctx context.Context, name string, setUp func() (*Plan, error)) (*Plan, error) {
 	var p *Plan
 	err := usage.Errorf("%s: the model's setup exited its goroutine (runtime.Goexit): this is a bug in the model", name)
@@ -125,7 +128,7 @@ func interruptibly(ctx context.Context, name string, setUp func() (*Plan, error)
 	return p, err
 }
 
-// Check reports why the scenario cannot run as Spec says.
+// Check returns an error if the scenario cannot run with the settings in Spec.
 func (p *Plan) Check() error {
 	if _, err := loadbalance.ParsePolicy(p.Spec.Balance); err != nil {
 		return usage.Errorf("the run's balance setting: %w; override it with --balance", err)
@@ -153,7 +156,7 @@ func (p *Plan) Bins() int {
 	return 0
 }
 
-// RecordOptions says how to record into dir, for a run with or without checkpoints.
+// RecordOptions returns the options for recording into dir, for a run with or without checkpoints.
 func (p *Plan) RecordOptions(dir string, checkpoints bool) record.Options {
 	return record.Options{
 		Level: p.Level, Dir: dir, Resumable: checkpoints, Rebin: checkpoints,
@@ -161,8 +164,8 @@ func (p *Plan) RecordOptions(dir string, checkpoints bool) record.Options {
 	}
 }
 
-// OpenRecorder begins a recording, or cuts its files back to a checkpoint and continues it. Then it removes the results of
-// an earlier run, and writes the scenario as it runs.
+// OpenRecorder starts a recording, or truncates its files to a checkpoint and continues it. It then
+// removes the results of an earlier run, and writes the scenario as it runs.
 func (p *Plan) OpenRecorder(o record.Options, from saved.Recording) (r *record.Recorder, err error) {
 	if from.State == nil {
 		r, err = record.New(p.Program, o)
@@ -178,10 +181,11 @@ func (p *Plan) OpenRecorder(o record.Options, from saved.Recording) (r *record.R
 	return r, nil
 }
 
-// takeOver removes the results of an earlier run from an output directory, and replaces its scenario.
+// takeOver removes the results of an earlier run from an output directory, and replaces its
+// scenario.
 func (p *Plan) takeOver(dir string) (err error) {
 	asRun := p.asRun
-	p.asRun = nil // It holds the input files.
+	p.asRun = nil // free the input files that it holds
 	if err := saved.RemoveResults(dir); err != nil {
 		return err
 	}
@@ -200,15 +204,16 @@ func (p *Plan) takeOver(dir string) (err error) {
 	return err
 }
 
-// removeAsRun removes the scenario from a directory without results, unless it is the one that runs.
+// removeAsRun removes the scenario from a directory without results, unless that file is the one
+// being run.
 func (p *Plan) removeAsRun(dir string) {
 	own, _ := os.Stat(p.Path)
 	if there, err := os.Stat(filepath.Join(dir, asrun.Scenario)); err == nil && !os.SameFile(own, there) {
-		_ = asrun.Remove(dir) // It leaves a file that the user has edited.
+		_ = asrun.Remove(dir) // Remove keeps a file that the user has edited
 	}
 }
 
-// Summarize fills in what the plan knows of an ended run, has the model compute its results, and writes them.
+// Summarize completes r from the plan, lets the model compute its results, and writes them.
 func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 	r.Scenario, r.Name, r.Level, r.ShowBalance = p.Scenario, p.Name, p.Level, p.Spec.Balance != ""
 	return r.Write()

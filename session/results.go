@@ -19,8 +19,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Results returns the summary of a finished job. Unless dir is empty, it also downloads the files there, in place of
-// those of an earlier run.
+// Results returns the summary of a finished job. Unless dir is empty, it also downloads the files
+// there, in place of those of an earlier run.
 func (j *Job) Results(ctx context.Context, dir string) (*summary.Summary, error) {
 	results, err := j.results(ctx)
 	if err != nil {
@@ -47,7 +47,8 @@ func (j *Job) fetch(ctx context.Context, name string, w io.Writer) error {
 	return j.ask(ctx, func(c *api.Client) error { return c.File(ctx, j.ID, name, w) })
 }
 
-// SaveResults returns the summary of a run and, unless where is empty, writes its files to that directory or object store.
+// SaveResults returns the summary of a run and, unless where is empty, writes its files to that
+// directory or object store.
 func SaveResults(ctx context.Context, results api.Results, fetch Fetch, where string) (*summary.Summary, error) {
 	s, err := summary.Parse(results.Summary)
 	if err != nil || where == "" {
@@ -72,7 +73,8 @@ func (j *Job) results(ctx context.Context) (r api.Results, err error) {
 	return r, err
 }
 
-// download writes the files to a directory or object store, and last the summary with the given text.
+// download writes the files to a directory or object store. It writes the summary last, with the
+// given text.
 func download(ctx context.Context, fetch Fetch, text []byte, files []api.File, where string) (err error) {
 	for _, f := range files {
 		if !plainName(f.Name) {
@@ -109,7 +111,7 @@ func downloadFile(ctx context.Context, fetch Fetch, f api.File, to *os.File) err
 	return err
 }
 
-// output is where downloaded files go. Each appears whole or not at all.
+// output is a destination for downloaded files. Each file appears atomically.
 type output struct {
 	io.Closer
 	write func(name string, fill func(*os.File) error) error
@@ -132,7 +134,8 @@ func openOutput(ctx context.Context, where string) (output, error) {
 	}}, nil
 }
 
-// upload goes through a temporary file, since a store may need the content more than once.
+// upload writes an object through a temporary file, since a store may need to read the content more
+// than once.
 func upload(ctx context.Context, to *archive.Archive, name string, fill func(*os.File) error) error {
 	file, err := os.CreateTemp("", "simnode-result-")
 	if err != nil {
@@ -150,9 +153,9 @@ func upload(ctx context.Context, to *archive.Archive, name string, fill func(*os
 	return to.Put(ctx, name, file, size)
 }
 
-// writeComplete writes a file under another name until it is complete.
+// writeComplete writes a file under a temporary name, and renames it when it is complete.
 func writeComplete(path string, write func(*os.File) error) error {
-	partial := path + ".fetched.partial" // an unfinished recording may be next to it
+	partial := path + ".fetched.partial" // an unfinished recording may be in the same directory
 	file, err := os.Create(partial)
 	if err != nil {
 		return err
@@ -163,7 +166,7 @@ func writeComplete(path string, write func(*os.File) error) error {
 	return os.Rename(partial, path)
 }
 
-// plainName tells the names of files that a run writes from all others, such as paths.
+// plainName reports whether name is the base name of a file that a run writes. It rejects paths.
 func plainName(name string) bool {
 	const signs = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_."
 	return name != "" && len(name) <= 200 && name[0] != '.' && strings.Trim(name, signs) == "" &&

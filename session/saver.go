@@ -14,11 +14,11 @@ import (
 	"github.com/simnode/simnode/saved"
 )
 
-// saveError marks an error of a checkpoint on its way through the engine.
+// saveError marks a checkpoint's error, so that it can be recognised when the engine returns it.
 type saveError struct{ error }
 
-// saver connects the engine's checkpoints to the run directory. A run in one process has one part and no log to ask, so
-// it commits as soon as that part is written.
+// saver connects the engine's checkpoints to the run directory. A run in one process has one part
+// and no Raft log, so a checkpoint is committed as soon as that part is written.
 type saver struct {
 	w         *workspace
 	recorder  *record.Recorder
@@ -26,7 +26,7 @@ type saver struct {
 	schedule  *schedule
 	number    atomic.Uint64
 	requested atomic.Bool
-	// chain are the checkpoints that the next one builds on.
+	// chain lists the checkpoints that the next one builds on.
 	chain []uint64
 }
 
@@ -55,7 +55,8 @@ func (s *saver) checkpoints(ctx context.Context) *node.Checkpoints {
 			if err == nil {
 				return nil
 			}
-			if ctx.Err() == nil && !errors.Is(err, node.ErrOver) { // how a run has stopped is told at its end
+			// A failure during a stop is reported when the run ends.
+			if ctx.Err() == nil && !errors.Is(err, node.ErrOver) {
 				s.w.writer.Failed(err, s.schedule.retry())
 			}
 			return saveError{err}
@@ -74,7 +75,7 @@ func (s *saver) newest(read func(*node.Restore) error) error {
 	return err
 }
 
-// request asks for a checkpoint and returns the least number that it can have.
+// request requests a checkpoint and returns the lowest number that it can have.
 func (s *saver) request() uint64 {
 	defer s.requested.Store(true)
 	return s.number.Load() + 1

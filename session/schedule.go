@@ -8,14 +8,14 @@ import (
 	"github.com/simnode/simnode/saved"
 )
 
-// schedule says when a checkpoint is due by wall time.
+// schedule decides when a checkpoint is due by wall time.
 type schedule struct {
 	saved.Policy
 
 	mu sync.Mutex
-	// next is when the next one is due.
+	// next is when the next checkpoint is due.
 	next time.Time
-	// costs are how long the last ones took.
+	// costs holds the durations of the most recent checkpoints.
 	costs []time.Duration
 }
 
@@ -23,7 +23,7 @@ func newSchedule(p saved.Policy) *schedule {
 	return &schedule{Policy: p, next: time.Now().Add(p.Every)}
 }
 
-// due reports, once each time, that a checkpoint is due.
+// due reports whether a checkpoint is due and, if so, schedules the next one.
 func (s *schedule) due() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -35,7 +35,7 @@ func (s *schedule) due() bool {
 	return true
 }
 
-// wrote takes note of what a checkpoint cost.
+// wrote records the duration of a checkpoint.
 func (s *schedule) wrote(cost time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -48,7 +48,8 @@ func (s *schedule) wrote(cost time.Duration) {
 	}
 }
 
-// every is the wall time to the next checkpoint: Young's interval where it is to follow the cost.
+// every returns the wall time until the next checkpoint. With Auto, that is Young's interval for
+// the mean duration.
 func (s *schedule) every() time.Duration {
 	if !s.Auto || len(s.costs) == 0 {
 		return s.Every
@@ -60,7 +61,7 @@ func (s *schedule) every() time.Duration {
 	return control.YoungInterval(sum/time.Duration(len(s.costs)), s.MTBF)
 }
 
-// retry says when the next checkpoint is attempted.
+// retry describes when the next checkpoint will be attempted, for a message.
 func (s *schedule) retry() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

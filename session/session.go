@@ -1,13 +1,16 @@
-// Package session carries out a run as people see it: load it, begin or resume it, follow, steer and save it, and get its
-// results. The command line is a thin layer over this package, and a program that embeds simnode can do the same:
+// Package session is a run as users see it: load it, start or resume it, follow, steer and save it,
+// and get its results. The command line is a thin layer over this package, and a program that
+// embeds simnode can use it in the same way:
 //
-//	run := session.Start(ctx, session.Options{Models: models.All(), File: "day.yaml", Data: "day", Resume: true})
+//	run := session.Start(ctx, session.Options{
+//		Models: models.All(), File: "day.yaml", Data: "day", Resume: true,
+//	})
 //	run.Follow(ctx, func(p session.Progress) { fmt.Println(p.Now) })
 //	summary, err := run.Wait(ctx)
 //
-// A Run has two backends: the engine in this process (engine.go) and a job in a cluster (job.go). Start uses either, since
-// it can also start a cluster on this machine (nodes.go). Submit and Attach use a standing cluster, whose nodes set a job
-// up and record it through the same Plan.
+// A Run has two backends: the engine in this process and a job in a cluster. Start uses either,
+// since it can also start a cluster on this machine. Submit and Attach use a standing cluster,
+// whose nodes set a job up and record it through the same Plan.
 package session
 
 import (
@@ -19,29 +22,31 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// Run is a simulation in progress. Its methods are safe for concurrent use. Their contexts only bound the call, and
-// none of them but Stop affects the results.
+// Run is a simulation in progress. Its methods are safe for concurrent use. Their contexts bound
+// only the call, and no method but Stop affects the results.
 type Run interface {
 	// Follow calls see with the latest progress, several times a second, until the run has ended.
 	Follow(ctx context.Context, see func(Progress)) error
-	// SetPace limits the run to so many simulated seconds a second; 0 is unlimited.
+	// SetPace limits the run to pace simulated seconds per second of wall time. 0 means unlimited.
 	SetPace(ctx context.Context, pace float64) error
-	// Pause holds the run back until Continue. It returns at once; events that were already granted still run.
+	// Pause pauses the run until Continue. It returns at once; events that were already granted
+	// still run.
 	Pause(ctx context.Context) error
 	Continue(ctx context.Context) error
 	// Save takes a checkpoint and waits until it is stored.
 	Save(ctx context.Context) (*Checkpoint, error)
 	// Checkpoint returns the newest checkpoint, or nil if there is none.
 	Checkpoint(ctx context.Context) (*Checkpoint, error)
-	// Stop ends the run early. One with a run directory takes a final checkpoint, and Wait returns a *StoppedError. Any
-	// other completes its output, and its summary is marked as interrupted.
+	// Stop ends the run early. A run with a run directory takes a final checkpoint, and Wait
+	// returns a *StoppedError. Any other run completes its output, and its summary is marked as
+	// interrupted.
 	Stop(ctx context.Context) error
-	// Wait waits for the end and returns the summary, or why there is none.
+	// Wait waits for the run to end, and returns its summary or its error.
 	Wait(ctx context.Context) (*summary.Summary, error)
 }
 
 type (
-	// Progress is how far a run has come.
+	// Progress is the progress of a run.
 	Progress = api.Progress
 	// Checkpoint describes a checkpoint.
 	Checkpoint = api.CheckpointStatus
@@ -56,7 +61,8 @@ var (
 
 // StoppedError ends a run that was stopped and can be resumed from its run directory.
 type StoppedError struct {
-	// State says where the run stands, and Command is how to resume it, unless a scheduler does that.
+	// State describes where the run stopped. Command is the command that resumes it, or empty if a
+	// scheduler does that.
 	State, Command string
 }
 
@@ -70,7 +76,7 @@ func (e *StoppedError) Error() string {
 // HungError ends a run whose disk does not respond.
 type HungError struct {
 	Err error
-	// Command is how to resume the run.
+	// Command is the command that resumes the run.
 	Command string
 }
 

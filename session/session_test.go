@@ -50,7 +50,7 @@ func standingCluster(t *testing.T) *api.Client {
 	return c
 }
 
-// until follows a run until its progress fits.
+// until follows a run until fits accepts its progress.
 func until(t *testing.T, run session.Run, fits func(session.Progress) bool) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -66,7 +66,7 @@ func until(t *testing.T, run session.Run, fits func(session.Progress) bool) {
 	}
 }
 
-// Every backend is steered in the same way, and ends as if it had been left alone.
+// Every backend is steered in the same way, and gives the digest of an undisturbed run.
 func TestSteeringChangesNoResult(t *testing.T) {
 	base := session.Options{Models: models.All(), File: "../scenarios/phold.yaml", Set: []string{"params.entities=30"}, End: "1 h", Regions: 4, Record: "off"}
 	want, err := session.Start(t.Context(), base).Wait(t.Context())
@@ -114,7 +114,7 @@ func TestSteeringChangesNoResult(t *testing.T) {
 	}
 }
 
-// Moving entities are paused, paced, saved, stopped and resumed at random.
+// A run of moving entities is paused, paced, saved, stopped and resumed at random.
 func TestRandomSteeringOfTheEngine(t *testing.T) {
 	ctx := t.Context()
 	o := session.Options{Models: models.All(), File: "../scenarios/crowd.yaml", Set: []string{"params.people=200"}, End: "2 min", Out: t.TempDir()}

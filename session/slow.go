@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// slowAfter is how long the writing of a checkpoint may take until it is told.
+// slowAfter is how long writing a checkpoint may take before the user is warned.
 const slowAfter = 10 * time.Second
 
-// patience tells of something that takes long: after slowAfter, and again whenever it has taken twice as long as when
-// it was told last. A disk that does not answer gives no error, so that nothing else would tell.
+// patience warns of a slow operation: after slowAfter, and again each time the elapsed time has
+// doubled. An unresponsive disk returns no error, so the user would otherwise see nothing.
 type patience struct {
 	mu    sync.Mutex
 	timer *time.Timer
@@ -18,7 +18,8 @@ type patience struct {
 	ended bool
 }
 
-// watchSlow calls say until the function that it returns was called; meanwhile says what else goes on.
+// watchSlow passes warnings about the operation what to say, until end is called. meanwhile is
+// appended to each warning.
 func watchSlow(what, meanwhile string, say func(line string)) (end func()) {
 	p := &patience{took: slowAfter}
 	p.mu.Lock()

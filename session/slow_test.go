@@ -7,8 +7,7 @@ import (
 	"time"
 )
 
-// TestFault23HangingDiskIsTold tells of a checkpoint that is being written for long, again and again, and no more
-// when it has ended.
+// A slow checkpoint is reported repeatedly, and no longer once it has ended.
 func TestFault23HangingDiskIsTold(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()

@@ -13,8 +13,9 @@ import (
 )
 
 // SpotCheck gives a packed plan the sample that Saved stores with its checkpoints. If was is nil,
-// it takes one. If another executable has taken was, it repeats it, and returns a usage error if
-// the two differ, or else a note for the user. finished says that the stored results are wanted.
+// it takes a new sample. If another executable took was, it repeats that sample, and returns a
+// usage error if the two differ, or else a note for the user. finished is true if the stored
+// results are wanted.
 //
 // It replaces the plan's Program, so it must be called before that is used.
 func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bool) (note string, err error) {
@@ -25,7 +26,7 @@ func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bo
 	case was == nil || was.At == 0:
 		p.sample = spotcheck.Take(ctx, p.Program)
 	default:
-		if was.End != p.Program.End { // a resume has changed it
+		if was.End != p.Program.End { // a resume has changed the end
 			spec := p.Spec
 			spec.End = fmt.Sprintf("%d ns", int64(was.End))
 			if err := p.setUpAgain(ctx, spec); err != nil {
@@ -47,11 +48,11 @@ func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bo
 // Sample returns the sample of SpotCheck, or nil.
 func (p *Plan) Sample() *spotcheck.Sample { return p.sample }
 
-// otherProgramError says how a stored run differs from what this program computes.
+// otherProgramError describes how a stored run differs from what this program computes.
 type otherProgramError struct{ error }
 
-// setUpAgain replaces a program that is used up. It frees that first, so that a large one does not
-// take its memory twice.
+// setUpAgain replaces the plan's program, which can run only once. It frees the old program first,
+// so that a large one does not take its memory twice.
 func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec) error {
 	const large = 100_000
 	name, bundle, models := p.Name, p.Bundle, []sim.Model{p.Model}

@@ -15,15 +15,16 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// packedSweep is, as JSON, the bundle of a job that is a sweep.
+// packedSweep is the bundle of a sweep job, encoded as JSON.
 type packedSweep struct {
 	sweep.Spec
 	Program      string `json:"program"`
 	ModelVersion int    `json:"model_version"`
 }
 
-// SubmitSweep hands a sweep to a cluster. Of the options, only Key, Patience, Nodes, Notify, Workers (runs at once on each
-// node) and Regions (of each run) apply. An empty name is derived from the scenario.
+// SubmitSweep submits a sweep to a cluster. Of the options, only Key, Patience, Nodes, Notify,
+// Workers (parallel runs per node) and Regions (per run) apply. An empty name is derived from the
+// scenario.
 func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep, o Options) (*Job, error) {
 	bundle, err := json.Marshal(packedSweep{s.Spec, s.Program, s.Template.Model.Version})
 	if err != nil {
@@ -57,7 +58,7 @@ func UnpackSweep(bundle []byte, models []sim.Model) (*sweep.Sweep, error) {
 func (j *Job) SweepResults(ctx context.Context, dir string) (*sweep.Summary, error) {
 	results, err := j.results(ctx)
 	text := bytes.NewBuffer(results.Summary)
-	if err == nil && text.Len() == 0 { // it is too large for a message
+	if err == nil && text.Len() == 0 { // the summary is too large for a message
 		err = j.fetch(ctx, summary.File, text)
 	}
 	if err != nil {

@@ -17,32 +17,34 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// closeWait is how long a View that closes waits for answers under way.
+// closeWait is how long Close waits for calls in progress.
 const closeWait = time.Second
 
-// View serves the live view of runs on this machine, and the cluster API with each of them as a job. Runs come into it
-// through Options.View, and stay after their end.
+// View serves the live view of runs on this machine, and the cluster API with each run as a job.
+// Runs are added through Options.View, and remain after they end.
 type View struct {
 	// Address is the HOST:PORT that clients use.
 	Address string
-	// Token is what they need unless the view listens on loopback only; then it is empty.
+	// Token is the token that clients need. It is empty if the view listens only on loopback.
 	Token string
 
 	server *api.Server
-	// ready is called once, when there is something to see.
+	// ready is called when there is a run to show. Only its first call has an effect.
 	ready   func()
 	shows   atomic.Bool
 	working sync.WaitGroup
 
 	mu   sync.Mutex
 	jobs []*viewJob
-	// users counts the calls under way, and used is when the last one ended.
+	// users is the number of calls in progress.
 	users int
-	used  time.Time
+	// used is when the last call ended.
+	used time.Time
 }
 
-// OpenView listens on HOST:PORT, HOST, :PORT or PORT. The default host is loopback, and the default port that of the API
-// or, if that is taken, a free one. Unless it is nil, ready is called before the first event of the first run.
+// OpenView listens on HOST:PORT, HOST, :PORT or PORT. The default host is loopback, and the default
+// port that of the API or, if that is taken, a free one. Unless it is nil, ready is called before
+// the first event of the first run.
 func OpenView(address string, ready func(*View)) (*View, error) {
 	l, err := listen(address)
 	if err != nil {
@@ -96,11 +98,11 @@ func (v *View) URL() string {
 	return "http://" + v.Address + "/"
 }
 
-// Shows reports whether there is something to see, which there is not after a run that could not begin.
+// Shows reports whether the view has a run to show. It has none after a run that failed to start.
 func (v *View) Shows() bool { return v.shows.Load() }
 
-// Idle returns for how long nobody has looked at a run, steered it through its view or watched it. That is Forever if
-// nobody ever has.
+// Idle returns the time since a client last read, steered or watched a run through the view, or
+// Forever if none ever has.
 func (v *View) Idle() time.Duration {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -113,7 +115,7 @@ func (v *View) Idle() time.Duration {
 	return time.Since(v.used)
 }
 
-// use counts a call until done is called.
+// use counts a call as in progress until done is called.
 func (v *View) use() (done func()) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -125,7 +127,7 @@ func (v *View) use() (done func()) {
 	}
 }
 
-// add makes a run the next job.
+// add adds a run and gives it the next job ID.
 func (v *View) add(j *viewJob) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -143,7 +145,7 @@ func (v *View) list() []*viewJob {
 func (v *View) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), closeWait)
 	defer cancel()
-	_ = v.server.Shutdown(ctx) // what is not answered by then is cut off
+	_ = v.server.Shutdown(ctx) // calls that are unfinished by then are cut off
 	for _, j := range v.list() {
 		j.close()
 	}

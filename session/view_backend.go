@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// pauseWait is how long a request to pause waits for the view to come to rest.
+// pauseWait is how long a request to pause waits for the view to be paused.
 const pauseWait = 10 * time.Second
 
 // viewBackend is the api.Backend of a View: a cluster without nodes.
@@ -26,7 +26,7 @@ func (b viewBackend) job(id string) (*viewJob, error) {
 	return nil, api.Errorf(api.NotFound, "no job %.60q; simnode status lists the jobs", id)
 }
 
-// onlyInClusters refuses a call.
+// onlyInClusters returns the error for a call that only a cluster supports.
 func onlyInClusters(what string) error {
 	return api.Errorf(api.Conflict, "this is the view of a local run, which %s: specify a cluster with --cluster", what)
 }
@@ -90,7 +90,7 @@ func (b viewBackend) Watch(ctx context.Context, id string) (<-chan api.Progress,
 	return out, nil
 }
 
-// steer asks something of a run, and tells the caller why it has refused.
+// steer calls ask with a job, and converts any error into one for the client.
 func (b viewBackend) steer(id string, ask func(*viewJob) error) error {
 	j, err := b.job(id)
 	if err != nil {
@@ -116,7 +116,8 @@ func (b viewBackend) Move(ctx context.Context, id string, to control.Phase) erro
 	})
 }
 
-// pauseFully waits until a job counts as paused, since a request to resume it would be ignored until then.
+// pauseFully waits until a job counts as paused, since a request to resume it would be ignored
+// until then.
 func pauseFully(ctx context.Context, j *viewJob) error {
 	if err := j.run.Pause(ctx); err != nil {
 		return err
@@ -136,7 +137,8 @@ func (b viewBackend) Save(_ context.Context, id string) error {
 		j.saving.Add(1)
 		b.v.working.Go(func() {
 			defer j.saving.Add(-1)
-			_, _ = j.run.Save(j.run.ended) // the run tells of a checkpoint that fails, and tries again
+			// The run itself reports a failed checkpoint, and retries.
+			_, _ = j.run.Save(j.run.ended)
 		})
 		return nil
 	})

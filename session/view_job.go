@@ -29,17 +29,20 @@ type viewJob struct {
 	spec     control.Spec
 	run      *local
 	out      string
-	// viewer returns that of a run in this process. Nodes have their own, so for them it must wait until the run has ended.
+	// viewer returns the run's viewer in this process. Nodes have their own viewer, so for a run on
+	// nodes it must not be called until the run has ended.
 	viewer func() *view.Viewer
-	// saving counts the checkpoints that are asked for.
+	// saving is the number of requested checkpoints that are pending.
 	saving atomic.Int32
 
 	mu sync.Mutex
-	// files are opened when they are first listed, so that a client can fetch them into the very directory that they are in.
+	// files holds the result files by name. They are opened when they are first listed, so that a
+	// client can download them into the directory that they are already in.
 	files map[string]*os.File
 }
 
-// sourceOf returns what any view of a plan needs. The plan must be packed.
+// sourceOf returns the part of a view.Source that every view of a plan needs. If the plan is not
+// packed, replays reload the scenario's file.
 func sourceOf(p *Plan, models []sim.Model) view.Source {
 	path, hash, bundle, options := p.Path, p.Hash, p.Bundle, overrides(models, p.Spec)
 	load := func() (*scenario.Scenario, error) { return scenario.LoadBundle(bundle, options) }
@@ -97,7 +100,7 @@ func (j *viewJob) serve(ctx context.Context, c view.Call) (data []byte, err erro
 	return j.viewer().Serve(ctx, c)
 }
 
-// current brings the progress of a run that is under way up to date.
+// current adjusts the progress of a running or paused run to the state of its view.
 func (j *viewJob) current(ctx context.Context, p Progress) Progress {
 	if p.Phase != control.Running && p.Phase != control.Paused {
 		return p
@@ -107,7 +110,8 @@ func (j *viewJob) current(ctx context.Context, p Progress) Progress {
 
 func rests(s *view.State) bool { return s.Phase == view.Paused || s.Phase == view.Ended }
 
-// shown implements backend. It asks only a viewer that steers, since any other may not have set the scenario up yet.
+// shown implements backend. It queries the viewer only if that steers the run, since it may
+// otherwise not have set the scenario up yet.
 func (e *engine) shown(ctx context.Context, j *viewJob, p Progress) Progress {
 	steers := j.viewer().Steers()
 	st, _ := engineRun{j.run, e}.Status(ctx)
@@ -121,7 +125,8 @@ func (e *engine) shown(ctx context.Context, j *viewJob, p Progress) Progress {
 	return p
 }
 
-// progress is what the API tells. For it, a run that was stopped is done: it cannot continue here.
+// progress returns the progress for the API, which shows a stopped run as done, since it cannot
+// continue here.
 func (j *viewJob) progress(ctx context.Context) Progress {
 	p := j.run.latest()
 	if p.Phase == control.Suspended {
@@ -143,7 +148,7 @@ func (j *viewJob) describe() *control.Job {
 	return job
 }
 
-// results returns those of a run that has ended, with the files that are still there.
+// results returns the results of a run that has ended, with the files that still exist.
 func (j *viewJob) results() (r api.Results, err error) {
 	if j.run.err != nil {
 		return r, api.Errorf(api.Conflict, "%s has no results: %s", j.id, summary.OneLine(j.run.err.Error()))
@@ -186,14 +191,15 @@ func (j *viewJob) close() {
 	}
 }
 
-// idleEngine returns an engine that is never executed, as the engineRun of a run that has ended elsewhere.
+// idleEngine returns an engine that is never executed, as the engineRun of a run that has ended
+// elsewhere.
 func idleEngine() *engine {
 	e := new(engine)
 	e.speed.Store(new(node.Speed))
 	return e
 }
 
-// engineRun is the engine as a viewer's Run. It is over once its files are written.
+// engineRun implements view.Run for the engine. The run is over once its files are written.
 type engineRun struct {
 	run    *local
 	engine *engine
@@ -225,13 +231,14 @@ func (r engineRun) Status(context.Context) (view.Status, error) {
 		s.Failure = r.run.err.Error()
 	}
 	if s.Over && r.run.summary != nil && !r.run.summary.Interrupted {
-		s.Digest, _ = strconv.ParseUint(r.run.summary.Digest, 16, 64) // without it, replays are not compared
+		// Without a digest, replays are not compared.
+		s.Digest, _ = strconv.ParseUint(r.run.summary.Digest, 16, 64)
 	}
 	p, here := r.engine.lens.Progress()
 	if !here {
 		p.Now = r.run.latest().Now
 	} else {
-		r.engine.stopClockIfHeld(p) // sooner than the next report
+		r.engine.stopClockIfHeld(p) // do not wait for the next progress report
 	}
 	s.Now, s.Pace, s.Paused, s.Held = p.Now, speed.Pace, speed.Paused, p.Held && p.Speed == speed
 	return s, nil
@@ -246,7 +253,7 @@ func (r engineRun) Look(_ context.Context, q node.Question) (*node.Answer, error
 }
 
 func (r engineRun) records(_ context.Context, q record.Query) (*record.Glance, error) {
-	if r.engine.recorder == nil { // the run has failed to open it
+	if r.engine.recorder == nil { // the run failed to open its recorder
 		return nil, view.ErrGone
 	}
 	return r.engine.recorder.Glance(q), nil

@@ -26,16 +26,18 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// Stored says which finished or stopped runs a View is to show.
+// Stored selects the finished or stopped runs that a View is to show.
 type Stored struct {
-	// Dirs are run directories or output directories. Nothing in them is changed, but for the repair of a killed run's checkpoints.
+	// Dirs lists run directories or output directories. They are not modified, except to repair the
+	// checkpoints of a killed run.
 	Dirs   []string
 	Models []sim.Model
 	// File replaces the scenario that an output directory holds, and Set adds to its overrides.
 	File string
 	Set  []string
-	// Notify is as in Options. Progress follows the run by which an output directory is verified. Both may be nil.
-	Notify   func(message string)
+	// Notify is as in Options. It may be nil.
+	Notify func(message string)
+	// Progress receives the progress of the run that verifies an output directory. It may be nil.
 	Progress func(Progress)
 }
 
@@ -82,7 +84,7 @@ func inUse(dir string) error {
 	return usage.Errorf("%s is in use by a run: wait for it to finish or stop it; to watch a run, start or resume it with --view", dir)
 }
 
-// endedRun returns a run that has nothing left to do.
+// endedRun returns a Run that has already ended with the given outcome.
 func endedRun(p Progress, s *summary.Summary, err error) *local {
 	ended, end := context.WithCancel(context.Background())
 	end()
@@ -117,7 +119,7 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 			return nil, err
 		}
 		if !d.HasOutput(result) {
-			result.Outputs = []string{} // the files that are there are those of another run
+			result.Outputs = []string{} // the existing files belong to another run
 		}
 		source.Reached = result.End
 		source.Digest, _ = strconv.ParseUint(result.Digest, 16, 64) // the summary has a checksum
@@ -130,7 +132,7 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 	}
 	viewer := view.New(source)
 	j.viewer = func() *view.Viewer { return viewer }
-	// At once, so that its series are there for the plots of other runs.
+	// Replay at once, so that the run's series are available to the plots of other runs.
 	if _, err := viewer.Control(ctx, view.Command{Action: "goto", To: source.Reached.String()}); err != nil {
 		viewer.Close()
 		return nil, err
@@ -138,7 +140,7 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 	return j, nil
 }
 
-// openOutput finds the run that has written an output directory.
+// openOutput reconstructs and verifies the run that wrote an output directory.
 func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 	data, err := os.ReadFile(filepath.Join(dir, summary.File))
 	if err != nil {
@@ -155,7 +157,8 @@ func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 	}
 	refuse := func(why error) error {
 		return usage.Errorf("cannot show %s: %s; specify the scenario as it was with --scenario FILE and its overrides with --set, "+
-			"or view the run directory if it had --data", dir, why) // not %w: problems of the scenario would be all that is printed
+			// Not %w, or only the scenario's problems would be printed.
+			"or view the run directory if it had --data", dir, why)
 	}
 	if s.File == "" && archive.IsS3(o.File) {
 		return nil, refuse(fmt.Errorf("its scenario %s is not on this machine", o.File))
@@ -201,7 +204,8 @@ func packIfItFits(ctx context.Context, o Options) (*Plan, error) {
 // isAsRun reports whether an output, which may be a path of another system, is the run's scenario.
 func isAsRun(output string) bool { return strings.HasSuffix(output, asrun.Scenario) }
 
-// possibleEnds lists what --end may have been, the likelier first; "" stands for the scenario's. A summary only has the time reached.
+// possibleEnds lists the values that --end may have had, the most likely first, because a summary
+// holds only the time reached. "" stands for the scenario's own end.
 func possibleEnds(planned sim.Time, stored *summary.Summary) []string {
 	switch reached := stored.End.String(); {
 	case planned.Seconds() == stored.EndTime:
@@ -210,12 +214,13 @@ func possibleEnds(planned sim.Time, stored *summary.Summary) []string {
 		return []string{reached}
 	case stored.Interrupted:
 		return []string{"", reached}
-	default: // or the model has stopped the run
+	default: // the model may also have stopped the run
 		return []string{reached, ""}
 	}
 }
 
-// rerun runs a plan in memory as far as a stored run has come, and shows it if it ends the same.
+// rerun runs a plan in memory up to the time that a stored run reached, and returns it as a job if
+// the digests match.
 func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_ *viewJob, err error) {
 	e, began, planned := idleEngine(), time.Now(), p.Program.End
 	if e.recorder, err = record.New(p.Program, record.Options{}); err != nil {

@@ -11,7 +11,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// lagEvery is how often the lag is measured between wall-clock events, so that a pause between two is not taken for lag.
+// lagEvery is the interval at which the lag is measured between wall-clock events, so that a pause
+// between two events is not mistaken for lag.
 const lagEvery = 100 * time.Millisecond
 
 // wallClock calls the functions that a model has given to sim.Builder.OnWallClock.
@@ -19,15 +20,15 @@ type wallClock struct {
 	ctx   context.Context
 	began time.Time
 
-	// mu is held for the calls of progress and warn, so that none follows the stop.
+	// mu is held during calls of progress and warn, so that neither is called after the stop.
 	mu       sync.Mutex
 	progress func() Progress
 	warn     func(string)
 	lag      lbts.Lag
 }
 
-// StartWallClock starts the model's wall-clock events. Of progress it needs Phase, Now and Pace. stop does not wait for a call
-// of the model that is under way.
+// StartWallClock starts the model's wall-clock events. progress must set Phase, Now and Pace. stop
+// does not wait for a call into the model that is in progress.
 func (p *Plan) StartWallClock(progress func() Progress, warn func(string)) (stop func()) {
 	if len(p.Program.WallClock) == 0 {
 		return func() {}
@@ -76,7 +77,7 @@ func (w *wallClock) read() (clock sim.Clock, running bool) {
 	return sim.Clock{Now: p.Now, Paused: p.Phase == control.Paused, Pace: p.Pace, Behind: w.lag.Move(time.Since(w.began), p.Now, due)}, true
 }
 
-// ended warns if the calls of e have ended before the run.
+// ended warns if the goroutine that calls e has ended before the run.
 func (w *wallClock) ended(e sim.WallClockEvent, panicked any) {
 	what := "exited its goroutine"
 	if panicked != nil {

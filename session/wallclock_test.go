@@ -22,7 +22,7 @@ func planWith(events ...sim.WallClockEvent) *Plan {
 func TestWallClockTellsTheLag(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began, behind := time.Now(), make(chan time.Duration, 10)
-		// The run manages half its pace, and is paused for a moment between two calls.
+		// The run achieves half its pace, and is briefly paused between two calls.
 		progress := func() Progress {
 			wall := time.Since(began)
 			p := Progress{Phase: control.Running, Now: sim.Time(wall), Pace: 2}
@@ -98,6 +98,6 @@ func TestWallClockGoesOnWhileARunIsPaused(t *testing.T) {
 	}
 	must(run.SetPace(t.Context(), 0))
 	must(run.Continue(t.Context()))
-	_, err := run.Wait(t.Context()) // while the function hangs
+	_, err := run.Wait(t.Context()) // the wall-clock function is still blocked
 	must(err)
 }

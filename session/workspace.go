@@ -19,25 +19,25 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// workspace is what a run on this machine holds while a backend executes it: its plan, its directories and its
-// starting point.
+// workspace is what a run on this machine holds while a backend executes it: its plan, its
+// directories and its starting point.
 type workspace struct {
 	Options
 	// plan is nil for a run that had already finished.
 	plan   *Plan
 	policy saved.Policy
-	// out is the output directory as the user is told it.
+	// out is the output directory as it is shown to the user.
 	out     string
 	outLock io.Closer
 	// dir and writer are nil without a run directory.
 	dir    *saved.Dir
 	writer *saved.Writer
 	start  saved.Point
-	// leftBehind says that the engine did not stop in time and still uses all of this.
+	// leftBehind is set if the engine did not stop in time and still uses the workspace.
 	leftBehind bool
 }
 
-// open begins or resumes a run, up to its first event. What it refuses, it leaves unchanged.
+// open prepares a new or resumed run, up to its first event. A refusal changes nothing.
 func (w *workspace) open(ctx context.Context) (err error) {
 	switch err := w.check(); {
 	case err != nil:
@@ -104,8 +104,8 @@ func (w *workspace) begin(ctx context.Context) (err error) {
 	return w.openWriter(ctx, true)
 }
 
-// restore creates the run directory from an archive and resumes the run there. The recorded files go to out, or
-// into the run directory if that is empty.
+// restore creates the run directory from an archive and resumes the run there. The recorded files
+// go to out, or into the run directory if that is empty.
 func (w *workspace) restore(ctx context.Context, where, out string) error {
 	m, err := saved.Restore(ctx, where, w.At, w.Data, func(d *saved.Dir) (err error) {
 		if d.Settings.Policy.Archive, err = saved.ResolveArchive(where, w.Data); err != nil {
@@ -125,7 +125,8 @@ func (w *workspace) restore(ctx context.Context, where, out string) error {
 	return w.resume(ctx)
 }
 
-// resume opens the run directory at a checkpoint. If there is a plan already, the run must be the same.
+// resume opens the run directory at a checkpoint. If there is a plan already, the run must be the
+// same.
 func (w *workspace) resume(ctx context.Context) (err error) {
 	if w.dir, err = saved.Open(w.Data, true); err != nil {
 		return err
@@ -183,7 +184,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	return usage.Wrap(d.SaveSettings())
 }
 
-// difference says how a plan differs from the run in the directory, as far as that can be told.
+// difference describes how a plan differs from the run in the run directory, as far as it can tell.
 func (w *workspace) difference(ctx context.Context, given *Plan) string {
 	was, err := LoadSaved(ctx, w.dir, w.Models)
 	if err != nil {
@@ -204,9 +205,10 @@ func (w *workspace) openWriter(ctx context.Context, needsArchive bool) (err erro
 	return w.writer.OpenArchive(ctx, needsArchive)
 }
 
-// lockOutput makes sure that the run can write its files, and that no other run does.
+// lockOutput checks that the run can write its output directory, and locks other runs out of it.
 func (w *workspace) lockOutput() (err error) {
-	if w.Profile != "" { // not truncated yet: it may belong to a run that has the lock
+	// Do not truncate the profile yet: it may belong to a run that has the lock.
+	if w.Profile != "" {
 		f, err := os.OpenFile(w.Profile, os.O_CREATE|os.O_WRONLY, 0o666)
 		if err = cmp.Or(err, f.Close()); err != nil {
 			return usage.Errorf("--cpuprofile: %w", err)
@@ -238,7 +240,7 @@ func (w *workspace) refused(ctx context.Context, err error) error {
 	return ErrNotStarted
 }
 
-// finishedBefore returns the summary of a run that has nothing left to do.
+// finishedBefore returns the summary of a run that had already finished.
 func (w *workspace) finishedBefore() (*summary.Summary, error) {
 	d := w.dir
 	switch {
@@ -261,7 +263,8 @@ func (w *workspace) finishedBefore() (*summary.Summary, error) {
 	return s, err
 }
 
-// conclude completes the archive within what is left of the grace period, and records how the backend has ended.
+// conclude completes the archive within the remaining grace period, and records how the backend
+// ended.
 func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration) (*summary.Summary, error) {
 	if w.dir == nil {
 		return s, err
