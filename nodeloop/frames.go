@@ -8,24 +8,26 @@ import (
 )
 
 const (
-	// leastKept and mostKept are the sizes of memory that is kept, as powers of 2.
+	// leastKept and mostKept are the base-2 logarithms of the smallest and largest pooled buffer
+	// sizes.
 	leastKept, mostKept = 11, 20
-	// keptBytes bounds how much of each size is kept.
+	// keptBytes limits the pooled bytes of each size class.
 	keptBytes = 4 << 20
-	// heads is for what is lost of memory each time: a frame's data begin behind its head.
+	// heads is spare capacity in each new buffer. A buffer shrinks whenever it is recycled without
+	// the frame's header, and would otherwise drop to a smaller size class at once.
 	heads = 1 << 10
 )
 
-// Frames recycles the memory of event frames that were read or acknowledged. A node may produce tens of megabytes of them
-// per second, and its peers wait whenever it collects garbage. Frames implements link.Memory and node.Memory and is
-// safe for concurrent use.
+// Frames recycles the buffers of event frames that have been read or acknowledged. A node may
+// produce tens of megabytes of frames per second, and its peers wait whenever it collects garbage.
+// Frames implements link.Memory and node.Memory and is safe for concurrent use.
 type Frames struct {
 	mu sync.Mutex
-	// kept holds slices by the power of 2 that they have room for.
+	// kept[i] holds the free buffers with a capacity of at least 1<<i.
 	kept [mostKept + 1][][]byte
 }
 
-// Take returns an empty slice with room for n bytes.
+// Take returns an empty slice with a capacity of at least n bytes.
 func (f *Frames) Take(n int) []byte {
 	size := max(bits.Len(uint(max(n, 1)-1)), leastKept)
 	if size > mostKept {
@@ -42,7 +44,7 @@ func (f *Frames) Take(n int) []byte {
 	return make([]byte, 0, 1<<size+heads)
 }
 
-// Give keeps the memory of a frame that nobody reads any more.
+// Give recycles the buffer of a frame that is no longer in use.
 func (f *Frames) Give(frame []byte) {
 	size := bits.Len(uint(cap(frame))) - 1
 	if size < leastKept || size > mostKept {
@@ -55,8 +57,8 @@ func (f *Frames) Give(frame []byte) {
 	}
 }
 
-// Sent is given messages that have arrived. Only event frames are for one node alone; others may still be on their way
-// to another.
+// Sent recycles a delivered message if it is an event frame. Only event frames have a single
+// receiver; other messages may still be in flight to another node.
 func (f *Frames) Sent(message []byte) {
 	if len(message) > 0 && message[0] == KindControl && control.IsBatch(message[1:]) {
 		f.Give(message)

@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// Memory that is taken has room enough and is nobody else's, however much came back meanwhile.
+// A taken buffer is large enough and is not shared, whatever has been recycled in the meantime.
 func TestFramesMemory(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var f Frames
@@ -46,7 +46,7 @@ func TestFramesAreUsedAgain(t *testing.T) {
 	}
 }
 
-// Only event frames are for one node alone.
+// Sent recycles only event frames, because only those have a single receiver.
 func TestFramesKeepsBatchesOnly(t *testing.T) {
 	var f Frames
 	for _, m := range []control.Message{&control.Batch{Data: make([]byte, 9000)}, &control.Observed{Data: make([]byte, 9000)}, &control.Parcel{Data: make([]byte, 9000)}} {

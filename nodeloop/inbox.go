@@ -2,9 +2,11 @@ package nodeloop
 
 import "github.com/simnode/simnode/control"
 
-// Inbox collects the inputs for one turn. The zero value is empty. It is not safe for concurrent use.
+// Inbox collects the inputs for one Loop.Turn. The zero value is empty. It is not safe for
+// concurrent use.
 //
-// A turn handles the newest replicated state first, then the other inputs in order, then at most one wake-up and one tick.
+// Turn handles the newest replicated state first, then the other inputs in order, and then at most
+// one wake-up and one tick.
 type Inbox struct {
 	state         *control.State
 	inputs        []control.Input
@@ -23,7 +25,7 @@ func (b *Inbox) Add(in control.Input) {
 	}
 }
 
-// Wake notes that the executor has something to collect.
+// Wake records that the executor has output to collect.
 func (b *Inbox) Wake() { b.woken = true }
 
 // Len returns the number of inputs, not counting states, wake-ups and ticks.

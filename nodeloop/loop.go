@@ -1,8 +1,9 @@
-// Package nodeloop is the message loop of a cluster node. It feeds inputs to the node's control.Agent and
-// control.Coordinator and carries out what they ask for.
+// Package nodeloop is the message loop of a cluster node. It feeds inputs to the node's
+// control.Agent and control.Coordinator, and performs their outputs.
 //
-// The loop has no goroutine, clock or socket. Package server drives it in real time and package chaos in simulated
-// time, in the same way: Decode what arrives, collect inputs in an Inbox, and call Loop.Turn.
+// The loop has no goroutine, clock or socket. Package server drives it in real time and package
+// chaos in simulated time, in the same way: they Decode incoming payloads, collect inputs in an
+// Inbox, and call Loop.Turn.
 package nodeloop
 
 import (
@@ -23,20 +24,22 @@ type Coordinator interface {
 
 // Links connects a node to its peers.
 type Links interface {
-	// Send queues a payload without blocking. It returns link.ErrFull if there is no room.
+	// Send queues a payload without blocking. It returns link.ErrFull if the link's buffer is full.
 	Send(to string, payload []byte) error
-	// Boot identifies the process at the other end of a link. It is empty while none is known.
+	// Boot returns the boot ID of the process at the other end of a link, or "" if none is known.
 	Boot(of string) string
 }
 
-// Host is the process that a Loop runs in. The loop calls it synchronously, so its methods must not block.
+// Host is the process that a Loop runs in. The loop calls it synchronously, so its methods must not
+// block.
 type Host interface {
 	Links
-	// SendFailed reports a payload that was dropped because Send failed for another reason than lack of room.
+	// SendFailed reports a payload that was dropped because Send failed with an error other than
+	// link.ErrFull.
 	SendFailed(to string, err error)
 	// Propose starts appending a command to the replicated log.
 	Propose(control.Command)
-	// Note logs a message for people.
+	// Note logs a message for the operator.
 	Note(control.Note)
 	// ExecutorEpoch returns the epoch of the job that the executor holds, or 0 if it holds none.
 	ExecutorEpoch() uint64
@@ -46,12 +49,12 @@ type Host interface {
 
 // Config describes a Loop. All fields are required.
 type Config struct {
-	// Self is the node's name, and Boot identifies its process.
+	// Self is the node's name, and Boot is its boot ID.
 	Self, Boot  string
 	Agent       Agent
 	Coordinator Coordinator
 	Host        Host
-	// BacklogBytes is how much may be queued for the links before the outbox is backlogged.
+	// BacklogBytes is the number of queued bytes above which the outbox is backlogged.
 	BacklogBytes int
 }
 
@@ -59,7 +62,7 @@ type Config struct {
 type Loop struct {
 	cfg    Config
 	outbox Outbox
-	// epoch is that of the current job in the replicated state, or 0.
+	// epoch is the epoch of the current job in the replicated state, or 0.
 	epoch              uint64
 	forAgent, forCoord queue
 }
@@ -69,11 +72,12 @@ func New(cfg Config) *Loop {
 	return &Loop{cfg: cfg, outbox: Outbox{host: cfg.Host, limit: int64(cfg.BacklogBytes), queued: map[lane][][]byte{}}}
 }
 
-// Outbox returns the loop's outbox. While it is not empty, the host must call Turn whenever a link may have room.
+// Outbox returns the loop's outbox. While the outbox is not empty, the host must call Turn whenever
+// a link may have free space.
 func (l *Loop) Outbox() *Outbox { return &l.outbox }
 
-// Turn handles everything in the inbox, empties it, and retries what is queued for the links. Now is the time since
-// the process started.
+// Turn runs one iteration of the loop. It handles and removes everything in the inbox, and retries
+// the payloads in the outbox. The time now is measured from the start of the process.
 func (l *Loop) Turn(now time.Duration, inbox *Inbox) {
 	if inbox.state != nil {
 		l.follow(inbox.state)
@@ -94,7 +98,8 @@ func (l *Loop) Turn(now time.Duration, inbox *Inbox) {
 	l.outbox.flush()
 }
 
-// follow passes on a new replicated state, and drops the queued messages of an epoch that has ended.
+// follow passes on a new replicated state, and drops the queued messages of an epoch that has
+// ended.
 func (l *Loop) follow(state *control.State) {
 	l.route(control.Applied{State: state})
 	epoch := uint64(0)
@@ -124,7 +129,8 @@ func (l *Loop) route(in control.Input) {
 	l.forAgent.add(in)
 }
 
-// step runs both machines until neither has input left, since they send messages to each other directly.
+// step runs both machines until neither has input left, since they send messages to each other
+// directly.
 func (l *Loop) step(now time.Duration) {
 	for {
 		forAgent := l.forAgent.take()

@@ -7,12 +7,13 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 )
 
-// lane is a destination: any process of a node, or the one with a given boot ID. Each lane keeps its order and never
-// holds up another.
+// lane is a destination: any process of a node, or the one with a given boot ID. Each lane
+// preserves its order and never blocks another.
 type lane struct{ to, boot string }
 
-// Outbox queues payloads whose link is full or does not yet lead to the process they are meant for. They are dropped
-// when the epoch changes. Only Bytes and Backlogged may be called concurrently with the loop.
+// Outbox queues payloads whose link is full, or is not yet connected to the process that they are
+// addressed to. They are dropped when the epoch changes. Only Bytes and Backlogged may be called
+// concurrently with the loop.
 type Outbox struct {
 	host   Host
 	limit  int64
@@ -28,7 +29,8 @@ func (o *Outbox) Bytes() int64 { return o.bytes.Load() }
 // Backlogged reports whether so much is queued that the run should slow down.
 func (o *Outbox) Backlogged() bool { return o.Bytes() > o.limit }
 
-// Send sends or queues a payload for another node. If boot is not empty, only that process of the node may receive it.
+// Send sends or queues a payload for another node. If boot is not empty, only that process of the
+// node may receive it.
 func (o *Outbox) Send(to, boot string, payload []byte) {
 	dst := lane{to, boot}
 	if len(o.queued[dst]) == 0 {
@@ -41,7 +43,7 @@ func (o *Outbox) Send(to, boot string, payload []byte) {
 	o.bytes.Add(int64(len(payload)))
 }
 
-// offer hands a payload to its link. It returns false if that must be retried.
+// offer passes a payload to its link. It returns false if the payload must be retried.
 func (o *Outbox) offer(dst lane, payload []byte) bool {
 	if dst.boot != "" && o.host.Boot(dst.to) != dst.boot {
 		return false

@@ -12,12 +12,12 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// narrow are links with room for so many payloads for each node.
+// narrow is a Host whose links accept a limited number of payloads for each node.
 type narrow struct {
 	quietHost
 	room map[string]int
 	got  map[string][]string
-	// boot is the process that a link leads to.
+	// boot holds the boot ID at the other end of each link.
 	boot map[string]string
 }
 
@@ -41,8 +41,8 @@ func (l *narrow) Send(to string, payload []byte) error {
 	return nil
 }
 
-// Messages for a node that its link has no room for wait, and go out once and in order; those for others do
-// not wait for them.
+// Messages for a full link are queued, and later sent once and in order. They do not delay messages
+// for other nodes.
 func TestLoopKeepsOrderOverFullLinks(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := &narrow{room: map[string]int{}, got: map[string][]string{}}
@@ -78,7 +78,8 @@ func TestLoopKeepsOrderOverFullLinks(t *testing.T) {
 	})
 }
 
-// What is for one process of a node waits until the link leads to it; what is for any does not wait for it.
+// A message addressed to a boot ID waits until the link is connected to that process. It does not
+// delay messages without a boot ID.
 func TestLoopWaitsForTheProcessThatIsMeant(t *testing.T) {
 	l := &narrow{room: map[string]int{"b": 10}, got: map[string][]string{}, boot: map[string]string{}}
 	loop := New(Config{Self: "a", Host: l})

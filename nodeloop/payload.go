@@ -7,7 +7,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// The first byte of every payload on a link is its kind. Only KindControl is for the loop; the host handles the others.
+// The first byte of every payload on a link is its kind. Only KindControl is for the loop; the host
+// handles the others.
 const (
 	KindControl  byte = iota + 1 // a control.Message
 	KindQuestion                 // a request from one node to another
@@ -18,13 +19,14 @@ const (
 // Payload is a decoded payload.
 type Payload struct {
 	Kind byte
-	// Data is what follows the kind.
+	// Data is the rest of the payload after the kind.
 	Data []byte
 	// Input is the input for the loop if Kind is KindControl.
 	Input control.Input
 }
 
-// Decode decodes a payload sent by process boot of node from. The result shares memory with the payload.
+// Decode decodes a payload from the node with the given name and boot ID. The result shares memory
+// with the payload.
 func Decode(from, boot string, payload []byte) (Payload, error) {
 	if len(payload) == 0 {
 		return Payload{}, errors.New("it is empty")
