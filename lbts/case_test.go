@@ -10,10 +10,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The tests of this file are known ways in which conservative time management goes wrong, each with
-// an input and the right answer.
+// Each test in this file covers a known pitfall of conservative synchronization.
 
-// chain is region 0 to 1 to 2, lookahead 1 and 5.
+// chain returns a Solver with a lookahead of 1 from region 0 to 1, and of 5 from region 1 to 2.
 func chain(t *testing.T) *Solver {
 	m := NewMatrix(3)
 	m.Set(0, 1, 1)
@@ -21,7 +20,7 @@ func chain(t *testing.T) *Solver {
 	return solverOf(t, m)
 }
 
-// A message is on the way while its sender already reports a later time.
+// A message is still in flight when its sender reports a later time.
 func TestCase01TransientMessage(t *testing.T) {
 	s := chain(t)
 	mustReport(t, s, Report{Region: 1, Next: sim.Never})
@@ -59,7 +58,7 @@ func TestCase02ReportsAtDifferentMoments(t *testing.T) {
 	}
 }
 
-// A participant is silent: it is named. One that has nothing to do but says so holds nobody back.
+// A silent region is named. A region that reports that it is idle delays no other.
 func TestCase03IdleParticipant(t *testing.T) {
 	s := uniform(t, 3, 5)
 	for round := uint64(1); round <= 4; round++ {
@@ -97,8 +96,8 @@ func TestCase03IdleParticipant(t *testing.T) {
 	}
 }
 
-// runRounds runs queues of events that affect nobody, in rounds of a report and a grant for each
-// region, and returns how many rounds it took until the floor was Never.
+// runRounds runs queues of events that send nothing. In each round every region reports and gets a
+// grant. It returns the number of rounds until the floor is Never.
 func runRounds(t *testing.T, s *Solver, queues [][]sim.Time) int {
 	t.Helper()
 	for round := 1; round <= 1000; round++ {
@@ -119,7 +118,8 @@ func runRounds(t *testing.T, s *Solver, queues [][]sim.Time) int {
 	return 0
 }
 
-// A cycle of lookahead zero is refused with its regions named; within one region it is welcome.
+// A cycle of zero lookahead is refused, and the error names its regions. Within one region, zero
+// lookahead is allowed.
 func TestCase04ZeroLookaheadCycle(t *testing.T) {
 	m := NewMatrix(2)
 	m.Set(0, 1, 0)
@@ -148,7 +148,7 @@ func TestCase04ZeroLookaheadCycle(t *testing.T) {
 	ran, queue := []sim.Time{}, []sim.Time{5}
 	for len(queue) > 0 && queue[0] < bound && len(ran) < 100 {
 		ran, queue = append(ran, queue[0]), queue[1:]
-		if len(ran) < 6 { // there and back, three times
+		if len(ran) < 6 { // three round trips
 			queue = append(queue, 5)
 		}
 	}
@@ -157,7 +157,7 @@ func TestCase04ZeroLookaheadCycle(t *testing.T) {
 	}
 }
 
-// An event at the bound itself does not run: one of higher priority may still come.
+// An event at exactly the bound must not run, because one with a higher priority may still arrive.
 func TestCase05Equality(t *testing.T) {
 	m := NewMatrix(2)
 	m.Set(0, 1, 2)
@@ -179,7 +179,7 @@ func TestCase05Equality(t *testing.T) {
 	}
 }
 
-// Bounds come from event times, so that nobody creeps by the lookahead.
+// Bounds derive from event times, so time does not creep by one lookahead per round.
 func TestCase06TimeCreep(t *testing.T) {
 	s := uniform(t, 2, sim.Millisecond)
 	at := func(seconds float64) sim.Time { return sim.Time(sim.FromSeconds(seconds)) }
@@ -188,7 +188,7 @@ func TestCase06TimeCreep(t *testing.T) {
 	}
 }
 
-// A ring with empty channels neither stops nor creeps.
+// A ring with empty channels neither deadlocks nor creeps.
 func TestCase07Ring(t *testing.T) {
 	m := NewMatrix(3)
 	for i := range 3 {
@@ -203,7 +203,7 @@ func TestCase07Ring(t *testing.T) {
 	}
 }
 
-// Whole ticks neither drift nor absorb.
+// Integer ticks accumulate no rounding error, and no small step is lost.
 func TestCase08WholeTicks(t *testing.T) {
 	l, err := sim.ParseDuration("0.02 s")
 	if err != nil {
@@ -233,7 +233,7 @@ func TestCase08WholeTicks(t *testing.T) {
 	if sum != sim.Second {
 		t.Errorf("ten times 0.1 s is %v", sum)
 	}
-	// Less than a tick of lookahead is none, and a cycle of none is refused.
+	// A lookahead below one tick is zero, and a cycle of zero lookahead is refused.
 	tiny := Spatial(2, sim.FromSeconds(0.4e-9), func(i, j int) float64 { return 0 }, 1, 0, 1)
 	var zero *ZeroCycle
 	if err := tiny.Close(); !errors.As(err, &zero) {
@@ -241,7 +241,7 @@ func TestCase08WholeTicks(t *testing.T) {
 	}
 }
 
-// Sums near the end of time stay there.
+// Sums near the maximum time saturate.
 func TestCase09Overflow(t *testing.T) {
 	m := NewMatrix(3)
 	m.Set(0, 1, sim.Forever-3)
@@ -261,7 +261,7 @@ func TestCase09Overflow(t *testing.T) {
 	wantBound(t, s, 1, sim.Never)
 }
 
-// Many events at one time run in the order of their key on any number of regions.
+// Simultaneous events run in key order, for any number of regions.
 func TestCase10SimultaneousEvents(t *testing.T) {
 	const count = 8
 	r := rand.New(rand.NewPCG(10, 10))
@@ -292,7 +292,7 @@ func TestCase10SimultaneousEvents(t *testing.T) {
 	}
 }
 
-// Who joins does so at a cut that all have reached and nobody has passed.
+// A region can join only at a cut that all regions have reached and none may have passed.
 func TestCase11Join(t *testing.T) {
 	s := uniform(t, 2, 5)
 	mustReport(t, s, Report{Region: 0, Next: 30})
@@ -340,7 +340,7 @@ func TestCase11Join(t *testing.T) {
 	wantBound(t, s, 2, 41)
 }
 
-// An entity moves at a cut with its pending events; they run once, on the new owner.
+// An entity migrates at a cut with its pending events, which run once, in the new region.
 func TestCase13Migration(t *testing.T) {
 	s := uniform(t, 2, 5)
 	s.Cap(4)
@@ -368,7 +368,7 @@ func TestCase13Migration(t *testing.T) {
 	}
 }
 
-// What is on the way over a cut belongs to the cut: a restored run delivers it once.
+// A batch in flight at a cut belongs to the checkpoint, so a resumed run delivers it once.
 func TestCase14CheckpointCut(t *testing.T) {
 	s := uniform(t, 2, 3)
 	s.Cap(10)
@@ -398,7 +398,7 @@ func TestCase14CheckpointCut(t *testing.T) {
 	}
 }
 
-// A new coordinator, told everything once by each region, gives no less than the old one.
+// After one report from each region, a new solver grants no less than the old one.
 func TestCase15CoordinatorChanges(t *testing.T) {
 	s := chain(t)
 	mustReport(t, s, Report{Region: 1, Next: 40})
@@ -408,7 +408,7 @@ func TestCase15CoordinatorChanges(t *testing.T) {
 	mustReport(t, s, Report{Region: 0, Next: 45, Sent: []Sent{{1, 3, 32}}})
 
 	fresh := chain(t)
-	// Region 0 does not know what has arrived: it states all that it ever sent.
+	// Region 0 does not know which batches have arrived, so it reports all that it ever sent.
 	mustReport(t, fresh, Report{Region: 0, Next: 45, Sent: []Sent{{1, 3, 8}}})
 	wantBound(t, fresh, 1, 46)
 	wantBound(t, fresh, 2, 5)

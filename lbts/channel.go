@@ -2,25 +2,28 @@ package lbts
 
 import "github.com/simnode/simnode/sim"
 
-// flight is what is known of batches on the way: up to this number, none holds an event before least.
+// flight summarizes batches in flight: those after the previous entry, up to batch, hold no event
+// before least.
 type flight struct {
 	batch uint64
 	least sim.Time
 }
 
-// channel is what was reported of the batches from one region to another.
+// channel tracks the reported batches from one region to another.
 //
-// A receiver acknowledges all batches up to a number. So an entry that a later one undercuts can
-// never again be the least, and is dropped: what stays rises both in batch and in least (the sliding
-// window minimum), the least is in front, and each call takes constant time on average.
+// A receiver acknowledges all batches up to a number. An entry can therefore never be the minimum
+// again once a later entry has an earlier or equal time, and it is dropped. The remaining entries
+// increase in both batch and least (a sliding window minimum), so the minimum is at the front and
+// each call takes amortized constant time.
 type channel struct {
-	sent, got uint64 // latest batch reported as sent, as received; either may be ahead
+	sent, got uint64 // the last batches reported as sent and as received; either may be ahead
 	ring      []flight
 	head      int // index of the first flight in ring
 	n         int // flights in ring
 }
 
-// send notes the batches after sent up to batch; the receiver may have them already.
+// send records the batches after c.sent, up to batch. The receiver may have acknowledged them
+// already.
 func (c *channel) send(batch uint64, least sim.Time) {
 	c.sent = batch
 	if batch <= c.got {
@@ -36,7 +39,7 @@ func (c *channel) send(batch uint64, least sim.Time) {
 	c.n++
 }
 
-// receive notes that all batches up to batch have arrived.
+// receive records that all batches up to batch have arrived.
 func (c *channel) receive(batch uint64) {
 	c.got = batch
 	for c.n > 0 && c.at(0).batch <= batch {
@@ -45,7 +48,7 @@ func (c *channel) receive(batch uint64) {
 	}
 }
 
-// least returns the earliest time stamp on the way, Never if none is.
+// least returns the earliest time stamp in flight, or Never.
 func (c *channel) least() sim.Time {
 	if c.n == 0 {
 		return sim.Never
@@ -53,7 +56,7 @@ func (c *channel) least() sim.Time {
 	return c.at(0).least
 }
 
-// needed returns the last batch on the way that may hold an event before bound, 0 if none does.
+// needed returns the last batch in flight that may hold an event before bound, or 0.
 func (c *channel) needed(bound sim.Time) uint64 {
 	batch := uint64(0)
 	for k := 0; k < c.n; k++ {
@@ -77,5 +80,5 @@ func (c *channel) grow() {
 	c.ring, c.head = ring, 0
 }
 
-// restart forgets everything but the room.
+// restart resets the channel, but keeps its allocated ring.
 func (c *channel) restart() { *c = channel{ring: c.ring} }

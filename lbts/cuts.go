@@ -2,19 +2,21 @@ package lbts
 
 import "github.com/simnode/simnode/sim"
 
-// Cuts is the schedule of the cuts that a program requires, in one process or in a cluster. Checkpoints and load
-// balancing may add others.
+// Cuts is the schedule of the cuts that a program requires, in one process or in a cluster.
+// Checkpoints and load balancing may add others.
 type Cuts struct {
 	Regions int
 	End     sim.Time
-	// Every is the longest time between two migrations of entities, or sim.Forever. A single region needs none.
+	// Every is the longest time between two migrations of entities, or sim.Forever. A single region
+	// needs none.
 	Every sim.Duration
 	// StopEvery is the interval at which entities may stop the run, or 0 if they may not.
 	StopEvery sim.Duration
 }
 
-// Next returns the time of the cut that follows one at t, or End if that comes first. It also returns the next time at
-// which entities may stop the run. Migrated is the time of the last cut at which entities could change regions.
+// Next returns the time of the cut that follows one at t, or End if that comes first. It also
+// returns the next time at which entities may stop the run. The argument migrated is the time of
+// the last cut at which entities could migrate.
 func (c Cuts) Next(t, migrated sim.Time) (cut, stop sim.Time) {
 	stop = NextMultiple(t, c.StopEvery)
 	cut = min(c.End, stop)

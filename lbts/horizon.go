@@ -6,33 +6,38 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// movesPerWorker is how many steps of the floor a Horizon leaves room for, for each worker. Without that minimum,
-// expensive events or a slow network would narrow it until the regions run one at a time.
+// movesPerWorker is the minimum number of floor advances, per worker, that a Horizon spans. Without
+// that minimum, expensive events or a slow network would narrow it until the regions run one at a
+// time.
 const movesPerWorker = 4
 
-// Horizon keeps regions close together in wall time. A checkpoint, a pause and an interrupt wait until the slowest region
-// has caught up with the fastest, and one lookahead can hold hours of work. So no bound may be farther beyond the floor
-// than the floor has lately moved in one or two spans of wall time. It only holds events back and changes no result.
+// Horizon keeps regions close together in wall time. A checkpoint, a pause and an interrupt all
+// wait until the slowest region has caught up with the fastest, and one lookahead can hold hours of
+// work. The horizon therefore caps bounds at the floor plus the distance that the floor has
+// recently covered in one or two spans of wall time. It only delays events and does not affect
+// results.
 //
-// Wall times are durations since any moment. The zero value bounds nothing.
+// Wall times are durations since an arbitrary origin. The zero value imposes no cap.
 type Horizon struct {
 	span     time.Duration
 	minMoves int
 	floor    sim.Time
 	width    sim.Duration
-	// The lap being measured began with the floor at from, at wall time since.
-	from  sim.Time
+	// from is the floor at the start of the current measurement.
+	from sim.Time
+	// since is the wall time at the start of the current measurement.
 	since time.Duration
+	// moves counts the advances of the floor in the current measurement.
 	moves int
 }
 
-// NewHorizon returns the horizon of a run with up to that many workers. It starts one tick wide, because a bound cannot be
-// taken back. A span of 0 bounds nothing.
+// NewHorizon returns the horizon of a run with up to the given number of workers. It starts one
+// tick wide, because a grant cannot be revoked. A span of 0 imposes no cap.
 func NewHorizon(span time.Duration, workers int, floor sim.Time, now time.Duration) Horizon {
 	return Horizon{span: span, minMoves: movesPerWorker * workers, floor: floor, width: 1, from: floor, since: now}
 }
 
-// Line is the time that no bound should pass. It lies beyond the floor, so the run can always advance.
+// Line returns the cap. It is after the floor, so the run can always advance.
 func (h *Horizon) Line() sim.Time {
 	if h.span == 0 {
 		return sim.Never
@@ -40,7 +45,7 @@ func (h *Horizon) Line() sim.Time {
 	return h.floor.Add(h.width)
 }
 
-// Move records where the floor is now.
+// Move records the current floor, and adjusts the width of the horizon.
 func (h *Horizon) Move(now time.Duration, floor sim.Time) {
 	if floor <= h.floor {
 		return

@@ -9,8 +9,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// TestHorizonFollowsTheSpeed: whatever came before, the horizon settles at about one span of work, but never at fewer
-// steps than the workers need to run side by side.
+// Whatever its history, the horizon settles at about one span of work, but never at fewer floor
+// advances than the workers need to run in parallel.
 func TestHorizonFollowsTheSpeed(t *testing.T) {
 	const span = 100 * time.Millisecond
 	rapid.Check(t, func(t *rapid.T) {

@@ -40,7 +40,7 @@ func TestShortenEqualsFloyd(t *testing.T) {
 	})
 }
 
-// squares is the lookahead of side x side regions of a kilometre.
+// squares returns the lookahead of a side × side grid of square regions, each 1 km wide.
 func squares(side int) *Matrix {
 	apart := func(a, b int) float64 { return 1000 * float64(max(a-b-1, b-a-1, 0)) }
 	gap := func(i, j int) float64 { return math.Hypot(apart(i%side, j%side), apart(i/side, j/side)) }

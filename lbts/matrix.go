@@ -11,16 +11,19 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Matrix is the lookahead between regions: At(i, j) is the least delay of any effect of region i on
-// region j, sim.Forever if there is none.
+// Matrix holds the lookahead between regions. At(i, j) is the minimum delay of any effect of region
+// i on region j, or sim.Forever if i cannot affect j.
 type Matrix struct {
-	n      int
-	d      []sim.Duration // of (from, to) at to*n+from, so that what can reach a region lies together
-	bad    error          // the first wrong Set, told by Close
+	n int
+	// d holds the entry (from, to) at to*n+from, so that the entries for one receiver are
+	// contiguous.
+	d []sim.Duration
+	// bad is the error of the first invalid Set, which Close returns.
+	bad    error
 	closed bool
 }
 
-// NewMatrix returns the lookahead of n regions that cannot reach one another.
+// NewMatrix returns a matrix of n regions that cannot affect one another.
 func NewMatrix(n int) *Matrix {
 	if n < 1 {
 		return &Matrix{bad: fmt.Errorf("lookahead of %d regions: there must be at least 1", n)}
@@ -35,9 +38,9 @@ func NewMatrix(n int) *Matrix {
 // Regions returns the number of regions.
 func (m *Matrix) Regions() int { return m.n }
 
-// Set states the least delay of a direct effect of one region on another. A region out of range, a
-// region paired with itself (what happens inside a region needs no lookahead) and a negative delay
-// are errors that Close returns.
+// Set sets the minimum delay of a direct effect of one region on another. A region out of range, a
+// region paired with itself (which needs no lookahead) and a negative delay are errors, which Close
+// returns.
 func (m *Matrix) Set(from, to int, d sim.Duration) {
 	if err := m.check(from, to, d); err != nil {
 		if m.bad == nil {
@@ -63,14 +66,13 @@ func (m *Matrix) check(from, to int, d sim.Duration) error {
 	return nil
 }
 
-// At returns the lookahead from one region to another; once closed, from a region to itself it is
-// the shortest cycle through others.
+// At returns the lookahead from one region to another. After Close, At(i, i) is the shortest cycle
+// through other regions.
 func (m *Matrix) At(from, to int) sim.Duration { return m.d[to*m.n+from] }
 
-// Close replaces each lookahead by that of the shortest path, and the diagonal by the shortest cycle
-// (sums saturate at sim.Forever). A cycle of
-// lookahead zero is a *ZeroCycle. After an error the lookahead is as it was. Closing twice changes
-// nothing.
+// Close replaces each entry with the length of the shortest path, and the diagonal with the
+// shortest cycle. Sums saturate at sim.Forever. It returns a *ZeroCycle if a cycle has zero
+// lookahead. After an error the matrix is unchanged. Close is idempotent.
 func (m *Matrix) Close() error {
 	if m.bad != nil {
 		return m.bad
@@ -82,7 +84,7 @@ func (m *Matrix) Close() error {
 		return c
 	}
 	if d, ok := m.alike(); ok {
-		// No detour is shorter, and the shortest cycle is there and back.
+		// No indirect path is shorter, and the shortest cycle is a round trip.
 		for i := range m.n {
 			m.d[i*m.n+i] = d.Add(d)
 		}
@@ -94,7 +96,7 @@ func (m *Matrix) Close() error {
 	return nil
 }
 
-// alike returns the lookahead that stands between all pairs of different regions, if one does.
+// alike returns the lookahead between different regions, if it is the same for all pairs.
 func (m *Matrix) alike() (sim.Duration, bool) {
 	if m.n < 2 {
 		return 0, false
@@ -110,8 +112,8 @@ func (m *Matrix) alike() (sim.Duration, bool) {
 	return d, true
 }
 
-// shorten finds the shortest ways to one region after the other, and returns how many rows it read for that. Regions
-// are taken in a scattered order, so that soon each has some around it that are done.
+// shorten computes the shortest paths to each region in turn, and returns the number of rows that
+// it read. Regions are taken in bit-reversed order, so that each soon has finished regions nearby.
 func (m *Matrix) shorten() (rows int) {
 	done, open := make([]bool, m.n), make([]bool, m.n)
 	least := slices.Min(m.d)
@@ -125,9 +127,11 @@ func (m *Matrix) shorten() (rows int) {
 	return rows
 }
 
-// shortenTo shortens the ways to one region by those over others, the nearest first (E. W. Dijkstra, "A note on two
-// problems in connexion with graphs", 1959). Open are the regions that are yet to be tried. One whose way leads over a
-// region that is done need not be: the ways to that hold all those over it. No lookahead is below least.
+// shortenTo computes the shortest paths to one region, trying the nearest intermediate regions
+// first (E. W. Dijkstra, "A note on two problems in connexion with graphs", 1959). open marks the
+// regions still to be tried. A region whose path leads through a region that is done is skipped,
+// because that region's row already covers all paths through it. least is the smallest entry of the
+// matrix.
 func (m *Matrix) shortenTo(to int, least sim.Duration, done, open []bool) (rows int) {
 	row := m.d[to*m.n : (to+1)*m.n]
 	for k := range open {
@@ -154,10 +158,10 @@ func (m *Matrix) shortenTo(to int, least sim.Duration, done, open []bool) (rows 
 	}
 }
 
-// ZeroCycle is the error of regions that affect one another in a circle without any delay: none of
-// them could ever be sure that an event is next.
+// ZeroCycle is the error for a cycle of regions with zero lookahead. None of them could ever know
+// that its next event is safe to run.
 type ZeroCycle struct {
-	// Regions of the cycle in order; the last affects the first.
+	// Regions lists the cycle in order. The last region affects the first.
 	Regions []int
 }
 
@@ -184,7 +188,7 @@ func (m *Matrix) zeroCycle() *ZeroCycle {
 	return nil
 }
 
-// zeroCycleFrom searches breadth first along zero lookahead for a way back to start.
+// zeroCycleFrom searches breadth-first along edges of zero lookahead for a path back to start.
 func (m *Matrix) zeroCycleFrom(start int) []int {
 	before := make([]int, m.n)
 	for i := range before {
@@ -227,18 +231,18 @@ func pathTo(before []int, start, end int) []int {
 //
 //	L + max(0, gap - range - 2 slack) / speed
 //
-// in ticks, rounded down. l is the model's lookahead; gap(i, j) the least distance between the
-// regions, never more than the true one; rng how far an entity can look or act; slack how far an
-// entity may be outside its region before the next cut; speed its greatest speed. Lengths are in
-// metres, speed in metres per second.
+// The result is in ticks, rounded down. l is the model's lookahead, gap(i, j) a lower bound on the
+// distance between two regions, rng how far an entity can see or act, slack how far an entity can
+// stray from its region before the next cut, and speed its maximum speed. Lengths are in metres,
+// and speed is in metres per second.
 //
-// The slack counts twice, since both the entity that acts and the one that feels it may be outside
-// their regions, towards one another. The speed counts once, although both may move: the receiver's
-// movement is within its slack until the next cut.
+// The slack counts twice, because the sender and the receiver may both have strayed towards each
+// other. The speed counts once, although both may move, because the slack already covers the
+// receiver's movement until the next cut.
 //
-// Without a bound on speed (speed 0, negative, infinite or not a number), and wherever the rest is
-// not a number, it is plain l. An infinite gap, with the rest finite, is sim.Forever. A negative range
-// or slack counts as 0.
+// The lookahead is just l if there is no speed limit (speed is 0, negative, infinite or NaN), or if
+// the rest of the formula is NaN. An infinite gap with otherwise finite values gives sim.Forever.
+// A negative range or slack counts as 0.
 func Spatial(n int, l sim.Duration, gap func(i, j int) float64, rng, slack, speed float64) *Matrix {
 	m := NewMatrix(n)
 	for i := range m.n {
@@ -251,8 +255,8 @@ func Spatial(n int, l sim.Duration, gap func(i, j int) float64, rng, slack, spee
 	return m
 }
 
-// travel returns the time to cover what is left of gap. It is rounded down exactly: a
-// rounding error upwards of a single tick would make the lookahead unsafe.
+// travel returns the time to cover gap, less the range and twice the slack. It rounds down exactly,
+// because rounding up by a single tick would make the lookahead unsafe.
 func travel(gap, rng, slack, speed float64) sim.Duration {
 	if !(speed > 0) || math.IsInf(speed, 0) || !finite(rng) || !finite(slack) || math.IsNaN(gap) || math.IsInf(gap, -1) {
 		return 0
@@ -264,7 +268,7 @@ func travel(gap, rng, slack, speed float64) sim.Duration {
 	if gap <= rng {
 		return 0
 	}
-	// Floating point will do unless its four roundings could lead to another tick.
+	// Floating point suffices unless its four rounding errors could change the tick.
 	perMetre := float64(sim.Second) / speed
 	ticks, doubt := (gap-rng-2*slack)*perMetre, (gap+2*slack)*perMetre*0x1p-50
 	if whole := math.Floor(ticks - doubt); ticks+doubt < whole+1 {
@@ -273,7 +277,7 @@ func travel(gap, rng, slack, speed float64) sim.Duration {
 	return exactTravel(gap, rng, slack, speed)
 }
 
-// exactTravel is travel in rational numbers.
+// exactTravel computes travel in rational arithmetic.
 func exactTravel(gap, rng, slack, speed float64) sim.Duration {
 	way := rat(gap)
 	way.Sub(way, rat(rng)).Sub(way, rat(slack)).Sub(way, rat(slack))

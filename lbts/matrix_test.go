@@ -11,7 +11,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// drawMatrix draws lookahead of n regions, some absent, some 0, some near the largest duration.
+// drawMatrix draws a matrix of n regions, whose entries are infinite, small (including 0) or near
+// the maximum duration.
 func drawMatrix(t *rapid.T, n int) *Matrix {
 	d := rapid.OneOf(
 		rapid.Just(sim.Forever),
@@ -29,8 +30,7 @@ func drawMatrix(t *rapid.T, n int) *Matrix {
 	return m
 }
 
-// walk is the least delay over all paths from one region to another that visit no region twice, by
-// trying each.
+// walk returns the minimum delay over all simple paths from one region to another, by brute force.
 func walk(m *Matrix, from, to int, visited []bool) sim.Duration {
 	best := sim.Forever
 	for k := range m.Regions() {

@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// schedule plays one seeded random schedule and returns what went wrong.
+// schedule runs one seeded random schedule, and describes its failure, if any.
 func schedule(seed uint64, shared bool, f fault) string {
 	r := rand.New(rand.NewPCG(seed, 7))
 	return randomWorld(r, shared, f).play(r.IntN)
@@ -23,7 +23,7 @@ func TestSchedules(t *testing.T) {
 
 func TestSchedulesInSharedMemory(t *testing.T) { schedules(t, true, run, wake, finish, cut, raise) }
 
-// schedules plays 3,000 random schedules and checks that each kind of action took part often.
+// schedules runs 3,000 random schedules, and checks that each kind of action occurred often.
 func schedules(t *testing.T, shared bool, kinds ...int) {
 	var total world
 	for seed := range uint64(3000) {
@@ -48,12 +48,12 @@ func schedules(t *testing.T, shared bool, kinds ...int) {
 	t.Logf("actions %v, grants that wait %d", total.tally, total.waits)
 }
 
-// TestSchedulesShrinking draws the same worlds through rapid, which shrinks what fails.
+// TestSchedulesShrinking draws the same worlds through rapid, which shrinks failing schedules.
 func TestSchedulesShrinking(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "world"), 7))
 		w := randomWorld(r, rapid.Bool().Draw(t, "shared"), none)
-		// Choices past those drawn come from the seed: a schedule may take thousands.
+		// A schedule may need thousands of choices. Those beyond this list come from the seed.
 		choices := rapid.SliceOfN(rapid.IntRange(0, 1<<20), 0, 200).Draw(t, "choices")
 		wrong := w.play(func(n int) int {
 			if len(choices) == 0 {
@@ -75,7 +75,7 @@ func TestFaultsAreFound(t *testing.T) {
 		name   string
 		fault  fault
 		shared bool
-		sign   string // of the failure
+		sign   string // a substring of the expected failure
 	}{
 		{"forgets batches on the way", forgetUnreceived, false, "forgets batch"},
 		{"runs events at the bound too", runTheBoundToo, false, "another order"},
@@ -165,7 +165,7 @@ func explore(w *world, limit int) (states int, wrong string) {
 	return len(seen), ""
 }
 
-// clone copies all that do changes in place; the rest is replaced, never changed.
+// clone copies everything that do modifies in place. Other data is only ever replaced.
 func (w *world) clone() *world {
 	c := *w
 	c.ents, c.regions = slices.Clone(w.ents), slices.Clone(w.regions)
@@ -198,7 +198,8 @@ func (s *Solver) clone() *Solver {
 	return &c
 }
 
-// key tells apart states that can go on differently. Every list is written with its length.
+// key encodes the state, so that states with different futures have different keys. Every list is
+// prefixed with its length.
 func (w *world) key() string {
 	var k key
 	for _, n := range w.ents {
@@ -272,7 +273,7 @@ func (k *key) report(r Report) {
 	}
 }
 
-// solver writes all of a Solver's state that matters to its answers.
+// solver appends all of a Solver's state that affects its results.
 func (k *key) solver(s *Solver) {
 	k.add(uint64(s.limit))
 	for i := range s.n {

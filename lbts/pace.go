@@ -8,30 +8,31 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// CatchUp is how much wall time a run with a Pace may make up for that has fallen behind.
+// CatchUp is the maximum wall time that a paced run may make up for after it has fallen behind.
 const CatchUp = time.Second
 
-// Pace bounds how far a run may be by the wall time that has passed. It limits speed and is no timetable: a run that
-// is slower goes on as fast as it can, and afterwards makes up for CatchUp at most; for time in which it was held, as
-// by a pause, it makes up not at all. It only ever holds events back, so that it changes no result.
+// Pace caps a run's simulated time by the elapsed wall time. It is a speed limit, not a schedule: a
+// run that falls behind runs as fast as it can, and later makes up for at most CatchUp. It never
+// makes up for time in which it was held, as in a pause. A Pace only delays events and does not
+// affect results.
 //
-// Wall times are durations since any moment. The zero value bounds nothing.
+// Wall times are durations since an arbitrary origin. The zero value imposes no cap.
 type Pace struct {
-	// factor is how many simulated seconds may pass in a second.
+	// factor is the maximum number of simulated seconds per second of wall time.
 	factor float64
-	// line is from plus what may pass in the wall time spent since.
+	// line is the cap. It equals from plus the simulated time that the wall time spent allows.
 	line, from sim.Time
 	spent      time.Duration
 	seen       time.Duration
 }
 
-// NewPace lets a run that is at a simulated time go on from now with so many simulated seconds a second; 0 bounds
-// nothing.
+// NewPace returns the pace of a run that is at simulated time at, at the wall time now. The run may
+// advance by factor simulated seconds per second. A factor of 0 imposes no cap.
 func NewPace(factor float64, at sim.Time, now time.Duration) Pace {
 	return Pace{factor: factor, line: at, from: at, seen: now}
 }
 
-// Line is the time that the run may not pass at present; Never without a bound.
+// Line returns the current cap, or Never if there is none.
 func (p *Pace) Line() sim.Time {
 	if p.factor == 0 {
 		return sim.Never
@@ -39,7 +40,7 @@ func (p *Pace) Line() sim.Time {
 	return p.line
 }
 
-// Room is how much simulated time may pass in CatchUp; Forever without a bound.
+// Room returns the simulated time that may pass in CatchUp, or Forever if there is no cap.
 func (p *Pace) Room() sim.Duration {
 	if p.factor == 0 {
 		return sim.Forever
@@ -49,9 +50,9 @@ func (p *Pace) Room() sim.Duration {
 
 func (p *Pace) in(d time.Duration) sim.Duration { return sim.FromSeconds(d.Seconds() * p.factor) }
 
-// Move moves the line on to now, for a run of which every event below reached has run.
+// Move advances the cap to the wall time now. All events before reached have run.
 func (p *Pace) Move(now time.Duration, reached sim.Time) {
-	// A process that was stopped for long has not been slow.
+	// A long gap means that the process was suspended, not that it was slow.
 	p.spent += min(max(now-p.seen, 0), CatchUp)
 	p.seen = now
 	next := p.from.Add(p.in(p.spent))
@@ -62,10 +63,10 @@ func (p *Pace) Move(now time.Duration, reached sim.Time) {
 	p.line = next
 }
 
-// Hold lets the time up to now count for nothing.
+// Hold discards the wall time since the last Move or Hold.
 func (p *Pace) Hold(now time.Duration) { p.seen = now }
 
-// Lift lets the run go on to a time at once, as it must for a cut that has been decided on.
+// Lift raises the cap to t at once, for a cut that has already been decided on.
 func (p *Pace) Lift(t sim.Time) {
 	if t > p.line {
 		p.restart(t)
@@ -74,10 +75,10 @@ func (p *Pace) Lift(t sim.Time) {
 
 func (p *Pace) restart(t sim.Time) { p.line, p.from, p.spent = t, t, 0 }
 
-// Factor returns how many simulated seconds may pass in a second.
+// Factor returns the maximum number of simulated seconds per second of wall time.
 func (p *Pace) Factor() float64 { return p.factor }
 
-// CheckPace reports why a number cannot be the factor of a Pace.
+// CheckPace returns an error if factor is not valid for a Pace.
 func CheckPace(factor float64) error {
 	if !(factor >= 0) || math.IsInf(factor, 1) {
 		return fmt.Errorf("pace %g: must be positive, or 0 for as fast as possible", factor)
@@ -85,7 +86,7 @@ func CheckPace(factor float64) error {
 	return nil
 }
 
-// Lag measures how late a run with a pace is. The zero value is ready for use.
+// Lag measures how far a run is behind its pace. The zero value is ready for use.
 type Lag struct {
 	pace    float64
 	seen    time.Duration
@@ -93,8 +94,9 @@ type Lag struct {
 	late    time.Duration
 }
 
-// Move returns the wall time that the run has lost since its pace was set. The pace of a paused run is 0. A lag below
-// a quarter of a second is the jitter of reports, and is returned as 0.
+// Move returns the wall time that the run has lost since its pace was set. The pace of a paused run
+// is 0. A lag below a quarter of a second is attributed to the jitter of reports, and is returned
+// as 0.
 func (l *Lag) Move(now time.Duration, reached sim.Time, pace float64) time.Duration {
 	if pace == 0 || pace != l.pace || reached < l.reached {
 		l.late = 0

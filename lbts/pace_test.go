@@ -9,7 +9,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// TestPaceBoundsSpeed draws runs that are now faster and now slower than their pace, are held and stopped.
+// TestPaceBoundsSpeed draws runs that are at times faster and at times slower than their pace, and
+// that are held and suspended.
 func TestPaceBoundsSpeed(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		factor := rapid.SampledFrom([]float64{1e-3, 0.3, 1, 60, 1e6}).Draw(t, "factor")
@@ -44,7 +45,7 @@ func TestPaceBoundsSpeed(t *testing.T) {
 	})
 }
 
-// TestPaceIsKept moves the line in many small steps: it is where one large step would put it.
+// Many small moves put the cap where one large move would.
 func TestPaceIsKept(t *testing.T) {
 	p := NewPace(1.0/3, 0, 0)
 	for i := range 90_000 {
@@ -77,8 +78,8 @@ func TestLag(t *testing.T) {
 	}{
 		{0, 0, 10, 0}, {1, 9, 10, 0}, // jitter
 		{2, 10, 10, time.Second}, {4, 10, 10, 3 * time.Second}, {5, 40, 10, time.Second},
-		{6, 90, 10, 0}, {7, 90, 10, time.Second}, // being early is not saved up
-		{8, 90, 0, 0}, {60, 90, 10, 0}, {61, 100, 10, 0}, // nor does a pause count
+		{6, 90, 10, 0}, {7, 90, 10, time.Second}, // being early earns no credit
+		{8, 90, 0, 0}, {60, 90, 10, 0}, {61, 100, 10, 0}, // a pause does not count
 	} {
 		got := l.Move(time.Duration(c.wall)*time.Second, sim.Time(sim.FromSeconds(c.simulated)), c.pace)
 		if got.Round(time.Millisecond) != c.want {

@@ -10,17 +10,17 @@ import (
 	"pgregory.net/rapid"
 )
 
-// This file plays a run of processes that hold several regions each: their regions share memory, they
-// exchange numbered frames and report for all their regions at once. The coordinator is lost now and
-// then; the next one freezes all, lets them drain and resumes.
+// This file simulates processes with several regions each. A process's regions share memory.
+// Processes exchange numbered frames, and report for all their regions at once. The coordinator is
+// lost occasionally; the next one freezes all processes, drains the links and resumes.
 
 // frame is what one process sends to another.
 type frame struct {
 	number uint64
-	events []event // of all its regions, for all of the other's
+	events []event // from any region of the sender to any region of the receiver
 }
 
-// statement is what a process reports at one moment.
+// statement holds the reports of one process at one moment.
 type statement []Report
 
 type process struct {
@@ -34,9 +34,9 @@ type process struct {
 type cell struct {
 	queue  []event
 	out    []event    // for regions of other processes, not yet in a frame
-	least  []sim.Time // by region: of what was put into frames since the last report
-	in     []uint64   // by region: last frame that held something from it, 0 for nothing new
-	grants []Grant    // waiting for what they need
+	least  []sim.Time // by region: earliest time stamp sent since the last report
+	in     []uint64   // by region: last frame from it since the last report, or 0
+	grants []Grant    // waiting for their Needs
 	held   sim.Time
 	dirty  bool
 }
@@ -115,7 +115,7 @@ func randomCluster(r *rand.Rand, f processFault) *cluster {
 	return c
 }
 
-// step does one of the possible actions, false if there is none.
+// step performs one of the possible actions, and returns false if there is none.
 func (c *cluster) step(pick func(int) int) bool {
 	var list []func()
 	add := func(kind int, do func()) {
@@ -191,7 +191,7 @@ func (c *cluster) put(j int, e event) {
 	x.queue = insert(x.queue, e)
 }
 
-// flush sends what the regions of a process hold for others.
+// flush sends a process's buffered events to other processes.
 func (c *cluster) flush(p int) {
 	n := len(c.procs)
 	for q := range n {
@@ -319,8 +319,8 @@ func (c *cluster) arrive(p, q int) {
 	c.refresh(q)
 }
 
-// takeOver loses the coordinator with all to and from it. Reports that were made are lost too: what
-// regions sent and received before is in the full reports.
+// takeOver replaces the coordinator, and drops all grants and reports in flight. The full reports
+// account for everything that the regions sent and received before.
 func (c *cluster) takeOver(pick func(int) int) {
 	for p := range c.procs {
 		if c.fault != dropUnreported || pick(2) == 0 {

@@ -7,10 +7,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Refused is the error of a report or delivery that contradicts what is known: the sender broke the
-// protocol or its lookahead. It changed nothing.
+// Refused is the error for a report or delivery that contradicts the solver's state, because the
+// sender violated the protocol or its lookahead. The call that returns it has no effect.
 type Refused struct {
-	// Region that reported.
+	// Region is the region that reported.
 	Region int
 	// Reason says what is wrong and what was expected.
 	Reason string
@@ -24,10 +24,10 @@ func refuse(region int, format string, args ...any) error {
 	return &Refused{region, fmt.Sprintf(format, args...)}
 }
 
-// Report takes in what a region states. It is refused with a *Refused if a region is out of range, a
-// batch number goes back, a channel is named twice, or a time lies before what this region can have
-// done: the least of its effective time and its bound, and for what it sent, the lookahead on top.
-// Time is linear in the number of regions.
+// Report applies a region's report. It returns a *Refused if a region is out of range, a batch
+// number decreases, a channel is named twice, or a time is too early. Next must not be before the
+// minimum of the region's effective time and its bound, and sent events must be at least one
+// lookahead after that. Report takes time linear in the number of regions.
 func (s *Solver) Report(r Report) error {
 	if err := s.checkReport(r); err != nil {
 		return err
@@ -36,11 +36,11 @@ func (s *Solver) Report(r Report) error {
 	return nil
 }
 
-// ReportAll takes in what several regions state of one and the same moment, as a process does for the
-// regions that it runs: events that they handed to one another, in memory, are in Next of the receiver
-// and in no channel. Each report is held against what was known before all of them, since one region's
-// event may have come from another's; if one is refused, none counts. A region that is named twice is
-// refused.
+// ReportAll applies the reports that a process took of several regions at the same moment. Events
+// that those regions passed to one another in memory count in the receiver's Next, and in no
+// channel. Each report is checked against the state before the call, because one region's event may
+// have come from another's. If any report is refused, none is applied. Two reports of the same
+// region are refused.
 func (s *Solver) ReportAll(reports []Report) error {
 	s.frame++
 	for k := range reports {
@@ -79,9 +79,9 @@ func (s *Solver) apply(r Report) {
 	s.heard[i] = hearing{report: s.reports, tag: s.tag}
 }
 
-// Deliver states that events of region from, none before least, were put where region to will find
-// them: sent and received at once. It is called before the Report of from that covers their sending,
-// and nobody is granted anything in between.
+// Deliver records that region from has put events, none before least, directly into the inbox of
+// region to. They count as sent and received at once. Deliver must be called before the sender's
+// Report that covers them, with no Grant in between.
 func (s *Solver) Deliver(from, to int, least sim.Time) error {
 	if from < 0 || from >= s.n {
 		return refuse(from, "no such region: regions are 0 to %d", s.n-1)
@@ -121,7 +121,7 @@ func (s *Solver) receive(to int, m Received) {
 	}
 }
 
-// survey finds the least time stamp on the way to a region anew.
+// survey recomputes the earliest time stamp in flight to a region.
 func (s *Solver) survey(to int) {
 	s.way[to] = sim.Never
 	for _, from := range s.pending[to] {
@@ -159,7 +159,8 @@ func (s *Solver) checkReport(r Report) error {
 	return nil
 }
 
-// checkSent refuses what region i, which did nothing before earliest, cannot have sent.
+// checkSent refuses a send that region i cannot have made, given that it did nothing before
+// earliest.
 func (s *Solver) checkSent(i int, earliest sim.Time, to int, least sim.Time) error {
 	if to < 0 || to >= s.n {
 		return refuse(i, "sent to region %d: regions are 0 to %d", to, s.n-1)

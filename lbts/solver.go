@@ -6,30 +6,30 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Sent states what a region sent on one channel since its last report: all batches after the one
-// last reported, up to Batch.
+// Sent describes the batches that a region has sent on one channel since its last report, up to and
+// including Batch.
 type Sent struct {
 	To    int
 	Batch uint64
-	// Least is the least time stamp in what was sent since the last report.
+	// Least is the earliest time stamp in those batches.
 	Least sim.Time
 }
 
-// Received states the last batch received on the channel from a region; all earlier ones have
-// arrived too. Batch 0 is none.
+// Received names the last batch received on the channel from a region. All earlier batches have
+// arrived too. Batch 0 means none.
 type Received struct {
 	From  int
 	Batch uint64
 }
 
-// Report is what a region states about itself at one moment.
+// Report is the state of a region at one moment.
 type Report struct {
 	Region int
-	// Next is the time of its first event, those of all received batches counted; Never if there
-	// is none.
+	// Next is the time of the region's next event, including those in all received batches, or
+	// Never.
 	Next sim.Time
-	// Sent and Received hold each channel at most once, in any order; a channel on which nothing
-	// happened may be left out. The Solver keeps neither slice.
+	// Sent and Received list each channel at most once, in any order. A channel without activity
+	// may be omitted. The Solver retains neither slice.
 	Sent     []Sent
 	Received []Received
 }
@@ -51,37 +51,41 @@ type Grant struct {
 type Solver struct {
 	n       int
 	closed  *Matrix
-	channel []channel // from one region to another at to*n+from; nil until a report names one
+	channel []channel // indexed by to*n+from; nil until a report names a channel
 
-	next    []sim.Time // first event, as reported or delivered
-	way     []sim.Time // least time stamp on the way to the region
-	pending [][]int32  // regions with batches on the way to the region, in order
-	eff     []sim.Time // effective time: the least of next and way
-	safe    []sim.Time // a bound computed earlier; the bound now is no less
-	by      []int32    // region that safe rests on, -1 if it was not computed
-	given   []sim.Time // largest bound given
-	limit   sim.Time   // Cap
+	next    []sim.Time // next event time, as reported or delivered
+	way     []sim.Time // earliest time stamp in flight to the region
+	pending [][]int32  // regions with batches in flight to the region, sorted
+	eff     []sim.Time // effective time: the minimum of next and way
+	safe    []sim.Time // last bound computed; the current one is no lower
+	by      []int32    // region that determined safe, or -1
+	given   []sim.Time // largest bound granted
+	limit   sim.Time   // set by Cap
 
-	// With one lookahead between all regions, alike, bounds follow from the two least effective times,
-	// that of region lead and second. They are found anew when stale.
-	alike  bool
-	ahead  sim.Duration
-	lead   int
+	// alike is set if all pairs of regions have the same lookahead. Bounds then depend only on the
+	// two lowest effective times.
+	alike bool
+	// ahead is that common lookahead.
+	ahead sim.Duration
+	// lead is the region with the lowest effective time.
+	lead int
+	// second is the lowest effective time of the other regions.
 	second sim.Time
-	stale  bool
+	// stale is set when lead and second must be recomputed.
+	stale bool
 
 	heard   []hearing
 	reports uint64 // accepted so far
 	tag     uint64
 
-	stamp []uint64 // finds channels named twice in a report
+	stamp []uint64 // detects channels named twice in a report
 	check uint64
-	named []uint64 // finds regions named twice in a frame
+	named []uint64 // detects regions named twice in a ReportAll
 	frame uint64
 }
 
-// New returns a Solver for the regions of a closed Matrix, which it copies. No region has reported
-// yet: each counts as having an event at 0. An unclosed Matrix is an error.
+// New returns a Solver with a copy of the given Matrix, which must be closed. Until a region
+// reports, it counts as having an event at time 0.
 func New(closed *Matrix) (*Solver, error) {
 	if err := usable(closed); err != nil {
 		return nil, err
@@ -101,7 +105,7 @@ func usable(m *Matrix) error {
 	return nil
 }
 
-// adopt makes room for the regions of m, all at time 0.
+// adopt resets the solver for the regions of m, all at time 0.
 func (s *Solver) adopt(m *Matrix) {
 	n := m.n
 	s.n = n
@@ -117,13 +121,13 @@ func (s *Solver) adopt(m *Matrix) {
 	s.compare()
 }
 
-// compare finds out whether the lookahead is the same between all regions.
+// compare determines whether all pairs of regions have the same lookahead.
 func (s *Solver) compare() {
 	s.ahead, s.alike = s.closed.alike()
 	s.stale = true
 }
 
-// setEffective notes a change of the effective time of region i.
+// setEffective sets the effective time of region i.
 func (s *Solver) setEffective(i int, t sim.Time) {
 	if s.eff[i] != t {
 		s.eff[i] = t
@@ -134,8 +138,8 @@ func (s *Solver) setEffective(i int, t sim.Time) {
 // Regions returns the number of regions.
 func (s *Solver) Regions() int { return s.n }
 
-// Grant returns how far region i may run. It appends the batches it needs to needs, which the caller
-// may pass with room (needs[:0]) so that nothing is allocated. Time is linear in the number of regions.
+// Grant returns a grant for region i. It appends the batches that the grant needs to needs; callers
+// can pass needs[:0] to avoid allocation. Grant takes time linear in the number of regions.
 func (s *Solver) Grant(i int, needs []Need) Grant {
 	bound := s.Offer(i)
 	s.given[i] = bound
@@ -147,15 +151,15 @@ func (s *Solver) Grant(i int, needs []Need) Grant {
 	return Grant{i, bound, needs}
 }
 
-// Offer returns the bound that Grant would give region i, and gives nothing.
+// Offer returns the bound that Grant would give region i, without granting it.
 func (s *Solver) Offer(i int) sim.Time { return max(s.given[i], min(s.bound(i), s.limit)) }
 
-// Given returns the largest bound that region i was given.
+// Given returns the largest bound granted to region i.
 func (s *Solver) Given(i int) sim.Time { return s.given[i] }
 
-// bound is the least time stamp of anything that can still be sent to region i. It never falls, as
-// long as only reports that pass check are applied. So as long as the region that an earlier answer
-// rests on stands where it stood, that answer holds: others can only be at it or beyond.
+// bound returns the earliest time stamp of any event that can still be sent to region i. It never
+// decreases, because only validated reports are applied. The previous result therefore stays valid
+// while the effective time of the region that determined it is unchanged.
 func (s *Solver) bound(i int) sim.Time {
 	if s.alike {
 		s.safe[i] = s.boundAlike(i)
@@ -169,13 +173,14 @@ func (s *Solver) bound(i int) sim.Time {
 	return t
 }
 
-// boundOf computes a bound from effective times, and names the region that it rests on.
+// boundOf computes the bound of region i from effective times, and returns the region that
+// determines it.
 func boundOf(closed *Matrix, eff []sim.Time, i int) (sim.Time, int) {
 	reach := closed.d[i*closed.n : (i+1)*closed.n]
 	eff = eff[:len(reach)]
 	least, by := uint64(sim.Never), -1
 	for j, d := range reach {
-		// Neither is negative, so the sum of two int64 fits a uint64: it saturates by the minimum.
+		// Neither is negative, so the sum fits a uint64. Taking the minimum saturates it at Never.
 		if t := uint64(eff[j]) + uint64(d); t < least {
 			least, by = t, j
 		}
@@ -183,7 +188,7 @@ func boundOf(closed *Matrix, eff []sim.Time, i int) (sim.Time, int) {
 	return sim.Time(least), by
 }
 
-// boundAlike is bound where the lookahead is the same between all regions.
+// boundAlike is the fast path of bound for a uniform lookahead.
 func (s *Solver) boundAlike(i int) sim.Time {
 	if s.stale {
 		s.rank()
@@ -194,7 +199,7 @@ func (s *Solver) boundAlike(i int) sim.Time {
 	return min(s.second.Add(s.ahead), s.eff[i].Add(s.ahead).Add(s.ahead))
 }
 
-// rank finds the region with the least effective time, and the least of the others.
+// rank finds the region with the lowest effective time, and the lowest time of the others.
 func (s *Solver) rank() {
 	s.lead, s.second, s.stale = 0, sim.Never, false
 	first := s.eff[0]
@@ -207,7 +212,7 @@ func (s *Solver) rank() {
 	}
 }
 
-// earliest is the least time of anything region i can have done since its last report.
+// earliest returns the earliest time at which region i can have acted since its last report.
 func (s *Solver) earliest(i int) sim.Time {
 	if s.eff[i] > s.safe[i] {
 		s.bound(i)
@@ -215,10 +220,10 @@ func (s *Solver) earliest(i int) sim.Time {
 	return min(s.eff[i], s.safe[i])
 }
 
-// Cap sets the time that no bound may pass from now on: the next cut, the end, a pause. It starts as
-// Never and may be raised at any time. Lowering it takes back nothing: a bound beyond t that was
-// given stands, though it will not grow. Cap returns the earliest time at which all regions can be
-// stopped now: the greatest of t and the bounds given.
+// Cap sets the time that no new bound may exceed: the next cut, a pause or the end. The cap starts
+// at Never and may be raised at any time. Lowering it revokes nothing: a granted bound beyond t
+// stays valid, but does not grow. Cap returns the earliest time at which all regions can now be
+// stopped, which is the maximum of t and all granted bounds.
 func (s *Solver) Cap(t sim.Time) sim.Time {
 	s.limit = t
 	for _, g := range s.given {
@@ -227,12 +232,12 @@ func (s *Solver) Cap(t sim.Time) sim.Time {
 	return t
 }
 
-// Effective returns the least of the next event of region i and the batches on the way to it: 0 until
-// it has reported, Never if it has nothing to do.
+// Effective returns the earliest time among the next event of region i and the batches in flight to
+// it. It is 0 until the region has reported, and Never if the region is idle.
 func (s *Solver) Effective(i int) sim.Time { return s.eff[i] }
 
-// Floor returns the global virtual time: every event below it has run, everywhere. It is Never when
-// nothing is left to run.
+// Floor returns the global virtual time: all earlier events have run, in every region. It is Never
+// when no event is left.
 func (s *Solver) Floor() sim.Time {
 	least := sim.Never
 	for _, e := range s.eff {
@@ -241,10 +246,10 @@ func (s *Solver) Floor() sim.Time {
 	return least
 }
 
-// Reached reports whether the cut t is reached: every event below t has run and no channel holds one.
+// Reached reports whether all events before t have run, and none is in flight.
 func (s *Solver) Reached(t sim.Time) bool { return s.Floor() >= t }
 
-// Drained reports whether every batch stated as sent is stated as received.
+// Drained reports whether every batch reported as sent has been reported as received.
 func (s *Solver) Drained() bool {
 	for _, p := range s.pending {
 		if len(p) > 0 {
@@ -254,12 +259,12 @@ func (s *Solver) Drained() bool {
 	return true
 }
 
-// Resume goes on from full reports of all regions, made while nothing was on the way and nobody was
-// running: next[i] is the next event of region i, held[i] the largest bound that it was ever given. It is
-// how another coordinator takes over. Bounds can only have grown since any of them was given; one that
-// the reports contradict is a *Refused, which changes nothing. The cap stays.
+// Resume restarts the solver at a takeover, from reports of all regions that were taken while no
+// region was running and no batch was in flight. next[i] is the next event time of region i, and
+// held[i] is the largest bound that it was ever granted. Bounds never decrease, so if the reports
+// imply a bound below a held one, Resume returns a *Refused and changes nothing. The cap is kept.
 //
-// Batches may be numbered on from where they were or from 1.
+// Batch numbers may continue or restart from 1.
 func (s *Solver) Resume(held, next []sim.Time) error {
 	if len(held) != s.n || len(next) != s.n {
 		return fmt.Errorf("full reports with %d bounds and %d next events for %d regions: give one of each for each", len(held), len(next), s.n)
@@ -276,7 +281,7 @@ func (s *Solver) Resume(held, next []sim.Time) error {
 	return nil
 }
 
-// restart sets every region to its next event with empty channels and a bound that was given.
+// restart empties all channels, and sets each region's next event time and granted bound.
 func (s *Solver) restart(next []sim.Time, given func(i int) sim.Time) {
 	for i := range s.channel {
 		s.channel[i].restart()
@@ -290,13 +295,16 @@ func (s *Solver) restart(next []sim.Time, given func(i int) sim.Time) {
 	}
 }
 
-// Reopen goes on from a cut with entities handed over, another partition or other regions: closed is
-// the lookahead from now on (nil for the one so far), next[i] the next event of region i. Batches are
-// numbered from 1 again. The cut must be reached, the channels drained and no bound beyond the cut
-// given, so that nothing new can lie in anybody's past; otherwise nothing changes and the error says
-// what is missing. All regions hold a bound of cut afterwards; the cap stays.
+// Reopen continues after a cut, at which entities may have migrated and the map or the number of
+// regions may have changed. closed is the new lookahead, or nil to keep the current one, and
+// next[i] is the next event time of region i. Batch numbers restart from 1. Afterwards every
+// region's granted bound is cut. The cap is kept.
 //
-// With the same regions, no memory is allocated.
+// The cut must be reached, the channels must be drained, and no bound beyond the cut may have been
+// granted, so that no new event can be in any region's past. Otherwise Reopen returns an error and
+// changes nothing.
+//
+// Reopen does not allocate if the number of regions is unchanged.
 func (s *Solver) Reopen(cut sim.Time, closed *Matrix, next []sim.Time) error {
 	if err := s.reopenable(cut, closed, next); err != nil {
 		return err

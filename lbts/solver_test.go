@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// text is the whole of a Solver's state that its answers depend on.
+// text encodes all of a Solver's state that affects its results.
 func (s *Solver) text() string {
 	var k key
 	k.solver(s)
@@ -98,7 +98,7 @@ func TestCap(t *testing.T) {
 	if at := s.Cap(40); at != 105 {
 		t.Errorf("lowered to 40: can stop at %v, want 105", at)
 	}
-	wantBound(t, s, 0, 105) // stands
+	wantBound(t, s, 0, 105) // not revoked
 	wantBound(t, s, 1, 40)  // had none yet
 	s.Cap(sim.Never)
 	wantBound(t, s, 0, 110)
@@ -251,7 +251,7 @@ func TestBoundEqualsDefinition(t *testing.T) {
 	})
 }
 
-// record holds what was reported, without any thrift.
+// record is a naive reference implementation that stores everything reported.
 type record struct {
 	n         int
 	next      []sim.Time
@@ -377,10 +377,11 @@ func TestReopenRefusals(t *testing.T) {
 	if err := s.Reopen(10, nil, []sim.Time{12, 11}); err != nil {
 		t.Fatal(err)
 	}
-	mustReport(t, s, Report{Region: 0, Next: 14, Sent: []Sent{{1, 1, 17}}}) // numbered anew
+	mustReport(t, s, Report{Region: 0, Next: 14, Sent: []Sent{{1, 1, 17}}}) // batch numbers restart
 }
 
-// TestReopenForgetsOldBounds hands an early event over at a cut: what was impossible before is not now.
+// TestReopenForgetsOldBounds migrates an event at a cut that is earlier than the previous bounds
+// would have allowed.
 func TestReopenForgetsOldBounds(t *testing.T) {
 	s := uniform(t, 2, 5)
 	s.Cap(10)
@@ -392,7 +393,7 @@ func TestReopenForgetsOldBounds(t *testing.T) {
 	}
 	s.Cap(sim.Never)
 	wantBound(t, s, 1, 22)
-	// Region 1 ran the event at 12 and sent, region 0 has it and reports first.
+	// Region 1 ran the event at 12 and sent a batch. Region 0 has received it and reports first.
 	mustReport(t, s, Report{Region: 0, Next: 17, Received: []Received{{1, 1}}})
 	mustReport(t, s, Report{Region: 1, Next: sim.Never, Sent: []Sent{{0, 1, 17}}})
 	wantBound(t, s, 0, 27)
@@ -457,8 +458,8 @@ func TestNoAllocation(t *testing.T) {
 	}
 }
 
-// FuzzReport hands in reports made of arbitrary bytes: no panic, a refusal changes nothing, bounds
-// never go back and are those of the definition.
+// FuzzReport applies arbitrary reports. The solver must not panic, a refusal must change nothing,
+// and no bound may decrease or be below the floor.
 func FuzzReport(f *testing.F) {
 	f.Add([]byte{})
 	f.Add([]byte{0, 10, 1, 1, 1, 12, 0, 1, 3, 1, 0, 1})
@@ -488,7 +489,8 @@ func FuzzReport(f *testing.F) {
 	})
 }
 
-// decodeReport makes a report of the front of data: small numbers, as they clash most.
+// decodeReport decodes a report from the front of data. Varints favour small numbers, which collide
+// most often.
 func decodeReport(data []byte) (Report, []byte) {
 	take := func() int {
 		v, n := binary.Varint(data)
@@ -522,8 +524,8 @@ func ready(t testing.TB, n int) *Solver {
 	return s
 }
 
-// exchangeOnce is one critical section: the region that is furthest behind ran up to its bound, has
-// events for two others, reports and gets its next grant.
+// exchangeOnce performs one critical section. The region that is furthest behind has run to its
+// bound; it delivers events to two others, reports, and gets its next grant.
 func exchangeOnce(t testing.TB, s *Solver, r *rand.Rand, needs []Need) {
 	n, i := s.Regions(), 0
 	for j := range n {

@@ -7,24 +7,24 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// hearing is when a region last reported; report 0 is never.
+// hearing identifies a region's last report. If report is 0, the region has never reported.
 type hearing struct {
-	report uint64 // counted over all regions
+	report uint64 // sequence number among the reports of all regions
 	tag    uint64
 }
 
-// Mark stamps the reports that follow with tag. The package has no clock, so a watchdog brings its
-// own: a count of rounds or of seconds, never falling.
+// Mark sets the tag that is recorded with subsequent reports. The package has no clock, so the
+// caller supplies a value that never decreases, such as a count of rounds or seconds.
 func (s *Solver) Mark(tag uint64) { s.tag = tag }
 
-// Absence is a region that has not reported for a while.
+// Absence describes a region that has not reported recently.
 type Absence struct {
 	Region int
-	// Heard tells whether it ever reported.
+	// Heard is set if the region has ever reported.
 	Heard bool
-	// Tag is that of its last report.
+	// Tag is the tag of its last report.
 	Tag uint64
-	// Since is how many reports of others came after its last one.
+	// Since is the number of reports by other regions since its last one.
 	Since uint64
 }
 
@@ -35,7 +35,7 @@ func (a Absence) String() string {
 	return fmt.Sprintf("region %d last reported at mark %d; others did %d times since", a.Region, a.Tag, a.Since)
 }
 
-// Absent lists the regions that have not reported under the mark since or a later one.
+// Absent lists the regions that have no report with a tag of since or later.
 func (s *Solver) Absent(since uint64) []Absence {
 	var list []Absence
 	for i, h := range s.heard {
@@ -47,9 +47,8 @@ func (s *Solver) Absent(since uint64) []Absence {
 	return list
 }
 
-// Describe tells in text, a line for each region, where it is, what is on the way to it, how far it
-// may run, who holds it back and when it last reported: what a watchdog prints when a run stands
-// still.
+// Describe returns a diagnostic for a stalled run, with one line per region: its next event, the
+// batches in flight to it, its bound, what limits that bound, and its last report.
 func (s *Solver) Describe() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "floor %v, cap %v, %d reports\n", s.Floor(), s.limit, s.reports)
@@ -74,7 +73,7 @@ func (s *Solver) describeWay(b *strings.Builder, i int) {
 	}
 }
 
-// describeHold names what keeps the bound of region i from growing.
+// describeHold describes the cap or the region that limits the bound of region i.
 func (s *Solver) describeHold(b *strings.Builder, i int) {
 	bound := s.bound(i)
 	if bound == sim.Never && s.limit == sim.Never {

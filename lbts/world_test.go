@@ -9,9 +9,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file is a run in miniature: entities that send events to one another, regions that hold them,
-// links that delay batches, and a Solver. Every step is one action out of those possible; a picker
-// chooses, so that the same world serves random schedules, rapid and the exhaustive search.
+// This file simulates a small run: entities that send each other events, their regions, links that
+// delay batches, and a Solver. Each step performs one of the possible actions. The caller picks
+// which, so the same world serves random schedules, rapid and the exhaustive search.
 
 type event struct {
 	at       sim.Time
@@ -49,7 +49,8 @@ func mix(z uint64) uint64 {
 	return z ^ z>>31
 }
 
-// model is what happens, whatever the regions: look[a][b] is the least delay from entity a to b.
+// model defines a run independently of its regions. look[a][b] is the minimum delay from entity a
+// to entity b.
 type model struct {
 	look  [][]sim.Duration
 	seed  uint64
@@ -75,7 +76,7 @@ func (m *model) handle(n *entity, e event, emit func(event)) {
 		}
 		prio := uint8(n.draw(3))
 		if delay+extra == 0 && dst != e.dst {
-			// Without any delay the key alone must say which is first, so it may not go back.
+			// With zero delay only the key orders the two events, so it must not decrease.
 			prio = 3
 		}
 		n.seq++
@@ -92,7 +93,7 @@ func (m *model) entities() []entity {
 	return list
 }
 
-// sequential is the oracle: one queue in order.
+// sequential is the oracle. It runs the model in a single queue.
 func (m *model) sequential() []entity {
 	list := m.entities()
 	queue := insertAll(nil, m.first)
@@ -140,17 +141,17 @@ type region struct {
 	queue    []event
 	out      [][]event  // not yet sent, by destination
 	sent     []uint64   // last batch sent
-	reported []uint64   // last batch stated in a report
-	least    []sim.Time // of what was sent since the last report
+	reported []uint64   // last batch reported
+	least    []sim.Time // earliest time stamp sent since the last report
 	got      []uint64   // last batch received
-	grants   []Grant    // waiting for what they need
-	held     sim.Time   // the bound that counts
+	grants   []Grant    // waiting for their Needs
+	held     sim.Time   // the bound in effect
 	dirty    bool       // something to report
 	inbox    []event    // shared memory only: delivered, not yet in the queue
 	running  bool       // shared memory only: between grant and report
 }
 
-// fault is a deliberate mistake in the use of the Solver; the checks must find each.
+// fault is a deliberate misuse of the Solver, which the checks must detect.
 type fault int
 
 const (
@@ -191,7 +192,7 @@ func (w *world) fail(format string, args ...any) {
 	}
 }
 
-// direct is the lookahead between regions that a placement of the entities gives.
+// direct returns the direct lookahead between regions for a placement of the entities.
 func (m *model) direct(place []int, n int) *Matrix {
 	d := NewMatrix(n)
 	for a, row := range m.look {
@@ -334,7 +335,7 @@ func (w *world) remoteActions(list []action, i int) []action {
 	return list
 }
 
-// offer is the bound that the Solver would give.
+// offer returns the bound that the Solver would grant.
 func (w *world) offer(i int) sim.Time { return min(w.solver.bound(i), w.solver.limit) }
 
 func (w *world) canRun(i int) bool {
@@ -432,7 +433,7 @@ func (w *world) arrive(i, j int) {
 	w.refresh(j)
 }
 
-// take puts events that came from elsewhere into the queue, unless one is late.
+// take queues events from other regions, and fails the run if one is late.
 func (w *world) take(j int, events []event) {
 	r := &w.regions[j]
 	for _, e := range events {
@@ -462,7 +463,8 @@ func (w *world) ask(i int) {
 	w.grants[i] = append(slices.Clone(w.grants[i]), g)
 }
 
-// honours checks a grant against the truth: what is on the way and below the bound must be needed.
+// honours checks a grant against the actual state. Its Needs must cover every batch in flight with
+// an event before the bound.
 func (w *world) honours(g Grant) {
 	n := len(w.regions)
 	for from := range n {
@@ -483,7 +485,7 @@ func (w *world) honours(g Grant) {
 	}
 }
 
-// refresh lets the grants count whose needs have arrived.
+// refresh applies the grants whose Needs have arrived.
 func (w *world) refresh(i int) {
 	r := &w.regions[i]
 	keep := []Grant{}
@@ -533,7 +535,7 @@ func (w *world) exchange(i int) {
 	w.grants[i] = nil
 }
 
-// raise goes on from a cut without changing anything.
+// raise continues after a cut without migrating any entity.
 func (w *world) raise() {
 	w.checkCut()
 	w.nextCut()
@@ -549,7 +551,7 @@ func (w *world) nextCut() {
 	w.solver.Cap(w.limit)
 }
 
-// checkCut checks against the truth that no event below the cut is left.
+// checkCut checks that no event before the cut is actually left.
 func (w *world) checkCut() {
 	for i := range w.regions {
 		t := min(first(w.regions[i].queue), least(w.regions[i].inbox))
@@ -565,7 +567,7 @@ func (w *world) checkCut() {
 	}
 }
 
-// cut hands entities over to a new number of regions.
+// cut migrates the entities to a random placement in a random number of regions.
 func (w *world) cut() {
 	w.checkCut()
 	n := 1 + w.pick(5)
@@ -605,7 +607,8 @@ func (w *world) cut() {
 	w.nextCut()
 }
 
-// newCoordinator loses the Solver and everything to and from it; each region states all it knows.
+// newCoordinator replaces the Solver, and drops all grants and reports in flight. Each region then
+// reports its whole state.
 func (w *world) newCoordinator() {
 	w.elect--
 	n := len(w.regions)
@@ -641,7 +644,7 @@ func (w *world) finished() bool {
 	return !slices.ContainsFunc(w.links, func(l []batch) bool { return len(l) > 0 })
 }
 
-// play runs to the end and returns what went wrong, "" if nothing did.
+// play runs to the end, and describes the failure, if any.
 func (w *world) play(pick func(n int) int) string {
 	w.pick = pick
 	for w.wrong == "" {
@@ -657,7 +660,7 @@ func (w *world) play(pick func(n int) int) string {
 	return w.verdict()
 }
 
-// verdict judges a world in which nothing can happen any more.
+// verdict checks the outcome of a world in which no action is left.
 func (w *world) verdict() string {
 	switch {
 	case w.wrong != "":
@@ -700,7 +703,7 @@ func randomWorld(r *rand.Rand, shared bool, f fault) *world {
 			place[e] = r.IntN(n)
 		}
 	}
-	if m.direct(place, n).Close() != nil { // a circle without lookahead
+	if m.direct(place, n).Close() != nil { // a cycle of zero lookahead
 		for a := range m.look {
 			for b := range m.look[a] {
 				m.look[a][b] = max(1, m.look[a][b])
