@@ -10,48 +10,57 @@ import (
 )
 
 const (
-	// readEvery is the least wall time between readings of the counters.
+	// readEvery is the minimum wall time between readings of the counters.
 	readEvery = 100 * time.Millisecond
-	// uneven is the imbalance from which time counts as wasted.
+	// uneven is the imbalance above which time counts as wasted.
 	uneven = 1.1
-	// payback is how many times its cost must have been wasted before a change is made. Load that was uneven for that long
-	// is likely to stay so, and if not, balancing has cost only a fraction of the waste.
+	// payback is the multiple of a change's cost that must have been wasted before the change is
+	// made. Load that has been uneven for that long is likely to stay so. If it does not, balancing
+	// has cost only a fraction of the waste.
 	payback = 4
-	// The estimated pause for a change: in any case, for each entity of a node, and for each that it hands over.
+	// The estimated pause for a change has a fixed part, a part for each entity of a node, and a
+	// part for each entity that migrates from the node.
 	fixedCost  = 4 * time.Millisecond
 	entityCost = 50 * time.Nanosecond
 	moveCost   = 5 * time.Microsecond
-	// firstPause stands in for a pause that has not been measured, so that the noise of a start does not move borders.
+	// firstPause is the assumed pause until one has been measured. It keeps the noise at the start
+	// of a run from moving borders.
 	firstPause = 40 * time.Millisecond
-	// One change moves at most movedPart of the entities. Beyond movedMany it moves movedPartOfMany, which keeps its pause
-	// near that of any other cut.
+	// One change migrates at most the fraction movedPart of the entities, and at most the larger of
+	// movedMany entities and the fraction movedPartOfMany. That keeps its pause near that of any
+	// other cut.
 	movedPart, movedMany, movedPartOfMany = 0.08, 12_000, 0.012
-	// leapsAgreeing is how many plans in a row must find no smaller step before a change may move more.
+	// leapsAgreeing is the number of consecutive plans that must find no smaller step before a
+	// change may exceed the limit on migrations.
 	leapsAgreeing = 4
-	// followCuts is at how many cuts after a change the balancer looks without waiting for waste.
+	// followCuts is the number of plans that may follow a change without waiting for waste to reach
+	// the threshold.
 	followCuts = 3
-	// maxBackoff bounds how much more waste it takes to try again after plans that found nothing.
+	// maxBackoff limits the growth of the threshold after plans that found no improvement.
 	maxBackoff = 10 * time.Second
 )
 
-// Balancer decides when a run gets a new map, and which. Wall times are durations since any moment.
+// Balancer decides when a run gets a new map, and computes that map. Wall times are durations since
+// an arbitrary origin.
 type Balancer struct {
 	policy Policy
 	margin float64
 	meter  meter
-	// floor is the simulated time of the last reading, planned that of the last plan.
+	// floor and planned are the simulated times of the last reading and the last plan.
 	floor, planned sim.Time
-	// wasted is the wall time lost since the load became uneven; a plan is due when it reaches threshold.
+	// wasted is the wall time lost since the load became uneven. A plan is due when it exceeds
+	// threshold.
 	wasted, threshold time.Duration
 	// looked is the wall time of the last plan.
 	looked time.Duration
-	// averted is the part of the time that the old map would have wasted, by the last plan.
+	// averted is the fraction of time that the old map would have wasted, as estimated by the last
+	// plan.
 	averted float64
-	// leaps counts towards leapsAgreeing, follow down from followCuts.
+	// leaps counts consecutive plans up to leapsAgreeing, and follow counts down from followCuts.
 	leaps, follow int
 }
 
-// New returns a balancer for a run that is at simulated time at. margin is that of Limits.
+// New returns a balancer for a run that is at simulated time at. For margin, see Limits.Margin.
 func New(p Policy, nodes []Node, margin float64, at sim.Time) *Balancer {
 	if p.By == nil {
 		p.By = ByLoad{}
@@ -59,8 +68,9 @@ func New(p Policy, nodes []Node, margin float64, at sim.Time) *Balancer {
 	return &Balancer{policy: p, margin: margin, meter: meter{nodes: nodes}, planned: at}
 }
 
-// Observe takes in the counters of all regions while every event below floor has run. It may be called at any rate. It
-// waits for simulated time to pass, since half an instant says little about where the work is.
+// Observe records the counters of all regions, and the floor. It may be called at any rate. It
+// skips readings until the floor has advanced, because part of the events at one simulated time
+// says little about where the work is.
 func (b *Balancer) Observe(now time.Duration, floor sim.Time, counters []Counters) {
 	passed := now - b.meter.read
 	switch {
@@ -79,16 +89,16 @@ func (b *Balancer) Observe(now time.Duration, floor sim.Time, counters []Counter
 	b.floor = floor
 }
 
-// Loads returns the load of each region; nil before the first Observe.
+// Loads returns the load of each region, or nil before the first Observe.
 func (b *Balancer) Loads() []Load { return slices.Clone(b.meter.loads) }
 
 // Imbalance returns the load of the busiest worker relative to the mean.
 func (b *Balancer) Imbalance() float64 { return b.meter.imbalance(b.meter.weights(b.policy.By)) }
 
-// Urgent reports whether the run should make a cut for the sake of a plan.
+// Urgent reports whether the run should make an extra cut for a plan.
 func (b *Balancer) Urgent() bool { return b.policy.Mode == Auto && b.wasted > b.threshold }
 
-// Next returns the first time after t at which the schedule wants a cut; sim.Never without one.
+// Next returns the first time after t at which a periodic policy needs a cut, or sim.Never.
 func (b *Balancer) Next(t sim.Time) sim.Time {
 	if b.policy.Mode != Periodic || b.policy.Every == 0 {
 		return sim.Never
@@ -96,9 +106,10 @@ func (b *Balancer) Next(t sim.Time) sim.Time {
 	return (t - t%sim.Time(b.policy.Every)).Add(b.policy.Every)
 }
 
-// Due reports whether a cut at time t should take samples for Plan. After a change it looks at the following cuts too: the
-// load is probably on the move, and a border that moves with a crowd saves handing it over and back. The more the
-// last change averted, the sooner another one is worth its pause.
+// Due reports whether a cut at time t should take samples for Plan. After a change, plans are due
+// at the following cuts too: the load is probably moving, and a border that moves with a crowd
+// saves migrating it back and forth. The more waste the last change averted, the sooner the next
+// plan is due.
 func (b *Balancer) Due(now time.Duration, t sim.Time) bool {
 	if b.policy.Mode == Periodic {
 		return b.policy.Every == 0 || t >= b.Next(b.planned)
@@ -106,8 +117,8 @@ func (b *Balancer) Due(now time.Duration, t sim.Time) bool {
 	return b.Urgent() || b.policy.Mode == Auto && b.follow > 0 && b.averted*float64(now-b.looked) >= float64(b.threshold)/payback
 }
 
-// Plan returns a better map than m, or nil, from the counters and samples of each region at a cut at time t, before
-// entities change hands. Observe must have been called before.
+// Plan returns a better map than m, or nil. It takes each region's counters and samples at a cut at
+// time t, before entities migrate. Observe must have been called before.
 func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counters []Counters, samples [][]Sample) *Change {
 	urgent := b.Urgent()
 	b.planned, b.looked, b.follow = t, now, b.follow-1
@@ -131,7 +142,8 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 	return nil
 }
 
-// shift returns a better map. In mode Auto, regions may be uneven as long as the workers are not.
+// shift returns a better map, or nil. In mode Auto, regions may be uneven as long as the workers
+// are not.
 func (b *Balancer) shift(m *partition.Map, points []Point) *Change {
 	weights := make([]float64, m.Len())
 	for _, p := range points {
@@ -145,13 +157,13 @@ func (b *Balancer) shift(m *partition.Map, points []Point) *Change {
 	return Shift(m, points, b.meter.capacities(), Limits{Moved: min(math.Ceil(movedPart*n), most), CatchUp: most, Margin: b.margin})
 }
 
-// Adopted says that the run has a new map, for which it paused that long.
+// Adopted records that the run has adopted a new map, and how long it paused for that.
 func (b *Balancer) Adopted(now, pause time.Duration, counters []Counters) {
 	b.meter.restart(now, counters)
 	b.leaps, b.wasted, b.threshold = 0, 0, payback*max(pause, b.cost(0))
 }
 
-// cost estimates the pause for a change that moves some entities.
+// cost estimates the pause for a change that migrates the given number of entities.
 func (b *Balancer) cost(moved float64) time.Duration {
 	return fixedCost + time.Duration((b.entities()*float64(entityCost)+moved*float64(moveCost))/float64(len(b.meter.nodes)))
 }

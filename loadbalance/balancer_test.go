@@ -10,7 +10,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// rig plays the engine: each entity handles one event a step, which takes cost divided by the speed of its region.
+// rig simulates the engine. Each entity handles one event per step, which takes a fixed cost
+// divided by the speed of its region.
 type rig struct {
 	*Balancer
 	m        *partition.Map
@@ -93,7 +94,8 @@ func TestWhenPlansAreMade(t *testing.T) {
 	}
 }
 
-// drifting returns 40,000 points, 70 % of them in 5 clusters, and what moves each cluster on by a tenth of its deviation.
+// drifting returns 40,000 points, 70% of them in 5 clusters, and a function that moves each cluster
+// by a tenth of its standard deviation.
 func drifting(seed uint64) (points []Point, drift func()) {
 	const clusters, each, deviation = 5, 5600, 50
 	r, wrap := sim.NewRand(seed, 2), func(x float64) float64 { return math.Mod(x+side, side) }
@@ -114,7 +116,8 @@ func drifting(seed uint64) (points []Point, drift func()) {
 	}
 }
 
-// TestDriftingClusters prints the table of docs/PERFORMANCE.md: 16 regions, 100 balances, for each of some seeds.
+// TestDriftingClusters prints the table in docs/PERFORMANCE.md: 16 regions and 100 plans for each
+// seed.
 func TestDriftingClusters(t *testing.T) {
 	const regions, balances, seeds = 16, 100, 2
 	for _, method := range []string{"off", "bisection", "balancer"} {

@@ -9,11 +9,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// line is the points of a box projected onto one axis.
+// line holds the points of a box, projected onto one axis.
 type line struct {
 	// from and to are the ends of the box, which may be infinite.
 	from, to, margin float64
-	// at is ascending; weight[i] and ties[i] are the sums over the points before i.
+	// at holds the coordinates in ascending order. weight[i] and ties[i] are the sums over the
+	// points before i.
 	at, weight, ties []float64
 }
 
@@ -51,7 +52,8 @@ func (l *line) between(from, to float64) float64 {
 	return from/2 + to/2
 }
 
-// gaps yields a position in each gap between the points that a split may take, and the weight below it.
+// gaps yields a position in each gap between points where a split is allowed, and the weight below
+// that position.
 func (l *line) gaps(yield func(x, below float64) bool) {
 	for i, below := range l.weight {
 		from, to := l.from+l.margin, l.to-l.margin
@@ -67,8 +69,9 @@ func (l *line) gaps(yield func(x, below float64) bool) {
 	}
 }
 
-// nearest returns the position with about the goal's weight below it, of equal ones that nearest to start, and by how
-// much it misses the goal: infinitely if the box has no room.
+// nearest returns the position with the weight below it closest to goal, and the difference from
+// goal. Among equal positions it picks the one nearest to start. The difference is infinite if the
+// box is too thin for a split.
 func (l *line) nearest(goal, start float64) (best, miss float64) {
 	miss = math.Inf(1)
 	for x, below := range l.gaps {
@@ -79,8 +82,8 @@ func (l *line) nearest(goal, start float64) (best, miss float64) {
 	return best, miss
 }
 
-// loosest returns the position with the fewest ties around it among those with least to most weight below them, or start
-// if none has clearly fewer than that.
+// loosest returns the position with the fewest ties within the margin, among those with a weight
+// between least and most below them. It returns start unless some position has clearly fewer ties.
 func (l *line) loosest(start, least, most float64) float64 {
 	const clearly = 0.7
 	around := func(x float64) float64 { return l.ties[l.index(x+l.margin)] - l.ties[l.index(x-l.margin)] }

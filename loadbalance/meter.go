@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// Counters are what a region has done since it was set up, and what it holds.
+// Counters holds a region's cumulative work since setup, and its current numbers of entities and
+// ghosts.
 type Counters struct {
 	Busy             time.Duration
 	Events           uint64
@@ -16,16 +17,18 @@ type Counters struct {
 // Node is a process with a block of consecutive regions.
 type Node struct {
 	Regions, Workers int
-	// Capacity is the speed of one of its workers relative to others, if the user has given it; otherwise 0.
+	// Capacity is the relative speed of one of the node's workers, or 0 if the user has not given
+	// it.
 	Capacity float64
 }
 
 func (n Node) workers() float64 { return float64(max(min(n.Workers, n.Regions), 1)) }
 func (n Node) speed() float64   { return cmp.Or(n.Capacity, 1) }
 
-// Load is what a region has done lately, smoothed, and what it holds.
+// Load holds a region's smoothed recent work, and its current numbers of entities and ghosts.
 type Load struct {
-	// Busy is the part of the wall time in which a worker ran it; Events are for each second.
+	// Busy is the fraction of wall time in which a worker ran the region. Events is the number of
+	// events per second.
 	Busy, Events     float64
 	Entities, Ghosts int
 }
@@ -34,12 +37,14 @@ type Load struct {
 type meter struct {
 	nodes []Node
 	loads []Load
-	// last is the previous reading, at wall time read. span is the wall time that the loads stand for.
-	last       []Counters
+	// last is the previous reading.
+	last []Counters
+	// read is the wall time of that reading, and span is the wall time over which loads is
+	// averaged.
 	read, span time.Duration
 }
 
-// restart discards the past, whose loads remain for display until the next reading.
+// restart discards the history. The old loads remain for display until the next reading.
 func (m *meter) restart(now time.Duration, counters []Counters) {
 	m.last, m.read, m.span = append(m.last[:0], counters...), now, 0
 	if m.loads == nil {
@@ -50,8 +55,8 @@ func (m *meter) restart(now time.Duration, counters []Counters) {
 	}
 }
 
-// add takes a reading, at which all earlier ones lose a fifth of their weight. Regions take turns within an instant,
-// so a shorter memory would mostly show whose turn was last.
+// add takes a reading, and reduces the weight of all earlier ones by a fifth. Regions run one after
+// another within the same simulated time, so a shorter memory would mostly show which ran last.
 func (m *meter) add(now time.Duration, counters []Counters) {
 	past := m.span / 5 * 4
 	span := past + max(now-m.read, 1)
@@ -64,11 +69,12 @@ func (m *meter) add(now time.Duration, counters []Counters) {
 	m.span = span
 }
 
-// ghostCost is about what a ghost costs, relative to an entity.
+// ghostCost is the approximate cost of a ghost, relative to an entity.
 const ghostCost = 0.25
 
-// weights returns the weight of each region. Work is busy time, unless capacities are given: time would then count the
-// slowness of a node twice, so work is estimated from events and ghosts.
+// weights returns the weight of each region. Work is measured as busy time, unless capacities are
+// given. Busy time would then count a node's slowness twice, so work is estimated from events and
+// ghosts.
 func (m *meter) weights(by Strategy) []float64 {
 	given := slices.ContainsFunc(m.nodes, func(n Node) bool { return n.Capacity > 0 })
 	list := make([]float64, len(m.loads))
@@ -92,8 +98,8 @@ func (m *meter) capacities() (list []float64) {
 	return list
 }
 
-// imbalance returns the load of the busiest worker relative to the mean; 1 without load. The workers of a node share
-// its regions, but a region has one worker at a time.
+// imbalance returns the load of the busiest worker relative to the mean, or 1 if there is no load.
+// The workers of a node share its regions, but a region has one worker at a time.
 func (m *meter) imbalance(weights []float64) float64 {
 	mean, largest := sum(weights)/sum(m.capacities()), 0.0
 	if !(mean > 0) {
@@ -107,7 +113,7 @@ func (m *meter) imbalance(weights []float64) float64 {
 	return largest / mean
 }
 
-// utilisation returns the part of the wall time in which the average worker is busy.
+// utilisation returns the fraction of wall time in which the average worker is busy.
 func (m *meter) utilisation() float64 {
 	busy, workers := 0.0, 0.0
 	for _, l := range m.loads {

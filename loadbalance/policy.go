@@ -13,23 +13,23 @@ type Mode int
 const (
 	// Off never moves a border.
 	Off Mode = iota
-	// Auto moves borders when that pays.
+	// Auto moves borders when the expected gain exceeds the cost.
 	Auto
-	// Periodic moves them on a schedule, whatever it costs.
+	// Periodic moves borders on a schedule, regardless of the cost.
 	Periodic
 )
 
 // Policy is the value of the --balance flag. The zero value is off.
 type Policy struct {
 	Mode Mode
-	// Every is the simulated time between balances in mode Periodic; 0 is every cut.
+	// Every is the simulated time between plans in mode Periodic. 0 means every cut.
 	Every sim.Duration
-	// By is what is made even; nil is ByLoad.
+	// By is the strategy that weighs regions and entities. nil means ByLoad.
 	By Strategy
 }
 
-// ParsePolicy reads "auto", "off", "every=T" or "every=cut", optionally followed by ",by=load", ",by=entities" or
-// ",by=interaction". The empty string is auto.
+// ParsePolicy reads "auto", "off", "every=T" or "every=cut", optionally followed by ",by=load",
+// ",by=entities" or ",by=interaction". The empty string is auto.
 func ParsePolicy(text string) (Policy, error) {
 	p, seen := Policy{Mode: Auto}, map[bool]bool{}
 	if text == "" {
@@ -72,7 +72,8 @@ func (p *Policy) set(key, value string) (err error) {
 	return nil
 }
 
-// AtLeast returns the policy with an interval of at least the lookahead. A shorter one would stop the run at every event.
+// AtLeast returns the policy with an interval of at least the lookahead. A shorter one would stop
+// the run at every event.
 func (p Policy) AtLeast(lookahead sim.Duration) Policy {
 	if p.Every > 0 {
 		p.Every = max(p.Every, lookahead)

@@ -8,46 +8,55 @@ import (
 )
 
 const (
-	// tolerance is how far above its share a side of a split may be before the split moves. It then moves towards the exact
-	// share, so that it is not at the limit again right away.
+	// tolerance is the fraction by which one side of a split may exceed its share before the split
+	// moves. The split then moves towards the exact share, so that it is not at the limit again
+	// right away.
 	tolerance = 0.06
-	// largeGain is by what factor a plan must lower the imbalance to be allowed to move more than Limits.Moved.
+	// largeGain is the factor by which a plan must lower the imbalance to exceed Limits.Moved.
 	largeGain = 1.25
-	// farOff is by what factor the best plan must lower the imbalance for Limits.CatchUp to apply.
+	// farOff is the factor by which the best plan must lower the imbalance for Limits.CatchUp to
+	// apply.
 	farOff = 1.4
 )
 
-// Point is some entities at one place, with their load and how strongly they repel borders.
+// Point stands for a number of entities at one position. Weight is their load, and Ties is how
+// strongly they repel borders.
 type Point struct {
 	Pos                    sim.Vec
 	Entities, Weight, Ties float64
-	// Region owns them. They may have left it since the last cut.
+	// Region is the region that owns the entities. They may have left it since the last cut.
 	Region int
 }
 
 // Limits bound a change of the map.
 type Limits struct {
-	// Moved is how many entities may change region. It is exceeded only if no smaller step helps and the gain is large.
+	// Moved is the maximum number of entities that migrate. It is exceeded only if no smaller step
+	// helps and the gain is large.
 	Moved float64
-	// CatchUp replaces Moved while the map is far off, as after a resume or a join: small steps would trail a moving load.
+	// CatchUp replaces Moved while the map is far from balanced, as after a resume or a join. Small
+	// steps would lag behind a moving load.
 	CatchUp float64
-	// Margin is how far from a region its ghosts reach, in metres. No split is moved closer than half of that to a side of its
-	// box: a thinner region would spend more time on its ghosts than on its own entities.
+	// Margin is the ghost margin in metres. No split is moved closer than half of it to a side of
+	// its box, because a thinner region would spend more time on its ghosts than on its own
+	// entities.
 	Margin float64
 }
 
-// Change is a new map and what is expected of it.
+// Change is a new map with its expected effects.
 type Change struct {
 	Map *partition.Map
-	// Moved is how many entities change region. Leap says that this is beyond the limit.
+	// Moved is the number of entities that migrate.
 	Moved float64
-	Leap  bool
-	// Before and After are the largest load of a region relative to its share, with the old map and the new.
+	// Leap is set if Moved exceeds the limit.
+	Leap bool
+	// Before and After are the largest load of a region relative to its share, with the old map and
+	// the new.
 	Before, After float64
 }
 
-// Shift moves the splits of a map so that each region's share of the weight nears its share of the capacity, which may be
-// 0. It returns nil if the map is good enough or cannot be improved. It changes the order of the points.
+// Shift moves the splits of a map so that each region's share of the weight approaches its share of
+// the capacity, which may be 0. It returns nil if the map is good enough or cannot be improved. It
+// reorders the points.
 func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) *Change {
 	weight := weightOf(points)
 	if !(weight > 0) || !(sum(capacity) > 0) {
@@ -57,7 +66,8 @@ func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) 
 	if !math.IsInf(limits.Margin, 1) { // otherwise ghosts are everywhere at any size
 		s.margin = m.Span(limits.Margin / 2)
 	}
-	// If more have left their regions than may move, the old map is no alternative that moves fewer.
+	// Entities that have left their regions migrate under the old map too, so the limit must allow
+	// for at least that many.
 	left := 0.0
 	for _, p := range points {
 		if m.Region(p.Pos) != p.Region {
@@ -89,18 +99,21 @@ func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) 
 	return nil
 }
 
-// shifter is one pass over the tree, from the root down.
+// shifter holds the parameters of a pass over the tree, from the root down.
 type shifter struct {
 	m        *partition.Map
 	capacity []float64
-	// mean is the weight for each unit of capacity; margin is the least width, in coordinates.
+	// mean is the weight per unit of capacity. margin is the minimum width of a region, in
+	// coordinates.
 	mean, margin float64
-	// step is the part of the way to its share that a split goes. turn lets splits change their axis.
+	// step is the fraction of the distance to its target that a split moves.
 	step float64
+	// turn allows splits to change their axis.
 	turn bool
 }
 
-// plan makes one pass and returns nil unless it moves something and makes nothing worse.
+// plan makes one pass. It returns nil unless some point changes region and the result is within the
+// tolerance or more even than before.
 func (s *shifter) plan(points []Point) *Change {
 	splits := s.m.Splits()
 	s.descend(splits, points, s.m.Space().Everywhere(), s.capacity)
@@ -125,7 +138,7 @@ func (s *shifter) plan(points []Point) *Change {
 	return c
 }
 
-// owned returns the imbalance that the regions have had, before anybody changes hands.
+// owned returns the imbalance by current ownership, before any migration.
 func (s *shifter) owned(points []Point) float64 {
 	loads := make([]float64, len(s.capacity))
 	for _, p := range points {
@@ -144,7 +157,8 @@ func (s *shifter) largest(loads []float64) (ratio float64) {
 	return ratio
 }
 
-// squares falls with every step towards even load, also with one that does not reach the busiest region yet.
+// squares returns the sum of the squared loads, each relative to its region's share. It falls with
+// every step towards even load, even one that does not relieve the busiest region yet.
 func (s *shifter) squares(loads []float64) (total float64) {
 	for i, load := range loads {
 		total += load * s.ratio(i, load)
@@ -176,7 +190,7 @@ func (s *shifter) descend(splits []partition.Split, points []Point, box sim.Box,
 func (s *shifter) place(split partition.Split, points []Point, box sim.Box, lower, upper float64) partition.Split {
 	margin, step := s.margin, s.step
 	if lower == 0 || upper == 0 {
-		margin, step = 0, 1 // a region that is to be empty gets nothing, however thin that makes it
+		margin, step = 0, 1 // a region without capacity must be emptied, however thin it gets
 	}
 	l := newLine(split, points, box, margin)
 	total, has, inside := weightOf(points), l.below(split.At), l.from < split.At && split.At < l.to
@@ -187,13 +201,13 @@ func (s *shifter) place(split partition.Split, points []Point, box sim.Box, lowe
 	}
 	goal := has + step*(total*lower/max(lower+upper, 1e-9)-has)
 	miss := math.Abs(has - goal)
-	if !inside { // a split above it has moved past it
+	if !inside { // an ancestor split has moved past it
 		split.At, miss = l.middle(), math.Inf(1)
 	}
 	if at, off := l.nearest(goal, split.At); off < miss {
 		split.At, miss = l.loosest(at, least, most), off
 	}
-	// Where the load lies along the split, or the box is too thin, the two sides are merged and split across another axis.
+	// If the load lies along the split, or the box is too thin, split across another axis instead.
 	for axis := range s.m.Axes() {
 		if axis == split.Axis || miss <= 2*tolerance*total || !s.turn && !math.IsInf(miss, 1) {
 			continue

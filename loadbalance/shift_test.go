@@ -12,7 +12,7 @@ import (
 
 const side = 1000
 
-// bisect cuts a square by plain recursive bisection.
+// bisect partitions a square by plain recursive bisection.
 func bisect(t *testing.T, kind sim.SpaceKind, points []Point, regions int) *partition.Map {
 	wraps := kind == sim.Torus
 	space, err := spatial.New(sim.Space{Kind: kind, Dims: 2, Periodic: [3]bool{wraps, wraps}, Bounds: sim.Box{Max: sim.Vec{X: side, Y: side}}})
@@ -56,7 +56,7 @@ func movedBetween(a, b *partition.Map, points []Point) (n float64) {
 	return n
 }
 
-// settle shifts until the map comes to rest, and checks each change against brute force.
+// settle calls Shift until the map is stable, and checks each change against brute force.
 func settle(t *testing.T, m *partition.Map, points []Point, capacity []float64, limits Limits) *partition.Map {
 	for range 200 {
 		for i := range points {
@@ -77,7 +77,7 @@ func settle(t *testing.T, m *partition.Map, points []Point, capacity []float64, 
 
 func equal(n int) []float64 { return slices.Repeat([]float64{1}, n) }
 
-// TestShiftReachesAnyCapacities: from a map made for other points, with capacities that are unequal or 0.
+// Shift converges from a map built for other points, with capacities that are unequal or 0.
 func TestShiftReachesAnyCapacities(t *testing.T) {
 	for seed := range uint64(100) {
 		r, capacity := sim.NewRand(seed, 3), []float64{1}

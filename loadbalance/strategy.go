@@ -2,22 +2,23 @@ package loadbalance
 
 import "github.com/simnode/simnode/sim"
 
-// Sample is one entity that stands for several others of its region.
+// Sample is one entity that represents several entities of its region.
 type Sample struct {
 	Pos sim.Vec
-	// Entities is how many it stands for.
+	// Entities is the number of entities that it represents.
 	Entities float64
-	// Active says that it handled an event lately. Pairs is then how many others it interacts with.
+	// Active is set if the entity has handled an event recently.
 	Active bool
-	Pairs  int
+	// Pairs is the number of entities that an active entity interacts with.
+	Pairs int
 }
 
-// Strategy says what is to be made even.
+// Strategy defines the quantity that balancing equalizes.
 type Strategy interface {
 	// Region returns the weight of a region, given its measured work and its number of entities.
 	Region(work float64, entities int) float64
-	// Entity returns the weight of a sampled entity relative to the others of its region, and how strongly it repels
-	// borders.
+	// Entity returns the weight of a sampled entity relative to the others of its region, and how
+	// strongly it repels borders.
 	Entity(s Sample) (weight, ties float64)
 }
 
@@ -33,7 +34,7 @@ func (ByEntities) Entity(Sample) (weight, ties float64) { return 1, 0 }
 // ByLoad gives each region the same measured work.
 type ByLoad struct{}
 
-// pairsPerEvent is about how many neighbours cost as much as the rest of an event.
+// pairsPerEvent is the approximate number of neighbours that cost as much as the rest of an event.
 const pairsPerEvent = 16
 
 // Region implements Strategy.
@@ -47,7 +48,8 @@ func (ByLoad) Entity(s Sample) (weight, ties float64) {
 	return 1 + float64(s.Pairs)/pairsPerEvent, 0
 }
 
-// ByInteraction is ByLoad, and within the tolerance puts borders where they separate the fewest interacting pairs.
+// ByInteraction balances like ByLoad. Within the tolerance, it puts borders where they separate the
+// fewest interacting pairs.
 type ByInteraction struct{ ByLoad }
 
 // Entity implements Strategy.
