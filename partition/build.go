@@ -13,29 +13,31 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// Point is an entity as the map sees it: where it is and how much work it makes, in any unit.
+// Point is an entity's position and its work, in any unit.
 type Point struct {
 	Pos    sim.Vec
 	Weight float64
 }
 
-// fair is how far the lighter side of a cut may be from its share, as a part of the whole, before a
-// shorter axis with a better cut is preferred.
+// fair is the fraction of the total weight by which a split may miss its share before a shorter
+// axis with a better split is preferred.
 const fair = 0.05
 
-// Build cuts the space into regions of about equal weight. Each step halves the number of regions
-// (rounding down below the cut) and cuts, across the longest side of the points, where the weight is
-// nearest to that proportion. Cuts lie between points; only where all points of a part are in one
-// place is the part itself cut. A part whose weights are all zero counts each point as equal. There may be
-// fewer points than regions, or none. Time is linear in the points for each halving.
+// Build partitions the space into regions of about equal weight. Each step halves the number of
+// regions, with the smaller half on the lower side. It splits across the longest side of the
+// points' bounding box, where the weight is nearest to that proportion. Splits lie between points,
+// unless all points of a box coincide; the box itself is then split. If all weights in a box are
+// zero, its points count as equal. There may be fewer points than regions, or none. Each level of
+// the tree takes time linear in the number of points.
 //
-// The errors: a number of regions outside 1 to MaxRegions, a position that the space does not
-// allow, a weight that is negative or not finite, a space too small for so many cuts.
+// Build returns an error if regions is not between 1 and MaxRegions, a position is invalid in the
+// space, a weight is negative or not finite, or the space is too small for so many splits.
 func Build(s *spatial.Space, points []Point, regions int) (*Map, error) {
 	return Cut(context.Background(), s, slices.Clone(points), regions)
 }
 
-// Cut is Build without a copy: it changes the points and their order. When ctx is done it ends with its error.
+// Cut is like Build, but modifies and reorders the points instead of copying them. It returns an
+// error if ctx is done. The name refers to splitting space, not to a cut of a run.
 func Cut(ctx context.Context, s *spatial.Space, points []Point, regions int) (*Map, error) {
 	if regions < 1 || regions > MaxRegions {
 		return nil, fmt.Errorf("%d regions: must be from 1 to %d", regions, MaxRegions)
@@ -67,8 +69,8 @@ func Cut(ctx context.Context, s *spatial.Space, points []Point, regions int) (*M
 	return b.m, nil
 }
 
-// makeWhole rounds weights up to whole numbers of the least power of two with which every sum of them is
-// exact, and so the same in any order.
+// makeWhole scales the weights by a power of two and rounds them up to integers. The scale is the
+// finest at which every sum is exact, and therefore independent of the order.
 func makeWhole(points []Point, heaviest float64) {
 	_, exponent := math.Frexp(heaviest)
 	unit := max(math.Ldexp(1, exponent+bits.Len(uint(len(points)))-53), math.SmallestNonzeroFloat64)
@@ -83,7 +85,8 @@ type builder struct {
 	axes  int
 }
 
-// split appends the tree that cuts box, which holds the points, into regions.
+// split appends the subtree that divides box, which holds the points, into the given number of
+// regions.
 func (b *builder) split(ctx context.Context, points []Point, box sim.Box, regions int) error {
 	if regions == 1 {
 		b.m.nodes = append(b.m.nodes, node{axis: leaf})
@@ -111,15 +114,16 @@ func (b *builder) split(ctx context.Context, points []Point, box sim.Box, region
 	return b.split(ctx, points[below:], high, regions-lower)
 }
 
-// cut is a place to cut, and how far the weight below it is from its share.
+// cut is a candidate split. off is the fraction of the total weight by which its lower side misses
+// its share.
 type cut struct {
 	axis int
 	at   float64
 	off  float64
 }
 
-// cutPoints returns the cut between two points: across the longest side that has a fair one, else
-// the fairest of any. It is false if all points are in one place.
+// cutPoints returns a split between two points: across the longest side that has one within the
+// tolerance, or else the best on any axis. It returns false if all points coincide.
 func (b *builder) cutPoints(points []Point, box sim.Box, share float64) (best cut, ok bool) {
 	if len(points) == 0 {
 		return cut{}, false
@@ -143,7 +147,7 @@ func (b *builder) cutPoints(points []Point, box sim.Box, share float64) (best cu
 	return best, ok
 }
 
-// extent returns the corners of the box around some points, and their weight.
+// extent returns the corners of the points' bounding box, and their total weight.
 func extent(points []Point) (low, high sim.Vec, weight float64) {
 	low, high = points[0].Pos, points[0].Pos
 	for _, p := range points {
@@ -156,7 +160,7 @@ func extent(points []Point) (low, high sim.Vec, weight float64) {
 	return low, high, weight
 }
 
-// longestFirst returns the axes by the length of the sides of a box in metres.
+// longestFirst returns the axes, sorted by decreasing length of the box's sides in metres.
 func (b *builder) longestFirst(low, high sim.Vec) []int {
 	var size [3]float64
 	var axes []int
@@ -171,7 +175,7 @@ func (b *builder) longestFirst(low, high sim.Vec) []int {
 	return axes
 }
 
-// between returns a number above from and at most to, half way if there is one.
+// between returns a number in (from, to], which is the midpoint if that is representable.
 func between(from, to float64) float64 {
 	if x := fp.Unfused(from/2) + fp.Unfused(to/2); x > from && x <= to {
 		return x
@@ -179,8 +183,8 @@ func between(from, to float64) float64 {
 	return to
 }
 
-// cutSpace cuts a part of space itself, across its longest side that has room. What has no end is
-// taken to end at the bounds of the space, or where the points are.
+// cutSpace splits the box itself, across its longest side that can be split. An infinite side is
+// treated as ending at the bounds of the space, or at the points.
 func (b *builder) cutSpace(points []Point, box sim.Box, share float64) (cut, bool) {
 	bounds := b.space.Spec().Bounds
 	low, high := box.Min, box.Max

@@ -1,13 +1,13 @@
-// Package partition holds the map that cuts space into regions: a k-d tree of cuts, made by weighted
-// recursive coordinate bisection (M. Berger, S. Bokhari, "A partitioning strategy for nonuniform
-// problems on multiprocessors", 1987).
+// Package partition provides the map that divides space into regions. It is a k-d tree of splits,
+// built by weighted recursive coordinate bisection (M. Berger, S. Bokhari, "A partitioning strategy
+// for nonuniform problems on multiprocessors", 1987).
 //
-// It promises:
+// It guarantees:
 //
-//   - Every position lies in exactly one region, wherever it is.
+//   - Every position lies in exactly one region.
 //   - A map depends on the set of points, not on their order.
-//   - A Map never changes and is safe for concurrent use; a new cut is a new Map.
-//   - Gap never exceeds the true distance of two regions, and Near never misses one.
+//   - A Map is immutable and safe for concurrent use; moving a split makes a new Map.
+//   - Gap never exceeds the true distance between two regions, and Near never misses a region.
 //
-// The package is pure: no clock, no goroutine, no randomness.
+// The package is pure: it has no clocks, goroutines or randomness.
 package partition

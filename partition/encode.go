@@ -18,9 +18,8 @@ const (
 	headerSize = len(magic) + 8 + 3 + 6*8 + 4
 )
 
-// MarshalBinary returns the map in a form that UnmarshalBinary reads: a header of fixed size with
-// the space, then the nodes in the order of the tree, one byte for a region, nine for a cut. Numbers
-// are little-endian.
+// MarshalBinary encodes the map for UnmarshalBinary: a fixed-size header with the space, then the
+// nodes in preorder, with one byte for a region and nine for a split. Numbers are little-endian.
 func (m *Map) MarshalBinary() ([]byte, error) {
 	s := m.space.Spec()
 	out := append(make([]byte, 0, headerSize+9*len(m.nodes)), magic...)
@@ -47,8 +46,8 @@ func (m *Map) MarshalBinary() ([]byte, error) {
 	return out, nil
 }
 
-// UnmarshalBinary reads what MarshalBinary wrote into a new Map. On an error, which wraps
-// ErrEncoding, the map stays as it was.
+// UnmarshalBinary decodes the output of MarshalBinary into m, which should be a new Map. An error
+// wraps ErrEncoding and leaves m unchanged.
 func (m *Map) UnmarshalBinary(data []byte) error {
 	read, err := decode(data)
 	if err != nil {

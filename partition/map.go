@@ -9,14 +9,14 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// MaxRegions bounds the regions of a map.
+// MaxRegions is the maximum number of regions of a map.
 const MaxRegions = 1 << 16
 
-// maxDepth bounds the cuts from the root to a region.
+// maxDepth is the maximum number of splits between the root and a region.
 const maxDepth = 64
 
-// Map cuts a space into regions, numbered from 0 in the order of the tree: along each cut, the
-// regions below it come first. It is immutable.
+// Map divides a space into regions. They are numbered from 0 in tree order: at each split, the
+// regions below it come first. A Map is immutable.
 type Map struct {
 	space   *spatial.Space
 	version uint64
@@ -24,11 +24,11 @@ type Map struct {
 	boxes   []sim.Box // by region
 	all     sim.Box   // the whole space
 	earth   bool
-	blur    float64 // more than rounding can make of a coordinate at a seam
+	blur    float64 // exceeds the rounding error of a coordinate at a seam
 }
 
-// node is a cut of the tree, or a region. Below the cut lies the next node in the list, at or above
-// it the node upper.
+// node is a split or a region of the tree. The subtree below a split starts at the next node in the
+// list, and the subtree at or above it at index upper.
 type node struct {
 	axis   int8 // 0, 1, 2; leaf for a region
 	upper  int32
@@ -38,10 +38,10 @@ type node struct {
 
 const leaf = -1
 
-// Space returns the space that the map cuts.
+// Space returns the space that the map divides.
 func (m *Map) Space() *spatial.Space { return m.space }
 
-// Version tells maps of one run apart; a map that Build made has version 1.
+// Version distinguishes the maps of one run. Build returns version 1.
 func (m *Map) Version() uint64 { return m.version }
 
 // WithVersion returns the same map under another version.
@@ -54,7 +54,8 @@ func (m *Map) WithVersion(v uint64) *Map {
 // Len returns the number of regions.
 func (m *Map) Len() int { return len(m.boxes) }
 
-// Region returns the region that p lies in. Any position has one; p is taken in its canonical form.
+// Region returns the region that contains p, after wrapping p to its canonical form. Every position
+// has a region.
 func (m *Map) Region(p sim.Vec) int {
 	p = m.space.Wrap(p)
 	i := int32(0)
@@ -71,11 +72,11 @@ func (m *Map) Region(p sim.Vec) int {
 	}
 }
 
-// Box returns the half-open box of region i. Outer sides are infinite where the space has no end.
+// Box returns the half-open box of region i. Outer sides are infinite where the space is unbounded.
 func (m *Map) Box(i int) sim.Box { return m.boxes[i] }
 
-// DrawBox returns the box of region i clipped to the bounds of the space, for pictures. It has no
-// width if the region lies outside. Bounds that cross the antimeridian do not clip longitudes.
+// DrawBox returns the box of region i clipped to the bounds of the space, for drawing. It has zero
+// width if the region lies outside them. Bounds that cross the antimeridian do not clip longitudes.
 func (m *Map) DrawBox(i int) sim.Box {
 	b, bounds := m.boxes[i], m.space.Spec().Bounds
 	for a := range 3 {
@@ -89,8 +90,8 @@ func (m *Map) DrawBox(i int) sim.Box {
 	return b
 }
 
-// Gap returns a lower bound of the distance in metres between any points of regions i and j: 0 if
-// they are one region or touch.
+// Gap returns a lower bound on the distance in metres between any points of regions i and j. It is
+// 0 if they are the same region or touch.
 func (m *Map) Gap(i, j int) float64 {
 	if i == j {
 		return 0
@@ -109,9 +110,9 @@ func (m *Map) Neighbours(i int) []int {
 	return out
 }
 
-// Touching appends every region that b touches, ascending. Here the sides of b belong to it, so a
-// box without width touches the region of its point. B may run over the seam of a torus or the
-// antimeridian; over a pole it touches all longitudes.
+// Touching appends every region that b touches to out, in ascending order. The box b is closed, so
+// a box of zero width touches the region of its point. It may cross the seam of a torus or the
+// antimeridian; if it crosses a pole, it touches all longitudes.
 func (m *Map) Touching(b sim.Box, out []int) []int {
 	first := len(out)
 	var buffer [8]sim.Box
@@ -126,7 +127,7 @@ func (m *Map) Touching(b sim.Box, out []int) []int {
 	return out
 }
 
-// touching appends the regions below node i that b touches, which runs over no seam.
+// touching appends the regions in the subtree of node i that b touches. b must not cross a seam.
 func (m *Map) touching(i int32, b *sim.Box, out []int) []int {
 	for {
 		n := &m.nodes[i]
@@ -148,7 +149,7 @@ func (m *Map) touching(i int32, b *sim.Box, out []int) []int {
 	}
 }
 
-// cutBox returns the two parts of a box below and above a cut.
+// cutBox returns the parts of a box below and above a split.
 func cutBox(b sim.Box, n *node) (lower, upper sim.Box) {
 	lower, upper = b, b
 	setCoordinate(&lower.Max, int(n.axis), n.cut)
@@ -156,8 +157,8 @@ func cutBox(b sim.Box, n *node) (lower, upper sim.Box) {
 	return lower, upper
 }
 
-// finish computes what follows from the tree, and checks that it is one: every cut strictly inside
-// the box that it cuts, and no part deeper than maxDepth.
+// finish computes the map's derived fields and validates the tree: every split must lie strictly
+// inside its box, and no region may be deeper than maxDepth.
 func (m *Map) finish() error {
 	spec := m.space.Spec()
 	m.boxes, m.all, m.earth = nil, m.space.Everywhere(), spec.Kind == sim.Earth

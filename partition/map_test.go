@@ -50,7 +50,7 @@ func mustBuild(t interface{ Fatal(...any) }, s *spatial.Space, points []Point, r
 	return m
 }
 
-// position draws a point of the space, with a liking for edges and for places drawn before.
+// position draws a point of the space, with a bias towards edges and a few repeated coordinates.
 func position(t *rapid.T, s *spatial.Space) sim.Vec {
 	spec := s.Spec()
 	span := func(lo, hi float64) float64 {
@@ -185,7 +185,7 @@ func TestTouchingEqualsSampling(t *testing.T) {
 	})
 }
 
-// touch tells whether a closed box meets a region, half-open.
+// touch reports whether a closed box intersects a half-open region.
 func touch(b, region sim.Box) bool {
 	return region.Min.X <= b.Max.X && b.Min.X < region.Max.X && region.Min.Y <= b.Max.Y && b.Min.Y < region.Max.Y &&
 		region.Min.Z <= b.Max.Z && b.Min.Z < region.Max.Z
@@ -225,7 +225,8 @@ func TestCutLiesBetweenPoints(t *testing.T) {
 	if b := m.Box(0); b.Max.X != 0.5 && b.Max.X != 5 {
 		t.Errorf("cut at %v", b.Max.X)
 	}
-	// A column of points is cut across, though another point makes the other side longest.
+	// A column of points is split across its length, although an outlier makes the other side
+	// longer.
 	column := []Point{{vec(40, 5, 0), 1}}
 	for i := range 20 {
 		column = append(column, Point{vec(0, float64(i)/2, 0), 1})
@@ -233,7 +234,7 @@ func TestCutLiesBetweenPoints(t *testing.T) {
 	if b := mustBuild(t, s, column, 2).Box(0); b.Max.Y > 10 {
 		t.Errorf("column is cut as %v", b)
 	}
-	// On the earth a degree of longitude counts by its length.
+	// On the earth, degrees of longitude are weighted by their length.
 	e := space(t, "earth")
 	m = mustBuild(t, e, []Point{{vec(0, 79, 0), 1}, {vec(15, 79, 0), 1}, {vec(0, 84, 0), 1}, {vec(15, 84, 0), 1}}, 2)
 	if m.Box(0).Max.Y != 81.5 {
@@ -259,7 +260,7 @@ func TestCaseCoincident(t *testing.T) {
 			}
 		}
 	}
-	// Two at the corner of four regions: one owner, and all four are near.
+	// A point at the corner of four regions is near all of them.
 	s := space(t, "plane2")
 	m := mustBuild(t, s, []Point{{vec(-1, 39, 0), 1}, {vec(1, 39, 0), 1}, {vec(-1, 41, 0), 1}, {vec(1, 41, 0), 1}}, 4)
 	if near := m.Near(vec(0, 40, 0), 0.5, nil); len(near) != 4 {
@@ -346,7 +347,7 @@ func TestCaseRoundingAtTheWrap(t *testing.T) {
 	if r := m.Region(vec(-1e-9, -1e-18, 0)); r != m.Region(s.Wrap(vec(-1e-9, -1e-18, 0))) {
 		t.Errorf("region %d", r)
 	}
-	// Walkers in small steps over the seams: each has one owner after each step.
+	// Walkers cross the seams in small steps, and must have exactly one owner after each step.
 	walkers := make([]sim.Vec, 10)
 	for step := range 30_000 {
 		for i := range walkers {
@@ -468,7 +469,8 @@ func TestEncodingRoundTrip(t *testing.T) {
 	})
 }
 
-// FuzzUnmarshal: any bytes give an error or a map that answers and encodes to the same bytes.
+// FuzzUnmarshal checks that any input gives either an error or a usable map that encodes to the
+// same bytes.
 func FuzzUnmarshal(f *testing.F) {
 	for name := range specs() {
 		for _, n := range []int{1, 2, 7} {

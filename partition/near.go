@@ -9,15 +9,17 @@ import (
 )
 
 const (
-	// rounding is far more than the part of a length that is lost in computing it.
+	// rounding is a generous upper bound on the relative rounding error of a length.
 	rounding = 1e-9
-	// degree is one in radians, degreeLength one of a meridian in metres.
-	degree       = math.Pi / 180
+	// degree is one degree in radians.
+	degree = math.Pi / 180
+	// degreeLength is the length of one degree of a meridian in metres.
 	degreeLength = degree * spatial.EarthRadius
 )
 
-// Near appends every region with a point within r metres of p, ascending; p's own is always among
-// them. A region that is farther by no more than rounding may be among them too. It allocates nothing if out has room.
+// Near appends every region with a point within r metres of p to out, in ascending order. The
+// region of p is always included, and a region that is farther only by a rounding error may be.
+// Near does not allocate if out has enough capacity.
 func (m *Map) Near(p sim.Vec, r float64, out []int) []int {
 	p, r = m.space.Wrap(p), max(r, 0)
 	first := len(out)
@@ -38,12 +40,14 @@ func (m *Map) Near(p sim.Vec, r float64, out []int) []int {
 	return near
 }
 
-// around returns a box that holds all within r metres of p. It may run over seams and poles.
+// around returns a box that contains every point within r metres of p. It may cross seams and
+// poles.
 func (m *Map) around(p sim.Vec, r float64) sim.Box {
 	r = fp.Unfused(r * (1 + rounding))
 	dx, dy := r+m.blur, r+m.blur
 	if m.earth {
-		// On no way of that length is a degree of longitude shorter than at the latitude nearest to a pole.
+		// Within that distance, a degree of longitude is shortest at the latitude nearest to a
+		// pole.
 		dx, dy = 360, r/degreeLength+rounding
 		if lat := math.Abs(p.Y) + dy; lat < 89.99 {
 			dx = dy / fp.Cos(lat*degree)
@@ -52,12 +56,13 @@ func (m *Map) around(p sim.Vec, r float64) sim.Box {
 	return sim.Box{Min: sim.Vec{X: p.X - dx, Y: p.Y - dy, Z: p.Z - dy}, Max: sim.Vec{X: p.X + dx, Y: p.Y + dy, Z: p.Z + dy}}
 }
 
-// inside tells whether a lies in b and touches none of its sides.
+// inside reports whether a lies strictly inside b.
 func inside(a, b *sim.Box) bool {
 	return b.Min.X < a.Min.X && a.Max.X < b.Max.X && b.Min.Y < a.Min.Y && a.Max.Y < b.Max.Y && b.Min.Z < a.Min.Z && a.Max.Z < b.Max.Z
 }
 
-// detour returns the length of a way from p to b along one axis after the other: no less than the distance, and cheaper.
+// detour returns the length of a path from p to b along one axis after another. It is an upper
+// bound on the distance, and cheaper to compute.
 func (m *Map) detour(p sim.Vec, b *sim.Box) float64 {
 	dx, dy := max(b.Min.X-p.X, p.X-b.Max.X, 0), max(b.Min.Y-p.Y, p.Y-b.Max.Y, 0)
 	if !m.earth {

@@ -14,8 +14,9 @@ const (
 	rows    = 20
 )
 
-// String returns a picture of the map over the bounds of the space, north or +y up, cut at the
-// middle of z, and a line for each region. Regions are drawn as 0-9, a-z, A-Z and again from 0.
+// String returns a text picture of the map within the bounds of the space, followed by a line for
+// each region. North or +y is up, and the picture is a section at the middle of z. Regions are
+// drawn as 0-9, a-z and A-Z, repeating.
 func (m *Map) String() string {
 	bounds := m.space.Spec().Bounds
 	width := bounds.Max.X - bounds.Min.X

@@ -6,14 +6,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// cutAlong returns the cut across an axis whose lower side comes nearest to its share of the total weight; of
-// several as near, the lowest. It is the last that falls short of the share or the first that does not.
+// cutAlong returns the split across an axis whose lower side is nearest to its share of the total
+// weight, or the lowest of several such splits. That is either the last split that falls short of
+// the share, or the first that does not.
 func cutAlong(points []Point, box sim.Box, axis int, total, share float64) (best cut, ok bool) {
 	try := func(from float64) {
 		to, weight := above(points, axis, from)
 		x := between(from, to)
 		if x >= coordinate(box.Max, axis) {
-			return // no point is above, or one at the north pole and only a rounding away
+			return // no point is above, or only one at the north pole, a rounding error away
 		}
 		if off := math.Abs(weight/total - share); !ok || off < best.off {
 			best, ok = cut{axis, x, off}, true
@@ -29,15 +30,16 @@ func cutAlong(points []Point, box sim.Box, axis int, total, share float64) (best
 	return best, ok
 }
 
-// quantile returns the least coordinate up to which the points have a share of their total weight, and how many
-// looks at a point that took. It changes their order (C. A. R. Hoare, "Algorithm 65: find", 1961).
+// quantile returns the lowest coordinate up to which the points have the given share of their total
+// weight, and the number of point visits that took. It reorders the points (C. A. R. Hoare,
+// "Algorithm 65: find", 1961).
 func quantile(points []Point, axis int, total, share float64) (x float64, looks int) {
-	before := 0.0 // the weight below the points that are left
+	before := 0.0 // the weight below the remaining points
 	for round := uint64(1); ; round++ {
 		x = pivot(points, axis, round)
 		looks += len(points)
 		n, weight := moveBelow(points, axis, x)
-		if n == 0 { // x is the least: set those at it apart
+		if n == 0 { // x is the minimum: separate the points at x
 			looks += len(points)
 			n, weight = moveBelow(points, axis, math.Nextafter(x, math.Inf(1)))
 			if (before+weight)/total >= share {
@@ -52,7 +54,7 @@ func quantile(points []Point, axis int, total, share float64) (x float64, looks 
 	}
 }
 
-// pivot returns the middle one of three coordinates, taken from places that follow no pattern of the points.
+// pivot returns the median of three coordinates, taken at pseudo-random indices.
 func pivot(points []Point, axis int, round uint64) float64 {
 	at := func(k uint64) float64 {
 		return coordinate(points[(3*round+k)*0x9e3779b97f4a7c15>>8%uint64(len(points))].Pos, axis)
@@ -73,21 +75,22 @@ func moveBelow(points []Point, axis int, x float64) (n int, weight float64) {
 	return n, weight
 }
 
-// above returns the least coordinate above x, infinite if there is none, and the weight below that.
+// above returns the lowest coordinate above x, or infinity if there is none, and the weight below
+// that coordinate.
 func above(points []Point, axis int, x float64) (next, weight float64) {
 	next = math.Inf(1)
 	for _, p := range points {
 		if c := coordinate(p.Pos, axis); c <= x {
 			weight += p.Weight
 		} else if c <= next {
-			next = min(next, c) // of 0 and -0 always the same
+			next = min(next, c) // min picks consistently between 0 and -0
 		}
 	}
 	return next, weight
 }
 
-// weightyBelow returns the greatest coordinate below x that has weight, or the least if none has. It is false if no
-// point is below x.
+// weightyBelow returns the highest coordinate below x of a point with positive weight, or the
+// lowest coordinate if there is no such point. It returns false if no point is below x.
 func weightyBelow(points []Point, axis int, x float64) (float64, bool) {
 	least, last := x, math.Inf(-1)
 	for _, p := range points {

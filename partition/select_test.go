@@ -15,7 +15,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// sortedCut returns the cut across an axis whose lower side comes nearest to its share of the weight.
+// sortedCut finds, by sorting, the split across an axis whose lower side is nearest to its share of
+// the weight.
 func sortedCut(points []Point, box sim.Box, axis int, share float64) (best cut, ok bool) {
 	slices.SortFunc(points, func(p, q Point) int { return cmp.Compare(coordinate(p.Pos, axis), coordinate(q.Pos, axis)) })
 	total := 0.0
@@ -37,7 +38,7 @@ func sortedCut(points []Point, box sim.Box, axis int, share float64) (best cut, 
 		}
 		x := between(from, to)
 		if !(coordinate(box.Min, axis) < x && x < coordinate(box.Max, axis)) {
-			continue // between a point at the north pole and one a rounding away
+			continue // between a point at the north pole and one a rounding error away
 		}
 		if off := math.Abs(below/total - share); !ok || off < best.off {
 			best, ok = cut{axis, x, off}, true
@@ -46,7 +47,7 @@ func sortedCut(points []Point, box sim.Box, axis int, share float64) (best cut, 
 	return best, ok
 }
 
-// sortedBoxes is the oracle: it sorts, and tries every cut.
+// sortedBoxes is the oracle. It sorts the points and tries every split.
 func sortedBoxes(b *builder, points []Point, box sim.Box, regions int) []sim.Box {
 	if regions == 1 {
 		return []sim.Box{box}
@@ -81,7 +82,7 @@ func TestBuildEqualsSorting(t *testing.T) {
 		b := &builder{space: s, axes: s.Spec().Dims}
 		points := drawPoints(t, s)
 		for i := range points {
-			points[i].Weight = math.Round(points[i].Weight*1024) / 1024 // so that the oracle's sums are exact
+			points[i].Weight = math.Round(points[i].Weight*1024) / 1024 // keeps sums exact
 		}
 		if s.Spec().Kind == sim.Earth {
 			b.axes = 2
@@ -120,7 +121,7 @@ func TestQuantileIsLinear(t *testing.T) {
 	}
 }
 
-// doneAfter is a context that is done when it has been asked so often.
+// doneAfter is a context that is cancelled after a given number of calls to Err.
 type doneAfter struct {
 	context.Context
 	left int

@@ -31,7 +31,8 @@ func (m *Map) Axes() int {
 	return 2
 }
 
-// Span converts a length in metres to a difference of coordinates; on the earth, to degrees of latitude.
+// Span converts a length in metres to a difference of coordinates; on the earth, to degrees of
+// latitude.
 func (m *Map) Span(metres float64) float64 {
 	if m.earth {
 		return metres / degreeLength
@@ -39,7 +40,8 @@ func (m *Map) Span(metres float64) float64 {
 	return metres
 }
 
-// Splits returns the Len()-1 splits in preorder: each is followed by those below it, then by those above it.
+// Splits returns the Len()-1 splits in preorder: each is followed by those below it, then by those
+// above it.
 func (m *Map) Splits() (list []Split) {
 	for i, n := range m.nodes {
 		if n.axis != leaf {
@@ -49,8 +51,8 @@ func (m *Map) Splits() (list []Split) {
 	return list
 }
 
-// WithSplits returns the next version of the map: the same tree with other axes and positions. Each split must lie inside
-// the box that it divides.
+// WithSplits returns the next version of the map: the same tree with other axes and positions. Each
+// split must lie inside the box that it divides.
 func (m *Map) WithSplits(splits []Split) (*Map, error) {
 	if len(splits) != m.Len()-1 {
 		return nil, fmt.Errorf("%d splits for %d regions", len(splits), m.Len())
