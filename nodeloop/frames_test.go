@@ -38,7 +38,7 @@ func TestFramesMemory(t *testing.T) {
 }
 
 // A steady flow of frames needs no new memory.
-func TestFramesAreUsedAgain(t *testing.T) {
+func TestFramesAreRecycled(t *testing.T) {
 	var f Frames
 	f.Give(f.Take(13_000)[:13_000])
 	if n := testing.AllocsPerRun(15, func() { f.Give(f.Take(12_500)[:12_500][45:]) }); n > 0 {
@@ -62,7 +62,7 @@ func TestFramesKeepsBatchesOnly(t *testing.T) {
 }
 
 func (f *Frames) count() (n int) {
-	for _, kept := range f.kept {
+	for _, kept := range f.free {
 		n += len(kept)
 	}
 	return n

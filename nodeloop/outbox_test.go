@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// narrow is a Host whose links accept a limited number of payloads for each node.
-type narrow struct {
+// limitedLinks is a Host whose links accept a limited number of payloads for each node.
+type limitedLinks struct {
 	quietHost
 	room map[string]int
 	got  map[string][]string
@@ -22,10 +22,10 @@ type narrow struct {
 }
 
 // Boot implements Links.
-func (l *narrow) Boot(of string) string { return l.boot[of] }
+func (l *limitedLinks) Boot(of string) string { return l.boot[of] }
 
 // Send implements Links.
-func (l *narrow) Send(to string, payload []byte) error {
+func (l *limitedLinks) Send(to string, payload []byte) error {
 	if to == "gone" {
 		return errors.New("no such node")
 	}
@@ -45,7 +45,7 @@ func (l *narrow) Send(to string, payload []byte) error {
 // for other nodes.
 func TestLoopKeepsOrderOverFullLinks(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		l := &narrow{room: map[string]int{}, got: map[string][]string{}}
+		l := &limitedLinks{room: map[string]int{}, got: map[string][]string{}}
 		loop := New(Config{Self: "a", Host: l})
 		sent := map[string][]string{}
 		names := []string{"b", "c", "gone"}
@@ -80,8 +80,8 @@ func TestLoopKeepsOrderOverFullLinks(t *testing.T) {
 
 // A message addressed to a boot ID waits until the link is connected to that process. It does not
 // delay messages without a boot ID.
-func TestLoopWaitsForTheProcessThatIsMeant(t *testing.T) {
-	l := &narrow{room: map[string]int{"b": 10}, got: map[string][]string{}, boot: map[string]string{}}
+func TestLoopWaitsForAddressedBootID(t *testing.T) {
+	l := &limitedLinks{room: map[string]int{"b": 10}, got: map[string][]string{}, boot: map[string]string{}}
 	loop := New(Config{Self: "a", Host: l})
 	send := func(boot string, number uint64) {
 		loop.send(control.Send{To: "b", Boot: boot, Message: &control.Batch{Number: number}})
