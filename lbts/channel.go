@@ -16,17 +16,17 @@ type flight struct {
 // increase in both batch and least (a sliding window minimum), so the minimum is at the front and
 // each call takes amortized constant time.
 type channel struct {
-	sent, got uint64 // the last batches reported as sent and as received; either may be ahead
-	ring      []flight
-	head      int // index of the first flight in ring
-	n         int // flights in ring
+	sent, received uint64 // the last batches reported as sent and as received; either may be ahead
+	ring           []flight
+	head           int // index of the first flight in ring
+	n              int // flights in ring
 }
 
 // send records the batches after c.sent, up to batch. The receiver may have acknowledged them
 // already.
 func (c *channel) send(batch uint64, least sim.Time) {
 	c.sent = batch
-	if batch <= c.got {
+	if batch <= c.received {
 		return
 	}
 	for c.n > 0 && c.at(c.n-1).least >= least {
@@ -41,7 +41,7 @@ func (c *channel) send(batch uint64, least sim.Time) {
 
 // receive records that all batches up to batch have arrived.
 func (c *channel) receive(batch uint64) {
-	c.got = batch
+	c.received = batch
 	for c.n > 0 && c.at(0).batch <= batch {
 		c.head = (c.head + 1) & (len(c.ring) - 1)
 		c.n--

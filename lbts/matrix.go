@@ -18,15 +18,15 @@ type Matrix struct {
 	// d holds the entry (from, to) at to*n+from, so that the entries for one receiver are
 	// contiguous.
 	d []sim.Duration
-	// bad is the error of the first invalid Set, which Close returns.
-	bad    error
+	// err is the error of the first invalid Set, which Close returns.
+	err    error
 	closed bool
 }
 
 // NewMatrix returns a matrix of n regions that cannot affect one another.
 func NewMatrix(n int) *Matrix {
 	if n < 1 {
-		return &Matrix{bad: fmt.Errorf("lookahead of %d regions: there must be at least 1", n)}
+		return &Matrix{err: fmt.Errorf("lookahead of %d regions: there must be at least 1", n)}
 	}
 	m := &Matrix{n: n, d: make([]sim.Duration, n*n)}
 	for i := range m.d {
@@ -43,8 +43,8 @@ func (m *Matrix) Regions() int { return m.n }
 // returns.
 func (m *Matrix) Set(from, to int, d sim.Duration) {
 	if err := m.check(from, to, d); err != nil {
-		if m.bad == nil {
-			m.bad = err
+		if m.err == nil {
+			m.err = err
 		}
 		return
 	}
@@ -54,8 +54,8 @@ func (m *Matrix) Set(from, to int, d sim.Duration) {
 
 func (m *Matrix) check(from, to int, d sim.Duration) error {
 	switch {
-	case m.bad != nil:
-		return m.bad
+	case m.err != nil:
+		return m.err
 	case from < 0 || from >= m.n || to < 0 || to >= m.n:
 		return fmt.Errorf("lookahead from region %d to region %d: regions are 0 to %d", from, to, m.n-1)
 	case from == to:
@@ -74,8 +74,8 @@ func (m *Matrix) At(from, to int) sim.Duration { return m.d[to*m.n+from] }
 // shortest cycle. Sums saturate at sim.Forever. It returns a *ZeroCycle if a cycle has zero
 // lookahead. After an error the matrix is unchanged. Close is idempotent.
 func (m *Matrix) Close() error {
-	if m.bad != nil {
-		return m.bad
+	if m.err != nil {
+		return m.err
 	}
 	if m.closed {
 		return nil
@@ -83,7 +83,7 @@ func (m *Matrix) Close() error {
 	if c := m.zeroCycle(); c != nil {
 		return c
 	}
-	if d, ok := m.alike(); ok {
+	if d, ok := m.uniform(); ok {
 		// No indirect path is shorter, and the shortest cycle is a round trip.
 		for i := range m.n {
 			m.d[i*m.n+i] = d.Add(d)
@@ -96,8 +96,8 @@ func (m *Matrix) Close() error {
 	return nil
 }
 
-// alike returns the lookahead between different regions, if it is the same for all pairs.
-func (m *Matrix) alike() (sim.Duration, bool) {
+// uniform returns the lookahead between different regions, if it is the same for all pairs.
+func (m *Matrix) uniform() (sim.Duration, bool) {
 	if m.n < 2 {
 		return 0, false
 	}

@@ -112,7 +112,7 @@ func TestZeroLookaheadOneWayIsAllowed(t *testing.T) {
 	}
 }
 
-func TestWrongLookaheadIsToldByClose(t *testing.T) {
+func TestCloseReportsInvalidLookahead(t *testing.T) {
 	cases := []struct {
 		n, from, to int
 		d           sim.Duration

@@ -187,14 +187,14 @@ func (s *Solver) clone() *Solver {
 	for i := range c.channel {
 		c.channel[i].ring = slices.Clone(s.channel[i].ring)
 	}
-	c.next, c.way, c.pending = slices.Clone(s.next), slices.Clone(s.way), slices.Clone(s.pending)
+	c.next, c.inFlight, c.pending = slices.Clone(s.next), slices.Clone(s.inFlight), slices.Clone(s.pending)
 	c.pending = slices.Clone(s.pending)
 	for i := range c.pending {
 		c.pending[i] = slices.Clone(s.pending[i])
 	}
-	c.eff, c.safe, c.given = slices.Clone(s.eff), slices.Clone(s.safe), slices.Clone(s.given)
+	c.eff, c.safe, c.granted = slices.Clone(s.eff), slices.Clone(s.safe), slices.Clone(s.granted)
 	c.by, c.named = slices.Clone(s.by), slices.Clone(s.named)
-	c.heard, c.stamp = slices.Clone(s.heard), slices.Clone(s.stamp)
+	c.lastReport, c.stamp = slices.Clone(s.lastReport), slices.Clone(s.stamp)
 	return &c
 }
 
@@ -277,11 +277,11 @@ func (k *key) report(r Report) {
 func (k *key) solver(s *Solver) {
 	k.add(uint64(s.limit))
 	for i := range s.n {
-		k.add(uint64(s.next[i]), uint64(s.way[i]), uint64(len(s.pending[i])), uint64(s.eff[i]), uint64(s.given[i]))
+		k.add(uint64(s.next[i]), uint64(s.inFlight[i]), uint64(len(s.pending[i])), uint64(s.eff[i]), uint64(s.granted[i]))
 	}
 	for i := range s.channel {
 		c := &s.channel[i]
-		k.add(c.sent, c.got, uint64(c.n))
+		k.add(c.sent, c.received, uint64(c.n))
 		for j := range c.n {
 			k.add(c.at(j).batch, uint64(c.at(j).least))
 		}

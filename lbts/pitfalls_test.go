@@ -21,7 +21,7 @@ func chain(t *testing.T) *Solver {
 }
 
 // A message is still in flight when its sender reports a later time.
-func TestCase01TransientMessage(t *testing.T) {
+func TestMessageInFlightLimitsBounds(t *testing.T) {
 	s := chain(t)
 	mustReport(t, s, Report{Region: 1, Next: sim.Never})
 	mustReport(t, s, Report{Region: 2, Next: sim.Never})
@@ -41,7 +41,7 @@ func TestCase01TransientMessage(t *testing.T) {
 }
 
 // Reports are taken at different moments.
-func TestCase02ReportsAtDifferentMoments(t *testing.T) {
+func TestReportsAtDifferentMoments(t *testing.T) {
 	m := NewMatrix(3)
 	m.Set(0, 2, 1)
 	m.Set(1, 0, 1)
@@ -59,7 +59,7 @@ func TestCase02ReportsAtDifferentMoments(t *testing.T) {
 }
 
 // A silent region is named. A region that reports that it is idle delays no other.
-func TestCase03IdleParticipant(t *testing.T) {
+func TestSilentAndIdleRegions(t *testing.T) {
 	s := uniform(t, 3, 5)
 	for round := uint64(1); round <= 4; round++ {
 		s.Mark(round)
@@ -120,7 +120,7 @@ func runRounds(t *testing.T, s *Solver, queues [][]sim.Time) int {
 
 // A cycle of zero lookahead is refused, and the error names its regions. Within one region, zero
 // lookahead is allowed.
-func TestCase04ZeroLookaheadCycle(t *testing.T) {
+func TestZeroLookaheadCycleIsRefused(t *testing.T) {
 	m := NewMatrix(2)
 	m.Set(0, 1, 0)
 	m.Set(1, 0, 0)
@@ -158,7 +158,7 @@ func TestCase04ZeroLookaheadCycle(t *testing.T) {
 }
 
 // An event at exactly the bound must not run, because one with a higher priority may still arrive.
-func TestCase05Equality(t *testing.T) {
+func TestEventAtTheBoundDoesNotRun(t *testing.T) {
 	m := NewMatrix(2)
 	m.Set(0, 1, 2)
 	s := solverOf(t, m)
@@ -180,7 +180,7 @@ func TestCase05Equality(t *testing.T) {
 }
 
 // Bounds derive from event times, so time does not creep by one lookahead per round.
-func TestCase06TimeCreep(t *testing.T) {
+func TestNoTimeCreep(t *testing.T) {
 	s := uniform(t, 2, sim.Millisecond)
 	at := func(seconds float64) sim.Time { return sim.Time(sim.FromSeconds(seconds)) }
 	if rounds := runRounds(t, s, [][]sim.Time{{at(1000)}, {at(1_000_000)}}); rounds > 10 {
@@ -189,7 +189,7 @@ func TestCase06TimeCreep(t *testing.T) {
 }
 
 // A ring with empty channels neither deadlocks nor creeps.
-func TestCase07Ring(t *testing.T) {
+func TestRingDoesNotDeadlock(t *testing.T) {
 	m := NewMatrix(3)
 	for i := range 3 {
 		m.Set(i, (i+1)%3, 2)
@@ -204,7 +204,7 @@ func TestCase07Ring(t *testing.T) {
 }
 
 // Integer ticks accumulate no rounding error, and no small step is lost.
-func TestCase08WholeTicks(t *testing.T) {
+func TestTicksDoNotDrift(t *testing.T) {
 	l, err := sim.ParseDuration("0.02 s")
 	if err != nil {
 		t.Fatal(err)
@@ -242,7 +242,7 @@ func TestCase08WholeTicks(t *testing.T) {
 }
 
 // Sums near the maximum time saturate.
-func TestCase09Overflow(t *testing.T) {
+func TestTimesSaturate(t *testing.T) {
 	m := NewMatrix(3)
 	m.Set(0, 1, sim.Forever-3)
 	m.Set(1, 0, sim.Forever-3)
@@ -262,7 +262,7 @@ func TestCase09Overflow(t *testing.T) {
 }
 
 // Simultaneous events run in key order, for any number of regions.
-func TestCase10SimultaneousEvents(t *testing.T) {
+func TestSimultaneousEventsRunInKeyOrder(t *testing.T) {
 	const count = 8
 	r := rand.New(rand.NewPCG(10, 10))
 	m := &model{seed: 10, look: make([][]sim.Duration, count)}
@@ -293,7 +293,7 @@ func TestCase10SimultaneousEvents(t *testing.T) {
 }
 
 // A region can join only at a cut that all regions have reached and none may have passed.
-func TestCase11Join(t *testing.T) {
+func TestRegionJoinsAtCut(t *testing.T) {
 	s := uniform(t, 2, 5)
 	mustReport(t, s, Report{Region: 0, Next: 30})
 	mustReport(t, s, Report{Region: 1, Next: 29})
@@ -341,7 +341,7 @@ func TestCase11Join(t *testing.T) {
 }
 
 // An entity migrates at a cut with its pending events, which run once, in the new region.
-func TestCase13Migration(t *testing.T) {
+func TestMigrationAtCut(t *testing.T) {
 	s := uniform(t, 2, 5)
 	s.Cap(4)
 	mustReport(t, s, Report{Region: 0, Next: 3, Sent: []Sent{{1, 1, 7}}})
@@ -369,7 +369,7 @@ func TestCase13Migration(t *testing.T) {
 }
 
 // A batch in flight at a cut belongs to the checkpoint, so a resumed run delivers it once.
-func TestCase14CheckpointCut(t *testing.T) {
+func TestBatchInFlightAtCheckpoint(t *testing.T) {
 	s := uniform(t, 2, 3)
 	s.Cap(10)
 	mustReport(t, s, Report{Region: 0, Next: 15, Sent: []Sent{{1, 1, 12}}}) // sent at 9 for 12
@@ -399,7 +399,7 @@ func TestCase14CheckpointCut(t *testing.T) {
 }
 
 // After one report from each region, a new solver grants no less than the old one.
-func TestCase15CoordinatorChanges(t *testing.T) {
+func TestTakeoverKeepsBounds(t *testing.T) {
 	s := chain(t)
 	mustReport(t, s, Report{Region: 1, Next: 40})
 	mustReport(t, s, Report{Region: 2, Next: 50})

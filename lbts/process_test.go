@@ -20,18 +20,18 @@ type frame struct {
 	events []event // from any region of the sender to any region of the receiver
 }
 
-// statement holds the reports of one process at one moment.
-type statement []Report
+// processReport holds the reports of one process at one moment.
+type processReport []Report
 
 type process struct {
 	regions    []int
 	sent, got  []uint64 // last frame to and from each process
-	statements []statement
+	statements []processReport
 	grants     [][]Grant // messages from the coordinator, in order
 }
 
-// cell is a region of a process.
-type cell struct {
+// processRegion is a region of a process.
+type processRegion struct {
 	queue  []event
 	out    []event    // for regions of other processes, not yet in a frame
 	least  []sim.Time // by region: earliest time stamp sent since the last report
@@ -56,7 +56,7 @@ type cluster struct {
 	place  []int // region of each entity
 	owner  []int // process of each region
 	ents   []entity
-	cells  []cell
+	cells  []processRegion
 	procs  []process
 	links  [][]frame // from*n+to
 	solver *Solver
@@ -91,7 +91,7 @@ func randomCluster(r *rand.Rand, f processFault) *cluster {
 	}
 	c := &cluster{
 		model: w.model, place: w.place, ents: w.model.entities(), closed: closed, fault: f,
-		cells: make([]cell, n), owner: make([]int, n), given: make([]sim.Time, n), elect: r.IntN(4),
+		cells: make([]processRegion, n), owner: make([]int, n), given: make([]sim.Time, n), elect: r.IntN(4),
 	}
 	procs := 1 + r.IntN(min(n, 3))
 	c.procs, c.links = make([]process, procs), make([][]frame, procs*procs)
@@ -99,7 +99,7 @@ func randomCluster(r *rand.Rand, f processFault) *cluster {
 		c.owner[i] = min(i, r.IntN(procs))
 		p := &c.procs[c.owner[i]]
 		p.regions = append(p.regions, i)
-		c.cells[i] = cell{least: make([]sim.Time, n), in: make([]uint64, n), dirty: true}
+		c.cells[i] = processRegion{least: make([]sim.Time, n), in: make([]uint64, n), dirty: true}
 		for j := range n {
 			c.cells[i].least[j] = sim.Never
 		}
@@ -219,7 +219,7 @@ func (c *cluster) flush(p int) {
 
 func (c *cluster) report(p int) {
 	c.flush(p)
-	var list statement
+	var list processReport
 	for _, i := range c.procs[p].regions {
 		x := &c.cells[i]
 		if !x.dirty {

@@ -71,12 +71,12 @@ func (s *Solver) apply(r Report) {
 		s.receive(i, m)
 	}
 	if len(r.Received) > 0 {
-		s.survey(i)
+		s.updateInFlight(i)
 	}
 	s.next[i] = r.Next
-	s.setEffective(i, min(r.Next, s.way[i]))
+	s.setEffective(i, min(r.Next, s.inFlight[i]))
 	s.reports++
-	s.heard[i] = hearing{report: s.reports, tag: s.tag}
+	s.lastReport[i] = reportStamp{report: s.reports, tag: s.tag}
 }
 
 // Deliver records that region from has put events, none before least, directly into the inbox of
@@ -106,8 +106,8 @@ func (s *Solver) send(from int, m Sent) {
 		k, _ := slices.BinarySearch(p, int32(from))
 		s.pending[m.To] = slices.Insert(p, k, int32(from))
 	}
-	s.way[m.To] = min(s.way[m.To], c.least())
-	s.setEffective(m.To, min(s.eff[m.To], s.way[m.To]))
+	s.inFlight[m.To] = min(s.inFlight[m.To], c.least())
+	s.setEffective(m.To, min(s.eff[m.To], s.inFlight[m.To]))
 }
 
 func (s *Solver) receive(to int, m Received) {
@@ -121,11 +121,11 @@ func (s *Solver) receive(to int, m Received) {
 	}
 }
 
-// survey recomputes the earliest time stamp in flight to a region.
-func (s *Solver) survey(to int) {
-	s.way[to] = sim.Never
+// updateInFlight recomputes the earliest time stamp in flight to a region.
+func (s *Solver) updateInFlight(to int) {
+	s.inFlight[to] = sim.Never
 	for _, from := range s.pending[to] {
-		s.way[to] = min(s.way[to], s.channel[to*s.n+int(from)].least())
+		s.inFlight[to] = min(s.inFlight[to], s.channel[to*s.n+int(from)].least())
 	}
 }
 
@@ -197,7 +197,7 @@ func (s *Solver) batches(from, to int) (sent, got uint64) {
 		return 0, 0
 	}
 	c := &s.channel[to*s.n+from]
-	return c.sent, c.got
+	return c.sent, c.received
 }
 
 // first reports whether region j is named for the first time in this check.

@@ -53,20 +53,20 @@ type Solver struct {
 	closed  *Matrix
 	channel []channel // indexed by to*n+from; nil until a report names a channel
 
-	next    []sim.Time // next event time, as reported or delivered
-	way     []sim.Time // earliest time stamp in flight to the region
-	pending [][]int32  // regions with batches in flight to the region, sorted
-	eff     []sim.Time // effective time: the minimum of next and way
-	safe    []sim.Time // last bound computed; the current one is no lower
-	by      []int32    // region that determined safe, or -1
-	given   []sim.Time // largest bound granted
-	limit   sim.Time   // set by Cap
+	next     []sim.Time // next event time, as reported or delivered
+	inFlight []sim.Time // earliest time stamp in flight to the region
+	pending  [][]int32  // regions with batches in flight to the region, sorted
+	eff      []sim.Time // effective time: the minimum of next and inFlight
+	safe     []sim.Time // last bound computed; the current one is no lower
+	by       []int32    // region that determined safe, or -1
+	granted  []sim.Time // largest bound granted
+	limit    sim.Time   // set by Cap
 
-	// alike is set if all pairs of regions have the same lookahead. Bounds then depend only on the
-	// two lowest effective times.
-	alike bool
-	// ahead is that common lookahead.
-	ahead sim.Duration
+	// uniform is set if all pairs of regions have the same lookahead. Bounds then depend only on
+	// the two lowest effective times.
+	uniform bool
+	// lookahead is that common lookahead.
+	lookahead sim.Duration
 	// lead is the region with the lowest effective time.
 	lead int
 	// second is the lowest effective time of the other regions.
@@ -74,9 +74,9 @@ type Solver struct {
 	// stale is set when lead and second must be recomputed.
 	stale bool
 
-	heard   []hearing
-	reports uint64 // accepted so far
-	tag     uint64
+	lastReport []reportStamp
+	reports    uint64 // accepted so far
+	tag        uint64
 
 	stamp []uint64 // detects channels named twice in a report
 	check uint64
@@ -96,8 +96,8 @@ func New(closed *Matrix) (*Solver, error) {
 }
 
 func usable(m *Matrix) error {
-	if m.bad != nil {
-		return m.bad
+	if m.err != nil {
+		return m.err
 	}
 	if !m.closed {
 		return fmt.Errorf("lookahead of %d regions is not closed: call Close on it and look at its error first", m.n)
@@ -111,19 +111,19 @@ func (s *Solver) adopt(m *Matrix) {
 	s.n = n
 	s.closed = &Matrix{n: n, d: append([]sim.Duration(nil), m.d...), closed: true}
 	s.channel = nil
-	s.next, s.way, s.pending = make([]sim.Time, n), make([]sim.Time, n), make([][]int32, n)
-	s.eff, s.safe, s.given = make([]sim.Time, n), make([]sim.Time, n), make([]sim.Time, n)
+	s.next, s.inFlight, s.pending = make([]sim.Time, n), make([]sim.Time, n), make([][]int32, n)
+	s.eff, s.safe, s.granted = make([]sim.Time, n), make([]sim.Time, n), make([]sim.Time, n)
 	s.by = make([]int32, n)
-	s.heard, s.stamp, s.named = make([]hearing, n), make([]uint64, n), make([]uint64, n)
-	for i := range s.way {
-		s.way[i], s.by[i] = sim.Never, -1
+	s.lastReport, s.stamp, s.named = make([]reportStamp, n), make([]uint64, n), make([]uint64, n)
+	for i := range s.inFlight {
+		s.inFlight[i], s.by[i] = sim.Never, -1
 	}
-	s.compare()
+	s.detectUniform()
 }
 
-// compare determines whether all pairs of regions have the same lookahead.
-func (s *Solver) compare() {
-	s.ahead, s.alike = s.closed.alike()
+// detectUniform determines whether all pairs of regions have the same lookahead.
+func (s *Solver) detectUniform() {
+	s.lookahead, s.uniform = s.closed.uniform()
 	s.stale = true
 }
 
@@ -142,7 +142,7 @@ func (s *Solver) Regions() int { return s.n }
 // can pass needs[:0] to avoid allocation. Grant takes time linear in the number of regions.
 func (s *Solver) Grant(i int, needs []Need) Grant {
 	bound := s.Offer(i)
-	s.given[i] = bound
+	s.granted[i] = bound
 	for _, from := range s.pending[i] {
 		if batch := s.channel[i*s.n+int(from)].needed(bound); batch > 0 {
 			needs = append(needs, Need{int(from), batch})
@@ -152,17 +152,17 @@ func (s *Solver) Grant(i int, needs []Need) Grant {
 }
 
 // Offer returns the bound that Grant would give region i, without granting it.
-func (s *Solver) Offer(i int) sim.Time { return max(s.given[i], min(s.bound(i), s.limit)) }
+func (s *Solver) Offer(i int) sim.Time { return max(s.granted[i], min(s.bound(i), s.limit)) }
 
 // Given returns the largest bound granted to region i.
-func (s *Solver) Given(i int) sim.Time { return s.given[i] }
+func (s *Solver) Given(i int) sim.Time { return s.granted[i] }
 
 // bound returns the earliest time stamp of any event that can still be sent to region i. It never
 // decreases, because only validated reports are applied. The previous result therefore stays valid
 // while the effective time of the region that determined it is unchanged.
 func (s *Solver) bound(i int) sim.Time {
-	if s.alike {
-		s.safe[i] = s.boundAlike(i)
+	if s.uniform {
+		s.safe[i] = s.boundUniform(i)
 		return s.safe[i]
 	}
 	if j := s.by[i]; j >= 0 && s.eff[j].Add(s.closed.d[i*s.n+int(j)]) == s.safe[i] {
@@ -188,15 +188,15 @@ func boundOf(closed *Matrix, eff []sim.Time, i int) (sim.Time, int) {
 	return sim.Time(least), by
 }
 
-// boundAlike is the fast path of bound for a uniform lookahead.
-func (s *Solver) boundAlike(i int) sim.Time {
+// boundUniform is the fast path of bound for a uniform lookahead.
+func (s *Solver) boundUniform(i int) sim.Time {
 	if s.stale {
 		s.rank()
 	}
 	if i != s.lead {
-		return s.eff[s.lead].Add(s.ahead)
+		return s.eff[s.lead].Add(s.lookahead)
 	}
-	return min(s.second.Add(s.ahead), s.eff[i].Add(s.ahead).Add(s.ahead))
+	return min(s.second.Add(s.lookahead), s.eff[i].Add(s.lookahead).Add(s.lookahead))
 }
 
 // rank finds the region with the lowest effective time, and the lowest time of the others.
@@ -226,7 +226,7 @@ func (s *Solver) earliest(i int) sim.Time {
 // stopped, which is the maximum of t and all granted bounds.
 func (s *Solver) Cap(t sim.Time) sim.Time {
 	s.limit = t
-	for _, g := range s.given {
+	for _, g := range s.granted {
 		t = max(t, g)
 	}
 	return t
@@ -289,9 +289,9 @@ func (s *Solver) restart(next []sim.Time, given func(i int) sim.Time) {
 	s.reports++
 	s.stale = true
 	for i, t := range next {
-		s.next[i], s.eff[i], s.way[i], s.pending[i] = t, t, sim.Never, s.pending[i][:0]
-		s.safe[i], s.given[i], s.by[i] = given(i), given(i), -1
-		s.heard[i] = hearing{report: s.reports, tag: s.tag}
+		s.next[i], s.eff[i], s.inFlight[i], s.pending[i] = t, t, sim.Never, s.pending[i][:0]
+		s.safe[i], s.granted[i], s.by[i] = given(i), given(i), -1
+		s.lastReport[i] = reportStamp{report: s.reports, tag: s.tag}
 	}
 }
 
@@ -311,7 +311,7 @@ func (s *Solver) Reopen(cut sim.Time, closed *Matrix, next []sim.Time) error {
 	}
 	if closed != nil && closed.n == s.n {
 		copy(s.closed.d, closed.d)
-		s.compare()
+		s.detectUniform()
 	} else if closed != nil {
 		s.adopt(closed)
 	}
@@ -337,8 +337,8 @@ func (s *Solver) reopenable(cut sim.Time, closed *Matrix, next []sim.Time) error
 	}
 	for i := range s.n {
 		switch {
-		case s.given[i] > cut:
-			return fmt.Errorf("cut at %v: region %d may run up to %v already: cap the bounds at a later cut and wait for it", cut, i, s.given[i])
+		case s.granted[i] > cut:
+			return fmt.Errorf("cut at %v: region %d may run up to %v already: cap the bounds at a later cut and wait for it", cut, i, s.granted[i])
 		case s.eff[i] < cut:
 			return fmt.Errorf("cut at %v is not reached: region %d is at %v", cut, i, s.eff[i])
 		case len(s.pending[i]) > 0:

@@ -15,7 +15,7 @@ import (
 func (s *Solver) text() string {
 	var k key
 	k.solver(s)
-	return fmt.Sprintf("%x %v %d", []byte(k), s.heard, s.reports)
+	return fmt.Sprintf("%x %v %d", []byte(k), s.lastReport, s.reports)
 }
 
 // uniform returns a Solver of n regions with the same lookahead between any two.
@@ -60,7 +60,7 @@ func wantBound(t *testing.T, s *Solver, i int, want sim.Time) Grant {
 	return g
 }
 
-func TestNothingPassesTheUnheard(t *testing.T) {
+func TestUnreportedRegionLimitsBounds(t *testing.T) {
 	s := uniform(t, 3, 4)
 	wantBound(t, s, 0, 4)
 	mustReport(t, s, Report{Region: 0, Next: 100})

@@ -7,8 +7,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// hearing identifies a region's last report. If report is 0, the region has never reported.
-type hearing struct {
+// reportStamp identifies a region's last report. If report is 0, the region has never reported.
+type reportStamp struct {
 	report uint64 // sequence number among the reports of all regions
 	tag    uint64
 }
@@ -38,7 +38,7 @@ func (a Absence) String() string {
 // Absent lists the regions that have no report with a tag of since or later.
 func (s *Solver) Absent(since uint64) []Absence {
 	var list []Absence
-	for i, h := range s.heard {
+	for i, h := range s.lastReport {
 		if h.report > 0 && h.tag >= since {
 			continue
 		}
@@ -54,10 +54,10 @@ func (s *Solver) Describe() string {
 	fmt.Fprintf(&b, "floor %v, cap %v, %d reports\n", s.Floor(), s.limit, s.reports)
 	for i := range s.n {
 		fmt.Fprintf(&b, "region %d: next event %v", i, s.next[i])
-		s.describeWay(&b, i)
-		fmt.Fprintf(&b, ", granted up to %v", s.given[i])
-		s.describeHold(&b, i)
-		if h := s.heard[i]; h.report == 0 {
+		s.describeInFlight(&b, i)
+		fmt.Fprintf(&b, ", granted up to %v", s.granted[i])
+		s.describeLimit(&b, i)
+		if h := s.lastReport[i]; h.report == 0 {
 			b.WriteString("; never reported\n")
 		} else {
 			fmt.Fprintf(&b, "; last report at mark %d, %d reports ago\n", h.tag, s.reports-h.report)
@@ -66,15 +66,15 @@ func (s *Solver) Describe() string {
 	return b.String()
 }
 
-func (s *Solver) describeWay(b *strings.Builder, i int) {
+func (s *Solver) describeInFlight(b *strings.Builder, i int) {
 	for _, from := range s.pending[i] {
 		c := &s.channel[i*s.n+int(from)]
-		fmt.Fprintf(b, ", on the way from region %d for %v up to batch %d (received %d)", from, c.least(), c.at(c.n-1).batch, c.got)
+		fmt.Fprintf(b, ", on the way from region %d for %v up to batch %d (received %d)", from, c.least(), c.at(c.n-1).batch, c.received)
 	}
 }
 
-// describeHold describes the cap or the region that limits the bound of region i.
-func (s *Solver) describeHold(b *strings.Builder, i int) {
+// describeLimit describes the cap or the region that limits the bound of region i.
+func (s *Solver) describeLimit(b *strings.Builder, i int) {
 	bound := s.bound(i)
 	if bound == sim.Never && s.limit == sim.Never {
 		return

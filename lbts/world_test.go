@@ -459,13 +459,13 @@ func (w *world) ask(i int) {
 	if len(g.Needs) > 0 {
 		w.waits++
 	}
-	w.honours(g)
+	w.checkGrant(g)
 	w.grants[i] = append(slices.Clone(w.grants[i]), g)
 }
 
-// honours checks a grant against the actual state. Its Needs must cover every batch in flight with
-// an event before the bound.
-func (w *world) honours(g Grant) {
+// checkGrant checks a grant against the actual state. Its Needs must cover every batch in flight
+// with an event before the bound.
+func (w *world) checkGrant(g Grant) {
 	n := len(w.regions)
 	for from := range n {
 		need := uint64(0)
