@@ -30,9 +30,9 @@ const (
 	// movedMany entities and the fraction movedPartOfMany. That keeps its pause near that of any
 	// other cut.
 	movedPart, movedMany, movedPartOfMany = 0.08, 12_000, 0.012
-	// leapsAgreeing is the number of consecutive plans that must find no smaller step before a
+	// plansBeforeLeap is the number of consecutive plans that must find no smaller step before a
 	// change may exceed the limit on migrations.
-	leapsAgreeing = 4
+	plansBeforeLeap = 4
 	// followCuts is the number of plans that may follow a change without waiting for waste to reach
 	// the threshold.
 	followCuts = 3
@@ -51,12 +51,12 @@ type Balancer struct {
 	// wasted is the wall time lost since the load became uneven. A plan is due when it exceeds
 	// threshold.
 	wasted, threshold time.Duration
-	// looked is the wall time of the last plan.
-	looked time.Duration
+	// plannedWall is the wall time of the last plan.
+	plannedWall time.Duration
 	// averted is the fraction of time that the old map would have wasted, as estimated by the last
 	// plan.
 	averted float64
-	// leaps counts consecutive plans up to leapsAgreeing, and follow counts down from followCuts.
+	// leaps counts consecutive plans up to plansBeforeLeap, and follow counts down from followCuts.
 	leaps, follow int
 }
 
@@ -114,14 +114,14 @@ func (b *Balancer) Due(now time.Duration, t sim.Time) bool {
 	if b.policy.Mode == Periodic {
 		return b.policy.Every == 0 || t >= b.Next(b.planned)
 	}
-	return b.Urgent() || b.policy.Mode == Auto && b.follow > 0 && b.averted*float64(now-b.looked) >= float64(b.threshold)/payback
+	return b.Urgent() || b.policy.Mode == Auto && b.follow > 0 && b.averted*float64(now-b.plannedWall) >= float64(b.threshold)/payback
 }
 
 // Plan returns a better map than m, or nil. It takes each region's counters and samples at a cut at
 // time t, before entities migrate. Observe must have been called before.
 func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counters []Counters, samples [][]Sample) *Change {
 	urgent := b.Urgent()
-	b.planned, b.looked, b.follow = t, now, b.follow-1
+	b.planned, b.plannedWall, b.follow = t, now, b.follow-1
 	b.meter.add(now, counters)
 	c := b.shift(m, b.points(samples))
 	if b.leaps++; c == nil || !c.Leap {
@@ -131,7 +131,7 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 	case c == nil && urgent:
 		b.wasted, b.threshold = 0, max(b.threshold, min(2*b.threshold, maxBackoff))
 	case c == nil:
-	case c.Leap && b.leaps < leapsAgreeing:
+	case c.Leap && b.leaps < plansBeforeLeap:
 		b.wasted = 0
 	case c.Leap && b.policy.Mode == Auto && b.wasted < b.cost(c.Moved):
 		b.threshold = max(b.threshold, b.cost(c.Moved))

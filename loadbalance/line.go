@@ -82,9 +82,9 @@ func (l *line) nearest(goal, start float64) (best, miss float64) {
 	return best, miss
 }
 
-// loosest returns the position with the fewest ties within the margin, among those with a weight
+// fewestTies returns the position with the fewest ties within the margin, among those with a weight
 // between least and most below them. It returns start unless some position has clearly fewer ties.
-func (l *line) loosest(start, least, most float64) float64 {
+func (l *line) fewestTies(start, least, most float64) float64 {
 	const clearly = 0.7
 	around := func(x float64) float64 { return l.ties[l.index(x+l.margin)] - l.ties[l.index(x-l.margin)] }
 	best, fewest := start, clearly*around(start)

@@ -14,9 +14,9 @@ const (
 	tolerance = 0.06
 	// largeGain is the factor by which a plan must lower the imbalance to exceed Limits.Moved.
 	largeGain = 1.25
-	// farOff is the factor by which the best plan must lower the imbalance for Limits.CatchUp to
-	// apply.
-	farOff = 1.4
+	// catchUpGain is the factor by which the best plan must lower the imbalance for Limits.CatchUp
+	// to apply.
+	catchUpGain = 1.4
 )
 
 // Point stands for a number of entities at one position. Weight is their load, and Ties is how
@@ -62,7 +62,7 @@ func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) 
 	if !(weight > 0) || !(sum(capacity) > 0) {
 		return nil
 	}
-	s := shifter{m: m, mean: weight / sum(capacity), capacity: capacity, step: 1, turn: true}
+	s := shifter{m: m, mean: weight / sum(capacity), capacity: capacity, step: 1, changeAxis: true}
 	if !math.IsInf(limits.Margin, 1) { // otherwise ghosts are everywhere at any size
 		s.margin = m.Span(limits.Margin / 2)
 	}
@@ -76,13 +76,13 @@ func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) 
 	}
 	limits.Moved = max(limits.Moved, 1.1*left)
 	whole := s.plan(points)
-	if whole != nil && s.owned(points) >= farOff*whole.After {
+	if whole != nil && s.owned(points) >= catchUpGain*whole.After {
 		limits.Moved = max(limits.Moved, limits.CatchUp)
 	}
 	if whole != nil && whole.Moved <= limits.Moved {
 		return whole
 	}
-	for s.turn = false; s.step > 1e-3; {
+	for s.changeAxis = false; s.step > 1e-3; {
 		c := s.plan(points)
 		if c == nil {
 			break
@@ -108,8 +108,8 @@ type shifter struct {
 	mean, margin float64
 	// step is the fraction of the distance to its target that a split moves.
 	step float64
-	// turn allows splits to change their axis.
-	turn bool
+	// changeAxis allows splits to change their axis.
+	changeAxis bool
 }
 
 // plan makes one pass. It returns nil unless some point changes region and the result is within the
@@ -196,7 +196,7 @@ func (s *shifter) place(split partition.Split, points []Point, box sim.Box, lowe
 	total, has, inside := weightOf(points), l.below(split.At), l.from < split.At && split.At < l.to
 	least, most := total-(1+tolerance)*s.mean*upper, (1+tolerance)*s.mean*lower
 	if inside && (lower+upper == 0 || least <= has && has <= most) {
-		split.At = l.loosest(split.At, least, most)
+		split.At = l.fewestTies(split.At, least, most)
 		return split
 	}
 	goal := has + step*(total*lower/max(lower+upper, 1e-9)-has)
@@ -205,11 +205,11 @@ func (s *shifter) place(split partition.Split, points []Point, box sim.Box, lowe
 		split.At, miss = l.middle(), math.Inf(1)
 	}
 	if at, off := l.nearest(goal, split.At); off < miss {
-		split.At, miss = l.loosest(at, least, most), off
+		split.At, miss = l.fewestTies(at, least, most), off
 	}
 	// If the load lies along the split, or the box is too thin, split across another axis instead.
 	for axis := range s.m.Axes() {
-		if axis == split.Axis || miss <= 2*tolerance*total || !s.turn && !math.IsInf(miss, 1) {
+		if axis == split.Axis || miss <= 2*tolerance*total || !s.changeAxis && !math.IsInf(miss, 1) {
 			continue
 		}
 		turned := partition.Split{Axis: axis, Lower: split.Lower}

@@ -130,7 +130,7 @@ func TestFarOffMapCatchesUpInOneStep(t *testing.T) {
 	}
 }
 
-func TestQueueAlongTheBorderTurnsIt(t *testing.T) {
+func TestQueueAlongTheBorderChangesItsAxis(t *testing.T) {
 	m, queue := bisect(t, sim.Plane, scatter(1, 100, 0, side, 0, 10), 2), scatter(2, 100, 200, 200, 0, side)
 	if loads := loadsOf(settle(t, m, queue, equal(2), Limits{Moved: 10}), queue); loads[0] != 50 {
 		t.Errorf("loads %v", loads)
