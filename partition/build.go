@@ -19,9 +19,9 @@ type Point struct {
 	Weight float64
 }
 
-// fair is the fraction of the total weight by which a split may miss its share before a shorter
-// axis with a better split is preferred.
-const fair = 0.05
+// shareTolerance is the fraction of the total weight by which a split may miss its share before a
+// shorter axis with a better split is preferred.
+const shareTolerance = 0.05
 
 // Build partitions the space into regions of about equal weight. Each step halves the number of
 // regions, with the smaller half on the lower side. It splits across the longest side of the
@@ -57,7 +57,7 @@ func Cut(ctx context.Context, s *spatial.Space, points []Point, regions int) (*M
 	if math.IsInf(total, 0) {
 		return nil, fmt.Errorf("the sum of the weights of %d points is not finite: use a smaller unit", len(points))
 	}
-	makeWhole(points, heaviest)
+	quantizeWeights(points, heaviest)
 	b := builder{space: s, m: &Map{space: s, version: 1}}
 	b.axes = b.m.Axes()
 	if err := b.split(ctx, points, s.Everywhere(), regions); err != nil {
@@ -69,9 +69,9 @@ func Cut(ctx context.Context, s *spatial.Space, points []Point, regions int) (*M
 	return b.m, nil
 }
 
-// makeWhole scales the weights by a power of two and rounds them up to integers. The scale is the
-// finest at which every sum is exact, and therefore independent of the order.
-func makeWhole(points []Point, heaviest float64) {
+// quantizeWeights scales the weights by a power of two and rounds them up to integers. The scale is
+// the finest at which every sum is exact, and therefore independent of the order.
+func quantizeWeights(points []Point, heaviest float64) {
 	_, exponent := math.Frexp(heaviest)
 	unit := max(math.Ldexp(1, exponent+bits.Len(uint(len(points)))-53), math.SmallestNonzeroFloat64)
 	for i := range points {
@@ -97,36 +97,36 @@ func (b *builder) split(ctx context.Context, points []Point, box sim.Box, region
 	}
 	lower := regions / 2
 	share := float64(lower) / float64(regions)
-	c, ok := b.cutPoints(points, box, share)
+	c, ok := b.splitPoints(points, box, share)
 	if !ok {
-		c, ok = b.cutSpace(points, box, share)
+		c, ok = b.splitSpace(points, box, share)
 	}
 	if !ok {
 		return fmt.Errorf("too many splits in the range from %v to %v: use fewer regions", box.Min, box.Max)
 	}
 	i := len(b.m.nodes)
-	b.m.nodes = append(b.m.nodes, node{axis: int8(c.axis), cut: c.at})
+	b.m.nodes = append(b.m.nodes, node{axis: int8(c.axis), at: c.at})
 	below, _ := moveBelow(points, c.axis, c.at)
-	low, high := cutBox(box, &b.m.nodes[i])
+	low, high := splitBox(box, &b.m.nodes[i])
 	if err := b.split(ctx, points[:below], low, lower); err != nil {
 		return err
 	}
 	return b.split(ctx, points[below:], high, regions-lower)
 }
 
-// cut is a candidate split. off is the fraction of the total weight by which its lower side misses
-// its share.
-type cut struct {
+// candidate is a possible split. off is the fraction of the total weight by which its lower side
+// misses its share.
+type candidate struct {
 	axis int
 	at   float64
 	off  float64
 }
 
-// cutPoints returns a split between two points: across the longest side that has one within the
+// splitPoints returns a split between two points: across the longest side that has one within the
 // tolerance, or else the best on any axis. It returns false if all points coincide.
-func (b *builder) cutPoints(points []Point, box sim.Box, share float64) (best cut, ok bool) {
+func (b *builder) splitPoints(points []Point, box sim.Box, share float64) (best candidate, ok bool) {
 	if len(points) == 0 {
-		return cut{}, false
+		return candidate{}, false
 	}
 	low, high, total := extent(points)
 	if total == 0 {
@@ -136,11 +136,11 @@ func (b *builder) cutPoints(points []Point, box sim.Box, share float64) (best cu
 		total = float64(len(points))
 	}
 	for _, axis := range b.longestFirst(low, high) {
-		c, found := cutAlong(points, box, axis, total, share)
+		c, found := splitAlong(points, box, axis, total, share)
 		if found && (!ok || c.off < best.off) {
 			best, ok = c, true
 		}
-		if ok && best.off <= fair {
+		if ok && best.off <= shareTolerance {
 			break
 		}
 	}
@@ -183,9 +183,9 @@ func between(from, to float64) float64 {
 	return to
 }
 
-// cutSpace splits the box itself, across its longest side that can be split. An infinite side is
+// splitSpace splits the box itself, across its longest side that can be split. An infinite side is
 // treated as ending at the bounds of the space, or at the points.
-func (b *builder) cutSpace(points []Point, box sim.Box, share float64) (cut, bool) {
+func (b *builder) splitSpace(points []Point, box sim.Box, share float64) (candidate, bool) {
 	bounds := b.space.Spec().Bounds
 	low, high := box.Min, box.Max
 	for i := range b.axes {
@@ -213,8 +213,8 @@ func (b *builder) cutSpace(points []Point, box sim.Box, share float64) (cut, boo
 		lo, hi := coordinate(low, axis), coordinate(high, axis)
 		x := lo + fp.Unfused((hi-lo)*share)
 		if coordinate(box.Min, axis) < x && x < coordinate(box.Max, axis) {
-			return cut{axis: axis, at: x}, true
+			return candidate{axis: axis, at: x}, true
 		}
 	}
-	return cut{}, false
+	return candidate{}, false
 }

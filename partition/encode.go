@@ -40,7 +40,7 @@ func (m *Map) MarshalBinary() ([]byte, error) {
 	for _, n := range m.nodes {
 		out = append(out, byte(n.axis+1))
 		if n.axis != leaf {
-			out = binary.LittleEndian.AppendUint64(out, math.Float64bits(n.cut))
+			out = binary.LittleEndian.AppendUint64(out, math.Float64bits(n.at))
 		}
 	}
 	return out, nil
@@ -111,7 +111,7 @@ func decodeNodes(data []byte, spec sim.Space) ([]node, error) {
 		if axis >= axes || len(data) < 8 {
 			return nil, fmt.Errorf("node %d: axis %d, %d bytes left: %d axes can be cut", i, axis, len(data), axes)
 		}
-		nodes[i].cut, data = math.Float64frombits(binary.LittleEndian.Uint64(data)), data[8:]
+		nodes[i].at, data = math.Float64frombits(binary.LittleEndian.Uint64(data)), data[8:]
 	}
 	if len(data) > 0 {
 		return nil, fmt.Errorf("%d bytes after the last node", len(data))

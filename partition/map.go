@@ -18,13 +18,13 @@ const maxDepth = 64
 // Map divides a space into regions. They are numbered from 0 in tree order: at each split, the
 // regions below it come first. A Map is immutable.
 type Map struct {
-	space   *spatial.Space
-	version uint64
-	nodes   []node
-	boxes   []sim.Box // by region
-	all     sim.Box   // the whole space
-	earth   bool
-	blur    float64 // exceeds the rounding error of a coordinate at a seam
+	space     *spatial.Space
+	version   uint64
+	nodes     []node
+	boxes     []sim.Box // by region
+	all       sim.Box   // the whole space
+	earth     bool
+	seamError float64 // exceeds the rounding error of a coordinate at a seam
 }
 
 // node is a split or a region of the tree. The subtree below a split starts at the next node in the
@@ -33,7 +33,7 @@ type node struct {
 	axis   int8 // 0, 1, 2; leaf for a region
 	upper  int32
 	region int32
-	cut    float64
+	at     float64
 }
 
 const leaf = -1
@@ -64,7 +64,7 @@ func (m *Map) Region(p sim.Vec) int {
 		switch {
 		case n.axis == leaf:
 			return int(n.region)
-		case coordinate(p, int(n.axis)) < n.cut:
+		case coordinate(p, int(n.axis)) < n.at:
 			i++
 		default:
 			i = n.upper
@@ -134,7 +134,7 @@ func (m *Map) touching(i int32, b *sim.Box, out []int) []int {
 		if n.axis == leaf {
 			return append(out, int(n.region))
 		}
-		lower, upper := coordinate(b.Min, int(n.axis)) < n.cut, coordinate(b.Max, int(n.axis)) >= n.cut
+		lower, upper := coordinate(b.Min, int(n.axis)) < n.at, coordinate(b.Max, int(n.axis)) >= n.at
 		switch {
 		case lower && upper:
 			out = m.touching(i+1, b, out)
@@ -149,11 +149,11 @@ func (m *Map) touching(i int32, b *sim.Box, out []int) []int {
 	}
 }
 
-// cutBox returns the parts of a box below and above a split.
-func cutBox(b sim.Box, n *node) (lower, upper sim.Box) {
+// splitBox returns the parts of a box below and above a split.
+func splitBox(b sim.Box, n *node) (lower, upper sim.Box) {
 	lower, upper = b, b
-	setCoordinate(&lower.Max, int(n.axis), n.cut)
-	setCoordinate(&upper.Min, int(n.axis), n.cut)
+	setCoordinate(&lower.Max, int(n.axis), n.at)
+	setCoordinate(&upper.Min, int(n.axis), n.at)
 	return lower, upper
 }
 
@@ -163,7 +163,7 @@ func (m *Map) finish() error {
 	spec := m.space.Spec()
 	m.boxes, m.all, m.earth = nil, m.space.Everywhere(), spec.Kind == sim.Earth
 	for a := range spec.Dims {
-		m.blur = max(m.blur, rounding*math.Abs(coordinate(spec.Bounds.Min, a)), rounding*math.Abs(coordinate(spec.Bounds.Max, a)))
+		m.seamError = max(m.seamError, rounding*math.Abs(coordinate(spec.Bounds.Min, a)), rounding*math.Abs(coordinate(spec.Bounds.Max, a)))
 	}
 	next, err := m.fill(0, m.all, 0)
 	if err == nil && int(next) != len(m.nodes) {
@@ -186,10 +186,10 @@ func (m *Map) fill(i int32, b sim.Box, depth int) (next int32, err error) {
 		return 0, fmt.Errorf("more than %d cuts from the root to a region", maxDepth)
 	}
 	lo, hi := coordinate(b.Min, int(n.axis)), coordinate(b.Max, int(n.axis))
-	if math.IsInf(n.cut, 0) || !(lo < n.cut && n.cut < hi) {
-		return 0, fmt.Errorf("node %d: cut at %v is not inside %v to %v", i, n.cut, lo, hi)
+	if math.IsInf(n.at, 0) || !(lo < n.at && n.at < hi) {
+		return 0, fmt.Errorf("node %d: cut at %v is not inside %v to %v", i, n.at, lo, hi)
 	}
-	lower, upper := cutBox(b, n)
+	lower, upper := splitBox(b, n)
 	if n.upper, err = m.fill(i+1, lower, depth+1); err != nil {
 		return 0, err
 	}

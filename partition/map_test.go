@@ -219,7 +219,7 @@ func TestWeightsAreShared(t *testing.T) {
 	}
 }
 
-func TestCutLiesBetweenPoints(t *testing.T) {
+func TestSplitLiesBetweenPoints(t *testing.T) {
 	s := space(t, "plane2")
 	m := mustBuild(t, s, []Point{{vec(0, 0, 0), 1}, {vec(1, 0, 0), 1}, {vec(1, 0, 0), 1}, {vec(9, 1, 0), 1}}, 2)
 	if b := m.Box(0); b.Max.X != 0.5 && b.Max.X != 5 {
@@ -242,7 +242,7 @@ func TestCutLiesBetweenPoints(t *testing.T) {
 	}
 }
 
-func TestCaseCoincident(t *testing.T) {
+func TestCoincidentPoints(t *testing.T) {
 	for name := range specs() {
 		s := space(t, name)
 		var points []Point
@@ -268,7 +268,7 @@ func TestCaseCoincident(t *testing.T) {
 	}
 }
 
-func TestCaseMoreRegionsThanPoints(t *testing.T) {
+func TestMoreRegionsThanPoints(t *testing.T) {
 	for name := range specs() {
 		s := space(t, name)
 		for points := range 4 {
@@ -280,7 +280,7 @@ func TestCaseMoreRegionsThanPoints(t *testing.T) {
 	}
 }
 
-func TestCaseBalancerInputAllZero(t *testing.T) {
+func TestZeroWeightsCountAsEqual(t *testing.T) {
 	s := space(t, "plane2")
 	var zero, one []Point
 	for i := range 100 {
@@ -295,7 +295,7 @@ func TestCaseBalancerInputAllZero(t *testing.T) {
 	}
 }
 
-func TestCaseThinRegions(t *testing.T) {
+func TestThinRegions(t *testing.T) {
 	s, err := spatial.New(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: vec(10, 10, 0)}})
 	if err != nil {
 		t.Fatal(err)
@@ -320,7 +320,7 @@ func TestCaseThinRegions(t *testing.T) {
 	}
 }
 
-func TestCaseCornerOverTwoSeams(t *testing.T) {
+func TestCornerOverTwoSeams(t *testing.T) {
 	s, err := spatial.New(sim.Space{Kind: sim.Torus, Dims: 2, Bounds: sim.Box{Max: vec(1, 1, 0)}, Periodic: [3]bool{true, true}})
 	if err != nil {
 		t.Fatal(err)
@@ -338,7 +338,7 @@ func TestCaseCornerOverTwoSeams(t *testing.T) {
 	}
 }
 
-func TestCaseRoundingAtTheWrap(t *testing.T) {
+func TestRoundingAtTheWrap(t *testing.T) {
 	s, err := spatial.New(sim.Space{Kind: sim.Torus, Dims: 2, Bounds: sim.Box{Max: vec(1, 1, 0)}, Periodic: [3]bool{true, true}})
 	if err != nil {
 		t.Fatal(err)

@@ -44,7 +44,7 @@ func (m *Map) Near(p sim.Vec, r float64, out []int) []int {
 // poles.
 func (m *Map) around(p sim.Vec, r float64) sim.Box {
 	r = fp.Unfused(r * (1 + rounding))
-	dx, dy := r+m.blur, r+m.blur
+	dx, dy := r+m.seamError, r+m.seamError
 	if m.earth {
 		// Within that distance, a degree of longitude is shortest at the latitude nearest to a
 		// pole.

@@ -6,10 +6,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// cutAlong returns the split across an axis whose lower side is nearest to its share of the total
+// splitAlong returns the split across an axis whose lower side is nearest to its share of the total
 // weight, or the lowest of several such splits. That is either the last split that falls short of
 // the share, or the first that does not.
-func cutAlong(points []Point, box sim.Box, axis int, total, share float64) (best cut, ok bool) {
+func splitAlong(points []Point, box sim.Box, axis int, total, share float64) (best candidate, ok bool) {
 	try := func(from float64) {
 		to, weight := above(points, axis, from)
 		x := between(from, to)
@@ -17,12 +17,12 @@ func cutAlong(points []Point, box sim.Box, axis int, total, share float64) (best
 			return // no point is above, or only one at the north pole, a rounding error away
 		}
 		if off := math.Abs(weight/total - share); !ok || off < best.off {
-			best, ok = cut{axis, x, off}, true
+			best, ok = candidate{axis, x, off}, true
 		}
 	}
 	middle, _ := quantile(points, axis, total, share)
 	for from, found := middle, true; found && !ok; {
-		if from, found = weightyBelow(points, axis, from); found {
+		if from, found = weightedBelow(points, axis, from); found {
 			try(from)
 		}
 	}
@@ -89,9 +89,9 @@ func above(points []Point, axis int, x float64) (next, weight float64) {
 	return next, weight
 }
 
-// weightyBelow returns the highest coordinate below x of a point with positive weight, or the
+// weightedBelow returns the highest coordinate below x of a point with positive weight, or the
 // lowest coordinate if there is no such point. It returns false if no point is below x.
-func weightyBelow(points []Point, axis int, x float64) (float64, bool) {
+func weightedBelow(points []Point, axis int, x float64) (float64, bool) {
 	least, last := x, math.Inf(-1)
 	for _, p := range points {
 		c := coordinate(p.Pos, axis)

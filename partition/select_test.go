@@ -15,9 +15,9 @@ import (
 	"pgregory.net/rapid"
 )
 
-// sortedCut finds, by sorting, the split across an axis whose lower side is nearest to its share of
-// the weight.
-func sortedCut(points []Point, box sim.Box, axis int, share float64) (best cut, ok bool) {
+// sortedSplit finds, by sorting, the split across an axis whose lower side is nearest to its share
+// of the weight.
+func sortedSplit(points []Point, box sim.Box, axis int, share float64) (best candidate, ok bool) {
 	slices.SortFunc(points, func(p, q Point) int { return cmp.Compare(coordinate(p.Pos, axis), coordinate(q.Pos, axis)) })
 	total := 0.0
 	for _, p := range points {
@@ -41,7 +41,7 @@ func sortedCut(points []Point, box sim.Box, axis int, share float64) (best cut, 
 			continue // between a point at the north pole and one a rounding error away
 		}
 		if off := math.Abs(below/total - share); !ok || off < best.off {
-			best, ok = cut{axis, x, off}, true
+			best, ok = candidate{axis, x, off}, true
 		}
 	}
 	return best, ok
@@ -53,17 +53,17 @@ func sortedBoxes(b *builder, points []Point, box sim.Box, regions int) []sim.Box
 		return []sim.Box{box}
 	}
 	share := float64(regions/2) / float64(regions)
-	best := cut{off: inf}
+	best := candidate{off: inf}
 	if len(points) > 0 {
 		low, high, _ := extent(points)
 		for _, axis := range b.longestFirst(low, high) {
-			if c, ok := sortedCut(points, box, axis, share); ok && best.off > fair && c.off < best.off {
+			if c, ok := sortedSplit(points, box, axis, share); ok && best.off > shareTolerance && c.off < best.off {
 				best = c
 			}
 		}
 	}
 	if best.off == inf {
-		best, _ = b.cutSpace(points, box, share)
+		best, _ = b.splitSpace(points, box, share)
 	}
 	var lower, upper []Point
 	for _, p := range points {
@@ -73,7 +73,7 @@ func sortedBoxes(b *builder, points []Point, box sim.Box, regions int) []sim.Box
 			upper = append(upper, p)
 		}
 	}
-	low, high := cutBox(box, &node{axis: int8(best.axis), cut: best.at})
+	low, high := splitBox(box, &node{axis: int8(best.axis), at: best.at})
 	return append(sortedBoxes(b, lower, low, regions/2), sortedBoxes(b, upper, high, regions-regions/2)...)
 }
 
@@ -134,7 +134,7 @@ func (c *doneAfter) Err() error {
 	return nil
 }
 
-func TestCutEndsWhenToldTo(t *testing.T) {
+func TestCutStopsOnCancellation(t *testing.T) {
 	for cuts := range 7 {
 		if m, err := Cut(&doneAfter{t.Context(), cuts}, space(t, "plane2"), nil, 8); m != nil || !errors.Is(err, context.Canceled) {
 			t.Errorf("after %d cuts: %v", cuts, err)

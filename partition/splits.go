@@ -20,7 +20,7 @@ func (s Split) Coordinate(p sim.Vec) float64 { return coordinate(p, s.Axis) }
 
 // Divide returns the parts of a box below and above the split.
 func (s Split) Divide(b sim.Box) (lower, upper sim.Box) {
-	return cutBox(b, &node{axis: int8(s.Axis), cut: s.At})
+	return splitBox(b, &node{axis: int8(s.Axis), at: s.At})
 }
 
 // Axes returns how many axes a split may cross.
@@ -45,7 +45,7 @@ func (m *Map) Span(metres float64) float64 {
 func (m *Map) Splits() (list []Split) {
 	for i, n := range m.nodes {
 		if n.axis != leaf {
-			list = append(list, Split{int(n.axis), n.cut, (int(n.upper) - i) / 2})
+			list = append(list, Split{int(n.axis), n.at, (int(n.upper) - i) / 2})
 		}
 	}
 	return list
@@ -60,7 +60,7 @@ func (m *Map) WithSplits(splits []Split) (*Map, error) {
 	next := &Map{space: m.space, version: m.version + 1, nodes: slices.Clone(m.nodes)}
 	for i := range next.nodes {
 		if n := &next.nodes[i]; n.axis != leaf {
-			n.axis, n.cut, splits = int8(splits[0].Axis), splits[0].At, splits[1:]
+			n.axis, n.at, splits = int8(splits[0].Axis), splits[0].At, splits[1:]
 		}
 	}
 	return next, next.finish()
