@@ -58,7 +58,7 @@ func (c *Coordinator) advance() {
 		}
 		c.finishAt(at, how, "")
 		return
-	case r.checkpoints.due && !r.checkpointReady(): // wait for the log to reserve the checkpoint's number
+	case r.checkpoints.due && !r.checkpointReady(): // its number is not reserved yet
 	case r.solver.Drained() && c.planned(floor):
 		c.startCut(floor)
 		return
