@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// timeUnit is the unit of a time axis and the steps between its ticks that people read easily.
+// timeUnit is the unit of a time axis, with the preferred steps between its ticks.
 type timeUnit struct {
 	name    string
 	seconds float64
@@ -62,7 +62,7 @@ func niceStep(x float64) float64 {
 	return 10 * power
 }
 
-// ticks returns labelled ticks at the multiples of step in [low, high]; at most 100.
+// ticks returns up to 100 labelled ticks at the multiples of step in [low, high].
 func ticks(low, high, step float64) (out []plot.Tick) {
 	first := math.Ceil(low/step - 1e-9)
 	for i := range 100 {
@@ -75,7 +75,7 @@ func ticks(low, high, step float64) (out []plot.Tick) {
 	return out
 }
 
-// tickLabel prints v with the decimals that step needs.
+// tickLabel formats v with as many decimals as step needs.
 func tickLabel(v, step float64) string {
 	if v == 0 {
 		return "0"
@@ -91,11 +91,12 @@ func tickLabel(v, step float64) string {
 type Axis struct {
 	Label string
 	Log   bool
-	// Names are those of the categories at 0, 1, 2 and so on; nil for an axis of numbers.
+	// Names are the names of the categories at positions 0, 1, 2 and so on, or nil for a numeric
+	// axis.
 	Names []string
 }
 
-// Scale returns the position of a value.
+// Scale returns the position of v on the axis.
 func (a Axis) Scale(v float64) float64 {
 	if a.Log {
 		return math.Log10(v)
@@ -131,7 +132,7 @@ func (a Axis) fit(axis *plot.Axis, positions []float64) {
 
 // nameTicks labels as many categories as there is room for.
 func nameTicks(names []string) (out plot.ConstantTicks) {
-	const room, most = 64, 16 // characters and labels along the axis
+	const room, most = 64, 16 // maximum characters and labels along the axis
 	every := (len(names) + most - 1) / most
 	for i := 0; i < len(names); i += every {
 		out = append(out, plot.Tick{Value: float64(i), Label: Shorten(names[i], room*every/len(names))})
@@ -139,7 +140,7 @@ func nameTicks(names []string) (out plot.ConstantTicks) {
 	return out
 }
 
-// logTicks labels round numbers between the powers of ten low and high.
+// logTicks returns ticks at round numbers between 10^low and 10^high.
 func logTicks(low, high float64) (out plot.ConstantTicks) {
 	add := func(v float64) {
 		if at := math.Log10(v); at >= low && at <= high {

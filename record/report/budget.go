@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// budget is how many bytes a part of the page may still take.
+// budget is the number of bytes that a section of the page may still use.
 type budget int
 
 // Together with the parts of bounded size, these limits keep the page below 5 MB and quick to open.
@@ -18,18 +18,18 @@ const (
 
 	maxPictures = 100
 	maxPlots    = 60
-	// maxText is how many characters of one text are shown.
+	// maxText is the maximum number of characters shown of one text.
 	maxText = 2000
 )
 
-// spend takes the bytes of markup, and of texts once they are escaped, and reports whether they fitted.
+// spend deducts markup bytes and the escaped size of texts, and reports whether they fit.
 func (b *budget) spend(markup int, texts ...string) bool {
 	*b -= budget(markup)
 	for _, text := range texts {
 		*b -= budget(len(text))
 		for _, r := range text {
 			if strings.ContainsRune("<>&'\"+/\x00", r) {
-				*b -= budget(len("<wbr>")) // no escape adds more
+				*b -= budget(len("<wbr>")) // an upper bound for any escape
 			}
 		}
 	}
@@ -47,7 +47,8 @@ func clip(text string) string {
 	return text
 }
 
-// omitted says how much of a list is shown and where the rest is; it is empty if all is shown.
+// omitted returns a note that says how much of a list is shown and where the rest is, or "" if all
+// of it is shown.
 func omitted(shown, all int, what, where string) string {
 	if shown == all {
 		return ""
@@ -55,7 +56,7 @@ func omitted(shown, all int, what, where string) string {
 	return strings.TrimSpace(fmt.Sprintf("Only the first %s of %s %s are shown. %s", Number(float64(shown)), Number(float64(all)), what, where))
 }
 
-// whereIs says which of the run's files holds a table.
+// whereIs returns a sentence that tells the reader which file holds a table.
 func (r Report) whereIs(table string) string {
 	for _, name := range r.Files {
 		if strings.HasPrefix(name, table+".") {

@@ -21,7 +21,7 @@ type Chart struct {
 	Curves         []Curve
 }
 
-// Shape says how marks are drawn.
+// Shape determines how a chart's marks are drawn.
 type Shape int
 
 // The shapes.
@@ -42,7 +42,7 @@ type Curve struct {
 	Marks []Mark
 }
 
-// Mark is one estimate. Parts of it that are NaN or do not fit the axes are left out.
+// Mark is one estimate. Values that are NaN or cannot be shown on the axes are omitted.
 type Mark struct{ X, Y, Low, High, BoxLow, BoxHigh, Width float64 }
 
 // Figure draws the chart.
@@ -61,7 +61,7 @@ func (c Chart) Figure() Figure {
 	return f
 }
 
-// Picture draws the chart, without a legend, as a picture of a model.
+// Picture draws the chart, without a legend, as a picture for a model's results.
 func (c Chart) Picture(name string) (sim.Picture, error) {
 	p, err := c.plot()
 	if err != nil {
@@ -84,7 +84,7 @@ func (c Chart) plot() (*plot.Plot, error) {
 			if !fits(m.High) {
 				m.Low, m.High = m.Y, m.Y
 			}
-			if c.X.Names != nil { // side by side within a category
+			if c.X.Names != nil { // place the curves side by side within a category
 				m.X += (float64(i) - float64(len(c.Curves)-1)/2) / 12
 			}
 			l.marks, xs, ys = append(l.marks, m), append(xs, m.X-m.Width/2, m.X+m.Width/2), append(ys, m.Y, m.Low, m.High)
@@ -104,7 +104,8 @@ func (c Chart) plot() (*plot.Plot, error) {
 
 func fits(x float64) bool { return math.Abs(x) <= largest }
 
-// layer draws a curve. Unlike gonum's plotters it puts all marks into three paths, which keeps the page small.
+// layer draws a curve. Unlike gonum's plotters it puts all marks into three paths, which keeps the
+// page small.
 type layer struct {
 	shape  Shape
 	colour picture.Colour
@@ -113,7 +114,7 @@ type layer struct {
 
 // Plot implements plot.Plotter.
 func (l layer) Plot(c draw.Canvas, p *plot.Plot) {
-	const crowd = 25 // more marks than this are drawn lightly
+	const crowd = 25 // with more marks, dots are smaller or omitted
 	toX, toY := p.Transforms(&c)
 	at := func(x, y float64) vg.Point {
 		if !fits(y) { // such as the negative end of an interval on a logarithmic axis

@@ -1,20 +1,19 @@
-// Package report writes the page that a person looks at after a run: one file of HTML that opens
-// without a network.
+// Package report writes the report of a run: a single HTML file that needs no network.
 //
-// What it promises:
+// It guarantees the following:
 //
-//   - Nothing is loaded from elsewhere: styles are in the page, pictures and plots are SVG in the
-//     page, and there is no script.
-//   - Text of any origin is shown as text. A model's picture is taken over element by element from a
-//     list of what SVG may draw; one that wants more (scripts, references to elsewhere) is left out
-//     with a note that says why.
-//   - Every plot has its units on its axes and can be read in a light and a dark page, on paper, and
-//     without telling red from green (see package picture).
-//   - The page stays below 5 MB. It says what it leaves out and which file holds that.
-//   - A run of which there is little (no series, no events, a single region, values missing) gives a
-//     shorter page and never an error.
+//   - The page loads nothing. Styles, pictures and plots are inline, and there is no script.
+//   - All text is escaped, whatever its origin. A model's picture is copied element by element,
+//     from a list of allowed SVG elements. A picture with scripts or external references is
+//     replaced by a note that gives the reason.
+//   - Every plot has units on its axes, and is legible in light and dark mode, in print, and for
+//     readers with red-green colour blindness (see package picture).
+//   - The page stays below 5 MB. It says what it omits and which file has it.
+//   - A run with little data (no series, no events, one region, missing values) gives a shorter
+//     page, never an error.
 //
 // Other pages share its style and plots through [Template] and [Chart].
 //
-// Wall-clock figures (busy time of regions) appear on the page only; they are no part of a result.
+// Wall-clock figures, such as the busy time of regions, appear only on the page and are not part of
+// the results.
 package report

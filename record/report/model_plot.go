@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// addModelPlots draws the model's own plots. One without any value is left out.
+// addModelPlots draws the plots that the model defines, skipping those without values.
 func (v *view) addModelPlots(room *budget) {
 	all := 0
 	for _, p := range v.ModelPlots {
@@ -40,7 +40,8 @@ func (v *view) drawableOf(p sim.Plot) (list []Series) {
 	return list
 }
 
-// together draws series on one axis. If they measure different things, the legend has the units.
+// together plots several series on one axis. If their quantities differ, the legend gives the
+// units.
 func together(title string, series []Series, end sim.Time) Figure {
 	shown := series[:min(len(series), picture.Categories)]
 	label := quantity(shown[0], end)

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Number prints a float for people: six significant digits, thousands apart.
+// Number formats a float for display, with six significant digits and thousands separators.
 func Number(v float64) string {
 	v += 0 // -0 is printed as 0
 	switch a := math.Abs(v); {
@@ -26,7 +26,7 @@ func Number(v float64) string {
 	}
 }
 
-// group sets the thousands of a decimal number apart by commas.
+// group inserts commas between the thousands of a decimal number.
 func group(s string) string {
 	sign := ""
 	if strings.HasPrefix(s, "-") {

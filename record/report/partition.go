@@ -14,19 +14,19 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Partition is a drawing of regions with their load as colour, north or +y up. A space of three dimensions is sliced at
-// half its height.
+// Partition is a drawing of the regions, coloured by load, with north or +y up. A three-dimensional
+// space is sliced at half its height.
 type Partition struct {
 	Title, Caption string
-	// Map is nil without a space: regions are then drawn as a grid.
+	// Map is nil for a model without a space, whose regions are drawn as a grid.
 	Map *partition.Map
-	// Load has a value for each region, in any unit; all are 0 if it is not known.
+	// Load has a value for each region, in any unit. All are 0 if the load is unknown.
 	Load []float64
 	// Owners names the node of each region, or is empty.
 	Owners []string
 }
 
-// Relative returns each load divided by the mean; nil if there is no load.
+// Relative returns each load divided by the mean, or nil if there is no load.
 func (p Partition) Relative() (list []float64) {
 	total := 0.0
 	for _, l := range p.Load {
@@ -41,11 +41,12 @@ func (p Partition) Relative() (list []float64) {
 	return list
 }
 
-// level is a class of load relative to the mean, and how it looks.
+// level is a class of load relative to the mean, with its appearance.
 type level struct {
 	below float64
 	name  string
-	// fill and ink are the colours of the area and of text on it; xterm has the nearest for a terminal.
+	// fill is the colour of the area, and ink is the colour of text on it. xterm has the nearest
+	// terminal colours.
 	fill, ink picture.Colour
 	xterm     xterm
 	shade     rune
@@ -65,15 +66,16 @@ func levels() []level {
 	}
 }
 
-// tile is a rectangle of a drawing, with y downwards.
+// tile is a region's rectangle in a drawing, in which y points down.
 type tile struct {
 	x, y, width, height int
 	level
-	// labels are the region's number, owner and load, as far as known.
+	// labels are the region's number and, if known, its owner and relative load.
 	labels []string
 }
 
-// bounds is the part of the space that is drawn. Longitudes go on beyond the antimeridian.
+// bounds returns the part of the space that is drawn. Across the antimeridian, longitudes continue
+// above 180.
 func (p Partition) bounds() sim.Box {
 	if p.Map == nil {
 		n := float64(max(len(p.Load), 1))
@@ -87,7 +89,7 @@ func (p Partition) bounds() sim.Box {
 	return b
 }
 
-// boxes returns where a region may show within the bounds.
+// boxes returns the boxes in which a region may appear, before clipping to bounds.
 func (p Partition) boxes(region int, bounds sim.Box) []sim.Box {
 	if p.Map == nil {
 		x, y := float64(region%int(bounds.Max.X)), -float64(region/int(bounds.Max.X))
@@ -105,7 +107,7 @@ func (p Partition) boxes(region int, bounds sim.Box) []sim.Box {
 	return []sim.Box{b, beyond}
 }
 
-// height returns the height that keeps the proportions at a width, but at least a quarter of it and at most all.
+// height returns the height that preserves the aspect ratio, clamped to [width/4, width].
 func (p Partition) height(width int) int {
 	b := p.bounds()
 	if ratio := (b.Max.Y - b.Min.Y) / (b.Max.X - b.Min.X); p.Map != nil && ratio > 0.25 {
@@ -142,7 +144,7 @@ func (p Partition) tiles(width, height int) (list []tile) {
 	return list
 }
 
-// fitting returns the labels that fit into so many characters and lines.
+// fitting returns the labels that fit in the given number of columns and lines.
 func (t tile) fitting(columns, lines int) []string {
 	if len(t.labels[0]) > columns {
 		return nil
@@ -151,7 +153,8 @@ func (t tile) fitting(columns, lines int) []string {
 	return list[:min(len(list), lines)]
 }
 
-// SVG returns the drawing with its legend. Labels that do not fit are in a region's tooltip.
+// SVG returns the drawing with its legend. Each region's tooltip has all of its labels, including
+// those that do not fit.
 func (p Partition) SVG() []byte {
 	const width, edge, letter, line, entry = plotWidth - 16, 8, 9, 16, 106
 	var buf bytes.Buffer

@@ -6,10 +6,11 @@ import (
 	"strings"
 )
 
-// Text returns the drawing with its legend for a terminal, in colours or else in shades. Owners must be printable.
+// Text returns the drawing with its legend for a terminal, using colours or, if colour is false,
+// shading characters. Owners must be printable.
 func (p Partition) Text(colour bool) string {
 	const width = 72
-	rows := make([][]string, p.height(width)*2/5) // characters are tall
+	rows := make([][]string, p.height(width)*2/5) // characters are taller than wide
 	for y := range rows {
 		rows[y] = slices.Repeat([]string{" "}, width)
 	}
@@ -39,7 +40,7 @@ func (p Partition) Text(colour bool) string {
 	return b.String()
 }
 
-// paint returns so many columns in the look of the level, with a label in the middle.
+// paint returns a row of the given width in the level's style, with label centred in it.
 func (l level) paint(label string, columns int, colour bool) string {
 	free := columns - len([]rune(label))
 	if colour {

@@ -10,7 +10,8 @@ import (
 	"strings"
 )
 
-// drawn are the elements that a picture may hold: all that draw or describe, none that runs or loads.
+// drawn returns the elements that a picture may contain: those that draw or describe, but none that
+// runs a script or loads a resource.
 func drawn() map[string]bool {
 	set := make(map[string]bool)
 	for _, name := range strings.Fields(`svg g defs symbol use path rect circle ellipse line polyline polygon text tspan
@@ -21,8 +22,8 @@ func drawn() map[string]bool {
 	return set
 }
 
-// inline writes a picture again so that it can stand inside the page. Comments, declarations and
-// namespaces are dropped, text is escaped anew, and what is not drawing is an error.
+// inline rewrites an SVG picture so that it can be embedded in the page. It drops comments,
+// declarations and namespaces, escapes all text, and fails on anything but drawing.
 func inline(svg []byte) (string, error) {
 	d := xml.NewDecoder(bytes.NewReader(svg))
 	in := &inliner{drawn: drawn()}
@@ -110,7 +111,7 @@ func (in *inliner) start(e xml.StartElement) error {
 	return nil
 }
 
-// refuse says why an attribute cannot stand in the page, or nothing.
+// refuse returns the reason why an attribute is not allowed in the page, or "".
 func refuse(a xml.Attr) string {
 	local := strings.ToLower(a.Name.Local)
 	switch {
@@ -126,8 +127,8 @@ func refuse(a xml.Attr) string {
 	return ""
 }
 
-// loads reports whether a style would load something: an import, or a url other than url(#id). CSS
-// escapes could hide either and are refused with them.
+// loads reports whether a style could load a resource, through an import or a url other than
+// url(#id). CSS escapes could hide either, so they count too.
 func loads(style string) bool {
 	s := strings.ToLower(style)
 	if strings.ContainsAny(s, `\`) || strings.Contains(s, "@import") || strings.Contains(s, "image-set") {

@@ -17,18 +17,20 @@ import (
 )
 
 const (
-	// maxSteps bounds the size of a line: more bins are averaged together.
+	// maxSteps is the maximum number of steps in a line. If there are more bins, neighbours are
+	// averaged.
 	maxSteps = 720
-	// maxBars is how many regions a bar chart shows.
+	// maxBars is the maximum number of regions in a bar chart.
 	maxBars = 1024
-	// largest value that is drawn; beyond it differences of axes lose their meaning.
+	// largest is the largest magnitude that is drawn. Beyond it, differences along an axis are
+	// meaningless.
 	largest = 1e200
 )
 
-// Line is a series over time: the values of equal intervals, NaN where there is none.
+// Line is a series over time. Values has one value per bin, or NaN for a bin without one.
 type Line struct {
 	Values []float64
-	// Colour is the number of a picture.Category.
+	// Colour is the index of a picture.Category.
 	Colour int
 }
 
@@ -47,10 +49,10 @@ func PlotSeries(s Series, end sim.Time) ([]byte, error) {
 	return PlotLine(Line{Values: s.Stats.Bins}, end, quantity(s, end), s.counts())
 }
 
-// counts reports whether the values of the series are what was added in each interval.
+// counts reports whether each bin of the series is a total rather than an average.
 func (s Series) counts() bool { return s.Kind == sim.CounterSeries || s.Kind == sim.TableSeries }
 
-// quantity names what the values of a series are, with their unit.
+// quantity returns the axis label for a series: its unit and what a bin measures.
 func quantity(s Series, end sim.Time) string {
 	switch s.Kind {
 	case sim.CounterSeries:
@@ -65,7 +67,8 @@ func quantity(s Series, end sim.Time) string {
 
 func join(unit, what string) string { return strings.TrimSpace(unit + " " + what) }
 
-// binWidth prints the length of one of n bins of [0, end), to three digits if its exact text is long.
+// binWidth formats the length of one of n bins of [0, end). It rounds to three digits if the exact
+// text is long.
 func binWidth(n int, end sim.Time) string {
 	width := sim.Duration(math.Round(float64(end) / float64(max(n, 1))))
 	if exact := width.String(); len(exact) <= len("1m30s") {
@@ -75,14 +78,14 @@ func binWidth(n int, end sim.Time) string {
 	return fmt.Sprintf("%.3g %s", width.Seconds()/unit.seconds, unit.name)
 }
 
-// PlotLine draws one line over simulated time; label names the quantity and its unit. With zero the
-// axis begins there.
+// PlotLine draws one line over simulated time. label names the quantity and its unit. If zero is
+// set, the vertical axis includes 0.
 func PlotLine(l Line, end sim.Time, label string, zero bool) ([]byte, error) {
 	return plotLines([]Line{l}, end, label, zero)
 }
 
-// PlotLoad draws the events of each region over simulated time. Of more regions than there are
-// colours it draws the largest, the mean and the smallest.
+// PlotLoad draws the events of each region over simulated time. If there are more regions than
+// colours, it draws the maximum, mean and minimum instead.
 func PlotLoad(load [][]float64, end sim.Time) ([]byte, error) {
 	var lines []Line
 	bins := 0
@@ -96,7 +99,7 @@ func PlotLoad(load [][]float64, end sim.Time) ([]byte, error) {
 	return plotLines(lines, end, "events per "+binWidth(bins, end), true)
 }
 
-// envelope returns the largest, mean and smallest of many lines.
+// envelope returns lines for the maximum, mean and minimum in each bin.
 func envelope(load [][]float64, bins int) []Line {
 	top, mean, bottom := make([]float64, bins), make([]float64, bins), make([]float64, bins)
 	for i := range bins {
@@ -141,7 +144,7 @@ func plotLines(lines []Line, end sim.Time, label string, zero bool) ([]byte, err
 	return render(p)
 }
 
-// valueRange widens the range of the values to that of the axis.
+// valueRange returns the padded axis range for values in [low, high].
 func valueRange(low, high float64, zero bool) (float64, float64) {
 	if zero || low > 0 && low < high/2 {
 		low, high = min(low, 0), max(high, 0)
@@ -172,13 +175,13 @@ func thin(values []float64) []float64 {
 				total, n = total+v, n+1
 			}
 		}
-		out[i] = total / float64(n) // NaN if there was none
+		out[i] = total / float64(n) // NaN if all were NaN
 	}
 	return out
 }
 
-// steps turns the values of equal intervals of [0, length) into lines that are level within each
-// interval and broken where there is no value.
+// steps converts the values of equal bins of [0, length) into step lines, which are interrupted
+// where a value is missing.
 func steps(values []float64, length float64) (runs []plotter.XYs) {
 	var run plotter.XYs
 	for i, v := range values {
@@ -223,7 +226,8 @@ func PlotRegions(events []uint64) ([]byte, error) {
 // Label shortens a text to fit an axis or a cell of a table.
 func Label(s string) string { return Shorten(s, 60) }
 
-// Shorten drops what XML cannot hold and cuts the rest to n characters, at least 1.
+// Shorten removes unprintable characters, which XML may not allow, and truncates s to n characters.
+// n must be at least 1.
 func Shorten(s string, n int) string {
 	s = strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) || r == unicode.ReplacementChar {

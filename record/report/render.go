@@ -15,15 +15,16 @@ import (
 	"github.com/simnode/simnode/picture"
 )
 
-// The size of a plot in pixels: two stand side by side on the page.
+// The size of a plot in pixels. Two plots fit side by side on the page.
 const plotWidth, plotHeight = 544, 230
 
-// lineWidth is that of a plotted line, in pixels.
+// lineWidth is the width of a plotted line, in pixels.
 const lineWidth = 1.75
 
 // newPlot returns an empty plot in the style of the page.
 func newPlot(x, y string) *plot.Plot {
-	// Text is measured in a typeface that gonum has, and larger, since that of the reader's system may be wider.
+	// Measure text in a typeface that gonum includes, and enlarge it, because the reader's typeface
+	// may be wider.
 	measured := font.Font{Typeface: "Liberation", Variant: "Sans", Size: picture.TextSize * 1.15}
 	ink := picture.Ink.Opacity(255)
 	p := plot.New()
@@ -43,7 +44,7 @@ func newPlot(x, y string) *plot.Plot {
 	return p
 }
 
-// centred places each text by its middle, which is right for any typeface.
+// centred is a canvas that anchors each text at its centre, which works for any typeface.
 type centred struct{ *vgsvg.Canvas }
 
 // FillString implements vg.Canvas.
@@ -61,12 +62,14 @@ func document(p *plot.Plot, width, height int) (string, error) {
 		return "", err
 	}
 	_, drawn, _ := strings.Cut(b.String(), "<g")
-	drawn = `<g stroke-linecap="round" stroke-linejoin="round"` + drawn // a lone value shows as a dot
+	// a lone value shows as a dot
+	drawn = `<g stroke-linecap="round" stroke-linejoin="round"` + drawn
 	drawn = regexp.MustCompile(`style="font-family:[^"]*">`).ReplaceAllLiteralString(drawn, `text-anchor="middle">`)
 	return picture.Start(width, height) + drawn, nil
 }
 
-// render draws the plot as an element of the page, whose colours for text and grid differ between light and dark.
+// render draws the plot as an inline element, whose text and grid colours follow the page's light
+// or dark mode.
 func render(p *plot.Plot) ([]byte, error) {
 	svg, err := document(p, plotWidth, plotHeight)
 	if err != nil {

@@ -17,25 +17,25 @@ import (
 	"github.com/simnode/simnode/stats"
 )
 
-// Report is what the page shows. Fields left empty leave their part of the page out.
+// Report is the content of the page. The section for an empty field is omitted.
 type Report struct {
-	// Title of the run; Model and Scenario are names.
+	// Title is the run's title. Model and Scenario are the names of its model and scenario.
 	Title, Model, Scenario string
-	// Overrides of the scenario, as "path=value".
+	// Overrides are the overrides of the scenario, as "path=value".
 	Overrides []string
-	// Facts are the summary, in this order.
+	// Facts are the lines of the summary, in display order.
 	Facts []Fact
-	// Results are the model's own; anything that encoding/json can write.
+	// Results are the model's results, of any type that encoding/json can encode.
 	Results any
 	// Warnings are shown at the top.
 	Warnings []string
-	// Files are the names of the recorded tables, to which the page refers for what it leaves out.
+	// Files are the names of the recorded files, to which the page refers for what it omits.
 	Files []string
-	// Series are the observed series, in this order.
+	// Series are the observed series, in display order.
 	Series []Series
-	// ModelPlots are the model's own charts of them.
+	// ModelPlots are the plots of those series that the model defines.
 	ModelPlots []sim.Plot
-	// End is the end that the bins of series, Rate and Load divide into equal intervals.
+	// End is the end of the simulated time that the bins of Series, Rate and Load divide equally.
 	End sim.Time
 	// Rate is the number of events per simulated second in each bin, over all regions.
 	Rate []float64
@@ -49,7 +49,7 @@ type Report struct {
 	Map string
 	// Partitions are drawn after the plots of load.
 	Partitions []Partition
-	// Pictures are the model's own.
+	// Pictures are the pictures that the model drew.
 	Pictures []sim.Picture
 }
 
@@ -61,7 +61,7 @@ type Series struct {
 	Name, Unit, Doc string
 	Kind            sim.SeriesKind
 	Stats           sim.Stats
-	// LongRun is shown if it has two distinct ends.
+	// LongRun is the confidence interval of the long-run mean. It is shown only if High > Low.
 	LongRun sim.Interval
 }
 
@@ -71,20 +71,20 @@ var page string
 //go:embed layout.html
 var layout string
 
-// Template parses a page in the style of the report. It may use the templates "head" (with a title), "facts", "figure"
-// and "note", and the functions clip and breaks, which shorten long text.
+// Template parses a page in the style of the report. It may use the templates "head" (with a
+// title), "facts", "figure" and "note", and the functions clip and breaks, which shorten long text.
 func Template(text string) (*template.Template, error) {
 	return template.New("page").Funcs(template.FuncMap{"breaks": breaks, "clip": clip, "style": style}).Parse(layout + text)
 }
 
-// style declares what the light page shares with the pictures.
+// style returns the CSS variables that the page's light mode shares with the pictures.
 func style() template.CSS {
 	return template.CSS(fmt.Sprintf("--typeface: %s; --text: %dpx; --ink: %v; --paper: %v; --rule: %v; --accent: %v; --alarm: %v;",
 		picture.Typeface, picture.TextSize, picture.Ink, picture.Paper, picture.Rule, picture.Category(0), picture.Alarm))
 }
 
-// Write writes the page. Results that JSON cannot hold (NaN, an infinity) are replaced by a note; an
-// error comes from w alone.
+// Write writes the page to w, which is the only source of errors. Results that JSON cannot encode
+// (NaN, an infinity) are replaced by a note.
 func Write(w io.Writer, r Report) error {
 	t, err := Template(page)
 	if err != nil {
@@ -102,7 +102,7 @@ func Write(w io.Writer, r Report) error {
 
 var overrideTag = regexp.MustCompile(`<code class="override">([^<]*)</code>`)
 
-// Overrides reads those of a Report from its page.
+// Overrides extracts Report.Overrides from a page that Write wrote.
 func Overrides(page []byte) (list []string) {
 	header, _, _ := bytes.Cut(page, []byte("</header>"))
 	for _, match := range overrideTag.FindAllSubmatch(header, -1) {
@@ -111,9 +111,10 @@ func Overrides(page []byte) (list []string) {
 	return list
 }
 
-// breaks allows lines to break between the parts of a path.
+// breaks clips and escapes text, and allows a line break after each slash.
 func breaks(text string) template.HTML {
-	return template.HTML(strings.ReplaceAll(template.HTMLEscapeString(clip(text)), "/", "/<wbr>")) // text was escaped
+	// The conversion is safe because the text is escaped first.
+	return template.HTML(strings.ReplaceAll(template.HTMLEscapeString(clip(text)), "/", "/<wbr>"))
 }
 
 // view is the page's content, ready for the template.
@@ -128,11 +129,11 @@ type view struct {
 	Regions  []regionRow
 	Stats    []seriesRow
 	LongRun  []longRunRow
-	// Omitted says what each part leaves out.
+	// Omitted holds each section's note about what it leaves out.
 	Omitted struct{ Pictures, Warnings, OwnPlots, Plots, Series, Regions string }
 }
 
-// Figure is a drawing with its text; Note stands in its place if it cannot be shown.
+// Figure is a drawing with its title and caption. Note replaces a drawing that cannot be shown.
 type Figure struct {
 	Title, Caption string
 	SVG            template.HTML
@@ -140,7 +141,7 @@ type Figure struct {
 	Note           string
 }
 
-// entry explains a colour.
+// entry is one entry of a legend.
 type entry struct {
 	Colour template.CSS
 	Name   string
@@ -224,7 +225,7 @@ func drawing(p sim.Picture, room budget) Figure {
 			return f
 		}
 		if len(svg) <= int(room) {
-			f.SVG = template.HTML(svg) // every element and attribute was checked, all text escaped
+			f.SVG = template.HTML(svg) // inline has checked the markup and escaped the text
 			return f
 		}
 	}
@@ -299,7 +300,7 @@ func (v *view) addLoads() {
 	}
 }
 
-// loadLegend explains the lines of PlotLoad.
+// loadLegend returns the legend for the lines of PlotLoad.
 func loadLegend(regions int) (legend []entry) {
 	add := func(colour int, name string) { legend = append(legend, newEntry(colour, name)) }
 	if regions > picture.Categories {
@@ -314,7 +315,7 @@ func loadLegend(regions int) (legend []entry) {
 	return legend
 }
 
-// describe prints the statistics of a series; what it does not have is a dash.
+// describe formats the statistics of a series, with a dash for those that do not apply.
 func describe(s Series) seriesRow {
 	st := s.Stats
 	row := seriesRow{Name: clip(s.Name), Unit: clip(s.Unit), Doc: clip(s.Doc), Kind: s.Kind.String(), Count: group(fmt.Sprint(st.Count)),

@@ -72,7 +72,7 @@ func wellFormed(svg string) error {
 	}
 }
 
-// check holds for every page.
+// check verifies the properties that every page must have.
 func check(t testing.TB, page string) {
 	t.Helper()
 	for _, bad := range []string{"http:", "https:", "<script", "<link", "@import", "ZgotmplZ", "NaN", "Inf"} {
@@ -192,7 +192,7 @@ func FuzzText(f *testing.F) {
 	})
 }
 
-// TestAnyValues: no value, length of run or number of bins breaks a plot.
+// TestAnyValues checks that no value, run length or number of bins breaks a plot.
 func TestAnyValues(t *testing.T) {
 	value := rapid.OneOf(rapid.Float64(), rapid.SampledFrom([]float64{0, 1, -1, 1e-300, 1e16, 1e199, -1e199, math.NaN(), math.Inf(1), math.Inf(-1)}))
 	rapid.Check(t, func(rt *rapid.T) {

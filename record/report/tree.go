@@ -10,20 +10,20 @@ import (
 	"strings"
 )
 
-// How much of one list or map is shown, so that it leaves room for the others.
+// These limits on a single list or map leave room for the other results.
 const (
 	shownRows    = 100
 	shownColumns = 100
 	shownKeys    = 500
 )
 
-// tree is a value of the results as the template shows it: a text, or named parts, or a table.
+// tree is a result value in the form that the template shows: text, named parts or a table.
 type tree struct {
 	Text  string
 	Parts []part
 	Head  []string
 	Rows  [][]*tree
-	// More says how many elements are not shown.
+	// More is a note about the content that is not shown.
 	More string
 }
 
@@ -32,7 +32,7 @@ type part struct {
 	Value *tree
 }
 
-// newTree makes the tree of anything that JSON can hold, or nil for nothing.
+// newTree converts a JSON-encodable value to a tree. It returns nil for null or an empty object.
 func newTree(v any) (*tree, error) {
 	data, err := json.Marshal(v)
 	if err != nil {
@@ -51,7 +51,7 @@ func newTree(v any) (*tree, error) {
 	return room.grow(value), nil
 }
 
-// grow makes the tree of a value, as far as the budget lasts.
+// grow converts a decoded JSON value to a tree, until the budget runs out.
 func (b *budget) grow(v any) *tree {
 	const cellMarkup, tableMarkup = 40, 150
 	b.spend(cellMarkup)
@@ -75,7 +75,7 @@ func (b *budget) grow(v any) *tree {
 	return b.text(flat(v))
 }
 
-// text makes a leaf.
+// text returns a leaf, whose text is clipped or dropped to fit the budget.
 func (b *budget) text(text string) *tree {
 	t := &tree{Text: clip(text)}
 	if !b.spend(0, t.Text) {
@@ -121,7 +121,7 @@ func keys(m map[string]any) []string {
 	return names
 }
 
-// compareKeys orders whole numbers by value before names by text.
+// compareKeys orders integer keys numerically, and before all other keys, which it orders as text.
 func compareKeys(a, b string) int {
 	m, errM := strconv.ParseInt(a, 10, 64)
 	n, errN := strconv.ParseInt(b, 10, 64)
@@ -137,7 +137,7 @@ func compareKeys(a, b string) int {
 	return strings.Compare(a, b)
 }
 
-// growList makes a table of a list of objects and a line of a list of anything else.
+// growList converts a list of objects to a table, and any other list to one line of text.
 func (b *budget) growList(list []any) *tree {
 	shown := list[:min(len(list), shownRows)]
 	names := commonKeys(shown)
@@ -165,7 +165,8 @@ func (b *budget) growList(list []any) *tree {
 	return t
 }
 
-// commonKeys returns all keys of a list of objects, or nil if it is another list.
+// commonKeys returns the union of the keys in a list of objects, or nil if an element is not an
+// object.
 func commonKeys(list []any) []string {
 	all := make(map[string]any)
 	for _, v := range list {
@@ -183,7 +184,7 @@ func commonKeys(list []any) []string {
 	return keys(all)
 }
 
-// flat prints a value in one line.
+// flat formats a value on one line.
 func flat(v any) string {
 	switch v := v.(type) {
 	case nil:
