@@ -132,10 +132,10 @@ func (a Axis) fit(axis *plot.Axis, positions []float64) {
 
 // nameTicks labels as many categories as there is room for.
 func nameTicks(names []string) (out plot.ConstantTicks) {
-	const room, most = 64, 16 // maximum characters and labels along the axis
+	const maxChars, most = 64, 16 // maximum characters and labels along the axis
 	every := (len(names) + most - 1) / most
 	for i := 0; i < len(names); i += every {
-		out = append(out, plot.Tick{Value: float64(i), Label: Shorten(names[i], room*every/len(names))})
+		out = append(out, plot.Tick{Value: float64(i), Label: Shorten(names[i], maxChars*every/len(names))})
 	}
 	return out
 }

@@ -114,7 +114,7 @@ type layer struct {
 
 // Plot implements plot.Plotter.
 func (l layer) Plot(c draw.Canvas, p *plot.Plot) {
-	const crowd = 25 // with more marks, dots are smaller or omitted
+	const manyMarks = 25 // with more marks, dots are smaller or omitted
 	toX, toY := p.Transforms(&c)
 	at := func(x, y float64) vg.Point {
 		if !fits(y) { // such as the negative end of an interval on a logarithmic axis
@@ -126,7 +126,7 @@ func (l layer) Plot(c draw.Canvas, p *plot.Plot) {
 		return vg.Rectangle{Min: at(x-half, low), Max: at(x+half, high)}.Path()
 	}
 	radius, width := vg.Length(2.8), vg.Length(lineWidth)
-	if len(l.marks) > crowd && l.shape == Dots {
+	if len(l.marks) > manyMarks && l.shape == Dots {
 		radius, width = 1.5, 0.3
 	}
 	var shaded, lines, solid vg.Path
@@ -140,25 +140,25 @@ func (l layer) Plot(c draw.Canvas, p *plot.Plot) {
 		case l.shape == Bands && len(l.marks) > 1:
 			middle, outline = append(middle, centre), slices.Insert(outline, len(middle), high, low)
 		default:
-			lines = append(lines, through(low, high)...)
+			lines = append(lines, polyline(low, high)...)
 		}
 		if l.shape == Boxes {
 			shaded = append(shaded, box(m.X, 0.3, m.BoxLow, m.BoxHigh)...)
 		}
-		if l.shape != Bands || len(l.marks) <= crowd {
+		if l.shape != Bands || len(l.marks) <= manyMarks {
 			solid.Move(centre.Add(vg.Point{X: radius}))
 			solid.Arc(centre, radius, 0, 2*math.Pi)
 		}
 	}
 	c.SetColor(l.colour.Opacity(0x38))
-	c.Fill(append(shaded, through(outline...)...))
+	c.Fill(append(shaded, polyline(outline...)...))
 	c.SetLineStyle(draw.LineStyle{Color: l.colour.Opacity(255), Width: width})
-	c.Stroke(append(lines, through(middle...)...))
+	c.Stroke(append(lines, polyline(middle...)...))
 	c.Fill(solid)
 }
 
-// through joins points by straight lines.
-func through(points ...vg.Point) (path vg.Path) {
+// polyline joins points by straight lines.
+func polyline(points ...vg.Point) (path vg.Path) {
 	for i, point := range points {
 		if i == 0 {
 			path.Move(point)

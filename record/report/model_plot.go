@@ -9,22 +9,22 @@ import (
 )
 
 // addModelPlots draws the plots that the model defines, skipping those without values.
-func (v *view) addModelPlots(room *budget) {
+func (v *view) addModelPlots(remaining *budget) {
 	all := 0
 	for _, p := range v.ModelPlots {
 		series := v.drawableOf(p)
 		if len(series) == 0 {
 			continue
 		}
-		if all++; len(v.OwnPlots) == maxPlots || *room < 0 {
+		if all++; len(v.OwnPlots) == maxPlots || *remaining < 0 {
 			continue
 		}
-		f := together(p.Title, series, v.End)
+		f := plotTogether(p.Title, series, v.End)
 		texts := []string{f.Title, f.Caption}
 		for _, e := range f.Legend {
 			texts = append(texts, e.Name)
 		}
-		if room.spend(len(f.SVG), texts...) {
+		if remaining.spend(len(f.SVG), texts...) {
 			v.OwnPlots = append(v.OwnPlots, f)
 		}
 	}
@@ -40,9 +40,9 @@ func (v *view) drawableOf(p sim.Plot) (list []Series) {
 	return list
 }
 
-// together plots several series on one axis. If their quantities differ, the legend gives the
+// plotTogether plots several series on one axis. If their quantities differ, the legend gives the
 // units.
-func together(title string, series []Series, end sim.Time) Figure {
+func plotTogether(title string, series []Series, end sim.Time) Figure {
 	shown := series[:min(len(series), picture.Categories)]
 	label := quantity(shown[0], end)
 	mixed := slices.ContainsFunc(shown, func(s Series) bool { return quantity(s, end) != label })

@@ -10,9 +10,9 @@ import (
 	"strings"
 )
 
-// drawn returns the elements that a picture may contain: those that draw or describe, but none that
-// runs a script or loads a resource.
-func drawn() map[string]bool {
+// allowedElements returns the elements that a picture may contain: those that draw or describe, but
+// none that runs a script or loads a resource.
+func allowedElements() map[string]bool {
 	set := make(map[string]bool)
 	for _, name := range strings.Fields(`svg g defs symbol use path rect circle ellipse line polyline polygon text tspan
 		textPath title desc style clipPath mask pattern marker linearGradient radialGradient stop image
@@ -26,7 +26,7 @@ func drawn() map[string]bool {
 // declarations and namespaces, escapes all text, and fails on anything but drawing.
 func inline(svg []byte) (string, error) {
 	d := xml.NewDecoder(bytes.NewReader(svg))
-	in := &inliner{drawn: drawn()}
+	in := &inliner{allowedElements: allowedElements()}
 	for {
 		t, err := d.RawToken()
 		if errors.Is(err, io.EOF) {
@@ -42,10 +42,10 @@ func inline(svg []byte) (string, error) {
 }
 
 type inliner struct {
-	out   strings.Builder
-	drawn map[string]bool
-	stack []string
-	done  bool
+	out             strings.Builder
+	allowedElements map[string]bool
+	stack           []string
+	done            bool
 }
 
 func (in *inliner) end() (string, error) {
@@ -79,7 +79,7 @@ func (in *inliner) token(t xml.Token) error {
 }
 
 func (in *inliner) text(s string) error {
-	if in.stack[len(in.stack)-1] == "style" && loads(s) {
+	if in.stack[len(in.stack)-1] == "style" && loadsResource(s) {
 		return errors.New("its style refers to something outside the picture")
 	}
 	in.out.WriteString(html.EscapeString(s))
@@ -93,7 +93,7 @@ func (in *inliner) start(e xml.StartElement) error {
 		return errors.New("it contains more than one svg element")
 	case len(in.stack) == 0 && name != "svg":
 		return fmt.Errorf("it begins with %s and not with svg", name)
-	case !in.drawn[name]:
+	case !in.allowedElements[name]:
 		return fmt.Errorf("it contains the element %s, which is not a drawing element", name)
 	}
 	in.out.WriteString("<" + name)
@@ -101,7 +101,7 @@ func (in *inliner) start(e xml.StartElement) error {
 		if a.Name.Space == "xmlns" || a.Name.Local == "xmlns" {
 			continue
 		}
-		if reason := refuse(a); reason != "" {
+		if reason := checkAttr(a); reason != "" {
 			return fmt.Errorf("element %s: attribute %s %s", name, qualified(a.Name), reason)
 		}
 		in.out.WriteString(" " + qualified(a.Name) + `="` + html.EscapeString(a.Value) + `"`)
@@ -111,8 +111,8 @@ func (in *inliner) start(e xml.StartElement) error {
 	return nil
 }
 
-// refuse returns the reason why an attribute is not allowed in the page, or "".
-func refuse(a xml.Attr) string {
+// checkAttr returns the reason why an attribute is not allowed in the page, or "".
+func checkAttr(a xml.Attr) string {
 	local := strings.ToLower(a.Name.Local)
 	switch {
 	case strings.HasPrefix(local, "on"):
@@ -121,15 +121,15 @@ func refuse(a xml.Attr) string {
 		if !strings.HasPrefix(a.Value, "#") && !strings.HasPrefix(a.Value, "data:image/png;base64,") && !strings.HasPrefix(a.Value, "data:image/jpeg;base64,") {
 			return "refers to something outside the picture"
 		}
-	case loads(a.Value):
+	case loadsResource(a.Value):
 		return "refers to something outside the picture"
 	}
 	return ""
 }
 
-// loads reports whether a style could load a resource, through an import or a url other than
-// url(#id). CSS escapes could hide either, so they count too.
-func loads(style string) bool {
+// loadsResource reports whether a style could load a resource, through an import or a url other
+// than url(#id). CSS escapes could hide either, so they count too.
+func loadsResource(style string) bool {
 	s := strings.ToLower(style)
 	if strings.ContainsAny(s, `\`) || strings.Contains(s, "@import") || strings.Contains(s, "image-set") {
 		return true

@@ -123,7 +123,7 @@ func plotLines(lines []Line, end sim.Time, label string, zero bool) ([]byte, err
 	p := newPlot("simulated time ("+unit.name+")", label)
 	low, high := math.Inf(1), math.Inf(-1)
 	for _, l := range lines {
-		for _, run := range steps(thin(l.Values), end.Seconds()/unit.seconds) {
+		for _, run := range steps(downsample(l.Values), end.Seconds()/unit.seconds) {
 			for _, xy := range run {
 				low, high = min(low, xy.Y), max(high, xy.Y)
 			}
@@ -162,8 +162,8 @@ func valueRange(low, high float64, zero bool) (float64, float64) {
 	return low, high + pad
 }
 
-// thin averages neighbouring values until there are at most maxSteps.
-func thin(values []float64) []float64 {
+// downsample averages neighbouring values until there are at most maxSteps.
+func downsample(values []float64) []float64 {
 	if len(values) <= maxSteps {
 		return values
 	}

@@ -174,9 +174,9 @@ func newView(r Report) *view {
 }
 
 func (v *view) limitWarnings() {
-	room := warningBudget
+	remaining := warningBudget
 	for i, w := range v.Warnings {
-		if !room.spend(25, w) {
+		if !remaining.spend(25, w) {
 			v.Omitted.Warnings = omitted(i, len(v.Warnings), "warnings", "The rest are in summary.json.")
 			v.Warnings = v.Warnings[:i]
 			return
@@ -186,14 +186,14 @@ func (v *view) limitWarnings() {
 
 func (v *view) addStats() {
 	const markup = 180
-	room := seriesBudget
+	remaining := seriesBudget
 	for _, s := range v.Series {
 		r := describe(s)
-		if !room.spend(markup, r.Name, r.Unit, r.Doc, r.Count, r.Total, r.Mean, r.Deviation, r.Min, r.Median, r.P95, r.Max, r.Last) {
+		if !remaining.spend(markup, r.Name, r.Unit, r.Doc, r.Count, r.Total, r.Mean, r.Deviation, r.Min, r.Median, r.P95, r.Max, r.Last) {
 			break
 		}
 		v.Stats = append(v.Stats, r)
-		if i := s.LongRun; i.High > i.Low && room.spend(markup, r.Name, r.Unit) {
+		if i := s.LongRun; i.High > i.Low && remaining.spend(markup, r.Name, r.Unit) {
 			if s.counts() {
 				r.Unit = join(r.Unit, "per second")
 			}
@@ -205,26 +205,26 @@ func (v *view) addStats() {
 }
 
 func (v *view) addDrawings() {
-	room := pictureBudget
+	remaining := pictureBudget
 	for _, p := range v.Pictures[:min(len(v.Pictures), maxPictures)] {
-		f := drawing(p, room)
+		f := drawing(p, remaining)
 		v.Drawings = append(v.Drawings, f)
-		if !room.spend(len(f.SVG), f.Title, f.Caption, f.Note) {
+		if !remaining.spend(len(f.SVG), f.Title, f.Caption, f.Note) {
 			break
 		}
 	}
 	v.Omitted.Pictures = omitted(len(v.Drawings), len(v.Pictures), "pictures", "Each picture is an SVG file next to this page.")
 }
 
-func drawing(p sim.Picture, room budget) Figure {
+func drawing(p sim.Picture, remaining budget) Figure {
 	f := Figure{Title: clip(cmp.Or(p.Title, p.Name)), Caption: clip(p.Caption)}
-	if len(p.SVG) <= int(room) {
+	if len(p.SVG) <= int(remaining) {
 		svg, err := inline(p.SVG)
 		if err != nil {
 			f.Note = clip(fmt.Sprintf("This picture was omitted: %v.", err))
 			return f
 		}
-		if len(svg) <= int(room) {
+		if len(svg) <= int(remaining) {
 			f.SVG = template.HTML(svg) // inline has checked the markup and escaped the text
 			return f
 		}
@@ -250,17 +250,17 @@ func (v *view) addPlots() {
 		svg, err := PlotLine(Line{Values: v.Rate}, v.End, "events per simulated second", true)
 		v.plot(&v.Plots, "Event rate", "", svg, err)
 	}
-	room, shown, all := plotBudget, 0, 0
-	v.addModelPlots(&room)
+	remaining, shown, all := plotBudget, 0, 0
+	v.addModelPlots(&remaining)
 	for _, s := range v.Series {
 		if !drawable(s.Stats.Bins) || v.hasOwnPlot(s) {
 			continue
 		}
-		if all++; shown == maxPlots || room < 0 {
+		if all++; shown == maxPlots || remaining < 0 {
 			continue
 		}
 		svg, err := PlotSeries(s, v.End)
-		if name, doc := clip(s.Name), clip(s.Doc); room.spend(len(svg), name, doc) {
+		if name, doc := clip(s.Name), clip(s.Doc); remaining.spend(len(svg), name, doc) {
 			v.plot(&v.Plots, name, doc, svg, err)
 			shown++
 		}

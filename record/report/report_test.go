@@ -215,14 +215,14 @@ func TestManyBinsStaySmall(t *testing.T) {
 	if err != nil || len(svg) > 60_000 {
 		t.Errorf("%d bytes, %v", len(svg), err)
 	}
-	if got := thin([]float64{1, 3}); !slices.Equal(got, []float64{1, 3}) {
+	if got := downsample([]float64{1, 3}); !slices.Equal(got, []float64{1, 3}) {
 		t.Errorf("few values are changed: %v", got)
 	}
 	many := make([]float64, 2*maxSteps)
 	for i := range many {
 		many[i] = float64(i % 2)
 	}
-	for _, v := range thin(many) {
+	for _, v := range downsample(many) {
 		if v != 0.5 {
 			t.Fatalf("mean of 0 and 1 is %g", v)
 		}

@@ -47,12 +47,12 @@ func newTree(v any) (*tree, error) {
 	if m, ok := value.(map[string]any); value == nil || ok && len(m) == 0 {
 		return nil, nil
 	}
-	room := resultBudget
-	return room.grow(value), nil
+	remaining := resultBudget
+	return remaining.buildTree(value), nil
 }
 
-// grow converts a decoded JSON value to a tree, until the budget runs out.
-func (b *budget) grow(v any) *tree {
+// buildTree converts a decoded JSON value to a tree, until the budget runs out.
+func (b *budget) buildTree(v any) *tree {
 	const cellMarkup, tableMarkup = 40, 150
 	b.spend(cellMarkup)
 	switch v := v.(type) {
@@ -64,13 +64,13 @@ func (b *budget) grow(v any) *tree {
 				break
 			}
 			b.spend(0, clip(name))
-			t.Parts = append(t.Parts, part{clip(name), b.grow(v[name])})
+			t.Parts = append(t.Parts, part{clip(name), b.buildTree(v[name])})
 		}
 		t.More = more(len(v) - len(t.Parts))
 		return t.orText("–")
 	case []any:
 		b.spend(tableMarkup)
-		return b.growList(v)
+		return b.buildList(v)
 	}
 	return b.text(flat(v))
 }
@@ -137,10 +137,10 @@ func compareKeys(a, b string) int {
 	return strings.Compare(a, b)
 }
 
-// growList converts a list of objects to a table, and any other list to one line of text.
-func (b *budget) growList(list []any) *tree {
+// buildList converts a list of objects to a table, and any other list to one line of text.
+func (b *budget) buildList(list []any) *tree {
 	shown := list[:min(len(list), shownRows)]
-	names := commonKeys(shown)
+	names := allKeys(shown)
 	if names == nil || len(names) > shownColumns || !b.spend(len(names)*len("<th></th>"), names...) {
 		var texts []string
 		for _, v := range shown {
@@ -157,7 +157,7 @@ func (b *budget) growList(list []any) *tree {
 		}
 		var row []*tree
 		for _, name := range names {
-			row = append(row, b.grow(v.(map[string]any)[name]))
+			row = append(row, b.buildTree(v.(map[string]any)[name]))
 		}
 		t.Rows = append(t.Rows, row)
 	}
@@ -165,9 +165,9 @@ func (b *budget) growList(list []any) *tree {
 	return t
 }
 
-// commonKeys returns the union of the keys in a list of objects, or nil if an element is not an
+// allKeys returns the union of the keys in a list of objects, or nil if an element is not an
 // object.
-func commonKeys(list []any) []string {
+func allKeys(list []any) []string {
 	all := make(map[string]any)
 	for _, v := range list {
 		m, ok := v.(map[string]any)
