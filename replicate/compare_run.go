@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"sync"
+	"time"
 
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -52,10 +53,12 @@ func (a *audit) run() {
 }
 
 // runResuming takes a checkpoint and resumes from it with a new setup, each time the number of
-// events has doubled. That tries short runs and long ones alike, at a cost that grows with the run.
+// events has grown by a sixteenth, and by one for each entity. That tries short runs and long ones
+// alike, at a cost that grows with the run. With a slow setup it waits until the events double.
 func (a *audit) runResuming() (*node.Outcome, error) {
-	p, due := a.prog, uint64(len(a.prog.EntityKind))
-	for from := (*node.Restore)(nil); ; {
+	const slowSetup = 100 * time.Millisecond
+	p, entities := a.prog, uint64(len(a.prog.EntityKind))
+	for from, due := (*node.Restore)(nil), entities; ; {
 		s, err := node.NewStepper(a.ctx, p, from, a)
 		if err != nil {
 			return nil, err
@@ -73,21 +76,26 @@ func (a *audit) runResuming() (*node.Outcome, error) {
 		if err != nil {
 			return nil, err
 		}
-		from, due = image.Restore(), 2*s.Events()
-		if p, err = a.setUpAgain(); err != nil {
+		var took time.Duration
+		if p, took, err = a.setUpAgain(); err != nil {
 			return nil, err
+		}
+		from, due = image.Restore(), s.Events()+max(entities, s.Events()/16)
+		if took > slowSetup {
+			due = 2 * s.Events()
 		}
 	}
 }
 
-func (a *audit) setUpAgain() (*sim.Program, error) {
+func (a *audit) setUpAgain() (*sim.Program, time.Duration, error) {
 	a.handlers.Lock()
 	defer a.handlers.Unlock()
+	start := time.Now()
 	p, err := a.of.setup()
 	if err == nil {
 		p.AuditSparingly(a.handlers, a.of.budget)
 	}
-	return p, err
+	return p, time.Since(start), err
 }
 
 // stepPast runs to the end of the instant in which the number of events reaches n.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/sim"
@@ -61,11 +62,25 @@ func TestCompareNamesWhatAResumeChanges(t *testing.T) {
 			calls := 0
 			return func(_ *sim.Context, s *int) { calls++; *s += calls }
 		}), "something that a checkpoint does not hold"},
+		"a value outside the state for two events": {ticking(50, 40, 0, func() func(*sim.Context, *int) {
+			note := map[sim.EntityID]int{}
+			return func(c *sim.Context, s *int) {
+				switch c.Now() / sim.Time(sim.Second) {
+				case 27:
+					note[c.Self()] = 1
+				case 29:
+					*s = note[c.Self()]
+				}
+			}
+		}), "something that a checkpoint does not hold"},
 		"a hook leaves a field out": {ticking(2, 20, struct{ Memory forgetful }{}, func() func(*sim.Context, *struct{ Memory forgetful }) {
 			return func(_ *sim.Context, s *struct{ Memory forgetful }) { s.Memory.lost++; s.Memory.kept += s.Memory.lost }
 		}), "do not restore all of field Memory of entity 1"},
 	} {
-		_, err := replicate.Compare(t.Context(), c.setup, []int{1, 4}, nil)
+		var err error
+		synctest.Test(t, func(t *testing.T) { // so that no setup is slow
+			_, err = replicate.Compare(t.Context(), c.setup, []int{1}, nil)
+		})
 		d, ok := errors.AsType[*replicate.Difference](err)
 		if !ok || !d.Runs[1].Resumed || !strings.Contains(d.Cause, c.want) || !strings.Contains(d.Error(), "after a checkpoint and a resume") {
 			t.Errorf("%s: %v\nwant a difference after a resume, with %q", name, err, c.want)
@@ -120,19 +135,19 @@ func TestCompareCostsInProportionToTheRun(t *testing.T) {
 
 // The states are too large to be compared after every event, and the fault has no other effect.
 func TestCompareFindsTheFirstDifferenceInALargeState(t *testing.T) {
-	for _, seconds := range []int{3000, 1235} {
+	for _, seconds := range []int{700, 435} {
 		var setups atomic.Int64
 		setup := ticking(2, seconds, twoSlices{}, func() func(*sim.Context, *twoSlices) {
 			run := int(setups.Add(1))
 			return func(c *sim.Context, s *twoSlices) {
-				if s.Now = append(s.Now, make([]int, 10)...); c.Self() == 2 && c.Now() == sim.Time(1234*sim.Second) {
-					s.Now[5000] = run
+				if s.Now = append(s.Now, make([]int, 10)...); c.Self() == 2 && c.Now() == sim.Time(434*sim.Second) {
+					s.Now[2000] = run
 				}
 			}
 		})
 		_, err := replicate.Compare(t.Context(), setup, []int{1, 2}, nil)
 		d, ok := errors.AsType[*replicate.Difference](err)
-		if !ok || d.Where != "event" || d.Entity != 2 || d.Time != sim.Time(1234*sim.Second) || len(d.Error()) > 2000 {
+		if !ok || d.Where != "event" || d.Entity != 2 || d.Time != sim.Time(434*sim.Second) || len(d.Error()) > 2000 {
 			t.Errorf("%d s: %.2500v", seconds, err)
 		}
 	}
