@@ -10,15 +10,16 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// applyQueue is how long a command may wait to be taken by raft.
+// applyQueue is the timeout for enqueuing a command in Raft.
 const applyQueue = 2 * time.Second
 
 var errNotLeader = errors.New("this node is not the leader")
 
-// Apply appends a command to the log and returns the FSM's answer once it is committed and applied. It may
-// be called on any node: others pass the command to the leader. It goes on through elections until ctx is
-// done; then the command may have been applied, or may yet be. It may even be applied twice, so commands
-// must be such that this does not matter.
+// Apply appends a command to the log and returns the FSM's response once the command is committed
+// and applied. It may be called on any node; followers forward the command to the leader.
+//
+// Apply retries across elections until ctx is done. In that case the command may have been applied,
+// or may be applied later. A retry can also apply it twice, so commands must be idempotent.
 func (c *Cluster) Apply(ctx context.Context, command []byte) (answer []byte, err error) {
 	if len(command) > MaxCommand {
 		return nil, fmt.Errorf("a command of %d bytes; at most %d are allowed", len(command), MaxCommand)
@@ -57,7 +58,7 @@ func (c *Cluster) applyOnce(ctx context.Context, command []byte) ([]byte, error)
 	case c.c.Name:
 		return c.applyHere(ctx, command)
 	}
-	// The leader may be dead without anyone knowing: a short time for each attempt.
+	// The leader may have died unnoticed, so each attempt has a short timeout.
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	d, _ := ctx.Deadline()
@@ -69,7 +70,8 @@ func (c *Cluster) applyOnce(ctx context.Context, command []byte) ([]byte, error)
 	return answer, nil
 }
 
-// applyHere appends a command on the leader.
+// applyHere appends a command to the log of this node, which must be the leader. It first waits
+// until the cluster is bootstrapped.
 func (c *Cluster) applyHere(ctx context.Context, command []byte) ([]byte, error) {
 	rep := c.replica()
 	if rep == nil || rep.State() != raft.Leader {

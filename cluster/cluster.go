@@ -14,10 +14,10 @@ import (
 	"github.com/simnode/simnode/cluster/logstore"
 )
 
-// ErrStopped is returned once Stop was called.
+// ErrStopped is returned after Stop has been called.
 var ErrStopped = errors.New("the node has stopped")
 
-// Cluster is a node's part in a cluster. Its methods may be called by several goroutines at a time.
+// Cluster is one node's handle on a cluster. It is safe for concurrent use.
 type Cluster struct {
 	c       Config
 	net     network
@@ -25,38 +25,38 @@ type Cluster struct {
 	stores  stores
 	machine *machine
 	events  *deliveries
-	loop    *deliveries // messages to this node itself
+	loop    *deliveries // messages from this node to itself
 	callers callers
 	folder  *flock.Flock
 	started time.Time
-	syncs   latency // of the log's disk
+	syncs   latency // fsync latency of the log's disk
 
 	ctx    context.Context
 	cancel context.CancelFunc
 	wait   sync.WaitGroup
 	kick   chan struct{}
-	full   atomic.Bool // the log has no room
+	full   atomic.Bool // the log's disk is full
 	ending atomic.Bool
 	failed sync.Once
 
-	// life is held while the node begins or ceases to take part in the log.
+	// life is held while the node joins or leaves the Raft log.
 	life slowLock
 
 	mu        sync.RWMutex
-	rep       *replica // nil while the node waits to be invited
+	rep       *replica // nil while the node waits for an invitation
 	instance  uint64
-	term      uint64 // in which this node leads; 0 if it does not
+	term      uint64 // the term in which this node leads, or 0
 	leading   *replica
 	elections uint64
 	leaving   bool
 	stopping  bool
 	draining  bool
 	stopped   bool
-	change    chan struct{} // closed when anything changes
+	change    chan struct{} // closed and replaced when the node's state changes
 }
 
-// Start makes this process a node of a cluster. It returns at once; the cluster forms, or takes the node in,
-// in its own time. ctx ends the start, not the node: use Stop.
+// Start makes this process a node of a cluster. It does not wait for the cluster to form or to
+// admit the node. ctx applies only to the call; use Stop to stop the node.
 func Start(ctx context.Context, config Config) (*Cluster, error) {
 	if err := config.check(); err != nil {
 		return nil, fmt.Errorf("cluster: %w", err)
@@ -81,7 +81,8 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	return c, nil
 }
 
-// start begins with a network, which it closes if it fails, and stores, nil for the disk.
+// start starts a node on the network n, which it closes on failure. If s is nil, the log is stored
+// on disk.
 func start(config Config, n network, s stores) (_ *Cluster, err error) {
 	c := &Cluster{c: config, net: n, stores: s, kick: make(chan struct{}, 1), life: newSlowLock(), change: make(chan struct{}), started: time.Now()}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
@@ -101,7 +102,8 @@ func start(config Config, n network, s stores) (_ *Cluster, err error) {
 	if err := c.resume(); err != nil {
 		return nil, err
 	}
-	// While gossip begins, replicas ask it for addresses.
+	// A replica may already be resolving addresses while gossip starts, so c.gossip is set under
+	// the lock.
 	g, err := startGossip(&c.c, n, c.meta(), func() { c.stir(); c.tellMembers() })
 	if err != nil {
 		return nil, err
@@ -123,7 +125,7 @@ func start(config Config, n network, s stores) (_ *Cluster, err error) {
 	return c, nil
 }
 
-// resume takes part in the log again if this node did before.
+// resume rejoins the Raft log if the stores hold state from an earlier process.
 func (c *Cluster) resume() error {
 	store, err := c.stores.open()
 	if err != nil {
@@ -141,7 +143,7 @@ func (c *Cluster) resume() error {
 	return c.join(0, false)
 }
 
-// abort undoes a start that failed.
+// abort stops everything that start has started. It serves both a failed start and Stop.
 func (c *Cluster) abort() error {
 	c.cancel()
 	c.life.Lock()
@@ -160,17 +162,18 @@ func (c *Cluster) abort() error {
 // Name returns the node's name.
 func (c *Cluster) Name() string { return c.c.Name }
 
-// Addr returns the address, host:port, by which others reach this node.
+// Addr returns the host:port at which other nodes reach this node.
 func (c *Cluster) Addr() string { return c.net.Addr().String() }
 
-// replica returns the node's part in the log, nil if it has none.
+// replica returns the node's Raft instance, or nil if it has not joined the log.
 func (c *Cluster) replica() *replica {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.rep
 }
 
-// leads returns the term in which this node leads and has applied everything, or 0.
+// leads returns the term in which this node leads, once it has applied all entries of earlier
+// terms. Otherwise it returns 0.
 func (c *Cluster) leads() uint64 {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -191,7 +194,7 @@ func (c *Cluster) gossiping() *gossip {
 	return c.gossip
 }
 
-// belongs returns the formation of the cluster that this node takes part in, 0 if none.
+// belongs returns the formation of this node's cluster, or 0 if it has not joined one.
 func (c *Cluster) belongs() uint64 {
 	if rep := c.replica(); rep != nil {
 		return rep.bound
@@ -199,7 +202,7 @@ func (c *Cluster) belongs() uint64 {
 	return 0
 }
 
-// resolve returns where a node is.
+// resolve returns the address of a node.
 func (c *Cluster) resolve(name string) (string, bool) {
 	g := c.gossiping()
 	if g == nil {
@@ -208,7 +211,7 @@ func (c *Cluster) resolve(name string) (string, bool) {
 	return g.addr(name)
 }
 
-// stir says that something changed: who waits looks again.
+// stir wakes the reconciler and all goroutines that wait for a change of state.
 func (c *Cluster) stir() {
 	c.mu.Lock()
 	close(c.change)
@@ -217,14 +220,14 @@ func (c *Cluster) stir() {
 	signal(c.kick)
 }
 
-// stirred returns a channel that is closed by the next stir.
+// stirred returns a channel that is closed at the next change of state.
 func (c *Cluster) stirred() <-chan struct{} {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.change
 }
 
-// meta returns what the node tells of itself.
+// meta returns the metadata that this node announces in gossip.
 func (c *Cluster) meta() meta {
 	c.life.Lock()
 	formation, founded := c.founding()
@@ -243,7 +246,7 @@ func (c *Cluster) meta() meta {
 
 func (c *Cluster) announce() { c.gossip.announce(c.meta()) }
 
-// hung is told of a write to the log that takes too long.
+// hung fails the node because a write to the log has exceeded its time limit.
 func (c *Cluster) hung(what string, limit time.Duration) {
 	c.fail(fmt.Errorf("the disk holding %s is unresponsive: %s has taken more than %v; the other nodes continue without this one", c.c.Dir, what, limit))
 }
@@ -255,7 +258,8 @@ func (c *Cluster) fail(err error) {
 	})
 }
 
-// trouble is told of writes to the log that fail, and of the end of it. It is called within raft.
+// trouble is called when a write to the log fails, and with nil when writes succeed again. It runs
+// inside Raft's calls to the log store.
 func (c *Cluster) trouble(err error) {
 	switch {
 	case err == nil:
@@ -273,9 +277,8 @@ func (c *Cluster) trouble(err error) {
 	signal(c.kick)
 }
 
-// Stop ends the node at once; for the others it is as if it had died. For an orderly end use Rest, after StepDown
-// if it leads.
-// Events have ended when it returns.
+// Stop stops the node immediately; other nodes see this as a crash. For a graceful shutdown, call
+// StepDown and then Rest. No Events callback runs after Stop returns.
 func (c *Cluster) Stop() error {
 	c.mu.Lock()
 	if c.stopped {

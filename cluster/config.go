@@ -17,130 +17,139 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// MaxVoters is how many nodes vote at most.
+// MaxVoters is the maximum number of Raft voters.
 const MaxVoters = 5
 
-// MaxCommand is the largest command in bytes.
+// MaxCommand is the maximum size of a command, in bytes.
 const MaxCommand = 8 << 20
 
-// Config of a node.
+// Config configures a node.
 type Config struct {
-	// Name of the node, unique in the cluster and the same after a restart: letters, digits, '.', '-', '_',
-	// at most 64. Required.
+	// Name is the node's name, which is unique in the cluster and stable across restarts. It has at
+	// most 64 letters, digits, '.', '-' and '_'. Required.
 	Name string
-	// Cluster is the name of the cluster, of the same letters. Nodes of other clusters are refused.
-	// Required.
+	// Cluster is the cluster's name, in the same format as Name. Nodes of other clusters are
+	// refused. Required.
 	Cluster string
-	// Boot is different for each process: random text of 1 to 64 bytes. Required.
+	// Boot is the boot ID: 1 to 64 bytes of random text, different for each process. Required.
 	Boot string
-	// Bind is the address to listen on, host:port, TCP and UDP; port 0 takes one that is free on both.
-	// Required.
+	// Bind is the host:port to listen on, for both TCP and UDP. Port 0 picks a port that is free
+	// for both. Required.
 	Bind string
-	// Advertise is where others reach this node, host:port, if that differs from Bind; a port left out
-	// or 0 is that of Bind.
+	// Advertise is the host:port at which other nodes reach this node, if it differs from Bind. An
+	// empty or zero port means the port of Bind.
 	Advertise string
-	// API is the address of the node's API, which others are told; at most 200 bytes. A host such as 0.0.0.0 is
-	// replaced by that of Advertise.
+	// API is the address of the node's API, at most 200 bytes, which is announced in gossip. A
+	// wildcard host such as 0.0.0.0 is replaced by the advertised host.
 	API string
-	// Join names nodes of the cluster, host:port or host with the port of Bind. All addresses of a name
-	// are tried, again and again.
+	// Join lists nodes of the cluster as host:port, or as host if the port is the same as this
+	// node's. All addresses that a host resolves to are tried repeatedly.
 	Join []string
-	// Dir is the folder for log, votes and snapshots. It belongs to this node. Required.
+	// Dir is the directory for the log, votes and snapshots. No other node may use it. Required.
 	Dir string
-	// Role says whether the node may vote and lead; default control.Both.
+	// Role determines whether the node may vote and lead. The default is control.Both.
 	Role control.Role
-	// Workers is how many regions it can work on at once, which others are told.
+	// Workers is the number of regions that the node can run at once. It is announced in gossip.
 	Workers int
-	// Capacity is that of control.Node, which others are told.
+	// Capacity is announced in gossip; see control.Node.
 	Capacity float64
-	// Expected is how many nodes that may coordinate must be there to found a cluster; default 1. It must
-	// be the same everywhere, and more than half of those there will be, or two clusters may be founded.
+	// Expected is the number of nodes that may coordinate which must be present to bootstrap a
+	// cluster. The default is 1. It must be the same on all nodes, and more than half the eventual
+	// number of such nodes; otherwise two clusters may be bootstrapped.
 	Expected int
-	// GossipKey encrypts gossip: 16, 24 or 32 bytes, the same everywhere; nil for plain text.
+	// GossipKey encrypts gossip. It has 16, 24 or 32 bytes and is the same on all nodes. If it is
+	// nil, gossip is not encrypted.
 	GossipKey []byte
-	// TLS between nodes, as package certs loads it; nil for plain TCP.
+	// TLS secures connections between nodes; see package certs. If it is nil, they use plain TCP.
 	TLS *tls.Config
-	// Version of the protocol. Others are refused.
+	// Version is the protocol version. Nodes with another version are refused.
 	Version int
-	// Release of the program, for people: others are told its first 64 bytes.
+	// Release is the program's release, for display. Its first 64 bytes are announced in gossip.
 	Release string
-	// Timing; the zero value is LAN.
+	// Timing holds timeouts and intervals. Zero fields default to those of LAN.
 	Timing Timing
-	// Link configures the links; zero values are defaults.
+	// Link configures the links. Zero fields take their defaults.
 	Link link.Config
-	// Log for people. Required.
+	// Log receives messages for the operator. Required.
 	Log *slog.Logger
-	// FSM is what commands change. Required.
+	// FSM is the state machine to which commands are applied. Required.
 	FSM FSM
-	// Events tell what happens.
+	// Events holds optional callbacks.
 	Events Events
-	// Failed is called, once, when this node can write its log no more because the disk hangs or fails in
-	// a way that leaves its content unknown. It must end the process: the other nodes go on without it.
-	// By default it prints the reason and exits with status 1.
+	// Failed is called once if the node can no longer write its log, because the disk hangs or has
+	// failed in a way that leaves its content unknown. It must end the process; the other nodes
+	// continue without it. The default prints the error and exits with status 1.
 	Failed func(error)
 
-	// Entries applied until a snapshot is taken, and entries kept behind one. Few kept entries let a
-	// returning leader be sent snapshots in a loop. Tests set less.
+	// snapshotAfter is the number of entries applied between snapshots, and kept is the number of
+	// entries retained behind a snapshot. If too few are retained, a returning leader can be sent
+	// snapshots in a loop. Tests lower both.
 	snapshotAfter, kept uint64
 }
 
-// FSM is the state that the log decides. Its methods are called by one goroutine at a time.
+// FSM is the replicated state machine. Its methods are called by one goroutine at a time.
 type FSM interface {
-	// Apply applies a command and returns the answer for whoever waits for it. It must depend on nothing
-	// but the commands so far.
+	// Apply applies a command and returns the response for the caller of Cluster.Apply. The result
+	// must depend only on the commands so far.
 	Apply(index uint64, command []byte) (answer []byte)
 	// Snapshot returns the state as bytes.
 	Snapshot() ([]byte, error)
-	// Restore replaces the state by one that Snapshot returned; nil is the state before all commands.
+	// Restore replaces the state with one that Snapshot returned. A nil slice means the initial
+	// state.
 	Restore(data []byte) error
 }
 
-// Events are functions that are called when something happens; any may be nil.
+// Events holds a node's callbacks. Any of them may be nil.
 //
-// Lead, Follow and Members are called by one goroutine, one after another. They may take their time and may
-// call any method but Leave and Stop. Received and Replaced are called in order for each node, for several
-// nodes at a time; while Received blocks, nothing more is received from that node. Stop waits for functions
-// that are under way, so none may wait for what comes after Stop.
+// Lead, Follow and Members are called sequentially by one goroutine. They may block, and may call
+// any method except Leave and Stop. Received and Replaced are called in order for each peer, and
+// concurrently for different peers; while Received blocks, nothing more is received from that peer.
+// Stop waits for running callbacks, so no callback may wait for anything that happens after Stop.
 type Events struct {
-	// Lead says that this node leads, from the moment that it has applied all committed commands.
+	// Lead is called when this node has become the leader and has applied all committed commands.
 	Lead func(term uint64)
-	// Follow ends what Lead began.
+	// Follow is called when the leadership that Lead announced ends.
 	Follow func()
-	// Members tells which nodes are there, this one included, in order of name. Changes that come close
-	// together are told once.
+	// Members is called with the known nodes, including this one, sorted by name. Changes in quick
+	// succession are coalesced into one call.
 	Members func([]control.Node)
-	// Received is given a message that another node, or this one, sent with Send.
+	// Received is called with each message that a node, possibly this one, has sent with Send.
 	Received func(from, boot string, payload []byte)
-	// Replaced says that what comes from a node from now on comes from another process, or from one
-	// that forgot this node: messages may have been lost.
+	// Replaced is called when further messages from a peer come from a new process, or from one
+	// that has forgotten this node. Messages may have been lost.
 	Replaced func(peer, boot string)
 }
 
-// Timing holds all times. They affect when something happens and never what is decided.
+// Timing holds all timeouts and intervals. They affect when something happens, never what is
+// decided.
 type Timing struct {
-	// Heartbeat is how long a follower waits for its leader before it stands for election, and that
-	// again until an election is given up. Lease is how long a leader leads without a majority.
-	// Both are minimums, which grow with the delays that are measured on disks and lines.
-	// Commit is the longest time until followers learn that something was committed.
+	// Heartbeat is how long a follower waits for its leader before it starts an election, and also
+	// the timeout of an election. It is a minimum that grows with measured disk and network
+	// latency.
+	//
+	// Lease is how long a leader remains leader without contact with a majority. It grows likewise.
+	//
+	// Commit is the maximum delay until followers learn of a commit.
 	Heartbeat, Lease, Commit time.Duration
-	// Probe is between probes of one node by gossip, ProbeTimeout how long one may take, Gossip between
-	// packets of news, PushPull between full exchanges with some node.
+	// Probe is the interval between gossip's probes, and ProbeTimeout is the timeout of one probe.
+	// Gossip is the interval between gossip packets. PushPull is the interval between full state
+	// exchanges with another node.
 	Probe, ProbeTimeout, Gossip, PushPull time.Duration
-	// Rejoin is between attempts to reach the addresses of Join that are not there.
+	// Rejoin is the interval between attempts to reach the Join addresses that have no live node.
 	Rejoin time.Duration
-	// Settle is how long the nodes that are there must have been the same before a cluster is founded.
+	// Settle is how long the set of nodes must be unchanged before a cluster is bootstrapped.
 	Settle time.Duration
-	// Reconcile is between looks at what there is to do; changes of gossip cause one at once.
+	// Reconcile is the interval at which the reconciler runs. A change in gossip also triggers it.
 	Reconcile time.Duration
-	// GoneAfter is how long gossip must have taken a node for dead until it is removed.
+	// GoneAfter is how long gossip must consider a node dead before it is removed.
 	GoneAfter time.Duration
-	// WriteLimit is how long a write to the log may take until the node is given up.
+	// WriteLimit is how long a write to the log may take before the node fails.
 	WriteLimit time.Duration
-	// Request is how long a request to another node may take.
+	// Request is the timeout of a request to another node.
 	Request time.Duration
 }
 
-// LAN returns times for nodes on a local network.
+// LAN returns the timing for nodes on a local network.
 func LAN() Timing {
 	return Timing{
 		Heartbeat: 500 * time.Millisecond, Lease: 500 * time.Millisecond, Commit: 50 * time.Millisecond,
@@ -150,7 +159,7 @@ func LAN() Timing {
 	}
 }
 
-// Loopback returns times for nodes on one machine.
+// Loopback returns the timing for nodes on one machine.
 func Loopback() Timing {
 	t := LAN()
 	t.Heartbeat, t.Lease = 300*time.Millisecond, 300*time.Millisecond
@@ -160,7 +169,7 @@ func Loopback() Timing {
 
 var nameShape = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._-]{0,62}[A-Za-z0-9])?$`)
 
-// check completes a Config and reports all that is wrong with it.
+// check fills in defaults and returns all validation errors.
 func (c *Config) check() error {
 	c.Expected = cmp.Or(c.Expected, 1)
 	c.Role = cmp.Or(c.Role, control.Both)
@@ -202,7 +211,7 @@ func (c *Config) check() error {
 	return errors.Join(errs...)
 }
 
-// or takes times that are not set from another Timing.
+// or returns t with its unset fields taken from d.
 func (t Timing) or(d Timing) Timing {
 	for _, f := range []struct {
 		v *time.Duration
@@ -223,5 +232,5 @@ func (t Timing) or(d Timing) Timing {
 // mesh returns the settings of the links.
 func (c *Config) mesh() transport.MeshOptions { return transport.MeshOptions{Link: c.Link} }
 
-// mayVote reports whether a node of a role may vote and lead.
+// mayVote reports whether a node with role r may vote and lead.
 func mayVote(r control.Role) bool { return r != control.Works }

@@ -4,12 +4,12 @@ import (
 	"sync"
 )
 
-// deliveries calls functions one after another on a goroutine of its own. The queue has no bound: who queues
-// may hold locks.
+// deliveries calls functions sequentially on its own goroutine. The queue is unbounded because
+// callers may hold locks and must not block.
 type deliveries struct {
 	mu     sync.Mutex
 	queue  []func()
-	single func() // called after the queue, once
+	single func() // called once, after the queued functions
 	wake   chan struct{}
 	done   chan struct{}
 	ended  chan struct{}
@@ -28,7 +28,7 @@ func (d *deliveries) push(f func()) {
 	signal(d.wake)
 }
 
-// once queues a function that is called once however often it is queued before its turn.
+// once schedules f to run after the queued functions. Calls made before it runs are coalesced.
 func (d *deliveries) once(f func()) {
 	d.mu.Lock()
 	d.single = f

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// alive reports whether a node was told last to be alive, and that it was told of at all.
+// alive reports whether the last call of Events.Members listed a node as alive, and whether it
+// listed the node at all.
 func (e *events) alive(name string) (alive, known bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -18,8 +19,8 @@ func (e *events) alive(name string) (alive, known bool) {
 	return false, false
 }
 
-// A process that has ended is known by its machine, which refuses connections: gossip alone would find it out by its next
-// probe, which does not come here.
+// An exited process is detected because its machine refuses connections. Gossip alone would detect
+// it at its next probe, which never comes in this test.
 func TestFault01EndedProcessIsKnownWithoutGossip(t *testing.T) {
 	t.Parallel()
 	nodes := realCluster(t, 3, func(_ int, c *Config, _ *realNode) { c.Timing.Probe = time.Hour })
@@ -51,7 +52,8 @@ func TestFault01EndedProcessIsKnownWithoutGossip(t *testing.T) {
 	}
 }
 
-// A node whose machine refuses connections and that is heard all the same lives: a firewall stands between.
+// A node that is still heard from is alive even if its machine refuses connections, as happens
+// behind a firewall.
 func TestRefusedNodeThatIsHeardLives(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
@@ -66,7 +68,7 @@ func TestRefusedNodeThatIsHeardLives(t *testing.T) {
 		if alive, known := led.events.alive(other); alive || !known {
 			t.Fatalf("alive %v, known %v", alive, known)
 		}
-		led.gossip.hear(other) // was on its way
+		led.gossip.hear(other) // a message that was already in flight
 		synctest.Wait()
 		if alive, _ := led.events.alive(other); alive {
 			t.Fatal("a message that was on its way wakes the dead")
@@ -78,7 +80,7 @@ func TestRefusedNodeThatIsHeardLives(t *testing.T) {
 	})
 }
 
-// Gossip's word is taken after a while: a node that was busy comes back before.
+// A death that gossip declares is reported after a delay, so that a busy node can return first.
 func TestDoubtedNodeIsToldLater(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)

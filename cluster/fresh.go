@@ -12,10 +12,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Fresh waits until this node has applied every command that the cluster had committed when Fresh was called,
-// so that nobody reads here less than what was read elsewhere before. It goes on through elections until ctx
-// is done. Nothing is written to the log: the leader makes sure that it leads and says how far the log is
-// committed (the ReadIndex of the raft thesis, section 6.4).
+// Fresh is the barrier for linearizable reads. It waits until this node has applied every command
+// that was committed when Fresh was called, so a later read here is at least as recent as any
+// earlier read on another node. It retries across elections until ctx is done.
+//
+// Nothing is written to the log: the leader confirms its leadership and returns its commit index
+// (ReadIndex, section 6.4 of the Raft thesis).
 func (c *Cluster) Fresh(ctx context.Context) error {
 	var last error
 	for {
@@ -73,7 +75,7 @@ func (c *Cluster) freshOnce(ctx context.Context) error {
 	}
 }
 
-// commitment says how far the log of a formation is committed.
+// commitment is a commit index, together with the formation of the log that it refers to.
 type commitment struct{ formation, index uint64 }
 
 func (k commitment) encode() []byte {
@@ -97,8 +99,9 @@ func (c *Cluster) askCommitted(ctx context.Context, name string) (commitment, er
 	return parseCommitment(b)
 }
 
-// committed tells, on the leader, how far the log was committed at some moment of the call. A leader that has
-// committed nothing in its own term does not know what earlier ones have.
+// committed returns the leader's commit index at some moment during the call. It fails until the
+// leader has committed an entry in its own term, since only then does it know what earlier leaders
+// committed.
 func (c *Cluster) committed(ctx context.Context) (commitment, error) {
 	rep, term := c.replica(), c.leads()
 	if rep == nil || term == 0 {
@@ -111,15 +114,15 @@ func (c *Cluster) committed(ctx context.Context) (commitment, error) {
 	return commitment{rep.bound, index}, nil
 }
 
-// commands remembers where the last command stood in the log.
+// commands caches the result of lastCommand.
 type commands struct {
 	mu sync.Mutex
-	// at is the last command up to index seen, 0 if none is known.
+	// at is the index of the last command at or before index seen, or 0 if none is known.
 	seen, at uint64
 }
 
-// has reports whether the FSM has applied every command up to an index that is committed. raft's own index of
-// what is applied says only that the FSM was handed it.
+// has reports whether the FSM has applied every command up to a committed index. Raft's applied
+// index is not enough: it advances when an entry is handed to the FSM.
 func (rep *replica) has(index uint64, m *machine) (bool, error) {
 	if rep.AppliedIndex() < index {
 		return false, nil
@@ -128,13 +131,13 @@ func (rep *replica) has(index uint64, m *machine) (bool, error) {
 	if err != nil || m.reached(at) {
 		return err == nil, err
 	}
-	// What a snapshot holds is not applied one by one.
+	// Entries that were restored from a snapshot do not pass through Apply.
 	snapshot, err := strconv.ParseUint(rep.Stats()["last_snapshot_index"], 10, 64)
 	return err == nil && at <= snapshot, err
 }
 
-// lastCommand returns the index of the last command up to an index that is committed, 0 if the log does not
-// reach back to one: then a snapshot holds it.
+// lastCommand returns the index of the last command at or before a committed index. It returns 0 if
+// the log holds no such command, in which case a snapshot covers it.
 func (rep *replica) lastCommand(index uint64) (uint64, error) {
 	k := &rep.commands
 	k.mu.Lock()

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// read is what a node has once it is as fresh as the cluster.
+// read returns the node's commands after a linearizable read barrier.
 func (n *testNode) read(limit time.Duration) ([]string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
@@ -18,8 +18,8 @@ func (n *testNode) read(limit time.Duration) ([]string, error) {
 	return n.fsm.list(), err
 }
 
-// What one node has answered is there when another one is asked, the next moment, through elections and restarts
-// with a snapshot.
+// A command that one node has confirmed is immediately readable on every other node, across
+// elections and restarts from a snapshot.
 func TestFreshNodeKnowsWhatAnotherTold(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 4, func(i int, c *Config) { c.snapshotAfter, c.kept = 20, 5 })
@@ -67,7 +67,7 @@ func TestFreshNodeKnowsWhatAnotherTold(t *testing.T) {
 	})
 }
 
-// A node that nobody can tell how far the others are says so within the time it is given.
+// On a node that cannot reach a majority, Fresh fails within its deadline.
 func TestNodeOfAMinorityIsNotFresh(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)

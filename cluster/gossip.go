@@ -21,53 +21,56 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// peer is a node as gossip knows it. It is never changed in place, but for heard.
+// peer is a node as gossip knows it. It is immutable, except for the value behind heard.
 type peer struct {
 	name, addr string
 	meta       meta
 	alive      bool
-	// ended says that it is not alive since its machine refuses connections to it; see ended.go.
+	// ended is set if the node counts as dead because its machine refuses connections; see
+	// ended.go.
 	ended bool
 	// since is when alive last changed.
 	since time.Time
-	// heard is when anything last came from the node: Unix nanoseconds.
+	// heard is when anything was last received from the node, in Unix nanoseconds.
 	heard *atomic.Int64
 }
 
-// gossip keeps a table of all nodes with the help of memberlist.
+// gossip maintains a table of all nodes, using memberlist.
 type gossip struct {
 	c       *Config
 	net     network
 	ml      *memberlist.Memberlist
-	changed func() // the table changed; must not block
+	changed func() // called when the table changes; must not block
 	own     atomic.Pointer[[]byte]
-	told    atomic.Pointer[[]byte] // the metadata that was announced last
+	told    atomic.Pointer[[]byte] // the metadata announced last
 	dirty   chan struct{}
 
 	mu        sync.RWMutex
 	peers     map[string]*peer
 	stable    time.Time // when the set of nodes last changed
-	contacted bool      // an address to join was reached
+	contacted bool      // a join address has been reached
 	refused   map[string]bool
 	saved     string
-	failed    teller // says why no address could be joined
-	unable    string // why the last address could not be joined, while none was
+	failed    teller // suppresses repeated join errors
+	unable    string // the last join error before the first contact
 
 	queueMu sync.Mutex
 	queue   []gossiped
 	wake    chan struct{}
 }
 
-// gossiped is an event of memberlist, copied: its callbacks hold its lock.
+// gossiped is a copy of a memberlist event. Events are queued because memberlist holds its lock
+// during callbacks.
 type gossiped struct {
 	name, addr string
 	meta       meta
 	alive      bool
-	// link says that it is no such event but comes of a link: that a process has ended, or lives after all.
+	// link is set if the event comes from a link instead of memberlist: a process has exited, or
+	// has turned out to be alive.
 	link bool
 }
 
-// startGossip begins to gossip with metadata m.
+// startGossip starts memberlist with m as this node's metadata.
 func startGossip(c *Config, n network, m meta, changed func()) (*gossip, error) {
 	g := &gossip{
 		c: c, net: n, changed: changed, dirty: make(chan struct{}, 1), wake: make(chan struct{}, 1),
@@ -103,7 +106,7 @@ func startGossip(c *Config, n network, m meta, changed func()) (*gossip, error) 
 	return g, nil
 }
 
-// run keeps the table, joins, and announces, until ctx is done.
+// run updates the table, joins other nodes and announces metadata until ctx is done.
 func (g *gossip) run(ctx context.Context) {
 	var wait sync.WaitGroup
 	defer wait.Wait()
@@ -122,7 +125,7 @@ func (g *gossip) run(ctx context.Context) {
 	}
 }
 
-// take applies the events that wait to the table.
+// take applies the queued events to the table.
 func (g *gossip) take() (changed bool) {
 	g.queueMu.Lock()
 	queue := g.queue
@@ -158,7 +161,7 @@ func (g *gossip) take() (changed bool) {
 	return changed
 }
 
-// all returns the nodes in order of name. They must not be changed.
+// all returns the nodes, sorted by name. The caller must not modify them.
 func (g *gossip) all() []*peer {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
@@ -176,7 +179,7 @@ func (g *gossip) peer(name string) *peer {
 	return g.peers[name]
 }
 
-// addr returns where a node is.
+// addr returns the address of a node.
 func (g *gossip) addr(name string) (string, bool) {
 	if p := g.peer(name); p != nil {
 		return p.addr, true
@@ -184,7 +187,7 @@ func (g *gossip) addr(name string) (string, bool) {
 	return "", false
 }
 
-// forget drops a node that is not there any more.
+// forget removes a node from the table, unless it is alive.
 func (g *gossip) forget(name string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -193,14 +196,15 @@ func (g *gossip) forget(name string) {
 	}
 }
 
-// settled returns since when the set of nodes has been the same, and whether an address to join was reached.
+// settled returns when the set of nodes last changed, and whether a join address has been reached.
 func (g *gossip) settled() (since time.Time, contacted bool) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
 	return g.stable, g.contacted
 }
 
-// hear notes that something came from a node.
+// hear records that something was received from a node. This revives a node that was wrongly marked
+// as exited.
 func (g *gossip) hear(name string) {
 	p := g.peer(name)
 	if p == nil {
@@ -212,7 +216,7 @@ func (g *gossip) hear(name string) {
 	}
 }
 
-// announce makes m the node's metadata. It does not wait until others know.
+// announce sets the node's metadata. It does not wait for the metadata to spread.
 func (g *gossip) announce(m meta) {
 	b := m.append(nil)
 	if old := g.own.Swap(&b); string(*old) != string(b) {
@@ -220,7 +224,7 @@ func (g *gossip) announce(m meta) {
 	}
 }
 
-// announced reports whether the newest metadata was sent.
+// announced reports whether the latest metadata has been handed to memberlist.
 func (g *gossip) announced() bool { return string(*g.own.Load()) == string(*g.told.Load()) }
 
 func signal(c chan struct{}) {
@@ -238,22 +242,23 @@ func (g *gossip) announcing(ctx context.Context) {
 		case <-g.dirty:
 		}
 		b := g.own.Load()
-		// An error says that the news is not out yet; it stays queued and goes with every full exchange. A
-		// longer wait would hold up the end of the node.
+		// An error only means that the update has not been broadcast yet. It stays queued and is
+		// part of every full state exchange. A longer timeout would delay shutdown.
 		_ = g.ml.UpdateNode(4 * g.c.Timing.Gossip)
 		g.told.Store(b)
 	}
 }
 
-// joining tries the addresses to join that are not there, again and again: memberlist does not heal a
-// partition by itself.
+// joining periodically tries the join addresses that have no live node, because memberlist does not
+// heal a network partition by itself.
 func (g *gossip) joining(ctx context.Context) {
 	for {
 		pause := g.c.Timing.Rejoin
 		if !g.joinOnce(ctx) {
 			pause = min(pause, 250*time.Millisecond)
 		} else if len(g.all()) < g.c.Expected {
-			pause = min(pause, 500*time.Millisecond) // DNS learns of nodes that start together one by one
+			// Nodes that start together appear in DNS one by one.
+			pause = min(pause, 500*time.Millisecond)
 		}
 		pause += rand.N(pause/4 + 1)
 		select {
@@ -264,7 +269,8 @@ func (g *gossip) joining(ctx context.Context) {
 	}
 }
 
-// joinOnce reports whether any address was reached, now or before.
+// joinOnce tries each missing join address once. It reports whether any address has ever been
+// reached.
 func (g *gossip) joinOnce(ctx context.Context) bool {
 	own := g.net.Addr().String()
 	there := map[string]bool{own: true}
@@ -301,7 +307,8 @@ func (g *gossip) joinOnce(ctx context.Context) bool {
 	return g.contacted
 }
 
-// unjoined tells why an address could not be joined: while none was, whoever set this node up wants to know.
+// unjoined logs why an address could not be joined. Until the first contact the operator needs to
+// know, so each distinct error is logged at info level.
 func (g *gossip) unjoined(what, addr string, err error) {
 	_, contacted := g.settled()
 	reason := err
@@ -327,7 +334,7 @@ func (g *gossip) unjoined(what, addr string, err error) {
 	g.c.Log.Log(context.Background(), level, what, "addr", addr, "error", reason)
 }
 
-// why says why no address could be joined, "" if one was or none was tried.
+// why returns the last join error, or "" if an address was reached or none was tried.
 func (g *gossip) why() string {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
@@ -337,7 +344,7 @@ func (g *gossip) why() string {
 	return g.unable
 }
 
-// seeds resolves the addresses to join, and those known from the last run.
+// seeds resolves the join addresses and the addresses saved by the previous process.
 func (g *gossip) seeds(ctx context.Context) []string {
 	var addrs []string
 	port := strconv.Itoa(int(g.net.Addr().Port()))
@@ -365,12 +372,13 @@ func (g *gossip) seeds(ctx context.Context) []string {
 	return slices.Compact(addrs)
 }
 
-// maxRemembered is how many addresses are kept for the next start.
+// maxRemembered is the maximum number of addresses saved for the next start.
 const maxRemembered = 32
 
 func (g *gossip) peersFile() string { return filepath.Join(g.c.Dir, "peers") }
 
-// remembered returns the addresses of the last run: after a restart of all nodes the one in Join may be gone.
+// remembered returns the addresses saved by the previous process. After a restart of all nodes, the
+// ones in Config.Join may no longer exist.
 func (g *gossip) remembered() []string {
 	f, err := os.Open(g.peersFile())
 	if err != nil {
@@ -381,7 +389,7 @@ func (g *gossip) remembered() []string {
 	return parsePeers(b)
 }
 
-// parsePeers reads one address a line; what is none is passed over.
+// parsePeers parses one address per line and skips invalid lines.
 func parsePeers(b []byte) []string {
 	var addrs []string
 	for line := range strings.Lines(string(b)) {
@@ -392,7 +400,8 @@ func parsePeers(b []byte) []string {
 	return addrs
 }
 
-// save keeps the addresses of nodes that may coordinate. It is a help and no promise, so errors are told only.
+// save stores the addresses of the live nodes that may coordinate. This is best effort, so errors
+// are only logged.
 func (g *gossip) save() {
 	var b strings.Builder
 	n := 0
@@ -416,10 +425,10 @@ func (g *gossip) save() {
 	}
 }
 
-// leave tells the others that this node goes.
+// leave broadcasts that this node is leaving gossip.
 func (g *gossip) leave(timeout time.Duration) error { return g.ml.Leave(timeout) }
 
-// stop ends gossip without a word.
+// stop shuts down memberlist without notifying other nodes.
 func (g *gossip) stop() error { return g.ml.Shutdown() }
 
 // push queues an event; it never blocks.
@@ -438,7 +447,7 @@ func (g *gossip) queued(e gossiped) {
 	signal(g.wake)
 }
 
-// admit refuses nodes of another protocol version.
+// admit refuses nodes with an invalid name, invalid metadata or another protocol version.
 func (g *gossip) admit(n *memberlist.Node) error {
 	m, err := parseMeta(n.Meta, g.c.Version)
 	switch {
@@ -455,7 +464,7 @@ func (g *gossip) admit(n *memberlist.Node) error {
 	return err
 }
 
-// once warns of a refused node, once for each text.
+// once logs a warning about a refused node, once for each distinct text.
 func (g *gossip) once(text, node string) {
 	g.mu.Lock()
 	told := g.refused[text]
@@ -469,7 +478,8 @@ func (g *gossip) once(text, node string) {
 	}
 }
 
-// delegate is what memberlist calls, with its lock held: copy, queue and return.
+// delegate implements memberlist's callbacks. They run with its lock held, so they only copy, queue
+// and return.
 type delegate struct{ g *gossip }
 
 func (d delegate) NodeMeta(int) []byte                  { return *d.g.own.Load() }
@@ -519,14 +529,15 @@ func newPackets(n network) (*packets, error) {
 	return &packets{net: n, layer: l, packets: make(chan *memberlist.Packet, 256), streams: make(chan net.Conn), done: make(chan struct{})}, nil
 }
 
-// listen begins to receive. It must follow memberlist.Create, which listens before it has entered this node: gossip about
-// the node's previous process could become its own metadata, and nobody would learn of the restart.
+// listen starts receiving. It must be called after memberlist.Create, which listens before it has
+// registered this node. Otherwise gossip about the node's previous process could become its own
+// metadata, and no node would learn of the restart.
 func (p *packets) listen() {
 	go p.read() // ends when the network is closed
 	p.wait.Go(p.accept)
 }
 
-// maxPacket is the largest UDP packet.
+// maxPacket is the maximum size of a UDP packet, in bytes.
 const maxPacket = 65536
 
 func (p *packets) read() {
@@ -542,7 +553,7 @@ func (p *packets) read() {
 			return
 		}
 		if err != nil || n == 0 {
-			continue // what came of an earlier packet, such as a refusal; the socket works on
+			continue // an error caused by an earlier packet, such as a refusal; not fatal
 		}
 		select {
 		case p.packets <- &memberlist.Packet{Buf: slices.Clone(buf[:n]), From: from, Timestamp: time.Now()}:

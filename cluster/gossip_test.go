@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// hookedNet calls a function when it is asked for its address, as memberlist does just before it enters its own node.
+// hookedNet calls a function whenever its address is requested, which memberlist does just before
+// it registers its own node.
 type hookedNet struct {
 	network
 	asked func()

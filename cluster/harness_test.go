@@ -24,7 +24,7 @@ import (
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	// A probe of memberlist that is under way when it stops takes seconds to end.
+	// A memberlist probe that is in progress at shutdown takes seconds to end.
 	var err error
 	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); {
 		if err = goleak.Find(); err == nil {
@@ -35,7 +35,7 @@ func TestMain(m *testing.M) {
 	os.Exit(1)
 }
 
-// keyed is an FSM: a list of commands, each "key text", of which a key counts once.
+// keyed is an FSM that holds a list of commands and ignores duplicates.
 type keyed struct {
 	mu      sync.Mutex
 	List    []string
@@ -80,7 +80,7 @@ func (f *keyed) list() []string {
 	return slices.Clone(f.List)
 }
 
-// logged is where the log of a test goes: to stderr if asked for.
+// logged returns a test node's logger. It writes to also, and to stderr if CLUSTER_TEST_LOG is set.
 func logged(name string, also io.Writer) *slog.Logger {
 	w := io.Discard
 	if os.Getenv("CLUSTER_TEST_LOG") != "" {
@@ -92,7 +92,7 @@ func logged(name string, also io.Writer) *slog.Logger {
 	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: slog.LevelDebug})).With("me", name)
 }
 
-// text collects a log.
+// text collects log output.
 type text struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -119,7 +119,7 @@ func (t *text) has(part string) bool {
 	return strings.Contains(t.b.String(), part)
 }
 
-// events notes what a node was told.
+// events records a node's Events callbacks.
 type events struct {
 	mu      sync.Mutex
 	terms   []uint64
@@ -178,7 +178,7 @@ type testCluster struct {
 	nodes []*testNode
 }
 
-// memCluster makes n nodes in memory; they find each other through the first ones.
+// memCluster starts n in-memory nodes, which find each other through the first three.
 func memCluster(t testing.TB, n int, change func(i int, c *Config)) *testCluster {
 	tc := &testCluster{t: t, net: newMemNet()}
 	for i := range n {
@@ -192,7 +192,7 @@ func memCluster(t testing.TB, n int, change func(i int, c *Config)) *testCluster
 	return tc
 }
 
-// start starts a node, the first time or again.
+// start starts or restarts node i.
 func (tc *testCluster) start(i int) {
 	tc.t.Helper()
 	n := tc.nodes[i]
@@ -237,11 +237,12 @@ func (tc *testCluster) halt(nodes ...*testNode) {
 
 func (tc *testCluster) stop() {
 	tc.halt(tc.alive()...)
-	// A probe of memberlist that is under way ends in its own time; this costs none in a bubble.
+	// Wait for memberlist's probes in progress to end. In a synctest bubble this takes no real
+	// time.
 	time.Sleep(time.Minute)
 }
 
-// check reports what a node was told wrongly.
+// check fails the test if the node's callbacks came in an invalid order.
 func (n *testNode) check(t testing.TB) {
 	t.Helper()
 	n.events.mu.Lock()
@@ -251,7 +252,7 @@ func (n *testNode) check(t testing.TB) {
 	}
 }
 
-// wait waits until a condition holds; the deadline is a generous one.
+// wait polls until a condition holds, and fails the test after a minute.
 func wait(t testing.TB, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(60 * time.Second); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
@@ -273,7 +274,7 @@ func (tc *testCluster) alive() []*testNode {
 	return up
 }
 
-// leader waits for a node that leads and that all of the given nodes follow.
+// leader waits for a leader that all the given nodes follow.
 func leader(t testing.TB, nodes []*testNode) (led *testNode) {
 	t.Helper()
 	wait(t, "a leader", func() bool {
@@ -291,7 +292,7 @@ func leader(t testing.TB, nodes []*testNode) (led *testNode) {
 	return led
 }
 
-// voters returns the names of who votes, as a node knows.
+// voters returns the names of the voters, as this node knows them.
 func (n *testNode) voters() string {
 	var v []string
 	for _, i := range n.Nodes() {
@@ -323,8 +324,9 @@ func agree(t testing.TB, nodes []*testNode, least int) []string {
 	return nodes[0].fsm.list()
 }
 
-// inBubble is synctest.Test on one thread, so it is not for parallel tests. In Go 1.26 the timers of a bubble share one
-// context of the race detector, which can crash when two threads fire timers at once.
+// inBubble runs synctest.Test on one thread, so parallel tests must not use it. In Go 1.26 the
+// timers of a bubble share one race detector context, which can crash when two threads fire timers
+// at once.
 func inBubble(t *testing.T, f func(*testing.T)) {
 	t.Helper()
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))

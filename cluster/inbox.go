@@ -10,11 +10,12 @@ import (
 	"github.com/simnode/simnode/watchdog"
 )
 
-// inbox stands between the calls of other nodes and raft's main goroutine, which also writes to the disk.
+// inbox sits between incoming RPCs and Raft's main goroutine, which can be blocked on the disk.
 type inbox struct {
-	// calls go to raft. beats holds a heartbeat that has been answered and that raft has yet to see.
+	// calls delivers RPCs to Raft. beats holds a heartbeat that has been answered but that Raft has
+	// not seen yet.
 	calls, beats chan raft.RPC
-	// gaps is the time between two heartbeats of one leader.
+	// gaps measures the interval between heartbeats of one leader.
 	gaps latency
 
 	mu   sync.Mutex
@@ -24,7 +25,7 @@ type inbox struct {
 
 func newInbox() *inbox { return &inbox{calls: make(chan raft.RPC), beats: make(chan raft.RPC, 1)} }
 
-// run passes calls on until the replica stops.
+// run forwards RPCs to Raft until the replica stops.
 func (in *inbox) run(rep *replica) {
 	wire := rep.trans.NetworkTransport
 	wire.SetHeartbeatHandler(func(call raft.RPC) { in.heartbeat(rep, call) })
@@ -53,9 +54,10 @@ func (in *inbox) deliver(rep *replica, call raft.RPC) {
 	}
 }
 
-// heartbeat is the fast path: it answers a heartbeat of the current term without waiting for the disk. That is sound
-// because raft raises its term before it votes for anyone else. Raft's own handler is not used: it stores the term from
-// outside the main goroutine, and so can set it back during an election.
+// heartbeat is the fast path: it answers a heartbeat of the current term without waiting for the
+// disk. This is safe because Raft raises its term before it votes for another node. Raft's own
+// handler is not used: it stores the term from outside the main goroutine, and so can set it back
+// during an election.
 func (in *inbox) heartbeat(rep *replica, call raft.RPC) {
 	req, ok := call.Command.(*raft.AppendEntriesRequest)
 	if !ok || req.Term != rep.CurrentTerm() {
@@ -79,9 +81,9 @@ func (in *inbox) arrived(term uint64) {
 	in.term, in.last = term, time.Now()
 }
 
-// anchor lets a leader repeat the first entries after a snapshot, as it does when a connection broke. Raft would look in
-// the log for the entry before them, which only the snapshot holds, and ask for that snapshot again and again. A first
-// entry that matches proves just as well that the logs agree.
+// anchor lets a leader resend the first entries after a snapshot, as it does after a broken
+// connection. Raft would search the log for the preceding entry, which only the snapshot holds, and
+// request that snapshot forever. A matching first entry proves equally well that the logs agree.
 func anchor(req *raft.AppendEntriesRequest, logs raft.LogStore) {
 	first, err := logs.FirstIndex()
 	if err != nil || len(req.Entries) == 0 || req.Entries[0].Index != first {
@@ -93,7 +95,8 @@ func anchor(req *raft.AppendEntriesRequest, logs raft.LogStore) {
 	}
 }
 
-// stallLimit is how long a node waits for the next bytes of a snapshot. It cannot vote meanwhile, and the sender may be dead.
+// stallLimit is how long a node waits for the next bytes of a snapshot. It cannot vote while it
+// waits, and the sender may be dead.
 const stallLimit = 10 * time.Second
 
 // watchedReader calls stalled when a read takes longer than stallLimit.

@@ -17,7 +17,7 @@ type latency struct {
 	next    int
 }
 
-// since records the time that has passed since began.
+// since records the time elapsed since began.
 func (l *latency) since(began time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -25,7 +25,8 @@ func (l *latency) since(began time.Time) {
 	l.next = (l.next + 1) % len(l.samples)
 }
 
-// high returns the second longest of the latest delays: a single stall must not slow down the next failover.
+// high returns the second longest of the latest delays, so that a single stall does not slow down
+// the next failover.
 func (l *latency) high() time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -65,11 +66,12 @@ func (f timedFile) Sync() error {
 }
 
 const (
-	// margin is how many times longer a timeout is than the delay that was measured.
+	// margin is the ratio of a timeout to the measured delay.
 	margin = 3
-	// maxStretch is how many times longer than configured the lease and the heartbeat timeout may become.
+	// maxStretch is the maximum ratio of the lease and the heartbeat timeout to their configured
+	// values.
 	maxStretch = 8
-	// syncsPerVote is how many fsyncs raft needs to cast a vote.
+	// syncsPerVote is the number of fsyncs that Raft needs to cast a vote.
 	syncsPerVote = 3
 )
 
@@ -78,13 +80,15 @@ func stretched(timeout, delay time.Duration) time.Duration {
 	return min(max(timeout, margin*delay), maxStretch*timeout)
 }
 
-// tune fits raft's timeouts to the delays that were measured. With healthy disks and lines they stay as configured.
+// tune adapts Raft's timeouts to the measured delays. With a healthy disk and network they stay as
+// configured.
 func (c *Cluster) tune(rep *replica) {
 	if _, leader := rep.LeaderWithID(); leader != "" {
 		rep.trans.votes.reset()
 	}
 	if rep.State() == raft.Leader {
-		rep.trans.inbox.gaps.reset() // a leader's timeout sets the pace of its own heartbeats
+		// A leader's timeout determines the interval of its own heartbeats.
+		rep.trans.inbox.gaps.reset()
 	}
 	vote := syncsPerVote * c.syncs.high()
 	rep.streams.diskDelay.Store(int64(margin * vote))
@@ -92,7 +96,8 @@ func (c *Cluster) tune(rep *replica) {
 	rc := rep.ReloadableConfig()
 	rc.HeartbeatTimeout = stretched(c.c.Timing.Heartbeat, rep.trans.inbox.gaps.high())
 	if c.isFull() {
-		rc.HeartbeatTimeout = 20 * c.c.Timing.Heartbeat // let a node that has room win the election
+		// Let a node with free disk space win the election.
+		rc.HeartbeatTimeout = 20 * c.c.Timing.Heartbeat
 	}
 	rc.ElectionTimeout = max(rc.HeartbeatTimeout, margin*max(vote, rep.trans.votes.high()))
 	if err := rep.ReloadConfig(rc); err != nil {

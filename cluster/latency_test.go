@@ -19,14 +19,15 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// hardware is the speed of a node's disk and of the line on which it calls others. It may change while the node runs.
+// hardware is the speed of a node's disk and of its outgoing network. It may change while the node
+// runs.
 type hardware struct {
 	fsync, delay, perByte atomic.Int64 // durations
 	// breakAfter, if positive, is the number of bytes after which one connection breaks.
 	breakAfter atomic.Int64
 
 	mu   sync.Mutex
-	free time.Time // when the line has sent all that is queued
+	free time.Time // when the network will have sent everything queued
 }
 
 type pacedDisk struct {
@@ -80,7 +81,7 @@ func (c pacedConn) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-// pacedCluster returns a cluster with its logs in files, once all nodes that may do so vote.
+// pacedCluster starts a cluster with its logs in files, and waits until all eligible nodes vote.
 func pacedCluster(t *testing.T, voters, workers int) (*testCluster, map[*testNode]*hardware) {
 	tc := memCluster(t, voters+workers, func(i int, c *Config) {
 		if c.Expected, c.kept = voters, 1; i >= voters {
@@ -104,14 +105,14 @@ func pacedCluster(t *testing.T, voters, workers int) (*testCluster, map[*testNod
 	return tc, speeds
 }
 
-// loseDisk stops a node and starts it with an empty folder.
+// loseDisk restarts a node with an empty data directory.
 func (tc *testCluster) loseDisk(n *testNode) {
 	tc.halt(n)
 	n.config.Dir = tc.t.TempDir()
 	tc.start(slices.Index(tc.nodes, n))
 }
 
-// steady applies commands of a size and fails if the leader changes meanwhile.
+// steady applies commands of the given size, and fails the test if the leader changes meanwhile.
 func steady(t *testing.T, tc *testCluster, commands, size int) *testNode {
 	t.Helper()
 	led := leader(t, tc.alive())
@@ -159,7 +160,8 @@ func TestTimeoutsFollowTheLineUpAndDown(t *testing.T) {
 	})
 }
 
-// Neither a stretched lease nor the answers of workers let a leader without a majority serve reads.
+// Neither an extended lease nor responses from non-voters let a leader without a majority serve
+// reads.
 func TestOnlyVotersConfirmALeader(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc, speeds := pacedCluster(t, 3, 2)

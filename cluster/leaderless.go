@@ -8,12 +8,14 @@ import (
 	"time"
 )
 
-// electionGrace is how long a cluster may be without a leader before that counts as more than an election.
+// electionGrace is how long a cluster may be leaderless before this is treated as a problem rather
+// than an election.
 const electionGrace = 5 * time.Second
 
-// census sorts the voters of a log by what gossip says about them.
+// census classifies the voters of a log by their state in gossip.
 type census struct {
-	// intact voters are up and have the log, blank ones are up without it, missing ones cannot be reached.
+	// intact voters are up and have the log, blank voters are up without it, and missing voters are
+	// unreachable.
 	intact, blank, missing []string
 }
 
@@ -39,7 +41,7 @@ func (n census) voters() int { return len(n.intact) + len(n.blank) + len(n.missi
 // hopeless reports whether there would be no majority even if all missing voters came back.
 func (n census) hopeless() bool { return len(n.blank) > 0 && 2*len(n.blank) >= n.voters() }
 
-// explain says why these voters cannot elect a leader and what to do, or "" if they can.
+// explain returns why these voters cannot elect a leader and what to do, or "" if they can.
 func (n census) explain() string {
 	if n.voters() == 0 || 2*len(n.intact) > n.voters() {
 		return ""
@@ -64,8 +66,8 @@ func wayOut(survivors []string) string {
 	return fmt.Sprintf("stop %s and run 'simnode recover --data DIR' there", who)
 }
 
-// WhyNoLeader explains what keeps a cluster without a leader from electing one, and what an operator can do about it. It
-// returns "" if nothing is known to be in the way.
+// WhyNoLeader explains what prevents a leaderless cluster from electing a leader, and what an
+// operator can do about it. It returns "" if no obstacle is known.
 func (c *Cluster) WhyNoLeader() string {
 	if rep := c.replica(); rep != nil {
 		return c.census(rep).explain()
@@ -90,8 +92,9 @@ func (c *Cluster) WhyNoLeader() string {
 		strings.Join(blank, ", "), wayOut(intact))
 }
 
-// Stranded reports whether this node remembers a cluster that has no leader, which keeps it from founding another. hopeless
-// says that there will never be one, since too many voters have lost their log.
+// Stranded reports whether this node knows of a leaderless cluster, which prevents it from
+// bootstrapping a new one. hopeless is true if that cluster can never elect a leader, because too
+// many voters have lost their log.
 func (c *Cluster) Stranded() (stranded, hopeless bool) {
 	if leader, _ := c.Leader(); leader != "" {
 		return false, false
@@ -110,7 +113,7 @@ func (c *Cluster) noLeader() error {
 	return errors.New("the cluster has no leader")
 }
 
-// complain tells people what the cluster waits for, now and then.
+// complain logs why the cluster has no leader, at most every 10 seconds.
 func (t *tender) complain(peers []*peer) {
 	c := t.c
 	now := time.Now()

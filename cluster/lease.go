@@ -9,25 +9,26 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// lease stretches a leader's lease for followers whose heartbeats were measured to take long.
+// lease extends a leader's lease for followers whose heartbeats have a long round-trip time.
 //
-// Raft's lease cannot be changed while it runs. So while an answer is outstanding but not overdue, raft is told that the
-// follower is still there. That only delays stepping down: heartbeats commit nothing, and replica.verify counts real
-// answers alone.
+// Raft's lease cannot be changed at run time. So while a response is outstanding but not overdue,
+// Raft is given a synthetic successful response. This only delays stepping down: heartbeats commit
+// nothing, and replica.verify counts only real responses.
 type lease struct {
-	base time.Duration // raft's own lease
+	base time.Duration // Raft's own lease
 
 	mu       sync.Mutex
 	contacts map[string]*contact // by name
 }
 
-// contact is what a leader knows about its heartbeats to one follower. lease.mu guards it.
+// contact is the state of a leader's heartbeats to one follower. It is guarded by lease.mu.
 type contact struct {
 	trips latency
 	term  uint64
-	// renewed is when the follower last accepted a heartbeat, or else when the term's first one was sent.
+	// renewed is when the follower last accepted a heartbeat, or else when the first heartbeat of
+	// the term was sent.
 	renewed time.Time
-	// sent counts the heartbeats; accepted is the number of the latest one that was accepted in this term.
+	// sent counts the heartbeats. accepted is the number of the latest one accepted in this term.
 	sent, accepted uint64
 	pending        *beat
 }
@@ -57,7 +58,8 @@ func (l *lease) heartbeat(name string, term uint64, resp *raft.AppendEntriesResp
 	return b.err
 }
 
-// begin returns the heartbeat in flight to a follower, and when the lease from that follower expires.
+// begin sends a heartbeat to a follower unless one is in flight. It returns that heartbeat and the
+// time at which the follower's lease expires.
 func (l *lease) begin(name string, term uint64, send func(*raft.AppendEntriesResponse) error) (*beat, time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -86,7 +88,7 @@ func (l *lease) exchange(k *contact, b *beat, send func(*raft.AppendEntriesRespo
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if k.pending != b {
-		return // of an earlier term
+		return // b belongs to an earlier term
 	}
 	k.pending = nil
 	if b.err == nil && b.resp.Success {
@@ -94,7 +96,8 @@ func (l *lease) exchange(k *contact, b *beat, send func(*raft.AppendEntriesRespo
 	}
 }
 
-// watch returns a function that reports whether a follower has accepted a heartbeat of a term that was sent after this call.
+// watch returns a function that reports whether a follower has accepted a heartbeat that was sent
+// in the given term and after the call to watch.
 func (l *lease) watch(term uint64) func(name string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -116,8 +119,9 @@ func (l *lease) forget(name string) {
 	delete(l.contacts, name)
 }
 
-// verify waits until a majority of the voters has confirmed that this node still leads in a term. VerifyLeader only serves
-// to send heartbeats at once: it also counts nodes without a vote, earlier heartbeats, and the answers that lease makes up.
+// verify waits until a majority of the voters has confirmed that this node still leads in the given
+// term. VerifyLeader serves only to trigger heartbeats immediately. Its result is not enough,
+// because it also counts non-voters, earlier heartbeats and the synthetic responses of lease.
 func (rep *replica) verify(ctx context.Context, term uint64) error {
 	confirmed := rep.trans.lease.watch(term)
 	for pause := time.Millisecond; rep.CurrentTerm() == term; pause = min(2*pause, 50*time.Millisecond) {

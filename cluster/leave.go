@@ -11,8 +11,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// StepDown hands leadership to another voter, if this node leads and there is one. It is meant for the end of
-// a process.
+// StepDown transfers leadership to another voter, if this node is the leader and a voter is
+// available. It is meant to be called before a shutdown.
 func (c *Cluster) StepDown(ctx context.Context) error {
 	rep := c.replica()
 	if rep == nil || rep.State() != raft.Leader {
@@ -27,7 +27,7 @@ func (c *Cluster) StepDown(ctx context.Context) error {
 		c.c.Log.Info("no other node is available to lead")
 		return nil
 	} else if missing {
-		// raft itself may choose one that is not there.
+		// Raft itself might choose an unavailable voter.
 		transfer = func() raft.Future {
 			return rep.LeadershipTransferToServer(raft.ServerID(name), raft.ServerAddress(name))
 		}
@@ -38,7 +38,8 @@ func (c *Cluster) StepDown(ctx context.Context) error {
 	return nil
 }
 
-// successor returns a voter that could lead, "" if none is there, and whether some voter is missing.
+// successor returns a voter that could lead, or "" if none is available. missing reports whether
+// any voter is unavailable.
 func (c *Cluster) successor(servers []server) (name string, missing bool) {
 	for _, s := range servers {
 		if !s.voter || s.name == c.c.Name {
@@ -54,7 +55,7 @@ func (c *Cluster) successor(servers []server) (name string, missing bool) {
 	return name, missing
 }
 
-// SetDraining tells the others whether this node wants to give up its work.
+// SetDraining announces whether this node wants to hand over its work.
 func (c *Cluster) SetDraining(on bool) {
 	c.mu.Lock()
 	c.draining = on
@@ -62,8 +63,9 @@ func (c *Cluster) SetDraining(on bool) {
 	c.announce()
 }
 
-// CheckMajority reports whether the voters that stay would lack a majority without this node: after Leave if forGood, and
-// otherwise after Rest, when it still counts as a voter.
+// CheckMajority returns an error if the remaining voters would lack a majority without this node.
+// If forGood is true, it checks the state after Leave. Otherwise it checks the state after Rest, in
+// which this node still counts as a voter.
 func (c *Cluster) CheckMajority(forGood bool) error {
 	rep := c.replica()
 	if rep == nil {
@@ -94,9 +96,10 @@ func (c *Cluster) CheckMajority(forGood bool) error {
 	return nil
 }
 
-// Leave takes this node out of the cluster for good, waits until ctx is done for the others to agree, and
-// stops it. Once they have, its log is deleted, so that it may come back as a new node. The last voter cannot
-// leave: it stops with its log kept. For a restart use Rest.
+// Leave removes this node from the cluster permanently and stops it. It waits until the leader
+// confirms the removal or ctx is done. After a confirmed removal the log is deleted, so that the
+// node can return as a new one. The last voter cannot leave: it stops and keeps its log. For a
+// restart, use Rest.
 func (c *Cluster) Leave(ctx context.Context) error {
 	c.mu.Lock()
 	c.leaving = true
@@ -111,7 +114,8 @@ func (c *Cluster) Leave(ctx context.Context) error {
 	return errors.Join(err, serr)
 }
 
-// Rest tells the others that this node ends and may come back, and stops it. It keeps its place and its log.
+// Rest shuts the node down gracefully: it announces that the node may return, and stops it. The
+// node keeps its log and its place in the Raft configuration.
 func (c *Cluster) Rest() error {
 	c.mu.Lock()
 	c.stopping = true
@@ -120,7 +124,7 @@ func (c *Cluster) Rest() error {
 	return c.Stop()
 }
 
-// farewell tells the others that this node goes: they take one that goes without a word for one that died.
+// farewell announces this node's shutdown, so that other nodes do not treat it as a crash.
 func (c *Cluster) farewell() {
 	c.ending.Store(true)
 	for range 10 {
@@ -135,7 +139,7 @@ func (c *Cluster) farewell() {
 	}
 }
 
-// depart waits until the log's configuration is without this node.
+// depart waits until this node has been removed from the Raft configuration.
 func (c *Cluster) depart(ctx context.Context) (removed bool, err error) {
 	if c.replica() == nil {
 		return false, nil
@@ -167,7 +171,8 @@ func (c *Cluster) depart(ctx context.Context) (removed bool, err error) {
 	}
 }
 
-// alone reports whether no other node could take over this node's vote.
+// alone reports whether this node has no log, or is the only voter and no other node could take
+// over its vote.
 func (c *Cluster) alone() bool {
 	rep := c.replica()
 	if rep == nil {

@@ -9,14 +9,15 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// lines takes the lines that memberlist and raft log, such as "[WARN] raft: text", to a slog.Logger.
+// lines is an io.Writer that forwards the log lines of memberlist and Raft, such as "[WARN] raft:
+// text", to a slog.Logger.
 type lines struct {
 	log  *slog.Logger
 	name string
-	// told keeps what repeats from filling the log: what differs from an earlier line only in where it came
-	// from, in an error or in a time is told once a minute.
+	// told suppresses repetition: lines that differ only in their origin, error or time are logged
+	// above debug level once a minute.
 	told *teller
-	// expected says of a line that what it tells is no trouble; nil for none.
+	// expected, if not nil, reports whether a line is harmless.
 	expected func(text string) bool
 }
 
@@ -28,8 +29,8 @@ var levels = []struct {
 	{"[WARN]", slog.LevelInfo}, {"[ERR]", slog.LevelWarn}, {"[ERROR]", slog.LevelWarn},
 }
 
-// Write logs one line, one level lower than the library has it: what matters to people this package says
-// itself.
+// Write logs one line at one level below the library's. This package logs what matters to an
+// operator itself.
 func (l lines) Write(b []byte) (int, error) {
 	text := strings.TrimSpace(string(b))
 	level := slog.LevelDebug
@@ -50,7 +51,7 @@ func (l lines) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// usual reports whether a line tells of nothing but that a node waits or learns.
+// usual reports whether a line only says that a node is waiting or catching up.
 func (l lines) usual(text string) bool {
 	if strings.HasPrefix(text, "failed to get log:") && strings.Contains(text, "log not found") {
 		return true // a snapshot is sent instead
@@ -58,7 +59,7 @@ func (l lines) usual(text string) bool {
 	return strings.Contains(text, "last-leader-addr= ") || strings.Contains(text, `last-leader-addr="" `) || strings.HasPrefix(text, "failed to get previous log") || strings.HasPrefix(text, "appendEntries rejected")
 }
 
-// lasting is what stays the same of a line that comes again and again.
+// lasting strips the parts of a line that vary between repetitions.
 func lasting(text string) string {
 	if strings.HasPrefix(text, "failed to ") {
 		for _, varies := range []string{" error=", " time=", " backoff time="} {
@@ -73,8 +74,8 @@ func lineLogger(to *slog.Logger, name string) *log.Logger {
 	return log.New(lines{log: to, name: name, told: &teller{}}, "", 0)
 }
 
-// expected reports whether raft tells of what is no trouble: this node ends, or the line is about one that has
-// announced its end.
+// expected reports whether a line from Raft is harmless because this node is shutting down, or
+// because it is about a node that has announced its shutdown.
 func (c *Cluster) expected(text string) bool {
 	if c.ending.Load() {
 		return true
@@ -87,7 +88,8 @@ func (c *Cluster) expected(text string) bool {
 	return p != nil && (p.meta.stopping || p.meta.leaving)
 }
 
-// aboutPeer is the node that a line of raft is about, "" for none: peer=a, target="{Voter a a}", server-id=a.
+// aboutPeer returns the node that a line from Raft is about, or "". It recognizes peer=a,
+// target="{Voter a a}" and server-id=a.
 func aboutPeer(text string) string {
 	for _, key := range []string{" peer=", " server-id=", " target="} {
 		_, rest, found := strings.Cut(text, key)
@@ -103,7 +105,6 @@ func aboutPeer(text string) string {
 	return ""
 }
 
-// raftLogger returns a logger for raft.
 func raftLogger(to *slog.Logger, expected func(string) bool) hclog.Logger {
 	level := hclog.Warn
 	if to.Enabled(context.Background(), slog.LevelDebug) {

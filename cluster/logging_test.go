@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Strangers who send packets that cannot be read do not fill the log.
+// Unreadable packets from unknown senders do not flood the log.
 func TestPacketsOfStrangersAreToldOnce(t *testing.T) {
 	var out bytes.Buffer
 	l := lineLogger(slog.New(slog.NewTextHandler(&out, nil)), "memberlist")
@@ -33,8 +33,8 @@ func TestPacketsOfStrangersAreToldOnce(t *testing.T) {
 	}
 }
 
-// What raft says again and again about a node that is not there is told once, and not at all as a warning about
-// one that announced its end.
+// Raft's repeated messages about an unreachable node are logged once. Those about a node that has
+// announced its shutdown are logged only at debug level.
 func TestRaftIsToldOnce(t *testing.T) {
 	var out bytes.Buffer
 	l := raftLogger(slog.New(slog.NewTextHandler(&out, nil)), func(text string) bool { return aboutPeer(text) == "gone" })

@@ -8,29 +8,30 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Entries of the log begin with a byte that says what they are. A kind never changes its layout: add a new one.
-// The FSM versions its own commands.
+// The first byte of a log entry is its kind. The layout of a kind never changes; add a new kind
+// instead. The FSM versions its own commands.
 const (
-	entryCommand   byte = 1 // the rest is for the FSM
-	entryFormation byte = 2 // 8 bytes: the cluster's formation; the first one counts
-	entryFounded   byte = 3 // commands are taken from now on
+	entryCommand   byte = 1 // followed by a command for the FSM
+	entryFormation byte = 2 // followed by the formation (8 bytes); only the first one counts
+	entryFounded   byte = 3 // the cluster is bootstrapped and accepts commands
 )
 
-// machine is the raft.FSM: the caller's FSM and what this package itself keeps in the log.
+// machine implements raft.FSM. It wraps the caller's FSM and adds this package's own replicated
+// state.
 type machine struct {
 	fsm     FSM
-	changed func() // formation or founded changed; must not block
+	changed func() // called when formation or founded changes; must not block
 
 	mu        sync.Mutex
 	formation uint64
 	founded   bool
-	applied   uint64 // commands
-	index     uint64 // of the last entry applied
+	applied   uint64 // number of commands applied
+	index     uint64 // index of the last entry applied
 }
 
 var _ raft.ConfigurationStore = (*machine)(nil)
 
-// answered is what Apply returns through raft.
+// answered is the result of machine.Apply, which Raft passes to the future.
 type answered struct {
 	answer []byte
 	err    error
@@ -48,14 +49,15 @@ func (m *machine) reach(index uint64) {
 	m.mu.Unlock()
 }
 
-// reached reports whether the entry at an index was applied here, by itself.
+// reached reports whether Apply has processed the entry at index or a later one. Restoring a
+// snapshot does not count.
 func (m *machine) reached(index uint64) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.index >= index
 }
 
-// Apply applies an entry.
+// Apply implements raft.FSM.
 func (m *machine) Apply(l *raft.Log) any {
 	defer m.reach(l.Index)
 	if l.Type != raft.LogCommand || len(l.Data) == 0 {
@@ -90,11 +92,12 @@ func (m *machine) Apply(l *raft.Log) any {
 	return answered{err: fmt.Errorf("log entry %d is of kind %d, which this version does not know", l.Index, l.Data[0])}
 }
 
-// StoreConfiguration makes raft count configurations as applied: else it takes no snapshot, and the log grows for
-// ever, in a cluster where nodes come and go and nothing else happens.
+// StoreConfiguration makes Raft count configuration entries as applied. Otherwise, in a cluster
+// where nodes come and go but nothing else happens, Raft would take no snapshot and the log would
+// grow forever.
 func (m *machine) StoreConfiguration(uint64, raft.Configuration) {}
 
-// reset forgets everything.
+// reset returns the machine and the FSM to their initial state.
 func (m *machine) reset() error {
 	m.mu.Lock()
 	m.formation, m.founded, m.applied, m.index = 0, false, 0, 0

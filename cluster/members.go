@@ -6,7 +6,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// tellMembers calls Events.Members with what is known when it is called.
+// tellMembers schedules a call of Events.Members with the nodes known at the time of that call.
 func (c *Cluster) tellMembers() {
 	if c.c.Events.Members == nil {
 		return
@@ -24,8 +24,8 @@ func (c *Cluster) tellMembers() {
 	})
 }
 
-// members returns the nodes as others are told of them, and after how long they must be told again since one that is taken
-// for alive may be dead.
+// members returns the nodes for Events.Members. If a node is listed as alive only because its death
+// is still in doubt, doubt is the time after which the list must be delivered again.
 func (c *Cluster) members() (nodes []control.Node, doubt time.Duration) {
 	now := time.Now()
 	for _, p := range c.gossip.all() {
@@ -41,7 +41,7 @@ func (c *Cluster) members() (nodes []control.Node, doubt time.Duration) {
 	return nodes, doubt
 }
 
-// Leader returns the name of the leader and its term as far as this node knows, or nothing.
+// Leader returns the leader's name and term as far as this node knows, or "" and 0.
 func (c *Cluster) Leader() (name string, term uint64) {
 	if rep := c.replica(); rep != nil {
 		if _, id := rep.LeaderWithID(); id != "" {
@@ -51,7 +51,7 @@ func (c *Cluster) Leader() (name string, term uint64) {
 			return "", 0
 		}
 	}
-	// A node that takes no part yet knows what leaders say of themselves.
+	// A node that has no log entries yet relies on what leaders announce in gossip.
 	g := c.gossiping()
 	if g == nil {
 		return "", 0
@@ -65,29 +65,29 @@ func (c *Cluster) Leader() (name string, term uint64) {
 	return name, term
 }
 
-// NodeInfo is what is known of a node.
+// NodeInfo describes a node.
 type NodeInfo struct {
 	Name, Boot string
 	Role       control.Role
 	Workers    int
-	// Addr is where nodes reach it, API where users do.
+	// Addr is the address for other nodes, and API is the address for users.
 	Addr, API string
-	// Release of its program.
+	// Release is the release of the node's program.
 	Release string
-	// Alive is false for a node that gossip takes for dead. Leaving says that it announced to go for good,
-	// Stopping that it ends and may come back.
+	// Alive is false if gossip considers the node dead. Leaving is set if it has announced its
+	// permanent removal. Stopping is set if it has announced a shutdown and may return.
 	Alive, Leaving, Stopping bool
-	// Draining says that it is giving up its work.
+	// Draining is set if the node is handing over its work.
 	Draining bool
-	// Waiting says that it does not take part in the log yet.
+	// Waiting is set if the node has not joined the Raft log yet.
 	Waiting bool
-	// Voter says that it votes, Leader that it leads.
+	// Voter and Leader give the node's role in Raft.
 	Voter, Leader bool
-	// LastHeard is when anything last came from it; zero for this node.
+	// LastHeard is when anything was last received from the node. It is zero for this node.
 	LastHeard time.Time
 }
 
-// Nodes returns the nodes that are or lately were there, in order of name.
+// Nodes returns the current and recently departed nodes, sorted by name.
 func (c *Cluster) Nodes() []NodeInfo {
 	voters := map[string]bool{}
 	if rep := c.replica(); rep != nil {

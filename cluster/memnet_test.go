@@ -13,11 +13,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// memNet is a network in memory, for tests in simulated time. Packets go through queues: nothing blocks.
+// memNet is an in-memory network for tests in simulated time. Packets are queued, so sending one
+// never blocks.
 type memNet struct {
 	mu    sync.Mutex
 	nodes map[string]*memNode // by address
-	cut   map[[2]string]bool  // from, to: names; nothing goes that way
+	cut   map[[2]string]bool  // blocked directions, as the names {from, to}
 	next  int
 }
 
@@ -47,7 +48,7 @@ type memPacket struct {
 	from netip.AddrPort
 }
 
-// node adds a node; with addr zero it gets an address of its own.
+// node adds a node. If addr is zero, it is assigned a new address.
 func (n *memNet) node(name, boot string, addr netip.AddrPort) *memNode {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -60,7 +61,7 @@ func (n *memNet) node(name, boot string, addr netip.AddrPort) *memNode {
 	return m
 }
 
-// sever cuts or joins the way between two nodes, in one direction, and breaks the connections.
+// sever blocks or unblocks one direction between two nodes. Blocking also breaks their connections.
 func (n *memNet) sever(from, to string, cut bool) {
 	n.mu.Lock()
 	n.cut[[2]string{from, to}] = cut
@@ -82,7 +83,7 @@ func (n *memNet) sever(from, to string, cut bool) {
 	}
 }
 
-// isolate cuts or joins a node and all others.
+// isolate blocks or unblocks both directions between a node and the others.
 func (n *memNet) isolate(name string, others []string, cut bool) {
 	for _, o := range others {
 		if o != name {
@@ -291,7 +292,7 @@ func (m *memNode) Close() error {
 	return nil
 }
 
-// memStores keeps raft's things in memory, over restarts of the node.
+// memStores implements stores in memory. It survives restarts of the node.
 type memStores struct {
 	logs  *raft.InmemStore
 	snaps *raft.InmemSnapshotStore

@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/cluster/transport"
 )
 
-// received is given messages of other nodes.
+// received handles a message from a link or from this node itself.
 func (c *Cluster) received(from, boot string, message []byte) {
 	if g := c.gossiping(); g != nil {
 		g.hear(from)
@@ -23,9 +23,9 @@ func (c *Cluster) replaced(peer, boot string) {
 	}
 }
 
-// Send puts a message on the link to a node, or to this one. It does not wait; it returns an error, and the
-// message is not sent, if the node is not known or too much waits for it. The message must not be changed
-// afterwards.
+// Send queues a message for a node, which may be this one. It does not block. If the node is
+// unknown or the link's backlog is full, it returns an error and does not send the message. The
+// caller must not modify payload afterwards.
 func (c *Cluster) Send(to string, payload []byte) error {
 	if to == c.c.Name {
 		return c.sendSelf(payload)
@@ -36,7 +36,7 @@ func (c *Cluster) Send(to string, payload []byte) error {
 	return c.net.Send(to, payload)
 }
 
-// SendWait does as Send but waits, until ctx is done, while too much waits for the node.
+// SendWait is like Send, but blocks while the link's backlog is full, until ctx is done.
 func (c *Cluster) SendWait(ctx context.Context, to string, payload []byte) error {
 	if to == c.c.Name {
 		return c.sendSelf(payload)
@@ -47,7 +47,7 @@ func (c *Cluster) SendWait(ctx context.Context, to string, payload []byte) error
 	return c.net.SendWait(ctx, to, payload)
 }
 
-// unknown is the error for a node that nobody has heard of.
+// unknown returns the error for a node that gossip does not know.
 func unknown(name string) error { return fmt.Errorf("node %q is not known", name) }
 
 func (c *Cluster) sendSelf(payload []byte) error {
@@ -55,10 +55,11 @@ func (c *Cluster) sendSelf(payload []byte) error {
 	return nil
 }
 
-// Backlog returns how many bytes wait on the link to a node.
+// Backlog returns the number of bytes queued on the link to a node.
 func (c *Cluster) Backlog(to string) int { return c.net.Backlog(to) }
 
-// Boot returns the boot id of the process that the link to a node leads to, "" while none is known.
+// Boot returns the boot ID of the process at the other end of the link to a node, or "" if it is
+// not known.
 func (c *Cluster) Boot(of string) string {
 	if _, ok := c.resolve(of); !ok {
 		return ""
@@ -66,10 +67,10 @@ func (c *Cluster) Boot(of string) string {
 	return c.net.Boot(of)
 }
 
-// Drain waits until all nodes have acknowledged what was sent to them.
+// Drain waits until all nodes have acknowledged the messages sent to them.
 func (c *Cluster) Drain(ctx context.Context) error { return c.net.Drain(ctx) }
 
-// LinkStats returns counts of the links with other nodes.
+// LinkStats returns the counters of the links to other nodes.
 func (c *Cluster) LinkStats() []transport.PeerStats {
 	if w, ok := c.net.(*wire); ok {
 		return w.mesh.Stats()
@@ -77,7 +78,7 @@ func (c *Cluster) LinkStats() []transport.PeerStats {
 	return nil
 }
 
-// PortCounts returns counts of connections to the node's port.
+// PortCounts returns the counters of connections to the node's port.
 func (c *Cluster) PortCounts() transport.Counts {
 	if w, ok := c.net.(*wire); ok {
 		return w.Counts()

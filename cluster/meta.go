@@ -9,29 +9,30 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// meta is what a node tells of itself in gossip.
+// meta is the metadata that a node announces in gossip.
 type meta struct {
-	version int // of the protocol; stands first in every version
+	version int // protocol version; encoded first in every version
 	boot    string
 	role    control.Role
 	workers int
 	api     string
-	// capacity and draining are those of control.Node.
+	// For capacity and draining, see control.Node.
 	capacity float64
 	draining bool
-	// release is that of the program, for people.
+	// release is the program's release, for display.
 	release string
-	// leaving says that it goes for good, stopping that it ends and may come back.
+	// leaving announces a permanent removal, and stopping a shutdown after which the node may
+	// return.
 	leaving, stopping bool
-	// running says that it takes part in the log; a node that does not waits to be invited. instance
-	// counts how often it began to in this process.
-	running  bool
+	// running is set if the node has joined the Raft log; otherwise it waits for an invitation.
+	running bool
+	// instance counts how often this process has joined the log.
 	instance uint64
-	// formation is the cluster it belongs to as founded, 0 if it does not know; founded says that
-	// commands are taken there.
+	// formation identifies the node's cluster, or is 0 if the node has none.
 	formation uint64
-	founded   bool
-	// term in which it leads, 0 if it does not.
+	// founded is set once that cluster is bootstrapped and accepts commands.
+	founded bool
+	// term is the term in which the node leads, or 0.
 	term uint64
 }
 
@@ -39,13 +40,14 @@ const (
 	maxMeta = 512 // memberlist's limit
 	maxBoot = 64
 	maxAPI  = 200
-	// maxRelease is how much of the release is told.
+	// maxRelease is the number of bytes of the release that are announced.
 	maxRelease = 64
 )
 
 var roles = []control.Role{control.Both, control.Coordinates, control.Works}
 
-// append encodes m: 3 texts of at most 64, 200 and 64 bytes and less than 60 bytes besides.
+// append appends the encoding of m to b: three strings of at most 64, 200 and 64 bytes, and less
+// than 60 other bytes.
 func (m *meta) append(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(m.version))
 	flags := byte(0)
@@ -73,7 +75,7 @@ func (m *meta) append(b []byte) []byte {
 
 var errMeta = errors.New("metadata is malformed")
 
-// parseMeta decodes metadata. Of another version it decodes the version only.
+// parseMeta decodes metadata. If the protocol version differs, it decodes only the version.
 func parseMeta(b []byte, version int) (m meta, err error) {
 	if len(b) > maxMeta {
 		return m, fmt.Errorf("%w: %d bytes, at most %d", errMeta, len(b), maxMeta)

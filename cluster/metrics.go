@@ -2,22 +2,23 @@ package cluster
 
 import ()
 
-// Metrics are numbers of this node.
+// Metrics holds this node's gauges and counters.
 type Metrics struct {
-	// Term of the log; Elections that this node won.
+	// Term is the current Raft term. Elections is the number of elections that this node has won.
 	Term, Elections uint64
-	// Last index of the log, index committed and applied; Commands applied.
+	// Last, Committed and Applied are indexes of the log. Commands is the number of commands
+	// applied.
 	Last, Committed, Applied, Commands uint64
 	Leads, Founded                     bool
-	// Voters and Others in the configuration of the log.
+	// Voters and Others are the numbers of voters and non-voters in the Raft configuration.
 	Voters, Others int
-	// Alive and Dead nodes in gossip; Health of gossip, 0 is best.
+	// Alive and Dead count the nodes in gossip. Health is memberlist's health score; 0 is best.
 	Alive, Dead, Health int
-	// DiskFull says that the log has no room.
+	// DiskFull is set while the log's disk is full.
 	DiskFull bool
 }
 
-// Metrics returns the numbers of now.
+// Metrics returns the current metrics.
 func (c *Cluster) Metrics() Metrics {
 	var m Metrics
 	_, m.Founded, m.Commands = c.machine.facts()

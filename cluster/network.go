@@ -23,18 +23,18 @@ const (
 	kindRequest byte = 4
 )
 
-// network is what this package needs of the network: wire in production, one in memory in tests.
+// network abstracts the network. Production uses wire, and tests use an in-memory implementation.
 type network interface {
-	// Layer returns the streams of a kind that others open.
+	// Layer returns a listener for incoming streams of one kind.
 	Layer(kind byte) (net.Listener, error)
-	// Dial opens a stream to the node of a name, or to whoever is at the address if the name is empty.
+	// Dial opens a stream to the named node, or to any node at addr if name is empty.
 	Dial(kind byte, name, addr string, timeout time.Duration) (net.Conn, error)
-	// ReadPacket waits for a packet of gossip; it returns an error after Close.
+	// ReadPacket waits for a gossip packet. It returns an error after Close.
 	ReadPacket(b []byte) (int, net.Addr, error)
 	WritePacket(b []byte, addr string) error
-	// Addr is where others reach this node.
+	// Addr returns the address at which other nodes reach this node.
 	Addr() netip.AddrPort
-	// Links begins to carry messages between nodes.
+	// Links starts the links between nodes.
 	Links(linkEvents) error
 	Send(to string, message []byte) error
 	SendWait(ctx context.Context, to string, message []byte) error
@@ -45,15 +45,16 @@ type network interface {
 	Close() error
 }
 
-// linkEvents are what links ask and tell.
+// linkEvents holds the callbacks of the links.
 type linkEvents struct {
-	// resolve returns where a node is.
+	// resolve returns the address of a node.
 	resolve func(name string) (addr string, known bool)
-	// received takes a message, replaced that another process has taken the place of a node, refused that the machine of a
-	// node refuses connections to it.
+	// received is called with each incoming message.
 	received func(from, boot string, message []byte)
+	// replaced is called when a new process has taken the place of a peer.
 	replaced func(peer, boot string)
-	refused  func(peer string)
+	// refused is called when a peer's machine refuses connections to it.
+	refused func(peer string)
 }
 
 // wire is the real network.
@@ -64,7 +65,7 @@ type wire struct {
 	udp  *net.UDPConn
 	addr netip.AddrPort
 	log  teller
-	// refused is there before there are links.
+	// refused is set before the first link exists.
 	refused func(peer string)
 }
 
@@ -79,7 +80,7 @@ func listen(c *Config) (*wire, error) {
 	if err != nil {
 		return nil, fmt.Errorf("bind address %q: %w", c.Bind, err)
 	}
-	// With port 0 the system chooses a TCP port whose UDP twin may be taken.
+	// With port 0, the system may choose a TCP port whose number is in use for UDP.
 	attempts := 1
 	if port == "0" {
 		attempts = 20
@@ -104,7 +105,7 @@ func listenOnce(o transport.Options, c *Config) (*wire, error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("gossip cannot bind UDP port %d: %w", tcp.Port, err), t.Close())
 	}
-	_ = udp.SetReadBuffer(2 << 20) // less is worse, not wrong
+	_ = udp.SetReadBuffer(2 << 20) // a smaller buffer is slower but still correct
 	addr, err := advertised(c, tcp)
 	if err != nil {
 		return nil, errors.Join(err, t.Close(), udp.Close())
@@ -113,7 +114,7 @@ func listenOnce(o transport.Options, c *Config) (*wire, error) {
 	return w, nil
 }
 
-// event is told of what happens to connections.
+// event handles an event of the transport.
 func (w *wire) event(e transport.Event) {
 	w.log.tell(e)
 	if e.What == transport.Unreachable && errors.Is(e.Err, syscall.ECONNREFUSED) {
@@ -121,7 +122,7 @@ func (w *wire) event(e transport.Event) {
 	}
 }
 
-// teller logs what the transport tells, the same thing once a minute.
+// teller logs transport events. Repetitions within a minute are logged at debug level.
 type teller struct {
 	log *slog.Logger
 
@@ -144,7 +145,8 @@ func (t *teller) tell(e transport.Event) {
 	t.log.Log(context.Background(), level, string(e.What), args...)
 }
 
-// again reports whether a text was told within the last minute.
+// again reports whether text was logged within the last minute. If not, it records text as logged
+// now.
 func (t *teller) again(text string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -159,7 +161,7 @@ func (t *teller) again(text string) bool {
 	return false
 }
 
-// advertised decides where others reach a node that listens on tcp.
+// advertised returns the address at which other nodes reach a node that listens on tcp.
 func advertised(c *Config, tcp *net.TCPAddr) (netip.AddrPort, error) {
 	host, port := "", ""
 	if c.Advertise != "" {
@@ -194,7 +196,7 @@ func advertised(c *Config, tcp *net.TCPAddr) (netip.AddrPort, error) {
 	return netip.AddrPortFrom(a.Unmap(), uint16(n)), nil
 }
 
-// reachable replaces a host that stands for all interfaces, such as 0.0.0.0, by the address that other nodes use.
+// reachable replaces a wildcard host, such as 0.0.0.0, with the address that other nodes use.
 func reachable(address string, own netip.Addr) string {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil || host != "" && !net.ParseIP(host).IsUnspecified() {
@@ -203,7 +205,8 @@ func reachable(address string, own netip.Addr) string {
 	return net.JoinHostPort(own.String(), port)
 }
 
-// outwards returns the address of this machine on the way to one of the others. Nothing is sent.
+// outwards returns this machine's source address on the route to a join address, without sending a
+// packet there. It falls back to an interface's IPv4 address, and then to loopback.
 func outwards(join []string) net.IP {
 	for _, j := range join {
 		host, _, err := net.SplitHostPort(j)

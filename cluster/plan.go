@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// server is a node in the configuration of the log.
+// server is a node in the Raft configuration.
 type server struct {
 	name  string
 	voter bool
 }
 
-// voterNames returns the names of the servers that vote, in order.
+// voterNames returns the sorted names of the voters.
 func voterNames(servers []server) []string {
 	var names []string
 	for _, s := range servers {
@@ -24,19 +24,19 @@ func voterNames(servers []server) []string {
 	return names
 }
 
-// view is what the leader's plan depends on.
+// view is the input of the leader's plan.
 type view struct {
 	now     time.Time
-	started time.Time // when this node began to gossip
+	started time.Time // when this node started gossiping
 	self    string
 	gone    time.Duration
 	servers []server
-	peers   []*peer // in order of name
-	// formation of the leader.
+	peers   []*peer // sorted by name
+	// formation is the leader's formation.
 	formation uint64
 }
 
-// action is a change of the configuration, or a step towards one.
+// action is a change of the Raft configuration, or a step towards one.
 type action string
 
 const (
@@ -51,12 +51,13 @@ type change struct {
 	act  action
 	name string
 	why  string
-	// reset asks a node that is added to delete what it has.
+	// reset asks a node that is being added to delete its log.
 	reset bool
 }
 
-// plan returns what would bring the configuration closer to what gossip says, the most urgent first. Each is
-// safe alone, but not two at once: after one that changed the configuration a new plan is due.
+// plan returns the changes that would bring the Raft configuration closer to the membership in
+// gossip, most urgent first. Each change is safe only on its own: once one has altered the
+// configuration, the caller must plan again.
 func plan(v view) []change {
 	peers := map[string]*peer{}
 	for _, p := range v.peers {
@@ -82,7 +83,7 @@ func plan(v view) []change {
 			spare++
 		}
 	}
-	// rest reports whether without a voter a majority of the others is alive.
+	// rest reports whether a majority of the other voters would be alive without the given one.
 	rest := func(without string) bool {
 		n := 0
 		for _, s := range servers {
@@ -134,17 +135,18 @@ func plan(v view) []change {
 	return slices.Concat(urgent, promotions, invites)
 }
 
-// foreign reports whether a node belongs to a cluster that was founded apart from the given one.
+// foreign reports whether p belongs to a cluster that was bootstrapped separately from the given
+// formation.
 func foreign(formation uint64, p *peer) bool {
 	return p.meta.formation != 0 && formation != 0 && p.meta.formation != formation
 }
 
-// mayFound reports whether this node is to found the cluster.
+// mayFound reports whether this node should bootstrap the cluster.
 func mayFound(self string, expected int, peers []*peer) bool {
 	able := 0
 	for _, p := range peers {
 		if p.meta.running || p.meta.formation != 0 {
-			return false // even if it is dead: it may come back
+			return false // even a dead node may come back
 		}
 		if !p.alive || p.meta.leaving || !mayVote(p.meta.role) {
 			continue
@@ -156,11 +158,12 @@ func mayFound(self string, expected int, peers []*peer) bool {
 	return able >= expected
 }
 
-// quorum returns how many voters a founding of an expected size needs until commands are taken.
+// quorum returns the number of voters that a new cluster of the expected size needs before it
+// accepts commands.
 func quorum(expected int) int { return min(expected, MaxVoters)/2 + 1 }
 
-// givesWay returns the leader of another cluster that one which nobody used yet gives way to, or nil. One that
-// has lost its leader gives way to any.
+// givesWay returns the leader of another cluster to which this unused cluster should yield, or nil.
+// An orphaned cluster, which has lost its leader, yields to any other.
 func givesWay(formation uint64, orphaned bool, peers []*peer) *peer {
 	for _, p := range peers {
 		if p.alive && p.meta.term != 0 && foreign(formation, p) && (orphaned || p.meta.founded || p.meta.formation < formation) {

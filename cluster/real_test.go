@@ -36,7 +36,7 @@ type realNode struct {
 	heard  chan string
 }
 
-// startReal starts a node, the first time or again. change may change its configuration.
+// start starts or restarts the node.
 func (n *realNode) start(t testing.TB) {
 	t.Helper()
 	n.boots++
@@ -52,7 +52,7 @@ func (n *realNode) start(t testing.TB) {
 	if n.disk == nil {
 		n.Cluster, err = Start(context.Background(), c)
 	} else {
-		// As Start does, with another disk.
+		// Do what Start does, but with the test's disk.
 		if err = c.check(); err == nil {
 			var w *wire
 			if w, err = listen(&c); err == nil {
@@ -93,13 +93,14 @@ func realCluster(t testing.TB, count int, change func(i int, c *Config, n *realN
 			change(i, &n.config, n)
 		}
 		nodes = append(nodes, n)
-		t.Cleanup(func() { n.halt(t) }) // after its folder is made, so that it ends before that is removed
+		// Registered after TempDir, so that the node stops before its directory is removed.
+		t.Cleanup(func() { n.halt(t) })
 		n.start(t)
 	}
 	return nodes
 }
 
-// leads waits for a leader that all nodes follow.
+// leadsReal waits for a leader that all nodes follow.
 func leadsReal(t testing.TB, nodes []*realNode) (led *realNode) {
 	t.Helper()
 	wait(t, "a leader", func() bool {
@@ -139,8 +140,8 @@ func without(nodes []*realNode, out ...*realNode) []*realNode {
 	return slices.DeleteFunc(slices.Clone(nodes), func(n *realNode) bool { return slices.Contains(out, n) })
 }
 
-// voters waits until a number of voters is committed. A leader counts a promotion as soon as it has proposed it, and one
-// that is stopped then takes the promotion with it.
+// voters waits until a configuration with count voters is committed. A leader counts a promotion as
+// soon as it has proposed it, and the promotion is lost if the leader stops at that point.
 func voters(t testing.TB, n *realNode, count int) {
 	t.Helper()
 	wait(t, fmt.Sprint(count, " voters"), func() bool { return n.Metrics().Voters == count })
@@ -211,8 +212,8 @@ func TestRealMessages(t *testing.T) {
 	}
 }
 
-// A log file of one node is damaged while it is down: it says so by name and does not start; without its
-// folder it is sent everything.
+// A log file is damaged while its node is down. The node refuses to start and names the file. Once
+// its Raft directory is deleted, it receives the whole log again.
 func TestFault26DamagedLogIsFoundAndReplaced(t *testing.T) {
 	t.Parallel()
 	nodes := realCluster(t, 3, nil)
@@ -250,7 +251,7 @@ func TestFault26DamagedLogIsFoundAndReplaced(t *testing.T) {
 	voters(t, led, 3)
 }
 
-// slowDisk is a disk whose syncs wait while it is closed.
+// slowDisk is a disk whose syncs block while its gate is closed.
 type slowDisk struct {
 	logstore.Disk
 	gate *gate
@@ -318,7 +319,7 @@ func TestFault23LeaderWhoseDiskHangsIsReplaced(t *testing.T) {
 	g := gates[led.config.Name]
 	g.close()
 	old, rest := led, without(nodes, led)
-	go old.Apply(t.Context(), []byte("hanging")) // makes it write
+	go old.Apply(t.Context(), []byte("hanging")) // causes a write
 	err := <-old.failed
 	if !strings.Contains(err.Error(), "unresponsive") || !strings.Contains(err.Error(), old.config.Dir) {
 		t.Errorf("the reason given: %v", err)
@@ -347,7 +348,7 @@ func TestFault19LeaderWithAFullDiskStepsDown(t *testing.T) {
 	voters(t, led, 3)
 	applyReal(t, led, "a")
 	agreeReal(t, nodes, []string{"a"})
-	// Another program takes all the room there is.
+	// Another program fills the disk.
 	hog := filepath.Join(led.config.Dir, "hog")
 	f, err := os.Create(hog)
 	if err != nil {
@@ -363,7 +364,7 @@ func TestFault19LeaderWithAFullDiskStepsDown(t *testing.T) {
 	applyReal(t, rest[0], "c")
 	next := leadsReal(t, rest)
 	wait(t, "the full disk to be noticed", func() bool { return led.log.has("the disk is full") && led.Metrics().DiskFull })
-	// The next one keeps leading: the full one stands for no election.
+	// The new leader stays, because the node with the full disk starts no election.
 	time.Sleep(2 * time.Second)
 	if next.leads() == 0 {
 		t.Error("leadership went on")

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// tending looks at what there is to do, until the node stops.
+// tending runs the reconciler until the node stops.
 func (c *Cluster) tending() {
 	ticker := time.NewTicker(c.c.Timing.Reconcile)
 	defer ticker.Stop()
@@ -26,17 +26,18 @@ func (c *Cluster) tending() {
 	}
 }
 
-// tender is what one goroutine remembers between steps.
+// tender holds the state of the reconciler, which bootstraps the cluster and keeps the Raft
+// configuration in line with gossip. Only one goroutine uses it.
 type tender struct {
 	c *Cluster
-	// barred are actions and nodes that did not answer, until when they are not tried again.
+	// barred holds, for an action on a node, the time before which it is not retried.
 	barred map[barring]time.Time
-	// foreigners were told of.
+	// foreigners holds the boot IDs of the nodes of other formations that have been logged.
 	foreigners map[string]bool
-	led        time.Time // when there was a leader last
+	led        time.Time // when a leader was last known
 	moaned     time.Time
 	dropped    int
-	boots      map[string]string // of nodes, by name
+	boots      map[string]string // boot IDs by node name
 }
 
 type barring struct {
@@ -84,7 +85,7 @@ func (t *tender) step() {
 	t.complain(peers)
 }
 
-// found founds the cluster if that is this node's to do. life is held.
+// found bootstraps the cluster if this node should. c.life must be held.
 func (t *tender) found(peers []*peer) error {
 	c := t.c
 	since, contacted := c.gossip.settled()
@@ -95,7 +96,8 @@ func (t *tender) found(peers []*peer) error {
 	return c.join(newFormation(), true)
 }
 
-// lead does what is the leader's to do.
+// lead performs the leader's part of a step: it completes the bootstrap and changes the Raft
+// configuration.
 func (t *tender) lead(rep *replica, term uint64) {
 	c := t.c
 	for c.leads() == term && c.ctx.Err() == nil {
@@ -117,7 +119,8 @@ func (t *tender) lead(rep *replica, term uint64) {
 	}
 }
 
-// settle writes the founding into the log, once.
+// settle appends the formation to the log and, once there are enough voters, the entry that
+// completes the bootstrap.
 func (t *tender) settle(rep *replica, servers []server) error {
 	c := t.c
 	formation, founded, _ := c.machine.facts()
@@ -138,7 +141,7 @@ func (t *tender) settle(rep *replica, servers []server) error {
 	return nil
 }
 
-// newFormation returns a number that names a cluster founded now.
+// newFormation returns a random, non-zero ID for a new cluster.
 func newFormation() uint64 {
 	var id [8]byte
 	for {
@@ -153,7 +156,8 @@ func (t *tender) entry(rep *replica, kind byte, data []byte) error {
 	return rep.await(t.c.ctx, rep.Apply(append([]byte{kind}, data...), applyQueue))
 }
 
-// change makes the first change of a plan that can be made now. It returns false if there is none.
+// change applies the first change of a plan that is possible now. It reports whether the
+// configuration changed.
 func (t *tender) change(rep *replica, term uint64, changes []change, index uint64) bool {
 	c := t.c
 	for _, ch := range changes {
@@ -179,7 +183,7 @@ func (t *tender) change(rep *replica, term uint64, changes []change, index uint6
 	return false
 }
 
-// changeLimit is how long a change may wait to be taken by raft.
+// changeLimit is the timeout for enqueuing a configuration change in Raft.
 const changeLimit = 2 * time.Second
 
 func (t *tender) make(rep *replica, term uint64, ch change, index uint64) (done bool, err error) {
@@ -190,7 +194,8 @@ func (t *tender) make(rep *replica, term uint64, ch change, index uint64) (done 
 	case actDemote:
 		return true, rep.await(t.c.ctx, rep.DemoteVoter(id, index, changeLimit))
 	case actInvite:
-		t.barred[barring{ch.act, ch.name}] = time.Now().Add(time.Second) // gossip takes a moment to tell
+		// Gossip takes a moment to show that the node has joined.
+		t.barred[barring{ch.act, ch.name}] = time.Now().Add(time.Second)
 		return false, t.invite(rep, term, ch)
 	case actAdd:
 		if err := t.invite(rep, term, ch); err != nil {
@@ -206,7 +211,7 @@ func (t *tender) make(rep *replica, term uint64, ch change, index uint64) (done 
 	return true, rep.await(t.c.ctx, rep.AddVoter(id, addr, index, changeLimit))
 }
 
-// invite asks a node to take part in the log.
+// invite asks a node to join the Raft log.
 func (t *tender) invite(rep *replica, term uint64, ch change) error {
 	c := t.c
 	p := c.gossip.peer(ch.name)
@@ -214,7 +219,7 @@ func (t *tender) invite(rep *replica, term uint64, ch change) error {
 		return fmt.Errorf("it is no longer a gossip member")
 	}
 	if ch.reset {
-		// What this node believes of the configuration must be so.
+		// The node will delete its log, so this leader's view of the configuration must be current.
 		if err := rep.verify(c.ctx, term); err != nil {
 			return err
 		}
@@ -222,7 +227,7 @@ func (t *tender) invite(rep *replica, term uint64, ch change) error {
 	return c.askEnter(c.ctx, ch.name, invitation{formation: rep.bound, term: term, boot: p.meta.boot, instance: p.meta.instance, reset: ch.reset})
 }
 
-// strangers tells of nodes that belong to another cluster of the same name.
+// strangers logs the nodes that belong to another cluster with the same name.
 func (t *tender) strangers(formation uint64, founded bool, peers []*peer) {
 	if !founded {
 		return
@@ -248,7 +253,7 @@ func (t *tender) strangers(formation uint64, founded bool, peers []*peer) {
 	}
 }
 
-// prune forgets nodes that are gone and that the log does not know.
+// prune forgets nodes that have been dead for some time and are not in the Raft configuration.
 func (t *tender) prune(rep *replica) {
 	c := t.c
 	var member map[string]bool
@@ -281,7 +286,7 @@ func (t *tender) prune(rep *replica) {
 	}
 }
 
-// renew closes what is open to earlier processes of nodes that came back.
+// renew closes the connections to the previous processes of nodes that have restarted.
 func (t *tender) renew(rep *replica, peers []*peer) {
 	for _, p := range peers {
 		boot, known := t.boots[p.name]
@@ -292,23 +297,24 @@ func (t *tender) renew(rep *replica, peers []*peer) {
 	}
 }
 
-// maxDropped is how many nodes may be gone until raft's buffers for connections to them are given back.
+// maxDropped is the number of dropped nodes after which Raft's connection pools are closed, to free
+// their buffers.
 const maxDropped = 32
 
-// drop closes what is open to a node that is gone.
+// drop closes the connections to a node's process that no longer exists.
 func (t *tender) drop(rep *replica, name string) {
 	t.c.callers.drop(name)
 	rep.streams.drop(name)
 	if t.dropped++; t.dropped >= maxDropped {
 		t.dropped = 0
-		rep.trans.CloseStreams() // the others are dialled again at once
+		rep.trans.CloseStreams() // live nodes are redialled immediately
 	}
 }
 
-// configuration returns the servers of the log and the index that they are of.
+// configuration returns the servers of the Raft configuration, and its index in the log.
 func configuration(rep *replica) ([]server, uint64, error) {
 	future := rep.GetConfiguration()
-	if err := future.Error(); err != nil { // answered already: it never enters a queue
+	if err := future.Error(); err != nil { // does not block: this future is never queued
 		return nil, 0, err
 	}
 	var servers []server

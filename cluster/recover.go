@@ -14,9 +14,10 @@ import (
 	"github.com/simnode/simnode/cluster/logstore"
 )
 
-// A recovered cluster gets a new formation, so that voters which turn up again with the old log cannot write to the new
-// one. Its upper bits are those of the old formation plus one, by which nodes recognize their cluster's successor. Its lower
-// bits are random, which keeps two recoveries of one cluster apart.
+// A recovered cluster gets a new formation, so that voters which reappear with the old log cannot
+// write to the new one. Its upper bits are those of the old formation plus one, which lets nodes
+// recognize their cluster's successor. Its lower bits are random, which distinguishes two
+// recoveries of one cluster.
 const (
 	randomBits = 24
 	// maxRecoveries is how many recoveries a node may miss and still recognize its cluster.
@@ -34,8 +35,9 @@ func recoveredFrom(formation, old uint64) bool {
 	return steps >= 1 && steps <= maxRecoveries
 }
 
-// recoveredBy returns the leader of a recovered cluster for which this leaderless node should give up its log, or nil.
-// A voter keeps its log as long as the old cluster could still find a majority: the recovery may have been a mistake.
+// recoveredBy returns the leader of a recovered cluster for which this leaderless node should
+// discard its log, or nil. A voter keeps its log as long as the old cluster could still reach a
+// majority, because the recovery may have been a mistake.
 func (c *Cluster) recoveredBy(rep *replica, peers []*peer) *peer {
 	if name, _ := c.Leader(); name != "" {
 		return nil
@@ -54,13 +56,15 @@ func (c *Cluster) recoveredBy(rep *replica, peers []*peer) *peer {
 // Survivor describes the log of a stopped node.
 type Survivor struct {
 	Cluster, Name string
-	// Term and Index of the last entry. The most recent log has the highest term, and then the highest index.
+	// Term and Index identify the last entry. The most recent log is the one with the highest term,
+	// and then the highest index.
 	Term, Index uint64
 }
 
-// Recover makes the stopped node whose Config.Dir is dir the only voter of its cluster, for when a majority of the voters
-// is lost for good. Everything in its log counts as committed from then on, and is applied to fsm. With dryRun the log
-// stays as it is. A recovery that was interrupted must be repeated.
+// Recover makes the stopped node whose Config.Dir is dir the only voter of its cluster. Use it when
+// a majority of the voters is permanently lost. All entries in the node's log then count as
+// committed, and are applied to fsm. With dryRun, the log is not modified. An interrupted call must
+// be repeated.
 func Recover(dir string, fsm FSM, dryRun bool) (_ Survivor, err error) {
 	c := &Config{Dir: dir, Timing: LAN(), Log: slog.New(slog.DiscardHandler)}
 	d := &disk{c: c, syncs: &latency{}}
@@ -104,8 +108,9 @@ func Recover(dir string, fsm FSM, dryRun bool) (_ Survivor, err error) {
 
 var errNoLog = errors.New("it holds no cluster log; expected the data directory of a node that kept its data")
 
-// replay applies the latest readable snapshot and all entries after it, and returns the position of the last one.
-// raft.RecoverCluster does the same, but offers neither a dry run nor a way to change the formation.
+// replay applies the latest readable snapshot and all entries after it, and returns the position of
+// the last one. raft.RecoverCluster does the same, but offers neither a dry run nor a way to change
+// the formation.
 func replay(store opened, m *machine) (term, index uint64, err error) {
 	snapshots, err := store.snaps.List()
 	for _, s := range snapshots {
@@ -137,8 +142,9 @@ func replay(store opened, m *machine) (term, index uint64, err error) {
 	return term, index, nil
 }
 
-// refound replaces the log by a snapshot of m in which the survivor is the only voter. The formation changes first: after
-// a crash at any point, the node cannot lead alone under the old one.
+// refound replaces the log with a snapshot of m in which the survivor is the only voter. The
+// formation changes first, so that after a crash at any point the node cannot lead alone under the
+// old formation.
 func refound(store opened, m *machine, s Survivor) error {
 	old, err := bind(store.stable, 0)
 	if err != nil {

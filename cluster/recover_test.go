@@ -20,7 +20,8 @@ func (tc *testCluster) recoverNode(i int, dryRun bool) {
 	tc.start(i)
 }
 
-// Three of five voters lose their disks, twice. The second survivor and a worker rejoin by themselves.
+// Three of five voters lose their disks, twice. The second survivor and a worker rejoin by
+// themselves.
 func TestLostMajorityIsExplainedAndRecovered(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc, _ := pacedCluster(t, 5, 1)
@@ -53,7 +54,8 @@ func TestLostMajorityIsExplainedAndRecovered(t *testing.T) {
 	})
 }
 
-// Voters that were only down come back after a recovery, one by one: neither side overwrites the other.
+// Voters that were only down come back after a recovery, one by one: neither side overwrites the
+// other.
 func TestMistakenRecoveryDestroysNothing(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc, _ := pacedCluster(t, 3, 0)

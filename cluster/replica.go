@@ -11,25 +11,26 @@ import (
 	"github.com/simnode/simnode/cluster/logstore"
 )
 
-// replica is this node's part in the log: one raft instance.
+// replica is this node's Raft instance.
 type replica struct {
 	*raft.Raft
 	trans    *raftTransport
 	streams  *raftStreams
 	store    opened
 	instance uint64
-	// bound is the formation of the cluster whose log this is.
+	// bound is the formation that the log belongs to.
 	bound uint64
 	done  chan struct{}
 
-	// Whether scan found the founding in the log, up to index scanned; used by one goroutine at a time (Cluster.life).
+	// scanned is the last index that scan has read. It is guarded by Cluster.life.
 	scanned uint64
+	// founded is set once scan has seen entryFounded. It is guarded by Cluster.life.
 	founded bool
 
 	commands commands
 }
 
-// raftConfig follows what is known to work; see the package comment for departures.
+// raftConfig returns Raft's configuration. DESIGN.md lists the departures from the defaults.
 func raftConfig(c *Config, expected func(string) bool) *raft.Config {
 	rc := raft.DefaultConfig()
 	t := c.Timing
@@ -44,8 +45,8 @@ func raftConfig(c *Config, expected func(string) bool) *raft.Config {
 	return rc
 }
 
-// newReplica takes part in the log of the cluster of a formation, or if that is 0 in the one that it took part in
-// before. If bootstrap, this node alone makes a new one.
+// newReplica starts a Raft instance for the given formation, or for the stored one if formation is
+// 0. With bootstrap, it creates a new cluster in which this node is the only voter.
 func (c *Cluster) newReplica(formation uint64, bootstrap bool) (*replica, error) {
 	store, err := c.stores.open()
 	if err != nil {
@@ -76,7 +77,8 @@ func (c *Cluster) newReplica(formation uint64, bootstrap bool) (*replica, error)
 	return rep, nil
 }
 
-// bind says whose log this is, for ever, and returns it.
+// bind durably stores the formation that the log belongs to, and returns it. If formation is 0, it
+// returns the stored one.
 func bind(s raft.StableStore, formation uint64) (uint64, error) {
 	key := []byte(logstore.KeyFormation)
 	if formation != 0 {
@@ -89,10 +91,11 @@ func bind(s raft.StableStore, formation uint64) (uint64, error) {
 	return formation, nil
 }
 
-// empty reports whether nothing was ever in the log.
+// empty reports whether the log has never held an entry.
 func (rep *replica) empty() bool { return rep.LastIndex() == 0 }
 
-// scan looks for the founding in the log itself: what is not known to be committed is not applied yet.
+// scan searches the stored log for entryFounded. The machine may not have seen that entry, because
+// entries are applied only once they are known to be committed.
 func (rep *replica) scan() error {
 	first, err := rep.store.logs.FirstIndex()
 	if err != nil {
@@ -118,7 +121,8 @@ func (rep *replica) scan() error {
 	return nil
 }
 
-// founding returns what this node knows of the cluster it belongs to: 0 if nothing. life is held.
+// founding returns the formation of this node's cluster, or 0, and whether that cluster is
+// bootstrapped. c.life must be held.
 func (c *Cluster) founding() (formation uint64, founded bool) {
 	formation, founded, _ = c.machine.facts()
 	rep := c.replica()
@@ -131,7 +135,7 @@ func (c *Cluster) founding() (formation uint64, founded bool) {
 	return rep.bound, founded || rep.founded
 }
 
-// join takes part in a log; see newReplica. life is held.
+// join joins the Raft log; see newReplica for the arguments. c.life must be held.
 func (c *Cluster) join(formation uint64, bootstrap bool) error {
 	if c.ctx.Err() != nil {
 		return ErrStopped
@@ -150,7 +154,7 @@ func (c *Cluster) join(formation uint64, bootstrap bool) error {
 	return nil
 }
 
-// quit takes part no longer. life is held.
+// quit stops the replica, if there is one. c.life must be held.
 func (c *Cluster) quit() error {
 	c.mu.Lock()
 	rep := c.rep
@@ -162,7 +166,7 @@ func (c *Cluster) quit() error {
 	return rep.stop()
 }
 
-// forget takes part no longer and deletes all that is known. life is held.
+// forget stops the replica, deletes the log and resets the FSM. c.life must be held.
 func (c *Cluster) forget(why string) error {
 	c.c.Log.Warn("this node is deleting its log and starting over", "reason", why)
 	if err := c.quit(); err != nil {
@@ -174,7 +178,7 @@ func (c *Cluster) forget(why string) error {
 	return c.machine.reset()
 }
 
-// following watches whether this node leads, as long as the replica lives.
+// following tracks this node's leadership until the replica stops.
 func (c *Cluster) following(rep *replica) {
 	defer c.setTerm(rep, 0)
 	for {
@@ -190,7 +194,8 @@ func (c *Cluster) following(rep *replica) {
 	}
 }
 
-// takeOver waits until all that earlier leaders committed is applied.
+// takeOver waits until all entries of earlier leaders are applied, and then records that this node
+// leads.
 func (c *Cluster) takeOver(rep *replica) {
 	for rep.State() == raft.Leader {
 		term := rep.CurrentTerm()
@@ -209,7 +214,8 @@ func (c *Cluster) takeOver(rep *replica) {
 	}
 }
 
-// setTerm notes in which term this node leads through a replica, 0 for none, and tells.
+// setTerm records the term in which this node leads through rep, or 0 if it does not, and schedules
+// Events.Follow and Events.Lead.
 func (c *Cluster) setTerm(rep *replica, term uint64) {
 	c.mu.Lock()
 	if term == 0 && c.leading != rep {

@@ -12,27 +12,27 @@ import (
 	"time"
 )
 
-// A request is a byte that says what it is, the length of what follows (4 bytes, little-endian) and that. An
-// answer has the same form; its byte is a status.
+// A request consists of its kind (1 byte), the length of its body (4 bytes, little-endian) and the
+// body. A response has the same layout, with a status in place of the kind.
 const (
-	askApply  byte = 1 // milliseconds to wait (4 bytes), command
-	askEnter  byte = 2 // an invitation
-	askStatus byte = 3 // nothing
-	// askCommitted has no body; the answer is a commitment.
+	askApply  byte = 1 // body: timeout in milliseconds (4 bytes), command
+	askEnter  byte = 2 // body: an invitation
+	askStatus byte = 3 // body: the caller's name
+	// askCommitted has no body; the response is a commitment.
 	askCommitted byte = 4
 
 	statusOK     byte = 0
-	statusRetry  byte = 1 // not now, or not here; the text says why
-	statusRefuse byte = 2 // never; the text says why
+	statusRetry  byte = 1 // temporary failure; the body is the error text
+	statusRefuse byte = 2 // permanent failure; the body is the error text
 )
 
-// maxRequest bounds requests and answers.
+// maxRequest is the maximum size of the body of a request or response, in bytes.
 const maxRequest = MaxCommand + 1024
 
-// idleLimit is how long a connection for requests stays open unused.
+// idleLimit is how long an idle request connection stays open.
 const idleLimit = time.Minute
 
-// errRefused is an answer that no retry will change.
+// errRefused marks a failure that no retry can fix.
 var errRefused = errors.New("refused")
 
 func writeMessage(w io.Writer, kind byte, body []byte) error {
@@ -46,7 +46,8 @@ func writeMessage(w io.Writer, kind byte, body []byte) error {
 	return err
 }
 
-// readMessage reads a message; memory grows with what has arrived, not with what is claimed.
+// readMessage reads a request or response. It allocates memory for the bytes that arrive, not for
+// the length that the header claims.
 func readMessage(r io.Reader) (kind byte, body []byte, err error) {
 	var head [5]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
@@ -63,13 +64,14 @@ func readMessage(r io.Reader) (kind byte, body []byte, err error) {
 	return head[0], buf.Bytes(), nil
 }
 
-// invitation asks a node to take part in the log.
+// invitation asks a node to join the Raft log.
 type invitation struct {
 	formation, term uint64
-	// boot and instance of the node that is meant: one that took part anew since then is not.
+	// boot and instance identify the addressee, so that a node which has restarted or rejoined
+	// since does not obey a stale invitation.
 	boot     string
 	instance uint64
-	// reset says that the node is not in the log's configuration, so that what it has is of no use.
+	// reset is set if the node is not in the Raft configuration, which makes its log useless.
 	reset bool
 }
 
@@ -95,12 +97,14 @@ func parseInvitation(b []byte) (i invitation, err error) {
 	}, nil
 }
 
-// status is what a node says of its part in the log.
+// status is a node's response to askStatus.
 type status struct {
-	// formation of the cluster that it takes part in, and the last index of that one's log.
+	// formation identifies the node's cluster.
 	formation uint64
-	last      uint64
-	// member says, if the node leads, whether who asks is in the configuration.
+	// last is the last index of the node's log.
+	last uint64
+	// leads is set if the node is the leader. In that case, member reports whether the caller is in
+	// the Raft configuration.
 	leads, member bool
 }
 
@@ -127,7 +131,7 @@ func parseStatus(b []byte) (status, error) {
 	}, nil
 }
 
-// callers keeps one idle connection to each node that requests were sent to.
+// callers is a pool with at most one idle request connection for each node.
 type callers struct {
 	mu   sync.Mutex
 	idle map[string]call // by name
@@ -139,11 +143,11 @@ type call struct {
 	conn net.Conn
 }
 
-// maxIdle is how many connections are kept.
+// maxIdle is the maximum number of connections in the pool.
 const maxIdle = 16
 
-// take returns the connection to a node at an address, nil if there is none; one to where it was before is
-// closed.
+// take removes the idle connection to a node from the pool and returns it, or nil if there is none.
+// A connection to another address than addr is closed instead.
 func (p *callers) take(name, addr string) net.Conn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -172,7 +176,7 @@ func (p *callers) put(name, addr string, conn net.Conn) {
 	p.idle[name] = call{addr, conn}
 }
 
-// drop closes the connection to a node that is gone.
+// drop closes the idle connection to a node.
 func (p *callers) drop(name string) { p.take(name, "") }
 
 func (p *callers) close() {
@@ -185,7 +189,7 @@ func (p *callers) close() {
 	p.idle = nil
 }
 
-// ask sends a request to a node and waits for the answer.
+// ask sends a request to a node and waits for the response.
 func (c *Cluster) ask(ctx context.Context, name string, kind byte, body []byte) ([]byte, error) {
 	addr, ok := c.resolve(name)
 	if !ok {
@@ -193,8 +197,8 @@ func (c *Cluster) ask(ctx context.Context, name string, kind byte, body []byte) 
 	}
 	if conn := c.callers.take(name, addr); conn != nil {
 		answer, err := c.exchange(ctx, name, addr, conn, kind, body)
-		// An idle connection may have been closed meanwhile: what was sent on it may be sent again, since
-		// all requests may be repeated.
+		// The peer may have closed the idle connection. All requests are safe to repeat, so retry
+		// on a new one.
 		if err == nil || errors.Is(err, errRefused) || errors.Is(err, errAnswered) || ctx.Err() != nil {
 			return answer, err
 		}
@@ -213,7 +217,8 @@ func (c *Cluster) ask(ctx context.Context, name string, kind byte, body []byte) 
 	return c.exchange(ctx, name, addr, conn, kind, body)
 }
 
-// errAnswered marks an error that the other node answered.
+// errAnswered marks a temporary error that the other node returned, as opposed to a failure of the
+// connection.
 var errAnswered = errors.New("answered")
 
 func (c *Cluster) exchange(ctx context.Context, name, addr string, conn net.Conn, kind byte, body []byte) ([]byte, error) {
@@ -259,7 +264,7 @@ func (c *Cluster) askEnter(ctx context.Context, name string, i invitation) error
 	return err
 }
 
-// serving answers requests until the node stops.
+// serving accepts request connections until the node stops.
 func (c *Cluster) serving(l net.Listener) {
 	for {
 		conn, err := l.Accept()
@@ -270,7 +275,7 @@ func (c *Cluster) serving(l net.Listener) {
 	}
 }
 
-// serve answers the requests of one connection, one after another.
+// serve handles the requests of one connection sequentially.
 func (c *Cluster) serve(conn net.Conn) {
 	defer conn.Close()
 	stop := context.AfterFunc(c.ctx, func() { _ = conn.Close() })
@@ -349,7 +354,7 @@ func (c *Cluster) status(asking string) ([]byte, error) {
 	return s.encode(), nil
 }
 
-// enter follows an invitation to take part in the log.
+// enter handles an invitation to join the Raft log.
 func (c *Cluster) enter(i invitation) error {
 	c.life.Lock()
 	defer c.life.Unlock()
@@ -373,8 +378,8 @@ func (c *Cluster) enter(i invitation) error {
 	}
 	_, founded := c.founding()
 	if term := rep.CurrentTerm(); i.term < term && founded {
-		// Who invites may lead no longer, and not know that this node was added meanwhile. If it does
-		// lead, adding the node as it is lets it learn of the term.
+		// The inviter may be a deposed leader that does not know that this node has been added
+		// since. If it still leads, adding the node with its log makes it learn of the later term.
 		c.c.Log.Info("this node keeps its log: it has seen a later term", "term", term, "inviting", i.term)
 		return nil
 	}
@@ -384,8 +389,8 @@ func (c *Cluster) enter(i invitation) error {
 	return c.join(i.formation, false)
 }
 
-// elsewhere says why a node follows no invitation from another cluster. Only its own look at gossip takes it
-// from one to the other, so that two leaders do not pull at it in turn.
+// elsewhere returns the error for an invitation from another cluster. Only the node's own
+// reconciler moves it between clusters, so that two leaders cannot pull it back and forth.
 func (c *Cluster) elsewhere() error {
 	if _, founded := c.founding(); founded {
 		return errors.New("this node belongs to another cluster with the same name; to add it, stop it, delete its data directory and restart it")

@@ -6,13 +6,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// raftTransport is raft's own transport, adapted to slow disks and lines. This file has the calls that a node makes,
-// lease.go the heartbeats among them, and inbox.go the calls that it receives.
+// raftTransport adapts Raft's own transport to slow disks and networks. Outgoing heartbeats pass
+// through lease, and incoming RPCs through inbox.
 type raftTransport struct {
 	*raft.NetworkTransport
 	inbox *inbox
 	lease *lease
-	// votes is how long other nodes take to answer in the current election.
+	// votes measures how long other nodes take to respond in the current election.
 	votes latency
 }
 
@@ -27,13 +27,13 @@ func newRaftTransport(streams *raftStreams, rc *raft.Config, t Timing) *raftTran
 	}
 }
 
-// Consumer returns the calls for raft's main goroutine.
+// Consumer returns the RPCs for Raft's main goroutine.
 func (t *raftTransport) Consumer() <-chan raft.RPC { return t.inbox.calls }
 
-// SetHeartbeatHandler ignores raft's handler; see inbox.heartbeat.
+// SetHeartbeatHandler ignores Raft's handler; see inbox.heartbeat.
 func (t *raftTransport) SetHeartbeatHandler(func(raft.RPC)) {}
 
-// RequestVote asks for a vote and measures how long the answer takes.
+// RequestVote requests a vote and measures the response time.
 func (t *raftTransport) RequestVote(id raft.ServerID, to raft.ServerAddress, req *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
 	return t.canvass(func() error { return t.NetworkTransport.RequestVote(id, to, req, resp) })
 }
@@ -52,11 +52,12 @@ func (t *raftTransport) canvass(call func() error) error {
 	return err
 }
 
-// maxAppend is how many bytes of entries are in flight to one node, unless a single entry is larger. Raft limits only
-// their number, and heartbeats and gossip queue behind them on a slow line.
+// maxAppend is the maximum number of bytes of entries in flight to one node, unless a single entry
+// is larger. Raft limits only the number of entries, and on a slow network heartbeats and gossip
+// queue behind them.
 const maxAppend = 512 << 10
 
-// AppendEntries sends a heartbeat, or entries in parts of at most maxAppend bytes.
+// AppendEntries sends a heartbeat, or sends entries in batches of at most maxAppend bytes.
 func (t *raftTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	if req.PrevLogEntry == 0 && req.LeaderCommitIndex == 0 && len(req.Entries) == 0 {
 		return t.lease.heartbeat(string(id), req.Term, resp, func(resp *raft.AppendEntriesResponse) error {
@@ -68,7 +69,8 @@ func (t *raftTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, r
 		if n := fitting(rest.Entries); n > 0 {
 			skipEntries(&rest, n)
 			part.Entries = part.Entries[:n]
-			// Whatever the follower holds beyond this part may stem from another leader.
+			// The follower's entries beyond this batch may come from another leader, and must not
+			// be committed.
 			part.LeaderCommitIndex = min(part.LeaderCommitIndex, rest.PrevLogEntry)
 		}
 		if err := t.NetworkTransport.AppendEntries(id, to, &part, resp); err != nil || !resp.Success || len(rest.Entries) == 0 {
@@ -77,7 +79,7 @@ func (t *raftTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, r
 	}
 }
 
-// fitting returns how many of the entries go into one part.
+// fitting returns how many of the entries fit into one batch.
 func fitting(entries []*raft.Log) int {
 	size := 0
 	for i, e := range entries {
@@ -88,7 +90,7 @@ func fitting(entries []*raft.Log) int {
 	return len(entries)
 }
 
-// skipEntries makes a request begin after its first n entries; n is at least 1.
+// skipEntries removes the first n entries from a request. n must be at least 1.
 func skipEntries(req *raft.AppendEntriesRequest, n int) {
 	last := req.Entries[n-1]
 	req.PrevLogEntry, req.PrevLogTerm, req.Entries = last.Index, last.Term, req.Entries[n:]

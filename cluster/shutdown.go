@@ -10,11 +10,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// shutdownLimit is how long a replica may take to stop. It leaves room for a large snapshot that is being written or
-// restored; a log write that hangs is reported much sooner, after Timing.WriteLimit.
+// shutdownLimit is how long a replica may take to stop. It allows for a large snapshot that is
+// being written or restored. A log write that hangs is reported much sooner, after
+// Timing.WriteLimit.
 const shutdownLimit = 30 * time.Second
 
-// stop ends the replica.
+// stop shuts down Raft and closes its transport and stores.
 func (rep *replica) stop() error {
 	future := rep.Shutdown()
 	close(rep.done)
@@ -38,8 +39,8 @@ func (rep *replica) stopped() bool {
 	}
 }
 
-// await waits until a future is answered, ctx is done or the replica stops. Never wait for a future in any other way:
-// raft does not answer those that are still queued when it shuts down.
+// await waits until a future completes, ctx is done or the replica stops. Never wait for a future
+// in any other way: Raft does not complete those that are still queued when it shuts down.
 func (rep *replica) await(ctx context.Context, future raft.Future) error {
 	releaseOn(rep.done, future)
 	answer := make(chan error, 1)
@@ -57,16 +58,17 @@ func (rep *replica) await(ctx context.Context, future raft.Future) error {
 	}
 }
 
-// releaseOn makes future.Error return once done is closed, so that await leaks no goroutine. Futures have an exported
-// field for this, but their types are not exported, and raft sets it only on those that it waits for itself.
+// releaseOn makes future.Error return once done is closed, so that await leaks no goroutine.
+// Futures have an exported field for this, but their types are not exported, and raft sets it only
+// on those that it waits for itself.
 func releaseOn(done chan struct{}, future raft.Future) {
 	if field := reflect.Indirect(reflect.ValueOf(future)).FieldByName("ShutdownCh"); field.CanSet() {
 		field.Set(reflect.ValueOf(done))
 	}
 }
 
-// stoppable is a machine that drops its backlog when the replica stops; raft would work through whole batches first.
-// The entries stay in the log and are applied at the next start.
+// stoppable is a machine that skips its backlog once the replica stops; Raft would apply whole
+// batches first. The skipped entries stay in the log and are applied at the next start.
 type stoppable struct {
 	*machine
 	stopped func() bool

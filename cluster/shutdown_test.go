@@ -16,7 +16,8 @@ func (f costlyFSM) Apply(index uint64, command []byte) []byte {
 	return f.FSM.Apply(index, command)
 }
 
-// A node that is stopped while it replays its log finishes one command, answers all who wait, and loses nothing.
+// A node that is stopped while it replays its log finishes one command, answers all who wait, and
+// loses nothing.
 func TestStopWhileReplayingTheLog(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 1, nil)

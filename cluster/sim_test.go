@@ -19,7 +19,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// These tests run the real raft and memberlist in simulated time, over a network in memory.
+// These tests run the real Raft and memberlist in simulated time, over an in-memory network.
 
 func TestThreeNodesForm(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
@@ -123,7 +123,7 @@ func TestFault02TwentyFailovers(t *testing.T) {
 	})
 }
 
-// Commands go through elections, from every node, and the FSM sees each key once.
+// Commands from every node succeed across elections, and each appears once in the FSM's list.
 func TestApplyThroughElections(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
@@ -208,7 +208,8 @@ func TestFault11MinorityStops(t *testing.T) {
 	})
 }
 
-// A cut between two nodes, in one direction or both, that leaves a majority to the leader: no election storm.
+// A one-way or two-way partition between two nodes that leaves the leader a majority causes no
+// election storm.
 func TestFault12OneWayCutNoElectionStorm(t *testing.T) {
 	for _, c := range []struct {
 		name       string
@@ -305,7 +306,8 @@ func TestVoterThatIsGoneIsReplaced(t *testing.T) {
 		})
 		apply(t, led, "two")
 
-		// The one that was replaced comes back with its old log: it begins anew, without a vote.
+		// The replaced node returns with its old log. It deletes the log and rejoins as a
+		// non-voter.
 		tc.start(slices.Index(tc.nodes, gone))
 		wait(t, "it to be back", func() bool { m := led.Metrics(); return m.Voters == 5 && m.Others == 1 && m.Alive == 6 })
 		apply(t, gone, "three")
@@ -337,8 +339,8 @@ func TestThreeVotersStayWhenOneIsGone(t *testing.T) {
 	})
 }
 
-// A voter that comes back with an empty disk could vote a second time in a term, for a node that lacks what it
-// had confirmed. So it gets its vote back only with the log.
+// A voter that returns with an empty disk could vote twice in a term, or for a node that lacks
+// entries which it had acknowledged. So it regains its vote only after it has received the log.
 func TestFault28VoterWithAnEmptyDisk(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
@@ -352,7 +354,8 @@ func TestFault28VoterWithAnEmptyDisk(t *testing.T) {
 			t.Fatal(err)
 		}
 		n.stores = newMemStores()
-		// With the leader cut off there is no majority: the empty node must not help the third to one.
+		// With the leader cut off there is no majority, and the empty node must not give the third
+		// node one.
 		tc.net.isolate(led.config.Name, []string{"n0", "n1", "n2"}, true)
 		tc.start(k)
 		time.Sleep(time.Minute)
@@ -378,7 +381,7 @@ func TestLeaveAndComeBack(t *testing.T) {
 		led := leader(t, tc.nodes)
 		wait(t, "four voters", func() bool { return led.Metrics().Voters == 4 })
 		apply(t, led, "one")
-		// The leader itself.
+		// The leader leaves.
 		k := slices.Index(tc.nodes, led)
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
@@ -436,7 +439,7 @@ func TestStepDownHandsOver(t *testing.T) {
 	})
 }
 
-// Two groups that cannot see each other found a cluster each. Once commands were taken in both they never mix.
+// Two partitioned groups each bootstrap a cluster. Once both accept commands, they never merge.
 func TestClustersFoundedApartDoNotMerge(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 0, nil)
@@ -459,13 +462,13 @@ func TestClustersFoundedApartDoNotMerge(t *testing.T) {
 	})
 }
 
-// If nobody used them yet, one gives way to the other.
+// Of two separately bootstrapped clusters that accept no commands yet, one yields to the other.
 func TestUnusedClusterGivesWay(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 0, nil)
 		defer tc.stop()
 		two(tc, 2)
-		// Each founder is cut off as soon as it has founded, before it has invited the other.
+		// Each bootstrapping node is cut off before it has invited the other node of its group.
 		names := []string{"n0", "n1", "n2", "n3"}
 		wait(t, "two foundings", func() bool {
 			done := 0
@@ -555,7 +558,7 @@ func TestTwoClustersOnOneNetworkDoNotMerge(t *testing.T) {
 			}
 		})
 		defer tc.stop()
-		// All were told to join the first ones.
+		// Both clusters have the first node among their join addresses.
 		for i := 2; i < 4; i++ {
 			if err := tc.nodes[i].Stop(); err != nil {
 				t.Fatal(err)
@@ -578,7 +581,7 @@ func TestTwoClustersOnOneNetworkDoNotMerge(t *testing.T) {
 	})
 }
 
-// Another gossip key is as good as another cluster.
+// A node with another gossip key is kept out, like a node of another cluster.
 func TestGossipKeyKeepsOthersOut(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, func(i int, c *Config) {
@@ -600,7 +603,7 @@ func TestGossipKeyKeepsOthersOut(t *testing.T) {
 	})
 }
 
-// All nodes stop; the one that all were told to join does not come back.
+// All nodes stop, and the only node in their join addresses does not return.
 func TestFault08AllStopAndTheSeedIsGone(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
@@ -660,7 +663,7 @@ func TestSnapshotReachesANewNode(t *testing.T) {
 	})
 }
 
-// Nodes come and go, 10,000 times with SIMNODE_LONG_TESTS=1, and nothing is left of them.
+// Nodes that join and leave leak nothing. With SIMNODE_LONG_TESTS=1 the test runs 10,000 rounds.
 func TestJoinsAndLeavesLeaveNothingBehind(t *testing.T) {
 	rounds := 120
 	if long() {
@@ -732,14 +735,15 @@ func TestJoinsAndLeavesLeaveNothingBehind(t *testing.T) {
 	})
 }
 
-// A node that was invited by a founder which then is gone for ever is not lost to another one that needs it.
+// A node whose inviter disappeared before completing the bootstrap eventually joins another cluster
+// that needs it.
 func TestOrphanOfAnUnusedClusterGivesWay(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, func(_ int, c *Config) { c.Expected = 2 })
 		defer tc.stop()
 		names := []string{"n0", "n1", "n2"}
 		tc.net.isolate("n0", names, true)
-		// No founding draws a number as low as this one, so that nobody else can be lower.
+		// Formation 1 is the lowest possible, so the node cannot yield because of a lower one.
 		if err := tc.nodes[0].enter(invitation{formation: 1, boot: tc.nodes[0].Cluster.c.Boot}); err != nil {
 			t.Fatal(err)
 		}
@@ -791,12 +795,13 @@ func TestStreamsOfAnotherClusterAreClosed(t *testing.T) {
 	})
 }
 
-// deaf is a network on which streams of no kind are heard that anybody opens.
+// deaf is a network that listens on an unused stream kind, and so accepts nothing.
 type deaf struct{ network }
 
 func (d deaf) Layer(byte) (net.Listener, error) { return d.network.Layer(99) }
 
-// A node that ends in order is not taken for one that died: it keeps its vote, and it comes back where it was.
+// A node that shuts down gracefully is not treated as crashed: it keeps its vote and returns to its
+// place.
 func TestRestAndComeBack(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, func(i int, c *Config) { c.Release = fmt.Sprint("v", i, strings.Repeat("x", 100*i)) })
@@ -842,7 +847,8 @@ func TestRestAndComeBack(t *testing.T) {
 	})
 }
 
-// An orderly end of all nodes, one after another, is no trouble, and the coordination goes to a node that is there.
+// Shutting down all nodes gracefully, one after another, logs no warning, and leadership always
+// passes to a live node.
 func TestOrderlyEndIsNoTrouble(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
@@ -875,7 +881,7 @@ func TestOrderlyEndIsNoTrouble(t *testing.T) {
 	})
 }
 
-// A node that may join nobody says why as often as it says that there is no leader.
+// A node whose joins are refused includes the reason in every warning that there is no leader.
 func TestRefusedJoinIsExplainedAgainAndAgain(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 2, func(i int, c *Config) {

@@ -1,7 +1,7 @@
 package cluster
 
-// slowLock is a mutex that may be held for seconds, while raft ends. Unlike with a sync.Mutex, simulated time
-// (testing/synctest) goes on for those who wait for it.
+// slowLock is a mutex that may be held for seconds, while Raft shuts down. Unlike a sync.Mutex, it
+// lets the fake clock of testing/synctest advance while goroutines wait for it.
 type slowLock chan struct{}
 
 func newSlowLock() slowLock { return make(slowLock, 1) }

@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// snapshotFormat lists the migrations of this package's part of a snapshot; the FSM versions its own data. They run in
-// memory, after the checksum was verified.
+// snapshotFormat lists the migrations of this package's part of a snapshot; the FSM versions its
+// own data. They run in memory, after the checksum was verified.
 func snapshotFormat() stored.Format[*snapshotContent] {
 	return stored.Format[*snapshotContent]{Oldest: 1}
 }
@@ -24,14 +24,15 @@ type snapshotContent struct {
 	formation uint64
 	founded   bool
 	applied   uint64
-	data      []byte // of the FSM
+	data      []byte // the FSM's snapshot
 }
 
-// Snapshot layout: magic, '0' plus the version, formation, founded, applied, length of the FSM's data, its CRC-32C, the data.
+// A snapshot consists of the magic, '0' plus the version, formation, founded, applied, the length
+// of the FSM's data, a CRC-32C of the preceding fields and the data, and the data.
 const (
 	snapshotMagic = "simsnap"
 	snapshotHead  = len(snapshotMagic) + 1 + 8 + 1 + 8 + 8 + 4
-	// maxSnapshot is the largest snapshot of an FSM in bytes.
+	// maxSnapshot is the maximum size of an FSM's snapshot, in bytes.
 	maxSnapshot = 16 << 30
 )
 
@@ -39,7 +40,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 type snapshot struct{ head, data []byte }
 
-// Snapshot takes the state of now.
+// Snapshot implements raft.FSM.
 func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 	data, err := m.fsm.Snapshot()
 	if err != nil {
@@ -70,10 +71,10 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	return sink.Close()
 }
 
-// Release is there for raft.
+// Release implements raft.FSMSnapshot.
 func (s *snapshot) Release() {}
 
-// Restore reads a snapshot. Nothing changes if it is damaged.
+// Restore implements raft.FSM. A damaged snapshot leaves the state unchanged.
 func (m *machine) Restore(r io.ReadCloser) error {
 	s, err := readSnapshot(r, snapshotFormat())
 	if cerr := r.Close(); err == nil {
@@ -110,7 +111,7 @@ func readSnapshot(r io.Reader, format stored.Format[*snapshotContent]) (*snapsho
 	if size > maxSnapshot {
 		return nil, fmt.Errorf("snapshot claims %d bytes, at most %d are possible", size, int64(maxSnapshot))
 	}
-	// Memory grows with what is really there.
+	// Allocate for the bytes that are present, not for the size that the header claims.
 	var buf bytes.Buffer
 	if _, err := io.CopyN(&buf, r, int64(size)); err != nil {
 		return nil, fmt.Errorf("snapshot of %d bytes ends after %d: %w", size, buf.Len(), err)

@@ -13,10 +13,10 @@ import (
 	"github.com/simnode/simnode/cluster/logstore"
 )
 
-// stores is where raft keeps things: disk in production, memory in tests of time.
+// stores is Raft's storage: on disk in production, and in memory in tests with simulated time.
 type stores interface {
 	open() (opened, error)
-	// wipe deletes everything; nothing is open.
+	// wipe deletes everything. The stores must be closed.
 	wipe() error
 }
 
@@ -27,18 +27,19 @@ type opened struct {
 	close  func() error
 }
 
-// keptSnapshots is how many snapshots are kept: a damaged one leaves the one before.
+// keptSnapshots is the number of snapshots retained, so that the previous one can replace a damaged
+// one.
 const keptSnapshots = 2
 
-// disk keeps everything below one folder.
+// disk implements stores in one directory.
 type disk struct {
 	c *Config
-	// hung and trouble are told of writes; see logstore.Options.
+	// For hung and trouble, see logstore.Options.
 	hung    func(what string, limit time.Duration)
 	trouble func(error)
 	// syncs receives the duration of each fsync.
 	syncs *latency
-	// seam lets tests put a disk of their own under the log.
+	// seam, if not nil, wraps the log's disk. It is used by tests.
 	seam func(logstore.Disk) logstore.Disk
 }
 
@@ -47,7 +48,7 @@ func (d *disk) folder() string { return filepath.Join(d.c.Dir, "raft") }
 func (d *disk) logFolder() string { return filepath.Join(d.folder(), "log") }
 
 func (d *disk) open() (opened, error) {
-	if err := os.RemoveAll(d.gone()); err != nil { // what a wipe did not get done
+	if err := os.RemoveAll(d.gone()); err != nil { // left by an interrupted wipe
 		return opened{}, fmt.Errorf("data directory: %w", err)
 	}
 	folder, err := logstore.Folder(d.logFolder())
@@ -73,7 +74,7 @@ func (d *disk) open() (opened, error) {
 
 func (d *disk) gone() string { return d.folder() + ".gone" }
 
-// wipe takes the folder out of the way at once, so that a crash leaves all of it or nothing.
+// wipe renames the directory before it deletes it, so that a crash leaves all of it or nothing.
 func (d *disk) wipe() error {
 	if err := os.RemoveAll(d.gone()); err != nil {
 		return err
@@ -89,7 +90,7 @@ func (d *disk) wipe() error {
 
 var errInUse = errors.New("in use by another node")
 
-// lock keeps other processes out of the data folder.
+// lock creates the data directory and locks it against other processes.
 func lock(dir string) (*flock.Flock, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("data directory: %w", err)

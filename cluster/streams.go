@@ -13,17 +13,16 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// raftStreams is the raft.StreamLayer of one raft instance. Addresses are names of nodes. A stream begins with
-// the formation of the cluster whose log it carries; one of another cluster is closed: raft itself would take
-// any leader's entries.
+// raftStreams is the raft.StreamLayer of one Raft instance. Its addresses are node names. Each
+// stream starts with the sender's formation, and streams from another cluster are closed, because
+// Raft itself would accept entries from any leader.
 type raftStreams struct {
-	net     network
-	layer   net.Listener
-	resolve func(name string) (addr string, ok bool)
-	name    string
-	// formation of the cluster.
+	net       network
+	layer     net.Listener
+	resolve   func(name string) (addr string, ok bool)
+	name      string
 	formation uint64
-	// diskDelay is the time.Duration that every call is allowed on top for slow disks.
+	// diskDelay is the time.Duration added to the deadline of every RPC to allow for slow disks.
 	diskDelay atomic.Int64
 
 	mu     sync.Mutex
@@ -39,20 +38,23 @@ func newRaftStreams(n network, name string, formation uint64, resolve func(strin
 	return &raftStreams{net: n, layer: l, resolve: resolve, name: name, formation: formation, conns: map[*tracked]bool{}}, nil
 }
 
-// tracked is a connection that ends with its layer: raft itself leaves some open.
+// tracked is a connection that is closed with its layer, because Raft itself leaves some open.
 type tracked struct {
 	net.Conn
 	s    *raftStreams
-	peer string // empty if the other side opened it
-	met  bool   // the formation was sent or received; used by the only reader or the only writer
-	// deadline of the call in progress; zero if there is none.
+	peer string // empty for an accepted connection
+	// met is set once the formation has been sent or received. Only the dialler's writer or the
+	// acceptor's reader uses it.
+	met bool
+	// deadline is the deadline of the RPC in progress, or zero if there is none.
 	deadline time.Time
 }
 
-// slowestLine is the rate in bytes per second that calls allow for: 1 Mbit/s.
+// slowestLine is the lowest bandwidth that deadlines allow for, in bytes per second (1 Mbit/s).
 const slowestLine = 125_000
 
-// SetDeadline is how raft begins a call. It sets the same limit for an append of any size, so Write extends it.
+// SetDeadline is called by Raft at the start of an RPC. Raft sets the same timeout for an append of
+// any size, so Write extends it.
 func (t *tracked) SetDeadline(deadline time.Time) error {
 	t.deadline = deadline
 	return t.extend(time.Duration(t.s.diskDelay.Load()))
@@ -65,7 +67,8 @@ func (t *tracked) extend(by time.Duration) error {
 	return t.Conn.SetDeadline(t.deadline)
 }
 
-// Write writes, after the formation if this side opened the stream.
+// Write extends the deadline and writes b. On a dialled stream, the first write also sends the
+// formation.
 func (t *tracked) Write(b []byte) (int, error) {
 	if err := t.extend(time.Duration(len(b)) * (time.Second / slowestLine)); err != nil {
 		return 0, err
@@ -79,7 +82,7 @@ func (t *tracked) Write(b []byte) (int, error) {
 	return max(0, n-len(head)), err
 }
 
-// Read reads, after the formation if the other side opened the stream.
+// Read reads into b. On an accepted stream, the first read also checks the sender's formation.
 func (t *tracked) Read(b []byte) (int, error) {
 	if t.peer == "" && !t.met {
 		var head [8]byte
@@ -122,7 +125,7 @@ func (s *raftStreams) Accept() (net.Conn, error) {
 	return s.track(conn, "")
 }
 
-// Dial opens a stream to a node, wherever gossip says it is.
+// Dial opens a stream to a node at its current address in gossip.
 func (s *raftStreams) Dial(name raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	s.mu.Lock()
 	closed := s.closed
@@ -141,7 +144,7 @@ func (s *raftStreams) Dial(name raft.ServerAddress, timeout time.Duration) (net.
 	return s.track(conn, string(name))
 }
 
-// drop closes the streams to a node that is gone: raft keeps them for ever.
+// drop closes the streams to a node, which Raft would keep open forever.
 func (s *raftStreams) drop(name string) {
 	s.mu.Lock()
 	var conns []*tracked
@@ -156,7 +159,7 @@ func (s *raftStreams) drop(name string) {
 	}
 }
 
-// dropAccepted closes the streams that other nodes opened; those that are alive dial again.
+// dropAccepted closes the streams that other nodes opened. Live nodes dial again.
 func (s *raftStreams) dropAccepted() { s.drop("") }
 
 // Close closes the layer and all its streams.
@@ -175,7 +178,7 @@ func (s *raftStreams) Close() error {
 	return errors.Join(errs...)
 }
 
-// Addr is the node's name.
+// Addr returns the node's name.
 func (s *raftStreams) Addr() net.Addr { return nodeAddr(s.name) }
 
 type nodeAddr string

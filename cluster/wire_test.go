@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// What comes from the network or the disk is never believed.
+// These tests check that input from the network or the disk is never trusted.
 
 func fullMeta() meta {
 	return meta{
@@ -99,7 +99,7 @@ func FuzzPeers(f *testing.F) {
 	})
 }
 
-// fullSnapshot returns a snapshot as it stands on disk.
+// fullSnapshot returns a snapshot as it is stored on disk.
 func fullSnapshot(t testing.TB, list ...string) []byte {
 	m := &machine{fsm: &keyed{List: list}, changed: func() {}, formation: 5, founded: true, applied: 9}
 	s, err := m.Snapshot()
@@ -133,7 +133,7 @@ func FuzzSnapshot(f *testing.F) {
 	})
 }
 
-// Whichever bit of a snapshot flips, it is found, and the state stays as it was.
+// Every single-bit flip in a snapshot is detected and leaves the state unchanged.
 func TestFault26BitFlipInSnapshot(t *testing.T) {
 	good := fullSnapshot(t, "a", "b")
 	fsm := &keyed{}
@@ -163,9 +163,9 @@ func TestFault26BitFlipInSnapshot(t *testing.T) {
 	}
 }
 
-// A length that is only claimed costs no memory.
+// The length that a header claims causes no allocation of that size.
 func TestFault32ClaimedLengthAllocatesNothing(t *testing.T) {
-	claim := []byte{askApply, 0, 0, 0x7f, 0} // 8 MiB, the most that is taken
+	claim := []byte{askApply, 0, 0, 0x7f, 0} // almost 8 MiB, just within the limit
 	if n := testing.AllocsPerRun(10, func() { _, _, _ = readMessage(bytes.NewReader(claim)) }); n > 20 {
 		t.Errorf("%v allocations", n)
 	}
