@@ -9,24 +9,26 @@ import (
 
 // Sizes on the wire.
 const (
-	// PrefixSize is the size in bytes of what stands before the part of a frame that its length counts:
-	// the length and the checksum.
+	// PrefixSize is the size in bytes of a frame's prefix, which holds its length and checksum. The
+	// length does not count the prefix.
 	PrefixSize = 8
-	// MaxFrame is the largest frame in bytes, prefix included.
+	// MaxFrame is the maximum size of a frame in bytes, including the prefix.
 	MaxFrame = 4 << 20
 
 	kindAt   = PrefixSize
 	headSize = PrefixSize + 1 + 3*8
-	// frameCost is what a queued frame counts for beyond its bytes, so that empty messages are bounded.
+	// frameCost is the overhead in bytes charged for each queued frame, so that the number of empty
+	// messages is bounded too.
 	frameCost = 64
 )
 
-// kind of a frame.
+// kind is the type of a frame.
 type kind byte
 
 const (
 	kindHello kind = iota + 1
-	// kindData ends a message, kindPacked one that is compressed, kindPart does not end one.
+	// kindData is the last fragment of a message, and kindPacked that of a compressed message.
+	// kindPart is any earlier fragment.
 	kindData
 	kindPacked
 	kindPart
@@ -35,30 +37,31 @@ const (
 	kindRefusal
 )
 
-// Errors of frames and sessions. Those returned wrap one of these and tell more.
+// Errors of frames and sessions. Returned errors may wrap them, so compare with errors.Is.
 var (
-	// ErrFrame is a frame that no correct peer sends. The connection it came on is worth nothing.
+	// ErrFrame means a frame that no correct peer sends. Its connection should be closed.
 	ErrFrame = errors.New("malformed frame")
-	// ErrCluster is a peer of another cluster.
+	// ErrCluster means that the peer belongs to another cluster.
 	ErrCluster = errors.New("cluster mismatch")
-	// ErrVersion is a peer that speaks another version of the protocol.
+	// ErrVersion means that the peer uses another protocol version.
 	ErrVersion = errors.New("protocol version mismatch")
-	// ErrName is a peer that has another name than expected, or that takes us for another node.
+	// ErrName means that the peer has an unexpected name, or expects another name of this node.
 	ErrName = errors.New("node mismatch")
-	// ErrStale is a frame from or for a process that is not, or no longer, the one at this end.
+	// ErrStale means a frame from or for a process that is not a current end of the link.
 	ErrStale = errors.New("frame from or for another process of that name")
-	// ErrFull says that the window is full: try again when Backlog has fallen.
+	// ErrFull means that the window is full. Retry when Backlog has fallen.
 	ErrFull = errors.New("link is full: too much unacknowledged data")
-	// ErrTooLarge is a message larger than Config.MaxMessage.
+	// ErrTooLarge means that a message is larger than Config.MaxMessage.
 	ErrTooLarge = errors.New("message too large for a link")
 )
 
-// castagnoli has hardware support. The table is never changed.
+// castagnoli is the CRC-32C table, chosen for its hardware support. It is read-only.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 func checksum(b []byte) uint32 { return crc32.Checksum(b, castagnoli) }
 
-// Frame is a frame to be transmitted. It stays valid, and must not be changed.
+// Frame is a frame to be transmitted. It stays valid after further calls of its Session, and must
+// not be modified.
 type Frame struct {
 	head head
 	n    int
@@ -68,27 +71,29 @@ type Frame struct {
 // Len returns the size in bytes.
 func (f *Frame) Len() int { return f.n + len(f.body) }
 
-// Head returns what comes before Body on the wire. It aliases f.
+// Head returns the bytes that precede Body on the wire. The result aliases f.
 func (f *Frame) Head() []byte { return f.head[:f.n] }
 
-// Body returns what comes after Head; it may be empty. It aliases the message that it is a part of.
+// Body returns the bytes that follow Head, which may be none. The result aliases the message that
+// the frame is a fragment of.
 func (f *Frame) Body() []byte { return f.body }
 
-// AppendTo appends the whole frame.
+// AppendTo appends the whole frame to dst.
 func (f *Frame) AppendTo(dst []byte) []byte { return append(append(dst, f.head[:f.n]...), f.body...) }
 
-// head is where heads are made: what crc32 is given is allocated otherwise.
+// head is a buffer for a frame's header. A Session reuses one, because a local buffer passed to
+// crc32 would escape to the heap.
 type head [headSize]byte
 
-// seal fills in length and checksum of a head of n bytes; bodySum is the checksum of the body. The body
-// goes into the checksum first, so that a head that changes does not ask for another pass over the body.
+// seal fills in the length and checksum of an n-byte header. bodySum is the checksum of the body.
+// The checksum covers the body first, so that a changed header needs no second pass over the body.
 func (h *head) seal(n int, body []byte, bodySum uint32) Frame {
 	binary.LittleEndian.PutUint32(h[:], uint32(n+len(body)-PrefixSize))
 	binary.LittleEndian.PutUint32(h[4:], crc32.Update(bodySum, castagnoli, h[kindAt:n]))
 	return Frame{head: *h, n: n, body: body}
 }
 
-// numbered makes a frame with a sequence number.
+// numbered builds a frame with a token, a sequence number and an acknowledgement.
 func (h *head) numbered(k kind, token, seq, ack uint64, body []byte, bodySum uint32) Frame {
 	h[kindAt] = byte(k)
 	binary.LittleEndian.PutUint64(h[kindAt+1:], token)
@@ -97,22 +102,22 @@ func (h *head) numbered(k kind, token, seq, ack uint64, body []byte, bodySum uin
 	return h.seal(headSize, body, bodySum)
 }
 
-// plain makes a frame that has a kind and a body only.
+// plain builds a frame that has only a kind and a body.
 func plain(k kind, body []byte) Frame {
 	h := head{kindAt: byte(k)}
 	return h.seal(kindAt+1, body, checksum(body))
 }
 
-// Pulse returns a frame that only shows that a connection carries. Sessions ignore it.
+// Pulse returns a keepalive frame, which only shows that a connection works. Sessions ignore it.
 func Pulse() Frame { return plain(kindPulse, nil) }
 
-// Refusal returns a frame that tells a peer why it is refused. Text beyond 1 KiB is cut off.
+// Refusal returns a frame that tells a peer why it is refused. The text is truncated to 1 KiB.
 func Refusal(text string) Frame { return plain(kindRefusal, []byte(text[:min(len(text), maxRefusal)])) }
 
 const maxRefusal = 1 << 10
 
-// Length returns the size of the whole frame that begins with prefix, of PrefixSize bytes, or an error if
-// it is more than limit (MaxFrame if 0).
+// Length returns the size of the whole frame, given its first PrefixSize bytes. It returns an error
+// if the frame is empty or larger than limit. A limit of 0 means MaxFrame.
 func Length(prefix []byte, limit int) (int, error) {
 	if limit == 0 {
 		limit = MaxFrame
@@ -127,14 +132,14 @@ func Length(prefix []byte, limit int) (int, error) {
 	return int(n), nil
 }
 
-// received is a frame taken apart; body aliases the frame.
+// received is a parsed frame. body aliases the frame.
 type received struct {
 	kind            kind
 	token, seq, ack uint64
 	body            []byte
 }
 
-// parse checks the length and the checksum of a frame and takes it apart.
+// parse verifies the length and checksum of a frame and decodes it.
 func parse(frame []byte) (received, error) {
 	n, err := Length(frame, 0)
 	if err != nil {
@@ -168,8 +173,8 @@ func parse(frame []byte) (received, error) {
 	return r, nil
 }
 
-// Signal tells what a frame is that no Session needs to see: a pulse, or a refusal with its text. Both are
-// false for any other frame, malformed ones included.
+// Signal recognizes the frames that need no Session: a keepalive (pulse), or a refusal with its
+// text. Both results are false for any other frame, including a malformed one.
 func Signal(frame []byte) (pulse, refusal bool, text string) {
 	if len(frame) <= kindAt || frame[kindAt] != byte(kindPulse) && frame[kindAt] != byte(kindRefusal) {
 		return false, false, ""

@@ -6,19 +6,19 @@ import (
 	"fmt"
 )
 
-// Identity names one end of a link.
+// Identity identifies one end of a link.
 type Identity struct {
-	// Cluster that the node belongs to; Name of the node in it. 1 to 255 bytes each.
+	// Cluster and Name are the names of the cluster and the node, 1 to 255 bytes each.
 	Cluster, Name string
-	// Boot tells processes of one name apart: random, drawn when the process starts. 1 to 255 bytes.
+	// Boot is the boot ID: 1 to 255 random bytes, drawn when the process starts.
 	Boot string
-	// Session tells sessions of one process with the same peer apart.
+	// Session distinguishes successive sessions of one process with the same peer.
 	Session uint64
-	// Version of the protocol, of this and all layers above it.
+	// Version is the protocol version of this layer and all layers above it.
 	Version uint32
 }
 
-// Check reports what is missing or too long.
+// Check returns an error for each field that is empty or too long.
 func (id Identity) Check() error {
 	var errs []error
 	for _, f := range []struct{ what, text string }{{"cluster name", id.Cluster}, {"node name", id.Name}, {"boot id", id.Boot}} {
@@ -29,7 +29,7 @@ func (id Identity) Check() error {
 	return errors.Join(errs...)
 }
 
-// end is which process, and which session of it, is at one end.
+// end identifies the process and session at one end of a link.
 type end struct {
 	boot    string
 	session uint64
@@ -37,7 +37,7 @@ type end struct {
 
 func (e end) String() string { return fmt.Sprintf("%s/%d", e.boot, e.session) }
 
-// token marks frames from one end to another. FNV-1a, 64 bits.
+// token returns the 64-bit FNV-1a hash that marks frames from one end to another.
 func token(from, to end) uint64 {
 	h := uint64(14695981039346656037)
 	for _, e := range [2]end{from, to} {
@@ -54,23 +54,23 @@ func token(from, to end) uint64 {
 	return h
 }
 
-// hello is what two sessions get to know each other by.
+// hello is the handshake message by which two sessions identify each other.
 type hello struct {
 	from Identity
-	// to is the end that it is meant for, as far as known; toName its node.
+	// toName is the addressed node, and to is the addressed end, if it is known.
 	toName string
 	to     end
-	// number is to be echoed; echo is the number of the other end's hello.
+	// number is a challenge that the other end must echo. echo is the other end's challenge.
 	number, echo uint64
-	// received is up to which number the data frames of to have been received.
+	// received acknowledges the addressee's data frames up to this sequence number.
 	received uint64
-	// asks for a hello in return.
+	// asks requests a hello in reply.
 	asks bool
 }
 
 const helloMagic = "simnode link\n"
 
-// append encodes h. The version stands in the same place in every version of the protocol.
+// append appends the encoding of h to b. The version has the same offset in every protocol version.
 func (h *hello) append(b []byte) []byte {
 	b = append(b, helloMagic...)
 	b = binary.LittleEndian.AppendUint32(b, h.from.Version)
@@ -87,7 +87,8 @@ func (h *hello) append(b []byte) []byte {
 	return append(b, 0)
 }
 
-// parseHello decodes a hello. Of another version only the version is decoded, and no more is expected of it.
+// parseHello decodes a hello. If the protocol version differs, it decodes only the version and
+// ignores the rest.
 func parseHello(b []byte, version uint32) (h hello, err error) {
 	if len(b) < len(helloMagic)+4 || string(b[:len(helloMagic)]) != helloMagic {
 		return h, fmt.Errorf("%w: not a simnode hello", ErrFrame)

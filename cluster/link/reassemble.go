@@ -8,7 +8,7 @@ import (
 	"github.com/klauspost/compress/s2"
 )
 
-// data takes in a data frame and appends to out the messages that it completes.
+// data handles a data frame, and appends the messages that it completes to s.out.
 func (s *Session) data(now time.Duration, r received) error {
 	x := &s.rx
 	switch ahead := r.seq - x.next; {
@@ -48,7 +48,8 @@ func (s *Session) data(now time.Duration, r received) error {
 		*e = early{}
 		x.ahead -= len(body) + frameCost
 		if err := s.accept(now, k, body); err != nil {
-			// It will be sent again and refused then; what came before it is to be handed out.
+			// The frame will be resent and refused then. The messages before it must still be
+			// delivered.
 			s.stats.Refused++
 			return nil
 		}
@@ -56,7 +57,7 @@ func (s *Session) data(now time.Duration, r received) error {
 	return nil
 }
 
-// accept takes in the frame that is next.
+// accept consumes the next frame in sequence.
 func (s *Session) accept(now time.Duration, k kind, body []byte) error {
 	x := &s.rx
 	if x.size+len(body) > s.cfg.MaxMessage || len(x.parts)*frameCost > s.cfg.MaxMessage {

@@ -9,50 +9,53 @@ import (
 	"github.com/klauspost/compress/s2"
 )
 
-// Config of a Session. The zero value of a field stands for its default.
+// Config configures a Session. Zero fields take their defaults.
 type Config struct {
-	// Window is how many bytes may wait for acknowledgement, sent or not; default 16 MiB. One message of
-	// any allowed size is taken when nothing waits.
+	// Window is the maximum number of unacknowledged bytes, whether transmitted or not. The default
+	// is 16 MiB. An empty window accepts one message of any allowed size.
 	Window int
-	// MaxMessage is the largest message in bytes, sent or received; default and most 64 MiB.
+	// MaxMessage is the maximum size of a sent or received message, in bytes. The default and upper
+	// limit is 64 MiB.
 	MaxMessage int
-	// Fragment is how many bytes of a message go into one frame; default 2 MiB, at least 64 bytes and
-	// at most what fits into MaxFrame.
+	// Fragment is the maximum number of bytes of a message in one frame. The default is 2 MiB. It
+	// must be at least 64 bytes and fit into MaxFrame.
 	Fragment int
-	// Resend is how long after its transmission a frame is sent again if it was not acknowledged; it
-	// doubles up to eight times itself while nothing is acknowledged. 0, the default, means never: right
-	// for a channel that loses nothing until it breaks.
+	// Resend is the retransmission timeout for unacknowledged frames. While nothing is acknowledged
+	// it doubles, up to eight times this value. The default, 0, disables timed retransmission,
+	// which suits a channel that loses nothing until it breaks.
 	Resend time.Duration
-	// HelloEvery is between hellos while the other end does not answer; default 1 s.
+	// HelloEvery is the interval between hellos while the peer does not respond. The default is 1
+	// s.
 	HelloEvery time.Duration
-	// AckBytes received without an acknowledgement sent cause one; default 256 KiB. AckDelay is the
-	// longest time that one is held back; default 20 ms.
+	// AckBytes is the number of received bytes that triggers an acknowledgement. The default is 256
+	// KiB.
 	AckBytes int
+	// AckDelay is the longest time that an acknowledgement is delayed. The default is 20 ms.
 	AckDelay time.Duration
-	// Ahead is how many frames that came too early are kept; default 64. Only channels that reorder or
-	// lose need any.
+	// Ahead is the maximum number of out-of-order frames buffered. The default is 64. It matters
+	// only for channels that reorder or lose frames.
 	Ahead int
-	// Memory is where frames and messages have their memory; nil makes it anew each time. A Session only tells it of
-	// messages that are not needed any more; who reads frames may take memory from it.
+	// Memory, if not nil, recycles the buffers of frames and messages. A Session only returns
+	// messages to it; the code that reads frames may take buffers from it.
 	Memory Memory
-	// CompressAbove is the size in bytes above which messages are compressed (s2) if that saves an
-	// eighth; 0, the default, means never. Both ends understand either.
+	// CompressAbove is the size in bytes above which a message is compressed with s2, if that saves
+	// an eighth. The default, 0, disables compression. A receiver accepts both forms.
 	CompressAbove int
 }
 
-// Memory is used again for other frames. Its methods may be called by several goroutines at a time and must not block.
+// Memory is a buffer pool. Its methods must be safe for concurrent use and must not block.
 type Memory interface {
-	// Take returns an empty slice with room for n bytes.
+	// Take returns an empty slice with capacity for n bytes.
 	Take(n int) []byte
-	// Sent is given a message, as it was given to Send, that the peer has and that the Session reads no more. Not every
-	// message is.
+	// Sent receives a slice that was passed to Send, once the peer has acknowledged it and the
+	// Session no longer reads it. It is not called for every message.
 	Sent(message []byte)
 }
 
 const (
 	maxMessage = 64 << 20
-	// maxRetired is how many replaced peers are remembered; it bounds how long, in restarts, the hellos
-	// of a dead process may be on the way.
+	// maxRetired is the number of replaced peers that are remembered. It bounds how many restarts a
+	// dead process's hellos may stay in flight.
 	maxRetired = 1024
 )
 
@@ -77,53 +80,57 @@ func (c Config) withDefaults() (Config, error) {
 	return c, nil
 }
 
-// Stats counts what a Session did since it was made.
+// Stats holds a Session's counters since its creation.
 type Stats struct {
-	// Messages given to Send and handed out by Receive.
+	// MessagesSent and MessagesReceived count the messages accepted by Send and returned by
+	// Receive.
 	MessagesSent, MessagesReceived uint64
-	// Frames and bytes transmitted, whatever became of them, and received, refused ones included.
-	FramesSent, BytesSent         uint64
+	// FramesSent and BytesSent count what was transmitted, whether or not it arrived.
+	FramesSent, BytesSent uint64
+	// FramesReceived and BytesReceived include refused frames.
 	FramesReceived, BytesReceived uint64
-	// Resent are data frames transmitted again, Acks frames that carried nothing else.
+	// Resent counts retransmitted data frames. Acks counts standalone acknowledgements.
 	Resent, Acks uint64
-	// Duplicates are data frames received before, Early those dropped because they came too early.
+	// Duplicates counts data frames that were received again. Early counts those that were dropped
+	// because they were too far out of order.
 	Duplicates, Early uint64
-	// Refused are frames of other processes, clusters or versions, and malformed ones.
+	// Refused counts malformed frames, and frames of other processes, clusters or versions.
 	Refused uint64
-	// Replaced counts how often the other end was replaced; Dropped the frames that had not been
-	// acknowledged then.
+	// Replaced counts replacements of the peer. Dropped counts the frames that were unacknowledged
+	// at those times.
 	Replaced, Dropped uint64
 }
 
-// Arrival is what a received frame brought.
+// Arrival is the result of receiving a frame.
 type Arrival struct {
-	// Replaced says that the other end is another process, or another session of the same process, than
-	// before.
+	// Replaced is set if the peer is now another process, or another session of the same process.
 	Replaced bool
-	// Messages that came whole, in order. The slice is valid until the next call of Receive; the
-	// messages belong to the caller, but several may share memory with the frame.
+	// Messages holds the completed messages, in order. The slice is valid until the next call of
+	// Receive. The messages belong to the caller, but may share memory with their frames.
 	Messages [][]byte
 }
 
-// Session is one end of a link. Its methods must not be called at the same time. Times are durations
-// since any fixed moment, and never go back.
+// Session is one end of a link. It is not safe for concurrent use. Times are durations since an
+// arbitrary fixed moment, and must never decrease.
 type Session struct {
 	self Identity
 	me   end
-	name string // of the peer
+	name string // the peer's node name
 	cfg  Config
 
-	// peer is the other end; empty while unknown. confirmed says that it answered since Reconnected.
-	peer             end
+	// peer is the other end. It is zero until known is set.
+	peer end
+	// confirmed is set if the peer has responded since the last call of Reconnected.
 	known, confirmed bool
-	number           uint64 // of our hellos; those from floor on were sent to be echoed by a new peer
-	floor            uint64
-	echo             uint64 // largest number in hellos of peer
-	retired          []uint64
-	retiredAt        int
+	// number is the challenge in outgoing hellos. A new peer must echo one in [floor, number].
+	number    uint64
+	floor     uint64
+	echo      uint64 // the largest challenge in the peer's hellos
+	retired   []uint64
+	retiredAt int
 
-	// A hello is due at once if helloNow, else at helloAt unless confirmed. It answers answer if that
-	// is not empty.
+	// A hello is due immediately if helloNow is set, and otherwise at helloAt unless confirmed is
+	// set. If answer is not zero, the hello is a reply to that end.
 	helloNow   bool
 	helloAt    time.Duration
 	answer     end
@@ -137,52 +144,55 @@ type Session struct {
 	stats            Stats
 }
 
-// sender is the half of a Session that sends.
+// sender is the sending half of a Session.
 type sender struct {
-	// queue of frames from number first on that are not acknowledged; those before next have been looked
-	// at by Next since something fell due. Up to number written, all that Next returned has been transmitted.
-	queue   []outgoing
-	gone    int // frames at the front of queue that are acknowledged
-	first   uint64
-	next    int // index in queue
+	// queue[gone:] holds the unacknowledged frames.
+	queue []outgoing
+	gone  int // number of acknowledged frames at the front of queue
+	// first is the sequence number of queue[gone].
+	first uint64
+	next  int // index in queue at which Next looks for a frame that is due
+	// written is the sequence number up to which the caller has finished transmitting frames.
 	written uint64
 	backlog int
 	resend  time.Duration
 }
 
-// outgoing is a frame to be sent.
+// outgoing is a queued frame.
 type outgoing struct {
 	body []byte
 	sum  uint32
 	kind kind
 	due  bool
 	sent bool
-	// original says that body is a message as it was given to Send; again that it was sent more than once.
+	// original is set if body is exactly the slice that was passed to Send. again is set if the
+	// frame has been retransmitted.
 	original, again bool
-	at              time.Duration // when it was sent last
+	at              time.Duration // time of the last transmission
 }
 
-// receiver is the half of a Session that receives.
+// receiver is the receiving half of a Session.
 type receiver struct {
-	next  uint64 // number of the frame expected
+	next  uint64 // the next expected sequence number
 	parts [][]byte
-	size  int     // of parts
-	early []early // ring by number; nil until needed
+	size  int     // bytes in parts
+	early []early // ring indexed by sequence number; nil until needed
 	ahead int     // bytes in early
-	// An acknowledgement is due at once if ackNow, else at ackAt if bytes are not 0.
+	// An acknowledgement is due immediately if ackNow is set, and otherwise at ackAt if bytes is
+	// not 0.
 	ackNow bool
 	ackAt  time.Duration
 	bytes  int
 }
 
-// early is a frame that came too early.
+// early is a buffered out-of-order frame.
 type early struct {
 	here bool
 	kind kind
 	body []byte
 }
 
-// New makes a Session for the link between self and the node named peer.
+// New returns a Session for the link between self and the node named peer.
 func New(self Identity, peer string, cfg Config) (*Session, error) {
 	if err := self.Check(); err != nil {
 		return nil, fmt.Errorf("link: own identity: %w", err)
@@ -199,26 +209,28 @@ func New(self Identity, peer string, cfg Config) (*Session, error) {
 	return s, nil
 }
 
-// reset makes both directions begin again.
+// reset discards the state of both directions and restarts their sequence numbers.
 func (s *Session) reset() {
 	s.tx = sender{first: 1, resend: s.cfg.Resend}
 	s.rx = receiver{next: 1}
 }
 
-// Peer returns the boot id of the other end, "" while it is unknown.
+// Peer returns the boot ID of the other end, or "" if it is not known yet.
 func (s *Session) Peer() string { return s.peer.boot }
 
-// Connected reports whether the other end has answered since the last Reconnected.
+// Connected reports whether the peer has responded since the last call of Reconnected.
 func (s *Session) Connected() bool { return s.confirmed }
 
-// Backlog returns how many bytes wait for acknowledgement, sent or not, with a little for each frame.
+// Backlog returns the number of unacknowledged bytes, whether transmitted or not, plus a small
+// overhead for each frame.
 func (s *Session) Backlog() int { return s.tx.backlog }
 
-// Stats returns the counts so far.
+// Stats returns the current counters.
 func (s *Session) Stats() Stats { return s.stats }
 
-// Send queues a message. The Session keeps it, so it must not be changed afterwards. It returns ErrFull
-// when the window has no room and ErrTooLarge when the message could never be sent; then it was not queued.
+// Send queues a message. The Session retains it, so the caller must not modify it afterwards. Send
+// returns ErrFull if the window is full and ErrTooLarge if the message could never be sent; in both
+// cases the message is not queued.
 func (s *Session) Send(message []byte) error {
 	if len(message) > s.cfg.MaxMessage {
 		return fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, len(message), s.cfg.MaxMessage)
@@ -253,14 +265,14 @@ func (t *sender) push(body []byte, k kind) {
 	t.backlog += len(body) + frameCost
 }
 
-// Reconnected says that the channel is a new one: what was sent on the old one may be lost. Both ends
-// exchange hellos and go on from what was received.
+// Reconnected tells the Session that the channel is new, so frames sent on the old one may be lost.
+// Both ends exchange hellos and continue after the last frame received.
 func (s *Session) Reconnected(now time.Duration) {
 	s.number++
 	s.confirmed, s.helloNow, s.helloAt = false, true, now
 }
 
-// Tick lets time pass. It matters no earlier than Deadline.
+// Tick advances the Session's timers. It has no effect before the time that Deadline returns.
 func (s *Session) Tick(now time.Duration) {
 	if !s.confirmed && now >= s.helloAt {
 		s.helloNow = true
@@ -274,7 +286,7 @@ func (s *Session) Tick(now time.Duration) {
 	}
 }
 
-// resendAt returns when the oldest frame is to be sent again.
+// resendAt returns when the oldest unacknowledged frame is due for retransmission.
 func (s *Session) resendAt() (time.Duration, bool) {
 	t := &s.tx
 	if s.cfg.Resend == 0 || !s.confirmed || t.gone == len(t.queue) || t.queue[t.gone].due {
@@ -283,7 +295,7 @@ func (s *Session) resendAt() (time.Duration, bool) {
 	return t.queue[t.gone].at + t.resend, true
 }
 
-// again makes frames due that were sent no later than at.
+// again marks the frames that were sent no later than at for retransmission.
 func (t *sender) again(at time.Duration) {
 	for i := t.gone; i < len(t.queue); i++ {
 		if o := &t.queue[i]; o.sent && o.at <= at {
@@ -293,7 +305,7 @@ func (t *sender) again(at time.Duration) {
 	t.next = t.gone
 }
 
-// Deadline returns when Tick has to be called next, if nothing else happens before.
+// Deadline returns when Tick must be called next, unless another call intervenes.
 func (s *Session) Deadline() (at time.Duration, ok bool) {
 	earliest := func(t time.Duration) {
 		if !ok || t < at {
@@ -312,7 +324,7 @@ func (s *Session) Deadline() (at time.Duration, ok bool) {
 	return at, ok
 }
 
-// Ready reports whether Next has a frame.
+// Ready reports whether Next would return a frame.
 func (s *Session) Ready() bool {
 	if s.helloNow {
 		return true
@@ -320,7 +332,7 @@ func (s *Session) Ready() bool {
 	return s.confirmed && (s.rx.ackNow || s.tx.skip())
 }
 
-// skip moves next to the first frame that is due and reports whether there is one.
+// skip advances next to the first frame that is due, and reports whether there is one.
 func (t *sender) skip() bool {
 	for t.next < len(t.queue) && !t.queue[t.next].due {
 		t.next++
@@ -358,13 +370,13 @@ func (s *Session) Next(now time.Duration) (f Frame, ok bool) {
 	return f, true
 }
 
-// Transmitted says that the frames that Next has returned are not read any more. Without it, their memory is not used
-// again.
+// Transmitted tells the Session that the caller no longer reads the frames that Next has returned.
+// Without this call, their buffers are not passed to Config.Memory.
 func (s *Session) Transmitted() { s.tx.written = s.tx.first + uint64(s.tx.next-s.tx.gone) - 1 }
 
 func (r *receiver) acknowledged() { r.ackNow, r.bytes = false, 0 }
 
-// hello makes the hello that is due.
+// hello builds the hello that is due.
 func (s *Session) hello(now time.Duration) Frame {
 	h := hello{from: s.self, toName: s.name, to: s.peer, number: s.number, echo: s.echo, asks: !s.confirmed}
 	if s.answer != (end{}) && s.answer != s.peer {
@@ -378,9 +390,9 @@ func (s *Session) hello(now time.Duration) Frame {
 	return plain(kindHello, h.append(nil))
 }
 
-// Receive takes in a frame, whole and as it was transmitted, and returns what it brought. The Session
-// keeps it, so it must not be changed afterwards. On an error the frame had no effect, except that it may
-// cause a hello; the Session stays usable. Pulses and refusals have no effect either.
+// Receive handles one complete frame. The Session retains it, so the caller must not modify it
+// afterwards. After an error the Session remains usable, and the frame has had no effect except
+// that it may trigger a hello. Keepalives and refusals are ignored.
 func (s *Session) Receive(now time.Duration, frame []byte) (Arrival, error) {
 	s.stats.FramesReceived++
 	s.stats.BytesReceived += uint64(len(frame))
@@ -405,7 +417,7 @@ func (s *Session) receive(now time.Duration, frame []byte) (Arrival, error) {
 		return Arrival{}, nil
 	}
 	if !s.known || r.token != s.rxToken {
-		// Perhaps the other end does not know yet who we are.
+		// The other end may not know this session yet.
 		s.helloNow = s.helloNow || now >= s.helloAt
 		return Arrival{}, ErrStale
 	}
@@ -427,7 +439,7 @@ func (s *Session) receive(now time.Duration, frame []byte) (Arrival, error) {
 	return Arrival{Messages: s.out}, nil
 }
 
-// greeted takes in a hello.
+// greeted handles a hello.
 func (s *Session) greeted(body []byte) (Arrival, error) {
 	h, err := parseHello(body, s.self.Version)
 	if err != nil {
@@ -467,7 +479,7 @@ func (s *Session) greeted(body []byte) (Arrival, error) {
 	return Arrival{Replaced: replaced}, nil
 }
 
-// check refuses hellos that are not from this cluster, version and peer.
+// check refuses a hello with another version or cluster, or with the wrong sender or addressee.
 func (s *Session) check(h *hello) error {
 	switch {
 	case h.from.Version != s.self.Version:
@@ -483,7 +495,8 @@ func (s *Session) check(h *hello) error {
 	return nil
 }
 
-// confirm says that peer answers on the present channel: what it has not received is sent again.
+// confirm records that the peer has responded on the current channel, and marks all unacknowledged
+// frames for transmission.
 func (s *Session) confirm() {
 	s.confirmed = true
 	s.tx.resend = s.cfg.Resend
@@ -493,8 +506,8 @@ func (s *Session) confirm() {
 	s.tx.next = s.tx.gone
 }
 
-// adopt takes the process at the other end for the peer, and reports whether there was one before. Fresh
-// says that it has answered on the present channel.
+// adopt makes the given end the peer, and reports whether it replaces another. fresh means that it
+// has responded on the current channel.
 func (s *Session) adopt(peer end, number uint64, fresh bool) (replaced bool) {
 	if s.known {
 		s.stats.Replaced++
@@ -506,7 +519,7 @@ func (s *Session) adopt(peer end, number uint64, fresh bool) (replaced bool) {
 	s.peer, s.known, s.echo = peer, true, number
 	s.answer, s.answerEcho = end{}, 0
 	s.txToken, s.rxToken = token(s.me, peer), token(peer, s.me)
-	// Echoes that others sent of this number count no longer.
+	// Invalidate other processes' echoes of the current challenge.
 	s.number++
 	s.floor = s.number
 	s.confirmed = false
@@ -516,7 +529,7 @@ func (s *Session) adopt(peer end, number uint64, fresh bool) (replaced bool) {
 	return replaced
 }
 
-// retire remembers that the peer never comes back.
+// retire records that the current peer must never be adopted again.
 func (s *Session) retire() {
 	if len(s.retired) < maxRetired {
 		s.retired = append(s.retired, s.rxToken)
@@ -526,7 +539,7 @@ func (s *Session) retire() {
 	s.retiredAt = (s.retiredAt + 1) % maxRetired
 }
 
-// checkAck refuses the acknowledgement of what was never sent.
+// checkAck refuses an acknowledgement of a frame that was never sent.
 func (s *Session) checkAck(ack uint64) error {
 	t := &s.tx
 	if ack < t.first {
@@ -538,7 +551,7 @@ func (s *Session) checkAck(ack uint64) error {
 	return nil
 }
 
-// acked drops what the peer has received; checkAck has passed.
+// acked releases the frames up to ack, which must have passed checkAck.
 func (s *Session) acked(ack uint64) {
 	t := &s.tx
 	if ack < t.first {

@@ -24,7 +24,7 @@ func mustNew(t testing.TB, self Identity, peer string, cfg Config) *Session {
 	return s
 }
 
-// host is one end of a link in a test, with what must come out of it.
+// host is one end of a link in a test, together with the messages that it expects.
 type host struct {
 	name    string
 	other   *host
@@ -32,12 +32,12 @@ type host struct {
 	s       *Session
 	boots   int
 	forgets int
-	// epoch counts the processes, sessions and replacements so far: messages carry it. sent counts the
-	// messages of it.
+	// epoch counts the restarts, new sessions and peer replacements so far. Each message carries
+	// it. sent counts the messages sent in this epoch.
 	epoch, sent uint64
-	// got counts messages received of epoch from of the other host since the last replacement.
+	// got counts the messages received since the last replacement, and from is their epoch.
 	got, from uint64
-	// last is the largest from ever, of any process here.
+	// last is the largest value that from has had, across restarts.
 	last uint64
 }
 
@@ -52,7 +52,7 @@ func (h *host) start(t testing.TB, sameBoot bool) {
 	h.epoch, h.sent, h.got, h.from = h.epoch+1, 0, 0, 0
 }
 
-// send queues a message of about size bytes and reports whether there was room.
+// send queues a message of about size bytes and reports whether the window had room.
 func (h *host) send(t testing.TB, size int) bool {
 	m := make([]byte, 16, 16+size)
 	binary.LittleEndian.PutUint64(m, h.epoch)
@@ -78,7 +78,7 @@ func (h *host) send(t testing.TB, size int) bool {
 	return true
 }
 
-// receive gives a frame to the session and checks what comes out of it.
+// receive passes a frame to the session and checks the delivered messages.
 func (h *host) receive(t testing.TB, now time.Duration, frame []byte) error {
 	a, err := h.s.Receive(now, frame)
 	if a.Replaced {
@@ -105,7 +105,7 @@ func (h *host) receive(t testing.TB, now time.Duration, frame []byte) error {
 	return err
 }
 
-// wire holds frames on their way to a host.
+// wire holds the frames in flight to a host.
 type wire struct {
 	to     *host
 	frames [][]byte
@@ -132,7 +132,8 @@ func (w *wire) deliver(t testing.TB, now time.Duration, i int, keep bool) {
 	}
 }
 
-// spoiler writes over what is not needed any more, and counts it: if it was needed, it arrives spoiled.
+// spoiler is a Memory that overwrites and counts released buffers. A buffer that is released too
+// early arrives corrupted.
 type spoiler struct{ n *int }
 
 func (spoiler) Take(n int) []byte { return make([]byte, 0, n) }
@@ -144,7 +145,8 @@ func (s spoiler) Sent(message []byte) {
 	}
 }
 
-// Of messages that went in one frame, at once, the memory is given back when they have arrived.
+// The buffer of an unfragmented message that was sent only once is released when it is
+// acknowledged.
 func TestMemoryOfSentMessages(t *testing.T) {
 	n := 0
 	a, b := pair(t, Config{Memory: spoiler{&n}, AckBytes: 1, Fragment: 1000})
@@ -157,7 +159,7 @@ func TestMemoryOfSentMessages(t *testing.T) {
 	}
 	for range 10 {
 		a.send(t, 500)
-		a.send(t, 5000) // in parts
+		a.send(t, 5000) // fragmented
 	}
 	if pass(ab); n != 0 {
 		t.Errorf("%d messages given back before anything was acknowledged", n)
@@ -175,7 +177,8 @@ func pair(t testing.TB, cfg Config) (a, b *host) {
 	return a, b
 }
 
-// bySeed runs a test for many seeds, each by its name, and checks that all together did what it is about.
+// bySeed runs a subtest for each of many seeds. It returns the summed counters, so that the caller
+// can check that the faults of interest occurred.
 func bySeed(t *testing.T, test func(t *testing.T, dice *rand.Rand) Stats) (sum Stats) {
 	n := uint64(1500)
 	if testing.Short() {
@@ -196,7 +199,7 @@ func bySeed(t *testing.T, test func(t *testing.T, dice *rand.Rand) Stats) (sum S
 	return sum
 }
 
-// drawConfig draws small limits, so that they are met.
+// drawConfig draws small limits, so that tests reach them.
 func drawConfig(dice *rand.Rand) Config {
 	ms := func(most int) time.Duration { return time.Duration(1+dice.IntN(most)) * time.Millisecond }
 	cfg := Config{
@@ -215,8 +218,8 @@ func drawConfig(dice *rand.Rand) Config {
 	return cfg
 }
 
-// Whatever a channel and restarts do, each process gets a prefix of what was sent to it; once the channel
-// is sound, all of it.
+// Under any channel faults and restarts, each process receives a prefix of the messages sent to it.
+// Once the channel is healthy, it receives all of them.
 func TestFault14LossDuplicationReordering(t *testing.T) {
 	sum := bySeed(t, func(t *testing.T, dice *rand.Rand) Stats {
 		a, b := pair(t, drawConfig(dice))
@@ -227,7 +230,7 @@ func TestFault14LossDuplicationReordering(t *testing.T) {
 			connect(t, a, b)
 		}
 		steps := dice.IntN(600)
-		quiet := steps * (1 + dice.IntN(4)) / 4 // no messages from then on
+		quiet := steps * (1 + dice.IntN(4)) / 4 // no messages are sent from this step on
 		for step := range steps {
 			w := wires[dice.IntN(2)]
 			pick := func() int { return dice.IntN(len(w.frames)) }
@@ -278,8 +281,8 @@ func TestFault14LossDuplicationReordering(t *testing.T) {
 	}
 }
 
-// heal delivers all that is on the way and follows, and then lets time pass until nothing is left to do.
-// It fails if that takes too long.
+// heal delivers all frames and advances time until both sessions are idle. It fails the test if
+// that takes too many rounds.
 func heal(t testing.TB, wires [2]*wire, now time.Duration) {
 	for range 2000 {
 		for _, w := range wires {
@@ -308,8 +311,9 @@ func heal(t testing.TB, wires [2]*wire, now time.Duration) {
 	t.Fatal("no rest after 2000 rounds")
 }
 
-// A channel that breaks (and loses the end of what was sent) and is made again, one in each direction, as
-// with TCP: no time passes, nothing is sent again without need.
+// Each direction has a connection that, like TCP, loses its tail when it breaks and is then
+// re-established. All messages arrive without a retransmission timer, and nothing is resent unless
+// a connection broke.
 func TestFault16ResumeAfterBreaks(t *testing.T) {
 	sum := bySeed(t, func(t *testing.T, dice *rand.Rand) Stats {
 		cfg := drawConfig(dice)
@@ -329,7 +333,8 @@ func TestFault16ResumeAfterBreaks(t *testing.T) {
 				w.deliver(t, 0, 0, false)
 			case op == 29:
 				broken = true
-				// Some of what the old connection carries arrives, be it after what the new one does.
+				// Some frames of the old connection still arrive, possibly after those of the new
+				// one.
 				for o := old[w.to]; len(o.frames) > 0; {
 					o.deliver(t, 0, 0, false)
 				}
@@ -358,13 +363,13 @@ func TestFault16ResumeAfterBreaks(t *testing.T) {
 	}
 }
 
-// connect lets two sessions talk until nothing is left to say.
+// connect exchanges frames between two sessions until both are idle.
 func connect(t testing.TB, a, b *host) {
 	heal(t, [2]*wire{{to: a}, {to: b}}, 0)
 }
 
-// The hello of a process that died long ago must not bring it back, be it one that was known or one that
-// never was.
+// A delayed hello from a dead process must not make it the peer, whether or not it was the peer
+// before.
 func TestFault29HelloOfADeadProcess(t *testing.T) {
 	a, b := pair(t, Config{})
 	wb := &wire{to: b}
@@ -397,7 +402,8 @@ func TestFault29HelloOfADeadProcess(t *testing.T) {
 	}
 }
 
-// A process that was replaced but lives on is refused for good, and its frames are counted.
+// A process that was replaced but is still running is refused permanently, and its frames are
+// counted.
 func TestFault29ZombieIsRefused(t *testing.T) {
 	a, b := pair(t, Config{})
 	connect(t, a, b)
@@ -495,7 +501,7 @@ func TestFault32LengthsAreCheckedFirst(t *testing.T) {
 	}
 }
 
-// raw makes sealed frames of a peer that keeps no rule.
+// raw builds a frame with a valid checksum and token but arbitrary content.
 func raw(s *Session, k kind, seq, ack uint64, body []byte) []byte {
 	var h head
 	f := h.numbered(k, s.rxToken, seq, ack, body, checksum(body))
@@ -534,7 +540,7 @@ func TestFault32FramesThatNoPeerSends(t *testing.T) {
 			t.Errorf("%s is not counted", name)
 		}
 	}
-	// Many parts that never end a message.
+	// Fragments that never complete a message.
 	n := uint64(2)
 	for ; n < 1000; n++ {
 		if _, err := s.Receive(0, raw(s, kindPart, n, 0, []byte{1})); err != nil {
@@ -557,7 +563,7 @@ func TestFault32FramesThatNoPeerSends(t *testing.T) {
 	}
 }
 
-// Every flipped bit is found.
+// Every single-bit flip is detected.
 func TestFault24FlippedBits(t *testing.T) {
 	a, b := pair(t, Config{})
 	connect(t, a, b)
@@ -620,7 +626,7 @@ func TestFewAcks(t *testing.T) {
 	if st := b.s.Stats(); st.Acks == 0 || st.Acks > 10 {
 		t.Fatalf("%d acks for 1.8 MB", st.Acks)
 	}
-	// The rest is acknowledged after a while.
+	// The rest is acknowledged after AckDelay.
 	if at, ok := b.s.Deadline(); !ok || at != 20*time.Millisecond {
 		t.Fatal(at, ok)
 	}
@@ -630,7 +636,8 @@ func TestFewAcks(t *testing.T) {
 	}
 }
 
-// Sending and receiving does not allocate per frame, but for the frame itself and for the message.
+// A Session does not allocate per message, apart from the caller's buffers for the frame and the
+// message.
 func TestAllocations(t *testing.T) {
 	a, b := pair(t, Config{})
 	connect(t, a, b)
@@ -756,7 +763,7 @@ func FuzzReceive(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		a, b := pair(t, Config{MaxMessage: 1 << 16, Window: 1 << 16})
 		connect(t, a, b)
-		// As it is, and with what a fuzzer cannot guess put right.
+		// Try the input as it is, and with the fields that a fuzzer cannot guess repaired.
 		for range 3 {
 			_, _ = b.s.Receive(0, bytes.Clone(data))
 			_, _, _ = Signal(data)
@@ -775,7 +782,7 @@ func FuzzReceive(f *testing.F) {
 	})
 }
 
-// repair makes length, token and checksum of a frame right.
+// repair corrects the length, token and checksum of a frame.
 func repair(frame []byte, token uint64) {
 	binary.LittleEndian.PutUint32(frame, uint32(len(frame)-PrefixSize))
 	head := kindAt + 1
