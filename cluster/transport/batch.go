@@ -6,13 +6,13 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 )
 
-// batch gathers frames so that they are written at once: small ones are copied together, large ones are
-// written from where they are.
+// batch gathers frames for a single write. Small frames are copied into one buffer, and large
+// bodies are written in place.
 type batch struct {
 	c       *connection
 	small   []byte
 	pieces  [][]byte
-	from    int // of small that is not in pieces yet
+	from    int // offset of the part of small that is not in pieces yet
 	size    int
 	writing net.Buffers
 }
@@ -29,8 +29,8 @@ func (b *batch) add(f *link.Frame) {
 	b.pieces = append(b.pieces, body)
 }
 
-// cut makes what was copied since the last cut a piece. Later growth of small may move it, but then the
-// piece keeps the old memory.
+// cut appends the bytes copied since the last cut to pieces. If small is reallocated later, the
+// piece still refers to the old buffer.
 func (b *batch) cut() {
 	if b.from < len(b.small) {
 		b.pieces = append(b.pieces, b.small[b.from:])
@@ -38,11 +38,11 @@ func (b *batch) cut() {
 	}
 }
 
-// flush writes all and empties the batch.
+// flush writes the batch and empties it.
 func (b *batch) flush() error {
 	b.cut()
 	b.writing = b.pieces
-	_, err := b.writing.WriteTo(b.c.Conn) // at once, if the connection does not encrypt
+	_, err := b.writing.WriteTo(b.c.Conn) // a single writev, unless the connection uses TLS
 	clear(b.pieces)
 	b.small, b.pieces, b.from, b.size = b.small[:0], b.pieces[:0], 0, 0
 	return err

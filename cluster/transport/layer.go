@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// Stream is a connection past its preambles.
+// Stream is a connection whose preambles have been exchanged.
 type Stream struct {
 	net.Conn
 	peer string
@@ -14,7 +14,8 @@ type Stream struct {
 	once sync.Once
 }
 
-// Peer returns the name of the node at the other side; with TLS its certificate carries it.
+// Peer returns the name of the node at the other end. With TLS, the name has been verified against
+// its certificate.
 func (s *Stream) Peer() string { return s.peer }
 
 // Close closes the connection.
@@ -46,11 +47,12 @@ type layer struct {
 	once    sync.Once
 }
 
-// waitingStreams is how many streams of a kind may wait for Accept.
+// waitingStreams is the maximum number of streams of one kind that wait for Accept.
 const waitingStreams = 64
 
-// Layer returns a listener for the streams of one kind, which must not be KindLink. Only one can be open
-// for a kind at a time. Streams that nobody accepts are closed when too many wait.
+// Layer returns a listener for the streams of one kind, which must not be KindLink. Only one
+// listener per kind can be open at a time. New streams are closed if too many are waiting for
+// Accept.
 func (t *Transport) Layer(kind byte) (net.Listener, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -65,7 +67,7 @@ func (t *Transport) Layer(kind byte) (net.Listener, error) {
 	return l, nil
 }
 
-// offer hands a stream to Accept.
+// offer queues a stream for Accept.
 func (l *layer) offer(s *Stream) {
 	select {
 	case l.streams <- s:
@@ -75,7 +77,7 @@ func (l *layer) offer(s *Stream) {
 		return
 	}
 	select {
-	case <-l.ended: // perhaps after it was emptied
+	case <-l.ended: // the stream may have been queued after Close emptied the queue
 		l.empty()
 	default:
 	}
@@ -96,7 +98,7 @@ func (l *layer) Accept() (net.Conn, error) {
 	}
 }
 
-// Close closes the listener and the streams that wait.
+// Close closes the listener and the streams that wait for Accept.
 func (l *layer) Close() error {
 	l.t.mu.Lock()
 	if l.t.layers[l.kind] == l {

@@ -13,33 +13,33 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 )
 
-// ErrForgotten is returned to who waits to send to a node that was forgotten meanwhile.
+// ErrForgotten is returned by SendWait if the node is forgotten during the wait.
 var ErrForgotten = errors.New("node was forgotten")
 
-// MeshOptions of a Mesh. The zero value of a time stands for its default.
+// MeshOptions configures a Mesh. Zero durations take their defaults.
 type MeshOptions struct {
-	// Resolve returns the address of a node, or false if there is none of that name: then it is neither
-	// dialled nor let in. It must not block, and must not call the Mesh.
+	// Resolve returns the address of a node, or false if the name is unknown. An unknown node is
+	// neither dialled nor admitted. Resolve must not block or call the Mesh.
 	Resolve func(name string) (addr string, ok bool)
-	// Received is given each message, from each node in order and one at a time; several nodes' at the
-	// same time. The message belongs to the receiver. While it blocks nothing more is received from that
-	// node, so it must not wait for the Mesh to send something there.
+	// Received is called with each message: sequentially and in order for one peer, and
+	// concurrently for different peers. The callee owns the message. While Received blocks, nothing
+	// more is received from that peer, so it must not wait for the Mesh to send to that peer.
 	Received func(from, boot string, message []byte)
-	// Replaced says that what comes from a node from now on comes from another process, or from the same
-	// one having forgotten this node; messages may have been lost in both directions. In order with
-	// Received. May be nil.
+	// Replaced, if not nil, is called when further messages from a peer come from a new process, or
+	// from one that has forgotten this node. Messages may have been lost in both directions. Calls
+	// are ordered with those of Received.
 	Replaced func(peer, boot string)
-	// Link configures the link with each node. Resend is rarely wanted over TCP.
+	// Link configures the link to each node. Resend is rarely useful over TCP.
 	Link link.Config
-	// Keepalive is between signs of life on a connection; default 1 s. DeadAfter none a connection is
-	// given up; default 5 s.
+	// Keepalive is the interval between keepalives on a connection; the default is 1 s. DeadAfter
+	// is how long a connection may be silent before it is closed; the default is 5 s.
 	Keepalive, DeadAfter time.Duration
-	// BackoffMin and BackoffMax bound the pause between attempts to connect, which doubles each time and
-	// varies by half; defaults 20 ms and 2 s.
+	// BackoffMin and BackoffMax bound the delay between connection attempts, which doubles each
+	// time and has a jitter of ±50%. The defaults are 20 ms and 2 s.
 	BackoffMin, BackoffMax time.Duration
 }
 
-// Mesh is the links of a node with others. Its methods may be called by several goroutines at a time.
+// Mesh holds a node's links to other nodes. It is safe for concurrent use.
 type Mesh struct {
 	t      *Transport
 	o      MeshOptions
@@ -54,10 +54,10 @@ type Mesh struct {
 	sessions uint64
 }
 
-// tick is how often links are looked at.
+// tick is the interval at which the timers of the links advance.
 const tick = 10 * time.Millisecond
 
-// Mesh begins to serve links. A Transport has one Mesh.
+// Mesh starts serving links. It can be called only once for a Transport.
 func (t *Transport) Mesh(o MeshOptions) (*Mesh, error) {
 	if o.Resolve == nil || o.Received == nil {
 		return nil, errors.New("transport: a mesh needs Resolve and Received")
@@ -86,11 +86,11 @@ func (t *Transport) Mesh(o MeshOptions) (*Mesh, error) {
 	return m, nil
 }
 
-// now is the time of sessions.
+// now returns the current time on the clock that the sessions use.
 func (m *Mesh) now() time.Duration { return time.Since(m.begun) }
 
-// Send queues a message for a node without waiting. The Mesh keeps it, so it must not be changed
-// afterwards. It returns link.ErrFull when too much waits for that node.
+// Send queues a message for a node without blocking. The Mesh retains the message, so the caller
+// must not modify it afterwards. Send returns link.ErrFull if the link's window is full.
 func (m *Mesh) Send(to string, message []byte) error {
 	p, err := m.peer(to)
 	if err != nil {
@@ -99,7 +99,7 @@ func (m *Mesh) Send(to string, message []byte) error {
 	return p.send(message)
 }
 
-// SendWait queues a message for a node as Send does, and waits for room if there is none.
+// SendWait is like Send, but blocks while the link's window is full.
 func (m *Mesh) SendWait(ctx context.Context, to string, message []byte) error {
 	for {
 		p, err := m.peer(to)
@@ -120,7 +120,7 @@ func (m *Mesh) SendWait(ctx context.Context, to string, message []byte) error {
 	}
 }
 
-// Backlog returns how many bytes for a node wait for acknowledgement.
+// Backlog returns the number of unacknowledged bytes on the link to a node.
 func (m *Mesh) Backlog(name string) int {
 	m.mu.RLock()
 	p := m.peers[name]
@@ -133,8 +133,8 @@ func (m *Mesh) Backlog(name string) int {
 	return p.session.Backlog()
 }
 
-// Boot returns the boot id of the process that the link with a node leads to, "" while that is unknown. It
-// makes a link where there is none, as Send does.
+// Boot returns the boot ID of the process at the other end of the link to a node, or "" if it is
+// not known yet. Like Send, it creates the link if there is none.
 func (m *Mesh) Boot(name string) string {
 	p, err := m.peer(name)
 	if err != nil {
@@ -145,7 +145,7 @@ func (m *Mesh) Boot(name string) string {
 	return p.session.Peer()
 }
 
-// Drain waits until all nodes have acknowledged all that was sent.
+// Drain waits until all nodes have acknowledged all messages sent to them.
 func (m *Mesh) Drain(ctx context.Context) error {
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
@@ -161,8 +161,8 @@ func (m *Mesh) Drain(ctx context.Context) error {
 	}
 }
 
-// Forget drops the link with a node and what waits for it. If either side sends again, it begins anew, and
-// the other one is told by Replaced.
+// Forget drops the link to a node, with its queued messages. If either side sends again, a new link
+// starts, and Replaced is called on the other node.
 func (m *Mesh) Forget(name string) {
 	m.mu.Lock()
 	p := m.peers[name]
@@ -173,8 +173,8 @@ func (m *Mesh) Forget(name string) {
 	}
 }
 
-// Close ends all links and waits for what they run: it must not be called from Received or Replaced. What
-// was not acknowledged may be lost; see Drain.
+// Close closes all links and waits for their goroutines, so it must not be called from Received or
+// Replaced. Unacknowledged messages may be lost; see Drain.
 func (m *Mesh) Close() {
 	m.mu.Lock()
 	m.closed = true
@@ -188,24 +188,25 @@ func (m *Mesh) Close() {
 	m.wait.Wait()
 }
 
-// PeerStats is what happened on the link with a node.
+// PeerStats holds the state and counters of the link to one node.
 type PeerStats struct {
 	Name string
-	// Boot is that of the process at the other end, "" while unknown.
+	// Boot is the boot ID of the peer, or "" if it is not known yet.
 	Boot string
-	// Up says that the other end answers.
+	// Up is set while the peer responds.
 	Up bool
-	// Backlog in bytes; see Mesh.Backlog.
+	// Backlog is in bytes; see Mesh.Backlog.
 	Backlog int
 	Link    link.Stats
-	// Dials that were tried, and Connects that succeeded; Lost connections of either direction.
+	// Dials counts connection attempts, and Connects the successful ones. Lost counts broken
+	// connections in either direction.
 	Dials, Connects, Lost uint64
-	// RefusedHere are connections closed because of what came on them, RefusedThere those that the
-	// other side refused.
+	// RefusedHere counts connections that this node closed because of a frame that it refused.
+	// RefusedThere counts those that the peer refused.
 	RefusedHere, RefusedThere uint64
 }
 
-// Stats returns a snapshot for each node that was spoken to and not forgotten, in order of name.
+// Stats returns a snapshot of each current link, sorted by node name.
 func (m *Mesh) Stats() []PeerStats {
 	peers := m.all()
 	stats := make([]PeerStats, 0, len(peers))
@@ -231,7 +232,7 @@ func (m *Mesh) all() []*peer {
 	return peers
 }
 
-// peer returns the link with a node, made if there is none.
+// peer returns the link to a node, creating it if necessary.
 func (m *Mesh) peer(name string) (*peer, error) {
 	m.mu.RLock()
 	p := m.peers[name]
@@ -263,7 +264,7 @@ func (m *Mesh) peer(name string) (*peer, error) {
 	return p, nil
 }
 
-// expects refuses nodes that are not known.
+// expects returns an error if name is this node's own or is unknown to Resolve.
 func (m *Mesh) expects(name string) error {
 	if name == m.t.o.Self.Name {
 		return fmt.Errorf("%w: it has the name of this node, %q", link.ErrName, name)
@@ -274,7 +275,7 @@ func (m *Mesh) expects(name string) error {
 	return nil
 }
 
-// inbound reads a connection that a node dialled, until it breaks.
+// inbound reads from an accepted link connection until it breaks.
 func (m *Mesh) inbound(name string, conn net.Conn) {
 	p, err := m.peer(name)
 	if err != nil || !m.enter() {
@@ -285,7 +286,8 @@ func (m *Mesh) inbound(name string, conn net.Conn) {
 	p.listen(conn)
 }
 
-// enter makes Close wait for the caller; false if it does not wait any more.
+// enter adds the caller to the goroutines that Close waits for. It returns false if the Mesh is
+// closed.
 func (m *Mesh) enter() bool {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -295,7 +297,7 @@ func (m *Mesh) enter() bool {
 	return !m.closed
 }
 
-// watch lets time pass for all links, and ends connections that do not carry.
+// watch advances the timers of all links, and closes dead connections.
 func (m *Mesh) watch() {
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()

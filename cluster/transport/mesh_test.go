@@ -83,10 +83,10 @@ func TestMessagesArriveInOrder(t *testing.T) {
 	}
 }
 
-// Connections that are reset at random times lose nothing and bring nothing twice.
+// Random connection resets neither lose nor duplicate messages.
 func TestFault16Reset(t *testing.T) {
 	n := newNetwork()
-	// The small window keeps senders from being done before anything breaks.
+	// The small window keeps the senders from finishing before a connection breaks.
 	small := func(_ *Options, m *MeshOptions) { m.Link.Window, m.Link.AckBytes = 100_000, 10_000 }
 	a, b := start(t, n, "a", "1", small), start(t, n, "b", "1", small)
 	pa, pb := newProxy(t, a.Addr().String()), newProxy(t, b.Addr().String())
@@ -120,7 +120,7 @@ func TestFault16Reset(t *testing.T) {
 	t.Logf("%d connections, %d frames resent, %d duplicates", st.Connects, st.Link.Resent, st.Link.Duplicates)
 }
 
-// What an old connection still brings is handed out before what a new one does.
+// Messages from an old connection are delivered before those from a new one.
 func TestOrderAcrossConnections(t *testing.T) {
 	n := newNetwork()
 	blocked, release := make(chan struct{}), make(chan struct{})
@@ -152,7 +152,7 @@ func TestOrderAcrossConnections(t *testing.T) {
 	for a.mesh.Stats()[0].Connects < 2 {
 		time.Sleep(time.Millisecond)
 	}
-	time.Sleep(50 * time.Millisecond) // for what must not happen
+	time.Sleep(50 * time.Millisecond) // give a wrong delivery time to happen
 	b.mu.Lock()
 	if got := len(b.got["a"]); got > 0 {
 		t.Errorf("%d messages before the first", got)
@@ -162,10 +162,10 @@ func TestOrderAcrossConnections(t *testing.T) {
 	b.wants(t, "a", 10, sizes)
 }
 
-// impatient nodes give up connections early.
+// impatient makes a node close silent connections early.
 func impatient(_ *Options, m *MeshOptions) { m.DeadAfter = 500 * time.Millisecond }
 
-// A connection that swallows what is sent, without an error, is found and made again.
+// A connection that silently discards data is detected and redialled.
 func TestFault16HalfOpen(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1", impatient), start(t, n, "b", "1", impatient)
@@ -184,7 +184,7 @@ func TestFault16HalfOpen(t *testing.T) {
 	b.wants(t, "a", 20, sizes)
 }
 
-// A line so slow that a frame takes longer than the silence that ends a connection.
+// On a slow network, a frame may take longer than DeadAfter without breaking the connection.
 func TestFault15SlowLine(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1", impatient), start(t, n, "b", "1", impatient)
@@ -224,7 +224,7 @@ func TestFault1RestartIsTold(t *testing.T) {
 	}
 }
 
-// Asking whom a link leads to makes the link: who waits for the answer need not send anything.
+// Boot creates the link, so a caller that waits for the boot ID need not send anything.
 func TestBootMakesTheLink(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -235,7 +235,7 @@ func TestBootMakesTheLink(t *testing.T) {
 	}
 }
 
-// A process that was replaced under its name is refused, and learns why.
+// A process that another has replaced under the same name is refused, and learns why.
 func TestFault29ZombieIsRefused(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -314,7 +314,7 @@ func TestOtherClusterIsRefused(t *testing.T) {
 	}
 }
 
-// Whoever answers at an address must be the node that was meant, and be known.
+// The node at an address must be the intended one, and the dialler must be known to it.
 func TestWrongNodeIsRefused(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
@@ -372,7 +372,7 @@ func TestBackPressure(t *testing.T) {
 	})
 	sent := 0
 	for ; ; sent++ {
-		// More than sockets hold can be on the way; the window must fill up in the end.
+		// Socket buffers hold some data, but the window must fill up eventually.
 		ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 		err := a.mesh.SendWait(ctx, "b", make([]byte, 10_000))
 		cancel()
@@ -433,7 +433,7 @@ func TestCloseEndsWaiters(t *testing.T) {
 	}
 }
 
-// A node that makes itself heard is dialled at once, however long the pause was to be.
+// A node that connects is dialled back immediately, regardless of the backoff.
 func TestNodeThatComesBackIsDialledAtOnce(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1", func(_ *Options, m *MeshOptions) { m.BackoffMin, m.BackoffMax = time.Hour, time.Hour })
@@ -476,9 +476,9 @@ func TestNothingIsReceivedAfterClose(t *testing.T) {
 		}
 		close(closed)
 	}()
-	time.Sleep(20 * time.Millisecond) // for what must not happen
+	time.Sleep(20 * time.Millisecond) // give Close time to return too early
 	go func() {
-		for range entered { // what came with the same frame may be received still
+		for range entered { // messages of the same frame may still be delivered
 		}
 	}()
 	close(release)

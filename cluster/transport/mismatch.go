@@ -11,13 +11,13 @@ import (
 	"syscall"
 )
 
-// When only one of two nodes uses TLS, the listening side recognizes the other's first bytes and refuses in clear
-// text, so that both can log the cause.
+// When only one of two nodes uses TLS, the listening side recognizes the dialler's first bytes and
+// refuses in plain text, so that both can log the cause.
 
 const (
 	// tlsMagic starts a TLS handshake record.
 	tlsMagic = "\x16\x03"
-	// maxGreeting bounds what is read of a greeting that is refused.
+	// maxGreeting is the maximum number of bytes drained from a refused connection.
 	maxGreeting = 16 << 10
 	tlsAdvice   = "set --ca, --cert and --key on all nodes or on none"
 )
@@ -38,8 +38,8 @@ func handshakeError(err error) error {
 	return fmt.Errorf("TLS: %w", err)
 }
 
-// refuseMismatch answers the dialling side if err says that only one side uses TLS. The answer reveals nothing
-// but the protocol version.
+// refuseMismatch answers the dialling side if err says that only one side uses TLS. The answer
+// reveals nothing but the protocol version.
 func (t *Transport) refuseMismatch(raw net.Conn, err error) {
 	a := answer{version: t.o.Self.Version}
 	switch {
@@ -51,13 +51,14 @@ func (t *Transport) refuseMismatch(raw net.Conn, err error) {
 		return
 	}
 	if _, err := raw.Write(a.append(nil)); err == nil {
-		// Closing with unread input resets the connection, which may lose the answer. The handshake's
-		// deadline still applies.
+		// Closing with unread input resets the connection, which may lose the answer. The
+		// handshake's deadline still applies.
 		_, _ = io.CopyN(io.Discard, raw, maxGreeting)
 	}
 }
 
-// explainHangUp adds a hint if the listening side hung up without a word, as older releases do on a mismatch.
+// explainHangUp adds a hint if the listening side closed the connection without a response, as
+// older releases do on a TLS mismatch.
 func explainHangUp(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) {
 		return fmt.Errorf("%w (the other node may be stopping, or only one of the two uses TLS)", err)

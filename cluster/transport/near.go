@@ -6,11 +6,12 @@ import (
 	"net/netip"
 )
 
-// Nodes on one machine that listen on its loopback addresses meet on a Unix socket as well, where the system offers
-// such sockets without a file: a frame costs a third there of what it costs on TCP. With TLS they do not: who may come
-// is a matter of certificates then.
+// A node that listens on a loopback address also listens on an abstract Unix socket, where the
+// system supports them. A frame costs a third as much there as on TCP. With TLS the socket is not
+// used, because certificates then decide who may connect.
 
-// listenNear listens for nodes on this machine; nil where that is not done. Whoever does not find this listener uses TCP.
+// listenNear returns the Unix socket listener, or nil if there is none. Diallers that do not find
+// it use TCP.
 func (t *Transport) listenNear() net.Listener {
 	name, ok := nearName(t.listener.Addr().String())
 	if !ok || t.server != nil {
@@ -23,7 +24,7 @@ func (t *Transport) listenNear() net.Listener {
 	return l
 }
 
-// connect opens a connection to an address, without TLS as yet.
+// connect opens a raw connection to an address, preferring the Unix socket to TCP.
 func (t *Transport) connect(ctx context.Context, addr string) (net.Conn, error) {
 	var d net.Dialer
 	if name, ok := nearName(addr); ok && t.client == nil {
@@ -37,7 +38,7 @@ func (t *Transport) connect(ctx context.Context, addr string) (net.Conn, error) 
 	return d.DialContext(ctx, "tcp", addr)
 }
 
-// nearName returns the name of the socket that goes with a loopback address.
+// nearName returns the name of the Unix socket that corresponds to a loopback address.
 func nearName(addr string) (string, bool) {
 	a, err := netip.ParseAddrPort(addr)
 	if err != nil || !a.Addr().IsLoopback() || !unnamedSockets {

@@ -7,11 +7,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// unnamedSockets says that names of Unix sockets may begin with @, for those that are in no folder.
+// unnamedSockets is true if the system supports abstract Unix sockets, whose names start with @ and
+// have no file.
 const unnamedSockets = true
 
-// ours reports whether a process of the same user, or of the system, is at the other end of a Unix socket: anyone on
-// the machine may take a name that is free.
+// ours reports whether the process at the other end of a Unix socket belongs to this user or to
+// root. The check is needed because any local user can bind a free name.
 func ours(conn net.Conn) bool {
 	c, ok := conn.(*net.UnixConn)
 	if !ok {

@@ -42,7 +42,7 @@ func TestNodesOfOneMachineUseUnixSockets(t *testing.T) {
 	}
 }
 
-// Any user may take the name of a Unix socket. Whoever does it gets no connection.
+// Any user can bind the name of an abstract Unix socket. A link must not use another user's socket.
 func TestSocketOfAnotherUserIsNotUsed(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can act as another user")
@@ -59,7 +59,8 @@ func TestSocketOfAnotherUserIsNotUsed(t *testing.T) {
 	}
 	done := make(chan result)
 	go func() {
-		runtime.LockOSThread() // The thread has another user from now on, and ends with this goroutine.
+		// The thread changes its user, so it must exit with this goroutine.
+		runtime.LockOSThread()
 		if _, _, e := unix.RawSyscall(unix.SYS_SETRESUID, 65534, 65534, 65534); e != 0 {
 			done <- result{err: e}
 			return

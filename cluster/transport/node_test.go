@@ -23,7 +23,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// network knows where nodes are.
+// network maps node names to addresses.
 type network struct {
 	mu    sync.Mutex
 	addrs map[string]string
@@ -44,7 +44,7 @@ func (n *network) resolve(name string) (string, bool) {
 	return addr, ok
 }
 
-// node is a Transport and a Mesh with what they told.
+// node is a Transport and a Mesh, with a record of their callbacks.
 type node struct {
 	*Transport
 	mesh *Mesh
@@ -63,7 +63,7 @@ func identity(name, boot string) link.Identity {
 	return link.Identity{Cluster: "test", Name: name, Boot: boot, Version: 3}
 }
 
-// start makes a node that the network knows.
+// start starts a node and registers its address with the network.
 func start(t testing.TB, n *network, name, boot string, changes ...change) *node {
 	t.Helper()
 	x := &node{got: map[string][][]byte{}, boots: map[string]string{}}
@@ -97,7 +97,8 @@ func start(t testing.TB, n *network, name, boot string, changes ...change) *node
 	return x
 }
 
-// spoiler writes over what is not needed any more: if it was, it arrives spoiled.
+// spoiler is a link.Memory that overwrites released buffers. A buffer that is released too early
+// arrives corrupted.
 type spoiler struct{}
 
 func (spoiler) Take(n int) []byte { return make([]byte, 0, n) }
@@ -123,7 +124,7 @@ func (x *node) event(e Event) {
 	x.changed.Broadcast()
 }
 
-// until waits until ok holds, which is asked with the lock held whenever something was told.
+// until waits until ok returns true. ok is called with x.mu held, after each callback.
 func (x *node) until(t testing.TB, what string, ok func() bool) {
 	t.Helper()
 	late := false
@@ -144,7 +145,7 @@ func (x *node) until(t testing.TB, what string, ok func() bool) {
 	}
 }
 
-// happened returns an event of that kind for which Err, if wanted, wraps want.
+// happened waits for an event of the given kind that satisfies ok, and returns it.
 func (x *node) happened(t testing.TB, what What, ok func(Event) bool) (found Event) {
 	t.Helper()
 	x.until(t, "event "+string(what), func() bool {
@@ -159,13 +160,13 @@ func (x *node) happened(t testing.TB, what What, ok func(Event) bool) (found Eve
 	return found
 }
 
-// message number n, of about size bytes that depend on n.
+// message returns message number n, with size bytes of content that depend on n.
 func message(n, size int) []byte {
 	b := binary.LittleEndian.AppendUint64(nil, uint64(n))
 	return append(b, bytes.Repeat([]byte{byte(n)}, size)...)
 }
 
-// wants checks that exactly the messages 0 to n-1 came, in order; size as in message.
+// wants checks that exactly the messages 0 to n-1 arrived, in order and with the given sizes.
 func (x *node) wants(t testing.TB, from string, n int, size func(int) int) {
 	t.Helper()
 	x.until(t, fmt.Sprintf("%d messages of %s", n, from), func() bool { return len(x.got[from]) >= n })
@@ -181,7 +182,7 @@ func (x *node) wants(t testing.TB, from string, n int, size func(int) int) {
 	}
 }
 
-// authority makes certificates.
+// authority is a test CA.
 type authority struct {
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
@@ -205,7 +206,7 @@ func newAuthority(t testing.TB) *authority {
 	return &authority{cert, key}
 }
 
-// config for a node whose certificate has the DNS names or, without any, the common name.
+// config returns a TLS configuration whose certificate has the given common name and DNS names.
 func (a *authority) config(t testing.TB, common string, names ...string) *tls.Config {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -224,16 +225,16 @@ func (a *authority) config(t testing.TB, common string, names ...string) *tls.Co
 
 func secure(c *tls.Config) change { return func(o *Options, _ *MeshOptions) { o.TLS = c } }
 
-// proxy passes connections on to an address, until told otherwise.
+// proxy forwards connections to an address, and can inject faults.
 type proxy struct {
 	net.Listener
 	to   string
 	wait sync.WaitGroup
 	mu   sync.Mutex
 	open []net.Conn
-	// deaf connections made from now on, and those open, swallow what the dialling side sends.
+	// deaf makes all connections discard what the dialling side sends.
 	deaf bool
-	// slow is how long each 16 KiB take.
+	// slow is the delay for each read of up to 16 KiB.
 	slow time.Duration
 }
 
@@ -271,7 +272,7 @@ func (p *proxy) serve() {
 	}
 }
 
-// pass copies until an error and then closes both.
+// pass copies until an error, and then closes both connections.
 func (p *proxy) pass(to, from net.Conn, dialled bool) {
 	b := make([]byte, 16<<10)
 	for {
@@ -296,7 +297,7 @@ func (p *proxy) pass(to, from net.Conn, dialled bool) {
 	_ = from.Close()
 }
 
-// reset breaks all connections, with RST if the system grants it.
+// reset breaks all connections, with a TCP reset where possible.
 func (p *proxy) reset() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -16,39 +16,42 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 )
 
-// peer is the link with one node.
+// peer is the link to one node.
 type peer struct {
 	m      *Mesh
 	name   string
 	ctx    context.Context
 	cancel context.CancelCauseFunc
-	// wake says that the session may have a frame, hurry that dialling is worth while now.
+	// wake signals that the session may have a frame to send. hurry signals that the node should be
+	// dialled without further backoff.
 	wake, hurry chan struct{}
 
-	// delivery is held while what a frame brought is handed out, so that it is in order even when two
-	// connections are read. It comes before mu.
+	// delivery is held while a frame's messages are delivered, which keeps them in order even when
+	// two connections are being read. It is locked before mu.
 	delivery sync.Mutex
 
 	mu      sync.Mutex
 	session *link.Session
 	up      bool
-	// out is the connection that we dialled, in the one that the node dialled; nil if there is none.
+	// out is the connection that this node dialled, and in is the one that it accepted. Either may
+	// be nil.
 	out, in *connection
 	readers int
-	// full is closed when there may be room again; nil if nobody waits.
+	// full is closed when the window may have room again. It is nil if no sender has asked for it.
 	full  chan struct{}
 	pulse bool
 	stats PeerStats
 }
 
-// connection of a link in one direction.
+// connection carries one direction of a link.
 type connection struct {
 	net.Conn
 	addr string
-	// heard is when something was read last; busy says that what was read is being handed out.
+	// heard is the time of the last read, by Mesh.now.
 	heard atomic.Int64
-	busy  atomic.Bool
-	// broken is closed at the first error, which why holds from then on.
+	// busy is set while a frame from this connection is being delivered.
+	busy atomic.Bool
+	// broken is closed at the first error, which why then holds.
 	broken chan struct{}
 	once   sync.Once
 	why    error
@@ -60,7 +63,7 @@ func (m *Mesh) connection(conn net.Conn, addr string) *connection {
 	return c
 }
 
-// fail closes the connection; the first reason counts.
+// fail closes the connection. Only the first reason is kept.
 func (c *connection) fail(why error) {
 	c.once.Do(func() {
 		c.why = why
@@ -70,16 +73,17 @@ func (c *connection) fail(why error) {
 }
 
 const (
-	// mostReaders is how many connections that a node dialled may be read at a time: the last one and
-	// some whose messages are still being handed out.
+	// mostReaders is the maximum number of a peer's accepted connections that are read at a time:
+	// the newest, and older ones whose messages are still being delivered.
 	mostReaders = 4
-	// mostBatch is about how many bytes are written at once.
+	// mostBatch is the approximate maximum size of one write, in bytes.
 	mostBatch = 256 << 10
-	// copied frames have bodies up to this size; larger ones are written from where they are.
+	// copied is the size in bytes up to which a frame's body is copied into a batch. Larger bodies
+	// are written in place.
 	copied = 8 << 10
-	// maxSignal is the largest frame that comes back on a connection.
+	// maxSignal is the maximum size in bytes of a frame in the reverse direction of a connection.
 	maxSignal = 2 << 10
-	// signalTime is how long a sign of life may take to write.
+	// signalTime is the timeout for writing a keepalive or refusal.
 	signalTime = time.Second
 )
 
@@ -95,7 +99,8 @@ func newPeer(m *Mesh, name string, session *link.Session) *peer {
 	return p
 }
 
-// end closes what the link has open. Nothing is handed out any more, but for a message that is just being.
+// end closes the link's connections. No further frames are delivered, apart from one whose delivery
+// is in progress.
 func (p *peer) end(why error) {
 	p.cancel(why)
 	p.mu.Lock()
@@ -108,7 +113,7 @@ func (p *peer) end(why error) {
 	}
 }
 
-// signal puts something into a channel of one place.
+// signal does a non-blocking send on a channel with capacity 1.
 func signal(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
@@ -127,7 +132,7 @@ func (p *peer) send(message []byte) error {
 	return nil
 }
 
-// room returns what is closed when something was acknowledged from now on.
+// room returns a channel that is closed when the backlog next shrinks.
 func (p *peer) room() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -137,7 +142,7 @@ func (p *peer) room() <-chan struct{} {
 	return p.full
 }
 
-// tick lets time pass.
+// tick advances the session's timers.
 func (p *peer) tick(now time.Duration) {
 	p.mu.Lock()
 	p.session.Tick(now)
@@ -148,7 +153,8 @@ func (p *peer) tick(now time.Duration) {
 	}
 }
 
-// check ends connections that are silent or lead elsewhere, and asks for a sign of life.
+// check closes connections that are silent or lead to an outdated address, and schedules a
+// keepalive.
 func (p *peer) check(now time.Duration, addr string, known bool) {
 	p.mu.Lock()
 	out, in := p.out, p.in
@@ -168,7 +174,7 @@ func (p *peer) check(now time.Duration, addr string, known bool) {
 	}
 }
 
-// run dials and writes until the end.
+// run dials the node and writes frames, redialling with backoff, until the link ends.
 func (p *peer) run() {
 	var backoff time.Duration
 	var told string
@@ -190,7 +196,7 @@ func (p *peer) run() {
 	}
 }
 
-// pause waits for d, or until there is reason to hurry.
+// pause waits for d. It returns early if the link ends or hurry is signalled.
 func (p *peer) pause(d time.Duration) (hurry bool) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -203,7 +209,7 @@ func (p *peer) pause(d time.Duration) (hurry bool) {
 	return false
 }
 
-// dial connects to the node, wherever it is now.
+// dial connects to the node's current address.
 func (p *peer) dial() (*connection, error) {
 	addr, ok := p.m.o.Resolve(p.name)
 	if !ok {
@@ -232,7 +238,7 @@ func (p *peer) dial() (*connection, error) {
 	return c, nil
 }
 
-// lost forgets a connection that we dialled and reports whether it had been of use.
+// lost discards the dialled connection, and reports whether the link had come up on it.
 func (p *peer) lost(c *connection) (useful bool) {
 	p.mu.Lock()
 	p.out = nil
@@ -246,7 +252,7 @@ func (p *peer) lost(c *connection) (useful bool) {
 	return useful
 }
 
-// signs reads what comes back on a connection that we dialled: signs of life, and why we are refused.
+// signs reads the reverse direction of a dialled connection, which carries keepalives and refusals.
 func (p *peer) signs(c *connection) {
 	r := bufio.NewReaderSize(c, maxSignal)
 	for {
@@ -285,12 +291,12 @@ func (p *peer) write(c *connection) {
 	}
 }
 
-// collect puts frames into a batch; false if there are none.
+// collect adds the frames that are due to a batch. It returns false if there are none.
 func (p *peer) collect(b *batch) bool {
 	now := p.m.now()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.session.Transmitted() // what was in the batch before
+	p.session.Transmitted() // the previous batch has been written
 	if p.pulse {
 		p.pulse = false
 		f := link.Pulse()
@@ -306,7 +312,7 @@ func (p *peer) collect(b *batch) bool {
 	return b.size > 0
 }
 
-// listen reads a connection that the node dialled until it is broken.
+// listen reads an accepted connection until it breaks.
 func (p *peer) listen(conn net.Conn) {
 	c := p.m.connection(conn, remote(conn))
 	p.mu.Lock()
@@ -328,7 +334,7 @@ func (p *peer) listen(conn net.Conn) {
 	if p.ctx.Err() != nil {
 		c.fail(context.Cause(p.ctx))
 	}
-	signal(p.hurry) // it lives
+	signal(p.hurry) // the node is up, so dial it now
 	p.read(c)
 	p.mu.Lock()
 	p.readers--
@@ -341,7 +347,7 @@ func (p *peer) listen(conn net.Conn) {
 	p.mu.Unlock()
 }
 
-// read takes in frames until the connection is broken.
+// read receives frames until the connection breaks.
 func (p *peer) read(c *connection) {
 	r := bufio.NewReaderSize(&lively{p: p, c: c}, 64<<10)
 	for {
@@ -362,8 +368,8 @@ func (p *peer) read(c *connection) {
 	}
 }
 
-// lively reads a connection that the node dialled, and gives signs of life in return while anything comes,
-// so that a large frame on a slow line is not taken for silence.
+// lively reads an accepted connection and replies with keepalives while any bytes arrive, so that
+// the sender does not mistake a large frame on a slow network for silence.
 type lively struct {
 	p        *peer
 	c        *connection
@@ -386,7 +392,7 @@ func (l *lively) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// refuse tells the other side and the counts why it is refused.
+// refuse counts a refusal and sends its reason to the peer.
 func (p *peer) refuse(c *connection, why error) {
 	p.mu.Lock()
 	p.stats.RefusedHere++
@@ -395,7 +401,7 @@ func (p *peer) refuse(c *connection, why error) {
 	_ = reply(c, link.Refusal(why.Error()))
 }
 
-// reply writes a small frame on a connection that the node dialled.
+// reply writes a small frame in the reverse direction of an accepted connection.
 func reply(c *connection, f link.Frame) error {
 	if err := c.SetWriteDeadline(time.Now().Add(signalTime)); err != nil {
 		return err
@@ -404,11 +410,11 @@ func reply(c *connection, f link.Frame) error {
 	return err
 }
 
-// take hands a frame to the session and what it brought to the callbacks.
+// take passes a frame to the session, and the resulting messages to the callbacks.
 func (p *peer) take(c *connection, frame []byte) error {
 	now := p.m.now()
 	if pulse, _, _ := link.Signal(frame); pulse {
-		return nil // reading it was answered
+		return nil // lively.Read has already replied
 	}
 	c.busy.Store(true)
 	defer func() {
@@ -452,7 +458,8 @@ func (p *peer) take(c *connection, frame []byte) error {
 	return err
 }
 
-// readFrame reads one frame of at most limit bytes, a large one into memory that was used before if there is any.
+// readFrame reads one frame of at most limit bytes. A large frame that fits into r's buffer is
+// copied to a buffer from memory, if that is not nil.
 func readFrame(r *bufio.Reader, limit int, memory link.Memory) ([]byte, error) {
 	prefix, err := r.Peek(link.PrefixSize)
 	if err != nil {
@@ -475,7 +482,7 @@ func readFrame(r *bufio.Reader, limit int, memory link.Memory) ([]byte, error) {
 	if memory != nil && n > copied {
 		frame = append(memory.Take(n), peeked...)
 	} else {
-		frame = bytes.Clone(peeked) // not zeroed before
+		frame = bytes.Clone(peeked) // avoids zeroing the buffer first
 	}
 	_, err = r.Discard(n)
 	return frame, err

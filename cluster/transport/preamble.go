@@ -11,26 +11,27 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 )
 
-// A connection begins with a preamble each way: four bytes that say it is simnode, the version (in the same
-// place in every version), a byte, and a few texts, each after its length in one byte. The byte is the kind
-// of stream from the side that dialled, and in return 0 for welcome or 1 for a refusal.
+// A connection starts with a preamble in each direction. It consists of a four-byte magic, the
+// protocol version (at the same offset in every version), one byte, and some strings, each prefixed
+// with a one-byte length. The dialler's byte is the kind of stream. The listener's byte is 0 to
+// accept and 1 to refuse.
 
-// ErrRefused is a connection that the other side refused; the error says why.
+// ErrRefused means that the peer refused the connection. The wrapping error gives the reason.
 var ErrRefused = errors.New("refused by the peer")
 
 const (
 	preambleMagic = "SIMN"
 	preambleHead  = len(preambleMagic) + 4 + 1
-	// maxReason cuts a refusal's text so that it fits.
+	// maxReason is the length in bytes to which a refusal's text is truncated.
 	maxReason = 255
 )
 
-// preamble as the dialling side sends it.
+// preamble is the dialler's preamble.
 type preamble struct {
 	version uint32
 	kind    byte
 	cluster string
-	// from is the node that dials, to the one it wants to reach; empty: whoever is there.
+	// from is the dialling node. to is the node that it wants to reach, or empty for any node.
 	from, to string
 }
 
@@ -38,10 +39,10 @@ func (p *preamble) append(b []byte) []byte {
 	return appendPreamble(b, p.version, p.kind, p.cluster, p.from, p.to)
 }
 
-// answer to a preamble.
+// answer is the listener's preamble.
 type answer struct {
 	version uint32
-	// refused says why, empty if it is not.
+	// refused is the reason for a refusal, or empty if the connection is accepted.
 	refused string
 	name    string
 }
@@ -64,7 +65,7 @@ func appendPreamble(b []byte, version uint32, k byte, texts ...string) []byte {
 	return b
 }
 
-// readHead reads what comes before the texts.
+// readHead reads the fixed-size part of a preamble.
 func readHead(r io.Reader) (version uint32, k byte, err error) {
 	var b [preambleHead]byte
 	if _, err := io.ReadFull(r, b[:]); err != nil {
@@ -94,8 +95,8 @@ func readTexts(r io.Reader, texts ...*string) error {
 	return nil
 }
 
-// readPreamble reads the preamble of a side that dialled. It reads no further than the head if the version
-// is not the one given: what follows may be anything.
+// readPreamble reads the dialler's preamble. If the protocol version differs, it stops after the
+// fixed-size part, since the rest may have any layout.
 func readPreamble(r io.Reader, version uint32) (p preamble, err error) {
 	if p.version, p.kind, err = readHead(r); err != nil || p.version != version {
 		return p, err
@@ -103,7 +104,7 @@ func readPreamble(r io.Reader, version uint32) (p preamble, err error) {
 	return p, readTexts(r, &p.cluster, &p.from, &p.to)
 }
 
-// readAnswer reads the answer to a preamble. A refusal is an error.
+// readAnswer reads the listener's preamble. It returns a refusal as an error.
 func readAnswer(r io.Reader, self link.Identity) (name string, err error) {
 	version, status, err := readHead(r)
 	if err != nil {
@@ -122,7 +123,7 @@ func readAnswer(r io.Reader, self link.Identity) (name string, err error) {
 	return name, nil
 }
 
-// printable makes text of strangers safe to print, without quotes, since it stands in an error.
+// printable makes untrusted text safe to include in an error, without quoting it.
 func printable(text string) string {
 	return strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) || r == unicode.ReplacementChar {

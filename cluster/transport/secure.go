@@ -10,12 +10,12 @@ import (
 	"github.com/simnode/simnode/cluster/certs"
 )
 
-// ErrCertificate is a certificate that does not carry the name of the node that shows it.
+// ErrCertificate means that a certificate does not carry the name of the node that presents it.
 var ErrCertificate = errors.New("certificate of another node")
 
-// secured returns what a listening and a dialling side need. Certificates, authorities and callbacks come
-// from base (to rotate them: GetCertificate and GetClientCertificate); what it says of versions, client
-// certificates and verification is replaced.
+// secured derives the TLS configurations for listening and dialling from base. It keeps the
+// certificates, CAs and callbacks (use GetCertificate and GetClientCertificate for rotation), and
+// overrides the minimum version, client authentication and verification.
 func secured(base *tls.Config) (server, client *tls.Config, err error) {
 	if base == nil {
 		return nil, nil, nil
@@ -30,8 +30,8 @@ func secured(base *tls.Config) (server, client *tls.Config, err error) {
 	server.GetConfigForClient = nil
 	client = base.Clone()
 	client.MinVersion = tls.VersionTLS13
-	// A node is known by its name, not by the host it runs on, so the standard check of host names does
-	// not fit. The chain is verified below, the name after the preamble.
+	// A node is identified by its name, not by its host, so the standard host name check does not
+	// apply. The chain is verified below, and the name after the preamble.
 	client.InsecureSkipVerify = true
 	client.VerifyConnection = func(state tls.ConnectionState) error {
 		return verifyChain(state, base)
@@ -39,7 +39,7 @@ func secured(base *tls.Config) (server, client *tls.Config, err error) {
 	return server, client, nil
 }
 
-// verifyChain checks that the certificate of a listening side comes from one of the authorities.
+// verifyChain checks that the listener's certificate was issued by one of the CAs.
 func verifyChain(state tls.ConnectionState, base *tls.Config) error {
 	if len(state.PeerCertificates) == 0 {
 		return errors.New("the peer presented no certificate")
@@ -55,7 +55,7 @@ func verifyChain(state tls.ConnectionState, base *tls.Config) error {
 	return err
 }
 
-// verifyName checks that a verified certificate is that of the node.
+// verifyName checks that a verified certificate carries the node's name.
 func verifyName(state tls.ConnectionState, name string) error {
 	names := certs.Names(state.PeerCertificates[0])
 	if slices.Contains(names, name) {

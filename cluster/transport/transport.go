@@ -14,72 +14,78 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 )
 
-// ErrClosed is returned once the Transport, Mesh or Layer was closed.
+// ErrClosed is returned after the Transport, Mesh or layer has been closed.
 var ErrClosed = errors.New("transport is closed")
 
-// KindLink is the kind of stream that a Mesh uses. Other packages use others, from 2 on.
+// KindLink is the kind of stream that a Mesh uses. Other packages use kinds from 2 upwards.
 const KindLink byte = 1
 
-// Options of a Transport. The zero value of a number stands for its default.
+// Options configures a Transport. Zero numbers take their defaults.
 type Options struct {
-	// Self is this node and process. Its Session is ignored.
+	// Self identifies this node and process. Its Session is ignored.
 	Self link.Identity
-	// Bind is the address to listen on, host:port; port 0 takes any that is free.
+	// Bind is the host:port to listen on. Port 0 picks a free port.
 	Bind string
-	// TLS between nodes: certificate, RootCAs and ClientCAs. Nil for none.
+	// TLS secures connections between nodes, and needs a certificate, RootCAs and ClientCAs. If it
+	// is nil, connections are not secured.
 	TLS *tls.Config
-	// MaxPending is how many accepted connections may be without a valid preamble at a time; default 128.
+	// MaxPending is the maximum number of accepted connections that have not completed the
+	// handshake. The default is 128.
 	MaxPending int
-	// MaxStreams is how many accepted streams may be open that are not links; default 1024.
+	// MaxStreams is the maximum number of open accepted streams, not counting links. The default is
+	// 1024.
 	MaxStreams int
-	// HandshakeTimeout is how long TLS and preambles may take, on either side; default 5 s.
+	// HandshakeTimeout limits the TLS handshake and the exchange of preambles, on either side. The
+	// default is 5 s.
 	HandshakeTimeout time.Duration
-	// Event is told of what people may want to know; may be nil. It may be called from any goroutine,
-	// several at a time, and must not block.
+	// Event, if not nil, is called with events that an operator may want to see. It may be called
+	// concurrently from any goroutine, and must not block.
 	Event func(Event)
 }
 
 // Event is something that happened to a connection.
 type Event struct {
 	What What
-	// Peer is the node, if known; Addr the address of the other side.
+	// Peer is the other node's name, if known, and Addr is its address.
 	Peer, Addr string
-	// Err says why; nil for LinkUp.
+	// Err is the cause. It is nil for LinkUp.
 	Err error
 }
 
-// What happened.
+// What is the kind of an Event.
 type What string
 
-// What an Event can be.
+// Kinds of events.
 const (
-	// LinkUp is a link whose other end answers.
+	// LinkUp means that the other end of a link responds.
 	LinkUp What = "link up"
-	// LinkDown is the loss of a connection to a node.
+	// LinkDown means that the connection to a node was lost.
 	LinkDown What = "link down"
-	// Unreachable is a node that cannot be reached. It is told once for each reason, until a connection
-	// has been made.
+	// Unreachable means that a node cannot be dialled. It is not repeated until the error changes
+	// or a connection succeeds.
 	Unreachable What = "unreachable"
-	// Refused is a connection from outside that was refused, or closed because of what came on it.
+	// Refused means that an incoming connection was refused, or closed because of the data on it.
 	Refused What = "refused"
-	// AcceptFailed is a connection that the system could not hand over.
+	// AcceptFailed means that the system failed to accept a connection.
 	AcceptFailed What = "accept failed"
 )
 
-// Counts of a Transport since it was made, except Pending and Streams: those open now.
+// Counts holds a Transport's counters since its creation. Pending and Streams are gauges of the
+// connections that are open now.
 type Counts struct {
-	// Accepted connections; Refused for what they said; Evicted because there were too many of them
-	// without a valid preamble; AcceptErrors of the system.
+	// Accepted counts all incoming connections. Refused counts those refused for what they sent,
+	// and Evicted those closed because MaxPending was reached. AcceptErrors counts failed calls of
+	// Accept.
 	Accepted, Refused, Evicted, AcceptErrors uint64
 	Pending, Streams                         int
 }
 
-// Transport is the port of a node. Its methods may be called by several goroutines at a time.
+// Transport is a node's port. It is safe for concurrent use.
 type Transport struct {
 	o              Options
 	server, client *tls.Config
 	listener       net.Listener
-	near           net.Listener // nil if there is none
+	near           net.Listener // the Unix socket listener, or nil
 	ctx            context.Context
 	cancel         context.CancelCauseFunc
 	wait           sync.WaitGroup
@@ -120,10 +126,10 @@ func Listen(o Options) (*Transport, error) {
 	return t, nil
 }
 
-// Addr returns the address that is listened on.
+// Addr returns the listening address.
 func (t *Transport) Addr() net.Addr { return t.listener.Addr() }
 
-// Counts returns the counts so far.
+// Counts returns the current counters.
 func (t *Transport) Counts() Counts {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -132,8 +138,8 @@ func (t *Transport) Counts() Counts {
 	return c
 }
 
-// Close closes the port, the Mesh and all layers, and waits for what it started. Streams that were handed
-// out stay open.
+// Close closes the port, the Mesh and all layers, and waits for their goroutines. Streams that
+// Accept or Dial has returned stay open.
 func (t *Transport) Close() error {
 	t.mu.Lock()
 	if t.closed {
@@ -169,7 +175,7 @@ func (t *Transport) event(e Event) {
 	}
 }
 
-// accept takes connections until the Transport is closed.
+// accept accepts connections until the Transport is closed.
 func (t *Transport) accept(l net.Listener) {
 	pause := time.Duration(0)
 	for {
@@ -181,7 +187,7 @@ func (t *Transport) accept(l net.Listener) {
 			return
 		}
 		if err != nil {
-			// Out of descriptors or memory: others may give some back.
+			// The process is probably out of descriptors or memory. Back off until some are freed.
 			pause = min(max(2*pause, 5*time.Millisecond), time.Second)
 			t.mu.Lock()
 			t.counts.AcceptErrors++
@@ -197,7 +203,7 @@ func (t *Transport) accept(l net.Listener) {
 	}
 }
 
-// sleep waits for d or the end.
+// sleep waits for d, or until the Transport is closed.
 func (t *Transport) sleep(d time.Duration) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -207,8 +213,8 @@ func (t *Transport) sleep(d time.Duration) {
 	}
 }
 
-// admit makes a connection a pending one. If there are too many, the one that has had the most time to
-// say who it is has to go.
+// admit adds a connection to the pending ones. If there are too many, it evicts the oldest, which
+// has had the most time for its handshake.
 func (t *Transport) admit(conn net.Conn) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -226,7 +232,8 @@ func (t *Transport) admit(conn net.Conn) bool {
 	return true
 }
 
-// settle takes a connection off the pending ones; false if it had to go.
+// settle removes a connection from the pending ones. It returns false if the connection was evicted
+// or the Transport is closed.
 func (t *Transport) settle(conn net.Conn) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -238,7 +245,7 @@ func (t *Transport) settle(conn net.Conn) bool {
 	return !t.closed
 }
 
-// welcome finds out who connects and what for.
+// welcome performs the handshake of an accepted connection, and passes it to the Mesh or a layer.
 func (t *Transport) welcome(raw net.Conn) {
 	conn, p, serve, err := t.greet(raw)
 	t.refuseMismatch(raw, err)
@@ -254,7 +261,7 @@ func (t *Transport) welcome(raw net.Conn) {
 	serve(conn)
 }
 
-// refused counts and tells of a connection that was refused.
+// refused counts a refused connection and emits its event.
 func (t *Transport) refused(peer string, conn net.Conn, err error) {
 	t.mu.Lock()
 	t.counts.Refused++
@@ -262,7 +269,8 @@ func (t *Transport) refused(peer string, conn net.Conn, err error) {
 	t.event(Event{What: Refused, Peer: peer, Addr: remote(conn), Err: err})
 }
 
-// greet does TLS, reads the preamble and answers it. It returns what is to be done with the connection.
+// greet performs the TLS handshake, reads the preamble and answers it. It returns the handler for
+// the connection.
 func (t *Transport) greet(raw net.Conn) (conn net.Conn, p preamble, serve func(net.Conn), err error) {
 	if err := raw.SetDeadline(time.Now().Add(t.o.HandshakeTimeout)); err != nil {
 		return nil, p, nil, err
@@ -297,7 +305,7 @@ func (t *Transport) greet(raw net.Conn) (conn net.Conn, p preamble, serve func(n
 	return conn, p, serve, err
 }
 
-// nameOf checks that the certificate of the other side carries the name.
+// nameOf checks that the peer's certificate carries name. It accepts any connection without TLS.
 func nameOf(conn net.Conn, name string) error {
 	if c, ok := conn.(*tls.Conn); ok {
 		return verifyName(c.ConnectionState(), name)
@@ -305,7 +313,7 @@ func nameOf(conn net.Conn, name string) error {
 	return nil
 }
 
-// serve returns what is to be done with a connection that begins with p.
+// serve returns the handler for a connection with preamble p.
 func (t *Transport) serve(p *preamble) (func(net.Conn), error) {
 	t.mu.Lock()
 	mesh, l := t.mesh, t.layers[p.kind]
@@ -325,8 +333,8 @@ func (t *Transport) serve(p *preamble) (func(net.Conn), error) {
 	return func(conn net.Conn) { l.offer(t.stream(conn, p.from)) }, nil
 }
 
-// Dial opens a stream of a kind to the node named name, or to whichever node is there if name is empty.
-// The stream also has a method Peer() string that returns the name.
+// Dial opens a stream of one kind to the named node, or to any node at addr if name is empty. The
+// result is a *Stream, whose Peer method returns the node's name.
 func (t *Transport) Dial(kind byte, name, addr string, timeout time.Duration) (net.Conn, error) {
 	conn, peer, err := t.dial(t.ctx, kind, name, addr, timeout)
 	if err != nil {
@@ -335,7 +343,7 @@ func (t *Transport) Dial(kind byte, name, addr string, timeout time.Duration) (n
 	return &Stream{Conn: conn, peer: peer}, nil
 }
 
-// dial connects, does TLS and exchanges preambles.
+// dial connects, performs the TLS handshake and exchanges preambles.
 func (t *Transport) dial(ctx context.Context, kind byte, name, addr string, timeout time.Duration) (conn net.Conn, peer string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -343,7 +351,7 @@ func (t *Transport) dial(ctx context.Context, kind byte, name, addr string, time
 	if err != nil {
 		return nil, "", fmt.Errorf("dialling %s: %w", called(name, addr), err)
 	}
-	// The context ends what follows, by closing the connection.
+	// Closing the connection aborts the handshake when ctx is done.
 	stop := context.AfterFunc(ctx, func() { _ = raw.Close() })
 	conn, peer, err = t.introduce(ctx, raw, kind, name)
 	if !stop() {

@@ -18,7 +18,7 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 )
 
-// echo serves a layer: it sends back what comes.
+// echo serves a layer by sending back everything that it receives.
 func echo(t testing.TB, x *node, kind byte) {
 	l, err := x.Layer(kind)
 	if err != nil {
@@ -111,7 +111,7 @@ func TestStreamsAreCapped(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer c.Close()
-		if _, err := ask(c, "x"); err != nil { // it is counted
+		if _, err := ask(c, "x"); err != nil { // ensures that the stream is counted
 			t.Fatal(err)
 		}
 	}
@@ -132,7 +132,8 @@ func TestCertificatesNameNodes(t *testing.T) {
 		x := start(t, n, "a", "1", func(o *Options, _ *MeshOptions) { o.TLS = c })
 		conn, err := x.Dial(2, "b", b.Addr().String(), time.Minute)
 		if err == nil {
-			_, err = ask(conn, "x") // a client certificate is judged after the client is done
+			// A client certificate is verified after the client's handshake has finished.
+			_, err = ask(conn, "x")
 			_ = conn.Close()
 		}
 		return err
@@ -164,14 +165,14 @@ func TestCertificatesNameNodes(t *testing.T) {
 	if err := dial(nil); err == nil {
 		t.Error("without TLS")
 	}
-	// The side that listens is checked as well: b's certificate shown by a node that says it is c.
+	// The listener is verified too: here it claims to be c but presents b's certificate.
 	c := start(t, n, "c", "1", secure(ca.config(t, "", "b")))
 	echo(t, c, 2)
 	a := start(t, n, "a", "1", secure(ca.config(t, "", "a")))
 	if _, err := a.Dial(2, "c", c.Addr().String(), time.Minute); !errors.Is(err, ErrCertificate) {
 		t.Error(err)
 	}
-	// TLS 1.2 is not spoken.
+	// TLS 1.2 is refused.
 	old := ca.config(t, "", "a")
 	old.MaxVersion, old.InsecureSkipVerify = tls.VersionTLS12, true
 	if conn, err := tls.Dial("tcp", b.Addr().String(), old); err == nil {
@@ -185,7 +186,7 @@ func TestCertificatesNameNodes(t *testing.T) {
 	}
 }
 
-// Connections that say nothing, send slowly or send rubbish, many at a time, keep no node out.
+// A flood of silent, slow or invalid connections does not lock nodes out.
 func TestFault33Flood(t *testing.T) {
 	n := newNetwork()
 	limit := func(o *Options, _ *MeshOptions) { o.MaxPending, o.HandshakeTimeout = 16, 300*time.Millisecond }
@@ -210,7 +211,7 @@ func TestFault33Flood(t *testing.T) {
 		}
 	}
 	b.wants(t, "a", 200, sizes)
-	c := start(t, n, "c", "1", limit) // one that comes during the flood
+	c := start(t, n, "c", "1", limit) // a node that starts during the flood
 	sendAll(t, c, "b", 10)
 	b.wants(t, "c", 10, sizes)
 	if p := b.Counts().Pending; p > 16 {
@@ -218,7 +219,7 @@ func TestFault33Flood(t *testing.T) {
 	}
 	close(ended)
 	wait.Wait()
-	// Those that say nothing have to go after a while, without others that push.
+	// Silent connections time out, even when no new ones evict them.
 	for b.Counts().Pending > 0 {
 		time.Sleep(time.Millisecond)
 	}
@@ -227,7 +228,8 @@ func TestFault33Flood(t *testing.T) {
 	}
 }
 
-// flood opens connections and keeps the last hundred, in four ways.
+// flood opens connections until ended is closed, and keeps the last hundred open. way selects one
+// of four things to send.
 func flood(addr string, way int, ended <-chan struct{}) {
 	var open []net.Conn
 	defer func() {
@@ -264,13 +266,13 @@ func flood(addr string, way int, ended <-chan struct{}) {
 	}
 }
 
-// What a node that was let in may not send ends its connection, not the link.
+// A malformed frame from an admitted node closes its connection, but not the link.
 func TestFault32MalformedFrames(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
 	sendAll(t, a, "b", 10)
 	b.wants(t, "a", 10, sizes)
-	// A node whose own mesh says nothing, as b cannot reach it.
+	// x's own Mesh stays silent, because b cannot reach it.
 	x := start(t, n, "x", "1")
 	n.set("x", "127.0.0.1:1")
 	var before, after runtime.MemStats
@@ -287,7 +289,7 @@ func TestFault32MalformedFrames(t *testing.T) {
 		if _, err := c.Write(bad); err != nil {
 			t.Fatal(err)
 		}
-		// It is told why, and the connection is closed.
+		// The sender receives the reason, and the connection is closed.
 		if answer, err := io.ReadAll(c); err != nil || !bytes.Contains(answer, []byte("malformed")) {
 			t.Errorf("%q", answer)
 		}
@@ -323,7 +325,7 @@ func (x *node) dialLink(b *node) (net.Conn, error) {
 	return conn, err
 }
 
-// Ten thousand connections opened and closed leave no descriptor and no goroutine.
+// Opening and closing 10,000 connections leaks no descriptor or goroutine.
 func TestManyConnectionsLeaveNothing(t *testing.T) {
 	n := newNetwork()
 	patient := func(o *Options, _ *MeshOptions) { o.HandshakeTimeout = time.Minute }
@@ -384,7 +386,8 @@ func descriptors(t testing.TB) int {
 	return len(entries)
 }
 
-// A hundred nodes that come and go leave nothing with one that stays, once forgotten.
+// A hundred nodes that join and leave leak nothing on the remaining node, once it has forgotten
+// them.
 func TestJoinsAndLeavesLeaveNothing(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
