@@ -9,7 +9,7 @@ import (
 // StoreLog stores an entry; see StoreLogs.
 func (l *Log) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }
 
-// StoreLogs appends entries. They are durable when it returns nil, and none is stored otherwise.
+// StoreLogs appends entries atomically. They are durable when it returns nil.
 func (l *Log) StoreLogs(entries []*raft.Log) error {
 	if len(entries) == 0 {
 		return nil
@@ -86,8 +86,8 @@ func (l *Log) store(entries []*raft.Log) error {
 	return nil
 }
 
-// finishSegment cuts off what a failed write left behind the end: of a segment that is not the last one all bytes
-// count.
+// finishSegment truncates what a failed write left after the end of a segment. Only the last
+// segment may have such bytes, because the state records only its end.
 func finishSegment(s *segment) error {
 	if s == nil {
 		return nil
@@ -101,10 +101,10 @@ func finishSegment(s *segment) error {
 	return nil
 }
 
-// append writes records behind the end of a segment and syncs them.
+// append writes records at the end of a segment and syncs them.
 func (l *Log) append(s *segment, buf []byte, fresh bool) error {
 	if _, err := s.file.WriteAt(buf, s.end); err != nil {
-		return err // what was written stands behind the end: the next write goes over it
+		return err // a partial write lies after the end, where the next one overwrites it
 	}
 	if err := s.file.Sync(); err != nil {
 		return &syncError{err}

@@ -2,13 +2,14 @@ package logstore
 
 import "fmt"
 
-// DeleteRange deletes entries from one index to another, both included: raft deletes at one of the ends.
+// DeleteRange deletes the entries in [from, to]. The range must be a prefix or a suffix of the log,
+// which is all that Raft needs.
 func (l *Log) DeleteRange(from, to uint64) error {
 	return l.write("deleting entries", func() error { return l.deleteRange(from, to) })
 }
 
 func (l *Log) deleteRange(from, to uint64) error {
-	st := l.st // only writes change it, and they come one after another
+	st := l.st // only writes change it, and they are serialized
 	from, to = max(from, st.first), min(to, st.last)
 	if st.last == 0 || from > to {
 		return nil
@@ -31,7 +32,7 @@ func (l *Log) deleteRange(from, to uint64) error {
 	return l.trim()
 }
 
-// trim takes away segments and tails that the state does not count any more.
+// trim removes the segments, and truncates the tail, that the state no longer covers.
 func (l *Log) trim() error {
 	l.mu.Lock()
 	st := l.st
@@ -55,7 +56,8 @@ func (l *Log) trim() error {
 		}
 	}
 	l.mu.Unlock()
-	// Readers that found a segment before may now get an error: the entry is gone for them.
+	// A reader that has already looked up one of these segments may get an error. Its entry has
+	// been deleted.
 	for _, s := range gone {
 		s.file.Close()
 		if err := l.disk.Remove(s.name); err != nil {

@@ -7,17 +7,17 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// Disk is a folder: the seam at which tests let writes fail, hang, tear or get lost. Names have no
-// separators.
+// Disk is a directory. Tests implement it to make writes fail, hang, tear or get lost. File names
+// contain no path separators.
 type Disk interface {
-	// Open opens a file for reading and writing and makes it if it is not there.
+	// Open opens a file for reading and writing, creating it if necessary.
 	Open(name string) (File, error)
 	Remove(name string) error
 	// List returns the names of all files.
 	List() ([]string, error)
 	// Sync makes creations and removals durable.
 	Sync() error
-	// Path says where a file is, for people.
+	// Path returns the path of a file, for messages.
 	Path(name string) string
 }
 
@@ -31,7 +31,8 @@ type File interface {
 	Size() (int64, error)
 }
 
-// Folder returns the folder at path as a Disk. It makes the folder if needed; only its owner may read it.
+// Folder returns the directory at path as a Disk. If necessary it creates the directory, accessible
+// only to its owner.
 func Folder(path string) (Disk, error) {
 	if err := os.MkdirAll(path, 0o700); err != nil {
 		return nil, err

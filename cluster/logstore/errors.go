@@ -8,18 +8,18 @@ import (
 
 // Errors of a Log.
 var (
-	// ErrAbandoned says that a write failed in a way that leaves its effect unknown. Every later write
-	// returns it; the process must begin anew with what the disk really holds.
+	// ErrAbandoned means that a write failed in a way that leaves its effect unknown. Every later
+	// write returns it. The process must restart from what the disk really holds.
 	ErrAbandoned = errors.New("the log accepts no more writes: its state on disk is unknown after a failed sync; restart the node")
-	// ErrClosed says that the Log was closed.
+	// ErrClosed is returned by writes after Close.
 	ErrClosed = errors.New("the log is closed")
 )
 
-// DamageError says that what was stored cannot be read back.
+// DamageError means that stored data cannot be read back.
 type DamageError struct {
 	Path   string
-	Offset int64  // of the record; -1 if it concerns the whole file
-	Index  uint64 // of the entry; 0 if it concerns none
+	Offset int64  // of the record in bytes, or -1 if the whole file is affected
+	Index  uint64 // of the affected entry, or 0 if there is none
 	Err    error
 }
 
@@ -36,16 +36,16 @@ func (e *DamageError) Error() string {
 
 func (e *DamageError) Unwrap() error { return e.Err }
 
-// errNotFound is the text by which raft tells that a key was never set.
+// errNotFound has the exact text by which Raft recognizes a key that was never set.
 var errNotFound = errors.New("not found")
 
-// syncError marks a failure whose effect nobody knows.
+// syncError marks a failure whose effect on the disk is unknown.
 type syncError struct{ err error }
 
 func (e *syncError) Error() string { return e.err.Error() }
 func (e *syncError) Unwrap() error { return e.err }
 
-// IsFull reports whether an error says that the disk or a quota is full.
+// IsFull reports whether err means that the disk is full or a quota is exceeded.
 func IsFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }

@@ -2,13 +2,14 @@ package logstore
 
 import "github.com/simnode/simnode/stored"
 
-// logFormat lists the migrations of a log directory. Open runs them in place before it reads any segment.
+// logFormat lists the migrations of a log directory. Open runs them in place before it reads any
+// segment.
 func logFormat() stored.Format[logFiles] {
 	return stored.Format[logFiles]{Oldest: 2}
 }
 
-// logFiles is what a migration works on. It must sync what it writes to disk; its changes to state are then stored
-// atomically with the new version.
+// logFiles is the argument of a migration. The migration must sync what it writes to disk. Its
+// changes to state are then stored atomically with the new version.
 type logFiles struct {
 	disk  Disk
 	state *state

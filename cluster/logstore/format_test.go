@@ -9,8 +9,8 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// renumber migrates a log of entries 1 to 3 to a version that counts from 101. It writes a new segment and switches the
-// state over to it; Open then removes the old one.
+// renumber migrates a log of entries 1 to 3 to a version that counts from 101. It writes a new
+// segment and switches the state over to it; Open then removes the old one.
 func renumber(files logFiles) error {
 	old := &Log{disk: files.disk, st: *files.state}
 	defer old.closeFiles()
@@ -38,7 +38,8 @@ func renumber(files logFiles) error {
 	return errors.Join(err, f.Sync(), f.Close(), files.disk.Sync())
 }
 
-// The power fails at each disk operation of the upgrade in turn, with several outcomes for unsynced writes.
+// The power fails at each disk operation of the upgrade in turn, with several outcomes for unsynced
+// writes.
 func TestMigration(t *testing.T) {
 	next := logFormat()
 	next.Migrations = append(next.Migrations, renumber)

@@ -13,25 +13,26 @@ import (
 	"github.com/simnode/simnode/watchdog"
 )
 
-// Options of a Log.
+// Options configures a Log.
 type Options struct {
-	// Owner names cluster and node, at most 200 bytes. A folder of another owner is refused.
+	// Owner identifies the cluster and the node, in at most 200 bytes. Open refuses a directory
+	// with another owner.
 	Owner string
-	// SegmentSize in bytes from which a new segment is begun; default 16 MiB.
+	// SegmentSize is the size in bytes at which a new segment is started. The default is 16 MiB.
 	SegmentSize int64
-	// WriteLimit is how long a write may take until Hung is called; 0 for no limit.
+	// WriteLimit is how long a write may take before Hung is called. Zero means no limit.
 	WriteLimit time.Duration
-	// Hung is called once, from a goroutine of its own, when a write takes longer than WriteLimit. The
-	// write goes on; only the end of the process ends it for sure.
+	// Hung is called on its own goroutine, once for a write that exceeds WriteLimit. The write
+	// continues; only the exit of the process is certain to end it.
 	Hung func(what string, limit time.Duration)
-	// Trouble is called with the error when a write fails and with nil when entries can be stored
+	// Trouble is called with the error when a write fails, and with nil when entries can be stored
 	// again. It must not call the Log.
 	Trouble func(error)
-	// Log for what Open cuts off; nil for none.
+	// Log, if not nil, receives a message when Open truncates an incomplete write.
 	Log *slog.Logger
 }
 
-// segment is a file of records with where each begins.
+// segment is a file of records, with the offset of each record.
 type segment struct {
 	first  uint64
 	name   string
@@ -44,8 +45,8 @@ func (s *segment) last() uint64 { return s.first + uint64(len(s.starts)) - 1 }
 
 func segmentName(first uint64) string { return fmt.Sprintf("log-%020d", first) }
 
-// Log is a raft.LogStore and a raft.StableStore. Writes come one after another; reads may come at any
-// time and wait for no write.
+// Log implements raft.LogStore and raft.StableStore. Writes are serialized. Reads may be concurrent
+// with a write, and do not wait for it.
 type Log struct {
 	disk Disk
 	o    Options
@@ -56,7 +57,7 @@ type Log struct {
 	stateFile File
 	buf       []byte
 
-	mu       sync.RWMutex // guards the rest; held for a moment only
+	mu       sync.RWMutex // guards the fields below; held only briefly
 	st       state
 	segments []*segment // in order; the last one is written to
 	closed   bool
@@ -68,31 +69,31 @@ var (
 	_ raft.MonotonicLogStore = (*Log)(nil)
 )
 
-// Empty reports whether the node never took part in anything: no entry, no term, no vote.
+// Empty reports whether the log holds no entry, no term and no vote.
 func (l *Log) Empty() bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return l.st.last == 0 && l.st.term == 0 && !l.st.voted
 }
 
-// IsMonotonic tells raft that entries must follow each other without gaps.
+// IsMonotonic tells Raft that entries must be consecutive, without gaps.
 func (l *Log) IsMonotonic() bool { return true }
 
-// FirstIndex returns the index of the first entry, 0 if there is none.
+// FirstIndex returns the index of the first entry, or 0 if there is none.
 func (l *Log) FirstIndex() (uint64, error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return l.st.first, nil
 }
 
-// LastIndex returns the index of the last entry, 0 if there is none.
+// LastIndex returns the index of the last entry, or 0 if there is none.
 func (l *Log) LastIndex() (uint64, error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return l.st.last, nil
 }
 
-// GetLog reads an entry; its checksum is verified.
+// GetLog reads an entry and verifies its checksum.
 func (l *Log) GetLog(index uint64, to *raft.Log) error {
 	l.mu.RLock()
 	s, start, end := l.find(index)
@@ -110,7 +111,8 @@ func (l *Log) GetLog(index uint64, to *raft.Log) error {
 	return nil
 }
 
-// find returns where an entry is; mu is held.
+// find returns the segment and byte range of an entry, or nil. The caller must hold l.mu or
+// l.writing.
 func (l *Log) find(index uint64) (s *segment, start, end int64) {
 	if index == 0 || index < l.st.first || index > l.st.last || l.closed {
 		return nil, 0, 0
@@ -129,11 +131,11 @@ func (l *Log) find(index uint64) (s *segment, start, end int64) {
 	return nil, 0, 0
 }
 
-// writeState makes st the state, on disk and then here.
+// writeState stores st on disk, and then makes it the state in memory.
 func (l *Log) writeState(st state) error {
 	st.serial++
 	if err := writeState(l.stateFile, &st); err != nil {
-		return &syncError{err} // one copy may be new
+		return &syncError{err} // one of the copies may have been written
 	}
 	l.mu.Lock()
 	l.st = st
@@ -141,10 +143,10 @@ func (l *Log) writeState(st state) error {
 	return nil
 }
 
-// storing is the write that needs room.
+// storing names the only kind of write that needs free disk space.
 const storing = "storing entries"
 
-// write does a write under the watch of the limit and keeps account of failures.
+// write runs do under the write lock and the watchdog, and calls Options.Trouble as needed.
 func (l *Log) write(what string, do func() error) error {
 	if l.o.WriteLimit > 0 && l.o.Hung != nil {
 		defer watchdog.Watch(l.o.WriteLimit, func() { l.o.Hung(what, l.o.WriteLimit) })()
@@ -186,7 +188,7 @@ func (l *Log) guarded(do func() error) error {
 	return err
 }
 
-// Close ends the use of the log. It waits for a write that is under way.
+// Close closes the log. It waits for a write in progress.
 func (l *Log) Close() error {
 	l.writing.Lock()
 	defer l.writing.Unlock()

@@ -43,7 +43,7 @@ func entry(index uint64, size int) *raft.Log {
 	return e
 }
 
-// content is all that a log holds.
+// content is everything that a log holds.
 type content struct {
 	First, Last    uint64
 	Entries        []raft.Log
@@ -74,7 +74,7 @@ func read(l *Log) (content, error) {
 	return c, nil
 }
 
-// op is an operation of raft on its log.
+// op is an operation that Raft performs on its log.
 type op struct {
 	kind     int
 	from, to uint64
@@ -82,7 +82,7 @@ type op struct {
 	text     string
 }
 
-// apply does an operation on the model.
+// apply returns the expected content after the operation.
 func (o op) apply(c content) content {
 	c.Entries = append([]raft.Log(nil), c.Entries...)
 	switch o.kind {
@@ -197,8 +197,8 @@ func TestLogAgainstAMap(t *testing.T) {
 	})
 }
 
-// The machine dies at any operation on the disk, and what was not synced is torn. What was confirmed is
-// there; what was under way is there whole or not at all.
+// The machine crashes at a random disk operation, and unsynced writes are torn. Every completed
+// write survives, and the write in progress is applied entirely or not at all.
 func TestFault25PowerLossKeepsWhatWasConfirmed(t *testing.T) {
 	for seed := range uint64(3000) {
 		rnd := rand.New(rand.NewPCG(seed, 1))
@@ -292,7 +292,7 @@ func TestFault26BitFlipInLog(t *testing.T) {
 	}
 }
 
-// A bit that flips while the log is open is found when it is read.
+// A bit that flips while the log is open is detected when its entry is read.
 func TestFault26BitFlipInOpenLog(t *testing.T) {
 	d, want := filled(t)
 	l := open(t, d)
@@ -355,7 +355,7 @@ func TestFault19FullDisk(t *testing.T) {
 	}
 	want = vote.apply(want)
 	d.limit = 0
-	for range 3 { // over what the failed write left, and into the next segment
+	for range 3 { // overwrite the failed write, and continue into the next segment
 		o := op{from: want.Last + 1, sizes: []int{1, 301}}
 		if err := o.do(l); err != nil {
 			t.Fatal(err)
@@ -418,7 +418,8 @@ func tmpfs(t *testing.T, options string) string {
 	return dir
 }
 
-// Whatever fails other than for want of room: the log takes no more writes, and what was confirmed is there.
+// After any failure other than a full disk, the log refuses further writes, and completed writes
+// survive.
 func TestFault21FailedWriteIsNeverRetried(t *testing.T) {
 	for failOp := 1; ; failOp++ {
 		d, want := filled(t)
@@ -546,7 +547,7 @@ func FuzzState(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s, err := decodeState(b, logFormat())
 		if err == nil && !bytes.Equal(s.encode(), b) {
-			// Bytes that are padding carry no meaning, but the checksum covers them.
+			// Padding bytes have no meaning, but the checksum covers them.
 			again, err := decodeState(s.encode(), logFormat())
 			if err != nil || again != s {
 				t.Fatalf("%+v became %+v, %v", s, again, err)

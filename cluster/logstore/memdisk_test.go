@@ -10,19 +10,19 @@ import (
 	"syscall"
 )
 
-// memDisk is a Disk in memory that forgets, fails, fills up and hangs as told.
+// memDisk is an in-memory Disk that can lose unsynced writes, fail, fill up and hang.
 type memDisk struct {
 	mu    sync.Mutex
 	files map[string]*memFile
 	made  map[string]bool // names whose creation is durable
 	gone  map[string]*memFile
 
-	ops     int   // operations that change something, so far
-	crashAt int   // the operation at which the machine dies; 0 for never
-	limit   int64 // room in bytes; 0 for any
+	ops     int   // number of modifying operations so far
+	crashAt int   // the operation at which the machine crashes; 0 for never
+	limit   int64 // capacity in bytes; 0 for unlimited
 	failOp  int   // the operation that fails
 	failErr error
-	hang    chan struct{} // every sync waits for it if set
+	hang    chan struct{} // if not nil, every file sync waits for it
 }
 
 type memFile struct {
@@ -37,7 +37,7 @@ type memFile struct {
 type pending struct {
 	at   int64
 	data []byte
-	size int64 // of a truncation; -1
+	size int64 // new size for a truncation; -1 for a write
 }
 
 var errCrash = fmt.Errorf("the machine is dead")
@@ -50,7 +50,7 @@ func pathError(op, name string, err error) error {
 	return &fs.PathError{Op: op, Path: name, Err: err}
 }
 
-// step counts an operation; mu is held.
+// step counts an operation and returns its injected error. d.mu must be held.
 func (d *memDisk) step(op, name string) error {
 	d.ops++
 	if d.crashAt > 0 && d.ops >= d.crashAt {
@@ -123,7 +123,7 @@ func (d *memDisk) Sync() error {
 	return nil
 }
 
-// restart is the disk after the crash: what was not synced is there, or not, or in part.
+// restart returns the disk after a crash. Each unsynced change is kept, lost or torn at random.
 func (d *memDisk) restart(rnd *rand.Rand) *memDisk {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -157,7 +157,7 @@ func (d *memDisk) restart(rnd *rand.Rand) *memDisk {
 	return next
 }
 
-// tear applies a write sector by sector, each or not.
+// tear applies a random subset of the sectors of a write.
 func (p pending) tear(data []byte, rnd *rand.Rand) []byte {
 	if p.size >= 0 {
 		if rnd.IntN(2) == 0 {

@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// Open opens the log in a folder, or makes an empty one, and reads all of it to be sure that it is whole.
+// Open opens the log in a directory, or creates an empty one. It reads and verifies every record.
 func Open(disk Disk, o Options) (*Log, error) { return openLog(disk, o, logFormat()) }
 
 func openLog(disk Disk, o Options, format stored.Format[logFiles]) (_ *Log, err error) {
@@ -51,7 +51,7 @@ func openLog(disk Disk, o Options, format stored.Format[logFiles]) (_ *Log, err 
 	return l, l.load()
 }
 
-// list returns the first indexes of the segments in the folder, in order.
+// list returns the first index of each segment in the directory, in ascending order.
 func (l *Log) list() ([]uint64, error) {
 	names, err := l.disk.List()
 	if err != nil {
@@ -73,7 +73,7 @@ func (l *Log) list() ([]uint64, error) {
 	return starts, nil
 }
 
-// create makes the state of an empty log.
+// create writes the state of an empty log.
 func (l *Log) create(version int) error {
 	starts, err := l.list()
 	if err != nil {
@@ -83,7 +83,7 @@ func (l *Log) create(version int) error {
 		return &DamageError{Path: l.disk.Path(stateName), Offset: -1, Err: errors.New("there are entries but no state")}
 	}
 	l.st = state{version: version, owner: l.o.Owner, serial: 1}
-	// Written and not just truncated, so that the disk has the room for good.
+	// Write zeros rather than truncate, so that the disk space is really allocated.
 	if _, err := l.stateFile.WriteAt(make([]byte, stateSize), 0); err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func (l *Log) create(version int) error {
 	return l.disk.Sync()
 }
 
-// load reads all segments, checks every record, and takes away what was never confirmed.
+// load reads all segments, verifies every record, and removes data that the state does not cover.
 func (l *Log) load() (err error) {
 	starts, err := l.list()
 	if err != nil {
@@ -105,13 +105,14 @@ func (l *Log) load() (err error) {
 	removed := false
 	defer func() {
 		if removed && err == nil {
-			err = l.disk.Sync() // lest a power failure brings them back among later ones
+			// Otherwise a power failure could bring removed segments back among newer ones.
+			err = l.disk.Sync()
 		}
 	}()
 	for i, first := range starts {
 		behind := i+1 < len(starts) && starts[i+1] <= l.st.first
 		if l.st.last == 0 || first > l.st.last || behind {
-			// Left over from a write or a removal that was under way.
+			// Left over from an interrupted write or removal.
 			if err := l.disk.Remove(segmentName(first)); err != nil {
 				return err
 			}
@@ -168,7 +169,7 @@ func (l *Log) loadSegment(first uint64) error {
 	return nil
 }
 
-// scan checks the records of a segment up to end.
+// scan verifies and indexes the records of a segment up to the offset end.
 func (l *Log) scan(s *segment, end int64) error {
 	var head [headSize]byte
 	var entry raft.Log

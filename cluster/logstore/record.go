@@ -13,13 +13,13 @@ import (
 const (
 	headSize = 8  // CRC and length
 	bodyMin  = 29 // body without extensions and data
-	// MaxRecord is the largest body of a record in bytes.
+	// MaxRecord is the maximum size of a record's body, in bytes.
 	MaxRecord = 128 << 20
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// appendRecord appends an entry as it stands in a segment.
+// appendRecord appends the encoding of an entry to the buffer to.
 func appendRecord(to []byte, l *raft.Log) ([]byte, error) {
 	body := bodyMin + len(l.Extensions) + len(l.Data)
 	if body > MaxRecord {
@@ -43,7 +43,8 @@ func appendRecord(to []byte, l *raft.Log) ([]byte, error) {
 	return to, nil
 }
 
-// bodySize reads the length of a record from its head; room is how many bytes the record may have.
+// bodySize returns the length of a record's body, given its header. room is the maximum size of the
+// whole record.
 func bodySize(head []byte, room int64) (int, error) {
 	n := binary.LittleEndian.Uint32(head[4:])
 	if n < bodyMin || n > MaxRecord || headSize+int64(n) > room {
@@ -54,7 +55,7 @@ func bodySize(head []byte, room int64) (int, error) {
 
 var errChecksum = errors.New("the checksum does not match")
 
-// parseRecord reads a whole record into l, which keeps no part of it.
+// parseRecord verifies a whole record and decodes it into l, which does not alias record.
 func parseRecord(record []byte, index uint64, l *raft.Log) error {
 	if len(record) < headSize+bodyMin {
 		return fmt.Errorf("a record of %d bytes is truncated", len(record))

@@ -2,17 +2,17 @@ package logstore
 
 import "fmt"
 
-// Keys that raft keeps in a stable store.
+// Keys that Raft uses in a stable store.
 const (
 	KeyTerm     = "CurrentTerm"
 	keyVoteTerm = "LastVoteTerm"
 	keyVote     = "LastVoteCand"
 )
 
-// KeyFormation is the key of the number that names the cluster whose log this is.
+// KeyFormation is the key of the formation: the ID of the cluster that this log belongs to.
 const KeyFormation = "Formation"
 
-// Set stores the candidate that raft voted for; raft keeps nothing else there.
+// Set stores the candidate that Raft voted for. Raft calls it with no other key.
 func (l *Log) Set(key, value []byte) error {
 	if string(key) != keyVote || len(value) > maxVote {
 		return fmt.Errorf("key %q with %d bytes: only %q with at most %d is kept", key, len(value), keyVote, maxVote)
@@ -24,7 +24,7 @@ func (l *Log) Set(key, value []byte) error {
 	})
 }
 
-// Get returns the candidate that raft voted for last.
+// Get returns the candidate that Raft last voted for.
 func (l *Log) Get(key []byte) ([]byte, error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -52,7 +52,8 @@ func (l *Log) SetUint64(key []byte, value uint64) error {
 	})
 }
 
-// GetUint64 returns the current term, the term of the last vote or the formation, 0 if there was none.
+// GetUint64 returns the current term, the term of the last vote or the formation. A value that was
+// never set is 0.
 func (l *Log) GetUint64(key []byte) (uint64, error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()

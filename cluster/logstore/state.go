@@ -11,35 +11,36 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// state is everything but the entries.
+// state is everything that a Log stores apart from its entries.
 type state struct {
 	version int    // of logFormat
-	serial  uint64 // counts the writes: of two good copies the later one is right
-	owner   string // whose folder it is
+	serial  uint64 // counts the writes; of two valid copies, the higher one wins
+	owner   string // see Options.Owner
 
-	// formation of the cluster whose log this is; 0 if the node took part in none yet.
+	// formation is the ID of the cluster that this log belongs to, or 0 if the node has not joined
+	// one.
 	formation uint64
 
 	term     uint64
 	voteTerm uint64
-	vote     string // whom the node voted for in voteTerm
+	vote     string // the candidate voted for in voteTerm
 	voted    bool
 
 	first, last uint64 // indexes; 0 if the log is empty
-	segment     uint64 // the segment that holds the last entry
-	end         int64  // where its record ends there
+	segment     uint64 // first index of the segment that holds the last entry
+	end         int64  // offset at which that entry's record ends
 }
 
 const (
 	stateName = "state"
-	slotSize  = 512  // one sector: the disk writes it whole or not at all
+	slotSize  = 512  // one sector, which the disk writes atomically
 	slotApart = 4096 // the copies lie in different blocks
 	stateSize = 2 * slotApart
 	maxOwner  = 200
 	maxVote   = 100
 )
 
-// stateMagic begins the state. It is followed by one byte: '0' plus the version.
+// stateMagic starts the encoded state. It is followed by one byte: '0' plus the version.
 const stateMagic = "simraft"
 
 // encode returns the state as a sector.
@@ -64,7 +65,7 @@ func flag(on bool) byte {
 	return 0
 }
 
-// decodeState reads a sector.
+// decodeState verifies and decodes one copy of the state.
 func decodeState(b []byte, format stored.Format[logFiles]) (state, error) {
 	if len(b) != slotSize {
 		return state{}, fmt.Errorf("a state of %d bytes; %d are expected", len(b), slotSize)
@@ -98,7 +99,8 @@ func decodeState(b []byte, format stored.Format[logFiles]) (state, error) {
 	return s, nil
 }
 
-// readState returns the state in a file; fresh says that none was ever confirmed there.
+// readState returns the newer valid copy of the state in f. fresh is true if no state was ever
+// stored there.
 func readState(f File, format stored.Format[logFiles]) (s state, fresh bool, err error) {
 	size, err := f.Size()
 	if err != nil {
@@ -111,7 +113,7 @@ func readState(f File, format stored.Format[logFiles]) (s state, fresh bool, err
 		}
 	}
 	if allZero(buf) {
-		return state{}, true, nil // it gets its size before anything is in it
+		return state{}, true, nil // create fills the file with zeros before the first state
 	}
 	if size < stateSize {
 		return state{}, false, fmt.Errorf("the file has %d bytes; %d are expected", size, stateSize)
@@ -136,8 +138,8 @@ func readState(f File, format stored.Format[logFiles]) (s state, fresh bool, err
 	return state{}, false, fmt.Errorf("both copies of the state are damaged: %w", errA)
 }
 
-// Owner returns the Options.Owner of the log in a folder without changing anything. The error is fs.ErrNotExist if
-// there is no log.
+// Owner returns the Options.Owner of the log in a directory, without modifying it. The error is
+// fs.ErrNotExist if there is no log.
 func Owner(path string) (string, error) {
 	f, err := os.Open(folder(path).Path(stateName))
 	if err != nil {
