@@ -34,7 +34,7 @@ func load(t *testing.T, dir, node string) *Files {
 	return f
 }
 
-// talk lets a client and a server shake hands and returns the common name each sees of the other.
+// talk performs a TLS handshake and returns the common names that the client and the server see.
 func talk(client, server *tls.Config, name string) (seen [2]string, err error) {
 	a, b := net.Pipe()
 	deadline := time.Now().Add(10 * time.Second)
@@ -61,7 +61,8 @@ func talk(client, server *tls.Config, name string) (seen [2]string, err error) {
 	c := tls.Client(a, client)
 	err = c.Handshake()
 	if err == nil {
-		_, err = io.ReadFull(c, make([]byte, 1)) // in TLS 1.3 the server's refusal comes after the handshake
+		// In TLS 1.3 the server's refusal comes after the handshake.
+		_, err = io.ReadFull(c, make([]byte, 1))
 		seen[0] = c.ConnectionState().PeerCertificates[0].Subject.CommonName
 	}
 	a.Close()
@@ -129,7 +130,7 @@ func TestFilesAreReadAgain(t *testing.T) {
 	look := func() { f.mu.Lock(); f.checked = time.Time{}; f.mu.Unlock() }
 	before := serial()
 
-	// Half of a new pair: the old one stays in use.
+	// While the files are being replaced, the old pair stays in use.
 	cert, key := filepath.Join(dir, CertFile("a")), filepath.Join(dir, KeyFile("a"))
 	for _, path := range []string{cert, key} {
 		if err := os.Rename(path, path+".old"); err != nil {
@@ -154,7 +155,7 @@ func TestFilesAreReadAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// A new authority beside the old one.
+	// Add a second CA to the CA file.
 	other := create(t, []string{"c"}, nil)
 	ca, err := os.ReadFile(filepath.Join(dir, CAFile))
 	if err != nil {
@@ -201,7 +202,7 @@ func TestNothingIsOverwritten(t *testing.T) {
 	}
 }
 
-// files returns the content of a folder and checks the modes.
+// files returns the contents of the files in dir, and checks their modes.
 func files(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	entries, err := os.ReadDir(dir)

@@ -10,7 +10,8 @@ import (
 	"slices"
 )
 
-// Verify checks that a certificate is current, signed by one of the roots and allowed for a usage.
+// Verify checks that a certificate is currently valid, is signed by one of the roots, and allows
+// the given usage.
 func Verify(pair tls.Certificate, roots *x509.CertPool, usage x509.ExtKeyUsage) error {
 	if len(pair.Certificate) == 0 {
 		return errors.New("the certificate is empty")
@@ -23,7 +24,8 @@ func Verify(pair tls.Certificate, roots *x509.CertPool, usage x509.ExtKeyUsage) 
 	return err
 }
 
-// Names returns the node names that a certificate is good for: its DNS names or, if it has none, its common name.
+// Names returns the node names that a certificate is valid for: its DNS names or, if it has none,
+// its common name.
 func Names(c *x509.Certificate) []string {
 	if len(c.DNSNames) == 0 {
 		return []string{c.Subject.CommonName}
@@ -31,7 +33,8 @@ func Names(c *x509.Certificate) []string {
 	return c.DNSNames
 }
 
-// CheckNode returns an error if other nodes would reject the certificate from a node with the given name.
+// CheckNode returns an error if other nodes would reject the certificate from a node with the given
+// name.
 func (f *Files) CheckNode(name string) error {
 	m := f.latest()
 	if names := Names(m.pair.Leaf); !slices.Contains(names, name) {
@@ -45,11 +48,12 @@ func (f *Files) CheckNode(name string) error {
 	return nil
 }
 
-// CheckPrivate returns an error if the mode of a file that holds a secret opens it to all users. Group access is
-// fine: that is how Kubernetes hands a secret to a pod. A missing file is left for its reader to report.
+// CheckPrivate returns an error if a file that holds a secret is readable or writable by all users.
+// Group access is allowed, because that is how Kubernetes passes a secret to a pod. A missing file
+// is left for its reader to report.
 func CheckPrivate(path string) error {
 	if runtime.GOOS == "windows" {
-		return nil // Access control lists decide there, and the mode says nothing about them.
+		return nil // Windows uses access control lists, which the mode does not reflect.
 	}
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() || info.Mode()&0o006 == 0 {

@@ -19,32 +19,32 @@ import (
 	"time"
 )
 
-// Validity of what Create makes.
+// Validity periods of the certificates that Create generates.
 const (
 	CAValidity   = 10 * 365 * 24 * time.Hour
 	NodeValidity = 2 * 365 * 24 * time.Hour
-	// skew is how far clocks of machines may differ.
+	// skew is the tolerated difference between the clocks of machines.
 	skew = time.Hour
 )
 
-// Names of the authority's files in the folder of Create.
+// Names of the CA's files in the directory that Create writes.
 const (
 	CAFile    = "ca.pem"
 	CAKeyFile = "ca-key.pem"
 )
 
-// CertFile returns the name of a node's certificate in the folder of Create.
+// CertFile returns the file name that Create uses for a node's certificate.
 func CertFile(node string) string { return node + ".pem" }
 
-// KeyFile returns the name of a node's key in the folder of Create.
+// KeyFile returns the file name that Create uses for a node's key.
 func KeyFile(node string) string { return node + "-key.pem" }
 
 var nodeName = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._-]{0,62}[A-Za-z0-9])?$`)
 
-// Create makes certificates for nodes in a folder, signed by the authority there, which it makes if there is
-// none. Every certificate is good for the node's name, for hosts (names or IP addresses by which nodes are
-// reached) and for this machine (localhost, 127.0.0.1, ::1). An error leaves whole files only; those made
-// before it stay.
+// Create writes certificates for the named nodes to dir. They are signed by the CA in dir, which is
+// created if there is none. Each certificate is valid for its node's name, for hosts (the names or
+// IP addresses at which nodes are reached), and for localhost, 127.0.0.1 and ::1. After an error,
+// the files created so far remain, and all of them are complete.
 func Create(dir string, names, hosts []string) error {
 	if err := check(dir, names, hosts); err != nil {
 		return err
@@ -64,7 +64,7 @@ func Create(dir string, names, hosts []string) error {
 	return nil
 }
 
-// check refuses what cannot be made before anything is written.
+// check validates the arguments of Create before anything is written.
 func check(dir string, names, hosts []string) error {
 	if len(names) == 0 {
 		return errors.New("no node name given; specify at least one")
@@ -91,7 +91,7 @@ func check(dir string, names, hosts []string) error {
 	return nil
 }
 
-// authority loads the authority of a folder or makes one.
+// authority loads the CA in dir, or creates one.
 func authority(dir string) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	certPath, keyPath := filepath.Join(dir, CAFile), filepath.Join(dir, CAKeyFile)
 	_, errCert := os.Lstat(certPath)
@@ -176,7 +176,7 @@ func template(name string, valid time.Duration) (*x509.Certificate, *ecdsa.Priva
 	}, key, nil
 }
 
-// writePair writes the key first: a certificate without a key would be of no use.
+// writePair writes the key first, because a certificate without its key would be useless.
 func writePair(certPath, keyPath string, der []byte, key *ecdsa.PrivateKey) error {
 	keyDER, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
@@ -191,7 +191,7 @@ func writePair(certPath, keyPath string, der []byte, key *ecdsa.PrivateKey) erro
 	return nil
 }
 
-// writeNew writes a file that must not exist, whole or not at all.
+// writeNew atomically creates a file, which must not exist yet.
 func writeNew(path string, mode os.FileMode, data []byte) error {
 	f, err := os.CreateTemp(filepath.Dir(path), ".new-*") // mode 0600
 	if err != nil {

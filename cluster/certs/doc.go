@@ -1,13 +1,12 @@
-// Package certs makes the certificates of a cluster and loads them.
+// Package certs creates and loads the certificates of a cluster.
 //
-// # What it promises
+// [Create] generates a certificate authority (CA) and one certificate for each node. Certificates
+// use ECDSA P-256 with SHA-256, and are valid for servers and clients. A node's name is the common
+// name and the first DNS name of its certificate, and other nodes verify it. Keys are written with
+// mode 0600, and all files are written atomically. No file is overwritten; an existing CA signs
+// further nodes.
 //
-//   - Create makes a certificate authority and one certificate for each node: ECDSA P-256, signed with
-//     SHA-256, good for servers and clients. The name of a node is the common name and the first DNS name of
-//     its certificate, and who dials a node checks it.
-//   - Keys are written with mode 0600 and files are there whole or not at all. Nothing that exists is
-//     overwritten; an authority that exists signs further nodes.
-//   - Load gives TLS settings for both ends: TLS 1.3 only, both sides verified against the authority. New
-//     files are taken up without a restart, a second after they were written at the latest, for connections
-//     made from then on; files that cannot be read leave the last good ones in use.
+// [Load] provides the TLS configuration for both ends of a connection: TLS 1.3 only, with both
+// sides verified against the CA. Changed files take effect for new connections within a second,
+// without a restart; see [Files.Config]. If they are invalid, the last valid ones stay in use.
 package certs

@@ -11,10 +11,10 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// checkEvery is how often files are looked at, when connections are made.
+// checkEvery is the minimum interval between checks for changed files. Checks are made on use.
 const checkEvery = time.Second
 
-// Files are the files of a node, read again when they change.
+// Files holds a node's CA, certificate and key, and reloads them when their files change.
 type Files struct {
 	ca, cert, key string
 	changed       func(error)
@@ -22,20 +22,21 @@ type Files struct {
 	mu      sync.Mutex
 	current *material
 	raw     [3][]byte
-	failed  [3][]byte // the last content that could not be used
+	failed  [3][]byte // the last content that was invalid
 	checked time.Time
 }
 
-// material is one reading of the files.
+// material is the parsed content of the files.
 type material struct {
 	pair  tls.Certificate
 	roots *x509.CertPool
 }
 
-// Load reads the authority, certificate and key of a node.
+// Load reads the CA, certificate and key of a node.
 //
-// changed, if not nil, is told of new files that were taken up (nil) or could not be (an error); it is
-// called while a connection is made; it must not block and not use the Files.
+// If changed is not nil, it is called with nil when changed files have been loaded, and with an
+// error when they could not be. It runs during a connection's handshake, and must not block or use
+// the Files.
 func Load(caFile, certFile, keyFile string, changed func(error)) (*Files, error) {
 	f := &Files{ca: caFile, cert: certFile, key: keyFile, changed: changed}
 	current, raw, err := f.read()
@@ -46,11 +47,13 @@ func Load(caFile, certFile, keyFile string, changed func(error)) (*Files, error)
 	return f, nil
 }
 
-// Config returns settings for both ends of a connection. A server asks for a certificate and verifies it;
-// a client sets ServerName, in a clone, to the name or address that the other end's certificate must have.
+// Config returns a TLS configuration for both ends of a connection. A server requires and verifies
+// a client certificate. A client must clone the configuration, and set ServerName to the name or
+// address that the server's certificate must have.
 //
-// Certificate and key follow the files; the authority is the one of now, so take settings anew for every
-// listener's connection (tls.Config.GetConfigForClient) or dial if it is to follow, too.
+// The certificate and key follow changes of their files, but the CA is fixed at the time of the
+// call. To follow changes of the CA too, call Config for every accepted connection (see
+// tls.Config.GetConfigForClient) and every dial.
 func (f *Files) Config() *tls.Config {
 	roots := f.latest().roots
 	return &tls.Config{
@@ -58,14 +61,15 @@ func (f *Files) Config() *tls.Config {
 		RootCAs:    roots,
 		ClientCAs:  roots,
 		ClientAuth: tls.RequireAndVerifyClientCert,
-		// A session that is resumed would not be verified against the newest authority.
+		// A resumed session would not be verified against the current CA.
 		SessionTicketsDisabled: true,
 		GetCertificate:         func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return &f.latest().pair, nil },
 		GetClientCertificate:   func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &f.latest().pair, nil },
 	}
 }
 
-// latest returns what the files hold, at most checkEvery old.
+// latest returns the content of the files, after reloading them if the last check is older than
+// checkEvery.
 func (f *Files) latest() *material {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -6,7 +6,8 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// LoadPair is tls.LoadX509KeyPair for PEM files in any encoding that an editor may have saved them in.
+// LoadPair is like tls.LoadX509KeyPair, but accepts PEM files in any encoding that an editor may
+// have used.
 func LoadPair(certFile, keyFile string) (tls.Certificate, error) {
 	cert, err := textfile.ReadFile(certFile)
 	if err != nil {
