@@ -19,16 +19,17 @@ import (
 	"time"
 )
 
-// ports of every node; each has an address of its own.
+// All nodes use the same ports, since each has its own address.
 const (
 	nodePort = ":7374"
 	apiPort  = ":7373"
 )
 
-// member is a node of a cluster to be.
+// member is the name and role of a node to be started.
 type member struct{ name, role string }
 
-// members are coordinators c0, c1, ... that own no regions, workers w0, w1, ... and nodes b0, b1, ... that do both.
+// members returns coordinators c0, c1, ... that own no regions, workers w0, w1, ..., and nodes b0,
+// b1, ... that have both roles.
 func members(coordinators, workers, both int) (list []member) {
 	for i := range coordinators {
 		list = append(list, member{fmt.Sprint("c", i), "coordinator"})
@@ -42,26 +43,29 @@ func members(coordinators, workers, both int) (list []member) {
 	return list
 }
 
-// cluster is a cluster of processes and the commands that ask it.
+// cluster is a cluster of node processes, with helpers that run client commands against it.
 type cluster struct {
 	t    *testing.T
 	dir  string
 	list []member
-	// address of each node, by its index.
+	// address holds the IP address of each node in list.
 	address []string
 	nodes   map[string]*process
-	// begun says that nodes were started.
+	// begun is set once start has been called.
 	begun bool
-	// enter is a command that starts another on the host of a node; nil on loopback.
+	// enter returns the command prefix that runs a command on the host of node i. It is nil on
+	// loopback.
 	enter func(i int) []string
-	// extra are flags of every node.
+	// extra holds additional flags for every node.
 	extra []string
-	// flags are those of every client, and askable the nodes that are asked.
-	flags   []string
+	// flags holds additional flags for every client command.
+	flags []string
+	// askable holds the API addresses that client commands use.
 	askable []string
 }
 
-// newCluster makes a cluster whose nodes have addresses of their own on loopback; start starts them.
+// newCluster defines a cluster whose nodes have their own loopback addresses. It does not start
+// them.
 func newCluster(t *testing.T, list []member) *cluster {
 	t.Helper()
 	c := &cluster{t: t, dir: t.TempDir(), list: list}
@@ -73,8 +77,8 @@ func newCluster(t *testing.T, list []member) *cluster {
 	return c
 }
 
-// loopback is the first three numbers of loopback addresses that no other test uses: they are made from a
-// port that is held for as long as the test runs.
+// loopback returns the first three octets of loopback addresses that no other test uses. They
+// derive from a port that stays bound until the test ends.
 func loopback(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -86,7 +90,8 @@ func loopback(t *testing.T) string {
 	return fmt.Sprintf("127.%d.%d.", port>>8|128, port&255)
 }
 
-// define makes the processes of all nodes, and asks all of them from now on.
+// define creates the processes of all nodes without starting them, and directs clients to all of
+// them.
 func (c *cluster) define() {
 	c.nodes = map[string]*process{}
 	for i, m := range c.list {
@@ -102,7 +107,7 @@ func (c *cluster) define() {
 	}
 }
 
-// count is how many nodes have another role.
+// count returns the number of nodes whose role differs from not.
 func (c *cluster) count(not string) (n int) {
 	for _, m := range c.list {
 		if m.role != not {
@@ -112,7 +117,7 @@ func (c *cluster) count(not string) (n int) {
 	return n
 }
 
-// start starts the nodes named, or all.
+// start starts the named nodes, or all nodes if none is named.
 func (c *cluster) start(names ...string) {
 	c.t.Helper()
 	if !c.begun {
@@ -127,8 +132,9 @@ func (c *cluster) start(names ...string) {
 	}
 }
 
-// explain looks for crashes in the logs, and shows them if the test failed. With GOFLAGS=-race the program is
-// built with the race detector, which writes there too.
+// explain fails the test if a log shows a crash or data race, and prints the logs if the test has
+// failed. With GOFLAGS=-race the nodes are built with the race detector, which writes to their
+// logs.
 func (c *cluster) explain() {
 	for _, m := range c.list {
 		for _, bad := range []string{"DATA RACE", "panic:", "fatal error:"} {
@@ -146,7 +152,7 @@ func (c *cluster) explain() {
 	}
 }
 
-// asks says which nodes are asked from now on: ones that are neither killed nor stopped.
+// asks directs client commands to the named nodes, which should be neither killed nor suspended.
 func (c *cluster) asks(names ...string) {
 	c.askable = nil
 	for i, m := range c.list {
@@ -156,7 +162,7 @@ func (c *cluster) asks(names ...string) {
 	}
 }
 
-// ask runs a command that asks the cluster.
+// ask runs a client command against the cluster.
 func (c *cluster) ask(ctx context.Context, args ...string) ([]byte, error) {
 	args = append(append(args, "--cluster", strings.Join(c.askable, ",")), c.flags...)
 	if c.enter != nil {
@@ -167,7 +173,7 @@ func (c *cluster) ask(ctx context.Context, args ...string) ([]byte, error) {
 	return run(ctx, c.dir, args...)
 }
 
-// run runs a command and returns its standard output; the error holds what it said else.
+// run runs a command and returns its standard output. The error includes its standard error.
 func run(ctx context.Context, dir string, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 	cmd.Dir = dir
@@ -180,7 +186,7 @@ func run(ctx context.Context, dir string, args ...string) ([]byte, error) {
 	return out, err
 }
 
-// status is what a node tells of the cluster.
+// status is the output of "simnode status".
 type status struct {
 	Leader string      `json:"leader"`
 	Term   uint64      `json:"term"`
@@ -206,7 +212,7 @@ func (s *status) ended() bool {
 	return len(s.Jobs) > 0 && slices.Contains([]string{"done", "failed"}, s.Jobs[len(s.Jobs)-1].Phase)
 }
 
-// at is how much of the last job is done; 0 while it is not known.
+// at returns the completed fraction of the last job, or 0 if it is not known.
 func (s *status) at() float64 {
 	if len(s.Jobs) == 0 || s.Jobs[len(s.Jobs)-1].Progress.End == 0 {
 		return 0
@@ -215,10 +221,10 @@ func (s *status) at() float64 {
 	return p.Time / p.End
 }
 
-// far bounds waits that end much earlier unless something is wrong.
+// far is the timeout of waits that end much earlier unless something is wrong.
 const far = 90 * time.Second
 
-// until asks for the status until it is as wanted.
+// until polls the status until it satisfies wanted.
 func (c *cluster) until(what string, wanted func(s *status) bool) *status {
 	c.t.Helper()
 	var last string
@@ -241,7 +247,7 @@ func (c *cluster) until(what string, wanted func(s *status) bool) *status {
 	return nil
 }
 
-// reach waits until a part of the last job is done.
+// reach waits until the given fraction of the last job is complete.
 func (c *cluster) reach(part float64) {
 	c.t.Helper()
 	c.until(fmt.Sprintf("%g of the job", part), func(s *status) bool {
@@ -258,7 +264,7 @@ func (c *cluster) leader(not string) string {
 	return c.until("a leader", func(s *status) bool { return s.Leader != "" && s.Leader != not }).Leader
 }
 
-// moves waits until simulated time moves under the leader that there is now.
+// moves waits until simulated time advances while there is a leader, or the job ends.
 func (c *cluster) moves() {
 	c.t.Helper()
 	first := -1.0
@@ -276,18 +282,19 @@ func (c *cluster) moves() {
 	})
 }
 
-// phold is a scenario that exchanges much.
+// phold returns a scenario in which regions exchange many events.
 func phold(entities int, end string) string {
 	return fmt.Sprintf("model: phold\nend: %s\nparams: {entities: %d, lookahead: 0.1 s}\nrecord: {level: statistical}\n", end, entities)
 }
 
-// lasting is phold at a pace, so that it takes at least so long however fast the engine is: time for trouble in its middle.
+// lasting returns a paced phold scenario that takes at least the given wall time, however fast the
+// engine is. This leaves time to inject faults.
 func lasting(entities int, least time.Duration) string {
 	const pace = 40
 	return phold(entities, fmt.Sprintf("%g s", pace*least.Seconds())) + fmt.Sprintf("pace: %d\n", pace)
 }
 
-// summary of a run, as far as it is compared.
+// summary holds the fields of a run's summary that the tests compare.
 type summary struct {
 	Digest  string          `json:"digest"`
 	Events  uint64          `json:"events"`
@@ -295,7 +302,7 @@ type summary struct {
 	Results json.RawMessage `json:"results"`
 }
 
-// alone runs a scenario in one process and without a pace, into the folder "alone".
+// alone runs a scenario in one process and without a pace, with the output directory "alone".
 func (c *cluster) alone(file string, args ...string) summary {
 	c.t.Helper()
 	args = append([]string{program(), "run", file, "--out", "alone", "--pace", "none", "-o", "json", "--no-progress"}, args...)
@@ -314,7 +321,7 @@ func parse(t *testing.T, out []byte) (s summary) {
 	return s
 }
 
-// scenario writes a file beside the cluster.
+// scenario writes a scenario file to the cluster's directory and returns its name.
 func (c *cluster) scenario(text string) string {
 	c.t.Helper()
 	return c.file("s.yaml", text)
@@ -328,7 +335,7 @@ func (c *cluster) file(name, text string) string {
 	return name
 }
 
-// submit hands a scenario in as soon as the cluster takes it.
+// submit submits a scenario, retrying until the cluster accepts it.
 func (c *cluster) submit(file string, args ...string) (job string) {
 	c.t.Helper()
 	var err error
@@ -342,7 +349,8 @@ func (c *cluster) submit(file string, args ...string) (job string) {
 	return ""
 }
 
-// same waits for the end of a job and compares it with the run in one process: digest, results and files, but for some.
+// same waits for a job to end, and compares its digest, results and files with those of the run in
+// one process. The files named in but are not compared.
 func (c *cluster) same(job string, want summary, but ...string) {
 	c.t.Helper()
 	got := parse(c.t, c.watch(job))
@@ -366,7 +374,7 @@ func (c *cluster) watch(job string) []byte {
 		if err == nil || errors.As(err, &exit) && exit.ExitCode() == interrupted {
 			return out
 		}
-		if !absent(err) { // A node that has just started knows nothing yet.
+		if !absent(err) { // A node that has just started has no state yet.
 			break
 		}
 	}
@@ -374,15 +382,17 @@ func (c *cluster) watch(job string) []byte {
 	return nil
 }
 
-// interrupted is how a command ends that watches a job that was stopped.
+// interrupted is the exit code of "simnode watch" for a job that was stopped.
 const interrupted = 130
 
-// absent reports whether an error says that no node answers, or one that has just started and knows nothing yet.
+// absent reports whether err means that no node responds, or only one that has just started and has
+// no state yet.
 func absent(err error) bool {
 	return strings.Contains(err.Error(), "whose state may be stale") || strings.Contains(err.Error(), "cannot reach a node")
 }
 
-// sameFiles compares two folders of results; some files tell wall time or overrides, or draw the borders of regions.
+// sameFiles compares two output directories. It skips the files named in but, and those that
+// contain wall time, overrides or the borders of regions.
 func sameFiles(t *testing.T, got, want string, but ...string) {
 	t.Helper()
 	a, b := names(t, got), names(t, want)
@@ -422,7 +432,7 @@ func names(t *testing.T, dir string) (list []string) {
 	return list
 }
 
-// metric is a counter or gauge of a node in clear text, all of its labels added up.
+// metric returns a node's counter or gauge, summed over its labels. It uses plain HTTP.
 func (c *cluster) metric(node, name string) (sum float64) {
 	c.t.Helper()
 	i := slices.IndexFunc(c.list, func(m member) bool { return m.name == node })

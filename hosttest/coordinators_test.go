@@ -10,12 +10,14 @@ import (
 	"time"
 )
 
-// failoverLimit makes tests fail where one failover takes longer, such as 3s.
+// failoverLimit names the environment variable that sets the maximum duration of a failover, such
+// as 3s.
 const failoverLimit = "SIMNODE_FAILOVER_LIMIT"
 
-// TestFault2LeaderKilled kills the leader with -9 again and again while a job of every model runs; it owns no regions and
-// comes back with its data. Each loss counts once another coordinator has taken the job over and simulated time has
-// moved under it. Twenty times in the long test.
+// TestFault2LeaderKilled repeatedly kills the leader with SIGKILL during a job of each of several
+// models. The leader owns no regions, and restarts with its data. A kill counts once another
+// coordinator has taken the job over and simulated time has advanced. The long test kills 20
+// leaders.
 func TestFault2LeaderKilled(t *testing.T) {
 	t.Parallel()
 	for i, s := range endlessScenarios(t) {
@@ -52,7 +54,7 @@ func killLeaders(t *testing.T, s shipped, kills int) {
 		c.kill(now.leader)
 		next := c.under(now.term, 0)
 		c.under(next.term-1, next.at)
-		// It does not count where the lead had changed by itself before.
+		// The kill does not count if leadership had already changed before it.
 		if next.takeovers > before[next.leader] {
 			took = append(took, time.Since(began))
 		} else if tries > 2*kills {
@@ -65,7 +67,7 @@ func killLeaders(t *testing.T, s shipped, kills int) {
 	quickEnough(t, took)
 }
 
-// quickEnough fails where a failover took longer than is wanted, if a limit is set.
+// quickEnough fails the test if a failover exceeded the limit in the environment, if one is set.
 func quickEnough(t *testing.T, took []time.Duration) {
 	t.Helper()
 	text := os.Getenv(failoverLimit)
@@ -85,8 +87,8 @@ func median(list []time.Duration) time.Duration {
 	return slices.Sorted(slices.Values(list))[len(list)/2].Round(time.Millisecond)
 }
 
-// TestFault10LeaderStopped stops the leader for so long that another one is elected, while it owns regions; the
-// run waits for it and goes on.
+// TestFault10LeaderStopped suspends a leader that owns regions until another is elected. The run
+// waits for the suspended node and then continues.
 func TestFault10LeaderStopped(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

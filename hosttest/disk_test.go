@@ -16,14 +16,14 @@ import (
 	"time"
 )
 
-// savedRun is a run whose checkpoints are on a disk of its own.
+// savedRun returns the process, not yet started, of a run whose run directory is on the given disk.
 func savedRun(c *cluster, disk, file string, more ...string) *process {
 	return &process{t: c.t, dir: c.dir, name: "run", program: program(), args: append([]string{
 		"run", file, "--data", filepath.Join(disk, "run"), "--checkpoint-every", "100ms", "--out", "alone", "-o", "json", "--no-progress",
 	}, more...)}
 }
 
-// says waits until a process has said something.
+// says waits until the process's log contains text.
 func (p *process) says(text string, within time.Duration) {
 	p.t.Helper()
 	for began := time.Now(); !strings.Contains(p.log(), text); time.Sleep(20 * time.Millisecond) {
@@ -33,7 +33,7 @@ func (p *process) says(text string, within time.Duration) {
 	}
 }
 
-// halt ends a run by SIGTERM and returns the simulated time of its last checkpoint, in seconds.
+// halt stops a run with SIGTERM and returns the simulated time of its last checkpoint, in seconds.
 func (p *process) halt(folder string) (at float64) {
 	p.t.Helper()
 	p.signal(syscall.SIGTERM)
@@ -41,7 +41,7 @@ func (p *process) halt(folder string) (at float64) {
 	return p.saved(folder)
 }
 
-// ends waits for the end of a process, which is to have an exit code.
+// ends waits for the process to exit, and checks its exit code.
 func (p *process) ends(code int) {
 	p.t.Helper()
 	var exit *exec.ExitError
@@ -51,7 +51,7 @@ func (p *process) ends(code int) {
 	p.cmd = nil
 }
 
-// saved returns the simulated time of the last checkpoint in a run's folder, in seconds.
+// saved returns the simulated time of the last checkpoint in a run directory, in seconds.
 func (p *process) saved(folder string) (at float64) {
 	p.t.Helper()
 	out, err := run(context.Background(), p.dir, p.program, "checkpoint", "ls", folder, "-o", "json")
@@ -69,15 +69,15 @@ func (p *process) saved(folder string) (at float64) {
 	return list.Checkpoints[len(list.Checkpoints)-1].At
 }
 
-// resumable is how a run ends that was stopped by a signal and has a checkpoint.
+// resumable is the exit code of a run that was stopped by a signal and has a checkpoint.
 const resumable = 75
 
-// until is the flag of a run that ends so many seconds after a simulated time.
+// until returns the flag that ends a run at the simulated time at+more, in seconds.
 func until(at, more float64) []string {
 	return []string{"--end", strconv.FormatFloat(at+more, 'f', -1, 64) + " s"}
 }
 
-// sh runs a command as root, or skips the test if it cannot be done here.
+// sh runs a command that may need root, and skips the test if it fails.
 func sh(t *testing.T, args ...string) {
 	t.Helper()
 	if out, err := exec.Command(args[0], args[1:]...).CombinedOutput(); err != nil {
@@ -98,8 +98,8 @@ func mount(t *testing.T, args ...string) (dir string) {
 	return dir
 }
 
-// TestFault18DiskFull lets the disk of the checkpoints fill up and get room again while a run goes on: it says so,
-// loses nothing, and its end is that of a run without a disk.
+// TestFault18DiskFull fills the checkpoint disk during a run and then frees it. The run reports
+// both, and ends with the same results as a run without checkpoints.
 func TestFault18DiskFull(t *testing.T) {
 	t.Parallel()
 	disk := mount(t, "-t", "tmpfs", "-o", "size=400m", "none")
@@ -120,7 +120,8 @@ func TestFault18DiskFull(t *testing.T) {
 	undisturbed(c, disk, file, p)
 }
 
-// TestFault18DiskFullOfNodes is the same with a run on nodes, which have their own data elsewhere.
+// TestFault18DiskFullOfNodes is like TestFault18DiskFull for a run on local nodes, which keep their
+// own data elsewhere.
 func TestFault18DiskFullOfNodes(t *testing.T) {
 	t.Parallel()
 	disk := mount(t, "-t", "tmpfs", "-o", "size=400m", "none")
@@ -141,8 +142,8 @@ func TestFault18DiskFullOfNodes(t *testing.T) {
 	undisturbed(c, disk, file, p)
 }
 
-// TestFault18DiskFullAtTheEnd: a run on nodes whose folder has no room left ends all the same, and says so when it is asked
-// again.
+// TestFault18DiskFullAtTheEnd checks that a run on local nodes finishes although the disk of its
+// run directory is full, and that a later resume succeeds.
 func TestFault18DiskFullAtTheEnd(t *testing.T) {
 	t.Parallel()
 	long(t, "10 s")
@@ -170,8 +171,8 @@ func TestFault18DiskFullAtTheEnd(t *testing.T) {
 	}
 }
 
-// freezable is a disk that can be made to hang: what would change it waits until thaw is called. That must be deferred: a
-// frozen disk cannot be unmounted, and who waits for it cannot be killed.
+// freezable returns a disk on which writes block from freeze until thaw. The caller must defer
+// thaw: a frozen disk cannot be unmounted, and a process that is blocked on it cannot be killed.
 func freezable(t *testing.T) (disk string, freeze, thaw func()) {
 	t.Helper()
 	image := filepath.Join(t.TempDir(), "disk")
@@ -181,7 +182,8 @@ func freezable(t *testing.T) (disk string, freeze, thaw func()) {
 	return disk, func() { sh(t, "fsfreeze", "-f", disk) }, func() { _ = exec.Command("fsfreeze", "-u", disk).Run() }
 }
 
-// TestFault23DiskHangs lets the disk of the checkpoints hang for a while: nothing is lost, and the run goes on.
+// TestFault23DiskHangs freezes the checkpoint disk for a while. The run loses nothing and
+// continues.
 func TestFault23DiskHangs(t *testing.T) {
 	t.Parallel()
 	long(t, "30 s")
@@ -198,14 +200,16 @@ func TestFault23DiskHangs(t *testing.T) {
 	undisturbed(c, disk, file, p)
 }
 
-// hangs is how a run ends whose disk hangs, and hungAfter how long that takes.
+// hangs is the exit code of a run whose disk hangs, and hungAfter is how long the run waits before
+// it exits.
 const (
 	hangs     = 74
 	hungAfter = time.Minute
 )
 
-// TestFault23DiskHangsForLong lets the disk hang until the run gives up. The system takes a process that waits for a disk
-// away when the disk answers, and not before; then the run goes on where it was.
+// TestFault23DiskHangsForLong freezes the disk until the run gives up. The kernel lets a process
+// that is blocked on a disk exit only once the disk responds. The run then resumes from its last
+// checkpoint.
 func TestFault23DiskHangsForLong(t *testing.T) {
 	t.Parallel()
 	long(t, "80 s")
@@ -223,8 +227,8 @@ func TestFault23DiskHangsForLong(t *testing.T) {
 	goesOn(c, disk, file, p.saved(filepath.Join(disk, "run")))
 }
 
-// TestFault23DiskOfANodeHangs lets the disk of a node's checkpoints hang: the node says so and gives up, and the others go on
-// without it from the last checkpoint.
+// TestFault23DiskOfANodeHangs freezes one node's checkpoint disk. The node logs this and exits, and
+// the others recover from the last checkpoint without it.
 func TestFault23DiskOfANodeHangs(t *testing.T) {
 	t.Parallel()
 	long(t, "50 s")
@@ -249,7 +253,8 @@ func TestFault23DiskOfANodeHangs(t *testing.T) {
 	c.nodes["b1"].ends(1)
 }
 
-// TestFault9RunStoppedForLong stops a run for longer than a disk may hang, which is no fault of the disk.
+// TestFault9RunStoppedForLong suspends a run for longer than a disk may hang. The run must not
+// mistake this for a hanging disk.
 func TestFault9RunStoppedForLong(t *testing.T) {
 	t.Parallel()
 	long(t, "90 s")
@@ -279,14 +284,15 @@ func committed(t *testing.T, disk string) {
 	}
 }
 
-// undisturbed stops an endless run that was disturbed, and sees that it goes on as if it had not been.
+// undisturbed stops an endless run that suffered a fault, and checks that it resumes as if it had
+// not.
 func undisturbed(c *cluster, disk, file string, p *process) {
 	c.t.Helper()
 	goesOn(c, disk, file, p.halt(filepath.Join(disk, "run")))
 }
 
-// goesOn goes on with a run for a while after its last checkpoint, which was at that time, and compares its end with that of
-// a run that was not disturbed.
+// goesOn resumes a run for 100 simulated seconds from its last checkpoint, at the time at, and
+// compares the results with those of an undisturbed run.
 func goesOn(c *cluster, disk, file string, at float64) {
 	c.t.Helper()
 	folder := filepath.Join(disk, "run")

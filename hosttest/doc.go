@@ -1,26 +1,22 @@
-// Package hosttest holds the tests of clusters as they are run: real simnode processes, on loopback addresses of
-// their own or on hosts of their own, which are killed, stopped, cut off, flooded and fed with garbage while they
-// carry a job out. It promises nothing to other packages and holds no code that ships.
+// Package hosttest tests clusters of real simnode processes, each on its own loopback address or
+// host. While a job runs, the processes are killed, suspended, partitioned, flooded and sent
+// garbage. The package exports nothing and contains no code that ships.
 //
-// What is tested is always the same: the job ends with the digest and the files of one undisturbed process, whatever
-// nodes were lost on the way.
+// The property under test is always the same: whichever nodes are lost, the job ends with the
+// digest and files of an undisturbed run in one process.
 //
-// Files: process_test.go starts and ends processes, cluster_test.go makes clusters of them and asks them,
-// watch_test.go looks at a job from outside, hosts_test.go makes hosts and switch_test.go slow links between them. The
-// rest are tests: coordinators_test.go and lost_test.go of processes that stop, intruders_test.go of strangers,
-// security_test.go of certificates, keys and tokens, models_test.go of the scenarios that ship, network_test.go of
-// links that lose, delay and break.
+// Hosts are network namespaces with their own addresses on a bridge. They need Linux, root and ip
+// (iproute2); some tests also need nft, tc or ss. If a requirement is missing, the test is skipped
+// with the reason. Namespaces and devices have the prefix "simnode-t". They are removed at the end
+// of a test, or at the start of the next if a test was killed. Processes always end with the test
+// that started them.
 //
-// Hosts are network namespaces with addresses of their own on a bridge. They need Linux, root and ip (iproute2);
-// some tests need nft, tc or ss too. Where something is missing the test says what it skips. What is made
-// carries the prefix "simnode-t" and is removed at the end, and at the next start where a test was killed;
-// processes end with the test that started them, however it ends.
-//
-// Tests that take long run only with SIMNODE_LONG_TESTS=1:
+// Long tests run only with SIMNODE_LONG_TESTS=1:
 //
 //	SIMNODE_LONG_TESTS=1 go test -v -timeout 20m ./hosttest/
 //
-// SIMNODE_FAILOVER_LIMIT=3s makes those that measure failovers fail where one takes longer.
+// With SIMNODE_FAILOVER_LIMIT=3s, the tests that measure failovers fail if one takes longer than
+// that.
 //
-// With GOFLAGS=-race the nodes too are built with the race detector.
+// With GOFLAGS=-race, the nodes are also built with the race detector.
 package hosttest

@@ -14,17 +14,18 @@ import (
 
 const prefix = "simnode-t"
 
-// hosts is a cluster whose nodes are on hosts of their own: namespaces on one bridge.
+// hosts is a cluster in which each node has its own host: a network namespace on a shared bridge.
 type hosts struct {
 	*cluster
-	// line is the switch between them, if that is one of this process.
+	// line is the switch between the hosts, if this process simulates it.
 	line *slowSwitch
 }
 
 func space(i int) string { return fmt.Sprint(prefix, i) }
 
-// newHosts makes a host for each node, all on one bridge, or skips the test. Tests with hosts do not run in
-// parallel: their names are the same. Nodes use TLS, and join by a name that stands for all of them.
+// newHosts creates a host for each node, all on one bridge, or skips the test. Tests with hosts
+// cannot run in parallel, because they use the same names. The nodes use TLS, and join by a name
+// that resolves to all of them.
 func newHosts(t *testing.T, list []member) *hosts {
 	t.Helper()
 	return makeHosts(t, list, func(h *hosts, i int) {
@@ -39,7 +40,7 @@ func newHosts(t *testing.T, list []member) *hosts {
 	})
 }
 
-// makeHosts makes a host for each node; plug gives it the device eth0.
+// makeHosts creates a host for each node. plug must give the host its device eth0.
 func makeHosts(t *testing.T, list []member, plug func(h *hosts, i int)) *hosts {
 	t.Helper()
 	if os.Getuid() != 0 {
@@ -74,7 +75,7 @@ func makeHosts(t *testing.T, list []member, plug func(h *hosts, i int)) *hosts {
 	return h
 }
 
-// lock waits until no other process has hosts, since their names are the same.
+// lock waits until no other process has hosts, since all use the same names.
 func lock(t *testing.T) {
 	t.Helper()
 	file, err := os.OpenFile(filepath.Join(os.TempDir(), prefix+".lock"), os.O_CREATE|os.O_RDWR, 0o600)
@@ -87,13 +88,13 @@ func lock(t *testing.T) {
 	}
 }
 
-// everybody is a name that stands for all hosts.
+// everybody is a host name that resolves to all hosts.
 const everybody = "everybody.simnode.test"
 
-// etc is where ip finds the files of a namespace that stand for those in /etc.
+// etc returns the directory whose files "ip netns exec" substitutes for those in /etc.
 func etc(i int) string { return "/etc/netns/" + space(i) }
 
-// names gives all hosts a table of names of their own.
+// names writes an /etc/hosts file for each host.
 func (h *hosts) names() {
 	h.t.Helper()
 	table := "127.0.0.1 localhost\n"
@@ -111,7 +112,8 @@ func (h *hosts) names() {
 	}
 }
 
-// sweep removes all that these tests make outside of their folders, and what earlier ones left that were killed.
+// sweep removes everything that these tests create outside their directories, including leftovers
+// of killed tests.
 func sweep() {
 	for i := range 16 {
 		for path, remove := range map[string][]string{
@@ -119,12 +121,12 @@ func sweep() {
 			"/sys/class/net/" + space(i): {"link", "del", space(i)},
 		} {
 			if _, err := os.Lstat(path); err == nil {
-				_ = exec.Command("ip", remove...).Run() // The one may take the other with it.
+				_ = exec.Command("ip", remove...).Run() // Deleting one may have deleted the other.
 			}
 		}
 		_ = os.RemoveAll(etc(i))
 	}
-	_ = os.Remove("/etc/netns") // unless others use it
+	_ = os.Remove("/etc/netns") // fails unless it is empty
 	_ = exec.Command("ip", "link", "del", prefix).Run()
 }
 
@@ -135,7 +137,7 @@ func (h *hosts) ip(args ...string) {
 	}
 }
 
-// host is the index of the host of a node.
+// host returns the index of a node's host.
 func (h *hosts) host(node string) int {
 	for i, m := range h.list {
 		if m.name == node {
@@ -146,11 +148,11 @@ func (h *hosts) host(node string) int {
 	return 0
 }
 
-// cut cuts the link of a host; mend mends it.
+// cut takes a host's network interface down, and mend brings it back up.
 func (h *hosts) cut(i int)  { h.t.Helper(); h.ip("link", "set", space(i), "down") }
 func (h *hosts) mend(i int) { h.t.Helper(); h.ip("link", "set", space(i), "up") }
 
-// filter adds a rule for what comes into a host, or skips the test.
+// filter adds an nftables rule for a host's incoming packets, or skips the test.
 func (h *hosts) filter(i int, rule string) {
 	h.t.Helper()
 	if _, err := exec.LookPath("nft"); err != nil {
@@ -162,14 +164,14 @@ func (h *hosts) filter(i int, rule string) {
 	}
 }
 
-// unfilter drops all rules of a host.
+// unfilter deletes all of a host's rules.
 func (h *hosts) unfilter(i int) {
 	h.t.Helper()
 	h.ip("netns", "exec", space(i), "nft", "delete", "table", "ip", "t")
 }
 
-// trouble submits a scenario, brings trouble about while it runs (nil for none besides what is there already), and
-// compares what comes out.
+// trouble submits a scenario, calls disturb (if not nil) while the job runs, and compares the
+// results with those of a run in one process.
 func (h *hosts) trouble(scenario string, disturb func()) {
 	h.t.Helper()
 	file := h.scenario(scenario)

@@ -34,10 +34,10 @@ func get(ctx context.Context, url string) (string, error) {
 	return string(data), err
 }
 
-// enough is more memory than a node of these tests needs, in bytes.
+// enough is an upper limit on the memory of a node in these tests, in bytes.
 const enough = 400 << 20
 
-// TestFault32Garbage sends what no node sends to all ports while a job runs, in streams and in packets.
+// TestFault32Garbage sends invalid TCP and UDP data to all ports of the nodes while a job runs.
 func TestFault32Garbage(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, members(1, 2, 0))
@@ -70,7 +70,7 @@ func TestFault32Garbage(t *testing.T) {
 	t.Logf("%g connections were refused", refused)
 }
 
-// garbage sends to the ports of a node until ctx ends.
+// garbage sends invalid data to the ports of a node until ctx is done.
 func garbage(ctx context.Context, seed uint64, address string) {
 	random := rand.New(rand.NewPCG(seed, 32))
 	huge := binary.BigEndian.AppendUint64(nil, 1<<63-1)
@@ -101,8 +101,8 @@ func garbage(ctx context.Context, seed uint64, address string) {
 	}
 }
 
-// TestFault33Flood opens more connections to every port than a node takes, keeps them, and sends a byte now and
-// then on some; the job, its nodes and whoever asks are not held up.
+// TestFault33Flood holds more connections open to every port than a node accepts, and occasionally
+// sends a byte on them. The job, its nodes and its clients must not be blocked.
 func TestFault33Flood(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -116,7 +116,8 @@ func TestFault33Flood(t *testing.T) {
 	c.reach(0.01)
 	ctx, stop := context.WithCancel(t.Context())
 	var all sync.WaitGroup
-	from := strings.TrimSuffix(c.address[0], "1") + "200" // The API bounds the connections of each host.
+	// The API limits connections per host, so flood from another address than the clients'.
+	from := strings.TrimSuffix(c.address[0], "1") + "200"
 	for _, address := range c.address {
 		for _, port := range []string{nodePort, apiPort} {
 			all.Go(func() { flood(ctx, from, address+port, 500) })
@@ -138,8 +139,8 @@ func TestFault33Flood(t *testing.T) {
 	all.Wait()
 }
 
-// flood keeps so many connections from one address to another open until ctx ends, each with the beginning of
-// something; those that are closed are opened again.
+// flood keeps each connections open to address until ctx is done, and trickles an incomplete
+// request into them. It reopens connections that are closed.
 func flood(ctx context.Context, from, address string, each int) {
 	dialer := &net.Dialer{Timeout: time.Second, LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}
 	open := make([]net.Conn, each)
@@ -169,8 +170,8 @@ func flood(ctx context.Context, from, address string, each int) {
 	}
 }
 
-// TestFault16ConnectionsReset resets all connections between nodes again and again: what was on the way is sent
-// again, and the job does not notice.
+// TestFault16ConnectionsReset repeatedly resets all connections between nodes. Frames in flight are
+// retransmitted, and the job is unaffected.
 func TestFault16ConnectionsReset(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

@@ -13,25 +13,26 @@ import (
 	"time"
 )
 
-// often lets a job take checkpoints as often as it can.
+// often returns the flags for very frequent checkpoints.
 func often() []string { return []string{"--checkpoint-every", "200ms"} }
 
-// saved waits until a part of the job is done and it has a checkpoint.
+// saved waits until the given fraction of the job is complete and it has a checkpoint.
 func (c *cluster) saved(part float64) {
 	c.t.Helper()
 	c.reach(part)
 	c.job(func(j *jobStatus) bool { return j.Checkpoint.Number > 0 })
 }
 
-// kill kills nodes with -9.
+// kill kills nodes with SIGKILL.
 func (c *cluster) kill(names ...string) {
 	for _, name := range names {
 		c.nodes[name].kill()
 	}
 }
 
-// TestFault1LostNode kills a node that owns regions and then the coordinator, which records as well, and starts each
-// again: the job goes on from its last checkpoint, and its end is that of one process, files included.
+// TestFault1LostNode kills and restarts a member, and then the leader, which is also the recorder.
+// The job recovers from its last checkpoint, and ends with the same results and files as a run in
+// one process.
 func TestFault1LostNode(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, members(0, 0, 3))
@@ -51,8 +52,9 @@ func TestFault1LostNode(t *testing.T) {
 	c.same(job, want)
 }
 
-// TestFault1MillionEntities measures how long a job of a million entities on four nodes stands still when a node is
-// killed: first one that only works for it, then the one that coordinates it. Nothing else runs beside it.
+// TestFault1MillionEntities measures how long a job with a million entities on four nodes stalls
+// when a node is killed: first a member that does not lead, then the leader. It does not run in
+// parallel with other tests.
 func TestFault1MillionEntities(t *testing.T) {
 	long(t, "a minute")
 	c := newCluster(t, members(0, 0, 4))
@@ -82,8 +84,8 @@ func TestFault1MillionEntities(t *testing.T) {
 	quickEnough(t, took)
 }
 
-// recovered waits until the last job has gone back so many times and simulated time has grown twice since: the first
-// time it may have come from nothing to the checkpoint.
+// recovered waits until the last job has had the given number of recoveries, and simulated time has
+// increased twice since. The first increase may only be the jump from zero to the checkpoint.
 func (c *cluster) recovered(times int) {
 	c.t.Helper()
 	last, grown := -1.0, 0
@@ -108,7 +110,8 @@ func (c *cluster) recovered(times int) {
 	c.t.Fatalf("the job has not gone on after loss %d", times)
 }
 
-// TestFault6NodeAndPartner kills a node and its partner together: the job waits until one of them is back.
+// TestFault6NodeAndPartner kills a member and its partner together. The job waits until one of them
+// returns.
 func TestFault6NodeAndPartner(t *testing.T) {
 	t.Parallel()
 	long(t, "20 s")
@@ -125,7 +128,8 @@ func TestFault6NodeAndPartner(t *testing.T) {
 	c.same(job, want)
 }
 
-// TestFault8AllKilled kills every node at once and starts them again: the job goes on from its last checkpoint.
+// TestFault8AllKilled kills all nodes at once and restarts them. The job recovers from its last
+// checkpoint.
 func TestFault8AllKilled(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, members(0, 0, 3))
@@ -142,8 +146,8 @@ func TestFault8AllKilled(t *testing.T) {
 	c.same(job, want)
 }
 
-// TestFault26DamagedCopy flips bits in what one node has stored, and removes what another has, while all are down:
-// the copies of their partners are used.
+// TestFault26DamagedCopy corrupts one node's checkpoints and deletes another's while all nodes are
+// down. The recovery uses their partners' copies.
 func TestFault26DamagedCopy(t *testing.T) {
 	t.Parallel()
 	long(t, "25 s")
@@ -187,8 +191,8 @@ func (c *cluster) damage(node, job string) {
 	}
 }
 
-// joined waits until the members of the last job are some nodes, and a checkpoint was committed with them. Each part of
-// it is then on two of them.
+// joined waits until the last job has exactly the named members, and has committed a checkpoint
+// with them. Each part of that checkpoint is then also on its partner.
 func (c *cluster) joined(names ...string) {
 	c.t.Helper()
 	began := c.job(func(j *jobStatus) bool { return j.on(names...) })
@@ -197,7 +201,7 @@ func (c *cluster) joined(names ...string) {
 	})
 }
 
-// there waits until the cluster lists nodes as alive.
+// there waits until the cluster lists the named nodes as alive.
 func (c *cluster) there(names ...string) {
 	c.t.Helper()
 	var out []byte
@@ -230,19 +234,19 @@ func (c *cluster) there(names ...string) {
 	c.t.Fatalf("not all of %q are there:\n%s", names, out)
 }
 
-// leave ends nodes by a signal to end, which they tell the others of.
+// leave shuts nodes down gracefully with SIGTERM, and waits for them to exit.
 func (c *cluster) leave(names ...string) {
 	c.t.Helper()
 	for _, name := range names {
 		p := c.nodes[name]
 		p.signal(syscall.SIGTERM)
-		_ = p.cmd.Wait() // It may end with a status that says why.
+		_ = p.cmd.Wait() // The exit code may be non-zero.
 		p.cmd = nil
 	}
 }
 
-// TestFault36OtherNumberOfNodes goes on with a job on twice as many nodes as before, on one less, on one more and on
-// one: nodes come, and others are killed or leave.
+// TestFault36OtherNumberOfNodes continues a job on twice as many nodes, then on one fewer, on one
+// more, and finally on a single node. New nodes join, and others are killed or leave.
 func TestFault36OtherNumberOfNodes(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -276,8 +280,8 @@ func TestFault36OtherNumberOfNodes(t *testing.T) {
 	c.stopped(job, s)
 }
 
-// TestNodesJoinAgain kills nodes that own regions: one that comes back, and a fresh one of that name with an empty
-// folder, are members again when another one is lost, and hold what the job goes on from.
+// TestNodesJoinAgain checks that a lost member can become a member again, both with its data and
+// with an empty data directory, and that the job can then recover from its checkpoint parts.
 func TestNodesJoinAgain(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -307,7 +311,8 @@ func TestNodesJoinAgain(t *testing.T) {
 	c.stopped(job, s)
 }
 
-// refused is how many messages nodes have refused since they were of another epoch, term or process.
+// refused returns the number of messages that the nodes have refused because they came from another
+// epoch, term or process.
 func (c *cluster) refused(nodes ...string) (n float64) {
 	for _, name := range nodes {
 		n += c.metrics(name)["refused_total"]
@@ -315,8 +320,9 @@ func (c *cluster) refused(nodes ...string) (n float64) {
 	return n
 }
 
-// TestFault9WorkerStoppedFor30Seconds stops a node that owns regions until the others have gone on without it, in the
-// long test for 30 s; when it goes on, what it sends is refused, and it gets work again.
+// TestFault9WorkerStoppedFor30Seconds suspends a member until the others have recovered without it,
+// and for at least 30 s in the long test. When it continues, its stale messages are refused, and it
+// becomes a member again.
 func TestFault9WorkerStoppedFor30Seconds(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -341,7 +347,7 @@ func TestFault9WorkerStoppedFor30Seconds(t *testing.T) {
 	c.nodes["w2"].signal(syscall.SIGCONT)
 	c.there("w2")
 	now := c.under(0, 0)
-	c.under(now.term-1, now.at) // It goes on.
+	c.under(now.term-1, now.at) // The job still advances.
 	t.Logf("%v messages were refused", c.refused(others...)-before)
 	c.job(func(j *jobStatus) bool { return j.on("w0", "w1", "w2") && j.Recoveries == 1 })
 	c.stopped(job, s)
@@ -351,8 +357,9 @@ func TestFault9WorkerStoppedFor30Seconds(t *testing.T) {
 	c.job(func(j *jobStatus) bool { return j.on("w0", "w1", "w2") })
 }
 
-// TestFault29ZombieAfterItsReplacement stops a node, starts another process of its name elsewhere, and lets the
-// first go on: the job that the second is in, and the next one, are not disturbed.
+// TestFault29ZombieAfterItsReplacement suspends a node, starts another process with its name at
+// another address, and lets the first continue. The job that the replacement has joined is not
+// disturbed.
 func TestFault29ZombieAfterItsReplacement(t *testing.T) {
 	t.Parallel()
 	long(t, "25 s")
@@ -373,7 +380,7 @@ func TestFault29ZombieAfterItsReplacement(t *testing.T) {
 	}
 	again.start()
 	c.there("w2")
-	c.leave("w1") // a hand-over, not a loss
+	c.leave("w1") // a handover, not a recovery
 	c.joined("w0", "w2")
 	zombie.signal(syscall.SIGCONT)
 	time.Sleep(time.Second)

@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// TestShippedScenariosAgree runs every scenario that ships on one to eight nodes and compares digests, results
-// and files with a run in one process.
+// TestShippedScenariosAgree runs every shipped scenario on one to eight nodes, and compares
+// digests, results and files with those of a run in one process.
 func TestShippedScenariosAgree(t *testing.T) {
 	t.Parallel()
 	short := map[string][]string{
@@ -27,7 +27,8 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"queue-network":    {"--end", "6 h", "--set", "params.warmup=0s"},
 	}
 	counts := []int{1, 2, 3, 4, 8}
-	threeOnly := []string{"epidemic-town", "epidemic-world", "grid-fault", "grid-rts79"} // to save time
+	// To save time.
+	threeOnly := []string{"epidemic-town", "epidemic-world", "grid-fault", "grid-rts79"}
 	if testing.Short() {
 		counts = []int{3}
 	}
@@ -69,8 +70,9 @@ func TestShippedScenariosAgree(t *testing.T) {
 	}
 }
 
-// TestFault36ShippedScenariosResume stops a run of every model that ships and goes on with a copy of its folder on eight
-// nodes, in the long test also on one and on three: digest, results and files are those of a run that was never stopped.
+// TestFault36ShippedScenariosResume stops a run of each of several models, and resumes a copy of
+// its run directory on eight nodes; the long test also uses one and three. The digest, results and
+// files must equal those of an uninterrupted run.
 func TestFault36ShippedScenariosResume(t *testing.T) {
 	t.Parallel()
 	counts := []int{8}
@@ -80,7 +82,8 @@ func TestFault36ShippedScenariosResume(t *testing.T) {
 	case testing.Short():
 		counts = []int{3}
 	}
-	more := map[string]float64{"phold": 20, "airspace": 3600, "life": 100} // seconds that are left
+	// The simulated seconds to run after the resume.
+	more := map[string]float64{"phold": 20, "airspace": 3600, "life": 100}
 	for _, s := range endlessScenarios(t) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()

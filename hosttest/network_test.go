@@ -9,11 +9,11 @@ import (
 	"time"
 )
 
-// TestHostsAgree runs on three hosts without trouble; nodes use TLS and find one another by a name that stands
-// for all of them.
+// TestHostsAgree runs a job on three hosts without faults. The nodes use TLS, and find each other
+// through a name that resolves to all of them.
 func TestHostsAgree(t *testing.T) {
 	h := newHosts(t, members(0, 0, 3))
-	// The name alone is enough.
+	// Remove all other join addresses.
 	for _, m := range h.list {
 		p := h.nodes[m.name]
 		for i := 0; i+1 < len(p.args); i++ {
@@ -25,7 +25,7 @@ func TestHostsAgree(t *testing.T) {
 	h.trouble(phold(1000, "20 s"), nil)
 }
 
-// TestFault14LossOnAllLinks loses one packet in a hundred on its way into every host.
+// TestFault14LossOnAllLinks drops 1% of the incoming packets of every host.
 func TestFault14LossOnAllLinks(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
@@ -37,9 +37,9 @@ func TestFault14LossOnAllLinks(t *testing.T) {
 	h.trouble(phold(1000, "30 s"), nil)
 }
 
-// TestFault15DelayAndLoss runs every model on hosts whose links hold all packets up for 5 ms and lose one in a
-// hundred, and compares with a run in one process. The long test has the same without delay and loss, and from one to
-// eight hosts.
+// TestFault15DelayAndLoss runs several models on a network with a delay of 5 ms and 1% packet loss,
+// and compares them with runs in one process. The long test uses one to eight hosts, with and
+// without delay and loss.
 func TestFault15DelayAndLoss(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
@@ -76,7 +76,7 @@ func TestFault15DelayAndLoss(t *testing.T) {
 	}
 }
 
-// TestFault15SlowLine has lines that carry little, with queues in front of them that fill up.
+// TestFault15SlowLine runs a job on a network with low bandwidth, whose queues fill up.
 func TestFault15SlowLine(t *testing.T) {
 	long(t, "5 s")
 	h := newHosts(t, members(0, 0, 3))
@@ -84,8 +84,8 @@ func TestFault15SlowLine(t *testing.T) {
 	h.trouble(phold(1000, "20 s"), nil)
 }
 
-// TestFault13FlappingLink cuts the link of a host that owns regions again and again, shorter than what counts
-// as lost.
+// TestFault13FlappingLink repeatedly disconnects a member's host, each time too briefly for it to
+// count as lost.
 func TestFault13FlappingLink(t *testing.T) {
 	long(t, "30 s")
 	h := newHosts(t, members(0, 0, 3))
@@ -100,8 +100,8 @@ func TestFault13FlappingLink(t *testing.T) {
 	})
 }
 
-// TestFault11LeaderInTheMinority cuts the coordinator and another one off from the other three: the run goes on
-// under one of these.
+// TestFault11LeaderInTheMinority cuts the leader and one more of five voters off from the network.
+// One of the other three takes the job over.
 func TestFault11LeaderInTheMinority(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
@@ -125,8 +125,8 @@ func TestFault11LeaderInTheMinority(t *testing.T) {
 	})
 }
 
-// TestFault12OneWay lets the coordinator hear nothing while it is heard: another one leads, the run goes on, and
-// terms do not run away.
+// TestFault12OneWay drops all packets to the leader, but none from it. Another node becomes the
+// leader, the run continues, and there is no election storm.
 func TestFault12OneWay(t *testing.T) {
 	long(t, "10 s")
 	h := newHosts(t, members(3, 2, 0))
@@ -145,14 +145,14 @@ func TestFault12OneWay(t *testing.T) {
 	})
 }
 
-// term is that of the leader.
+// term returns the leader's term.
 func (c *cluster) term() uint64 {
 	c.t.Helper()
 	return c.until("a term", func(s *status) bool { return s.Leader != "" }).Term
 }
 
-// TestFault12TwoHostsCannotTalk cuts two workers off from one another, both ways, while both reach all others: the
-// run waits, names whom it waits for or fails with a name, or goes on when the cut is mended.
+// TestFault12TwoHostsCannotTalk partitions two members from each other in both directions, while
+// both still reach all other nodes. After the partition heals, the job ends with the right results.
 func TestFault12TwoHostsCannotTalk(t *testing.T) {
 	long(t, "10 s")
 	h := newHosts(t, members(1, 3, 0))
@@ -167,8 +167,8 @@ func TestFault12TwoHostsCannotTalk(t *testing.T) {
 	})
 }
 
-// TestFault1LostHost cuts a host that owns regions off for good: the others go on with the job from its last
-// checkpoint.
+// TestFault1LostHost permanently disconnects a member's host. The others recover the job from its
+// last checkpoint.
 func TestFault1LostHost(t *testing.T) {
 	long(t, "30 s")
 	h := newHosts(t, members(0, 0, 3))

@@ -16,10 +16,10 @@ import (
 	"go.uber.org/goleak"
 )
 
-// builtAs names the program that all tests run.
+// builtAs names the environment variable that holds the path of the program under test.
 const builtAs = "SIMNODE_UNDER_TEST"
 
-// longTests makes tests that take long run.
+// longTests names the environment variable that enables long tests.
 const longTests = "SIMNODE_LONG_TESTS"
 
 func TestMain(m *testing.M) { os.Exit(testAll(m)) }
@@ -45,7 +45,7 @@ func testAll(m *testing.M) int {
 	return code
 }
 
-// build builds the program with flags of go build.
+// build builds simnode with the given flags for "go build".
 func build(to string, flags ...string) error {
 	args := append(append([]string{"build"}, flags...), "-o", to, "github.com/simnode/simnode/cmd/simnode")
 	if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
@@ -56,7 +56,7 @@ func build(to string, flags ...string) error {
 
 func program() string { return os.Getenv(builtAs) }
 
-// long skips a test that takes long, unless such tests are wanted.
+// long skips the test unless long tests are enabled.
 func long(t *testing.T, takes string) {
 	t.Helper()
 	if os.Getenv(longTests) == "" {
@@ -64,21 +64,20 @@ func long(t *testing.T, takes string) {
 	}
 }
 
-// process is a node that can be killed, stopped and started again.
+// process is a simnode process that can be killed, suspended and restarted.
 type process struct {
 	t    *testing.T
 	dir  string
 	name string
-	// enter is a command that starts another on a host of its own; empty for this one.
-	enter []string
-	// program and args are what is run.
+	// enter is the command prefix that runs the process on its own host. It is empty for this host.
+	enter   []string
 	program string
 	args    []string
-	// cmd is nil while the process does not run.
+	// cmd is nil while the process is not running.
 	cmd *exec.Cmd
 }
 
-// start starts the process; what it says is added to its log.
+// start starts the process, and appends its output to its log.
 func (p *process) start() {
 	p.t.Helper()
 	log, err := os.OpenFile(p.logFile(), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
@@ -89,7 +88,7 @@ func (p *process) start() {
 	args := append(append(append([]string{}, p.enter...), p.program), p.args...)
 	p.cmd = exec.Command(args[0], args[1:]...)
 	p.cmd.Dir, p.cmd.Stdout, p.cmd.Stderr = p.dir, log, log
-	// A test that is killed takes its processes with it.
+	// Kill the process if the test binary is killed.
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	if err := p.cmd.Start(); err != nil {
 		p.t.Fatal(err)
@@ -99,7 +98,7 @@ func (p *process) start() {
 
 func (p *process) logFile() string { return filepath.Join(p.dir, p.name+".log") }
 
-// log is all that the process has said.
+// log returns all output of the process.
 func (p *process) log() string {
 	text, err := os.ReadFile(p.logFile())
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -115,17 +114,17 @@ func (p *process) signal(s syscall.Signal) {
 	}
 }
 
-// kill ends the process with SIGKILL, if it runs, and waits for its end.
+// kill kills the process with SIGKILL, if it is running, and waits for it to exit.
 func (p *process) kill() {
 	if p.cmd == nil {
 		return
 	}
-	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL) // It may have ended.
+	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL) // It may have exited already.
 	_ = p.cmd.Wait()                                      // It was killed.
 	p.cmd = nil
 }
 
-// alive reports whether the process runs or is stopped.
+// alive reports whether the process is running or suspended.
 func (p *process) alive() bool {
 	if p.cmd == nil {
 		return false
@@ -134,7 +133,7 @@ func (p *process) alive() bool {
 	return err == nil && !bytes.Contains(state, []byte(") Z "))
 }
 
-// resident is the memory that the process holds, in bytes.
+// resident returns the resident memory of the process, in bytes.
 func (p *process) resident() (bytes int) {
 	p.t.Helper()
 	data, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", p.cmd.Process.Pid))

@@ -18,8 +18,8 @@ import (
 	"github.com/simnode/simnode/server"
 )
 
-// secure makes certificates with simnode certs, a gossip key and tokens, and gives them to all nodes; clients
-// use the certificate of a person.
+// secure creates certificates (with "simnode certs"), a gossip key and tokens, and passes them to
+// all nodes. Clients use a user's certificate.
 func (c *cluster) secure() {
 	c.t.Helper()
 	args := []string{program(), "certs", "me", "--dir", "certs"}
@@ -39,8 +39,8 @@ func (c *cluster) secure() {
 	c.flags = []string{"--ca", "certs/ca.pem", "--cert", "certs/" + certs.CertFile("me"), "--key", "certs/" + certs.KeyFile("me")}
 }
 
-// TestTLSAndTokens runs a job on nodes that use certificates, an encrypted gossip and tokens, and tries who may
-// do what.
+// TestTLSAndTokens runs a job on nodes that use certificates, encrypted gossip and tokens, and
+// checks what each credential permits.
 func TestTLSAndTokens(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, members(1, 2, 0))
@@ -75,7 +75,7 @@ func TestTLSAndTokens(t *testing.T) {
 	c.byHTTP()
 }
 
-// byHTTP asks as curl does.
+// byHTTP calls the API with JSON over HTTPS, as curl would.
 func (c *cluster) byHTTP() {
 	c.t.Helper()
 	files, err := certs.Load(filepath.Join(c.dir, "certs", "ca.pem"), filepath.Join(c.dir, "certs", certs.CertFile("me")), filepath.Join(c.dir, "certs", certs.KeyFile("me")), nil)
@@ -100,7 +100,8 @@ func (c *cluster) byHTTP() {
 	}
 }
 
-// stranger starts a node that knocks at a running cluster, and checks that it stays out for a while and why.
+// stranger starts a node that tries to join the running cluster. It checks that the node stays out
+// for a while, and that some log contains all the strings in why.
 func (c *cluster) stranger(p *process, why ...string) {
 	c.t.Helper()
 	p.start()
@@ -133,7 +134,8 @@ func contains(text string, all []string) bool {
 	return true
 }
 
-// another is a process like that of a node but of another name and address; edit changes its arguments.
+// another returns a process like the last node's, but with another name and with k as the last
+// octet of its address. edit holds pairs of old and new strings to replace in its arguments.
 func (c *cluster) another(name string, k int, edit ...string) *process {
 	c.t.Helper()
 	like, i := c.list[len(c.list)-1].name, len(c.list)-1
@@ -149,8 +151,9 @@ func (c *cluster) another(name string, k int, edit ...string) *process {
 	return p
 }
 
-// TestStrangersAreKeptOut has nodes knock at a cluster: one of another authority, one whose certificate has
-// another name, one with another gossip key, one without TLS. A job runs on meanwhile.
+// TestStrangersAreKeptOut checks that a cluster refuses four nodes while it runs a job: one with
+// another CA, one whose certificate has another name, one with another gossip key, and one without
+// TLS.
 func TestStrangersAreKeptOut(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -184,7 +187,8 @@ func TestStrangersAreKeptOut(t *testing.T) {
 	c.same(job, want)
 }
 
-// TestTwoClustersDoNotMerge has two clusters that name one another in their join lists; each runs its own job.
+// TestTwoClustersDoNotMerge starts two clusters that have each other's nodes among their join
+// addresses. Each runs its own job.
 func TestTwoClustersDoNotMerge(t *testing.T) {
 	t.Parallel()
 	north, south := newCluster(t, members(1, 1, 0)), newCluster(t, members(0, 0, 2))
@@ -210,8 +214,8 @@ func TestTwoClustersDoNotMerge(t *testing.T) {
 	}
 }
 
-// TestFault34OtherVersionIsRefused has a node of another version of the protocol knock: a program built from
-// the same source but for its version.
+// TestFault34OtherVersionIsRefused checks that a node with another protocol version cannot join.
+// Its program is built from the same source, with only the version changed.
 func TestFault34OtherVersionIsRefused(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

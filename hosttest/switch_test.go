@@ -16,19 +16,20 @@ import (
 	"unsafe"
 )
 
-// slowSwitch is a switch that hosts are plugged into instead of the bridge: it holds each frame up and loses some.
-// It works where the kernel can do neither, since it is in this process; a port is a TAP device of a host.
+// slowSwitch is an Ethernet switch that replaces the bridge. It delays every frame and drops some.
+// It runs in this process, so it works even if the kernel can do neither. Each port is a TAP device
+// of a host.
 type slowSwitch struct {
 	delay time.Duration
-	// loss is the part of frames that is lost.
+	// loss is the fraction of frames that is dropped.
 	loss  float64
 	ports []*port
 
-	// carried and lost count frames, the lost among the carried.
+	// carried counts all frames, and lost counts the dropped ones among them.
 	carried, lost atomic.Int64
 
 	mu sync.Mutex
-	// at is the port behind which an Ethernet address is.
+	// at maps each learned Ethernet address to its port.
 	at map[[6]byte]*port
 }
 
@@ -42,10 +43,10 @@ type delayed struct {
 	frame []byte
 }
 
-// queued is how many frames wait for a port at most; more are lost, as they are in any switch.
+// queued is the capacity of a port's queue. As in any switch, further frames are dropped.
 const queued = 4096
 
-// newSlowHosts makes hosts like newHosts, with a switch that is slow and loses frames. It skips the test where the
+// newSlowHosts is like newHosts, but connects the hosts with a slowSwitch. It skips the test if the
 // system has no TAP devices.
 func newSlowHosts(t *testing.T, list []member, delay time.Duration, loss float64) *hosts {
 	t.Helper()
@@ -76,7 +77,7 @@ func newSlowHosts(t *testing.T, list []member, delay time.Duration, loss float64
 	return h
 }
 
-// openTAP makes a TAP device.
+// openTAP creates a TAP device.
 func openTAP(name string) (*os.File, error) {
 	fd, err := syscall.Open("/dev/net/tun", syscall.O_RDWR|syscall.O_NONBLOCK|syscall.O_CLOEXEC, 0)
 	if err != nil {
@@ -96,7 +97,7 @@ func openTAP(name string) (*os.File, error) {
 	return os.NewFile(uintptr(fd), name), nil
 }
 
-// receive takes frames from a port until it is closed.
+// receive forwards the frames from a port until it is closed.
 func (s *slowSwitch) receive(from *port, random *rand.Rand) {
 	buffer := make([]byte, 1<<16)
 	for {
@@ -122,7 +123,7 @@ func (s *slowSwitch) receive(from *port, random *rand.Rand) {
 	}
 }
 
-// targets are the ports that a frame goes to, by what earlier frames taught.
+// targets learns a frame's source address, and returns the ports to forward the frame to.
 func (s *slowSwitch) targets(from *port, frame []byte) (list []*port) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -138,7 +139,7 @@ func (s *slowSwitch) targets(from *port, frame []byte) (list []*port) {
 	return list
 }
 
-// deliver hands frames to the host when they are due, in order.
+// deliver writes frames to the host when they are due, in order.
 func (p *port) deliver(ctx context.Context) {
 	for {
 		select {
@@ -151,7 +152,7 @@ func (p *port) deliver(ctx context.Context) {
 	}
 }
 
-// shape slows the lines of hosts on the bridge down by the kernel, and says how.
+// shape limits the bandwidth of the hosts with tc, and returns a description of the limit.
 func (h *hosts) shape() (how string) {
 	h.t.Helper()
 	for i := range h.list {

@@ -14,13 +14,13 @@ import (
 	"time"
 )
 
-// shipped is a scenario that ships, with arguments that make it small.
+// shipped is a shipped scenario, with arguments that make it small.
 type shipped struct {
 	name, file string
 	args       []string
 }
 
-// smallScenarios are the scenarios that ship, each as small as a test on slow links wants it.
+// smallScenarios returns shipped scenarios that are small enough for tests on a slow network.
 func smallScenarios(t *testing.T) []shipped {
 	return []shipped{
 		{"airspace", source(t, "airspace-us"), []string{"--end", "3 min", "--set", "params.traffic=0.05"}},
@@ -30,7 +30,7 @@ func smallScenarios(t *testing.T) []shipped {
 	}
 }
 
-// endlessScenarios are the scenarios that ship, small and without an end that a test would come to.
+// endlessScenarios returns small shipped scenarios whose end no test reaches.
 func endlessScenarios(t *testing.T) []shipped {
 	return []shipped{
 		{"phold", source(t, "phold"), []string{"--end", "36500 d", "--set", "params.entities=400"}},
@@ -40,7 +40,7 @@ func endlessScenarios(t *testing.T) []shipped {
 	}
 }
 
-// source is where a scenario that ships lies.
+// source returns the absolute path of a shipped scenario.
 func source(t *testing.T, name string) string {
 	t.Helper()
 	path, err := filepath.Abs("../scenarios/" + name + ".yaml")
@@ -53,8 +53,8 @@ func source(t *testing.T, name string) string {
 	return path
 }
 
-// metrics are the counters and gauges of a node in clear text, all labels of each added up; nil if it does not
-// answer.
+// metrics returns a node's counters and gauges, each summed over its labels, or nil if the node
+// does not respond. It uses plain HTTP.
 func (c *cluster) metrics(node string) map[string]float64 {
 	i := slices.IndexFunc(c.list, func(m member) bool { return m.name == node })
 	out, err := get(c.t.Context(), "http://"+c.address[i]+apiPort+"/metrics")
@@ -77,14 +77,15 @@ func (c *cluster) metrics(node string) map[string]float64 {
 	return all
 }
 
-// moment is a coordinator that gives bounds, how far the job is under it, and how many jobs it has taken over.
+// moment is a sample of the leader's metrics: its term, the job's simulated time in seconds, and
+// its number of takeovers.
 type moment struct {
 	leader              string
 	term, at, takeovers float64
 }
 
-// under waits until a coordinator of a later term than one given has the last job beyond a simulated time in
-// seconds.
+// under waits until a leader of a later term than term has advanced the last job beyond the
+// simulated time at, in seconds.
 func (c *cluster) under(term, at float64) moment {
 	c.t.Helper()
 	for began := time.Now(); time.Since(began) < far; time.Sleep(5 * time.Millisecond) {
@@ -102,13 +103,14 @@ func (c *cluster) under(term, at float64) moment {
 	return moment{}
 }
 
-// running waits until the log says that the last job runs.
+// running waits until the last job is in the phase "running".
 func (c *cluster) running() {
 	c.t.Helper()
 	c.until("the job to run", func(s *status) bool { return len(s.Jobs) > 0 && s.Jobs[len(s.Jobs)-1].Phase == "running" })
 }
 
-// stopped stops a job and compares it with a run in one process that ends where it did.
+// stopped stops a job and compares it with a run in one process that ends at the same simulated
+// time.
 func (c *cluster) stopped(job string, s shipped) {
 	c.t.Helper()
 	if _, err := c.ask(c.t.Context(), "stop", job); err != nil {
@@ -123,18 +125,19 @@ func (c *cluster) stopped(job string, s shipped) {
 		c.t.Fatalf("%v in %s", err, out)
 	}
 	want := c.alone(s.file, append(slices.Clone(s.args), "--end", strconv.FormatFloat(end.Time, 'f', -1, 64)+" s")...)
-	c.same(job, want, "timeline.csv") // which is drawn in parts of the time that a run was to take
+	// The intervals of the timeline depend on the planned end of a run, so it differs.
+	c.same(job, want, "timeline.csv")
 	c.t.Logf("%d events to %v s", want.Events, end.Time)
 }
 
-// job is the last job as the cluster tells of it.
+// job waits until the status of the last job satisfies wanted, and returns that status.
 func (c *cluster) job(wanted func(j *jobStatus) bool) *jobStatus {
 	c.t.Helper()
 	s := c.until("what the job is to be", func(s *status) bool { return len(s.Jobs) > 0 && wanted(&s.Jobs[len(s.Jobs)-1]) })
 	return &s.Jobs[len(s.Jobs)-1]
 }
 
-// on reports whether the members of a job are some nodes, in whatever order.
+// on reports whether the job's members are exactly the named nodes, in any order.
 func (j *jobStatus) on(names ...string) bool {
 	return slices.Equal(slices.Sorted(slices.Values(j.Members)), slices.Sorted(slices.Values(names)))
 }
