@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// What an entity may do: region is the sim.Engine of the handlers that run in it.
+// This file implements sim.Engine for a region: the actions that a handler can take.
 
 // Schedule implements sim.Engine.
 func (r *region) Schedule(d sim.Duration, event uint16, p sim.Priority, b sim.Body) sim.Ref {
@@ -15,7 +15,7 @@ func (r *region) Schedule(d sim.Duration, event uint16, p sim.Priority, b sim.Bo
 	return sim.Ref{At: r.now.Add(d), Key: sim.MakeKey(p, r.self.id), Seq: r.self.seq<<16 | uint64(event)}
 }
 
-// enqueue queues an event of the region; an event at no time is dropped.
+// enqueue adds an event to the region's queue. An event at sim.Never is discarded.
 func (r *region) enqueue(t sim.Time, key, seq uint64, at place, b sim.Body) {
 	if t == sim.Never {
 		r.freeBlob(&sim.Message{Seq: seq, Body: b})
@@ -34,8 +34,8 @@ func (r *region) nextSeq() uint64 {
 	return r.self.seq
 }
 
-// checkDelay refuses a delay below 0 and counts those of 0: a chain of events without delay that has
-// no end would stop time for ever.
+// checkDelay rejects a negative delay and counts zero-delay events, since an endless chain of them
+// would keep simulated time from advancing.
 func (r *region) checkDelay(d sim.Duration, event uint16, to *entity) {
 	if d < 0 {
 		r.breach("event %s scheduled %v in the past, for %v: the earliest time is now",
@@ -51,9 +51,9 @@ func (r *region) checkDelay(d sim.Duration, event uint16, to *entity) {
 	}
 }
 
-// checkChain counts all events without delay at one time. With lookahead 0 a chain may go round very
-// many entities, so that none of them is sent many; there is one region then, so the count is the same
-// however a run is carried out.
+// checkChain counts all zero-delay events at the current time. With lookahead 0, a chain can pass
+// through so many entities that none of them reaches its own limit. Such a run has only one region,
+// so the count is deterministic.
 func (r *region) checkChain(event uint16) {
 	if r.chainedAt != r.msg.Time {
 		r.chainedAt, r.chained = r.msg.Time, 0
@@ -65,7 +65,7 @@ func (r *region) checkChain(event uint16) {
 	}
 }
 
-// breach ends the handler and the run.
+// breach panics with a sim.Breach, which aborts the handler and fails the run.
 func (r *region) breach(format string, args ...any) {
 	panic(&sim.Breach{Reason: fmt.Sprintf(format, args...)})
 }
@@ -83,8 +83,8 @@ func (r *region) Again(d sim.Duration) sim.Ref {
 	return r.Schedule(d, r.msg.Event(), r.msg.Priority(), b)
 }
 
-// Send implements sim.Engine. It is send, with a short cut for the usual event: one whose receiver's place is at hand, and
-// whose day has a chunk with room.
+// Send implements sim.Engine. It is a fast path for the common event, whose receiver's place is
+// known without a lookup and whose bucket has room in its last chunk. Other events go through send.
 func (r *region) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
 	at := place(to) - 1
 	if to == r.self.id {
@@ -108,7 +108,7 @@ func (r *region) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Prior
 	m.Key, m.Seq = sim.MakeKey(p, e.id), e.seq<<16|uint64(event)
 }
 
-// send checks an event and puts it on its way.
+// send validates an event, then queues it or routes it to its receiver.
 func (r *region) send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
 	if to == r.self.id {
 		if d <= 0 {
@@ -129,7 +129,7 @@ func (r *region) send(to sim.EntityID, d sim.Duration, event uint16, p sim.Prior
 	r.route(to, r.msg.Time.Add(d), sim.MakeKey(p, r.self.id), r.self.seq<<16|uint64(event), b)
 }
 
-// route puts an event on its way to another entity.
+// route puts an event for another entity into this region's queue or into an outbox.
 func (r *region) route(to sim.EntityID, t sim.Time, key, seq uint64, b sim.Body) {
 	w := r.world
 	if region, away := w.dir.away(to, w); away {
@@ -139,17 +139,17 @@ func (r *region) route(to sim.EntityID, t sim.Time, key, seq uint64, b sim.Body)
 	at := place(to) - 1
 	if w.regions > 1 || uint64(to)-1 >= uint64(w.dense) {
 		at = w.dir.find(to)
-	} // else one region, where the scenario's entities sit in slots by id
+	} // otherwise there is one region, where a scenario entity's slot is its ID - 1
 	switch {
 	case at == nowhere:
 		r.checkExists(to, uint16(seq))
 	case at.slot() == maxSlots:
-		// It was gone at a restore or a change of map: the event is dropped when its time comes, here, since the region
-		// that it was in may be too far away for what is sent from this one.
+		// The receiver had been removed before a restore or a change of map. Queue the event here,
+		// to be dropped at its time: the receiver's last region may be too far away for this delay.
 		at = makePlace(r.id, maxSlots, 1)
 	case at.region() != r.id:
 		there := at.region()
-		if !w.isLocal(there) { // its place is looked up where it arrives
+		if !w.isLocal(there) { // the receiving member looks up the place
 			r.post(there, true, &sim.Message{Time: t, Key: key, Seq: seq, Dst: uint64(to), Body: b})
 			return
 		}
@@ -162,7 +162,7 @@ func (r *region) route(to sim.EntityID, t sim.Time, key, seq uint64, b sim.Body)
 	r.enqueue(t, key, seq, at, b)
 }
 
-// checkExists refuses an id that no entity can ever have had.
+// checkExists rejects an ID that belongs neither to a scenario entity nor to a spawned one.
 func (r *region) checkExists(to sim.EntityID, event uint16) {
 	if to == 0 || to < 1<<60 {
 		r.breach("event %s sent to entity %d, which never existed: the scenario's entities are 1 to %d",
@@ -236,8 +236,8 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 	return id, store.At(e.state)
 }
 
-// checkBirths counts the entities that spawned one another at one time as a chain of events without
-// delay and returns its length.
+// checkBirths treats entities that spawn one another at the same time as a chain of zero-delay
+// events. It enforces the chain limit and returns the chain's new length.
 func (r *region) checkBirths() uint32 {
 	if r.self.zero >= r.world.chainLimit {
 		r.breach("entities spawned one another more than %d times at the same simulated time: an endless chain; add a delay before spawning",
@@ -246,12 +246,12 @@ func (r *region) checkBirths() uint32 {
 	return r.self.zero + 1
 }
 
-// startMessage is the first event of an entity.
+// startMessage returns the start event of an entity.
 func startMessage(t sim.Time, at place, id sim.EntityID) *sim.Message {
 	return &sim.Message{Time: t, Key: sim.MakeKey(sim.System, id), Seq: sim.StartEvent, Dst: uint64(at)}
 }
 
-// settle gives a new entity a slot.
+// settle allocates and initializes a slot for an entity that is new to the region.
 func (r *region) settle(id sim.EntityID, kind uint16, pos sim.Vec) uint32 {
 	slot := r.ents.add()
 	if slot >= maxSlots {

@@ -12,12 +12,13 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// pieceSize is about how large the pieces are in which a member hands over its part of the result.
+// pieceSize is the approximate size in bytes of the pieces in which a member sends its result.
 const pieceSize = 256 << 10
 
-// Result hands over this member's part of the result, once the run has ended at time at and nothing runs
-// any more: first digest and counts, then, if the model makes results or pictures of them, the final
-// states. Pieces are handed over in order, none after an error; each may be kept.
+// Result encodes this member's part of the result: first the digest and counts, then the final
+// states if the model's results or pictures read them. The run must have ended at time at, and no
+// region may be running. Result yields the pieces in order and stops at the first error. The caller
+// may retain them.
 func (p *Part) Result(at sim.Time, yield func(piece []byte, last bool) error) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -39,7 +40,7 @@ func (p *Part) Result(at sim.Time, yield func(piece []byte, last bool) error) er
 	return yield(piece, true)
 }
 
-// summary is the first piece of a result: what is not states.
+// summary encodes the start of the result: everything except the final states.
 func (p *Part) summary(at sim.Time) ([]byte, error) {
 	var digest, events, dropped uint64
 	entities := 0
@@ -74,7 +75,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	piece = le.AppendUint64(piece, uint64(p.balanced.Moved))
 	piece = le.AppendUint64(piece, uint64(p.balanced.MostMoved))
 	if p.turnEvents > 0 {
-		p.balanced.LongestPause = 0 // equal calls give equal frames
+		p.balanced.LongestPause = 0 // without wall time, the same calls produce the same frames
 	}
 	piece = le.AppendUint64(piece, uint64(p.balanced.LongestPause))
 	piece = le.AppendUint32(piece, uint32(len(p.own)))
@@ -116,7 +117,8 @@ func appendLoad(dst []byte, r *region) []byte {
 	return dst
 }
 
-// states hands over the states of a region's entities; the last piece is returned.
+// states appends the states of the region's entities to piece and yields each piece that fills up.
+// It returns the unfinished last piece.
 func (r *region) states(piece []byte, yield func([]byte, bool) error) (rest []byte, err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -139,7 +141,7 @@ func (r *region) states(piece []byte, yield func([]byte, bool) error) (rest []by
 	return piece, err
 }
 
-// Assembly puts the results of all members together, on the member that records.
+// Assembly combines the results of all members on the recorder.
 type Assembly struct {
 	prog     *sim.Program
 	started  []bool
@@ -156,7 +158,7 @@ type finalState struct {
 	at   uint32
 }
 
-// NewAssembly returns an assembly of the results of so many members.
+// NewAssembly returns an Assembly for the given number of members.
 func NewAssembly(p *sim.Program, members int) *Assembly {
 	a := &Assembly{prog: p, started: make([]bool, members), ended: make([]bool, members)}
 	for _, k := range p.Kinds {
@@ -165,7 +167,7 @@ func NewAssembly(p *sim.Program, members int) *Assembly {
 	return a
 }
 
-// Take takes in a piece of a member's part, and reports whether all parts are complete.
+// Take adds a piece of a member's result, and reports whether all members' results are complete.
 func (a *Assembly) Take(from int, piece []byte, last bool) (complete bool, err error) {
 	if from < 0 || from >= len(a.ended) || a.ended[from] {
 		return false, fmt.Errorf("result of member %d of %d, which is not there or complete already", from, len(a.ended))
@@ -227,7 +229,8 @@ func (a *Assembly) readState(d *reader) {
 	a.final = append(a.final, s)
 }
 
-// Outcome is the end of the run, at time at, as Run gives it. Elapsed is left to the caller.
+// Outcome returns the outcome of a run that ended at time at, as Run would. The caller sets
+// Elapsed.
 func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 	if i := slices.Index(a.ended, false); i >= 0 {
 		return nil, fmt.Errorf("the result of member %d is not complete", i)

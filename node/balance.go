@@ -12,12 +12,13 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Balanced is what load balancing did in a run, since it last resumed.
+// Balanced describes what load balancing did since the run started or last resumed.
 type Balanced struct {
-	// Map is the one in use at the end; nil without a space. Its version is 1 more than the number of changes.
+	// Map is the map in use at the end, or nil without a space. Its version is the number of
+	// changes plus 1.
 	Map *partition.Map
-	// Moved is how many entities changed region at the cuts that adopted a map, MostMoved how many at one cut. On several
-	// nodes MostMoved is an upper bound.
+	// Moved is the number of entities that migrated at cuts that adopted a new map, and MostMoved
+	// the largest number at one such cut. On several nodes, MostMoved is an upper bound.
 	Moved, MostMoved int
 	// LongestPause is the wall time of the longest of those cuts.
 	LongestPause time.Duration
@@ -27,20 +28,21 @@ func (b *Balanced) add(moved int, pause time.Duration) {
 	b.Moved, b.MostMoved, b.LongestPause = b.Moved+moved, max(b.MostMoved, moved), max(b.LongestPause, pause)
 }
 
-// counters returns those of the regions of this process, as their last turns or the last cut left them.
+// counters returns the load counters of the local regions, as of their last time slice or the last
+// cut.
 func (c *crew) counters() []loadbalance.Counters {
 	list := make([]loadbalance.Counters, len(c.own))
 	for k, r := range c.own {
 		s := &c.stats[r.id]
 		list[k] = loadbalance.Counters{Busy: s.Busy, Events: s.Events, Entities: s.Entities, Ghosts: max(s.Ghosts, 0)}
-		if c.turnEvents > 0 { // no wall time is measured
+		if c.turnEvents > 0 { // wall time is not measured in this mode
 			list[k].Busy = time.Duration(s.Events) * time.Millisecond
 		}
 	}
 	return list
 }
 
-// recount updates the stats while no region runs.
+// recount refreshes the statistics of the local regions. No region may be running.
 func (c *crew) recount() {
 	for _, r := range c.own {
 		c.stats[r.id] = r.stats()
@@ -59,7 +61,7 @@ func (c *conductor) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.B
 	return b
 }
 
-// watchLoad brings a cut about if the load calls for a new map.
+// watchLoad passes the current load to the balancer, and forces a cut if a new map is urgent.
 func (c *conductor) watchLoad() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -69,7 +71,8 @@ func (c *conductor) watchLoad() {
 	}
 }
 
-// rebalance makes the cut at time t one that adopts a better map, if one is due and found, and reports whether it did.
+// rebalance adopts a new map at the cut at time t, if balancing is due and finds a better map. It
+// reports whether the map changed.
 func (c *conductor) rebalance(t sim.Time) bool {
 	if !c.balancer.Due(time.Since(c.made), t) {
 		return false
@@ -98,7 +101,7 @@ func (c *conductor) restart(ctx context.Context, t sim.Time) error {
 	return s.Resume(slices.Repeat([]sim.Time{t}, c.w.regions), c.nexts())
 }
 
-// Remap sets the encoded map that the cut about to begin adopts. No region is running.
+// Remap sets the encoded map that the next call of Cut adopts. No region may be running.
 func (p *Part) Remap(encoded []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -113,14 +116,15 @@ func (p *Part) Remap(encoded []byte) error {
 	return err
 }
 
-// Counters returns those of each of the member's regions.
+// Counters returns the load counters of each of the member's regions.
 func (p *Part) Counters() []loadbalance.Counters {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.counters()
 }
 
-// Samples returns samples of each of the member's regions, which have all reached time t and are not running.
+// Samples returns load samples of each of the member's regions. All of them must have reached time
+// t, and none may be running.
 func (p *Part) Samples(t sim.Time) [][]loadbalance.Sample {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -134,7 +138,7 @@ func (p *Part) Samples(t sim.Time) [][]loadbalance.Sample {
 	return p.w.samples(t)
 }
 
-// decodeMap reads a map that must fit this run.
+// decodeMap decodes a map and checks that it has this run's space and number of regions.
 func (w *world) decodeMap(encoded []byte) (*partition.Map, error) {
 	m := new(partition.Map)
 	switch err := m.UnmarshalBinary(encoded); {
@@ -148,15 +152,17 @@ func (w *world) decodeMap(encoded []byte) (*partition.Map, error) {
 	return m, nil
 }
 
-// remap replaces the map. The next reshape, which must come before any event, moves entities and ghosts to fit it.
+// remap replaces the map. The caller must call reshape, which moves entities and ghosts to match
+// it, before any event runs.
 func (w *world) remap(m *partition.Map) { w.pmap, w.remapped = m, true }
 
-// remnants lists what regions of this process still show of removed entities. They have no owner to renew their ghosts, so
-// with a new map every region gets them, as after a restore. They vanish within one lookahead.
+// remnants lists the removed entities that local regions still show. They have no owner to update
+// their ghost lists, so after a change of map every region gets a ghost of them, as after a
+// restore. They disappear within one lookahead.
 func (w *world) remnants() (list []*ghost) {
 	listed := map[sim.EntityID]bool{} // looked up, never iterated
 	for _, r := range w.local() {
-		here := map[sim.EntityID]*ghost{} // the same
+		here := map[sim.EntityID]*ghost{} // looked up, never iterated
 		r.view.eachPending(func(p *publication) {
 			if p.final && !listed[p.id] {
 				g := &ghost{id: p.id}
@@ -176,7 +182,7 @@ func (w *world) remnants() (list []*ghost) {
 	return list
 }
 
-// showRemnants shows removed entities in every region of this process that lacks them.
+// showRemnants adds ghosts of removed entities to every local region that lacks them.
 func (w *world) showRemnants(list []*ghost, t sim.Time) {
 	if len(list) == 0 {
 		return
@@ -195,7 +201,8 @@ func (w *world) showRemnants(list []*ghost, t sim.Time) {
 			}
 		}
 	}
-	// Their last region may now be too far away to send to; see route.
+	// Mark the entities as removed, since their last region may now be too far away to send to. See
+	// route.
 	for _, g := range list {
 		w.dir.set(g.id, makePlace(local[0].id, maxSlots, 1))
 		w.dir.forget(g.id)

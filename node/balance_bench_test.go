@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// walkers is n entities that publish a new course every second.
+// walkers returns a program of n entities that publish a new course every second.
 func walkers(b *testing.B, n int) *sim.Program {
 	const side = 10_000
 	type walker struct{ Steps int64 }
@@ -37,8 +37,9 @@ func walkers(b *testing.B, n int) *sim.Program {
 	return p
 }
 
-// BenchmarkBalancePause gives a million entities on four members the largest change that the balancer makes. The members
-// take turns on one thread; the pause of machines that work side by side is that of the slowest in each of the two steps.
+// BenchmarkBalancePause measures the pause for the balancer's largest change of map, with a million
+// entities on four members. The members run one after another on one thread, so the pause of a real
+// cluster is estimated as the sum of the slowest member's time in each of the two steps.
 func BenchmarkBalancePause(b *testing.B) {
 	n := 1_000_000
 	if testing.Short() {
@@ -80,7 +81,8 @@ func BenchmarkBalancePause(b *testing.B) {
 	b.ReportMetric(pauses[len(pauses)-1].Seconds()*1000, "longest-ms")
 }
 
-// lopsided returns the map that a balancer makes if one member, another in each round, has become slow.
+// lopsided returns the map that the balancer plans when one member, a different one in each round,
+// has become slow.
 func lopsided(c *troupe, m *partition.Map, cut sim.Time, round int) *partition.Map {
 	nodes := slices.Repeat([]loadbalance.Node{{Regions: 2, Workers: 1}}, len(c.parts))
 	nodes[round%len(nodes)].Capacity = 0.3

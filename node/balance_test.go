@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// erratic is a strategy that makes up its weights, so that borders fly about.
+// erratic is a balancing strategy with random weights, so that borders move a lot.
 type erratic struct {
 	loadbalance.ByEntities
 	rand *sim.Rand
@@ -35,8 +35,9 @@ func changes(out *node.Outcome) uint64 {
 	return out.Balanced.Map.Version() - 1
 }
 
-// TestBalancedStormsEqualReference: whatever the maps, every cut leaves each entity in one place with its ghosts, and
-// digest and observations are those of the reference.
+// TestBalancedStormsEqualReference checks that, for any sequence of maps, every cut leaves each
+// entity with one owner and the right ghosts, and that the digest and observations match the
+// reference.
 func TestBalancedStormsEqualReference(t *testing.T) {
 	seeds, maps, moved := 40, uint64(0), 0
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
@@ -51,7 +52,7 @@ func TestBalancedStormsEqualReference(t *testing.T) {
 			o := node.Options{Regions: regions, Workers: 1 + i%2, Sink: got, Trace: true, Balance: erraticPolicy(seed)}
 			var wrong error
 			if seed%2 == 0 {
-				o.Balance.Every = 0 // every cut, and no cut without a reshape
+				o.Balance.Every = 0 // balance at every cut, so that every cut migrates
 			}
 			out, err := node.RunInside(t.Context(), p, o, func(in node.Inside, at sim.Time) {
 				if wrong == nil && at < p.End && o.Balance.Every == 0 {
@@ -70,8 +71,8 @@ func TestBalancedStormsEqualReference(t *testing.T) {
 	}
 }
 
-// TestRemovedEntitiesSurviveANewMap: for one lookahead a removed entity is still seen and may be sent to, also from a region
-// that was far away when it was removed.
+// TestRemovedEntitiesSurviveANewMap checks that a removed entity stays visible and can be sent to
+// for one lookahead, even from a region that was far away at its removal.
 func TestRemovedEntitiesSurviveANewMap(t *testing.T) {
 	program := func() *sim.Program {
 		y := &play{Space: torus(10_000, 10), Limits: sim.Limits{Lookahead: 3 * sim.Second, Range: 60, Speed: 1, LocalSends: true}}
@@ -115,7 +116,8 @@ func TestRemovedEntitiesSurviveANewMap(t *testing.T) {
 	compareOutcomes(t, "four members", c.run(), want)
 }
 
-// row is n entities in a row that never publish, of which the first busy ones work for a millisecond each second.
+// row returns a program of n entities in a row that never publish. The first busy of them work for
+// 1 ms in each simulated second.
 func row(t testing.TB, n, busy int) *sim.Program {
 	y := &play{Space: torus(1000, 10), Limits: sim.Limits{Lookahead: sim.Second, Range: 1, Speed: 1e-6}}
 	for i := range n {
@@ -131,7 +133,8 @@ func row(t testing.TB, n, busy int) *sim.Program {
 	return y.program(t, 200*sim.Second)
 }
 
-// TestAutoBalance, under a fake clock: uneven work is spread although the model needs no cuts, and even work is left alone.
+// TestAutoBalance checks, under a fake clock, that uneven load is spread although the model needs
+// no cuts, and that even load is left alone.
 func TestAutoBalance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const workers = 8

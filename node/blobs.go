@@ -6,8 +6,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// blobs holds the payloads that do not fit a message. A message names its payload by the first word of
-// its body.
+// blobs holds the payloads that are too large for a message. Body.A of such a message is the index
+// of its payload.
 type blobs struct {
 	data [][]byte
 	free []uint32
@@ -43,7 +43,7 @@ func (r *region) isLarge(m *sim.Message) bool {
 
 // NewPayload implements sim.Engine.
 func (r *region) NewPayload(b *sim.Body, size int) []byte {
-	// Words, so that any payload is aligned.
+	// The payload must be aligned for any type.
 	data := alignedBytes(size)
 	b.A = r.blobs.put(data)
 	return data
@@ -52,7 +52,7 @@ func (r *region) NewPayload(b *sim.Body, size int) []byte {
 // Payload implements sim.Engine.
 func (r *region) Payload(m *sim.Message) []byte { return r.blobs.data[m.Body.A] }
 
-// payloadAt points to the payload of a message, which is in its body or, if it is large, among blobs.
+// payloadAt returns a pointer to the payload of m: into its body or, if it is large, into blobs.
 func (r *region) payloadAt(m *sim.Message, blobs [][]byte) unsafe.Pointer {
 	if r.isLarge(m) {
 		return unsafe.Pointer(unsafe.SliceData(blobs[m.Body.A]))
@@ -60,7 +60,7 @@ func (r *region) payloadAt(m *sim.Message, blobs [][]byte) unsafe.Pointer {
 	return unsafe.Pointer(&m.Body)
 }
 
-// freeBlob gives the payload of a handled message back.
+// freeBlob releases the large payload of m, if it has one.
 func (r *region) freeBlob(m *sim.Message) {
 	if r.blobs.used > 0 && r.isLarge(m) {
 		r.blobs.take(m.Body.A)

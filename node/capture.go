@@ -9,26 +9,28 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Capture is a checkpoint under way: the state of the regions of this process at a cut, which is written while
-// they run on. An entity that is about to change is saved first; the others are saved bit by bit, between turns
-// of their region.
+// Capture is a checkpoint in progress: the state of the local regions at a cut, written while they
+// continue to run. An entity that is about to change is saved first (copy-on-write). The others are
+// saved in small batches between their region's time slices.
 //
-// Next and Write are for one goroutine; Keep and Abandon for the one that calls the Part, or after Write.
+// Next and Write must be called from one goroutine. Keep and Abandon must be called from the
+// goroutine that calls the Part, or after Write has returned.
 type Capture struct {
 	crew    *crew
 	number  uint64
 	at      sim.Time
 	regions []*regionCapture
-	// current is the region being written: first the events of all of them, so that their queues are free again
-	// soon, then the rest of one after the other.
+	// current is the index of the region being written. The events of all regions are written
+	// first, so that their queues thaw early; then the rest, one region at a time.
 	current int
 	ended   bool
-	// packing is for compressing chunks.
+	// packing is a scratch buffer for compressing chunks.
 	packing []byte
-	// pauses are for how long regions were kept from running.
+	// pauses records each period for which the capture kept a region from running.
 	pauses []time.Duration
-	// sink says why the state of the sink could not be kept; final, that the run is over already.
-	sink  error
+	// sink is the error from taking the sink's snapshot, if any.
+	sink error
+	// final is set for the checkpoint that an interrupted run takes after its workers stop.
 	final bool
 }
 
@@ -37,7 +39,7 @@ type regionCapture struct {
 	r     *region
 	phase phase
 	queue *frozenQueue
-	// bucket is the next one of the frozen queue; the last is the late events.
+	// bucket is the index of the next frozen bucket to write. The late events follow the last.
 	bucket int
 	blobs  [][]byte
 	taken  slotSet
@@ -48,13 +50,14 @@ type regionCapture struct {
 	remnants []remnant
 	orphans  []sim.Time
 	entities int
-	// events are those of entities that are written, added those that came for others after era held.
+	// events collects the pending events of the entities in this increment, and added the events of
+	// other entities that were queued after era held.
 	events, added eventChunk
 	held          place
 	info          CapturedRegion
 }
 
-// eventChunk is a chunk of events being filled, near what the next is encoded by.
+// eventChunk is a chunk of events being filled, with the base for delta-encoding the next event.
 type eventChunk struct {
 	kind byte
 	buf  []byte
@@ -74,23 +77,25 @@ type CapturedRegion struct {
 	Region int
 	// Base is the oldest checkpoint whose increment is needed.
 	Base uint64
-	// Entities that exist and events that are pending.
+	// Entities and Events count the live entities and the pending events.
 	Entities, Events uint64
-	// Digest of the region's state: those of all regions add up to that of the run at this time.
+	// Digest is the digest of the region's state. The digests of all regions add up to that of a
+	// run that ends at this time.
 	Digest uint64
 }
 
-// Put takes a chunk of a region; the data may be kept.
+// Put receives a chunk of a region. It may retain data.
 type Put func(region int, kind byte, data []byte) error
 
-// sliceEntities and sliceBuckets are how many entities, and buckets of events, are saved at a time: about a tenth of a
-// millisecond. The longer a region is kept, the more often the system gives its processor to another thread meanwhile.
+// sliceEntities and sliceBuckets are the numbers of entities and of event buckets that are saved in
+// one batch, about 0.1 ms of work. The longer a batch holds a region, the more likely the operating
+// system is to deschedule the thread meanwhile.
 const (
 	sliceEntities = 128
 	sliceBuckets  = 64
 )
 
-// follow begins to take note of changes, which a first capture needs.
+// follow turns on change tracking. It must be called before the first capture.
 func (w *world) follow() {
 	for _, r := range w.local() {
 		r.track = new(tracker)
@@ -99,7 +104,8 @@ func (w *world) follow() {
 	}
 }
 
-// capture begins checkpoint n of the state at time t, below which every event has run, while no region runs.
+// capture starts checkpoint n at time t. All events before t must have run, and no region may be
+// running.
 func (c *crew) capture(n uint64, t sim.Time) (*Capture, error) {
 	if c.captured != nil {
 		return nil, fmt.Errorf("internal error: checkpoint %d at %v while %d is being written", n, t, c.captured.number)
@@ -121,7 +127,7 @@ func (c *crew) capture(n uint64, t sim.Time) (*Capture, error) {
 	return k, nil
 }
 
-// freeze begins a region's share of checkpoint n at a time.
+// freeze starts the region's share of checkpoint n at time at.
 func (r *region) freeze(n uint64, at sim.Time) *regionCapture {
 	t := r.track
 	r.flip(n, at)
@@ -132,14 +138,14 @@ func (r *region) freeze(n uint64, at sim.Time) *regionCapture {
 	}
 	s.info = CapturedRegion{Region: r.id, Base: t.base(), Entities: uint64(s.entities), Events: uint64(s.queue.n)}
 	if r.view != nil {
-		r.view.before = r.beforeShown // not needed earlier: the first checkpoint writes everything
+		r.view.before = r.beforeShown // not needed earlier: the first checkpoint is a full one
 		r.freezeView(s)
 	}
 	return s
 }
 
-// freezeView keeps the publications of the region's entities that are not visible yet, and what is still seen of
-// entities that are gone. Those of other regions' entities are theirs to keep.
+// freezeView copies into s the pending publications of the region's own entities, and what is still
+// visible of removed entities. Publications of other regions' entities are saved by their owners.
 func (r *region) freezeView(s *regionCapture) {
 	gone := map[sim.EntityID]bool{} // looked up, never iterated
 	r.view.eachPending(func(p *publication) {
@@ -161,21 +167,21 @@ func (r *region) remnant(id sim.EntityID) remnant {
 	return m
 }
 
-// beforeShown is called before what is seen of an entity changes: for its own region that is a change like any
-// other, since what is seen stands with the entity.
+// beforeShown is called before an entity's visible state changes. That state is saved with the
+// entity, so the owning region must mark the entity as changed.
 func (r *region) beforeShown(id sim.EntityID) {
 	if at := r.world.dir.find(id); at != nowhere && at.region() == r.id && at.slot() < r.ents.used {
 		r.touch(at.slot())
 	}
 }
 
-// Number of the checkpoint.
+// Number returns the checkpoint's number.
 func (k *Capture) Number() uint64 { return k.number }
 
-// At is its simulated time.
+// At returns the checkpoint's simulated time.
 func (k *Capture) At() sim.Time { return k.at }
 
-// Base is the oldest checkpoint whose increment this one needs.
+// Base returns the number of the oldest checkpoint whose increment this one needs.
 func (k *Capture) Base() uint64 {
 	base := k.number
 	for _, s := range k.regions {
@@ -184,8 +190,8 @@ func (k *Capture) Base() uint64 {
 	return base
 }
 
-// Pauses lists for how long a region was kept from running at a time, for the benchmark: at the cut, and for each
-// few entities that were saved.
+// Pauses returns each period for which the capture kept a region from running: one per region at
+// the cut, and one per batch of entities. It exists for the benchmark.
 func (k *Capture) Pauses() []time.Duration { return k.pauses }
 
 // Write writes the checkpoint and returns what it holds, region by region.
@@ -201,7 +207,7 @@ func (k *Capture) Write(put Put) ([]CapturedRegion, error) {
 	}
 }
 
-// Regions describes what was written, after the end of Write.
+// Regions describes the regions that were written. It is valid after Write has returned.
 func (k *Capture) Regions() (list []CapturedRegion) {
 	for _, s := range k.regions {
 		list = append(list, s.info)
@@ -209,7 +215,7 @@ func (k *Capture) Regions() (list []CapturedRegion) {
 	return list
 }
 
-// Next writes a little more and reports whether there is more to write.
+// Next writes one batch and reports whether more remains.
 func (k *Capture) Next(put Put) (more bool, err error) {
 	if err := k.hindered(); err != nil {
 		return false, err
@@ -238,7 +244,7 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 	return k.current < len(k.regions), nil
 }
 
-// hindered says why the checkpoint cannot be written.
+// hindered returns the error that prevents writing the checkpoint, or nil.
 func (k *Capture) hindered() error {
 	k.crew.mu.Lock()
 	defer k.crew.mu.Unlock()
@@ -251,7 +257,8 @@ func (k *Capture) hindered() error {
 	return nil
 }
 
-// writeEvents writes the pending events of a few buckets. It needs no lock: what is frozen does not change.
+// writeEvents writes the pending events of a batch of buckets. It needs no lock, because a frozen
+// queue does not change.
 func (s *regionCapture) writeEvents(put Put) error {
 	var err error
 	take := func(m *sim.Message) bool {
@@ -283,7 +290,7 @@ func (s *regionCapture) writeEvents(put Put) error {
 	return err
 }
 
-// writeEvent writes a pending event if no checkpoint says that it is there.
+// writeEvent writes a pending event, unless an earlier increment that still applies holds it.
 func (s *regionCapture) writeEvent(m *sim.Message, put Put) error {
 	to, c := place(m.Dst), &s.events
 	switch slot := to.slot(); {
@@ -312,14 +319,15 @@ func (s *regionCapture) writeEvent(m *sim.Message, put Put) error {
 	return err
 }
 
-// writeEntities writes what was saved of a region's entities, and saves some more of them while no worker runs
-// the region.
+// writeEntities locks a region against workers, saves a batch of its entities, and then writes the
+// chunks that are full.
 func (k *Capture) writeEntities(s *regionCapture, put Put) error {
 	c := k.crew
 	waited := c.take(s.r.id)
 	begun := time.Now()
 	more, err := s.slice()
-	// With expensive handlers one slice for each turn would take hours: the checkpoint gets a share of the time.
+	// With expensive handlers, one batch per time slice would take hours. After a long wait,
+	// continue to save for a quarter of the time waited.
 	for more && err == nil && waited >= longestTurn/2 && time.Since(begun) < waited/4 {
 		more, err = s.slice()
 	}
@@ -338,14 +346,14 @@ func (k *Capture) writeEntities(s *regionCapture, put Put) error {
 	return err
 }
 
-// thaw lets the queue of a region use its chunks again.
+// thaw lets the region's queue reuse its frozen chunks.
 func (k *Capture) thaw(s *regionCapture) {
 	k.crew.take(s.r.id)
 	s.r.queue.thaw()
 	k.crew.giveBack(s.r.id)
 }
 
-// slice saves a few entities.
+// slice saves one batch of entities, and turns a panic of the model's encoder into an error.
 func (s *regionCapture) slice() (more bool, err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -355,7 +363,7 @@ func (s *regionCapture) slice() (more bool, err error) {
 	return s.r.sweep(sliceEntities), nil
 }
 
-// writeRest writes what is not entities and events.
+// writeRest writes the region's counts, remnants, pending publications and orphaned events.
 func (s *regionCapture) writeRest(put Put) error {
 	var err error
 	buf := s.counts.append(nil)
@@ -364,7 +372,8 @@ func (s *regionCapture) writeRest(put Put) error {
 			err, buf = put(s.r.id, ChunkRegion, buf), nil
 		}
 	}
-	// Remnants first: what an entity shows now comes before what it will.
+	// Remnants come first: a reader needs an entity's visible state before its pending
+	// publications.
 	for i := range s.remnants {
 		buf = s.remnants[i].append(buf)
 		full()
@@ -383,7 +392,8 @@ func (s *regionCapture) writeRest(put Put) error {
 	return err
 }
 
-// take waits until no worker runs region i and keeps workers from it. It returns how long it waited.
+// take waits until no worker runs region i, then reserves the region until giveBack. It returns the
+// time waited.
 func (c *crew) take(i int) (waited time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -410,7 +420,7 @@ func (c *crew) giveBack(i int) {
 // Keep ends a checkpoint that was committed.
 func (k *Capture) Keep() { k.end((*region).keep) }
 
-// Abandon ends a checkpoint that was given up: the next one writes what this one should have.
+// Abandon ends a checkpoint that was not committed. The next checkpoint includes its changes.
 func (k *Capture) Abandon() { k.end((*region).abandon) }
 
 func (k *Capture) end(how func(*region)) {

@@ -10,7 +10,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// TestCase04ZeroLookaheadCycle: two regions are refused, one region runs the cycle in order.
+// TestCase04ZeroLookaheadCycle checks that one region runs a zero-delay cycle in order, and that
+// two regions are rejected.
 func TestCase04ZeroLookaheadCycle(t *testing.T) {
 	other := func(c *sim.Context) sim.EntityID { return 3 - c.Self() }
 	bounce := func(c *sim.Context, s *part, p *props, n int64) {
@@ -42,8 +43,8 @@ func TestCase04ZeroLookaheadCycle(t *testing.T) {
 	}
 }
 
-// TestCase05Equality: at 10 s an entity has an event of its own, and one of a higher class arrives
-// from another region at the very same time.
+// TestCase05Equality checks that an event from another region runs before a local event at the same
+// time if its priority class is earlier.
 func TestCase05Equality(t *testing.T) {
 	y := &play{
 		Limits: sim.Limits{Lookahead: sim.Second},
@@ -61,8 +62,8 @@ func TestCase05Equality(t *testing.T) {
 	}
 }
 
-// TestCase06TimeCreep: bounds follow the next events, so an hour without any takes no steps of a
-// lookahead each.
+// TestCase06TimeCreep checks that bounds jump to the next event, rather than crossing an idle
+// period one lookahead at a time.
 func TestCase06TimeCreep(t *testing.T) {
 	when := func(d sim.Duration) actor {
 		return actor{Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, d, 0) },
@@ -82,7 +83,8 @@ func TestCase06TimeCreep(t *testing.T) {
 	}
 }
 
-// TestCase07Ring: a ring of three passes events on; channels are empty most of the time.
+// TestCase07Ring checks that a ring of three entities makes progress although its channels are
+// empty most of the time.
 func TestCase07Ring(t *testing.T) {
 	member := func(first sim.Duration) actor {
 		return actor{Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, first, 0) },
@@ -104,7 +106,7 @@ func TestCase07Ring(t *testing.T) {
 	if want := int64((9990 + 9980 + 9970) / 2); total != want {
 		t.Errorf("%d events, want %d", total, want)
 	}
-	// With the events of the case alone: each region takes at most a start and three more turns.
+	// If events are not forwarded, each region needs at most four time slices.
 	for i := range y.Actors {
 		y.Actors[i].Cue = func(_ *sim.Context, s *part, _ *props, _ int64) { s.N++ }
 	}
@@ -114,7 +116,8 @@ func TestCase07Ring(t *testing.T) {
 	}
 }
 
-// TestCase10SimultaneousEvents: 1,000 events at one time, sent in shuffled order.
+// TestCase10SimultaneousEvents checks the order of 1,000 events for one time that are sent in
+// shuffled order.
 func TestCase10SimultaneousEvents(t *testing.T) {
 	const senders, meeting = 1000, 100 * sim.Second
 	y := &play{Limits: sim.Limits{Lookahead: sim.Second}}
@@ -147,7 +150,7 @@ func TestCase10SimultaneousEvents(t *testing.T) {
 	got := 0
 	for _, p := range all[0].states {
 		got += len(p.Log)
-		// By class, then by sender.
+		// The order is by priority class, then by sender.
 		if !slices.IsSortedFunc(p.Log, func(a, b int64) int {
 			return int(a%3*senders+a) - int(b%3*senders+b)
 		}) {
@@ -159,8 +162,8 @@ func TestCase10SimultaneousEvents(t *testing.T) {
 	}
 }
 
-// TestCase13Migration: an entity with a pending event moves to another region meanwhile; the event
-// runs once, there.
+// TestCase13Migration checks that a pending event follows its entity to another region and runs
+// exactly once.
 func TestCase13Migration(t *testing.T) {
 	y := &play{
 		Space:  plane(10, 1),
@@ -171,7 +174,7 @@ func TestCase13Migration(t *testing.T) {
 				p.cue.Schedule(c, 6*sim.Second, 6)
 				p.large.Schedule(c, 6*sim.Second, [64]int64{63: 6})
 			}, Cue: func(_ *sim.Context, s *part, _ *props, n int64) { s.Log = append(s.Log, n) }},
-			// This one sends to it after it has moved, and before, for after.
+			// This entity sends to the first one both before and after the migration.
 			{Pos: at(1, 0.5), Start: func(c *sim.Context, _ *part, p *props) {
 				p.cue.Send(c, 1, 4*sim.Second, 4)
 				p.large.Send(c, 1, 5*sim.Second, [64]int64{7})
@@ -190,8 +193,8 @@ func TestCase13Migration(t *testing.T) {
 	}
 }
 
-// TestCase16ForwardedMessage: what is sent to an entity after the cut at which it moved goes to its new
-// owner at once: it is handled at its time though that is no more than the lookahead away.
+// TestCase16ForwardedMessage checks that an event sent after a migration goes straight to the new
+// owner, and is handled on time even with a delay of just one lookahead.
 func TestCase16ForwardedMessage(t *testing.T) {
 	const l = 100 * sim.Millisecond
 	y := &play{

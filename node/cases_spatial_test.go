@@ -67,7 +67,7 @@ func TestCaseLongJump(t *testing.T) {
 			case 0:
 				c.Publish(sim.At(to))
 			case 3:
-				// Cancelled before the move: once is enough, everywhere.
+				// The event was cancelled before the migration, so this must fail in any region.
 				if c.Cancel(s.Ref) {
 					s.X++
 				}
@@ -190,7 +190,7 @@ func TestCaseSmallTorus(t *testing.T) {
 	}
 }
 
-// lookOnce is an actor that stands still and looks at one second.
+// lookOnce returns an actor that stands still and queries its neighbours at 1 s.
 func lookOnce(pos sim.Vec, radius float64) actor {
 	return actor{Pos: pos, Start: func(c *sim.Context, s *part, p *props) {
 		c.Publish(sim.At(c.Position()))
@@ -433,8 +433,8 @@ func TestCaseObserversMustNotDisturb(t *testing.T) {
 	}
 }
 
-// TestCaseMapOrder repeats a run in one process, where every map has another order each time; the
-// command line's tests repeat it in fresh processes.
+// TestCaseMapOrder repeats a run in one process, where Go maps iterate in a different order each
+// time. The command line's tests repeat runs in fresh processes.
 func TestCaseMapOrder(t *testing.T) {
 	y := wanderers(torus(60, 60), 40, 6, 12)
 	want := stage(t, y, 10*sim.Second, node.Options{Regions: 6, Workers: 2}, nil)
@@ -529,8 +529,8 @@ func TestCaseLeaks(t *testing.T) {
 	}
 }
 
-// TestCaseStopCondition: the condition is true in one region only; all stop at one time, the first
-// multiple of the declared interval after it.
+// TestCaseStopCondition checks that when an entity in one region calls Stop, all regions stop at
+// the next multiple of the declared interval.
 func TestCaseStopCondition(t *testing.T) {
 	const second = sim.Second
 	program := func(end, ask sim.Duration, others int) *sim.Program {

@@ -19,8 +19,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// warm is a model of which a tenth is busy and the rest waits: entities of 128 bytes, of which the busy ones send
-// one another events as in PHOLD.
+// warm holds the parameters of a model with entities of 128 bytes, of which a tenth send one
+// another events as in PHOLD while the rest are idle.
 type warm struct{ sim.Limits }
 
 type warmState struct {
@@ -66,14 +66,15 @@ func warmModel(entities, hot int64) sim.Model {
 	})
 }
 
-// BenchmarkCheckpoint compares the event rates of a run of a million entities of 128 bytes, of which a tenth is busy, with
-// and without a checkpoint every ten seconds into a real store. What counts are whole periods, from the begin of a
-// checkpoint to that of the next; not the first, whose checkpoint writes everything.
+// BenchmarkCheckpoint compares the event rate with and without a checkpoint every ten seconds into
+// a real store, for a million entities of 128 bytes of which a tenth are busy. It measures whole
+// periods from the start of one checkpoint to the next, except the first, which is a full
+// checkpoint.
 //
-// Machines that others work on too change their speed within a run by more than a checkpoint costs. So both runs go on at
-// the same time, in processes of their own, each with one processor for all that it does, and change processors every
-// second. Two processes differ besides, by where their memory is: the cost is the mean of several pairs, ± its standard
-// error. CHECKPOINT_NONE=1 takes no checkpoints on either side, and shows how far two such runs differ anyhow.
+// The speed of a shared machine varies by more than a checkpoint costs. So both runs execute at the
+// same time in separate processes, each pinned to one processor, and swap processors every second.
+// Memory placement also makes processes differ, so the result is the mean of several pairs, ± its
+// standard error. CHECKPOINT_NONE=1 disables checkpoints on both sides, which shows the noise.
 //
 //	CHECKPOINT_SECONDS=52 go test ./node -run XXX -bench 'Checkpoint$' -benchtime 5x -timeout 30m
 func BenchmarkCheckpoint(b *testing.B) {
@@ -101,7 +102,7 @@ func BenchmarkCheckpoint(b *testing.B) {
 	}
 }
 
-// BenchmarkHugePages compares the same run, without checkpoints, with one to which the system gives no huge pages.
+// BenchmarkHugePages compares the same run, without checkpoints, with and without huge pages.
 //
 //	CHECKPOINT_SECONDS=20 go test ./node -run XXX -bench HugePages -benchtime 5x -timeout 30m
 func BenchmarkHugePages(b *testing.B) {
@@ -110,7 +111,8 @@ func BenchmarkHugePages(b *testing.B) {
 	b.ReportMetric(list[len(list)/2], "x-small-pages")
 }
 
-// compareWarm returns the event rate of one kind of run as a part of that of another, for each iteration, and the last run.
+// compareWarm returns the ratio of the event rates of two kinds of run in each iteration, and the
+// last run of the first kind.
 func compareWarm(b *testing.B, one, other string) (list []float64, last warmRun) {
 	for b.Loop() {
 		first, second := startWarm(b, one), startWarm(b, other)
@@ -137,7 +139,8 @@ func meanOf(list []float64) (mean, deviation float64) {
 	return mean, math.Sqrt(deviation / (n - 1) / n)
 }
 
-// warmSide, set in the environment, makes BenchmarkCheckpoint one of two runs, which prints what it did.
+// warmSide is the environment variable that makes BenchmarkCheckpoint execute one side of a
+// comparison and print its measurements.
 const (
 	warmSide        = "SIMNODE_BENCH_SIDE"
 	withCheckpoints = "checkpoints"
@@ -165,7 +168,7 @@ func startWarm(b *testing.B, side string) *warmProcess {
 	return w
 }
 
-// wait returns what the run did.
+// wait waits for the process and returns its measurements.
 func (w *warmProcess) wait(b *testing.B) (r warmRun) {
 	err := w.cmd.Wait()
 	_, text, _ := strings.Cut(w.out.String(), warmSide)
@@ -175,7 +178,8 @@ func (w *warmProcess) wait(b *testing.B) (r warmRun) {
 	return r
 }
 
-// takeTurns gives each of two processes one processor, and changes them every second until stop.
+// takeTurns pins two processes to one processor each, and swaps them every second until stop is
+// called.
 func takeTurns(a, b int) (stop func()) {
 	done, ended := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -193,16 +197,19 @@ func takeTurns(a, b int) (stop func()) {
 	return func() { close(done); <-ended }
 }
 
-// warmRun is what a run did.
+// warmRun holds the measurements of one run.
 type warmRun struct {
-	// Shown is how many events had run at some moments, Due when checkpoints were due.
+	// Shown holds samples of the event count.
 	Shown []shown
-	Due   []time.Time
-	// Sizes are the bytes handed to the store for each checkpoint, Took how long it took.
+	// Due holds the times at which checkpoints were due.
+	Due []time.Time
+	// Sizes holds the bytes passed to the store for each checkpoint.
 	Sizes []uint64
-	Took  []time.Duration
-	// Disk is how many bytes the disk took after the first checkpoint, Pauses for how long regions were kept from running.
-	Disk   int64
+	// Took holds the duration of each checkpoint.
+	Took []time.Duration
+	// Disk is the number of bytes written to disk after the first checkpoint.
+	Disk int64
+	// Pauses holds the periods for which regions were kept from running.
 	Pauses []time.Duration
 }
 
@@ -211,7 +218,7 @@ type shown struct {
 	Events uint64
 }
 
-// events returns how many events had run at a moment.
+// events returns the event count at time t, by linear interpolation.
 func (r *warmRun) events(t time.Time) float64 {
 	i, _ := slices.BinarySearchFunc(r.Shown, t, func(s shown, t time.Time) int { return s.At.Compare(t) })
 	i = min(max(i, 1), len(r.Shown)-1)
@@ -219,8 +226,8 @@ func (r *warmRun) events(t time.Time) float64 {
 	return float64(a.Events) + float64(b.Events-a.Events)*float64(t.Sub(a.At))/float64(b.At.Sub(a.At))
 }
 
-// against returns the event rate over whole periods, and that of another run at the same time. The first period is left
-// out: everything is written in it.
+// against returns the event rates of r and of a concurrent run over r's whole checkpoint periods.
+// It omits the first period, which has a full checkpoint.
 func (r *warmRun) against(other *warmRun) (mine, others float64) {
 	if len(r.Due) < 3 {
 		return math.NaN(), math.NaN()
@@ -252,13 +259,13 @@ func (r *warmRun) report(b *testing.B) {
 	}
 }
 
-// warmEntities are there, one in warmBusy is busy.
+// The model has warmEntities entities, of which one in warmBusy is busy.
 const (
 	warmEntities = 1_000_000
 	warmBusy     = 10
 )
 
-// runWarm carries the model out for a while.
+// runWarm runs the model for CHECKPOINT_SECONDS of wall time, 5 by default.
 func runWarm(b *testing.B, side string) *warmRun {
 	checkpoints := side == withCheckpoints
 	if side == smallPages {
@@ -300,8 +307,9 @@ func runWarm(b *testing.B, side string) *warmRun {
 	return &w.run
 }
 
-// writtenToDisk returns how many bytes this process has had written to disks: whole pages, whoever wrote them and how,
-// each time that they are, without those whose file was removed before their turn came. 0 where the system does not tell.
+// writtenToDisk returns the bytes that this process has caused to be written to disk. It counts
+// whole pages each time that they are written, except those whose file was deleted first. It
+// returns 0 without /proc/self/io.
 func writtenToDisk() (n int64) {
 	text, _ := os.ReadFile("/proc/self/io")
 	for line := range strings.Lines(string(text)) {
@@ -324,7 +332,7 @@ type warmSaver struct {
 	store *checkpoint.Store
 	every time.Duration
 	chain []uint64
-	// first is what the process had written to the disk when the first checkpoint was there.
+	// first is the value of writtenToDisk after the first checkpoint.
 	first int64
 	run   warmRun
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A checkpoint after the first writes at most 1.5 times the states that changed, of 128 bytes each, where a tenth of them
-// does: with the random streams, pending events and all else that belongs to an entity.
+// If a tenth of the 128-byte states change, an incremental checkpoint writes at most 1.5 times
+// their size, including random streams, pending events and all other data of the entities.
 func TestCheckpointsWriteWhatChanged(t *testing.T) {
 	const entities, hot = 20_000, 2_000
 	p, err := sim.NewProgram(warmModel(entities, hot), &warm{}, sim.Space{}, 1, sim.Time(200*sim.Second))
@@ -48,7 +48,7 @@ func (c *kept) bytes() (n int) {
 
 type heavyState struct{ Words [128]uint64 }
 
-// heavyModel has one entity after the other change, one a second; seen is told of each before it does.
+// heavyModel changes one entity per second, one after another, and calls seen before each change.
 func heavyModel(entities int, seen func(second int)) sim.Model {
 	return sim.Define(sim.Model{Name: "heavy"}, func(b *sim.Builder, p *warm) error {
 		p.Limits.Lookahead = sim.Second
@@ -77,8 +77,8 @@ func heavyModel(entities int, seen func(second int)) sim.Model {
 	})
 }
 
-// While a checkpoint is written, memory grows by the entities that change meanwhile, not by all that it holds: here the
-// writer stands still until a twentieth of them has changed.
+// While a checkpoint is being written, memory grows only by the entities that change meanwhile. The
+// test blocks the writer until a twentieth of them have changed.
 func TestCheckpointMemoryIsWhatChangesMeanwhile(t *testing.T) {
 	const entities, before, after = 20_000, 5, 1_010
 	live := func() float64 {

@@ -21,13 +21,13 @@ type shelf struct {
 	taken []*kept
 }
 
-// kept is a checkpoint.
+// kept is a checkpoint in memory.
 type kept struct {
 	number  uint64
 	at      sim.Time
 	regions []node.CapturedRegion
 	chunks  map[int][]chunkOf
-	lines   int // of the tape before it
+	lines   int // the length of the tape at the checkpoint
 }
 
 type chunkOf struct {
@@ -42,7 +42,7 @@ func (s *shelf) next() uint64 {
 	return s.last
 }
 
-// save writes a checkpoint; fail gives it up in the middle.
+// save writes a checkpoint. If fail is set, it aborts partway.
 func (s *shelf) save(k *node.Capture, lines int, fail bool) error {
 	c := &kept{number: k.Number(), at: k.At(), chunks: map[int][]chunkOf{}, lines: lines}
 	n := 0
@@ -107,9 +107,9 @@ func (c *kept) digest() (sum uint64) {
 	return sum
 }
 
-// TestCheckpointsResumeToTheSameEnd takes checkpoints of random models, some of which are given up, and resumes
-// each on several numbers of regions: digest, counts and observations are those of the undisturbed run. The
-// digest of a checkpoint is that of a run that ends at its time.
+// TestCheckpointsResumeToTheSameEnd takes checkpoints of random models, abandons some, and resumes
+// others with several numbers of regions. The digest, counts and observations must match the
+// uninterrupted run, and a checkpoint's digest must match a run that ends at its time.
 func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 	seeds := 60
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
@@ -180,7 +180,8 @@ func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 	}
 }
 
-// savedAddsUp checks that what is read from a checkpoint adds up to what was told of it when it was written.
+// savedAddsUp checks that the totals read from a checkpoint match those reported when it was
+// written.
 func savedAddsUp(t *testing.T, p *sim.Program, s *shelf, c *kept) {
 	t.Helper()
 	for _, r := range c.regions {
@@ -210,7 +211,8 @@ func equalsReference(t *testing.T, name string, out *node.Outcome, got *tape, wa
 	}
 }
 
-// TestSuspended interrupts random models at any moment: the last checkpoint resumes to the same end.
+// TestSuspended interrupts random models at arbitrary moments, and checks that the final checkpoint
+// resumes to the same result.
 func TestSuspended(t *testing.T) {
 	suspended := 0
 	for seed := range uint64(60) {

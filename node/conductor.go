@@ -10,32 +10,36 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// conductor runs a program in one process: it governs the crew by a solver of its own and makes the cuts.
+// conductor runs a program in a single process. It computes the grants for the crew with its own
+// solver, and performs the cuts.
 type conductor struct {
 	*crew
 	solver *lbts.Solver
 	needs  []lbts.Need
 
-	// goal is the time of the next cut, or the end. The crew's cap is less as long as pace or horizon does not allow for it.
+	// goal is the time of the next cut or of the end. The cap is lower while the pace or the
+	// horizon is before it.
 	goal    sim.Time
 	pace    lbts.Pace
 	horizon lbts.Horizon
-	// made and begun are before and after setting up.
+	// made and begun are the wall times before and after setup.
 	made, begun time.Time
-	// speed is the last one given; steered says that it is yet to be taken.
-	speed   Speed
+	// speed is the most recently requested speed.
+	speed Speed
+	// steered is set while speed has not been applied yet.
 	steered bool
-	// stopAt is the next time at which entities may end the run; stopped says that they did.
-	stopAt  sim.Time
+	// stopAt is the next time at which entities may stop the run.
+	stopAt sim.Time
+	// stopped is set if an entity has stopped the run.
 	stopped bool
-	// halted says that the run is to end before its end, at goal.
+	// halted is set if the run was interrupted. It then ends early, at goal.
 	halted bool
-	// until is the end of the program, or the time that a run catches up to after going back.
+	// until is the end of the program or, after a rollback, the time to catch up to.
 	until sim.Time
 
-	// saver takes checkpoints; nil if none are taken. reshaped is the time of the last cut at which entities
-	// changed hands.
-	saver    *saver
+	// saver takes checkpoints. It is nil if the run takes none.
+	saver *saver
+	// reshaped is the time of the last cut that migrated entities and rebuilt ghost lists.
 	reshaped sim.Time
 
 	balancer *loadbalance.Balancer
@@ -44,7 +48,7 @@ type conductor struct {
 	cuts, migrated int
 }
 
-// newConductor returns what runs a world from time t on.
+// newConductor returns a conductor that runs w from time t.
 func newConductor(ctx context.Context, w *world, o Options, t sim.Time) (*conductor, error) {
 	c := &conductor{saver: newSaver(o.Checkpoints, t), reshaped: t, made: time.Now(), until: w.prog.End}
 	c.crew = newCrew(w, o.Workers, c)
@@ -91,10 +95,11 @@ func (c *conductor) settled(r *region, next sim.Time) {
 	c.restrain()
 }
 
-// eager implements governor: no better bound comes unless a region is run.
+// eager implements governor. If no region is running, waiting cannot produce a higher bound.
 func (c *conductor) eager(*region) bool { return c.running == 0 }
 
-// held implements governor: no region runs, so that the end of a halted run can be set, or the cut for a checkpoint.
+// held implements governor. With no region running, it can set the time of the cut that an
+// interrupt, checkpoint or change of speed needs.
 func (c *conductor) held() {
 	c.capHere()
 	if c.steered {
@@ -104,7 +109,7 @@ func (c *conductor) held() {
 	c.hold = false
 }
 
-// setCut sets the cut after one at time t.
+// setCut schedules the next cut after the one at time t.
 func (c *conductor) setCut(t sim.Time) {
 	c.goal, c.stopAt = c.w.cutSchedule().Next(t, c.reshaped)
 	c.goal = min(c.goal, c.balancer.Next(t), c.until)
@@ -124,8 +129,8 @@ func (c *conductor) stopAsked() bool {
 	return false
 }
 
-// idle implements governor: it goes on where no region can run, past a cut or to the end, or waits if the run is
-// only held back to its pace.
+// idle implements governor. It performs the next cut or ends the run, unless the regions are only
+// waiting for the pace or the horizon.
 func (c *conductor) idle() bool {
 	if c.failure == nil && c.cap < c.goal && c.solver.Floor() >= c.cap {
 		return true
@@ -151,7 +156,7 @@ func (c *conductor) advance() {
 	}
 }
 
-// halt lets the run end early, at one time everywhere.
+// halt interrupts the run: all regions stop early, at the same simulated time.
 func (c *conductor) halt() {
 	c.mu.Lock()
 	if !c.halted {
@@ -161,8 +166,8 @@ func (c *conductor) halt() {
 	c.mu.Unlock()
 }
 
-// capHere bounds the run by the time that the region farthest ahead has reached. The others catch up
-// with it, so that states, statistics and records all tell of the same time.
+// capHere caps the run just after the time of the region that is farthest ahead. The others catch
+// up, so that states, statistics and recorded rows all refer to the same time.
 func (c *conductor) capHere() {
 	reached := sim.Time(0)
 	for _, r := range c.w.rs {
@@ -170,14 +175,15 @@ func (c *conductor) capHere() {
 	}
 	here := reached.Add(1)
 	if c.isPaced() {
-		here = max(here, c.reached()) // it may have waited there for long
+		here = max(here, c.reached()) // paced time advances even without events
 	}
 	c.goal = min(c.goal, here)
 	c.pace.Lift(c.goal)
 	c.restrain()
 }
 
-// deliver hands the sink all observations that can no longer be preceded.
+// deliver passes the observations before the floor to the sink. If a capture is waiting for the
+// sink's snapshot, deliver pauses at the capture's time and starts its writer.
 func (c *conductor) deliver() error {
 	c.mu.Lock()
 	floor := min(c.reached(), c.w.prog.End)
@@ -200,7 +206,7 @@ func (c *conductor) deliver() error {
 	return c.deliver()
 }
 
-// observe hands the sink what was observed before floor.
+// observe adds pending to the collector and passes the observations before floor to the sink.
 func (c *conductor) observe(pending []pendingObs, floor sim.Time) error {
 	if c.w.sink == nil {
 		return nil
@@ -226,7 +232,7 @@ func (c *conductor) progress() Progress {
 	return p
 }
 
-// check ends the run if the engine broke its own rules.
+// check ends the run with an internal error if err is not nil.
 func (c *conductor) check(err error) {
 	if err != nil {
 		c.end(fmt.Errorf("internal error: %w; please report it", err))

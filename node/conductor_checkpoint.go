@@ -9,55 +9,61 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Checkpoints say when a run in one process takes checkpoints, and who writes them. They change no result.
+// Checkpoints configures when a single-process run takes checkpoints and how they are written. It
+// does not affect results.
 type Checkpoints struct {
-	// Every is the simulated time between checkpoints; 0 takes none by it.
+	// Every is the simulated time between checkpoints; 0 disables periodic checkpoints.
 	Every sim.Duration
-	// Due is asked several times a second whether one is to be taken now; nil takes none by it. A checkpoint
-	// that is due while another is being written is taken after it.
+	// Due, if not nil, is polled several times a second and reports whether to take a checkpoint
+	// now. A checkpoint that falls due while another is being written is taken afterwards.
 	Due func() bool
-	// Final says that a run that is interrupted takes one at its end.
+	// Final makes an interrupted run take a checkpoint when it stops.
 	Final bool
-	// Number returns the number of the next checkpoint: larger than all before it.
+	// Number returns the number of the next checkpoint, which must exceed all earlier ones.
 	Number func() uint64
-	// Snapshot returns the state of the sink when it has been handed all observations before the time of a
-	// checkpoint and none after; nil if there is nothing to keep.
+	// Snapshot returns the state of the sink. It is called when the sink has received exactly the
+	// observations before the checkpoint's time. It may be nil if the sink has no state.
 	Snapshot func() ([]byte, error)
-	// Save writes a checkpoint, by Capture.Write, and commits it; sink is what Snapshot returned. It runs beside
-	// the simulation, which goes on whatever it returns: an error means that there is no such checkpoint.
+	// Save writes a checkpoint with Capture.Write and commits it; sink is the result of Snapshot.
+	// It runs concurrently with the simulation. An error discards the checkpoint but does not stop
+	// the run.
 	Save func(k *Capture, sink []byte) error
-	// Newest calls read with the newest checkpoint that Save has committed, or else the one that the
-	// run started from, and not at all if there is none. A run goes back to it after a jump that is
-	// longer than Limits.Hop. If Newest is nil or fails, it goes back to where it started.
+	// Newest calls read with the newest checkpoint that Save has committed, or else with the one
+	// that the run resumed from. If there is neither, it does not call read. The run rolls back to
+	// that checkpoint after a jump longer than Limits.Hop. If Newest is nil or fails, the run rolls
+	// back to where it started.
 	Newest func(read func(*Restore) error) error
 }
 
-// Restore is a checkpoint that a run begins from instead of the scenario's beginning.
+// Restore is a checkpoint to resume from.
 type Restore struct {
-	// At is its simulated time.
+	// At is the checkpoint's simulated time.
 	At sim.Time
-	// Regions are those of the run that took it, in any order.
+	// Regions holds the regions of the run that took the checkpoint, in any order.
 	Regions []RegionChunks
 
-	// reseed is set by Image.Fork.
+	// reseed gives every entity a new random stream. Image.Fork sets it.
 	reseed bool
 }
 
-// ErrOver ends a checkpoint that was under way when the run ended.
+// ErrOver is the error of a checkpoint that was still being written when the run ended.
 var ErrOver = errors.New("the run ended before the checkpoint was written")
 
-// saver takes the checkpoints of a conductor. All but the channel is guarded by the crew's lock.
+// saver holds the checkpoint state of a conductor. All fields but the channel are guarded by
+// crew.mu.
 type saver struct {
 	Checkpoints
-	// wanted says that one is to be taken at the next cut, next is when one is due by simulated time.
+	// wanted is set if the next cut should take a checkpoint.
 	wanted bool
-	next   sim.Time
-	// taken is the capture that waits for the sink's state; saving says that one is being written.
-	taken  *Capture
+	// next is the simulated time of the next periodic checkpoint.
+	next sim.Time
+	// taken is the capture that is waiting for the sink's snapshot, if any.
+	taken *Capture
+	// saving is set while a checkpoint is being written.
 	saving bool
-	// lost is true if the last one was given up because the run was over.
+	// lost is set if the last checkpoint was abandoned because the run ended.
 	lost bool
-	// saved is closed when the last one is written.
+	// saved is closed when the writer of the last checkpoint has finished.
 	saved chan struct{}
 }
 
@@ -82,7 +88,7 @@ func (s *saver) isDue(t sim.Time) bool {
 	return s.wanted && !s.saving && s.taken == nil
 }
 
-// ask brings a cut about if a checkpoint is due.
+// ask polls Due, and forces a cut if a checkpoint is wanted and none is in progress.
 func (c *conductor) ask() {
 	s := c.saver
 	if s == nil {
@@ -96,7 +102,7 @@ func (c *conductor) ask() {
 	}
 }
 
-// save begins a checkpoint at the cut at time t.
+// save starts a checkpoint at the cut at time t.
 func (c *conductor) save(t sim.Time) {
 	s := c.saver
 	s.wanted = false
@@ -107,10 +113,11 @@ func (c *conductor) save(t sim.Time) {
 		return
 	}
 	s.taken = k
-	c.notifyFull() // who hands observations over takes the sink's state
+	c.notifyFull() // wake deliver, which takes the sink's snapshot
 }
 
-// write lets the capture that waits for the sink's state be written, now that the sink has all before it.
+// write takes the sink's snapshot and starts a goroutine that writes the waiting capture. The sink
+// must have received all observations before the capture's time.
 func (c *conductor) write() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -129,7 +136,7 @@ func (c *conductor) write() {
 	}()
 }
 
-// written writes a checkpoint; broken says that the sink has no state to keep.
+// written calls Save, then keeps or abandons the capture. broken is the error from Snapshot.
 func (c *conductor) written(k *Capture, state []byte, broken error) {
 	k.sink = broken
 	err := c.saver.Save(k, state)
@@ -143,8 +150,8 @@ func (c *conductor) written(k *Capture, state []byte, broken error) {
 	c.mu.Unlock()
 }
 
-// lastSave ends the checkpoints of a run that is over: one under way is given up, and an interrupted run takes a
-// last one.
+// lastSave finishes checkpointing after the run has ended. It waits for the writer, abandons a
+// capture that has none yet, and takes the final checkpoint of an interrupted run.
 func (c *conductor) lastSave() error {
 	s := c.saver
 	if s == nil {
@@ -158,7 +165,7 @@ func (c *conductor) lastSave() error {
 	if !s.Final || !c.halted || c.stopped || c.failure != nil || c.fault != nil || c.solver.Floor() < c.cap || c.cap >= c.w.prog.End {
 		return nil
 	}
-	c.mu.Lock() // against looks
+	c.mu.Lock() // excludes looks
 	for _, r := range c.w.rs {
 		c.takeInbox(r)
 	}

@@ -11,109 +11,114 @@ import (
 )
 
 const (
-	// turnTime is how long a turn of a region should at least take where others wait for its reports:
-	// long against the cost of a report, short against a lookahead's worth of events.
+	// turnTime is the target minimum duration of a time slice when other regions wait for the
+	// report. It is long compared with a report, and short compared with running one lookahead of
+	// events.
 	turnTime = 20 * time.Microsecond
-	// slowTurn is how long such a turn should take at most.
+	// slowTurn is the target maximum duration of such a time slice.
 	slowTurn = 2 * time.Millisecond
-	// fewest and most bound the events of a turn; nobody waits for a lone region's reports.
+	// fewest and most bound the event budget of a time slice.
 	fewest, most = 16, 4096
-	loneTurn     = 1 << 15
-	// capturingTurn is how many events a turn handles while entities of the region wait to be saved.
+	// loneTurn is the budget in a run with one region, where nothing waits for reports.
+	loneTurn = 1 << 15
+	// capturingTurn is the budget while a capture still has entities of the region to save.
 	capturingTurn = 1 << 11
-	// fullObservations is how many observations wake whoever hands them on; workers wait at four times
-	// as many.
+	// fullObservations is the number of pending observations that wakes the goroutine that delivers
+	// them. Workers block at four times this number.
 	fullObservations = 1 << 16
-	// spins is how often a worker without work looks again before it sleeps.
+	// spins is the number of times that an idle worker polls for work before it sleeps.
 	spins = 20000
 )
 
-// governor tells a crew how far regions may run: a solver in the same process, or grants that come from a
-// coordinator. It is called with the crew's lock held.
+// governor tells a crew how far its regions may run. conductor implements it with a local solver,
+// and Part with grants from the coordinator. Its methods are called with crew.mu held.
 type governor interface {
-	// effective is the time of the first event that region i has or may be sent without its knowing.
+	// effective returns the time of region i's next event, including events in flight to it that
+	// the implementation knows of.
 	effective(i int) sim.Time
-	// bound is the time below which region i may run.
+	// bound returns the time before which region i may run events.
 	bound(i int) sim.Time
-	// settled takes in what a region did in a turn: what it sent, and the time of its next event. Batches
-	// for regions of this process have been put into their inboxes.
+	// settled receives a region's report after a time slice; next is its next event time. Its
+	// batches for local regions are already in their inboxes.
 	settled(r *region, next sim.Time)
-	// delivered says that a batch was put into the inbox of region to.
+	// delivered is called for each batch of events that goes into the inbox of region to. least is
+	// the batch's earliest event time.
 	delivered(from, to int, least sim.Time)
-	// idle is called where no region can run and none is running; it reports whether the worker should
-	// wait for a change.
+	// idle is called when no region is running and none can run. It reports whether the worker
+	// should wait for a change.
 	idle() bool
-	// eager reports whether a region should be run up to a bound inside a bucket, where nothing else can
-	// be run.
+	// eager reports whether r should run although its bound ends inside a bucket. Regions that can
+	// run a whole bucket still take precedence.
 	eager(r *region) bool
-	// held is called while the crew is held and no region is running.
+	// held is called when the hold flag is set and no region is running.
 	held()
 }
 
-// crew shares regions out to workers. Everything in it is guarded by mu, but for a region while a worker
-// runs it.
+// crew assigns regions to workers. mu guards all of its state, except that a running region belongs
+// to its worker.
 type crew struct {
 	w        *world
 	mu       sync.Mutex
 	wake     *sync.Cond
 	governor governor
 
-	// own are the regions of this process.
+	// own lists the local regions, those of this process.
 	own     []*region
 	workers int
-	// spin says that every worker has a processor, so that one that waits may stay awake.
+	// spin is set if every worker has its own processor, so that an idle worker may busy-wait.
 	spin    bool
 	busy    []bool
 	running int
-	// captured is the checkpoint being written. It saves entities of a region in slices, of which slicing are
-	// under way; wants of them wait for their region, which is wanted and not given to workers. While barred,
-	// none begins.
-	captured       *Capture
-	wanted         []bool
+	// captured is the checkpoint being written, if any. It reserves a region for each batch of
+	// entities that it saves.
+	captured *Capture
+	// wanted marks the regions that the capture is waiting for. Workers skip them.
+	wanted []bool
+	// wants and slicing count the regions that the capture is waiting for and has reserved.
 	wants, slicing int
-	barred         bool
-	// looking counts the looks that wait for all regions to stand still.
+	// barred keeps the capture from reserving regions.
+	barred bool
+	// looking counts the looks that are waiting for all regions to stop.
 	looking int
-	// patient lets a checkpoint be written to its end though the run is over: a seam for tests.
+	// patient lets a checkpoint finish after the run has ended. Only tests set it.
 	patient bool
-	// inbox holds the batches sent to a region that it has not taken in.
+	// inbox holds, by region, the batches that the region has not processed yet.
 	inbox [][]*outbox
-	// taken holds the inbox that each region took in last, for its room.
+	// taken holds, by region, the previous inbox slice, whose capacity is reused.
 	taken [][]*outbox
 	spare []*outbox
 	// version counts changes that may give a waiting worker something to do.
 	version atomic.Uint64
 	waiting int
-	// hold keeps regions from being taken.
+	// hold keeps workers from starting time slices.
 	hold bool
-	// cap is the time of the next cut, or the end: running up to it is worth as much as running to the end
-	// of a bucket.
+	// cap is the time that no bound exceeds. A bound at the cap counts as covering a whole bucket.
 	cap sim.Time
 
 	over     bool
 	finished chan struct{}
 	failure  *Failure
-	// fault is an error of the engine itself or of the sink.
+	// fault is an internal error of the engine, as opposed to a failure of the model.
 	fault error
 
 	pending  []pendingObs
 	npending int
 	full     chan struct{}
 
-	// stats of the regions, as their last turns left them.
+	// stats holds each region's statistics as of its last time slice.
 	stats []RegionStats
-	// balanced is what new maps have moved.
+	// balanced accumulates the migrations caused by new maps.
 	balanced Balanced
 
-	// turns counts how often a worker took a region.
+	// turns counts the time slices run.
 	turns int
-	// turnEvents, if not 0, is how many events a turn handles at least, whatever they cost.
+	// turnEvents, if not 0, is a fixed event budget for time slices, regardless of their cost.
 	turnEvents uint64
-	// yield says that somebody was woken who may have no other processor.
+	// yield is set when a time slice woke a goroutine that may need this worker's processor.
 	yield bool
 }
 
-// pendingObs is what a region observed, not yet taken by the collector.
+// pendingObs holds observations of one region that the collector has not received yet.
 type pendingObs struct {
 	region int
 	obs    []sim.Observation
@@ -129,8 +134,8 @@ func newCrew(w *world, workers int, p governor) *crew {
 	return c
 }
 
-// work is a worker: it runs until the run is over. It reports whether it did: a handler may end its
-// goroutine.
+// work is a worker's loop. It sets *done when the run is over; *done stays false if a handler exits
+// the goroutine.
 func (c *crew) work(id int, done *bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -155,7 +160,7 @@ func (c *crew) work(id int, done *bool) {
 	*done = true
 }
 
-// giveWay lets others have the processor if they are to act on what a turn did.
+// giveWay yields the processor if the last time slice woke another goroutine.
 func (c *crew) giveWay() {
 	if !c.yield {
 		return
@@ -166,7 +171,7 @@ func (c *crew) giveWay() {
 	c.mu.Lock()
 }
 
-// employ runs a worker, and another in its place if a handler ends its goroutine.
+// employ starts a worker, and replaces it if a handler exits its goroutine.
 func (c *crew) employ(workers *sync.WaitGroup, id int) {
 	workers.Go(func() {
 		done := false
@@ -179,7 +184,8 @@ func (c *crew) employ(workers *sync.WaitGroup, id int) {
 	})
 }
 
-// turn runs region i below bound and reports for it.
+// turn runs one time slice of region i, up to bound, and reports. It is called with mu held, and
+// releases mu while the region runs.
 func (c *crew) turn(i int, bound sim.Time) {
 	r := c.w.rs[i]
 	in := c.inbox[i]
@@ -190,7 +196,7 @@ func (c *crew) turn(i int, bound sim.Time) {
 	budget, limit := c.budget(r)
 	r.pause.Store(r.events + limit)
 	c.mu.Unlock()
-	// Deferred, since a handler may end the goroutine.
+	// This is deferred because a handler may exit the goroutine.
 	defer func() {
 		r.seal()
 		c.mu.Lock()
@@ -213,10 +219,10 @@ func (c *crew) turn(i int, bound sim.Time) {
 	}
 }
 
-// budget returns how many events a turn of r should handle at least and at most, by what its events have cost so far. It
-// affects speed only.
+// budget returns the minimum and maximum number of events for r's next time slice, based on the
+// mean cost of its events so far. It does not affect results.
 func (c *crew) budget(r *region) (least, limit uint64) {
-	const overrun = 8 // to finish a bucket
+	const overrun = 8 // the factor allowed for finishing a bucket
 	switch {
 	case c.turnEvents > 0:
 		return c.turnEvents, overrun * c.turnEvents
@@ -230,7 +236,8 @@ func (c *crew) budget(r *region) (least, limit uint64) {
 	return least, min(overrun*least, uint64(int64(slowTurn)/each+1))
 }
 
-// settle puts what region r sent where its receivers find it, and reports.
+// settle moves r's outboxes to their receivers' inboxes, reports to the governor, and queues r's
+// observations.
 func (c *crew) settle(r *region) {
 	for j := range r.out {
 		o := r.out[j]
@@ -269,10 +276,10 @@ func (c *crew) newOutbox() *outbox {
 	return newOutbox()
 }
 
-// choose returns the region that worker id should run and its bound, or -1. A region is worth running
-// if its grant covers the whole bucket that its next event lies in; if there is none and the governor is eager,
-// one that can run at all will do. Among those the worker takes one of its own if it can, and of these
-// the one that is farthest behind.
+// choose returns the region that worker id should run and its bound, or -1 if there is none. It
+// prefers a region whose grant covers the whole bucket of its next event, and among those the
+// worker's own regions. Any other runnable region is chosen only if the governor is eager. Ties go
+// to the region that is farthest behind.
 func (c *crew) choose(id int) (int, sim.Time) {
 	if c.hold || c.looking > 0 {
 		return -1, 0
@@ -302,8 +309,8 @@ func (c *crew) choose(id int) (int, sim.Time) {
 	return best, bestBound
 }
 
-// rank says how much a worker should like to run a region: 0 not at all. whole is the end of the bucket
-// of its next event.
+// rank returns a worker's preference for running r: higher is better, and 0 means not at all. whole
+// is the end of the bucket of r's next event.
 func (c *crew) rank(r *region, mine bool, bound, whole sim.Time) int {
 	switch {
 	case bound >= min(whole, c.cap) && mine:
@@ -316,7 +323,7 @@ func (c *crew) rank(r *region, mine bool, bound, whole sim.Time) int {
 	return 0
 }
 
-// end ends the run.
+// end ends the run and keeps the first fault. The caller holds mu.
 func (c *crew) end(fault error) {
 	if c.fault == nil {
 		c.fault = fault
@@ -329,14 +336,14 @@ func (c *crew) end(fault error) {
 	c.changed()
 }
 
-// stop ends the run from outside.
+// stop ends the run. The caller must not hold mu.
 func (c *crew) stop() {
 	c.mu.Lock()
 	c.end(nil)
 	c.mu.Unlock()
 }
 
-// changed lets waiting workers look again.
+// changed wakes the waiting workers.
 func (c *crew) changed() {
 	c.version.Add(1)
 	if c.waiting > 0 {
@@ -344,7 +351,8 @@ func (c *crew) changed() {
 	}
 }
 
-// wait waits for a change: first awake, since it comes soon if others work, then asleep.
+// wait blocks until the next call of changed. It spins before it sleeps, since a change comes soon
+// while other workers are running.
 func (c *crew) wait() {
 	seen := c.version.Load()
 	if c.spin {

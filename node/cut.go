@@ -12,9 +12,9 @@ func (w *world) cutSchedule() lbts.Cuts {
 	return lbts.Cuts{Regions: w.regions, End: w.prog.End, Every: w.cutEvery, StopEvery: w.prog.StopEvery}
 }
 
-// cut is done at time t, below which every event has run, while no region runs: entities that left
-// their region go to the one they are in, with their pending events, and boundary lists are made
-// anew.
+// cut performs a cut at time t: entities that have left their region migrate with their pending
+// events, and the ghost lists are rebuilt. All events before t must have run, and no region may be
+// running.
 func (c *conductor) cut(t sim.Time) {
 	w := c.w
 	for _, r := range w.rs {
@@ -23,7 +23,7 @@ func (c *conductor) cut(t sim.Time) {
 	if !c.rebalance(t) && (t >= c.reshaped.Add(w.cutEvery) || t >= c.stopAt) {
 		c.reshape(t)
 		c.check(c.solver.Reopen(t, nil, c.nexts()))
-	} // else it is for a checkpoint, and nothing changes hands: what was granted beyond it stays granted
+	} // otherwise the cut only serves a checkpoint: nothing migrates, and grants stay valid
 	if c.saver.isDue(t) {
 		c.save(t)
 	}
@@ -34,7 +34,7 @@ func (c *conductor) cut(t sim.Time) {
 	c.changed()
 }
 
-// reshape lets entities change hands at a cut at time t and returns how many did.
+// reshape migrates entities at the cut at time t and returns their number.
 func (c *conductor) reshape(t sim.Time) int {
 	migrated, _ := c.w.reshape(t)
 	c.migrated += migrated
@@ -52,9 +52,9 @@ func (c *conductor) nexts() []sim.Time {
 	return next
 }
 
-// reshape does the share of the process in a cut at time t: boundary lists are made anew for the time
-// until the next cut, and entities that are in another region than the one that owns them are handed
-// over. What is for other members is put into their parcels. It returns how many entities changed region.
+// reshape performs this process's share of a cut at time t. It rebuilds the ghost lists for the
+// period until the next cut, and migrates the entities that have left their region. It returns the
+// number of migrations and a parcel for each member.
 func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	if w.members != nil {
 		out = make([]*parcel, w.members.n)
@@ -65,7 +65,7 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	if w.space == nil {
 		return 0, out
 	}
-	// All regions first: an entity that has been handed over must not be looked at again.
+	// Survey all regions before migrating, so that no entity is surveyed twice.
 	leaving, renewals := make([][]leaver, w.regions), make([][]renewal, w.regions)
 	w.eachView(t, func(_ int, r *region) { leaving[r.id], renewals[r.id] = r.survey(t) })
 	if w.remapped {
@@ -89,8 +89,8 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	return migrated, out
 }
 
-// eachView brings the view of each region of this process up to time t and calls f with the region and its index among
-// them. Large regions are done side by side.
+// eachView advances the view of each local region to time t, and calls f with the region and its
+// index among the local regions. Large regions are processed concurrently.
 func (w *world) eachView(t sim.Time, f func(k int, r *region)) {
 	var group sync.WaitGroup
 	for k, r := range w.local() {
@@ -98,7 +98,8 @@ func (w *world) eachView(t sim.Time, f func(k int, r *region)) {
 			r.view.advance(t)
 			f(k, r)
 		}
-		// While a checkpoint is being written, advance may encode states, and a model's panic must reach the caller.
+		// During a capture, advance may encode states. Call it on this goroutine, so that a panic
+		// of the model reaches the caller.
 		if r.due != nil {
 			r.view.advance(t)
 		}
@@ -111,19 +112,19 @@ func (w *world) eachView(t sim.Time, f func(k int, r *region)) {
 	group.Wait()
 }
 
-// leaver is an entity that has left its region, or whose region has left it.
+// leaver is an entity that must migrate, because it or the region's border has moved.
 type leaver struct {
 	slot uint32
 	to   int
 }
 
-// migrate hands over the entities that leave a region.
+// migrate moves the entities that leave r, and their pending events, to their new regions.
 func (w *world) migrate(r *region, leaving []leaver, out []*parcel) {
 	if len(leaving) == 0 {
 		return
 	}
 	to := make(map[uint32]*destination, len(leaving)) // looked up, never iterated
-	leaves := newSlotSet(r.ents.used)                 // much faster to ask
+	leaves := newSlotSet(r.ents.used)                 // much faster to query than the map
 	for _, l := range leaving {
 		leaves.add(l.slot)
 		to[l.slot] = w.handOver(r, l, out)
@@ -141,14 +142,14 @@ func (w *world) migrate(r *region, leaving []leaver, out []*parcel) {
 	}
 }
 
-// destination is where an entity goes: a place in a region of this process, or the parcel of a member.
+// destination is where a migrating entity goes: a place in a local region, or a record in a parcel.
 type destination struct {
 	at     place
 	packed *packed
 }
 
-// handOver hands an entity over to the region that it is in. The slot here stays until its events have
-// been forwarded.
+// handOver copies a migrating entity to its new region or into a parcel, and records the move for
+// the other members. The old slot stays in use until its events have been forwarded.
 func (w *world) handOver(r *region, l leaver, out []*parcel) *destination {
 	r.touch(l.slot)
 	id := r.ents.at(l.slot).id
@@ -166,8 +167,8 @@ func (w *world) handOver(r *region, l leaver, out []*parcel) *destination {
 	return &destination{packed: a}
 }
 
-// handOver copies an entity with its state and publication to another region and returns its place
-// there. The slot here stays until its events have been forwarded.
+// handOver copies an entity with its state and publication to another local region, and returns its
+// new place. The old slot stays in use until its events have been forwarded.
 func (r *region) handOver(slot uint32, to *region) place {
 	e := r.ents.at(slot)
 	there := to.settle(e.id, e.kind, r.view.places[slot])
@@ -187,8 +188,8 @@ func (r *region) handOver(slot uint32, to *region) place {
 	return at
 }
 
-// forward puts a pending event into the queue of the region that its receiver went to. A cancelled one
-// goes too, so that cancelling it once more gives the same answer there.
+// forward moves a pending event to its receiver's destination. Cancelled events move too, so that a
+// second Cancel gives the same answer in the new region.
 func (r *region) forward(m *sim.Message, d *destination, cancelled bool) {
 	if d.packed != nil {
 		a := d.packed
@@ -210,7 +211,7 @@ func (r *region) forward(m *sim.Message, d *destination, cancelled bool) {
 	}
 }
 
-// vacate frees the slot of an entity that was handed over.
+// vacate frees the slot of an entity that has migrated.
 func (r *region) vacate(slot uint32) {
 	if r.view.published(slot) {
 		if !r.view.boundary(slot).has(r.id) {
@@ -221,14 +222,14 @@ func (r *region) vacate(slot uint32) {
 	r.ents.remove(slot)
 }
 
-// renewal is an entity that needs another boundary list.
+// renewal is an entity whose ghost list must change, with the new list.
 type renewal struct {
 	slot     uint32
 	boundary regionSet
 }
 
-// survey returns which of a region's entities have left it, and which need another boundary list for the time until the
-// next cut. It touches no other region.
+// survey returns the entities that have left the region, and those that need a different ghost list
+// until the next cut. It accesses no other region.
 func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
 	w, v := r.world, r.view
 	if v.words == 0 {
@@ -262,8 +263,8 @@ func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
 	return leaving, renewals
 }
 
-// stranded returns the entities that have never published and are in another region: the map has
-// changed, or a parent that had left the region spawned them.
+// stranded returns the entities that have never published and lie in another region, either because
+// the map has changed or because their parent spawned them outside its region.
 func (r *region) stranded() (leaving []leaver) {
 	v := r.view
 	check := func(slot uint32) {
@@ -288,8 +289,8 @@ func (r *region) stranded() (leaving []leaver) {
 	return leaving
 }
 
-// pendingOf lists the publications that are not visible yet, by entity. The view of its owner has all
-// those of an entity: an owner is in the boundary list.
+// pendingOf returns the pending publications of the entities in renewals. The owner's view has all
+// of them, because a ghost list includes the owner.
 func (r *region) pendingOf(renewals []renewal) map[sim.EntityID][]publication {
 	if len(renewals) == 0 {
 		return nil
@@ -306,7 +307,7 @@ func (r *region) pendingOf(renewals []renewal) map[sim.EntityID][]publication {
 	return lists
 }
 
-// renew makes want the boundary list of one entity.
+// renew sets an entity's ghost list to want, and adds and removes ghosts to match.
 func (w *world) renew(r *region, slot uint32, want regionSet, waiting map[sim.EntityID][]publication, t sim.Time, out []*parcel) {
 	id, list := r.ents.at(slot).id, r.view.boundary(slot)
 	g := ghost{id: id, waiting: waiting[id]}
@@ -321,14 +322,16 @@ func (w *world) renew(r *region, slot uint32, want regionSet, waiting map[sim.En
 		}
 	}
 	for i := range w.regions {
-		if w.isLocal(i) && i != r.id && list.has(i) && !want.has(i) { // its own region needs it until it is handed over
+		if w.isLocal(i) && i != r.id && list.has(i) && !want.has(i) {
+			// The owner needs the entity until it has migrated.
 			w.rs[i].view.forget(g.id)
 		}
 	}
 	copy(list, want)
 }
 
-// ghost is what a region that begins to show an entity must know of it.
+// ghost holds what a region needs to create a ghost: the entity's visible state and its pending
+// publications.
 type ghost struct {
 	id      sim.EntityID
 	visible bool
@@ -336,7 +339,7 @@ type ghost struct {
 	waiting []publication
 }
 
-// welcome begins to show an entity.
+// welcome adds a ghost to the view.
 func (v *view) welcome(g *ghost, t sim.Time) {
 	if g.visible {
 		v.scene.Show(v.scene.Enter(g.id), &g.seen.motion, uint16(g.seen.kind), &g.seen.public, t)

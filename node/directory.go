@@ -6,19 +6,20 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// directory tells where each entity is. The entities of the scenario stand in an array that changes at
-// cuts only. Spawned entities stand in sharded maps: the region that spawns or removes one writes
-// while others read. Nobody asks for a spawned entity before its region has written it, since knowing
-// the id takes a message or a publication that came after.
+// directory maps entity IDs to places. The scenario's entities are in an array that changes only at
+// cuts. Spawned entities are in sharded maps, which the region that spawns or removes one writes
+// while others read. No region looks up a spawned entity before its entry is written, since the ID
+// can only be learned from a later message or publication.
 type directory struct {
 	dense []place
-	// starts holds, where entities are cut into regions by id, the first of each region, and their number
-	// at the end: then places are computed and dense is nil. scale is regions/entities in 2^-32.
+	// starts is set if entities are partitioned by ID. It holds the index of each region's first
+	// entity, followed by the total. Places are then computed, and dense is nil.
 	starts []uint64
-	scale  uint64
-	// regions holds the region of each of them in a run of several members: most messages are for
-	// entities elsewhere, of which the region is all that there is to know, and this array is a quarter
-	// of the other; nil in a run of one process.
+	// scale is regions/entities, in units of 2^-32.
+	scale uint64
+	// regions holds the region of each scenario entity if the run has several members, and is nil
+	// otherwise. Most messages then go to remote entities, for which only the region is needed, and
+	// this array is a quarter of the size of dense.
 	regions []uint16
 	shards  []shard
 }
@@ -41,8 +42,8 @@ func newDirectory(entities int, several bool) *directory {
 	return d
 }
 
-// byID lets places be computed: entities belong to regions by id, in order, for good, and each has the slot
-// that it was given first.
+// byID switches to computed places. Each region owns a fixed, contiguous range of IDs, and each
+// entity keeps its initial slot.
 func (d *directory) byID(owner []int32, regions int) {
 	d.starts = make([]uint64, regions+1)
 	for _, r := range owner {
@@ -55,7 +56,7 @@ func (d *directory) byID(owner []int32, regions int) {
 	d.dense, d.regions = nil, nil
 }
 
-// computed returns the place of entity i, counted from 0, in its first slot.
+// computed returns the initial place of the entity with index i, which is its ID - 1.
 func (d *directory) computed(i uint64) place {
 	r := int(min(i*d.scale>>32, uint64(len(d.starts)-2)))
 	for i < d.starts[r] {
@@ -67,7 +68,8 @@ func (d *directory) computed(i uint64) place {
 	return makePlace(r, uint32(i-d.starts[r]), 0)
 }
 
-// computedIn returns the place of an entity that is in region r for good, nowhere if that cannot be computed.
+// computedIn returns the computed place of an entity if its ID is in region r's range, and nowhere
+// otherwise.
 func (d *directory) computedIn(id sim.EntityID, r int) place {
 	if i := uint64(id) - 1; len(d.starts) > 0 && i >= d.starts[r] && i < d.starts[r+1] {
 		return makePlace(r, uint32(i-d.starts[r]), 0)
@@ -93,7 +95,8 @@ func (d *directory) find(id sim.EntityID) place {
 	return p
 }
 
-// away returns the region of an entity of the scenario if that belongs to another member.
+// away returns the region of a scenario entity and reports whether another member owns it. It
+// reports false for any entity that regions does not cover.
 func (d *directory) away(id sim.EntityID, w *world) (region int, away bool) {
 	if i := uint64(id) - 1; i < uint64(len(d.regions)) {
 		region = int(d.regions[i])
@@ -102,10 +105,10 @@ func (d *directory) away(id sim.EntityID, w *world) (region int, away bool) {
 	return 0, false
 }
 
-// set notes the place of an entity. The places of the scenario's entities are set at cuts only.
+// set records the place of an entity. The places of scenario entities are set only at cuts.
 func (d *directory) set(id sim.EntityID, p place) {
 	if n := len(d.starts); n > 0 && uint64(id)-1 < d.starts[n-1] {
-		return // computed
+		return // the place is computed
 	}
 	if i := uint64(id) - 1; i < uint64(len(d.dense)) {
 		d.dense[i] = p
@@ -123,8 +126,8 @@ func (d *directory) set(id sim.EntityID, p place) {
 // spawned reports whether a spawned entity of this id exists.
 func (d *directory) spawned(id sim.EntityID) bool { return d.find(id) != nowhere }
 
-// forget drops a spawned entity that is gone. The scenario's entities keep their last place: the
-// generation of the slot tells that they are gone.
+// forget deletes the entry of a removed spawned entity. A scenario entity keeps its last place; the
+// slot's generation shows that it was removed.
 func (d *directory) forget(id sim.EntityID) {
 	if id < 1<<60 {
 		return

@@ -7,25 +7,27 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// entity is what a region knows of one entity besides its state and position: 64 bytes, a cache line.
+// entity is an entity's header: everything but its state and position. It fills one 64-byte cache
+// line.
 type entity struct {
 	id  sim.EntityID
 	rng sim.Rand
-	// flags: live, removing.
+	// flags holds flagLive and flagRemoving.
 	flags uint8
 	kind  uint16
-	// gen tells the entities that used this slot one after the other apart: an event is for the
-	// entity of its generation and is dropped when that one is gone.
+	// gen is the slot's generation, which distinguishes its successive entities. An event that
+	// carries another generation is dropped.
 	gen uint32
-	// seq is the last sequence that the entity used, for events and spawned entities alike.
+	// seq is the last sequence number that the entity used. Events, publications and spawns share
+	// the sequence.
 	seq uint64
 	// digest is the running digest of the events that the entity handled, in order.
 	digest uint64
 	// last is the time of the last event handled.
 	last sim.Time
-	// state is the place of the state in the store of the kind.
+	// state is the index of the entity's state in its kind's store.
 	state uint32
-	// zero counts the events without delay that were sent to the entity at time last.
+	// zero counts the zero-delay events that were sent to the entity at time last.
 	zero uint32
 }
 
@@ -41,7 +43,8 @@ const (
 
 type entityPage [entityPageSize]entity
 
-// table holds the entities of a region by slot. An entity stays at its address until it leaves.
+// table holds the entities of a region by slot. An entity's address is stable until it leaves the
+// region.
 type table struct {
 	pages  []*entityPage
 	memory hugepages.Arena
@@ -51,7 +54,8 @@ type table struct {
 	freeHead int
 }
 
-// at computes the address by itself: indexing would read the beginning of the page to see that it is there, a cache miss.
+// at returns the entity in a slot. It uses pointer arithmetic because the nil check of an index
+// expression would read the start of the page, an extra cache miss.
 func (t *table) at(slot uint32) *entity {
 	return (*entity)(unsafe.Add(unsafe.Pointer(t.pages[slot>>entityPageShift]), uintptr(slot%entityPageSize)*unsafe.Sizeof(entity{})))
 }
@@ -77,7 +81,7 @@ func (t *table) add() uint32 {
 	return t.used - 1
 }
 
-// remove gives a slot back.
+// remove frees a slot and advances its generation.
 func (t *table) remove(slot uint32) {
 	e := t.at(slot)
 	*e = entity{gen: (e.gen + 1) & genMask}
@@ -96,8 +100,8 @@ func (t *table) each(f func(slot uint32, e *entity)) {
 	}
 }
 
-// place is where an entity is: region, generation and slot in one word. It is also how a message names
-// its receiver.
+// place locates an entity: its region, generation and slot, packed into one word. Message.Dst holds
+// the place of the receiver.
 type place uint64
 
 const (
@@ -106,7 +110,7 @@ const (
 	genMask    = 1<<genBits - 1
 	maxSlots   = 1<<slotBits - 1
 	maxRegions = 1 << 10
-	// nowhere is the place of an entity that does not exist (any more).
+	// nowhere is the place of an entity that does not exist or was removed.
 	nowhere = place(maxSlots)
 )
 
@@ -116,8 +120,8 @@ func makePlace(region int, slot, gen uint32) place {
 
 func (p place) region() int { return int(p >> (slotBits + genBits)) }
 
-// In the queue of a region, the bits of the region hold an era instead: it ends with a checkpoint. So the events that no
-// checkpoint holds yet are those of later eras than the last one.
+// In a queued event, the region bits of the place hold an era instead. Each checkpoint ends an era,
+// so the events that no checkpoint holds yet are those of eras after the last committed one.
 const (
 	firstEra place = 1 << (slotBits + genBits)
 	lastEra  place = (1<<16 - 1) << (slotBits + genBits)
@@ -125,7 +129,7 @@ const (
 
 func (p place) era() place { return p & lastEra }
 
-// in returns the place with another era.
+// in returns p with its era replaced.
 func (p place) in(era place) place { return p&^lastEra | era }
 
 func (p place) slot() uint32 { return uint32(p) & maxSlots }

@@ -8,16 +8,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// FoldEvent is for the reference in the tests, which shares the digest and nothing else.
+// FoldEvent adds an event to a digest. It is all that the reference engine shares with this one.
 func FoldEvent(h uint64, m *sim.Message, b *sim.Body) uint64 {
 	return chain(h, mixHead(m, b)^mixRest(b))
 }
 
-// Inside shows the tests who holds what, at a cut or after a run.
+// Inside lets tests inspect owners and ghosts, at a cut or after a run.
 type Inside struct{ w *world }
 
-// RunInside is Run with a look inside: watch, if not nil, is called at the end of every cut and once
-// after the run.
+// RunInside is like Run, but calls watch, if not nil, at the end of every cut and once after the
+// run.
 func RunInside(ctx context.Context, p *sim.Program, o Options, watch func(in Inside, t sim.Time)) (*Outcome, error) {
 	c, err := prepare(ctx, p, o)
 	if err != nil {
@@ -33,7 +33,7 @@ func RunInside(ctx context.Context, p *sim.Program, o Options, watch func(in Ins
 	return out, err
 }
 
-// EndErasSoon makes regions number the eras of events anew at the second checkpoint.
+// EndErasSoon makes the regions renumber their eras at the second checkpoint.
 func (p *Part) EndErasSoon() { p.w.endErasSoon() }
 
 func (w *world) endErasSoon() {
@@ -42,7 +42,7 @@ func (w *world) endErasSoon() {
 	}
 }
 
-// RunPatient is Run in which every checkpoint that was begun is written to its end.
+// RunPatient is like Run, but lets every checkpoint that was started finish.
 func RunPatient(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
 	c, err := prepare(ctx, p, o)
 	if err != nil {
@@ -109,8 +109,8 @@ func (in Inside) Pending(id sim.EntityID) []int {
 	return counts
 }
 
-// Check returns what is wrong with who owns and who shows what, or nil. Positions are looked at where a
-// cut was made at time t.
+// Check returns an error if owners, the directory or ghost lists are inconsistent. If cut is set,
+// it also checks positions and visible states at time t.
 func (in Inside) Check(t sim.Time, cut bool) error {
 	w := in.w
 	owner := map[sim.EntityID]int{}
@@ -172,7 +172,7 @@ func (in Inside) checkView(r *region, owner map[sim.EntityID]int, t sim.Time, cu
 	return nil
 }
 
-// RunCountingTurns is Run that also counts how often a worker took a region.
+// RunCountingTurns is like Run, but also returns the number of time slices.
 func RunCountingTurns(p *sim.Program, o Options) (*Outcome, int, error) {
 	c, err := prepare(context.Background(), p, o)
 	if err != nil {

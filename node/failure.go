@@ -9,24 +9,27 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Failure is a run that ended because a model broke its contract or panicked.
+// Failure is the error of a run whose model broke a rule or panicked.
 type Failure struct {
-	// Entity that handled the event, and its kind.
+	// Entity is the entity that was handling the event.
 	Entity sim.EntityID
-	Kind   string
-	// Event being handled, its sender and the simulated time.
-	Event  string
+	// Kind is the name of the entity's kind.
+	Kind string
+	// Event is the name of the event.
+	Event string
+	// Source is the event's sender.
 	Source sim.EntityID
-	Time   sim.Time
+	// Time is the event's simulated time.
+	Time sim.Time
 	// Where is the model's source line, as file:line, or empty.
 	Where string
 	// Reason says what happened and what to do.
 	Reason string
 
-	// key and seq complete the place of the event in the order of events.
+	// key and seq, together with Time, give the event's position in event order.
 	key, seq uint64
-	// hop, if not 0, marks a jump beyond the margins rather than a fault of the model. The run has to
-	// go back, and allow for jumps of so many metres.
+	// hop, if not 0, marks a jump beyond the margins rather than a fault of the model. The run must
+	// roll back and allow for jumps of this length, in metres.
 	hop float64
 }
 
@@ -42,16 +45,16 @@ func (f *Failure) Error() string {
 		f.Reason, f.Entity, f.Kind, f.Event, f.Source, f.Time, at)
 }
 
-// before orders failures by the events that caused them, so that the first one is reported whatever
-// the regions and workers.
+// before orders failures by the events that caused them, so that the same one is reported for any
+// number of regions and workers.
 func (f *Failure) before(o *Failure) bool {
 	a := sim.Message{Time: f.Time, Key: f.key, Seq: f.seq}
 	b := sim.Message{Time: o.Time, Key: o.key, Seq: o.seq}
 	return a.Before(&b)
 }
 
-// explain, deferred by run, turns a panic of a handler, or the end of its goroutine, into the region's
-// failure.
+// explain turns a handler's panic or runtime.Goexit into the region's failure. region.run defers
+// it.
 func (r *region) explain() {
 	v := recover()
 	switch {
@@ -60,7 +63,7 @@ func (r *region) explain() {
 	case v == nil:
 		v = &sim.Breach{Reason: "the handler exited its goroutine (runtime.Goexit, or FailNow in a test): return instead, or panic"}
 	case r.msg == nil:
-		panic(v) // not in a handler: a fault of the engine
+		panic(v) // outside a handler, this is a bug in the engine
 	}
 	f := r.here()
 	switch v := v.(type) {
@@ -72,11 +75,11 @@ func (r *region) explain() {
 		f.Reason = fmt.Sprintf("the model panicked: %v", v)
 	}
 	r.msg = nil
-	r.self.gen = (r.self.gen + 1) & genMask // drops what is still to come for the entity
+	r.self.gen = (r.self.gen + 1) & genMask // drops the entity's remaining events
 	r.fail(f)
 }
 
-// fail keeps the first failure in the order of events.
+// fail records f, unless the region has a failure that is earlier in event order.
 func (r *region) fail(f *Failure) {
 	if r.failure == nil || f.before(r.failure) {
 		r.failure = f
@@ -92,20 +95,21 @@ func (r *region) here() *Failure {
 	}
 }
 
-// stopped reports whether a region that failed has nothing left to run: the other events of that time,
-// one of which may fail too and come first. With lookahead 0 those may depend on what failed, and
-// there is one region only.
+// stopped reports whether a failed region has nothing left to run. It still runs the other events
+// at the time of the failure, since one of them may also fail and be earlier in event order. With
+// lookahead 0 it stops at once: those events may depend on the failed one, and there is only one
+// region.
 func (r *region) stopped() bool {
 	return r.world.lookahead == 0 || r.queue.peek() > r.failure.Time
 }
 
-// pastEvent is the failure of the engine's own promise; it never happens unless the engine is wrong.
+// pastEvent returns the error for a causality violation, which only a bug in the engine can cause.
 func pastEvent(e *entity, m *sim.Message) *sim.Breach {
 	return &sim.Breach{Reason: fmt.Sprintf("internal error: event at %v after the entity handled one at %v; please report it", m.Time, e.last)}
 }
 
-// modelLine finds the innermost frame of the panicking stack that is the model's: neither the engine's
-// nor the standard library's.
+// modelLine returns file:line of the innermost stack frame that belongs to the model, rather than
+// to the engine or the standard library. It returns "" if there is none.
 func modelLine() string {
 	pcs := make([]uintptr, 256)
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs)])
@@ -122,7 +126,7 @@ func modelLine() string {
 	if len(list) == 0 {
 		return ""
 	}
-	// The outermost is the handler, which is the model's.
+	// The outermost frame is the handler, so it identifies the model's module.
 	module := firstElement(list[len(list)-1].Function)
 	for _, f := range list {
 		if first := firstElement(f.Function); first == module || strings.Contains(first, ".") {
@@ -132,8 +136,8 @@ func modelLine() string {
 	return ""
 }
 
-// firstElement returns the first element of the import path of a function's package. In the standard
-// library it has no dot.
+// firstElement returns the first element of the import path of a function's package. In the
+// standard library it has no dot.
 func firstElement(function string) string {
 	path, _, nested := strings.Cut(function, "/")
 	if !nested {
@@ -142,7 +146,7 @@ func firstElement(function string) string {
 	return path
 }
 
-// engineFrame tells the frames of the runtime and of the engine from those of a model.
+// engineFrame reports whether a stack frame belongs to the Go runtime or the engine.
 func engineFrame(function, file string) bool {
 	if strings.HasPrefix(function, "runtime.") {
 		return true

@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// fault is something that a model may do wrong, written on one line.
+// fault is a mistake that a model can make. Each is written on one source line.
 type fault struct {
 	line int
 	name string
@@ -75,7 +75,7 @@ func dig(n int, f func()) {
 	}
 }
 
-// faulty is a play of six entities along a line, of which the second does something wrong at 3 s.
+// faulty returns a model of six entities in a row, of which the second calls do at 3 s.
 func faulty(do func(c *sim.Context, s *part, p *props)) *play {
 	y := &play{Space: plane(100, 100), Limits: sim.Limits{Lookahead: 100 * sim.Millisecond, Range: 10, Speed: 2}}
 	for i := range 6 {
@@ -112,7 +112,7 @@ func faulty(do func(c *sim.Context, s *part, p *props)) *play {
 	return y
 }
 
-// ways are the numbers of regions and workers on which a failure must read the same.
+// ways lists the numbers of regions and workers for which a failure's message must be the same.
 func ways() [][2]int { return [][2]int{{1, 1}, {2, 1}, {2, 2}, {3, 2}, {6, 3}, {8, 2}} }
 
 // fail runs a program that must fail, and returns the failure.
@@ -232,8 +232,8 @@ func TestFailureLocalSendOutOfRange(t *testing.T) {
 	}
 }
 
-// TestFirstFailureIsReported lets many entities fail at many times, several at the first: always the
-// first in the order of events is reported, whoever runs it and whenever.
+// TestFirstFailureIsReported lets many entities fail at several times, some of them simultaneously.
+// The failure that is first in event order must be reported for any schedule.
 func TestFirstFailureIsReported(t *testing.T) {
 	y := &play{Limits: sim.Limits{Lookahead: 10 * sim.Millisecond}}
 	for i := range 24 {
@@ -250,8 +250,8 @@ func TestFirstFailureIsReported(t *testing.T) {
 						p.last.Send(c, c.Self()%24+1, 11*sim.Millisecond+sim.Duration(c.Self())*1000, 0)
 					}
 				case n == 1 && i == 18:
-					// Its failure comes before that of others in the order of events, although what
-					// leads to it comes after.
+					// This failure is first in event order, although the event that causes it runs
+					// after other failures.
 					p.first.Schedule(c, 0, 2)
 				case i == 0 && n == 1:
 					// Does not fail.
@@ -274,7 +274,8 @@ func TestFirstFailureIsReported(t *testing.T) {
 	}
 }
 
-// TestFirstFailureIsRepeated repeats each failure of the list, since goroutines meet differently.
+// TestFirstFailureIsRepeated repeats each failure of the list, since the schedule of goroutines
+// varies.
 func TestFirstFailureIsRepeated(t *testing.T) {
 	list := faults()
 	for i := range 50 {
@@ -287,8 +288,8 @@ func TestFirstFailureIsRepeated(t *testing.T) {
 	}
 }
 
-// ring is a model with lookahead 0 in which an event goes round n entities without delay, so that each
-// of them sees few.
+// ring returns a model with lookahead 0 in which a zero-delay event circles through n entities, so
+// that each receives only a few.
 func ring(n int) *play {
 	y := &play{Limits: sim.Limits{}}
 	for i := range n {
@@ -344,7 +345,8 @@ func TestEndlessChains(t *testing.T) {
 	}
 }
 
-// TestChainsThatEnd stay within the limit: it counts what happens at one time, not over the run.
+// TestChainsThatEnd checks that the chain limit applies to one simulated time, not to the whole
+// run.
 func TestChainsThatEnd(t *testing.T) {
 	y := &play{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{
 		Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
@@ -373,7 +375,7 @@ func TestChainsThatEnd(t *testing.T) {
 	}
 }
 
-// TestOddQueriesAreAnswered gives queries arguments at the edges; none of them may fail.
+// TestOddQueriesAreAnswered checks that queries with extreme arguments do not fail.
 func TestOddQueriesAreAnswered(t *testing.T) {
 	nan, inf := math.NaN(), math.Inf(1)
 	do := func(c *sim.Context, s *part, _ *props) {
@@ -447,7 +449,7 @@ func TestRunRefuses(t *testing.T) {
 		if out, err := node.Run(context.Background(), p, c.o); err == nil || out != nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: %v, want %s", c.o, err, c.want)
 		}
-		// What is refused has not begun.
+		// A rejected program has not started, and can still run.
 		mustRun(t, p, node.Options{})
 	}
 	p := y.program(t, sim.Second)
@@ -462,7 +464,7 @@ func TestRunRefuses(t *testing.T) {
 	}
 }
 
-// stubborn has a hook that panics.
+// stubborn is a state whose AppendState panics.
 type stubborn struct{}
 
 func (s *stubborn) AppendState([]byte) []byte { panic("no encoding today") }

@@ -9,28 +9,29 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Image is a checkpoint in memory. Any number of runs can begin from it at once.
+// Image is a checkpoint in memory. Any number of runs can resume from it concurrently.
 type Image struct {
 	At sim.Time `json:"at"`
 	// Regions holds the chunks of each region, in the order of RegionChunks.
 	Regions [][]ImageChunk `json:"regions"`
 }
 
-// ImageChunk is what RegionChunks yields.
+// ImageChunk is one chunk of an Image, as RegionChunks yields it.
 type ImageChunk struct {
 	Number uint64 `json:"number"`
 	Kind   byte   `json:"kind"`
 	Data   []byte `json:"data"`
 }
 
-// Fork returns a Restore in which every entity starts a new random stream, from the seed of the program.
+// Fork returns a Restore in which every entity starts a new random stream, from the seed of the
+// program.
 func (m *Image) Fork() *Restore {
 	r := m.Restore()
 	r.reseed = true
 	return r
 }
 
-// Restore returns what continues the same run.
+// Restore returns a Restore that continues the original run, with the same random streams.
 func (m *Image) Restore() *Restore {
 	r := &Restore{At: m.At}
 	for _, chunks := range m.Regions {
@@ -51,20 +52,23 @@ type Until struct {
 	// Restore and Sink are as in Options.
 	Restore *Restore
 	Sink    sim.Sink
-	// Reached is called at the multiples of Every that follow an event, when the sink has all that came before.
-	Every   sim.Duration
+	// Every is the interval of simulated time at which Reached is checked.
+	Every sim.Duration
+	// Reached reports whether the condition holds. It is called at each multiple of Every that
+	// follows an event, when the sink has received all earlier observations.
 	Reached func() bool
 }
 
-// RunUntil runs a program in one region until the condition holds, and returns an image of that moment. The image is nil
-// if the run ends first. Neither depends on wall time. Outcome.Events leaves out those before u.Restore.
+// RunUntil runs a program in one region until the condition holds, and returns an image of that
+// moment. The image is nil if the run ends first. Neither depends on wall time. Outcome.Events
+// leaves out those before u.Restore.
 func RunUntil(ctx context.Context, p *sim.Program, u Until) (*Outcome, *Image, error) {
 	s, err := NewStepper(ctx, p, u.Restore, u.Sink)
 	if err != nil {
 		return nil, nil, err
 	}
 	reached := false
-	var worker sync.WaitGroup // a handler may end its goroutine
+	var worker sync.WaitGroup // a handler may exit its goroutine
 	worker.Go(func() { reached, err = s.stepUntil(ctx, u) })
 	worker.Wait()
 	if s.r.failure != nil {
@@ -82,7 +86,8 @@ func RunUntil(ctx context.Context, p *sim.Program, u Until) (*Outcome, *Image, e
 	return out, image, err
 }
 
-// stepUntil reports whether the condition was reached before the end of the run.
+// stepUntil runs until u.Reached returns true or the run ends, and reports whether the condition
+// was reached.
 func (s *Stepper) stepUntil(ctx context.Context, u Until) (bool, error) {
 	defer context.AfterFunc(ctx, s.c.preempt)()
 	for {

@@ -8,7 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Random models that hop from image to image, and keep their streams, end as if they had run through.
+// Random models that are resumed from one image after another, with their original random streams,
+// end like an uninterrupted run.
 func TestImagesHoldTheWholeRun(t *testing.T) {
 	for seed := range uint64(12) {
 		whole, got := &tape{}, &tape{}

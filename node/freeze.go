@@ -7,25 +7,27 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// frozenQueue is the content of a queue at a moment, readable while the queue goes on: the chunks are those of
-// the queue, which does not use them again as long as it is frozen, and adds to them only behind what counts.
+// frozenQueue is a snapshot of a queue that can be read while the queue is in use. It shares the
+// queue's chunks. Until it thaws, the queue reuses none of them, and only appends beyond the
+// snapshot's events.
 type frozenQueue struct {
 	buckets []frozenBucket
 	late    []sim.Message
-	// cancelled are the events that were taken back.
+	// cancelled is a copy of the queue's set of cancelled events.
 	cancelled map[eventID]sim.Time
 	n         int
 }
 
-// frozenBucket is a list of events in chunks; refs, if there are any, are the ones that count.
+// frozenBucket is the snapshot of one bucket: the first n events of its chunks or, for the open
+// bucket, those in refs.
 type frozenBucket struct {
 	chunks []*chunk
 	n      uint32
 	refs   []ref
 }
 
-// freeze returns the content of the queue, until thaw. It copies pointers only, but for the open bucket and the
-// late events.
+// freeze returns a snapshot that is valid until thaw. It copies only pointers to chunks, apart from
+// the open bucket's refs, the late events and the cancelled set.
 func (q *queue) freeze() *frozenQueue {
 	f := &frozenQueue{cancelled: maps.Clone(q.cancelled), n: q.n}
 	for i := range q.ring {
@@ -49,7 +51,8 @@ func (f *frozenQueue) add(b *bucket) {
 	}
 }
 
-// renumber makes events up to an era those of era 0, and the others those of the first, which is the present one then.
+// renumber restarts the era numbers. Events of eras up to held get era 0, and the others get
+// firstEra, which becomes the current era.
 func (q *queue) renumber(held place) {
 	set := func(m *sim.Message) {
 		if at := place(m.Dst); at.era() > held {
@@ -69,28 +72,27 @@ func (q *queue) renumber(held place) {
 	q.era = firstEra
 }
 
-// each calls f for the events of the bucket.
 func (b *bucket) each(f func(m *sim.Message)) {
 	for i := range uint32(b.n) {
 		f(b.at(i))
 	}
 }
 
-// thaw lets the queue use its chunks again.
+// thaw invalidates the snapshot and lets the queue reuse its chunks.
 func (q *queue) thaw() {
 	q.frozen = false
 	q.pool = append(q.pool, q.spent...)
 	q.spent = nil
 }
 
-// releaseAll gives the chunks of a bucket back.
+// releaseAll releases every chunk of b.
 func (q *queue) releaseAll(b *bucket) {
 	for i := range b.chunks {
 		q.release(b, i)
 	}
 }
 
-// release gives a chunk of a bucket back.
+// release returns chunk i of b to the pool, or defers that until thaw if the chunk is frozen.
 func (q *queue) release(b *bucket, i int) {
 	if q.frozen && i < int(b.frozen) {
 		q.spent = append(q.spent, b.chunks[i])
@@ -115,7 +117,6 @@ func (b *frozenBucket) each(f func(m *sim.Message) bool) bool {
 	return true
 }
 
-// isCancelled reports whether an event was taken back.
 func (f *frozenQueue) isCancelled(m *sim.Message) bool {
 	if len(f.cancelled) == 0 {
 		return false

@@ -12,14 +12,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Ghost margins assume that an entity covers at most Speed × t + mostLead in any time t. The rules
+// Margins assume that an entity covers at most Speed × t + mostLead in any interval t. The rules
 // allow more: an entity that has rested may jump as far as it could have moved meanwhile. It then
 // needs ghosts that its region lacks, and their owners may already be ahead in time. So the run
-// stops before such a jump, goes back, and repeats it with wider margins.
+// stops before such a jump, rolls back, and repeats it with wider margins.
 
-// checkJump refuses a position that the entity cannot have reached since it last published, and
-// updates its lead: the most by which it has outrun the declared speed in an interval that ends now.
-// That is the length of the jump, plus the tolerance for rounding where it is used again and again.
+// checkJump rejects a position that the entity cannot have reached since its last publication, and
+// updates the entity's lead. The lead is the largest distance by which the entity has outrun the
+// declared speed in any interval that ends now: the length of the jump, plus whatever has
+// accumulated from repeated use of the rounding tolerance.
 func (r *region) checkJump(to sim.Vec, now sim.Time) {
 	w, v := r.world, r.view
 	from := v.position(r.slot, now)
@@ -46,12 +47,12 @@ func (r *region) checkJump(to sim.Vec, now sim.Time) {
 	}
 }
 
-// checkLead ends the handler if the margins do not cover a lead. One that not every layout covers
-// is kept for checkpoints, which may be resumed in another.
+// checkLead aborts the handler if the margins do not cover lead. It records a lead that some other
+// partition might not cover, because a checkpoint may be resumed with a different one.
 func (r *region) checkLead(lead float64) {
 	w := r.world
 	if lead > w.mostLead {
-		r.fail(overshoot(lead, r.now)) // here, in case the model recovers
+		r.fail(overshoot(lead, r.now)) // recorded first, in case the model recovers the panic
 		r.breach("%s", r.failure.Reason)
 	}
 	if lead > r.warnings.lead && lead > w.limits.Hop+w.freeHop() {
@@ -59,26 +60,27 @@ func (r *region) checkLead(lead float64) {
 	}
 }
 
-// overshoot returns the Failure for a lead that the margins do not cover. It precedes all others of
-// its time, since the events that the handler did not get to schedule might have failed first.
+// overshoot returns the Failure for a lead that the margins do not cover. It sorts before all other
+// failures at time t, since the events that the aborted handler did not schedule might have failed
+// first.
 func overshoot(lead float64, t sim.Time) *Failure {
 	reason := fmt.Sprintf("an entity jumps %.3g m at %v, farther than the model declares as Limits.Hop", lead, t)
 	return &Failure{Time: t, Reason: reason, hop: wider(lead)}
 }
 
-// wider returns the jump to allow for after an overshoot. Doubling bounds how often a run goes back.
+// wider returns the hop to allow for after an overshoot. Doubling limits the number of rollbacks.
 func wider(lead float64) float64 { return min(2*lead, math.MaxFloat64) }
 
-// overshot reports whether conduct has ended with an overshoot and nothing else, with all regions
-// at its time.
+// overshot reports whether the run stopped only because of an overshoot.
 func (c *conductor) overshot(err error) bool {
 	f, ok := errors.AsType[*Failure](err)
 	return ok && f.hop > 0 && c.fault == nil
 }
 
-// goBack returns a conductor that continues at the time of the overshoot with wider margins. The
-// sink has all earlier observations, so it gets none of the events that are repeated. If the run is
-// interrupted and may not wait for that (see Options.StopWait), goBack returns nil and no error.
+// goBack rolls the run back and returns a conductor that continues at the time of the overshoot
+// with wider margins. The sink already has all earlier observations, so it receives none from the
+// repeated events. If the run is interrupted and may not wait for the rollback (see
+// Options.StopWait), goBack returns nil, nil.
 func (c *conductor) goBack(ctx context.Context, o Options) (*conductor, error) {
 	t := c.failure.Time
 	if c.solver.Floor() < t {
@@ -144,8 +146,8 @@ func (c *conductor) catchUp(ctx context.Context, o Options, t sim.Time) (*world,
 	return again.w, nil
 }
 
-// prepareAgain sets the program up at the latest point that can be read: the newest checkpoint, the
-// one that the run started from, or the start of the scenario.
+// prepareAgain sets the program up at the latest point that it can read: the newest checkpoint, the
+// one that the run resumed from, or the start of the scenario.
 func (c *conductor) prepareAgain(ctx context.Context, o, quiet Options) (again *conductor, err error) {
 	read := func(from *Restore) error {
 		p, err := c.w.prog.Rebuild()
@@ -156,7 +158,7 @@ func (c *conductor) prepareAgain(ctx context.Context, o, quiet Options) (again *
 		return err
 	}
 	if o.Checkpoints != nil && o.Checkpoints.Newest != nil {
-		_ = o.Checkpoints.Newest(read) // an earlier point gives the same world
+		_ = o.Checkpoints.Newest(read) // an earlier point leads to the same state
 	}
 	if again == nil {
 		err = read(o.Restore)
@@ -167,7 +169,7 @@ func (c *conductor) prepareAgain(ctx context.Context, o, quiet Options) (again *
 	return again, err
 }
 
-// inherit takes over the load of a region from before the run went back.
+// inherit copies a region's load statistics from before the rollback.
 func (r *region) inherit(old *region) {
 	bins := slices.Clone(old.load.close(old.events))
 	r.load, r.busy = old.load, old.busy

@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// restThenHop has one entity rest for 50 s and then jump 78 m, to 2 m from a watcher. Both look
-// every quarter of a second, and count what they see in N.
+// restThenHop returns a model in which one entity rests for 50 s and then jumps 78 m, to 2 m from
+// another. All entities query every quarter of a second, and count the neighbours in N.
 func restThenHop(l sim.Limits) *play {
 	watch := func(c *sim.Context, s *part, p *props, n int64) {
 		if c.Self() == 1 && c.Now() == sim.Time(50*sim.Second) {
@@ -160,8 +160,8 @@ func TestAnInterruptWhileGoingBack(t *testing.T) {
 	}
 }
 
-// Each generation walks for most of the time between two cuts, and leaves a child that waits for
-// the next cut before it publishes. None of them is ever published and outside its region at a cut.
+// Each generation walks for most of the time between two cuts, and leaves a child that publishes
+// only after the next cut. So no entity that has published is ever outside its region at a cut.
 func TestChildrenThatHaveNotPublishedChangeRegion(t *testing.T) {
 	y := &play{Space: torus(100, 10), Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 4, Speed: 1}}
 	y.Child = actor{
@@ -179,7 +179,7 @@ func TestChildrenThatHaveNotPublishedChangeRegion(t *testing.T) {
 		},
 	}
 	y.Actors = []actor{y.Child}
-	for i := range 100 { // posts, whose ticks keep the cuts on whole seconds
+	for i := range 100 { // stationary entities, whose events keep cuts on whole seconds
 		y.Actors = append(y.Actors, actor{Pos: at(float64(i), 0),
 			Start: func(c *sim.Context, _ *part, p *props) { c.Publish(sim.At(c.Position())); p.cue.Schedule(c, 0, 0) },
 			Cue:   func(c *sim.Context, _ *part, _ *props, _ int64) { c.Again(sim.Second) }})
@@ -188,7 +188,8 @@ func TestChildrenThatHaveNotPublishedChangeRegion(t *testing.T) {
 	compareOutcomes(t, "4 regions", mustRun(t, y.program(t, 60*sim.Second), node.Options{Regions: 4}), want)
 }
 
-// On the earth each publication may be 2 m off. That adds up to a hundred times the declared speed.
+// In an Earth space, each publication may be 2 m off. Here that adds up to a hundred times the
+// declared speed.
 func TestTheToleranceForRoundingCannotOutrunTheMargins(t *testing.T) {
 	y := &play{
 		Space:  sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Max: at(0.1, 0.001)}},

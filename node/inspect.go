@@ -7,17 +7,18 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// What follows shows what is on the way between members, to those who check a run from outside.
+// This file decodes the traffic between members, for tools that check a run from outside.
 
-// Content tells the times of what an event frame holds from one region for another. To is -1 for entities
-// that a region spawned, of which all regions learn.
+// Content summarizes one segment of an event frame, which region From sends to region To. To is -1
+// for a list of spawned entities, which goes to all regions.
 type Content struct {
 	From, To int
-	// Events is the least time of an event; Never where there is none.
+	// Events is the earliest event time in the segment, or Never if it has no events.
 	Events sim.Time
 }
 
-// Contents reads an event frame without taking it in. A frame that cannot be read is an error.
+// Contents yields the segments of an event frame without applying them. It returns an error if the
+// frame is malformed.
 func Contents(p *sim.Program, data []byte, yield func(Content)) error {
 	d := &reader{data: data}
 	for len(d.data) > 0 && d.err == nil {
@@ -52,8 +53,8 @@ func (d *reader) content(kinds kindLimits) Content {
 	return c
 }
 
-// Unsent yields what the part has sealed for other members and Collect has not taken yet, in the form of
-// event frames. The data must not be changed.
+// Unsent yields, as event frames, the data for other members that Collect has not taken yet. The
+// caller must not modify it.
 func (p *Part) Unsent(yield func(to int, data []byte)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -64,8 +65,8 @@ func (p *Part) Unsent(yield func(to int, data []byte)) {
 	}
 }
 
-// Moves reads from a parcel, as Part.Cut makes it, which entities go to other regions. A parcel that cannot be read
-// is an error.
+// Moves yields the migrations listed in a parcel from Part.Cut. It returns an error if the list is
+// malformed.
 func Moves(parcel []byte, yield func(id sim.EntityID, to int)) error {
 	d := &reader{data: parcel}
 	for range d.count(10) {

@@ -11,7 +11,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// laborers is a model of n entities that each handle an event every step from 1 s on. cost is the wall time of one.
+// laborers returns a program of n entities that each handle an event every step from 1 s on. cost
+// gives the wall time of an event.
 func laborers(t testing.TB, n int, step, end sim.Duration, cost func(i int, at sim.Time) time.Duration) *sim.Program {
 	y := &play{Limits: sim.Limits{Lookahead: sim.Second}}
 	for i := range n {
@@ -27,7 +28,8 @@ func laborers(t testing.TB, n int, step, end sim.Duration, cost func(i int, at s
 
 func free(int, sim.Time) time.Duration { return 0 }
 
-// interruptAfter runs a program under a fake clock, interrupts it and returns how long it then took to end.
+// interruptAfter runs a program under a fake clock, interrupts it and returns how long it then took
+// to end.
 func interruptAfter(t *testing.T, after time.Duration, p *sim.Program, o node.Options) (*node.Outcome, time.Duration) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), after)
@@ -40,7 +42,8 @@ func interruptAfter(t *testing.T, after time.Duration, p *sim.Program, o node.Op
 	return out, time.Since(start) - after
 }
 
-// TestInterruptIsPrompt: checkpoints, progress and the end come on time, and the end is at one simulated time.
+// TestInterruptIsPrompt checks that checkpoints, progress and the interrupt take effect on time,
+// and that all regions end at the same simulated time.
 func TestInterruptIsPrompt(t *testing.T) {
 	for name, c := range map[string]struct {
 		step sim.Duration
@@ -80,7 +83,8 @@ func TestInterruptIsPrompt(t *testing.T) {
 	}
 }
 
-// TestInterruptWithinALongInstant: the run does not finish the instant, and records exactly what came before it.
+// TestInterruptWithinALongInstant checks that an interrupted run does not finish the many events at
+// one simulated time, and records exactly those before it.
 func TestInterruptWithinALongInstant(t *testing.T) {
 	const n, cost, wait = 2000, 20 * time.Millisecond, 100 * time.Millisecond
 	for _, regions := range []int{1, 2, 5} {
@@ -99,7 +103,8 @@ func TestInterruptWithinALongInstant(t *testing.T) {
 	}
 }
 
-// TestHorizonKeepsWorkersBusy: expensive events at different times still run side by side.
+// TestHorizonKeepsWorkersBusy checks that expensive events at different times still run in
+// parallel.
 func TestHorizonKeepsWorkersBusy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		y := &play{Limits: sim.Limits{Lookahead: sim.Hour}}

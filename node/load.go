@@ -6,14 +6,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// load counts the events of a region over simulated time, in equal bins from 0 to the end of the run.
-// Events come in the order of time, so that a bin costs something only when it is opened.
+// load is a histogram of a region's events over simulated time, with equal bins from 0 to the end
+// of the run. Events run in time order, so it needs an update only when a new bin opens.
 type load struct {
 	end  sim.Time
 	bins []uint64
-	// bin is open until the time next; from is the count of events when it was opened.
-	bin  int
+	// bin is the index of the open bin.
+	bin int
+	// next is the time at which the open bin ends.
 	next sim.Time
+	// from is the region's event count when the bin opened.
 	from uint64
 }
 
@@ -25,7 +27,7 @@ func newLoad(bins int, end sim.Time) load {
 	return l
 }
 
-// start is when a bin begins: bin x end / bins, rounded up.
+// start returns the first time of a bin: bin × end / bins, rounded up.
 func (l *load) start(bin int) sim.Time {
 	hi, lo := bits.Mul64(uint64(bin), uint64(l.end))
 	lo, carry := bits.Add64(lo, uint64(len(l.bins)-1), 0)
@@ -33,7 +35,8 @@ func (l *load) start(bin int) sim.Time {
 	return sim.Time(q)
 }
 
-// open closes the bin and opens the one of time t; events counts those before it.
+// open closes the open bin and opens the one that contains t. events is the region's event count so
+// far.
 func (l *load) open(t sim.Time, events uint64) {
 	l.bins[l.bin] += events - l.from
 	l.from = events
@@ -46,7 +49,7 @@ func (l *load) open(t sim.Time, events uint64) {
 	}
 }
 
-// close returns the bins of a region that has handled as many events.
+// close brings the open bin up to the region's event count and returns all bins.
 func (l *load) close(events uint64) []uint64 {
 	if len(l.bins) > 0 {
 		l.bins[l.bin] += events - l.from

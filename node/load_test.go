@@ -9,8 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Bins by definition: event at t is in the bin floor(t x bins / end), and the last one takes what is
-// beyond.
+// An event at time t belongs in bin floor(t × bins / end).
 func TestLoadCountsEachEventInItsBin(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		end := sim.Time(rapid.OneOf(rapid.Int64Range(1, 50), rapid.Int64Range(1, int64(sim.Never)-1)).Draw(t, "end"))

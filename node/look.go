@@ -11,36 +11,39 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A look reads the regions of a process between their turns. It writes nothing, so it cannot change a result.
+// A look reads the local regions between their time slices. It writes nothing, so it cannot change
+// a result.
 
 // Question says what to look at. Like its Answer, it can be sent as JSON.
 type Question struct {
-	// At is the time that the run is known to have reached. Positions are for that time, or a later one that all regions of
-	// the process have reached.
+	// At is a time that the run is known to have reached. Positions are computed for it, or for a
+	// later time that all local regions have reached.
 	At sim.Time
-	// Frame asks where entities are.
+	// Frame asks for the positions of entities.
 	Frame *FrameQuestion
-	// Entity asks for all about one.
+	// Entity asks for an Inspection of this entity.
 	Entity sim.EntityID
-	// Name asks for the Briefs of these entities, and Search for those whose kind or label contains a text.
-	Name   []sim.EntityID
+	// Name asks for the Briefs of these entities.
+	Name []sim.EntityID
+	// Search asks for the Briefs of entities whose kind or label contains this text.
 	Search string
-	// Regions asks for their load.
+	// Regions asks for a RegionView of each region.
 	Regions bool
 }
 
-// Answer is what a look has found.
+// Answer is the result of a look.
 type Answer struct {
 	At     sim.Time
 	Frame  *Frame
 	Entity *Inspection
-	// Briefs are the first of Found entities.
-	Briefs  []Brief
+	// Briefs holds the named entities and the first matches of the search.
+	Briefs []Brief
+	// Found is the total number of matches.
 	Found   int
 	Regions []RegionView
 }
 
-// Brief tells an entity from others.
+// Brief identifies an entity to the user.
 type Brief struct {
 	ID       sim.EntityID
 	Kind     uint16
@@ -48,7 +51,7 @@ type Brief struct {
 	Position sim.Vec
 }
 
-// RegionView is a region's load and place.
+// RegionView holds a region's statistics and extent.
 type RegionView struct {
 	RegionStats
 	// Node is filled in by Merge.
@@ -57,10 +60,10 @@ type RegionView struct {
 	Box *sim.Box
 }
 
-// mostFound bounds the answer to a search, for each rank.
+// mostFound is the maximum number of search results for each SearchRank.
 const mostFound = 50
 
-// Merge adds the answer of a node to those of others. The zero Answer is that of none.
+// Merge adds the answer b of one node to a. The zero Answer is a valid starting point.
 func (a *Answer) Merge(node string, b *Answer) {
 	a.At = max(a.At, b.At)
 	if b.Frame != nil {
@@ -78,13 +81,15 @@ func (a *Answer) Merge(node string, b *Answer) {
 	slices.SortFunc(a.Regions, func(x, y RegionView) int { return cmp.Compare(x.Region, y.Region) })
 }
 
-// ErrNotRunning answers a look at a run that is not set up yet, or at a part that has been stopped in the middle of a cut.
+// ErrNotRunning is returned by a look at a run that is not set up yet, or at a Part that was
+// stopped in the middle of a cut.
 var ErrNotRunning = errors.New("the run is not under way")
 
-// ErrStyle answers a look in which a function of the model has panicked.
+// ErrStyle is returned by a look during which a function of the model panicked.
 var ErrStyle = errors.New("a label or derived attribute of the model panicked")
 
-// Lens lets other goroutines look at a run in one process, from when it is set up. It keeps the final state in memory.
+// Lens lets other goroutines look at a single-process run once it is set up. It keeps the run's
+// final state in memory.
 type Lens struct{ run atomic.Pointer[conductor] }
 
 // Look answers a question.
@@ -96,7 +101,7 @@ func (l *Lens) Look(q Question) (*Answer, error) {
 	return c.Look(q)
 }
 
-// Progress returns how far the run is at this instant, or false if it is not set up yet.
+// Progress returns the run's current progress, or false if it is not set up yet.
 func (l *Lens) Progress() (Progress, bool) {
 	c := l.run.Load()
 	if c == nil {
@@ -105,7 +110,8 @@ func (l *Lens) Progress() (Progress, bool) {
 	return c.progress(), true
 }
 
-// Look answers a question about the regions of this process, as soon as none of them runs. It may be called from any goroutine.
+// Look answers a question about the regions of this process, as soon as none of them runs. It may
+// be called from any goroutine.
 func (c *crew) Look(q Question) (a *Answer, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -200,7 +206,8 @@ func (c *crew) search(text string, a *Answer) {
 // searchRanks bounds SearchRank.
 const searchRanks = 3
 
-// SearchRank orders what a search finds: the very label, then what is on the map, then hidden kinds.
+// SearchRank ranks a search result, lowest first: an exact match of the label, then kinds that are
+// drawn, then hidden kinds.
 func SearchRank(k *sim.KindInfo, label, text string) int {
 	switch {
 	case strings.EqualFold(label, text):
@@ -223,7 +230,8 @@ func (c *crew) regionViews() (list []RegionView) {
 	return list
 }
 
-// eachPending yields the region's events in no order, those in its inbox too, until yield returns false. blobs has their large payloads.
+// eachPending yields the region's pending events, including those in its inbox, in no particular
+// order until yield returns false. blobs holds the event's payload if that is large.
 func (r *region) eachPending(inbox []*outbox, yield func(m *sim.Message, blobs [][]byte) bool) {
 	more := true
 	visit := func(m *sim.Message, blobs [][]byte) {
@@ -256,7 +264,8 @@ func (r *region) eachPending(inbox []*outbox, yield func(m *sim.Message, blobs [
 	}
 }
 
-// awaits reports whether the receiver of an event is there. One that has failed drops its events, but people want to see them.
+// awaits reports whether the receiver at a place exists. An entity that has failed counts as
+// existing: its events will be dropped, but the user wants to see them.
 func (r *region) awaits(at place) bool {
 	if at.slot() >= r.ents.used {
 		return false

@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Gauge reads an attribute of an entity: NaN if it has none of that name.
+// Gauge reads an attribute of an entity. It returns NaN if the entity has no such attribute.
 type Gauge func(r *region, slot uint32, t sim.Time) float64
 
 // coordinates names the axes of a space.
@@ -23,7 +23,8 @@ func coordinates(s sim.Space) []string {
 	return []string{"x", "y", "z"}[:s.Dims]
 }
 
-// Attributes lists those of a kind: the model's, and then what the engine knows of every entity.
+// Attributes lists the attribute names of a kind: first the model's, then the engine's built-in
+// ones.
 func Attributes(p *sim.Program, kind uint16) (names []string) {
 	for _, a := range p.Attributes(kind) {
 		names = append(names, a.Name)
@@ -40,7 +41,8 @@ func Attributes(p *sim.Program, kind uint16) (names []string) {
 	return names
 }
 
-// NewGauge returns what reads one of them, named in any letter case, or nil.
+// NewGauge returns a Gauge for the named attribute of a kind, or nil if there is none. The name is
+// case-insensitive.
 func NewGauge(p *sim.Program, kind uint16, name string) Gauge {
 	if a, ok := p.Attribute(kind, name); ok {
 		return modelGauge(p, a)
@@ -67,7 +69,7 @@ func modelGauge(p *sim.Program, a sim.Attribute) Gauge {
 			return a.Read(r.kinds[e.kind].store.At(e.state))
 		}
 	}
-	public := new(sim.Body) // it escapes, so all calls share it
+	public := new(sim.Body) // allocated once, since it escapes to the heap
 	readers := p.PublicReaders(a)
 	return func(r *region, slot uint32, _ sim.Time) float64 {
 		if r.view == nil || !r.view.shows(slot) {
@@ -91,7 +93,7 @@ func speedOf(r *region, slot uint32, t sim.Time) float64 {
 	return 0
 }
 
-// gaugesOf returns a gauge for each kind.
+// gaugesOf returns, for each kind, a Gauge for the attribute names[kind].
 func (w *world) gaugesOf(names []string) []Gauge {
 	list := make([]Gauge, len(w.prog.Kinds))
 	for kind := range list {

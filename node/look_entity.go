@@ -10,25 +10,27 @@ import (
 // mostPending and mostSeen bound the lists of an Inspection.
 const mostPending, mostSeen = 50, 50
 
-// Inspection is all about one entity.
+// Inspection describes one entity in full.
 type Inspection struct {
 	Brief
 	Region int
 	// Node is filled in by Answer.Merge.
 	Node  string
 	State []sim.Field
-	// Motion and Public are what it published last. Motion is nil if it has not, or has hidden since.
+	// Motion is the last motion published. It is nil if the entity has not published, or has hidden
+	// since.
 	Motion *sim.Motion
+	// Public holds the attributes that were published with Motion.
 	Public []sim.Field
-	// Pending are the first of its PendingCount events.
+	// Pending holds the earliest of the entity's PendingCount pending events.
 	Pending      []Event
 	PendingCount int
-	// Sees are the nearest of the SeesCount entities in range that it can see.
+	// Sees holds the nearest of the SeesCount entities that are visible within range.
 	Sees      []Neighbour
 	SeesCount int
 }
 
-// Event is an event with its payload by field.
+// Event describes an event, with its payload decoded into fields.
 type Event struct {
 	Time           sim.Time
 	Event, Kind    uint16
@@ -82,7 +84,7 @@ func (r *region) describe(e *entity, m *sim.Message, blobs [][]byte) Event {
 // shows reports whether the entity in a slot has published and not hidden since.
 func (v *view) shows(slot uint32) bool { return v.published(slot) && v.marks[slot]&hidden == 0 }
 
-// latestPublic returns the attributes that go with latest, and their type.
+// latestPublic returns the type and value of the attributes in the entity's latest publication.
 func (v *view) latestPublic(slot uint32) (uint16, sim.Body) {
 	if v.unseen(slot) {
 		p := v.sent.at(v.own(slot).sent - 1)
@@ -90,7 +92,8 @@ func (v *view) latestPublic(slot uint32) (uint16, sim.Body) {
 	}
 	h := v.own(slot).handle
 	_, kind, public := v.scene.Shown(h)
-	if v.own(slot).sent == 0 && v.own(slot).at <= v.adopted { // it came from elsewhere, perhaps with publications still to be shown
+	if v.own(slot).sent == 0 && v.own(slot).at <= v.adopted {
+		// The entity migrated here, and may have publications that are not visible yet.
 		seq := uint64(0)
 		v.heard.each(func(p *publication) {
 			if p.seq > seq && !p.hide && v.scene.Find(p.id) == h {
@@ -101,8 +104,9 @@ func (v *view) latestPublic(slot uint32) (uint16, sim.Body) {
 	return taggedKind(kind).publicType(), public
 }
 
-// seenFrom returns what a query of the whole range would find at time t. A real query would move the view on to t, and the
-// region may not get there for a long time; so this one goes through everything, and applies what is due on the side.
+// seenFrom returns what a query over the whole range would find at time t. A real query would
+// advance the view to t, which the region may not reach for a long time. So seenFrom scans all
+// entities, and applies the publications that are due by t without changing the view.
 func (v *view) seenFrom(self Brief, t sim.Time, inbox []*outbox) (list []Neighbour) {
 	w := v.world
 	if w.limits.Range == 0 {

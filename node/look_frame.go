@@ -11,51 +11,54 @@ import (
 )
 
 const (
-	// DensityWidth and DensityHeight are the cells of Frame.Density.
+	// DensityWidth and DensityHeight are the dimensions of Frame.Density, in cells.
 	DensityWidth, DensityHeight = 384, 256
-	// mostLinks bounds the links of a process, and linkSearch the events that it looks through for them.
+	// mostLinks is the maximum size of Frame.Links for one process, and linkSearch the maximum
+	// number of events scanned to fill it.
 	mostLinks, linkSearch = 4000, 100_000
 )
 
-// FrameQuestion asks where entities are. Those that have hidden are left out.
+// FrameQuestion asks for the positions of entities. Hidden entities are omitted.
 type FrameQuestion struct {
 	Kinds sim.KindSet
-	// Published leaves out those that others cannot see.
+	// Published omits the entities that have not published.
 	Published bool
-	// Colour and Size name an attribute for each kind, or none.
+	// Colour and Size hold an attribute name for each kind, or "" for none.
 	Colour, Size []string
-	// Box leaves out what is outside it in x or y; it may be nil.
+	// Box, if not nil, omits the entities that are outside it in x or y.
 	Box *sim.Box
-	// Limit is the most dots.
+	// Limit is the maximum number of dots.
 	Limit int
 	Links bool
 }
 
-// Frame has a dot for each entity or, beyond the limit, their density.
+// Frame is one picture of the live view: a dot for each entity or, if there are more than Limit, a
+// density grid.
 type Frame struct {
 	Dots Dots
 	// Density counts the entities in each cell of Box, by rows.
 	Density []uint32
 	Box     sim.Box
 	Limit   int
-	// Kinds counts the entities of each kind, asked for or not.
+	// Kinds counts the entities of each kind, including those that the question omits.
 	Kinds []int
 	// Links are the senders and receivers of some pending events.
 	Links [][2]sim.EntityID
 }
 
-// Dot is an entity on the map.
+// Dot is an entity as the live view draws it.
 type Dot struct {
 	ID      sim.EntityID
 	X, Y, Z float64
-	// DX and DY are per second, for Moves seconds.
+	// DX and DY are the change of X and Y per second, which lasts for Moves seconds.
 	DX, DY, Moves float32
 	// Colour and Size are NaN without an attribute.
 	Colour, Size float32
 	Kind         uint32
 }
 
-// Dots are sent as their memory, since JSON would be slow and has no NaN.
+// Dots is a list of dots. It is marshalled as raw memory, since JSON numbers would be slow and
+// cannot represent NaN.
 type Dots []Dot
 
 const dotSize = int(unsafe.Sizeof(Dot{}))
@@ -124,10 +127,11 @@ func (c *crew) frame(q *FrameQuestion, t sim.Time) *Frame {
 	return f
 }
 
-// drift fills in how a dot moves on.
+// drift sets the velocity of a dot and how long it lasts.
 func (v *view) drift(d *Dot, slot uint32, t sim.Time) {
 	m := v.latest(slot)
-	// A motion that stops just now still gives a heading, since a model that goes by steps is about to publish the next.
+	// A motion that stops exactly at t still gives a heading, since a time-stepped model is about
+	// to publish the next one.
 	if !m.Moving() || m.Stop < t || m.Stop == t && v.looks.earth {
 		return
 	}
@@ -139,7 +143,7 @@ func (v *view) drift(d *Dot, slot uint32, t sim.Time) {
 	}
 }
 
-// links returns the region's share of them.
+// links returns the region's share of Frame.Links.
 func (r *region) links(inbox []*outbox, regions int) (list [][2]sim.EntityID) {
 	left := linkSearch / regions
 	r.eachPending(inbox, func(m *sim.Message, _ [][]byte) bool {
@@ -162,7 +166,7 @@ func (f *Frame) add(d Dot) {
 	}
 }
 
-// condense turns the dots into a density.
+// condense replaces the dots with a density grid.
 func (f *Frame) condense() {
 	dots := f.Dots
 	f.Dots, f.Density = nil, make([]uint32, DensityWidth*DensityHeight)
@@ -206,10 +210,12 @@ func (f *Frame) merge(g *Frame) *Frame {
 	return f
 }
 
-// ringUpTo is how many entities without a space are drawn in a ring, where no link hides another. More form a square.
+// ringUpTo is the largest number of entities without a space that are drawn in a ring, where no
+// connecting line hides another. More are drawn in a square.
 const ringUpTo = 64
 
-// Bounds returns the box that a map begins with, for a scenario with so many entities. It has an area.
+// Bounds returns the box that the live view shows initially, for a scenario with the given number
+// of entities. Its area is never zero.
 func Bounds(s sim.Space, entities int) sim.Box {
 	b := s.Bounds
 	if s.Kind == sim.NoSpace {
@@ -227,7 +233,8 @@ func Bounds(s sim.Space, entities int) sim.Box {
 
 func layoutSide(entities int) float64 { return math.Ceil(math.Sqrt(float64(max(entities, ringUpTo)))) }
 
-// drawnAt returns an entity's position or, without a space, its place in the model's layout or one that follows from its id.
+// drawnAt returns where to draw an entity: at its position or, without a space, at a point given by
+// the model's layout or derived from its ID.
 func (r *region) drawnAt(slot uint32, t sim.Time) sim.Vec {
 	if r.view != nil {
 		return r.view.position(slot, t)

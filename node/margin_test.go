@@ -8,9 +8,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// rush is a model made to find a ghost that is missing: cars move head on at the full speed that is
-// declared, far into each other's regions before the next cut, look as far as the range all the time,
-// and some turn round now and then, so that what is seen of them is old.
+// rush holds the parameters of a model that is designed to expose a missing ghost. Cars drive
+// head-on at the declared speed, far into each other's regions before the next cut, and constantly
+// query the whole range. With Turns they sometimes reverse, so that their visible motion is stale.
 type rush struct {
 	Speed, Range float64
 	Lookahead    sim.Duration
@@ -60,7 +60,8 @@ func rushModel() sim.Model {
 	})
 }
 
-// TestGhostsReachAsFarAsAnybodySees compares several regions with one, in which nothing can be missing.
+// TestGhostsReachAsFarAsAnybodySees compares several regions with one, in which nothing can be
+// missing.
 func TestGhostsReachAsFarAsAnybodySees(t *testing.T) {
 	for _, p := range []rush{
 		{Speed: 1, Range: 4, Lookahead: sim.Millisecond},

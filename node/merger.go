@@ -7,8 +7,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// An observation frame is a row of blocks, one for each region that observed something: its number, how
-// many observations follow, and these.
+// leastObservation is the minimum size of an encoded observation, in bytes. An observation frame is
+// a sequence of blocks, each with a region number, a count and that many observations.
 const leastObservation = 5*8 + 4 + 2 + 2 + 1 + 4
 
 func appendObservations(dst []byte, pending []pendingObs) []byte {
@@ -35,7 +35,7 @@ func appendObservation(dst []byte, o *sim.Observation) []byte {
 	return appendBytes(dst, o.Row)
 }
 
-// observation reads an observation of the program, whose row is part of the frame.
+// observation decodes an observation of program p. Its Row aliases the frame.
 func (d *reader) observation(p *sim.Program) sim.Observation {
 	o := sim.Observation{Time: d.time(), Key: d.u64(), Seq: d.u64(), Entity: sim.EntityID(d.u64()), Value: d.float(),
 		Index: d.u32(), Series: d.u16(), Kind: d.kind(len(p.Kinds)), Op: sim.Op(d.u8())}
@@ -48,8 +48,8 @@ func (d *reader) observation(p *sim.Program) sim.Observation {
 	return o
 }
 
-// Merger brings the observations of all members into one order, that of the events that made them, and
-// hands them to a sink. Not safe for concurrent use.
+// Merger merges the observations of all members into event order and passes them to a sink. It is
+// not safe for concurrent use.
 type Merger struct {
 	prog    *sim.Program
 	sink    sim.Sink
@@ -57,18 +57,21 @@ type Merger struct {
 	// received counts the frames of each member.
 	received []uint64
 	waiting  int
-	// floor is the latest that was announced, once frames are in; done is up to where the sink has all.
-	floor  sim.Time
+	// floor is the latest floor announced.
+	floor sim.Time
+	// frames is the number of frames from each member that must arrive before floor applies.
 	frames []uint64
-	done   sim.Time
+	// done is the time before which the sink has received all observations.
+	done sim.Time
 }
 
-// NewMerger returns a merger for the observations of so many members.
+// NewMerger returns a Merger for the given number of members.
 func NewMerger(p *sim.Program, members int, sink sim.Sink) *Merger {
 	return &Merger{prog: p, sink: sink, received: make([]uint64, members)}
 }
 
-// Take takes in observation frame n of a member; the frames of a member come in order. Data is kept.
+// Take adds observation frame n of a member. A member's frames must arrive in order. Take retains
+// data.
 func (m *Merger) Take(from int, n uint64, data []byte) error {
 	if from < 0 || from >= len(m.received) {
 		return fmt.Errorf("observations of member %d of %d", from, len(m.received))
@@ -100,8 +103,9 @@ func (m *Merger) Take(from int, n uint64, data []byte) error {
 	return m.hand()
 }
 
-// Floor tells that everything below at has run and is among the first frames[i] frames of each member i:
-// the sink is handed all below it once those are in. A later call replaces an earlier one.
+// Floor announces that all events before at have run, and that their observations are in the first
+// frames[i] frames of each member i. The sink receives them once those frames have arrived. A later
+// call replaces an earlier one.
 func (m *Merger) Floor(at sim.Time, frames []uint64) error {
 	if len(frames) != len(m.received) {
 		return fmt.Errorf("floor of %d members, %d are there", len(frames), len(m.received))
@@ -113,13 +117,13 @@ func (m *Merger) Floor(at sim.Time, frames []uint64) error {
 	return m.hand()
 }
 
-// Waiting returns how many observations have not been handed over.
+// Waiting returns the number of observations that the sink has not received yet.
 func (m *Merger) Waiting() int { return m.waiting }
 
-// Done returns up to which time everything has been handed over.
+// Done returns the time before which the sink has received all observations.
 func (m *Merger) Done() sim.Time { return m.done }
 
-// hand hands over what is below the floor, if all of it is there.
+// hand passes the observations before the floor to the sink, if all their frames have arrived.
 func (m *Merger) hand() error {
 	if m.frames == nil || m.floor <= m.done {
 		return nil

@@ -7,20 +7,21 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// What entities see of one another.
+// This file implements the queries by which entities see one another.
 
-// looks is what a view remembers of queries.
+// looks is the state that a view keeps between queries.
 type looks struct {
 	query spatial.Query
-	// earth says that a position is dear, and left to the scene, which may not need it.
+	// earth is set in an Earth space, where positions are expensive to compute. A query then leaves
+	// its centre to the scene, which may not need it.
 	earth bool
-	// event counts the events of the region up to the one that asked last.
+	// event is the region's event count at the last query.
 	event uint64
-	// radii are how far events looked last, by the lowest bits of their type.
+	// radii holds the last query radius by event type, indexed by the type's low bits.
 	radii [16]float64
 }
 
-// checkReach refuses a send to an entity that is not visible within the range.
+// checkReach rejects a send to an entity that is not visible within the range.
 func (r *region) checkReach(to sim.EntityID, event uint16) {
 	v := r.view
 	v.advance(r.msg.Time)
@@ -29,7 +30,8 @@ func (r *region) checkReach(to sim.EntityID, event uint16) {
 		far = r.world.space.Distance(r.Position(), v.scene.Position(h, r.msg.Time))
 	}
 	if far > r.world.limits.Range {
-		// One message for both causes: whether a region knows a distant entity depends on how space is cut.
+		// Both causes share one message, because whether a region knows a distant entity depends on
+		// the partition.
 		r.breach("event %s sent to entity %d, which is not visible within the range of %g m: with Limits.LocalSends the receiver "+
 			"must be in range and must have published its position at least one lookahead (%v) earlier, even if it never moves; "+
 			"call Context.Publish in its OnStart handler, raise Limits.Range, or turn LocalSends off",
@@ -69,7 +71,7 @@ func (r *region) Within(box sim.Box, kinds sim.KindSet) []sim.Seen {
 	return r.untag(r.view.scene.Within(r.query(w.limits.Range, kinds), box))
 }
 
-// untag takes apart the taggedKind that the scene returns as the kind.
+// untag splits the taggedKind that the scene returns in Kind into Kind and PublicType.
 func (r *region) untag(list []sim.Seen) []sim.Seen {
 	if r.world.tagged {
 		for i := range list {
@@ -80,7 +82,8 @@ func (r *region) untag(list []sim.Seen) []sim.Seen {
 	return list
 }
 
-// query brings the view up to date for the entity that handles the event, and returns what it asks.
+// query advances the view to the current event's time and returns a query around the current
+// entity.
 func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 	v := r.view
 	v.advance(r.msg.Time)
@@ -99,7 +102,8 @@ func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 	return q
 }
 
-// expectNear tells the scene that an upcoming event will look as far as the last of its type did.
+// expectNear lets the scene prefetch for an upcoming event, assuming that it will query the same
+// radius as the last event of its type.
 func (r *region) expectNear(radius float64) {
 	v := r.view
 	radii := &v.looks.radii

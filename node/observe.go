@@ -17,7 +17,7 @@ type obsBatch struct {
 	spare sync.Pool
 }
 
-// hand returns what was observed and begins anew.
+// hand returns the batch's observations and starts a new batch.
 func (b *obsBatch) hand() []sim.Observation {
 	if len(b.obs) == 0 {
 		return nil
@@ -32,7 +32,7 @@ func (b *obsBatch) hand() []sim.Observation {
 	return obs
 }
 
-// recycle takes back what hand returned, from any goroutine.
+// recycle makes a slice that hand returned available for reuse. Any goroutine may call it.
 func (b *obsBatch) recycle(obs []sim.Observation) {
 	obs = obs[:0]
 	b.spare.Put(&obs)
@@ -49,7 +49,7 @@ func (r *region) Observe(series uint16, op sim.Op, v float64) {
 func (r *region) ObserveRow(series uint16, size int) []byte {
 	b := r.obs
 	if cap(b.rows)-len(b.rows) < size {
-		// Rows that stand already keep the old array.
+		// Existing rows continue to point into the old array.
 		b.rows = make([]byte, 0, max(2*cap(b.rows), size, 4096))
 	}
 	n := len(b.rows)
@@ -73,13 +73,13 @@ func (r *region) observe(series uint16, op sim.Op, v float64, row []byte) {
 	}
 }
 
-// collector brings the observations of all regions into one order and hands them to the sink. Which
-// region made an observation, and when it was handed in, does not matter to the order.
+// collector merges the observations of all regions into event order and passes them to the sink.
+// The order depends neither on the region of an observation nor on when it arrived.
 type collector struct {
-	// waiting holds, by region, what was handed in and is not below the floor yet, in order.
+	// waiting holds, by region and in time order, the observations not yet passed to the sink.
 	waiting [][]sim.Observation
 	ready   []sim.Observation
-	// heads and ends say, by region, how far take has come and goes.
+	// heads and ends delimit, by region, the range of waiting that take has yet to merge.
 	heads, ends []int
 }
 
@@ -102,8 +102,8 @@ func obsLess(a, b *sim.Observation) bool {
 	return a.Index < b.Index
 }
 
-// add takes in what a region handed in. A region's events run in order of time; those of one time may
-// run in another order where there is no delay between them.
+// add appends a region's observations. They are in time order, but zero-delay events may have run
+// out of event order within one time.
 func (c *collector) add(region int, obs []sim.Observation) {
 	for len(c.waiting) <= region {
 		c.waiting = append(c.waiting, nil)
@@ -112,7 +112,7 @@ func (c *collector) add(region int, obs []sim.Observation) {
 	c.waiting[region] = append(c.waiting[region], obs...)
 }
 
-// take hands all observations before floor to a sink, in order, and returns how many they were.
+// take passes all observations before floor to sink, in order, and returns their number.
 func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 	for i, w := range c.waiting {
 		part := w[:sort.Search(len(w), func(k int) bool { return w[k].Time >= floor })]
@@ -136,8 +136,9 @@ func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 	return n, err
 }
 
-// merge returns the next of the observations that are left between heads and ends: few enough to stay in the cache, unless
-// they are all of one region and need no copy.
+// merge returns the next batch of the left observations between heads and ends. The batch is small
+// enough to stay in the cache, unless all remaining observations are from one region and need no
+// copy.
 func (c *collector) merge(left int) []sim.Observation {
 	for i, end := range c.ends {
 		if end-c.heads[i] == left {

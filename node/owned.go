@@ -8,49 +8,56 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// owned is what a view knows of the region's own entities, by slot.
+// owned is a view's data about the region's own entities, by slot.
 //
-// The motion that an entity published last has no room of its own. It is among the sent until it becomes visible, and then in
-// the scene. Only that of an entity that came from elsewhere may be in neither, and is kept aside.
+// An entity's latest motion has no storage of its own. It is in view.sent until it becomes visible,
+// and then in the scene. Only the motion of an entity that migrated here may be in neither, and is
+// then kept in a separate map.
 type owned struct {
-	// places hold the position of an entity until it publishes, and from then on its own.
+	// places holds an entity's position until it first publishes. From then on the same memory
+	// holds an own struct.
 	places []sim.Vec
-	// marks end with the last entity that has published; count of them have.
+	// marks holds flags by slot, up to the last entity that has published.
 	marks []marks
+	// count is the number of entities that have published.
 	count int
-	// boundaries are the boundary lists, of so many words each; of none where there is one region.
+	// boundaries holds the ghost lists, one after another.
 	boundaries []uint64
-	words      int
-	aside      map[uint32]sim.Motion
-	// adopted is from when on the motions that entities published before they came here are visible.
+	// words is the length of one ghost list in words; 0 if there is only one region.
+	words int
+	aside map[uint32]sim.Motion
+	// adopted is the time by which all publications that entities made before they migrated here
+	// are visible.
 	adopted sim.Time
-	// leads holds the lead of each entity, up to the last slot that has had one; see checkJump.
+	// leads holds each entity's lead in metres, up to the last slot that has had one. See
+	// checkJump.
 	leads []float32
-	// spawned lists the slots that were given to children since the last cut, if there are cuts.
+	// spawned lists the slots of the entities spawned since the last cut. It is empty if there is
+	// only one region.
 	spawned []uint32
 }
 
-// own is what is known of an entity that has published.
+// own is the record of an entity that has published.
 type own struct {
-	// at is when it did last.
+	// at is the time of its latest publication.
 	at sim.Time
-	// sent is 1 + the number of that publication, 0 if it was made elsewhere.
+	// sent is 1 + that publication's number in view.sent, or 0 if it was made in another region.
 	sent   uint64
 	handle spatial.Handle
 }
 
-const _ = unsafe.Sizeof(sim.Vec{}) - unsafe.Sizeof(own{}) // it must fit
+const _ = unsafe.Sizeof(sim.Vec{}) - unsafe.Sizeof(own{}) // own must fit into a sim.Vec
 
 func (o *owned) own(slot uint32) *own { return (*own)(unsafe.Pointer(&o.places[slot])) }
 
 type marks uint8
 
-// The first three travel in parcels as they are.
+// The values of the first three flags are part of the parcel encoding.
 const (
 	published marks = 1 << iota
-	hidden          // since it published last
-	settled         // its boundary list holds for as long as the motion does
-	aside           // its motion is kept there
+	hidden          // the entity has hidden since it last published
+	settled         // its ghost list stays valid until its motion changes
+	aside           // its latest motion is in owned.aside
 )
 
 // regionSet is a set of regions.
@@ -64,12 +71,12 @@ func (o *owned) published(slot uint32) bool {
 	return int(slot) < len(o.marks) && o.marks[slot]&published != 0
 }
 
-// boundary returns the boundary list of the entity in a slot: the regions that hold it or a ghost of it.
+// boundary returns the ghost list of the entity in a slot.
 func (o *owned) boundary(slot uint32) regionSet {
 	return o.boundaries[int(slot)*o.words:][:o.words]
 }
 
-// place notes where an entity is that has not published.
+// place sets the position of an entity that has not published, and resets its lead.
 func (o *owned) place(slot uint32, pos sim.Vec) {
 	for len(o.places) <= int(slot) {
 		o.places = append(o.places, sim.Vec{})
@@ -95,7 +102,7 @@ func (o *owned) setLead(slot uint32, lead float64) {
 	o.leads[slot] = float32(lead)
 }
 
-// enrol makes the entity in a slot one that has published, at a time.
+// enrol marks the entity in a slot as having published at time at, and enters it in the scene.
 func (v *view) enrol(slot uint32, id sim.EntityID, at sim.Time) {
 	if n := int(slot) + 1; n > len(v.marks) {
 		more := n - len(v.marks)
@@ -107,7 +114,7 @@ func (v *view) enrol(slot uint32, id sim.EntityID, at sim.Time) {
 	*v.own(slot) = own{at: at, handle: v.scene.Enter(id)}
 }
 
-// adopt is enrol for an entity that published elsewhere.
+// adopt is like enrol, for an entity that published in another region.
 func (v *view) adopt(slot uint32, id sim.EntityID, m *sim.Motion, at sim.Time, was marks) {
 	v.enrol(slot, id, at)
 	v.marks[slot] |= was & (hidden | settled)
@@ -115,7 +122,8 @@ func (v *view) adopt(slot uint32, id sim.EntityID, m *sim.Motion, at sim.Time, w
 	v.keep(slot, m)
 }
 
-// keep keeps the latest motion of an entity aside, unless the scene has it bit for bit: -0 is not 0.
+// keep stores m as the entity's latest motion, unless the scene already holds it. The comparison is
+// bitwise, so that -0 differs from 0.
 func (v *view) keep(slot uint32, m *sim.Motion) {
 	type words [unsafe.Sizeof(sim.Motion{}) / 8]uint64
 	h := v.own(slot).handle
@@ -127,7 +135,7 @@ func (v *view) keep(slot uint32, m *sim.Motion) {
 	v.aside[slot] = *m
 }
 
-// mark sets the marks of an entity whose motion need not be kept aside.
+// mark sets an entity's flags and deletes its separately stored motion, if any.
 func (o *owned) mark(slot uint32, m marks) {
 	if o.marks[slot]&aside != 0 {
 		delete(o.aside, slot)
@@ -135,20 +143,21 @@ func (o *owned) mark(slot uint32, m marks) {
 	o.marks[slot] = m
 }
 
-// drop forgets what the entity in a slot published, as its owner.
+// drop clears the flags and ghost list of an entity that the region no longer owns.
 func (o *owned) drop(slot uint32) {
 	o.mark(slot, 0)
 	o.count--
 	clear(o.boundary(slot))
 }
 
-// unseen reports whether the latest motion of an entity that has published is among the sent.
+// unseen reports whether a published entity's latest motion is still in view.sent, and so not
+// visible yet.
 func (v *view) unseen(slot uint32) bool { return v.own(slot).sent > v.sent.head }
 
-// inScene reports whether the scene tells where an entity is that has published.
+// inScene reports whether the scene holds a published entity's latest motion.
 func (v *view) inScene(slot uint32) bool { return !v.unseen(slot) && v.marks[slot]&aside == 0 }
 
-// latest returns the motion that the entity in a slot published last, visible to others yet or not.
+// latest returns the entity's latest published motion, whether or not it is visible yet.
 func (v *view) latest(slot uint32) sim.Motion {
 	switch {
 	case v.unseen(slot):
@@ -171,14 +180,14 @@ func (v *view) position(slot uint32, t sim.Time) sim.Vec {
 	return v.world.space.Position(v.latest(slot), t)
 }
 
-// warm is the view's share of region.warm.
+// warm prefetches the view's data for the given slots. See region.warm.
 func (v *view) warm(slots []uint32) (sum uint32) {
 	handles := make([]spatial.Handle, 0, warmBatch)
 	for _, slot := range slots {
 		if v.published(slot) {
 			own := v.own(slot)
 			handles = append(handles, own.handle)
-			sum += uint32(own.at) // it may lie on two cache lines
+			sum += uint32(own.at) // the record may span two cache lines
 			if v.words > 0 {
 				sum += uint32(v.boundaries[int(slot)*v.words])
 			}

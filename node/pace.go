@@ -8,25 +8,26 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// stepEvery is between the steps in which a run is let go on that is held back to a pace.
+// stepEvery is the wall time between advances of a paced run's cap.
 const stepEvery = 10 * time.Millisecond
 
-// horizonSpan is about how long the slowest region should need to catch up with the fastest.
+// horizonSpan is the approximate wall time in which the slowest region should be able to catch up
+// with the fastest.
 const horizonSpan = 100 * time.Millisecond
 
-// isPaced reports whether the run is held back to a pace.
+// isPaced reports whether a pace or a pause limits the run.
 func (c *conductor) isPaced() bool { return c.pace.Line() != sim.Never }
 
-// Speed is how fast a run may go. It changes no result.
+// Speed limits how fast a run advances. It does not affect results.
 type Speed struct {
 	// Pace is as in Options.
 	Pace   float64
 	Paused bool
-	// Until lets a paused run go on to that time, as fast as it can.
+	// Until lets a paused run advance to this time at full speed.
 	Until sim.Time
 }
 
-// factor is that of its lbts.Pace. A pause is a pace that is never stepped.
+// factor returns the factor for lbts.NewPace. A pause is a pace that never advances.
 func (s Speed) factor() float64 {
 	if s.Paused {
 		return 1
@@ -34,7 +35,8 @@ func (s Speed) factor() float64 {
 	return s.Pace
 }
 
-// steps says when a run at this speed is let go on: never without a pace, or while it is paused.
+// steps returns a channel that ticks whenever the pace should advance. It is nil if the run is
+// unpaced or paused.
 func (s Speed) steps() <-chan time.Time {
 	if s.Pace == 0 || s.Paused {
 		return nil
@@ -42,14 +44,14 @@ func (s Speed) steps() <-chan time.Time {
 	return time.Tick(stepEvery)
 }
 
-// steer has the run take another speed as soon as no region runs.
+// steer requests a new speed, which takes effect as soon as no region is running.
 func (c *conductor) steer(s Speed) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	further := s.Paused && c.speed.Paused && !c.steered && (s.Until >= c.pace.Line() || c.isHeld())
 	switch c.speed = s; {
 	case c.halted || c.over:
-	case further: // no region has to stop for it
+	case further: // only Until changes, so no region has to stop
 		c.pace.Lift(s.Until)
 		c.restrain()
 		c.changed()
@@ -59,7 +61,7 @@ func (c *conductor) steer(s Speed) {
 	}
 }
 
-// takeSpeed applies it from the cut that capHere has set.
+// takeSpeed applies the requested speed, starting at the cut that capHere has set.
 func (c *conductor) takeSpeed() {
 	s := c.speed
 	c.pace = lbts.NewPace(s.factor(), max(c.goal, min(c.reached(), c.w.prog.End)), time.Since(c.begun))
@@ -75,7 +77,7 @@ func (c *conductor) isHeld() bool {
 	return c.speed.Paused && !c.steered && !c.hold && c.running == 0 && c.solver.Floor() >= c.pace.Line() && c.pace.Line() < c.w.prog.End
 }
 
-// step lets the run go on as far as its pace allows now.
+// step advances the pace to wall time now and updates the cap.
 func (c *conductor) step(now time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -84,10 +86,11 @@ func (c *conductor) step(now time.Duration) {
 	c.changed()
 }
 
-// reached is the time below which every event has run. Where no event comes for long, time passes at the pace too.
+// reached returns the floor, limited by the pace. In a paced run, time thus advances steadily even
+// through a long gap between events.
 func (c *conductor) reached() sim.Time { return min(c.solver.Floor(), c.pace.Line()) }
 
-// restrain bounds regions by the next cut, the pace and the horizon.
+// restrain sets the cap to the minimum of the next cut, the pace and the horizon.
 func (c *conductor) restrain() {
 	c.horizon.Move(time.Since(c.made), c.solver.Floor())
 	c.cap = min(c.goal, c.pace.Line(), c.horizon.Line())

@@ -11,7 +11,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// TestPace runs models under a fake clock: they take the time that their pace gives them, and end as without one.
+// TestPace checks, under a fake clock, that a paced run takes the expected wall time and has the
+// same result as an unpaced one.
 func TestPace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for name, program := range scenarios() {
@@ -29,7 +30,7 @@ func TestPace(t *testing.T) {
 	})
 }
 
-// ticker is a model with one event a second, each of which takes as long as work says.
+// ticker returns a program with one event per second, whose wall time work gives.
 func ticker(t testing.TB, end sim.Duration, work func(at sim.Time) time.Duration) *sim.Program {
 	y := &play{Limits: sim.Limits{Lookahead: sim.Second}, Actors: []actor{{
 		Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
@@ -40,8 +41,8 @@ func ticker(t testing.TB, end sim.Duration, work func(at sim.Time) time.Duration
 	return y.program(t, end)
 }
 
-// TestTooSlowForPace: a run that cannot keep its pace goes on as fast as it can, and makes up for a second at most
-// when it could be faster again.
+// TestTooSlowForPace checks that a run that falls behind its pace runs at full speed, and later
+// catches up by at most one second.
 func TestTooSlowForPace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
@@ -51,15 +52,16 @@ func TestTooSlowForPace(t *testing.T) {
 			}
 			return 0
 		}), node.Options{Regions: 2, Pace: 1})
-		// Ten events of 3 s, then 30 s at the pace but for the second that is made up for, and that before the first event.
+		// Ten events take 3 s each, and the other 30 s run at the pace. The second that is caught
+		// up offsets the second before the first event.
 		if took := time.Since(start); took < 59*time.Second || took > 61*time.Second {
 			t.Errorf("the run takes %v", took)
 		}
 	})
 }
 
-// TestPacedCheckpoints: where no event comes for long, checkpoints and the end of an interrupted run are at the time
-// that the pace has reached, and a resumed run goes on from there without haste.
+// TestPacedCheckpoints checks that, in a long gap between events, checkpoints and an interrupt
+// happen at the time that the pace has reached, and that a resumed run keeps the pace from there.
 func TestPacedCheckpoints(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		lonely := func() *sim.Program {

@@ -8,16 +8,17 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// parcel is what a member hands to another one at a cut.
+// parcel holds the entities and ghost changes that one member sends another at a cut.
 type parcel struct {
-	// moves tell which entities changed region, so that messages find them.
+	// moves lists the sender's migrations, so that the receiver can update its directory.
 	moves []move
-	// ghosts are shown by regions of the receiver from now on; gone are no longer.
+	// ghosts lists the ghosts that the receiver's regions must add.
 	ghosts []ghostIn
-	gone   []goneFrom
-	// arrivals are the entities that regions of the receiver own from now on.
+	// gone lists the ghosts that they must remove.
+	gone []goneFrom
+	// arrivals lists the entities that migrate to the receiver's regions.
 	arrivals []*packed
-	// remnants are removed entities that are still seen, at a cut with a new map.
+	// remnants lists removed entities that are still visible. It is set only when the map changes.
 	remnants []*ghost
 }
 
@@ -36,13 +37,13 @@ type goneFrom struct {
 	id     sim.EntityID
 }
 
-// packed is an entity on its way to a region of another member.
+// packed is an entity that migrates to a region of another member.
 type packed struct {
 	to     int
 	header entity
 	state  []byte
 	lead   float64
-	// What it published.
+	// The entity's position and latest publication.
 	marks    marks
 	motion   sim.Motion
 	anchor   sim.Vec
@@ -51,15 +52,15 @@ type packed struct {
 	events   []pendingEvent
 }
 
-// pendingEvent is an event that goes with its receiver. A cancelled one goes too, so that cancelling it
-// once more gives the same answer there.
+// pendingEvent is an event that migrates with its receiver. Cancelled events migrate too, so that a
+// second Cancel gives the same answer in the new region.
 type pendingEvent struct {
 	msg       sim.Message
 	cancelled bool
 	blob      []byte
 }
 
-// ghost notes that a region of the receiver begins to show an entity, or shows it no longer.
+// ghost records that a region of the receiver must add the ghost g, if comes is set, or remove it.
 func (p *parcel) ghost(region int, comes bool, g *ghost) {
 	if comes {
 		p.ghosts = append(p.ghosts, ghostIn{region, g})
@@ -68,7 +69,7 @@ func (p *parcel) ghost(region int, comes bool, g *ghost) {
 	p.gone = append(p.gone, goneFrom{region, g.id})
 }
 
-// pack copies an entity with its state and publication.
+// pack copies an entity with its state and publication for a parcel, and frees the state.
 func (r *region) pack(slot uint32, to int) *packed {
 	e := r.ents.at(slot)
 	a := &packed{to: to, header: *e, lead: r.view.lead(slot)}
@@ -166,8 +167,8 @@ func (a *packed) appendOwn(dst []byte) []byte {
 	return dst
 }
 
-// unpack takes in the parcel of a member for the cut at time t. What is malformed is an error; the run
-// cannot go on then.
+// unpack applies a member's parcel for the cut at time t. If the parcel is malformed it returns an
+// error, after which the run cannot continue.
 func (w *world) unpack(from int, data []byte, t sim.Time) error {
 	d := &reader{data: data}
 	for range d.count(10) {
@@ -208,7 +209,7 @@ func (w *world) unpack(from int, data []byte, t sim.Time) error {
 	return nil
 }
 
-// localRegion reads the number of a region of this process, which has a view.
+// localRegion decodes a region number, which must be that of a local region with a view.
 func (d *reader) localRegion(w *world) int {
 	region := d.region(w.regions)
 	if d.err == nil && (!w.isLocal(region) || w.rs[region].view == nil) {
@@ -230,7 +231,7 @@ func (w *world) readGhost(d *reader) *ghost {
 
 const leastPacked = 2 + 8 + 2 + 4 + 8 + 8 + 8 + 4 + 24 + 8 + 4 + 1 + 4
 
-// readPacked takes in an entity that a region of this process owns from now on.
+// readPacked decodes a migrating entity and adds it to its new local region.
 func (w *world) readPacked(d *reader) {
 	to := d.localRegion(w)
 	e := entity{id: sim.EntityID(d.u64()), kind: d.kind(len(w.prog.Kinds)), flags: flagLive}
@@ -262,7 +263,7 @@ func (w *world) readPacked(d *reader) {
 	r.readEvents(d, at)
 }
 
-// readOwn takes in what an entity published.
+// readOwn decodes a migrating entity's latest publication and ghost list.
 func (r *region) readOwn(d *reader, slot uint32, id sim.EntityID) {
 	m := marks(d.u8())
 	if m&published == 0 {
@@ -275,7 +276,7 @@ func (r *region) readOwn(d *reader, slot uint32, id sim.EntityID) {
 	}
 }
 
-// readEvents takes in the pending events of an entity.
+// readEvents decodes and queues a migrating entity's pending events.
 func (r *region) readEvents(d *reader, at place) {
 	for range d.count(leastMessage) {
 		var m sim.Message

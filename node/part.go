@@ -13,96 +13,105 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// PartOptions say which share of a run a member of a cluster carries out, and how. But for Owner they do
-// not change a result, and Owner does not either.
+// PartOptions configures one member's part of a cluster run. The options do not affect results.
 type PartOptions struct {
-	// Owner is the member that owns each region.
+	// Owner holds, by region, the index of the member that owns it.
 	Owner []int
-	// Me is the own member.
+	// Me is this member's index.
 	Me int
-	// Workers is how many regions are worked on at once; 0 means as many as there are processors, at
-	// most one a region.
+	// Workers is the number of workers; 0 means one per processor. It is limited to one per local
+	// region.
 	Workers int
-	// Map is the encoded map to start with; nil is the one that follows from the scenario.
+	// Map is the encoded initial map. If it is nil, the map is computed from the scenario.
 	Map []byte
 	// Hop is control.Job.Hop.
 	Hop float64
 	// Capacity is that of loadbalance.Node.
 	Capacity float64
-	// Observe says that what is observed is wanted, Trace that every event handled is.
+	// Observe enables the collection of observations, and Trace adds one for every event handled.
 	Observe, Trace bool
 	// Bins and ChainLimit are those of Options.
 	Bins       int
 	ChainLimit uint32
-	// Restore is the checkpoint to begin from, nil to begin with the scenario. Its entities come by Part.Restore
-	// and Part.TakeRestored.
+	// Restore is the checkpoint to resume from, or nil to start from the scenario. Its entities are
+	// loaded by Part.Restore and Part.TakeRestored.
 	Restore *RestoredFrom
-	// Checkpoints says that Part.Checkpoint may be called.
+	// Checkpoints enables Part.Checkpoint.
 	Checkpoints bool
-	// TurnEvents is how many events a turn of a region handles at least; 0 lets their cost decide. With
-	// it, and with Turn instead of Start, equal calls give equal frames: no wall time is measured.
+	// TurnEvents is a fixed event budget for each time slice; 0 derives the budget from the cost of
+	// events. If it is set and Turn is used instead of Start, no wall time is measured, so the same
+	// calls produce the same frames.
 	TurnEvents uint64
-	// Memory is where event frames have their memory; nil makes it anew for each.
+	// Memory provides the buffers of event frames. If it is nil, each frame allocates its own.
 	Memory Memory
-	// Wake is called when Collect may have something. It comes from any goroutine, with the lock of the
-	// part held: it must neither block nor call the part.
+	// Wake is called when Collect may have something to return. It is called from any goroutine
+	// with the Part's lock held, so it must neither block nor call the Part.
 	Wake func()
 }
 
-// patience is for how long workers without a whole bucket to run wait for a better bound.
+// patience is how long workers wait for a higher bound when no grant covers a whole bucket.
 const patience = 300 * time.Microsecond
 
-// Part is the share of a run that one member of a cluster carries out: the regions that it owns, under
-// grants that come from the coordinator. Its methods are those of control.Executor; they may be called
-// while workers run, from one goroutine at a time.
+// Part runs the regions that one member of a cluster owns, under grants from the coordinator. It
+// has the methods of control.Executor. They may be called while workers run, from one goroutine at
+// a time.
 type Part struct {
 	*crew
 	shape   control.Shape
 	options PartOptions
 	group   sync.WaitGroup
 
-	// By region of this member; unused for others.
+	// next holds each local region's next event time. Like bounds, waits and dirty, it is indexed
+	// by region, and the entries of remote regions are unused.
 	next   []sim.Time
 	bounds []sim.Time
-	// waiting are grants that need batches which have not come, largest bound last.
+	// waits holds the grants that need batches which have not arrived, largest bound last.
 	waits [][]lbts.Grant
+	// dirty marks the regions that have something to report.
 	dirty []bool
-	// sent is the least time stamp of what was sent to each region since the last report; got is the
-	// last frame of what was received from each. Both by region of this member, then the other.
+	// sent[i][j] is the earliest time stamp that local region i has sent to region j since its last
+	// report.
 	sent [][]sim.Time
-	got  [][]uint64
+	// got[i][j] is the number of the last frame in which local region i has received from region j
+	// since its last report, or 0.
+	got [][]uint64
 
-	// By member: event frames sent and received, and what goes into the next one.
+	// frames and received count, by member, the event frames sent and received.
 	frames, received []uint64
-	outgoing         [][]*piece
-	// spares are pieces that were sent, for their room.
+	// outgoing holds, by member, the pieces of the next event frame.
+	outgoing [][]*piece
+	// spares holds pieces that were sent, for reuse.
 	spares []*piece
 
 	stopAsked bool
 	changes   bool
-	// flushed is when things were handed out last, flushedAt the slowest region's next event then.
-	flushed   time.Time
+	// flushed is the wall time of the last Collect.
+	flushed time.Time
+	// flushedAt is the earliest next event time of the local regions at that moment.
 	flushedAt sim.Time
-	// granted is when a bound was raised last. staffed says that there are workers, alarm wakes them when
-	// they have waited long enough for a better bound.
+	// granted is the wall time at which a bound was last raised.
 	granted time.Time
+	// staffed is set once Start has started the workers.
 	staffed bool
-	alarm   *time.Timer
-	// overdue reports receipts that have waited long enough.
+	// alarm wakes the workers when they have waited long enough for a higher bound.
+	alarm *time.Timer
+	// overdue triggers a report of received frames, if nothing else has caused one in time.
 	overdue *time.Timer
-	// restoring tells publications apart that several members restore; nil after the restore.
+	// restoring deduplicates publications that several members restore. It is nil after the
+	// restore.
 	restoring map[heardID]bool
-	// cutting is the time of the cut under way, or negative.
+	// cutting is the time of the cut in progress, or -1.
 	cutting  sim.Time
 	cuts     int
 	migrated int
-	// remapping is when the cut under way began, if it adopts a map; leaving is how many entities it hands over.
+	// remapping is the wall time at which the cut in progress started, if it adopts a new map.
 	remapping time.Time
-	leaving   int
+	// leaving is the number of entities that migrate from local regions at that cut.
+	leaving int
 }
 
-// NewPart sets up a member's share of a run. The program is set up whole on every member, so that all cut
-// it in the same way; what other members own is then dropped.
+// NewPart sets up a member's part of a run. Every member sets up the whole program, so that all
+// compute the same partition, and then drops what other members own.
 func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) {
 	m, err := newMembers(o)
 	if err != nil {
@@ -135,7 +144,8 @@ func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) 
 	return newPart(w, shape, o), nil
 }
 
-// observed stands for the recording member where only its presence matters.
+// observed is a placeholder sink that only enables observations. A Part sends them to the recorder
+// instead.
 type observed struct{}
 
 // Observe implements sim.Sink.
@@ -171,7 +181,8 @@ func newPart(w *world, shape control.Shape, o PartOptions) *Part {
 		workers = limits.Processors()
 	}
 	p.crew = newCrew(w, max(min(workers, own), 1), p)
-	// Several processes may share the processors: a worker that waits for a grant must leave them alone.
+	// Several processes may share the processors, so a worker must not spin while it waits for a
+	// grant.
 	p.spin = false
 	p.turnEvents = o.TurnEvents
 	p.setCap(0)
@@ -195,8 +206,8 @@ func newPart(w *world, shape control.Shape, o PartOptions) *Part {
 	return p
 }
 
-// setCap sets where regions will be stopped next after a cut at time t, as the coordinator does; it may stop
-// them earlier.
+// setCap sets the cap to the next scheduled cut after time t, computed as the coordinator does. The
+// coordinator may still stop the regions earlier.
 func (p *Part) setCap(t sim.Time) { p.cap, _ = p.w.cutSchedule().Next(t, t) }
 
 // Start starts the workers.
@@ -205,7 +216,7 @@ func (p *Part) Start() {
 	p.start(&p.group)
 }
 
-// Stop ends the workers and waits for them; a handler that is running is waited for.
+// Stop stops the workers and waits for them, including any handler that is running.
 func (p *Part) Stop() {
 	p.stop()
 	p.mu.Lock()
@@ -218,8 +229,8 @@ func (p *Part) Stop() {
 	p.group.Wait()
 }
 
-// Turn runs one turn of one region on the caller's goroutine and reports whether there was one to run. It
-// is for callers that want one thread of control, instead of Start.
+// Turn runs one time slice of one region on the calling goroutine, and reports whether a region
+// could run. Single-threaded callers use it instead of Start.
 func (p *Part) Turn() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -236,7 +247,7 @@ func (p *Part) Turn() bool {
 	return true
 }
 
-// Shape returns what the coordinator must know of the program.
+// Shape returns the description of the program that the coordinator needs.
 func (p *Part) Shape() control.Shape {
 	s := p.shape
 	s.Workers, s.Capacity = p.workers, p.options.Capacity
@@ -266,7 +277,7 @@ func (p *Part) mark(i int) {
 // settled implements governor.
 func (p *Part) settled(r *region, next sim.Time) {
 	if r.failure != nil && r.stopped() {
-		next = max(next, r.failure.Time.Add(1)) // nothing at or below that time will run any more
+		next = max(next, r.failure.Time.Add(1)) // the region will run nothing more up to that time
 	}
 	p.next[r.id] = next
 	p.mark(r.id)
@@ -283,11 +294,11 @@ func (p *Part) settled(r *region, next sim.Time) {
 	}
 	if p.flushDue() {
 		p.options.Wake()
-		p.yield = true // Who hands it out may have to share this worker's processor.
+		p.yield = true // The goroutine that calls Collect may need this worker's processor.
 	}
 }
 
-// idle implements governor: no region can go on before something comes from outside.
+// idle implements governor. No region can run until a grant or a frame arrives.
 func (p *Part) idle() bool {
 	if p.changes || p.npending > 0 {
 		p.options.Wake()
@@ -298,9 +309,10 @@ func (p *Part) idle() bool {
 // held implements governor.
 func (p *Part) held() { p.options.Wake() }
 
-// eager implements governor. What comes for a bucket that is open costs more than what comes before, and a
-// better bound is mostly on its way: a part waits a little for it. Where buckets are small against the
-// lookahead, some region of the run always has a whole one below its bound, unless a pace or the horizon is nearer.
+// eager implements governor. Adding an event to an open bucket is more expensive than adding it
+// beforehand, and a higher bound is usually on its way, so a Part waits briefly for one. If buckets
+// are small compared with the lookahead, some region of the run always has a whole bucket before
+// its bound, unless the pace or the horizon caps it.
 func (p *Part) eager(r *region) bool {
 	if !p.staffed || p.running == 0 && r.queue.width() > p.w.lookahead/2 || time.Since(p.granted) >= patience {
 		return true
@@ -316,7 +328,8 @@ func (p *Part) eager(r *region) bool {
 	return false
 }
 
-// Grant raises the bounds of regions, of each once the batches that it needs have come.
+// Grant raises the bounds of regions. Each grant takes effect once the batches that it needs have
+// arrived.
 func (p *Part) Grant(grants []lbts.Grant) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -335,7 +348,7 @@ func (p *Part) Grant(grants []lbts.Grant) error {
 	return nil
 }
 
-// accept raises the bound of a region now, or keeps the grant until it counts.
+// accept applies a grant, or stores it until the batches that it needs have arrived.
 func (p *Part) accept(g lbts.Grant) {
 	switch {
 	case g.Bound <= p.bounds[g.Region]:
@@ -348,7 +361,7 @@ func (p *Part) accept(g lbts.Grant) {
 	}
 }
 
-// counts reports whether all batches that a grant needs have come.
+// counts reports whether all batches that a grant needs have arrived.
 func (p *Part) counts(g lbts.Grant) bool {
 	for _, n := range g.Needs {
 		if p.received[p.w.members.owner[n.From]] < n.Batch {
@@ -358,7 +371,7 @@ func (p *Part) counts(g lbts.Grant) bool {
 	return true
 }
 
-// reconsider looks at the grants that waited for batches.
+// reconsider retries the grants that are waiting for batches.
 func (p *Part) reconsider() {
 	for _, r := range p.own {
 		waits := p.waits[r.id]
@@ -372,14 +385,15 @@ func (p *Part) reconsider() {
 	}
 }
 
-// Hold keeps regions from being run, or lets them run again.
+// Hold suspends the running of regions if on is true, and releases it otherwise.
 func (p *Part) Hold(on bool) {
 	p.mu.Lock()
 	p.setHold(on)
 	p.mu.Unlock()
 }
 
-// Receive takes in event frame n of a member. The frame is the part's from then on, which is of no use after an error.
+// Receive applies event frame n of a member, and takes ownership of data. After an error the Part
+// is unusable.
 func (p *Part) Receive(from int, n uint64, data []byte) error {
 	if from < 0 || from >= p.w.members.n || from == p.options.Me {
 		return fmt.Errorf("event frame of member %d of %d at member %d", from, p.w.members.n, p.options.Me)
@@ -414,11 +428,12 @@ func (p *Part) Receive(from int, n uint64, data []byte) error {
 	return nil
 }
 
-// receipt sees to it that a frame that was received is reported in time. The coordinator knows of it from
-// its sender and reckons with the earliest thing in it until the receiver reports. If that is an event, the
-// receiver reckons with it too: another bound could not come of a receipt, which can wait a little for the next
-// report. It cannot wait if there is more in the frame than events, or if a cut waits for empty channels. Of cuts
-// that the coordinator brings about for a checkpoint the part does not know before, so that no receipt waits long.
+// receipt schedules the report of a received frame. The coordinator learns of the frame from its
+// sender, and counts the frame's earliest time stamp until the receiver reports. If the frame holds
+// only events, the receiver's next event time includes that time stamp too, so the report cannot
+// raise any bound and may be delayed. It is sent at once if the frame holds more than events, or if
+// all local regions are at the cap, where a cut waits for empty channels. The delay is always
+// short, because the Part cannot foresee the cuts that the coordinator forces for a checkpoint.
 func (p *Part) receipt(more bool) {
 	for _, r := range p.own {
 		if !more && p.staffed && p.next[r.id] < p.cap {
@@ -432,7 +447,8 @@ func (p *Part) receipt(more bool) {
 	}
 }
 
-// receiptLater reports what was received in a while, if nothing else does before.
+// receiptLater starts a timer that triggers a report of received frames, unless one is sent before
+// it fires.
 func (p *Part) receiptLater() {
 	if p.overdue != nil {
 		return
@@ -450,7 +466,7 @@ func (p *Part) receiptLater() {
 	})
 }
 
-// idleRegion returns region i if nobody works on it, nil otherwise.
+// idleRegion returns region i, or nil if it is busy.
 func (p *Part) idleRegion(i int) *region {
 	if p.busy[i] {
 		return nil
@@ -458,7 +474,7 @@ func (p *Part) idleRegion(i int) *region {
 	return p.w.rs[i]
 }
 
-// inboxOf returns an empty batch in the inbox of region i.
+// inboxOf appends an empty batch to the inbox of region i and returns it.
 func (p *Part) inboxOf(i int) *outbox {
 	o := p.newOutbox()
 	p.inbox[i] = append(p.inbox[i], o)
@@ -479,7 +495,7 @@ func (p *Part) State() (list []control.RegionState) {
 	return list
 }
 
-// Cut does the member's share of a cut at time t and returns the parcel for each member.
+// Cut performs the member's share of a cut at time t and returns the parcel for each other member.
 func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -507,14 +523,14 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	return parcels, nil
 }
 
-// takeInbox takes in what was sent to a region.
+// takeInbox applies the batches in r's inbox and empties it.
 func (c *crew) takeInbox(r *region) {
 	r.takeIn(c.inbox[r.id])
 	c.spare = append(c.spare, c.inbox[r.id]...)
 	c.inbox[r.id] = c.inbox[r.id][:0]
 }
 
-// TakeParcel takes in the parcel of another member for the cut under way.
+// TakeParcel applies another member's parcel for the cut in progress.
 func (p *Part) TakeParcel(from int, data []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -524,8 +540,8 @@ func (p *Part) TakeParcel(from int, data []byte) error {
 	return p.w.unpack(from, data, p.cutting)
 }
 
-// EndCut ends a cut whose parcels are all taken in and returns the next event of each of the member's
-// regions.
+// EndCut ends a cut after all parcels have been applied. It returns the next event time of each of
+// the member's regions.
 func (p *Part) EndCut() ([]sim.Time, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -544,8 +560,8 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 	return p.lookAgain(), nil
 }
 
-// lookAgain takes note of regions whose content changed in another way than by running; it returns the next
-// event of each.
+// lookAgain refreshes the statistics and next event times after a cut or restore has changed the
+// local regions. It returns those times.
 func (p *Part) lookAgain() (list []sim.Time) {
 	p.recount()
 	for _, r := range p.own {
@@ -555,7 +571,7 @@ func (p *Part) lookAgain() (list []sim.Time) {
 	return list
 }
 
-// calm waits until no slice of a checkpoint is being saved.
+// calm waits until the capture has no region reserved.
 func (c *crew) calm() {
 	for c.slicing > 0 {
 		c.sleep()

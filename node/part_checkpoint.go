@@ -7,14 +7,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// RestoredFrom says what a part begins from.
+// RestoredFrom identifies the checkpoint that a Part resumes from.
 type RestoredFrom struct {
 	// At is the simulated time of the checkpoint.
 	At sim.Time
 }
 
-// Checkpoint begins checkpoint n of this member's regions at time at, that of a cut that has just ended, while no
-// region runs. It returns at once; Capture.Write may be called from another goroutine while the regions run on.
+// Checkpoint starts checkpoint n of this member's regions at time at. A cut at that time must have
+// just ended, and no region may be running. It returns at once; another goroutine may call
+// Capture.Write while the regions continue to run.
 func (p *Part) Checkpoint(n uint64, at sim.Time) (*Capture, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -29,15 +30,16 @@ func (p *Part) Checkpoint(n uint64, at sim.Time) (*Capture, error) {
 	return p.capture(n, at)
 }
 
-// Restore reads regions of the checkpoint that the part begins from, of which this member is the source. What
-// belongs to other members is handed to yield, for each of them in pieces of which the last is marked, also if
-// this member has nothing for it. Each piece may be kept.
+// Restore reads the checkpoint regions for which this member is the source. Records that belong to
+// other members are passed to yield in pieces. Every other member gets a piece marked last, even if
+// it is empty. The caller may retain the pieces.
 func (p *Part) Restore(ctx context.Context, regions []RegionChunks, yield func(to int, data []byte, last bool) error) error {
 	if p.options.Restore == nil {
 		return fmt.Errorf("internal error: a part that begins with the scenario restores nothing")
 	}
 	x := newRestorer(p.w, p.options.Restore.At)
-	// The lock is not held while pieces are handed over: that may wait for who calls TakeRestored.
+	// yield is called without the lock, since it may wait for the goroutine that calls
+	// TakeRestored.
 	do := func(step func() error) error {
 		p.mu.Lock()
 		x.heard = p.heard()
@@ -69,7 +71,7 @@ func (p *Part) heard() map[heardID]bool {
 	return p.restoring
 }
 
-// TakeRestored takes in what another member restored for this one.
+// TakeRestored applies a piece that another member's Restore produced for this one.
 func (p *Part) TakeRestored(from int, data []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -79,8 +81,8 @@ func (p *Part) TakeRestored(from int, data []byte) error {
 	return p.w.takeGiven(p.heard(), from, data, p.options.Restore.At)
 }
 
-// EndRestore ends a restore when all members have handed over everything. A cut at the time of the checkpoint
-// comes next: it shows the entities to the regions of all members that need ghosts of them.
+// EndRestore ends a restore after all pieces from all members have been applied. A cut at the
+// checkpoint's time must follow; it creates the ghosts on all members.
 func (p *Part) EndRestore() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()

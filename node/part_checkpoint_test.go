@@ -16,14 +16,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// checkpointed is a troupe that takes checkpoints at its cuts, written bit by bit while it runs on.
+// checkpointed is a troupe that takes checkpoints at its cuts, and writes them in batches while it
+// continues to run.
 type checkpointed struct {
 	*troupe
 	shelf *shelf
 	got   *tape
-	// odds is the share of cuts that take one.
+	// odds is the probability that a cut takes a checkpoint.
 	odds float64
-	// open is the checkpoint being written, by member.
+	// open is the checkpoint being written, if any.
 	open *kept
 	left int
 	bad  bool
@@ -76,7 +77,7 @@ func (c *checkpointed) written(captures []*node.Capture) {
 	c.open = nil
 }
 
-// restored is a troupe that begins from a checkpoint, whose regions its members read as their sources.
+// restored returns a troupe that resumes from a checkpoint. Each member reads some of its regions.
 func restored(t *testing.T, seed uint64, members, each int, s *shelf, k *kept, sink sim.Sink) *troupe {
 	c := newTroupeOf(t, seed, members, each, func() *sim.Program { return tameProgram(t, seed) }, sink, func(_ int, o *node.PartOptions) {
 		o.Restore = &node.RestoredFrom{At: k.at}
@@ -115,8 +116,8 @@ func (c *troupe) restore(s *shelf, k *kept) {
 	c.cut(k.at)
 }
 
-// TestPartsResume takes checkpoints of random models in parts, under random schedules in which the writing of a
-// checkpoint goes on between events, and resumes them in other parts.
+// TestPartsResume takes checkpoints of random models on several members, with random schedules that
+// interleave writing with events, and resumes them on other numbers of members.
 func TestPartsResume(t *testing.T) {
 	seeds := 40
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
@@ -161,7 +162,8 @@ func TestPartsResume(t *testing.T) {
 	}
 }
 
-// FuzzSavedChunk reads and restores chunks of a checkpoint that were altered: an error, never a panic.
+// FuzzSavedChunk reads and restores chunks of a checkpoint that were altered: an error, never a
+// panic.
 func FuzzSavedChunk(f *testing.F) {
 	const seed = 4
 	s := &shelf{}
@@ -177,7 +179,8 @@ func FuzzSavedChunk(f *testing.F) {
 		for region := range 2 {
 			for _, x := range k.chunks[region] {
 				f.Add(x.kind, x.data)
-				if small, ok := bytes.CutPrefix(x.data, []byte{1}); ok { // as it is before it is compressed
+				if small, ok := bytes.CutPrefix(x.data, []byte{1}); ok {
+					// Also seed with the uncompressed form.
 					plain, err := s2.Decode(nil, small)
 					if err != nil {
 						f.Fatal(err)

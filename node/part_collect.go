@@ -8,31 +8,32 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// What a part hands out: event frames for other members, and reports for the coordinator.
+// This file produces a Part's output: event frames for other members, and reports for the
+// coordinator.
 
-// flushAfter is for how long a part with work to do keeps what others wait for. Sooner, but not before flushNext, it
-// hands that out when it has come half a lookahead further: others then get their next bounds while all still work, and
-// nobody waits for the way there and back.
+// A busy Part flushes its frames and reports after flushAfter. It flushes earlier, but not before
+// flushNext, once it has advanced by half a lookahead. Other members then get their next grants
+// while they still have work, which hides the round trip to the coordinator.
 const (
 	flushAfter = 5 * time.Millisecond
 	flushNext  = 300 * time.Microsecond
 )
 
-// Memory is where event frames have their memory. Its methods are called with the lock of the part held.
+// Memory provides the buffers of event frames. Its methods are called with the Part's lock held.
 type Memory interface {
 	// Take returns an empty slice with room for n bytes.
 	Take(n int) []byte
-	// Give takes the memory of a frame that was read.
+	// Give takes back the buffer of a frame that has been decoded.
 	Give(frame []byte)
 }
 
-// newMemory is made anew for each frame.
+// newMemory is a Memory that allocates a buffer for each frame.
 type newMemory struct{}
 
 func (newMemory) Take(n int) []byte { return make([]byte, 0, n) }
 func (newMemory) Give([]byte)       {}
 
-// Collect takes what there is to send and to report since the last call.
+// Collect returns the frames, reports and observations that have accumulated since the last call.
 func (p *Part) Collect() control.Collected {
 	p.mu.Lock()
 	c := control.Collected{
@@ -52,7 +53,7 @@ func (p *Part) Collect() control.Collected {
 	p.flushed, p.flushedAt = time.Now(), p.slowest()
 	if len(pending) > 0 {
 		p.pending, p.npending = nil, 0
-		p.changed() // workers may wait for room
+		p.changed() // workers may be blocked on too many pending observations
 	}
 	c.Events = p.w.past.events
 	p.mu.Unlock()
@@ -68,7 +69,8 @@ func (p *Part) Collect() control.Collected {
 	return c
 }
 
-// number numbers the event frames that go out now and returns the pieces of each.
+// number assigns numbers to the outgoing event frames, adds them to c, and returns the pieces of
+// each.
 func (p *Part) number(c *control.Collected) (outgoing [][]*piece) {
 	for m, pieces := range p.outgoing {
 		if len(pieces) == 0 {
@@ -82,7 +84,8 @@ func (p *Part) number(c *control.Collected) (outgoing [][]*piece) {
 	return outgoing
 }
 
-// join makes a frame of pieces. It takes the memory of the first, which is mostly the only one.
+// join concatenates pieces into a frame. It takes over the buffer of the first piece, which is
+// usually the only one.
 func join(pieces []*piece) []byte {
 	first := pieces[0]
 	frame := first.data
@@ -93,7 +96,7 @@ func join(pieces []*piece) []byte {
 	return frame
 }
 
-// reports tells of the regions that changed since the last time.
+// reports returns a report for each region that has changed since its last one.
 func (p *Part) reports() (list []lbts.Report) {
 	for _, r := range p.own {
 		i := r.id
@@ -119,13 +122,13 @@ func (p *Part) reports() (list []lbts.Report) {
 	return list
 }
 
-// flushDue tells whether others should hear now what a part with work to do has done.
+// flushDue reports whether a busy Part should flush now. See flushAfter.
 func (p *Part) flushDue() bool {
 	since := time.Since(p.flushed)
 	return since > flushAfter || since > flushNext && p.slowest() >= p.flushedAt.Add(p.w.lookahead/2)
 }
 
-// slowest returns the least next event of the member's regions.
+// slowest returns the earliest next event time of the member's regions.
 func (p *Part) slowest() sim.Time {
 	least := sim.Never
 	for _, r := range p.own {
@@ -134,7 +137,7 @@ func (p *Part) slowest() sim.Time {
 	return least
 }
 
-// sparePiece returns an empty piece with room, or nil if there is none.
+// sparePiece returns a recycled empty piece, or nil if there is none.
 func (p *Part) sparePiece() *piece {
 	n := len(p.spares)
 	if n == 0 {
@@ -145,7 +148,8 @@ func (p *Part) sparePiece() *piece {
 	return spare
 }
 
-// recycle takes back pieces that were made frames, and gives memory to those whose own has gone with the frame.
+// recycle keeps sent pieces for reuse, and gives a new buffer to each piece whose buffer became a
+// frame.
 func (p *Part) recycle(outgoing [][]*piece) {
 	if len(outgoing) == 0 {
 		return

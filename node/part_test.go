@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// troupe is a cluster in miniature: parts of one run on one thread, links that deliver at random moments
-// in order, and a coordinator that does no more than lbts asks for.
+// troupe simulates a cluster on one thread: the Parts of one run, links that deliver in order at
+// random moments, and a minimal coordinator around an lbts.Solver.
 type troupe struct {
 	t      testing.TB
 	rand   *sim.Rand
@@ -37,11 +37,11 @@ type troupe struct {
 	last     []sim.Time // bounds sent, by region
 	// before, if not nil, is called before a cut.
 	before func()
-	// after, if not nil, is called at the end of a cut; also are things that may be done at any moment: each is
-	// left out once it returns false.
+	// after, if not nil, is called at the end of a cut.
 	after func(at sim.Time)
-	also  []func() bool
-	// keep, if not nil, is shown what goes to member 0.
+	// also holds background tasks that may run at any step. Each is removed once it returns false.
+	also []func() bool
+	// keep, if not nil, is called with everything that is sent to member 0.
 	keep func(sort string, data []byte)
 }
 
@@ -138,7 +138,7 @@ func (c *troupe) reopen(at sim.Time) {
 	c.grant()
 }
 
-// grant sends each region what it may do.
+// grant queues new grants for the regions.
 func (c *troupe) grant() {
 	if c.hop > 0 {
 		return
@@ -186,7 +186,7 @@ func failedEvent(f *control.Failure) *sim.Message {
 	return &sim.Message{Time: f.Time, Key: f.Key, Seq: f.Seq}
 }
 
-// step does one thing at random; false if nothing was left to do but turns.
+// step performs one random action, and reports whether there may be more to do.
 func (c *troupe) step() bool {
 	link := slices.IndexFunc(c.links, func(l []func()) bool { return len(l) > 0 })
 	pick := func(n int) int { return int(c.rand.IntN(int64(n))) }
@@ -218,7 +218,7 @@ func (c *troupe) step() bool {
 	return true
 }
 
-// settle lets everything come to rest: no turn to take, nothing on the way.
+// settle runs until no region can run and nothing is in flight.
 func (c *troupe) settle() {
 	for quiet := 0; quiet < 1; {
 		for c.step() {

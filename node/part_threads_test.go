@@ -14,8 +14,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// ensemble runs the parts of a troupe with real workers: a loop for each member and one for the
-// coordinator, which talk through queues. Only what lies between the machines of a cluster is missing.
+// ensemble runs the Parts of a troupe with real workers. Each member and the coordinator has a
+// goroutine, and they communicate through queues. Only the network is missing.
 type ensemble struct {
 	*troupe
 	members []*mailbox
@@ -23,18 +23,18 @@ type ensemble struct {
 	atCap   chan sim.Time
 	frames  atomic.Int64
 	grants  int
-	// told says that the loop of the run knows that the cap is reached.
+	// told is set once the floor has been sent on atCap.
 	told bool
 }
 
-// must ends the test at once: a loop that ended alone would leave the others waiting.
+// must panics on an error, since a goroutine that exited alone would leave the others waiting.
 func (e *ensemble) must(err error) {
 	if err != nil {
 		panic(err)
 	}
 }
 
-// mailbox is an unbounded queue of things to do, for one loop.
+// mailbox is an unbounded queue of functions for one goroutine to run.
 type mailbox struct {
 	mu   sync.Mutex
 	todo []func()
@@ -160,7 +160,7 @@ func (e *ensemble) sendNow(m int) {
 	}
 }
 
-// solve sends the grants that let a region go on.
+// solve sends the grants that let a region advance.
 func (e *ensemble) solve() {
 	e.late = nil
 	if floor := e.solver.Floor(); floor >= e.cap && e.solver.Drained() {
@@ -195,7 +195,8 @@ func (c *troupe) given(i int) sim.Time {
 	return c.last[i]
 }
 
-// TestPartsWithWorkers runs storms in parts with workers and loops of their own.
+// TestPartsWithWorkers runs random models on several Parts, each with its own workers and
+// goroutine.
 func TestPartsWithWorkers(t *testing.T) {
 	seeds := uint64(20)
 	if testing.Short() {
@@ -215,8 +216,8 @@ func TestPartsWithWorkers(t *testing.T) {
 	}
 }
 
-// BenchmarkPHOLDParts is four members in one process, without a network between them, against two
-// workers in one process: what dividing a run costs by itself.
+// BenchmarkPHOLDParts compares four members in one process, without a network, with a plain run on
+// two workers. It measures the overhead of dividing a run among members.
 func BenchmarkPHOLDParts(b *testing.B) {
 	for _, n := range []int64{16384, 262144} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {

@@ -27,7 +27,7 @@ func figureOf(b *testing.B, cmd *exec.Cmd, pattern string) float64 {
 	return figure
 }
 
-// BenchmarkPHOLDAgainstNS3 is one region on one worker against ns-3, where that is installed.
+// BenchmarkPHOLDAgainstNS3 compares one region on one worker with ns-3, if that is installed.
 func BenchmarkPHOLDAgainstNS3(b *testing.B) {
 	program := filepath.Join(b.TempDir(), "phold")
 	build := exec.Command("g++", "-std=c++20", "-O3", "-DNDEBUG", "-march=native", "testdata/phold_ns3.cc", "-o", program, "-lns3-core")
@@ -49,8 +49,8 @@ func BenchmarkPHOLDAgainstNS3(b *testing.B) {
 	}
 }
 
-// BenchmarkPHOLDInstructions counts the instructions for an event, which no noise touches: a long run less a short one, each
-// by this benchmark under valgrind.
+// BenchmarkPHOLDInstructions counts instructions per event, which is free of timing noise. It runs
+// itself under valgrind, and subtracts a short run from a long one.
 func BenchmarkPHOLDInstructions(b *testing.B) {
 	run := func(seconds int) float64 {
 		out, _ := runPHOLD(b, 16384, sim.Duration(seconds)*sim.Second, node.Options{Regions: 1, Workers: 1})

@@ -7,23 +7,25 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// Where publications wait for the lookahead to pass.
+// This file holds the queues in which publications wait for one lookahead before they become
+// visible.
 
-// publication is what an entity published, on its way to those who may see it.
+// publication is the motion and attributes that an entity announced, before they become visible.
 type publication struct {
 	visible sim.Time
 	id      sim.EntityID
 	seq     uint64
-	// handle is that of the entity in the scene of its own region; 0 once it has left.
+	// handle is the entity's handle in its own region's scene; 0 once it has migrated away.
 	handle spatial.Handle
 	kind   taggedKind
-	// hide ends what was published before; final says that nothing will follow.
+	// hide withdraws the entity's previous publication; final also marks the entity as removed.
 	hide, final bool
 	motion      sim.Motion
 	public      sim.Body
 }
 
-// taggedKind is the kind of an entity and, above it, the sim.Seen.PublicType of what it published.
+// taggedKind packs an entity's kind, in the low bits, with the sim.Seen.PublicType of its
+// publication.
 type taggedKind uint16
 
 const kindBits = 6
@@ -31,7 +33,7 @@ const kindBits = 6
 func (t taggedKind) kind() uint16       { return uint16(t) & (1<<kindBits - 1) }
 func (t taggedKind) publicType() uint16 { return uint16(t) >> kindBits }
 
-// kindLimits are the numbers of kinds and of types of attributes that a taggedKind may name.
+// kindLimits holds the numbers of kinds and attribute types, for validating a decoded taggedKind.
 type kindLimits struct{ kinds, publicTypes int }
 
 func kindsOf(p *sim.Program) kindLimits { return kindLimits{len(p.Kinds), p.PublicTypes()} }
@@ -40,12 +42,14 @@ const sentPageSize = 128
 
 type sentPage [sentPageSize]publication
 
-// sent is the queue of a region's own publications, which come in order. They are numbered: from head up to tail.
+// sent is a FIFO queue of the region's own publications, which are made in time order. They are
+// numbered consecutively, and the queue holds those in [head, tail).
 type sent struct {
 	// pages is a ring whose size is a power of two.
 	pages      []*sentPage
 	head, tail uint64
-	// spare pages are used again, or collected: all entities may publish at one time and never again.
+	// spare holds unused pages. It is a sync.Pool so that they can be garbage collected: all
+	// entities may publish once and never again.
 	spare *sync.Pool
 }
 
@@ -54,7 +58,7 @@ func newSent() sent { return sent{spare: &sync.Pool{New: func() any { return new
 func (s *sent) page(n uint64) **sentPage { return &s.pages[n/sentPageSize&uint64(len(s.pages)-1)] }
 func (s *sent) at(n uint64) *publication { return &(*s.page(n))[n%sentPageSize] }
 
-// next returns when the first one becomes visible.
+// next returns the time at which the first publication becomes visible, or Never.
 func (s *sent) next() sim.Time {
 	if s.head == s.tail {
 		return sim.Never
@@ -62,7 +66,7 @@ func (s *sent) next() sim.Time {
 	return s.at(s.head).visible
 }
 
-// push makes room for one more, which the caller must write whole.
+// push appends an entry and returns it. The caller must set all of its fields.
 func (s *sent) push() *publication {
 	if s.tail%sentPageSize == 0 {
 		if s.tail/sentPageSize-s.head/sentPageSize == uint64(len(s.pages)) {
@@ -86,7 +90,7 @@ func (s *sent) pop() {
 	}
 }
 
-// each calls f for those of entities that have not left.
+// each calls f for the queued publications of entities that have not migrated away.
 func (s *sent) each(f func(p *publication)) {
 	for n := s.head; n < s.tail; n++ {
 		if p := s.at(n); p.handle != 0 {
@@ -95,8 +99,8 @@ func (s *sent) each(f func(p *publication)) {
 	}
 }
 
-// heard holds publications from other regions, which come in any order. It is a binary heap by time and sequence: the order
-// among entities does not matter.
+// heard holds publications from other regions, which arrive in any order. It is a binary heap
+// ordered by time and sequence number; the order between different entities does not matter.
 type heard struct {
 	heap []ref
 	list []publication
@@ -107,7 +111,7 @@ func (h *heard) less(a, b ref) bool {
 	return a.t < b.t || a.t == b.t && h.list[a.i].seq < h.list[b.i].seq
 }
 
-// next returns when the first one becomes visible.
+// next returns the time at which the first publication becomes visible, or Never.
 func (h *heard) next() sim.Time {
 	if len(h.heap) == 0 {
 		return sim.Never

@@ -31,7 +31,8 @@ func TestSentIsAQueue(t *testing.T) {
 	})
 }
 
-// What the engine holds for an entity that looks around and publishes once a second, beside its state and its pending event.
+// TestPublisherOverhead measures the engine's memory for an entity that queries and publishes once
+// a second, excluding its state and its pending event.
 func TestPublisherOverhead(t *testing.T) {
 	if testing.Short() {
 		t.Skip("many entities")

@@ -14,8 +14,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The benchmarks compare within one run, in turn, since machines are shared and noisy: each iteration
-// runs both sides once, and the medians of rates and ratios are reported. Repeat them with
+// Since machines are shared and noisy, each iteration of these benchmarks runs both sides of a
+// comparison, and the medians of the rates and ratios are reported. Run them with
 //
 //	go test ./node -run XXX -bench PHOLD -benchtime 7x -timeout 30m
 
@@ -29,8 +29,8 @@ func pholdProgram(t testing.TB, entities int64, end sim.Duration) *sim.Program {
 	return prog
 }
 
-// runPHOLD returns the outcome and the rate of events a second. Setting up is left out on both sides;
-// the start event of each entity is not counted, though it takes its time.
+// runPHOLD returns the outcome and the events per second, excluding setup. Start events are not
+// counted, although their time is.
 func runPHOLD(t testing.TB, entities int64, end sim.Duration, o node.Options) (*node.Outcome, float64) {
 	out, err := node.Run(context.Background(), pholdProgram(t, entities, end), o)
 	if err != nil {
@@ -39,9 +39,9 @@ func runPHOLD(t testing.TB, entities int64, end sim.Duration, o node.Options) (*
 	return out, float64(out.Events-uint64(entities)) / out.Elapsed.Seconds()
 }
 
-// barePHOLD is PHOLD without an engine, as one would write it by hand: a 4-ary heap of values (when,
-// for whom), the states in one slice, the same draws. It keeps neither a digest nor the order of
-// simultaneous events.
+// barePHOLD is a hand-written PHOLD without an engine: a 4-ary heap of (time, receiver), the states
+// in one slice, and the same random draws. It keeps neither a digest nor the order of simultaneous
+// events.
 func barePHOLD(entities, end int64) (events int64, rate float64) {
 	const lookahead, above = int64(100 * sim.Millisecond), sim.Duration(900 * sim.Millisecond)
 	states := make([]bareState, entities)
@@ -113,7 +113,7 @@ func (h bareHeap) replaceTop(e bareEvent) {
 	h[i] = e
 }
 
-// pholdEnd is how long to run n entities for some twelve million events, about a second.
+// pholdEnd returns the end time at which n entities have handled at least twelve million events.
 func pholdEnd(n int64) sim.Duration {
 	return sim.Duration(max(12e6/float64(n), 12) * float64(sim.Second))
 }
@@ -125,7 +125,7 @@ func pholdSizes() []int64 {
 	return []int64{1024, 16384, 262144, 1000000}
 }
 
-// BenchmarkPHOLDOneRegion is one region on one worker against the bare loop.
+// BenchmarkPHOLDOneRegion compares one region on one worker with barePHOLD.
 func BenchmarkPHOLDOneRegion(b *testing.B) {
 	for _, n := range pholdSizes() {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
@@ -145,8 +145,8 @@ func BenchmarkPHOLDOneRegion(b *testing.B) {
 	}
 }
 
-// BenchmarkPHOLDTwoWorkers is two workers on one simulation against the ceiling of the machine: two
-// independent runs of one worker each, side by side.
+// BenchmarkPHOLDTwoWorkers compares two workers on one run with the machine's ceiling: two
+// concurrent, independent runs with one worker each.
 func BenchmarkPHOLDTwoWorkers(b *testing.B) {
 	for _, n := range pholdSizes() {
 		for _, regions := range []int{2, 4, 8} {

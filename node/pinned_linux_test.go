@@ -9,7 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// pin gives the threads of a process one of the processors that this process has.
+// pin binds all threads of a process to the processor with the given index among those that this
+// process may use.
 func pin(process, processor int) {
 	var all, one unix.CPUSet
 	if unix.SchedGetaffinity(0, &all) != nil {
@@ -29,7 +30,7 @@ func pin(process, processor int) {
 	threads, _ := os.ReadDir(fmt.Sprintf("/proc/%d/task", process))
 	for _, thread := range threads {
 		if id, err := strconv.Atoi(thread.Name()); err == nil {
-			_ = unix.SchedSetaffinity(id, &one) // one that has ended needs none
+			_ = unix.SchedSetaffinity(id, &one) // the thread may have exited
 		}
 	}
 }

@@ -12,19 +12,19 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// play is a model that a test writes down: what each entity does at its start and on a cue.
+// play is a model that a test scripts: what each entity does at its start and on a Cue event.
 type play struct {
 	Space  sim.Space
 	Limits sim.Limits
 	Actors []actor
-	// Child is what spawned entities do.
+	// Child is the script of spawned entities.
 	Child actor
 }
 
-// actor is an entity of a play.
+// actor is the script of one entity.
 type actor struct {
 	Pos sim.Vec
-	// Light entities do not count in the cut into regions.
+	// Light gives the entity weight 0 in the partition.
 	Light bool
 	Start func(c *sim.Context, s *part, p *props)
 	Cue   func(c *sim.Context, s *part, p *props, n int64)
@@ -40,7 +40,7 @@ type part struct {
 	Draws []uint64
 }
 
-// props are what actors act with.
+// props holds the events, kind and series that actors use.
 type props struct {
 	first, cue, last sim.Event[int64]
 	unheard          sim.Event[int64]
@@ -113,7 +113,7 @@ func (y *play) program(t testing.TB, end sim.Duration) *sim.Program {
 	return prog
 }
 
-// staged is a run of a play.
+// staged is the result of stage.
 type staged struct {
 	*node.Outcome
 	regions int
@@ -122,7 +122,8 @@ type staged struct {
 	tape    tape
 }
 
-// stage runs a play; what is owned and shown is checked at every cut, and watch may look too.
+// stage runs a scripted model. At every cut it checks owners and ghosts, and calls watch if that is
+// not nil.
 func stage(t testing.TB, y *play, end sim.Duration, o node.Options, watch func(in node.Inside, at sim.Time)) *staged {
 	t.Helper()
 	s := &staged{states: map[sim.EntityID]part{}, regions: o.Regions}
@@ -153,7 +154,8 @@ func stage(t testing.TB, y *play, end sim.Duration, o node.Options, watch func(i
 	return s
 }
 
-// stageAll runs a play on each number of regions and compares everything that is recorded.
+// stageAll runs a scripted model with each number of regions, and checks that the results and
+// observations agree.
 func stageAll(t testing.TB, y *play, end sim.Duration, regions ...int) []*staged {
 	t.Helper()
 	var all []*staged
@@ -183,15 +185,15 @@ func torus(w, h float64) sim.Space {
 
 func at(x, y float64) sim.Vec { return sim.Vec{X: x, Y: y} }
 
-// walk is a motion that begins now.
+// walk returns a motion that starts now at the entity's position.
 func walk(c *sim.Context, vx, vy float64) sim.Motion {
 	return sim.Motion{Start: c.Now(), Stop: sim.Never, From: c.Position(), Vel: at(vx, vy)}
 }
 
-// stand shows an actor where it was added.
+// stand publishes the actor as stationary at its position.
 func stand(c *sim.Context, _ *part, _ *props) { c.Publish(sim.At(c.Position())) }
 
-// look notes whom the actor sees within r, in the order of the answer.
+// look appends the IDs of the entities within r to s.Seen, in the order of the query's result.
 func look(c *sim.Context, s *part, r float64) {
 	for _, o := range c.Near(r, sim.AnyKind) {
 		s.Seen = append(s.Seen, o.ID)
@@ -206,7 +208,8 @@ func heapInUse() uint64 {
 	return m.HeapAlloc
 }
 
-// wanderers walk at random and look around; X counts what must not be seen.
+// wanderers returns a model whose entities walk at random and query their neighbours. X counts the
+// results that are duplicates or the entity itself.
 func wanderers(space sim.Space, n int, speed, radius float64) *play {
 	y := &play{Space: space, Limits: sim.Limits{Lookahead: 50 * sim.Millisecond, Range: radius, Speed: speed}}
 	r := sim.NewRand(7, 7)

@@ -5,11 +5,13 @@ import (
 	"time"
 )
 
-// longestTurn is after how much wall time a turn ends, whatever is left of its budget of events. Progress, reports and
-// checkpoints happen between turns, and a handler can be much slower than those before it.
+// longestTurn is the wall time after which a time slice is preempted, whatever remains of its event
+// budget. Progress, reports and checkpoints happen between time slices, and a handler can be much
+// slower than the budget assumed.
 const longestTurn = 25 * time.Millisecond
 
-// start starts the workers and the goroutine that preempts long turns. All end when the run is over.
+// start starts the workers and the goroutine that preempts long time slices. All exit when the run
+// is over.
 func (c *crew) start(group *sync.WaitGroup) {
 	for id := range c.workers {
 		c.employ(group, id)
@@ -28,14 +30,14 @@ func (c *crew) start(group *sync.WaitGroup) {
 	})
 }
 
-// preempt ends every turn as soon as its current handler has returned.
+// preempt ends every time slice as soon as its current handler returns.
 func (c *crew) preempt() {
 	for _, r := range c.own {
 		r.pause.Store(0)
 	}
 }
 
-// setHold keeps regions from running, or lets them run again.
+// setHold sets or clears the hold flag. Setting it preempts the running regions.
 func (c *crew) setHold(on bool) {
 	if c.hold = on; on {
 		c.preempt()

@@ -6,7 +6,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// What entities show of themselves, and what they may not.
+// This file implements publications and the checks on them.
 
 // Position implements sim.Engine.
 func (r *region) Position() sim.Vec {
@@ -48,8 +48,8 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 	r.announce(p)
 }
 
-// announce completes a publication of the entity that handles the event, which is among the sent, and sends it to the other
-// regions of its boundary list.
+// announce completes p, a publication of the current entity that is already in view.sent, and sends
+// it to the other regions in the entity's ghost list.
 func (r *region) announce(p *publication) {
 	v := r.view
 	p.visible, p.id, p.seq, p.handle = r.msg.Time.Add(r.world.lookahead), r.self.id, r.nextSeq(), v.own(r.slot).handle
@@ -79,7 +79,7 @@ func (r *region) Hide() {
 	r.announce(p)
 }
 
-// unpublish ends all that the entity published, which is being removed.
+// unpublish announces that the current entity is being removed, if it has ever published.
 func (r *region) unpublish() {
 	if !r.view.published(r.slot) {
 		return
@@ -90,10 +90,10 @@ func (r *region) unpublish() {
 	r.view.drop(r.slot)
 }
 
-// finite reports whether v is: only then is it 0 when it is multiplied by 0.
+// finite reports whether all components of v are finite. Only a finite number times 0 is 0.
 func finite(v sim.Vec) bool { return v.X*0+v.Y*0+v.Z*0 == 0 }
 
-// checkMotion refuses motions that no entity may have.
+// checkMotion rejects a motion that is not finite, starts in the future or exceeds the speed limit.
 func (r *region) checkMotion(m *sim.Motion, now sim.Time) {
 	if !finite(m.From) || !finite(m.Vel) {
 		r.breach("published motion is not finite: from %v with velocity %v", m.From, m.Vel)
@@ -127,8 +127,9 @@ func (r *region) checkTimes(m *sim.Motion, now sim.Time) {
 	}
 }
 
-// checkBirth refuses to spawn an entity where its parent is not: it could not see what is around it
-// before the next cut. It returns the lead that the child starts with; see checkJump.
+// checkBirth rejects a spawn position that is not finite or, with a speed limit, not the parent's:
+// the region might lack the ghosts around it until the next cut. It returns the child's initial
+// lead; see checkJump.
 func (r *region) checkBirth(pos sim.Vec) (lead float64) {
 	if !finite(pos) {
 		r.breach("entity spawned at %v, which is not finite", pos)

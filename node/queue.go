@@ -14,22 +14,23 @@ const (
 	chunkEvents = 32
 	// ringDays is how many buckets the ring has.
 	ringDays = 4096
-	// bucketTarget is how many events a bucket should hold: few enough to stay in the second-level
-	// cache while it is sorted and run, many enough to pay for opening it.
+	// bucketTarget is the target number of events in a bucket: few enough to stay in the L2 cache
+	// while the bucket is sorted and run, and enough to amortize opening it.
 	bucketTarget = 4096
-	// warmBatch is for how many events ahead the receivers are read into the cache.
+	// warmBatch is the maximum number of upcoming events whose receivers are prefetched at once.
 	warmBatch = 128
-	// smallSort is up to how many events insertion sort is used alone.
+	// smallSort is the largest number of events that is sorted by insertion alone.
 	smallSort = 24
-	// widestDay keeps the ends of days within reach of a uint64.
+	// widestDay is the maximum width of a day in ticks. It keeps the end of every day within a
+	// uint64.
 	widestDay = 1 << 50
-	// firstDay is the width of days at the beginning, if it may be so much.
+	// firstDay is the maximum initial width of a day in ticks.
 	firstDay = 1 << 26
 )
 
 type chunk [chunkEvents]sim.Message
 
-// at returns event i of a list of chunks, which lies in this one. Like table.at it reads no memory.
+// at returns event i of a bucket, which must lie in this chunk. Like table.at, it reads no memory.
 func (c *chunk) at(i uint32) *sim.Message {
 	return (*sim.Message)(unsafe.Add(unsafe.Pointer(c), uintptr(i%chunkEvents)*unsafe.Sizeof(c[0])))
 }
@@ -39,32 +40,34 @@ type bucket struct {
 	// tail is the last chunk, which is being filled.
 	tail *chunk
 	n    int32
-	// frozen is how many of the chunks, from the first on, somebody reads if the queue is frozen.
+	// frozen is the number of leading chunks that belong to the snapshot while the queue is frozen.
 	frozen int32
-	// min is the least time in the bucket; in the ring only if it has events.
+	// min is the earliest time in the bucket. In the ring, it is valid only if the bucket is not
+	// empty.
 	min    sim.Time
 	chunks []*chunk
 }
 
-// ref is an event by its time and its place in the open bucket or among the late.
+// ref refers to an event by its time and its index in the open bucket or in lateMsgs.
 type ref struct {
 	t sim.Time
 	i uint32
 }
 
-// queue is a region's event queue: a ring of buckets, each a day, sorted when it is
-// opened; a heap for events that fall into the open day or before it (late); and a list for what lies
-// beyond the ring (far). It is a calendar queue (R. Brown, 1988) with the lazy sorting of the ladder
-// queue (Tang, Goh, Thng, 2005). Pushing costs a copy to the end of a chunk, popping an amortised
-// share of one sort; there is no allocation once chunks are in the pool.
+// queue is a region's event queue: a calendar queue (R. Brown, 1988) with the lazy sorting of the
+// ladder queue (Tang, Goh, Thng, 2005). Simulated time is divided into intervals of equal width,
+// called days. A ring holds one bucket per day, which is sorted when it is opened. Late events,
+// which fall into the open day or before it, go into a heap. Far events, beyond the ring, go into
+// one unsorted bucket. A push costs one copy to the end of a chunk, and a pop an amortized share of
+// one sort. Neither allocates once the pool has enough chunks.
 //
-// The width of a day follows the number of events. Unless most events would be far then, it is bounded by the lookahead, so
-// that what other regions send falls into days that are not open yet. Nothing about it affects the order in which events come
-// out: that is always (time, key, seq).
+// The width of a day adapts to the number of events. It is bounded by the lookahead, so that events
+// from other regions fall into days that are not open yet, unless most events would then be far.
+// The width never affects the order of events, which is always (time, key, seq).
 type queue struct {
 	_    apart
 	days days
-	// widest is how wide a day may be.
+	// widest is the normal upper limit on the width of a day; only widen exceeds it.
 	widest sim.Duration
 	// day is the open day; events of days up to it are in open or late.
 	day int64
@@ -76,13 +79,13 @@ type queue struct {
 	far    bucket
 	pool   []*chunk
 	memory hugepages.Arena
-	// era is written into the place of an event that is pushed; see place.era.
+	// era is stamped into the Dst of each event that is pushed. See firstEra.
 	era place
-	// frozen says that someone reads the chunks that the queue had at a moment. They are spent when their events have
-	// run, and used again when nobody reads them any more.
+	// frozen is set while a capture reads a snapshot of the queue.
 	frozen bool
-	spent  []*chunk
-	// lists are lists of chunks for buckets that are filled for the first time.
+	// spent holds the snapshot's chunks whose events have run. thaw returns them to the pool.
+	spent []*chunk
+	// lists holds empty chunk slices for reuse by buckets.
 	lists [][]*chunk
 
 	open     bucket
@@ -92,35 +95,40 @@ type queue struct {
 	late     []ref
 	lateMsgs []sim.Message
 	lateFree []uint32
-	// popped is the late event that is being handled: its slot may be reused meanwhile.
+	// popped is a copy of the late event being handled, whose entry in lateMsgs may be reused
+	// meanwhile.
 	popped sim.Message
 
 	n int
-	// cancelled holds the identity of events that were taken back and are still queued.
+	// cancelled holds the events that were cancelled but are still queued, with their times.
 	cancelled map[eventID]sim.Time
-	// warm is called with events that are about to be popped, and again after as many as it returns.
+	// warm prefetches for the events that are about to be popped. It returns the number of events
+	// after which to call it again.
 	warm func(refs []ref) int
-	// warmed is the place in refs up to which warm has been called.
+	// warmed is the index in refs up to which warm has prefetched.
 	warmed int
-	// clear is up to where in refs no event is late, cancelled or yet to be warmed.
+	// clear is the index in refs before which takeNext may replace pop: there are no late or
+	// cancelled events, and warm has prefetched that far.
 	clear int
-	// dropped is called for a cancelled event when its turn comes.
+	// dropped is called when a cancelled event reaches the front of the queue.
 	dropped func(m *sim.Message)
 
-	// opened and ran count buckets and events since the width was last looked at.
+	// opened, ran and ranLate count the buckets opened, the events run and the late events run
+	// since the width was last evaluated.
 	opened, ran, ranLate int
-	// moved and spreads count the far events that were looked at again and how often, since then.
+	// moved and spreads count the far events redistributed and the calls of spread in the same
+	// period.
 	moved, spreads int
-	// patience is how many buckets to open before a crowded one makes days shorter again.
+	// patience is the number of buckets to open before narrow may shorten the days again.
 	patience int
 	_        apart
 }
 
-// eventID identifies an event for ever: its source with priority, and the source's sequence.
+// eventID identifies an event uniquely, by its key (priority and source) and sequence number.
 type eventID struct{ key, seq uint64 }
 
-// newQueue returns an empty queue. widest bounds the width of a day; days are that wide, or a half, a quarter and so
-// on, so that whole ones fit into a lookahead that widest is a fraction of.
+// newQueue returns an empty queue. Days have the width widest, or a half, a quarter and so on of
+// it, so that a whole number of days fits into a lookahead that is a multiple of widest.
 func newQueue(widest sim.Duration) *queue {
 	q := &queue{
 		widest:    min(max(widest, 1), widestDay),
@@ -139,7 +147,7 @@ func newQueue(widest sim.Duration) *queue {
 	return q
 }
 
-// push adds a copy of m, as an event of this era.
+// push adds a copy of m, stamped with the current era.
 func (q *queue) push(m *sim.Message) {
 	if s := q.slot(m.Time); s != nil {
 		*s = *m
@@ -151,7 +159,7 @@ func (q *queue) push(m *sim.Message) {
 	q.pushLate(&late)
 }
 
-// pushBack adds a copy of an event that was in the queue before.
+// pushBack adds a copy of an event that was queued before, and keeps its era.
 func (q *queue) pushBack(m *sim.Message) {
 	if s := q.slot(m.Time); s != nil {
 		*s = *m
@@ -160,8 +168,8 @@ func (q *queue) pushBack(m *sim.Message) {
 	q.pushLate(m)
 }
 
-// slot makes room for an event at time t, which the caller must write there at once, or returns nil if
-// the event is a late one: then pushLate takes it. It saves a copy of what is sent most often.
+// slot reserves room for an event at time t, which the caller must fill in at once. This saves a
+// copy for most events. slot returns nil for a late event; the caller must then use pushLate.
 func (q *queue) slot(t sim.Time) *sim.Message {
 	day := q.days.of(t)
 	if day <= q.day {
@@ -183,7 +191,7 @@ func (q *queue) slot(t sim.Time) *sim.Message {
 	return b.add(t)
 }
 
-// add returns the place for an event at time t in the last chunk, which has room.
+// add reserves an entry for an event at time t in the last chunk, which must have room.
 func (b *bucket) add(t sim.Time) *sim.Message {
 	k := b.n
 	b.n++
@@ -213,13 +221,13 @@ func (q *queue) newChunk() *chunk {
 	}))
 }
 
-// drain gives the chunks of b back.
+// drain releases the chunks of b and resets it.
 func (q *queue) drain(b *bucket) {
 	q.releaseAll(b)
 	q.empty(b)
 }
 
-// empty gives back the list of the chunks of b, which have gone elsewhere.
+// empty resets b, whose chunks have been released, and keeps its chunk slice for reuse.
 func (q *queue) empty(b *bucket) {
 	if cap(b.chunks) > 0 && (!q.frozen || b.frozen == 0) {
 		q.lists = append(q.lists, b.chunks[:0])
@@ -231,8 +239,8 @@ func (b *bucket) at(i uint32) *sim.Message {
 	return b.chunks[i/chunkEvents].at(i)
 }
 
-// peek returns the least time of a pending event, Never if there is none. An event that was cancelled
-// counts until its time has passed.
+// peek returns the earliest time of a queued event, or Never. A cancelled event counts until pop
+// discards it.
 func (q *queue) peek() sim.Time {
 	t := sim.Never
 	if q.next < len(q.refs) {
@@ -250,8 +258,7 @@ func (q *queue) peek() sim.Time {
 	return q.far.min
 }
 
-// dayEnd returns the end of the day that the next event lies in: running up to there opens whole
-// buckets only.
+// dayEnd returns the end of the next event's day. Running up to that time uses whole buckets.
 func (q *queue) dayEnd() sim.Time {
 	return q.endOf(q.peek())
 }
@@ -271,8 +278,8 @@ func (q *queue) endOf(t sim.Time) sim.Time {
 	return end
 }
 
-// worthwhile returns how far it is worth running from time t: to the end of its day, but for a day that is wider than any
-// grant will be.
+// worthwhile returns the bound that makes it worth running from time t: the end of t's day, but no
+// more than widest after t, since a widened day may exceed any grant.
 func (q *queue) worthwhile(t sim.Time) sim.Time { return min(q.endOf(t), t.Add(q.widest)) }
 
 // nextDay returns the first day after the open one with events in the ring, or -1.
@@ -294,8 +301,8 @@ func (q *queue) nextDay() int64 {
 	return -1
 }
 
-// pop returns the first event if it lies below bound, or nil. The message is valid until the next
-// call of pop.
+// pop removes and returns the first event if it is before bound, and nil otherwise. The message is
+// valid until the next call of pop.
 func (q *queue) pop(bound sim.Time) *sim.Message {
 	for {
 		m := q.popAny(bound)
@@ -313,7 +320,8 @@ func (q *queue) upcoming() *sim.Message {
 	return q.open.at(q.refs[q.next+1].i)
 }
 
-// takeNext takes the next event of the open bucket. Below clear it is what pop would return.
+// takeNext removes and returns the next event of the open bucket. It equals pop if q.next <
+// q.clear.
 func (q *queue) takeNext() *sim.Message {
 	i := q.refs[q.next].i
 	q.next++
@@ -361,7 +369,7 @@ func (q *queue) popAny(bound sim.Time) *sim.Message {
 	}
 }
 
-// warmAhead calls warm with the events to come.
+// warmAhead prefetches for the upcoming events.
 func (q *queue) warmAhead() {
 	q.warmed = len(q.refs)
 	if q.warm != nil {
@@ -369,7 +377,7 @@ func (q *queue) warmAhead() {
 	}
 }
 
-// openNext opens the next day with events; false if there is none.
+// openNext opens the next day that has events, and reports whether there is one.
 func (q *queue) openNext() bool {
 	q.close()
 	if q.limit-q.day < ringDays/2 {
@@ -405,17 +413,18 @@ func (q *queue) openNext() bool {
 	return true
 }
 
-// close gives back the open bucket, all of whose events have run.
+// close releases the open bucket, all of whose events have been removed.
 func (q *queue) close() {
 	q.drain(&q.open)
 	q.ran += q.next
 	if cap(q.refs) > 16*bucketTarget && len(q.refs) < cap(q.refs)/16 {
-		q.refs = nil // it is from a time at which all entities had an event, as their start
+		q.refs = nil // oversized by a burst, such as the start events of all entities
 	}
 	q.refs, q.next, q.clear = q.refs[:0], 0, 0
 }
 
-// spread moves the window of the ring on to the open day and takes in what is no longer far.
+// spread advances the ring to start after the open day, and moves the far events that now fit into
+// it.
 func (q *queue) spread() {
 	q.limit = windowEnd(q.day)
 	q.moved += int(q.far.n)
@@ -433,8 +442,8 @@ func windowEnd(day int64) int64 {
 	return day + ringDays
 }
 
-// takeBuckets takes the buckets with events for some slots out of the queue, to be poured; all if slots is nil, but never
-// the open one.
+// takeBuckets removes and returns the buckets that hold events for any of slots, or for any slot at
+// all if slots is nil. It never takes the open bucket. The caller must pour each one.
 func (q *queue) takeBuckets(slots slotSet) (all []bucket) {
 	if q.far.holdsFor(slots) {
 		all, q.far = append(all, q.far), bucket{min: sim.Never}
@@ -459,7 +468,7 @@ func (b *bucket) holdsFor(slots slotSet) bool {
 	return false
 }
 
-// pour hands the events of a bucket that was taken out to f, and gives its chunks back.
+// pour calls f for each event of a bucket that was removed from the queue, and releases its chunks.
 func (q *queue) pour(b *bucket, f func(m *sim.Message)) {
 	for i := range uint32(b.n) {
 		if i%chunkEvents == 0 && i > 0 {

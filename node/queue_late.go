@@ -4,7 +4,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The late heap: a 4-ary heap of refs to messages in slots.
+// Late events are kept in a 4-ary heap of refs into lateMsgs.
 
 func (q *queue) pushLate(m *sim.Message) {
 	q.n++
@@ -26,7 +26,7 @@ func (q *queue) lateFirst(m *sim.Message) bool {
 	return top.t < m.Time || top.t == m.Time && q.lateMsgs[top.i].Before(m)
 }
 
-// popLate returns the first of the late events if it lies below bound.
+// popLate removes and returns the first late event if it is before bound, and nil otherwise.
 func (q *queue) popLate(bound sim.Time) *sim.Message {
 	top := q.late[0]
 	if top.t >= bound {

@@ -2,9 +2,9 @@ package node
 
 import "github.com/simnode/simnode/sim"
 
-// How events leave the queue without being handled.
+// This file removes events from the queue without handling them.
 
-// cancel takes back a pending event whose time is not before now; false if it is not pending.
+// cancel cancels the event id at time at, and reports whether it was still pending at time now.
 func (q *queue) cancel(id eventID, at, now sim.Time) bool {
 	if at < now {
 		return false
@@ -19,11 +19,11 @@ func (q *queue) cancel(id eventID, at, now sim.Time) bool {
 	return true
 }
 
-// strike notes that a pending event was taken back.
+// strike marks a queued event as cancelled.
 func (q *queue) strike(id eventID, at sim.Time) { q.cancelled[id], q.clear = at, 0 }
 
-// pendingNow looks for an event at the present time, which is the only one at which an event that has
-// run cannot be told from one to come by its time.
+// pendingNow reports whether an event at the current time is still queued. At any other time, the
+// time stamp alone shows whether the event has run.
 func (q *queue) pendingNow(id eventID, at sim.Time) bool {
 	for _, r := range q.refs[q.next:] {
 		if r.t > at {
@@ -41,8 +41,9 @@ func (q *queue) pendingNow(id eventID, at sim.Time) bool {
 	return false
 }
 
-// extract removes every event for which take returns true, after take has copied it. Whether an event
-// was cancelled goes with it. Unless slots is nil, take wants events for those only.
+// extract removes every event for which take returns true; take must copy the event, and receives
+// whether it was cancelled. If slots is not nil, buckets without events for those slots may be
+// skipped.
 func (q *queue) extract(slots slotSet, take func(m *sim.Message, cancelled bool) bool) {
 	all := q.takeBuckets(slots)
 	rest := make([]sim.Message, 0, len(q.refs)-q.next+len(q.late))

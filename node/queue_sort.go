@@ -7,13 +7,13 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// How a bucket is sorted when it is opened.
+// This file sorts a bucket when it is opened.
 
-// sortGroups is into how many groups the counting pass sorts at most.
+// sortGroups is the maximum number of groups in the counting sort.
 const sortGroups = 1 << 12
 
-// sort fills refs with the events of the open bucket in order: one counting pass on the upper bits of
-// the time within the day, then insertion within what shares them.
+// sort fills refs with the events of the open bucket in order. A counting sort groups them by the
+// upper bits of their time within the day, and each group is then sorted by comparison.
 func (q *queue) sort() {
 	n := int(q.open.n)
 	q.refs = slices.Grow(q.refs[:0], n)[:n]
@@ -47,7 +47,8 @@ func (q *queue) sort() {
 	q.sortEach(counts)
 }
 
-// grouping is the counting pass. Its loops stand apart so that all they need stays in registers.
+// grouping holds the state of the counting sort. Its loops are separate functions so that their
+// variables stay in registers.
 type grouping struct {
 	counts *[sortGroups]uint32
 	base   sim.Time
@@ -74,7 +75,7 @@ func (g grouping) place(events []sim.Message, first uint32, refs []ref) {
 	}
 }
 
-// sortEach sorts each group of refs that shares a digit; ends holds where each ends.
+// sortEach sorts each group of refs. ends holds the end index of each group.
 func (q *queue) sortEach(ends []uint32) {
 	start := uint32(0)
 	for _, end := range ends {

@@ -57,8 +57,8 @@ func (p *plainQueue) pending(id eventID) bool {
 	return !p.cancelled[id] && slices.ContainsFunc(p.list, func(m sim.Message) bool { return m.Key == id.key && m.Seq == id.seq })
 }
 
-// queueWorld drives a queue and a plainQueue side by side. floor is the time below which everything
-// has run: nothing is pushed before it.
+// queueWorld applies the same operations to a queue and a plainQueue. All events before floor have
+// run, and none is pushed before it.
 type queueWorld struct {
 	t     *rapid.T
 	q     *queue
@@ -69,7 +69,7 @@ type queueWorld struct {
 	scale sim.Duration
 }
 
-// message makes a message at a time; few sources, so that times and keys meet often.
+// message returns a message at time at. Callers use few sources, so that times and keys often tie.
 func (w *queueWorld) message(at sim.Time, source uint64) sim.Message {
 	w.seq++
 	prio := sim.Priority(w.seq % 5)
@@ -85,8 +85,8 @@ func (w *queueWorld) push(at sim.Time, source uint64) {
 	w.plain.push(m)
 }
 
-// drawTime draws a time that is not before the floor: at it, near it, at a border of days, at the time
-// of a pending event, far beyond the ring, or near the end of time.
+// drawTime draws a time that is not before the floor: at it, near it, at a border of days, at the
+// time of a pending event, far beyond the ring, or near the end of time.
 func (w *queueWorld) drawTime() sim.Time {
 	switch rapid.IntRange(0, 6).Draw(w.t, "when") {
 	case 0:
@@ -114,7 +114,7 @@ func (w *queueWorld) pushSome() {
 	}
 }
 
-// popOne pops one event below a drawn bound; as its handler, pushes and cancels.
+// popOne pops one event before a random bound, then pushes and cancels events as its handler might.
 func (w *queueWorld) popOne() {
 	bound := w.drawTime()
 	want, ok := w.plain.pop(bound)
@@ -139,7 +139,8 @@ func (w *queueWorld) popOne() {
 	}
 }
 
-// cancelOne cancels a pending, a handled or an already cancelled event, as the event at floor would.
+// cancelOne cancels a pending, a handled or an already cancelled event, as the event at floor
+// would.
 func (w *queueWorld) cancelOne() {
 	list := w.plain.list
 	if rapid.Bool().Draw(w.t, "one that has run") {
@@ -159,7 +160,7 @@ func (w *queueWorld) cancelOne() {
 	}
 }
 
-// extract takes out the events of every second receiver, with what was cancelled among them.
+// extract removes the events of every n-th receiver, including cancelled ones, for a random n.
 func (w *queueWorld) extract() {
 	mod := rapid.Uint64Range(1, 4).Draw(w.t, "taken of")
 	var got, want, kept []sim.Message
@@ -273,8 +274,8 @@ func (h *plainHeap) pop() sim.Message {
 	}
 }
 
-// TestQueueReshapes makes crowds and droughts, so that the width of days changes both ways with many
-// events on the way, and compares with a heap.
+// TestQueueReshapes alternates bursts and sparse periods, so that the width of a day changes in
+// both directions while many events are queued, and compares the order with a heap.
 func TestQueueReshapes(t *testing.T) {
 	widths, seeds := []sim.Duration{1, 1000, 100 * sim.Millisecond, sim.Hour, sim.Forever}, uint64(3)
 	if testing.Short() {
@@ -314,7 +315,7 @@ func reshapeOnce(t *testing.T, widest sim.Duration, seed uint64, shapes map[sim.
 		shapes[q.width()] = true
 	}
 	for phase := range 2 {
-		// First a crowd within one day to come, then one at random.
+		// The first burst falls within one future day; the second has a random spread.
 		base, spread := q.endOf(now).Add(2*q.width()), max(q.width()/2, 1)
 		crowd := 20_000
 		if phase == 0 && widest >= 100*sim.Millisecond {
@@ -344,8 +345,8 @@ func reshapeOnce(t *testing.T, widest sim.Duration, seed uint64, shapes map[sim.
 	}
 }
 
-// TestQueueFarEventsStayCheap counts how often events are moved where days are tiny against the
-// distance between events: a bound on the work of a pop that does not grow with what is pending.
+// TestQueueFarEventsStayCheap checks that, if days are tiny compared with the gaps between events,
+// the events moved per pop do not grow with the size of the queue.
 func TestQueueFarEventsStayCheap(t *testing.T) {
 	q, r := newQueue(1), sim.NewRand(1, 1)
 	const pending = 20_000
@@ -363,7 +364,7 @@ func TestQueueFarEventsStayCheap(t *testing.T) {
 	}
 }
 
-// hold fills a queue as PHOLD does and keeps it going until its shape is settled.
+// hold fills a queue as PHOLD does, and runs it until its width has settled.
 func hold(q *queue, pending, pops int) {
 	r := sim.NewRand(3, 3)
 	for i := range uint64(pending) {
@@ -422,8 +423,8 @@ func TestQueueAllocatesNothingInSteadyState(t *testing.T) {
 	}
 }
 
-// TestEntityOverhead measures what the engine keeps for each of a million entities, beside their
-// states: what it holds more than for a thousand.
+// TestEntityOverhead measures the engine's memory per entity, excluding states, as the difference
+// between a million entities and a thousand.
 func TestEntityOverhead(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a million entities")
@@ -441,7 +442,7 @@ func TestEntityOverhead(t *testing.T) {
 	}
 }
 
-// heldBy returns how many bytes an engine with so many entities holds, without their states.
+// heldBy returns the bytes that a world with this many entities uses, excluding their states.
 func heldBy(t *testing.T, entities int, space sim.Space, regions int) int {
 	type state struct{ N uint64 }
 	before := heapInUse()

@@ -6,10 +6,11 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// How wide the days of the ring are.
+// This file adapts the width of the queue's days.
 
-// days divide simulated time into days of one width, numbered from 0. Finding the day of a time is a division, done by
-// a multiplication (T. Granlund, P. L. Montgomery, Division by Invariant Integers using Multiplication, 1994).
+// days divides simulated time into days of equal width, numbered from 0. It divides by multiplying
+// with a reciprocal (T. Granlund, P. L. Montgomery, Division by Invariant Integers using
+// Multiplication, 1994).
 type days struct {
 	// width is that of a day, in ticks, from 1 to widestDay.
 	width uint64
@@ -38,11 +39,11 @@ func (d *days) of(t sim.Time) int64 {
 	return int64(hi >> (d.shift & 63))
 }
 
-// start returns the first time of a day: a negative one if it lies beyond all times.
+// start returns the first time of a day. The result is negative if it overflows sim.Time.
 func (d *days) start(day int64) sim.Time { return sim.Time(uint64(day) * d.width) }
 
-// narrow makes days shorter when one of them holds far too many events; false if it cannot help,
-// because they are all at nearly one time.
+// narrow shortens the days because b holds far too many events, and reports whether it did. It does
+// not if it ran recently, or if the events are all at nearly the same time.
 func (q *queue) narrow(b *bucket) bool {
 	over := bits.Len32(uint32(b.n) / bucketTarget)
 	if q.days.width == 1 || q.patience > 0 {
@@ -61,7 +62,8 @@ func (q *queue) narrow(b *bucket) bool {
 	return true
 }
 
-// adjust fits the width of a day to the number of events that the opened days held; false if it stays.
+// adjust adapts the width of a day to the number of events in recently opened buckets, and reports
+// whether the width changed.
 func (q *queue) adjust() bool {
 	if q.opened < 16 {
 		return false
@@ -85,7 +87,8 @@ func (q *queue) adjust() bool {
 	return true
 }
 
-// wider is about twice the width of a day, but at most so much: what widest is when it is halved again and again.
+// wider returns the next larger width in the series most, most/2, most/4 and so on, or the current
+// width if none is larger.
 func (q *queue) wider(most sim.Duration) sim.Duration {
 	width := most
 	for width/2 > q.width() {
@@ -94,13 +97,13 @@ func (q *queue) wider(most sim.Duration) sim.Duration {
 	return max(width, q.width())
 }
 
-// widen makes days longer than the lookahead asks for where the ring is so short against the distances
-// between events that the far ones are looked at again and again; false if it is not.
+// widen lengthens the days, even beyond widest, if the ring spans so little time that far events
+// are redistributed again and again. It reports whether it did.
 func (q *queue) widen() bool {
 	if q.spreads < 4 && q.opened < 16 || q.width() == widestDay {
 		return false
 	}
-	// How often far events are moved for each that runs. Late ones are dearer than a few moves.
+	// The number of far events moved per event run. A late event costs more than a few moves.
 	moves := max(q.moved, int(q.far.n)) / (q.ran + 16*q.ranLate + 1)
 	if moves == 0 || q.ran > bucketTarget*q.opened {
 		return false
@@ -110,8 +113,8 @@ func (q *queue) widen() bool {
 	return true
 }
 
-// reshape gives days another width. The open bucket stays as it is: its events and the late ones run
-// before everything else, so they must lie before the first day of the new ring.
+// reshape changes the width of a day. The open bucket is left as it is: its events and the late
+// ones run first, so they must lie before the first day of the new ring.
 func (q *queue) reshape(width sim.Duration) {
 	end := q.openEnd()
 	all := q.takeBuckets(nil)

@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Days do not stay as short as a tiny lookahead: all events would be far, and moved again and again.
+// With days as short as a tiny lookahead, all events would be far and be moved again and again.
 func TestDaysWidenBeyondATinyLookahead(t *testing.T) {
 	for _, lookahead := range []sim.Duration{1, sim.Microsecond, 20 * sim.Microsecond} {
 		const pending = 50_000
@@ -33,7 +33,7 @@ func TestDaysWidenBeyondATinyLookahead(t *testing.T) {
 	}
 }
 
-// The day of a time is that of a plain division, for every width and time.
+// TestDays checks that days.of equals a plain division for every width and time.
 func TestDays(t *testing.T) {
 	check := func(t interface{ Fatalf(string, ...any) }, width sim.Duration, at sim.Time) {
 		d := daysOf(width)

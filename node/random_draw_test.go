@@ -24,7 +24,8 @@ type recipe struct {
 	// StopEvery, if not 0, lets entities stop the run from StopFrom on.
 	StopEvery sim.Duration
 	StopFrom  sim.Time
-	// Faults are committed from FaultsFrom on, by about one tick in FaultOdds.
+	// Faults lists the rule violations that about one tick in FaultOdds commits, from FaultsFrom
+	// on.
 	Faults     []offence
 	FaultsFrom sim.Time
 	FaultOdds  int64
@@ -33,9 +34,9 @@ type recipe struct {
 	Rush bool
 }
 
-// habits are what the entities of one kind do.
+// habits describes the behaviour of the entities of one kind.
 type habits struct {
-	// Weights are the odds of each action in a tick, of which there are up to PerTick.
+	// Weights holds the relative probability of each action. A tick takes up to PerTick actions.
 	Weights []float64
 	PerTick int64
 	// Lockstep puts ticks on multiples of Step, so that many events fall on one time.
@@ -112,7 +113,8 @@ const (
 
 func oneOf[T any](r *sim.Rand, list ...T) T { return list[r.IntN(int64(len(list)))] }
 
-// drawRecipe draws a model that may fail, stop, run in one region only, or jump farther than it says.
+// drawRecipe draws a model that may fail, stop early, need a single region, or jump farther than it
+// declares.
 func drawRecipe(seed uint64) *recipe {
 	r := new(sim.NewRand(seed, 99))
 	p := &recipe{
@@ -145,8 +147,8 @@ func drawRecipe(seed uint64) *recipe {
 	return p
 }
 
-// drawSpace draws a space that is mostly many ranges long, so that regions lack ghosts of most
-// entities, and often narrow, so that few entities meet all the same.
+// drawSpace draws a space that is usually many ranges long, so that regions lack ghosts of most
+// entities, and often narrow, so that even a few entities meet.
 func (p *recipe) drawSpace(r *sim.Rand) {
 	l := &p.Limits
 	l.Range = oneOf(r, 1, 4, r.Uniform(1, 40))
@@ -165,7 +167,8 @@ func (p *recipe) drawSpace(r *sim.Rand) {
 	case 1:
 		s.Kind, s.Periodic = sim.Torus, [3]bool{true, r.Bernoulli(0.6), s.Dims == 3 && r.Bernoulli(0.5)}
 	case 2:
-		scale := oneOf(r, 10, 1e3, min(1e5, 3e7/length, 1.5e7/width)) // with the first, the tolerance of 2 m matters
+		// At the smallest scale, the tolerance of 2 m matters.
+		scale := oneOf(r, 10, 1e3, min(1e5, 3e7/length, 1.5e7/width))
 		l.Range, l.Speed, l.Hop = l.Range*scale, l.Speed*scale, l.Hop*scale
 		s = earthPatch(r, length*scale/metresPerDegree, width*scale/metresPerDegree)
 	}
@@ -175,9 +178,9 @@ func (p *recipe) drawSpace(r *sim.Rand) {
 	p.Space = s
 }
 
-// drawRush turns the model into one that uses every limit to the full, which others seldom do all
-// at once: on a line, entities move head on at top speed and look as far as they may in every tick.
-// All of them do one or two things besides.
+// drawRush makes the model use all of its limits at once, which other models rarely do: entities on
+// a line move head-on at top speed and query the whole range in every tick. All of them also take
+// one or two other kinds of action.
 func (p *recipe) drawRush(r *sim.Rand) {
 	p.Rush, p.Entities, p.End = true, 20+int(r.IntN(40)), sim.Time(sim.Duration(6+r.IntN(10))*sim.Second)
 	p.Placing = uniform
@@ -225,8 +228,8 @@ func earthPatch(r *sim.Rand, length, width float64) sim.Space {
 	return sim.Space{Kind: sim.Earth, Dims: 3, Bounds: box}
 }
 
-// drawHabits leaves out many actions altogether and makes a few frequent: faults hide where every
-// entity does a little of everything.
+// drawHabits omits many actions and makes a few frequent, because bugs stay hidden if every entity
+// does a little of everything.
 func drawHabits(r *sim.Rand) habits {
 	h := habits{
 		PerTick: 1 + r.IntN(4), Lockstep: r.Bernoulli(0.5), Rests: oneOf(r, 0, 0, 0.1, 0.4),
@@ -247,7 +250,7 @@ func drawHabits(r *sim.Rand) habits {
 	return h
 }
 
-// tameRecipe draws a model that runs to its end in any number of regions, and never goes back.
+// tameRecipe draws a model that runs to its end with any number of regions, and never rolls back.
 func tameRecipe(seed uint64) *recipe {
 	p := drawRecipe(seed)
 	p.Faults, p.StopEvery = nil, 0

@@ -11,14 +11,15 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// core is the state of a plain kind. Hash takes in all that the entity learns.
+// core is the state of a plain kind. Hash accumulates everything that the entity learns.
 type core struct {
 	Hash   uint64
 	Flag   bool // padding after it
 	Kin    int32
 	Timers [3]sim.Ref
 	Known  [3]sim.EntityID
-	// Published is true once the entity has; it was at Anchor then, at time At.
+	// Published is set once the entity has published. It last did so at time At, at position
+	// Anchor.
 	Published bool
 	Anchor    sim.Vec
 	At        sim.Time
@@ -42,7 +43,7 @@ type rich struct {
 	Line   sim.Queue[uint32]
 }
 
-// tally is a state with hooks.
+// tally is a state with its own AppendState and LoadState.
 type tally struct{ counts map[uint8]uint8 }
 
 func (t *tally) AppendState(dst []byte) []byte {
@@ -82,7 +83,7 @@ type (
 	}
 )
 
-// randomModel is a recipe that has been declared.
+// randomModel is a recipe together with the kinds, events and series declared for it.
 type randomModel struct {
 	*recipe
 	space *spatial.Space
@@ -373,7 +374,7 @@ func (a agent) doRich(what action) {
 	s.Name = string(binary.AppendUvarint(nil, a.Hash%1000))
 }
 
-// delay returns that of a send: often the least that is allowed.
+// delay returns a delay for a send, often the minimum allowed.
 func (a agent) delay() sim.Duration {
 	l := a.Limits.Lookahead
 	if a.r.Bernoulli(0.02) {
@@ -395,7 +396,7 @@ func (a agent) receiver() (sim.EntityID, bool) {
 	return to, to != 0
 }
 
-// spawn bounds the size of a family, not its age.
+// spawn spawns a child. Kin limits the size of a family, but not its number of generations.
 func (a agent) spawn(at sim.Vec) {
 	if a.Kin >= 3 {
 		return
@@ -413,7 +414,7 @@ func (a agent) spawn(at sim.Vec) {
 	}
 }
 
-// commit breaks a rule, if the model has what that takes.
+// commit breaks a rule, if the model has the features that the rule concerns.
 func (a agent) commit(f offence) {
 	c := a.c
 	switch f {

@@ -16,7 +16,7 @@ func (a agent) doInSpace(what action) {
 	case hop:
 		a.hop()
 	case creep:
-		// The tolerance for rounding, used up again and again.
+		// Use up the rounding tolerance repeatedly.
 		for range r.IntN(40) {
 			at := a.shift(c.Position(), 0.9*tolerance(a.Space, l))
 			if a.publish(sim.At(at)); r.Bernoulli(0.02) {
@@ -100,7 +100,7 @@ func (a agent) velocity(speed float64) sim.Vec {
 	return sim.Vec{X: speed * math.Cos(heading), Y: speed * math.Sin(heading)}
 }
 
-// motion returns one that is at a position now: mostly at full speed, and sometimes a rest.
+// motion returns a motion that starts now at from: usually at full speed, and sometimes at rest.
 func (a agent) motion(from sim.Vec) sim.Motion {
 	now := a.c.Now()
 	if a.Rush {
@@ -112,7 +112,7 @@ func (a agent) motion(from sim.Vec) sim.Motion {
 	}
 }
 
-// shift returns a position so many metres away.
+// shift returns a position at the given distance from another.
 func (a agent) shift(from sim.Vec, metres float64) sim.Vec {
 	return a.space.Position(sim.Motion{Stop: sim.Never, From: from, Vel: a.velocity(metres)}, sim.Time(sim.Second))
 }
@@ -149,7 +149,7 @@ func (a agent) hop() {
 	}
 }
 
-// commitInSpace breaks a rule of space. Without a space, any use of it does.
+// commitInSpace breaks a spatial rule. Without a space, any spatial call breaks one.
 func (a agent) commitInSpace(f offence) {
 	c := a.c
 	here := c.Position()

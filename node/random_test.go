@@ -37,7 +37,7 @@ func randomSeeds(usual uint64) (first, end uint64) {
 // layouts, of which the second mostly resumes from a checkpoint of the first.
 func TestRandomModelsEqualReference(t *testing.T) {
 	first, end := randomSeeds(400)
-	defer debug.SetGCPercent(debug.SetGCPercent(800)) // many small worlds, little that lives
+	defer debug.SetGCPercent(debug.SetGCPercent(800)) // much garbage and a small live heap
 	met, wrong := map[string]int{}, 0
 	for seed := first; seed < end && wrong < 10; seed++ {
 		if err := compareLayouts(t, drawRecipe(seed), met); err != nil {
@@ -53,7 +53,7 @@ func TestRandomModelsEqualReference(t *testing.T) {
 	}
 }
 
-// trial is one random model on its way through layouts.
+// trial is the state of one random model's comparison across layouts.
 type trial struct {
 	t      testing.TB
 	recipe *recipe
@@ -66,7 +66,7 @@ type trial struct {
 	got *tape
 }
 
-// ending is how a layout has ended: with an outcome, or else the message of a failure.
+// ending is the result of one layout: an outcome, or the message of a failure.
 type ending struct {
 	layout  string
 	out     *node.Outcome
@@ -118,7 +118,8 @@ func sameFailure(err error, want *node.Failure) error {
 	return fmt.Errorf("one region ends with %v\nthe reference with %v", err, want)
 }
 
-// compare takes the wording of failures and warnings from the run in one region.
+// compare checks a layout's result against the reference. The wording of failures and warnings is
+// checked against the run in one region.
 func (x *trial) compare(got, one ending, want *refOutcome) error {
 	if i := firstDifference(x.got.lines, want.tape.lines); i >= 0 {
 		return fmt.Errorf("observation %d is\n%s\nin the reference\n%s\nfailure: %q", i, lineAt(x.got.lines, i), lineAt(want.tape.lines, i), got.failure)
@@ -205,7 +206,8 @@ func (x *trial) inOneProcess(regions int, taken *shelf) ending {
 	return e
 }
 
-// inCluster goes back after a long jump as a coordinator does.
+// inCluster runs the model on a simulated cluster. After a long jump it rolls back, as a
+// coordinator would.
 func (x *trial) inCluster(regions int, taken *shelf) ending {
 	members := min(regions, 1+int(x.rand.IntN(4)))
 	balanced := x.rand.Bernoulli(0.4) && x.recipe.Space.Kind != sim.NoSpace
@@ -261,8 +263,8 @@ func (c *troupe) remapAtRandom() {
 	}
 }
 
-// These models are too large for the reference, and for the cache: memory is fetched ahead, and
-// regions survey side by side at cuts.
+// These models are too large for the reference engine and for the cache, so they exercise
+// prefetching and the concurrent survey of regions at cuts.
 func TestLargeRandomModelsHaveOneAnswer(t *testing.T) {
 	done := map[sim.SpaceKind]bool{sim.NoSpace: true, sim.Plane: testing.Short(), sim.Earth: testing.Short()}
 	for seed := range uint64(200) {

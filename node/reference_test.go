@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// reference is an engine as plain as can be: one sorted list of events, every query over all
-// entities, no regions. Of the engine it uses only the digest of an event.
+// reference is the simplest possible engine: one sorted list of events, queries that scan all
+// entities, and no regions. It shares only the event digest with the real engine.
 type reference struct {
 	prog  *sim.Program
 	space *spatial.Space
@@ -30,7 +30,7 @@ type reference struct {
 
 	refOutcome
 	observed []sim.Observation
-	// instant counts the events without delay that were sent at time instantAt.
+	// instant counts the zero-delay events sent at time instantAt.
 	instant   int
 	instantAt sim.Time
 }
@@ -47,11 +47,11 @@ type refEntity struct {
 	seq    uint64
 	digest uint64
 	state  *sim.Store // with one state
-	// motion is what it published last, at time at; before that it stands where it was put.
+	// motion is the latest publication, made at time at, or else the initial position.
 	motion sim.Motion
 	at     sim.Time
 	pubs   []refPub
-	// chain counts the events without delay that it was sent at time last.
+	// chain counts the zero-delay events sent to the entity at time last.
 	chain          int
 	last           sim.Time
 	removing, gone bool
@@ -190,7 +190,8 @@ func (r *reference) handle(ev refEvent) {
 		r.require(int(event) < len(k.Handlers) && k.Handlers[event] != nil, "has no handler")
 		handler = k.Handlers[event]
 	}
-	e.load(e.state.Append(nil, 0)) // so that it shares no memory, whatever package sim does
+	// A deep copy, so that states share no memory whatever package sim does.
+	e.load(e.state.Append(nil, 0))
 	handler(r.ctx, e.state.At(0), &r.msg)
 	if e.removing {
 		if len(e.pubs) > 0 {
@@ -201,7 +202,7 @@ func (r *reference) handle(ev refEvent) {
 	}
 }
 
-// require fails the run unless a rule is kept.
+// require fails the run with phrase unless kept is true.
 func (r *reference) require(kept bool, phrase string) {
 	if !kept {
 		panic(phrase)
@@ -228,7 +229,7 @@ func (r *reference) post(to sim.EntityID, at sim.Time, event uint16, p sim.Prior
 	return sim.Ref{At: at, Key: m.Key, Seq: m.Seq}
 }
 
-// countInstant counts an event without delay.
+// countInstant counts a zero-delay event and enforces the chain limits.
 func (r *reference) countInstant(to *refEntity) {
 	if r.prog.Limits.Lookahead == 0 {
 		if r.instantAt != r.msg.Time {

@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// region is a cell of space with its own entities, event queue and view of the world: a logical
-// process. One worker at a time runs it; everything in it is that worker's until it reports.
+// region is a logical process: a part of the space with its own entities, event queue and view. One
+// worker runs it at a time, and has exclusive access to it until it reports.
 type region struct {
 	_     apart
 	id    int
@@ -18,67 +18,75 @@ type region struct {
 	ents  table
 	kinds []regionKind
 	ctx   *sim.Context
-	// byID is up to which id entities can be sent to without a check, in the slot that the id tells.
+	// byID is the largest ID for which Send may skip all checks and use slot ID - 1; 0 disables
+	// that.
 	byID uint64
 
-	// The event being handled: its message, slot, entity.
+	// msg, slot and self are the event being handled, and the slot and header of its receiver.
 	msg  *sim.Message
 	slot uint32
 	self *entity
 	// observed counts the observations of the event being handled.
 	observed uint32
-	// pause is the count of events at which the region should report. Any goroutine may lower it.
+	// pause is the event count at which the time slice ends. Any goroutine may lower it.
 	pause atomic.Uint64
 
-	// out holds what is sent to each other region since the last report; see outTo.
+	// out holds, by receiving region, what was sent since the last report. See outTo.
 	out []*outbox
-	// pieces hold what was sealed for each other member, births and deaths the spawned entities that
-	// other members have not been told of; unused in a run of one process.
+	// pieces holds the encoded output for each other member. It is unused in a single process.
 	pieces []*piece
+	// births and deaths list the spawns, and the removals of spawned entities, that have not been
+	// sent to the other members yet.
 	births []birth
 	deaths []sim.EntityID
-	// view is what the region sees of published entities, and what its own published; nil without a space.
+	// view holds the publications that the region can see and those of its own entities. It is nil
+	// without a space.
 	view *view
 
-	// watchful says that every event is watched: it is traced, or may have a large payload, for which digested stands.
+	// watchful is set if every event needs watch, because it is traced or may have a large payload.
 	watchful bool
+	// digested stands in for a large payload in the digest.
 	digested sim.Body
 	blobs    blobs
 	obs      *obsBatch
 
-	// events handled, dropped (for entities that are gone), and the wall time spent, for the report.
+	// events and dropped count the events handled and those whose receiver was removed.
 	events, dropped uint64
-	busy            int64
-	load            load
-	// gone folds the digests of the entities that were removed.
+	// busy is the wall time spent running the region, in nanoseconds.
+	busy int64
+	load load
+	// gone is the sum of the digests of removed entities.
 	gone uint64
 	// now is the time of the last event handled.
 	now sim.Time
 	// warmed keeps the compiler from dropping the reads of warm.
 	warmed uint32
-	// chained counts the events without delay that were sent at time chainedAt, with lookahead 0.
+	// chained counts the zero-delay events sent at time chainedAt. It is used only with lookahead
+	// 0.
 	chained   uint64
 	chainedAt sim.Time
-	// changed are the slots whose entity changed since the last checkpoint; empty if none are taken. Of an entity that
-	// did not, pending events can only have come, which their era tells. due are those that the capture under way has
-	// yet to save as they were at its time; nil without one. track is what else is to be known for checkpoints.
+	// changed holds the slots whose entity has changed since the last checkpoint; it is empty if
+	// the run takes none. An unchanged entity can only have gained events, which their era
+	// identifies. due holds the slots that the current capture has yet to save; it is nil without a
+	// capture.
 	changed, due slotSet
-	track        *tracker
-	// flipped is the time of the last checkpoint, at least 1; 0 before the first, which writes everything. Only the first
-	// event that an entity handles from then on has to touch it.
+	// track holds the rest of the state for change tracking.
+	track *tracker
+	// flipped is the time of the last checkpoint, at least 1, or 0 before the first, which is a
+	// full one. Only an entity's first event from that time on has to call touch.
 	flipped sim.Time
-	// stopAsked says that an entity wants the run to end.
+	// stopAsked is set once an entity has called Stop.
 	stopAsked bool
 	warnings  warnings
-	// failure is set when a handler broke the contract.
+	// failure is set when a handler has broken a rule.
 	failure *Failure
 
-	// published for progress, read by others at any time.
+	// shownEvents is a copy of events for progress reports. Any goroutine may read it.
 	shownEvents atomic.Uint64
 	_           apart
 }
 
-// apart keeps what one worker writes all the time off the cache lines that another one uses.
+// apart is padding that prevents false sharing between workers.
 type apart [128]byte
 
 type regionKind struct {
@@ -87,7 +95,7 @@ type regionKind struct {
 	store    *sim.Store
 }
 
-// handler returns what handles a type of event, or nil.
+// handler returns the handler for an event type, or nil.
 func (k *regionKind) handler(event uint16) sim.Handler {
 	switch {
 	case int(event) < len(k.handlers):
@@ -98,15 +106,16 @@ func (k *regionKind) handler(event uint16) sim.Handler {
 	return nil
 }
 
-// outbox collects what goes to one other region: events, with their large payloads, and publications.
+// outbox collects the events, large payloads and publications for one other region.
 type outbox struct {
 	_     apart
 	msgs  []sim.Message
 	blobs [][]byte
 	pubs  []publication
 	least sim.Time
-	// away holds events for a region of another member instead, encoded, sent how many.
+	// away holds the encoded events instead of msgs if the region belongs to another member.
 	away []byte
+	// sent is the number of events in away.
 	sent int
 	_    apart
 }
@@ -133,7 +142,7 @@ func (r *region) take(m *sim.Message, blob []byte) {
 	r.queue.push(m)
 }
 
-// takeIn takes in what other regions sent, and empties the batches.
+// takeIn applies batches from other regions, and resets them.
 func (r *region) takeIn(in []*outbox) {
 	for _, o := range in {
 		for i := range o.msgs {
@@ -168,9 +177,9 @@ func newRegion(w *world, id int) *region {
 	return r
 }
 
-// run handles events strictly below bound in order, up to the end of the day in which the budget of
-// events is used up; where a day goes on and on, as at an instant with very many events, only up to
-// the pause.
+// run handles the events strictly before bound, in order. Once it has handled budget events, it
+// stops at the end of the queue's current day. It stops earlier at r.pause, which limits days with
+// very many events.
 func (r *region) run(bound sim.Time, budget uint64) {
 	first := r.events
 	defer r.explain()
@@ -185,13 +194,13 @@ func (r *region) run(bound sim.Time, budget uint64) {
 	r.shownEvents.Store(r.events)
 }
 
-// warmFrom is from how many entities on their headers and states outgrow a second-level cache of 1 MiB by enough to pay for
-// the instructions of warm.
+// warmFrom is the number of entities from which prefetching pays: their headers and states then
+// exceed a 1 MiB L2 cache by enough to outweigh the extra instructions.
 const warmFrom = 20_000
 
-// warm reads the headers and then the states of the receivers of events that are about to be handled, and where they are.
-// Nothing depends on these reads, so the processor has many of them under way at once, where the
-// events themselves would wait for one after the other. It returns for how many of the events it has done what is needed.
+// warm prefetches the headers, then the states, then the positions of the receivers of upcoming
+// events. Nothing depends on these reads, so the processor overlaps their cache misses, which the
+// handlers would suffer one by one. It returns the number of events covered.
 func (r *region) warm(refs []ref) (n int) {
 	v := r.view
 	placed := v != nil && v.scene.Large()
@@ -200,7 +209,7 @@ func (r *region) warm(refs []ref) (n int) {
 	}
 	n = min(len(refs), warmBatch)
 	if placed {
-		n = min(n, warmBatch/4) // each such event takes much of the cache
+		n = min(n, warmBatch/4) // each spatial event uses much of the cache
 	}
 	slots := make([]uint32, 0, warmBatch)
 	for _, ref := range refs[:n] {
@@ -224,8 +233,8 @@ func (r *region) warm(refs []ref) (n int) {
 	return max(1, n-2) // expectNear looks two ahead
 }
 
-// handle lets the receivers of the events below end handle them, up to the next pause. The usual event passes through
-// without any call but that of its handler.
+// handle runs the handlers of the events before end, until r.pause is reached. A typical event
+// makes no function call except to its handler.
 func (r *region) handle(end sim.Time) {
 	for r.events < r.pause.Load() {
 		var m *sim.Message
@@ -275,7 +284,8 @@ func (r *region) handle(end sim.Time) {
 	}
 }
 
-// watch does for the event about to be handled what only some need, and returns its payload as the digest takes it.
+// watch does the work that only some events need: change tracking, load bins, tracing and hashing a
+// large payload. It returns the body to add to the digest.
 func (r *region) watch() *sim.Body {
 	m := r.msg
 	if r.self.last < r.flipped {
@@ -294,14 +304,15 @@ func (r *region) watch() *sim.Body {
 	return &m.Body
 }
 
-// drop counts an event whose receiver is gone.
+// drop discards and counts an event whose receiver was removed.
 func (r *region) drop(m *sim.Message) {
 	r.dropped++
 	r.freeBlob(m)
 }
 
-// mixHead, mixRest and chain add a handled event to an entity's running digest: key, type and payload by independent 64x64 to
-// 128 bit products (as in wyhash), then one that chains. Each is small enough to be inlined.
+// mixHead, mixRest and chain add a handled event to an entity's running digest. The first two mix
+// the event's fields with independent 64×64 to 128-bit products, as in wyhash, and chain combines
+// the result with the digest so far. Each is small enough to be inlined.
 func mixHead(m *sim.Message, b *sim.Body) uint64 {
 	return mum(uint64(m.Time)^0xa0761d6478bd642f, m.Key^0xe7037ed1a0b428db) ^ mum(m.Seq^0x8ebc6af09c88c6e3, b.A^0x589965cc75374cc3)
 }
@@ -322,7 +333,7 @@ func mum(a, b uint64) uint64 {
 	return hi ^ lo
 }
 
-// remove takes an entity out of the region for good.
+// remove deletes an entity and adds its digest to r.gone.
 func (r *region) remove(slot uint32, e *entity) {
 	if r.view != nil {
 		r.unpublish()
@@ -336,8 +347,8 @@ func (r *region) remove(slot uint32, e *entity) {
 	r.ents.remove(slot)
 }
 
-// entityDigest covers the events that an entity handled, its final state, its random stream and its
-// sequence. Digests of entities are summed, so that regions do not matter.
+// entityDigest hashes the events that an entity handled, its final state, its random stream and its
+// sequence number. Entity digests are summed, so that the partition does not matter.
 func (r *region) entityDigest(e *entity) uint64 {
 	buf := e.rng.AppendState(r.world.scratch(r.id))
 	buf = r.kinds[e.kind].store.Append(buf, e.state)
@@ -346,8 +357,8 @@ func (r *region) entityDigest(e *entity) uint64 {
 	return sim.Finish(sim.Digest(h, e.seq, 1), e.id)
 }
 
-// digest returns the sum over the region's entities, those gone included. A state whose AppendState
-// panics is an error.
+// digest returns the sum of the digests of the region's entities, including removed ones. It
+// returns an error if a state's AppendState panics.
 func (r *region) digest() (sum uint64, err error) {
 	var last *entity
 	defer func() {

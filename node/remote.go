@@ -7,31 +7,32 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// What a region sends to regions of other members in a turn is sealed at the end of the turn, outside
-// the crew's lock: encoded into one piece for each member. An event frame is a row of pieces.
+// At the end of a time slice, and outside crew.mu, a region seals its output for other members: it
+// encodes one piece for each member. An event frame is a sequence of pieces, and a piece is a
+// sequence of segments. A segment holds the events and publications from one region to another, the
+// entities that a region has spawned (births), or the spawned entities that it has removed
+// (deaths).
 //
-// A piece is a row of segments: what one region sends to another one (events and publications), the
-// entities that a region spawned (births), or those that are gone (deaths).
-//
-// Births let every member find a spawned entity. Who knows its id has it from a message or a publication
-// that its region sent after it was born, so that no region can use the id before the birth + the
-// lookahead to that region: a birth counts as something sent for that time, and grants wait for it.
-// Deaths only save memory: a message to an entity that is gone is dropped wherever it arrives.
+// Births let every member locate a spawned entity. An ID can only be learned from a message or
+// publication sent after the spawn, so no region can use it before the spawn time plus the
+// lookahead to that region. A birth therefore counts as a message for that time, and grants wait
+// for it. Deaths only save memory: a message to a removed entity is dropped wherever it arrives.
 const (
 	segmentEvents byte = iota + 1
 	segmentBirths
 	segmentDeaths
 )
 
-// piece is what a region sends to one other member, behind room for the head of a message.
+// piece holds the segments from one region to one other member. data starts with control.FrameRoom
+// bytes reserved for the message header.
 type piece struct {
 	data []byte
-	// gave is the size of the frame that its memory went away with.
+	// gave is the size of the frame that last took over the piece's buffer.
 	gave int
 	sent []sentTo
 }
 
-// sentTo says that something was sent to a region, none of it before least.
+// sentTo records the earliest time stamp that a piece holds for a region.
 type sentTo struct {
 	region int
 	least  sim.Time
@@ -43,7 +44,8 @@ type birth struct {
 	at sim.Time
 }
 
-// outTo returns the outbox for another region. It is made when first needed: of many regions, few hear of one another.
+// outTo returns the outbox for another region. Outboxes are created on first use, since most pairs
+// among many regions never communicate.
 func (r *region) outTo(region int) *outbox {
 	if r.out[region] == nil {
 		r.out[region] = newOutbox()
@@ -51,7 +53,6 @@ func (r *region) outTo(region int) *outbox {
 	return r.out[region]
 }
 
-// publish adds a publication.
 func (o *outbox) publish(p *publication) { o.pubs = append(o.pubs, *p) }
 
 // encode adds an event for a region of another member; blob is its payload if that is large.
@@ -63,7 +64,7 @@ func (o *outbox) encode(m *sim.Message, blob []byte) {
 	}
 }
 
-// seal encodes what the region sent to regions of other members since the last time.
+// seal encodes what the region has sent to other members since the last call.
 func (r *region) seal() {
 	w := r.world
 	if !w.divided() {
@@ -99,9 +100,10 @@ func (r *region) pieceFor(member int) *piece {
 	return p
 }
 
-// least is the earliest time at which anything in a batch for region to matters there. An entity that
-// first publishes while it is outside its region may have far regions in its boundary list. They cannot
-// look at it before the lookahead between the regions has passed, longer than it takes to be visible.
+// least returns the earliest time at which a batch can affect region to. An entity that first
+// publishes while outside its region may have distant regions in its ghost list. They cannot query
+// it before the lookahead between the regions has passed, which is later than the publication
+// becomes visible.
 func (r *region) least(o *outbox, to int) sim.Time {
 	w := r.world
 	least := o.least
@@ -130,7 +132,7 @@ func appendSegment(dst []byte, from, to int, o *outbox) []byte {
 	return dst
 }
 
-// sealLives tells every other member which entities were spawned and which are gone.
+// sealLives appends the region's births and deaths to the piece for every other member.
 func (r *region) sealLives() {
 	w := r.world
 	first := sim.Never
@@ -162,7 +164,7 @@ func (r *region) sealLives() {
 	r.births, r.deaths = r.births[:0], r.deaths[:0]
 }
 
-// toAll notes that births from time first on are sent to all regions of a member.
+// toAll records births, the earliest at time first, as sent to every region of a member.
 func (r *region) toAll(sent []sentTo, member int, first sim.Time) []sentTo {
 	w := r.world
 	for j, owner := range w.members.owner {
@@ -173,22 +175,23 @@ func (r *region) toAll(sent []sentTo, member int, first sim.Time) []sentTo {
 	return sent
 }
 
-// arrival is a batch of an event frame: for a region of this process, from one of another member. Least is the time of
-// its first event; published says that there are publications in it.
+// arrival describes one batch of an event frame, from a remote region to a local one. least is its
+// earliest event time, and published is set if it holds publications.
 type arrival struct {
 	from, to  int
 	least     sim.Time
 	published bool
 }
 
-// recipient takes what comes for the regions of this process: a region on which nobody works can take events at once, the
-// others find them in their inbox.
+// recipient gives readFrame access to the local regions. An idle region takes events directly into
+// its queue; a busy one gets them through its inbox.
 type recipient interface {
 	idleRegion(i int) *region
 	inboxOf(i int) *outbox
 }
 
-// readFrame reads an event frame of another member. Births and deaths are noted in the directory.
+// readFrame decodes and applies an event frame from another member, and records births and deaths
+// in the directory. It returns the frame's batches and the regions that sent births.
 func (w *world) readFrame(from int, data []byte, to recipient) (list []arrival, births []int, err error) {
 	d := &reader{data: data}
 	for len(d.data) > 0 && d.err == nil {
@@ -277,7 +280,7 @@ func (w *world) readBatch(d *reader, a *arrival, to recipient) {
 	}
 }
 
-// resolve returns the place of an entity in region to; nowhere if it is not there (any more).
+// resolve returns the place of an entity in region to, or nowhere if it is not there.
 func (w *world) resolve(id sim.EntityID, to int) place {
 	if at := w.dir.computedIn(id, to); at != nowhere {
 		return at

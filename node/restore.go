@@ -7,19 +7,20 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A restore reads the chunks of each region of a checkpoint and gives every entity, with what it has pending,
-// to the region that it is in by the map of this run, be it here or at another member. How many regions and
-// members there were does not matter.
+// A restore reads the chunks of each region of a checkpoint. It assigns every entity, with its
+// pending events, to the region that contains it in this run's map, whether local or remote. The
+// numbers of regions and members that wrote the checkpoint do not matter.
 
-// restorer takes in a checkpoint of time at.
+// restorer loads a checkpoint taken at time at into a world.
 type restorer struct {
 	w  *world
 	at sim.Time
-	// out collects what goes to each other member; nil in a run of one process.
+	// out collects the records for each other member. It is nil in a single process.
 	out [][]byte
-	// heard tells the publications of entities that are gone, which several regions have written, apart.
+	// heard deduplicates the publications of removed entities, which several regions may have
+	// saved.
 	heard map[heardID]bool
-	// full are pieces of out that are to be handed over.
+	// full holds the pieces of out that are ready to be sent.
 	full []givenPiece
 }
 
@@ -34,23 +35,24 @@ type heardID struct {
 	seq uint64
 }
 
-// Records for other members.
+// Types of the records that a restore sends to other members.
 const (
 	givenEntity  byte = iota + 1 // region, a saved entity
-	givenEvent                   // an event whose receiver is an id
-	givenPlace                   // id, region of an entity of a third member
+	givenEvent                   // an event whose Dst is an entity ID
+	givenPlace                   // the ID and region of an entity that a third member owns
 	givenHeard                   // a publication that is not visible yet
-	givenRemnant                 // as in a chunk
+	givenRemnant                 // a remnant, encoded as in a chunk
 )
 
-// fullPiece is from how many bytes on what goes to a member is handed over.
+// fullPiece is the size in bytes at which the records for a member are sent.
 const fullPiece = 256 << 10
 
-// RegionChunks yields the chunks of one region of a checkpoint: the increments newest first, those of one in
-// the order in which they were written.
+// RegionChunks yields the chunks of one region of a checkpoint: increments newest first, and the
+// chunks of each increment in the order in which they were written.
 type RegionChunks func(yield func(number uint64, kind byte, data []byte) error) error
 
-// newEmptyWorld is newWorld without the scenario's entities and events: what a restore fills.
+// settleNothing prepares empty regions for a restore to fill. It reserves the fixed slots, and
+// marks every scenario entity as removed until it is restored.
 func (w *world) settleNothing() {
 	for _, r := range w.local() {
 		for k := range r.kinds {
@@ -69,7 +71,8 @@ func (w *world) settleNothing() {
 	}
 }
 
-// fixed returns how many of the first slots of a region belong to entities of the scenario by their ids.
+// fixed returns the number of leading slots of a region that are reserved for scenario entities by
+// ID.
 func (w *world) fixed(region int) uint64 {
 	switch {
 	case len(w.dir.starts) > 0:
@@ -80,7 +83,7 @@ func (w *world) fixed(region int) uint64 {
 	return 0
 }
 
-// fixedSlot returns the slot that belongs to an entity by its id.
+// fixedSlot returns the slot that is reserved for an entity, if there is one.
 func (w *world) fixedSlot(id sim.EntityID) (slot uint32, ok bool) {
 	i := uint64(id) - 1
 	switch {
@@ -92,7 +95,8 @@ func (w *world) fixedSlot(id sim.EntityID) (slot uint32, ok bool) {
 	return uint32(i), w.regions == 1
 }
 
-// finishRestore frees the slots of entities that are gone and sets what follows from the time of the restore.
+// finishRestore frees the reserved slots of removed entities, and sets the regions' clocks to just
+// before at.
 func (w *world) finishRestore(at sim.Time) {
 	for _, r := range w.local() {
 		for slot := range uint32(w.fixed(r.id)) {
@@ -112,7 +116,7 @@ func newRestorer(w *world, at sim.Time) *restorer {
 	return x
 }
 
-// home returns the region that an entity is in.
+// home returns the region that should own a saved entity.
 func (x *restorer) home(s *saved) int {
 	w := x.w
 	switch {
@@ -128,7 +132,7 @@ func (x *restorer) home(s *saved) int {
 	return int(uint64(s.id) % uint64(w.regions))
 }
 
-// finish makes last pieces of what is left for other members.
+// finish turns the remaining records for each other member into its last piece.
 func (x *restorer) finish() {
 	for m, data := range x.out {
 		if m != x.w.members.me {
@@ -137,27 +141,28 @@ func (x *restorer) finish() {
 	}
 }
 
-// pieces takes what is to be handed over.
+// pieces removes and returns the pieces that are ready to be sent.
 func (x *restorer) pieces() []givenPiece {
 	full := x.full
 	x.full = nil
 	return full
 }
 
-// taker takes in what a region of a checkpoint holds: an entity, then what it has pending. What is wrong is noted
-// in the reader.
+// taker receives the contents of one region of a checkpoint. Each entity comes before its pending
+// events. Methods record errors in the reader.
 type taker interface {
-	// entity takes in an entity.
+	// entity receives a live entity.
 	entity(d *reader, s *saved)
-	// event takes in a pending event, whose Dst is the id of its receiver.
+	// event receives a pending event, whose Dst is the ID of its receiver.
 	event(d *reader, m *sim.Message, blob []byte, cancelled bool)
-	// orphan takes in a pending event for nobody.
+	// orphan receives the time of a pending event whose receiver was removed.
 	orphan(t sim.Time)
-	// rest takes in a record of what is neither entity nor event, when all entities and events are in.
+	// rest decodes one record of a ChunkRegion. It is called after all entities and events.
 	rest(d *reader)
 }
 
-// readRegion puts the increments of one region of a checkpoint at time at together. Each step of it is done by do.
+// readRegion merges the increments of one region of the checkpoint at time at, and passes the
+// result to the taker. It runs each step through do, which may take a lock.
 func readRegion(ctx context.Context, kinds kindLimits, at sim.Time, chunks RegionChunks, to taker, do func(func() error) error) error {
 	g := &regionReading{to: to, kinds: kinds, at: at, slots: map[uint32]*[pageOfSlots]slotRead{}}
 	err := chunks(func(number uint64, kind byte, data []byte) error {
@@ -172,7 +177,7 @@ func readRegion(ctx context.Context, kinds kindLimits, at sim.Time, chunks Regio
 	return err
 }
 
-// now does a step.
+// now runs a step of readRegion directly.
 func now(f func() error) error { return f() }
 
 type regionReading struct {
@@ -181,17 +186,19 @@ type regionReading struct {
 	at     sim.Time
 	number uint64
 	newest uint64
-	// slots tells of each slot which increment it is from, and who is in it.
+	// slots records, for each slot, the newest increment that holds it and the entity in it.
 	slots map[uint32]*[pageOfSlots]slotRead
-	// events of the present increment, rest of the newest; both expanded.
+	// events holds the current increment's ChunkEvents, and rest the newest increment's
+	// ChunkRegion. Both are decompressed.
 	events, rest [][]byte
-	// added are events whose entities come later, in older increments.
+	// added holds the ChunkAdded chunks. Their receivers are in older increments, which are read
+	// later.
 	added []addedEvents
-	// buf is for expanding.
+	// buf is a scratch buffer for decompression.
 	buf []byte
 }
 
-// addedEvents are a chunk of events of an increment.
+// addedEvents is a ChunkAdded with the number of its increment.
 type addedEvents struct {
 	number uint64
 	data   []byte
@@ -245,7 +252,7 @@ func (g *regionReading) chunk(number uint64, kind byte, data []byte) error {
 	return nil
 }
 
-// entities takes in the entities of a chunk whose slots no newer increment has.
+// entities passes on the entities of a chunk, except those in slots that a newer increment holds.
 func (g *regionReading) entities(data []byte) error {
 	d := &reader{data: data}
 	for near := d.begin(); len(d.data) > 0 && d.err == nil; {
@@ -265,7 +272,7 @@ func (g *regionReading) entities(data []byte) error {
 	return d.done()
 }
 
-// flush takes in the events of an increment that is complete.
+// flush passes on the events of the current increment, after all of its entities have been read.
 func (g *regionReading) flush() error {
 	events := g.events
 	g.events = nil
@@ -277,8 +284,9 @@ func (g *regionReading) flush() error {
 	return nil
 }
 
-// pending takes in the events of a chunk that count by what is known of the slot of the receiver, and whose time has not
-// passed: an event that was taken back, or was for somebody who was gone, changed nobody when it did.
+// pending passes on the events of a chunk for which counts accepts the receiver's slot. It skips
+// events before the checkpoint's time: a cancelled event, or one for a removed entity, leaves the
+// queue without changing an entity, so an old increment may still hold it.
 func (g *regionReading) pending(data []byte, counts func(*slotRead) bool) error {
 	d := &reader{data: data}
 	for near := d.begin(); len(d.data) > 0 && d.err == nil; {
@@ -291,7 +299,7 @@ func (g *regionReading) pending(data []byte, counts func(*slotRead) bool) error 
 		switch {
 		case !counts(at) || m.Time < g.at:
 		case at.id == 0 || at.gen != to.gen():
-			if !cancelled { // it would count as dropped
+			if !cancelled { // an orphan counts as dropped, which a cancelled event must not
 				g.to.orphan(m.Time)
 			}
 		default:
@@ -302,7 +310,7 @@ func (g *regionReading) pending(data []byte, counts func(*slotRead) bool) error 
 	return d.done()
 }
 
-// event gives a pending event to its receiver.
+// event queues a pending event for a local receiver, or encodes it for the receiver's member.
 func (x *restorer) event(d *reader, m *sim.Message, blob []byte, cancelled bool) {
 	region := x.w.dir.find(sim.EntityID(m.Dst)).region()
 	if x.w.isLocal(region) {
@@ -313,7 +321,7 @@ func (x *restorer) event(d *reader, m *sim.Message, blob []byte, cancelled bool)
 	x.give(owner, appendMessage(append(x.out[owner], givenEvent), m, blob, cancelled))
 }
 
-// give sets what is to go to a member.
+// give stores the extended buffer for member to, and makes it a piece if it is full.
 func (x *restorer) give(to int, data []byte) {
 	if len(data) >= fullPiece {
 		x.full = append(x.full, givenPiece{to, data, false})
@@ -322,7 +330,8 @@ func (x *restorer) give(to int, data []byte) {
 	x.out[to] = data
 }
 
-// entity gives an entity to the region that it is in.
+// entity adds an entity to its region if that is local, and sends the other members either the
+// entity or its new region.
 func (x *restorer) entity(d *reader, s *saved) {
 	w := x.w
 	to := x.home(s)
@@ -342,7 +351,7 @@ func (x *restorer) entity(d *reader, s *saved) {
 	}
 }
 
-// takeEntity takes in an entity that a region of this process owns from now on.
+// takeEntity adds a saved entity to the local region to.
 func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 	r := w.rs[to]
 	if old := w.dir.find(s.id); w.isHere(old, s.id) {
@@ -385,7 +394,7 @@ func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 	}
 }
 
-// isHere reports whether an entity of this process sits at a place.
+// isHere reports whether at is a local place that holds the live entity id.
 func (w *world) isHere(at place, id sim.EntityID) bool {
 	if at == nowhere || at.region() >= w.regions || !w.isLocal(at.region()) {
 		return false
@@ -394,7 +403,7 @@ func (w *world) isHere(at place, id sim.EntityID) bool {
 	return at.slot() < r.ents.used && r.ents.at(at.slot()).id == id && r.ents.at(at.slot()).flags&flagLive != 0
 }
 
-// takeEvent takes in a pending event for an entity of this process, whose id is its Dst.
+// takeEvent queues a pending event, whose Dst is the ID of a local entity.
 func (w *world) takeEvent(d *reader, m *sim.Message, blob []byte, cancelled bool) {
 	at := w.dir.find(sim.EntityID(m.Dst))
 	if !w.isHere(at, sim.EntityID(m.Dst)) {
@@ -415,13 +424,14 @@ func (w *world) takeEvent(d *reader, m *sim.Message, blob []byte, cancelled bool
 	}
 }
 
-// orphan queues an event for nobody: it counts as dropped when its time comes.
+// orphan queues an event without a receiver, so that it is counted as dropped at its time.
 func (x *restorer) orphan(t sim.Time) {
 	r := x.w.local()[0]
 	r.queue.push(&sim.Message{Time: t, Seq: sim.StartEvent, Dst: uint64(makePlace(r.id, maxSlots, 1))})
 }
 
-// end takes in the events of the oldest increment, those that were added to others, and the rest of the region.
+// end passes on the oldest increment's events, then the added events, then the region's other
+// records.
 func (g *regionReading) end() error {
 	if err := g.flush(); err != nil {
 		return err
@@ -443,7 +453,7 @@ func (g *regionReading) end() error {
 	return nil
 }
 
-// rest takes in a record of what is neither entity nor event.
+// rest applies one record of a ChunkRegion.
 func (x *restorer) rest(d *reader) {
 	w := x.w
 	switch kind := d.u8(); kind {
@@ -482,8 +492,8 @@ func (x *restorer) rest(d *reader) {
 	}
 }
 
-// hear gives a publication that is not visible yet to the region that owns the entity, or, if that is gone, to
-// all that may still see it.
+// hear passes a pending publication to the region that owns the entity or, if the entity was
+// removed, to all regions.
 func (x *restorer) hear(p *publication) {
 	w := x.w
 	at := w.dir.find(p.id)
@@ -495,13 +505,14 @@ func (x *restorer) hear(p *publication) {
 	w.takeHeard(x.heard, p)
 }
 
-// known reports whether an entity exists, here or elsewhere, as far as the restore has come.
+// known reports whether a live entity with this ID has been restored so far, on any member.
 func (w *world) known(id sim.EntityID) bool {
 	at := w.dir.find(id)
 	return at != nowhere && at.slot() != maxSlots
 }
 
-// takeHeard takes in a publication that is not visible yet.
+// takeHeard queues a pending publication in its owner's region if that is local. The publication of
+// a removed entity is queued once in every local region.
 func (w *world) takeHeard(heard map[heardID]bool, p *publication) {
 	if at := w.dir.find(p.id); w.known(p.id) {
 		if w.isHere(at, p.id) && w.rs[at.region()].view != nil {
@@ -520,8 +531,8 @@ func (w *world) takeHeard(heard map[heardID]bool, p *publication) {
 	}
 }
 
-// takeRemnant shows what is still seen of an entity that is gone. Every region shows it: those that are too far
-// away to ask about it lose nothing but a little time until it vanishes.
+// takeRemnant adds a ghost of a removed entity to every local region. In regions too far away to
+// query it, the ghost costs only a little time until it disappears.
 func (w *world) takeRemnant(m *remnant, at sim.Time) {
 	for _, r := range w.local() {
 		if r.view == nil {
@@ -533,7 +544,7 @@ func (w *world) takeRemnant(m *remnant, at sim.Time) {
 	}
 }
 
-// takeGiven takes in what another member restored for this one.
+// takeGiven applies the records that another member's restore produced for this one.
 func (w *world) takeGiven(heard map[heardID]bool, from int, data []byte, at sim.Time) error {
 	d := &reader{data: data}
 	for len(d.data) > 0 && d.err == nil {

@@ -16,85 +16,87 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Options say how to run a program. None of them changes a result.
+// Options configures a run. The options do not affect results.
 type Options struct {
-	// Regions is how many regions space is cut into; 0 means 1.
+	// Regions is the number of regions; 0 means 1.
 	Regions int
-	// Workers is how many regions are worked on at once; 0 means as many as there are processors, at
-	// most one a region.
+	// Workers is the number of workers; 0 means one per processor. It is limited to one per region.
 	Workers int
-	// Sink takes what is observed, in order; nil if nothing is to be observed.
+	// Sink receives the observations in event order. If it is nil, none are collected.
 	Sink sim.Sink
-	// Trace hands every event that is handled to the sink as well.
+	// Trace adds an observation for every event handled.
 	Trace bool
-	// Bins is into how many equal intervals of the run the events of each region are counted; 0 counts
-	// nothing.
+	// Bins is the number of equal intervals of simulated time in which each region's events are
+	// counted; 0 disables the counts.
 	Bins int
-	// Checkpoints to be taken; nil takes none. Restore is a checkpoint to begin from; nil begins with the
-	// scenario.
+	// Checkpoints configures checkpoints. If it is nil, none are taken.
 	Checkpoints *Checkpoints
-	Restore     *Restore
-	// Pace is how many simulated seconds may pass in a second; 0 is as fast as possible. See lbts.Pace.
+	// Restore is the checkpoint to resume from, or nil to start from the scenario.
+	Restore *Restore
+	// Pace limits the simulated seconds per second of wall time; 0 means no limit. See lbts.Pace.
 	Pace float64
-	// Steer changes the pace, or pauses the run; it may be nil. Paused begins the run paused.
-	Steer  <-chan Speed
+	// Steer, if not nil, delivers changes of pace and pauses.
+	Steer <-chan Speed
+	// Paused starts the run in the paused state.
 	Paused bool
-	// Lens, if not nil, is pointed at the run.
+	// Lens, if not nil, is attached to the run.
 	Lens *Lens
-	// Balance says when the borders between regions move; the zero value is never.
+	// Balance is the load-balancing policy. The zero value never moves a border.
 	Balance loadbalance.Policy
-	// StopWait is how long an interrupted run waits for all regions to reach one time; 0 waits as long as that takes. After
-	// it they stop where they are: observations end at Outcome.End, but some entities have handled later events, and there
-	// is no last checkpoint.
+	// StopWait is how long an interrupted run waits for all regions to reach the same time; 0 means
+	// no limit. After that, the regions stop where they are: observations end at Outcome.End, but
+	// some entities have handled later events, and no final checkpoint is taken.
 	StopWait time.Duration
-	// Progress, if not nil, is called from the goroutine that called Run: when all is set up, and then several times
-	// a second.
+	// Progress, if not nil, is called on the goroutine that called Run: once after setup, and then
+	// several times a second.
 	Progress func(Progress)
-	// ChainLimit is how many events without delay an entity may be sent at one time; 0 means
-	// 1,000,000.
+	// ChainLimit is the maximum number of zero-delay events that an entity may be sent at one
+	// simulated time; 0 means 1,000,000.
 	ChainLimit uint32
 
-	// hop, if it is more than Limits.Hop, takes the place of that.
+	// hop overrides Limits.Hop if it is larger.
 	hop float64
 }
 
-// Progress tells how far a run is.
+// Progress describes how far a run has advanced.
 type Progress struct {
-	// Now is the time below which every event has run.
+	// Now is the floor: all events before it have run.
 	Now sim.Time
-	// End of the run.
+	// End is the simulated time at which the run ends.
 	End sim.Time
-	// Events handled so far.
+	// Events is the number of events handled so far.
 	Events uint64
-	// Speed is the last that the run was given. Held says that it has paused accordingly, with all regions at Now.
+	// Speed is the most recently requested speed.
 	Speed Speed
-	Held  bool
+	// Held is set once a requested pause has taken effect, with all regions at Now.
+	Held bool
 }
 
-// Outcome is the end of a run.
+// Outcome is the result of a run.
 type Outcome struct {
-	// End is the simulated time reached: every event below it has run.
+	// End is the simulated time reached: all events before it have run.
 	End sim.Time
-	// Stopped says that an entity ended the run before its end.
+	// Stopped is set if an entity ended the run early.
 	Stopped bool
-	// Interrupted says that the run was stopped from outside before its end.
+	// Interrupted is set if the run ended early for any other reason.
 	Interrupted bool
-	// Events handled, and events dropped because their receiver was gone.
+	// Events counts the events handled, and Dropped those whose receiver had been removed.
 	Events, Dropped uint64
-	// Warnings name what the model did that is allowed but probably not meant, one line each.
+	// Warnings lists actions of the model that are allowed but probably unintended, one line each.
 	Warnings []string
-	// Entities that exist at the end.
+	// Entities is the number of live entities at the end.
 	Entities int
 	// Digest covers every event handled, in the order of each entity, and every final state.
 	Digest uint64
-	// Map is how space was cut at the start; nil without a space. Models see this one, since later ones depend on wall time.
+	// Map is the initial map, or nil without a space. Models see only this one, since later maps
+	// depend on wall time.
 	Map      *partition.Map
 	Balanced Balanced
-	// Regions, by number.
+	// Regions holds the load of each region, by number.
 	Regions []RegionLoad
 	// Elapsed is the wall time from the first event to the last, without the time to set up.
 	Elapsed time.Duration
-	// Cuts is how many cuts there were, Migrated how many entities changed region at them.
+	// Cuts counts the cuts, and Migrated the migrations at them.
 	Cuts, Migrated int
 
 	prog *sim.Program
@@ -102,13 +104,13 @@ type Outcome struct {
 	states func(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool)
 }
 
-// RegionLoad is what one region did.
+// RegionLoad describes the work of one region.
 type RegionLoad struct {
 	Events   uint64
 	Entities int
 	// Busy is the wall time for which a worker ran the region.
 	Busy time.Duration
-	// Bins holds the events in each of Options.Bins intervals.
+	// Bins holds the number of events in each of the Options.Bins intervals.
 	Bins []uint64
 }
 
@@ -118,7 +120,7 @@ const MaxRegions = maxRegions
 // maxBins bounds Options.Bins.
 const maxBins = 1 << 20
 
-// Check reports why a program cannot run with these options, or nil. It is what Run checks first.
+// Check returns an error if the program cannot run with these options. Run calls it first.
 func Check(p *sim.Program, o Options) error {
 	switch {
 	case o.Regions < 0 || o.Regions > MaxRegions:
@@ -150,11 +152,14 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// Run runs a program to its end. When ctx is done it ends early, all regions at one time, with what was
-// observed up to it handed to the sink, and the outcome says Interrupted: it is that of a run whose end
-// is Outcome.End (but see Options.StopWait).
-// Where ctx is done before the first event, the error is that of ctx. A *Failure is the model's fault; the outcome then
-// holds how far the run came.
+// Run runs a program to its end.
+//
+// If ctx is cancelled, all regions stop early at the same simulated time, and the sink receives the
+// observations up to it. The outcome is then marked Interrupted, and equals that of a run that ends
+// at Outcome.End (but see Options.StopWait). If ctx is cancelled during setup, Run returns ctx's
+// error.
+//
+// An error of type *Failure is the model's fault; the outcome then shows how far the run got.
 func Run(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
 	c, err := prepare(ctx, p, o)
 	if err != nil {
@@ -163,7 +168,8 @@ func Run(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
 	return c.complete(ctx, o)
 }
 
-// prepare cuts the program into regions and makes what runs them.
+// prepare partitions the program, restores the checkpoint if there is one, and returns a conductor
+// that is ready to run.
 func prepare(ctx context.Context, p *sim.Program, o Options) (*conductor, error) {
 	if err := Check(p, o); err != nil {
 		return nil, err
@@ -192,7 +198,7 @@ func prepare(ctx context.Context, p *sim.Program, o Options) (*conductor, error)
 	return newConductor(ctx, w, o, at)
 }
 
-// complete runs to the end.
+// complete runs the program to its end, with a rollback after each overshoot.
 func (c *conductor) complete(ctx context.Context, o Options) (*Outcome, error) {
 	o = o.withDefaults()
 	start := time.Now()
@@ -217,7 +223,8 @@ func (c *conductor) complete(ctx context.Context, o Options) (*Outcome, error) {
 	return out, err
 }
 
-// conduct runs the workers and, on the calling goroutine, hands over observations and progress.
+// conduct starts the workers, and delivers observations and progress on the calling goroutine until
+// the run ends.
 func (c *conductor) conduct(ctx context.Context, o Options) error {
 	if o.Lens != nil {
 		o.Lens.run.Store(c)
@@ -242,7 +249,8 @@ func (c *conductor) conduct(ctx context.Context, o Options) error {
 	return errors.Join(err, c.fault)
 }
 
-// attend waits for the end of the run.
+// attend is the calling goroutine's event loop. Until the run ends, it handles pacing, steering,
+// interrupts, periodic checks and observations.
 func (c *conductor) attend(ctx context.Context, o Options) error {
 	done := ctx.Done()
 	tick := time.NewTicker(100 * time.Millisecond)
@@ -281,7 +289,7 @@ func (c *conductor) attend(ctx context.Context, o Options) error {
 	}
 }
 
-// outcome sums the regions up. The workers have ended.
+// outcome sums up the results of the regions. The workers must have exited.
 func (c *conductor) outcome() (*Outcome, error) {
 	w := c.w
 	out := &Outcome{End: min(c.reached(), w.prog.End), Map: w.firstMap, Balanced: c.balanced, Cuts: c.cuts, Migrated: c.migrated, prog: w.prog, states: w.states}

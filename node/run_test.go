@@ -23,7 +23,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// smallPHOLD is PHOLD in small, seeded.
+// smallPHOLD returns a small PHOLD program with the given seed.
 func smallPHOLD(t testing.TB, seed uint64, edit func(p *phold.Params)) *sim.Program {
 	t.Helper()
 	p := &phold.Params{Entities: 300, Population: 2, Lookahead: 50 * sim.Millisecond, Mean: sim.Second, Remote: 0.5, Destinations: "uniform", Radius: 3}
@@ -37,7 +37,7 @@ func smallPHOLD(t testing.TB, seed uint64, edit func(p *phold.Params)) *sim.Prog
 	return prog
 }
 
-// scenarios are the programs that are run in every way.
+// scenarios returns the programs that the tests run in many configurations.
 func scenarios() map[string]func(t testing.TB, seed uint64) *sim.Program {
 	return map[string]func(t testing.TB, seed uint64) *sim.Program{
 		"phold": func(t testing.TB, seed uint64) *sim.Program { return smallPHOLD(t, seed, nil) },
@@ -73,8 +73,8 @@ func compareOutcomes(t *testing.T, name string, got, want *node.Outcome) {
 	}
 }
 
-// TestTenSeeds: each seed has one result of its own, with sink and trace on or off. Storms drop events
-// for entities that are gone; as many everywhere.
+// TestTenSeeds checks that each seed has its own result, with or without a sink and trace. Random
+// models drop events for removed entities, and that count must agree too.
 func TestTenSeeds(t *testing.T) {
 	for name, program := range scenarios() {
 		digests, dropped := map[uint64]uint64{}, uint64(0)
@@ -97,7 +97,7 @@ func TestTenSeeds(t *testing.T) {
 	}
 }
 
-// TestStormInside checks at every cut of random models who owns and who shows what.
+// TestStormInside checks owners and ghosts at every cut of random models.
 func TestStormInside(t *testing.T) {
 	seeds := uint64(60)
 	if testing.Short() {
@@ -122,7 +122,7 @@ func TestStormInside(t *testing.T) {
 	}
 }
 
-// clock is an endless play: entities that send to one another and note it.
+// clock returns an endless model whose entities send events to one another and record them.
 func clock(n int) *play {
 	y := &play{Space: torus(100, 100), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 5, Speed: 3}}
 	r := sim.NewRand(11, 11)
@@ -164,8 +164,8 @@ func (s *checkedSink) Observe(obs []sim.Observation) error {
 	return nil
 }
 
-// TestInterrupted stops runs in the middle: what was handed over is all that lies below the end, and the
-// states are those of a run that ends there.
+// TestInterrupted interrupts runs midway. The sink must have exactly the observations before the
+// end, and the states must match a run that ends there.
 func TestInterrupted(t *testing.T) {
 	const end = 10 * sim.Second
 	// stopped adds an actor that calls stop at half-seconds.
@@ -232,8 +232,8 @@ func timeOf(line string) (at sim.Time) {
 	return at
 }
 
-// TestProgress runs under a fake clock: a model that takes a second of wall time for each of its
-// seconds is asked for progress ten times a second.
+// TestProgress checks, under a fake clock, that progress is reported ten times a second for a model
+// that runs in real time.
 func TestProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		y := &play{Limits: sim.Limits{Lookahead: sim.Second}, Actors: []actor{{
@@ -263,7 +263,7 @@ func TestProgress(t *testing.T) {
 	})
 }
 
-// TestSlowSink: a sink that takes long loses nothing and changes no order.
+// TestSlowSink checks that a slow sink neither loses nor reorders observations.
 func TestSlowSink(t *testing.T) {
 	y := clock(50)
 	want := &tape{}
@@ -288,8 +288,8 @@ type sinkFunc func(obs []sim.Observation) error
 
 func (f sinkFunc) Observe(obs []sim.Observation) error { return f(obs) }
 
-// TestBackPressure: with a sink that is slower than the model, workers wait; what is on the way stays
-// bounded.
+// TestBackPressure checks that workers wait for a sink that is slower than the model, so that
+// pending observations stay bounded.
 func TestBackPressure(t *testing.T) {
 	var made atomic.Int64
 	y := &play{Limits: sim.Limits{Lookahead: sim.Millisecond}}
@@ -325,7 +325,7 @@ func TestBackPressure(t *testing.T) {
 	}
 }
 
-// TestThousandRuns: heap stays flat over many runs in one process.
+// TestThousandRuns checks that the heap does not grow over many runs in one process.
 func TestThousandRuns(t *testing.T) {
 	run := func(n int) {
 		for i := range n {
@@ -346,7 +346,7 @@ func TestThousandRuns(t *testing.T) {
 	}
 }
 
-// TestTwoEnginesAtOnce: runs in one process do not know of one another.
+// TestTwoEnginesAtOnce checks that concurrent runs in one process are independent.
 func TestTwoEnginesAtOnce(t *testing.T) {
 	list := scenarios()
 	var group sync.WaitGroup
@@ -367,8 +367,8 @@ func TestTwoEnginesAtOnce(t *testing.T) {
 	group.Wait()
 }
 
-// TestMallocsPerEvent compares a long run with a short one: what the longer one allocates more, for
-// each event more.
+// TestMallocsPerEvent measures allocations per event as the difference between a long run and a
+// short one.
 func TestMallocsPerEvent(t *testing.T) {
 	measure := func(end sim.Duration, o node.Options) (mallocs, events uint64) {
 		p := smallPHOLD(t, 1, func(p *phold.Params) { p.Entities = 5000 })
@@ -388,8 +388,8 @@ func TestMallocsPerEvent(t *testing.T) {
 	}
 }
 
-// TestLargePayloads sends payloads that do not fit a message, to oneself and others, with cancels,
-// entities that are gone, and moves between regions.
+// TestLargePayloads sends payloads that do not fit into a message, to the sender itself and to
+// others, with cancellations, removed receivers and migrations.
 func TestLargePayloads(t *testing.T) {
 	y := &play{Space: torus(40, 40), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 5, Speed: 8}}
 	for i := range 30 {
@@ -422,7 +422,7 @@ func TestLargePayloads(t *testing.T) {
 	}
 }
 
-// TestManyMigrations: entities that go to and fro between regions leave nothing behind.
+// TestManyMigrations checks that entities that migrate back and forth leave nothing behind.
 func TestManyMigrations(t *testing.T) {
 	commuters := func() *play {
 		y := &play{Space: plane(10, 1), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 0.1}}
@@ -451,7 +451,8 @@ func TestManyMigrations(t *testing.T) {
 	}
 }
 
-// TestWeights: entities that weigh more get regions of fewer entities, and the result stays.
+// TestWeights checks that heavier entities get regions with fewer entities, and that the result is
+// unchanged.
 func TestWeights(t *testing.T) {
 	type nothing struct{ N int64 }
 	program := func(space sim.Space, heavy bool) *sim.Program {
@@ -491,7 +492,7 @@ func TestWeights(t *testing.T) {
 	}
 }
 
-// TestFewerEntitiesThanRegions without a space, down to one.
+// TestFewerEntitiesThanRegions runs as few as one entity, without a space, in several regions.
 func TestFewerEntitiesThanRegions(t *testing.T) {
 	for entities := int64(1); entities < 5; entities++ {
 		program := func() *sim.Program {
@@ -504,8 +505,8 @@ func TestFewerEntitiesThanRegions(t *testing.T) {
 	}
 }
 
-// TestStatesInOrder: the states at the end come by id, those of spawned entities too, and reading may
-// stop early.
+// TestStatesInOrder checks that final states, including those of spawned entities, come in ID
+// order, and that iteration can stop early.
 func TestStatesInOrder(t *testing.T) {
 	var first []sim.EntityID
 	for _, regions := range []int{1, 2, 8} {
@@ -539,7 +540,8 @@ func TestStatesInOrder(t *testing.T) {
 	}
 }
 
-// TestEndIsExclusive: an event at the end does not run; one just before it does.
+// TestEndIsExclusive checks that an event at the end time does not run, and one just before it
+// does.
 func TestEndIsExclusive(t *testing.T) {
 	y := &play{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{
 		Start: func(c *sim.Context, _ *part, p *props) {
@@ -555,11 +557,11 @@ func TestEndIsExclusive(t *testing.T) {
 			t.Errorf("%d regions: handled %v up to %v", s.regions, s.states[1].Log, s.End)
 		}
 	}
-	// At time 0 nothing has begun.
+	// A run that ends at time 0 handles no event.
 	if out := mustRun(t, y.program(t, 0), node.Options{Regions: 2}); out.Events != 0 || out.Entities != 2 || out.Interrupted {
 		t.Errorf("an empty run: %+v", out)
 	}
-	// Up to the last tick.
+	// Events run up to the last representable tick.
 	y.Actors[0].Start = func(c *sim.Context, _ *part, p *props) {
 		for i := range int64(5) {
 			p.cue.ScheduleAt(c, sim.Never-2-sim.Time(i%3)*1e12, i)
@@ -575,7 +577,8 @@ func TestEndIsExclusive(t *testing.T) {
 
 var errStop = errors.New("stop")
 
-// TestSinkErrorWhileInterrupted: the sink's error is not lost when the run is stopped as well.
+// TestSinkErrorWhileInterrupted checks that the sink's error is not lost if the run is also
+// interrupted.
 func TestSinkErrorWhileInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -588,8 +591,8 @@ func TestSinkErrorWhileInterrupted(t *testing.T) {
 	}
 }
 
-// TestFullSpeed: entities that keep to the declared speed exactly are not refused for rounding,
-// whatever the number of regions.
+// TestFullSpeed checks that entities at exactly the declared speed are not rejected because of
+// rounding, for any number of regions.
 func TestFullSpeed(t *testing.T) {
 	earth := sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Min: at(-180, -90), Max: at(180, 90)}}
 	for _, space := range []sim.Space{plane(1000, 1000), torus(1000, 1000), earth} {

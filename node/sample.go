@@ -6,13 +6,14 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// How many entities are sampled: in one region, and in all. Few are enough, since the totals of each region are exact.
+// The maximum sample sizes for one region and for the whole run. Small samples suffice, since each
+// region's totals are exact.
 const (
 	regionSamples = 384
 	runSamples    = 32 << 10
 )
 
-// samples returns samples of each region of this process, at a cut at time t.
+// samples returns load samples of each local region, at a cut at time t.
 func (w *world) samples(t sim.Time) [][]loadbalance.Sample {
 	since := t - (t-w.sampled)/2
 	w.sampled = t
@@ -23,8 +24,9 @@ func (w *world) samples(t sim.Time) [][]loadbalance.Sample {
 	return list
 }
 
-// samples picks up to n of the entities that have handled an event since a time, and up to n/2 of the others: a few busy
-// entities must not get lost among many idle ones.
+// samples picks up to n of the entities that have handled an event at or after since, and up to n/2
+// of the others. Sampling them separately keeps a few busy entities from being lost among many idle
+// ones.
 func (r *region) samples(t, since sim.Time, n int) []loadbalance.Sample {
 	active, idle := make([]uint32, 0, r.ents.len()), make([]uint32, 0, r.ents.len())
 	r.ents.each(func(slot uint32, e *entity) {
@@ -41,7 +43,8 @@ func (r *region) samples(t, since sim.Time, n int) []loadbalance.Sample {
 	return append(list, r.pick(idle, t, n/2)...)
 }
 
-// pick divides slots into up to n stretches and takes one of each, at an offset that follows no pattern of a grid.
+// pick divides slots into up to n ranges and samples one slot from each, at a pseudo-random offset
+// so that a grid of entities causes no aliasing.
 func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
 	list := make([]loadbalance.Sample, min(n, len(slots)))
 	for i := range list {
@@ -52,7 +55,8 @@ func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
 	return list
 }
 
-// pairs counts the entities around a position: as far as the region's latest query looked, or else as far as local sends reach.
+// pairs counts the entities around a position, within the radius of the region's latest query or,
+// failing that, the range of local sends.
 func (r *region) pairs(at sim.Vec, t sim.Time) int {
 	v := r.view
 	radius := v.looks.query.Radius

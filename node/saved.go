@@ -7,26 +7,29 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Kinds of chunks of a checkpoint. A chunk holds whole records, one after the other.
+// Kinds of checkpoint chunks. A chunk holds a sequence of whole records.
 const (
-	// ChunkEntities holds entities by slot, or that a slot is empty. Of several of one slot the newest counts.
+	// ChunkEntities holds entities by slot, and records of empty slots. The newest record of a slot
+	// applies.
 	ChunkEntities byte = 1
-	// ChunkEvents holds pending events by the slot of their receiver. They are all that the slot has pending,
-	// and count if the checkpoint is the one that the entity of the slot is from.
+	// ChunkEvents holds all pending events of the entities in the same increment, by the receiver's
+	// slot. They apply only if no newer increment holds that slot.
 	ChunkEvents byte = 2
-	// ChunkAdded holds events that came for entities which the checkpoint does not hold, since they did not change.
-	// They are pending besides those that came before, if no newer checkpoint holds the entity.
+	// ChunkAdded holds new events for unchanged entities, which the increment does not hold. They
+	// add to the events from older increments, unless a newer increment holds the entity.
 	ChunkAdded byte = 4
-	// ChunkRegion holds the rest of a region, whole in every checkpoint; the newest counts.
+	// ChunkRegion holds the rest of a region's state. Every increment has it in full, and the
+	// newest applies.
 	ChunkRegion byte = 3
 )
 
-// chunkSize is from how many bytes on a chunk is full.
+// chunkSize is the size in bytes at which a chunk is full.
 const chunkSize = 16 << 10
 
-// A saved entity is its flags, its slot, and what follows here if there is one: id, kind, sequence, digest of its
-// events, time of the last one, how many numbers it drew, its state; then what it published last and what others see of
-// it. By the flags some of it is there only if it is not zero.
+// Flags of a saved entity. A record starts with the flags and the slot. For a live entity, there
+// follow the ID, kind, sequence number, event digest, time of the last event, number of random
+// draws and state, then the latest publication and the visible one. Some fields are omitted when
+// they are zero, as the flags show.
 const (
 	savedLive byte = 1 << iota
 	savedPublished
@@ -34,11 +37,11 @@ const (
 	savedVisible
 	// savedGen: a generation follows the slot.
 	savedGen
-	// savedZero: the number of events without delay follows the time of the last one.
+	// savedZero: the count of zero-delay events follows the time of the last event.
 	savedZero
 	// savedPos: a position follows.
 	savedPos
-	// savedStream: the random stream is not the one that the entity began with and stands there whole.
+	// savedStream: the random stream is not the entity's original one, and is stored in full.
 	savedStream
 )
 
@@ -51,10 +54,10 @@ type saved struct {
 	flags byte
 	header
 	pos sim.Vec
-	// draws is how many numbers were drawn from the stream that the entity began with; with savedStream, the stream
-	// is that of the header.
+	// draws is the number of draws from the entity's original random stream. With savedStream,
+	// header.rng holds the stream instead.
 	draws uint64
-	// state is encoded; of one that was read it is part of the chunk.
+	// state is the encoded state. After decoding, it aliases the chunk.
 	state []byte
 	// motion was published at anchorAt, when the entity was at anchor.
 	motion   sim.Motion
@@ -63,7 +66,8 @@ type saved struct {
 	seen     seenEntity
 }
 
-// appendSaved appends the entity in a slot, and returns its digest, 0 for none.
+// appendSaved appends the record of a slot, and returns the entity's digest, or 0 if the slot is
+// empty.
 func (r *region) appendSaved(dst []byte, near *neighbour, slot uint32) ([]byte, uint64) {
 	s := saved{slot: slot}
 	if slot < r.ents.used {
@@ -89,7 +93,7 @@ func (r *region) appendSaved(dst []byte, near *neighbour, slot uint32) ([]byte, 
 	return dst, digest
 }
 
-// show adds where the entity is, or what it published and what is seen of it.
+// show fills in the entity's position or, if it has published, its latest and visible publications.
 func (r *region) show(s *saved) {
 	if !r.view.published(s.slot) {
 		s.pos = r.view.places[s.slot]
@@ -107,13 +111,14 @@ func (r *region) show(s *saved) {
 	}
 }
 
-// digestSaved is what the entity with an encoded stream and state adds to the digest of the run.
+// digestSaved returns an entity's contribution to the run's digest. encoded is its random stream
+// followed by its state.
 func digestSaved(e *entity, encoded []byte) uint64 {
 	h := sim.DigestBytes(e.digest^uint64(e.kind), encoded)
 	return sim.Finish(sim.Digest(h, e.seq, 1), e.id)
 }
 
-// append appends the entity behind its neighbour.
+// append appends the entity's record, delta-encoded against near, and updates near.
 func (s *saved) append(dst []byte, near *neighbour) []byte {
 	flags := s.flags
 	if s.gen != 0 {
@@ -122,7 +127,8 @@ func (s *saved) append(dst []byte, near *neighbour) []byte {
 	if s.zero != 0 && flags&savedLive != 0 {
 		flags |= savedZero
 	}
-	if math.Float64bits(s.pos.X)|math.Float64bits(s.pos.Y)|math.Float64bits(s.pos.Z) != 0 { // -0 is not 0
+	if math.Float64bits(s.pos.X)|math.Float64bits(s.pos.Y)|math.Float64bits(s.pos.Z) != 0 {
+		// -0 is not 0.
 		flags |= savedPos
 	}
 	dst = binary.AppendVarint(append(dst, flags), int64(s.slot)-int64(near.slot))
@@ -136,7 +142,8 @@ func (s *saved) append(dst []byte, near *neighbour) []byte {
 	offset := uint64(s.id) - uint64(s.slot)
 	dst = binary.AppendVarint(dst, int64(offset-near.offset))
 	near.offset = offset
-	dst = binary.AppendUvarint(dst, uint64(s.kind)|uint64(s.seen.kind)) // with the tag of what is seen
+	// Includes the public type of the visible publication.
+	dst = binary.AppendUvarint(dst, uint64(s.kind)|uint64(s.seen.kind))
 	dst = binary.AppendUvarint(dst, s.seq)
 	dst = le.AppendUint64(dst, s.digest)
 	dst = near.appendTime(dst, s.last)
@@ -164,7 +171,7 @@ func (s *saved) append(dst []byte, near *neighbour) []byte {
 	return dst
 }
 
-// saved reads a saved entity of a program with so many kinds.
+// saved decodes a saved entity and validates its kind against kinds.
 func (d *reader) saved(near *neighbour, kinds kindLimits) (s saved) {
 	s.flags = d.u8()
 	slot := int64(near.slot) + d.varint()
@@ -206,7 +213,8 @@ func (d *reader) saved(near *neighbour, kinds kindLimits) (s saved) {
 	return s
 }
 
-// setStream gives an entity that was read its random stream, which depends on the seed of the run.
+// setStream reconstructs a decoded entity's random stream from the run's seed and its number of
+// draws.
 func (s *saved) setStream(seed uint64) {
 	if s.flags&savedStream == 0 {
 		s.rng = streamAfter(seed, s.id, s.draws)
@@ -215,19 +223,20 @@ func (s *saved) setStream(seed uint64) {
 
 // Records of a ChunkRegion begin with one of these.
 const (
-	// savedCounts: events handled, events dropped, digest of the removed, whether an entity asked for the end.
+	// savedCounts: events handled, events dropped, the digest of removed entities, and whether an
+	// entity has called Stop.
 	savedCounts byte = iota + 1
 	// savedWaiting: a publication that is not visible yet.
 	savedWaiting
-	// savedRemnant: what is still seen of an entity that is gone.
+	// savedRemnant: the visible state of a removed entity.
 	savedRemnant
-	// savedOrphan: the time of a pending event for nobody.
+	// savedOrphan: the time of a pending event whose receiver was removed.
 	savedOrphan
 	// savedWarnings: the warnings of the region, if it has any.
 	savedWarnings
 )
 
-// counts are totals of a region that no entity holds.
+// counts holds the totals of a region that belong to no live entity.
 type counts struct {
 	events, dropped, gone uint64
 	stop                  bool
@@ -260,7 +269,8 @@ func (c *counts) add(o counts) {
 	c.warnings.add(&o.warnings)
 }
 
-// remnant is an entity that is gone and that others still see, or saw until a moment ago and will be told so.
+// remnant is a removed entity whose final publication is not visible yet, so that others may still
+// see it.
 type remnant struct {
 	id      sim.EntityID
 	visible bool

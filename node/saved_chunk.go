@@ -10,16 +10,17 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A chunk begins with how the rest is stored.
+// The first byte of a stored chunk gives the encoding of the rest.
 const (
 	chunkPlain byte = iota
 	chunkCompressed
 )
 
-// maxCompressed is the most that is compressed, in bytes.
+// maxCompressed is the size in bytes of the largest chunk that is compressed.
 const maxCompressed = 64 << 20
 
-// compress returns a chunk as it is stored: compressed if that makes it smaller. buf is for compressing, and is kept.
+// compress returns a chunk in its stored form, compressed if that makes it smaller. buf is a
+// reusable scratch buffer.
 func compress(buf *[]byte, data []byte) []byte {
 	if len(data) <= maxCompressed {
 		*buf = slices.Grow((*buf)[:0], s2.MaxEncodedLen(len(data)))
@@ -30,7 +31,7 @@ func compress(buf *[]byte, data []byte) []byte {
 	return append([]byte{chunkPlain}, data...)
 }
 
-// expand undoes what compress did. What it returns is part of data, or stands in buf.
+// expand reverses compress. The result aliases data or *buf.
 func expand(buf *[]byte, data []byte) ([]byte, error) {
 	if len(data) == 0 {
 		return nil, fmt.Errorf("%w: an empty chunk", errFrame)
@@ -52,17 +53,17 @@ func expand(buf *[]byte, data []byte) ([]byte, error) {
 	return nil, fmt.Errorf("%w: chunk stored in way %d", errFrame, data[0])
 }
 
-// neighbour is what the records of a chunk are encoded by: most differ little from the one before. The zero value is
-// that of a record that stands alone.
+// neighbour is the base for delta-encoding the records of a chunk, most of which differ little from
+// the previous one. A record outside a chunk uses the zero value.
 type neighbour struct {
-	// at is the time that stands at the beginning of the chunk.
+	// at is the time in the chunk's header.
 	at   sim.Time
 	slot uint32
-	// offset is what the id of the last entity is above its slot.
+	// offset is the previous entity's ID minus its slot.
 	offset uint64
 }
 
-// begin begins a chunk whose records are of about a time.
+// begin appends a chunk header with the base time at, and resets n.
 func (n *neighbour) begin(dst []byte, at sim.Time) []byte {
 	*n = neighbour{at: at}
 	return le.AppendUint64(dst, uint64(at))
@@ -70,12 +71,12 @@ func (n *neighbour) begin(dst []byte, at sim.Time) []byte {
 
 func (d *reader) begin() neighbour { return neighbour{at: d.time()} }
 
-// appendTime appends a time near that of the chunk.
+// appendTime appends t as an offset from the chunk's base time.
 func (n *neighbour) appendTime(dst []byte, t sim.Time) []byte {
 	return binary.AppendVarint(dst, int64(t-n.at))
 }
 
-// timeNear reads it; it is never negative.
+// timeNear decodes a time written by appendTime, and rejects a negative one.
 func (d *reader) timeNear(n *neighbour) sim.Time {
 	t := n.at + sim.Time(d.varint())
 	if t < 0 {
@@ -104,7 +105,7 @@ func (d *reader) varint() int64 {
 	return v
 }
 
-// below reads a number below a limit.
+// below decodes a uvarint, and rejects it unless it is less than limit.
 func (d *reader) below(limit uint64, what string) uint64 {
 	v := d.uvarint()
 	if v >= limit {

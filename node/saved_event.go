@@ -6,13 +6,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A saved event has one of these flags besides those of a message.
+// Flags of a saved event, in addition to those of a message in wire.go.
 const (
 	maskPriority = 1 << 6 // the priority follows the sender
 	maskGen      = 1 << 7 // the generation follows the slot
 )
 
-// appendPending appends a pending event, whose Dst is a place; blob is its payload if that is large.
+// appendPending appends a pending event, whose Dst is a place; blob is its payload if that is
+// large.
 func appendPending(dst []byte, near *neighbour, m *sim.Message, blob []byte, cancelled bool) []byte {
 	at, to, mask := len(dst), place(m.Dst), byte(0)
 	dst = near.appendTime(append(dst, 0), m.Time)
@@ -46,7 +47,7 @@ func appendPending(dst []byte, near *neighbour, m *sim.Message, blob []byte, can
 	return dst
 }
 
-// pending reads a pending event; its Dst is a place in region 0, and blob part of the chunk.
+// pending decodes a pending event. Its Dst is a place with region 0, and blob aliases the chunk.
 func (d *reader) pending(near *neighbour) (m sim.Message, blob []byte, cancelled bool) {
 	mask := d.u8()
 	if mask&maskLarge != 0 && mask&maskWords != 0 {

@@ -11,17 +11,19 @@ import (
 type SavedEntity struct {
 	ID   sim.EntityID
 	Kind uint16
-	// Sequence is the last that it used for events and spawned entities, Last the time of its last event.
+	// Sequence is the last sequence number that the entity used.
 	Sequence uint64
-	Last     sim.Time
-	// Published says that Motion is what it published last; Hidden, that it hid itself since. Position is where
-	// it is, without a space zero.
+	// Last is the time of its last event.
+	Last sim.Time
+	// Published is set if Motion holds the entity's latest publication, and Hidden if the entity
+	// has hidden since.
 	Published, Hidden bool
 	Motion            sim.Motion
-	Position          sim.Vec
-	// Digest is what it adds to the digest of the run.
+	// Position is the position at the checkpoint's time; zero without a space.
+	Position sim.Vec
+	// Digest is the entity's contribution to the run's digest.
 	Digest uint64
-	// State is its encoded state; see StateText. It is good until the function returns that is given the entity.
+	// State is the encoded state; see StateText. It is valid only until the callback returns.
 	State []byte
 }
 
@@ -34,12 +36,13 @@ type SavedEvent struct {
 	Cancelled bool
 }
 
-// SavedRegion sums a region of a checkpoint up, as CapturedRegion did when it was written. Events may be fewer:
-// those for entities that are gone are not all kept.
+// SavedRegion holds the totals of a region that was read, for comparison with its CapturedRegion.
+// Events may be lower, since not all events for removed entities are kept.
 type SavedRegion struct{ Entities, Events, Digest uint64 }
 
-// ReadSaved reads one region of a checkpoint at time at: each entity, and then its pending events. Either function
-// may be nil; an error of one ends the reading.
+// ReadSaved reads one region of the checkpoint at time at. It calls entity for each entity, and
+// event for each pending event after its receiver. Either callback may be nil. An error from a
+// callback stops the reading.
 func ReadSaved(ctx context.Context, p *sim.Program, at sim.Time, chunks RegionChunks, entity func(*SavedEntity) error, event func(*SavedEvent) error) (SavedRegion, error) {
 	s := &savedReader{prog: p, at: at, onEntity: entity, onEvent: event}
 	if p.Space.Kind != sim.NoSpace {
@@ -55,7 +58,7 @@ func ReadSaved(ctx context.Context, p *sim.Program, at sim.Time, chunks RegionCh
 	return s.sum, nil
 }
 
-// StateText shows the state of an entity to people.
+// StateText formats the state of an entity for display.
 func StateText(p *sim.Program, e *SavedEntity) (string, error) {
 	store := p.Kinds[e.Kind].NewStore()
 	i := store.Add()
@@ -65,7 +68,7 @@ func StateText(p *sim.Program, e *SavedEntity) (string, error) {
 	return store.Text(i), nil
 }
 
-// savedReader is a taker that shows what it takes.
+// savedReader is a taker that passes entities and events to the callbacks of ReadSaved.
 type savedReader struct {
 	prog     *sim.Program
 	at       sim.Time
@@ -73,7 +76,7 @@ type savedReader struct {
 	onEntity func(*SavedEntity) error
 	onEvent  func(*SavedEvent) error
 	sum      SavedRegion
-	// buf is for the encoding that a digest covers.
+	// buf is a scratch buffer for the bytes that an entity's digest covers.
 	buf []byte
 }
 

@@ -7,12 +7,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A checkpoint holds of a random stream how many numbers were drawn from it: mostly one or two bytes for 16. The
-// generator's state (PCG in math/rand/v2) is a number of 128 bits, and each draw makes it mul*state + inc. How often
-// that was done follows bit by bit from the lowest on, since the lowest n bits of the state depend on no higher ones
-// (M. O'Neill, "PCG", 2014, section 4.3.1).
+// A checkpoint stores a random stream as its number of draws, which usually takes one or two bytes
+// instead of 16. The generator (PCG in math/rand/v2) has a 128-bit state, and each draw replaces it
+// with mul*state + inc. The number of draws can be recovered bit by bit from the lowest, since the
+// low n bits of the state do not depend on higher ones (M. O'Neill, "PCG", 2014, section 4.3.1).
 
-// wide is a number of 128 bits.
+// wide is an unsigned 128-bit integer.
 type wide struct{ hi, lo uint64 }
 
 func (a wide) times(b wide) wide {
@@ -26,7 +26,7 @@ func (a wide) plus(b wide) wide {
 	return wide{hi, lo}
 }
 
-// leap is what a number of draws together does to a state.
+// leap is the affine map that a fixed number of draws applies to the state.
 type leap struct{ mul, inc wide }
 
 // oneDraw is the generator's step.
@@ -68,7 +68,7 @@ func afterDraws(state wide, n uint64) wide {
 	return state
 }
 
-// streamMark stands before the state in what sim.Rand.AppendState appends, unless the stream is antithetic.
+// streamMark is the prefix of the output of sim.Rand.AppendState, unless the stream is antithetic.
 const (
 	streamMark = "pcg:"
 	streamSize = len(streamMark) + 16
@@ -79,8 +79,8 @@ func streamState(encoded []byte) wide {
 	return wide{binary.BigEndian.Uint64(encoded[len(streamMark):]), binary.BigEndian.Uint64(encoded[len(streamMark)+8:])}
 }
 
-// drawn returns how many numbers an entity has drawn from its stream, which is given encoded; not ok if that is another
-// than it began with.
+// drawn returns the number of draws that lead from an entity's original stream to the encoded one.
+// ok is false if the encoded stream does not derive from the original.
 func drawn(seed uint64, id sim.EntityID, encoded []byte) (n uint64, ok bool) {
 	if string(encoded[:len(streamMark)]) != streamMark {
 		return 0, false

@@ -50,13 +50,15 @@ func drawSaved(t *rapid.T) saved {
 	return s
 }
 
-// text shows an entity whole, the sign of a zero too, without what is only about its encoding.
+// text formats all fields of an entity, including the sign of a zero, except flags that only
+// concern the encoding.
 func (s saved) text() string {
 	s.flags &^= savedGen | savedZero | savedPos
 	return fmt.Sprintf("%+v", s)
 }
 
-// TestSavedEntitiesAreReadAsWritten writes any entities one behind the other, and through compression.
+// TestSavedEntitiesAreReadAsWritten round-trips a sequence of random entities through encoding and
+// compression.
 func TestSavedEntitiesAreReadAsWritten(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var near neighbour
@@ -84,7 +86,7 @@ func TestSavedEntitiesAreReadAsWritten(t *testing.T) {
 	})
 }
 
-// TestSavedEventsAreReadAsWritten does the same with pending events.
+// TestSavedEventsAreReadAsWritten round-trips a sequence of random pending events.
 func TestSavedEventsAreReadAsWritten(t *testing.T) {
 	type event struct {
 		m         sim.Message

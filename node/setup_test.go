@@ -30,7 +30,7 @@ func stillRow(t *testing.T) *sim.Program {
 func TestSpaceIsNotCutAfterAnInterrupt(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	// With a checkpoint to begin from, no entities are placed: only the cutting can notice.
+	// A resumed run places no entities, so only the partitioning can notice the cancellation.
 	if _, err := newWorld(ctx, stillRow(t), Options{Regions: 4, Restore: new(Restore)}, nil); !errors.Is(err, context.Canceled) {
 		t.Errorf("error %v", err)
 	}

@@ -9,7 +9,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// shape is what the coordinator must know of the program. It is incomplete if ctx is done.
+// shape returns the description of the program that the coordinator needs. It is incomplete if ctx
+// is done.
 func (w *world) shape(ctx context.Context) control.Shape {
 	s := control.Shape{
 		End: w.prog.End, CutEvery: w.cutEvery, StopEvery: w.prog.StopEvery,
@@ -38,8 +39,9 @@ func (w *world) shape(ctx context.Context) control.Shape {
 	return s
 }
 
-// note computes the digest of the program and of how it is cut, while the scenario's entities are still
-// all there. It covers the processor architecture: floating point may differ between two of them.
+// note computes the digest of the program and its partition. It must run while all scenario
+// entities are still present. The digest includes the CPU architecture, since floating-point
+// results may differ between architectures.
 func (w *world) note(owner []int32) {
 	p := w.prog
 	h := sim.DigestBytes(0, []byte(runtime.GOARCH+" "+p.Model.Name))

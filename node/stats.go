@@ -6,14 +6,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// RegionStats tell people what a region is doing.
+// RegionStats describes a region's activity, for display.
 type RegionStats struct {
 	Region int
-	// Now is the time of the last event handled, Next that of the next one, Bound that below which it may
-	// run.
+	// Now is the time of the last event handled, Next the time of the next event, and Bound the
+	// time before which the region may run.
 	Now, Next, Bound sim.Time
-	// Events handled, Queued events that are pending, entities that it owns and ghosts that it shows.
-	Events                   uint64
+	// Events is the number of events handled.
+	Events uint64
+	// Queued, Entities and Ghosts count the region's pending events, own entities and ghosts.
 	Queued, Entities, Ghosts int
 	// Busy is the wall time for which workers have run it.
 	Busy time.Duration
@@ -27,7 +28,7 @@ func (r *region) stats() RegionStats {
 	return s
 }
 
-// Stats returns what the member's regions are doing, as of the end of their last turns.
+// Stats returns the statistics of the member's regions, as of the end of their last time slices.
 func (p *Part) Stats() (list []RegionStats) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

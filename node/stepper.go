@@ -11,15 +11,18 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Stepper runs a program in one region, as far as it is told to, and can stop after any event. One goroutine at a time uses it.
+// Stepper runs a program in one region up to a given time, and can stop after any event. It is the
+// engine of a replay. It is not safe for concurrent use.
 type Stepper struct {
 	c *conductor
 	r *region
-	// All events before now have run, and done of those at that time.
-	now  sim.Time
+	// now is the time before which all events have run.
+	now sim.Time
+	// done is the number of events at time now that have run.
 	done uint64
-	// watcher is that of the current Run, and stopped its last answer.
+	// watcher is the Watcher of the current call of Run.
 	watcher Watcher
+	// stopped is set if the watcher has asked to stop.
 	stopped bool
 	handled Handled
 }
@@ -42,13 +45,14 @@ type Handled struct {
 	r *region
 }
 
-// Read returns an attribute of the entity.
+// Read returns the value of an attribute of the event's entity.
 func (e *Handled) Read(g Gauge) float64 { return g(e.r, e.r.slot, e.Message.Time) }
 
 // Event describes the event.
 func (e *Handled) Event() Event { return e.r.describe(e.r.self, e.Message, e.r.blobs.data) }
 
-// NewStepper sets a program up, at its start or at a checkpoint. The sink may be nil.
+// NewStepper sets a program up at its start or, if from is not nil, at that checkpoint. The sink
+// may be nil.
 func NewStepper(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sink) (*Stepper, error) {
 	c, err := prepare(ctx, p, Options{Restore: from, Sink: sink})
 	if err != nil {
@@ -61,7 +65,8 @@ func NewStepper(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sin
 	return s, nil
 }
 
-// Count makes watchers and the count of Now work, at a small cost for each event. Call it once, before Run.
+// Count enables watchers and the event count that Now returns, at a small cost per event. Call it
+// once, before Run.
 func (s *Stepper) Count() {
 	for i := range s.r.kinds {
 		k := &s.r.kinds[i]
@@ -96,13 +101,14 @@ func (s *Stepper) counted(h sim.Handler) sim.Handler {
 	}
 }
 
-// Now returns the time before which all events have run, and how many of that time have.
+// Now returns the time before which all events have run, and the number of events at that time that
+// have run.
 func (s *Stepper) Now() (t sim.Time, done uint64) { return s.now, s.done }
 
-// Events returns how many have been handled since the start of the scenario.
+// Events returns the number of events handled since the start of the scenario.
 func (s *Stepper) Events() uint64 { return s.c.w.past.events + s.r.events }
 
-// End returns when the run ends, as far as is known: an entity may bring that forward.
+// End returns the time at which the run ends. It becomes earlier if an entity calls Stop.
 func (s *Stepper) End() sim.Time {
 	p := s.c.w.prog
 	if s.r.stopAsked {
@@ -111,13 +117,14 @@ func (s *Stepper) End() sim.Time {
 	return p.End
 }
 
-// Run handles events before until for one turn, some milliseconds at most, and reports whether the watcher, which may be nil,
-// has stopped it. The sink gets the observations of all earlier times. A *Failure is final.
+// Run handles events before until for one time slice, which lasts milliseconds. It reports whether
+// the watcher, which may be nil, stopped it. The sink receives the observations before the current
+// time. After a *Failure, every call returns that failure.
 func (s *Stepper) Run(until sim.Time, w Watcher) (stopped bool, err error) {
 	if s.r.failure == nil {
 		s.watcher, s.stopped = w, false
 		defer time.AfterFunc(longestTurn, s.c.preempt).Stop()
-		var worker sync.WaitGroup // a handler may end its goroutine
+		var worker sync.WaitGroup // a handler may exit its goroutine
 		worker.Go(func() { err = s.run(until, s.r.events+loneTurn) })
 		worker.Wait()
 	}
@@ -127,14 +134,14 @@ func (s *Stepper) Run(until sim.Time, w Watcher) (stopped bool, err error) {
 	return s.stopped, err
 }
 
-// run is one turn, which ends at the count of events last or earlier.
+// run runs one time slice, which ends at the latest when the region's event count reaches last.
 func (s *Stepper) run(until sim.Time, last uint64) error {
 	r := s.r
 	if r.next() < min(until, s.End()) {
 		r.pause.Store(last)
 		r.run(min(until, s.End(), lbts.NextMultiple(r.next(), r.world.prog.StopEvery)), last-r.events)
 		if r.failure != nil {
-			s.c.collect.add(0, r.obs.obs) // they stay, for Fatal
+			s.c.collect.add(0, r.obs.obs) // they also stay in the batch, for Fatal
 			return s.deliver(r.failure.Time)
 		}
 		if r.view != nil {
@@ -159,7 +166,7 @@ func (s *Stepper) deliver(t sim.Time) error {
 	return err
 }
 
-// Withheld returns the observations of the present time, which the sink has yet to get.
+// Withheld returns the observations at the current time, which the sink has not received yet.
 func (s *Stepper) Withheld() []sim.Observation {
 	if len(s.c.collect.waiting) == 0 {
 		return nil
@@ -175,13 +182,13 @@ func (s *Stepper) Fatal() *sim.Observation {
 	return nil
 }
 
-// Look answers a question about the present.
+// Look answers a question about the state at the current time.
 func (s *Stepper) Look(q Question) (*Answer, error) {
 	q.At = s.now
 	return s.c.Look(q)
 }
 
-// Outcome is that of a run that ends at the present time, without its digest.
+// Outcome returns the outcome of a run that ends at the current time, without its digest.
 func (s *Stepper) Outcome() *Outcome {
 	w := s.c.w
 	return &Outcome{End: s.now, Interrupted: s.now < s.End(), Events: s.Events(), Map: w.firstMap, prog: w.prog, states: w.states,
@@ -194,13 +201,13 @@ func (s *Stepper) warnings() []string {
 	return all.lines(s.c.w.prog)
 }
 
-// Digest returns that of a run that ends here.
+// Digest returns the digest of a run that ends at the current event.
 func (s *Stepper) Digest() (uint64, error) {
 	d, err := s.r.digest()
 	return d + s.c.w.past.gone, err
 }
 
-// Image captures the present, of whose events none may have run.
+// Image captures the current state. No event at the current time may have run yet.
 func (s *Stepper) Image() (*Image, error) {
 	if s.r.track == nil {
 		s.c.w.follow()
@@ -209,7 +216,7 @@ func (s *Stepper) Image() (*Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer k.Abandon() // so that the next image is whole too
+	defer k.Abandon() // so that the next image is also a full one
 	m := &Image{At: s.now, Regions: make([][]ImageChunk, 1)}
 	_, err = k.Write(func(region int, kind byte, data []byte) error {
 		m.Regions[region] = append(m.Regions[region], ImageChunk{k.number, kind, data})

@@ -16,7 +16,8 @@ func (r *region) trace() {
 // Logging implements sim.Logger.
 func (r *region) Logging() bool { return r.world.trace && r.world.prog.TraceDetails }
 
-// Log implements sim.Logger. The trace of an event is the first of its observations, which stay in the batch until it is over.
+// Log implements sim.Logger. It appends to the event's trace, which is the first of the event's
+// observations. These stay in the batch until the handler returns.
 func (r *region) Log(line string) {
 	o := &r.obs.obs[len(r.obs.obs)-int(r.observed)]
 	o.Row = sim.AppendLog(o.Row, line)

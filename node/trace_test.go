@@ -9,7 +9,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// talkers pass a small and a large payload round, and log before and after they observe.
+// talkers returns a program whose entities pass a small and a large payload around, and log before
+// and after they observe.
 func talkers(t *testing.T, details bool) *sim.Program {
 	const entities = 4
 	p, err := sim.NewProgram(sim.Define(sim.Model{Name: "talkers"}, func(b *sim.Builder, _ *struct{}) error {

@@ -17,7 +17,7 @@ func (s slotSet) has(slot uint32) bool {
 
 func (s slotSet) clear(slot uint32) { s[slot>>6] &^= 1 << (slot & 63) }
 
-// add adds a slot, for which there is room.
+// add adds a slot, which must be within the set's capacity.
 func (s slotSet) add(slot uint32) { s[slot>>6] |= 1 << (slot & 63) }
 
 func (s slotSet) len() (n int) {
@@ -27,7 +27,7 @@ func (s slotSet) len() (n int) {
 	return n
 }
 
-// addRange adds the slots from first to end, without end.
+// addRange adds the slots in [first, end).
 func (s slotSet) addRange(first, end uint32) {
 	for slot := first; slot < end; slot++ {
 		if slot&63 == 0 && end-slot >= 64 {
@@ -42,49 +42,56 @@ func (s slotSet) addRange(first, end uint32) {
 func newSlotSet(slots uint32) slotSet { return make(slotSet, (slots+63)/64) }
 
 const (
-	// rollingShare is how many of the slots, at least, one checkpoint writes anew though nothing changed: one
-	// in so many. After that many checkpoints, at the latest, an increment is not needed any more.
+	// rollingShare sets the minimum share of unchanged slots that each checkpoint rewrites: one in
+	// rollingShare. An increment is therefore obsolete after at most that many checkpoints.
 	rollingShare = 256
-	// rollingPart is the rolling share as part of what changed, where much does. The less, the more checkpoints
-	// is the state spread over.
+	// rollingPart is the number of unchanged slots rewritten per changed slot, if that gives a
+	// larger share. A smaller value spreads the state over more increments.
 	rollingPart = 0.18
 )
 
-// tracker is what a region knows of its changes since the last checkpoint, besides region.changed and region.due.
+// tracker holds a region's state for change tracking, apart from region.changed and region.due.
 type tracker struct {
-	// scan is the word of due from which on a capture looks.
+	// scan is the index of the word of region.due at which the capture continues.
 	scan int
-	// taken is what was due when the capture began: it is changed again if the capture is given up.
+	// taken is a copy of region.due from the start of the capture. If the capture is abandoned,
+	// these slots are marked as changed again.
 	taken slotSet
-	// digests holds by slot the digest of the entity as it was saved last, 0 for none; sum is their sum.
+	// digests holds, by slot, the entity's digest when it was last saved, or 0.
 	digests []uint64
-	sum     uint64
+	// sum is the sum of digests.
+	sum uint64
 
 	rolling
-	before rolling // when the capture began
+	before rolling // the value of rolling at the start of the capture
 
-	// held is the last era whose events a checkpoint holds, taking that of the capture under way.
+	// held is the last era whose events a committed checkpoint holds, and taking the last era of
+	// the capture in progress.
 	held, taking place
 
-	// buf is the chunk being filled, near what its next record is encoded by, sealed are full ones. Who saves an entity
-	// fills them: the worker that is about to change it, or the capture.
-	buf    []byte
-	near   neighbour
+	// buf is the chunk being filled, either by the capture or by a worker that is about to change
+	// an entity.
+	buf []byte
+	// near is the base for delta-encoding the next record.
+	near neighbour
+	// sealed holds the chunks that are full.
 	sealed [][]byte
 	// at is the time of the capture.
 	at sim.Time
 }
 
-// rolling says how the unchanged are written again, a share at each checkpoint: the slots in order, round and round.
+// rolling tracks the rewriting of unchanged slots. Each checkpoint rewrites the next range of
+// slots, and wraps around after the last slot.
 type rolling struct {
-	// next slot of the round.
+	// next is the first slot of the next range.
 	next uint32
-	// shares are those that were not written again since, from next on; so the first is the oldest.
+	// shares lists the ranges that have not been rewritten since, starting at next, so the oldest
+	// comes first.
 	shares []rolled
 }
 
-// rolled is a share: the checkpoint that wrote it, and where it ended; the last of a round ends at lastSlot, since what
-// is added behind it is newer.
+// rolled is a rewritten range: the checkpoint that wrote it, and its end. The last range of a round
+// ends at lastSlot, since any slots added after it are newer.
 type rolled struct {
 	number uint64
 	end    uint32
@@ -92,13 +99,14 @@ type rolled struct {
 
 const lastSlot = math.MaxUint32
 
-// wrote adds a share up to end.
+// wrote records that a checkpoint rewrote the slots up to end, and drops the ranges that this
+// supersedes.
 func (r *rolling) wrote(number uint64, end uint32) {
 	for len(r.shares) > 0 && r.shares[0].end <= end {
 		last := r.shares[0].end == lastSlot
 		r.shares = r.shares[1:]
 		if last {
-			break // the others are of this round
+			break // the remaining ranges belong to the current round
 		}
 	}
 	r.shares = append(r.shares, rolled{number, end})
@@ -110,7 +118,7 @@ func (r *rolling) wrote(number uint64, end uint32) {
 // base is the oldest checkpoint that is needed.
 func (r *rolling) base() uint64 { return r.shares[0].number }
 
-// grow makes room for so many slots.
+// grow extends the tracking state to the given number of slots.
 func (r *region) grow(slots uint32) {
 	t := r.track
 	for len(r.changed)*64 < int(slots) {
@@ -121,8 +129,8 @@ func (r *region) grow(slots uint32) {
 	}
 }
 
-// flip begins checkpoint n at a time: what is due is what changed and the next share of the others. It takes the time of
-// a few words for each 64 slots.
+// flip starts checkpoint n at time at. It starts a new era, and sets due to the changed slots plus
+// the next range of unchanged ones. It costs a few word operations per 64 slots.
 func (r *region) flip(n uint64, at sim.Time) {
 	t, used := r.track, r.ents.used
 	t.at, r.flipped = at, max(at, 1)
@@ -146,7 +154,8 @@ func (r *region) flip(n uint64, at sim.Time) {
 	t.taken = append(t.taken[:0], due...)
 }
 
-// roll adds the next share of a round: so many that would not be written otherwise.
+// roll adds the next range of slots to due. Slots that are already due do not count towards its
+// size.
 func (t *tracker) roll(due slotSet, n uint64, used uint32) {
 	share := max(used/rollingShare+1, uint32(rollingPart*float64(due.len())))
 	slot := t.next
@@ -173,10 +182,10 @@ func (r *region) keep() {
 	r.forget()
 }
 
-// forget drops what the capture under way has not written.
+// forget discards what the current capture has not written.
 func (r *region) forget() { r.due, r.track.buf, r.track.sealed = nil, nil, nil }
 
-// abandon ends a checkpoint that was given up.
+// abandon ends a checkpoint that was not committed, and restores the tracking state from before it.
 func (r *region) abandon() {
 	r.forget()
 	for i, w := range r.track.taken {
@@ -185,8 +194,8 @@ func (r *region) abandon() {
 	r.track.rolling = r.track.before
 }
 
-// touch notes that the entity in a slot is about to change, and saves it first if a capture wants it as it is. A
-// region that takes no checkpoints has no changed.
+// touch marks the entity in a slot as about to change, and saves it first if the current capture
+// still needs it. It does nothing in a run without checkpoints, where changed is empty.
 func (r *region) touch(slot uint32) {
 	if w := slot >> 6; int(w) < len(r.changed) {
 		r.changed[w] |= 1 << (slot & 63)
@@ -213,7 +222,7 @@ func (r *region) save(slot uint32) {
 	}
 }
 
-// sweep saves entities that are due, at most n, and reports whether there may be more.
+// sweep saves up to n entities that are due, and reports whether more remain.
 func (r *region) sweep(n int) bool {
 	t := r.track
 	for ; t.scan < len(r.due); t.scan++ {
@@ -227,7 +236,7 @@ func (r *region) sweep(n int) bool {
 	return false
 }
 
-// harvest returns the chunks that are full, all of them if last.
+// harvest removes and returns the full chunks and, if last is set, the unfinished one.
 func (t *tracker) harvest(last bool) [][]byte {
 	if last && len(t.buf) > 0 {
 		t.sealed = append(t.sealed, t.buf)

@@ -7,8 +7,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// TestRollingShares compares the base of checkpoints with when each slot was written last: nothing older than the base is
-// needed, and the base follows though most slots never change.
+// TestRollingShares compares each checkpoint's base with when each slot was last written. Nothing
+// older than the base may be needed, and the base must advance although most slots never change.
 func TestRollingShares(t *testing.T) {
 	const checkpoints = 800
 	for seed := range uint64(20) {
@@ -33,7 +33,7 @@ func TestRollingShares(t *testing.T) {
 			} else {
 				k.roll(due, n, used)
 			}
-			if n > 1 && draw.Bernoulli(0.1) { // given up
+			if n > 1 && draw.Bernoulli(0.1) { // the checkpoint is abandoned
 				k.rolling = before
 				continue
 			}
@@ -52,8 +52,8 @@ func TestRollingShares(t *testing.T) {
 	}
 }
 
-// TestErasAreNumberedAnew fills a queue in several eras, near and far, while it is emptied: after the eras are numbered anew
-// the events of those that a checkpoint holds are told from the others.
+// TestErasAreNumberedAnew pushes near and far events in several eras while popping others. After
+// renumbering, the events that a checkpoint holds must still be distinguishable from the rest.
 func TestErasAreNumberedAnew(t *testing.T) {
 	for seed := range uint64(50) {
 		draw := sim.NewRand(seed, 1)

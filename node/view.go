@@ -6,23 +6,25 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// view is the published world as one region sees it: its own entities and the ghosts of others', each
-// by the last publication that is at least one lookahead old. It holds every entity that an entity of
-// the region may be asked about, so that queries never leave the region.
+// view is the published state that one region can see: its own entities and its ghosts, each as of
+// its latest publication that is at least one lookahead old. It holds every entity that a query
+// from the region can return, so queries never leave the region.
 type view struct {
 	_     apart
 	world *world
 	id    int
 	// scene holds what is visible.
 	scene *spatial.Scene
-	// before, if not nil, is called before what is seen of an entity changes.
+	// before, if not nil, is called before an entity's visible state changes.
 	before func(id sim.EntityID)
 
-	// sent and heard are the publications that are not visible yet; none becomes so before due.
-	sent  sent
+	// sent holds the region's own publications that are not visible yet.
+	sent sent
+	// heard holds the pending publications from other regions.
 	heard heard
-	due   sim.Time
-	// forgotten are entities that the region shows no more, whose publications are still among the heard.
+	// due is a time before which no pending publication becomes visible.
+	due sim.Time
+	// forgotten holds dropped ghosts whose publications have not been purged from heard yet.
 	forgotten map[sim.EntityID]bool
 
 	owned
@@ -30,7 +32,7 @@ type view struct {
 	_     apart
 }
 
-// seenEntity is what others see of an entity.
+// seenEntity is the visible state of an entity.
 type seenEntity struct {
 	motion sim.Motion
 	public sim.Body
@@ -47,13 +49,13 @@ func newView(w *world, id int) *view {
 	return v
 }
 
-// hear takes in a publication that was made in another region.
+// hear queues a publication from another region.
 func (v *view) hear(p *publication) {
 	v.heard.push(p)
 	v.due = min(v.due, p.visible)
 }
 
-// advance makes visible what is due at time now.
+// advance makes all publications visible that are due by time now.
 func (v *view) advance(now sim.Time) {
 	if now >= v.due {
 		v.showDue(now)
@@ -77,7 +79,7 @@ func (v *view) showDue(now sim.Time) {
 	}
 }
 
-// showSent makes the first of the region's own publications visible, and asks for the memory that later ones will need.
+// showSent makes the first of the region's own publications visible, and prefetches for later ones.
 func (v *view) showSent(now sim.Time) {
 	const step = 4
 	s := &v.sent
@@ -92,8 +94,8 @@ func (v *view) showSent(now sim.Time) {
 	s.pop()
 }
 
-// showHeard makes the first of the other publications visible. The entity may have become one of the region's own since,
-// whose position must not change by that.
+// showHeard makes the first publication from another region visible. If the entity has since
+// migrated here, its latest motion must be preserved.
 func (v *view) showHeard(now sim.Time) {
 	p := v.heard.first()
 	h := v.scene.Enter(p.id)
@@ -107,7 +109,8 @@ func (v *view) showHeard(now sim.Time) {
 	v.heard.pop()
 }
 
-// arrivedAt returns the slot of the entity that made a publication elsewhere, if it has come here since.
+// arrivedAt returns the slot of p's entity, if it has migrated here since it made p in another
+// region.
 func (v *view) arrivedAt(p *publication) (slot uint32, ok bool) {
 	if p.visible > v.adopted {
 		return 0, false
@@ -116,7 +119,7 @@ func (v *view) arrivedAt(p *publication) (slot uint32, ok bool) {
 	return at.slot(), at.region() == v.id && v.published(at.slot()) && v.own(at.slot()).handle == v.scene.Find(p.id)
 }
 
-// show changes what is seen of an entity.
+// show applies a publication to the scene.
 func (v *view) show(h spatial.Handle, p *publication, now sim.Time) {
 	if v.before != nil {
 		v.before(p.id)
@@ -131,7 +134,7 @@ func (v *view) show(h spatial.Handle, p *publication, now sim.Time) {
 	}
 }
 
-// seen returns what others see of an entity, if they do.
+// seen returns the visible state of an entity, and false if it is not visible.
 func (v *view) seen(id sim.EntityID) (s seenEntity, ok bool) {
 	h := v.scene.Find(id)
 	if !v.scene.Visible(h) {
@@ -141,7 +144,7 @@ func (v *view) seen(id sim.EntityID) (s seenEntity, ok bool) {
 	return seenEntity{motion, public, taggedKind(kind)}, true
 }
 
-// ghosts returns how many entities are there that the region does not own.
+// ghosts returns the number of entities in the scene that the region does not own.
 func (v *view) ghosts() int { return v.scene.Len() - v.count }
 
 // forget drops a ghost.
@@ -150,7 +153,7 @@ func (v *view) forget(id sim.EntityID) {
 	v.forgotten[id], v.due = true, 0
 }
 
-// purge drops the publications of entities that were forgotten.
+// purge drops the pending publications of dropped ghosts.
 func (v *view) purge() {
 	all := v.heard
 	v.heard = heard{}
@@ -162,7 +165,7 @@ func (v *view) purge() {
 	clear(v.forgotten)
 }
 
-// disown treats the publications of entities that leave the region as those of others.
+// disown moves the pending publications of entities that migrate away from sent to heard.
 func (v *view) disown(leaving []leaver) {
 	leaves := make(map[spatial.Handle]bool, len(leaving)) // looked up, never iterated
 	for _, l := range leaving {

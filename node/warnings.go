@@ -9,10 +9,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// topic is something that a handler may do, but probably does by mistake.
+// topic is a kind of action that a handler may take, but probably takes by mistake.
 type topic int
 
-// Checkpoints hold these numbers.
+// These values are stored in checkpoints.
 const (
 	clippedBox topic = iota
 	missingStop
@@ -20,8 +20,8 @@ const (
 	topics
 )
 
-// warnings holds the first warning on each topic in the order of events, and the longest jump. The
-// sum over all regions is therefore the same in any layout.
+// warnings holds the first warning on each topic in event order, and the longest jump. Merging
+// those of all regions therefore gives the same result for any partition.
 type warnings struct {
 	first [topics]warning
 	// hop is the longest jump beyond Limits.Hop, and lead the largest lead beyond it, in metres; 0
@@ -29,14 +29,14 @@ type warnings struct {
 	hop, lead float64
 }
 
-// warning is a text with the event that caused it; the zero value is none.
+// warning is a message with the event that caused it. The zero value means no warning.
 type warning struct {
 	time     sim.Time
 	key, seq uint64
 	text     string
 }
 
-// follows reports whether w is none, or was caused by an event after m.
+// follows reports whether w is unset, or was caused by an event after m.
 func (w *warning) follows(m *sim.Message) bool {
 	return w.text == "" || m.Before(&sim.Message{Time: w.time, Key: w.key, Seq: w.seq})
 }
@@ -74,7 +74,7 @@ func (w *warnings) lines(p *sim.Program) []string {
 	return list
 }
 
-// roundUp rounds to two digits, upwards unless that would only cover a rounding error.
+// roundUp rounds x up to two significant digits, ignoring an excess that is only a rounding error.
 func roundUp(x float64) float64 {
 	round := func(x float64) float64 {
 		y, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'e', 1, 64), 64)

@@ -10,14 +10,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Frames between members are little-endian and hold numbers of fixed size, since most of what they hold
-// are events, whose times, keys and sequences rarely fit fewer bytes. Every length is checked against
-// what is left of the frame before anything is allocated.
+// Frames between members are little-endian. They use fixed-size integers, since they mostly hold
+// events, whose times, keys and sequence numbers would rarely be shorter as varints. Every length
+// is checked against the rest of the frame before anything is allocated.
 
-// errFrame is wrapped by every error of a frame that cannot be read.
+// errFrame is wrapped by every error about a malformed frame.
 var errFrame = errors.New("malformed frame from another member")
 
-// reader reads a frame; after the first thing that is wrong it returns zeros and keeps the error.
+// reader decodes a frame. After the first error, it keeps that error and returns zero values.
 type reader struct {
 	data []byte
 	err  error
@@ -69,7 +69,7 @@ func (d *reader) u8() byte {
 	return 0
 }
 
-// time reads a time, which is never negative.
+// time decodes a time, and rejects a negative one.
 func (d *reader) time() sim.Time {
 	t := sim.Time(d.u64())
 	if t < 0 {
@@ -82,7 +82,8 @@ func (d *reader) float() float64 { return math.Float64frombits(d.u64()) }
 
 func (d *reader) vec() sim.Vec { return sim.Vec{X: d.float(), Y: d.float(), Z: d.float()} }
 
-// count reads how many items of at least size bytes follow.
+// count decodes the number of items that follow, and checks that they fit into the frame at size
+// bytes each.
 func (d *reader) count(size int) int {
 	n := int(d.u32())
 	if n > len(d.data)/size {
@@ -92,10 +93,10 @@ func (d *reader) count(size int) int {
 	return n
 }
 
-// bytes reads bytes with their length before them; they are part of the frame.
+// bytes decodes a length-prefixed byte string. The result aliases the frame.
 func (d *reader) bytes() []byte { return d.take(d.count(1)) }
 
-// done returns the error of the frame; what is left over is one too.
+// done returns the first decoding error. Trailing bytes are an error too.
 func (d *reader) done() error {
 	if d.err == nil && len(d.data) > 0 {
 		d.fail("%d bytes too many", len(d.data))
@@ -123,21 +124,22 @@ func appendMotion(dst []byte, m *sim.Motion) []byte {
 }
 
 func (d *reader) motion() sim.Motion {
-	// The start of a motion may lie before 0: models compute with it.
+	// A motion may start before time 0, since models compute their own start times.
 	return sim.Motion{Start: sim.Time(d.u64()), Stop: sim.Time(d.u64()), From: d.vec(), Vel: d.vec()}
 }
 
-// A message takes 33 bytes and 8 for each word of its body that is not zero. The first byte tells which
-// words follow, and whether it has a payload elsewhere or was cancelled.
+// An encoded message takes 33 bytes, plus 8 for each non-zero word of its body. Its first byte is a
+// mask that gives the words that follow, and whether it has a large payload or was cancelled.
 const (
 	leastMessage = 33
-	mostMessage  = leastMessage + 4*8 // without a payload elsewhere
+	mostMessage  = leastMessage + 4*8 // excluding a large payload
 	maskWords    = 1<<4 - 1
 	maskLarge    = 1 << 4
 	maskDead     = 1 << 5
 )
 
-// appendMessage appends m, whose Dst is the id of its receiver; blob is its payload if that is large.
+// appendMessage appends m, whose Dst is the id of its receiver; blob is its payload if that is
+// large.
 func appendMessage(dst []byte, m *sim.Message, blob []byte, cancelled bool) []byte {
 	start := len(dst)
 	dst = slices.Grow(dst, mostMessage)[:start+mostMessage]
@@ -169,7 +171,7 @@ func appendMessage(dst []byte, m *sim.Message, blob []byte, cancelled bool) []by
 	return dst
 }
 
-// message reads a message; blob is part of the frame.
+// message decodes a message into m. blob aliases the frame.
 func (d *reader) message(m *sim.Message) (blob []byte, cancelled bool) {
 	if len(d.data) < leastMessage {
 		d.fail("%d bytes expected, %d left", leastMessage, len(d.data))
@@ -199,7 +201,7 @@ func (d *reader) message(m *sim.Message) (blob []byte, cancelled bool) {
 	return blob, mask&maskDead != 0
 }
 
-// checkBlob refuses a payload of another size than that of the message's event.
+// checkBlob rejects a large payload whose size differs from that of the message's event type.
 func (w *world) checkBlob(m *sim.Message, blob []byte) error {
 	size := 0
 	if e := int(m.Event()); e < len(w.prog.Events) && w.prog.Events[e].Size > sim.InlinePayload {
@@ -250,7 +252,7 @@ func appendBody(dst []byte, b *sim.Body) []byte {
 
 func (d *reader) body() sim.Body { return sim.Body{A: d.u64(), B: d.u64(), C: d.u64(), D: d.u64()} }
 
-// kind reads a kind, one of so many.
+// kind decodes a kind, which must be less than kinds.
 func (d *reader) kind(kinds int) uint16 {
 	k := d.u16()
 	if int(k) >= kinds && d.err == nil {
@@ -262,7 +264,7 @@ func (d *reader) kind(kinds int) uint16 {
 	return k
 }
 
-// region reads a region's number, one of so many.
+// region decodes a region number, which must be less than regions.
 func (d *reader) region(regions int) int {
 	r := int(d.u16())
 	if r >= regions && d.err == nil {
@@ -274,7 +276,7 @@ func (d *reader) region(regions int) int {
 	return r
 }
 
-// taggedKind checks a number that was read.
+// taggedKind validates a decoded number as a taggedKind.
 func (d *reader) taggedKind(n uint64, most kindLimits) taggedKind {
 	t := taggedKind(n)
 	if n > math.MaxUint16 || int(t.kind()) >= most.kinds || int(t.publicType()) > most.publicTypes {

@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// fuzzSeed is a storm with everything: space, spawning, large payloads, rows.
+// fuzzSeed selects the random model whose frames seed the fuzzers.
 const fuzzSeed = 11
 
 func fuzzPart(t testing.TB, me int) *node.Part {
@@ -19,14 +19,14 @@ func fuzzPart(t testing.TB, me int) *node.Part {
 	return p
 }
 
-// recordFrames runs the storm in two parts and returns frames of each sort that member 0 was sent.
+// recordFrames runs that model on two members, and calls keep with each frame for member 0.
 func recordFrames(f *testing.F, keep func(sort string, data []byte)) {
 	c := newTroupe(f, fuzzSeed, 2, 2, func() *sim.Program { return tameProgram(f, fuzzSeed) }, &tape{})
 	c.keep = keep
 	c.run()
 }
 
-// FuzzEventFrame takes in malformed event frames: an error, never a panic.
+// FuzzEventFrame checks that a malformed event frame never causes a panic.
 func FuzzEventFrame(f *testing.F) {
 	seedFrames(f, "events")
 	p := fuzzPart(f, 0)
@@ -38,7 +38,7 @@ func FuzzEventFrame(f *testing.F) {
 	})
 }
 
-// FuzzContents looks at malformed event frames: what can be taken in can be looked at.
+// FuzzContents checks that Contents accepts every frame that Receive accepts.
 func FuzzContents(f *testing.F) {
 	seedFrames(f, "events")
 	prog := tameProgram(f, fuzzSeed)
@@ -59,7 +59,7 @@ func FuzzContents(f *testing.F) {
 	})
 }
 
-// FuzzParcel takes in malformed parcels of a cut.
+// FuzzParcel feeds malformed parcels to a cut.
 func FuzzParcel(f *testing.F) {
 	seedFrames(f, "parcel")
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -75,7 +75,7 @@ func FuzzParcel(f *testing.F) {
 	})
 }
 
-// FuzzObservationFrame takes in malformed observations.
+// FuzzObservationFrame feeds malformed observation frames to a Merger.
 func FuzzObservationFrame(f *testing.F) {
 	seedFrames(f, "observations")
 	m := node.NewMerger(tameProgram(f, fuzzSeed), 1, &tape{})
@@ -87,7 +87,7 @@ func FuzzObservationFrame(f *testing.F) {
 	})
 }
 
-// FuzzResultPiece takes in malformed pieces of a result.
+// FuzzResultPiece feeds malformed result pieces to an Assembly.
 func FuzzResultPiece(f *testing.F) {
 	seedFrames(f, "result")
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -98,7 +98,7 @@ func FuzzResultPiece(f *testing.F) {
 	})
 }
 
-// seedFrames gives a fuzzer some real frames to begin with.
+// seedFrames adds some real frames to a fuzzer's seed corpus.
 func seedFrames(f *testing.F, sort string) {
 	left := 8
 	recordFrames(f, func(s string, data []byte) {

@@ -14,17 +14,17 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// world is what all regions of a run share. It does not change while events run; the map, the directory and the
-// regions' owners of entities change at cuts.
+// world is the state that all regions of a run share. It does not change while events run; the map
+// and the ownership of entities change at cuts.
 type world struct {
 	prog *sim.Program
-	// rs holds the regions; nil for those of other members.
+	// rs holds the regions by number. The entries for other members' regions are nil.
 	rs      []*region
 	regions int
-	// members tells who owns which region; nil in a run of one process.
+	// members describes the cluster. It is nil in a single-process run.
 	members *members
 	dir     *directory
-	// dense is how many entities the scenario has: their ids are 1 to dense.
+	// dense is the number of scenario entities. Their IDs are 1 to dense.
 	dense int
 
 	limits     sim.Limits
@@ -34,43 +34,45 @@ type world struct {
 	trace      bool
 	sink       sim.Sink
 	bins       int
-	// large says that some event has a payload too large for a message.
+	// large is set if some event type has a payload that is too large for a message.
 	large bool
-	// tagged is true if the model has several types of attributes, which publications must tell apart.
+	// tagged is true if the model has several types of attributes, which publications must tell
+	// apart.
 	tagged bool
 
 	// space and pmap are nil without a space.
 	space *spatial.Space
 	pmap  *partition.Map
-	// firstMap is the one that follows from the scenario. remapped says that pmap has changed since the last reshape.
+	// firstMap is the map computed from the scenario.
 	firstMap *partition.Map
+	// remapped is set if pmap has changed since the last reshape.
 	remapped bool
 	// sampled is when samples were last taken.
 	sampled sim.Time
-	// slack is how far an entity may be outside its region before the next cut, margin how far from
-	// a region an entity may be for the region to need a ghost of it, both in metres; infinite if
-	// positions may jump.
+	// slack is how far an entity can stray from its region before the next cut, and margin how far
+	// from a region an entity can be and still need a ghost there. Both are in metres, and infinite
+	// without a speed limit.
 	slack, margin float64
-	// tolerance is how far a published position may be from where it can be, for rounding.
+	// tolerance is the rounding error allowed in a published position, in metres.
 	tolerance float64
-	// hop is the longest jump that the margin is made for, in metres: the declared one, or more after
-	// the run has gone back. mostLead is the lead that the margin therefore covers; see checkJump.
+	// hop is the longest jump that the margin allows for, in metres: the declared one, or more
+	// after a rollback. mostLead is the largest lead that the margin then covers; see checkJump.
 	hop, mostLead float64
 	// cutEvery is the time between cuts; Forever if none are needed.
 	cutEvery sim.Duration
 
-	// past is what was counted before the checkpoint from which the run was restored.
+	// past holds the totals from the checkpoint that the run resumed from.
 	past counts
-	// atCut, if not nil, is called at the end of a cut: a seam for tests.
+	// atCut, if not nil, is called at the end of each cut. Only tests set it.
 	atCut func(t sim.Time)
 
-	// buffers of the regions for encoding states.
+	// buffers holds each region's scratch buffer for encoding states.
 	buffers [][]byte
 }
 
 func newSpace(p *sim.Program) (*spatial.Space, error) { return spatial.New(p.Space) }
 
-// members tells which member of a cluster owns which region.
+// members describes which member of a cluster owns each region.
 type members struct {
 	owner []int
 	me    int
@@ -78,9 +80,9 @@ type members struct {
 	n int
 	// ahead is the lookahead between regions, closed over shortest paths.
 	ahead *lbts.Matrix
-	// digest covers the program and how it is cut: members must agree on it.
+	// digest covers the program and its partition. All members must agree on it.
 	digest uint64
-	// startMap is that of PartOptions.
+	// startMap is PartOptions.Map.
 	startMap []byte
 }
 
@@ -100,8 +102,8 @@ func (w *world) local() (list []*region) {
 	return list
 }
 
-// newWorld cuts the program into regions and places the entities of those that belong to this process;
-// m is nil if all do.
+// newWorld partitions the program and sets up the local regions with their entities. m is nil in a
+// single-process run.
 func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*world, error) {
 	w := &world{
 		members: m,
@@ -149,8 +151,8 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 	return w, nil
 }
 
-// assign returns the region of each entity of the scenario: by the partition map where there is a
-// space, otherwise by id in stretches of equal weight.
+// assign returns the region of each scenario entity. With a space it uses the map; otherwise it
+// splits the IDs into ranges of equal weight.
 func (w *world) assign(ctx context.Context) ([]int32, error) {
 	p := w.prog
 	owner := make([]int32, w.dense)
@@ -211,10 +213,10 @@ func (w *world) assignByID(owner []int32) {
 	}
 }
 
-// measure chooses slack, ghost margin and the time between cuts.
+// measure computes the tolerance, the slack, the margin and the time between cuts.
 func (w *world) measure() {
 	l := w.limits
-	// The same for any number of regions, since it decides what is refused.
+	// The tolerance must not depend on the number of regions, since it decides what is rejected.
 	w.tolerance = 1e-6 * (l.Range + l.Speed)
 	if w.space.Spec().Kind == sim.Earth {
 		w.tolerance = 2
@@ -230,9 +232,10 @@ func (w *world) measure() {
 	aged := fp.Unfused(l.Speed * l.Lookahead.Seconds())
 	w.slack = max(l.Range/4, w.width()/64, 8*aged)
 	w.cutEvery = max(sim.FromSeconds(w.slack/l.Speed), 1)
-	// Between cuts both the observer and the observed leave their places by up to slack + mostLead.
-	// What is seen of an entity was published a lookahead ago and is no farther off, since the slack
-	// is several times what it covers in that time. The margin is a little more than it must be.
+	// Between cuts, both the observer and the observed entity can move by up to slack + mostLead.
+	// The visible state was published one lookahead earlier and is no farther off, since the slack
+	// is several times the distance covered in a lookahead. The margin is slightly larger than
+	// necessary.
 	w.mostLead = w.hop + w.freeHop()
 	w.margin = l.Range + 2*w.slack + 2*aged + fp.Unfused(0.1*w.slack) + fp.Unfused(100*w.tolerance) + 2*w.hop
 }
@@ -254,7 +257,8 @@ func (w *world) width() float64 {
 	return sum / float64(2*w.regions)
 }
 
-// settle places the scenario's entities and their first events, unless ctx is done.
+// settle adds the scenario's entities and initial events to the local regions. It stops early if
+// ctx is done.
 func (w *world) settle(ctx context.Context, owner []int32) error {
 	p := w.prog
 	for _, r := range w.local() {
@@ -317,7 +321,7 @@ func (w *world) settleEvents() {
 	}
 }
 
-// makeRoom gives each region room for the places of as many entities as it begins with.
+// makeRoom preallocates each local region's places for its initial entities.
 func (w *world) makeRoom(owner []int32) {
 	if w.space == nil {
 		return
@@ -331,8 +335,9 @@ func (w *world) makeRoom(owner []int32) {
 	}
 }
 
-// widest bounds a day of the queues: with several regions a fraction of the lookahead, so that regions
-// report several times in each and need not wait for one another.
+// widest returns the limit on the width of a queue's day. With several regions it is a fraction of
+// the lookahead, so that regions report several times per lookahead and need not wait for one
+// another.
 func (w *world) widest() sim.Duration {
 	switch {
 	case w.lookahead == 0:
@@ -362,7 +367,8 @@ func (w *world) nearer() bool {
 	return w.localSends && w.space != nil && !math.IsInf(w.margin, 1) && w.regions > 1
 }
 
-// matrix is the lookahead between regions, not closed. It is incomplete if ctx is done.
+// matrix returns the direct lookahead between regions, before closure. It is incomplete if ctx is
+// done.
 func (w *world) matrix(ctx context.Context) *lbts.Matrix {
 	if w.nearer() {
 		gap := func(i, j int) float64 {
@@ -396,7 +402,7 @@ func (w *world) closed(ctx context.Context) (*lbts.Matrix, error) {
 	return m, nil
 }
 
-// solver makes the grants of a run in one process.
+// solver returns a new grant solver for a single-process run.
 func (w *world) solver(ctx context.Context) (*lbts.Solver, error) {
 	m, err := w.closed(ctx)
 	if err != nil {
