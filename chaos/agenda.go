@@ -2,14 +2,14 @@ package chaos
 
 import "time"
 
-// event is something that happens at a time.
+// event is an action that is scheduled for a simulated time.
 type event struct {
 	at  time.Duration
 	seq uint64
 	do  func()
 }
 
-// agenda holds what is still to happen, in the order of (time, sequence).
+// agenda is a min-heap of pending events, ordered by (time, sequence number).
 type agenda struct {
 	heap []event
 	seq  uint64
@@ -17,7 +17,7 @@ type agenda struct {
 
 func (e *event) before(o *event) bool { return e.at < o.at || e.at == o.at && e.seq < o.seq }
 
-// add adds an event; those of one time happen in the order in which they were added.
+// add schedules an event. Events with equal times run in the order in which they were added.
 func (a *agenda) add(at time.Duration, do func()) {
 	a.seq++
 	a.heap = append(a.heap, event{at, a.seq, do})
@@ -32,7 +32,7 @@ func (a *agenda) add(at time.Duration, do func()) {
 	}
 }
 
-// next takes the first event; false if there is none.
+// next removes and returns the earliest event. It returns false if the agenda is empty.
 func (a *agenda) next() (event, bool) {
 	h := a.heap
 	if len(h) == 0 {

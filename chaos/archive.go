@@ -7,19 +7,19 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// archive outlives disks: some time after a checkpoint was committed a copy of all of it is there, if good copies are on
-// nodes that run. It loses nothing.
+// archive models an archive, which outlives the disks and never loses data. A checkpoint is copied
+// to it some time after its commit, provided that running nodes hold good copies of its parts.
 type archive struct {
 	w *world
 	r *stream
-	// after is how long it takes on average.
+	// after is the mean delay between a commit and the copy.
 	after time.Duration
 	disk  *disk
-	// copied counts checkpoints that are there, read parts that were read from it.
+	// copied counts the checkpoints that were archived, and read the parts that were read back.
 	copied, read uint64
 }
 
-// newArchive returns nil where there is no archive.
+// newArchive returns nil if the settings have no archive.
 func newArchive(w *world, seed uint64) *archive {
 	if w.settings.archive == 0 {
 		return nil
@@ -27,7 +27,7 @@ func newArchive(w *world, seed uint64) *archive {
 	return &archive{w: w, r: newStream(seed, streamArchive), after: w.settings.archive, disk: newDisk()}
 }
 
-// drawArchive draws whether there is one.
+// drawArchive draws whether the cluster has an archive, and the archive's timing.
 func (s *settings) drawArchive(r *stream) {
 	if r.Bernoulli(0.4) {
 		s.archive = r.in(20*time.Millisecond, pick(r, 200*time.Millisecond, 3*time.Second))
@@ -35,14 +35,15 @@ func (s *settings) drawArchive(r *stream) {
 	s.config.ArchiveAfter = r.in(100*time.Millisecond, 5*time.Second)
 }
 
-// committed has a checkpoint copied in a while.
+// committed schedules the copy of a checkpoint that was just committed.
 func (a *archive) committed(job string, number uint64) {
 	if a != nil {
 		a.w.after(a.r.exp(a.after), func() { a.copy(job, number) })
 	}
 }
 
-// copy copies what a checkpoint needs, if it is still kept and all of it is there, and has the log note it.
+// copy archives a checkpoint and records that in the log. It gives up if the checkpoint is no
+// longer kept or if a part cannot be copied.
 func (a *archive) copy(id string, number uint64) {
 	job := a.w.log.last().Job(id)
 	if job == nil || job.Phase.Ended() {
@@ -76,7 +77,8 @@ func (a *archive) copyPart(id string, c *control.Checkpoint, part int) bool {
 		for _, n := range c.Chain {
 			if k := (partKey{id, n, part}); n >= p.Base && a.disk.parts[k] == nil {
 				stored := *h.disk.parts[k]
-				stored.chunks = slices.Clone(stored.chunks) // a flip alters a clone of the bytes
+				// disk.flip alters a clone, so the data can be shared
+				stored.chunks = slices.Clone(stored.chunks)
 				a.disk.parts[k], a.disk.keys = &stored, append(a.disk.keys, k)
 			}
 		}
@@ -85,7 +87,7 @@ func (a *archive) copyPart(id string, c *control.Checkpoint, part int) bool {
 	return false
 }
 
-// good reports whether the archive has a part of a checkpoint.
+// good reports whether the archive holds an intact copy of a checkpoint part.
 func (a *archive) good(job string, c *control.Checkpoint, part int) bool {
 	return a != nil && c.Parts[part].Archived && a.disk.good(partKey{job, c.Number, part}, c.Parts[part].Root, c.Chain) == nil
 }

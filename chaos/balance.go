@@ -29,7 +29,8 @@ func (e *executor) Samples(t sim.Time) [][]loadbalance.Sample {
 	return e.current("take samples").part.Samples(t)
 }
 
-// remapped notes that a member adopts a map at the cut that it is about to begin.
+// remapped records that a member adopts a map at the cut that it is about to start, and checks that
+// all members adopt the same map.
 func (j *jobTruth) remapped(s *task, encoded []byte) {
 	if !j.cutting {
 		j.t.balances++

@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// balanced gives a scene its regions, its number of working nodes and a policy.
+// balanced sets a scene's number of regions, number of working nodes and load balancing policy.
 func balanced(regions, nodes int, policy string) func(*stream, *settings) {
 	return func(r *stream, s *settings) {
 		often(r, s)
@@ -21,7 +21,7 @@ func balanced(regions, nodes int, policy string) func(*stream, *settings) {
 
 func (w *world) balances() uint64 { return w.truth.balances }
 
-// The judge compares each run with the undisturbed one in a single region.
+// world.judge compares each run with the fault-free run in a single region.
 func TestOneDigestWithEveryPolicy(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow with the race detector")

@@ -12,59 +12,62 @@ import (
 	"github.com/simnode/simnode/limits"
 )
 
-// Options say which seeds to run.
+// Options configures a campaign.
 type Options struct {
-	// Seed is the first, Seeds how many there are.
+	// Seed is the first seed, and Seeds is the number of seeds.
 	Seed, Seeds uint64
-	// Again runs every so manyth seed twice, to see that both runs are the same; 0 means every 50th.
+	// Again makes every Again-th seed run twice, to check determinism. 0 means 50.
 	Again uint64
-	// Workers is how many seeds are run at once; 0 means as many as there are processors.
+	// Workers is the number of seeds that run concurrently. 0 means one per processor.
 	Workers int
-	// MostFindings is after how many findings no more seeds are begun; 0 means 5.
+	// MostFindings is the number of findings after which no more seeds are started. 0 means 5.
 	MostFindings int
 	// Progress, if not nil, is called from one goroutine at a time, after every seed.
 	Progress func(Progress)
-	// Mutant is a deliberate mistake; nil for none.
+	// Mutant is a deliberate bug to inject, or nil.
 	Mutant *Mutant
 }
 
-// Progress tells how far a campaign is.
+// Progress is the progress of a campaign.
 type Progress struct {
 	Done, Seeds uint64
 	Findings    int
 }
 
-// Report is what came out of a campaign.
+// Report is the outcome of a campaign.
 type Report struct {
-	// Seeds that were run, Again how many of them twice.
+	// Seeds is the number of seeds that were run, and Again the number that were run twice.
 	Seeds, Again uint64
 	Findings     []*Finding
 	Counts       Counts
-	// Steps and simulated time of all runs.
+	// Steps is the total number of simulation steps of all runs.
 	Steps uint64
-	Time  time.Duration
-	// Elapsed is wall time.
+	// Time is the total simulated time of all runs.
+	Time time.Duration
+	// Elapsed is the wall time that the campaign took.
 	Elapsed time.Duration
 }
 
-// Finding is a seed whose run went wrong.
+// Finding describes a seed whose run failed a check.
 type Finding struct {
 	Seed uint64
-	// Step and Time are when it was seen, Wrong says what.
-	Step  uint64
-	Time  time.Duration
+	// Step and Time say when the check failed.
+	Step uint64
+	Time time.Duration
+	// Wrong describes the failure.
 	Wrong string
-	// Command repeats the run.
+	// Command is the command line that reproduces the run.
 	Command string
-	// Cluster says what was played; Faults are those of the seed, Needed those without which all went well
-	// (each of them, when the others stay).
-	Cluster        string
+	// Cluster describes the simulated cluster.
+	Cluster string
+	// Faults lists the seed's faults. Needed lists those that remained after shrinking: the run
+	// passed when any one of them was left out.
 	Faults, Needed []string
-	// Last are the last events before, with the needed faults alone.
+	// Last holds the last events before the failure, in the run with only the needed faults.
 	Last []string
 }
 
-// String tells all of it.
+// String formats the finding as a report of several lines.
 func (f *Finding) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "seed %d, step %d, at %v: %s\n", f.Seed, f.Step, f.Time, f.Wrong)
@@ -89,8 +92,8 @@ func runSeed(seed uint64, m *Mutant, refs *references) *Result {
 	return play(seed, s, drawPlan(seed, s), m, refs)
 }
 
-// Campaign runs many seeds. It returns when all are done, when there are too many findings, or when ctx is
-// done; the report tells how far it came. Findings come in the order of their seeds.
+// Campaign runs many seeds. It returns when all are done, when there are too many findings, or when
+// ctx is done; the report says how many were run. Findings are sorted by seed.
 func Campaign(ctx context.Context, o Options) *Report {
 	c := &campaign{o: o, refs: newReferences(), next: o.Seed}
 	if c.o.Again == 0 {
@@ -130,7 +133,8 @@ type campaign struct {
 	report Report
 }
 
-// take returns the next seed, in order, so that neighbours share the reference of their program.
+// take returns the next seed. Seeds are taken in order, so that consecutive seeds share the cached
+// reference of their program.
 func (c *campaign) take(ctx context.Context) (uint64, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -141,7 +145,7 @@ func (c *campaign) take(ctx context.Context) (uint64, bool) {
 	return c.next - 1, true
 }
 
-// run runs a seed, or some twice, and notes what came out.
+// run runs a seed, twice if Options.Again selects it, and adds the result to the report.
 func (c *campaign) run(seed uint64) {
 	r := runSeed(seed, c.o.Mutant, c.refs)
 	again := (seed-c.o.Seed)%c.o.Again == 0
@@ -171,7 +175,8 @@ func (c *campaign) run(seed uint64) {
 	}
 }
 
-// shrink leaves faults out, one by one, as long as the run still goes wrong.
+// shrink tries to remove each fault in turn, and keeps every removal with which the run still
+// fails.
 func (c *campaign) shrink(r *Result) *Finding {
 	f := &Finding{
 		Seed: r.Seed, Step: r.WrongStep, Time: r.WrongTime, Wrong: r.Wrong, Cluster: r.Cluster, Faults: r.Faults, Needed: r.Faults, Last: r.Last,

@@ -14,7 +14,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// check fails with all that is known of the findings.
+// check fails the test with a full report of each finding.
 func check(t *testing.T, r *Report) {
 	t.Helper()
 	for _, f := range r.Findings {
@@ -70,7 +70,7 @@ func FuzzReadCorpus(f *testing.F) {
 	})
 }
 
-// TestFindingTellsAll looks at what is told of a failure, and that what was left out was not needed.
+// The report of a finding is complete, and shrinking removes faults that are not needed.
 func TestFindingTellsAll(t *testing.T) {
 	var mutant *Mutant
 	for _, m := range Mutants() {
@@ -80,7 +80,7 @@ func TestFindingTellsAll(t *testing.T) {
 	}
 	var r *Report
 	seed := uint64(0)
-	for ; seed < 1000; seed++ { // one with a fault that is not needed
+	for ; seed < 1000; seed++ { // find a seed with a fault that is not needed
 		r = Campaign(context.Background(), Options{Seed: seed, Seeds: 1, Mutant: mutant})
 		if len(r.Findings) == 1 && len(r.Findings[0].Needed) < len(r.Findings[0].Faults) {
 			break
@@ -104,7 +104,7 @@ func TestFindingTellsAll(t *testing.T) {
 	}
 }
 
-// TestCampaignEnds stops a campaign from outside.
+// Cancelling its context ends a campaign.
 func TestCampaignEnds(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	calls := 0
@@ -119,7 +119,7 @@ func TestCampaignEnds(t *testing.T) {
 	check(t, r)
 }
 
-// TestAgendaIsInOrder compares the heap with sorting.
+// The agenda returns events in order of time and sequence number.
 func TestAgendaIsInOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var a agenda
@@ -127,7 +127,7 @@ func TestAgendaIsInOrder(t *testing.T) {
 		n := 0
 		for range rapid.IntRange(0, 200).Draw(t, "steps") {
 			if rapid.Bool().Draw(t, "add") {
-				// Never before what has happened.
+				// Never schedule an event in the past.
 				a.add(last.at+time.Duration(rapid.IntRange(0, 5).Draw(t, "at")), func() {})
 				n++
 				continue
@@ -148,7 +148,7 @@ func TestAgendaIsInOrder(t *testing.T) {
 	})
 }
 
-// TestProgramsAreReal checks that the models do what they are for, and that references are repeatable.
+// Some of the random programs fail, stop and record observations, and references are repeatable.
 func TestProgramsAreReal(t *testing.T) {
 	failed, stopped, observed := 0, 0, 0
 	for seed := range uint64(150) {

@@ -12,14 +12,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// often takes checkpoints as often as it can.
+// often configures very frequent checkpoints.
 func often(_ *stream, s *settings) {
 	s.jobs[0].checkpoints = control.Checkpoints{Every: 20, EverySim: sim.Second, KeepLast: 2}
 	s.store, s.sync = 3*time.Millisecond, 10*time.Millisecond
 	s.config.RetryAfter = 100 * time.Millisecond
 }
 
-// everywhere lets the nodes that coordinate work too.
+// everywhere is like often, and also makes every node both coordinate and work.
 func everywhere(r *stream, s *settings) {
 	often(r, s)
 	for i := range s.roles {
@@ -28,7 +28,7 @@ func everywhere(r *stream, s *settings) {
 	s.jobs[0].nodes = len(s.roles)
 }
 
-// shots adds a process with a role that is killed in each of some phases.
+// shots returns a plan that kills a process with the given role in each of the given phases.
 func shots(who role, when ...phase) func(*stream, *plan) {
 	return func(r *stream, p *plan) {
 		for _, x := range when {
@@ -39,7 +39,6 @@ func shots(who role, when ...phase) func(*stream, *plan) {
 
 func (w *world) kills(who role, when phase) uint64 { return w.truth.kills[who][when] }
 
-// TestEveryRoleInEveryPhase kills each role in each phase.
 func TestEveryRoleInEveryPhase(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it takes long with the race detector")
@@ -65,7 +64,7 @@ func TestEveryRoleInEveryPhase(t *testing.T) {
 	}
 }
 
-// TestPairsOfSeeds looks whether the seeds that are run by default bring about every pair.
+// The default seeds kill every role in every phase.
 func TestPairsOfSeeds(t *testing.T) {
 	if os.Getenv("SIMNODE_LONG_TESTS") != "1" {
 		t.Skip("SIMNODE_LONG_TESTS is not 1")
@@ -109,7 +108,8 @@ func TestFault04KilledWhileItIsCommitted(t *testing.T) {
 	}
 }
 
-// A node and its partner die: where both come back the job goes on, where they do not it fails with what is missing.
+// A node and its partner die. If both restart in time, the job continues. Otherwise it fails, and
+// the error names the missing part.
 func TestFault06NodeAndPartnerDie(t *testing.T) {
 	list := scene{settings: often, plan: shots(partnerNode, inRunning)}.run(t)
 	some(t, list, "restores", restores)
@@ -133,7 +133,7 @@ func TestFault06NodeAndPartnerDie(t *testing.T) {
 	}
 }
 
-// The same with an archive: nobody waits for the two.
+// With an archive, the job does not wait for a lost node and its partner.
 func TestFault06NodeAndPartnerDieAndTheArchiveIsUsed(t *testing.T) {
 	list := scene{
 		settings: func(r *stream, s *settings) {
@@ -157,7 +157,7 @@ func TestFault07SecondFailureWhileRestoring(t *testing.T) {
 	}
 }
 
-// All processes die at once, and all come back.
+// All processes die at once, and all restart.
 func TestFault08AllKilled(t *testing.T) {
 	list := scene{settings: often, plan: func(r *stream, p *plan) {
 		at := r.in(500*time.Millisecond, 2*time.Second)
@@ -177,7 +177,7 @@ func TestFault18DiskFull(t *testing.T) {
 	some(t, list, "checkpoints", commits)
 }
 
-// What was not synced is lost or torn, and never taken for what was committed.
+// Unsynced data is lost or torn, and is never mistaken for committed data.
 func TestFault24TornWrite(t *testing.T) {
 	list := scene{settings: often, plan: func(r *stream, p *plan) {
 		shots(plainNode, inWriting, inCopying, inWriting)(r, p)
@@ -187,7 +187,7 @@ func TestFault24TornWrite(t *testing.T) {
 	some(t, list, "restores", restores)
 }
 
-// flips alters what a node has stored again and again, and restarts it.
+// flips repeatedly corrupts the stored parts of one node, and restarts that node.
 func flips(r *stream, p *plan) {
 	a := sceneLeaders + r.n(sceneWorkers)
 	p.again(r, 40, 2*time.Second, fault{kind: flip, a: a})
@@ -207,7 +207,7 @@ func TestFault27StaleOrForeignDisk(t *testing.T) {
 	}}.run(t)
 	some(t, list, "parts found bad", func(w *world) uint64 { return w.truth.unfit })
 	none(t, list, "jobs that failed", func(w *world) uint64 { return w.surrendered })
-	// A node gets the disk of another one, of which only it loses what it had.
+	// A node gets a copy of another node's disk. Only the first node loses its data.
 	list = scene{rare: true, settings: often, plan: func(r *stream, p *plan) {
 		p.again(r, 1, time.Second, fault{kind: foreign, a: sceneLeaders + 1, b: sceneLeaders, lasts: 300 * time.Millisecond})
 	}}.run(t)
@@ -224,7 +224,7 @@ func TestFault28DiskWiped(t *testing.T) {
 	none(t, list, "jobs that failed", func(w *world) uint64 { return w.surrendered })
 }
 
-// none fails if a count is above 0 in a world.
+// none fails the test if count is positive in any world.
 func none(t *testing.T, list []*world, what string, count func(w *world) uint64) {
 	t.Helper()
 	for _, w := range list {
@@ -234,7 +234,7 @@ func none(t *testing.T, list []*world, what string, count func(w *world) uint64)
 	}
 }
 
-// TestFault36OtherNumberOfNodes goes on with fewer nodes, with one, and with others than before.
+// A job recovers on fewer nodes, on one node, and on other nodes than before.
 func TestFault36OtherNumberOfNodes(t *testing.T) {
 	sizes := map[int]int{}
 	for _, gone := range [][]int{{0, 2}, {1}} {
@@ -247,7 +247,7 @@ func TestFault36OtherNumberOfNodes(t *testing.T) {
 			plan: func(r *stream, p *plan) {
 				at := r.in(time.Second, 2*time.Second)
 				for k, x := range gone {
-					// One after the other, so that there is a copy of what the second holds.
+					// Crash them one after the other, so that the second node's part has a copy.
 					p.faults = append(p.faults, fault{kind: crash, a: sceneLeaders + x, at: at + time.Duration(k)*8*time.Second, lasts: 20 * time.Second})
 				}
 				p.again(r, 1, 12*time.Second, fault{kind: crash, a: sceneLeaders + 1, lasts: 100 * time.Millisecond})
@@ -268,8 +268,8 @@ func TestFault36OtherNumberOfNodes(t *testing.T) {
 	}
 }
 
-// TestFault37JoinAndLeave has nodes leave and join again at each step of a checkpoint and while entities migrate. The log
-// decides who is a member and from when on: nobody takes part in an epoch that does not name its process.
+// Nodes leave and rejoin in each phase of a checkpoint and during migration. The log decides the
+// members of each epoch: no process takes part in an epoch that does not name its boot ID.
 func TestFault37JoinAndLeave(t *testing.T) {
 	for _, when := range []phase{inCut, inWriting, inCopying, inCommitting, inMigrating} {
 		list := scene{settings: everywhere, plan: func(r *stream, p *plan) {
@@ -283,7 +283,8 @@ func TestFault37JoinAndLeave(t *testing.T) {
 	}
 }
 
-// TestFault38PruningRacesARestore keeps one checkpoint only and kills often: what is restored is never removed.
+// With only one checkpoint kept and frequent kills, pruning never removes a checkpoint that is
+// being restored.
 func TestFault38PruningRacesARestore(t *testing.T) {
 	list := scene{
 		settings: func(r *stream, s *settings) {
@@ -299,7 +300,7 @@ func TestFault38PruningRacesARestore(t *testing.T) {
 	none(t, list, "parts found bad", func(w *world) uint64 { return w.truth.unfit })
 }
 
-// TestSuspend suspends jobs, which go on later.
+// Suspended jobs resume later.
 func TestSuspend(t *testing.T) {
 	list := scene{settings: often, plan: func(r *stream, p *plan) {
 		p.again(r, 2, 2*time.Second, fault{kind: suspend})
@@ -309,8 +310,8 @@ func TestSuspend(t *testing.T) {
 	some(t, list, "restores", restores)
 }
 
-// TestFault05KilledInAMigration kills who has sent entities, who is to get them, both, and others, while entities are on
-// the way: at cuts, and in restores onto other members.
+// Senders, receivers, both, and other nodes are killed while entities are in flight, at cuts and in
+// restores onto other members.
 func TestFault05KilledInAMigration(t *testing.T) {
 	reads := uint64(0)
 	for who := range roles {

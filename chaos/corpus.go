@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// ReadCorpus reads a list of seeds, one a line with a note behind it; lines that begin with # are left out.
+// ReadCorpus reads a list of seeds, one per line, each optionally followed by a note. It skips
+// blank lines and lines that start with #.
 func ReadCorpus(r io.Reader) (seeds []uint64, err error) {
 	lines := bufio.NewScanner(r)
 	for n := 1; lines.Scan(); n++ {

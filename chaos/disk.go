@@ -7,29 +7,31 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// disk is a node's disk as far as checkpoints go. It outlives the node's processes. What was not synced is
-// lost when the process is killed, or torn.
+// disk models the checkpoint storage of a node. It outlives the node's processes. Data that was not
+// synced is lost or torn when the process is killed.
 type disk struct {
-	parts map[partKey]*storedPart // keys give the order where it is iterated
+	parts map[partKey]*storedPart // iterate over keys instead, for a fixed order
 	keys  []partKey
-	// full counts what makes writing fail.
+	// full counts the active faults that make writes fail.
 	full int
-	// hurt says that something on it was lost or altered, which it cannot be blamed for.
+	// hurt is set once a fault has destroyed or altered durable data. The checks then excuse bad
+	// parts on this disk.
 	hurt bool
 }
 
-// partKey names a part of a checkpoint of a job.
+// partKey identifies one part of a job's checkpoint.
 type partKey struct {
 	job    string
 	number uint64
 	part   int
 }
 
-// storedPart is the increment of a part.
+// storedPart holds the increments that one checkpoint wrote for one part.
 type storedPart struct {
 	chunks []storedChunk
 	base   uint64
-	// tape is how many observations were recorded up to the checkpoint, -1 where the member does not record.
+	// tape is the number of observations recorded before the checkpoint, or -1 if the member is not
+	// the recorder.
 	tape   int
 	root   string
 	synced bool
@@ -43,7 +45,7 @@ type storedChunk struct {
 
 func newDisk() *disk { return &disk{parts: map[partKey]*storedPart{}} }
 
-// begin makes room for a part, in place of what was there of it.
+// begin creates an empty part, replacing any part with the same key.
 func (d *disk) begin(k partKey) *storedPart {
 	if d.parts[k] == nil {
 		d.keys = append(d.keys, k)
@@ -58,7 +60,7 @@ func (d *disk) remove(k partKey) {
 	d.keys = slices.DeleteFunc(d.keys, func(x partKey) bool { return x == k })
 }
 
-// prune removes what a job does not need of its checkpoints up to a number.
+// prune removes a job's checkpoints with numbers up to upTo, except for the needed ones.
 func (d *disk) prune(job string, upTo uint64, needed []uint64) {
 	for _, k := range slices.Clone(d.keys) {
 		if k.job == job && k.number <= upTo && !slices.Contains(needed, k.number) {
@@ -67,7 +69,7 @@ func (d *disk) prune(job string, upTo uint64, needed []uint64) {
 	}
 }
 
-// crash loses what is not synced, or leaves some of it.
+// crash removes or truncates every part that is not synced.
 func (d *disk) crash(r *stream) {
 	for _, k := range slices.Clone(d.keys) {
 		p := d.parts[k]
@@ -77,12 +79,12 @@ func (d *disk) crash(r *stream) {
 			d.remove(k)
 		default:
 			p.chunks = p.chunks[:r.n(len(p.chunks)+1)]
-			p.synced = true // what is left stays
+			p.synced = true // the torn remainder is durable
 		}
 	}
 }
 
-// copy returns what the disk holds now, as a copy that is put back later.
+// copy returns a snapshot of the synced parts, which a fault later installs as a node's disk.
 func (d *disk) copy() *disk {
 	c := newDisk()
 	c.hurt = true
@@ -95,13 +97,13 @@ func (d *disk) copy() *disk {
 	return c
 }
 
-// wipe loses everything.
+// wipe erases the disk.
 func (d *disk) wipe() {
 	*d = *newDisk()
 	d.hurt = true
 }
 
-// flip alters a bit of something that is stored; it reports whether there was anything.
+// flip flips a random bit of a synced part. It returns false if there is no such part.
 func (d *disk) flip(r *stream) bool {
 	var full []*storedPart
 	for _, k := range d.keys {
@@ -114,13 +116,13 @@ func (d *disk) flip(r *stream) bool {
 	}
 	p := full[r.n(len(full))]
 	c := &p.chunks[r.n(len(p.chunks))]
-	c.data = slices.Clone(c.data) // others may hold the same bytes
+	c.data = slices.Clone(c.data) // other disks may share the bytes
 	c.data[r.n(len(c.data))] ^= 1 << r.n(8)
 	d.hurt = true
 	return true
 }
 
-// sum is a hash over all of the part.
+// sum returns a hash of the whole part.
 func (p *storedPart) sum() string {
 	h := sim.Digest(p.base, uint64(p.tape+1), uint64(len(p.chunks)))
 	for i := range p.chunks {
@@ -130,8 +132,8 @@ func (p *storedPart) sum() string {
 	return fmt.Sprintf("%016x", h)
 }
 
-// good reports whether the part with a root is there as it was written, with all the increments that it needs:
-// those of chain from its base on.
+// good returns an error unless the part exists with the given root and all the increments that it
+// needs are intact. It needs those in chain from its base onwards.
 func (d *disk) good(k partKey, root string, chain []uint64) error {
 	p := d.parts[k]
 	switch {

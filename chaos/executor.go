@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// executor carries out a process's share of jobs with the engine's own parts, a turn at a time. It
-// implements control.Executor.
+// executor implements control.Executor. It runs a process's part of a job on the real engine, one
+// time slice at a time.
 type executor struct {
 	p       *process
 	w       *world
@@ -24,7 +24,7 @@ type executor struct {
 
 var _ control.Executor = (*executor)(nil)
 
-// task is a process's share of one job.
+// task is a process's part of one job.
 type task struct {
 	p     *process
 	job   *control.Job
@@ -33,28 +33,32 @@ type task struct {
 	prog  *sim.Program
 	part  *node.Part
 	truth *jobTruth
-	// turning counts turns under way; holding says that no more are to begin.
+	// turning is the number of time slices in progress.
 	turning int
+	// holding is set while no new time slice may start.
 	holding bool
 	woken   bool
 	ended   bool
 	gone    bool
-	// cutting says that a cut is under way here; open is the checkpoint that is neither committed nor given up.
+	// cutting is set while this member is in a cut.
 	cutting  bool
 	deferred []func()
-	open     *saving
-	// Of a restore: the own parts are read, so many others have handed over theirs, all is in.
+	// open is the checkpoint that is neither committed nor abandoned yet, or nil.
+	open *saving
+	// retrieved is set once this member has read the checkpoint parts of which it is the source.
 	retrieved bool
-	lasts     int
-	restored  bool
+	// lasts counts the other members that have sent their last piece of the restore.
+	lasts int
+	// restored is set once the restore is complete.
+	restored bool
 
-	// On the recording member: what waits to be written, and what became of it.
+	// works is the recorder's queue of pending disk writes.
 	works    []func() error
 	writing  bool
 	recorder *recorder
 }
 
-// jobSpec is what a bundle holds.
+// jobSpec is the content of a job's bundle.
 type jobSpec struct {
 	program uint64
 	trace   bool
@@ -122,7 +126,7 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 	return nil
 }
 
-// current returns the task. If none is set up, the run fails at once.
+// current returns the task. If no task is set up, it fails the run at once.
 func (e *executor) current(what string) *task {
 	if e.task == nil || e.task.part == nil {
 		e.w.fail("%s is to %s without a job", e.p.boot, what)
@@ -132,7 +136,7 @@ func (e *executor) current(what string) *task {
 	return e.task
 }
 
-// wake has the agent collect, soon.
+// wake makes the agent call Collect in the next iteration of the message loop.
 func (e *executor) wake() {
 	if s := e.task; s != nil && s.part != nil {
 		s.woken = false
@@ -140,17 +144,17 @@ func (e *executor) wake() {
 	}
 }
 
-// wakeIfAsked has the agent collect if the part asked for it.
+// wakeIfAsked calls wake if the node.Part has requested it.
 func (s *task) wakeIfAsked() {
 	if s.woken {
 		s.p.exec.wake()
 	}
 }
 
-// longestTurn bounds how long a turn, or a write, takes on a slow node.
+// longestTurn limits the duration of a time slice or a disk operation on a slow node.
 const longestTurn = 5 * time.Second
 
-// kick begins turns on all workers that are free.
+// kick starts a time slice on every idle worker.
 func (s *task) kick() {
 	w := s.p.w
 	for !s.holding && !s.ended && !s.gone && s.turning < s.p.workers {
@@ -160,7 +164,7 @@ func (s *task) kick() {
 	}
 }
 
-// turn ends a turn: what it did happens at its end.
+// turn runs when a time slice's simulated duration has passed. All of its work happens then.
 func (s *task) turn() {
 	s.turning--
 	if s.gone {
@@ -170,7 +174,7 @@ func (s *task) turn() {
 	s.woken = false
 	did := s.part.Turn()
 	if did {
-		s.woken = false // by the time that it took, which is not simulated
+		s.woken = false // ignore wake-ups caused by wall time, which is not simulated
 		w.truth.turned(s)
 	}
 	if s.holding && s.turning == 0 {
@@ -221,7 +225,7 @@ func (e *executor) Hold(on bool) {
 	}
 }
 
-// crowded reports whether more waits for links or the disk than should.
+// crowded reports whether the backlog of the links or of the disk exceeds its limit.
 func (e *executor) crowded() bool {
 	s := e.task
 	return e.p.loop.Outbox().Backlogged() || s != nil && len(s.works) > e.w.settings.fullDisk
@@ -311,7 +315,7 @@ func (e *executor) Finish(at sim.Time, how control.Ending, reason string) {
 	})
 }
 
-// hand hands over the task's part of the result; of a run that failed there is none.
+// hand sends the task's part of the result. If the run failed, that part is empty.
 func (e *executor) hand(s *task, at sim.Time, how control.Ending) error {
 	if how == control.EndFailed {
 		e.p.put(control.FinalPart{Epoch: s.job.Epoch, Last: true})
@@ -362,7 +366,7 @@ func (e *executor) record(do func(r *recorder) error) error {
 	return nil
 }
 
-// write has the disk do something after what it has to do already.
+// write appends an operation to the queue of disk writes.
 func (s *task) write(do func() error) {
 	s.works = append(s.works, do)
 	if !s.writing {

@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// begin has a fault happen, and end.
+// begin schedules the start and the end of a fault.
 func (w *world) begin(f *fault) {
 	w.after(f.at, func() {
 		a := f.a
@@ -28,7 +28,8 @@ func (w *world) begin(f *fault) {
 	})
 }
 
-// cause has a fault on node a begin, and returns what ends it, nil if it needs no end.
+// cause starts a fault on node a. It returns a function that ends the fault, or nil if none is
+// needed.
 func (w *world) cause(f *fault, a int) (end func()) {
 	h := w.hosts[a]
 	switch f.kind {
@@ -95,11 +96,11 @@ func (w *world) cause(f *fault, a int) (end func()) {
 	return nil
 }
 
-// harmDisk is cause for the faults that affect what a disk stores.
+// harmDisk implements cause for the faults that affect what a disk stores.
 func (w *world) harmDisk(h *host, f *fault) func() {
 	switch f.kind {
 	case wipe:
-		// The disk goes with the process.
+		// The disk is lost together with the process.
 		end := w.crash(h, f)
 		if h.p == nil {
 			h.disk.wipe()
@@ -137,7 +138,8 @@ func (w *world) crash(h *host, f *fault) func() {
 	return h.revive
 }
 
-// leave has a process end in an orderly way, be its last checkpoint stored by then or not, and another one join.
+// leave requests a checkpoint and shuts a process down gracefully, whether or not the checkpoint is
+// stored by then. When the fault ends, a new process joins.
 func (w *world) leave(h *host, f *fault) func() {
 	p := h.p
 	if p == nil {
@@ -155,7 +157,7 @@ func (w *world) leave(h *host, f *fault) func() {
 	return func() { w.await(f.phase, f.by, func() { join() }) }
 }
 
-// putBack has a process die and another one start with an older copy of its disk.
+// putBack kills a host's process and starts a new one with an older copy of the disk.
 func (w *world) putBack(h *host, old *disk) {
 	if h.p != nil {
 		h.kill()
@@ -168,7 +170,8 @@ func (w *world) putBack(h *host, old *disk) {
 	})
 }
 
-// stage is called when members begin a cut or the end.
+// stage is called when the members start a cut or the end of the run. It schedules an election if
+// an ambush fault is active.
 func (w *world) stage() {
 	if w.ambushes > 0 {
 		w.ambushes--
@@ -176,7 +179,8 @@ func (w *world) stage() {
 	}
 }
 
-// separate cuts the ways for which apart holds, and returns what heals them.
+// separate blocks traffic from i to j wherever apart(i, j) holds. It returns a function that
+// unblocks it.
 func (w *world) separate(apart func(i, j int) bool) func() {
 	var ways [][2]int
 	for i := range w.hosts {
@@ -194,7 +198,7 @@ func (w *world) separate(apart func(i, j int) bool) func() {
 	}
 }
 
-// flap separates two nodes again and again.
+// flap repeatedly disconnects and reconnects two nodes.
 func (w *world) flap(a int, f *fault) func() {
 	heal := func() {}
 	over := false

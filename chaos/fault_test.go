@@ -9,23 +9,23 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// scene is a kind of disturbance on its own: a cluster of three coordinators and three workers, a job that
-// takes long enough, and the faults that a test plans.
+// scene tests one kind of fault in isolation. It has three coordinating nodes, three working nodes,
+// one sufficiently long job, and the faults that the test plans.
 type scene struct {
-	// rare says that only some seeds bring about what is tested, so that a short test runs all too.
+	// rare makes a short test run all seeds, because only some of them cause the tested situation.
 	rare bool
-	// settings and plan change what is drawn.
+	// settings and plan adjust the drawn settings and add faults. Either may be nil.
 	settings func(r *stream, s *settings)
 	plan     func(r *stream, p *plan)
 }
 
-// leaders and workers of a scene, by number.
+// The numbers of coordinating and of working nodes in a scene.
 const (
 	sceneLeaders = 3
 	sceneWorkers = 3
 )
 
-// run runs a scene for some seeds and returns its worlds, of which all have ended well.
+// run runs a scene with several seeds and returns the worlds. It fails the test if a run fails.
 func (x scene) run(t *testing.T) (list []*world) {
 	t.Helper()
 	seeds := uint64(10)
@@ -74,7 +74,7 @@ func (x scene) world(seed uint64, refs *references) *world {
 	return newWorld(seed, s, p, nil, refs)
 }
 
-// again adds a fault n times, at random times within a while.
+// again adds a fault n times, at random times in [0, within).
 func (p *plan) again(r *stream, n int, within time.Duration, f fault) {
 	for range n {
 		f.at = r.in(0, within)
@@ -82,7 +82,7 @@ func (p *plan) again(r *stream, n int, within time.Duration, f fault) {
 	}
 }
 
-// noneLost fails where a job went back.
+// noneLost fails the test if any job needed a recovery.
 func noneLost(t *testing.T, list []*world) {
 	t.Helper()
 	for _, w := range list {
@@ -92,7 +92,7 @@ func noneLost(t *testing.T, list []*world) {
 	}
 }
 
-// some fails unless a count is above 0 in all worlds together.
+// some fails the test unless count is positive in at least one world.
 func some(t *testing.T, list []*world, what string, count func(w *world) uint64) {
 	t.Helper()
 	n := uint64(0)
@@ -107,7 +107,7 @@ func some(t *testing.T, list []*world, what string, count func(w *world) uint64)
 
 func (w *world) takeovers() uint64 { return w.truth.takeovers }
 
-// refused sums what the agents refused.
+// refused sums a counter of refused messages over all agents.
 func (w *world) refused(count func(c control.AgentCounts) uint64) (n uint64) {
 	for _, h := range w.hosts {
 		if h.p != nil {
@@ -125,7 +125,7 @@ func TestFault02CoordinatorKilled(t *testing.T) {
 	some(t, list, "takeovers", (*world).takeovers)
 }
 
-// A process that was stopped for long is replaced, and all that it sends when it goes on is refused.
+// A process that is stopped for a long time is replaced, and its later messages are refused.
 func TestFault09StoppedAndWokenUp(t *testing.T) {
 	list := scene{
 		settings: func(_ *stream, s *settings) { s.jobs[0].nodes = sceneWorkers - 1 },
@@ -139,7 +139,7 @@ func TestFault09StoppedAndWokenUp(t *testing.T) {
 	})
 }
 
-// A zombie whose links work again after its job was given to others disturbs nobody.
+// An isolated member that reconnects after it was replaced does not disturb the job.
 func TestFault29Zombie(t *testing.T) {
 	list := scene{
 		settings: func(_ *stream, s *settings) { s.jobs[0].nodes = sceneWorkers - 1 },
@@ -170,7 +170,7 @@ func TestFault11SymmetricPartition(t *testing.T) {
 	}}.run(t)
 	noneLost(t, list)
 	some(t, list, "takeovers", (*world).takeovers)
-	// Both sides of a partition through the middle of the members: it stops, and goes on.
+	// A partition between the members stalls the job, which then continues without a recovery.
 	list = scene{plan: func(r *stream, p *plan) {
 		p.again(r, 2, 2*time.Second, fault{kind: partition, group: uint(r.n(1 << (sceneLeaders + sceneWorkers))), lasts: time.Second})
 	}}.run(t)

@@ -7,15 +7,16 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// gossip is a model of a membership protocol: nodes hear of each other directly or by way of a third one,
-// and take for dead who was not heard for a while.
+// gossip models a membership protocol. Nodes hear from each other directly or through a third node,
+// and consider a node dead once it has been silent for a while.
 type gossip struct {
 	w *world
 	r *stream
-	// heard is when a node heard of another one last, boot of which process.
+	// heard[i][j] is the time at which node i last heard from node j.
 	heard [][]time.Duration
-	boot  [][]string
-	// leaving and draining are what it heard last of its plans.
+	// boot[i][j] is the boot ID that node j had then.
+	boot [][]string
+	// leaving[i][j] and draining[i][j] are the flags that node i last heard from node j.
 	leaving, draining [][]bool
 	told              [][]control.Node
 }
@@ -32,7 +33,7 @@ func newGossip(w *world, seed uint64) *gossip {
 	return g
 }
 
-// round lets every node look around.
+// round runs one round of gossip on every running node, and schedules the next round.
 func (g *gossip) round() {
 	for i, h := range g.w.hosts {
 		if !h.running() {
@@ -69,7 +70,7 @@ func (g *gossip) reaches(i, j int) bool {
 	return false
 }
 
-// view is the nodes that one has ever heard of, in order of name.
+// view returns the nodes that node i has ever heard from, sorted by name.
 func (g *gossip) view(i int) (nodes []control.Node) {
 	for j, h := range g.w.hosts {
 		if g.boot[i][j] == "" {
@@ -83,7 +84,7 @@ func (g *gossip) view(i int) (nodes []control.Node) {
 	return nodes
 }
 
-// forget is for a node whose process is a new one.
+// forget clears node i's view when its process dies.
 func (g *gossip) forget(i int) {
 	clear(g.boot[i])
 	g.told[i] = nil

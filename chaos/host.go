@@ -2,7 +2,7 @@ package chaos
 
 import "github.com/simnode/simnode/control"
 
-// host is a machine: processes of one node come and go on it.
+// host is a machine on which the successive processes of one node run.
 type host struct {
 	w       *world
 	i       int
@@ -10,21 +10,24 @@ type host struct {
 	role    control.Role
 	workers int
 	rate    float64
-	// boots counts its processes; p is the one that runs, nil if none does.
+	// boots counts the processes that were started.
 	boots int
-	p     *process
+	// p is the current process, or nil.
+	p *process
 	// deaths counts the processes that died.
 	deaths int
-	// pauses counts what stops it; slow and diskSlow are how many times as slow it is.
-	pauses         int
+	// pauses counts the active faults that keep the process stopped.
+	pauses int
+	// slow and diskSlow are the factors by which computation and disk are slowed down.
 	slow, diskSlow float64
-	// jolts counts how often its clock jumped or stood.
+	// jolts counts the clock jumps and pauses so far.
 	jolts int
-	// lag counts what keeps the log from it.
+	// lag counts the active faults that withhold log entries from the host.
 	lag int
-	// durable is how many commands its disk holds; disk holds its checkpoints.
+	// durable is the number of log commands on the host's disk.
 	durable int
-	disk    *disk
+	// disk holds the host's checkpoints.
+	disk *disk
 }
 
 // running reports whether the host has a process that is not stopped.
@@ -66,7 +69,7 @@ func (h *host) kill() {
 	h.w.changed()
 }
 
-// halt stops the process as SIGSTOP does; wake lets it go on.
+// halt stops the process as SIGSTOP does, until wake is called.
 func (h *host) halt() {
 	h.pauses++
 	h.w.changed()

@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// judge looks at jobs that a command ended.
+// judge checks a transition of the replicated state: the jobs that ended, new epochs and commits.
 func (w *world) judge(before, after *control.State) {
 	for _, job := range after.Jobs {
 		was := before.Job(job.ID)
@@ -35,7 +35,8 @@ func (w *world) judge(before, after *control.State) {
 	w.judgeCommit(before, after)
 }
 
-// judgeCommit checks that every part of a checkpoint that was just committed is durable at both holders.
+// judgeCommit checks that every part of a newly committed checkpoint is durable on both its member
+// and that member's partner.
 func (w *world) judgeCommit(before, after *control.State) {
 	for _, job := range after.Jobs {
 		was, n := before.Job(job.ID), job.Newest()
@@ -74,7 +75,8 @@ func (w *world) judgeCommit(before, after *control.State) {
 	}
 }
 
-// judgeLost checks that the newest checkpoint was given up for an older one with reason.
+// judgeLost checks that a job fell back to an older checkpoint only because the newest one was
+// unreadable.
 func (w *world) judgeLost(job *control.Job, newest *control.Checkpoint) {
 	if w.readable(job, newest) {
 		w.fail("checkpoint %d of %s is given up for %d, and good copies of all of its parts are there", newest.Number, job.ID, job.Restore.Number)
@@ -82,7 +84,8 @@ func (w *world) judgeLost(job *control.Job, newest *control.Checkpoint) {
 	w.lost++
 }
 
-// judgeSurrender reports whether a job had to fail since each of its checkpoints has a part without a good copy.
+// judgeSurrender reports whether a job had to fail because each of its checkpoints has a part
+// without a good copy.
 func (w *world) judgeSurrender(job *control.Job) bool {
 	if job.Newest() == nil || !strings.Contains(job.Reason, "cannot resume from checkpoint") {
 		return false
@@ -90,7 +93,8 @@ func (w *world) judgeSurrender(job *control.Job) bool {
 	return !slices.ContainsFunc(job.Checkpoints, func(c control.Checkpoint) bool { return w.readable(job, &c) })
 }
 
-// readable reports whether every part of a checkpoint has a good copy on a node that has been there for a while.
+// readable reports whether every part of a checkpoint has a good copy, either in the archive or on
+// a node that has been running and reachable for a while.
 func (w *world) readable(job *control.Job, c *control.Checkpoint) bool {
 	for i := range c.Parts {
 		there := w.archive.good(job.ID, c, i)
@@ -111,7 +115,7 @@ func (w *world) readable(job *control.Job, c *control.Checkpoint) bool {
 	return true
 }
 
-// judgeRecovery counts epochs after the first.
+// judgeRecovery counts a job's new epoch by its cause, and checks it if it is a handover.
 func (w *world) judgeRecovery(before, after *control.State) {
 	job := after.Current()
 	if job == nil {
@@ -129,7 +133,7 @@ func (w *world) judgeRecovery(before, after *control.State) {
 	}
 }
 
-// judgeFailed judges a job that failed.
+// judgeFailed checks that a failed job had a reason to fail.
 func (w *world) judgeFailed(job *control.Job, x *wanted) {
 	if job.Result != nil {
 		w.judgeModel(job, x)
@@ -142,7 +146,7 @@ func (w *world) judgeFailed(job *control.Job, x *wanted) {
 	w.fail("%s failed without need: %s", job.ID, job.Reason)
 }
 
-// judgeModel judges a job that failed since its model did.
+// judgeModel compares a job whose model failed with the reference.
 func (w *world) judgeModel(job *control.Job, x *wanted) {
 	o, ref := w.outcomeOf(job, x)
 	if o == nil {
@@ -158,7 +162,7 @@ func (w *world) judgeModel(job *control.Job, x *wanted) {
 	}
 }
 
-// judgeDone compares a job that is done with the undisturbed run.
+// judgeDone compares a finished job with the reference.
 func (w *world) judgeDone(job *control.Job, x *wanted) {
 	if job.Result == nil {
 		if !x.stopped || job.Epoch != 0 && !job.Away {
@@ -214,11 +218,12 @@ func (w *world) outcomeOf(job *control.Job, x *wanted) (*outcome, *reference) {
 	return o, ref
 }
 
-// wellFor is how long a node may be well without being heard: links and pings need some time.
+// wellFor is how long a running, reachable node may remain unheard, since links and pings take
+// time.
 const wellFor = 2 * time.Second
 
-// noted judges what a coordinator tells: a node that it calls lost must have been silent for so long, and not
-// because it was not listened to.
+// noted checks a coordinator's note that a node is lost. The node must have been silent for long
+// enough, and must not have been running and reachable during that silence.
 func (t *truth) noted(p *process, text string) {
 	name, rest, _ := strings.Cut(strings.TrimPrefix(text, "node "), " ")
 	m := t.w.byName(name)

@@ -8,17 +8,17 @@ import (
 	"github.com/simnode/simnode/nodeloop"
 )
 
-// clusterName is the same for all.
+// clusterName is the cluster name of every node.
 const clusterName = "chaos"
 
 // peer is a process's end of the link to another node. This file stands in for package transport.
 type peer struct {
 	session *link.Session
-	// dirty says that the session may have frames to transmit.
+	// dirty is set when the session may have frames to transmit.
 	dirty bool
-	// armed is when the timer fires, 0 if it does not.
+	// armed is the time at which the link's timer fires, or 0 if it is not set.
 	armed time.Duration
-	// seen remembers what frames brought, for a mutant that takes them in again.
+	// seen maps a frame's checksum to its messages, for the mutant that delivers duplicates.
 	seen map[uint32][][]byte // looked up, never iterated
 }
 
@@ -58,7 +58,7 @@ func (p *process) SendFailed(to string, err error) {
 	p.w.fail("%s cannot send to %s: %v", p.boot, to, err)
 }
 
-// arrive takes a frame from the network; a stopped process finds it when it goes on.
+// arrive accepts a frame from the network. A stopped process receives it when it continues.
 func (h *host) arrive(from int, frame []byte, damaged bool) {
 	if p := h.p; p != nil {
 		p.nextTurn(func() { p.receive(from, frame, damaged) })
@@ -71,7 +71,7 @@ func (h *host) reconnected(from int) {
 	}
 }
 
-// receive passes a frame to its link, which must refuse it if it is damaged.
+// receive passes a frame to its link, and checks that the link rejects a damaged frame.
 func (p *process) receive(from int, frame []byte, damaged bool) {
 	l, name := p.peers[from], p.w.hosts[from].name
 	arrival, err := l.use().Receive(p.steady(), frame)
@@ -100,7 +100,7 @@ func (p *process) receive(from int, frame []byte, damaged bool) {
 	}
 }
 
-// transmit hands the network what the links have to send.
+// transmit passes the links' outgoing frames to the network.
 func (p *process) transmit() {
 	for j, l := range p.peers {
 		if l == nil || !l.dirty {

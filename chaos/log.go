@@ -7,27 +7,28 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// replog is a model of a replicated log: what hashicorp/raft promises, and no more. Terms have one leader;
-// a leader that is cut off believes that it leads until its lease ends, and one that was stopped until it
-// finds out; what it proposed may be committed by the next one or be lost; followers lag.
+// replog models a replicated log with the guarantees of hashicorp/raft, and no others. Each term
+// has one leader. A partitioned leader believes that it leads until its lease ends, and a stopped
+// leader until it learns otherwise. The next leader may commit or lose an old leader's proposals.
+// Followers may lag.
 type replog struct {
 	w      *world
 	r      *stream
 	voters []int
 	term   uint64
-	leader int // -1: none
-	// weak is since when the leader has no majority, negative if it has.
+	leader int // -1 if there is none
+	// weak is the time since which the leader has lacked a majority, or negative if it has one.
 	weak time.Duration
-	// patience is how long the voters wait this time.
+	// patience is the current election timeout.
 	patience time.Duration
 	// states[k] is the state after k commands.
 	states  []*control.State
 	answers []control.Answered
-	// pending are proposals of the leader, or of the one before it, that are not committed.
+	// pending holds the uncommitted proposals of the current or the previous leader.
 	pending []proposal
-	// believes is the term that a node's process believes to lead, 0 for none; alone is since when it has
-	// no majority, negative if it has.
-	believes  []uint64
+	// believes[i] is the term in which node i believes that it leads, or 0.
+	believes []uint64
+	// alone[i] is the time since which node i has lacked a majority, or negative if it has one.
 	alone     []time.Duration
 	elections int
 }
@@ -36,7 +37,7 @@ type proposal struct {
 	command control.Command
 	by      int
 	term    uint64
-	// spread says that another voter has it.
+	// spread is set if the proposal has reached another voter.
 	spread bool
 }
 
@@ -53,10 +54,10 @@ func newReplog(w *world, seed uint64) *replog {
 	return l
 }
 
-// last is the newest state.
+// last returns the newest committed state.
 func (l *replog) last() *control.State { return l.states[len(l.states)-1] }
 
-// reaches reports whether a node runs and reaches a majority of voters, itself included.
+// reaches reports whether node i is running and reaches a majority of the voters, counting itself.
 func (l *replog) reaches(i int) bool {
 	if !l.w.hosts[i].running() {
 		return false
@@ -70,7 +71,8 @@ func (l *replog) reaches(i int) bool {
 	return 2*n > len(l.voters)
 }
 
-// beat is a heartbeat: elections, leaders that step down, followers that catch up.
+// beat runs one heartbeat: it holds an election if one is due, makes deposed leaders step down, and
+// lets followers catch up.
 func (l *replog) beat() {
 	now := l.w.now
 	switch {
@@ -90,7 +92,7 @@ func (l *replog) beat() {
 	l.w.after(l.w.settings.heartbeat, l.beat)
 }
 
-// watchBelief lets a node step down that leads no more, when it finds out.
+// watchBelief makes node i step down once it learns that it was deposed, or its lease expires.
 func (l *replog) watchBelief(i int) {
 	h := l.w.hosts[i]
 	if l.believes[i] == 0 || !h.running() {
@@ -102,7 +104,7 @@ func (l *replog) watchBelief(i int) {
 	} else if l.alone[i] < 0 {
 		l.alone[i] = l.w.now
 	}
-	// Any majority has a voter that knows of the later term.
+	// Every majority includes a voter that knows the later term.
 	told := deposed && (l.reaches(i) || l.leader >= 0 && l.w.net.connected(i, l.leader))
 	if told || l.alone[i] >= 0 && l.w.now-l.alone[i] > l.w.settings.lease {
 		l.stepDown(i)
@@ -114,7 +116,7 @@ func (l *replog) stepDown(i int) {
 	l.w.hosts[i].input(control.Follow{})
 }
 
-// elect lets a voter that reaches a majority lead, if there is one.
+// elect makes a random voter that reaches a majority the leader, if there is such a voter.
 func (l *replog) elect() {
 	var able []int
 	for _, v := range l.voters {
@@ -135,7 +137,7 @@ func (l *replog) elect() {
 	l.inherit()
 	term, i, p := l.term, l.leader, l.w.hosts[l.leader].p
 	l.believes[i] = term
-	// It applies all there is before it leads.
+	// The new leader applies the whole log before it starts to lead.
 	l.w.after(l.r.exp(l.w.settings.commit), func() {
 		if p.over || l.believes[i] != term {
 			return
@@ -145,8 +147,7 @@ func (l *replog) elect() {
 	})
 }
 
-// inherit decides what becomes of proposals that the last leader did not get committed: those up to some
-// one are.
+// inherit commits a random prefix of the previous leader's pending proposals, and drops the rest.
 func (l *replog) inherit() {
 	list := l.pending
 	l.pending = nil
@@ -159,7 +160,7 @@ func (l *replog) inherit() {
 	}
 }
 
-// propose takes a command of a node; nobody tells what becomes of it.
+// propose accepts a command from node i. The node is not notified of the outcome.
 func (l *replog) propose(i int, c control.Command) {
 	if l.believes[i] == 0 || l.believes[i] != l.term || l.leader != i {
 		return
@@ -172,7 +173,7 @@ func (l *replog) propose(i int, c control.Command) {
 	l.w.after(l.r.exp(l.w.settings.commit), func() { l.complete(i, p.term) })
 }
 
-// complete commits what a leader proposed, as soon as it reaches a majority.
+// complete commits a leader's pending proposals as soon as the leader reaches a majority.
 func (l *replog) complete(i int, term uint64) {
 	if l.term != term || l.leader != i || len(l.pending) == 0 {
 		return
@@ -188,7 +189,7 @@ func (l *replog) complete(i int, term uint64) {
 	}
 }
 
-// user appends a command for a user, and reports whether there was a leader to take it.
+// user proposes a user's command, and reports whether there was a leader to accept it.
 func (l *replog) user(c control.Command) bool {
 	if l.leader < 0 || l.believes[l.leader] != l.term || !l.reaches(l.leader) {
 		return false
@@ -197,7 +198,7 @@ func (l *replog) user(c control.Command) bool {
 	return true
 }
 
-// commit appends a command.
+// commit appends a command to the log and applies it.
 func (l *replog) commit(c control.Command) {
 	data, err := control.MarshalCommand(c)
 	if err != nil {
@@ -220,7 +221,7 @@ func (l *replog) commit(c control.Command) {
 	}
 }
 
-// tell tells a node of what was committed, if it can be reached.
+// tell replicates the committed commands to node i, if it is reachable.
 func (l *replog) tell(i int) {
 	h := l.w.hosts[i]
 	if h.p == nil || h.lag > 0 || h.p.applied == len(l.states)-1 {
@@ -232,7 +233,7 @@ func (l *replog) tell(i int) {
 	l.catchUp(i)
 }
 
-// catchUp lets a node apply all that is committed, in one or more steps.
+// catchUp makes node i apply all committed commands, in one or more batches.
 func (l *replog) catchUp(i int) {
 	p := l.w.hosts[i].p
 	for p.applied < len(l.states)-1 {
@@ -245,12 +246,12 @@ func (l *replog) catchUp(i int) {
 	}
 }
 
-// died notes that a node's process is gone.
+// died records that node i's process has died.
 func (l *replog) died(i int) {
 	l.believes[i], l.alone[i] = 0, -1
 }
 
-// started gives a new process what its disk holds.
+// started gives a new process the state after a random prefix of the commands on its disk.
 func (l *replog) started(p *process, durable int) {
 	p.applied = l.r.n(durable + 1)
 	data, err := control.MarshalState(l.states[p.applied])

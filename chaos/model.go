@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// newProgram sets the program of a seed up; end, if not negative, is another end than its own. The same
-// arguments give the same program.
+// newProgram builds the program of a seed. If end is not negative, it overrides the program's end
+// time. Equal arguments give equal programs.
 func newProgram(seed uint64, end sim.Time) (*sim.Program, error) {
 	r := newStream(seed, streamProgram)
 	if r.Bernoulli(0.15) {
@@ -37,22 +37,23 @@ func newPhold(r *stream, seed uint64, end sim.Time) (*sim.Program, error) {
 	return sim.NewProgram(m, p, sim.Space{}, seed, end)
 }
 
-// crowd is a model whose entities do at random all that an entity may do: publish, look, send, schedule,
-// cancel, spawn, remove themselves, observe, move from region to region, stop the run, break the rules.
+// crowd holds the parameters of a model whose entities randomly do everything that an entity can:
+// publish, query neighbours, send, schedule, cancel, spawn, remove themselves, observe, move
+// between regions, stop the run and break the rules.
 type crowd struct {
 	entities  int
 	space     sim.Space
 	limits    sim.Limits
 	step      sim.Duration
 	clustered bool
-	// hops makes entities jump instead of glide, ever farther, without declaring it.
+	// hops makes entities jump instead of moving continuously. The jumps grow and are undeclared.
 	hops bool
 	end  sim.Time
-	// stopEvery, if not 0, lets the entity stopper end the run from stopFrom on.
+	// If stopEvery is not 0, the entity stopper asks to stop the run from time stopFrom onwards.
 	stopEvery sim.Duration
 	stopFrom  sim.Time
 	stopper   sim.EntityID
-	// fails are the entities that break the rules, each at its first tick from a time on.
+	// fails maps an entity to the time from which it breaks a rule at its next tick.
 	fails map[sim.EntityID]sim.Time // looked up, never iterated
 }
 
@@ -104,7 +105,7 @@ func (p *crowd) drawSpace(r *stream) {
 type personState struct {
 	Hash  uint64
 	Timer sim.Ref
-	Flag  bool // padding after it
+	Flag  bool // followed by padding
 	Level int32
 	Name  string
 	List  []int16
@@ -135,7 +136,7 @@ func crowdModel() sim.Model {
 	})
 }
 
-// crowdParts are what the handlers of a crowd share.
+// crowdParts holds the definitions that the model's handlers share.
 type crowdParts struct {
 	*crowd
 	spatial      bool
@@ -215,7 +216,7 @@ func (m *crowdParts) handle(k sim.Kind[personState]) {
 		m.act(c, s)
 		s.Name = fmt.Sprint("n", s.Hash%100)
 		s.List = append(s.List[:min(len(s.List), 3)], int16(s.Hash))
-		// Whole steps, so that many events fall on one time.
+		// Use whole steps, so that many events have equal times.
 		c.Again(m.step * sim.Duration(1+c.Rand().IntN(3)))
 	})
 	sim.Handle(k, m.poke, func(c *sim.Context, s *personState, v uint32) {
@@ -232,7 +233,7 @@ func (m *crowdParts) handle(k sim.Kind[personState]) {
 	sim.Handle(k, m.late, func(_ *sim.Context, s *personState, v uint16) { s.fold(uint64(v) << 20) })
 }
 
-// misbehave ends the run, well or badly, where that was drawn.
+// misbehave breaks a rule or stops the run, if this entity was drawn to do so.
 func (m *crowdParts) misbehave(c *sim.Context) {
 	if at, ok := m.fails[c.Self()]; ok && c.Now() >= at {
 		m.tick.Schedule(c, -1, sim.None{})
@@ -333,7 +334,7 @@ func (m *crowdParts) move(c *sim.Context, s *personState) {
 			to.Vel = sim.Vec{X: v * math.Cos(a), Y: v * math.Sin(a)}
 		}
 	}
-	if m.hops { // the motion of up to one step is over already; only the first tick may come sooner
+	if m.hops { // jump by at most one step's motion; only the first tick can come sooner
 		to.Start, to.Stop = c.Now()-min(c.Now()/16, sim.Time(m.step))*sim.Time(min(len(s.List), 1)), c.Now()
 	} else if r.Bernoulli(0.3) {
 		to.Stop = c.Now().Add(r.ExpDuration(4 * m.step))

@@ -7,10 +7,10 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// moves counts planned changes of members; see Counts.
+// moves counts planned membership changes; see Counts.
 type moves struct{ handOvers, joined, drained, upsets uint64 }
 
-// drawCapacities draws nodes of unequal speed, and how soon hand-overs begin.
+// drawCapacities draws unequal node capacities, and the delay before a handover.
 func (s *settings) drawCapacities(r *stream) {
 	s.config.GatherFor = pick(r, 20*time.Millisecond, 200*time.Millisecond, time.Second)
 	if r.Bernoulli(0.2) {
@@ -18,7 +18,7 @@ func (s *settings) drawCapacities(r *stream) {
 	}
 }
 
-// drawMoves draws nodes that join and drain, some at the same moment, and what goes wrong meanwhile.
+// drawMoves draws nodes that join and drain, some simultaneously, and faults during the handovers.
 func (p *plan) drawMoves(r *stream, s *settings, window time.Duration) {
 	if !r.Bernoulli(0.4) {
 		return
@@ -44,7 +44,7 @@ func (h *host) revive() {
 	}
 }
 
-// move is cause for the faults of drawMoves.
+// move implements cause for the faults that drawMoves draws.
 func (w *world) move(h *host, f *fault) (end func()) {
 	switch f.kind {
 	case join:
@@ -53,7 +53,7 @@ func (w *world) move(h *host, f *fault) (end func()) {
 		return w.drain(h, f)
 	case upset, unseat:
 		w.when(w.handingOver, w.now+f.by, func() {
-			// Anywhere from the cut to the restore.
+			// Strike at any time between the cut and the restore.
 			w.after(w.shots.in(0, 2*(w.settings.sync+w.settings.commit)), func() {
 				w.moves.upsets++
 				if f.kind == unseat {
@@ -67,7 +67,7 @@ func (w *world) move(h *host, f *fault) (end func()) {
 	return nil
 }
 
-// when does something as soon as a condition holds, unless the deadline comes first.
+// when polls holds, and calls do once it returns true, unless the deadline comes first.
 func (w *world) when(holds func() bool, deadline time.Duration, do func()) {
 	switch {
 	case w.now >= deadline:
@@ -82,7 +82,8 @@ func (w *world) handingOver() bool {
 	return w.log.leader >= 0 && w.hosts[w.log.leader].p != nil && w.hosts[w.log.leader].p.coord.Status().HandingOver
 }
 
-// drain ends a process once the job no longer uses it. When the fault is over, the node comes back or stops draining.
+// drain kills a process once the job no longer uses it. When the fault ends, the node restarts or
+// stops draining.
 func (w *world) drain(h *host, f *fault) func() {
 	p := h.p
 	if p == nil {
@@ -107,7 +108,8 @@ func (w *world) drain(h *host, f *fault) func() {
 	}
 }
 
-// judgeHandOver checks that an epoch without a loss changes the members and starts where the last one stopped.
+// judgeHandOver checks that a handover changes the members, and that the new epoch starts where the
+// previous one stopped.
 func (w *world) judgeHandOver(was, job *control.Job) {
 	w.moves.handOvers++
 	for _, name := range job.Members {

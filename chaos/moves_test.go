@@ -7,7 +7,7 @@ import (
 
 func handOvers(w *world) uint64 { return w.moves.handOvers }
 
-// growing is a job that starts on one worker, which the two others join at the same moment.
+// growing returns a scene whose job starts on one node, which two others then join simultaneously.
 func growing(balance string, more ...fault) scene {
 	return scene{
 		settings: func(_ *stream, s *settings) {
@@ -37,7 +37,8 @@ func TestBalanceOffHandsOverOnlyForADrain(t *testing.T) {
 	none(t, list, "recoveries", func(w *world) uint64 { return w.recoveries })
 }
 
-// The only holder of the hand-over's checkpoint dies. The job asked for no checkpoints, so it starts again.
+// The only holder of the handover's checkpoint dies. The job asked for no checkpoints, so it starts
+// again.
 func TestHandOverDoesNotMakeAJobFragile(t *testing.T) {
 	x := growing("auto", fault{kind: upset, a: sceneLeaders, by: 5 * time.Second})
 	x.rare = true

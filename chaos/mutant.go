@@ -10,30 +10,32 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Mutant is a deliberate mistake at a seam between the machines; nil makes none.
+// Mutant is a deliberate bug at an interface between the state machines. A nil Mutant changes
+// nothing.
 type Mutant struct {
-	// Name says what it does wrong.
+	// Name describes the bug.
 	Name string
-	// send changes a message that a machine sends: it returns what is sent in its place, nil for nothing.
+	// send replaces a message that a state machine sends. It returns nil to drop the message.
 	send func(p *process, m control.Message) control.Message
-	// hear changes what a machine is told.
+	// hear replaces a message that a state machine receives.
 	hear func(p *process, h control.Heard) control.Heard
-	// frame changes the messages that a frame brought.
+	// frame replaces the messages that a link delivers for a frame.
 	frame func(l *peer, frame []byte, messages [][]byte) [][]byte
-	// grant changes a grant before a part takes it.
+	// grant replaces a grant before the node.Part receives it.
 	grant func(g lbts.Grant) lbts.Grant
-	// times changes the times of a coordinator.
+	// times changes a coordinator's timeouts.
 	times func(c *control.Config)
-	// noHold lets turns go on that should not, toAny sends what is for one process to any of its node.
+	// noHold lets time slices run while regions are held. toAny sends a message for one boot ID to
+	// any process of that node.
 	noHold, toAny bool
-	// lie is what an executor does wrong.
+	// lie names a bug in the executor; see says.
 	lie string
 }
 
-// says reports whether an executor does something wrong.
+// says reports whether the mutant is the named executor bug.
 func (m *Mutant) says(what string) bool { return m != nil && m.lie == what }
 
-// reads returns the checkpoint that is read where one is to be restored.
+// reads returns the number of the checkpoint that is really read when number is to be restored.
 func (m *Mutant) reads(job *control.Job, number uint64) uint64 {
 	if n := len(job.Checkpoints); m.says("an older one read") && n > 1 && job.Checkpoints[n-2].Epoch == job.Checkpoints[n-1].Epoch {
 		return job.Checkpoints[n-2].Number
@@ -48,11 +50,11 @@ func (m *Mutant) sends(p *process, x control.Message) control.Message {
 	return m.send(p, copied(x))
 }
 
-// copied returns a copy of a message that shares nothing with it.
+// copied returns a deep copy of a message.
 func copied(m control.Message) control.Message {
 	c, err := control.Parse(control.Append(nil, m))
 	if err != nil {
-		panic(err) // play tells of it
+		panic(err) // world.play recovers and reports it
 	}
 	return c
 }
@@ -93,7 +95,7 @@ func (m *Mutant) config(c control.Config) control.Config {
 func (m *Mutant) ignoresHold() bool { return m != nil && m.noHold }
 func (m *Mutant) sendsToAny() bool  { return m != nil && m.toAny }
 
-// changes makes a send of a function that changes messages of one sort.
+// changes returns a Mutant.send function that applies change to every message of type T.
 func changes[T control.Message](change func(p *process, m T)) func(*process, control.Message) control.Message {
 	return func(p *process, m control.Message) control.Message {
 		if x, ok := m.(T); ok {
@@ -103,7 +105,7 @@ func changes[T control.Message](change func(p *process, m T)) func(*process, con
 	}
 }
 
-// asidesOf returns what goes with a report, or nil.
+// asidesOf returns the additional data (control.Asides) that a report carries, or nil.
 func asidesOf(m control.Message) *control.Asides {
 	switch m := m.(type) {
 	case *control.Report:
@@ -116,7 +118,8 @@ func asidesOf(m control.Message) *control.Asides {
 	return nil
 }
 
-// Mutants returns all mutants. Each is made anew: they keep no state from run to run, but some do in a run.
+// Mutants returns a new instance of every mutant. Mutants keep no state between runs, but some keep
+// state within a run.
 func Mutants() []*Mutant {
 	return slices.Concat(linkMutants(), takeoverMutants(), reportMutants(), memberMutants(), checkpointMutants(), balanceMutants())
 }
@@ -227,7 +230,7 @@ func reportMutants() []*Mutant {
 	}
 }
 
-// reportsBeforeBatches states what was sent one report late.
+// reportsBeforeBatches delays the list of sent batches by one report.
 func reportsBeforeBatches() func(*process, control.Message) control.Message {
 	return func(p *process, m control.Message) control.Message {
 		r, ok := m.(*control.Report)
@@ -281,7 +284,7 @@ func checkpointMutants() []*Mutant {
 	}
 }
 
-// withoutFloors leaves out the floors at the times of checkpoints.
+// withoutFloors drops the floor messages whose time is that of a checkpoint.
 func withoutFloors() func(*process, control.Message) control.Message {
 	at := sim.Time(-1)
 	return func(_ *process, m control.Message) control.Message {

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// firstSeeds are seeds from which some mutants are found soon; two need programs that fail or are stopped by an
-// entity. The others are found from 0 on.
+// firstSeeds gives, for some mutants, a starting seed from which they are caught quickly. Two of
+// them need programs that fail or that an entity stops. The other mutants start from seed 0.
 var firstSeeds = map[string]uint64{
 	"what is for one process goes to the one before it": 196,
 	"members take messages of other epochs":             67,
@@ -18,10 +18,10 @@ var firstSeeds = map[string]uint64{
 	"reports forget that an entity asked for the end":   192,
 }
 
-// hardScenes are what finds mutants that random seeds seldom find.
+// hardScenes returns scenes for the mutants that random seeds seldom catch.
 func hardScenes() map[string]scene {
 	elections := func(r *stream, p *plan) { p.again(r, 60, 3*time.Second, fault{kind: elect}) }
-	// A job that is stopped ends at the largest bound that was given.
+	// A stopped job ends at the largest bound that was granted.
 	slow := func(_ *stream, s *settings) { s.turn, s.turnEvents = 50*time.Millisecond, 1 }
 	stopped := func(r *stream, p *plan) {
 		at := r.in(100*time.Millisecond, time.Second)
@@ -59,14 +59,14 @@ func hardScenes() map[string]scene {
 	}
 }
 
-// TestMutantsAreCaught shows that the checks can fail: each mistake is found within some seeds, and none of
-// them is wrong without it.
+// TestMutantsAreCaught shows that the checks can fail: each mutant is caught by some seed, and that
+// seed passes without the mutant.
 func TestMutantsAreCaught(t *testing.T) {
 	refs := newReferences()
 	hard := hardScenes()
 	for i, m := range Mutants() {
 		if testing.Short() && i%4 > 0 {
-			continue // The race detector makes them slow, and what they show is the same without it.
+			continue // mutants are slow under the race detector, and do not need it
 		}
 		t.Run(m.Name, func(t *testing.T) {
 			const seeds = 1000

@@ -5,20 +5,22 @@ import (
 	"time"
 )
 
-// network is the links between processes.
+// network models the connections between processes.
 type network struct {
 	w *world
 	r *stream
-	// cut counts what keeps frames from getting from one node to another.
+	// cut[from][to] counts the active faults that block frames in that direction.
 	cut [][]int
-	// conn numbers the connections between two nodes, the lesser first; frames of an earlier one are lost.
+	// conn[a][b], with a < b, is the number of the current connection between two nodes. Frames of
+	// an earlier connection are lost.
 	conn [][]int
-	// line holds the frames of a stream that are on the way, in order; due is how many of them would have
-	// arrived but for a cut, last when the last one arrives.
+	// line holds each stream's frames in flight, in order.
 	line [][][][]byte
-	due  [][]int
+	// due counts each stream's frames that would have arrived if it were not blocked.
+	due [][]int
+	// last is the arrival time of each stream's last frame.
 	last [][]time.Duration
-	// Counts, for the report.
+	// Frame counters for the report.
 	frames, lost, twice, harmed uint64
 }
 
@@ -36,7 +38,7 @@ func newNetwork(w *world, seed uint64, nodes int) *network {
 
 func (n *network) connection(a, b int) *int { return &n.conn[min(a, b)][max(a, b)] }
 
-// transmit puts a frame on its way. It must not be changed afterwards.
+// transmit sends a frame. The caller must not modify the frame afterwards.
 func (n *network) transmit(from, to int, frame []byte) {
 	n.frames++
 	n.w.trace.fold(uint64(from)<<32|uint64(to), uint64(len(frame)))
@@ -58,7 +60,7 @@ func (n *network) transmit(from, to int, frame []byte) {
 	n.datagram(from, to, frame, false)
 	if n.r.Bernoulli(s.twice) {
 		n.twice++
-		n.datagram(from, to, bytes.Clone(frame), false) // who receives a frame may write into it
+		n.datagram(from, to, bytes.Clone(frame), false) // the receiver may modify a frame
 	}
 }
 
@@ -84,13 +86,13 @@ func (n *network) datagram(from, to int, frame []byte, damaged bool) {
 	})
 }
 
-// queue sends a frame on a stream, which keeps order.
+// queue sends a frame on a stream, which preserves order.
 func (n *network) queue(from, to int, frame []byte) {
 	n.line[from][to] = append(n.line[from][to], frame)
 	n.expect(from, to)
 }
 
-// expect has the next frame of a stream arrive.
+// expect schedules the arrival of a stream's next frame.
 func (n *network) expect(from, to int) {
 	at := max(n.w.now+n.delay(), n.last[from][to])
 	n.last[from][to] = at
@@ -109,7 +111,7 @@ func (n *network) expect(from, to int) {
 	})
 }
 
-// sever cuts the way from one node to another.
+// sever blocks frames from one node to another.
 func (n *network) sever(from, to int) {
 	if from != to {
 		n.cut[from][to]++
@@ -138,7 +140,8 @@ func (n *network) heal(from, to int) {
 	}
 }
 
-// reset breaks the connection between two nodes: what is on the way is lost, and both ends begin again.
+// reset breaks the connection between two nodes. Frames in flight are lost, and both ends
+// reconnect.
 func (n *network) reset(a, b int) {
 	if a == b {
 		return
@@ -152,7 +155,7 @@ func (n *network) reset(a, b int) {
 	n.w.hosts[b].reconnected(a)
 }
 
-// connected reports whether two nodes run and reach each other.
+// connected reports whether two nodes are running and can reach each other.
 func (n *network) connected(a, b int) bool {
 	return n.w.hosts[a].running() && n.w.hosts[b].running() && n.cut[a][b] == 0 && n.cut[b][a] == 0
 }

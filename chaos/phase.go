@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// phase is what a job goes through when a process is killed.
+// phase is what a job is doing at the moment when a process is killed.
 type phase int
 
 const (
@@ -17,17 +17,17 @@ const (
 	inCopying
 	inCommitting
 	inRestoring
-	inMigrating // entities are on the way from one member to another, at a cut or in a restore
+	inMigrating // entities are in flight between members, at a cut or in a restore
 	phases
 )
 
-// role is what a process that is killed is to the job.
+// role is the role that a killed process has in the job.
 type role int
 
 const (
 	plainNode role = iota
 	coordinatorNode
-	partnerNode // of a member that is dead
+	partnerNode // the partner of a dead member
 	recorderNode
 	roles
 )
@@ -40,10 +40,10 @@ func (r role) String() string {
 	return [roles]string{"a plain node", "the coordinator", "the partner of a dead node", "the recorder"}[r]
 }
 
-// Kills count the processes that were killed, by what they were to the job and what the job went through.
+// Kills counts killed processes by their role and by the job's phase.
 type Kills [roles][phases]uint64
 
-// Each calls f with each pair.
+// Each calls f for every pair of role and phase.
 func (k *Kills) Each(f func(role, phase string, n uint64)) {
 	for r := range k {
 		for p, n := range k[r] {
@@ -52,7 +52,8 @@ func (k *Kills) Each(f func(role, phase string, n uint64)) {
 	}
 }
 
-// phase tells what the job at work goes through; false if there is none, or it is being set up.
+// phase returns the current job's phase. It returns false if there is no current job or the job is
+// being set up.
 func (w *world) phase() (phase, bool) {
 	job := w.log.last().Current()
 	if job == nil || job.Away {
@@ -90,7 +91,7 @@ func (w *world) phase() (phase, bool) {
 	return inRunning, true
 }
 
-// rolesOf lists what a host is to the job at work.
+// rolesOf returns the roles that a host has in the current job.
 func (w *world) rolesOf(h *host) (list []role) {
 	job := w.log.last().Current()
 	if job == nil {
@@ -122,7 +123,7 @@ func (w *world) member(job *control.Job, m int) *host { return w.hosts[w.byName(
 func (w *world) killed(h *host) {
 	p, ok := w.phase()
 	if w.shooting != nil {
-		p, ok = w.shooting.phase, true // the first of two has changed it
+		p, ok = w.shooting.phase, true // the first of two kills has changed the phase
 	}
 	if !ok {
 		return
@@ -135,22 +136,22 @@ func (w *world) killed(h *host) {
 	}
 }
 
-// sniper waits for a phase and kills a process with a role then.
+// sniper waits for a phase and then kills a process that has a given role.
 type sniper struct {
 	role  role
 	phase phase
 	fault *fault
-	// provoked says that a process was killed to bring a restore about.
+	// provoked is set once a process has been killed to force a restore.
 	provoked bool
 }
 
-// awaited is what happens when the job at work goes through a phase.
+// awaited is an action that runs when the current job reaches a phase.
 type awaited struct {
 	phase phase
 	do    func()
 }
 
-// await has something happen in a phase, or after a while if it does not come.
+// await runs do when the job reaches a phase, or after atMost if it does not.
 func (w *world) await(when phase, atMost time.Duration, do func()) {
 	a := &awaited{when, do}
 	w.awaited = append(w.awaited, a)
@@ -164,7 +165,8 @@ func (w *world) come(a *awaited) {
 	}
 }
 
-// snipe is called where the phase of a job may have changed.
+// snipe triggers the snipers and actions that wait for the job's current phase. It is called
+// wherever the phase may have changed.
 func (w *world) snipe() {
 	if len(w.snipers)+len(w.awaited) == 0 {
 		return
@@ -194,7 +196,7 @@ func (w *world) snipe() {
 	}
 }
 
-// provoke kills a member of a job that has a checkpoint, so that it is restored.
+// provoke forces a restore by killing a member of a job that has a checkpoint.
 func (w *world) provoke(s *sniper) {
 	job := w.log.last().Current()
 	if s.provoked || job.Newest() == nil || !w.shots.Bernoulli(0.2) {
@@ -211,7 +213,7 @@ func (w *world) provoke(s *sniper) {
 	})
 }
 
-// shoot kills a process with a role if the phase is still the one that was waited for.
+// shoot kills a process with the sniper's role, if the job is still in the sniper's phase.
 func (w *world) shoot(s *sniper) {
 	now, ok := w.phase()
 	if !ok || now != s.phase || !slices.Contains(w.snipers, s) {

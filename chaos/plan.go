@@ -9,57 +9,59 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// kind of a fault.
+// kind is the kind of a fault.
 type kind string
 
 const (
-	crash     kind = "crash"     // a process dies; another one is started later, or never
-	pause     kind = "pause"     // a process is stopped and goes on later
+	crash     kind = "crash"     // a process dies, and is restarted later or never
+	pause     kind = "pause"     // a process is stopped, and continues later
 	partition kind = "partition" // a group of nodes is cut off from the others
 	isolate   kind = "isolate"   // a node is cut off from all others
 	apart     kind = "apart"     // two nodes cannot reach each other
-	oneWay    kind = "one-way"   // nothing gets from one node to another
-	flap      kind = "flap"      // two nodes lose and find each other again and again
+	oneWay    kind = "one-way"   // one node cannot send to another
+	flap      kind = "flap"      // two nodes are repeatedly disconnected
 	reset     kind = "reset"     // the connection between two nodes breaks
-	elect     kind = "elect"     // the log elects another leader for no reason
-	ambush    kind = "ambush"    // the log elects another leader each time a cut or the end begins
+	elect     kind = "elect"     // the log holds a needless election
+	ambush    kind = "ambush"    // the log holds an election when a cut or the end starts
 	jump      kind = "jump"      // a node's clock jumps
 	slow      kind = "slow"      // a node computes slowly
-	slowDisk  kind = "disk"      // a node writes results slowly
-	lag       kind = "lag"       // a node is told of the log late
-	brake     kind = "brake"     // a user pauses the job and resumes it
-	steer     kind = "steer"     // a user pauses the job and moves it on in steps
+	slowDisk  kind = "disk"      // a node's disk is slow
+	lag       kind = "lag"       // a node receives log entries late
+	brake     kind = "brake"     // a user pauses the job and lets it continue
+	steer     kind = "steer"     // a user pauses the job and advances it in steps
 	stop      kind = "stop"      // a user stops the job
-	snipe     kind = "snipe"     // a process with a role is killed in a phase of a checkpoint or restore
-	leave     kind = "leave"     // a node has a last checkpoint taken, says that it leaves, ends in a phase and joins again in one
-	drain     kind = "drain"     // a node hands its regions over, ends, and comes back
+	snipe     kind = "snipe"     // a process with a given role is killed in a given phase
+	leave     kind = "leave"     // a node shuts down gracefully and rejoins, in a given phase
+	drain     kind = "drain"     // a node hands its regions over, exits and restarts
 	join      kind = "join"      // a node is absent at first, and starts later
-	upset     kind = "upset"     // the next hand-over meets a kill
-	unseat    kind = "unseat"    // the next hand-over meets an election
-	wipe      kind = "wipe"      // a process dies with its disk
+	upset     kind = "upset"     // a process is killed during the next handover
+	unseat    kind = "unseat"    // an election is held during the next handover
+	wipe      kind = "wipe"      // a process dies and its disk is erased
 	flip      kind = "flip"      // a bit of a stored checkpoint flips
 	stale     kind = "stale"     // a process is restarted with an old copy of its disk
 	foreign   kind = "foreign"   // a process is restarted with a copy of another node's disk
-	full      kind = "full"      // a disk has no room
+	full      kind = "full"      // a disk is full
 	save      kind = "save"      // a user asks for a checkpoint
-	suspend   kind = "suspend"   // a user suspends the job, and lets it go on
+	suspend   kind = "suspend"   // a user suspends the job and resumes it
 )
 
 // leaderNode stands for the node that leads the log when the fault begins.
 const leaderNode = -1
 
-// fault is something that goes wrong.
+// fault is one planned fault.
 type fault struct {
 	kind  kind
 	at    time.Duration
-	lasts time.Duration // 0 of a crash: for good
-	a, b  int           // nodes, where they matter
-	group uint          // of a partition: a bit for each node
-	by    time.Duration // of a jump; the period of a flap or a steer; how long a snipe or a leave waits for its phase
-	role  role          // of a snipe, whom it kills
-	phase phase         // and when; in which a leave ends, and joins
-	saved bool          // only when a checkpoint was committed
-	times float64       // of slow and disk: how many times as slow
+	lasts time.Duration // for a crash, 0 means permanent
+	a, b  int           // the affected nodes, if the kind has any
+	group uint          // for a partition, one bit per node
+	// by is the size of a clock jump, the period of a flap or steer, or how long a snipe or leave
+	// waits for its phase.
+	by    time.Duration
+	role  role    // for a snipe, the role of the process to kill
+	phase phase   // the phase in which a snipe kills, or a leave exits and rejoins
+	saved bool    // for a snipe, wait until a checkpoint has been committed
+	times float64 // for slow and slowDisk, the slowdown factor
 }
 
 func nodeName(i int) string {
@@ -109,21 +111,21 @@ func (f *fault) String() string {
 	return s
 }
 
-// plan is what goes wrong in a run.
+// plan is the list of faults of a run.
 type plan struct {
 	faults []fault
-	// fromJob says that the times of faults count from when the first job begins, or from latestJob if none
-	// has by then; otherwise they count from the start of the cluster.
+	// fromJob makes fault times relative to the start of the first job, or to latestJob if no job
+	// has started by then. Otherwise they are relative to the start of the cluster.
 	fromJob bool
-	// length is when all faults are over, counted like them.
+	// length is the time at which the last fault ends, relative to the same origin.
 	length time.Duration
 }
 
-// latestJob bounds how long faults wait for a job.
+// latestJob is the longest time for which faults wait for a job to start.
 const latestJob = 6 * time.Second
 
-// drawPlan draws faults: how many, which kinds and how long is drawn for each seed anew, so that some runs
-// have many of one kind.
+// drawPlan draws the faults of a seed. Their number, the weights of the kinds and the time window
+// differ per seed, so that some runs have many faults of one kind.
 func drawPlan(seed uint64, s *settings) *plan {
 	r := newStream(seed, streamFaults)
 	p := &plan{}
@@ -147,7 +149,8 @@ func drawPlan(seed uint64, s *settings) *plan {
 			weights[i] *= 3
 		}
 	}
-	// Only one disk loses what it had said to be durable, so that of each part a good copy stays; but for losses.
+	// Only one disk loses durable data, so that a good copy of every part survives. The faults of
+	// drawLosses are the exception.
 	victim := r.n(len(s.roles))
 	for range count {
 		if i := r.Pick(weights); i >= 0 {
@@ -162,8 +165,8 @@ func drawPlan(seed uint64, s *settings) *plan {
 	return p
 }
 
-// drawLosses draws nodes whose processes die with their disks, two at a time that may be partners: mostly where there is
-// an archive.
+// drawLosses draws the almost simultaneous loss of two nodes, which may be partners, with their
+// disks. It does so mostly for clusters with an archive.
 func (p *plan) drawLosses(r *stream, s *settings, window time.Duration) {
 	if nodes := len(s.roles); nodes > 1 && r.Bernoulli(map[bool]float64{true: 0.5, false: 0.05}[s.archive > 0]) {
 		a, at := r.n(nodes), r.in(window/2, 3*window)
@@ -173,7 +176,7 @@ func (p *plan) drawLosses(r *stream, s *settings, window time.Duration) {
 	}
 }
 
-// drawLeaves draws nodes that leave in an orderly way and join again.
+// drawLeaves draws nodes that shut down gracefully and rejoin.
 func (p *plan) drawLeaves(r *stream, s *settings, window time.Duration) {
 	if !r.Bernoulli(0.2) {
 		return
@@ -230,7 +233,7 @@ func drawFault(r *stream, k kind, s *settings, window time.Duration, victim int)
 	return f
 }
 
-// drawLength draws how long a fault lasts: mostly less than what makes a node count as lost.
+// drawLength draws the duration of a fault. Most are too short for a node to be declared lost.
 func drawLength(r *stream) time.Duration {
 	switch x := r.Float64(); {
 	case x < 0.85:
@@ -241,8 +244,8 @@ func drawLength(r *stream) time.Duration {
 	return r.in(5*time.Second, 25*time.Second)
 }
 
-// settle lets no more nodes die for good than the cluster and its jobs can do without, and notes when all
-// faults are over.
+// settle makes permanent crashes temporary where the cluster or its jobs cannot spare the node, and
+// computes the plan's length.
 func (p *plan) settle(s *settings) {
 	voters, workers := 0, 0
 	for _, role := range s.roles {
@@ -284,7 +287,7 @@ func (p *plan) settle(s *settings) {
 	}
 }
 
-// without returns the plan without one of its faults.
+// without returns a copy of the plan without fault i.
 func (p *plan) without(i int, s *settings) *plan {
 	q := &plan{fromJob: p.fromJob}
 	q.faults = append(append(q.faults, p.faults[:i]...), p.faults[i+1:]...)

@@ -6,8 +6,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// probe sits between a process's loop and its machines. It shows all messages to the invariant checks and lets the
-// mutant alter them.
+// probe sits between a process's message loop and its state machines. It passes all messages to the
+// invariant checks and lets the mutant alter them.
 type probe struct{ *process }
 
 // Step implements nodeloop.Agent.

@@ -9,7 +9,8 @@ import (
 	"github.com/simnode/simnode/nodeloop"
 )
 
-// process is one process of a node. It drives the production message loop in simulated time, as its nodeloop.Host.
+// process is one process of a node. It drives the production message loop in simulated time, as its
+// nodeloop.Host.
 type process struct {
 	*host
 	boot   string
@@ -22,27 +23,30 @@ type process struct {
 	coord  *control.Coordinator
 	exec   *executor
 	peers  []*peer // nil for itself
-	// shift is by how much its clock has jumped.
+	// shift is the sum of the clock's jumps.
 	shift time.Duration
-	// leaving says that it has told the others that it leaves.
+	// leaving is set once the process has announced that it is shutting down.
 	leaving bool
-	// draining says that it wants to give up its regions.
+	// draining is set while the process wants to hand its regions over.
 	draining bool
 
-	// arrivals run in order at the start of the next turn; scheduled says that this turn is on the agenda.
-	arrivals  []func()
+	// arrivals run in order at the start of the message loop's next iteration.
+	arrivals []func()
+	// scheduled is set while that iteration is on the agenda.
 	scheduled bool
-	// stopped is what fell due while the process was stopped.
+	// stopped holds the actions that fell due while the process was stopped.
 	stopped []func()
-	// hearing is what the agent is taking in, as it was sent; nil for other inputs than messages.
+	// hearing is the message that the agent is handling, before any mutation. It is nil for other
+	// inputs.
 	hearing *control.Heard
-	// term is the latest that the agent was told of in its epoch.
+	// term is the highest term that the agent has received in its epoch.
 	term    uint64
 	applied int
-	// last is what the agent said of itself before, newest the latest epoch that it was in.
-	last   control.AgentStatus
+	// last is the agent's status at the previous check.
+	last control.AgentStatus
+	// newest is the highest epoch that the agent has been in.
 	newest uint64
-	// late is what a mutant states later; looked up, never iterated.
+	// late holds the sent batches that a mutant reports late. It is never iterated.
 	late map[int][]lbts.Sent
 }
 
@@ -59,7 +63,8 @@ func newProcess(h *host) *process {
 	return p
 }
 
-// later does something in the process after a while of its running.
+// later runs do after d. It drops do if the process has died, and defers it while the process is
+// stopped.
 func (p *process) later(d time.Duration, do func()) {
 	p.w.after(d, func() { p.unlessOver(do) })
 }
@@ -79,7 +84,7 @@ func (p *process) unlessOver(do func()) {
 	}
 }
 
-// now is the time of the machines' clock, which jumps; steady that of the links, which does not.
+// now returns the state machines' clock, which can jump. The links use steady, which cannot.
 func (p *process) now() time.Duration    { return p.steady() + p.shift }
 func (p *process) steady() time.Duration { return time.Duration(float64(p.w.now-p.born) * p.rate) }
 
@@ -88,16 +93,16 @@ func (p *process) tick() {
 	p.later(p.w.settings.tick, p.tick)
 }
 
-// put hands the loop an input.
+// put queues an input for the message loop.
 func (p *process) put(in control.Input) { p.nextTurn(func() { p.inbox.Add(in) }) }
 
-// nextTurn schedules a turn and runs do at its start.
+// nextTurn schedules an iteration of the message loop, and runs do at its start.
 func (p *process) nextTurn(do func()) {
 	p.arrivals = append(p.arrivals, do)
 	p.schedule()
 }
 
-// schedule makes sure that a turn comes soon, unless the process is stopped.
+// schedule ensures that the message loop runs soon, unless the process is stopped.
 func (p *process) schedule() {
 	if !p.scheduled && p.pauses == 0 {
 		p.scheduled = true

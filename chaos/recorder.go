@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// recorder is what the recording member does besides.
+// recorder is the additional state of the member that is the job's recorder.
 type recorder struct {
 	w        *world
 	task     *task
@@ -23,12 +23,13 @@ type recorder struct {
 	at       sim.Time
 	how      control.Ending
 	uneven   bool
-	// saving is the checkpoint that waits for all before its time, later are floors beyond it.
+	// saving is the checkpoint that is waiting for all observations before its time, or nil.
 	saving *saving
-	// told is the latest floor.
-	told  sim.Time
+	// told is the highest floor passed to the merger.
+	told sim.Time
+	// later holds the floors that are deferred because they lie beyond that checkpoint's time.
 	later []*control.Floor
-	// resumed says that it is known how much was recorded before the epoch.
+	// resumed is set once the number of observations recorded before this epoch is known.
 	resumed bool
 }
 
@@ -64,7 +65,7 @@ func (r *recorder) final(from int, data []byte, last bool) error {
 
 func (r *recorder) complete() bool { return r.how != 0 && !slices.Contains(r.ended, false) }
 
-// save notes what is to be saved of the recording: exactly what was observed before the checkpoint.
+// save arranges for a checkpoint to cover exactly the observations before its time.
 func (r *recorder) save(v *saving) error {
 	if v.over {
 		return nil
@@ -73,7 +74,8 @@ func (r *recorder) save(v *saving) error {
 	return r.look()
 }
 
-// floor lets observations below a time go to the tape; what would pass the time of a checkpoint waits.
+// floor releases the observations before the floor to the tape. A floor beyond a pending checkpoint
+// is deferred.
 func (r *recorder) floor(f *control.Floor) error {
 	if r.saving != nil && f.At > r.saving.at {
 		if r.told < r.saving.at {
@@ -89,7 +91,8 @@ func (r *recorder) floor(f *control.Floor) error {
 	return r.look()
 }
 
-// look takes the state of the tape when it has all up to the checkpoint.
+// look stores the tape's position in the pending checkpoint, once the tape has every observation
+// before the checkpoint's time.
 func (r *recorder) look() error {
 	v := r.saving
 	if v == nil {
@@ -107,7 +110,7 @@ func (r *recorder) look() error {
 	return r.goOn()
 }
 
-// forget ends the wait for a checkpoint.
+// forget stops waiting for an abandoned checkpoint.
 func (r *recorder) forget(v *saving) {
 	if r.saving == v {
 		if err := r.goOn(); err != nil {
@@ -127,7 +130,7 @@ func (r *recorder) goOn() error {
 	return nil
 }
 
-// outcome is what a job leaves in the log.
+// outcome is the result that a job stores in the log.
 type outcome struct {
 	Digest   uint64         `json:"digest"`
 	Events   uint64         `json:"events"`
@@ -139,7 +142,7 @@ type outcome struct {
 	Uneven   bool           `json:"uneven,omitempty"`
 }
 
-// result puts the outcome of the job together.
+// result assembles and encodes the job's outcome.
 func (r *recorder) result() ([]byte, error) {
 	if err := r.merger.Floor(r.at, r.frames); err != nil {
 		return nil, err
@@ -159,7 +162,7 @@ func (r *recorder) result() ([]byte, error) {
 	return json.Marshal(o)
 }
 
-// tape compares observations with the reference as they come.
+// tape is a sink that compares each observation with the reference.
 type tape struct {
 	w   *world
 	ref *reference

@@ -11,21 +11,22 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// reference is what an undisturbed run of a program gives.
+// reference is the outcome of a fault-free run of a program.
 type reference struct {
 	digest   uint64
 	events   uint64
 	entities int
 	results  string
-	// end is the time reached, stopped that an entity ended the run there.
-	end     sim.Time
+	// end is the time that the run reached.
+	end sim.Time
+	// stopped is set if an entity stopped the run.
 	stopped bool
-	// failure of the model, or nil.
+	// failure is the model's failure, or nil.
 	failure *node.Failure
 	obs     []observation
 }
 
-// observation is what is kept of an observation to compare it.
+// observation is a sim.Observation, reduced to what the comparison needs.
 type observation struct {
 	at   sim.Time
 	hash uint64
@@ -76,7 +77,7 @@ func resultsOf(p *sim.Program, out *node.Outcome) (string, error) {
 	return fmt.Sprint(values), nil // fmt prints maps in order of key
 }
 
-// below returns how many observations lie before a time.
+// below returns the number of observations before t.
 func (r *reference) below(t sim.Time) int {
 	lo, hi := 0, len(r.obs)
 	for lo < hi {
@@ -90,7 +91,7 @@ func (r *reference) below(t sim.Time) int {
 	return lo
 }
 
-// references keeps references for the seeds that share a program. It is safe for concurrent use.
+// references caches references for the seeds that share a program. It is safe for concurrent use.
 type references struct {
 	mu   sync.Mutex
 	kept map[refKey]*refEntry // looked up, never iterated
@@ -108,7 +109,7 @@ type refEntry struct {
 	err  error
 }
 
-// maxKept bounds the references that are kept.
+// maxKept is the capacity of the cache of references.
 const maxKept = 64
 
 func newReferences() *references { return &references{kept: map[refKey]*refEntry{}} }

@@ -10,13 +10,13 @@ import (
 	"github.com/simnode/simnode/node"
 )
 
-// Pieces of a restore begin with what they are.
+// The first byte of a restore piece is its type.
 const (
 	pieceOfPart byte = iota + 1
 	pieceOfTape
 )
 
-// restoredFrom is the checkpoint that a job's epoch begins from, nil if there is none.
+// restoredFrom returns the checkpoint from which a job's epoch resumes, or nil.
 func restoredFrom(job *control.Job) *control.Checkpoint {
 	if job.Restore == nil {
 		return nil
@@ -58,7 +58,8 @@ type unreadable struct {
 
 func (u *unreadable) Error() string { return u.err.Error() }
 
-// retrieve reads the parts of which this member is the source, and hands out what is not its own.
+// retrieve reads the parts of which this member is the source, and sends the other members their
+// share.
 func (e *executor) retrieve(s *task) error {
 	c := restoredFrom(s.job)
 	if c == nil {
@@ -107,7 +108,7 @@ func chunksOf(from *disk, k partKey, region int, chain []uint64) node.RegionChun
 			}
 			x := from.parts[partKey{k.job, n, k.part}]
 			if x == nil {
-				continue // a mutant looks for it
+				continue // only a mutant reads a missing increment
 			}
 			for _, c := range x.chunks {
 				if c.region != region {
@@ -122,7 +123,7 @@ func chunksOf(from *disk, k partKey, region int, chain []uint64) node.RegionChun
 	}
 }
 
-// handTape tells the member that records how much was recorded.
+// handTape sends the recorder the number of observations in the checkpoint.
 func (e *executor) handTape(s *task, n int) {
 	if s.recorder != nil {
 		s.recorder.resume(n)
@@ -132,7 +133,7 @@ func (e *executor) handTape(s *task, n int) {
 	e.p.put(control.RestorePiece{Epoch: s.job.Epoch, To: s.job.Recorder, Data: data})
 }
 
-// resume has the tape go on after n observations.
+// resume positions the tape after n observations, and checks n against the reference.
 func (r *recorder) resume(n int) {
 	at := r.task.job.Restore.At
 	if want := r.tape.ref.below(at); n != want {
@@ -170,7 +171,7 @@ func (e *executor) TakeRestored(from int, data []byte, last bool) error {
 	return nil
 }
 
-// restored ends a restore when all is in.
+// restored ends the restore once all pieces have arrived.
 func (e *executor) restored(s *task) {
 	if !s.retrieved || s.lasts < len(s.job.Members)-1 || s.restored {
 		return

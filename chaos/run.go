@@ -5,57 +5,65 @@ import (
 	"time"
 )
 
-// Result is how the run of a seed went.
+// Result is the outcome of running one seed.
 type Result struct {
 	Seed uint64
-	// Steps taken, and the simulated time that they took.
+	// Steps is the number of simulation steps.
 	Steps uint64
-	Time  time.Duration
-	// Hash covers every step.
+	// Time is the simulated time that the steps took.
+	Time time.Duration
+	// Hash is a hash of every step.
 	Hash uint64
-	// Wrong says what was found wrong first, empty if nothing was; at which step and time.
+	// Wrong describes the first failed check, or is empty. WrongStep and WrongTime say when it
+	// failed.
 	Wrong     string
 	WrongStep uint64
 	WrongTime time.Duration
-	// Cluster and Faults tell what was played, Last are the last events.
+	// Cluster and Faults describe the simulated cluster and its faults.
 	Cluster string
 	Faults  []string
-	Last    []string
-	Counts  Counts
+	// Last holds the last events before a failure.
+	Last   []string
+	Counts Counts
 }
 
-// Counts tell what happened in runs, so that one sees what they test.
+// Counts counts what happened in runs, which shows what the runs have covered.
 type Counts struct {
-	// Nodes and jobs that were wanted; Epochs in which they ran, with Members; Recoveries are the epochs after
-	// the first of a job; jobs that Failed as their model does.
+	// Nodes and Jobs count the nodes and the requested jobs. Epochs counts the jobs' epochs, and
+	// Members the members of all epochs. Recoveries counts the epochs that followed a loss or a
+	// suspension. Failed counts failed jobs.
 	Nodes, Jobs, Epochs, Members, Recoveries, Failed uint64
-	// Commits of checkpoints; parts Abandoned by a member; parts that were found Unfit at a restore; jobs that
-	// Surrendered since a part had no good copy left.
+	// Commits counts committed checkpoints, Abandoned the parts that a member abandoned, and Unfit
+	// the parts that a restore found unreadable. Surrendered counts the jobs that failed because a
+	// part had no good copy left.
 	Commits, Abandoned, Unfit, Surrendered uint64
-	// Archived checkpoints, parts Fetched from the archive, and jobs that went back to an Older checkpoint since the
-	// newest had a part without a good copy.
+	// Archived counts archived checkpoints, and Fetched the parts read from the archive. Older
+	// counts fallbacks to an older checkpoint because a part of the newest had no good copy.
 	Archived, Fetched, Older uint64
-	// HandOvers are epochs that began without a loss, in which nodes Joined; nodes that Drained ended with nothing left on
-	// them; Upsets are kills and elections during a hand-over.
+	// HandOvers counts handovers, and Joined the nodes that became members in them. Drained counts
+	// the nodes that exited after draining. Upsets counts kills and elections during a handover.
 	HandOvers, Joined, Drained, Upsets uint64
-	// Widenings counts how often a job went back after a jump beyond its ghost margins.
+	// Widenings counts the rollbacks after a jump beyond the ghost margins.
 	Widenings uint64
-	// Restores of a checkpoint by all members of an epoch.
+	// Restores counts the restores that all members of an epoch completed.
 	Restores uint64
-	// Kills of processes.
+	// Kills counts killed processes.
 	Kills Kills
-	// Faults, of which Crashes; Elections of the log; Takeovers of a job by another coordinator, in the
-	// middle of a cut, and at the end of the run.
+	// Faults counts planned faults, Crashes the deaths of processes, and Elections those of the
+	// log. Takeovers counts all takeovers, MidCut those during a cut, and AtEnd those at the end of
+	// a run.
 	Faults, Crashes, Elections, Takeovers, MidCut, AtEnd uint64
-	// Frames on links; those lost, repeated, damaged.
+	// Frames counts the frames on links, and the others those that were lost, duplicated or
+	// damaged.
 	Frames, FramesLost, Repeated, Damaged uint64
-	// Turns of regions, Bounds checked, Cuts completed, entities that Migrated to another member at one.
+	// Turns counts time slices, Bounds checked bounds, and Cuts completed cuts. Migrated counts the
+	// entities that migrated to another member.
 	Turns, Bounds, Cuts, Migrated uint64
-	// Balances are the cuts with a new map.
+	// Balances counts the cuts that adopted a new map.
 	Balances uint64
 }
 
-// Add sums counts up.
+// Add adds o to c.
 func (c *Counts) Add(o *Counts) {
 	theirs := o.all()
 	for i, x := range c.all() {
@@ -78,7 +86,7 @@ func (c *Counts) all() []*uint64 {
 	}
 }
 
-// play plays a cluster under a plan.
+// play simulates a cluster with the faults of a plan.
 func play(seed uint64, s *settings, p *plan, m *Mutant, refs *references) *Result {
 	w := newWorld(seed, s, p, m, refs)
 	w.run()

@@ -9,16 +9,17 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// saving is a checkpoint that a task writes, with its copy at the partner.
+// saving tracks the checkpoint part that a task is writing, and its copy on the partner.
 type saving struct {
 	key     partKey
 	at      sim.Time
 	partner int
 	capture *node.Capture
 	part    *storedPart
-	// written says that all chunks are written; logged that it is known what was recorded up to it.
+	// written is set once all chunks are written, and logged once the tape's position is known.
 	written, logged bool
-	// own and copied say that the part and its copy are durable; told that the agent knows.
+	// own is set once the part is durable, copied once its copy is, and told once the agent has
+	// been given the outcome.
 	own, copied, told bool
 	over              bool
 }
@@ -42,14 +43,14 @@ func (e *executor) Checkpoint(n uint64, at sim.Time, partner int) {
 	e.w.snipe()
 }
 
-// writeChunk writes a piece of a checkpoint in its time.
+// writeChunk writes the next piece of a checkpoint after a disk delay.
 func (s *task) writeChunk(v *saving) {
 	w := s.p.w
 	s.p.afterDisk(w.settings.store, func() {
 		switch {
 		case s.gone || v.over:
 			return
-		case s.cutting: // no region may be looked into
+		case s.cutting: // regions must not be read during a cut
 			s.writeChunk(v)
 			return
 		case s.p.disk.full > 0:
@@ -74,7 +75,7 @@ func (s *task) writeChunk(v *saving) {
 	})
 }
 
-// seal makes the part durable when all of it is written.
+// seal syncs the part once it is completely written.
 func (s *task) seal(v *saving) {
 	w := s.p.w
 	if !v.written || !v.logged || v.over {
@@ -100,7 +101,7 @@ func (s *task) seal(v *saving) {
 	})
 }
 
-// saved tells the agent when all is durable.
+// saved notifies the agent once the part and its copy are both durable.
 func (s *task) saved(v *saving) {
 	if !v.own || !v.copied || v.told {
 		return
@@ -167,7 +168,7 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 	}
 }
 
-// afterCut does something to regions now, or at the end of the cut under way.
+// afterCut runs do now, or at the end of the current cut if one is in progress.
 func (s *task) afterCut(do func()) {
 	if s.cutting {
 		s.deferred = append(s.deferred, do)
@@ -176,14 +177,14 @@ func (s *task) afterCut(do func()) {
 	do()
 }
 
-// What copyMessage may be.
+// Values of copyMessage.Op.
 const (
 	copyChunk byte = iota + 1
 	copyEnd
 	copyAnswer
 )
 
-// copyMessage goes from a member to its partner and back.
+// copyMessage is a message between a member and its partner about the copy of a part.
 type copyMessage struct {
 	Op     byte
 	Epoch  uint64
@@ -207,7 +208,7 @@ func (s *task) copyOut(v *saving, m copyMessage) {
 	s.p.sendCopy(s.job.Members[v.partner], s.job.Boots[v.partner], m)
 }
 
-// sendCopy puts a message about a copy on the link to a process.
+// sendCopy sends a copyMessage to a process.
 func (p *process) sendCopy(to, boot string, m copyMessage) {
 	data, err := json.Marshal(m)
 	if err != nil {
@@ -219,7 +220,7 @@ func (p *process) sendCopy(to, boot string, m copyMessage) {
 	p.schedule()
 }
 
-// hearCopy takes in a message about a copy of a process of another node. What is of another epoch is refused.
+// hearCopy handles a copyMessage from another node. It ignores messages of other epochs.
 func (p *process) hearCopy(from int, boot string, data []byte) {
 	var m copyMessage
 	if err := json.Unmarshal(data, &m); err != nil {
@@ -257,7 +258,7 @@ func (p *process) hearCopy(from int, boot string, data []byte) {
 		answer := copyMessage{Op: copyAnswer, Epoch: m.Epoch, Job: m.Job, Number: m.Number, Part: m.Part}
 		switch {
 		case p.disk.parts[key] != part:
-			return // another disk
+			return // the part or the disk has been replaced
 		case p.disk.full > 0:
 			answer.Err = "the disk is full"
 		case part.sum() != part.root:

@@ -9,10 +9,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// stream is a random stream of a subsystem.
+// stream is the random stream of one subsystem.
 type stream struct{ sim.Rand }
 
-// Subsystems with a stream of their own, so that one draws the same whatever another one does.
+// Each subsystem has its own stream, so that its draws do not depend on those of the others.
 const (
 	streamTopology sim.EntityID = iota + 1
 	streamSettings
@@ -51,48 +51,49 @@ func (s *stream) in(a, b time.Duration) time.Duration {
 	return a + time.Duration(s.IntN(int64(b-a)))
 }
 
-// exp returns an exponential duration.
+// exp returns an exponentially distributed duration.
 func (s *stream) exp(mean time.Duration) time.Duration {
 	return time.Duration(s.ExpDuration(sim.Duration(mean)))
 }
 
-// pick returns one of a list.
+// pick returns a random element of list.
 func pick[T any](s *stream, list ...T) T { return list[s.n(len(list))] }
 
-// settings are all that a seed draws but for faults and programs.
+// settings holds everything that a seed draws, except for the faults and the programs.
 type settings struct {
 	roles   []control.Role
 	workers []int
-	// capacities are those that were given, by node; never iterated.
+	// capacities maps a node to its capacity, if one is set. It is never iterated.
 	capacities map[int]float64
-	// rates are how fast the clocks run.
+	// rates holds the speed of each node's clock, relative to simulated time.
 	rates []float64
 
 	config control.Config
 	tick   time.Duration
-	// batched says that a coordinator takes all inputs of a moment at once.
+	// batched makes a coordinator handle all simultaneous inputs in one call.
 	batched bool
 
 	net  netSettings
 	link link.Config
 
-	// Of the replicated log: time between heartbeats, until a leader without followers steps down, until
-	// an election begins, to commit, to tell a follower.
+	// Timing of the replicated log: the heartbeat interval, the leader's lease, the election
+	// timeout, and the mean delays of a commit and of replication to a follower.
 	heartbeat, lease, election, commit, replicate time.Duration
 
-	// Of gossip: time between rounds, and until a node that is not heard counts as dead.
+	// Timing of gossip: the interval between rounds, and the silence after which a node is
+	// considered dead.
 	gossipEvery, suspect time.Duration
 
-	// Of work: time for a step of the protocol's machines, for a turn, to set a job up, to write an item
-	// of results.
+	// Mean durations of an iteration of the message loop, a time slice, the setup of a job, and one
+	// write by the recorder.
 	step, turn, setup, write time.Duration
 	turnEvents               uint64
-	// store and sync are the times to write a piece of a checkpoint, and to make it durable.
+	// Mean durations of writing one piece of a checkpoint, and of a sync.
 	store, sync time.Duration
 	flush       float64
-	// fullLinks and fullDisk are how much may wait until a node says backlog, in bytes and items.
+	// Backlog limits: for the links in bytes, and for the disk in pending writes.
 	fullLinks, fullDisk int
-	// archive is how long a checkpoint takes to be in the archive; 0 where there is none.
+	// archive is the mean time to archive a checkpoint, or 0 if there is no archive.
 	archive time.Duration
 
 	jobs []jobSettings
@@ -105,23 +106,23 @@ type jobSettings struct {
 	checkpoints    control.Checkpoints
 	pace           float64
 	balance        string
-	// after the start of the cluster, when it is submitted.
+	// at is the time of submission, relative to the start of the cluster.
 	at time.Duration
 }
 
-// netSettings are how links behave where nothing is wrong.
+// netSettings describes how the network behaves while no fault is active.
 type netSettings struct {
-	// stream keeps order and loses nothing until it breaks. Otherwise each frame may be lost, come twice
-	// or damaged, or be overtaken.
+	// stream selects connections that preserve order and lose nothing until they break. Otherwise
+	// each frame may be lost, duplicated, damaged or reordered.
 	stream             bool
 	delay, jitter      time.Duration
 	loss, twice, harm  float64
 	spike              float64 // probability of a much longer delay
 	spikeDelay         time.Duration
-	breaksAfterHealing float64 // of a stream
+	breaksAfterHealing float64 // probability that a stream resets after a partition
 }
 
-// drawSettings draws what the seed decides.
+// drawSettings draws the settings of a seed.
 func drawSettings(seed uint64) *settings {
 	r := newStream(seed, streamTopology)
 	s := &settings{}
@@ -162,7 +163,7 @@ func drawSettings(seed uint64) *settings {
 	return s
 }
 
-// drawSaves draws when checkpoints are taken and how long that takes.
+// drawSaves draws the checkpoint schedules and the timing of checkpoint storage.
 func (s *settings) drawSaves(r *stream) {
 	ms := time.Millisecond
 	for i := range s.jobs {
@@ -180,7 +181,8 @@ func (s *settings) drawSaves(r *stream) {
 	s.config.HolderWait, s.config.MostRecoveries = r.in(5*time.Second, 30*time.Second), 1000
 }
 
-// drawPace draws runs that are held back to a pace or a horizon, and checkpoints that follow from what they cost.
+// drawPace draws paces, the horizon, checkpoint intervals that adapt to their cost, and load
+// balancing policies.
 func (s *settings) drawPace(r *stream) {
 	for i := range s.jobs {
 		j := &s.jobs[i]
@@ -197,7 +199,7 @@ func (s *settings) drawPace(r *stream) {
 	}
 }
 
-// programShare is how many neighbouring seeds share a program, whose reference is then run once.
+// programShare is the number of consecutive seeds that share a program, and so one reference run.
 const programShare = 4
 
 func (s *settings) draw(r *stream) {
@@ -241,7 +243,7 @@ func (s *settings) draw(r *stream) {
 	s.fullLinks, s.fullDisk = pick(r, 8<<10, 128<<10, 8<<20), pick(r, 8, 100, 10000)
 }
 
-// String tells what kind of cluster it is.
+// String describes the cluster in one line.
 func (s *settings) String() string {
 	links := "stream"
 	if !s.net.stream {

@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// drawSteering draws users who pause the job and move it on in steps, as a view does.
+// drawSteering draws users who pause the job and advance it in steps, as the live view does.
 func (p *plan) drawSteering(r *stream, window time.Duration) {
 	if !r.Bernoulli(0.3) {
 		return
@@ -17,16 +17,16 @@ func (p *plan) drawSteering(r *stream, window time.Duration) {
 	}
 }
 
-// steering is the last control.Hold that was given since the job was paused.
+// steering describes the last control.Hold that was sent since the job was paused.
 type steering struct {
 	to    *process
 	term  uint64
 	until sim.Time
-	// exact says that it was given to a job that was held no later than until, which must therefore come to rest there.
+	// exact is set if the job was then held at or before until, so that it must stop exactly there.
 	exact bool
 }
 
-// steer takes a step every so often, and returns what ends that.
+// steer pauses the job and calls step at the given interval. It returns a function that ends this.
 func (u *user) steer(every time.Duration) (end func()) {
 	over := false
 	var again func()
@@ -42,7 +42,7 @@ func (u *user) steer(every time.Duration) (end func()) {
 	return func() { over, u.brakes = true, u.brakes-1 }
 }
 
-// step checks where the job rests, and mostly lets it go a little further.
+// step checks where a paused job is held, and randomly advances it a little.
 func (u *user) step() {
 	w, r := u.w, u.steps
 	state := w.log.last()
@@ -54,7 +54,7 @@ func (u *user) step() {
 		return
 	}
 	p := w.hosts[w.log.leader].p
-	if p == nil || len(p.arrivals) > 0 { // it may not have seen the last step
+	if p == nil || len(p.arrivals) > 0 { // the process may not have seen the last step yet
 		return
 	}
 	at, status := p.coord.Position(), p.coord.Status()
@@ -73,7 +73,7 @@ func (u *user) step() {
 	p.put(control.Hold{Job: job.ID, Until: until, Paused: state.Applied})
 }
 
-// noteHold remembers where a coordinator's job is while a hold is in force.
+// noteHold records the time of a coordinator's job while a hold is in force.
 func (u *user) noteHold(p *process) {
 	if at := p.coord.Position(); at.Steered {
 		if u.heldAt == nil {
@@ -83,7 +83,8 @@ func (u *user) noteHold(p *process) {
 	}
 }
 
-// judgeHeld checks that a job rests where it was told to, and that all events before that time have run and no others.
+// judgeHeld checks that a job is held at the requested time, and that exactly the events before
+// that time have run.
 func (w *world) judgeHeld(at control.Position, s steering) {
 	if s.exact && at.Now != s.until {
 		w.fail("%s rests at %v, and was told to go to %v", at.Job, at.Now, s.until)

@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// A stopped job does not wait for regions that are slow to catch up, and what it has recorded is right.
+// A stopped job does not wait for slow regions to catch up, and its recorded output is correct.
 func TestStopLeavesSlowRegionsBehind(t *testing.T) {
 	list := scene{
 		rare:     true,

@@ -10,17 +10,17 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// lastKept is how many events are shown with a failure.
+// lastKept is the number of events that are shown with a failure.
 const lastKept = 200
 
-// trace is the history of a run: a hash of all of it, and its last events.
+// trace holds a hash of a run's whole history, and the run's last events.
 type trace struct {
 	hash uint64
 	ring [lastKept]record
 	n    int
 }
 
-// record is an event in the history, put into words only when it is to be read.
+// record is one event of the trace. It is formatted only when it is read.
 type record struct {
 	at      time.Duration
 	format  string
@@ -45,7 +45,7 @@ func (t *trace) lines() (list []string) {
 	return list
 }
 
-// longest bounds a line of the history.
+// longest is the length, in bytes, at which a line of the trace is truncated.
 const longest = 300
 
 func (r *record) String() string {
@@ -61,7 +61,7 @@ func (r *record) String() string {
 	return s
 }
 
-// describe puts a message into words, without the data in it.
+// describe formats a message without its payload.
 func describe(m control.Message) string {
 	name := strings.TrimPrefix(fmt.Sprintf("%T", m), "*control.")
 	switch m := m.(type) {
@@ -79,12 +79,13 @@ func describe(m control.Message) string {
 	return name + strings.TrimPrefix(fmt.Sprintf(" %+v", m), " &")
 }
 
-// note tells of something in the history.
+// note adds an event to the trace.
 func (w *world) note(format string, args ...any) {
 	w.trace.add(record{at: w.now, format: format, args: args})
 }
 
-// traceMessage notes a message, and folds all of it but the wall times that results carry.
+// traceMessage adds a message to the trace and its hash. Of a result, only the length is hashed,
+// because results contain wall times.
 func (w *world) traceMessage(p *process, to int, m control.Message) {
 	w.trace.add(record{at: w.now, boot: p.boot, to: to, message: m})
 	if f, ok := m.(*control.Final); ok {
@@ -95,5 +96,5 @@ func (w *world) traceMessage(p *process, to int, m control.Message) {
 	w.trace.fold(uint64(p.i)<<32|uint64(to), checksum(w.buffer))
 }
 
-// checksum is for the trace.
+// checksum returns the CRC-32 of data.
 func checksum(data []byte) uint64 { return uint64(crc32.ChecksumIEEE(data)) }

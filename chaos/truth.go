@@ -9,37 +9,37 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// truth is what really is, on all nodes and on the way between them. The invariants are checked on it.
+// truth tracks the actual state of all nodes and of the messages in flight. The invariants are
+// checked against it.
 type truth struct {
 	w    *world
 	jobs map[uint64]*jobTruth // by epoch; looked up, never iterated
 	list []*jobTruth
-	// heard is when the coordinator of a node was last told something by another node; well is since when
-	// two nodes have run and reached each other, negative while they do not.
+	// heard[i][j] is when node i's coordinator last received a message from node j. well[i][j] is
+	// the time since which both nodes have been running and connected, or negative if they are not.
 	heard, well [][]time.Duration
 
-	// turns and taken count turns of regions, and inputs that moved a run on; progress is their sum when
-	// it changed last.
+	// turns counts time slices, and taken the inputs that advanced a run. progress is the value of
+	// world.watchProgress's counter when it last changed, at progressAt.
 	turns, taken, progress uint64
 	progressAt             time.Duration
-	// granted counts bounds that were checked, cuts those completed.
+	// granted counts checked bounds, and cuts counts completed cuts.
 	granted, cuts uint64
-	// balances counts the cuts with a new map.
+	// balances counts the cuts that adopted a new map.
 	balances uint64
-	// kills counts processes that were killed; commits, abandoned and unfit the checkpoints committed, given up
-	// by a member, and parts that were found bad.
-	kills                     Kills
+	// kills counts killed processes.
+	kills Kills
+	// Counts of committed checkpoints, abandoned parts and unreadable parts.
 	commits, abandoned, unfit uint64
-	// left and joined count the processes that ended in an orderly way, and those that came back after any end, by what
-	// the job went through.
+	// left counts graceful shutdowns, and joined counts restarts of any kind, by the job's phase.
 	left, joined [phases]uint64
-	// migrated are the entities that came to another member at a cut. Of processes that were killed while something
-	// was on the way to its new owner, it was on the way from sources and to targets, and from a checkpoint in reads.
+	// migrated counts the entities that migrated to another member. The others count kills while
+	// entities were in flight: of a sender (sources), of a receiver (targets), and during a restore
+	// (reads).
 	migrated, sources, targets, reads uint64
-	// restores counts epochs that began from a checkpoint and have all of it.
+	// restores counts the epochs whose members all completed their restore.
 	restores uint64
-	// takeovers counts how often another coordinator took over a job, midCut and atEnd how often while a
-	// cut was under way, or the end.
+	// takeovers counts all takeovers, midCut those during a cut, and atEnd those at a run's end.
 	takeovers, midCut, atEnd uint64
 }
 
@@ -52,14 +52,14 @@ func newTruth(w *world) *truth {
 	return t
 }
 
-// moved counts a process that leaves or joins.
+// moved counts a process that leaves or joins, under the job's current phase.
 func (t *truth) moved(counts *[phases]uint64) {
 	if p, ok := t.w.phase(); ok {
 		counts[p]++
 	}
 }
 
-// survey looks who reaches whom.
+// survey updates well from the current connectivity.
 func (t *truth) survey() {
 	for i := range t.well {
 		for j := range t.well {
@@ -74,52 +74,54 @@ func (t *truth) survey() {
 	}
 }
 
-// jobTruth is what really is of a job in an epoch.
+// jobTruth tracks the actual state of one epoch of a job.
 type jobTruth struct {
 	t   *truth
 	job *control.Job
-	// procs own the regions of each member, tasks are what they hold once set up.
+	// procs holds the process of each member.
 	procs []*process
+	// tasks holds the task of each member that is set up.
 	tasks []*task
-	// lost says that a member is gone, and what it held with it.
+	// lost is set once a member has died or dropped its task, and with it its state.
 	lost bool
-	// flights are the event frames on the way, by from*n+to; sent and got number them.
-	flights   [][]flight
+	// flights holds the event frames in flight, indexed by from*n+to for n members.
+	flights [][]flight
+	// sent and got count the frames sent and received, with the same index.
 	sent, got []uint64
-	// closed is the lookahead along shortest paths, of (from, to) at to*regions+from.
+	// closed is the lookahead along shortest paths, indexed by to*regions+from.
 	closed []sim.Duration
-	// ran is the time of the last event of each region, -1 if it had none.
+	// ran is the time of each region's last event, or -1 if it has run none.
 	ran []sim.Time
-	// eff is scratch.
+	// eff is each region's effective time, as survey last computed it.
 	eff []sim.Time
 
 	cutting   bool
 	cutAt     sim.Time
 	completed int
 	entities  int
-	// adopting is the new map of the cut under way, if it has one.
+	// adopting is the encoded map that the current cut adopts, or empty.
 	adopting string
-	// firstLookahead is that of the map which the epoch began with.
+	// firstLookahead is the lookahead of the epoch's first map.
 	firstLookahead []sim.Duration
 
-	// moving are the entities, or pieces of a checkpoint, on the way to their new owners, by from*n+to.
+	// moving counts the entities or restore pieces in flight, indexed by from*n+to.
 	moving []int
 
-	// restored counts the members that have what the epoch begins from.
+	// restored counts the members that have completed their restore.
 	restored int
 
 	finish *control.Finish
-	// term is that of the last coordinator that a member obeys.
+	// term is the highest coordinator term that a member has received.
 	term uint64
 }
 
-// flight is an event frame on the way.
+// flight is an event frame in flight.
 type flight struct {
 	number, sum uint64
 	contents    []node.Content
 }
 
-// claim notes that a process takes the regions of a member for its own.
+// claim records that a process takes ownership of a member's regions, and checks that it may.
 func (t *truth) claim(p *process, job *control.Job, me int) *jobTruth {
 	j := t.jobs[job.Epoch]
 	if j == nil {
@@ -146,7 +148,7 @@ func (t *truth) claim(p *process, job *control.Job, me int) *jobTruth {
 	return j
 }
 
-// prepared notes that a member's task is set up.
+// prepared records that a member's task is set up.
 func (j *jobTruth) prepared(s *task) {
 	j.tasks[s.me] = s
 	j.t.taken++
@@ -156,7 +158,8 @@ func (j *jobTruth) prepared(s *task) {
 	}
 }
 
-// closure closes the lookahead over shortest paths, and over the shortest cycle for a region itself.
+// closure returns the lookahead along shortest paths. From a region to itself, that is the shortest
+// cycle.
 func closure(n int, direct []sim.Duration) []sim.Duration {
 	d := make([]sim.Duration, n*n)
 	for to := range n {
@@ -181,7 +184,7 @@ func closure(n int, direct []sim.Duration) []sim.Duration {
 	return d
 }
 
-// dropped notes that a member has dropped its task, died that a process is gone.
+// dropped records that a member has dropped its task.
 func (j *jobTruth) dropped(s *task) {
 	j.tasks[s.me] = nil
 	j.lost = true
@@ -201,8 +204,8 @@ func (t *truth) died(p *process) {
 	}
 }
 
-// obeys checks that a process does nothing for another epoch, an earlier coordinator or another process
-// than the member's.
+// obeys checks that a process does not act on a message from another epoch, from a coordinator of
+// an earlier term, or from a process with another boot ID than the member's.
 func (t *truth) obeys(p *process, s *task, what string) {
 	h := p.hearing
 	if h == nil {
@@ -226,14 +229,14 @@ func (t *truth) obeys(p *process, s *task, what string) {
 	}
 }
 
-// told notes what a coordinator is told.
+// told records when a coordinator receives a message of the current epoch.
 func (t *truth) told(p *process, h control.Heard) {
 	if job := t.w.log.last().Current(); job != nil && h.Message.Head().Epoch == job.Epoch {
 		t.heard[p.i][t.w.byName(h.From)] = t.w.now
 	}
 }
 
-// sent notes a message that a machine sends.
+// sent records an outgoing event frame as in flight, and checks its epoch and number.
 func (t *truth) sent(p *process, to int, m control.Message) {
 	b, ok := m.(*control.Batch)
 	if !ok {
@@ -262,7 +265,7 @@ func (j *jobTruth) member(name string) int {
 	return -1
 }
 
-// contents reads an event frame.
+// contents decodes an event frame.
 func (t *truth) contents(s *task, data []byte) (list []node.Content) {
 	if err := node.Contents(s.prog, data, func(c node.Content) { list = append(list, c) }); err != nil {
 		t.w.fail("%s made an event frame that cannot be read: %v", s.p.boot, err)
@@ -270,7 +273,7 @@ func (t *truth) contents(s *task, data []byte) (list []node.Content) {
 	return list
 }
 
-// assumed notes a coordinator.
+// assumed records a coordinator's term, and counts a takeover if it follows an earlier term.
 func (j *jobTruth) assumed(term uint64) {
 	if term <= j.term {
 		return
@@ -287,8 +290,8 @@ func (j *jobTruth) assumed(term uint64) {
 	j.term = term
 }
 
-// received checks an event frame that a member is about to take in: it is the next that was sent, as it was
-// sent, and of a time that no region has run.
+// received checks an event frame before a member accepts it. The frame must be the next one sent,
+// unaltered, and hold no event at or before a time that its region has run.
 func (j *jobTruth) received(s *task, from int, number uint64, data []byte) {
 	w, n := j.t.w, len(j.job.Members)
 	j.t.taken++
@@ -307,7 +310,7 @@ func (j *jobTruth) received(s *task, from int, number uint64, data []byte) {
 	}
 }
 
-// turned checks what a turn did.
+// turned checks that a time slice ran events in order, before the bound and before any current cut.
 func (t *truth) turned(s *task) {
 	t.turns++
 	t.w.snipe()
@@ -328,8 +331,8 @@ func (t *truth) turned(s *task) {
 	}
 }
 
-// survey computes the true effective time of every region: the least of its queue and of all that is on
-// the way to it, in frames or not sent yet. It reports whether all members are there.
+// survey computes each region's true effective time: the earliest event that is in its queue, in
+// flight to it, or not yet sent to it. It returns false if a member is missing.
 func (j *jobTruth) survey() bool {
 	if j.lost {
 		return false
@@ -361,8 +364,8 @@ func (j *jobTruth) lower(contents []node.Content) {
 	}
 }
 
-// granted checks bounds against the least time of anything that can still reach a region, computed from
-// the definition, and that they name what they need.
+// granted checks each bound against the earliest time at which anything can still reach its region,
+// computed by brute force. It also checks the frames that each grant needs.
 func (j *jobTruth) granted(s *task, grants []lbts.Grant) {
 	w := j.t.w
 	j.t.taken++
@@ -384,7 +387,8 @@ func (j *jobTruth) granted(s *task, grants []lbts.Grant) {
 	}
 }
 
-// needs checks that a grant needs all that is on the way to its region below its bound.
+// needs checks that a grant waits for every frame that holds an event for its region before its
+// bound, and that no such event is still unsent.
 func (j *jobTruth) needs(s *task, g lbts.Grant) {
 	w, members := j.t.w, len(j.job.Members)
 	for from := range members {
@@ -424,7 +428,7 @@ func (j *jobTruth) beginSave(s *task, n uint64, at sim.Time) {
 	}
 }
 
-// restoredAt notes that a member has what the epoch begins from.
+// restoredAt records that a member has completed its restore.
 func (j *jobTruth) restoredAt(*task) {
 	if j.restored++; j.restored == len(j.job.Members) {
 		j.t.restores++
@@ -432,7 +436,7 @@ func (j *jobTruth) restoredAt(*task) {
 	j.t.taken++
 }
 
-// finished checks that all end at the same time, which all have reached.
+// finished checks that all members end at the same time, and that all regions have reached it.
 func (j *jobTruth) finished(s *task, at sim.Time, how control.Ending, reason string) {
 	w := j.t.w
 	j.t.taken++
@@ -455,7 +459,7 @@ func (j *jobTruth) finished(s *task, at sim.Time, how control.Ending, reason str
 	}
 }
 
-// watch checks that nothing has gone back at a process.
+// watch checks that a process's epoch, term, cut and bounds never decrease.
 func (t *truth) watch(p *process) {
 	if p.over {
 		return
@@ -478,7 +482,7 @@ func (t *truth) watch(p *process) {
 	p.last = is
 }
 
-// rest checks a cluster that has nothing to do: no node holds on to a job.
+// rest checks that no node still holds a job after all jobs have ended.
 func (t *truth) rest() {
 	for _, h := range t.w.hosts {
 		if !h.running() || h.lag > 0 || h.p.applied < len(t.w.log.states)-1 {

@@ -7,9 +7,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// What is checked at cuts.
-
-// beginCut checks that all have reached a cut and that nothing is on the way.
+// beginCut checks that all regions have reached the cut and that nothing is in flight.
 func (j *jobTruth) beginCut(s *task, at sim.Time) {
 	w := j.t.w
 	j.t.taken++
@@ -19,7 +17,8 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 		}
 		return
 	}
-	if at < j.cutAt || at == j.cutAt && !w.user.heldAt[at] { // only a job that is held at a cut may take a checkpoint there
+	// Only a job that is held at a cut may cut there again, to take a checkpoint.
+	if at < j.cutAt || at == j.cutAt && !w.user.heldAt[at] {
 		w.fail("%s cuts at %v after a cut at %v", s.p.boot, at, j.cutAt)
 	}
 	w.stage()
@@ -27,7 +26,7 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 	j.reached(at, "the cut")
 }
 
-// reached checks that every event below a time has run and none at it, and that nothing is on the way.
+// reached checks that exactly the events before at have run, and that nothing is in flight.
 func (j *jobTruth) reached(at sim.Time, what string) {
 	w := j.t.w
 	if !j.survey() {
@@ -35,7 +34,7 @@ func (j *jobTruth) reached(at sim.Time, what string) {
 	}
 	for i, list := range j.flights {
 		for _, f := range list {
-			if len(f.contents) > 0 { // it tells of more than entities that are gone
+			if len(f.contents) > 0 { // a frame that only lists removed entities is harmless
 				w.fail("%s at %v begins while batch %d of member %d is on the way to member %d", what, at, f.number, i/len(j.job.Members), i%len(j.job.Members))
 			}
 		}
@@ -47,7 +46,7 @@ func (j *jobTruth) reached(at sim.Time, what string) {
 	}
 }
 
-// count counts the entities of all members.
+// count returns the number of entities of all members, or -1 if a member is missing.
 func (j *jobTruth) count() (n int) {
 	for _, s := range j.tasks {
 		if s == nil {
@@ -60,7 +59,7 @@ func (j *jobTruth) count() (n int) {
 	return n
 }
 
-// endCut checks, when the last member has completed a cut, that no entity was lost or doubled.
+// endCut checks, once the last member has completed a cut, that no entity was lost or duplicated.
 func (j *jobTruth) endCut(s *task) {
 	w := j.t.w
 	j.t.taken++
@@ -77,7 +76,7 @@ func (j *jobTruth) endCut(s *task) {
 	}
 }
 
-// parcels notes which entities leave a member at a cut.
+// parcels counts the entities that migrate from a member at a cut.
 func (j *jobTruth) parcels(s *task, parcels [][]byte) {
 	n := len(j.job.Members)
 	for m, data := range parcels {
@@ -95,19 +94,19 @@ func (j *jobTruth) parcels(s *task, parcels [][]byte) {
 	}
 }
 
-// arrived notes that a member has taken in what another one had for it at a cut.
+// arrived records that a member has accepted another member's parcel.
 func (j *jobTruth) arrived(s *task, from int) {
 	k := from*len(j.job.Members) + s.me
 	j.t.migrated += uint64(j.moving[k])
 	j.moving[k] = 0
 }
 
-// migrating reports whether something is on the way to a new owner.
+// migrating reports whether entities or restore pieces are in flight.
 func (j *jobTruth) migrating() bool {
 	return slices.ContainsFunc(j.moving, func(n int) bool { return n > 0 })
 }
 
-// torn counts a host that is killed while something is on the way to its new owner.
+// torn counts the kill of a host while entities or restore pieces are in flight.
 func (t *truth) torn(h *host) {
 	j := t.jobs[t.w.log.last().Current().Epoch]
 	n, m := len(j.job.Members), j.member(h.name)

@@ -16,23 +16,25 @@ type user struct {
 	w    *world
 	r    *stream
 	keys int
-	// brakes counts why the user wants the job to pause.
+	// brakes counts the active faults that keep the job paused.
 	brakes int
-	// steps draws how far a paused job is moved on, and steered is the last one. heldAt are the times at which a hold had it.
-	steps   *stream
-	heldAt  map[sim.Time]bool
+	// steps draws how far a paused job is advanced.
+	steps *stream
+	// heldAt is the set of times that the job was at while a hold was in force.
+	heldAt map[sim.Time]bool
+	// steered describes the last step.
 	steered steering
-	// wanted are the jobs that are to be done.
+	// wanted lists the jobs that the user submits.
 	wanted []*wanted
 }
 
-// wanted is something that the user wants to be run.
+// wanted is a job that the user wants to have run.
 type wanted struct {
 	jobSettings
 	spec jobSpec
-	// job is the id of the last attempt, empty until it is in the log.
+	// job is the job ID of the last submission. It is empty until that is in the log.
 	job string
-	// sought is the key of the command that submits it.
+	// sought is the key of the command that submits the job.
 	sought  string
 	stopped bool
 	done    bool
@@ -53,7 +55,7 @@ func (u *user) begin() {
 	u.w.after(0, u.look)
 }
 
-// look resumes a job that is paused for no reason.
+// look periodically continues a job that no fault keeps paused, and resumes suspended jobs.
 func (u *user) look() {
 	job := u.w.log.last().Current()
 	if u.brakes == 0 && job != nil && job.Phase == control.Paused {
@@ -84,8 +86,8 @@ func hashOf(data []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// ask appends a command to the log, again and again until it is there, and returns its key. The bundle of a
-// job is uploaded where it is not there (any more).
+// ask proposes a command until it is in the log, and returns its key. For a submission, it first
+// uploads the bundle whenever the log does not hold it.
 func (u *user) ask(c control.Command, bundle []byte) string {
 	u.keys++
 	c.Key = fmt.Sprintf("user/%d", u.keys)
@@ -106,7 +108,7 @@ func (u *user) try(c control.Command, bundle []byte) {
 	u.w.after(u.r.in(50*time.Millisecond, 500*time.Millisecond), func() { u.try(c, bundle) })
 }
 
-// current is what the job at work was wanted for, nil if none is.
+// current returns the request for the current job, or nil.
 func (u *user) current() *wanted {
 	if job := u.w.log.last().Current(); job != nil {
 		return u.of(job)
@@ -114,7 +116,7 @@ func (u *user) current() *wanted {
 	return nil
 }
 
-// move asks for another phase of the job at work; whether that is possible is for the log to say.
+// move asks for the current job to enter another phase. The replicated state may refuse.
 func (u *user) move(to control.Phase) {
 	x := u.current()
 	if x == nil {
@@ -126,14 +128,14 @@ func (u *user) move(to control.Phase) {
 	u.ask(control.Command{Move: &control.Move{Job: x.job, To: to}}, nil)
 }
 
-// save asks for a checkpoint of the job at work.
+// save asks for a checkpoint of the current job.
 func (u *user) save() {
 	if x := u.current(); x != nil {
 		u.ask(control.Command{Save: &control.Save{Job: x.job}}, nil)
 	}
 }
 
-// learned takes in a new state of the log.
+// learned handles the answer to a newly committed command.
 func (u *user) learned(answer control.Answered) {
 	if job := u.w.log.last().Current(); job == nil || job.Phase != control.Paused {
 		u.steered = steering{}
@@ -143,13 +145,13 @@ func (u *user) learned(answer control.Answered) {
 		case x.sought != answer.Key:
 		case answer.Error == "":
 			x.job = answer.Job
-		default: // another job with the same bundle ended, and the bundle with it
+		default: // another job with the same bundle ended, which removed the bundle
 			u.w.after(0, func() { u.submit(x) })
 		}
 	}
 }
 
-// of returns what a job is wanted for.
+// of returns the request for a job, or nil.
 func (u *user) of(job *control.Job) *wanted {
 	for _, x := range u.wanted {
 		if x.job == job.ID {

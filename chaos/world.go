@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// world is a cluster, with all that happens to it.
+// world is one simulated cluster, with its faults, its user and its checks.
 type world struct {
 	seed       uint64
 	settings   *settings
@@ -29,45 +29,47 @@ type world struct {
 	truth   *truth
 	archive *archive
 
-	// healed is when all faults are over, negative before they have begun.
+	// healed is the time at which the last fault ends. It is negative until the faults are
+	// scheduled.
 	healed time.Duration
 
-	// snipers wait to kill somebody; shots decides for them.
+	// snipers are the faults that are waiting to kill a process.
 	snipers []*sniper
-	shots   *stream
-	// shooting is the one that kills now.
+	// shots is the random stream for the decisions that faults make while the run is in progress.
+	shots *stream
+	// shooting is the sniper that is killing processes right now, or nil.
 	shooting *sniper
-	// awaited is what else waits for a phase.
+	// awaited holds the other actions that are waiting for a phase.
 	awaited []*awaited
 
-	// ambushes is how many more cuts or ends bring about an election.
+	// ambushes is the number of further cuts or ends that trigger an election.
 	ambushes int
 
 	moves moves
 
 	steps uint64
-	// recoveries count epochs that a job began after the loss of a member, failed the jobs that failed as
-	// their model does.
+	// recoveries counts the epochs that followed a loss or a suspension, and failed the failed
+	// jobs.
 	recoveries, failed uint64
-	// widenings counts the epochs that began after a jump beyond the ghost margins.
+	// widenings counts the epochs that followed a jump beyond the ghost margins.
 	widenings uint64
-	// surrendered counts jobs that failed since nobody had a good copy of a part of their checkpoint.
+	// surrendered counts the jobs that failed because a checkpoint part had no good copy left.
 	surrendered uint64
-	// lost counts jobs that went back to an older checkpoint than the newest, for the same reason.
+	// lost counts the fallbacks to an older checkpoint for the same reason.
 	lost uint64
-	// wrong is the first thing that was found wrong; wrongStep and wrongAt when.
+	// wrong describes the first failed check. wrongStep and wrongAt say when it failed.
 	wrong     string
 	wrongStep uint64
 	wrongAt   time.Duration
 }
 
 const (
-	// patience is how long a run may stand still when all faults are over.
+	// patience is how long a run may make no progress after the last fault has ended.
 	patience = 90 * time.Second
-	// mostSteps and mostTime bound a run: no run comes near unless it goes round in circles.
+	// mostSteps and mostTime limit a run. Only a livelocked run comes near them.
 	mostSteps = 20_000_000
 	mostTime  = 4 * time.Hour
-	// settleFor is how long a run goes on after its end, so that what is left of it comes to light.
+	// settleFor is how long the simulation continues after the last job, to expose leftovers.
 	settleFor = 2 * time.Second
 )
 
@@ -85,18 +87,18 @@ func newWorld(seed uint64, s *settings, p *plan, m *Mutant, refs *references) *w
 	return w
 }
 
-// at has something happen at a time, after in a while.
+// at schedules do for time t, or for now if t has passed.
 func (w *world) at(t time.Duration, do func())    { w.agenda.add(max(t, w.now), do) }
 func (w *world) after(d time.Duration, do func()) { w.agenda.add(w.now+d, do) }
 
-// scaled is a duration times a factor.
+// scaled returns d multiplied by f.
 func scaled(d time.Duration, f float64) time.Duration { return time.Duration(float64(d) * f) }
 
 func (w *world) byName(name string) int {
 	return slices.IndexFunc(w.hosts, func(h *host) bool { return h.name == name })
 }
 
-// fail notes what is wrong; the first counts.
+// fail records a failed check. Only the first failure is kept.
 func (w *world) fail(format string, args ...any) {
 	if w.wrong == "" {
 		w.wrong, w.wrongStep, w.wrongAt = fmt.Sprintf(format, args...), w.steps, w.now
@@ -104,10 +106,10 @@ func (w *world) fail(format string, args ...any) {
 	}
 }
 
-// changed is called when what nodes can reach, or whether they run, has changed.
+// changed must be called whenever connectivity changes or a process starts or stops running.
 func (w *world) changed() { w.truth.survey() }
 
-// run plays the run to its end, or until something is wrong.
+// run simulates the cluster until all jobs and faults have ended, or a check fails.
 func (w *world) run() {
 	for _, h := range w.hosts {
 		if !w.plan.joinsLater(h.i) {
@@ -136,7 +138,7 @@ func (w *world) run() {
 	}
 }
 
-// disturb has the faults of the plan begin, unless they have.
+// disturb schedules the plan's faults. Only its first call has an effect.
 func (w *world) disturb() {
 	if w.healed >= 0 {
 		return
@@ -147,10 +149,10 @@ func (w *world) disturb() {
 	}
 }
 
-// calm reports whether all faults are over.
+// calm reports whether all faults have ended.
 func (w *world) calm() bool { return w.healed >= 0 && w.now >= w.healed }
 
-// play lets things happen until done.
+// play runs the agenda's events until done returns true or a check fails.
 func (w *world) play(done func() bool) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -173,7 +175,7 @@ func (w *world) play(done func() bool) {
 	}
 }
 
-// watchProgress finds a run that stands still when all faults are over.
+// watchProgress fails a run that makes no progress after all faults have ended.
 func (w *world) watchProgress() {
 	t := w.truth
 	now := t.turns + t.taken + uint64(len(w.log.states))
@@ -186,7 +188,7 @@ func (w *world) watchProgress() {
 	w.after(time.Second, w.watchProgress)
 }
 
-// status tells what everybody waits for.
+// status describes the state of the log and of every node, for a failure message.
 func (w *world) status() string {
 	s := w.log.String()
 	for _, h := range w.hosts {
