@@ -33,7 +33,7 @@ Resume one with simnode submit --from NAME.
 	})
 }
 
-// archivesJSON is the output of archives -o json; keys and their order stay.
+// archivesJSON is the output of archives -o json. Its keys and their order are stable.
 type archivesJSON struct {
 	Where string            `json:"where"`
 	Runs  []archivedRunJSON `json:"runs"`

@@ -56,7 +56,8 @@ func TestRunKeepsTheUsersScenarios(t *testing.T) {
 	}
 }
 
-// asEarlierRelease removes the scenario from an output directory.
+// asEarlierRelease removes the scenario from an output directory, as if an earlier release had
+// written it.
 func asEarlierRelease(t *testing.T, out string) {
 	t.Helper()
 	remove(t, filepath.Join(out, asrun.Scenario))

@@ -15,7 +15,7 @@ const (
 	traffic     = "model: airspace\nend: 1 h\nparams: {radars: 1, airports: airports.csv, flights: flights.csv}\n"
 )
 
-// The scenario of these tables is fine: what the tests below refuse is what they change.
+// The baseline scenario is valid, so the tests below fail only because of what they change.
 func TestSmallAirspaceIsFine(t *testing.T) {
 	dir := folder(t, map[string]string{"s.yaml": traffic, "airports.csv": airportsCSV, "flights.csv": flightsCSV})
 	if r := simnode(t.Context(), "validate", filepath.Join(dir, "s.yaml")); r.code != Done {
@@ -32,7 +32,7 @@ func TestBadInput(t *testing.T) {
 		name  string
 		files map[string]string
 		args  []string
-		// want are parts of the one line of error.
+		// want lists substrings of the one-line error.
 		want []string
 	}{
 		{name: "unknown key", files: text("model: probe\nparams: {entites: 3}\n"), want: []string{"s.yaml:2:10", "params.entites", "unknown key", `did you mean "entities"?`}},
@@ -153,8 +153,8 @@ func TestCommandLineErrors(t *testing.T) {
 	}
 }
 
-// No command line ends in anything but a documented exit code. The file does not exist, so that
-// nothing is run or written.
+// Every command line ends with a documented exit code. The file does not exist, so nothing is run
+// or written.
 func FuzzCommandLine(f *testing.F) {
 	for _, s := range []string{"run --regions 2", "validate -o json", "models phold", "--help", "run --set a=b --set", "completion bash", "help run", "run --seed=-1 -- -x", "-o", "__complete run --"} {
 		f.Add(s)

@@ -8,7 +8,8 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// BenchmarkBalance runs two node processes with balance off and auto in turn, and reports the median speedup.
+// BenchmarkBalance runs two node processes with balance off and auto alternately, and reports the
+// median speedup.
 func BenchmarkBalance(b *testing.B) {
 	for _, c := range []struct{ name, flags string }{
 		{"uneven", ""},

@@ -16,7 +16,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// door stands for an address at which there is no cluster yet: it hangs up until it is given one to pass connections on to.
+// door listens on an address that has no cluster yet. It closes connections until open is called,
+// and then proxies them to the given address.
 func door(t *testing.T) (address string, open func(to string)) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// The certificates that the command makes do for a server and for the client commands.
+// The generated certificates work for a server and for the client commands.
 func TestCerts(t *testing.T) {
 	k := startCluster(t)
 	dir := filepath.Join(t.TempDir(), "certs")

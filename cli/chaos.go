@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// defaultSeeds is how many seeds are run unless --seeds says otherwise, mostSeeds the most.
+	// defaultSeeds and mostSeeds are the default and the maximum of --seeds.
 	defaultSeeds = 1000
 	mostSeeds    = 1_000_000_000
 )
@@ -62,7 +62,7 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 	return cmd
 }
 
-// chaosProgress prints a line every few seconds.
+// chaosProgress returns a callback that prints a progress line every few seconds.
 func (e *env) chaosProgress() func(chaos.Progress) {
 	start := time.Now()
 	next := start.Add(lineEvery)
@@ -76,7 +76,7 @@ func (e *env) chaosProgress() func(chaos.Progress) {
 	}
 }
 
-// chaosJSON is what a campaign prints as JSON.
+// chaosJSON is the output of chaos -o json.
 type chaosJSON struct {
 	Seed     uint64             `json:"seed"`
 	Seeds    uint64             `json:"seeds"`
@@ -109,13 +109,13 @@ type chaosCountsJSON struct {
 	Drained    uint64 `json:"drained"`
 	Upsets     uint64 `json:"upsets"`
 	Widenings  uint64 `json:"widenings"`
-	// Of checkpoints.
+	// Checkpoint counters.
 	Commits     uint64 `json:"checkpoints_committed"`
 	Abandoned   uint64 `json:"shares_given_up"`
 	Restores    uint64 `json:"restores"`
 	Unfit       uint64 `json:"copies_found_bad"`
 	Surrendered uint64 `json:"jobs_without_a_good_copy"`
-	// Kills of processes, by what they were to the job and what it went through.
+	// Kills counts killed processes by their role and by the job's phase.
 	Kills []chaosKillsJSON `json:"kills"`
 }
 
@@ -137,7 +137,7 @@ type chaosFindingJSON struct {
 	Last    []string `json:"last_events"`
 }
 
-// tellChaos prints what came out of a campaign.
+// tellChaos prints the report of a campaign.
 func (e *env) tellChaos(r *chaos.Report, first uint64, asJSON bool) error {
 	if asJSON {
 		return e.printJSON(newChaosJSON(r, first))
@@ -161,7 +161,7 @@ func (e *env) tellChaos(r *chaos.Report, first uint64, asJSON bool) error {
 	return err
 }
 
-// tellKills prints how many processes were killed, by what they were to the job and what it went through.
+// tellKills prints a table of killed processes, by their role and by the job's phase.
 func tellKills(b *strings.Builder, kills *chaos.Kills) {
 	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	head, rows, last := "killed in\t", "", ""
@@ -175,7 +175,7 @@ func tellKills(b *strings.Builder, kills *chaos.Kills) {
 		rows += strconv.FormatUint(n, 10) + "\t"
 	})
 	fmt.Fprintln(w, head+rows)
-	_ = w.Flush() // A Builder takes everything.
+	_ = w.Flush() // writing to a Builder cannot fail
 }
 
 func newChaosJSON(r *chaos.Report, first uint64) *chaosJSON {
@@ -199,5 +199,5 @@ func newChaosJSON(r *chaos.Report, first uint64) *chaosJSON {
 	return out
 }
 
-// list is never nil, so that JSON has a list.
+// list returns a non-nil copy of s, so that JSON shows [] instead of null.
 func list(s []string) []string { return append([]string{}, s...) }

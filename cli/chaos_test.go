@@ -53,7 +53,7 @@ func TestChaosIsInterrupted(t *testing.T) {
 	}
 }
 
-// What is found is told whole, in both formats.
+// A finding is printed in full, in both formats.
 func TestChaosTellsFindings(t *testing.T) {
 	f := &chaos.Finding{
 		Seed: 12, Step: 345, Time: 2 * time.Second, Wrong: "something differs", Command: "simnode chaos --seed 12 --seeds 1", Cluster: "3 nodes",

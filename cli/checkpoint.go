@@ -18,7 +18,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// checkpointCommand has the commands that look at the checkpoints of a run.
+// checkpointCommand returns the parent of the commands that manage a run's checkpoints.
 func (e *env) checkpointCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "checkpoint",
@@ -37,7 +37,7 @@ Exit codes: 0 done, 1 data is damaged or could not be written, 2 bad usage or un
 	return cmd
 }
 
-// checkpointVerb refuses what is no command of checkpoint.
+// checkpointVerb rejects an unknown subcommand of checkpoint.
 func (e *env) checkpointVerb(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
@@ -45,7 +45,7 @@ func (e *env) checkpointVerb(cmd *cobra.Command, args []string) error {
 	return fmt.Errorf("unknown command %q: available commands are ls, show, verify, diff, export, import and prune; see %s checkpoint --help", args[0], e.program)
 }
 
-// exactly takes so many arguments.
+// exactly returns a validator that accepts exactly n arguments.
 func exactly(n int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) != n {
@@ -62,7 +62,7 @@ func exactly(n int) cobra.PositionalArgs {
 	}
 }
 
-// counted is a number of things, of which what is one.
+// counted formats n followed by the noun what, in the plural unless n is 1.
 func counted(n int, what string) string {
 	if n != 1 {
 		what += "s"
@@ -70,7 +70,7 @@ func counted(n int, what string) string {
 	return fmt.Sprintf("%d %s", n, what)
 }
 
-// inspect calls f with a run directory whose checkpoints are open, for writing or not.
+// inspect opens the checkpoints of a run directory, for writing if write is set, and calls f.
 func (e *env) inspect(ctx context.Context, dir string, write bool, f func(*saved.Dir) error) error {
 	d, err := saved.Inspect(ctx, dir, write, e.notify)
 	if err != nil {
@@ -79,7 +79,8 @@ func (e *env) inspect(ctx context.Context, dir string, write bool, f func(*saved
 	return cmp.Or(f(d), d.Close())
 }
 
-// decode is inspect with the run's model, which is needed to read what is in a checkpoint.
+// decode is like inspect, but also sets up the run's program, which is needed to decode a
+// checkpoint.
 func (e *env) decode(ctx context.Context, dir string, f func(*saved.Dir, *sim.Program) error) error {
 	return e.inspect(ctx, dir, false, func(d *saved.Dir) error {
 		plan, err := session.LoadSaved(ctx, d, e.models)
@@ -125,7 +126,8 @@ Damaged checkpoints in an archive are reported on standard error, with exit code
 	return cmd
 }
 
-// checkpointsIn lists those of a run folder, or those of an archive that are not damaged, and the damage.
+// checkpointsIn lists the checkpoints of a run directory or an archive. An archive's damaged
+// checkpoints are omitted from the list and reported in damage.
 func (e *env) checkpointsIn(ctx context.Context, where string) (list []saved.Entry, damage, err error) {
 	if saved.IsArchive(where) {
 		return saved.ListArchive(ctx, where)
@@ -137,7 +139,7 @@ func (e *env) checkpointsIn(ctx context.Context, where string) (list []saved.Ent
 	return list, nil, err
 }
 
-// size is a number of bytes for people.
+// size formats a number of bytes in decimal units.
 func size(n uint64) string {
 	switch {
 	case n >= 1e9:
@@ -150,7 +152,7 @@ func size(n uint64) string {
 	return fmt.Sprintf("%d B", n)
 }
 
-// entityJSON is an entity in the output of checkpoint show -o json; keys and their order stay.
+// entityJSON is the output of checkpoint show -o json. Its keys and their order are stable.
 type entityJSON struct {
 	Checkpoint uint64      `json:"checkpoint"`
 	At         float64     `json:"at_s"`
@@ -204,7 +206,7 @@ func (e *env) checkpointShow() *cobra.Command {
 	return cmd
 }
 
-// findEntity finds an entity in a checkpoint.
+// findEntity returns an entity from a checkpoint, and the time of its last event.
 func findEntity(ctx context.Context, d *saved.Dir, p *sim.Program, at string, id sim.EntityID) (shown *entityJSON, last sim.Time, err error) {
 	m, err := d.Find(at)
 	if err != nil {
@@ -308,7 +310,7 @@ func (e *env) checkpointPrune() *cobra.Command {
 	return cmd
 }
 
-// errDamaged ends a verification that has told what is damaged.
+// errDamaged is returned by a verification that has already printed the damage.
 var errDamaged = errors.New("damaged data found")
 
 func (e *env) checkpointVerify() *cobra.Command {
@@ -331,7 +333,7 @@ Exit codes: 0 all intact, 1 damaged data found, 2 bad usage.`,
 			verify = saved.VerifyArchive
 		}
 		list, err := verify(cmd.Context(), args[0])
-		list = append([]saved.Verdict{}, list...) // never null
+		list = append([]saved.Verdict{}, list...) // never null in JSON
 		if saved.IsDamage(err) {
 			if format.text == "json" {
 				if err := e.printJSON(map[string]any{"intact": false, "problem": err.Error(), "checkpoints": list}); err != nil {
@@ -339,7 +341,7 @@ Exit codes: 0 all intact, 1 damaged data found, 2 bad usage.`,
 				}
 				return errDamaged
 			}
-			return errors.New(err.Error()) // not one of usage
+			return errors.New(err.Error()) // unwrap it, so that it is not a usage error
 		}
 		if err != nil {
 			return err

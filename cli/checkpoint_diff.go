@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// diffJSON is the output of checkpoint diff -o json; keys and their order stay.
+// diffJSON is the output of checkpoint diff -o json. Its keys and their order are stable.
 type diffJSON struct {
 	From     uint64  `json:"from"`
 	To       uint64  `json:"to"`
@@ -27,7 +27,7 @@ type diffJSON struct {
 	Same     int     `json:"unchanged"`
 }
 
-// someIDs are entities: how many, and the first of them.
+// someIDs summarizes a set of entities by its size and its first IDs.
 type someIDs struct {
 	Count int      `json:"count"`
 	First []uint64 `json:"first"`
@@ -93,7 +93,7 @@ func some(ids []uint64, limit int) someIDs {
 	return someIDs{len(ids), append([]uint64{}, ids[:min(len(ids), limit)]...)}
 }
 
-// entityDigests returns a checkpoint and the digest of each of its entities.
+// entityDigests returns a checkpoint's manifest and the digest of each of its entities.
 func entityDigests(ctx context.Context, d *saved.Dir, p *sim.Program, at string) (*checkpoint.Manifest, map[uint64]uint64, error) {
 	m, err := d.Find(at)
 	if err != nil {

@@ -71,7 +71,7 @@ and new checkpoints are archived only if it is given --archive.`,
 	return cmd
 }
 
-// importFrom makes a run folder of an archive, or of an exported checkpoint.
+// importFrom creates a run directory from an archive or an exported checkpoint.
 func importFrom(ctx context.Context, from, at, dir string) (*checkpoint.Manifest, error) {
 	number, err := saved.ParseNumber(at)
 	switch {

@@ -19,7 +19,7 @@ func decode(t testing.TB, r result, to any) {
 	}
 }
 
-// What the commands tell of a checkpoint is what a run that ends there has.
+// The checkpoint commands give consistent accounts of a run's checkpoints.
 func TestCheckpointCommands(t *testing.T) {
 	t.Parallel()
 	dir := suspended(t, endless, 2)
@@ -102,7 +102,7 @@ func TestDigestOfACheckpointIsThatOfARunThatEndsThere(t *testing.T) {
 	}
 }
 
-// Any change to any stored file is found by verify, and refused by resume, which leaves all as it is.
+// Verify detects a change to any stored file, and resume refuses it without modifying anything.
 func TestFault26BitFlip(t *testing.T) {
 	t.Parallel()
 	dir := suspended(t, endless, 1)
@@ -110,7 +110,7 @@ func TestFault26BitFlip(t *testing.T) {
 	saved := tree(t, dir)
 	for name, text := range saved {
 		if strings.HasSuffix(name, "ballast") || strings.HasSuffix(name, ".yaml") || len(text) == 0 {
-			continue // nothing is stored in it
+			continue // the file stores no state
 		}
 		alter(t, name, len(text)/2)
 		before := tree(t, dir)
@@ -127,7 +127,7 @@ func TestFault26BitFlip(t *testing.T) {
 	}
 }
 
-// The end of a run that has ended is checked as well.
+// The stored end of a finished run is verified too.
 func TestFault26BitFlipInTheEnd(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": strings.Replace(endless, "end: ", "end: 1 s # ", 1)})
@@ -147,7 +147,7 @@ func TestFault26BitFlipInTheEnd(t *testing.T) {
 	}
 }
 
-// Export, import and archive: a run goes on from each of them to the same end.
+// A run that resumes from an imported export or from an archive gives the same results.
 func TestRunsGoOnFromCopies(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": strings.Replace(endless, "formats", "level: raw, formats", 1)})
@@ -202,7 +202,7 @@ func TestRunsGoOnFromCopies(t *testing.T) {
 	}
 }
 
-// badImports imports files that are cut short or altered: nothing is left of it.
+// badImports imports truncated and altered files, and checks that no directory is left behind.
 func badImports(t *testing.T, file, dir string) {
 	t.Helper()
 	whole := read2(t, file)
@@ -214,7 +214,7 @@ func badImports(t *testing.T, file, dir string) {
 		}
 		r := simnode(t.Context(), "checkpoint", "import", bad, dir)
 		if _, err := os.Stat(dir); r.code == Done || !os.IsNotExist(err) {
-			// A byte that no reader looks at, such as a time, may change; then all is as it was.
+			// A change to a byte that no reader uses, such as a timestamp, is harmless.
 			if r.code == Done && what != "cut" && simnode(t.Context(), "checkpoint", "verify", dir).code == Done {
 				_ = os.RemoveAll(dir)
 				return

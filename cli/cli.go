@@ -28,26 +28,28 @@ import (
 
 // The exit codes.
 const (
-	// Done: the command did what it was asked.
+	// Done means that the command succeeded.
 	Done = 0
-	// Failed: the run began and failed.
+	// Failed means that the run started and then failed.
 	Failed = 1
-	// BadUsage: the command line or the scenario is wrong; nothing has run.
+	// BadUsage means that the command line or the scenario is invalid. Nothing has run.
 	BadUsage = 2
-	// Unreachable: no node of the cluster can be reached, or it cannot serve now.
+	// Unreachable means that no node of the cluster can be reached or can serve the request now.
 	Unreachable = 3
-	// DiskHangs: the disk of a run that takes checkpoints does not answer; the run can be resumed when it does.
-	// A rank (node --job) or a part of a sweep ends so after any failure of its own machine or storage.
+	// DiskHangs means that the checkpoint disk is unresponsive. The run can be resumed once the
+	// disk responds. A rank (node --job) or a part of a sweep uses this code for any failure of its
+	// own machine or storage.
 	DiskHangs = 74
-	// Stopped: a signal ended a run that takes checkpoints; it can be resumed.
+	// Stopped means that a signal stopped a run that takes checkpoints. The run can be resumed.
 	Stopped = 75
-	// Interrupted: a signal ended the run early; what was recorded so far is complete.
+	// Interrupted means that a signal ended the run early. The output recorded so far is complete.
 	Interrupted = 130
 )
 
 // Main runs the command line of a program that simulates the given models, and exits with its code.
-// The first interrupt (SIGINT, SIGTERM, SIGHUP) ends a run cleanly, the second one at once.
-// In a container, Main keeps the process within its memory limit and writes the termination message.
+// The first interrupt (SIGINT, SIGTERM or SIGHUP) ends a run cleanly, and the second ends it
+// immediately. In a container, Main keeps the process within its memory limit and writes the
+// termination message.
 func Main(models ...sim.Model) {
 	limits.KeepWithinMemory()
 	session.Init()
@@ -60,15 +62,19 @@ func Main(models ...sim.Model) {
 	os.Exit(e.carryOut(e.untilSignal(), os.Args))
 }
 
-// Run runs one command line and returns its exit code. args begins with the name of the program, as
-// os.Args does. When ctx is done a run ends early, as interrupted. Run starts no goroutine that outlives
-// it, but for one that waits for a browser it has opened, loading or a model's setup that goes on when ctx is done and a run with checkpoints that does not end within its
-// grace or whose disk hangs, and keeps no state, so that it may be called any number of times, also at once.
+// Run runs one command line and returns its exit code. Like os.Args, args starts with the name of
+// the program. When ctx is done, a run ends early, as if interrupted. Run keeps no state, so it may
+// be called any number of times, also concurrently.
+//
+// No goroutine outlives Run, except one that:
+//   - waits for a browser that Run has opened;
+//   - is still loading a scenario or running a model's setup when ctx is done; or
+//   - belongs to a run with checkpoints that exceeds its grace period or whose disk hangs.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer, models ...sim.Model) int {
 	return (&env{models: models, stdout: stdout, stderr: stderr}).carryOut(ctx, args)
 }
 
-// carryOut carries out the command line.
+// carryOut executes a command line and returns its exit code.
 func (e *env) carryOut(ctx context.Context, args []string) int {
 	e.program = "simnode"
 	if len(args) > 0 {
@@ -86,7 +92,7 @@ func (e *env) carryOut(ctx context.Context, args []string) int {
 	return e.exit(err)
 }
 
-// lastWords is the termination message of a command that has returned.
+// lastWords returns the termination message for a finished command.
 func lastWords(cmd *cobra.Command, err error) string {
 	if err == nil {
 		return cmd.CommandPath() + ": done"
@@ -94,7 +100,8 @@ func lastWords(cmd *cobra.Command, err error) string {
 	return summary.Printable(strings.TrimSpace(err.Error()))
 }
 
-// byInterrupt replaces an error that only says that ctx is done, which would read as if something were broken.
+// byInterrupt replaces a context.Canceled error after an interrupt with errCancelled, because the
+// original would read like a malfunction.
 func byInterrupt(ctx context.Context, err error) error {
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !errors.As(err, new(*session.StoppedError)) {
 		return errCancelled
@@ -102,53 +109,54 @@ func byInterrupt(ctx context.Context, err error) error {
 	return err
 }
 
-// env is what the commands of one command line share.
+// env is the state that the commands of one command line share.
 type env struct {
 	program        string
 	models         []sim.Model
 	stdout, stderr io.Writer
 	// stdoutFile is the file behind stdout, or nil.
 	stdoutFile *os.File
-	// firstLine is when the first line of progress is due; 0 is after the usual interval.
+	// firstLine is the delay before the first progress line. 0 means the usual interval.
 	firstLine time.Duration
-	// unread is done when nobody reads stdout any more.
+	// unread is done once the reader of stdout has gone.
 	unread context.Context
-	// disk and hungAfter are the zero value but in tests: see session.Options.
+	// disk and hungAfter are set only in tests; see session.Options.
 	disk      checkpoint.Disk
 	hungAfter time.Duration
 	// viewIdle replaces defaultViewIdle in tests.
 	viewIdle time.Duration
 	// termination is nil unless the process has a termination log.
 	termination *limits.TerminationLog
-	// batch says that the process is a rank or a part of a sweep, whose scheduler must replace it however it was told to end.
+	// batch is set if the process is a rank or a part of a sweep. Its scheduler must replace such a
+	// process however it was stopped.
 	batch atomic.Bool
-	// warned are the warnings that were printed before the run.
+	// warned holds the warnings that were printed before the run.
 	warned []string
-	// began tells errors of a command from those of its flags and arguments.
+	// began is set once a command runs. Earlier errors concern its flags or arguments.
 	began bool
 }
 
-// errInterrupted ends an interrupted run whose summary has been printed.
+// errInterrupted is returned for an interrupted run whose summary has been printed.
 var errInterrupted = errors.New("interrupted")
 
-// errCancelled ends any other command that was interrupted.
+// errCancelled is returned by any other command that was interrupted.
 var errCancelled = errors.New("interrupted")
 
-// errInvalid ends a validation whose problems have been printed.
+// errInvalid is returned by a validation whose problems have been printed.
 var errInvalid = errors.New("invalid scenario")
 
-// toldError is an error that has been printed, with its exit code.
+// toldError is an error that has already been printed, with its exit code.
 type toldError struct {
 	error
 	code int
 }
 
-// notify prints a message of the program.
+// notify prints a message on stderr, prefixed with the program's name.
 func (e *env) notify(message string) {
 	fmt.Fprintf(e.stderr, "%s: %s\n", e.program, summary.Printable(message))
 }
 
-// exit prints an error and returns the exit code that it stands for.
+// exit prints an error, if necessary, and returns its exit code.
 func (e *env) exit(err error) int {
 	var problems scenario.Problems
 	var dir *record.DirError
@@ -216,7 +224,8 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 	return root
 }
 
-// begin makes the function of a command, with the bookkeeping of exit codes around it.
+// begin wraps a command's function. The wrapper sets began and checks that the platform supports
+// the command.
 func (e *env) begin(run func(cmd *cobra.Command, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		e.began = true
@@ -227,7 +236,7 @@ func (e *env) begin(run func(cmd *cobra.Command, args []string) error) func(*cob
 	}
 }
 
-// knownCommand refuses what is no command, with the nearest that is one.
+// knownCommand rejects an unknown command and suggests the nearest known one.
 func (e *env) knownCommand(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
@@ -247,7 +256,7 @@ func didYouMean(name string, names []string) string {
 	return ""
 }
 
-// atMostOneName takes one argument or none.
+// atMostOneName accepts one argument or none.
 func atMostOneName(cmd *cobra.Command, args []string) error {
 	if len(args) > 1 {
 		return fmt.Errorf("%s takes at most one name, got extra argument %q", cmd.Name(), args[1])
@@ -255,7 +264,7 @@ func atMostOneName(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// oneFile takes a scenario as the only argument.
+// oneFile accepts a scenario file as the only argument.
 func oneFile(cmd *cobra.Command, args []string) error {
 	switch {
 	case len(args) == 0:
@@ -266,7 +275,7 @@ func oneFile(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// noArguments takes none.
+// noArguments rejects any argument.
 func noArguments(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
 		return fmt.Errorf("%s takes no arguments, got %q", cmd.Name(), args[0])

@@ -21,8 +21,8 @@ import (
 	"github.com/simnode/simnode/sweep"
 )
 
-// asProgram, set in the environment, makes the test binary a program with the test models. Its value is the id of
-// the process that runs the tests.
+// asProgram is the environment variable that makes the test binary act as a program with the test
+// models. Its value is the ID of the process that runs the tests.
 const asProgram = "SIMNODE_TEST_AS_PROGRAM"
 
 func TestMain(m *testing.M) {
@@ -36,7 +36,8 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// runSteadily is Run without periodic lines of progress, which would come or not with the load of the machine.
+// runSteadily is like Run, but prints no periodic progress lines, which would depend on machine
+// load.
 func runSteadily(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return (&env{models: testModels(), stdout: stdout, stderr: stderr, firstLine: time.Hour, viewIdle: time.Hour}).carryOut(ctx, args)
 }
@@ -52,7 +53,7 @@ func simnode(ctx context.Context, args ...string) result {
 	return result{code, out.String(), errs.String()}
 }
 
-// probeFile writes a scenario of the probe model and returns its path and a folder for output.
+// probeFile writes a scenario of the probe model, and returns its path and an output directory.
 func probeFile(t testing.TB, more string) (file, out string) {
 	dir := folder(t, map[string]string{"probe.yaml": "model: probe\n" + more})
 	return filepath.Join(dir, "probe.yaml"), filepath.Join(dir, "results")
@@ -98,7 +99,7 @@ func TestRunWritesWhatTheSummaryNames(t *testing.T) {
 	}
 }
 
-// names lists a folder without its lock; one that does not exist is empty.
+// names lists the files in a directory, except for the lock. A missing directory counts as empty.
 func names(t testing.TB, dir string) (list []string) {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
@@ -113,7 +114,7 @@ func names(t testing.TB, dir string) (list []string) {
 	return list
 }
 
-// mask replaces what differs between two runs of one scenario on other machines.
+// mask zeroes the values in a JSON summary that depend on the machine.
 func mask(text string) string {
 	for _, key := range []string{"wall_s", "events_per_s", "peak_rss_bytes"} {
 		text = regexp.MustCompile(`"`+key+`": [0-9.e+-]+`).ReplaceAllString(text, `"`+key+`": 0`)
@@ -215,7 +216,7 @@ func TestOtherFilesInTheFolderStay(t *testing.T) {
 	}
 }
 
-// A second run that records less leaves nothing of the first.
+// A second run that records less leaves no files of the first.
 func TestFolderHoldsOneRun(t *testing.T) {
 	file, out := probeFile(t, "")
 	for _, level := range []string{"raw", "summary"} {
@@ -228,7 +229,7 @@ func TestFolderHoldsOneRun(t *testing.T) {
 	}
 }
 
-// A summary that names other files does not get them removed.
+// A summary that lists unrelated files does not cause their removal.
 func TestForeignSummaryRemovesNothingElsewhere(t *testing.T) {
 	file, out := probeFile(t, "")
 	dir := filepath.Dir(file)
@@ -334,7 +335,7 @@ func TestFullDiskFailsTheRun(t *testing.T) {
 	}
 }
 
-// failingWriter is a closed standard output.
+// failingWriter acts as a closed standard output.
 type failingWriter struct{}
 
 func (failingWriter) Write([]byte) (int, error) { return 0, os.ErrClosed }

@@ -22,7 +22,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// clientFlags say where a cluster is and who asks; each has its environment variable.
+// clientFlags holds a cluster's address and the client's credentials. Each of these flags falls
+// back to an environment variable.
 type clientFlags struct {
 	cluster, token, ca, cert, key string
 	format                        *word
@@ -30,20 +31,20 @@ type clientFlags struct {
 	wait waitFlag
 }
 
-// defaultCluster is a node on this machine.
+// defaultCluster returns the default API address of a node on this machine.
 func defaultCluster() string { return fmt.Sprintf("127.0.0.1:%d", api.DefaultPort) }
 
-// clientCodes tell the exit codes of the commands that ask a cluster.
+// clientCodes is the help text on the exit codes of the cluster commands.
 const clientCodes = "Exit codes: 0 done, 1 the request was refused or failed, 2 bad usage, 3 cluster unreachable."
 
-// clusterCommands are those that ask a cluster.
+// clusterCommands returns the commands that call a cluster's API.
 func (e *env) clusterCommands() []*cobra.Command {
 	return []*cobra.Command{e.submitCommand(), e.statusCommand(), e.mapCommand(), e.watchCommand(), e.pauseCommand(), e.resumeCommand(), e.stopCommand(),
 		e.saveCommand(), e.suspendCommand(), e.archivesCommand(),
 		e.resultsCommand(), e.nodesCommand(), e.drainCommand(), e.logsCommand()}
 }
 
-// clusterCode is the exit code for an error of a cluster; Failed for any other.
+// clusterCode returns the exit code for a cluster or Kubernetes error, and Failed for any other.
 func clusterCode(err error) int {
 	var lost *api.Unreachable
 	var refused *api.Error
@@ -65,7 +66,7 @@ func clusterCode(err error) int {
 	return Failed
 }
 
-// clientFlags adds the flags of a command that asks a cluster.
+// clientFlags adds the flags of a cluster command.
 func (e *env) clientFlags(cmd *cobra.Command) *clientFlags {
 	f := &clientFlags{format: newWord("FORMAT", "text", "json")}
 	flags := cmd.Flags()
@@ -78,10 +79,10 @@ func (e *env) clientFlags(cmd *cobra.Command) *clientFlags {
 	return f
 }
 
-// clientFunc is what a command does with a cluster.
+// clientFunc is the body of a cluster command.
 type clientFunc func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error
 
-// clientCommand fills in what all commands that ask a cluster have in common.
+// clientCommand gives cmd the client flags, and makes it connect and call run.
 func (e *env) clientCommand(cmd *cobra.Command, run clientFunc) *cobra.Command {
 	f := e.clientFlags(cmd)
 	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error { return f.call(cmd, args, run) })
@@ -97,7 +98,7 @@ func (f *clientFlags) call(cmd *cobra.Command, args []string, run clientFunc) er
 	return interrupted(cmd.Context(), run(cmd.Context(), c, f, args))
 }
 
-// interrupted makes of an error that a signal brought about one that says so.
+// interrupted replaces an error that follows an interrupt with errInterrupted.
 func interrupted(ctx context.Context, err error) error {
 	if err != nil && ctx.Err() != nil && !errors.Is(err, session.ErrNotStarted) {
 		return errInterrupted
@@ -105,7 +106,8 @@ func interrupted(ctx context.Context, err error) error {
 	return err
 }
 
-// fallback is the value of a flag, or else of an environment variable.
+// fallback returns a flag's value if the flag was given, and otherwise that of an environment
+// variable.
 func fallback(cmd *cobra.Command, name, variable, value string) (string, error) {
 	if cmd.Flags().Changed(name) {
 		return value, notEmpty(cmd.Flags(), name)
@@ -113,7 +115,7 @@ func fallback(cmd *cobra.Command, name, variable, value string) (string, error) 
 	return fromEnvironment(cmd.Flags().Lookup(name), variable)
 }
 
-// connect makes the client.
+// connect creates an API client from the flags and the environment.
 func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 	for _, flag := range []struct {
 		to             *string
@@ -127,7 +129,7 @@ func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 			return nil, err
 		}
 	}
-	var fragment string // of the address of a view
+	var fragment string // a view's address carries its token in the fragment
 	if f.cluster, fragment, _ = strings.Cut(f.cluster, "#"); fragment != "" && !cmd.Flags().Changed("token") {
 		values, _ := url.ParseQuery(fragment)
 		f.token = cmp.Or(values.Get("token"), f.token)
@@ -149,7 +151,7 @@ func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 	return c, nil
 }
 
-// tls is nil for clear text.
+// tls returns the TLS configuration, or nil for a plaintext connection.
 func (f *clientFlags) tls() (*tls.Config, error) {
 	switch {
 	case f.ca == "" && f.cert == "" && f.key == "":
@@ -177,7 +179,7 @@ func (f *clientFlags) tls() (*tls.Config, error) {
 	return config, nil
 }
 
-// oneJob takes a job as the only argument, or none.
+// oneJob accepts at most one argument, a job.
 func oneJob(cmd *cobra.Command, args []string) error {
 	if len(args) > 1 {
 		return fmt.Errorf("%s takes one job, got extra argument %q: %s", cmd.Name(), args[1], cmd.UseLine())
@@ -185,7 +187,7 @@ func oneJob(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// pickLive returns the job that is named or, if none is, the one that has not ended.
+// pickLive returns the job named in args or, by default, the only unfinished job.
 func pickLive(ctx context.Context, c *api.Client, args []string) (string, error) {
 	if len(args) > 0 {
 		return args[0], nil
@@ -206,7 +208,7 @@ func pickLive(ctx context.Context, c *api.Client, args []string) (string, error)
 	return "", usage.Errorf("there are several jobs: specify one of %s", strings.Join(live, ", "))
 }
 
-// pickAny is like pickLive, but takes the last job if all have ended.
+// pickAny is like pickLive, but returns the last job if all have ended.
 func pickAny(ctx context.Context, c *api.Client, args []string) (string, error) {
 	if len(args) > 0 {
 		return args[0], nil
@@ -221,7 +223,7 @@ func pickAny(ctx context.Context, c *api.Client, args []string) (string, error) 
 	return pickLive(ctx, c, args)
 }
 
-// pickEnded returns the job that is named or, if none is, the last one that has ended.
+// pickEnded returns the job named in args or, by default, the last job that has ended.
 func pickEnded(ctx context.Context, c *api.Client, args []string) (string, error) {
 	if len(args) > 0 {
 		return args[0], nil
@@ -236,12 +238,13 @@ func pickEnded(ctx context.Context, c *api.Client, args []string) (string, error
 	return last, err
 }
 
-// mayBeOld is the error for what is so as far as a node knows that may not know all.
+// mayBeOld returns an error that states what, according to a node whose state may be stale.
 func mayBeOld(what, old string) error {
 	return api.Errorf(api.Unavailable, "%s according to this node, whose state may be stale: %s", what, summary.OneLine(old))
 }
 
-// liveAndLast returns the jobs that have not ended, and the last one that has. old says why others may know more.
+// liveAndLast returns the unfinished jobs and the last job that has ended. If the node's state may
+// be stale, old gives the reason.
 func liveAndLast(ctx context.Context, c *api.Client) (live []string, last, old string, err error) {
 	k, jobs, err := c.Status(ctx, "")
 	for _, j := range jobs {
@@ -264,7 +267,7 @@ func (e *env) printJSON(v any) error {
 	return err
 }
 
-// table prints rows in columns, the first one as their heads.
+// table prints rows in aligned columns. The first row is the header.
 func (e *env) table(rows [][]string) error {
 	w := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
 	for _, row := range rows {

@@ -27,7 +27,7 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// smallCluster is a cluster of one that runs a job in its call of Submit, in one process.
+// smallCluster is a fake single-node cluster, which runs a job synchronously in Submit.
 type smallCluster struct {
 	dir string
 
@@ -38,17 +38,19 @@ type smallCluster struct {
 	moves   []string
 	changed chan struct{}
 	token   string
-	// leaderless, if it is not nil, makes Nodes name no leader and Submit give up once Nodes was called.
+	// If leaderless is not nil, Nodes reports no leader, and Submit fails once Nodes has been
+	// called.
 	leaderless chan struct{}
-	// where, archived and trouble are what is told of the archive; from is what the last submission came from.
+	// where, trouble and archived are the fake's answers about the archive.
 	where, trouble string
 	archived       []api.ArchivedRun
-	from           string
-	// seen, if it is not nil, is called with what Watch has sent.
+	// from is the From field of the last submission.
+	from string
+	// seen, if not nil, is called with each progress that Watch has sent.
 	seen func(api.Progress)
 }
 
-// startCluster serves one and makes it the one that commands ask.
+// startCluster serves a smallCluster, and sets the environment so that commands use it.
 func startCluster(t *testing.T) *smallCluster {
 	t.Helper()
 	k := &smallCluster{dir: t.TempDir(), at: map[string]api.Progress{}, results: map[string]api.Results{}, changed: make(chan struct{}), token: "operate-0123456789abcdef"}
@@ -236,7 +238,7 @@ func (k *smallCluster) Save(_ context.Context, job string) error {
 	return nil
 }
 
-// take gives a job a new checkpoint, and another phase.
+// take gives a job a new checkpoint and, unless to is empty, a new phase.
 func (k *smallCluster) take(id string, to control.Phase) {
 	for _, j := range k.Jobs() {
 		if j.ID != id {
@@ -295,7 +297,7 @@ func (k *smallCluster) OpenFile(_ context.Context, job, name string) (io.ReadClo
 
 func (k *smallCluster) Ready() error { return nil }
 
-// A job of a cluster tells and leaves the same as run.
+// A cluster job prints the same summary and writes the same files as run.
 func TestSubmitGivesWhatRunGives(t *testing.T) {
 	startCluster(t)
 	for _, format := range []string{"json", "text"} {
@@ -327,7 +329,7 @@ func TestSubmitGivesWhatRunGives(t *testing.T) {
 	}
 }
 
-// same leaves out of a summary what differs between two runs.
+// same removes from a summary the values that differ between two runs.
 func same(text, dir string) string {
 	text = regexp.MustCompile(`(?m)^(wall|rate|peak RSS) .*$`).ReplaceAllString(mask(text), "$1")
 	if dir == "" {
@@ -336,7 +338,7 @@ func same(text, dir string) string {
 	return strings.ReplaceAll(text, dir, "")
 }
 
-// files are the contents of a folder, but for the summary, whose numbers differ.
+// files returns the contents of a directory's files, with the summary's varying values removed.
 func files(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
@@ -376,7 +378,7 @@ func TestSubmitPrintsTheJob(t *testing.T) {
 	}
 }
 
-// What is wrong with a scenario is told as run tells it, without asking the cluster.
+// Submit reports an invalid scenario as run does, without contacting the cluster.
 func TestSubmitChecksFirst(t *testing.T) {
 	t.Setenv("SIMNODE_CLUSTER", "127.0.0.1:1")
 	file, out := probeFile(t, "params: {entities: 0, lookahead: x}\nend: -1 s\n")
@@ -384,7 +386,7 @@ func TestSubmitChecksFirst(t *testing.T) {
 		want := simnode(t.Context(), append([]string{"run", "--out", out}, flags...)...)
 		got := simnode(t.Context(), append([]string{"submit"}, flags...)...)
 		if got.code != BadUsage || got.code != want.code || strings.ReplaceAll(got.stderr, "submit", "run") != want.stderr {
-			// The last words of usage lines are alike but for the name of the command.
+			// The messages differ only in the name of the command.
 			t.Errorf("%v: exit %d\n%s\nwant\n%s", flags, got.code, got.stderr, want.stderr)
 		}
 	}
@@ -397,7 +399,7 @@ func TestSubmitChecksFirst(t *testing.T) {
 	}
 }
 
-// A failed job fails with the words of a failed run.
+// A failed job reports the same error as a failed run.
 func TestFailedJob(t *testing.T) {
 	startCluster(t)
 	file, out := probeFile(t, "params: {mode: panic}\n")
@@ -519,7 +521,7 @@ func TestStatusNodesLogs(t *testing.T) {
 	}
 }
 
-// The watch tells of each phase, and an interrupt ends it and not the job.
+// Watch prints each phase. An interrupt ends the watching, but not the job.
 func TestWatch(t *testing.T) {
 	k := startCluster(t)
 	job := control.Job{ID: "job-1", Phase: control.Initialising, Reason: "waits for 1 more node"}
@@ -541,7 +543,7 @@ func TestWatch(t *testing.T) {
 	}
 }
 
-// A job that was stopped has the summary and the code of an interrupted run.
+// A stopped job has the summary and the exit code of an interrupted run.
 func TestWatchOfAStoppedJob(t *testing.T) {
 	k := startCluster(t)
 	k.put(control.Job{ID: "job-1", Phase: control.Done}, api.Progress{Now: 5e9, End: sim.Time(10 * sim.Second)})
@@ -587,7 +589,7 @@ func waitFor(t *testing.T, b *lockedBuffer, text string) {
 	t.Fatalf("no %q in %q", text, b.String())
 }
 
-// A cluster cannot make the client write outside of the folder, nor take half a file for a whole one.
+// A cluster cannot make the client write outside the output directory, or accept a truncated file.
 func TestFetchDistrustsTheCluster(t *testing.T) {
 	k := startCluster(t)
 	k.put(control.Job{ID: "job-1", Phase: control.Done}, api.Progress{})
@@ -647,7 +649,7 @@ func FuzzVisible(f *testing.F) {
 	})
 }
 
-// A submission that no coordinator takes says what it waits for, and gives up.
+// A submission that no coordinator accepts prints what it is waiting for, and then fails.
 func TestSubmitWithoutCoordinator(t *testing.T) {
 	k := startCluster(t)
 	k.leaderless = make(chan struct{})
@@ -659,7 +661,7 @@ func TestSubmitWithoutCoordinator(t *testing.T) {
 	}
 }
 
-// While a job runs, people are told of a node that is not heard.
+// While a job runs, watch reports a silent node.
 func TestWatchTellsOfSilence(t *testing.T) {
 	k := startCluster(t)
 	k.put(control.Job{ID: "job-1", Name: "x", Phase: control.Running, Reason: "nothing heard from c for 5 s"}, api.Progress{})
@@ -674,7 +676,7 @@ func TestWatchTellsOfSilence(t *testing.T) {
 	}
 }
 
-// While a job runs, people are told once that its checkpoints cannot be stored, and once that they can be again.
+// While a job runs, watch reports once that checkpoints fail, and once that they succeed again.
 func TestWatchTellsOfCheckpoints(t *testing.T) {
 	k := startCluster(t)
 	steps := []api.Progress{

@@ -7,8 +7,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// enableEscapes reports whether f is a terminal that understands escape sequences. A Windows console has to be
-// asked to.
+// enableEscapes reports whether f is a terminal that understands escape sequences. A Windows
+// console does so only after this function has enabled them.
 func enableEscapes(f *os.File) bool {
 	console := windows.Handle(f.Fd())
 	var mode uint32

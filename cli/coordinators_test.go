@@ -53,7 +53,7 @@ func (d *daemon) kill() {
 	_ = d.cmd.Wait()
 }
 
-// statusOf asks for the status of a cluster, until a node answers.
+// statusOf polls the status of a cluster until a node answers.
 func statusOf(t *testing.T, clusters string) (s statusJSON) {
 	t.Helper()
 	var r result
@@ -77,7 +77,7 @@ type coordinated struct {
 	coords  map[string]*daemon
 	args    map[string][]string
 	workers []*daemon
-	// clients is where to ask.
+	// clients is the value for --cluster: the API addresses, separated by commas.
 	clients string
 }
 
@@ -122,7 +122,8 @@ func (c *coordinated) leader(not string) *daemon {
 	return nil
 }
 
-// reach waits until the job has reached a simulated time, in seconds, and returns where it is.
+// reach waits until the job has reached a simulated time, and returns its time. Both are in
+// seconds.
 func (c *coordinated) reach(at float64) float64 {
 	c.t.Helper()
 	for range 1200 {
@@ -140,7 +141,7 @@ func (c *coordinated) reach(at float64) float64 {
 	return 0
 }
 
-// slowScenario is one that takes some seconds.
+// slowScenario takes several seconds of wall time.
 const slowScenario = "model: probe\nend: 60 s\nparams: {mode: slow}\nrecord: {level: raw}\n"
 
 // finish waits for the end of the job and compares its result with that of one process.
@@ -166,8 +167,8 @@ func (c *coordinated) finish(file string) {
 	}
 }
 
-// FAULTS row 2: coordinators that own no regions are killed again and again, and come back: three times, in the long
-// test twenty.
+// A job survives repeated kills and restarts of coordinators that own no regions: three kills, or
+// twenty in the long test.
 func TestFault2CoordinatorsKilled(t *testing.T) {
 	t.Parallel()
 	kills, coords := 3, 5
@@ -185,7 +186,7 @@ func TestFault2CoordinatorsKilled(t *testing.T) {
 	}
 	killed, at := "", 0.0
 	for range kills {
-		at = c.reach(at + 1) // It goes on under each of them.
+		at = c.reach(at + 1) // the job advances under each coordinator
 		leader := c.leader(killed)
 		leader.kill()
 		killed = leader.name
@@ -199,8 +200,8 @@ func TestFault2CoordinatorsKilled(t *testing.T) {
 	c.finish(filepath.Join(folder(t, map[string]string{"s.yaml": text}), "s.yaml"))
 }
 
-// FAULTS rows 9 and 10: a coordinator is stopped, another one takes over, and what the first still sends when
-// it goes on is refused.
+// A coordinator is stopped and another takes over. When the first one continues, its messages are
+// refused.
 func TestFault10CoordinatorPaused(t *testing.T) {
 	t.Parallel()
 	c := newCoordinated(t, 3, 2)

@@ -1,25 +1,25 @@
-// Package cli is the command line of simnode as a package, so that a program with a model of one's own
-// gets all of it:
+// Package cli implements the simnode command line. A program with its own model gets all commands
+// with:
 //
 //	func main() { cli.Main(mymodel.Model()) }
 //
-// What it promises:
+// The package guarantees:
 //
-//   - The commands, flags, exit codes and the keys of the JSON output stay as they are documented in
-//     docs/command-line.md.
-//   - Exit code 0: done. 1: the run failed. 2: bad usage or scenario, and nothing has run. 130:
-//     interrupted, and what was recorded so far is complete on disk.
-//   - Results go to standard output; progress and errors go to standard error. With -o json standard
-//     output holds one JSON object and nothing else.
-//   - Bad input never ends in a panic: errors say what is wrong, where, and what is allowed.
-//   - A run touches only files of its own in the output folder: it replaces those of an earlier run
-//     and leaves all others alone. Two runs in one folder at once are refused.
-//   - A command that asks a cluster prints what the cluster said and nothing that acts on a terminal, writes
-//     only plain names into the folder that it was given, and tells a cluster that is not there (exit code 3)
-//     from one that refuses.
-//   - An interrupt is answered at once: loading a scenario is given up, a run says that it stops.
+//   - The commands, flags, exit codes and JSON keys remain as documented in docs/command-line.md.
+//   - Exit code 0 means success, and 1 that the run failed. 2 means bad usage or a bad scenario,
+//     and nothing has run. 130 means interrupted, and the output recorded so far is complete on
+//     disk.
+//   - Results go to standard output; progress and errors go to standard error. With -o json,
+//     standard output holds one JSON object and nothing else.
+//   - Bad input never causes a panic. Errors say what is wrong, where, and what is allowed.
+//   - In the output directory, a run replaces the files of an earlier run and leaves all others
+//     alone. A second concurrent run in the same directory is refused.
+//   - A cluster command escapes terminal control characters in the cluster's answers, and writes
+//     only plain file names into the given directory. It distinguishes an unreachable cluster (exit
+//     code 3) from one that refuses a request.
+//   - An interrupt has an immediate effect: loading a scenario is abandoned, and a run announces
+//     that it is stopping.
 //
-// The commands only read flags and print: package session carries runs out, and package saved stores them. cli.go is
-// the root command and the exit codes, run_flags.go turns flags into session.Options, progress.go shows a run, and
-// client.go has what the commands that ask a cluster share. The other commands have a file each.
+// The commands only parse flags and print. Package session executes runs, and package saved stores
+// them.
 package cli

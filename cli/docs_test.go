@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// The documents name every command, flag, key and file, and their links lead somewhere.
+// The documents name every command, flag, key and file, and their links resolve.
 
 func TestCommandsAndFlagsAreDocumented(t *testing.T) {
 	text := read(t, "../docs/command-line.md")

@@ -19,7 +19,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// example is a scenario or a model that the program can write into a folder.
+// example is a built-in scenario or model that the program can write into a directory.
 type example struct {
 	Name    string   `json:"name"`
 	Kind    string   `json:"kind"`
@@ -28,7 +28,7 @@ type example struct {
 	source  fs.FS
 }
 
-// examples lists the scenarios that this program has the models for, and the model to copy.
+// examples lists the scenarios whose models this program has, and the example model.
 func (e *env) examples() (list []example) {
 	for _, s := range scenarios.All() {
 		if slices.Contains(e.modelNames(), s.Model) {
@@ -108,7 +108,7 @@ func (e *env) writeExample(name, dir, format string) error {
 	return err
 }
 
-// writeTo writes the files that dir lacks. It writes nothing if one is there with other content.
+// writeTo writes the files that dir lacks. It writes nothing if any file exists with other content.
 func (x example) writeTo(dir string) error {
 	type file struct {
 		path string
@@ -141,7 +141,8 @@ func (x example) writeTo(dir string) error {
 	return nil
 }
 
-// locate returns the path of the scenario that an argument names, and says so if a local copy replaces an example.
+// locate returns the path of the scenario that an argument names. It prints a note if a local file
+// replaces a built-in example or its data.
 func (e *env) locate(name string) string {
 	path := scenario.Locate(name)
 	x, builtin := scenarios.Find(name)

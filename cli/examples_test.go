@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// shortRun runs the beginning of a scenario and returns the summary.
+// shortRun runs the first seconds of a scenario and returns the summary.
 func shortRun(t *testing.T, name string, more ...string) *summary.Summary {
 	t.Helper()
 	if strings.HasPrefix(name, "life") {

@@ -16,7 +16,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// count is a flag whose value is a whole number from 1 to most; 0 means that it was not given.
+// count is a flag whose value is an integer from 1 to most. 0 means that the flag was not given.
 type count struct{ n, most int }
 
 func (c *count) String() string {
@@ -37,7 +37,7 @@ func (c *count) Set(text string) error {
 	return nil
 }
 
-// word is a flag whose value is one of a few words; the first is the default.
+// word is a flag whose value is one of a fixed list. newWord makes the first one the default.
 type word struct {
 	text    string
 	allowed []string
@@ -59,7 +59,7 @@ func (w *word) Set(text string) error {
 	return fmt.Errorf("%sallowed: %s", didYouMean(text, w.allowed), strings.Join(w.allowed, ", "))
 }
 
-// add makes the word a flag of a command, with shell completion.
+// add registers w as a flag of cmd, with shell completion.
 func (w *word) add(cmd *cobra.Command, name, shorthand, help string) {
 	cmd.Flags().VarP(w, name, shorthand, help)
 	if err := cmd.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(w.allowed, cobra.ShellCompDirectiveNoFileComp)); err != nil {
@@ -88,7 +88,8 @@ func expandPaths(cmd *cobra.Command, args []string) error {
 	return errors.Join(errs...)
 }
 
-// fromEnvironment returns the variable that stands in for a flag, with ~ expanded as in the flag.
+// fromEnvironment returns the value of a flag's environment variable, with ~ expanded if the flag
+// takes a path.
 func fromEnvironment(f *pflag.Flag, variable string) (string, error) {
 	if takesPath(f) {
 		return textfile.ExpandHome(os.Getenv(variable))
@@ -96,7 +97,7 @@ func fromEnvironment(f *pflag.Flag, variable string) (string, error) {
 	return os.Getenv(variable), nil
 }
 
-// flagError names the nearest flag that exists, and how to get help.
+// flagError extends a flag error with the nearest existing flag and a pointer to the help.
 func (e *env) flagError(cmd *cobra.Command, err error) error {
 	text := err.Error()
 	if unknown, ok := strings.CutPrefix(text, "unknown flag: --"); ok {
@@ -109,7 +110,7 @@ func (e *env) flagError(cmd *cobra.Command, err error) error {
 	return fmt.Errorf("%s; see %s --help", text, cmd.CommandPath())
 }
 
-// placeholder is a flag's value under the name that help shows for it.
+// placeholder wraps a flag's value to change the type name that the help shows.
 type placeholder struct {
 	pflag.Value
 	name string
@@ -118,7 +119,7 @@ type placeholder struct {
 // Type implements pflag.Value.
 func (p placeholder) Type() string { return p.name }
 
-// notEmpty refuses an empty value for those of the flags that were given.
+// notEmpty returns an error if any of the named flags was given with an empty value.
 func notEmpty(flags *pflag.FlagSet, names ...string) error {
 	for _, name := range names {
 		if flags.Changed(name) && flags.Lookup(name).Value.String() == "" {
@@ -128,7 +129,7 @@ func notEmpty(flags *pflag.FlagSet, names ...string) error {
 	return nil
 }
 
-// formatFlag adds the flag for the format of a command's output.
+// formatFlag adds the --output flag.
 func formatFlag(cmd *cobra.Command) *word {
 	format := newWord("FORMAT", "text", "json")
 	format.add(cmd, "output", "o", "output format: text or json")

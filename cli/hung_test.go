@@ -16,10 +16,10 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// hangingDisk takes everything until it hangs, and again when it is released.
+// hangingDisk is a disk whose syncs block from a call of hang until they are released.
 type hangingDisk struct {
 	mu       sync.Mutex
-	released chan struct{} // nil while the disk answers
+	released chan struct{} // nil while the disk responds
 }
 
 func (d *hangingDisk) sync(*os.File) error {
@@ -32,7 +32,7 @@ func (d *hangingDisk) sync(*os.File) error {
 	return nil
 }
 
-// hang lets the disk hang until the function that it returns is called.
+// hang blocks syncs until the returned function is called.
 func (d *hangingDisk) hang() (release func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -40,8 +40,8 @@ func (d *hangingDisk) hang() (release func()) {
 	return sync.OnceFunc(func() { close(d.released) })
 }
 
-// TestFault23HangingDiskEndsTheRun lets the disk of a run that has a checkpoint hang: the run ends and says how to go on,
-// and its end is that of an undisturbed one.
+// When the disk of a run with a checkpoint hangs, the run ends and prints how to resume. The
+// resumed run gives the same results as an uninterrupted one.
 func TestFault23HangingDiskEndsTheRun(t *testing.T) {
 	t.Parallel()
 	dir := savedFolder(t, endless)
@@ -66,7 +66,7 @@ func TestFault23HangingDiskEndsTheRun(t *testing.T) {
 		}
 	}
 	release()
-	for r.code != Done { // what was left behind ends
+	for r.code != Done { // wait for the abandoned run to release the directory
 		time.Sleep(time.Millisecond)
 		r = simnode(t.Context(), "checkpoint", "ls", data)
 		if r.code != Done && !strings.Contains(r.stderr, "in use by another process") {

@@ -66,7 +66,7 @@ func parseEntity(text string) (sim.EntityID, error) {
 	return sim.EntityID(id), nil
 }
 
-// briefText is such as "aircraft 17 (ATL-BOS)".
+// briefText formats an entity, as in "aircraft 17 (ATL-BOS)".
 func briefText(b view.Brief) string {
 	if b.Label == "" {
 		return fmt.Sprintf("%s %d", b.Kind, b.ID)
@@ -89,7 +89,7 @@ func fieldsText(fields []sim.Field) string {
 	return strings.Join(words, ", ")
 }
 
-// eventText is such as "ping {n: 3} from 7".
+// eventText formats an event, as in "ping {n: 3} from 7".
 func eventText(e view.Event) string {
 	text := e.Event
 	if len(e.Payload) > 0 {
@@ -101,7 +101,8 @@ func eventText(e view.Event) string {
 	return text
 }
 
-// section returns a heading and, indented, two columns; nothing without rows. It tells if there are more than those.
+// section formats a heading and indented rows of two columns, or returns nil if there are no rows.
+// If the total, all, exceeds the number of rows, a last line says how many are omitted.
 func section(heading string, rows [][2]string, all int) []string {
 	if len(rows) == 0 {
 		return nil
@@ -150,7 +151,8 @@ func entityLines(x *view.Entity) []string {
 	return append(lines, section("sees", sees, x.SeesCount)...)
 }
 
-// traceLines shows the whole state after the first event, and from then on the fields that change.
+// traceLines formats a trace. It shows the whole state after the first event, and only the changed
+// fields after later ones.
 func traceLines(t *view.Trace) []string {
 	lines := []string{fmt.Sprintf("entity %d, from %s to %s: the last %d of %d events", t.Entity, t.From.Text, t.To.Text, len(t.Events), t.Count)}
 	if len(t.Events) == 0 {

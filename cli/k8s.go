@@ -40,7 +40,7 @@ func (e *env) k8sCommand() *cobra.Command {
 	return cmd
 }
 
-// k8sFlags are the flags that describe a release. Most stand for values of the chart; see k8sValueFlags.
+// k8sFlags holds the flags that describe a release. Most set chart values; see k8sValueFlags.
 type k8sFlags struct {
 	name, namespace string
 	files, values   []string
@@ -52,7 +52,7 @@ type k8sFlags struct {
 // valueFlag is a flag that sets a value of the chart.
 type valueFlag struct {
 	flag, key string
-	// shapes are those that the flag applies to; empty for all.
+	// shapes lists the shapes to which the flag applies. It is empty if the flag applies to all.
 	shapes string
 }
 
@@ -74,7 +74,7 @@ func k8sValueFlags() []valueFlag {
 	}
 }
 
-// newK8sFlags adds the flags that say which files a scenario reads.
+// newK8sFlags adds the flags that determine which files a scenario reads.
 func (e *env) newK8sFlags(flags *pflag.FlagSet) *k8sFlags {
 	f := &k8sFlags{run: e.newRunFlags(), design: newSweepFlags()}
 	f.run.addOverrides(flags)
@@ -120,20 +120,21 @@ type k8sRelease struct {
 	k8s.Release
 	// shape is run, sweep or cluster.
 	shape string
-	// packed is FILE with its tables; nil without FILE.
+	// packed is the bundle of FILE, or nil if there is no FILE.
 	packed []byte
-	// tooLarge says that the values lack the scenario, because it does not fit into a ConfigMap. It is up to the
-	// caller to put packed into the store and set scenario.location.
+	// tooLarge is set if the bundle does not fit into a ConfigMap and is therefore not in the
+	// values. The caller must then put it into the store and set scenario.location.
 	tooLarge bool
 }
 
-// release makes the release that the flags describe. args holds FILE, unless the shape or the values need none.
+// release builds the release that the flags describe. args holds FILE, unless the shape or the
+// values make it unnecessary.
 func (e *env) release(cmd *cobra.Command, f *k8sFlags, args []string) (*k8sRelease, error) {
 	flags := cmd.Flags()
 	if err := cmp.Or(f.run.parse(flags), notEmpty(flags, "namespace")); err != nil {
 		return nil, err
 	}
-	// Kubernetes takes 512m for half a byte, and the pod then fails in ways that do not say why.
+	// Kubernetes reads 512m as half a byte, and the pod then fails without a useful message.
 	if memory := flags.Lookup("memory"); memory.Changed && !regexp.MustCompile(`^(\d*\.?\d+[MGT]i?|\d{5,}(k|Ki)|\d{8,})$`).MatchString(memory.Value.String()) {
 		return nil, usage.Errorf("--memory %q: expected a size such as 512Mi or 8Gi", memory.Value)
 	}
@@ -178,7 +179,8 @@ func (e *env) release(cmd *cobra.Command, f *k8sFlags, args []string) (*k8sRelea
 	return r, nil
 }
 
-// chartValues gathers the values from the environment, --values, other flags and --value; the later one wins.
+// chartValues merges the values from the environment, --values, the other flags and --value. Later
+// sources override earlier ones.
 func (f *k8sFlags) chartValues(flags *pflag.FlagSet) (map[string]any, error) {
 	values := map[string]any{}
 	if image := os.Getenv("SIMNODE_IMAGE"); image != "" {
@@ -239,7 +241,8 @@ func (f *k8sFlags) valueOf(flag *pflag.Flag) any {
 	return flag.Value.String()
 }
 
-// takeOverrides makes what the pods will be told, by flags or values, count when the scenario is checked and packed.
+// takeOverrides copies the overrides that the pods will receive from the chart values into the
+// flags, so that they apply when the scenario is checked and packed.
 func (f *k8sFlags) takeOverrides(values map[string]any) {
 	text := func(key string) string { return fmt.Sprint(k8s.Get(values, key)) }
 	number := func(key string) int { return int(k8s.Get(values, key).(int64)) }
@@ -255,8 +258,8 @@ func (f *k8sFlags) takeOverrides(values map[string]any) {
 	d.spec.Vary, d.replications.n, d.yes = list("sweep.vary"), number("sweep.replications"), text("sweep.allowManyPoints") == "true"
 }
 
-// pickShape returns the shape that is given, or else chooses between a run and a sweep as submit does. It refuses
-// flags that do not apply to the shape.
+// pickShape returns the given shape or, if that is empty, chooses between a run and a sweep as
+// submit does. It rejects flags that do not apply to the shape.
 func (f *k8sFlags) pickShape(ctx context.Context, flags *pflag.FlagSet, shape string) (string, error) {
 	switch {
 	case f.once && shape != "" && shape != "run":
@@ -306,7 +309,7 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 	return plan.Bundle, plan.Check()
 }
 
-// releaseName derives a name that Kubernetes accepts from that of a scenario.
+// releaseName derives a valid Kubernetes name from the name of a scenario file.
 func releaseName(file string) string {
 	name := regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(strings.ToLower(session.ScenarioName(file)), "-")
 	if name = strings.Trim(name, "-"); name == "" || name[0] < 'a' {

@@ -51,7 +51,7 @@ The executable must be a static Linux one: CGO_ENABLED=0 GOOS=linux go build.`,
 	return cmd
 }
 
-// writeImage writes the archive under another name until it is complete.
+// writeImage writes the image archive to a temporary file and then renames it to path.
 func writeImage(m image.Image, path string) (digest string, err error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return "", usage.Errorf("--out %s is not a regular file: name one such as simnode-image.tar", path)

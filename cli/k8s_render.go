@@ -16,8 +16,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// maxClientSide is the largest packed scenario for a plain "kubectl apply", which copies the ConfigMap, in base64, into
-// an annotation of at most 256 KiB.
+// maxClientSide is the size, in bytes, of the largest bundle that a plain "kubectl apply" accepts.
+// That command copies the ConfigMap, in base64, into an annotation of at most 256 KiB.
 const maxClientSide = 188 << 10
 
 func (e *env) k8sRenderCommand() *cobra.Command {
@@ -92,7 +92,8 @@ Exit codes: 0 done, 1 it could not be written, 2 bad usage or scenario.`,
 		}
 		f.run.File = e.locate(args[0])
 		out = cmp.Or(out, session.ScenarioName(f.run.File)+".simnode")
-		if name, _, _ := strings.Cut(out, "?"); filepath.Ext(name) != ".simnode" { // which also protects the original
+		// This check also prevents overwriting the original scenario.
+		if name, _, _ := strings.Cut(out, "?"); filepath.Ext(name) != ".simnode" {
 			return usage.Errorf("--out %q: expected the name of a file that ends in .simnode", out)
 		}
 		shape, err := f.pickShape(cmd.Context(), cmd.Flags(), "")

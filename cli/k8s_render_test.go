@@ -25,7 +25,7 @@ func succeeds(t *testing.T, args ...string) string {
 	return r.stdout
 }
 
-// inConfigMap writes the packed scenario in manifests to a file.
+// inConfigMap extracts the bundle from manifests into a file, and returns its path.
 func inConfigMap(t *testing.T, manifests string) string {
 	t.Helper()
 	_, text, _ := strings.Cut(manifests, "binaryData:\n  scenario: \"")
@@ -182,7 +182,7 @@ func TestPackedScenarioInAnObjectStore(t *testing.T) {
 	} {
 		env := []string{"AWS_ACCESS_KEY_ID=fake", "AWS_SECRET_ACCESS_KEY=fake", "AWS_EC2_METADATA_DISABLED=true"}
 		cmd, out, errs := process(t, t.TempDir(), env, c.args...)
-		_ = cmd.Run() // the exit code tells
+		_ = cmd.Run() // the exit code is checked below
 		if got := out.String() + errs.String(); cmd.ProcessState.ExitCode() != c.code || !strings.Contains(got, c.want) {
 			t.Errorf("%v: exit code %d, want %d and %q:\n%s", c.args, cmd.ProcessState.ExitCode(), c.code, c.want, got)
 		}

@@ -22,10 +22,10 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// kubeFlags choose a Kubernetes cluster.
+// kubeFlags holds the flags that select a Kubernetes cluster.
 type kubeFlags struct{ client.Options }
 
-// newKubeFlags adds the flags that choose a cluster, and --namespace unless the command has it.
+// newKubeFlags adds the flags that select a cluster, and --namespace unless the command has it.
 func newKubeFlags(cmd *cobra.Command) *kubeFlags {
 	f, flags := &kubeFlags{}, cmd.Flags()
 	flags.StringVar(&f.Kubeconfig, "kubeconfig", "", "kubeconfig `FILE` (default KUBECONFIG, or ~/.kube/config)")
@@ -36,7 +36,7 @@ func newKubeFlags(cmd *cobra.Command) *kubeFlags {
 	return f
 }
 
-// open makes a client that tells p what happens.
+// open creates a client that prints its notifications through p.
 func (f *kubeFlags) open(cmd *cobra.Command, p *progress) (*client.Client, error) {
 	if err := notEmpty(cmd.Flags(), "kubeconfig", "context", "namespace"); err != nil {
 		return nil, err
@@ -45,7 +45,7 @@ func (f *kubeFlags) open(cmd *cobra.Command, p *progress) (*client.Client, error
 	return client.Open(f.Options)
 }
 
-// k8sHint is a k8s command for the same cluster and namespace, ready to paste.
+// k8sHint returns a k8s command line for the same cluster and namespace, ready to paste.
 func (e *env) k8sHint(f *kubeFlags, words ...string) string {
 	for _, flag := range [][2]string{{"--namespace", f.Namespace}, {"--context", f.Context}, {"--kubeconfig", f.Kubeconfig}} {
 		if flag[1] != "" {
@@ -55,7 +55,7 @@ func (e *env) k8sHint(f *kubeFlags, words ...string) string {
 	return e.program + " k8s " + strings.Join(words, " ")
 }
 
-// k8sFailure ends a command with the exit code of the pod that failed the job.
+// k8sFailure is the error of a failed job, with the exit code that the command should return.
 type k8sFailure struct {
 	text string
 	code int
@@ -96,7 +96,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 		if err != nil {
 			return err
 		}
-		if out != "" { // an unusable directory should not be found only after the run
+		if out != "" { // detect an unusable directory before the run, not after it
 			lock, err := saved.LockOutput(out)
 			if err != nil {
 				return err
@@ -118,11 +118,12 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 	return cmd
 }
 
-// startRelease applies a release. A scenario that is too large for a ConfigMap goes into the store, under name.
+// startRelease applies a release. A bundle that is too large for a ConfigMap is uploaded to the
+// store under name.
 func startRelease(ctx context.Context, c *client.Client, r *k8sRelease, name string, p *progress) error {
 	var upload *client.Upload
 	if r.tooLarge {
-		// The path follows from the content, so that another scenario makes another job.
+		// The path depends on the content, so that a different scenario yields a different job.
 		upload = &client.Upload{Name: "scenario-" + stored.Hash(r.packed)[:10] + "/" + name + ".simnode", Data: r.packed}
 		place, _ := k8s.Get(r.Values, "storage.path").(string)
 		k8s.Set(r.Values, "scenario.location", cmp.Or(place, r.Name)+"/"+upload.Name)
@@ -168,7 +169,8 @@ made with k8s render or Helm. If it failed, the exit code is that of its run.
 	})
 }
 
-// k8sResults fetches and prints the results of a job that has ended, or says why it has none.
+// k8sResults fetches and prints the results of a job that has ended, or returns an error that
+// explains why it has none.
 func (e *env) k8sResults(ctx context.Context, c *client.Client, kube *kubeFlags, j *client.Job, dir, format string) error {
 	switch j.State {
 	case client.Stopped:
@@ -198,7 +200,8 @@ func (e *env) k8sResults(ctx context.Context, c *client.Client, kube *kubeFlags,
 	return err
 }
 
-// failureOf tells why a job failed, in the words of its pod if that is still there.
+// failureOf returns the error of a failed job, with the failed pod's message if the pod still
+// exists.
 func (e *env) failureOf(kube *kubeFlags, j *client.Job) error {
 	why, code := strings.Join(j.Messages, "; "), Failed
 	if slices.Contains([]int{BadUsage, Interrupted}, j.ExitCode) {
@@ -212,7 +215,7 @@ func (e *env) failureOf(kube *kubeFlags, j *client.Job) error {
 	return &k8sFailure{fmt.Sprintf("job %s failed: %s\nto start it again, first remove it with: %s", j.Name, why, e.k8sHint(kube, "stop", j.Name, "--delete")), code}
 }
 
-// k8sStoreCommand is what the transfer pods of package k8s/client run.
+// k8sStoreCommand returns the hidden command that the transfer pods of package k8s/client run.
 func (e *env) k8sStoreCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "store", Short: "Copy files from and to a store, inside a pod", Hidden: true, Args: e.knownCommand}
 	cmd.AddCommand(&cobra.Command{

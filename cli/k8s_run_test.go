@@ -12,7 +12,8 @@ import (
 
 // Package k8s/client tests the requests. These tests are about output and exit codes.
 
-// apiServer serves the job "town", whose rank 1 has failed with exit code 2, and returns a kubeconfig for it.
+// apiServer serves the job "town", whose rank 1 has failed with exit code 2, and returns a
+// kubeconfig for it.
 func apiServer(t *testing.T) (web *httptest.Server, kubeconfig string) {
 	const job = `{"metadata": {"name": "town", "namespace": "default", "labels": {"app.kubernetes.io/name": "simnode", "app.kubernetes.io/component": "run"}},
 		"spec": {"completions": 2}, "status": {"conditions": [{"type": "Failed", "status": "True", "message": "pod town-1 failed with exit code 2"}]}}`

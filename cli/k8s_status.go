@@ -15,7 +15,7 @@ import (
 const k8sCodes = `Exit codes: 0 done, 1 the job's state does not allow it, 2 bad usage, unknown job or missing permission,
 3 the API server is unreachable.`
 
-// oneRelease takes the name of a job on Kubernetes.
+// oneRelease accepts the name of a Kubernetes job as the only argument.
 func oneRelease(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return fmt.Errorf("%s needs the name of a job, as k8s status lists them: %s", cmd.Name(), cmd.UseLine())
@@ -23,7 +23,7 @@ func oneRelease(cmd *cobra.Command, args []string) error {
 	return atMostOneName(cmd, args)
 }
 
-// k8sClientCommand completes a command that talks to Kubernetes.
+// k8sClientCommand gives cmd the Kubernetes flags, and makes it open a client and call run.
 func (e *env) k8sClientCommand(cmd *cobra.Command, run func(context.Context, *client.Client, *kubeFlags, []string) error) *cobra.Command {
 	kube := newKubeFlags(cmd)
 	cmd.ValidArgsFunction = cobra.NoFileCompletions

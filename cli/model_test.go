@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// probeParams choose what goes wrong.
+// probeParams are the parameters of the probe model. Mode selects how it misbehaves.
 type probeParams struct {
 	Mode      string       `param:"mode" default:"fine" enum:"fine,slow,panic,breach,chain,results-error,results-panic,results-nan,picture-error,picture-panic,picture-name,hang,nan,setup-hang,setup-goexit,drop" doc:"what goes wrong"`
 	Lookahead sim.Duration `param:"lookahead" default:"100 ms"`
@@ -27,10 +27,12 @@ type probeRow struct {
 	N int64 `col:"n"`
 }
 
-// editedProbe, set in the environment, stands for an edit of the probe model that keeps its version.
+// editedProbe is an environment variable that simulates an edit of the probe model without a change
+// of its version.
 const editedProbe = "TEST_EDITED_PROBE"
 
-// probe is a model of entities that count and record, and do what the mode says in their third second.
+// probe returns a model whose entities count ticks and record them. From their third tick on, they
+// misbehave as the mode selects.
 func probe() sim.Model {
 	return sim.Define(sim.Model{Name: "probe", Summary: "counts <and> records", Doc: "A model for tests.", Source: "none", Check: "none", Version: 1},
 		func(b *sim.Builder, p *probeParams) error {
@@ -110,7 +112,7 @@ func probe() sim.Model {
 		})
 }
 
-// sendToRemoved has entity 1 send 37 events to entity 2, which removes itself.
+// sendToRemoved makes entity 1 send 37 events to entity 2, which removes itself.
 func sendToRemoved(c *sim.Context, tick sim.Event[sim.None]) {
 	switch c.Self() {
 	case 1:
@@ -122,7 +124,7 @@ func sendToRemoved(c *sim.Context, tick sim.Event[sim.None]) {
 	}
 }
 
-// misbehave does what the mode says.
+// misbehave commits the fault that mode selects.
 func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.None]) {
 	switch mode {
 	case "panic":
@@ -143,7 +145,7 @@ func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.
 
 func testModels() []sim.Model { return append(models.All(), probe()) }
 
-// folder makes a fresh folder with files in it.
+// folder creates a temporary directory that holds the given files.
 func folder(t testing.TB, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()

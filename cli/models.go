@@ -85,14 +85,14 @@ type modelJSON struct {
 	Params  []paramJSON `json:"params"`
 }
 
-// paramJSON is a parameter, or a column of a table.
+// paramJSON describes a parameter, or a column of a table.
 type paramJSON struct {
 	Name string `json:"name"`
 	Type string `json:"type"`
-	// Unit of plain numbers in the cells of a column.
+	// Unit is the unit of bare numbers in a column's cells.
 	Unit  string   `json:"unit,omitempty"`
 	Units []string `json:"units,omitempty"`
-	// Default in scenario text.
+	// Default is the default value, as it would be written in a scenario.
 	Default  string      `json:"default,omitempty"`
 	Required bool        `json:"required,omitempty"`
 	Allowed  string      `json:"allowed,omitempty"`
@@ -150,10 +150,10 @@ func (e *env) describeModel(m sim.Model) error {
 	return err
 }
 
-// lineWidth is how wide text for people is.
+// lineWidth is the width, in bytes, at which descriptions are wrapped.
 const lineWidth = 96
 
-// describeParam prints a parameter, or a column of a table, and what it may be.
+// describeParam prints a parameter, or a column of a table, with its allowed values.
 func describeParam(b *strings.Builder, p scenario.ParamDoc, indent string, column bool) {
 	facts := []string{p.Type}
 	if len(p.Units) > 0 {
@@ -191,7 +191,7 @@ func describeParam(b *strings.Builder, p scenario.ParamDoc, indent string, colum
 	}
 }
 
-// wrap breaks text into lines of at most width bytes, each after indent.
+// wrap breaks text into lines of at most width bytes, each starting with indent.
 func wrap(text, indent string, width int) string {
 	var b strings.Builder
 	at := 0

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// movedAway copies the run folder and the output folder of a run to another place and removes them where they were.
+// movedAway moves the run directory and the output directory of a run to another place.
 func movedAway(t *testing.T, dir string) (data, out string) {
 	t.Helper()
 	to := t.TempDir()
@@ -24,7 +24,7 @@ func movedAway(t *testing.T, dir string) (data, out string) {
 	return filepath.Join(to, "d"), filepath.Join(to, "o")
 }
 
-// A copy of a run's folder and of its output folder goes on at another place, when its output folder is named.
+// A run whose two directories were moved resumes if the new output directory is named.
 func TestCopyGoesOnElsewhere(t *testing.T) {
 	t.Parallel()
 	dir := suspended(t, endless, 1)
@@ -39,7 +39,7 @@ func TestCopyGoesOnElsewhere(t *testing.T) {
 			t.Errorf("%s: exit %d: %s", command, r.code, said)
 		}
 	}
-	// What is in the old place by now is not asked.
+	// Files that have since appeared in the old place are ignored.
 	if err := os.CopyFS(filepath.Join(dir, "o"), os.DirFS(out)); err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestCopyGoesOnElsewhere(t *testing.T) {
 	equalRuns(t, "elsewhere", ranIn(t, out), ranIn(t, filepath.Join(dir, "ref")))
 }
 
-// So does a copy in which nodes have left checkpoints.
+// A moved run directory with checkpoints written by nodes resumes too.
 func TestCopyOfWhatNodesLeftGoesOnElsewhere(t *testing.T) {
 	t.Parallel()
 	for _, left := range []func(*testing.T, ...string) (string, ran){leftByNodes, leftByRelease} {
@@ -66,8 +66,8 @@ func TestCopyOfWhatNodesLeftGoesOnElsewhere(t *testing.T) {
 	}
 }
 
-// A signal before the run goes on leaves what can be gone on with, and the exit code says so: a loop that resumes a run
-// until it has ended must not end there.
+// A signal before a resumed run has started leaves it resumable, and the exit code says so. A loop
+// that resumes a run until it finishes must not stop there.
 func TestStoppedBeforeTheRunGoesOn(t *testing.T) {
 	t.Parallel()
 	over, cancel := context.WithCancel(t.Context())

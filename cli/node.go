@@ -24,7 +24,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// nodeFlags are the flags of the node command that are no settings.
+// nodeFlags holds the flags of the node command that are not node settings.
 type nodeFlags struct {
 	config    string
 	temporary bool
@@ -32,7 +32,7 @@ type nodeFlags struct {
 	job       *jobFlags
 }
 
-// goodbye is how long a node may take to end in an orderly way, after its grace.
+// goodbye is the time that a graceful shutdown may take beyond the node's grace period.
 const goodbye = 10 * time.Second
 
 func (e *env) nodeCommand() *cobra.Command {
@@ -77,7 +77,7 @@ With --job: 0 done, 1 the run failed, 2 bad usage or scenario, 74 this rank or i
 	return cmd
 }
 
-// node is the node command.
+// node implements the node command.
 func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) error {
 	if err := f.job.check(flags); err != nil {
 		return err
@@ -87,7 +87,8 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	if err != nil {
 		return usage.Wrap(err)
 	}
-	if config.Health != "" && !f.temporary { // the nodes of a local run share their environment
+	// Temporary nodes serve no probes: the nodes of a local run share their environment.
+	if config.Health != "" && !f.temporary {
 		if config.Probes, err = server.ServeProbes(config.Health); err != nil {
 			return err
 		}
@@ -100,18 +101,19 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 		if err := supervisor.CheckNodeDir(config.Dir); err != nil {
 			return err
 		}
-		// Who reads the log may be killed; a line written then must not end the node before its data is gone.
+		// The process that reads the log may be killed. A log write must then not kill the node
+		// before it has removed its data.
 		signal.Ignore(syscall.SIGPIPE)
 		config.Control.UnableWait = supervisor.UnableWait
 		if ticket := os.Getenv(supervisor.TicketVariable); ticket != "" {
-			config.Archive = "" // the parent archives
+			config.Archive = "" // the parent process does the archiving
 			if config.Parent, err = saved.Join(ticket, config.Name); err != nil {
 				return err
 			}
 		}
 	}
 	if e.termination != nil {
-		config.Failed = func(err error) { // as by default, but with the termination message
+		config.Failed = func(err error) { // like the default, plus the termination message
 			message := fmt.Sprintf("node %s is exiting: %v", config.Name, err)
 			e.notify(message)
 			e.termination.End(summary.Printable(message))
@@ -122,7 +124,7 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	n, err := server.Start(began, config)
 	cancel()
 	if errors.Is(err, context.Canceled) && ctx.Err() != nil {
-		return nil // told to stop before it had started
+		return nil // the node was stopped before it had started
 	}
 	if err != nil {
 		return err
@@ -148,7 +150,8 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	case <-n.Drained():
 	case <-ctx.Done():
 	}
-	// What still writes would make files anew, or end the process when its folder is gone.
+	// Close the node first. A goroutine that still writes would recreate files, or would exit the
+	// process on finding its directory gone.
 	n.CloseWithin(3 * time.Second)
 	if err := supervisor.RemoveNodeDir(config.Dir); err != nil {
 		fmt.Fprintf(e.stderr, "%s: %v\n", e.program, err)
@@ -158,7 +161,8 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	return nil
 }
 
-// serialWriter lets a node's log and its other messages share a writer. It is no terminal, so progress comes in lines.
+// serialWriter lets a node's log and its other messages share a writer. It is not a terminal, so
+// progress is printed as lines.
 type serialWriter struct {
 	mu sync.Mutex
 	w  io.Writer
@@ -170,7 +174,7 @@ func (s *serialWriter) Write(p []byte) (int, error) {
 	return s.w.Write(p)
 }
 
-// endNode ends a node in an orderly way.
+// endNode shuts a node down gracefully.
 func endNode(n *server.Node, grace time.Duration) error {
 	ctx, cancel := context.WithTimeout(context.Background(), grace+goodbye)
 	defer cancel()
@@ -186,7 +190,7 @@ func (e *env) tellListening(n *server.Node, format string) (err error) {
 	return err
 }
 
-// nodeConfig gathers the settings and checks them.
+// nodeConfig collects and validates the node's settings.
 func (e *env) nodeConfig(flags *pflag.FlagSet, f *nodeFlags) (server.Config, error) {
 	given := map[string]string{}
 	for _, s := range server.SettingsOfNode() {
@@ -196,7 +200,8 @@ func (e *env) nodeConfig(flags *pflag.FlagSet, f *nodeFlags) (server.Config, err
 	}
 	file := f.config
 	if file == "" {
-		file, _ = fromEnvironment(flags.Lookup("config"), "SIMNODE_CONFIG") // Without a home folder it is reported as missing.
+		// If there is no home directory, the file is reported as missing below.
+		file, _ = fromEnvironment(flags.Lookup("config"), "SIMNODE_CONFIG")
 	}
 	var data []byte
 	if file != "" {

@@ -14,10 +14,10 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// jobFlags are the flags of a node that exists for one run.
+// jobFlags holds the flags of a rank.
 type jobFlags struct {
 	*runFlags
-	// names are those that need --job.
+	// names lists the flags that require --job.
 	names []string
 }
 
@@ -41,7 +41,7 @@ func (e *env) addJobFlags(cmd *cobra.Command) *jobFlags {
 	return f
 }
 
-// check completes the options, and refuses flags that would have no effect.
+// check completes the options, and rejects flags that would have no effect.
 func (f *jobFlags) check(flags *pflag.FlagSet) error {
 	switch stray := firstGiven(flags, f.names...); {
 	case !flags.Changed("job") && stray != "":
@@ -53,14 +53,15 @@ func (f *jobFlags) check(flags *pflag.FlagSet) error {
 	case f.every == "none":
 		return usage.Errorf("--checkpoint-every none cannot be used with --job; to take only final checkpoints, use a long interval such as 1000d")
 	}
-	run := pflag.NewFlagSet("", pflag.ContinueOnError) // --grace and others mean the node's settings here
+	// Parse only the job's flags, because --grace and some others are node settings here.
+	run := pflag.NewFlagSet("", pflag.ContinueOnError)
 	for _, name := range f.names {
 		run.AddFlag(flags.Lookup(name))
 	}
 	return cmp.Or(notEmpty(flags, "job"), f.parse(run))
 }
 
-// rank is the node command with --job.
+// rank implements the node command with --job.
 func (e *env) rank(ctx context.Context, config server.Config, f *jobFlags, format string) error {
 	e.batch.Store(true)
 	p := e.newProgress(f.quiet)

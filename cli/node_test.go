@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// Three nodes are told to end by SIGTERM, all at once, while they carry out a job that takes no checkpoints by itself for
-// an hour. They leave one behind, with which the job goes on when they are started again; it is saved and suspended by
-// commands, and then all are killed with their folders lost, and one node goes on from the archive.
+// Three nodes receive SIGTERM simultaneously during a job whose checkpoint interval is an hour.
+// They take a final checkpoint, from which the job resumes when they restart. The job is then saved
+// and suspended by commands, all nodes are killed, and a new node resumes it from the archive.
 func TestFault35NodesTerminated(t *testing.T) {
 	t.Parallel()
 	c := &coordinated{t: t, dir: t.TempDir()}
@@ -33,7 +33,7 @@ func TestFault35NodesTerminated(t *testing.T) {
 		}
 		c.clients = strings.Join(apis, ",")
 	}
-	for i := range nodes { // ports are taken once and kept
+	for i := range nodes { // choose the ports once, and reuse them on restart
 		args[i] = []string{"--expect", fmt.Sprint(nodes), "--workers", "1", "--grace", "60s", "--archive", filepath.Join(c.dir, "archive"), "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0"}
 		if i > 0 {
 			args[i] = append(args[i], "--join", list[0].at.Address)
@@ -67,7 +67,7 @@ func TestFault35NodesTerminated(t *testing.T) {
 	start()
 	c.reach(reached)
 	s := statusOf(t, c.clients).Jobs[0]
-	// One that is told when a checkpoint has just been stored takes another.
+	// A node that is signalled just after a checkpoint was stored takes another one.
 	if s.Checkpoint == nil || s.Checkpoint.Number > nodes || s.Checkpoint.Time < reached || !s.Checkpoint.Archived {
 		t.Errorf("at least %v s was reached, and the checkpoint is %+v", reached, s.Checkpoint)
 	}
@@ -97,7 +97,7 @@ func TestFault35NodesTerminated(t *testing.T) {
 	c.finish(file)
 }
 
-// A temporary node removes its data folder: it takes none that has something in it.
+// A temporary node removes its data directory, so it refuses one that is not empty.
 func TestTemporaryNodeRemovesNothingOfOthers(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"thesis": "x"})

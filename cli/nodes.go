@@ -42,7 +42,7 @@ func (e *env) nodesCommand() *cobra.Command {
 	})
 }
 
-// nodeJSON is a node in the output of nodes -o json; keys and their order stay.
+// nodeJSON is a node in the output of nodes -o json. Its keys and their order are stable.
 type nodeJSON struct {
 	Name    string       `json:"name"`
 	State   string       `json:"state"`

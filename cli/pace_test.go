@@ -12,10 +12,11 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// paced is a scenario that takes 0.4 s at the pace that it asks for, and far less without.
+// paced is a scenario that takes 0.4 s at its pace, and far less without it.
 const paced = "model: probe\nend: 10 s\npace: 25\nrecord: {formats: [csv, parquet]}\n"
 
-// TestPacedRuns: a pace holds a run back, in one process, in regions and on nodes, and changes nothing of its result.
+// A pace slows a run down, with one region, several regions or nodes, and does not change its
+// results.
 func TestPacedRuns(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": paced})
@@ -46,7 +47,7 @@ func TestPacedRuns(t *testing.T) {
 	}
 }
 
-// TestResumeAtAnotherPace: a run that would take for ever at its pace goes on without it.
+// A run that is too slow at its pace can be resumed at another pace.
 func TestResumeAtAnotherPace(t *testing.T) {
 	t.Parallel()
 	text := "model: probe\nend: 1 h\npace: 0.001\nrecord: {formats: [csv, parquet]}\n"
@@ -63,7 +64,7 @@ func TestResumeAtAnotherPace(t *testing.T) {
 	}
 }
 
-// TestProgressTellsThePace: of a run that cannot keep its pace it says how fast it goes.
+// The progress line shows the actual speed of a run that cannot keep its pace.
 func TestProgressTellsThePace(t *testing.T) {
 	var said strings.Builder
 	now := time.Unix(0, 0)

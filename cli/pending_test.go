@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/saved"
 )
 
-// leftByRelease is leftByNodes in the layout of release 9c528e1: an empty store, no output, and an archive in the run
-// directory.
+// leftByRelease is like leftByNodes, in the layout of release 9c528e1: an empty store, no output,
+// and an archive inside the run directory.
 func leftByRelease(t *testing.T, _ ...string) (dir string, ref ran) {
 	t.Helper()
 	dir, ref = leftByNodes(t, "--archive", "a")
@@ -37,7 +37,7 @@ func leftByRelease(t *testing.T, _ ...string) (dir string, ref ran) {
 	return dir, ref
 }
 
-// nodesFolder is where nodes have left checkpoints.
+// nodesFolder returns the directory in which nodes have left checkpoints.
 func nodesFolder(t *testing.T, dir string) string {
 	t.Helper()
 	list, err := filepath.Glob(filepath.Join(dir, "d", nodesPrefix+"*", "run-*"))
@@ -47,7 +47,8 @@ func nodesFolder(t *testing.T, dir string) string {
 	return list[0]
 }
 
-// Whoever opens the folder takes over what nodes have left in it, and may be killed at any moment of that.
+// The first process to open the run directory imports the checkpoints that nodes left in it, and
+// may be killed at any point of that.
 func TestTakeoverKilled(t *testing.T) {
 	t.Parallel()
 	dir, ref := leftByRelease(t)
@@ -64,7 +65,7 @@ func TestTakeoverKilled(t *testing.T) {
 	if v := simnode(t.Context(), "checkpoint", "verify", filepath.Join(dir, "d")); v.code != Done || v.stdout == "" {
 		t.Errorf("verify: exit %d: %s%s", v.code, v.stdout, v.stderr)
 	}
-	// What was taken over is like any other checkpoint, with a part of each node.
+	// An imported checkpoint works like any other, and has a part for each node.
 	file, copied := filepath.Join(dir, "x"), filepath.Join(dir, "copied")
 	for _, args := range [][]string{{"export", filepath.Join(dir, "d"), "latest", file}, {"import", file, copied}, {"show", copied, "7"}, {"verify", copied}} {
 		if r := simnode(t.Context(), append([]string{"checkpoint"}, args...)...); r.code != Done || r.stdout == "" {
@@ -82,7 +83,8 @@ func TestTakeoverKilled(t *testing.T) {
 	}
 }
 
-// A damaged checkpoint that nodes have left is refused with the newest one that is intact, and nothing is changed.
+// If nodes left a damaged checkpoint, resume refuses it, names the newest intact one, and changes
+// nothing.
 func TestTakeoverOfDamage(t *testing.T) {
 	t.Parallel()
 	dir, ref := leftByRelease(t)
@@ -106,7 +108,7 @@ func TestTakeoverOfDamage(t *testing.T) {
 		t.Fatalf("exit %d: %s", r.code, r.stderr)
 	}
 	equalRuns(t, "without what was damaged", ranIn(t, filepath.Join(dir, "o")), ref)
-	// The end is told again, and what is kept can be looked at.
+	// Resuming the finished run prints its summary again, and its checkpoints can be verified.
 	if r := simnode(t.Context(), "resume", data); r.code != Done || !strings.Contains(r.stderr, "already finished at 1m") || !strings.Contains(r.stdout, ref.digest) {
 		t.Errorf("exit %d: %s%s", r.code, r.stdout, r.stderr)
 	}

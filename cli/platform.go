@@ -6,7 +6,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// checkPlatform refuses, before anything is written, a command that cannot work on an operating system.
+// checkPlatform rejects a command that cannot work on an operating system, before it writes
+// anything.
 func checkPlatform(goos string, cmd *cobra.Command) error {
 	switch {
 	case cmd.Name() == "node":
@@ -21,8 +22,8 @@ func checkPlatform(goos string, cmd *cobra.Command) error {
 	return nil
 }
 
-// needsUnix refuses on Windows a feature that uses checkpoints or the cluster's log. To survive a crash, both sync
-// directories and rename open files, and Windows allows neither.
+// needsUnix returns an error on Windows, for a feature that uses checkpoints or the Raft log. To
+// survive a crash, both sync directories and rename open files, and Windows allows neither.
 func needsUnix(goos, feature string) error {
 	if goos != "windows" {
 		return nil

@@ -20,7 +20,8 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// process makes a command of this test binary as a program. It ends with the test, and so do the nodes that it starts.
+// process returns a command that runs this test binary as the program. The process and the nodes
+// that it starts are killed when the test ends.
 func process(t testing.TB, dir string, env []string, args ...string) (*exec.Cmd, *bytes.Buffer, *bytes.Buffer) {
 	t.Helper()
 	self, err := os.Executable()
@@ -36,10 +37,10 @@ func process(t testing.TB, dir string, env []string, args ...string) (*exec.Cmd,
 	return cmd, &out, &errs
 }
 
-// killAll kills a program that still runs, with its nodes, and waits until they are gone.
+// killAll kills a running program and its nodes, and waits until they are gone.
 func killAll(t testing.TB, cmd *exec.Cmd) {
 	t.Helper()
-	// It is stopped first, or it would start its nodes again.
+	// Stop the program first, or it would restart its nodes.
 	if cmd.Process == nil || cmd.Process.Signal(syscall.SIGSTOP) != nil {
 		return
 	}
@@ -51,7 +52,8 @@ func killAll(t testing.TB, cmd *exec.Cmd) {
 	waitGone(t, append(nodes, cmd.Process.Pid))
 }
 
-// endWith ends this process when another one is gone: tests that time out or are killed clean nothing up.
+// endWith exits this process once process pid is gone, because tests that time out or are killed do
+// not clean up.
 func endWith(pid int) {
 	for syscall.Kill(pid, 0) == nil {
 		time.Sleep(time.Second)
@@ -70,8 +72,8 @@ func exitCode(err error) int {
 	return -1
 }
 
-// Fresh processes in different regions, workers and processors print and write the same bytes, but for what names these.
-// Six are in all the ways that there are here; the long version has twenty.
+// Fresh processes with different numbers of regions, workers and processors print and write the
+// same bytes, apart from those numbers. Six processes cover every value; the long test runs twenty.
 func TestFreshProcessesAgree(t *testing.T) {
 	t.Parallel()
 	scenarios := map[string]string{
@@ -103,7 +105,7 @@ func TestFreshProcessesAgree(t *testing.T) {
 				}
 				files := map[string]string{"standard output": variants.ReplaceAllString(mask(out.String()), `"$1": 0`)}
 				for _, f := range names(t, filepath.Join(dir, "o")) {
-					// These tell wall time, or draw the borders of regions.
+					// These files contain wall times or draw region borders.
 					if f == summary.Page || f == summary.File || strings.HasSuffix(f, ".svg") {
 						continue
 					}
@@ -158,7 +160,7 @@ func TestSignalEndsTheRunCleanly(t *testing.T) {
 	}
 }
 
-// waitForData waits until a file holds something.
+// waitForData waits until a file is not empty.
 func waitForData(t *testing.T, path string) {
 	t.Helper()
 	for range 3000 {
@@ -215,7 +217,7 @@ func TestSecondSignalEndsAtOnce(t *testing.T) {
 		ended <- cmd.Wait()
 	}()
 	for range 3000 {
-		// The handler never returns: nothing but the second signal can end the run.
+		// The handler never returns, so only the second signal can end the run.
 		if _, err := os.Stat(filepath.Join(dir, "hangs")); err == nil {
 			_ = cmd.Process.Signal(syscall.SIGINT)
 		}
@@ -260,7 +262,7 @@ func TestProgramExitCodes(t *testing.T) {
 	}
 }
 
-// start starts a program and waits until path holds something.
+// start starts a program and waits until the file at path is not empty.
 func start(t *testing.T, cmd *exec.Cmd, path string) {
 	t.Helper()
 	if err := cmd.Start(); err != nil {

@@ -19,18 +19,19 @@ import (
 )
 
 const (
-	// barEvery and lineEvery are how often the bar is drawn and a line printed.
+	// barEvery and lineEvery are the intervals between redraws of the bar and between printed
+	// lines.
 	barEvery  = 200 * time.Millisecond
 	lineEvery = 5 * time.Second
-	// firstLine is when a run first shows that it is alive.
+	// firstLine is the delay before a run first shows progress.
 	firstLine = time.Second
 	barWidth  = 24
 )
 
-// progress shows how far a run is: a bar that is drawn over itself on a terminal, otherwise a line
-// every few seconds.
+// progress displays the progress of a run: as a bar that is redrawn in place on a terminal, and
+// otherwise as a line every few seconds.
 type progress struct {
-	// mu lets the notice of an interrupt come between.
+	// mu allows an interrupt notice to be printed from another goroutine.
 	mu    sync.Mutex
 	w     io.Writer
 	bar   bool
@@ -39,35 +40,39 @@ type progress struct {
 	next  time.Time
 	drawn bool
 	quiet bool
-	// pauseShown says that the pause which the run is in has been shown.
+	// pauseShown is set once the current pause has been displayed.
 	pauseShown bool
-	// made is when setting up began; running says that it is over.
-	made    time.Time
+	// made is the wall time at which setup started.
+	made time.Time
+	// running is set once setup has finished.
 	running bool
-	// seen and trouble are what see was told last.
+	// seen and trouble are the values that see received last.
 	seen    session.Progress
 	trouble checkpointTrouble
-	// earlier and later are looks at how far the run was, some seconds apart, for its speed.
+	// earlier and later are two samples, some seconds apart, from which the speed is computed.
 	earlier, later look
-	// advanced is when the simulated time last changed. The time left is estimated from it, so that the estimate does not
-	// climb during one long instant.
+	// advanced is the sample at which the simulated time last changed. The remaining time is
+	// estimated from it, so that the estimate does not grow while the run stays at one simulated
+	// time.
 	advanced look
-	// origin is the first look at a job, with its events by then. Estimates count from there, since the wall time of a job that
-	// began from an archive leaves out what came before. For a run of this command, it is the end of its last pause.
-	origin       look
+	// origin is the sample from which estimates are computed. For a cluster job it is the first
+	// sample, because the wall time of a job that resumed from an archive excludes the earlier
+	// work. For a local run it is the end of the last pause.
+	origin look
+	// originEvents is the number of events at origin.
 	originEvents uint64
 }
 
-// look is how far a run was after so much wall time.
+// look is a sample of a run's progress: its simulated time after some wall time.
 type look struct {
 	elapsed time.Duration
 	now     sim.Time
 }
 
-// speedEvery is between looks.
+// speedEvery is the interval between the samples for the speed.
 const speedEvery = 2 * time.Second
 
-// newProgress makes one; a quiet one is only for what must be said.
+// newProgress returns a progress display. A quiet one is used only for messages.
 func (e *env) newProgress(quiet bool) *progress {
 	p := &progress{w: e.stderr, clock: time.Now, quiet: quiet}
 	if f, ok := e.stderr.(*os.File); ok && !quiet && enableEscapes(f) {
@@ -95,7 +100,7 @@ func (p *progress) every() time.Duration {
 	return lineEvery
 }
 
-// show shows the progress of a run that has gone on for that long, if it is time to.
+// show displays the progress of a run after elapsed wall time, if an update is due.
 func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -121,18 +126,20 @@ func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 	p.draw(line)
 }
 
-// showPaused shows that a run of this command is paused: on a terminal in place of the bar, elsewhere once for each place.
+// showPaused displays that a local run is paused. On a terminal this replaces the bar. Otherwise it
+// prints one line for each time at which the run pauses.
 func (p *progress) showPaused(now session.Progress, moved bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.running, p.origin, p.originEvents, p.later = true, look{now.Wall, now.Now}, now.Events, look{} // the pause says nothing of its speed
+	// Reset the samples, so that the pause does not distort the speed.
+	p.running, p.origin, p.originEvents, p.later = true, look{now.Wall, now.Now}, now.Events, look{}
 	if p.pauseShown = p.pauseShown && !moved; (p.bar || !p.pauseShown) && p.due() {
 		p.pauseShown = true
 		p.draw(fmt.Sprintf("paused at %v of %v", now.Now, now.End))
 	}
 }
 
-// due tells whether it is time to show something, and then sets the next time.
+// due reports whether an update is due and, if so, schedules the next one.
 func (p *progress) due() bool {
 	now := p.clock()
 	if now.Before(p.next) {
@@ -142,7 +149,7 @@ func (p *progress) due() bool {
 	return true
 }
 
-// draw prints a line, on a terminal over the last one.
+// draw prints a line. On a terminal, it overwrites the previous one.
 func (p *progress) draw(line string) {
 	if !p.bar {
 		fmt.Fprintln(p.w, line)
@@ -155,9 +162,11 @@ func (p *progress) draw(line string) {
 	p.drawn = true
 }
 
-// speed is how many simulated seconds have passed in a second lately; infinite while that cannot be said.
+// speed returns the recent number of simulated seconds per wall second, or +Inf if that is not
+// known yet.
 func (p *progress) speed(at look) float64 {
-	if p.later == (look{}) || at.elapsed < p.later.elapsed || at.now < p.later.now { // it begins, or went back to a checkpoint
+	// Start over at the first sample, and after a rollback to a checkpoint.
+	if p.later == (look{}) || at.elapsed < p.later.elapsed || at.now < p.later.now {
 		p.earlier, p.later = at, at
 	}
 	speed := math.Inf(1)
@@ -170,7 +179,7 @@ func (p *progress) speed(at look) float64 {
 	return speed
 }
 
-// paceText is such as "  pace 60" or, of a run that cannot keep it, "  pace 23.4 of 60".
+// paceText formats the pace, as in " pace 60", or " pace 23.4 of 60" for a run that cannot keep up.
 func paceText(speed, pace float64) string {
 	const near = 0.95
 	switch {
@@ -182,14 +191,14 @@ func paceText(speed, pace float64) string {
 	return fmt.Sprintf("  pace %g", pace)
 }
 
-// close takes the bar away.
+// close erases the bar.
 func (p *progress) close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.clear()
 }
 
-// say prints a line now.
+// say prints a line immediately.
 func (p *progress) say(line string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -204,13 +213,13 @@ func (p *progress) clear() {
 	}
 }
 
-// progressText is such as "42 %  10h4m of 1d  1.31 M events/s  12s left".
+// progressText formats a progress line, as in "42 % 10h4m of 1d 1.31 M events/s 12s left".
 func progressText(n node.Progress, done float64, elapsed time.Duration, left string) string {
 	return fmt.Sprintf("%.0f %%  %v of %v  %s events/s  %s left",
 		100*done, roundTo(n.Now, n.End), n.End, short(float64(n.Events)/elapsed.Seconds()), left)
 }
 
-// timeLeft estimates how long the rest of a run takes from what the part that is done took.
+// timeLeft estimates the remaining wall time from the fraction that is done and the time it took.
 func timeLeft(done float64, took time.Duration) string {
 	if done <= 0 {
 		return "?"
@@ -222,7 +231,7 @@ func timeLeft(done float64, took time.Duration) string {
 	return time.Duration(left).Round(time.Second).String()
 }
 
-// roundTo rounds t down to a unit of which a run has at least a hundred, so that it is quick to read.
+// roundTo rounds t down to the largest unit of which end has at least a hundred, for readability.
 func roundTo(t, end sim.Time) sim.Time {
 	for _, unit := range []sim.Duration{sim.Hour, sim.Minute, sim.Second, sim.Millisecond, sim.Microsecond} {
 		if end/100 >= sim.Time(unit) {
@@ -232,7 +241,7 @@ func roundTo(t, end sim.Time) sim.Time {
 	return t
 }
 
-// short writes a rate with three digits.
+// short formats a rate with three significant digits.
 func short(x float64) string {
 	switch {
 	case x >= 1e9:

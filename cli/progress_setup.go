@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// whileSettingUp shows for how long a run has been set up, until it tells how far it is or the function that this
-// returns is called.
+// whileSettingUp displays the elapsed setup time until the run reports progress or the returned
+// function is called.
 func (p *progress) whileSettingUp() (end func()) {
 	if p.quiet {
 		return func() {}
@@ -31,7 +31,8 @@ func (p *progress) whileSettingUp() (end func()) {
 	}
 }
 
-// showSetUp shows that the run is being set up if it is time to, and tells whether it still is.
+// showSetUp displays the elapsed setup time if an update is due, and reports whether setup is still
+// in progress.
 func (p *progress) showSetUp() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Two of three coordinators lose their disks while a job runs. The job still ends with the right result.
+// Two of three coordinators lose their disks while a job runs. The job still ends with the right
+// result.
 func TestRecoverKeepsTheSurvivorsJobs(t *testing.T) {
 	t.Parallel()
 	c := newCoordinated(t, 3, 1)

@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// TestResumeWithAnotherRecording raises the level of a run in the middle, in one process and on nodes: tables and
-// statistics are those of a run that had that level from the beginning, and events are there from the resume on.
+// TestResumeWithAnotherRecording raises the level of a run in the middle, in one process and on
+// nodes: tables and statistics are those of a run that had that level from the beginning, and
+// events are there from the resume on.
 func TestResumeWithAnotherRecording(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 5 min\nrecord: {formats: [csv]}\n"})

@@ -16,7 +16,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// resumeCommand is two commands with one name: it resumes a saved run, or a job in a cluster.
+// resumeCommand returns the resume command, which resumes either a saved run or a cluster job.
 func (e *env) resumeCommand() *cobra.Command {
 	f, at, job := e.newRunFlags(), "", ""
 	cmd := &cobra.Command{Short: "Resume a run from a checkpoint, or a paused or suspended job", Args: oneJob}
@@ -71,7 +71,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 	return cmd
 }
 
-// setSource takes the argument of resume as an archive or a run directory, whichever it holds.
+// setSource interprets the argument of resume as an archive or a run directory, by its content.
 func (f *runFlags) setSource(args []string) error {
 	switch {
 	case len(args) == 0:
@@ -85,7 +85,7 @@ func (f *runFlags) setSource(args []string) error {
 	return nil
 }
 
-// meansJob tells from the flags whether resume is about a job, or else from what its argument names.
+// meansJob reports whether resume refers to a cluster job. The flags decide, or else the argument.
 func meansJob(cmd *cobra.Command, client *clientFlags, args []string) (bool, error) {
 	flags := cmd.Flags()
 	var ofJob, ofRun string
@@ -119,7 +119,7 @@ func meansJob(cmd *cobra.Command, client *clientFlags, args []string) (bool, err
 	return !isRun, nil
 }
 
-// hasLiveJob reports whether a cluster says promptly that it has an unfinished job of that ID.
+// hasLiveJob reports whether a cluster answers promptly that it has an unfinished job with that ID.
 func hasLiveJob(cmd *cobra.Command, client *clientFlags, id string) bool {
 	c, err := client.connect(cmd)
 	if err != nil {

@@ -17,10 +17,11 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// longTests tells whether tests may take minutes.
+// longTests reports whether tests may take minutes.
 func longTests() bool { return os.Getenv("SIMNODE_LONG_TESTS") == "1" }
 
-// savedScenarios are one of each shipped model and of the probe; a run of one takes half a second at most.
+// savedScenarios returns scenarios of three built-in models and of the probe. Each runs for at most
+// half a second.
 func savedScenarios() map[string]string {
 	probe, phold, flights := "1 h", "4000", "1000"
 	if testing.Short() {
@@ -34,13 +35,13 @@ func savedScenarios() map[string]string {
 	}
 }
 
-// savedFolder makes a folder with one of them as s.yaml.
+// savedFolder creates a directory with text as s.yaml, and the input files of savedScenarios.
 func savedFolder(t testing.TB, text string) string {
 	return folder(t, map[string]string{"s.yaml": text, "airports.csv": airportsCSV, "flights.csv": flightsCSV,
 		"p.rle": "x = 3, y = 3\nb2o$2ob$bo!\n"})
 }
 
-// ran is what must be the same however a run came to its end.
+// ran holds the results of a run that must not depend on interruptions.
 type ran struct {
 	digest  string
 	events  uint64
@@ -48,7 +49,7 @@ type ran struct {
 	files   map[string]string
 }
 
-// ranIn reads the end of a run from its output folder.
+// ranIn reads the results of a run from its output directory.
 func ranIn(t testing.TB, out string) ran {
 	t.Helper()
 	r := ran{files: map[string]string{}}
@@ -59,7 +60,7 @@ func ranIn(t testing.TB, out string) ran {
 	r.digest, r.events, r.results = s.Digest, s.Events, string(s.Results)
 	for _, name := range names(t, out) {
 		if strings.HasSuffix(name, ".svg") || name == summary.File || name == summary.Page || name == asrun.Scenario {
-			continue // these draw regions, or tell wall times or overrides
+			continue // these files draw regions, or contain wall times or overrides
 		}
 		r.files[name] = read2(t, filepath.Join(out, name))
 	}
@@ -90,7 +91,7 @@ func equalRuns(t testing.TB, how string, got, want ran) {
 	}
 }
 
-// reference runs a scenario without a disturbance.
+// reference runs a scenario without interruption, and returns its results and its wall time.
 func reference(t testing.TB, dir, level string) (ran, time.Duration) {
 	t.Helper()
 	began := time.Now()
@@ -101,17 +102,17 @@ func reference(t testing.TB, dir, level string) (ran, time.Duration) {
 	return ranIn(t, filepath.Join(dir, "ref")), time.Since(began)
 }
 
-// often is an interval at which a run that takes so long takes about ten checkpoints.
+// often returns an interval that gives about ten checkpoints in a run of the given duration.
 func often(took time.Duration) string { return max(took/10, 20*time.Millisecond).String() }
 
-// within runs a command in this process and interrupts it after a while.
+// within runs a command in this process and interrupts it after the given time.
 func within(t testing.TB, after time.Duration, args ...string) result {
 	ctx, cancel := context.WithTimeout(t.Context(), after)
 	defer cancel()
 	return simnode(ctx, args...)
 }
 
-// until runs a command in this process and interrupts it when something has happened.
+// until runs a command in this process and interrupts it once happened returns true.
 func until(t testing.TB, happened func() bool, args ...string) result {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
@@ -129,7 +130,7 @@ func until(t testing.TB, happened func() bool, args ...string) result {
 	return <-ended
 }
 
-// hasCheckpoint tells whether the run in a folder has committed a checkpoint.
+// hasCheckpoint returns a condition that holds once the run in data has committed a checkpoint.
 func hasCheckpoint(data string) func() bool {
 	return func() bool {
 		head, err := os.ReadFile(filepath.Join(data, checkpointsName, "head"))
@@ -137,7 +138,7 @@ func hasCheckpoint(data string) func() bool {
 	}
 }
 
-// hasGrown tells whether a file is longer than it is now.
+// hasGrown returns a condition that holds once a file is longer than it is now.
 func hasGrown(path string) func() bool {
 	size := func() int64 {
 		info, err := os.Stat(path)
@@ -150,8 +151,8 @@ func hasGrown(path string) func() bool {
 	return func() bool { return size() > before }
 }
 
-// slowly is the pace at which the reference in a folder would take 20 s: a run at it is still there to be stopped, however
-// fast the engine is.
+// slowly returns the pace at which the reference run in dir would take 20 s. At that pace, a test
+// has time to stop the run, however fast the engine is.
 func slowly(t testing.TB, dir string) string {
 	t.Helper()
 	var s summary.Summary
@@ -161,14 +162,15 @@ func slowly(t testing.TB, dir string) string {
 	return fmt.Sprint(s.EndTime / 20)
 }
 
-// dropPace makes a stopped run one that never had a pace, so that a resume changes only what its test is about.
+// dropPace removes the pace from a stopped run's settings, so that a resume changes only what its
+// test is about.
 func dropPace(t testing.TB, data string) {
 	t.Helper()
 	reseal(t, data, func(s *settings) { s.Pace = "" })
 }
 
-// TestResumedRunsEqualUndisturbedOnes interrupts runs of every model at random moments, again and again, and
-// resumes them on other numbers of regions.
+// Runs of each model are repeatedly interrupted at random moments, and resumed with other numbers
+// of regions.
 func TestResumedRunsEqualUndisturbedOnes(t *testing.T) {
 	t.Parallel()
 	want, least := 2, 5
@@ -224,7 +226,7 @@ func TestResumedRunsEqualUndisturbedOnes(t *testing.T) {
 	}
 }
 
-// TestKilledRunsEqualUndisturbedOnes kills runs of every model at random moments and resumes them.
+// Runs of each model are killed at random moments and resumed.
 func TestKilledRunsEqualUndisturbedOnes(t *testing.T) {
 	t.Parallel()
 	want := 1

@@ -61,7 +61,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 checkpoint dis
 	return cmd
 }
 
-// checkData names a flag that has no effect without --data.
+// checkData returns an error for a flag that has no effect without --data.
 func (f *runFlags) checkData(flags *pflag.FlagSet) error {
 	names, why := []string{"keep", "keep-every", "archive", "grace", "fresh", "resume"}, ": with --nodes alone, checkpoints are temporary"
 	if f.Nodes == 0 {
@@ -86,7 +86,7 @@ func (e *env) run(ctx context.Context, f *runFlags, format string) (err error) {
 	if err = e.follow(ctx, f, p, format); !f.View.Shows() {
 		return err
 	}
-	code := e.exit(err) // why the run has failed is told before the wait
+	code := e.exit(err) // print the run's error before waiting
 	e.linger(ctx, f.View, p.say)
 	if err == nil {
 		return nil
@@ -94,15 +94,17 @@ func (e *env) run(ctx context.Context, f *runFlags, format string) (err error) {
 	return toldError{err, code}
 }
 
-// follow carries a run out, shows its progress and prints its summary.
+// follow executes a run, shows its progress and prints its summary.
 func (e *env) follow(ctx context.Context, f *runFlags, p *progress, format string) error {
 	f.Notify, f.Warn = p.say, e.warnWith(p.say)
 	endSetUp := p.whileSettingUp()
 	run := session.Start(ctx, f.Options)
 	var endAnnouncing func()
 	untilEnd := context.WithoutCancel(ctx)
-	_ = run.Follow(untilEnd, func(now session.Progress) { // only its context could make it fail
-		if now.End > 0 && endAnnouncing == nil { // Until the scenario is loaded, an interrupt ends the command at once.
+	// Follow fails only if its context is done, which untilEnd never is.
+	_ = run.Follow(untilEnd, func(now session.Progress) {
+		// Until the scenario is loaded, an interrupt ends the command immediately.
+		if now.End > 0 && endAnnouncing == nil {
 			endAnnouncing = announceStop(ctx, p)
 		}
 		p.see("", now)
@@ -115,7 +117,7 @@ func (e *env) follow(ctx context.Context, f *runFlags, p *progress, format strin
 	return e.printSummary(s, err, format)
 }
 
-// announceStop says at once that an interrupt was noticed, since a handler may take long to return.
+// announceStop acknowledges an interrupt immediately, because a handler may take long to return.
 func announceStop(ctx context.Context, p *progress) (end func()) {
 	said := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
@@ -129,7 +131,7 @@ func announceStop(ctx context.Context, p *progress) (end func()) {
 	}
 }
 
-// printSummary prints how a run has ended, unless it did so with an error.
+// printSummary prints a run's summary, or returns err if the run failed.
 func (e *env) printSummary(s *summary.Summary, err error, format string) error {
 	if err != nil {
 		return err

@@ -18,7 +18,7 @@ import (
 	"github.com/simnode/simnode/saved"
 )
 
-// Names on disk, which are part of the format.
+// File names, which are part of the stored format.
 const (
 	settingsFile    = "settings"
 	scenarioFile    = "scenario"
@@ -33,15 +33,16 @@ const (
 
 type settings = saved.Settings
 
-// endless has a pace, so that what it records until a test stops it is little on a fast machine too.
+// endless has a pace, so that even on a fast machine it records little before a test stops it.
 const endless = "model: probe\nend: 10000 d\npace: 1000\nrecord: {formats: [csv, parquet]}\n"
 
-// suspended makes a run that was stopped several times, so that it has at least so many checkpoints.
+// suspended creates a run and stops it repeatedly, until it has at least the given number of
+// checkpoints.
 func suspended(t testing.TB, text string, checkpoints int, args ...string) (dir string) {
 	t.Helper()
 	dir = folder(t, map[string]string{"s.yaml": text})
 	data := filepath.Join(dir, "d")
-	// Checkpoints by wall time never come: each stop makes one.
+	// The checkpoint interval never elapses, so each stop takes exactly one checkpoint.
 	first := append([]string{"run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", filepath.Join(dir, "o"), "--checkpoint-every", "10 d", "--no-progress"}, args...)
 	r := within(t, 150*time.Millisecond, first...)
 	for try := 0; ; try++ {
@@ -60,7 +61,7 @@ func suspended(t testing.TB, text string, checkpoints int, args ...string) (dir 
 	}
 }
 
-// numbers lists the checkpoints of a run.
+// numbers lists the numbers of a run's checkpoints.
 func numbers(t testing.TB, data string) (list []uint64) {
 	t.Helper()
 	for _, c := range listed(t, data) {
@@ -79,7 +80,7 @@ func listed(t testing.TB, data string) []saved.Entry {
 	return list.Checkpoints
 }
 
-// tree is all that is in a folder, but for locks.
+// tree returns the contents of all files under dir, except for locks.
 func tree(t testing.TB, dir string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
@@ -114,7 +115,7 @@ func sameTree(t testing.TB, dir string, before map[string]string) {
 	}
 }
 
-// alter changes a byte of a file.
+// alter flips a bit of the byte at an offset, which counts from the end if it is negative.
 func alter(t testing.TB, path string, at int) {
 	t.Helper()
 	data := []byte(read2(t, path))
@@ -137,10 +138,12 @@ func reseal(t testing.TB, data string, change func(*settings)) {
 	}
 }
 
-// Every refusal of a run folder is one line that says what is wrong and what to do, and changes nothing.
+// Every refusal of a run directory is one line that says what is wrong and what to do. It changes
+// nothing on disk.
 func TestRunFolderRefusals(t *testing.T) {
 	t.Parallel()
-	dir := suspended(t, strings.Replace(endless, "pace: 1000\n", "", 1), 2, "--pace", "1000") // some cases need a file without one
+	// Some cases need a scenario file without a pace.
+	dir := suspended(t, strings.Replace(endless, "pace: 1000\n", "", 1), 2, "--pace", "1000")
 	data := filepath.Join(dir, "d")
 	link := filepath.Join(t.TempDir(), "link")
 	if err := os.Symlink(data, link); err != nil {
@@ -151,7 +154,7 @@ func TestRunFolderRefusals(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		args []string
-		// spoil changes something, which is put right again afterwards.
+		// spoil damages the directory, which is restored after the case.
 		spoil func()
 		want  []string
 	}{
@@ -252,7 +255,7 @@ func TestRunFolderRefusals(t *testing.T) {
 	}
 }
 
-// putBack makes a folder what it was.
+// putBack restores a directory to the contents that tree returned.
 func putBack(t testing.TB, dir string, saved map[string]string) {
 	t.Helper()
 	now := tree(t, dir)
@@ -291,7 +294,7 @@ func remove(t testing.TB, path string) {
 	}
 }
 
-// anyTable is a file of the database.
+// anyTable returns the path of one table file of the checkpoint database.
 func anyTable(t testing.TB, data string) string {
 	t.Helper()
 	list, err := filepath.Glob(filepath.Join(data, checkpointsName, "db", "*.sst"))
@@ -301,7 +304,8 @@ func anyTable(t testing.TB, data string) string {
 	return list[0]
 }
 
-// A recorded file that was altered is refused with the newest checkpoint that does not need what is damaged.
+// If a recorded file is damaged, resume refuses and names the newest checkpoint that does not need
+// the damaged bytes.
 func TestDamagedRecordingNamesTheNewestIntactCheckpoint(t *testing.T) {
 	t.Parallel()
 	dir := suspended(t, endless, 1)
@@ -342,7 +346,8 @@ func TestDamagedRecordingNamesTheNewestIntactCheckpoint(t *testing.T) {
 	}
 }
 
-// A run that has ended is told and not run again; what only a resume needs is gone from its results.
+// Resuming a finished run prints its summary without running it again. Files that only a resume
+// needs are removed from its output directory.
 func TestResumeOfARunThatHasEnded(t *testing.T) {
 	t.Parallel()
 	file, out := probeFile(t, "")
@@ -355,7 +360,8 @@ func TestResumeOfARunThatHasEnded(t *testing.T) {
 		t.Errorf("unfinished files are left: %q", names(t, out))
 	}
 	before := tree(t, filepath.Dir(file))
-	left := filepath.Join(out, "series.csv"+partialEnd) // by a process that was killed at the very end
+	// as left by a process killed at the very end
+	left := filepath.Join(out, "series.csv"+partialEnd)
 	if err := os.WriteFile(left, []byte("t"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -381,7 +387,7 @@ func TestResumeOfARunThatHasEnded(t *testing.T) {
 	if r := simnode(t.Context(), "resume", data, "-o", "json"); r.code != Done || r.stdout != first.stdout || !strings.Contains(r.stderr, "not in "+out+" any more") {
 		t.Errorf("exit %d: %s%s", r.code, r.stdout, r.stderr)
 	}
-	// A fresh run takes the folder.
+	// Only --fresh lets a new run reuse the run directory.
 	if r := simnode(t.Context(), "run", file, "--out", out, "--data", data, "--end", "5 s"); r.code != BadUsage || !strings.Contains(r.stderr, "that has finished") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
@@ -390,7 +396,7 @@ func TestResumeOfARunThatHasEnded(t *testing.T) {
 	}
 }
 
-// A resume with another end gives what a run to that end gives.
+// A resume with another end time gives the same results as a run to that time.
 func TestResumeWithAnotherEnd(t *testing.T) {
 	t.Parallel()
 	dir := suspended(t, endless, 1)
@@ -408,7 +414,7 @@ func TestResumeWithAnotherEnd(t *testing.T) {
 	equalRuns(t, "resumed with another end", ranIn(t, filepath.Join(dir, "elsewhere")), ranIn(t, filepath.Join(dir, "ref")))
 }
 
-// TestFault35Sigterm: a last checkpoint, exit code 75, and a line that says how to go on.
+// SIGINT or SIGTERM causes a final checkpoint, exit code 75, and a line that says how to resume.
 func TestFault35Sigterm(t *testing.T) {
 	t.Parallel()
 	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
@@ -428,7 +434,8 @@ func TestFault35Sigterm(t *testing.T) {
 	}
 }
 
-// A run whose handlers do not return ends after its grace; a second signal ends it at once.
+// A run whose handlers do not return ends after its grace period, or immediately on a second
+// signal.
 func TestGraceAndSecondSignal(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -468,8 +475,7 @@ func TestGraceAndSecondSignal(t *testing.T) {
 	}
 }
 
-// waitForFile waits until a file is there.
-// waitForSecondHang waits for the run itself to hang, after its sample for the spot check has.
+// waitForSecondHang waits until the run itself hangs. The sample for the spot check hangs first.
 func waitForSecondHang(t *testing.T, dir string) {
 	t.Helper()
 	eventually(t, func() bool {
@@ -478,7 +484,7 @@ func waitForSecondHang(t *testing.T, dir string) {
 	})
 }
 
-// A folder of somebody else is left as it was.
+// A directory with unrelated files is refused and left unchanged.
 func TestRefusedFolderIsLeftAlone(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": endless})
@@ -489,8 +495,8 @@ func TestRefusedFolderIsLeftAlone(t *testing.T) {
 	sameTree(t, dir, before)
 }
 
-// TestRefusedRunsChangeNothing: a run that is refused for its output folder removes nothing by --fresh and leaves no run behind,
-// and nobody writes over the files of a run that can be gone on with.
+// A run that is refused because of its output directory removes nothing, even with --fresh, and
+// leaves no run behind. No run overwrites the output of a resumable run.
 func TestRefusedRunsChangeNothing(t *testing.T) {
 	t.Parallel()
 	dir := suspended(t, endless, 2)
@@ -514,7 +520,7 @@ func TestRefusedRunsChangeNothing(t *testing.T) {
 	if after := listed(t, data); !reflect.DeepEqual(after, before) {
 		t.Errorf("checkpoints were %v and are %v", before, after)
 	}
-	// The folder of the run that was refused is free.
+	// The run directory of the refused run is still free.
 	if r := simnode(t.Context(), "run", scenario, "--end", "5 s", "--no-progress", "--data", filepath.Join(dir, "d2"), "--out", filepath.Join(dir, "o2")); r.code != Done {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}

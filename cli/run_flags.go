@@ -17,10 +17,11 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// mostKept bounds the flags that count checkpoints.
+// mostKept is the maximum of the flags that count checkpoints.
 const mostKept = 1_000_000
 
-// runFlags are the flags that describe a run. run, resume, submit and validate each have some of them.
+// runFlags holds the flags that describe a run. The run, resume, submit and validate commands each
+// use a subset.
 type runFlags struct {
 	session.Options
 	regions, workers, nodes      count
@@ -29,7 +30,7 @@ type runFlags struct {
 	balance                      balanceFlag
 	every, everySim, mtbf, grace string
 	quiet                        bool
-	// view is the address of the live view; empty for none.
+	// view is the address of the live view, or empty if there is none.
 	view string
 }
 
@@ -47,7 +48,7 @@ func (f *runFlags) addOverrides(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Pace, "pace", "", "run at most `X` simulated seconds per second: 1 is real time, none is unlimited (default: from the scenario)")
 }
 
-// addInputs adds those of them that can change a result.
+// addInputs adds the overrides that can change a result.
 func (f *runFlags) addInputs(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Seed, "seed", "", "random seed `S` (default: from the scenario)")
 	flags.StringVar(&f.End, "end", "", "end time `T`, such as \"6 h\" (default: from the scenario)")
@@ -58,7 +59,7 @@ func (f *runFlags) addRecord(cmd *cobra.Command, help string) {
 	f.record.add(cmd, "record", "", help+": "+strings.Join(record.Levels(), ", "))
 }
 
-// addSchedule adds the flags for when checkpoints are taken and which are kept.
+// addSchedule adds the flags that control when checkpoints are taken and which are kept.
 func (f *runFlags) addSchedule(flags *pflag.FlagSet) {
 	flags.StringVar(&f.every, "checkpoint-every", "", "wall time `T` between checkpoints; auto derives it from their cost and --mtbf; none turns them off, except with --data (default 30s unless --checkpoint-every-sim is set)")
 	flags.StringVar(&f.everySim, "checkpoint-every-sim", "", "simulated time `T` between checkpoints, such as 10m; can be combined with --checkpoint-every")
@@ -106,7 +107,8 @@ func (f *runFlags) parse(flags *pflag.FlagSet) error {
 	return err
 }
 
-// balanceFlag is a valid policy as the user wrote it; empty if the flag was not given.
+// balanceFlag holds a valid load balancing policy as the user wrote it. It is empty if the flag was
+// not given.
 type balanceFlag struct{ text string }
 
 func (b *balanceFlag) add(flags *pflag.FlagSet, byDefault string) {

@@ -10,9 +10,10 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// BenchmarkFourProcesses is PHOLD with 262,144 entities and lookahead 0.1 on four node processes against
-// one process, in turn; both have all processors of the machine, and none takes checkpoints. Medians of the rates and of their ratios
-// are reported. Rates are those of the summary: the time from the first event to the last. Repeat it with
+// BenchmarkFourProcesses runs PHOLD, with 262,144 entities and a lookahead of 0.1 s, alternately in
+// one process and in four node processes. Both use all processors and take no checkpoints. It
+// reports the medians of the event rates and of their ratios. The rates come from the summary, and
+// cover the time from the first event to the last. Run it with:
 //
 //	go test ./cli -run XXX -bench FourProcesses -benchtime 7x
 func BenchmarkFourProcesses(b *testing.B) {
@@ -40,7 +41,7 @@ func BenchmarkFourProcesses(b *testing.B) {
 	}
 }
 
-// rateOf runs the scenario in dir and returns the events a second that it tells.
+// rateOf runs the scenario in dir and returns its events per second.
 func rateOf(b *testing.B, dir string, flags ...string) float64 {
 	cmd, stdout, stderr := process(b, dir, nil, append([]string{"run", "s.yaml", "-o", "json", "--no-progress"}, flags...)...)
 	if err := cmd.Run(); err != nil {

@@ -15,22 +15,24 @@ import (
 	"github.com/simnode/simnode/saved"
 )
 
-// A leg is one process of a run that goes on in several, with or without nodes. It ends by a signal when it has taken a
-// checkpoint, unless the run has ended before.
+// A leg is one of the successive processes of a run, with or without nodes. It is ended by a signal
+// once it has taken a checkpoint, unless the run finishes first.
 type leg struct {
 	args []string
-	// kill is kill -9 of the process, and perhaps of all nodes, which end by themselves otherwise; else it is SIGTERM.
+	// kill selects SIGKILL instead of SIGTERM. The nodes are then randomly either killed too or
+	// left to exit by themselves.
 	kill bool
 }
 
-// saved counts the checkpoints that a run in dir/d has had a hand in: their numbers rise.
+// savedUpTo returns the head file of the checkpoint store in dir/d, which changes with every
+// commit.
 func savedUpTo(t *testing.T, dir string) (newest string) {
 	t.Helper()
-	head, _ := os.ReadFile(filepath.Join(dir, "d", checkpointsName, "head")) // it may not be there yet
+	head, _ := os.ReadFile(filepath.Join(dir, "d", checkpointsName, "head")) // it may not exist yet
 	return string(head)
 }
 
-// run carries a leg out and returns the exit code, -1 if it was killed, and what it said.
+// run executes a leg, and returns its exit code (-1 if it was killed) and its standard error.
 func (l leg) run(t *testing.T, dir string) (code int, said string) {
 	t.Helper()
 	cmd, _, errs := process(t, dir, nil, append(l.args, "--no-progress", "--checkpoint-every", "50ms")...)
@@ -47,7 +49,7 @@ func (l leg) run(t *testing.T, dir string) (code int, said string) {
 			return exitCode(err), errs.String()
 		case <-time.After(5 * time.Millisecond):
 		}
-		// What is repaired at the beginning is no checkpoint of this leg.
+		// A repair at startup also changes the head, but is not a checkpoint of this leg.
 		if _, err := os.Stat(filepath.Join(dir, "d", checkpointsName, "head")); !settled && err == nil {
 			settled, before = running(t, cmd, dir), savedUpTo(t, dir)
 			continue
@@ -61,7 +63,7 @@ func (l leg) run(t *testing.T, dir string) (code int, said string) {
 	return exitCode(<-ended), errs.String()
 }
 
-// running reports whether a run has begun to record, in this process or on nodes.
+// running reports whether a run has started to record, in its own process or on nodes.
 func running(t *testing.T, cmd *exec.Cmd, dir string) bool {
 	t.Helper()
 	out, err := filepath.EvalSymlinks(filepath.Join(dir, "o"))
@@ -80,7 +82,7 @@ func running(t *testing.T, cmd *exec.Cmd, dir string) bool {
 func (l leg) end(t *testing.T, cmd *exec.Cmd) {
 	t.Helper()
 	if !l.kill {
-		_ = cmd.Process.Signal(syscall.SIGTERM) // it may have ended
+		_ = cmd.Process.Signal(syscall.SIGTERM) // it may have exited
 		return
 	}
 	nodes := children(t, cmd.Process.Pid)
@@ -94,8 +96,8 @@ func (l leg) end(t *testing.T, cmd *exec.Cmd) {
 	}
 }
 
-// FAULTS row 36: a run begins on one number of nodes and goes on on others, and in one process, after SIGTERM and after
-// everything was killed. Its end is that of an undisturbed run.
+// A run starts on one number of nodes and resumes on others, and in one process, after SIGTERM and
+// after SIGKILL. Its results equal those of an uninterrupted run.
 func TestFault36RunsGoOnOnOtherNumbersOfNodes(t *testing.T) {
 	t.Parallel()
 	run := func(more ...string) []string {
@@ -132,7 +134,7 @@ func TestFault36RunsGoOnOnOtherNumbersOfNodes(t *testing.T) {
 	}
 }
 
-// goOn carries a run out in legs, and without a signal after the last one.
+// goOn executes a run in legs, then resumes it to its end and compares it with the reference.
 func goOn(t *testing.T, text, level string, legs []leg) {
 	t.Helper()
 	dir := savedFolder(t, text)
@@ -165,7 +167,8 @@ func goOn(t *testing.T, text, level string, legs []leg) {
 	t.Logf("interrupted %d times", interrupted)
 }
 
-// program runs a command that starts nodes: in a process of its own, since nodes are this program.
+// program runs a command in a separate process. Commands that start nodes need this, because a node
+// is the same executable.
 func program(t *testing.T, args ...string) result {
 	t.Helper()
 	cmd, out, errs := process(t, "", nil, args...)
@@ -173,7 +176,7 @@ func program(t *testing.T, args ...string) result {
 	return result{code, out.String(), errs.String()}
 }
 
-// leftByNodes is a folder with a run that nodes carried out until SIGTERM.
+// leftByNodes returns a directory with a run that nodes executed until SIGTERM, and its reference.
 func leftByNodes(t *testing.T, more ...string) (dir string, ref ran) {
 	t.Helper()
 	dir = savedFolder(t, strings.Replace(savedScenarios()["phold"], "end: 40 s", "end: 60 s", 1))
@@ -186,7 +189,7 @@ func leftByNodes(t *testing.T, more ...string) (dir string, ref ran) {
 	return dir, ref
 }
 
-// A run that is killed before its first checkpoint begins anew with all that it began with.
+// A run that is killed before its first checkpoint starts again with all its original settings.
 func TestResumeOnNodesFromTheBeginning(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": slowScenario})
@@ -207,8 +210,8 @@ func TestResumeOnNodesFromTheBeginning(t *testing.T) {
 	equalRuns(t, "from the beginning", ranIn(t, filepath.Join(dir, "o")), ranIn(t, filepath.Join(dir, "ref")))
 }
 
-// A node that is killed when the run has just gone on from its folder is replaced, and the run goes back to where it went
-// on from.
+// A node that is killed just after a resume is replaced, and the run recovers from the checkpoint
+// that it resumed from.
 func TestFault1ResumedNodeKilled(t *testing.T) {
 	t.Parallel()
 	dir, ref := leftByNodes(t)
@@ -224,7 +227,7 @@ func TestFault1ResumedNodeKilled(t *testing.T) {
 	equalRuns(t, "killed after a resume", ranIn(t, filepath.Join(dir, "o")), ref)
 }
 
-// Another end may be given to nodes too.
+// A resume on nodes also accepts another end time.
 func TestResumeOnNodesWithAnotherEnd(t *testing.T) {
 	t.Parallel()
 	dir, _ := leftByNodes(t)
@@ -239,7 +242,7 @@ func TestResumeOnNodesWithAnotherEnd(t *testing.T) {
 	equalRuns(t, "resumed on nodes with another end", ranIn(t, filepath.Join(dir, "elsewhere")), ranIn(t, filepath.Join(dir, "ref")))
 }
 
-// The archive of a run on nodes is that of any run: when the folder is lost, another goes on from it.
+// A run on nodes writes an ordinary archive, from which it resumes after its directories are lost.
 func TestArchiveOfARunOnNodes(t *testing.T) {
 	t.Parallel()
 	dir, ref := leftByNodes(t, "--archive", "a")
@@ -263,7 +266,8 @@ func TestArchiveOfARunOnNodes(t *testing.T) {
 	}
 }
 
-// A run on nodes whose handlers do not return ends after its grace, and at once by a second signal.
+// A run on nodes whose handlers do not return ends after its grace period, or immediately on a
+// second signal.
 func TestGraceOfNodes(t *testing.T) {
 	t.Parallel()
 	for grace, want := range map[string]string{
@@ -289,7 +293,8 @@ func TestGraceOfNodes(t *testing.T) {
 	}
 }
 
-// A run that a fault of the model ends can be gone on with, and ends in the same way, in one process and on nodes.
+// A run that its model failed can be resumed, and fails in the same way, in one process and on
+// nodes.
 func TestFailureOnNodesWithAFolder(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: panic}\n"})
@@ -305,7 +310,8 @@ func TestFailureOnNodesWithAFolder(t *testing.T) {
 	}
 }
 
-// Nodes leave what one process leaves: there is nothing for the next command to import or repair.
+// Nodes leave the same run directory as one process, with nothing for the next command to import or
+// repair.
 func TestNodesLeaveOneStore(t *testing.T) {
 	t.Parallel()
 	dir, _ := leftByNodes(t)

@@ -11,12 +11,12 @@ import (
 	"time"
 )
 
-// onNodes is a run with --nodes, a process with its nodes.
+// onNodes is a run with --nodes: a parent process and its node processes.
 type onNodes struct {
 	t   *testing.T
 	dir string
 	cmd *exec.Cmd
-	// says is the file with its standard error.
+	// says is the path of the file that receives the run's standard error.
 	says string
 }
 
@@ -37,7 +37,7 @@ func startOnNodes(t *testing.T, dir string, args ...string) *onNodes {
 	return r
 }
 
-// node is the process of a node, 0 if it is not there.
+// node returns the process ID of a node, or 0 if it is not running.
 func (r *onNodes) node(name string) int {
 	r.t.Helper()
 	for _, id := range children(r.t, r.cmd.Process.Pid) {
@@ -64,7 +64,7 @@ func (r *onNodes) kill(name string) {
 	r.t.Fatalf("%s is not there: %s", name, read2(r.t, r.says))
 }
 
-// said waits until the run has said something.
+// said waits until the run has printed text on standard error.
 func (r *onNodes) said(text string) {
 	r.t.Helper()
 	for range 3000 {
@@ -76,7 +76,8 @@ func (r *onNodes) said(text string) {
 	r.t.Fatalf("it does not say %q: %s", text, read2(r.t, r.says))
 }
 
-// ends waits for the end, which is to have an exit code, and sees that nothing is left.
+// ends waits for the run to exit, and checks its exit code and that it left no processes or node
+// data.
 func (r *onNodes) ends(code int) {
 	r.t.Helper()
 	ids := children(r.t, r.cmd.Process.Pid)
@@ -87,8 +88,8 @@ func (r *onNodes) ends(code int) {
 	checkClean(r.t, filepath.Join(r.dir, "o"))
 }
 
-// FAULTS row 1: each node process of a run is killed in turn, that which coordinates included. The run goes on from a
-// checkpoint, and its end is that of an undisturbed one.
+// The node processes of a run are killed one after another, including the coordinator's. The run
+// recovers from a checkpoint, and its results equal those of an uninterrupted run.
 func TestFault1RunNodesKilledInTurn(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": slowScenario, "ref.yaml": strings.Replace(slowScenario, "slow", "fine", 1)})
@@ -102,7 +103,7 @@ func TestFault1RunNodesKilledInTurn(t *testing.T) {
 		kills = []string{"node-1", "node-2", "node-3", "node-1"}
 	}
 	for i, name := range kills {
-		time.Sleep(300 * time.Millisecond) // any moment is right
+		time.Sleep(300 * time.Millisecond) // any moment will do
 		r.kill(name)
 		for range 3000 {
 			if strings.Count(read2(t, r.says), " was killed; restarting it and resuming from ") == i+1 {
@@ -118,7 +119,7 @@ func TestFault1RunNodesKilledInTurn(t *testing.T) {
 	equalRuns(t, "killed in turn", ranIn(t, filepath.Join(dir, "o")), ranIn(t, filepath.Join(dir, "ref")))
 }
 
-// A run ends with a clear error when a node cannot be started again, and at once by Ctrl-C while one is lost.
+// A run fails with a clear error if a node cannot be restarted.
 func TestRunNodesGivesUp(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
@@ -131,7 +132,7 @@ func TestRunNodesGivesUp(t *testing.T) {
 	if err := os.Rename(data[0], data[0]+"-away"); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(data[0], nil, 0o600); err != nil { // in the place of its folder
+	if err := os.WriteFile(data[0], nil, 0o600); err != nil { // a file blocks its directory
 		t.Fatal(err)
 	}
 	r.kill("node-2")
@@ -141,7 +142,7 @@ func TestRunNodesGivesUp(t *testing.T) {
 	}
 }
 
-// Ctrl-C ends a run in order also when a node was lost a moment ago.
+// Ctrl-C ends a run cleanly even just after a node was lost.
 func TestRunNodesInterruptedWhileOneIsLost(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})

@@ -17,7 +17,8 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// children are the ids of the processes that a process has started.
+// children returns the IDs of a process's children. It skips the test if the system does not list
+// them.
 func children(t *testing.T, pid int) []int {
 	t.Helper()
 	if _, err := os.Stat("/proc/thread-self/children"); err != nil {
@@ -26,13 +27,14 @@ func children(t *testing.T, pid int) []int {
 	return childrenIfTold(pid)
 }
 
-// childrenIfTold is children, and none on a system that does not tell them.
+// childrenIfTold is like children, but returns nil on a system that does not list them.
 func childrenIfTold(pid int) (list []int) {
-	tasks, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid)) // The pattern is well formed.
+	// the pattern is well formed
+	tasks, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid))
 	for _, task := range tasks {
 		data, err := os.ReadFile(task)
 		if err != nil {
-			continue // It has ended.
+			continue // the thread has exited
 		}
 		for _, field := range strings.Fields(string(data)) {
 			var id int
@@ -44,7 +46,7 @@ func childrenIfTold(pid int) (list []int) {
 	return list
 }
 
-// waitGone waits until none of the processes is there any more.
+// waitGone waits until all the given processes have exited.
 func waitGone(t testing.TB, ids []int) {
 	t.Helper()
 	for range 3000 {
@@ -75,7 +77,7 @@ func waitRunning(t *testing.T, dir string) {
 	t.Fatal("the run does not begin")
 }
 
-// checkClean checks that nothing of the nodes is left in the output folder.
+// checkClean checks that the nodes left no data in the output directory.
 func checkClean(t *testing.T, dir string) {
 	t.Helper()
 	if left, err := filepath.Glob(filepath.Join(dir, ".simnode-run-*")); err != nil || len(left) > 0 {
@@ -83,7 +85,7 @@ func checkClean(t *testing.T, dir string) {
 	}
 }
 
-// Every shipped model gives the same summary and files in one process and in several.
+// The built-in models give the same summary and files in one process and in several.
 func TestRunNodesEqualsOneProcess(t *testing.T) {
 	t.Parallel()
 	scenarios := map[string]string{
@@ -121,7 +123,7 @@ func TestRunNodesEqualsOneProcess(t *testing.T) {
 						t.Errorf("%v: summary.json is not what was printed", how)
 					}
 					if f == summary.Page || f == summary.File || strings.HasSuffix(f, ".svg") {
-						files[f] = "" // These tell wall time, or draw the borders of regions.
+						files[f] = "" // these files contain wall times or draw region borders
 					}
 				}
 				if first == nil {
@@ -136,7 +138,7 @@ func TestRunNodesEqualsOneProcess(t *testing.T) {
 	}
 }
 
-// Errors are those of a run in one process, word by word.
+// A run on nodes fails with exactly the same error as a run in one process.
 func TestRunNodesFailsAsOneProcess(t *testing.T) {
 	t.Parallel()
 	modes := []string{"panic", "results-error", "breach", "nan", "results-panic", "picture-name"}
@@ -160,7 +162,8 @@ func TestRunNodesFailsAsOneProcess(t *testing.T) {
 					}
 					continue
 				}
-				if mode == "nan" { // The recording finds it, and so the node that records is named.
+				// the recorder detects this fault, so the error also names its node
+				if mode == "nan" {
 					if want := strings.TrimPrefix(first.stderr, "simnode: "); r.code != Failed || !strings.Contains(r.stderr, strings.TrimSpace(want)) {
 						t.Errorf("exit %d: %s, not %s", r.code, r.stderr, want)
 					}
@@ -177,8 +180,8 @@ func TestRunNodesFailsAsOneProcess(t *testing.T) {
 	}
 }
 
-// TestRunNodesFailsBeforeTheEnd: what cannot be recorded is found while the run goes on, not at its end. No other node
-// does better, so none is tried.
+// A value that cannot be recorded fails the run promptly, not at its end. Another node would fail
+// too, so no recovery is attempted.
 func TestRunNodesFailsBeforeTheEnd(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: nan}\nend: 1 h\n"})
@@ -211,7 +214,7 @@ func TestRunNodesInterrupted(t *testing.T) {
 	waitGone(t, ids)
 }
 
-// A run whose process is killed leaves no node behind, and no data of one.
+// A run whose parent process is killed leaves no node processes or node data behind.
 func TestRunNodesKilled(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
@@ -253,7 +256,7 @@ func TestRunNodesRefuses(t *testing.T) {
 	}
 }
 
-// A node started by hand, with its cluster of one, serves the commands of a cluster.
+// A manually started node forms a single-node cluster and serves the cluster commands.
 func TestNodeServesCommands(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, map[string]string{"s.yaml": "model: probe\n", "node.yaml": "cluster_name: north\nlog_level: warn\n"})

@@ -10,7 +10,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// One command line starts a run, continues it after each signal, and reports its end again.
+// The same command line starts a run, resumes it after each signal, and prints its summary again
+// once it has finished.
 func TestRunResumeBeginsOrContinues(t *testing.T) {
 	t.Parallel()
 	dir := savedFolder(t, savedScenarios()["phold"])
@@ -24,7 +25,7 @@ func TestRunResumeBeginsOrContinues(t *testing.T) {
 			t.Fatalf("start %d: exit %d: %s", i+1, code, said)
 		}
 	}
-	remove(t, filepath.Join(dir, "d")) // a pod comes back with empty volumes
+	remove(t, filepath.Join(dir, "d")) // as when a pod restarts with empty volumes
 	remove(t, filepath.Join(dir, "o"))
 	for _, want := range []string{"restored from", "already finished"} {
 		cmd, out, errs := process(t, dir, nil, append(args, "--pace", "none")...)

@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// A limit on the size of files stands in for the full disk.
+// A file size limit simulates the full disk.
 func TestFullDiskKeepsTheRowsOfNodes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the nodes take seconds to give up")

@@ -80,7 +80,7 @@ A job that takes no checkpoints cannot be suspended; pause it instead.
 	})
 }
 
-// told tells what was asked for.
+// told prints the confirmation of a request.
 func (e *env) told(f *clientFlags, job, asked, text string) error {
 	if f.format.text == "json" {
 		return e.printJSON(struct {
@@ -92,7 +92,7 @@ func (e *env) told(f *clientFlags, job, asked, text string) error {
 	return err
 }
 
-// toldCheckpoint tells of the newest checkpoint of a job.
+// toldCheckpoint prints the newest checkpoint of a job.
 func (e *env) toldCheckpoint(f *clientFlags, j *api.JobStatus, what string) error {
 	if f.format.text == "json" {
 		return e.printJSON(struct {
@@ -105,7 +105,8 @@ func (e *env) toldCheckpoint(f *clientFlags, j *api.JobStatus, what string) erro
 	return err
 }
 
-// savedJSON is a checkpoint in the output of status, save and suspend; keys and their order stay.
+// savedJSON is a checkpoint in the output of status, save and suspend. Its keys and their order are
+// stable.
 type savedJSON struct {
 	Number    uint64  `json:"number"`
 	Time      float64 `json:"time_s"`
@@ -124,7 +125,7 @@ func newSavedJSON(c *api.CheckpointStatus) *savedJSON {
 	return &savedJSON{c.Number, c.At.Seconds(), stamp(c.Committed), c.Bytes, c.Entities, c.Events, c.Parts, c.Archived}
 }
 
-// checkpointText says which checkpoint it is.
+// checkpointText describes a checkpoint in one line.
 func checkpointText(c *api.CheckpointStatus) string {
 	if c == nil {
 		return "there is no checkpoint"

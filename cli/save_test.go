@@ -46,7 +46,7 @@ func TestSaveAndSuspend(t *testing.T) {
 	}
 }
 
-// A job that ends, or that somebody lets go on, ends the wait for its last checkpoint.
+// The wait for a suspension's checkpoint also ends if the job ends or is resumed.
 func TestSuspendInVain(t *testing.T) {
 	k := startCluster(t)
 	cmd := new(cobra.Command)

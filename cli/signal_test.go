@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Signals that come at once are one; the next one is the second, however late.
+// Signals in quick succession count as one. Any later signal counts as the second.
 func TestSignalsTogetherAreOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		signals := make(chan os.Signal, 3)

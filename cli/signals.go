@@ -12,12 +12,14 @@ import (
 	"golang.org/x/term"
 )
 
-// untilSignal returns a context that is done at the first SIGINT, SIGTERM or SIGHUP. A second signal exits the process.
+// untilSignal returns a context that is done at the first SIGINT, SIGTERM or SIGHUP. A second
+// signal exits the process.
 func (e *env) untilSignal() context.Context {
-	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a write to a closed pipe fails instead of killing the process
+	// Make a write to a closed pipe fail instead of killing the process.
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	if !signal.Ignored(syscall.SIGHUP) { // nohup
+	if !signal.Ignored(syscall.SIGHUP) { // respect nohup
 		signal.Notify(signals, syscall.SIGHUP)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -32,11 +34,12 @@ func (e *env) untilSignal() context.Context {
 	return ctx
 }
 
-// together is within how long signals count as one: some programs signal a process and its group as well.
+// together is the window within which several signals count as one. Some programs signal both a
+// process and its process group.
 const together = 100 * time.Millisecond
 
-// twice calls stop at the first signal and returns at the second. SIGHUP is never the second: a closing terminal sends
-// several, and none of them asks to give up the last checkpoint.
+// twice calls stop at the first signal and returns at the second. SIGHUP never counts as the
+// second: a closing terminal sends several, and none of them means to abandon the final checkpoint.
 func twice(signals <-chan os.Signal, stop func()) {
 	<-signals
 	stop()
@@ -47,8 +50,9 @@ func twice(signals <-chan os.Signal, stop func()) {
 	}
 }
 
-// forgiving is a standard output that discards what nobody reads any more, so that a closed pipe or terminal changes neither
-// what a command does nor its exit code. Other errors, such as a full disk, remain errors.
+// forgiving wraps standard output and discards writes once the reader has gone, so that a closed
+// pipe or terminal changes neither what a command does nor its exit code. Other errors, such as a
+// full disk, are returned.
 type forgiving struct {
 	w        io.Writer
 	terminal bool

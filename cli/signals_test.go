@@ -20,7 +20,7 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// closedPipe is the writing end of a pipe whose reader has gone.
+// closedPipe returns the write end of a pipe whose read end is closed.
 func closedPipe(t *testing.T) *os.File {
 	t.Helper()
 	r, w, err := os.Pipe()
@@ -58,7 +58,8 @@ func TestHangUpWithClosedOutput(t *testing.T) {
 	}
 }
 
-// waitForRows waits until the run in dir has written at least size bytes of rows, and returns how many it has.
+// waitForRows waits until the run in dir has written at least size bytes of rows, and returns the
+// actual size.
 func waitForRows(t *testing.T, dir string, size int64) int64 {
 	t.Helper()
 	for range 6000 {
@@ -125,8 +126,8 @@ func TestCancelledCommandsExitAsInterrupted(t *testing.T) {
 	}
 }
 
-// TestRandomInterrupts interrupts every model that ships in 1, 2 and 5 regions. The long version does so 200 times and
-// wants each run to end within a second, which needs a machine that is not busy.
+// TestRandomInterrupts interrupts built-in models in 1, 2 and 5 regions. The long test does so 200
+// times and requires each run to end within a second, which needs an idle machine.
 func TestRandomInterrupts(t *testing.T) {
 	runs := 12
 	switch {
@@ -145,7 +146,7 @@ func TestRandomInterrupts(t *testing.T) {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		for n := 0; n < 60_000 && len(names(t, dir)) == 0; n++ { // until it listens for signals
+		for n := 0; n < 60_000 && len(names(t, dir)) == 0; n++ { // wait until it handles signals
 			time.Sleep(time.Millisecond)
 		}
 		time.Sleep(time.Duration(random.IntN(1000)) * time.Millisecond)
@@ -162,7 +163,8 @@ func TestRandomInterrupts(t *testing.T) {
 	}
 }
 
-// checkComplete checks that folder o in dir holds the files that a summary names and no others; none without a summary.
+// checkComplete checks that dir/o holds exactly the files that the printed summary lists, or none
+// if no summary was printed.
 func checkComplete(t *testing.T, dir string, printed []byte) {
 	t.Helper()
 	s := &summary.Summary{}

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// rebuilt is a copy of the test binary that differs from it in a byte.
+// rebuilt is a copy of the test binary that differs from it by one byte.
 type rebuilt struct {
 	t         *testing.T
 	dir, path string
@@ -46,7 +46,8 @@ func (b rebuilt) says(edited bool, code int, text string, args ...string) {
 	}
 }
 
-// The test is not parallel, because a file that another goroutine's child inherits cannot be executed.
+// The test is not parallel, because a file that another goroutine's child inherits cannot be
+// executed.
 func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 	const differs, agrees = "this one gives other events or states", "agrees with it in a spot check"
 	dir := folder(t, map[string]string{"s.yaml": "model: probe\n"})

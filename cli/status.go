@@ -43,7 +43,7 @@ func (e *env) statusCommand() *cobra.Command {
 	})
 }
 
-// askStatus asks for one job or all, and warns if the answer may be out of date.
+// askStatus returns the status of one job or of all, and warns if the answer may be stale.
 func (e *env) askStatus(ctx context.Context, c *api.Client, job string) (api.ClusterStatus, []api.JobStatus, error) {
 	k, jobs, err := c.Status(ctx, job)
 	if err == nil && k.Old != "" {
@@ -52,14 +52,14 @@ func (e *env) askStatus(ctx context.Context, c *api.Client, job string) (api.Clu
 	return k, jobs, err
 }
 
-// statusJSON is the output of status -o json; keys and their order stay.
+// statusJSON is the output of status -o json. Its keys and their order are stable.
 type statusJSON struct {
 	Cluster string    `json:"cluster"`
 	Node    string    `json:"node"`
 	Leader  string    `json:"leader"`
 	Term    uint64    `json:"term"`
 	Jobs    []jobJSON `json:"jobs"`
-	// Old says why this may be older than what another node has told.
+	// Old is the reason why this status may be stale, or empty.
 	Old string `json:"old,omitempty"`
 }
 
@@ -75,20 +75,24 @@ type jobJSON struct {
 	Recorder  string        `json:"recorder,omitempty"`
 	Reason    string        `json:"reason,omitempty"`
 	Progress  *progressJSON `json:"progress,omitempty"`
-	// Checkpoint is the newest one, CheckpointTrouble why a later one could not be stored; Recoveries are how often the
-	// job went back, LastLoss why it did last.
-	Checkpoint        *savedJSON `json:"checkpoint,omitempty"`
-	CheckpointTrouble string     `json:"checkpoint_trouble,omitempty"`
-	Recoveries        int        `json:"recoveries"`
-	LastLoss          string     `json:"last_loss,omitempty"`
-	// Archived is the newest checkpoint in the archive, ArchiveTrouble what is wrong with copying to it.
-	Archived       uint64 `json:"archived,omitempty"`
+	// Checkpoint is the newest checkpoint.
+	Checkpoint *savedJSON `json:"checkpoint,omitempty"`
+	// CheckpointTrouble is the reason why a later checkpoint could not be stored.
+	CheckpointTrouble string `json:"checkpoint_trouble,omitempty"`
+	// Recoveries is the number of recoveries.
+	Recoveries int `json:"recoveries"`
+	// LastLoss is the cause of the last recovery.
+	LastLoss string `json:"last_loss,omitempty"`
+	// Archived is the number of the newest checkpoint in the archive.
+	Archived uint64 `json:"archived,omitempty"`
+	// ArchiveTrouble is the reason why copying to the archive fails.
 	ArchiveTrouble string `json:"archive_trouble,omitempty"`
 	From           string `json:"from,omitempty"`
-	// Key is that of the submission. Stops say when and why nodes were stopped.
-	Key   string   `json:"key,omitempty"`
+	// Key is the key of the submission.
+	Key string `json:"key,omitempty"`
+	// Stops describes when and why nodes were stopped.
 	Stops []string `json:"stops,omitempty"`
-	// Load is missing until the job has regions.
+	// Load is omitted until the job has regions.
 	Load *loadJSON `json:"load,omitempty"`
 }
 
@@ -99,10 +103,10 @@ type progressJSON struct {
 	Events uint64        `json:"events"`
 	Rate   float64       `json:"events_per_s"`
 	Wall   float64       `json:"wall_s"`
-	// Pace is how many simulated seconds may pass in a second; 0 is as fast as possible.
+	// Pace is the limit in simulated seconds per wall second. 0 means unlimited.
 	Pace   float64 `json:"pace,omitempty"`
 	Reason string  `json:"reason,omitempty"`
-	// Sweep is missing for a single run.
+	// Sweep is omitted for a single run.
 	Sweep api.SweepProgress `json:"sweep,omitzero"`
 }
 
@@ -125,7 +129,7 @@ func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
 func newProgressJSON(p api.Progress) progressJSON {
 	now, end := p.Now.Seconds(), p.End.Seconds()
 	if max(now, end) >= 1 {
-		now, end = toMillis(now), toMillis(end) // A run of less keeps what there is.
+		now, end = toMillis(now), toMillis(end) // a shorter run keeps its full precision
 	}
 	return progressJSON{p.Phase, now, end, p.Events, math.Round(p.Rate), toMillis(p.Wall.Seconds()), p.Pace, p.Reason, p.Sweep}
 }
@@ -133,7 +137,7 @@ func newProgressJSON(p api.Progress) progressJSON {
 // toMillis rounds seconds to milliseconds.
 func toMillis(s float64) float64 { return math.Round(s*1000) / 1000 }
 
-// stamp is a wall time in text, empty if it is not known.
+// stamp formats a wall time, or returns "" for the zero time.
 func stamp(t time.Time) string {
 	if t.IsZero() {
 		return ""
@@ -174,7 +178,7 @@ func (e *env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 	return e.describeCurrentLoad(jobs)
 }
 
-// percent is how much of the simulated time, or of the runs of a sweep, is done.
+// percent formats the completed fraction of the simulated time, or of a sweep's runs.
 func percent(p api.Progress) string {
 	if all := p.Sweep.Runs + p.Sweep.Left; all > 0 {
 		return fmt.Sprintf("%d %%", 100*p.Sweep.Runs/all)
@@ -185,7 +189,7 @@ func percent(p api.Progress) string {
 	return strconv.Itoa(int(100*float64(p.Now)/float64(p.End))) + " %"
 }
 
-// reached tells how far a job is, as far as that is known.
+// reached returns the known facts about a job's progress.
 func reached(p api.Progress) (facts [][2]string) {
 	switch {
 	case p.Sweep.Status != "":
@@ -207,7 +211,7 @@ func reached(p api.Progress) (facts [][2]string) {
 	return facts
 }
 
-// savedFacts tells of a job's checkpoints.
+// savedFacts returns the facts about a job's checkpoints.
 func savedFacts(j api.JobStatus) (facts [][2]string) {
 	if j.From != "" {
 		facts = append(facts, [2]string{"from", j.From})

@@ -40,7 +40,7 @@ type regionLoadJSON struct {
 	Region int    `json:"region"`
 	Node   string `json:"node"`
 	workJSON
-	// Min and Max are the corners of its box; map alone sets them.
+	// Min and Max are the corners of the region's box. Only the map command sets them.
 	Min []float64 `json:"min,omitempty"`
 	Max []float64 `json:"max,omitempty"`
 }
@@ -99,7 +99,8 @@ func balanceFacts(j api.JobStatus) [][2]string {
 	return append(facts, [2]string{"rebalanced", last})
 }
 
-// describeLoad prints the balance of a job and its load by node and by region; nothing if it has no regions yet.
+// describeLoad prints a job's balance and its load by node and by region. It prints nothing if the
+// job has no regions yet.
 func (e *env) describeLoad(j api.JobStatus) error {
 	l := newLoadJSON(jobLoad(j))
 	if l == nil {
@@ -129,7 +130,7 @@ func (e *env) describeLoad(j api.JobStatus) error {
 	return e.table(rows)
 }
 
-// describeCurrentLoad prints the load of the job that is under way, if there is one.
+// describeCurrentLoad prints the load of the current job, if there is one.
 func (e *env) describeCurrentLoad(jobs []api.JobStatus) error {
 	for _, j := range jobs {
 		if l := jobLoad(j); l != nil && l.Measured && !j.Phase.Ended() {

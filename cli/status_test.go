@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// That checkpoints cannot be stored is told by status, of one job and of all, and as JSON.
+// Status reports that checkpoints cannot be stored: for one job, for all jobs, and as JSON.
 func TestStatusTellsWhatIsNotSaved(t *testing.T) {
 	k := startCluster(t)
 	why := "checkpoint 5 was abandoned: node b cannot store its part: no room"

@@ -22,16 +22,17 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// The commands that move the view of a job, which may be a run with --view.
+// The commands in this file steer the live view of a cluster job or of a run with --view.
 
 const (
-	// viewPatience is how long a command waits for a view that cannot answer yet, as while its job is set up or recovers.
+	// viewPatience is how long a command waits for a view that cannot answer yet, for instance
+	// during its job's setup or recovery.
 	viewPatience = 30 * time.Second
-	// viewPoll is the most time between two questions to a view that is on its way.
+	// viewPoll is the longest interval between two polls of a view.
 	viewPoll = 100 * time.Millisecond
 )
 
-// viewHelp ends the help of the commands that use a view.
+// viewHelp is appended to the help of the commands that use a view.
 const viewHelp = `
 
 It works on a cluster job, on run --view and on view. JOB defaults to the only unfinished job, or to the last job if
@@ -43,7 +44,7 @@ func (e *env) steeringCommands() []*cobra.Command {
 	return []*cobra.Command{e.stepCommand(), e.gotoCommand(), e.breakCommand(), e.continueCommand(), e.paceCommand(), e.inspectCommand(), e.traceCommand()}
 }
 
-// jobView is the view of a job as a command uses it.
+// jobView is a command's client for the view of a job.
 type jobView struct {
 	*env
 	client *api.Client
@@ -51,8 +52,8 @@ type jobView struct {
 	flags  *clientFlags
 }
 
-// onView completes a command that takes a job and at most one more argument, which is called what. It is required
-// unless what is in brackets.
+// onView completes a command that takes an optional job and at most one other argument. what is
+// that argument's name in the help. The argument is required unless the name is in brackets.
 func (e *env) onView(cmd *cobra.Command, what string, run func(ctx context.Context, v *jobView, arg string) error) *cobra.Command {
 	cmd.Use = strings.Join(strings.Fields(cmd.Use+" "+what+" [JOB] [flags]"), " ")
 	cmd.Long += viewHelp
@@ -74,7 +75,7 @@ func (e *env) onView(cmd *cobra.Command, what string, run func(ctx context.Conte
 	})
 }
 
-// splitJob tells the job, if one is named, from the other argument.
+// splitJob separates the job ID, if any, from the other argument.
 func splitJob(cmd *cobra.Command, what string, args []string) (arg string, job []string, _ error) {
 	if i := slices.IndexFunc(args, control.IsJobID); i >= 0 {
 		job, args = []string{args[i]}, slices.Concat(args[:i], args[i+1:])
@@ -100,7 +101,7 @@ func pauseFor(ctx context.Context, d time.Duration) error {
 	return ctx.Err()
 }
 
-// askView makes a call that changes nothing.
+// askView makes a read-only call to the view, and retries while the view is unavailable.
 func askView[A any](ctx context.Context, v *jobView, name string, query url.Values) (*A, error) {
 	for begun := time.Now(); ; {
 		answer, err := api.ViewAnswer[A](v.client.View(ctx, v.job, view.Call{Name: name, Query: query.Encode()}))
@@ -113,7 +114,8 @@ func askView[A any](ctx context.Context, v *jobView, name string, query url.Valu
 	}
 }
 
-// give gives a command once the view can take it. It is never given twice.
+// give waits until the view is available and then sends a command. It never sends the command
+// twice.
 func (v *jobView) give(ctx context.Context, c view.Command) (*view.State, error) {
 	if _, err := askView[view.State](ctx, v, "state", nil); err != nil {
 		return nil, err
@@ -121,7 +123,8 @@ func (v *jobView) give(ctx context.Context, c view.Command) (*view.State, error)
 	return v.client.Control(ctx, v.job, c)
 }
 
-// steerReplay gives a command to the view of a job that has ended, if that shows a replay. It reports whether it has.
+// steerReplay sends a command to the view of a finished job, if that view shows a replay. It
+// reports whether the command was accepted.
 func steerReplay(ctx context.Context, c *api.Client, args []string, command view.Command) (job string, done bool) {
 	ctx, cancel := context.WithTimeout(ctx, viewPatience)
 	defer cancel()
@@ -139,7 +142,7 @@ func steerReplay(ctx context.Context, c *api.Client, args []string, command view
 	return job, err == nil
 }
 
-// move gives a command, waits until the view has come to rest and prints where.
+// move sends a command, waits until the view stops moving, and prints its position.
 func (v *jobView) move(ctx context.Context, c view.Command) error {
 	s, err := v.give(ctx, c)
 	if err != nil {
@@ -163,7 +166,7 @@ func (v *jobView) move(ctx context.Context, c view.Command) error {
 	return cmp.Or(v.print(s, stateLines(s)), moveError(s))
 }
 
-// moveError returns why a move has failed. It has not if it only shows what came before the failure of a run.
+// moveError returns the error of a move, or nil. A move to a time before a run's failure succeeds.
 func moveError(s *view.State) error {
 	why := s.Problem
 	if why == "" && (s.Phase == view.Ended || s.Now.Seconds >= s.Reached.Seconds) {
@@ -175,7 +178,7 @@ func moveError(s *view.State) error {
 	return errors.New(summary.OneLine(why))
 }
 
-// print prints an answer as JSON, or else its lines.
+// print prints answer as JSON if that is the output format, and otherwise prints lines.
 func (v *jobView) print(answer any, lines []string) error {
 	if v.flags.format.text == "json" {
 		return v.printJSON(answer)
@@ -290,7 +293,8 @@ matches when it becomes true. Without any of them, it only lists the breakpoints
 	})
 }
 
-// breakOrder returns what the arguments of break ask for. It has no action if they only list.
+// breakOrder converts the arguments of break into a command. Its Action is empty if the breakpoints
+// are only to be listed.
 func breakOrder(b view.Breakpoint, at, entity, remove string) (c view.Command, err error) {
 	if strings.ContainsAny(at, "<>=!") {
 		b.When = at
@@ -318,7 +322,7 @@ func breakOrder(b view.Breakpoint, at, entity, remove string) (c view.Command, e
 	return c, nil
 }
 
-// stateText is such as "paused at 1h" or "moving to 2h, at 1h5m".
+// stateText formats a view's state, as in "paused at 1h" or "moving to 2h, at 1h5m".
 func stateText(s *view.State) string {
 	text := fmt.Sprintf("%s at %s", s.Phase, s.Now.Text)
 	if s.Target != nil {

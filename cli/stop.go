@@ -24,7 +24,7 @@ func (e *env) pauseCommand() *cobra.Command {
 		`Pauses a running job without affecting its results. Continue it with resume or continue.`)
 }
 
-// moveCommand is a command that asks for another phase of a job.
+// moveCommand returns a command that asks for a job to enter another phase.
 func (e *env) moveCommand(name string, to control.Phase, ask func(*session.Job, context.Context) error, what, long string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   name + " [JOB] [flags]",

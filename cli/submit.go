@@ -99,7 +99,8 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	return cmd
 }
 
-// isJobKey reports whether --key is the job's. As a private key it needs a certificate, and names a file.
+// isJobKey reports whether --key is a job key rather than a private key. A private key needs a
+// certificate, and names a key file.
 func isJobKey(flags *pflag.FlagSet, key string) bool {
 	if !flags.Changed("key") || flags.Changed("job-key") || flags.Changed("cert") || os.Getenv("SIMNODE_CERT") != "" {
 		return false
@@ -108,7 +109,7 @@ func isJobKey(flags *pflag.FlagSet, key string) bool {
 	return !bytes.Contains(data, []byte("PRIVATE KEY"))
 }
 
-// checkOut refuses, before the job is submitted, an --out that would fail after it.
+// checkOut rejects an unusable --out before the job is submitted, rather than after it has run.
 func checkOut(flags *pflag.FlagSet, out string, watch bool) error {
 	switch {
 	case flags.Changed("out") && !watch:
@@ -123,7 +124,7 @@ func checkOut(flags *pflag.FlagSet, out string, watch bool) error {
 	return lock.Close()
 }
 
-// submitted takes a scenario as the only argument, or none with --from.
+// submitted accepts a scenario as the only argument, or no argument with --from.
 func submitted(cmd *cobra.Command, args []string) error {
 	flags := cmd.Flags()
 	if !flags.Changed("from") {

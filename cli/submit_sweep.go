@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// firstGiven returns the first of some flags that is on the command line, or "".
+// firstGiven returns the first of the named flags that was given, or "".
 func firstGiven(flags *pflag.FlagSet, names ...string) string {
 	if i := slices.IndexFunc(names, flags.Changed); i >= 0 {
 		return names[i]
@@ -23,7 +23,8 @@ func firstGiven(flags *pflag.FlagSet, names ...string) string {
 	return ""
 }
 
-// submitJob submits a sweep if the flags or, unless once is set, the scenario ask for one, and otherwise a single run.
+// submitJob submits a sweep if the flags ask for one, or if the scenario does and once is false.
+// Otherwise it submits a single run.
 func (e *env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *runFlags, design *sweepFlags, once bool) (*session.Job, error) {
 	flags, single := cmd.Flags(), once || f.From != ""
 	switch asked := firstGiven(flags, "replications", "vary", "fork"); {
@@ -46,10 +47,10 @@ func (e *env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *runFl
 	return session.SubmitSweep(cmd.Context(), c, name, s, f.Options)
 }
 
-// printSweep prints the summary of a sweep that has ended with the progress last.
+// printSweep prints the summary of a sweep that has ended. last is its final progress.
 func (e *env) printSweep(ctx context.Context, job *session.Job, last session.Progress, format, out string) error {
 	s, err := job.SweepResults(ctx, out)
-	if last.Reason != "" || last.Phase == control.Failed { // it has partial results, or none
+	if last.Reason != "" || last.Phase == control.Failed { // it has partial results or none
 		if err == nil {
 			err = s.Print(e.stdout, format)
 		}
@@ -71,7 +72,7 @@ func (e *env) printSweep(ctx context.Context, job *session.Job, last session.Pro
 	return errors.New("every run failed")
 }
 
-// showLine shows a line of progress if it is time to.
+// showLine displays a progress line if an update is due.
 func (p *progress) showLine(line string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -28,10 +28,11 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// manyPoints is the size of a design that needs --yes.
+// manyPoints is the number of points above which a sweep needs --yes.
 const manyPoints = 100_000
 
-// sweepFlags are the flags that define a sweep, and those that say how it runs here.
+// sweepFlags holds the flags that define a sweep, and those that control how it runs on this
+// machine.
 type sweepFlags struct {
 	spec                           sweep.Spec
 	options                        sweep.Options
@@ -45,7 +46,7 @@ func newSweepFlags() *sweepFlags {
 	return &sweepFlags{replications: count{most: 1_000_000_000}, workers: count{most: node.MaxRegions}, regions: count{most: node.MaxRegions}}
 }
 
-// addDesign adds the flags that make a sweep of any scenario.
+// addDesign adds the flags that turn any scenario into a sweep.
 func (f *sweepFlags) addDesign(flags *pflag.FlagSet) {
 	flags.Var(&f.replications, "replications", "number of runs at each point; replaces sweep.until (default: from the scenario, or 30)")
 	flags.StringArrayVar(&f.spec.Vary, "vary", nil, "vary a scenario value with `path=values`, such as params.radars=10,20,40 or params.load=0.5:0.9:0.1 (repeatable)")
@@ -67,7 +68,7 @@ func (f *sweepFlags) addMachine(cmd *cobra.Command) {
 	cmd.DisableFlagsInUseLine = true
 }
 
-// loadSweep reads the sweep in a file.
+// loadSweep loads the sweep that a scenario file and the flags define.
 func (e *env) loadSweep(cmd *cobra.Command, f *sweepFlags, file string) (*sweep.Sweep, error) {
 	if err := notEmpty(cmd.Flags(), "seed", "end", "from", "out"); err != nil {
 		return nil, err
@@ -87,7 +88,8 @@ func (e *env) loadSweep(cmd *cobra.Command, f *sweepFlags, file string) (*sweep.
 	return s, nil
 }
 
-// loadUntilDone is sweep.Load, but returns when ctx is done: reading a file and a model's setup cannot be interrupted.
+// loadUntilDone is like sweep.Load, but returns as soon as ctx is done, although reading a file and
+// a model's setup cannot be interrupted.
 func loadUntilDone(ctx context.Context, spec sweep.Spec, models []sim.Model) (*sweep.Sweep, error) {
 	var s *sweep.Sweep
 	done := make(chan error, 1)
@@ -138,7 +140,7 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	return cmd
 }
 
-// sweepFile carries out "sweep FILE".
+// sweepFile implements "sweep FILE".
 func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err error) {
 	ctx, flags := cmd.Context(), cmd.Flags()
 	if flags.Changed("part") {
@@ -176,8 +178,8 @@ func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err err
 	return e.runSweep(ctx, s, f, s.Run)
 }
 
-// stoppedOr makes any error after a signal a stop: a scheduler should start the command again, and a fault that is real will
-// show then.
+// stoppedOr converts any error that follows a signal into a session.StoppedError. A scheduler
+// should then restart the command, and a real fault will recur.
 func stoppedOr(ctx context.Context, err error, when string) error {
 	if ctx.Err() == nil {
 		return err
@@ -238,7 +240,7 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 	case errors.As(err, new(*sweep.Failure)):
 		return fmt.Errorf("%w\nfinished runs are stored; to continue past failures, add --set sweep.on_error=skip", err)
 	case err != nil && o.Part.Of > 0 && !usage.Is(err) && !errors.As(err, new(scenario.Problems)):
-		return &server.RankError{Err: err} // its storage has failed, so another pod may well succeed
+		return &server.RankError{Err: err} // the storage failed; another pod may succeed
 	case err != nil:
 		return err
 	case result == nil && f.format.text == "json":
@@ -255,7 +257,7 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 	return nil
 }
 
-// afterProgress is a writer that first takes the progress bar away.
+// afterProgress is a writer that erases the progress bar before each write.
 type afterProgress struct {
 	progress *progress
 	to       io.Writer
@@ -266,13 +268,13 @@ func (w afterProgress) Write(data []byte) (int, error) {
 	return w.to.Write(data)
 }
 
-// slowHint says how to look into a slow run, and how to keep it from holding up the sweep.
+// slowHint explains how to investigate a slow run, and how to keep it from delaying the sweep.
 func slowHint(s *sweep.Sweep, t sweep.Timing) string {
 	return fmt.Sprintf("%v; repeat it with: %s\nto make such runs fail and continue past them, "+
 		"add --set sweep.timeout=DURATION --set sweep.on_error=skip", t, s.Command(t.Point, t.Replication))
 }
 
-// showSweep shows a sweep's progress if it is time to.
+// showSweep displays a sweep's progress if an update is due.
 func (p *progress) showSweep(s *sweep.Sweep, now sweep.Progress) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -364,7 +366,7 @@ func planRows(s *sweep.Sweep, p *sweep.Plan) [][]string {
 	}
 }
 
-// roughly writes seconds with three digits in a fitting unit.
+// roughly formats seconds with three significant digits, in a suitable unit.
 func roughly(seconds float64) string {
 	for i, unit := range []float64{86400, 3600, 60, 1} {
 		if seconds >= unit {

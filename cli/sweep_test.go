@@ -40,7 +40,7 @@ func TestSweepInterruptedTwentyTimes(t *testing.T) {
 		for before < 10*times && rowsStored(filepath.Join(dir, "o")) == before {
 			time.Sleep(time.Millisecond)
 		}
-		time.Sleep(rand.N(10 * time.Millisecond)) // any moment is right
+		time.Sleep(rand.N(10 * time.Millisecond)) // any moment will do
 		workers := childrenIfTold(cmd.Process.Pid)
 		_ = cmd.Process.Signal([]os.Signal{os.Kill, os.Interrupt}[i%2])
 		if code := exitCode(cmd.Wait()); code == -1 || code == Stopped {

@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// ticker is a clock that a test moves.
+// ticker is a fake clock that a test advances.
 type ticker struct{ now time.Time }
 
 func (c *ticker) read() time.Time { return c.now }

@@ -57,7 +57,8 @@ Exit codes: 0 valid, 2 invalid.`,
 	return cmd
 }
 
-// loadOrFirstPoint also accepts a scenario that leaves a required value to its sweep.
+// loadOrFirstPoint loads a scenario. If the scenario leaves a required value to its sweep, it loads
+// the sweep's first point.
 func loadOrFirstPoint(ctx context.Context, o session.Options) (*session.Plan, error) {
 	p, err := session.Load(ctx, o)
 	if !errors.As(err, new(scenario.Problems)) {
@@ -82,7 +83,7 @@ func inputWarnings(ctx context.Context, p *session.Plan, o session.Options) []st
 	}
 	s, err := loadSweepOf(ctx, o)
 	if err != nil {
-		return p.Warnings // The sweep command says what is wrong.
+		return p.Warnings // the sweep command reports the error
 	}
 	warnings := s.Template.Warnings
 	for _, w := range p.Warnings {
@@ -93,7 +94,7 @@ func inputWarnings(ctx context.Context, p *session.Plan, o session.Options) []st
 	return warnings
 }
 
-// possibleRegions says into how many regions a scenario can be cut.
+// possibleRegions describes how many regions a scenario allows.
 func possibleRegions(s *session.Plan) string {
 	if s.Program.Limits.Lookahead == 0 {
 		return "1 region only (lookahead 0)"
@@ -107,11 +108,11 @@ type verdict struct {
 	OK       bool          `json:"ok"`
 	Problems []problemJSON `json:"problems"`
 	Warnings []string      `json:"warnings,omitempty"`
-	// What a scenario without problems is.
+	// The remaining fields are set only for a valid scenario.
 	Model    string  `json:"model,omitempty"`
 	Entities int     `json:"entities,omitempty"`
 	EndTime  float64 `json:"end_time_s,omitempty"`
-	// Lookahead of 0 allows one region only.
+	// A Lookahead of 0 allows only one region.
 	Lookahead *float64 `json:"lookahead_s,omitempty"`
 }
 
@@ -124,7 +125,8 @@ type problemJSON struct {
 	Help   string `json:"help,omitempty"`
 }
 
-// validateJSON prints one object; problems are part of it and are not printed again.
+// validateJSON prints the verdict as one JSON object. Problems are included in it and are not
+// printed separately.
 func (e *env) validateJSON(file string, s *session.Plan, warnings []string, err error) error {
 	v := verdict{File: file, OK: err == nil, Problems: []problemJSON{}, Warnings: warnings}
 	var problems scenario.Problems

@@ -17,7 +17,8 @@ import (
 	"github.com/simnode/simnode/session"
 )
 
-// defaultViewIdle is how long the view of a run that has ended stays open without being used, where nobody can press Ctrl-C.
+// defaultViewIdle is how long the view of a finished run stays open while unused, if there is no
+// terminal on which to press Ctrl-C.
 const defaultViewIdle = 10 * time.Second
 
 func (e *env) viewCommand() *cobra.Command {
@@ -73,13 +74,13 @@ func (f *runFlags) addView(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.Paused, "paused", false, "begin paused, before the first event; needs --view")
 }
 
-// onTerminal reports whether somebody reads the standard error.
+// onTerminal reports whether standard error is a terminal.
 func (e *env) onTerminal() bool {
 	f, ok := e.stderr.(*os.File)
 	return ok && enableEscapes(f)
 }
 
-// openView opens a view that tells its address as soon as there is something to see.
+// openView opens a view, which prints its address as soon as it has something to show.
 func (e *env) openView(address string, say func(string)) (*session.View, error) {
 	return session.OpenView(address, func(v *session.View) {
 		say("view: " + v.URL())
@@ -95,7 +96,8 @@ func (e *env) openView(address string, say func(string)) (*session.View, error) 
 	})
 }
 
-// openBrowser tries to show a page. The user has its address in any case.
+// openBrowser tries to open url in a browser. It ignores failure, because the address is also
+// printed.
 func openBrowser(url string) {
 	args := browserCommand(runtime.GOOS, os.Getenv("BROWSER"), url)
 	if cmd := exec.Command(args[0], args[1:]...); startDetached(cmd) == nil {
@@ -103,10 +105,11 @@ func openBrowser(url string) {
 	}
 }
 
-// browserCommand reads browser as is usual for $BROWSER: a list of commands, in which %s may stand for the address.
+// browserCommand returns the command that opens url. browser follows the convention of $BROWSER: a
+// list of commands, in which %s may stand for the URL.
 func browserCommand(goos, browser, url string) []string {
 	for choice := range strings.SplitSeq(browser, string(os.PathListSeparator)) {
-		if _, err := exec.LookPath(choice); err == nil { // a path may have spaces
+		if _, err := exec.LookPath(choice); err == nil { // a path may contain spaces
 			return []string{choice, url}
 		}
 		if !strings.Contains(choice, "%s") {
@@ -126,7 +129,8 @@ func browserCommand(goos, browser, url string) []string {
 	return []string{"xdg-open", url}
 }
 
-// linger keeps the view of a run that has ended open for whoever may still want it.
+// linger keeps the view of a finished run open: until Ctrl-C on a terminal, and otherwise until it
+// is idle.
 func (e *env) linger(ctx context.Context, v *session.View, say func(string)) {
 	switch viewIdle := cmp.Or(e.viewIdle, defaultViewIdle); {
 	case ctx.Err() != nil:

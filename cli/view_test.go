@@ -15,17 +15,18 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// viewed is a command that serves a view.
+// viewed is a running command that serves a view.
 type viewed struct {
 	t              *testing.T
 	url            string
 	stdout, stderr lockedBuffer
 	interrupt      func()
-	// code waits for the command's end.
+	// code waits for the command to end and returns its exit code.
 	code func() int
 }
 
-// startView starts a command and waits for the address of its view, which stays open for idle after the end of a run.
+// startView starts a command and waits for the address of its view, which stays open for idle after
+// the end of a run.
 func startView(t *testing.T, idle time.Duration, args ...string) *viewed {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -55,7 +56,7 @@ func eventually(t *testing.T, holds func() bool) {
 	}
 }
 
-// end is Ctrl-C.
+// end interrupts the command, as Ctrl-C does, and returns its exit code.
 func (v *viewed) end() int {
 	v.interrupt()
 	return v.code()
@@ -65,7 +66,7 @@ func (v *viewed) try(args ...string) result {
 	return simnode(v.t.Context(), append(args, "--cluster", v.url)...)
 }
 
-// says gives a command, which must end with a code and print a text.
+// says runs a command against the view, and checks its exit code and that it prints text.
 func (v *viewed) says(code int, text string, args ...string) {
 	v.t.Helper()
 	if r := v.try(args...); r.code != code || !strings.Contains(r.stdout+r.stderr, text) {
@@ -81,7 +82,7 @@ func answerOf[A any](v *viewed, args ...string) (a A) {
 
 func (v *viewed) job() jobJSON { return answerOf[statusJSON](v, "status", "job-1").Jobs[0] }
 
-// steerAround is a mixture of all commands that leaves a run of the probe model paused at 7 s.
+// steerAround uses all steering commands, and leaves a run of the probe model paused at 7 s.
 func (v *viewed) steerAround() {
 	v.t.Helper()
 	v.says(Done, "paused at 4s\n", "goto", "4s")
@@ -93,7 +94,8 @@ func (v *viewed) steerAround() {
 		v.t.Errorf("three steps on and back lead to %+v, not %+v", again, first)
 	}
 	v.says(Done, "paused at 4s; the run itself has reached", "goto", "job-1", "0:00:04")
-	_, want, _ := strings.Cut(before, "\n") // the first line has the region, which a replay may not know
+	// the first line has the region, which a replay may not know
+	_, want, _ := strings.Cut(before, "\n")
 	v.says(Done, want, "inspect", "3")
 	v.says(Done, "paused at 3s", "step", "1s", "--back")
 	v.says(Done, "breakpoint 1: at 6s", "break", "6s")
@@ -133,7 +135,8 @@ func TestSteeringChangesNoResult(t *testing.T) {
 	v.steerAround()
 	v.says(Done, "ended at 10s", "continue")
 	v.says(Done, want.digest, "watch")
-	v.says(Done, want.digest, "results", "--out", out) // into the very directory that the files are in
+	// into the very directory that the files are in
+	v.says(Done, want.digest, "results", "--out", out)
 	v.says(Done, "paused at 1s", "goto", "1s")
 	if code := v.end(); code != Done || !strings.Contains(v.stdout.String(), want.digest) {
 		t.Errorf("exit %d: %s%s", code, v.stdout.String(), v.stderr.String())
@@ -148,7 +151,8 @@ func TestViewOfARunWithCheckpoints(t *testing.T) {
 	v := startView(t, time.Hour, "run", filepath.Join(dir, "s.yaml"), "--view=0", "--paused", "--record", "raw", "--out", out, "--data", data,
 		"--checkpoint-every", "50ms")
 	v.says(Done, "paused at 3s", "goto", "3s")
-	eventually(t, func() bool { c := v.job().Checkpoint; return c != nil && c.Time == 3 }) // by wall time, while it is paused
+	// by wall time, while it is paused
+	eventually(t, func() bool { c := v.job().Checkpoint; return c != nil && c.Time == 3 })
 	v.says(Done, "paused at 5s", "goto", "5s")
 	v.says(Done, " at 5s,", "save")
 	for _, d := range []string{data, out} {
@@ -167,7 +171,8 @@ func TestViewOfARunWithCheckpoints(t *testing.T) {
 	v.says(Failed, "stopped at 5s", "results")
 	sameTree(t, dir, before)
 
-	resumed := startView(t, time.Hour, "resume", data, "--view=:0", "--paused") // while the directory is being viewed
+	// while the directory is being viewed
+	resumed := startView(t, time.Hour, "resume", data, "--view=:0", "--paused")
 	resumed.says(Done, "paused at 5.1s", "step", "lookahead")
 	v.says(Done, "paused at 6s", "goto", "6s")
 	resumed.says(Done, "ended at 10s", "continue")

@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// waitFlag is --wait or --wait=T; zero if the flag was not given.
+// waitFlag is the value of --wait or --wait=T. It is zero if the flag was not given.
 type waitFlag struct{ time.Duration }
 
 func (w *waitFlag) add(flags *pflag.FlagSet, what string) {

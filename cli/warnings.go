@@ -18,13 +18,13 @@ func (e *env) warnWith(say func(line string)) func(warnings []string) {
 	}
 }
 
-// warn prints the warnings about a scenario where no progress is shown.
+// warn prints the warnings about a scenario, for commands that show no progress.
 func (e *env) warn(warnings []string) {
 	e.warnWith(func(line string) { fmt.Fprintln(e.stderr, line) })(warnings)
 }
 
-// withoutRepeats returns the summary to print. If its reader has seen the warnings about the
-// scenario before the run, one line refers to them.
+// withoutRepeats returns the summary to print. If the scenario's warnings were printed to the same
+// output before the run, it replaces them with one line that refers to them.
 func (e *env) withoutRepeats(s *summary.Summary, format string) *summary.Summary {
 	if format == "json" || len(e.warned) == 0 || !e.sharesOutput() {
 		return s
@@ -41,7 +41,7 @@ func (e *env) withoutRepeats(s *summary.Summary, format string) *summary.Summary
 // sharesOutput reports whether standard output and standard error go to one terminal, pipe or file.
 func (e *env) sharesOutput() bool {
 	stderr, _ := e.stderr.(*os.File)
-	a, _ := stderr.Stat() // Without a file the result is nil, which is the same as nothing.
+	a, _ := stderr.Stat() // without a file the result is nil, which SameFile never matches
 	b, _ := e.stdoutFile.Stat()
 	return os.SameFile(a, b)
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// watchCodes are the exit codes of commands that wait for the end of a job: those of run, and 3.
+// watchCodes is the help text on the exit codes of commands that wait for a job to end.
 const watchCodes = "Exit codes: 0 done, 1 the job failed, 2 bad usage, 3 cluster unreachable, 130 interrupted."
 
 func (e *env) watchCommand() *cobra.Command {
@@ -48,7 +48,8 @@ JOB defaults to the only unfinished job, or to the last job if all have finished
 	return cmd
 }
 
-// hasJob returns session.ErrNoJob while the job that is named, or any if none is, may still come.
+// hasJob returns session.ErrNoJob if the named job has not been submitted yet or, without a name,
+// if no job has.
 func hasJob(ctx context.Context, c *api.Client, args []string) error {
 	_, jobs, err := c.Status(ctx, "")
 	if err != nil || len(args) > 0 && !control.IsJobID(args[0]) {
@@ -60,8 +61,8 @@ func hasJob(ctx context.Context, c *api.Client, args []string) error {
 	return nil
 }
 
-// watch follows a job to its end and prints its summary. Unless out is empty, it also fetches the files. An interrupt ends the
-// watch alone.
+// watch follows a job to its end and prints its summary. If out is not empty, it also fetches the
+// files. An interrupt ends only the watching, not the job.
 func (e *env) watch(ctx context.Context, job *session.Job, format, out string, p *progress) error {
 	err := job.Follow(ctx, func(now session.Progress) { p.see(job.ID, now) })
 	p.close()
@@ -81,7 +82,8 @@ func (e *env) watch(ctx context.Context, job *session.Job, format, out string, p
 	return err
 }
 
-// see shows what is new in a run's progress. job is empty for a run of this command, whose phases are no news.
+// see displays the changes in a run's progress. job is empty for a local run, whose phase changes
+// are not printed.
 func (p *progress) see(job string, now session.Progress) {
 	if p.quiet {
 		return
@@ -102,17 +104,19 @@ func (p *progress) see(job string, now session.Progress) {
 	case now.Sweep.Status != "":
 		p.showLine(now.Sweep.Status)
 	case now.End > 0 && now.Wall > 0:
-		if job != "" && now.Events > 0 && (p.origin.elapsed == 0 || now.Wall < p.origin.elapsed) { // or ranks have formed a new cluster
+		// Wall time also goes back when ranks have formed a new cluster.
+		if job != "" && now.Events > 0 && (p.origin.elapsed == 0 || now.Wall < p.origin.elapsed) {
 			p.origin, p.originEvents = look{now.Wall, now.Now}, now.Events
 		}
 		p.show(node.Progress{Now: now.Now, End: now.End, Events: now.Events}, now.Wall, now.Pace)
 	}
 }
 
-// checkpointTrouble is why the last checkpoint of a job could not be stored; empty if it could.
+// checkpointTrouble is the reason why a job's last checkpoint could not be stored, or empty.
 type checkpointTrouble string
 
-// tell says when that changes. Of a job that does not run or is not heard nothing is known.
+// tell prints a message when the trouble changes. It does not announce a recovery while the job is
+// not running or a node is silent, because the state is then unknown.
 func (t *checkpointTrouble) tell(p *progress, now api.Progress) {
 	next := checkpointTrouble(now.CheckpointTrouble)
 	if next == *t || next == "" && (now.Phase != control.Running || now.Reason != "") {
@@ -126,7 +130,7 @@ func (t *checkpointTrouble) tell(p *progress, now api.Progress) {
 	p.say(summary.OneLine(now.CheckpointTrouble) + "; the run continues and will retry")
 }
 
-// phaseText says where a job is in its life.
+// phaseText describes a job's phase, with its reason if there is one.
 func phaseText(job string, p api.Progress) string {
 	line := fmt.Sprintf("%s is %s", job, p.Phase)
 	if p.Reason != "" {
