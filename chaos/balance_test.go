@@ -10,7 +10,7 @@ import (
 // balanced sets a scene's number of regions, number of working nodes and load balancing policy.
 func balanced(regions, nodes int, policy string) func(*stream, *settings) {
 	return func(r *stream, s *settings) {
-		often(r, s)
+		frequentCheckpoints(r, s)
 		s.roles, s.workers, s.rates = s.roles[:sceneLeaders], s.workers[:sceneLeaders], s.rates[:sceneLeaders]
 		for range nodes {
 			s.roles, s.workers, s.rates = append(s.roles, control.Works), append(s.workers, 1), append(s.rates, 1)
@@ -21,7 +21,7 @@ func balanced(regions, nodes int, policy string) func(*stream, *settings) {
 
 func (w *world) balances() uint64 { return w.truth.balances }
 
-// world.judge compares each run with the fault-free run in a single region.
+// world.checkTransition compares each run with the fault-free run in a single region.
 func TestOneDigestWithEveryPolicy(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow with the race detector")

@@ -71,7 +71,7 @@ func FuzzReadCorpus(f *testing.F) {
 }
 
 // The report of a finding is complete, and shrinking removes faults that are not needed.
-func TestFindingTellsAll(t *testing.T) {
+func TestFindingReportIsComplete(t *testing.T) {
 	var mutant *Mutant
 	for _, m := range Mutants() {
 		if m.Name == "members obey coordinators of earlier terms" {

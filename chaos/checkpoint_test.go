@@ -12,16 +12,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// often configures very frequent checkpoints.
-func often(_ *stream, s *settings) {
+// frequentCheckpoints configures very frequent checkpoints.
+func frequentCheckpoints(_ *stream, s *settings) {
 	s.jobs[0].checkpoints = control.Checkpoints{Every: 20, EverySim: sim.Second, KeepLast: 2}
 	s.store, s.sync = 3*time.Millisecond, 10*time.Millisecond
 	s.config.RetryAfter = 100 * time.Millisecond
 }
 
-// everywhere is like often, and also makes every node both coordinate and work.
-func everywhere(r *stream, s *settings) {
-	often(r, s)
+// allNodesWork is like frequentCheckpoints, and also makes every node both coordinate and work.
+func allNodesWork(r *stream, s *settings) {
+	frequentCheckpoints(r, s)
 	for i := range s.roles {
 		s.roles[i] = control.Both
 	}
@@ -48,7 +48,7 @@ func TestEveryRoleInEveryPhase(t *testing.T) {
 		for when := range phases {
 			killed, restored, seed := uint64(0), uint64(0), uint64(0)
 			for ; seed < 60 && (killed == 0 || restored == 0); seed++ {
-				w := scene{settings: everywhere, plan: shots(who, when)}.world(seed, refs)
+				w := scene{settings: allNodesWork, plan: shots(who, when)}.world(seed, refs)
 				w.run()
 				if w.wrong != "" {
 					t.Fatalf("%s in %s, seed %d: %s", who, when, seed, w.wrong)
@@ -86,8 +86,8 @@ func TestPairsOfSeeds(t *testing.T) {
 func restores(w *world) uint64 { return w.truth.restores }
 func commits(w *world) uint64  { return w.truth.commits }
 
-func TestFault01NodeKilled(t *testing.T) {
-	list := scene{settings: often, plan: func(r *stream, p *plan) {
+func TestJobRecoversFromKilledNode(t *testing.T) {
+	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		for range 4 {
 			p.again(r, 1, 3*time.Second, fault{kind: crash, a: sceneLeaders + r.n(sceneWorkers), lasts: r.in(0, time.Second)})
 		}
@@ -95,27 +95,27 @@ func TestFault01NodeKilled(t *testing.T) {
 	some(t, list, "restores", restores)
 }
 
-func TestFault03KilledInACheckpoint(t *testing.T) {
-	list := scene{settings: often, plan: shots(plainNode, inCut, inWriting, inCopying, inCommitting)}.run(t)
+func TestNodeKilledDuringCheckpoint(t *testing.T) {
+	list := scene{settings: frequentCheckpoints, plan: shots(plainNode, inCut, inWriting, inCopying, inCommitting)}.run(t)
 	some(t, list, "restores", restores)
 	some(t, list, "checkpoints", commits)
 }
 
-func TestFault04KilledWhileItIsCommitted(t *testing.T) {
+func TestNodeKilledDuringCommit(t *testing.T) {
 	for _, who := range []role{plainNode, coordinatorNode, recorderNode} {
-		list := scene{settings: often, plan: shots(who, inCommitting, inCommitting)}.run(t)
+		list := scene{settings: frequentCheckpoints, plan: shots(who, inCommitting, inCommitting)}.run(t)
 		some(t, list, "killed", func(w *world) uint64 { return w.kills(who, inCommitting) })
 	}
 }
 
 // A node and its partner die. If both restart in time, the job continues. Otherwise it fails, and
 // the error names the missing part.
-func TestFault06NodeAndPartnerDie(t *testing.T) {
-	list := scene{settings: often, plan: shots(partnerNode, inRunning)}.run(t)
+func TestNodeAndPartnerDie(t *testing.T) {
+	list := scene{settings: frequentCheckpoints, plan: shots(partnerNode, inRunning)}.run(t)
 	some(t, list, "restores", restores)
 	list = scene{
 		settings: func(r *stream, s *settings) {
-			often(r, s)
+			frequentCheckpoints(r, s)
 			s.config.HolderWait = 3 * time.Second
 		},
 		plan: func(r *stream, p *plan) {
@@ -134,10 +134,10 @@ func TestFault06NodeAndPartnerDie(t *testing.T) {
 }
 
 // With an archive, the job does not wait for a lost node and its partner.
-func TestFault06NodeAndPartnerDieAndTheArchiveIsUsed(t *testing.T) {
+func TestArchiveReplacesLostNodeAndPartner(t *testing.T) {
 	list := scene{
 		settings: func(r *stream, s *settings) {
-			often(r, s)
+			frequentCheckpoints(r, s)
 			s.archive, s.config.ArchiveAfter, s.config.HolderWait = 20*time.Millisecond, 100*time.Millisecond, 3*time.Second
 		},
 		plan: func(r *stream, p *plan) {
@@ -149,17 +149,17 @@ func TestFault06NodeAndPartnerDieAndTheArchiveIsUsed(t *testing.T) {
 	none(t, list, "jobs that failed", func(w *world) uint64 { return w.surrendered })
 }
 
-func TestFault07SecondFailureWhileRestoring(t *testing.T) {
+func TestSecondFailureDuringRestore(t *testing.T) {
 	for _, who := range []role{plainNode, coordinatorNode, recorderNode} {
-		list := scene{settings: often, plan: shots(who, inRestoring, inRestoring, inRestoring)}.run(t)
+		list := scene{settings: frequentCheckpoints, plan: shots(who, inRestoring, inRestoring, inRestoring)}.run(t)
 		some(t, list, "killed", func(w *world) uint64 { return w.kills(who, inRestoring) })
 		some(t, list, "restores", restores)
 	}
 }
 
 // All processes die at once, and all restart.
-func TestFault08AllKilled(t *testing.T) {
-	list := scene{settings: often, plan: func(r *stream, p *plan) {
+func TestJobRecoversAfterAllNodesKilled(t *testing.T) {
+	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		at := r.in(500*time.Millisecond, 2*time.Second)
 		for i := range sceneLeaders + sceneWorkers {
 			p.faults = append(p.faults, fault{kind: crash, a: i, at: at, lasts: r.in(100*time.Millisecond, time.Second)})
@@ -168,8 +168,8 @@ func TestFault08AllKilled(t *testing.T) {
 	some(t, list, "restores", restores)
 }
 
-func TestFault18DiskFull(t *testing.T) {
-	list := scene{settings: often, plan: func(r *stream, p *plan) {
+func TestFullDiskAbandonsCheckpoint(t *testing.T) {
+	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		p.again(r, 2, time.Second, fault{kind: full, a: sceneLeaders + r.n(sceneWorkers), lasts: time.Second})
 	}}.run(t)
 	noneLost(t, list)
@@ -178,8 +178,8 @@ func TestFault18DiskFull(t *testing.T) {
 }
 
 // Unsynced data is lost or torn, and is never mistaken for committed data.
-func TestFault24TornWrite(t *testing.T) {
-	list := scene{settings: often, plan: func(r *stream, p *plan) {
+func TestTornWriteIsNeverRestored(t *testing.T) {
+	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		shots(plainNode, inWriting, inCopying, inWriting)(r, p)
 		shots(recorderNode, inWriting)(r, p)
 	}}.run(t)
@@ -194,29 +194,29 @@ func flips(r *stream, p *plan) {
 	p.again(r, 3, 2*time.Second, fault{kind: crash, a: a, lasts: 200 * time.Millisecond})
 }
 
-func TestFault26BitFlip(t *testing.T) {
-	list := scene{settings: often, plan: flips}.run(t)
+func TestCorruptPartIsReadFromOtherCopy(t *testing.T) {
+	list := scene{settings: frequentCheckpoints, plan: flips}.run(t)
 	some(t, list, "parts found bad", func(w *world) uint64 { return w.truth.unfit })
 	some(t, list, "restores", restores)
 	none(t, list, "jobs that failed", func(w *world) uint64 { return w.surrendered })
 }
 
-func TestFault27StaleOrForeignDisk(t *testing.T) {
-	list := scene{rare: true, settings: often, plan: func(r *stream, p *plan) {
+func TestStaleOrForeignDiskIsDetected(t *testing.T) {
+	list := scene{rare: true, settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		p.again(r, 2, time.Second, fault{kind: stale, a: sceneLeaders + 1, lasts: time.Second})
 	}}.run(t)
 	some(t, list, "parts found bad", func(w *world) uint64 { return w.truth.unfit })
 	none(t, list, "jobs that failed", func(w *world) uint64 { return w.surrendered })
 	// A node gets a copy of another node's disk. Only the first node loses its data.
-	list = scene{rare: true, settings: often, plan: func(r *stream, p *plan) {
+	list = scene{rare: true, settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		p.again(r, 1, time.Second, fault{kind: foreign, a: sceneLeaders + 1, b: sceneLeaders, lasts: 300 * time.Millisecond})
 	}}.run(t)
 	some(t, list, "parts found bad", func(w *world) uint64 { return w.truth.unfit })
 	none(t, list, "jobs that failed", func(w *world) uint64 { return w.surrendered })
 }
 
-func TestFault28DiskWiped(t *testing.T) {
-	list := scene{settings: often, plan: func(r *stream, p *plan) {
+func TestJobRecoversFromWipedDisk(t *testing.T) {
+	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		p.again(r, 2, 2*time.Second, fault{kind: wipe, a: sceneLeaders + 1, lasts: 300 * time.Millisecond})
 	}}.run(t)
 	some(t, list, "parts found bad", func(w *world) uint64 { return w.truth.unfit })
@@ -235,13 +235,13 @@ func none(t *testing.T, list []*world, what string, count func(w *world) uint64)
 }
 
 // A job recovers on fewer nodes, on one node, and on other nodes than before.
-func TestFault36OtherNumberOfNodes(t *testing.T) {
+func TestRecoveryOnOtherNumberOfNodes(t *testing.T) {
 	sizes := map[int]int{}
 	for _, gone := range [][]int{{0, 2}, {1}} {
 		list := scene{
 			rare: true,
 			settings: func(r *stream, s *settings) {
-				often(r, s)
+				frequentCheckpoints(r, s)
 				s.jobs[0].nodes = 2
 			},
 			plan: func(r *stream, p *plan) {
@@ -270,9 +270,9 @@ func TestFault36OtherNumberOfNodes(t *testing.T) {
 
 // Nodes leave and rejoin in each phase of a checkpoint and during migration. The log decides the
 // members of each epoch: no process takes part in an epoch that does not name its boot ID.
-func TestFault37JoinAndLeave(t *testing.T) {
+func TestNodesLeaveAndRejoinInEveryPhase(t *testing.T) {
 	for _, when := range []phase{inCut, inWriting, inCopying, inCommitting, inMigrating} {
-		list := scene{settings: everywhere, plan: func(r *stream, p *plan) {
+		list := scene{settings: allNodesWork, plan: func(r *stream, p *plan) {
 			for range 4 {
 				p.faults = append(p.faults, drawLeave(r, sceneLeaders+sceneWorkers, 3*time.Second, when))
 			}
@@ -285,10 +285,10 @@ func TestFault37JoinAndLeave(t *testing.T) {
 
 // With only one checkpoint kept and frequent kills, pruning never removes a checkpoint that is
 // being restored.
-func TestFault38PruningRacesARestore(t *testing.T) {
+func TestPruningSparesCheckpointBeingRestored(t *testing.T) {
 	list := scene{
 		settings: func(r *stream, s *settings) {
-			often(r, s)
+			frequentCheckpoints(r, s)
 			s.jobs[0].checkpoints.KeepLast = 1
 		},
 		plan: func(r *stream, p *plan) {
@@ -302,7 +302,7 @@ func TestFault38PruningRacesARestore(t *testing.T) {
 
 // Suspended jobs resume later.
 func TestSuspend(t *testing.T) {
-	list := scene{settings: often, plan: func(r *stream, p *plan) {
+	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		p.again(r, 2, 2*time.Second, fault{kind: suspend})
 		p.again(r, 1, 3*time.Second, fault{kind: crash, a: sceneLeaders + r.n(sceneWorkers), lasts: time.Second})
 	}}.run(t)
@@ -312,10 +312,10 @@ func TestSuspend(t *testing.T) {
 
 // Senders, receivers, both, and other nodes are killed while entities are in flight, at cuts and in
 // restores onto other members.
-func TestFault05KilledInAMigration(t *testing.T) {
+func TestNodeKilledDuringMigration(t *testing.T) {
 	reads := uint64(0)
 	for who := range roles {
-		list := scene{rare: true, settings: everywhere, plan: shots(who, inMigrating, inMigrating, inMigrating)}.run(t)
+		list := scene{rare: true, settings: allNodesWork, plan: shots(who, inMigrating, inMigrating, inMigrating)}.run(t)
 		some(t, list, "killed", func(w *world) uint64 { return w.kills(who, inMigrating) })
 		some(t, list, "restores", restores)
 		some(t, list, "killed with something on the way from them", func(w *world) uint64 { return w.truth.sources })

@@ -14,9 +14,9 @@ type disk struct {
 	keys  []partKey
 	// full counts the active faults that make writes fail.
 	full int
-	// hurt is set once a fault has destroyed or altered durable data. The checks then excuse bad
-	// parts on this disk.
-	hurt bool
+	// damagedByFault is set once a fault has destroyed or altered durable data. The checks then
+	// excuse bad parts on this disk.
+	damagedByFault bool
 }
 
 // partKey identifies one part of a job's checkpoint.
@@ -87,7 +87,7 @@ func (d *disk) crash(r *stream) {
 // copy returns a snapshot of the synced parts, which a fault later installs as a node's disk.
 func (d *disk) copy() *disk {
 	c := newDisk()
-	c.hurt = true
+	c.damagedByFault = true
 	for _, k := range d.keys {
 		if p := *d.parts[k]; p.synced {
 			p.chunks = slices.Clone(p.chunks)
@@ -100,7 +100,7 @@ func (d *disk) copy() *disk {
 // wipe erases the disk.
 func (d *disk) wipe() {
 	*d = *newDisk()
-	d.hurt = true
+	d.damagedByFault = true
 }
 
 // flip flips a random bit of a synced part. It returns false if there is no such part.
@@ -118,7 +118,7 @@ func (d *disk) flip(r *stream) bool {
 	c := &p.chunks[r.n(len(p.chunks))]
 	c.data = slices.Clone(c.data) // other disks may share the bytes
 	c.data[r.n(len(c.data))] ^= 1 << r.n(8)
-	d.hurt = true
+	d.damagedByFault = true
 	return true
 }
 

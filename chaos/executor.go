@@ -33,8 +33,8 @@ type task struct {
 	prog  *sim.Program
 	part  *node.Part
 	truth *jobTruth
-	// turning is the number of time slices in progress.
-	turning int
+	// activeSlices is the number of time slices in progress.
+	activeSlices int
 	// holding is set while no new time slice may start.
 	holding bool
 	woken   bool
@@ -52,10 +52,10 @@ type task struct {
 	// restored is set once the restore is complete.
 	restored bool
 
-	// works is the recorder's queue of pending disk writes.
-	works    []func() error
-	writing  bool
-	recorder *recorder
+	// pendingWrites is the recorder's queue of pending disk writes.
+	pendingWrites []func() error
+	writing       bool
+	recorder      *recorder
 }
 
 // jobSpec is the content of a job's bundle.
@@ -107,7 +107,7 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 	}
 	o := node.PartOptions{
 		Checkpoints: true, Map: s.job.Map(), Hop: s.job.Hop, Memory: &e.p.frames,
-		Owner: s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.turnEvents,
+		Owner: s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.sliceEvents,
 		Wake: func() { s.woken = true },
 	}
 	if r := s.job.Restore; r != nil {
@@ -132,7 +132,7 @@ func (e *executor) current(what string) *task {
 		e.w.fail("%s is to %s without a job", e.p.boot, what)
 		panic("no job") // world.play recovers and reports the failure above
 	}
-	e.w.truth.obeys(e.p, e.task, what)
+	e.w.truth.checkSender(e.p, e.task, what)
 	return e.task
 }
 
@@ -140,7 +140,7 @@ func (e *executor) current(what string) *task {
 func (e *executor) wake() {
 	if s := e.task; s != nil && s.part != nil {
 		s.woken = false
-		e.p.nextTurn(e.p.inbox.Wake)
+		e.p.nextIteration(e.p.inbox.Wake)
 	}
 }
 
@@ -151,22 +151,22 @@ func (s *task) wakeIfAsked() {
 	}
 }
 
-// longestTurn limits the duration of a time slice or a disk operation on a slow node.
-const longestTurn = 5 * time.Second
+// maxSliceTime limits the duration of a time slice or a disk operation on a slow node.
+const maxSliceTime = 5 * time.Second
 
-// kick starts a time slice on every idle worker.
-func (s *task) kick() {
+// startSlices starts a time slice on every idle worker.
+func (s *task) startSlices() {
 	w := s.p.w
-	for !s.holding && !s.ended && !s.gone && s.turning < s.p.workers {
-		s.turning++
-		d := w.work.exp(w.settings.turn)
-		s.p.later(min(scaled(d, s.p.slow), longestTurn), s.turn)
+	for !s.holding && !s.ended && !s.gone && s.activeSlices < s.p.workers {
+		s.activeSlices++
+		d := w.work.exp(w.settings.timeSlice)
+		s.p.later(min(scaled(d, s.p.slow), maxSliceTime), s.runSlice)
 	}
 }
 
-// turn runs when a time slice's simulated duration has passed. All of its work happens then.
-func (s *task) turn() {
-	s.turning--
+// runSlice runs when a time slice's simulated duration has passed. All of its work happens then.
+func (s *task) runSlice() {
+	s.activeSlices--
 	if s.gone {
 		return
 	}
@@ -175,9 +175,9 @@ func (s *task) turn() {
 	did := s.part.Turn()
 	if did {
 		s.woken = false // ignore wake-ups caused by wall time, which is not simulated
-		w.truth.turned(s)
+		w.truth.checkSlice(s)
 	}
-	if s.holding && s.turning == 0 {
+	if s.holding && s.activeSlices == 0 {
 		s.part.Hold(true)
 		s.woken = true
 	}
@@ -185,7 +185,7 @@ func (s *task) turn() {
 		s.p.exec.wake()
 	}
 	if did {
-		s.kick()
+		s.startSlices()
 	}
 }
 
@@ -201,7 +201,7 @@ func (e *executor) Grant(grants []lbts.Grant) error {
 	s.truth.granted(s, grants)
 	grants = e.w.mutant.granted(grants)
 	err := s.part.Grant(grants)
-	s.kick()
+	s.startSlices()
 	s.wakeIfAsked()
 	return err
 }
@@ -219,16 +219,16 @@ func (e *executor) Hold(on bool) {
 	switch {
 	case !on:
 		s.part.Hold(false)
-		s.kick()
-	case s.turning == 0:
+		s.startSlices()
+	case s.activeSlices == 0:
 		s.part.Hold(true)
 	}
 }
 
-// crowded reports whether the backlog of the links or of the disk exceeds its limit.
-func (e *executor) crowded() bool {
+// backlogged reports whether the backlog of the links or of the disk exceeds its limit.
+func (e *executor) backlogged() bool {
 	s := e.task
-	return e.p.loop.Outbox().Backlogged() || s != nil && len(s.works) > e.w.settings.fullDisk
+	return e.p.loop.Outbox().Backlogged() || s != nil && len(s.pendingWrites) > e.w.settings.fullDisk
 }
 
 // Collect implements control.Executor.
@@ -236,8 +236,8 @@ func (e *executor) Collect() control.Collected {
 	s := e.current("collect")
 	s.woken = false
 	c := s.part.Collect()
-	c.Busy = c.Busy || s.turning > 0 && !e.w.mutant.ignoresHold()
-	if c.Backlog = e.crowded(); c.Backlog != e.backlog {
+	c.Busy = c.Busy || s.activeSlices > 0 && !e.w.mutant.ignoresHold()
+	if c.Backlog = e.backlogged(); c.Backlog != e.backlog {
 		e.backlog, c.Changed = c.Backlog, true
 	}
 	return c
@@ -248,7 +248,7 @@ func (e *executor) Receive(from int, n uint64, data []byte) error {
 	s := e.current("receive events")
 	s.truth.received(s, from, n, data)
 	err := s.part.Receive(from, n, data)
-	s.kick()
+	s.startSlices()
 	s.wakeIfAsked()
 	return err
 }
@@ -305,18 +305,18 @@ func (e *executor) Finish(at sim.Time, how control.Ending, reason string) {
 			return nil
 		})
 	}
-	e.p.later(e.w.work.exp(e.w.settings.turn), func() {
+	e.p.later(e.w.work.exp(e.w.settings.timeSlice), func() {
 		if s.gone {
 			return
 		}
-		if err := e.hand(s, at, how); err != nil {
+		if err := e.sendResult(s, at, how); err != nil {
 			e.p.put(control.Recording{Epoch: s.job.Epoch, Err: err.Error()})
 		}
 	})
 }
 
-// hand sends the task's part of the result. If the run failed, that part is empty.
-func (e *executor) hand(s *task, at sim.Time, how control.Ending) error {
+// sendResult sends the task's part of the result. If the run failed, that part is empty.
+func (e *executor) sendResult(s *task, at sim.Time, how control.Ending) error {
 	if how == control.EndFailed {
 		e.p.put(control.FinalPart{Epoch: s.job.Epoch, Last: true})
 		return nil
@@ -343,7 +343,7 @@ func (e *executor) Record(from int, n uint64, data []byte) error {
 		if err := r.take(from, n, data); err != nil {
 			return err
 		}
-		return r.look()
+		return r.savePosition()
 	})
 }
 
@@ -368,7 +368,7 @@ func (e *executor) record(do func(r *recorder) error) error {
 
 // write appends an operation to the queue of disk writes.
 func (s *task) write(do func() error) {
-	s.works = append(s.works, do)
+	s.pendingWrites = append(s.pendingWrites, do)
 	if !s.writing {
 		s.writing = true
 		s.writeNext()
@@ -378,17 +378,17 @@ func (s *task) write(do func() error) {
 func (s *task) writeNext() {
 	w := s.p.w
 	s.p.afterDisk(w.settings.write, func() {
-		if s.gone || len(s.works) == 0 {
+		if s.gone || len(s.pendingWrites) == 0 {
 			return
 		}
-		before := s.p.exec.crowded()
-		do := s.works[0]
-		s.works = s.works[1:]
+		before := s.p.exec.backlogged()
+		do := s.pendingWrites[0]
+		s.pendingWrites = s.pendingWrites[1:]
 		if err := do(); err != nil {
 			w.fail("%s cannot record %s: %v", s.p.boot, s.job.ID, err)
 			return
 		}
-		if before && !s.p.exec.crowded() {
+		if before && !s.p.exec.backlogged() {
 			s.p.exec.wake()
 		}
 		if s.recorder.complete() {
@@ -400,7 +400,7 @@ func (s *task) writeNext() {
 			s.p.put(control.Recording{Epoch: s.job.Epoch, Result: data})
 			return
 		}
-		if s.writing = len(s.works) > 0; s.writing {
+		if s.writing = len(s.pendingWrites) > 0; s.writing {
 			s.writeNext()
 		}
 	})

@@ -37,7 +37,7 @@ func (w *world) cause(f *fault, a int) (end func()) {
 		return w.crash(h, f)
 	case pause:
 		h.halt()
-		h.jolts++
+		h.clockJumps++
 		return h.wake
 	case partition:
 		return w.separate(func(i, j int) bool { return f.group>>i&1 != f.group>>j&1 })
@@ -59,7 +59,7 @@ func (w *world) cause(f *fault, a int) (end func()) {
 	case jump:
 		if h.p != nil {
 			h.p.shift += f.by
-			h.jolts++
+			h.clockJumps++
 		}
 	case slow:
 		h.slow *= f.times
@@ -170,9 +170,9 @@ func (w *world) putBack(h *host, old *disk) {
 	})
 }
 
-// stage is called when the members start a cut or the end of the run. It schedules an election if
-// an ambush fault is active.
-func (w *world) stage() {
+// triggerAmbush is called when the members start a cut or the end of the run. It schedules an
+// election if an ambush fault is active.
+func (w *world) triggerAmbush() {
 	if w.ambushes > 0 {
 		w.ambushes--
 		w.after(w.log.r.exp(2*w.settings.net.delay+w.settings.step), w.log.elect)

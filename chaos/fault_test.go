@@ -61,7 +61,7 @@ func (x scene) world(seed uint64, refs *references) *world {
 		s.workers, s.rates = append(s.workers, 1), append(s.rates, 1)
 	}
 	s.jobs = []jobSettings{{program: seed, regions: 6, nodes: sceneWorkers, trace: true}}
-	s.turn, s.turnEvents = 10*time.Millisecond, 2
+	s.timeSlice, s.sliceEvents = 10*time.Millisecond, 2
 	r := newStream(seed, streamFaults)
 	if x.settings != nil {
 		x.settings(r, s)
@@ -117,7 +117,7 @@ func (w *world) refused(count func(c control.AgentCounts) uint64) (n uint64) {
 	return n
 }
 
-func TestFault02CoordinatorKilled(t *testing.T) {
+func TestTakeoverAfterCoordinatorKilled(t *testing.T) {
 	list := scene{plan: func(r *stream, p *plan) {
 		p.again(r, 4, 2*time.Second, fault{kind: crash, a: leaderNode, lasts: 300 * time.Millisecond})
 	}}.run(t)
@@ -126,7 +126,7 @@ func TestFault02CoordinatorKilled(t *testing.T) {
 }
 
 // A process that is stopped for a long time is replaced, and its later messages are refused.
-func TestFault09StoppedAndWokenUp(t *testing.T) {
+func TestStoppedMemberIsReplacedAndRefused(t *testing.T) {
 	list := scene{
 		settings: func(_ *stream, s *settings) { s.jobs[0].nodes = sceneWorkers - 1 },
 		plan: func(r *stream, p *plan) {
@@ -140,7 +140,7 @@ func TestFault09StoppedAndWokenUp(t *testing.T) {
 }
 
 // An isolated member that reconnects after it was replaced does not disturb the job.
-func TestFault29Zombie(t *testing.T) {
+func TestIsolatedMemberIsReplacedAndRefused(t *testing.T) {
 	list := scene{
 		settings: func(_ *stream, s *settings) { s.jobs[0].nodes = sceneWorkers - 1 },
 		plan: func(r *stream, p *plan) {
@@ -153,7 +153,7 @@ func TestFault29Zombie(t *testing.T) {
 	})
 }
 
-func TestFault10CoordinatorPaused(t *testing.T) {
+func TestStoppedCoordinatorIsReplacedAndRefused(t *testing.T) {
 	list := scene{plan: func(r *stream, p *plan) {
 		p.again(r, 4, 2*time.Second, fault{kind: pause, a: leaderNode, lasts: 2 * time.Second})
 	}}.run(t)
@@ -164,7 +164,7 @@ func TestFault10CoordinatorPaused(t *testing.T) {
 	})
 }
 
-func TestFault11SymmetricPartition(t *testing.T) {
+func TestPartitionNeedsNoRecovery(t *testing.T) {
 	list := scene{plan: func(r *stream, p *plan) {
 		p.again(r, 3, 2*time.Second, fault{kind: isolate, a: leaderNode, lasts: time.Second})
 	}}.run(t)
@@ -177,7 +177,7 @@ func TestFault11SymmetricPartition(t *testing.T) {
 	noneLost(t, list)
 }
 
-func TestFault12OneWayCut(t *testing.T) {
+func TestOneWayPartitionCausesNoElectionStorm(t *testing.T) {
 	list := scene{plan: func(r *stream, p *plan) {
 		for range 4 {
 			a := r.n(sceneLeaders + sceneWorkers)
@@ -193,7 +193,7 @@ func TestFault12OneWayCut(t *testing.T) {
 	}
 }
 
-func TestFault13FlappingLinks(t *testing.T) {
+func TestFlappingLinksNeedNoRecovery(t *testing.T) {
 	list := scene{plan: func(r *stream, p *plan) {
 		for a := range sceneLeaders + sceneWorkers {
 			for b := range a {
@@ -211,7 +211,7 @@ func TestFault13FlappingLinks(t *testing.T) {
 	}
 }
 
-func TestFault14LossDuplicationReordering(t *testing.T) {
+func TestFrameLossDuplicationAndReordering(t *testing.T) {
 	list := scene{settings: func(r *stream, s *settings) {
 		s.net = netSettings{delay: time.Millisecond, jitter: 5 * time.Millisecond, loss: r.Uniform(0.05, 0.3), twice: r.Uniform(0.05, 0.3), harm: 0.02}
 		s.link.Resend = 20 * time.Millisecond
@@ -222,7 +222,7 @@ func TestFault14LossDuplicationReordering(t *testing.T) {
 	some(t, list, "frames damaged", func(w *world) uint64 { return w.net.harmed })
 }
 
-func TestFault15DelayAndJitter(t *testing.T) {
+func TestDelayAndJitterNeedNoRecovery(t *testing.T) {
 	list := scene{settings: func(r *stream, s *settings) {
 		s.net = netSettings{
 			stream: r.Bernoulli(0.5), delay: r.in(20*time.Millisecond, 100*time.Millisecond), jitter: r.in(0, 50*time.Millisecond),
@@ -237,7 +237,7 @@ func TestFault15DelayAndJitter(t *testing.T) {
 	noneLost(t, list)
 }
 
-func TestFault17ClocksJumpAndSkew(t *testing.T) {
+func TestClockJumpsAndSkewNeedNoRecovery(t *testing.T) {
 	list := scene{
 		settings: func(r *stream, s *settings) {
 			for i := range s.rates {

@@ -20,8 +20,8 @@ type host struct {
 	pauses int
 	// slow and diskSlow are the factors by which computation and disk are slowed down.
 	slow, diskSlow float64
-	// jolts counts the clock jumps and pauses so far.
-	jolts int
+	// clockJumps counts the clock jumps and pauses so far.
+	clockJumps int
 	// lag counts the active faults that withhold log entries from the host.
 	lag int
 	// durable is the number of log commands on the host's disk.
@@ -84,7 +84,7 @@ func (h *host) wake() {
 		list := p.stopped
 		p.stopped = nil
 		for _, do := range list {
-			h.w.after(0, func() { p.unlessOver(do) })
+			h.w.after(0, func() { p.runIfAlive(do) })
 		}
 		p.schedule()
 	}

@@ -61,13 +61,13 @@ func (p *process) SendFailed(to string, err error) {
 // arrive accepts a frame from the network. A stopped process receives it when it continues.
 func (h *host) arrive(from int, frame []byte, damaged bool) {
 	if p := h.p; p != nil {
-		p.nextTurn(func() { p.receive(from, frame, damaged) })
+		p.nextIteration(func() { p.receive(from, frame, damaged) })
 	}
 }
 
 func (h *host) reconnected(from int) {
 	if p := h.p; p != nil {
-		p.nextTurn(func() { p.peers[from].use().Reconnected(p.steady()) })
+		p.nextIteration(func() { p.peers[from].use().Reconnected(p.steady()) })
 	}
 }
 
@@ -95,7 +95,7 @@ func (p *process) receive(from int, frame []byte, damaged bool) {
 		case payload.Kind == nodeloop.KindControl:
 			p.inbox.Add(payload.Input)
 		default:
-			p.hearCopy(from, boot, payload.Data)
+			p.receiveCopy(from, boot, payload.Data)
 		}
 	}
 }
@@ -132,7 +132,7 @@ func (p *process) arm(l *peer) {
 	p.later(at-p.w.now, func() {
 		if l.armed == at {
 			l.armed = 0
-			p.nextTurn(func() { l.use().Tick(p.steady()) })
+			p.nextIteration(func() { l.use().Tick(p.steady()) })
 		}
 	})
 }

@@ -84,16 +84,16 @@ func (l *replog) beat() {
 		l.elect()
 	}
 	for i := range l.believes {
-		l.watchBelief(i)
+		l.checkDeposed(i)
 	}
 	for i := range l.w.hosts {
-		l.tell(i)
+		l.replicateTo(i)
 	}
 	l.w.after(l.w.settings.heartbeat, l.beat)
 }
 
-// watchBelief makes node i step down once it learns that it was deposed, or its lease expires.
-func (l *replog) watchBelief(i int) {
+// checkDeposed makes node i step down once it learns that it was deposed, or its lease expires.
+func (l *replog) checkDeposed(i int) {
 	h := l.w.hosts[i]
 	if l.believes[i] == 0 || !h.running() {
 		return
@@ -215,14 +215,14 @@ func (l *replog) commit(c control.Command) {
 	l.w.note("log: %d %s %s", len(l.states)-1, c.Key, answer.Error)
 	l.w.trace.fold(uint64(len(l.states)), uint64(len(data)))
 	l.w.user.learned(answer)
-	l.w.judge(before, after)
+	l.w.checkTransition(before, after)
 	for i := range l.w.hosts {
-		l.w.after(l.r.exp(l.w.settings.replicate), func() { l.tell(i) })
+		l.w.after(l.r.exp(l.w.settings.replicate), func() { l.replicateTo(i) })
 	}
 }
 
-// tell replicates the committed commands to node i, if it is reachable.
-func (l *replog) tell(i int) {
+// replicateTo replicates the committed commands to node i, if it is reachable.
+func (l *replog) replicateTo(i int) {
 	h := l.w.hosts[i]
 	if h.p == nil || h.lag > 0 || h.p.applied == len(l.states)-1 {
 		return

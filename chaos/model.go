@@ -15,12 +15,12 @@ func newProgram(seed uint64, end sim.Time) (*sim.Program, error) {
 	if r.Bernoulli(0.15) {
 		return newPhold(r, seed, end)
 	}
-	p := drawCrowd(r)
+	p := drawRandomParams(r)
 	p.hops = p.limits.Speed > 0 && newStream(seed, streamHops).Bernoulli(0.2)
 	if end < 0 {
 		end = p.end
 	}
-	return sim.NewProgram(crowdModel(), p, sim.Space{}, seed, end)
+	return sim.NewProgram(randomModel(), p, sim.Space{}, seed, end)
 }
 
 func newPhold(r *stream, seed uint64, end sim.Time) (*sim.Program, error) {
@@ -37,10 +37,10 @@ func newPhold(r *stream, seed uint64, end sim.Time) (*sim.Program, error) {
 	return sim.NewProgram(m, p, sim.Space{}, seed, end)
 }
 
-// crowd holds the parameters of a model whose entities randomly do everything that an entity can:
-// publish, query neighbours, send, schedule, cancel, spawn, remove themselves, observe, move
+// randomParams holds the parameters of a model whose entities randomly do everything that an entity
+// can: publish, query neighbours, send, schedule, cancel, spawn, remove themselves, observe, move
 // between regions, stop the run and break the rules.
-type crowd struct {
+type randomParams struct {
 	entities  int
 	space     sim.Space
 	limits    sim.Limits
@@ -57,8 +57,8 @@ type crowd struct {
 	fails map[sim.EntityID]sim.Time // looked up, never iterated
 }
 
-func drawCrowd(r *stream) *crowd {
-	p := &crowd{entities: 3 + r.n(pick(r, 20, 60)), step: sim.Second, clustered: r.Bernoulli(0.4), end: sim.Time(sim.Duration(6+r.n(24)) * sim.Second)}
+func drawRandomParams(r *stream) *randomParams {
+	p := &randomParams{entities: 3 + r.n(pick(r, 20, 60)), step: sim.Second, clustered: r.Bernoulli(0.4), end: sim.Time(sim.Duration(6+r.n(24)) * sim.Second)}
 	l := &p.limits
 	l.Lookahead = pick(r, sim.Millisecond, 30*sim.Millisecond, 100*sim.Millisecond, 300*sim.Millisecond, sim.Second)
 	l.Range = r.Uniform(1, 40)
@@ -85,7 +85,7 @@ func drawCrowd(r *stream) *crowd {
 	return p
 }
 
-func (p *crowd) drawSpace(r *stream) {
+func (p *randomParams) drawSpace(r *stream) {
 	side := r.Uniform(20, 400)
 	switch r.n(6) {
 	case 0:
@@ -129,16 +129,16 @@ type sighting struct {
 
 func (s *personState) fold(x uint64) { s.Hash = sim.Digest(s.Hash, x, s.Hash>>7) }
 
-func crowdModel() sim.Model {
-	return sim.Define(sim.Model{Name: "crowd", Summary: "does all that an entity may do"}, func(b *sim.Builder, p *crowd) error {
+func randomModel() sim.Model {
+	return sim.Define(sim.Model{Name: "crowd", Summary: "does all that an entity may do"}, func(b *sim.Builder, p *randomParams) error {
 		p.declare(b)
 		return nil
 	})
 }
 
-// crowdParts holds the definitions that the model's handlers share.
-type crowdParts struct {
-	*crowd
+// randomDefs holds the definitions that the model's handlers share.
+type randomDefs struct {
+	*randomParams
 	spatial      bool
 	tick, soon   sim.Event[sim.None]
 	poke         sim.Event[uint32]
@@ -153,13 +153,13 @@ type crowdParts struct {
 	everybody    sim.KindSet
 }
 
-func (p *crowd) declare(b *sim.Builder) {
+func (p *randomParams) declare(b *sim.Builder) {
 	b.SetSpace(p.space)
 	b.SetLimits(p.limits)
 	if p.stopEvery > 0 {
 		b.SetStopEvery(p.stopEvery)
 	}
-	m := &crowdParts{crowd: p, spatial: p.space.Kind != sim.NoSpace}
+	m := &randomDefs{randomParams: p, spatial: p.space.Kind != sim.NoSpace}
 	m.tick = sim.DefineEvent[sim.None](b, "tick", sim.Planned)
 	m.soon = sim.DefineEvent[sim.None](b, "soon", sim.System)
 	m.poke = sim.DefineEvent[uint32](b, "poke", sim.Interaction)
@@ -186,7 +186,7 @@ func (p *crowd) declare(b *sim.Builder) {
 	})
 }
 
-func (m *crowdParts) populate(b *sim.Builder) {
+func (m *randomDefs) populate(b *sim.Builder) {
 	r := b.Stream("places")
 	for i := range m.entities {
 		lo, hi := m.space.Bounds.Min, m.space.Bounds.Max
@@ -203,7 +203,7 @@ func (m *crowdParts) populate(b *sim.Builder) {
 	}
 }
 
-func (m *crowdParts) handle(k sim.Kind[personState]) {
+func (m *randomDefs) handle(k sim.Kind[personState]) {
 	sim.OnStart(k, func(c *sim.Context, s *personState) {
 		s.fold(c.Rand().Uint64())
 		if m.spatial && c.Rand().Bernoulli(0.9) {
@@ -234,7 +234,7 @@ func (m *crowdParts) handle(k sim.Kind[personState]) {
 }
 
 // misbehave breaks a rule or stops the run, if this entity was drawn to do so.
-func (m *crowdParts) misbehave(c *sim.Context) {
+func (m *randomDefs) misbehave(c *sim.Context) {
 	if at, ok := m.fails[c.Self()]; ok && c.Now() >= at {
 		m.tick.Schedule(c, -1, sim.None{})
 	}
@@ -243,11 +243,11 @@ func (m *crowdParts) misbehave(c *sim.Context) {
 	}
 }
 
-func (m *crowdParts) delay(c *sim.Context) sim.Duration {
+func (m *randomDefs) delay(c *sim.Context) sim.Duration {
 	return m.limits.Lookahead + c.Rand().ExpDuration(m.step)
 }
 
-func (m *crowdParts) act(c *sim.Context, s *personState) {
+func (m *randomDefs) act(c *sim.Context, s *personState) {
 	r := c.Rand()
 	switch x := r.IntN(16); {
 	case x < 3 && m.spatial:
@@ -279,7 +279,7 @@ func (m *crowdParts) act(c *sim.Context, s *personState) {
 	}
 }
 
-func (m *crowdParts) spawn(c *sim.Context, s *personState) {
+func (m *randomDefs) spawn(c *sim.Context, s *personState) {
 	s.Level++
 	pos := sim.Vec{}
 	if m.spatial {
@@ -293,7 +293,7 @@ func (m *crowdParts) spawn(c *sim.Context, s *personState) {
 	}
 }
 
-func (m *crowdParts) look(c *sim.Context, s *personState) {
+func (m *randomDefs) look(c *sim.Context, s *personState) {
 	r := c.Rand()
 	var list []sim.Seen
 	if r.Bernoulli(0.3) {
@@ -314,7 +314,7 @@ func (m *crowdParts) look(c *sim.Context, s *personState) {
 	}
 }
 
-func (m *crowdParts) move(c *sim.Context, s *personState) {
+func (m *randomDefs) move(c *sim.Context, s *personState) {
 	r := c.Rand()
 	to := sim.Motion{Start: c.Now(), Stop: sim.Never, From: c.Position()}
 	speed := m.limits.Speed

@@ -22,7 +22,7 @@ var firstSeeds = map[string]uint64{
 func hardScenes() map[string]scene {
 	elections := func(r *stream, p *plan) { p.again(r, 60, 3*time.Second, fault{kind: elect}) }
 	// A stopped job ends at the largest bound that was granted.
-	slow := func(_ *stream, s *settings) { s.turn, s.turnEvents = 50*time.Millisecond, 1 }
+	slow := func(_ *stream, s *settings) { s.timeSlice, s.sliceEvents = 50*time.Millisecond, 1 }
 	stopped := func(r *stream, p *plan) {
 		at := r.in(100*time.Millisecond, time.Second)
 		p.faults = append(p.faults, fault{kind: stop, at: at})
@@ -37,8 +37,8 @@ func hardScenes() map[string]scene {
 		"a takeover forgets the bounds that are held":     {settings: slow, plan: stopped},
 		"a takeover does not wait for what is on the way": {plan: elections},
 		"a takeover forgets the end":                      {plan: func(_ *stream, p *plan) { p.faults = append(p.faults, fault{kind: ambush, lasts: time.Minute}) }},
-		"what is read of a checkpoint is not checked":     {settings: often, plan: flips},
-		"an older checkpoint is restored":                 {settings: often, plan: shots(plainNode, inRunning)},
+		"what is read of a checkpoint is not checked":     {settings: frequentCheckpoints, plan: flips},
+		"an older checkpoint is restored":                 {settings: frequentCheckpoints, plan: shots(plainNode, inRunning)},
 		"what is for one process goes to the one before it": {
 			settings: func(_ *stream, s *settings) {
 				s.gossipEvery, s.link.HelloEvery = 20*time.Millisecond, 300*time.Millisecond
@@ -49,7 +49,7 @@ func hardScenes() map[string]scene {
 				}
 			},
 		},
-		"the floor at a checkpoint is left out": {settings: often},
+		"the floor at a checkpoint is left out": {settings: frequentCheckpoints},
 		"a coordinator waits for ever for who is lost": {
 			settings: func(_ *stream, s *settings) { s.jobs[0].nodes = sceneWorkers - 1 },
 			plan: func(r *stream, p *plan) {

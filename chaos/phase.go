@@ -141,8 +141,8 @@ type sniper struct {
 	role  role
 	phase phase
 	fault *fault
-	// provoked is set once a process has been killed to force a restore.
-	provoked bool
+	// forcedRestore is set once a process has been killed to force a restore.
+	forcedRestore bool
 }
 
 // awaited is an action that runs when the current job reaches a phase.
@@ -187,7 +187,7 @@ func (w *world) snipe() {
 	saved := w.log.last().Current().Newest() != nil
 	for _, s := range slices.Clone(w.snipers) {
 		if s.phase == inRestoring && now == inRunning {
-			w.provoke(s)
+			w.forceRestore(s)
 		}
 		if s.phase != now || s.fault.saved && !saved || !w.shots.Bernoulli(0.4) {
 			continue
@@ -196,13 +196,13 @@ func (w *world) snipe() {
 	}
 }
 
-// provoke forces a restore by killing a member of a job that has a checkpoint.
-func (w *world) provoke(s *sniper) {
+// forceRestore forces a restore by killing a member of a job that has a checkpoint.
+func (w *world) forceRestore(s *sniper) {
 	job := w.log.last().Current()
-	if s.provoked || job.Newest() == nil || !w.shots.Bernoulli(0.2) {
+	if s.forcedRestore || job.Newest() == nil || !w.shots.Bernoulli(0.2) {
 		return
 	}
-	s.provoked = true
+	s.forcedRestore = true
 	h := w.member(job, w.shots.n(len(job.Members)))
 	w.after(0, func() {
 		if h.p == nil {

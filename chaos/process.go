@@ -66,15 +66,15 @@ func newProcess(h *host) *process {
 // later runs do after d. It drops do if the process has died, and defers it while the process is
 // stopped.
 func (p *process) later(d time.Duration, do func()) {
-	p.w.after(d, func() { p.unlessOver(do) })
+	p.w.after(d, func() { p.runIfAlive(do) })
 }
 
 // afterDisk runs do after a disk operation that takes mean on average on a healthy disk.
 func (p *process) afterDisk(mean time.Duration, do func()) {
-	p.later(min(scaled(p.w.work.exp(mean), p.diskSlow), longestTurn), do)
+	p.later(min(scaled(p.w.work.exp(mean), p.diskSlow), maxSliceTime), do)
 }
 
-func (p *process) unlessOver(do func()) {
+func (p *process) runIfAlive(do func()) {
 	switch {
 	case p.over:
 	case p.pauses > 0:
@@ -94,10 +94,10 @@ func (p *process) tick() {
 }
 
 // put queues an input for the message loop.
-func (p *process) put(in control.Input) { p.nextTurn(func() { p.inbox.Add(in) }) }
+func (p *process) put(in control.Input) { p.nextIteration(func() { p.inbox.Add(in) }) }
 
-// nextTurn schedules an iteration of the message loop, and runs do at its start.
-func (p *process) nextTurn(do func()) {
+// nextIteration schedules an iteration of the message loop, and runs do at its start.
+func (p *process) nextIteration(do func()) {
 	p.arrivals = append(p.arrivals, do)
 	p.schedule()
 }
@@ -106,11 +106,11 @@ func (p *process) nextTurn(do func()) {
 func (p *process) schedule() {
 	if !p.scheduled && p.pauses == 0 {
 		p.scheduled = true
-		p.later(p.w.work.exp(p.w.settings.step), p.turn)
+		p.later(p.w.work.exp(p.w.settings.step), p.iterate)
 	}
 }
 
-func (p *process) turn() {
+func (p *process) iterate() {
 	arrivals := p.arrivals
 	p.arrivals, p.scheduled = nil, false
 	for _, do := range arrivals {
@@ -127,7 +127,7 @@ func (p *process) Propose(c control.Command) { p.w.log.propose(p.i, c) }
 
 // Note implements nodeloop.Host.
 func (p *process) Note(n control.Note) {
-	p.w.truth.noted(p, n.Text)
+	p.w.truth.checkNote(p, n.Text)
 	p.w.note("%s notes: %s %v", p.boot, n.Text, n.Fields)
 }
 

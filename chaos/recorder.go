@@ -71,7 +71,7 @@ func (r *recorder) save(v *saving) error {
 		return nil
 	}
 	r.saving = v
-	return r.look()
+	return r.savePosition()
 }
 
 // floor releases the observations before the floor to the tape. A floor beyond a pending checkpoint
@@ -88,12 +88,12 @@ func (r *recorder) floor(f *control.Floor) error {
 	if err := r.merger.Floor(f.At, f.Frames); err != nil {
 		return err
 	}
-	return r.look()
+	return r.savePosition()
 }
 
-// look stores the tape's position in the pending checkpoint, once the tape has every observation
-// before the checkpoint's time.
-func (r *recorder) look() error {
+// savePosition stores the tape's position in the pending checkpoint, once the tape has every
+// observation before the checkpoint's time.
+func (r *recorder) savePosition() error {
 	v := r.saving
 	if v == nil {
 		return nil
@@ -107,19 +107,19 @@ func (r *recorder) look() error {
 	}
 	v.part.tape, v.logged = r.tape.n, true
 	r.task.seal(v)
-	return r.goOn()
+	return r.releaseFloors()
 }
 
 // forget stops waiting for an abandoned checkpoint.
 func (r *recorder) forget(v *saving) {
 	if r.saving == v {
-		if err := r.goOn(); err != nil {
+		if err := r.releaseFloors(); err != nil {
 			r.w.fail("%s cannot record: %v", r.task.p.boot, err)
 		}
 	}
 }
 
-func (r *recorder) goOn() error {
+func (r *recorder) releaseFloors() error {
 	later := r.later
 	r.saving, r.later = nil, nil
 	for _, f := range later {

@@ -108,12 +108,12 @@ func (w *world) count(c *Counts) {
 		Nodes: uint64(len(w.hosts)), Jobs: uint64(len(w.user.wanted)), Epochs: uint64(len(t.list)), Recoveries: w.recoveries, Failed: w.failed,
 		Faults: uint64(len(w.plan.faults)), Elections: uint64(w.log.elections), Takeovers: t.takeovers, MidCut: t.midCut, AtEnd: t.atEnd,
 		Frames: w.net.frames, FramesLost: w.net.lost, Repeated: w.net.twice, Damaged: w.net.harmed,
-		Turns: t.turns, Bounds: t.granted, Cuts: t.cuts, Migrated: t.migrated, Balances: t.balances,
+		Turns: t.slicesRun, Bounds: t.granted, Cuts: t.cuts, Migrated: t.migrated, Balances: t.balances,
 		Commits: t.commits, Abandoned: t.abandoned, Unfit: t.unfit, Surrendered: w.surrendered, Restores: t.restores, Kills: t.kills,
 	}
 	c.Older = w.lost
 	c.Widenings = w.widenings
-	c.HandOvers, c.Joined, c.Drained, c.Upsets = w.moves.handOvers, w.moves.joined, w.moves.drained, w.moves.upsets
+	c.HandOvers, c.Joined, c.Drained, c.Upsets = w.moves.handovers, w.moves.joined, w.moves.drained, w.moves.upsets
 	if a := w.archive; a != nil {
 		c.Archived, c.Fetched = a.copied, a.read
 	}

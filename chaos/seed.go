@@ -86,8 +86,8 @@ type settings struct {
 
 	// Mean durations of an iteration of the message loop, a time slice, the setup of a job, and one
 	// write by the recorder.
-	step, turn, setup, write time.Duration
-	turnEvents               uint64
+	step, timeSlice, setup, write time.Duration
+	sliceEvents                   uint64
 	// Mean durations of writing one piece of a checkpoint, and of a sync.
 	store, sync time.Duration
 	flush       float64
@@ -236,9 +236,9 @@ func (s *settings) draw(r *stream) {
 	s.heartbeat, s.lease, s.election = r.in(30*ms, 100*ms), r.in(100*ms, 800*ms), r.in(200*ms, 1500*ms)
 	s.commit, s.replicate = r.in(ms, 30*ms), r.in(ms, pick(r, 5*ms, 200*ms))
 	s.gossipEvery, s.suspect = r.in(50*ms, 300*ms), r.in(500*ms, 3*time.Second)
-	s.step, s.turn = r.in(ms/100, ms/5), r.in(ms/10, pick(r, 4*ms, 20*ms))
+	s.step, s.timeSlice = r.in(ms/100, ms/5), r.in(ms/10, pick(r, 4*ms, 20*ms))
 	s.setup, s.write = r.in(ms, pick(r, 20*ms, 500*ms)), r.in(ms/100, ms)
-	s.turnEvents = pick(r, uint64(1), 4, 16, 64)
+	s.sliceEvents = pick(r, uint64(1), 4, 16, 64)
 	s.flush = pick(r, 0.1, 0.5, 1)
 	s.fullLinks, s.fullDisk = pick(r, 8<<10, 128<<10, 8<<20), pick(r, 8, 100, 10000)
 }

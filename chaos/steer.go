@@ -60,7 +60,7 @@ func (u *user) step() {
 	at, status := p.coord.Position(), p.coord.Status()
 	held := at.Held && u.steered.to == p && u.steered.term == status.Term
 	if held {
-		w.judgeHeld(at, u.steered)
+		w.checkHeld(at, u.steered)
 	}
 	if !status.Leading || r.Bernoulli(0.5) {
 		return
@@ -83,9 +83,9 @@ func (u *user) noteHold(p *process) {
 	}
 }
 
-// judgeHeld checks that a job is held at the requested time, and that exactly the events before
+// checkHeld checks that a job is held at the requested time, and that exactly the events before
 // that time have run.
-func (w *world) judgeHeld(at control.Position, s steering) {
+func (w *world) checkHeld(at control.Position, s steering) {
 	if s.exact && at.Now != s.until {
 		w.fail("%s rests at %v, and was told to go to %v", at.Job, at.Now, s.until)
 	}

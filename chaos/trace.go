@@ -45,8 +45,8 @@ func (t *trace) lines() (list []string) {
 	return list
 }
 
-// longest is the length, in bytes, at which a line of the trace is truncated.
-const longest = 300
+// maxLineBytes is the length, in bytes, at which a line of the trace is truncated.
+const maxLineBytes = 300
 
 func (r *record) String() string {
 	s := fmt.Sprintf("%12.6f s  ", r.at.Seconds())
@@ -55,8 +55,8 @@ func (r *record) String() string {
 	} else {
 		s += fmt.Sprintf("%s to %s: %s", r.boot, nodeName(r.to), describe(r.message))
 	}
-	if s = strings.ReplaceAll(s, "\n", " "); len(s) > longest {
-		s = s[:longest] + " ..."
+	if s = strings.ReplaceAll(s, "\n", " "); len(s) > maxLineBytes {
+		s = s[:maxLineBytes] + " ..."
 	}
 	return s
 }

@@ -19,10 +19,10 @@ type truth struct {
 	// the time since which both nodes have been running and connected, or negative if they are not.
 	heard, well [][]time.Duration
 
-	// turns counts time slices, and taken the inputs that advanced a run. progress is the value of
-	// world.watchProgress's counter when it last changed, at progressAt.
-	turns, taken, progress uint64
-	progressAt             time.Duration
+	// slicesRun counts time slices, and taken the inputs that advanced a run. progress is the value
+	// of world.watchProgress's counter when it last changed, at progressAt.
+	slicesRun, taken, progress uint64
+	progressAt                 time.Duration
 	// granted counts checked bounds, and cuts counts completed cuts.
 	granted, cuts uint64
 	// balances counts the cuts that adopted a new map.
@@ -135,7 +135,7 @@ func (t *truth) claim(p *process, job *control.Job, me int) *jobTruth {
 		}
 		t.jobs[job.Epoch] = j
 		t.list = append(t.list, j)
-		t.w.disturb()
+		t.w.scheduleFaults()
 	}
 	if was := j.procs[me]; was != nil && was != p {
 		t.w.fail("%s takes the regions of member %d in epoch %d, which %s owns", p.boot, me, job.Epoch, was.boot)
@@ -204,9 +204,9 @@ func (t *truth) died(p *process) {
 	}
 }
 
-// obeys checks that a process does not act on a message from another epoch, from a coordinator of
-// an earlier term, or from a process with another boot ID than the member's.
-func (t *truth) obeys(p *process, s *task, what string) {
+// checkSender checks that a process does not act on a message from another epoch, from a
+// coordinator of an earlier term, or from a process with another boot ID than the member's.
+func (t *truth) checkSender(p *process, s *task, what string) {
 	h := p.hearing
 	if h == nil {
 		return
@@ -310,9 +310,10 @@ func (j *jobTruth) received(s *task, from int, number uint64, data []byte) {
 	}
 }
 
-// turned checks that a time slice ran events in order, before the bound and before any current cut.
-func (t *truth) turned(s *task) {
-	t.turns++
+// checkSlice checks that a time slice ran events in order, before the bound and before any current
+// cut.
+func (t *truth) checkSlice(s *task) {
+	t.slicesRun++
 	t.w.snipe()
 	j := s.truth
 	for _, x := range s.part.Stats() {
@@ -448,7 +449,7 @@ func (j *jobTruth) finished(s *task, at sim.Time, how control.Ending, reason str
 		return
 	}
 	j.finish = f
-	w.stage()
+	w.triggerAmbush()
 	if how == control.EndFailed || !j.survey() {
 		return
 	}

@@ -21,7 +21,7 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 	if at < j.cutAt || at == j.cutAt && !w.user.heldAt[at] {
 		w.fail("%s cuts at %v after a cut at %v", s.p.boot, at, j.cutAt)
 	}
-	w.stage()
+	w.triggerAmbush()
 	j.cutting, j.cutAt, j.completed, j.entities = true, at, 0, j.count()
 	j.reached(at, "the cut")
 }

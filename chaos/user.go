@@ -34,10 +34,10 @@ type wanted struct {
 	spec jobSpec
 	// job is the job ID of the last submission. It is empty until that is in the log.
 	job string
-	// sought is the key of the command that submits the job.
-	sought  string
-	stopped bool
-	done    bool
+	// submitKey is the key of the command that submits the job.
+	submitKey string
+	stopped   bool
+	done      bool
 }
 
 func newUser(w *world, seed uint64) *user {
@@ -52,11 +52,11 @@ func (u *user) begin() {
 	for _, x := range u.wanted {
 		u.w.at(x.at, func() { u.submit(x) })
 	}
-	u.w.after(0, u.look)
+	u.w.after(0, u.poll)
 }
 
-// look periodically continues a job that no fault keeps paused, and resumes suspended jobs.
-func (u *user) look() {
+// poll periodically continues a job that no fault keeps paused, and resumes suspended jobs.
+func (u *user) poll() {
 	job := u.w.log.last().Current()
 	if u.brakes == 0 && job != nil && job.Phase == control.Paused {
 		u.move(control.Running)
@@ -66,7 +66,7 @@ func (u *user) look() {
 			u.ask(control.Command{Move: &control.Move{Job: job.ID, To: control.Running}}, nil)
 		}
 	}
-	u.w.after(u.r.in(100*time.Millisecond, time.Second), u.look)
+	u.w.after(u.r.in(100*time.Millisecond, time.Second), u.poll)
 }
 
 // satisfied reports whether all jobs are done.
@@ -76,7 +76,7 @@ func (u *user) satisfied() bool {
 
 func (u *user) submit(x *wanted) {
 	x.job = ""
-	x.sought = u.ask(control.Command{Submit: &control.Submit{
+	x.submitKey = u.ask(control.Command{Submit: &control.Submit{
 		Name: "chaos", Bundle: hashOf(x.spec.bundle()), Spec: control.Spec{Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints, Balance: x.balance}, Pace: x.pace,
 	}}, x.spec.bundle())
 }
@@ -142,7 +142,7 @@ func (u *user) learned(answer control.Answered) {
 	}
 	for _, x := range u.wanted {
 		switch {
-		case x.sought != answer.Key:
+		case x.submitKey != answer.Key:
 		case answer.Error == "":
 			x.job = answer.Job
 		default: // another job with the same bundle ended, which removed the bundle

@@ -66,9 +66,9 @@ type world struct {
 const (
 	// patience is how long a run may make no progress after the last fault has ended.
 	patience = 90 * time.Second
-	// mostSteps and mostTime limit a run. Only a livelocked run comes near them.
-	mostSteps = 20_000_000
-	mostTime  = 4 * time.Hour
+	// maxSteps and maxTime limit a run. Only a livelocked run comes near them.
+	maxSteps = 20_000_000
+	maxTime  = 4 * time.Hour
 	// settleFor is how long the simulation continues after the last job, to expose leftovers.
 	settleFor = 2 * time.Second
 )
@@ -121,12 +121,12 @@ func (w *world) run() {
 	w.user.begin()
 	w.healed = -1
 	if w.plan.fromJob {
-		w.after(latestJob, w.disturb)
+		w.after(latestJob, w.scheduleFaults)
 	} else {
-		w.disturb()
+		w.scheduleFaults()
 	}
 	w.after(time.Second, w.watchProgress)
-	w.play(func() bool { return w.user.satisfied() && w.calm() })
+	w.play(func() bool { return w.user.satisfied() && w.faultsEnded() })
 	if w.wrong != "" {
 		return
 	}
@@ -138,8 +138,8 @@ func (w *world) run() {
 	}
 }
 
-// disturb schedules the plan's faults. Only its first call has an effect.
-func (w *world) disturb() {
+// scheduleFaults schedules the plan's faults. Only its first call has an effect.
+func (w *world) scheduleFaults() {
 	if w.healed >= 0 {
 		return
 	}
@@ -149,8 +149,8 @@ func (w *world) disturb() {
 	}
 }
 
-// calm reports whether all faults have ended.
-func (w *world) calm() bool { return w.healed >= 0 && w.now >= w.healed }
+// faultsEnded reports whether all faults have ended.
+func (w *world) faultsEnded() bool { return w.healed >= 0 && w.now >= w.healed }
 
 // play runs the agenda's events until done returns true or a check fails.
 func (w *world) play(done func() bool) {
@@ -169,7 +169,7 @@ func (w *world) play(done func() bool) {
 		w.steps++
 		w.trace.fold(uint64(e.at), e.seq)
 		e.do()
-		if w.steps > mostSteps || w.now > mostTime {
+		if w.steps > maxSteps || w.now > maxTime {
 			w.fail("no end after %d steps: %s", w.steps, w.status())
 		}
 	}
@@ -178,8 +178,8 @@ func (w *world) play(done func() bool) {
 // watchProgress fails a run that makes no progress after all faults have ended.
 func (w *world) watchProgress() {
 	t := w.truth
-	now := t.turns + t.taken + uint64(len(w.log.states))
-	if now != t.progress || !w.calm() {
+	now := t.slicesRun + t.taken + uint64(len(w.log.states))
+	if now != t.progress || !w.faultsEnded() {
 		t.progress, t.progressAt = now, w.now
 	}
 	if w.now-t.progressAt > patience && !w.user.satisfied() {

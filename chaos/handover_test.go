@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func handOvers(w *world) uint64 { return w.moves.handOvers }
+func handovers(w *world) uint64 { return w.moves.handovers }
 
 // growing returns a scene whose job starts on one node, which two others then join simultaneously.
 func growing(balance string, more ...fault) scene {
@@ -22,16 +22,16 @@ func growing(balance string, more ...fault) scene {
 
 func TestNodesThatJoinTogetherCostOneEpoch(t *testing.T) {
 	list := growing("auto").run(t)
-	some(t, list, "hand-overs", handOvers)
+	some(t, list, "hand-overs", handovers)
 	for _, w := range list {
-		if m := w.moves; m.handOvers > 1 || m.joined != 2*m.handOvers || w.recoveries > 0 {
+		if m := w.moves; m.handovers > 1 || m.joined != 2*m.handovers || w.recoveries > 0 {
 			t.Errorf("seed %d: %+v, %d recoveries", w.seed, m, w.recoveries)
 		}
 	}
 }
 
 func TestBalanceOffHandsOverOnlyForADrain(t *testing.T) {
-	none(t, growing("off").run(t), "hand-overs", handOvers)
+	none(t, growing("off").run(t), "hand-overs", handovers)
 	list := growing("off", fault{kind: drain, a: sceneLeaders, lasts: 10 * time.Second}).run(t)
 	some(t, list, "drained", func(w *world) uint64 { return w.moves.drained })
 	none(t, list, "recoveries", func(w *world) uint64 { return w.recoveries })
@@ -39,7 +39,7 @@ func TestBalanceOffHandsOverOnlyForADrain(t *testing.T) {
 
 // The only holder of the handover's checkpoint dies. The job asked for no checkpoints, so it starts
 // again.
-func TestHandOverDoesNotMakeAJobFragile(t *testing.T) {
+func TestJobSurvivesLossOfHandoverCheckpoint(t *testing.T) {
 	x := growing("auto", fault{kind: upset, a: sceneLeaders, by: 5 * time.Second})
 	x.rare = true
 	list := x.run(t)

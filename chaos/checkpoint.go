@@ -220,8 +220,8 @@ func (p *process) sendCopy(to, boot string, m copyMessage) {
 	p.schedule()
 }
 
-// hearCopy handles a copyMessage from another node. It ignores messages of other epochs.
-func (p *process) hearCopy(from int, boot string, data []byte) {
+// receiveCopy handles a copyMessage from another node. It ignores messages of other epochs.
+func (p *process) receiveCopy(from int, boot string, data []byte) {
 	var m copyMessage
 	if err := json.Unmarshal(data, &m); err != nil {
 		p.w.fail("%s got a copy that cannot be read: %v", p.boot, err)

@@ -8,7 +8,7 @@ import (
 )
 
 // moves counts planned membership changes; see Counts.
-type moves struct{ handOvers, joined, drained, upsets uint64 }
+type moves struct{ handovers, joined, drained, upsets uint64 }
 
 // drawCapacities draws unequal node capacities, and the delay before a handover.
 func (s *settings) drawCapacities(r *stream) {
@@ -52,7 +52,7 @@ func (w *world) move(h *host, f *fault) (end func()) {
 	case drain:
 		return w.drain(h, f)
 	case upset, unseat:
-		w.when(w.handingOver, w.now+f.by, func() {
+		w.when(w.inHandover, w.now+f.by, func() {
 			// Strike at any time between the cut and the restore.
 			w.after(w.shots.in(0, 2*(w.settings.sync+w.settings.commit)), func() {
 				w.moves.upsets++
@@ -78,7 +78,7 @@ func (w *world) when(holds func() bool, deadline time.Duration, do func()) {
 	}
 }
 
-func (w *world) handingOver() bool {
+func (w *world) inHandover() bool {
 	return w.log.leader >= 0 && w.hosts[w.log.leader].p != nil && w.hosts[w.log.leader].p.coord.Status().HandingOver
 }
 
@@ -108,10 +108,10 @@ func (w *world) drain(h *host, f *fault) func() {
 	}
 }
 
-// judgeHandOver checks that a handover changes the members, and that the new epoch starts where the
+// checkHandover checks that a handover changes the members, and that the new epoch starts where the
 // previous one stopped.
-func (w *world) judgeHandOver(was, job *control.Job) {
-	w.moves.handOvers++
+func (w *world) checkHandover(was, job *control.Job) {
+	w.moves.handovers++
 	for _, name := range job.Members {
 		if !slices.Contains(was.Members, name) {
 			w.moves.joined++

@@ -11,8 +11,9 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// judge checks a transition of the replicated state: the jobs that ended, new epochs and commits.
-func (w *world) judge(before, after *control.State) {
+// checkTransition checks a transition of the replicated state: the jobs that ended, new epochs and
+// commits.
+func (w *world) checkTransition(before, after *control.State) {
 	for _, job := range after.Jobs {
 		was := before.Job(job.ID)
 		if !job.Phase.Ended() || was == nil || was.Phase.Ended() {
@@ -25,26 +26,26 @@ func (w *world) judge(before, after *control.State) {
 		}
 		if job.Phase == control.Failed {
 			w.failed++
-			w.judgeFailed(job, x)
+			w.checkFailed(job, x)
 		} else {
-			w.judgeDone(job, x)
+			w.checkDone(job, x)
 		}
 		x.done = true
 	}
-	w.judgeRecovery(before, after)
-	w.judgeCommit(before, after)
+	w.checkNewEpoch(before, after)
+	w.checkCommit(before, after)
 }
 
-// judgeCommit checks that every part of a newly committed checkpoint is durable on both its member
+// checkCommit checks that every part of a newly committed checkpoint is durable on both its member
 // and that member's partner.
-func (w *world) judgeCommit(before, after *control.State) {
+func (w *world) checkCommit(before, after *control.State) {
 	for _, job := range after.Jobs {
 		was, n := before.Job(job.ID), job.Newest()
 		if was == nil || n == nil || was.Newest() != nil && was.Newest().Number == n.Number {
 			continue
 		}
 		if old := was.Newest(); old != nil && job.Restore != nil && job.Restore.Number == n.Number && job.Epoch != was.Epoch {
-			w.judgeLost(job, old)
+			w.checkFallback(job, old)
 			continue
 		}
 		w.truth.commits++
@@ -64,7 +65,7 @@ func (w *world) judgeCommit(before, after *control.State) {
 				if err == nil && !d.parts[key].synced {
 					err = errors.New("it is not durable")
 				}
-				if err != nil && !d.hurt {
+				if err != nil && !d.damagedByFault {
 					w.fail("checkpoint %d is committed, and part %d on %s is not good: %v", n.Number, i, name, err)
 				}
 			}
@@ -75,18 +76,18 @@ func (w *world) judgeCommit(before, after *control.State) {
 	}
 }
 
-// judgeLost checks that a job fell back to an older checkpoint only because the newest one was
+// checkFallback checks that a job fell back to an older checkpoint only because the newest one was
 // unreadable.
-func (w *world) judgeLost(job *control.Job, newest *control.Checkpoint) {
+func (w *world) checkFallback(job *control.Job, newest *control.Checkpoint) {
 	if w.readable(job, newest) {
 		w.fail("checkpoint %d of %s is given up for %d, and good copies of all of its parts are there", newest.Number, job.ID, job.Restore.Number)
 	}
 	w.lost++
 }
 
-// judgeSurrender reports whether a job had to fail because each of its checkpoints has a part
+// hadToFail reports whether a job had to fail because each of its checkpoints has a part
 // without a good copy.
-func (w *world) judgeSurrender(job *control.Job) bool {
+func (w *world) hadToFail(job *control.Job) bool {
 	if job.Newest() == nil || !strings.Contains(job.Reason, "cannot resume from checkpoint") {
 		return false
 	}
@@ -104,7 +105,7 @@ func (w *world) readable(job *control.Job, c *control.Checkpoint) bool {
 			}
 			h := w.hosts[w.byName(name)]
 			since := w.truth.well[max(w.log.leader, 0)][h.i]
-			if h.running() && since >= 0 && w.now-since > 2*wellFor && h.disk.good(partKey{job.ID, c.Number, i}, c.Parts[i].Root, c.Chain) == nil {
+			if h.running() && since >= 0 && w.now-since > 2*maxUnheard && h.disk.good(partKey{job.ID, c.Number, i}, c.Parts[i].Root, c.Chain) == nil {
 				there = true
 			}
 		}
@@ -115,8 +116,8 @@ func (w *world) readable(job *control.Job, c *control.Checkpoint) bool {
 	return true
 }
 
-// judgeRecovery counts a job's new epoch by its cause, and checks it if it is a handover.
-func (w *world) judgeRecovery(before, after *control.State) {
+// checkNewEpoch counts a job's new epoch by its cause, and checks it if it is a handover.
+func (w *world) checkNewEpoch(before, after *control.State) {
 	job := after.Current()
 	if job == nil {
 		return
@@ -128,26 +129,26 @@ func (w *world) judgeRecovery(before, after *control.State) {
 		case job.Hop > was.Hop:
 			w.widenings++
 		default:
-			w.judgeHandOver(was, job)
+			w.checkHandover(was, job)
 		}
 	}
 }
 
-// judgeFailed checks that a failed job had a reason to fail.
-func (w *world) judgeFailed(job *control.Job, x *wanted) {
+// checkFailed checks that a failed job had a reason to fail.
+func (w *world) checkFailed(job *control.Job, x *wanted) {
 	if job.Result != nil {
-		w.judgeModel(job, x)
+		w.checkModelFailure(job, x)
 		return
 	}
-	if w.judgeSurrender(job) {
+	if w.hadToFail(job) {
 		w.surrendered++
 		return
 	}
 	w.fail("%s failed without need: %s", job.ID, job.Reason)
 }
 
-// judgeModel compares a job whose model failed with the reference.
-func (w *world) judgeModel(job *control.Job, x *wanted) {
+// checkModelFailure compares a job whose model failed with the reference.
+func (w *world) checkModelFailure(job *control.Job, x *wanted) {
 	o, ref := w.outcomeOf(job, x)
 	if o == nil {
 		return
@@ -162,8 +163,8 @@ func (w *world) judgeModel(job *control.Job, x *wanted) {
 	}
 }
 
-// judgeDone compares a finished job with the reference.
-func (w *world) judgeDone(job *control.Job, x *wanted) {
+// checkDone compares a finished job with the reference.
+func (w *world) checkDone(job *control.Job, x *wanted) {
 	if job.Result == nil {
 		if !x.stopped || job.Epoch != 0 && !job.Away {
 			w.fail("%s is done without a result: %s", job.ID, job.Reason)
@@ -218,13 +219,13 @@ func (w *world) outcomeOf(job *control.Job, x *wanted) (*outcome, *reference) {
 	return o, ref
 }
 
-// wellFor is how long a running, reachable node may remain unheard, since links and pings take
+// maxUnheard is how long a running, reachable node may remain unheard, since links and pings take
 // time.
-const wellFor = 2 * time.Second
+const maxUnheard = 2 * time.Second
 
-// noted checks a coordinator's note that a node is lost. The node must have been silent for long
-// enough, and must not have been running and reachable during that silence.
-func (t *truth) noted(p *process, text string) {
+// checkNote checks a coordinator's note that a node is lost. The node must have been silent for
+// long enough, and must not have been running and reachable during that silence.
+func (t *truth) checkNote(p *process, text string) {
 	name, rest, _ := strings.Cut(strings.TrimPrefix(text, "node "), " ")
 	m := t.w.byName(name)
 	if m < 0 || !strings.Contains(rest, "the job rolls back") || !strings.Contains(rest, "was last heard") && !strings.Contains(rest, "was never heard") {
@@ -232,11 +233,11 @@ func (t *truth) noted(p *process, text string) {
 	}
 	now, cfg := t.w.now, &t.w.settings.config
 	silent := now - t.heard[p.i][m]
-	least := scaled(cfg.LostAfter, 1/p.rate) - scaled(cfg.SilentAfter, float64(p.jolts)/p.rate)
+	least := scaled(cfg.LostAfter, 1/p.rate) - scaled(cfg.SilentAfter, float64(p.clockJumps)/p.rate)
 	if silent < least-t.w.settings.tick {
 		t.w.fail("%s calls %s lost, which it heard %v ago: %s", p.boot, name, silent, text)
 	}
-	if since := t.well[p.i][m]; since >= 0 && min(now-since, silent) > wellFor {
+	if since := t.well[p.i][m]; since >= 0 && min(now-since, silent) > maxUnheard {
 		t.w.fail("%s calls %s lost, which has run and been reachable for %v: %s", p.boot, name, now-since, text)
 	}
 }

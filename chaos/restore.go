@@ -86,7 +86,7 @@ func (e *executor) retrieve(s *task) error {
 			regions = append(regions, chunksOf(from, key, region, c.Chain))
 		}
 		if source.Part == c.Recorder {
-			e.handTape(s, part.tape)
+			e.sendTapePosition(s, part.tape)
 		}
 	}
 	return s.part.Restore(context.Background(), regions, func(to int, data []byte, last bool) error {
@@ -123,8 +123,8 @@ func chunksOf(from *disk, k partKey, region int, chain []uint64) node.RegionChun
 	}
 }
 
-// handTape sends the recorder the number of observations in the checkpoint.
-func (e *executor) handTape(s *task, n int) {
+// sendTapePosition sends the recorder the number of observations in the checkpoint.
+func (e *executor) sendTapePosition(s *task, n int) {
 	if s.recorder != nil {
 		s.recorder.resume(n)
 		return
