@@ -15,7 +15,7 @@ func (e *env) schemaCommand() *cobra.Command {
 		Use:   "schema",
 		Short: "Print the JSON Schema of scenario files, for editors",
 		Args:  noArguments,
-		RunE: e.begin(func(*cobra.Command, []string) error {
+		RunE: e.wrapRun(func(*cobra.Command, []string) error {
 			schema, err := scenario.Schema(e.models)
 			if err != nil {
 				return err
@@ -31,7 +31,7 @@ func (e *env) versionCommand() *cobra.Command {
 		Use:   "version",
 		Short: "Print version, commit and Go version",
 		Args:  noArguments,
-		RunE: e.begin(func(*cobra.Command, []string) error {
+		RunE: e.wrapRun(func(*cobra.Command, []string) error {
 			_, err := fmt.Fprintln(e.stdout, e.version())
 			return err
 		}),
@@ -60,7 +60,7 @@ func (e *env) completionCommand() *cobra.Command {
 			}
 			return nil
 		},
-		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
+		RunE: e.wrapRun(func(cmd *cobra.Command, args []string) error {
 			return e.completion(cmd.Root(), args[0], e.stdout)
 		}),
 	}

@@ -15,7 +15,7 @@ const lifeWithAFile = "model: life\nend: 20 s\nrecord: {report: false}\nparams: 
 
 func TestOutputDirectoryRepeatsItsRunAnywhere(t *testing.T) {
 	for _, more := range [][]string{nil, {"--nodes", "2"}} {
-		dir, moved := savedFolder(t, lifeWithAFile), filepath.Join(t.TempDir(), "moved")
+		dir, moved := scenarioDir(t, lifeWithAFile), filepath.Join(t.TempDir(), "moved")
 		out, pattern := filepath.Join(dir, "o"), read2(t, filepath.Join(dir, "p.rle"))
 		args := []string{"run", filepath.Join(dir, "s.yaml"), "--out", out, "--end", "7s", "--set", "seed=5"}
 		if r := program(t, append(args, more...)...); r.code != Done {
@@ -36,7 +36,7 @@ func TestOutputDirectoryRepeatsItsRunAnywhere(t *testing.T) {
 }
 
 func TestRunKeepsTheUsersScenarios(t *testing.T) {
-	t.Chdir(folder(t, map[string]string{"scenario.yaml": "model: probe\n"}))
+	t.Chdir(tempDirWith(t, map[string]string{"scenario.yaml": "model: probe\n"}))
 	succeeds(t, "run", "scenario.yaml", "--out", ".")
 	succeeds(t, "run", asrun.Scenario, "--out", ".", "--record", "off")
 	if r := simnode(t.Context(), "run", asrun.Scenario, "--out", ".", "--set", "params.mode=panic"); r.code != Failed {

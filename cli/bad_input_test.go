@@ -17,7 +17,7 @@ const (
 
 // The baseline scenario is valid, so the tests below fail only because of what they change.
 func TestSmallAirspaceIsFine(t *testing.T) {
-	dir := folder(t, map[string]string{"s.yaml": traffic, "airports.csv": airportsCSV, "flights.csv": flightsCSV})
+	dir := tempDirWith(t, map[string]string{"s.yaml": traffic, "airports.csv": airportsCSV, "flights.csv": flightsCSV})
 	if r := simnode(t.Context(), "validate", filepath.Join(dir, "s.yaml")); r.code != Done {
 		t.Fatal(r.stderr)
 	}
@@ -72,7 +72,7 @@ func TestBadInput(t *testing.T) {
 		{name: "unknown model", files: text("model: prob\n"), want: []string{"s.yaml:1:8", `did you mean "probe"?`}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			t.Chdir(folder(t, c.files))
+			t.Chdir(tempDirWith(t, c.files))
 			r := simnode(t.Context(), append([]string{"run", "s.yaml", "-o", "json"}, c.args...)...)
 			if r.code != BadUsage || r.stdout != "" {
 				t.Fatalf("exit %d, output %q, %s", r.code, r.stdout, r.stderr)
@@ -96,7 +96,7 @@ func TestLineOf100MB(t *testing.T) {
 	line := bytes.Repeat([]byte("a"), 100<<20)
 	for _, c := range []struct{ name, before string }{{"s.yaml", "model: "}, {"airports.csv", "iata,latitude,longitude\n"}} {
 		t.Run(c.name, func(t *testing.T) {
-			dir := folder(t, map[string]string{"s.yaml": traffic, "airports.csv": airportsCSV, "flights.csv": flightsCSV})
+			dir := tempDirWith(t, map[string]string{"s.yaml": traffic, "airports.csv": airportsCSV, "flights.csv": flightsCSV})
 			if err := os.WriteFile(filepath.Join(dir, c.name), append([]byte(c.before), line...), 0o666); err != nil {
 				t.Fatal(err)
 			}
@@ -109,7 +109,7 @@ func TestLineOf100MB(t *testing.T) {
 }
 
 func TestEveryProblemIsPrinted(t *testing.T) {
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nseed: x\nend: 3\nspice: 1\nparams:\n  mode: odd\n  reach: 1\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nseed: x\nend: 3\nspice: 1\nparams:\n  mode: odd\n  reach: 1\n"})
 	for _, command := range []string{"run", "validate"} {
 		r := simnode(t.Context(), command, filepath.Join(dir, "s.yaml"))
 		if got := strings.Count(r.stderr, "\n"); r.code != BadUsage || got != 5 || r.stdout != "" {

@@ -16,9 +16,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// door listens on an address that has no cluster yet. It closes connections until open is called,
-// and then proxies them to the given address.
-func door(t *testing.T) (address string, open func(to string)) {
+// delayedProxy listens on an address that has no cluster yet. It closes connections until open is
+// called, and then proxies them to the given address.
+func delayedProxy(t *testing.T) (address string, open func(to string)) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -47,9 +47,9 @@ func door(t *testing.T) (address string, open func(to string)) {
 
 func TestSubmitAndWatchWaitAndCanBeRepeated(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\n", "me-key.pem": "-----BEGIN PRIVATE KEY-----\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\n", "me-key.pem": "-----BEGIN PRIVATE KEY-----\n"})
 	file, out := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "fetched")
-	address, open := door(t)
+	address, open := delayedProxy(t)
 	ask := func(args ...string) result {
 		return simnode(t.Context(), append([]string{args[0], "--cluster", address}, args[1:]...)...)
 	}
@@ -60,7 +60,7 @@ func TestSubmitAndWatchWaitAndCanBeRepeated(t *testing.T) {
 	for _, args := range [][]string{{"watch", "job-1"}, {"watch"}, {"submit", file, "--key", "k", "--watch", "--out", out}} {
 		var stdout, stderr lockedBuffer
 		group.Go(func() {
-			code := runSteadily(t.Context(), append(append([]string{"simnode"}, args...), "--wait", "--cluster", address), &stdout, &stderr)
+			code := runWithoutProgress(t.Context(), append(append([]string{"simnode"}, args...), "--wait", "--cluster", address), &stdout, &stderr)
 			if code != Done || !strings.Contains(stdout.String(), "digest") {
 				t.Errorf("%v: exit %d: %s", args, code, stderr.String())
 			}
@@ -96,7 +96,7 @@ func TestSubmitAndWatchWaitAndCanBeRepeated(t *testing.T) {
 
 func TestExitCodesOfARank(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 10 s\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10 s\n"})
 	rank := func(archive string, more ...string) []string {
 		return append([]string{"node", "--job", filepath.Join(dir, "s.yaml"), "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0",
 			"--data", t.TempDir(), "--archive", filepath.Join(dir, archive)}, more...)
@@ -143,7 +143,7 @@ func TestProgressOfAJobFromAnArchive(t *testing.T) {
 	p := &progress{w: &out, clock: time.Now}
 	for _, second := range []int{1, 11} {
 		p.next = time.Time{}
-		p.see("job-1", session.Progress{
+		p.update("job-1", session.Progress{
 			Phase: control.Running, Wall: time.Duration(second) * time.Second, Events: 1e6 + 100*uint64(second),
 			Now: sim.Time(500+second) * sim.Time(sim.Second), End: sim.Time(1000 * sim.Second),
 		})

@@ -30,7 +30,7 @@ Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 			}
 			return nil
 		},
-		RunE: e.begin(func(_ *cobra.Command, names []string) error {
+		RunE: e.wrapRun(func(_ *cobra.Command, names []string) error {
 			if dir == "" {
 				return usage.Errorf("--dir must not be empty: set a value or omit the flag")
 			}

@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	// defaultSeeds and mostSeeds are the default and the maximum of --seeds.
+	// defaultSeeds and maxSeeds are the default and the maximum of --seeds.
 	defaultSeeds = 1000
-	mostSeeds    = 1_000_000_000
+	maxSeeds     = 1_000_000_000
 )
 
 func (e *env) chaosCommand() *cobra.Command {
-	seeds := &count{most: mostSeeds}
+	seeds := &count{most: maxSeeds}
 	var first uint64
 	format := newWord("FORMAT", "text", "json")
 	cmd := &cobra.Command{
@@ -35,7 +35,7 @@ leading up to it.
 
 Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 		Args: noArguments,
-		RunE: e.begin(func(cmd *cobra.Command, _ []string) error {
+		RunE: e.wrapRun(func(cmd *cobra.Command, _ []string) error {
 			o := chaos.Options{Seed: first, Seeds: defaultSeeds, Progress: e.chaosProgress()}
 			if seeds.n > 0 {
 				o.Seeds = uint64(seeds.n)
@@ -44,7 +44,7 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 				return usage.Errorf("--seed %d: %d seeds would overflow the seed range", first, o.Seeds)
 			}
 			r := chaos.Campaign(cmd.Context(), o)
-			if err := e.tellChaos(r, first, format.text == "json"); err != nil {
+			if err := e.printChaos(r, first, format.text == "json"); err != nil {
 				return err
 			}
 			switch {
@@ -137,8 +137,8 @@ type chaosFindingJSON struct {
 	Last    []string `json:"last_events"`
 }
 
-// tellChaos prints the report of a campaign.
-func (e *env) tellChaos(r *chaos.Report, first uint64, asJSON bool) error {
+// printChaos prints the report of a campaign.
+func (e *env) printChaos(r *chaos.Report, first uint64, asJSON bool) error {
 	if asJSON {
 		return e.printJSON(newChaosJSON(r, first))
 	}
@@ -156,13 +156,13 @@ func (e *env) tellChaos(r *chaos.Report, first uint64, asJSON bool) error {
 	fmt.Fprintf(&b, "%d entities migrated to other members\n", c.Migrated)
 	fmt.Fprintf(&b, "%d new maps adopted, %d margins widened after a long jump\n", c.Balances, c.Widenings)
 	fmt.Fprintf(&b, "%d hand-overs (%d nodes joined, %d drained), %d kills and elections aimed at them\n", c.HandOvers, c.Joined, c.Drained, c.Upsets)
-	tellKills(&b, &c.Kills)
+	printKills(&b, &c.Kills)
 	_, err := fmt.Fprint(e.stdout, b.String())
 	return err
 }
 
-// tellKills prints a table of killed processes, by their role and by the job's phase.
-func tellKills(b *strings.Builder, kills *chaos.Kills) {
+// printKills prints a table of killed processes, by their role and by the job's phase.
+func printKills(b *strings.Builder, kills *chaos.Kills) {
 	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	head, rows, last := "killed in\t", "", ""
 	kills.Each(func(role, phase string, n uint64) {

@@ -54,7 +54,7 @@ func TestChaosIsInterrupted(t *testing.T) {
 }
 
 // A finding is printed in full, in both formats.
-func TestChaosTellsFindings(t *testing.T) {
+func TestChaosPrintsFindings(t *testing.T) {
 	f := &chaos.Finding{
 		Seed: 12, Step: 345, Time: 2 * time.Second, Wrong: "something differs", Command: "simnode chaos --seed 12 --seeds 1", Cluster: "3 nodes",
 		Faults: []string{"fault a", "fault b"}, Needed: []string{"fault b"}, Last: []string{"event y", "event z"},
@@ -63,7 +63,7 @@ func TestChaosTellsFindings(t *testing.T) {
 	report.Counts.Commits, report.Counts.Kills[1][6] = 4711, 815
 	var b bytes.Buffer
 	e := &env{stdout: &b}
-	if err := e.tellChaos(report, 0, false); err != nil {
+	if err := e.printChaos(report, 0, false); err != nil {
 		t.Fatal(err)
 	}
 	text := b.String()
@@ -74,7 +74,7 @@ func TestChaosTellsFindings(t *testing.T) {
 		}
 	}
 	b.Reset()
-	if err := e.tellChaos(report, 0, true); err != nil {
+	if err := e.printChaos(report, 0, true); err != nil {
 		t.Fatal(err)
 	}
 	var out chaosJSON

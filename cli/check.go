@@ -46,7 +46,7 @@ Exit codes: 0 the runs agree, 1 they differ or fail, 2 bad usage or scenario, 13
 	f.addInputs(flags)
 	flags.StringVar(&list, "regions", "", "comma-separated `NUMBERS` of regions to compare (default 1,4,8; two runs in one region with zero lookahead)")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		if err := notEmpty(flags, "regions", "seed", "end"); err != nil {
 			return err
 		}

@@ -44,7 +44,7 @@ func TestCheckFindsAVariableThatHandlersShare(t *testing.T) {
 			sim.Add(k, sim.Vec{}, probeState{})
 			return nil
 		})
-	file := filepath.Join(folder(t, map[string]string{"s.yaml": "model: desk\n"}), "s.yaml")
+	file := filepath.Join(tempDirWith(t, map[string]string{"s.yaml": "model: desk\n"}), "s.yaml")
 	var stdout, stderr bytes.Buffer
 	var out checkJSON
 	code := Run(t.Context(), []string{"desk", "check", file, "-o", "json"}, &stdout, &stderr, model)

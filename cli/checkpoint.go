@@ -100,7 +100,7 @@ Damaged checkpoints in an archive are reported on standard error, with exit code
 		Args: exactly(1),
 	}
 	format := formatFlag(cmd)
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		list, damage, err := e.checkpointsIn(cmd.Context(), args[0])
 		if err != nil {
 			return err
@@ -187,7 +187,7 @@ func (e *env) checkpointShow() *cobra.Command {
 	}
 	format := formatFlag(cmd)
 	cmd.Flags().StringVar(&at, "at", at, "checkpoint number `N`, or latest")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		id, err := strconv.ParseUint(args[1], 10, 64)
 		if err != nil || id == 0 {
 			return usage.Errorf("entity %q: expected an entity ID, 1 or greater", args[1])
@@ -277,7 +277,7 @@ func (e *env) printEntity(s *entityJSON, last sim.Time) error {
 }
 
 func (e *env) checkpointPrune() *cobra.Command {
-	keep, every := count{n: 0, most: mostKept}, count{most: mostKept}
+	keep, every := count{n: 0, most: maxKept}, count{most: maxKept}
 	cmd := &cobra.Command{
 		Use:   "prune DIR --keep K [flags]",
 		Short: "Remove old checkpoints",
@@ -287,7 +287,7 @@ func (e *env) checkpointPrune() *cobra.Command {
 	format := formatFlag(cmd)
 	cmd.Flags().Var(&keep, "keep", "number of recent checkpoints to keep")
 	cmd.Flags().Var(&every, "keep-every", "also keep the first checkpoint at or after each multiple of N")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) (err error) {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) (err error) {
 		if keep.n == 0 {
 			return usage.Errorf("prune needs --keep, the number of recent checkpoints to keep")
 		}
@@ -327,7 +327,7 @@ Exit codes: 0 all intact, 1 damaged data found, 2 bad usage.`,
 		Args: exactly(1),
 	}
 	format := formatFlag(cmd)
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		verify := e.verify
 		if saved.IsArchive(args[0]) {
 			verify = saved.VerifyArchive

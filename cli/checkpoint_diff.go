@@ -34,7 +34,7 @@ type someIDs struct {
 }
 
 func (e *env) checkpointDiff() *cobra.Command {
-	limit := count{n: 10, most: mostKept}
+	limit := count{n: 10, most: maxKept}
 	cmd := &cobra.Command{
 		Use:   "diff DIR A B [flags]",
 		Short: "Compare two checkpoints",
@@ -43,7 +43,7 @@ func (e *env) checkpointDiff() *cobra.Command {
 	}
 	format := formatFlag(cmd)
 	cmd.Flags().Var(&limit, "limit", "maximum number of entities to list per category")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		return e.decode(cmd.Context(), args[0], func(dir *saved.Dir, p *sim.Program) error {
 			d, err := diffCheckpoints(cmd.Context(), dir, p, args[1], args[2], limit.n)
 			if err != nil {

@@ -21,7 +21,7 @@ settings and the output recorded so far: everything needed to resume on another 
 		Args: exactly(3),
 	}
 	format := formatFlag(cmd)
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		var m *checkpoint.Manifest
 		err := e.inspect(cmd.Context(), args[0], false, func(d *saved.Dir) (err error) {
 			if m, err = d.Find(args[1]); err != nil {
@@ -57,7 +57,7 @@ and new checkpoints are archived only if it is given --archive.`,
 	at := "latest"
 	cmd.Flags().StringVar(&at, "at", at, "checkpoint number `N` to import from an archive, or latest")
 	format := formatFlag(cmd)
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		m, err := importFrom(cmd.Context(), args[0], at, args[1])
 		if err != nil {
 			return err

@@ -103,7 +103,7 @@ func TestDigestOfACheckpointIsThatOfARunThatEndsThere(t *testing.T) {
 }
 
 // Verify detects a change to any stored file, and resume refuses it without modifying anything.
-func TestFault26BitFlip(t *testing.T) {
+func TestBitFlipIsDetectedAndRefused(t *testing.T) {
 	t.Parallel()
 	dir := suspended(t, endless, 1)
 	data := filepath.Join(dir, "d")
@@ -128,9 +128,9 @@ func TestFault26BitFlip(t *testing.T) {
 }
 
 // The stored end of a finished run is verified too.
-func TestFault26BitFlipInTheEnd(t *testing.T) {
+func TestBitFlipInStoredEndIsDetected(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": strings.Replace(endless, "end: ", "end: 1 s # ", 1)})
+	dir := tempDirWith(t, map[string]string{"s.yaml": strings.Replace(endless, "end: ", "end: 1 s # ", 1)})
 	data := filepath.Join(dir, "d")
 	if r := simnode(t.Context(), "run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", filepath.Join(dir, "o"), "--no-progress"); r.code != Done {
 		t.Fatal(r.stderr)
@@ -148,9 +148,9 @@ func TestFault26BitFlipInTheEnd(t *testing.T) {
 }
 
 // A run that resumes from an imported export or from an archive gives the same results.
-func TestRunsGoOnFromCopies(t *testing.T) {
+func TestResumeFromExportAndArchive(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": strings.Replace(endless, "formats", "level: raw, formats", 1)})
+	dir := tempDirWith(t, map[string]string{"s.yaml": strings.Replace(endless, "formats", "level: raw, formats", 1)})
 	at := func(name string) string { return filepath.Join(dir, name) }
 	data, archive := at("d"), at("a")
 	if r := until(t, hasCheckpoint(data), "run", at("s.yaml"), "--data", data, "--out", at("o"), "--archive", archive, "--checkpoint-every", "100ms", "--no-progress"); r.code != Stopped {

@@ -59,7 +59,7 @@ func Main(models ...sim.Model) {
 	if e.termination, err = limits.OpenTerminationLog(); err != nil {
 		fmt.Fprintln(e.stderr, summary.Printable(err.Error()))
 	}
-	os.Exit(e.carryOut(e.untilSignal(), os.Args))
+	os.Exit(e.execute(e.untilSignal(), os.Args))
 }
 
 // Run runs one command line and returns its exit code. Like os.Args, args starts with the name of
@@ -71,38 +71,38 @@ func Main(models ...sim.Model) {
 //   - is still loading a scenario or running a model's setup when ctx is done; or
 //   - belongs to a run with checkpoints that exceeds its grace period or whose disk hangs.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer, models ...sim.Model) int {
-	return (&env{models: models, stdout: stdout, stderr: stderr}).carryOut(ctx, args)
+	return (&env{models: models, stdout: stdout, stderr: stderr}).execute(ctx, args)
 }
 
-// carryOut executes a command line and returns its exit code.
-func (e *env) carryOut(ctx context.Context, args []string) int {
+// execute executes a command line and returns its exit code.
+func (e *env) execute(ctx context.Context, args []string) int {
 	e.program = "simnode"
 	if len(args) > 0 {
 		e.program = strings.TrimSuffix(filepath.Base(args[0]), ".exe")
 		args = args[1:]
 	}
 	e.stdoutFile, _ = e.stdout.(*os.File)
-	out := newForgiving(e.stdout)
+	out := newDiscardingWriter(e.stdout)
 	e.stdout, e.unread = out, out.unread
 	root := e.root()
 	root.SetArgs(args)
 	cmd, err := root.ExecuteContextC(ctx)
-	err = byInterrupt(ctx, err)
-	e.termination.End(lastWords(cmd, err))
+	err = replaceCanceled(ctx, err)
+	e.termination.End(terminationMessage(cmd, err))
 	return e.exit(err)
 }
 
-// lastWords returns the termination message for a finished command.
-func lastWords(cmd *cobra.Command, err error) string {
+// terminationMessage returns the termination message for a finished command.
+func terminationMessage(cmd *cobra.Command, err error) string {
 	if err == nil {
 		return cmd.CommandPath() + ": done"
 	}
 	return summary.Printable(strings.TrimSpace(err.Error()))
 }
 
-// byInterrupt replaces a context.Canceled error after an interrupt with errCancelled, because the
-// original would read like a malfunction.
-func byInterrupt(ctx context.Context, err error) error {
+// replaceCanceled replaces a context.Canceled error after an interrupt with errCancelled, because
+// the original would read like a malfunction.
+func replaceCanceled(ctx context.Context, err error) error {
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !errors.As(err, new(*session.StoppedError)) {
 		return errCancelled
 	}
@@ -132,8 +132,8 @@ type env struct {
 	batch atomic.Bool
 	// warned holds the warnings that were printed before the run.
 	warned []string
-	// began is set once a command runs. Earlier errors concern its flags or arguments.
-	began bool
+	// started is set once a command runs. Earlier errors concern its flags or arguments.
+	started bool
 }
 
 // errInterrupted is returned for an interrupted run whose summary has been printed.
@@ -145,8 +145,8 @@ var errCancelled = errors.New("interrupted")
 // errInvalid is returned by a validation whose problems have been printed.
 var errInvalid = errors.New("invalid scenario")
 
-// toldError is an error that has already been printed, with its exit code.
-type toldError struct {
+// printedError is an error that has already been printed, with its exit code.
+type printedError struct {
 	error
 	code int
 }
@@ -161,7 +161,7 @@ func (e *env) exit(err error) int {
 	var problems scenario.Problems
 	var dir *record.DirError
 	var hung *session.HungError
-	var told toldError
+	var told printedError
 	switch {
 	case err == nil:
 		return Done
@@ -187,7 +187,7 @@ func (e *env) exit(err error) int {
 	if errors.As(err, &hung) || errors.As(err, new(*server.RankError)) {
 		return DiskHangs
 	}
-	if !e.began || usage.Is(err) || errors.As(err, &dir) {
+	if !e.started || usage.Is(err) || errors.As(err, &dir) {
 		return BadUsage
 	}
 	return clusterCode(err)
@@ -224,11 +224,11 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 	return root
 }
 
-// begin wraps a command's function. The wrapper sets began and checks that the platform supports
-// the command.
-func (e *env) begin(run func(cmd *cobra.Command, args []string) error) func(*cobra.Command, []string) error {
+// wrapRun wraps a command's function. The wrapper sets started and checks that the platform
+// supports the command.
+func (e *env) wrapRun(run func(cmd *cobra.Command, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
-		e.began = true
+		e.started = true
 		if err := checkPlatform(runtime.GOOS, cmd); err != nil {
 			return err
 		}

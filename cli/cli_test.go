@@ -31,15 +31,15 @@ func TestMain(m *testing.M) {
 	if tests, err := strconv.Atoi(os.Getenv(asProgram)); err == nil {
 		go endWith(tests)
 		os.Args[0] = "simnode"
-		os.Exit(runSteadily(new(env).untilSignal(), os.Args, os.Stdout, os.Stderr))
+		os.Exit(runWithoutProgress(new(env).untilSignal(), os.Args, os.Stdout, os.Stderr))
 	}
 	goleak.VerifyTestMain(m)
 }
 
-// runSteadily is like Run, but prints no periodic progress lines, which would depend on machine
-// load.
-func runSteadily(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	return (&env{models: testModels(), stdout: stdout, stderr: stderr, firstLine: time.Hour, viewIdle: time.Hour}).carryOut(ctx, args)
+// runWithoutProgress is like Run, but prints no periodic progress lines, which would depend on
+// machine load.
+func runWithoutProgress(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	return (&env{models: testModels(), stdout: stdout, stderr: stderr, firstLine: time.Hour, viewIdle: time.Hour}).execute(ctx, args)
 }
 
 type result struct {
@@ -49,13 +49,13 @@ type result struct {
 
 func simnode(ctx context.Context, args ...string) result {
 	var out, errs bytes.Buffer
-	code := runSteadily(ctx, append([]string{"/usr/bin/simnode"}, args...), &out, &errs)
+	code := runWithoutProgress(ctx, append([]string{"/usr/bin/simnode"}, args...), &out, &errs)
 	return result{code, out.String(), errs.String()}
 }
 
 // probeFile writes a scenario of the probe model, and returns its path and an output directory.
 func probeFile(t testing.TB, more string) (file, out string) {
-	dir := folder(t, map[string]string{"probe.yaml": "model: probe\n" + more})
+	dir := tempDirWith(t, map[string]string{"probe.yaml": "model: probe\n" + more})
 	return filepath.Join(dir, "probe.yaml"), filepath.Join(dir, "results")
 }
 
@@ -195,7 +195,7 @@ func TestReportPageHoldsSummaryPictureAndSeries(t *testing.T) {
 	}
 }
 
-func TestOtherFilesInTheFolderStay(t *testing.T) {
+func TestOtherFilesInOutputDirectoryStay(t *testing.T) {
 	file, out := probeFile(t, "")
 	if err := os.MkdirAll(out, 0o777); err != nil {
 		t.Fatal(err)
@@ -217,7 +217,7 @@ func TestOtherFilesInTheFolderStay(t *testing.T) {
 }
 
 // A second run that records less leaves no files of the first.
-func TestFolderHoldsOneRun(t *testing.T) {
+func TestOutputDirectoryHoldsOneRun(t *testing.T) {
 	file, out := probeFile(t, "")
 	for _, level := range []string{"raw", "summary"} {
 		if r := simnode(t.Context(), "run", file, "--out", out, "--record", level); r.code != Done {

@@ -85,7 +85,7 @@ type clientFunc func(ctx context.Context, c *api.Client, f *clientFlags, args []
 // clientCommand gives cmd the client flags, and makes it connect and call run.
 func (e *env) clientCommand(cmd *cobra.Command, run clientFunc) *cobra.Command {
 	f := e.clientFlags(cmd)
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error { return f.call(cmd, args, run) })
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error { return f.call(cmd, args, run) })
 	return cmd
 }
 
@@ -199,7 +199,7 @@ func pickLive(ctx context.Context, c *api.Client, args []string) (string, error)
 	switch len(live) {
 	case 0:
 		if old != "" {
-			return "", mayBeOld("no job is waiting or running", old)
+			return "", staleError("no job is waiting or running", old)
 		}
 		return "", usage.Errorf("no job is waiting or running; specify one of the jobs listed by status")
 	case 1:
@@ -231,15 +231,15 @@ func pickEnded(ctx context.Context, c *api.Client, args []string) (string, error
 	_, last, old, err := liveAndLast(ctx, c)
 	switch {
 	case err == nil && last == "" && old != "":
-		err = mayBeOld("no job has finished yet", old)
+		err = staleError("no job has finished yet", old)
 	case err == nil && last == "":
 		err = usage.Errorf("no job has finished yet; status lists them")
 	}
 	return last, err
 }
 
-// mayBeOld returns an error that states what, according to a node whose state may be stale.
-func mayBeOld(what, old string) error {
+// staleError returns an error that states what, according to a node whose state may be stale.
+func staleError(what, old string) error {
 	return api.Errorf(api.Unavailable, "%s according to this node, whose state may be stale: %s", what, summary.OneLine(old))
 }
 

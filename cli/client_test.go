@@ -419,7 +419,7 @@ func TestFailedJob(t *testing.T) {
 	}
 }
 
-func TestEveryClientCommandTellsWhenNobodyAnswers(t *testing.T) {
+func TestClientCommandsReportUnreachableCluster(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -653,7 +653,7 @@ func FuzzVisible(f *testing.F) {
 func TestSubmitWithoutCoordinator(t *testing.T) {
 	k := startCluster(t)
 	k.leaderless = make(chan struct{})
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 1 s\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 1 s\n"})
 	r := simnode(t.Context(), "submit", filepath.Join(dir, "s.yaml"))
 	want := "simnode: waiting for a coordinator: available coordinator nodes: a; missing: b (suspect)\nsimnode: no coordinator accepted the request\n"
 	if r.code != Unreachable || r.stderr != want {
@@ -662,7 +662,7 @@ func TestSubmitWithoutCoordinator(t *testing.T) {
 }
 
 // While a job runs, watch reports a silent node.
-func TestWatchTellsOfSilence(t *testing.T) {
+func TestWatchReportsSilentNode(t *testing.T) {
 	k := startCluster(t)
 	k.put(control.Job{ID: "job-1", Name: "x", Phase: control.Running, Reason: "nothing heard from c for 5 s"}, api.Progress{})
 	k.seen = func(p api.Progress) {
@@ -677,7 +677,7 @@ func TestWatchTellsOfSilence(t *testing.T) {
 }
 
 // While a job runs, watch reports once that checkpoints fail, and once that they succeed again.
-func TestWatchTellsOfCheckpoints(t *testing.T) {
+func TestWatchReportsCheckpointTrouble(t *testing.T) {
 	k := startCluster(t)
 	steps := []api.Progress{
 		{CheckpointTrouble: "no room"}, {CheckpointTrouble: "no room", Events: 1}, {Reason: "nothing heard from c for 5 s"}, {Events: 2}, {Events: 3},

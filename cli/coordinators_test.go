@@ -169,7 +169,7 @@ func (c *coordinated) finish(file string) {
 
 // A job survives repeated kills and restarts of coordinators that own no regions: three kills, or
 // twenty in the long test.
-func TestFault2CoordinatorsKilled(t *testing.T) {
+func TestJobSurvivesKilledCoordinators(t *testing.T) {
 	t.Parallel()
 	kills, coords := 3, 5
 	switch {
@@ -179,7 +179,7 @@ func TestFault2CoordinatorsKilled(t *testing.T) {
 		kills, coords = 1, 3
 	}
 	c := newCoordinated(t, coords, 2)
-	file := filepath.Join(folder(t, map[string]string{"s.yaml": slowScenario}), "s.yaml")
+	file := filepath.Join(tempDirWith(t, map[string]string{"s.yaml": slowScenario}), "s.yaml")
 	end := fmt.Sprint(30*kills+20) + " s"
 	if r := simnode(t.Context(), "submit", file, "--end", end, "--cluster", c.clients); r.code != Done {
 		t.Fatalf("exit %d: %s", r.code, r.stderr)
@@ -197,15 +197,15 @@ func TestFault2CoordinatorsKilled(t *testing.T) {
 		c.coords[killed] = daemonAt(t, c.dir, killed, c.args[killed]...)
 	}
 	text := strings.Replace(slowScenario, "60 s", end, 1)
-	c.finish(filepath.Join(folder(t, map[string]string{"s.yaml": text}), "s.yaml"))
+	c.finish(filepath.Join(tempDirWith(t, map[string]string{"s.yaml": text}), "s.yaml"))
 }
 
 // A coordinator is stopped and another takes over. When the first one continues, its messages are
 // refused.
-func TestFault10CoordinatorPaused(t *testing.T) {
+func TestJobSurvivesStoppedCoordinator(t *testing.T) {
 	t.Parallel()
 	c := newCoordinated(t, 3, 2)
-	file := filepath.Join(folder(t, map[string]string{"s.yaml": slowScenario}), "s.yaml")
+	file := filepath.Join(tempDirWith(t, map[string]string{"s.yaml": slowScenario}), "s.yaml")
 	if r := simnode(t.Context(), "submit", file, "--end", "20 s", "--cluster", c.clients); r.code != Done {
 		t.Fatalf("exit %d: %s", r.code, r.stderr)
 	}
@@ -220,5 +220,5 @@ func TestFault10CoordinatorPaused(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := strings.Replace(slowScenario, "60 s", "20 s", 1)
-	c.finish(filepath.Join(folder(t, map[string]string{"s.yaml": text}), "s.yaml"))
+	c.finish(filepath.Join(tempDirWith(t, map[string]string{"s.yaml": text}), "s.yaml"))
 }

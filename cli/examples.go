@@ -58,7 +58,7 @@ With NAME, writes that example and its data into a directory. No file is overwri
 	}
 	format := formatFlag(cmd)
 	cmd.Flags().StringVar(&dir, "out", "", "directory `DIR` to write the example to, created if missing (default NAME)")
-	cmd.RunE = e.begin(func(_ *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(_ *cobra.Command, args []string) error {
 		switch {
 		case len(args) > 0:
 			return e.writeExample(args[0], cmp.Or(dir, args[0]), format.text)

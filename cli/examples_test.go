@@ -25,7 +25,7 @@ func shortRun(t *testing.T, name string, more ...string) *summary.Summary {
 	return s
 }
 
-func TestExamplesRunInAnEmptyFolder(t *testing.T) {
+func TestExamplesRunInAnEmptyDirectory(t *testing.T) {
 	t.Chdir(t.TempDir())
 	list := simnode(t.Context(), "examples").stdout
 	for _, x := range scenarios.All() {
@@ -64,7 +64,7 @@ func TestEveryShippedFileBelongsToAnExample(t *testing.T) {
 
 func TestLocalFilesWinOverExamples(t *testing.T) {
 	const mine = "model: probe\n"
-	t.Chdir(folder(t, map[string]string{"phold.yaml": mine}))
+	t.Chdir(tempDirWith(t, map[string]string{"phold.yaml": mine}))
 	if s := shortRun(t, "phold"); s.Model != "probe" {
 		t.Errorf("ran model %s", s.Model)
 	}
@@ -75,7 +75,7 @@ func TestLocalFilesWinOverExamples(t *testing.T) {
 }
 
 func TestBuiltinTablesStandInForDefaultsOnly(t *testing.T) {
-	t.Chdir(folder(t, map[string]string{
+	t.Chdir(tempDirWith(t, map[string]string{
 		"default.yaml": "model: airspace\n", "named.yaml": "model: airspace\nparams: {airports: data/us-air/airports.csv}\n",
 	}))
 	if got, want := shortRun(t, "default.yaml"), shortRun(t, "airspace-us", "--data", "saved"); got.Digest != want.Digest {

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func TestTildeIsTheHomeFolder(t *testing.T) {
-	home := folder(t, map[string]string{"s.yaml": "model: phold\nend: 1 s\nparams: {entities: 8}\n"})
+func TestTildeIsTheHomeDirectory(t *testing.T) {
+	home := tempDirWith(t, map[string]string{"s.yaml": "model: phold\nend: 1 s\nparams: {entities: 8}\n"})
 	t.Setenv("HOME", home)
 	t.Chdir(t.TempDir())
 	if r := simnode(t.Context(), "run", "~/s.yaml", "--out=~/results"); r.code != Done {

@@ -42,9 +42,9 @@ func (d *hangingDisk) hang() (release func()) {
 
 // When the disk of a run with a checkpoint hangs, the run ends and prints how to resume. The
 // resumed run gives the same results as an uninterrupted one.
-func TestFault23HangingDiskEndsTheRun(t *testing.T) {
+func TestHangingDiskEndsTheRun(t *testing.T) {
 	t.Parallel()
-	dir := savedFolder(t, endless)
+	dir := scenarioDir(t, endless)
 	data, out := filepath.Join(dir, "d"), filepath.Join(dir, "o")
 	disk := &hangingDisk{}
 	released := make(chan func(), 1)
@@ -56,7 +56,7 @@ func TestFault23HangingDiskEndsTheRun(t *testing.T) {
 	}()
 	var said bytes.Buffer
 	e := &env{models: testModels(), stdout: io.Discard, stderr: &said, disk: checkpoint.Disk{Sync: disk.sync}, hungAfter: time.Second}
-	code := e.carryOut(t.Context(), []string{"simnode", "run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", out, "--checkpoint-every", "50ms", "--no-progress"})
+	code := e.execute(t.Context(), []string{"simnode", "run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", out, "--checkpoint-every", "50ms", "--no-progress"})
 	r := result{code: code, stderr: said.String()}
 	release := <-released
 	defer release()

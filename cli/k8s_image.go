@@ -25,7 +25,7 @@ The executable must be a static Linux one: CGO_ENABLED=0 GOOS=linux go build.`,
 	cmd.Flags().StringVar(&out, "out", "simnode-image.tar", "write the archive to `FILE`")
 	cmd.Flags().StringVar(&tag, "tag", image.DefaultTag, "name `REF` of the image")
 	cmd.Flags().StringVar(&executable, "executable", "", "pack the program in `FILE` (default: this one)")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, _ []string) (err error) {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, _ []string) (err error) {
 		if err := notEmpty(cmd.Flags(), "out", "tag", "executable"); err != nil {
 			return err
 		}

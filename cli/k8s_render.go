@@ -47,7 +47,7 @@ Exit codes: 0 done, 2 bad usage, values or scenario.`,
 	f := e.releaseFlags(cmd)
 	shape := &word{allowed: []string{"run", "sweep", "cluster"}, name: "SHAPE"}
 	shape.add(cmd, "shape", "", "run, sweep or cluster (default: run or sweep, according to FILE)")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		r, err := e.release(cmd, f, args)
 		if err != nil {
 			return err
@@ -86,7 +86,7 @@ Exit codes: 0 done, 1 it could not be written, 2 bad usage or scenario.`,
 	}
 	f := e.newK8sFlags(cmd.Flags())
 	cmd.Flags().StringVar(&out, "out", "", "`WHERE` to write: NAME.simnode or s3://BUCKET/NAME.simnode?region=REGION (default NAME.simnode for NAME.yaml)")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		if err := f.run.parse(cmd.Flags()); err != nil {
 			return err
 		}

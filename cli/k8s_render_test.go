@@ -34,12 +34,12 @@ func inConfigMap(t *testing.T, manifests string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return filepath.Join(folder(t, map[string]string{"s.simnode": string(data)}), "s.simnode")
+	return filepath.Join(tempDirWith(t, map[string]string{"s.simnode": string(data)}), "s.simnode")
 }
 
 func TestK8sRenderTurnsFlagsIntoManifests(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"2 My_Town.yaml": "model: probe\n", "many.yaml": "model: probe\nsweep: {replications: 4}\n",
+	dir := tempDirWith(t, map[string]string{"2 My_Town.yaml": "model: probe\n", "many.yaml": "model: probe\nsweep: {replications: 4}\n",
 		"values.yaml": "ranks: 7\nimage: from-file\nstorage: {size: 1Gi}\n"})
 	town, many := filepath.Join(dir, "2 My_Town.yaml"), filepath.Join(dir, "many.yaml")
 	for _, c := range []struct{ args, want []string }{
@@ -106,7 +106,7 @@ func TestK8sRenderSaysWhatToDoWithLargeScenarios(t *testing.T) {
 		noise := make([]byte, size)
 		_, _ = rand.NewChaCha8([32]byte{}).Read(noise)
 		comment := regexp.MustCompile(".{1,70}").ReplaceAllString(base64.StdEncoding.EncodeToString(noise), "#C $0\n")
-		dir := folder(t, map[string]string{"s.yaml": "model: life\nend: 1 s\nparams: {pattern: p.rle}\n", "p.rle": comment + "x = 3, y = 1\n3o!\n"})
+		dir := tempDirWith(t, map[string]string{"s.yaml": "model: life\nend: 1 s\nparams: {pattern: p.rle}\n", "p.rle": comment + "x = 3, y = 1\n3o!\n"})
 		r := simnode(t.Context(), "k8s", "render", filepath.Join(dir, "s.yaml"))
 		if !strings.Contains(r.stderr, want) || (r.code == Done) != (size == maxClientSide) {
 			t.Errorf("%d bytes: exit code %d, %q; want %q", size, r.code, r.stderr, want)
@@ -126,7 +126,7 @@ func digestOfRun(t *testing.T, args ...string) string {
 
 func TestRenderedScenarioGivesTheResultsOfItsSource(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: life\nend: 5 s\nparams: {pattern: a.rle}\n",
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: life\nend: 5 s\nparams: {pattern: a.rle}\n",
 		"a.rle": "x = 3, y = 1\n3o!\n", "b.rle": "x = 3, y = 3\nb2o$2o$bo!\n"})
 	file, set, vary := filepath.Join(dir, "s.yaml"), "--set=params.pattern=b.rle", "--vary=params.pattern=a.rle,b.rle"
 	table := func(file string) string {

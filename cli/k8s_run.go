@@ -81,7 +81,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 	kube, format := newKubeFlags(cmd), formatFlag(cmd)
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		ctx, p := cmd.Context(), e.newProgress(true)
 		if err := notEmpty(cmd.Flags(), "out"); err != nil {
 			return err
@@ -220,18 +220,18 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "store", Short: "Copy files from and to a store, inside a pod", Hidden: true, Args: e.knownCommand}
 	cmd.AddCommand(&cobra.Command{
 		Use: "wait", Short: "Do nothing until interrupted", Args: noArguments,
-		RunE: e.begin(func(cmd *cobra.Command, _ []string) error {
+		RunE: e.wrapRun(func(cmd *cobra.Command, _ []string) error {
 			<-cmd.Context().Done()
 			return nil
 		}),
 	}, &cobra.Command{
 		Use: "get WHERE", Short: "Write the results in WHERE to standard output as a tar stream", Args: cobra.ExactArgs(1),
-		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
+		RunE: e.wrapRun(func(cmd *cobra.Command, args []string) error {
 			return client.SendResults(cmd.Context(), args[0], e.stdout)
 		}),
 	}, &cobra.Command{
 		Use: "put WHERE", Short: "Store the file of the tar stream on standard input at WHERE", Args: cobra.ExactArgs(1),
-		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
+		RunE: e.wrapRun(func(cmd *cobra.Command, args []string) error {
 			return client.ReceiveFile(cmd.Context(), args[0], cmd.InOrStdin())
 		}),
 	})

@@ -27,7 +27,7 @@ func oneRelease(cmd *cobra.Command, args []string) error {
 func (e *env) k8sClientCommand(cmd *cobra.Command, run func(context.Context, *client.Client, *kubeFlags, []string) error) *cobra.Command {
 	kube := newKubeFlags(cmd)
 	cmd.ValidArgsFunction = cobra.NoFileCompletions
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		c, err := kube.open(cmd, e.newProgress(true))
 		if err != nil {
 			return err

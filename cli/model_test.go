@@ -145,8 +145,8 @@ func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.
 
 func testModels() []sim.Model { return append(models.All(), probe()) }
 
-// folder creates a temporary directory that holds the given files.
-func folder(t testing.TB, files map[string]string) string {
+// tempDirWith creates a temporary directory that holds the given files.
+func tempDirWith(t testing.TB, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range files {

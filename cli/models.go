@@ -27,7 +27,7 @@ func (e *env) modelsCommand() *cobra.Command {
 			}
 			return e.modelNames(), cobra.ShellCompDirectiveNoFileComp
 		},
-		RunE: e.begin(func(_ *cobra.Command, args []string) error {
+		RunE: e.wrapRun(func(_ *cobra.Command, args []string) error {
 			models := e.models
 			if len(args) == 1 {
 				m, err := e.findModel(args[0])

@@ -25,7 +25,7 @@ func movedAway(t *testing.T, dir string) (data, out string) {
 }
 
 // A run whose two directories were moved resumes if the new output directory is named.
-func TestCopyGoesOnElsewhere(t *testing.T) {
+func TestMovedRunResumes(t *testing.T) {
 	t.Parallel()
 	dir := suspended(t, endless, 1)
 	end := fmt.Sprintf("%g s", listed(t, filepath.Join(dir, "d"))[0].At+1000)
@@ -51,7 +51,7 @@ func TestCopyGoesOnElsewhere(t *testing.T) {
 }
 
 // A moved run directory with checkpoints written by nodes resumes too.
-func TestCopyOfWhatNodesLeftGoesOnElsewhere(t *testing.T) {
+func TestMovedRunOfNodesResumes(t *testing.T) {
 	t.Parallel()
 	for _, left := range []func(*testing.T, ...string) (string, ran){leftByNodes, leftByRelease} {
 		dir, ref := left(t)
@@ -68,7 +68,7 @@ func TestCopyOfWhatNodesLeftGoesOnElsewhere(t *testing.T) {
 
 // A signal before a resumed run has started leaves it resumable, and the exit code says so. A loop
 // that resumes a run until it finishes must not stop there.
-func TestStoppedBeforeTheRunGoesOn(t *testing.T) {
+func TestSignalBeforeResumeExitsAsStopped(t *testing.T) {
 	t.Parallel()
 	over, cancel := context.WithCancel(t.Context())
 	cancel()

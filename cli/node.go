@@ -32,8 +32,8 @@ type nodeFlags struct {
 	job       *jobFlags
 }
 
-// goodbye is the time that a graceful shutdown may take beyond the node's grace period.
-const goodbye = 10 * time.Second
+// shutdownMargin is the time that a graceful shutdown may take beyond the node's grace period.
+const shutdownMargin = 10 * time.Second
 
 func (e *env) nodeCommand() *cobra.Command {
 	f := &nodeFlags{format: newWord("FORMAT", "text", "json")}
@@ -58,7 +58,7 @@ Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad
 With --job: 0 done, 1 the run failed, 2 bad usage or scenario, 74 this rank or its storage failed,
 75 told to end before the run was done, 130 the job was stopped.`,
 		Args: noArguments,
-		RunE: e.begin(func(cmd *cobra.Command, _ []string) error { return e.node(cmd.Context(), cmd.Flags(), f) }),
+		RunE: e.wrapRun(func(cmd *cobra.Command, _ []string) error { return e.node(cmd.Context(), cmd.Flags(), f) }),
 	}
 	flags := cmd.Flags()
 	for _, s := range server.SettingsOfNode() {
@@ -120,8 +120,8 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 			os.Exit(Failed)
 		}
 	}
-	began, cancel := context.WithTimeout(ctx, time.Minute)
-	n, err := server.Start(began, config)
+	started, cancel := context.WithTimeout(ctx, time.Minute)
+	n, err := server.Start(started, config)
 	cancel()
 	if errors.Is(err, context.Canceled) && ctx.Err() != nil {
 		return nil // the node was stopped before it had started
@@ -129,7 +129,7 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	if err != nil {
 		return err
 	}
-	if err := e.tellListening(n, f.format.text); err != nil {
+	if err := e.printListening(n, f.format.text); err != nil {
 		return errors.Join(err, n.Close())
 	}
 	if !f.temporary {
@@ -138,7 +138,7 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 			fmt.Fprintln(e.stderr, "shutting down; press Ctrl-C again to quit")
 		case <-n.Drained():
 		}
-		return endNode(n, config.Grace)
+		return shutDownNode(n, config.Grace)
 	}
 	ended := make(chan struct{})
 	go func() {
@@ -174,14 +174,14 @@ func (s *serialWriter) Write(p []byte) (int, error) {
 	return s.w.Write(p)
 }
 
-// endNode shuts a node down gracefully.
-func endNode(n *server.Node, grace time.Duration) error {
-	ctx, cancel := context.WithTimeout(context.Background(), grace+goodbye)
+// shutDownNode shuts a node down gracefully.
+func shutDownNode(n *server.Node, grace time.Duration) error {
+	ctx, cancel := context.WithTimeout(context.Background(), grace+shutdownMargin)
 	defer cancel()
 	return n.Shutdown(ctx)
 }
 
-func (e *env) tellListening(n *server.Node, format string) (err error) {
+func (e *env) printListening(n *server.Node, format string) (err error) {
 	l := supervisor.Address{Name: n.Name(), Address: n.Address(), API: n.API()}
 	if format == "json" {
 		return e.printJSON(l)

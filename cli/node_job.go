@@ -66,7 +66,7 @@ func (e *env) rank(ctx context.Context, config server.Config, f *jobFlags, forma
 	e.batch.Store(true)
 	p := e.newProgress(f.quiet)
 	f.File, f.Warn = e.locate(f.File), e.warnWith(p.say)
-	s, err := server.RunRank(ctx, config, f.Options, p.see)
+	s, err := server.RunRank(ctx, config, f.Options, p.update)
 	if err = e.printSummary(s, err, format); errors.Is(err, errInterrupted) {
 		return fmt.Errorf("%w by simnode stop at %v; its results so far are written, and new ranks would continue from the last checkpoint", err, s.End)
 	}

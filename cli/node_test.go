@@ -14,7 +14,7 @@ import (
 // Three nodes receive SIGTERM simultaneously during a job whose checkpoint interval is an hour.
 // They take a final checkpoint, from which the job resumes when they restart. The job is then saved
 // and suspended by commands, all nodes are killed, and a new node resumes it from the archive.
-func TestFault35NodesTerminated(t *testing.T) {
+func TestTerminatedNodesTakeFinalCheckpoint(t *testing.T) {
 	t.Parallel()
 	c := &coordinated{t: t, dir: t.TempDir()}
 	file := filepath.Join(c.dir, "s.yaml")
@@ -100,7 +100,7 @@ func TestFault35NodesTerminated(t *testing.T) {
 // A temporary node removes its data directory, so it refuses one that is not empty.
 func TestTemporaryNodeRemovesNothingOfOthers(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"thesis": "x"})
+	dir := tempDirWith(t, map[string]string{"thesis": "x"})
 	for data, name := range map[string]string{dir: "thesis", filepath.Dir(dir): filepath.Base(dir)} {
 		r := program(t, "node", "--temporary", "--data", data, "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0")
 		if r.code != BadUsage || !strings.Contains(r.stderr, data+" contains "+name) {

@@ -19,7 +19,7 @@ const paced = "model: probe\nend: 10 s\npace: 25\nrecord: {formats: [csv, parque
 // results.
 func TestPacedRuns(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": paced})
+	dir := tempDirWith(t, map[string]string{"s.yaml": paced})
 	plain := simnode(t.Context(), "run", filepath.Join(dir, "s.yaml"), "--out", filepath.Join(dir, "plain"), "--pace", "none", "--no-progress")
 	if plain.code != Done {
 		t.Fatalf("exit %d: %s", plain.code, plain.stderr)
@@ -65,7 +65,7 @@ func TestResumeAtAnotherPace(t *testing.T) {
 }
 
 // The progress line shows the actual speed of a run that cannot keep its pace.
-func TestProgressTellsThePace(t *testing.T) {
+func TestProgressShowsThePace(t *testing.T) {
 	var said strings.Builder
 	now := time.Unix(0, 0)
 	p := (&env{stderr: &said}).newProgress(false)

@@ -37,8 +37,8 @@ func leftByRelease(t *testing.T, _ ...string) (dir string, ref ran) {
 	return dir, ref
 }
 
-// nodesFolder returns the directory in which nodes have left checkpoints.
-func nodesFolder(t *testing.T, dir string) string {
+// nodesDir returns the directory in which nodes have left checkpoints.
+func nodesDir(t *testing.T, dir string) string {
 	t.Helper()
 	list, err := filepath.Glob(filepath.Join(dir, "d", nodesPrefix+"*", "run-*"))
 	if err != nil || len(list) != 1 {
@@ -49,10 +49,10 @@ func nodesFolder(t *testing.T, dir string) string {
 
 // The first process to open the run directory imports the checkpoints that nodes left in it, and
 // may be killed at any point of that.
-func TestTakeoverKilled(t *testing.T) {
+func TestImportOfNodeCheckpointsSurvivesKills(t *testing.T) {
 	t.Parallel()
 	dir, ref := leftByRelease(t)
-	nodesFolder(t, dir)
+	nodesDir(t, dir)
 	for i := range 8 {
 		cmd, _, _ := process(t, dir, nil, "checkpoint", "prune", "d", "--keep", "3")
 		if err := cmd.Start(); err != nil {
@@ -85,11 +85,11 @@ func TestTakeoverKilled(t *testing.T) {
 
 // If nodes left a damaged checkpoint, resume refuses it, names the newest intact one, and changes
 // nothing.
-func TestTakeoverOfDamage(t *testing.T) {
+func TestImportOfDamagedNodeCheckpointIsRefused(t *testing.T) {
 	t.Parallel()
 	dir, ref := leftByRelease(t)
 	data := filepath.Join(dir, "d")
-	parts, err := filepath.Glob(filepath.Join(nodesFolder(t, dir), "parts", "*"))
+	parts, err := filepath.Glob(filepath.Join(nodesDir(t, dir), "parts", "*"))
 	if err != nil || len(parts) < 4 {
 		t.Fatalf("%q, %v", parts, err)
 	}

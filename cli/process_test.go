@@ -44,7 +44,7 @@ func killAll(t testing.TB, cmd *exec.Cmd) {
 	if cmd.Process == nil || cmd.Process.Signal(syscall.SIGSTOP) != nil {
 		return
 	}
-	nodes := childrenIfTold(cmd.Process.Pid)
+	nodes := childrenIfListed(cmd.Process.Pid)
 	for _, id := range nodes {
 		_ = syscall.Kill(id, syscall.SIGKILL)
 	}
@@ -95,7 +95,7 @@ func TestFreshProcessesAgree(t *testing.T) {
 			t.Parallel()
 			var first map[string]string
 			for i := range processes {
-				dir := folder(t, map[string]string{"s.yaml": text, "airports.csv": airportsCSV, "flights.csv": flightsCSV,
+				dir := tempDirWith(t, map[string]string{"s.yaml": text, "airports.csv": airportsCSV, "flights.csv": flightsCSV,
 					"p.rle": "x = 3, y = 3\nb2o$2ob$bo!\n"})
 				regions, workers, procs := []int{1, 2, 3, 4, 8, 16}[i%6], i%2+1, []int{1, 2, 8}[i%3]
 				cmd, out, errs := process(t, dir, []string{fmt.Sprintf("GOMAXPROCS=%d", procs)}, "run", "s.yaml", "--out", "o",
@@ -143,7 +143,7 @@ func TestSignalEndsTheRunCleanly(t *testing.T) {
 	t.Parallel()
 	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
 		t.Run(s.String(), func(t *testing.T) {
-			dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\nrecord: {formats: [csv, parquet]}\n"})
+			dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\nrecord: {formats: [csv, parquet]}\n"})
 			cmd, out, errs := process(t, dir, nil, "run", "s.yaml", "--out", "o", "-o", "json")
 			if err := cmd.Start(); err != nil {
 				t.Fatal(err)
@@ -198,7 +198,7 @@ func checkInterrupted(t *testing.T, dir string, stdout []byte) {
 
 func TestSecondSignalEndsAtOnce(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: hang}\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: hang}\n"})
 	cmd, _, _ := process(t, dir, nil, "run", "s.yaml", "--out", "o", "--regions", "1", "--no-progress")
 	cmd.Stderr = nil
 	said, err := cmd.StderrPipe()
@@ -253,7 +253,7 @@ func TestContextEndsTheRunCleanly(t *testing.T) {
 
 func TestProgramExitCodes(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"ok.yaml": "model: probe\n", "bad.yaml": "model: nothing\n", "fails.yaml": "model: probe\nparams: {mode: panic}\n"})
+	dir := tempDirWith(t, map[string]string{"ok.yaml": "model: probe\n", "bad.yaml": "model: nothing\n", "fails.yaml": "model: probe\nparams: {mode: panic}\n"})
 	for file, want := range map[string]int{"ok.yaml": Done, "bad.yaml": BadUsage, "fails.yaml": Failed} {
 		cmd, _, errs := process(t, dir, nil, "run", file)
 		if code := exitCode(cmd.Run()); code != want {
@@ -271,9 +271,9 @@ func start(t *testing.T, cmd *exec.Cmd, path string) {
 	waitForData(t, path)
 }
 
-func TestSecondRunInOneFolderIsRefused(t *testing.T) {
+func TestSecondRunInOneDirectoryIsRefused(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
 	rows := filepath.Join(dir, "o", "rows.csv.partial")
 	first, _, _ := process(t, dir, nil, "run", "s.yaml", "--out", "o", "--no-progress")
 	start(t, first, rows)
@@ -299,7 +299,7 @@ func TestSecondRunInOneFolderIsRefused(t *testing.T) {
 func TestSignalDuringSetupEndsAtOnce(t *testing.T) {
 	t.Parallel()
 	for _, command := range []string{"run", "validate"} {
-		dir := folder(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: setup-hang}\n"})
+		dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: setup-hang}\n"})
 		cmd, out, errs := process(t, dir, nil, command, "s.yaml")
 		start(t, cmd, filepath.Join(dir, "setup-began"))
 		if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {

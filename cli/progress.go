@@ -46,25 +46,25 @@ type progress struct {
 	made time.Time
 	// running is set once setup has finished.
 	running bool
-	// seen and trouble are the values that see received last.
+	// seen and trouble are the values that update received last.
 	seen    session.Progress
 	trouble checkpointTrouble
 	// earlier and later are two samples, some seconds apart, from which the speed is computed.
-	earlier, later look
+	earlier, later progressSample
 	// advanced is the sample at which the simulated time last changed. The remaining time is
 	// estimated from it, so that the estimate does not grow while the run stays at one simulated
 	// time.
-	advanced look
+	advanced progressSample
 	// origin is the sample from which estimates are computed. For a cluster job it is the first
 	// sample, because the wall time of a job that resumed from an archive excludes the earlier
 	// work. For a local run it is the end of the last pause.
-	origin look
+	origin progressSample
 	// originEvents is the number of events at origin.
 	originEvents uint64
 }
 
-// look is a sample of a run's progress: its simulated time after some wall time.
-type look struct {
+// progressSample is a sample of a run's progress: its simulated time after some wall time.
+type progressSample struct {
 	elapsed time.Duration
 	now     sim.Time
 }
@@ -104,10 +104,10 @@ func (p *progress) every() time.Duration {
 func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	speed := p.speed(look{elapsed, n.Now})
+	speed := p.speed(progressSample{elapsed, n.Now})
 	p.running = true
 	if n.Now != p.advanced.now {
-		p.advanced = look{elapsed, n.Now}
+		p.advanced = progressSample{elapsed, n.Now}
 	}
 	if !p.due() {
 		return
@@ -132,7 +132,7 @@ func (p *progress) showPaused(now session.Progress, moved bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	// Reset the samples, so that the pause does not distort the speed.
-	p.running, p.origin, p.originEvents, p.later = true, look{now.Wall, now.Now}, now.Events, look{}
+	p.running, p.origin, p.originEvents, p.later = true, progressSample{now.Wall, now.Now}, now.Events, progressSample{}
 	if p.pauseShown = p.pauseShown && !moved; (p.bar || !p.pauseShown) && p.due() {
 		p.pauseShown = true
 		p.draw(fmt.Sprintf("paused at %v of %v", now.Now, now.End))
@@ -164,9 +164,9 @@ func (p *progress) draw(line string) {
 
 // speed returns the recent number of simulated seconds per wall second, or +Inf if that is not
 // known yet.
-func (p *progress) speed(at look) float64 {
+func (p *progress) speed(at progressSample) float64 {
 	// Start over at the first sample, and after a rollback to a checkpoint.
-	if p.later == (look{}) || at.elapsed < p.later.elapsed || at.now < p.later.now {
+	if p.later == (progressSample{}) || at.elapsed < p.later.elapsed || at.now < p.later.now {
 		p.earlier, p.later = at, at
 	}
 	speed := math.Inf(1)

@@ -28,7 +28,7 @@ func TestProgressWhileSettingUp(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var said strings.Builder
 			e := &env{models: []sim.Model{slow}, stdout: io.Discard, stderr: &said, firstLine: firstLine}
-			code := e.carryOut(t.Context(), []string{"simnode", "run", file, "--record=off", "--workers=1", fmt.Sprint("--no-progress=", quiet)})
+			code := e.execute(t.Context(), []string{"simnode", "run", file, "--record=off", "--workers=1", fmt.Sprint("--no-progress=", quiet)})
 			if code != Done || said.String() != want {
 				t.Errorf("quiet %v: said %q, want %q", quiet, &said, want)
 			}

@@ -25,7 +25,7 @@ pick the one with the highest term, then the highest index.
 
 Exit codes: 0 done, 1 the directory holds no usable log or its node is running, 2 bad usage.`,
 		Args: noArguments,
-		RunE: e.begin(func(*cobra.Command, []string) error { return e.recoverCluster(dir, dryRun, format.text) }),
+		RunE: e.wrapRun(func(*cobra.Command, []string) error { return e.recoverCluster(dir, dryRun, format.text) }),
 	}
 	cmd.Flags().StringVar(&dir, "data", "", "data directory `DIR` of the surviving node")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what the node's log holds")

@@ -11,7 +11,7 @@ import (
 // events are there from the resume on.
 func TestResumeWithAnotherRecording(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 5 min\nrecord: {formats: [csv]}\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 5 min\nrecord: {formats: [csv]}\n"})
 	ref, _ := reference(t, dir, "raw")
 	for _, change := range [][]string{
 		{"--record", "raw"},
@@ -21,7 +21,7 @@ func TestResumeWithAnotherRecording(t *testing.T) {
 		how := strings.Join(change, " ")
 		data, out := filepath.Join(t.TempDir(), "d"), filepath.Join(t.TempDir(), "o")
 		r := until(t, hasCheckpoint(data), "run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", out, "--record", "summary",
-			"--pace", slowly(t, dir), "--checkpoint-every-sim", "10 s", "--no-progress")
+			"--pace", slowPace(t, dir), "--checkpoint-every-sim", "10 s", "--no-progress")
 		if r.code != Stopped {
 			t.Fatalf("%s: exit %d: %s", how, r.code, r.stderr)
 		}

@@ -51,7 +51,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 	flags.StringVar(&f.Out, "out", "", "new output directory `DIR`; the output recorded so far is copied there")
 	f.balance.add(flags, "as last given for this run, or auto")
 	f.addLocal(flags)
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		isJob, err := meansJob(cmd, client, args)
 		if err != nil {
 			return err

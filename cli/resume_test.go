@@ -35,9 +35,9 @@ func savedScenarios() map[string]string {
 	}
 }
 
-// savedFolder creates a directory with text as s.yaml, and the input files of savedScenarios.
-func savedFolder(t testing.TB, text string) string {
-	return folder(t, map[string]string{"s.yaml": text, "airports.csv": airportsCSV, "flights.csv": flightsCSV,
+// scenarioDir creates a directory with text as s.yaml, and the input files of savedScenarios.
+func scenarioDir(t testing.TB, text string) string {
+	return tempDirWith(t, map[string]string{"s.yaml": text, "airports.csv": airportsCSV, "flights.csv": flightsCSV,
 		"p.rle": "x = 3, y = 3\nb2o$2ob$bo!\n"})
 }
 
@@ -94,16 +94,17 @@ func equalRuns(t testing.TB, how string, got, want ran) {
 // reference runs a scenario without interruption, and returns its results and its wall time.
 func reference(t testing.TB, dir, level string) (ran, time.Duration) {
 	t.Helper()
-	began := time.Now()
+	started := time.Now()
 	r := simnode(t.Context(), "run", filepath.Join(dir, "s.yaml"), "--out", filepath.Join(dir, "ref"), "--record", level, "--no-progress")
 	if r.code != Done {
 		t.Fatalf("exit %d: %s", r.code, r.stderr)
 	}
-	return ranIn(t, filepath.Join(dir, "ref")), time.Since(began)
+	return ranIn(t, filepath.Join(dir, "ref")), time.Since(started)
 }
 
-// often returns an interval that gives about ten checkpoints in a run of the given duration.
-func often(took time.Duration) string { return max(took/10, 20*time.Millisecond).String() }
+// checkpointInterval returns an interval that gives about ten checkpoints in a run of the given
+// duration.
+func checkpointInterval(took time.Duration) string { return max(took/10, 20*time.Millisecond).String() }
 
 // within runs a command in this process and interrupts it after the given time.
 func within(t testing.TB, after time.Duration, args ...string) result {
@@ -151,9 +152,9 @@ func hasGrown(path string) func() bool {
 	return func() bool { return size() > before }
 }
 
-// slowly returns the pace at which the reference run in dir would take 20 s. At that pace, a test
+// slowPace returns the pace at which the reference run in dir would take 20 s. At that pace, a test
 // has time to stop the run, however fast the engine is.
-func slowly(t testing.TB, dir string) string {
+func slowPace(t testing.TB, dir string) string {
 	t.Helper()
 	var s summary.Summary
 	if err := json.Unmarshal([]byte(read2(t, filepath.Join(dir, "ref", summary.File))), &s); err != nil {
@@ -186,13 +187,13 @@ func TestResumedRunsEqualUndisturbedOnes(t *testing.T) {
 			if testing.Short() && level == "raw" {
 				continue
 			}
-			dir := savedFolder(t, text)
+			dir := scenarioDir(t, text)
 			ref, took := reference(t, dir, level)
 			resumed := 0
 			for try := 0; resumed < want && try < 20; try++ {
 				data, out := filepath.Join(dir, fmt.Sprint("d", try)), filepath.Join(dir, fmt.Sprint("o", try))
 				random := func() time.Duration { return took/10 + rand.N(took+time.Millisecond) }
-				r := within(t, random(), "run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", out, "--record", level, "--checkpoint-every", often(took), "--no-progress")
+				r := within(t, random(), "run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", out, "--record", level, "--checkpoint-every", checkpointInterval(took), "--no-progress")
 				for i := 0; r.code == Stopped; i++ {
 					resumed++
 					after := random() / 2
@@ -239,12 +240,12 @@ func TestKilledRunsEqualUndisturbedOnes(t *testing.T) {
 			if testing.Short() && level == "raw" {
 				continue
 			}
-			dir := savedFolder(t, text)
+			dir := scenarioDir(t, text)
 			ref, took := reference(t, dir, level)
 			killed := 0
 			for try := 0; killed < want && try < 20; try++ {
 				data, out := fmt.Sprint("d", try), fmt.Sprint("o", try)
-				args := []string{"run", "s.yaml", "--data", data, "--out", out, "--record", level, "--checkpoint-every", often(took), "--no-progress"}
+				args := []string{"run", "s.yaml", "--data", data, "--out", out, "--record", level, "--checkpoint-every", checkpointInterval(took), "--no-progress"}
 				for kills := 0; ; kills++ {
 					cmd, _, errs := process(t, dir, nil, args...)
 					if err := cmd.Start(); err != nil {

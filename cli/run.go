@@ -51,7 +51,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 checkpoint dis
 	flags.BoolVar(&f.Fresh, "fresh", false, "delete the existing run in --data and start over")
 	flags.BoolVar(&f.Resume, "resume", false, "continue this run if --data or --archive holds it, and start it otherwise")
 	f.addLocal(flags)
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		f.File = e.locate(args[0])
 		if err := cmp.Or(f.parse(flags), f.checkData(flags)); err != nil {
 			return err
@@ -91,7 +91,7 @@ func (e *env) run(ctx context.Context, f *runFlags, format string) (err error) {
 	if err == nil {
 		return nil
 	}
-	return toldError{err, code}
+	return printedError{err, code}
 }
 
 // follow executes a run, shows its progress and prints its summary.
@@ -107,7 +107,7 @@ func (e *env) follow(ctx context.Context, f *runFlags, p *progress, format strin
 		if now.End > 0 && endAnnouncing == nil {
 			endAnnouncing = announceStop(ctx, p)
 		}
-		p.see("", now)
+		p.update("", now)
 	})
 	if endAnnouncing != nil {
 		endAnnouncing()

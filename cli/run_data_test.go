@@ -27,7 +27,7 @@ const (
 	resultsName     = "results"
 	lockFile        = ".lock"
 	partialEnd      = ".partial"
-	runFolder       = ".simnode-run-"
+	runDirPrefix    = ".simnode-run-"
 	nodesPrefix     = "nodes-"
 )
 
@@ -40,7 +40,7 @@ const endless = "model: probe\nend: 10000 d\npace: 1000\nrecord: {formats: [csv,
 // checkpoints.
 func suspended(t testing.TB, text string, checkpoints int, args ...string) (dir string) {
 	t.Helper()
-	dir = folder(t, map[string]string{"s.yaml": text})
+	dir = tempDirWith(t, map[string]string{"s.yaml": text})
 	data := filepath.Join(dir, "d")
 	// The checkpoint interval never elapses, so each stop takes exactly one checkpoint.
 	first := append([]string{"run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", filepath.Join(dir, "o"), "--checkpoint-every", "10 d", "--no-progress"}, args...)
@@ -140,7 +140,7 @@ func reseal(t testing.TB, data string, change func(*settings)) {
 
 // Every refusal of a run directory is one line that says what is wrong and what to do. It changes
 // nothing on disk.
-func TestRunFolderRefusals(t *testing.T) {
+func TestRunDirectoryRefusals(t *testing.T) {
 	t.Parallel()
 	// Some cases need a scenario file without a pace.
 	dir := suspended(t, strings.Replace(endless, "pace: 1000\n", "", 1), 2, "--pace", "1000")
@@ -415,10 +415,10 @@ func TestResumeWithAnotherEnd(t *testing.T) {
 }
 
 // SIGINT or SIGTERM causes a final checkpoint, exit code 75, and a line that says how to resume.
-func TestFault35Sigterm(t *testing.T) {
+func TestSignalTakesFinalCheckpoint(t *testing.T) {
 	t.Parallel()
 	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
-		dir := folder(t, map[string]string{"s.yaml": endless})
+		dir := tempDirWith(t, map[string]string{"s.yaml": endless})
 		cmd, out, errs := process(t, dir, nil, "run", "s.yaml", "--out", "o", "--data", "d", "-o", "json", "--no-progress")
 		start(t, cmd, filepath.Join(dir, "o", "rows.csv.partial"))
 		if err := cmd.Process.Signal(s); err != nil {
@@ -446,7 +446,7 @@ func TestGraceAndSecondSignal(t *testing.T) {
 		{"100ms", Stopped, "stopping; press Ctrl-C again to quit\nstopped; the final checkpoint was not written within 100ms; there is no checkpoint yet, so the run will start over; resume with: simnode resume d\n"},
 		{"1 h", Interrupted, "stopping; press Ctrl-C again to quit\n"},
 	} {
-		dir := folder(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: hang}\n"})
+		dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: hang}\n"})
 		cmd, _, _ := process(t, dir, nil, "run", "s.yaml", "--out", "o", "--data", "d", "--grace", c.grace, "--regions", "1", "--no-progress")
 		cmd.Stderr = nil
 		said, err := cmd.StderrPipe()
@@ -465,7 +465,7 @@ func TestGraceAndSecondSignal(t *testing.T) {
 				t.Fatal(err)
 			}
 			text.Write(line)
-			time.Sleep(2 * together)
+			time.Sleep(2 * signalWindow)
 			_ = cmd.Process.Signal(syscall.SIGTERM)
 		}
 		_, _ = io.Copy(&text, said)
@@ -485,9 +485,9 @@ func waitForSecondHang(t *testing.T, dir string) {
 }
 
 // A directory with unrelated files is refused and left unchanged.
-func TestRefusedFolderIsLeftAlone(t *testing.T) {
+func TestRefusedDirectoryIsLeftAlone(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": endless})
+	dir := tempDirWith(t, map[string]string{"s.yaml": endless})
 	before := tree(t, dir)
 	if r := simnode(t.Context(), "run", filepath.Join(dir, "s.yaml"), "--data", dir, "--no-progress"); r.code != BadUsage || !strings.Contains(r.stderr, "s.yaml, which is not part of a run") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)

@@ -17,8 +17,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// mostKept is the maximum of the flags that count checkpoints.
-const mostKept = 1_000_000
+// maxKept is the maximum of the flags that count checkpoints.
+const maxKept = 1_000_000
 
 // runFlags holds the flags that describe a run. The run, resume, submit and validate commands each
 // use a subset.
@@ -38,7 +38,7 @@ func (e *env) newRunFlags() *runFlags {
 	return &runFlags{
 		Options: session.Options{Models: e.models, Program: e.program, Disk: e.disk, HungAfter: e.hungAfter},
 		regions: count{most: node.MaxRegions}, workers: count{most: node.MaxRegions}, nodes: count{most: supervisor.MaxNodes},
-		keep: count{most: mostKept}, keepEvery: count{most: mostKept}, record: word{allowed: record.Levels(), name: "LEVEL"},
+		keep: count{most: maxKept}, keepEvery: count{most: maxKept}, record: word{allowed: record.Levels(), name: "LEVEL"},
 	}
 }
 

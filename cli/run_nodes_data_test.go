@@ -98,7 +98,7 @@ func (l leg) end(t *testing.T, cmd *exec.Cmd) {
 
 // A run starts on one number of nodes and resumes on others, and in one process, after SIGTERM and
 // after SIGKILL. Its results equal those of an uninterrupted run.
-func TestFault36RunsGoOnOnOtherNumbersOfNodes(t *testing.T) {
+func TestResumeOnOtherNumbersOfNodes(t *testing.T) {
 	t.Parallel()
 	run := func(more ...string) []string {
 		return append([]string{"run", "s.yaml", "--data", "d", "--out", "o"}, more...)
@@ -127,20 +127,20 @@ func TestFault36RunsGoOnOnOtherNumbersOfNodes(t *testing.T) {
 			for way, legs := range ways {
 				t.Run(fmt.Sprint(model, " ", level, " ", way), func(t *testing.T) {
 					t.Parallel()
-					goOn(t, longer.Replace(text), level, legs)
+					runInLegs(t, longer.Replace(text), level, legs)
 				})
 			}
 		}
 	}
 }
 
-// goOn executes a run in legs, then resumes it to its end and compares it with the reference.
-func goOn(t *testing.T, text, level string, legs []leg) {
+// runInLegs executes a run in legs, then resumes it to its end and compares it with the reference.
+func runInLegs(t *testing.T, text, level string, legs []leg) {
 	t.Helper()
-	dir := savedFolder(t, text)
+	dir := scenarioDir(t, text)
 	ref, _ := reference(t, dir, level)
 	legs = slices.Clone(legs)
-	legs[0].args = append(legs[0].args, "--record", level, "--pace", slowly(t, dir))
+	legs[0].args = append(legs[0].args, "--record", level, "--pace", slowPace(t, dir))
 	interrupted := 0
 	for i, l := range legs {
 		code, said := l.run(t, dir)
@@ -179,9 +179,9 @@ func program(t *testing.T, args ...string) result {
 // leftByNodes returns a directory with a run that nodes executed until SIGTERM, and its reference.
 func leftByNodes(t *testing.T, more ...string) (dir string, ref ran) {
 	t.Helper()
-	dir = savedFolder(t, strings.Replace(savedScenarios()["phold"], "end: 40 s", "end: 60 s", 1))
+	dir = scenarioDir(t, strings.Replace(savedScenarios()["phold"], "end: 40 s", "end: 60 s", 1))
 	ref, _ = reference(t, dir, "statistical")
-	l := leg{args: append([]string{"run", "s.yaml", "--data", "d", "--out", "o", "--nodes", "2", "--pace", slowly(t, dir)}, more...)}
+	l := leg{args: append([]string{"run", "s.yaml", "--data", "d", "--out", "o", "--nodes", "2", "--pace", slowPace(t, dir)}, more...)}
 	if code, said := l.run(t, dir); code != Stopped {
 		t.Fatalf("exit %d: %s", code, said)
 	}
@@ -192,7 +192,7 @@ func leftByNodes(t *testing.T, more ...string) (dir string, ref ran) {
 // A run that is killed before its first checkpoint starts again with all its original settings.
 func TestResumeOnNodesFromTheBeginning(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": slowScenario})
+	dir := tempDirWith(t, map[string]string{"s.yaml": slowScenario})
 	given := []string{"--seed", "7", "--end", "20 s", "--set", "params.entities=10", "--record", "statistical"}
 	ref := simnode(t.Context(), append([]string{"run", filepath.Join(dir, "s.yaml"), "--out", filepath.Join(dir, "ref"), "--set", "params.mode=fine"}, given...)...)
 	if ref.code != Done {
@@ -212,7 +212,7 @@ func TestResumeOnNodesFromTheBeginning(t *testing.T) {
 
 // A node that is killed just after a resume is replaced, and the run recovers from the checkpoint
 // that it resumed from.
-func TestFault1ResumedNodeKilled(t *testing.T) {
+func TestNodeKilledJustAfterResume(t *testing.T) {
 	t.Parallel()
 	dir, ref := leftByNodes(t)
 	r := startOnNodes(t, dir, "resume", "d", "--nodes", "3", "--pace", "20", "--checkpoint-every", "1h")
@@ -274,14 +274,14 @@ func TestGraceOfNodes(t *testing.T) {
 		"300ms": "stopping; press Ctrl-C again to quit\nstopped; the final checkpoint was not written: timed out after 300ms; there is no checkpoint yet, so the run will start over; resume with: simnode resume d\n",
 		"1 h":   "stopping; press Ctrl-C again to quit\n",
 	} {
-		dir := folder(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: hang}\n"})
+		dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: hang}\n"})
 		r := startOnNodes(t, dir, "run", "s.yaml", "--out", "o", "--data", "d", "--nodes", "2", "--grace", grace)
 		waitForSecondHang(t, dir)
 		_ = r.cmd.Process.Signal(syscall.SIGTERM)
 		code := Stopped
 		if grace == "1 h" {
 			r.said(want)
-			time.Sleep(2 * together)
+			time.Sleep(2 * signalWindow)
 			_ = r.cmd.Process.Signal(syscall.SIGTERM)
 			code = Interrupted
 		}
@@ -295,9 +295,9 @@ func TestGraceOfNodes(t *testing.T) {
 
 // A run that its model failed can be resumed, and fails in the same way, in one process and on
 // nodes.
-func TestFailureOnNodesWithAFolder(t *testing.T) {
+func TestFailureOnNodesWithRunDirectory(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: panic}\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: panic}\n"})
 	data := filepath.Join(dir, "d")
 	first := program(t, "run", filepath.Join(dir, "s.yaml"), "--data", data, "--out", filepath.Join(dir, "o"), "--nodes", "2", "--no-progress")
 	if first.code != Failed || !strings.Contains(first.stderr, "index out of range") || first.stdout != "" {

@@ -90,9 +90,9 @@ func (r *onNodes) ends(code int) {
 
 // The node processes of a run are killed one after another, including the coordinator's. The run
 // recovers from a checkpoint, and its results equal those of an uninterrupted run.
-func TestFault1RunNodesKilledInTurn(t *testing.T) {
+func TestRunSurvivesSuccessiveNodeKills(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": slowScenario, "ref.yaml": strings.Replace(slowScenario, "slow", "fine", 1)})
+	dir := tempDirWith(t, map[string]string{"s.yaml": slowScenario, "ref.yaml": strings.Replace(slowScenario, "slow", "fine", 1)})
 	if r := simnode(t.Context(), "run", filepath.Join(dir, "ref.yaml"), "--out", filepath.Join(dir, "ref")); r.code != Done {
 		t.Fatalf("exit %d: %s", r.code, r.stderr)
 	}
@@ -122,10 +122,10 @@ func TestFault1RunNodesKilledInTurn(t *testing.T) {
 // A run fails with a clear error if a node cannot be restarted.
 func TestRunNodesGivesUp(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
 	r := startOnNodes(t, dir, "run", "s.yaml", "--out", "o", "--nodes", "2", "--checkpoint-every", "none")
 	waitRunning(t, dir)
-	data, err := filepath.Glob(filepath.Join(dir, "o", runFolder+"*", "node-2"))
+	data, err := filepath.Glob(filepath.Join(dir, "o", runDirPrefix+"*", "node-2"))
 	if err != nil || len(data) != 1 {
 		t.Fatal(data, err)
 	}
@@ -145,7 +145,7 @@ func TestRunNodesGivesUp(t *testing.T) {
 // Ctrl-C ends a run cleanly even just after a node was lost.
 func TestRunNodesInterruptedWhileOneIsLost(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
 	r := startOnNodes(t, dir, "run", "s.yaml", "--out", "o", "--nodes", "2", "--checkpoint-every", "100ms")
 	waitRunning(t, dir)
 	r.kill("node-1")

@@ -24,11 +24,11 @@ func children(t *testing.T, pid int) []int {
 	if _, err := os.Stat("/proc/thread-self/children"); err != nil {
 		t.Skipf("this system does not tell the children of a process: %v", err)
 	}
-	return childrenIfTold(pid)
+	return childrenIfListed(pid)
 }
 
-// childrenIfTold is like children, but returns nil on a system that does not list them.
-func childrenIfTold(pid int) (list []int) {
+// childrenIfListed is like children, but returns nil on a system that does not list them.
+func childrenIfListed(pid int) (list []int) {
 	// the pattern is well formed
 	tasks, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid))
 	for _, task := range tasks {
@@ -106,7 +106,7 @@ func TestRunNodesEqualsOneProcess(t *testing.T) {
 			t.Parallel()
 			var first map[string]string
 			for _, how := range ways {
-				dir := folder(t, map[string]string{"s.yaml": text, "airports.csv": airportsCSV, "flights.csv": flightsCSV, "p.rle": "x = 3, y = 3\nb2o$2ob$bo!\n"})
+				dir := tempDirWith(t, map[string]string{"s.yaml": text, "airports.csv": airportsCSV, "flights.csv": flightsCSV, "p.rle": "x = 3, y = 3\nb2o$2ob$bo!\n"})
 				cmd, out, errs := process(t, dir, nil, append([]string{"run", "s.yaml", "--out", "o", "-o", "json"}, how...)...)
 				if err := cmd.Run(); err != nil {
 					t.Fatalf("%v: %v: %s", how, err, errs)
@@ -151,7 +151,7 @@ func TestRunNodesFailsAsOneProcess(t *testing.T) {
 			var first result
 			var files []string
 			for _, how := range [][]string{{"--regions", "4"}, {"--nodes", "2"}} {
-				dir := folder(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: " + mode + "}\n"})
+				dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: " + mode + "}\n"})
 				cmd, out, errs := process(t, dir, nil, append([]string{"run", "s.yaml", "--out", "o"}, how...)...)
 				r := result{exitCode(cmd.Run()), out.String(), errs.String()}
 				checkClean(t, filepath.Join(dir, "o"))
@@ -184,7 +184,7 @@ func TestRunNodesFailsAsOneProcess(t *testing.T) {
 // too, so no recovery is attempted.
 func TestRunNodesFailsBeforeTheEnd(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: nan}\nend: 1 h\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: nan}\nend: 1 h\n"})
 	cmd, _, errs := process(t, dir, nil, "run", "s.yaml", "--out", "o", "--nodes", "2", "--pace", "10", "--no-progress")
 	if code := exitCode(cmd.Run()); code != Failed || strings.Count(errs.String(), "\n") != 1 || !strings.Contains(errs.String(), "observe finite numbers") {
 		t.Errorf("exit %d: %s", code, errs)
@@ -193,7 +193,7 @@ func TestRunNodesFailsBeforeTheEnd(t *testing.T) {
 
 func TestRunNodesInterrupted(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\nrecord: {formats: [csv, parquet]}\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\nrecord: {formats: [csv, parquet]}\n"})
 	cmd, out, errs := process(t, dir, nil, "run", "s.yaml", "--out", "o", "-o", "json", "--nodes", "2")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -217,7 +217,7 @@ func TestRunNodesInterrupted(t *testing.T) {
 // A run whose parent process is killed leaves no node processes or node data behind.
 func TestRunNodesKilled(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
 	cmd, _, _ := process(t, dir, nil, "run", "s.yaml", "--out", "o", "--nodes", "3", "--no-progress")
 	cmd.Stdout, cmd.Stderr = nil, nil
 	if err := cmd.Start(); err != nil {
@@ -259,7 +259,7 @@ func TestRunNodesRefuses(t *testing.T) {
 // A manually started node forms a single-node cluster and serves the cluster commands.
 func TestNodeServesCommands(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\n", "node.yaml": "cluster_name: north\nlog_level: warn\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n", "node.yaml": "cluster_name: north\nlog_level: warn\n"})
 	cmd, _, errs := process(t, dir, []string{"SIMNODE_NAME=first"}, "node", "--config", "node.yaml", "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0", "-o", "json")
 	cmd.Stdout = nil
 	stdout, err := cmd.StdoutPipe()
@@ -313,7 +313,7 @@ func TestNodeServesCommands(t *testing.T) {
 }
 
 func TestNodeRefuses(t *testing.T) {
-	dir := folder(t, map[string]string{"node.yaml": "role: worker\nrole: both\n", "bad.yaml": "rôle: x\n",
+	dir := tempDirWith(t, map[string]string{"node.yaml": "role: worker\nrole: both\n", "bad.yaml": "rôle: x\n",
 		"all.yaml": "nmae: x\njoin: {a: b}\nrole: boss\nxyz: 1\n", "tokens": "word\n"})
 	for args, want := range map[string]string{
 		"--role boss":       `--role: "boss": use one of both, coordinator, worker`,

@@ -12,9 +12,9 @@ import (
 
 // The same command line starts a run, resumes it after each signal, and prints its summary again
 // once it has finished.
-func TestRunResumeBeginsOrContinues(t *testing.T) {
+func TestRunResumeStartsOrResumes(t *testing.T) {
 	t.Parallel()
-	dir := savedFolder(t, savedScenarios()["phold"])
+	dir := scenarioDir(t, savedScenarios()["phold"])
 	ref, _ := reference(t, dir, "statistical")
 	args := []string{"run", "s.yaml", "--data", "d", "--out", "o", "--resume", "--archive", "a", "--record", "statistical", "--pace", "0.5"}
 	if err := os.MkdirAll(filepath.Join(dir, "d", "lost+found"), 0o700); err != nil {
@@ -41,7 +41,7 @@ func TestRunResumeBeginsOrContinues(t *testing.T) {
 
 func TestResumeAsksWhatANameMeans(t *testing.T) {
 	k := startCluster(t)
-	t.Chdir(folder(t, map[string]string{"s.yaml": "model: probe\n"}))
+	t.Chdir(tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"}))
 	for _, data := range []string{"job-1", "job-2"} {
 		if r := simnode(t.Context(), "run", "s.yaml", "--data", data, "--out", "job-3"); r.code != Done {
 			t.Fatal(r.stderr)

@@ -35,13 +35,13 @@ JOB is optional if only one job is unfinished. Ctrl-C stops waiting but does not
 			return err
 		}
 		if noWait {
-			return e.told(f, job, "save", fmt.Sprintf("%s: checkpoint requested", summary.OneLine(job)))
+			return e.printRequested(f, job, "save", fmt.Sprintf("%s: checkpoint requested", summary.OneLine(job)))
 		}
 		j, err := run.AwaitSaved(ctx, after)
 		if err != nil {
 			return err
 		}
-		return e.toldCheckpoint(f, j, "saved")
+		return e.printCheckpoint(f, j, "saved")
 	})
 }
 
@@ -70,18 +70,18 @@ A job that takes no checkpoints cannot be suspended; pause it instead.
 			return err
 		}
 		if noWait {
-			return e.told(f, job, string(control.Suspending), fmt.Sprintf("%s: suspend requested", summary.OneLine(job)))
+			return e.printRequested(f, job, string(control.Suspending), fmt.Sprintf("%s: suspend requested", summary.OneLine(job)))
 		}
 		j, err := run.AwaitSuspended(ctx)
 		if err != nil {
 			return err
 		}
-		return e.toldCheckpoint(f, j, "suspended")
+		return e.printCheckpoint(f, j, "suspended")
 	})
 }
 
-// told prints the confirmation of a request.
-func (e *env) told(f *clientFlags, job, asked, text string) error {
+// printRequested prints the confirmation of a request.
+func (e *env) printRequested(f *clientFlags, job, asked, text string) error {
 	if f.format.text == "json" {
 		return e.printJSON(struct {
 			Job   string `json:"job"`
@@ -92,8 +92,8 @@ func (e *env) told(f *clientFlags, job, asked, text string) error {
 	return err
 }
 
-// toldCheckpoint prints the newest checkpoint of a job.
-func (e *env) toldCheckpoint(f *clientFlags, j *api.JobStatus, what string) error {
+// printCheckpoint prints the newest checkpoint of a job.
+func (e *env) printCheckpoint(f *clientFlags, j *api.JobStatus, what string) error {
 	if f.format.text == "json" {
 		return e.printJSON(struct {
 			Job        string        `json:"job"`

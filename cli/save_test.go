@@ -47,7 +47,7 @@ func TestSaveAndSuspend(t *testing.T) {
 }
 
 // The wait for a suspension's checkpoint also ends if the job ends or is resumed.
-func TestSuspendInVain(t *testing.T) {
+func TestWaitForSuspensionEndsWithPhaseChange(t *testing.T) {
 	k := startCluster(t)
 	cmd := new(cobra.Command)
 	f := new(env).clientFlags(cmd)

@@ -13,10 +13,10 @@ func TestSignalsTogetherAreOne(t *testing.T) {
 		signals := make(chan os.Signal, 3)
 		stops, ended := 0, false
 		go func() {
-			twice(signals, func() { stops++ })
+			awaitSecondSignal(signals, func() { stops++ })
 			ended = true
 		}()
-		for _, after := range []time.Duration{0, 0, together / 2, together/2 - 1} {
+		for _, after := range []time.Duration{0, 0, signalWindow / 2, signalWindow/2 - 1} {
 			time.Sleep(after)
 			signals <- os.Interrupt
 			synctest.Wait()

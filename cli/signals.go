@@ -24,7 +24,7 @@ func (e *env) untilSignal() context.Context {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
-		twice(signals, cancel)
+		awaitSecondSignal(signals, cancel)
 		e.termination.End("interrupted by a second signal, without waiting for a clean stop")
 		if e.batch.Load() {
 			os.Exit(Stopped)
@@ -34,26 +34,27 @@ func (e *env) untilSignal() context.Context {
 	return ctx
 }
 
-// together is the window within which several signals count as one. Some programs signal both a
+// signalWindow is the window within which several signals count as one. Some programs signal both a
 // process and its process group.
-const together = 100 * time.Millisecond
+const signalWindow = 100 * time.Millisecond
 
-// twice calls stop at the first signal and returns at the second. SIGHUP never counts as the
-// second: a closing terminal sends several, and none of them means to abandon the final checkpoint.
-func twice(signals <-chan os.Signal, stop func()) {
+// awaitSecondSignal calls stop at the first signal and returns at the second. SIGHUP never counts
+// as the second: a closing terminal sends several, and none of them means to abandon the final
+// checkpoint.
+func awaitSecondSignal(signals <-chan os.Signal, stop func()) {
 	<-signals
 	stop()
 	for first := time.Now(); ; {
-		if s := <-signals; s != syscall.SIGHUP && time.Since(first) >= together {
+		if s := <-signals; s != syscall.SIGHUP && time.Since(first) >= signalWindow {
 			return
 		}
 	}
 }
 
-// forgiving wraps standard output and discards writes once the reader has gone, so that a closed
-// pipe or terminal changes neither what a command does nor its exit code. Other errors, such as a
-// full disk, are returned.
-type forgiving struct {
+// discardingWriter wraps standard output and discards writes once the reader has gone, so that a
+// closed pipe or terminal changes neither what a command does nor its exit code. Other errors, such
+// as a full disk, are returned.
+type discardingWriter struct {
 	w        io.Writer
 	terminal bool
 	// unread is done when the reader has gone.
@@ -61,15 +62,15 @@ type forgiving struct {
 	gone   func()
 }
 
-func newForgiving(w io.Writer) *forgiving {
+func newDiscardingWriter(w io.Writer) *discardingWriter {
 	file, isFile := w.(*os.File)
-	f := &forgiving{w: w, terminal: isFile && term.IsTerminal(int(file.Fd()))}
+	f := &discardingWriter{w: w, terminal: isFile && term.IsTerminal(int(file.Fd()))}
 	f.unread, f.gone = context.WithCancel(context.Background())
 	return f
 }
 
 // Write implements io.Writer.
-func (f *forgiving) Write(p []byte) (int, error) {
+func (f *discardingWriter) Write(p []byte) (int, error) {
 	n, err := f.w.Write(p)
 	if errors.Is(err, syscall.EPIPE) || f.terminal && errors.Is(err, syscall.EIO) {
 		f.gone()

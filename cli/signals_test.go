@@ -38,7 +38,7 @@ func TestHangUpWithClosedOutput(t *testing.T) {
 	signal.Notify(caught, syscall.SIGHUP)
 	defer signal.Stop(caught)
 	for want, more := range map[int][]string{Interrupted: nil, Stopped: {"--data", "d"}} {
-		dir := folder(t, map[string]string{"s.yaml": endless})
+		dir := tempDirWith(t, map[string]string{"s.yaml": endless})
 		cmd, _, _ := process(t, dir, nil, append([]string{"run", "s.yaml", "--out", "o"}, more...)...)
 		cmd.Stdout, cmd.Stderr = closedPipe(t), closedPipe(t)
 		if err := cmd.Start(); err != nil {
@@ -74,7 +74,7 @@ func waitForRows(t *testing.T, dir string, size int64) int64 {
 
 func TestNohupKeepsTheRunGoing(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": endless})
+	dir := tempDirWith(t, map[string]string{"s.yaml": endless})
 	cmd, _, errs := process(t, dir, nil, "run", "s.yaml", "--out", "o", "--no-progress")
 	cmd.Path, cmd.Err = exec.LookPath("nohup")
 	cmd.Args = append([]string{"nohup"}, cmd.Args...)
@@ -100,7 +100,7 @@ func TestHangUpIsNeverTheSecondSignal(t *testing.T) {
 			}
 		}()
 		start := time.Now()
-		if twice(signals, func() { stops++ }); stops != 1 || time.Since(start) != 3*time.Second {
+		if awaitSecondSignal(signals, func() { stops++ }); stops != 1 || time.Since(start) != 3*time.Second {
 			t.Errorf("%d stops, quit after %v", stops, time.Since(start))
 		}
 	})
@@ -117,11 +117,11 @@ func TestClosedOutputKeepsTheExitCode(t *testing.T) {
 
 func TestCancelledCommandsExitAsInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	e, err := &env{stderr: io.Discard, began: true}, fmt.Errorf("checkpoint 1, region 0: %w", context.Canceled)
-	if code := e.exit(byInterrupt(ctx, err)); code != Failed {
+	e, err := &env{stderr: io.Discard, started: true}, fmt.Errorf("checkpoint 1, region 0: %w", context.Canceled)
+	if code := e.exit(replaceCanceled(ctx, err)); code != Failed {
 		t.Errorf("exit %d without a signal", code)
 	}
-	if cancel(); e.exit(byInterrupt(ctx, err)) != Interrupted {
+	if cancel(); e.exit(replaceCanceled(ctx, err)) != Interrupted {
 		t.Errorf("not exit %d after a signal", Interrupted)
 	}
 }

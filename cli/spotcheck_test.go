@@ -50,7 +50,7 @@ func (b rebuilt) says(edited bool, code int, text string, args ...string) {
 // executed.
 func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 	const differs, agrees = "this one gives other events or states", "agrees with it in a spot check"
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
 	t.Chdir(dir)
 	b := rebuild(t, dir)
 

@@ -10,7 +10,7 @@ import (
 )
 
 // Status reports that checkpoints cannot be stored: for one job, for all jobs, and as JSON.
-func TestStatusTellsWhatIsNotSaved(t *testing.T) {
+func TestStatusReportsCheckpointTrouble(t *testing.T) {
 	k := startCluster(t)
 	why := "checkpoint 5 was abandoned: node b cannot store its part: no room"
 	k.put(control.Job{ID: "job-1", Name: "n", Phase: control.Running, Epoch: 1}, api.Progress{CheckpointTrouble: why})

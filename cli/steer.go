@@ -25,9 +25,9 @@ import (
 // The commands in this file steer the live view of a cluster job or of a run with --view.
 
 const (
-	// viewPatience is how long a command waits for a view that cannot answer yet, for instance
+	// viewTimeout is how long a command waits for a view that cannot answer yet, for instance
 	// during its job's setup or recovery.
-	viewPatience = 30 * time.Second
+	viewTimeout = 30 * time.Second
 	// viewPoll is the longest interval between two polls of a view.
 	viewPoll = 100 * time.Millisecond
 )
@@ -105,7 +105,7 @@ func pauseFor(ctx context.Context, d time.Duration) error {
 func askView[A any](ctx context.Context, v *jobView, name string, query url.Values) (*A, error) {
 	for begun := time.Now(); ; {
 		answer, err := api.ViewAnswer[A](v.client.View(ctx, v.job, view.Call{Name: name, Query: query.Encode()}))
-		if e, ok := errors.AsType[*api.Error](err); !ok || e.Kind != api.Unavailable || time.Since(begun) > viewPatience {
+		if e, ok := errors.AsType[*api.Error](err); !ok || e.Kind != api.Unavailable || time.Since(begun) > viewTimeout {
 			return answer, err
 		}
 		if err := pauseFor(ctx, viewPoll); err != nil {
@@ -114,9 +114,9 @@ func askView[A any](ctx context.Context, v *jobView, name string, query url.Valu
 	}
 }
 
-// give waits until the view is available and then sends a command. It never sends the command
-// twice.
-func (v *jobView) give(ctx context.Context, c view.Command) (*view.State, error) {
+// sendCommand waits until the view is available and then sends a command. It never sends the
+// command twice.
+func (v *jobView) sendCommand(ctx context.Context, c view.Command) (*view.State, error) {
 	if _, err := askView[view.State](ctx, v, "state", nil); err != nil {
 		return nil, err
 	}
@@ -126,7 +126,7 @@ func (v *jobView) give(ctx context.Context, c view.Command) (*view.State, error)
 // steerReplay sends a command to the view of a finished job, if that view shows a replay. It
 // reports whether the command was accepted.
 func steerReplay(ctx context.Context, c *api.Client, args []string, command view.Command) (job string, done bool) {
-	ctx, cancel := context.WithTimeout(ctx, viewPatience)
+	ctx, cancel := context.WithTimeout(ctx, viewTimeout)
 	defer cancel()
 	job, err := pickAny(ctx, c, args)
 	if err != nil {
@@ -144,7 +144,7 @@ func steerReplay(ctx context.Context, c *api.Client, args []string, command view
 
 // move sends a command, waits until the view stops moving, and prints its position.
 func (v *jobView) move(ctx context.Context, c view.Command) error {
-	s, err := v.give(ctx, c)
+	s, err := v.sendCommand(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -256,7 +256,7 @@ change the results, and a paused run stays paused.`,
 				return err
 			}
 		}
-		return v.told(v.flags, v.job, "pace", fmt.Sprintf("%s: pace %s requested", summary.OneLine(v.job), text))
+		return v.printRequested(v.flags, v.job, "pace", fmt.Sprintf("%s: pace %s requested", summary.OneLine(v.job), text))
 	})
 }
 
@@ -276,7 +276,7 @@ matches when it becomes true. Without any of them, it only lists the breakpoints
 	flags.StringVar(&b.Event, "event", "", "match events of this `NAME`")
 	flags.StringVar(&remove, "delete", "", "delete breakpoint `N`, or all")
 	return e.onView(cmd, "[TIME|CONDITION]", func(ctx context.Context, v *jobView, at string) error {
-		c, err := breakOrder(b, at, entity, remove)
+		c, err := parseBreakArgs(b, at, entity, remove)
 		if err = cmp.Or(notEmpty(flags, "entity", "kind", "event", "delete"), err); err != nil {
 			return err
 		}
@@ -284,7 +284,7 @@ matches when it becomes true. Without any of them, it only lists the breakpoints
 		if c.Action == "" {
 			s, err = askView[view.State](ctx, v, "state", nil)
 		} else {
-			s, err = v.give(ctx, c)
+			s, err = v.sendCommand(ctx, c)
 		}
 		if err != nil {
 			return err
@@ -293,9 +293,9 @@ matches when it becomes true. Without any of them, it only lists the breakpoints
 	})
 }
 
-// breakOrder converts the arguments of break into a command. Its Action is empty if the breakpoints
-// are only to be listed.
-func breakOrder(b view.Breakpoint, at, entity, remove string) (c view.Command, err error) {
+// parseBreakArgs converts the arguments of break into a command. Its Action is empty if the
+// breakpoints are only to be listed.
+func parseBreakArgs(b view.Breakpoint, at, entity, remove string) (c view.Command, err error) {
 	if strings.ContainsAny(at, "<>=!") {
 		b.When = at
 	} else {

@@ -50,6 +50,6 @@ func (e *env) move(name string, to control.Phase, ask func(*session.Job, context
 		if err != nil {
 			return err
 		}
-		return e.told(f, job, string(to), fmt.Sprintf("%s: %s requested", summary.OneLine(job), name))
+		return e.printRequested(f, job, string(to), fmt.Sprintf("%s: %s requested", summary.OneLine(job), name))
 	}
 }

@@ -87,7 +87,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		_, err = fmt.Fprintln(e.stdout, summary.OneLine(job.ID))
 		return err
 	}
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		if err := cmp.Or(notEmpty(flags, "job-key", "key"), checkOut(flags, f.Out, watch)); err != nil {
 			return err
 		}

@@ -10,7 +10,7 @@ import (
 
 func TestSubmitGivesWhatSweepGives(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\nsweep: {replications: 4, outputs: [series.ticks.sum]}\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\nsweep: {replications: 4, outputs: [series.ticks.sum]}\n"})
 	a := daemonAt(t, dir, "a", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0")
 	ask := func(args ...string) result { return simnode(t.Context(), append(args, "--cluster", a.at.API)...) }
 	file, here, there := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "here"), filepath.Join(dir, "there")

@@ -133,7 +133,7 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	flags.StringVar(&f.only, "only", "", "run only `POINT:REPLICATION`, in this process, and print its row")
 	flags.BoolVar(&f.options.Fresh, "fresh", false, "discard the runs stored in --out")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		return e.sweepFile(cmd, f, args[0])
 	})
 	cmd.AddCommand(e.sweepPlan(), e.sweepMerge())
@@ -296,7 +296,7 @@ those of a single machine. If the precision asked for needs more runs than the p
 	cmd.Flags().StringVar(&f.options.Out, "out", "", "output directory or s3:// URL `WHERE` (default: the source if there is only one, else out/NAME-sweep)")
 	cmd.Flags().BoolVar(&complete, "complete", false, "also run here what unfinished parts have left")
 	cmd.Flags().BoolVar(&f.quiet, "no-progress", false, "do not show progress")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		parts, err := sweep.FindParts(cmd.Context(), args, e.models)
 		if err != nil {
 			return stoppedOr(cmd.Context(), err, "before the merge")
@@ -326,7 +326,7 @@ from trials of up to three points, of at most 5 s each.`,
 	}
 	f.addSpec(cmd.Flags())
 	f.addMachine(cmd)
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		f.yes = true
 		s, err := e.loadSweep(cmd, f, args[0])
 		if err != nil {

@@ -25,7 +25,7 @@ func rowsStored(out string) (n int) {
 
 func TestSweepInterruptedTwentyTimes(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\nparams: {mode: slow}\nsweep: {outputs: [series.ticks.sum]}\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\nparams: {mode: slow}\nsweep: {outputs: [series.ticks.sum]}\n"})
 	times, interrupted := 20, 0
 	if testing.Short() {
 		times = 4
@@ -41,7 +41,7 @@ func TestSweepInterruptedTwentyTimes(t *testing.T) {
 			time.Sleep(time.Millisecond)
 		}
 		time.Sleep(rand.N(10 * time.Millisecond)) // any moment will do
-		workers := childrenIfTold(cmd.Process.Pid)
+		workers := childrenIfListed(cmd.Process.Pid)
 		_ = cmd.Process.Signal([]os.Signal{os.Kill, os.Interrupt}[i%2])
 		if code := exitCode(cmd.Wait()); code == -1 || code == Stopped {
 			interrupted++
@@ -67,7 +67,7 @@ func TestSweepInterruptedTwentyTimes(t *testing.T) {
 }
 
 func TestSweepCommands(t *testing.T) {
-	t.Chdir(folder(t, map[string]string{"s.yaml": "model: probe\n", "varied.yaml": "model: probe\nend: 0 s\nsweep: {vary: {end: [1 s, 2 s]}}\n"}))
+	t.Chdir(tempDirWith(t, map[string]string{"s.yaml": "model: probe\n", "varied.yaml": "model: probe\nend: 0 s\nsweep: {vary: {end: [1 s, 2 s]}}\n"}))
 	const million = " --vary params.entities=1:1000:1 --vary end=1s:1000s:1s"
 	for _, c := range []struct {
 		args string
@@ -114,7 +114,7 @@ func TestSweepCommands(t *testing.T) {
 
 func TestSweepWarnsOfUnusedInput(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, map[string]string{
+	dir := tempDirWith(t, map[string]string{
 		"s.csv":  "name,service,arrival_rate\ndesk,5 min,10 1/h\n",
 		"q.yaml": "model: queue\nend: 1 h\nparams: {stations: s.csv}\nsweep: {replications: 1, vary: {params.servers: [1, 2]}}\n",
 	})

@@ -22,7 +22,7 @@ func TestTheTerminationMessageSaysWhyACommandEnded(t *testing.T) {
 			t.Fatal(err)
 		}
 		e := &env{models: testModels(), stdout: io.Discard, stderr: io.Discard, termination: log}
-		e.carryOut(t.Context(), strings.Fields(line))
+		e.execute(t.Context(), strings.Fields(line))
 		if got, err := os.ReadFile(name); err != nil || !strings.Contains(string(got), want) {
 			t.Errorf("%s: %q, %v", line, got, err)
 		}

@@ -27,7 +27,7 @@ warning for all input that is not used or is read under an assumption.
 Exit codes: 0 valid, 2 invalid.`,
 		Args:              oneFile,
 		ValidArgsFunction: scenarioFiles,
-		RunE: e.begin(func(cmd *cobra.Command, args []string) error {
+		RunE: e.wrapRun(func(cmd *cobra.Command, args []string) error {
 			file := e.locate(args[0])
 			f.File = file
 			s, err := loadOrFirstPoint(cmd.Context(), f.Options)

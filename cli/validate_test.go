@@ -8,7 +8,7 @@ import (
 )
 
 func TestValidateShowsTheWarningsOfRunAndSweep(t *testing.T) {
-	file := filepath.Join(folder(t, map[string]string{
+	file := filepath.Join(tempDirWith(t, map[string]string{
 		"s.yaml": "model: queue\nparams: {stations: s.csv}\nsweep: {vary: {params.servers: [1, 2]}}\n",
 		"s.csv":  "name,service\ndesk,5\n",
 	}), "s.yaml")

@@ -45,7 +45,7 @@ Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before th
 	flags.StringVar(&s.File, "scenario", "", "scenario `FILE` of an output directory (default: its as-run.yaml, or else the one that its summary names)")
 	flags.StringArrayVar(&s.Set, "set", nil, "override `path=value` that the run of an output directory had, if the directory does not name it (repeatable)")
 	flags.BoolVar(&quiet, "no-progress", false, "do not show progress")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		if err := notEmpty(flags, "listen", "scenario"); err != nil {
 			return err
 		}
@@ -56,7 +56,7 @@ Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before th
 			return err
 		}
 		defer v.Close()
-		s.Dirs, s.Notify, s.Progress = args, p.say, func(now session.Progress) { p.see("", now) }
+		s.Dirs, s.Notify, s.Progress = args, p.say, func(now session.Progress) { p.update("", now) }
 		if err := v.Show(cmd.Context(), s); err != nil {
 			return err
 		}

@@ -33,7 +33,7 @@ func startView(t *testing.T, idle time.Duration, args ...string) *viewed {
 	done := make(chan int, 1)
 	v := &viewed{t: t, interrupt: cancel, code: sync.OnceValue(func() int { return <-done })}
 	e := &env{models: testModels(), stdout: &v.stdout, stderr: &v.stderr, firstLine: time.Hour, viewIdle: idle}
-	go func() { done <- e.carryOut(ctx, append([]string{"simnode"}, args...)) }()
+	go func() { done <- e.execute(ctx, append([]string{"simnode"}, args...)) }()
 	t.Cleanup(func() { v.end() })
 	v.awaitAddress(func() bool { return len(done) > 0 })
 	return v
@@ -122,7 +122,7 @@ func (v *viewed) steerAround() {
 }
 
 func TestSteeringChangesNoResult(t *testing.T) {
-	dir := savedFolder(t, "model: probe\n")
+	dir := scenarioDir(t, "model: probe\n")
 	want, _ := reference(t, dir, "raw")
 	file, out := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "out")
 	v := startView(t, time.Hour, "run", file, "--view=:0", "--paused", "--regions", "4", "--record", "raw", "--out", out)
@@ -145,7 +145,7 @@ func TestSteeringChangesNoResult(t *testing.T) {
 }
 
 func TestViewOfARunWithCheckpoints(t *testing.T) {
-	dir := savedFolder(t, "model: probe\n")
+	dir := scenarioDir(t, "model: probe\n")
 	want, _ := reference(t, dir, "raw")
 	data, out := filepath.Join(dir, "data"), filepath.Join(dir, "out")
 	v := startView(t, time.Hour, "run", filepath.Join(dir, "s.yaml"), "--view=0", "--paused", "--record", "raw", "--out", out, "--data", data,
@@ -186,7 +186,7 @@ func TestViewOfARunWithCheckpoints(t *testing.T) {
 }
 
 func TestViewOfOutputDirectories(t *testing.T) {
-	dir := savedFolder(t, "model: probe\n")
+	dir := scenarioDir(t, "model: probe\n")
 	file, a, b := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "a"), filepath.Join(dir, "b")
 	succeeds(t, "run", file, "--out", a)
 	succeeds(t, "run", file, "--out", b, "--set", "params.entities=30", "--seed", "5", "--end", "4s")
@@ -219,7 +219,7 @@ func TestViewOfOutputDirectories(t *testing.T) {
 		"contains no run":        {dir},
 		"no such file":           {a + "x"},
 		"needs a run directory":  {},
-		"not the summary of a":   {folder(t, map[string]string{"summary.json": "[1"})},
+		"not the summary of a":   {tempDirWith(t, map[string]string{"summary.json": "[1"})},
 		"--scenario must not be": {a, "--scenario", ""},
 	} {
 		if r := simnode(t.Context(), append([]string{"view", "--listen", ":0"}, args...)...); r.code != BadUsage || !strings.Contains(r.stderr, text) || strings.Contains(r.stderr, "http://") {
@@ -341,7 +341,7 @@ func TestTextOfAModelIsSafeForTerminals(t *testing.T) {
 }
 
 func TestSteeringOnNodesChangesNoResult(t *testing.T) {
-	dir := savedFolder(t, "model: probe\n")
+	dir := scenarioDir(t, "model: probe\n")
 	want, _ := reference(t, dir, "raw")
 	v := &viewed{t: t}
 	cmd, _, _ := process(t, dir, nil, "run", "s.yaml", "--nodes", "2", "--view=:0", "--paused", "--record", "raw", "--out", "out")

@@ -10,7 +10,7 @@ import (
 )
 
 func TestWarningsComeBeforeTheRunAndAtTheTopOfTheReport(t *testing.T) {
-	dir := folder(t, map[string]string{"airports.csv": strings.ReplaceAll(airportsCSV, "\n", ",<b>spare\n"),
+	dir := tempDirWith(t, map[string]string{"airports.csv": strings.ReplaceAll(airportsCSV, "\n", ",<b>spare\n"),
 		"s.yaml": "model: airspace\nend: 1 min\nparams: {radars: 1, airports: airports.csv, flights: flights.csv}\n", "flights.csv": flightsCSV})
 	file, out := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "o")
 	r := simnode(t.Context(), "run", file, "--out", out, "-o", "json")
@@ -35,7 +35,7 @@ func TestWarningsComeBeforeTheRunAndAtTheTopOfTheReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer terminal.Close()
-	runSteadily(t.Context(), []string{"simnode", "run", file, "--out", out}, terminal, terminal)
+	runWithoutProgress(t.Context(), []string{"simnode", "run", file, "--out", out}, terminal, terminal)
 	if text := read2(t, terminal.Name()); strings.Count(text, s.Warnings[0]) != 1 || !strings.Contains(text, "shown above") {
 		t.Errorf("one terminal shows\n%s", text)
 	}

@@ -31,7 +31,7 @@ JOB defaults to the only unfinished job, or to the last job if all have finished
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
 	f := e.clientFlags(cmd)
 	f.wait.add(cmd.Flags(), "a cluster and a job that are not there yet")
-	cmd.RunE = e.begin(func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		return f.call(cmd, args, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 			if f.wait.Duration > 0 {
 				if err := session.Patiently(ctx, f.wait.Duration, e.notify, func() error { return hasJob(ctx, c, args) }); err != nil {
@@ -64,7 +64,7 @@ func hasJob(ctx context.Context, c *api.Client, args []string) error {
 // watch follows a job to its end and prints its summary. If out is not empty, it also fetches the
 // files. An interrupt ends only the watching, not the job.
 func (e *env) watch(ctx context.Context, job *session.Job, format, out string, p *progress) error {
-	err := job.Follow(ctx, func(now session.Progress) { p.see(job.ID, now) })
+	err := job.Follow(ctx, func(now session.Progress) { p.update(job.ID, now) })
 	p.close()
 	if err == nil {
 		if s, _ := job.Status(ctx); s.Spec.Sweep && s.Progress != nil {
@@ -82,16 +82,16 @@ func (e *env) watch(ctx context.Context, job *session.Job, format, out string, p
 	return err
 }
 
-// see displays the changes in a run's progress. job is empty for a local run, whose phase changes
-// are not printed.
-func (p *progress) see(job string, now session.Progress) {
+// update displays the changes in a run's progress. job is empty for a local run, whose phase
+// changes are not printed.
+func (p *progress) update(job string, now session.Progress) {
 	if p.quiet {
 		return
 	}
 	changed := now.Phase != p.seen.Phase || now.Reason != p.seen.Reason
 	was := p.seen
 	p.seen = now
-	p.trouble.tell(p, now)
+	p.trouble.announce(p, now)
 	switch {
 	case now.Phase == control.Paused && job == "":
 		p.showPaused(now, changed || now.Now != was.Now)
@@ -106,7 +106,7 @@ func (p *progress) see(job string, now session.Progress) {
 	case now.End > 0 && now.Wall > 0:
 		// Wall time also goes back when ranks have formed a new cluster.
 		if job != "" && now.Events > 0 && (p.origin.elapsed == 0 || now.Wall < p.origin.elapsed) {
-			p.origin, p.originEvents = look{now.Wall, now.Now}, now.Events
+			p.origin, p.originEvents = progressSample{now.Wall, now.Now}, now.Events
 		}
 		p.show(node.Progress{Now: now.Now, End: now.End, Events: now.Events}, now.Wall, now.Pace)
 	}
@@ -115,9 +115,9 @@ func (p *progress) see(job string, now session.Progress) {
 // checkpointTrouble is the reason why a job's last checkpoint could not be stored, or empty.
 type checkpointTrouble string
 
-// tell prints a message when the trouble changes. It does not announce a recovery while the job is
-// not running or a node is silent, because the state is then unknown.
-func (t *checkpointTrouble) tell(p *progress, now api.Progress) {
+// announce prints a message when the trouble changes. It does not announce a recovery while the job
+// is not running or a node is silent, because the state is then unknown.
+func (t *checkpointTrouble) announce(p *progress, now api.Progress) {
 	next := checkpointTrouble(now.CheckpointTrouble)
 	if next == *t || next == "" && (now.Phase != control.Running || now.Reason != "") {
 		return
