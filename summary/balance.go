@@ -8,7 +8,8 @@ import (
 	"github.com/simnode/simnode/record/report"
 )
 
-// Balance is what load balancing did; see node.Balanced. It depends on wall time, so it differs from run to run.
+// Balance summarizes load balancing; see node.Balanced. It depends on wall time, so it differs from
+// run to run.
 type Balance struct {
 	Changes      uint64  `json:"changes"`
 	Moved        int     `json:"moved"`
@@ -70,7 +71,7 @@ func resumed(out *node.Outcome) bool {
 	return events < out.Events
 }
 
-// eventsIn returns the events of each region in some bins.
+// eventsIn returns each region's number of events in the given bins.
 func eventsIn(out *node.Outcome, bins ...int) []float64 {
 	events := make([]float64, len(out.Regions))
 	for i, r := range out.Regions {

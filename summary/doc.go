@@ -1,13 +1,13 @@
-// Package summary makes what is told about a run when it has ended: the summary, the model's results and
-// pictures, and the page.
+// Package summary writes the final output of a run: the summary, the model's results and pictures,
+// and the HTML report.
 //
-// What it promises:
+// The package guarantees:
 //
-//   - One document for every way to run: in one process, on several on one machine, in a cluster. Its
-//     keys and their order do not change.
-//   - The summary is written last: a folder that has one holds all the files that it names.
-//   - A model whose results or pictures fail, by an error or a panic, gives an error that names it.
+//   - The summary has the same form in one process, on local nodes and in a cluster. Its keys and
+//     their order are stable.
+//   - The summary is written last, so a directory that has one holds all the files that it lists.
+//   - If a model's results or pictures return an error or panic, the error names the model.
 //   - A result that is NaN or infinite becomes null and is named in a warning.
 //   - Control characters in a summary are escaped.
-//   - No name of a file comes from a model unchecked.
+//   - File names that come from a model are validated.
 package summary

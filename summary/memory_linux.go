@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// PeakRSS is the most memory in bytes that the process has held at once, or 0 if it is unknown.
-// It avoids getrusage, whose peak on Linux includes the memory of the parent before exec.
+// PeakRSS returns the process's peak resident memory in bytes, or 0 if it is unknown. It avoids
+// getrusage, whose peak on Linux includes the memory of the parent before exec.
 func PeakRSS() int64 {
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-// PeakRSS is the most memory in bytes that the process has held at once, or 0 if it is unknown.
+// PeakRSS returns the process's peak resident memory in bytes, or 0 if it is unknown.
 func PeakRSS() int64 {
 	var usage syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &usage) != nil {
@@ -15,7 +15,7 @@ func PeakRSS() int64 {
 	}
 	peak := int64(usage.Maxrss)
 	if runtime.GOOS != "darwin" && runtime.GOOS != "ios" {
-		peak *= 1024 // kilobytes but for Apple's systems
+		peak *= 1024 // Maxrss is in kilobytes, except on Apple's systems
 	}
 	return peak
 }

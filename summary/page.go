@@ -14,7 +14,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// page makes the report page.
+// page renders the HTML report.
 func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
 	title, program := r.Scenario.Title, r.Scenario.Program
 	if title == "" {
@@ -43,8 +43,8 @@ func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// setupOverrides leaves out the overrides that a summary tells otherwise or that a resume may change, and all if they are too
-// long.
+// setupOverrides returns the overrides to show in the report. It omits those that the summary
+// already shows or that a resume may change, and returns nil if the rest exceed 4 KiB.
 func setupOverrides(set []string) []string {
 	set = slices.DeleteFunc(slices.Clone(set), func(s string) bool {
 		path, _, _ := strings.Cut(s, "=")
@@ -57,18 +57,19 @@ func setupOverrides(set []string) []string {
 	return set
 }
 
-// Overrides returns those that the report in an output directory names, if there is one. The summary has none, so that it is
-// the same for runs with the same result.
+// Overrides returns the overrides listed in an output directory's report, if it has one. The
+// summary does not hold them, so that runs with equal results have equal summaries.
 func Overrides(dir string) []string {
 	page, _ := os.ReadFile(filepath.Join(dir, Page))
 	return report.Overrides(page)
 }
 
-// PageBins is into how many intervals the page divides a run to show its load; see node.Options.Bins.
+// PageBins is the number of intervals into which the report divides a run to show its load; see
+// node.Options.Bins.
 const PageBins = 288
 
-// loads returns the events of each region in each bin, and the rate of events per simulated second. Bins
-// that an interrupted run did not reach, and those that began before from, are NaN.
+// loads returns each region's events per bin, and the events per simulated second in each bin. Bins
+// that an interrupted run did not reach, and bins that start before from, are NaN.
 func loads(out *node.Outcome, from, end sim.Time) (load [][]float64, rate []float64) {
 	width := end.Seconds() / PageBins
 	rate = make([]float64, PageBins)

@@ -8,8 +8,9 @@ import (
 	"unicode/utf8"
 )
 
-// Printable makes text safe for a terminal. Control characters other than newline and tab, bidirectional
-// overrides and bytes that are not UTF-8 become Go escapes such as \x1b. Applying it twice changes nothing more.
+// Printable makes text safe for a terminal. Control characters other than newline and tab,
+// bidirectional overrides and bytes that are not UTF-8 become Go escapes such as \x1b. Applying it
+// twice changes nothing more.
 func Printable(text string) string {
 	var b strings.Builder
 	for len(text) > 0 {
@@ -28,10 +29,12 @@ func isControl(r rune) bool {
 	return unicode.IsControl(r) && r != '\n' && r != '\t' || r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069'
 }
 
-// oneLine is Printable for a name or value, which must not start a line of its own.
+// oneLine is like Printable, but also escapes newlines, so that a name or value cannot start a new
+// line.
 func oneLine(text string) string { return strings.ReplaceAll(Printable(text), "\n", `\n`) }
 
-// escapeJSON escapes the control characters that encoding/json lets through, such as DEL and U+009B.
+// escapeJSON escapes the control characters that encoding/json lets through, such as DEL and
+// U+009B.
 func escapeJSON(data []byte) []byte {
 	out := make([]byte, 0, len(data))
 	for _, r := range string(data) {
@@ -44,7 +47,8 @@ func escapeJSON(data []byte) []byte {
 	return out
 }
 
-// OneLine is like Printable, but also escapes newlines and tabs, for text that came over the network.
+// OneLine is like Printable, but also escapes newlines and tabs, for text that came over the
+// network.
 func OneLine(s string) string {
 	if !strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsPrint(r) }) {
 		return s

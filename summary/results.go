@@ -13,20 +13,21 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// maxWarnings is how many non-finite results are named.
+// maxWarnings is the maximum number of non-finite results that warnings name individually.
 const maxWarnings = 100
 
-// encodeResults writes a model's results; a model without any has an empty object. JSON has no NaN and no
-// infinities, so these become null, each with a warning that names it.
+// encodeResults encodes a model's results as JSON, or as an empty object if there are none. JSON
+// has no NaN or infinities, so each of these becomes null, with a warning that names it.
 //
-// To leave struct tags, embedding and the like to encoding/json, two copies of the results are encoded,
-// with different digits standing in for such numbers. The nulls go where the two texts differ.
+// To leave struct tags, embedding and the like to encoding/json, two copies of the results are
+// encoded, with different digits substituted for such numbers. The nulls go where the two texts
+// differ.
 func encodeResults(results map[string]any) (data json.RawMessage, warnings []string, err error) {
 	return new(nuller).encode(results)
 }
 
-// ResultsAndInfinities is Results for a sweep. In place of warnings it returns the sign of each
-// infinite result, by a name such as queues.2.wait.
+// ResultsAndInfinities is like Results, for a sweep. Instead of warnings it returns the sign of
+// each infinite result, keyed by a name such as queues.2.wait.
 func ResultsAndInfinities(f *sim.Final) (data json.RawMessage, signs map[string]int, err error) {
 	n := new(nuller)
 	data, _, err = askResults(f, n.encode)
@@ -64,7 +65,7 @@ func (n *nuller) encode(results map[string]any) (data json.RawMessage, warnings 
 	return append(n.out, marked[n.copied:]...), n.warnings, nil
 }
 
-// nonFinite returns the number that encoding/json refused, if that is the error.
+// nonFinite returns the number that encoding/json rejected, if err is such a rejection.
 func nonFinite(err error) (x float64, found bool) {
 	var refused *json.UnsupportedValueError
 	if !errors.As(err, &refused) || !refused.Value.CanFloat() {
@@ -73,7 +74,8 @@ func nonFinite(err error) (x float64, found bool) {
 	return refused.Value.Float(), true
 }
 
-// markOf returns the digit that stands in for a non-finite number; nameOf reads it back.
+// markOf returns the digit that substitutes for a non-finite number. nameOf maps the digit back to
+// the number's name.
 func markOf(x float64) float64 {
 	switch {
 	case x > 0:
@@ -95,7 +97,7 @@ func withStandIns(results map[string]any, standIn func(float64) float64) any {
 
 type copier struct {
 	standIn func(float64) float64
-	// open are the references being followed. A cycle is left for encoding/json to report.
+	// open is the set of references being followed. A cycle is left for encoding/json to report.
 	open map[reference]bool
 }
 
@@ -111,7 +113,7 @@ func (c copier) copy(v reflect.Value) reflect.Value {
 	return out
 }
 
-// replace changes v in place, but copies whatever v refers to.
+// replace substitutes the non-finite numbers in v in place, but copies anything that v refers to.
 func (c copier) replace(v reflect.Value) {
 	if !v.CanSet() && v.Kind() != reflect.Struct || v.IsZero() || encodesItself(v.Type()) {
 		return
@@ -131,7 +133,8 @@ func (c copier) replace(v reflect.Value) {
 		}
 	case reflect.Interface:
 		v.Set(c.copy(v.Elem()))
-		// A number out of reach, as behind a MarshalJSON method, takes the value that holds it along.
+		// If a non-finite number is out of reach, as behind a MarshalJSON method, replace the whole
+		// value that holds it.
 		_, err := json.Marshal(v.Interface())
 		if x, found := nonFinite(err); found && v.NumMethod() == 0 {
 			v.Set(reflect.ValueOf(c.standIn(x)))
@@ -169,7 +172,7 @@ func encodesItself(t reflect.Type) bool {
 	return p.Implements(reflect.TypeFor[json.Marshaler]()) || p.Implements(reflect.TypeFor[encoding.TextMarshaler]())
 }
 
-// nuller copies marked to out, with null for each value that is different in other.
+// nuller copies the JSON text marked to out, and writes null for each value that differs in other.
 type nuller struct {
 	dec                *json.Decoder
 	marked, other, out []byte
@@ -179,7 +182,8 @@ type nuller struct {
 	signs              map[string]int
 }
 
-// value reads the next value, whose path is such as .queues[2].wait, or dotted .queues.2.wait.
+// value reads the next value. path has the form .queues[2].wait, and dotted the form
+// .queues.2.wait.
 func (n *nuller) value(path, dotted string) error {
 	from := int(n.dec.InputOffset())
 	token, err := n.dec.Token()

@@ -12,26 +12,27 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Summary is what is told about a run. Its JSON is the output of -o json and the file summary.json; the
-// keys and their order do not change.
+// Summary describes a finished run. Its JSON is the output of -o json and the content of
+// summary.json. The keys and their order are stable.
 type Summary struct {
 	Scenario string `json:"scenario"`
 	Model    string `json:"model"`
 	Seed     uint64 `json:"seed"`
 	Regions  int    `json:"regions"`
-	// Workers of all nodes.
+	// Workers is the total over all nodes.
 	Workers int `json:"workers"`
 	// EndTime is the simulated time that was reached, in seconds.
 	EndTime     float64 `json:"end_time_s"`
 	Interrupted bool    `json:"interrupted,omitempty"`
 	Events      uint64  `json:"events"`
 	Entities    int     `json:"entities"`
-	// Digest of all events handled and all final states: 16 hexadecimal digits.
+	// Digest is the hash of all handled events and final states, as 16 hexadecimal digits.
 	Digest string `json:"digest"`
-	// Wall is how long the events took, without reading the scenario, pauses and writing the report.
+	// Wall is the wall time of the events in seconds. It excludes reading the scenario, pauses and
+	// writing the report.
 	Wall         float64 `json:"wall_s"`
 	EventsPerSec float64 `json:"events_per_s"`
-	// PeakRSS is the most memory that the process held which wrote this.
+	// PeakRSS is the peak resident memory, in bytes, of the process that wrote the summary.
 	PeakRSS int64           `json:"peak_rss_bytes"`
 	Outputs []string        `json:"outputs"`
 	Results json.RawMessage `json:"results"`
@@ -40,12 +41,12 @@ type Summary struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Balance is set only if --balance was given, so that other summaries stay comparable.
 	Balance *Balance `json:"balance,omitempty"`
-	// Dropped counts the events whose receiver had been removed. They are not among Events.
+	// Dropped counts the events whose receiver had been removed. Events does not include them.
 	Dropped uint64 `json:"dropped_events,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
-	// Planned is the end that the scenario asks for, or 0 where that is not known.
+	// Planned is the scenario's end time, or 0 if it is not known.
 	Planned sim.Time `json:"-"`
 }
 
@@ -65,7 +66,7 @@ func Parse(data []byte) (*Summary, error) {
 	return s, nil
 }
 
-// Encode writes v as JSON that ends in a new line, with < and > as they are.
+// Encode encodes v as indented JSON with a final newline. It does not escape < and >.
 func Encode(v any) ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)
@@ -75,10 +76,10 @@ func Encode(v any) ([]byte, error) {
 	return escapeJSON(b.Bytes()), err
 }
 
-// JSON returns the summary as one JSON object that ends in a new line.
+// JSON returns the summary as one JSON object with a final newline.
 func (s *Summary) JSON() ([]byte, error) { return Encode(s) }
 
-// facts are the summary for people, without results and outputs.
+// facts returns the summary's fields formatted for display, without results and outputs.
 func (s *Summary) facts() []report.Fact {
 	end := s.End.String()
 	if s.Interrupted {
@@ -117,7 +118,7 @@ func megabytes(n int64) string {
 	return fmt.Sprintf("%.1f MB", float64(n)/1e6)
 }
 
-// Group writes a number with commas between thousands.
+// Group formats a number with commas between thousands.
 func Group(n uint64) string {
 	s := strconv.FormatUint(n, 10)
 	for i := len(s) - 3; i > 0; i -= 3 {
@@ -142,7 +143,7 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	return nil
 }
 
-// Text returns the summary for people.
+// Text returns the summary as human-readable text.
 func (s *Summary) Text() ([]byte, error) {
 	var b bytes.Buffer
 	for _, f := range s.facts() {

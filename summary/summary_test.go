@@ -27,7 +27,7 @@ func TestGroupReadsBack(t *testing.T) {
 	})
 }
 
-// Whatever a model gives as results is printed without harm, in the order of keys.
+// Any results can be printed, as valid UTF-8 and in a deterministic order.
 func TestTextOfAnyResults(t *testing.T) {
 	var value func(depth int) *rapid.Generator[any]
 	value = func(depth int) *rapid.Generator[any] {
@@ -54,7 +54,7 @@ func TestTextOfAnyResults(t *testing.T) {
 	})
 }
 
-// What Parse reads of a summary is what was written.
+// Parse reads back the summary that was written.
 func TestParseReadsBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		end := sim.Time(rapid.Int64Range(0, 1<<52).Draw(t, "end"))

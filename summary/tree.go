@@ -9,10 +9,10 @@ import (
 	"strings"
 )
 
-// shownEntries is how many entries of a list or map the text shows; the JSON has all.
+// shownEntries is the number of entries of a list or map that the text shows. The JSON has all.
 const shownEntries = 12
 
-// printTree prints decoded JSON, the keys of a map in order.
+// printTree prints decoded JSON, with map keys sorted.
 func printTree(b *bytes.Buffer, indent string, m map[string]any) {
 	keys := sortedKeys(m)
 	width := 0
@@ -35,7 +35,7 @@ func printTree(b *bytes.Buffer, indent string, m map[string]any) {
 	}
 }
 
-// sortedKeys returns the keys of a map in order: numbers by value, before words by spelling.
+// sortedKeys returns a map's keys: integers in numeric order, then the others in lexical order.
 func sortedKeys(m map[string]any) []string {
 	keys := make([]string, 0, len(m))
 	for k := range m {
@@ -55,7 +55,7 @@ func sortedKeys(m map[string]any) []string {
 	return keys
 }
 
-// inline prints a value in a line.
+// inline formats a value on one line.
 func inline(v any) string {
 	switch v := v.(type) {
 	case nil:
@@ -86,7 +86,7 @@ func inline(v any) string {
 	return fmt.Sprint(v)
 }
 
-// number prints whole numbers in full and others with six digits.
+// number formats an integer in full, and any other number with six significant digits.
 func number(n json.Number) string {
 	if _, err := n.Int64(); err == nil {
 		return n.String()

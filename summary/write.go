@@ -26,31 +26,31 @@ const (
 	Page = "report.html"
 )
 
-// Run is a run that has ended, with its recording finished.
+// Run is a run that has ended and whose recorder has finished.
 type Run struct {
 	Scenario *scenario.Scenario
-	// Name of the scenario as the user gave it.
+	// Name is the scenario's name as the user gave it.
 	Name string
-	// Dir is the folder of the recording's files, as the summary tells it; Path is where it is, Dir if
-	// empty.
+	// Dir is the output directory as the summary names it. Path is where the files really are; it
+	// defaults to Dir.
 	Dir, Path string
 	Level     record.Level
 	Regions   int
-	// Workers of all nodes.
+	// Workers is the total over all nodes.
 	Workers  int
 	Recorder *record.Recorder
 	Outcome  *node.Outcome
-	// Wall is how long the events took.
+	// Wall is the wall time that the events took.
 	Wall time.Duration
-	// From is the simulated time at which the process that tells this went on with the run: of what came before,
-	// the load of the regions is not known.
+	// From is the simulated time at which this process resumed the run. The load of the regions
+	// before that time is not known.
 	From sim.Time
-	// ShowBalance adds what load balancing did to the summary.
+	// ShowBalance adds the load balancing statistics to the summary.
 	ShowBalance bool
 }
 
-// Write asks the model for its results and pictures, writes the files that complete the folder, if Level
-// wants any, and returns the summary.
+// Write asks the model for its results and pictures, writes the remaining files of the output
+// directory if Level calls for any, and returns the summary.
 func (r Run) Write() (*Summary, error) {
 	final := r.Outcome.Final(r.Recorder)
 	results, warnings, err := Results(final)
@@ -105,8 +105,8 @@ func (r Run) fileNames(pictures []sim.Picture) []string {
 	return append(names, File)
 }
 
-// writeFiles writes the pictures, the page and last the summary. A file that fails is left out of the summary,
-// for which a full disk may still have room.
+// writeFiles writes the pictures, the report and finally the summary. A file that cannot be written
+// is omitted from the summary, which may still fit on a full disk.
 func (r Run) writeFiles(s *Summary, pictures []sim.Picture) error {
 	var first error
 	write := func(name string, data []byte) {
@@ -133,7 +133,7 @@ func (r Run) writeFiles(s *Summary, pictures []sim.Picture) error {
 	return first
 }
 
-// WriteFile writes a file of an output directory, under another name until it is complete.
+// WriteFile writes a file of an output directory under a temporary name, and then renames it.
 func WriteFile(dir, name string, data []byte) error {
 	path := filepath.Join(dir, name)
 	if err := os.WriteFile(path+".partial", data, 0o666); err != nil {
@@ -176,7 +176,7 @@ func modelPictures(f *sim.Final) (pictures []sim.Picture, err error) {
 	return pictures, err
 }
 
-// askModel calls the model's code; a panic there is an error like any other.
+// askModel calls the model's code, and converts a panic into an error.
 func askModel(f *sim.Final, what string, ask func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -189,7 +189,7 @@ func askModel(f *sim.Final, what string, ask func() error) (err error) {
 	return nil
 }
 
-// checkPictures refuses names that are no names of files, or that stand twice.
+// checkPictures rejects picture names that are not safe file names or are not unique.
 func checkPictures(pictures []sim.Picture) error {
 	seen := map[string]bool{}
 	for _, p := range pictures {
