@@ -4,9 +4,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The calls of a Viewer, and their JSON. Ids are strings, because they need 61 bits. A list is never null.
+// This file defines the JSON of a Viewer's calls. Entity IDs are strings, because they need 61
+// bits. A list is never null.
 
-// Moment is a simulated time. The state at a moment is that before its events.
+// Moment is a simulated time. The state at a moment is the state before the events of that time.
 type Moment struct {
 	// Text is exact, such as "14h2m0.5s", and is accepted wherever a time is.
 	Text    string  `json:"text"`
@@ -15,7 +16,7 @@ type Moment struct {
 
 func moment(t sim.Time) Moment { return Moment{t.String(), t.Seconds()} }
 
-// About answers "about" with all that does not change during a run.
+// About is the answer to "about". It holds everything that is constant during a run.
 type About struct {
 	Title string `json:"title"`
 	Model string `json:"model"`
@@ -30,23 +31,24 @@ type About struct {
 	Events []string     `json:"events"`
 	Series []SeriesInfo `json:"series"`
 	Plots  []sim.Plot   `json:"plots"`
-	// Pictures says that the model draws some.
+	// Pictures is set if the model draws pictures.
 	Pictures bool `json:"pictures"`
 }
 
-// Space is where entities are.
+// Space describes the space in which entities are drawn.
 type Space struct {
-	// Kind is "plane" or "torus" (metres), "earth" (degrees of longitude and latitude) or "none". Entities without a space
-	// are laid out by id.
+	// Kind is "plane" or "torus" (metres), "earth" (degrees of longitude and latitude) or "none".
+	// Entities without a space are laid out by ID.
 	Kind     string  `json:"kind"`
 	Bounds   Box     `json:"bounds"`
 	Periodic [2]bool `json:"periodic"`
 }
 
-// Box is least x, least y, most x and most y. On the earth, a least x above the most crosses the antimeridian.
+// Box is minimum x, minimum y, maximum x and maximum y. On the earth, a box whose minimum x exceeds
+// its maximum crosses the antimeridian.
 type Box [4]float64
 
-// Kind is a kind of entities with its sim.Style.
+// Kind describes a kind of entity, with its sim.Style.
 type Kind struct {
 	Name string `json:"name"`
 	Doc  string `json:"doc"`
@@ -71,52 +73,60 @@ type SeriesInfo struct {
 type Phase string
 
 const (
-	// Running goes on until the end, a pause or a breakpoint.
+	// Running means that the view advances until the end, a pause or a breakpoint.
 	Running Phase = "running"
-	// Moving is on the way to pausing, at State.Target if there is one.
+	// Moving means that the view is about to pause, at State.Target if that is set.
 	Moving Phase = "moving"
+	// Paused means that the view stands at State.Now.
 	Paused Phase = "paused"
-	// Ended is paused at the end of the run.
+	// Ended means that the view is paused at the end of the run.
 	Ended Phase = "ended"
 )
 
-// State answers "state" and "control". It is the same for all who watch a run.
+// State is the answer to "state" and "control". All clients of a run share it.
 type State struct {
 	Phase Phase `json:"phase"`
-	// Now is the time shown. Done counts the events of that very time which have run, after a step or a breakpoint.
-	Now  Moment `json:"now"`
+	// Now is the time shown.
+	Now Moment `json:"now"`
+	// Done counts the events at exactly that time that have run, after a step or a breakpoint.
 	Done uint64 `json:"done"`
-	// Target is where a step or goto leads.
+	// Target is the destination of a step or goto.
 	Target *Moment `json:"target,omitempty"`
-	// Reached is how far the run itself has come.
+	// Reached is the time that the run itself has reached.
 	Reached Moment `json:"reached"`
-	// Replay says that a replay is shown, and Live that the run itself is still under way.
+	// Replay is set if a replay is shown.
 	Replay bool `json:"replay"`
-	Live   bool `json:"live"`
-	// Pace is the limit in simulated seconds a second, or 0. Behind is how many seconds the run has lost against it
-	// since it was set, or since the view was first asked.
-	Pace   float64 `json:"pace"`
+	// Live is set while the run itself is still in progress.
+	Live bool `json:"live"`
+	// Pace is the limit in simulated seconds per wall second, or 0 for none.
+	Pace float64 `json:"pace"`
+	// Behind is the number of seconds that the run has fallen behind its pace since the pace was
+	// set, or since the view was first queried.
 	Behind float64 `json:"behind_s"`
-	// Last is the event after which a step or a breakpoint has paused, and Hit the id of that breakpoint.
-	Last        *Event       `json:"last,omitempty"`
+	// Last is the event after which a step or a breakpoint paused the view.
+	Last *Event `json:"last,omitempty"`
+	// Hit is the ID of the breakpoint that paused the view.
 	Hit         int          `json:"hit,omitempty"`
 	Breakpoints []Breakpoint `json:"breakpoints"`
-	// Problem says why the last command has failed, and Failure why the run has.
+	// Problem is the error of the last command.
 	Problem string `json:"problem,omitempty"`
+	// Failure is the error of the run.
 	Failure string `json:"failure,omitempty"`
 }
 
-// Command is the body of "control". It returns at once; the command is done when the phase is no longer Moving.
+// Command is the body of "control". The call returns at once; the command is complete when the
+// phase is no longer Moving.
 type Command struct {
-	// Action is one of
+	// Action is one of:
 	//
 	//	pause
 	//	continue
-	//	step     By is "event" (the default), "lookahead" or a duration; Count times, backwards if it is negative
-	//	goto     To is a time
-	//	pace     Pace is in simulated seconds a second, 0 for no limit
+	//	step     takes Count steps of By: "event" (the default), "lookahead" or a duration;
+	//	         a negative Count steps backwards
+	//	goto     moves to the time To
+	//	pace     sets Pace, in simulated seconds per wall second; 0 means no limit
 	//	break    adds Breakpoint
-	//	unbreak  removes the breakpoint with ID, or all with 0
+	//	unbreak  removes the breakpoint with ID, or all breakpoints if ID is 0
 	Action     string      `json:"action"`
 	By         string      `json:"by,omitempty"`
 	Count      int         `json:"count,omitempty"`
@@ -136,11 +146,12 @@ type Breakpoint struct {
 	Entity sim.EntityID `json:"entity,omitempty,string"`
 	Kind   string       `json:"kind,omitempty"`
 	Event  string       `json:"event,omitempty"`
-	// When is a condition such as "airborne > 500" on a series or an attribute. It matches when it becomes true.
+	// When is a condition such as "airborne > 500" on a series or an attribute. It matches when it
+	// becomes true.
 	When string `json:"when,omitempty"`
 }
 
-// Event is one that was handled or is pending.
+// Event is a handled or pending event.
 type Event struct {
 	Time    Moment       `json:"time"`
 	Event   string       `json:"event"`
@@ -153,7 +164,7 @@ type Event struct {
 // Point is x, y and z in the space's units.
 type Point [3]float64
 
-// Brief tells an entity from others.
+// Brief identifies an entity.
 type Brief struct {
 	ID    sim.EntityID `json:"id,string"`
 	Kind  string       `json:"kind"`
@@ -162,21 +173,23 @@ type Brief struct {
 	Position Point `json:"position"`
 }
 
-// Entity answers "entity?id=ID".
+// Entity is the answer to "entity?id=ID".
 type Entity struct {
 	Brief
 	Time Moment `json:"time"`
-	// Region and Node own it in the run itself. They are absent if only the replay has it.
+	// Region and Node own the entity in the run itself. They are absent if only the replay has the
+	// entity.
 	Region *int   `json:"region,omitempty"`
 	Node   string `json:"node,omitempty"`
-	// State is by field. Motion and Public are what it published last, and are empty if others cannot see it.
-	State  []sim.Field `json:"state"`
+	// State is the entity's state, field by field.
+	State []sim.Field `json:"state"`
+	// Motion and Public are its last publication. They are empty if other entities cannot see it.
 	Motion []sim.Field `json:"motion"`
 	Public []sim.Field `json:"public"`
-	// Pending are its next events, of PendingCount.
+	// Pending holds the earliest of the entity's PendingCount pending events.
 	Pending      []Event `json:"pending"`
 	PendingCount int     `json:"pending_count"`
-	// Sees are the nearest of the SeesCount entities that it can see within the model's range.
+	// Sees holds the nearest of the SeesCount entities that it can see within the model's range.
 	Sees      []Neighbour `json:"sees"`
 	SeesCount int         `json:"sees_count"`
 }
@@ -187,35 +200,38 @@ type Neighbour struct {
 	Distance float64 `json:"distance_m"`
 }
 
-// Trace answers "trace?id=ID&limit=N&from=TIME" with the last N events that an entity has handled since From. Without
-// from, it looks back over two checkpoints, or to the start if there are none.
+// Trace is the answer to "trace?id=ID&limit=N&from=TIME": the last N events that an entity has
+// handled since From. Without from, the trace covers the last two checkpoints, or starts at time 0
+// if there are none.
 type Trace struct {
 	Entity sim.EntityID `json:"entity,string"`
 	From   Moment       `json:"from"`
 	To     Moment       `json:"to"`
-	// Count is how many there were in that time.
+	// Count is the number of events that the entity handled between From and To.
 	Count  int      `json:"count"`
 	Events []Traced `json:"events"`
 }
 
-// Traced is a handled event with all that it did.
+// Traced is a handled event with its effects.
 type Traced struct {
 	Event
 	Effects []string    `json:"effects"`
 	Log     []string    `json:"log"`
 	State   []sim.Field `json:"state"`
-	// Failure is set if the handler has ended the run with it. State is empty then.
+	// Failure is the error with which the handler failed the run, if it did. State is then empty.
 	Failure string `json:"failure,omitempty"`
 }
 
-// Found answers "search?text=TEXT" with entities whose id is the text, or whose kind or label contains it.
+// Found is the answer to "search?text=TEXT": the entities whose ID is the text, or whose kind or
+// label contains it.
 type Found struct {
 	Entities []Brief `json:"entities"`
 	Count    int     `json:"count"`
 }
 
-// Closest answers "closest?kind=KIND&limit=N&in=space" with the closest pairs at the time shown. Without a kind, it takes all
-// entities that others can see. They are ordered by Distance or, with in=space, by InSpace.
+// Closest is the answer to "closest?kind=KIND&limit=N&in=space": the closest pairs at the time
+// shown. Without a kind, it considers all entities that others can see. Pairs are ordered by
+// Distance or, with in=space, by InSpace.
 type Closest struct {
 	Time  Moment `json:"time"`
 	Pairs []Pair `json:"pairs"`
@@ -226,20 +242,22 @@ type Pair struct {
 	A        Brief   `json:"a"`
 	B        Brief   `json:"b"`
 	Distance float64 `json:"distance_m"`
-	// Vertical is their difference in z. On the earth, Distance is over the ground, and InSpace includes Vertical.
+	// Vertical is their difference in z. On the earth, Distance is over the ground, and InSpace
+	// includes Vertical.
 	Vertical float64 `json:"vertical_m"`
 	InSpace  float64 `json:"in_space_m"`
 }
 
-// Series answers "series" with all series in equal intervals of the run, as far as they are known.
+// Series is the answer to "series": the values so far of all series, in equal intervals of the run.
 type Series struct {
 	// Times are the starts of the intervals in seconds.
 	Times []float64 `json:"times_s"`
-	// Values by name: what a counter or table has added in each interval, a gauge's average and a sample's mean.
+	// Values holds, by series name, a value per interval: the increase of a counter or table, the
+	// average of a gauge, or the mean of a sample.
 	Values map[string][]*float64 `json:"values"`
 }
 
-// Marks answers "marks?from=TIME&to=TIME" with what a timeline shows.
+// Marks is the answer to "marks?from=TIME&to=TIME": the marks to show on a timeline.
 type Marks struct {
 	Checkpoints []CheckpointMark `json:"checkpoints"`
 	Tables      []TableMarks     `json:"tables"`
@@ -251,7 +269,8 @@ type CheckpointMark struct {
 	Time   Moment `json:"time"`
 }
 
-// TableMarks are rows that the model wrote: an even choice of 200 at most among the Count that are kept for that time.
+// TableMarks holds rows that the model wrote: an even sample of at most 200 of the Count rows that
+// are kept for the requested time range.
 type TableMarks struct {
 	Name  string `json:"name"`
 	Count int    `json:"count"`
@@ -265,8 +284,8 @@ type Row struct {
 	Fields []sim.Field  `json:"fields"`
 }
 
-// Load answers "load" with the regions of the run itself; there are none if it is not under way. Counts only grow, except at
-// a recovery, so two answers give rates.
+// Load is the answer to "load": the regions of the run itself, or none if it is not in progress.
+// Counters only grow, except at a recovery, so rates can be computed from two answers.
 type Load struct {
 	// Wall is the viewer's clock.
 	Wall    float64  `json:"wall_s"`
@@ -285,12 +304,13 @@ type Region struct {
 	Entities int     `json:"entities"`
 	Ghosts   int     `json:"ghosts"`
 	Queued   int     `json:"queued"`
-	// Lead is how far its next event is ahead of that of the slowest region, which the others wait for. It is in simulated
-	// seconds, and absent without a next event.
+	// Lead is how far the region's next event is ahead of that of the slowest region, which the
+	// others wait for. It is in simulated seconds, and absent if the region has no next event.
 	Lead *float64 `json:"lead_s,omitempty"`
 }
 
-// Pictures answers "pictures" with those of the model, drawn as if the run ended at the time shown.
+// Pictures is the answer to "pictures": the model's pictures, drawn as if the run ended at the time
+// shown.
 type Pictures struct {
 	Time     Moment    `json:"time"`
 	Pictures []Picture `json:"pictures"`
@@ -303,19 +323,26 @@ type Picture struct {
 	SVG     string `json:"svg"`
 }
 
-// FrameHeader starts the answer to "frame?kinds=A,B&colour=ATTRIBUTE&size=ATTRIBUTE&box=X,Y,X,Y&links=1&limit=N", which is
-// binary and little-endian. All parameters are optional; without kinds it has all. colour and size apply to the kinds that have
-// the attribute; "style" stands for what each kind's style names.
+// FrameHeader starts the answer to
 //
-//	uint32            the length of this header, which is JSON padded with spaces so that the rest is aligned to 8 bytes
-//	uint64[Count]     id, ascending
-//	float32[Count]    each of: x, y at Time; dx, dy per simulated second; seconds until it stops moving; colour; size
-//	float32[4*Links]  x, y of the sender and of the receiver of pending events
-//	uint32[Width*Height] entities in each cell of Box, by rows from the least y
-//	uint8[Count]      kind
+//	frame?kinds=A,B&colour=ATTRIBUTE&size=ATTRIBUTE&box=X,Y,X,Y&links=1&limit=N
 //
-// A colour or size that an entity lacks is NaN. If more than limit entities (default 150,000) are in the box, Count is 0
-// and the density is sent instead. Entities of a kind with a Side are left out if their colour is 0.
+// All parameters are optional; without kinds, the frame has all kinds. colour and size apply to the
+// kinds that have the attribute; "style" selects the attribute that each kind's style names. The
+// answer is binary and little-endian:
+//
+//	uint32               length of this header
+//	JSON                 this header, padded with spaces to align the rest to 8 bytes
+//	uint64[Count]        ID, ascending
+//	float32[Count]       one array for each of: x, y at Time; dx, dy per simulated second;
+//	                     seconds until the entity stops moving; colour; size
+//	float32[4*Links]     x, y of the sender and of the receiver of pending events
+//	uint32[Width*Height] entities in each cell of Box, by rows from the minimum y
+//	uint8[Count]         kind
+//
+// A colour or size that an entity lacks is NaN. If more than limit entities (default 150,000) are
+// in the box, Count is 0 and the density is sent instead. Entities of a kind with a Side are
+// omitted if their colour is 0.
 type FrameHeader struct {
 	Time  Moment `json:"time"`
 	Count int    `json:"count"`
@@ -325,7 +352,7 @@ type FrameHeader struct {
 	Width  int   `json:"width"`
 	Height int   `json:"height"`
 	Box    Box   `json:"box"`
-	// Colour and Size are the least and the most of their values in this frame.
+	// Colour and Size are the minimum and maximum of those values in this frame.
 	Colour [2]float64 `json:"colour"`
 	Size   [2]float64 `json:"size"`
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/simnode/simnode/scenario"
 )
 
-// BenchmarkWatched reports the share of its event rate that a run of 10,000 entities keeps while a page asks for frames as fast
-// as it gets them. Watched and unwatched half seconds take turns in one run; the figure is the median of their ratios.
+// BenchmarkWatched reports the fraction of its event rate that a run of 10,000 entities keeps while
+// a page requests frames as fast as it gets them. Watched and unwatched half seconds alternate in
+// one run; the result is the median of their ratios.
 func BenchmarkWatched(b *testing.B) {
 	v := watch(b, example("crowd", scenario.Options{End: "100 d", Set: []string{"params.people=10000"}}), 4)
 	v.give(Command{Action: "continue"})

@@ -13,23 +13,23 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// mostBreakpoints bounds what each event of a replay is compared with.
+// mostBreakpoints limits the number of breakpoints that each event of a replay is checked against.
 const mostBreakpoints = 64
 
-// breakpoint is a Breakpoint that was checked. It does not change.
+// breakpoint is a validated Breakpoint. It is immutable.
 type breakpoint struct {
 	Breakpoint
-	// time is negative for one that watches events.
+	// time is negative for a breakpoint that watches events.
 	time  sim.Time
 	kinds sim.KindSet
-	// event is negative for any.
+	// event is the index of the event to match, or negative to match any.
 	event int
 	when  *condition
 }
 
 func (b *breakpoint) watches() bool { return b.time < 0 }
 
-// nextTime returns the first breakpoint by time after now, or nil.
+// nextTime returns the earliest time breakpoint after now, or nil.
 func nextTime(list []*breakpoint, now sim.Time) (next *breakpoint) {
 	for _, b := range list {
 		if b.time > now && (next == nil || b.time < next.time) {
@@ -39,7 +39,7 @@ func nextTime(list []*breakpoint, now sim.Time) (next *breakpoint) {
 	return next
 }
 
-// changeBreakpoints carries out break and unbreak. The lock is held.
+// changeBreakpoints executes break and unbreak. The caller holds v.mu.
 func (v *Viewer) changeBreakpoints(c Command, d *description) error {
 	if c.Action == "unbreak" {
 		n := len(v.breakpoints)
@@ -126,7 +126,8 @@ func (d *description) handles(kinds sim.KindSet, event int) bool {
 // condition compares a series, or else an attribute, with a number.
 type condition struct {
 	series int
-	// attribute is nil for a series, and has nil for the kinds that lack it.
+	// attribute is nil for a condition on a series. Otherwise it has an entry per kind, which is
+	// nil if the kind lacks the attribute.
 	attribute []node.Gauge
 	operator  string
 	number    float64
@@ -161,7 +162,7 @@ func (d *description) condition(text string, kinds sim.KindSet) (*condition, err
 		if kind, rest, ok := strings.Cut(name, "."); ok && strings.EqualFold(kind, k.Name) {
 			name = rest
 		}
-		if !strings.EqualFold(name, "region") { // a replay has only one
+		if !strings.EqualFold(name, "region") { // a replay has only one region
 			c.attribute[i] = node.NewGauge(d.prog, uint16(i), name)
 		}
 	}
@@ -199,7 +200,7 @@ func (c *condition) holds(x float64) bool {
 	case ">=":
 		return x >= c.number
 	case "!=":
-		return x < c.number || x > c.number // not for NaN
+		return x < c.number || x > c.number // false for NaN
 	}
 	return x == c.number
 }
@@ -207,12 +208,12 @@ func (c *condition) holds(x float64) bool {
 // watcher stops a replay at breakpoints.
 type watcher struct {
 	breakpoints []*breakpoint
-	// held says for each whether its condition did before the event.
+	// held[i] is whether the condition of breakpoint i held before the current event.
 	held []bool
-	// levels takes observations as they are made, whereas the replay's recorder waits for the end of their time. It is nil if no
-	// condition is on a series.
+	// levels receives observations as soon as they are made, whereas the replay's recorder waits
+	// until all events of their time have run. It is nil if no condition is on a series.
 	levels *record.Recorder
-	// hit is the id of the breakpoint that has matched event.
+	// hit is the ID of the breakpoint that matched event.
 	hit   int
 	event node.Event
 }
@@ -240,7 +241,7 @@ func (w *watcher) holds(c *condition, e *node.Handled) bool {
 	return c.attribute[e.Kind] != nil && c.holds(e.Read(c.attribute[e.Kind]))
 }
 
-// Before implements node.Watcher. No attribute holds before its entity starts.
+// Before implements node.Watcher. A condition on an attribute is false before its entity starts.
 func (w *watcher) Before(e *node.Handled) {
 	for i, b := range w.breakpoints {
 		if b.when != nil && b.concerns(e) {
@@ -252,7 +253,7 @@ func (w *watcher) Before(e *node.Handled) {
 // After implements node.Watcher.
 func (w *watcher) After(e *node.Handled) bool {
 	if w.levels != nil && len(e.Observations) > 0 {
-		_ = w.levels.Observe(e.Observations) // the replay's own recorder reports a bad one
+		_ = w.levels.Observe(e.Observations) // the replay's own recorder reports any error
 	}
 	for i, b := range w.breakpoints {
 		if b.concerns(e) && (b.when == nil || !w.held[i] && w.holds(b.when, e)) {

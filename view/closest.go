@@ -63,7 +63,8 @@ type pair struct {
 	distance float64
 }
 
-// inSpace is the distance with the difference in altitude, which that on the earth leaves out.
+// inSpace returns the pair's distance including the difference in altitude, which distances on the
+// earth omit.
 func (p pair) inSpace(space *spatial.Space) float64 {
 	if space.Spec().Kind != sim.Earth {
 		return p.distance
@@ -79,8 +80,8 @@ func indexOf(space *spatial.Space, dots node.Dots) *spatial.Index {
 	return index
 }
 
-// closestInSpace replaces pairs by as many that are closest in space. None that is farther apart over the ground than the
-// last of them is in space can be among those.
+// closestInSpace replaces pairs with the same number of pairs that are closest in space. A pair
+// whose ground distance exceeds the last pair's distance in space cannot be among them.
 func closestInSpace(space *spatial.Space, dots node.Dots, pairs []pair) []pair {
 	order := func(p, q pair) int {
 		return cmp.Or(cmp.Compare(p.inSpace(space), q.inSpace(space)), cmp.Compare(p.a.ID, q.a.ID), cmp.Compare(p.b.ID, q.b.ID))
@@ -101,7 +102,8 @@ func closestInSpace(space *spatial.Space, dots node.Dots, pairs []pair) []pair {
 	return pairs
 }
 
-// closestPairs returns the n closest. They involve at most 2n dots, and those have the nearest neighbours of all.
+// closestPairs returns the n closest pairs. They involve at most 2n dots, which are the dots with
+// the nearest neighbours.
 func closestPairs(space *spatial.Space, dots node.Dots, n int) (pairs []pair) {
 	index := indexOf(space, dots)
 	var hits []spatial.Hit
@@ -128,7 +130,7 @@ func closestPairs(space *spatial.Space, dots node.Dots, n int) (pairs []pair) {
 		if p.a.ID > p.b.ID {
 			p.a, p.b = p.b, p.a
 		}
-		p.distance = space.Distance(placeOf(p.a), placeOf(p.b)) // the same from both ends
+		p.distance = space.Distance(placeOf(p.a), placeOf(p.b)) // make it symmetric
 		pairs[i] = p
 	}
 	slices.SortFunc(pairs, order)

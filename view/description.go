@@ -11,10 +11,11 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// description is a program without its entities. It turns people's words into the engine's numbers, and back.
+// description is a program without its entities. It converts the user's names into the engine's
+// indexes, and back.
 type description struct {
 	prog *sim.Program
-	// entities is how many the scenario has.
+	// entities is the number of entities in the scenario.
 	entities int
 	about    About
 }
@@ -49,7 +50,7 @@ func describe(source *Source) (*description, error) {
 	return d, nil
 }
 
-// list makes nil an empty list for JSON.
+// list replaces nil with an empty slice, so that JSON shows [] instead of null.
 func list[T any](s []T) []T {
 	if s == nil {
 		return []T{}
@@ -69,7 +70,7 @@ func (d *description) brief(b node.Brief) Brief {
 
 var clockSyntax = regexp.MustCompile(`^(?:(\d+)\s*d\s*)?(\d+):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?$`)
 
-// parseTime reads a duration, 0, or a clock time such as "14:00" or "1d 2:00:30.5".
+// parseTime parses a duration, 0, or a clock time such as "14:00" or "1d 2:00:30.5".
 func parseTime(text string) (sim.Time, error) {
 	text = strings.ToLower(strings.TrimSpace(text))
 	if c := clockSyntax.FindStringSubmatch(text); c != nil {
@@ -81,7 +82,7 @@ func parseTime(text string) (sim.Time, error) {
 	return sim.Time(d), err
 }
 
-// timeOf reads a time within the run.
+// timeOf parses a time, which must lie within the run.
 func (d *description) timeOf(text string) (sim.Time, error) {
 	switch strings.ToLower(strings.TrimSpace(text)) {
 	case "start":
@@ -99,7 +100,7 @@ func (d *description) timeOf(text string) (sim.Time, error) {
 	return t, nil
 }
 
-// kinds reads names with commas between them.
+// kinds parses a comma-separated list of kind names.
 func (d *description) kinds(text string) (set sim.KindSet, _ error) {
 	var names []string
 	for _, k := range d.prog.Kinds {
@@ -118,7 +119,7 @@ func (d *description) kinds(text string) (set sim.KindSet, _ error) {
 	return set, nil
 }
 
-// find returns the index of a name, in any letter case unless that is ambiguous.
+// find returns the index of a name. It prefers an exact match, and otherwise ignores case.
 func find(what, name string, names []string) (int, error) {
 	i := slices.Index(names, name)
 	if i < 0 {
@@ -150,7 +151,7 @@ func (d *description) entityOf(text string) (sim.EntityID, error) {
 	return sim.EntityID(id), nil
 }
 
-// mayExist reports whether an id is one of the scenario's, or of the form that spawned entities have.
+// mayExist reports whether id belongs to the scenario, or has the form of a spawned entity's ID.
 func (d *description) mayExist(id sim.EntityID) bool {
 	return id > 0 && id <= sim.EntityID(d.entities) || id>>60 == 1
 }
@@ -159,7 +160,7 @@ func (d *description) noEntity(id sim.EntityID) error {
 	return errorf(NotFound, "there is no entity %d: those of the scenario are 1 to %d, and spawned ones have ids of 19 digits", id, d.entities)
 }
 
-// clip cuts text from outside to a length for messages.
+// clip truncates user input for use in a message.
 func clip(s string) string {
 	const most = 60
 	if len(s) <= most {

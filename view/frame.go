@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// usualDots and mostDots are the default and the most of a frame's limit.
+// usualDots and mostDots are the default and the maximum of a frame's limit.
 const usualDots, mostDots = 150_000, 250_000
 
 func (v *Viewer) frame(ctx context.Context, d *description, q url.Values) (data []byte, _ error) {
@@ -57,7 +57,8 @@ func (d *description) frameQuestion(q url.Values) (f *node.FrameQuestion, err er
 	return f, err
 }
 
-// attributes returns an attribute for each kind: the same for all, or that of its style.
+// attributes returns an attribute name for each kind: name itself or, if name is "style", the
+// attribute of the kind's style.
 func (d *description) attributes(name string, style func(Kind) string) (names []string, _ error) {
 	var known []string
 	found := name == ""
@@ -90,7 +91,7 @@ func (d *description) box(text string) (*sim.Box, error) {
 	return &sim.Box{Min: sim.Vec{X: b[0], Y: b[1]}, Max: sim.Vec{X: b[2], Y: b[3]}}, nil
 }
 
-// encodeFrame writes the format that FrameHeader describes.
+// encodeFrame encodes a frame in the format that FrameHeader describes.
 func encodeFrame(at sim.Time, f *node.Frame) ([]byte, error) {
 	dots := f.Dots
 	slices.SortFunc(dots, func(a, b node.Dot) int { return cmp.Compare(a.ID, b.ID) })
@@ -133,7 +134,8 @@ func encodeFrame(at sim.Time, f *node.Frame) ([]byte, error) {
 	return data, nil
 }
 
-// linksOf returns the ends of the links between a frame's dots, which are sorted.
+// linksOf returns the end points of the links between a frame's dots. The dots must be sorted by
+// ID.
 func linksOf(f *node.Frame) (ends []float32) {
 	find := func(id sim.EntityID) (int, bool) {
 		return slices.BinarySearchFunc(f.Dots, id, func(d node.Dot, id sim.EntityID) int { return cmp.Compare(d.ID, id) })
@@ -147,7 +149,7 @@ func linksOf(f *node.Frame) (ends []float32) {
 	return ends
 }
 
-// extremes returns the least and the most of the finite values, or zeros.
+// extremes returns the minimum and maximum of the finite values, or zeros if there are none.
 func extremes(dots node.Dots, value func(*node.Dot) float32) (span [2]float64) {
 	first := true
 	for i := range dots {

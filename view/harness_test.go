@@ -20,7 +20,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 type setup = func() (*sim.Program, error)
 
-// shipped are scenarios of every built-in model, made small.
+// shipped returns a small scenario of every built-in model.
 func shipped() map[string]scenario.Options {
 	return map[string]scenario.Options{
 		"airspace-us":    {End: "20 min", Set: []string{"params.traffic=0.2"}},
@@ -45,7 +45,7 @@ func example(name string, o scenario.Options) setup {
 	}
 }
 
-// custom sets up a model of a test.
+// custom returns the setup of a test's own model.
 func custom(space sim.Space, end sim.Duration, declare func(b *sim.Builder)) setup {
 	m := sim.Define(sim.Model{Name: "test"}, func(b *sim.Builder, _ *struct{}) error { declare(b); return nil })
 	return func() (*sim.Program, error) { return sim.NewProgram(m, m.NewParams(), space, 1, sim.Time(end)) }
@@ -105,7 +105,7 @@ func (l *local) Status(context.Context) (s Status, _ error) {
 	return s, nil
 }
 
-// bench is a viewer of a run that begins paused.
+// bench is a viewer of a run that starts paused.
 type bench struct {
 	*Viewer
 	t    testing.TB
@@ -149,10 +149,10 @@ func must[T any](v T, err error) func(testing.TB) T {
 	}
 }
 
-// give gives a command and does not wait.
+// give issues a command and does not wait.
 func (b *bench) give(c Command) { b.t.Helper(); must(b.Control(b.t.Context(), c))(b.t) }
 
-// do gives a command and waits until the view rests.
+// do issues a command and waits until the view is paused or has ended.
 func (b *bench) do(c Command) *State {
 	b.t.Helper()
 	b.give(c)
@@ -190,7 +190,8 @@ func ask[A any](b *bench, name, query string) *A {
 	return answer
 }
 
-// undisturbed returns the outcome of a run that ends at a time, or with Never at its own end.
+// undisturbed returns the outcome of an unwatched run to the given end, or to the program's own end
+// if that is earlier.
 func undisturbed(t testing.TB, s setup, end sim.Time) *node.Outcome {
 	p := must(s())(t)
 	p.End = min(p.End, end)

@@ -13,9 +13,11 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// What has happened up to the time shown: series and rows from the records, traces and pictures from replays.
+// This file answers calls about the past: series and rows come from the recorder, traces and
+// pictures from replays.
 
-// glance reads the run's records, or else those of the replay that has come furthest.
+// glance queries the run's recording or, if that is unavailable, the recording of the replay that
+// has advanced furthest.
 func (v *Viewer) glance(ctx context.Context, q record.Query) (*record.Glance, error) {
 	if v.source.Records != nil {
 		st, err := v.source.Run.Status(ctx)
@@ -91,7 +93,8 @@ func (v *Viewer) marks(ctx context.Context, d *description, q url.Values) (*Mark
 	return m, unlessGone(err)
 }
 
-// replayAside runs a replay of its own up to the time shown, or to a failure, from the origins that choose leaves.
+// replayAside runs a separate replay up to the time shown, or to a failure, and passes it to use.
+// The replay starts from one of the origins that choose returns.
 func (v *Viewer) replayAside(ctx context.Context, choose func([]Checkpoint) []Checkpoint, prepare func(*replay), use func(*replay, *node.Failure) error) error {
 	if err := v.settle(ctx); err != nil {
 		return err
@@ -108,7 +111,7 @@ func (v *Viewer) replayAside(ctx context.Context, choose func([]Checkpoint) []Ch
 	if err != nil {
 		return err
 	}
-	if st.Failure != "" && v.shownReplay() == nil { // the run is shown as its failure has left it
+	if st.Failure != "" && v.shownReplay() == nil { // the run is shown as its failure left it
 		at.time++
 	}
 	err = v.library.reach(ctx, r, at)
@@ -166,7 +169,8 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 	})
 }
 
-// tracer keeps the last accounts of an audited entity, in the order in which it handled their events.
+// tracer keeps the last trace observations of an audited entity, in the order in which the entity
+// handled its events.
 type tracer struct {
 	entity       sim.EntityID
 	from         sim.Time
@@ -191,8 +195,9 @@ func (t *tracer) add(account sim.Observation) {
 	t.kept = append(t.kept, account)
 }
 
-// usualOrigin is where a trace begins unless told: two stored checkpoints back, or as many images as make about two seconds
-// of work. The last origin is the start.
+// usualOrigin returns the index of the origin at which a trace starts by default: two stored
+// checkpoints back, or as many images as cover about two seconds of work. The last origin is the
+// start of the run.
 func usualOrigin(origins []Checkpoint) int {
 	const stored, enough = 5, 10
 	work := 0
@@ -214,7 +219,7 @@ func (v *Viewer) pictures(ctx context.Context, d *description) (*Pictures, error
 	}
 	choose := func(origins []Checkpoint) []Checkpoint {
 		if slices.ContainsFunc(d.prog.Series, func(s *sim.SeriesInfo) bool { return s.Kind == sim.TableSeries }) {
-			return origins[len(origins)-1:] // only the start gives all rows
+			return origins[len(origins)-1:] // only a replay from the start has all rows
 		}
 		return origins
 	}

@@ -16,13 +16,14 @@ import (
 )
 
 const (
-	// After a look, the next one waits for a multiple of what it took, so that all viewers together cost a run that goes as
-	// fast as it can a sixtieth of its time. A run with a pace has time to spare.
+	// After a look, the next one waits for a multiple of the look's duration. All clients together
+	// thus cost a run at full speed a sixtieth of its time. A paced run has time to spare, so it
+	// uses a smaller multiple.
 	hurriedSpacing, pacedSpacing = 60, 2
 	longestSpacing               = 3 * time.Second
 )
 
-// spaced runs a look in its turn.
+// spaced runs look after any earlier look has finished and the spacing has elapsed.
 func (v *Viewer) spaced(ctx context.Context, look func() error) error {
 	if err := admit(ctx, v.looking); err != nil {
 		return err
@@ -53,7 +54,7 @@ func (v *Viewer) spaced(ctx context.Context, look func() error) error {
 	return look()
 }
 
-// look asks what is shown. A run that is gone is replaced by a replay.
+// look queries the run or replay that is shown. If the run is gone, it starts a replay instead.
 func (v *Viewer) look(ctx context.Context, q node.Question) (a *node.Answer, err error) {
 	for {
 		if r := v.shownReplay(); r != nil {
@@ -70,7 +71,7 @@ func (v *Viewer) look(ctx context.Context, q node.Question) (a *node.Answer, err
 	}
 }
 
-// told makes the engine's errors those of a call.
+// told converts the engine's errors into the errors of a call.
 func told(a *node.Answer, err error) (*node.Answer, error) {
 	if errors.Is(err, node.ErrNotRunning) {
 		return nil, errorf(Early, "%v; try again in a moment", err)
@@ -90,7 +91,8 @@ func (v *Viewer) lookAtRun(ctx context.Context, q node.Question) (*node.Answer, 
 	return v.source.Run.Look(ctx, q)
 }
 
-// awaitReplay has a replay go to where the run has ended, and waits a little for it to begin.
+// awaitReplay orders a replay to the time at which the run ended, and waits briefly for it to
+// start.
 func (v *Viewer) awaitReplay(ctx context.Context) (err error) {
 	st, err := v.source.Run.Status(ctx)
 	if err != nil {
@@ -111,7 +113,7 @@ func (v *Viewer) awaitReplay(ctx context.Context) (err error) {
 	return sleep(ctx, tick)
 }
 
-// settledLook is look for a call that must not answer for a time on the way.
+// settledLook is like look, but first waits until the view has stopped moving.
 func (v *Viewer) settledLook(ctx context.Context, q node.Question) (a *node.Answer, err error) {
 	if _, err := v.look(ctx, node.Question{}); err != nil {
 		return nil, err
@@ -176,7 +178,7 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 	return e, nil
 }
 
-// names returns the briefs of those entities that it can find.
+// names returns the briefs of those of the given entities that can be found.
 func (v *Viewer) names(ctx context.Context, ids []sim.EntityID) map[sim.EntityID]node.Brief {
 	briefs := map[sim.EntityID]node.Brief{}
 	if len(ids) == 0 {
@@ -190,7 +192,7 @@ func (v *Viewer) names(ctx context.Context, ids []sim.EntityID) map[sim.EntityID
 	return briefs
 }
 
-// motion describes one as it is at time t.
+// motion describes a motion at time t.
 func (d *description) motion(m *sim.Motion, t sim.Time) []sim.Field {
 	space, err := spatial.New(d.prog.Space)
 	if m == nil || err != nil {

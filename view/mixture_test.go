@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// randomCommand returns one that is valid for the program.
+// randomCommand returns a random command that is valid for the program.
 func randomCommand(r *rand.Rand, p *sim.Program) Command {
 	part := func(of float64) string { return max(1, sim.Duration(r.Float64()*of*float64(p.End))).String() }
 	count := []int{1, 1, 3, 50, -1, -2, -40}[r.IntN(7)]
@@ -47,7 +47,7 @@ func randomCommand(r *rand.Rand, p *sim.Program) Command {
 	return Command{Action: "unbreak"}
 }
 
-// Any mixture of commands and looks, awaited or not, ends with the digest of an undisturbed run.
+// Any mixture of commands and looks, awaited or not, ends with the digest of an unwatched run.
 func TestAnyMixtureKeepsTheDigest(t *testing.T) {
 	for name, o := range shipped() {
 		t.Run(name, func(t *testing.T) {
@@ -80,8 +80,8 @@ func TestAnyMixtureKeepsTheDigest(t *testing.T) {
 	}
 }
 
-// What is shown of a time is the same whether the run is paused there or a replay has gone back to it, from the start or from
-// images, and it is the state of a run that ends there.
+// The view of a time is the same whether the run is paused there or a replay has gone back to it,
+// from the start or from an image. It shows the state of a run that ends at that time.
 func TestGoingBackIsExact(t *testing.T) {
 	for name, o := range shipped() {
 		t.Run(name, func(t *testing.T) {
@@ -96,7 +96,8 @@ func TestGoingBackIsExact(t *testing.T) {
 				s.frame = must(b.Serve(t.Context(), Call{Name: FrameCall, Query: "colour=style&size=style"}))(t)
 				for _, k := range b.prog.Kinds {
 					found := ask[Found](b, "search", "text="+k.Name)
-					if n := len(found.Entities); n > 0 && found.Count == n { // else which are found depends on the regions
+					// A truncated search result would depend on the regions.
+					if n := len(found.Entities); n > 0 && found.Count == n {
 						s.entities = append(s.entities, ask[Entity](b, "entity", fmt.Sprint("id=", found.Entities[n/2].ID)))
 					}
 				}

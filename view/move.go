@@ -13,12 +13,13 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The orders of a viewer. One runs at a time.
+// This file implements the orders of a Viewer. Only one order runs at a time.
 
 const (
-	// tick is the wall time between two bounds that the viewer gives, and between two looks at a run that is about to rest.
+	// tick is the wall time between two caps that the viewer sets, and between two polls of a run
+	// that is about to pause.
 	tick = 10 * time.Millisecond
-	// mostSteps bounds Command.Count.
+	// mostSteps is the maximum of Command.Count.
 	mostSteps = 1_000_000_000
 )
 
@@ -30,12 +31,14 @@ func sleep(ctx context.Context, d time.Duration) error {
 	return ctx.Err()
 }
 
-// hold pauses the run, at until if that is ahead, and waits until it rests or is over.
+// hold pauses the run, at until if that is still ahead, and waits until the run is held or has
+// ended.
 func (v *Viewer) hold(ctx context.Context, until sim.Time) (Status, error) {
 	run := v.source.Run
 	st, err := run.Status(ctx)
 	for wait, told := time.Millisecond, false; err == nil && !st.Over && !(st.Held && st.Now >= until); wait = min(2*wait, tick) {
-		// Again if somebody has continued it, or if a new coordinator has forgotten until.
+		// Repeat the request if another client has continued the run, or if a new coordinator has
+		// forgotten until.
 		if !told || !st.Paused || st.Held {
 			err, told = unlessGone(run.Hold(ctx, until)), true
 		}
@@ -54,7 +57,7 @@ func (v *Viewer) pause(ctx context.Context) error {
 	return err
 }
 
-// rest pauses and returns the position, from which the view is about to move.
+// rest pauses the view before a move, and returns its position.
 func (v *Viewer) rest(ctx context.Context) (position, Status, error) {
 	v.locked(func() { v.last, v.hit = nil, 0 })
 	if err := v.pause(ctx); err != nil {
@@ -73,7 +76,7 @@ func (v *Viewer) follow(ctx context.Context) error {
 	return err
 }
 
-// bound is how far the run may go while the replay leads.
+// bound returns the cap on the run while the replay leads.
 func (r *replay) bound() sim.Time {
 	now, _ := r.Now()
 	if now >= r.End() {
@@ -94,7 +97,8 @@ func (v *Viewer) goTo(ctx context.Context, to sim.Time) error {
 	if err != nil {
 		return err
 	}
-	if st.Now == to || st.Now < to && v.shownReplay() == nil && st.Over { // the run has ended on the way
+	// the run ended before the target
+	if st.Now == to || st.Now < to && v.shownReplay() == nil && st.Over {
 		if _, err := v.source.Run.Look(ctx, node.Question{}); err == nil {
 			v.locked(func() { v.shown = false })
 			return nil
@@ -107,7 +111,8 @@ func (v *Viewer) goTo(ctx context.Context, to sim.Time) error {
 	return verify(r, st)
 }
 
-// verify compares a replay with the run, if it is where that has ended.
+// verify compares a replay's digest with the run's, if the replay is at the time at which the run
+// ended.
 func verify(r *replay, run Status) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -122,7 +127,7 @@ func verify(r *replay, run Status) error {
 	return err
 }
 
-// seek shows a replay at a position.
+// seek shows a replay and runs it to a position.
 func (v *Viewer) seek(ctx context.Context, to position) (*replay, error) {
 	r, origins := v.replay, v.library.origins(ctx, to.time)
 	if r != nil {
@@ -136,7 +141,7 @@ func (v *Viewer) seek(ctx context.Context, to position) (*replay, error) {
 	return v.replay, v.library.reach(ctx, v.replay, to)
 }
 
-// show shows a replay, or if that is nil a new one.
+// show makes r the replay that is shown. If r is nil, it opens a new replay from origins.
 func (v *Viewer) show(ctx context.Context, r *replay, origins []Checkpoint) (err error) {
 	if r == nil {
 		if r, err = v.library.open(ctx, origins, nil); err != nil {
@@ -196,7 +201,8 @@ func (v *Viewer) stepEvents(ctx context.Context, count int) error {
 		return err
 	}
 	to := uint64(max(0, int64(r.Events())+int64(count)))
-	// A replay must begin before the event after which it is to stop. Its origin does not tell how many have run before it.
+	// A replay must start before the event after which it is to stop. An origin does not record how
+	// many events preceded it, so try earlier origins until one is early enough.
 	for before := at.time; count < 0 && r.Events() >= to && (r.Events() > 0 || r.from > 0); before = r.from - 1 {
 		if err := v.show(ctx, nil, v.library.origins(ctx, before)); err != nil {
 			return err
@@ -211,7 +217,7 @@ func (v *Viewer) stepEvents(ctx context.Context, count int) error {
 	return v.follow(ctx)
 }
 
-// play goes on until a breakpoint or the end, or until the run can be left to itself.
+// play advances the view until a breakpoint or the end, or until the run can continue by itself.
 func (v *Viewer) play(ctx context.Context) error {
 	var breakpoints []*breakpoint
 	v.locked(func() { breakpoints, v.last, v.hit = slices.Clone(v.breakpoints), nil, 0 })
@@ -222,7 +228,7 @@ func (v *Viewer) play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if d, _ := v.program(); at.time >= d.prog.End { // an order is given only with a program
+	if d, _ := v.program(); at.time >= d.prog.End { // orders exist only if the program does
 		return nil
 	}
 	p := &player{Viewer: v, breakpoints: breakpoints, stop: nextTime(breakpoints, at.time)}
@@ -243,7 +249,8 @@ func (v *Viewer) play(ctx context.Context) error {
 	}
 }
 
-// leave lets the run go on by itself if nothing is to stop it, and no replay is to be watched on its way to it.
+// leave lets the run continue by itself, and reports whether it did. That requires that no
+// breakpoint can stop the run, and that no paced replay has yet to catch up with it.
 func (v *Viewer) leave(ctx context.Context, breakpoints []*breakpoint) (bool, error) {
 	at, st, err := v.where(ctx)
 	if err != nil || st.Over || at.time < st.Now && st.Pace > 0 || slices.ContainsFunc(breakpoints, func(b *breakpoint) bool { return b.watches() || b.time > at.time }) {
@@ -257,15 +264,16 @@ func (v *Viewer) leave(ctx context.Context, breakpoints []*breakpoint) (bool, er
 type player struct {
 	*Viewer
 	breakpoints []*breakpoint
-	// stop is the next breakpoint by time, and watcher finds the others; both may be nil.
-	stop    *breakpoint
+	// stop is the next time breakpoint, or nil.
+	stop *breakpoint
+	// watcher checks the event breakpoints. It is nil if there are none.
 	watcher *watcher
 	line    lbts.Pace
-	// given is when the run was last given a bound.
+	// given is the wall time at which the run's cap was last set.
 	given time.Time
 }
 
-// turn moves the view on for some milliseconds and reports whether it has stopped.
+// turn advances the view for a few milliseconds and reports whether it has stopped.
 func (p *player) turn(ctx context.Context) (done bool, err error) {
 	at, st, err := p.where(ctx)
 	if err != nil {
@@ -286,7 +294,7 @@ func (p *player) turn(ctx context.Context) (done bool, err error) {
 		return false, cmp.Or(unlessGone(p.source.Run.Hold(ctx, goal)), sleep(ctx, tick))
 	}
 	if p.watcher == nil && !st.Over {
-		if at.time >= st.Now { // the run can take over
+		if at.time >= st.Now { // the replay has caught up with the run
 			p.locked(func() { p.shown = false })
 			return p.leave(ctx, p.breakpoints)
 		}
@@ -307,7 +315,7 @@ func (p *player) turn(ctx context.Context) (done bool, err error) {
 	return false, p.lead(ctx, r, st)
 }
 
-// goal is how far the pace and the next breakpoint by time let the view go.
+// goal returns the time up to which the pace and the next time breakpoint let the view advance.
 func (p *player) goal(now sim.Time, st Status) sim.Time {
 	pace, wall := st.Pace, time.Since(p.made)
 	if st.Over {
@@ -322,7 +330,7 @@ func (p *player) goal(now sim.Time, st Status) sim.Time {
 	return p.line.Line()
 }
 
-// lead bounds the run by a replay that is ahead of it.
+// lead caps the run at the time of a replay that is ahead of it.
 func (p *player) lead(ctx context.Context, r *replay, st Status) error {
 	if st.Over || r.bound() <= st.Now || time.Since(p.given) < tick {
 		return nil
@@ -331,7 +339,7 @@ func (p *player) lead(ctx context.Context, r *replay, st Status) error {
 	return unlessGone(p.source.Run.Hold(ctx, r.bound()))
 }
 
-// fail lets the run come to the failure that its replay has met.
+// fail lets the run continue to the failure that its replay has reached.
 func (p *player) fail(ctx context.Context, st Status) error {
 	if st.Over {
 		return nil

@@ -13,40 +13,43 @@ import (
 )
 
 const (
-	// imageEvery is the least work of a replay between two images, and imageShare how many times their cost it is at least.
+	// imageEvery is the minimum wall time that a replay works between two images. It also works for
+	// at least imageShare times the cost of the last image.
 	imageEvery = 200 * time.Millisecond
 	imageShare = 10
-	// imageBytes bounds the memory of all images.
+	// imageBytes limits the total memory of all images.
 	imageBytes = 256 << 20
 )
 
-// replay is the program in one region. mu guards it while it is the one that is shown.
+// replay is a run of the program in one region. mu guards it while it is shown.
 type replay struct {
 	mu sync.Mutex
 	*node.Stepper
 	prog     *sim.Program
 	recorder *record.Recorder
-	// from is where it began, and imaged when an image was last due.
+	// from is the time at which the replay started, and imaged the time at which an image was last
+	// due.
 	from, imaged sim.Time
-	// watcher sees the events on the way to a position; it may be nil.
+	// watcher, if not nil, sees the events on the way to a position.
 	watcher node.Watcher
-	// worked is the wall time spent since the last image, whose cost was imaging.
+	// worked is the wall time spent since the last image, and imaging the time that the image took.
 	worked, imaging time.Duration
 }
 
-// now returns its position, for other goroutines.
+// now returns the replay's position. It is safe to call from other goroutines.
 func (r *replay) now() (t sim.Time, done uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.Now()
 }
 
-// library knows where replays can begin: at the start, at the run's checkpoints, and at images that earlier replays have left in memory.
+// library tracks the origins from which a replay can start: the start of the run, the run's
+// checkpoints, and the images that earlier replays have left in memory.
 type library struct {
 	source *Source
 
 	mu     sync.Mutex
-	images []image // by time
+	images []image // sorted by time
 }
 
 type image struct {
@@ -54,7 +57,8 @@ type image struct {
 	bytes int
 }
 
-// origins lists the places at or before t to begin from, the latest first. The last is the start, which has no Read.
+// origins lists the origins at or before t, latest first. The last is the start of the run, which
+// has no Read function.
 func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 	l.mu.Lock()
 	var list []Checkpoint
@@ -63,7 +67,7 @@ func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 	}
 	l.mu.Unlock()
 	if l.source.Checkpoints != nil {
-		stored, _ := l.source.Checkpoints(ctx) // without them it only takes longer
+		stored, _ := l.source.Checkpoints(ctx) // without them, the replay only takes longer
 		list = append(list, stored...)
 	}
 	list = slices.DeleteFunc(list, func(c Checkpoint) bool { return c.At > t || c.At <= 0 })
@@ -71,7 +75,8 @@ func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 	return append(slices.CompactFunc(list, func(a, b Checkpoint) bool { return a.At == b.At }), Checkpoint{})
 }
 
-// open begins a replay at the first of the origins that can be read. prepare may change its program.
+// open starts a replay at the first origin that can be read. prepare, if not nil, may modify the
+// replay's program.
 func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*replay)) (r *replay, err error) {
 	for _, from := range origins {
 		r = &replay{from: from.At, imaged: from.At}
@@ -112,7 +117,7 @@ func (r *replay) begin(ctx context.Context, from *node.Restore, recording []byte
 	return err
 }
 
-// advance runs a replay for one turn towards until, and leaves an image now and then.
+// advance runs a replay for one time slice towards until, and occasionally stores an image.
 func (l *library) advance(r *replay, until sim.Time, w node.Watcher) (stopped bool, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -131,8 +136,8 @@ func (l *library) advance(r *replay, until sim.Time, w node.Watcher) (stopped bo
 	return stopped, err
 }
 
-// keep adds an image of a replay, unless it has just passed one. Beyond the limit of memory, those that shorten a replay
-// least make room.
+// keep stores an image of a replay, unless the replay has just passed one. If the images then
+// exceed imageBytes, it evicts those that shorten a replay least.
 func (l *library) keep(r *replay) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -144,7 +149,7 @@ func (l *library) keep(r *replay) {
 	}
 	regions, err := r.Image()
 	if err != nil {
-		return // the run's own checkpoints tell the user of a state that cannot be encoded
+		return // the run's own checkpoints report a state that cannot be encoded
 	}
 	recording := r.recorder.Statistics()
 	m := image{Checkpoint{At: now, Read: func(_ context.Context, restore func(*node.Restore, []byte) error) error {
@@ -166,7 +171,7 @@ func (l *library) bytes() (sum int) {
 	return sum
 }
 
-// leastUseful returns the image that is closest to the one before it.
+// leastUseful returns the index of the image that is closest to its predecessor.
 func (l *library) leastUseful() (least int) {
 	gap := l.images[0].At
 	for i := 1; i < len(l.images); i++ {
@@ -177,7 +182,8 @@ func (l *library) leastUseful() (least int) {
 	return least
 }
 
-// position is a place in the order of a replay's events: all before time have run, and done of those at it.
+// position is a place in the order of a replay's events. All events before time have run, and so
+// have the first done events at that time.
 type position struct {
 	time sim.Time
 	done uint64
@@ -201,7 +207,7 @@ func (l *library) reach(ctx context.Context, r *replay, to position) error {
 	return nil
 }
 
-// step runs so many events and returns the last, or nil if the replay ends before it.
+// step runs the given number of events and returns the last, or nil if the replay ends before it.
 func (l *library) step(ctx context.Context, r *replay, events uint64) (*node.Event, error) {
 	c := &countdown{left: events, also: r.watcher}
 	for now, _ := r.Now(); now < r.End() && c.left > 0; now, _ = r.Now() {
@@ -212,7 +218,7 @@ func (l *library) step(ctx context.Context, r *replay, events uint64) (*node.Eve
 	return c.last, nil
 }
 
-// countdown stops a replay after so many events.
+// countdown stops a replay after a given number of events.
 type countdown struct {
 	left uint64
 	last *node.Event

@@ -22,7 +22,7 @@ type Call struct {
 const (
 	// ControlCall is the only call that changes anything.
 	ControlCall = "control"
-	// FrameCall is the only one whose answer is not JSON.
+	// FrameCall is the only call whose answer is not JSON.
 	FrameCall = "frame"
 )
 
@@ -85,7 +85,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, entity, trace, search, closest, series, marks, load and pictures", clip(c.Name))
 }
 
-// limitOf reads the parameter limit.
+// limitOf parses the query parameter limit.
 func limitOf(q url.Values, usual, most int) (int, error) {
 	if !q.Has("limit") {
 		return usual, nil
@@ -97,7 +97,7 @@ func limitOf(q url.Values, usual, most int) (int, error) {
 	return n, nil
 }
 
-// admit waits for the one place of a gate; the caller gives it back by receiving.
+// admit acquires a semaphore of capacity one. The caller releases it by receiving from gate.
 func admit(ctx context.Context, gate chan struct{}) error {
 	select {
 	case gate <- struct{}{}:

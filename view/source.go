@@ -10,19 +10,22 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Source is what a Viewer shows. Its functions are called from several goroutines at once.
+// Source is what a Viewer shows. Its functions are called concurrently.
 type Source struct {
 	// Setup returns a new program of the scenario, the same each time.
 	Setup func() (*sim.Program, error)
-	// Run is the run itself. Without one, the view begins with a replay up to Reached, and Digest is as in Status.
+	// Run is the run itself. If it is nil, the view starts with a replay up to Reached, and Digest
+	// has the meaning of Status.Digest.
 	Run     Run
 	Reached sim.Time
 	Digest  uint64
-	// Records reads the run's recording. If it is nil or returns ErrGone, those of replays are shown.
+	// Records reads the run's recording. If it is nil or returns ErrGone, the recordings of replays
+	// are shown.
 	Records func(context.Context, record.Query) (*record.Glance, error)
-	// Checkpoints lists those that a replay can begin from; it may be nil.
+	// Checkpoints lists the checkpoints from which a replay can start. It may be nil.
 	Checkpoints func(context.Context) ([]Checkpoint, error)
-	// MostEntities refuses replays of a scenario that begins with more; 0 refuses none.
+	// MostEntities is the largest number of initial entities for which replays are allowed. 0 means
+	// no limit.
 	MostEntities int
 }
 
@@ -30,16 +33,19 @@ type Source struct {
 type Checkpoint struct {
 	Number uint64
 	At     sim.Time
-	// Read calls restore with its regions and the recorder's state. If it fails, an earlier checkpoint is tried.
+	// Read calls restore with the checkpoint's regions and the recorder's state. If Read fails, an
+	// earlier checkpoint is tried.
 	Read func(ctx context.Context, restore func(regions *node.Restore, recording []byte) error) error
 }
 
 // Run is a simulation in one process or on nodes.
 type Run interface {
-	// Status is called up to a hundred times a second, and must reflect all calls that have returned.
+	// Status is called up to a hundred times a second, and must reflect all calls that have
+	// returned.
 	Status(ctx context.Context) (Status, error)
-	// Hold pauses the run. If until is ahead of it, it goes on to exactly that time first, as fast as it can, or to its end.
-	// Each call replaces the until of the last. Holding a run that is paused, or continuing one that is not, is no error.
+	// Hold pauses the run. If until is still ahead, the run first advances as fast as it can to
+	// exactly that time, or to its end. Each call replaces the until of the previous one. It is not
+	// an error to hold a paused run, or to continue one that is not paused.
 	Hold(ctx context.Context, until sim.Time) error
 	Continue(ctx context.Context) error
 	SetPace(ctx context.Context, pace float64) error
@@ -47,38 +53,40 @@ type Run interface {
 	Look(ctx context.Context, q node.Question) (*node.Answer, error)
 }
 
-// Status is how a Run stands.
+// Status is the current state of a Run.
 type Status struct {
-	// Now is the time before which all events have run.
+	// Now is the floor: the time before which all events have run.
 	Now  sim.Time
 	Pace float64
-	// Paused says that it was told to, and Held that all regions have since come to rest at Now.
+	// Paused is set once a pause was requested, and Held once all regions have then stopped at Now.
 	Paused, Held bool
-	// Over says that it has ended, or cannot be steered for another reason. Failure is why, if it has failed.
-	Over    bool
+	// Over is set if the run has ended, or cannot be steered for another reason.
+	Over bool
+	// Failure is the run's error, if it has failed.
 	Failure string
-	// Digest, unless 0, is that of a run that has ended at Now. A replay that arrives there with another is reported.
+	// Digest, if not 0, is the digest of a run that ended at Now. A replay that reaches Now with a
+	// different digest is reported.
 	Digest uint64
 }
 
-// ErrGone says that a run can no longer answer.
+// ErrGone is returned by a run that can no longer answer.
 var ErrGone = errors.New("the run is over")
 
-// Fault is what sort of thing is wrong with a call.
+// Fault classifies the error of a call.
 type Fault int
 
 const (
-	// Invalid is a call that can never succeed.
+	// Invalid means that the call can never succeed.
 	Invalid Fault = iota + 1
-	// NotFound is an entity, breakpoint or call that is not there.
+	// NotFound means that an entity, breakpoint or call does not exist.
 	NotFound
-	// Refused is a call that the run or its model does not allow.
+	// Refused means that the run or its model does not allow the call.
 	Refused
-	// Early is a call that may succeed in a moment.
+	// Early means that the call may succeed if it is retried shortly.
 	Early
 )
 
-// Error is a fault that the caller is told of.
+// Error is an error that is reported to the caller, with its class.
 type Error struct {
 	Fault Fault
 	Text  string

@@ -13,43 +13,49 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// mostOrders is how many steps may wait for their turn.
+// mostOrders is the maximum number of queued orders.
 const mostOrders = 100
 
-// Viewer shows and steers one run. It is safe for concurrent use, and does nothing until it is asked.
+// Viewer shows and steers one run. It is safe for concurrent use, and does no work until it is
+// called.
 type Viewer struct {
 	source  Source
 	library library
-	// program describes the model. It never runs.
+	// program returns the description of the model. That program never runs.
 	program func() (*description, error)
 	made    time.Time
 
-	// closed ends all work, and working counts it.
-	closed  context.Context
-	close   context.CancelFunc
+	// closed is cancelled by Close, which ends all work.
+	closed context.Context
+	close  context.CancelFunc
+	// working counts the goroutines that execute orders.
 	working sync.WaitGroup
-	// looking and aside each admit one call at a time: a look, and what needs a replay of its own.
+	// looking and aside are semaphores that each admit one call at a time: a look, and a call that
+	// needs a separate replay.
 	looking, aside chan struct{}
-	// looked is when the last look ended, after lookCost. Both are guarded by looking.
+	// looked is the time at which the last look ended, and lookCost its duration. Both are guarded
+	// by looking.
 	looked   time.Time
 	lookCost time.Duration
 
 	mu sync.Mutex
-	// orders wait while current is carried out, by the only goroutine that changes replay and shown.
+	// orders are queued while current executes. Only the goroutine that executes orders changes
+	// replay and shown.
 	orders  []order
 	current *order
 	cancel  context.CancelFunc
-	// phase and target are those of the current order.
+	// phase and target belong to the current order.
 	phase  Phase
 	target *sim.Time
-	// replay is the last one used, and shown says whether it or the run is what people see.
+	// replay is the most recently used replay.
 	replay *replay
-	shown  bool
-	// furthest is the recorder of the replay that has come furthest, to furthestAt.
+	// shown is set if the view shows replay rather than the run.
+	shown bool
+	// furthest is the recorder of the replay that has advanced furthest, to furthestAt.
 	furthest   *record.Recorder
 	furthestAt sim.Time
 
-	// pace is that of replays once the run is over.
+	// pace is the pace of replays after the run has ended.
 	pace        float64
 	lag         lbts.Lag
 	breakpoints []*breakpoint
@@ -59,10 +65,10 @@ type Viewer struct {
 	problem     string
 }
 
-// order is a command that takes time.
+// order is a command that executes asynchronously.
 type order struct {
 	do func(ctx context.Context) error
-	// plays says that it goes on until something stops it.
+	// plays is set if the order continues until something stops it.
 	plays bool
 }
 
@@ -95,15 +101,16 @@ func (v *Viewer) Close() {
 	v.working.Wait()
 }
 
-// Steers reports whether the viewer has breakpoints, shows a replay or is carrying out a command. Whoever pauses or
-// continues the run must then do it with Control.
+// Steers reports whether the viewer has breakpoints, shows a replay or is executing a command. If
+// so, the run must be paused and continued through Control.
 func (v *Viewer) Steers() bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.shown || v.current != nil || len(v.breakpoints) > 0
 }
 
-// give adds an order. One that is urgent replaces all others, and any ends one that plays. The lock is held.
+// give queues an order. An urgent order replaces all others, and any order cancels one that plays.
+// The caller holds v.mu.
 func (v *Viewer) give(o order, urgent bool) error {
 	if v.closed.Err() != nil {
 		return errorf(Early, "the view is being closed")
@@ -121,7 +128,8 @@ func (v *Viewer) give(o order, urgent bool) error {
 	return nil
 }
 
-// next begins the next order and returns its context, or nil if there is none. The lock is held.
+// next makes the next order current and returns its context, or nil if there is none. The caller
+// holds v.mu.
 func (v *Viewer) next() (ctx context.Context) {
 	v.current, v.phase, v.target = nil, Moving, nil
 	if len(v.orders) > 0 && v.closed.Err() == nil {
@@ -131,7 +139,7 @@ func (v *Viewer) next() (ctx context.Context) {
 	return ctx
 }
 
-// work carries orders out until there are none.
+// work executes orders until the queue is empty.
 func (v *Viewer) work(ctx context.Context) {
 	for ctx != nil {
 		err := v.current.do(ctx)
@@ -145,14 +153,14 @@ func (v *Viewer) work(ctx context.Context) {
 	}
 }
 
-// locked changes what State reads.
+// locked calls change with v.mu held.
 func (v *Viewer) locked(change func()) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	change()
 }
 
-// shownReplay returns the replay that people see, or nil if they see the run.
+// shownReplay returns the replay that is shown, or nil if the run is shown.
 func (v *Viewer) shownReplay() *replay {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -162,7 +170,7 @@ func (v *Viewer) shownReplay() *replay {
 	return nil
 }
 
-// where returns the position shown and how the run stands.
+// where returns the position that is shown, and the run's status.
 func (v *Viewer) where(ctx context.Context) (position, Status, error) {
 	st, err := v.source.Run.Status(ctx)
 	if r := v.shownReplay(); r != nil {
@@ -172,13 +180,13 @@ func (v *Viewer) where(ctx context.Context) (position, Status, error) {
 	return position{time: st.Now}, st, err
 }
 
-// State tells what the view is doing.
+// State returns the current state of the view.
 func (v *Viewer) State(ctx context.Context) (*State, error) {
 	d, err := v.program()
 	if err != nil {
 		return nil, err
 	}
-	// The phase is read before the time, so that a paused view has arrived.
+	// Read the phase before the time, so that a view that reports Paused has reached its target.
 	v.mu.Lock()
 	s := &State{Replay: v.shown, Pace: v.pace, Hit: v.hit, Problem: v.problem, Breakpoints: []Breakpoint{}}
 	if v.current != nil {
@@ -207,7 +215,7 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 	if s.Phase == "" {
 		s.Phase = v.restingPhase(at.time, st, d)
 	}
-	if s.Phase == Running && s.Last != nil { // somebody else has continued the run
+	if s.Phase == Running && s.Last != nil { // another client has continued the run
 		s.Last, s.Hit = nil, 0
 	}
 	v.locked(func() {
@@ -223,7 +231,7 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 	return s, nil
 }
 
-// restingPhase is that of a viewer without an order.
+// restingPhase returns the phase of a viewer that has no current order.
 func (v *Viewer) restingPhase(now sim.Time, st Status, d *description) Phase {
 	if r := v.shownReplay(); r != nil {
 		r.mu.Lock()
@@ -244,7 +252,7 @@ func (v *Viewer) restingPhase(now sim.Time, st Status, d *description) Phase {
 	return Moving
 }
 
-// Control gives a command.
+// Control issues a command and returns the state without waiting for the command to complete.
 func (v *Viewer) Control(ctx context.Context, c Command) (*State, error) {
 	d, err := v.program()
 	if err != nil {
@@ -265,7 +273,7 @@ func (v *Viewer) Control(ctx context.Context, c Command) (*State, error) {
 	return v.State(ctx)
 }
 
-// command is Control with the lock held.
+// command implements Control. The caller holds v.mu.
 func (v *Viewer) command(c Command, d *description, st Status) error {
 	switch c.Action {
 	case "pause":
@@ -290,7 +298,7 @@ func (v *Viewer) command(c Command, d *description, st Status) error {
 		}
 		plays := v.current != nil && v.current.plays && len(v.orders) == 0 || slices.ContainsFunc(v.orders, func(o order) bool { return o.plays })
 		if plays || v.current == nil && !v.shown && !st.Paused && !st.Over {
-			return v.give(order{do: v.play, plays: true}, false) // anew, with these breakpoints
+			return v.give(order{do: v.play, plays: true}, false) // restart with the new breakpoints
 		}
 		return nil
 	}
@@ -308,7 +316,7 @@ func (v *Viewer) setPace(ctx context.Context, pace float64, st Status) error {
 	return unlessGone(v.source.Run.SetPace(ctx, pace))
 }
 
-// unlessGone drops the error of a run that has just ended: its status will tell.
+// unlessGone drops the ErrGone of a run that has just ended. The run's status will show the end.
 func unlessGone(err error) error {
 	if errors.Is(err, ErrGone) {
 		return nil

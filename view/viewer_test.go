@@ -28,8 +28,8 @@ type stride struct {
 	Wide [10]int64
 }
 
-// walkers are three entities 10 m apart that move along x at 1 m/s. Walker i strides at i seconds and every 10 s after, and
-// greets the next one 2 s later.
+// walkers are three entities 10 m apart that move along x at 1 m/s. Walker i strides at i seconds
+// and every 10 s after, and greets the next one 2 s later.
 func walkers(extra func(b *sim.Builder, c *sim.Context)) setup {
 	return custom(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 100, Y: 100}}}, 100*sim.Second, func(b *sim.Builder) {
 		b.SetLimits(sim.Limits{Lookahead: sim.Second, Range: 15, Speed: 1})
@@ -158,7 +158,7 @@ func TestARunThatItsEntitiesStop(t *testing.T) {
 	})
 }
 
-// A failed run can be gone back in, up to the event before the failure.
+// The view of a failed run can go back to any time before the failure.
 func TestAFailingModel(t *testing.T) {
 	s := walkers(func(_ *sim.Builder, c *sim.Context) {
 		if c.Now() == second(22) {
@@ -216,7 +216,7 @@ func TestEntityAndTrace(t *testing.T) {
 	}
 }
 
-// frame is one that was decoded.
+// frame is a decoded frame.
 type frame struct {
 	FrameHeader
 	ids     []sim.EntityID
@@ -293,7 +293,7 @@ func TestSeriesAndMarks(t *testing.T) {
 		t.Errorf("a stored run begins at its end: %+v", e)
 	}
 	for _, b := range []*bench{live, stored} {
-		b.goTo(second(5)) // what is known stays known
+		b.goTo(second(5)) // going back keeps the known series
 		sum := 0.0
 		for _, v := range ask[Series](b, "series", "").Values["strides"] {
 			sum += *v
