@@ -9,10 +9,10 @@ import (
 	"strings"
 )
 
-// cgroup is where one controller, such as "memory", has its files for this process.
+// cgroup locates the files of one controller, such as "memory", for this process.
 type cgroup struct {
 	root fs.FS
-	// dirs are the folders of the process's own group and then of those above it, as far as they are visible.
+	// dirs lists the directory of the process's own group, and then those of its visible ancestors.
 	dirs []string
 	v1   bool
 }
@@ -20,12 +20,14 @@ type cgroup struct {
 // ownCgroup finds a controller on this machine.
 func ownCgroup(controller string) cgroup { return findCgroup(os.DirFS("/"), controller) }
 
-// findCgroup finds a controller in a file system. Without one, the result has no folders and so no limits.
+// findCgroup finds a controller in a file system. If there is none, the result has no directories
+// and therefore no limits.
 func findCgroup(root fs.FS, controller string) cgroup {
 	c := cgroup{root: root}
 	var own string
 	for line := range strings.Lines(c.text("proc/self/cgroup")) {
-		// "4:cpu,cpuacct:/group" in v1, "0::/group" in v2. A machine may have both; v2 then has what v1 has not taken.
+		// A line is "4:cpu,cpuacct:/group" in v1, and "0::/group" in v2. A machine may have both;
+		// v2 then has the controllers that v1 does not use.
 		switch f := strings.SplitN(strings.TrimSuffix(line, "\n"), ":", 3); {
 		case len(f) < 3:
 		case listed(f[1], controller):
@@ -34,7 +36,8 @@ func findCgroup(root fs.FS, controller string) cgroup {
 			own = f[2]
 		}
 	}
-	if own == "" || slices.Contains(strings.Split(own, "/"), "..") { // ".." is outside the cgroup namespace
+	// ".." is outside the cgroup namespace
+	if own == "" || slices.Contains(strings.Split(own, "/"), "..") {
 		return c
 	}
 	for line := range strings.Lines(c.text("proc/self/mountinfo")) {
@@ -54,7 +57,8 @@ func findCgroup(root fs.FS, controller string) cgroup {
 	return c
 }
 
-// mounted reads a line of mountinfo and says which group is mounted where, if the line is about the controller:
+// mounted parses a line of mountinfo. If the line mounts the controller, it returns the group and
+// the mount point. An example line is:
 //
 //	40 36 0:36 /group /sys/fs/cgroup/memory rw,relatime shared:9 - cgroup cgroup rw,memory
 func (c cgroup) mounted(line, controller string) (group, at string, ok bool) {
@@ -74,16 +78,17 @@ func (c cgroup) mounted(line, controller string) (group, at string, ok bool) {
 	return unescape.Replace(mount[3]), unescape.Replace(mount[4]), true
 }
 
-// listed reports whether a comma-separated list has a name.
+// listed reports whether a comma-separated list contains name.
 func listed(list, name string) bool { return slices.Contains(strings.Split(list, ","), name) }
 
-// text returns what is in a file, or nothing if it cannot be read.
+// text returns the content of a file, or "" if it cannot be read.
 func (c cgroup) text(elements ...string) string {
 	data, _ := fs.ReadFile(c.root, path.Join(elements...))
 	return string(data)
 }
 
-// number returns the positive number in a text, or 0 for all else, such as the "max" and "-1" that stand for no limit.
+// number parses a positive integer. It returns 0 for anything else, such as the "max" and "-1" that
+// mean no limit.
 func number(text string) int64 {
 	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
 	if err != nil {
@@ -92,7 +97,7 @@ func number(text string) int64 {
 	return max(n, 0)
 }
 
-// counter returns the number of a name in lines of "name number", or 0.
+// counter returns the value of name in lines of the form "name number", or 0.
 func counter(text, name string) int64 {
 	for line := range strings.Lines(text) {
 		if key, value, _ := strings.Cut(line, " "); key == name {

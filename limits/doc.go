@@ -1,7 +1,9 @@
-// Package limits makes a process live within the limits of its container, and say why it has ended.
+// Package limits keeps a process within the limits of its container, and records why the process
+// ended.
 //
-// The limits are those of the Linux control group (cgroup, v1 or v2) of the process and of the groups above it. Where there
-// are none, as on other systems, nothing changes.
+// The limits are those of the process's Linux control group (cgroup, v1 or v2) and of its
+// ancestors. Where there are none, as on other systems, the package changes nothing.
 //
-// [KeepWithinMemory] and [OpenTerminationLog] affect the whole process, so only a main function calls them.
+// [KeepWithinMemory] and [OpenTerminationLog] affect the whole process, so only a main function
+// should call them.
 package limits

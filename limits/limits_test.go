@@ -100,7 +100,8 @@ func TestLimitsAreFound(t *testing.T) {
 	}
 }
 
-// Processes that each fill their soft limit, all at the same time, stay below the limit together and all have room.
+// Processes that all fill their soft limits at the same time stay below the limit together, and
+// each has room for garbage.
 func TestProcessesShareTheLimit(t *testing.T) {
 	const limit, files = 1000 * mib, 100 * mib
 	for _, needs := range [][]int64{{600}, {300, 300}, {500, 20, 20, 20}} {

@@ -4,5 +4,5 @@ package limits
 
 import "os"
 
-// taken is false where files have no advisory locks.
+// taken always returns false on systems without advisory locks.
 func taken(*os.File) bool { return false }

@@ -9,13 +9,15 @@ import (
 )
 
 const (
-	// noLimit is from where on a limit is none: cgroup v1 says so with a number near the largest.
+	// noLimit is the value from which a limit counts as absent. cgroup v1 represents no limit by a
+	// number near the maximum.
 	noLimit = 1 << 62
-	// fastestGrowth is how many bytes of new memory a process is taken to touch in a millisecond.
+	// fastestGrowth is the assumed maximum growth of a process, in bytes per millisecond.
 	fastestGrowth = 4 << 20
-	// leastGarbage is the room for garbage that even a small process gets.
+	// leastGarbage is the minimum room for garbage, in bytes, even for a small process.
 	leastGarbage = 2 << 20
-	// sharersVariable tells a process among how many the room for garbage is divided.
+	// sharersVariable is the environment variable with the number of processes that share the room
+	// for garbage.
 	sharersVariable = "SIMNODE_MEMORY_SHARERS"
 )
 
@@ -23,14 +25,15 @@ const (
 type memory struct {
 	// limit is 0 if there is none.
 	limit int64
-	// used is what all processes of the group have that the system cannot take back: heaps, stacks and files in a tmpfs, but
-	// not cached or mapped files on a disk, such as the tables of a checkpoint store.
+	// used is the memory of all the group's processes that the system cannot reclaim. It includes
+	// heaps, stacks and files in a tmpfs, but not cached or mapped files on a disk, such as the
+	// tables of a checkpoint store.
 	used int64
-	// exhausted says that used is near the limit, or about to be at the rate at which it grows.
+	// exhausted is set if used is near the limit, or soon will be at its current rate of growth.
 	exhausted bool
 }
 
-// memory reads the state.
+// memory reads the current state of the memory controller.
 func (c cgroup) memory() memory {
 	limitFile, anonymous, shared := "memory.max", "anon", "shmem"
 	if c.v1 {
@@ -46,7 +49,8 @@ func (c cgroup) memory() memory {
 		}
 	}
 	stat := c.text(tightest, "memory.stat")
-	if n := counter(stat, "hierarchical_memory_limit"); n > 0 { // v1 tells of groups above that are not visible
+	// In v1, this counter includes the limits of ancestors that are not visible.
+	if n := counter(stat, "hierarchical_memory_limit"); n > 0 {
 		least = min(least, n)
 	}
 	if least == noLimit {
@@ -64,14 +68,16 @@ func (c cgroup) kills() int64 {
 		file = "memory.oom_control"
 	}
 	for _, dir := range c.dirs {
-		if text := c.text(dir, file); text != "" { // in v2 the nearest groups may be without the controller
+		// in v2, the nearest groups may lack the controller
+		if text := c.text(dir, file); text != "" {
 			return counter(text, "oom_kill")
 		}
 	}
 	return 0
 }
 
-// OutOfMemory is the reason to give for a process of this cgroup that was killed while Kills went up.
+// OutOfMemory returns the reason to report for a process of this cgroup that was killed while Kills
+// increased.
 func OutOfMemory() string { return ownCgroup("memory").outOfMemory() }
 
 func (c cgroup) outOfMemory() string {
@@ -83,15 +89,16 @@ func (c cgroup) outOfMemory() string {
 
 func mebibytes(n int64) string { return fmt.Sprintf("%d MiB", (n+1<<19)>>20) }
 
-// SharedBy returns the entry for the environment of each of n child processes that work at the same time, so that they
-// divide the free memory among them.
+// SharedBy returns the environment entry for each of n concurrent child processes, which makes them
+// divide the free memory among themselves.
 func SharedBy(n int) string { return fmt.Sprint(sharersVariable, "=", n) }
 
-// KeepWithinMemory makes the garbage collector keep the cgroup below its limit for the rest of the life of the process,
-// unless GOMEMLIMIT is set.
+// KeepWithinMemory makes the garbage collector keep the cgroup below its memory limit for the rest
+// of the process's life, unless GOMEMLIMIT is set.
 //
-// Go's soft limit covers only what the Go runtime knows of. The cgroup also pays for other processes, for files in a tmpfs
-// and for the unused parts of huge pages. No fixed share would fit all of these, so the soft limit follows what is free.
+// Go's soft limit covers only the memory that the Go runtime knows about. The cgroup is also
+// charged for other processes, for files in a tmpfs and for the unused parts of huge pages. No
+// fixed share would suit all of these, so the soft limit is adjusted to the free memory.
 func KeepWithinMemory() {
 	c := ownCgroup("memory")
 	if os.Getenv("GOMEMLIMIT") != "" || c.memory().limit == 0 {
@@ -101,7 +108,8 @@ func KeepWithinMemory() {
 	c.watch(nil, func(m memory) { debug.SetMemoryLimit(softLimit(m, readHeap(), sharers)) })
 }
 
-// watch calls see now and, if there is a limit, from a goroutine until stop is closed: the less is free, the more often.
+// watch calls see once and, if there is a limit, keeps calling it from a goroutine until stop is
+// closed. The less memory is free, the shorter the interval.
 func (c cgroup) watch(stop <-chan struct{}, see func(memory)) {
 	m := c.memory()
 	if see(m); m.limit == 0 {
@@ -120,13 +128,15 @@ func (c cgroup) watch(stop <-chan struct{}, see func(memory)) {
 	}()
 }
 
-// after fills in exhausted. The mark is above the nine tenths at which softLimit holds a process that is well.
+// after returns m with exhausted computed from the previous sample. The threshold is above the nine
+// tenths of the limit at which softLimit keeps a healthy process.
 func (m memory) after(before memory) memory {
 	m.exhausted = m.limit > 0 && m.used+2*max(m.used-before.used, 0) >= m.limit-m.limit/20
 	return m
 }
 
-// heap divides the memory that counts against Go's soft limit into what the process needs and what it could give back.
+// heap divides the memory that counts against Go's soft limit into the bytes that the process needs
+// and those that it could release.
 type heap struct{ needed, garbage int64 }
 
 func readHeap() heap {
@@ -141,11 +151,12 @@ func readHeap() heap {
 	return heap{needed: total - released - garbage, garbage: garbage}
 }
 
-// softLimit gives a process what it needs, and its share of the room for garbage below nine tenths of the limit. The last tenth
-// is for the kernel, for files that are being written, and for what is allocated between two looks.
+// softLimit returns the memory that a process needs, plus its share of the room for garbage below
+// nine tenths of the limit. The last tenth is for the kernel, for files that are being written, and
+// for allocations between two samples.
 //
-// Needs are not divided, so one large process among small ones gets its memory. Some room is given even if none is left:
-// collecting without pause would not save the process.
+// Needed memory is not divided, so one large process among small ones gets what it needs. Some room
+// is granted even if none is left, because collecting continuously would not save the process.
 func softLimit(m memory, h heap, sharers int64) int64 {
 	if m.limit == 0 {
 		return noLimit

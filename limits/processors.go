@@ -8,17 +8,20 @@ import (
 	"sync"
 )
 
-// Processors returns how many threads can be kept busy: GOMAXPROCS, but no more than the whole processors of the cgroup's
-// quota, and at least 1. GOMAXPROCS in the environment overrides the quota.
+// Processors returns the number of threads that can be kept busy: GOMAXPROCS, but at most the
+// cgroup's quota in whole processors, and at least 1. GOMAXPROCS in the environment overrides the
+// quota.
 //
-// Go rounds the quota up, and to at least 2. That suits servers, whose threads mostly wait. Workers never rest, so they would
-// use the quota up early in each period and then all stand still, and with them every node that waits for them.
+// Go rounds the quota up, and to at least 2. That suits servers, whose threads mostly wait. Workers
+// are always busy, so they would exhaust the quota early in each period and then all be throttled,
+// which would also stall every node that waits for them.
 func Processors() int { return min(runtime.GOMAXPROCS(0), quotaAtStart()) }
 
-// quotaAtStart reads the quota once, since a sweep asks for each of its thousands of runs.
+// quotaAtStart reads the quota only once, because a sweep asks for it in each of thousands of runs.
 var quotaAtStart = sync.OnceValue(func() int { return ownCgroup("cpu").processors(os.Getenv("GOMAXPROCS")) })
 
-// processors returns the whole processors of the smallest quota, or a very large number if no quota counts.
+// processors returns the smallest quota in whole processors, or a very large number if no quota
+// applies.
 func (c cgroup) processors(gomaxprocs string) int {
 	least := int64(math.MaxInt32)
 	if number(gomaxprocs) > 0 {

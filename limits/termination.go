@@ -10,35 +10,39 @@ import (
 )
 
 const (
-	// terminationVariable names another file than defaultTermination, or none if it is empty.
+	// terminationVariable is the environment variable that replaces defaultTermination. An empty
+	// value disables the log.
 	terminationVariable = "SIMNODE_TERMINATION_LOG"
 	defaultTermination  = "/dev/termination-log"
-	// maxMessage is how many bytes Kubernetes keeps.
+	// maxMessage is the number of bytes of a termination message that Kubernetes keeps.
 	maxMessage = 4096
 )
 
-// TerminationLog is the file in which a container says why it has ended. Kubernetes keeps that in the status of the pod.
-// A nil *TerminationLog does nothing. It is safe for concurrent use.
+// TerminationLog is the file in which a container records why it ended. Kubernetes copies it into
+// the pod's status. A nil *TerminationLog does nothing. It is safe for concurrent use.
 type TerminationLog struct {
 	group cgroup
-	// kills is the group's count at the start.
+	// kills is the group's number of out-of-memory kills when the log was opened.
 	kills int64
 	ended chan struct{}
 
 	mu sync.Mutex
-	// file is nil after End. Its offset stays 0, so that the report of a crash overwrites the message.
+	// file is nil after End. Its offset stays 0, so that a crash report overwrites the message.
 	file    *os.File
 	message string
 }
 
-// OpenTerminationLog takes over /dev/termination-log if it exists, or the file that SIMNODE_TERMINATION_LOG names. It returns
-// nil if there is none or another process has it: a parent, or the main process of the container into which this one was sent.
+// OpenTerminationLog opens /dev/termination-log if it exists, or the file that
+// SIMNODE_TERMINATION_LOG names. It returns nil if there is no such file or another process has
+// locked it: a parent, or the main process of the container in which this process was started.
 //
-// A process that is killed has no time to write. So until End, the file has a message that is true in that case.
+// A killed process has no time to write. Until End is called, the file therefore holds a message
+// that is true if the process is killed.
 func OpenTerminationLog() (*TerminationLog, error) {
 	name, named := os.LookupEnv(terminationVariable)
 	if !named {
-		l, _ := openTerminationLog(defaultTermination, 0, ownCgroup("memory")) // nobody has asked for it
+		// Ignore errors, because the user did not ask for this log.
+		l, _ := openTerminationLog(defaultTermination, 0, ownCgroup("memory"))
 		return l, nil
 	}
 	if name == "" {
@@ -74,7 +78,8 @@ func openTerminationLog(name string, flags int, c cgroup) (*TerminationLog, erro
 	return l, nil
 }
 
-// ifKilled is the message for a process that ends without a word. It is shorter than any report of a crash, which must cover it.
+// ifKilled returns the message for a process that is killed before End. It is shorter than any
+// crash report, which must overwrite it completely.
 func ifKilled(m memory) string {
 	if m.limit == 0 {
 		return "killed without warning: by SIGKILL, or because the machine had no memory left"
@@ -86,9 +91,10 @@ func ifKilled(m memory) string {
 	return "killed by SIGKILL or out of memory: " + seen + "; if the reason is OOMKilled, raise the memory limit"
 }
 
-// End writes why the process ends. Only the first call counts.
+// End writes the reason why the process ends. Only the first call has an effect.
 //
-// If child processes were killed for memory, it says that first, since the error that follows may only be a symptom.
+// If child processes were killed for lack of memory, the message starts with that, because the
+// error that follows may only be a symptom.
 func (l *TerminationLog) End(message string) {
 	if l == nil {
 		return
@@ -112,7 +118,8 @@ func (l *TerminationLog) End(message string) {
 	close(l.ended)
 }
 
-// write replaces the message. The file is never empty in between. Errors are dropped: the process has better things to report.
+// write replaces the message, and never leaves the file empty in between. It ignores errors, since
+// the process has more important things to report.
 func (l *TerminationLog) write(message string) {
 	if l.file == nil || message == l.message {
 		return

@@ -101,7 +101,7 @@ func TestACrashReplacesTheMessage(t *testing.T) {
 	if os.Getenv("CRASH") != "" {
 		l, _ := OpenTerminationLog()
 		l.mu.Lock()
-		l.write(ifKilled(memory{limit: 1 << 40, used: 1 << 39})) // the longest
+		l.write(ifKilled(memory{limit: 1 << 40, used: 1 << 39})) // the longest message
 		go func() { panic("x") }()
 		select {}
 	}
