@@ -1,10 +1,12 @@
-// Package k8s turns settings into Kubernetes manifests. It embeds the Helm chart in the directory chart and renders
-// it without Helm, so that "helm install" and "simnode k8s" make the same objects:
+// Package k8s turns settings into Kubernetes manifests. It embeds the Helm chart in the directory
+// chart and renders it without Helm, so that "helm install" and "simnode k8s" create the same
+// objects:
 //
-//	r := k8s.Release{Name: "town", Values: map[string]any{"scenario": map[string]any{"builtin": "epidemic-town"}}}
+//	scenario := map[string]any{"builtin": "epidemic-town"}
+//	r := k8s.Release{Name: "town", Values: map[string]any{"scenario": scenario}}
 //	manifests, err := r.Render()
 //
-// The templates may use Sprig and those of Helm's own functions that funcs lists.
+// The templates may use Sprig, and the Helm functions that funcs lists.
 package k8s
 
 import (
@@ -29,18 +31,19 @@ var chart embed.FS
 
 // Release is one installation of the chart.
 type Release struct {
-	// Name is that of the Job or StatefulSet, and begins those of the other objects.
+	// Name is the name of the Job or StatefulSet, and the prefix of the other objects' names.
 	Name string
-	// Namespace may be empty; the objects then name none.
+	// Namespace may be empty, in which case the objects have no namespace.
 	Namespace string
-	// Values override those in chart/values.yaml, as with Helm: maps are merged, and nil removes a default.
+	// Values override those in chart/values.yaml, as with Helm: maps are merged, and nil removes a
+	// default.
 	Values map[string]any
 }
 
 // Render returns the manifests as a YAML stream, with the Job or StatefulSet last.
 //
-// Each call makes new keys for the Secret. It is immutable: whoever applies a release again should keep the one
-// that exists.
+// Each call generates new keys for the Secret. The Secret is immutable, so a caller that applies a
+// release again should keep the existing one.
 func (r Release) Render() ([]byte, error) {
 	manifests, err := r.manifests()
 	if err != nil {
@@ -49,7 +52,7 @@ func (r Release) Render() ([]byte, error) {
 	return []byte("---\n" + strings.Join(manifests, "\n---\n") + "\n"), nil
 }
 
-// Objects returns what Render does, decoded. Whole numbers are of type int64.
+// Objects returns the manifests of Render, decoded. Integers have type int64.
 func (r Release) Objects() ([]map[string]any, error) {
 	manifests, err := r.manifests()
 	if err != nil {
@@ -64,7 +67,7 @@ func (r Release) Objects() ([]map[string]any, error) {
 	return objects, nil
 }
 
-// manifests returns the text of each object. A template holds at most one.
+// manifests returns the text of each object. A template yields at most one object.
 func (r Release) manifests() ([]string, error) {
 	values, err := r.AllValues()
 	if err != nil {
@@ -94,7 +97,8 @@ func (r Release) manifests() ([]string, error) {
 	return manifests, nil
 }
 
-// templateOrder lists the checks first, and what starts pods last: a pod that misses a volume waits for a retry.
+// templateOrder lists the templates with the checks first and the workloads last, because a pod
+// whose volume is missing must wait for a retry.
 func templateOrder() []string {
 	names, _ := fs.Glob(chart, "chart/templates/*.yaml") // the pattern is valid
 	for i, name := range names {
@@ -105,12 +109,12 @@ func templateOrder() []string {
 	return names
 }
 
-// refusal is a template's objection to the values.
+// refusal is the error with which a template rejects the values.
 type refusal string
 
 func (r refusal) Error() string { return string(r) }
 
-// funcs are the functions that Helm adds to Sprig, as far as the chart uses them.
+// funcs returns the functions that Helm adds to Sprig, as far as the chart uses them.
 func funcs(t *template.Template) template.FuncMap {
 	return template.FuncMap{
 		"include": func(name string, data any) (string, error) {
@@ -121,7 +125,7 @@ func funcs(t *template.Template) template.FuncMap {
 		"fail":     func(text string) (string, error) { return "", refusal(text) },
 		"toYaml":   toYAML,
 		"fromYaml": fromYAML,
-		// As with "helm template", there is no cluster to look into.
+		// As with "helm template", there is no cluster to query.
 		"lookup": func(_, _, _, _ string) map[string]any { return nil },
 	}
 }

@@ -17,10 +17,11 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// ParseValues reads a file of values.
+// ParseValues parses the content of a YAML values file.
 func ParseValues(data []byte) (map[string]any, error) { return fromYAML(string(data)) }
 
-// ParseValue reads key=value. The value is YAML, or empty for an empty string; the key is as for Set.
+// ParseValue parses key=value. The value is YAML, or empty for an empty string. The key has the
+// syntax of Set.
 func ParseValue(assignment string) (map[string]any, error) {
 	key, text, ok := strings.Cut(assignment, "=")
 	if !ok || key == "" {
@@ -39,7 +40,8 @@ func ParseValue(assignment string) (map[string]any, error) {
 	return values, nil
 }
 
-// Set sets the value of a key such as "storage.size". A dot within a name is written with a backslash before it.
+// Set sets the value of a key such as "storage.size". A dot within a name is escaped with a
+// backslash.
 func Set(values map[string]any, key string, value any) {
 	names := split(key)
 	for _, name := range names[:len(names)-1] {
@@ -53,7 +55,7 @@ func Set(values map[string]any, key string, value any) {
 	values[names[len(names)-1]] = value
 }
 
-// Get returns the value of a key as for Set, or nil.
+// Get returns the value of a key, or nil. The key has the syntax of Set.
 func Get(values map[string]any, key string) any {
 	var value any = values
 	for _, name := range split(key) {
@@ -94,8 +96,8 @@ func removeNulls(values map[string]any) {
 	}
 }
 
-// AllValues returns the defaults of the chart merged with r.Values, and checks them against the chart's schema. Whole
-// numbers are of type int64, and lists of type []any.
+// AllValues returns the chart's defaults merged with r.Values, and validates them against the
+// chart's schema. Integers have type int64, and lists type []any.
 func (r Release) AllValues() (map[string]any, error) {
 	defaults, err := files{}.Get("values.yaml")
 	if err != nil {
@@ -140,7 +142,7 @@ func compileSchema() (*jsonschema.Schema, error) {
 	return c.Compile(url)
 }
 
-// problems returns a line for each value that the schema refuses.
+// problems returns a line for each value that the schema rejects.
 func problems(e *jsonschema.ValidationError, schema *jsonschema.Schema) (lines []string) {
 	for _, cause := range e.Causes {
 		lines = append(lines, problems(cause, schema)...)
@@ -171,7 +173,7 @@ func problems(e *jsonschema.ValidationError, schema *jsonschema.Schema) (lines [
 	return []string{fmt.Sprintf("value %s: %s", key(), e.ErrorKind.LocalizedString(message.NewPrinter(language.English)))}
 }
 
-// expected returns the description that the schema has for a value, or else its pattern.
+// expected returns the schema's description of a value or, if it has none, the value's pattern.
 func expected(schema *jsonschema.Schema, location []string, pattern string) string {
 	for _, name := range location {
 		inner := schema.Properties[name]

@@ -22,7 +22,7 @@ func fromYAML(text string) (map[string]any, error) {
 	return plain(m)
 }
 
-// plain returns a copy of m that holds only the types of JSON, with whole numbers as int64.
+// plain returns a copy of m that holds only JSON types, with integers as int64.
 func plain(m map[string]any) (map[string]any, error) {
 	data, err := json.Marshal(m)
 	if err != nil {
@@ -54,8 +54,9 @@ func wholeNumbers(v any) any {
 	return v
 }
 
-// toYAML writes plain values in block style. It quotes all but simple words: Kubernetes reads YAML 1.1, in which more
-// texts are numbers and booleans than the YAML library knows.
+// toYAML formats plain values in block style. It quotes all strings except simple words, because
+// Kubernetes reads YAML 1.1, which treats more strings as numbers and booleans than the YAML
+// library does.
 func toYAML(v any) string {
 	word := regexp.MustCompile(`^[A-Za-z][A-Za-z0-9./_-]*$`)
 	reserved := []string{"y", "yes", "n", "no", "true", "false", "on", "off", "null"}
