@@ -20,32 +20,33 @@ import (
 
 const (
 	fieldManager = "simnode"
-	// identityAnnotation holds a hash of what a Job computes and how. The server adds defaults to the Job itself, so
-	// that cannot be compared with a rendering.
+	// identityAnnotation holds a hash of a Job's pod template and completions. The server adds
+	// defaults to the Job itself, so the Job cannot be compared with a rendering.
 	identityAnnotation = "simnode.io/identity"
 )
 
 // Upload is a file that must be in the store before the pods start.
 type Upload struct {
-	// Name is the path of the file below the run's place in the store.
+	// Name is the file's path, relative to the run's location in the store.
 	Name string
 	Data []byte
 }
 
-// Outcome says what Apply found.
+// Outcome is the state in which Apply found the job.
 type Outcome int
 
 const (
-	// Created: there was no such job.
+	// Created means that the job did not exist.
 	Created Outcome = iota
-	// Attached: the same job was there, and may have ended.
+	// Attached means that the same job existed. It may have ended.
 	Attached
-	// Continued: the same job was there and stopped, and runs again.
+	// Continued means that the same job existed and was stopped, and now runs again.
 	Continued
 )
 
-// Apply starts the job of a release, given its objects with the Job last. If the same job is there already, Apply
-// only continues it and, with resize, sets its parallelism. Another job with the same name is a usage error. upload may be nil.
+// Apply starts the job of a release, given its objects with the Job last. If the same job already
+// exists, Apply only continues it and, if resize is set, updates its parallelism. A different job
+// with the same name is a usage error. upload may be nil.
 func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Upload, resize bool) (Outcome, error) {
 	last := unstructured.Unstructured{Object: objects[len(objects)-1]}
 	if last.GetKind() != "Job" {
@@ -62,7 +63,7 @@ func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Up
 		return 0, err
 	}
 
-	// Everything is checked first, so that a refused release leaves nothing behind.
+	// Check everything first, so that a refused release leaves nothing behind.
 	var needed []unstructured.Unstructured
 	for _, object := range objects {
 		o := unstructured.Unstructured{Object: object}
@@ -87,8 +88,8 @@ func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Up
 	return Created, nil
 }
 
-// identify adds the identityAnnotation to a Job and decodes it. It refuses unknown fields, which the server would report
-// as an internal error.
+// identify adds the identityAnnotation to a Job and decodes it. It rejects unknown fields, which
+// the server would report as an internal error.
 func identify(o unstructured.Unstructured) (*batchv1.Job, error) {
 	spec, _ := o.Object["spec"].(map[string]any)
 	data, err := json.Marshal([]any{spec["template"], spec["completions"]})
@@ -131,8 +132,9 @@ func (c *Client) attach(ctx context.Context, old, job *batchv1.Job, resize bool)
 	return outcome, c.patchJob(ctx, job.Name, changes)
 }
 
-// keeps reports whether an object exists and must stay as it is: a Secret, whose keys are new in each rendering, or a
-// claim. It refuses to touch what belongs to someone else.
+// keeps reports whether an object exists and must not be replaced. That applies to a claim, and to
+// a Secret, whose keys are new in each rendering. It returns an error if the object belongs to
+// something other than this release.
 func (c *Client) keeps(ctx context.Context, o unstructured.Unstructured) (bool, error) {
 	var old metav1.PartialObjectMetadata
 	if err := c.get(ctx, resourceOf(o.GetAPIVersion(), o.GetKind()), o.GetName(), &old); apierrors.IsNotFound(err) {
@@ -156,7 +158,7 @@ func resourceOf(apiVersion, kind string) resource {
 	return resource{apiVersion, plural}
 }
 
-// apply is a server-side apply.
+// apply performs a server-side apply.
 func (c *Client) apply(ctx context.Context, o unstructured.Unstructured, dryRun bool) error {
 	r := c.request("PATCH", resourceOf(o.GetAPIVersion(), o.GetKind()), o.GetName()).SetHeader("Content-Type", string(types.ApplyPatchType)).
 		Param("fieldManager", fieldManager).Param("force", "true")

@@ -1,10 +1,13 @@
-// Package client runs simnode's Jobs on Kubernetes: it applies a release, follows it, stops it and fetches its results.
+// Package client runs simnode's Jobs on Kubernetes: it applies a release, follows it, stops it and
+// fetches its results.
 //
-// The image has no shell and no tar, and the store may be a claim or an object store that only pods can reach. So files
-// travel through a short-lived pod that is derived from the Job's template and runs SendResults or ReceiveFile.
+// The image has no shell and no tar, and the store may be a claim or an object store that only pods
+// can reach. Files are therefore transferred through a short-lived pod, which is derived from the
+// Job's template and runs SendResults or ReceiveFile.
 //
-// Every program with simnode's command line links this package. It therefore sends plain JSON over client-go's REST
-// client: the typed clientset and discovery would add all of Kubernetes' API groups to the executable.
+// Every program with simnode's command line links this package. It therefore sends plain JSON over
+// client-go's REST client: the typed clientset and discovery would add all of Kubernetes' API
+// groups to the executable.
 package client
 
 import (
@@ -27,36 +30,36 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Options say which cluster to use. All may be empty.
+// Options selects a cluster. All fields are optional.
 type Options struct {
 	// Kubeconfig is a file; the default is the files in KUBECONFIG, or else ~/.kube/config.
 	Kubeconfig string
 	// Context and Namespace default to the kubeconfig's current ones.
 	Context, Namespace string
-	// Notify is given lines for people: states of pods, progress and the server's warnings. They are not safe for a
-	// terminal, and may come from several goroutines at once.
+	// Notify receives lines for the user: pod states, progress and the server's warnings. The lines
+	// are not escaped for a terminal, and Notify may be called concurrently.
 	Notify func(line string)
 }
 
-// Client talks to one namespace of a cluster. Errors that the user can fix, such as a missing permission, are usage
-// errors.
+// Client talks to one namespace of a cluster. Errors that the user can fix, such as a missing
+// permission, are usage errors.
 type Client struct {
-	// Namespace is where the releases are.
+	// Namespace is the namespace of the releases.
 	Namespace string
 
 	config *rest.Config
 	rest   *rest.RESTClient
 	notify func(string)
-	// poll is the time between two looks at something that is awaited.
+	// poll is the minimum interval between two polls in await.
 	poll time.Duration
-	// patience is how long a wait outlasts an unreachable server.
+	// patience is how long await tolerates an unreachable server.
 	patience time.Duration
 }
 
-// requestTimeout limits every request but the streams.
+// requestTimeout limits every request except streams.
 const requestTimeout = 30 * time.Second
 
-// UnreachableError says that the API server does not answer, or cannot serve now.
+// UnreachableError is returned if the API server does not respond, or cannot serve requests now.
 type UnreachableError struct {
 	Server string
 	Err    error
@@ -66,7 +69,8 @@ func (e *UnreachableError) Error() string {
 	return fmt.Sprintf("cannot reach the Kubernetes API server at %s: %v; check the network, --kubeconfig and --context", e.Server, e.Err)
 }
 
-// Open reads the kubeconfig as kubectl does, but never falls back to a default address. It does not connect.
+// Open reads the kubeconfig as kubectl does, but never falls back to a default address. It does not
+// connect.
 func Open(o Options) (*Client, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath, rules.MigrationRules, rules.WarnIfAllMissing = o.Kubeconfig, nil, false
@@ -99,7 +103,7 @@ func Open(o Options) (*Client, error) {
 	return c, checkName("namespace", c.Namespace)
 }
 
-// Close ends idle connections.
+// Close closes idle connections.
 func (c *Client) Close() { utilnet.CloseIdleConnectionsFor(c.rest.Client.Transport) }
 
 type warnings struct{ *once }
@@ -107,7 +111,7 @@ type warnings struct{ *once }
 // HandleWarningHeader implements rest.WarningHandler.
 func (w warnings) HandleWarningHeader(_ int, _, text string) { w.say(text, "warning: "+text) }
 
-// checkName keeps anything but a name out of paths and label selectors.
+// checkName accepts only DNS labels, so that nothing else gets into paths and label selectors.
 func checkName(what, name string) error {
 	if len(validation.IsDNS1123Label(name)) > 0 {
 		return usage.Errorf("invalid %s %q: use up to 63 lower-case letters, digits and dashes", what, name)
@@ -130,7 +134,7 @@ func (c *Client) request(verb string, r resource, path ...string) *rest.Request 
 	return c.rest.Verb(verb).AbsPath(append([]string{root, r.apiVersion, "namespaces", c.Namespace, r.plural}, path...)...)
 }
 
-// do sends a request with body as JSON, and decodes the answer. Both may be nil.
+// do sends a request with body as JSON, and decodes the response into answer. Both may be nil.
 func (c *Client) do(ctx context.Context, r *rest.Request, body, answer any) error {
 	if body != nil {
 		data, err := json.Marshal(body)
@@ -161,7 +165,7 @@ func (c *Client) patchJob(ctx context.Context, name string, spec map[string]any)
 	return c.do(ctx, r, map[string]any{"spec": spec}, nil)
 }
 
-// classify tells an unreachable server from a refusal.
+// classify converts a request's error into an UnreachableError or a usage error.
 func (c *Client) classify(ctx context.Context, err error) error {
 	refusal, answered := errors.AsType[*apierrors.StatusError](err)
 	switch {
@@ -180,7 +184,7 @@ func (c *Client) classify(ctx context.Context, err error) error {
 	return usage.Wrap(err)
 }
 
-// await calls look until it says done or fails. It outlasts short outages of the server.
+// await polls look until it reports done or fails. It tolerates short outages of the server.
 func (c *Client) await(ctx context.Context, look func() (done bool, err error)) error {
 	var lost time.Time
 	for {
@@ -201,7 +205,8 @@ func (c *Client) await(ctx context.Context, look func() (done bool, err error)) 
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(c.poll + min(4*time.Since(began), 10*c.poll)): // large jobs and busy servers are asked less often
+		// Poll large jobs and busy servers less often.
+		case <-time.After(c.poll + min(4*time.Since(began), 10*c.poll)):
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// once says each thing only the first time. It may be used from several goroutines.
+// once prints each notification only the first time. It is safe for concurrent use.
 type once struct {
 	mu     sync.Mutex
 	said   map[string]bool
@@ -36,12 +36,13 @@ func (o *once) say(key, line string) {
 	}
 }
 
-// obstacle tells why something waits, but not again for each pod that the text names in quotes.
+// obstacle reports why something is waiting. Reasons that differ only in a quoted pod name are
+// reported once.
 func (o *once) obstacle(prefix, why string) {
 	o.say(regexp.MustCompile(`pods "[^"]*"`).ReplaceAllString(why, ""), prefix+why)
 }
 
-// pod tells a pod's state. A reason for waiting is told for the first pod that has it.
+// pod reports a pod's state. A reason for waiting is reported only for the first pod that has it.
 func (o *once) pod(who string, p Pod) {
 	key, why := p.uid+string(p.State), p.Why()
 	if why != "" {
@@ -61,8 +62,9 @@ func (o *once) pod(who string, p Pod) {
 	}
 }
 
-// Follow waits until a job is Done, Failed or Stopped, and returns its last status. Meanwhile it notifies of what
-// happens to the pods and, with progress, passes on the progress lines of one of them.
+// Follow waits until a job is Done, Failed or Stopped, and returns its last status. Meanwhile it
+// reports changes of the pods through Notify and, if progress is set, forwards the progress lines
+// of one pod.
 func (c *Client) Follow(ctx context.Context, name string, progress bool) (*Job, error) {
 	j, err := c.Status(ctx, name)
 	if err != nil {
@@ -76,7 +78,7 @@ func (c *Client) Follow(ctx context.Context, name string, progress bool) (*Job, 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	streams.Go(func() { c.watchPods(ctx, selector, tell) })
-	live := make(chan Pod) // received from whenever no log is being read
+	live := make(chan Pod) // has a receiver whenever no log is being read
 	if progress {
 		streams.Go(func() { c.showProgress(ctx, live, unit) })
 	}
@@ -134,10 +136,10 @@ func (c *Client) watchPods(ctx context.Context, selector string, changed func(Po
 	}
 }
 
-// showProgress passes on the progress lines of one live pod after another. A log that cannot be read is no reason to
-// stop following the job.
+// showProgress forwards the progress lines of one live pod after another. It ignores a log that
+// cannot be read, which is no reason to stop following the job.
 func (c *Client) showProgress(ctx context.Context, live <-chan Pod, unit string) {
-	// The log also has the pod's log records and its summary.
+	// The log also contains the pod's log records and its summary.
 	isProgress := regexp.MustCompile(`^(\d+ %  |[\d,]+ runs, |(job-\d+|the run) is |setting up |checkpointing recovered)|; the run continues and will retry$`)
 	for {
 		var p Pod
@@ -163,8 +165,8 @@ func (c *Client) showProgress(ctx context.Context, live <-chan Pod, unit string)
 	}
 }
 
-// Logs passes each line of a rank's log to print. With follow it goes on through the pods that replace this one, until
-// the rank is done or the job has ended.
+// Logs passes each line of a rank's log to print. If follow is set, it continues with the pods that
+// replace the current one, until the rank is done or the job has ended.
 func (c *Client) Logs(ctx context.Context, name string, rank int, follow bool, print func(line string) error) error {
 	j, err := c.Status(ctx, name)
 	if err != nil {
@@ -195,7 +197,7 @@ func (c *Client) Logs(ctx context.Context, name string, rank int, follow bool, p
 		}
 		stream, err := c.request("GET", pods(), newest.Name, "log").Param("container", containerName).Param("follow", fmt.Sprint(follow)).Stream(ctx)
 		if err != nil {
-			if follow && apierrors.IsNotFound(err) { // the pod has just gone
+			if follow && apierrors.IsNotFound(err) { // the pod was just deleted
 				return false, nil
 			}
 			return last, c.classify(ctx, err)

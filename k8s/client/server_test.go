@@ -26,8 +26,8 @@ import (
 
 type object = map[string]any
 
-// server is an API server without controllers: tests set the status of objects. Only a pod that is created through it
-// runs at once.
+// server is a fake API server without controllers, so tests set the status of objects. The
+// exception is a pod created through the server, which is running at once.
 type server struct {
 	*Client
 	t *testing.T
@@ -44,7 +44,7 @@ type server struct {
 	said    []string
 	logs    map[string]string
 	refuses map[string]int
-	// sends replaces what "k8s store get" writes.
+	// sends, if not nil, replaces the output of "k8s store get".
 	sends []byte
 }
 
@@ -235,7 +235,7 @@ func (s *server) wrote(want ...string) {
 
 func (s *server) forget() { s.locked(func() { s.writes = nil }) }
 
-// hear waits until the client has said a line.
+// hear waits until the client has passed line to Notify.
 func (s *server) hear(line string) {
 	s.t.Helper()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {

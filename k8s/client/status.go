@@ -17,7 +17,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// What the chart puts on its objects.
+// Labels, annotations and names that the chart sets.
 const (
 	nameLabel         = "app.kubernetes.io/name"
 	instanceLabel     = "app.kubernetes.io/instance"
@@ -27,17 +27,17 @@ const (
 	containerName     = "simnode"
 )
 
-// State is where a job or a pod stands.
+// State is the state of a job or a pod.
 type State string
 
 // The states. Only a job can be Queued or Stopped.
 const (
-	// Queued: Kueue has not admitted the job.
+	// Queued means that Kueue has not admitted the job.
 	Queued   State = "queued"
 	Waiting  State = "waiting"
 	Running  State = "running"
 	Stopping State = "stopping"
-	// Stopped: the job is suspended and has no live pods.
+	// Stopped means that the job is suspended and has no live pods.
 	Stopped State = "stopped"
 	Done    State = "done"
 	Failed  State = "failed"
@@ -50,18 +50,21 @@ type Job struct {
 	// Shape is "run" or "sweep".
 	Shape string `json:"shape"`
 	State State  `json:"state"`
-	// Ranks is the number of ranks, or of a sweep's parts. Active of them have a pod, and Succeeded are done.
-	Ranks     int       `json:"ranks"`
-	Active    int       `json:"active"`
+	// Ranks is the number of ranks, or of a sweep's parts.
+	Ranks int `json:"ranks"`
+	// Active is the number of them that have a pod.
+	Active int `json:"active"`
+	// Succeeded is the number of them that are done.
 	Succeeded int       `json:"succeeded"`
 	Created   time.Time `json:"created"`
-	// Results is the place of the results as pods see it.
+	// Results is the location of the results, as pods see it.
 	Results string `json:"results"`
-	// ExitCode is that of the pod that failed the job, or 1 if there was no such pod. It is 0 unless State is Failed.
+	// ExitCode is the exit code of the pod that failed the job, or 1 if no pod did. It is 0 unless
+	// State is Failed.
 	ExitCode int `json:"exit_code,omitempty"`
-	// Messages say why the job failed or waits.
+	// Messages explain why the job failed or is waiting.
 	Messages []string `json:"messages,omitempty"`
-	// Pods are ordered by rank, then age. List leaves them out.
+	// Pods is sorted by rank, then by creation time. List omits it.
 	Pods []Pod `json:"pods,omitempty"`
 
 	object *batchv1.Job
@@ -75,7 +78,8 @@ type Pod struct {
 	Node  string `json:"node,omitempty"`
 	// ExitCode is nil until the process has ended.
 	ExitCode *int `json:"exit_code,omitempty"`
-	// Reason is Kubernetes' word for why the pod waits or ended, such as Unschedulable or OOMKilled.
+	// Reason is Kubernetes' reason why the pod is waiting or ended, such as Unschedulable or
+	// OOMKilled.
 	Reason string `json:"reason,omitempty"`
 	// Message explains the wait, or is the termination message.
 	Message string `json:"message,omitempty"`
@@ -84,7 +88,7 @@ type Pod struct {
 	created time.Time
 }
 
-// Unit is the word for what one index of the job does.
+// Unit returns the name for one index of the job: "rank" or "part".
 func (j *Job) Unit() string {
 	if j.Shape == "sweep" {
 		return "part"
@@ -155,14 +159,15 @@ func (c *Client) job(ctx context.Context, name string) (*batchv1.Job, error) {
 	return object, nil
 }
 
-// NotFoundError says that a namespace has no job of that name.
+// NotFoundError is returned if a namespace has no job of the given name.
 type NotFoundError struct{ Name, Namespace string }
 
 func (e *NotFoundError) Error() string {
 	return fmt.Sprintf("no job %s in namespace %s: k8s status lists the jobs, and --namespace chooses another namespace", e.Name, e.Namespace)
 }
 
-// podsOf selects the pods of a Job, and not those of an earlier one with its name.
+// podsOf returns a selector for the pods of a Job. It excludes those of an earlier Job with the
+// same name.
 func podsOf(job *batchv1.Job) string { return batchv1.ControllerUidLabel + "=" + string(job.UID) }
 
 func (j *Job) first(state State) *Pod {
@@ -206,7 +211,7 @@ func newJob(object *batchv1.Job) *Job {
 			j.State = Done
 		case condition.Type == batchv1.JobFailed:
 			j.State, j.ExitCode, j.Messages = Failed, 1, []string{condition.Reason + ": " + condition.Message}
-			// The condition outlives the pod, and has its exit code only in this text.
+			// The condition outlives the pod, but holds the pod's exit code only in this text.
 			if m := regexp.MustCompile(`failed with exit code (\d+)`).FindStringSubmatch(condition.Message); m != nil {
 				j.ExitCode, _ = strconv.Atoi(m[1])
 			}
@@ -262,7 +267,8 @@ func (p Pod) Why() string {
 	return p.Reason + ": " + p.Message
 }
 
-// obstacles finds what a waiting pod's own status does not tell: an unbound claim, or a volume that cannot be mounted.
+// obstacles finds the reasons for waiting that a pod's own status omits: an unbound claim, or a
+// volume that cannot be mounted.
 func (c *Client) obstacles(ctx context.Context, p Pod, spec corev1.PodSpec) (found []string) {
 	if p.Reason == "ContainerCreating" {
 		return c.lastEvent(ctx, p.uid, corev1.EventTypeWarning)
@@ -282,8 +288,8 @@ func (c *Client) obstacles(ctx context.Context, p Pod, spec corev1.PodSpec) (fou
 
 func claims() resource { return resource{"v1", "persistentvolumeclaims"} }
 
-// lastEvent returns an object's newest event if that is of the given type ("" is any). Events are only hints, so it
-// returns nothing if they cannot be read.
+// lastEvent returns an object's newest event if it has the given type; "" matches any type. Events
+// are only hints, so it returns nil if they cannot be read.
 func (c *Client) lastEvent(ctx context.Context, uid, eventType string) []string {
 	var list corev1.EventList
 	r := c.request("GET", resource{"v1", "events"}).Param("fieldSelector", "involvedObject.uid="+uid)

@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Stop suspends a job and waits until its pods have saved their work and ended. It returns the job's state then, which is
-// Stopped unless the job has ended by itself.
+// Stop suspends a job and waits until its pods have saved their work and exited. It returns the
+// job's final state, which is Stopped unless the job ended by itself.
 func (c *Client) Stop(ctx context.Context, name string) (State, error) {
 	j, err := c.Status(ctx, name)
 	switch {
@@ -32,8 +32,9 @@ func (c *Client) Stop(ctx context.Context, name string) (State, error) {
 	return j.State, nil
 }
 
-// Delete removes a job and the other objects of its release, except the claim. The pods end first, because they need
-// the other objects to save their work. It returns what was removed, as "kind/name".
+// Delete removes a job and the other objects of its release, except the claim. The pods end first,
+// because they need the other objects to save their work. It returns what was removed, as
+// "kind/name".
 func (c *Client) Delete(ctx context.Context, name string) (removed []string, err error) {
 	job, missing := c.job(ctx, name)
 	if missing != nil && !errors.As(missing, new(*NotFoundError)) {
@@ -79,8 +80,8 @@ func (c *Client) Delete(ctx context.Context, name string) (removed []string, err
 	return removed, nil
 }
 
-// releaseResources lists what the chart makes beside the Job and the claim. Those outside "v1" depend on values, and a
-// cluster or a user's role may lack them.
+// releaseResources lists the resources that the chart creates besides the Job and the claim. Those
+// outside "v1" depend on the values, and a cluster or a user's role may lack them.
 func releaseResources() []resource {
 	return []resource{
 		{"v1", "services"}, {"v1", "configmaps"}, {"v1", "secrets"},

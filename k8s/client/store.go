@@ -22,9 +22,10 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Both ends of the tar streams between the user's machine and a transfer pod.
+// This file implements both ends of the tar streams between the user's machine and a transfer pod.
 
-// isResult accepts only plain names of result files. That leaves out a sweep's ledger, locks and unfinished files.
+// isResult reports whether name is the plain name of a result file. That excludes a sweep's ledger,
+// locks and unfinished files.
 func isResult(name string) bool {
 	return regexp.MustCompile(`^[\w-][\w.-]{0,199}$`).MatchString(name) && filepath.IsLocal(name) &&
 		(saved.IsResult(name) || asrun.Is(name))
@@ -37,7 +38,8 @@ func splitPlace(where string) (parent, name, query string) {
 	return parent, name, where[len(place):]
 }
 
-// openParent opens the directory or s3:// prefix that holds where, and returns the name of where in it.
+// openParent opens the directory or s3:// prefix that holds where, and returns the name of where in
+// it.
 func openParent(ctx context.Context, where string) (a *archive.Archive, name string, err error) {
 	parent, name, query := splitPlace(where)
 	if parent == "" || name == "" {
@@ -47,7 +49,8 @@ func openParent(ctx context.Context, where string) (a *archive.Archive, name str
 	return a, name, err
 }
 
-// SendResults writes the result files in a directory or below an s3:// URL to w as a tar stream, the summary last.
+// SendResults writes the result files in a directory or below an s3:// URL to w as a tar stream,
+// the summary last.
 func SendResults(ctx context.Context, where string, w io.Writer) error {
 	a, dir, err := openParent(ctx, where)
 	if err != nil {
@@ -74,7 +77,7 @@ func SendResults(ctx context.Context, where string, w io.Writer) error {
 	return out.Close()
 }
 
-// ReceiveFile stores the first file of a tar stream at a path or an s3:// URL, completely or not at all.
+// ReceiveFile atomically stores the first file of a tar stream at a path or an s3:// URL.
 func ReceiveFile(ctx context.Context, where string, r io.Reader) error {
 	in := tar.NewReader(r)
 	var data bytes.Buffer
@@ -104,7 +107,8 @@ func packFile(data []byte) (io.Reader, error) {
 	return &b, cmp.Or(err, out.Close())
 }
 
-// unpackResults writes the files of a stream from SendResults to an empty directory, and returns their names.
+// unpackResults writes the files of a stream from SendResults to an empty directory, and returns
+// their names.
 func unpackResults(r io.Reader, dir string) (names []string, err error) {
 	for in := tar.NewReader(r); ; {
 		header, err := in.Next()
@@ -130,12 +134,13 @@ func unpackResults(r io.Reader, dir string) (names []string, err error) {
 	}
 }
 
-// replaceResults moves the files from one directory into an output directory in order, in place of an earlier run's.
+// replaceResults moves the named files, in order, from one directory into an output directory,
+// where they replace the files of an earlier run.
 func replaceResults(names []string, from, dir string) error {
 	if err := cmp.Or(saved.RemoveResults(dir), asrun.Remove(dir)); err != nil {
 		return err
 	}
-	// A sweep's summary does not list itself, and must not stand beside the new files.
+	// A sweep's summary does not list itself, and must not remain beside the new files.
 	if err := os.Remove(filepath.Join(dir, summary.File)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}

@@ -33,12 +33,13 @@ import (
 const (
 	// transferLabel marks a transfer pod with its release.
 	transferLabel = "simnode.io/transfer"
-	// transferDeadline ends a transfer pod whose client was killed.
+	// transferDeadline limits the life of a transfer pod whose client was killed.
 	transferDeadline = 2 * time.Hour
 )
 
-// Fetch copies the results of a job that is Done into an output directory, in place of an earlier run's, and returns
-// the content of summary.json. The directory's files change only after all new ones have arrived.
+// Fetch copies the results of a job that is Done into an output directory, where they replace those
+// of an earlier run, and returns the content of summary.json. The directory's files change only
+// after all new files have arrived.
 func (c *Client) Fetch(ctx context.Context, j *Job, dir string) ([]byte, error) {
 	lock, err := saved.LockOutput(dir)
 	if err != nil {
@@ -112,7 +113,8 @@ func (c *Client) upload(ctx context.Context, job *batchv1.Job, u *Upload) error 
 	return nil
 }
 
-// inStore runs "simnode k8s store ARGS" in a pod that sees the store as the job's pods do. stdin may be nil.
+// inStore runs "simnode k8s store ARGS" in a pod that sees the store as the job's pods do. stdin
+// may be nil.
 func (c *Client) inStore(ctx context.Context, job *batchv1.Job, args []string, stdin io.Reader, stdout io.Writer) error {
 	pod, err := transferPod(job)
 	if err != nil {
@@ -155,8 +157,8 @@ func (c *Client) inStore(ctx context.Context, job *batchv1.Job, args []string, s
 	return c.exec(ctx, pod.Name, slices.Concat(program, []string{"k8s", "store"}, args), stdin, stdout)
 }
 
-// transferPod derives an idle pod from a Job's template. It keeps the image, the identity, the volumes and the
-// environment, and drops what would make it count as a rank.
+// transferPod derives an idle pod from a Job's template. It keeps the image, the identity, the
+// volumes and the environment, and drops everything that would make the pod count as a rank.
 func transferPod(job *batchv1.Job) (*corev1.Pod, error) {
 	template := job.Spec.Template.DeepCopy()
 	spec := template.Spec
@@ -186,13 +188,14 @@ func transferPod(job *batchv1.Job) (*corev1.Pod, error) {
 	})
 	labels[componentLabel] = "transfer"
 	meta := metav1.ObjectMeta{Name: job.Name + "-copy-" + strings.ToLower(rand.Text()[:5]), Labels: labels, Annotations: template.Annotations}
-	if job.UID != "" { // so that it goes with the Job at the latest
+	if job.UID != "" { // delete the pod with the Job, at the latest
 		meta.OwnerReferences = []metav1.OwnerReference{{APIVersion: "batch/v1", Kind: "Job", Name: job.Name, UID: job.UID}}
 	}
 	return &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: meta, Spec: spec}, nil
 }
 
-// exec runs a command in a pod. Like kubectl, it tries WebSocket first and SPDY if a proxy refuses that.
+// exec runs a command in a pod. Like kubectl, it tries WebSocket first and SPDY if a proxy refuses
+// that.
 func (c *Client) exec(ctx context.Context, pod string, command []string, stdin io.Reader, stdout io.Writer) error {
 	r := c.request("POST", pods(), pod, "exec").Param("container", containerName).
 		Param("stdin", fmt.Sprint(stdin != nil)).Param("stdout", "true").Param("stderr", "true")
@@ -214,7 +217,8 @@ func (c *Client) exec(ctx context.Context, pod string, command []string, stdin i
 		return err
 	}
 	var stderr bytes.Buffer
-	quiet := klog.NewContext(ctx, klog.Logger{}) // client-go would also log the errors that it returns
+	// client-go would also log the errors that it returns
+	quiet := klog.NewContext(ctx, klog.Logger{})
 	err = either.StreamWithContext(quiet, remotecommand.StreamOptions{Stdin: stdin, Stdout: stdout, Stderr: &stderr})
 	switch {
 	case err == nil:
