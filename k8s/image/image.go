@@ -1,8 +1,9 @@
-// Package image makes a container image of one static executable, without a container engine.
+// Package image builds a container image of one static executable, without a container engine.
 //
-// The image has the same files and settings as the one that deploy/Dockerfile builds. The archive is an OCI image
-// layout, for ctr images import, podman load and skopeo, and has the manifest.json that docker load reads. It holds no
-// times or host names, so the same executable and certificates always give the same bytes.
+// The image has the same files and settings as the one that deploy/Dockerfile builds. The archive
+// is an OCI image layout, for ctr images import, podman load and skopeo, and also has the
+// manifest.json that docker load reads. It contains no times or host names, so the same executable
+// and certificates always give the same bytes.
 package image
 
 import (
@@ -19,11 +20,11 @@ import (
 // DefaultTag names an image that is loaded into nodes directly and never pulled.
 const DefaultTag = "localhost/simnode:dev"
 
-// Image is what goes into an archive.
+// Image is the content of an image archive.
 type Image struct {
 	// Tag is the name under which the image is loaded, such as registry.example.com/team/model:v1.
 	Tag string
-	// Executable is a static Linux program. It decides the image's architecture.
+	// Executable is a static Linux program. It determines the image's architecture.
 	Executable []byte
 	// Certificates are the trusted CAs in PEM, for object stores.
 	Certificates []byte
@@ -60,8 +61,8 @@ type entry struct {
 	data []byte
 }
 
-// Write writes the archive and returns the digest of the image's manifest. A bad tag or executable is a usage error, and
-// nothing is written then.
+// Write writes the archive and returns the digest of the image's manifest. For an invalid tag or
+// executable, it writes nothing and returns a usage error.
 func (m Image) Write(w io.Writer) (digest string, err error) {
 	name, version, err := parseTag(m.Tag)
 	if err != nil {
@@ -104,7 +105,7 @@ func (m Image) Write(w io.Writer) (digest string, err error) {
 	))
 }
 
-// files is the image's file system.
+// files returns the image's file system.
 func (m Image) files() []entry {
 	return []entry{
 		{"data/", 0o1777, nil},

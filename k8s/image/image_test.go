@@ -57,7 +57,8 @@ type config struct {
 	}
 }
 
-// load follows the archive's references as containerd and Docker do, and returns what they lead to.
+// load follows the archive's references as containerd and Docker do, and returns the image's
+// configuration and files.
 func load(t *testing.T, m Image) (c config, files map[string]entry) {
 	t.Helper()
 	var b bytes.Buffer

@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// architecture returns the OCI name of the processor that a static Linux executable is for.
+// architecture returns the OCI name of a static Linux executable's architecture.
 func architecture(executable []byte) (string, error) {
 	refuse := func(why string) (string, error) {
 		return "", usage.Errorf("the executable %s, but the image needs a static Linux one: build it with "+
@@ -42,8 +42,9 @@ func architecture(executable []byte) (string, error) {
 	return names[f.Machine], nil
 }
 
-// parseTag splits an image reference into its full name and its version. It fills in the defaults that the kubelet
-// applies to a pod's image, because containerd finds an imported image only by that full name.
+// parseTag splits an image reference into its full name and its version. It fills in the defaults
+// that the kubelet applies to a pod's image, because containerd finds an imported image only by
+// that full name.
 func parseTag(tag string) (name, version string, err error) {
 	const component = `[a-z0-9]+(?:(?:\.|__?|-+)[a-z0-9]+)*`
 	registry, rest, found := strings.Cut(tag, "/")
@@ -65,7 +66,8 @@ func parseTag(tag string) (name, version string, err error) {
 	return name, version, nil
 }
 
-// SystemCertificates returns the CAs that this machine trusts: the file that SSL_CERT_FILE names, or the system's bundle.
+// SystemCertificates returns the CAs that this machine trusts: the file that SSL_CERT_FILE names,
+// or the system's bundle.
 func SystemCertificates() ([]byte, error) {
 	files := []string{"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"}
 	if file := os.Getenv("SSL_CERT_FILE"); file != "" {
