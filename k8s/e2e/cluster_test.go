@@ -43,10 +43,11 @@ func broken() sim.Model {
 		})
 }
 
-// patience is how long a test waits for what must happen.
+// patience is the timeout for anything that a test waits for.
 const patience = 4 * time.Minute
 
-// space is a test's namespace, which enforces the Pod Security Standard "restricted" and has a claim named store.
+// space is a test's namespace, which enforces the Pod Security Standard "restricted" and has a
+// claim named store.
 type space struct {
 	*testing.T
 	namespace string
@@ -105,7 +106,7 @@ spec:
   hostPath: {path: %[3]q}`, s.namespace, claim, dir))
 }
 
-// dump logs what explains a failure.
+// dump logs the state of the namespace, to explain a failure.
 func (s *space) dump() {
 	for _, args := range [][]string{
 		{"get", "jobs,pods", "-o", "wide"}, {"get", "events"},
@@ -116,7 +117,8 @@ func (s *space) dump() {
 	}
 }
 
-// try runs kubectl or simnode, the former and simnode k8s in the namespace. It returns the standard output.
+// try runs kubectl or simnode and returns its standard output. kubectl and simnode k8s run in the
+// test's namespace.
 func (s *space) try(stdin, program string, args ...string) (string, error) {
 	switch {
 	case program == "kubectl":
@@ -206,7 +208,7 @@ func (s *space) ended(job string) (how string) {
 	return how
 }
 
-// pod is what the tests need of one.
+// pod holds the fields of a Kubernetes pod that the tests need.
 type pod struct {
 	Metadata struct{ Name, DeletionTimestamp string }
 	Spec     struct{ Hostname, NodeName string }
@@ -233,7 +235,7 @@ func (s *space) pods(release string) []pod {
 	return list.Items
 }
 
-// live returns the running pods of a release by host name, which is the name of their node in simnode.
+// live returns the running pods of a release by host name, which is also their simnode node name.
 func (s *space) live(release string) map[string]pod {
 	s.Helper()
 	live := map[string]pod{}
@@ -255,7 +257,7 @@ func (s *space) podOf(release, host string) (p pod) {
 	return p
 }
 
-// terminations returns how the pods of a release have ended, as far as they are still there.
+// terminations returns the termination states of a release's pods that still exist.
 func (s *space) terminations(release string) (list []termination) {
 	s.Helper()
 	for _, p := range s.pods(release) {
@@ -268,7 +270,8 @@ func (s *space) terminations(release string) (list []termination) {
 	return list
 }
 
-// evict asks for evictions, which honour the disruption budget, all at once and until they are granted.
+// evict requests the eviction of all pods concurrently, and retries until all are granted.
+// Evictions honour the disruption budget.
 func (s *space) evict(pods ...pod) {
 	s.Helper()
 	s.until("evictions", func() bool {
@@ -288,7 +291,8 @@ func (s *space) evict(pods ...pod) {
 	})
 }
 
-// signal sends a signal to the first process of a pod's container. Kubernetes itself always sends SIGTERM before SIGKILL.
+// signal sends a signal to the first process of a pod's container. Kubernetes itself always sends
+// SIGTERM before SIGKILL.
 func (s *space) signal(p pod, signal syscall.Signal) {
 	s.Helper()
 	_, id, _ := strings.Cut(p.Status.ContainerStatuses[0].ContainerID, "://")

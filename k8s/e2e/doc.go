@@ -1,10 +1,12 @@
-// Package e2e tests simnode on a real Kubernetes cluster with two nodes, both on this machine. The tests evict and kill pods and
-// drain a node, so the cluster must be disposable. They are skipped unless these variables are set, as .ci/kubernetes does:
+// Package e2e tests simnode on a real Kubernetes cluster with two nodes, both on this machine. The
+// tests evict and kill pods and drain a node, so the cluster must be disposable. They are skipped
+// unless these variables are set, as .ci/kubernetes does:
 //
-//	SIMNODE_E2E_PROGRAM   this package's test binary under the name simnode, which makes it the command line
-//	SIMNODE_E2E_VOLUMES   a directory that both nodes and the tests share
-//	SIMNODE_IMAGE         an image of that program, present on both nodes
-//	KUBECONFIG            an administrator of the cluster
+//	SIMNODE_E2E_PROGRAM  this package's test binary, named simnode so that it acts as the CLI
+//	SIMNODE_E2E_VOLUMES  a directory that both nodes and the tests share
+//	SIMNODE_IMAGE        an image of that program, present on both nodes
+//	KUBECONFIG           the kubeconfig of a cluster administrator
 //
-// They need kubectl, a route to the pods' addresses, and the right to signal the pods' processes.
+// The tests need kubectl, a route to the pods' addresses, and permission to signal the pods'
+// processes.
 package e2e

@@ -23,8 +23,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// results returns the files in a directory. Those that tell of the run itself, and not of the simulation, are empty, except for
-// the digest in the summary.
+// results returns the contents of a directory's files. Files that describe the execution rather
+// than the simulation are returned empty, except for the digest in the summary.
 func results(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
@@ -74,12 +74,13 @@ func (s *space) local(args ...string) map[string]string {
 	return results(s.T, dir)
 }
 
-// lightDay names air traffic that is cheap enough for several clusters at once on two cores.
+// lightDay returns the arguments of an air traffic run that is cheap enough for several clusters at
+// once on two cores.
 func lightDay(flags ...string) []string {
 	return append([]string{"airspace-us", "--set", "params.traffic=0.2", "--set", "params.lookahead=2m"}, flags...)
 }
 
-// day is a run of air traffic. Its pace holds it back until the test lets it go.
+// day is a run of air traffic. Its pace holds it back until the test lifts the pace.
 type day struct {
 	*space
 	name string
@@ -120,16 +121,17 @@ func (d *day) ask(what string, f func(ctx context.Context, c *api.Client, leader
 	})
 }
 
-// running waits until so many ranks are at work, and an archived checkpoint of theirs is at or after a time.
+// running waits until the given number of ranks are running the job, and they have archived a
+// checkpoint at or after from.
 func (d *day) running(ranks int, from sim.Duration) (leader string, job api.JobStatus) {
 	d.Helper()
 	d.ask(fmt.Sprintf("%d ranks to pass %v", ranks, from), func(ctx context.Context, c *api.Client, l string, j api.JobStatus) bool {
 		if leader, job = l, j; j.Phase != control.Running || j.Progress == nil || len(j.Members) != ranks {
 			return false
 		}
-		// At 1200, the day would outlast a test that stalls for a minute.
+		// At a constant pace of 1200, the day could end while a test stalls for a minute.
 		if pace := min(max(10, sim.Time(from+sim.Hour).Sub(j.Progress.Now).Seconds()/4), 1200); pace != j.Progress.Pace {
-			_ = c.SetPace(ctx, j.ID, pace) // or the next time
+			_ = c.SetPace(ctx, j.ID, pace) // retried at the next poll
 		}
 		return j.Checkpoint != nil && j.Checkpoint.Parts == ranks && j.Archived > 0 && j.Archived+1 >= j.Checkpoint.Number && j.Checkpoint.At >= sim.Time(from)
 	})
@@ -144,7 +146,7 @@ func (d *day) pace(pace float64) {
 	})
 }
 
-// replaced waits until none of some pods is left, and others have taken their places.
+// replaced waits until the old pods are gone and new pods have replaced them.
 func (d *day) replaced(all int, old ...pod) {
 	d.Helper()
 	d.until("new pods", func() bool {
@@ -198,7 +200,7 @@ func TestDayOnFourRanks(t *testing.T) {
 	}
 }
 
-// It is not parallel: a drain concerns the pods of all tests.
+// This test is not parallel, because a drain affects the pods of all tests.
 func TestDrainANode(t *testing.T) {
 	s := newSpace(t)
 	d := s.startDay("day", 4)
@@ -214,7 +216,7 @@ func TestDrainANode(t *testing.T) {
 	d.finish()
 }
 
-// One rank is lost at a time, and each comes back to work.
+// One rank is lost at a time, and each rejoins the job.
 func TestLoseSingleRanks(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
@@ -266,7 +268,8 @@ func TestLoseAllRanks(t *testing.T) {
 	d.finish()
 }
 
-// resumed checks that new ranks have gone on from where others were, and know why those ended.
+// resumed checks that new ranks have resumed from where the old ones were, and report why the old
+// ones ended.
 func (d *day) resumed(before api.JobStatus) {
 	d.Helper()
 	d.ask("the job", func(_ context.Context, _ *api.Client, _ string, job api.JobStatus) bool {

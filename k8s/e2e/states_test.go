@@ -20,7 +20,8 @@ func TestEveryRenderingIsAdmitted(t *testing.T) {
 		t.Fatalf("values: %q", files)
 	}
 	for _, file := range files {
-		// The cluster lacks the Prometheus Operator's kinds. A violation of "restricted" is a warning.
+		// The cluster lacks the Prometheus Operator's kinds. A violation of "restricted" is a
+		// warning.
 		manifests := s.simnode("k8s", "render", "--name", "x", "--values", file, "--value", "monitoring.podMonitor=false", "--value", "monitoring.prometheusRule=false")
 		if _, err := s.try(manifests, "kubectl", "apply", "--dry-run=server", "--warnings-as-errors", "-f", "-"); err != nil {
 			t.Errorf("%s: %v", file, err)
@@ -77,7 +78,7 @@ func TestExitCodes(t *testing.T) {
 	}
 }
 
-// The scenario and its table travel in the manifests.
+// The scenario and its table are embedded in the manifests.
 func TestRunFetchesResults(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
