@@ -21,7 +21,7 @@ func BenchmarkWatched(b *testing.B) {
 		ctx, cancel := context.WithTimeout(b.Context(), time.Second/2)
 		defer cancel()
 		before, _ := v.run.lens.Progress()
-		begun := time.Now()
+		started := time.Now()
 		var page sync.WaitGroup
 		page.Go(func() {
 			for watched && ctx.Err() == nil {
@@ -36,7 +36,7 @@ func BenchmarkWatched(b *testing.B) {
 		<-ctx.Done()
 		page.Wait()
 		after, _ := v.run.lens.Progress()
-		return float64(after.Events-before.Events) / time.Since(begun).Seconds()
+		return float64(after.Events-before.Events) / time.Since(started).Seconds()
 	}
 	var kept []float64
 	for b.Loop() {

@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// mostBreakpoints limits the number of breakpoints that each event of a replay is checked against.
-const mostBreakpoints = 64
+// maxBreakpoints limits the number of breakpoints that each event of a replay is checked against.
+const maxBreakpoints = 64
 
 // breakpoint is a validated Breakpoint. It is immutable.
 type breakpoint struct {
@@ -49,8 +49,8 @@ func (v *Viewer) changeBreakpoints(c Command, d *description) error {
 		}
 		return nil
 	}
-	if len(v.breakpoints) == mostBreakpoints {
-		return errorf(Refused, "there are %d breakpoints already: remove some", mostBreakpoints)
+	if len(v.breakpoints) == maxBreakpoints {
+		return errorf(Refused, "there are %d breakpoints already: remove some", maxBreakpoints)
 	}
 	b, err := d.breakpoint(c.Breakpoint)
 	if err != nil {

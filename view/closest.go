@@ -24,7 +24,7 @@ func (v *Viewer) closest(ctx context.Context, d *description, q url.Values) (*Cl
 	if err != nil {
 		return nil, err
 	}
-	question := &node.FrameQuestion{Kinds: sim.AnyKind, Limit: mostDots}
+	question := &node.FrameQuestion{Kinds: sim.AnyKind, Limit: maxDots}
 	if q.Get("kind") == "" {
 		question.Published = d.prog.Space.Kind != sim.NoSpace
 	} else if question.Kinds, err = d.kinds(q.Get("kind")); err != nil {
@@ -35,7 +35,7 @@ func (v *Viewer) closest(ctx context.Context, d *description, q url.Values) (*Cl
 		return nil, err
 	}
 	if a.Frame.Density != nil {
-		return nil, errorf(Refused, "closest pairs are found among at most %d entities: choose a kind that has fewer", mostDots)
+		return nil, errorf(Refused, "closest pairs are found among at most %d entities: choose a kind that has fewer", maxDots)
 	}
 	pairs := closestPairs(space, a.Frame.Dots, limit)
 	if q.Get("in") == "space" {

@@ -15,8 +15,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// usualDots and mostDots are the default and the maximum of a frame's limit.
-const usualDots, mostDots = 150_000, 250_000
+// defaultDots and maxDots are the default and the maximum of a frame's limit.
+const defaultDots, maxDots = 150_000, 250_000
 
 func (v *Viewer) frame(ctx context.Context, d *description, q url.Values) (data []byte, _ error) {
 	question, err := d.frameQuestion(q)
@@ -35,7 +35,7 @@ func (v *Viewer) frame(ctx context.Context, d *description, q url.Values) (data 
 
 func (d *description) frameQuestion(q url.Values) (f *node.FrameQuestion, err error) {
 	f = &node.FrameQuestion{Kinds: sim.AnyKind, Links: q.Get("links") == "1"}
-	if f.Limit, err = limitOf(q, usualDots, mostDots); err != nil {
+	if f.Limit, err = limitOf(q, defaultDots, maxDots); err != nil {
 		return nil, err
 	}
 	if names := q.Get("kinds"); names != "" {

@@ -123,11 +123,11 @@ func watch(t testing.TB, s setup, regions int) *bench {
 	l := &local{steer: make(chan node.Speed), done: make(chan struct{}), speed: node.Speed{Paused: true}}
 	ctx, cancel := context.WithCancel(context.Background())
 	ready := make(chan struct{})
-	begun := sync.OnceFunc(func() { close(ready) })
+	started := sync.OnceFunc(func() { close(ready) })
 	go func() {
-		defer begun()
+		defer started()
 		defer close(l.done)
-		l.out, l.err = node.Run(ctx, p, node.Options{Regions: regions, Sink: recorder, Paused: true, Steer: l.steer, Lens: &l.lens, Progress: func(node.Progress) { begun() }})
+		l.out, l.err = node.Run(ctx, p, node.Options{Regions: regions, Sink: recorder, Paused: true, Steer: l.steer, Lens: &l.lens, Progress: func(node.Progress) { started() }})
 	}()
 	<-ready
 	v := New(Source{Setup: s, Run: l, Records: func(_ context.Context, q record.Query) (*record.Glance, error) { return recorder.Glance(q), nil }})

@@ -93,9 +93,9 @@ func (v *Viewer) marks(ctx context.Context, d *description, q url.Values) (*Mark
 	return m, unlessGone(err)
 }
 
-// replayAside runs a separate replay up to the time shown, or to a failure, and passes it to use.
-// The replay starts from one of the origins that choose returns.
-func (v *Viewer) replayAside(ctx context.Context, choose func([]Checkpoint) []Checkpoint, prepare func(*replay), use func(*replay, *node.Failure) error) error {
+// runSeparateReplay runs a separate replay up to the time shown, or to a failure, and passes it to
+// use. The replay starts from one of the origins that choose returns.
+func (v *Viewer) runSeparateReplay(ctx context.Context, choose func([]Checkpoint) []Checkpoint, prepare func(*replay), use func(*replay, *node.Failure) error) error {
 	if err := v.settle(ctx); err != nil {
 		return err
 	}
@@ -139,7 +139,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 	tracer := &tracer{entity: id, from: from, limit: limit}
 	choose := func(origins []Checkpoint) []Checkpoint {
 		if q.Get("from") == "" {
-			return origins[usualOrigin(origins):]
+			return origins[defaultOrigin(origins):]
 		}
 		return slices.DeleteFunc(origins, func(c Checkpoint) bool { return c.At > from })
 	}
@@ -147,7 +147,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		r.watcher = tracer
 		r.prog.Audit(id, new(sync.Mutex))
 	}
-	return t, v.replayAside(ctx, choose, prepare, func(r *replay, failure *node.Failure) error {
+	return t, v.runSeparateReplay(ctx, choose, prepare, func(r *replay, failure *node.Failure) error {
 		now, _ := r.Now()
 		if from > now {
 			return errorf(Invalid, "a trace looks back from %v, and %v is later: go to a later time first", now, from)
@@ -195,10 +195,10 @@ func (t *tracer) add(account sim.Observation) {
 	t.kept = append(t.kept, account)
 }
 
-// usualOrigin returns the index of the origin at which a trace starts by default: two stored
+// defaultOrigin returns the index of the origin at which a trace starts by default: two stored
 // checkpoints back, or as many images as cover about two seconds of work. The last origin is the
 // start of the run.
-func usualOrigin(origins []Checkpoint) int {
+func defaultOrigin(origins []Checkpoint) int {
 	const stored, enough = 5, 10
 	work := 0
 	for i, c := range origins {
@@ -223,7 +223,7 @@ func (v *Viewer) pictures(ctx context.Context, d *description) (*Pictures, error
 		}
 		return origins
 	}
-	return p, v.replayAside(ctx, choose, nil, func(r *replay, _ *node.Failure) (err error) {
+	return p, v.runSeparateReplay(ctx, choose, nil, func(r *replay, _ *node.Failure) (err error) {
 		defer func() {
 			if cause := recover(); cause != nil {
 				err = errorf(Refused, "the model's pictures panicked at %v: %v", p.Time.Text, cause)

@@ -19,8 +19,8 @@ const (
 	// After a look, the next one waits for a multiple of the look's duration. All clients together
 	// thus cost a run at full speed a sixtieth of its time. A paced run has time to spare, so it
 	// uses a smaller multiple.
-	hurriedSpacing, pacedSpacing = 60, 2
-	longestSpacing               = 3 * time.Second
+	fullSpeedSpacing, pacedSpacing = 60, 2
+	maxSpacing                     = 3 * time.Second
 )
 
 // spaced runs look after any earlier look has finished and the spacing has elapsed.
@@ -39,9 +39,9 @@ func (v *Viewer) spaced(ctx context.Context, look func() error) error {
 		case s.Phase == Running && s.Pace > 0 && s.Behind == 0, s.Phase == Moving && s.Replay:
 			spacing = pacedSpacing
 		case s.Phase == Running, s.Phase == Moving:
-			spacing = hurriedSpacing
+			spacing = fullSpeedSpacing
 		}
-		left := min(spacing*v.lookCost, longestSpacing) - time.Since(v.looked)
+		left := min(spacing*v.lookCost, maxSpacing) - time.Since(v.looked)
 		if left <= 0 {
 			break
 		}
@@ -49,8 +49,8 @@ func (v *Viewer) spaced(ctx context.Context, look func() error) error {
 			return err
 		}
 	}
-	begun := time.Now()
-	defer func() { v.looked, v.lookCost = time.Now(), time.Since(begun) }()
+	started := time.Now()
+	defer func() { v.looked, v.lookCost = time.Now(), time.Since(started) }()
 	return look()
 }
 
@@ -60,10 +60,10 @@ func (v *Viewer) look(ctx context.Context, q node.Question) (a *node.Answer, err
 		if r := v.shownReplay(); r != nil {
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			return told(r.Look(q))
+			return callError(r.Look(q))
 		}
 		if a, err = v.lookAtRun(ctx, q); !errors.Is(err, ErrGone) {
-			return told(a, err)
+			return callError(a, err)
 		}
 		if err := v.awaitReplay(ctx); err != nil {
 			return nil, err
@@ -71,8 +71,8 @@ func (v *Viewer) look(ctx context.Context, q node.Question) (a *node.Answer, err
 	}
 }
 
-// told converts the engine's errors into the errors of a call.
-func told(a *node.Answer, err error) (*node.Answer, error) {
+// callError converts the engine's errors into the errors of a call.
+func callError(a *node.Answer, err error) (*node.Answer, error) {
 	if errors.Is(err, node.ErrNotRunning) {
 		return nil, errorf(Early, "%v; try again in a moment", err)
 	}
@@ -104,7 +104,7 @@ func (v *Viewer) awaitReplay(ctx context.Context) (err error) {
 		case v.problem != "":
 			err = errorf(Refused, "%s", v.problem)
 		default:
-			err = v.give(order{do: func(ctx context.Context) error { return v.goTo(ctx, st.Now) }}, false)
+			err = v.enqueue(order{do: func(ctx context.Context) error { return v.goTo(ctx, st.Now) }}, false)
 		}
 	})
 	if err != nil {
@@ -236,7 +236,7 @@ func (v *Viewer) search(ctx context.Context, d *description, q url.Values) (*Fou
 
 func (v *Viewer) load(ctx context.Context) (*Load, error) {
 	l := &Load{Regions: []Region{}}
-	a, err := told(v.lookAtRun(ctx, node.Question{Regions: true}))
+	a, err := callError(v.lookAtRun(ctx, node.Question{Regions: true}))
 	if l.Wall = time.Since(v.made).Seconds(); err != nil {
 		return l, unlessGone(err)
 	}

@@ -19,8 +19,8 @@ const (
 	// tick is the wall time between two caps that the viewer sets, and between two polls of a run
 	// that is about to pause.
 	tick = 10 * time.Millisecond
-	// mostSteps is the maximum of Command.Count.
-	mostSteps = 1_000_000_000
+	// maxSteps is the maximum of Command.Count.
+	maxSteps = 1_000_000_000
 )
 
 func sleep(ctx context.Context, d time.Duration) error {
@@ -36,11 +36,11 @@ func sleep(ctx context.Context, d time.Duration) error {
 func (v *Viewer) hold(ctx context.Context, until sim.Time) (Status, error) {
 	run := v.source.Run
 	st, err := run.Status(ctx)
-	for wait, told := time.Millisecond, false; err == nil && !st.Over && !(st.Held && st.Now >= until); wait = min(2*wait, tick) {
+	for wait, requested := time.Millisecond, false; err == nil && !st.Over && !(st.Held && st.Now >= until); wait = min(2*wait, tick) {
 		// Repeat the request if another client has continued the run, or if a new coordinator has
 		// forgotten until.
-		if !told || !st.Paused || st.Held {
-			err, told = unlessGone(run.Hold(ctx, until)), true
+		if !requested || !st.Paused || st.Held {
+			err, requested = unlessGone(run.Hold(ctx, until)), true
 		}
 		if err = cmp.Or(err, sleep(ctx, wait)); err == nil {
 			st, err = run.Status(ctx)
@@ -57,8 +57,8 @@ func (v *Viewer) pause(ctx context.Context) error {
 	return err
 }
 
-// rest pauses the view before a move, and returns its position.
-func (v *Viewer) rest(ctx context.Context) (position, Status, error) {
+// pauseForMove pauses the view before a move, and returns its position.
+func (v *Viewer) pauseForMove(ctx context.Context) (position, Status, error) {
 	v.locked(func() { v.last, v.hit = nil, 0 })
 	if err := v.pause(ctx); err != nil {
 		return position{}, Status{}, err
@@ -161,8 +161,8 @@ func (v *Viewer) show(ctx context.Context, r *replay, origins []Checkpoint) (err
 
 func (v *Viewer) stepOrder(c Command, d *description) (func(context.Context) error, error) {
 	count := cmp.Or(c.Count, 1)
-	if count > mostSteps || count < -mostSteps {
-		return nil, errorf(Invalid, "%d steps: at most %d are taken at once", count, mostSteps)
+	if count > maxSteps || count < -maxSteps {
+		return nil, errorf(Invalid, "%d steps: at most %d are taken at once", count, maxSteps)
 	}
 	var by sim.Duration
 	switch unit := strings.ToLower(strings.TrimSpace(c.By)); unit {
@@ -180,7 +180,7 @@ func (v *Viewer) stepOrder(c Command, d *description) (func(context.Context) err
 	}
 	by = by.Mul(int64(max(count, -count)))
 	return func(ctx context.Context) error {
-		at, _, err := v.rest(ctx)
+		at, _, err := v.pauseForMove(ctx)
 		if err != nil {
 			return err
 		}
@@ -192,7 +192,7 @@ func (v *Viewer) stepOrder(c Command, d *description) (func(context.Context) err
 }
 
 func (v *Viewer) stepEvents(ctx context.Context, count int) error {
-	at, _, err := v.rest(ctx)
+	at, _, err := v.pauseForMove(ctx)
 	if err != nil {
 		return err
 	}
@@ -221,10 +221,10 @@ func (v *Viewer) stepEvents(ctx context.Context, count int) error {
 func (v *Viewer) play(ctx context.Context) error {
 	var breakpoints []*breakpoint
 	v.locked(func() { breakpoints, v.last, v.hit = slices.Clone(v.breakpoints), nil, 0 })
-	if left, err := v.leave(ctx, breakpoints); left || err != nil {
+	if left, err := v.letRunContinue(ctx, breakpoints); left || err != nil {
 		return err
 	}
-	at, st, err := v.rest(ctx)
+	at, st, err := v.pauseForMove(ctx)
 	if err != nil {
 		return err
 	}
@@ -243,15 +243,15 @@ func (v *Viewer) play(ctx context.Context) error {
 	}
 	v.locked(func() { v.phase = Running })
 	for {
-		if done, err := p.turn(ctx); done || err != nil || ctx.Err() != nil {
+		if done, err := p.runSlice(ctx); done || err != nil || ctx.Err() != nil {
 			return cmp.Or(err, ctx.Err())
 		}
 	}
 }
 
-// leave lets the run continue by itself, and reports whether it did. That requires that no
+// letRunContinue lets the run continue by itself, and reports whether it did. That requires that no
 // breakpoint can stop the run, and that no paced replay has yet to catch up with it.
-func (v *Viewer) leave(ctx context.Context, breakpoints []*breakpoint) (bool, error) {
+func (v *Viewer) letRunContinue(ctx context.Context, breakpoints []*breakpoint) (bool, error) {
 	at, st, err := v.where(ctx)
 	if err != nil || st.Over || at.time < st.Now && st.Pace > 0 || slices.ContainsFunc(breakpoints, func(b *breakpoint) bool { return b.watches() || b.time > at.time }) {
 		return false, err
@@ -273,8 +273,8 @@ type player struct {
 	given time.Time
 }
 
-// turn advances the view for a few milliseconds and reports whether it has stopped.
-func (p *player) turn(ctx context.Context) (done bool, err error) {
+// runSlice advances the view for a few milliseconds and reports whether it has stopped.
+func (p *player) runSlice(ctx context.Context) (done bool, err error) {
 	at, st, err := p.where(ctx)
 	if err != nil {
 		return false, err
@@ -296,7 +296,7 @@ func (p *player) turn(ctx context.Context) (done bool, err error) {
 	if p.watcher == nil && !st.Over {
 		if at.time >= st.Now { // the replay has caught up with the run
 			p.locked(func() { p.shown = false })
-			return p.leave(ctx, p.breakpoints)
+			return p.letRunContinue(ctx, p.breakpoints)
 		}
 		goal = min(goal, st.Now)
 	}

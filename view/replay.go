@@ -91,9 +91,9 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 			prepare(r)
 		}
 		if from.Read == nil {
-			err = r.begin(ctx, nil, nil)
+			err = r.initStepper(ctx, nil, nil)
 		} else {
-			err = from.Read(ctx, func(regions *node.Restore, recording []byte) error { return r.begin(ctx, regions, recording) })
+			err = from.Read(ctx, func(regions *node.Restore, recording []byte) error { return r.initStepper(ctx, regions, recording) })
 		}
 		if err == nil || ctx.Err() != nil {
 			break
@@ -102,7 +102,7 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 	return r, err
 }
 
-func (r *replay) begin(ctx context.Context, from *node.Restore, recording []byte) (err error) {
+func (r *replay) initStepper(ctx context.Context, from *node.Restore, recording []byte) (err error) {
 	if recording == nil {
 		r.recorder, err = record.New(r.prog, record.Options{})
 	} else {
@@ -121,18 +121,18 @@ func (r *replay) begin(ctx context.Context, from *node.Restore, recording []byte
 func (l *library) advance(r *replay, until sim.Time, w node.Watcher) (stopped bool, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	begun := time.Now()
+	started := time.Now()
 	now, done := r.Now()
 	if r.worked > max(imageEvery, imageShare*r.imaging) && now < r.End() {
 		if done == 0 {
 			l.keep(r)
-			r.worked, r.imaging = 0, time.Since(begun)
+			r.worked, r.imaging = 0, time.Since(started)
 		} else {
 			until = min(until, now.Add(1))
 		}
 	}
 	stopped, err = r.Run(until, w)
-	r.worked += time.Since(begun)
+	r.worked += time.Since(started)
 	return stopped, err
 }
 

@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// mostOrders is the maximum number of queued orders.
-const mostOrders = 100
+// maxOrders is the maximum number of queued orders.
+const maxOrders = 100
 
 // Viewer shows and steers one run. It is safe for concurrent use, and does no work until it is
 // called.
@@ -109,14 +109,14 @@ func (v *Viewer) Steers() bool {
 	return v.shown || v.current != nil || len(v.breakpoints) > 0
 }
 
-// give queues an order. An urgent order replaces all others, and any order cancels one that plays.
-// The caller holds v.mu.
-func (v *Viewer) give(o order, urgent bool) error {
+// enqueue queues an order. An urgent order replaces all others, and any order cancels one that
+// plays. The caller holds v.mu.
+func (v *Viewer) enqueue(o order, urgent bool) error {
 	if v.closed.Err() != nil {
 		return errorf(Early, "the view is being closed")
 	}
-	if v.orders = slices.DeleteFunc(v.orders, func(o order) bool { return urgent || o.plays }); len(v.orders) == mostOrders {
-		return errorf(Refused, "%d steps are waiting: wait for them, or pause", mostOrders)
+	if v.orders = slices.DeleteFunc(v.orders, func(o order) bool { return urgent || o.plays }); len(v.orders) == maxOrders {
+		return errorf(Refused, "%d steps are waiting: wait for them, or pause", maxOrders)
 	}
 	v.orders, v.problem = append(v.orders, o), ""
 	if v.current == nil {
@@ -213,7 +213,7 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 		s.Pace = st.Pace
 	}
 	if s.Phase == "" {
-		s.Phase = v.restingPhase(at.time, st, d)
+		s.Phase = v.idlePhase(at.time, st, d)
 	}
 	if s.Phase == Running && s.Last != nil { // another client has continued the run
 		s.Last, s.Hit = nil, 0
@@ -231,8 +231,8 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 	return s, nil
 }
 
-// restingPhase returns the phase of a viewer that has no current order.
-func (v *Viewer) restingPhase(now sim.Time, st Status, d *description) Phase {
+// idlePhase returns the phase of a viewer that has no current order.
+func (v *Viewer) idlePhase(now sim.Time, st Status, d *description) Phase {
 	if r := v.shownReplay(); r != nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
@@ -277,28 +277,29 @@ func (v *Viewer) Control(ctx context.Context, c Command) (*State, error) {
 func (v *Viewer) command(c Command, d *description, st Status) error {
 	switch c.Action {
 	case "pause":
-		return v.give(order{do: v.pause}, true)
+		return v.enqueue(order{do: v.pause}, true)
 	case "continue":
-		return v.give(order{do: v.play, plays: true}, true)
+		return v.enqueue(order{do: v.play, plays: true}, true)
 	case "goto":
 		to, err := d.timeOf(c.To)
 		if err != nil {
 			return err
 		}
-		return v.give(order{do: func(ctx context.Context) error { return v.goTo(ctx, to) }}, true)
+		return v.enqueue(order{do: func(ctx context.Context) error { return v.goTo(ctx, to) }}, true)
 	case "step":
 		do, err := v.stepOrder(c, d)
 		if err != nil {
 			return err
 		}
-		return v.give(order{do: do}, false)
+		return v.enqueue(order{do: do}, false)
 	case "break", "unbreak":
 		if err := v.changeBreakpoints(c, d); err != nil {
 			return err
 		}
 		plays := v.current != nil && v.current.plays && len(v.orders) == 0 || slices.ContainsFunc(v.orders, func(o order) bool { return o.plays })
 		if plays || v.current == nil && !v.shown && !st.Paused && !st.Over {
-			return v.give(order{do: v.play, plays: true}, false) // restart with the new breakpoints
+			// restart with the new breakpoints
+			return v.enqueue(order{do: v.play, plays: true}, false)
 		}
 		return nil
 	}
