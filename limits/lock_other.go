@@ -4,5 +4,5 @@ package limits
 
 import "os"
 
-// taken always returns false on systems without advisory locks.
-func taken(*os.File) bool { return false }
+// lockedByOther always returns false on systems without advisory locks.
+func lockedByOther(*os.File) bool { return false }

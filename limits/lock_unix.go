@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// taken tries to lock a file until it is closed, and reports whether another process holds the
-// lock.
-func taken(f *os.File) bool {
+// lockedByOther tries to lock a file until it is closed, and reports whether another process holds
+// the lock.
+func lockedByOther(f *os.File) bool {
 	return errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK)
 }

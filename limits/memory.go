@@ -14,8 +14,8 @@ const (
 	noLimit = 1 << 62
 	// fastestGrowth is the assumed maximum growth of a process, in bytes per millisecond.
 	fastestGrowth = 4 << 20
-	// leastGarbage is the minimum room for garbage, in bytes, even for a small process.
-	leastGarbage = 2 << 20
+	// minGarbage is the minimum room for garbage, in bytes, even for a small process.
+	minGarbage = 2 << 20
 	// sharersVariable is the environment variable with the number of processes that share the room
 	// for garbage.
 	sharersVariable = "SIMNODE_MEMORY_SHARERS"
@@ -162,5 +162,5 @@ func softLimit(m memory, h heap, sharers int64) int64 {
 		return noLimit
 	}
 	free := m.limit - m.limit/10 - m.used
-	return h.needed + max((h.garbage+free)/sharers, h.needed/16, leastGarbage)
+	return h.needed + max((h.garbage+free)/sharers, h.needed/16, minGarbage)
 }

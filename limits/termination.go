@@ -63,7 +63,7 @@ func openTerminationLog(name string, flags int, c cgroup) (*TerminationLog, erro
 	if err != nil {
 		return nil, err
 	}
-	if taken(file) {
+	if lockedByOther(file) {
 		return nil, file.Close()
 	}
 	if err := debug.SetCrashOutput(file, debug.CrashOptions{}); err != nil {

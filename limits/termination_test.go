@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-func TestOutOfMemoryIsSaidOnlyNearTheLimit(t *testing.T) {
+func TestOutOfMemoryIsReportedOnlyNearTheLimit(t *testing.T) {
 	for _, c := range []struct {
 		before, now int64
 		want        string
@@ -52,7 +52,7 @@ func TestTheFirstEndReplacesTheMessage(t *testing.T) {
 	}
 }
 
-func TestKilledChildrenAreTold(t *testing.T) {
+func TestKilledChildrenAreReported(t *testing.T) {
 	const events = "sys/fs/cgroup/memory.events"
 	root := tree(map[string]string{groups: "0::/", mounts: mountV2, events: "oom_kill 1"})
 	name := filepath.Join(t.TempDir(), "log")
