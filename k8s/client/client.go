@@ -52,8 +52,8 @@ type Client struct {
 	notify func(string)
 	// poll is the minimum interval between two polls in await.
 	poll time.Duration
-	// patience is how long await tolerates an unreachable server.
-	patience time.Duration
+	// outageTimeout is how long await tolerates an unreachable server.
+	outageTimeout time.Duration
 }
 
 // requestTimeout limits every request except streams.
@@ -85,7 +85,7 @@ func Open(o Options) (*Client, error) {
 	if clientcmd.IsEmptyConfig(err) || err == nil && config.Host == "" {
 		return nil, usage.Errorf("no Kubernetes cluster is chosen in %s: pass --kubeconfig or --context, or set KUBECONFIG", strings.Join(rules.GetLoadingPrecedence(), ", "))
 	}
-	c := &Client{notify: o.Notify, poll: 500 * time.Millisecond, patience: 2 * time.Minute}
+	c := &Client{notify: o.Notify, poll: 500 * time.Millisecond, outageTimeout: 2 * time.Minute}
 	if c.notify == nil {
 		c.notify = func(string) {}
 	}
@@ -198,8 +198,8 @@ func (c *Client) await(ctx context.Context, look func() (done bool, err error)) 
 			lost = time.Time{}
 		case lost.IsZero():
 			lost = began
-			c.notify(fmt.Sprintf("the API server does not answer; trying again for %v", c.patience))
-		case time.Since(lost) > c.patience:
+			c.notify(fmt.Sprintf("the API server does not answer; trying again for %v", c.outageTimeout))
+		case time.Since(lost) > c.outageTimeout:
 			return err
 		}
 		select {

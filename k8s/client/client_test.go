@@ -151,18 +151,18 @@ func TestFollow(t *testing.T) {
 	s.set("events/e", "message", "no storage class")
 	s.set("events/e", "reason", "FailedBinding")
 	wait := s.follow(t.Context())
-	s.hear("rank 0 waits: Unschedulable: no room")
-	s.hear("claim town-store is not bound to a volume: FailedBinding: no storage class")
+	s.awaitLine("rank 0 waits: Unschedulable: no room")
+	s.awaitLine("claim town-store is not bound to a volume: FailedBinding: no storage class")
 	s.setPod(pod("a", 0, "n1", process("waiting", object{"reason": "ErrImagePull"})))
-	s.hear("rank 0 waits: ErrImagePull")
+	s.awaitLine("rank 0 waits: ErrImagePull")
 	s.setPod(pod("a", 0, "n1", process("running", object{})))
-	s.hear("42 %  10h of 1d")
+	s.awaitLine("42 %  10h of 1d")
 
 	s.watch <- pod("b", 1, "n2", process("terminated", object{"exitCode": 75, "reason": "Error", "message": "saved\n"}))
-	s.hear("rank 1 ended with exit code 75: saved")
+	s.awaitLine("rank 1 ended with exit code 75: saved")
 
 	s.locked(func() { s.refuses["GET jobs/town"] = http.StatusServiceUnavailable })
-	s.hear("the API server does not answer; trying again for 2m0s")
+	s.awaitLine("the API server does not answer; trying again for 2m0s")
 	s.end("Failed", "Container simnode for pod team/c failed with exit code 2 matching FailJob rule at index 2")
 	s.locked(func() { clear(s.refuses) })
 	if j, err := wait(); err != nil || j.State != Failed || j.ExitCode != 2 {
@@ -181,13 +181,13 @@ func TestFollowEndsEarly(t *testing.T) {
 		"cannot reach": func(s *server, _ func()) { s.refuses["GET jobs/town"] = http.StatusBadGateway },
 	} {
 		s := newServer(t)
-		s.patience = 0
+		s.outageTimeout = 0
 		s.start(Created)
 		s.forget()
 		s.setPod(pod("a", 0, "n1", process("running", object{})))
 		ctx, cancel := context.WithCancel(t.Context())
 		wait := s.follow(ctx)
-		s.hear("rank 0 runs in pod a on n1")
+		s.awaitLine("rank 0 runs in pod a on n1")
 		s.locked(func() { event(s, cancel) })
 		if _, err := wait(); err == nil || !strings.Contains(err.Error(), want) || usage.Is(err) {
 			t.Errorf("%s: %v", want, err)
@@ -197,7 +197,7 @@ func TestFollowEndsEarly(t *testing.T) {
 	}
 }
 
-func TestLogsGoOnInTheNextPod(t *testing.T) {
+func TestLogsContinueInTheNextPod(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)
 	s.logs = map[string]string{"a": "first\n", "b": "second", "other": "no\n"}

@@ -70,14 +70,14 @@ func (c *Client) Follow(ctx context.Context, name string, progress bool) (*Job, 
 	if err != nil {
 		return nil, err
 	}
-	uid, selector, unit, told := j.object.UID, podsOf(j.object), j.Unit(), newOnce(c.notify)
-	tell := func(p Pod) { told.pod(fmt.Sprint(unit, " ", p.Rank), p) }
+	uid, selector, unit, notified := j.object.UID, podsOf(j.object), j.Unit(), newOnce(c.notify)
+	reportPod := func(p Pod) { notified.pod(fmt.Sprint(unit, " ", p.Rank), p) }
 
 	var streams sync.WaitGroup
 	defer streams.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	streams.Go(func() { c.watchPods(ctx, selector, tell) })
+	streams.Go(func() { c.watchPods(ctx, selector, reportPod) })
 	live := make(chan Pod) // has a receiver whenever no log is being read
 	if progress {
 		streams.Go(func() { c.showProgress(ctx, live, unit) })
@@ -92,16 +92,16 @@ func (c *Client) Follow(ctx context.Context, name string, progress bool) (*Job, 
 			return false, err
 		}
 		for _, p := range j.Pods {
-			tell(p)
+			reportPod(p)
 		}
 		if j.State == Done || j.State == Failed || j.State == Stopped {
 			return true, nil
 		}
 		if j.State == Queued {
-			told.say(string(Queued), "waiting for admission to queue "+j.object.Labels[queueLabel])
+			notified.say(string(Queued), "waiting for admission to queue "+j.object.Labels[queueLabel])
 		}
 		for _, m := range j.Messages {
-			told.obstacle("", m)
+			notified.obstacle("", m)
 		}
 		if p := j.first(Running); p != nil {
 			select {
@@ -114,8 +114,8 @@ func (c *Client) Follow(ctx context.Context, name string, progress bool) (*Job, 
 	return j, err
 }
 
-// watchPods reports every change of the selected pods until ctx is done. Polling alone would miss the termination
-// message of an evicted pod, which vanishes as soon as it has one.
+// watchPods reports every change of the selected pods until ctx is done. Polling alone would miss
+// the termination message of an evicted pod, which vanishes as soon as it has one.
 func (c *Client) watchPods(ctx context.Context, selector string, changed func(Pod)) {
 	for {
 		if stream, err := c.request("GET", pods()).Param("labelSelector", selector).Param("watch", "true").Stream(ctx); err == nil {

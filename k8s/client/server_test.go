@@ -235,8 +235,8 @@ func (s *server) wrote(want ...string) {
 
 func (s *server) forget() { s.locked(func() { s.writes = nil }) }
 
-// hear waits until the client has passed line to Notify.
-func (s *server) hear(line string) {
+// awaitLine waits until the client has passed line to Notify.
+func (s *server) awaitLine(line string) {
 	s.t.Helper()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
 		var said []string

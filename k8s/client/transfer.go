@@ -129,7 +129,7 @@ func (c *Client) inStore(ctx context.Context, job *batchv1.Job, args []string, s
 	if err := c.do(ctx, c.request("POST", pods()), pod, nil); err != nil {
 		return err
 	}
-	told := newOnce(c.notify)
+	notified := newOnce(c.notify)
 	err = c.await(ctx, func() (bool, error) {
 		var now corev1.Pod
 		if err := c.get(ctx, pods(), pod.Name, &now); err != nil {
@@ -140,9 +140,9 @@ func (c *Client) inStore(ctx context.Context, job *batchv1.Job, args []string, s
 			return false, fmt.Errorf("pod %s is %s (%s); its image must be of this version of the program", p.Name, p.State, cmp.Or(p.Why(), "no reason given"))
 		}
 		if p.State == Waiting {
-			told.pod("pod "+p.Name, p)
+			notified.pod("pod "+p.Name, p)
 			for _, m := range c.obstacles(ctx, p, now.Spec) {
-				told.obstacle("", m)
+				notified.obstacle("", m)
 			}
 		}
 		return p.State == Running, nil
