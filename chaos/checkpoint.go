@@ -18,10 +18,10 @@ type saving struct {
 	part    *storedPart
 	// written is set once all chunks are written, and logged once the tape's position is known.
 	written, logged bool
-	// own is set once the part is durable, copied once its copy is, and told once the agent has
+	// own is set once the part is durable, copied once its copy is, and reported once the agent has
 	// been given the outcome.
-	own, copied, told bool
-	over              bool
+	own, copied, reported bool
+	over                  bool
 }
 
 // Checkpoint implements control.Executor.
@@ -103,10 +103,10 @@ func (s *task) seal(v *saving) {
 
 // saved notifies the agent once the part and its copy are both durable.
 func (s *task) saved(v *saving) {
-	if !v.own || !v.copied || v.told {
+	if !v.own || !v.copied || v.reported {
 		return
 	}
-	v.told = true
+	v.reported = true
 	part := control.CheckpointPart{Root: v.part.root, Base: v.part.base}
 	if v.partner >= 0 {
 		part.Partner = s.job.Members[v.partner]
@@ -125,10 +125,10 @@ func (s *task) saved(v *saving) {
 }
 
 func (s *task) saveFails(v *saving, why string) {
-	if v.told {
+	if v.reported {
 		return
 	}
-	v.told = true
+	v.reported = true
 	s.p.put(control.Saved{Epoch: s.job.Epoch, Number: v.key.number, Err: why})
 }
 
@@ -157,7 +157,7 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 		return
 	}
 	if v := s.open; v != nil && v.key.number == n {
-		if !v.told {
+		if !v.reported {
 			e.w.fail("checkpoint %d is committed, and %s has not stored its part", n, e.p.boot)
 		}
 		s.open, v.over = nil, true

@@ -18,7 +18,7 @@ type gossip struct {
 	boot [][]string
 	// leaving[i][j] and draining[i][j] are the flags that node i last heard from node j.
 	leaving, draining [][]bool
-	told              [][]control.Node
+	lastView          [][]control.Node
 }
 
 func newGossip(w *world, seed uint64) *gossip {
@@ -28,7 +28,7 @@ func newGossip(w *world, seed uint64) *gossip {
 		g.boot = append(g.boot, make([]string, len(w.hosts)))
 		g.leaving = append(g.leaving, make([]bool, len(w.hosts)))
 		g.draining = append(g.draining, make([]bool, len(w.hosts)))
-		g.told = append(g.told, nil)
+		g.lastView = append(g.lastView, nil)
 	}
 	return g
 }
@@ -50,8 +50,8 @@ func (g *gossip) round() {
 			continue
 		}
 		nodes := g.view(i)
-		if g.told[i] == nil || !slices.Equal(nodes, g.told[i]) || g.r.Bernoulli(0.05) {
-			g.told[i] = nodes
+		if g.lastView[i] == nil || !slices.Equal(nodes, g.lastView[i]) || g.r.Bernoulli(0.05) {
+			g.lastView[i] = nodes
 			h.input(control.Members{Nodes: nodes})
 		}
 	}
@@ -87,5 +87,5 @@ func (g *gossip) view(i int) (nodes []control.Node) {
 // forget clears node i's view when its process dies.
 func (g *gossip) forget(i int) {
 	clear(g.boot[i])
-	g.told[i] = nil
+	g.lastView[i] = nil
 }

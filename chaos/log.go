@@ -105,8 +105,8 @@ func (l *replog) checkDeposed(i int) {
 		l.alone[i] = l.w.now
 	}
 	// Every majority includes a voter that knows the later term.
-	told := deposed && (l.reaches(i) || l.leader >= 0 && l.w.net.connected(i, l.leader))
-	if told || l.alone[i] >= 0 && l.w.now-l.alone[i] > l.w.settings.lease {
+	learned := deposed && (l.reaches(i) || l.leader >= 0 && l.w.net.connected(i, l.leader))
+	if learned || l.alone[i] >= 0 && l.w.now-l.alone[i] > l.w.settings.lease {
 		l.stepDown(i)
 	}
 }

@@ -78,7 +78,7 @@ func (w *world) phase() (phase, bool) {
 		}
 		writing = writing || !s.open.own
 		copying = copying || s.open.own && !s.open.copied
-		all = all && s.open.told
+		all = all && s.open.reported
 	}
 	switch {
 	case all:

@@ -33,7 +33,7 @@ func (p probe) Step(now time.Duration, in control.Input) []control.Output {
 func (p probe) StepAll(now time.Duration, ins []control.Input) (outputs []control.Output) {
 	for i, in := range ins {
 		if h, ok := in.(control.Heard); ok {
-			p.w.truth.told(p.process, h)
+			p.w.truth.noteHeard(p.process, h)
 			ins[i] = p.w.mutant.heard(p.process, h)
 		}
 	}

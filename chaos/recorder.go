@@ -25,8 +25,8 @@ type recorder struct {
 	uneven   bool
 	// saving is the checkpoint that is waiting for all observations before its time, or nil.
 	saving *saving
-	// told is the highest floor passed to the merger.
-	told sim.Time
+	// lastFloor is the highest floor passed to the merger.
+	lastFloor sim.Time
 	// later holds the floors that are deferred because they lie beyond that checkpoint's time.
 	later []*control.Floor
 	// resumed is set once the number of observations recorded before this epoch is known.
@@ -78,13 +78,13 @@ func (r *recorder) save(v *saving) error {
 // is deferred.
 func (r *recorder) floor(f *control.Floor) error {
 	if r.saving != nil && f.At > r.saving.at {
-		if r.told < r.saving.at {
+		if r.lastFloor < r.saving.at {
 			return errors.New("the floor passes the time of a checkpoint without having been there")
 		}
 		r.later = append(r.later, f)
 		return nil
 	}
-	r.told = max(r.told, f.At)
+	r.lastFloor = max(r.lastFloor, f.At)
 	if err := r.merger.Floor(f.At, f.Frames); err != nil {
 		return err
 	}

@@ -229,8 +229,8 @@ func (t *truth) checkSender(p *process, s *task, what string) {
 	}
 }
 
-// told records when a coordinator receives a message of the current epoch.
-func (t *truth) told(p *process, h control.Heard) {
+// noteHeard records when a coordinator receives a message of the current epoch.
+func (t *truth) noteHeard(p *process, h control.Heard) {
 	if job := t.w.log.last().Current(); job != nil && h.Message.Head().Epoch == job.Epoch {
 		t.heard[p.i][t.w.byName(h.From)] = t.w.now
 	}
