@@ -154,8 +154,11 @@ func (c *comparison) run(ctx context.Context) (Result, error) {
 // narrow repeats the runs with a closer look at large states, which may have differed unnoticed
 // before d.
 func (c *comparison) narrow(ctx context.Context, d *Difference) *Difference {
+	c.suspects = map[sim.EntityID]sim.Time{}
 	for c.zoom = 64; len(c.unchecked) > 0 && d.Where != "results" && c.zoom <= 1<<18; c.zoom *= 64 {
-		c.suspects = c.unchecked
+		for id, t := range c.unchecked {
+			c.suspects[id] = max(c.suspects[id], t) // An earlier attempt has checked up to there.
+		}
 		_, err := c.run(ctx)
 		closer, ok := errors.AsType[*Difference](err)
 		if !ok {
@@ -163,7 +166,6 @@ func (c *comparison) narrow(ctx context.Context, d *Difference) *Difference {
 		}
 		d = closer
 	}
-	c.suspects = nil
 	return d
 }
 

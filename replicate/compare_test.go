@@ -135,7 +135,7 @@ func TestCompareCostsInProportionToTheRun(t *testing.T) {
 
 // The states are too large to be compared after every event, and the fault has no other effect.
 func TestCompareFindsTheFirstDifferenceInALargeState(t *testing.T) {
-	for _, seconds := range []int{700, 435} {
+	for _, seconds := range []int{700, 470, 435} {
 		var setups atomic.Int64
 		setup := ticking(2, seconds, twoSlices{}, func() func(*sim.Context, *twoSlices) {
 			run := int(setups.Add(1))
