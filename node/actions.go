@@ -44,8 +44,8 @@ func (r *region) checkDelay(d sim.Duration, event uint16, to *entity) {
 	if r.world.lookahead == 0 {
 		r.checkChain(event)
 	}
-	to.zero++
-	if to.zero > r.world.chainLimit {
+	to.zeroDelays++
+	if to.zeroDelays > r.world.chainLimit {
 		r.breach("more than %d zero-delay events were sent to entity %d at the same simulated time: an endless chain; add a delay to one of its events",
 			r.world.chainLimit, to.id)
 	}
@@ -137,7 +137,7 @@ func (r *region) route(to sim.EntityID, t sim.Time, key, seq uint64, b sim.Body)
 		return
 	}
 	at := place(to) - 1
-	if w.regions > 1 || uint64(to)-1 >= uint64(w.dense) {
+	if w.regions > 1 || uint64(to)-1 >= uint64(w.scenarioEntities) {
 		at = w.dir.find(to)
 	} // otherwise there is one region, where a scenario entity's slot is its ID - 1
 	switch {
@@ -166,7 +166,7 @@ func (r *region) route(to sim.EntityID, t sim.Time, key, seq uint64, b sim.Body)
 func (r *region) checkExists(to sim.EntityID, event uint16) {
 	if to == 0 || to < 1<<60 {
 		r.breach("event %s sent to entity %d, which never existed: the scenario's entities are 1 to %d",
-			r.world.prog.EventName(event), to, r.world.dense)
+			r.world.prog.EventName(event), to, r.world.scenarioEntities)
 	}
 }
 
@@ -208,14 +208,14 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 	}
 	lead := 0.0
 	if w.space != nil {
-		lead = r.checkBirth(pos)
+		lead = r.checkSpawnPosition(pos)
 		pos = w.space.Wrap(pos)
 	}
 	depth := uint32(0)
 	if r.kinds[kind].start != nil {
-		depth = r.checkBirths()
+		depth = r.checkSpawnChain()
 	}
-	slot := r.settle(id, kind, pos)
+	slot := r.addEntity(id, kind, pos)
 	if w.space != nil {
 		r.view.setLead(slot, lead)
 		if w.regions > 1 {
@@ -225,9 +225,9 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 	e := r.ents.at(slot)
 	store := r.kinds[kind].store
 	e.state = store.Add()
-	e.last, e.zero = r.msg.Time, depth
+	e.last, e.zeroDelays = r.msg.Time, depth
 	w.dir.set(id, makePlace(r.id, slot, e.gen))
-	if w.divided() {
+	if w.hasOtherMembers() {
 		r.births = append(r.births, birth{id, r.msg.Time})
 	}
 	if r.kinds[kind].start != nil {
@@ -236,14 +236,14 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 	return id, store.At(e.state)
 }
 
-// checkBirths treats entities that spawn one another at the same time as a chain of zero-delay
+// checkSpawnChain treats entities that spawn one another at the same time as a chain of zero-delay
 // events. It enforces the chain limit and returns the chain's new length.
-func (r *region) checkBirths() uint32 {
-	if r.self.zero >= r.world.chainLimit {
+func (r *region) checkSpawnChain() uint32 {
+	if r.self.zeroDelays >= r.world.chainLimit {
 		r.breach("entities spawned one another more than %d times at the same simulated time: an endless chain; add a delay before spawning",
 			r.world.chainLimit)
 	}
-	return r.self.zero + 1
+	return r.self.zeroDelays + 1
 }
 
 // startMessage returns the start event of an entity.
@@ -251,8 +251,8 @@ func startMessage(t sim.Time, at place, id sim.EntityID) *sim.Message {
 	return &sim.Message{Time: t, Key: sim.MakeKey(sim.System, id), Seq: sim.StartEvent, Dst: uint64(at)}
 }
 
-// settle allocates and initializes a slot for an entity that is new to the region.
-func (r *region) settle(id sim.EntityID, kind uint16, pos sim.Vec) uint32 {
+// addEntity allocates and initializes a slot for an entity that is new to the region.
+func (r *region) addEntity(id sim.EntityID, kind uint16, pos sim.Vec) uint32 {
 	slot := r.ents.add()
 	if slot >= maxSlots {
 		r.breach("region %d is full: it holds %d entities", r.id, maxSlots)

@@ -22,7 +22,7 @@ const pieceSize = 256 << 10
 func (p *Part) Result(at sim.Time, yield func(piece []byte, last bool) error) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.calm()
+	p.waitForCapture()
 	if p.running > 0 {
 		return errors.New("internal error: the result of a run that has not ended")
 	}
@@ -62,7 +62,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 		entities += r.ents.len()
 		loads = appendLoad(loads, r)
 	}
-	digest += p.w.past.gone
+	digest += p.w.past.removedDigest
 	events += p.w.past.events
 	dropped += p.w.past.dropped
 	piece := le.AppendUint64(nil, digest)
@@ -74,7 +74,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	piece = appendPartition(appendPartition(piece, p.w.firstMap), p.w.pmap)
 	piece = le.AppendUint64(piece, uint64(p.balanced.Moved))
 	piece = le.AppendUint64(piece, uint64(p.balanced.MostMoved))
-	if p.turnEvents > 0 {
+	if p.sliceEvents > 0 {
 		p.balanced.LongestPause = 0 // without wall time, the same calls produce the same frames
 	}
 	piece = le.AppendUint64(piece, uint64(p.balanced.LongestPause))
@@ -102,7 +102,7 @@ func (d *reader) partition() *partition.Map {
 	return m
 }
 
-const leastLoad = 2 + 8 + 8 + 8 + 4
+const minLoadSize = 2 + 8 + 8 + 8 + 4
 
 func appendLoad(dst []byte, r *region) []byte {
 	dst = le.AppendUint16(dst, uint16(r.id))
@@ -200,7 +200,7 @@ func (a *Assembly) readSummary(d *reader) {
 	o.Balanced.Moved += int(d.u64())
 	o.Balanced.MostMoved += int(d.u64())
 	o.Balanced.LongestPause = max(o.Balanced.LongestPause, time.Duration(d.u64()))
-	for range d.count(leastLoad) {
+	for range d.count(minLoadSize) {
 		region := d.region(MaxRegions)
 		l := RegionLoad{Events: d.u64(), Entities: int(d.u64()), Busy: time.Duration(d.u64())}
 		l.Bins = make([]uint64, d.count(8))

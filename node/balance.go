@@ -30,12 +30,12 @@ func (b *Balanced) add(moved int, pause time.Duration) {
 
 // counters returns the load counters of the local regions, as of their last time slice or the last
 // cut.
-func (c *crew) counters() []loadbalance.Counters {
+func (c *scheduler) counters() []loadbalance.Counters {
 	list := make([]loadbalance.Counters, len(c.own))
 	for k, r := range c.own {
 		s := &c.stats[r.id]
 		list[k] = loadbalance.Counters{Busy: s.Busy, Events: s.Events, Entities: s.Entities, Ghosts: max(s.Ghosts, 0)}
-		if c.turnEvents > 0 { // wall time is not measured in this mode
+		if c.sliceEvents > 0 { // wall time is not measured in this mode
 			list[k].Busy = time.Duration(s.Events) * time.Millisecond
 		}
 	}
@@ -43,14 +43,14 @@ func (c *crew) counters() []loadbalance.Counters {
 }
 
 // recount refreshes the statistics of the local regions. No region may be running.
-func (c *crew) recount() {
+func (c *scheduler) recount() {
 	for _, r := range c.own {
 		c.stats[r.id] = r.stats()
 	}
 }
 
 // newBalancer returns the balancer of a run in one process that starts at time t.
-func (c *conductor) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Balancer {
+func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Balancer {
 	w := c.w
 	if w.space == nil || w.regions == 1 {
 		p = loadbalance.Policy{}
@@ -62,43 +62,43 @@ func (c *conductor) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.B
 }
 
 // watchLoad passes the current load to the balancer, and forces a cut if a new map is urgent.
-func (c *conductor) watchLoad() {
+func (c *localRun) watchLoad() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.balancer.Observe(time.Since(c.made), c.reached(), c.counters())
-	if c.balancer.Urgent() && !c.halted && !c.over {
+	c.balancer.Observe(time.Since(c.created), c.reached(), c.counters())
+	if c.balancer.Urgent() && !c.interrupted && !c.over {
 		c.setHold(true)
 	}
 }
 
 // rebalance adopts a new map at the cut at time t, if balancing is due and finds a better map. It
 // reports whether the map changed.
-func (c *conductor) rebalance(t sim.Time) bool {
-	if !c.balancer.Due(time.Since(c.made), t) {
+func (c *localRun) rebalance(t sim.Time) bool {
+	if !c.balancer.Due(time.Since(c.created), t) {
 		return false
 	}
-	w, begun := c.w, time.Now()
-	change := c.balancer.Plan(time.Since(c.made), t, w.pmap, c.counters(), w.samples(t))
+	w, started := c.w, time.Now()
+	change := c.balancer.Plan(time.Since(c.created), t, w.pmap, c.counters(), w.samples(t))
 	if change == nil {
 		return false
 	}
 	w.remap(change.Map)
 	moved := c.reshape(t)
-	c.check(c.restart(context.Background(), t))
+	c.check(c.resetSolver(context.Background(), t))
 	c.recount()
-	c.balanced.add(moved, time.Since(begun))
-	c.balancer.Adopted(time.Since(c.made), time.Since(begun), c.counters())
+	c.balanced.add(moved, time.Since(started))
+	c.balancer.Adopted(time.Since(c.created), time.Since(started), c.counters())
 	return true
 }
 
-// restart makes a new solver for the current map, at a cut at time t. Earlier grants are void.
-func (c *conductor) restart(ctx context.Context, t sim.Time) error {
+// resetSolver makes a new solver for the current map, at a cut at time t. Earlier grants are void.
+func (c *localRun) resetSolver(ctx context.Context, t sim.Time) error {
 	s, err := c.w.solver(ctx)
 	if err != nil {
 		return err
 	}
 	c.solver = s
-	return s.Resume(slices.Repeat([]sim.Time{t}, c.w.regions), c.nexts())
+	return s.Resume(slices.Repeat([]sim.Time{t}, c.w.regions), c.nextTimes())
 }
 
 // Remap sets the encoded map that the next call of Cut adopts. No region may be running.
@@ -112,7 +112,7 @@ func (p *Part) Remap(encoded []byte) error {
 	}
 	p.w.remap(m)
 	p.shape = p.w.shape(context.Background())
-	p.w.members.ahead, err = p.w.closed(context.Background())
+	p.w.members.lookahead, err = p.w.closedMatrix(context.Background())
 	return err
 }
 
@@ -128,9 +128,9 @@ func (p *Part) Counters() []loadbalance.Counters {
 func (p *Part) Samples(t sim.Time) [][]loadbalance.Sample {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.barred = true
-	p.calm()
-	p.barred = false
+	p.captureBlocked = true
+	p.waitForCapture()
+	p.captureBlocked = false
 	defer p.changed()
 	for _, r := range p.own {
 		p.takeInbox(r)
@@ -197,7 +197,7 @@ func (w *world) showRemnants(list []*ghost, t sim.Time) {
 		})
 		for _, g := range list {
 			if !has[g.id] {
-				r.view.welcome(g, t)
+				r.view.addGhost(g, t)
 			}
 		}
 	}

@@ -46,13 +46,13 @@ func BenchmarkBalancePause(b *testing.B) {
 		n = 10_000
 	}
 	const cut = sim.Time(5 * sim.Second)
-	c := newTroupeOf(b, 1, 4, 2, func() *sim.Program { return walkers(b, n) }, &tape{}, func(_ int, o *node.PartOptions) { o.Trace = false })
+	c := newTestClusterWith(b, 1, 4, 2, func() *sim.Program { return walkers(b, n) }, &tape{}, func(_ int, o *node.PartOptions) { o.Trace = false })
 	m := c.run().Map
 	slowest := func(step func(i int, p *node.Part)) (longest time.Duration) {
 		for i, p := range c.parts {
-			begun := time.Now()
+			started := time.Now()
 			step(i, p)
-			longest = max(longest, time.Since(begun))
+			longest = max(longest, time.Since(started))
 		}
 		return longest
 	}
@@ -83,7 +83,7 @@ func BenchmarkBalancePause(b *testing.B) {
 
 // lopsided returns the map that the balancer plans when one member, a different one in each round,
 // has become slow.
-func lopsided(c *troupe, m *partition.Map, cut sim.Time, round int) *partition.Map {
+func lopsided(c *testCluster, m *partition.Map, cut sim.Time, round int) *partition.Map {
 	nodes := slices.Repeat([]loadbalance.Node{{Regions: 2, Workers: 1}}, len(c.parts))
 	nodes[round%len(nodes)].Capacity = 0.3
 	var counters []loadbalance.Counters

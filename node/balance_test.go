@@ -35,10 +35,10 @@ func changes(out *node.Outcome) uint64 {
 	return out.Balanced.Map.Version() - 1
 }
 
-// TestBalancedStormsEqualReference checks that, for any sequence of maps, every cut leaves each
+// TestBalancedRunsEqualReference checks that, for any sequence of maps, every cut leaves each
 // entity with one owner and the right ghosts, and that the digest and observations match the
 // reference.
-func TestBalancedStormsEqualReference(t *testing.T) {
+func TestBalancedRunsEqualReference(t *testing.T) {
 	seeds, maps, moved := 40, uint64(0), 0
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
@@ -75,14 +75,14 @@ func TestBalancedStormsEqualReference(t *testing.T) {
 // for one lookahead, even from a region that was far away at its removal.
 func TestRemovedEntitiesSurviveANewMap(t *testing.T) {
 	program := func() *sim.Program {
-		y := &play{Space: torus(10_000, 10), Limits: sim.Limits{Lookahead: 3 * sim.Second, Range: 60, Speed: 1, LocalSends: true}}
+		y := &script{Space: torus(10_000, 10), Limits: sim.Limits{Lookahead: 3 * sim.Second, Range: 60, Speed: 1, LocalSends: true}}
 		for i := range 200 {
 			y.Actors = append(y.Actors, actor{Pos: at(50*float64(i), 5),
-				Start: func(c *sim.Context, _ *part, p *props) {
+				Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 					c.Publish(sim.Motion{From: c.Position(), Stop: sim.Never})
 					p.cue.Schedule(c, sim.Second, 0)
 				},
-				Cue: func(c *sim.Context, _ *part, p *props, sent int64) {
+				Cue: func(c *sim.Context, _ *actorState, p *modelDefs, sent int64) {
 					if sent != 0 {
 						return
 					}
@@ -99,7 +99,7 @@ func TestRemovedEntitiesSurviveANewMap(t *testing.T) {
 	want := mustRun(t, program(), node.Options{})
 	compareOutcomes(t, "one process", mustRun(t, program(), node.Options{Regions: 8, Balance: erraticPolicy(1)}), want)
 
-	c := newTroupe(t, 1, 4, 2, program, &tape{})
+	c := newTestCluster(t, 1, 4, 2, program, &tape{})
 	c.before = func() {
 		from := c.rand.Uniform(0, 8000)
 		var points []partition.Point
@@ -119,12 +119,12 @@ func TestRemovedEntitiesSurviveANewMap(t *testing.T) {
 // row returns a program of n entities in a row that never publish. The first busy of them work for
 // 1 ms in each simulated second.
 func row(t testing.TB, n, busy int) *sim.Program {
-	y := &play{Space: torus(1000, 10), Limits: sim.Limits{Lookahead: sim.Second, Range: 1, Speed: 1e-6}}
+	y := &script{Space: torus(1000, 10), Limits: sim.Limits{Lookahead: sim.Second, Range: 1, Speed: 1e-6}}
 	for i := range n {
 		y.Actors = append(y.Actors, actor{Pos: at(1000*(float64(i)+0.5)/float64(n), 5)})
 		if i < busy {
-			y.Actors[i].Start = func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) }
-			y.Actors[i].Cue = func(c *sim.Context, _ *part, _ *props, _ int64) {
+			y.Actors[i].Start = func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Second, 0) }
+			y.Actors[i].Cue = func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) {
 				time.Sleep(time.Millisecond)
 				c.Again(sim.Second)
 			}

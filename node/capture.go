@@ -16,20 +16,20 @@ import (
 // Next and Write must be called from one goroutine. Keep and Abandon must be called from the
 // goroutine that calls the Part, or after Write has returned.
 type Capture struct {
-	crew    *crew
-	number  uint64
-	at      sim.Time
-	regions []*regionCapture
+	scheduler *scheduler
+	number    uint64
+	at        sim.Time
+	regions   []*regionCapture
 	// current is the index of the region being written. The events of all regions are written
 	// first, so that their queues thaw early; then the rest, one region at a time.
 	current int
 	ended   bool
-	// packing is a scratch buffer for compressing chunks.
-	packing []byte
+	// compressBuf is a scratch buffer for compressing chunks.
+	compressBuf []byte
 	// pauses records each period for which the capture kept a region from running.
 	pauses []time.Duration
-	// sink is the error from taking the sink's snapshot, if any.
-	sink error
+	// sinkErr is the error from taking the sink's snapshot, if any.
+	sinkErr error
 	// final is set for the checkpoint that an interrupted run takes after its workers stop.
 	final bool
 }
@@ -61,7 +61,7 @@ type regionCapture struct {
 type eventChunk struct {
 	kind byte
 	buf  []byte
-	near neighbour
+	near deltaBase
 }
 
 type phase int
@@ -87,16 +87,16 @@ type CapturedRegion struct {
 // Put receives a chunk of a region. It may retain data.
 type Put func(region int, kind byte, data []byte) error
 
-// sliceEntities and sliceBuckets are the numbers of entities and of event buckets that are saved in
+// batchEntities and batchBuckets are the numbers of entities and of event buckets that are saved in
 // one batch, about 0.1 ms of work. The longer a batch holds a region, the more likely the operating
 // system is to deschedule the thread meanwhile.
 const (
-	sliceEntities = 128
-	sliceBuckets  = 64
+	batchEntities = 128
+	batchBuckets  = 64
 )
 
-// follow turns on change tracking. It must be called before the first capture.
-func (w *world) follow() {
+// trackChanges turns on change tracking. It must be called before the first capture.
+func (w *world) trackChanges() {
 	for _, r := range w.local() {
 		r.track = new(tracker)
 		r.queue.era = firstEra
@@ -106,34 +106,34 @@ func (w *world) follow() {
 
 // capture starts checkpoint n at time t. All events before t must have run, and no region may be
 // running.
-func (c *crew) capture(n uint64, t sim.Time) (*Capture, error) {
-	if c.captured != nil {
-		return nil, fmt.Errorf("internal error: checkpoint %d at %v while %d is being written", n, t, c.captured.number)
+func (c *scheduler) capture(n uint64, t sim.Time) (*Capture, error) {
+	if c.activeCapture != nil {
+		return nil, fmt.Errorf("internal error: checkpoint %d at %v while %d is being written", n, t, c.activeCapture.number)
 	}
-	k := &Capture{crew: c, number: n, at: t}
+	k := &Capture{scheduler: c, number: n, at: t}
 	for i, r := range c.own {
 		if r.track == nil {
 			return nil, errors.New("internal error: a checkpoint of a run that takes none")
 		}
-		begun := time.Now()
+		started := time.Now()
 		s := r.freeze(n, t)
-		k.pauses = append(k.pauses, time.Since(begun))
+		k.pauses = append(k.pauses, time.Since(started))
 		if i == 0 {
 			s.counts.add(c.w.past)
 		}
 		k.regions = append(k.regions, s)
 	}
-	c.captured = k
+	c.activeCapture = k
 	return k, nil
 }
 
 // freeze starts the region's share of checkpoint n at time at.
 func (r *region) freeze(n uint64, at sim.Time) *regionCapture {
 	t := r.track
-	r.flip(n, at)
+	r.startIncrement(n, at)
 	s := &regionCapture{
 		r: r, queue: r.queue.freeze(), blobs: slices.Clone(r.blobs.data), taken: t.taken, used: r.ents.used,
-		counts:   counts{r.events, r.dropped, r.gone, r.stopAsked, r.warnings},
+		counts:   counts{r.events, r.dropped, r.removedDigest, r.stopAsked, r.warnings},
 		entities: r.ents.len(), events: eventChunk{kind: ChunkEvents}, added: eventChunk{kind: ChunkAdded}, held: t.held,
 	}
 	s.info = CapturedRegion{Region: r.id, Base: t.base(), Entities: uint64(s.entities), Events: uint64(s.queue.n)}
@@ -217,14 +217,16 @@ func (k *Capture) Regions() (list []CapturedRegion) {
 
 // Next writes one batch and reports whether more remains.
 func (k *Capture) Next(put Put) (more bool, err error) {
-	if err := k.hindered(); err != nil {
+	if err := k.obstacle(); err != nil {
 		return false, err
 	}
 	if k.current == len(k.regions) {
 		return false, nil
 	}
 	s, given := k.regions[k.current], put
-	put = func(region int, kind byte, data []byte) error { return given(region, kind, compress(&k.packing, data)) }
+	put = func(region int, kind byte, data []byte) error {
+		return given(region, kind, compress(&k.compressBuf, data))
+	}
 	switch s.phase {
 	case eventsPhase:
 		if err = s.writeEvents(put); s.phase != eventsPhase {
@@ -244,14 +246,14 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 	return k.current < len(k.regions), nil
 }
 
-// hindered returns the error that prevents writing the checkpoint, or nil.
-func (k *Capture) hindered() error {
-	k.crew.mu.Lock()
-	defer k.crew.mu.Unlock()
+// obstacle returns the error that prevents writing the checkpoint, or nil.
+func (k *Capture) obstacle() error {
+	k.scheduler.mu.Lock()
+	defer k.scheduler.mu.Unlock()
 	switch {
-	case k.sink != nil:
-		return k.sink
-	case k.ended, k.crew.over && !k.final && !k.crew.patient:
+	case k.sinkErr != nil:
+		return k.sinkErr
+	case k.ended, k.scheduler.over && !k.final && !k.scheduler.finishCapture:
 		return ErrOver
 	}
 	return nil
@@ -266,7 +268,7 @@ func (s *regionCapture) writeEvents(put Put) error {
 		return err == nil
 	}
 	f := s.queue
-	for range sliceBuckets {
+	for range batchBuckets {
 		if s.bucket >= len(f.buckets) || !f.buckets[s.bucket].each(take) {
 			break
 		}
@@ -322,19 +324,19 @@ func (s *regionCapture) writeEvent(m *sim.Message, put Put) error {
 // writeEntities locks a region against workers, saves a batch of its entities, and then writes the
 // chunks that are full.
 func (k *Capture) writeEntities(s *regionCapture, put Put) error {
-	c := k.crew
-	waited := c.take(s.r.id)
-	begun := time.Now()
-	more, err := s.slice()
+	c := k.scheduler
+	waited := c.reserve(s.r.id)
+	started := time.Now()
+	more, err := s.saveBatch()
 	// With expensive handlers, one batch per time slice would take hours. After a long wait,
 	// continue to save for a quarter of the time waited.
-	for more && err == nil && waited >= longestTurn/2 && time.Since(begun) < waited/4 {
-		more, err = s.slice()
+	for more && err == nil && waited >= preemptAfter/2 && time.Since(started) < waited/4 {
+		more, err = s.saveBatch()
 	}
-	k.pauses = append(k.pauses, time.Since(begun))
-	chunks := s.r.track.harvest(!more)
-	s.info.Digest = s.r.track.sum + s.counts.gone
-	c.giveBack(s.r.id)
+	k.pauses = append(k.pauses, time.Since(started))
+	chunks := s.r.track.takeChunks(!more)
+	s.info.Digest = s.r.track.sum + s.counts.removedDigest
+	c.release(s.r.id)
 	if !more {
 		s.phase = restPhase
 	}
@@ -348,19 +350,19 @@ func (k *Capture) writeEntities(s *regionCapture, put Put) error {
 
 // thaw lets the region's queue reuse its frozen chunks.
 func (k *Capture) thaw(s *regionCapture) {
-	k.crew.take(s.r.id)
+	k.scheduler.reserve(s.r.id)
 	s.r.queue.thaw()
-	k.crew.giveBack(s.r.id)
+	k.scheduler.release(s.r.id)
 }
 
-// slice saves one batch of entities, and turns a panic of the model's encoder into an error.
-func (s *regionCapture) slice() (more bool, err error) {
+// saveBatch saves one batch of entities, and turns a panic of the model's encoder into an error.
+func (s *regionCapture) saveBatch() (more bool, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("a state in region %d could not be encoded: %v", s.r.id, v)
 		}
 	}()
-	return s.r.sweep(sliceEntities), nil
+	return s.r.saveDue(batchEntities), nil
 }
 
 // writeRest writes the region's counts, remnants, pending publications and orphaned events.
@@ -392,28 +394,28 @@ func (s *regionCapture) writeRest(put Put) error {
 	return err
 }
 
-// take waits until no worker runs region i, then reserves the region until giveBack. It returns the
-// time waited.
-func (c *crew) take(i int) (waited time.Duration) {
+// reserve waits until no worker runs region i, then reserves the region until release. It returns
+// the time waited.
+func (c *scheduler) reserve(i int) (waited time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.wanted[i] = true
 	c.wants++
-	for begun := time.Now(); c.busy[i] || c.barred; waited = time.Since(begun) {
+	for started := time.Now(); c.busy[i] || c.captureBlocked; waited = time.Since(started) {
 		c.sleep()
 	}
 	c.wanted[i] = false
 	c.wants--
 	c.busy[i] = true
-	c.slicing++
+	c.reserved++
 	return waited
 }
 
-func (c *crew) giveBack(i int) {
+func (c *scheduler) release(i int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.busy[i] = false
-	c.slicing--
+	c.reserved--
 	c.changed()
 }
 
@@ -424,17 +426,17 @@ func (k *Capture) Keep() { k.end((*region).keep) }
 func (k *Capture) Abandon() { k.end((*region).abandon) }
 
 func (k *Capture) end(how func(*region)) {
-	c := k.crew
+	c := k.scheduler
 	for _, s := range k.regions {
-		c.take(s.r.id)
+		c.reserve(s.r.id)
 		if !k.ended {
 			how(s.r)
 			s.r.queue.thaw()
 		}
-		c.giveBack(s.r.id)
+		c.release(s.r.id)
 	}
 	k.ended = true
 	c.mu.Lock()
-	c.captured = nil
+	c.activeCapture = nil
 	c.mu.Unlock()
 }

@@ -116,7 +116,7 @@ func BenchmarkHugePages(b *testing.B) {
 func compareWarm(b *testing.B, one, other string) (list []float64, last warmRun) {
 	for b.Loop() {
 		first, second := startWarm(b, one), startWarm(b, other)
-		stop := takeTurns(first.process, second.process)
+		stop := swapProcessors(first.process, second.process)
 		r, o := first.wait(b), second.wait(b)
 		stop()
 		mine, others := r.against(&o)
@@ -178,9 +178,9 @@ func (w *warmProcess) wait(b *testing.B) (r warmRun) {
 	return r
 }
 
-// takeTurns pins two processes to one processor each, and swaps them every second until stop is
-// called.
-func takeTurns(a, b int) (stop func()) {
+// swapProcessors pins two processes to one processor each, and swaps them every second until stop
+// is called.
+func swapProcessors(a, b int) (stop func()) {
 	done, ended := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -355,7 +355,7 @@ func (w *warmSaver) save(k *node.Capture, _ []byte) error {
 }
 
 func (w *warmSaver) write(k *node.Capture) error {
-	begun := time.Now()
+	started := time.Now()
 	for len(w.chain) > 0 && w.chain[0] < k.Base() {
 		w.chain = w.chain[1:]
 	}
@@ -388,7 +388,7 @@ func (w *warmSaver) write(k *node.Capture) error {
 	if len(w.run.Sizes) == 0 {
 		w.first = writtenToDisk()
 	}
-	w.run.Sizes, w.run.Took = append(w.run.Sizes, n), append(w.run.Took, time.Since(begun))
+	w.run.Sizes, w.run.Took = append(w.run.Sizes, n), append(w.run.Took, time.Since(started))
 	w.run.Pauses = append(w.run.Pauses, k.Pauses()...)
 	return nil
 }

@@ -17,7 +17,7 @@ func TestCheckpointsWriteWhatChanged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &shelf{}
+	s := &memoryStore{}
 	if _, err := node.RunPatient(context.Background(), p, node.Options{Regions: 4, Workers: 2, Checkpoints: &node.Checkpoints{
 		Every: 10 * sim.Second, Number: s.next, Save: func(k *node.Capture, _ []byte) error { return s.save(k, 0, false) },
 	}}); err != nil {
@@ -37,7 +37,7 @@ func TestCheckpointsWriteWhatChanged(t *testing.T) {
 }
 
 // bytes is the size of what a checkpoint wrote.
-func (c *kept) bytes() (n int) {
+func (c *memoryCheckpoint) bytes() (n int) {
 	for _, chunks := range c.chunks {
 		for _, x := range chunks {
 			n += len(x.data)
@@ -102,7 +102,7 @@ func TestCheckpointMemoryIsWhatChangesMeanwhile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &shelf{}
+	s := &memoryStore{}
 	if _, err := node.RunPatient(context.Background(), p, node.Options{Regions: 1, Workers: 1, Checkpoints: &node.Checkpoints{
 		Every: 10 * sim.Second, Number: s.next, Save: func(k *node.Capture, _ []byte) error {
 			<-measured

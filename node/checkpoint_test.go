@@ -14,15 +14,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// shelf keeps the checkpoints of a run in memory.
-type shelf struct {
+// memoryStore keeps the checkpoints of a run in memory.
+type memoryStore struct {
 	mu    sync.Mutex
 	last  uint64
-	taken []*kept
+	taken []*memoryCheckpoint
 }
 
-// kept is a checkpoint in memory.
-type kept struct {
+// memoryCheckpoint is a checkpoint in memory.
+type memoryCheckpoint struct {
 	number  uint64
 	at      sim.Time
 	regions []node.CapturedRegion
@@ -35,7 +35,7 @@ type chunkOf struct {
 	data []byte
 }
 
-func (s *shelf) next() uint64 {
+func (s *memoryStore) next() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.last++
@@ -43,8 +43,8 @@ func (s *shelf) next() uint64 {
 }
 
 // save writes a checkpoint. If fail is set, it aborts partway.
-func (s *shelf) save(k *node.Capture, lines int, fail bool) error {
-	c := &kept{number: k.Number(), at: k.At(), chunks: map[int][]chunkOf{}, lines: lines}
+func (s *memoryStore) save(k *node.Capture, lines int, fail bool) error {
+	c := &memoryCheckpoint{number: k.Number(), at: k.At(), chunks: map[int][]chunkOf{}, lines: lines}
 	n := 0
 	regions, err := k.Write(func(region int, kind byte, data []byte) error {
 		if n++; fail && n == 3 {
@@ -64,7 +64,7 @@ func (s *shelf) save(k *node.Capture, lines int, fail bool) error {
 }
 
 // read yields the chunks of a region of a checkpoint.
-func (s *shelf) read(c *kept, region node.CapturedRegion) node.RegionChunks {
+func (s *memoryStore) read(c *memoryCheckpoint, region node.CapturedRegion) node.RegionChunks {
 	return func(yield func(number uint64, kind byte, data []byte) error) error {
 		for _, k := range slices.Backward(s.taken) {
 			if k.number > c.number || k.number < region.Base {
@@ -80,7 +80,7 @@ func (s *shelf) read(c *kept, region node.CapturedRegion) node.RegionChunks {
 	}
 }
 
-func (s *shelf) restore(c *kept) *node.Restore {
+func (s *memoryStore) restore(c *memoryCheckpoint) *node.Restore {
 	r := &node.Restore{At: c.at}
 	for _, region := range c.regions {
 		r.Regions = append(r.Regions, s.read(c, region))
@@ -89,7 +89,7 @@ func (s *shelf) restore(c *kept) *node.Restore {
 }
 
 // count returns how many chunks of a kind there are.
-func (c *kept) count(kind byte) (n int) {
+func (c *memoryCheckpoint) count(kind byte) (n int) {
 	for _, list := range c.chunks {
 		for _, x := range list {
 			if x.kind == kind {
@@ -100,7 +100,7 @@ func (c *kept) count(kind byte) (n int) {
 	return n
 }
 
-func (c *kept) digest() (sum uint64) {
+func (c *memoryCheckpoint) digest() (sum uint64) {
 	for _, r := range c.regions {
 		sum += r.Digest
 	}
@@ -120,7 +120,7 @@ func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 		want := runReference(tameProgram(t, seed))
 		draw := sim.NewRand(seed, 5)
 		o := node.Options{Regions: []int{1, 2, 3, 8}[draw.IntN(4)], Workers: 2, Trace: true}
-		s := &shelf{}
+		s := &memoryStore{}
 		got := &tape{}
 		o.Sink = got
 		if seed%3 == 0 {
@@ -182,7 +182,7 @@ func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 
 // savedAddsUp checks that the totals read from a checkpoint match those reported when it was
 // written.
-func savedAddsUp(t *testing.T, p *sim.Program, s *shelf, c *kept) {
+func savedAddsUp(t *testing.T, p *sim.Program, s *memoryStore, c *memoryCheckpoint) {
 	t.Helper()
 	for _, r := range c.regions {
 		pending := uint64(0)
@@ -211,13 +211,13 @@ func equalsReference(t *testing.T, name string, out *node.Outcome, got *tape, wa
 	}
 }
 
-// TestSuspended interrupts random models at arbitrary moments, and checks that the final checkpoint
-// resumes to the same result.
-func TestSuspended(t *testing.T) {
+// TestInterruptedRunResumesToTheSameEnd interrupts random models at arbitrary moments, and checks
+// that the final checkpoint resumes to the same result.
+func TestInterruptedRunResumesToTheSameEnd(t *testing.T) {
 	suspended := 0
 	for seed := range uint64(60) {
 		want := runReference(tameProgram(t, seed))
-		s := &shelf{}
+		s := &memoryStore{}
 		got := &tape{}
 		ctx, cancel := context.WithCancel(context.Background())
 		stop := time.AfterFunc(time.Duration(seed%12)*200*time.Microsecond, cancel)

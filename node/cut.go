@@ -15,17 +15,17 @@ func (w *world) cutSchedule() lbts.Cuts {
 // cut performs a cut at time t: entities that have left their region migrate with their pending
 // events, and the ghost lists are rebuilt. All events before t must have run, and no region may be
 // running.
-func (c *conductor) cut(t sim.Time) {
+func (c *localRun) cut(t sim.Time) {
 	w := c.w
 	for _, r := range w.rs {
 		c.takeInbox(r)
 	}
-	if !c.rebalance(t) && (t >= c.reshaped.Add(w.cutEvery) || t >= c.stopAt) {
+	if !c.rebalance(t) && (t >= c.lastReshape.Add(w.cutEvery) || t >= c.stopAt) {
 		c.reshape(t)
-		c.check(c.solver.Reopen(t, nil, c.nexts()))
+		c.check(c.solver.Reopen(t, nil, c.nextTimes()))
 	} // otherwise the cut only serves a checkpoint: nothing migrates, and grants stay valid
 	if c.saver.isDue(t) {
-		c.save(t)
+		c.startCheckpoint(t)
 	}
 	if w.atCut != nil {
 		w.atCut(t)
@@ -35,16 +35,16 @@ func (c *conductor) cut(t sim.Time) {
 }
 
 // reshape migrates entities at the cut at time t and returns their number.
-func (c *conductor) reshape(t sim.Time) int {
+func (c *localRun) reshape(t sim.Time) int {
 	migrated, _ := c.w.reshape(t)
 	c.migrated += migrated
 	c.cuts++
-	c.reshaped = t
+	c.lastReshape = t
 	return migrated
 }
 
-// nexts lists the next event of every region.
-func (c *conductor) nexts() []sim.Time {
+// nextTimes lists the next event of every region.
+func (c *localRun) nextTimes() []sim.Time {
 	next := make([]sim.Time, len(c.w.rs))
 	for i, r := range c.w.rs {
 		next[i] = r.next()
@@ -66,7 +66,7 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 		return 0, out
 	}
 	// Survey all regions before migrating, so that no entity is surveyed twice.
-	leaving, renewals := make([][]leaver, w.regions), make([][]renewal, w.regions)
+	leaving, renewals := make([][]migrant, w.regions), make([][]ghostListChange, w.regions)
 	w.eachView(t, func(_ int, r *region) { leaving[r.id], renewals[r.id] = r.survey(t) })
 	if w.remapped {
 		w.remapped = false
@@ -79,7 +79,7 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	for _, r := range w.local() {
 		waiting := r.pendingOf(renewals[r.id])
 		for _, n := range renewals[r.id] {
-			w.renew(r, n.slot, n.boundary, waiting, t, out)
+			w.setGhostList(r, n.slot, n.ghostList, waiting, t, out)
 		}
 	}
 	for _, r := range w.local() {
@@ -112,14 +112,14 @@ func (w *world) eachView(t sim.Time, f func(k int, r *region)) {
 	group.Wait()
 }
 
-// leaver is an entity that must migrate, because it or the region's border has moved.
-type leaver struct {
+// migrant is an entity that must migrate, because it or the region's border has moved.
+type migrant struct {
 	slot uint32
 	to   int
 }
 
 // migrate moves the entities that leave r, and their pending events, to their new regions.
-func (w *world) migrate(r *region, leaving []leaver, out []*parcel) {
+func (w *world) migrate(r *region, leaving []migrant, out []*parcel) {
 	if len(leaving) == 0 {
 		return
 	}
@@ -127,7 +127,7 @@ func (w *world) migrate(r *region, leaving []leaver, out []*parcel) {
 	leaves := newSlotSet(r.ents.used)                 // much faster to query than the map
 	for _, l := range leaving {
 		leaves.add(l.slot)
-		to[l.slot] = w.handOver(r, l, out)
+		to[l.slot] = w.migrateEntity(r, l, out)
 	}
 	r.view.disown(leaving)
 	r.queue.extract(leaves, func(m *sim.Message, cancelled bool) bool {
@@ -145,12 +145,12 @@ func (w *world) migrate(r *region, leaving []leaver, out []*parcel) {
 // destination is where a migrating entity goes: a place in a local region, or a record in a parcel.
 type destination struct {
 	at     place
-	packed *packed
+	packed *packedEntity
 }
 
-// handOver copies a migrating entity to its new region or into a parcel, and records the move for
-// the other members. The old slot stays in use until its events have been forwarded.
-func (w *world) handOver(r *region, l leaver, out []*parcel) *destination {
+// migrateEntity copies a migrating entity to its new region or into a parcel, and records the move
+// for the other members. The old slot stays in use until its events have been forwarded.
+func (w *world) migrateEntity(r *region, l migrant, out []*parcel) *destination {
 	r.touch(l.slot)
 	id := r.ents.at(l.slot).id
 	for i, p := range out {
@@ -159,7 +159,7 @@ func (w *world) handOver(r *region, l leaver, out []*parcel) *destination {
 		}
 	}
 	if w.isLocal(l.to) {
-		return &destination{at: r.handOver(l.slot, w.rs[l.to])}
+		return &destination{at: r.copyEntityTo(l.slot, w.rs[l.to])}
 	}
 	p, a := out[w.members.owner[l.to]], r.pack(l.slot, l.to)
 	p.arrivals = append(p.arrivals, a)
@@ -167,11 +167,11 @@ func (w *world) handOver(r *region, l leaver, out []*parcel) *destination {
 	return &destination{packed: a}
 }
 
-// handOver copies an entity with its state and publication to another local region, and returns its
-// new place. The old slot stays in use until its events have been forwarded.
-func (r *region) handOver(slot uint32, to *region) place {
+// copyEntityTo copies an entity with its state and publication to another local region, and returns
+// its new place. The old slot stays in use until its events have been forwarded.
+func (r *region) copyEntityTo(slot uint32, to *region) place {
 	e := r.ents.at(slot)
-	there := to.settle(e.id, e.kind, r.view.places[slot])
+	there := to.addEntity(e.id, e.kind, r.view.places[slot])
 	n := to.ents.at(there)
 	gen := n.gen
 	*n = *e
@@ -181,7 +181,7 @@ func (r *region) handOver(slot uint32, to *region) place {
 	if r.view.published(slot) {
 		m := r.view.latest(slot)
 		to.view.adopt(there, e.id, &m, r.view.own(slot).at, r.view.marks[slot])
-		copy(to.view.boundary(there), r.view.boundary(slot))
+		copy(to.view.ghostList(there), r.view.ghostList(slot))
 	}
 	at := makePlace(to.id, there, gen)
 	r.world.dir.set(e.id, at)
@@ -207,30 +207,30 @@ func (r *region) forward(m *sim.Message, d *destination, cancelled bool) {
 	}
 	to.queue.push(&n)
 	if cancelled {
-		to.queue.strike(eventID{m.Key, m.Seq}, m.Time)
+		to.queue.markCancelled(eventID{m.Key, m.Seq}, m.Time)
 	}
 }
 
 // vacate frees the slot of an entity that has migrated.
 func (r *region) vacate(slot uint32) {
 	if r.view.published(slot) {
-		if !r.view.boundary(slot).has(r.id) {
-			r.view.forget(r.ents.at(slot).id)
+		if !r.view.ghostList(slot).has(r.id) {
+			r.view.dropGhost(r.ents.at(slot).id)
 		}
 		r.view.drop(slot)
 	}
 	r.ents.remove(slot)
 }
 
-// renewal is an entity whose ghost list must change, with the new list.
-type renewal struct {
-	slot     uint32
-	boundary regionSet
+// ghostListChange is an entity whose ghost list must change, with the new list.
+type ghostListChange struct {
+	slot      uint32
+	ghostList regionSet
 }
 
 // survey returns the entities that have left the region, and those that need a different ghost list
 // until the next cut. It accesses no other region.
-func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
+func (r *region) survey(t sim.Time) (leaving []migrant, renewals []ghostListChange) {
 	w, v := r.world, r.view
 	if v.words == 0 {
 		return nil, nil
@@ -248,16 +248,16 @@ func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
 		at := v.position(slot, t)
 		to := w.pmap.Region(at)
 		if to != r.id {
-			leaving = append(leaving, leaver{slot, to})
+			leaving = append(leaving, migrant{slot, to})
 		}
 		clear(want)
-		w.reach(at, want)
+		w.addGhostRegions(at, want)
 		want.add(to)
 		if motion := v.latest(slot); !motion.Moving() || motion.Stop <= t {
 			v.marks[slot] |= settled
 		}
-		if !slices.Equal(want, v.boundary(slot)) {
-			renewals = append(renewals, renewal{slot, slices.Clone(want)})
+		if !slices.Equal(want, v.ghostList(slot)) {
+			renewals = append(renewals, ghostListChange{slot, slices.Clone(want)})
 		}
 	}
 	return leaving, renewals
@@ -265,14 +265,14 @@ func (r *region) survey(t sim.Time) (leaving []leaver, renewals []renewal) {
 
 // stranded returns the entities that have never published and lie in another region, either because
 // the map has changed or because their parent spawned them outside its region.
-func (r *region) stranded() (leaving []leaver) {
+func (r *region) stranded() (leaving []migrant) {
 	v := r.view
 	check := func(slot uint32) {
 		if v.published(slot) || r.ents.at(slot).flags&flagLive == 0 {
 			return
 		}
 		if to := r.world.pmap.Region(v.places[slot]); to != r.id {
-			leaving = append(leaving, leaver{slot, to})
+			leaving = append(leaving, migrant{slot, to})
 		}
 	}
 	if r.world.remapped {
@@ -291,7 +291,7 @@ func (r *region) stranded() (leaving []leaver) {
 
 // pendingOf returns the pending publications of the entities in renewals. The owner's view has all
 // of them, because a ghost list includes the owner.
-func (r *region) pendingOf(renewals []renewal) map[sim.EntityID][]publication {
+func (r *region) pendingOf(renewals []ghostListChange) map[sim.EntityID][]publication {
 	if len(renewals) == 0 {
 		return nil
 	}
@@ -307,9 +307,9 @@ func (r *region) pendingOf(renewals []renewal) map[sim.EntityID][]publication {
 	return lists
 }
 
-// renew sets an entity's ghost list to want, and adds and removes ghosts to match.
-func (w *world) renew(r *region, slot uint32, want regionSet, waiting map[sim.EntityID][]publication, t sim.Time, out []*parcel) {
-	id, list := r.ents.at(slot).id, r.view.boundary(slot)
+// setGhostList sets an entity's ghost list to want, and adds and removes ghosts to match.
+func (w *world) setGhostList(r *region, slot uint32, want regionSet, waiting map[sim.EntityID][]publication, t sim.Time, out []*parcel) {
+	id, list := r.ents.at(slot).id, r.view.ghostList(slot)
 	g := ghost{id: id, waiting: waiting[id]}
 	g.seen, g.visible = r.view.seen(id)
 	for i := range w.regions {
@@ -318,13 +318,13 @@ func (w *world) renew(r *region, slot uint32, want regionSet, waiting map[sim.En
 		case !w.isLocal(i):
 			out[w.members.owner[i]].ghost(i, comes, &g)
 		case comes:
-			w.rs[i].view.welcome(&g, t)
+			w.rs[i].view.addGhost(&g, t)
 		}
 	}
 	for i := range w.regions {
 		if w.isLocal(i) && i != r.id && list.has(i) && !want.has(i) {
 			// The owner needs the entity until it has migrated.
-			w.rs[i].view.forget(g.id)
+			w.rs[i].view.dropGhost(g.id)
 		}
 	}
 	copy(list, want)
@@ -339,12 +339,12 @@ type ghost struct {
 	waiting []publication
 }
 
-// welcome adds a ghost to the view.
-func (v *view) welcome(g *ghost, t sim.Time) {
+// addGhost adds a ghost to the view.
+func (v *view) addGhost(g *ghost, t sim.Time) {
 	if g.visible {
 		v.scene.Show(v.scene.Enter(g.id), &g.seen.motion, uint16(g.seen.kind), &g.seen.public, t)
 	}
 	for k := range g.waiting {
-		v.hear(&g.waiting[k])
+		v.receive(&g.waiting[k])
 	}
 }

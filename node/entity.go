@@ -27,8 +27,8 @@ type entity struct {
 	last sim.Time
 	// state is the index of the entity's state in its kind's store.
 	state uint32
-	// zero counts the zero-delay events that were sent to the entity at time last.
-	zero uint32
+	// zeroDelays counts the zero-delay events that were sent to the entity at time last.
+	zeroDelays uint32
 }
 
 const (

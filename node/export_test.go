@@ -26,7 +26,7 @@ func RunInside(ctx context.Context, p *sim.Program, o Options, watch func(in Ins
 	if watch != nil {
 		c.w.atCut = func(t sim.Time) { watch(Inside{c.w}, t) }
 	}
-	out, err := c.complete(ctx, o)
+	out, err := c.runToEnd(ctx, o)
 	if watch != nil {
 		watch(Inside{c.w}, out.End)
 	}
@@ -48,7 +48,7 @@ func RunPatient(ctx context.Context, p *sim.Program, o Options) (*Outcome, error
 	if err != nil {
 		return nil, err
 	}
-	c.patient = true
+	c.finishCapture = true
 	if c.saver != nil {
 		c.w.endErasSoon()
 	}
@@ -59,12 +59,12 @@ func RunPatient(ctx context.Context, p *sim.Program, o Options) (*Outcome, error
 				case <-c.finished:
 					return
 				case <-time.After(20 * time.Microsecond):
-					c.ask()
+					c.pollCheckpoint()
 				}
 			}
 		}()
 	}
-	return c.complete(ctx, o)
+	return c.runToEnd(ctx, o)
 }
 
 // Owners returns the regions that own an entity.
@@ -156,7 +156,7 @@ func (in Inside) checkView(r *region, owner map[sim.EntityID]int, t sim.Time, cu
 		mine, visible := r.view.seen(id)
 		for j, o := range in.w.rs {
 			seen, sees := o.view.seen(id)
-			listed := in.w.regions == 1 || r.view.boundary(slot).has(j)
+			listed := in.w.regions == 1 || r.view.ghostList(slot).has(j)
 			// At the end of the run a publication may still be on its way.
 			if sees && !listed || cut && listed && (sees != visible || seen != mine) {
 				return fmt.Errorf("entity %d, visible: %v: boundary list has region %d: %v, it sees it: %v", id, visible, j, listed, sees)
@@ -178,8 +178,8 @@ func RunCountingTurns(p *sim.Program, o Options) (*Outcome, int, error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	out, err := c.complete(context.Background(), o)
-	return out, c.turns, err
+	out, err := c.runToEnd(context.Background(), o)
+	return out, c.timeSlices, err
 }
 
 // Kept returns how many records of publications the regions keep for entities of their own.

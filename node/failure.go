@@ -53,9 +53,9 @@ func (f *Failure) before(o *Failure) bool {
 	return a.Before(&b)
 }
 
-// explain turns a handler's panic or runtime.Goexit into the region's failure. region.run defers
-// it.
-func (r *region) explain() {
+// recoverFailure turns a handler's panic or runtime.Goexit into the region's failure. region.run
+// defers it.
+func (r *region) recoverFailure() {
 	v := recover()
 	switch {
 	case v == nil && r.msg == nil:
@@ -65,7 +65,7 @@ func (r *region) explain() {
 	case r.msg == nil:
 		panic(v) // outside a handler, this is a bug in the engine
 	}
-	f := r.here()
+	f := r.currentFailure()
 	switch v := v.(type) {
 	case *sim.Breach:
 		f.Reason = v.Reason
@@ -86,8 +86,8 @@ func (r *region) fail(f *Failure) {
 	}
 }
 
-// here returns a Failure without a reason for the event being handled.
-func (r *region) here() *Failure {
+// currentFailure returns a Failure without a reason for the event being handled.
+func (r *region) currentFailure() *Failure {
 	return &Failure{
 		Entity: r.self.id, Kind: r.world.prog.Kinds[r.self.kind].Name,
 		Event: r.world.prog.EventName(r.msg.Event()), Source: r.msg.Source(), Time: r.msg.Time,

@@ -17,7 +17,7 @@ import (
 type fault struct {
 	line int
 	name string
-	do   func(c *sim.Context, s *part, p *props)
+	do   func(c *sim.Context, s *actorState, p *modelDefs)
 	want string
 }
 
@@ -29,41 +29,45 @@ func line() int {
 
 func faults() []fault {
 	var none []int
-	var nobody *part
+	var nobody *actorState
 	var nomap map[string]int
 	nan, inf := math.NaN(), math.Inf(1)
 	return []fault{
-		{line(), "past", func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, -5, 0) }, "event cue scheduled 5ns in the past"},
-		{line(), "past time", func(c *sim.Context, _ *part, p *props) { p.last.ScheduleAt(c, 0, 0) }, "event last scheduled 3s in the past, for 0s"},
-		{line(), "again in the past", func(c *sim.Context, _ *part, _ *props) { c.Again(-sim.Second) }, "scheduled 1s in the past"},
-		{line(), "to itself in the past", func(c *sim.Context, _ *part, p *props) { p.cue.Send(c, c.Self(), -1, 0) }, "in the past"},
-		{line(), "below lookahead", func(c *sim.Context, _ *part, p *props) { p.first.Send(c, 1, 99*sim.Millisecond, 0) }, "event first sent to entity 1 for 3.099s, 99ms from now: less than the lookahead of 100ms"},
-		{line(), "unknown entity", func(c *sim.Context, _ *part, p *props) { p.first.Send(c, 77, sim.Second, 0) }, "entity 77, which never existed: the scenario's entities are 1 to 6"},
-		{line(), "no entity", func(c *sim.Context, _ *part, p *props) { p.first.Send(c, 0, sim.Second, 0) }, "entity 0, which never existed"},
-		{line(), "large to unknown", func(c *sim.Context, _ *part, p *props) { p.large.Send(c, 9999, sim.Second, [64]int64{}) }, "entity 9999, which never existed"},
-		{line(), "beyond range", func(c *sim.Context, _ *part, _ *props) { c.Near(10.5, sim.AnyKind) }, "query radius 10.5 m exceeds the range of 10 m"},
-		{line(), "range not a number", func(c *sim.Context, _ *part, _ *props) { c.Near(nan, sim.AnyKind) }, "query radius NaN m"},
-		{line(), "too fast", func(c *sim.Context, _ *part, _ *props) { c.Publish(walk(c, 3, 4)) }, "published speed 5 m/s is above the 2 m/s"},
-		{line(), "jump", func(c *sim.Context, _ *part, _ *props) { c.Publish(sim.At(at(5, 50))) }, "more than the declared speed of 2 m/s allows"},
-		{line(), "motion not a number", func(c *sim.Context, _ *part, _ *props) { c.Publish(walk(c, nan, 0)) }, "published motion is not finite"},
-		{line(), "place not a number", func(c *sim.Context, _ *part, _ *props) { c.Publish(sim.At(at(nan, 0))) }, "published motion is not finite"},
-		{line(), "motion without end", func(c *sim.Context, _ *part, _ *props) { c.Publish(sim.At(at(1, inf))) }, "published motion is not finite"},
-		{line(), "motion to come", func(c *sim.Context, _ *part, _ *props) { c.Publish(sim.Motion{Start: c.Now() + 1, From: c.Position()}) }, "starts at 3.000000001s, in the future"},
-		{line(), "born away", func(c *sim.Context, _ *part, p *props) { sim.Spawn(c, p.kind, at(c.Position().X+1, 50), part{}) }, "away from its parent"},
-		{line(), "born nowhere", func(c *sim.Context, _ *part, p *props) { sim.Spawn(c, p.kind, at(nan, 50), part{}) }, "not finite"},
-		{line(), "cancel another's", func(c *sim.Context, _ *part, _ *props) { c.Cancel(sim.Ref{At: 9, Key: 1, Seq: 1}) }, "entity 2 cannot cancel an event scheduled by entity 1"},
-		{line(), "bad draw", func(c *sim.Context, _ *part, _ *props) { c.Rand().IntN(0) }, "IntN"},
-		{line(), "panic with an error", func(*sim.Context, *part, *props) { panic(errors.New("no fuel")) }, "the model panicked: no fuel"},
-		{line(), "panic with text", func(*sim.Context, *part, *props) { panic("no fuel") }, "the model panicked: no fuel"},
-		{line(), "panic with a number", func(*sim.Context, *part, *props) { panic(42) }, "the model panicked: 42"},
-		{line(), "panic with nil", func(*sim.Context, *part, *props) { panic(nil) }, "the model panicked: panic called with nil"},
-		{line(), "index", func(_ *sim.Context, s *part, _ *props) { s.X = int64(none[s.N]) }, "index out of range [0] with length 0"},
-		{line(), "nil map", func(_ *sim.Context, s *part, _ *props) { nomap["x"] = 1 }, "assignment to entry in nil map"},
-		{line(), "nil pointer", func(*sim.Context, *part, *props) { nobody.N++ }, "nil pointer"},
-		{line(), "division", func(_ *sim.Context, s *part, _ *props) { s.X = 1 / s.N }, "divide by zero"},
-		{line(), "in the standard library", func(*sim.Context, *part, *props) { _ = strings.Repeat("x", -1) }, "negative Repeat count"},
-		{line(), "deep", func(_ *sim.Context, s *part, _ *props) { dig(300, func() { panic("at the bottom") }) }, "at the bottom"},
-		{line(), "goroutine ended", func(*sim.Context, *part, *props) { runtime.Goexit() }, "the handler exited its goroutine"},
+		{line(), "past", func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, -5, 0) }, "event cue scheduled 5ns in the past"},
+		{line(), "past time", func(c *sim.Context, _ *actorState, p *modelDefs) { p.last.ScheduleAt(c, 0, 0) }, "event last scheduled 3s in the past, for 0s"},
+		{line(), "again in the past", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Again(-sim.Second) }, "scheduled 1s in the past"},
+		{line(), "to itself in the past", func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Send(c, c.Self(), -1, 0) }, "in the past"},
+		{line(), "below lookahead", func(c *sim.Context, _ *actorState, p *modelDefs) { p.first.Send(c, 1, 99*sim.Millisecond, 0) }, "event first sent to entity 1 for 3.099s, 99ms from now: less than the lookahead of 100ms"},
+		{line(), "unknown entity", func(c *sim.Context, _ *actorState, p *modelDefs) { p.first.Send(c, 77, sim.Second, 0) }, "entity 77, which never existed: the scenario's entities are 1 to 6"},
+		{line(), "no entity", func(c *sim.Context, _ *actorState, p *modelDefs) { p.first.Send(c, 0, sim.Second, 0) }, "entity 0, which never existed"},
+		{line(), "large to unknown", func(c *sim.Context, _ *actorState, p *modelDefs) { p.large.Send(c, 9999, sim.Second, [64]int64{}) }, "entity 9999, which never existed"},
+		{line(), "beyond range", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Near(10.5, sim.AnyKind) }, "query radius 10.5 m exceeds the range of 10 m"},
+		{line(), "range not a number", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Near(nan, sim.AnyKind) }, "query radius NaN m"},
+		{line(), "too fast", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Publish(walk(c, 3, 4)) }, "published speed 5 m/s is above the 2 m/s"},
+		{line(), "jump", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Publish(sim.At(at(5, 50))) }, "more than the declared speed of 2 m/s allows"},
+		{line(), "motion not a number", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Publish(walk(c, nan, 0)) }, "published motion is not finite"},
+		{line(), "place not a number", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Publish(sim.At(at(nan, 0))) }, "published motion is not finite"},
+		{line(), "motion without end", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Publish(sim.At(at(1, inf))) }, "published motion is not finite"},
+		{line(), "motion to come", func(c *sim.Context, _ *actorState, _ *modelDefs) {
+			c.Publish(sim.Motion{Start: c.Now() + 1, From: c.Position()})
+		}, "starts at 3.000000001s, in the future"},
+		{line(), "born away", func(c *sim.Context, _ *actorState, p *modelDefs) {
+			sim.Spawn(c, p.kind, at(c.Position().X+1, 50), actorState{})
+		}, "away from its parent"},
+		{line(), "born nowhere", func(c *sim.Context, _ *actorState, p *modelDefs) { sim.Spawn(c, p.kind, at(nan, 50), actorState{}) }, "not finite"},
+		{line(), "cancel another's", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Cancel(sim.Ref{At: 9, Key: 1, Seq: 1}) }, "entity 2 cannot cancel an event scheduled by entity 1"},
+		{line(), "bad draw", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Rand().IntN(0) }, "IntN"},
+		{line(), "panic with an error", func(*sim.Context, *actorState, *modelDefs) { panic(errors.New("no fuel")) }, "the model panicked: no fuel"},
+		{line(), "panic with text", func(*sim.Context, *actorState, *modelDefs) { panic("no fuel") }, "the model panicked: no fuel"},
+		{line(), "panic with a number", func(*sim.Context, *actorState, *modelDefs) { panic(42) }, "the model panicked: 42"},
+		{line(), "panic with nil", func(*sim.Context, *actorState, *modelDefs) { panic(nil) }, "the model panicked: panic called with nil"},
+		{line(), "index", func(_ *sim.Context, s *actorState, _ *modelDefs) { s.X = int64(none[s.N]) }, "index out of range [0] with length 0"},
+		{line(), "nil map", func(_ *sim.Context, s *actorState, _ *modelDefs) { nomap["x"] = 1 }, "assignment to entry in nil map"},
+		{line(), "nil pointer", func(*sim.Context, *actorState, *modelDefs) { nobody.N++ }, "nil pointer"},
+		{line(), "division", func(_ *sim.Context, s *actorState, _ *modelDefs) { s.X = 1 / s.N }, "divide by zero"},
+		{line(), "in the standard library", func(*sim.Context, *actorState, *modelDefs) { _ = strings.Repeat("x", -1) }, "negative Repeat count"},
+		{line(), "deep", func(_ *sim.Context, s *actorState, _ *modelDefs) { dig(300, func() { panic("at the bottom") }) }, "at the bottom"},
+		{line(), "goroutine ended", func(*sim.Context, *actorState, *modelDefs) { runtime.Goexit() }, "the handler exited its goroutine"},
 	}
 }
 
@@ -76,32 +80,32 @@ func dig(n int, f func()) {
 }
 
 // faulty returns a model of six entities in a row, of which the second calls do at 3 s.
-func faulty(do func(c *sim.Context, s *part, p *props)) *play {
-	y := &play{Space: plane(100, 100), Limits: sim.Limits{Lookahead: 100 * sim.Millisecond, Range: 10, Speed: 2}}
+func faulty(do func(c *sim.Context, s *actorState, p *modelDefs)) *script {
+	y := &script{Space: plane(100, 100), Limits: sim.Limits{Lookahead: 100 * sim.Millisecond, Range: 10, Speed: 2}}
 	for i := range 6 {
 		a := actor{Pos: at(float64(i)*18+5, 50),
-			Start: func(c *sim.Context, s *part, p *props) {
+			Start: func(c *sim.Context, s *actorState, p *modelDefs) {
 				stand(c, s, p)
 				p.cue.Schedule(c, sim.Second, 0)
 			},
-			Cue: func(c *sim.Context, _ *part, p *props, _ int64) {
+			Cue: func(c *sim.Context, _ *actorState, p *modelDefs, _ int64) {
 				p.note(c, 1)
 				p.first.Send(c, c.Self()%6+1, 500*sim.Millisecond, 1)
 				c.Again(400 * sim.Millisecond)
 			}}
 		if i == 1 {
-			a.Start = func(c *sim.Context, s *part, p *props) {
+			a.Start = func(c *sim.Context, s *actorState, p *modelDefs) {
 				stand(c, s, p)
 				p.cue.Schedule(c, 3*sim.Second, 0)
 			}
-			a.Cue = func(c *sim.Context, s *part, p *props, n int64) {
+			a.Cue = func(c *sim.Context, s *actorState, p *modelDefs, n int64) {
 				if n == 0 {
 					do(c, s, p)
 				}
 			}
 		} else {
 			cue := a.Cue
-			a.Cue = func(c *sim.Context, s *part, p *props, n int64) {
+			a.Cue = func(c *sim.Context, s *actorState, p *modelDefs, n int64) {
 				if n == 0 {
 					cue(c, s, p, n)
 				}
@@ -112,8 +116,9 @@ func faulty(do func(c *sim.Context, s *part, p *props)) *play {
 	return y
 }
 
-// ways lists the numbers of regions and workers for which a failure's message must be the same.
-func ways() [][2]int { return [][2]int{{1, 1}, {2, 1}, {2, 2}, {3, 2}, {6, 3}, {8, 2}} }
+// failureLayouts lists the numbers of regions and workers for which a failure's message must be the
+// same.
+func failureLayouts() [][2]int { return [][2]int{{1, 1}, {2, 1}, {2, 2}, {3, 2}, {6, 3}, {8, 2}} }
 
 // fail runs a program that must fail, and returns the failure.
 func fail(t *testing.T, p *sim.Program, o node.Options) (*node.Failure, *node.Outcome) {
@@ -133,7 +138,7 @@ func TestFailureNamesEverything(t *testing.T) {
 	for _, x := range faults() {
 		t.Run(x.name, func(t *testing.T) {
 			want, records := "", tape{}
-			for _, w := range ways() {
+			for _, w := range failureLayouts() {
 				got := tape{}
 				f, out := fail(t, faulty(x.do).program(t, 10*sim.Second), node.Options{Regions: w[0], Workers: w[1], Sink: &got})
 				if want == "" {
@@ -166,8 +171,8 @@ func TestFailureNamesEverything(t *testing.T) {
 }
 
 func TestFailureWithoutHandler(t *testing.T) {
-	for _, w := range ways() {
-		y := faulty(func(c *sim.Context, _ *part, p *props) { p.unheard.Schedule(c, sim.Second, 0) })
+	for _, w := range failureLayouts() {
+		y := faulty(func(c *sim.Context, _ *actorState, p *modelDefs) { p.unheard.Schedule(c, sim.Second, 0) })
 		f, _ := fail(t, y.program(t, 10*sim.Second), node.Options{Regions: w[0], Workers: w[1]})
 		if want := "kind actor has no handler for this event (in entity 2 of kind actor, handling event unheard from entity 2 at simulated time 4s)"; f.Error() != want {
 			t.Errorf("%v: %s, want %s", w, f, want)
@@ -177,10 +182,10 @@ func TestFailureWithoutHandler(t *testing.T) {
 
 func TestFailureInStart(t *testing.T) {
 	for _, x := range []fault{
-		{line(), "panic", func(*sim.Context, *part, *props) { panic("unready") }, "the model panicked: unready"},
-		{line(), "again", func(c *sim.Context, _ *part, _ *props) { c.Again(1) }, "an entity's start handler cannot be repeated"},
+		{line(), "panic", func(*sim.Context, *actorState, *modelDefs) { panic("unready") }, "the model panicked: unready"},
+		{line(), "again", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Again(1) }, "an entity's start handler cannot be repeated"},
 	} {
-		for _, w := range ways() {
+		for _, w := range failureLayouts() {
 			y := faulty(nil)
 			y.Actors[4].Start = x.do
 			f, _ := fail(t, y.program(t, 10*sim.Second), node.Options{Regions: w[0], Workers: w[1]})
@@ -194,14 +199,14 @@ func TestFailureInStart(t *testing.T) {
 
 func TestFailureWithoutSpace(t *testing.T) {
 	for _, x := range []fault{
-		{line(), "Position", func(c *sim.Context, _ *part, _ *props) { c.Position() }, "Position needs a space"},
-		{line(), "Publish", func(c *sim.Context, _ *part, _ *props) { c.Publish(sim.Motion{}) }, "Publish needs a space"},
-		{line(), "Hide", func(c *sim.Context, _ *part, _ *props) { c.Hide() }, "Hide needs a space"},
-		{line(), "Near", func(c *sim.Context, _ *part, _ *props) { c.Near(0, sim.AnyKind) }, "Near needs a space"},
-		{line(), "Nearest", func(c *sim.Context, _ *part, _ *props) { c.Nearest(1, sim.AnyKind) }, "Nearest needs a space"},
-		{line(), "Within", func(c *sim.Context, _ *part, _ *props) { c.Within(sim.Box{}, sim.AnyKind) }, "Within needs a space"},
+		{line(), "Position", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Position() }, "Position needs a space"},
+		{line(), "Publish", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Publish(sim.Motion{}) }, "Publish needs a space"},
+		{line(), "Hide", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Hide() }, "Hide needs a space"},
+		{line(), "Near", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Near(0, sim.AnyKind) }, "Near needs a space"},
+		{line(), "Nearest", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Nearest(1, sim.AnyKind) }, "Nearest needs a space"},
+		{line(), "Within", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Within(sim.Box{}, sim.AnyKind) }, "Within needs a space"},
 	} {
-		y := &play{Actors: []actor{{Start: x.do}}, Limits: sim.Limits{Lookahead: 1}}
+		y := &script{Actors: []actor{{Start: x.do}}, Limits: sim.Limits{Lookahead: 1}}
 		f, _ := fail(t, y.program(t, sim.Second), node.Options{})
 		if !strings.Contains(f.Error(), x.want) || !strings.Contains(f.Error(), fmt.Sprintf("failure_test.go:%d", x.line)) {
 			t.Errorf("%s, want %s at line %d", f, x.want, x.line)
@@ -212,8 +217,8 @@ func TestFailureWithoutSpace(t *testing.T) {
 func TestFailureLocalSendOutOfRange(t *testing.T) {
 	for _, to := range []sim.EntityID{3, 6} {
 		want := ""
-		for _, w := range ways() {
-			y := faulty(func(c *sim.Context, _ *part, p *props) { p.first.Send(c, to, sim.Second, 1) })
+		for _, w := range failureLayouts() {
+			y := faulty(func(c *sim.Context, _ *actorState, p *modelDefs) { p.first.Send(c, to, sim.Second, 1) })
 			y.Limits.LocalSends = true
 			for i := range y.Actors {
 				if i != 1 {
@@ -235,14 +240,14 @@ func TestFailureLocalSendOutOfRange(t *testing.T) {
 // TestFirstFailureIsReported lets many entities fail at several times, some of them simultaneously.
 // The failure that is first in event order must be reported for any schedule.
 func TestFirstFailureIsReported(t *testing.T) {
-	y := &play{Limits: sim.Limits{Lookahead: 10 * sim.Millisecond}}
+	y := &script{Limits: sim.Limits{Lookahead: 10 * sim.Millisecond}}
 	for i := range 24 {
 		y.Actors = append(y.Actors, actor{
-			Start: func(c *sim.Context, _ *part, p *props) {
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 				p.cue.Schedule(c, sim.Second+sim.Duration(i%3)*sim.Nanosecond, 1)
 				p.last.Schedule(c, sim.Microsecond, 0)
 			},
-			Cue: func(c *sim.Context, s *part, p *props, n int64) {
+			Cue: func(c *sim.Context, s *actorState, p *modelDefs, n int64) {
 				switch {
 				case n == 0:
 					s.N++
@@ -290,14 +295,14 @@ func TestFirstFailureIsRepeated(t *testing.T) {
 
 // ring returns a model with lookahead 0 in which a zero-delay event circles through n entities, so
 // that each receives only a few.
-func ring(n int) *play {
-	y := &play{Limits: sim.Limits{}}
+func ring(n int) *script {
+	y := &script{Limits: sim.Limits{}}
 	for i := range n {
-		a := actor{Cue: func(c *sim.Context, _ *part, p *props, _ int64) {
+		a := actor{Cue: func(c *sim.Context, _ *actorState, p *modelDefs, _ int64) {
 			p.cue.Send(c, c.Self()%sim.EntityID(n)+1, 0, 0)
 		}}
 		if i == 0 {
-			a.Start = func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) }
+			a.Start = func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Second, 0) }
 		}
 		y.Actors = append(y.Actors, a)
 	}
@@ -309,26 +314,28 @@ func TestEndlessChains(t *testing.T) {
 	for _, x := range []struct {
 		name string
 		at   int
-		play *play
+		play *script
 		ways [][2]int
 		want string
 	}{
-		{"itself", line(), &play{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{}, {
-			Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
-			Cue:   func(c *sim.Context, _ *part, _ *props, _ int64) { c.Again(0) }}}},
-			ways(), "more than 1000 zero-delay events were sent to entity 2 at the same simulated time: an endless chain"},
-		{"two that bounce", line(), &play{Actors: []actor{{
-			Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
-			Cue:   func(c *sim.Context, _ *part, p *props, _ int64) { p.cue.Send(c, other(c), 0, 0) }}, {
-			Cue: func(c *sim.Context, _ *part, p *props, _ int64) { p.cue.Send(c, other(c), 0, 0) }}}},
+		{"itself", line(), &script{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{}, {
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Second, 0) },
+			Cue:   func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) { c.Again(0) }}}},
+			failureLayouts(), "more than 1000 zero-delay events were sent to entity 2 at the same simulated time: an endless chain"},
+		{"two that bounce", line(), &script{Actors: []actor{{
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Second, 0) },
+			Cue:   func(c *sim.Context, _ *actorState, p *modelDefs, _ int64) { p.cue.Send(c, other(c), 0, 0) }}, {
+			Cue: func(c *sim.Context, _ *actorState, p *modelDefs, _ int64) { p.cue.Send(c, other(c), 0, 0) }}}},
 			[][2]int{{1, 1}}, "more than 1000 zero-delay events were sent to entity"},
 		{"a ring of many", line(), ring(300),
 			[][2]int{{1, 1}}, "zero-delay events were sent at the same simulated time, most recently cue: an endless chain"},
-		{"births", line(), &play{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{}, {
-			Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
-			Cue:   func(c *sim.Context, _ *part, p *props, _ int64) { sim.Spawn(c, p.kind, sim.Vec{}, part{}) }}},
-			Child: actor{Start: func(c *sim.Context, _ *part, p *props) { sim.Spawn(c, p.kind, sim.Vec{}, part{}) }}},
-			ways(), "entities spawned one another more than 1000 times at the same simulated time: an endless chain"},
+		{"births", line(), &script{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{}, {
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Second, 0) },
+			Cue: func(c *sim.Context, _ *actorState, p *modelDefs, _ int64) {
+				sim.Spawn(c, p.kind, sim.Vec{}, actorState{})
+			}}},
+			Child: actor{Start: func(c *sim.Context, _ *actorState, p *modelDefs) { sim.Spawn(c, p.kind, sim.Vec{}, actorState{}) }}},
+			failureLayouts(), "entities spawned one another more than 1000 times at the same simulated time: an endless chain"},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			want := ""
@@ -348,9 +355,9 @@ func TestEndlessChains(t *testing.T) {
 // TestChainsThatEnd checks that the chain limit applies to one simulated time, not to the whole
 // run.
 func TestChainsThatEnd(t *testing.T) {
-	y := &play{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{
-		Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
-		Cue: func(c *sim.Context, s *part, p *props, n int64) {
+	y := &script{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{
+		Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Second, 0) },
+		Cue: func(c *sim.Context, s *actorState, p *modelDefs, n int64) {
 			s.N++
 			switch {
 			case n < 900:
@@ -364,10 +371,10 @@ func TestChainsThatEnd(t *testing.T) {
 		t.Errorf("%d events", out.Events)
 	}
 	// One entity may spawn more than the limit at once.
-	y = &play{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{
-		Start: func(c *sim.Context, _ *part, p *props) {
+	y = &script{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{
+		Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 			for range 3000 {
-				sim.Spawn(c, p.kind, sim.Vec{}, part{})
+				sim.Spawn(c, p.kind, sim.Vec{}, actorState{})
 			}
 		}}}}
 	if out := mustRun(t, y.program(t, sim.Second), node.Options{ChainLimit: 1000}); out.Entities != 3001 {
@@ -378,7 +385,7 @@ func TestChainsThatEnd(t *testing.T) {
 // TestOddQueriesAreAnswered checks that queries with extreme arguments do not fail.
 func TestOddQueriesAreAnswered(t *testing.T) {
 	nan, inf := math.NaN(), math.Inf(1)
-	do := func(c *sim.Context, s *part, _ *props) {
+	do := func(c *sim.Context, s *actorState, _ *modelDefs) {
 		n := len(c.Near(-1, sim.AnyKind)) + len(c.Near(-inf, sim.AnyKind)) + len(c.Near(10, 0))
 		for _, k := range []int{0, -1, -7, math.MinInt} {
 			n += len(c.Nearest(k, sim.AnyKind))
@@ -396,7 +403,7 @@ func TestOddQueriesAreAnswered(t *testing.T) {
 	}
 	y := faulty(do)
 	y.Actors[0].Pos = at(18, 50) // 5 m from the second
-	for _, s := range stageAll(t, y, 5*sim.Second, 1, 2, 6) {
+	for _, s := range runScriptLayouts(t, y, 5*sim.Second, 1, 2, 6) {
 		if s.states[2].N != 6 {
 			t.Errorf("%d regions: full queries see %d, want 6", s.regions, s.states[2].N)
 		}
@@ -417,8 +424,8 @@ func (s *failingSink) Observe([]sim.Observation) error {
 }
 
 func TestSinkErrorEndsTheRun(t *testing.T) {
-	for _, w := range ways() {
-		y := faulty(func(c *sim.Context, _ *part, p *props) {
+	for _, w := range failureLayouts() {
+		y := faulty(func(c *sim.Context, _ *actorState, p *modelDefs) {
 			// Enough that the sink is called before the run ends.
 			for range 1000 {
 				p.count.Add(c, 1)
@@ -464,18 +471,18 @@ func TestRunRefuses(t *testing.T) {
 	}
 }
 
-// stubborn is a state whose AppendState panics.
-type stubborn struct{}
+// unencodableState is a state whose AppendState panics.
+type unencodableState struct{}
 
-func (s *stubborn) AppendState([]byte) []byte { panic("no encoding today") }
-func (s *stubborn) LoadState([]byte) error    { return nil }
+func (s *unencodableState) AppendState([]byte) []byte { panic("no encoding today") }
+func (s *unencodableState) LoadState([]byte) error    { return nil }
 
 func TestStateThatCannotBeEncoded(t *testing.T) {
 	m := sim.Define(sim.Model{Name: "stubborn"}, func(b *sim.Builder, _ *struct{}) error {
 		b.SetLimits(sim.Limits{Lookahead: 1})
-		k := sim.DefineKind[stubborn](b, "mule", "")
+		k := sim.DefineKind[unencodableState](b, "mule", "")
 		for range 5 {
-			sim.Add(k, sim.Vec{}, stubborn{})
+			sim.Add(k, sim.Vec{}, unencodableState{})
 		}
 		return nil
 	})

@@ -93,7 +93,7 @@ func (s *Stepper) stepUntil(ctx context.Context, u Until) (bool, error) {
 	for {
 		t := lbts.NextMultiple(s.r.next(), u.Every)
 		for s.now < min(t, s.End()) {
-			if err := cmp.Or(ctx.Err(), s.run(t, s.r.events+loneTurn)); err != nil || s.r.failure != nil {
+			if err := cmp.Or(ctx.Err(), s.run(t, s.r.events+singleRegionBudget)); err != nil || s.r.failure != nil {
 				return false, err
 			}
 		}

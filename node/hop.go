@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Margins assume that an entity covers at most Speed × t + mostLead in any interval t. The rules
+// Margins assume that an entity covers at most Speed × t + maxLead in any interval t. The rules
 // allow more: an entity that has rested may jump as far as it could have moved meanwhile. It then
 // needs ghosts that its region lacks, and their owners may already be ahead in time. So the run
 // stops before such a jump, rolls back, and repeats it with wider margins.
@@ -51,7 +51,7 @@ func (r *region) checkJump(to sim.Vec, now sim.Time) {
 // partition might not cover, because a checkpoint may be resumed with a different one.
 func (r *region) checkLead(lead float64) {
 	w := r.world
-	if lead > w.mostLead {
+	if lead > w.maxLead {
 		r.fail(overshoot(lead, r.now)) // recorded first, in case the model recovers the panic
 		r.breach("%s", r.failure.Reason)
 	}
@@ -72,16 +72,16 @@ func overshoot(lead float64, t sim.Time) *Failure {
 func wider(lead float64) float64 { return min(2*lead, math.MaxFloat64) }
 
 // overshot reports whether the run stopped only because of an overshoot.
-func (c *conductor) overshot(err error) bool {
+func (c *localRun) overshot(err error) bool {
 	f, ok := errors.AsType[*Failure](err)
 	return ok && f.hop > 0 && c.fault == nil
 }
 
-// goBack rolls the run back and returns a conductor that continues at the time of the overshoot
+// rollBack rolls the run back and returns a localRun that continues at the time of the overshoot
 // with wider margins. The sink already has all earlier observations, so it receives none from the
 // repeated events. If the run is interrupted and may not wait for the rollback (see
-// Options.StopWait), goBack returns nil, nil.
-func (c *conductor) goBack(ctx context.Context, o Options) (*conductor, error) {
+// Options.StopWait), rollBack returns nil, nil.
+func (c *localRun) rollBack(ctx context.Context, o Options) (*localRun, error) {
 	t := c.failure.Time
 	if c.solver.Floor() < t {
 		return nil, nil // StopWait has passed
@@ -103,14 +103,14 @@ func (c *conductor) goBack(ctx context.Context, o Options) (*conductor, error) {
 		r.inherit(c.w.rs[i])
 	}
 	o.Pace, o.Paused = c.speed.Pace, c.speed.Paused
-	next, err := newConductor(context.WithoutCancel(ctx), w, o, t)
+	next, err := newLocalRun(context.WithoutCancel(ctx), w, o, t)
 	if err != nil {
 		return nil, err
 	}
-	next.cuts, next.migrated, next.balanced, next.patient = c.cuts, c.migrated, c.balanced, c.patient
+	next.cuts, next.migrated, next.balanced, next.finishCapture = c.cuts, c.migrated, c.balanced, c.finishCapture
 	if next.speed = c.speed; c.speed.Paused {
 		next.pace.Lift(max(c.speed.Until, min(c.pace.Line(), c.goal)))
-		next.restrain()
+		next.updateCap()
 	}
 	if s := next.saver; s != nil {
 		s.wanted = c.saver.wanted || c.saver.lost
@@ -119,7 +119,7 @@ func (c *conductor) goBack(ctx context.Context, o Options) (*conductor, error) {
 }
 
 // catchUp returns a new world in which all events before t have run.
-func (c *conductor) catchUp(ctx context.Context, o Options, t sim.Time) (*world, error) {
+func (c *localRun) catchUp(ctx context.Context, o Options, t sim.Time) (*world, error) {
 	quiet := Options{
 		Regions: o.Regions, Workers: o.Workers, Trace: o.Trace, Bins: o.Bins, ChainLimit: o.ChainLimit,
 		Balance: o.Balance, StopWait: time.Nanosecond, hop: o.hop,
@@ -136,8 +136,8 @@ func (c *conductor) catchUp(ctx context.Context, o Options, t sim.Time) (*world,
 		return nil, err
 	}
 	again.until = t
-	again.setCut(again.reshaped)
-	if err := again.conduct(ctx, quiet); err != nil {
+	again.setCut(again.lastReshape)
+	if err := again.execute(ctx, quiet); err != nil {
 		return nil, fmt.Errorf("the model is not deterministic; try check: %v", err)
 	}
 	for _, r := range again.w.rs {
@@ -148,7 +148,7 @@ func (c *conductor) catchUp(ctx context.Context, o Options, t sim.Time) (*world,
 
 // prepareAgain sets the program up at the latest point that it can read: the newest checkpoint, the
 // one that the run resumed from, or the start of the scenario.
-func (c *conductor) prepareAgain(ctx context.Context, o, quiet Options) (again *conductor, err error) {
+func (c *localRun) prepareAgain(ctx context.Context, o, quiet Options) (again *localRun, err error) {
 	read := func(from *Restore) error {
 		p, err := c.w.prog.Rebuild()
 		if err == nil {

@@ -15,8 +15,8 @@ import (
 
 // restThenHop returns a model in which one entity rests for 50 s and then jumps 78 m, to 2 m from
 // another. All entities query every quarter of a second, and count the neighbours in N.
-func restThenHop(l sim.Limits) *play {
-	watch := func(c *sim.Context, s *part, p *props, n int64) {
+func restThenHop(l sim.Limits) *script {
+	watch := func(c *sim.Context, s *actorState, p *modelDefs, n int64) {
 		if c.Self() == 1 && c.Now() == sim.Time(50*sim.Second) {
 			c.Publish(sim.At(at(88, 5)))
 		}
@@ -24,11 +24,11 @@ func restThenHop(l sim.Limits) *play {
 		p.note(c, s.N)
 		c.Again(250 * sim.Millisecond)
 	}
-	start := func(c *sim.Context, _ *part, p *props) {
+	start := func(c *sim.Context, _ *actorState, p *modelDefs) {
 		c.Publish(sim.At(c.Position()))
 		p.cue.Schedule(c, 0, 0)
 	}
-	y := &play{Space: sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: at(100, 10)}}, Limits: l}
+	y := &script{Space: sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: at(100, 10)}}, Limits: l}
 	for _, x := range []float64{10, 90, 12} {
 		y.Actors = append(y.Actors, actor{Pos: at(x, 5), Start: start, Cue: watch})
 	}
@@ -39,7 +39,7 @@ var hopLimits = sim.Limits{Lookahead: 300 * sim.Millisecond, Range: 5, Speed: 2}
 
 func counts(out *node.Outcome) (list []int64) {
 	out.States(func(_ sim.EntityID, _ uint16, s unsafe.Pointer) bool {
-		list = append(list, (*part)(s).N)
+		list = append(list, (*actorState)(s).N)
 		return true
 	})
 	return list
@@ -70,7 +70,7 @@ func TestAJumpAfterARestIsSeenInAnyLayout(t *testing.T) {
 // The checkpoint holds a jump that is not visible yet: the entity is still seen where it was.
 func TestAResumeJustAfterAJump(t *testing.T) {
 	program := func() *sim.Program { return restThenHop(hopLimits).program(t, 60*sim.Second) }
-	s := &shelf{}
+	s := &memoryStore{}
 	want, err := node.RunPatient(t.Context(), program(), node.Options{Checkpoints: &node.Checkpoints{
 		Every: 50*sim.Second + 1, Number: s.next, Save: func(k *node.Capture, _ []byte) error { return s.save(k, 0, false) },
 	}})
@@ -82,22 +82,22 @@ func TestAResumeJustAfterAJump(t *testing.T) {
 		t.Errorf("warnings %q, want %q", got.Warnings, want.Warnings)
 	}
 	for hop, attempts := 0.0, 0; attempts < 2; attempts++ {
-		c := newTroupeOf(t, 1, 3, 1, program, &tape{}, func(_ int, o *node.PartOptions) {
+		c := newTestClusterWith(t, 1, 3, 1, program, &tape{}, func(_ int, o *node.PartOptions) {
 			o.Restore, o.Hop = &node.RestoredFrom{At: s.taken[0].at}, hop
 		})
 		c.restore(s, s.taken[0])
-		if got, hop = c.play(), c.hop; (got == nil) != (attempts == 0) {
+		if got, hop = c.tryRun(), c.hop; (got == nil) != (attempts == 0) {
 			t.Fatalf("attempt %d asks for a hop of %g m", attempts, hop)
 		}
 	}
 	compareOutcomes(t, "three members", got, want)
 }
 
-func TestGoingBackStartsFromTheNewestCheckpoint(t *testing.T) {
+func TestRollbackStartsFromTheNewestCheckpoint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		y, s, starts := restThenHop(hopLimits), &shelf{}, 0
+		y, s, starts := restThenHop(hopLimits), &memoryStore{}, 0
 		start := y.Actors[0].Start
-		y.Actors[0].Start = func(c *sim.Context, s *part, p *props) { starts++; start(c, s, p) }
+		y.Actors[0].Start = func(c *sim.Context, s *actorState, p *modelDefs) { starts++; start(c, s, p) }
 		out := mustRun(t, y.program(t, 60*sim.Second), node.Options{Regions: 2, Workers: 1, Pace: 10, Checkpoints: &node.Checkpoints{
 			Every: 11 * sim.Second, Number: s.next, Save: func(k *node.Capture, _ []byte) error { return s.save(k, 0, false) },
 			Newest: func(read func(*node.Restore) error) error { return read(s.restore(s.taken[len(s.taken)-1])) },
@@ -111,7 +111,7 @@ func TestGoingBackStartsFromTheNewestCheckpoint(t *testing.T) {
 	})
 }
 
-func TestAPausedRunThatGoesBackStopsWhereItWasTold(t *testing.T) {
+func TestPauseTimeSurvivesARollback(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const until = sim.Time(55 * sim.Second)
 		steer := make(chan node.Speed, 1)
@@ -138,12 +138,12 @@ func TestAPausedRunThatGoesBackStopsWhereItWasTold(t *testing.T) {
 	})
 }
 
-func TestAnInterruptWhileGoingBack(t *testing.T) {
+func TestInterruptDuringRollback(t *testing.T) {
 	for _, wait := range []time.Duration{0, time.Minute} {
 		ctx, stop := context.WithCancel(t.Context())
 		y, starts, got, whole := restThenHop(hopLimits), 0, &tape{}, &tape{}
 		start := y.Actors[0].Start
-		y.Actors[0].Start = func(c *sim.Context, s *part, p *props) {
+		y.Actors[0].Start = func(c *sim.Context, s *actorState, p *modelDefs) {
 			if start(c, s, p); starts > 0 {
 				stop()
 			}
@@ -163,26 +163,29 @@ func TestAnInterruptWhileGoingBack(t *testing.T) {
 // Each generation walks for most of the time between two cuts, and leaves a child that publishes
 // only after the next cut. So no entity that has published is ever outside its region at a cut.
 func TestChildrenThatHaveNotPublishedChangeRegion(t *testing.T) {
-	y := &play{Space: torus(100, 10), Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 4, Speed: 1}}
+	y := &script{Space: torus(100, 10), Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 4, Speed: 1}}
 	y.Child = actor{
-		Start: func(c *sim.Context, _ *part, p *props) {
+		Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 			p.cue.Schedule(c, 1050*sim.Millisecond-sim.Duration(c.Now())%sim.Second, 0)
 		},
-		Cue: func(c *sim.Context, s *part, p *props, walked int64) {
+		Cue: func(c *sim.Context, s *actorState, p *modelDefs, walked int64) {
 			if walked == 0 {
 				c.Publish(sim.Motion{Start: c.Now(), From: c.Position(), Vel: sim.Vec{X: 1}, Stop: sim.Never})
 				p.cue.Schedule(c, 850*sim.Millisecond, 1)
 				return
 			}
-			sim.Spawn(c, p.kind, c.Position(), part{N: s.N + int64(len(c.Near(4, sim.AnyKind)))})
+			sim.Spawn(c, p.kind, c.Position(), actorState{N: s.N + int64(len(c.Near(4, sim.AnyKind)))})
 			c.Remove()
 		},
 	}
 	y.Actors = []actor{y.Child}
 	for i := range 100 { // stationary entities, whose events keep cuts on whole seconds
 		y.Actors = append(y.Actors, actor{Pos: at(float64(i), 0),
-			Start: func(c *sim.Context, _ *part, p *props) { c.Publish(sim.At(c.Position())); p.cue.Schedule(c, 0, 0) },
-			Cue:   func(c *sim.Context, _ *part, _ *props, _ int64) { c.Again(sim.Second) }})
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
+				c.Publish(sim.At(c.Position()))
+				p.cue.Schedule(c, 0, 0)
+			},
+			Cue: func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) { c.Again(sim.Second) }})
 	}
 	want := mustRun(t, y.program(t, 60*sim.Second), node.Options{})
 	compareOutcomes(t, "4 regions", mustRun(t, y.program(t, 60*sim.Second), node.Options{Regions: 4}), want)
@@ -191,13 +194,13 @@ func TestChildrenThatHaveNotPublishedChangeRegion(t *testing.T) {
 // In an Earth space, each publication may be 2 m off. Here that adds up to a hundred times the
 // declared speed.
 func TestTheToleranceForRoundingCannotOutrunTheMargins(t *testing.T) {
-	y := &play{
+	y := &script{
 		Space:  sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Max: at(0.1, 0.001)}},
 		Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 100, Speed: 1},
 	}
 	for i := range 40 {
-		y.Actors = append(y.Actors, actor{Pos: at(float64(i)/400, 0), Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, 0, 0) },
-			Cue: func(c *sim.Context, s *part, _ *props, _ int64) {
+		y.Actors = append(y.Actors, actor{Pos: at(float64(i)/400, 0), Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, 0, 0) },
+			Cue: func(c *sim.Context, s *actorState, _ *modelDefs, _ int64) {
 				c.Publish(sim.At(at(c.Position().X+float64(1-i%2*2)*1.9/metresPerDegree, 0)))
 				s.N += int64(len(c.Near(100, sim.AnyKind)))
 				c.Again(19 * sim.Millisecond)

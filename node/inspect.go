@@ -42,7 +42,7 @@ func Contents(p *sim.Program, data []byte, yield func(Content)) error {
 
 func (d *reader) content(kinds kindLimits) Content {
 	c := Content{From: d.region(MaxRegions), To: d.region(MaxRegions), Events: sim.Never}
-	for range d.count(leastMessage) {
+	for range d.count(minMessageSize) {
 		var m sim.Message
 		d.message(&m)
 		c.Events = min(c.Events, m.Time)

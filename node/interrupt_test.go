@@ -11,14 +11,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// laborers returns a program of n entities that each handle an event every step from 1 s on. cost
-// gives the wall time of an event.
-func laborers(t testing.TB, n int, step, end sim.Duration, cost func(i int, at sim.Time) time.Duration) *sim.Program {
-	y := &play{Limits: sim.Limits{Lookahead: sim.Second}}
+// costlyProgram returns a program of n entities that each handle an event every step from 1 s on.
+// cost gives the wall time of an event.
+func costlyProgram(t testing.TB, n int, step, end sim.Duration, cost func(i int, at sim.Time) time.Duration) *sim.Program {
+	y := &script{Limits: sim.Limits{Lookahead: sim.Second}}
 	for i := range n {
 		y.Actors = append(y.Actors, actor{
-			Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
-			Cue: func(c *sim.Context, _ *part, _ *props, _ int64) {
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Second, 0) },
+			Cue: func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) {
 				time.Sleep(cost(i, c.Now()))
 				c.Again(step)
 			}})
@@ -58,7 +58,7 @@ func TestInterruptIsPrompt(t *testing.T) {
 		for _, regions := range []int{1, 2, 5} {
 			t.Run(fmt.Sprint(name, "/", regions), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
-					s, saved, shown := &shelf{}, time.Now(), map[uint64]bool{}
+					s, saved, shown := &memoryStore{}, time.Now(), map[uint64]bool{}
 					due := func() bool {
 						if time.Since(saved) < time.Second {
 							return false
@@ -66,7 +66,7 @@ func TestInterruptIsPrompt(t *testing.T) {
 						saved = time.Now()
 						return true
 					}
-					out, took := interruptAfter(t, 3900*time.Millisecond, laborers(t, 5, c.step, sim.Day, c.cost), node.Options{
+					out, took := interruptAfter(t, 3900*time.Millisecond, costlyProgram(t, 5, c.step, sim.Day, c.cost), node.Options{
 						Regions: regions, Workers: regions, Progress: func(p node.Progress) { shown[p.Events] = true },
 						Checkpoints: &node.Checkpoints{Final: true, Due: due, Number: s.next,
 							Save: func(k *node.Capture, _ []byte) error { return s.save(k, 0, false) }},
@@ -74,7 +74,7 @@ func TestInterruptIsPrompt(t *testing.T) {
 					if took > 300*time.Millisecond || len(s.taken) != 4 || len(shown) < 35 {
 						t.Errorf("it ends after %v, with %d checkpoints and %d steps of progress", took, len(s.taken), len(shown))
 					}
-					if want := mustRun(t, laborers(t, 5, c.step, sim.Duration(out.End), free), node.Options{}); out.Digest != want.Digest {
+					if want := mustRun(t, costlyProgram(t, 5, c.step, sim.Duration(out.End), free), node.Options{}); out.Digest != want.Digest {
 						t.Errorf("digest %x at %v, a run that ends there has %x", out.Digest, out.End, want.Digest)
 					}
 				})
@@ -90,12 +90,12 @@ func TestInterruptWithinALongInstant(t *testing.T) {
 	for _, regions := range []int{1, 2, 5} {
 		synctest.Test(t, func(t *testing.T) {
 			got, want := &tape{}, &tape{}
-			p := laborers(t, n, sim.Second, sim.Day, func(_ int, at sim.Time) time.Duration { return cost * time.Duration(at/sim.Time(3*sim.Second)) })
+			p := costlyProgram(t, n, sim.Second, sim.Day, func(_ int, at sim.Time) time.Duration { return cost * time.Duration(at/sim.Time(3*sim.Second)) })
 			out, took := interruptAfter(t, time.Second, p, node.Options{Regions: regions, Workers: 2, StopWait: wait, Sink: got, Trace: true})
 			if took > wait+cost || out.End != sim.Time(3*sim.Second) {
 				t.Errorf("%d regions end at %v after %v", regions, out.End, took)
 			}
-			mustRun(t, laborers(t, n, sim.Second, 3*sim.Second, free), node.Options{Sink: want, Trace: true})
+			mustRun(t, costlyProgram(t, n, sim.Second, 3*sim.Second, free), node.Options{Sink: want, Trace: true})
 			if len(got.lines) != len(want.lines) || firstDifference(got.lines, want.lines) >= 0 {
 				t.Errorf("%d regions: %d observations, want %d", regions, len(got.lines), len(want.lines))
 			}
@@ -107,11 +107,11 @@ func TestInterruptWithinALongInstant(t *testing.T) {
 // parallel.
 func TestHorizonKeepsWorkersBusy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		y := &play{Limits: sim.Limits{Lookahead: sim.Hour}}
+		y := &script{Limits: sim.Limits{Lookahead: sim.Hour}}
 		for i := range sim.Duration(4) {
 			y.Actors = append(y.Actors, actor{
-				Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, (1+i)*sim.Second, 0) },
-				Cue: func(c *sim.Context, _ *part, _ *props, _ int64) {
+				Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, (1+i)*sim.Second, 0) },
+				Cue: func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) {
 					time.Sleep(200 * time.Millisecond)
 					c.Again(4 * sim.Second)
 				}})

@@ -60,8 +60,8 @@ type RegionView struct {
 	Box *sim.Box
 }
 
-// mostFound is the maximum number of search results for each SearchRank.
-const mostFound = 50
+// maxFound is the maximum number of search results for each SearchRank.
+const maxFound = 50
 
 // Merge adds the answer b of one node to a. The zero Answer is a valid starting point.
 func (a *Answer) Merge(node string, b *Answer) {
@@ -90,7 +90,7 @@ var ErrStyle = errors.New("a label or derived attribute of the model panicked")
 
 // Lens lets other goroutines look at a single-process run once it is set up. It keeps the run's
 // final state in memory.
-type Lens struct{ run atomic.Pointer[conductor] }
+type Lens struct{ run atomic.Pointer[localRun] }
 
 // Look answers a question.
 func (l *Lens) Look(q Question) (*Answer, error) {
@@ -112,7 +112,7 @@ func (l *Lens) Progress() (Progress, bool) {
 
 // Look answers a question about the regions of this process, as soon as none of them runs. It may
 // be called from any goroutine.
-func (c *crew) Look(q Question) (a *Answer, err error) {
+func (c *scheduler) Look(q Question) (a *Answer, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.looking++
@@ -124,16 +124,16 @@ func (c *crew) Look(q Question) (a *Answer, err error) {
 			a, err = nil, fmt.Errorf("%w: %v", ErrStyle, v)
 		}
 	}()
-	for c.running+c.slicing > 0 || c.barred && !c.over {
+	for c.running+c.reserved > 0 || c.captureBlocked && !c.over {
 		c.sleep()
 	}
-	if c.barred {
+	if c.captureBlocked {
 		return nil, ErrNotRunning
 	}
 	return c.answer(q), nil
 }
 
-func (c *crew) answer(q Question) *Answer {
+func (c *scheduler) answer(q Question) *Answer {
 	a := &Answer{At: sim.Never}
 	for _, r := range c.own {
 		a.At = min(a.At, max(r.now, q.At))
@@ -180,7 +180,7 @@ func (r *region) label(e *entity) string {
 	return r.world.prog.Kinds[e.kind].Label(e.id, r.kinds[e.kind].store.At(e.state))
 }
 
-func (c *crew) search(text string, a *Answer) {
+func (c *scheduler) search(text string, a *Answer) {
 	var kinds sim.KindSet
 	for i, k := range c.w.prog.Kinds {
 		if strings.Contains(strings.ToLower(k.Name), text) {
@@ -195,7 +195,7 @@ func (c *crew) search(text string, a *Answer) {
 				return
 			}
 			a.Found++
-			if rank := SearchRank(c.w.prog.Kinds[e.kind], label, text); len(found[rank]) < mostFound {
+			if rank := SearchRank(c.w.prog.Kinds[e.kind], label, text); len(found[rank]) < maxFound {
 				found[rank] = append(found[rank], r.brief(slot, a.At))
 			}
 		})
@@ -218,10 +218,10 @@ func SearchRank(k *sim.KindInfo, label, text string) int {
 	return 2
 }
 
-func (c *crew) regionViews() (list []RegionView) {
+func (c *scheduler) regionViews() (list []RegionView) {
 	for _, r := range c.own {
 		v := RegionView{RegionStats: r.stats()}
-		v.Next = c.governor.effective(r.id)
+		v.Next = c.grants.effective(r.id)
 		if c.w.pmap != nil {
 			v.Box = new(c.w.pmap.DrawBox(r.id))
 		}

@@ -7,8 +7,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// mostPending and mostSeen bound the lists of an Inspection.
-const mostPending, mostSeen = 50, 50
+// maxPending and maxSeen bound the lists of an Inspection.
+const maxPending, maxSeen = 50, 50
 
 // Inspection describes one entity in full.
 type Inspection struct {
@@ -62,7 +62,7 @@ func (r *region) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
 		return cmp.Or(cmp.Compare(a.m.Time, b.m.Time), cmp.Compare(a.m.Key, b.m.Key), cmp.Compare(a.m.Seq, b.m.Seq))
 	})
 	x.PendingCount = len(list)
-	for _, next := range list[:min(len(list), mostPending)] {
+	for _, next := range list[:min(len(list), maxPending)] {
 		x.Pending = append(x.Pending, r.describe(e, next.m, next.blobs))
 	}
 	if r.view == nil {
@@ -73,7 +73,7 @@ func (r *region) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
 		x.Motion, x.Public = new(r.view.latest(slot)), p.PublicFieldsOf(publicType, &public)
 	}
 	x.Sees = r.view.seenFrom(x.Brief, t, inbox)
-	x.SeesCount, x.Sees = len(x.Sees), x.Sees[:min(len(x.Sees), mostSeen)]
+	x.SeesCount, x.Sees = len(x.Sees), x.Sees[:min(len(x.Sees), maxSeen)]
 	return x
 }
 
@@ -95,7 +95,7 @@ func (v *view) latestPublic(slot uint32) (uint16, sim.Body) {
 	if v.own(slot).sent == 0 && v.own(slot).at <= v.adopted {
 		// The entity migrated here, and may have publications that are not visible yet.
 		seq := uint64(0)
-		v.heard.each(func(p *publication) {
+		v.remote.each(func(p *publication) {
 			if p.seq > seq && !p.hide && v.scene.Find(p.id) == h {
 				kind, public, seq = uint16(p.kind), p.public, p.seq
 			}
@@ -119,8 +119,8 @@ func (v *view) seenFrom(self Brief, t sim.Time, inbox []*outbox) (list []Neighbo
 		}
 	}
 	v.sent.each(note)
-	v.heard.each(func(p *publication) {
-		if !v.forgotten[p.id] {
+	v.remote.each(func(p *publication) {
+		if !v.droppedGhosts[p.id] {
 			note(p)
 		}
 	})

@@ -13,9 +13,9 @@ import (
 const (
 	// DensityWidth and DensityHeight are the dimensions of Frame.Density, in cells.
 	DensityWidth, DensityHeight = 384, 256
-	// mostLinks is the maximum size of Frame.Links for one process, and linkSearch the maximum
+	// maxLinks is the maximum size of Frame.Links for one process, and linkSearch the maximum
 	// number of events scanned to fill it.
-	mostLinks, linkSearch = 4000, 100_000
+	maxLinks, linkSearch = 4000, 100_000
 )
 
 // FrameQuestion asks for the positions of entities. Hidden entities are omitted.
@@ -84,9 +84,9 @@ func (d *Dots) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-func (c *crew) frame(q *FrameQuestion, t sim.Time) *Frame {
+func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 	w := c.w
-	f := &Frame{Box: Bounds(w.prog.DrawnSpace(), w.dense), Limit: q.Limit, Kinds: make([]int, len(w.prog.Kinds))}
+	f := &Frame{Box: Bounds(w.prog.DrawnSpace(), w.scenarioEntities), Limit: q.Limit, Kinds: make([]int, len(w.prog.Kinds))}
 	if q.Box != nil {
 		f.Box = *q.Box
 	}
@@ -132,11 +132,11 @@ func (v *view) drift(d *Dot, slot uint32, t sim.Time) {
 	m := v.latest(slot)
 	// A motion that stops exactly at t still gives a heading, since a time-stepped model is about
 	// to publish the next one.
-	if !m.Moving() || m.Stop < t || m.Stop == t && v.looks.earth {
+	if !m.Moving() || m.Stop < t || m.Stop == t && v.queries.earth {
 		return
 	}
 	d.Moves = float32(m.Stop.Sub(t).Seconds())
-	if d.DX, d.DY = float32(m.Vel.X), float32(m.Vel.Y); v.looks.earth {
+	if d.DX, d.DY = float32(m.Vel.X), float32(m.Vel.Y); v.queries.earth {
 		step := min(sim.Second, m.Stop.Sub(t))
 		next := v.position(slot, t.Add(step))
 		d.DX, d.DY = float32(math.Remainder(next.X-d.X, 360)/step.Seconds()), float32((next.Y-d.Y)/step.Seconds())
@@ -151,7 +151,7 @@ func (r *region) links(inbox []*outbox, regions int) (list [][2]sim.EntityID) {
 			list = append(list, [2]sim.EntityID{m.Source(), to})
 		}
 		left--
-		return left > 0 && len(list) < mostLinks/regions
+		return left > 0 && len(list) < maxLinks/regions
 	})
 	return list
 }
@@ -242,8 +242,8 @@ func (r *region) drawnAt(slot uint32, t sim.Time) sim.Vec {
 	if place := r.world.prog.Layout.Place; place != nil {
 		return place(r.ents.at(slot).id)
 	}
-	i, n := uint64(r.ents.at(slot).id)-1, uint64(r.world.dense)
-	side := layoutSide(r.world.dense)
+	i, n := uint64(r.ents.at(slot).id)-1, uint64(r.world.scenarioEntities)
+	side := layoutSide(r.world.scenarioEntities)
 	switch {
 	case i >= n: // spawned, so the id is a hash
 		return sim.Vec{X: side * float64(uint16(i)) / (1 << 16), Y: side * float64(uint16(i>>16)) / (1 << 16)}

@@ -7,9 +7,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// leastObservation is the minimum size of an encoded observation, in bytes. An observation frame is
-// a sequence of blocks, each with a region number, a count and that many observations.
-const leastObservation = 5*8 + 4 + 2 + 2 + 1 + 4
+// minObservationSize is the minimum size of an encoded observation, in bytes. An observation frame
+// is a sequence of blocks, each with a region number, a count and that many observations.
+const minObservationSize = 5*8 + 4 + 2 + 2 + 1 + 4
 
 func appendObservations(dst []byte, pending []pendingObs) []byte {
 	for _, p := range pending {
@@ -82,7 +82,7 @@ func (m *Merger) Take(from int, n uint64, data []byte) error {
 	d := &reader{data: data}
 	for len(d.data) > 0 && d.err == nil {
 		region := d.region(MaxRegions)
-		obs := make([]sim.Observation, 0, d.count(leastObservation))
+		obs := make([]sim.Observation, 0, d.count(minObservationSize))
 		for range cap(obs) {
 			o := d.observation(m.prog)
 			if d.err != nil {
@@ -100,7 +100,7 @@ func (m *Merger) Take(from int, n uint64, data []byte) error {
 		return fmt.Errorf("observations of member %d: %w", from, err)
 	}
 	m.received[from] = n
-	return m.hand()
+	return m.deliver()
 }
 
 // Floor announces that all events before at have run, and that their observations are in the first
@@ -114,7 +114,7 @@ func (m *Merger) Floor(at sim.Time, frames []uint64) error {
 		return nil
 	}
 	m.floor, m.frames = at, append(m.frames[:0], frames...)
-	return m.hand()
+	return m.deliver()
 }
 
 // Waiting returns the number of observations that the sink has not received yet.
@@ -123,8 +123,8 @@ func (m *Merger) Waiting() int { return m.waiting }
 // Done returns the time before which the sink has received all observations.
 func (m *Merger) Done() sim.Time { return m.done }
 
-// hand passes the observations before the floor to the sink, if all their frames have arrived.
-func (m *Merger) hand() error {
+// deliver passes the observations before the floor to the sink, if all their frames have arrived.
+func (m *Merger) deliver() error {
 	if m.frames == nil || m.floor <= m.done {
 		return nil
 	}

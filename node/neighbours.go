@@ -9,8 +9,8 @@ import (
 
 // This file implements the queries by which entities see one another.
 
-// looks is the state that a view keeps between queries.
-type looks struct {
+// queryState is the state that a view keeps between queries.
+type queryState struct {
 	query spatial.Query
 	// earth is set in an Earth space, where positions are expensive to compute. A query then leaves
 	// its centre to the scene, which may not need it.
@@ -62,7 +62,7 @@ func (r *region) Nearest(k int, kinds sim.KindSet) []sim.Seen {
 func (r *region) Within(box sim.Box, kinds sim.KindSet) []sim.Seen {
 	r.needSpace("Within")
 	w := r.world
-	if r.wants(clippedBox) {
+	if r.wantsWarning(clippedBox) {
 		if far := w.space.Farthest(r.Position(), box); far > w.limits.Range+w.tolerance {
 			r.warn(clippedBox, "Within was given a box that reaches %.4g m, but finds only what is within the range of %g m: "+
 				"raise Limits.Range or shrink the box", far, w.limits.Range)
@@ -87,14 +87,14 @@ func (r *region) untag(list []sim.Seen) []sim.Seen {
 func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 	v := r.view
 	v.advance(r.msg.Time)
-	if v.looks.event != r.events {
-		v.looks.event = r.events
+	if v.queries.event != r.events {
+		v.queries.event = r.events
 		v.scene.Release()
 	}
-	q := &v.looks.query
+	q := &v.queries.query
 	q.Now, q.Radius, q.Kinds, q.Self, q.FromSelf = r.msg.Time, radius, kinds, 0, false
 	if v.published(r.slot) {
-		q.Self, q.FromSelf = v.own(r.slot).handle, v.looks.earth && v.inScene(r.slot)
+		q.Self, q.FromSelf = v.own(r.slot).handle, v.queries.earth && v.inScene(r.slot)
 	}
 	if !q.FromSelf {
 		q.Center = v.position(r.slot, q.Now)
@@ -106,7 +106,7 @@ func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 // radius as the last event of its type.
 func (r *region) expectNear(radius float64) {
 	v := r.view
-	radii := &v.looks.radii
+	radii := &v.queries.radii
 	radii[int(r.msg.Event())%len(radii)] = radius
 	m := r.queue.upcoming()
 	if m == nil {

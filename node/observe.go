@@ -10,15 +10,15 @@ import (
 
 // obsBatch collects the observations of one region between two reports.
 type obsBatch struct {
-	_    apart
+	_    padding
 	obs  []sim.Observation
 	rows []byte
 	// spare holds empty lists, whose memory is likely to be in the cache.
 	spare sync.Pool
 }
 
-// hand returns the batch's observations and starts a new batch.
-func (b *obsBatch) hand() []sim.Observation {
+// take returns the batch's observations and starts a new batch.
+func (b *obsBatch) take() []sim.Observation {
 	if len(b.obs) == 0 {
 		return nil
 	}
@@ -32,7 +32,7 @@ func (b *obsBatch) hand() []sim.Observation {
 	return obs
 }
 
-// recycle makes a slice that hand returned available for reuse. Any goroutine may call it.
+// recycle makes a slice that take returned available for reuse. Any goroutine may call it.
 func (b *obsBatch) recycle(obs []sim.Observation) {
 	obs = obs[:0]
 	b.spare.Put(&obs)
@@ -69,7 +69,7 @@ func (r *region) observe(series uint16, op sim.Op, v float64, row []byte) {
 	o.Index, o.Series, o.Kind, o.Op = r.observed, series, r.self.kind, op
 	r.observed++
 	if len(r.obs.obs) >= fullObservations {
-		r.pause.Store(0)
+		r.sliceEnd.Store(0)
 	}
 }
 

@@ -21,8 +21,8 @@ type owned struct {
 	marks []marks
 	// count is the number of entities that have published.
 	count int
-	// boundaries holds the ghost lists, one after another.
-	boundaries []uint64
+	// ghostLists holds the ghost lists, one after another.
+	ghostLists []uint64
 	// words is the length of one ghost list in words; 0 if there is only one region.
 	words int
 	aside map[uint32]sim.Motion
@@ -71,9 +71,9 @@ func (o *owned) published(slot uint32) bool {
 	return int(slot) < len(o.marks) && o.marks[slot]&published != 0
 }
 
-// boundary returns the ghost list of the entity in a slot.
-func (o *owned) boundary(slot uint32) regionSet {
-	return o.boundaries[int(slot)*o.words:][:o.words]
+// ghostList returns the ghost list of the entity in a slot.
+func (o *owned) ghostList(slot uint32) regionSet {
+	return o.ghostLists[int(slot)*o.words:][:o.words]
 }
 
 // place sets the position of an entity that has not published, and resets its lead.
@@ -102,29 +102,30 @@ func (o *owned) setLead(slot uint32, lead float64) {
 	o.leads[slot] = float32(lead)
 }
 
-// enrol marks the entity in a slot as having published at time at, and enters it in the scene.
-func (v *view) enrol(slot uint32, id sim.EntityID, at sim.Time) {
+// markPublished marks the entity in a slot as having published at time at, and enters it in the
+// scene.
+func (v *view) markPublished(slot uint32, id sim.EntityID, at sim.Time) {
 	if n := int(slot) + 1; n > len(v.marks) {
 		more := n - len(v.marks)
 		v.marks = slices.Grow(v.marks, more)[:n]
-		v.boundaries = slices.Grow(v.boundaries, more*v.words)[:n*v.words]
+		v.ghostLists = slices.Grow(v.ghostLists, more*v.words)[:n*v.words]
 	}
 	v.count++
 	v.marks[slot] = published
 	*v.own(slot) = own{at: at, handle: v.scene.Enter(id)}
 }
 
-// adopt is like enrol, for an entity that published in another region.
+// adopt is like markPublished, for an entity that published in another region.
 func (v *view) adopt(slot uint32, id sim.EntityID, m *sim.Motion, at sim.Time, was marks) {
-	v.enrol(slot, id, at)
+	v.markPublished(slot, id, at)
 	v.marks[slot] |= was & (hidden | settled)
 	v.adopted = max(v.adopted, at.Add(v.world.lookahead))
-	v.keep(slot, m)
+	v.storeMotion(slot, m)
 }
 
-// keep stores m as the entity's latest motion, unless the scene already holds it. The comparison is
-// bitwise, so that -0 differs from 0.
-func (v *view) keep(slot uint32, m *sim.Motion) {
+// storeMotion stores m as the entity's latest motion, unless the scene already holds it. The
+// comparison is bitwise, so that -0 differs from 0.
+func (v *view) storeMotion(slot uint32, m *sim.Motion) {
 	type words [unsafe.Sizeof(sim.Motion{}) / 8]uint64
 	h := v.own(slot).handle
 	if there, _, _ := v.scene.Shown(h); v.scene.Visible(h) && *(*words)(unsafe.Pointer(m)) == *(*words)(unsafe.Pointer(&there)) {
@@ -147,7 +148,7 @@ func (o *owned) mark(slot uint32, m marks) {
 func (o *owned) drop(slot uint32) {
 	o.mark(slot, 0)
 	o.count--
-	clear(o.boundary(slot))
+	clear(o.ghostList(slot))
 }
 
 // unseen reports whether a published entity's latest motion is still in view.sent, and so not
@@ -180,16 +181,16 @@ func (v *view) position(slot uint32, t sim.Time) sim.Vec {
 	return v.world.space.Position(v.latest(slot), t)
 }
 
-// warm prefetches the view's data for the given slots. See region.warm.
-func (v *view) warm(slots []uint32) (sum uint32) {
-	handles := make([]spatial.Handle, 0, warmBatch)
+// prefetch loads the view's data for the given slots into the cache. See region.prefetch.
+func (v *view) prefetch(slots []uint32) (sum uint32) {
+	handles := make([]spatial.Handle, 0, prefetchBatch)
 	for _, slot := range slots {
 		if v.published(slot) {
 			own := v.own(slot)
 			handles = append(handles, own.handle)
 			sum += uint32(own.at) // the record may span two cache lines
 			if v.words > 0 {
-				sum += uint32(v.boundaries[int(slot)*v.words])
+				sum += uint32(v.ghostLists[int(slot)*v.words])
 			}
 		}
 	}

@@ -16,7 +16,7 @@ const stepEvery = 10 * time.Millisecond
 const horizonSpan = 100 * time.Millisecond
 
 // isPaced reports whether a pace or a pause limits the run.
-func (c *conductor) isPaced() bool { return c.pace.Line() != sim.Never }
+func (c *localRun) isPaced() bool { return c.pace.Line() != sim.Never }
 
 // Speed limits how fast a run advances. It does not affect results.
 type Speed struct {
@@ -45,54 +45,54 @@ func (s Speed) steps() <-chan time.Time {
 }
 
 // steer requests a new speed, which takes effect as soon as no region is running.
-func (c *conductor) steer(s Speed) {
+func (c *localRun) steer(s Speed) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	further := s.Paused && c.speed.Paused && !c.steered && (s.Until >= c.pace.Line() || c.isHeld())
+	further := s.Paused && c.speed.Paused && !c.speedPending && (s.Until >= c.pace.Line() || c.isHeld())
 	switch c.speed = s; {
-	case c.halted || c.over:
+	case c.interrupted || c.over:
 	case further: // only Until changes, so no region has to stop
 		c.pace.Lift(s.Until)
-		c.restrain()
+		c.updateCap()
 		c.changed()
 	default:
-		c.steered = true
+		c.speedPending = true
 		c.setHold(true)
 	}
 }
 
-// takeSpeed applies the requested speed, starting at the cut that capHere has set.
-func (c *conductor) takeSpeed() {
+// applySpeed applies the requested speed, starting at the cut that capHere has set.
+func (c *localRun) applySpeed() {
 	s := c.speed
-	c.pace = lbts.NewPace(s.factor(), max(c.goal, min(c.reached(), c.w.prog.End)), time.Since(c.begun))
+	c.pace = lbts.NewPace(s.factor(), max(c.goal, min(c.reached(), c.w.prog.End)), time.Since(c.started))
 	if s.Paused {
 		c.pace.Lift(s.Until)
 	}
 	c.spin = s.factor() == 0 && limits.Processors() >= c.workers
-	c.restrain()
+	c.updateCap()
 }
 
 // isHeld reports whether a pause has taken effect.
-func (c *conductor) isHeld() bool {
-	return c.speed.Paused && !c.steered && !c.hold && c.running == 0 && c.solver.Floor() >= c.pace.Line() && c.pace.Line() < c.w.prog.End
+func (c *localRun) isHeld() bool {
+	return c.speed.Paused && !c.speedPending && !c.hold && c.running == 0 && c.solver.Floor() >= c.pace.Line() && c.pace.Line() < c.w.prog.End
 }
 
-// step advances the pace to wall time now and updates the cap.
-func (c *conductor) step(now time.Duration) {
+// advancePace advances the pace to wall time now and updates the cap.
+func (c *localRun) advancePace(now time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.pace.Move(now, c.solver.Floor())
-	c.restrain()
+	c.updateCap()
 	c.changed()
 }
 
 // reached returns the floor, limited by the pace. In a paced run, time thus advances steadily even
 // through a long gap between events.
-func (c *conductor) reached() sim.Time { return min(c.solver.Floor(), c.pace.Line()) }
+func (c *localRun) reached() sim.Time { return min(c.solver.Floor(), c.pace.Line()) }
 
-// restrain sets the cap to the minimum of the next cut, the pace and the horizon.
-func (c *conductor) restrain() {
-	c.horizon.Move(time.Since(c.made), c.solver.Floor())
+// updateCap sets the cap to the minimum of the next cut, the pace and the horizon.
+func (c *localRun) updateCap() {
+	c.horizon.Move(time.Since(c.created), c.solver.Floor())
 	c.cap = min(c.goal, c.pace.Line(), c.horizon.Line())
 	c.solver.Cap(c.cap)
 }

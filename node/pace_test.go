@@ -32,9 +32,9 @@ func TestPace(t *testing.T) {
 
 // ticker returns a program with one event per second, whose wall time work gives.
 func ticker(t testing.TB, end sim.Duration, work func(at sim.Time) time.Duration) *sim.Program {
-	y := &play{Limits: sim.Limits{Lookahead: sim.Second}, Actors: []actor{{
-		Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
-		Cue: func(c *sim.Context, _ *part, _ *props, _ int64) {
+	y := &script{Limits: sim.Limits{Lookahead: sim.Second}, Actors: []actor{{
+		Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Second, 0) },
+		Cue: func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) {
 			time.Sleep(work(c.Now()))
 			c.Again(sim.Second)
 		}}, {}}}
@@ -65,16 +65,16 @@ func TestTooSlowForPace(t *testing.T) {
 func TestPacedCheckpoints(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		lonely := func() *sim.Program {
-			y := &play{Limits: sim.Limits{Lookahead: sim.Second}, Actors: []actor{{
-				Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Hour, 0) },
-				Cue:   func(c *sim.Context, _ *part, _ *props, _ int64) {}}, {}}}
+			y := &script{Limits: sim.Limits{Lookahead: sim.Second}, Actors: []actor{{
+				Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Hour, 0) },
+				Cue:   func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) {}}, {}}}
 			return y.program(t, 2*sim.Hour)
 		}
 		want := mustRun(t, lonely(), node.Options{})
-		s := &shelf{}
-		begun, asked := time.Now(), false
+		s := &memoryStore{}
+		started, asked := time.Now(), false
 		due := func() bool {
-			if asked || time.Since(begun) < 10*time.Second {
+			if asked || time.Since(started) < 10*time.Second {
 				return false
 			}
 			asked = true

@@ -17,7 +17,7 @@ type parcel struct {
 	// gone lists the ghosts that they must remove.
 	gone []goneFrom
 	// arrivals lists the entities that migrate to the receiver's regions.
-	arrivals []*packed
+	arrivals []*packedEntity
 	// remnants lists removed entities that are still visible. It is set only when the map changes.
 	remnants []*ghost
 }
@@ -37,19 +37,19 @@ type goneFrom struct {
 	id     sim.EntityID
 }
 
-// packed is an entity that migrates to a region of another member.
-type packed struct {
+// packedEntity is an entity that migrates to a region of another member.
+type packedEntity struct {
 	to     int
 	header entity
 	state  []byte
 	lead   float64
 	// The entity's position and latest publication.
-	marks    marks
-	motion   sim.Motion
-	anchor   sim.Vec
-	anchorAt sim.Time
-	boundary regionSet
-	events   []pendingEvent
+	marks     marks
+	motion    sim.Motion
+	anchor    sim.Vec
+	anchorAt  sim.Time
+	ghostList regionSet
+	events    []pendingEvent
 }
 
 // pendingEvent is an event that migrates with its receiver. Cancelled events migrate too, so that a
@@ -70,9 +70,9 @@ func (p *parcel) ghost(region int, comes bool, g *ghost) {
 }
 
 // pack copies an entity with its state and publication for a parcel, and frees the state.
-func (r *region) pack(slot uint32, to int) *packed {
+func (r *region) pack(slot uint32, to int) *packedEntity {
 	e := r.ents.at(slot)
-	a := &packed{to: to, header: *e, lead: r.view.lead(slot)}
+	a := &packedEntity{to: to, header: *e, lead: r.view.lead(slot)}
 	a.state = r.kinds[e.kind].store.Append(nil, e.state)
 	r.kinds[e.kind].store.Free(e.state)
 	if !r.view.published(slot) {
@@ -80,7 +80,7 @@ func (r *region) pack(slot uint32, to int) *packed {
 		return a
 	}
 	a.marks, a.motion, a.anchorAt = r.view.marks[slot], r.view.latest(slot), r.view.own(slot).at
-	a.anchor, a.boundary = r.view.position(slot, a.anchorAt), slices.Clone(r.view.boundary(slot))
+	a.anchor, a.ghostList = r.view.position(slot, a.anchorAt), slices.Clone(r.view.ghostList(slot))
 	return a
 }
 
@@ -113,7 +113,7 @@ func (p *parcel) append(dst []byte) []byte {
 	return dst
 }
 
-const leastGhost = 8 + 1 + 4
+const minGhostSize = 8 + 1 + 4
 
 func appendGhost(dst []byte, g *ghost) []byte {
 	dst = le.AppendUint64(dst, uint64(g.id))
@@ -132,7 +132,7 @@ func appendGhost(dst []byte, g *ghost) []byte {
 	return dst
 }
 
-func (a *packed) append(dst []byte) []byte {
+func (a *packedEntity) append(dst []byte) []byte {
 	e := &a.header
 	dst = le.AppendUint16(dst, uint16(a.to))
 	dst = le.AppendUint64(dst, uint64(e.id))
@@ -141,7 +141,7 @@ func (a *packed) append(dst []byte) []byte {
 	dst = le.AppendUint64(dst, e.seq)
 	dst = le.AppendUint64(dst, e.digest)
 	dst = le.AppendUint64(dst, uint64(e.last))
-	dst = le.AppendUint32(dst, e.zero)
+	dst = le.AppendUint32(dst, e.zeroDelays)
 	dst = le.AppendUint64(appendVec(dst, a.anchor), math.Float64bits(a.lead))
 	dst = appendBytes(dst, a.state)
 	dst = a.appendOwn(dst)
@@ -154,14 +154,14 @@ func (a *packed) append(dst []byte) []byte {
 	return dst
 }
 
-func (a *packed) appendOwn(dst []byte) []byte {
+func (a *packedEntity) appendOwn(dst []byte) []byte {
 	dst = append(dst, byte(a.marks&^aside))
 	if a.marks&published == 0 {
 		return dst
 	}
 	dst = appendMotion(dst, &a.motion)
 	dst = le.AppendUint64(dst, uint64(a.anchorAt))
-	for _, word := range a.boundary {
+	for _, word := range a.ghostList {
 		dst = le.AppendUint64(dst, word)
 	}
 	return dst
@@ -177,27 +177,27 @@ func (w *world) unpack(from int, data []byte, t sim.Time) error {
 			w.dir.set(id, makePlace(to, 0, 0))
 		}
 	}
-	for range d.count(leastGhost) {
+	for range d.count(minGhostSize) {
 		region, g := d.localRegion(w), w.readGhost(d)
 		if d.err != nil {
 			break
 		}
-		w.rs[region].view.welcome(g, t)
+		w.rs[region].view.addGhost(g, t)
 	}
 	for range d.count(10) {
 		region, id := d.localRegion(w), sim.EntityID(d.u64())
 		if d.err != nil {
 			break
 		}
-		w.rs[region].view.forget(id)
+		w.rs[region].view.dropGhost(id)
 	}
-	for range d.count(leastPacked) {
+	for range d.count(minPackedSize) {
 		if w.readPacked(d); d.err != nil {
 			break
 		}
 	}
 	var remnants []*ghost
-	for range d.count(leastGhost) {
+	for range d.count(minGhostSize) {
 		remnants = append(remnants, w.readGhost(d))
 	}
 	if d.err == nil && w.space != nil {
@@ -229,14 +229,14 @@ func (w *world) readGhost(d *reader) *ghost {
 	return g
 }
 
-const leastPacked = 2 + 8 + 2 + 4 + 8 + 8 + 8 + 4 + 24 + 8 + 4 + 1 + 4
+const minPackedSize = 2 + 8 + 2 + 4 + 8 + 8 + 8 + 4 + 24 + 8 + 4 + 1 + 4
 
 // readPacked decodes a migrating entity and adds it to its new local region.
 func (w *world) readPacked(d *reader) {
 	to := d.localRegion(w)
 	e := entity{id: sim.EntityID(d.u64()), kind: d.kind(len(w.prog.Kinds)), flags: flagLive}
 	rng := d.bytes()
-	e.seq, e.digest, e.last, e.zero = d.u64(), d.u64(), d.time(), d.u32()
+	e.seq, e.digest, e.last, e.zeroDelays = d.u64(), d.u64(), d.time(), d.u32()
 	pos, lead, state := d.vec(), d.float(), d.bytes()
 	if d.err != nil {
 		return
@@ -246,7 +246,7 @@ func (w *world) readPacked(d *reader) {
 		return
 	}
 	r := w.rs[to]
-	slot := r.settle(e.id, e.kind, pos)
+	slot := r.addEntity(e.id, e.kind, pos)
 	r.view.setLead(slot, lead)
 	n := r.ents.at(slot)
 	e.gen = n.gen
@@ -271,14 +271,14 @@ func (r *region) readOwn(d *reader, slot uint32, id sim.EntityID) {
 	}
 	motion := d.motion()
 	r.view.adopt(slot, id, &motion, d.time(), m)
-	for i := range r.view.boundary(slot) {
-		r.view.boundary(slot)[i] = d.u64()
+	for i := range r.view.ghostList(slot) {
+		r.view.ghostList(slot)[i] = d.u64()
 	}
 }
 
 // readEvents decodes and queues a migrating entity's pending events.
 func (r *region) readEvents(d *reader, at place) {
-	for range d.count(leastMessage) {
+	for range d.count(minMessageSize) {
 		var m sim.Message
 		blob, cancelled := d.message(&m)
 		if d.err != nil {
@@ -293,7 +293,7 @@ func (r *region) readEvents(d *reader, at place) {
 		}
 		r.queue.push(&m)
 		if cancelled {
-			r.queue.strike(eventID{m.Key, m.Seq}, m.Time)
+			r.queue.markCancelled(eventID{m.Key, m.Seq}, m.Time)
 		}
 	}
 }

@@ -49,14 +49,14 @@ type PartOptions struct {
 	Wake func()
 }
 
-// patience is how long workers wait for a higher bound when no grant covers a whole bucket.
-const patience = 300 * time.Microsecond
+// boundWait is how long workers wait for a higher bound when no grant covers a whole bucket.
+const boundWait = 300 * time.Microsecond
 
 // Part runs the regions that one member of a cluster owns, under grants from the coordinator. It
 // has the methods of control.Executor. They may be called while workers run, from one goroutine at
 // a time.
 type Part struct {
-	*crew
+	*scheduler
 	shape   control.Shape
 	options PartOptions
 	group   sync.WaitGroup
@@ -72,9 +72,9 @@ type Part struct {
 	// sent[i][j] is the earliest time stamp that local region i has sent to region j since its last
 	// report.
 	sent [][]sim.Time
-	// got[i][j] is the number of the last frame in which local region i has received from region j
-	// since its last report, or 0.
-	got [][]uint64
+	// receivedFrom[i][j] is the number of the last frame in which local region i has received from
+	// region j since its last report, or 0.
+	receivedFrom [][]uint64
 
 	// frames and received count, by member, the event frames sent and received.
 	frames, received []uint64
@@ -91,15 +91,15 @@ type Part struct {
 	flushedAt sim.Time
 	// granted is the wall time at which a bound was last raised.
 	granted time.Time
-	// staffed is set once Start has started the workers.
-	staffed bool
-	// alarm wakes the workers when they have waited long enough for a higher bound.
-	alarm *time.Timer
-	// overdue triggers a report of received frames, if nothing else has caused one in time.
-	overdue *time.Timer
+	// workersStarted is set once Start has started the workers.
+	workersStarted bool
+	// boundTimer wakes the workers when they have waited long enough for a higher bound.
+	boundTimer *time.Timer
+	// receiptTimer triggers a report of received frames, if nothing else has caused one in time.
+	receiptTimer *time.Timer
 	// restoring deduplicates publications that several members restore. It is nil after the
 	// restore.
-	restoring map[heardID]bool
+	restoring map[publicationID]bool
 	// cutting is the time of the cut in progress, or -1.
 	cutting  sim.Time
 	cuts     int
@@ -125,7 +125,7 @@ func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) 
 		}
 	}
 	if o.Observe || o.Trace {
-		options.Sink = observed{}
+		options.Sink = placeholderSink{}
 	}
 	if err := Check(p, options); err != nil {
 		return nil, err
@@ -138,18 +138,18 @@ func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) 
 		return nil, err
 	}
 	shape := w.shape(ctx)
-	if m.ahead, err = w.closed(ctx); err != nil {
+	if m.lookahead, err = w.closedMatrix(ctx); err != nil {
 		return nil, err
 	}
 	return newPart(w, shape, o), nil
 }
 
-// observed is a placeholder sink that only enables observations. A Part sends them to the recorder
-// instead.
-type observed struct{}
+// placeholderSink is a placeholder sink that only enables observations. A Part sends them to the
+// recorder instead.
+type placeholderSink struct{}
 
 // Observe implements sim.Sink.
-func (observed) Observe([]sim.Observation) error {
+func (placeholderSink) Observe([]sim.Observation) error {
 	return errors.New("internal error: a part hands its observations to the recording member")
 }
 
@@ -173,28 +173,28 @@ func newPart(w *world, shape control.Shape, o PartOptions) *Part {
 		p.options.Wake = func() {}
 	}
 	if p.options.Memory == nil {
-		p.options.Memory = newMemory{}
+		p.options.Memory = heapMemory{}
 	}
 	own := len(w.local())
 	workers := o.Workers
 	if workers == 0 {
 		workers = limits.Processors()
 	}
-	p.crew = newCrew(w, max(min(workers, own), 1), p)
+	p.scheduler = newScheduler(w, max(min(workers, own), 1), p)
 	// Several processes may share the processors, so a worker must not spin while it waits for a
 	// grant.
 	p.spin = false
-	p.turnEvents = o.TurnEvents
+	p.sliceEvents = o.TurnEvents
 	p.setCap(0)
 	if o.Checkpoints {
-		w.follow()
+		w.trackChanges()
 	}
 	p.next, p.bounds = make([]sim.Time, w.regions), make([]sim.Time, w.regions)
 	p.waits, p.dirty = make([][]lbts.Grant, w.regions), make([]bool, w.regions)
-	p.sent, p.got = make([][]sim.Time, w.regions), make([][]uint64, w.regions)
+	p.sent, p.receivedFrom = make([][]sim.Time, w.regions), make([][]uint64, w.regions)
 	for _, r := range p.own {
 		p.next[r.id] = r.next()
-		p.got[r.id] = make([]uint64, w.regions)
+		p.receivedFrom[r.id] = make([]uint64, w.regions)
 		p.sent[r.id] = make([]sim.Time, w.regions)
 		for j := range p.sent[r.id] {
 			p.sent[r.id][j] = sim.Never
@@ -212,7 +212,7 @@ func (p *Part) setCap(t sim.Time) { p.cap, _ = p.w.cutSchedule().Next(t, t) }
 
 // Start starts the workers.
 func (p *Part) Start() {
-	p.staffed = true
+	p.workersStarted = true
 	p.start(&p.group)
 }
 
@@ -220,7 +220,7 @@ func (p *Part) Start() {
 func (p *Part) Stop() {
 	p.stop()
 	p.mu.Lock()
-	for _, t := range []*time.Timer{p.alarm, p.overdue} {
+	for _, t := range []*time.Timer{p.boundTimer, p.receiptTimer} {
 		if t != nil {
 			t.Stop()
 		}
@@ -237,13 +237,13 @@ func (p *Part) Turn() bool {
 	i, bound := p.choose(0)
 	if i < 0 {
 		if p.hold {
-			p.governor.held()
+			p.grants.held()
 		} else {
-			p.governor.idle()
+			p.grants.idle()
 		}
 		return false
 	}
-	p.turn(i, bound)
+	p.runSlice(i, bound)
 	return true
 }
 
@@ -254,33 +254,33 @@ func (p *Part) Shape() control.Shape {
 	return s
 }
 
-// effective implements governor.
+// effective implements grantSource.
 func (p *Part) effective(i int) sim.Time { return p.next[i] }
 
-// bound implements governor.
+// bound implements grantSource.
 func (p *Part) bound(i int) sim.Time { return p.bounds[i] }
 
-// delivered implements governor.
+// delivered implements grantSource.
 func (p *Part) delivered(_, to int, least sim.Time) {
 	if least < p.next[to] {
 		p.next[to] = least
-		p.mark(to)
+		p.markDirty(to)
 	}
 }
 
-// mark notes that a region has something to report.
-func (p *Part) mark(i int) {
+// markDirty notes that a region has something to report.
+func (p *Part) markDirty(i int) {
 	p.dirty[i] = true
 	p.changes = true
 }
 
-// settled implements governor.
-func (p *Part) settled(r *region, next sim.Time) {
+// report implements grantSource.
+func (p *Part) report(r *region, next sim.Time) {
 	if r.failure != nil && r.stopped() {
 		next = max(next, r.failure.Time.Add(1)) // the region will run nothing more up to that time
 	}
 	p.next[r.id] = next
-	p.mark(r.id)
+	p.markDirty(r.id)
 	p.stopAsked = p.stopAsked || r.stopAsked
 	for m, piece := range r.pieces {
 		if piece == nil || len(piece.data) == 0 {
@@ -298,7 +298,7 @@ func (p *Part) settled(r *region, next sim.Time) {
 	}
 }
 
-// idle implements governor. No region can run until a grant or a frame arrives.
+// idle implements grantSource. No region can run until a grant or a frame arrives.
 func (p *Part) idle() bool {
 	if p.changes || p.npending > 0 {
 		p.options.Wake()
@@ -306,21 +306,21 @@ func (p *Part) idle() bool {
 	return true
 }
 
-// held implements governor.
+// held implements grantSource.
 func (p *Part) held() { p.options.Wake() }
 
-// eager implements governor. Adding an event to an open bucket is more expensive than adding it
+// eager implements grantSource. Adding an event to an open bucket is more expensive than adding it
 // beforehand, and a higher bound is usually on its way, so a Part waits briefly for one. If buckets
 // are small compared with the lookahead, some region of the run always has a whole bucket before
 // its bound, unless the pace or the horizon caps it.
 func (p *Part) eager(r *region) bool {
-	if !p.staffed || p.running == 0 && r.queue.width() > p.w.lookahead/2 || time.Since(p.granted) >= patience {
+	if !p.workersStarted || p.running == 0 && r.queue.width() > p.w.lookahead/2 || time.Since(p.granted) >= boundWait {
 		return true
 	}
-	if p.alarm == nil {
-		p.alarm = time.AfterFunc(patience, func() {
+	if p.boundTimer == nil {
+		p.boundTimer = time.AfterFunc(boundWait, func() {
 			p.mu.Lock()
-			p.alarm = nil
+			p.boundTimer = nil
 			p.changed()
 			p.mu.Unlock()
 		})
@@ -352,7 +352,7 @@ func (p *Part) Grant(grants []lbts.Grant) error {
 func (p *Part) accept(g lbts.Grant) {
 	switch {
 	case g.Bound <= p.bounds[g.Region]:
-	case p.counts(g):
+	case p.needsMet(g):
 		p.bounds[g.Region] = g.Bound
 		p.granted = time.Now()
 	default:
@@ -361,8 +361,8 @@ func (p *Part) accept(g lbts.Grant) {
 	}
 }
 
-// counts reports whether all batches that a grant needs have arrived.
-func (p *Part) counts(g lbts.Grant) bool {
+// needsMet reports whether all batches that a grant needs have arrived.
+func (p *Part) needsMet(g lbts.Grant) bool {
 	for _, n := range g.Needs {
 		if p.received[p.w.members.owner[n.From]] < n.Batch {
 			return false
@@ -371,8 +371,8 @@ func (p *Part) counts(g lbts.Grant) bool {
 	return true
 }
 
-// reconsider retries the grants that are waiting for batches.
-func (p *Part) reconsider() {
+// retryGrants retries the grants that are waiting for batches.
+func (p *Part) retryGrants() {
 	for _, r := range p.own {
 		waits := p.waits[r.id]
 		if len(waits) == 0 {
@@ -413,30 +413,31 @@ func (p *Part) Receive(from int, n uint64, data []byte) error {
 	for _, a := range list {
 		more = more || a.published
 		p.next[a.to] = min(p.next[a.to], a.least)
-		p.got[a.to][a.from] = n
+		p.receivedFrom[a.to][a.from] = n
 		p.dirty[a.to] = true
 	}
 	for _, region := range births {
 		for _, r := range p.own {
-			p.got[r.id][region] = n
+			p.receivedFrom[r.id][region] = n
 			p.dirty[r.id] = true
 		}
 	}
-	p.reconsider()
-	p.receipt(more)
+	p.retryGrants()
+	p.scheduleReceipt(more)
 	p.changed()
 	return nil
 }
 
-// receipt schedules the report of a received frame. The coordinator learns of the frame from its
-// sender, and counts the frame's earliest time stamp until the receiver reports. If the frame holds
-// only events, the receiver's next event time includes that time stamp too, so the report cannot
-// raise any bound and may be delayed. It is sent at once if the frame holds more than events, or if
-// all local regions are at the cap, where a cut waits for empty channels. The delay is always
-// short, because the Part cannot foresee the cuts that the coordinator forces for a checkpoint.
-func (p *Part) receipt(more bool) {
+// scheduleReceipt schedules the report of a received frame. The coordinator learns of the frame
+// from its sender, and counts the frame's earliest time stamp until the receiver reports. If the
+// frame holds only events, the receiver's next event time includes that time stamp too, so the
+// report cannot raise any bound and may be delayed. It is sent at once if the frame holds more than
+// events, or if all local regions are at the cap, where a cut waits for empty channels. The delay
+// is always short, because the Part cannot foresee the cuts that the coordinator forces for a
+// checkpoint.
+func (p *Part) scheduleReceipt(more bool) {
 	for _, r := range p.own {
-		if !more && p.staffed && p.next[r.id] < p.cap {
+		if !more && p.workersStarted && p.next[r.id] < p.cap {
 			p.receiptLater()
 			return
 		}
@@ -450,13 +451,13 @@ func (p *Part) receipt(more bool) {
 // receiptLater starts a timer that triggers a report of received frames, unless one is sent before
 // it fires.
 func (p *Part) receiptLater() {
-	if p.overdue != nil {
+	if p.receiptTimer != nil {
 		return
 	}
-	p.overdue = time.AfterFunc(flushAfter, func() {
+	p.receiptTimer = time.AfterFunc(flushAfter, func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.overdue = nil
+		p.receiptTimer = nil
 		for _, r := range p.own {
 			p.changes = p.changes || p.dirty[r.id]
 		}
@@ -499,8 +500,8 @@ func (p *Part) State() (list []control.RegionState) {
 func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.barred = true; p.slicing > 0 {
-		p.calm()
+	if p.captureBlocked = true; p.reserved > 0 {
+		p.waitForCapture()
 	}
 	if p.running > 0 || p.cutting >= 0 {
 		return nil, fmt.Errorf("internal error: cut at %v while %d regions run and the cut at %v is under way", t, p.running, p.cutting)
@@ -524,8 +525,8 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 }
 
 // takeInbox applies the batches in r's inbox and empties it.
-func (c *crew) takeInbox(r *region) {
-	r.takeIn(c.inbox[r.id])
+func (c *scheduler) takeInbox(r *region) {
+	r.applyBatches(c.inbox[r.id])
 	c.spare = append(c.spare, c.inbox[r.id]...)
 	c.inbox[r.id] = c.inbox[r.id][:0]
 }
@@ -550,19 +551,19 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 	}
 	p.setCap(p.cutting)
 	p.cutting = -1
-	p.barred = false
+	p.captureBlocked = false
 	p.cuts++
 	if !p.remapping.IsZero() {
 		p.balanced.add(p.leaving, time.Since(p.remapping))
 		p.remapping = time.Time{}
 	}
 	p.changed()
-	return p.lookAgain(), nil
+	return p.refreshRegions(), nil
 }
 
-// lookAgain refreshes the statistics and next event times after a cut or restore has changed the
-// local regions. It returns those times.
-func (p *Part) lookAgain() (list []sim.Time) {
+// refreshRegions refreshes the statistics and next event times after a cut or restore has changed
+// the local regions. It returns those times.
+func (p *Part) refreshRegions() (list []sim.Time) {
 	p.recount()
 	for _, r := range p.own {
 		p.next[r.id] = r.next()
@@ -571,9 +572,9 @@ func (p *Part) lookAgain() (list []sim.Time) {
 	return list
 }
 
-// calm waits until the capture has no region reserved.
-func (c *crew) calm() {
-	for c.slicing > 0 {
+// waitForCapture waits until the capture has no region reserved.
+func (c *scheduler) waitForCapture() {
+	for c.reserved > 0 {
 		c.sleep()
 	}
 }

@@ -42,7 +42,7 @@ func (p *Part) Restore(ctx context.Context, regions []RegionChunks, yield func(t
 	// TakeRestored.
 	do := func(step func() error) error {
 		p.mu.Lock()
-		x.heard = p.heard()
+		x.seenPublications = p.restoredPublications()
 		err := step()
 		pieces := x.pieces()
 		p.mu.Unlock()
@@ -64,9 +64,9 @@ func (p *Part) Restore(ctx context.Context, regions []RegionChunks, yield func(t
 	})
 }
 
-func (p *Part) heard() map[heardID]bool {
+func (p *Part) restoredPublications() map[publicationID]bool {
 	if p.restoring == nil {
-		p.restoring = map[heardID]bool{}
+		p.restoring = map[publicationID]bool{}
 	}
 	return p.restoring
 }
@@ -78,7 +78,7 @@ func (p *Part) TakeRestored(from int, data []byte) error {
 	if p.options.Restore == nil {
 		return fmt.Errorf("internal error: member %d restores for a part that begins with the scenario", from)
 	}
-	return p.w.takeGiven(p.heard(), from, data, p.options.Restore.At)
+	return p.w.applyRestorePiece(p.restoredPublications(), from, data, p.options.Restore.At)
 }
 
 // EndRestore ends a restore after all pieces from all members have been applied. A cut at the
@@ -94,7 +94,7 @@ func (p *Part) EndRestore() error {
 	p.w.finishRestore(at)
 	p.setCap(at)
 	p.stopAsked = p.w.past.stop
-	if lead := p.w.past.warnings.lead; lead > p.w.mostLead {
+	if lead := p.w.past.warnings.lead; lead > p.w.maxLead {
 		p.failure, p.changes = overshoot(lead, at), true // the jump may not be visible yet
 	}
 	for _, r := range p.own {
@@ -102,6 +102,6 @@ func (p *Part) EndRestore() error {
 			return fmt.Errorf("the checkpoint at %v holds an event for region %d at %v", at, r.id, next)
 		}
 	}
-	p.lookAgain()
+	p.refreshRegions()
 	return nil
 }

@@ -16,16 +16,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// checkpointed is a troupe that takes checkpoints at its cuts, and writes them in batches while it
-// continues to run.
+// checkpointed is a testCluster that takes checkpoints at its cuts, and writes them in batches
+// while it continues to run.
 type checkpointed struct {
-	*troupe
-	shelf *shelf
+	*testCluster
+	shelf *memoryStore
 	got   *tape
 	// odds is the probability that a cut takes a checkpoint.
 	odds float64
 	// open is the checkpoint being written, if any.
-	open *kept
+	open *memoryCheckpoint
 	left int
 	bad  bool
 }
@@ -36,7 +36,7 @@ func (c *checkpointed) cutEnded(at sim.Time) {
 	}
 	c.must(c.merger.Floor(at, c.nextObs))
 	n := c.shelf.next()
-	k := &kept{number: n, at: at, chunks: map[int][]chunkOf{}, lines: len(c.got.lines)}
+	k := &memoryCheckpoint{number: n, at: at, chunks: map[int][]chunkOf{}, lines: len(c.got.lines)}
 	c.open, c.left, c.bad = k, len(c.parts), c.rand.Bernoulli(0.2)
 	var captures []*node.Capture
 	for _, p := range c.parts {
@@ -77,16 +77,17 @@ func (c *checkpointed) written(captures []*node.Capture) {
 	c.open = nil
 }
 
-// restored returns a troupe that resumes from a checkpoint. Each member reads some of its regions.
-func restored(t *testing.T, seed uint64, members, each int, s *shelf, k *kept, sink sim.Sink) *troupe {
-	c := newTroupeOf(t, seed, members, each, func() *sim.Program { return tameProgram(t, seed) }, sink, func(_ int, o *node.PartOptions) {
+// restored returns a testCluster that resumes from a checkpoint. Each member reads some of its
+// regions.
+func restored(t *testing.T, seed uint64, members, each int, s *memoryStore, k *memoryCheckpoint, sink sim.Sink) *testCluster {
+	c := newTestClusterWith(t, seed, members, each, func() *sim.Program { return tameProgram(t, seed) }, sink, func(_ int, o *node.PartOptions) {
 		o.Restore = &node.RestoredFrom{At: k.at}
 	})
 	c.restore(s, k)
 	return c
 }
 
-func (c *troupe) restore(s *shelf, k *kept) {
+func (c *testCluster) restore(s *memoryStore, k *memoryCheckpoint) {
 	members := len(c.parts)
 	given := make([][][]byte, members*members)
 	for m, p := range c.parts {
@@ -127,10 +128,10 @@ func TestPartsResume(t *testing.T) {
 	for seed := range uint64(seeds) {
 		want := runReference(tameProgram(t, seed))
 		got := &tape{}
-		s := &shelf{}
+		s := &memoryStore{}
 		members := 1 + int(seed%3)
 		c := &checkpointed{shelf: s, got: got, odds: 0.7}
-		c.troupe = newTroupeOf(t, seed, members, 2, func() *sim.Program { return tameProgram(t, seed) }, got, func(_ int, o *node.PartOptions) {
+		c.testCluster = newTestClusterWith(t, seed, members, 2, func() *sim.Program { return tameProgram(t, seed) }, got, func(_ int, o *node.PartOptions) {
 			o.Checkpoints = true
 		})
 		c.after = c.cutEnded
@@ -166,7 +167,7 @@ func TestPartsResume(t *testing.T) {
 // panic.
 func FuzzSavedChunk(f *testing.F) {
 	const seed = 4
-	s := &shelf{}
+	s := &memoryStore{}
 	for _, c := range []uint64{seed, 18} {
 		out, err := node.RunPatient(context.Background(), tameProgram(f, c), node.Options{Regions: 2, Checkpoints: &node.Checkpoints{
 			Every: 3 * sim.Second, Number: s.next, Save: func(k *node.Capture, _ []byte) error { return s.save(k, 0, false) },

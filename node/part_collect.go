@@ -27,11 +27,11 @@ type Memory interface {
 	Give(frame []byte)
 }
 
-// newMemory is a Memory that allocates a buffer for each frame.
-type newMemory struct{}
+// heapMemory is a Memory that allocates a buffer for each frame.
+type heapMemory struct{}
 
-func (newMemory) Take(n int) []byte { return make([]byte, 0, n) }
-func (newMemory) Give([]byte)       {}
+func (heapMemory) Take(n int) []byte { return make([]byte, 0, n) }
+func (heapMemory) Give([]byte)       {}
 
 // Collect returns the frames, reports and observations that have accumulated since the last call.
 func (p *Part) Collect() control.Collected {
@@ -39,7 +39,7 @@ func (p *Part) Collect() control.Collected {
 	c := control.Collected{
 		Busy: p.running > 0, Changed: p.changes, StopAsked: p.stopAsked, Fault: p.fault,
 	}
-	outgoing := p.number(&c)
+	outgoing := p.numberFrames(&c)
 	if p.changes {
 		c.Reports = p.reports()
 		p.changes = false
@@ -58,7 +58,7 @@ func (p *Part) Collect() control.Collected {
 	c.Events = p.w.past.events
 	p.mu.Unlock()
 	for _, r := range p.own {
-		c.Events += r.shownEvents.Load()
+		c.Events += r.progressEvents.Load()
 	}
 	for i := range c.Batches {
 		frame := join(outgoing[i])
@@ -69,9 +69,9 @@ func (p *Part) Collect() control.Collected {
 	return c
 }
 
-// number assigns numbers to the outgoing event frames, adds them to c, and returns the pieces of
-// each.
-func (p *Part) number(c *control.Collected) (outgoing [][]*piece) {
+// numberFrames assigns numbers to the outgoing event frames, adds them to c, and returns the pieces
+// of each.
+func (p *Part) numberFrames(c *control.Collected) (outgoing [][]*piece) {
 	for m, pieces := range p.outgoing {
 		if len(pieces) == 0 {
 			continue
@@ -92,7 +92,7 @@ func join(pieces []*piece) []byte {
 	for _, p := range pieces[1:] {
 		frame = append(frame, p.data[control.FrameRoom:]...)
 	}
-	first.data, first.gave = nil, len(frame)
+	first.data, first.lastFrameSize = nil, len(frame)
 	return frame
 }
 
@@ -111,10 +111,10 @@ func (p *Part) reports() (list []lbts.Report) {
 				p.sent[i][j] = sim.Never
 			}
 		}
-		for j, n := range p.got[i] {
+		for j, n := range p.receivedFrom[i] {
 			if n > 0 {
 				report.Received = append(report.Received, lbts.Received{From: j, Batch: n})
-				p.got[i][j] = 0
+				p.receivedFrom[i][j] = 0
 			}
 		}
 		list = append(list, report)
@@ -160,7 +160,7 @@ func (p *Part) recycle(outgoing [][]*piece) {
 		for _, piece := range pieces {
 			piece.data, piece.sent = piece.data[:0], piece.sent[:0]
 			if piece.data == nil {
-				piece.data = p.options.Memory.Take(piece.gave + piece.gave/8)
+				piece.data = p.options.Memory.Take(piece.lastFrameSize + piece.lastFrameSize/8)
 			}
 		}
 		p.spares = append(p.spares, pieces...)

@@ -11,9 +11,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// troupe simulates a cluster on one thread: the Parts of one run, links that deliver in order at
-// random moments, and a minimal coordinator around an lbts.Solver.
-type troupe struct {
+// testCluster simulates a cluster on one thread: the Parts of one run, links that deliver in order
+// at random moments, and a minimal coordinator around an lbts.Solver.
+type testCluster struct {
 	t      testing.TB
 	rand   *sim.Rand
 	parts  []*node.Part
@@ -45,19 +45,19 @@ type troupe struct {
 	keep func(sort string, data []byte)
 }
 
-func (c *troupe) show(sort string, to int, data []byte) {
+func (c *testCluster) show(sort string, to int, data []byte) {
 	if c.keep != nil && to == 0 {
 		c.keep(sort, data)
 	}
 }
 
-func newTroupe(t testing.TB, seed uint64, members, each int, program func() *sim.Program, sink sim.Sink) *troupe {
-	return newTroupeOf(t, seed, members, each, program, sink, func(int, *node.PartOptions) {})
+func newTestCluster(t testing.TB, seed uint64, members, each int, program func() *sim.Program, sink sim.Sink) *testCluster {
+	return newTestClusterWith(t, seed, members, each, program, sink, func(int, *node.PartOptions) {})
 }
 
-func newTroupeOf(t testing.TB, seed uint64, members, each int, program func() *sim.Program, sink sim.Sink, adjust func(m int, o *node.PartOptions)) *troupe {
+func newTestClusterWith(t testing.TB, seed uint64, members, each int, program func() *sim.Program, sink sim.Sink, adjust func(m int, o *node.PartOptions)) *testCluster {
 	r := sim.NewRand(seed, 1234)
-	c := &troupe{t: t, rand: &r, nextObs: make([]uint64, members)}
+	c := &testCluster{t: t, rand: &r, nextObs: make([]uint64, members)}
 	for m := range members {
 		for range each {
 			c.owner = append(c.owner, m)
@@ -85,18 +85,18 @@ func newTroupeOf(t testing.TB, seed uint64, members, each int, program func() *s
 	return c
 }
 
-func (c *troupe) open() {
+func (c *testCluster) open() {
 	c.newSolver()
 	c.reopen(0)
 }
 
-func (c *troupe) newSolver() {
+func (c *testCluster) newSolver() {
 	s, err := lbts.New(c.matrix())
 	c.must(err)
 	c.solver = s
 }
 
-func (c *troupe) matrix() *lbts.Matrix {
+func (c *testCluster) matrix() *lbts.Matrix {
 	n := len(c.owner)
 	m := lbts.NewMatrix(n)
 	for to := range n {
@@ -115,7 +115,7 @@ func (c *troupe) matrix() *lbts.Matrix {
 }
 
 // nexts lists the next event of every region.
-func (c *troupe) nexts() (next []sim.Time) {
+func (c *testCluster) nexts() (next []sim.Time) {
 	for _, p := range c.parts {
 		for _, s := range p.State() {
 			next = append(next, s.Next)
@@ -124,14 +124,14 @@ func (c *troupe) nexts() (next []sim.Time) {
 	return next
 }
 
-func (c *troupe) must(err error) {
+func (c *testCluster) must(err error) {
 	if err != nil {
 		c.t.Helper()
 		c.t.Fatal(err)
 	}
 }
 
-func (c *troupe) reopen(at sim.Time) {
+func (c *testCluster) reopen(at sim.Time) {
 	c.shape = c.parts[0].Shape()
 	c.must(c.solver.Reopen(at, c.matrix(), c.nexts()))
 	c.cap, c.stopAt = lbts.Cuts{Regions: len(c.owner), End: c.shape.End, Every: c.shape.CutEvery, StopEvery: c.shape.StopEvery}.Next(at, at)
@@ -139,7 +139,7 @@ func (c *troupe) reopen(at sim.Time) {
 }
 
 // grant queues new grants for the regions.
-func (c *troupe) grant() {
+func (c *testCluster) grant() {
 	if c.hop > 0 {
 		return
 	}
@@ -156,7 +156,7 @@ func (c *troupe) grant() {
 }
 
 // flush collects what a part has to send and to report.
-func (c *troupe) flush(m int) {
+func (c *testCluster) flush(m int) {
 	n := len(c.parts)
 	got := c.parts[m].Collect()
 	c.must(got.Fault)
@@ -187,7 +187,7 @@ func failedEvent(f *control.Failure) *sim.Message {
 }
 
 // step performs one random action, and reports whether there may be more to do.
-func (c *troupe) step() bool {
+func (c *testCluster) step() bool {
 	link := slices.IndexFunc(c.links, func(l []func()) bool { return len(l) > 0 })
 	pick := func(n int) int { return int(c.rand.IntN(int64(n))) }
 	switch what := pick(4); {
@@ -219,7 +219,7 @@ func (c *troupe) step() bool {
 }
 
 // settle runs until no region can run and nothing is in flight.
-func (c *troupe) settle() {
+func (c *testCluster) settle() {
 	for quiet := 0; quiet < 1; {
 		for c.step() {
 		}
@@ -240,16 +240,16 @@ func (c *troupe) settle() {
 }
 
 // run runs a model that does not fail.
-func (c *troupe) run() *node.Outcome {
-	out := c.play()
+func (c *testCluster) run() *node.Outcome {
+	out := c.tryRun()
 	if out == nil {
 		c.t.Fatalf("failure %v, hop %g", c.failure, c.hop)
 	}
 	return out
 }
 
-// play runs to the end and returns the outcome, or nil after a failure or a long jump.
-func (c *troupe) play() *node.Outcome {
+// tryRun runs to the end and returns the outcome, or nil after a failure or a long jump.
+func (c *testCluster) tryRun() *node.Outcome {
 	for {
 		c.settle()
 		floor, end := c.solver.Floor(), c.shape.End
@@ -271,7 +271,7 @@ func (c *troupe) play() *node.Outcome {
 	}
 }
 
-func (c *troupe) cut(at sim.Time) {
+func (c *testCluster) cut(at sim.Time) {
 	c.cuts++
 	if c.before != nil {
 		c.before()
@@ -301,7 +301,7 @@ func (c *troupe) cut(at sim.Time) {
 	c.reopen(at)
 }
 
-func (c *troupe) finish(at sim.Time, how control.Ending) *node.Outcome {
+func (c *testCluster) finish(at sim.Time, how control.Ending) *node.Outcome {
 	c.must(c.merger.Floor(at, c.nextObs))
 	for len(c.also) > 0 {
 		if !c.also[0]() {

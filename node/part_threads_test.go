@@ -14,21 +14,21 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// ensemble runs the Parts of a troupe with real workers. Each member and the coordinator has a
-// goroutine, and they communicate through queues. Only the network is missing.
-type ensemble struct {
-	*troupe
-	members []*mailbox
-	center  *mailbox
-	atCap   chan sim.Time
-	frames  atomic.Int64
-	grants  int
-	// told is set once the floor has been sent on atCap.
-	told bool
+// threadedCluster runs the Parts of a testCluster with real workers. Each member and the
+// coordinator has a goroutine, and they communicate through queues. Only the network is missing.
+type threadedCluster struct {
+	*testCluster
+	members     []*mailbox
+	coordinator *mailbox
+	atCap       chan sim.Time
+	frames      atomic.Int64
+	grants      int
+	// capSignalled is set once the floor has been sent on atCap.
+	capSignalled bool
 }
 
 // must panics on an error, since a goroutine that exited alone would leave the others waiting.
-func (e *ensemble) must(err error) {
+func (e *threadedCluster) must(err error) {
 	if err != nil {
 		panic(err)
 	}
@@ -66,12 +66,12 @@ func (b *mailbox) take() []func() {
 	return todo
 }
 
-func newEnsemble(t testing.TB, members, each int, program func() *sim.Program, sink sim.Sink, observe bool) *ensemble {
-	e := &ensemble{center: newMailbox(), atCap: make(chan sim.Time, 1)}
+func newThreadedCluster(t testing.TB, members, each int, program func() *sim.Program, sink sim.Sink, observe bool) *threadedCluster {
+	e := &threadedCluster{coordinator: newMailbox(), atCap: make(chan sim.Time, 1)}
 	for range members {
 		e.members = append(e.members, newMailbox())
 	}
-	e.troupe = newTroupeOf(t, 1, members, each, program, sink, func(m int, o *node.PartOptions) {
+	e.testCluster = newTestClusterWith(t, 1, members, each, program, sink, func(m int, o *node.PartOptions) {
 		o.Wake = func() {
 			e.members[m].wake.Store(true)
 			e.members[m].ring()
@@ -82,7 +82,7 @@ func newEnsemble(t testing.TB, members, each int, program func() *sim.Program, s
 }
 
 // run runs to the end and returns the outcome and how long the events took.
-func (e *ensemble) run() (*node.Outcome, time.Duration) {
+func (e *threadedCluster) run() (*node.Outcome, time.Duration) {
 	var group sync.WaitGroup
 	quit := make(chan struct{})
 	loop := func(b *mailbox, after func()) {
@@ -109,18 +109,18 @@ func (e *ensemble) run() (*node.Outcome, time.Duration) {
 			})
 		})
 	}
-	group.Go(func() { loop(e.center, e.solve) })
+	group.Go(func() { loop(e.coordinator, e.solve) })
 	e.late = nil
-	e.center.put(func() {})
+	e.coordinator.put(func() {})
 	for {
 		floor := <-e.atCap
 		if min(e.cap, floor) >= e.shape.End {
 			break
 		}
 		done := make(chan struct{})
-		e.center.put(func() {
+		e.coordinator.put(func() {
 			e.cut(floor)
-			e.told = false
+			e.capSignalled = false
 			close(done)
 		})
 		<-done
@@ -135,7 +135,7 @@ func (e *ensemble) run() (*node.Outcome, time.Duration) {
 	return e.finish(e.shape.End, control.EndReached), elapsed
 }
 
-func (e *ensemble) send(m int) {
+func (e *threadedCluster) send(m int) {
 	got := e.parts[m].Collect()
 	e.must(got.Fault)
 	for _, b := range got.Batches {
@@ -143,17 +143,17 @@ func (e *ensemble) send(m int) {
 		e.members[b.To].put(func() { e.must(e.parts[b.To].Receive(m, b.Number, b.Data)) })
 	}
 	if got.Observations != nil {
-		e.center.put(func() {
+		e.coordinator.put(func() {
 			e.nextObs[m]++
 			e.must(e.merger.Take(m, e.nextObs[m], got.Observations))
 		})
 	}
 	if got.Changed {
-		e.center.put(func() { e.must(e.solver.ReportAll(got.Reports)) })
+		e.coordinator.put(func() { e.must(e.solver.ReportAll(got.Reports)) })
 	}
 }
 
-func (e *ensemble) sendNow(m int) {
+func (e *threadedCluster) sendNow(m int) {
 	if got := e.parts[m].Collect(); got.Observations != nil {
 		e.nextObs[m]++
 		e.must(e.merger.Take(m, e.nextObs[m], got.Observations))
@@ -161,11 +161,11 @@ func (e *ensemble) sendNow(m int) {
 }
 
 // solve sends the grants that let a region advance.
-func (e *ensemble) solve() {
+func (e *threadedCluster) solve() {
 	e.late = nil
 	if floor := e.solver.Floor(); floor >= e.cap && e.solver.Drained() {
-		if !e.told {
-			e.told = true
+		if !e.capSignalled {
+			e.capSignalled = true
 			e.atCap <- floor
 		}
 		return
@@ -188,7 +188,7 @@ func (e *ensemble) solve() {
 	}
 }
 
-func (c *troupe) given(i int) sim.Time {
+func (c *testCluster) given(i int) sim.Time {
 	if c.last == nil {
 		c.last = make([]sim.Time, len(c.owner))
 	}
@@ -205,7 +205,7 @@ func TestPartsWithWorkers(t *testing.T) {
 	for seed := range seeds {
 		want := runReference(tameProgram(t, seed))
 		got := &tape{}
-		e := newEnsemble(t, 3, 2, func() *sim.Program { return tameProgram(t, seed) }, got, true)
+		e := newThreadedCluster(t, 3, 2, func() *sim.Program { return tameProgram(t, seed) }, got, true)
 		out, _ := e.run()
 		if out.Digest != want.digest || out.Events != want.events {
 			t.Errorf("seed %d: digest %x after %d events; reference %x, %d", seed, out.Digest, out.Events, want.digest, want.events)
@@ -225,7 +225,7 @@ func BenchmarkPHOLDParts(b *testing.B) {
 			for range b.N {
 				_, one := runPHOLD(b, n, pholdEnd(n), node.Options{Regions: 4, Workers: 2})
 				runtime.GC()
-				e := newEnsemble(b, 4, 1, func() *sim.Program { return pholdProgram(b, n, pholdEnd(n)) }, nil, false)
+				e := newThreadedCluster(b, 4, 1, func() *sim.Program { return pholdProgram(b, n, pholdEnd(n)) }, nil, false)
 				runtime.GC()
 				out, elapsed := e.run()
 				rate := float64(out.Events-uint64(n)) / elapsed.Seconds()

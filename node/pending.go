@@ -42,9 +42,9 @@ const sentPageSize = 128
 
 type sentPage [sentPageSize]publication
 
-// sent is a FIFO queue of the region's own publications, which are made in time order. They are
-// numbered consecutively, and the queue holds those in [head, tail).
-type sent struct {
+// sentQueue is a FIFO queue of the region's own publications, which are made in time order. They
+// are numbered consecutively, and the queue holds those in [head, tail).
+type sentQueue struct {
 	// pages is a ring whose size is a power of two.
 	pages      []*sentPage
 	head, tail uint64
@@ -53,13 +53,15 @@ type sent struct {
 	spare *sync.Pool
 }
 
-func newSent() sent { return sent{spare: &sync.Pool{New: func() any { return new(sentPage) }}} }
+func newSentQueue() sentQueue {
+	return sentQueue{spare: &sync.Pool{New: func() any { return new(sentPage) }}}
+}
 
-func (s *sent) page(n uint64) **sentPage { return &s.pages[n/sentPageSize&uint64(len(s.pages)-1)] }
-func (s *sent) at(n uint64) *publication { return &(*s.page(n))[n%sentPageSize] }
+func (s *sentQueue) page(n uint64) **sentPage { return &s.pages[n/sentPageSize&uint64(len(s.pages)-1)] }
+func (s *sentQueue) at(n uint64) *publication { return &(*s.page(n))[n%sentPageSize] }
 
 // next returns the time at which the first publication becomes visible, or Never.
-func (s *sent) next() sim.Time {
+func (s *sentQueue) next() sim.Time {
 	if s.head == s.tail {
 		return sim.Never
 	}
@@ -67,7 +69,7 @@ func (s *sent) next() sim.Time {
 }
 
 // push appends an entry and returns it. The caller must set all of its fields.
-func (s *sent) push() *publication {
+func (s *sentQueue) push() *publication {
 	if s.tail%sentPageSize == 0 {
 		if s.tail/sentPageSize-s.head/sentPageSize == uint64(len(s.pages)) {
 			before := *s
@@ -82,7 +84,7 @@ func (s *sent) push() *publication {
 	return s.at(s.tail - 1)
 }
 
-func (s *sent) pop() {
+func (s *sentQueue) pop() {
 	if s.head++; s.head%sentPageSize == 0 {
 		page := s.page(s.head - 1)
 		s.spare.Put(*page)
@@ -91,7 +93,7 @@ func (s *sent) pop() {
 }
 
 // each calls f for the queued publications of entities that have not migrated away.
-func (s *sent) each(f func(p *publication)) {
+func (s *sentQueue) each(f func(p *publication)) {
 	for n := s.head; n < s.tail; n++ {
 		if p := s.at(n); p.handle != 0 {
 			f(p)
@@ -99,29 +101,29 @@ func (s *sent) each(f func(p *publication)) {
 	}
 }
 
-// heard holds publications from other regions, which arrive in any order. It is a binary heap
-// ordered by time and sequence number; the order between different entities does not matter.
-type heard struct {
+// publicationHeap holds publications from other regions, which arrive in any order. It is a binary
+// heap ordered by time and sequence number; the order between different entities does not matter.
+type publicationHeap struct {
 	heap []ref
 	list []publication
 	free []uint32
 }
 
-func (h *heard) less(a, b ref) bool {
+func (h *publicationHeap) less(a, b ref) bool {
 	return a.t < b.t || a.t == b.t && h.list[a.i].seq < h.list[b.i].seq
 }
 
 // next returns the time at which the first publication becomes visible, or Never.
-func (h *heard) next() sim.Time {
+func (h *publicationHeap) next() sim.Time {
 	if len(h.heap) == 0 {
 		return sim.Never
 	}
 	return h.heap[0].t
 }
 
-func (h *heard) first() *publication { return &h.list[h.heap[0].i] }
+func (h *publicationHeap) first() *publication { return &h.list[h.heap[0].i] }
 
-func (h *heard) push(p *publication) {
+func (h *publicationHeap) push(p *publication) {
 	r := ref{p.visible, uint32(len(h.list))}
 	if n := len(h.free); n > 0 {
 		r.i, h.free = h.free[n-1], h.free[:n-1]
@@ -137,7 +139,7 @@ func (h *heard) push(p *publication) {
 	h.heap[i] = r
 }
 
-func (h *heard) pop() {
+func (h *publicationHeap) pop() {
 	h.free = append(h.free, h.heap[0].i)
 	last := len(h.heap) - 1
 	r, i := h.heap[last], 0
@@ -154,7 +156,7 @@ func (h *heard) pop() {
 	h.heap = h.heap[:last]
 }
 
-func (h *heard) each(f func(p *publication)) {
+func (h *publicationHeap) each(f func(p *publication)) {
 	for _, r := range h.heap {
 		f(&h.list[r.i])
 	}

@@ -13,7 +13,7 @@ import (
 
 func TestSentIsAQueue(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		s := newSent()
+		s := newSentQueue()
 		for _, n := range rapid.SliceOf(rapid.IntRange(-3*sentPageSize, 4*sentPageSize)).Draw(t, "pushes and pops") {
 			for range n {
 				p := s.push()
@@ -69,7 +69,7 @@ func TestPublisherOverhead(t *testing.T) {
 		}
 		run, err := prepare(context.Background(), p, Options{Regions: c.regions})
 		if err == nil {
-			_, err = run.complete(context.Background(), Options{Regions: c.regions})
+			_, err = run.runToEnd(context.Background(), Options{Regions: c.regions})
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -5,19 +5,19 @@ import (
 	"time"
 )
 
-// longestTurn is the wall time after which a time slice is preempted, whatever remains of its event
-// budget. Progress, reports and checkpoints happen between time slices, and a handler can be much
-// slower than the budget assumed.
-const longestTurn = 25 * time.Millisecond
+// preemptAfter is the wall time after which a time slice is preempted, whatever remains of its
+// event budget. Progress, reports and checkpoints happen between time slices, and a handler can be
+// much slower than the budget assumed.
+const preemptAfter = 25 * time.Millisecond
 
 // start starts the workers and the goroutine that preempts long time slices. All exit when the run
 // is over.
-func (c *crew) start(group *sync.WaitGroup) {
+func (c *scheduler) start(group *sync.WaitGroup) {
 	for id := range c.workers {
-		c.employ(group, id)
+		c.startWorker(group, id)
 	}
 	group.Go(func() {
-		tick := time.NewTicker(longestTurn)
+		tick := time.NewTicker(preemptAfter)
 		defer tick.Stop()
 		for {
 			select {
@@ -31,14 +31,14 @@ func (c *crew) start(group *sync.WaitGroup) {
 }
 
 // preempt ends every time slice as soon as its current handler returns.
-func (c *crew) preempt() {
+func (c *scheduler) preempt() {
 	for _, r := range c.own {
-		r.pause.Store(0)
+		r.sliceEnd.Store(0)
 	}
 }
 
 // setHold sets or clears the hold flag. Setting it preempts the running regions.
-func (c *crew) setHold(on bool) {
+func (c *scheduler) setHold(on bool) {
 	if c.hold = on; on {
 		c.preempt()
 	}

@@ -34,10 +34,10 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 		kind |= taggedKind(r.ctx.PublicType() << kindBits)
 	}
 	if !v.published(slot) {
-		v.enrol(slot, r.self.id, now)
+		v.markPublished(slot, r.self.id, now)
 		if v.words > 0 {
-			r.world.reach(at, v.boundary(slot))
-			v.boundary(slot).add(r.id)
+			r.world.addGhostRegions(at, v.ghostList(slot))
+			v.ghostList(slot).add(r.id)
 		}
 	}
 	v.mark(slot, published)
@@ -54,7 +54,7 @@ func (r *region) announce(p *publication) {
 	v := r.view
 	p.visible, p.id, p.seq, p.handle = r.msg.Time.Add(r.world.lookahead), r.self.id, r.nextSeq(), v.own(r.slot).handle
 	v.due = min(v.due, p.visible)
-	for w, set := range v.boundary(r.slot) {
+	for w, set := range v.ghostList(r.slot) {
 		for ; set != 0; set &= set - 1 {
 			if i := w<<6 + bits.TrailingZeros64(set); i != r.id {
 				r.outTo(i).publish(p)
@@ -117,20 +117,20 @@ func (r *region) checkTimes(m *sim.Motion, now sim.Time) {
 	switch {
 	case w.space.Speed(*m) == 0 && (m.Vel.Z == 0 || w.prog.Space.Dims == 2):
 	case m.Stop == 0 || m.Stop < m.Start:
-		if r.wants(missingStop) {
+		if r.wantsWarning(missingStop) {
 			r.warn(missingStop, "a published motion has a velocity, but its Stop of %v is not after its Start of %v, so the entity "+
 				"stands still: set Motion.Stop to sim.Never, or to the time of arrival", m.Stop, m.Start)
 		}
-	case now > 0 && r.wants(missingStart) && m.From == r.Position():
+	case now > 0 && r.wantsWarning(missingStart) && m.From == r.Position():
 		r.warn(missingStart, "a motion was published from the entity's present position, but its Start is 0, so the entity "+
 			"is moved on as if it had left then: set Motion.Start to c.Now()")
 	}
 }
 
-// checkBirth rejects a spawn position that is not finite or, with a speed limit, not the parent's:
-// the region might lack the ghosts around it until the next cut. It returns the child's initial
-// lead; see checkJump.
-func (r *region) checkBirth(pos sim.Vec) (lead float64) {
+// checkSpawnPosition rejects a spawn position that is not finite or, with a speed limit, not the
+// parent's: the region might lack the ghosts around it until the next cut. It returns the child's
+// initial lead; see checkJump.
+func (r *region) checkSpawnPosition(pos sim.Vec) (lead float64) {
 	if !finite(pos) {
 		r.breach("entity spawned at %v, which is not finite", pos)
 	}

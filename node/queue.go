@@ -17,8 +17,9 @@ const (
 	// bucketTarget is the target number of events in a bucket: few enough to stay in the L2 cache
 	// while the bucket is sorted and run, and enough to amortize opening it.
 	bucketTarget = 4096
-	// warmBatch is the maximum number of upcoming events whose receivers are prefetched at once.
-	warmBatch = 128
+	// prefetchBatch is the maximum number of upcoming events whose receivers are prefetched at
+	// once.
+	prefetchBatch = 128
 	// smallSort is the largest number of events that is sorted by insertion alone.
 	smallSort = 24
 	// widestDay is the maximum width of a day in ticks. It keeps the end of every day within a
@@ -65,7 +66,7 @@ type ref struct {
 // from other regions fall into days that are not open yet, unless most events would then be far.
 // The width never affects the order of events, which is always (time, key, seq).
 type queue struct {
-	_    apart
+	_    padding
 	days days
 	// widest is the normal upper limit on the width of a day; only widen exceeds it.
 	widest sim.Duration
@@ -102,14 +103,14 @@ type queue struct {
 	n int
 	// cancelled holds the events that were cancelled but are still queued, with their times.
 	cancelled map[eventID]sim.Time
-	// warm prefetches for the events that are about to be popped. It returns the number of events
-	// after which to call it again.
-	warm func(refs []ref) int
-	// warmed is the index in refs up to which warm has prefetched.
-	warmed int
-	// clear is the index in refs before which takeNext may replace pop: there are no late or
-	// cancelled events, and warm has prefetched that far.
-	clear int
+	// prefetch loads data for the events that are about to be popped. It returns the number of
+	// events after which to call it again.
+	prefetch func(refs []ref) int
+	// prefetched is the index in refs up to which prefetch has run.
+	prefetched int
+	// fastEnd is the index in refs before which takeNext may replace pop: there are no late or
+	// cancelled events, and prefetch has run that far.
+	fastEnd int
 	// dropped is called when a cancelled event reaches the front of the queue.
 	dropped func(m *sim.Message)
 
@@ -119,9 +120,9 @@ type queue struct {
 	// moved and spreads count the far events redistributed and the calls of spread in the same
 	// period.
 	moved, spreads int
-	// patience is the number of buckets to open before narrow may shorten the days again.
-	patience int
-	_        apart
+	// narrowCooldown is the number of buckets to open before narrow may shorten the days again.
+	narrowCooldown int
+	_              padding
 }
 
 // eventID identifies an event uniquely, by its key (priority and source) and sequence number.
@@ -321,7 +322,7 @@ func (q *queue) upcoming() *sim.Message {
 }
 
 // takeNext removes and returns the next event of the open bucket. It equals pop if q.next <
-// q.clear.
+// q.fastEnd.
 func (q *queue) takeNext() *sim.Message {
 	i := q.refs[q.next].i
 	q.next++
@@ -352,11 +353,11 @@ func (q *queue) popAny(bound sim.Time) *sim.Message {
 			if r.t >= bound {
 				return nil
 			}
-			if q.next == q.warmed {
-				q.warmAhead()
+			if q.next == q.prefetched {
+				q.prefetchAhead()
 			}
 			if len(q.late)+len(q.cancelled) == 0 {
-				q.clear = q.warmed
+				q.fastEnd = q.prefetched
 			}
 			return q.takeNext()
 		}
@@ -369,11 +370,11 @@ func (q *queue) popAny(bound sim.Time) *sim.Message {
 	}
 }
 
-// warmAhead prefetches for the upcoming events.
-func (q *queue) warmAhead() {
-	q.warmed = len(q.refs)
-	if q.warm != nil {
-		q.warmed = q.next + q.warm(q.refs[q.next:])
+// prefetchAhead prefetches for the upcoming events.
+func (q *queue) prefetchAhead() {
+	q.prefetched = len(q.refs)
+	if q.prefetch != nil {
+		q.prefetched = q.next + q.prefetch(q.refs[q.next:])
 	}
 }
 
@@ -404,12 +405,12 @@ func (q *queue) openNext() bool {
 		return q.openNext()
 	}
 	q.opened++
-	q.patience--
+	q.narrowCooldown--
 	q.day = d
 	q.filled[i>>6] &^= 1 << (i & 63)
 	q.open, q.ring[i] = q.ring[i], q.open
 	q.sort()
-	q.warmed = 0
+	q.prefetched = 0
 	return true
 }
 
@@ -420,7 +421,7 @@ func (q *queue) close() {
 	if cap(q.refs) > 16*bucketTarget && len(q.refs) < cap(q.refs)/16 {
 		q.refs = nil // oversized by a burst, such as the start events of all entities
 	}
-	q.refs, q.next, q.clear = q.refs[:0], 0, 0
+	q.refs, q.next, q.fastEnd = q.refs[:0], 0, 0
 }
 
 // spread advances the ring to start after the open day, and moves the far events that now fit into

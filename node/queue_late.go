@@ -8,7 +8,7 @@ import (
 
 func (q *queue) pushLate(m *sim.Message) {
 	q.n++
-	q.clear = 0
+	q.fastEnd = 0
 	i := uint32(len(q.lateMsgs))
 	if n := len(q.lateFree); n > 0 {
 		i = q.lateFree[n-1]

@@ -15,12 +15,12 @@ func (q *queue) cancel(id eventID, at, now sim.Time) bool {
 	if at == now && !q.pendingNow(id, at) {
 		return false
 	}
-	q.strike(id, at)
+	q.markCancelled(id, at)
 	return true
 }
 
-// strike marks a queued event as cancelled.
-func (q *queue) strike(id eventID, at sim.Time) { q.cancelled[id], q.clear = at, 0 }
+// markCancelled marks a queued event as cancelled.
+func (q *queue) markCancelled(id eventID, at sim.Time) { q.cancelled[id], q.fastEnd = at, 0 }
 
 // pendingNow reports whether an event at the current time is still queued. At any other time, the
 // time stamp alone shows whether the event has run.

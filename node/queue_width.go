@@ -46,7 +46,7 @@ func (d *days) start(day int64) sim.Time { return sim.Time(uint64(day) * d.width
 // not if it ran recently, or if the events are all at nearly the same time.
 func (q *queue) narrow(b *bucket) bool {
 	over := bits.Len32(uint32(b.n) / bucketTarget)
-	if q.days.width == 1 || q.patience > 0 {
+	if q.days.width == 1 || q.narrowCooldown > 0 {
 		return false
 	}
 	hi := b.min
@@ -57,8 +57,8 @@ func (q *queue) narrow(b *bucket) bool {
 	if hi.Sub(b.min) < width {
 		return false
 	}
-	q.reshape(width)
-	q.patience = 64
+	q.setWidth(width)
+	q.narrowCooldown = 64
 	return true
 }
 
@@ -83,7 +83,7 @@ func (q *queue) adjust() bool {
 	if width == q.width() {
 		return false
 	}
-	q.reshape(width)
+	q.setWidth(width)
 	return true
 }
 
@@ -109,13 +109,13 @@ func (q *queue) widen() bool {
 		return false
 	}
 	q.opened, q.ran, q.ranLate, q.moved, q.spreads = 0, 0, 0, 0, 0
-	q.reshape(min(q.width()<<min(bits.Len(uint(moves)), 3), widestDay))
+	q.setWidth(min(q.width()<<min(bits.Len(uint(moves)), 3), widestDay))
 	return true
 }
 
-// reshape changes the width of a day. The open bucket is left as it is: its events and the late
+// setWidth changes the width of a day. The open bucket is left as it is: its events and the late
 // ones run first, so they must lie before the first day of the new ring.
-func (q *queue) reshape(width sim.Duration) {
+func (q *queue) setWidth(width sim.Duration) {
 	end := q.openEnd()
 	all := q.takeBuckets(nil)
 	q.days = daysOf(width)

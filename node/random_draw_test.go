@@ -16,7 +16,7 @@ type recipe struct {
 	End      sim.Time
 	Entities int
 	Placing  placing
-	Kinds    []habits
+	Kinds    []behaviour
 	// Step is the usual time between two ticks of an entity.
 	Step sim.Duration
 	// PublicTypes is how many types of attributes are declared: 1 to 3.
@@ -26,7 +26,7 @@ type recipe struct {
 	StopFrom  sim.Time
 	// Faults lists the rule violations that about one tick in FaultOdds commits, from FaultsFrom
 	// on.
-	Faults     []offence
+	Faults     []violation
 	FaultsFrom sim.Time
 	FaultOdds  int64
 	Antithetic bool
@@ -34,8 +34,8 @@ type recipe struct {
 	Rush bool
 }
 
-// habits describes the behaviour of the entities of one kind.
-type habits struct {
+// behaviour describes the behaviour of the entities of one kind.
+type behaviour struct {
 	// Weights holds the relative probability of each action. A tick takes up to PerTick actions.
 	Weights []float64
 	PerTick int64
@@ -86,11 +86,11 @@ const (
 	placings
 )
 
-// offence is a way to break the rules.
-type offence int
+// violation is a way to break the rules.
+type violation int
 
 const (
-	pastEvent offence = iota
+	pastEvent violation = iota
 	earlySend
 	farSend
 	unknownReceiver
@@ -108,7 +108,7 @@ const (
 	futureMotion
 	infiniteMotion
 	farSpawn
-	offences
+	violations
 )
 
 func oneOf[T any](r *sim.Rand, list ...T) T { return list[r.IntN(int64(len(list)))] }
@@ -130,7 +130,7 @@ func drawRecipe(seed uint64) *recipe {
 		p.drawSpace(r)
 	}
 	for range 1 + r.IntN(4) {
-		p.Kinds = append(p.Kinds, drawHabits(r))
+		p.Kinds = append(p.Kinds, drawBehaviour(r))
 	}
 	if p.Limits.Lookahead > 0 && r.Bernoulli(0.35) {
 		p.drawRush(r)
@@ -141,7 +141,7 @@ func drawRecipe(seed uint64) *recipe {
 	if r.Bernoulli(0.2) {
 		p.FaultsFrom, p.FaultOdds = sim.Time(r.IntN(int64(p.End))), oneOf[int64](r, 1, 3, 30)
 		for range 1 + r.IntN(2) {
-			p.Faults = append(p.Faults, offence(r.IntN(int64(offences))))
+			p.Faults = append(p.Faults, violation(r.IntN(int64(violations))))
 		}
 	}
 	return p
@@ -205,7 +205,7 @@ func (p *recipe) drawRush(r *sim.Rand) {
 	}
 	p.Kinds = nil
 	for i := range 2 + 2*r.IntN(2) {
-		h := habits{Weights: make([]float64, actions), PerTick: 1, Heading: float64(i%2) * math.Pi, Shy: oneOf(r, 0, 0.5)}
+		h := behaviour{Weights: make([]float64, actions), PerTick: 1, Heading: float64(i%2) * math.Pi, Shy: oneOf(r, 0, 0.5)}
 		h.Weights[lookNearest], h.Weights[besides[0]] = oneOf(r, 1, 10.0), 2
 		h.Weights[besides[1]]++
 		if besides[0] != hop {
@@ -228,10 +228,10 @@ func earthPatch(r *sim.Rand, length, width float64) sim.Space {
 	return sim.Space{Kind: sim.Earth, Dims: 3, Bounds: box}
 }
 
-// drawHabits omits many actions and makes a few frequent, because bugs stay hidden if every entity
-// does a little of everything.
-func drawHabits(r *sim.Rand) habits {
-	h := habits{
+// drawBehaviour omits many actions and makes a few frequent, because bugs stay hidden if every
+// entity does a little of everything.
+func drawBehaviour(r *sim.Rand) behaviour {
+	h := behaviour{
 		PerTick: 1 + r.IntN(4), Lockstep: r.Bernoulli(0.5), Rests: oneOf(r, 0, 0, 0.1, 0.4),
 		Shy: oneOf(r, 0, 0, 0.2, 1), Rich: r.Bernoulli(0.4), Heading: oneOf(r, math.NaN(), math.NaN(), 0, math.Pi),
 	}

@@ -121,7 +121,7 @@ type agent struct {
 	*core
 	c        *sim.Context
 	r        *sim.Rand
-	habits   *habits
+	habits   *behaviour
 	rich     *rich
 	resource *sim.Resource[rich, uint32]
 }
@@ -415,7 +415,7 @@ func (a agent) spawn(at sim.Vec) {
 }
 
 // commit breaks a rule, if the model has the features that the rule concerns.
-func (a agent) commit(f offence) {
+func (a agent) commit(f violation) {
 	c := a.c
 	switch f {
 	case pastEvent:

@@ -150,7 +150,7 @@ func (a agent) hop() {
 }
 
 // commitInSpace breaks a spatial rule. Without a space, any spatial call breaks one.
-func (a agent) commitInSpace(f offence) {
+func (a agent) commitInSpace(f violation) {
 	c := a.c
 	here := c.Position()
 	switch f {

@@ -60,8 +60,8 @@ type trial struct {
 	rand   *sim.Rand
 	met    map[string]int
 	// from is the checkpoint that the next layout starts from, or nil; shelf holds it.
-	from  *kept
-	shelf *shelf
+	from  *memoryCheckpoint
+	shelf *memoryStore
 	// got is what the last layout observed.
 	got *tape
 }
@@ -147,7 +147,7 @@ func (x *trial) next() (e ending) {
 	if x.recipe.Limits.Lookahead == 0 {
 		regions = 1
 	}
-	taken, start := &shelf{}, "from the start"
+	taken, start := &memoryStore{}, "from the start"
 	if x.count("resumes", x.from != nil); x.from != nil {
 		start = fmt.Sprintf("resumed at %v", x.from.at)
 	}
@@ -164,7 +164,7 @@ func (x *trial) next() (e ending) {
 }
 
 // rewind cuts the observations back to a checkpoint, or to the start.
-func (x *trial) rewind(to *kept) {
+func (x *trial) rewind(to *memoryCheckpoint) {
 	lines := 0
 	if to != nil {
 		lines = to.lines
@@ -172,7 +172,7 @@ func (x *trial) rewind(to *kept) {
 	x.got = &tape{slices.Clone(x.got.lines[:lines])}
 }
 
-func (x *trial) inOneProcess(regions int, taken *shelf) ending {
+func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 	r := x.rand
 	o := node.Options{Regions: regions, Workers: 1 + int(r.IntN(3)), Sink: x.got, Trace: true, ChainLimit: chainLimit}
 	if r.Bernoulli(0.4) {
@@ -208,7 +208,7 @@ func (x *trial) inOneProcess(regions int, taken *shelf) ending {
 
 // inCluster runs the model on a simulated cluster. After a long jump it rolls back, as a
 // coordinator would.
-func (x *trial) inCluster(regions int, taken *shelf) ending {
+func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 	members := min(regions, 1+int(x.rand.IntN(4)))
 	balanced := x.rand.Bernoulli(0.4) && x.recipe.Space.Kind != sim.NoSpace
 	e := ending{layout: fmt.Sprintf("%d members with %d regions each, balanced %t", members, regions/members, balanced)}
@@ -216,7 +216,7 @@ func (x *trial) inCluster(regions int, taken *shelf) ending {
 	for hop, from, on := 0.0, x.from, x.shelf; ; {
 		c := &checkpointed{shelf: taken, got: x.got, odds: 0.15}
 		program := func() *sim.Program { return x.recipe.program(x.t) }
-		c.troupe = newTroupeOf(x.t, x.rand.Uint64(), members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
+		c.testCluster = newTestClusterWith(x.t, x.rand.Uint64(), members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
 			o.Checkpoints, o.ChainLimit, o.Hop, o.TurnEvents = true, chainLimit, hop, oneOf[uint64](x.rand, 1, 8, 100)
 			if from != nil {
 				o.Restore = &node.RestoredFrom{At: from.at}
@@ -228,7 +228,7 @@ func (x *trial) inCluster(regions int, taken *shelf) ending {
 		if c.after = c.cutEnded; balanced {
 			c.before = c.remapAtRandom
 		}
-		if e.out = c.play(); c.hop == 0 {
+		if e.out = c.tryRun(); c.hop == 0 {
 			if c.failure != nil {
 				e.failure = c.failure.Text
 			}
@@ -243,7 +243,7 @@ func (x *trial) inCluster(regions int, taken *shelf) ending {
 }
 
 // remapAtRandom gives some cuts a map that has nothing to do with the load.
-func (c *troupe) remapAtRandom() {
+func (c *testCluster) remapAtRandom() {
 	if c.rand.Bernoulli(0.7) {
 		return
 	}

@@ -11,7 +11,7 @@ import (
 // region is a logical process: a part of the space with its own entities, event queue and view. One
 // worker runs it at a time, and has exclusive access to it until it reports.
 type region struct {
-	_     apart
+	_     padding
 	id    int
 	world *world
 	queue *queue
@@ -28,8 +28,8 @@ type region struct {
 	self *entity
 	// observed counts the observations of the event being handled.
 	observed uint32
-	// pause is the event count at which the time slice ends. Any goroutine may lower it.
-	pause atomic.Uint64
+	// sliceEnd is the event count at which the time slice ends. Any goroutine may lower it.
+	sliceEnd atomic.Uint64
 
 	// out holds, by receiving region, what was sent since the last report. See outTo.
 	out []*outbox
@@ -43,8 +43,9 @@ type region struct {
 	// without a space.
 	view *view
 
-	// watchful is set if every event needs watch, because it is traced or may have a large payload.
-	watchful bool
+	// needsSlowPath is set if every event needs slowPath, because it is traced or may have a large
+	// payload.
+	needsSlowPath bool
 	// digested stands in for a large payload in the digest.
 	digested sim.Body
 	blobs    blobs
@@ -55,12 +56,12 @@ type region struct {
 	// busy is the wall time spent running the region, in nanoseconds.
 	busy int64
 	load load
-	// gone is the sum of the digests of removed entities.
-	gone uint64
+	// removedDigest is the sum of the digests of removed entities.
+	removedDigest uint64
 	// now is the time of the last event handled.
 	now sim.Time
-	// warmed keeps the compiler from dropping the reads of warm.
-	warmed uint32
+	// prefetchSum keeps the compiler from dropping the reads of prefetch.
+	prefetchSum uint32
 	// chained counts the zero-delay events sent at time chainedAt. It is used only with lookahead
 	// 0.
 	chained   uint64
@@ -72,22 +73,22 @@ type region struct {
 	changed, due slotSet
 	// track holds the rest of the state for change tracking.
 	track *tracker
-	// flipped is the time of the last checkpoint, at least 1, or 0 before the first, which is a
-	// full one. Only an entity's first event from that time on has to call touch.
-	flipped sim.Time
+	// checkpointedAt is the time of the last checkpoint, at least 1, or 0 before the first, which
+	// is a full one. Only an entity's first event from that time on has to call touch.
+	checkpointedAt sim.Time
 	// stopAsked is set once an entity has called Stop.
 	stopAsked bool
 	warnings  warnings
 	// failure is set when a handler has broken a rule.
 	failure *Failure
 
-	// shownEvents is a copy of events for progress reports. Any goroutine may read it.
-	shownEvents atomic.Uint64
-	_           apart
+	// progressEvents is a copy of events for progress reports. Any goroutine may read it.
+	progressEvents atomic.Uint64
+	_              padding
 }
 
-// apart is padding that prevents false sharing between workers.
-type apart [128]byte
+// padding is padding that prevents false sharing between workers.
+type padding [128]byte
 
 type regionKind struct {
 	handlers []sim.Handler
@@ -108,7 +109,7 @@ func (k *regionKind) handler(event uint16) sim.Handler {
 
 // outbox collects the events, large payloads and publications for one other region.
 type outbox struct {
-	_     apart
+	_     padding
 	msgs  []sim.Message
 	blobs [][]byte
 	pubs  []publication
@@ -117,7 +118,7 @@ type outbox struct {
 	away []byte
 	// sent is the number of events in away.
 	sent int
-	_    apart
+	_    padding
 }
 
 func newOutbox() *outbox { return &outbox{least: sim.Never} }
@@ -142,8 +143,8 @@ func (r *region) take(m *sim.Message, blob []byte) {
 	r.queue.push(m)
 }
 
-// takeIn applies batches from other regions, and resets them.
-func (r *region) takeIn(in []*outbox) {
+// applyBatches applies batches from other regions, and resets them.
+func (r *region) applyBatches(in []*outbox) {
 	for _, o := range in {
 		for i := range o.msgs {
 			m := &o.msgs[i]
@@ -154,20 +155,20 @@ func (r *region) takeIn(in []*outbox) {
 			r.take(m, blob)
 		}
 		for i := range o.pubs {
-			r.view.hear(&o.pubs[i])
+			r.view.receive(&o.pubs[i])
 		}
 		o.reset()
 	}
 }
 
 func newRegion(w *world, id int) *region {
-	r := &region{id: id, world: w, queue: newQueue(w.widest()), out: make([]*outbox, w.regions)}
+	r := &region{id: id, world: w, queue: newQueue(w.maxDayWidth()), out: make([]*outbox, w.regions)}
 	r.ctx = sim.NewContext(r)
 	if w.regions == 1 && !w.localSends {
-		r.byID = uint64(w.dense)
+		r.byID = uint64(w.scenarioEntities)
 	}
-	r.watchful = w.trace || w.large
-	r.queue.warm = r.warm
+	r.needsSlowPath = w.trace || w.large
+	r.queue.prefetch = r.prefetch
 	r.queue.dropped = func(m *sim.Message) { r.freeBlob(m) }
 	for _, k := range w.prog.Kinds {
 		r.kinds = append(r.kinds, regionKind{k.Handlers, k.Start, nil})
@@ -178,12 +179,12 @@ func newRegion(w *world, id int) *region {
 }
 
 // run handles the events strictly before bound, in order. Once it has handled budget events, it
-// stops at the end of the queue's current day. It stops earlier at r.pause, which limits days with
-// very many events.
+// stops at the end of the queue's current day. It stops earlier at r.sliceEnd, which limits days
+// with very many events.
 func (r *region) run(bound sim.Time, budget uint64) {
 	first := r.events
-	defer r.explain()
-	for r.events-first < budget && r.events < r.pause.Load() {
+	defer r.recoverFailure()
+	for r.events-first < budget && r.events < r.sliceEnd.Load() {
 		end := min(bound, r.queue.dayEnd())
 		r.handle(end)
 		if end == bound || r.queue.peek() >= bound {
@@ -191,27 +192,27 @@ func (r *region) run(bound sim.Time, budget uint64) {
 		}
 	}
 	r.msg = nil
-	r.shownEvents.Store(r.events)
+	r.progressEvents.Store(r.events)
 }
 
-// warmFrom is the number of entities from which prefetching pays: their headers and states then
+// prefetchFrom is the number of entities from which prefetching pays: their headers and states then
 // exceed a 1 MiB L2 cache by enough to outweigh the extra instructions.
-const warmFrom = 20_000
+const prefetchFrom = 20_000
 
-// warm prefetches the headers, then the states, then the positions of the receivers of upcoming
+// prefetch loads the headers, then the states, then the positions of the receivers of upcoming
 // events. Nothing depends on these reads, so the processor overlaps their cache misses, which the
 // handlers would suffer one by one. It returns the number of events covered.
-func (r *region) warm(refs []ref) (n int) {
+func (r *region) prefetch(refs []ref) (n int) {
 	v := r.view
 	placed := v != nil && v.scene.Large()
-	if r.ents.used < warmFrom && !placed {
+	if r.ents.used < prefetchFrom && !placed {
 		return len(refs)
 	}
-	n = min(len(refs), warmBatch)
+	n = min(len(refs), prefetchBatch)
 	if placed {
-		n = min(n, warmBatch/4) // each spatial event uses much of the cache
+		n = min(n, prefetchBatch/4) // each spatial event uses much of the cache
 	}
-	slots := make([]uint32, 0, warmBatch)
+	slots := make([]uint32, 0, prefetchBatch)
 	for _, ref := range refs[:n] {
 		if slot := place(r.queue.open.at(ref.i).Dst).slot(); slot < r.ents.used {
 			slots = append(slots, slot)
@@ -227,18 +228,18 @@ func (r *region) warm(refs []ref) (n int) {
 		}
 	}
 	if placed {
-		sum += v.warm(slots)
+		sum += v.prefetch(slots)
 	}
-	r.warmed = sum
+	r.prefetchSum = sum
 	return max(1, n-2) // expectNear looks two ahead
 }
 
-// handle runs the handlers of the events before end, until r.pause is reached. A typical event
+// handle runs the handlers of the events before end, until r.sliceEnd is reached. A typical event
 // makes no function call except to its handler.
 func (r *region) handle(end sim.Time) {
-	for r.events < r.pause.Load() {
+	for r.events < r.sliceEnd.Load() {
 		var m *sim.Message
-		if q := r.queue; q.next < q.clear && q.refs[q.next].t < end {
+		if q := r.queue; q.next < q.fastEnd && q.refs[q.next].t < end {
 			m = q.takeNext()
 		} else if m = q.pop(end); m == nil {
 			return
@@ -256,15 +257,15 @@ func (r *region) handle(end sim.Time) {
 		r.slot, r.observed, r.now = slot, 0, m.Time
 		r.msg, r.self = m, e
 		body := &m.Body
-		if e.last < r.flipped || m.Time >= r.load.next || r.watchful {
-			body = r.watch()
+		if e.last < r.checkpointedAt || m.Time >= r.load.next || r.needsSlowPath {
+			body = r.slowPath()
 			m, e = r.msg, r.self
 		}
 		if m.Time != e.last {
 			if m.Time < e.last {
 				panic(pastEvent(e, m))
 			}
-			e.last, e.zero = m.Time, 0
+			e.last, e.zeroDelays = m.Time, 0
 		}
 		r.events++
 		e.digest = chain(e.digest, mixHead(m, body)^mixRest(body))
@@ -284,11 +285,11 @@ func (r *region) handle(end sim.Time) {
 	}
 }
 
-// watch does the work that only some events need: change tracking, load bins, tracing and hashing a
-// large payload. It returns the body to add to the digest.
-func (r *region) watch() *sim.Body {
+// slowPath does the work that only some events need: change tracking, load bins, tracing and
+// hashing a large payload. It returns the body to add to the digest.
+func (r *region) slowPath() *sim.Body {
 	m := r.msg
-	if r.self.last < r.flipped {
+	if r.self.last < r.checkpointedAt {
 		r.touch(r.slot)
 	}
 	if m.Time >= r.load.next {
@@ -333,15 +334,15 @@ func mum(a, b uint64) uint64 {
 	return hi ^ lo
 }
 
-// remove deletes an entity and adds its digest to r.gone.
+// remove deletes an entity and adds its digest to r.removedDigest.
 func (r *region) remove(slot uint32, e *entity) {
 	if r.view != nil {
 		r.unpublish()
 	}
-	r.gone += r.entityDigest(e)
+	r.removedDigest += r.entityDigest(e)
 	r.kinds[e.kind].store.Free(e.state)
 	r.world.dir.forget(e.id)
-	if r.world.divided() && e.id >= 1<<60 {
+	if r.world.hasOtherMembers() && e.id >= 1<<60 {
 		r.deaths = append(r.deaths, e.id)
 	}
 	r.ents.remove(slot)
@@ -367,7 +368,7 @@ func (r *region) digest() (sum uint64, err error) {
 				last.id, r.world.prog.Kinds[last.kind].Name, v)
 		}
 	}()
-	sum = r.gone
+	sum = r.removedDigest
 	r.ents.each(func(_ uint32, e *entity) {
 		last = e
 		sum += r.entityDigest(e)

@@ -7,11 +7,11 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// At the end of a time slice, and outside crew.mu, a region seals its output for other members: it
-// encodes one piece for each member. An event frame is a sequence of pieces, and a piece is a
-// sequence of segments. A segment holds the events and publications from one region to another, the
-// entities that a region has spawned (births), or the spawned entities that it has removed
-// (deaths).
+// At the end of a time slice, and outside scheduler.mu, a region seals its output for other
+// members: it encodes one piece for each member. An event frame is a sequence of pieces, and a
+// piece is a sequence of segments. A segment holds the events and publications from one region to
+// another, the entities that a region has spawned (births), or the spawned entities that it has
+// removed (deaths).
 //
 // Births let every member locate a spawned entity. An ID can only be learned from a message or
 // publication sent after the spawn, so no region can use it before the spawn time plus the
@@ -27,9 +27,9 @@ const (
 // bytes reserved for the message header.
 type piece struct {
 	data []byte
-	// gave is the size of the frame that last took over the piece's buffer.
-	gave int
-	sent []sentTo
+	// lastFrameSize is the size of the frame that last took over the piece's buffer.
+	lastFrameSize int
+	sent          []sentTo
 }
 
 // sentTo records the earliest time stamp that a piece holds for a region.
@@ -67,7 +67,7 @@ func (o *outbox) encode(m *sim.Message, blob []byte) {
 // seal encodes what the region has sent to other members since the last call.
 func (r *region) seal() {
 	w := r.world
-	if !w.divided() {
+	if !w.hasOtherMembers() {
 		return
 	}
 	for j, o := range r.out {
@@ -80,7 +80,7 @@ func (r *region) seal() {
 		o.reset()
 	}
 	if len(r.births)+len(r.deaths) > 0 {
-		r.sealLives()
+		r.sealBirthsAndDeaths()
 	}
 }
 
@@ -109,7 +109,7 @@ func (r *region) least(o *outbox, to int) sim.Time {
 	least := o.least
 	for i := range o.pubs {
 		published := o.pubs[i].visible - sim.Time(w.lookahead)
-		least = min(least, published.Add(w.members.ahead.At(r.id, to)))
+		least = min(least, published.Add(w.members.lookahead.At(r.id, to)))
 	}
 	return least
 }
@@ -132,8 +132,8 @@ func appendSegment(dst []byte, from, to int, o *outbox) []byte {
 	return dst
 }
 
-// sealLives appends the region's births and deaths to the piece for every other member.
-func (r *region) sealLives() {
+// sealBirthsAndDeaths appends the region's births and deaths to the piece for every other member.
+func (r *region) sealBirthsAndDeaths() {
 	w := r.world
 	first := sim.Never
 	for _, b := range r.births {
@@ -169,7 +169,7 @@ func (r *region) toAll(sent []sentTo, member int, first sim.Time) []sentTo {
 	w := r.world
 	for j, owner := range w.members.owner {
 		if owner == member {
-			sent = append(sent, sentTo{j, first.Add(w.members.ahead.At(r.id, j))})
+			sent = append(sent, sentTo{j, first.Add(w.members.lookahead.At(r.id, j))})
 		}
 	}
 	return sent
@@ -248,7 +248,7 @@ func (w *world) readBatch(d *reader, a *arrival, to recipient) {
 		o = to.inboxOf(a.to)
 	}
 	a.least = sim.Never
-	for range d.count(leastMessage) {
+	for range d.count(minMessageSize) {
 		var m sim.Message
 		blob, _ := d.message(&m)
 		if d.err != nil {

@@ -17,31 +17,31 @@ type restorer struct {
 	at sim.Time
 	// out collects the records for each other member. It is nil in a single process.
 	out [][]byte
-	// heard deduplicates the publications of removed entities, which several regions may have
-	// saved.
-	heard map[heardID]bool
+	// seenPublications deduplicates the publications of removed entities, which several regions may
+	// have saved.
+	seenPublications map[publicationID]bool
 	// full holds the pieces of out that are ready to be sent.
-	full []givenPiece
+	full []restorePiece
 }
 
-type givenPiece struct {
+type restorePiece struct {
 	to   int
 	data []byte
 	last bool
 }
 
-type heardID struct {
+type publicationID struct {
 	id  sim.EntityID
 	seq uint64
 }
 
 // Types of the records that a restore sends to other members.
 const (
-	givenEntity  byte = iota + 1 // region, a saved entity
-	givenEvent                   // an event whose Dst is an entity ID
-	givenPlace                   // the ID and region of an entity that a third member owns
-	givenHeard                   // a publication that is not visible yet
-	givenRemnant                 // a remnant, encoded as in a chunk
+	restoreEntity      byte = iota + 1 // region, a saved entity
+	restoreEvent                       // an event whose Dst is an entity ID
+	restorePlace                       // the ID and region of an entity that a third member owns
+	restorePublication                 // a publication that is not visible yet
+	restoreRemnant                     // a remnant, encoded as in a chunk
 )
 
 // fullPiece is the size in bytes at which the records for a member are sent.
@@ -51,9 +51,9 @@ const fullPiece = 256 << 10
 // chunks of each increment in the order in which they were written.
 type RegionChunks func(yield func(number uint64, kind byte, data []byte) error) error
 
-// settleNothing prepares empty regions for a restore to fill. It reserves the fixed slots, and
+// prepareRestore prepares empty regions for a restore to fill. It reserves the fixed slots, and
 // marks every scenario entity as removed until it is restored.
-func (w *world) settleNothing() {
+func (w *world) prepareRestore() {
 	for _, r := range w.local() {
 		for k := range r.kinds {
 			r.kinds[k].store = w.prog.Kinds[k].NewStore()
@@ -66,7 +66,7 @@ func (w *world) settleNothing() {
 		}
 	}
 	dead := makePlace(w.local()[0].id, maxSlots, 1)
-	for i := range w.dense {
+	for i := range w.scenarioEntities {
 		w.dir.set(sim.EntityID(i+1), dead)
 	}
 }
@@ -78,7 +78,7 @@ func (w *world) fixed(region int) uint64 {
 	case len(w.dir.starts) > 0:
 		return w.dir.starts[region+1] - w.dir.starts[region]
 	case w.regions == 1:
-		return uint64(w.dense)
+		return uint64(w.scenarioEntities)
 	}
 	return 0
 }
@@ -87,7 +87,7 @@ func (w *world) fixed(region int) uint64 {
 func (w *world) fixedSlot(id sim.EntityID) (slot uint32, ok bool) {
 	i := uint64(id) - 1
 	switch {
-	case i >= uint64(w.dense):
+	case i >= uint64(w.scenarioEntities):
 		return 0, false
 	case len(w.dir.starts) > 0:
 		return w.dir.computed(i).slot(), true
@@ -109,8 +109,8 @@ func (w *world) finishRestore(at sim.Time) {
 }
 
 func newRestorer(w *world, at sim.Time) *restorer {
-	x := &restorer{w: w, at: at, heard: map[heardID]bool{}}
-	if w.divided() {
+	x := &restorer{w: w, at: at, seenPublications: map[publicationID]bool{}}
+	if w.hasOtherMembers() {
 		x.out = make([][]byte, w.members.n)
 	}
 	return x
@@ -126,7 +126,7 @@ func (x *restorer) home(s *saved) int {
 		return w.pmap.Region(w.space.Position(s.motion, x.at))
 	case w.space != nil:
 		return w.pmap.Region(s.pos)
-	case len(w.dir.starts) > 0 && uint64(s.id)-1 < uint64(w.dense):
+	case len(w.dir.starts) > 0 && uint64(s.id)-1 < uint64(w.scenarioEntities):
 		return w.dir.computed(uint64(s.id) - 1).region()
 	}
 	return int(uint64(s.id) % uint64(w.regions))
@@ -136,21 +136,21 @@ func (x *restorer) home(s *saved) int {
 func (x *restorer) finish() {
 	for m, data := range x.out {
 		if m != x.w.members.me {
-			x.full = append(x.full, givenPiece{m, data, true})
+			x.full = append(x.full, restorePiece{m, data, true})
 		}
 	}
 }
 
 // pieces removes and returns the pieces that are ready to be sent.
-func (x *restorer) pieces() []givenPiece {
+func (x *restorer) pieces() []restorePiece {
 	full := x.full
 	x.full = nil
 	return full
 }
 
-// taker receives the contents of one region of a checkpoint. Each entity comes before its pending
-// events. Methods record errors in the reader.
-type taker interface {
+// regionVisitor receives the contents of one region of a checkpoint. Each entity comes before its
+// pending events. Methods record errors in the reader.
+type regionVisitor interface {
 	// entity receives a live entity.
 	entity(d *reader, s *saved)
 	// event receives a pending event, whose Dst is the ID of its receiver.
@@ -162,8 +162,8 @@ type taker interface {
 }
 
 // readRegion merges the increments of one region of the checkpoint at time at, and passes the
-// result to the taker. It runs each step through do, which may take a lock.
-func readRegion(ctx context.Context, kinds kindLimits, at sim.Time, chunks RegionChunks, to taker, do func(func() error) error) error {
+// result to the regionVisitor. It runs each step through do, which may take a lock.
+func readRegion(ctx context.Context, kinds kindLimits, at sim.Time, chunks RegionChunks, to regionVisitor, do func(func() error) error) error {
 	g := &regionReading{to: to, kinds: kinds, at: at, slots: map[uint32]*[pageOfSlots]slotRead{}}
 	err := chunks(func(number uint64, kind byte, data []byte) error {
 		if err := ctx.Err(); err != nil {
@@ -177,11 +177,11 @@ func readRegion(ctx context.Context, kinds kindLimits, at sim.Time, chunks Regio
 	return err
 }
 
-// now runs a step of readRegion directly.
-func now(f func() error) error { return f() }
+// runDirectly runs a step of readRegion directly.
+func runDirectly(f func() error) error { return f() }
 
 type regionReading struct {
-	to     taker
+	to     regionVisitor
 	kinds  kindLimits
 	at     sim.Time
 	number uint64
@@ -318,13 +318,13 @@ func (x *restorer) event(d *reader, m *sim.Message, blob []byte, cancelled bool)
 		return
 	}
 	owner := x.w.members.owner[region]
-	x.give(owner, appendMessage(append(x.out[owner], givenEvent), m, blob, cancelled))
+	x.setOutput(owner, appendMessage(append(x.out[owner], restoreEvent), m, blob, cancelled))
 }
 
-// give stores the extended buffer for member to, and makes it a piece if it is full.
-func (x *restorer) give(to int, data []byte) {
+// setOutput stores the extended buffer for member to, and makes it a piece if it is full.
+func (x *restorer) setOutput(to int, data []byte) {
 	if len(data) >= fullPiece {
-		x.full = append(x.full, givenPiece{to, data, false})
+		x.full = append(x.full, restorePiece{to, data, false})
 		data = nil
 	}
 	x.out[to] = data
@@ -344,9 +344,9 @@ func (x *restorer) entity(d *reader, s *saved) {
 		switch {
 		case m == w.members.me:
 		case m == w.members.owner[to]:
-			x.give(m, s.append(le.AppendUint16(append(x.out[m], givenEntity), uint16(to)), new(neighbour)))
+			x.setOutput(m, s.append(le.AppendUint16(append(x.out[m], restoreEntity), uint16(to)), new(deltaBase)))
 		default:
-			x.give(m, le.AppendUint16(le.AppendUint64(append(x.out[m], givenPlace), uint64(s.id)), uint16(to)))
+			x.setOutput(m, le.AppendUint16(le.AppendUint64(append(x.out[m], restorePlace), uint64(s.id)), uint16(to)))
 		}
 	}
 }
@@ -361,7 +361,7 @@ func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 	s.setStream(w.prog.Seed)
 	slot, fixed := w.fixedSlot(s.id)
 	if !fixed {
-		slot = r.settle(s.id, s.kind, s.pos)
+		slot = r.addEntity(s.id, s.kind, s.pos)
 	} else if r.view != nil {
 		r.view.place(slot, s.pos)
 	}
@@ -387,10 +387,10 @@ func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 	if s.flags&savedHidden != 0 {
 		m = hidden
 	}
-	r.view.welcome(&ghost{id: s.id, visible: s.flags&savedVisible != 0, seen: s.seen}, at)
+	r.view.addGhost(&ghost{id: s.id, visible: s.flags&savedVisible != 0, seen: s.seen}, at)
 	r.view.adopt(slot, s.id, &s.motion, s.anchorAt, m)
 	if w.regions > 1 {
-		r.view.boundary(slot).add(to)
+		r.view.ghostList(slot).add(to)
 	}
 }
 
@@ -420,7 +420,7 @@ func (w *world) takeEvent(d *reader, m *sim.Message, blob []byte, cancelled bool
 	}
 	r.queue.push(m)
 	if cancelled {
-		r.queue.strike(eventID{m.Key, m.Seq}, m.Time)
+		r.queue.markCancelled(eventID{m.Key, m.Seq}, m.Time)
 	}
 }
 
@@ -469,7 +469,7 @@ func (x *restorer) rest(d *reader) {
 	case savedWaiting:
 		p := d.publication(kindsOf(w.prog))
 		if d.err == nil {
-			x.hear(&p)
+			x.routePublication(&p)
 		}
 	case savedRemnant:
 		m := d.remnant(kindsOf(w.prog))
@@ -477,7 +477,7 @@ func (x *restorer) rest(d *reader) {
 			w.takeRemnant(&m, x.at)
 			for to := range x.out {
 				if to != w.members.me {
-					x.give(to, m.append(append(x.out[to], givenRemnant)))
+					x.setOutput(to, m.append(append(x.out[to], restoreRemnant)))
 				}
 			}
 		}
@@ -492,17 +492,17 @@ func (x *restorer) rest(d *reader) {
 	}
 }
 
-// hear passes a pending publication to the region that owns the entity or, if the entity was
-// removed, to all regions.
-func (x *restorer) hear(p *publication) {
+// routePublication passes a pending publication to the region that owns the entity or, if the
+// entity was removed, to all regions.
+func (x *restorer) routePublication(p *publication) {
 	w := x.w
 	at := w.dir.find(p.id)
 	for to := range x.out {
 		if to != w.members.me && (!w.known(p.id) || w.members.owner[at.region()] == to) {
-			x.give(to, appendPublication(append(x.out[to], givenHeard), p))
+			x.setOutput(to, appendPublication(append(x.out[to], restorePublication), p))
 		}
 	}
-	w.takeHeard(x.heard, p)
+	w.takePublication(x.seenPublications, p)
 }
 
 // known reports whether a live entity with this ID has been restored so far, on any member.
@@ -511,22 +511,22 @@ func (w *world) known(id sim.EntityID) bool {
 	return at != nowhere && at.slot() != maxSlots
 }
 
-// takeHeard queues a pending publication in its owner's region if that is local. The publication of
-// a removed entity is queued once in every local region.
-func (w *world) takeHeard(heard map[heardID]bool, p *publication) {
+// takePublication queues a pending publication in its owner's region if that is local. The
+// publication of a removed entity is queued once in every local region.
+func (w *world) takePublication(heard map[publicationID]bool, p *publication) {
 	if at := w.dir.find(p.id); w.known(p.id) {
 		if w.isHere(at, p.id) && w.rs[at.region()].view != nil {
-			w.rs[at.region()].view.hear(p)
+			w.rs[at.region()].view.receive(p)
 		}
 		return
 	}
-	if heard[heardID{p.id, p.seq}] {
+	if heard[publicationID{p.id, p.seq}] {
 		return
 	}
-	heard[heardID{p.id, p.seq}] = true
+	heard[publicationID{p.id, p.seq}] = true
 	for _, r := range w.local() {
 		if r.view != nil {
-			r.view.hear(p)
+			r.view.receive(p)
 		}
 	}
 }
@@ -539,16 +539,16 @@ func (w *world) takeRemnant(m *remnant, at sim.Time) {
 			continue
 		}
 		if r.view.scene.Find(m.id) == 0 {
-			r.view.welcome(&ghost{id: m.id, visible: m.visible, seen: m.seen}, at)
+			r.view.addGhost(&ghost{id: m.id, visible: m.visible, seen: m.seen}, at)
 		}
 	}
 }
 
-// takeGiven applies the records that another member's restore produced for this one.
-func (w *world) takeGiven(heard map[heardID]bool, from int, data []byte, at sim.Time) error {
+// applyRestorePiece applies the records that another member's restore produced for this one.
+func (w *world) applyRestorePiece(heard map[publicationID]bool, from int, data []byte, at sim.Time) error {
 	d := &reader{data: data}
 	for len(d.data) > 0 && d.err == nil {
-		w.given(d, heard, at)
+		w.applyRestoreRecord(d, heard, at)
 	}
 	if err := d.done(); err != nil {
 		return fmt.Errorf("member %d restores the checkpoint at %v: %w", from, at, err)
@@ -556,12 +556,12 @@ func (w *world) takeGiven(heard map[heardID]bool, from int, data []byte, at sim.
 	return nil
 }
 
-func (w *world) given(d *reader, heard map[heardID]bool, at sim.Time) {
+func (w *world) applyRestoreRecord(d *reader, heard map[publicationID]bool, at sim.Time) {
 	kinds := kindsOf(w.prog)
 	switch kind := d.u8(); kind {
-	case givenEntity:
+	case restoreEntity:
 		to := d.region(w.regions)
-		s := d.saved(new(neighbour), kinds)
+		s := d.saved(new(deltaBase), kinds)
 		switch {
 		case d.err != nil:
 		case !w.isLocal(to) || s.flags&savedLive == 0:
@@ -569,23 +569,23 @@ func (w *world) given(d *reader, heard map[heardID]bool, at sim.Time) {
 		default:
 			w.takeEntity(d, &s, to, at)
 		}
-	case givenEvent:
+	case restoreEvent:
 		var m sim.Message
 		blob, cancelled := d.message(&m)
 		if d.err == nil {
 			w.takeEvent(d, &m, blob, cancelled)
 		}
-	case givenPlace:
+	case restorePlace:
 		id, to := sim.EntityID(d.u64()), d.region(w.regions)
 		if d.err == nil && !w.isLocal(to) {
 			w.dir.set(id, makePlace(to, 0, 0))
 		}
-	case givenHeard:
+	case restorePublication:
 		p := d.publication(kinds)
 		if d.err == nil {
-			w.takeHeard(heard, &p)
+			w.takePublication(heard, &p)
 		}
-	case givenRemnant:
+	case restoreRemnant:
 		if d.u8() != savedRemnant {
 			d.fail("a remnant without its mark")
 		}

@@ -165,12 +165,12 @@ func Run(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.complete(ctx, o)
+	return c.runToEnd(ctx, o)
 }
 
-// prepare partitions the program, restores the checkpoint if there is one, and returns a conductor
+// prepare partitions the program, restores the checkpoint if there is one, and returns a localRun
 // that is ready to run.
-func prepare(ctx context.Context, p *sim.Program, o Options) (*conductor, error) {
+func prepare(ctx context.Context, p *sim.Program, o Options) (*localRun, error) {
 	if err := Check(p, o); err != nil {
 		return nil, err
 	}
@@ -190,26 +190,26 @@ func prepare(ctx context.Context, p *sim.Program, o Options) (*conductor, error)
 		if err := w.restore(ctx, from); err != nil {
 			return nil, err
 		}
-		if lead := w.past.warnings.lead; lead > w.mostLead {
+		if lead := w.past.warnings.lead; lead > w.maxLead {
 			w.hop = wider(lead)
-			w.measure()
+			w.computeMargins()
 		}
 	}
-	return newConductor(ctx, w, o, at)
+	return newLocalRun(ctx, w, o, at)
 }
 
-// complete runs the program to its end, with a rollback after each overshoot.
-func (c *conductor) complete(ctx context.Context, o Options) (*Outcome, error) {
+// runToEnd runs the program to its end, with a rollback after each overshoot.
+func (c *localRun) runToEnd(ctx context.Context, o Options) (*Outcome, error) {
 	o = o.withDefaults()
 	start := time.Now()
-	err := c.conduct(ctx, o)
+	err := c.execute(ctx, o)
 	for c.overshot(err) {
-		var next *conductor
-		if next, err = c.goBack(ctx, o); next == nil {
+		var next *localRun
+		if next, err = c.rollBack(ctx, o); next == nil {
 			break
 		}
 		c = next
-		err = c.conduct(ctx, o)
+		err = c.execute(ctx, o)
 	}
 	elapsed := time.Since(start)
 	out, broken := c.outcome()
@@ -223,9 +223,9 @@ func (c *conductor) complete(ctx context.Context, o Options) (*Outcome, error) {
 	return out, err
 }
 
-// conduct starts the workers, and delivers observations and progress on the calling goroutine until
+// execute starts the workers, and delivers observations and progress on the calling goroutine until
 // the run ends.
-func (c *conductor) conduct(ctx context.Context, o Options) error {
+func (c *localRun) execute(ctx context.Context, o Options) error {
 	if o.Lens != nil {
 		o.Lens.run.Store(c)
 	}
@@ -234,13 +234,13 @@ func (c *conductor) conduct(ctx context.Context, o Options) error {
 	}
 	var workers sync.WaitGroup
 	c.start(&workers)
-	err := c.attend(ctx, o)
+	err := c.eventLoop(ctx, o)
 	c.stop()
 	workers.Wait()
 	if err == nil {
 		err = c.deliver()
 	}
-	if saved := c.lastSave(); err == nil {
+	if saved := c.finishCheckpoints(); err == nil {
 		err = saved
 	}
 	if err == nil && c.failure != nil {
@@ -249,25 +249,25 @@ func (c *conductor) conduct(ctx context.Context, o Options) error {
 	return errors.Join(err, c.fault)
 }
 
-// attend is the calling goroutine's event loop. Until the run ends, it handles pacing, steering,
+// eventLoop is the calling goroutine's event loop. Until the run ends, it handles pacing, steering,
 // interrupts, periodic checks and observations.
-func (c *conductor) attend(ctx context.Context, o Options) error {
+func (c *localRun) eventLoop(ctx context.Context, o Options) error {
 	done := ctx.Done()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	step := c.speed.steps()
-	c.begun = time.Now()
+	c.started = time.Now()
 	var waited <-chan time.Time
 	for {
 		select {
 		case <-step:
-			c.step(time.Since(c.begun))
+			c.advancePace(time.Since(c.started))
 			continue
 		case s := <-o.Steer:
 			c.steer(s)
 			step = s.steps()
 		case <-done:
-			c.halt()
+			c.interrupt()
 			if done = nil; o.StopWait > 0 {
 				waited = time.After(o.StopWait)
 			}
@@ -277,7 +277,7 @@ func (c *conductor) attend(ctx context.Context, o Options) error {
 			return nil
 		case <-c.full:
 		case <-tick.C:
-			c.ask()
+			c.pollCheckpoint()
 			c.watchLoad()
 			if o.Progress != nil {
 				o.Progress(c.progress())
@@ -290,7 +290,7 @@ func (c *conductor) attend(ctx context.Context, o Options) error {
 }
 
 // outcome sums up the results of the regions. The workers must have exited.
-func (c *conductor) outcome() (*Outcome, error) {
+func (c *localRun) outcome() (*Outcome, error) {
 	w := c.w
 	out := &Outcome{End: min(c.reached(), w.prog.End), Map: w.firstMap, Balanced: c.balanced, Cuts: c.cuts, Migrated: c.migrated, prog: w.prog, states: w.states}
 	out.Balanced.Map = w.pmap
@@ -298,7 +298,7 @@ func (c *conductor) outcome() (*Outcome, error) {
 		out.Stopped, out.End = true, c.stopAt
 	}
 	out.Interrupted = !out.Stopped && out.End < w.prog.End
-	out.Events, out.Dropped, out.Digest = w.past.events, w.past.dropped, w.past.gone
+	out.Events, out.Dropped, out.Digest = w.past.events, w.past.dropped, w.past.removedDigest
 	all := w.past.warnings
 	digests, broken := make([]uint64, w.regions), make([]error, w.regions)
 	var group sync.WaitGroup

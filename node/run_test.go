@@ -97,8 +97,8 @@ func TestTenSeeds(t *testing.T) {
 	}
 }
 
-// TestStormInside checks owners and ghosts at every cut of random models.
-func TestStormInside(t *testing.T) {
+// TestOwnersAndGhostsAtEveryCut checks owners and ghosts at every cut of random models.
+func TestOwnersAndGhostsAtEveryCut(t *testing.T) {
 	seeds := uint64(60)
 	if testing.Short() {
 		seeds = 15
@@ -123,16 +123,16 @@ func TestStormInside(t *testing.T) {
 }
 
 // clock returns an endless model whose entities send events to one another and record them.
-func clock(n int) *play {
-	y := &play{Space: torus(100, 100), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 5, Speed: 3}}
+func clock(n int) *script {
+	y := &script{Space: torus(100, 100), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 5, Speed: 3}}
 	r := sim.NewRand(11, 11)
 	for range n {
 		y.Actors = append(y.Actors, actor{Pos: at(r.Uniform(0, 100), r.Uniform(0, 100)),
-			Start: func(c *sim.Context, _ *part, p *props) {
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 				wander(c, 3)
 				p.cue.Schedule(c, c.Rand().ExpDuration(100*sim.Millisecond), 0)
 			},
-			Cue: func(c *sim.Context, s *part, p *props, n int64) {
+			Cue: func(c *sim.Context, s *actorState, p *modelDefs, n int64) {
 				s.N++
 				p.note(c, s.N)
 				if n == 0 {
@@ -172,8 +172,8 @@ func TestInterrupted(t *testing.T) {
 	stopped := func(end sim.Duration, stop func(at sim.Time)) *sim.Program {
 		y := clock(30)
 		y.Actors = append(y.Actors, actor{Pos: at(50, 50),
-			Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second/2, 0) },
-			Cue: func(c *sim.Context, _ *part, _ *props, n int64) {
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Second/2, 0) },
+			Cue: func(c *sim.Context, _ *actorState, _ *modelDefs, n int64) {
 				stop(c.Now())
 				if n == 0 {
 					c.Again(sim.Second / 2)
@@ -236,9 +236,9 @@ func timeOf(line string) (at sim.Time) {
 // that runs in real time.
 func TestProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		y := &play{Limits: sim.Limits{Lookahead: sim.Second}, Actors: []actor{{
-			Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
-			Cue: func(c *sim.Context, _ *part, _ *props, _ int64) {
+		y := &script{Limits: sim.Limits{Lookahead: sim.Second}, Actors: []actor{{
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Second, 0) },
+			Cue: func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) {
 				time.Sleep(time.Second)
 				c.Again(sim.Second)
 			}}, {}}}
@@ -292,11 +292,11 @@ func (f sinkFunc) Observe(obs []sim.Observation) error { return f(obs) }
 // pending observations stay bounded.
 func TestBackPressure(t *testing.T) {
 	var made atomic.Int64
-	y := &play{Limits: sim.Limits{Lookahead: sim.Millisecond}}
+	y := &script{Limits: sim.Limits{Lookahead: sim.Millisecond}}
 	for range 4 {
 		y.Actors = append(y.Actors, actor{
-			Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Millisecond, 0) },
-			Cue: func(c *sim.Context, _ *part, p *props, _ int64) {
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Millisecond, 0) },
+			Cue: func(c *sim.Context, _ *actorState, p *modelDefs, _ int64) {
 				for range 1000 {
 					p.count.Add(c, 1)
 				}
@@ -391,14 +391,14 @@ func TestMallocsPerEvent(t *testing.T) {
 // TestLargePayloads sends payloads that do not fit into a message, to the sender itself and to
 // others, with cancellations, removed receivers and migrations.
 func TestLargePayloads(t *testing.T) {
-	y := &play{Space: torus(40, 40), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 5, Speed: 8}}
+	y := &script{Space: torus(40, 40), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 5, Speed: 8}}
 	for i := range 30 {
 		y.Actors = append(y.Actors, actor{Pos: at(float64(i), float64(i*7%40)),
-			Start: func(c *sim.Context, _ *part, p *props) {
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 				wander(c, 8)
 				p.cue.Schedule(c, c.Rand().ExpDuration(sim.Second), 0)
 			},
-			Cue: func(c *sim.Context, s *part, p *props, n int64) {
+			Cue: func(c *sim.Context, s *actorState, p *modelDefs, n int64) {
 				var words [64]int64
 				for k := range words {
 					words[k] = int64(c.Rand().Uint64())
@@ -416,7 +416,7 @@ func TestLargePayloads(t *testing.T) {
 				p.cue.Schedule(c, c.Rand().ExpDuration(sim.Second), n+1)
 			}})
 	}
-	all := stageAll(t, y, 30*sim.Second, 1, 2, 3, 8)
+	all := runScriptLayouts(t, y, 30*sim.Second, 1, 2, 3, 8)
 	if last := all[len(all)-1]; last.Migrated == 0 || last.Dropped == 0 || last.Entities == 30 {
 		t.Errorf("%d migrated, %d dropped, %d entities left", last.Migrated, last.Dropped, last.Entities)
 	}
@@ -424,15 +424,15 @@ func TestLargePayloads(t *testing.T) {
 
 // TestManyMigrations checks that entities that migrate back and forth leave nothing behind.
 func TestManyMigrations(t *testing.T) {
-	commuters := func() *play {
-		y := &play{Space: plane(10, 1), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 0.1}}
+	commuters := func() *script {
+		y := &script{Space: plane(10, 1), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 0.1}}
 		for i := range 50 {
 			y.Actors = append(y.Actors, actor{Pos: at(float64(i)/5, 0.5),
-				Start: func(c *sim.Context, s *part, p *props) {
+				Start: func(c *sim.Context, s *actorState, p *modelDefs) {
 					stand(c, s, p)
 					p.cue.Schedule(c, sim.Second, 0)
 				},
-				Cue: func(c *sim.Context, _ *part, _ *props, _ int64) {
+				Cue: func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) {
 					c.Publish(sim.At(at(10-c.Position().X, 0.5)))
 					c.Again(sim.Second)
 				}})
@@ -543,16 +543,16 @@ func TestStatesInOrder(t *testing.T) {
 // TestEndIsExclusive checks that an event at the end time does not run, and one just before it
 // does.
 func TestEndIsExclusive(t *testing.T) {
-	y := &play{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{
-		Start: func(c *sim.Context, _ *part, p *props) {
+	y := &script{Limits: sim.Limits{Lookahead: 1}, Actors: []actor{{
+		Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 			p.cue.Schedule(c, sim.Second, 1)
 			p.cue.Schedule(c, sim.Second-1, 2)
 			p.cue.Schedule(c, sim.Forever, 3)
 			p.large.Schedule(c, sim.Forever, [64]int64{})
 			p.cue.Send(c, 2, sim.Forever, 3)
 		},
-		Cue: func(_ *sim.Context, s *part, _ *props, n int64) { s.Log = append(s.Log, n) }}, {}}}
-	for _, s := range stageAll(t, y, sim.Second, 1, 2) {
+		Cue: func(_ *sim.Context, s *actorState, _ *modelDefs, n int64) { s.Log = append(s.Log, n) }}, {}}}
+	for _, s := range runScriptLayouts(t, y, sim.Second, 1, 2) {
 		if !slices.Equal(s.states[1].Log, []int64{2}) || s.End != sim.Time(sim.Second) {
 			t.Errorf("%d regions: handled %v up to %v", s.regions, s.states[1].Log, s.End)
 		}
@@ -562,13 +562,13 @@ func TestEndIsExclusive(t *testing.T) {
 		t.Errorf("an empty run: %+v", out)
 	}
 	// Events run up to the last representable tick.
-	y.Actors[0].Start = func(c *sim.Context, _ *part, p *props) {
+	y.Actors[0].Start = func(c *sim.Context, _ *actorState, p *modelDefs) {
 		for i := range int64(5) {
 			p.cue.ScheduleAt(c, sim.Never-2-sim.Time(i%3)*1e12, i)
 		}
 		p.cue.Send(c, 2, sim.Duration(sim.Never-3), 9)
 	}
-	for _, s := range stageAll(t, y, sim.Duration(math.MaxInt64-1), 1, 2) {
+	for _, s := range runScriptLayouts(t, y, sim.Duration(math.MaxInt64-1), 1, 2) {
 		if !slices.Equal(s.states[1].Log, []int64{2, 1, 4, 0, 3}) {
 			t.Errorf("%d regions: handled %v", s.regions, s.states[1].Log)
 		}
@@ -596,7 +596,7 @@ func TestSinkErrorWhileInterrupted(t *testing.T) {
 func TestFullSpeed(t *testing.T) {
 	earth := sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Min: at(-180, -90), Max: at(180, 90)}}
 	for _, space := range []sim.Space{plane(1000, 1000), torus(1000, 1000), earth} {
-		y := &play{Space: space, Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 10, Speed: 7}}
+		y := &script{Space: space, Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 10, Speed: 7}}
 		turn := func(c *sim.Context) {
 			a := c.Rand().Uniform(0, 2*math.Pi)
 			m := walk(c, 7*math.Cos(a), 7*math.Sin(a))
@@ -607,15 +607,15 @@ func TestFullSpeed(t *testing.T) {
 		}
 		for i := range 40 {
 			y.Actors = append(y.Actors, actor{Pos: at(float64(i)/3, float64(i*7%90)),
-				Start: func(c *sim.Context, _ *part, p *props) {
+				Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 					turn(c)
 					p.cue.Schedule(c, c.Rand().ExpDuration(sim.Second), 0)
 				},
-				Cue: func(c *sim.Context, _ *part, p *props, _ int64) {
+				Cue: func(c *sim.Context, _ *actorState, p *modelDefs, _ int64) {
 					turn(c)
 					p.cue.Schedule(c, c.Rand().ExpDuration(sim.Second), 0)
 				}})
 		}
-		stageAll(t, y, 60*sim.Second, 1, 4)
+		runScriptLayouts(t, y, 60*sim.Second, 1, 4)
 	}
 }

@@ -59,7 +59,7 @@ func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
 // failing that, the range of local sends.
 func (r *region) pairs(at sim.Vec, t sim.Time) int {
 	v := r.view
-	radius := v.looks.query.Radius
+	radius := v.queries.query.Radius
 	if radius == 0 && r.world.localSends {
 		radius = r.world.limits.Range
 	}

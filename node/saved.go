@@ -68,7 +68,7 @@ type saved struct {
 
 // appendSaved appends the record of a slot, and returns the entity's digest, or 0 if the slot is
 // empty.
-func (r *region) appendSaved(dst []byte, near *neighbour, slot uint32) ([]byte, uint64) {
+func (r *region) appendSaved(dst []byte, near *deltaBase, slot uint32) ([]byte, uint64) {
 	s := saved{slot: slot}
 	if slot < r.ents.used {
 		s.header = *r.ents.at(slot)
@@ -86,15 +86,16 @@ func (r *region) appendSaved(dst []byte, near *neighbour, slot uint32) ([]byte, 
 		s.flags |= savedStream
 	}
 	if r.view != nil {
-		r.show(&s)
+		r.fillPublished(&s)
 	}
 	dst = s.append(dst, near)
 	r.world.keepScratch(r.id, encoded)
 	return dst, digest
 }
 
-// show fills in the entity's position or, if it has published, its latest and visible publications.
-func (r *region) show(s *saved) {
+// fillPublished fills in the entity's position or, if it has published, its latest and visible
+// publications.
+func (r *region) fillPublished(s *saved) {
 	if !r.view.published(s.slot) {
 		s.pos = r.view.places[s.slot]
 		return
@@ -119,12 +120,12 @@ func digestSaved(e *entity, encoded []byte) uint64 {
 }
 
 // append appends the entity's record, delta-encoded against near, and updates near.
-func (s *saved) append(dst []byte, near *neighbour) []byte {
+func (s *saved) append(dst []byte, near *deltaBase) []byte {
 	flags := s.flags
 	if s.gen != 0 {
 		flags |= savedGen
 	}
-	if s.zero != 0 && flags&savedLive != 0 {
+	if s.zeroDelays != 0 && flags&savedLive != 0 {
 		flags |= savedZero
 	}
 	if math.Float64bits(s.pos.X)|math.Float64bits(s.pos.Y)|math.Float64bits(s.pos.Z) != 0 {
@@ -148,7 +149,7 @@ func (s *saved) append(dst []byte, near *neighbour) []byte {
 	dst = le.AppendUint64(dst, s.digest)
 	dst = near.appendTime(dst, s.last)
 	if flags&savedZero != 0 {
-		dst = binary.AppendUvarint(dst, uint64(s.zero))
+		dst = binary.AppendUvarint(dst, uint64(s.zeroDelays))
 	}
 	if flags&savedPos != 0 {
 		dst = appendVec(dst, s.pos)
@@ -172,7 +173,7 @@ func (s *saved) append(dst []byte, near *neighbour) []byte {
 }
 
 // saved decodes a saved entity and validates its kind against kinds.
-func (d *reader) saved(near *neighbour, kinds kindLimits) (s saved) {
+func (d *reader) saved(near *deltaBase, kinds kindLimits) (s saved) {
 	s.flags = d.u8()
 	slot := int64(near.slot) + d.varint()
 	if slot < 0 || slot > maxSlots || s.flags&savedLive == 0 && s.flags&^savedGen != 0 {
@@ -191,7 +192,7 @@ func (d *reader) saved(near *neighbour, kinds kindLimits) (s saved) {
 	s.id, s.kind = sim.EntityID(near.offset+uint64(s.slot)), tagged.kind()
 	s.seq, s.digest, s.last = d.uvarint(), d.u64(), d.timeNear(near)
 	if s.flags&savedZero != 0 {
-		s.zero = uint32(d.below(1<<32, "count"))
+		s.zeroDelays = uint32(d.below(1<<32, "count"))
 	}
 	if s.flags&savedPos != 0 {
 		s.pos = d.vec()
@@ -238,14 +239,14 @@ const (
 
 // counts holds the totals of a region that belong to no live entity.
 type counts struct {
-	events, dropped, gone uint64
-	stop                  bool
-	warnings              warnings
+	events, dropped, removedDigest uint64
+	stop                           bool
+	warnings                       warnings
 }
 
 func (c *counts) append(dst []byte) []byte {
 	dst = append(dst, savedCounts)
-	for _, v := range [...]uint64{c.events, c.dropped, c.gone} {
+	for _, v := range [...]uint64{c.events, c.dropped, c.removedDigest} {
 		dst = le.AppendUint64(dst, v)
 	}
 	if dst = append(dst, 0); c.stop {
@@ -258,13 +259,13 @@ func (c *counts) append(dst []byte) []byte {
 }
 
 func (d *reader) counts() counts {
-	return counts{events: d.u64(), dropped: d.u64(), gone: d.u64(), stop: d.u8() == 1}
+	return counts{events: d.u64(), dropped: d.u64(), removedDigest: d.u64(), stop: d.u8() == 1}
 }
 
 func (c *counts) add(o counts) {
 	c.events += o.events
 	c.dropped += o.dropped
-	c.gone += o.gone
+	c.removedDigest += o.removedDigest
 	c.stop = c.stop || o.stop
 	c.warnings.add(&o.warnings)
 }

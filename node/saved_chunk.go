@@ -53,9 +53,9 @@ func expand(buf *[]byte, data []byte) ([]byte, error) {
 	return nil, fmt.Errorf("%w: chunk stored in way %d", errFrame, data[0])
 }
 
-// neighbour is the base for delta-encoding the records of a chunk, most of which differ little from
+// deltaBase is the base for delta-encoding the records of a chunk, most of which differ little from
 // the previous one. A record outside a chunk uses the zero value.
-type neighbour struct {
+type deltaBase struct {
 	// at is the time in the chunk's header.
 	at   sim.Time
 	slot uint32
@@ -64,20 +64,20 @@ type neighbour struct {
 }
 
 // begin appends a chunk header with the base time at, and resets n.
-func (n *neighbour) begin(dst []byte, at sim.Time) []byte {
-	*n = neighbour{at: at}
+func (n *deltaBase) begin(dst []byte, at sim.Time) []byte {
+	*n = deltaBase{at: at}
 	return le.AppendUint64(dst, uint64(at))
 }
 
-func (d *reader) begin() neighbour { return neighbour{at: d.time()} }
+func (d *reader) begin() deltaBase { return deltaBase{at: d.time()} }
 
 // appendTime appends t as an offset from the chunk's base time.
-func (n *neighbour) appendTime(dst []byte, t sim.Time) []byte {
+func (n *deltaBase) appendTime(dst []byte, t sim.Time) []byte {
 	return binary.AppendVarint(dst, int64(t-n.at))
 }
 
 // timeNear decodes a time written by appendTime, and rejects a negative one.
-func (d *reader) timeNear(n *neighbour) sim.Time {
+func (d *reader) timeNear(n *deltaBase) sim.Time {
 	t := n.at + sim.Time(d.varint())
 	if t < 0 {
 		d.fail("negative time")

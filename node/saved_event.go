@@ -14,7 +14,7 @@ const (
 
 // appendPending appends a pending event, whose Dst is a place; blob is its payload if that is
 // large.
-func appendPending(dst []byte, near *neighbour, m *sim.Message, blob []byte, cancelled bool) []byte {
+func appendPending(dst []byte, near *deltaBase, m *sim.Message, blob []byte, cancelled bool) []byte {
 	at, to, mask := len(dst), place(m.Dst), byte(0)
 	dst = near.appendTime(append(dst, 0), m.Time)
 	dst = binary.AppendUvarint(dst, uint64(to.slot()))
@@ -41,14 +41,14 @@ func appendPending(dst []byte, near *neighbour, m *sim.Message, blob []byte, can
 		}
 	}
 	if cancelled {
-		mask |= maskDead
+		mask |= maskCancelled
 	}
 	dst[at] = mask
 	return dst
 }
 
 // pending decodes a pending event. Its Dst is a place with region 0, and blob aliases the chunk.
-func (d *reader) pending(near *neighbour) (m sim.Message, blob []byte, cancelled bool) {
+func (d *reader) pending(near *deltaBase) (m sim.Message, blob []byte, cancelled bool) {
 	mask := d.u8()
 	if mask&maskLarge != 0 && mask&maskWords != 0 {
 		d.fail("event with mark %#x", mask)
@@ -75,5 +75,5 @@ func (d *reader) pending(near *neighbour) (m sim.Message, blob []byte, cancelled
 	if mask&maskLarge != 0 {
 		blob = d.take(int(d.below(uint64(len(d.data))+1, "length")))
 	}
-	return m, blob, mask&maskDead != 0
+	return m, blob, mask&maskCancelled != 0
 }

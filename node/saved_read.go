@@ -52,7 +52,7 @@ func ReadSaved(ctx context.Context, p *sim.Program, at sim.Time, chunks RegionCh
 		}
 		s.position = space.Position
 	}
-	if err := readRegion(ctx, kindsOf(p), at, chunks, s, now); err != nil {
+	if err := readRegion(ctx, kindsOf(p), at, chunks, s, runDirectly); err != nil {
 		return s.sum, fmt.Errorf("reading the checkpoint at %v: %w", at, err)
 	}
 	return s.sum, nil
@@ -68,7 +68,7 @@ func StateText(p *sim.Program, e *SavedEntity) (string, error) {
 	return store.Text(i), nil
 }
 
-// savedReader is a taker that passes entities and events to the callbacks of ReadSaved.
+// savedReader is a regionVisitor that passes entities and events to the callbacks of ReadSaved.
 type savedReader struct {
 	prog     *sim.Program
 	at       sim.Time
@@ -112,7 +112,7 @@ func (r *savedReader) rest(d *reader) {
 	switch kind := d.u8(); kind {
 	case savedCounts:
 		c := d.counts()
-		r.sum.Digest += c.gone
+		r.sum.Digest += c.removedDigest
 	case savedWarnings:
 		d.warnings()
 	case savedWaiting:

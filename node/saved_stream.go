@@ -12,37 +12,37 @@ import (
 // with mul*state + inc. The number of draws can be recovered bit by bit from the lowest, since the
 // low n bits of the state do not depend on higher ones (M. O'Neill, "PCG", 2014, section 4.3.1).
 
-// wide is an unsigned 128-bit integer.
-type wide struct{ hi, lo uint64 }
+// uint128 is an unsigned 128-bit integer.
+type uint128 struct{ hi, lo uint64 }
 
-func (a wide) times(b wide) wide {
+func (a uint128) times(b uint128) uint128 {
 	hi, lo := bits.Mul64(a.lo, b.lo)
-	return wide{hi + a.hi*b.lo + a.lo*b.hi, lo}
+	return uint128{hi + a.hi*b.lo + a.lo*b.hi, lo}
 }
 
-func (a wide) plus(b wide) wide {
+func (a uint128) plus(b uint128) uint128 {
 	lo, carry := bits.Add64(a.lo, b.lo, 0)
 	hi, _ := bits.Add64(a.hi, b.hi, carry)
-	return wide{hi, lo}
+	return uint128{hi, lo}
 }
 
 // leap is the affine map that a fixed number of draws applies to the state.
-type leap struct{ mul, inc wide }
+type leap struct{ mul, inc uint128 }
 
 // oneDraw is the generator's step.
 func oneDraw() leap {
-	return leap{wide{2549297995355413924, 4865540595714422341}, wide{6364136223846793005, 1442695040888963407}}
+	return leap{uint128{2549297995355413924, 4865540595714422341}, uint128{6364136223846793005, 1442695040888963407}}
 }
 
 // twice is the leap of twice as many draws.
 func (l leap) twice() leap {
-	return leap{l.mul.times(l.mul), l.mul.plus(wide{0, 1}).times(l.inc)}
+	return leap{l.mul.times(l.mul), l.mul.plus(uint128{0, 1}).times(l.inc)}
 }
 
-func (l leap) from(state wide) wide { return l.mul.times(state).plus(l.inc) }
+func (l leap) from(state uint128) uint128 { return l.mul.times(state).plus(l.inc) }
 
 // drawsBetween returns how many draws lead from one state to another, if they are fewer than 2^64.
-func drawsBetween(from, to wide) (n uint64, ok bool) {
+func drawsBetween(from, to uint128) (n uint64, ok bool) {
 	l := oneDraw()
 	for bit := 0; from != to; bit++ {
 		if bit == 64 {
@@ -58,7 +58,7 @@ func drawsBetween(from, to wide) (n uint64, ok bool) {
 }
 
 // afterDraws returns the state after n draws.
-func afterDraws(state wide, n uint64) wide {
+func afterDraws(state uint128, n uint64) uint128 {
 	for l := oneDraw(); n > 0; n >>= 1 {
 		if n&1 == 1 {
 			state = l.from(state)
@@ -75,8 +75,8 @@ const (
 )
 
 // streamState returns the state in an encoded stream.
-func streamState(encoded []byte) wide {
-	return wide{binary.BigEndian.Uint64(encoded[len(streamMark):]), binary.BigEndian.Uint64(encoded[len(streamMark)+8:])}
+func streamState(encoded []byte) uint128 {
+	return uint128{binary.BigEndian.Uint64(encoded[len(streamMark):]), binary.BigEndian.Uint64(encoded[len(streamMark)+8:])}
 }
 
 // drawn returns the number of draws that lead from an entity's original stream to the encoded one.

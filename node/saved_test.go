@@ -33,7 +33,7 @@ func drawSaved(t *rapid.T) saved {
 	}
 	s.flags, s.id, s.kind = savedLive, sim.EntityID(edge(t, "id", 1<<61)), uint16(edge(t, "kind", testKinds))
 	s.seq, s.digest, s.last = edge(t, "sequence", 1<<48), rapid.Uint64().Draw(t, "digest"), drawTime(t, "last")
-	s.zero, s.pos = uint32(edge(t, "zero", 1<<32)), drawVec(t, "position")
+	s.zeroDelays, s.pos = uint32(edge(t, "zero", 1<<32)), drawVec(t, "position")
 	if s.draws = edge(t, "draws", 1<<63); rapid.Bool().Draw(t, "another stream") {
 		s.flags, s.draws, s.rng = s.flags|savedStream, 0, sim.NewRand(s.digest, 1)
 	}
@@ -61,7 +61,7 @@ func (s saved) text() string {
 // compression.
 func TestSavedEntitiesAreReadAsWritten(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var near neighbour
+		var near deltaBase
 		data := near.begin(nil, drawTime(t, "time"))
 		var want []saved
 		for range rapid.IntRange(0, 4).Draw(t, "entities") {
@@ -94,7 +94,7 @@ func TestSavedEventsAreReadAsWritten(t *testing.T) {
 		cancelled bool
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		var near neighbour
+		var near deltaBase
 		data := near.begin(nil, drawTime(t, "time"))
 		var want []event
 		for range rapid.IntRange(0, 4).Draw(t, "events") {

@@ -22,7 +22,7 @@ func (w *world) shape(ctx context.Context) control.Shape {
 	if w.regions == 1 {
 		s.CutEvery = sim.Forever
 	}
-	if !w.nearer() {
+	if !w.hasSpatialLookahead() {
 		return s
 	}
 	m := w.matrix(ctx)
@@ -39,10 +39,10 @@ func (w *world) shape(ctx context.Context) control.Shape {
 	return s
 }
 
-// note computes the digest of the program and its partition. It must run while all scenario
-// entities are still present. The digest includes the CPU architecture, since floating-point
-// results may differ between architectures.
-func (w *world) note(owner []int32) {
+// computeDigest computes the digest of the program and its partition. It must run while all
+// scenario entities are still present. The digest includes the CPU architecture, since
+// floating-point results may differ between architectures.
+func (w *world) computeDigest(owner []int32) {
 	p := w.prog
 	h := sim.DigestBytes(0, []byte(runtime.GOARCH+" "+p.Model.Name))
 	h = sim.Digest(h, p.Seed, uint64(p.End))

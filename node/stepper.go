@@ -14,7 +14,7 @@ import (
 // Stepper runs a program in one region up to a given time, and can stop after any event. It is the
 // engine of a replay. It is not safe for concurrent use.
 type Stepper struct {
-	c *conductor
+	c *localRun
 	r *region
 	// now is the time before which all events have run.
 	now sim.Time
@@ -96,7 +96,7 @@ func (s *Stepper) counted(h sim.Handler) sim.Handler {
 		h(c, state, m)
 		if e.Observations = r.obs.obs[before:]; s.watcher.After(e) {
 			s.stopped = true
-			r.pause.Store(0)
+			r.sliceEnd.Store(0)
 		}
 	}
 }
@@ -112,7 +112,7 @@ func (s *Stepper) Events() uint64 { return s.c.w.past.events + s.r.events }
 func (s *Stepper) End() sim.Time {
 	p := s.c.w.prog
 	if s.r.stopAsked {
-		return min(p.End, lbts.NextMultiple(max(s.r.now, s.c.reshaped-1), p.StopEvery))
+		return min(p.End, lbts.NextMultiple(max(s.r.now, s.c.lastReshape-1), p.StopEvery))
 	}
 	return p.End
 }
@@ -123,9 +123,9 @@ func (s *Stepper) End() sim.Time {
 func (s *Stepper) Run(until sim.Time, w Watcher) (stopped bool, err error) {
 	if s.r.failure == nil {
 		s.watcher, s.stopped = w, false
-		defer time.AfterFunc(longestTurn, s.c.preempt).Stop()
+		defer time.AfterFunc(preemptAfter, s.c.preempt).Stop()
 		var worker sync.WaitGroup // a handler may exit its goroutine
-		worker.Go(func() { err = s.run(until, s.r.events+loneTurn) })
+		worker.Go(func() { err = s.run(until, s.r.events+singleRegionBudget) })
 		worker.Wait()
 	}
 	if s.r.failure != nil {
@@ -138,7 +138,7 @@ func (s *Stepper) Run(until sim.Time, w Watcher) (stopped bool, err error) {
 func (s *Stepper) run(until sim.Time, last uint64) error {
 	r := s.r
 	if r.next() < min(until, s.End()) {
-		r.pause.Store(last)
+		r.sliceEnd.Store(last)
 		r.run(min(until, s.End(), lbts.NextMultiple(r.next(), r.world.prog.StopEvery)), last-r.events)
 		if r.failure != nil {
 			s.c.collect.add(0, r.obs.obs) // they also stay in the batch, for Fatal
@@ -204,13 +204,13 @@ func (s *Stepper) warnings() []string {
 // Digest returns the digest of a run that ends at the current event.
 func (s *Stepper) Digest() (uint64, error) {
 	d, err := s.r.digest()
-	return d + s.c.w.past.gone, err
+	return d + s.c.w.past.removedDigest, err
 }
 
 // Image captures the current state. No event at the current time may have run yet.
 func (s *Stepper) Image() (*Image, error) {
 	if s.r.track == nil {
-		s.c.w.follow()
+		s.c.w.trackChanges()
 	}
 	k, err := s.c.capture(1, s.now)
 	if err != nil {

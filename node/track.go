@@ -73,7 +73,7 @@ type tracker struct {
 	// an entity.
 	buf []byte
 	// near is the base for delta-encoding the next record.
-	near neighbour
+	near deltaBase
 	// sealed holds the chunks that are full.
 	sealed [][]byte
 	// at is the time of the capture.
@@ -129,11 +129,11 @@ func (r *region) grow(slots uint32) {
 	}
 }
 
-// flip starts checkpoint n at time at. It starts a new era, and sets due to the changed slots plus
-// the next range of unchanged ones. It costs a few word operations per 64 slots.
-func (r *region) flip(n uint64, at sim.Time) {
+// startIncrement starts checkpoint n at time at. It starts a new era, and sets due to the changed
+// slots plus the next range of unchanged ones. It costs a few word operations per 64 slots.
+func (r *region) startIncrement(n uint64, at sim.Time) {
 	t, used := r.track, r.ents.used
-	t.at, r.flipped = at, max(at, 1)
+	t.at, r.checkpointedAt = at, max(at, 1)
 	if r.queue.era == lastEra {
 		r.queue.renumber(t.held)
 		t.held = 0
@@ -179,15 +179,15 @@ func (t *tracker) roll(due slotSet, n uint64, used uint32) {
 // keep ends a checkpoint that was committed.
 func (r *region) keep() {
 	r.track.held = r.track.taking
-	r.forget()
+	r.dropCapture()
 }
 
-// forget discards what the current capture has not written.
-func (r *region) forget() { r.due, r.track.buf, r.track.sealed = nil, nil, nil }
+// dropCapture discards what the current capture has not written.
+func (r *region) dropCapture() { r.due, r.track.buf, r.track.sealed = nil, nil, nil }
 
 // abandon ends a checkpoint that was not committed, and restores the tracking state from before it.
 func (r *region) abandon() {
-	r.forget()
+	r.dropCapture()
 	for i, w := range r.track.taken {
 		r.changed[i] |= w
 	}
@@ -222,8 +222,8 @@ func (r *region) save(slot uint32) {
 	}
 }
 
-// sweep saves up to n entities that are due, and reports whether more remain.
-func (r *region) sweep(n int) bool {
+// saveDue saves up to n entities that are due, and reports whether more remain.
+func (r *region) saveDue(n int) bool {
 	t := r.track
 	for ; t.scan < len(r.due); t.scan++ {
 		for r.due[t.scan] != 0 {
@@ -236,8 +236,8 @@ func (r *region) sweep(n int) bool {
 	return false
 }
 
-// harvest removes and returns the full chunks and, if last is set, the unfinished one.
-func (t *tracker) harvest(last bool) [][]byte {
+// takeChunks removes and returns the full chunks and, if last is set, the unfinished one.
+func (t *tracker) takeChunks(last bool) [][]byte {
 	if last && len(t.buf) > 0 {
 		t.sealed = append(t.sealed, t.buf)
 		t.buf = nil

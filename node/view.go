@@ -10,7 +10,7 @@ import (
 // its latest publication that is at least one lookahead old. It holds every entity that a query
 // from the region can return, so queries never leave the region.
 type view struct {
-	_     apart
+	_     padding
 	world *world
 	id    int
 	// scene holds what is visible.
@@ -19,17 +19,17 @@ type view struct {
 	before func(id sim.EntityID)
 
 	// sent holds the region's own publications that are not visible yet.
-	sent sent
-	// heard holds the pending publications from other regions.
-	heard heard
+	sent sentQueue
+	// remote holds the pending publications from other regions.
+	remote publicationHeap
 	// due is a time before which no pending publication becomes visible.
 	due sim.Time
-	// forgotten holds dropped ghosts whose publications have not been purged from heard yet.
-	forgotten map[sim.EntityID]bool
+	// droppedGhosts holds dropped ghosts whose publications have not been purged from remote yet.
+	droppedGhosts map[sim.EntityID]bool
 
 	owned
-	looks looks
-	_     apart
+	queries queryState
+	_       padding
 }
 
 // seenEntity is the visible state of an entity.
@@ -40,18 +40,18 @@ type seenEntity struct {
 }
 
 func newView(w *world, id int) *view {
-	v := &view{world: w, id: id, sent: newSent(), scene: spatial.NewScene(w.space), forgotten: map[sim.EntityID]bool{}}
+	v := &view{world: w, id: id, sent: newSentQueue(), scene: spatial.NewScene(w.space), droppedGhosts: map[sim.EntityID]bool{}}
 	v.aside = map[uint32]sim.Motion{}
-	v.looks.earth = w.prog.Space.Kind == sim.Earth
+	v.queries.earth = w.prog.Space.Kind == sim.Earth
 	if w.regions > 1 {
 		v.words = (w.regions + 63) / 64
 	}
 	return v
 }
 
-// hear queues a publication from another region.
-func (v *view) hear(p *publication) {
-	v.heard.push(p)
+// receive queues a publication from another region.
+func (v *view) receive(p *publication) {
+	v.remote.push(p)
 	v.due = min(v.due, p.visible)
 }
 
@@ -63,18 +63,18 @@ func (v *view) advance(now sim.Time) {
 }
 
 func (v *view) showDue(now sim.Time) {
-	if len(v.forgotten) > 0 {
+	if len(v.droppedGhosts) > 0 {
 		v.purge()
 	}
 	for {
 		own := v.sent.next()
-		switch v.due = min(own, v.heard.next()); {
+		switch v.due = min(own, v.remote.next()); {
 		case v.due > now || v.due == sim.Never:
 			return
 		case v.due == own:
 			v.showSent(now)
 		default:
-			v.showHeard(now)
+			v.showRemote(now)
 		}
 	}
 }
@@ -94,19 +94,19 @@ func (v *view) showSent(now sim.Time) {
 	s.pop()
 }
 
-// showHeard makes the first publication from another region visible. If the entity has since
+// showRemote makes the first publication from another region visible. If the entity has since
 // migrated here, its latest motion must be preserved.
-func (v *view) showHeard(now sim.Time) {
-	p := v.heard.first()
+func (v *view) showRemote(now sim.Time) {
+	p := v.remote.first()
 	h := v.scene.Enter(p.id)
 	if slot, ok := v.arrivedAt(p); ok && !v.unseen(slot) {
 		latest := v.latest(slot)
 		v.show(h, p, now)
-		v.keep(slot, &latest)
+		v.storeMotion(slot, &latest)
 	} else {
 		v.show(h, p, now)
 	}
-	v.heard.pop()
+	v.remote.pop()
 }
 
 // arrivedAt returns the slot of p's entity, if it has migrated here since it made p in another
@@ -147,26 +147,26 @@ func (v *view) seen(id sim.EntityID) (s seenEntity, ok bool) {
 // ghosts returns the number of entities in the scene that the region does not own.
 func (v *view) ghosts() int { return v.scene.Len() - v.count }
 
-// forget drops a ghost.
-func (v *view) forget(id sim.EntityID) {
+// dropGhost drops a ghost.
+func (v *view) dropGhost(id sim.EntityID) {
 	v.scene.Remove(v.scene.Find(id))
-	v.forgotten[id], v.due = true, 0
+	v.droppedGhosts[id], v.due = true, 0
 }
 
 // purge drops the pending publications of dropped ghosts.
 func (v *view) purge() {
-	all := v.heard
-	v.heard = heard{}
+	all := v.remote
+	v.remote = publicationHeap{}
 	all.each(func(p *publication) {
-		if !v.forgotten[p.id] {
-			v.heard.push(p)
+		if !v.droppedGhosts[p.id] {
+			v.remote.push(p)
 		}
 	})
-	clear(v.forgotten)
+	clear(v.droppedGhosts)
 }
 
-// disown moves the pending publications of entities that migrate away from sent to heard.
-func (v *view) disown(leaving []leaver) {
+// disown moves the pending publications of entities that migrate away from sent to remote.
+func (v *view) disown(leaving []migrant) {
 	leaves := make(map[spatial.Handle]bool, len(leaving)) // looked up, never iterated
 	for _, l := range leaving {
 		if v.published(l.slot) {
@@ -176,16 +176,16 @@ func (v *view) disown(leaving []leaver) {
 	v.sent.each(func(p *publication) {
 		if leaves[p.handle] {
 			p.handle = 0
-			v.hear(p)
+			v.receive(p)
 		}
 	})
 }
 
 // eachPending calls f for every publication that is not visible yet.
 func (v *view) eachPending(f func(p *publication)) {
-	if len(v.forgotten) > 0 {
+	if len(v.droppedGhosts) > 0 {
 		v.purge()
 	}
 	v.sent.each(f)
-	v.heard.each(f)
+	v.remote.each(f)
 }

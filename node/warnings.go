@@ -41,11 +41,12 @@ func (w *warning) follows(m *sim.Message) bool {
 	return w.text == "" || m.Before(&sim.Message{Time: w.time, Key: w.key, Seq: w.seq})
 }
 
-// wants reports whether a warning from the event being handled would be the first on its topic.
-func (r *region) wants(t topic) bool { return r.warnings.first[t].follows(r.msg) }
+// wantsWarning reports whether a warning from the event being handled would be the first on its
+// topic.
+func (r *region) wantsWarning(t topic) bool { return r.warnings.first[t].follows(r.msg) }
 
 func (r *region) warn(t topic, format string, args ...any) {
-	f := r.here()
+	f := r.currentFailure()
 	f.Reason = fmt.Sprintf(format, args...)
 	r.warnings.first[t] = warning{f.Time, f.key, f.seq, f.Error()}
 }

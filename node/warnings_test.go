@@ -27,11 +27,11 @@ func TestDoubtfulActionsAreWarnedOfOnce(t *testing.T) {
 			c.Within(around(c.Position(), 5/math.Sqrt2), sim.AnyKind)
 		}, ""},
 	} {
-		y := &play{Space: torus(100, 100), Limits: sim.Limits{Lookahead: sim.Second, Range: 5}}
+		y := &script{Space: torus(100, 100), Limits: sim.Limits{Lookahead: sim.Second, Range: 5}}
 		for i := range 10 {
 			y.Actors = append(y.Actors, actor{Pos: at(10*float64(i), 0),
-				Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Duration(10-i)*sim.Second, 0) },
-				Cue:   func(ctx *sim.Context, _ *part, _ *props, _ int64) { c.do(ctx) }})
+				Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Duration(10-i)*sim.Second, 0) },
+				Cue:   func(ctx *sim.Context, _ *actorState, _ *modelDefs, _ int64) { c.do(ctx) }})
 		}
 		for _, regions := range []int{1, 4} {
 			got := strings.Join(mustRun(t, y.program(t, 20*sim.Second), node.Options{Regions: regions}).Warnings, "\n")

@@ -131,24 +131,24 @@ func (d *reader) motion() sim.Motion {
 // An encoded message takes 33 bytes, plus 8 for each non-zero word of its body. Its first byte is a
 // mask that gives the words that follow, and whether it has a large payload or was cancelled.
 const (
-	leastMessage = 33
-	mostMessage  = leastMessage + 4*8 // excluding a large payload
-	maskWords    = 1<<4 - 1
-	maskLarge    = 1 << 4
-	maskDead     = 1 << 5
+	minMessageSize = 33
+	maxMessageSize = minMessageSize + 4*8 // excluding a large payload
+	maskWords      = 1<<4 - 1
+	maskLarge      = 1 << 4
+	maskCancelled  = 1 << 5
 )
 
 // appendMessage appends m, whose Dst is the id of its receiver; blob is its payload if that is
 // large.
 func appendMessage(dst []byte, m *sim.Message, blob []byte, cancelled bool) []byte {
 	start := len(dst)
-	dst = slices.Grow(dst, mostMessage)[:start+mostMessage]
-	b := (*[mostMessage]byte)(dst[start:])
+	dst = slices.Grow(dst, maxMessageSize)[:start+maxMessageSize]
+	b := (*[maxMessageSize]byte)(dst[start:])
 	le.PutUint64(b[1:], uint64(m.Time))
 	le.PutUint64(b[9:], m.Key)
 	le.PutUint64(b[17:], m.Seq)
 	le.PutUint64(b[25:], m.Dst)
-	n, mask := leastMessage, byte(0)
+	n, mask := minMessageSize, byte(0)
 	if blob != nil {
 		mask = maskLarge
 	} else {
@@ -161,7 +161,7 @@ func appendMessage(dst []byte, m *sim.Message, blob []byte, cancelled bool) []by
 		}
 	}
 	if cancelled {
-		mask |= maskDead
+		mask |= maskCancelled
 	}
 	b[0] = mask
 	dst = dst[:start+n]
@@ -173,19 +173,19 @@ func appendMessage(dst []byte, m *sim.Message, blob []byte, cancelled bool) []by
 
 // message decodes a message into m. blob aliases the frame.
 func (d *reader) message(m *sim.Message) (blob []byte, cancelled bool) {
-	if len(d.data) < leastMessage {
-		d.fail("%d bytes expected, %d left", leastMessage, len(d.data))
+	if len(d.data) < minMessageSize {
+		d.fail("%d bytes expected, %d left", minMessageSize, len(d.data))
 		return nil, false
 	}
-	b := (*[leastMessage]byte)(d.data)
+	b := (*[minMessageSize]byte)(d.data)
 	mask := b[0]
 	m.Time = sim.Time(le.Uint64(b[1:]))
 	m.Key, m.Seq, m.Dst = le.Uint64(b[9:]), le.Uint64(b[17:]), le.Uint64(b[25:])
-	if m.Time < 0 || mask&^(maskWords|maskLarge|maskDead) != 0 || mask&maskLarge != 0 && mask&maskWords != 0 {
+	if m.Time < 0 || mask&^(maskWords|maskLarge|maskCancelled) != 0 || mask&maskLarge != 0 && mask&maskWords != 0 {
 		d.fail("event at %v with mark %#x", m.Time, mask)
 		return nil, false
 	}
-	d.data = d.data[leastMessage:]
+	d.data = d.data[minMessageSize:]
 	m.Body = sim.Body{}
 	if mask == 0 {
 		return nil, false
@@ -198,7 +198,7 @@ func (d *reader) message(m *sim.Message) (blob []byte, cancelled bool) {
 	if mask&maskLarge != 0 {
 		blob = d.bytes()
 	}
-	return blob, mask&maskDead != 0
+	return blob, mask&maskCancelled != 0
 }
 
 // checkBlob rejects a large payload whose size differs from that of the message's event type.

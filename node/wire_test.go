@@ -21,7 +21,7 @@ func fuzzPart(t testing.TB, me int) *node.Part {
 
 // recordFrames runs that model on two members, and calls keep with each frame for member 0.
 func recordFrames(f *testing.F, keep func(sort string, data []byte)) {
-	c := newTroupe(f, fuzzSeed, 2, 2, func() *sim.Program { return tameProgram(f, fuzzSeed) }, &tape{})
+	c := newTestCluster(f, fuzzSeed, 2, 2, func() *sim.Program { return tameProgram(f, fuzzSeed) }, &tape{})
 	c.keep = keep
 	c.run()
 }

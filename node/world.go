@@ -24,8 +24,8 @@ type world struct {
 	// members describes the cluster. It is nil in a single-process run.
 	members *members
 	dir     *directory
-	// dense is the number of scenario entities. Their IDs are 1 to dense.
-	dense int
+	// scenarioEntities is the number of scenario entities. Their IDs start at 1.
+	scenarioEntities int
 
 	limits     sim.Limits
 	lookahead  sim.Duration
@@ -56,8 +56,8 @@ type world struct {
 	// tolerance is the rounding error allowed in a published position, in metres.
 	tolerance float64
 	// hop is the longest jump that the margin allows for, in metres: the declared one, or more
-	// after a rollback. mostLead is the largest lead that the margin then covers; see checkJump.
-	hop, mostLead float64
+	// after a rollback. maxLead is the largest lead that the margin then covers; see checkJump.
+	hop, maxLead float64
 	// cutEvery is the time between cuts; Forever if none are needed.
 	cutEvery sim.Duration
 
@@ -78,8 +78,8 @@ type members struct {
 	me    int
 	// n is how many members there are.
 	n int
-	// ahead is the lookahead between regions, closed over shortest paths.
-	ahead *lbts.Matrix
+	// lookahead is the lookahead between regions, closed over shortest paths.
+	lookahead *lbts.Matrix
 	// digest covers the program and its partition. All members must agree on it.
 	digest uint64
 	// startMap is PartOptions.Map.
@@ -89,8 +89,8 @@ type members struct {
 // isLocal reports whether region i belongs to this process.
 func (w *world) isLocal(i int) bool { return w.members == nil || w.members.owner[i] == w.members.me }
 
-// divided reports whether other members own regions.
-func (w *world) divided() bool { return w.members != nil && w.members.n > 1 }
+// hasOtherMembers reports whether other members own regions.
+func (w *world) hasOtherMembers() bool { return w.members != nil && w.members.n > 1 }
 
 // local lists the regions of this process.
 func (w *world) local() (list []*region) {
@@ -107,14 +107,14 @@ func (w *world) local() (list []*region) {
 func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*world, error) {
 	w := &world{
 		members: m,
-		prog:    p, regions: o.Regions, dense: len(p.EntityKind), limits: p.Limits,
+		prog:    p, regions: o.Regions, scenarioEntities: len(p.EntityKind), limits: p.Limits,
 		lookahead: p.Limits.Lookahead, localSends: p.Limits.LocalSends,
 		chainLimit: o.ChainLimit, trace: o.Trace && o.Sink != nil, sink: o.Sink, bins: o.Bins,
 		cutEvery: sim.Forever, buffers: make([][]byte, o.Regions),
-		tagged: p.PublicTypes() > 1, hop: max(p.Limits.Hop, o.hop), mostLead: math.Inf(1),
+		tagged: p.PublicTypes() > 1, hop: max(p.Limits.Hop, o.hop), maxLead: math.Inf(1),
 	}
 	w.large = slices.ContainsFunc(p.Events, func(e *sim.EventInfo) bool { return e.Size > sim.InlinePayload })
-	w.dir = newDirectory(w.dense, w.divided())
+	w.dir = newDirectory(w.scenarioEntities, w.hasOtherMembers())
 	if p.Space.Kind != sim.NoSpace {
 		s, err := newSpace(p)
 		if err != nil {
@@ -127,10 +127,10 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 		return nil, err
 	}
 	if w.space != nil {
-		w.measure()
+		w.computeMargins()
 	}
 	if m != nil {
-		w.note(owner)
+		w.computeDigest(owner)
 	}
 	for i := range w.regions {
 		w.rs = append(w.rs, nil)
@@ -143,8 +143,8 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 		}
 	}
 	if o.Restore != nil {
-		w.settleNothing()
-	} else if err := w.settle(ctx, owner); err != nil {
+		w.prepareRestore()
+	} else if err := w.populate(ctx, owner); err != nil {
 		return nil, err
 	}
 	p.Release()
@@ -155,7 +155,7 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 // splits the IDs into ranges of equal weight.
 func (w *world) assign(ctx context.Context) ([]int32, error) {
 	p := w.prog
-	owner := make([]int32, w.dense)
+	owner := make([]int32, w.scenarioEntities)
 	if w.space == nil {
 		w.assignByID(owner)
 		w.dir.byID(owner, w.regions)
@@ -163,7 +163,7 @@ func (w *world) assign(ctx context.Context) ([]int32, error) {
 	}
 	var points []partition.Point
 	if w.regions > 1 {
-		points = make([]partition.Point, w.dense)
+		points = make([]partition.Point, w.scenarioEntities)
 	}
 	for i := range points {
 		if i&(1<<16-1) == 0 && ctx.Err() != nil {
@@ -204,17 +204,17 @@ func (w *world) assignByID(owner []int32) {
 	}
 	sum := 0.0
 	for i := range owner {
-		regionCapture := float64(i) / float64(len(owner))
+		share := float64(i) / float64(len(owner))
 		if total > 0 {
-			regionCapture = sum / total
+			share = sum / total
 		}
-		owner[i] = int32(min(int(regionCapture*float64(w.regions)), w.regions-1))
+		owner[i] = int32(min(int(share*float64(w.regions)), w.regions-1))
 		sum += w.weight(i)
 	}
 }
 
-// measure computes the tolerance, the slack, the margin and the time between cuts.
-func (w *world) measure() {
+// computeMargins computes the tolerance, the slack, the margin and the time between cuts.
+func (w *world) computeMargins() {
 	l := w.limits
 	// The tolerance must not depend on the number of regions, since it decides what is rejected.
 	w.tolerance = 1e-6 * (l.Range + l.Speed)
@@ -232,11 +232,11 @@ func (w *world) measure() {
 	aged := fp.Unfused(l.Speed * l.Lookahead.Seconds())
 	w.slack = max(l.Range/4, w.width()/64, 8*aged)
 	w.cutEvery = max(sim.FromSeconds(w.slack/l.Speed), 1)
-	// Between cuts, both the observer and the observed entity can move by up to slack + mostLead.
+	// Between cuts, both the observer and the observed entity can move by up to slack + maxLead.
 	// The visible state was published one lookahead earlier and is no farther off, since the slack
 	// is several times the distance covered in a lookahead. The margin is slightly larger than
 	// necessary.
-	w.mostLead = w.hop + w.freeHop()
+	w.maxLead = w.hop + w.freeHop()
 	w.margin = l.Range + 2*w.slack + 2*aged + fp.Unfused(0.1*w.slack) + fp.Unfused(100*w.tolerance) + 2*w.hop
 }
 
@@ -257,9 +257,9 @@ func (w *world) width() float64 {
 	return sum / float64(2*w.regions)
 }
 
-// settle adds the scenario's entities and initial events to the local regions. It stops early if
+// populate adds the scenario's entities and initial events to the local regions. It stops early if
 // ctx is done.
-func (w *world) settle(ctx context.Context, owner []int32) error {
+func (w *world) populate(ctx context.Context, owner []int32) error {
 	p := w.prog
 	for _, r := range w.local() {
 		for k := range r.kinds {
@@ -270,7 +270,7 @@ func (w *world) settle(ctx context.Context, owner []int32) error {
 			}
 		}
 	}
-	w.makeRoom(owner)
+	w.reservePlaces(owner)
 	for i, kind := range p.EntityKind {
 		if i&(1<<16-1) == 0 && ctx.Err() != nil {
 			return ctx.Err()
@@ -285,7 +285,7 @@ func (w *world) settle(ctx context.Context, owner []int32) error {
 		if w.space != nil {
 			pos = w.space.Wrap(p.EntityPos[i])
 		}
-		slot := r.settle(id, kind, pos)
+		slot := r.addEntity(id, kind, pos)
 		e := r.ents.at(slot)
 		e.state = p.EntityState[i]
 		if w.regions > 1 {
@@ -297,12 +297,12 @@ func (w *world) settle(ctx context.Context, owner []int32) error {
 			r.queue.push(startMessage(0, at, id))
 		}
 	}
-	w.settleEvents()
+	w.queueInitialEvents()
 	return nil
 }
 
-// settleEvents queues the scenario's first events.
-func (w *world) settleEvents() {
+// queueInitialEvents queues the scenario's first events.
+func (w *world) queueInitialEvents() {
 	p := w.prog
 	for _, ev := range p.Initial {
 		at := w.dir.find(ev.Entity)
@@ -321,8 +321,8 @@ func (w *world) settleEvents() {
 	}
 }
 
-// makeRoom preallocates each local region's places for its initial entities.
-func (w *world) makeRoom(owner []int32) {
+// reservePlaces preallocates each local region's places for its initial entities.
+func (w *world) reservePlaces(owner []int32) {
 	if w.space == nil {
 		return
 	}
@@ -335,10 +335,10 @@ func (w *world) makeRoom(owner []int32) {
 	}
 }
 
-// widest returns the limit on the width of a queue's day. With several regions it is a fraction of
-// the lookahead, so that regions report several times per lookahead and need not wait for one
-// another.
-func (w *world) widest() sim.Duration {
+// maxDayWidth returns the limit on the width of a queue's day. With several regions it is a
+// fraction of the lookahead, so that regions report several times per lookahead and need not wait
+// for one another.
+func (w *world) maxDayWidth() sim.Duration {
 	switch {
 	case w.lookahead == 0:
 		return sim.Forever
@@ -348,8 +348,8 @@ func (w *world) widest() sim.Duration {
 	return max(w.lookahead/4, 1)
 }
 
-// reach adds the regions that need a ghost of an entity at p.
-func (w *world) reach(p sim.Vec, set regionSet) {
+// addGhostRegions adds the regions that need a ghost of an entity at p.
+func (w *world) addGhostRegions(p sim.Vec, set regionSet) {
 	if w.regions == 1 || math.IsInf(w.margin, 1) {
 		for i := range w.regions {
 			set.add(i)
@@ -362,15 +362,16 @@ func (w *world) reach(p sim.Vec, set regionSet) {
 	}
 }
 
-// nearer reports whether the lookahead between two regions depends on how far apart they are.
-func (w *world) nearer() bool {
+// hasSpatialLookahead reports whether the lookahead between two regions depends on how far apart
+// they are.
+func (w *world) hasSpatialLookahead() bool {
 	return w.localSends && w.space != nil && !math.IsInf(w.margin, 1) && w.regions > 1
 }
 
 // matrix returns the direct lookahead between regions, before closure. It is incomplete if ctx is
 // done.
 func (w *world) matrix(ctx context.Context) *lbts.Matrix {
-	if w.nearer() {
+	if w.hasSpatialLookahead() {
 		gap := func(i, j int) float64 {
 			if ctx.Err() != nil {
 				return 0
@@ -390,8 +391,8 @@ func (w *world) matrix(ctx context.Context) *lbts.Matrix {
 	return m
 }
 
-// closed is the lookahead closed over shortest paths.
-func (w *world) closed(ctx context.Context) (*lbts.Matrix, error) {
+// closedMatrix is the lookahead closed over shortest paths.
+func (w *world) closedMatrix(ctx context.Context) (*lbts.Matrix, error) {
 	m := w.matrix(ctx)
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -404,7 +405,7 @@ func (w *world) closed(ctx context.Context) (*lbts.Matrix, error) {
 
 // solver returns a new grant solver for a single-process run.
 func (w *world) solver(ctx context.Context) (*lbts.Solver, error) {
-	m, err := w.closed(ctx)
+	m, err := w.closedMatrix(ctx)
 	if err != nil {
 		return nil, err
 	}

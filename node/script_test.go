@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// play is a model that a test scripts: what each entity does at its start and on a Cue event.
-type play struct {
+// script is a model that a test scripts: what each entity does at its start and on a Cue event.
+type script struct {
 	Space  sim.Space
 	Limits sim.Limits
 	Actors []actor
@@ -26,12 +26,12 @@ type actor struct {
 	Pos sim.Vec
 	// Light gives the entity weight 0 in the partition.
 	Light bool
-	Start func(c *sim.Context, s *part, p *props)
-	Cue   func(c *sim.Context, s *part, p *props, n int64)
+	Start func(c *sim.Context, s *actorState, p *modelDefs)
+	Cue   func(c *sim.Context, s *actorState, p *modelDefs, n int64)
 }
 
-// part is the state of an actor.
-type part struct {
+// actorState is the state of an actor.
+type actorState struct {
 	N, X  int64
 	Pos   sim.Vec
 	Ref   sim.Ref
@@ -40,12 +40,12 @@ type part struct {
 	Draws []uint64
 }
 
-// props holds the events, kind and series that actors use.
-type props struct {
+// modelDefs holds the events, kind and series that actors use.
+type modelDefs struct {
 	first, cue, last sim.Event[int64]
 	unheard          sim.Event[int64]
 	large            sim.Event[[64]int64]
-	kind             sim.Kind[part]
+	kind             sim.Kind[actorState]
 	notes            sim.Table[note]
 	count            sim.Counter
 }
@@ -54,21 +54,21 @@ type note struct {
 	What int64 `col:"what"`
 }
 
-func (p *props) note(c *sim.Context, what int64) { p.notes.Write(c, note{what}) }
+func (p *modelDefs) note(c *sim.Context, what int64) { p.notes.Write(c, note{what}) }
 
-func playModel() sim.Model { return sim.Define(sim.Model{Name: "play"}, setupPlay) }
+func scriptModel() sim.Model { return sim.Define(sim.Model{Name: "play"}, setupScript) }
 
-func setupPlay(b *sim.Builder, y *play) error {
+func setupScript(b *sim.Builder, y *script) error {
 	b.SetSpace(y.Space)
 	b.SetLimits(y.Limits)
-	p := &props{
+	p := &modelDefs{
 		first: sim.DefineEvent[int64](b, "first", sim.Interaction),
 		cue:   sim.DefineEvent[int64](b, "cue", sim.Planned),
 		last:  sim.DefineEvent[int64](b, "last", sim.Statistics),
 		large: sim.DefineEvent[[64]int64](b, "large", sim.State),
 	}
 	p.unheard = sim.DefineEvent[int64](b, "unheard", sim.State)
-	p.kind = sim.DefineKind[part](b, "actor", "acts")
+	p.kind = sim.DefineKind[actorState](b, "actor", "acts")
 	p.notes = sim.DefineTable[note](b, "notes", "what actors note")
 	p.count = sim.DefineCounter(b, "count", "1", "cues")
 	find := func(id sim.EntityID) *actor {
@@ -77,26 +77,26 @@ func setupPlay(b *sim.Builder, y *play) error {
 		}
 		return &y.Child
 	}
-	sim.OnStart(p.kind, func(c *sim.Context, s *part) {
+	sim.OnStart(p.kind, func(c *sim.Context, s *actorState) {
 		if a := find(c.Self()); a.Start != nil {
 			a.Start(c, s, p)
 		}
 	})
 	for _, e := range []sim.Event[int64]{p.first, p.cue, p.last} {
-		sim.Handle(p.kind, e, func(c *sim.Context, s *part, n int64) {
+		sim.Handle(p.kind, e, func(c *sim.Context, s *actorState, n int64) {
 			if a := find(c.Self()); a.Cue != nil {
 				a.Cue(c, s, p, n)
 			}
 		})
 	}
-	sim.Handle(p.kind, p.large, func(c *sim.Context, s *part, n [64]int64) {
+	sim.Handle(p.kind, p.large, func(c *sim.Context, s *actorState, n [64]int64) {
 		for i, x := range n {
 			s.X = int64(sim.Digest(uint64(s.X), uint64(x), uint64(i)))
 		}
 		s.N++
 	})
 	for _, a := range y.Actors {
-		id := sim.Add(p.kind, a.Pos, part{})
+		id := sim.Add(p.kind, a.Pos, actorState{})
 		if a.Light {
 			b.SetWeight(id, 0)
 		}
@@ -104,29 +104,29 @@ func setupPlay(b *sim.Builder, y *play) error {
 	return nil
 }
 
-func (y *play) program(t testing.TB, end sim.Duration) *sim.Program {
+func (y *script) program(t testing.TB, end sim.Duration) *sim.Program {
 	t.Helper()
-	prog, err := sim.NewProgram(playModel(), y, sim.Space{}, 1, sim.Time(end))
+	prog, err := sim.NewProgram(scriptModel(), y, sim.Space{}, 1, sim.Time(end))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return prog
 }
 
-// staged is the result of stage.
-type staged struct {
+// scriptResult is the result of runScript.
+type scriptResult struct {
 	*node.Outcome
 	regions int
 	ids     []sim.EntityID
-	states  map[sim.EntityID]part
+	states  map[sim.EntityID]actorState
 	tape    tape
 }
 
-// stage runs a scripted model. At every cut it checks owners and ghosts, and calls watch if that is
-// not nil.
-func stage(t testing.TB, y *play, end sim.Duration, o node.Options, watch func(in node.Inside, at sim.Time)) *staged {
+// runScript runs a scripted model. At every cut it checks owners and ghosts, and calls watch if
+// that is not nil.
+func runScript(t testing.TB, y *script, end sim.Duration, o node.Options, watch func(in node.Inside, at sim.Time)) *scriptResult {
 	t.Helper()
-	s := &staged{states: map[sim.EntityID]part{}, regions: o.Regions}
+	s := &scriptResult{states: map[sim.EntityID]actorState{}, regions: o.Regions}
 	o.Sink, o.Trace = &s.tape, true
 	var inside error
 	ended := false
@@ -148,19 +148,19 @@ func stage(t testing.TB, y *play, end sim.Duration, o node.Options, watch func(i
 	s.Outcome = out
 	out.States(func(id sim.EntityID, _ uint16, p unsafe.Pointer) bool {
 		s.ids = append(s.ids, id)
-		s.states[id] = *(*part)(p)
+		s.states[id] = *(*actorState)(p)
 		return true
 	})
 	return s
 }
 
-// stageAll runs a scripted model with each number of regions, and checks that the results and
-// observations agree.
-func stageAll(t testing.TB, y *play, end sim.Duration, regions ...int) []*staged {
+// runScriptLayouts runs a scripted model with each number of regions, and checks that the results
+// and observations agree.
+func runScriptLayouts(t testing.TB, y *script, end sim.Duration, regions ...int) []*scriptResult {
 	t.Helper()
-	var all []*staged
+	var all []*scriptResult
 	for _, n := range regions {
-		all = append(all, stage(t, y, end, node.Options{Regions: n, Workers: 2}, nil))
+		all = append(all, runScript(t, y, end, node.Options{Regions: n, Workers: 2}, nil))
 	}
 	for _, s := range all[1:] {
 		first := all[0]
@@ -191,10 +191,10 @@ func walk(c *sim.Context, vx, vy float64) sim.Motion {
 }
 
 // stand publishes the actor as stationary at its position.
-func stand(c *sim.Context, _ *part, _ *props) { c.Publish(sim.At(c.Position())) }
+func stand(c *sim.Context, _ *actorState, _ *modelDefs) { c.Publish(sim.At(c.Position())) }
 
 // look appends the IDs of the entities within r to s.Seen, in the order of the query's result.
-func look(c *sim.Context, s *part, r float64) {
+func look(c *sim.Context, s *actorState, r float64) {
 	for _, o := range c.Near(r, sim.AnyKind) {
 		s.Seen = append(s.Seen, o.ID)
 	}
@@ -210,18 +210,18 @@ func heapInUse() uint64 {
 
 // wanderers returns a model whose entities walk at random and query their neighbours. X counts the
 // results that are duplicates or the entity itself.
-func wanderers(space sim.Space, n int, speed, radius float64) *play {
-	y := &play{Space: space, Limits: sim.Limits{Lookahead: 50 * sim.Millisecond, Range: radius, Speed: speed}}
+func wanderers(space sim.Space, n int, speed, radius float64) *script {
+	y := &script{Space: space, Limits: sim.Limits{Lookahead: 50 * sim.Millisecond, Range: radius, Speed: speed}}
 	r := sim.NewRand(7, 7)
 	for range n {
 		b := space.Bounds
 		y.Actors = append(y.Actors, actor{
 			Pos: at(r.Uniform(b.Min.X, b.Max.X), r.Uniform(b.Min.Y, b.Max.Y)),
-			Start: func(c *sim.Context, _ *part, p *props) {
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 				wander(c, speed)
 				p.cue.Schedule(c, c.Rand().ExpDuration(sim.Second), 0)
 			},
-			Cue: func(c *sim.Context, s *part, p *props, n int64) {
+			Cue: func(c *sim.Context, s *actorState, p *modelDefs, n int64) {
 				seen := map[sim.EntityID]bool{c.Self(): true}
 				for _, o := range c.Near(radius, sim.AnyKind) {
 					if seen[o.ID] {

@@ -11,25 +11,25 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func TestCaseStaleGhostAfterMove(t *testing.T) {
-	y := &play{
+func TestGhostIsDroppedAfterMovingAway(t *testing.T) {
+	y := &script{
 		Space:  plane(10, 1),
 		Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 0.5, Speed: 1},
 		Actors: []actor{
-			{Pos: at(3, 0.5), Start: func(c *sim.Context, _ *part, p *props) {
+			{Pos: at(3, 0.5), Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 				m := walk(c, 1, 0)
 				m.Stop = sim.Time(4 * sim.Second)
 				c.Publish(m)
 				for i := range 4 {
 					p.cue.Schedule(c, sim.Duration(i+1)*sim.Second, 0)
 				}
-			}, Cue: func(_ *sim.Context, s *part, _ *props, _ int64) { s.N++ }},
+			}, Cue: func(_ *sim.Context, s *actorState, _ *modelDefs, _ int64) { s.N++ }},
 			{Pos: at(1, 0.5), Start: stand}, {Pos: at(7, 0.5), Start: stand}, {Pos: at(9, 0.5), Start: stand},
 		},
 	}
 	haunted := 0
 	var owners, ghosts []int
-	s := stage(t, y, 10*sim.Second, node.Options{Regions: 2, Workers: 2}, func(in node.Inside, _ sim.Time) {
+	s := runScript(t, y, 10*sim.Second, node.Options{Regions: 2, Workers: 2}, func(in node.Inside, _ sim.Time) {
 		owners, ghosts = in.Owners(1), in.Ghosts(1)
 		if len(ghosts) > 0 {
 			haunted++
@@ -46,14 +46,14 @@ func TestCaseStaleGhostAfterMove(t *testing.T) {
 	}
 }
 
-func TestCaseLongJump(t *testing.T) {
-	y := &play{Space: plane(4, 2), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 1}}
+func TestPendingEventsFollowALongJump(t *testing.T) {
+	y := &script{Space: plane(4, 2), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 1}}
 	for i := range 8 {
 		y.Actors = append(y.Actors, actor{Pos: at(float64(i%4)+0.5, float64(i/4)+0.5), Start: stand})
 	}
 	from, to := at(0.25, 0.25), at(3.75, 1.75)
 	y.Actors = append(y.Actors, actor{Pos: from, Light: true,
-		Start: func(c *sim.Context, s *part, p *props) {
+		Start: func(c *sim.Context, s *actorState, p *modelDefs) {
 			c.Publish(sim.At(c.Position()))
 			for i := range int64(4) {
 				p.cue.Schedule(c, sim.Duration(i+1)*sim.Second, i)
@@ -61,7 +61,7 @@ func TestCaseLongJump(t *testing.T) {
 			s.Ref = p.cue.Schedule(c, 6*sim.Second, 99)
 			c.Cancel(s.Ref)
 		},
-		Cue: func(c *sim.Context, s *part, _ *props, n int64) {
+		Cue: func(c *sim.Context, s *actorState, _ *modelDefs, n int64) {
 			s.Log = append(s.Log, n)
 			switch n {
 			case 0:
@@ -73,13 +73,13 @@ func TestCaseLongJump(t *testing.T) {
 				}
 			}
 		}})
-	for _, s := range stageAll(t, y, 8*sim.Second, 1, 2, 3, 8) {
+	for _, s := range runScriptLayouts(t, y, 8*sim.Second, 1, 2, 3, 8) {
 		if got := s.states[9]; !slices.Equal(got.Log, []int64{0, 1, 2, 3}) || got.X != 0 {
 			t.Errorf("%d regions: log %v, %d cancelled twice", s.regions, got.Log, got.X)
 		}
 	}
 	moved := false
-	stage(t, y, 8*sim.Second, node.Options{Regions: 8, Workers: 2}, func(in node.Inside, now sim.Time) {
+	runScript(t, y, 8*sim.Second, node.Options{Regions: 8, Workers: 2}, func(in node.Inside, now sim.Time) {
 		owners, pending := in.Owners(9), in.Pending(9)
 		if in.Region(from) == in.Region(to) || len(owners) != 1 {
 			t.Fatalf("at %v: owners %v", now, owners)
@@ -96,21 +96,21 @@ func TestCaseLongJump(t *testing.T) {
 	}
 }
 
-func TestCaseDoubleInterest(t *testing.T) {
-	leave := func(c *sim.Context, _ *part, p *props) {
+func TestEntityWithTwoObserversHasOneGhost(t *testing.T) {
+	leave := func(c *sim.Context, _ *actorState, p *modelDefs) {
 		c.Publish(sim.At(c.Position()))
 		p.cue.Schedule(c, 2*sim.Second, 0)
 	}
-	y := &play{
+	y := &script{
 		Space:  torus(10, 4),
 		Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 1, Speed: 2},
 		Actors: []actor{
 			{Pos: at(4.8, 2), Start: stand},
-			{Pos: at(5.2, 2), Start: leave, Cue: func(c *sim.Context, _ *part, _ *props, _ int64) { c.Publish(walk(c, 1, 0)) }},
-			{Pos: at(5.2, 2.1), Start: func(c *sim.Context, s *part, p *props) {
+			{Pos: at(5.2, 2), Start: leave, Cue: func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) { c.Publish(walk(c, 1, 0)) }},
+			{Pos: at(5.2, 2.1), Start: func(c *sim.Context, s *actorState, p *modelDefs) {
 				stand(c, s, p)
 				p.cue.Schedule(c, sim.Second, 0)
-			}, Cue: func(c *sim.Context, s *part, _ *props, _ int64) {
+			}, Cue: func(c *sim.Context, s *actorState, _ *modelDefs, _ int64) {
 				n := 0
 				for _, o := range c.Near(1, sim.AnyKind) {
 					if o.ID == 1 {
@@ -125,12 +125,12 @@ func TestCaseDoubleInterest(t *testing.T) {
 			{Pos: at(1, 2), Start: stand}, {Pos: at(2, 2), Start: stand}, {Pos: at(9, 2), Start: stand},
 		},
 	}
-	for _, s := range stageAll(t, y, 5*sim.Second, 1, 2, 4) {
+	for _, s := range runScriptLayouts(t, y, 5*sim.Second, 1, 2, 4) {
 		if s.states[3].X != 0 {
 			t.Errorf("%d regions: the neighbour was not seen exactly once, %d times", s.regions, s.states[3].X)
 		}
 	}
-	stage(t, y, 5*sim.Second, node.Options{Regions: 2, Workers: 2}, func(in node.Inside, now sim.Time) {
+	runScript(t, y, 5*sim.Second, node.Options{Regions: 2, Workers: 2}, func(in node.Inside, now sim.Time) {
 		if in.Region(at(4.99, 2)) == in.Region(at(5.01, 2)) {
 			t.Fatal("the border is not at 5")
 		}
@@ -140,22 +140,22 @@ func TestCaseDoubleInterest(t *testing.T) {
 	})
 }
 
-func TestCaseThinRegions(t *testing.T) {
-	y := &play{Space: plane(10, 1), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 1, Speed: 0.01}}
+func TestQueriesSpanThinRegions(t *testing.T) {
+	y := &script{Space: plane(10, 1), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 1, Speed: 0.01}}
 	r := sim.NewRand(3, 3)
 	for range 100 {
 		y.Actors = append(y.Actors, actor{Pos: at(r.Uniform(4.9, 5.1), 0.5),
-			Start: func(c *sim.Context, s *part, p *props) {
+			Start: func(c *sim.Context, s *actorState, p *modelDefs) {
 				c.Publish(walk(c, c.Rand().Uniform(-0.01, 0.01), 0))
 				p.cue.Schedule(c, sim.Second, 0)
 			},
-			Cue: func(c *sim.Context, s *part, _ *props, _ int64) {
+			Cue: func(c *sim.Context, s *actorState, _ *modelDefs, _ int64) {
 				s.Seen = nil
 				look(c, s, 1)
 				c.Again(sim.Second)
 			}})
 	}
-	for _, s := range stageAll(t, y, 10*sim.Second, 1, 8, 16) {
+	for _, s := range runScriptLayouts(t, y, 10*sim.Second, 1, 8, 16) {
 		if len(s.ids) != 100 {
 			t.Errorf("%d regions: %d entities remain", s.regions, len(s.ids))
 		}
@@ -167,19 +167,19 @@ func TestCaseThinRegions(t *testing.T) {
 	}
 }
 
-func TestCaseCountDependentLoss(t *testing.T) {
-	all := stageAll(t, wanderers(plane(100, 60), 60, 4, 12), 40*sim.Second, 1, 2, 4, 8, 16)
+func TestNoEntityIsLostForAnyNumberOfRegions(t *testing.T) {
+	all := runScriptLayouts(t, wanderers(plane(100, 60), 60, 4, 12), 40*sim.Second, 1, 2, 4, 8, 16)
 	if last := all[len(all)-1]; last.Migrated == 0 || last.Cuts == 0 || len(last.ids) != 60 {
 		t.Errorf("%d migrated at %d cuts, %d entities at the end", last.Migrated, last.Cuts, len(last.ids))
 	}
 }
 
-func TestCaseSmallTorus(t *testing.T) {
-	y := &play{Space: torus(4, 4), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 4, Speed: 1}}
+func TestSmallTorusShowsEachNeighbourOnce(t *testing.T) {
+	y := &script{Space: torus(4, 4), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 4, Speed: 1}}
 	for i := range 16 {
 		y.Actors = append(y.Actors, lookOnce(at(float64(i%4)+0.5, float64(i/4)+0.5), 4))
 	}
-	for _, s := range stageAll(t, y, 2*sim.Second, 1, 2, 4, 16) {
+	for _, s := range runScriptLayouts(t, y, 2*sim.Second, 1, 2, 4, 16) {
 		for _, id := range s.ids {
 			seen := slices.Clone(s.states[id].Seen)
 			slices.Sort(seen)
@@ -192,23 +192,23 @@ func TestCaseSmallTorus(t *testing.T) {
 
 // lookOnce returns an actor that stands still and queries its neighbours at 1 s.
 func lookOnce(pos sim.Vec, radius float64) actor {
-	return actor{Pos: pos, Start: func(c *sim.Context, s *part, p *props) {
+	return actor{Pos: pos, Start: func(c *sim.Context, s *actorState, p *modelDefs) {
 		c.Publish(sim.At(c.Position()))
 		p.cue.Schedule(c, sim.Second, 0)
-	}, Cue: func(c *sim.Context, s *part, _ *props, _ int64) { look(c, s, radius) }}
+	}, Cue: func(c *sim.Context, s *actorState, _ *modelDefs, _ int64) { look(c, s, radius) }}
 }
 
-func TestCaseSeam(t *testing.T) {
-	y := &play{
+func TestQueriesCrossTheTorusSeam(t *testing.T) {
+	y := &script{
 		Space:  torus(105, 105),
 		Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 10, Speed: 1},
 		Actors: []actor{lookOnce(at(1, 50), 10), lookOnce(at(104.5, 50), 10), lookOnce(at(40, 50), 10), lookOnce(at(60, 50), 10)},
 	}
-	wantPairs(t, stageAll(t, y, 2*sim.Second, 1, 2, 3, 4))
+	wantPairs(t, runScriptLayouts(t, y, 2*sim.Second, 1, 2, 3, 4))
 }
 
 // wantPairs checks that entities 1 and 2 see each other and nothing else.
-func wantPairs(t *testing.T, all []*staged) {
+func wantPairs(t *testing.T, all []*scriptResult) {
 	t.Helper()
 	for _, s := range all {
 		a, b := s.states[1].Seen, s.states[2].Seen
@@ -218,30 +218,30 @@ func wantPairs(t *testing.T, all []*staged) {
 	}
 }
 
-func TestCaseOrigin(t *testing.T) {
-	y := &play{
+func TestQueriesAtNegativeCoordinates(t *testing.T) {
+	y := &script{
 		Space:  sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Min: at(-50, -50), Max: at(50, 50)}},
 		Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 2, Speed: 1},
 		Actors: []actor{lookOnce(at(-49, 0), 2), lookOnce(at(-48, 0), 2), lookOnce(at(0, 0), 2), lookOnce(at(49, 0), 2)},
 	}
-	wantPairs(t, stageAll(t, y, 2*sim.Second, 1, 2, 4, 8))
+	wantPairs(t, runScriptLayouts(t, y, 2*sim.Second, 1, 2, 4, 8))
 }
 
-func TestCaseCoincident(t *testing.T) {
+func TestCoincidentEntitiesSeeEachOther(t *testing.T) {
 	meet := func(from sim.Vec) actor {
-		return actor{Pos: from, Light: true, Start: func(c *sim.Context, _ *part, p *props) {
+		return actor{Pos: from, Light: true, Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 			c.Publish(sim.At(at(5, 5)))
 			p.cue.Schedule(c, sim.Second, 0)
-		}, Cue: func(c *sim.Context, s *part, _ *props, _ int64) { look(c, s, 1) }}
+		}, Cue: func(c *sim.Context, s *actorState, _ *modelDefs, _ int64) { look(c, s, 1) }}
 	}
-	y := &play{
+	y := &script{
 		Space:  plane(10, 10),
 		Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 1},
 		Actors: []actor{meet(at(1, 1)), meet(at(9, 9)),
 			{Pos: at(2.5, 2.5)}, {Pos: at(7.5, 2.5)}, {Pos: at(2.5, 7.5)}, {Pos: at(7.5, 7.5)}},
 	}
-	wantPairs(t, stageAll(t, y, 2*sim.Second, 1, 2, 3, 4))
-	stage(t, y, 2*sim.Second, node.Options{Regions: 4, Workers: 2}, func(in node.Inside, _ sim.Time) {
+	wantPairs(t, runScriptLayouts(t, y, 2*sim.Second, 1, 2, 3, 4))
+	runScript(t, y, 2*sim.Second, node.Options{Regions: 4, Workers: 2}, func(in node.Inside, _ sim.Time) {
 		corner := []int{in.Region(at(4.99, 4.99)), in.Region(at(5.01, 4.99)), in.Region(at(4.99, 5.01)), in.Region(at(5.01, 5.01))}
 		slices.Sort(corner)
 		if len(slices.Compact(corner)) != 4 {
@@ -250,9 +250,9 @@ func TestCaseCoincident(t *testing.T) {
 	})
 }
 
-func TestCaseRoundingAtTheWrap(t *testing.T) {
+func TestWrappedPositionsStayInBounds(t *testing.T) {
 	inside := func(p sim.Vec) bool { return p.X >= 0 && p.X < 1 && p.Y >= 0 && p.Y < 1 }
-	step := func(c *sim.Context, s *part, p *props, n int64) {
+	step := func(c *sim.Context, s *actorState, p *modelDefs, n int64) {
 		s.Pos = c.Position()
 		if !inside(s.Pos) {
 			s.X++
@@ -261,33 +261,33 @@ func TestCaseRoundingAtTheWrap(t *testing.T) {
 		c.Publish(walk(c, -1e-3*float64(n), 1e-3*float64(n%3)))
 		c.Again(sim.Millisecond)
 	}
-	y := &play{Space: torus(1, 1), Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 0.1, Speed: 1}}
+	y := &script{Space: torus(1, 1), Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 0.1, Speed: 1}}
 	for i := range 20 {
 		pos := at(-1e-9, float64(i)/20)
 		if i%2 == 1 {
 			pos = at(math.Nextafter(1, 0), -1e-300)
 		}
 		y.Actors = append(y.Actors, actor{Pos: pos,
-			Start: func(c *sim.Context, s *part, p *props) {
+			Start: func(c *sim.Context, s *actorState, p *modelDefs) {
 				s.Pos = c.Position()
 				if !inside(s.Pos) {
 					s.X++
 				}
 				// A child is born at a position that has to be wrapped too.
 				if c.Self() == 1 {
-					sim.Spawn(c, p.kind, at(-1e-9, 1), part{})
+					sim.Spawn(c, p.kind, at(-1e-9, 1), actorState{})
 				}
 				c.Publish(sim.At(c.Position()))
 				p.cue.Schedule(c, sim.Millisecond, int64(c.Self()))
 			}, Cue: step})
 	}
-	y.Child.Start = func(c *sim.Context, s *part, p *props) {
+	y.Child.Start = func(c *sim.Context, s *actorState, p *modelDefs) {
 		if s.Pos = c.Position(); !inside(s.Pos) {
 			s.X++
 		}
 	}
 	y.Limits.Speed = 0
-	for _, s := range stageAll(t, y, 2*sim.Second, 1, 2, 4, 7) {
+	for _, s := range runScriptLayouts(t, y, 2*sim.Second, 1, 2, 4, 7) {
 		if len(s.ids) != 21 {
 			t.Errorf("%d regions: %d entities", s.regions, len(s.ids))
 		}
@@ -299,30 +299,30 @@ func TestCaseRoundingAtTheWrap(t *testing.T) {
 	}
 }
 
-func TestCaseCornerOverTwoSeams(t *testing.T) {
-	y := &play{
+func TestGhostsCrossTwoSeamsAtACorner(t *testing.T) {
+	y := &script{
 		Space:  torus(1, 1),
 		Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 0.2, Speed: 0.01},
 		Actors: []actor{{Pos: at(0.1, 0.1), Light: true, Start: stand},
 			lookOnce(at(0.97, 0.97), 0.2), lookOnce(at(0.05, 0.95), 0.2), lookOnce(at(0.95, 0.05), 0.2), lookOnce(at(0.3, 0.3), 0.05)},
 	}
-	for _, s := range stageAll(t, y, 2*sim.Second, 1, 2, 4) {
+	for _, s := range runScriptLayouts(t, y, 2*sim.Second, 1, 2, 4) {
 		for id := sim.EntityID(2); id < 5; id++ {
 			if seen := s.states[id].Seen; len(seen) == 0 || !slices.Contains(seen, 1) {
 				t.Errorf("%d regions: entity %d sees %v over the seam", s.regions, id, seen)
 			}
 		}
 	}
-	stage(t, y, 2*sim.Second, node.Options{Regions: 4, Workers: 2}, func(in node.Inside, _ sim.Time) {
+	runScript(t, y, 2*sim.Second, node.Options{Regions: 4, Workers: 2}, func(in node.Inside, _ sim.Time) {
 		if g := in.Ghosts(1); len(g) != 3 {
 			t.Errorf("ghosts in %v, want one in each of the three other regions", g)
 		}
 	})
 }
 
-func TestCaseOwnerAndGhost(t *testing.T) {
+func TestEntityHasOneOwnerAndIsSeenOnce(t *testing.T) {
 	y := wanderers(torus(60, 60), 40, 6, 10)
-	for _, s := range stageAll(t, y, 30*sim.Second, 1, 4, 9) {
+	for _, s := range runScriptLayouts(t, y, 30*sim.Second, 1, 4, 9) {
 		if s.regions > 1 && s.Migrated == 0 {
 			t.Error("nothing migrated")
 		}
@@ -333,7 +333,7 @@ func TestCaseOwnerAndGhost(t *testing.T) {
 		}
 	}
 	ghosts := 0
-	stage(t, y, 30*sim.Second, node.Options{Regions: 4, Workers: 2}, func(in node.Inside, now sim.Time) {
+	runScript(t, y, 30*sim.Second, node.Options{Regions: 4, Workers: 2}, func(in node.Inside, now sim.Time) {
 		for id := sim.EntityID(1); id <= 40; id++ {
 			if n := len(in.Owners(id)); n != 1 {
 				t.Fatalf("at %v: entity %d has %d owners", now, id, n)
@@ -346,20 +346,20 @@ func TestCaseOwnerAndGhost(t *testing.T) {
 	}
 }
 
-func TestCaseSameTimeOrderMatters(t *testing.T) {
+func TestSameTimeOrderIsIndependentOfPlacement(t *testing.T) {
 	sender := func(pos sim.Vec, when sim.Duration, n int64) actor {
-		return actor{Pos: pos, Start: func(c *sim.Context, _ *part, p *props) { p.last.Schedule(c, when, 0) },
-			Cue: func(c *sim.Context, _ *part, p *props, _ int64) { p.cue.Send(c, 3, 5*sim.Second-when, n) }}
+		return actor{Pos: pos, Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.last.Schedule(c, when, 0) },
+			Cue: func(c *sim.Context, _ *actorState, p *modelDefs, _ int64) { p.cue.Send(c, 3, 5*sim.Second-when, n) }}
 	}
 	places := []sim.Vec{at(0.5, 0.5), at(1.5, 0.5), at(2.5, 0.5)}
 	for _, o := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
-		y := &play{
+		y := &script{
 			Space:  plane(3, 1),
 			Limits: sim.Limits{Lookahead: sim.Second, Range: 1, Speed: 1},
 			Actors: []actor{
 				// The second to be handled is the first to be sent.
 				sender(places[o[0]], 4*sim.Second, 1), sender(places[o[1]], 2*sim.Second, 2),
-				{Pos: places[o[2]], Cue: func(_ *sim.Context, s *part, _ *props, n int64) {
+				{Pos: places[o[2]], Cue: func(_ *sim.Context, s *actorState, _ *modelDefs, n int64) {
 					if n == 1 {
 						s.X++
 					} else {
@@ -368,7 +368,7 @@ func TestCaseSameTimeOrderMatters(t *testing.T) {
 				}},
 			},
 		}
-		for _, s := range stageAll(t, y, 10*sim.Second, 1, 2, 3) {
+		for _, s := range runScriptLayouts(t, y, 10*sim.Second, 1, 2, 3) {
 			if got := s.states[3].X; got != 2 {
 				t.Errorf("placed %v on %d regions: %d, want 2", o, s.regions, got)
 			}
@@ -376,21 +376,21 @@ func TestCaseSameTimeOrderMatters(t *testing.T) {
 	}
 }
 
-func TestCaseRandomStreams(t *testing.T) {
-	y := &play{Space: plane(100, 10), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 1, Speed: 20}}
+func TestRandomStreamsSurviveMigration(t *testing.T) {
+	y := &script{Space: plane(100, 10), Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 1, Speed: 20}}
 	for i := range 100 {
 		y.Actors = append(y.Actors, actor{Pos: at(float64(i), 5),
-			Start: func(c *sim.Context, _ *part, p *props) {
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 				c.Publish(walk(c, float64(50-i)/3, 0))
 				p.cue.Schedule(c, sim.Second, 0)
 			},
-			Cue: func(c *sim.Context, s *part, _ *props, n int64) {
+			Cue: func(c *sim.Context, s *actorState, _ *modelDefs, n int64) {
 				if s.Draws = append(s.Draws, c.Rand().Uint64()); len(s.Draws) < 3 {
 					c.Again(sim.Second)
 				}
 			}})
 	}
-	for _, s := range stageAll(t, y, 4*sim.Second, 1, 2, 3, 7) {
+	for _, s := range runScriptLayouts(t, y, 4*sim.Second, 1, 2, 3, 7) {
 		if s.regions > 1 && s.Migrated == 0 {
 			t.Errorf("%d regions: nothing migrated", s.regions)
 		}
@@ -403,14 +403,14 @@ func TestCaseRandomStreams(t *testing.T) {
 	}
 }
 
-func TestCaseThreads(t *testing.T) {
+func TestResultIsIndependentOfThreads(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 	y := wanderers(torus(80, 80), 50, 5, 10)
-	want := stage(t, y, 15*sim.Second, node.Options{Regions: 1}, nil)
+	want := runScript(t, y, 15*sim.Second, node.Options{Regions: 1}, nil)
 	for _, procs := range []int{1, 2, 8} {
 		runtime.GOMAXPROCS(procs)
 		for _, workers := range []int{1, 2, 4} {
-			got := stage(t, y, 15*sim.Second, node.Options{Regions: 5, Workers: workers}, nil)
+			got := runScript(t, y, 15*sim.Second, node.Options{Regions: 5, Workers: workers}, nil)
 			if got.Digest != want.Digest || firstDifference(got.tape.lines, want.tape.lines) >= 0 {
 				t.Errorf("%d processors, %d workers: another result", procs, workers)
 			}
@@ -418,10 +418,10 @@ func TestCaseThreads(t *testing.T) {
 	}
 }
 
-func TestCaseObserversMustNotDisturb(t *testing.T) {
+func TestObservingDoesNotChangeTheDigest(t *testing.T) {
 	y := wanderers(plane(80, 80), 40, 5, 10)
 	for _, regions := range []int{1, 4} {
-		on := stage(t, y, 20*sim.Second, node.Options{Regions: regions}, nil)
+		on := runScript(t, y, 20*sim.Second, node.Options{Regions: regions}, nil)
 		off := mustRun(t, y.program(t, 20*sim.Second), node.Options{Regions: regions})
 		plain := mustRun(t, y.program(t, 20*sim.Second), node.Options{Regions: regions, Sink: &tape{}})
 		if len(on.tape.lines) == 0 {
@@ -433,31 +433,31 @@ func TestCaseObserversMustNotDisturb(t *testing.T) {
 	}
 }
 
-// TestCaseMapOrder repeats a run in one process, where Go maps iterate in a different order each
-// time. The command line's tests repeat runs in fresh processes.
-func TestCaseMapOrder(t *testing.T) {
+// TestResultIsIndependentOfGoMapOrder repeats a run in one process, where Go maps iterate in a
+// different order each time. The command line's tests repeat runs in fresh processes.
+func TestResultIsIndependentOfGoMapOrder(t *testing.T) {
 	y := wanderers(torus(60, 60), 40, 6, 12)
-	want := stage(t, y, 10*sim.Second, node.Options{Regions: 6, Workers: 2}, nil)
+	want := runScript(t, y, 10*sim.Second, node.Options{Regions: 6, Workers: 2}, nil)
 	for range 20 {
-		got := stage(t, y, 10*sim.Second, node.Options{Regions: 6, Workers: 2}, nil)
+		got := runScript(t, y, 10*sim.Second, node.Options{Regions: 6, Workers: 2}, nil)
 		if i := firstDifference(got.tape.lines, want.tape.lines); i >= 0 || got.Digest != want.Digest || got.Migrated != want.Migrated {
 			t.Fatalf("observation %d differs, digest %x after %x, %d migrated after %d", i, got.Digest, want.Digest, got.Migrated, want.Migrated)
 		}
 	}
 }
 
-func TestCaseBorderCrossingInRecords(t *testing.T) {
+func TestMigrationDoesNotChangeRecordedRows(t *testing.T) {
 	const leave, enter = 1, 2
-	y := &play{
+	y := &script{
 		Space:  plane(10, 1),
 		Limits: sim.Limits{Lookahead: 10 * sim.Millisecond, Range: 0.5, Speed: 1},
 		Actors: []actor{
-			{Pos: at(4, 0.5), Start: func(c *sim.Context, _ *part, p *props) {
+			{Pos: at(4, 0.5), Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
 				c.Publish(walk(c, 1, 0))
 				p.first.Schedule(c, sim.Second, leave)
 				p.cue.Schedule(c, sim.Second, enter)
 				p.cue.Schedule(c, 3*sim.Second, 3)
-			}, Cue: func(c *sim.Context, _ *part, p *props, n int64) { p.note(c, n) }},
+			}, Cue: func(c *sim.Context, _ *actorState, p *modelDefs, n int64) { p.note(c, n) }},
 			{Pos: at(1, 0.5)}, {Pos: at(6, 0.5)}, {Pos: at(9, 0.5)},
 		},
 	}
@@ -478,18 +478,18 @@ func TestCaseBorderCrossingInRecords(t *testing.T) {
 	}
 }
 
-func TestCaseMoreNodesThanWork(t *testing.T) {
+func TestMoreRegionsThanEntities(t *testing.T) {
 	for _, space := range []sim.Space{{}, plane(10, 10), torus(10, 10)} {
-		y := &play{Space: space, Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 1, Speed: 1}}
+		y := &script{Space: space, Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 1, Speed: 1}}
 		for i := range 3 {
 			y.Actors = append(y.Actors, actor{Pos: at(float64(i), 1),
-				Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, sim.Second, 0) },
-				Cue: func(c *sim.Context, s *part, p *props, _ int64) {
+				Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, sim.Second, 0) },
+				Cue: func(c *sim.Context, s *actorState, p *modelDefs, _ int64) {
 					s.N++
 					p.cue.Send(c, c.Self()%3+1, sim.Millisecond*30, 0)
 				}})
 		}
-		for _, s := range stageAll(t, y, 2*sim.Second, 1, 8, 64) {
+		for _, s := range runScriptLayouts(t, y, 2*sim.Second, 1, 8, 64) {
 			if len(s.ids) != 3 || s.End != sim.Time(2*sim.Second) || s.Interrupted {
 				t.Errorf("%d regions: %d entities at %v", s.regions, len(s.ids), s.End)
 			}
@@ -497,17 +497,17 @@ func TestCaseMoreNodesThanWork(t *testing.T) {
 	}
 }
 
-func TestCaseLeaks(t *testing.T) {
-	still := func(queries int64) *play {
-		y := &play{Space: torus(10, 10), Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 3, Speed: 1}}
+func TestQueriesDoNotLeakMemory(t *testing.T) {
+	still := func(queries int64) *script {
+		y := &script{Space: torus(10, 10), Limits: sim.Limits{Lookahead: sim.Millisecond, Range: 3, Speed: 1}}
 		for i := range 100 {
 			y.Actors = append(y.Actors, actor{Pos: at(float64(i%10), float64(i/10)), Start: stand})
 		}
-		y.Actors[0].Start = func(c *sim.Context, s *part, p *props) {
+		y.Actors[0].Start = func(c *sim.Context, s *actorState, p *modelDefs) {
 			stand(c, s, p)
 			p.cue.Schedule(c, sim.Second, 0)
 		}
-		y.Actors[0].Cue = func(c *sim.Context, s *part, _ *props, n int64) {
+		y.Actors[0].Cue = func(c *sim.Context, s *actorState, _ *modelDefs, n int64) {
 			s.N++
 			s.X += int64(len(c.Near(3, sim.AnyKind)) + len(c.Nearest(4, sim.AnyKind)) + len(c.Within(sim.Box{Min: at(1, 1), Max: at(4, 4)}, sim.AnyKind)))
 			if s.N < queries {
@@ -529,15 +529,15 @@ func TestCaseLeaks(t *testing.T) {
 	}
 }
 
-// TestCaseStopCondition checks that when an entity in one region calls Stop, all regions stop at
-// the next multiple of the declared interval.
-func TestCaseStopCondition(t *testing.T) {
+// TestStopEndsAllRegionsAtOneTime checks that when an entity in one region calls Stop, all regions
+// stop at the next multiple of the declared interval.
+func TestStopEndsAllRegionsAtOneTime(t *testing.T) {
 	const second = sim.Second
 	program := func(end, ask sim.Duration, others int) *sim.Program {
 		y := clock(others)
 		y.Actors = append(y.Actors, actor{Pos: at(5, 5),
-			Start: func(c *sim.Context, _ *part, p *props) { p.cue.Schedule(c, ask, 0) },
-			Cue: func(c *sim.Context, _ *part, _ *props, _ int64) {
+			Start: func(c *sim.Context, _ *actorState, p *modelDefs) { p.cue.Schedule(c, ask, 0) },
+			Cue: func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) {
 				if c.Source() == c.Self() { // the others send at random
 					c.Stop()
 				}

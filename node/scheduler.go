@@ -11,36 +11,36 @@ import (
 )
 
 const (
-	// turnTime is the target minimum duration of a time slice when other regions wait for the
+	// minSliceTime is the target minimum duration of a time slice when other regions wait for the
 	// report. It is long compared with a report, and short compared with running one lookahead of
 	// events.
-	turnTime = 20 * time.Microsecond
-	// slowTurn is the target maximum duration of such a time slice.
-	slowTurn = 2 * time.Millisecond
-	// fewest and most bound the event budget of a time slice.
-	fewest, most = 16, 4096
-	// loneTurn is the budget in a run with one region, where nothing waits for reports.
-	loneTurn = 1 << 15
-	// capturingTurn is the budget while a capture still has entities of the region to save.
-	capturingTurn = 1 << 11
+	minSliceTime = 20 * time.Microsecond
+	// maxSliceTime is the target maximum duration of such a time slice.
+	maxSliceTime = 2 * time.Millisecond
+	// minBudget and maxBudget bound the event budget of a time slice.
+	minBudget, maxBudget = 16, 4096
+	// singleRegionBudget is the budget in a run with one region, where nothing waits for reports.
+	singleRegionBudget = 1 << 15
+	// captureBudget is the budget while a capture still has entities of the region to save.
+	captureBudget = 1 << 11
 	// fullObservations is the number of pending observations that wakes the goroutine that delivers
 	// them. Workers block at four times this number.
 	fullObservations = 1 << 16
-	// spins is the number of times that an idle worker polls for work before it sleeps.
-	spins = 20000
+	// idleSpins is the number of times that an idle worker polls for work before it sleeps.
+	idleSpins = 20000
 )
 
-// governor tells a crew how far its regions may run. conductor implements it with a local solver,
-// and Part with grants from the coordinator. Its methods are called with crew.mu held.
-type governor interface {
+// grantSource tells a scheduler how far its regions may run. localRun implements it with a local
+// solver, and Part with grants from the coordinator. Its methods are called with scheduler.mu held.
+type grantSource interface {
 	// effective returns the time of region i's next event, including events in flight to it that
 	// the implementation knows of.
 	effective(i int) sim.Time
 	// bound returns the time before which region i may run events.
 	bound(i int) sim.Time
-	// settled receives a region's report after a time slice; next is its next event time. Its
+	// report receives a region's state after a time slice; next is its next event time. Its
 	// batches for local regions are already in their inboxes.
-	settled(r *region, next sim.Time)
+	report(r *region, next sim.Time)
 	// delivered is called for each batch of events that goes into the inbox of region to. least is
 	// the batch's earliest event time.
 	delivered(from, to int, least sim.Time)
@@ -54,13 +54,13 @@ type governor interface {
 	held()
 }
 
-// crew assigns regions to workers. mu guards all of its state, except that a running region belongs
-// to its worker.
-type crew struct {
-	w        *world
-	mu       sync.Mutex
-	wake     *sync.Cond
-	governor governor
+// scheduler assigns regions to workers. mu guards all of its state, except that a running region
+// belongs to its worker.
+type scheduler struct {
+	w      *world
+	mu     sync.Mutex
+	wake   *sync.Cond
+	grants grantSource
 
 	// own lists the local regions, those of this process.
 	own     []*region
@@ -69,24 +69,24 @@ type crew struct {
 	spin    bool
 	busy    []bool
 	running int
-	// captured is the checkpoint being written, if any. It reserves a region for each batch of
+	// activeCapture is the checkpoint being written, if any. It reserves a region for each batch of
 	// entities that it saves.
-	captured *Capture
+	activeCapture *Capture
 	// wanted marks the regions that the capture is waiting for. Workers skip them.
 	wanted []bool
-	// wants and slicing count the regions that the capture is waiting for and has reserved.
-	wants, slicing int
-	// barred keeps the capture from reserving regions.
-	barred bool
+	// wants and reserved count the regions that the capture is waiting for and has reserved.
+	wants, reserved int
+	// captureBlocked keeps the capture from reserving regions.
+	captureBlocked bool
 	// looking counts the looks that are waiting for all regions to stop.
 	looking int
-	// patient lets a checkpoint finish after the run has ended. Only tests set it.
-	patient bool
+	// finishCapture lets a checkpoint finish after the run has ended. Only tests set it.
+	finishCapture bool
 	// inbox holds, by region, the batches that the region has not processed yet.
 	inbox [][]*outbox
-	// taken holds, by region, the previous inbox slice, whose capacity is reused.
-	taken [][]*outbox
-	spare []*outbox
+	// spareInbox holds, by region, the previous inbox slice, whose capacity is reused.
+	spareInbox [][]*outbox
+	spare      []*outbox
 	// version counts changes that may give a waiting worker something to do.
 	version atomic.Uint64
 	waiting int
@@ -110,10 +110,10 @@ type crew struct {
 	// balanced accumulates the migrations caused by new maps.
 	balanced Balanced
 
-	// turns counts the time slices run.
-	turns int
-	// turnEvents, if not 0, is a fixed event budget for time slices, regardless of their cost.
-	turnEvents uint64
+	// timeSlices counts the time slices run.
+	timeSlices int
+	// sliceEvents, if not 0, is a fixed event budget for time slices, regardless of their cost.
+	sliceEvents uint64
 	// yield is set when a time slice woke a goroutine that may need this worker's processor.
 	yield bool
 }
@@ -124,10 +124,10 @@ type pendingObs struct {
 	obs    []sim.Observation
 }
 
-func newCrew(w *world, workers int, p governor) *crew {
-	c := &crew{
-		w: w, governor: p, own: w.local(), workers: workers, spin: limits.Processors() >= workers,
-		busy: make([]bool, w.regions), wanted: make([]bool, w.regions), inbox: make([][]*outbox, w.regions), taken: make([][]*outbox, w.regions),
+func newScheduler(w *world, workers int, p grantSource) *scheduler {
+	c := &scheduler{
+		w: w, grants: p, own: w.local(), workers: workers, spin: limits.Processors() >= workers,
+		busy: make([]bool, w.regions), wanted: make([]bool, w.regions), inbox: make([][]*outbox, w.regions), spareInbox: make([][]*outbox, w.regions),
 		stats: make([]RegionStats, w.regions), finished: make(chan struct{}), full: make(chan struct{}, 1),
 	}
 	c.wake = sync.NewCond(&c.mu)
@@ -136,7 +136,7 @@ func newCrew(w *world, workers int, p governor) *crew {
 
 // work is a worker's loop. It sets *done when the run is over; *done stays false if a handler exits
 // the goroutine.
-func (c *crew) work(id int, done *bool) {
+func (c *scheduler) work(id int, done *bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for !c.over {
@@ -146,22 +146,22 @@ func (c *crew) work(id int, done *bool) {
 			continue
 		}
 		if c.hold && c.running == 0 {
-			c.governor.held()
+			c.grants.held()
 		}
 		if i, bound := c.choose(id); i >= 0 {
-			c.turn(i, bound)
-			c.giveWay()
+			c.runSlice(i, bound)
+			c.yieldProcessor()
 			continue
 		}
-		if c.running+c.slicing+c.wants+c.looking > 0 || c.governor.idle() {
+		if c.running+c.reserved+c.wants+c.looking > 0 || c.grants.idle() {
 			c.wait()
 		}
 	}
 	*done = true
 }
 
-// giveWay yields the processor if the last time slice woke another goroutine.
-func (c *crew) giveWay() {
+// yieldProcessor yields the processor if the last time slice woke another goroutine.
+func (c *scheduler) yieldProcessor() {
 	if !c.yield {
 		return
 	}
@@ -171,30 +171,30 @@ func (c *crew) giveWay() {
 	c.mu.Lock()
 }
 
-// employ starts a worker, and replaces it if a handler exits its goroutine.
-func (c *crew) employ(workers *sync.WaitGroup, id int) {
+// startWorker starts a worker, and replaces it if a handler exits its goroutine.
+func (c *scheduler) startWorker(workers *sync.WaitGroup, id int) {
 	workers.Go(func() {
 		done := false
 		defer func() {
 			if !done {
-				c.employ(workers, id)
+				c.startWorker(workers, id)
 			}
 		}()
 		c.work(id, &done)
 	})
 }
 
-// turn runs one time slice of region i, up to bound, and reports. It is called with mu held, and
-// releases mu while the region runs.
-func (c *crew) turn(i int, bound sim.Time) {
+// runSlice runs one time slice of region i, up to bound, and reports. It is called with mu held,
+// and releases mu while the region runs.
+func (c *scheduler) runSlice(i int, bound sim.Time) {
 	r := c.w.rs[i]
 	in := c.inbox[i]
-	c.inbox[i] = c.taken[i][:0]
+	c.inbox[i] = c.spareInbox[i][:0]
 	c.busy[i] = true
 	c.running++
-	c.turns++
+	c.timeSlices++
 	budget, limit := c.budget(r)
-	r.pause.Store(r.events + limit)
+	r.sliceEnd.Store(r.events + limit)
 	c.mu.Unlock()
 	// This is deferred because a handler may exit the goroutine.
 	defer func() {
@@ -203,49 +203,49 @@ func (c *crew) turn(i int, bound sim.Time) {
 		c.running--
 		c.busy[i] = false
 		c.spare = append(c.spare, in...)
-		c.taken[i] = in
-		c.settle(r)
+		c.spareInbox[i] = in
+		c.finishSlice(r)
 		c.changed()
 	}()
 
 	start := time.Now()
-	r.takeIn(in)
+	r.applyBatches(in)
 	r.run(bound, budget)
 	if r.view != nil {
 		r.view.advance(r.now)
 	}
-	if c.turnEvents == 0 {
+	if c.sliceEvents == 0 {
 		r.busy += int64(time.Since(start))
 	}
 }
 
 // budget returns the minimum and maximum number of events for r's next time slice, based on the
 // mean cost of its events so far. It does not affect results.
-func (c *crew) budget(r *region) (least, limit uint64) {
+func (c *scheduler) budget(r *region) (least, limit uint64) {
 	const overrun = 8 // the factor allowed for finishing a bucket
 	switch {
-	case c.turnEvents > 0:
-		return c.turnEvents, overrun * c.turnEvents
+	case c.sliceEvents > 0:
+		return c.sliceEvents, overrun * c.sliceEvents
 	case r.due != nil:
-		return capturingTurn, overrun * capturingTurn
+		return captureBudget, overrun * captureBudget
 	case c.w.regions == 1:
-		return loneTurn, overrun * loneTurn
+		return singleRegionBudget, overrun * singleRegionBudget
 	}
 	each := r.busy/int64(r.events+1) + 1
-	least = uint64(min(max(int64(turnTime)/each, fewest), most))
-	return least, min(overrun*least, uint64(int64(slowTurn)/each+1))
+	least = uint64(min(max(int64(minSliceTime)/each, minBudget), maxBudget))
+	return least, min(overrun*least, uint64(int64(maxSliceTime)/each+1))
 }
 
-// settle moves r's outboxes to their receivers' inboxes, reports to the governor, and queues r's
-// observations.
-func (c *crew) settle(r *region) {
+// finishSlice moves r's outboxes to their receivers' inboxes, reports to the grantSource, and
+// queues r's observations.
+func (c *scheduler) finishSlice(r *region) {
 	for j := range r.out {
 		o := r.out[j]
 		if o == nil || len(o.msgs)+len(o.pubs) == 0 {
 			continue
 		}
 		if len(o.msgs) > 0 {
-			c.governor.delivered(r.id, j, o.least)
+			c.grants.delivered(r.id, j, o.least)
 		}
 		c.inbox[j] = append(c.inbox[j], o)
 		r.out[j] = c.newOutbox()
@@ -258,8 +258,8 @@ func (c *crew) settle(r *region) {
 		c.failure = r.failure
 	}
 	c.stats[r.id] = r.stats()
-	c.governor.settled(r, next)
-	if obs := r.obs.hand(); len(obs) > 0 {
+	c.grants.report(r, next)
+	if obs := r.obs.take(); len(obs) > 0 {
 		c.pending = append(c.pending, pendingObs{r.id, obs})
 		if c.npending += len(obs); c.npending > fullObservations {
 			c.notifyFull()
@@ -267,7 +267,7 @@ func (c *crew) settle(r *region) {
 	}
 }
 
-func (c *crew) newOutbox() *outbox {
+func (c *scheduler) newOutbox() *outbox {
 	if n := len(c.spare); n > 0 {
 		o := c.spare[n-1]
 		c.spare = c.spare[:n-1]
@@ -278,9 +278,9 @@ func (c *crew) newOutbox() *outbox {
 
 // choose returns the region that worker id should run and its bound, or -1 if there is none. It
 // prefers a region whose grant covers the whole bucket of its next event, and among those the
-// worker's own regions. Any other runnable region is chosen only if the governor is eager. Ties go
-// to the region that is farthest behind.
-func (c *crew) choose(id int) (int, sim.Time) {
+// worker's own regions. Any other runnable region is chosen only if the grantSource is eager. Ties
+// go to the region that is farthest behind.
+func (c *scheduler) choose(id int) (int, sim.Time) {
 	if c.hold || c.looking > 0 {
 		return -1, 0
 	}
@@ -290,11 +290,11 @@ func (c *crew) choose(id int) (int, sim.Time) {
 		if c.busy[i] || c.wanted[i] || r.failure != nil && r.stopped() {
 			continue
 		}
-		next := c.governor.effective(i)
+		next := c.grants.effective(i)
 		if c.failure != nil && next > c.failure.Time {
 			continue
 		}
-		bound := c.governor.bound(i)
+		bound := c.grants.bound(i)
 		if c.failure != nil {
 			bound = min(bound, c.failure.Time.Add(1))
 		}
@@ -311,20 +311,20 @@ func (c *crew) choose(id int) (int, sim.Time) {
 
 // rank returns a worker's preference for running r: higher is better, and 0 means not at all. whole
 // is the end of the bucket of r's next event.
-func (c *crew) rank(r *region, mine bool, bound, whole sim.Time) int {
+func (c *scheduler) rank(r *region, mine bool, bound, whole sim.Time) int {
 	switch {
 	case bound >= min(whole, c.cap) && mine:
 		return 3
 	case bound >= min(whole, c.cap):
 		return 2
-	case c.governor.eager(r):
+	case c.grants.eager(r):
 		return 1
 	}
 	return 0
 }
 
 // end ends the run and keeps the first fault. The caller holds mu.
-func (c *crew) end(fault error) {
+func (c *scheduler) end(fault error) {
 	if c.fault == nil {
 		c.fault = fault
 	}
@@ -337,14 +337,14 @@ func (c *crew) end(fault error) {
 }
 
 // stop ends the run. The caller must not hold mu.
-func (c *crew) stop() {
+func (c *scheduler) stop() {
 	c.mu.Lock()
 	c.end(nil)
 	c.mu.Unlock()
 }
 
 // changed wakes the waiting workers.
-func (c *crew) changed() {
+func (c *scheduler) changed() {
 	c.version.Add(1)
 	if c.waiting > 0 {
 		c.wake.Broadcast()
@@ -353,11 +353,11 @@ func (c *crew) changed() {
 
 // wait blocks until the next call of changed. It spins before it sleeps, since a change comes soon
 // while other workers are running.
-func (c *crew) wait() {
+func (c *scheduler) wait() {
 	seen := c.version.Load()
 	if c.spin {
 		c.mu.Unlock()
-		for range spins {
+		for range idleSpins {
 			if c.version.Load() != seen {
 				break
 			}
@@ -370,13 +370,13 @@ func (c *crew) wait() {
 	}
 }
 
-func (c *crew) sleep() {
+func (c *scheduler) sleep() {
 	c.waiting++
 	c.wake.Wait()
 	c.waiting--
 }
 
-func (c *crew) notifyFull() {
+func (c *scheduler) notifyFull() {
 	select {
 	case c.full <- struct{}{}:
 	default:

@@ -49,8 +49,8 @@ type Restore struct {
 // ErrOver is the error of a checkpoint that was still being written when the run ended.
 var ErrOver = errors.New("the run ended before the checkpoint was written")
 
-// saver holds the checkpoint state of a conductor. All fields but the channel are guarded by
-// crew.mu.
+// saver holds the checkpoint state of a localRun. All fields but the channel are guarded by
+// scheduler.mu.
 type saver struct {
 	Checkpoints
 	// wanted is set if the next cut should take a checkpoint.
@@ -88,8 +88,8 @@ func (s *saver) isDue(t sim.Time) bool {
 	return s.wanted && !s.saving && s.taken == nil
 }
 
-// ask polls Due, and forces a cut if a checkpoint is wanted and none is in progress.
-func (c *conductor) ask() {
+// pollCheckpoint polls Due, and forces a cut if a checkpoint is wanted and none is in progress.
+func (c *localRun) pollCheckpoint() {
 	s := c.saver
 	if s == nil {
 		return
@@ -97,13 +97,13 @@ func (c *conductor) ask() {
 	due := s.Due != nil && s.Due()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if s.wanted = s.wanted || due; s.wanted && !s.saving && s.taken == nil && !c.halted && !c.over {
+	if s.wanted = s.wanted || due; s.wanted && !s.saving && s.taken == nil && !c.interrupted && !c.over {
 		c.setHold(true)
 	}
 }
 
-// save starts a checkpoint at the cut at time t.
-func (c *conductor) save(t sim.Time) {
+// startCheckpoint starts a checkpoint at the cut at time t.
+func (c *localRun) startCheckpoint(t sim.Time) {
 	s := c.saver
 	s.wanted = false
 	s.next = lbts.NextMultiple(t, s.Every)
@@ -116,9 +116,9 @@ func (c *conductor) save(t sim.Time) {
 	c.notifyFull() // wake deliver, which takes the sink's snapshot
 }
 
-// write takes the sink's snapshot and starts a goroutine that writes the waiting capture. The sink
-// must have received all observations before the capture's time.
-func (c *conductor) write() {
+// startWriter takes the sink's snapshot and starts a goroutine that writes the waiting capture. The
+// sink must have received all observations before the capture's time.
+func (c *localRun) startWriter() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := c.saver
@@ -132,13 +132,14 @@ func (c *conductor) write() {
 	}
 	go func() {
 		defer close(done)
-		c.written(k, state, err)
+		c.writeCheckpoint(k, state, err)
 	}()
 }
 
-// written calls Save, then keeps or abandons the capture. broken is the error from Snapshot.
-func (c *conductor) written(k *Capture, state []byte, broken error) {
-	k.sink = broken
+// writeCheckpoint calls Save, then keeps or abandons the capture. broken is the error from
+// Snapshot.
+func (c *localRun) writeCheckpoint(k *Capture, state []byte, broken error) {
+	k.sinkErr = broken
 	err := c.saver.Save(k, state)
 	if err != nil || broken != nil {
 		k.Abandon()
@@ -150,9 +151,9 @@ func (c *conductor) written(k *Capture, state []byte, broken error) {
 	c.mu.Unlock()
 }
 
-// lastSave finishes checkpointing after the run has ended. It waits for the writer, abandons a
-// capture that has none yet, and takes the final checkpoint of an interrupted run.
-func (c *conductor) lastSave() error {
+// finishCheckpoints finishes checkpointing after the run has ended. It waits for the writer,
+// abandons a capture that has none yet, and takes the final checkpoint of an interrupted run.
+func (c *localRun) finishCheckpoints() error {
 	s := c.saver
 	if s == nil {
 		return nil
@@ -162,7 +163,7 @@ func (c *conductor) lastSave() error {
 		s.taken, s.lost = nil, true
 		k.Abandon()
 	}
-	if !s.Final || !c.halted || c.stopped || c.failure != nil || c.fault != nil || c.solver.Floor() < c.cap || c.cap >= c.w.prog.End {
+	if !s.Final || !c.interrupted || c.stopped || c.failure != nil || c.fault != nil || c.solver.Floor() < c.cap || c.cap >= c.w.prog.End {
 		return nil
 	}
 	c.mu.Lock() // excludes looks
@@ -192,7 +193,7 @@ func (c *conductor) lastSave() error {
 func (w *world) restore(ctx context.Context, from *Restore) error {
 	x := newRestorer(w, from.At)
 	for _, chunks := range from.Regions {
-		if err := readRegion(ctx, kindsOf(w.prog), from.At, chunks, x, now); err != nil {
+		if err := readRegion(ctx, kindsOf(w.prog), from.At, chunks, x, runDirectly); err != nil {
 			return fmt.Errorf("restoring the checkpoint at %v: %w", from.At, err)
 		}
 	}

@@ -10,10 +10,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// conductor runs a program in a single process. It computes the grants for the crew with its own
-// solver, and performs the cuts.
-type conductor struct {
-	*crew
+// localRun runs a program in a single process. It computes the grants for the scheduler with its
+// own solver, and performs the cuts.
+type localRun struct {
+	*scheduler
 	solver *lbts.Solver
 	needs  []lbts.Need
 
@@ -22,25 +22,25 @@ type conductor struct {
 	goal    sim.Time
 	pace    lbts.Pace
 	horizon lbts.Horizon
-	// made and begun are the wall times before and after setup.
-	made, begun time.Time
+	// created and started are the wall times before and after setup.
+	created, started time.Time
 	// speed is the most recently requested speed.
 	speed Speed
-	// steered is set while speed has not been applied yet.
-	steered bool
+	// speedPending is set while speed has not been applied yet.
+	speedPending bool
 	// stopAt is the next time at which entities may stop the run.
 	stopAt sim.Time
 	// stopped is set if an entity has stopped the run.
 	stopped bool
-	// halted is set if the run was interrupted. It then ends early, at goal.
-	halted bool
+	// interrupted is set if the run was interrupted. It then ends early, at goal.
+	interrupted bool
 	// until is the end of the program or, after a rollback, the time to catch up to.
 	until sim.Time
 
 	// saver takes checkpoints. It is nil if the run takes none.
 	saver *saver
-	// reshaped is the time of the last cut that migrated entities and rebuilt ghost lists.
-	reshaped sim.Time
+	// lastReshape is the time of the last cut that migrated entities and rebuilt ghost lists.
+	lastReshape sim.Time
 
 	balancer *loadbalance.Balancer
 
@@ -48,10 +48,10 @@ type conductor struct {
 	cuts, migrated int
 }
 
-// newConductor returns a conductor that runs w from time t.
-func newConductor(ctx context.Context, w *world, o Options, t sim.Time) (*conductor, error) {
-	c := &conductor{saver: newSaver(o.Checkpoints, t), reshaped: t, made: time.Now(), until: w.prog.End}
-	c.crew = newCrew(w, o.Workers, c)
+// newLocalRun returns a localRun that runs w from time t.
+func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRun, error) {
+	c := &localRun{saver: newSaver(o.Checkpoints, t), lastReshape: t, created: time.Now(), until: w.prog.End}
+	c.scheduler = newScheduler(w, o.Workers, c)
 	if w.regions > 1 {
 		c.horizon = lbts.NewHorizon(horizonSpan, o.Workers, t, 0)
 	}
@@ -60,12 +60,12 @@ func newConductor(ctx context.Context, w *world, o Options, t sim.Time) (*conduc
 		c.pace, c.spin = lbts.NewPace(pace, t, 0), false
 	}
 	if c.saver != nil {
-		w.follow()
+		w.trackChanges()
 	}
 	if t > 0 {
 		w.reshape(t)
 	}
-	if err := c.restart(ctx, t); err != nil {
+	if err := c.resetSolver(ctx, t); err != nil {
 		return nil, err
 	}
 	c.balancer = c.newBalancer(o.Balance, t)
@@ -73,54 +73,54 @@ func newConductor(ctx context.Context, w *world, o Options, t sim.Time) (*conduc
 	return c, nil
 }
 
-// effective implements governor.
-func (c *conductor) effective(i int) sim.Time { return c.solver.Effective(i) }
+// effective implements grantSource.
+func (c *localRun) effective(i int) sim.Time { return c.solver.Effective(i) }
 
-// bound implements governor.
-func (c *conductor) bound(i int) sim.Time {
+// bound implements grantSource.
+func (c *localRun) bound(i int) sim.Time {
 	return min(c.solver.Grant(i, c.needs[:0]).Bound, c.cap)
 }
 
-// delivered implements governor.
-func (c *conductor) delivered(from, to int, least sim.Time) {
+// delivered implements grantSource.
+func (c *localRun) delivered(from, to int, least sim.Time) {
 	c.check(c.solver.Deliver(from, to, least))
 }
 
-// settled implements governor.
-func (c *conductor) settled(r *region, next sim.Time) {
+// report implements grantSource.
+func (c *localRun) report(r *region, next sim.Time) {
 	if r.failure != nil {
 		next = min(next, r.failure.Time)
 	}
 	c.check(c.solver.Report(lbts.Report{Region: r.id, Next: next}))
-	c.restrain()
+	c.updateCap()
 }
 
-// eager implements governor. If no region is running, waiting cannot produce a higher bound.
-func (c *conductor) eager(*region) bool { return c.running == 0 }
+// eager implements grantSource. If no region is running, waiting cannot produce a higher bound.
+func (c *localRun) eager(*region) bool { return c.running == 0 }
 
-// held implements governor. With no region running, it can set the time of the cut that an
+// held implements grantSource. With no region running, it can set the time of the cut that an
 // interrupt, checkpoint or change of speed needs.
-func (c *conductor) held() {
+func (c *localRun) held() {
 	c.capHere()
-	if c.steered {
-		c.steered = false
-		c.takeSpeed()
+	if c.speedPending {
+		c.speedPending = false
+		c.applySpeed()
 	}
 	c.hold = false
 }
 
 // setCut schedules the next cut after the one at time t.
-func (c *conductor) setCut(t sim.Time) {
-	c.goal, c.stopAt = c.w.cutSchedule().Next(t, c.reshaped)
+func (c *localRun) setCut(t sim.Time) {
+	c.goal, c.stopAt = c.w.cutSchedule().Next(t, c.lastReshape)
 	c.goal = min(c.goal, c.balancer.Next(t), c.until)
 	if c.saver != nil {
 		c.goal = min(c.goal, c.saver.next)
 	}
-	c.restrain()
+	c.updateCap()
 }
 
 // stopAsked reports whether an entity has asked for the end of the run.
-func (c *conductor) stopAsked() bool {
+func (c *localRun) stopAsked() bool {
 	for _, r := range c.w.rs {
 		if r.stopAsked {
 			return true
@@ -129,9 +129,9 @@ func (c *conductor) stopAsked() bool {
 	return false
 }
 
-// idle implements governor. It performs the next cut or ends the run, unless the regions are only
-// waiting for the pace or the horizon.
-func (c *conductor) idle() bool {
+// idle implements grantSource. It performs the next cut or ends the run, unless the regions are
+// only waiting for the pace or the horizon.
+func (c *localRun) idle() bool {
 	if c.failure == nil && c.cap < c.goal && c.solver.Floor() >= c.cap {
 		return true
 	}
@@ -139,7 +139,7 @@ func (c *conductor) idle() bool {
 	return false
 }
 
-func (c *conductor) advance() {
+func (c *localRun) advance() {
 	floor := c.reached()
 	switch {
 	case c.failure != nil:
@@ -149,18 +149,18 @@ func (c *conductor) advance() {
 	case c.stopAt <= floor && c.stopAt < c.w.prog.End && c.stopAsked():
 		c.stopped = true
 		c.end(nil)
-	case c.halted || c.goal >= c.until || floor >= c.until:
+	case c.interrupted || c.goal >= c.until || floor >= c.until:
 		c.end(nil)
 	default:
 		c.cut(floor)
 	}
 }
 
-// halt interrupts the run: all regions stop early, at the same simulated time.
-func (c *conductor) halt() {
+// interrupt interrupts the run: all regions stop early, at the same simulated time.
+func (c *localRun) interrupt() {
 	c.mu.Lock()
-	if !c.halted {
-		c.halted = true
+	if !c.interrupted {
+		c.interrupted = true
 		c.setHold(true)
 	}
 	c.mu.Unlock()
@@ -168,7 +168,7 @@ func (c *conductor) halt() {
 
 // capHere caps the run just after the time of the region that is farthest ahead. The others catch
 // up, so that states, statistics and recorded rows all refer to the same time.
-func (c *conductor) capHere() {
+func (c *localRun) capHere() {
 	reached := sim.Time(0)
 	for _, r := range c.w.rs {
 		reached = max(reached, r.now)
@@ -179,12 +179,12 @@ func (c *conductor) capHere() {
 	}
 	c.goal = min(c.goal, here)
 	c.pace.Lift(c.goal)
-	c.restrain()
+	c.updateCap()
 }
 
 // deliver passes the observations before the floor to the sink. If a capture is waiting for the
 // sink's snapshot, deliver pauses at the capture's time and starts its writer.
-func (c *conductor) deliver() error {
+func (c *localRun) deliver() error {
 	c.mu.Lock()
 	floor := min(c.reached(), c.w.prog.End)
 	var taken *Capture
@@ -202,12 +202,12 @@ func (c *conductor) deliver() error {
 	if taken == nil {
 		return nil
 	}
-	c.write()
+	c.startWriter()
 	return c.deliver()
 }
 
 // observe adds pending to the collector and passes the observations before floor to the sink.
-func (c *conductor) observe(pending []pendingObs, floor sim.Time) error {
+func (c *localRun) observe(pending []pendingObs, floor sim.Time) error {
 	if c.w.sink == nil {
 		return nil
 	}
@@ -219,7 +219,7 @@ func (c *conductor) observe(pending []pendingObs, floor sim.Time) error {
 	return err
 }
 
-func (c *conductor) progress() Progress {
+func (c *localRun) progress() Progress {
 	c.mu.Lock()
 	p := Progress{Now: min(c.reached(), c.w.prog.End), End: c.w.prog.End, Events: c.w.past.events, Speed: c.speed, Held: c.isHeld()}
 	if c.stopped {
@@ -227,13 +227,13 @@ func (c *conductor) progress() Progress {
 	}
 	c.mu.Unlock()
 	for _, r := range c.w.rs {
-		p.Events += r.shownEvents.Load()
+		p.Events += r.progressEvents.Load()
 	}
 	return p
 }
 
 // check ends the run with an internal error if err is not nil.
-func (c *conductor) check(err error) {
+func (c *localRun) check(err error) {
 	if err != nil {
 		c.end(fmt.Errorf("internal error: %w; please report it", err))
 	}
