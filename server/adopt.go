@@ -18,15 +18,15 @@ import (
 // The results of a finished job are stored on its recorder. When that node is drained, another node
 // adopts them by copying them.
 
-// adoptFor is how long a node copies results before it answers. The next request continues the
+// adoptCopyTime is how long a node copies results before it answers. The next request continues the
 // copy.
-const adoptFor = askFor / 5
+const adoptCopyTime = requestTimeout / 5
 
 // holder returns the name of a live node that stores the logged result want, or the result's
 // recorder if it finds none.
 func (b backend) holder(ctx context.Context, job string, want *result) string {
 	for _, name := range append([]string{b.config.Name, want.Recorder}, b.nodes.names()...) {
-		if !b.nodes.there(name) {
+		if !b.nodes.isAlive(name) {
 			continue
 		}
 		if r, err := b.resultAt(ctx, name, job); err == nil && r.is(want) {
@@ -41,27 +41,27 @@ func (r *result) is(logged *result) bool {
 	return r != nil && logged != nil && r.Recorder == logged.Recorder && r.Wall == logged.Wall
 }
 
-// bequeath makes other nodes adopt all job results that this node stores.
-func (n *Node) bequeath(ctx context.Context) error {
+// transferResults makes other nodes adopt all job results that this node stores.
+func (n *Node) transferResults(ctx context.Context) error {
 	for _, job := range n.machine.state.Load().Jobs {
 		logged, _ := decodeResult(job) // a result that cannot be decoded cannot be served either
 		if own, _ := n.store.load(job.ID); !own.is(logged) {
 			continue
 		}
-		if err := n.bequeathJob(ctx, job.ID); err != nil {
+		if err := n.transferJobResults(ctx, job.ID); err != nil {
 			return fmt.Errorf("the results of %s could not be copied to another node: %w", job.ID, err)
 		}
 	}
 	return nil
 }
 
-func (n *Node) bequeathJob(ctx context.Context, job string) error {
+func (n *Node) transferJobResults(ctx context.Context, job string) error {
 	err := errors.New("none is staying")
-	for _, heir := range slices.DeleteFunc(n.nodes.except(n.config.Name), func(x control.Node) bool { return !x.Alive || x.Leaving || x.Draining }) {
-		n.drain.report(fmt.Sprintf("copying the results of %s to node %s", job, heir.Name))
+	for _, successor := range slices.DeleteFunc(n.nodes.except(n.config.Name), func(x control.Node) bool { return !x.Alive || x.Leaving || x.Draining }) {
+		n.drain.report(fmt.Sprintf("copying the results of %s to node %s", job, successor.Name))
 		for err = nil; err == nil; {
-			var a *answer
-			if a, err = n.peers.ask(ctx, heir.Name, question{Ask: askAdopt, Job: job, From: n.config.Name}); err == nil && a.Adopted {
+			var a *response
+			if a, err = n.peers.ask(ctx, successor.Name, request{Ask: askAdopt, Job: job, From: n.config.Name}); err == nil && a.Adopted {
 				return nil
 			}
 		}
@@ -69,8 +69,8 @@ func (n *Node) bequeathJob(ctx context.Context, job string) error {
 	return err
 }
 
-// adopt copies a job's results from another node for about adoptFor, and reports whether the copy
-// is complete.
+// adopt copies a job's results from another node for about adoptCopyTime, and reports whether the
+// copy is complete.
 func (n *Node) adopt(ctx context.Context, from, job string) (done bool, err error) {
 	n.adopting.Lock()
 	defer n.adopting.Unlock()
@@ -82,12 +82,12 @@ func (n *Node) adopt(ctx context.Context, from, job string) (done bool, err erro
 	if err != nil {
 		return false, err
 	}
-	partial, until := filepath.Join(dir, "adopting"), time.Now().Add(adoptFor)
+	partial, until := filepath.Join(dir, "adopting"), time.Now().Add(adoptCopyTime)
 	if err := os.MkdirAll(partial, 0o700); err != nil {
 		return false, err
 	}
 	for _, f := range r.Files {
-		source := &farFile{ctx: ctx, peers: n.peers, node: from, job: job, name: f.Name}
+		source := &remoteFile{ctx: ctx, peers: n.peers, node: from, job: job, name: f.Name}
 		if err := continueCopy(partial, f, source, until); err != nil || source.left > 0 {
 			return false, err
 		}
@@ -104,7 +104,7 @@ func (n *Node) adopt(ctx context.Context, from, job string) (done bool, err erro
 
 // continueCopy appends the missing bytes to the copy of file in dir, until the copy is complete or
 // the deadline until has passed.
-func continueCopy(dir string, file api.File, source *farFile, until time.Time) (err error) {
+func continueCopy(dir string, file api.File, source *remoteFile, until time.Time) (err error) {
 	f, err := os.OpenFile(filepath.Join(dir, filepath.Base(file.Name)), os.O_WRONLY|os.O_CREATE, 0o600)
 	if err != nil {
 		return err

@@ -32,9 +32,9 @@ type shippedScenario struct {
 func TestShippedModelsAgree(t *testing.T) {
 	t.Parallel() // It waits most of the time.
 	type row struct {
-		nodes  int
-		delay  time.Duration
-		losing int64
+		nodes     int
+		delay     time.Duration
+		lossEvery int64
 	}
 	table := []row{{2, 5 * time.Millisecond, 100}, {4, 5 * time.Millisecond, 100}}
 	switch {
@@ -56,7 +56,7 @@ func TestShippedModelsAgree(t *testing.T) {
 	}
 	for _, r := range table {
 		t.Run(fmt.Sprintf("%d nodes, %v", r.nodes, r.delay), func(t *testing.T) {
-			l := newLAN(t, r.delay, r.losing)
+			l := newLAN(t, r.delay, r.lossEvery)
 			nodes := lanCluster(t, l, r.nodes, nil)
 			c := client(t, nodes[0])
 			for _, s := range shipped() {
@@ -72,10 +72,10 @@ func TestShippedModelsAgree(t *testing.T) {
 				t.Logf("%s: %v", s.name, time.Since(began).Round(time.Millisecond))
 			}
 			t.Logf("%d packets carried, %d lost", l.carried.Load(), l.lost.Load())
-			if r.nodes > 1 && (l.lost.Load() == 0) == (r.losing > 0) {
+			if r.nodes > 1 && (l.lost.Load() == 0) == (r.lossEvery > 0) {
 				t.Error("the links were not what they were to be")
 			}
-			if n := l.strangers.Load(); n > 0 {
+			if n := l.unknownDiallers.Load(); n > 0 {
 				t.Errorf("of %d streams it is not known who dialled", n)
 			}
 		})

@@ -28,8 +28,8 @@ func (t ArchiveTiming) withDefaults() ArchiveTiming {
 	return ArchiveTiming{cmp.Or(t.Copy, 10*time.Minute), cmp.Or(t.Look, 30*time.Second), cmp.Or(t.Pause, time.Second)}
 }
 
-// mostPause is the longest delay between retries of an archive operation.
-const mostPause = 30 * time.Second
+// maxRetryDelay is the longest delay between retries of an archive operation.
+const maxRetryDelay = 30 * time.Second
 
 // lazyArchive opens a node's archive on first use, so that the node can start while the archive is
 // unreachable.
@@ -88,10 +88,10 @@ func (v *lazyArchive) close() error {
 	return a.Close()
 }
 
-// within calls f with a context that expires after d. If f does not return soon after that, as on a
-// hung file system, within abandons the call and returns a channel that is closed when f does
-// return. Otherwise left is nil.
-func within(ctx context.Context, d time.Duration, f func(context.Context) error) (left <-chan struct{}, err error) {
+// callWithTimeout calls f with a context that expires after d. If f does not return soon after
+// that, as on a hung file system, within abandons the call and returns a channel that is closed
+// when f does return. Otherwise left is nil.
+func callWithTimeout(ctx context.Context, d time.Duration, f func(context.Context) error) (left <-chan struct{}, err error) {
 	ctx, cancel := context.WithTimeout(ctx, d)
 	done, returned := make(chan error, 1), make(chan struct{})
 	go func() {

@@ -95,7 +95,7 @@ func TestSuspendAndResume(t *testing.T) {
 
 // All nodes are lost with their disks. A new cluster of more or fewer nodes resumes from the
 // archive.
-func TestFault08AllNodesLostWithTheirDisks(t *testing.T) {
+func TestResumeFromArchiveAfterAllDisksAreLost(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
 	for _, n := range []int{1, 3} {
@@ -137,7 +137,7 @@ func TestFault08AllNodesLostWithTheirDisks(t *testing.T) {
 }
 
 // A member and its partner are lost with their disks. The third member resumes from the archive.
-func TestFault06MemberAndPartnerLostAndTheArchiveUsed(t *testing.T) {
+func TestRecoveryFromArchiveAfterMemberAndPartnerAreLost(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
 	where := t.TempDir()
@@ -193,7 +193,7 @@ func TestArchiveThatCannotBeUsed(t *testing.T) {
 	same(t, fetch(t, c, job), want)
 }
 
-func TestSubmissionsFromNowhere(t *testing.T) {
+func TestSubmissionFromMissingArchivedRun(t *testing.T) {
 	t.Parallel()
 	n := testNode(t, "a", nil)
 	c := client(t, n)
@@ -206,16 +206,16 @@ func TestSubmissionsFromNowhere(t *testing.T) {
 	}
 }
 
-func TestCallsThatHangAreLeft(t *testing.T) {
+func TestHungCallsAreAbandoned(t *testing.T) {
 	t.Parallel()
 	stop := make(chan struct{})
-	left, err := within(context.Background(), time.Millisecond, func(context.Context) error { <-stop; return nil })
+	left, err := callWithTimeout(context.Background(), time.Millisecond, func(context.Context) error { <-stop; return nil })
 	if err == nil || left == nil {
 		t.Fatal(err)
 	}
 	close(stop)
 	<-left
-	if left, err := within(context.Background(), time.Minute, func(context.Context) error { panic("x") }); err == nil || left != nil {
+	if left, err := callWithTimeout(context.Background(), time.Minute, func(context.Context) error { panic("x") }); err == nil || left != nil {
 		t.Error(err)
 	}
 }
@@ -236,7 +236,7 @@ func removeFile(t *testing.T, path string) {
 
 // A job that resumed from the archive loses a member before its first own checkpoint. It resumes
 // from the archive again.
-func TestFault07LostAfterABeginFromAnArchive(t *testing.T) {
+func TestMemberLostAfterResumeFromArchive(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
 	where := t.TempDir()
@@ -276,7 +276,7 @@ func TestFault07LostAfterABeginFromAnArchive(t *testing.T) {
 }
 
 // A damaged checkpoint in the archive is refused by number, and an older, intact one can be used.
-func TestFault26DamagedArchive(t *testing.T) {
+func TestDamagedArchivedCheckpointIsRefused(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
 	where := t.TempDir()
@@ -342,7 +342,7 @@ func flip(t *testing.T, path string) {
 }
 
 // The recorder's files are damaged while the job is suspended, so its partner's copies are used.
-func TestFault26DamagedRecording(t *testing.T) {
+func TestDamagedRecordingIsReplacedByPartnersCopy(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
 	dir := t.TempDir()

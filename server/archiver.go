@@ -15,13 +15,13 @@ import (
 )
 
 const (
-	// firstLook is the initial interval at which the recorder polls the other members for the parts
-	// that they have archived.
-	firstLook = 50 * time.Millisecond
-	// mostLook is the limit up to which that interval doubles.
-	mostLook = time.Second
-	// mostPut is the number of archived increments that an archiver remembers.
-	mostPut = 256
+	// minPollInterval is the initial interval at which the recorder polls the other members for the
+	// parts that they have archived.
+	minPollInterval = 50 * time.Millisecond
+	// maxPollInterval is the limit up to which that interval doubles.
+	maxPollInterval = time.Second
+	// maxRememberedIncrements is the number of archived increments that an archiver remembers.
+	maxRememberedIncrements = 256
 )
 
 // archiver copies a job's checkpoints of one epoch from this member to the archive. It works in the
@@ -32,16 +32,16 @@ const (
 //
 // An archiver outlives its task, so that the last checkpoint of a suspended job is copied too.
 type archiver struct {
-	e      *executor
-	keeper *replica.Store
-	job    *control.Job
-	me     int
-	about  *saved.Run
-	start  saved.Recording
-	ctx    context.Context
-	cancel context.CancelFunc
-	wake   chan struct{}
-	done   chan struct{}
+	e            *executor
+	replicaStore *replica.Store
+	job          *control.Job
+	me           int
+	about        *saved.Run
+	start        saved.Recording
+	ctx          context.Context
+	cancel       context.CancelFunc
+	wake         chan struct{}
+	done         chan struct{}
 
 	mu sync.Mutex
 	// newest is the number of the epoch's newest committed checkpoint.
@@ -62,7 +62,7 @@ type archiver struct {
 
 func newArchiver(e *executor, s *task) *archiver {
 	a := &archiver{
-		e: e, keeper: s.keeper, job: s.job, me: s.me, about: s.run, start: s.start, wake: make(chan struct{}, 1), done: make(chan struct{}),
+		e: e, replicaStore: s.replicaStore, job: s.job, me: s.me, about: s.run, start: s.start, wake: make(chan struct{}, 1), done: make(chan struct{}),
 		put: map[uint64]bool{},
 	}
 	a.ctx, a.cancel = context.WithCancel(context.Background())
@@ -110,12 +110,12 @@ func (a *archiver) run() {
 			a.sleep(0)
 			continue
 		}
-		left, err := within(a.ctx, times.Look, a.begin)
+		left, err := callWithTimeout(a.ctx, times.Look, a.openRun)
 		if err == nil {
-			left, err = within(a.ctx, times.Copy, func(ctx context.Context) error { return a.copyPart(ctx, newest) })
+			left, err = callWithTimeout(a.ctx, times.Copy, func(ctx context.Context) error { return a.copyPart(ctx, newest) })
 		}
 		if err == nil && a.records() {
-			left, err = within(a.ctx, times.Copy, a.complete)
+			left, err = callWithTimeout(a.ctx, times.Copy, a.complete)
 		}
 		if left != nil {
 			a.note(err)
@@ -133,7 +133,7 @@ func (a *archiver) run() {
 			continue
 		}
 		a.sleep(pause)
-		pause = min(2*pause, mostPause)
+		pause = min(2*pause, maxRetryDelay)
 	}
 }
 
@@ -174,8 +174,8 @@ func (a *archiver) note(err error) {
 	}
 }
 
-// begin creates the job's run in the archive, unless it has done so already.
-func (a *archiver) begin(ctx context.Context) error {
+// openRun creates the job's run in the archive, unless it has done so already.
+func (a *archiver) openRun(ctx context.Context) error {
 	to, err := a.e.archive.run(ctx, a.e.runName(a.job.ID))
 	if err == nil && a.copier == nil {
 		a.copier, err = saved.NewCopier(ctx, to, a.about, a.job.Epoch, a.start)
@@ -186,22 +186,22 @@ func (a *archiver) begin(ctx context.Context) error {
 // copyPart copies the increments of this member's part that checkpoint n needs and the archive
 // lacks.
 func (a *archiver) copyPart(ctx context.Context, n uint64) error {
-	store, err := a.keeper.Open()
+	store, err := a.replicaStore.Open()
 	if err != nil {
 		return err
 	}
 	copied, err := a.copier.Part(ctx, store, n, a.me)
 	for _, n := range copied {
-		a.hasPut(n)
+		a.markArchived(n)
 	}
 	return err
 }
 
-func (a *archiver) hasPut(n uint64) {
+func (a *archiver) markArchived(n uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.put[n] = true
-	for len(a.put) > mostPut {
+	for len(a.put) > maxRememberedIncrements {
 		delete(a.put, slices.Min(slices.Collect(maps.Keys(a.put))))
 	}
 }
@@ -212,11 +212,11 @@ var errSuperseded = errors.New("another checkpoint was committed")
 // complete seals the newest checkpoint whose parts all members have archived. It polls until the
 // newest committed checkpoint is sealed, or returns errSuperseded at the next commit.
 func (a *archiver) complete(ctx context.Context) error {
-	for pause := firstLook; ; pause = min(2*pause, mostLook) {
+	for pause := minPollInterval; ; pause = min(2*pause, maxPollInterval) {
 		a.mu.Lock()
 		newest := a.newest
 		a.mu.Unlock()
-		c, trouble := a.common(ctx)
+		c, trouble := a.newestCopiedByAll(ctx)
 		if c != nil && c.Number > a.noted {
 			if err := a.seal(ctx, c); err != nil {
 				return err
@@ -241,15 +241,15 @@ func (a *archiver) complete(ctx context.Context) error {
 	}
 }
 
-// common returns the epoch's newest checkpoint whose parts all members have archived, and the
-// archive error of another member, if one reports any.
-func (a *archiver) common(ctx context.Context) (newest *control.Checkpoint, trouble string) {
+// newestCopiedByAll returns the epoch's newest checkpoint whose parts all members have archived,
+// and the archive error of another member, if one reports any.
+func (a *archiver) newestCopiedByAll(ctx context.Context) (newest *control.Checkpoint, trouble string) {
 	have, _ := a.has()
 	for i, name := range a.job.Members {
 		if i == a.me {
 			continue
 		}
-		answer, err := a.e.ask(ctx, name, question{Ask: askArchived, Job: a.job.ID, Epoch: a.job.Epoch})
+		answer, err := a.e.ask(ctx, name, request{Ask: askArchived, Job: a.job.ID, Epoch: a.job.Epoch})
 		if err != nil {
 			return nil, "" // the member may be lost or busy
 		}
@@ -272,7 +272,7 @@ func (a *archiver) common(ctx context.Context) (newest *control.Checkpoint, trou
 
 // seal commits a checkpoint in the archive, notes that in the Raft log and prunes the archive.
 func (a *archiver) seal(ctx context.Context, c *control.Checkpoint) error {
-	store, err := a.keeper.Open()
+	store, err := a.replicaStore.Open()
 	if err != nil {
 		return err
 	}
@@ -286,7 +286,7 @@ func (a *archiver) seal(ctx context.Context, c *control.Checkpoint) error {
 	if err := a.copier.Commit(ctx, store, a.about.Manifest(c, wall), filesOf(dir)); err != nil {
 		return err
 	}
-	if err := a.e.order(ctx, control.Command{Archived: &control.Archived{Job: a.job.ID, Number: c.Number}}); err != nil {
+	if err := a.e.commitCommand(ctx, control.Command{Archived: &control.Archived{Job: a.job.ID, Number: c.Number}}); err != nil {
 		return fmt.Errorf("checkpoint %d is archived, but that could not be recorded in the log: %w", c.Number, err)
 	}
 	a.mu.Lock()
@@ -299,9 +299,9 @@ func (a *archiver) seal(ctx context.Context, c *control.Checkpoint) error {
 // stop ends the archiver and cancels any copy in progress.
 func (a *archiver) stop() { a.cancel() }
 
-// archives returns the archiver of a task's epoch, and starts one if necessary. It returns nil if
-// the node has no archive or the job is not saved.
-func (e *executor) archives(s *task) *archiver {
+// archiverFor returns the archiver of a task's epoch, and starts one if necessary. It returns nil
+// if the node has no archive or the job is not saved.
+func (e *executor) archiverFor(s *task) *archiver {
 	if e.archive == nil || s.job.Unsaved() {
 		return nil
 	}
@@ -326,7 +326,7 @@ func (e *executor) stopArchiver() {
 // archived returns the checkpoints of a job for which this node has archived its part, and its
 // current archive error. Epoch 0 matches any epoch.
 func (e *executor) archived(job string, epoch uint64) (numbers []uint64, trouble string) {
-	if s := e.shown.Load(); s != nil && s.job.ID == job && (epoch == 0 || s.job.Epoch == epoch) {
+	if s := e.published.Load(); s != nil && s.job.ID == job && (epoch == 0 || s.job.Epoch == epoch) {
 		if p := s.trouble.Load(); p != nil && *p != "" {
 			return nil, *p
 		}

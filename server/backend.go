@@ -45,8 +45,8 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
-	most, pace, err := b.try(ctx, s, func(plan *session.Plan) error {
-		if err := fits(plan.Scenario, from, hash); err != nil {
+	most, pace, err := b.trySetup(ctx, s, func(plan *session.Plan) error {
+		if err := checkResumable(plan.Scenario, from, hash); err != nil {
 			return err
 		}
 		return checkOrigin(ctx, plan, from, manifest)
@@ -79,7 +79,7 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte
 		}
 	}
 	submit := control.Command{Submit: job}
-	answer, err := b.order(ctx, submit)
+	answer, err := b.commitCommand(ctx, submit)
 	for range 3 {
 		if err == nil || !control.BundleMissing(err.Error()) {
 			break
@@ -88,14 +88,14 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte
 		if err := b.upload(ctx, job.Bundle, bundle); err != nil {
 			return "", err
 		}
-		answer, err = b.order(ctx, submit)
+		answer, err = b.commitCommand(ctx, submit)
 	}
 	return answer.Job, err
 }
 
-// try sets up a submission as its members will, and returns its maximum number of regions and its
-// pace. It calls more for additional checks of the plan.
-func (b backend) try(ctx context.Context, s api.Submission, more func(*session.Plan) error) (most int, pace float64, err error) {
+// trySetup sets up a submission as its members will, and returns its maximum number of regions and
+// its pace. It calls more for additional checks of the plan.
+func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*session.Plan) error) (most int, pace float64, err error) {
 	done := make(chan error, 1)
 	go func() {
 		done <- guard("the scenario's setup", func() error {
@@ -133,16 +133,16 @@ func (b backend) try(ctx context.Context, s api.Submission, more func(*session.P
 func (b backend) upload(ctx context.Context, hash string, data []byte) error {
 	for at := 0; at < len(data); at += control.MaxPiece {
 		part := data[at:min(at+control.MaxPiece, len(data))]
-		if _, err := b.order(ctx, control.Command{Upload: &control.Upload{Hash: hash, Size: len(data), Offset: at, Data: part}}); err != nil {
+		if _, err := b.commitCommand(ctx, control.Command{Upload: &control.Upload{Hash: hash, Size: len(data), Offset: at, Data: part}}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// order appends a command to the Raft log and returns its answer. It waits until this node has
-// applied the command too, so that the client's next read sees the change.
-func (b backend) order(ctx context.Context, cmd control.Command) (control.Answered, error) {
+// commitCommand appends a command to the Raft log and returns its answer. It waits until this node
+// has applied the command too, so that the client's next read sees the change.
+func (b backend) commitCommand(ctx context.Context, cmd control.Command) (control.Answered, error) {
 	cmd.Key, cmd.At = rand.Text(), time.Now().UnixMilli()
 	ctx, cancel := context.WithTimeout(ctx, b.config.OrderFor)
 	defer cancel()
@@ -159,12 +159,12 @@ func (b backend) order(ctx context.Context, cmd control.Command) (control.Answer
 // applied waits until this node has applied the command with the given key.
 func (b backend) applied(ctx context.Context, key string) error {
 	for {
-		state, news := b.machine.watch()
+		state, updated := b.machine.watch()
 		if slices.ContainsFunc(state.Keys, func(a control.Answered) bool { return a.Key == key }) {
 			return nil
 		}
 		select {
-		case <-news:
+		case <-updated:
 		case <-ctx.Done():
 			return api.Errorf(api.Unavailable, "the request succeeded, but this node has not caught up yet; check again in a moment")
 		case <-b.ctx.Done():
@@ -198,7 +198,7 @@ func (b backend) Cluster() api.ClusterStatus {
 func (b backend) Jobs() []*control.Job {
 	var list []*control.Job
 	for _, job := range b.machine.state.Load().Jobs {
-		list = append(list, shown(job))
+		list = append(list, displayedJob(job))
 	}
 	return list
 }
@@ -209,12 +209,13 @@ func (b backend) job(id string) *control.Job {
 	if job == nil {
 		return nil
 	}
-	return shown(job)
+	return displayedJob(job)
 }
 
-// shown returns a job as it is shown to users. A job whose model could not compute its results is
-// shown as failed, although it ran to its end. A job that a user stopped gets that as its reason.
-func shown(job *control.Job) *control.Job {
+// displayedJob returns a job as it is shown to users. A job whose model could not compute its
+// results is shown as failed, although it ran to its end. A job that a user stopped gets that as
+// its reason.
+func displayedJob(job *control.Job) *control.Job {
 	r, err := decodeResult(job)
 	if err != nil || r == nil {
 		return job
@@ -229,8 +230,8 @@ func shown(job *control.Job) *control.Job {
 	return &seen
 }
 
-// far returns the progress of a job.
-func (b backend) far(ctx context.Context, job *control.Job) api.Progress {
+// progressOf returns the progress of a job.
+func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress {
 	p := api.Progress{Phase: job.Phase, Reason: job.Reason}
 	if job.Phase.Ended() {
 		if r, err := decodeResult(job); err == nil && r != nil {
@@ -255,11 +256,11 @@ func (b backend) far(ctx context.Context, job *control.Job) api.Progress {
 		return p
 	}
 	p.Pace = job.Pace
-	now, why := b.asked.progress(ctx, job.ID)
+	now, why := b.progressSource.progress(ctx, job.ID)
 	if now == nil {
 		now = &progress{Waits: why}
 	}
-	b.asked.last.fill(job.ID, job.Epoch, now)
+	b.progressSource.last.fill(job.ID, job.Epoch, now)
 	p.Now, p.End, p.Events, p.Rate, p.Reason, p.CheckpointTrouble = now.Now, now.End, now.Events, now.Rate, now.Waits, now.Unsaved
 	p.Sweep = now.Sweep
 	return p
@@ -310,12 +311,12 @@ func (b backend) watch(ctx context.Context, id string, out chan<- api.Progress) 
 	defer tick.Stop()
 	var last api.Progress
 	for first := true; ; first = false {
-		_, news := b.machine.watch()
+		_, updated := b.machine.watch()
 		job := b.job(id)
 		if job == nil {
 			return
 		}
-		if p := b.far(ctx, job); first || p != last {
+		if p := b.progressOf(ctx, job); first || p != last {
 			select {
 			case out <- p:
 			case <-ctx.Done():
@@ -328,7 +329,7 @@ func (b backend) watch(ctx context.Context, id string, out chan<- api.Progress) 
 		if job.Phase.Ended() {
 			return
 		}
-		if !b.changed(ctx, job, news, tick.C) {
+		if !b.changed(ctx, job, updated, tick.C) {
 			return
 		}
 	}
@@ -336,7 +337,7 @@ func (b backend) watch(ctx context.Context, id string, out chan<- api.Progress) 
 
 // changed waits for the next tick or for a change of the job's phase. It returns false if the watch
 // is cancelled or the node shuts down.
-func (b backend) changed(ctx context.Context, job *control.Job, news <-chan struct{}, tick <-chan time.Time) bool {
+func (b backend) changed(ctx context.Context, job *control.Job, updated <-chan struct{}, tick <-chan time.Time) bool {
 	for {
 		select {
 		case <-ctx.Done():
@@ -345,9 +346,9 @@ func (b backend) changed(ctx context.Context, job *control.Job, news <-chan stru
 			return false
 		case <-tick:
 			return true
-		case <-news:
+		case <-updated:
 			var state *control.State
-			state, news = b.machine.watch()
+			state, updated = b.machine.watch()
 			if now := state.Job(job.ID); now == nil || now.Phase != job.Phase {
 				return true
 			}
@@ -360,19 +361,19 @@ func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
 	if b.Steer(ctx, id, to) || to == control.Stopping && b.stopSweep(ctx, id) {
 		return nil
 	}
-	_, err := b.order(ctx, control.Command{Move: &control.Move{Job: id, To: to}})
+	_, err := b.commitCommand(ctx, control.Command{Move: &control.Move{Job: id, To: to}})
 	return err
 }
 
 // SetPace implements api.Backend.
 func (b backend) SetPace(ctx context.Context, id string, pace float64) error {
-	_, err := b.order(ctx, control.Command{SetPace: &control.SetPace{Job: id, Pace: pace}})
+	_, err := b.commitCommand(ctx, control.Command{SetPace: &control.SetPace{Job: id, Pace: pace}})
 	return err
 }
 
 // Save implements api.Backend.
 func (b backend) Save(ctx context.Context, id string) error {
-	_, err := b.order(ctx, control.Command{Save: &control.Save{Job: id}})
+	_, err := b.commitCommand(ctx, control.Command{Save: &control.Save{Job: id}})
 	return err
 }
 
@@ -386,7 +387,7 @@ func (b backend) Logs(ctx context.Context, q api.LogQuery) (<-chan api.LogLine, 
 		})
 		return out, nil
 	}
-	first, err := b.peers.ask(ctx, q.Node, question{Ask: askLogs, Last: q.Lines})
+	first, err := b.peers.ask(ctx, q.Node, request{Ask: askLogs, Last: q.Lines})
 	if err != nil {
 		return nil, err
 	}
@@ -398,9 +399,9 @@ func (b backend) Logs(ctx context.Context, q api.LogQuery) (<-chan api.LogLine, 
 }
 
 func (b backend) ownLogs(ctx context.Context, q api.LogQuery, out chan<- api.LogLine) {
-	at := b.book.before(q.Lines)
+	at := b.logLines.before(q.Lines)
 	for {
-		lines, next, news := b.book.after(at, linesInAnswer)
+		lines, next, updated := b.logLines.after(at, maxLinesPerResponse)
 		if !b.passLines(ctx, lines, out) {
 			return
 		}
@@ -412,7 +413,7 @@ func (b backend) ownLogs(ctx context.Context, q api.LogQuery, out chan<- api.Log
 			return
 		}
 		select {
-		case <-news:
+		case <-updated:
 		case <-ctx.Done():
 			return
 		case <-b.ctx.Done():
@@ -436,7 +437,7 @@ func (b backend) passLines(ctx context.Context, lines []api.LogLine, out chan<- 
 
 // otherLogs streams the log lines of another node, starting with those in a. It returns after the
 // last line, or keeps polling if q.Follow is set.
-func (b backend) otherLogs(ctx context.Context, q api.LogQuery, a *answer, out chan<- api.LogLine) {
+func (b backend) otherLogs(ctx context.Context, q api.LogQuery, a *response, out chan<- api.LogLine) {
 	for {
 		if !b.passLines(ctx, a.Lines, out) || len(a.Lines) == 0 && !q.Follow {
 			return
@@ -450,7 +451,7 @@ func (b backend) otherLogs(ctx context.Context, q api.LogQuery, a *answer, out c
 				return
 			}
 		}
-		next, err := b.peers.ask(ctx, q.Node, question{Ask: askLogs, After: a.After})
+		next, err := b.peers.ask(ctx, q.Node, request{Ask: askLogs, After: a.After})
 		if err != nil {
 			return
 		}
@@ -473,42 +474,42 @@ func (b backend) Ready() error {
 }
 
 // serve answers a request from another node.
-func (n *Node) serve(ctx context.Context, q *question) (*answer, error) {
+func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 	switch q.Ask {
 	case askProgress:
-		return &answer{Progress: n.asked.own(q.Job)}, nil
+		return &response{Progress: n.progressSource.own(q.Job)}, nil
 	case askLogs:
 		after := q.After
 		if q.Last > 0 {
-			after = n.book.before(q.Last)
+			after = n.logLines.before(q.Last)
 		}
-		lines, next, _ := n.book.after(after, linesInAnswer)
-		return &answer{Lines: lines, After: next}, nil
+		lines, next, _ := n.logLines.after(after, maxLinesPerResponse)
+		return &response{Lines: lines, After: next}, nil
 	case askResult:
 		r, err := n.store.load(q.Job)
 		if err == nil && r == nil {
 			err = api.Errorf(api.NotFound, "the results of %s are no longer in the data directory of node %s", q.Job, n.config.Name)
 		}
-		return &answer{Result: r}, err
+		return &response{Result: r}, err
 	case askArchived:
-		a := &answer{}
+		a := &response{}
 		a.Numbers, a.Trouble = n.exec.archived(q.Job, q.Epoch)
 		return a, nil
 	case askKnows:
-		return &answer{Knows: n.knows(q.Job, q.Number)}, nil
+		return &response{Knows: n.knows(q.Job, q.Number)}, nil
 	case askDrain:
 		status, err := n.drainSelf(ctx, q.Poll)
-		return &answer{Drain: status}, err
+		return &response{Drain: status}, err
 	case askAdopt:
 		done, err := n.adopt(ctx, q.From, q.Job)
-		return &answer{Adopted: done}, err
+		return &response{Adopted: done}, err
 	case askBlock:
 		return n.takeBlock(ctx, q.Job, q.Block)
 	case askStopSweep:
 		return n.sweeper.serveStop(q.Job), nil
 	case askFile:
 		data, err := n.store.read(q.Job, q.File, q.Offset)
-		return &answer{Data: data}, err
+		return &response{Data: data}, err
 	case askView:
 		return n.serveView(ctx, q.Job, q.Call)
 	case askSteer:
@@ -523,8 +524,8 @@ func (n *Node) serve(ctx context.Context, q *question) (*answer, error) {
 	return nil, api.Errorf(api.Invalid, "node %s does not support request %q: it may be running another version", n.config.Name, q.Ask)
 }
 
-// far obtains the progress of jobs from the coordinator, and caches it.
-type far struct {
+// progressSource obtains the progress of jobs from the coordinator, and caches it.
+type progressSource struct {
 	*Node
 	cache cache
 	last  lastKnown
@@ -532,7 +533,7 @@ type far struct {
 
 // progress returns the progress of a job that has not ended. If that is unknown, p is nil and why
 // may give the reason.
-func (f *far) progress(ctx context.Context, job string) (p *progress, why string) {
+func (f *progressSource) progress(ctx context.Context, job string) (p *progress, why string) {
 	leader, _ := f.cluster.Leader()
 	switch leader {
 	case f.config.Name:
@@ -541,7 +542,7 @@ func (f *far) progress(ctx context.Context, job string) (p *progress, why string
 		return nil, "the cluster has no coordinator"
 	}
 	p = f.cache.get(job, func() *progress {
-		a, err := f.peers.ask(ctx, leader, question{Ask: askProgress, Job: job})
+		a, err := f.peers.ask(ctx, leader, request{Ask: askProgress, Job: job})
 		switch {
 		case err != nil:
 			return &progress{Waits: "coordinator " + leader + " is not responding"}
@@ -554,8 +555,8 @@ func (f *far) progress(ctx context.Context, job string) (p *progress, why string
 	return &known, ""
 }
 
-// planned returns the end time of a program, or 0 if it has none.
-func planned(p *sim.Program) sim.Time {
+// plannedEnd returns the end time of a program, or 0 if it has none.
+func plannedEnd(p *sim.Program) sim.Time {
 	if p.End == sim.Never {
 		return 0
 	}

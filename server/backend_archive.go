@@ -22,7 +22,7 @@ func (b backend) Archives(ctx context.Context) (where string, runs []api.Archive
 	if b.exec.archive == nil {
 		return "", nil, nil
 	}
-	_, err = within(ctx, b.exec.archive.times.Look, func(ctx context.Context) error {
+	_, err = callWithTimeout(ctx, b.exec.archive.times.Look, func(ctx context.Context) error {
 		all, err := b.exec.archive.all(ctx)
 		if err != nil {
 			return err
@@ -84,7 +84,7 @@ func (b backend) ArchiveTrouble(ctx context.Context, id string) string {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	a, err := b.peers.ask(ctx, recorder, question{Ask: askArchived, Job: id})
+	a, err := b.peers.ask(ctx, recorder, request{Ask: askArchived, Job: id})
 	if err != nil {
 		return "" // an unresponsive node is reported elsewhere
 	}
@@ -104,7 +104,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	}
 	var settings saved.Settings
 	var c *archive.Checkpoint
-	_, err = within(ctx, b.exec.archive.times.Copy, func(ctx context.Context) error {
+	_, err = callWithTimeout(ctx, b.exec.archive.times.Copy, func(ctx context.Context) error {
 		a, err := b.exec.archive.run(ctx, name)
 		if err != nil {
 			return err
@@ -175,9 +175,9 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 	}
 }
 
-// fits returns an error unless sc has the hash of the archived run and ends after the checkpoint
-// that it resumes from.
-func fits(sc *scenario.Scenario, from *control.Origin, hash string) error {
+// checkResumable returns an error unless sc has the hash of the archived run and ends after the
+// checkpoint that it resumes from.
+func checkResumable(sc *scenario.Scenario, from *control.Origin, hash string) error {
 	switch {
 	case from == nil:
 		return nil

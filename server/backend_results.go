@@ -44,7 +44,7 @@ func (b backend) resultAt(ctx context.Context, node, id string) (*result, error)
 		}
 		return r, err
 	}
-	a, err := b.peers.ask(ctx, node, question{Ask: askResult, Job: id})
+	a, err := b.peers.ask(ctx, node, request{Ask: askResult, Job: id})
 	if err != nil {
 		return nil, err
 	}
@@ -70,14 +70,14 @@ func (b backend) OpenFile(ctx context.Context, id, name string) (io.ReadCloser, 
 	}
 	for _, f := range r.Files {
 		if f.Name == name {
-			return &farFile{ctx: ctx, peers: b.peers, node: holder, job: id, name: name, left: f.Size}, nil
+			return &remoteFile{ctx: ctx, peers: b.peers, node: holder, job: id, name: name, left: f.Size}, nil
 		}
 	}
 	return nil, api.Errorf(api.NotFound, "%s has no file %q", id, name)
 }
 
-// farFile reads a result file from another node, one piece at a time.
-type farFile struct {
+// remoteFile reads a result file from another node, one piece at a time.
+type remoteFile struct {
 	ctx             context.Context
 	peers           *peers
 	node, job, name string
@@ -86,12 +86,12 @@ type farFile struct {
 }
 
 // Read implements io.Reader.
-func (f *farFile) Read(p []byte) (int, error) {
+func (f *remoteFile) Read(p []byte) (int, error) {
 	if len(f.data) == 0 {
 		if f.left <= 0 {
 			return 0, io.EOF
 		}
-		a, err := f.peers.ask(f.ctx, f.node, question{Ask: askFile, Job: f.job, File: f.name, Offset: f.at})
+		a, err := f.peers.ask(f.ctx, f.node, request{Ask: askFile, Job: f.job, File: f.name, Offset: f.at})
 		if err != nil {
 			return 0, err
 		}
@@ -108,4 +108,4 @@ func (f *farFile) Read(p []byte) (int, error) {
 }
 
 // Close implements io.Closer.
-func (f *farFile) Close() error { return nil }
+func (f *remoteFile) Close() error { return nil }

@@ -11,7 +11,7 @@ import (
 )
 
 // maxViewCall is the size limit of a view call in bytes. It ensures that the call fits into
-// maxQuestion however it is escaped.
+// maxRequestBytes however it is escaped.
 const maxViewCall = 8 << 10
 
 // View implements api.Backend. Viewers live on the leader, so other nodes forward the call.
@@ -19,7 +19,7 @@ func (b backend) View(ctx context.Context, job string, call view.Call) ([]byte, 
 	if size := len(job) + len(call.Name) + len(call.Query) + len(call.Body); size > maxViewCall {
 		return nil, api.Errorf(api.Invalid, "a call of %d bytes: the limit is %d", size, maxViewCall)
 	}
-	a, err := b.askLeader(ctx, question{Ask: askView, Job: job, Call: &call})
+	a, err := b.askLeader(ctx, request{Ask: askView, Job: job, Call: &call})
 	if err != nil {
 		return nil, err
 	}
@@ -31,7 +31,7 @@ func (b backend) View(ctx context.Context, job string, call view.Call) ([]byte, 
 var errNoViewer = api.Errorf(api.Unavailable, "the view is not available while the coordinator changes; try again in a moment")
 
 // askLeader sends a request to the leader, without retries. It gives up if the leader changes.
-func (n *Node) askLeader(ctx context.Context, q question) (*answer, error) {
+func (n *Node) askLeader(ctx context.Context, q request) (*response, error) {
 	leader, _ := n.cluster.Leader()
 	if leader == "" {
 		return nil, errNoViewer
@@ -53,17 +53,17 @@ func (n *Node) askLeader(ctx context.Context, q question) (*answer, error) {
 }
 
 // askNode sends a request to any node, including this one.
-func (n *Node) askNode(ctx context.Context, name string, q question) (*answer, error) {
+func (n *Node) askNode(ctx context.Context, name string, q request) (*response, error) {
 	if name != n.config.Name {
 		return n.peers.ask(ctx, name, q)
 	}
-	ctx, cancel := context.WithTimeout(ctx, q.patience())
+	ctx, cancel := context.WithTimeout(ctx, q.timeout())
 	defer cancel()
 	return n.serve(ctx, &q)
 }
 
 // serveView answers a view call on the leader.
-func (n *Node) serveView(ctx context.Context, job string, call *view.Call) (*answer, error) {
+func (n *Node) serveView(ctx context.Context, job string, call *view.Call) (*response, error) {
 	if call == nil {
 		return nil, errIncomplete
 	}
@@ -75,7 +75,7 @@ func (n *Node) serveView(ctx context.Context, job string, call *view.Call) (*ans
 	if errors.Is(err, context.Canceled) {
 		err = errNoViewer
 	}
-	return &answer{Data: data}, api.ViewError(err)
+	return &response{Data: data}, api.ViewError(err)
 }
 
 // Steer implements api.Steerer.
@@ -83,7 +83,7 @@ func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 	if to != control.Paused && to != control.Running {
 		return false
 	}
-	a, err := b.askLeader(ctx, question{Ask: askSteer, Job: id, To: to})
+	a, err := b.askLeader(ctx, request{Ask: askSteer, Job: id, To: to})
 	if err != nil || !a.Steered {
 		return false
 	}
@@ -91,12 +91,12 @@ func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 	defer cancel()
 	// The viewer's command takes a moment, and the caller expects to find the job paused.
 	for to == control.Paused {
-		state, news := b.machine.watch()
+		state, updated := b.machine.watch()
 		if job := state.Job(id); job == nil || job.Phase != control.Running {
 			break
 		}
 		select {
-		case <-news:
+		case <-updated:
 		case <-ctx.Done():
 			return false
 		}
@@ -105,27 +105,27 @@ func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 }
 
 // serveSteer is the leader's side of Steer.
-func (n *Node) serveSteer(ctx context.Context, id string, to control.Phase) (*answer, error) {
+func (n *Node) serveSteer(ctx context.Context, id string, to control.Phase) (*response, error) {
 	v, job := n.views.find(id), n.machine.state.Load().Job(id)
 	if v == nil || job == nil || !v.Steers() {
-		return &answer{}, nil
+		return &response{}, nil
 	}
-	if !underWay(job) {
+	if !inProgress(job) {
 		if job.Phase == control.Suspended && to == control.Running {
 			v.close() // otherwise the viewer would keep showing its replay
 		}
-		return &answer{}, nil
+		return &response{}, nil
 	}
 	command := view.Command{Action: "continue"}
 	if to == control.Paused {
 		command.Action = "pause"
 	}
 	_, err := v.Control(ctx, command)
-	return &answer{Steered: err == nil}, api.ViewError(err)
+	return &response{Steered: err == nil}, api.ViewError(err)
 }
 
-// underWay reports whether a job is running or paused on its members.
-func underWay(job *control.Job) bool {
+// inProgress reports whether a job is running or paused on its members.
+func inProgress(job *control.Job) bool {
 	return (job.Phase == control.Running || job.Phase == control.Paused) && !job.Away
 }
 

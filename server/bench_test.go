@@ -44,11 +44,11 @@ func benchNodes(b *testing.B, n, entities, end int) {
 	var grants, messages, batches, bytes uint64
 	var waits dto.Metric
 	for _, node := range nodes {
-		counts := node.loop.shown.Load()
+		counts := node.loop.published.Load()
 		grants, messages = grants+counts.coordCounts.Grants, messages+counts.coordCounts.Messages
 		batches, bytes = batches+counts.agentCounts.BatchesOut, bytes+counts.agentCounts.BytesOut
 		var m dto.Metric
-		if err := node.loop.answers.Write(&m); err != nil {
+		if err := node.loop.grantWaits.Write(&m); err != nil {
 			b.Fatal(err)
 		}
 		addHistogram(&waits, &m)

@@ -116,8 +116,8 @@ const (
 	compressAbove = 512
 )
 
-// reading converts Settings into a Config and collects all errors.
-type reading struct {
+// configReader converts Settings into a Config and collects all errors.
+type configReader struct {
 	s    Settings
 	errs []error
 }
@@ -125,7 +125,7 @@ type reading struct {
 // Config validates all settings and returns the configuration, without Models, Log and Version.
 // logFormat is "text" or "json". The error lists every invalid value and its source.
 func (s Settings) Config() (c Config, logFormat string, err error) {
-	r := &reading{s: s}
+	r := &configReader{s: s}
 	c = Config{
 		Name: r.name(), Cluster: r.word("cluster-name", defaultCluster),
 		Bind: r.address("bind", defaultBind), Advertise: r.address("advertise", ""),
@@ -133,7 +133,7 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 		Join: r.join(), Dir: r.text("data", defaultData), Role: control.Role(r.choice("role", "both", "coordinator", "worker")),
 		Workers: r.count("workers", limits.Processors(), node.MaxRegions), Expected: r.count("expect", 1, control.MaxMembers),
 		Archive: r.archive(), Grace: r.duration("grace", defaultGrace), Capacity: r.capacity(),
-		Certs: r.certs(), GossipKey: r.gossipKey(), Tokens: r.tokens(), Compress: r.yes("compress"),
+		Certs: r.certs(), GossipKey: r.gossipKey(), Tokens: r.tokens(), Compress: r.boolean("compress"),
 	}
 	if c.Name == control.Archive {
 		r.fail(fmt.Errorf("the node name %s is reserved for the archive: choose another with --name", control.Archive))
@@ -141,40 +141,40 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	c.JobNodes = r.count("job-nodes", c.Expected, control.MaxMembers)
 	_ = c.Level.UnmarshalText([]byte(r.choice("log-level", "info", "debug", "warn", "error")))
 	logFormat = r.choice("log-format", "text", "json")
-	r.exposed(&c, r.yes("insecure"))
+	r.checkExposure(&c, r.boolean("insecure"))
 	r.checkCertificate(&c)
 	r.checkSecrets(&c)
 	return c, logFormat, errors.Join(r.errs...)
 }
 
-func (r *reading) fail(err error) { r.errs = append(r.errs, err) }
+func (r *configReader) fail(err error) { r.errs = append(r.errs, err) }
 
-func (r *reading) text(name, def string) string {
+func (r *configReader) text(name, def string) string {
 	g, ok := r.s.values[name]
 	if !ok {
 		return def
 	}
 	if g.text == "" {
-		r.fail(g.fault("it is empty: set a value or omit it"))
+		r.fail(g.errorf("it is empty: set a value or omit it"))
 	}
 	return g.text
 }
 
-func (r *reading) name() string {
+func (r *configReader) name() string {
 	if _, ok := r.s.values["name"]; ok {
 		return r.word("name", "")
 	}
 	host, err := os.Hostname()
-	if host = hostWord(host); err != nil || host == "" {
+	if host = nodeNameOfHost(host); err != nil || host == "" {
 		r.fail(fmt.Errorf("the host name is not usable as a node name: set one with --name (%w)", errors.Join(err)))
 	}
 	return host
 }
 
-// hostWord converts a host name into a valid node name.
-func hostWord(host string) string {
+// nodeNameOfHost converts a host name into a valid node name.
+func nodeNameOfHost(host string) string {
 	host = strings.Map(func(c rune) rune {
-		if strings.ContainsRune(nameSigns, c) {
+		if strings.ContainsRune(nameChars, c) {
 			return c
 		}
 		return '-'
@@ -182,24 +182,24 @@ func hostWord(host string) string {
 	return strings.Trim(host[:min(len(host), maxNodeName)], "-.")
 }
 
-const nameSigns = "abcdefghijklmnopqrstuvwxyz0123456789-."
+const nameChars = "abcdefghijklmnopqrstuvwxyz0123456789-."
 
 // word reads a name that must be valid in a certificate.
-func (r *reading) word(name, def string) string {
+func (r *configReader) word(name, def string) string {
 	text := r.text(name, def)
-	if len(text) > maxNodeName || strings.Trim(strings.ToLower(text), nameSigns) != "" || text != strings.Trim(text, "-.") {
-		r.fail(r.s.values[name].fault("%q is not a valid name: use at most %d letters, digits, dashes and dots, starting and ending with a letter or digit", text, maxNodeName))
+	if len(text) > maxNodeName || strings.Trim(strings.ToLower(text), nameChars) != "" || text != strings.Trim(text, "-.") {
+		r.fail(r.s.values[name].errorf("%q is not a valid name: use at most %d letters, digits, dashes and dots, starting and ending with a letter or digit", text, maxNodeName))
 	}
 	return text
 }
 
-func (r *reading) address(name, def string) string {
+func (r *configReader) address(name, def string) string {
 	text := r.text(name, def)
 	if text == "" {
 		return ""
 	}
 	if err := checkAddress(text); err != nil {
-		r.fail(r.s.values[name].fault("%v", err))
+		r.fail(r.s.values[name].errorf("%v", err))
 	}
 	return text
 }
@@ -215,7 +215,7 @@ func checkAddress(text string) error {
 	return nil
 }
 
-func (r *reading) join() (list []string) {
+func (r *configReader) join() (list []string) {
 	g, ok := r.s.values["join"]
 	if !ok || g.text == "" {
 		return nil
@@ -224,12 +224,12 @@ func (r *reading) join() (list []string) {
 		item = strings.TrimSpace(item)
 		bare := !strings.Contains(item, ":") || net.ParseIP(item) != nil
 		if item == "" || strings.ContainsAny(item, " \t\n") {
-			r.fail(g.fault("%q is not a valid node list: expected comma-separated HOST:PORT or HOST", g.text))
+			r.fail(g.errorf("%q is not a valid node list: expected comma-separated HOST:PORT or HOST", g.text))
 			return nil
 		}
 		if !bare {
 			if err := checkAddress(item); err != nil {
-				r.fail(g.fault("%v", err))
+				r.fail(g.errorf("%v", err))
 			}
 		}
 		list = append(list, item)
@@ -237,34 +237,34 @@ func (r *reading) join() (list []string) {
 	return list
 }
 
-func (r *reading) count(name string, def, most int) int {
+func (r *configReader) count(name string, def, most int) int {
 	g, ok := r.s.values[name]
 	if !ok {
 		return def
 	}
 	n, err := strconv.Atoi(g.text)
 	if err != nil || n < 1 || n > most {
-		r.fail(g.fault("%q: use a whole number from 1 to %d", g.text, most))
+		r.fail(g.errorf("%q: use a whole number from 1 to %d", g.text, most))
 		return def
 	}
 	return n
 }
 
-func (r *reading) capacity() float64 {
+func (r *configReader) capacity() float64 {
 	g, ok := r.s.values["capacity"]
 	if !ok {
 		return 0
 	}
 	x, err := strconv.ParseFloat(g.text, 64)
 	if err != nil || x < 0 || !control.ValidCapacity(x) {
-		r.fail(g.fault("%q: use a number from %v to %v, such as 0.5 for half as fast, or 0 to take no regions", g.text, control.MinCapacity, control.MaxCapacity))
+		r.fail(g.errorf("%q: use a number from %v to %v, such as 0.5 for half as fast, or 0 to take no regions", g.text, control.MinCapacity, control.MaxCapacity))
 		return 0
 	}
 	return cmp.Or(x, control.NoCapacity)
 }
 
 // choice reads a setting that must be one of words. The first word is the default.
-func (r *reading) choice(name string, words ...string) string {
+func (r *configReader) choice(name string, words ...string) string {
 	g, ok := r.s.values[name]
 	if !ok {
 		return words[0]
@@ -274,39 +274,39 @@ func (r *reading) choice(name string, words ...string) string {
 			return w
 		}
 	}
-	r.fail(g.fault("%q: use one of %s", g.text, strings.Join(words, ", ")))
+	r.fail(g.errorf("%q: use one of %s", g.text, strings.Join(words, ", ")))
 	return words[0]
 }
 
-func (r *reading) yes(name string) bool {
+func (r *configReader) boolean(name string) bool {
 	g, ok := r.s.values[name]
 	if !ok {
 		return false
 	}
 	yes, err := strconv.ParseBool(g.text)
 	if err != nil {
-		r.fail(g.fault("%q: use true or false", g.text))
+		r.fail(g.errorf("%q: use true or false", g.text))
 	}
 	return yes
 }
 
 // archive reads the archive's location and checks its form. Whether it is reachable is found out
 // later.
-func (r *reading) archive() string {
+func (r *configReader) archive() string {
 	where := r.text("archive", "")
 	if !archive.IsURL(where) {
 		return where
 	}
 	a, err := archive.Open(context.Background(), where)
 	if err != nil {
-		r.fail(r.s.values["archive"].fault("%v", err))
+		r.fail(r.s.values["archive"].errorf("%v", err))
 		return ""
 	}
 	_ = a.Close() // nothing was written
 	return where
 }
 
-func (r *reading) duration(name string, def time.Duration) time.Duration {
+func (r *configReader) duration(name string, def time.Duration) time.Duration {
 	g, ok := r.s.values[name]
 	if !ok {
 		return def
@@ -316,13 +316,13 @@ func (r *reading) duration(name string, def time.Duration) time.Duration {
 	}
 	d, err := sim.ParseDuration(textfile.PlainSpaces(g.text))
 	if err != nil || d < 0 {
-		r.fail(g.fault("%q is not a valid duration: use a value such as 30s", g.text))
+		r.fail(g.errorf("%q is not a valid duration: use a value such as 30s", g.text))
 		return def
 	}
 	return time.Duration(d)
 }
 
-func (r *reading) certs() *certs.Files {
+func (r *configReader) certs() *certs.Files {
 	var paths [3]string
 	n := 0
 	for i, name := range []string{"ca", "cert", "key"} {
@@ -336,7 +336,7 @@ func (r *reading) certs() *certs.Files {
 	case 3:
 		files, err := certs.Load(paths[0], paths[1], paths[2], nil)
 		if err != nil {
-			r.fail(r.s.values["cert"].fault("%v", err))
+			r.fail(r.s.values["cert"].errorf("%v", err))
 		}
 		return files
 	}
@@ -344,15 +344,15 @@ func (r *reading) certs() *certs.Files {
 	return nil
 }
 
-func (r *reading) gossipKey() []byte {
+func (r *configReader) gossipKey() []byte {
 	file, ok := r.s.values["gossip-key-file"]
 	switch {
 	case ok && r.s.gossipKey.text != "":
-		r.fail(file.fault("%s is also set: specify the key only once", EnvGossipKey))
+		r.fail(file.errorf("%s is also set: specify the key only once", EnvGossipKey))
 	case ok:
 		data, err := textfile.ReadFile(file.text)
 		if err != nil {
-			r.fail(file.fault("%v", err))
+			r.fail(file.errorf("%v", err))
 			return nil
 		}
 		return r.decodeKey(given{string(data), file.from})
@@ -363,16 +363,16 @@ func (r *reading) gossipKey() []byte {
 }
 
 // decodeKey decodes a gossip key. Its error never includes the key.
-func (r *reading) decodeKey(g given) []byte {
+func (r *configReader) decodeKey(g given) []byte {
 	key, err := base64.StdEncoding.DecodeString(strings.TrimSpace(g.text))
 	if n := len(key); err != nil || n != 16 && n != 24 && n != 32 {
-		r.fail(g.fault("invalid gossip key: expected 16, 24 or 32 bytes in base64, as printed by \"openssl rand -base64 32\""))
+		r.fail(g.errorf("invalid gossip key: expected 16, 24 or 32 bytes in base64, as printed by \"openssl rand -base64 32\""))
 		return nil
 	}
 	return bytes.Clone(key)
 }
 
-func (r *reading) tokens() *api.Tokens {
+func (r *configReader) tokens() *api.Tokens {
 	g, ok := r.s.values["tokens"]
 	if !ok {
 		return nil
@@ -382,13 +382,13 @@ func (r *reading) tokens() *api.Tokens {
 		err = fmt.Errorf("%s does not exist", g.text)
 	}
 	if err != nil {
-		r.fail(g.fault("%v", err))
+		r.fail(g.errorf("%v", err))
 	}
 	return tokens
 }
 
-// exposed rejects listen addresses other than loopback without TLS, unless insecure is set.
-func (r *reading) exposed(c *Config, insecure bool) {
+// checkExposure rejects listen addresses other than loopback without TLS, unless insecure is set.
+func (r *configReader) checkExposure(c *Config, insecure bool) {
 	if c.Certs != nil || insecure {
 		return
 	}
@@ -396,7 +396,7 @@ func (r *reading) exposed(c *Config, insecure bool) {
 		if onLoopback(a.address) || checkAddress(a.address) != nil {
 			continue
 		}
-		r.fail(r.s.values[a.name].fault("%s is reachable from other machines, but TLS is not configured: "+
+		r.fail(r.s.values[a.name].errorf("%s is reachable from other machines, but TLS is not configured: "+
 			"set --ca, --cert and --key (simnode certs generates them), use a loopback address such as 127.0.0.1, or pass --insecure on a trusted network", a.address))
 	}
 }

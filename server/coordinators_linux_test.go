@@ -37,8 +37,8 @@ func losses() int {
 }
 
 // The coordinator, which owns regions, steps down repeatedly while a job runs.
-func TestFault2CoordinatorStepsDownWhereItOwnsRegions(t *testing.T) {
-	loseCoordinators(t, func(t *testing.T, _ *lan, leader *Node, _ func() bool) (mend func()) {
+func TestTakeoverAfterCoordinatorStepsDown(t *testing.T) {
+	loseCoordinators(t, func(t *testing.T, _ *lan, leader *Node, _ func() bool) (heal func()) {
 		if err := leader.StepDown(t.Context()); err != nil {
 			t.Log(err) // it may no longer be the leader
 		}
@@ -48,20 +48,20 @@ func TestFault2CoordinatorStepsDownWhereItOwnsRegions(t *testing.T) {
 
 // The coordinator, which owns regions, is repeatedly cut off from the other nodes until one of them
 // takes the running job over. No node counts as lost.
-func TestFault2CoordinatorCutOffWhereItOwnsRegions(t *testing.T) {
-	loseCoordinators(t, func(_ *testing.T, l *lan, leader *Node, taken func() bool) (mend func()) {
+func TestTakeoverAfterCoordinatorIsCutOff(t *testing.T) {
+	loseCoordinators(t, func(_ *testing.T, l *lan, leader *Node, taken func() bool) (heal func()) {
 		l.cut(leader.Name())
 		for end := time.Now().Add(patience); !taken() && time.Now().Before(end); {
 			time.Sleep(time.Millisecond)
 		}
-		return l.mend
+		return l.heal
 	})
 }
 
 // loseCoordinators runs each model on three nodes that repeatedly lose their coordinator. It then
 // stops the run, and compares it with a run in one process that ends at the same time. A loss
 // counts once a coordinator of a later term has taken the job over and advanced simulated time.
-func loseCoordinators(t *testing.T, lose func(t *testing.T, l *lan, leader *Node, taken func() bool) (mend func())) {
+func loseCoordinators(t *testing.T, lose func(t *testing.T, l *lan, leader *Node, taken func() bool) (heal func())) {
 	for _, s := range endless() {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel() // It waits most of the time.
@@ -129,7 +129,7 @@ type moment struct {
 // takeovers returns the number of takeovers on all nodes.
 func (w *watcher) takeovers() (n uint64) {
 	for _, node := range w.nodes {
-		n += node.loop.shown.Load().coordCounts.Takeovers
+		n += node.loop.published.Load().coordCounts.Takeovers
 	}
 	return n
 }
@@ -147,7 +147,7 @@ func (w *watcher) moves(term uint64, at sim.Time) moment {
 		}
 		var latest moment
 		for _, n := range w.nodes {
-			if s := n.loop.shown.Load().coord; s.Leading && s.Running && s.Job == w.job && s.Term > latest.term {
+			if s := n.loop.published.Load().coord; s.Leading && s.Running && s.Job == w.job && s.Term > latest.term {
 				latest = moment{n, s.Term, s.Floor}
 			}
 		}

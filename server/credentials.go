@@ -9,18 +9,18 @@ import (
 
 // checkSecrets warns about secret files that are open to all users. It does not refuse them,
 // because Kubernetes and Docker mount secrets that way by default.
-func (r *reading) checkSecrets(c *Config) {
+func (r *configReader) checkSecrets(c *Config) {
 	for _, name := range []string{"key", "gossip-key-file", "tokens"} {
 		g := r.s.values[name]
 		if err := certs.CheckPrivate(g.text); err != nil {
-			c.warnings = append(c.warnings, g.fault("%v", err))
+			c.warnings = append(c.warnings, g.errorf("%v", err))
 		}
 	}
 }
 
 // checkCertificate refuses a certificate that no other node would accept. A node that can run alone
 // only gets a warning, because it may need the certificate for nothing but its API.
-func (r *reading) checkCertificate(c *Config) {
+func (r *configReader) checkCertificate(c *Config) {
 	if c.Certs == nil {
 		return
 	}
@@ -28,7 +28,7 @@ func (r *reading) checkCertificate(c *Config) {
 	if err == nil {
 		return
 	}
-	err = r.s.values["cert"].fault("%v; other nodes will reject it: check --name, --cert and --key, or issue a certificate with simnode certs %s", err, c.Name)
+	err = r.s.values["cert"].errorf("%v; other nodes will reject it: check --name, --cert and --key, or issue a certificate with simnode certs %s", err, c.Name)
 	joinsOthers := slices.ContainsFunc(c.Join, func(address string) bool { return address != c.Bind && address != c.Advertise })
 	if joinsOthers || c.Expected > 1 || c.Role == control.Works {
 		r.fail(err)

@@ -34,7 +34,7 @@ func TestForeignCertificate(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := testNode(t, "a", func(c *Config) { c.warnings = alone.warnings })
-	if lines, _, _ := n.book.after(0, linesInAnswer); !strings.Contains(fmt.Sprint(lines), want) {
+	if lines, _, _ := n.logLines.after(0, maxLinesPerResponse); !strings.Contains(fmt.Sprint(lines), want) {
 		t.Errorf("no warning in %v", lines)
 	}
 }

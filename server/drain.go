@@ -12,9 +12,9 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// lingerFor is how long a drained node waits for a client to see the end of the drain before it
+// drainLinger is how long a drained node waits for a client to see the end of the drain before it
 // leaves.
-const lingerFor = 2 * time.Second
+const drainLinger = 2 * time.Second
 
 // drain is the state of this node's drain.
 type drain struct {
@@ -69,7 +69,7 @@ func (b backend) Drain(ctx context.Context, name string, poll bool) (api.DrainSt
 			return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot drain node %s: it is %s, and only a running node can hand over its work", name, stateOf(n))
 		}
 	}
-	a, err := b.peers.ask(ctx, name, question{Ask: askDrain, Poll: poll})
+	a, err := b.peers.ask(ctx, name, request{Ask: askDrain, Poll: poll})
 	if err != nil {
 		return api.DrainStatus{}, err
 	}
@@ -88,7 +88,7 @@ func (n *Node) drainSelf(ctx context.Context, poll bool) (api.DrainStatus, error
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if !poll && !d.stopping && d.status.State == "" {
-		if d.failure = n.obstacle(n.machine.state.Load(), true); d.failure == nil {
+		if d.failure = n.checkRemovable(n.machine.state.Load(), true); d.failure == nil {
 			ctx, cancel := context.WithCancel(n.ctx)
 			d.status, d.cancel = api.DrainStatus{State: api.Draining}, cancel
 			d.running.Go(func() { n.runDrain(ctx) })
@@ -106,7 +106,7 @@ func (n *Node) drainSelf(ctx context.Context, poll bool) (api.DrainStatus, error
 // catchUp waits until this node has applied all committed entries of the Raft log.
 func (n *Node) catchUp(ctx context.Context) error {
 	// Leave time to answer the requesting node.
-	ctx, cancel := context.WithTimeout(ctx, askFor-time.Second)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout-time.Second)
 	defer cancel()
 	return n.cluster.Fresh(ctx)
 }
@@ -117,7 +117,7 @@ func (n *Node) runDrain(ctx context.Context) {
 	n.cluster.SetDraining(true)
 	err := n.handOver(ctx, true)
 	if err == nil {
-		err = n.bequeath(ctx)
+		err = n.transferResults(ctx)
 	}
 	d := n.drain
 	d.mu.Lock()
@@ -126,7 +126,7 @@ func (n *Node) runDrain(ctx context.Context) {
 	if err == nil {
 		n.log.Info("drained; leaving the cluster", "node", n.config.Name)
 		d.status = api.DrainStatus{State: api.Leaving}
-		time.AfterFunc(lingerFor, d.release)
+		time.AfterFunc(drainLinger, d.release)
 		return
 	}
 	d.status = api.DrainStatus{}
@@ -150,12 +150,12 @@ func (n *Node) endDrain() bool {
 }
 
 // handOver waits until the running job no longer uses this node, which must have announced that it
-// is draining. forGood is true if the node will not come back.
-func (n *Node) handOver(ctx context.Context, forGood bool) error {
-	led, storing := n.leaderSince(), n.storingSince(ctx)
+// is draining. permanent is true if the node will not come back.
+func (n *Node) handOver(ctx context.Context, permanent bool) error {
+	led, storing := n.watchLeaderLoss(), n.watchCheckpointErrors(ctx)
 	for {
-		state, news := n.machine.watch()
-		if err := errors.Join(n.obstacle(state, forGood), led()); err != nil {
+		state, updated := n.machine.watch()
+		if err := errors.Join(n.checkRemovable(state, permanent), led()); err != nil {
 			return err
 		}
 		job := state.Current()
@@ -170,29 +170,29 @@ func (n *Node) handOver(ctx context.Context, forGood bool) error {
 		} else {
 			n.drain.report("waiting for a checkpoint of " + job.ID + " on the other nodes")
 			if !job.Asked {
-				soon, cancel := context.WithTimeout(ctx, proposeFor)
+				soon, cancel := context.WithTimeout(ctx, proposeTimeout)
 				// A failed request is retried in the next round.
-				_, _ = backend{n}.order(soon, control.Command{Save: &control.Save{Job: job.ID}})
+				_, _ = backend{n}.commitCommand(soon, control.Command{Save: &control.Save{Job: job.ID}})
 				cancel()
 			}
 		}
 		select {
-		case <-news:
-		case <-time.After(waitStep):
+		case <-updated:
+		case <-time.After(pollInterval):
 		case <-ctx.Done():
 			return fmt.Errorf("%s was not handed over in time", job.ID)
 		}
 	}
 }
 
-// storingSince returns a function that fails if a checkpoint has been abandoned since the
+// watchCheckpointErrors returns a function that fails if a checkpoint has been abandoned since the
 // function's first call.
-func (n *Node) storingSince(ctx context.Context) func(job string) error {
+func (n *Node) watchCheckpointErrors(ctx context.Context) func(job string) error {
 	var first *progress
 	return func(job string) error {
-		ctx, cancel := context.WithTimeout(ctx, troubleStep)
+		ctx, cancel := context.WithTimeout(ctx, errorPollInterval)
 		defer cancel()
-		switch p, _ := n.asked.progress(ctx, job); {
+		switch p, _ := n.progressSource.progress(ctx, job); {
 		case first == nil:
 			first = p
 		case p != nil && p.Unsaved != "" && p.Unsaved != first.Unsaved:
@@ -202,8 +202,8 @@ func (n *Node) storingSince(ctx context.Context) func(job string) error {
 	}
 }
 
-// obstacle returns the reason why the cluster cannot spare this node, or nil.
-func (n *Node) obstacle(state *control.State, forGood bool) error {
+// checkRemovable returns the reason why the cluster cannot spare this node, or nil.
+func (n *Node) checkRemovable(state *control.State, permanent bool) error {
 	others := n.nodes.except(n.config.Name)
 	for _, job := range state.Jobs {
 		if job.Phase.Ended() || job.Epoch == 0 || !job.Uses(n.config.Name) {
@@ -211,7 +211,7 @@ func (n *Node) obstacle(state *control.State, forGood bool) error {
 		}
 		switch takers := job.Takers(others); {
 		case job.Away:
-			if forGood && holdsOnlyCopy(n.config.Name, job, takers) {
+			if permanent && holdsOnlyCopy(n.config.Name, job, takers) {
 				return fmt.Errorf("it holds the only copy of part of the checkpoint of %s, which is suspended; resume or stop the job first", job.ID)
 			}
 		case len(takers) == 0:
@@ -220,7 +220,7 @@ func (n *Node) obstacle(state *control.State, forGood bool) error {
 			return fmt.Errorf("%s runs in a single region, which cannot be handed over; let the job finish or stop it first", job.ID)
 		}
 	}
-	return n.cluster.CheckMajority(forGood)
+	return n.cluster.CheckMajority(permanent)
 }
 
 // holdsOnlyCopy reports whether node holds a part of a job's newest checkpoint that neither the

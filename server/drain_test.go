@@ -175,14 +175,14 @@ func TestDrainOfTheRecorder(t *testing.T) {
 	}
 }
 
-func TestDrainThatCannotBeStoredIsGivenUp(t *testing.T) {
+func TestDrainFailsIfCheckpointCannotBeStored(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
 	nodes := testCluster(t, 2, soonHandedOver)
 	allVote(t, nodes...)
 	c := client(t, nodes[0])
 	job := pausedJob(t, c, path, control.Spec{})
-	if err := os.WriteFile(filepath.Join(nodes[1].config.Dir, checkpointsFolder), nil, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(nodes[1].config.Dir, checkpointsDir), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	drainRefused(t, c, "b", "cannot store its part")
@@ -259,7 +259,7 @@ func BenchmarkHandOver(b *testing.B) {
 
 func coordinatorOf(nodes []*Node) (s control.CoordinatorStatus) {
 	for _, n := range nodes {
-		if c := n.loop.shown.Load().coord; c.Leading {
+		if c := n.loop.published.Load().coord; c.Leading {
 			return c
 		}
 	}

@@ -19,9 +19,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// outside holds what an executor needs from its node. Its functions may be called from any
+// executorHost holds what an executor needs from its node. Its functions may be called from any
 // goroutine.
-type outside struct {
+type executorHost struct {
 	// models lists the models that a scenario may name.
 	models []sim.Model
 	// frames provides the memory for event frames. It is nil in some tests.
@@ -53,10 +53,10 @@ type outside struct {
 	runName func(job string) string
 	// job returns a job from the replicated state, or nil.
 	job func(id string) *control.Job
-	// order appends a command to the Raft log.
-	order func(context.Context, control.Command) error
+	// commitCommand appends a command to the Raft log.
+	commitCommand func(context.Context, control.Command) error
 	// ask sends a request to another node and waits for the response.
-	ask func(ctx context.Context, node string, q question) (*answer, error)
+	ask func(ctx context.Context, node string, q request) (*response, error)
 	// room waits until the links can take another piece of a result or restored checkpoint.
 	room func(ctx context.Context, to string) error
 	// full reports whether the links are backlogged.
@@ -66,14 +66,14 @@ type outside struct {
 // executor runs this member's part of one job at a time. It implements control.Executor, whose
 // methods are called from the loop and do not block.
 type executor struct {
-	outside
+	executorHost
 	// bundle returns the data of a bundle in the replicated state, or nil. It is called from the
 	// loop.
 	bundle func(hash string) []byte
 	task   *task
-	// keeper stores the checkpoints of the job that was prepared last. It may be nil.
-	keeper atomic.Pointer[replica.Store]
-	// replaced is the previous keeper, which may still be closing.
+	// replicaStore stores the checkpoints of the job that was prepared last. It may be nil.
+	replicaStore atomic.Pointer[replica.Store]
+	// replaced is the previous replicaStore, which may still be closing.
 	replaced *replica.Store
 	// archiver copies the job's checkpoints to the archive. It is nil while there are none to copy.
 	archiver atomic.Pointer[archiver]
@@ -84,8 +84,8 @@ type executor struct {
 		sync.Mutex
 		end chan struct{}
 	}
-	// shown is the current task, or nil, for readers outside the loop.
-	shown atomic.Pointer[task]
+	// published is the current task, or nil, for readers outside the loop.
+	published atomic.Pointer[task]
 	// backlog is the value of Backlog that Collect returned last.
 	backlog bool
 	// resigned is the reason why this node can no longer work, or nil while it can.
@@ -106,13 +106,13 @@ type task struct {
 	plan *session.Plan
 	run  *saved.Run
 	// start is the state of the recording at the checkpoint that the epoch resumes from.
-	start     saved.Recording
-	part      *node.Part
-	recording *recording // nil except on the recorder
-	keeper    *replica.Store
-	saves     saves
-	retrieval retrieval
-	fetched   *fetched
+	start        saved.Recording
+	part         *node.Part
+	recording    *recording // nil except on the recorder
+	replicaStore *replica.Store
+	saves        saves
+	retrieval    retrieval
+	fetched      *fetched
 	// trouble is the reason why the archive cannot be read, if any.
 	trouble atomic.Pointer[string]
 	ended   bool
@@ -135,9 +135,9 @@ func (e *executor) Prepare(job *control.Job, me int) {
 	}
 	s := &task{job: job, me: me, fetched: newFetched(e.store.dir, job.Epoch, e.log)}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	s.keeper = e.keep(job)
+	s.replicaStore = e.replicaStoreFor(job)
 	e.task, e.backlog = s, false
-	e.shown.Store(s)
+	e.published.Store(s)
 	s.clock.follow(job)
 	data := e.bundle(job.Bundle)
 	e.group.Go(func() {
@@ -156,7 +156,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 		}
 		var bad *unreadable
 		if errors.As(err, &bad) {
-			e.input(bad.told(s)) // the coordinator starts another epoch
+			e.input(bad.asInput(s)) // the coordinator starts another epoch
 			return
 		}
 		p := control.Prepared{Epoch: job.Epoch}
@@ -202,7 +202,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 		return err
 	}
 	if s.records() {
-		ended, err := e.turnToWrite(s)
+		ended, err := e.claimRecording(s)
 		if err != nil {
 			return err
 		}
@@ -219,9 +219,9 @@ func (e *executor) prepare(s *task, data []byte) error {
 	return nil
 }
 
-// turnToWrite waits until the previous recording, possibly of the same job, has released its files.
-// It returns the function to call when this recording has released its own.
-func (e *executor) turnToWrite(s *task) (func(), error) {
+// claimRecording waits until the previous recording, possibly of the same job, has released its
+// files. It returns the function to call when this recording has released its own.
+func (e *executor) claimRecording(s *task) (func(), error) {
 	if e.parent != nil {
 		return e.parent.ClaimRecording(s.ctx)
 	}
@@ -342,7 +342,7 @@ func (e *executor) Cut(t sim.Time) (parcels [][]byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	err = caught("a cut", func() error {
+	err = catchPanic("a cut", func() error {
 		parcels, err = s.part.Cut(t)
 		return err
 	})
@@ -355,7 +355,7 @@ func (e *executor) TakeParcel(from int, data []byte) error {
 	if err != nil {
 		return err
 	}
-	return caught("a cut", func() error { return s.part.TakeParcel(from, data) })
+	return catchPanic("a cut", func() error { return s.part.TakeParcel(from, data) })
 }
 
 // EndCut implements control.Executor.
@@ -364,7 +364,7 @@ func (e *executor) EndCut() (next []sim.Time, err error) {
 	if err != nil {
 		return nil, err
 	}
-	err = caught("a cut", func() error {
+	err = catchPanic("a cut", func() error {
 		next, err = s.part.EndCut()
 		return err
 	})
@@ -386,15 +386,15 @@ func (e *executor) Finish(at sim.Time, how control.Ending, _ string) {
 	}
 	e.group.Go(func() {
 		s.part.Stop()
-		if err := e.hand(s, at, how); err != nil && s.ctx.Err() == nil {
+		if err := e.sendResult(s, at, how); err != nil && s.ctx.Err() == nil {
 			e.input(control.Recording{Epoch: s.job.Epoch, Err: err.Error()})
 		}
 	})
 }
 
-// hand sends this member's part of the result to the recorder, as fast as the links take it. After
-// a model failure it sends only an empty last piece.
-func (e *executor) hand(s *task, at sim.Time, how control.Ending) error {
+// sendResult sends this member's part of the result to the recorder, as fast as the links take it.
+// After a model failure it sends only an empty last piece.
+func (e *executor) sendResult(s *task, at sim.Time, how control.Ending) error {
 	if how == control.EndFailed {
 		e.input(control.FinalPart{Epoch: s.job.Epoch, Last: true})
 		return nil
@@ -418,7 +418,7 @@ func (e *executor) Drop(reason string) {
 		return
 	}
 	e.task = nil
-	e.shown.CompareAndSwap(s, nil)
+	e.published.CompareAndSwap(s, nil)
 	e.log.Info("job dropped", "job", s.job.ID, "epoch", s.job.Epoch, "reason", reason)
 	s.cancel()
 	if s.ready.Load() {
@@ -467,8 +467,8 @@ func (e *executor) stop(ctx context.Context) error {
 	e.stopArchiver()
 	go func() {
 		defer close(done)
-		if k := e.keeper.Swap(nil); k != nil {
-			e.closeKeeper(k)
+		if k := e.replicaStore.Swap(nil); k != nil {
+			e.closeReplicaStore(k)
 		}
 		e.group.Wait()
 	}()

@@ -32,7 +32,7 @@ func (r *retrieval) done() bool {
 // record opens a task's recording, or continues the recording of the checkpoint that the task
 // resumes from.
 func (e *executor) record(s *task) (err error) {
-	c, source := restoring(s.job), recordingSource(s.job)
+	c, source := restoreCheckpoint(s.job), recordingSource(s.job)
 	archived := false
 	if from := s.job.Restore; from != nil {
 		if c == nil || source < 0 || from.Sources[source].Node != e.self {
@@ -53,10 +53,10 @@ func (e *executor) record(s *task) (err error) {
 	}
 	// The recorder keeps no mirror of the files. That way, a mirror on a node is always newer than
 	// the files that the node recorded itself.
-	if err := s.keeper.DropMirror(); err != nil {
+	if err := s.replicaStore.DropMirror(); err != nil {
 		return err
 	}
-	if s.recording, err = newRecording(e.outside, s, dir); c != nil && saved.IsDamage(err) {
+	if s.recording, err = newRecording(e.executorHost, s, dir); c != nil && saved.IsDamage(err) {
 		return &unreadable{c.Recorder, err}
 	}
 	return err
@@ -76,7 +76,7 @@ func (e *executor) recordedFiles(s *task, c *control.Checkpoint, archived bool) 
 	case archived:
 		return dir, e.fetchFiles(s, c, dir)
 	}
-	if err := s.keeper.TakeFiles(dir, s.start); err != nil {
+	if err := s.replicaStore.TakeFiles(dir, s.start); err != nil {
 		return "", &unreadable{c.Recorder, err}
 	}
 	return dir, nil
@@ -92,7 +92,7 @@ func (e *executor) open(s *task, c *control.Checkpoint, part int, archived bool)
 			return nil, nil, err
 		}
 	default:
-		store, err = s.keeper.Open()
+		store, err = s.replicaStore.Open()
 	}
 	if errors.As(err, new(*stored.FormatError)) {
 		// The copy is intact, but needs another version of the program.
@@ -107,8 +107,8 @@ func (e *executor) open(s *task, c *control.Checkpoint, part int, archived bool)
 	return p, store, nil
 }
 
-// restoring returns the checkpoint that a job resumes from, or nil.
-func restoring(job *control.Job) *control.Checkpoint {
+// restoreCheckpoint returns the checkpoint that a job resumes from, or nil.
+func restoreCheckpoint(job *control.Job) *control.Checkpoint {
 	for i := range job.Checkpoints {
 		if c := &job.Checkpoints[i]; job.Restore != nil && c.Number == job.Restore.Number {
 			return c
@@ -119,7 +119,7 @@ func restoring(job *control.Job) *control.Checkpoint {
 
 // recordingSource returns the index of the source that reads the recorder's part, or -1.
 func recordingSource(job *control.Job) int {
-	c := restoring(job)
+	c := restoreCheckpoint(job)
 	if c == nil {
 		return -1
 	}
@@ -138,7 +138,7 @@ func (e *executor) Retrieve() {
 		switch {
 		case s.ctx.Err() != nil:
 		case errors.As(err, &bad):
-			e.input(bad.told(s))
+			e.input(bad.asInput(s))
 		case err != nil:
 			var unable *control.Unable
 			e.input(control.RestoreEnded{Epoch: s.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, &unable)})
@@ -156,14 +156,14 @@ type unreadable struct {
 
 func (u *unreadable) Error() string { return u.err.Error() }
 
-func (u *unreadable) told(s *task) control.Unreadable {
+func (u *unreadable) asInput(s *task) control.Unreadable {
 	return control.Unreadable{Epoch: s.job.Epoch, Number: s.job.Restore.Number, Part: u.part, Reason: u.err.Error()}
 }
 
 // retrieve reads the parts for which this member is the source, and sends the other members their
 // pieces.
 func (e *executor) retrieve(s *task) error {
-	c := restoring(s.job)
+	c := restoreCheckpoint(s.job)
 	if c == nil {
 		return errors.New("internal error: the checkpoint to begin from is not in the log; please report it")
 	}
@@ -177,7 +177,7 @@ func (e *executor) retrieve(s *task) error {
 			return err
 		}
 		for _, g := range saved.Regions(store, p) {
-			regions = append(regions, marked(source.Part, g.Read))
+			regions = append(regions, wrapStoreErrors(source.Part, g.Read))
 		}
 	}
 	return s.part.Restore(s.ctx, regions, func(to int, data []byte, last bool) error {
@@ -189,9 +189,9 @@ func (e *executor) retrieve(s *task) error {
 	})
 }
 
-// marked wraps read so that errors of the store, but not those of yield, become an *unreadable for
-// the given part.
-func marked(part int, read node.RegionChunks) node.RegionChunks {
+// wrapStoreErrors wraps read so that errors of the store, but not those of yield, become an
+// *unreadable for the given part.
+func wrapStoreErrors(part int, read node.RegionChunks) node.RegionChunks {
 	return func(yield func(number uint64, kind byte, data []byte) error) error {
 		var own error
 		err := read(func(number uint64, kind byte, data []byte) error {
@@ -211,7 +211,7 @@ func (e *executor) TakeRestored(from int, data []byte, last bool) error {
 	if err != nil {
 		return err
 	}
-	err = caught("restoring a checkpoint", func() error { return s.part.TakeRestored(from, data) })
+	err = catchPanic("restoring a checkpoint", func() error { return s.part.TakeRestored(from, data) })
 	if err == nil && last {
 		e.group.Go(func() { e.restored(s) })
 	}
@@ -226,7 +226,7 @@ func (e *executor) restored(s *task) {
 	}
 	s.fetched.close()
 	end := control.RestoreEnded{Epoch: s.job.Epoch}
-	if err := caught("restoring a checkpoint", s.part.EndRestore); err != nil {
+	if err := catchPanic("restoring a checkpoint", s.part.EndRestore); err != nil {
 		end.Err = err.Error()
 	}
 	if s.ctx.Err() == nil {

@@ -100,7 +100,7 @@ func (e *executor) save(ctx context.Context, s *task, c *node.Capture, partner s
 		}
 		chain := s.saves.from(c.Base())
 		if e.parent == nil {
-			return s.keeper.Save(ctx, c, s.job.Epoch, s.me, partner, chain, got.rec)
+			return s.replicaStore.Save(ctx, c, s.job.Epoch, s.me, partner, chain, got.rec)
 		}
 		// No copy is needed, since the partner can read the parent's store too.
 		w, err := e.parent.Write(ctx, c.Number(), s.me, chain)
@@ -197,11 +197,11 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 		return
 	}
 	wall := s.clock.Elapsed()
-	commit := func() error { return s.keeper.Commit(s.run.Manifest(&kept[i], wall)) }
+	commit := func() error { return s.replicaStore.Commit(s.run.Manifest(&kept[i], wall)) }
 	if e.parent != nil {
 		commit = func() error { return e.parent.CommitAfter(kept[i], wall) }
 	}
-	if a := e.archives(s); a != nil {
+	if a := e.archiverFor(s); a != nil {
 		a.committed(n, wall)
 	}
 	e.group.Go(func() {

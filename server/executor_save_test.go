@@ -16,7 +16,7 @@ func TestCheckpointsThatCannotBeStored(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
 	nodes := testCluster(t, 2, func(c *Config) { c.Control.RetryAfter = 50 * time.Millisecond })
-	blocked := filepath.Join(nodes[1].exec.store.dir, checkpointsFolder)
+	blocked := filepath.Join(nodes[1].exec.store.dir, checkpointsDir)
 	writeFile(t, blocked, "no directory")
 	c := client(t, nodes[1])
 	job := submit(t, c, path, slower(4000))

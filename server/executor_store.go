@@ -14,24 +14,24 @@ import (
 	"github.com/simnode/simnode/saved/replica"
 )
 
-// checkpointsFolder is the subdirectory of the data directory that holds checkpoints, in one
+// checkpointsDir is the subdirectory of the data directory that holds checkpoints, in one
 // directory per job.
-const checkpointsFolder = "checkpoints"
+const checkpointsDir = "checkpoints"
 
-// keep returns the checkpoint store of a job, and closes that of the previous job.
-func (e *executor) keep(job *control.Job) *replica.Store {
-	old := e.keeper.Load()
+// replicaStoreFor returns the checkpoint store of a job, and closes that of the previous job.
+func (e *executor) replicaStoreFor(job *control.Job) *replica.Store {
+	old := e.replicaStore.Load()
 	if old != nil && old.Job() == job.ID {
 		old.Begin(job.Epoch)
 		return old
 	}
 	if old != nil {
-		e.keeper.Store(nil)
+		e.replicaStore.Store(nil)
 		e.replaced = old
-		e.group.Go(func() { e.closeKeeper(old) })
+		e.group.Go(func() { e.closeReplicaStore(old) })
 	}
 	spec := job.Spec.Checkpoints
-	dir := filepath.Join(e.store.dir, checkpointsFolder, job.ID)
+	dir := filepath.Join(e.store.dir, checkpointsDir, job.ID)
 	k := replica.New(dir, job.ID, checkpoint.Options{
 		Job: job.ID + " " + job.Bundle, Node: e.self, KeepLast: spec.KeepLast, KeepEvery: int(spec.KeepEvery), Log: e.log, Disk: e.disk,
 	}, e.log, e.deliver)
@@ -40,12 +40,12 @@ func (e *executor) keep(job *control.Job) *replica.Store {
 	newest := job.Newest()
 	k.Replace(e.replaced, newest == nil || job.Origin(newest))
 	k.Begin(job.Epoch)
-	e.keeper.Store(k)
+	e.replicaStore.Store(k)
 	return k
 }
 
-func (e *executor) closeKeeper(k *replica.Store) {
-	if a := e.archiver.Load(); a != nil && a.keeper == k {
+func (e *executor) closeReplicaStore(k *replica.Store) {
+	if a := e.archiver.Load(); a != nil && a.replicaStore == k {
 		e.stopArchiver()
 	}
 	if err := k.Close(); err != nil {
@@ -55,14 +55,14 @@ func (e *executor) closeKeeper(k *replica.Store) {
 
 // discard removes the checkpoints of a job that has ended. It may wait for operations in progress.
 func (e *executor) discard(job string, failed bool) error {
-	if k := e.keeper.Load(); k != nil && k.Job() == job && e.keeper.CompareAndSwap(k, nil) {
-		e.closeKeeper(k)
+	if k := e.replicaStore.Load(); k != nil && k.Job() == job && e.replicaStore.CompareAndSwap(k, nil) {
+		e.closeReplicaStore(k)
 	}
 	dir, err := e.store.job(job)
 	if err != nil {
 		return err
 	}
-	err = os.RemoveAll(filepath.Join(e.store.dir, checkpointsFolder, job))
+	err = os.RemoveAll(filepath.Join(e.store.dir, checkpointsDir, job))
 	if _, missing := os.Stat(filepath.Join(dir, resultFile)); failed && missing != nil {
 		return err // the recording broke off, and its spool may hold the only copy of its rows
 	}
@@ -71,7 +71,7 @@ func (e *executor) discard(job string, failed bool) error {
 
 // prune removes the checkpoints of jobs that have ended or are no longer in the replicated state.
 func (e *executor) prune(state *control.State) error {
-	dir := filepath.Join(e.store.dir, checkpointsFolder)
+	dir := filepath.Join(e.store.dir, checkpointsDir)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil // there are no checkpoints
@@ -79,15 +79,15 @@ func (e *executor) prune(state *control.State) error {
 	var errs []error
 	for _, entry := range entries {
 		// An unknown job may be one that this node has not read from the Raft log yet.
-		if job := state.Job(entry.Name()); job != nil && job.Phase.Ended() || job == nil && wasGiven(entry.Name(), state) {
+		if job := state.Job(entry.Name()); job != nil && job.Phase.Ended() || job == nil && wasAssigned(entry.Name(), state) {
 			errs = append(errs, e.discard(entry.Name(), job != nil && job.Phase == control.Failed))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// wasGiven reports whether the cluster has already assigned the job ID, according to state.
-func wasGiven(id string, state *control.State) bool {
+// wasAssigned reports whether the cluster has already assigned the job ID, according to state.
+func wasAssigned(id string, state *control.State) bool {
 	n, err := strconv.ParseUint(strings.TrimPrefix(id, "job-"), 10, 64)
 	return control.IsJobID(id) && err == nil && n <= state.NextJob
 }

@@ -18,9 +18,9 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// fetchedFolder is the subdirectory of the data directory that temporarily holds data fetched from
+// fetchedDir is the subdirectory of the data directory that temporarily holds data fetched from
 // the archive, in one directory per epoch.
-const fetchedFolder = "fetched"
+const fetchedDir = "fetched"
 
 // fetched holds what a task fetches from the archive: checkpoint parts, each in its own store, and
 // recorded files. After close, the last writer to finish removes the directory, because a hung call
@@ -37,7 +37,7 @@ type fetched struct {
 }
 
 func newFetched(data string, epoch uint64, log *slog.Logger) *fetched {
-	return &fetched{dir: filepath.Join(data, fetchedFolder, strconv.FormatUint(epoch, 10)), log: log, stores: map[int]*checkpoint.Store{}}
+	return &fetched{dir: filepath.Join(data, fetchedDir, strconv.FormatUint(epoch, 10)), log: log, stores: map[int]*checkpoint.Store{}}
 }
 
 // write calls do to create the entry name in the directory afresh. It returns errDropped after
@@ -123,8 +123,8 @@ func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(
 		_, err := e.archive.all(s.ctx)
 		return &control.Unable{Err: err}
 	}
-	for pause := e.archive.times.Pause; ; pause = min(2*pause, mostPause) {
-		left, err := within(s.ctx, e.archive.times.Copy, func(ctx context.Context) error {
+	for pause := e.archive.times.Pause; ; pause = min(2*pause, maxRetryDelay) {
+		left, err := callWithTimeout(s.ctx, e.archive.times.Copy, func(ctx context.Context) error {
 			a, err := e.archive.run(ctx, e.archivedRun(s.job, c))
 			if err != nil {
 				return err
@@ -138,14 +138,14 @@ func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(
 		case s.ctx.Err() != nil:
 			return errDropped
 		case err == nil:
-			e.troubled(s, "")
+			e.noteArchiveError(s, "")
 			return nil
 		case errors.As(err, &damage), errors.Is(err, archive.ErrUnknown), errors.Is(err, archive.ErrNone):
 			return &unreadable{part, err}
 		case errors.As(err, &full), errors.As(err, &other):
 			return &control.Unable{Err: err}
 		}
-		e.troubled(s, err.Error())
+		e.noteArchiveError(s, err.Error())
 		timer := time.NewTimer(pause)
 		select {
 		case <-timer.C:
@@ -161,8 +161,9 @@ func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(
 	}
 }
 
-// troubled records why the archive cannot be read, and logs a new reason. An empty text clears it.
-func (e *executor) troubled(s *task, text string) {
+// noteArchiveError records why the archive cannot be read, and logs a new reason. An empty text
+// clears it.
+func (e *executor) noteArchiveError(s *task, text string) {
 	was := ""
 	if p := s.trouble.Swap(&text); p != nil {
 		was = *p

@@ -35,7 +35,7 @@ func (n *notes) String() string {
 }
 
 // A hung call keeps writing after the task has ended. Its data is removed when it returns.
-func TestWhoLeavesLastRemovesWhatWasFetched(t *testing.T) {
+func TestLastWriterRemovesFetchedData(t *testing.T) {
 	told := &notes{}
 	f := newFetched(t.TempDir(), 7, slog.New(slog.NewTextHandler(told, nil)))
 	err := f.write("0", func(path string) error {
@@ -82,7 +82,7 @@ func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 	}
 	told, inputs := &notes{}, make(chan control.Input, 1000)
 	data := packed(t, path)
-	e := &executor{outside: outside{
+	e := &executor{executorHost: executorHost{
 		models: append(models.All(), probe()), self: "a", workers: 1, store: store{t.TempDir()}, log: slog.New(slog.NewTextHandler(told, &slog.HandlerOptions{Level: slog.LevelWarn})),
 		input: func(in control.Input) { inputs <- in }, wake: func() {}, full: func() bool { return false },
 		room:    func(ctx context.Context, _ string) error { return ctx.Err() },
@@ -132,7 +132,7 @@ func dropWhileFetching(t *testing.T, e *executor, job *control.Job, inputs <-cha
 // onDisk lists an executor's fetched files that match a pattern.
 func onDisk(t *testing.T, e *executor, pattern string) []string {
 	t.Helper()
-	list, err := filepath.Glob(filepath.Join(e.store.dir, fetchedFolder, pattern))
+	list, err := filepath.Glob(filepath.Join(e.store.dir, fetchedDir, pattern))
 	if err != nil {
 		t.Fatal(err)
 	}

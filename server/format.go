@@ -66,7 +66,7 @@ func refuseOtherFormat(dir string) error {
 	if _, err := dataVersion(dir, dataFormat()); err != nil {
 		return err
 	}
-	jobs, err := os.ReadDir(filepath.Join(dir, checkpointsFolder))
+	jobs, err := os.ReadDir(filepath.Join(dir, checkpointsDir))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -75,7 +75,7 @@ func refuseOtherFormat(dir string) error {
 	}
 	for _, job := range jobs {
 		var other *stored.FormatError
-		if errors.As(checkpoint.CheckFormat(replica.DatabaseDir(filepath.Join(dir, checkpointsFolder, job.Name()))), &other) {
+		if errors.As(checkpoint.CheckFormat(replica.DatabaseDir(filepath.Join(dir, checkpointsDir, job.Name()))), &other) {
 			return fmt.Errorf("data directory %s has checkpoints of %s in format %d, but this program reads format %d: finish or stop the job with the version that wrote them, or use another directory with --data",
 				dir, job.Name(), other.Have, other.Want)
 		}

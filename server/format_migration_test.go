@@ -32,7 +32,7 @@ func TestDataDirectoryMigration(t *testing.T) {
 	delete(before, filepath.Join(dir, formatFile))
 
 	crash, calls := errors.New("crash"), 0
-	log, jobs := filepath.Join(dir, logFolder), filepath.Join(dir, "jobs")
+	log, jobs := filepath.Join(dir, logDir), filepath.Join(dir, "jobs")
 	next := dataFormat()
 	next.Migrations = append(next.Migrations, func(string) error {
 		calls++

@@ -74,10 +74,10 @@ func contents(t *testing.T, dir string) map[string]string {
 }
 
 // A node refuses a data directory whose checkpoints have another format, and leaves it unchanged.
-func TestFolderOfOtherFormatIsRefused(t *testing.T) {
+func TestDataDirectoryOfOtherFormatIsRefused(t *testing.T) {
 	kept := withStore(t)
 	dir := t.TempDir()
-	store := replica.DatabaseDir(filepath.Join(dir, checkpointsFolder, "job-1"))
+	store := replica.DatabaseDir(filepath.Join(dir, checkpointsDir, "job-1"))
 	if err := os.CopyFS(store, os.DirFS(replica.DatabaseDir(kept))); err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +111,7 @@ func TestOtherFormatIsNoDamage(t *testing.T) {
 	setFormat(t, replica.DatabaseDir(kept), 1)
 	before := contents(t, kept)
 	from := &control.Checkpoint{Number: 3, Parts: []control.CheckpointPart{{}}}
-	_, _, err := new(executor).open(&task{keeper: k}, from, 0, false)
+	_, _, err := new(executor).open(&task{replicaStore: k}, from, 0, false)
 	var unable *control.Unable
 	var bad *unreadable
 	if !errors.As(err, &unable) || errors.As(err, &bad) {

@@ -18,12 +18,12 @@ type machine struct {
 	// began maps a job's ID to the wall time at which its epoch started to run, in Unix
 	// milliseconds. It is only for display.
 	began map[string]int64
-	// news is closed and replaced when the state changes.
-	news chan struct{}
+	// updated is closed and replaced when the state changes.
+	updated chan struct{}
 }
 
 func newMachine(changed func(*control.State)) *machine {
-	m := &machine{changed: changed, began: map[string]int64{}, news: make(chan struct{})}
+	m := &machine{changed: changed, began: map[string]int64{}, updated: make(chan struct{})}
 	m.state.Store(&control.State{})
 	return m
 }
@@ -72,8 +72,8 @@ func (m *machine) Restore(data []byte) error {
 func (m *machine) set(state *control.State) {
 	m.state.Store(state)
 	m.mu.Lock()
-	close(m.news)
-	m.news = make(chan struct{})
+	close(m.updated)
+	m.updated = make(chan struct{})
 	for id := range m.began {
 		if state.Job(id) == nil {
 			delete(m.began, id)
@@ -87,7 +87,7 @@ func (m *machine) set(state *control.State) {
 func (m *machine) watch() (*control.State, <-chan struct{}) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.state.Load(), m.news
+	return m.state.Load(), m.updated
 }
 
 // beganAt returns when a job started to run, in Unix milliseconds, or 0 if this node does not know.

@@ -22,8 +22,9 @@ func guard(what string, f func() error) error {
 	return <-done
 }
 
-// caught calls f and turns a panic into an error. It is for short calls on the loop's goroutine.
-func caught(what string, f func() error) (err error) {
+// catchPanic calls f and turns a panic into an error. It is for short calls on the loop's
+// goroutine.
+func catchPanic(what string, f func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("%s panicked: %v\n%s", what, v, debug.Stack())

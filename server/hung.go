@@ -19,7 +19,7 @@ const hungAfter = 30 * time.Second
 // committed, and a call blocked on the disk cannot be cancelled. It returns a function that stops
 // the watch.
 func (n *Node) watchDisk() (end func()) {
-	dir := filepath.Join(n.config.Dir, checkpointsFolder)
+	dir := filepath.Join(n.config.Dir, checkpointsDir)
 	return checkpoint.WatchDisk(dir, n.config.disk, cmp.Or(n.config.hungAfter, hungAfter), func(err error) {
 		n.log.Error("the node cannot continue; the others continue without it", "error", err)
 		n.resign(context.Background(), err.Error())

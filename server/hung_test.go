@@ -13,7 +13,7 @@ import (
 
 // A member's checkpoint disk hangs. The member reports that and gives up, and the others resume
 // from the last committed checkpoint.
-func TestFault23DiskOfAMemberHangs(t *testing.T) {
+func TestRecoveryAfterMembersDiskHangs(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
 	var hangs atomic.Bool

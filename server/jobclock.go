@@ -63,7 +63,7 @@ func (c *jobClock) grant() {
 
 // followPhase pauses or resumes the current task's clock according to its job's phase.
 func (e *executor) followPhase(state *control.State) {
-	if s := e.shown.Load(); s != nil {
+	if s := e.published.Load(); s != nil {
 		s.clock.follow(state.Job(s.job.ID))
 	}
 }

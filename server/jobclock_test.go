@@ -39,7 +39,7 @@ func TestPauseStopsTheClockOfAJob(t *testing.T) {
 	c := client(t, n)
 	job := submit(t, c, file(t, "model: phold\nend: 1 h\npace: 1\nparams: {entities: 10}\n"), control.Spec{})
 	reach(t, c, job, sim.Time(sim.Millisecond))
-	clock := &n.exec.shown.Load().clock
+	clock := &n.exec.published.Load().clock
 	if err := c.Move(t.Context(), job, control.Paused); err != nil {
 		t.Fatal(err)
 	}

@@ -17,8 +17,8 @@ type lan struct {
 	t testing.TB
 	// delay is the latency of a packet.
 	delay time.Duration
-	// losing makes one in every so many packets get lost. If it is 0, none is lost.
-	losing int64
+	// lossEvery makes one in every so many packets get lost. If it is 0, none is lost.
+	lossEvery int64
 
 	mu sync.Mutex
 	// shut is the set of nodes that are cut off.
@@ -27,24 +27,25 @@ type lan struct {
 	moved chan struct{}
 	// at maps the source address of a datagram to its node.
 	at map[netip.AddrPort]string
-	// carried counts all packets, and lost the lost ones among them. strangers counts the streams
-	// whose dialling node is unknown.
-	carried, lost, strangers atomic.Int64
+	// carried counts all packets, and lost the lost ones among them. unknownDiallers counts the
+	// streams whose dialling node is unknown.
+	carried, lost, unknownDiallers atomic.Int64
 
 	group sync.WaitGroup
 	ended chan struct{}
 }
 
 const (
-	// again is the retransmission delay of a stream's lost packet. Later packets wait behind it.
-	again = 40 * time.Millisecond
-	// packet is the number of stream bytes per packet, and onTheWay the maximum number of a
+	// retransmitDelay is the retransmission delay of a stream's lost packet. Later packets wait
+	// behind it.
+	retransmitDelay = 40 * time.Millisecond
+	// packet is the number of stream bytes per packet, and maxInFlight the maximum number of a
 	// stream's packets in flight.
-	packet, onTheWay = 1460, 1024
+	packet, maxInFlight = 1460, 1024
 )
 
-func newLAN(t testing.TB, delay time.Duration, losing int64) *lan {
-	l := &lan{t: t, delay: delay, losing: losing, shut: map[string]bool{}, moved: make(chan struct{}), at: map[netip.AddrPort]string{}, ended: make(chan struct{})}
+func newLAN(t testing.TB, delay time.Duration, lossEvery int64) *lan {
+	l := &lan{t: t, delay: delay, lossEvery: lossEvery, shut: map[string]bool{}, moved: make(chan struct{}), at: map[netip.AddrPort]string{}, ended: make(chan struct{})}
 	t.Cleanup(func() {
 		close(l.ended)
 		l.group.Wait()
@@ -87,7 +88,7 @@ func (l *lan) plug(c *Config) {
 	l.group.Go(func() { l.packets(udp, c.Name, behind) })
 }
 
-// cut isolates nodes from all others until mend. Their streams stall and their datagrams are lost.
+// cut isolates nodes from all others until heal. Their streams stall and their datagrams are lost.
 func (l *lan) cut(names ...string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -99,7 +100,7 @@ func (l *lan) cut(names ...string) {
 	l.moved = make(chan struct{})
 }
 
-func (l *lan) mend() { l.cut() }
+func (l *lan) heal() { l.cut() }
 
 // passes reports whether traffic passes between two nodes, and returns a channel that is closed
 // when that may change.
@@ -112,7 +113,7 @@ func (l *lan) passes(a, b string) (bool, <-chan struct{}) {
 // loses counts a packet, and reports whether it is lost.
 func (l *lan) loses() bool {
 	n := l.carried.Add(1)
-	if l.losing > 0 && n%l.losing == 0 {
+	if l.lossEvery > 0 && n%l.lossEvery == 0 {
 		l.lost.Add(1)
 		return true
 	}
@@ -120,10 +121,10 @@ func (l *lan) loses() bool {
 }
 
 // packets forwards datagrams to a node after the delay.
-func (l *lan) packets(door *net.UDPConn, name string, behind netip.AddrPort) {
+func (l *lan) packets(proxy *net.UDPConn, name string, behind netip.AddrPort) {
 	buffer := make([]byte, 1<<16)
 	for {
-		n, source, err := door.ReadFromUDPAddrPort(buffer)
+		n, source, err := proxy.ReadFromUDPAddrPort(buffer)
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
@@ -135,14 +136,14 @@ func (l *lan) packets(door *net.UDPConn, name string, behind netip.AddrPort) {
 		}
 		data := append([]byte(nil), buffer[:n]...)
 		// Either socket may be closed by then.
-		time.AfterFunc(l.delay, func() { _, _ = door.WriteToUDPAddrPort(data, behind) })
+		time.AfterFunc(l.delay, func() { _, _ = proxy.WriteToUDPAddrPort(data, behind) })
 	}
 }
 
 // streams accepts and forwards connections to a node.
-func (l *lan) streams(door *net.TCPListener, name string, behind netip.AddrPort) {
+func (l *lan) streams(proxy *net.TCPListener, name string, behind netip.AddrPort) {
 	for {
-		from, err := door.AcceptTCP()
+		from, err := proxy.AcceptTCP()
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
@@ -154,7 +155,7 @@ func (l *lan) streams(door *net.TCPListener, name string, behind netip.AddrPort)
 			_ = from.Close()
 			continue
 		}
-		s := &wireStream{lan: l, to: name, over: make(chan struct{})}
+		s := &proxyStream{lan: l, to: name, over: make(chan struct{})}
 		l.group.Go(func() { s.carry(from, to, true) })
 		l.group.Go(func() { s.carry(to, from, false) })
 		l.group.Go(func() {
@@ -168,8 +169,8 @@ func (l *lan) streams(door *net.TCPListener, name string, behind netip.AddrPort)
 	}
 }
 
-// wireStream is a connection through a proxy.
-type wireStream struct {
+// proxyStream is a connection through a proxy.
+type proxyStream struct {
 	lan *lan
 	to  string
 
@@ -186,9 +187,9 @@ type delayed struct {
 }
 
 // carry forwards one direction of a connection until either end is closed.
-func (s *wireStream) carry(from, to *net.TCPConn, begins bool) {
+func (s *proxyStream) carry(from, to *net.TCPConn, begins bool) {
 	defer s.end()
-	way := make(chan delayed, onTheWay)
+	way := make(chan delayed, maxInFlight)
 	defer close(way)
 	s.lan.group.Go(func() { s.deliver(to, way) })
 	buffer := make([]byte, packet)
@@ -201,14 +202,14 @@ func (s *wireStream) carry(from, to *net.TCPConn, begins bool) {
 		if begins {
 			s.mu.Lock()
 			if s.from = dialler(buffer[:n]); s.from == "" {
-				s.lan.strangers.Add(1)
+				s.lan.unknownDiallers.Add(1)
 			}
 			s.mu.Unlock()
 			begins = false
 		}
 		at := time.Now().Add(s.lan.delay)
 		if s.lan.loses() {
-			at = at.Add(again)
+			at = at.Add(retransmitDelay)
 		}
 		if at.After(due) {
 			due = at
@@ -222,7 +223,7 @@ func (s *wireStream) carry(from, to *net.TCPConn, begins bool) {
 }
 
 // deliver writes packets in order when they are due, and waits while either node is cut off.
-func (s *wireStream) deliver(to *net.TCPConn, way <-chan delayed) {
+func (s *proxyStream) deliver(to *net.TCPConn, way <-chan delayed) {
 	defer s.end()
 	for d := range way {
 		time.Sleep(time.Until(d.due))
@@ -248,7 +249,7 @@ func (s *wireStream) deliver(to *net.TCPConn, way <-chan delayed) {
 	}
 }
 
-func (s *wireStream) end() { s.once.Do(func() { close(s.over) }) }
+func (s *proxyStream) end() { s.once.Do(func() { close(s.over) }) }
 
 // dialler returns the name of the dialling node from the header of an unencrypted stream. The
 // header has four letters, a four-byte version, one more byte, and length-prefixed strings, of

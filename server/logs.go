@@ -12,18 +12,18 @@ import (
 // keptLines is the number of recent log lines that a node keeps for the API.
 const keptLines = 10_000
 
-// logbook holds the most recent log lines. Lines are numbered from 1.
-type logbook struct {
+// logBuffer holds the most recent log lines. Lines are numbered from 1.
+type logBuffer struct {
 	mu    sync.Mutex
 	lines []api.LogLine // a ring buffer once it is full
 	last  uint64
-	// news is closed and replaced when a line is added.
-	news chan struct{}
+	// updated is closed and replaced when a line is added.
+	updated chan struct{}
 }
 
-func newLogbook() *logbook { return &logbook{news: make(chan struct{})} }
+func newLogBuffer() *logBuffer { return &logBuffer{updated: make(chan struct{})} }
 
-func (b *logbook) add(l api.LogLine) {
+func (b *logBuffer) add(l api.LogLine) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.lines) < keptLines {
@@ -32,34 +32,34 @@ func (b *logbook) add(l api.LogLine) {
 		b.lines[b.last%keptLines] = l
 	}
 	b.last++
-	close(b.news)
-	b.news = make(chan struct{})
+	close(b.updated)
+	b.updated = make(chan struct{})
 }
 
 // after returns up to most lines that follow line number n, the number of the last line returned,
 // and a channel that is closed when a line is added. It skips lines that are no longer kept.
-func (b *logbook) after(n uint64, most int) (lines []api.LogLine, last uint64, news <-chan struct{}) {
+func (b *logBuffer) after(n uint64, most int) (lines []api.LogLine, last uint64, updated <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	n = max(min(n, b.last), b.last-uint64(len(b.lines)))
 	for ; n < b.last && len(lines) < most; n++ {
 		lines = append(lines, b.lines[n%keptLines])
 	}
-	return lines, n, b.news
+	return lines, n, b.updated
 }
 
 // before returns the line number to pass to after in order to get the last most lines.
-func (b *logbook) before(most int) uint64 {
+func (b *logBuffer) before(most int) uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.last - uint64(min(len(b.lines), max(most, 0)))
 }
 
-// bookHandler writes log records into a logbook and to another handler.
-type bookHandler struct {
-	book  *logbook
-	level slog.Level
-	also  slog.Handler // may be nil
+// bufferHandler writes log records into a logBuffer and to another handler.
+type bufferHandler struct {
+	logLines *logBuffer
+	level    slog.Level
+	also     slog.Handler // may be nil
 	// fields holds the attributes from WithAttrs.
 	fields []api.LogField
 	// prefix holds the group names from WithGroup, each followed by a dot.
@@ -67,16 +67,16 @@ type bookHandler struct {
 }
 
 // Enabled implements slog.Handler.
-func (h *bookHandler) Enabled(_ context.Context, l slog.Level) bool { return l >= h.level }
+func (h *bufferHandler) Enabled(_ context.Context, l slog.Level) bool { return l >= h.level }
 
 // Handle implements slog.Handler.
-func (h *bookHandler) Handle(ctx context.Context, r slog.Record) error {
+func (h *bufferHandler) Handle(ctx context.Context, r slog.Record) error {
 	line := api.LogLine{Time: r.Time, Level: r.Level.String(), Text: r.Message, Fields: slices.Clone(h.fields)}
 	r.Attrs(func(a slog.Attr) bool {
 		line.Fields = appendField(line.Fields, h.prefix, a)
 		return true
 	})
-	h.book.add(line)
+	h.logLines.add(line)
 	if h.also == nil || !h.also.Enabled(ctx, r.Level) {
 		return nil
 	}
@@ -95,7 +95,7 @@ func appendField(fields []api.LogField, prefix string, a slog.Attr) []api.LogFie
 }
 
 // WithAttrs implements slog.Handler.
-func (h *bookHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+func (h *bufferHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
 	next := *h
 	next.fields = slices.Clone(h.fields)
 	for _, a := range attrs {
@@ -108,7 +108,7 @@ func (h *bookHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
 }
 
 // WithGroup implements slog.Handler.
-func (h *bookHandler) WithGroup(name string) slog.Handler {
+func (h *bufferHandler) WithGroup(name string) slog.Handler {
 	next := *h
 	next.prefix += name + "."
 	if h.also != nil {

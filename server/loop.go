@@ -20,12 +20,12 @@ const (
 	tickEvery = 50 * time.Millisecond
 	// retryEvery is the interval between attempts to send on a full link.
 	retryEvery = time.Millisecond
-	// fullInputs is the size of the inbox in bytes above which receiving from links blocks.
-	fullInputs = 64 << 20
-	// fullOutputs is the size of the outbox in bytes above which the run slows down.
-	fullOutputs = 8 << 20
-	// fullFinals is the maximum number of result pieces in the inbox.
-	fullFinals = 8
+	// maxInboxBytes is the size of the inbox in bytes above which receiving from links blocks.
+	maxInboxBytes = 64 << 20
+	// maxOutboxBytes is the size of the outbox in bytes above which the run slows down.
+	maxOutboxBytes = 8 << 20
+	// maxInboxResultPieces is the maximum number of result pieces in the inbox.
+	maxInboxResultPieces = 8
 )
 
 // links connects this node to its peers.
@@ -51,19 +51,19 @@ type loop struct {
 	// ended is closed when the loop has exited.
 	ended chan struct{}
 
-	mu     sync.Mutex
-	turned *sync.Cond
-	inbox  nodeloop.Inbox
+	mu      sync.Mutex
+	hasRoom *sync.Cond
+	inbox   nodeloop.Inbox
 	// bytes is the size of the messages in the inbox, and finals the number of result pieces in it.
 	bytes, finals int
 	over          bool
 
 	// taken holds the inputs being processed. Only the loop's goroutine uses it.
-	taken   nodeloop.Inbox
-	answers prometheus.Histogram
-	samples sampler
+	taken      nodeloop.Inbox
+	grantWaits prometheus.Histogram
+	samples    sampler
 
-	shown atomic.Pointer[loopStatus]
+	published atomic.Pointer[loopStatus]
 }
 
 // loopStatus is a snapshot of the loop's state for other goroutines.
@@ -85,15 +85,15 @@ func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Lo
 		agent: control.NewAgent(self, boot, cfg, exec), coord: control.NewCoordinator(self, cfg), exec: exec,
 		log: log, start: time.Now(), signal: make(chan struct{}, 1), asks: make(chan chan control.Position), ended: make(chan struct{}),
 	}
-	l.turned = sync.NewCond(&l.mu)
-	l.answers = prometheus.NewHistogram(prometheus.HistogramOpts{
+	l.hasRoom = sync.NewCond(&l.mu)
+	l.grantWaits = prometheus.NewHistogram(prometheus.HistogramOpts{
 		Name: "simnode_grant_wait_seconds", Help: "Time from a report by this node to its next grant.",
 		Buckets: []float64{1e-5, 2.5e-5, 5e-5, 1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 1e-2, 2.5e-2, 5e-2, 0.1, 0.25, 0.5, 1, 2.5},
 	})
 	l.core = nodeloop.New(nodeloop.Config{
-		Self: self, Boot: boot, Agent: &timedAgent{agent: l.agent, waits: l.answers}, Coordinator: l.coord, Host: l, BacklogBytes: fullOutputs,
+		Self: self, Boot: boot, Agent: &timedAgent{agent: l.agent, waits: l.grantWaits}, Coordinator: l.coord, Host: l, BacklogBytes: maxOutboxBytes,
 	})
-	l.show(0)
+	l.publish(0)
 	return l
 }
 
@@ -127,13 +127,13 @@ func (l *loop) add(in control.Input, size int) {
 	l.notify()
 }
 
-// hear adds a message of size bytes from another node to the inbox. It blocks while the inbox is
+// receive adds a message of size bytes from another node to the inbox. It blocks while the inbox is
 // full.
-func (l *loop) hear(in control.Input, size int) {
+func (l *loop) receive(in control.Input, size int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for l.bytes > fullInputs && !l.over {
-		l.turned.Wait()
+	for l.bytes > maxInboxBytes && !l.over {
+		l.hasRoom.Wait()
 	}
 	l.add(in, size)
 }
@@ -144,17 +144,17 @@ func (l *loop) room(ctx context.Context, _ string) error {
 	defer stop()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for (l.finals >= fullFinals || l.full()) && !l.over && ctx.Err() == nil {
-		l.turned.Wait()
+	for (l.finals >= maxInboxResultPieces || l.full()) && !l.over && ctx.Err() == nil {
+		l.hasRoom.Wait()
 	}
 	return ctx.Err()
 }
 
-// unblock wakes the goroutines that are blocked in room or hear, so that they check again.
+// unblock wakes the goroutines that are blocked in room or receive, so that they check again.
 func (l *loop) unblock() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.turned.Broadcast()
+	l.hasRoom.Broadcast()
 }
 
 // full reports whether the outbox is backlogged.
@@ -186,7 +186,7 @@ func (l *loop) run(ctx context.Context) {
 			l.taken.Add(control.Tick{})
 			inputs := l.taken.Len()
 			l.turn()
-			l.show(inputs)
+			l.publish(inputs)
 		}
 		if l.core.Outbox().Bytes() > 0 {
 			retry.Reset(retryEvery)
@@ -211,7 +211,7 @@ func (l *loop) close() {
 	close(l.ended)
 	l.mu.Lock()
 	l.over = true
-	l.turned.Broadcast()
+	l.hasRoom.Broadcast()
 	l.mu.Unlock()
 }
 
@@ -220,7 +220,7 @@ func (l *loop) take() bool {
 	l.mu.Lock()
 	l.inbox, l.taken = l.taken, l.inbox
 	l.bytes, l.finals = 0, 0
-	l.turned.Broadcast()
+	l.hasRoom.Broadcast()
 	l.mu.Unlock()
 	if l.woken.Swap(false) {
 		l.taken.Wake()
@@ -262,8 +262,8 @@ func (l *loop) Note(n control.Note) {
 	l.log.Log(context.Background(), level, n.Text, fields...)
 }
 
-// show publishes a new loopStatus.
-func (l *loop) show(inputs int) {
+// publish publishes a new loopStatus.
+func (l *loop) publish(inputs int) {
 	s := &loopStatus{
 		coord: l.coord.Status(), coordCounts: l.coord.Counts(), agent: l.agent.Status(), agentCounts: l.agent.Counts(),
 		inputs: inputs, outputs: l.core.Outbox().Bytes(), at: time.Now(),
@@ -273,7 +273,7 @@ func (l *loop) show(inputs int) {
 	} else {
 		l.samples = sampler{} // the event count jumps when members restore a checkpoint
 	}
-	l.shown.Store(s)
+	l.published.Store(s)
 }
 
 // timedAgent measures how long an agent waits for a grant after reporting.

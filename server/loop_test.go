@@ -37,7 +37,7 @@ func quietLoop(l links) *loop {
 func TestLoopBacklog(t *testing.T) {
 	l := &gate{}
 	loop := quietLoop(l)
-	loop.core.Outbox().Send("b", "", make([]byte, fullOutputs+1))
+	loop.core.Outbox().Send("b", "", make([]byte, maxOutboxBytes+1))
 	if !loop.full() {
 		t.Fatal("the links are not full")
 	}
@@ -67,20 +67,20 @@ func TestLoopBacklog(t *testing.T) {
 func TestLoopHoldsBackInputs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		loop := quietLoop(&gate{})
-		for range fullFinals {
+		for range maxInboxResultPieces {
 			if err := loop.room(t.Context(), "b"); err != nil {
 				t.Fatal(err)
 			}
 			loop.put(control.FinalPart{})
 		}
-		loop.hear(control.Heard{From: "b", Message: &control.Batch{}}, fullInputs+1)
+		loop.receive(control.Heard{From: "b", Message: &control.Batch{}}, maxInboxBytes+1)
 		passed := make(chan string, 2)
 		go func() {
 			_ = loop.room(t.Context(), "b")
 			passed <- "piece"
 		}()
 		go func() {
-			loop.hear(control.Heard{From: "b", Message: &control.Batch{}}, 1)
+			loop.receive(control.Heard{From: "b", Message: &control.Batch{}}, 1)
 			passed <- "message"
 		}()
 		synctest.Wait()
@@ -94,7 +94,7 @@ func TestLoopHoldsBackInputs(t *testing.T) {
 		}
 		// Cancelling the context ends the wait.
 		ctx, cancel := context.WithCancel(t.Context())
-		for range fullFinals {
+		for range maxInboxResultPieces {
 			loop.put(control.FinalPart{})
 		}
 		done := make(chan error)
@@ -110,9 +110,9 @@ func TestLoopHoldsBackInputs(t *testing.T) {
 // A recording that falls behind slows the run down until its queue is nearly empty.
 func TestRecordingBacklog(t *testing.T) {
 	woken := 0
-	r := &recording{outside: outside{wake: func() { woken++ }}}
+	r := &recording{executorHost: executorHost{wake: func() { woken++ }}}
 	r.more = sync.NewCond(&r.mu)
-	r.put(work{kind: frameWork, data: make([]byte, fullQueue)})
+	r.put(work{kind: frameWork, data: make([]byte, queueHighWater)})
 	if r.full() {
 		t.Error("full too early")
 	}
@@ -120,26 +120,26 @@ func TestRecordingBacklog(t *testing.T) {
 	if !r.full() {
 		t.Error("not full")
 	}
-	r.done(fullQueue - emptyQueue)
+	r.done(queueHighWater - queueLowWater)
 	if !r.full() || woken > 0 {
 		t.Error("goes on too early")
 	}
-	r.done(emptyQueue)
+	r.done(queueLowWater)
 	if r.full() || woken != 1 {
 		t.Errorf("full %v, woken %d times", r.full(), woken)
 	}
 	r.close(errors.New("disk"))
-	r.put(work{kind: frameWork, data: make([]byte, fullQueue+1)})
+	r.put(work{kind: frameWork, data: make([]byte, queueHighWater+1)})
 	if r.full() || r.failed() == nil {
 		t.Error("a recording that has failed takes more")
 	}
 }
 
 // Malformed messages are refused and counted.
-func TestFault32MalformedMessages(t *testing.T) {
+func TestMalformedMessagesAreRefused(t *testing.T) {
 	loop := quietLoop(&gate{})
 	n := &Node{loop: loop, log: loop.log, peers: newPeers(t.Context(), loop.log, nil)}
-	for i, payload := range [][]byte{nil, {0}, {9, 1, 2}, {nodeloop.KindControl}, {nodeloop.KindControl, 255, 255}, {nodeloop.KindQuestion, '{'}, {nodeloop.KindAnswer, '['}, append([]byte{nodeloop.KindQuestion}, make([]byte, maxQuestion+1)...)} {
+	for i, payload := range [][]byte{nil, {0}, {9, 1, 2}, {nodeloop.KindControl}, {nodeloop.KindControl, 255, 255}, {nodeloop.KindQuestion, '{'}, {nodeloop.KindAnswer, '['}, append([]byte{nodeloop.KindQuestion}, make([]byte, maxRequestBytes+1)...)} {
 		n.received("b", "boot", payload)
 		if got := n.refused.total(); got != uint64(i+1) {
 			t.Fatalf("payload %d: %d were refused", i, got)

@@ -44,14 +44,14 @@ func (s samples) counter(name, help string, value uint64, labels ...string) {
 // Collect implements prometheus.Collector.
 func (c *collector) Collect(to chan<- prometheus.Metric) {
 	s := samples{to}
-	status := c.n.loop.shown.Load()
+	status := c.n.loop.published.Load()
 	c.cluster(s)
 	c.coordinator(s, status)
 	c.agent(s, status)
 	c.regions(s)
 	c.saved(s)
 	c.links(s)
-	c.n.loop.answers.Collect(to)
+	c.n.loop.grantWaits.Collect(to)
 }
 
 // saved collects the metrics of checkpoints and their copies in the archive.
@@ -71,19 +71,19 @@ func (c *collector) saved(s samples) {
 	}
 	if a := c.n.exec.archiver.Load(); a != nil {
 		_, trouble := a.status()
-		s.gauge("archive_trouble", "1 if this node cannot copy checkpoints to the archive.", truth(trouble != ""), jobLabel, a.job.ID)
+		s.gauge("archive_trouble", "1 if this node cannot copy checkpoints to the archive.", boolValue(trouble != ""), jobLabel, a.job.ID)
 	}
 }
 
 func (c *collector) cluster(s samples) {
 	leader, term := c.n.cluster.Leader()
-	s.gauge("leader", "1 if this node is the coordinator.", truth(leader == c.n.config.Name))
+	s.gauge("leader", "1 if this node is the coordinator.", boolValue(leader == c.n.config.Name))
 	s.gauge("term", "Term of the coordinator.", float64(term))
 	m := c.n.cluster.Metrics()
 	s.counter("elections_won_total", "Elections that this node won.", m.Elections)
 	s.gauge("log_committed_index", "Index of the last committed log entry.", float64(m.Committed))
 	s.gauge("log_applied_index", "Index of the last log entry applied by this node.", float64(m.Applied))
-	s.gauge("log_disk_full", "1 if the log's disk is full.", truth(m.DiskFull))
+	s.gauge("log_disk_full", "1 if the log's disk is full.", boolValue(m.DiskFull))
 	s.gauge("voters", "Number of voters.", float64(m.Voters))
 	s.gauge("nodes", "Nodes by gossip state.", float64(m.Alive), "state", "alive")
 	s.gauge("nodes", "Nodes by gossip state.", float64(m.Dead), "state", "dead")
@@ -93,7 +93,7 @@ func (c *collector) cluster(s samples) {
 			s.gauge("heartbeat_age_seconds", "Time since the last message from a node.", time.Since(node.LastHeard).Seconds(), "node", node.Name)
 		}
 	}
-	s.gauge("loop_idle_seconds", "Time since the control loop last made progress.", time.Since(c.n.loop.shown.Load().at).Seconds())
+	s.gauge("loop_idle_seconds", "Time since the control loop last made progress.", time.Since(c.n.loop.published.Load().at).Seconds())
 	state := c.n.machine.state.Load()
 	s.gauge("epoch", "Latest epoch assigned by the log.", float64(state.LastEpoch))
 	waiting := 0
@@ -106,7 +106,7 @@ func (c *collector) cluster(s samples) {
 	s.counter("unreadable_messages_total", "Malformed messages received.", c.n.refused.total())
 }
 
-func truth(b bool) float64 {
+func boolValue(b bool) float64 {
 	if b {
 		return 1
 	}
@@ -134,9 +134,9 @@ func (c *collector) coordinator(s samples, status *loopStatus) {
 	for _, m := range k.Members {
 		s.gauge("member_silent_seconds", "Time since a member was last heard.", m.Silent.Seconds(), "node", m.Name)
 		s.counter("member_events_total", "Events that a member has handled in the current job.", m.Events, "node", m.Name)
-		s.gauge("member_backlog", "1 if a member is applying backpressure.", truth(m.Backlog), "node", m.Name)
+		s.gauge("member_backlog", "1 if a member is applying backpressure.", boolValue(m.Backlog), "node", m.Name)
 	}
-	s.gauge("checkpoint_trouble", "1 if the last checkpoint of the current job could not be stored.", truth(k.Unsaved != ""), jobLabel, k.Job)
+	s.gauge("checkpoint_trouble", "1 if the last checkpoint of the current job could not be stored.", boolValue(k.Unsaved != ""), jobLabel, k.Job)
 	if !k.Running {
 		return
 	}
@@ -175,7 +175,7 @@ func (c *collector) agent(s samples, status *loopStatus) {
 
 // regions collects the metrics of this node's regions.
 func (c *collector) regions(s samples) {
-	share := c.n.exec.shown.Load()
+	share := c.n.exec.published.Load()
 	if share == nil || !share.ready.Load() {
 		return
 	}
@@ -194,7 +194,7 @@ func (c *collector) regions(s samples) {
 func (c *collector) links(s samples) {
 	for _, p := range c.n.cluster.LinkStats() {
 		l := &p.Link
-		s.gauge("link_up", "1 if the peer is responding.", truth(p.Up), "node", p.Name)
+		s.gauge("link_up", "1 if the peer is responding.", boolValue(p.Up), "node", p.Name)
 		s.gauge("link_backlog_bytes", "Bytes awaiting acknowledgement.", float64(p.Backlog), "node", p.Name)
 		s.counter("link_messages_sent_total", "Messages sent over a link.", l.MessagesSent, "node", p.Name)
 		s.counter("link_messages_received_total", "Messages received over a link.", l.MessagesReceived, "node", p.Name)

@@ -31,31 +31,31 @@ const Protocol = 7
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
-	config Config
-	log    *slog.Logger
-	book   *logbook
-	store  store
-	held   *flock.Flock
+	config   Config
+	log      *slog.Logger
+	logLines *logBuffer
+	store    store
+	held     *flock.Flock
 
 	ctx    context.Context
 	cancel context.CancelFunc
 	// group tracks the goroutines that end with ctx.
 	group sync.WaitGroup
 
-	machine *machine
-	exec    *executor
-	loop    *loop
-	peers   *peers
-	asked   *far
-	orders  orders
-	nodes   roster
-	frames  nodeloop.Frames
-	refused refusals
-	drain   *drain
-	sweeper *sweeper
-	crews   crews
-	views   views
-	bundles bundles
+	machine        *machine
+	exec           *executor
+	loop           *loop
+	peers          *peers
+	progressSource *progressSource
+	commandQueue   commandQueue
+	nodes          roster
+	frames         nodeloop.Frames
+	refused        refusals
+	drain          *drain
+	sweeper        *sweeper
+	currentWorkers currentWorkers
+	views          views
+	bundles        bundles
 	// adopting is held while results are copied from another node.
 	adopting sync.Mutex
 	// unwatch stops watchDisk.
@@ -70,8 +70,8 @@ type Node struct {
 // Start starts a node and returns once it is listening. The node runs until Shutdown; ctx bounds
 // only the start.
 func Start(ctx context.Context, c Config) (*Node, error) {
-	n := &Node{config: c, book: newLogbook(), store: store{c.Dir}, drain: newDrain()}
-	n.log = slog.New(&bookHandler{book: n.book, level: c.Level, also: c.Log})
+	n := &Node{config: c, logLines: newLogBuffer(), store: store{c.Dir}, drain: newDrain()}
+	n.log = slog.New(&bufferHandler{logLines: n.logLines, level: c.Level, also: c.Log})
 	for _, warning := range c.warnings {
 		n.log.Warn(warning.Error())
 	}
@@ -80,8 +80,8 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		n.cancel()
 		return nil, err
 	}
-	if err := n.begin(ctx); err != nil {
-		return nil, errors.Join(err, n.end(ctx))
+	if err := n.startComponents(ctx); err != nil {
+		return nil, errors.Join(err, n.stopComponents(ctx))
 	}
 	return n, nil
 }
@@ -94,7 +94,7 @@ func (n *Node) open() error {
 	if err := refuseOtherFormat(n.config.Dir); err != nil {
 		return err
 	}
-	for _, dir := range []string{n.config.Dir, filepath.Join(n.config.Dir, "jobs"), filepath.Join(n.config.Dir, logFolder)} {
+	for _, dir := range []string{n.config.Dir, filepath.Join(n.config.Dir, "jobs"), filepath.Join(n.config.Dir, logDir)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return fmt.Errorf("the data directory cannot be created: %w; choose another one with --data", err)
 		}
@@ -111,23 +111,23 @@ func (n *Node) open() error {
 		return errors.Join(err, n.held.Unlock())
 	}
 	// A killed process may have left fetched data behind.
-	if err := os.RemoveAll(filepath.Join(n.config.Dir, fetchedFolder)); err != nil {
+	if err := os.RemoveAll(filepath.Join(n.config.Dir, fetchedDir)); err != nil {
 		n.log.Warn("cannot remove data fetched from the archive", "error", err)
 	}
 	return nil
 }
 
-// begin wires and starts the node's components from the inside out: the state, the loop, the links
-// and Raft log, and finally the API.
-func (n *Node) begin(ctx context.Context) error {
+// startComponents wires and starts the node's components from the inside out: the state, the loop,
+// the links and Raft log, and finally the API.
+func (n *Node) startComponents(ctx context.Context) error {
 	boot := rand.Text()
 	c := &n.config
-	n.orders.more = make(chan struct{}, 1)
+	n.commandQueue.more = make(chan struct{}, 1)
 	n.peers = newPeers(n.ctx, n.log, n.serve)
 	// Start at a new ID, so that a late response to the previous process matches no request.
 	n.peers.last = uint64(time.Now().UnixNano())
-	n.asked, n.sweeper, n.views.node = &far{Node: n}, newSweeper(n), n
-	n.exec = &executor{outside: outside{
+	n.progressSource, n.sweeper, n.views.node = &progressSource{Node: n}, newSweeper(n), n
+	n.exec = &executor{executorHost: executorHost{
 		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store, log: n.log,
 		input:   func(in control.Input) { n.loop.put(in) },
 		wake:    func() { n.loop.wake() },
@@ -141,11 +141,11 @@ func (n *Node) begin(ctx context.Context) error {
 			}
 			return "" // the cluster is new and has no ID yet
 		},
-		disk:   c.disk,
-		parent: c.Parent,
-		job:    func(id string) *control.Job { return n.machine.state.Load().Job(id) },
-		order:  n.order,
-		ask:    n.peers.ask,
+		disk:          c.disk,
+		parent:        c.Parent,
+		job:           func(id string) *control.Job { return n.machine.state.Load().Job(id) },
+		commitCommand: n.commitCommand,
+		ask:           n.peers.ask,
 	}}
 	if c.Failed == nil {
 		c.Failed = failed(c.Name)
@@ -156,7 +156,7 @@ func (n *Node) begin(ctx context.Context) error {
 	}
 	c.Control.LostAfter = cmp.Or(c.Control.LostAfter, lostAfter)
 	n.loop = newLoop(c.Name, boot, c.Control, n.exec, n.log)
-	n.loop.propose = n.orders.put
+	n.loop.propose = n.commandQueue.put
 	n.machine = newMachine(func(s *control.State) {
 		n.exec.followPhase(s)
 		n.loop.put(control.Applied{State: s})
@@ -164,11 +164,11 @@ func (n *Node) begin(ctx context.Context) error {
 	})
 	n.exec.bundle = n.bundle
 
-	door, err := net.Listen("tcp", c.API)
+	listener, err := net.Listen("tcp", c.API)
 	if err != nil {
 		return fmt.Errorf("the API cannot listen: %w; choose another address with --api (%s)", err, settingHint("api"))
 	}
-	n.apiAt = door.Addr()
+	n.apiAt = listener.Addr()
 	late := &lateLinks{ready: make(chan struct{}), done: n.ctx.Done()}
 	n.loop.links, n.peers.links = late, late
 	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
@@ -176,7 +176,7 @@ func (n *Node) begin(ctx context.Context) error {
 		if errors.As(err, &listen) && listen.Op == "listen" {
 			err = fmt.Errorf("cannot listen for cluster traffic: %w; choose another address with --bind (%s)", err, settingHint("bind"))
 		}
-		return errors.Join(err, door.Close())
+		return errors.Join(err, listener.Close())
 	}
 	late.links = n.cluster
 	close(late.ready)
@@ -191,7 +191,7 @@ func (n *Node) begin(ctx context.Context) error {
 	c.Probes.show(n)
 	n.api = api.New(n.apiConfig())
 	n.group.Go(func() {
-		if err := n.api.Serve(door); err != nil {
+		if err := n.api.Serve(listener); err != nil {
 			n.log.Error("API server stopped", "error", err)
 		}
 	})
@@ -246,7 +246,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 	}
 	out := cluster.Config{
 		Name: c.Name, Cluster: c.Cluster, Boot: boot, Bind: c.Bind, Advertise: c.Advertise, API: advertised, Join: c.Join,
-		Dir: filepath.Join(c.Dir, logFolder), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Expected: c.Expected, GossipKey: c.GossipKey,
+		Dir: filepath.Join(c.Dir, logDir), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Expected: c.Expected, GossipKey: c.GossipKey,
 		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed,
 		Events: cluster.Events{
 			Lead:     n.lead,
@@ -298,7 +298,7 @@ func (n *Node) lead(term uint64) {
 	n.log.Info("this node is the coordinator", "term", term)
 	if s := n.machine.state.Load(); s.Cluster != n.config.Cluster || s.ID == "" {
 		id := strings.ToLower(rand.Text()[:8])
-		n.orders.put(control.Command{Key: "found/" + n.config.Cluster + "/" + id, Found: &control.Found{Cluster: n.config.Cluster, ID: id}})
+		n.commandQueue.put(control.Command{Key: "found/" + n.config.Cluster + "/" + id, Found: &control.Found{Cluster: n.config.Cluster, ID: id}})
 	}
 }
 
@@ -315,25 +315,25 @@ func (n *Node) members(nodes []control.Node) {
 
 // received handles a payload from a link. A payload that cannot be handled is counted and dropped.
 func (n *Node) received(from, boot string, payload []byte) {
-	if err := n.hear(from, boot, payload); err != nil {
+	if err := n.receive(from, boot, payload); err != nil {
 		if n.refused.count() {
 			n.log.Warn("message refused", "from", from, "error", err)
 		}
 	}
 }
 
-func (n *Node) hear(from, boot string, payload []byte) error {
+func (n *Node) receive(from, boot string, payload []byte) error {
 	p, err := nodeloop.Decode(from, boot, payload)
 	if err != nil {
 		return err
 	}
 	switch p.Kind {
 	case nodeloop.KindControl:
-		n.loop.hear(p.Input, len(p.Data))
+		n.loop.receive(p.Input, len(p.Data))
 	case nodeloop.KindQuestion, nodeloop.KindAnswer:
-		return n.peers.hear(from, p.Kind, p.Data)
+		return n.peers.receive(from, p.Kind, p.Data)
 	case nodeloop.KindCopy:
-		k := n.exec.keeper.Load()
+		k := n.exec.replicaStore.Load()
 		if k == nil {
 			return errors.New("received a checkpoint copy, but no job with checkpoints is running here")
 		}
@@ -353,7 +353,7 @@ func (n *Node) bundle(hash string) []byte {
 // propose appends the queued commands to the Raft log, one at a time, until the node stops.
 func (n *Node) propose() {
 	for {
-		cmd, ok := n.orders.next(n.ctx)
+		cmd, ok := n.commandQueue.next(n.ctx)
 		if !ok {
 			return
 		}
@@ -361,7 +361,7 @@ func (n *Node) propose() {
 		if cmd.End != nil {
 			cmd.End = n.keepReached(cmd.End)
 		}
-		ctx, cancel := context.WithTimeout(n.ctx, proposeFor)
+		ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)
 		answer, err := n.apply(ctx, cmd)
 		cancel()
 		switch {
@@ -377,9 +377,9 @@ func (n *Node) propose() {
 	}
 }
 
-// order appends a command to the Raft log. It returns an error if that fails or the command is
-// rejected.
-func (n *Node) order(ctx context.Context, cmd control.Command) error {
+// commitCommand appends a command to the Raft log. It returns an error if that fails or the command
+// is rejected.
+func (n *Node) commitCommand(ctx context.Context, cmd control.Command) error {
 	cmd.Key, cmd.At = rand.Text(), time.Now().UnixMilli()
 	answer, err := n.apply(ctx, cmd)
 	if err == nil && answer.Error != "" {
@@ -388,16 +388,16 @@ func (n *Node) order(ctx context.Context, cmd control.Command) error {
 	return err
 }
 
-// proposeFor is the timeout for appending one of the coordinator's commands. After a timeout, the
-// coordinator decides again.
-const proposeFor = 5 * time.Second
+// proposeTimeout is the timeout for appending one of the coordinator's commands. After a timeout,
+// the coordinator decides again.
+const proposeTimeout = 5 * time.Second
 
 // tidy removes the results of forgotten jobs and the checkpoints of ended ones, until the node
 // stops.
 func (n *Node) tidy() {
 	seen := uint64(0)
 	for {
-		state, news := n.machine.watch()
+		state, updated := n.machine.watch()
 		if state.NextJob != seen {
 			seen = state.NextJob
 			if err := n.store.prune(state); err != nil {
@@ -410,7 +410,7 @@ func (n *Node) tidy() {
 		select {
 		case <-n.ctx.Done():
 			return
-		case <-news:
+		case <-updated:
 		}
 	}
 }
@@ -438,7 +438,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	n.log.Info("the node is shutting down", "node", n.config.Name)
 	if n.endDrain() {
 		// The API closes last, so that simnode drain returns only when the node has left.
-		return errors.Join(n.cluster.Leave(ctx), n.api.Shutdown(ctx), n.end(ctx))
+		return errors.Join(n.cluster.Leave(ctx), n.api.Shutdown(ctx), n.stopComponents(ctx))
 	}
 	n.noteStop(stopNote("node %s was told to end", n.config.Name))
 	n.windDown(ctx, false)
@@ -452,26 +452,26 @@ func (n *Node) Shutdown(ctx context.Context) error {
 		}
 		err = errors.Join(err, n.cluster.Rest())
 	}
-	return errors.Join(err, n.end(ctx))
+	return errors.Join(err, n.stopComponents(ctx))
 }
 
-// resignFor is how long a node waits for the others to learn of its resignation.
-const resignFor = time.Second
+// resignTimeout is how long a node waits for the others to learn of its resignation.
+const resignTimeout = time.Second
 
 // resign reports why this node can no longer work for the job, so that the others recover at once
 // and not after a timeout.
 func (n *Node) resign(ctx context.Context, why string) {
-	ctx, cancel := context.WithTimeout(ctx, resignFor)
+	ctx, cancel := context.WithTimeout(ctx, resignTimeout)
 	defer cancel()
 	for {
-		state, news := n.machine.watch()
+		state, updated := n.machine.watch()
 		job := state.Current()
 		if job == nil || job.Epoch == 0 || !slices.Contains(job.Members, n.config.Name) {
 			return
 		}
 		n.exec.resign(why)
 		select {
-		case <-news:
+		case <-updated:
 		case <-ctx.Done():
 			return
 		}
@@ -483,7 +483,7 @@ func (n *Node) Close() error {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	_ = n.api.Shutdown(ctx)
-	return n.end(context.Background())
+	return n.stopComponents(context.Background())
 }
 
 // CloseWithin closes a node whose state is no longer needed. It waits at most d for a handler or a
@@ -500,8 +500,9 @@ func (n *Node) CloseWithin(d time.Duration) {
 	}
 }
 
-// end stops the components that begin has started, in reverse order. begin may have failed midway.
-func (n *Node) end(ctx context.Context) error {
+// stopComponents stops the components that startComponents has started, in reverse order. The start
+// may have failed midway.
+func (n *Node) stopComponents(ctx context.Context) error {
 	var errs []error
 	n.config.Probes.show(nil)
 	n.cancel()
@@ -517,7 +518,7 @@ func (n *Node) end(ctx context.Context) error {
 		n.group.Wait()
 		n.views.wait()
 		n.peers.wait()
-		n.crews.group.Wait()
+		n.currentWorkers.group.Wait()
 		close(done)
 	}()
 	select {
@@ -532,15 +533,15 @@ func (n *Node) end(ctx context.Context) error {
 	return errors.Join(append(errs, n.held.Close())...)
 }
 
-// orders is a queue of commands to append to the Raft log. It drops a command whose key is already
-// queued.
-type orders struct {
+// commandQueue is a queue of commands to append to the Raft log. It drops a command whose key is
+// already queued.
+type commandQueue struct {
 	mu   sync.Mutex
 	list []control.Command
 	more chan struct{}
 }
 
-func (o *orders) put(cmd control.Command) {
+func (o *commandQueue) put(cmd control.Command) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, c := range o.list {
@@ -555,7 +556,7 @@ func (o *orders) put(cmd control.Command) {
 	}
 }
 
-func (o *orders) next(ctx context.Context) (cmd control.Command, ok bool) {
+func (o *commandQueue) next(ctx context.Context) (cmd control.Command, ok bool) {
 	for {
 		o.mu.Lock()
 		if len(o.list) > 0 {

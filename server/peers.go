@@ -23,18 +23,18 @@ import (
 
 // Limits of requests between nodes. Sizes are in bytes.
 const (
-	maxQuestion = 64 << 10
-	maxAnswer   = 48 << 20
+	maxRequestBytes  = 64 << 10
+	maxResponseBytes = 48 << 20
 	// maxServed is the number of requests that a node serves at once. Further ones are dropped.
 	maxServed = 32
-	// askFor is the timeout of a request.
-	askFor = 5 * time.Second
+	// requestTimeout is the timeout of a request.
+	requestTimeout = 5 * time.Second
 	// maxCalls replaces maxServed for view calls, which may wait for a replay.
 	maxCalls = 64
-	// callFor replaces askFor for view calls.
-	callFor = time.Hour
-	// linesInAnswer is the maximum number of log lines in one response.
-	linesInAnswer = 500
+	// viewCallTimeout replaces requestTimeout for view calls.
+	viewCallTimeout = time.Hour
+	// maxLinesPerResponse is the maximum number of log lines in one response.
+	maxLinesPerResponse = 500
 )
 
 // The kinds of request between nodes.
@@ -63,8 +63,8 @@ const (
 // errIncomplete is returned for a request or response that lacks a field that its kind needs.
 var errIncomplete = errors.New("internal error: a message between nodes is incomplete; please report it")
 
-// question is a request from one node to another.
-type question struct {
+// request is a request from one node to another.
+type request struct {
 	ID  uint64 `json:"id"`
 	Ask string `json:"ask"`
 	Job string `json:"job,omitempty"`
@@ -100,16 +100,16 @@ type question struct {
 	Region int `json:"region,omitempty"`
 }
 
-// patience returns the timeout of the request.
-func (q *question) patience() time.Duration {
+// timeout returns the timeout of the request.
+func (q *request) timeout() time.Duration {
 	if q.Ask == askView {
-		return callFor
+		return viewCallTimeout
 	}
-	return askFor
+	return requestTimeout
 }
 
-// answer is the response to a request. Only the fields for the request's kind are set.
-type answer struct {
+// response is the response to a request. Only the fields for the request's kind are set.
+type response struct {
 	ID       uint64    `json:"id"`
 	Kind     api.Kind  `json:"kind,omitempty"`
 	Error    string    `json:"error,omitempty"`
@@ -164,7 +164,7 @@ type peers struct {
 	links links
 	log   *slog.Logger
 	// serve answers a request from another node.
-	serve func(context.Context, *question) (*answer, error)
+	serve func(context.Context, *request) (*response, error)
 	ctx   context.Context
 	slots chan struct{}
 	group sync.WaitGroup
@@ -184,18 +184,18 @@ type callID struct {
 // asked is a request that awaits its response.
 type asked struct {
 	node string
-	to   chan *answer
+	to   chan *response
 }
 
-func newPeers(ctx context.Context, log *slog.Logger, serve func(context.Context, *question) (*answer, error)) *peers {
+func newPeers(ctx context.Context, log *slog.Logger, serve func(context.Context, *request) (*response, error)) *peers {
 	return &peers{log: log, serve: serve, ctx: ctx, slots: make(chan struct{}, maxServed), asked: map[uint64]asked{}, calls: map[callID]context.CancelFunc{}}
 }
 
 // ask sends a request to a node and waits for the response.
-func (p *peers) ask(ctx context.Context, node string, q question) (*answer, error) {
-	ctx, cancel := context.WithTimeout(ctx, q.patience())
+func (p *peers) ask(ctx context.Context, node string, q request) (*response, error) {
+	ctx, cancel := context.WithTimeout(ctx, q.timeout())
 	defer cancel()
-	to := make(chan *answer, 1)
+	to := make(chan *response, 1)
 	p.mu.Lock()
 	p.last++
 	q.ID = p.last
@@ -220,7 +220,7 @@ func (p *peers) ask(ctx context.Context, node string, q question) (*answer, erro
 	case <-ctx.Done():
 		if q.Ask == askView {
 			// If the link is full, the call runs to its end and its answer is dropped.
-			_ = p.send(ctx, node, nodeloop.KindQuestion, &question{ID: q.ID, Ask: askCancel})
+			_ = p.send(ctx, node, nodeloop.KindQuestion, &request{ID: q.ID, Ask: askCancel})
 		}
 		return nil, api.Errorf(api.Unavailable, "node %s is not responding; check its state with simnode nodes", node)
 	}
@@ -250,20 +250,20 @@ func (p *peers) sendRaw(ctx context.Context, node string, payload []byte) error 
 	}
 }
 
-// hear handles a received request or response. It does not block.
-func (p *peers) hear(from string, kind byte, data []byte) error {
+// receive handles a received request or response. It does not block.
+func (p *peers) receive(from string, kind byte, data []byte) error {
 	if kind == nodeloop.KindAnswer {
 		return p.answered(from, data)
 	}
-	q := &question{}
-	if len(data) > maxQuestion {
-		return fmt.Errorf("request of %d bytes: the limit is %d", len(data), maxQuestion)
+	q := &request{}
+	if len(data) > maxRequestBytes {
+		return fmt.Errorf("request of %d bytes: the limit is %d", len(data), maxRequestBytes)
 	}
 	if err := json.Unmarshal(data, q); err != nil {
 		return fmt.Errorf("malformed request: %w", err)
 	}
 	if q.Ask == askView || q.Ask == askCancel {
-		return p.hearCall(from, q)
+		return p.receiveCall(from, q)
 	}
 	select {
 	case p.slots <- struct{}{}:
@@ -277,9 +277,9 @@ func (p *peers) hear(from string, kind byte, data []byte) error {
 	return nil
 }
 
-// hearCall starts or cancels a view call. Such calls take no slots, because they would block other
-// requests for a long time.
-func (p *peers) hearCall(from string, q *question) error {
+// receiveCall starts or cancels a view call. Such calls take no slots, because they would block
+// other requests for a long time.
+func (p *peers) receiveCall(from string, q *request) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	id := callID{from, q.ID}
@@ -288,7 +288,7 @@ func (p *peers) hearCall(from string, q *question) error {
 		cancel()
 	case q.Ask == askCancel || cancel != nil:
 	case len(p.calls) == maxCalls:
-		busy := &answer{ID: q.ID, Kind: api.Unavailable, Error: "the coordinator is busy with other calls of views; try again in a moment"}
+		busy := &response{ID: q.ID, Kind: api.Unavailable, Error: "the coordinator is busy with other calls of views; try again in a moment"}
 		p.group.Go(func() { p.answer(from, busy) })
 	default:
 		ctx, cancel := context.WithCancel(p.ctx)
@@ -316,9 +316,9 @@ func (p *peers) cancelCalls(from string) {
 }
 
 func (p *peers) answered(from string, data []byte) error {
-	a := &answer{}
-	if len(data) > maxAnswer {
-		return fmt.Errorf("response of %d bytes: the limit is %d", len(data), maxAnswer)
+	a := &response{}
+	if len(data) > maxResponseBytes {
+		return fmt.Errorf("response of %d bytes: the limit is %d", len(data), maxResponseBytes)
 	}
 	if err := json.Unmarshal(data, a); err != nil {
 		return fmt.Errorf("malformed response: %w", err)
@@ -333,12 +333,12 @@ func (p *peers) answered(from string, data []byte) error {
 }
 
 // reply serves a request and sends the response.
-func (p *peers) reply(ctx context.Context, to string, q *question) {
-	ctx, cancel := context.WithTimeout(ctx, q.patience())
+func (p *peers) reply(ctx context.Context, to string, q *request) {
+	ctx, cancel := context.WithTimeout(ctx, q.timeout())
 	defer cancel()
 	a, err := p.serve(ctx, q)
 	if err != nil {
-		a = &answer{Kind: api.Unavailable, Error: err.Error()}
+		a = &response{Kind: api.Unavailable, Error: err.Error()}
 		var told *api.Error
 		if errors.As(err, &told) {
 			a.Kind = told.Kind
@@ -348,17 +348,17 @@ func (p *peers) reply(ctx context.Context, to string, q *question) {
 	p.answer(to, a)
 }
 
-// answer sends a response, or an error in its place if it is too large or cannot be encoded.
-func (p *peers) answer(to string, a *answer) {
+// response sends a response, or an error in its place if it is too large or cannot be encoded.
+func (p *peers) answer(to string, a *response) {
 	data, err := json.Marshal(a)
-	if len(data) > maxAnswer {
-		err = fmt.Errorf("it has %d bytes and the limit is %d", len(data), maxAnswer)
+	if len(data) > maxResponseBytes {
+		err = fmt.Errorf("it has %d bytes and the limit is %d", len(data), maxResponseBytes)
 	}
 	if err != nil {
-		p.answer(to, &answer{ID: a.ID, Kind: api.Conflict, Error: "the answer cannot be sent to another node: " + err.Error()})
+		p.answer(to, &response{ID: a.ID, Kind: api.Conflict, Error: "the answer cannot be sent to another node: " + err.Error()})
 		return
 	}
-	ctx, cancel := context.WithTimeout(p.ctx, askFor)
+	ctx, cancel := context.WithTimeout(p.ctx, requestTimeout)
 	defer cancel()
 	if err := p.sendRaw(ctx, to, append([]byte{nodeloop.KindAnswer}, data...)); err != nil {
 		p.log.Debug("cannot send response", "to", to, "error", err)

@@ -43,11 +43,11 @@ func (w *wires) Send(to string, payload []byte) error {
 	case w.to[to] == nil:
 		return errors.New("no such node")
 	}
-	return w.to[to].hear(w.from, payload[0], payload[1:])
+	return w.to[to].receive(w.from, payload[0], payload[1:])
 }
 
 // twoPeers returns connected peers a and b, which answer requests with serve.
-func twoPeers(ctx context.Context, serve func(context.Context, *question) (*answer, error)) (a, b *peers, w *wires) {
+func twoPeers(ctx context.Context, serve func(context.Context, *request) (*response, error)) (a, b *peers, w *wires) {
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))
 	a, b = newPeers(ctx, log, serve), newPeers(ctx, log, serve)
 	to := map[string]*peers{"a": a, "b": b}
@@ -58,27 +58,27 @@ func twoPeers(ctx context.Context, serve func(context.Context, *question) (*answ
 
 func TestPeersAnswer(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	a, b, _ := twoPeers(ctx, func(_ context.Context, q *question) (*answer, error) {
+	a, b, _ := twoPeers(ctx, func(_ context.Context, q *request) (*response, error) {
 		if q.Job == "" {
 			return nil, api.Errorf(api.NotFound, "no job")
 		}
-		return &answer{Data: []byte(q.Job)}, nil
+		return &response{Data: []byte(q.Job)}, nil
 	})
 	var group sync.WaitGroup
 	for i := range 20 {
 		group.Go(func() {
 			job := fmt.Sprint("job-", i)
-			if got, err := a.ask(ctx, "b", question{Ask: askFile, Job: job}); err != nil || string(got.Data) != job {
+			if got, err := a.ask(ctx, "b", request{Ask: askFile, Job: job}); err != nil || string(got.Data) != job {
 				t.Errorf("%v, %v", got, err)
 			}
 		})
 	}
 	group.Wait()
 	var told *api.Error
-	if _, err := a.ask(ctx, "b", question{}); !errors.As(err, &told) || told.Kind != api.NotFound || told.Text != "no job" {
+	if _, err := a.ask(ctx, "b", request{}); !errors.As(err, &told) || told.Kind != api.NotFound || told.Text != "no job" {
 		t.Errorf("%v", err)
 	}
-	if _, err := a.ask(ctx, "c", question{}); !errors.As(err, &told) || told.Kind != api.Unavailable {
+	if _, err := a.ask(ctx, "c", request{}); !errors.As(err, &told) || told.Kind != api.Unavailable {
 		t.Errorf("%v", err)
 	}
 	cancel()
@@ -87,17 +87,17 @@ func TestPeersAnswer(t *testing.T) {
 }
 
 // A request times out if its response never comes or its link stays full.
-func TestPeersGiveUp(t *testing.T) {
+func TestPeersTimeOut(t *testing.T) {
 	for _, full := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			a, _, w := twoPeers(t.Context(), nil)
 			w.full, w.lose = full, !full
 			start := time.Now()
 			var told *api.Error
-			if _, err := a.ask(t.Context(), "b", question{}); !errors.As(err, &told) || told.Kind != api.Unavailable {
+			if _, err := a.ask(t.Context(), "b", request{}); !errors.As(err, &told) || told.Kind != api.Unavailable {
 				t.Errorf("%v", err)
 			}
-			if took := time.Since(start); took < askFor || took > askFor+time.Second {
+			if took := time.Since(start); took < requestTimeout || took > requestTimeout+time.Second {
 				t.Errorf("it took %v", took)
 			}
 			if len(a.asked) > 0 {
@@ -108,13 +108,13 @@ func TestPeersGiveUp(t *testing.T) {
 }
 
 // A response from one node is never matched with a request to another.
-func TestPeersTakeNoOthersAnswers(t *testing.T) {
+func TestPeersIgnoreResponsesFromOtherNodes(t *testing.T) {
 	a, _, w := twoPeers(t.Context(), nil)
 	w.lose = true
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error)
 	go func() {
-		_, err := a.ask(ctx, "b", question{})
+		_, err := a.ask(ctx, "b", request{})
 		done <- err
 	}()
 	for {
@@ -126,7 +126,7 @@ func TestPeersTakeNoOthersAnswers(t *testing.T) {
 		}
 		time.Sleep(time.Millisecond)
 	}
-	if err := a.hear("c", nodeloop.KindAnswer, []byte(`{"id":1}`)); err != nil {
+	if err := a.receive("c", nodeloop.KindAnswer, []byte(`{"id":1}`)); err != nil {
 		t.Error(err)
 	}
 	cancel()
@@ -142,11 +142,11 @@ func FuzzPeersHear(f *testing.F) {
 	f.Fuzz(func(t *testing.T, asks bool, data []byte) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		n := &Node{book: newLogbook(), store: store{t.TempDir()}, config: Config{Name: "a"}}
+		n := &Node{logLines: newLogBuffer(), store: store{t.TempDir()}, config: Config{Name: "a"}}
 		log := slog.New(slog.NewTextHandler(io.Discard, nil))
-		p := newPeers(ctx, log, func(ctx context.Context, q *question) (*answer, error) {
+		p := newPeers(ctx, log, func(ctx context.Context, q *request) (*response, error) {
 			if q.Ask == askProgress {
-				return &answer{}, nil
+				return &response{}, nil
 			}
 			return n.serve(ctx, q)
 		})
@@ -155,15 +155,15 @@ func FuzzPeersHear(f *testing.F) {
 		if asks {
 			kind = nodeloop.KindQuestion
 		}
-		_ = p.hear("b", kind, data)
+		_ = p.receive("b", kind, data)
 		p.wait()
 	})
 }
 
-// The logbook returns every line that it still keeps, once and in order.
-func TestLogbook(t *testing.T) {
+// The log buffer returns every line that it still keeps, once and in order.
+func TestLogBuffer(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		b := newLogbook()
+		b := newLogBuffer()
 		n := rapid.IntRange(0, 3*keptLines/2).Draw(t, "lines")
 		for i := range n {
 			b.add(api.LogLine{Text: fmt.Sprint(i)})
@@ -194,8 +194,8 @@ func TestLogbook(t *testing.T) {
 }
 
 func TestLogFieldsOfGroups(t *testing.T) {
-	b := newLogbook()
-	log := slog.New(&bookHandler{book: b}).With("a", 1).WithGroup("g").With("b", 2)
+	b := newLogBuffer()
+	log := slog.New(&bufferHandler{logLines: b}).With("a", 1).WithGroup("g").With("b", 2)
 	log.Info("hello", "c", 3, slog.Group("h", "d", 4))
 	lines, _, _ := b.after(0, 1)
 	if got := fmt.Sprint(lines[0].Fields); got != "[{a 1} {g.b 2} {g.c 3} {g.h.d 4}]" {
@@ -207,22 +207,22 @@ func TestLogFieldsOfGroups(t *testing.T) {
 // that serves it.
 func TestCallsOfViewsWaitAndCancel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, b, _ := twoPeers(t.Context(), func(ctx context.Context, q *question) (*answer, error) {
+		a, b, _ := twoPeers(t.Context(), func(ctx context.Context, q *request) (*response, error) {
 			if q.Ask == askView {
 				<-ctx.Done()
 			}
-			return &answer{}, ctx.Err()
+			return &response{}, ctx.Err()
 		})
 		ctx, cancel := context.WithCancel(t.Context())
 		var group sync.WaitGroup
 		for range maxCalls {
-			group.Go(func() { _, _ = a.ask(ctx, "b", question{Ask: askView}) })
+			group.Go(func() { _, _ = a.ask(ctx, "b", request{Ask: askView}) })
 		}
-		time.Sleep(10 * askFor)
-		if _, err := a.ask(ctx, "b", question{Ask: askView}); err == nil || !strings.Contains(err.Error(), "busy") {
+		time.Sleep(10 * requestTimeout)
+		if _, err := a.ask(ctx, "b", request{Ask: askView}); err == nil || !strings.Contains(err.Error(), "busy") {
 			t.Errorf("one call too many: %v", err)
 		}
-		if _, err := a.ask(ctx, "b", question{Ask: askFile}); err != nil {
+		if _, err := a.ask(ctx, "b", request{Ask: askFile}); err != nil {
 			t.Error(err)
 		}
 		cancel()

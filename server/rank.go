@@ -34,15 +34,15 @@ const (
 	rankTick = 100 * time.Millisecond
 	// rankPoll is the interval at which it polls an archive that is unlikely to have changed.
 	rankPoll = time.Second
-	// strandedFor is how long a cluster may have no leader before it is abandoned.
-	strandedFor = 30 * time.Second
-	// hopelessFor replaces strandedFor for a cluster that cannot elect a leader.
-	hopelessFor = 1500 * time.Millisecond
+	// strandedTimeout is how long a cluster may have no leader before it is abandoned.
+	strandedTimeout = 30 * time.Second
+	// noQuorumTimeout replaces strandedTimeout for a cluster that cannot elect a leader.
+	noQuorumTimeout = 1500 * time.Millisecond
 	// storeWait is how long a leader tries to use the archive or the output before it gives up.
 	storeWait = 2 * time.Minute
-	// leaveFor is how long an exiting rank waits for each step, such as its removal from the
+	// leaveTimeout is how long an exiting rank waits for each step, such as its removal from the
 	// cluster.
-	leaveFor = 5 * time.Second
+	leaveTimeout = 5 * time.Second
 )
 
 // RankError reports that a rank cannot continue, although the run can: on another machine, or once
@@ -79,7 +79,7 @@ func RunRank(ctx context.Context, c Config, o session.Options, see func(job stri
 		default:
 		}
 	}
-	end, err := r.carryOut(ctx, o)
+	end, err := r.execute(ctx, o)
 	switch {
 	case end != nil:
 		return end.summary()
@@ -89,7 +89,7 @@ func RunRank(ctx context.Context, c Config, o session.Options, see func(job stri
 	return nil, err
 }
 
-func (r *rank) carryOut(ctx context.Context, o session.Options) (end *ending, err error) {
+func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err error) {
 	if r.config.Archive == "" {
 		return nil, usage.Errorf("--job needs --archive: a directory or s3:// URL that all ranks share, for checkpoints and results")
 	}
@@ -124,7 +124,7 @@ func (r *rank) carryOut(ctx context.Context, o session.Options) (end *ending, er
 	}
 	defer release()
 	for r.config.Dir = dir; end == nil && err == nil; {
-		end, err = r.live(ctx)
+		end, err = r.runNode(ctx)
 	}
 	return end, err
 }
@@ -151,13 +151,13 @@ func claimScratch(c Config) (dir string, release func(), err error) {
 		}()
 		select {
 		case <-removed:
-		case <-time.After(leaveFor): // the disk hangs
+		case <-time.After(leaveTimeout): // the disk hangs
 		}
 	}, nil
 }
 
-// live runs one node with an empty data directory. It returns nil, nil if the cluster is lost.
-func (r *rank) live(ctx context.Context) (*ending, error) {
+// runNode runs one node with an empty data directory. It returns nil, nil if the cluster is lost.
+func (r *rank) runNode(ctx context.Context) (*ending, error) {
 	if err := os.RemoveAll(r.config.Dir); err != nil {
 		return nil, &RankError{err}
 	}
@@ -169,7 +169,7 @@ func (r *rank) live(ctx context.Context) (*ending, error) {
 	n.group.Go(func() { r.lead(n.ctx, n) })
 
 	polled, shown := time.Time{}, time.Now()
-	lost := lostSince(n)
+	lost := watchClusterLoss(n)
 	for tick := time.Tick(rankTick); ; {
 		select {
 		case <-ctx.Done():
@@ -178,14 +178,14 @@ func (r *rank) live(ctx context.Context) (*ending, error) {
 			return r.leave(n)
 		case err := <-r.failed:
 			r.store.noteStop(stopNote("node %s could not go on: %v", n.Name(), err))
-			n.CloseWithin(leaveFor)
+			n.CloseWithin(leaveTimeout)
 			return nil, &RankError{err}
 		case <-tick:
 		}
 		state := n.machine.state.Load()
 		job := rankJob(state)
 		if job != nil && !r.store.isOwn(job) {
-			n.CloseWithin(leaveFor)
+			n.CloseWithin(leaveTimeout)
 			return nil, usage.Errorf("the other ranks run another scenario: give all of them the same --job, input files, seed, end and overrides")
 		}
 		leader, _ := n.cluster.Leader()
@@ -196,7 +196,7 @@ func (r *rank) live(ctx context.Context) (*ending, error) {
 				// Let the others learn that the job has ended, so that they do not count this node
 				// as lost.
 				time.Sleep(2 * rankTick)
-				n.CloseWithin(leaveFor)
+				n.CloseWithin(leaveTimeout)
 				return end, nil
 			}
 		}
@@ -218,7 +218,7 @@ func (r *rank) show(ctx context.Context, n *Node, job *control.Job) {
 	if job != nil {
 		ctx, cancel := context.WithTimeout(ctx, rankPoll)
 		defer cancel()
-		r.see(job.ID, backend{n}.far(ctx, job))
+		r.see(job.ID, backend{n}.progressOf(ctx, job))
 	} else if there := n.nodes.working(); there < r.config.JobNodes {
 		r.see("the run", api.Progress{Phase: control.Initialising, Reason: fmt.Sprintf("waiting for %d ranks, %d are there", r.config.JobNodes, there)})
 	}
@@ -234,9 +234,9 @@ func keepPort(address, used string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// lostSince returns a function that gives the reason to abandon the node's cluster, or "" if there
-// is none.
-func lostSince(n *Node) func() string {
+// watchClusterLoss returns a function that gives the reason to abandon the node's cluster, or "" if
+// there is none.
+func watchClusterLoss(n *Node) func() string {
 	led, hoped := time.Now(), time.Now()
 	return func() string {
 		stranded, hopeless := n.cluster.Stranded()
@@ -247,10 +247,10 @@ func lostSince(n *Node) func() string {
 			hoped = time.Now()
 		}
 		switch {
-		case time.Since(hoped) > hopelessFor:
+		case time.Since(hoped) > noQuorumTimeout:
 			return "had lost half of its voters or more"
-		case time.Since(led) > strandedFor:
-			return fmt.Sprintf("had no leader for %v", strandedFor)
+		case time.Since(led) > strandedTimeout:
+			return fmt.Sprintf("had no leader for %v", strandedTimeout)
 		}
 		return ""
 	}
@@ -272,7 +272,7 @@ func (r *rank) leave(n *Node) (*ending, error) {
 	// The leader may still need this node's files.
 	for job != nil && job.Phase.Ended() && ctx.Err() == nil {
 		if end, _ := r.store.ending(ctx, state.ID); end != nil {
-			n.CloseWithin(leaveFor)
+			n.CloseWithin(leaveTimeout)
 			return end, nil
 		}
 		if leader, _ := n.cluster.Leader(); leader == "" {
@@ -281,13 +281,13 @@ func (r *rank) leave(n *Node) (*ending, error) {
 		time.Sleep(rankTick)
 		job = rankJob(n.machine.state.Load())
 	}
-	ctx, cancel = context.WithTimeout(context.Background(), leaveFor)
+	ctx, cancel = context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
 	n.resign(ctx, fmt.Sprintf("node %s is shutting down", n.Name()))
 	if err := n.cluster.Leave(ctx); err != nil {
 		r.log.Info("leaving without the consent of the others", "reason", err)
 	}
-	n.CloseWithin(leaveFor)
+	n.CloseWithin(leaveTimeout)
 	return nil, r.stopped(safeUpTo(job))
 }
 

@@ -21,9 +21,9 @@ import (
 // replaced job follow it.
 const rankKey = "rank/"
 
-// mostAttempts limits the number of jobs that one cluster of ranks submits because of unreadable
+// maxSubmissions limits the number of jobs that one cluster of ranks submits because of unreadable
 // checkpoints.
-const mostAttempts = 5
+const maxSubmissions = 5
 
 // rankJob returns the last job that ranks have submitted, or nil.
 func rankJob(s *control.State) *control.Job {
@@ -79,10 +79,10 @@ func (r *rank) step(ctx context.Context, b backend) error {
 	if end, err := r.store.ending(ctx, state.ID); end != nil || err != nil {
 		return err
 	}
-	if job == nil || job.Unreadable && state.NextJob < mostAttempts {
+	if job == nil || job.Unreadable && state.NextJob < maxSubmissions {
 		return r.submit(ctx, b, state, job)
 	}
-	end, err := r.finish(ctx, b, shown(job))
+	end, err := r.finish(ctx, b, displayedJob(job))
 	if errors.Is(err, errResultsLost) {
 		r.log.Warn("the results were lost with their node; repeating the end of the run", "job", job.ID)
 		return r.submit(ctx, b, state, job)
@@ -132,7 +132,7 @@ func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending
 		return &ending{Failure: job.Reason}, nil
 	}
 	holder := b.holder(ctx, job.ID, logged)
-	if !b.nodes.there(holder) {
+	if !b.nodes.isAlive(holder) {
 		return nil, errResultsLost
 	}
 	if _, err := b.resultAt(ctx, holder, job.ID); err != nil {

@@ -28,8 +28,8 @@ import (
 
 // Names of what ranks store in the archive, in addition to one archived run per submitted job.
 const (
-	endingsFolder = "ranks/ended"
-	stopsFolder   = "ranks/stops"
+	endingsDir = "ranks/ended"
+	stopsDir   = "ranks/stops"
 	// finished is the name of the run's final ending. Other endings are named after their clusters.
 	finished     = "finished"
 	endingHeader = "simnode ending 1 "
@@ -107,7 +107,7 @@ func checkWritable(ctx context.Context, where, name string) error {
 		return err
 	}
 	defer a.Close()
-	return look(ctx, func(ctx context.Context) error {
+	return callWithShortTimeout(ctx, func(ctx context.Context) error {
 		key := ".probe-" + name
 		return cmp.Or(a.Put(ctx, key, strings.NewReader(""), 0), a.Delete(ctx, key))
 	})
@@ -124,20 +124,20 @@ func (s *rankStore) otherRun(how string) error {
 
 const otherScenario = "another scenario, input file, seed, end or model version"
 
-// look calls f with the timeout for archive calls that transfer little data.
-func look(ctx context.Context, f func(context.Context) error) error {
-	_, err := within(ctx, ArchiveTiming{}.withDefaults().Look, f)
+// callWithShortTimeout calls f with the timeout for archive calls that transfer little data.
+func callWithShortTimeout(ctx context.Context, f func(context.Context) error) error {
+	_, err := callWithTimeout(ctx, ArchiveTiming{}.withDefaults().Look, f)
 	return err
 }
 
 // ending returns the run's final ending, or else the ending of the given cluster, or else nil.
 func (s *rankStore) ending(ctx context.Context, cluster string) (*ending, error) {
 	var data bytes.Buffer
-	err := look(ctx, func(ctx context.Context) error {
-		all, err := s.List(ctx, endingsFolder)
+	err := callWithShortTimeout(ctx, func(ctx context.Context) error {
+		all, err := s.List(ctx, endingsDir)
 		for _, name := range []string{finished, cluster} {
 			if _, ok := all[name]; ok {
-				return s.Get(ctx, endingsFolder+"/"+name, &data)
+				return s.Get(ctx, endingsDir+"/"+name, &data)
 			}
 		}
 		return err
@@ -147,7 +147,7 @@ func (s *rankStore) ending(ctx context.Context, cluster string) (*ending, error)
 	}
 	e := new(ending)
 	if err := stored.Unseal(endingHeader, data.Bytes(), e); err != nil {
-		return nil, usage.Errorf("a file in %s/%s is damaged: %v; remove it to repeat the end of the run", s, endingsFolder, err)
+		return nil, usage.Errorf("a file in %s/%s is damaged: %v; remove it to repeat the end of the run", s, endingsDir, err)
 	}
 	if e.Hash != s.hash {
 		return nil, s.otherRun(otherScenario)
@@ -163,8 +163,8 @@ func (s *rankStore) end(ctx context.Context, cluster string, e *ending) error {
 	if err != nil {
 		return err
 	}
-	return look(ctx, func(ctx context.Context) error {
-		return s.Put(ctx, endingsFolder+"/"+cluster, bytes.NewReader(data), int64(len(data)))
+	return callWithShortTimeout(ctx, func(ctx context.Context) error {
+		return s.Put(ctx, endingsDir+"/"+cluster, bytes.NewReader(data), int64(len(data)))
 	})
 }
 
@@ -244,8 +244,8 @@ func (s *rankStore) prune(ctx context.Context, state *control.State, from string
 // may be exiting.
 func (s *rankStore) noteStop(note string) {
 	when, _, _ := strings.Cut(note, " ")
-	key := fmt.Sprintf("%s/%s-%s", stopsFolder, strings.ReplaceAll(when, ":", ""), s.name)
-	_, err := within(context.Background(), leaveFor, func(ctx context.Context) error {
+	key := fmt.Sprintf("%s/%s-%s", stopsDir, strings.ReplaceAll(when, ":", ""), s.name)
+	_, err := callWithTimeout(context.Background(), leaveTimeout, func(ctx context.Context) error {
 		return s.Put(ctx, key, strings.NewReader(note+"\n"), int64(len(note)+1))
 	})
 	if err != nil {
@@ -255,11 +255,11 @@ func (s *rankStore) noteStop(note string) {
 
 // stops returns the most recent stop notes, skipping those that cannot be read.
 func (s *rankStore) stops(ctx context.Context) (notes []string) {
-	all, _ := s.List(ctx, stopsFolder)
+	all, _ := s.List(ctx, stopsDir)
 	names := slices.Sorted(maps.Keys(all))
 	for _, name := range names[max(len(names)-control.KeptStops, 0):] {
 		var note strings.Builder
-		if all[name] <= control.MaxStop+1 && s.Get(ctx, stopsFolder+"/"+name, &note) == nil && note.Len() > 0 {
+		if all[name] <= control.MaxStop+1 && s.Get(ctx, stopsDir+"/"+name, &note) == nil && note.Len() > 0 {
 			notes = append(notes, strings.TrimSpace(note.String()))
 		}
 	}

@@ -228,7 +228,7 @@ func TestRanksOutliveTheirMajority(t *testing.T) {
 	r.finished("abc")
 }
 
-func TestRanksGoOnInOtherNumbers(t *testing.T) {
+func TestRunResumesOnDifferentNumberOfRanks(t *testing.T) {
 	r := newRanked(t)
 	for i, names := range []string{"abc", "d", "ef"} {
 		r.start(names, len(names))
@@ -245,7 +245,7 @@ func TestRanksGoOnInOtherNumbers(t *testing.T) {
 	r.finished("a")
 }
 
-func TestRanksPassOverDamagedCheckpoints(t *testing.T) {
+func TestRanksSkipDamagedCheckpoints(t *testing.T) {
 	r := newRanked(t)
 	r.options.Checkpoints.Keep = 1
 	r.start("a", 1)

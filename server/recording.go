@@ -19,11 +19,11 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// Watermarks of the recording's queue, in bytes. Backpressure starts above fullQueue and ends below
-// emptyQueue.
+// Watermarks of the recording's queue, in bytes. Backpressure starts above queueHighWater and ends
+// below queueLowWater.
 const (
-	fullQueue  = 32 << 20
-	emptyQueue = 4 << 20
+	queueHighWater = 32 << 20
+	queueLowWater  = 4 << 20
 )
 
 type workKind byte
@@ -54,7 +54,7 @@ type work struct {
 // members, writes them and produces the results. It has its own goroutine, so that a slow disk
 // delays only the run.
 type recording struct {
-	outside
+	executorHost
 	task     *task
 	recorder *record.Recorder
 	// dir is the directory of the recorded files.
@@ -64,13 +64,13 @@ type recording struct {
 	// reached is the latest floor received, as a sim.Time.
 	reached atomic.Int64
 
-	mu      sync.Mutex
-	more    *sync.Cond
-	queue   []work
-	bytes   int
-	crowded bool
-	over    bool
-	failure error
+	mu         sync.Mutex
+	more       *sync.Cond
+	queue      []work
+	bytes      int
+	backlogged bool
+	over       bool
+	failure    error
 
 	// Only the recording's goroutine uses the remaining fields.
 	frames []uint64
@@ -83,9 +83,9 @@ type recording struct {
 }
 
 // newRecording opens the files of a job in dir.
-func newRecording(o outside, s *task, dir string) (r *recording, err error) {
+func newRecording(o executorHost, s *task, dir string) (r *recording, err error) {
 	members, program := len(s.job.Members), s.plan.Program
-	r = &recording{outside: o, task: s, dir: dir, frames: make([]uint64, members), ended: make([]bool, members), given: make([]bool, members)}
+	r = &recording{executorHost: o, task: s, dir: dir, frames: make([]uint64, members), ended: make([]bool, members), given: make([]bool, members)}
 	r.more = sync.NewCond(&r.mu)
 	options := s.plan.RecordOptions(dir, !s.job.Unsaved())
 	options.Resumable = true // any job may be handed over
@@ -105,7 +105,7 @@ func (r *recording) put(w work) {
 	}
 	r.queue = append(r.queue, w)
 	r.bytes += len(w.data)
-	r.crowded = r.crowded || r.bytes > fullQueue
+	r.backlogged = r.backlogged || r.bytes > queueHighWater
 	r.more.Signal()
 }
 
@@ -113,7 +113,7 @@ func (r *recording) put(w work) {
 func (r *recording) full() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.crowded
+	return r.backlogged
 }
 
 // finish notifies the recording that the run has ended at the given time.
@@ -128,8 +128,8 @@ func (r *recording) run() {
 	defer r.startWallClock()()
 	var data []byte
 	err := guard("the recording", func() (err error) {
-		data, err = r.workOff()
-		return ofNode(err)
+		data, err = r.processQueue()
+		return asNodeError(err)
 	})
 	if err == nil {
 		r.input(control.Recording{Epoch: r.task.job.Epoch, Result: data})
@@ -145,9 +145,9 @@ func (r *recording) run() {
 	r.input(control.Recording{Epoch: r.task.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, &unable)})
 }
 
-// ofNode marks a recording error as specific to this node, since another node has another disk. An
-// observation that cannot be recorded is the model's error, and would fail on any node.
-func ofNode(err error) error {
+// asNodeError marks a recording error as specific to this node, since another node has another
+// disk. An observation that cannot be recorded is the model's error, and would fail on any node.
+func asNodeError(err error) error {
 	var bad *record.ObservationError
 	if err == nil || errors.Is(err, errDropped) || errors.As(err, &bad) {
 		return err
@@ -170,8 +170,8 @@ func (r *recording) failed() error {
 	return r.failure
 }
 
-// workOff processes queued work until the result is complete, and returns the result.
-func (r *recording) workOff() ([]byte, error) {
+// processQueue processes queued work until the result is complete, and returns the result.
+func (r *recording) processQueue() ([]byte, error) {
 	for {
 		list, err := r.take()
 		if err != nil {
@@ -203,13 +203,14 @@ func (r *recording) take() ([]work, error) {
 	return list, nil
 }
 
-// done subtracts n processed bytes from the queue's size, and ends backpressure below emptyQueue.
+// done subtracts n processed bytes from the queue's size, and ends backpressure below
+// queueLowWater.
 func (r *recording) done(n int) {
 	r.mu.Lock()
 	r.bytes -= n
-	free := r.crowded && r.bytes < emptyQueue
+	free := r.backlogged && r.bytes < queueLowWater
 	if free {
-		r.crowded = false
+		r.backlogged = false
 	}
 	r.mu.Unlock()
 	if free {
@@ -364,7 +365,7 @@ func (r *recording) keep(s *summary.Summary, load *loadReading, failure error) (
 		}
 	}
 	res := &result{
-		Recorder: r.self, Files: files, Reached: min(r.end.at, r.task.plan.Program.End), End: planned(r.task.plan.Program), Wall: r.task.clock.Elapsed(),
+		Recorder: r.self, Files: files, Reached: min(r.end.at, r.task.plan.Program.End), End: plannedEnd(r.task.plan.Program), Wall: r.task.clock.Elapsed(),
 		Load: load,
 	}
 	if failure != nil {
@@ -382,7 +383,7 @@ func (r *recording) keep(s *summary.Summary, load *loadReading, failure error) (
 		return nil, err
 	}
 	data, err := json.Marshal(res)
-	if err == nil && len(data) > largestInLog {
+	if err == nil && len(data) > maxLoggedResultBytes {
 		res.Summary = ""
 		data, err = json.Marshal(res)
 	}

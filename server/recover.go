@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// logFolder is the subdirectory of the data directory that belongs to package cluster.
-const logFolder = "log"
+// logDir is the subdirectory of the data directory that belongs to package cluster.
+const logDir = "log"
 
 // Recover runs [cluster.Recover] on the data directory of a stopped node, and also returns the jobs
 // in its log.
@@ -18,7 +18,7 @@ func Recover(dir string, dryRun bool) (cluster.Survivor, []*control.Job, error) 
 		return cluster.Survivor{}, nil, fmt.Errorf("cannot recover from %s: %w", dir, err)
 	}
 	m := newMachine(func(*control.State) {})
-	s, err := cluster.Recover(filepath.Join(dir, logFolder), recovered{m}, dryRun)
+	s, err := cluster.Recover(filepath.Join(dir, logDir), recovered{m}, dryRun)
 	if err != nil {
 		return s, nil, fmt.Errorf("cannot recover from %s: %w", dir, err)
 	}

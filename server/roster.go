@@ -40,8 +40,8 @@ func (r *roster) names() (list []string) {
 	return list
 }
 
-// there reports whether the named node is alive and not leaving.
-func (r *roster) there(name string) bool {
+// isAlive reports whether the named node is alive and not leaving.
+func (r *roster) isAlive(name string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.ContainsFunc(r.nodes, func(n control.Node) bool { return n.Name == name && n.Alive && !n.Leaving })

@@ -16,8 +16,8 @@ type sample struct {
 	n  uint64
 }
 
-// sampleFor is the minimum time between two retained samples.
-const sampleFor = 500 * time.Millisecond
+// sampleInterval is the minimum time between two retained samples.
+const sampleInterval = 500 * time.Millisecond
 
 // rate takes a reading n of the counter, and returns the counter's rate per second.
 func (s *sampler) rate(job string, n uint64, at time.Time) float64 {
@@ -29,7 +29,7 @@ func (s *sampler) rate(job string, n uint64, at time.Time) float64 {
 	if span > 0 {
 		rate = float64(n-s.old.n) / span.Seconds()
 	}
-	if at.Sub(s.new.at) >= sampleFor {
+	if at.Sub(s.new.at) >= sampleInterval {
 		s.old, s.new = s.new, sample{at, n}
 	}
 	return rate
@@ -43,13 +43,13 @@ type cache struct {
 	p   *progress
 }
 
-// cachedFor is how long cached progress is valid.
-const cachedFor = watchEvery / 2
+// cacheTTL is how long cached progress is valid.
+const cacheTTL = watchEvery / 2
 
 func (c *cache) get(job string, ask func() *progress) *progress {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.job == job && time.Since(c.at) < cachedFor {
+	if c.job == job && time.Since(c.at) < cacheTTL {
 		return c.p
 	}
 	p := ask()

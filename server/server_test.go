@@ -218,7 +218,7 @@ func local(t testing.TB, path string, spec control.Spec) (outcome, error) {
 			o.summary = nil
 		}
 	}
-	names, err := complete(dir)
+	names, err := completeFiles(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -390,7 +390,7 @@ func reach(t testing.TB, c *api.Client, job string, at sim.Time) {
 const slowly = "model: probe\nend: 20 s\nparams: {mode: slow, pause: 2000}\nrecord: {level: raw}\n"
 
 // Leadership changes repeatedly among nodes that own regions.
-func TestFault2CoordinatorStepsDown(t *testing.T) {
+func TestLeaderChangesKeepResults(t *testing.T) {
 	path := file(t, slowly)
 	want, err := local(t, path, control.Spec{Set: []string{"params.pause=0"}})
 	if err != nil {
@@ -416,7 +416,7 @@ func TestFault2CoordinatorStepsDown(t *testing.T) {
 	same(t, fetch(t, c, job), want)
 	took := uint64(0)
 	for _, n := range nodes {
-		took += n.loop.shown.Load().coordCounts.Takeovers
+		took += n.loop.published.Load().coordCounts.Takeovers
 	}
 	if took == 0 {
 		t.Error("no coordinator took the job over")
@@ -498,7 +498,7 @@ func TestShutdownOfAMember(t *testing.T) {
 // A job that takes checkpoints survives the loss of any member, including the recorder and the
 // coordinator. It resumes from the last checkpoint, and gives the digest and files of an
 // undisturbed run.
-func TestFault1LostMember(t *testing.T) {
+func TestRecoveryAfterAnyMemberIsLost(t *testing.T) {
 	t.Parallel()
 	path := file(t, slowly)
 	want, err := local(t, path, control.Spec{Set: []string{"params.pause=0"}})
@@ -588,7 +588,7 @@ func TestRestartKeepsResults(t *testing.T) {
 }
 
 // A run directory is refused as a node's data directory.
-func TestFolderOfRunIsRefused(t *testing.T) {
+func TestRunDirectoryIsRefused(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"settings", "scenario"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(name), 0o600); err != nil {
@@ -736,7 +736,7 @@ func TestMetrics(t *testing.T) {
 func TestPrune(t *testing.T) {
 	s := store{t.TempDir()}
 	for _, name := range []string{"job-1", "job-2", "job-3", "job-07", "notes"} {
-		if err := os.MkdirAll(filepath.Join(s.dir, "jobs", name, filesFolder), 0o700); err != nil {
+		if err := os.MkdirAll(filepath.Join(s.dir, "jobs", name, filesDir), 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -788,7 +788,7 @@ func TestStoreOpensWhatIsListed(t *testing.T) {
 }
 
 // A command that no coordinator accepts times out, with the reason.
-func TestOrderWithoutCoordinator(t *testing.T) {
+func TestCommandWithoutCoordinator(t *testing.T) {
 	n := testNode(t, "a", func(c *Config) { c.Expected, c.OrderFor = 3, 300*time.Millisecond })
 	c := client(t, n)
 	_, err := c.Submit(t.Context(), api.Submission{Bundle: packed(t, file(t, "model: probe\n"))})

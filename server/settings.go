@@ -110,8 +110,8 @@ func Gather(flags map[string]string, env func(string) (string, bool), file strin
 	return s, err
 }
 
-// fault returns an error about the value, prefixed with its source.
-func (g given) fault(format string, args ...any) error {
+// errorf returns an error about the value, prefixed with its source.
+func (g given) errorf(format string, args ...any) error {
 	return fmt.Errorf("%s: %s", g.from, fmt.Sprintf(format, args...))
 }
 

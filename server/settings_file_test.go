@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/cluster/certs"
 )
 
-func TestFilesSavedOnWindowsInTheHomeFolder(t *testing.T) {
+func TestFilesSavedOnWindowsInTheHomeDirectory(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("HOME", home)
 	check := func(err error) {

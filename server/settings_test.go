@@ -106,7 +106,7 @@ func TestDefaults(t *testing.T) {
 }
 
 // All invalid settings are reported together, each with its source. Secrets are not repeated.
-func TestFaultsNameTheirSource(t *testing.T) {
+func TestSettingErrorsNameTheirSource(t *testing.T) {
 	_, err := configOf(t, map[string]string{"workers": "many", "grace": "-1s", "archive": "ftp://x", "name": "archive"}, environment("SIMNODE_ROLE", "chief", EnvGossipKey, "not-a-secret-key"), "# file\n\napi: nowhere\nbind: 192.0.2.1:99999\n")
 	if err == nil {
 		t.Fatal("it was taken")

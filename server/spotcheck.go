@@ -14,14 +14,14 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// mostSampled is the largest number of entities for which one of several nodes takes a sample. A
-// sample runs the whole scenario, and a node may have memory only for its share.
-const mostSampled = 500_000
+// maxSampledEntities is the largest number of entities for which one of several nodes takes a
+// sample. A sample runs the whole scenario, and a node may have memory only for its share.
+const maxSampledEntities = 500_000
 
 // sampleOn runs Plan.SpotCheck on a node of a job with the given number of nodes, subject to
-// mostSampled. It returns the sample to store.
+// maxSampledEntities. It returns the sample to store.
 func sampleOn(ctx context.Context, nodes int, p *session.Plan, was *spotcheck.Sample) (s *spotcheck.Sample, note string, err error) {
-	if nodes > 1 && len(p.Program.EntityKind) > mostSampled && (was == nil || was.At == 0) {
+	if nodes > 1 && len(p.Program.EntityKind) > maxSampledEntities && (was == nil || was.At == 0) {
 		if was != nil && !was.IsOwn() {
 			note, err = was.Compare(nil, false)
 		}
@@ -52,7 +52,7 @@ func (e *executor) spotCheck(s *task) (*spotcheck.Sample, error) {
 // startingPoint returns what this node can learn about the checkpoint that a task resumes from. A
 // node that has just joined knows nothing, unless it reads from the archive.
 func (e *executor) startingPoint(s *task) saved.Point {
-	c := restoring(s.job)
+	c := restoreCheckpoint(s.job)
 	if c == nil {
 		return saved.Point{}
 	}
@@ -73,7 +73,7 @@ func (e *executor) startingPoint(s *task) saved.Point {
 				return err
 			})
 		default:
-			if store, err := s.keeper.Open(); err == nil {
+			if store, err := s.replicaStore.Open(); err == nil {
 				if m, err = store.Manifest(c.Number); err != nil {
 					m = store.Latest()
 				}

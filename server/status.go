@@ -19,7 +19,7 @@ func (b backend) Progress(id string) (api.Progress, bool) {
 	if job == nil {
 		return api.Progress{}, false
 	}
-	p := b.far(ctx, job)
+	p := b.progressOf(ctx, job)
 	if len(job.Owner) > 0 {
 		p.Load = describeLoad(job, b.readLoad(ctx, job))
 	}
@@ -77,7 +77,7 @@ func (b backend) readLoad(ctx context.Context, job *control.Job) *loadReading {
 			return r.Load
 		}
 	case !job.Away && job.Phase != control.Suspended:
-		if p, _ := b.asked.progress(ctx, job.ID); p != nil {
+		if p, _ := b.progressSource.progress(ctx, job.ID); p != nil {
 			return p.Load
 		}
 	}

@@ -50,10 +50,10 @@ type result struct {
 }
 
 const (
-	resultFile  = "result.json"
-	filesFolder = "files"
-	// largestInLog is the size in bytes above which a result is logged without its summary.
-	largestInLog = control.MaxResult / 4
+	resultFile = "result.json"
+	filesDir   = "files"
+	// maxLoggedResultBytes is the size in bytes above which a result is logged without its summary.
+	maxLoggedResultBytes = control.MaxResult / 4
 )
 
 func (s store) job(id string) (string, error) {
@@ -64,7 +64,7 @@ func (s store) job(id string) (string, error) {
 }
 
 // filesOf returns the subdirectory of a job's directory that holds its result files.
-func filesOf(dir string) string { return filepath.Join(dir, filesFolder) }
+func filesOf(dir string) string { return filepath.Join(dir, filesDir) }
 
 // create makes an empty directory for a job's files. It removes any existing one, which is left
 // over from an earlier cluster or attempt.
@@ -114,7 +114,7 @@ func (s store) files(id string, sum *summary.Summary) (list []api.File, err erro
 	var names []string
 	if sum != nil {
 		names = sum.Outputs
-	} else if names, err = complete(filesOf(dir)); err != nil {
+	} else if names, err = completeFiles(filesOf(dir)); err != nil {
 		return nil, err
 	}
 	for _, name := range names {
@@ -127,8 +127,8 @@ func (s store) files(id string, sum *summary.Summary) (list []api.File, err erro
 	return list, nil
 }
 
-// complete lists the regular files in dir that are not partial, sorted by name.
-func complete(dir string) (names []string, err error) {
+// completeFiles lists the regular files in dir that are not partial, sorted by name.
+func completeFiles(dir string) (names []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err

@@ -25,8 +25,8 @@ import (
 // counts it once.
 
 const (
-	// sweepFolder is the subdirectory of the data directory that holds the leader's ledger.
-	sweepFolder = "sweep"
+	// sweepDir is the subdirectory of the data directory that holds the leader's ledger.
+	sweepDir = "sweep"
 	// sweepTick is the interval at which the nodes and the job are polled.
 	sweepTick = 50 * time.Millisecond
 	// parallelPoints is the minimum number of points in progress, which leaves work for nodes that
@@ -77,7 +77,7 @@ func (w *sweeper) beginTerm() {
 // run drives sweeps during each term of leadership, until the node stops.
 func (w *sweeper) run() {
 	// A killed process may have left a ledger, which is never read.
-	_ = os.RemoveAll(filepath.Join(w.config.Dir, sweepFolder))
+	_ = os.RemoveAll(filepath.Join(w.config.Dir, sweepDir))
 	for {
 		select {
 		case term := <-w.terms:
@@ -90,27 +90,27 @@ func (w *sweeper) run() {
 
 func (w *sweeper) serveTerm(ctx context.Context) {
 	for ctx.Err() == nil {
-		state, news := w.machine.watch()
+		state, updated := w.machine.watch()
 		var again <-chan time.Time
 		if job := state.Current(); job != nil && job.Spec.Sweep {
 			if job.Phase != control.Initialising {
-				w.conduct(ctx, job)
+				w.runToEnd(ctx, job)
 			} else if w.nodes.working() >= cmp.Or(job.Spec.Nodes, w.config.JobNodes) {
 				// A failed command is retried in the next round.
-				_ = w.order(ctx, control.Command{Sweep: &control.Sweep{Job: job.ID}})
+				_ = w.commitCommand(ctx, control.Command{Sweep: &control.Sweep{Job: job.ID}})
 			}
 			again = time.After(sweepTick)
 		}
 		select {
-		case <-news:
+		case <-updated:
 		case <-again:
 		case <-ctx.Done():
 		}
 	}
 }
 
-// conduct runs a sweep and logs its end, unless the job ends otherwise or ctx is done first.
-func (w *sweeper) conduct(ctx context.Context, job *control.Job) {
+// runToEnd runs a sweep and logs its end, unless the job ends otherwise or ctx is done first.
+func (w *sweeper) runToEnd(ctx context.Context, job *control.Job) {
 	ctx, cancel := w.whileLive(ctx, job.ID)
 	defer cancel()
 	defer w.current.Store(nil)
@@ -135,7 +135,7 @@ func (w *sweeper) conduct(ctx context.Context, job *control.Job) {
 	if stopped && w.drain.started() { // the next leader would not know of the stop
 		end.Result = nil
 	}
-	if ctx.Err() == nil && w.order(ctx, control.Command{End: end}) == nil {
+	if ctx.Err() == nil && w.commitCommand(ctx, control.Command{End: end}) == nil {
 		w.log.Info("sweep ended", "job", job.ID, "phase", end.Phase)
 	}
 }
@@ -147,7 +147,7 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	if err != nil {
 		return nil, err
 	}
-	dir := filepath.Join(w.config.Dir, sweepFolder)
+	dir := filepath.Join(w.config.Dir, sweepDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -169,10 +169,10 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	var group sync.WaitGroup
 	defer group.Wait()
 	defer cancel(nil)
-	group.Go(func() { d.employ(driving) })
+	group.Go(func() { d.feedNodes(driving) })
 	group.Go(func() {
 		err := ledger.replicate(driving, func(batch []byte) error {
-			return w.order(driving, control.Command{Sweep: &control.Sweep{Job: job.ID, Rows: batch}})
+			return w.commitCommand(driving, control.Command{Sweep: &control.Sweep{Job: job.ID, Rows: batch}})
 		})
 		if driving.Err() == nil {
 			w.log.Warn("further runs are kept on this node only; a new coordinator would repeat them", "job", job.ID, "reason", err)
@@ -199,7 +199,7 @@ func (b backend) stopSweep(ctx context.Context, id string) bool {
 	if job := b.job(id); job == nil || !job.Spec.Sweep {
 		return false
 	}
-	if a, err := b.askLeader(ctx, question{Ask: askStopSweep, Job: id}); err != nil || !a.Steered {
+	if a, err := b.askLeader(ctx, request{Ask: askStopSweep, Job: id}); err != nil || !a.Steered {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, stopWait)
@@ -211,9 +211,9 @@ func (b backend) stopSweep(ctx context.Context, id string) bool {
 }
 
 // serveStop stops the sweep that this node drives. The response says whether it is about to end.
-func (w *sweeper) serveStop(id string) *answer {
+func (w *sweeper) serveStop(id string) *response {
 	r := w.current.Load()
-	return &answer{Steered: r != nil && r.job.ID == id && time.Since(r.stop()) < stopGrace}
+	return &response{Steered: r != nil && r.job.ID == id && time.Since(r.stop()) < stopGrace}
 }
 
 func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
@@ -235,7 +235,7 @@ func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
 	}
 	path := filepath.Join(dir, summary.File)
 	// Clients read a larger summary from its file.
-	if info, err := os.Stat(path); err == nil && info.Size() < largestInLog/2 {
+	if info, err := os.Stat(path); err == nil && info.Size() < maxLoggedResultBytes/2 {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return nil, err
@@ -279,12 +279,12 @@ func (n *Node) whileLive(ctx context.Context, id string) (context.Context, conte
 	go func() {
 		defer cancel()
 		for ctx.Err() == nil {
-			state, news := n.machine.watch()
+			state, updated := n.machine.watch()
 			if job := state.Job(id); job == nil || job.Phase.Ended() {
 				return
 			}
 			select {
-			case <-news:
+			case <-updated:
 			case <-ctx.Done():
 			}
 		}

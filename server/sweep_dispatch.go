@@ -88,27 +88,27 @@ func (d *dispatcher) allWorkers() (n int) {
 	return n
 }
 
-// employ feeds every node that can work, until ctx is done.
-func (d *dispatcher) employ(ctx context.Context) {
+// feedNodes feeds every node that can work, until ctx is done.
+func (d *dispatcher) feedNodes(ctx context.Context) {
 	var group sync.WaitGroup
 	defer group.Wait()
-	employed := map[control.Node]context.CancelFunc{}
+	feeding := map[control.Node]context.CancelFunc{}
 	for more := true; more; more = sleep(ctx, sweepTick) {
 		takers := d.takers()
-		for node, dismiss := range employed {
+		for node, stopFeeding := range feeding {
 			if !slices.Contains(takers, node) {
 				d.log.Info("a node left the sweep", "job", d.job.ID, "node", node.Name)
-				dismiss()
-				delete(employed, node)
+				stopFeeding()
+				delete(feeding, node)
 			}
 		}
 		for _, node := range takers {
-			if employed[node] != nil {
+			if feeding[node] != nil {
 				continue
 			}
 			d.log.Info("a node joined the sweep", "job", d.job.ID, "node", node.Name)
-			ctx, dismiss := context.WithCancel(ctx)
-			employed[node] = dismiss
+			ctx, stopFeeding := context.WithCancel(ctx)
+			feeding[node] = stopFeeding
 			group.Go(func() {
 				for err := d.feed(ctx, node); ctx.Err() == nil; err = d.feed(ctx, node) {
 					d.noteProblem(node.Name, err.Error())
@@ -133,7 +133,7 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		var queued <-chan struct{}
 		b.Runs, queued = d.handOut(held, workers, depth)
 		began, before := time.Now(), len(held)
-		a, err := d.send(ctx, node, question{Ask: askBlock, Job: d.job.ID, Block: b})
+		a, err := d.send(ctx, node, request{Ask: askBlock, Job: d.job.ID, Block: b})
 		if err == nil {
 			err = d.collect(held, a.Data)
 		}
@@ -151,7 +151,7 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		if before == 0 {
 			select {
 			case <-queued:
-			case <-time.After(crewPoll):
+			case <-time.After(blockWait):
 			case <-ctx.Done():
 			}
 		}
@@ -159,12 +159,12 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 	return ctx.Err()
 }
 
-func (d *dispatcher) send(ctx context.Context, node control.Node, q question) (*answer, error) {
+func (d *dispatcher) send(ctx context.Context, node control.Node, q request) (*response, error) {
 	if node.Name == d.config.Name {
 		return d.serve(ctx, &q)
 	}
 	// A link drops what was sent before it reached a restarted node.
-	linking, cancel := context.WithTimeout(ctx, askFor)
+	linking, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	for d.cluster.Boot(node.Name) != node.Boot && sleep(linking, sweepTick) {
 	}

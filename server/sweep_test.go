@@ -146,7 +146,7 @@ func TestSweepLosesANode(t *testing.T) {
 			g.advance(nodes[0])
 			i := (g.driver(nodes, func(sweep.Progress) bool { return true }) + offset) % 3
 			eventually(g.T, "the victim to hold a run", func() bool {
-				c := &nodes[i].crews
+				c := &nodes[i].currentWorkers
 				c.mu.Lock()
 				defer c.mu.Unlock()
 				return c.current != nil && c.current.held > 0

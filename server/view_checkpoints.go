@@ -13,8 +13,9 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// chunksInAnswer is the size in bytes at which a response takes no further checkpoint chunks.
-const chunksInAnswer = 8 << 20
+// maxChunkBytesPerResponse is the size in bytes at which a response takes no further checkpoint
+// chunks.
+const maxChunkBytesPerResponse = 8 << 20
 
 // checkpoints is view.Source.Checkpoints.
 func (j *viewedJob) checkpoints(context.Context) (list []view.Checkpoint, _ error) {
@@ -63,11 +64,11 @@ func (j *viewedJob) findPart(ctx context.Context, c *control.Checkpoint, i int) 
 		holders = append(holders, part.Partner)
 	}
 	// Try the partner first, because a request to a dead node takes long to fail.
-	if !j.node.nodes.there(part.Member) {
+	if !j.node.nodes.isAlive(part.Member) {
 		slices.Reverse(holders)
 	}
 	for _, name := range holders {
-		store = farStore{ctx, j.node, name, j.id}
+		store = remoteStore{ctx, j.node, name, j.id}
 		if p, err = saved.CommittedPart(store, c.Number, i, part.Root); err == nil {
 			break
 		}
@@ -75,16 +76,16 @@ func (j *viewedJob) findPart(ctx context.Context, c *control.Checkpoint, i int) 
 	return p, store, err
 }
 
-// farStore is a saved.PartReader that reads a job's checkpoints from a node.
-type farStore struct {
+// remoteStore is a saved.PartReader that reads a job's checkpoints from a node.
+type remoteStore struct {
 	ctx         context.Context
 	node        *Node
 	holder, job string
 }
 
 // Part implements saved.PartReader.
-func (s farStore) Part(number uint64, part int) (*checkpoint.Part, error) {
-	a, err := s.node.askNode(s.ctx, s.holder, question{Ask: askPart, Job: s.job, Number: number, Part: part})
+func (s remoteStore) Part(number uint64, part int) (*checkpoint.Part, error) {
+	a, err := s.node.askNode(s.ctx, s.holder, request{Ask: askPart, Job: s.job, Number: number, Part: part})
 	if err != nil {
 		return nil, err
 	}
@@ -95,8 +96,8 @@ func (s farStore) Part(number uint64, part int) (*checkpoint.Part, error) {
 }
 
 // Read implements saved.PartReader.
-func (s farStore) Read(number uint64, part, region int, yield func(number uint64, kind byte, data []byte) error) error {
-	for q := (question{Ask: askChunks, Job: s.job, Number: number, Part: part, Region: region}); ; {
+func (s remoteStore) Read(number uint64, part, region int, yield func(number uint64, kind byte, data []byte) error) error {
+	for q := (request{Ask: askChunks, Job: s.job, Number: number, Part: part, Region: region}); ; {
 		a, err := s.node.askNode(s.ctx, s.holder, q)
 		if err != nil {
 			return err
@@ -113,8 +114,8 @@ func (s farStore) Read(number uint64, part, region int, yield func(number uint64
 }
 
 // stored serves askPart and askChunks.
-func (e *executor) stored(q *question) (*answer, error) {
-	k := e.keeper.Load()
+func (e *executor) stored(q *request) (*response, error) {
+	k := e.replicaStore.Load()
 	if k == nil || k.Job() != q.Job {
 		return nil, api.Errorf(api.NotFound, "node %s has no checkpoints of %s open", e.self, q.Job)
 	}
@@ -122,7 +123,7 @@ func (e *executor) stored(q *question) (*answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := &answer{}
+	a := &response{}
 	if q.Ask == askPart {
 		a.Part, err = store.Part(q.Number, q.Part)
 		return a, err
@@ -132,7 +133,7 @@ func (e *executor) stored(q *question) (*answer, error) {
 		if skip--; skip >= 0 {
 			return nil
 		}
-		if a.More = size >= chunksInAnswer; a.More {
+		if a.More = size >= maxChunkBytesPerResponse; a.More {
 			return errors.New("the answer is full")
 		}
 		size += len(data)

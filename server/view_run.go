@@ -22,8 +22,8 @@ const (
 	// readyWithin is how long a look waits for a job that is being set up or recovered, and
 	// readyEvery is its polling interval.
 	readyWithin, readyEvery = 3 * time.Second, 5 * time.Millisecond
-	// mostLooks is the maximum number of attempts at a look that cuts keep disturbing.
-	mostLooks = 5
+	// maxLookAttempts is the maximum number of attempts at a look that cuts keep disturbing.
+	maxLookAttempts = 5
 )
 
 // viewedJob implements view.Run for a job, on the leader.
@@ -91,7 +91,7 @@ func (j *viewedJob) lastStatus(job *control.Job) view.Status {
 			s.Digest, _ = strconv.ParseUint(told.Digest, 16, 64)
 		}
 	}
-	if seen := shown(job); seen.Phase == control.Failed {
+	if seen := displayedJob(job); seen.Phase == control.Failed {
 		s.Failure = seen.Reason
 	}
 	if job.Phase.Ended() {
@@ -135,7 +135,7 @@ func (j *viewedJob) Continue(context.Context) error {
 
 // move changes the job's phase. A conflict with a concurrent change is not an error.
 func (j *viewedJob) move(to control.Phase) error {
-	_, err := backend{j.node}.order(j.life, control.Command{Move: &control.Move{Job: j.id, To: to}})
+	_, err := backend{j.node}.commitCommand(j.life, control.Command{Move: &control.Move{Job: j.id, To: to}})
 	if e, ok := errors.AsType[*api.Error](err); ok && e.Kind == api.Conflict {
 		return nil
 	}
@@ -180,7 +180,7 @@ func (j *viewedJob) ask(ctx context.Context, do func(*control.Job, control.Posit
 // cut between their answers is seen twice or not at all. Such a look is repeated, except for a
 // frame of a running job, which the next frame replaces anyway.
 func (j *viewedJob) Look(ctx context.Context, q node.Question) (a *node.Answer, err error) {
-	for range mostLooks {
+	for range maxLookAttempts {
 		var again bool
 		err = j.ask(ctx, func(job *control.Job, before control.Position) (err error) {
 			if a, err = j.lookAtMembers(ctx, job, q); err != nil {
@@ -199,11 +199,11 @@ func (j *viewedJob) Look(ctx context.Context, q node.Question) (a *node.Answer, 
 }
 
 func (j *viewedJob) lookAtMembers(ctx context.Context, job *control.Job, q node.Question) (*node.Answer, error) {
-	answers, errs := make([]*answer, len(job.Members)), make([]error, len(job.Members))
+	answers, errs := make([]*response, len(job.Members)), make([]error, len(job.Members))
 	var group sync.WaitGroup
 	for i, name := range job.Members {
 		group.Go(func() {
-			answers[i], errs[i] = j.node.askNode(ctx, name, question{Ask: askLook, Job: j.id, Epoch: job.Epoch, Look: &q})
+			answers[i], errs[i] = j.node.askNode(ctx, name, request{Ask: askLook, Job: j.id, Epoch: job.Epoch, Look: &q})
 		})
 	}
 	group.Wait()
@@ -223,7 +223,7 @@ func (j *viewedJob) lookAtMembers(ctx context.Context, job *control.Job, q node.
 // records is view.Source.Records.
 func (j *viewedJob) records(ctx context.Context, q record.Query) (g *record.Glance, err error) {
 	err = j.ask(ctx, func(job *control.Job, _ control.Position) error {
-		a, err := j.node.askNode(ctx, job.Members[job.Recorder], question{Ask: askGlance, Job: j.id, Epoch: job.Epoch, Glance: &q})
+		a, err := j.node.askNode(ctx, job.Members[job.Recorder], request{Ask: askGlance, Job: j.id, Epoch: job.Epoch, Glance: &q})
 		if err != nil {
 			return err
 		}
@@ -241,15 +241,15 @@ func (e *executor) notHere(job string) error {
 }
 
 // asked returns the task that a request refers to, or nil unless that task is ready.
-func (e *executor) asked(q *question) *task {
-	if s := e.shown.Load(); s != nil && s.job.ID == q.Job && s.job.Epoch == q.Epoch && s.ready.Load() {
+func (e *executor) asked(q *request) *task {
+	if s := e.published.Load(); s != nil && s.job.ID == q.Job && s.job.Epoch == q.Epoch && s.ready.Load() {
 		return s
 	}
 	return nil
 }
 
 // look serves a look at this member's regions.
-func (e *executor) look(ctx context.Context, q *question) (*answer, error) {
+func (e *executor) look(ctx context.Context, q *request) (*response, error) {
 	if q.Look == nil {
 		return nil, errIncomplete
 	}
@@ -257,7 +257,7 @@ func (e *executor) look(ctx context.Context, q *question) (*answer, error) {
 	if s == nil {
 		return nil, e.notHere(q.Job)
 	}
-	a, done := &answer{}, make(chan error, 1)
+	a, done := &response{}, make(chan error, 1)
 	go func() { // Look blocks until a cut ends or the task is dropped
 		done <- guard("a label or derived attribute of the model", func() (err error) {
 			a.Look, err = s.part.Look(*q.Look)
@@ -278,7 +278,7 @@ func (e *executor) look(ctx context.Context, q *question) (*answer, error) {
 }
 
 // glance serves a query of the recording. The response is empty unless this member is the recorder.
-func (e *executor) glance(q *question) (*answer, error) {
+func (e *executor) glance(q *request) (*response, error) {
 	s := e.asked(q)
 	switch {
 	case q.Glance == nil:
@@ -286,7 +286,7 @@ func (e *executor) glance(q *question) (*answer, error) {
 	case s == nil:
 		return nil, e.notHere(q.Job)
 	case s.recording == nil:
-		return &answer{}, nil
+		return &response{}, nil
 	}
-	return &answer{Glance: s.recording.recorder.Glance(*q.Glance)}, nil
+	return &response{Glance: s.recording.recorder.Glance(*q.Glance)}, nil
 }

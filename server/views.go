@@ -14,11 +14,11 @@ import (
 )
 
 const (
-	// mostViewers is the maximum number of jobs that are viewed at once.
-	mostViewers = 3
-	// mostReplayed is the maximum number of entities in a replay. With mostViewers, it bounds the
-	// memory that views take on the leader.
-	mostReplayed = 2_000_000
+	// maxViewers is the maximum number of jobs that are viewed at once.
+	maxViewers = 3
+	// maxReplayEntities is the maximum number of entities in a replay. With maxViewers, it bounds
+	// the memory that views take on the leader.
+	maxReplayEntities = 2_000_000
 	// viewerIdle is how long a viewer is kept without a call.
 	viewerIdle = 10 * time.Minute
 	// keptBundleBytes limits the total size of the bundles that a node remembers.
@@ -103,7 +103,7 @@ func (s *views) open(id string) (*viewer, error) {
 	if bundle == nil {
 		return nil, api.Errorf(api.Conflict, "%s has ended and the coordinator no longer has its scenario: submit it again to view it", id)
 	}
-	if len(s.list) == mostViewers { // only one job runs at a time, so some viewer is not needed
+	if len(s.list) == maxViewers { // only one job runs at a time, so some viewer is not needed
 		i := max(0, slices.IndexFunc(s.list, func(v *viewer) bool { return !s.needed(v) }))
 		s.list[i].close()
 		s.list = slices.Delete(s.list, i, i+1)
@@ -134,7 +134,7 @@ func viewable(state *control.State, id string) (*control.Job, error) {
 // job.
 func (s *views) needed(v *viewer) bool {
 	job := s.node.machine.state.Load().Job(v.job)
-	return job != nil && underWay(job) && v.Steers()
+	return job != nil && inProgress(job) && v.Steers()
 }
 
 // keep closes a viewer once it is cancelled, is idle or has lost its job.
@@ -156,7 +156,7 @@ func (s *views) keep(v *viewer) {
 func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) view.Source {
 	run := &viewedJob{node: n, id: job.ID, life: ctx}
 	return view.Source{
-		Run: run, Records: run.records, Checkpoints: run.checkpoints, MostEntities: mostReplayed,
+		Run: run, Records: run.records, Checkpoints: run.checkpoints, MostEntities: maxReplayEntities,
 		Setup: func() (p *sim.Program, err error) {
 			err = guard("the setup of "+job.ID, func() error {
 				plan, err := session.Unpack(job.Name, bundle, n.config.Models, job.Spec)

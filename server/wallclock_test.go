@@ -34,7 +34,7 @@ func beating(t *testing.T, node string, beats chan<- beat) sim.Model {
 	})
 }
 
-func TestWallClockGoesOnWhileAJobIsPaused(t *testing.T) {
+func TestWallClockContinuesWhileAJobIsPaused(t *testing.T) {
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -12,15 +12,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// silentFor is how long a member may be silent before the job's progress mentions it.
-const silentFor = 5 * time.Second
+// silenceThreshold is how long a member may be silent before the job's progress mentions it.
+const silenceThreshold = 5 * time.Second
 
 // own returns a job's progress from this node's coordinator, or nil if that does not run the job.
-func (f *far) own(job string) *progress {
+func (f *progressSource) own(job string) *progress {
 	if r := f.sweeper.current.Load(); r != nil && r.job.ID == job {
 		return r.progress()
 	}
-	s := f.loop.shown.Load()
+	s := f.loop.published.Load()
 	p := measure(&s.coord, job)
 	if p != nil {
 		p.Rate, p.Load = s.rate, currentLoad(s.coord.Load)
@@ -34,14 +34,14 @@ func measure(c *control.CoordinatorStatus, job string) *progress {
 	if !c.Leading || c.Job != job {
 		return nil
 	}
-	p := &progress{Waits: plainly(c.Awaited), Unsaved: c.Unsaved, Events: eventsOf(c)}
+	p := &progress{Waits: describeWait(c.Awaited), Unsaved: c.Unsaved, Events: eventsOf(c)}
 	if c.Running {
 		p.Now, p.End = min(c.Floor, c.End), c.End
 	}
 	var silent []string
 	for _, m := range c.Members {
-		if m.Silent >= silentFor {
-			silent = append(silent, fmt.Sprintf("%s for %d s", m.Name, int(m.Silent.Truncate(silentFor).Seconds())))
+		if m.Silent >= silenceThreshold {
+			silent = append(silent, fmt.Sprintf("%s for %d s", m.Name, int(m.Silent.Truncate(silenceThreshold).Seconds())))
 		}
 	}
 	if len(silent) > 0 {
@@ -58,9 +58,9 @@ func eventsOf(c *control.CoordinatorStatus) (n uint64) {
 	return n
 }
 
-// plainly describes for users what a coordinator is waiting for. It returns "" for the normal waits
-// of a running job.
-func plainly(awaited string) string {
+// describeWait describes for users what a coordinator is waiting for. It returns "" for the normal
+// waits of a running job.
+func describeWait(awaited string) string {
 	what, who, named := strings.Cut(awaited, ": ")
 	if !named {
 		who = "the nodes"
@@ -125,11 +125,11 @@ func (n *Node) keepReached(end *control.End) *control.End {
 	if len(end.Result) > 0 && json.Unmarshal(end.Result, r) != nil {
 		return end
 	}
-	p := measure(&n.loop.shown.Load().coord, end.Job)
+	p := measure(&n.loop.published.Load().coord, end.Job)
 	if p == nil {
 		p = &progress{}
 	}
-	n.asked.last.fill(end.Job, end.Epoch, p)
+	n.progressSource.last.fill(end.Job, end.Epoch, p)
 	if r.Reached == 0 {
 		r.Reached = p.Now
 	}

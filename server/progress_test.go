@@ -12,7 +12,7 @@ import (
 )
 
 // Descriptions of waits hide the protocol's terms from users.
-func TestWaitsAreSaidPlainly(t *testing.T) {
+func TestDescribeWait(t *testing.T) {
 	for awaited, want := range map[string]string{
 		"": "", "reports": "", "reports: region 3 of node a at 1s with a bound of 2s": "", "members to complete a cut: b": "",
 		"members to stop for this coordinator: a, b":                   "waiting for a, b to be ready",
@@ -25,11 +25,11 @@ func TestWaitsAreSaidPlainly(t *testing.T) {
 		"members to complete a cut that the last coordinator began: a": "waiting for a to reach the point where the last coordinator left off",
 		"members to drain their messages and report their state":       "waiting for the nodes to be ready",
 	} {
-		if got := plainly(awaited); got != want {
+		if got := describeWait(awaited); got != want {
 			t.Errorf("%q becomes %q, not %q", awaited, got, want)
 		}
 	}
-	// plainly covers every step that package control names.
+	// describeWait covers every step that package control names.
 	source, err := os.ReadFile("../control/run.go")
 	if err != nil {
 		t.Fatal(err)
@@ -39,7 +39,7 @@ func TestWaitsAreSaidPlainly(t *testing.T) {
 		t.Fatalf("%d steps found in control/run.go", len(steps))
 	}
 	for _, s := range steps {
-		if got := plainly(s[1] + ": a"); strings.Contains(got, "member") || strings.Contains(got, s[1]) {
+		if got := describeWait(s[1] + ": a"); strings.Contains(got, "member") || strings.Contains(got, s[1]) {
 			t.Errorf("step %q is told as %q", s[1], got)
 		}
 	}

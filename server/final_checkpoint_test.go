@@ -15,7 +15,7 @@ import (
 
 // All nodes shut down at once. They take one final checkpoint, and the job resumes from it when
 // they restart with their data directories.
-func TestFault35AllNodesToldToEnd(t *testing.T) {
+func TestShutdownOfAllNodesTakesFinalCheckpoint(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
 	for _, n := range []int{1, 2, 5} { // of five, three only coordinate
@@ -79,7 +79,7 @@ func endAll(t *testing.T, nodes []*Node) {
 }
 
 // A member that shuts down leaves a checkpoint, from which the others resume.
-func TestFault35MemberToldToEnd(t *testing.T) {
+func TestShutdownOfAMemberTakesFinalCheckpoint(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
 	where := t.TempDir()
@@ -104,7 +104,7 @@ func TestFault35MemberToldToEnd(t *testing.T) {
 }
 
 // A node shuts down even if it has no coordinator to commit its final checkpoint.
-func TestLastSaveInVain(t *testing.T) {
+func TestShutdownWithoutCoordinator(t *testing.T) {
 	t.Parallel()
 	nodes := testCluster(t, 2, func(c *Config) { c.Grace = 300 * time.Millisecond })
 	c := client(t, nodes[0])
@@ -112,7 +112,7 @@ func TestLastSaveInVain(t *testing.T) {
 	spec.Checkpoints = control.Checkpoints{Every: 3600_000}
 	job := submit(t, c, file(t, slowly), spec)
 	reach(t, c, job, sim.Time(sim.Second))
-	k := nodes[1].exec.keeper.Load()
+	k := nodes[1].exec.replicaStore.Load()
 	if _, err := k.Open(); err != nil {
 		t.Fatal(err)
 	}

@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	// crewPoll is the longest that a node waits for rows before it responds.
-	crewPoll = 200 * time.Millisecond
-	// crewLease is the time without a request after which a node stops its workers.
-	crewLease = 2 * askFor
+	// blockWait is the longest that a node waits for rows before it responds.
+	blockWait = 200 * time.Millisecond
+	// workersLease is the time without a request after which a node stops its workers.
+	workersLease = 2 * requestTimeout
 )
 
 // block asks a node's workers to run replications and to return the rows that they have finished. A
@@ -30,8 +30,8 @@ type block struct {
 	Runs  []runKey `json:"runs,omitempty"`
 }
 
-// crew manages this node's worker processes for a sweep.
-type crew struct {
+// sweepWorkers manages this node's worker processes for a sweep.
+type sweepWorkers struct {
 	id      string
 	workers int
 	ctx     context.Context
@@ -45,16 +45,16 @@ type crew struct {
 	held int
 }
 
-// crews holds this node's current sweep workers. Requests are served one at a time.
-type crews struct {
+// currentWorkers holds this node's current sweep workers. Requests are served one at a time.
+type currentWorkers struct {
 	mu      sync.Mutex
-	current *crew
+	current *sweepWorkers
 	group   sync.WaitGroup
 }
 
 // takeBlock serves a block. The response holds finished rows in JSON and the timing of the node's
 // runs.
-func (n *Node) takeBlock(ctx context.Context, id string, b block) (*answer, error) {
+func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, error) {
 	job := n.machine.state.Load().Job(id)
 	if job == nil && n.catchUp(ctx) == nil {
 		job = n.machine.state.Load().Job(id)
@@ -62,33 +62,33 @@ func (n *Node) takeBlock(ctx context.Context, id string, b block) (*answer, erro
 	if job == nil {
 		return nil, fmt.Errorf("it has not read %s from the cluster log yet", id)
 	}
-	n.crews.mu.Lock()
-	defer n.crews.mu.Unlock()
-	c := n.crews.current
+	n.currentWorkers.mu.Lock()
+	defer n.currentWorkers.mu.Unlock()
+	c := n.currentWorkers.current
 	if b.First {
 		if c != nil {
 			c.end(nil)
 		}
-		c = n.startCrew(job, b.Crew)
-		n.crews.current = c
+		c = n.startSweepWorkers(job, b.Crew)
+		n.currentWorkers.current = c
 	}
 	if c == nil || c.id != b.Crew {
 		return nil, errors.New("its workers were restarted")
 	}
 	rows, err := c.exchange(ctx, b.Runs)
-	a := &answer{Data: rows}
+	a := &response{Data: rows}
 	if pool := c.pool.Load(); pool != nil {
 		a.Timing = pool.Timing()
 	}
 	return a, err
 }
 
-func (n *Node) startCrew(job *control.Job, id string) *crew {
-	c := &crew{id: id, workers: runsAtOnce(job, n.config.Workers), todo: make(chan runKey, maxBlock), rows: make(chan []byte, maxBlock)}
+func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
+	c := &sweepWorkers{id: id, workers: runsAtOnce(job, n.config.Workers), todo: make(chan runKey, maxBlock), rows: make(chan []byte, maxBlock)}
 	live, cancel := n.whileLive(n.ctx, job.ID)
 	c.ctx, c.end = context.WithCancelCause(live)
-	c.lease = time.AfterFunc(crewLease, func() { c.end(errors.New("it lost contact with the coordinator")) })
-	n.crews.group.Go(func() {
+	c.lease = time.AfterFunc(workersLease, func() { c.end(errors.New("it lost contact with the coordinator")) })
+	n.currentWorkers.group.Go(func() {
 		defer cancel()
 		s, err := session.UnpackSweep(n.bundle(job.Bundle), n.config.Models)
 		if err != nil {
@@ -107,7 +107,7 @@ func (n *Node) startCrew(job *control.Job, id string) *crew {
 	return c
 }
 
-func (c *crew) work(pool *sweep.Pool) (err error) {
+func (c *sweepWorkers) work(pool *sweep.Pool) (err error) {
 	for err == nil {
 		select {
 		case run := <-c.todo:
@@ -119,7 +119,7 @@ func (c *crew) work(pool *sweep.Pool) (err error) {
 	return err
 }
 
-func (c *crew) finish(r sweep.Row) error {
+func (c *sweepWorkers) finish(r sweep.Row) error {
 	data, err := json.Marshal(r)
 	if len(data) > piece {
 		reason := fmt.Sprintf("its %d numeric results are too many: choose among them with sweep.outputs", len(r.Outputs))
@@ -132,17 +132,17 @@ func (c *crew) finish(r sweep.Row) error {
 }
 
 // exchange queues replications and returns finished rows, as soon as a worker runs out of work or
-// else after crewPoll.
-func (c *crew) exchange(ctx context.Context, runs []runKey) (rows []byte, err error) {
+// else after blockWait.
+func (c *sweepWorkers) exchange(ctx context.Context, runs []runKey) (rows []byte, err error) {
 	if c.held+len(runs) > maxBlock {
 		return nil, fmt.Errorf("%d replications at once: the limit is %d", c.held+len(runs), maxBlock)
 	}
-	c.lease.Reset(crewLease)
+	c.lease.Reset(workersLease)
 	c.held += len(runs)
 	for _, run := range runs {
 		c.todo <- run
 	}
-	ctx, cancel := context.WithTimeout(ctx, crewPoll)
+	ctx, cancel := context.WithTimeout(ctx, blockWait)
 	defer cancel()
 	for c.held > 0 && len(rows) < piece && (rows == nil || c.held >= c.workers || len(c.rows) > 0) {
 		select {

@@ -13,22 +13,22 @@ import (
 )
 
 const (
-	// leaderless is how long a node that is shutting down waits for a coordinator, without which no
-	// checkpoint can be committed.
-	leaderless = 5 * time.Second
-	// spreadFor is how long a node that is shutting down waits for the others to learn of the final
-	// checkpoint.
-	spreadFor = 3 * time.Second
-	// waitStep is the polling interval for conditions that have no notification.
-	waitStep = 50 * time.Millisecond
-	// troubleStep paces and bounds the queries for checkpoint and archive errors.
-	troubleStep = 500 * time.Millisecond
+	// leaderlessTimeout is how long a node that is shutting down waits for a coordinator, without
+	// which no checkpoint can be committed.
+	leaderlessTimeout = 5 * time.Second
+	// propagationTimeout is how long a node that is shutting down waits for the others to learn of
+	// the final checkpoint.
+	propagationTimeout = 3 * time.Second
+	// pollInterval is the polling interval for conditions that have no notification.
+	pollInterval = 50 * time.Millisecond
+	// errorPollInterval paces and bounds the queries for checkpoint and archive errors.
+	errorPollInterval = 500 * time.Millisecond
 )
 
 // windDown takes a final checkpoint and then hands the node's regions over, within Config.Grace.
-// The checkpoint comes first, because the other nodes may be shutting down too. forGood is true if
-// the node will not come back with its disk.
-func (n *Node) windDown(ctx context.Context, forGood bool) {
+// The checkpoint comes first, because the other nodes may be shutting down too. permanent is true
+// if the node will not come back with its disk.
+func (n *Node) windDown(ctx context.Context, permanent bool) {
 	if n.config.Grace <= 0 {
 		return
 	}
@@ -36,30 +36,30 @@ func (n *Node) windDown(ctx context.Context, forGood bool) {
 	defer cancel()
 	job := n.machine.state.Load().Current()
 	n.cluster.SetDraining(true)
-	n.lastSave(ctx)
+	n.finalCheckpoint(ctx)
 	if !n.concerns(job) || !job.Uses(n.config.Name) {
 		return
 	}
-	if err := n.handOver(ctx, forGood); err != nil {
+	if err := n.handOver(ctx, permanent); err != nil {
 		n.log.Info("stopping without a hand-over", "job", job.ID, "reason", err)
 		return
 	}
 	if job = n.machine.state.Load().Job(job.ID); job != nil && job.Newest() != nil && !job.Unsaved() {
-		if err := n.inArchive(ctx, job.ID, job.Newest().Number); err != nil {
+		if err := n.awaitArchived(ctx, job.ID, job.Newest().Number); err != nil {
 			n.log.Warn("the checkpoint after the hand-over is not archived", "job", job.ID, "reason", err)
 		}
 	}
 }
 
-// lastSave takes a final checkpoint of the running job, if the job takes checkpoints. It waits
-// until the checkpoint is committed and, if there is an archive, archived. If ctx expires first, it
-// logs a warning and returns.
+// finalCheckpoint takes a final checkpoint of the running job, if the job takes checkpoints. It
+// waits until the checkpoint is committed and, if there is an archive, archived. If ctx expires
+// first, it logs a warning and returns.
 //
 // When several nodes shut down at once, each requests the checkpoint. That includes nodes that only
 // coordinate, since nothing can be committed without them. One checkpoint that starts after the
 // requests serves them all. No node exits before the others know of it, because they might need
 // that node to learn of it.
-func (n *Node) lastSave(ctx context.Context) {
+func (n *Node) finalCheckpoint(ctx context.Context) {
 	job := n.machine.state.Load().Current()
 	if job == nil || !n.concerns(job) || job.Spec.Checkpoints == (control.Checkpoints{}) {
 		return
@@ -72,8 +72,8 @@ func (n *Node) lastSave(ctx context.Context) {
 	saved, err := n.saveSince(ctx, job.ID, newest)
 	if err == nil && saved > 0 {
 		n.log.Info("final checkpoint stored", "job", job.ID, "checkpoint", saved)
-		n.spread(ctx, job.ID, saved)
-		err = n.inArchive(ctx, job.ID, saved)
+		n.awaitPropagation(ctx, job.ID, saved)
+		err = n.awaitArchived(ctx, job.ID, saved)
 	}
 	if err != nil {
 		n.log.Warn("shutting down without a final checkpoint; the job will resume from the previous one", "job", job.ID, "reason", err)
@@ -93,9 +93,9 @@ func (n *Node) concerns(job *control.Job) bool {
 // returns its number. It returns 0 if the job no longer needs one.
 func (n *Node) saveSince(ctx context.Context, id string, newest uint64) (uint64, error) {
 	// Asked is set once this node knows of a request, its own or another node's.
-	asked, led := false, n.leaderSince()
+	asked, led := false, n.watchLeaderLoss()
 	for {
-		state, news := n.machine.watch()
+		state, updated := n.machine.watch()
 		job := state.Job(id)
 		switch {
 		case !n.concerns(job):
@@ -108,23 +108,23 @@ func (n *Node) saveSince(ctx context.Context, id string, newest uint64) (uint64,
 			return 0, err
 		}
 		if !asked {
-			soon, cancel := context.WithTimeout(ctx, proposeFor)
-			_, err := backend{n}.order(soon, control.Command{Save: &control.Save{Job: id}})
+			soon, cancel := context.WithTimeout(ctx, proposeTimeout)
+			_, err := backend{n}.commitCommand(soon, control.Command{Save: &control.Save{Job: id}})
 			cancel()
 			asked = err == nil
 		}
 		select {
-		case <-news:
-		case <-time.After(waitStep):
+		case <-updated:
+		case <-time.After(pollInterval):
 		case <-ctx.Done():
 			return 0, fmt.Errorf("it was not committed within %v", n.config.Grace)
 		}
 	}
 }
 
-// leaderSince returns a function that fails once its calls have found no coordinator for longer
-// than leaderless.
-func (n *Node) leaderSince() func() error {
+// watchLeaderLoss returns a function that fails once its calls have found no coordinator for longer
+// than leaderlessTimeout.
+func (n *Node) watchLeaderLoss() func() error {
 	var alone time.Time
 	return func() error {
 		switch leader, _ := n.cluster.Leader(); {
@@ -132,26 +132,26 @@ func (n *Node) leaderSince() func() error {
 			alone = time.Time{}
 		case alone.IsZero():
 			alone = time.Now()
-		case time.Since(alone) > leaderless:
+		case time.Since(alone) > leaderlessTimeout:
 			return errors.New("the cluster has no coordinator")
 		}
 		return nil
 	}
 }
 
-// spread waits, for at most spreadFor, until all other live nodes know that a checkpoint is
-// committed.
-func (n *Node) spread(ctx context.Context, id string, number uint64) {
-	ctx, cancel := context.WithTimeout(ctx, spreadFor)
+// awaitPropagation waits, for at most propagationTimeout, until all other live nodes know that a
+// checkpoint is committed.
+func (n *Node) awaitPropagation(ctx context.Context, id string, number uint64) {
+	ctx, cancel := context.WithTimeout(ctx, propagationTimeout)
 	defer cancel()
 	for _, name := range n.nodes.names() {
-		for name != n.config.Name && n.nodes.there(name) && ctx.Err() == nil {
-			a, err := n.peers.ask(ctx, name, question{Ask: askKnows, Job: id, Number: number})
+		for name != n.config.Name && n.nodes.isAlive(name) && ctx.Err() == nil {
+			a, err := n.peers.ask(ctx, name, request{Ask: askKnows, Job: id, Number: number})
 			if err == nil && a.Knows {
 				break
 			}
 			select {
-			case <-time.After(waitStep):
+			case <-time.After(pollInterval):
 			case <-ctx.Done():
 			}
 		}
@@ -164,15 +164,15 @@ func (n *Node) knows(id string, number uint64) bool {
 	return job == nil || job.Phase.Ended() || job.Newest() != nil && job.Newest().Number >= number
 }
 
-// inArchive waits until a checkpoint is archived. It returns nil at once if there is no archive,
-// and an error if archiving fails.
-func (n *Node) inArchive(ctx context.Context, id string, number uint64) error {
+// awaitArchived waits until a checkpoint is archived. It returns nil at once if there is no
+// archive, and an error if archiving fails.
+func (n *Node) awaitArchived(ctx context.Context, id string, number uint64) error {
 	if n.exec.archive == nil {
 		return nil
 	}
-	led := n.leaderSince()
+	led := n.watchLeaderLoss()
 	for looked := time.Now(); ; {
-		state, news := n.machine.watch()
+		state, updated := n.machine.watch()
 		job := state.Job(id)
 		if !n.concerns(job) || archivedUpTo(job) >= number {
 			return nil
@@ -180,15 +180,15 @@ func (n *Node) inArchive(ctx context.Context, id string, number uint64) error {
 		if err := led(); err != nil {
 			return nil // the checkpoint may be archived, but no leader can log that
 		}
-		if time.Since(looked) > troubleStep {
+		if time.Since(looked) > errorPollInterval {
 			looked = time.Now()
 			if trouble := (backend{n}).ArchiveTrouble(ctx, id); trouble != "" {
 				return fmt.Errorf("it is stored, but not in the archive: %s", trouble)
 			}
 		}
 		select {
-		case <-news:
-		case <-time.After(waitStep):
+		case <-updated:
+		case <-time.After(pollInterval):
 		case <-ctx.Done():
 			return errors.New("it is stored, but not in the archive yet")
 		}
@@ -216,6 +216,6 @@ func stopNote(format string, args ...any) string {
 // noteStop adds a note to the current job in the background, if there is a job and a leader.
 func (n *Node) noteStop(note string) {
 	if job := n.machine.state.Load().Current(); job != nil {
-		n.orders.put(control.Command{Key: rand.Text(), NoteStop: &control.NoteStop{Job: job.ID, Text: note}})
+		n.commandQueue.put(control.Command{Key: rand.Text(), NoteStop: &control.NoteStop{Job: job.ID, Text: note}})
 	}
 }
