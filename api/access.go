@@ -60,9 +60,9 @@ func rules() map[string]Role {
 	}
 }
 
-// need returns the role that a path requires. It returns false for a path without a rule, which is
-// treated as not found.
-func need(rules map[string]Role, path string) (Role, bool) {
+// requiredRole returns the role that a path requires. It returns false for a path without a rule,
+// which is treated as not found.
+func requiredRole(rules map[string]Role, path string) (Role, bool) {
 	switch {
 	case isViewControl(path):
 		return Operate, true
@@ -105,7 +105,7 @@ func (a Access) role(r *http.Request) (Role, *Error) {
 		return Operate, nil
 	}
 	if !a.Open {
-		return 0, Errorf(Unauthenticated, "this request requires %s", a.wanted())
+		return 0, Errorf(Unauthenticated, "this request requires %s", a.acceptedCredentials())
 	}
 	if !loopback(r.Host) {
 		return 0, Errorf(Forbidden, "this node only serves loopback requests, but the request is for host %q; use 127.0.0.1 or localhost, or start the node with --tokens", clip(r.Host))
@@ -113,8 +113,8 @@ func (a Access) role(r *http.Request) (Role, *Error) {
 	return Operate, nil
 }
 
-// wanted describes the credentials that the server accepts, for an error message.
-func (a Access) wanted() string {
+// acceptedCredentials describes the credentials that the server accepts, for an error message.
+func (a Access) acceptedCredentials() string {
 	token := "a token: use --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\""
 	certificate := "a client certificate: use --ca, --cert and --key"
 	switch {

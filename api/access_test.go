@@ -206,7 +206,7 @@ func FuzzTokens(f *testing.F) {
 		tokens, err := ParseTokens(data)
 		if err != nil {
 			problems := strings.Split(err.Error(), "; line ")
-			if len(problems) > maxWrong || slices.ContainsFunc(problems, func(p string) bool { return len(p) > 300 }) || tokens != nil {
+			if len(problems) > maxListedErrors || slices.ContainsFunc(problems, func(p string) bool { return len(p) > 300 }) || tokens != nil {
 				t.Errorf("%v, %v", tokens, err)
 			}
 			return

@@ -29,9 +29,9 @@ type calls struct{ *Server }
 
 func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest]) (*connect.Response[pb.StatusResponse], error) {
 	b := c.config.Backend
-	old := c.fresh(ctx)
+	stale := c.readBarrier(ctx)
 	k := b.Cluster()
-	out := &pb.StatusResponse{Cluster: k.Cluster, Node: k.Node, Leader: k.Leader, Term: k.Term, Old: old}
+	out := &pb.StatusResponse{Cluster: k.Cluster, Node: k.Node, Leader: k.Leader, Term: k.Term, Old: stale}
 	for _, j := range b.Jobs() {
 		if r.Msg.Job != "" && r.Msg.Job != j.ID {
 			continue
@@ -40,25 +40,25 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 		if p, known := b.Progress(j.ID); known {
 			progress = toProgress(p)
 		}
-		told := toJob(j, progress)
+		described := toJob(j, progress)
 		if j.Newest() != nil && !j.Phase.Ended() {
-			told.ArchiveTrouble = b.ArchiveTrouble(ctx, j.ID)
+			described.ArchiveTrouble = b.ArchiveTrouble(ctx, j.ID)
 		}
-		out.Jobs = append(out.Jobs, told)
+		out.Jobs = append(out.Jobs, described)
 	}
 	if r.Msg.Job != "" && len(out.Jobs) == 0 {
-		return nil, wireError(noJob(r.Msg.Job, b.Jobs(), old))
+		return nil, wireError(noJob(r.Msg.Job, b.Jobs(), stale))
 	}
 	return connect.NewResponse(out), nil
 }
 
-// freshFor is the timeout of a read barrier.
-const freshFor = time.Second
+// readBarrierTimeout is the timeout of a read barrier.
+const readBarrierTimeout = time.Second
 
-// fresh runs the backend's read barrier. It returns the reason why this node's state may be stale,
-// or "".
-func (s *Server) fresh(ctx context.Context) (old string) {
-	ctx, cancel := context.WithTimeout(ctx, freshFor)
+// readBarrier runs the backend's read barrier. It returns the reason why this node's state may be
+// stale, or "".
+func (s *Server) readBarrier(ctx context.Context) (stale string) {
+	ctx, cancel := context.WithTimeout(ctx, readBarrierTimeout)
 	defer cancel()
 	if err := s.config.Backend.Fresh(ctx); err != nil {
 		return err.Error()
@@ -66,35 +66,35 @@ func (s *Server) fresh(ctx context.Context) (old string) {
 	return ""
 }
 
-// noJob returns the error for a job that is not in known. old is the reason why known may be stale,
-// or "".
-func noJob(job string, known []*control.Job, old string) *Error {
+// noJob returns the error for a job that is not in known. stale is the reason why known may be
+// stale, or "".
+func noJob(job string, known []*control.Job, stale string) *Error {
 	number := control.JobNumber(job)
 	for _, j := range known {
 		if number > 0 && number < control.JobNumber(j.ID) {
 			return Errorf(NotFound, "%s was removed: only the last %d finished jobs are kept", job, control.KeptJobs)
 		}
 	}
-	if old != "" {
-		return Errorf(Unavailable, "job %q is unknown to this node, whose state may be stale: %s", clip(job), old)
+	if stale != "" {
+		return Errorf(Unavailable, "job %q is unknown to this node, whose state may be stale: %s", clip(job), stale)
 	}
 	return Errorf(NotFound, "no job %q; simnode status lists the jobs", clip(job))
 }
 
 // job looks up a job by ID, after a read barrier. It skips the barrier for a job that has ended,
-// which no longer changes. old is the reason why the result may be stale, or "".
-func (s *Server) job(ctx context.Context, id string) (j *control.Job, old string, _ *Error) {
+// which no longer changes. stale is the reason why the result may be stale, or "".
+func (s *Server) job(ctx context.Context, id string) (j *control.Job, stale string, _ *Error) {
 	if id == "" {
 		return nil, "", Errorf(Invalid, "no job specified; pass a job ID such as job-1")
 	}
 	if j = s.find(id); j == nil || !j.Phase.Ended() {
-		old = s.fresh(ctx)
+		stale = s.readBarrier(ctx)
 		j = s.find(id)
 	}
 	if j == nil {
-		return nil, old, noJob(id, s.config.Backend.Jobs(), old)
+		return nil, stale, noJob(id, s.config.Backend.Jobs(), stale)
 	}
-	return j, old, nil
+	return j, stale, nil
 }
 
 func (s *Server) find(id string) *control.Job {
@@ -127,7 +127,7 @@ func (s *Server) ended(ctx context.Context) error {
 	if s.closing.Err() != nil {
 		return wireError(Errorf(Unavailable, "this node is shutting down; try another node"))
 	}
-	return s.tell("", ctx.Err())
+	return s.clientError("", ctx.Err())
 }
 
 func (c calls) Watch(ctx context.Context, r *connect.Request[pb.WatchRequest], to *connect.ServerStream[pb.WatchResponse]) error {
@@ -138,7 +138,7 @@ func (c calls) Watch(ctx context.Context, r *connect.Request[pb.WatchRequest], t
 	defer cancel()
 	from, err := c.config.Backend.Watch(ctx, r.Msg.Job)
 	if err != nil {
-		return c.tell("Watch", err)
+		return c.clientError("Watch", err)
 	}
 	for p := range from {
 		if err := to.Send(&pb.WatchResponse{Progress: toProgress(p)}); err != nil {
@@ -150,8 +150,8 @@ func (c calls) Watch(ctx context.Context, r *connect.Request[pb.WatchRequest], t
 
 // Limits of a log query.
 const (
-	usualLines = 100
-	maxLines   = 10_000
+	defaultLines = 100
+	maxLines     = 10_000
 	// linesPerMessage is the maximum number of lines in one stream message.
 	linesPerMessage = 256
 )
@@ -160,7 +160,7 @@ func (c calls) Logs(ctx context.Context, r *connect.Request[pb.LogsRequest], to 
 	q := LogQuery{Node: r.Msg.Node, Follow: r.Msg.Follow, Lines: int(r.Msg.Lines)}
 	switch {
 	case q.Lines == 0:
-		q.Lines = usualLines
+		q.Lines = defaultLines
 	case q.Lines > maxLines:
 		return wireError(Errorf(Invalid, "%d lines requested; at most %d are kept", q.Lines, maxLines))
 	}
@@ -171,7 +171,7 @@ func (c calls) Logs(ctx context.Context, r *connect.Request[pb.LogsRequest], to 
 	defer cancel()
 	from, err := c.config.Backend.Logs(ctx, q)
 	if err != nil {
-		return c.tell("Logs", err)
+		return c.clientError("Logs", err)
 	}
 	for line := range from {
 		if err := to.Send(&pb.LogsResponse{Lines: gather(line, from)}); err != nil {
@@ -210,7 +210,7 @@ func (s *Server) knows(node string) bool {
 func (c calls) Results(ctx context.Context, r *connect.Request[pb.ResultsRequest]) (*connect.Response[pb.ResultsResponse], error) {
 	results, err := c.results(ctx, r.Msg.Job)
 	if err != nil {
-		return nil, c.tell("Results", err)
+		return nil, c.clientError("Results", err)
 	}
 	out := &pb.ResultsResponse{Summary: string(results.Summary)}
 	// The clients of earlier releases, which have the library's user agent, refuse all results if
@@ -226,12 +226,12 @@ func (c calls) Results(ctx context.Context, r *connect.Request[pb.ResultsRequest
 
 // results returns the results of a job that has ended.
 func (s *Server) results(ctx context.Context, id string) (Results, error) {
-	j, old, missing := s.job(ctx, id)
+	j, stale, missing := s.job(ctx, id)
 	switch {
 	case missing != nil:
 		return Results{}, missing
-	case !j.Phase.Ended() && old != "":
-		return Results{}, Errorf(Unavailable, "%s is %s according to this node, whose state may be stale: %s", id, j.Phase, old)
+	case !j.Phase.Ended() && stale != "":
+		return Results{}, Errorf(Unavailable, "%s is %s according to this node, whose state may be stale: %s", id, j.Phase, stale)
 	case !j.Phase.Ended():
 		return Results{}, Errorf(Conflict, "%s is %s and has no results yet; simnode watch %s waits for it to finish", id, j.Phase, id)
 	}
@@ -265,7 +265,7 @@ func (c calls) File(ctx context.Context, r *connect.Request[pb.FileRequest], to 
 	defer cancel()
 	file, err := c.open(ctx, r.Msg.Job, r.Msg.Name)
 	if err != nil {
-		return c.tell("File", err)
+		return c.clientError("File", err)
 	}
 	defer file.Close()
 	piece := make([]byte, pieceSize)
@@ -282,7 +282,7 @@ func (c calls) File(ctx context.Context, r *connect.Request[pb.FileRequest], to 
 		case ctx.Err() != nil:
 			return c.ended(ctx)
 		case err != nil:
-			return c.tell("File", err)
+			return c.clientError("File", err)
 		}
 	}
 }
@@ -331,7 +331,7 @@ func (c calls) Submit(ctx context.Context, r *connect.Request[pb.SubmitRequest])
 	}
 	job, err := c.config.Backend.Submit(ctx, s)
 	if err != nil {
-		return nil, c.tell("Submit", err)
+		return nil, c.clientError("Submit", err)
 	}
 	return connect.NewResponse(&pb.SubmitResponse{Job: job}), nil
 }
@@ -389,7 +389,7 @@ func checkFrom(s Submission) *Error {
 // checkpoint.
 func ParseFrom(text string) (name string, number uint64, _ *Error) {
 	name, digits, numbered := strings.Cut(text, "@")
-	if len(name) == 0 || len(name) > maxName || strings.HasPrefix(name, ".") || strings.Trim(name, runSigns) != "" {
+	if len(name) == 0 || len(name) > maxName || strings.HasPrefix(name, ".") || strings.Trim(name, runNameChars) != "" {
 		return "", 0, Errorf(Invalid, "%q is not a valid name for an archived run; simnode archives lists them", clip(text))
 	}
 	if !numbered {
@@ -402,8 +402,8 @@ func ParseFrom(text string) (name string, number uint64, _ *Error) {
 	return name, number, nil
 }
 
-// runSigns holds the characters that are valid in the name of an archived run.
-const runSigns = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_"
+// runNameChars holds the characters that are valid in the name of an archived run.
+const runNameChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_"
 
 func checkSpec(s control.Spec) *Error {
 	for _, word := range []struct{ name, text string }{{"seed", s.Seed}, {"end", s.End}, {"pace", s.Pace}, {"balance", s.Balance}} {
@@ -459,13 +459,13 @@ func (c calls) Suspend(ctx context.Context, r *connect.Request[pb.SuspendRequest
 
 func (c calls) Save(ctx context.Context, r *connect.Request[pb.SaveRequest]) (*connect.Response[pb.SaveResponse], error) {
 	id := r.Msg.Job
-	j, old, missing := c.job(ctx, id)
+	j, stale, missing := c.job(ctx, id)
 	switch {
 	case missing != nil:
 		return nil, wireError(missing)
-	case takesNone(j):
+	case takesNoCheckpoints(j):
 		return nil, wireError(noCheckpoints(j))
-	case old != "":
+	case stale != "":
 	case j.Phase.Ended() || j.Phase == control.Suspended || j.Epoch == 0:
 		return nil, wireError(Errorf(Conflict, "%s is %s: only an active job can be saved", id, j.Phase))
 	}
@@ -474,12 +474,12 @@ func (c calls) Save(ctx context.Context, r *connect.Request[pb.SaveRequest]) (*c
 		out.After = n.Number
 	}
 	if err := c.config.Backend.Save(ctx, id); err != nil {
-		return nil, c.tell("Save", err)
+		return nil, c.clientError("Save", err)
 	}
 	return connect.NewResponse(out), nil
 }
 
-func takesNone(j *control.Job) bool { return j.Spec.Checkpoints == (control.Checkpoints{}) }
+func takesNoCheckpoints(j *control.Job) bool { return j.Spec.Checkpoints == (control.Checkpoints{}) }
 
 func noCheckpoints(j *control.Job) *Error {
 	if j.Spec.Sweep {
@@ -491,7 +491,7 @@ func noCheckpoints(j *control.Job) *Error {
 func (c calls) Archives(ctx context.Context, _ *connect.Request[pb.ArchivesRequest]) (*connect.Response[pb.ArchivesResponse], error) {
 	where, runs, err := c.config.Backend.Archives(ctx)
 	if err != nil {
-		return nil, c.tell("Archives", err)
+		return nil, c.clientError("Archives", err)
 	}
 	out := &pb.ArchivesResponse{Where: where}
 	for _, run := range runs {
@@ -511,16 +511,16 @@ func answer[T any](empty *T, err error) (*connect.Response[T], error) {
 // move requests a change of a job's phase. Requesting the current phase is not an error. The
 // backend has the last word on a change, but move rejects what it can with a clearer message.
 func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
-	j, old, missing := s.job(ctx, id)
+	j, stale, missing := s.job(ctx, id)
 	if missing != nil {
 		return wireError(missing)
 	}
 	verb := map[control.Phase]string{control.Paused: "paused", control.Running: "resumed", control.Stopping: "stopped", control.Suspending: "suspended"}[to]
 	live := j.Phase == control.Running || j.Phase == control.Paused
 	switch {
-	case to == control.Suspending && takesNone(j):
+	case to == control.Suspending && takesNoCheckpoints(j):
 		return wireError(noCheckpoints(j))
-	case old != "": // the phase may have changed, so leave the decision to the backend
+	case stale != "": // the phase may have changed, so leave the decision to the backend
 	case to == control.Suspending && j.Phase == control.Suspended:
 		return nil
 	case j.Phase == to:
@@ -535,7 +535,7 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 		return wireError(Errorf(Conflict, "%s is %s and cannot be %s; %s", id, j.Phase, verb, wantedPhase(to)))
 	}
 	if err := s.config.Backend.Move(ctx, id, to); err != nil {
-		return s.tell(fmt.Sprintf("move to %s", to), err)
+		return s.clientError(fmt.Sprintf("move to %s", to), err)
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func TestClientSeesWhatTheNodeSays(t *testing.T) {
+func TestClientRoundTrip(t *testing.T) {
 	f := newFake()
 	_, address := serve(t, openConfig(f))
 	c := newTestClient(t, ClientOptions{Address: address})
@@ -248,7 +248,7 @@ func TestCompressedFlood(t *testing.T) {
 }
 
 // The text of an unexpected backend error is logged, and hidden from the client.
-func TestInternalErrorsKeepTheirText(t *testing.T) {
+func TestInternalErrorTextIsHidden(t *testing.T) {
 	var log syncBuffer
 	f := newFake()
 	config := openConfig(f)
@@ -304,7 +304,7 @@ func TestFilesAreOnlyThoseOfTheJob(t *testing.T) {
 }
 
 // A file whose transfer ends early is an error for the client, and never looks complete.
-func TestBrokenFileIsNotTakenForWhole(t *testing.T) {
+func TestTruncatedFileIsAnError(t *testing.T) {
 	f := newFake()
 	f.file = newBrokenFile()
 	_, address := serve(t, openConfig(f))
@@ -352,7 +352,7 @@ func TestWatchEndsWithTheJob(t *testing.T) {
 }
 
 // A watch continues on another node when its node shuts down.
-func TestFault10WatchGoesOnAtAnotherNode(t *testing.T) {
+func TestWatchContinuesOnAnotherNode(t *testing.T) {
 	f := newFake()
 	first, addressA := serve(t, openConfig(f))
 	_, addressB := serve(t, openConfig(f))
@@ -465,7 +465,7 @@ func TestLogs(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(got, want) || f.query != (LogQuery{"a", true, 600}) {
 		t.Errorf("%d lines, %+v, %v", len(got), f.query, err)
 	}
-	if err := c.Logs(t.Context(), LogQuery{}, nil); err != nil || f.query != (LogQuery{Lines: usualLines}) {
+	if err := c.Logs(t.Context(), LogQuery{}, nil); err != nil || f.query != (LogQuery{Lines: defaultLines}) {
 		t.Errorf("%+v, %v", f.query, err)
 	}
 	for want, q := range map[string]LogQuery{`no node "c"`: {Node: "c"}, "10001 lines requested": {Lines: 10001}} {
@@ -500,7 +500,7 @@ func TestHealthReadyMetrics(t *testing.T) {
 }
 
 // A submission beyond the concurrency limit waits, and is then refused as Exhausted.
-func TestSubmissionsAtOnce(t *testing.T) {
+func TestConcurrentSubmissionLimit(t *testing.T) {
 	f := newFake()
 	f.hold = make(chan struct{})
 	config := openConfig(f)
@@ -530,7 +530,7 @@ func TestSubmissionsAtOnce(t *testing.T) {
 	}
 }
 
-func TestStreamsAtOnce(t *testing.T) {
+func TestConcurrentStreamLimit(t *testing.T) {
 	f := newFake()
 	config := openConfig(f)
 	config.Limits.Streams = 1
@@ -705,7 +705,7 @@ func TestShutdown(t *testing.T) {
 	}
 }
 
-func TestSubmitIsNotHandedInTwice(t *testing.T) {
+func TestSubmitIsNotRepeatedAfterTimeout(t *testing.T) {
 	f := newFake()
 	f.hold = make(chan struct{})
 	defer close(f.hold)
@@ -724,7 +724,7 @@ func TestSubmitIsNotHandedInTwice(t *testing.T) {
 }
 
 // A lagging node catches up before it responds.
-func TestAnswersAreNotOld(t *testing.T) {
+func TestResponsesAreNotStale(t *testing.T) {
 	b := newFake()
 	_, address := serve(t, openConfig(b))
 	c := newTestClient(t, ClientOptions{Address: address})

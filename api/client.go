@@ -214,14 +214,14 @@ func baseURL(address string, withTLS bool) (string, error) {
 		return bad("the port must be a number from 1 to 65535")
 	}
 	u := &url.URL{Scheme: scheme, Host: net.JoinHostPort(host, port)}
-	if again, err := url.Parse(u.String()); err != nil || host == "" || again.Hostname() != host || strings.Trim(host, hostSigns) != "" {
+	if again, err := url.Parse(u.String()); err != nil || host == "" || again.Hostname() != host || strings.Trim(host, hostChars) != "" {
 		return bad("invalid host")
 	}
 	return u.String(), nil
 }
 
-// hostSigns holds the characters that are valid in host names and IP addresses.
-const hostSigns = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_:"
+// hostChars holds the characters that are valid in host names and IP addresses.
+const hostChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_:"
 
 // bearer returns an interceptor that adds the token to calls.
 func bearer(token string) connect.Interceptor { return bearerToken(token) }
@@ -257,8 +257,8 @@ func (b bearerToken) add(h http.Header) {
 // Close closes idle connections.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// reason converts the error of a call into one of the errors that Client documents.
-func (c *Client) reason(ctx context.Context, node *endpoint, err error) error {
+// convertError converts the error of a call into one of the errors that Client documents.
+func (c *Client) convertError(ctx context.Context, node *endpoint, err error) error {
 	var e *connect.Error
 	var last final
 	switch {
@@ -285,14 +285,14 @@ func (c *Client) reason(ctx context.Context, node *endpoint, err error) error {
 	return c.unreachable(node, err)
 }
 
-// call makes a unary call, with failover. The timeout of each attempt is long times
+// call makes a unary call, with failover. The timeout of each attempt is timeoutFactor times
 // ClientOptions.Call.
-func call[Q, A any](ctx context.Context, c *Client, why intent, long int, q *Q, do func(*endpoint, context.Context, *connect.Request[Q]) (*connect.Response[A], error)) (*A, error) {
+func call[Q, A any](ctx context.Context, c *Client, why intent, timeoutFactor int, q *Q, do func(*endpoint, context.Context, *connect.Request[Q]) (*connect.Response[A], error)) (*A, error) {
 	var out *A
 	err := c.each(ctx, why, func(node *endpoint) error {
-		within, cancel := context.WithTimeout(ctx, time.Duration(long)*c.options.Call)
+		callCtx, cancel := context.WithTimeout(ctx, time.Duration(timeoutFactor)*c.options.Call)
 		defer cancel()
-		a, err := do(node, within, connect.NewRequest(q))
+		a, err := do(node, callCtx, connect.NewRequest(q))
 		if err == nil {
 			out = a.Msg
 		}
@@ -333,13 +333,13 @@ func (c *Client) Nodes(ctx context.Context) ([]NodeStatus, error) {
 // is safe to repeat.
 func (c *Client) Submit(ctx context.Context, s Submission) (job string, err error) {
 	q := &pb.SubmitRequest{Bundle: s.Bundle, Name: s.Name, Spec: toSpec(s.Spec), From: s.From, Key: s.Key}
-	a, err := call(ctx, c, writes, 20, q, func(node *endpoint, within context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
-		a, err := node.Submit(within, r)
+	a, err := call(ctx, c, writes, 20, q, func(node *endpoint, callCtx context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
+		a, err := node.Submit(callCtx, r)
 		if err == nil || isDialError(err) || s.Key != "" {
 			return a, err
 		}
 		// The node may have accepted the job, so a retry on another node could duplicate it.
-		if err = c.reason(ctx, node, err); len(c.nodes) > 1 && mayPass(err) {
+		if err = c.convertError(ctx, node, err); len(c.nodes) > 1 && isTransient(err) {
 			err = fmt.Errorf("%w; %s may have accepted the job, so it was not sent elsewhere: check simnode status before submitting again", err, node.address)
 		}
 		return nil, final{err}
@@ -412,7 +412,7 @@ func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error
 			lost = time.Now()
 		}
 		// If no node has ever responded, retrying would hide a wrong address.
-		if err == nil || !mayPass(err) || lost.IsZero() || time.Since(lost) > c.options.Patience {
+		if err == nil || !isTransient(err) || lost.IsZero() || time.Since(lost) > c.options.Patience {
 			return err
 		}
 		select {
@@ -449,19 +449,19 @@ func (c *Client) watchAt(ctx context.Context, node *endpoint, job string, see fu
 	return err
 }
 
-// mayPass reports whether an error may be transient.
-func mayPass(err error) bool {
+// isTransient reports whether an error may be transient.
+func isTransient(err error) bool {
 	var e *Error
 	return isUnreachable(err) || errors.As(err, &e) && e.Kind == Unavailable
 }
 
 // Logs calls see with each log line. If see returns an error, Logs stops and returns it.
 func (c *Client) Logs(ctx context.Context, q LogQuery, see func(LogLine) error) error {
-	begun := false
+	started := false
 	return c.each(ctx, reads, func(node *endpoint) error {
-		stream, err := node.Logs(ctx, connect.NewRequest(&pb.LogsRequest{Node: q.Node, Follow: q.Follow, Lines: small(q.Lines)}))
+		stream, err := node.Logs(ctx, connect.NewRequest(&pb.LogsRequest{Node: q.Node, Follow: q.Follow, Lines: clampCount(q.Lines)}))
 		err = receive(stream, err, func(m *pb.LogsResponse) error {
-			begun = true
+			started = true
 			for _, line := range m.Lines {
 				if err := see(fromLine(line)); err != nil {
 					return err
@@ -469,31 +469,31 @@ func (c *Client) Logs(ctx context.Context, q LogQuery, see func(LogLine) error) 
 			}
 			return nil
 		})
-		return c.noRetryOnceBegun(ctx, node, begun, err)
+		return c.noRetryOnceStarted(ctx, node, started, err)
 	})
 }
 
 // File writes a file of a job to w.
 func (c *Client) File(ctx context.Context, job, name string, w io.Writer) error {
-	begun := false
+	started := false
 	return c.each(ctx, reads, func(node *endpoint) error {
 		stream, err := node.File(ctx, connect.NewRequest(&pb.FileRequest{Job: job, Name: name}))
 		err = receive(stream, err, func(m *pb.FileResponse) error {
-			begun = true
+			started = true
 			_, err := w.Write(m.Data)
 			return err
 		})
-		return c.noRetryOnceBegun(ctx, node, begun, err)
+		return c.noRetryOnceStarted(ctx, node, started, err)
 	})
 }
 
-// noRetryOnceBegun marks the error of a stream as final if the stream has delivered data, so that
+// noRetryOnceStarted marks the error of a stream as final if the stream has delivered data, so that
 // it is not repeated on another node.
-func (c *Client) noRetryOnceBegun(ctx context.Context, node *endpoint, begun bool, err error) error {
-	if err == nil || !begun {
+func (c *Client) noRetryOnceStarted(ctx context.Context, node *endpoint, started bool, err error) error {
+	if err == nil || !started {
 		return err
 	}
-	return final{c.reason(ctx, node, err)}
+	return final{c.convertError(ctx, node, err)}
 }
 
 // final wraps an error that must not be retried on another node.

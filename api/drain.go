@@ -27,7 +27,7 @@ func (c calls) Drain(ctx context.Context, r *connect.Request[pb.DrainRequest]) (
 	}
 	s, err := c.config.Backend.Drain(ctx, r.Msg.Node, r.Msg.Poll)
 	if err != nil {
-		return nil, c.tell("Drain", err)
+		return nil, c.clientError("Drain", err)
 	}
 	return connect.NewResponse(&pb.DrainResponse{State: s.State, Step: s.Step}), nil
 }
@@ -48,7 +48,7 @@ func (c *Client) Drain(ctx context.Context, node string, see func(step string)) 
 				see(a.Step)
 			}
 			last, heard = DrainStatus{a.State, a.Step}, time.Now()
-		case !mayPass(err) || time.Since(heard) > c.options.Patience:
+		case !isTransient(err) || time.Since(heard) > c.options.Patience:
 			return err
 		}
 		select {

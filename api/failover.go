@@ -112,7 +112,7 @@ func (c *Client) try(ctx context.Context, node *endpoint, ask func(*endpoint) er
 	if last, ok := errors.AsType[final](err); ok {
 		return true, last.error
 	}
-	if err = c.reason(ctx, node, err); mayPass(err) {
+	if err = c.convertError(ctx, node, err); isTransient(err) {
 		return false, err
 	}
 	c.last.Store(int32(node.index))
@@ -122,14 +122,14 @@ func (c *Client) try(ctx context.Context, node *endpoint, ask func(*endpoint) er
 // probe finds out whether a node can serve a request and, if not, why. It changes nothing in the
 // cluster.
 func (c *Client) probe(ctx context.Context, node *endpoint, why intent) (health, error) {
-	within, cancel := context.WithTimeout(ctx, probeTimeout)
+	callCtx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	code, text, err := c.readiness(within, node)
+	code, text, err := c.readiness(callCtx, node)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return doubtful, c.reason(ctx, node, err)
+		return doubtful, c.convertError(ctx, node, err)
 	case err != nil:
-		return down, c.reason(ctx, node, err)
+		return down, c.convertError(ctx, node, err)
 	case code == http.StatusServiceUnavailable && strings.HasPrefix(text, notReady) && printable(text):
 		return leaderless, Errorf(Unavailable, "%s", text)
 	case code != http.StatusOK:
@@ -138,11 +138,11 @@ func (c *Client) probe(ctx context.Context, node *endpoint, why intent) (health,
 		return healthy, nil
 	}
 	// A node that was cut off a moment ago still believes in its leader. Status makes it check.
-	status, err := node.Status(within, connect.NewRequest(&pb.StatusRequest{}))
+	status, err := node.Status(callCtx, connect.NewRequest(&pb.StatusRequest{}))
 	if err == nil && status.Msg.Old != "" {
 		return doubtful, Errorf(Unavailable, "%s", status.Msg.Old)
 	}
-	if err = c.reason(ctx, node, err); mayPass(err) {
+	if err = c.convertError(ctx, node, err); isTransient(err) {
 		return doubtful, err
 	}
 	return healthy, nil // The request itself reports any other error, such as a wrong token.

@@ -15,13 +15,13 @@ func (s *Server) guard(next http.Handler) http.Handler {
 	browsers := http.NewCrossOriginProtection()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		control, own := http.NewResponseController(w), w
-		w = &patientWriter{w, control, s.limits.Write}
+		w = &deadlineWriter{w, control, s.limits.Write}
 		if r.ContentLength != 0 {
 			// Set the deadline now and not at the first read, because the server also waits for a
 			// body that no handler reads.
-			_ = control.SetReadDeadline(time.Now().Add(s.bodyTime(r.URL.Path)))
+			_ = control.SetReadDeadline(time.Now().Add(s.bodyTimeout(r.URL.Path)))
 		}
-		role, is := need(s.rules, r.URL.Path)
+		role, is := requiredRole(s.rules, r.URL.Path)
 		if !is {
 			s.refuse(w, r, Errorf(NotFound, "%q not found; the API is described in simnode.proto", clip(r.URL.Path)))
 			return
@@ -35,12 +35,12 @@ func (s *Server) guard(next http.Handler) http.Handler {
 			s.refuse(w, r, Errorf(Forbidden, "cross-origin requests are not allowed"))
 			return
 		}
-		leave, err := s.enter(r)
+		release, err := s.acquire(r)
 		if err != nil {
 			s.refuse(w, r, err)
 			return
 		}
-		defer leave()
+		defer release()
 		if r.ContentLength != 0 {
 			// Use a copy of the request: net/http must find its own body in the original to see
 			// whether it was read to the end.
@@ -51,8 +51,8 @@ func (s *Server) guard(next http.Handler) http.Handler {
 	})
 }
 
-// bodyTime returns the timeout for reading the body of a request to path.
-func (s *Server) bodyTime(path string) time.Duration {
+// bodyTimeout returns the timeout for reading the body of a request to path.
+func (s *Server) bodyTimeout(path string) time.Duration {
 	if path == simnodev1connect.ClusterSubmitProcedure {
 		return s.limits.SubmitBody
 	}
@@ -75,8 +75,8 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, e *Error) {
 	plain(w, httpStatus(e.Kind), e.Text)
 }
 
-// enter acquires a slot for a submission or a stream, and returns the function that releases it.
-func (s *Server) enter(r *http.Request) (leave func(), _ *Error) {
+// acquire acquires a slot for a submission or a stream, and returns the function that releases it.
+func (s *Server) acquire(r *http.Request) (release func(), _ *Error) {
 	switch r.URL.Path {
 	case simnodev1connect.ClusterSubmitProcedure:
 		wait := time.NewTimer(s.limits.Wait)
@@ -100,29 +100,29 @@ func (s *Server) enter(r *http.Request) (leave func(), _ *Error) {
 	return func() {}, nil
 }
 
-// patientWriter gives each write its own deadline, so that a stream can last indefinitely but a
+// deadlineWriter gives each write its own deadline, so that a stream can last indefinitely but a
 // client that stops reading is cut off.
-type patientWriter struct {
+type deadlineWriter struct {
 	http.ResponseWriter
 	control *http.ResponseController
 	limit   time.Duration
 }
 
-func (p *patientWriter) extend() { _ = p.control.SetWriteDeadline(time.Now().Add(p.limit)) }
+func (p *deadlineWriter) extend() { _ = p.control.SetWriteDeadline(time.Now().Add(p.limit)) }
 
-func (p *patientWriter) Write(data []byte) (int, error) {
+func (p *deadlineWriter) Write(data []byte) (int, error) {
 	p.extend()
 	return p.ResponseWriter.Write(data)
 }
 
 // Flush writes the buffered data, with a deadline of its own.
-func (p *patientWriter) Flush() {
+func (p *deadlineWriter) Flush() {
 	p.extend()
 	_ = p.control.Flush()
 }
 
 // Unwrap returns the underlying writer, for http.ResponseController.
-func (p *patientWriter) Unwrap() http.ResponseWriter { return p.ResponseWriter }
+func (p *deadlineWriter) Unwrap() http.ResponseWriter { return p.ResponseWriter }
 
 // timedBody clears the read deadline at the end of the body. From then on, the server reads the
 // connection only to detect a disconnected client.

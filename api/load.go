@@ -48,10 +48,10 @@ func toLoad(l *Load) *pb.Load {
 	}
 	out := &pb.Load{Map: l.Map, Measured: l.Measured, Imbalance: l.Imbalance}
 	for _, r := range l.Regions {
-		out.Regions = append(out.Regions, &pb.RegionLoad{Node: r.Node, Busy: r.Busy, EventsPerS: r.Events, Entities: small(r.Entities), Ghosts: small(r.Ghosts)})
+		out.Regions = append(out.Regions, &pb.RegionLoad{Node: r.Node, Busy: r.Busy, EventsPerS: r.Events, Entities: clampCount(r.Entities), Ghosts: clampCount(r.Ghosts)})
 	}
 	if c := l.Last; c != nil {
-		out.LastChange = &pb.MapChange{Number: c.Number, AtNs: int64(c.At), Moved: small(c.Moved), Before: c.Before, After: c.After, PauseNs: int64(c.Pause)}
+		out.LastChange = &pb.MapChange{Number: c.Number, AtNs: int64(c.At), Moved: clampCount(c.Moved), Before: c.Before, After: c.After, PauseNs: int64(c.Pause)}
 	}
 	return out
 }

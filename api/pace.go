@@ -23,7 +23,7 @@ func (c calls) SetPace(ctx context.Context, r *connect.Request[pb.SetPaceRequest
 		return nil, wireError(Errorf(Invalid, "%v", err))
 	}
 	if err := c.config.Backend.SetPace(ctx, r.Msg.Job, r.Msg.Pace); err != nil {
-		return nil, c.tell("SetPace", err)
+		return nil, c.clientError("SetPace", err)
 	}
 	return connect.NewResponse(&pb.SetPaceResponse{}), nil
 }

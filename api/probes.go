@@ -36,7 +36,7 @@ func ServeProbes(address string, ready func() error, metrics prometheus.Gatherer
 	}}
 	go func() {
 		defer close(p.done)
-		_ = p.http.Serve(newCrowd(l, limits.Connections)) // a failure shows as failing probes
+		_ = p.http.Serve(newLimitListener(l, limits.Connections)) // a failure shows as failing probes
 	}()
 	return p, nil
 }

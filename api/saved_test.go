@@ -31,7 +31,7 @@ func savedJobs() []*control.Job {
 	}
 }
 
-func TestStatusTellsOfCheckpoints(t *testing.T) {
+func TestStatusReportsCheckpoints(t *testing.T) {
 	f := newFake()
 	f.jobs = savedJobs()
 	_, address := serve(t, openConfig(f))

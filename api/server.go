@@ -57,22 +57,22 @@ type Limits struct {
 
 func (l Limits) withDefaults() Limits {
 	for _, n := range []struct {
-		to    *int
-		usual int
+		to       *int
+		fallback int
 	}{{&l.Connections, 512}, {&l.Submits, 2}, {&l.Streams, 256}} {
 		if *n.to == 0 {
-			*n.to = n.usual
+			*n.to = n.fallback
 		}
 	}
 	for _, d := range []struct {
-		to    *time.Duration
-		usual time.Duration
+		to       *time.Duration
+		fallback time.Duration
 	}{
 		{&l.Header, 5 * time.Second}, {&l.Body, 20 * time.Second}, {&l.SubmitBody, 10 * time.Minute},
 		{&l.Write, 20 * time.Second}, {&l.Idle, 60 * time.Second}, {&l.Wait, 20 * time.Second},
 	} {
 		if *d.to == 0 {
-			*d.to = d.usual
+			*d.to = d.fallback
 		}
 	}
 	return l
@@ -128,7 +128,7 @@ func (s *Server) Handler() http.Handler { return s.handler }
 
 // Serve accepts connections until Shutdown, and then returns nil. It closes l.
 func (s *Server) Serve(l net.Listener) error {
-	l = newCrowd(l, s.limits.Connections)
+	l = newLimitListener(l, s.limits.Connections)
 	var err error
 	if s.config.TLS != nil {
 		err = s.http.ServeTLS(l, "", "")

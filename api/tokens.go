@@ -45,8 +45,8 @@ const (
 	maxTokens    = 1000
 	minToken     = 16
 	maxToken     = 256
-	// maxWrong is the maximum number of invalid lines that an error lists.
-	maxWrong = 20
+	// maxListedErrors is the maximum number of invalid lines that an error lists.
+	maxListedErrors = 20
 )
 
 // Tokens holds the bearer tokens (RFC 6750) that a server accepts. It stores only their hashes, and
@@ -111,8 +111,8 @@ func ParseTokens(data []byte) (*Tokens, error) {
 	if err := lines.Err(); err != nil {
 		return nil, err
 	}
-	if more := len(wrong) - maxWrong; more > 0 {
-		wrong = append(wrong[:maxWrong], fmt.Sprintf("and %d more lines", more))
+	if more := len(wrong) - maxListedErrors; more > 0 {
+		wrong = append(wrong[:maxListedErrors], fmt.Sprintf("and %d more lines", more))
 	}
 	if len(wrong) > 0 {
 		return nil, errors.New(strings.Join(wrong, "; "))
@@ -133,7 +133,7 @@ func (t *Tokens) add(words []string, line int) error {
 		return fmt.Errorf("the first word is not a role; expected read or operate, then the token")
 	}
 	text := words[1]
-	if len(text) < minToken || len(text) > maxToken || strings.Trim(text, tokenSigns) != "" {
+	if len(text) < minToken || len(text) > maxToken || strings.Trim(text, tokenChars) != "" {
 		return fmt.Errorf("the token must be %d to %d characters (letters, digits and -._~+/=); generate one with: openssl rand -hex 32", minToken, maxToken)
 	}
 	sum := sha256.Sum256([]byte(text))
@@ -149,7 +149,7 @@ func (t *Tokens) add(words []string, line int) error {
 	return nil
 }
 
-const tokenSigns = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~+/="
+const tokenChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~+/="
 
 // role returns the role of a token. Its running time does not depend on how much of the token
 // matches.

@@ -23,8 +23,8 @@ const (
 	pathAssets = "/assets/"
 	// viewPattern is below pathJobs, so reading needs role Read.
 	viewPattern = pathJobs + "{job}/view/{call}"
-	// maxViewAnswer is the maximum number of bytes that a client reads of a response.
-	maxViewAnswer = 256 << 20
+	// maxViewResponse is the maximum number of bytes that a client reads of a response.
+	maxViewResponse = 256 << 20
 )
 
 // Steerer is implemented by a Backend whose jobs may count as paused while their view advances
@@ -116,7 +116,7 @@ func (c *Client) View(ctx context.Context, job string, call view.Call) (data []b
 	err := c.each(ctx, why, func(node *endpoint) (err error) {
 		data, err = c.viewAt(ctx, node, job, call)
 		if why == writes && err != nil && !isDialError(err) {
-			return final{c.reason(ctx, node, err)} // a step must not be taken twice
+			return final{c.convertError(ctx, node, err)} // a step must not be taken twice
 		}
 		return err
 	})
@@ -135,7 +135,7 @@ func (c *Client) viewAt(ctx context.Context, node *endpoint, job string, call vi
 		return nil, err
 	}
 	defer response.Body.Close()
-	data, err := io.ReadAll(io.LimitReader(response.Body, maxViewAnswer))
+	data, err := io.ReadAll(io.LimitReader(response.Body, maxViewResponse))
 	if err != nil || response.StatusCode == http.StatusOK {
 		return data, err
 	}

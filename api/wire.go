@@ -56,9 +56,9 @@ func kindOf(code connect.Code) Kind {
 
 var errInternal = errors.New("internal error on the node; see its log for details (simnode logs)")
 
-// tell converts a backend's error into one for the client. It logs unexpected errors and hides
-// their text.
-func (s *Server) tell(call string, err error) error {
+// clientError converts a backend's error into one for the client. It logs unexpected errors and
+// hides their text.
+func (s *Server) clientError(call string, err error) error {
 	var e *Error
 	switch {
 	case err == nil:
@@ -98,7 +98,7 @@ func fromPhase(p pb.Phase) control.Phase {
 
 func toSpec(s control.Spec) *pb.Spec {
 	return &pb.Spec{Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record,
-		Regions: small(s.Regions), Nodes: small(s.Nodes), Workers: small(s.Workers),
+		Regions: clampCount(s.Regions), Nodes: clampCount(s.Nodes), Workers: clampCount(s.Workers),
 		Checkpoints: fromCheckpoints(s.Checkpoints), Pace: s.Pace, Balance: s.Balance, Sweep: s.Sweep}
 }
 
@@ -108,8 +108,8 @@ func fromSpec(s *pb.Spec) control.Spec {
 		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance(), Sweep: s.GetSweep()}
 }
 
-// small clamps a count for a uint32 field.
-func small(n int) uint32 { return uint32(max(0, min(n, 1<<30))) }
+// clampCount clamps a count for a uint32 field.
+func clampCount(n int) uint32 { return uint32(max(0, min(n, 1<<30))) }
 
 func toProgress(p Progress) *pb.Progress {
 	return &pb.Progress{Phase: toPhase(p.Phase), NowNs: int64(p.Now), EndNs: int64(p.End), Events: p.Events,
@@ -124,7 +124,7 @@ func fromProgress(p *pb.Progress) Progress {
 }
 
 func toNode(n NodeStatus) *pb.Node {
-	return &pb.Node{Name: n.Name, Role: string(n.Role), Address: n.Address, Api: n.API, Workers: small(n.Workers), State: n.State,
+	return &pb.Node{Name: n.Name, Role: string(n.Role), Address: n.Address, Api: n.API, Workers: clampCount(n.Workers), State: n.State,
 		Voter: n.Voter, Leader: n.Leader, HeardMs: toMillis(n.Heard), Version: n.Version}
 }
 
@@ -150,8 +150,8 @@ func fromMillis(ms int64) time.Time {
 // toJob converts a job for clients, without the fields that are internal to the cluster.
 func toJob(j *control.Job, p *pb.Progress) *pb.Job {
 	out := &pb.Job{Id: j.ID, Name: j.Name, Phase: toPhase(j.Phase), Spec: toSpec(j.Spec), SubmittedMs: j.Submitted,
-		Members: j.Members, Regions: small(len(j.Owner)), Epoch: j.Epoch, Reason: j.Reason, Progress: p,
-		Recoveries: small(j.Recoveries), LastLoss: j.LastLoss, SaveAsked: j.Asked, Key: j.Key, Stops: j.Stops}
+		Members: j.Members, Regions: clampCount(len(j.Owner)), Epoch: j.Epoch, Reason: j.Reason, Progress: p,
+		Recoveries: clampCount(j.Recoveries), LastLoss: j.LastLoss, SaveAsked: j.Asked, Key: j.Key, Stops: j.Stops}
 	if n := j.Newest(); n != nil {
 		out.Checkpoint = toCheckpoint(n)
 	}
@@ -185,7 +185,7 @@ func fromJob(j *pb.Job) JobStatus {
 }
 
 func toCheckpoint(c *control.Checkpoint) *pb.Checkpoint {
-	out := &pb.Checkpoint{Number: c.Number, AtNs: int64(c.At), CommittedMs: c.Committed, Parts: small(len(c.Parts)), Archived: inArchive(c)}
+	out := &pb.Checkpoint{Number: c.Number, AtNs: int64(c.At), CommittedMs: c.Committed, Parts: clampCount(len(c.Parts)), Archived: inArchive(c)}
 	for i := range c.Parts {
 		p := &c.Parts[i]
 		out.Bytes += p.Bytes
@@ -253,7 +253,7 @@ func fromCheckpoints(c control.Checkpoints) *pb.Checkpoints {
 	if c == (control.Checkpoints{}) {
 		return nil
 	}
-	return &pb.Checkpoints{EveryMs: c.Every, EverySimNs: int64(c.EverySim), KeepLast: small(c.KeepLast), KeepEvery: c.KeepEvery, MtbfMs: c.MTBF}
+	return &pb.Checkpoints{EveryMs: c.Every, EverySimNs: int64(c.EverySim), KeepLast: clampCount(c.KeepLast), KeepEvery: c.KeepEvery, MtbfMs: c.MTBF}
 }
 
 func toCheckpoints(c *pb.Checkpoints) control.Checkpoints {
