@@ -24,9 +24,9 @@ const (
 	tokensFile = "tokens"
 	// nodePrefix is the name prefix of the nodes and of their directories.
 	nodePrefix = "node-"
-	// youngFolder is the age up to which a directory without an owner file is assumed to be still
-	// under creation.
-	youngFolder = time.Minute
+	// ownerlessGrace is the age up to which a directory without an owner file is assumed to be
+	// still under creation.
+	ownerlessGrace = time.Minute
 )
 
 // makeDir creates and locks a directory for a run's nodes in dir. It first removes the leftovers of
@@ -71,7 +71,7 @@ func RemoveLeftovers(dir string) {
 func removeDead(path string) {
 	info, err := os.Lstat(filepath.Join(path, ownerFile))
 	if err != nil {
-		if info, err := os.Lstat(path); err == nil && time.Since(info.ModTime()) > youngFolder {
+		if info, err := os.Lstat(path); err == nil && time.Since(info.ModTime()) > ownerlessGrace {
 			_ = os.RemoveAll(path)
 		}
 		return
@@ -89,8 +89,8 @@ func removeDead(path string) {
 	_ = owner.Close()
 }
 
-// isNodesFolder reports whether a run with --nodes created path for the data of its nodes.
-func isNodesFolder(path string) bool {
+// isNodesDir reports whether a run with --nodes created path for the data of its nodes.
+func isNodesDir(path string) bool {
 	_, err := os.Stat(filepath.Join(path, ownerFile))
 	return err == nil && strings.HasPrefix(filepath.Base(path), dirPrefix)
 }
@@ -113,7 +113,7 @@ func removeLast(path string) {
 // with all its content. The exception is the directory of a local run's node, which a restarted
 // node reuses.
 func CheckNodeDir(dir string) error {
-	if isNodesFolder(filepath.Dir(dir)) {
+	if isNodesDir(filepath.Dir(dir)) {
 		return nil
 	}
 	entries, err := os.ReadDir(dir)

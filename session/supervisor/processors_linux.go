@@ -9,14 +9,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// lateTimers is the timer slack of processes that have one processor.
-const lateTimers = 4 * time.Millisecond
+// timerSlack is the timer slack of processes that have one processor.
+const timerSlack = 4 * time.Millisecond
 
 // startOn calls start, which starts a process, such that the process is pinned to share i of n of
 // this process's processors. Nodes on one machine wait for one another in each lookahead, and if
 // the system moves them around, two often share a processor while another is idle.
 //
-// A process with one processor gets a timer slack of lateTimers. Otherwise the Go runtime's monitor
+// A process with one processor gets a timer slack of timerSlack. Otherwise the Go runtime's monitor
 // thread, which sleeps for 20 microseconds at a time while there is work, would preempt the
 // simulation that often, and the processor would then pass to another node. The price is that a
 // system call that waits for a disk can delay the other goroutines by as much.
@@ -37,10 +37,10 @@ func startOn(i, n int, start func() error) error {
 				_ = unix.SchedSetaffinity(0, &mine)
 			}
 			if mine.Count() == 1 {
-				_ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(lateTimers), 0, 0, 0)
+				_ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(timerSlack), 0, 0, 0)
 			}
 			if n > all.Count() {
-				_ = takeTurns()
+				_ = setBatchPolicy()
 			}
 		}
 		done <- start()
@@ -48,9 +48,9 @@ func startOn(i, n int, start func() error) error {
 	return <-done
 }
 
-// takeTurns gives this thread, and the processes that it starts, the policy SCHED_BATCH, under
+// setBatchPolicy gives this thread, and the processes that it starts, the policy SCHED_BATCH, under
 // which they do not preempt others on waking.
-func takeTurns() error {
+func setBatchPolicy() error {
 	a, err := unix.SchedGetAttr(0, 0)
 	if err != nil || a.Policy != unix.SCHED_NORMAL {
 		return err // keep a policy that the user has chosen

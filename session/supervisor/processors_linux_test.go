@@ -72,7 +72,7 @@ func TestStartOn(t *testing.T) {
 }
 
 // Processes get SCHED_BATCH only if they outnumber the processors.
-func TestProcessesTakeTurns(t *testing.T) {
+func TestBatchPolicyForSharedProcessors(t *testing.T) {
 	var all unix.CPUSet
 	if err := unix.SchedGetaffinity(0, &all); err != nil {
 		t.Fatal(err)

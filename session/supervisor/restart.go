@@ -15,8 +15,8 @@ import (
 const (
 	// shortLife is the lifetime below which a node's exit counts towards a crash loop.
 	shortLife = 10 * time.Second
-	// mostShort is the number of such exits in a row at which the run fails.
-	mostShort = 10
+	// maxShortLives is the number of such exits in a row at which the run fails.
+	maxShortLives = 10
 	// startTries is the number of attempts to restart a node. The second half use new ports, since
 	// another process may have taken the old ones.
 	startTries = 10
@@ -54,8 +54,8 @@ func (p *Cluster) Watch(ctx context.Context, lost func(what string), giveUp func
 		if short[i]++; time.Since(old.began) > shortLife {
 			short[i] = 1
 		}
-		if short[i] >= mostShort {
-			giveUp(fmt.Errorf("%w; it exited %d times shortly after starting", old.failure(), mostShort))
+		if short[i] >= maxShortLives {
+			giveUp(fmt.Errorf("%w; it exited %d times shortly after starting", old.failure(), maxShortLives))
 			return
 		}
 		c, err := p.replace(ctx, i)
@@ -93,7 +93,7 @@ func (p *Cluster) replace(ctx context.Context, i int) (*child, error) {
 		if c, err = p.restart(i, try >= startTries/2); err != nil {
 			continue
 		}
-		if err = p.started(ctx, c); err == nil {
+		if err = p.awaitListening(ctx, c); err == nil {
 			return c, nil
 		}
 		c.kill() // the process may be running despite the error
@@ -139,15 +139,15 @@ func (c *child) end() string {
 		return "was " + strings.TrimPrefix(exit.String(), "signal: ")
 	}
 	text := c.err.Error()
-	if said := strings.TrimSpace(c.output.text()); said != "" {
-		lines := strings.Split(said, "\n")
+	if lastOutput := strings.TrimSpace(c.output.text()); lastOutput != "" {
+		lines := strings.Split(lastOutput, "\n")
 		text += ", " + lines[len(lines)-1]
 	}
 	return "exited (" + summary.OneLine(text) + ")"
 }
 
-// silentFor is how long all nodes may be unresponsive before Ask gives up.
-const silentFor = 2 * time.Minute
+// unresponsiveTimeout is how long all nodes may be unresponsive before Ask gives up.
+const unresponsiveTimeout = 2 * time.Minute
 
 // Ask calls question with a client of the nodes. It retries while the nodes are unreachable or have
 // no leader.
@@ -162,14 +162,14 @@ func (p *Cluster) Ask(ctx context.Context, question func(*api.Client) error) err
 		err = question(c)
 		c.Close()
 		switch {
-		case err == nil || !mayPass(err):
+		case err == nil || !isTransient(err):
 			return err
-		case since.IsZero(), time.Since(asked) > silentFor/2:
+		case since.IsZero(), time.Since(asked) > unresponsiveTimeout/2:
 			// A stream that lasted this long had a response.
 			since = time.Now()
-		case time.Since(since) > silentFor:
+		case time.Since(since) > unresponsiveTimeout:
 			// Not %w: the cause is no unreachable external cluster.
-			return fmt.Errorf("the nodes have not responded for %v: %v", silentFor, err)
+			return fmt.Errorf("the nodes have not responded for %v: %v", unresponsiveTimeout, err)
 		}
 		select {
 		case <-time.After(restartPause):
@@ -179,9 +179,9 @@ func (p *Cluster) Ask(ctx context.Context, question func(*api.Client) error) err
 	}
 }
 
-// mayPass reports whether an error may be transient.
-func mayPass(err error) bool {
+// isTransient reports whether an error may be transient.
+func isTransient(err error) bool {
 	var none *api.Unreachable
-	var told *api.Error
-	return errors.As(err, &none) || errors.As(err, &told) && told.Kind == api.Unavailable
+	var refusal *api.Error
+	return errors.As(err, &none) || errors.As(err, &refusal) && refusal.Kind == api.Unavailable
 }

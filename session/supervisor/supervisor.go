@@ -29,10 +29,10 @@ import (
 const (
 	// MaxNodes is the maximum number of node processes of a run.
 	MaxNodes = 64
-	// childStart is how long a node process may take to start.
-	childStart = 30 * time.Second
-	// childEnd is how long it may take to exit before it is killed.
-	childEnd = 5 * time.Second
+	// childStartTimeout is how long a node process may take to start.
+	childStartTimeout = 30 * time.Second
+	// childExitTimeout is how long it may take to exit before it is killed.
+	childExitTimeout = 5 * time.Second
 	// keptOutput is the number of bytes of a node's last output that are reported when it fails.
 	keptOutput = 4 << 10
 )
@@ -56,12 +56,12 @@ type Cluster struct {
 
 // child is a node process.
 type child struct {
-	name   string
-	cmd    *exec.Cmd
-	stdin  io.Closer
-	output *tail
-	at     Address
-	says   chan said
+	name      string
+	cmd       *exec.Cmd
+	stdin     io.Closer
+	output    *tail
+	at        Address
+	announced chan announcement
 	// ended is closed when the process has exited and err is set.
 	ended chan struct{}
 	err   error
@@ -129,13 +129,13 @@ func (p *Cluster) Start(ctx context.Context, o Options) error {
 		}
 		p.children = append(p.children, c)
 		if i == 0 {
-			if err := p.started(ctx, c); err != nil {
+			if err := p.awaitListening(ctx, c); err != nil {
 				return err
 			}
 		}
 	}
 	for _, c := range p.children[1:] {
-		if err := p.started(ctx, c); err != nil {
+		if err := p.awaitListening(ctx, c); err != nil {
 			return err
 		}
 	}
@@ -173,7 +173,7 @@ func (p *Cluster) startChild(i, n int, name string, args []string) (*child, erro
 	if err != nil {
 		return nil, fmt.Errorf("cannot locate this executable to start the nodes: %w", err)
 	}
-	c := &child{name: name, cmd: exec.Command(self, args...), output: &tail{}, says: make(chan said, 1), ended: make(chan struct{}), began: time.Now()}
+	c := &child{name: name, cmd: exec.Command(self, args...), output: &tail{}, announced: make(chan announcement, 1), ended: make(chan struct{}), began: time.Now()}
 	c.cmd.Env, c.cmd.Stderr = p.env, c.output
 	ownGroup(c.cmd) // Ctrl-C is for this process, which then stops the run in order.
 	stdin, err := c.cmd.StdinPipe()
@@ -188,45 +188,45 @@ func (p *Cluster) startChild(i, n int, name string, args []string) (*child, erro
 	if err := startOn(i, n, c.cmd.Start); err != nil {
 		return nil, fmt.Errorf("%s cannot be started: %w", name, err)
 	}
-	go c.attend(stdout)
+	go c.monitor(stdout)
 	return c, nil
 }
 
-// attend reads the addresses that the node prints, and waits for its process to exit.
-func (c *child) attend(stdout io.Reader) {
+// monitor reads the addresses that the node prints, and waits for its process to exit.
+func (c *child) monitor(stdout io.Reader) {
 	var at Address
 	err := json.NewDecoder(io.LimitReader(stdout, keptOutput)).Decode(&at)
-	c.says <- said{at, err}
+	c.announced <- announcement{at, err}
 	_, _ = io.Copy(io.Discard, stdout)
 	c.err = c.cmd.Wait()
 	close(c.ended)
 }
 
-// said is the outcome of reading the addresses that a node prints at its start.
-type said struct {
+// announcement is the outcome of reading the addresses that a node prints at its start.
+type announcement struct {
 	at  Address
 	err error
 }
 
-// started waits until a node listens.
-func (p *Cluster) started(ctx context.Context, c *child) error {
+// awaitListening waits until a node listens.
+func (p *Cluster) awaitListening(ctx context.Context, c *child) error {
 	select {
-	case says := <-c.says:
-		if says.err == nil {
+	case announced := <-c.announced:
+		if announced.err == nil {
 			p.mu.Lock()
 			defer p.mu.Unlock()
-			c.at = says.at
+			c.at = announced.at
 			return nil
 		}
 		_ = c.stdin.Close()
 		select {
 		case <-c.ended:
 			return c.failure()
-		case <-time.After(childEnd):
-			return fmt.Errorf("%s did not report its address (%w): does this program's main function call cli.Main?", c.name, says.err)
+		case <-time.After(childExitTimeout):
+			return fmt.Errorf("%s did not report its address (%w): does this program's main function call cli.Main?", c.name, announced.err)
 		}
-	case <-time.After(childStart):
-		return fmt.Errorf("%s did not start within %v", c.name, childStart)
+	case <-time.After(childStartTimeout):
+		return fmt.Errorf("%s did not start within %v", c.name, childStartTimeout)
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -244,8 +244,8 @@ func (c *child) failure() error {
 	if c.err != nil {
 		why = c.err.Error()
 	}
-	if said := strings.TrimSpace(c.output.text()); said != "" {
-		why += "; its output:\n" + said
+	if lastOutput := strings.TrimSpace(c.output.text()); lastOutput != "" {
+		why += "; its output:\n" + lastOutput
 	}
 	return fmt.Errorf("the process of %s is gone: %s", c.name, why)
 }
@@ -286,7 +286,7 @@ func (p *Cluster) Stop(kill bool) {
 			_ = c.cmd.Process.Kill()
 		}
 	}
-	patience := time.NewTimer(childEnd)
+	patience := time.NewTimer(childExitTimeout)
 	defer patience.Stop()
 	for _, c := range p.children {
 		select {
