@@ -76,13 +76,13 @@ func TestScenarioName(t *testing.T) {
 	}
 }
 
-// FuzzPlainName checks that an accepted name cannot escape its directory.
-func FuzzPlainName(f *testing.F) {
+// FuzzIsOutputName checks that an accepted name cannot escape its directory.
+func FuzzIsOutputName(f *testing.F) {
 	for _, name := range []string{"rows.csv", "../x.csv", "a/b.csv", "a\\b.csv", ".csv", "nul.csv", "x.csv\x00"} {
 		f.Add(name)
 	}
 	f.Fuzz(func(t *testing.T, name string) {
-		if plainName(name) && (!filepath.IsLocal(name) || filepath.Base(name) != name || filepath.Dir(filepath.Join("d", name)) != "d" || name == ".lock") {
+		if isOutputName(name) && (!filepath.IsLocal(name) || filepath.Base(name) != name || filepath.Dir(filepath.Join("d", name)) != "d" || name == ".lock") {
 			t.Errorf("%q passes", name)
 		}
 	})

@@ -70,7 +70,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 	wall := e.clock.Elapsed()
 	var unsaved saveError
 	switch {
-	case w.leftBehind:
+	case w.abandoned:
 		return nil, err
 	case out == nil && ctx.Err() != nil && errors.Is(err, ctx.Err()):
 		return nil, errors.Join(ErrNotStarted, e.abandon())
@@ -160,7 +160,7 @@ func (e *engine) runWithinGrace(ctx context.Context, o node.Options) (*node.Outc
 				expired = time.After(e.w.policy.Grace)
 			}
 		case <-expired:
-			e.w.leftBehind = true
+			e.w.abandoned = true
 			return nil, unsavedError{fmt.Errorf("stopped; the final checkpoint was not written within %v", e.w.policy.Grace)}
 		}
 	}

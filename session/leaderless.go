@@ -11,10 +11,11 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// explainWait stays silent for quietFor, and then queries the nodes with the timeout explainFor.
+// explainDelay is how long explainWait stays silent, and explainTimeout bounds its query of the
+// nodes.
 const (
-	quietFor   = time.Second
-	explainFor = 2 * time.Second
+	explainDelay   = time.Second
+	explainTimeout = 2 * time.Second
 )
 
 // explainWait notifies the user if a slow request is waiting for a coordinator. It returns a
@@ -27,15 +28,15 @@ func explainWait(ctx context.Context, c *api.Client, notify func(string)) (stop 
 		select {
 		case <-over.Done():
 			return
-		case <-time.After(quietFor):
+		case <-time.After(explainDelay):
 		}
-		ctx, cancel := context.WithTimeout(ctx, explainFor)
+		ctx, cancel := context.WithTimeout(ctx, explainTimeout)
 		defer cancel()
 		nodes, err := c.Nodes(ctx)
 		if err != nil || slices.ContainsFunc(nodes, func(n api.NodeStatus) bool { return n.Leader }) {
 			return
 		}
-		notify("waiting for a coordinator: " + whoIsThere(nodes))
+		notify("waiting for a coordinator: " + describeCoordinatorNodes(nodes))
 	}()
 	return func() {
 		cancel()
@@ -43,8 +44,9 @@ func explainWait(ctx context.Context, c *api.Client, notify func(string)) (stop 
 	}
 }
 
-// whoIsThere lists the available and the missing nodes among those that may coordinate.
-func whoIsThere(nodes []api.NodeStatus) string {
+// describeCoordinatorNodes lists the available and the missing nodes among those that may
+// coordinate.
+func describeCoordinatorNodes(nodes []api.NodeStatus) string {
 	var there, missing []string
 	for _, n := range nodes {
 		switch {

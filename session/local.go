@@ -27,9 +27,9 @@ type backend interface {
 	Continue(ctx context.Context) error
 	// requestSave requests a checkpoint and returns the lowest number that it can have.
 	requestSave(ctx context.Context) (uint64, error)
-	// shown adjusts progress to the state of the run's view. A run that a viewer leads is always
-	// held, but counts as paused only when the view is paused.
-	shown(ctx context.Context, j *viewJob, p Progress) Progress
+	// viewProgress adjusts progress to the state of the run's view. A run that a viewer leads is
+	// always held, but counts as paused only when the view is paused.
+	viewProgress(ctx context.Context, j *viewJob, p Progress) Progress
 }
 
 // errSuspended means that a run has stopped with a final checkpoint.
@@ -75,14 +75,14 @@ func Start(ctx context.Context, o Options) Run {
 	go func() {
 		defer end()
 		defer r.stop(nil)
-		r.summary, r.err = r.unlessHung(ctx, o)
+		r.summary, r.err = r.performUnlessHung(ctx, o)
 	}()
 	return r
 }
 
-// unlessHung performs the run, but abandons it if its disk hangs, because a call blocked on a disk
-// cannot be cancelled.
-func (r *local) unlessHung(ctx context.Context, o Options) (*summary.Summary, error) {
+// performUnlessHung performs the run, but abandons it if its disk hangs, because a call blocked on
+// a disk cannot be cancelled.
+func (r *local) performUnlessHung(ctx context.Context, o Options) (*summary.Summary, error) {
 	hung := make(chan error, 1)
 	if o.Data != "" {
 		defer checkpoint.WatchDisk(o.Data, o.Disk, cmp.Or(o.HungAfter, time.Minute), func(err error) { hung <- err })()
@@ -92,7 +92,7 @@ func (r *local) unlessHung(ctx context.Context, o Options) (*summary.Summary, er
 	go func() {
 		err := errors.New("the model's results exited their goroutine (runtime.Goexit): this is a bug in the model")
 		defer func() { done <- cmp.Or(err, r.workspace.close()) }()
-		s, err = r.carryOut(ctx, r.workspace)
+		s, err = r.perform(ctx, r.workspace)
 	}()
 	select {
 	case err := <-done:
@@ -108,8 +108,8 @@ func (r *local) unlessHung(ctx context.Context, o Options) (*summary.Summary, er
 	}
 }
 
-// carryOut takes a local run through its steps: open, execute, conclude.
-func (r *local) carryOut(ctx context.Context, w *workspace) (*summary.Summary, error) {
+// perform takes a local run through its steps: open, execute, conclude.
+func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, error) {
 	if err := w.open(ctx); err != nil {
 		return nil, w.refused(ctx, err)
 	}

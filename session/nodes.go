@@ -34,9 +34,9 @@ type nodes struct {
 	last    Progress
 	// recorded is set once the nodes have completed the recorded files.
 	recorded bool
-	// begun is set once the job can be steered. A job that starts paused is first held by a special
-	// pace that the nodes set.
-	begun bool
+	// steerable is set once the job can be steered. A job that starts paused is first held by a
+	// special pace that the nodes set.
+	steerable bool
 }
 
 func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
@@ -49,7 +49,7 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	}
 	defer func() { err = cmp.Or(err, n.cluster.Close()) }()
 	if w.plan.Level < record.Summary { // otherwise, earlier results stay until there are new ones
-		if err := w.plan.takeOver(w.out); err != nil {
+		if err := w.plan.replaceOutput(w.out); err != nil {
 			return nil, err
 		}
 	}
@@ -70,12 +70,12 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	_ = scratch.Close() // its checkpoints are about to be removed
 	switch {
 	case n.recorded:
-		err = errors.Join(err, w.plan.takeOver(w.out), moveResults(scratch.Out(), w.out))
+		err = errors.Join(err, w.plan.replaceOutput(w.out), moveResults(scratch.Out(), w.out))
 	case errors.Is(err, ErrNotStarted):
 	case w.plan.Level >= record.Statistical:
-		err = errors.Join(err, w.plan.takeOver(w.out), n.salvage(salvager, scratch.Out()))
+		err = errors.Join(err, w.plan.replaceOutput(w.out), n.salvage(salvager, scratch.Out()))
 	default:
-		err = errors.Join(err, w.plan.takeOver(w.out))
+		err = errors.Join(err, w.plan.replaceOutput(w.out))
 	}
 	return s, err
 }
@@ -169,9 +169,9 @@ func (n *nodes) report(p Progress) {
 		n.writer.Failed(errors.New(summary.OneLine(p.CheckpointTrouble)), "shortly")
 	}
 	n.last = p
-	n.begun = n.begun || !n.w.Paused || p.Phase == control.Paused && p.Pace == n.w.plan.Pace
+	n.steerable = n.steerable || !n.w.Paused || p.Phase == control.Paused && p.Pace == n.w.plan.Pace
 	// The session itself reports the start and the end.
-	if n.begun && (p.Phase == control.Running || p.Phase == control.Paused) {
+	if n.steerable && (p.Phase == control.Running || p.Phase == control.Paused) {
 		p.Wall, p.CheckpointTrouble = p.Wall+n.w.start.Wall, ""
 		if !strings.HasPrefix(p.Reason, "nothing heard") {
 			p.Reason = "" // reportLoss gives a better message

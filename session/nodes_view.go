@@ -39,8 +39,8 @@ func (n *nodes) askView(ctx context.Context, c view.Call) (data []byte, err erro
 	return data, err
 }
 
-// shown implements backend.
-func (n *nodes) shown(ctx context.Context, _ *viewJob, p Progress) Progress {
+// viewProgress implements backend.
+func (n *nodes) viewProgress(ctx context.Context, _ *viewJob, p Progress) Progress {
 	ctx, cancel := context.WithTimeout(ctx, phaseWait)
 	defer cancel()
 	if n.final.Load() != nil {
@@ -50,7 +50,7 @@ func (n *nodes) shown(ctx context.Context, _ *viewJob, p Progress) Progress {
 		p.Phase = s.Phase
 	}
 	if p.Phase == control.Paused {
-		if s, err := api.ViewAnswer[view.State](n.askView(ctx, view.Call{Name: "state"})); err == nil && !rests(s) {
+		if s, err := api.ViewAnswer[view.State](n.askView(ctx, view.Call{Name: "state"})); err == nil && !isPausedOrEnded(s) {
 			p.Phase = control.Running
 		}
 	}

@@ -175,15 +175,15 @@ func (p *Plan) OpenRecorder(o record.Options, from saved.Recording) (r *record.R
 	if err != nil || o.Dir == "" {
 		return r, err
 	}
-	if err := p.takeOver(o.Dir); err != nil {
+	if err := p.replaceOutput(o.Dir); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
 	return r, nil
 }
 
-// takeOver removes the results of an earlier run from an output directory, and replaces its
+// replaceOutput removes the results of an earlier run from an output directory, and replaces its
 // scenario.
-func (p *Plan) takeOver(dir string) (err error) {
+func (p *Plan) replaceOutput(dir string) (err error) {
 	asRun := p.asRun
 	p.asRun = nil // free the input files that it holds
 	if err := saved.RemoveResults(dir); err != nil {

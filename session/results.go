@@ -77,7 +77,7 @@ func (j *Job) results(ctx context.Context) (r api.Results, err error) {
 // given text.
 func download(ctx context.Context, fetch Fetch, text []byte, files []api.File, where string) (err error) {
 	for _, f := range files {
-		if !plainName(f.Name) {
+		if !isOutputName(f.Name) {
 			return fmt.Errorf("the cluster sent an invalid file name %q; nothing was written", f.Name)
 		}
 	}
@@ -166,9 +166,9 @@ func writeComplete(path string, write func(*os.File) error) error {
 	return os.Rename(partial, path)
 }
 
-// plainName reports whether name is the base name of a file that a run writes. It rejects paths.
-func plainName(name string) bool {
-	const signs = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_."
-	return name != "" && len(name) <= 200 && name[0] != '.' && strings.Trim(name, signs) == "" &&
+// isOutputName reports whether name is the base name of a file that a run writes. It rejects paths.
+func isOutputName(name string) bool {
+	const validChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_."
+	return name != "" && len(name) <= 200 && name[0] != '.' && strings.Trim(name, validChars) == "" &&
 		(saved.IsResult(name) || asrun.Is(name))
 }

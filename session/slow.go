@@ -9,19 +9,19 @@ import (
 // slowAfter is how long writing a checkpoint may take before the user is warned.
 const slowAfter = 10 * time.Second
 
-// patience warns of a slow operation: after slowAfter, and again each time the elapsed time has
+// slowWarning warns of a slow operation: after slowAfter, and again each time the elapsed time has
 // doubled. An unresponsive disk returns no error, so the user would otherwise see nothing.
-type patience struct {
+type slowWarning struct {
 	mu    sync.Mutex
 	timer *time.Timer
 	took  time.Duration
 	ended bool
 }
 
-// watchSlow passes warnings about the operation what to say, until end is called. meanwhile is
-// appended to each warning.
-func watchSlow(what, meanwhile string, say func(line string)) (end func()) {
-	p := &patience{took: slowAfter}
+// watchSlow calls warn while an operation is slow, until end is called. what describes the
+// operation, and meanwhile is appended to each warning.
+func watchSlow(what, meanwhile string, warn func(line string)) (end func()) {
+	p := &slowWarning{took: slowAfter}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.timer = time.AfterFunc(p.took, func() {
@@ -30,7 +30,7 @@ func watchSlow(what, meanwhile string, say func(line string)) (end func()) {
 		if p.ended {
 			return
 		}
-		say(fmt.Sprintf("%s (%v so far): the disk is very slow or unresponsive%s", what, p.took, meanwhile))
+		warn(fmt.Sprintf("%s (%v so far): the disk is very slow or unresponsive%s", what, p.took, meanwhile))
 		p.timer.Reset(p.took)
 		p.took *= 2
 	})

@@ -8,7 +8,7 @@ import (
 )
 
 // A slow checkpoint is reported repeatedly, and no longer once it has ended.
-func TestFault23HangingDiskIsTold(t *testing.T) {
+func TestSlowCheckpointIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()
 		lines := make(chan time.Duration, 10)

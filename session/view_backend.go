@@ -122,7 +122,7 @@ func pauseFully(ctx context.Context, j *viewJob) error {
 	if err := j.run.Pause(ctx); err != nil {
 		return err
 	}
-	for begun := time.Now(); j.progress(ctx).Phase == control.Running && ctx.Err() == nil && time.Since(begun) < pauseWait; {
+	for began := time.Now(); j.progress(ctx).Phase == control.Running && ctx.Err() == nil && time.Since(began) < pauseWait; {
 		time.Sleep(time.Millisecond)
 	}
 	return nil

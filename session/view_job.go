@@ -105,19 +105,19 @@ func (j *viewJob) current(ctx context.Context, p Progress) Progress {
 	if p.Phase != control.Running && p.Phase != control.Paused {
 		return p
 	}
-	return j.run.backend.shown(ctx, j, p)
+	return j.run.backend.viewProgress(ctx, j, p)
 }
 
-func rests(s *view.State) bool { return s.Phase == view.Paused || s.Phase == view.Ended }
+func isPausedOrEnded(s *view.State) bool { return s.Phase == view.Paused || s.Phase == view.Ended }
 
-// shown implements backend. It queries the viewer only if that steers the run, since it may
+// viewProgress implements backend. It queries the viewer only if that steers the run, since it may
 // otherwise not have set the scenario up yet.
-func (e *engine) shown(ctx context.Context, j *viewJob, p Progress) Progress {
+func (e *engine) viewProgress(ctx context.Context, j *viewJob, p Progress) Progress {
 	steers := j.viewer().Steers()
 	st, _ := engineRun{j.run, e}.Status(ctx)
 	if steers {
 		s, err := j.viewer().State(ctx)
-		st.Paused = err == nil && rests(s)
+		st.Paused = err == nil && isPausedOrEnded(s)
 	}
 	if p.Phase, p.Now, p.Pace = control.Running, st.Now, st.Pace; st.Paused {
 		p.Phase = control.Paused
@@ -160,7 +160,7 @@ func (j *viewJob) results() (r api.Results, err error) {
 	}
 	for _, path := range j.run.summary.Outputs {
 		name := filepath.Base(path)
-		if j.files[name] == nil && plainName(name) {
+		if j.files[name] == nil && isOutputName(name) {
 			j.files[name], _ = os.Open(filepath.Join(j.out, name))
 		}
 		if info, err := j.files[name].Stat(); err == nil {

@@ -60,17 +60,17 @@ func (v *View) Show(ctx context.Context, s Stored) error {
 }
 
 func (s *Stored) open(ctx context.Context, dir string) (*viewJob, error) {
-	told, owner := s.File != "" || len(s.Set) > 0, saved.OutputOwner(dir)
+	overridden, owner := s.File != "" || len(s.Set) > 0, saved.OutputOwner(dir)
 	switch _, err := os.Stat(dir); {
 	case saved.IsArchive(dir):
 		return nil, usage.Errorf("%s is an archive: create a run directory from it with checkpoint import, and view that", dir)
 	case err != nil:
 		return nil, usage.Errorf("%w: specify the directory passed to run --data or --out", err)
-	case saved.HoldsRun(dir) && told:
+	case saved.HoldsRun(dir) && overridden:
 		return nil, usage.Errorf("%s is a run directory, which holds its scenario: --scenario and --set apply only to output directories", dir)
 	case saved.HoldsRun(dir):
 		return s.openRun(ctx, dir)
-	case owner != "" && !told:
+	case owner != "" && !overridden:
 		return s.openRun(ctx, owner)
 	case saved.OutputInUse(dir):
 		return nil, inUse(dir)

@@ -19,7 +19,7 @@ func planWith(events ...sim.WallClockEvent) *Plan {
 	return &Plan{Scenario: &scenario.Scenario{Program: &sim.Program{WallClock: events}}}
 }
 
-func TestWallClockTellsTheLag(t *testing.T) {
+func TestWallClockReportsTheLag(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began, behind := time.Now(), make(chan time.Duration, 10)
 		// The run achieves half its pace, and is briefly paused between two calls.
@@ -64,7 +64,7 @@ func TestWallClockEventsThatFailOrHangDisturbNoOther(t *testing.T) {
 	})
 }
 
-func TestWallClockGoesOnWhileARunIsPaused(t *testing.T) {
+func TestWallClockContinuesWhileARunIsPaused(t *testing.T) {
 	clocks := make(chan sim.Clock)
 	model := sim.Define(sim.Model{Name: "beating"}, func(b *sim.Builder, _ *struct{}) error {
 		k, tick := sim.DefineKind[int](b, "ticker", ""), sim.DefineEvent[sim.None](b, "tick", sim.Planned)

@@ -33,8 +33,8 @@ type workspace struct {
 	dir    *saved.Dir
 	writer *saved.Writer
 	start  saved.Point
-	// leftBehind is set if the engine did not stop in time and still uses the workspace.
-	leftBehind bool
+	// abandoned is set if the engine did not stop in time and still uses the workspace.
+	abandoned bool
 }
 
 // open prepares a new or resumed run, up to its first event. A refusal changes nothing.
@@ -66,11 +66,11 @@ func (w *workspace) open(ctx context.Context) (err error) {
 	case w.Resume && saved.HoldsRun(w.Data):
 		return w.resume(ctx)
 	}
-	return w.begin(ctx)
+	return w.createRun(ctx)
 }
 
-// begin creates the run directory of a new run.
-func (w *workspace) begin(ctx context.Context) (err error) {
+// createRun creates the run directory of a new run.
+func (w *workspace) createRun(ctx context.Context) (err error) {
 	s := w.plan.Saved(w.policy).Settings
 	s.Regions, s.Workers, s.Nodes = w.Regions, w.Workers, w.Nodes
 	if s.Out, err = saved.ResolveOut(w.out, w.Data); err != nil {
@@ -269,7 +269,7 @@ func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration)
 	if w.dir == nil {
 		return s, err
 	}
-	if !w.leftBehind {
+	if !w.abandoned {
 		w.writer.CloseArchive(grace)
 	}
 	newest := w.writer.Newest()
@@ -292,7 +292,7 @@ func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration)
 }
 
 func (w *workspace) close() (err error) {
-	if w.leftBehind {
+	if w.abandoned {
 		return nil // the locks last as long as the process
 	}
 	if w.writer != nil {

@@ -22,7 +22,7 @@ var ErrNoJob = errors.New("the job has not been submitted yet")
 // Patiently retries ask while the cluster is unreachable, has no leader or lacks the job, for at
 // most patience. It reports what it is waiting for to notify, which may be nil.
 func Patiently(ctx context.Context, patience time.Duration, notify func(string), ask func() error) error {
-	began, told := time.Now(), map[string]bool{}
+	began, notified := time.Now(), map[string]bool{}
 	for {
 		err := ask()
 		lost, isLost := errors.AsType[*api.Unreachable](err)
@@ -38,8 +38,8 @@ func Patiently(ctx context.Context, patience time.Duration, notify func(string),
 		if time.Since(began) >= patience {
 			return fmt.Errorf("gave up waiting for %s after %v: %w", what, patience, err)
 		}
-		if notify != nil && !told[what] {
-			told[what] = true
+		if notify != nil && !notified[what] {
+			notified[what] = true
 			notify(fmt.Sprintf("waiting for %s: %v", what, err))
 		}
 		select {
