@@ -27,13 +27,13 @@ type kind byte
 
 const (
 	kindHello kind = iota + 1
-	// kindData is the last fragment of a message, and kindPacked that of a compressed message.
-	// kindPart is any earlier fragment.
+	// kindData is the last fragment of a message, and kindCompressed that of a compressed message.
+	// kindFragment is any earlier fragment.
 	kindData
-	kindPacked
-	kindPart
+	kindCompressed
+	kindFragment
 	kindAck
-	kindPulse
+	kindKeepalive
 	kindRefusal
 )
 
@@ -109,7 +109,7 @@ func plain(k kind, body []byte) Frame {
 }
 
 // Pulse returns a keepalive frame, which only shows that a connection works. Sessions ignore it.
-func Pulse() Frame { return plain(kindPulse, nil) }
+func Pulse() Frame { return plain(kindKeepalive, nil) }
 
 // Refusal returns a frame that tells a peer why it is refused. The text is truncated to 1 KiB.
 func Refusal(text string) Frame { return plain(kindRefusal, []byte(text[:min(len(text), maxRefusal)])) }
@@ -151,9 +151,9 @@ func parse(frame []byte) (received, error) {
 	r := received{kind: kind(frame[kindAt])}
 	head := kindAt + 1
 	switch r.kind {
-	case kindData, kindPacked, kindPart, kindAck:
+	case kindData, kindCompressed, kindFragment, kindAck:
 		head = headSize
-	case kindHello, kindPulse, kindRefusal:
+	case kindHello, kindKeepalive, kindRefusal:
 	default:
 		return received{}, fmt.Errorf("%w: unknown kind %d", ErrFrame, r.kind)
 	}
@@ -173,17 +173,17 @@ func parse(frame []byte) (received, error) {
 	return r, nil
 }
 
-// Signal recognizes the frames that need no Session: a keepalive (pulse), or a refusal with its
+// Signal recognizes the frames that need no Session: a keepalive, or a refusal with its
 // text. Both results are false for any other frame, including a malformed one.
-func Signal(frame []byte) (pulse, refusal bool, text string) {
-	if len(frame) <= kindAt || frame[kindAt] != byte(kindPulse) && frame[kindAt] != byte(kindRefusal) {
+func Signal(frame []byte) (keepalive, refusal bool, text string) {
+	if len(frame) <= kindAt || frame[kindAt] != byte(kindKeepalive) && frame[kindAt] != byte(kindRefusal) {
 		return false, false, ""
 	}
 	r, err := parse(frame)
 	if err != nil {
 		return false, false, ""
 	}
-	if r.kind == kindPulse {
+	if r.kind == kindKeepalive {
 		return true, false, ""
 	}
 	return false, true, string(r.body[:min(len(r.body), maxRefusal)])

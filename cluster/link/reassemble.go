@@ -60,21 +60,21 @@ func (s *Session) data(now time.Duration, r received) error {
 // accept consumes the next frame in sequence.
 func (s *Session) accept(now time.Duration, k kind, body []byte) error {
 	x := &s.rx
-	if x.size+len(body) > s.cfg.MaxMessage || len(x.parts)*frameCost > s.cfg.MaxMessage {
+	if x.size+len(body) > s.cfg.MaxMessage || len(x.fragments)*frameCost > s.cfg.MaxMessage {
 		return fmt.Errorf("%w: a message of more than %d bytes, or in too many parts", ErrFrame, s.cfg.MaxMessage)
 	}
-	if k == kindPart {
+	if k == kindFragment {
 		if len(body) == 0 {
 			return fmt.Errorf("%w: an empty part of a message", ErrFrame)
 		}
-		x.parts, x.size = append(x.parts, body), x.size+len(body)
+		x.fragments, x.size = append(x.fragments, body), x.size+len(body)
 	} else {
-		message, err := x.reassemble(body, k == kindPacked, s.cfg.MaxMessage)
+		message, err := x.reassemble(body, k == kindCompressed, s.cfg.MaxMessage)
 		if err != nil {
 			return err
 		}
 		s.out = append(s.out, message)
-		x.parts, x.size = nil, 0
+		x.fragments, x.size = nil, 0
 	}
 	if x.bytes == 0 {
 		x.ackAt = now + s.cfg.AckDelay
@@ -86,12 +86,12 @@ func (s *Session) accept(now time.Duration, k kind, body []byte) error {
 }
 
 // reassemble joins and decompresses the message whose final fragment is last.
-func (x *receiver) reassemble(last []byte, packed bool, limit int) ([]byte, error) {
+func (x *receiver) reassemble(last []byte, compressed bool, limit int) ([]byte, error) {
 	message := last
-	if len(x.parts) > 0 {
-		message = bytes.Join(append(x.parts, last), nil)
+	if len(x.fragments) > 0 {
+		message = bytes.Join(append(x.fragments, last), nil)
 	}
-	if !packed {
+	if !compressed {
 		return message, nil
 	}
 	n, err := s2.DecodedLen(message)

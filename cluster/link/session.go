@@ -122,9 +122,9 @@ type Session struct {
 	peer end
 	// confirmed is set if the peer has responded since the last call of Reconnected.
 	known, confirmed bool
-	// number is the challenge in outgoing hellos. A new peer must echo one in [floor, number].
+	// number is the challenge in outgoing hellos. A new peer must echo one in [minNumber, number].
 	number    uint64
-	floor     uint64
+	minNumber uint64
 	echo      uint64 // the largest challenge in the peer's hellos
 	retired   []uint64
 	retiredAt int
@@ -146,10 +146,10 @@ type Session struct {
 
 // sender is the sending half of a Session.
 type sender struct {
-	// queue[gone:] holds the unacknowledged frames.
-	queue []outgoing
-	gone  int // number of acknowledged frames at the front of queue
-	// first is the sequence number of queue[gone].
+	// queue[released:] holds the unacknowledged frames.
+	queue    []outgoing
+	released int // number of acknowledged frames at the front of queue
+	// first is the sequence number of queue[released].
 	first uint64
 	next  int // index in queue at which Next looks for a frame that is due
 	// written is the sequence number up to which the caller has finished transmitting frames.
@@ -173,11 +173,11 @@ type outgoing struct {
 
 // receiver is the receiving half of a Session.
 type receiver struct {
-	next  uint64 // the next expected sequence number
-	parts [][]byte
-	size  int     // bytes in parts
-	early []early // ring indexed by sequence number; nil until needed
-	ahead int     // bytes in early
+	next      uint64 // the next expected sequence number
+	fragments [][]byte
+	size      int     // bytes in fragments
+	early     []early // ring indexed by sequence number; nil until needed
+	ahead     int     // bytes in early
 	// An acknowledgement is due immediately if ackNow is set, and otherwise at ackAt if bytes is
 	// not 0.
 	ackNow bool
@@ -204,7 +204,7 @@ func New(self Identity, peer string, cfg Config) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Session{self: self, me: end{self.Boot, self.Session}, name: peer, cfg: cfg, number: 1, floor: 1, helloNow: true}
+	s := &Session{self: self, me: end{self.Boot, self.Session}, name: peer, cfg: cfg, number: 1, minNumber: 1, helloNow: true}
 	s.reset()
 	return s, nil
 }
@@ -240,13 +240,13 @@ func (s *Session) Send(message []byte) error {
 	}
 	last := kindData
 	if s.cfg.CompressAbove > 0 && len(message) > s.cfg.CompressAbove {
-		if packed := s2.Encode(nil, message); len(packed) < len(message)-len(message)/8 {
-			message, last = packed, kindPacked
+		if compressed := s2.Encode(nil, message); len(compressed) < len(message)-len(message)/8 {
+			message, last = compressed, kindCompressed
 		}
 	}
 	original := last == kindData && len(message) <= s.cfg.Fragment
 	for len(message) > s.cfg.Fragment {
-		s.tx.push(message[:s.cfg.Fragment:s.cfg.Fragment], kindPart)
+		s.tx.push(message[:s.cfg.Fragment:s.cfg.Fragment], kindFragment)
 		message = message[s.cfg.Fragment:]
 	}
 	s.tx.push(message, last)
@@ -256,10 +256,10 @@ func (s *Session) Send(message []byte) error {
 }
 
 func (t *sender) push(body []byte, k kind) {
-	if t.gone > 0 && len(t.queue) == cap(t.queue) {
-		n := copy(t.queue, t.queue[t.gone:])
+	if t.released > 0 && len(t.queue) == cap(t.queue) {
+		n := copy(t.queue, t.queue[t.released:])
 		clear(t.queue[n:])
-		t.queue, t.next, t.gone = t.queue[:n], t.next-t.gone, 0
+		t.queue, t.next, t.released = t.queue[:n], t.next-t.released, 0
 	}
 	t.queue = append(t.queue, outgoing{body: body, sum: checksum(body), kind: k, due: true})
 	t.backlog += len(body) + frameCost
@@ -289,20 +289,20 @@ func (s *Session) Tick(now time.Duration) {
 // resendAt returns when the oldest unacknowledged frame is due for retransmission.
 func (s *Session) resendAt() (time.Duration, bool) {
 	t := &s.tx
-	if s.cfg.Resend == 0 || !s.confirmed || t.gone == len(t.queue) || t.queue[t.gone].due {
+	if s.cfg.Resend == 0 || !s.confirmed || t.released == len(t.queue) || t.queue[t.released].due {
 		return 0, false
 	}
-	return t.queue[t.gone].at + t.resend, true
+	return t.queue[t.released].at + t.resend, true
 }
 
 // again marks the frames that were sent no later than at for retransmission.
 func (t *sender) again(at time.Duration) {
-	for i := t.gone; i < len(t.queue); i++ {
+	for i := t.released; i < len(t.queue); i++ {
 		if o := &t.queue[i]; o.sent && o.at <= at {
 			o.due = true
 		}
 	}
-	t.next = t.gone
+	t.next = t.released
 }
 
 // Deadline returns when Tick must be called next, unless another call intervenes.
@@ -350,7 +350,7 @@ func (s *Session) Next(now time.Duration) (f Frame, ok bool) {
 	case s.tx.skip():
 		t := &s.tx
 		o := &t.queue[t.next]
-		f = s.head.numbered(o.kind, s.txToken, t.first+uint64(t.next-t.gone), s.rx.next-1, o.body, o.sum)
+		f = s.head.numbered(o.kind, s.txToken, t.first+uint64(t.next-t.released), s.rx.next-1, o.body, o.sum)
 		if o.sent {
 			s.stats.Resent++
 			o.again = true
@@ -372,7 +372,7 @@ func (s *Session) Next(now time.Duration) (f Frame, ok bool) {
 
 // Transmitted tells the Session that the caller no longer reads the frames that Next has returned.
 // Without this call, their buffers are not passed to Config.Memory.
-func (s *Session) Transmitted() { s.tx.written = s.tx.first + uint64(s.tx.next-s.tx.gone) - 1 }
+func (s *Session) Transmitted() { s.tx.written = s.tx.first + uint64(s.tx.next-s.tx.released) - 1 }
 
 func (r *receiver) acknowledged() { r.ackNow, r.bytes = false, 0 }
 
@@ -412,8 +412,8 @@ func (s *Session) receive(now time.Duration, frame []byte) (Arrival, error) {
 	}
 	switch r.kind {
 	case kindHello:
-		return s.greeted(r.body)
-	case kindPulse, kindRefusal:
+		return s.handleHello(r.body)
+	case kindKeepalive, kindRefusal:
 		return Arrival{}, nil
 	}
 	if !s.known || r.token != s.rxToken {
@@ -439,8 +439,8 @@ func (s *Session) receive(now time.Duration, frame []byte) (Arrival, error) {
 	return Arrival{Messages: s.out}, nil
 }
 
-// greeted handles a hello.
-func (s *Session) greeted(body []byte) (Arrival, error) {
+// handleHello handles a hello.
+func (s *Session) handleHello(body []byte) (Arrival, error) {
 	h, err := parseHello(body, s.self.Version)
 	if err != nil {
 		return Arrival{}, err
@@ -451,7 +451,7 @@ func (s *Session) greeted(body []byte) (Arrival, error) {
 	from := end{h.from.Boot, h.from.Session}
 	forMe := h.to == s.me
 	fresh := forMe && h.echo == s.number
-	alive := forMe && h.echo >= s.floor && h.echo <= s.number
+	alive := forMe && h.echo >= s.minNumber && h.echo <= s.number
 	switch {
 	case slices.Contains(s.retired, token(from, s.me)):
 		return Arrival{}, fmt.Errorf("%w: process %s of %s was replaced by %s", ErrStale, from, s.name, s.peer)
@@ -500,10 +500,10 @@ func (s *Session) check(h *hello) error {
 func (s *Session) confirm() {
 	s.confirmed = true
 	s.tx.resend = s.cfg.Resend
-	for i := s.tx.gone; i < len(s.tx.queue); i++ {
+	for i := s.tx.released; i < len(s.tx.queue); i++ {
 		s.tx.queue[i].due = true
 	}
-	s.tx.next = s.tx.gone
+	s.tx.next = s.tx.released
 }
 
 // adopt makes the given end the peer, and reports whether it replaces another. fresh means that it
@@ -511,7 +511,7 @@ func (s *Session) confirm() {
 func (s *Session) adopt(peer end, number uint64, fresh bool) (replaced bool) {
 	if s.known {
 		s.stats.Replaced++
-		s.stats.Dropped += uint64(len(s.tx.queue) - s.tx.gone)
+		s.stats.Dropped += uint64(len(s.tx.queue) - s.tx.released)
 		s.retire()
 		s.reset()
 		replaced = true
@@ -521,7 +521,7 @@ func (s *Session) adopt(peer end, number uint64, fresh bool) (replaced bool) {
 	s.txToken, s.rxToken = token(s.me, peer), token(peer, s.me)
 	// Invalidate other processes' echoes of the current challenge.
 	s.number++
-	s.floor = s.number
+	s.minNumber = s.number
 	s.confirmed = false
 	if fresh {
 		s.confirm()
@@ -545,7 +545,7 @@ func (s *Session) checkAck(ack uint64) error {
 	if ack < t.first {
 		return nil
 	}
-	if n := ack - t.first + 1; n > uint64(len(t.queue)-t.gone) || !t.queue[t.gone+int(n)-1].sent {
+	if n := ack - t.first + 1; n > uint64(len(t.queue)-t.released) || !t.queue[t.released+int(n)-1].sent {
 		return fmt.Errorf("%w: frame %d is acknowledged, which was not sent", ErrFrame, ack)
 	}
 	return nil
@@ -559,17 +559,17 @@ func (s *Session) acked(ack uint64) {
 	}
 	t.resend = s.cfg.Resend
 	for ; t.first <= ack; t.first++ {
-		o := &t.queue[t.gone]
+		o := &t.queue[t.released]
 		t.backlog -= len(o.body) + frameCost
 		if s.cfg.Memory != nil && o.original && !o.again && t.first <= t.written {
 			s.cfg.Memory.Sent(o.body)
 		}
-		t.queue[t.gone] = outgoing{}
-		t.gone++
+		t.queue[t.released] = outgoing{}
+		t.released++
 	}
-	if t.gone == len(t.queue) {
-		t.queue, t.gone = t.queue[:0], 0
+	if t.released == len(t.queue) {
+		t.queue, t.released = t.queue[:0], 0
 		t.next = 0
 	}
-	t.next = max(t.next, t.gone)
+	t.next = max(t.next, t.released)
 }

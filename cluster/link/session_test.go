@@ -132,13 +132,13 @@ func (w *wire) deliver(t testing.TB, now time.Duration, i int, keep bool) {
 	}
 }
 
-// spoiler is a Memory that overwrites and counts released buffers. A buffer that is released too
-// early arrives corrupted.
-type spoiler struct{ n *int }
+// corruptingPool is a Memory that overwrites and counts released buffers. A buffer that is released
+// too early arrives corrupted.
+type corruptingPool struct{ n *int }
 
-func (spoiler) Take(n int) []byte { return make([]byte, 0, n) }
+func (corruptingPool) Take(n int) []byte { return make([]byte, 0, n) }
 
-func (s spoiler) Sent(message []byte) {
+func (s corruptingPool) Sent(message []byte) {
 	*s.n++
 	for i := range message {
 		message[i] ^= 0xff
@@ -149,7 +149,7 @@ func (s spoiler) Sent(message []byte) {
 // acknowledged.
 func TestMemoryOfSentMessages(t *testing.T) {
 	n := 0
-	a, b := pair(t, Config{Memory: spoiler{&n}, AckBytes: 1, Fragment: 1000})
+	a, b := pair(t, Config{Memory: corruptingPool{&n}, AckBytes: 1, Fragment: 1000})
 	connect(t, a, b)
 	ab, ba := &wire{to: b}, &wire{to: a}
 	pass := func(w *wire) {
@@ -179,7 +179,7 @@ func pair(t testing.TB, cfg Config) (a, b *host) {
 
 // bySeed runs a subtest for each of many seeds. It returns the summed counters, so that the caller
 // can check that the faults of interest occurred.
-func bySeed(t *testing.T, test func(t *testing.T, dice *rand.Rand) Stats) (sum Stats) {
+func bySeed(t *testing.T, test func(t *testing.T, rnd *rand.Rand) Stats) (sum Stats) {
 	n := uint64(1500)
 	if testing.Short() {
 		n = 200
@@ -200,19 +200,19 @@ func bySeed(t *testing.T, test func(t *testing.T, dice *rand.Rand) Stats) (sum S
 }
 
 // drawConfig draws small limits, so that tests reach them.
-func drawConfig(dice *rand.Rand) Config {
-	ms := func(most int) time.Duration { return time.Duration(1+dice.IntN(most)) * time.Millisecond }
+func drawConfig(rnd *rand.Rand) Config {
+	ms := func(most int) time.Duration { return time.Duration(1+rnd.IntN(most)) * time.Millisecond }
 	cfg := Config{
-		Memory:     spoiler{new(int)},
-		Window:     200 + dice.IntN(5000),
-		Fragment:   64 + dice.IntN(200),
+		Memory:     corruptingPool{new(int)},
+		Window:     200 + rnd.IntN(5000),
+		Fragment:   64 + rnd.IntN(200),
 		Resend:     ms(50),
 		HelloEvery: ms(50),
-		AckBytes:   1 + dice.IntN(1000),
+		AckBytes:   1 + rnd.IntN(1000),
 		AckDelay:   ms(20),
-		Ahead:      1 + dice.IntN(8),
+		Ahead:      1 + rnd.IntN(8),
 	}
-	if dice.IntN(2) == 0 {
+	if rnd.IntN(2) == 0 {
 		cfg.CompressAbove = 50
 	}
 	return cfg
@@ -220,23 +220,23 @@ func drawConfig(dice *rand.Rand) Config {
 
 // Under any channel faults and restarts, each process receives a prefix of the messages sent to it.
 // Once the channel is healthy, it receives all of them.
-func TestFault14LossDuplicationReordering(t *testing.T) {
-	sum := bySeed(t, func(t *testing.T, dice *rand.Rand) Stats {
-		a, b := pair(t, drawConfig(dice))
+func TestDeliveryDespiteLossDuplicationAndReordering(t *testing.T) {
+	sum := bySeed(t, func(t *testing.T, rnd *rand.Rand) Stats {
+		a, b := pair(t, drawConfig(rnd))
 		wires := [2]*wire{{to: a}, {to: b}}
 		now := time.Duration(0)
-		restarts := dice.IntN(4)
-		if dice.IntN(2) == 0 {
+		restarts := rnd.IntN(4)
+		if rnd.IntN(2) == 0 {
 			connect(t, a, b)
 		}
-		steps := dice.IntN(600)
-		quiet := steps * (1 + dice.IntN(4)) / 4 // no messages are sent from this step on
+		steps := rnd.IntN(600)
+		quiet := steps * (1 + rnd.IntN(4)) / 4 // no messages are sent from this step on
 		for step := range steps {
-			w := wires[dice.IntN(2)]
-			pick := func() int { return dice.IntN(len(w.frames)) }
-			switch op := dice.IntN(40); {
+			w := wires[rnd.IntN(2)]
+			pick := func() int { return rnd.IntN(len(w.frames)) }
+			switch op := rnd.IntN(40); {
 			case op < 8 && step < quiet:
-				w.to.send(t, dice.IntN(600))
+				w.to.send(t, rnd.IntN(600))
 			case op >= 8 && op < 16:
 				w.transmit(now, op)
 			case op < 17 && len(w.frames) > 0:
@@ -249,14 +249,14 @@ func TestFault14LossDuplicationReordering(t *testing.T) {
 				i := pick()
 				w.frames = slices.Delete(w.frames, i, i+1)
 			case op < 37:
-				now += time.Duration(dice.IntN(60)) * time.Millisecond
+				now += time.Duration(rnd.IntN(60)) * time.Millisecond
 				a.s.Tick(now)
 				b.s.Tick(now)
 			case op == 37:
 				w.to.s.Reconnected(now)
 			case op == 38 && restarts > 0:
 				restarts--
-				w.to.start(t, dice.IntN(2) == 0)
+				w.to.start(t, rnd.IntN(2) == 0)
 			}
 		}
 		heal(t, wires, now)
@@ -314,19 +314,19 @@ func heal(t testing.TB, wires [2]*wire, now time.Duration) {
 // Each direction has a connection that, like TCP, loses its tail when it breaks and is then
 // re-established. All messages arrive without a retransmission timer, and nothing is resent unless
 // a connection broke.
-func TestFault16ResumeAfterBreaks(t *testing.T) {
-	sum := bySeed(t, func(t *testing.T, dice *rand.Rand) Stats {
-		cfg := drawConfig(dice)
+func TestDeliveryContinuesAfterBrokenConnections(t *testing.T) {
+	sum := bySeed(t, func(t *testing.T, rnd *rand.Rand) Stats {
+		cfg := drawConfig(rnd)
 		cfg.Resend, cfg.Ahead = 0, 1
 		a, b := pair(t, cfg)
 		wires := [2]*wire{{to: a}, {to: b}}
 		old := map[*host]*wire{a: {to: a}, b: {to: b}}
 		broken := false
-		for range dice.IntN(400) {
-			w := wires[dice.IntN(2)]
-			switch op := dice.IntN(30); {
+		for range rnd.IntN(400) {
+			w := wires[rnd.IntN(2)]
+			switch op := rnd.IntN(30); {
 			case op < 9:
-				w.to.send(t, dice.IntN(600))
+				w.to.send(t, rnd.IntN(600))
 			case op < 16:
 				w.transmit(0, 1+op)
 			case op < 29 && len(w.frames) > 0:
@@ -338,11 +338,11 @@ func TestFault16ResumeAfterBreaks(t *testing.T) {
 				for o := old[w.to]; len(o.frames) > 0; {
 					o.deliver(t, 0, 0, false)
 				}
-				old[w.to].frames = w.frames[:dice.IntN(len(w.frames)+1)]
+				old[w.to].frames = w.frames[:rnd.IntN(len(w.frames)+1)]
 				w.frames = nil
 				w.to.other.s.Reconnected(0)
 			}
-			if o := old[w.to]; len(o.frames) > 0 && dice.IntN(3) == 0 {
+			if o := old[w.to]; len(o.frames) > 0 && rnd.IntN(3) == 0 {
 				o.deliver(t, 0, 0, false)
 			}
 		}
@@ -370,7 +370,7 @@ func connect(t testing.TB, a, b *host) {
 
 // A delayed hello from a dead process must not make it the peer, whether or not it was the peer
 // before.
-func TestFault29HelloOfADeadProcess(t *testing.T) {
+func TestHelloOfADeadProcessIsIgnored(t *testing.T) {
 	a, b := pair(t, Config{})
 	wb := &wire{to: b}
 	wb.transmit(0, 1)
@@ -404,7 +404,7 @@ func TestFault29HelloOfADeadProcess(t *testing.T) {
 
 // A process that was replaced but is still running is refused permanently, and its frames are
 // counted.
-func TestFault29ZombieIsRefused(t *testing.T) {
+func TestReplacedProcessIsRefused(t *testing.T) {
 	a, b := pair(t, Config{})
 	connect(t, a, b)
 	zombie := &host{name: "a", other: b, cfg: a.cfg, s: a.s, epoch: 100}
@@ -430,7 +430,7 @@ func TestFault29ZombieIsRefused(t *testing.T) {
 	}
 }
 
-func TestFault34VersionSkew(t *testing.T) {
+func TestOtherVersionIsRefused(t *testing.T) {
 	old := identity("a", "x", 0)
 	young := identity("b", "y", 0)
 	young.Version = 7
@@ -482,7 +482,7 @@ func TestOthersAreRefusedByName(t *testing.T) {
 	}
 }
 
-func TestFault32LengthsAreCheckedFirst(t *testing.T) {
+func TestLengthsAreCheckedFirst(t *testing.T) {
 	prefix := []byte{0xff, 0xff, 0xff, 0xff, 0, 0, 0, 0}
 	if _, err := Length(prefix, 0); !errors.Is(err, ErrFrame) || !strings.Contains(err.Error(), "4294967303") {
 		t.Errorf("4 GiB: %v", err)
@@ -508,7 +508,7 @@ func raw(s *Session, k kind, seq, ack uint64, body []byte) []byte {
 	return f.AppendTo(nil)
 }
 
-func TestFault32FramesThatNoPeerSends(t *testing.T) {
+func TestMalformedFramesAreRefused(t *testing.T) {
 	a, b := pair(t, Config{MaxMessage: 4096, Window: 1 << 20})
 	a.send(t, 10)
 	connect(t, a, b)
@@ -521,10 +521,10 @@ func TestFault32FramesThatNoPeerSends(t *testing.T) {
 		"ack of all":     raw(s, kindAck, 0, ^uint64(0), nil),
 		"unknown kind":   func() []byte { f := plain(99, nil); return f.AppendTo(nil) }(),
 		"short head":     func() []byte { f := plain(kindAck, nil); return f.AppendTo(nil) }(),
-		"empty part":     raw(s, kindPart, 2, 0, nil),
+		"empty part":     raw(s, kindFragment, 2, 0, nil),
 		"too long":       raw(s, kindData, 2, 0, make([]byte, 5000)),
-		"not compressed": raw(s, kindPacked, 2, 0, []byte("\xff\xff\xff")),
-		"4 GiB inflated": raw(s, kindPacked, 2, 0, binary.AppendUvarint(nil, 1<<32-1)),
+		"not compressed": raw(s, kindCompressed, 2, 0, []byte("\xff\xff\xff")),
+		"4 GiB inflated": raw(s, kindCompressed, 2, 0, binary.AppendUvarint(nil, 1<<32-1)),
 		"bad hello":      func() []byte { f := plain(kindHello, []byte("hi")); return f.AppendTo(nil) }(),
 		"hello cut short": func() []byte {
 			h := hello{from: a.s.self}
@@ -543,7 +543,7 @@ func TestFault32FramesThatNoPeerSends(t *testing.T) {
 	// Fragments that never complete a message.
 	n := uint64(2)
 	for ; n < 1000; n++ {
-		if _, err := s.Receive(0, raw(s, kindPart, n, 0, []byte{1})); err != nil {
+		if _, err := s.Receive(0, raw(s, kindFragment, n, 0, []byte{1})); err != nil {
 			break
 		}
 	}
@@ -564,7 +564,7 @@ func TestFault32FramesThatNoPeerSends(t *testing.T) {
 }
 
 // Every single-bit flip is detected.
-func TestFault24FlippedBits(t *testing.T) {
+func TestFlippedBitsAreDetected(t *testing.T) {
 	a, b := pair(t, Config{})
 	connect(t, a, b)
 	a.send(t, 30)
@@ -733,18 +733,18 @@ func TestManyRestarts(t *testing.T) {
 
 func TestSignals(t *testing.T) {
 	p, r, d := Pulse(), Refusal(strings.Repeat("x", 5000)), plain(kindHello, nil)
-	if pulse, refusal, _ := Signal(p.AppendTo(nil)); !pulse || refusal {
+	if keepalive, refusal, _ := Signal(p.AppendTo(nil)); !keepalive || refusal {
 		t.Error("pulse")
 	}
-	if pulse, refusal, text := Signal(r.AppendTo(nil)); pulse || !refusal || len(text) != maxRefusal {
+	if keepalive, refusal, text := Signal(r.AppendTo(nil)); keepalive || !refusal || len(text) != maxRefusal {
 		t.Error("refusal")
 	}
-	if pulse, refusal, _ := Signal(d.AppendTo(nil)); pulse || refusal {
+	if keepalive, refusal, _ := Signal(d.AppendTo(nil)); keepalive || refusal {
 		t.Error("hello")
 	}
 	bad := p.AppendTo(nil)
 	bad[5]++
-	if pulse, _, _ := Signal(bad); pulse {
+	if keepalive, _, _ := Signal(bad); keepalive {
 		t.Error("checksum")
 	}
 }
@@ -758,8 +758,8 @@ func FuzzReceive(f *testing.F) {
 	a.s.Reconnected(0)
 	frame, _ = a.s.Next(0)
 	f.Add(frame.AppendTo(nil))
-	f.Add(raw(b.s, kindPacked, 1, 0, []byte("\x05\x10hello")))
-	f.Add(raw(b.s, kindPart, 3, 0, []byte("part")))
+	f.Add(raw(b.s, kindCompressed, 1, 0, []byte("\x05\x10hello")))
+	f.Add(raw(b.s, kindFragment, 3, 0, []byte("part")))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		a, b := pair(t, Config{MaxMessage: 1 << 16, Window: 1 << 16})
 		connect(t, a, b)
