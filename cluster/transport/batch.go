@@ -21,17 +21,17 @@ func (b *batch) add(f *link.Frame) {
 	b.size += f.Len()
 	b.small = append(b.small, f.Head()...)
 	body := f.Body()
-	if len(body) <= copied {
+	if len(body) <= maxCopied {
 		b.small = append(b.small, body...)
 		return
 	}
-	b.cut()
+	b.endPiece()
 	b.pieces = append(b.pieces, body)
 }
 
-// cut appends the bytes copied since the last cut to pieces. If small is reallocated later, the
-// piece still refers to the old buffer.
-func (b *batch) cut() {
+// endPiece appends the bytes copied since the last cut to pieces. If small is reallocated later,
+// the piece still refers to the old buffer.
+func (b *batch) endPiece() {
 	if b.from < len(b.small) {
 		b.pieces = append(b.pieces, b.small[b.from:])
 		b.from = len(b.small)
@@ -40,7 +40,7 @@ func (b *batch) cut() {
 
 // flush writes the batch and empties it.
 func (b *batch) flush() error {
-	b.cut()
+	b.endPiece()
 	b.writing = b.pieces
 	_, err := b.writing.WriteTo(b.c.Conn) // a single writev, unless the connection uses TLS
 	clear(b.pieces)

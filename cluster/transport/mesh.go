@@ -41,12 +41,12 @@ type MeshOptions struct {
 
 // Mesh holds a node's links to other nodes. It is safe for concurrent use.
 type Mesh struct {
-	t      *Transport
-	o      MeshOptions
-	begun  time.Time
-	ctx    context.Context
-	cancel context.CancelCauseFunc
-	wait   sync.WaitGroup
+	t       *Transport
+	o       MeshOptions
+	started time.Time
+	ctx     context.Context
+	cancel  context.CancelCauseFunc
+	wait    sync.WaitGroup
 
 	mu       sync.RWMutex
 	closed   bool
@@ -73,7 +73,7 @@ func (t *Transport) Mesh(o MeshOptions) (*Mesh, error) {
 	if _, err := link.New(t.o.Self, "check", o.Link); err != nil {
 		return nil, err
 	}
-	m := &Mesh{t: t, o: o, begun: time.Now(), peers: map[string]*peer{}}
+	m := &Mesh{t: t, o: o, started: time.Now(), peers: map[string]*peer{}}
 	m.ctx, m.cancel = context.WithCancelCause(t.ctx)
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -87,7 +87,7 @@ func (t *Transport) Mesh(o MeshOptions) (*Mesh, error) {
 }
 
 // now returns the current time on the clock that the sessions use.
-func (m *Mesh) now() time.Duration { return time.Since(m.begun) }
+func (m *Mesh) now() time.Duration { return time.Since(m.started) }
 
 // Send queues a message for a node without blocking. The Mesh retains the message, so the caller
 // must not modify it afterwards. Send returns link.ErrFull if the link's window is full.

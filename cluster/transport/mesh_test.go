@@ -84,7 +84,7 @@ func TestMessagesArriveInOrder(t *testing.T) {
 }
 
 // Random connection resets neither lose nor duplicate messages.
-func TestFault16Reset(t *testing.T) {
+func TestResetsLoseAndDuplicateNothing(t *testing.T) {
 	n := newNetwork()
 	// The small window keeps the senders from finishing before a connection breaks.
 	small := func(_ *Options, m *MeshOptions) { m.Link.Window, m.Link.AckBytes = 100_000, 10_000 }
@@ -166,7 +166,7 @@ func TestOrderAcrossConnections(t *testing.T) {
 func impatient(_ *Options, m *MeshOptions) { m.DeadAfter = 500 * time.Millisecond }
 
 // A connection that silently discards data is detected and redialled.
-func TestFault16HalfOpen(t *testing.T) {
+func TestHalfOpenConnectionIsRedialled(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1", impatient), start(t, n, "b", "1", impatient)
 	p := newProxy(t, b.Addr().String())
@@ -185,7 +185,7 @@ func TestFault16HalfOpen(t *testing.T) {
 }
 
 // On a slow network, a frame may take longer than DeadAfter without breaking the connection.
-func TestFault15SlowLine(t *testing.T) {
+func TestSlowFrameIsNotMistakenForSilence(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1", impatient), start(t, n, "b", "1", impatient)
 	p := newProxy(t, b.Addr().String())
@@ -198,7 +198,7 @@ func TestFault15SlowLine(t *testing.T) {
 	b.wants(t, "a", 1, large)
 }
 
-func TestFault1RestartIsTold(t *testing.T) {
+func TestRestartCallsReplaced(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
 	b := start(t, n, "b", "1")
@@ -225,7 +225,7 @@ func TestFault1RestartIsTold(t *testing.T) {
 }
 
 // Boot creates the link, so a caller that waits for the boot ID need not send anything.
-func TestBootMakesTheLink(t *testing.T) {
+func TestBootCreatesTheLink(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
 	start(t, n, "b", "7")
@@ -236,7 +236,7 @@ func TestBootMakesTheLink(t *testing.T) {
 }
 
 // A process that another has replaced under the same name is refused, and learns why.
-func TestFault29ZombieIsRefused(t *testing.T) {
+func TestReplacedProcessIsRefused(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
 	zombie := start(t, n, "b", "old")
@@ -260,7 +260,7 @@ func TestFault29ZombieIsRefused(t *testing.T) {
 	a.wants(t, "b", 6, sizes)
 }
 
-func TestForgottenLinkBeginsAnew(t *testing.T) {
+func TestForgottenLinkStartsOver(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
 	sendAll(t, a, "b", 10)
@@ -271,7 +271,7 @@ func TestForgottenLinkBeginsAnew(t *testing.T) {
 	b.wants(t, "a", 7, sizes)
 }
 
-func TestFault34VersionSkew(t *testing.T) {
+func TestOtherVersionIsRefused(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
 	b := start(t, n, "b", "1", func(o *Options, _ *MeshOptions) { o.Self.Version = 4 })

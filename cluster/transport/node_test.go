@@ -81,7 +81,7 @@ func start(t testing.TB, n *network, name, boot string, changes ...change) *node
 		},
 		Keepalive: 50 * time.Millisecond, DeadAfter: 15 * time.Second, BackoffMin: time.Millisecond, BackoffMax: 50 * time.Millisecond,
 	}
-	m.Link.Memory = spoiler{}
+	m.Link.Memory = corruptingPool{}
 	for _, c := range changes {
 		c(&o, &m)
 	}
@@ -97,13 +97,13 @@ func start(t testing.TB, n *network, name, boot string, changes ...change) *node
 	return x
 }
 
-// spoiler is a link.Memory that overwrites released buffers. A buffer that is released too early
-// arrives corrupted.
-type spoiler struct{}
+// corruptingPool is a link.Memory that overwrites released buffers. A buffer that is released too
+// early arrives corrupted.
+type corruptingPool struct{}
 
-func (spoiler) Take(n int) []byte { return make([]byte, 0, n) }
+func (corruptingPool) Take(n int) []byte { return make([]byte, 0, n) }
 
-func (spoiler) Sent(message []byte) {
+func (corruptingPool) Sent(message []byte) {
 	for i := range message {
 		message[i] ^= 0xff
 	}

@@ -22,9 +22,9 @@ type peer struct {
 	name   string
 	ctx    context.Context
 	cancel context.CancelCauseFunc
-	// wake signals that the session may have a frame to send. hurry signals that the node should be
-	// dialled without further backoff.
-	wake, hurry chan struct{}
+	// wake signals that the session may have a frame to send. dialNow signals that the node should
+	// be dialled without further backoff.
+	wake, dialNow chan struct{}
 
 	// delivery is held while a frame's messages are delivered, which keeps them in order even when
 	// two connections are being read. It is locked before mu.
@@ -38,9 +38,9 @@ type peer struct {
 	out, in *connection
 	readers int
 	// full is closed when the window may have room again. It is nil if no sender has asked for it.
-	full  chan struct{}
-	pulse bool
-	stats PeerStats
+	full      chan struct{}
+	keepalive bool
+	stats     PeerStats
 }
 
 // connection carries one direction of a link.
@@ -73,18 +73,18 @@ func (c *connection) fail(why error) {
 }
 
 const (
-	// mostReaders is the maximum number of a peer's accepted connections that are read at a time:
+	// maxReaders is the maximum number of a peer's accepted connections that are read at a time:
 	// the newest, and older ones whose messages are still being delivered.
-	mostReaders = 4
-	// mostBatch is the approximate maximum size of one write, in bytes.
-	mostBatch = 256 << 10
-	// copied is the size in bytes up to which a frame's body is copied into a batch. Larger bodies
-	// are written in place.
-	copied = 8 << 10
-	// maxSignal is the maximum size in bytes of a frame in the reverse direction of a connection.
-	maxSignal = 2 << 10
-	// signalTime is the timeout for writing a keepalive or refusal.
-	signalTime = time.Second
+	maxReaders = 4
+	// maxBatch is the approximate maximum size of one write, in bytes.
+	maxBatch = 256 << 10
+	// maxCopied is the size in bytes up to which a frame's body is copied into a batch. Larger
+	// bodies are written in place.
+	maxCopied = 8 << 10
+	// maxReply is the maximum size in bytes of a frame in the reverse direction of a connection.
+	maxReply = 2 << 10
+	// replyTimeout is the timeout for writing a keepalive or refusal.
+	replyTimeout = time.Second
 )
 
 var (
@@ -94,7 +94,7 @@ var (
 )
 
 func newPeer(m *Mesh, name string, session *link.Session) *peer {
-	p := &peer{m: m, name: name, session: session, wake: make(chan struct{}, 1), hurry: make(chan struct{}, 1)}
+	p := &peer{m: m, name: name, session: session, wake: make(chan struct{}, 1), dialNow: make(chan struct{}, 1)}
 	p.ctx, p.cancel = context.WithCancelCause(m.ctx)
 	return p
 }
@@ -158,7 +158,7 @@ func (p *peer) tick(now time.Duration) {
 func (p *peer) check(now time.Duration, addr string, known bool) {
 	p.mu.Lock()
 	out, in := p.out, p.in
-	p.pulse = true
+	p.keepalive = true
 	p.mu.Unlock()
 	signal(p.wake)
 	for _, c := range []*connection{out, in} {
@@ -177,16 +177,16 @@ func (p *peer) check(now time.Duration, addr string, known bool) {
 // run dials the node and writes frames, redialling with backoff, until the link ends.
 func (p *peer) run() {
 	var backoff time.Duration
-	var told string
+	var lastErr string
 	for p.ctx.Err() == nil {
 		c, err := p.dial()
 		if err == nil {
-			told = ""
+			lastErr = ""
 			if p.write(c); p.lost(c) {
 				backoff = 0
 			}
-		} else if p.ctx.Err() == nil && err.Error() != told {
-			told = err.Error()
+		} else if p.ctx.Err() == nil && err.Error() != lastErr {
+			lastErr = err.Error()
 			p.m.t.event(Event{What: Unreachable, Peer: p.name, Err: err})
 		}
 		backoff = min(max(2*backoff, p.m.o.BackoffMin), p.m.o.BackoffMax)
@@ -196,14 +196,14 @@ func (p *peer) run() {
 	}
 }
 
-// pause waits for d. It returns early if the link ends or hurry is signalled.
-func (p *peer) pause(d time.Duration) (hurry bool) {
+// pause waits for d. It returns early if the link ends or dialNow is signalled.
+func (p *peer) pause(d time.Duration) (dialNow bool) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
 	case <-timer.C:
 	case <-p.ctx.Done():
-	case <-p.hurry:
+	case <-p.dialNow:
 		return true
 	}
 	return false
@@ -234,7 +234,7 @@ func (p *peer) dial() (*connection, error) {
 	if p.ctx.Err() != nil {
 		c.fail(context.Cause(p.ctx))
 	}
-	p.m.wait.Go(func() { p.signs(c) })
+	p.m.wait.Go(func() { p.readReplies(c) })
 	return c, nil
 }
 
@@ -252,11 +252,12 @@ func (p *peer) lost(c *connection) (useful bool) {
 	return useful
 }
 
-// signs reads the reverse direction of a dialled connection, which carries keepalives and refusals.
-func (p *peer) signs(c *connection) {
-	r := bufio.NewReaderSize(c, maxSignal)
+// readReplies reads the reverse direction of a dialled connection, which carries keepalives and
+// refusals.
+func (p *peer) readReplies(c *connection) {
+	r := bufio.NewReaderSize(c, maxReply)
 	for {
-		frame, err := readFrame(r, maxSignal, nil)
+		frame, err := readFrame(r, maxReply, nil)
 		if err != nil {
 			c.fail(err)
 			return
@@ -297,12 +298,12 @@ func (p *peer) collect(b *batch) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.session.Transmitted() // the previous batch has been written
-	if p.pulse {
-		p.pulse = false
+	if p.keepalive {
+		p.keepalive = false
 		f := link.Pulse()
 		b.add(&f)
 	}
-	for b.size < mostBatch {
+	for b.size < maxBatch {
 		f, ok := p.session.Next(now)
 		if !ok {
 			break
@@ -317,14 +318,14 @@ func (p *peer) listen(conn net.Conn) {
 	c := p.m.connection(conn, remote(conn))
 	p.mu.Lock()
 	old := p.in
-	tooMany := p.readers >= mostReaders
+	tooMany := p.readers >= maxReaders
 	if !tooMany {
 		p.in = c
 		p.readers++
 	}
 	p.mu.Unlock()
 	if tooMany {
-		c.fail(fmt.Errorf("%d connections from it are being read", mostReaders))
+		c.fail(fmt.Errorf("%d connections from it are being read", maxReaders))
 		p.m.t.refused(p.name, conn, c.why)
 		return
 	}
@@ -334,7 +335,7 @@ func (p *peer) listen(conn net.Conn) {
 	if p.ctx.Err() != nil {
 		c.fail(context.Cause(p.ctx))
 	}
-	signal(p.hurry) // the node is up, so dial it now
+	signal(p.dialNow) // the node is up, so dial it now
 	p.read(c)
 	p.mu.Lock()
 	p.readers--
@@ -349,7 +350,7 @@ func (p *peer) listen(conn net.Conn) {
 
 // read receives frames until the connection breaks.
 func (p *peer) read(c *connection) {
-	r := bufio.NewReaderSize(&lively{p: p, c: c}, 64<<10)
+	r := bufio.NewReaderSize(&keepaliveReader{p: p, c: c}, 64<<10)
 	for {
 		frame, err := readFrame(r, 0, p.m.o.Link.Memory)
 		if err == nil {
@@ -368,15 +369,15 @@ func (p *peer) read(c *connection) {
 	}
 }
 
-// lively reads an accepted connection and replies with keepalives while any bytes arrive, so that
-// the sender does not mistake a large frame on a slow network for silence.
-type lively struct {
+// keepaliveReader reads an accepted connection and replies with keepalives while any bytes arrive,
+// so that the sender does not mistake a large frame on a slow network for silence.
+type keepaliveReader struct {
 	p        *peer
 	c        *connection
 	answered time.Duration
 }
 
-func (l *lively) Read(b []byte) (int, error) {
+func (l *keepaliveReader) Read(b []byte) (int, error) {
 	n, err := l.c.Read(b)
 	if n == 0 {
 		return n, err
@@ -403,7 +404,7 @@ func (p *peer) refuse(c *connection, why error) {
 
 // reply writes a small frame in the reverse direction of an accepted connection.
 func reply(c *connection, f link.Frame) error {
-	if err := c.SetWriteDeadline(time.Now().Add(signalTime)); err != nil {
+	if err := c.SetWriteDeadline(time.Now().Add(replyTimeout)); err != nil {
 		return err
 	}
 	_, err := c.Write(f.AppendTo(nil))
@@ -413,7 +414,7 @@ func reply(c *connection, f link.Frame) error {
 // take passes a frame to the session, and the resulting messages to the callbacks.
 func (p *peer) take(c *connection, frame []byte) error {
 	now := p.m.now()
-	if pulse, _, _ := link.Signal(frame); pulse {
+	if keepalive, _, _ := link.Signal(frame); keepalive {
 		return nil // lively.Read has already replied
 	}
 	c.busy.Store(true)
@@ -432,9 +433,9 @@ func (p *peer) take(c *connection, frame []byte) error {
 	before := p.session.Backlog()
 	arrival, err := p.session.Receive(now, frame)
 	boot, ready := p.session.Peer(), p.session.Ready()
-	rose := p.session.Connected() && !p.up && p.out != nil
+	cameUp := p.session.Connected() && !p.up && p.out != nil
 	addr := ""
-	if rose {
+	if cameUp {
 		p.up, addr = true, p.out.addr
 	}
 	if p.full != nil && p.session.Backlog() < before {
@@ -446,7 +447,7 @@ func (p *peer) take(c *connection, frame []byte) error {
 	if ready {
 		signal(p.wake)
 	}
-	if rose {
+	if cameUp {
 		p.m.t.event(Event{What: LinkUp, Peer: p.name, Addr: addr})
 	}
 	if arrival.Replaced && p.m.o.Replaced != nil {
@@ -479,7 +480,7 @@ func readFrame(r *bufio.Reader, limit int, memory link.Memory) ([]byte, error) {
 		return nil, err
 	}
 	var frame []byte
-	if memory != nil && n > copied {
+	if memory != nil && n > maxCopied {
 		frame = append(memory.Take(n), peeked...)
 	} else {
 		frame = bytes.Clone(peeked) // avoids zeroing the buffer first

@@ -13,10 +13,10 @@ import (
 // ErrCertificate means that a certificate does not carry the name of the node that presents it.
 var ErrCertificate = errors.New("certificate of another node")
 
-// secured derives the TLS configurations for listening and dialling from base. It keeps the
+// tlsConfigs derives the TLS configurations for listening and dialling from base. It keeps the
 // certificates, CAs and callbacks (use GetCertificate and GetClientCertificate for rotation), and
 // overrides the minimum version, client authentication and verification.
-func secured(base *tls.Config) (server, client *tls.Config, err error) {
+func tlsConfigs(base *tls.Config) (server, client *tls.Config, err error) {
 	if base == nil {
 		return nil, nil, nil
 	}

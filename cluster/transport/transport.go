@@ -85,7 +85,7 @@ type Transport struct {
 	o              Options
 	server, client *tls.Config
 	listener       net.Listener
-	near           net.Listener // the Unix socket listener, or nil
+	unixListener   net.Listener // the Unix socket listener, or nil
 	ctx            context.Context
 	cancel         context.CancelCauseFunc
 	wait           sync.WaitGroup
@@ -109,7 +109,7 @@ func Listen(o Options) (*Transport, error) {
 	if min(o.MaxPending, o.MaxStreams) < 1 || o.HandshakeTimeout < 0 {
 		return nil, fmt.Errorf("transport: MaxPending %d, MaxStreams %d and HandshakeTimeout %v must be positive", o.MaxPending, o.MaxStreams, o.HandshakeTimeout)
 	}
-	server, client, err := secured(o.TLS)
+	server, client, err := tlsConfigs(o.TLS)
 	if err != nil {
 		return nil, err
 	}
@@ -120,8 +120,8 @@ func Listen(o Options) (*Transport, error) {
 	t := &Transport{o: o, server: server, client: client, listener: listener, layers: map[byte]*layer{}}
 	t.ctx, t.cancel = context.WithCancelCause(context.Background())
 	t.wait.Go(func() { t.accept(t.listener) })
-	if t.near = t.listenNear(); t.near != nil {
-		t.wait.Go(func() { t.accept(t.near) })
+	if t.unixListener = t.listenUnix(); t.unixListener != nil {
+		t.wait.Go(func() { t.accept(t.unixListener) })
 	}
 	return t, nil
 }
@@ -153,8 +153,8 @@ func (t *Transport) Close() error {
 
 	t.cancel(ErrClosed)
 	err := t.listener.Close()
-	if t.near != nil {
-		err = errors.Join(err, t.near.Close())
+	if t.unixListener != nil {
+		err = errors.Join(err, t.unixListener.Close())
 	}
 	for _, c := range pending {
 		_ = c.Close()
@@ -198,7 +198,7 @@ func (t *Transport) accept(l net.Listener) {
 		}
 		pause = 0
 		if t.admit(conn) {
-			t.wait.Go(func() { t.welcome(conn) })
+			t.wait.Go(func() { t.handleAccepted(conn) })
 		}
 	}
 }
@@ -232,9 +232,9 @@ func (t *Transport) admit(conn net.Conn) bool {
 	return true
 }
 
-// settle removes a connection from the pending ones. It returns false if the connection was evicted
-// or the Transport is closed.
-func (t *Transport) settle(conn net.Conn) bool {
+// removePending removes a connection from the pending ones. It returns false if the connection was
+// evicted or the Transport is closed.
+func (t *Transport) removePending(conn net.Conn) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	i := slices.Index(t.pending, conn)
@@ -245,11 +245,12 @@ func (t *Transport) settle(conn net.Conn) bool {
 	return !t.closed
 }
 
-// welcome performs the handshake of an accepted connection, and passes it to the Mesh or a layer.
-func (t *Transport) welcome(raw net.Conn) {
-	conn, p, serve, err := t.greet(raw)
+// handleAccepted performs the handshake of an accepted connection, and passes it to the Mesh or a
+// layer.
+func (t *Transport) handleAccepted(raw net.Conn) {
+	conn, p, serve, err := t.acceptHandshake(raw)
 	t.refuseMismatch(raw, err)
-	if !t.settle(raw) {
+	if !t.removePending(raw) {
 		_ = raw.Close()
 		return
 	}
@@ -269,9 +270,9 @@ func (t *Transport) refused(peer string, conn net.Conn, err error) {
 	t.event(Event{What: Refused, Peer: peer, Addr: remote(conn), Err: err})
 }
 
-// greet performs the TLS handshake, reads the preamble and answers it. It returns the handler for
-// the connection.
-func (t *Transport) greet(raw net.Conn) (conn net.Conn, p preamble, serve func(net.Conn), err error) {
+// acceptHandshake performs the TLS handshake, reads the preamble and answers it. It returns the
+// handler for the connection.
+func (t *Transport) acceptHandshake(raw net.Conn) (conn net.Conn, p preamble, serve func(net.Conn), err error) {
 	if err := raw.SetDeadline(time.Now().Add(t.o.HandshakeTimeout)); err != nil {
 		return nil, p, nil, err
 	}
@@ -287,7 +288,7 @@ func (t *Transport) greet(raw net.Conn) (conn net.Conn, p preamble, serve func(n
 		return nil, p, nil, err
 	}
 	if err = p.check(t.o.Self); err == nil {
-		err = nameOf(conn, p.from)
+		err = checkPeerName(conn, p.from)
 	}
 	if err == nil {
 		serve, err = t.serve(&p)
@@ -305,8 +306,9 @@ func (t *Transport) greet(raw net.Conn) (conn net.Conn, p preamble, serve func(n
 	return conn, p, serve, err
 }
 
-// nameOf checks that the peer's certificate carries name. It accepts any connection without TLS.
-func nameOf(conn net.Conn, name string) error {
+// checkPeerName checks that the peer's certificate carries name. It accepts any connection without
+// TLS.
+func checkPeerName(conn net.Conn, name string) error {
 	if c, ok := conn.(*tls.Conn); ok {
 		return verifyName(c.ConnectionState(), name)
 	}
@@ -349,29 +351,29 @@ func (t *Transport) dial(ctx context.Context, kind byte, name, addr string, time
 	defer cancel()
 	raw, err := t.connect(ctx, addr)
 	if err != nil {
-		return nil, "", fmt.Errorf("dialling %s: %w", called(name, addr), err)
+		return nil, "", fmt.Errorf("dialling %s: %w", describePeer(name, addr), err)
 	}
 	// Closing the connection aborts the handshake when ctx is done.
 	stop := context.AfterFunc(ctx, func() { _ = raw.Close() })
-	conn, peer, err = t.introduce(ctx, raw, kind, name)
+	conn, peer, err = t.dialHandshake(ctx, raw, kind, name)
 	if !stop() {
 		err = fmt.Errorf("no answer: %w", context.Cause(ctx))
 	}
 	if err != nil {
 		_ = raw.Close()
-		return nil, "", fmt.Errorf("dialling %s: %w", called(name, addr), explainHangUp(err))
+		return nil, "", fmt.Errorf("dialling %s: %w", describePeer(name, addr), explainHangUp(err))
 	}
 	return conn, peer, nil
 }
 
-func called(name, addr string) string {
+func describePeer(name, addr string) string {
 	if name == "" {
 		return addr
 	}
 	return fmt.Sprintf("%s (%s)", name, addr)
 }
 
-func (t *Transport) introduce(ctx context.Context, raw net.Conn, kind byte, name string) (conn net.Conn, peer string, err error) {
+func (t *Transport) dialHandshake(ctx context.Context, raw net.Conn, kind byte, name string) (conn net.Conn, peer string, err error) {
 	conn = raw
 	if t.client != nil {
 		config := t.client.Clone()
@@ -392,5 +394,5 @@ func (t *Transport) introduce(ctx context.Context, raw net.Conn, kind byte, name
 	if name != "" && peer != name {
 		return nil, "", fmt.Errorf("%w: %q answers", link.ErrName, peer)
 	}
-	return conn, peer, nameOf(conn, peer)
+	return conn, peer, checkPeerName(conn, peer)
 }

@@ -187,7 +187,7 @@ func TestCertificatesNameNodes(t *testing.T) {
 }
 
 // A flood of silent, slow or invalid connections does not lock nodes out.
-func TestFault33Flood(t *testing.T) {
+func TestFloodLocksNoNodeOut(t *testing.T) {
 	n := newNetwork()
 	limit := func(o *Options, _ *MeshOptions) { o.MaxPending, o.HandshakeTimeout = 16, 300*time.Millisecond }
 	a, b := start(t, n, "a", "1", limit), start(t, n, "b", "1", limit)
@@ -267,7 +267,7 @@ func flood(addr string, way int, ended <-chan struct{}) {
 }
 
 // A malformed frame from an admitted node closes its connection, but not the link.
-func TestFault32MalformedFrames(t *testing.T) {
+func TestMalformedFrameClosesOnlyItsConnection(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
 	sendAll(t, a, "b", 10)

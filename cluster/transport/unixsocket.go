@@ -10,10 +10,10 @@ import (
 // system supports them. A frame costs a third as much there as on TCP. With TLS the socket is not
 // used, because certificates then decide who may connect.
 
-// listenNear returns the Unix socket listener, or nil if there is none. Diallers that do not find
+// listenUnix returns the Unix socket listener, or nil if there is none. Diallers that do not find
 // it use TCP.
-func (t *Transport) listenNear() net.Listener {
-	name, ok := nearName(t.listener.Addr().String())
+func (t *Transport) listenUnix() net.Listener {
+	name, ok := unixSocketName(t.listener.Addr().String())
 	if !ok || t.server != nil {
 		return nil
 	}
@@ -27,9 +27,9 @@ func (t *Transport) listenNear() net.Listener {
 // connect opens a raw connection to an address, preferring the Unix socket to TCP.
 func (t *Transport) connect(ctx context.Context, addr string) (net.Conn, error) {
 	var d net.Dialer
-	if name, ok := nearName(addr); ok && t.client == nil {
+	if name, ok := unixSocketName(addr); ok && t.client == nil {
 		if conn, err := d.DialContext(ctx, "unix", name); err == nil {
-			if ours(conn) {
+			if peerIsTrusted(conn) {
 				return conn, nil
 			}
 			_ = conn.Close()
@@ -38,10 +38,10 @@ func (t *Transport) connect(ctx context.Context, addr string) (net.Conn, error) 
 	return d.DialContext(ctx, "tcp", addr)
 }
 
-// nearName returns the name of the Unix socket that corresponds to a loopback address.
-func nearName(addr string) (string, bool) {
+// unixSocketName returns the name of the Unix socket that corresponds to a loopback address.
+func unixSocketName(addr string) (string, bool) {
 	a, err := netip.ParseAddrPort(addr)
-	if err != nil || !a.Addr().IsLoopback() || !unnamedSockets {
+	if err != nil || !a.Addr().IsLoopback() || !abstractSockets {
 		return "", false
 	}
 	return "@simnode/" + a.String(), true

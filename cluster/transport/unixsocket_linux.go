@@ -7,13 +7,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// unnamedSockets is true if the system supports abstract Unix sockets, whose names start with @ and
-// have no file.
-const unnamedSockets = true
+// abstractSockets is true if the system supports abstract Unix sockets, whose names start with @
+// and have no file.
+const abstractSockets = true
 
-// ours reports whether the process at the other end of a Unix socket belongs to this user or to
-// root. The check is needed because any local user can bind a free name.
-func ours(conn net.Conn) bool {
+// peerIsTrusted reports whether the process at the other end of a Unix socket belongs to this user
+// or to root. The check is needed because any local user can bind a free name.
+func peerIsTrusted(conn net.Conn) bool {
 	c, ok := conn.(*net.UnixConn)
 	if !ok {
 		return false

@@ -49,8 +49,8 @@ func TestSocketOfAnotherUserIsNotUsed(t *testing.T) {
 	}
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
-	name, _ := nearName(b.Addr().String())
-	if err := b.near.Close(); err != nil {
+	name, _ := unixSocketName(b.Addr().String())
+	if err := b.unixListener.Close(); err != nil {
 		t.Fatal(err)
 	}
 	type result struct {
