@@ -37,14 +37,14 @@ func Folder(path string) (Disk, error) {
 	if err := os.MkdirAll(path, 0o700); err != nil {
 		return nil, err
 	}
-	return folder(path), nil
+	return osDir(path), nil
 }
 
-type folder string
+type osDir string
 
-func (d folder) Path(name string) string { return string(d) + string(os.PathSeparator) + name }
+func (d osDir) Path(name string) string { return string(d) + string(os.PathSeparator) + name }
 
-func (d folder) Open(name string) (File, error) {
+func (d osDir) Open(name string) (File, error) {
 	f, err := os.OpenFile(d.Path(name), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, err
@@ -52,9 +52,9 @@ func (d folder) Open(name string) (File, error) {
 	return osFile{f}, nil
 }
 
-func (d folder) Remove(name string) error { return os.Remove(d.Path(name)) }
+func (d osDir) Remove(name string) error { return os.Remove(d.Path(name)) }
 
-func (d folder) List() ([]string, error) {
+func (d osDir) List() ([]string, error) {
 	entries, err := os.ReadDir(string(d))
 	if err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func (d folder) List() ([]string, error) {
 	return names, nil
 }
 
-func (d folder) Sync() error { return stored.SyncDir(string(d)) }
+func (d osDir) Sync() error { return stored.SyncDir(string(d)) }
 
 type osFile struct{ *os.File }
 

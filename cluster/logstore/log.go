@@ -53,7 +53,7 @@ type Log struct {
 
 	writing   sync.Mutex // held during a write
 	abandoned bool
-	troubled  bool
+	failing   bool
 	stateFile File
 	buf       []byte
 
@@ -157,11 +157,11 @@ func (l *Log) write(what string, do func() error) error {
 	if err != nil {
 		err = fmt.Errorf("raft log %s: %s: %w", l.disk.Path(""), what, err)
 	}
-	relieved := err == nil && l.troubled && what == storing
-	if l.o.Trouble != nil && (err != nil || relieved) {
+	recovered := err == nil && l.failing && what == storing
+	if l.o.Trouble != nil && (err != nil || recovered) {
 		l.o.Trouble(err)
 	}
-	l.troubled = err != nil || l.troubled && !relieved
+	l.failing = err != nil || l.failing && !recovered
 	return err
 }
 

@@ -199,7 +199,7 @@ func TestLogAgainstAMap(t *testing.T) {
 
 // The machine crashes at a random disk operation, and unsynced writes are torn. Every completed
 // write survives, and the write in progress is applied entirely or not at all.
-func TestFault25PowerLossKeepsWhatWasConfirmed(t *testing.T) {
+func TestPowerLossKeepsCompletedWrites(t *testing.T) {
 	for seed := range uint64(3000) {
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		d := newMemDisk()
@@ -259,7 +259,7 @@ func filled(t testing.TB) (*memDisk, content) {
 	return d, want
 }
 
-func TestFault26BitFlipInLog(t *testing.T) {
+func TestBitFlipNeverChangesTheLogSilently(t *testing.T) {
 	d, want := filled(t)
 	found := 0
 	names, _ := d.List()
@@ -293,7 +293,7 @@ func TestFault26BitFlipInLog(t *testing.T) {
 }
 
 // A bit that flips while the log is open is detected when its entry is read.
-func TestFault26BitFlipInOpenLog(t *testing.T) {
+func TestBitFlipInOpenLogIsDetected(t *testing.T) {
 	d, want := filled(t)
 	l := open(t, d)
 	defer l.Close()
@@ -304,7 +304,7 @@ func TestFault26BitFlipInOpenLog(t *testing.T) {
 	}
 }
 
-func TestFault28FileCutOrMissing(t *testing.T) {
+func TestTruncatedOrMissingFileIsDetected(t *testing.T) {
 	base, want := filled(t)
 	names, _ := base.List()
 	for _, name := range names {
@@ -328,7 +328,7 @@ func TestFault28FileCutOrMissing(t *testing.T) {
 	}
 }
 
-func TestFault27FolderOfAnotherNode(t *testing.T) {
+func TestDirectoryOfAnotherNodeIsRefused(t *testing.T) {
 	d, _ := filled(t)
 	_, err := Open(d, Options{Owner: "cluster/b"})
 	if err == nil || !strings.Contains(err.Error(), owner) || !strings.Contains(err.Error(), "cluster/b") {
@@ -336,7 +336,7 @@ func TestFault27FolderOfAnotherNode(t *testing.T) {
 	}
 }
 
-func TestFault19FullDisk(t *testing.T) {
+func TestFullDiskFailsOnlyAppends(t *testing.T) {
 	d, want := filled(t)
 	l := open(t, d)
 	var trouble []error
@@ -372,7 +372,7 @@ func TestFault19FullDisk(t *testing.T) {
 	}
 }
 
-func TestFault19FullTmpfs(t *testing.T) {
+func TestFullTmpfsFailsOnlyAppends(t *testing.T) {
 	dir := tmpfs(t, "size=256k")
 	d, err := Folder(dir + "/raft")
 	if err != nil {
@@ -420,7 +420,7 @@ func tmpfs(t *testing.T, options string) string {
 
 // After any failure other than a full disk, the log refuses further writes, and completed writes
 // survive.
-func TestFault21FailedWriteIsNeverRetried(t *testing.T) {
+func TestFailedWriteIsNeverRetried(t *testing.T) {
 	for failOp := 1; ; failOp++ {
 		d, want := filled(t)
 		l := open(t, d)
@@ -449,7 +449,7 @@ func TestFault21FailedWriteIsNeverRetried(t *testing.T) {
 	}
 }
 
-func TestFault23HangingDiskIsNoticed(t *testing.T) {
+func TestHangingDiskIsDetected(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newMemDisk()
 		hung := make(chan string, 1)
@@ -490,7 +490,7 @@ func TestFault23HangingDiskIsNoticed(t *testing.T) {
 	})
 }
 
-func TestWhatRaftMustNotAskFor(t *testing.T) {
+func TestInvalidOperationsAreRefused(t *testing.T) {
 	d, want := filled(t)
 	l := open(t, d)
 	for name, err := range map[string]error{

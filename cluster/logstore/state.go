@@ -32,12 +32,12 @@ type state struct {
 }
 
 const (
-	stateName = "state"
-	slotSize  = 512  // one sector, which the disk writes atomically
-	slotApart = 4096 // the copies lie in different blocks
-	stateSize = 2 * slotApart
-	maxOwner  = 200
-	maxVote   = 100
+	stateName    = "state"
+	slotSize     = 512  // one sector, which the disk writes atomically
+	slotDistance = 4096 // the copies lie in different blocks
+	stateSize    = 2 * slotDistance
+	maxOwner     = 200
+	maxVote      = 100
 )
 
 // stateMagic starts the encoded state. It is followed by one byte: '0' plus the version.
@@ -119,7 +119,7 @@ func readState(f File, format stored.Format[logFiles]) (s state, fresh bool, err
 		return state{}, false, fmt.Errorf("the file has %d bytes; %d are expected", size, stateSize)
 	}
 	a, errA := decodeState(buf[:slotSize], format)
-	b, errB := decodeState(buf[slotApart:slotApart+slotSize], format)
+	b, errB := decodeState(buf[slotDistance:slotDistance+slotSize], format)
 	// Even one copy in another format means that the segments may have been migrated.
 	if other, ok := errors.AsType[*stored.FormatError](errors.Join(errA, errB)); ok {
 		return state{}, false, other
@@ -141,7 +141,7 @@ func readState(f File, format stored.Format[logFiles]) (s state, fresh bool, err
 // Owner returns the Options.Owner of the log in a directory, without modifying it. The error is
 // fs.ErrNotExist if there is no log.
 func Owner(path string) (string, error) {
-	f, err := os.Open(folder(path).Path(stateName))
+	f, err := os.Open(osDir(path).Path(stateName))
 	if err != nil {
 		return "", err
 	}
@@ -168,7 +168,7 @@ func allZero(b []byte) bool {
 // writeState writes both copies and syncs them.
 func writeState(f File, s *state) error {
 	b := s.encode()
-	for _, at := range []int64{0, slotApart} {
+	for _, at := range []int64{0, slotDistance} {
 		if _, err := f.WriteAt(b, at); err != nil {
 			return err
 		}
