@@ -34,8 +34,9 @@ func load(t *testing.T, dir, node string) *Files {
 	return f
 }
 
-// talk performs a TLS handshake and returns the common names that the client and the server see.
-func talk(client, server *tls.Config, name string) (seen [2]string, err error) {
+// handshake performs a TLS handshake and returns the common names that the client and the server
+// see.
+func handshake(client, server *tls.Config, name string) (seen [2]string, err error) {
 	a, b := net.Pipe()
 	deadline := time.Now().Add(10 * time.Second)
 	a.SetDeadline(deadline)
@@ -75,34 +76,34 @@ func TestNodesVerifyEachOther(t *testing.T) {
 	dir := create(t, []string{"a", "b"}, []string{"10.1.2.3", "b.example.org"})
 	a, b := load(t, dir, "a").Config(), load(t, dir, "b").Config()
 	for _, name := range []string{"b", "b.example.org", "10.1.2.3", "127.0.0.1", "::1", "localhost"} {
-		if seen, err := talk(a, b, name); err != nil || seen != [2]string{"b", "a"} {
+		if seen, err := handshake(a, b, name); err != nil || seen != [2]string{"b", "a"} {
 			t.Fatalf("%s: %v, %v", name, seen, err)
 		}
 	}
 	for _, name := range []string{"a", "c", "10.1.2.4", ""} {
-		if seen, err := talk(a, b, name); err == nil {
+		if seen, err := handshake(a, b, name); err == nil {
 			t.Errorf("b was taken for %q: %v", name, seen)
 		}
 	}
 	old := a.Clone()
 	old.MinVersion, old.MaxVersion = tls.VersionTLS12, tls.VersionTLS12
-	if _, err := talk(old, b, "b"); err == nil {
+	if _, err := handshake(old, b, "b"); err == nil {
 		t.Error("TLS 1.2 was spoken")
 	}
 	none := &tls.Config{RootCAs: a.RootCAs}
-	if _, err := talk(none, b, "b"); err == nil {
+	if _, err := handshake(none, b, "b"); err == nil {
 		t.Error("a client without a certificate was let in")
 	}
 }
 
 func TestAnotherAuthorityIsRefused(t *testing.T) {
 	ours, theirs := create(t, []string{"a", "b"}, nil), create(t, []string{"a", "b"}, nil)
-	if _, err := talk(load(t, ours, "a").Config(), load(t, theirs, "b").Config(), "b"); err == nil {
+	if _, err := handshake(load(t, ours, "a").Config(), load(t, theirs, "b").Config(), "b"); err == nil {
 		t.Error("a node of another authority was accepted")
 	}
 	trusting := load(t, theirs, "a").Config()
 	trusting.RootCAs = load(t, ours, "a").Config().RootCAs
-	if _, err := talk(trusting, load(t, ours, "b").Config(), "b"); err == nil {
+	if _, err := handshake(trusting, load(t, ours, "b").Config(), "b"); err == nil {
 		t.Error("a client of another authority was let in")
 	}
 	_, err := Load(filepath.Join(ours, CAFile), filepath.Join(theirs, CertFile("a")), filepath.Join(theirs, KeyFile("a")), nil)
@@ -111,7 +112,7 @@ func TestAnotherAuthorityIsRefused(t *testing.T) {
 	}
 }
 
-func TestFilesAreReadAgain(t *testing.T) {
+func TestChangedFilesAreReloaded(t *testing.T) {
 	dir := create(t, []string{"a", "b"}, nil)
 	peer := load(t, dir, "b").Config()
 	var changes []error
@@ -127,7 +128,7 @@ func TestFilesAreReadAgain(t *testing.T) {
 		}
 		return cert.Leaf.SerialNumber.String()
 	}
-	look := func() { f.mu.Lock(); f.checked = time.Time{}; f.mu.Unlock() }
+	expireCheck := func() { f.mu.Lock(); f.checked = time.Time{}; f.mu.Unlock() }
 	before := serial()
 
 	// While the files are being replaced, the old pair stays in use.
@@ -137,7 +138,7 @@ func TestFilesAreReadAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	look()
+	expireCheck()
 	if serial() != before || len(changes) != 1 || changes[0] == nil {
 		t.Fatalf("with files missing: %v", changes)
 	}
@@ -147,11 +148,11 @@ func TestFilesAreReadAgain(t *testing.T) {
 	if serial() != before {
 		t.Fatal("files were looked at again at once")
 	}
-	look()
+	expireCheck()
 	if serial() == before || len(changes) != 2 || changes[1] != nil {
 		t.Fatalf("with new files: %v", changes)
 	}
-	if _, err := talk(config, peer, "b"); err != nil {
+	if _, err := handshake(config, peer, "b"); err != nil {
 		t.Fatal(err)
 	}
 
@@ -169,8 +170,8 @@ func TestFilesAreReadAgain(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, CAFile), append(ca, more...), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	look()
-	seen, err := talk(f.Config(), stranger, "c")
+	expireCheck()
+	seen, err := handshake(f.Config(), stranger, "c")
 	if err == nil || seen[0] != "c" {
 		t.Fatalf("c knows only its own authority, and a knows both: %v, %v", seen, err)
 	}
@@ -197,7 +198,7 @@ func TestNothingIsOverwritten(t *testing.T) {
 	if len(after) != 6 {
 		t.Errorf("files: %d", len(after))
 	}
-	if _, err := talk(load(t, dir, "a").Config(), load(t, dir, "b").Config(), "b"); err != nil {
+	if _, err := handshake(load(t, dir, "a").Config(), load(t, dir, "b").Config(), "b"); err != nil {
 		t.Error(err)
 	}
 }
@@ -231,7 +232,7 @@ func files(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-func TestWhatCannotBeMade(t *testing.T) {
+func TestInvalidArgumentsAreRefused(t *testing.T) {
 	for name, c := range map[string]struct{ names, hosts []string }{
 		"no name":       {},
 		"path":          {names: []string{"../a"}},
