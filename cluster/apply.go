@@ -27,7 +27,7 @@ func (c *Cluster) Apply(ctx context.Context, command []byte) (answer []byte, err
 	pause := 10 * time.Millisecond
 	var last error
 	for {
-		stirred := c.stirred()
+		stateChanged := c.stateChanged()
 		answer, err := c.applyOnce(ctx, command)
 		if err == nil {
 			return answer, nil
@@ -43,7 +43,7 @@ func (c *Cluster) Apply(ctx context.Context, command []byte) (answer []byte, err
 			return nil, fmt.Errorf("the command was not confirmed (%w): %w", context.Cause(ctx), last)
 		case <-c.ctx.Done():
 			return nil, ErrStopped
-		case <-stirred:
+		case <-stateChanged:
 		case <-time.After(pause):
 			pause = min(2*pause, 200*time.Millisecond)
 		}
@@ -78,12 +78,12 @@ func (c *Cluster) applyHere(ctx context.Context, command []byte) ([]byte, error)
 		return nil, errNotLeader
 	}
 	for {
-		stirred := c.stirred()
-		if _, founded, _ := c.machine.facts(); founded {
+		stateChanged := c.stateChanged()
+		if _, bootstrapped, _ := c.machine.facts(); bootstrapped {
 			break
 		}
 		select {
-		case <-stirred:
+		case <-stateChanged:
 		case <-ctx.Done():
 			return nil, fmt.Errorf("the cluster is not bootstrapped yet: it needs %d of the %d expected coordinator nodes", quorum(c.c.Expected), c.c.Expected)
 		}
@@ -95,7 +95,7 @@ func (c *Cluster) applyHere(ctx context.Context, command []byte) ([]byte, error)
 	if err := rep.await(ctx, future); err != nil {
 		return nil, err
 	}
-	a, ok := future.Response().(answered)
+	a, ok := future.Response().(applyResult)
 	if !ok {
 		return nil, fmt.Errorf("%w: the log answered with %T", errRefused, future.Response())
 	}

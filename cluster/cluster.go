@@ -19,28 +19,28 @@ var ErrStopped = errors.New("the node has stopped")
 
 // Cluster is one node's handle on a cluster. It is safe for concurrent use.
 type Cluster struct {
-	c       Config
-	net     network
-	gossip  *gossip
-	stores  stores
-	machine *machine
-	events  *deliveries
-	loop    *deliveries // messages from this node to itself
-	callers callers
-	folder  *flock.Flock
-	started time.Time
-	syncs   latency // fsync latency of the log's disk
+	c        Config
+	net      network
+	gossip   *gossip
+	stores   stores
+	machine  *machine
+	events   *callbackQueue
+	loop     *callbackQueue // messages from this node to itself
+	connPool connPool
+	dirLock  *flock.Flock
+	started  time.Time
+	syncs    latency // fsync latency of the log's disk
 
-	ctx    context.Context
-	cancel context.CancelFunc
-	wait   sync.WaitGroup
-	kick   chan struct{}
-	full   atomic.Bool // the log's disk is full
-	ending atomic.Bool
-	failed sync.Once
+	ctx          context.Context
+	cancel       context.CancelFunc
+	wait         sync.WaitGroup
+	kick         chan struct{}
+	full         atomic.Bool // the log's disk is full
+	shuttingDown atomic.Bool
+	failed       sync.Once
 
-	// life is held while the node joins or leaves the Raft log.
-	life slowLock
+	// replicaMu is held while the node joins or leaves the Raft log.
+	replicaMu slowLock
 
 	mu        sync.RWMutex
 	rep       *replica // nil while the node waits for an invitation
@@ -61,33 +61,33 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	if err := config.check(); err != nil {
 		return nil, fmt.Errorf("cluster: %w", err)
 	}
-	folder, err := lock(config.Dir)
+	dirLock, err := lock(config.Dir)
 	if err != nil {
 		return nil, err
 	}
 	if err := ctx.Err(); err != nil {
-		return nil, errors.Join(err, folder.Unlock())
+		return nil, errors.Join(err, dirLock.Unlock())
 	}
 	w, err := listen(&config)
 	if err != nil {
-		return nil, errors.Join(err, folder.Unlock())
+		return nil, errors.Join(err, dirLock.Unlock())
 	}
 	config.API = reachable(config.API, w.Addr().Addr())
 	c, err := start(config, w, nil)
 	if err != nil {
-		return nil, errors.Join(err, folder.Unlock())
+		return nil, errors.Join(err, dirLock.Unlock())
 	}
-	c.folder = folder
+	c.dirLock = dirLock
 	return c, nil
 }
 
 // start starts a node on the network n, which it closes on failure. If s is nil, the log is stored
 // on disk.
 func start(config Config, n network, s stores) (_ *Cluster, err error) {
-	c := &Cluster{c: config, net: n, stores: s, kick: make(chan struct{}, 1), life: newSlowLock(), change: make(chan struct{}), started: time.Now()}
+	c := &Cluster{c: config, net: n, stores: s, kick: make(chan struct{}, 1), replicaMu: newSlowLock(), change: make(chan struct{}), started: time.Now()}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
-	c.machine = &machine{fsm: config.FSM, changed: c.stir}
-	c.events, c.loop = newDeliveries(), newDeliveries()
+	c.machine = &machine{fsm: config.FSM, changed: c.notifyStateChange}
+	c.events, c.loop = newCallbackQueue(), newCallbackQueue()
 	if s == nil {
 		c.stores = &disk{}
 	}
@@ -99,19 +99,19 @@ func start(config Config, n network, s stores) (_ *Cluster, err error) {
 			err = errors.Join(err, c.abort())
 		}
 	}()
-	if err := c.resume(); err != nil {
+	if err := c.rejoin(); err != nil {
 		return nil, err
 	}
 	// A replica may already be resolving addresses while gossip starts, so c.gossip is set under
 	// the lock.
-	g, err := startGossip(&c.c, n, c.meta(), func() { c.stir(); c.tellMembers() })
+	g, err := startGossip(&c.c, n, c.meta(), func() { c.notifyStateChange(); c.notifyMembers() })
 	if err != nil {
 		return nil, err
 	}
 	c.mu.Lock()
 	c.gossip = g
 	c.mu.Unlock()
-	if err := n.Links(linkEvents{c.resolve, c.received, c.replaced, g.processEnded}); err != nil {
+	if err := n.Links(linkEvents{c.resolve, c.received, c.replaced, g.processExited}); err != nil {
 		return nil, err
 	}
 	l, err := n.Layer(kindRequest)
@@ -119,14 +119,14 @@ func start(config Config, n network, s stores) (_ *Cluster, err error) {
 		return nil, err
 	}
 	context.AfterFunc(c.ctx, func() { _ = l.Close() })
-	c.wait.Go(func() { c.serving(l) })
+	c.wait.Go(func() { c.acceptRequests(l) })
 	c.wait.Go(func() { g.run(c.ctx) })
-	c.wait.Go(c.tending)
+	c.wait.Go(c.runReconciler)
 	return c, nil
 }
 
-// resume rejoins the Raft log if the stores hold state from an earlier process.
-func (c *Cluster) resume() error {
+// rejoin rejoins the Raft log if the stores hold state from an earlier process.
+func (c *Cluster) rejoin() error {
 	store, err := c.stores.open()
 	if err != nil {
 		return err
@@ -138,17 +138,17 @@ func (c *Cluster) resume() error {
 	if !known {
 		return nil
 	}
-	c.life.Lock()
-	defer c.life.Unlock()
+	c.replicaMu.Lock()
+	defer c.replicaMu.Unlock()
 	return c.join(0, false)
 }
 
 // abort stops everything that start has started. It serves both a failed start and Stop.
 func (c *Cluster) abort() error {
 	c.cancel()
-	c.life.Lock()
+	c.replicaMu.Lock()
 	errs := []error{c.quit()}
-	c.life.Unlock()
+	c.replicaMu.Unlock()
 	if c.gossip != nil {
 		errs = append(errs, c.gossip.stop())
 	}
@@ -188,31 +188,31 @@ func (c *Cluster) isLeaving() bool {
 
 func (c *Cluster) isFull() bool { return c.full.Load() }
 
-func (c *Cluster) gossiping() *gossip {
+func (c *Cluster) currentGossip() *gossip {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.gossip
 }
 
-// belongs returns the formation of this node's cluster, or 0 if it has not joined one.
-func (c *Cluster) belongs() uint64 {
+// currentFormation returns the formation of this node's cluster, or 0 if it has not joined one.
+func (c *Cluster) currentFormation() uint64 {
 	if rep := c.replica(); rep != nil {
-		return rep.bound
+		return rep.formation
 	}
 	return 0
 }
 
 // resolve returns the address of a node.
 func (c *Cluster) resolve(name string) (string, bool) {
-	g := c.gossiping()
+	g := c.currentGossip()
 	if g == nil {
 		return "", false
 	}
 	return g.addr(name)
 }
 
-// stir wakes the reconciler and all goroutines that wait for a change of state.
-func (c *Cluster) stir() {
+// notifyStateChange wakes the reconciler and all goroutines that wait for a change of state.
+func (c *Cluster) notifyStateChange() {
 	c.mu.Lock()
 	close(c.change)
 	c.change = make(chan struct{})
@@ -220,8 +220,8 @@ func (c *Cluster) stir() {
 	signal(c.kick)
 }
 
-// stirred returns a channel that is closed at the next change of state.
-func (c *Cluster) stirred() <-chan struct{} {
+// stateChanged returns a channel that is closed at the next change of state.
+func (c *Cluster) stateChanged() <-chan struct{} {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.change
@@ -229,16 +229,16 @@ func (c *Cluster) stirred() <-chan struct{} {
 
 // meta returns the metadata that this node announces in gossip.
 func (c *Cluster) meta() meta {
-	c.life.Lock()
-	formation, founded := c.founding()
-	c.life.Unlock()
+	c.replicaMu.Lock()
+	formation, bootstrapped := c.bootstrapState()
+	c.replicaMu.Unlock()
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	m := meta{
 		version: c.c.Version, boot: c.c.Boot, role: c.c.Role, workers: c.c.Workers, api: c.c.API,
 		capacity: c.c.Capacity, draining: c.draining,
 		release: c.c.Release[:min(len(c.c.Release), maxRelease)],
-		leaving: c.leaving, stopping: c.stopping, formation: formation, founded: founded, term: c.term, instance: c.instance,
+		leaving: c.leaving, stopping: c.stopping, formation: formation, bootstrapped: bootstrapped, term: c.term, instance: c.instance,
 	}
 	m.running = c.rep != nil
 	return m
@@ -287,11 +287,11 @@ func (c *Cluster) Stop() error {
 	}
 	c.stopped = true
 	c.mu.Unlock()
-	c.ending.Store(true)
+	c.shuttingDown.Store(true)
 	errs := []error{c.abort()}
-	c.callers.close()
-	if c.folder != nil {
-		errs = append(errs, c.folder.Unlock())
+	c.connPool.close()
+	if c.dirLock != nil {
+		errs = append(errs, c.dirLock.Unlock())
 	}
 	return errors.Join(errs...)
 }

@@ -26,9 +26,9 @@ type peer struct {
 	name, addr string
 	meta       meta
 	alive      bool
-	// ended is set if the node counts as dead because its machine refuses connections; see
-	// ended.go.
-	ended bool
+	// exited is set if the node counts as dead because its machine refuses connections; see
+	// exited.go.
+	exited bool
 	// since is when alive last changed.
 	since time.Time
 	// heard is when anything was last received from the node, in Unix nanoseconds.
@@ -37,13 +37,13 @@ type peer struct {
 
 // gossip maintains a table of all nodes, using memberlist.
 type gossip struct {
-	c       *Config
-	net     network
-	ml      *memberlist.Memberlist
-	changed func() // called when the table changes; must not block
-	own     atomic.Pointer[[]byte]
-	told    atomic.Pointer[[]byte] // the metadata announced last
-	dirty   chan struct{}
+	c             *Config
+	net           network
+	ml            *memberlist.Memberlist
+	changed       func() // called when the table changes; must not block
+	own           atomic.Pointer[[]byte]
+	announcedMeta atomic.Pointer[[]byte] // the metadata announced last
+	dirty         chan struct{}
 
 	mu        sync.RWMutex
 	peers     map[string]*peer
@@ -51,17 +51,17 @@ type gossip struct {
 	contacted bool      // a join address has been reached
 	refused   map[string]bool
 	saved     string
-	failed    teller // suppresses repeated join errors
-	unable    string // the last join error before the first contact
+	failed    logThrottle // suppresses repeated join errors
+	joinError string      // the last join error before the first contact
 
 	queueMu sync.Mutex
-	queue   []gossiped
+	queue   []peerEvent
 	wake    chan struct{}
 }
 
-// gossiped is a copy of a memberlist event. Events are queued because memberlist holds its lock
+// peerEvent is a copy of a memberlist event. Events are queued because memberlist holds its lock
 // during callbacks.
-type gossiped struct {
+type peerEvent struct {
 	name, addr string
 	meta       meta
 	alive      bool
@@ -78,7 +78,7 @@ func startGossip(c *Config, n network, m meta, changed func()) (*gossip, error) 
 	}
 	own := m.append(nil)
 	g.own.Store(&own)
-	g.told.Store(&own)
+	g.announcedMeta.Store(&own)
 	trans, err := newPackets(n)
 	if err != nil {
 		return nil, err
@@ -110,8 +110,8 @@ func startGossip(c *Config, n network, m meta, changed func()) (*gossip, error) 
 func (g *gossip) run(ctx context.Context) {
 	var wait sync.WaitGroup
 	defer wait.Wait()
-	wait.Go(func() { g.joining(ctx) })
-	wait.Go(func() { g.announcing(ctx) })
+	wait.Go(func() { g.joinLoop(ctx) })
+	wait.Go(func() { g.announceLoop(ctx) })
 	for {
 		select {
 		case <-ctx.Done():
@@ -136,11 +136,11 @@ func (g *gossip) take() (changed bool) {
 	now := time.Now()
 	for _, e := range queue {
 		old := g.peers[e.name]
-		if e.late(old) {
+		if e.stale(old) {
 			continue
 		}
-		p := &peer{name: e.name, addr: e.addr, meta: e.meta, alive: e.alive, ended: e.ends(old), since: now}
-		p.alive = p.alive && !p.ended
+		p := &peer{name: e.name, addr: e.addr, meta: e.meta, alive: e.alive, exited: e.hasExited(old), since: now}
+		p.alive = p.alive && !p.exited
 		if old != nil {
 			p.heard = old.heard
 			if old.alive == p.alive {
@@ -203,16 +203,16 @@ func (g *gossip) settled() (since time.Time, contacted bool) {
 	return g.stable, g.contacted
 }
 
-// hear records that something was received from a node. This revives a node that was wrongly marked
-// as exited.
-func (g *gossip) hear(name string) {
+// markHeard records that something was received from a node. This revives a node that was wrongly
+// marked as exited.
+func (g *gossip) markHeard(name string) {
 	p := g.peer(name)
 	if p == nil {
 		return
 	}
 	p.heard.Store(time.Now().UnixNano())
-	if p.ended && time.Since(p.since) > stragglers {
-		g.queued(gossiped{name: p.name, addr: p.addr, meta: p.meta, alive: true, link: true})
+	if p.exited && time.Since(p.since) > stragglerWindow {
+		g.enqueue(peerEvent{name: p.name, addr: p.addr, meta: p.meta, alive: true, link: true})
 	}
 }
 
@@ -225,7 +225,7 @@ func (g *gossip) announce(m meta) {
 }
 
 // announced reports whether the latest metadata has been handed to memberlist.
-func (g *gossip) announced() bool { return string(*g.own.Load()) == string(*g.told.Load()) }
+func (g *gossip) announced() bool { return string(*g.own.Load()) == string(*g.announcedMeta.Load()) }
 
 func signal(c chan struct{}) {
 	select {
@@ -234,7 +234,7 @@ func signal(c chan struct{}) {
 	}
 }
 
-func (g *gossip) announcing(ctx context.Context) {
+func (g *gossip) announceLoop(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -245,13 +245,13 @@ func (g *gossip) announcing(ctx context.Context) {
 		// An error only means that the update has not been broadcast yet. It stays queued and is
 		// part of every full state exchange. A longer timeout would delay shutdown.
 		_ = g.ml.UpdateNode(4 * g.c.Timing.Gossip)
-		g.told.Store(b)
+		g.announcedMeta.Store(b)
 	}
 }
 
-// joining periodically tries the join addresses that have no live node, because memberlist does not
-// heal a network partition by itself.
-func (g *gossip) joining(ctx context.Context) {
+// joinLoop periodically tries the join addresses that have no live node, because memberlist does
+// not heal a network partition by itself.
+func (g *gossip) joinLoop(ctx context.Context) {
 	for {
 		pause := g.c.Timing.Rejoin
 		if !g.joinOnce(ctx) {
@@ -293,7 +293,7 @@ func (g *gossip) joinOnce(ctx context.Context) bool {
 			return reached
 		}
 		if _, err := g.ml.Join([]string{addr}); err != nil {
-			g.unjoined("cannot join", addr, err)
+			g.logJoinError("cannot join", addr, err)
 			continue
 		}
 		reached = true
@@ -307,9 +307,9 @@ func (g *gossip) joinOnce(ctx context.Context) bool {
 	return g.contacted
 }
 
-// unjoined logs why an address could not be joined. Until the first contact the operator needs to
-// know, so each distinct error is logged at info level.
-func (g *gossip) unjoined(what, addr string, err error) {
+// logJoinError logs why an address could not be joined. Until the first contact the operator needs
+// to know, so each distinct error is logged at info level.
+func (g *gossip) logJoinError(what, addr string, err error) {
 	_, contacted := g.settled()
 	reason := err
 	var joined interface{ WrappedErrors() []error }
@@ -318,7 +318,7 @@ func (g *gossip) unjoined(what, addr string, err error) {
 	}
 	if !contacted {
 		g.mu.Lock()
-		g.unable = reason.Error()
+		g.joinError = reason.Error()
 		g.mu.Unlock()
 	}
 	same := strings.Map(func(r rune) rune {
@@ -328,7 +328,7 @@ func (g *gossip) unjoined(what, addr string, err error) {
 		return r
 	}, reason.Error())
 	level := slog.LevelInfo
-	if contacted || g.failed.again(fmt.Sprint(what, addr, same)) {
+	if contacted || g.failed.recentlyLogged(fmt.Sprint(what, addr, same)) {
 		level = slog.LevelDebug
 	}
 	g.c.Log.Log(context.Background(), level, what, "addr", addr, "error", reason)
@@ -341,7 +341,7 @@ func (g *gossip) why() string {
 	if g.contacted {
 		return ""
 	}
-	return g.unable
+	return g.joinError
 }
 
 // seeds resolves the join addresses and the addresses saved by the previous process.
@@ -361,7 +361,7 @@ func (g *gossip) seeds(ctx context.Context) []string {
 		ips, err := net.DefaultResolver.LookupNetIP(short, "ip", host)
 		cancel()
 		if err != nil {
-			g.unjoined("cannot resolve join address", host, err)
+			g.logJoinError("cannot resolve join address", host, err)
 			continue
 		}
 		for _, ip := range ips {
@@ -437,10 +437,10 @@ func (g *gossip) push(n *memberlist.Node, alive bool) {
 	if err != nil || m.version != g.c.Version {
 		return // NotifyAlive keeps such nodes out
 	}
-	g.queued(gossiped{name: n.Name, addr: n.Address(), meta: m, alive: alive})
+	g.enqueue(peerEvent{name: n.Name, addr: n.Address(), meta: m, alive: alive})
 }
 
-func (g *gossip) queued(e gossiped) {
+func (g *gossip) enqueue(e peerEvent) {
 	g.queueMu.Lock()
 	g.queue = append(g.queue, e)
 	g.queueMu.Unlock()
@@ -467,13 +467,13 @@ func (g *gossip) admit(n *memberlist.Node) error {
 // once logs a warning about a refused node, once for each distinct text.
 func (g *gossip) once(text, node string) {
 	g.mu.Lock()
-	told := g.refused[text]
+	logged := g.refused[text]
 	if len(g.refused) > 1000 {
 		clear(g.refused)
 	}
 	g.refused[text] = true
 	g.mu.Unlock()
-	if !told {
+	if !logged {
 		g.c.Log.Warn("node refused", "node", node, "reason", text)
 	}
 }
@@ -507,7 +507,7 @@ func (d delegate) NotifyConflict(existing, other *memberlist.Node) {
 }
 
 func (d delegate) NotifyPingComplete(n *memberlist.Node, _ time.Duration, _ []byte) {
-	d.g.hear(n.Name)
+	d.g.markHeard(n.Name)
 }
 
 // packets is a memberlist.Transport on the node's port.

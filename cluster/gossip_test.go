@@ -19,7 +19,7 @@ func (n hookedNet) Addr() netip.AddrPort {
 }
 
 // See packets.listen. The race itself is too narrow to provoke.
-func TestGossipIsNotReadBeforeTheNodeIsEntered(t *testing.T) {
+func TestGossipIsNotReadBeforeTheNodeIsRegistered(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		w := newMemNet().node("a", "a-2", netip.AddrPort{})
 		defer w.Close()

@@ -35,15 +35,15 @@ func TestMain(m *testing.M) {
 	os.Exit(1)
 }
 
-// keyed is an FSM that holds a list of commands and ignores duplicates.
-type keyed struct {
+// listFSM is an FSM that holds a list of commands and ignores duplicates.
+type listFSM struct {
 	mu      sync.Mutex
 	List    []string
 	applied int
 	resets  int
 }
 
-func (f *keyed) Apply(_ uint64, command []byte) []byte {
+func (f *listFSM) Apply(_ uint64, command []byte) []byte {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.applied++
@@ -57,13 +57,13 @@ func (f *keyed) Apply(_ uint64, command []byte) []byte {
 	return fmt.Appendf(nil, "%d", len(f.List)-1)
 }
 
-func (f *keyed) Snapshot() ([]byte, error) {
+func (f *listFSM) Snapshot() ([]byte, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return json.Marshal(f.List)
 }
 
-func (f *keyed) Restore(data []byte) error {
+func (f *listFSM) Restore(data []byte) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.List = nil
@@ -74,7 +74,7 @@ func (f *keyed) Restore(data []byte) error {
 	return json.Unmarshal(data, &f.List)
 }
 
-func (f *keyed) list() []string {
+func (f *listFSM) list() []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.Clone(f.List)
@@ -161,7 +161,7 @@ func (e *events) hook() Events {
 type testNode struct {
 	*Cluster
 	config Config
-	fsm    *keyed
+	fsm    *listFSM
 	events *events
 	log    *text
 	stores *memStores
@@ -197,7 +197,7 @@ func (tc *testCluster) start(i int) {
 	tc.t.Helper()
 	n := tc.nodes[i]
 	n.boots++
-	n.fsm, n.events, n.log = &keyed{}, &events{}, &text{}
+	n.fsm, n.events, n.log = &listFSM{}, &events{}, &text{}
 	c := n.config
 	c.Boot = fmt.Sprintf("%s-%d", c.Name, n.boots)
 	c.FSM, c.Events, c.Log = n.fsm, n.events.hook(), logged(c.Name, n.log)

@@ -18,10 +18,10 @@ type latency struct {
 }
 
 // since records the time elapsed since began.
-func (l *latency) since(began time.Time) {
+func (l *latency) since(start time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.samples[l.next] = time.Since(began)
+	l.samples[l.next] = time.Since(start)
 	l.next = (l.next + 1) % len(l.samples)
 }
 
@@ -66,8 +66,8 @@ func (f timedFile) Sync() error {
 }
 
 const (
-	// margin is the ratio of a timeout to the measured delay.
-	margin = 3
+	// timeoutFactor is the ratio of a timeout to the measured delay.
+	timeoutFactor = 3
 	// maxStretch is the maximum ratio of the lease and the heartbeat timeout to their configured
 	// values.
 	maxStretch = 8
@@ -77,7 +77,7 @@ const (
 
 // stretched returns a timeout that allows for a measured delay.
 func stretched(timeout, delay time.Duration) time.Duration {
-	return min(max(timeout, margin*delay), maxStretch*timeout)
+	return min(max(timeout, timeoutFactor*delay), maxStretch*timeout)
 }
 
 // tune adapts Raft's timeouts to the measured delays. With a healthy disk and network they stay as
@@ -91,7 +91,7 @@ func (c *Cluster) tune(rep *replica) {
 		rep.trans.inbox.gaps.reset()
 	}
 	vote := syncsPerVote * c.syncs.high()
-	rep.streams.diskDelay.Store(int64(margin * vote))
+	rep.streams.diskDelay.Store(int64(timeoutFactor * vote))
 
 	rc := rep.ReloadableConfig()
 	rc.HeartbeatTimeout = stretched(c.c.Timing.Heartbeat, rep.trans.inbox.gaps.high())
@@ -99,7 +99,7 @@ func (c *Cluster) tune(rep *replica) {
 		// Let a node with free disk space win the election.
 		rc.HeartbeatTimeout = 20 * c.c.Timing.Heartbeat
 	}
-	rc.ElectionTimeout = max(rc.HeartbeatTimeout, margin*max(vote, rep.trans.votes.high()))
+	rc.ElectionTimeout = max(rc.HeartbeatTimeout, timeoutFactor*max(vote, rep.trans.votes.high()))
 	if err := rep.ReloadConfig(rc); err != nil {
 		c.c.Log.Warn("election timeout cannot be changed", "error", err)
 	}

@@ -142,7 +142,7 @@ func TestSlowDisksKeepAndElectALeader(t *testing.T) {
 	}
 }
 
-func TestTimeoutsFollowTheLineUpAndDown(t *testing.T) {
+func TestTimeoutsFollowNetworkLatency(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc, speeds := pacedCluster(t, 3, 0)
 		for _, delay := range []time.Duration{800 * time.Millisecond, 0} {
@@ -175,7 +175,7 @@ func TestOnlyVotersConfirmALeader(t *testing.T) {
 	})
 }
 
-func TestSlowLineCarriesTheLog(t *testing.T) {
+func TestLogReplicatesOverASlowNetwork(t *testing.T) {
 	const piece = 350_000
 	for name, c := range map[string]struct {
 		mbit, commands, size int
@@ -210,7 +210,7 @@ func TestSlowLineCarriesTheLog(t *testing.T) {
 	}
 }
 
-func TestStalledSnapshotIsGivenUp(t *testing.T) {
+func TestStalledSnapshotIsAborted(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc, _ := pacedCluster(t, 2, 0)
 		led := leader(t, tc.nodes)

@@ -27,7 +27,7 @@ func (c *Cluster) census(rep *replica) (n census) {
 			n.intact = append(n.intact, name)
 		case p == nil || !p.alive:
 			n.missing = append(n.missing, name)
-		case !p.meta.running || foreign(rep.bound, p):
+		case !p.meta.running || foreign(rep.formation, p):
 			n.blank = append(n.blank, name)
 		default:
 			n.intact = append(n.intact, name)
@@ -48,17 +48,17 @@ func (n census) explain() string {
 	}
 	if n.hopeless() {
 		return fmt.Sprintf("%d of %d voters (%s) lost their log, so no majority can form; start them with their old data directories, or %s",
-			len(n.blank), n.voters(), strings.Join(n.blank, ", "), wayOut(n.intact))
+			len(n.blank), n.voters(), strings.Join(n.blank, ", "), recoveryAdvice(n.intact))
 	}
 	absent := "unreachable: " + strings.Join(n.missing, ", ")
 	if len(n.blank) > 0 {
 		absent += "; lost their log: " + strings.Join(n.blank, ", ")
 	}
 	return fmt.Sprintf("a majority of the %d voters is needed (%s); bring them back, or, only if their data is gone for good, %s",
-		n.voters(), absent, wayOut(n.intact))
+		n.voters(), absent, recoveryAdvice(n.intact))
 }
 
-func wayOut(survivors []string) string {
+func recoveryAdvice(survivors []string) string {
 	who := "a node that still has its data"
 	if len(survivors) > 0 {
 		who = strings.Join(survivors, " or ")
@@ -74,9 +74,9 @@ func (c *Cluster) WhyNoLeader() string {
 	}
 	// Without a log, this node can only guess who the voters are.
 	var intact, blank []string
-	founded := false
+	bootstrapped := false
 	for _, p := range c.gossip.all() {
-		founded = founded || p.meta.founded
+		bootstrapped = bootstrapped || p.meta.bootstrapped
 		switch {
 		case !p.alive || !mayVote(p.meta.role):
 		case p.meta.running:
@@ -85,11 +85,11 @@ func (c *Cluster) WhyNoLeader() string {
 			blank = append(blank, p.name)
 		}
 	}
-	if !founded || len(blank) == 0 || len(intact) > len(blank) {
+	if !bootstrapped || len(blank) == 0 || len(intact) > len(blank) {
 		return ""
 	}
 	return fmt.Sprintf("%s started with an empty data directory and cannot vote; if a majority of the voters lost their data, %s",
-		strings.Join(blank, ", "), wayOut(intact))
+		strings.Join(blank, ", "), recoveryAdvice(intact))
 }
 
 // Stranded reports whether this node knows of a leaderless cluster, which prevents it from
@@ -113,18 +113,18 @@ func (c *Cluster) noLeader() error {
 	return errors.New("the cluster has no leader")
 }
 
-// complain logs why the cluster has no leader, at most every 10 seconds.
-func (t *tender) complain(peers []*peer) {
+// warnNoLeader logs why the cluster has no leader, at most every 10 seconds.
+func (t *reconciler) warnNoLeader(peers []*peer) {
 	c := t.c
 	now := time.Now()
 	if name, _ := c.Leader(); name != "" {
-		t.led, t.moaned = now, time.Time{}
+		t.led, t.warnedAt = now, time.Time{}
 		return
 	}
-	if now.Sub(t.led) < electionGrace || now.Sub(t.moaned) < 10*time.Second {
+	if now.Sub(t.led) < electionGrace || now.Sub(t.warnedAt) < 10*time.Second {
 		return
 	}
-	t.moaned = now
+	t.warnedAt = now
 	var list []string
 	able := 0
 	for _, p := range peers {

@@ -81,9 +81,9 @@ func (l *lease) begin(name string, term uint64, send func(*raft.AppendEntriesRes
 
 func (l *lease) exchange(k *contact, b *beat, send func(*raft.AppendEntriesResponse) error) {
 	defer close(b.done)
-	began := time.Now()
+	start := time.Now()
 	if b.err = send(&b.resp); b.err == nil {
-		k.trips.since(began)
+		k.trips.since(start)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -64,9 +64,9 @@ func (c *Cluster) SetDraining(on bool) {
 }
 
 // CheckMajority returns an error if the remaining voters would lack a majority without this node.
-// If forGood is true, it checks the state after Leave. Otherwise it checks the state after Rest, in
-// which this node still counts as a voter.
-func (c *Cluster) CheckMajority(forGood bool) error {
+// If permanent is true, it checks the state after Leave. Otherwise it checks the state after Rest,
+// in which this node still counts as a voter.
+func (c *Cluster) CheckMajority(permanent bool) error {
 	rep := c.replica()
 	if rep == nil {
 		return nil
@@ -76,7 +76,7 @@ func (c *Cluster) CheckMajority(forGood bool) error {
 		return err
 	}
 	voters := voterNames(servers)
-	if forGood {
+	if permanent {
 		if !slices.Contains(voters, c.c.Name) {
 			return nil
 		}
@@ -104,9 +104,9 @@ func (c *Cluster) Leave(ctx context.Context) error {
 	c.mu.Lock()
 	c.leaving = true
 	c.mu.Unlock()
-	c.stir()
-	removed, err := c.depart(ctx)
-	c.farewell()
+	c.notifyStateChange()
+	removed, err := c.awaitRemoval(ctx)
+	c.announceShutdown()
 	serr := c.Stop()
 	if removed {
 		return errors.Join(serr, c.stores.wipe())
@@ -120,13 +120,13 @@ func (c *Cluster) Rest() error {
 	c.mu.Lock()
 	c.stopping = true
 	c.mu.Unlock()
-	c.farewell()
+	c.announceShutdown()
 	return c.Stop()
 }
 
-// farewell announces this node's shutdown, so that other nodes do not treat it as a crash.
-func (c *Cluster) farewell() {
-	c.ending.Store(true)
+// announceShutdown announces this node's shutdown, so that other nodes do not treat it as a crash.
+func (c *Cluster) announceShutdown() {
+	c.shuttingDown.Store(true)
 	for range 10 {
 		c.announce()
 		if c.gossip.announced() {
@@ -139,15 +139,15 @@ func (c *Cluster) farewell() {
 	}
 }
 
-// depart waits until this node has been removed from the Raft configuration.
-func (c *Cluster) depart(ctx context.Context) (removed bool, err error) {
+// awaitRemoval waits until this node has been removed from the Raft configuration.
+func (c *Cluster) awaitRemoval(ctx context.Context) (removed bool, err error) {
 	if c.replica() == nil {
 		return false, nil
 	}
 	var last error
 	for {
-		stirred := c.stirred()
-		if c.alone() {
+		stateChanged := c.stateChanged()
+		if c.isLastVoter() {
 			return false, nil
 		}
 		if err := c.StepDown(ctx); err != nil {
@@ -165,15 +165,15 @@ func (c *Cluster) depart(ctx context.Context) (removed bool, err error) {
 			return false, fmt.Errorf("the others did not confirm that %s is leaving (%w): %w", c.c.Name, context.Cause(ctx), errors.Join(last, errors.New("they will remove it after a timeout")))
 		case <-c.ctx.Done():
 			return false, ErrStopped
-		case <-stirred:
+		case <-stateChanged:
 		case <-time.After(c.c.Timing.Reconcile):
 		}
 	}
 }
 
-// alone reports whether this node has no log, or is the only voter and no other node could take
-// over its vote.
-func (c *Cluster) alone() bool {
+// isLastVoter reports whether this node has no log, or is the only voter and no other node could
+// take over its vote.
+func (c *Cluster) isLastVoter() bool {
 	rep := c.replica()
 	if rep == nil {
 		return true

@@ -9,14 +9,14 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// lines is an io.Writer that forwards the log lines of memberlist and Raft, such as "[WARN] raft:
-// text", to a slog.Logger.
-type lines struct {
+// logWriter is an io.Writer that forwards the log lines of memberlist and Raft, such as "[WARN]
+// raft: text", to a slog.Logger.
+type logWriter struct {
 	log  *slog.Logger
 	name string
-	// told suppresses repetition: lines that differ only in their origin, error or time are logged
-	// above debug level once a minute.
-	told *teller
+	// throttle suppresses repetition: lines that differ only in their origin, error or time are
+	// logged above debug level once a minute.
+	throttle *logThrottle
 	// expected, if not nil, reports whether a line is harmless.
 	expected func(text string) bool
 }
@@ -31,7 +31,7 @@ var levels = []struct {
 
 // Write logs one line at one level below the library's. This package logs what matters to an
 // operator itself.
-func (l lines) Write(b []byte) (int, error) {
+func (l logWriter) Write(b []byte) (int, error) {
 	text := strings.TrimSpace(string(b))
 	level := slog.LevelDebug
 	for _, v := range levels {
@@ -44,7 +44,7 @@ func (l lines) Write(b []byte) (int, error) {
 	if l.usual(text) || l.expected != nil && l.expected(text) {
 		level = min(level, slog.LevelDebug)
 	}
-	if level >= slog.LevelInfo && l.told.again(lasting(text)) {
+	if level >= slog.LevelInfo && l.throttle.recentlyLogged(stablePart(text)) {
 		level = slog.LevelDebug
 	}
 	l.log.Log(context.Background(), level, text, "from", l.name)
@@ -52,15 +52,15 @@ func (l lines) Write(b []byte) (int, error) {
 }
 
 // usual reports whether a line only says that a node is waiting or catching up.
-func (l lines) usual(text string) bool {
+func (l logWriter) usual(text string) bool {
 	if strings.HasPrefix(text, "failed to get log:") && strings.Contains(text, "log not found") {
 		return true // a snapshot is sent instead
 	}
 	return strings.Contains(text, "last-leader-addr= ") || strings.Contains(text, `last-leader-addr="" `) || strings.HasPrefix(text, "failed to get previous log") || strings.HasPrefix(text, "appendEntries rejected")
 }
 
-// lasting strips the parts of a line that vary between repetitions.
-func lasting(text string) string {
+// stablePart strips the parts of a line that vary between repetitions.
+func stablePart(text string) string {
 	if strings.HasPrefix(text, "failed to ") {
 		for _, varies := range []string{" error=", " time=", " backoff time="} {
 			text, _, _ = strings.Cut(text, varies)
@@ -71,16 +71,16 @@ func lasting(text string) string {
 }
 
 func lineLogger(to *slog.Logger, name string) *log.Logger {
-	return log.New(lines{log: to, name: name, told: &teller{}}, "", 0)
+	return log.New(logWriter{log: to, name: name, throttle: &logThrottle{}}, "", 0)
 }
 
 // expected reports whether a line from Raft is harmless because this node is shutting down, or
 // because it is about a node that has announced its shutdown.
 func (c *Cluster) expected(text string) bool {
-	if c.ending.Load() {
+	if c.shuttingDown.Load() {
 		return true
 	}
-	g := c.gossiping()
+	g := c.currentGossip()
 	if g == nil {
 		return false
 	}
@@ -110,5 +110,5 @@ func raftLogger(to *slog.Logger, expected func(string) bool) hclog.Logger {
 	if to.Enabled(context.Background(), slog.LevelDebug) {
 		level = hclog.Info
 	}
-	return hclog.New(&hclog.LoggerOptions{Name: "raft", Level: level, Output: lines{log: to, name: "raft", told: &teller{}, expected: expected}, DisableTime: true})
+	return hclog.New(&hclog.LoggerOptions{Name: "raft", Level: level, Output: logWriter{log: to, name: "raft", throttle: &logThrottle{}, expected: expected}, DisableTime: true})
 }

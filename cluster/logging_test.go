@@ -9,7 +9,7 @@ import (
 )
 
 // Unreadable packets from unknown senders do not flood the log.
-func TestPacketsOfStrangersAreToldOnce(t *testing.T) {
+func TestUnreadablePacketsAreLoggedOnce(t *testing.T) {
 	var out bytes.Buffer
 	l := lineLogger(slog.New(slog.NewTextHandler(&out, nil)), "memberlist")
 	for i := range 1000 {
@@ -35,7 +35,7 @@ func TestPacketsOfStrangersAreToldOnce(t *testing.T) {
 
 // Raft's repeated messages about an unreachable node are logged once. Those about a node that has
 // announced its shutdown are logged only at debug level.
-func TestRaftIsToldOnce(t *testing.T) {
+func TestRepeatedRaftLinesAreLoggedOnce(t *testing.T) {
 	var out bytes.Buffer
 	l := raftLogger(slog.New(slog.NewTextHandler(&out, nil)), func(text string) bool { return aboutPeer(text) == "gone" })
 	for i := range 100 {

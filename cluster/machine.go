@@ -11,36 +11,36 @@ import (
 // The first byte of a log entry is its kind. The layout of a kind never changes; add a new kind
 // instead. The FSM versions its own commands.
 const (
-	entryCommand   byte = 1 // followed by a command for the FSM
-	entryFormation byte = 2 // followed by the formation (8 bytes); only the first one counts
-	entryFounded   byte = 3 // the cluster is bootstrapped and accepts commands
+	entryCommand      byte = 1 // followed by a command for the FSM
+	entryFormation    byte = 2 // followed by the formation (8 bytes); only the first one counts
+	entryBootstrapped byte = 3 // the cluster is bootstrapped and accepts commands
 )
 
 // machine implements raft.FSM. It wraps the caller's FSM and adds this package's own replicated
 // state.
 type machine struct {
 	fsm     FSM
-	changed func() // called when formation or founded changes; must not block
+	changed func() // called when formation or bootstrapped changes; must not block
 
-	mu        sync.Mutex
-	formation uint64
-	founded   bool
-	applied   uint64 // number of commands applied
-	index     uint64 // index of the last entry applied
+	mu           sync.Mutex
+	formation    uint64
+	bootstrapped bool
+	applied      uint64 // number of commands applied
+	index        uint64 // index of the last entry applied
 }
 
 var _ raft.ConfigurationStore = (*machine)(nil)
 
-// answered is the result of machine.Apply, which Raft passes to the future.
-type answered struct {
+// applyResult is the result of machine.Apply, which Raft passes to the future.
+type applyResult struct {
 	answer []byte
 	err    error
 }
 
-func (m *machine) facts() (formation uint64, founded bool, applied uint64) {
+func (m *machine) facts() (formation uint64, bootstrapped bool, applied uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.formation, m.founded, m.applied
+	return m.formation, m.bootstrapped, m.applied
 }
 
 func (m *machine) reach(index uint64) {
@@ -61,7 +61,7 @@ func (m *machine) reached(index uint64) bool {
 func (m *machine) Apply(l *raft.Log) any {
 	defer m.reach(l.Index)
 	if l.Type != raft.LogCommand || len(l.Data) == 0 {
-		return answered{err: fmt.Errorf("log entry %d is empty", l.Index)}
+		return applyResult{err: fmt.Errorf("log entry %d is empty", l.Index)}
 	}
 	rest := l.Data[1:]
 	switch l.Data[0] {
@@ -70,10 +70,10 @@ func (m *machine) Apply(l *raft.Log) any {
 		m.mu.Lock()
 		m.applied++
 		m.mu.Unlock()
-		return answered{answer: answer}
+		return applyResult{answer: answer}
 	case entryFormation:
 		if len(rest) != 8 {
-			return answered{err: fmt.Errorf("log entry %d: a formation of %d bytes", l.Index, len(rest))}
+			return applyResult{err: fmt.Errorf("log entry %d: a formation of %d bytes", l.Index, len(rest))}
 		}
 		m.mu.Lock()
 		if m.formation == 0 {
@@ -81,15 +81,15 @@ func (m *machine) Apply(l *raft.Log) any {
 		}
 		m.mu.Unlock()
 		m.changed()
-		return answered{}
-	case entryFounded:
+		return applyResult{}
+	case entryBootstrapped:
 		m.mu.Lock()
-		m.founded = true
+		m.bootstrapped = true
 		m.mu.Unlock()
 		m.changed()
-		return answered{}
+		return applyResult{}
 	}
-	return answered{err: fmt.Errorf("log entry %d is of kind %d, which this version does not know", l.Index, l.Data[0])}
+	return applyResult{err: fmt.Errorf("log entry %d is of kind %d, which this version does not know", l.Index, l.Data[0])}
 }
 
 // StoreConfiguration makes Raft count configuration entries as applied. Otherwise, in a cluster
@@ -100,7 +100,7 @@ func (m *machine) StoreConfiguration(uint64, raft.Configuration) {}
 // reset returns the machine and the FSM to their initial state.
 func (m *machine) reset() error {
 	m.mu.Lock()
-	m.formation, m.founded, m.applied, m.index = 0, false, 0, 0
+	m.formation, m.bootstrapped, m.applied, m.index = 0, false, 0, 0
 	m.mu.Unlock()
 	return m.fsm.Restore(nil)
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// tellMembers schedules a call of Events.Members with the nodes known at the time of that call.
-func (c *Cluster) tellMembers() {
+// notifyMembers schedules a call of Events.Members with the nodes known at the time of that call.
+func (c *Cluster) notifyMembers() {
 	if c.c.Events.Members == nil {
 		return
 	}
@@ -17,7 +17,7 @@ func (c *Cluster) tellMembers() {
 		if doubt > 0 {
 			time.AfterFunc(doubt, func() {
 				if c.ctx.Err() == nil {
-					c.tellMembers()
+					c.notifyMembers()
 				}
 			})
 		}
@@ -29,7 +29,7 @@ func (c *Cluster) tellMembers() {
 func (c *Cluster) members() (nodes []control.Node, doubt time.Duration) {
 	now := time.Now()
 	for _, p := range c.gossip.all() {
-		d := p.doubted(now)
+		d := p.graceLeft(now)
 		if d > 0 && (doubt == 0 || d < doubt) {
 			doubt = d
 		}
@@ -52,11 +52,11 @@ func (c *Cluster) Leader() (name string, term uint64) {
 		}
 	}
 	// A node that has no log entries yet relies on what leaders announce in gossip.
-	g := c.gossiping()
+	g := c.currentGossip()
 	if g == nil {
 		return "", 0
 	}
-	formation := c.belongs()
+	formation := c.currentFormation()
 	for _, p := range g.all() {
 		if p.alive && p.meta.term > term && !foreign(formation, p) {
 			name, term = p.name, p.meta.term

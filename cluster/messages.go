@@ -9,8 +9,8 @@ import (
 
 // received handles a message from a link or from this node itself.
 func (c *Cluster) received(from, boot string, message []byte) {
-	if g := c.gossiping(); g != nil {
-		g.hear(from)
+	if g := c.currentGossip(); g != nil {
+		g.markHeard(from)
 	}
 	if c.c.Events.Received != nil {
 		c.c.Events.Received(from, boot, message)

@@ -30,8 +30,8 @@ type meta struct {
 	instance uint64
 	// formation identifies the node's cluster, or is 0 if the node has none.
 	formation uint64
-	// founded is set once that cluster is bootstrapped and accepts commands.
-	founded bool
+	// bootstrapped is set once that cluster is bootstrapped and accepts commands.
+	bootstrapped bool
 	// term is the term in which the node leads, or 0.
 	term uint64
 }
@@ -51,7 +51,7 @@ var roles = []control.Role{control.Both, control.Coordinates, control.Works}
 func (m *meta) append(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(m.version))
 	flags := byte(0)
-	for i, on := range []bool{m.leaving, m.running, m.founded, m.stopping, m.draining} {
+	for i, on := range []bool{m.leaving, m.running, m.bootstrapped, m.stopping, m.draining} {
 		if on {
 			flags |= 1 << i
 		}
@@ -92,7 +92,7 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 	if len(b) < 2 || b[0] > 31 || int(b[1]) >= len(roles) {
 		return m, fmt.Errorf("%w: flags or role", errMeta)
 	}
-	m.leaving, m.running, m.founded, m.stopping = b[0]&1 != 0, b[0]&2 != 0, b[0]&4 != 0, b[0]&8 != 0
+	m.leaving, m.running, m.bootstrapped, m.stopping = b[0]&1 != 0, b[0]&2 != 0, b[0]&4 != 0, b[0]&8 != 0
 	m.draining = b[0]&16 != 0
 	m.role = roles[b[1]]
 	b = b[2:]

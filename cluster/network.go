@@ -64,7 +64,7 @@ type wire struct {
 	o    transport.MeshOptions
 	udp  *net.UDPConn
 	addr netip.AddrPort
-	log  teller
+	log  logThrottle
 	// refused is set before the first link exists.
 	refused func(peer string)
 }
@@ -94,7 +94,7 @@ func listen(c *Config) (*wire, error) {
 }
 
 func listenOnce(o transport.Options, c *Config) (*wire, error) {
-	w := &wire{o: c.mesh(), log: teller{log: c.Log}}
+	w := &wire{o: c.mesh(), log: logThrottle{log: c.Log}}
 	o.Event = w.event
 	t, err := transport.Listen(o)
 	if err != nil {
@@ -116,21 +116,21 @@ func listenOnce(o transport.Options, c *Config) (*wire, error) {
 
 // event handles an event of the transport.
 func (w *wire) event(e transport.Event) {
-	w.log.tell(e)
+	w.log.logEvent(e)
 	if e.What == transport.Unreachable && errors.Is(e.Err, syscall.ECONNREFUSED) {
 		w.refused(e.Peer)
 	}
 }
 
-// teller logs transport events. Repetitions within a minute are logged at debug level.
-type teller struct {
+// logThrottle logs transport events. Repetitions within a minute are logged at debug level.
+type logThrottle struct {
 	log *slog.Logger
 
-	mu   sync.Mutex
-	told map[string]time.Time
+	mu         sync.Mutex
+	lastLogged map[string]time.Time
 }
 
-func (t *teller) tell(e transport.Event) {
+func (t *logThrottle) logEvent(e transport.Event) {
 	level := slog.LevelWarn
 	if e.What == transport.LinkUp || e.What == transport.LinkDown {
 		level = slog.LevelInfo
@@ -139,25 +139,25 @@ func (t *teller) tell(e transport.Event) {
 	if e.Err != nil {
 		args = append(args, "error", e.Err)
 	}
-	if t.again(fmt.Sprint(e.What, e.Peer, e.Err)) {
+	if t.recentlyLogged(fmt.Sprint(e.What, e.Peer, e.Err)) {
 		level = slog.LevelDebug
 	}
 	t.log.Log(context.Background(), level, string(e.What), args...)
 }
 
-// again reports whether text was logged within the last minute. If not, it records text as logged
-// now.
-func (t *teller) again(text string) bool {
+// recentlyLogged reports whether text was logged within the last minute. If not, it records text as
+// logged now.
+func (t *logThrottle) recentlyLogged(text string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := time.Now()
-	if last, ok := t.told[text]; ok && now.Sub(last) < time.Minute {
+	if last, ok := t.lastLogged[text]; ok && now.Sub(last) < time.Minute {
 		return true
 	}
-	if t.told == nil || len(t.told) > 1000 {
-		t.told = map[string]time.Time{}
+	if t.lastLogged == nil || len(t.lastLogged) > 1000 {
+		t.lastLogged = map[string]time.Time{}
 	}
-	t.told[text] = now
+	t.lastLogged[text] = now
 	return false
 }
 
@@ -187,7 +187,7 @@ func advertised(c *Config, tcp *net.TCPAddr) (netip.AddrPort, error) {
 		}
 		return netip.AddrPortFrom(addrs[0].Unmap(), uint16(n)), nil
 	case ip.IsUnspecified():
-		ip = outwards(c.Join)
+		ip = outboundIP(c.Join)
 	}
 	a, ok := netip.AddrFromSlice(ip)
 	if !ok {
@@ -205,9 +205,9 @@ func reachable(address string, own netip.Addr) string {
 	return net.JoinHostPort(own.String(), port)
 }
 
-// outwards returns this machine's source address on the route to a join address, without sending a
-// packet there. It falls back to an interface's IPv4 address, and then to loopback.
-func outwards(join []string) net.IP {
+// outboundIP returns this machine's source address on the route to a join address, without sending
+// a packet there. It falls back to an interface's IPv4 address, and then to loopback.
+func outboundIP(join []string) net.IP {
 	for _, j := range join {
 		host, _, err := net.SplitHostPort(j)
 		if err != nil {

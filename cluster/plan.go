@@ -141,8 +141,8 @@ func foreign(formation uint64, p *peer) bool {
 	return p.meta.formation != 0 && formation != 0 && p.meta.formation != formation
 }
 
-// mayFound reports whether this node should bootstrap the cluster.
-func mayFound(self string, expected int, peers []*peer) bool {
+// shouldBootstrap reports whether this node should bootstrap the cluster.
+func shouldBootstrap(self string, expected int, peers []*peer) bool {
 	able := 0
 	for _, p := range peers {
 		if p.meta.running || p.meta.formation != 0 {
@@ -162,11 +162,11 @@ func mayFound(self string, expected int, peers []*peer) bool {
 // accepts commands.
 func quorum(expected int) int { return min(expected, MaxVoters)/2 + 1 }
 
-// givesWay returns the leader of another cluster to which this unused cluster should yield, or nil.
+// yieldsTo returns the leader of another cluster to which this unused cluster should yield, or nil.
 // An orphaned cluster, which has lost its leader, yields to any other.
-func givesWay(formation uint64, orphaned bool, peers []*peer) *peer {
+func yieldsTo(formation uint64, orphaned bool, peers []*peer) *peer {
 	for _, p := range peers {
-		if p.alive && p.meta.term != 0 && foreign(formation, p) && (orphaned || p.meta.founded || p.meta.formation < formation) {
+		if p.alive && p.meta.term != 0 && foreign(formation, p) && (orphaned || p.meta.bootstrapped || p.meta.formation < formation) {
 			return p
 		}
 	}

@@ -78,7 +78,7 @@ func (w *world) make(ch change) {
 
 func drawWorld(t *rapid.T) *world {
 	w := &world{now: time.Unix(1e9, 0), peers: map[string]*peer{}, conf: map[string]bool{"n00": true}}
-	w.peers["n00"] = &peer{name: "n00", alive: true, since: w.now, meta: meta{running: true, role: control.Both, formation: 7, founded: true, term: 3}}
+	w.peers["n00"] = &peer{name: "n00", alive: true, since: w.now, meta: meta{running: true, role: control.Both, formation: 7, bootstrapped: true, term: 3}}
 	for i := range rapid.IntRange(0, 9).Draw(t, "others") {
 		name := fmt.Sprintf("n%02d", i+1)
 		p := &peer{name: name, since: w.now.Add(-time.Duration(rapid.IntRange(0, 120).Draw(t, "since")) * time.Second)}
@@ -162,7 +162,7 @@ func TestPlanKeepsAMajorityAndSettles(t *testing.T) {
 	})
 }
 
-func TestWhoFounds(t *testing.T) {
+func TestWhichNodeBootstraps(t *testing.T) {
 	p := func(name string, alive bool, change func(*meta)) *peer {
 		q := &peer{name: name, alive: alive, meta: meta{role: control.Both}}
 		if change != nil {
@@ -189,7 +189,7 @@ func TestWhoFounds(t *testing.T) {
 		"one is in a cluster":    {"a", 2, []*peer{p("a", true, nil), p("b", true, nil), p("c", true, runs)}, false},
 		"one that was, and died": {"a", 1, []*peer{p("a", true, nil), p("c", false, runs)}, false},
 	} {
-		if got := mayFound(c.self, c.expected, c.peers); got != c.want {
+		if got := shouldBootstrap(c.self, c.expected, c.peers); got != c.want {
 			t.Errorf("%s: %v", what, got)
 		}
 	}

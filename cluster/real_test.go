@@ -27,7 +27,7 @@ import (
 type realNode struct {
 	*Cluster
 	config Config
-	fsm    *keyed
+	fsm    *listFSM
 	events *events
 	log    *text
 	disk   *disk
@@ -40,7 +40,7 @@ type realNode struct {
 func (n *realNode) start(t testing.TB) {
 	t.Helper()
 	n.boots++
-	n.fsm, n.events, n.log = &keyed{}, &events{}, &text{}
+	n.fsm, n.events, n.log = &listFSM{}, &events{}, &text{}
 	n.failed, n.heard = make(chan error, 1), make(chan string, 1000)
 	c := n.config
 	c.Boot = fmt.Sprintf("%s-%d", c.Name, n.boots)
@@ -214,7 +214,7 @@ func TestRealMessages(t *testing.T) {
 
 // A log file is damaged while its node is down. The node refuses to start and names the file. Once
 // its Raft directory is deleted, it receives the whole log again.
-func TestFault26DamagedLogIsFoundAndReplaced(t *testing.T) {
+func TestDamagedLogIsDetectedAndReplaced(t *testing.T) {
 	t.Parallel()
 	nodes := realCluster(t, 3, nil)
 	led := leadsReal(t, nodes)
@@ -237,7 +237,7 @@ func TestFault26DamagedLogIsFoundAndReplaced(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := n.config
-	c.Boot, c.FSM, c.Log = "x", &keyed{}, logged("x", nil)
+	c.Boot, c.FSM, c.Log = "x", &listFSM{}, logged("x", nil)
 	_, err = Start(t.Context(), c)
 	var damage *logstore.DamageError
 	if !errors.As(err, &damage) || damage.Path != files[0] {
@@ -304,7 +304,7 @@ func (f slowFile) Sync() error {
 	return f.File.Sync()
 }
 
-func TestFault23LeaderWhoseDiskHangsIsReplaced(t *testing.T) {
+func TestLeaderWhoseDiskHangsIsReplaced(t *testing.T) {
 	t.Parallel()
 	gates := map[string]*gate{}
 	nodes := realCluster(t, 3, func(i int, c *Config, n *realNode) {
@@ -337,7 +337,7 @@ func TestFault23LeaderWhoseDiskHangsIsReplaced(t *testing.T) {
 	old.Cluster = nil
 }
 
-func TestFault19LeaderWithAFullDiskStepsDown(t *testing.T) {
+func TestLeaderWithAFullDiskStepsDown(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("SKIPPED: only root can mount a tmpfs of a given size")
@@ -390,7 +390,7 @@ func smallDisk(t *testing.T) string {
 	return dir
 }
 
-func TestFault34OtherVersionIsRefusedByTheNetwork(t *testing.T) {
+func TestOtherVersionIsRefusedByTheTransport(t *testing.T) {
 	t.Parallel()
 	nodes := realCluster(t, 2, func(i int, c *Config, _ *realNode) {
 		if c.Expected = 1; i == 1 {
@@ -419,12 +419,12 @@ func TestRealTwoClustersDoNotMerge(t *testing.T) {
 	}
 }
 
-func TestADataFolderBelongsToOneNode(t *testing.T) {
+func TestDataDirectoryBelongsToOneNode(t *testing.T) {
 	t.Parallel()
 	nodes := realCluster(t, 1, nil)
 	leadsReal(t, nodes)
 	c := nodes[0].config
-	c.Bind, c.Boot, c.FSM, c.Log = "127.0.0.1:0", "x", &keyed{}, logged("x", nil)
+	c.Bind, c.Boot, c.FSM, c.Log = "127.0.0.1:0", "x", &listFSM{}, logged("x", nil)
 	if _, err := Start(t.Context(), c); err == nil || !strings.Contains(err.Error(), "in use by another node") {
 		t.Fatalf("while it runs: %v", err)
 	}
@@ -497,7 +497,7 @@ func TestJoinByName(t *testing.T) {
 }
 
 func TestConfigIsChecked(t *testing.T) {
-	good := Config{Name: "a", Cluster: "c", Boot: "b", Bind: "127.0.0.1:0", Dir: t.TempDir(), FSM: &keyed{}, Log: logged("a", nil)}
+	good := Config{Name: "a", Cluster: "c", Boot: "b", Bind: "127.0.0.1:0", Dir: t.TempDir(), FSM: &listFSM{}, Log: logged("a", nil)}
 	if c := good; c.check() != nil {
 		t.Fatal(c.check())
 	}

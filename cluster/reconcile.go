@@ -10,11 +10,11 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// tending runs the reconciler until the node stops.
-func (c *Cluster) tending() {
+// runReconciler runs the reconciler until the node stops.
+func (c *Cluster) runReconciler() {
 	ticker := time.NewTicker(c.c.Timing.Reconcile)
 	defer ticker.Stop()
-	t := tender{c: c, barred: map[barring]time.Time{}, boots: map[string]string{}, led: time.Now()}
+	t := reconciler{c: c, retryAfter: map[retryKey]time.Time{}, boots: map[string]string{}, led: time.Now()}
 	for {
 		select {
 		case <-c.ctx.Done():
@@ -26,37 +26,37 @@ func (c *Cluster) tending() {
 	}
 }
 
-// tender holds the state of the reconciler, which bootstraps the cluster and keeps the Raft
+// reconciler holds the state of the reconciler, which bootstraps the cluster and keeps the Raft
 // configuration in line with gossip. Only one goroutine uses it.
-type tender struct {
+type reconciler struct {
 	c *Cluster
-	// barred holds, for an action on a node, the time before which it is not retried.
-	barred map[barring]time.Time
-	// foreigners holds the boot IDs of the nodes of other formations that have been logged.
-	foreigners map[string]bool
-	led        time.Time // when a leader was last known
-	moaned     time.Time
-	dropped    int
-	boots      map[string]string // boot IDs by node name
+	// retryAfter holds, for an action on a node, the time before which it is not retried.
+	retryAfter map[retryKey]time.Time
+	// loggedForeign holds the boot IDs of the nodes of other formations that have been logged.
+	loggedForeign map[string]bool
+	led           time.Time // when a leader was last known
+	warnedAt      time.Time
+	dropped       int
+	boots         map[string]string // boot IDs by node name
 }
 
-type barring struct {
+type retryKey struct {
 	act  action
 	name string
 }
 
-func (t *tender) step() {
+func (t *reconciler) step() {
 	c := t.c
-	c.life.Lock()
+	c.replicaMu.Lock()
 	rep := c.replica()
-	formation, founded := c.founding()
+	formation, bootstrapped := c.bootstrapState()
 	peers := c.gossip.all()
 	var err error
 	switch {
 	case rep == nil:
-		err = t.found(peers)
-	case formation != 0 && !founded:
-		if p := givesWay(formation, time.Since(t.led) > c.c.Timing.GoneAfter, peers); p != nil {
+		err = t.maybeBootstrap(peers)
+	case formation != 0 && !bootstrapped:
+		if p := yieldsTo(formation, time.Since(t.led) > c.c.Timing.GoneAfter, peers); p != nil {
 			err = c.forget(fmt.Sprintf("another cluster with the same name was bootstrapped concurrently, and this one is unused; its leader is %s", p.name))
 			rep = nil
 		}
@@ -66,30 +66,30 @@ func (t *tender) step() {
 			rep = nil
 		}
 	}
-	c.life.Unlock()
+	c.replicaMu.Unlock()
 	if err != nil {
 		c.c.Log.Warn("the node cannot participate in the cluster", "error", err)
 	}
 	c.announce()
 	if rep == nil {
-		t.complain(peers)
+		t.warnNoLeader(peers)
 		return
 	}
 	c.tune(rep)
-	t.renew(rep, peers)
+	t.dropRestarted(rep, peers)
 	if term := c.leads(); term != 0 {
 		t.lead(rep, term)
 	}
-	t.strangers(formation, founded, peers)
+	t.logForeignNodes(formation, bootstrapped, peers)
 	t.prune(rep)
-	t.complain(peers)
+	t.warnNoLeader(peers)
 }
 
-// found bootstraps the cluster if this node should. c.life must be held.
-func (t *tender) found(peers []*peer) error {
+// maybeBootstrap bootstraps the cluster if this node should. c.replicaMu must be held.
+func (t *reconciler) maybeBootstrap(peers []*peer) error {
 	c := t.c
 	since, contacted := c.gossip.settled()
-	if c.isLeaving() || !mayVote(c.c.Role) || !contacted || time.Since(since) < c.c.Timing.Settle || !mayFound(c.c.Name, c.c.Expected, peers) {
+	if c.isLeaving() || !mayVote(c.c.Role) || !contacted || time.Since(since) < c.c.Timing.Settle || !shouldBootstrap(c.c.Name, c.c.Expected, peers) {
 		return nil
 	}
 	c.c.Log.Info("this node is bootstrapping the cluster", "cluster", c.c.Cluster, "expected", c.c.Expected)
@@ -98,20 +98,20 @@ func (t *tender) found(peers []*peer) error {
 
 // lead performs the leader's part of a step: it completes the bootstrap and changes the Raft
 // configuration.
-func (t *tender) lead(rep *replica, term uint64) {
+func (t *reconciler) lead(rep *replica, term uint64) {
 	c := t.c
 	for c.leads() == term && c.ctx.Err() == nil {
 		servers, index, err := configuration(rep)
 		if err != nil {
 			return
 		}
-		if err := t.settle(rep, servers); err != nil {
+		if err := t.completeBootstrap(rep, servers); err != nil {
 			c.c.Log.Debug("bootstrapping the cluster", "error", err)
 			return
 		}
 		v := view{
 			now: time.Now(), started: c.started, self: c.c.Name, gone: c.c.Timing.GoneAfter,
-			servers: servers, peers: c.gossip.all(), formation: rep.bound,
+			servers: servers, peers: c.gossip.all(), formation: rep.formation,
 		}
 		if !t.change(rep, term, plan(v), index) {
 			return
@@ -119,22 +119,22 @@ func (t *tender) lead(rep *replica, term uint64) {
 	}
 }
 
-// settle appends the formation to the log and, once there are enough voters, the entry that
-// completes the bootstrap.
-func (t *tender) settle(rep *replica, servers []server) error {
+// completeBootstrap appends the formation to the log and, once there are enough voters, the entry
+// that completes the bootstrap.
+func (t *reconciler) completeBootstrap(rep *replica, servers []server) error {
 	c := t.c
-	formation, founded, _ := c.machine.facts()
+	formation, bootstrapped, _ := c.machine.facts()
 	if formation == 0 {
-		return t.entry(rep, entryFormation, binary.LittleEndian.AppendUint64(nil, rep.bound))
+		return t.entry(rep, entryFormation, binary.LittleEndian.AppendUint64(nil, rep.formation))
 	}
-	if founded {
+	if bootstrapped {
 		return nil
 	}
 	voters := len(voterNames(servers))
 	if voters < quorum(c.c.Expected) {
 		return nil
 	}
-	if err := t.entry(rep, entryFounded, nil); err != nil {
+	if err := t.entry(rep, entryBootstrapped, nil); err != nil {
 		return err
 	}
 	c.c.Log.Info("cluster bootstrapped", "cluster", c.c.Cluster, "voters", voters)
@@ -152,22 +152,22 @@ func newFormation() uint64 {
 	}
 }
 
-func (t *tender) entry(rep *replica, kind byte, data []byte) error {
+func (t *reconciler) entry(rep *replica, kind byte, data []byte) error {
 	return rep.await(t.c.ctx, rep.Apply(append([]byte{kind}, data...), applyQueue))
 }
 
 // change applies the first change of a plan that is possible now. It reports whether the
 // configuration changed.
-func (t *tender) change(rep *replica, term uint64, changes []change, index uint64) bool {
+func (t *reconciler) change(rep *replica, term uint64, changes []change, index uint64) bool {
 	c := t.c
 	for _, ch := range changes {
-		bar := barring{ch.act, ch.name}
-		if until, ok := t.barred[bar]; ok && time.Now().Before(until) {
+		key := retryKey{ch.act, ch.name}
+		if until, ok := t.retryAfter[key]; ok && time.Now().Before(until) {
 			continue
 		}
 		done, err := t.make(rep, term, ch, index)
 		if err != nil {
-			t.barred[bar] = time.Now().Add(time.Second)
+			t.retryAfter[key] = time.Now().Add(time.Second)
 			c.c.Log.Info("cannot "+string(ch.act)+" node", "node", ch.name, "reason", ch.why, "error", err)
 			if c.leads() != term {
 				return false
@@ -175,7 +175,7 @@ func (t *tender) change(rep *replica, term uint64, changes []change, index uint6
 			continue
 		}
 		if done {
-			delete(t.barred, bar)
+			delete(t.retryAfter, key)
 			c.c.Log.Info(string(ch.act)+" node", "node", ch.name, "reason", ch.why)
 			return true
 		}
@@ -186,7 +186,7 @@ func (t *tender) change(rep *replica, term uint64, changes []change, index uint6
 // changeLimit is the timeout for enqueuing a configuration change in Raft.
 const changeLimit = 2 * time.Second
 
-func (t *tender) make(rep *replica, term uint64, ch change, index uint64) (done bool, err error) {
+func (t *reconciler) make(rep *replica, term uint64, ch change, index uint64) (done bool, err error) {
 	id, addr := raft.ServerID(ch.name), raft.ServerAddress(ch.name)
 	switch ch.act {
 	case actRemove:
@@ -195,7 +195,7 @@ func (t *tender) make(rep *replica, term uint64, ch change, index uint64) (done 
 		return true, rep.await(t.c.ctx, rep.DemoteVoter(id, index, changeLimit))
 	case actInvite:
 		// Gossip takes a moment to show that the node has joined.
-		t.barred[barring{ch.act, ch.name}] = time.Now().Add(time.Second)
+		t.retryAfter[retryKey{ch.act, ch.name}] = time.Now().Add(time.Second)
 		return false, t.invite(rep, term, ch)
 	case actAdd:
 		if err := t.invite(rep, term, ch); err != nil {
@@ -205,14 +205,14 @@ func (t *tender) make(rep *replica, term uint64, ch change, index uint64) (done 
 	}
 	commit := rep.CommitIndex()
 	s, err := t.c.askStatus(t.c.ctx, ch.name)
-	if err != nil || s.formation != rep.bound || s.last < commit {
+	if err != nil || s.formation != rep.formation || s.last < commit {
 		return false, err
 	}
 	return true, rep.await(t.c.ctx, rep.AddVoter(id, addr, index, changeLimit))
 }
 
 // invite asks a node to join the Raft log.
-func (t *tender) invite(rep *replica, term uint64, ch change) error {
+func (t *reconciler) invite(rep *replica, term uint64, ch change) error {
 	c := t.c
 	p := c.gossip.peer(ch.name)
 	if p == nil {
@@ -224,22 +224,22 @@ func (t *tender) invite(rep *replica, term uint64, ch change) error {
 			return err
 		}
 	}
-	return c.askEnter(c.ctx, ch.name, invitation{formation: rep.bound, term: term, boot: p.meta.boot, instance: p.meta.instance, reset: ch.reset})
+	return c.askEnter(c.ctx, ch.name, invitation{formation: rep.formation, term: term, boot: p.meta.boot, instance: p.meta.instance, reset: ch.reset})
 }
 
-// strangers logs the nodes that belong to another cluster with the same name.
-func (t *tender) strangers(formation uint64, founded bool, peers []*peer) {
-	if !founded {
+// logForeignNodes logs the nodes that belong to another cluster with the same name.
+func (t *reconciler) logForeignNodes(formation uint64, bootstrapped bool, peers []*peer) {
+	if !bootstrapped {
 		return
 	}
 	for _, p := range peers {
-		if !p.alive || !p.meta.founded || !foreign(formation, p) || t.foreigners[p.meta.boot] {
+		if !p.alive || !p.meta.bootstrapped || !foreign(formation, p) || t.loggedForeign[p.meta.boot] {
 			continue
 		}
-		if t.foreigners == nil || len(t.foreigners) > 1000 {
-			t.foreigners = map[string]bool{}
+		if t.loggedForeign == nil || len(t.loggedForeign) > 1000 {
+			t.loggedForeign = map[string]bool{}
 		}
-		t.foreigners[p.meta.boot] = true
+		t.loggedForeign[p.meta.boot] = true
 		if recoveredFrom(formation, p.meta.formation) {
 			t.c.c.Log.Warn("a node still has the log from before the recovery; if it does not rejoin by itself, stop it, delete the directory 'log' in its data directory, and start it again", "node", p.name)
 			continue
@@ -254,7 +254,7 @@ func (t *tender) strangers(formation uint64, founded bool, peers []*peer) {
 }
 
 // prune forgets nodes that have been dead for some time and are not in the Raft configuration.
-func (t *tender) prune(rep *replica) {
+func (t *reconciler) prune(rep *replica) {
 	c := t.c
 	var member map[string]bool
 	for _, p := range c.gossip.all() {
@@ -279,15 +279,15 @@ func (t *tender) prune(rep *replica) {
 			c.gossip.forget(p.name)
 			c.net.Forget(p.name)
 			rep.trans.lease.forget(p.name)
-			maps.DeleteFunc(t.barred, func(b barring, _ time.Time) bool { return b.name == p.name })
+			maps.DeleteFunc(t.retryAfter, func(b retryKey, _ time.Time) bool { return b.name == p.name })
 			delete(t.boots, p.name)
 			t.drop(rep, p.name)
 		}
 	}
 }
 
-// renew closes the connections to the previous processes of nodes that have restarted.
-func (t *tender) renew(rep *replica, peers []*peer) {
+// dropRestarted closes the connections to the previous processes of nodes that have restarted.
+func (t *reconciler) dropRestarted(rep *replica, peers []*peer) {
 	for _, p := range peers {
 		boot, known := t.boots[p.name]
 		if known && boot != p.meta.boot {
@@ -302,8 +302,8 @@ func (t *tender) renew(rep *replica, peers []*peer) {
 const maxDropped = 32
 
 // drop closes the connections to a node's process that no longer exists.
-func (t *tender) drop(rep *replica, name string) {
-	t.c.callers.drop(name)
+func (t *reconciler) drop(rep *replica, name string) {
+	t.c.connPool.drop(name)
 	rep.streams.drop(name)
 	if t.dropped++; t.dropped >= maxDropped {
 		t.dropped = 0

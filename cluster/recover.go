@@ -46,7 +46,7 @@ func (c *Cluster) recoveredBy(rep *replica, peers []*peer) *peer {
 		return nil
 	}
 	for _, p := range peers {
-		if p.alive && p.meta.term != 0 && recoveredFrom(p.meta.formation, rep.bound) {
+		if p.alive && p.meta.term != 0 && recoveredFrom(p.meta.formation, rep.formation) {
 			return p
 		}
 	}
@@ -68,7 +68,7 @@ type Survivor struct {
 func Recover(dir string, fsm FSM, dryRun bool) (_ Survivor, err error) {
 	c := &Config{Dir: dir, Timing: LAN(), Log: slog.New(slog.DiscardHandler)}
 	d := &disk{c: c, syncs: &latency{}}
-	owner, err := logstore.Owner(d.logFolder())
+	owner, err := logstore.Owner(d.logDir())
 	if errors.Is(err, fs.ErrNotExist) {
 		return Survivor{}, errNoLog
 	}
@@ -76,14 +76,14 @@ func Recover(dir string, fsm FSM, dryRun bool) (_ Survivor, err error) {
 		return Survivor{}, err
 	}
 	c.Cluster, c.Name, _ = strings.Cut(owner, "/")
-	folder, err := lock(dir)
+	dirLock, err := lock(dir)
 	if errors.Is(err, errInUse) {
 		return Survivor{}, fmt.Errorf("node %s is still running; stop it first", c.Name)
 	}
 	if err != nil {
 		return Survivor{}, err
 	}
-	defer func() { err = errors.Join(err, folder.Unlock()) }()
+	defer func() { err = errors.Join(err, dirLock.Unlock()) }()
 	store, err := d.open()
 	if err != nil {
 		return Survivor{}, err
@@ -100,7 +100,7 @@ func Recover(dir string, fsm FSM, dryRun bool) (_ Survivor, err error) {
 	if dryRun {
 		return s, nil
 	}
-	if err := refound(store, m, s); err != nil {
+	if err := rebootstrap(store, m, s); err != nil {
 		return s, fmt.Errorf("%w; nothing is lost, but repeat the recovery before starting the node", err)
 	}
 	return s, nil
@@ -142,10 +142,10 @@ func replay(store opened, m *machine) (term, index uint64, err error) {
 	return term, index, nil
 }
 
-// refound replaces the log with a snapshot of m in which the survivor is the only voter. The
+// rebootstrap replaces the log with a snapshot of m in which the survivor is the only voter. The
 // formation changes first, so that after a crash at any point the node cannot lead alone under the
 // old formation.
-func refound(store opened, m *machine, s Survivor) error {
+func rebootstrap(store opened, m *machine, s Survivor) error {
 	old, err := bind(store.stable, 0)
 	if err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 // recoverNode stops a node, recovers the cluster from it, and starts it again.
 func (tc *testCluster) recoverNode(i int, dryRun bool) {
 	tc.t.Helper()
-	n, fsm := tc.nodes[i], &keyed{}
+	n, fsm := tc.nodes[i], &listFSM{}
 	tc.halt(n)
 	s, err := Recover(n.config.Dir, fsm, dryRun)
 	if err != nil || s.Name != n.config.Name || s.Cluster != "test" || !slices.Contains(fsm.list(), "first") {

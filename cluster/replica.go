@@ -18,14 +18,14 @@ type replica struct {
 	streams  *raftStreams
 	store    opened
 	instance uint64
-	// bound is the formation that the log belongs to.
-	bound uint64
-	done  chan struct{}
+	// formation is the formation that the log belongs to.
+	formation uint64
+	done      chan struct{}
 
-	// scanned is the last index that scan has read. It is guarded by Cluster.life.
+	// scanned is the last index that scan has read. It is guarded by Cluster.replicaMu.
 	scanned uint64
-	// founded is set once scan has seen entryFounded. It is guarded by Cluster.life.
-	founded bool
+	// bootstrapped is set once scan has seen entryBootstrapped. It is guarded by Cluster.replicaMu.
+	bootstrapped bool
 
 	commands commands
 }
@@ -59,7 +59,7 @@ func (c *Cluster) newReplica(formation uint64, bootstrap bool) (*replica, error)
 	if err != nil {
 		return nil, errors.Join(err, store.close())
 	}
-	rep := &replica{streams: streams, store: store, bound: formation, done: make(chan struct{})}
+	rep := &replica{streams: streams, store: store, formation: formation, done: make(chan struct{})}
 	rc := raftConfig(&c.c, c.expected)
 	rep.trans = newRaftTransport(streams, rc, c.c.Timing)
 	fail := func(err error) (*replica, error) {
@@ -94,8 +94,8 @@ func bind(s raft.StableStore, formation uint64) (uint64, error) {
 // empty reports whether the log has never held an entry.
 func (rep *replica) empty() bool { return rep.LastIndex() == 0 }
 
-// scan searches the stored log for entryFounded. The machine may not have seen that entry, because
-// entries are applied only once they are known to be committed.
+// scan searches the stored log for entryBootstrapped. The machine may not have seen that entry,
+// because entries are applied only once they are known to be committed.
 func (rep *replica) scan() error {
 	first, err := rep.store.logs.FirstIndex()
 	if err != nil {
@@ -105,7 +105,7 @@ func (rep *replica) scan() error {
 	if err != nil {
 		return err
 	}
-	for i := max(first, rep.scanned+1); i <= last && first > 0 && !rep.founded; i++ {
+	for i := max(first, rep.scanned+1); i <= last && first > 0 && !rep.bootstrapped; i++ {
 		var l raft.Log
 		if err := rep.store.logs.GetLog(i, &l); err != nil {
 			return err
@@ -113,29 +113,29 @@ func (rep *replica) scan() error {
 		if l.Type != raft.LogCommand || len(l.Data) == 0 {
 			continue
 		}
-		if l.Data[0] == entryFounded {
-			rep.founded = true
+		if l.Data[0] == entryBootstrapped {
+			rep.bootstrapped = true
 		}
 	}
 	rep.scanned = max(rep.scanned, last)
 	return nil
 }
 
-// founding returns the formation of this node's cluster, or 0, and whether that cluster is
-// bootstrapped. c.life must be held.
-func (c *Cluster) founding() (formation uint64, founded bool) {
-	formation, founded, _ = c.machine.facts()
+// bootstrapState returns the formation of this node's cluster, or 0, and whether that cluster is
+// bootstrapped. c.replicaMu must be held.
+func (c *Cluster) bootstrapState() (formation uint64, bootstrapped bool) {
+	formation, bootstrapped, _ = c.machine.facts()
 	rep := c.replica()
-	if rep == nil || founded {
-		return formation, founded
+	if rep == nil || bootstrapped {
+		return formation, bootstrapped
 	}
 	if err := rep.scan(); err != nil {
 		c.c.Log.Debug("the log cannot be read", "error", err)
 	}
-	return rep.bound, founded || rep.founded
+	return rep.formation, bootstrapped || rep.bootstrapped
 }
 
-// join joins the Raft log; see newReplica for the arguments. c.life must be held.
+// join joins the Raft log; see newReplica for the arguments. c.replicaMu must be held.
 func (c *Cluster) join(formation uint64, bootstrap bool) error {
 	if c.ctx.Err() != nil {
 		return ErrStopped
@@ -150,11 +150,11 @@ func (c *Cluster) join(formation uint64, bootstrap bool) error {
 	c.rep = rep
 	c.mu.Unlock()
 	c.wait.Go(func() { rep.trans.inbox.run(rep) })
-	c.wait.Go(func() { c.following(rep) })
+	c.wait.Go(func() { c.watchLeadership(rep) })
 	return nil
 }
 
-// quit stops the replica, if there is one. c.life must be held.
+// quit stops the replica, if there is one. c.replicaMu must be held.
 func (c *Cluster) quit() error {
 	c.mu.Lock()
 	rep := c.rep
@@ -166,7 +166,7 @@ func (c *Cluster) quit() error {
 	return rep.stop()
 }
 
-// forget stops the replica, deletes the log and resets the FSM. c.life must be held.
+// forget stops the replica, deletes the log and resets the FSM. c.replicaMu must be held.
 func (c *Cluster) forget(why string) error {
 	c.c.Log.Warn("this node is deleting its log and starting over", "reason", why)
 	if err := c.quit(); err != nil {
@@ -178,8 +178,8 @@ func (c *Cluster) forget(why string) error {
 	return c.machine.reset()
 }
 
-// following tracks this node's leadership until the replica stops.
-func (c *Cluster) following(rep *replica) {
+// watchLeadership tracks this node's leadership until the replica stops.
+func (c *Cluster) watchLeadership(rep *replica) {
 	defer c.setTerm(rep, 0)
 	for {
 		select {
@@ -188,15 +188,15 @@ func (c *Cluster) following(rep *replica) {
 		case leads := <-rep.LeaderCh():
 			c.setTerm(rep, 0)
 			if leads {
-				c.takeOver(rep)
+				c.becomeLeader(rep)
 			}
 		}
 	}
 }
 
-// takeOver waits until all entries of earlier leaders are applied, and then records that this node
-// leads.
-func (c *Cluster) takeOver(rep *replica) {
+// becomeLeader waits until all entries of earlier leaders are applied, and then records that this
+// node leads.
+func (c *Cluster) becomeLeader(rep *replica) {
 	for rep.State() == raft.Leader {
 		term := rep.CurrentTerm()
 		if err := rep.await(context.Background(), rep.Barrier(0)); err != nil {
@@ -238,6 +238,6 @@ func (c *Cluster) setTerm(rep *replica, term uint64) {
 		}
 	}
 	if old != term {
-		c.stir()
+		c.notifyStateChange()
 	}
 }

@@ -131,14 +131,14 @@ func parseStatus(b []byte) (status, error) {
 	}, nil
 }
 
-// callers is a pool with at most one idle request connection for each node.
-type callers struct {
+// connPool is a pool with at most one idle request connection for each node.
+type connPool struct {
 	mu   sync.Mutex
-	idle map[string]call // by name
+	idle map[string]idleConn // by name
 	done bool
 }
 
-type call struct {
+type idleConn struct {
 	addr string
 	conn net.Conn
 }
@@ -148,7 +148,7 @@ const maxIdle = 16
 
 // take removes the idle connection to a node from the pool and returns it, or nil if there is none.
 // A connection to another address than addr is closed instead.
-func (p *callers) take(name, addr string) net.Conn {
+func (p *connPool) take(name, addr string) net.Conn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c, ok := p.idle[name]
@@ -163,7 +163,7 @@ func (p *callers) take(name, addr string) net.Conn {
 	return c.conn
 }
 
-func (p *callers) put(name, addr string, conn net.Conn) {
+func (p *connPool) put(name, addr string, conn net.Conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if _, taken := p.idle[name]; p.done || taken || len(p.idle) >= maxIdle {
@@ -171,15 +171,15 @@ func (p *callers) put(name, addr string, conn net.Conn) {
 		return
 	}
 	if p.idle == nil {
-		p.idle = map[string]call{}
+		p.idle = map[string]idleConn{}
 	}
-	p.idle[name] = call{addr, conn}
+	p.idle[name] = idleConn{addr, conn}
 }
 
 // drop closes the idle connection to a node.
-func (p *callers) drop(name string) { p.take(name, "") }
+func (p *connPool) drop(name string) { p.take(name, "") }
 
-func (p *callers) close() {
+func (p *connPool) close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.done = true
@@ -195,7 +195,7 @@ func (c *Cluster) ask(ctx context.Context, name string, kind byte, body []byte) 
 	if !ok {
 		return nil, unknown(name)
 	}
-	if conn := c.callers.take(name, addr); conn != nil {
+	if conn := c.connPool.take(name, addr); conn != nil {
 		answer, err := c.exchange(ctx, name, addr, conn, kind, body)
 		// The peer may have closed the idle connection. All requests are safe to repeat, so retry
 		// on a new one.
@@ -234,7 +234,7 @@ func (c *Cluster) exchange(ctx context.Context, name, addr string, conn net.Conn
 		return nil, fmt.Errorf("no answer: %w", errors.Join(ctx.Err(), err))
 	}
 	if stop() {
-		c.callers.put(name, addr, conn)
+		c.connPool.put(name, addr, conn)
 	} else {
 		_ = conn.Close()
 	}
@@ -264,8 +264,8 @@ func (c *Cluster) askEnter(ctx context.Context, name string, i invitation) error
 	return err
 }
 
-// serving accepts request connections until the node stops.
-func (c *Cluster) serving(l net.Listener) {
+// acceptRequests accepts request connections until the node stops.
+func (c *Cluster) acceptRequests(l net.Listener) {
 	for {
 		conn, err := l.Accept()
 		if err != nil {
@@ -341,7 +341,7 @@ func (c *Cluster) status(asking string) ([]byte, error) {
 	if rep == nil {
 		return nil, errors.New("this node has not joined the log")
 	}
-	s := status{formation: rep.bound, last: rep.LastIndex(), leads: c.leads() != 0}
+	s := status{formation: rep.formation, last: rep.LastIndex(), leads: c.leads() != 0}
 	servers, _, err := configuration(rep)
 	if err != nil {
 		return nil, err
@@ -356,9 +356,9 @@ func (c *Cluster) status(asking string) ([]byte, error) {
 
 // enter handles an invitation to join the Raft log.
 func (c *Cluster) enter(i invitation) error {
-	c.life.Lock()
-	defer c.life.Unlock()
-	defer c.stir()
+	c.replicaMu.Lock()
+	defer c.replicaMu.Unlock()
+	defer c.notifyStateChange()
 	rep := c.replica()
 	switch {
 	case c.isLeaving() || c.ctx.Err() != nil:
@@ -369,15 +369,15 @@ func (c *Cluster) enter(i invitation) error {
 		return fmt.Errorf("%w: an invitation to no cluster", errRefused)
 	case rep == nil:
 		return c.join(i.formation, false)
-	case rep.bound != i.formation:
-		return c.elsewhere()
+	case rep.formation != i.formation:
+		return c.foreignClusterError()
 	case rep.empty() || !i.reset:
 		return nil
 	case i.instance != rep.instance:
 		return errors.New("this node has rejoined since then")
 	}
-	_, founded := c.founding()
-	if term := rep.CurrentTerm(); i.term < term && founded {
+	_, bootstrapped := c.bootstrapState()
+	if term := rep.CurrentTerm(); i.term < term && bootstrapped {
 		// The inviter may be a deposed leader that does not know that this node has been added
 		// since. If it still leads, adding the node with its log makes it learn of the later term.
 		c.c.Log.Info("this node keeps its log: it has seen a later term", "term", term, "inviting", i.term)
@@ -389,10 +389,10 @@ func (c *Cluster) enter(i invitation) error {
 	return c.join(i.formation, false)
 }
 
-// elsewhere returns the error for an invitation from another cluster. Only the node's own
+// foreignClusterError returns the error for an invitation from another cluster. Only the node's own
 // reconciler moves it between clusters, so that two leaders cannot pull it back and forth.
-func (c *Cluster) elsewhere() error {
-	if _, founded := c.founding(); founded {
+func (c *Cluster) foreignClusterError() error {
+	if _, bootstrapped := c.bootstrapState(); bootstrapped {
 		return errors.New("this node belongs to another cluster with the same name; to add it, stop it, delete its data directory and restart it")
 	}
 	return errors.New("this node is in another cluster with the same name, bootstrapped concurrently; one of the two will yield")

@@ -35,19 +35,19 @@ func (t *raftTransport) SetHeartbeatHandler(func(raft.RPC)) {}
 
 // RequestVote requests a vote and measures the response time.
 func (t *raftTransport) RequestVote(id raft.ServerID, to raft.ServerAddress, req *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
-	return t.canvass(func() error { return t.NetworkTransport.RequestVote(id, to, req, resp) })
+	return t.timeVote(func() error { return t.NetworkTransport.RequestVote(id, to, req, resp) })
 }
 
 // RequestPreVote is like RequestVote.
 func (t *raftTransport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, req *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	return t.canvass(func() error { return t.NetworkTransport.RequestPreVote(id, to, req, resp) })
+	return t.timeVote(func() error { return t.NetworkTransport.RequestPreVote(id, to, req, resp) })
 }
 
-func (t *raftTransport) canvass(call func() error) error {
-	began := time.Now()
+func (t *raftTransport) timeVote(call func() error) error {
+	start := time.Now()
 	err := call()
 	if err == nil {
-		t.votes.since(began)
+		t.votes.since(start)
 	}
 	return err
 }

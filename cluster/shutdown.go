@@ -76,7 +76,7 @@ type stoppable struct {
 
 func (s stoppable) Apply(l *raft.Log) any {
 	if s.stopped() {
-		return answered{err: ErrStopped}
+		return applyResult{err: ErrStopped}
 	}
 	return s.machine.Apply(l)
 }

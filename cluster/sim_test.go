@@ -45,7 +45,7 @@ func TestThreeNodesForm(t *testing.T) {
 	})
 }
 
-func TestCommandsWaitUntilTheClusterIsFounded(t *testing.T) {
+func TestCommandsWaitUntilTheClusterIsBootstrapped(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 2, func(i int, c *Config) { c.Expected = 3 })
 		defer tc.stop()
@@ -89,7 +89,7 @@ func TestFiveVoteAndWorkersDoNot(t *testing.T) {
 	})
 }
 
-func TestFault02TwentyFailovers(t *testing.T) {
+func TestTwentyFailoversLoseNoCommand(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 5, nil)
 		defer tc.stop()
@@ -160,7 +160,7 @@ func TestApplyThroughElections(t *testing.T) {
 	})
 }
 
-func TestFault11MinorityStops(t *testing.T) {
+func TestMinorityAcceptsNoCommands(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 5, nil)
 		defer tc.stop()
@@ -210,7 +210,7 @@ func TestFault11MinorityStops(t *testing.T) {
 
 // A one-way or two-way partition between two nodes that leaves the leader a majority causes no
 // election storm.
-func TestFault12OneWayCutNoElectionStorm(t *testing.T) {
+func TestPartialPartitionCausesNoElectionStorm(t *testing.T) {
 	for _, c := range []struct {
 		name       string
 		from, to   int // 0: the leader, 1 and 2: followers
@@ -256,7 +256,7 @@ func TestFault12OneWayCutNoElectionStorm(t *testing.T) {
 	}
 }
 
-func TestFault13FlappingNode(t *testing.T) {
+func TestClusterSurvivesFlappingNodes(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
@@ -341,7 +341,7 @@ func TestThreeVotersStayWhenOneIsGone(t *testing.T) {
 
 // A voter that returns with an empty disk could vote twice in a term, or for a node that lacks
 // entries which it had acknowledged. So it regains its vote only after it has received the log.
-func TestFault28VoterWithAnEmptyDisk(t *testing.T) {
+func TestVoterWithAnEmptyDiskLosesItsVote(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
@@ -421,7 +421,7 @@ func TestLastVoterLeavesAndKeepsItsLog(t *testing.T) {
 	})
 }
 
-func TestStepDownHandsOver(t *testing.T) {
+func TestStepDownTransfersLeadership(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
@@ -440,15 +440,15 @@ func TestStepDownHandsOver(t *testing.T) {
 }
 
 // Two partitioned groups each bootstrap a cluster. Once both accept commands, they never merge.
-func TestClustersFoundedApartDoNotMerge(t *testing.T) {
+func TestSeparatelyBootstrappedClustersDoNotMerge(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 0, nil)
 		defer tc.stop()
-		two(tc, 2)
+		startTwoGroups(tc, 2)
 		a, b := leader(t, tc.nodes[:2]), leader(t, tc.nodes[2:])
 		apply(t, a, "a")
 		apply(t, b, "b")
-		together(tc)
+		healPartitions(tc)
 		wait(t, "gossip to merge", func() bool { return a.Metrics().Alive == 4 && b.Metrics().Alive == 4 })
 		time.Sleep(time.Minute)
 		for i, n := range tc.nodes {
@@ -463,11 +463,11 @@ func TestClustersFoundedApartDoNotMerge(t *testing.T) {
 }
 
 // Of two separately bootstrapped clusters that accept no commands yet, one yields to the other.
-func TestUnusedClusterGivesWay(t *testing.T) {
+func TestUnusedClusterYields(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 0, nil)
 		defer tc.stop()
-		two(tc, 2)
+		startTwoGroups(tc, 2)
 		// Each bootstrapping node is cut off before it has invited the other node of its group.
 		names := []string{"n0", "n1", "n2", "n3"}
 		wait(t, "two foundings", func() bool {
@@ -486,7 +486,7 @@ func TestUnusedClusterGivesWay(t *testing.T) {
 				t.Fatalf("n%d: %+v", i, m)
 			}
 		}
-		together(tc)
+		healPartitions(tc)
 		wait(t, "one cluster", func() bool {
 			for _, n := range tc.nodes {
 				if m := n.Metrics(); m.Voters != 4 || !m.Founded {
@@ -500,8 +500,8 @@ func TestUnusedClusterGivesWay(t *testing.T) {
 	})
 }
 
-// two starts two groups of n nodes that cannot see each other.
-func two(tc *testCluster, n int) {
+// startTwoGroups starts two groups of n nodes that cannot see each other.
+func startTwoGroups(tc *testCluster, n int) {
 	for i := range 2 * n {
 		for j := range 2 * n {
 			tc.net.sever(fmt.Sprint("n", i), fmt.Sprint("n", j), i/n != j/n)
@@ -517,7 +517,7 @@ func two(tc *testCluster, n int) {
 	}
 }
 
-func together(tc *testCluster) {
+func healPartitions(tc *testCluster) {
 	for _, a := range tc.nodes {
 		for _, b := range tc.nodes {
 			tc.net.sever(a.config.Name, b.config.Name, false)
@@ -525,7 +525,7 @@ func together(tc *testCluster) {
 	}
 }
 
-func TestFault34OtherVersionIsRefused(t *testing.T) {
+func TestOtherVersionIsRefusedByGossip(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 4, func(i int, c *Config) {
 			if c.Expected = 3; i == 3 {
@@ -604,7 +604,7 @@ func TestGossipKeyKeepsOthersOut(t *testing.T) {
 }
 
 // All nodes stop, and the only node in their join addresses does not return.
-func TestFault08AllStopAndTheSeedIsGone(t *testing.T) {
+func TestClusterRestartsWithoutItsSeed(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
@@ -737,7 +737,7 @@ func TestJoinsAndLeavesLeaveNothingBehind(t *testing.T) {
 
 // A node whose inviter disappeared before completing the bootstrap eventually joins another cluster
 // that needs it.
-func TestOrphanOfAnUnusedClusterGivesWay(t *testing.T) {
+func TestOrphanOfAnUnusedClusterYields(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, func(_ int, c *Config) { c.Expected = 2 })
 		defer tc.stop()
@@ -759,7 +759,7 @@ func TestOrphanOfAnUnusedClusterGivesWay(t *testing.T) {
 		time.Sleep(LAN().GoneAfter)
 		wait(t, "one cluster", func() bool {
 			m := tc.nodes[1].Metrics()
-			return m.Founded && m.Voters == 2 && tc.nodes[0].belongs() == tc.nodes[1].belongs()
+			return m.Founded && m.Voters == 2 && tc.nodes[0].currentFormation() == tc.nodes[1].currentFormation()
 		})
 		apply(t, tc.nodes[0], "x")
 		agree(t, tc.nodes[:2], 1)
@@ -774,7 +774,7 @@ func TestStreamsOfAnotherClusterAreClosed(t *testing.T) {
 		apply(t, leader(t, tc.nodes), "x")
 		s := tc.nodes[0].replica().streams
 		before := tc.nodes[1].replica().LastIndex()
-		other, err := newRaftStreams(deaf{s.net}, "n0", s.formation+1, s.resolve)
+		other, err := newRaftStreams(deafNet{s.net}, "n0", s.formation+1, s.resolve)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -795,10 +795,10 @@ func TestStreamsOfAnotherClusterAreClosed(t *testing.T) {
 	})
 }
 
-// deaf is a network that listens on an unused stream kind, and so accepts nothing.
-type deaf struct{ network }
+// deafNet is a network that listens on an unused stream kind, and so accepts nothing.
+type deafNet struct{ network }
 
-func (d deaf) Layer(byte) (net.Listener, error) { return d.network.Layer(99) }
+func (d deafNet) Layer(byte) (net.Listener, error) { return d.network.Layer(99) }
 
 // A node that shuts down gracefully is not treated as crashed: it keeps its vote and returns to its
 // place.
@@ -849,7 +849,7 @@ func TestRestAndComeBack(t *testing.T) {
 
 // Shutting down all nodes gracefully, one after another, logs no warning, and leadership always
 // passes to a live node.
-func TestOrderlyEndIsNoTrouble(t *testing.T) {
+func TestGracefulShutdownLogsNoWarning(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
@@ -882,7 +882,7 @@ func TestOrderlyEndIsNoTrouble(t *testing.T) {
 }
 
 // A node whose joins are refused includes the reason in every warning that there is no leader.
-func TestRefusedJoinIsExplainedAgainAndAgain(t *testing.T) {
+func TestRefusedJoinIsExplainedRepeatedly(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 2, func(i int, c *Config) {
 			c.Expected = 1

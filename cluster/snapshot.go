@@ -21,14 +21,14 @@ func snapshotFormat() stored.Format[*snapshotContent] {
 
 // snapshotContent is a decoded snapshot.
 type snapshotContent struct {
-	formation uint64
-	founded   bool
-	applied   uint64
-	data      []byte // the FSM's snapshot
+	formation    uint64
+	bootstrapped bool
+	applied      uint64
+	data         []byte // the FSM's snapshot
 }
 
-// A snapshot consists of the magic, '0' plus the version, formation, founded, applied, the length
-// of the FSM's data, a CRC-32C of the preceding fields and the data, and the data.
+// A snapshot consists of the magic, '0' plus the version, formation, bootstrapped, applied, the
+// length of the FSM's data, a CRC-32C of the preceding fields and the data, and the data.
 const (
 	snapshotMagic = "simsnap"
 	snapshotHead  = len(snapshotMagic) + 1 + 8 + 1 + 8 + 8 + 4
@@ -46,11 +46,11 @@ func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	formation, founded, applied := m.facts()
+	formation, bootstrapped, applied := m.facts()
 	head := append(make([]byte, 0, snapshotHead), snapshotMagic...)
 	head = append(head, '0'+byte(snapshotFormat().Version()))
 	head = binary.LittleEndian.AppendUint64(head, formation)
-	if founded {
+	if bootstrapped {
 		head = append(head, 1)
 	} else {
 		head = append(head, 0)
@@ -87,7 +87,7 @@ func (m *machine) Restore(r io.ReadCloser) error {
 		return err
 	}
 	m.mu.Lock()
-	m.formation, m.founded, m.applied = s.formation, s.founded, s.applied
+	m.formation, m.bootstrapped, m.applied = s.formation, s.bootstrapped, s.applied
 	m.mu.Unlock()
 	m.changed()
 	return nil
@@ -106,7 +106,7 @@ func readSnapshot(r io.Reader, format stored.Format[*snapshotContent]) (*snapsho
 	if !ok || b[8] > 1 {
 		return nil, fmt.Errorf("snapshot begins with %q: not one of this version", head[:len(snapshotMagic)+1])
 	}
-	formation, founded, applied := binary.LittleEndian.Uint64(b), b[8] == 1, binary.LittleEndian.Uint64(b[9:])
+	formation, bootstrapped, applied := binary.LittleEndian.Uint64(b), b[8] == 1, binary.LittleEndian.Uint64(b[9:])
 	size, sum := binary.LittleEndian.Uint64(b[17:]), binary.LittleEndian.Uint32(b[25:])
 	if size > maxSnapshot {
 		return nil, fmt.Errorf("snapshot claims %d bytes, at most %d are possible", size, int64(maxSnapshot))
@@ -123,6 +123,6 @@ func readSnapshot(r io.Reader, format stored.Format[*snapshotContent]) (*snapsho
 	if crc32.Update(crc32.Checksum(head[:snapshotHead-4], castagnoli), castagnoli, data) != sum {
 		return nil, errors.New("snapshot is damaged: its checksum does not match")
 	}
-	s := &snapshotContent{formation, founded, applied, data}
+	s := &snapshotContent{formation, bootstrapped, applied, data}
 	return s, format.Upgrade("the snapshot", version, s)
 }

@@ -17,13 +17,13 @@ func TestSnapshotMigration(t *testing.T) {
 		return nil
 	})
 	data := fullSnapshot(t, "a", "b")
-	want := &snapshotContent{formation: 5 << 8, founded: true, applied: 9, data: []byte(`["a","b"]`)}
+	want := &snapshotContent{formation: 5 << 8, bootstrapped: true, applied: 9, data: []byte(`["a","b"]`)}
 	if got, err := readSnapshot(bytes.NewReader(data), next); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v; want %+v", got, err, want)
 	}
 
 	data[len(snapshotMagic)]++
-	fsm := &keyed{}
+	fsm := &listFSM{}
 	m := &machine{fsm: fsm, changed: func() {}}
 	err := m.Restore(io.NopCloser(bytes.NewReader(data)))
 	if !errors.As(err, new(*stored.FormatError)) || m.formation != 0 || fsm.List != nil {

@@ -43,49 +43,49 @@ type disk struct {
 	seam func(logstore.Disk) logstore.Disk
 }
 
-func (d *disk) folder() string { return filepath.Join(d.c.Dir, "raft") }
+func (d *disk) dir() string { return filepath.Join(d.c.Dir, "raft") }
 
-func (d *disk) logFolder() string { return filepath.Join(d.folder(), "log") }
+func (d *disk) logDir() string { return filepath.Join(d.dir(), "log") }
 
 func (d *disk) open() (opened, error) {
-	if err := os.RemoveAll(d.gone()); err != nil { // left by an interrupted wipe
+	if err := os.RemoveAll(d.trashDir()); err != nil { // left by an interrupted wipe
 		return opened{}, fmt.Errorf("data directory: %w", err)
 	}
-	folder, err := logstore.Folder(d.logFolder())
+	dir, err := logstore.Folder(d.logDir())
 	if err != nil {
 		return opened{}, fmt.Errorf("data directory: %w", err)
 	}
 	if d.seam != nil {
-		folder = d.seam(folder)
+		dir = d.seam(dir)
 	}
-	l, err := logstore.Open(timedDisk{folder, d.syncs}, logstore.Options{
+	l, err := logstore.Open(timedDisk{dir, d.syncs}, logstore.Options{
 		Owner:      d.c.Cluster + "/" + d.c.Name,
 		WriteLimit: d.c.Timing.WriteLimit, Hung: d.hung, Trouble: d.trouble, Log: d.c.Log,
 	})
 	if err != nil {
 		return opened{}, err
 	}
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(d.folder(), keptSnapshots, raftLogger(d.c.Log, nil))
+	snaps, err := raft.NewFileSnapshotStoreWithLogger(d.dir(), keptSnapshots, raftLogger(d.c.Log, nil))
 	if err != nil {
 		return opened{}, errors.Join(fmt.Errorf("snapshots: %w", err), l.Close())
 	}
 	return opened{logs: l, stable: l, snaps: snaps, close: l.Close}, nil
 }
 
-func (d *disk) gone() string { return d.folder() + ".gone" }
+func (d *disk) trashDir() string { return d.dir() + ".gone" }
 
 // wipe renames the directory before it deletes it, so that a crash leaves all of it or nothing.
 func (d *disk) wipe() error {
-	if err := os.RemoveAll(d.gone()); err != nil {
+	if err := os.RemoveAll(d.trashDir()); err != nil {
 		return err
 	}
-	if err := os.Rename(d.folder(), d.gone()); err != nil {
+	if err := os.Rename(d.dir(), d.trashDir()); err != nil {
 		if errors.Is(err, os.ErrNotExist) {
 			return nil
 		}
 		return err
 	}
-	return os.RemoveAll(d.gone())
+	return os.RemoveAll(d.trashDir())
 }
 
 var errInUse = errors.New("in use by another node")

@@ -27,7 +27,7 @@ type raftStreams struct {
 
 	mu     sync.Mutex
 	closed bool
-	conns  map[*tracked]bool
+	conns  map[*trackedConn]bool
 }
 
 func newRaftStreams(n network, name string, formation uint64, resolve func(string) (string, bool)) (*raftStreams, error) {
@@ -35,32 +35,32 @@ func newRaftStreams(n network, name string, formation uint64, resolve func(strin
 	if err != nil {
 		return nil, err
 	}
-	return &raftStreams{net: n, layer: l, resolve: resolve, name: name, formation: formation, conns: map[*tracked]bool{}}, nil
+	return &raftStreams{net: n, layer: l, resolve: resolve, name: name, formation: formation, conns: map[*trackedConn]bool{}}, nil
 }
 
-// tracked is a connection that is closed with its layer, because Raft itself leaves some open.
-type tracked struct {
+// trackedConn is a connection that is closed with its layer, because Raft itself leaves some open.
+type trackedConn struct {
 	net.Conn
 	s    *raftStreams
 	peer string // empty for an accepted connection
-	// met is set once the formation has been sent or received. Only the dialler's writer or the
-	// acceptor's reader uses it.
-	met bool
+	// formationExchanged is set once the formation has been sent or received. Only the dialler's
+	// writer or the acceptor's reader uses it.
+	formationExchanged bool
 	// deadline is the deadline of the RPC in progress, or zero if there is none.
 	deadline time.Time
 }
 
-// slowestLine is the lowest bandwidth that deadlines allow for, in bytes per second (1 Mbit/s).
-const slowestLine = 125_000
+// minBandwidth is the lowest bandwidth that deadlines allow for, in bytes per second (1 Mbit/s).
+const minBandwidth = 125_000
 
 // SetDeadline is called by Raft at the start of an RPC. Raft sets the same timeout for an append of
 // any size, so Write extends it.
-func (t *tracked) SetDeadline(deadline time.Time) error {
+func (t *trackedConn) SetDeadline(deadline time.Time) error {
 	t.deadline = deadline
 	return t.extend(time.Duration(t.s.diskDelay.Load()))
 }
 
-func (t *tracked) extend(by time.Duration) error {
+func (t *trackedConn) extend(by time.Duration) error {
 	if !t.deadline.IsZero() {
 		t.deadline = t.deadline.Add(by)
 	}
@@ -69,22 +69,22 @@ func (t *tracked) extend(by time.Duration) error {
 
 // Write extends the deadline and writes b. On a dialled stream, the first write also sends the
 // formation.
-func (t *tracked) Write(b []byte) (int, error) {
-	if err := t.extend(time.Duration(len(b)) * (time.Second / slowestLine)); err != nil {
+func (t *trackedConn) Write(b []byte) (int, error) {
+	if err := t.extend(time.Duration(len(b)) * (time.Second / minBandwidth)); err != nil {
 		return 0, err
 	}
-	if t.peer == "" || t.met {
+	if t.peer == "" || t.formationExchanged {
 		return t.Conn.Write(b)
 	}
 	head := binary.LittleEndian.AppendUint64(make([]byte, 0, 8+len(b)), t.s.formation)
 	n, err := t.Conn.Write(append(head, b...))
-	t.met = err == nil
+	t.formationExchanged = err == nil
 	return max(0, n-len(head)), err
 }
 
 // Read reads into b. On an accepted stream, the first read also checks the sender's formation.
-func (t *tracked) Read(b []byte) (int, error) {
-	if t.peer == "" && !t.met {
+func (t *trackedConn) Read(b []byte) (int, error) {
+	if t.peer == "" && !t.formationExchanged {
 		var head [8]byte
 		if _, err := io.ReadFull(t.Conn, head[:]); err != nil {
 			return 0, err
@@ -92,12 +92,12 @@ func (t *tracked) Read(b []byte) (int, error) {
 		if f := binary.LittleEndian.Uint64(head[:]); f != t.s.formation {
 			return 0, fmt.Errorf("a stream from the log of another cluster, formation %016x; this node takes part in %016x", f, t.s.formation)
 		}
-		t.met = true
+		t.formationExchanged = true
 	}
 	return t.Conn.Read(b)
 }
 
-func (t *tracked) Close() error {
+func (t *trackedConn) Close() error {
 	t.s.mu.Lock()
 	delete(t.s.conns, t)
 	t.s.mu.Unlock()
@@ -111,7 +111,7 @@ func (s *raftStreams) track(conn net.Conn, peer string) (net.Conn, error) {
 		_ = conn.Close()
 		return nil, net.ErrClosed
 	}
-	t := &tracked{Conn: conn, s: s, peer: peer}
+	t := &trackedConn{Conn: conn, s: s, peer: peer}
 	s.conns[t] = true
 	return t, nil
 }
@@ -147,7 +147,7 @@ func (s *raftStreams) Dial(name raft.ServerAddress, timeout time.Duration) (net.
 // drop closes the streams to a node, which Raft would keep open forever.
 func (s *raftStreams) drop(name string) {
 	s.mu.Lock()
-	var conns []*tracked
+	var conns []*trackedConn
 	for c := range s.conns {
 		if c.peer == name {
 			conns = append(conns, c)
@@ -166,7 +166,7 @@ func (s *raftStreams) dropAccepted() { s.drop("") }
 func (s *raftStreams) Close() error {
 	s.mu.Lock()
 	s.closed = true
-	conns := make([]*tracked, 0, len(s.conns))
+	conns := make([]*trackedConn, 0, len(s.conns))
 	for c := range s.conns {
 		conns = append(conns, c)
 	}

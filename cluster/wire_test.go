@@ -18,7 +18,7 @@ func fullMeta() meta {
 	return meta{
 		version: 3, boot: strings.Repeat("b", maxBoot), role: control.Works, workers: 1 << 20, api: strings.Repeat("a", maxAPI),
 		capacity: 0.5, draining: true,
-		leaving: true, running: true, founded: true, stopping: true, release: strings.Repeat("v", maxRelease), instance: 1<<64 - 1, formation: 1<<64 - 1, term: 1<<64 - 1,
+		leaving: true, running: true, bootstrapped: true, stopping: true, release: strings.Repeat("v", maxRelease), instance: 1<<64 - 1, formation: 1<<64 - 1, term: 1<<64 - 1,
 	}
 }
 
@@ -101,7 +101,7 @@ func FuzzPeers(f *testing.F) {
 
 // fullSnapshot returns a snapshot as it is stored on disk.
 func fullSnapshot(t testing.TB, list ...string) []byte {
-	m := &machine{fsm: &keyed{List: list}, changed: func() {}, formation: 5, founded: true, applied: 9}
+	m := &machine{fsm: &listFSM{List: list}, changed: func() {}, formation: 5, bootstrapped: true, applied: 9}
 	s, err := m.Snapshot()
 	if err != nil {
 		t.Fatal(err)
@@ -128,26 +128,26 @@ func FuzzSnapshot(f *testing.F) {
 	huge[8+8+1+8+4] = 1 // claims 4 GiB
 	f.Add(huge)
 	f.Fuzz(func(t *testing.T, b []byte) {
-		m := &machine{fsm: &keyed{}, changed: func() {}}
+		m := &machine{fsm: &listFSM{}, changed: func() {}}
 		_ = m.Restore(io.NopCloser(bytes.NewReader(b)))
 	})
 }
 
 // Every single-bit flip in a snapshot is detected and leaves the state unchanged.
-func TestFault26BitFlipInSnapshot(t *testing.T) {
+func TestBitFlipInSnapshotIsDetected(t *testing.T) {
 	good := fullSnapshot(t, "a", "b")
-	fsm := &keyed{}
+	fsm := &listFSM{}
 	m := &machine{fsm: fsm, changed: func() {}}
 	if err := m.Restore(io.NopCloser(bytes.NewReader(good))); err != nil {
 		t.Fatal(err)
 	}
-	if f, founded, applied := m.facts(); f != 5 || !founded || applied != 9 || !reflect.DeepEqual(fsm.List, []string{"a", "b"}) {
-		t.Fatalf("%d %v %d %q", f, founded, applied, fsm.List)
+	if f, bootstrapped, applied := m.facts(); f != 5 || !bootstrapped || applied != 9 || !reflect.DeepEqual(fsm.List, []string{"a", "b"}) {
+		t.Fatalf("%d %v %d %q", f, bootstrapped, applied, fsm.List)
 	}
 	for bit := range len(good) * 8 {
 		bad := bytes.Clone(good)
 		bad[bit/8] ^= 1 << (bit % 8)
-		fsm := &keyed{List: []string{"before"}}
+		fsm := &listFSM{List: []string{"before"}}
 		m := &machine{fsm: fsm, changed: func() {}}
 		if err := m.Restore(io.NopCloser(bytes.NewReader(bad))); err == nil {
 			t.Fatalf("bit %d was not noticed", bit)
@@ -164,7 +164,7 @@ func TestFault26BitFlipInSnapshot(t *testing.T) {
 }
 
 // The length that a header claims causes no allocation of that size.
-func TestFault32ClaimedLengthAllocatesNothing(t *testing.T) {
+func TestClaimedLengthAllocatesNothing(t *testing.T) {
 	claim := []byte{askApply, 0, 0, 0x7f, 0} // almost 8 MiB, just within the limit
 	if n := testing.AllocsPerRun(10, func() { _, _, _ = readMessage(bytes.NewReader(claim)) }); n > 20 {
 		t.Errorf("%v allocations", n)
@@ -183,11 +183,11 @@ func TestFault32ClaimedLengthAllocatesNothing(t *testing.T) {
 	}
 }
 
-func TestEntriesThatMakeNoSense(t *testing.T) {
-	fsm := &keyed{}
+func TestMalformedEntriesAreRefused(t *testing.T) {
+	fsm := &listFSM{}
 	m := &machine{fsm: fsm, changed: func() {}}
 	for _, data := range [][]byte{nil, {entryFormation, 1}, {99}} {
-		if a := m.Apply(&raft.Log{Index: 4, Type: raft.LogCommand, Data: data}).(answered); a.err == nil {
+		if a := m.Apply(&raft.Log{Index: 4, Type: raft.LogCommand, Data: data}).(applyResult); a.err == nil {
 			t.Errorf("%v: no error", data)
 		}
 	}

@@ -20,7 +20,7 @@ func (n *testNode) read(limit time.Duration) ([]string, error) {
 
 // A command that one node has confirmed is immediately readable on every other node, across
 // elections and restarts from a snapshot.
-func TestFreshNodeKnowsWhatAnotherTold(t *testing.T) {
+func TestReadsAfterFreshAreLinearizable(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 4, func(i int, c *Config) { c.snapshotAfter, c.kept = 20, 5 })
 		defer tc.stop()
@@ -68,7 +68,7 @@ func TestFreshNodeKnowsWhatAnotherTold(t *testing.T) {
 }
 
 // On a node that cannot reach a majority, Fresh fails within its deadline.
-func TestNodeOfAMinorityIsNotFresh(t *testing.T) {
+func TestFreshFailsInAMinority(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()

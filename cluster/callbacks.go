@@ -4,9 +4,9 @@ import (
 	"sync"
 )
 
-// deliveries calls functions sequentially on its own goroutine. The queue is unbounded because
+// callbackQueue calls functions sequentially on its own goroutine. The queue is unbounded because
 // callers may hold locks and must not block.
-type deliveries struct {
+type callbackQueue struct {
 	mu     sync.Mutex
 	queue  []func()
 	single func() // called once, after the queued functions
@@ -15,13 +15,13 @@ type deliveries struct {
 	ended  chan struct{}
 }
 
-func newDeliveries() *deliveries {
-	d := &deliveries{wake: make(chan struct{}, 1), done: make(chan struct{}), ended: make(chan struct{})}
+func newCallbackQueue() *callbackQueue {
+	d := &callbackQueue{wake: make(chan struct{}, 1), done: make(chan struct{}), ended: make(chan struct{})}
 	go d.run()
 	return d
 }
 
-func (d *deliveries) push(f func()) {
+func (d *callbackQueue) push(f func()) {
 	d.mu.Lock()
 	d.queue = append(d.queue, f)
 	d.mu.Unlock()
@@ -29,14 +29,14 @@ func (d *deliveries) push(f func()) {
 }
 
 // once schedules f to run after the queued functions. Calls made before it runs are coalesced.
-func (d *deliveries) once(f func()) {
+func (d *callbackQueue) once(f func()) {
 	d.mu.Lock()
 	d.single = f
 	d.mu.Unlock()
 	signal(d.wake)
 }
 
-func (d *deliveries) run() {
+func (d *callbackQueue) run() {
 	defer close(d.ended)
 	for {
 		select {
@@ -62,7 +62,7 @@ func (d *deliveries) run() {
 	}
 }
 
-func (d *deliveries) stop() {
+func (d *callbackQueue) stop() {
 	close(d.done)
 	<-d.ended
 }

@@ -21,7 +21,7 @@ func (e *events) alive(name string) (alive, known bool) {
 
 // An exited process is detected because its machine refuses connections. Gossip alone would detect
 // it at its next probe, which never comes in this test.
-func TestFault01EndedProcessIsKnownWithoutGossip(t *testing.T) {
+func TestExitedProcessIsDetectedWithoutGossip(t *testing.T) {
 	t.Parallel()
 	nodes := realCluster(t, 3, func(_ int, c *Config, _ *realNode) { c.Timing.Probe = time.Hour })
 	leadsReal(t, nodes)
@@ -54,7 +54,7 @@ func TestFault01EndedProcessIsKnownWithoutGossip(t *testing.T) {
 
 // A node that is still heard from is alive even if its machine refuses connections, as happens
 // behind a firewall.
-func TestRefusedNodeThatIsHeardLives(t *testing.T) {
+func TestRefusingNodeThatIsHeardIsAlive(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
@@ -63,12 +63,12 @@ func TestRefusedNodeThatIsHeardLives(t *testing.T) {
 		if led.config.Name == other {
 			other = "n1"
 		}
-		led.gossip.processEnded(other)
+		led.gossip.processExited(other)
 		synctest.Wait()
 		if alive, known := led.events.alive(other); alive || !known {
 			t.Fatalf("alive %v, known %v", alive, known)
 		}
-		led.gossip.hear(other) // a message that was already in flight
+		led.gossip.markHeard(other) // a message that was already in flight
 		synctest.Wait()
 		if alive, _ := led.events.alive(other); alive {
 			t.Fatal("a message that was on its way wakes the dead")
@@ -81,7 +81,7 @@ func TestRefusedNodeThatIsHeardLives(t *testing.T) {
 }
 
 // A death that gossip declares is reported after a delay, so that a busy node can return first.
-func TestDoubtedNodeIsToldLater(t *testing.T) {
+func TestDeathIsReportedAfterAGracePeriod(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
@@ -100,7 +100,7 @@ func TestDoubtedNodeIsToldLater(t *testing.T) {
 		if alive, _ := led.events.alive(name); !alive {
 			t.Fatal("others are told at once")
 		}
-		time.Sleep(doubtFor)
+		time.Sleep(deathGrace)
 		synctest.Wait()
 		if alive, _ := led.events.alive(name); alive {
 			t.Fatal("others are not told")

@@ -21,8 +21,8 @@ import (
 func (c *Cluster) Fresh(ctx context.Context) error {
 	var last error
 	for {
-		stirred := c.stirred()
-		err := c.freshOnce(ctx)
+		stateChanged := c.stateChanged()
+		err := c.readIndexOnce(ctx)
 		if err == nil {
 			return nil
 		}
@@ -34,13 +34,13 @@ func (c *Cluster) Fresh(ctx context.Context) error {
 			return last
 		case <-c.ctx.Done():
 			return ErrStopped
-		case <-stirred:
+		case <-stateChanged:
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
 }
 
-func (c *Cluster) freshOnce(ctx context.Context) error {
+func (c *Cluster) readIndexOnce(ctx context.Context) error {
 	name, _ := c.Leader()
 	var to commitment
 	var err error
@@ -60,7 +60,7 @@ func (c *Cluster) freshOnce(ctx context.Context) error {
 		switch {
 		case rep == nil:
 			return errors.New("this node has not joined the log yet")
-		case rep.bound != to.formation:
+		case rep.formation != to.formation:
 			return fmt.Errorf("leader %s leads another cluster with the same name", name)
 		}
 		done, err := rep.has(to.index, c.machine)
@@ -111,7 +111,7 @@ func (c *Cluster) committed(ctx context.Context) (commitment, error) {
 	if err := rep.verify(ctx, term); err != nil {
 		return commitment{}, fmt.Errorf("it cannot reach a majority: %w", err)
 	}
-	return commitment{rep.bound, index}, nil
+	return commitment{rep.formation, index}, nil
 }
 
 // commands caches the result of lastCommand.
