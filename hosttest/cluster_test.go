@@ -25,20 +25,20 @@ const (
 	apiPort  = ":7373"
 )
 
-// member is the name and role of a node to be started.
-type member struct{ name, role string }
+// nodeSpec is the name and role of a node to be started.
+type nodeSpec struct{ name, role string }
 
-// members returns coordinators c0, c1, ... that own no regions, workers w0, w1, ..., and nodes b0,
-// b1, ... that have both roles.
-func members(coordinators, workers, both int) (list []member) {
+// nodeSpecs returns coordinators c0, c1, ... that own no regions, workers w0, w1, ..., and nodes
+// b0, b1, ... that have both roles.
+func nodeSpecs(coordinators, workers, both int) (list []nodeSpec) {
 	for i := range coordinators {
-		list = append(list, member{fmt.Sprint("c", i), "coordinator"})
+		list = append(list, nodeSpec{fmt.Sprint("c", i), "coordinator"})
 	}
 	for i := range workers {
-		list = append(list, member{fmt.Sprint("w", i), "worker"})
+		list = append(list, nodeSpec{fmt.Sprint("w", i), "worker"})
 	}
 	for i := range both {
-		list = append(list, member{fmt.Sprint("b", i), "both"})
+		list = append(list, nodeSpec{fmt.Sprint("b", i), "both"})
 	}
 	return list
 }
@@ -47,12 +47,12 @@ func members(coordinators, workers, both int) (list []member) {
 type cluster struct {
 	t    *testing.T
 	dir  string
-	list []member
+	list []nodeSpec
 	// address holds the IP address of each node in list.
 	address []string
 	nodes   map[string]*process
-	// begun is set once start has been called.
-	begun bool
+	// started is set once start has been called.
+	started bool
 	// enter returns the command prefix that runs a command on the host of node i. It is nil on
 	// loopback.
 	enter func(i int) []string
@@ -60,13 +60,13 @@ type cluster struct {
 	extra []string
 	// flags holds additional flags for every client command.
 	flags []string
-	// askable holds the API addresses that client commands use.
-	askable []string
+	// apiAddrs holds the API addresses that client commands use.
+	apiAddrs []string
 }
 
 // newCluster defines a cluster whose nodes have their own loopback addresses. It does not start
 // them.
-func newCluster(t *testing.T, list []member) *cluster {
+func newCluster(t *testing.T, list []nodeSpec) *cluster {
 	t.Helper()
 	c := &cluster{t: t, dir: t.TempDir(), list: list}
 	block := loopback(t)
@@ -95,7 +95,7 @@ func loopback(t *testing.T) string {
 func (c *cluster) define() {
 	c.nodes = map[string]*process{}
 	for i, m := range c.list {
-		c.askable = append(c.askable, c.address[i]+apiPort)
+		c.apiAddrs = append(c.apiAddrs, c.address[i]+apiPort)
 		p := &process{t: c.t, dir: c.dir, name: m.name, program: program()}
 		if c.enter != nil {
 			p.enter = c.enter(i)
@@ -120,8 +120,8 @@ func (c *cluster) count(not string) (n int) {
 // start starts the named nodes, or all nodes if none is named.
 func (c *cluster) start(names ...string) {
 	c.t.Helper()
-	if !c.begun {
-		c.begun = true
+	if !c.started {
+		c.started = true
 		c.t.Cleanup(c.explain)
 	}
 	for _, m := range c.list {
@@ -152,19 +152,20 @@ func (c *cluster) explain() {
 	}
 }
 
-// asks directs client commands to the named nodes, which should be neither killed nor suspended.
-func (c *cluster) asks(names ...string) {
-	c.askable = nil
+// useAPIsOf directs client commands to the named nodes, which should be neither killed nor
+// suspended.
+func (c *cluster) useAPIsOf(names ...string) {
+	c.apiAddrs = nil
 	for i, m := range c.list {
 		if slices.Contains(names, m.name) {
-			c.askable = append(c.askable, c.address[i]+apiPort)
+			c.apiAddrs = append(c.apiAddrs, c.address[i]+apiPort)
 		}
 	}
 }
 
 // ask runs a client command against the cluster.
 func (c *cluster) ask(ctx context.Context, args ...string) ([]byte, error) {
-	args = append(append(args, "--cluster", strings.Join(c.askable, ",")), c.flags...)
+	args = append(append(args, "--cluster", strings.Join(c.apiAddrs, ",")), c.flags...)
 	if c.enter != nil {
 		args = append(append(c.enter(len(c.list)-1), program()), args...)
 	} else {
@@ -221,14 +222,14 @@ func (s *status) at() float64 {
 	return p.Time / p.End
 }
 
-// far is the timeout of waits that end much earlier unless something is wrong.
-const far = 90 * time.Second
+// waitLimit is the timeout of waits that end much earlier unless something is wrong.
+const waitLimit = 90 * time.Second
 
 // until polls the status until it satisfies wanted.
 func (c *cluster) until(what string, wanted func(s *status) bool) *status {
 	c.t.Helper()
 	var last string
-	for began := time.Now(); time.Since(began) < far; time.Sleep(10 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(10 * time.Millisecond) {
 		out, err := c.ask(c.t.Context(), "status", "-o", "json")
 		if err != nil {
 			last = err.Error()
@@ -264,8 +265,8 @@ func (c *cluster) leader(not string) string {
 	return c.until("a leader", func(s *status) bool { return s.Leader != "" && s.Leader != not }).Leader
 }
 
-// moves waits until simulated time advances while there is a leader, or the job ends.
-func (c *cluster) moves() {
+// waitAdvance waits until simulated time advances while there is a leader, or the job ends.
+func (c *cluster) waitAdvance() {
 	c.t.Helper()
 	first := -1.0
 	c.until("simulated time to move", func(s *status) bool {
@@ -287,9 +288,9 @@ func phold(entities int, end string) string {
 	return fmt.Sprintf("model: phold\nend: %s\nparams: {entities: %d, lookahead: 0.1 s}\nrecord: {level: statistical}\n", end, entities)
 }
 
-// lasting returns a paced phold scenario that takes at least the given wall time, however fast the
-// engine is. This leaves time to inject faults.
-func lasting(entities int, least time.Duration) string {
+// pacedPhold returns a paced phold scenario that takes at least the given wall time, however fast
+// the engine is. This leaves time to inject faults.
+func pacedPhold(entities int, least time.Duration) string {
 	const pace = 40
 	return phold(entities, fmt.Sprintf("%g s", pace*least.Seconds())) + fmt.Sprintf("pace: %d\n", pace)
 }
@@ -339,7 +340,7 @@ func (c *cluster) file(name, text string) string {
 func (c *cluster) submit(file string, args ...string) (job string) {
 	c.t.Helper()
 	var err error
-	for began := time.Now(); time.Since(began) < far; time.Sleep(50 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(50 * time.Millisecond) {
 		var out []byte
 		if out, err = c.ask(c.t.Context(), append([]string{"submit", file}, args...)...); err == nil {
 			return strings.TrimSpace(string(out))
@@ -368,10 +369,10 @@ func (c *cluster) watch(job string) []byte {
 	c.t.Helper()
 	var out []byte
 	var err error
-	for began := time.Now(); time.Since(began) < far; time.Sleep(50 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(50 * time.Millisecond) {
 		out, err = c.ask(c.t.Context(), "watch", job, "-o", "json", "--no-progress")
 		var exit *exec.ExitError
-		if err == nil || errors.As(err, &exit) && exit.ExitCode() == interrupted {
+		if err == nil || errors.As(err, &exit) && exit.ExitCode() == exitInterrupted {
 			return out
 		}
 		if !absent(err) { // A node that has just started has no state yet.
@@ -382,8 +383,8 @@ func (c *cluster) watch(job string) []byte {
 	return nil
 }
 
-// interrupted is the exit code of "simnode watch" for a job that was stopped.
-const interrupted = 130
+// exitInterrupted is the exit code of "simnode watch" for a job that was stopped.
+const exitInterrupted = 130
 
 // absent reports whether err means that no node responds, or only one that has just started and has
 // no state yet.
@@ -435,7 +436,7 @@ func names(t *testing.T, dir string) (list []string) {
 // metric returns a node's counter or gauge, summed over its labels. It uses plain HTTP.
 func (c *cluster) metric(node, name string) (sum float64) {
 	c.t.Helper()
-	i := slices.IndexFunc(c.list, func(m member) bool { return m.name == node })
+	i := slices.IndexFunc(c.list, func(m nodeSpec) bool { return m.name == node })
 	out, err := get(c.t.Context(), "http://"+c.address[i]+apiPort+"/metrics")
 	if err != nil {
 		c.t.Fatal(err)

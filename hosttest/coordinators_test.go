@@ -14,11 +14,11 @@ import (
 // as 3s.
 const failoverLimit = "SIMNODE_FAILOVER_LIMIT"
 
-// TestFault2LeaderKilled repeatedly kills the leader with SIGKILL during a job of each of several
-// models. The leader owns no regions, and restarts with its data. A kill counts once another
-// coordinator has taken the job over and simulated time has advanced. The long test kills 20
-// leaders.
-func TestFault2LeaderKilled(t *testing.T) {
+// TestTakeoverAfterLeaderIsKilled repeatedly kills the leader with SIGKILL during a job of each of
+// several models. The leader owns no regions, and restarts with its data. A kill counts once
+// another coordinator has taken the job over and simulated time has advanced. The long test kills
+// 20 leaders.
+func TestTakeoverAfterLeaderIsKilled(t *testing.T) {
 	t.Parallel()
 	for i, s := range endlessScenarios(t) {
 		kills := 2
@@ -38,22 +38,22 @@ func TestFault2LeaderKilled(t *testing.T) {
 }
 
 func killLeaders(t *testing.T, s shipped, kills int) {
-	c := newCluster(t, members(5, 3, 0))
-	c.asks("w0", "w1", "w2")
+	c := newCluster(t, nodeSpecs(5, 3, 0))
+	c.useAPIsOf("w0", "w1", "w2")
 	c.start()
 	job := c.submit(s.file, s.args...)
 	c.running()
 	var took []time.Duration
 	for tries := 0; len(took) < kills; tries++ {
-		now := c.under(0, 0)
+		now := c.waitProgress(0, 0)
 		before := map[string]float64{}
 		for _, m := range c.list {
 			before[m.name] = c.metrics(m.name)["takeovers_total"]
 		}
 		began := time.Now()
 		c.kill(now.leader)
-		next := c.under(now.term, 0)
-		c.under(next.term-1, next.at)
+		next := c.waitProgress(now.term, 0)
+		c.waitProgress(next.term-1, next.at)
 		// The kill does not count if leadership had already changed before it.
 		if next.takeovers > before[next.leader] {
 			took = append(took, time.Since(began))
@@ -62,13 +62,14 @@ func killLeaders(t *testing.T, s shipped, kills int) {
 		}
 		c.nodes[now.leader].start()
 	}
-	c.stopped(job, s)
+	c.stopAndCompare(job, s)
 	t.Logf("%d kills; until simulated time moved on: median %v, most %v", len(took), median(took), slices.Max(took).Round(time.Millisecond))
-	quickEnough(t, took)
+	checkFailoverLimit(t, took)
 }
 
-// quickEnough fails the test if a failover exceeded the limit in the environment, if one is set.
-func quickEnough(t *testing.T, took []time.Duration) {
+// checkFailoverLimit fails the test if a failover exceeded the limit in the environment, if one is
+// set.
+func checkFailoverLimit(t *testing.T, took []time.Duration) {
 	t.Helper()
 	text := os.Getenv(failoverLimit)
 	if text == "" {
@@ -87,9 +88,9 @@ func median(list []time.Duration) time.Duration {
 	return slices.Sorted(slices.Values(list))[len(list)/2].Round(time.Millisecond)
 }
 
-// TestFault10LeaderStopped suspends a leader that owns regions until another is elected. The run
-// waits for the suspended node and then continues.
-func TestFault10LeaderStopped(t *testing.T) {
+// TestRunSurvivesASuspendedLeader suspends a leader that owns regions until another is elected. The
+// run waits for the suspended node and then continues.
+func TestRunSurvivesASuspendedLeader(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
@@ -98,25 +99,25 @@ func TestFault10LeaderStopped(t *testing.T) {
 	if os.Getenv(longTests) != "" {
 		times, pause, least = 5, 5*time.Second, 30*time.Second
 	}
-	c := newCluster(t, members(0, 0, 3))
-	file := c.scenario(lasting(200, least))
+	c := newCluster(t, nodeSpecs(0, 0, 3))
+	file := c.scenario(pacedPhold(200, least))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)
 	for k := range times {
-		c.asks("b0", "b1", "b2")
+		c.useAPIsOf("b0", "b1", "b2")
 		c.reach((float64(k) + 0.5) / float64(times+1))
 		leader := c.leader("")
 		others := slices.DeleteFunc([]string{"b0", "b1", "b2"}, func(n string) bool { return n == leader })
-		c.asks(others...)
+		c.useAPIsOf(others...)
 		c.nodes[leader].signal(syscall.SIGSTOP)
 		time.Sleep(pause)
 		if next := c.leader(leader); next == leader {
 			t.Errorf("%s is stopped and still leads", leader)
 		}
 		c.nodes[leader].signal(syscall.SIGCONT)
-		c.moves()
+		c.waitAdvance()
 	}
-	c.asks("b0", "b1", "b2")
+	c.useAPIsOf("b0", "b1", "b2")
 	c.same(job, want)
 }

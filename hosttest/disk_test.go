@@ -23,8 +23,8 @@ func savedRun(c *cluster, disk, file string, more ...string) *process {
 	}, more...)}
 }
 
-// says waits until the process's log contains text.
-func (p *process) says(text string, within time.Duration) {
+// waitForLog waits until the process's log contains text.
+func (p *process) waitForLog(text string, within time.Duration) {
 	p.t.Helper()
 	for began := time.Now(); !strings.Contains(p.log(), text); time.Sleep(20 * time.Millisecond) {
 		if !p.alive() || time.Since(began) > within {
@@ -34,11 +34,11 @@ func (p *process) says(text string, within time.Duration) {
 }
 
 // halt stops a run with SIGTERM and returns the simulated time of its last checkpoint, in seconds.
-func (p *process) halt(folder string) (at float64) {
+func (p *process) halt(runDir string) (at float64) {
 	p.t.Helper()
 	p.signal(syscall.SIGTERM)
-	p.ends(resumable)
-	return p.saved(folder)
+	p.ends(exitResumable)
+	return p.saved(runDir)
 }
 
 // ends waits for the process to exit, and checks its exit code.
@@ -52,9 +52,9 @@ func (p *process) ends(code int) {
 }
 
 // saved returns the simulated time of the last checkpoint in a run directory, in seconds.
-func (p *process) saved(folder string) (at float64) {
+func (p *process) saved(runDir string) (at float64) {
 	p.t.Helper()
-	out, err := run(context.Background(), p.dir, p.program, "checkpoint", "ls", folder, "-o", "json")
+	out, err := run(context.Background(), p.dir, p.program, "checkpoint", "ls", runDir, "-o", "json")
 	var list struct {
 		Checkpoints []struct {
 			At float64 `json:"at_s"`
@@ -69,8 +69,8 @@ func (p *process) saved(folder string) (at float64) {
 	return list.Checkpoints[len(list.Checkpoints)-1].At
 }
 
-// resumable is the exit code of a run that was stopped by a signal and has a checkpoint.
-const resumable = 75
+// exitResumable is the exit code of a run that was stopped by a signal and has a checkpoint.
+const exitResumable = 75
 
 // until returns the flag that ends a run at the simulated time at+more, in seconds.
 func until(at, more float64) []string {
@@ -98,9 +98,9 @@ func mount(t *testing.T, args ...string) (dir string) {
 	return dir
 }
 
-// TestFault18DiskFull fills the checkpoint disk during a run and then frees it. The run reports
-// both, and ends with the same results as a run without checkpoints.
-func TestFault18DiskFull(t *testing.T) {
+// TestRunSurvivesAFullDisk fills the checkpoint disk during a run and then frees it. The run
+// reports both, and ends with the same results as a run without checkpoints.
+func TestRunSurvivesAFullDisk(t *testing.T) {
 	t.Parallel()
 	disk := mount(t, "-t", "tmpfs", "-o", "size=400m", "none")
 	c := &cluster{t: t, dir: t.TempDir()}
@@ -112,17 +112,17 @@ func TestFault18DiskFull(t *testing.T) {
 	if out, err := exec.Command("fallocate", "-l", "200M", filler).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	p.says("no checkpoint was written", far)
+	p.waitForLog("no checkpoint was written", waitLimit)
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	p.says("checkpointing recovered", far)
-	undisturbed(c, disk, file, p)
+	p.waitForLog("checkpointing recovered", waitLimit)
+	stopAndCheckResume(c, disk, file, p)
 }
 
-// TestFault18DiskFullOfNodes is like TestFault18DiskFull for a run on local nodes, which keep their
-// own data elsewhere.
-func TestFault18DiskFullOfNodes(t *testing.T) {
+// TestRunOnNodesSurvivesAFullDisk is like TestRunSurvivesAFullDisk for a run on local nodes, which
+// keep their own data elsewhere.
+func TestRunOnNodesSurvivesAFullDisk(t *testing.T) {
 	t.Parallel()
 	disk := mount(t, "-t", "tmpfs", "-o", "size=400m", "none")
 	c := &cluster{t: t, dir: t.TempDir()}
@@ -134,29 +134,29 @@ func TestFault18DiskFullOfNodes(t *testing.T) {
 	if exec.Command("dd", "if=/dev/zero", "of="+filler, "bs=64K").Run() == nil {
 		t.Fatal("the disk is not full")
 	}
-	p.says("no checkpoint was written", far)
+	p.waitForLog("no checkpoint was written", waitLimit)
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	p.says("checkpointing recovered", far)
-	undisturbed(c, disk, file, p)
+	p.waitForLog("checkpointing recovered", waitLimit)
+	stopAndCheckResume(c, disk, file, p)
 }
 
-// TestFault18DiskFullAtTheEnd checks that a run on local nodes finishes although the disk of its
-// run directory is full, and that a later resume succeeds.
-func TestFault18DiskFullAtTheEnd(t *testing.T) {
+// TestRunOnNodesFinishesOnAFullDisk checks that a run on local nodes finishes although the disk of
+// its run directory is full, and that a later resume succeeds.
+func TestRunOnNodesFinishesOnAFullDisk(t *testing.T) {
 	t.Parallel()
 	long(t, "10 s")
 	disk := mount(t, "-t", "tmpfs", "-o", "size=300m", "none")
 	c := &cluster{t: t, dir: t.TempDir()}
-	p := savedRun(c, disk, c.scenario(lasting(400, 6*time.Second)), "--nodes", "2")
+	p := savedRun(c, disk, c.scenario(pacedPhold(400, 6*time.Second)), "--nodes", "2")
 	p.start()
 	for began := time.Now(); ; time.Sleep(10 * time.Millisecond) {
 		if list, err := filepath.Glob(filepath.Join(disk, "run", "settings")); err != nil || len(list) > 0 {
 			break
 		}
-		if time.Since(began) > far {
-			t.Fatalf("no run after %v", far)
+		if time.Since(began) > waitLimit {
+			t.Fatalf("no run after %v", waitLimit)
 		}
 	}
 	if exec.Command("dd", "if=/dev/zero", "of="+filepath.Join(disk, "filler"), "bs=4K").Run() == nil {
@@ -182,9 +182,9 @@ func freezable(t *testing.T) (disk string, freeze, thaw func()) {
 	return disk, func() { sh(t, "fsfreeze", "-f", disk) }, func() { _ = exec.Command("fsfreeze", "-u", disk).Run() }
 }
 
-// TestFault23DiskHangs freezes the checkpoint disk for a while. The run loses nothing and
+// TestRunSurvivesABriefDiskHang freezes the checkpoint disk for a while. The run loses nothing and
 // continues.
-func TestFault23DiskHangs(t *testing.T) {
+func TestRunSurvivesABriefDiskHang(t *testing.T) {
 	t.Parallel()
 	long(t, "30 s")
 	disk, freeze, thaw := freezable(t)
@@ -197,20 +197,20 @@ func TestFault23DiskHangs(t *testing.T) {
 	freeze()
 	time.Sleep(15 * time.Second)
 	thaw()
-	undisturbed(c, disk, file, p)
+	stopAndCheckResume(c, disk, file, p)
 }
 
-// hangs is the exit code of a run whose disk hangs, and hungAfter is how long the run waits before
-// it exits.
+// exitDiskHangs is the exit code of a run whose disk hangs, and hungAfter is how long the run waits
+// before it exits.
 const (
-	hangs     = 74
-	hungAfter = time.Minute
+	exitDiskHangs = 74
+	hungAfter     = time.Minute
 )
 
-// TestFault23DiskHangsForLong freezes the disk until the run gives up. The kernel lets a process
+// TestRunExitsAfterALongDiskHang freezes the disk until the run gives up. The kernel lets a process
 // that is blocked on a disk exit only once the disk responds. The run then resumes from its last
 // checkpoint.
-func TestFault23DiskHangsForLong(t *testing.T) {
+func TestRunExitsAfterALongDiskHang(t *testing.T) {
 	t.Parallel()
 	long(t, "80 s")
 	disk, freeze, thaw := freezable(t)
@@ -221,41 +221,41 @@ func TestFault23DiskHangsForLong(t *testing.T) {
 	p.start()
 	committed(t, disk)
 	freeze()
-	p.says("the disk holding "+filepath.Join(disk, "run")+" is unresponsive", hungAfter+far)
+	p.waitForLog("the disk holding "+filepath.Join(disk, "run")+" is unresponsive", hungAfter+waitLimit)
 	thaw()
-	p.ends(hangs)
-	goesOn(c, disk, file, p.saved(filepath.Join(disk, "run")))
+	p.ends(exitDiskHangs)
+	checkResume(c, disk, file, p.saved(filepath.Join(disk, "run")))
 }
 
-// TestFault23DiskOfANodeHangs freezes one node's checkpoint disk. The node logs this and exits, and
-// the others recover from the last checkpoint without it.
-func TestFault23DiskOfANodeHangs(t *testing.T) {
+// TestRecoveryAfterANodesDiskHangs freezes one node's checkpoint disk. The node logs this and
+// exits, and the others recover from the last checkpoint without it.
+func TestRecoveryAfterANodesDiskHangs(t *testing.T) {
 	t.Parallel()
 	long(t, "50 s")
 	disk, freeze, thaw := freezable(t)
 	defer thaw()
-	c := newCluster(t, members(0, 0, 3))
+	c := newCluster(t, nodeSpecs(0, 0, 3))
 	data := filepath.Join(c.dir, "data-b1")
 	if err := errors.Join(os.Mkdir(data, 0o700), os.Symlink(disk, filepath.Join(data, "checkpoints"))); err != nil {
 		t.Fatal(err)
 	}
 	s := endlessScenarios(t)[0]
 	c.start()
-	job := c.submit(s.file, append(append(often(), "--pace", "10"), s.args...)...)
-	c.joined("b0", "b1", "b2")
+	job := c.submit(s.file, append(append(frequentCheckpoints(), "--pace", "10"), s.args...)...)
+	c.waitMembers("b0", "b1", "b2")
 	freeze()
-	c.nodes["b1"].says("checkpoints is unresponsive", far)
-	c.asks("b0", "b2")
+	c.nodes["b1"].waitForLog("checkpoints is unresponsive", waitLimit)
+	c.useAPIsOf("b0", "b2")
 	c.recovered(1)
-	c.joined("b0", "b2")
-	c.stopped(job, s)
+	c.waitMembers("b0", "b2")
+	c.stopAndCompare(job, s)
 	thaw()
 	c.nodes["b1"].ends(1)
 }
 
-// TestFault9RunStoppedForLong suspends a run for longer than a disk may hang. The run must not
-// mistake this for a hanging disk.
-func TestFault9RunStoppedForLong(t *testing.T) {
+// TestSuspensionIsNotMistakenForADiskHang suspends a run for longer than a disk may hang. The run
+// must not mistake this for a hanging disk.
+func TestSuspensionIsNotMistakenForADiskHang(t *testing.T) {
 	t.Parallel()
 	long(t, "90 s")
 	disk, c := t.TempDir(), &cluster{t: t, dir: t.TempDir()}
@@ -267,7 +267,7 @@ func TestFault9RunStoppedForLong(t *testing.T) {
 	time.Sleep(hungAfter + 15*time.Second)
 	p.signal(syscall.SIGCONT)
 	time.Sleep(5 * time.Second)
-	undisturbed(c, disk, file, p)
+	stopAndCheckResume(c, disk, file, p)
 }
 
 // committed waits until a run has a checkpoint.
@@ -278,26 +278,26 @@ func committed(t *testing.T, disk string) {
 		if err == nil && strings.Contains(string(head), `"number"`) {
 			return
 		}
-		if time.Since(began) > far {
-			t.Fatalf("no checkpoint after %v", far)
+		if time.Since(began) > waitLimit {
+			t.Fatalf("no checkpoint after %v", waitLimit)
 		}
 	}
 }
 
-// undisturbed stops an endless run that suffered a fault, and checks that it resumes as if it had
-// not.
-func undisturbed(c *cluster, disk, file string, p *process) {
+// stopAndCheckResume stops an endless run that suffered a fault, and checks that it resumes as if
+// it had not.
+func stopAndCheckResume(c *cluster, disk, file string, p *process) {
 	c.t.Helper()
-	goesOn(c, disk, file, p.halt(filepath.Join(disk, "run")))
+	checkResume(c, disk, file, p.halt(filepath.Join(disk, "run")))
 }
 
-// goesOn resumes a run for 100 simulated seconds from its last checkpoint, at the time at, and
+// checkResume resumes a run for 100 simulated seconds from its last checkpoint, at the time at, and
 // compares the results with those of an undisturbed run.
-func goesOn(c *cluster, disk, file string, at float64) {
+func checkResume(c *cluster, disk, file string, at float64) {
 	c.t.Helper()
-	folder := filepath.Join(disk, "run")
+	runDir := filepath.Join(disk, "run")
 	end := until(at, 100)
-	out, err := run(context.Background(), c.dir, append([]string{program(), "resume", folder, "-o", "json", "--no-progress"}, end...)...)
+	out, err := run(context.Background(), c.dir, append([]string{program(), "resume", runDir, "-o", "json", "--no-progress"}, end...)...)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -306,7 +306,7 @@ func goesOn(c *cluster, disk, file string, at float64) {
 		c.t.Errorf("digest %s of %d events, undisturbed %s of %d", got.Digest, got.Events, want.Digest, want.Events)
 	}
 	sameFiles(c.t, filepath.Join(c.dir, "alone"), filepath.Join(c.dir, "undisturbed"))
-	if _, err := run(context.Background(), c.dir, program(), "checkpoint", "verify", folder); err != nil {
+	if _, err := run(context.Background(), c.dir, program(), "checkpoint", "verify", runDir); err != nil {
 		c.t.Error(err)
 	}
 }

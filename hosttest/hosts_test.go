@@ -17,16 +17,16 @@ const prefix = "simnode-t"
 // hosts is a cluster in which each node has its own host: a network namespace on a shared bridge.
 type hosts struct {
 	*cluster
-	// line is the switch between the hosts, if this process simulates it.
-	line *slowSwitch
+	// netSwitch is the switch between the hosts, if this process simulates it.
+	netSwitch *slowSwitch
 }
 
-func space(i int) string { return fmt.Sprint(prefix, i) }
+func namespace(i int) string { return fmt.Sprint(prefix, i) }
 
 // newHosts creates a host for each node, all on one bridge, or skips the test. Tests with hosts
 // cannot run in parallel, because they use the same names. The nodes use TLS, and join by a name
 // that resolves to all of them.
-func newHosts(t *testing.T, list []member) *hosts {
+func newHosts(t *testing.T, list []nodeSpec) *hosts {
 	t.Helper()
 	return makeHosts(t, list, func(h *hosts, i int) {
 		if i == 0 {
@@ -35,13 +35,13 @@ func newHosts(t *testing.T, list []member) *hosts {
 			}
 			h.ip("link", "set", prefix, "up")
 		}
-		h.ip("link", "add", space(i), "type", "veth", "peer", "name", "eth0", "netns", space(i))
-		h.ip("link", "set", space(i), "master", prefix, "up")
+		h.ip("link", "add", namespace(i), "type", "veth", "peer", "name", "eth0", "netns", namespace(i))
+		h.ip("link", "set", namespace(i), "master", prefix, "up")
 	})
 }
 
 // makeHosts creates a host for each node. plug must give the host its device eth0.
-func makeHosts(t *testing.T, list []member, plug func(h *hosts, i int)) *hosts {
+func makeHosts(t *testing.T, list []nodeSpec, plug func(h *hosts, i int)) *hosts {
 	t.Helper()
 	if os.Getuid() != 0 {
 		t.Skip("network namespaces need root")
@@ -52,24 +52,24 @@ func makeHosts(t *testing.T, list []member, plug func(h *hosts, i int)) *hosts {
 	c := &cluster{t: t, dir: t.TempDir(), list: list}
 	h := &hosts{cluster: c}
 	lock(t)
-	sweep()
-	t.Cleanup(sweep)
+	removeHosts()
+	t.Cleanup(removeHosts)
 	for i := range list {
 		c.address = append(c.address, fmt.Sprint("10.77.0.", i+1))
-		if out, err := exec.Command("ip", "netns", "add", space(i)).CombinedOutput(); err != nil {
+		if out, err := exec.Command("ip", "netns", "add", namespace(i)).CombinedOutput(); err != nil {
 			t.Skipf("this system makes no network namespaces: %s", out)
 		}
 		plug(h, i)
-		h.ip("-n", space(i), "addr", "add", c.address[i]+"/24", "dev", "eth0")
-		h.ip("-n", space(i), "link", "set", "eth0", "up")
-		h.ip("-n", space(i), "link", "set", "lo", "up")
+		h.ip("-n", namespace(i), "addr", "add", c.address[i]+"/24", "dev", "eth0")
+		h.ip("-n", namespace(i), "link", "set", "eth0", "up")
+		h.ip("-n", namespace(i), "link", "set", "lo", "up")
 	}
-	c.enter = func(i int) []string { return []string{"ip", "netns", "exec", space(i)} }
+	c.enter = func(i int) []string { return []string{"ip", "netns", "exec", namespace(i)} }
 	h.names()
 	c.define()
 	for _, m := range list {
 		p := c.nodes[m.name]
-		p.args = append(p.args, "--join", everybody)
+		p.args = append(p.args, "--join", allHostsName)
 	}
 	c.secure()
 	return h
@@ -88,18 +88,18 @@ func lock(t *testing.T) {
 	}
 }
 
-// everybody is a host name that resolves to all hosts.
-const everybody = "everybody.simnode.test"
+// allHostsName is a host name that resolves to all hosts.
+const allHostsName = "everybody.simnode.test"
 
 // etc returns the directory whose files "ip netns exec" substitutes for those in /etc.
-func etc(i int) string { return "/etc/netns/" + space(i) }
+func etc(i int) string { return "/etc/netns/" + namespace(i) }
 
 // names writes an /etc/hosts file for each host.
 func (h *hosts) names() {
 	h.t.Helper()
 	table := "127.0.0.1 localhost\n"
 	for _, a := range h.address {
-		table += a + " " + everybody + "\n"
+		table += a + " " + allHostsName + "\n"
 	}
 	for i := range h.list {
 		err := os.MkdirAll(etc(i), 0o755)
@@ -112,13 +112,13 @@ func (h *hosts) names() {
 	}
 }
 
-// sweep removes everything that these tests create outside their directories, including leftovers
-// of killed tests.
-func sweep() {
+// removeHosts removes everything that these tests create outside their directories, including
+// leftovers of killed tests.
+func removeHosts() {
 	for i := range 16 {
 		for path, remove := range map[string][]string{
-			"/run/netns/" + space(i):     {"netns", "del", space(i)},
-			"/sys/class/net/" + space(i): {"link", "del", space(i)},
+			"/run/netns/" + namespace(i):     {"netns", "del", namespace(i)},
+			"/sys/class/net/" + namespace(i): {"link", "del", namespace(i)},
 		} {
 			if _, err := os.Lstat(path); err == nil {
 				_ = exec.Command("ip", remove...).Run() // Deleting one may have deleted the other.
@@ -148,9 +148,9 @@ func (h *hosts) host(node string) int {
 	return 0
 }
 
-// cut takes a host's network interface down, and mend brings it back up.
-func (h *hosts) cut(i int)  { h.t.Helper(); h.ip("link", "set", space(i), "down") }
-func (h *hosts) mend(i int) { h.t.Helper(); h.ip("link", "set", space(i), "up") }
+// disconnect takes a host's network interface down, and reconnect brings it back up.
+func (h *hosts) disconnect(i int) { h.t.Helper(); h.ip("link", "set", namespace(i), "down") }
+func (h *hosts) reconnect(i int)  { h.t.Helper(); h.ip("link", "set", namespace(i), "up") }
 
 // filter adds an nftables rule for a host's incoming packets, or skips the test.
 func (h *hosts) filter(i int, rule string) {
@@ -159,7 +159,7 @@ func (h *hosts) filter(i int, rule string) {
 		h.t.Skip("nft (nftables) is not installed")
 	}
 	rules := "add table ip t; add chain ip t in { type filter hook input priority 0; }; add rule ip t in " + rule
-	if out, err := exec.Command("ip", "netns", "exec", space(i), "nft", rules).CombinedOutput(); err != nil {
+	if out, err := exec.Command("ip", "netns", "exec", namespace(i), "nft", rules).CombinedOutput(); err != nil {
 		h.t.Skipf("this system filters no packets: %s", out)
 	}
 }
@@ -167,12 +167,12 @@ func (h *hosts) filter(i int, rule string) {
 // unfilter deletes all of a host's rules.
 func (h *hosts) unfilter(i int) {
 	h.t.Helper()
-	h.ip("netns", "exec", space(i), "nft", "delete", "table", "ip", "t")
+	h.ip("netns", "exec", namespace(i), "nft", "delete", "table", "ip", "t")
 }
 
-// trouble submits a scenario, calls disturb (if not nil) while the job runs, and compares the
+// runWithFault submits a scenario, calls disturb (if not nil) while the job runs, and compares the
 // results with those of a run in one process.
-func (h *hosts) trouble(scenario string, disturb func()) {
+func (h *hosts) runWithFault(scenario string, disturb func()) {
 	h.t.Helper()
 	file := h.scenario(scenario)
 	want := h.alone(file)

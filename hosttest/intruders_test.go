@@ -34,14 +34,15 @@ func get(ctx context.Context, url string) (string, error) {
 	return string(data), err
 }
 
-// enough is an upper limit on the memory of a node in these tests, in bytes.
-const enough = 400 << 20
+// maxResident is an upper limit on the memory of a node in these tests, in bytes.
+const maxResident = 400 << 20
 
-// TestFault32Garbage sends invalid TCP and UDP data to all ports of the nodes while a job runs.
-func TestFault32Garbage(t *testing.T) {
+// TestJobSurvivesGarbageOnAllPorts sends invalid TCP and UDP data to all ports of the nodes while a
+// job runs.
+func TestJobSurvivesGarbageOnAllPorts(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, members(1, 2, 0))
-	file := c.scenario(lasting(200, 5*time.Second))
+	c := newCluster(t, nodeSpecs(1, 2, 0))
+	file := c.scenario(pacedPhold(200, 5*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)
@@ -57,7 +58,7 @@ func TestFault32Garbage(t *testing.T) {
 	refused := 0.0
 	for _, m := range c.list {
 		refused += c.metric(m.name, "port_refused_total")
-		if n := c.nodes[m.name].resident(); n > enough || !c.nodes[m.name].alive() {
+		if n := c.nodes[m.name].resident(); n > maxResident || !c.nodes[m.name].alive() {
 			t.Errorf("%s holds %d MiB", m.name, n>>20)
 		}
 		if strings.Contains(c.nodes[m.name].log(), "panic") {
@@ -101,15 +102,15 @@ func garbage(ctx context.Context, seed uint64, address string) {
 	}
 }
 
-// TestFault33Flood holds more connections open to every port than a node accepts, and occasionally
-// sends a byte on them. The job, its nodes and its clients must not be blocked.
-func TestFault33Flood(t *testing.T) {
+// TestJobSurvivesAConnectionFlood holds more connections open to every port than a node accepts,
+// and occasionally sends a byte on them. The job, its nodes and its clients must not be blocked.
+func TestJobSurvivesAConnectionFlood(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
 	}
-	c := newCluster(t, members(1, 2, 0))
-	file := c.scenario(lasting(200, 6*time.Second))
+	c := newCluster(t, nodeSpecs(1, 2, 0))
+	file := c.scenario(pacedPhold(200, 6*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)
@@ -130,7 +131,7 @@ func TestFault33Flood(t *testing.T) {
 	}
 	c.same(job, want)
 	for _, m := range c.list {
-		if n := c.nodes[m.name].resident(); n > enough || !c.nodes[m.name].alive() {
+		if n := c.nodes[m.name].resident(); n > maxResident || !c.nodes[m.name].alive() {
 			t.Errorf("%s holds %d MiB", m.name, n>>20)
 		}
 		t.Logf("%s: %g connections gave way to others", m.name, c.metric(m.name, "port_evicted_total"))
@@ -170,9 +171,9 @@ func flood(ctx context.Context, from, address string, each int) {
 	}
 }
 
-// TestFault16ConnectionsReset repeatedly resets all connections between nodes. Frames in flight are
-// retransmitted, and the job is unaffected.
-func TestFault16ConnectionsReset(t *testing.T) {
+// TestJobSurvivesConnectionResets repeatedly resets all connections between nodes. Frames in flight
+// are retransmitted, and the job is unaffected.
+func TestJobSurvivesConnectionResets(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
@@ -184,9 +185,9 @@ func TestFault16ConnectionsReset(t *testing.T) {
 		t.Skip("ss (iproute2) is not installed")
 	}
 	const resets, least = 8, 3
-	c := newCluster(t, members(1, 2, 0))
+	c := newCluster(t, nodeSpecs(1, 2, 0))
 	c.secure() // without certificates nodes on loopback do not use TCP
-	file := c.scenario(lasting(200, 8*time.Second))
+	file := c.scenario(pacedPhold(200, 8*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)
@@ -198,7 +199,7 @@ func TestFault16ConnectionsReset(t *testing.T) {
 				t.Skipf("this system does not reset connections: %v: %s", err, out)
 			}
 		}
-		c.moves()
+		c.waitAdvance()
 	}
 	c.same(job, want)
 	if n := strings.Count(c.nodes["w0"].log()+c.nodes["w1"].log(), `msg="link down"`); done < least || n < done {

@@ -70,10 +70,10 @@ func TestShippedScenariosAgree(t *testing.T) {
 	}
 }
 
-// TestFault36ShippedScenariosResume stops a run of each of several models, and resumes a copy of
+// TestShippedScenariosResumeOnNodes stops a run of each of several models, and resumes a copy of
 // its run directory on eight nodes; the long test also uses one and three. The digest, results and
 // files must equal those of an uninterrupted run.
-func TestFault36ShippedScenariosResume(t *testing.T) {
+func TestShippedScenariosResumeOnNodes(t *testing.T) {
 	t.Parallel()
 	counts := []int{8}
 	switch {
@@ -94,15 +94,15 @@ func TestFault36ShippedScenariosResume(t *testing.T) {
 			args := until(p.halt("run"), more[s.name])
 			want := c.alone(s.file, append(slices.Clone(s.args), args...)...)
 			for _, n := range counts {
-				folder, out := fmt.Sprint("run-", n), fmt.Sprint("nodes-", n)
-				if err := os.CopyFS(filepath.Join(c.dir, folder), os.DirFS(filepath.Join(c.dir, "run"))); err != nil {
+				runDir, out := fmt.Sprint("run-", n), fmt.Sprint("nodes-", n)
+				if err := os.CopyFS(filepath.Join(c.dir, runDir), os.DirFS(filepath.Join(c.dir, "run"))); err != nil {
 					t.Fatal(err)
 				}
-				told, err := run(t.Context(), c.dir, append([]string{program(), "resume", folder, "--nodes", fmt.Sprint(n), "--out", out, "-o", "json", "--no-progress"}, args...)...)
+				reply, err := run(t.Context(), c.dir, append([]string{program(), "resume", runDir, "--nodes", fmt.Sprint(n), "--out", out, "-o", "json", "--no-progress"}, args...)...)
 				if err != nil {
 					t.Fatalf("%d nodes: %v", n, err)
 				}
-				if got := parse(t, told); got.Digest != want.Digest || got.Events != want.Events || string(got.Results) != string(want.Results) {
+				if got := parse(t, reply); got.Digest != want.Digest || got.Events != want.Events || string(got.Results) != string(want.Results) {
 					t.Errorf("%d nodes: digest %s of %d events, never stopped %s of %d", n, got.Digest, got.Events, want.Digest, want.Events)
 				}
 				sameFiles(t, filepath.Join(c.dir, out), filepath.Join(c.dir, "alone"))

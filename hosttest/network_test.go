@@ -12,35 +12,35 @@ import (
 // TestHostsAgree runs a job on three hosts without faults. The nodes use TLS, and find each other
 // through a name that resolves to all of them.
 func TestHostsAgree(t *testing.T) {
-	h := newHosts(t, members(0, 0, 3))
+	h := newHosts(t, nodeSpecs(0, 0, 3))
 	// Remove all other join addresses.
 	for _, m := range h.list {
 		p := h.nodes[m.name]
 		for i := 0; i+1 < len(p.args); i++ {
-			if p.args[i] == "--join" && p.args[i+1] != everybody {
+			if p.args[i] == "--join" && p.args[i+1] != allHostsName {
 				p.args = append(p.args[:i], p.args[i+2:]...)
 			}
 		}
 	}
-	h.trouble(phold(1000, "20 s"), nil)
+	h.runWithFault(phold(1000, "20 s"), nil)
 }
 
-// TestFault14LossOnAllLinks drops 1% of the incoming packets of every host.
-func TestFault14LossOnAllLinks(t *testing.T) {
+// TestJobSurvivesPacketLoss drops 1% of the incoming packets of every host.
+func TestJobSurvivesPacketLoss(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
 	}
-	h := newHosts(t, members(0, 0, 3))
+	h := newHosts(t, nodeSpecs(0, 0, 3))
 	for i := range h.list {
 		h.filter(i, "numgen random mod 100 == 0 drop")
 	}
-	h.trouble(phold(1000, "30 s"), nil)
+	h.runWithFault(phold(1000, "30 s"), nil)
 }
 
-// TestFault15DelayAndLoss runs several models on a network with a delay of 5 ms and 1% packet loss,
-// and compares them with runs in one process. The long test uses one to eight hosts, with and
+// TestJobSurvivesDelayAndLoss runs several models on a network with a delay of 5 ms and 1% packet
+// loss, and compares them with runs in one process. The long test uses one to eight hosts, with and
 // without delay and loss.
-func TestFault15DelayAndLoss(t *testing.T) {
+func TestJobSurvivesDelayAndLoss(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
 	}
@@ -58,7 +58,7 @@ func TestFault15DelayAndLoss(t *testing.T) {
 	}
 	for _, r := range table {
 		t.Run(fmt.Sprintf("%d nodes, %v", r.nodes, r.delay), func(t *testing.T) {
-			h := newSlowHosts(t, members(0, 0, r.nodes), r.delay, r.loss)
+			h := newSlowHosts(t, nodeSpecs(0, 0, r.nodes), r.delay, r.loss)
 			h.start()
 			for _, s := range smallScenarios(t) {
 				want := h.alone(s.file, s.args...)
@@ -67,7 +67,7 @@ func TestFault15DelayAndLoss(t *testing.T) {
 				t.Logf("%s: %v", s.name, time.Since(began).Round(time.Millisecond))
 				h.job(func(j *jobStatus) bool { return len(j.Members) == r.nodes && j.Recoveries == 0 })
 			}
-			carried, lost := h.line.carried.Load(), h.line.lost.Load()
+			carried, lost := h.netSwitch.carried.Load(), h.netSwitch.lost.Load()
 			t.Logf("%d frames carried, %d lost", carried, lost)
 			if r.nodes > 1 && (carried == 0 || (lost == 0) == (r.loss > 0)) {
 				t.Error("the links were not what they were to be")
@@ -76,67 +76,67 @@ func TestFault15DelayAndLoss(t *testing.T) {
 	}
 }
 
-// TestFault15SlowLine runs a job on a network with low bandwidth, whose queues fill up.
-func TestFault15SlowLine(t *testing.T) {
+// TestJobSurvivesLowBandwidth runs a job on a network with low bandwidth, whose queues fill up.
+func TestJobSurvivesLowBandwidth(t *testing.T) {
 	long(t, "5 s")
-	h := newHosts(t, members(0, 0, 3))
+	h := newHosts(t, nodeSpecs(0, 0, 3))
 	t.Log(h.shape())
-	h.trouble(phold(1000, "20 s"), nil)
+	h.runWithFault(phold(1000, "20 s"), nil)
 }
 
-// TestFault13FlappingLink repeatedly disconnects a member's host, each time too briefly for it to
-// count as lost.
-func TestFault13FlappingLink(t *testing.T) {
+// TestJobSurvivesAFlappingHost repeatedly disconnects a member's host, each time too briefly for it
+// to count as lost.
+func TestJobSurvivesAFlappingHost(t *testing.T) {
 	long(t, "30 s")
-	h := newHosts(t, members(0, 0, 3))
-	h.asks("b0", "b2")
-	h.trouble(lasting(1000, 20*time.Second), func() {
+	h := newHosts(t, nodeSpecs(0, 0, 3))
+	h.useAPIsOf("b0", "b2")
+	h.runWithFault(pacedPhold(1000, 20*time.Second), func() {
 		for range 6 {
-			h.cut(1)
+			h.disconnect(1)
 			time.Sleep(1500 * time.Millisecond)
-			h.mend(1)
+			h.reconnect(1)
 			time.Sleep(1500 * time.Millisecond)
 		}
 	})
 }
 
-// TestFault11LeaderInTheMinority cuts the leader and one more of five voters off from the network.
-// One of the other three takes the job over.
-func TestFault11LeaderInTheMinority(t *testing.T) {
+// TestTakeoverFromALeaderInTheMinority cuts the leader and one more of five voters off from the
+// network. One of the other three takes the job over.
+func TestTakeoverFromALeaderInTheMinority(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
 	}
-	h := newHosts(t, members(5, 2, 0))
-	h.asks("w0", "w1")
-	h.trouble(lasting(1000, 5*time.Second), func() {
+	h := newHosts(t, nodeSpecs(5, 2, 0))
+	h.useAPIsOf("w0", "w1")
+	h.runWithFault(pacedPhold(1000, 5*time.Second), func() {
 		leader := h.leader("")
 		other := "c0"
 		if leader == other {
 			other = "c1"
 		}
-		h.cut(h.host(leader))
-		h.cut(h.host(other))
+		h.disconnect(h.host(leader))
+		h.disconnect(h.host(other))
 		if next := h.leader(leader); next == other {
 			t.Errorf("%s leads and is truncated", other)
 		}
-		h.moves()
-		h.mend(h.host(leader))
-		h.mend(h.host(other))
+		h.waitAdvance()
+		h.reconnect(h.host(leader))
+		h.reconnect(h.host(other))
 	})
 }
 
-// TestFault12OneWay drops all packets to the leader, but none from it. Another node becomes the
-// leader, the run continues, and there is no election storm.
-func TestFault12OneWay(t *testing.T) {
+// TestTakeoverAfterAOneWayPartition drops all packets to the leader, but none from it. Another node
+// becomes the leader, the run continues, and there is no election storm.
+func TestTakeoverAfterAOneWayPartition(t *testing.T) {
 	long(t, "10 s")
-	h := newHosts(t, members(3, 2, 0))
-	h.asks("w0", "w1")
-	h.trouble(lasting(1000, 5*time.Second), func() {
+	h := newHosts(t, nodeSpecs(3, 2, 0))
+	h.useAPIsOf("w0", "w1")
+	h.runWithFault(pacedPhold(1000, 5*time.Second), func() {
 		leader := h.leader("")
 		before := h.term()
 		h.filter(h.host(leader), "iifname eth0 drop")
 		h.leader(leader)
-		h.moves()
+		h.waitAdvance()
 		time.Sleep(2 * time.Second)
 		if after := h.term(); after > before+10 {
 			t.Errorf("an election storm: from term %d to term %d", before, after)
@@ -151,13 +151,14 @@ func (c *cluster) term() uint64 {
 	return c.until("a term", func(s *status) bool { return s.Leader != "" }).Term
 }
 
-// TestFault12TwoHostsCannotTalk partitions two members from each other in both directions, while
-// both still reach all other nodes. After the partition heals, the job ends with the right results.
-func TestFault12TwoHostsCannotTalk(t *testing.T) {
+// TestJobSurvivesAPartitionBetweenTwoMembers partitions two members from each other in both
+// directions, while both still reach all other nodes. After the partition heals, the job ends with
+// the right results.
+func TestJobSurvivesAPartitionBetweenTwoMembers(t *testing.T) {
 	long(t, "10 s")
-	h := newHosts(t, members(1, 3, 0))
-	h.asks("c0", "w2")
-	h.trouble(lasting(1000, 5*time.Second), func() {
+	h := newHosts(t, nodeSpecs(1, 3, 0))
+	h.useAPIsOf("c0", "w2")
+	h.runWithFault(pacedPhold(1000, 5*time.Second), func() {
 		w0, w1 := h.host("w0"), h.host("w1")
 		h.filter(w0, "ip saddr "+h.address[w1]+" drop")
 		h.filter(w1, "ip saddr "+h.address[w0]+" drop")
@@ -167,17 +168,17 @@ func TestFault12TwoHostsCannotTalk(t *testing.T) {
 	})
 }
 
-// TestFault1LostHost permanently disconnects a member's host. The others recover the job from its
-// last checkpoint.
-func TestFault1LostHost(t *testing.T) {
+// TestRecoveryAfterAHostIsLost permanently disconnects a member's host. The others recover the job
+// from its last checkpoint.
+func TestRecoveryAfterAHostIsLost(t *testing.T) {
 	long(t, "30 s")
-	h := newHosts(t, members(0, 0, 3))
-	h.asks("b0", "b2")
-	file := h.scenario(lasting(400, 8*time.Second))
+	h := newHosts(t, nodeSpecs(0, 0, 3))
+	h.useAPIsOf("b0", "b2")
+	file := h.scenario(pacedPhold(400, 8*time.Second))
 	want := h.alone(file)
 	h.start()
-	job := h.submit(file, often()...)
+	job := h.submit(file, frequentCheckpoints()...)
 	h.saved(0.2)
-	h.cut(1)
+	h.disconnect(1)
 	h.same(job, want)
 }

@@ -16,8 +16,8 @@ import (
 	"go.uber.org/goleak"
 )
 
-// builtAs names the environment variable that holds the path of the program under test.
-const builtAs = "SIMNODE_UNDER_TEST"
+// programEnv names the environment variable that holds the path of the program under test.
+const programEnv = "SIMNODE_UNDER_TEST"
 
 // longTests names the environment variable that enables long tests.
 const longTests = "SIMNODE_LONG_TESTS"
@@ -31,7 +31,7 @@ func testAll(m *testing.M) int {
 		err = build(filepath.Join(dir, "simnode"))
 	}
 	if err == nil {
-		err = os.Setenv(builtAs, filepath.Join(dir, "simnode"))
+		err = os.Setenv(programEnv, filepath.Join(dir, "simnode"))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "hosttest:", err)
@@ -54,7 +54,7 @@ func build(to string, flags ...string) error {
 	return nil
 }
 
-func program() string { return os.Getenv(builtAs) }
+func program() string { return os.Getenv(programEnv) }
 
 // long skips the test unless long tests are enabled.
 func long(t *testing.T, takes string) {

@@ -43,7 +43,7 @@ func (c *cluster) secure() {
 // checks what each credential permits.
 func TestTLSAndTokens(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, members(1, 2, 0))
+	c := newCluster(t, nodeSpecs(1, 2, 0))
 	c.secure()
 	file := c.scenario(phold(200, "200 s"))
 	want := c.alone(file)
@@ -85,7 +85,7 @@ func (c *cluster) byHTTP() {
 	config := files.Config()
 	client := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{TLSClientConfig: config, DisableKeepAlives: true}}
 	for range 2 {
-		resp, err := client.Post("https://"+c.askable[0]+"/simnode.v1.Cluster/Nodes", "application/json", strings.NewReader("{}"))
+		resp, err := client.Post("https://"+c.apiAddrs[0]+"/simnode.v1.Cluster/Nodes", "application/json", strings.NewReader("{}"))
 		if err != nil {
 			c.t.Fatal(err)
 		}
@@ -100,9 +100,9 @@ func (c *cluster) byHTTP() {
 	}
 }
 
-// stranger starts a node that tries to join the running cluster. It checks that the node stays out
-// for a while, and that some log contains all the strings in why.
-func (c *cluster) stranger(p *process, why ...string) {
+// checkKeptOut starts a node that tries to join the running cluster. It checks that the node stays
+// out for a while, and that some log contains all the strings in why.
+func (c *cluster) checkKeptOut(p *process, why ...string) {
 	c.t.Helper()
 	p.start()
 	said := false
@@ -151,21 +151,21 @@ func (c *cluster) another(name string, k int, edit ...string) *process {
 	return p
 }
 
-// TestStrangersAreKeptOut checks that a cluster refuses four nodes while it runs a job: one with
-// another CA, one whose certificate has another name, one with another gossip key, and one without
-// TLS.
-func TestStrangersAreKeptOut(t *testing.T) {
+// TestUnauthorizedNodesAreKeptOut checks that a cluster refuses four nodes while it runs a job: one
+// with another CA, one whose certificate has another name, one with another gossip key, and one
+// without TLS.
+func TestUnauthorizedNodesAreKeptOut(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
 	}
-	c := newCluster(t, members(1, 2, 0))
+	c := newCluster(t, nodeSpecs(1, 2, 0))
 	c.secure()
 	if err := certs.Create(filepath.Join(c.dir, "others"), []string{"x1", "w1"}, c.address); err != nil {
 		t.Fatal(err)
 	}
 	c.file("other.key", base64.StdEncoding.EncodeToString(bytes.Repeat([]byte{8}, 32)))
-	file := c.scenario(lasting(200, 8*time.Second))
+	file := c.scenario(pacedPhold(200, 8*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)
@@ -173,9 +173,9 @@ func TestStrangersAreKeptOut(t *testing.T) {
 	if _, err := run(t.Context(), c.dir, program(), "certs", "x3", "--dir", "certs", "--host", c.address[0]); err != nil {
 		t.Fatal(err)
 	}
-	c.stranger(c.another("x1", 51, "certs/ca", "others/ca", "certs/w1", "others/x1"), "certificate")
-	c.stranger(c.another("x2", 52), "certificate", "x2")
-	c.stranger(c.another("x3", 53, "certs/w1", "certs/x3", "gossip.key", "other.key"), "keys could decrypt")
+	c.checkKeptOut(c.another("x1", 51, "certs/ca", "others/ca", "certs/w1", "others/x1"), "certificate")
+	c.checkKeptOut(c.another("x2", 52), "certificate", "x2")
+	c.checkKeptOut(c.another("x3", 53, "certs/w1", "certs/x3", "gossip.key", "other.key"), "keys could decrypt")
 	plain := c.another("x4", 54)
 	for i, a := range plain.args {
 		if a == "--gossip-key-file" {
@@ -183,7 +183,7 @@ func TestStrangersAreKeptOut(t *testing.T) {
 			break
 		}
 	}
-	c.stranger(plain, "TLS")
+	c.checkKeptOut(plain, "TLS")
 	c.same(job, want)
 }
 
@@ -191,7 +191,7 @@ func TestStrangersAreKeptOut(t *testing.T) {
 // addresses. Each runs its own job.
 func TestTwoClustersDoNotMerge(t *testing.T) {
 	t.Parallel()
-	north, south := newCluster(t, members(1, 1, 0)), newCluster(t, members(0, 0, 2))
+	north, south := newCluster(t, nodeSpecs(1, 1, 0)), newCluster(t, nodeSpecs(0, 0, 2))
 	for _, c := range []*cluster{north, south} {
 		for _, m := range c.list {
 			c.nodes[m.name].args = append(c.nodes[m.name].args, "--join", strings.Join(append(north.address, south.address...), ","))
@@ -214,14 +214,14 @@ func TestTwoClustersDoNotMerge(t *testing.T) {
 	}
 }
 
-// TestFault34OtherVersionIsRefused checks that a node with another protocol version cannot join.
+// TestOtherVersionIsRefused checks that a node with another protocol version cannot join.
 // Its program is built from the same source, with only the version changed.
-func TestFault34OtherVersionIsRefused(t *testing.T) {
+func TestOtherVersionIsRefused(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("builds another program")
 	}
-	c := newCluster(t, members(1, 1, 0))
+	c := newCluster(t, nodeSpecs(1, 1, 0))
 	source, err := filepath.Abs("../server/node.go")
 	if err != nil {
 		t.Fatal(err)
@@ -245,12 +245,12 @@ func TestFault34OtherVersionIsRefused(t *testing.T) {
 	if err := build(newer.program, "-overlay", filepath.Join(c.dir, "overlay.json")); err != nil {
 		t.Fatal(err)
 	}
-	file := c.scenario(lasting(200, 4*time.Second))
+	file := c.scenario(pacedPhold(200, 4*time.Second))
 	want := c.alone(file)
 	c.start()
 	job := c.submit(file)
 	ours, theirs := fmt.Sprint("version ", server.Protocol), fmt.Sprint("version ", server.Protocol+1)
-	c.stranger(newer, ours, theirs)
+	c.checkKeptOut(newer, ours, theirs)
 	if !contains(newer.log(), []string{"cannot join", ours, theirs}) {
 		t.Errorf("it does not say itself why it is kept out:\n%s", last(newer.log()))
 	}

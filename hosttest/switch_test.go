@@ -48,20 +48,20 @@ const queued = 4096
 
 // newSlowHosts is like newHosts, but connects the hosts with a slowSwitch. It skips the test if the
 // system has no TAP devices.
-func newSlowHosts(t *testing.T, list []member, delay time.Duration, loss float64) *hosts {
+func newSlowHosts(t *testing.T, list []nodeSpec, delay time.Duration, loss float64) *hosts {
 	t.Helper()
 	s := &slowSwitch{delay: delay, loss: loss, at: map[[6]byte]*port{}}
 	ctx, stop := context.WithCancel(context.Background())
 	var all sync.WaitGroup
 	h := makeHosts(t, list, func(h *hosts, i int) {
-		file, err := openTAP(space(i))
+		file, err := openTAP(namespace(i))
 		if err != nil {
 			t.Skipf("this system has no TAP devices: %v", err)
 		}
 		s.ports = append(s.ports, &port{file, make(chan delayed, queued)})
-		h.ip("link", "set", space(i), "netns", space(i), "name", "eth0")
+		h.ip("link", "set", namespace(i), "netns", namespace(i), "name", "eth0")
 	})
-	h.line = s
+	h.netSwitch = s
 	t.Cleanup(func() {
 		stop()
 		for _, p := range s.ports {
@@ -156,7 +156,7 @@ func (p *port) deliver(ctx context.Context) {
 func (h *hosts) shape() (how string) {
 	h.t.Helper()
 	for i := range h.list {
-		if out, err := exec.Command("tc", "-n", space(i), "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "4mbit", "burst", "2kb", "latency", "50ms").CombinedOutput(); err != nil {
+		if out, err := exec.Command("tc", "-n", namespace(i), "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "4mbit", "burst", "2kb", "latency", "50ms").CombinedOutput(); err != nil {
 			h.t.Skipf("this system shapes no traffic: %s", out)
 		}
 	}

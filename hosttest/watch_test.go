@@ -56,7 +56,7 @@ func source(t *testing.T, name string) string {
 // metrics returns a node's counters and gauges, each summed over its labels, or nil if the node
 // does not respond. It uses plain HTTP.
 func (c *cluster) metrics(node string) map[string]float64 {
-	i := slices.IndexFunc(c.list, func(m member) bool { return m.name == node })
+	i := slices.IndexFunc(c.list, func(m nodeSpec) bool { return m.name == node })
 	out, err := get(c.t.Context(), "http://"+c.address[i]+apiPort+"/metrics")
 	if err != nil {
 		return nil
@@ -77,30 +77,30 @@ func (c *cluster) metrics(node string) map[string]float64 {
 	return all
 }
 
-// moment is a sample of the leader's metrics: its term, the job's simulated time in seconds, and
-// its number of takeovers.
-type moment struct {
+// leaderSample is a sample of the leader's metrics: its term, the job's simulated time in seconds,
+// and its number of takeovers.
+type leaderSample struct {
 	leader              string
 	term, at, takeovers float64
 }
 
-// under waits until a leader of a later term than term has advanced the last job beyond the
+// waitProgress waits until a leader of a later term than term has advanced the last job beyond the
 // simulated time at, in seconds.
-func (c *cluster) under(term, at float64) moment {
+func (c *cluster) waitProgress(term, at float64) leaderSample {
 	c.t.Helper()
-	for began := time.Now(); time.Since(began) < far; time.Sleep(5 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(5 * time.Millisecond) {
 		for _, m := range c.list {
 			if m.role == "worker" || !c.nodes[m.name].alive() {
 				continue
 			}
 			now := c.metrics(m.name)
 			if s, gives := now["simulated_seconds"]; gives && now["leader"] > 0 && now["term"] > term && s > at {
-				return moment{m.name, now["term"], s, now["takeovers_total"]}
+				return leaderSample{m.name, now["term"], s, now["takeovers_total"]}
 			}
 		}
 	}
 	c.t.Fatalf("no coordinator after term %v has the job beyond %v s", term, at)
-	return moment{}
+	return leaderSample{}
 }
 
 // running waits until the last job is in the phase "running".
@@ -109,9 +109,9 @@ func (c *cluster) running() {
 	c.until("the job to run", func(s *status) bool { return len(s.Jobs) > 0 && s.Jobs[len(s.Jobs)-1].Phase == "running" })
 }
 
-// stopped stops a job and compares it with a run in one process that ends at the same simulated
-// time.
-func (c *cluster) stopped(job string, s shipped) {
+// stopAndCompare stops a job and compares it with a run in one process that ends at the same
+// simulated time.
+func (c *cluster) stopAndCompare(job string, s shipped) {
 	c.t.Helper()
 	if _, err := c.ask(c.t.Context(), "stop", job); err != nil {
 		c.t.Fatal(err)

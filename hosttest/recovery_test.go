@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// often returns the flags for very frequent checkpoints.
-func often() []string { return []string{"--checkpoint-every", "200ms"} }
+// frequentCheckpoints returns the flags for very frequent checkpoints.
+func frequentCheckpoints() []string { return []string{"--checkpoint-every", "200ms"} }
 
 // saved waits until the given fraction of the job is complete and it has a checkpoint.
 func (c *cluster) saved(part float64) {
@@ -30,43 +30,43 @@ func (c *cluster) kill(names ...string) {
 	}
 }
 
-// TestFault1LostNode kills and restarts a member, and then the leader, which is also the recorder.
-// The job recovers from its last checkpoint, and ends with the same results and files as a run in
-// one process.
-func TestFault1LostNode(t *testing.T) {
+// TestRecoveryAfterANodeIsKilled kills and restarts a member, and then the leader, which is also
+// the recorder. The job recovers from its last checkpoint, and ends with the same results and files
+// as a run in one process.
+func TestRecoveryAfterANodeIsKilled(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, members(0, 0, 3))
-	file := c.scenario(lasting(400, 8*time.Second))
+	c := newCluster(t, nodeSpecs(0, 0, 3))
+	file := c.scenario(pacedPhold(400, 8*time.Second))
 	want := c.alone(file)
 	c.start()
-	job := c.submit(file, often()...)
+	job := c.submit(file, frequentCheckpoints()...)
 	for i, name := range []string{"b2", ""} {
 		c.reach(0.1 + 0.2*float64(i))
 		if name == "" {
 			name = c.leader("")
 		}
 		c.kill(name)
-		c.moves()
+		c.waitAdvance()
 		c.nodes[name].start()
 	}
 	c.same(job, want)
 }
 
-// TestFault1MillionEntities measures how long a job with a million entities on four nodes stalls
-// when a node is killed: first a member that does not lead, then the leader. It does not run in
-// parallel with other tests.
-func TestFault1MillionEntities(t *testing.T) {
+// TestRecoveryOfAMillionEntities measures how long a job with a million entities on four nodes
+// stalls when a node is killed: first a member that does not lead, then the leader. It does not run
+// in parallel with other tests.
+func TestRecoveryOfAMillionEntities(t *testing.T) {
 	long(t, "a minute")
-	c := newCluster(t, members(0, 0, 4))
+	c := newCluster(t, nodeSpecs(0, 0, 4))
 	s := endlessScenarios(t)[0]
 	s.args = append(s.args, "--set", "params.entities=1000000")
 	c.start()
 	job := c.submit(s.file, append(slices.Clone(s.args), "--checkpoint-every", "5s")...)
 	all := []string{"b0", "b1", "b2", "b3"}
-	c.joined(all...)
+	c.waitMembers(all...)
 	var took []time.Duration
 	for i := range 2 {
-		victim := c.under(0, 0).leader
+		victim := c.waitProgress(0, 0).leader
 		if i == 0 {
 			victim = all[(slices.Index(all, victim)+1)%len(all)]
 		}
@@ -75,13 +75,13 @@ func TestFault1MillionEntities(t *testing.T) {
 		c.recovered(i + 1)
 		took = append(took, time.Since(began))
 		c.nodes[victim].start()
-		c.there(victim)
+		c.waitAlive(victim)
 		saved := c.job(func(*jobStatus) bool { return true }).Checkpoint.Number
 		c.job(func(j *jobStatus) bool { return j.Checkpoint.Number > saved })
 	}
-	c.stopped(job, s)
+	c.stopAndCompare(job, s)
 	t.Logf("until simulated time advanced again: %v after a member was killed, %v after the coordinator was", took[0].Round(time.Millisecond), took[1].Round(time.Millisecond))
-	quickEnough(t, took)
+	checkFailoverLimit(t, took)
 }
 
 // recovered waits until the last job has had the given number of recoveries, and simulated time has
@@ -89,7 +89,7 @@ func TestFault1MillionEntities(t *testing.T) {
 func (c *cluster) recovered(times int) {
 	c.t.Helper()
 	last, grown := -1.0, 0
-	for began := time.Now(); time.Since(began) < far; time.Sleep(5 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(5 * time.Millisecond) {
 		for _, m := range c.list {
 			if !c.nodes[m.name].alive() {
 				continue
@@ -110,17 +110,17 @@ func (c *cluster) recovered(times int) {
 	c.t.Fatalf("the job has not gone on after loss %d", times)
 }
 
-// TestFault6NodeAndPartner kills a member and its partner together. The job waits until one of them
-// returns.
-func TestFault6NodeAndPartner(t *testing.T) {
+// TestRecoveryAfterMemberAndPartnerAreKilled kills a member and its partner together. The job waits
+// until one of them returns.
+func TestRecoveryAfterMemberAndPartnerAreKilled(t *testing.T) {
 	t.Parallel()
 	long(t, "20 s")
-	c := newCluster(t, members(1, 3, 0))
-	file := c.scenario(lasting(400, 6*time.Second))
+	c := newCluster(t, nodeSpecs(1, 3, 0))
+	file := c.scenario(pacedPhold(400, 6*time.Second))
 	want := c.alone(file)
-	c.asks("c0", "w2")
+	c.useAPIsOf("c0", "w2")
 	c.start()
-	job := c.submit(file, often()...)
+	job := c.submit(file, frequentCheckpoints()...)
 	c.saved(0.3)
 	c.kill("w0", "w1")
 	time.Sleep(5 * time.Second)
@@ -128,15 +128,15 @@ func TestFault6NodeAndPartner(t *testing.T) {
 	c.same(job, want)
 }
 
-// TestFault8AllKilled kills all nodes at once and restarts them. The job recovers from its last
-// checkpoint.
-func TestFault8AllKilled(t *testing.T) {
+// TestRecoveryAfterAllNodesAreKilled kills all nodes at once and restarts them. The job recovers
+// from its last checkpoint.
+func TestRecoveryAfterAllNodesAreKilled(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, members(0, 0, 3))
-	file := c.scenario(lasting(400, 6*time.Second))
+	c := newCluster(t, nodeSpecs(0, 0, 3))
+	file := c.scenario(pacedPhold(400, 6*time.Second))
 	want := c.alone(file)
 	c.start()
-	job := c.submit(file, often()...)
+	job := c.submit(file, frequentCheckpoints()...)
 	c.saved(0.3)
 	all := []string{"b0", "b1", "b2"}
 	c.kill(all...)
@@ -146,16 +146,16 @@ func TestFault8AllKilled(t *testing.T) {
 	c.same(job, want)
 }
 
-// TestFault26DamagedCopy corrupts one node's checkpoints and deletes another's while all nodes are
-// down. The recovery uses their partners' copies.
-func TestFault26DamagedCopy(t *testing.T) {
+// TestRecoveryUsesPartnersOfDamagedParts corrupts one node's checkpoints and deletes another's
+// while all nodes are down. The recovery uses their partners' copies.
+func TestRecoveryUsesPartnersOfDamagedParts(t *testing.T) {
 	t.Parallel()
 	long(t, "25 s")
-	c := newCluster(t, members(0, 0, 4))
-	file := c.scenario(lasting(400, 6*time.Second))
+	c := newCluster(t, nodeSpecs(0, 0, 4))
+	file := c.scenario(pacedPhold(400, 6*time.Second))
 	want := c.alone(file)
 	c.start()
-	job := c.submit(file, often()...)
+	job := c.submit(file, frequentCheckpoints()...)
 	c.saved(0.3)
 	all := []string{"b0", "b1", "b2", "b3"}
 	c.kill(all...)
@@ -191,9 +191,9 @@ func (c *cluster) damage(node, job string) {
 	}
 }
 
-// joined waits until the last job has exactly the named members, and has committed a checkpoint
-// with them. Each part of that checkpoint is then also on its partner.
-func (c *cluster) joined(names ...string) {
+// waitMembers waits until the last job has exactly the named members, and has committed a
+// checkpoint with them. Each part of that checkpoint is then also on its partner.
+func (c *cluster) waitMembers(names ...string) {
 	c.t.Helper()
 	began := c.job(func(j *jobStatus) bool { return j.on(names...) })
 	c.job(func(j *jobStatus) bool {
@@ -201,26 +201,26 @@ func (c *cluster) joined(names ...string) {
 	})
 }
 
-// there waits until the cluster lists the named nodes as alive.
-func (c *cluster) there(names ...string) {
+// waitAlive waits until the cluster lists the named nodes as alive.
+func (c *cluster) waitAlive(names ...string) {
 	c.t.Helper()
 	var out []byte
-	for began := time.Now(); time.Since(began) < far; time.Sleep(20 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(20 * time.Millisecond) {
 		var err error
 		if out, err = c.ask(c.t.Context(), "nodes", "-o", "json"); err != nil {
 			continue
 		}
-		var told struct {
+		var reply struct {
 			Nodes []struct {
 				Name  string `json:"name"`
 				State string `json:"state"`
 			} `json:"nodes"`
 		}
-		if err := json.Unmarshal(out, &told); err != nil {
+		if err := json.Unmarshal(out, &reply); err != nil {
 			c.t.Fatalf("%v in %s", err, out)
 		}
 		missing := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-			for _, n := range told.Nodes {
+			for _, n := range reply.Nodes {
 				if n.Name == name && n.State == "alive" {
 					return true
 				}
@@ -245,39 +245,39 @@ func (c *cluster) leave(names ...string) {
 	}
 }
 
-// TestFault36OtherNumberOfNodes continues a job on twice as many nodes, then on one fewer, on one
-// more, and finally on a single node. New nodes join, and others are killed or leave.
-func TestFault36OtherNumberOfNodes(t *testing.T) {
+// TestJobContinuesOnAnotherNumberOfNodes continues a job on twice as many nodes, then on one fewer,
+// on one more, and finally on a single node. New nodes join, and others are killed or leave.
+func TestJobContinuesOnAnotherNumberOfNodes(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("takes some twenty seconds")
 	}
-	c := newCluster(t, members(1, 6, 0))
-	c.asks("c0")
+	c := newCluster(t, nodeSpecs(1, 6, 0))
+	c.useAPIsOf("c0")
 	lose := c.leave
 	if os.Getenv(longTests) != "" {
 		lose = func(names ...string) { c.t.Helper(); c.kill(names...) }
 	}
 	s := endlessScenarios(t)[0]
 	c.start("c0", "w0", "w1")
-	job := c.submit(s.file, slices.Concat(s.args, often(), []string{"--nodes", "2", "--regions", "12"})...)
-	c.joined("w0", "w1")
+	job := c.submit(s.file, slices.Concat(s.args, frequentCheckpoints(), []string{"--nodes", "2", "--regions", "12"})...)
+	c.waitMembers("w0", "w1")
 	c.start("w2", "w3", "w4")
-	c.there("w2", "w3", "w4")
+	c.waitAlive("w2", "w3", "w4")
 	lose("w0")
-	c.joined("w1", "w2", "w3", "w4") // twice as many
+	c.waitMembers("w1", "w2", "w3", "w4") // twice as many
 	c.kill("w2")
-	c.joined("w1", "w3", "w4") // one less
+	c.waitMembers("w1", "w3", "w4") // one less
 	c.nodes["w0"].start()
 	c.start("w5")
-	c.there("w0", "w5")
+	c.waitAlive("w0", "w5")
 	lose("w1")
-	c.joined("w0", "w3", "w4", "w5") // one more
+	c.waitMembers("w0", "w3", "w4", "w5") // one more
 	for i, name := range []string{"w5", "w4", "w3"} {
 		lose(name)
-		c.joined([]string{"w0", "w3", "w4"}[:3-i]...)
+		c.waitMembers([]string{"w0", "w3", "w4"}[:3-i]...)
 	}
-	c.stopped(job, s)
+	c.stopAndCompare(job, s)
 }
 
 // TestNodesJoinAgain checks that a lost member can become a member again, both with its data and
@@ -287,28 +287,28 @@ func TestNodesJoinAgain(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes some twenty seconds")
 	}
-	c := newCluster(t, members(1, 3, 0))
-	c.asks("c0")
+	c := newCluster(t, nodeSpecs(1, 3, 0))
+	c.useAPIsOf("c0")
 	s := endlessScenarios(t)[0]
 	c.start()
-	job := c.submit(s.file, slices.Concat(s.args, often())...)
-	c.joined("w0", "w1", "w2")
+	job := c.submit(s.file, slices.Concat(s.args, frequentCheckpoints())...)
+	c.waitMembers("w0", "w1", "w2")
 	c.kill("w2")
-	c.joined("w0", "w1")
+	c.waitMembers("w0", "w1")
 	c.nodes["w2"].start()
-	c.there("w2")
+	c.waitAlive("w2")
 	c.leave("w1")
-	c.joined("w0", "w2")
+	c.waitMembers("w0", "w2")
 	if err := os.RemoveAll(filepath.Join(c.dir, "data-w1")); err != nil {
 		t.Fatal(err)
 	}
 	c.nodes["w1"].start()
-	c.there("w1")
+	c.waitAlive("w1")
 	c.leave("w0")
-	c.joined("w1", "w2")
+	c.waitMembers("w1", "w2")
 	c.kill("w2")
-	c.joined("w1")
-	c.stopped(job, s)
+	c.waitMembers("w1")
+	c.stopAndCompare(job, s)
 }
 
 // refused returns the number of messages that the nodes have refused because they came from another
@@ -320,10 +320,10 @@ func (c *cluster) refused(nodes ...string) (n float64) {
 	return n
 }
 
-// TestFault9WorkerStoppedFor30Seconds suspends a member until the others have recovered without it,
+// TestSuspendedMemberRejoins suspends a member until the others have recovered without it,
 // and for at least 30 s in the long test. When it continues, its stale messages are refused, and it
 // becomes a member again.
-func TestFault9WorkerStoppedFor30Seconds(t *testing.T) {
+func TestSuspendedMemberRejoins(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("takes some ten seconds")
@@ -332,46 +332,46 @@ func TestFault9WorkerStoppedFor30Seconds(t *testing.T) {
 	if os.Getenv(longTests) != "" {
 		pause = 30 * time.Second
 	}
-	c := newCluster(t, members(3, 3, 0))
+	c := newCluster(t, nodeSpecs(3, 3, 0))
 	s := endlessScenarios(t)[0]
 	others := []string{"c0", "c1", "c2", "w0", "w1"}
-	c.asks("c0", "c1", "c2")
+	c.useAPIsOf("c0", "c1", "c2")
 	c.start()
-	job := c.submit(s.file, slices.Concat(s.args, often())...)
-	c.joined("w0", "w1", "w2")
+	job := c.submit(s.file, slices.Concat(s.args, frequentCheckpoints())...)
+	c.waitMembers("w0", "w1", "w2")
 	c.nodes["w2"].signal(syscall.SIGSTOP)
 	stopped := time.Now()
-	c.joined("w0", "w1")
+	c.waitMembers("w0", "w1")
 	time.Sleep(time.Until(stopped.Add(pause)))
 	before := c.refused(others...)
 	c.nodes["w2"].signal(syscall.SIGCONT)
-	c.there("w2")
-	now := c.under(0, 0)
-	c.under(now.term-1, now.at) // The job still advances.
+	c.waitAlive("w2")
+	now := c.waitProgress(0, 0)
+	c.waitProgress(now.term-1, now.at) // The job still advances.
 	t.Logf("%v messages were refused", c.refused(others...)-before)
 	c.job(func(j *jobStatus) bool { return j.on("w0", "w1", "w2") && j.Recoveries == 1 })
-	c.stopped(job, s)
+	c.stopAndCompare(job, s)
 	file := c.scenario(phold(200, "60 s"))
 	want := c.alone(file)
 	c.same(c.submit(file, "--nodes", "3"), want)
 	c.job(func(j *jobStatus) bool { return j.on("w0", "w1", "w2") })
 }
 
-// TestFault29ZombieAfterItsReplacement suspends a node, starts another process with its name at
+// TestReplacedProcessDoesNotDisturbTheJob suspends a node, starts another process with its name at
 // another address, and lets the first continue. The job that the replacement has joined is not
 // disturbed.
-func TestFault29ZombieAfterItsReplacement(t *testing.T) {
+func TestReplacedProcessDoesNotDisturbTheJob(t *testing.T) {
 	t.Parallel()
 	long(t, "25 s")
-	c := newCluster(t, append(members(3, 2, 0), member{"w2", "worker"}))
+	c := newCluster(t, append(nodeSpecs(3, 2, 0), nodeSpec{"w2", "worker"}))
 	s := endlessScenarios(t)[0]
-	c.asks("c0", "c1", "c2")
+	c.useAPIsOf("c0", "c1", "c2")
 	c.start()
-	job := c.submit(s.file, slices.Concat(s.args, often())...)
-	c.joined("w0", "w1", "w2")
+	job := c.submit(s.file, slices.Concat(s.args, frequentCheckpoints())...)
+	c.waitMembers("w0", "w1", "w2")
 	zombie := c.nodes["w2"]
 	zombie.signal(syscall.SIGSTOP)
-	c.joined("w0", "w1")
+	c.waitMembers("w0", "w1")
 
 	again := &process{t: t, dir: c.dir, name: "w2-again", program: program()}
 	for _, a := range zombie.args {
@@ -379,15 +379,15 @@ func TestFault29ZombieAfterItsReplacement(t *testing.T) {
 		again.args = append(again.args, strings.ReplaceAll(a, "data-w2", "data-w2-again"))
 	}
 	again.start()
-	c.there("w2")
+	c.waitAlive("w2")
 	c.leave("w1") // a handover, not a recovery
-	c.joined("w0", "w2")
+	c.waitMembers("w0", "w2")
 	zombie.signal(syscall.SIGCONT)
 	time.Sleep(time.Second)
-	now := c.under(0, 0)
-	c.under(now.term-1, now.at)
+	now := c.waitProgress(0, 0)
+	c.waitProgress(now.term-1, now.at)
 	c.job(func(j *jobStatus) bool { return j.on("w0", "w2") && j.Recoveries == 1 })
-	c.stopped(job, s)
+	c.stopAndCompare(job, s)
 	t.Logf("the replacement says\n%s\nthe zombie says\n%s", last(again.log()), last(zombie.log()))
 }
 
