@@ -65,10 +65,20 @@ func (r *region) Within(box sim.Box, kinds sim.KindSet) []sim.Seen {
 	if r.wantsWarning(clippedBox) {
 		if far := w.space.Farthest(r.Position(), box); far > w.limits.Range+w.tolerance {
 			r.warn(clippedBox, "Within was given a box that reaches %.4g m, but finds only what is within the range of %g m: "+
-				"raise Limits.Range or shrink the box", far, w.limits.Range)
+				"raise Limits.Range to %g or shrink the box", far, w.limits.Range, roundUp(far))
 		}
 	}
+	if isInverted(box, w.prog.Space) && r.wantsWarning(invertedBox) {
+		r.warn(invertedBox, "Within was given a box from %v to %v, which is empty because its Min exceeds its Max: "+
+			"swap them; on a torus, let the box run over the edge instead of wrapping its corners", box.Min, box.Max)
+	}
 	return r.untag(r.view.scene.Within(r.query(w.limits.Range, kinds), box))
+}
+
+// isInverted reports whether Min exceeds Max on an axis. On the earth, that is allowed for
+// longitudes, and means that the box crosses the antimeridian.
+func isInverted(b sim.Box, s sim.Space) bool {
+	return b.Min.X > b.Max.X && s.Kind != sim.Earth || b.Min.Y > b.Max.Y || b.Min.Z > b.Max.Z && s.Dims == 3
 }
 
 // untag splits the taggedKind that the scene returns in Kind into Kind and PublicType.
@@ -85,6 +95,9 @@ func (r *region) untag(list []sim.Seen) []sim.Seen {
 // query advances the view to the current event's time and returns a query around the current
 // entity.
 func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
+	if kinds == 0 && r.wantsWarning(noKinds) {
+		r.warn(noKinds, "a query was given an empty set of kinds, so it finds nothing: pass sim.AnyKind, or join sets with |")
+	}
 	v := r.view
 	v.advance(r.msg.Time)
 	if v.queries.event != r.events {

@@ -17,6 +17,8 @@ const (
 	clippedBox topic = iota
 	missingStop
 	missingStart
+	invertedBox
+	noKinds
 	topics
 )
 

@@ -22,7 +22,9 @@ func TestDoubtfulActionsAreWarnedOfOnce(t *testing.T) {
 		"a motion since 0": {func(c *sim.Context) {
 			c.Publish(sim.Motion{Stop: sim.Never, From: at(1, 1), Vel: east})
 		}, ""},
-		"a wide box": {func(c *sim.Context) { c.Within(around(c.Position(), 4), sim.AnyKind) }, "a box that reaches 5.657 m"},
+		"a wide box":      {func(c *sim.Context) { c.Within(around(c.Position(), 4), sim.AnyKind) }, "raise Limits.Range to 5.7 "},
+		"an inverted box": {func(c *sim.Context) { c.Within(around(c.Position(), -1), sim.AnyKind) }, "Min exceeds its Max"},
+		"no kinds":        {func(c *sim.Context) { c.Near(1, 0) }, "empty set of kinds"},
 		"a box that just fits": {func(c *sim.Context) {
 			c.Within(around(c.Position(), 5/math.Sqrt2), sim.AnyKind)
 		}, ""},
