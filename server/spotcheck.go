@@ -61,11 +61,11 @@ func (e *executor) startingPoint(s *task) saved.Point {
 	}
 	// Errors are left to the restore, which reads the same places.
 	var m *checkpoint.Manifest
-	for part, source := range s.job.Restore.Sources {
+	for _, source := range s.job.Restore.Sources {
 		switch {
 		case m != nil || source.Node != e.self:
 		case source.Archive:
-			_ = e.fromArchive(s, c, part, func(ctx context.Context, a *archive.Archive) error {
+			_ = e.fromArchive(s, c, source.Part, func(ctx context.Context, a *archive.Archive) error {
 				archived, err := a.Checkpoint(ctx, c.Number)
 				if err == nil {
 					m = archived.Manifest
