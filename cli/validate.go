@@ -36,7 +36,7 @@ Exit codes: 0 valid, 2 invalid.`,
 			}
 			var warnings []string
 			if err == nil {
-				warnings = inputWarnings(cmd.Context(), s, f.Options)
+				warnings = slices.Concat(inputWarnings(cmd.Context(), s, f.Options), s.Program.Warnings)
 			}
 			if format.text == "json" {
 				return e.validateJSON(file, s, warnings, err)

@@ -8,13 +8,19 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Groups: date, hours and minutes, seconds, zone.
-var datePattern = regexp.MustCompile(
-	`^(\d{4}-\d\d-\d\d)(?:[T ](\d\d?:\d\d)(:\d\d(?:[.,]\d{1,9})?)? ?(Z|UTC|[-+]\d\d(?::?\d\d)?)?)?$`)
+var (
+	// Groups: date, hours and minutes, seconds, half of the day, zone.
+	datePattern = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)(?:[T ](\d\d?:\d\d)(:\d\d(?:[.,]\d{1,9})?)?` +
+		`(?: ?((?i:[ap]\.?m\.?)))? ?(Z|UTC|[-+]\d\d(?::?\d\d)?)?)?$`)
+	// datePrefix also matches the dates that cannot be read.
+	datePrefix = regexp.MustCompile(`^\d{4}-\d\d-\d\d`)
+)
 
-// parseDate reads an ISO 8601 date with an optional time. Without an offset it is taken as UTC, so
-// that the machine's time zone cannot reach a result.
-func parseDate(text string) (time.Time, bool) {
+const dateHelp = `expected an ISO date such as "2024-01-31", "2024-01-31 06:00" or "2024-01-31 06:00-05:00"`
+
+// parseDate reads an ISO 8601 date with an optional time. Without an offset it takes that of the
+// given start, or else UTC, so that the machine's time zone cannot reach a result.
+func (c *calendar) parseDate(text string) (time.Time, bool) {
 	if len(text) < len(time.DateOnly) || text[4] != '-' {
 		return time.Time{}, false
 	}
@@ -23,16 +29,23 @@ func parseDate(text string) (time.Time, bool) {
 		return time.Time{}, false
 	}
 	clock, zone := "00:00:00", "+0000"
+	if c.given && g[5] == "" {
+		zone = c.start.Format("-0700")
+	}
 	if g[2] != "" {
 		clock = g[2] + g[3]
 		if g[3] == "" {
 			clock += ":00"
 		}
 	}
-	if strings.ContainsAny(g[4], "+-") {
-		zone = (strings.ReplaceAll(g[4], ":", "") + "00")[:len(zone)]
+	if strings.ContainsAny(g[5], "+-") {
+		zone = (strings.ReplaceAll(g[5], ":", "") + "00")[:len(zone)]
 	}
-	t, err := time.ParseInLocation(time.DateTime+"-0700", g[1]+" "+clock+zone, time.UTC)
+	layout := time.DateTime
+	if g[4] != "" {
+		layout, clock = "2006-01-02 3:04:05pm", clock+fold(g[4])
+	}
+	t, err := time.ParseInLocation(layout+"-0700", g[1]+" "+clock+zone, time.UTC)
 	return t, err == nil
 }
 
@@ -53,6 +66,8 @@ type calendar struct {
 	// otherwise assumed from the first table with dates.
 	start        time.Time
 	known, given bool
+	// zoned is set if the given start names its zone, and used once a value has depended on it.
+	zoned, used bool
 }
 
 // forgetAssumed is called before tables are read again.
@@ -60,6 +75,7 @@ func (c *calendar) forgetAssumed() { c.known = c.given }
 
 // since converts a date, which was written as text, to the time since the start.
 func (c *calendar) since(date time.Time, text string) (sim.Duration, *fault) {
+	c.used = true
 	d := sim.Duration(date.Sub(c.start)) // Sub saturates at sim.Forever.
 	switch {
 	case d < 0:
@@ -77,20 +93,20 @@ func (l *loader) readStart() {
 		return
 	}
 	text, ok := l.text(e, "start")
-	start, valid := parseDate(text)
+	start, valid := new(calendar).parseDate(text)
 	if ok && !valid {
-		l.add(e.value.at, "start", faultf(`expected an ISO date such as "2024-01-31" or "2024-01-31 06:00"`,
-			"%s is not a date", quote(text)))
+		l.add(e.value.at, "start", faultf(dateHelp, "%s is not a date", quote(text)))
 	}
-	l.calendar = calendar{start, valid, valid}
+	l.calendar = calendar{start: start, known: valid, given: valid}
+	l.calendar.zoned = valid && datePattern.FindStringSubmatch(text)[5] != ""
 }
 
-// parseEnd reads the end as a duration, or as a date.
+// parseEnd reads the end as a duration, a time of day or a date.
 func (l *loader) parseEnd(text string) (sim.Duration, *fault) {
-	date, ok := parseDate(text)
+	date, ok := l.calendar.parseDate(text)
 	switch {
 	case !ok:
-		return parseDuration(text)
+		return parseDuration(l.calendar.elapsed(endField(), text))
 	case !l.calendar.given:
 		return 0, faultf("add start with the date at time 0, or give a duration such as \"1 d\"",
 			"%s is a date, but the scenario has no start", quote(text))

@@ -50,6 +50,8 @@ type field struct {
 	columns []*field
 	// step is the time between the rows of a table, if their places stand for times.
 	step sim.Duration
+	// time is pointInTime, timeOfDay or empty.
+	time string
 	// needs must all hold for the model to use the field, and unless must not.
 	needs, unless []condition
 	tag           reflect.StructTag
@@ -117,6 +119,12 @@ func newField(sf reflect.StructField, nameTag string) (*field, error) {
 	}
 	if err := f.setKind(sf); err != nil {
 		return nil, err
+	}
+	if of := cmp.Or(f.elem, f); of.kind == durationField {
+		of.time = sf.Tag.Get("time")
+		if of.time != "" && of.time != pointInTime && of.time != timeOfDay {
+			return nil, fmt.Errorf("tag time: %s is neither %s nor %s", quote(of.time), pointInTime, timeOfDay)
+		}
 	}
 	if err := f.setLimits(sf.Tag); err != nil {
 		return nil, err

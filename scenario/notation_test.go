@@ -77,6 +77,41 @@ func TestDatesCountFromTheStart(t *testing.T) {
 	}
 }
 
+func TestPointsInTime(t *testing.T) {
+	for _, c := range []struct {
+		start, cell, due string
+		want             []string
+	}{
+		{"2024-03-01 06:00", "8:30 am", "2h30m", nil},
+		{"2024-03-01 06:00", "5:00 am", "23h", []string{`on the next day`}},
+		{"2024-03-01 06:00", "08:30:00", "8h30m", []string{`start: not used`, `not as a time of day`}},
+		{"2024-03-01 06:00", "8:30 h", "8h30m", []string{`start: not used`}},
+		{"2024-03-01 06:00", "2024-03-01 06:00 PM", "12h", nil},
+		{"2024-03-01 06:00", "2024-03-01 08:30+01:00", "1h30m", []string{`start has none`}},
+		{"2024-03-01T06:00+01:00", "2024-03-01 08:30", "2h30m", nil},
+		{"2024-03-01T06:00-05:00", "2024-03-01 12:00Z", "1h", nil},
+		{"2024-03-01", "2024-03-09", "8d", []string{`^t.csv:2:1: params.vans.due: 8d is not before the end`}},
+		{"2024-03-01", "2024-03-01 06:00 EST", "", []string{`^refused: .*expected an ISO date`}},
+	} {
+		got, p := loadDepot(t, "start: "+c.start+"\nparams: {vans: t.csv}", "name,due\na,"+c.cell)
+		wantLines(t, c.cell, got, c.want...)
+		if c.due != "" && (len(p.Vans) != 1 || p.Vans[0].Due.String() != c.due) {
+			t.Errorf("%s from %s: got %v, want %s", c.cell, c.start, p.Vans, c.due)
+		}
+	}
+	for _, cell := range []string{"9:30 am", "2024-03-01 09:30"} {
+		got, _ := loadDepot(t, "start: 2024-03-01\nparams: {vans: t.csv}", "name,service\na,"+cell)
+		wantLines(t, cell, got, `params.vans.service: .* is a point in time`)
+	}
+	const six = "start: 2024-03-01 06:00\nend: 9:00 am\nparams: {demand: t.csv}"
+	got, _ := loadDepot(t, six, "time,factor\n00:00,1\n01:00,1")
+	wantLines(t, "rows from midnight", got, `says "00:00", but is taken for time 0s`)
+	o, _ := depot(t, six, "time,factor\n06:00,1\n07:00,1")
+	if s, err := Load("s.yaml", o); err != nil || len(s.Warnings) > 0 || s.Program.End != sim.Time(3*sim.Hour) {
+		t.Errorf("rows from the start: got %+v, %v", s, err)
+	}
+}
+
 func gzipped(t *testing.T, text string) string {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)

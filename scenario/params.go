@@ -110,7 +110,7 @@ func (l *loader) bind(f *field, path string, n *node, to reflect.Value) {
 	case tableField:
 		l.bindTable(f, path, n, to)
 	default:
-		v, fault := l.parse(f, n.text)
+		v, fault := l.parse(f, l.calendar.elapsed(f, n.text))
 		if fault != nil {
 			l.add(n.at, path, fault)
 			return
@@ -122,7 +122,7 @@ func (l *loader) bind(f *field, path string, n *node, to reflect.Value) {
 
 // warnOfReading warns if a valid value has another reading than the one that was taken.
 func (l *loader) warnOfReading(f *field, path string, n *node) {
-	if assumed := f.measure.assumption(n.text); assumed != nil {
+	if assumed := l.calendar.assumption(f, n.text); assumed != nil {
 		l.warn(n.at, path, assumed)
 	}
 }

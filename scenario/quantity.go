@@ -306,6 +306,10 @@ func (m measure) parseDuration(text string, bare bool) (*big.Rat, *fault) {
 
 // parseDuration is sim.ParseDuration with messages for scenario files.
 func parseDuration(text string) (sim.Duration, *fault) {
+	if datePrefix.MatchString(text) {
+		return 0, faultf("dates are accepted for end and in columns of only dates; "+dateHelp,
+			"%s is a date that cannot be read here", quote(text))
+	}
 	text, f := plainNumber(text)
 	if f != nil {
 		return 0, f

@@ -158,8 +158,11 @@ func (l *loader) run() {
 	l.readPace()
 	l.readRecord()
 	if runnable && !l.sweeping {
-		l.scenario.Warnings = l.runWarnings() // Setup may change the parameters.
-		l.setUp()
+		warnings := l.runWarnings() // Setup may change the parameters.
+		if l.setUp(); l.count == 0 {
+			warnings = append(warnings, l.latePoints(l.scenario.Program.End)...)
+		}
+		l.scenario.Warnings = warningLines(warnings)
 	}
 }
 
@@ -298,7 +301,9 @@ func (l *loader) readEnd() {
 	}
 }
 
-func endField() *field { return &field{kind: durationField, measure: newMeasure("s")} }
+func endField() *field {
+	return &field{kind: durationField, measure: newMeasure("s"), time: pointInTime}
+}
 
 func (l *loader) takeEnd(e *entry, text string) {
 	if number, _ := cutNumber(strings.TrimSpace(text)); strings.HasPrefix(number, "-") {

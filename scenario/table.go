@@ -213,7 +213,7 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 			if !c.lacks(at.text) {
 				c.total += magnitude(v)
 				c.subtotal += magnitude(v)
-				c.noteAssumptions(at, v)
+				t.noteAssumptions(c, at, v)
 			}
 		}
 	}

@@ -24,6 +24,8 @@ type column struct {
 	unitAssumed bool
 	// bare are the cells that were read in that unit, assumed those with another assumption.
 	bare, assumed doubt
+	// percents are the cells with a percent sign, and plains the other numbers but 0.
+	percents, plains doubt
 	// dated is set if the cells are dates.
 	dated bool
 	// seen holds the line of each value of a key column.
@@ -82,7 +84,7 @@ func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) 
 	case given && c.dated:
 		return t.date(c, text)
 	case given && c.numeric():
-		return t.number(c, text)
+		return t.number(c, t.calendar.elapsed(c.field, text))
 	case given:
 		return c.parse(t.spellings.first(text), true)
 	case c.hasFallback && c.fallback != "":

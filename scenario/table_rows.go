@@ -98,28 +98,55 @@ func (t *tableReader) isSummary(row []cell) bool {
 	case filled(row) == 1 && filled(t.header) > 1 && len(name) > 1 && l.line > t.nextLine && t.count > 0 && t.scanner.atEnd():
 		t.problem(l.line, l.column, "", faultf("remove it or, if it is data, the empty row above it", "%s looks like a note below the table", quote(l.text)))
 		return true
+	case t.count > 1 && t.scanner.atEnd() && t.mayBeTotal(row):
+		t.warn(l, "", faultf("remove it or, if it is data, move it between other rows",
+			"%s is read as data, but holds the sum of the rows above it", quote(l.text)))
 	}
 	return false
 }
 
 // addsUp reports whether a number in the row is the sum of its column so far.
 func (t *tableReader) addsUp(row []cell) bool {
-	return slices.ContainsFunc(t.columns, func(c *column) bool {
-		text := c.in(row).text
-		if !c.numeric() || text == "" {
-			return false
+	return slices.ContainsFunc(t.columns, func(c *column) bool { return t.holdsSum(c, row) })
+}
+
+// holdsSum reports whether the row's number in column c is the sum of the column so far.
+func (t *tableReader) holdsSum(c *column, row []cell) bool {
+	text := c.in(row).text
+	if !c.numeric() || text == "" {
+		return false
+	}
+	t.surveyMarks()
+	// A sum may be out of the range of a single value.
+	unbounded, f := *c, *c.field
+	f.min, f.max, f.above, unbounded.field = nil, nil, nil, &f
+	v, fault := t.number(&unbounded, text)
+	x, tolerance := magnitude(v), 0.0
+	if c.kind == floatField {
+		tolerance = math.Abs(x) / 1e6
+	}
+	return fault == nil && x != 0 && min(math.Abs(x-c.total), math.Abs(x-c.subtotal)) <= tolerance
+}
+
+// mayBeTotal reports whether a row that is not labelled as a total looks like one. One sum can be
+// chance, so it also takes a name such as "All towns", or other numbers that are all sums or 0.
+func (t *tableReader) mayBeTotal(row []cell) bool {
+	var names, sums, zeros, others int
+	for _, c := range t.columns {
+		switch text := c.in(row).text; {
+		case text == "" || c.time != "":
+		case !c.numeric():
+			names++
+		case t.holdsSum(c, row):
+			sums++
+		case !strings.ContainsAny(text, "123456789"):
+			zeros++
+		case c.measure.dimension != angle || t.count < 3: // A total may be given a position.
+			others++
 		}
-		t.surveyMarks()
-		// A sum may be out of the range of a single value.
-		unbounded, f := *c, *c.field
-		f.min, f.max, f.above, unbounded.field = nil, nil, nil, &f
-		v, fault := t.number(&unbounded, text)
-		x, tolerance := magnitude(v), 0.0
-		if c.kind == floatField {
-			tolerance = math.Abs(x) / 1e6
-		}
-		return fault == nil && x != 0 && min(math.Abs(x-c.total), math.Abs(x-c.subtotal)) <= tolerance
-	})
+	}
+	return sums > 0 && (hasWord(label(row).text, "all", "overall", "combined", "whole", "entire") ||
+		names == 1 && others == 0 && (t.count > 2 || sums+zeros > 2))
 }
 
 // magnitude returns a number as a float, and 0 for anything else.

@@ -43,8 +43,8 @@ func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 		if c.lacks(text) {
 			continue
 		}
-		date, ok := parseDate(text)
-		if !ok && !datePattern.MatchString(text) {
+		date, ok := t.calendar.parseDate(text)
+		if !ok && !datePrefix.MatchString(text) {
 			return earliest, false
 		}
 		if ok && (!found || date.Before(earliest)) {
@@ -56,9 +56,9 @@ func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 
 // date reads a cell of a column of dates.
 func (t *tableReader) date(c *column, text string) (reflect.Value, *fault) {
-	date, ok := parseDate(text)
+	date, ok := t.calendar.parseDate(text)
 	if !ok {
-		return reflect.Value{}, faultf("write year, month and day in this order", "%s is not a date", quote(text))
+		return reflect.Value{}, faultf(dateHelp, "%s is not a date", quote(text))
 	}
 	d, fault := t.calendar.since(date, text)
 	if fault != nil {
@@ -71,6 +71,7 @@ func (t *tableReader) date(c *column, text string) (reflect.Value, *fault) {
 // model takes as consecutive steps; see the tag step.
 type timeline struct {
 	*column
+	calendar *calendar
 	// origin is time 0 if the cells are dates.
 	origin time.Time
 }
@@ -78,8 +79,11 @@ type timeline struct {
 // timeOf returns the time in a cell.
 func (tl timeline) timeOf(text string) (sim.Duration, bool) {
 	if tl.dated {
-		date, ok := parseDate(text)
+		date, ok := tl.calendar.parseDate(text)
 		return sim.Duration(date.Sub(tl.origin)), ok
+	}
+	if d, _, ok := readClock(text); ok && tl.calendar.startOfDay() > 0 {
+		return tl.calendar.until(d), true
 	}
 	v, fault := tl.number(cellNumeral(text), decimalPoint)
 	if fault != nil {
@@ -91,7 +95,7 @@ func (tl timeline) timeOf(text string) (sim.Duration, bool) {
 // findTimeline returns column i as a timeline if its heading or its first cell says that it is one.
 func (t *tableReader) findTimeline(i int) (timeline, bool) {
 	f := &field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: newMeasure("s")}
-	tl := timeline{column: &column{field: f, at: i}}
+	tl := timeline{column: &column{field: f, at: i}, calendar: t.calendar}
 	for _, word := range words(t.header[i].text) {
 		if u, ok := spelledUnit(word); ok && u.dimension == duration {
 			tl.unit = u.name
@@ -99,15 +103,16 @@ func (t *tableReader) findTimeline(i int) (timeline, bool) {
 	}
 	for row := range t.rows {
 		text := tl.in(row).text
-		date, dated := parseDate(text)
+		date, dated := t.calendar.parseDate(text)
 		switch {
-		case dated && t.field.step < sim.Day && !strings.Contains(text, ":") && !t.hasTimeOfDay(tl.column):
-			return tl, false
+		case dated && t.field.step < sim.Day && !t.hasTimeOfDay(tl.column) && t.repeats(tl.column):
+			return tl, false // the date, beside the hour
 		case dated && t.calendar.known:
 			tl.dated, tl.origin = true, t.calendar.start
+			t.calendar.used = true
 		case dated:
 			tl.dated, tl.origin = true, midnight(date)
-		case cellNumeral(text).rest == "" && newMeasure(tl.unit).ticks() > t.field.step:
+		case cellNumeral(text).rest == "" && newMeasure(tl.unit).ticks() > t.field.step && t.repeats(tl.column):
 			return tl, false // such as the number of the day, beside that of the hour
 		case cellNumeral(text).rest == "" && tl.unit == "":
 			return tl, false
@@ -116,6 +121,17 @@ func (t *tableReader) findTimeline(i int) (timeline, bool) {
 		return tl, ok
 	}
 	return tl, false
+}
+
+// repeats reports whether the first two rows have the same cell in a column.
+func (t *tableReader) repeats(c *column) bool {
+	var cells []string
+	for row := range t.rows {
+		if cells = append(cells, c.in(row).text); len(cells) == 2 {
+			return cells[0] == cells[1]
+		}
+	}
+	return false
 }
 
 // hasTimeOfDay reports whether any cell of a column of dates has a time: some programs omit

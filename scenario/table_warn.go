@@ -45,7 +45,7 @@ func (t *tableReader) warnOf(d doubt, name string, f *fault) {
 func (t *tableReader) review() {
 	if len(t.lines) == 0 {
 		t.warn(t.header[0], "", faultf("add the rows; was it exported with a filter on?",
-			"the table has a header but no rows, so nothing in it is used"))
+			"the table has a header but no rows, so the model may run with its defaults instead"))
 		return
 	}
 	for _, c := range t.columns {
@@ -55,7 +55,12 @@ func (t *tableReader) review() {
 				"%s has no unit and is read in %s", quote(c.bare.first.text), c.measure.name))
 		}
 		if c.assumed.count > 0 {
-			t.warnOf(c.assumed, c.name, c.measure.assumption(c.assumed.first.text))
+			t.warnOf(c.assumed, c.name, t.assumption(c, c.assumed.first.text))
+		}
+		if c.percents.count > 0 && c.plains.count > 0 {
+			t.warnOf(c.plains, c.name, faultf("write all of them with a percent sign, or none",
+				"%s has no percent sign, unlike %s, and is read as a fraction, so that 1 is 100%%",
+				quote(c.plains.first.text), quote(c.percents.first.text)))
 		}
 	}
 	unused, timed := t.checkTimelines(t.unusedColumns())
@@ -68,15 +73,35 @@ func (t *tableReader) review() {
 }
 
 // noteAssumptions remembers what was assumed to read v from a cell.
-func (c *column) noteAssumptions(at cell, v reflect.Value) {
+func (t *tableReader) noteAssumptions(c *column, at cell, v reflect.Value) {
 	if c.unitAssumed && magnitude(v) != 0 { // 0 is the same in every unit.
 		if _, rest := cutNumber("1" + cellNumeral(at.text).rest); rest == "" {
 			c.bare.note(at)
 		}
 	}
-	if c.clockUnit == "" && c.unit != "%" && c.measure.assumption(at.text) != nil {
+	if t.assumption(c, at.text) != nil {
 		c.assumed.note(at)
 	}
+	switch {
+	case c.unit == "%" || c.measure.percent == noPercent || c.measure.percent == asPercent:
+	case strings.Contains(at.text, "%"):
+		c.percents.note(at)
+	case magnitude(v) != 0:
+		c.plains.note(at)
+	}
+}
+
+// assumption returns what was assumed to read a cell, unless the heading settles it.
+func (t *tableReader) assumption(c *column, text string) *fault {
+	if c.unit == "%" || c.clockUnit == "min" && isShortClock(text) {
+		return nil
+	}
+	if c.clockUnit != "" && isShortClock(text) {
+		if t.calendar.startOfDay() == 0 || c.time != pointInTime {
+			return nil
+		}
+	}
+	return t.calendar.assumption(c.field, text)
 }
 
 // impliesUnit reports whether the column's name leaves no doubt about the unit of a bare number, as

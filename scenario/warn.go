@@ -43,12 +43,14 @@ func warningLines(warnings []Problem) []string {
 }
 
 // runWarnings returns the warnings of a scenario that has been read without problems.
-func (l *loader) runWarnings() []string {
-	return warningLines(slices.Concat(l.warnings, l.unused(), l.modelWarnings()))
+func (l *loader) runWarnings() []Problem {
+	return slices.Concat(l.warnings, l.unused(), l.modelWarnings())
 }
 
-// unused names the parameters and columns that were given, but whose conditions do not hold.
-func (l *loader) unused() (warnings []Problem) {
+// unused names the parameters and columns that were given, but whose conditions do not hold, and
+// an unused start.
+func (l *loader) unused() []Problem {
+	warnings := l.unusedStart()
 	for _, f := range l.fields {
 		path := join("params", f.name)
 		if e := l.root.present("params").get(f.name); e != nil {
@@ -102,7 +104,7 @@ func (l *loader) sweepWarnings() []string {
 		varied := slices.DeleteFunc(here, func(w Problem) bool {
 			return !slices.ContainsFunc(l.factors, func(f *factor) bool { return within(f.Path, w.Field) })
 		})
-		warnings = slices.Concat(warnings, varied, point.modelWarnings())
+		warnings = slices.Concat(warnings, varied, point.modelWarnings(), point.latePoints(point.end))
 	}
 	return warningLines(append(warnings, unused...))
 }

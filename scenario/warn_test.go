@@ -16,7 +16,7 @@ type depotParams struct {
 	Vans []struct {
 		Name    string       `col:"name"`
 		Service sim.Duration `col:"service" default:"0 s"`
-		Due     sim.Duration `col:"due" default:"0 s"`
+		Due     sim.Duration `col:"due" time:"point" default:"0 s"`
 		Drivers int          `col:"drivers" default:"1"`
 		Range   float64      `col:"range_km" unit:"km" default:"0"`
 		Lat     float64      `col:"lat" unit:"deg" default:"0"`
@@ -49,7 +49,7 @@ func depot(t *testing.T, text, table string, set ...string) (Options, *depotPara
 	params := new(depotParams)
 	m := sim.Define(sim.Model{Name: "depot"}, func(b *sim.Builder, p *depotParams) error {
 		*params = *p
-		b.SetEnd(sim.Time(sim.Hour))
+		b.SetEnd(sim.Time(7 * sim.Day))
 		sim.Add(sim.DefineKind[towerState](b, "van", ""), sim.Vec{}, towerState{})
 		return nil
 	})
@@ -77,20 +77,24 @@ func loadDepot(t *testing.T, text, table string, set ...string) (lines []string,
 func TestTableWarnings(t *testing.T) {
 	for table, want := range map[string][]string{
 		"name,service,range_km,lat\na,5 min,3,50\nb,0,4,51": nil,
-		"name,_notes,\na,x,":                   nil,
-		"name,service (min)\na,5\nb,1:30":      nil,
-		"name,service (hh:mm)\na,1:30":         nil,
-		"name,load,gain (%)\na,50%,20":         nil,
-		"name,service\n":                       {`^t.csv:1:1: params.vans: the table has a header but no rows`},
-		"name,Number of Staff,colour\na,5,red": {`^t.csv:1:6: params.vans: the columns "Number of Staff", "colour" are not used; optional .*drivers`},
-		"name,driver_count\na,5":               {`^t.csv:1:6: params.vans: the column "driver_count" is not used; did you mean "drivers"\?`},
-		",name\n0,a":                           {`the column 1 \(no heading\) is not used`},
-		"name,service\na,5 min\nb,12\nc,1e3":   {`^t.csv:3:3: params.vans.service: "12" has no unit and is read in s \(and 1 more like it\)`},
-		"name,service,service_unit\na,5,min":   {`"service_unit" is not used`, `"5" has no unit`},
-		"name,service\na,1:30":                 {`"1:30" is read as hours and minutes`},
-		"name,gain\na,20%":                     {`"20%" is read as a fraction`},
-		"name\na\n\nb\n\n":                     {`^t.csv:3:1: params.vans: this empty row is skipped[^(]*$`},
-		"name,due\na,2024-03-02 06:00":         {`params.vans.due: dates are read as the time since 2024-03-02 00:00:00; set start`},
+		"name,_notes,\na,x,":                               nil,
+		"name,service (min)\na,5\nb,1:30":                  nil,
+		"name,service (hh:mm)\na,1:30":                     nil,
+		"name,load,gain (%)\na,50%,20":                     nil,
+		"name,service\n":                                   {`^t.csv:1:1: params.vans: the table has a header but no rows`},
+		"name,Number of Staff,colour\na,5,red":             {`^t.csv:1:6: params.vans: the columns "Number of Staff", "colour" are not used; optional .*drivers`},
+		"name,driver_count\na,5":                           {`^t.csv:1:6: params.vans: the column "driver_count" is not used; did you mean "drivers"\?`},
+		",name\n0,a":                                       {`the column 1 \(no heading\) is not used`},
+		"name,service\na,5 min\nb,12\nc,1e3":               {`^t.csv:3:3: params.vans.service: "12" has no unit and is read in s \(and 1 more like it\)`},
+		"name,service,service_unit\na,5,min":               {`"service_unit" is not used`, `"5" has no unit`},
+		"name,service\na,1:30":                             {`"1:30" is read as hours and minutes`},
+		"name,load\na,50%\nb,0\nc,1":                       {`^t.csv:4:3: .*"1" has no percent sign, unlike "50%"`},
+		"name,drivers\na,1\nb,2\nc,3":                      nil,
+		"name,drivers\na,1\nb,2\nAll vans,3":               {`^t.csv:4:1: .*holds the sum`},
+		"name,drivers,lat\na,1,5\nb,2,6\nc,4,7\nFleet,7,6": {`^t.csv:5:1: .*holds the sum`},
+		"name,gain\na,20%":                                 {`"20%" is read as a fraction`},
+		"name\na\n\nb\n\n":                                 {`^t.csv:3:1: params.vans: this empty row is skipped[^(]*$`},
+		"name,due\na,2024-03-02 06:00":                     {`params.vans.due: dates are read as the time since 2024-03-02 00:00:00; set start`},
 	} {
 		got, _ := loadDepot(t, "params: {vans: t.csv}", table)
 		wantLines(t, table, got, want...)
@@ -115,7 +119,8 @@ func TestRowsThatAreSteps(t *testing.T) {
 		"when,factor\n2024-01-01 00:00,1\n2024-01-01 00:15,1":      {`^t.csv:3:1: .*one row for every 1h`},
 		"when,factor\n2024-01-01 00:00,1\n2024-01-02 01:00,1":      {`^t.csv:3:1: `},
 		"date,hour,factor\n2024-01-01,0,1\n2024-01-01,1,1":         {`the column "date" is not used`},
-		"day,factor\n1,1\n2,1":                                     {`the column "day" is not used`},
+		"date,factor\n2024-03-01,1\n2024-03-02,1":                  {`^t.csv:3:1: .*taken for time 1h`},
+		"day,factor\n1,1\n1,1":                                     {`the column "day" is not used`},
 		"when,factor\n31/01/2024 00:00,0.5\n31/01/2024 00:15,0.25": {`the column "when" is not used`},
 	} {
 		got, _ := loadDepot(t, "params: {demand: t.csv}", table)

@@ -26,7 +26,7 @@ type Params struct {
 	TerminalRadius float64      `param:"terminal_radius" default:"40 NM" unit:"m" min:"0 m" max:"1000 km" doc:"within this distance of its origin or destination an aircraft is separated by approach control and is not checked"`
 	Lookahead      sim.Duration `param:"lookahead" default:"10 s" min:"0 s" max:"1 h" doc:"an aircraft is seen by others this long after its departure; also how far regions may run apart"`
 	Start          string       `param:"start" default:"steady" enum:"steady,empty" doc:"steady: begin with the aircraft that departed before time 0 and are still airborne; empty: begin with none"`
-	UTCStart       sim.Duration `param:"utc_start" default:"5 h" min:"0 s" max:"24 h" needs:"profile=hourly" doc:"time of day, UTC, at simulated time 0; 5 h is midnight in the east of the US"`
+	UTCStart       sim.Duration `param:"utc_start" time:"of-day" default:"5 h" min:"0 s" max:"24 h" needs:"profile=hourly" doc:"time of day, UTC, at simulated time 0; 5 h is midnight in the east of the US"`
 	RecordHits     bool         `param:"record_detections" default:"false" needs:"radars" doc:"write a row for every detection: 10 million rows a day at the defaults"`
 }
 

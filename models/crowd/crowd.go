@@ -27,7 +27,7 @@ type Params struct {
 	RouteX      []float64    `param:"route_x" default:"[0.68, 0.68, 0.32, 0.32]" needs:"groups,grouped,drift" doc:"waypoints that the groups visit in a loop, as fractions of the width"`
 	RouteY      []float64    `param:"route_y" default:"[0.62, 0.25, 0.25, 0.62]" needs:"groups,grouped,drift" doc:"the same waypoints, as fractions of the height"`
 	Surveyed    int          `param:"surveyed" default:"300" min:"1" max:"10000000" doc:"how many people the series are measured on"`
-	Warmup      sim.Duration `param:"warmup" default:"0 s" doc:"time before which nothing is measured"`
+	Warmup      sim.Duration `param:"warmup" time:"point" default:"0 s" doc:"time before which nothing is measured"`
 }
 
 const (

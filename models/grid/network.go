@@ -38,7 +38,7 @@ type Line struct {
 
 // Fault is a row of the faults table.
 type Fault struct {
-	At       sim.Duration `col:"at" min:"0 s" doc:"time at which the fault begins"`
+	At       sim.Duration `col:"at" time:"point" min:"0 s" doc:"time at which the fault begins"`
 	Kind     string       `col:"kind" enum:"line,agent" doc:"what fails"`
 	Name     string       `col:"name" doc:"name of the line, or of the agent's bus"`
 	Duration sim.Duration `col:"duration" default:"0 s" min:"0 s" doc:"how long the fault lasts; 0 means for ever"`

@@ -111,6 +111,10 @@ func (t total) roundsToOne() bool {
 
 // Warnings implements sim.Warner.
 func (p *Params) Warnings() (warnings []sim.ParamError) {
+	if len(p.Stations) > 0 && !slices.ContainsFunc(p.Stations, func(s Station) bool { return s.Arrivals > 0 }) {
+		warnings = append(warnings, sim.ParamError{Path: "params.stations",
+			Reason: "no customer ever arrives; give a station an arrival_rate above 0"})
+	}
 	totals := addUp(p.Routes)
 	for i, r := range p.Routes {
 		t := totals[r.From]

@@ -14,7 +14,7 @@ type Params struct {
 	Traffic  float64      `param:"traffic" default:"1" min:"0" max:"100" doc:"scale factor of every arrival rate"`
 	Urgent   float64      `param:"urgent" default:"0" min:"0" max:"1" doc:"fraction of customers who are served first, without preemption"`
 	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station; also how far regions may run apart"`
-	Warmup   sim.Duration `param:"warmup" default:"10 min" min:"0 s" doc:"initial period that the results leave out"`
+	Warmup   sim.Duration `param:"warmup" time:"point" default:"10 min" min:"0 s" doc:"initial period that the results leave out"`
 }
 
 // Model returns the model.

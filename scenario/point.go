@@ -1,0 +1,147 @@
+package scenario
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Points in time, as opposed to lengths of time: the tag time, times of day, and their warnings.
+
+// The values of the tag time. A field without it is probably a length of time.
+const (
+	// pointInTime is counted from the start of the run.
+	pointInTime = "point"
+	// timeOfDay is counted from midnight, whatever the start.
+	timeOfDay = "of-day"
+)
+
+// readClock returns the time since midnight of text such as 8:30 or 8:30 pm, and whether it has am
+// or pm. It returns false for other text, including lengths such as 8:30 h and 30:00.
+func readClock(text string) (d sim.Duration, half, ok bool) {
+	if !strings.Contains(text, ":") {
+		return 0, false, false
+	}
+	text, _ = plainNumber(text)
+	g := clockPattern.FindStringSubmatch(text)
+	if g == nil {
+		return 0, false, false
+	}
+	d, ok, f := clockDuration(text)
+	half = len(fold(g[5])) == 2
+	return d, half, ok && f == nil && (half || g[1]+g[5] == "" && d <= sim.Day)
+}
+
+// startOfDay returns the time of day of the given start.
+func (c *calendar) startOfDay() sim.Duration {
+	if !c.given {
+		return 0
+	}
+	return sim.Duration(c.start.Sub(midnight(c.start)))
+}
+
+// until returns the time from the start to the next time that the clock shows d.
+func (c *calendar) until(d sim.Duration) sim.Duration {
+	c.used = true
+	if d -= c.startOfDay(); d < 0 {
+		d += sim.Day
+	}
+	return d
+}
+
+// elapsed rewrites a time with am or pm as the time since the start. Other text is unchanged.
+func (c *calendar) elapsed(f *field, text string) string {
+	if f.measure.dimension != duration || f.time == timeOfDay {
+		return text
+	}
+	if d, half, ok := readClock(text); ok && half {
+		return c.until(d).String()
+	}
+	return text
+}
+
+// assumption says what had to be assumed to read a valid value of f, or returns nil.
+func (c *calendar) assumption(f *field, text string) *fault {
+	if f.measure.dimension != duration {
+		return f.measure.assumption(text)
+	}
+	text = strings.TrimSpace(text)
+	d, half, clock := readClock(text)
+	date, dated := c.parseDate(text)
+	_, offset := date.Zone()
+	switch start := c.startOfDay(); {
+	case clock && f.time == timeOfDay:
+		return nil
+	case (dated || clock && half) && f.time != pointInTime:
+		return faultf(`if a length of time is meant, write it as one, such as "1 h"`,
+			"%s is a point in time, but the model does not declare one here; it is read as the time since the start",
+			quote(text))
+	case dated && offset != 0 && c.given && !c.zoned:
+		return faultf("add the offset to start", "%s has an offset, but start has none and is read as UTC", quote(text))
+	case clock && half && d < start:
+		return faultf("give the date, or an earlier start",
+			"%s is earlier in the day than the start, and is read as that time on the next day", quote(text))
+	case clock && !half && start > 0 && (f.time == pointInTime || d >= start):
+		return faultf(fmt.Sprintf("for a time of day add am or pm, or the date; otherwise write %q", d.String()),
+			"%s is read as %v after the start, not as a time of day", quote(text), d)
+	}
+	return f.measure.assumption(text)
+}
+
+// unusedStart warns of a start on which no value depends.
+func (l *loader) unusedStart() []Problem {
+	if !l.calendar.given || l.calendar.used {
+		return nil
+	}
+	help := "remove it"
+	for _, f := range l.fields {
+		if f.time == timeOfDay {
+			help += "; the model takes its time of day from " + join("params", f.name)
+		}
+	}
+	return []Problem{newWarning(l.place("start"), "start",
+		faultf(help, "not used, because no value is a date or a time with am or pm"))}
+}
+
+// latePoints names the points in time that a run with this end does not reach.
+func (l *loader) latePoints(end sim.Time) (warnings []Problem) {
+	late := func(f *field, v reflect.Value) bool {
+		return f.time == pointInTime && f.kind == durationField && sim.Time(v.Int()) >= end
+	}
+	warn := func(at place, path string, v reflect.Value, count int) {
+		f := faultf("make it earlier, or the run longer", "%v is not before the end of the run, %v", v, end)
+		if count > 1 {
+			f.text += fmt.Sprintf(" (and %d more like it)", count-1)
+		}
+		warnings = append(warnings, newWarning(at, path, f))
+	}
+	for _, f := range l.fields {
+		path, v := join("params", f.name), l.valueOf(f)
+		if l.whyUnused(f) != "" {
+			continue
+		}
+		if late(f, v) {
+			warn(l.place(path), path, v, 1)
+		}
+		for i := 0; f.elem != nil && i < v.Len(); i++ {
+			if late(f.elem, v.Index(i)) {
+				warn(l.place(path), fmt.Sprintf("%s[%d]", path, i), v.Index(i), 1)
+			}
+		}
+		for _, c := range f.columns {
+			var first, count int
+			for i := v.Len() - 1; i >= 0 && c.time == pointInTime; i-- {
+				if late(c, v.Index(i).Field(c.index)) {
+					first, count = i, count+1
+				}
+			}
+			if count > 0 {
+				at := l.rowPlace(&sim.ParamError{Path: path, Row: first + 1}, l.place(path))
+				warn(at, join(path, c.name), v.Index(first).Field(c.index), count)
+			}
+		}
+	}
+	return warnings
+}
