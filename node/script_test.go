@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"context"
-	"fmt"
 	"runtime"
 	"slices"
 	"testing"
@@ -248,5 +247,3 @@ func wander(c *sim.Context, speed float64) {
 	a, b := c.Rand().Uniform(-0.7, 0.7)*speed, c.Rand().Uniform(-0.7, 0.7)*speed
 	c.Publish(walk(c, a, b))
 }
-
-var _ = fmt.Sprint
