@@ -12,6 +12,7 @@ import (
 const layers = `
 usage limits watchdog hugepages prefetch textfile fp stored web internal/version internal/stopwatch
 stats picture k8s/image internal/asrun
+internal/inputs
 sim
 spatial design
 partition

@@ -299,14 +299,14 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 		if err != nil {
 			return nil, err
 		}
-		return s.Spec.Bundle, nil
+		return s.Spec.Bundle, s.CheckOutput(f.run.Out)
 	}
 	plan, err := session.Pack(cmd.Context(), f.run.Options)
 	if err != nil {
 		return nil, err
 	}
 	e.warn(plan.Warnings)
-	return plan.Bundle, plan.Check()
+	return plan.Bundle, cmp.Or(plan.Check(), plan.CheckDownload(f.run.Out))
 }
 
 // releaseName derives a valid Kubernetes name from the name of a scenario file.

@@ -91,7 +91,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 			return err
 		}
 		defer c.Close()
-		f.namespace = c.Namespace
+		f.namespace, f.run.Out = c.Namespace, out
 		r, err := e.release(cmd, f, args)
 		if err != nil {
 			return err

@@ -64,7 +64,10 @@ func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 	b.says(true, BadUsage, differs, "resume", "./a", "--data", "restored")
 	b.says(true, BadUsage, differs, "resume", "imported")
 	sameTree(t, "out", before)
-	b.says(false, Done, agrees, "resume", "imported", "--pace", "none", "--end", "12s")
+	b.says(false, Done, agrees, "resume", "imported", "--pace", "none", "--end", "12s", "--out", "noted")
+	if text := read2(t, "noted/summary.json"); !strings.Contains(text, agrees) {
+		t.Errorf("the summary has no note: %s", text)
+	}
 
 	succeeds(t, run...)
 	b.says(true, BadUsage, differs, run...)

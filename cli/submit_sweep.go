@@ -44,6 +44,9 @@ func (e *env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *runFl
 	if err != nil {
 		return nil, err
 	}
+	if err := s.CheckOutput(f.Out); err != nil {
+		return nil, err
+	}
 	return session.SubmitSweep(cmd.Context(), c, name, s, f.Options)
 }
 

@@ -96,8 +96,8 @@ func IsResult(name string) bool {
 // RemoveResults removes the result files that the summary in dir lists, so that the outputs of two
 // runs never mix. It keeps the scenario, which may be the one that is about to run.
 func RemoveResults(dir string) error {
-	for _, path := range slices.DeleteFunc(listedFiles(dir), func(path string) bool { return !IsResult(path) }) {
-		if err := os.Remove(filepath.Join(dir, filepath.Base(path))); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	for _, name := range EarlierResults(dir) {
+		if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return &record.DirError{Dir: dir, Err: err}
 		}
 	}

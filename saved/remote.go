@@ -75,6 +75,8 @@ type Brief struct {
 	After uint64
 	// Paused makes the job pause before its first event, until the view continues it.
 	Paused bool
+	// Note and Repeats are those of summary.Run.
+	Note, Repeats string
 }
 
 // Service lets other processes on this machine use a Writer.

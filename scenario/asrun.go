@@ -37,6 +37,7 @@ type AsRun struct {
 	options  Options
 	verbatim bool
 	files    map[string][]byte
+	shown    func(name string) string
 }
 
 // asRunInput describes an input file in the as_run section.
@@ -60,6 +61,7 @@ func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
 		return nil, nil, err
 	}
 	a := &AsRun{path: f.path, text: f.text, options: o, verbatim: isVerbatim(files), files: files.kept}
+	a.shown = f.files.shown
 	return s, a, nil
 }
 
@@ -70,6 +72,7 @@ func BundleAsRun(bundle []byte, o Options) (*AsRun, error) {
 		return nil, bundleProblem(err)
 	}
 	a := &AsRun{path: b.path, text: b.scenario, options: o, verbatim: isVerbatim(b), files: b.files}
+	a.shown = b.shown
 	return a, nil
 }
 

@@ -328,6 +328,7 @@ func (r *recording) summarise(out *node.Outcome) (*summary.Summary, error) {
 	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}
 	if p := r.parent; p != nil {
 		plan.Name, run.Dir, run.From = p.Name, p.Out, p.At
+		run.Note, run.Repeats = p.Note, p.Repeats
 	}
 	return plan.Summarize(run)
 }

@@ -61,7 +61,7 @@ func Prepare(ctx context.Context, name string, o Options) (s api.Submission, p *
 	o.warn(p)
 	source, err := scenario.CheckBundle(p.Bundle) // source is o.File, unless that is a bundle
 	s.Name, s.Bundle = cmp.Or(name, ScenarioName(source)), p.Bundle
-	return s, p, cmp.Or(err, p.Check())
+	return s, p, cmp.Or(err, p.Check(), p.CheckDownload(o.Out))
 }
 
 func submit(ctx context.Context, c *api.Client, s api.Submission, o Options) (*Job, error) {

@@ -85,6 +85,7 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	p := n.w.plan
 	p.Program = nil // free the program, since the nodes set the scenario up themselves
 	brief := saved.Brief{Name: p.Name, Out: n.w.out, Paused: n.w.Paused}
+	brief.Note, brief.Repeats = p.note, p.repeats
 	if p.Level >= record.Summary {
 		if brief.RecordIn, err = filepath.Abs(recordIn); err != nil {
 			return nil, err

@@ -38,6 +38,8 @@ type Plan struct {
 	asRun *scenario.AsRun
 	// sample is set by SpotCheck.
 	sample *spotcheck.Sample
+	// note and repeats are summary.Run.Note and Repeats.
+	note, repeats string
 }
 
 // Load sets up the scenario in o.File. It returns ErrNotStarted as soon as ctx is done.
@@ -216,5 +218,6 @@ func (p *Plan) removeAsRun(dir string) {
 // Summarize completes r from the plan, lets the model compute its results, and writes them.
 func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 	r.Scenario, r.Name, r.Level, r.ShowBalance = p.Scenario, p.Name, p.Level, p.Spec.Balance != ""
+	r.Note, r.Repeats = cmp.Or(r.Note, p.note), cmp.Or(r.Repeats, p.repeats)
 	return r.Write()
 }

@@ -42,6 +42,7 @@ func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bo
 			return "", usage.Wrap(&otherProgramError{err})
 		}
 	}
+	p.note = note
 	return note, p.setUpAgain(ctx, p.Spec)
 }
 

@@ -156,6 +156,10 @@ func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 		o.File, o.Set = filepath.Join(dir, asrun.Scenario), s.Set
 	}
 	refuse := func(why error) error {
+		if s.File == "" && o.isAsItRan() && !stored.Interrupted && errors.As(why, new(digestError)) {
+			return usage.Errorf("cannot show %s: %s; the scenario is as it ran, so the program probably "+
+				"differs: use the one named under as_run in that file", dir, why)
+		}
 		return usage.Errorf("cannot show %s: %s; specify the scenario as it was with --scenario FILE and its overrides with --set, "+
 			// Not %w, or only the scenario's problems would be printed.
 			"or view the run directory if it had --data", dir, why)
@@ -243,7 +247,7 @@ func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_
 		return nil, err
 	}
 	if digest := fmt.Sprintf("%016x", out.Digest); digest != stored.Digest {
-		return nil, fmt.Errorf("it has digest %s, but %s gives %s", stored.Digest, p.Name, digest)
+		return nil, digestError{fmt.Errorf("it has digest %s, but %s gives %s", stored.Digest, p.Name, digest)}
 	}
 	j, source := &viewJob{spec: p.Spec, run: endedRun(Progress{End: planned}, stored, nil)}, sourceOf(p, s.Models)
 	run := engineRun{j.run, e}

@@ -57,6 +57,7 @@ func (w *workspace) open(ctx context.Context) (err error) {
 	if w.plan, err = load(ctx, w.Options); err != nil {
 		return err
 	}
+	w.plan.repeats = w.repeatedDigest()
 	w.out = cmp.Or(w.Out, filepath.Join("out", ScenarioName(w.File)))
 	switch err := w.plan.Check(); {
 	case err != nil:
@@ -207,6 +208,9 @@ func (w *workspace) openWriter(ctx context.Context, needsArchive bool) (err erro
 
 // lockOutput checks that the run can write its output directory, and locks other runs out of it.
 func (w *workspace) lockOutput() (err error) {
+	if err := w.plan.checkOutput(w.out, w.File == ""); err != nil {
+		return err
+	}
 	// Do not truncate the profile yet: it may belong to a run that has the lock.
 	if w.Profile != "" {
 		f, err := os.OpenFile(w.Profile, os.O_CREATE|os.O_WRONLY, 0o666)

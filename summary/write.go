@@ -47,6 +47,10 @@ type Run struct {
 	From sim.Time
 	// ShowBalance adds the load balancing statistics to the summary.
 	ShowBalance bool
+	// Note is a warning from the spot check of a resumed run, if any.
+	Note string
+	// Repeats is the digest of the run that this one repeats, if any. Another digest is a warning.
+	Repeats string
 }
 
 // Write asks the model for its results and pictures, writes the remaining files of the output
@@ -77,6 +81,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Outputs: []string{}, Results: results, End: out.End, Planned: program.End,
 		Dropped: out.Dropped, Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, warnings),
 	}
+	s.Warnings = append(s.Warnings, r.programWarnings(s.Digest)...)
 	if r.ShowBalance {
 		s.Balance = newBalance(out.Balanced)
 	}

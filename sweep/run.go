@@ -87,6 +87,9 @@ func (s *Sweep) run(ctx context.Context, o Options, sources []*place) (_ *Summar
 	if o.Fresh && o.Part.Of > 0 {
 		return nil, usage.Errorf("--fresh would discard the rows of other parts too: remove %s/%s before starting them", o.Out, ledgerDir)
 	}
+	if err := s.checkOutput(o.Out, sources != nil); err != nil {
+		return nil, err
+	}
 	e := &execution{Sweep: s, Options: o, dir: o.Out, pool: s.NewPool(o.Workers, o.Regions), samples: map[string]*Row{}}
 	defer e.pool.Close()
 	if archive.IsURL(o.Out) {

@@ -50,7 +50,8 @@ func Seal(text []byte) []byte {
 	return fmt.Appendf(text[:len(text):len(text)], "%s%.16s\n", checksumKey, stored.Hash(text))
 }
 
-func isSealed(path string) bool {
+// IsSealed reports whether the file at path is a Scenario that has not been edited.
+func IsSealed(path string) bool {
 	f, err := os.Open(path)
 	if err != nil {
 		return false
@@ -75,7 +76,7 @@ func Check(dir string) error {
 	for _, name := range []string{Scenario, Inputs} {
 		path := filepath.Join(dir, name)
 		info, err := os.Lstat(path)
-		if err != nil || info.Mode().IsRegular() && (isSealed(path) || isInputs(path)) {
+		if err != nil || info.Mode().IsRegular() && (IsSealed(path) || isInputs(path)) {
 			continue
 		}
 		return usage.Errorf("%s was edited or is not from a run, and would be replaced: "+

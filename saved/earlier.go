@@ -1,0 +1,13 @@
+package saved
+
+import "path/filepath"
+
+// EarlierResults lists the names of the files that RemoveResults would remove from dir.
+func EarlierResults(dir string) (names []string) {
+	for _, path := range listedFiles(dir) {
+		if IsResult(path) {
+			names = append(names, filepath.Base(path))
+		}
+	}
+	return names
+}

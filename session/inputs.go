@@ -1,0 +1,57 @@
+package session
+
+import (
+	"os"
+	"path/filepath"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/inputs"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/summary"
+)
+
+// CheckDownload returns a usage error if downloading the run's results to dir, which may be "",
+// would replace or remove the scenario or one of its input files.
+func (p *Plan) CheckDownload(dir string) error {
+	if dir != "" && p.Level < record.Summary { // no new scenario takes the place of the old one
+		if err := (inputs.Set{Paths: []string{p.Name}}).Check(dir, asrun.Names(dir)); err != nil {
+			return err
+		}
+	}
+	return p.checkOutput(dir, false)
+}
+
+// checkOutput returns a usage error if recording into dir would replace or remove the scenario or
+// one of its input files. Those of a stored run are also recognized by their content.
+func (p *Plan) checkOutput(dir string, stored bool) (err error) {
+	entries, _ := os.ReadDir(dir) // locking the directory reports errors
+	if archive.IsURL(dir) || len(entries) == 0 {
+		return nil
+	}
+	asRun := p.asRun
+	if asRun == nil {
+		if asRun, err = scenario.BundleAsRun(p.Bundle, scenario.Options{}); err != nil {
+			return err
+		}
+	}
+	set := asRun.Inputs()
+	if set.Paths = append(set.Paths, p.Name); !stored {
+		set.Contents = nil
+	}
+	names := append(saved.EarlierResults(dir), record.Names(p.Program, p.RecordOptions(dir, false))...)
+	if p.Level >= record.Summary {
+		names = append(names, summary.File)
+	}
+	if p.Level >= record.Summary && p.Record.Report {
+		names = append(names, summary.Page)
+		for _, e := range entries { // the names of pictures are known only at the end
+			if p.Program.HasPictures() && filepath.Ext(e.Name()) == ".svg" {
+				names = append(names, e.Name())
+			}
+		}
+	}
+	return set.Check(dir, names)
+}

@@ -1,0 +1,27 @@
+package sweep
+
+import (
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
+)
+
+// CheckOutput returns a usage error if writing the results to out would replace or remove the
+// sweep's scenario or one of its input files.
+func (s *Sweep) CheckOutput(out string) error { return s.checkOutput(out, false) }
+
+// checkOutput also recognizes the input files by their content if the sweep was stored.
+func (s *Sweep) checkOutput(out string, stored bool) error {
+	if out == "" || archive.IsURL(out) {
+		return nil
+	}
+	a, err := scenario.BundleAsRun(s.Spec.Bundle, scenario.Options{})
+	if err != nil {
+		return err
+	}
+	set := a.Inputs()
+	if !stored {
+		set.Contents = nil
+	}
+	return set.Check(out, append(Files(), saved.EarlierResults(out)...))
+}
