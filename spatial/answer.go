@@ -5,28 +5,28 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// answer is room for what queries return.
+// answer holds the buffers for query results.
 type answer struct {
 	seen []sim.Seen
-	// motions are what has been pointed to since Release.
+	// motions holds the motions that results have pointed to since the last Release.
 	motions []sim.Motion
-	// batch is there on the earth, if the processor gains by it.
+	// batch is set only on the earth, and only if the processor has fast trigonometry.
 	batch *batch
 }
 
-// Release lets the scene use the motions of its answers again.
+// Release lets the scene reuse the memory of the motions that earlier results point to.
 func (sc *Scene) Release() { sc.answer.motions = sc.answer.motions[:0] }
 
 func (r *record) is(kinds sim.KindSet) bool { return kinds>>(r.kind&63)&1 != 0 }
 
-// decide returns those of some entities that a query finds within a radius, with the bits of Space.Position and
-// Space.Distance.
+// decide returns the entities among handles that match q and lie within radius. Positions and
+// distances are bit-identical to those of Space.Position and Space.Distance.
 func (sc *Scene) decide(q *Query, radius float64, handles []Handle) []sim.Seen {
 	a, n := &sc.answer, len(handles)
 	if n > len(a.seen) {
 		a.seen = make([]sim.Seen, n+n/4)
 	}
-	if n > cap(a.motions)-len(a.motions) { // earlier answers keep theirs
+	if n > cap(a.motions)-len(a.motions) { // earlier results keep the old array
 		a.motions = make([]sim.Motion, 0, max(n+n/4, min(2*cap(a.motions), 1<<14)))
 	}
 	var centre sim.Vec
@@ -53,7 +53,7 @@ func (sc *Scene) decide(q *Query, radius float64, handles []Handle) []sim.Seen {
 	return a.seen[:n]
 }
 
-// decideOne is decide for one entity in any space. It returns 1 if it is found.
+// decideOne is decide for one entity in any space. It returns 1 if the entity matches, else 0.
 func (sc *Scene) decideOne(q *Query, centre sim.Vec, radius float64, h Handle, s *sim.Seen, m *sim.Motion) (found int) {
 	r := sc.at(h)
 	if !r.is(q.Kinds) {
@@ -68,8 +68,9 @@ func (sc *Scene) decideOne(q *Query, centre sim.Vec, radius float64, h Handle, s
 	return 1
 }
 
-// decidePlain is decide on two axes, up to the first entity that has a third coordinate. It returns how many
-// it has looked at, and found. Its loops are short, so that the processor works on several entities at once.
+// decidePlain is decide in two dimensions. It stops at the first entity that has a third coordinate
+// or a non-canonical start, and returns the numbers of entities examined and found. Its loops are
+// short, so that the processor works on several entities at once.
 func (sc *Scene) decidePlain(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
 	seen, motions = seen[:len(handles)], motions[:len(handles)]
 	now, kinds, n := q.Now, q.Kinds, 0
@@ -102,7 +103,8 @@ func (sc *Scene) decidePlain(q *Query, centre sim.Vec, radius float64, handles [
 		}
 		s.Position = sim.Vec{X: x, Y: y}
 	}
-	// What is within the radius as on a plane has crossed no seam, if the centre is farther than that from all of them.
+	// If the centre is farther than the radius from every seam, an entity whose planar distance is
+	// within the radius has crossed no seam.
 	b, room := &sc.space.within, fp.Unfused(radius*(1+double))+smallest
 	plain := centre.X-b.Min.X > room && b.Max.X-centre.X > room && centre.Y-b.Min.Y > room && b.Max.Y-centre.Y > room
 	for i := 0; plain && i < n; i++ {
@@ -121,7 +123,7 @@ func (sc *Scene) decidePlain(q *Query, centre sim.Vec, radius float64, handles [
 	return done, keepWithin(seen, radius)
 }
 
-// keepWithin moves those within a radius to the front and returns how many they are.
+// keepWithin moves the entities within radius to the front of seen and returns their number.
 func keepWithin(seen []sim.Seen, radius float64) (n int) {
 	for i := range seen {
 		if seen[i].Distance <= radius {

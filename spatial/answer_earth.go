@@ -7,36 +7,38 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Space.Position and Space.Distance on the earth take seven functions of trigonometry for each entity. Here each step is
-// taken for a batch of entities at once, with the same operations in the same order.
+// On the earth, Space.Position and Space.Distance call seven trigonometric functions per entity.
+// This file performs each step for a whole batch of entities, with the same operations in the same
+// order.
 
 const (
 	batchSize = 32
-	// smallSine is up to where fp.Asin is the arc tangent of sine over cosine.
+	// smallSine is the largest sine for which fp.Asin computes the arc tangent of sine over cosine.
 	smallSine = 0.7
 )
 
-// batch holds the arguments and results of a step: up to three for each entity, and one more.
+// batch holds the arguments and results of a step: up to three per entity, and one for the centre.
 type batch struct {
 	a, b, c [4 * batchSize]float64
 	// moved says which entities have left the longitude and latitude where they started.
 	moved [batchSize]bool
 }
 
-// pad returns n rounded up to whole vectors, and fills those with harmless arguments.
+// pad rounds n up to a whole number of vectors and fills the padding with harmless arguments.
 func (b *batch) pad(n int) int {
 	*(*[quad]float64)(b.a[n:]) = [quad]float64{1, 1, 1, 1}
 	*(*[quad]float64)(b.b[n:]) = [quad]float64{1, 1, 1, 1}
 	return (n + quad - 1) / quad * quad
 }
 
-// sincos sets b and c to the sines and cosines of the first n of a.
+// sincos sets b.b and b.c to the sines and cosines of the first n values of b.a.
 func (b *batch) sincos(n int) { sincosAll(b.a[:b.pad(n)], b.b[:], b.c[:]) }
 
-// atan2 sets c to the angles of the first n of a over b.
+// atan2 sets b.c[i] to atan2(b.a[i], b.b[i]) for the first n values.
 func (b *batch) atan2(n int) { atan2All(b.a[:b.pad(n)], b.b[:], b.c[:]) }
 
-// decideEarth is decide for a batch at the beginning of handles. It returns how many it has looked at, and found.
+// decideEarth is decide for one batch from the start of handles. It returns the numbers of entities
+// examined and found.
 func (sc *Scene) decideEarth(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
 	b := sc.answer.batch
 	var circles [batchSize]*greatCircle
@@ -65,7 +67,8 @@ func (sc *Scene) decideEarth(q *Query, centre sim.Vec, radius float64, handles [
 	return done, keepWithin(seen[:n], radius)
 }
 
-// positions moves entities along their great circles by the angles in a, as vec3.along and lonLat do.
+// positions moves entities along their great circles by the angles in a, as vec3.along and lonLat
+// do.
 func (b *batch) positions(circles []*greatCircle, seen []sim.Seen) {
 	n := len(circles)
 	b.sincos(n)
@@ -84,7 +87,7 @@ func (b *batch) positions(circles []*greatCircle, seen []sim.Seen) {
 	}
 }
 
-// distances measures as earthDistance does.
+// distances sets each entity's distance from centre, as earthDistance computes it.
 func (b *batch) distances(centre sim.Vec, seen []sim.Seen) {
 	n := len(seen)
 	for i := range seen {

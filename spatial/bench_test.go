@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// BenchmarkCellsAgainstTree is a scene as it chooses against one that keeps all in its R-tree, in turn.
+// BenchmarkCellsAgainstTree is a scene as it chooses against one that keeps all in its R-tree, in
+// turn.
 //
 //	go test ./spatial -run XXX -bench CellsAgainstTree -benchtime 20x
 func BenchmarkCellsAgainstTree(b *testing.B) {

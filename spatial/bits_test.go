@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The digests are those of default builds of release 9c528e1. On arm64,
-// inlining decides which of two products is fused, so that even moving code can change the last bit.
+// The digests are those of default builds of release 9c528e1. On arm64, inlining decides which of
+// two products is fused, so that even moving code can change the last bit.
 func TestGeometryStays(t *testing.T) {
 	r, h := sim.NewRand(1, 1), uint64(0)
 	point := func() sim.Vec { return sim.Vec{X: r.Uniform(-180, 180), Y: r.Uniform(-89, 89), Z: r.Uniform(0, 100)} }

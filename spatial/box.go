@@ -7,9 +7,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// span is the part of one axis that a box covers. On a circle it is in canonical coordinates and may
-// run over the seam; comparisons need no arithmetic then, so neighbouring boxes share no point and
-// leave none out.
+// span is the part of one axis that a box covers. On a circle it is in canonical coordinates and
+// may run over the seam; comparisons need no arithmetic then, so neighbouring boxes share no point
+// and leave none out.
 type span struct {
 	kind   spanKind
 	lo, hi float64
@@ -24,8 +24,8 @@ const (
 	full              // the whole circle
 )
 
-// span returns what a box with these sides covers of the axis. A circle is covered from lo upwards to
-// hi; a width of a period or more is all of it.
+// span returns what a box with these sides covers of the axis. A circle is covered from lo upwards
+// to hi; a width of a period or more is all of it.
 func (a *axis) span(lo, hi float64, reversed bool) span {
 	if !a.periodic {
 		if lo < hi {
@@ -47,7 +47,7 @@ func (a *axis) span(lo, hi float64, reversed bool) span {
 	case !(width > 0):
 		return span{}
 	case inside && (lo > a.lo || hi < a.hi):
-		return span{between, lo, hi} // however small the rest, it is not the whole circle
+		return span{between, lo, hi} // The remainder may be tiny, but this is not the whole circle.
 	case width >= a.period:
 		return span{full, a.lo, a.hi}
 	}
@@ -98,9 +98,10 @@ func holdsLatitude(b *sim.Box, y float64) bool {
 	return b.Min.Y <= y && (y < b.Max.Y || b.Max.Y >= 90 && y <= 90)
 }
 
-// Contains tells whether p is in b, which is half-open in every used axis. Sides may be infinite. On
-// a torus a box may run over the seam (Max beyond the period); on the earth it may cross the
-// antimeridian (Min.X > Max.X), and one that ends at latitude 90 includes the pole. Altitude counts.
+// Contains checks whether p is in b, which is half-open in every used axis. Sides may be infinite.
+// On a torus a box may run over the seam (Max beyond the period); on the earth it may cross the
+// antimeridian (Min.X > Max.X), and one that ends at latitude 90 includes the pole. Altitude
+// counts.
 func (s *Space) Contains(b sim.Box, p sim.Vec) bool {
 	p = s.Wrap(p)
 	switch s.spec.Kind {
@@ -118,7 +119,7 @@ func (s *Space) Contains(b sim.Box, p sim.Vec) bool {
 	return true
 }
 
-// overGround tells whether a canonical position of the earth is in b but for its altitude.
+// overGround reports whether a canonical position on the earth is in b, ignoring altitude.
 func (s *Space) overGround(b *sim.Box, p sim.Vec) bool {
 	return holdsLatitude(b, p.Y) && s.span(b, 0).contains(p.X)
 }
@@ -188,12 +189,12 @@ func (a *axis) toSpan(x float64, sp span) float64 {
 	return min(a.apart(x, sp.lo), a.apart(x, sp.hi))
 }
 
-// shy takes the rounding of a way over the seam off a distance.
+// shy reduces a distance across the seam by its possible rounding error.
 func (a *axis) shy(d float64) float64 {
 	return max(d-fp.Unfused(4e-16*(math.Abs(a.lo)+math.Abs(a.hi))), 0)
 }
 
-// betweenSpans returns the least way between two spans that are not empty.
+// betweenSpans returns the shortest distance between two non-empty spans.
 func (a *axis) betweenSpans(s, t span) float64 {
 	if s.kind > t.kind {
 		s, t = t, s
@@ -211,8 +212,8 @@ func (a *axis) betweenSpans(s, t span) float64 {
 	return min(a.apart(s.hi, t.lo), a.apart(t.hi, s.lo))
 }
 
-// Gap returns a lower bound of the distance between any point of a and any point of b in metres: 0 if
-// they touch, infinite if one is empty.
+// Gap returns a lower bound of the distance between any point of a and any point of b in metres: 0
+// if they touch, infinite if one is empty.
 func (s *Space) Gap(a, b sim.Box) float64 {
 	var d [3]float64
 	for i := range s.spec.Dims {
@@ -233,7 +234,8 @@ func (s *Space) Gap(a, b sim.Box) float64 {
 
 // earthBoxDistance returns a lower bound of the distance from latitude lat to the latitudes lo..hi
 // of meridians at least dlon degrees away. The nearest point of a box that does not span the
-// longitude lies on the nearer of its two meridians, at a corner or where the great circle meets it at a right angle.
+// longitude lies on the nearer of its two meridians, at a corner or where the great circle meets it
+// at a right angle.
 func earthBoxDistance(lat, dlon, lo, hi float64) float64 {
 	if dlon == 0 {
 		return cautious(max(lo-lat, lat-hi, 0) * degree * EarthRadius)
@@ -251,9 +253,9 @@ func toMeridian(lat, dlon, lo, hi float64) float64 {
 	return d
 }
 
-// earthGap is the distance of two boxes whose longitudes are dlon degrees apart. On two meridian arcs the
-// closest pair has an end of one of them (cos d = (1+c)/2 cos(u-v) - (1-c)/2 cos(u+v) for latitudes
-// u, v and c = cos dlon has no maximum inside).
+// earthGap is the distance of two boxes whose longitudes are dlon degrees apart. On two meridian
+// arcs the closest pair has an end of one of them (cos d = (1+c)/2 cos(u-v) - (1-c)/2 cos(u+v) for
+// latitudes u, v and c = cos dlon has no maximum inside).
 func earthGap(a, b *sim.Box, dlon float64) float64 {
 	alo, ahi, okA := latitudes(a)
 	blo, bhi, okB := latitudes(b)
@@ -271,8 +273,9 @@ func earthGap(a, b *sim.Box, dlon float64) float64 {
 func cautious(d float64) float64 { return max(fp.Unfused(d*(1-1e-12))-1e-6, 0) }
 
 // Pieces appends to out the parts of b that do not run over a seam, in canonical coordinates, and
-// returns it: one on a plane, up to two for each periodic axis elsewhere. A side of width 0 is kept, an
-// empty one becomes +Inf to -Inf. On the earth a box that reaches over a pole covers every longitude.
+// returns it: one on a plane, up to two for each periodic axis elsewhere. A side of width 0 is
+// kept, an empty one becomes +Inf to -Inf. On the earth a box that reaches over a pole covers every
+// longitude.
 func (s *Space) Pieces(b sim.Box, out []sim.Box) []sim.Box {
 	if s.spec.Kind == sim.Earth {
 		if b.Min.Y < -90 || b.Max.Y > 90 {
@@ -290,7 +293,7 @@ func (s *Space) Pieces(b sim.Box, out []sim.Box) []sim.Box {
 	return out
 }
 
-// cutAtSeam cuts the boxes of out from first on at the seam of a periodic axis.
+// cutAtSeam splits the boxes in out[first:] at the seam of periodic axis i.
 func (s *Space) cutAtSeam(out []sim.Box, first, i int) []sim.Box {
 	a := &s.axes[i]
 	for j, n := first, len(out); j < n; j++ {

@@ -8,16 +8,16 @@ import (
 	"github.com/tidwall/rtree"
 )
 
-// boxes hold the entities that do not suit the cells, in an R-tree (A. Guttman, "R-trees: a dynamic index structure for
-// spatial searching", 1984). Each stands there with an area of the chart that it stays in until some time ahead, and is moved
-// only when that time has come.
+// boxes holds the entities that do not suit the cells in an R-tree (A. Guttman, "R-trees: a dynamic
+// index structure for spatial searching", 1984). Each entity is stored with a chart area that
+// contains it until an expiry time, and is reinserted only when that time has passed.
 type boxes struct {
 	tree rtree.RTreeG[uint32]
 	list []boxed
 	free []uint32
-	// due is a heap of the places in list by until.
+	// due is a heap of indexes into list, ordered by until.
 	due []uint32
-	// searches counts them.
+	// searches is the number of searches so far.
 	searches uint64
 }
 
@@ -25,13 +25,13 @@ type boxes struct {
 type boxed struct {
 	min, max [2]float64
 	until    sim.Time
-	search   uint64 // the last one that came across it
+	search   uint64 // the number of the last search that found the entity
 	handle   Handle
-	rank     int32 // where it stands in due
+	rank     int32 // the entity's index in boxes.due
 }
 
-// corners returns an area as the tree takes it. What lies farther out than sizes can be compared is taken to lie there, which
-// keeps every overlap; what is no number is everywhere.
+// corners converts an area to the tree's form. It clamps coordinates that are too large for sizes
+// to be compared, which preserves every overlap. A side that is NaN becomes unbounded.
 func (a area) corners() (lo, hi [2]float64) {
 	const farthest = 1e100
 	for i, side := range [2]interval{a.x, a.y} {
@@ -46,7 +46,8 @@ func (a area) corners() (lo, hi [2]float64) {
 	return lo, hi
 }
 
-// sweep returns an area that holds an entity for a way of about two typical radii, and until when.
+// sweep returns an area that contains an entity while it travels about two typical query radii, and
+// the time until which the area is valid.
 func (sc *Scene) sweep(h Handle) (area, sim.Time) {
 	var c course
 	r := sc.at(h)
@@ -77,7 +78,8 @@ func (sc *Scene) enterBox(h Handle) {
 	sc.at(h).spot = inBoxes | spot(place)
 }
 
-// stayInBox brings the time until which a box holds up to date with its entity's motion; false if that is outside.
+// stayInBox updates the expiry time of a box after its entity's motion has changed. It returns
+// false if the entity is outside the box.
 func (sc *Scene) stayInBox(place uint32) bool {
 	var c course
 	e := &sc.boxes.list[place]
@@ -91,7 +93,7 @@ func (sc *Scene) stayInBox(place uint32) bool {
 	return true
 }
 
-// renewBoxes gives the entities whose time has come their next boxes.
+// renewBoxes replaces the boxes that have expired.
 func (sc *Scene) renewBoxes() {
 	b := &sc.boxes
 	for b.list[b.due[0]].until < sc.now {
@@ -113,7 +115,7 @@ func (b *boxes) remove(place uint32) {
 // reset empties the tree.
 func (b *boxes) reset() { *b = boxes{} }
 
-// search calls found once for each entity whose box meets an area or its images on the circles.
+// search calls found once for each entity whose box overlaps a or one of its periodic images.
 func (b *boxes) search(c *chart, a area, found func(Handle)) {
 	b.searches++
 	visit := func(_, _ [2]float64, place uint32) bool {
@@ -134,7 +136,8 @@ func (b *boxes) search(c *chart, a area, found func(Handle)) {
 	}
 }
 
-// radiusInBoxes returns about how far a query has to look to find k entities in the boxes, if it crosses no seam.
+// radiusInBoxes estimates the radius that a query needs to find k entities in the boxes. It ignores
+// seams.
 func (sc *Scene) radiusInBoxes(q *Query, k int) (radius float64) {
 	b, centre := &sc.boxes, sc.centre(q)
 	b.tree.Nearby(func(lo, hi [2]float64, place uint32, entity bool) float64 {
@@ -155,7 +158,8 @@ func (sc *Scene) radiusInBoxes(q *Query, k int) (radius float64) {
 	return radius
 }
 
-// images appends the interval, moved by whole periods, wherever it meets another; that one itself if they would be many.
+// images appends each shift of i by whole periods that overlaps within. If there would be too many,
+// it appends within itself.
 func (i interval) images(period float64, within interval, out []interval) []interval {
 	if math.IsInf(period, 1) {
 		return append(out, i)

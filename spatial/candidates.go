@@ -8,14 +8,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// candidates are the entities that a query looks at closely: all that are within its radius, and a few more.
+// candidates holds the entities that a query tests exactly: all within its radius, and a few more.
 type candidates struct {
 	handles []Handle
-	// squares are their squared distances on the chart. A distance may be wrong by blur.
+	// squares holds the candidates' squared chart distances. A distance may be off by up to blur.
 	squares []float32
 	blur    float64
 
-	// Room for sorting.
+	// The remaining fields are scratch space for sorting.
 	order  []Handle
 	keys   []uint64
 	counts []uint32
@@ -32,18 +32,19 @@ func (c *candidates) add(h Handle, squared float64) {
 	c.handles, c.squares = append(c.handles, h), append(c.squares, float32(squared))
 }
 
-// probe is where candidates are looked for on the chart: in a ball, and of that in an area.
+// probe is the part of the chart to search for candidates: the intersection of a ball and an area.
 type probe struct {
 	centre vec3
 	radius float64
-	// halfX and halfY are how far from the centre along each axis.
+	// halfX and halfY are the largest distances from the centre along each axis.
 	halfX, halfY float64
 	area         area
-	// deep says that the third axis counts.
+	// deep is set if distances include the third axis.
 	deep bool
 }
 
-// propose makes the candidates for a radius. If there is a box, those outside it may be missing, and squares mean nothing.
+// propose collects the candidates within radius. If box is not nil, entities outside it may be
+// omitted, and the candidates' squares are meaningless.
 func (sc *Scene) propose(q *Query, radius float64, box *sim.Box) {
 	c := &sc.candidates
 	c.handles, c.squares = c.handles[:0], c.squares[:0]
@@ -71,7 +72,8 @@ func (sc *Scene) propose(q *Query, radius float64, box *sim.Box) {
 	}
 }
 
-// centre returns the point of a query. It holds until advance, which may turn the chart.
+// centre returns the chart point of a query's centre. The point is valid until the next advance,
+// which may rotate the chart.
 func (sc *Scene) centre(q *Query) vec3 {
 	if q.FromSelf {
 		return sc.point(q.Self, sc.at(q.Self), q.Now)
@@ -79,7 +81,8 @@ func (sc *Scene) centre(q *Query) vec3 {
 	return sc.chart.point(sc.space.Wrap(q.Center))
 }
 
-// roughCentre is centre, and how far it may be off. On the earth the cells tell it without trigonometry.
+// roughCentre approximates centre and returns a bound on the error. On the earth it reads the point
+// from the cells where it can, which avoids trigonometry.
 func (sc *Scene) roughCentre(q *Query, radius float64) (centre vec3, off float64) {
 	if !q.FromSelf || !sc.chart.earth || sc.at(q.Self).spot.holder() != inCells {
 		return sc.centre(q), 0
@@ -96,20 +99,22 @@ func (sc *Scene) roughCentre(q *Query, radius float64) (centre vec3, off float64
 	return vec3{float64(b.x[i] + b.vx[i]*t), float64(b.y[i] + b.vy[i]*t), float64(d.z[i] + d.vz[i]*t)}.plus(sc.chart.middle), off
 }
 
-// aim makes p a ball, with room for rounding.
+// aim sets p to a ball, enlarged to allow for rounding.
 func (sc *Scene) aim(p *probe, centre vec3, radius float64) {
 	p.centre, p.deep = centre, sc.chart.deep
 	p.radius = radius + double*(radius+sc.chart.size+centre.sum()) + smallest
 	p.area, p.halfX, p.halfY = around(centre, p.radius), p.radius, p.radius
 }
 
-// aimAtBox advances the scene and makes p hold what is both in a box and within the radius of a query; false if nothing is.
+// aimAtBox advances the scene and sets p to cover the intersection of box and the query's radius.
+// It returns false if the box is empty.
 func (sc *Scene) aimAtBox(p *probe, q *Query, box *sim.Box) bool {
 	a := sc.space.sides(box)
 	if !(a.x.lo <= a.x.hi && a.y.lo <= a.y.hi) {
 		return false
 	}
-	if sc.chart.earth { // every point is reached along the parallel of the middle and then along a meridian
+	// Any point can be reached along the middle's parallel and then along a meridian.
+	if sc.chart.earth {
 		middle := a.middle()
 		radius := (a.x.length()*cosLatitude(middle.Y) + a.y.length()) / 2 * degree * EarthRadius
 		sc.advance(q.Now, min(radius, q.Radius))
@@ -149,7 +154,7 @@ func (sc *Scene) proposeAll(q *Query) {
 	sc.candidates.blur = math.Inf(1)
 }
 
-// proposeCells proposes the entities of the cells that a probe may hold.
+// proposeCells adds the entities in the cells that may lie within p to the candidates.
 func (sc *Scene) proposeCells(q *Query, p *probe) {
 	g, c, ch := &sc.cells, &sc.candidates, &sc.chart
 	drift := g.drift(q.Now)
@@ -184,7 +189,7 @@ func (sc *Scene) proposeCells(q *Query, p *probe) {
 	c.handles, c.squares = c.handles[:n], c.squares[:n]
 }
 
-// proposeBoxes does the same for the boxes.
+// proposeBoxes adds the entities in the tree that may lie within p to the candidates.
 func (sc *Scene) proposeBoxes(q *Query, p *probe) {
 	looks := 1
 	sc.boxes.search(&sc.chart, p.area, func(h Handle) {
@@ -197,14 +202,15 @@ func (sc *Scene) proposeBoxes(q *Query, p *probe) {
 			sc.candidates.add(h, squared)
 		}
 	})
-	late := max(0, sc.boxes.Len()-sc.tuning.boxed) // they may have found no room in the cells
+	// Entities boxed since the last rebuild may have found no room in the cells.
+	late := max(0, sc.boxes.Len()-sc.tuning.boxed)
 	if sc.cells.closed() {
 		late = 0
 	}
 	sc.tuning.spend(float64(searchCost*looks), float64(late)/float64(sc.boxes.Len()))
 }
 
-// bound returns the greatest square that a candidate within a radius may have.
+// bound returns the largest squared distance that a candidate within radius can have.
 func (c *candidates) bound(radius float64) float32 {
 	return float32((radius + c.blur) * (radius + c.blur))
 }
@@ -240,7 +246,7 @@ func (c *candidates) narrow(radius float64) (dropped int) {
 	return dropped
 }
 
-// sorted returns the candidates in about the order of their squares.
+// sorted returns the candidates, ordered approximately by squared distance.
 func (c *candidates) sorted() []Handle {
 	n := len(c.handles)
 	if n < 2 {
@@ -253,8 +259,8 @@ func (c *candidates) sorted() []Handle {
 	return c.order
 }
 
-// sortByBuckets fills order. Squared distances of entities that are spread over a surface are spread evenly, so that one
-// counting pass leaves little to do.
+// sortByBuckets fills c.order. The squared distances of entities spread over a surface are
+// uniformly distributed, so one counting pass leaves them nearly sorted.
 func (c *candidates) sortByBuckets() {
 	n := len(c.handles)
 	c.keys, c.counts = slices.Grow(c.keys[:0], n)[:n], slices.Grow(c.counts[:0], n+1)[:n+1]

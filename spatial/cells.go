@@ -7,27 +7,32 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// cells hold entities in a grid on the chart. An entity stays in its cell while it moves: it may be outside by the drift,
-// which queries look farther, until the cells are built anew (rebuild.go).
+// cells holds entities in a grid on the chart. A moving entity keeps its cell until the grid is
+// rebuilt (rebuild.go). It may therefore be outside the cell by up to the drift, and queries widen
+// their search by that distance.
 //
-// Each cell has a stretch of places, and the cells of a row stand side by side. Some places are vacant, for those to come.
+// Each cell has a contiguous range of places, one per entity, and the cells of a row are adjacent
+// in memory. Some places are left vacant for new entities.
 type cells struct {
 	columns, rows ruler
-	// start is where the places of each cell begin, and of the one after the last; cellOf is the cell of each place.
+	// start holds the first place of each cell, followed by the end of the last cell. cellOf holds
+	// the cell of each place.
 	start, cellOf []uint32
-	// blocks hold the places, depths their third axis if the chart has one.
+	// blocks holds the places, and depths their third axis if the chart has one.
 	blocks []block
 	depths []depth
 
 	built sim.Time
-	// limit is the speed up to which entities are taken; speed and bulk are the greatest of the courses of those that were.
+	// limit is the highest speed that the cells accept. speed and bulk are the maxima over the
+	// courses of the entities accepted since the last rebuild.
 	limit, speed, bulk float64
 
 	covered []stretch
 }
 
-// ruler tells cells along one axis. It begins anew after mask+1 of them, a power of two, so that it needs no bounds: cells
-// that far apart share their places, which costs a look and changes nothing.
+// ruler maps a coordinate to a cell index along one axis. The index wraps after mask+1 cells, a
+// power of two, so the grid needs no bounds. Cells that far apart share their places, which costs
+// extra tests but does not change results.
 type ruler struct {
 	perMetre float64
 	mask     uint32
@@ -35,7 +40,7 @@ type ruler struct {
 
 func (l *ruler) cell(x float64) uint32 { return uint32(int64(math.Floor(x*l.perMetre))) & l.mask }
 
-// cover returns the first cell of an interval and how many it meets, none of them twice.
+// cover returns the first cell that an interval overlaps and the number of distinct such cells.
 func (l *ruler) cover(i interval) (first, n uint32) {
 	lo := math.Floor(i.lo * l.perMetre)
 	if more := i.hi*l.perMetre - lo; more >= 0 && more < float64(l.mask) {
@@ -53,16 +58,17 @@ func (l *ruler) near(cell uint32, x, d float64) bool {
 // cell returns the cell of a point.
 func (g *cells) cell(p vec3) uint32 { return g.rows.cell(p.y)*(g.columns.mask+1) + g.columns.cell(p.x) }
 
-// age returns the seconds from when the cells were built to t, which is no earlier.
+// age returns the seconds from the last rebuild to t, which must not be earlier.
 func (g *cells) age(t sim.Time) float64 { return float64(t-g.built) * (1 / float64(sim.Second)) }
 
 // drift returns how far an entity may be outside its cell at time t.
 func (g *cells) drift(t sim.Time) float64 { return g.speed * g.age(t) }
 
-// stretch is the places from one up to another.
+// stretch is the half-open range of places [from, to).
 type stretch struct{ from, to uint32 }
 
-// cover returns the places of the cells within a margin of an area; valid until the next call.
+// cover returns the places of the cells within margin of a. The result is valid until the next
+// call.
 func (g *cells) cover(a area, margin float64) []stretch {
 	column, columns := g.columns.cover(a.x.wider(margin))
 	row, rows := g.rows.cover(a.y.wider(margin))
@@ -87,10 +93,10 @@ func (g *cells) prefetch(s stretch) {
 	}
 }
 
-// closed reports whether the cells take nobody.
+// closed reports whether the cells accept no entities.
 func (g *cells) closed() bool { return g.limit < 0 }
 
-// handle returns who is in a place, 0 if it is vacant.
+// handle returns the entity in a place, or 0 if the place is vacant.
 func (g *cells) handle(place uint32) Handle { return g.blocks[place/lanes].handle[place%lanes] }
 
 func (g *cells) vacate(place uint32) { g.blocks[place/lanes].handle[place%lanes] = 0 }
@@ -120,7 +126,8 @@ func (sc *Scene) write(place uint32, h Handle, r *record, c *course) {
 	r.spot = inCells | spot(place)
 }
 
-// stayInCell brings the place of an entity up to date with its motion; false if it must leave it.
+// stayInCell updates an entity's place after its motion has changed. It returns false if the entity
+// must leave the cell.
 func (sc *Scene) stayInCell(h Handle, r *record) bool {
 	var c course
 	sc.course(h, r, &c)
@@ -133,14 +140,16 @@ func (sc *Scene) stayInCell(h Handle, r *record) bool {
 	return true
 }
 
-// enterCell puts an entity into the cell that it is in; false if it does not suit or there is no room.
+// enterCell inserts an entity into the cell that contains it. It returns false if the entity does
+// not suit the cells or there is no room.
 func (sc *Scene) enterCell(h Handle) bool {
 	var c course
 	g, r := &sc.cells, sc.at(h)
 	if sc.course(h, r, &c); !sc.suitsCells(r, &c) {
 		return false
 	}
-	const mostPlaces, mostCells = 256, 1024 // between the cell and the vacant place that it gets
+	// These limit the search from the cell to a vacant place.
+	const mostPlaces, mostCells = 256, 1024
 	cell := g.cell(c.point)
 	end := min(g.start[cell]+mostPlaces, uint32(len(g.cellOf)))
 	for place := g.start[cell]; place < end && g.cellOf[place]-cell < mostCells; place++ {
@@ -152,7 +161,8 @@ func (sc *Scene) enterCell(h Handle) bool {
 	return false
 }
 
-// passBack hands a vacant place on from cell to cell until an earlier one has it, and returns where it is then.
+// passBack moves a vacant place backwards, one cell at a time, until it belongs to cell to. It
+// returns the new index of the vacant place.
 func (sc *Scene) passBack(vacant, to uint32) uint32 {
 	g := &sc.cells
 	for cell := g.cellOf[vacant]; cell > to; cell-- {

@@ -7,34 +7,37 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// chart gives every space three straight axes, in metres, on which no two points are farther apart than in the space. Cells
-// and boxes divide the first two.
+// chart maps a space to three Cartesian axes, in metres, on which no two points are farther apart
+// than in the space. Cells and boxes index the first two axes.
 //
-// A plane or torus is its own chart. The earth is a ball seen from above the middle of the entities: distances are chords,
-// and neither poles nor the antimeridian are anything special.
+// A plane or torus is its own chart. The earth is a sphere seen from above the middle of the
+// entities: distances are chords, and neither the poles nor the antimeridian are special cases.
 type chart struct {
 	earth bool
 	// deep says that the third axis is used.
 	deep bool
 	// east, north and up are the axes on the earth, each an earth radius long.
 	east, north, up vec3
-	// middle is where single precision counts from: amid the entities.
+	// middle is the origin of single-precision coordinates. It lies among the entities.
 	middle vec3
 	// period is infinite for an axis that is a line.
 	period [3]float64
-	// size is no less than the coordinates within the bounds; turn is the sum of the periods.
+	// size is an upper bound on coordinates within the space's bounds. turn is the sum of the
+	// periods.
 	size, turn float64
-	// leash is how far entities may drift in the cells: a quarter of a period, and a way on which the earth is nearly flat.
+	// leash is the largest drift allowed in the cells: at most a quarter of a period, and a
+	// distance over which the earth is nearly flat.
 	leash float64
-	// bend times the square of a way is how far a straight line leaves the space.
+	// bend times the square of a distance is how far a straight line of that length departs from
+	// the space's surface.
 	bend float64
 	// far bounds the coordinates and speeds in cells.
 	far float64
 }
 
 const (
-	// single and double bound what rounding does to a coordinate in each precision, as a share of the numbers that it is
-	// computed from: some ten and fifty times a single rounding.
+	// single and double bound the rounding error of a coordinate in each precision, relative to the
+	// numbers that it is computed from. They are about ten and fifty times one rounding.
 	single = 1e-6
 	double = 1e-14
 	// largest and smallest are lengths whose squares single precision can still hold.
@@ -61,7 +64,7 @@ func newChart(s *Space) chart {
 	return c
 }
 
-// face turns the chart of the earth so that a direction is up.
+// face rotates the chart of the earth so that direction points up.
 func (c *chart) face(direction vec3) {
 	up, east, north := frame(lonLat(direction))
 	c.east, c.north, c.up = east.times(EarthRadius), north.times(EarthRadius), up.times(EarthRadius)
@@ -94,7 +97,7 @@ func (c *chart) squared(a, b vec3) (sum float64) {
 	return sum
 }
 
-// metres returns the distance in the space of two points that are d apart.
+// metres converts a chart distance to a distance in the space.
 func (c *chart) metres(d float64) float64 {
 	if c.earth {
 		return 2 * EarthRadius * fp.Asin(min(1, d/(2*EarthRadius)))
@@ -114,7 +117,7 @@ func (sc *Scene) point(h Handle, r *record, t sim.Time) vec3 {
 type course struct {
 	point, velocity vec3
 	speed           float64
-	// bulk is no less than the numbers that the point is computed from.
+	// bulk is an upper bound on the magnitudes that point is computed from.
 	bulk float64
 }
 
@@ -144,7 +147,8 @@ func (sc *Scene) course(h Handle, r *record, c *course) {
 	}
 }
 
-// rests returns from when on an entity stays where it is: its stop, or the end of the longest duration.
+// rests returns the time at which an entity stops moving: its stop time, or the end of the longest
+// duration.
 func (r *record) rests() sim.Time { return min(r.stop, min(r.start, 0)+sim.Never) }
 
 // area is a rectangle on the first two axes of a chart. On a circle it may reach beyond the seam.
@@ -158,12 +162,12 @@ func (i interval) wider(by float64) interval { return interval{i.lo - by, i.hi +
 
 func (a area) middle() sim.Vec { return sim.Vec{X: (a.x.lo + a.x.hi) / 2, Y: (a.y.lo + a.y.hi) / 2} }
 
-// around returns the area that holds all within r of p.
+// around returns the square that contains all points within r of p.
 func around(p vec3, r float64) area {
 	return area{interval{p.x - r, p.x + r}, interval{p.y - r, p.y + r}}
 }
 
-// sides returns what a box covers of the first two coordinates of the space.
+// sides returns the extent of a box in the first two coordinates of the space.
 func (s *Space) sides(b *sim.Box) area {
 	var sides [2]interval
 	for i := range sides {

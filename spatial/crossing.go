@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// maxLaps bounds the search for a time at which two or three axes of a torus are in a box at once: a
-// path of rational slope may never meet the box and never end.
+// maxLaps bounds the search for a time at which two or three axes of a torus are in a box at once:
+// a path of rational slope may never meet the box and never end.
 const maxLaps = 1 << 16
 
 // NextEnter returns the first tick at or after from at which m is in b, or Never. On a torus the
@@ -36,7 +36,8 @@ func (s *Space) NextEnter(m sim.Motion, b sim.Box, from sim.Time) sim.Time {
 	return t
 }
 
-// NextLeave returns the first tick at or after from at which m is outside b, or Never. See NextEnter.
+// NextLeave returns the first tick at or after from at which m is outside b, or Never. See
+// NextEnter.
 func (s *Space) NextLeave(m sim.Motion, b sim.Box, from sim.Time) sim.Time {
 	c, done := s.crosser(m, b, from, false)
 	if done {
@@ -59,10 +60,11 @@ type crosser struct {
 	box   sim.Box
 	spans [3]span
 	t     sim.Time // where the search starts
-	end   sim.Time // the last tick at which anything changes
+	end   sim.Time // the last tick at which the position changes
 }
 
-// crosser prepares a search for the state want. If it is over already, done is true and t the answer.
+// crosser prepares a search for the first tick at which Contains equals want. If no search is
+// needed, done is true and c.t is the answer.
 func (s *Space) crosser(m sim.Motion, b sim.Box, from sim.Time, want bool) (c crosser, done bool) {
 	c = crosser{s: s, k: s.track(m), box: b, t: from, end: min(m.Stop, sim.Never-1)}
 	if s.Contains(b, s.position(&c.k, from)) == want {
@@ -86,7 +88,8 @@ func (c *crosser) tick(seconds float64) sim.Time {
 	return min(c.k.m.Start.Add(ticks(seconds*float64(sim.Second))), c.end)
 }
 
-// enterAxes moves on to the next tick at which each axis is inside until all are.
+// enterAxes advances to the next tick at which each axis in turn is inside the box, until all are
+// inside at once.
 func (c *crosser) enterAxes() sim.Time {
 	t := c.t
 	for range maxLaps {
@@ -121,8 +124,8 @@ func (c *crosser) axisNext(i int, t sim.Time, inside bool) sim.Time {
 	return c.lineNext(i, t, x, inside)
 }
 
-// lineNext is axisNext on an axis without an end. The coordinate is monotone in time, rounding
-// included, so the tick is exact.
+// lineNext is axisNext on a non-periodic axis. The coordinate is monotone in time, even with
+// rounding, so the tick is exact.
 func (c *crosser) lineNext(i int, t sim.Time, x float64, inside bool) sim.Time {
 	sp, v := c.spans[i], at(c.k.m.Vel, i)
 	side := sp.lo
@@ -146,8 +149,8 @@ func (c *crosser) lineNext(i int, t sim.Time, x float64, inside bool) sim.Time {
 	return t
 }
 
-// circleNext is axisNext on a circle. It looks from lap to lap, since a stretch shorter than a tick
-// may be stepped over.
+// circleNext is axisNext on a periodic axis. It searches lap by lap, since a stay shorter than a
+// tick may be stepped over.
 func (c *crosser) circleNext(i int, t sim.Time, inside bool) sim.Time {
 	a, sp, v := &c.s.axes[i], c.spans[i], at(c.k.m.Vel, i)
 	width := math.Mod(sp.hi-sp.lo+a.period, a.period)
@@ -260,8 +263,9 @@ func (c *crosser) sideCrossings(now float64, out []float64) []float64 {
 	return out
 }
 
-// firstTick returns the first tick in (lo, hi] for which is holds, which it does at hi and not at lo.
-// It looks round guess first; with several changes in between it returns one of them.
+// firstTick returns the first tick in (lo, hi] at which the predicate is true. The predicate must
+// be false at lo and true at hi. The search starts near guess. If the predicate changes several
+// times, firstTick returns one of the changes.
 func firstTick(lo, hi, guess sim.Time, is func(sim.Time) bool) sim.Time {
 	for step := sim.Time(2); step < 1<<40; step *= 64 {
 		below, above := guess-step, guess+step

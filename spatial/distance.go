@@ -84,7 +84,8 @@ func arc(latA, cosA, latB, cosB, dlon float64) float64 {
 	return 2 * EarthRadius * (math.Pi/2 - fp.Asin(math.Sqrt(min(rest, 1))))
 }
 
-// vec3 is a vector on a chart, or from the centre of the earth: then z points to the north pole, x to longitude 0.
+// vec3 is a vector on a chart, or from the centre of the earth: then z points to the north pole, x
+// to longitude 0.
 type vec3 struct{ x, y, z float64 }
 
 func dot(a, b vec3) float64 { return fp.Unfused(a.x*b.x) + fp.Unfused(a.y*b.y) + fp.Unfused(a.z*b.z) }
@@ -95,7 +96,7 @@ func (a vec3) times(f float64) vec3 {
 	return vec3{fp.Unfused(a.x * f), fp.Unfused(a.y * f), fp.Unfused(a.z * f)}
 }
 
-// sum is no less than the length.
+// sum returns the L1 norm, which is an upper bound on the length.
 func (a vec3) sum() float64 { return math.Abs(a.x) + math.Abs(a.y) + math.Abs(a.z) }
 
 // sincosDegrees is exact at multiples of 90 degrees.

@@ -1,5 +1,5 @@
 // Package spatial computes in the space of a run: distances, positions of moving things, boxes,
-// and who is near (DESIGN.md).
+// and neighbour search (DESIGN.md).
 //
 // It promises:
 //
@@ -10,8 +10,8 @@
 //   - Distance is symmetric bit for bit. BoxDistance and Gap never exceed the distance that
 //     Distance returns for any points of the boxes.
 //   - NextEnter and NextLeave agree with Position and Contains evaluated at that tick.
-//   - Scene and Index answer exactly what a search through all entities with Position and Distance would
-//     answer, bit for bit and in a defined order. What was put or asked before never shows.
+//   - Scene and Index return exactly what a scan of all entities with Position and Distance would,
+//     bit for bit and in a defined order. Earlier calls never affect a result.
 //
 // Units are metres, seconds and, on the earth, degrees of longitude and latitude. The earth is a
 // sphere of the mean radius of the IUGG; altitude counts in boxes and never in distances.

@@ -6,18 +6,19 @@ import (
 	"github.com/simnode/simnode/prefetch"
 )
 
-// expected is what a scene has been told will come.
+// expected holds the state of prefetching.
 type expected struct {
 	addresses [128]uintptr
-	// area is that of the next query.
+	// area is the area of the next query.
 	area area
 }
 
-// Large reports whether the scene is too large for the processor's cache, so that it pays to tell what to expect.
+// Large reports whether the scene is too large for the processor's cache, so that prefetching with
+// the Expect methods pays off.
 func (sc *Scene) Large() bool { return sc.count > 4096 }
 
-// Expect tells that entities will be used soon, so that they are in the processor's cache by then. It affects speed only, as
-// do ExpectShow and ExpectNear, which best come a little later.
+// Expect prefetches the records of entities that will be used soon. It affects only speed, as do
+// ExpectShow and ExpectNear, which are best called a little later.
 func (sc *Scene) Expect(handles ...Handle) {
 	handles = handles[:min(len(handles), len(sc.expected.addresses))]
 	addresses := sc.expected.addresses[:len(handles)]
@@ -32,7 +33,7 @@ func (sc *Scene) Expect(handles ...Handle) {
 	}
 }
 
-// ExpectShow tells that an entity will be shown soon.
+// ExpectShow prefetches the cell data of an entity that will be passed to Show soon.
 func (sc *Scene) ExpectShow(h Handle) {
 	if s := sc.at(h).spot; s.holder() == inCells {
 		sc.cells.prefetch(stretch{s.place(), s.place() + 1})
@@ -40,14 +41,14 @@ func (sc *Scene) ExpectShow(h Handle) {
 	}
 }
 
-// ExpectNear tells that an entity will look around itself in the query after the next. Where its cells begin is fetched now,
-// what they hold at the next call.
+// ExpectNear announces that the query after the next will be centred on an entity. It prefetches
+// the offsets of that query's cells now, and their contents at the next call.
 func (sc *Scene) ExpectNear(h Handle, radius float64) {
 	g, r := &sc.cells, sc.at(h)
 	if r.spot.holder() != inCells {
 		return
 	}
-	room := uint32(256) // in longer stretches the processor sees by itself what comes next
+	room := uint32(256) // The processor prefetches longer stretches by itself.
 	for _, s := range g.cover(sc.expected.area, 0) {
 		if s.to-s.from > room {
 			break

@@ -9,7 +9,7 @@ import (
 // Hit is an entity that a query found.
 type Hit struct {
 	ID sim.EntityID
-	// Slot is what the entity was put with.
+	// Slot is the value that was passed to Put.
 	Slot uint32
 	// Dist is the distance from the centre of the query in metres; 0 in a box query.
 	Dist float64
@@ -17,11 +17,11 @@ type Hit struct {
 	Pos sim.Vec
 }
 
-// Index finds moving entities by where they are: a Scene whose entities go by their ids. It has one owner at a time and is
+// Index is a spatial index of moving entities: a Scene whose entities are addressed by ID. It is
 // not safe for concurrent use.
 //
-// Queries append to out and allocate nothing else once they have warmed up. The time of the calls
-// never goes back.
+// Queries append to out and allocate nothing else once they have warmed up. The times passed to
+// successive calls must not decrease.
 type Index struct{ scene *Scene }
 
 // NewIndex returns an empty index.
@@ -30,16 +30,17 @@ func NewIndex(s *Space) *Index { return &Index{NewScene(s)} }
 // Len returns the number of entities.
 func (ix *Index) Len() int { return ix.scene.Len() }
 
-// Put inserts an entity, or replaces its motion and slot. A motion that is not finite is kept
-// but found by no query; CheckMotion tells beforehand.
+// Put inserts an entity, or replaces its motion and slot. A motion that is not finite is stored,
+// but no query finds it; CheckMotion detects such a motion.
 func (ix *Index) Put(id sim.EntityID, slot uint32, m sim.Motion, now sim.Time) {
 	ix.scene.Show(ix.scene.Enter(id), &m, 0, &sim.Body{A: uint64(slot)}, now)
 }
 
-// Remove takes an entity out, if it is there.
+// Remove removes an entity, if it is present.
 func (ix *Index) Remove(id sim.EntityID) { ix.scene.Remove(ix.scene.Find(id)) }
 
-// Motion returns what an entity was put with. The start is in canonical form.
+// Motion returns the motion and slot that were passed to Put, with From in canonical form, and
+// reports whether the entity is present.
 func (ix *Index) Motion(id sim.EntityID) (sim.Motion, uint32, bool) {
 	h := ix.scene.Find(id)
 	if h == 0 {
@@ -56,8 +57,8 @@ func (ix *Index) Near(now sim.Time, center sim.Vec, radius float64, out []Hit) [
 	return ix.hits(ix.scene.Near(&Query{Now: now, Center: center, Radius: radius, Kinds: sim.AnyKind}), out)
 }
 
-// Nearest appends the k entities nearest to center at now, ordered by (distance, id), or all if there
-// are fewer.
+// Nearest appends the k entities nearest to center at now, ordered by (distance, id), or all if
+// there are fewer.
 func (ix *Index) Nearest(now sim.Time, center sim.Vec, k int, out []Hit) []Hit {
 	return ix.hits(ix.scene.Nearest(&Query{Now: now, Center: center, Radius: math.Inf(1), Kinds: sim.AnyKind}, k), out)
 }

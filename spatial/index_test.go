@@ -373,7 +373,7 @@ func (ix *Index) IDs(out []sim.EntityID) []sim.EntityID {
 func byDistance(a, b Hit) int { return cmp.Or(cmp.Compare(a.Dist, b.Dist), byID(a, b)) }
 func byID(a, b Hit) int       { return cmp.Compare(a.ID, b.ID) }
 
-// check tells whether every entity is where its record says and nowhere else.
+// check verifies that every entity is where its record says and nowhere else.
 func (sc *Scene) check() error {
 	g := &sc.cells
 	cells, boxes := 0, 0

@@ -7,8 +7,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// track is a motion made ready for evaluation at many times. Positions come from here alone, so that
-// whoever evaluates a motion gets the same bits.
+// track is a motion prepared for evaluation at many times. All positions are computed by its
+// formulas, so that every caller gets the same bits.
 type track struct {
 	m sim.Motion // From is canonical
 	// On the earth: the unit vector of From, the unit tangent of the course, radians per second.
@@ -34,7 +34,7 @@ func (s *Space) track(m sim.Motion) track {
 	return k
 }
 
-// elapsed returns how many seconds of movement lie behind at t.
+// elapsed returns the seconds of movement up to t.
 func (k *track) elapsed(t sim.Time) float64 { return elapsed(k.m.Start, k.m.Stop, t) }
 
 func elapsed(start, stop, t sim.Time) float64 {
@@ -48,7 +48,8 @@ func elapsed(start, stop, t sim.Time) float64 {
 // direction returns the unit vector of the position after dt seconds, on the earth.
 func (k *track) direction(dt float64) vec3 { return k.p0.along(&k.d0, k.omega, dt) }
 
-// along returns the unit vector that is reached from p in dt seconds at omega radians a second, d being the tangent.
+// along returns the unit vector reached from p along the tangent d, after dt seconds at omega
+// radians per second.
 func (p *vec3) along(d *vec3, omega, dt float64) vec3 {
 	if dt == 0 || omega == 0 {
 		return *p
@@ -81,7 +82,8 @@ func (s *Space) flatPosition(p, vel sim.Vec, dt float64) sim.Vec {
 	return s.Wrap(p)
 }
 
-// earthPosition returns the position after dt seconds from a canonical one, given the direction there.
+// earthPosition returns the position after dt seconds from a canonical one, given the direction
+// there.
 func earthPosition(p sim.Vec, climb, omega, dt float64, up vec3) sim.Vec {
 	if dt == 0 {
 		return p
@@ -94,8 +96,9 @@ func earthPosition(p sim.Vec, climb, omega, dt float64, up vec3) sim.Vec {
 }
 
 // Position returns where a motion is at time t, in canonical form (dead reckoning): at From until
-// Start, and after Stop where it was at Stop. On the earth it follows the great circle from From with
-// the initial course Vel.X at the ground speed Vel.Y, while the altitude changes by Vel.Z a second.
+// Start, and after Stop where it was at Stop. On the earth it follows the great circle from From
+// with the initial course Vel.X at the ground speed Vel.Y, while the altitude changes by Vel.Z a
+// second.
 func (s *Space) Position(m sim.Motion, t sim.Time) sim.Vec {
 	switch dt := elapsed(m.Start, m.Stop, t); {
 	case dt == 0:
@@ -107,8 +110,8 @@ func (s *Space) Position(m sim.Motion, t sim.Time) sim.Vec {
 	return s.position(&k, t)
 }
 
-// Velocity returns the velocity at time t in the form of sim.Motion; on the earth X is the course at
-// t in [0, 360). It is zero before Start, and from Stop on.
+// Velocity returns the velocity at time t in the form of sim.Motion; on the earth X is the course
+// at t in [0, 360). It is zero before Start, and from Stop on.
 func (s *Space) Velocity(m sim.Motion, t sim.Time) sim.Vec {
 	if t < m.Start || t >= m.Stop || !m.Moving() {
 		return sim.Vec{}
@@ -122,7 +125,8 @@ func (s *Space) Velocity(m sim.Motion, t sim.Time) sim.Vec {
 	sin, cos := fp.Sincos(k.omega * dt)
 	d := vec3{fp.Unfused(k.d0.x*cos) - fp.Unfused(k.p0.x*sin), fp.Unfused(k.d0.y*cos) - fp.Unfused(k.p0.y*sin), fp.Unfused(k.d0.z*cos) - fp.Unfused(k.p0.z*sin)}
 	_, east, north := frame(p.X, p.Y)
-	// Unlike dot, this says which product arm64 rounds; the compiler's choice varies, and stored runs depend on it.
+	// Unlike dot, this says which product arm64 rounds; the compiler's choice varies, and stored
+	// runs depend on it.
 	along := func(e vec3) float64 { return float64(d.x*e.x) + fp.Unfused(d.y*e.y) + fp.Unfused(d.z*e.z) }
 	return sim.Vec{X: bearing(along(east), along(north)), Y: m.Vel.Y, Z: m.Vel.Z}
 }
@@ -148,11 +152,11 @@ func (s *Space) Speed(m sim.Motion) float64 {
 	return s.norm(m.Vel.X, m.Vel.Y, m.Vel.Z)
 }
 
-// Toward returns the motion that leaves from at start and stops at to: straight on a plane, the short
-// way on a torus, along the great circle on the earth with a steady climb. Speed is in metres per
-// second (on the earth over ground; straight up or down if to lies right above or below). Stop is the arrival,
-// rounded up to a tick, so it may overshoot by the way of one tick. Without a positive speed it
-// stands at from for ever.
+// Toward returns the motion that leaves from at start and stops at to: straight on a plane, the
+// short way on a torus, along the great circle on the earth with a steady climb. Speed is in metres
+// per second (on the earth over ground; straight up or down if to lies right above or below). Stop
+// is the arrival, rounded up to a tick, so it may overshoot by the way of one tick. Without a
+// positive speed it stands at from for ever.
 func (s *Space) Toward(from, to sim.Vec, speed float64, start sim.Time) sim.Motion {
 	from, to = s.Wrap(from), s.Wrap(to)
 	m := sim.Motion{Start: start, Stop: start, From: from}
@@ -175,7 +179,8 @@ func (s *Space) Toward(from, to sim.Vec, speed float64, start sim.Time) sim.Moti
 	return m
 }
 
-// way returns the signed way from x to y, the short way round on a circle, upwards if both are equal.
+// way returns the signed displacement from x to y. On a circle it takes the shorter direction, or
+// the positive one in a tie.
 func (a *axis) way(x, y float64) float64 {
 	d := y - x
 	if !a.periodic {
@@ -209,8 +214,8 @@ func (s *Space) towardEarth(m sim.Motion, to sim.Vec, speed float64) sim.Motion 
 	return m
 }
 
-// courseTo returns the initial course of the great circle from a to b. The northward part is written
-// as a sum of small terms, so that it is accurate for close points too.
+// courseTo returns the initial course of the great circle from a to b. The northward part is
+// written as a sum of small terms, so that it is accurate for close points too.
 func courseTo(a, b sim.Vec) float64 {
 	sinA, _ := sincosDegrees(a.Y)
 	cosB := cosLatitude(b.Y)

@@ -153,7 +153,7 @@ func TestCrossingsAgreeWithSampling(t *testing.T) {
 	})
 }
 
-// onBorder tells whether a motion on a circle or a curved path is on a side of the box but for
+// onBorder checks whether a motion on a circle or a curved path is on a side of the box but for
 // rounding.
 func onBorder(w world, m sim.Motion, b sim.Box, t sim.Time) bool {
 	p := w.s.Position(m, t)

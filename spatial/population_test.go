@@ -8,14 +8,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// population is a way for entities to stand and move. Each looks around once a second.
+// population describes how entities are placed and move. Each entity queries once a second.
 type population struct {
 	name string
 	kind sim.SpaceKind
-	// seen is how many are within the radius; towns, if any, are small and far apart, and all live in them.
+	// seen is the number of entities within the radius. If towns is set, all entities live in that
+	// many small, distant clusters.
 	seen  float64
 	towns int
-	// speed and hop are in radii a second; a share is a hundred radii fast.
+	// speed and hop are in radii per second. fast is the share of entities that move at a hundred
+	// radii per second.
 	speed, hop, fast float64
 }
 

@@ -8,16 +8,18 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Query says who looks into a Scene, when, and for what. The answer is valid until the next query, the motions that it
-// points to until Scene.Release.
+// Query describes a search in a Scene. Its result is valid until the next query, and the motions
+// that the result points to are valid until Scene.Release.
 type Query struct {
 	Now sim.Time
-	// Center is where distances are measured from, unless FromSelf is set; Radius is how far, in metres.
+	// Center is the point that distances are measured from, unless FromSelf is set. Radius is the
+	// largest distance, in metres.
 	Center sim.Vec
 	Radius float64
-	// Kinds are those to be found.
+	// Kinds selects the kinds of entity to find.
 	Kinds sim.KindSet
-	// Self is left out. FromSelf makes its position the centre, which is then computed only if anything is near.
+	// Self is excluded from the result. FromSelf makes its position the centre, which is then
+	// computed only if there are candidates.
 	Self     Handle
 	FromSelf bool
 }
@@ -30,12 +32,12 @@ func (sc *Scene) Near(q *Query) []sim.Seen {
 	return seen
 }
 
-// Nearest returns the first k of what Near would.
+// Nearest returns the first k entities that Near would return.
 func (sc *Scene) Nearest(q *Query, k int) []sim.Seen {
 	if k = min(k, sc.count); k <= 0 {
 		return nil
 	}
-	// A circle with about twice as many, where entities are as dense as for most; then wider ones.
+	// Start with a circle that holds about 2k entities at the typical density, then widen it.
 	radius := max(sc.tuning.height*math.Sqrt(float64(2*k+2)/(math.Pi*slim*company)), 1e-9*sc.chart.size)
 	if sc.cells.closed() && q.Now >= sc.now {
 		sc.advance(q.Now, sc.tuning.reach)
@@ -61,7 +63,7 @@ func (sc *Scene) Nearest(q *Query, k int) []sim.Seen {
 			}
 		}
 		if within < radius {
-			enough *= 4 // some are of other kinds
+			enough *= 4 // some candidates are of other kinds
 		} else {
 			radius *= 2
 		}
@@ -104,7 +106,7 @@ func (sc *Scene) byDistance(q *Query, radius float64) []sim.Seen {
 	return seen
 }
 
-// finishSort orders by (distance, id) what is nearly in that order.
+// finishSort sorts a nearly sorted slice by (distance, id).
 func finishSort(seen []sim.Seen) {
 	before := func(a, b *sim.Seen) bool { return a.Distance <= b.Distance && (a.Distance < b.Distance || a.ID < b.ID) }
 	moves := 0
@@ -117,7 +119,7 @@ func finishSort(seen []sim.Seen) {
 			seen[j] = seen[j-1]
 		}
 		seen[j] = s
-		if moves += i - j; moves > 8*len(seen) { // many are equally far
+		if moves += i - j; moves > 8*len(seen) { // many distances are equal
 			slices.SortFunc(seen, func(a, b sim.Seen) int {
 				return cmp.Or(cmp.Compare(a.Distance, b.Distance), cmp.Compare(a.ID, b.ID))
 			})

@@ -10,42 +10,46 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// When the cells are built anew, and in what shape. Nothing here affects an answer.
+// This file decides when the cells are rebuilt, and in what shape. Nothing here affects results.
 
-// What things cost, in about nanoseconds.
+// The approximate costs of operations, in nanoseconds.
 const (
 	placeCost     = 1    // to sift a place
 	stretchCost   = 10   // to begin a stretch
-	candidateCost = 30   // to look closely at what has passed the sieve
+	candidateCost = 30   // to test a candidate exactly
 	searchCost    = 100  // to search a few boxes, and to look at one that is found
 	treeCost      = 3000 // to search the boxes of all entities
-	enterCost     = 150  // to put an entity into cells that stand
-	boxCost       = 1000 // to put it into a box
+	enterCost     = 150  // to insert an entity into existing cells
+	boxCost       = 1000 // to insert an entity into the tree
 	buildCost     = 80   // to build the cells, for each entity
 )
 
 const (
-	// company is how many others an entity should find in its cell.
+	// company is the target number of other entities in an entity's cell.
 	company = 3
-	// slim is how many times as high as wide a cell is: another row costs a query a stretch, another column nothing.
+	// slim is the ratio of a cell's height to its width. An extra row costs a query one more
+	// stretch, while an extra column costs nothing.
 	slim = 4
-	// samples is about how many entities are asked for their speeds and places.
+	// samples is the approximate number of entities whose speeds and positions are sampled.
 	samples = 256
 )
 
-// tuning is what a scene has learnt about its entities and queries.
+// tuning holds a scene's statistics about its entities and queries.
 type tuning struct {
-	// waste is what new cells would have saved so far. They are built when they would have paid, which is the best moment if
-	// queries grow dearer steadily, and never costs more than it saves.
+	// waste is the cost that a rebuild would have saved so far, and price is the cost of a rebuild.
+	// The cells are rebuilt when waste exceeds price. That is the best moment if queries grow
+	// steadily more expensive, and it never costs more than it saves.
 	waste, price float64
-	// regret is what the tree alone would have saved lately, as it does where densities and radii differ by orders of
-	// magnitude. When that would have paid for it, the cells are closed until they are built the next time.
+	// regret is the cost that using only the tree would have saved recently, as happens where
+	// densities and radii differ by orders of magnitude. Once regret would have paid for the
+	// switch, the cells are closed until the next rebuild.
 	regret int
-	// height is that of a cell, reach the mean radius of queries, in metres.
+	// height is the height of a cell, and reach is the mean query radius, both in metres.
 	height, reach float64
-	// boxed is how many entities the cells did not take when they were built.
+	// boxed is the number of entities that the cells did not accept at the last rebuild.
 	boxed int
-	// Since then: how many entities entered, how many queries came, and the sum of their radii.
+	// These count the entities inserted, the queries and the sum of their radii since the last
+	// rebuild.
 	entered, queries int
 	radii            float64
 
@@ -54,7 +58,7 @@ type tuning struct {
 	points []vec3
 }
 
-// advance makes all entities ready to be found at now, by a query that reaches so far.
+// advance brings the cells and boxes up to date for a query at now with radius reach.
 func (sc *Scene) advance(now sim.Time, reach float64) {
 	sc.now = now
 	t := &sc.tuning
@@ -75,7 +79,7 @@ func (sc *Scene) advance(now sim.Time, reach float64) {
 
 func (sc *Scene) treeIsBetter() bool { return sc.tuning.regret > 2*boxCost*sc.count }
 
-// admit gives the entities that are waiting their places.
+// admit inserts the waiting entities into the cells or the tree.
 func (sc *Scene) admit() {
 	t := &sc.tuning
 	for _, h := range sc.waiting {
@@ -95,14 +99,14 @@ func (sc *Scene) admit() {
 	}
 }
 
-// spend notes what a query cost, and what share of that new cells would have saved. They may always save a little, by
-// another shape.
+// spend records the cost of a query and the share of it that a rebuild would have saved. It adds a
+// small constant share, since another cell shape may always save a little.
 func (t *tuning) spend(cost, share float64) { t.waste += cost * (share + 1.0/64) }
 
-// found notes entities that the tree would have found too, at its own cost.
+// found records n entities that the tree would also have had to find, at its own cost.
 func (t *tuning) found(n int) { t.regret -= searchCost * n }
 
-// rebuild makes cells and boxes anew.
+// rebuild rebuilds the cells and the tree.
 func (sc *Scene) rebuild() {
 	g, t := &sc.cells, &sc.tuning
 	g.built, g.speed, g.bulk = sc.now, 0, 0
@@ -113,11 +117,12 @@ func (sc *Scene) rebuild() {
 	extent := sc.survey()
 	if sc.treeIsBetter() {
 		t.regret = 0
-		if t.reach >= reach/2 && t.reach <= 2*reach { // else the cells get a chance with the new radii
+		// If the radii have changed more than this, the cells get another chance.
+		if t.reach >= reach/2 && t.reach <= 2*reach {
 			g.limit, extent = -1, area{}
 		}
 	}
-	// Lower rows would only be more of them for each query, however many entities are at one point.
+	// Thinner rows would only make each query visit more rows, however many entities share a point.
 	least := min(max(t.reach/4, 1e-11*sc.chart.size), sc.chart.far)
 	most := max(least, extent.x.length(), extent.y.length())
 	if t.height == 0 {
@@ -145,15 +150,16 @@ func (sc *Scene) rebuild() {
 	t.price = buildCost*float64(sc.last+2*min(sc.last, samples)+16) + boxCost*float64(t.boxed)
 }
 
-// survey looks at a sample of the entities: it turns the chart towards them, sets the speed limit of the cells and returns
-// the area that they are in.
+// survey samples the entities. It rotates the chart towards them, sets the speed limit of the cells
+// and returns the area that the sample covers.
 func (sc *Scene) survey() (extent area) {
 	t := &sc.tuning
 	t.sample, t.speeds, t.points = t.sample[:0], t.speeds[:0], t.points[:0]
 	for h := Handle(1); h <= sc.last; h++ {
 		if sc.Visible(h) {
 			t.sample = append(t.sample, h)
-			h += Handle(sc.home(sim.EntityID(h))) % (2*sc.last/samples + 1) // uneven steps: kinds may take turns
+			// The steps are uneven because kinds may alternate.
+			h += Handle(sc.home(sim.EntityID(h))) % (2*sc.last/samples + 1)
 		}
 	}
 	if sc.chart.earth {
@@ -175,7 +181,8 @@ func (sc *Scene) survey() (extent area) {
 		extent.y = interval{min(extent.y.lo, c.point.y), max(extent.y.hi, c.point.y)}
 		t.speeds, t.points = append(t.speeds, c.speed), append(t.points, c.point)
 	}
-	// The fastest entity sets the drift of all, so a few that are much faster are better off in boxes.
+	// The fastest entity sets the drift of all, so a few that are much faster are better off in
+	// boxes.
 	slices.Sort(t.speeds)
 	sc.cells.limit = 0
 	if n := len(t.speeds); n > 0 {
@@ -205,8 +212,8 @@ func (g *cells) layOut(c *chart, height float64, extent area, n int) {
 	g.covered = slices.Grow(g.covered[:0], 2*int(g.rows.mask+1))
 }
 
-// newRuler divides a length into cells of about a width. A period gets a power of two of them, so that the ruler begins anew
-// where the circle does.
+// newRuler divides a length into cells of about the given width. A period is divided into a power
+// of two of cells, so that the ruler wraps where the circle does.
 func newRuler(width, length, period float64) ruler {
 	l, most := ruler{perMetre: 1 / width}, float64(1<<28)
 	if period < largest && period > smallest {
@@ -219,8 +226,8 @@ func newRuler(width, length, period float64) ruler {
 	return l
 }
 
-// assign notes the cell of each entity as its spot, counts those of each cell in start, and returns how many there are. The
-// others are waiting.
+// assign stores each entity's cell in its spot, counts the entities per cell in start, and returns
+// the total. Entities that do not suit the cells go on the waiting list.
 func (sc *Scene) assign() (taken int) {
 	g := &sc.cells
 	sc.waiting = sc.waiting[:0]
@@ -242,7 +249,8 @@ func (sc *Scene) assign() (taken int) {
 	return taken
 }
 
-// company returns how many others an entity has in its cell on average, after assign; a few if it has none.
+// company returns the mean number of other entities in an entity's cell, or a small positive
+// minimum. It is called after assign.
 func (g *cells) company(taken int) float64 {
 	pairs := uint64(0)
 	for _, n := range g.start {
@@ -251,7 +259,8 @@ func (g *cells) company(taken int) float64 {
 	return max(float64(pairs)/float64(taken+1), company/16.0)
 }
 
-// fill gives the entities their places after assign, with about so many vacant ones spread between them.
+// fill writes the entities to their places after assign, with about the given number of vacant
+// places spread between them.
 func (sc *Scene) fill(taken, vacant int) {
 	g := &sc.cells
 	share := uint64(vacant) << 16 / uint64(taken+1)
@@ -262,7 +271,8 @@ func (sc *Scene) fill(taken, vacant int) {
 		g.depths = hugepages.Resize(g.depths, places/lanes)
 	}
 
-	// A counting sort of the handles, for which cellOf lends its room: writing blocks in order is much faster than at random.
+	// Sort the handles by counting, with cellOf as scratch space: writing blocks in order is much
+	// faster than writing them at random.
 	before := uint64(0)
 	for cell, n := range g.start {
 		g.start[cell] = uint32(before+before*share>>16) + n

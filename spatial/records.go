@@ -9,9 +9,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// record is an entity of a scene: 64 bytes, a cache line. What not all entities have stands apart.
+// record is an entity of a scene. It fills one 64-byte cache line; data that only some entities
+// have is stored in separate columns.
 type record struct {
-	x, y, vx, vy float64 // of the motion, as it was shown
+	x, y, vx, vy float64 // the motion, as passed to Show
 	start, stop  sim.Time
 	id           sim.EntityID
 	spot         spot
@@ -21,12 +22,12 @@ type record struct {
 
 // The bits of record.has.
 const (
-	hasHeight = 1 << iota // in records.heights; without one it is zero
-	hasPublic             // in records.publics; likewise
+	hasHeight = 1 << iota // records.heights has a value; otherwise the height is zero
+	hasPublic             // records.publics has a value; otherwise the attributes are zero
 	hasTurns              // the motion starts at a position that is not canonical
 )
 
-// spot tells where queries find an entity: what holds it, and its place there.
+// spot encodes the structure that holds an entity and the entity's index in it.
 type spot uint32
 
 const (
@@ -44,23 +45,25 @@ func (s spot) place() uint32 { return uint32(s) & placeMask }
 // height is the third coordinate of a motion.
 type height struct{ z, vz float64 }
 
-// greatCircle is the way of a motion on the earth: the unit vector of From and the tangent of the course.
+// greatCircle is the path of a motion on the earth: the unit vector of From and the tangent of the
+// course.
 type greatCircle struct{ p0, d0 vec3 }
 
 const pageSize = 256
 
-// column holds a value for each handle, in pages that are made when they are needed.
+// column holds a value for each handle, in pages that are allocated on demand.
 type column[T any] struct {
 	pages  []*[pageSize]T
 	memory hugepages.Arena
 }
 
-// at computes the address by itself: indexing would read the beginning of the page to see that it is there, a cache miss.
+// at returns a pointer to the value of h. It computes the address itself, because the nil check of
+// indexing would read the start of the page and cause a cache miss.
 func (c *column[T]) at(h Handle) (p *T) {
 	return (*T)(unsafe.Add(unsafe.Pointer(c.pages[h/pageSize]), uintptr(h%pageSize)*unsafe.Sizeof(*p)))
 }
 
-// make is at for a value whose page may be missing.
+// make is like at, but allocates the page if it is missing.
 func (c *column[T]) make(h Handle) *T {
 	for int(h/pageSize) >= len(c.pages) {
 		c.pages = append(c.pages, nil)
@@ -79,19 +82,19 @@ type records struct {
 	heights column[height]
 	publics column[sim.Body]
 	circles column[greatCircle]
-	// last is the greatest handle; count of them are not free.
+	// last is the highest handle so far, and count is the number of handles in use.
 	last  Handle
 	free  []Handle
 	count int
-	// table has the handle of each entity at the hash of its id or behind it: a fifth of the memory of a map. A hash is the
-	// bits of a product above shift.
+	// table is a hash table from ID to handle with linear probing. It takes a fifth of the memory
+	// of a map. The hash is a product shifted right by shift.
 	table []Handle
 	shift uint
 }
 
 func (rs *records) at(h Handle) *record { return rs.all.at(h) }
 
-// home is where the look-up of an id begins.
+// home returns the table index at which the lookup of an ID starts.
 func (rs *records) home(id sim.EntityID) uint32 {
 	return uint32(uint64(id) * 0x9e3779b97f4a7c15 >> (rs.shift & 63))
 }
@@ -125,7 +128,7 @@ func (rs *records) add(id sim.EntityID) (h Handle) {
 	return h
 }
 
-// grow doubles the table. There are more entities than ever then, so no handle is free.
+// grow doubles the table. The entity count is then at its highest so far, so no handle is free.
 func (rs *records) grow() {
 	rs.table = hugepages.Resize([]Handle(nil), max(16, 2*len(rs.table)))
 	rs.shift = 65 - uint(bits.Len(uint(len(rs.table))))
@@ -151,7 +154,7 @@ func (rs *records) remove(h Handle) {
 	for rs.table[i] != h {
 		i = (i + 1) & mask
 	}
-	// What stands behind moves up, unless it would come before its home.
+	// Move later entries up into the gap, unless that would put one before its home index.
 	for next := (i + 1) & mask; rs.table[next] != 0; next = (next + 1) & mask {
 		if home := rs.home(rs.at(rs.table[next]).id); (next-home)&mask >= (next-i)&mask {
 			rs.table[i], i = rs.table[next], next
@@ -163,7 +166,7 @@ func (rs *records) remove(h Handle) {
 	rs.count--
 }
 
-// set writes what an entity shows.
+// set stores an entity's motion, kind and attributes.
 func (sc *Scene) set(h Handle, r *record, m *sim.Motion, kind uint16, public *sim.Body) {
 	r.x, r.y, r.vx, r.vy = m.From.X, m.From.Y, m.Vel.X, m.Vel.Y
 	r.start, r.stop, r.kind, r.has = m.Start, m.Stop, kind, 0
@@ -184,7 +187,7 @@ func (sc *Scene) set(h Handle, r *record, m *sim.Motion, kind uint16, public *si
 	}
 }
 
-// read tells what set wrote.
+// read copies the values that set stored into s and m.
 func (rs *records) read(h Handle, r *record, s *sim.Seen, m *sim.Motion) {
 	s.ID, s.Kind, s.Public = r.id, r.kind, sim.Body{}
 	m.Start, m.Stop, m.From, m.Vel = r.start, r.stop, sim.Vec{X: r.x, Y: r.y}, sim.Vec{X: r.vx, Y: r.vy}
@@ -197,7 +200,8 @@ func (rs *records) read(h Handle, r *record, s *sim.Seen, m *sim.Motion) {
 	}
 }
 
-// direction returns the unit vector of where an entity is after dt seconds of its motion, on the earth.
+// direction returns the unit vector of where an entity is after dt seconds of its motion, on the
+// earth.
 func (rs *records) direction(h Handle, r *record, dt float64) vec3 {
 	c := rs.circles.at(h)
 	return c.p0.along(&c.d0, r.vy/EarthRadius, dt)

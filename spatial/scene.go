@@ -6,18 +6,18 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Scene holds what entities show of themselves (motion, kind and attributes) and tells who sees whom. It has one owner at a
-// time and is not safe for concurrent use. DESIGN.md says how it works.
+// Scene holds the published state of entities (motion, kind and attributes) and answers neighbour
+// queries. It is not safe for concurrent use. DESIGN.md explains how it works.
 //
-// A query for a time before that of an earlier call is answered too, by looking at every entity.
+// A query for a time before that of an earlier call is also answered, by scanning every entity.
 type Scene struct {
 	records
 	space *Space
 	chart chart
-	now   sim.Time // the latest of all calls
+	now   sim.Time // the latest time passed to any call
 
-	// A visible entity is in one of these three. Those that are waiting get their place at the next query: what nobody asks
-	// for costs nothing.
+	// A visible entity is in exactly one of these three. Waiting entities are inserted at the next
+	// query, so a scene without queries pays nothing for indexing.
 	cells   cells
 	boxes   boxes
 	waiting []Handle
@@ -56,10 +56,11 @@ func (sc *Scene) All(yield func(sim.EntityID, Handle) bool) {
 	}
 }
 
-// Find returns the handle of an entity, 0 if it is not there.
+// Find returns the handle of an entity, or 0 if it is not in the scene.
 func (sc *Scene) Find(id sim.EntityID) Handle { return sc.find(id) }
 
-// Enter returns the handle of an entity. One that is not there is added, and not visible until it is shown.
+// Enter returns the handle of an entity, and adds the entity if it is missing. A new entity is
+// invisible until Show is called.
 func (sc *Scene) Enter(id sim.EntityID) Handle {
 	if h := sc.find(id); h != 0 {
 		return h
@@ -67,7 +68,8 @@ func (sc *Scene) Enter(id sim.EntityID) Handle {
 	return sc.add(id)
 }
 
-// Show makes an entity visible with a motion, a kind and attributes, unless the motion is not finite.
+// Show makes an entity visible with a motion, a kind and attributes, unless the motion is not
+// finite.
 func (sc *Scene) Show(h Handle, m *sim.Motion, kind uint16, public *sim.Body, now sim.Time) {
 	sc.now = max(sc.now, now)
 	sc.tuning.regret -= boxCost
@@ -84,10 +86,10 @@ func (sc *Scene) Show(h Handle, m *sim.Motion, kind uint16, public *sim.Body, no
 	}
 }
 
-// Hide lets no query find an entity until it is shown again. Its motion stays.
+// Hide makes an entity invisible to queries until the next Show. Its motion is kept.
 func (sc *Scene) Hide(h Handle) { sc.lift(sc.at(h)) }
 
-// Remove takes an entity out, if h is one.
+// Remove removes an entity. It does nothing if h is 0.
 func (sc *Scene) Remove(h Handle) {
 	if h != 0 {
 		sc.Hide(h)
@@ -98,14 +100,14 @@ func (sc *Scene) Remove(h Handle) {
 // Visible reports whether h is an entity that queries can find.
 func (sc *Scene) Visible(h Handle) bool { return h != 0 && sc.at(h).spot != nowhere }
 
-// Shown returns what an entity was shown with last.
+// Shown returns the values last passed to Show for an entity.
 func (sc *Scene) Shown(h Handle) (m sim.Motion, kind uint16, public sim.Body) {
 	var s sim.Seen
 	sc.read(h, sc.at(h), &s, &m)
 	return m, s.Kind, s.Public
 }
 
-// Position returns where an entity is at time t: what Space.Position says of its motion.
+// Position returns an entity's position at time t, exactly as Space.Position computes it.
 func (sc *Scene) Position(h Handle, t sim.Time) sim.Vec {
 	r := sc.at(h)
 	dt := elapsed(r.start, r.stop, t)
@@ -123,13 +125,13 @@ func (sc *Scene) Position(h Handle, t sim.Time) sim.Vec {
 	return sc.space.flatPosition(p, vel, dt)
 }
 
-// await lets the next query find a place for an entity.
+// await puts an entity on the waiting list, from which the next query inserts it.
 func (sc *Scene) await(h Handle, r *record) {
 	r.spot = inWaiting | spot(len(sc.waiting))
 	sc.waiting = append(sc.waiting, h)
 }
 
-// lift takes an entity from where queries find it.
+// lift removes an entity from the cells, the tree or the waiting list.
 func (sc *Scene) lift(r *record) {
 	place := r.spot.place()
 	switch r.spot.holder() {

@@ -13,15 +13,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// stage is a scene beside what brute force needs to answer for it.
+// stage pairs a scene with the data needed to answer its queries by brute force.
 type stage struct {
 	*Scene
 	*rand.Rand
 	t *testing.T
-	// shown is by id; without a motion if the entity is not visible.
+	// shown is indexed by ID minus 1. An invisible entity has no motion.
 	shown []sim.Seen
 	time  sim.Time
-	// Entities stay within a share of the bounds around a home, on a lattice if it has steps. Metres is about that length.
+	// Entities stay within a share of the bounds around a home, on a lattice if it has steps.
+	// Metres is about that length.
 	home          sim.Vec
 	share, metres float64
 	steps         float64
@@ -66,7 +67,7 @@ func (s *stage) somewhere() (p sim.Vec) {
 	return p
 }
 
-// change lets an entity come, turn, jump, hide or go.
+// change adds, turns, moves, hides or removes an entity.
 func (s *stage) change(i int) {
 	id, e := sim.EntityID(i+1), &s.shown[i]
 	m := sim.Motion{Start: s.time, Stop: pick(s.Rand, sim.Never, s.time+sim.Time(s.Int64N(4e9))), From: s.somewhere()}
@@ -124,7 +125,7 @@ func (s *stage) ask() {
 	}
 	slices.SortFunc(want, func(a, b sim.Seen) int { return cmp.Or(cmp.Compare(a.Distance, b.Distance), cmp.Compare(a.ID, b.ID)) })
 	corner := s.somewhere()
-	if len(want) > 0 { // somebody is exactly on the edge, or just beyond
+	if len(want) > 0 { // Put an entity exactly on the edge, or just beyond it.
 		edge := want[s.IntN(min(len(want), pick(s.Rand, 3, 10, 10, 200)))]
 		q.Radius, corner = pick(s.Rand, edge.Distance, edge.Distance, math.Nextafter(edge.Distance, 0)), edge.Position
 	}
@@ -206,7 +207,7 @@ func TestMillionInOneCell(t *testing.T) {
 	for _, name := range []string{"plane2", "torus3", "earth"} {
 		s := mustSpace(t, specs()[name])
 		ix, centre := NewIndex(s), vec(10, 20, 0)
-		ix.Near(0, centre, 5, nil) // cells stand when they come
+		ix.Near(0, centre, 5, nil) // build the cells before the entities arrive
 		var want []Hit
 		for i := range n {
 			id, p := sim.EntityID(i*7919%n+1), vec(10+float64(i%1000)*1e-9, 20, 0)
@@ -220,7 +221,8 @@ func TestMillionInOneCell(t *testing.T) {
 	}
 }
 
-// What a query has to look at does not grow with the crowd, and the tree gets only those that do not suit the cells.
+// The work of a query does not grow with the number of entities, and the tree gets only the
+// entities that do not suit the cells.
 func TestCellsFitTheCrowd(t *testing.T) {
 	for _, p := range populations {
 		c := p.settle(t, 20_000)
@@ -240,7 +242,8 @@ func TestCellsFitTheCrowd(t *testing.T) {
 	}
 }
 
-// Around a star, each looks as far as its neighbours are: no one size of cell fits. When all look equally far, one does.
+// Around a star, each query's radius follows the local density, so no single cell size fits. When
+// all radii are equal, one does.
 func TestTreeServesWhereItIsBetter(t *testing.T) {
 	ix, r := NewIndex(mustSpace(t, specs()["plane2"])), rand.New(rand.NewPCG(1, 2))
 	var places []sim.Vec
@@ -266,7 +269,7 @@ func TestTreeServesWhereItIsBetter(t *testing.T) {
 	}
 }
 
-// Neither bounds far wider than the crowd nor a long, thin box make queries look closely at many in vain.
+// Neither bounds far wider than the population nor a long, thin box cause many false candidates.
 func TestFewCandidatesInVain(t *testing.T) {
 	for _, periodic := range []bool{false, true} {
 		spec := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: box(0, 0, 0, 1e8, 1e8, 0)}

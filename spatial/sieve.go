@@ -1,10 +1,11 @@
 package spatial
 
-// lanes is how many places a block has: as many as one vector instruction computes.
+// lanes is the number of places in a block: as many as one vector instruction computes.
 const lanes = 8
 
-// block is places of the cells, with what it takes to pass over an entity that is too far away. When the cells are t seconds
-// old it is at about x + vx*min(t, until), counted from the middle of the chart. A vacant place has handle 0.
+// block holds a group of places, with the data needed to reject distant entities. At t seconds
+// after the last rebuild, an entity is at about x + vx*min(t, until), relative to the middle of the
+// chart. A vacant place has handle 0.
 type block struct {
 	x, y, vx, vy, until [lanes]float32
 	handle              [lanes]Handle
@@ -13,20 +14,22 @@ type block struct {
 // depth is the third axis of a block.
 type depth struct{ z, vz [lanes]float32 }
 
-// sieve lets the entities within a ball pass, in the terms of a block.
+// sieve is a filter that passes the entities within a ball. It uses the coordinates of a block.
 type sieve struct {
 	x, y, z, t float32
-	// squared is the square of the radius; the others are those of the greatest distance along an axis.
+	// squared is the squared radius. squaredX and squaredY are the squares of the largest distance
+	// along each axis.
 	squared, squaredX, squaredY float32
 	period                      [3]float32
-	// self does not pass.
+	// self is the entity to exclude.
 	self Handle
-	// deep says that the third axis counts.
+	// deep is set if distances include the third axis.
 	deep bool
 }
 
-// siftPlain writes the entities of some stretches that pass a sieve to handles, with their squared distances, and returns how
-// many they are. There must be room for all and one block more. Assembly that stands in for it gives the same bits.
+// siftPlain writes the entities in stretches that pass s to handles, and their squared distances to
+// squares, and returns their number. Both slices need room for all places plus one block. The
+// assembly version gives bit-identical results.
 func siftPlain(s *sieve, g *cells, stretches []stretch, handles []Handle, squares []float32) (n int) {
 	for _, st := range stretches {
 		for place := st.from; place < st.to; place++ {

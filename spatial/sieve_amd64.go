@@ -14,7 +14,8 @@ func sift(s *sieve, g *cells, stretches []stretch, handles []Handle, squares []f
 //go:noescape
 func siftAVX2(s *sieve, grid *cells, stretches []stretch, handles *Handle, squares *float32) int
 
-// setBits lists the bits that are set in each byte: the permutation that moves the lanes that pass to the front.
+// setBits lists the bits that are set in each byte: the permutation that moves the lanes that pass
+// to the front.
 var setBits [256][lanes]uint8
 
 func init() {
@@ -28,11 +29,12 @@ func init() {
 	}
 }
 
-// mostRanked is up to how many candidates comparing each with each is the fastest way to sort them: it never branches on
-// what it finds.
+// mostRanked is the largest number of candidates for which comparing all pairs is the fastest sort.
+// That method never branches on the data.
 const mostRanked = 128
 
-// rank writes handles to order by their squares, but for the last bits of those; false if there is a better way.
+// rank writes handles to order, sorted by squares without their lowest bits. It returns false if
+// the caller should use another sort.
 func rank(handles []Handle, squares []float32, order []Handle) bool {
 	n := len(handles)
 	if n > mostRanked || cap(squares) < n+lanes || !cpu.X86.HasAVX2 {

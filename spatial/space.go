@@ -7,15 +7,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// EarthRadius is the mean radius of the earth in metres (IUGG, R1 of the GRS 80 ellipsoid; H. Moritz,
-// "Geodetic Reference System 1980").
+// EarthRadius is the mean radius of the earth in metres (IUGG, R1 of the GRS 80 ellipsoid; H.
+// Moritz, "Geodetic Reference System 1980").
 const EarthRadius = 6371008.8
 
 // Space computes in one sim.Space. It is immutable and safe for concurrent use.
 type Space struct {
 	spec sim.Space
 	axes [3]axis
-	// within holds only canonical positions, and nearly all.
+	// within is a box that contains only canonical positions, and nearly all of them.
 	within sim.Box
 }
 
@@ -27,7 +27,7 @@ type axis struct {
 	period   float64
 }
 
-// Error is a fault in the description of a space, a position or a range.
+// Error describes an invalid space, position or range.
 type Error struct {
 	// Field is what is wrong, such as "bounds.x", "y" or "range".
 	Field string
@@ -41,7 +41,7 @@ func fault(field, format string, args ...any) error {
 	return &Error{Field: field, Reason: fmt.Sprintf(format, args...)}
 }
 
-// New checks the description of a space and returns its behaviour. The error is an *Error.
+// New validates the description of a space and returns a Space for it. The error is an *Error.
 func New(s sim.Space) (*Space, error) {
 	switch s.Kind {
 	case sim.Plane, sim.Torus, sim.Earth:
@@ -147,9 +147,9 @@ func checkPeriodic(s sim.Space) error {
 // Spec returns the description that the space was made from.
 func (s *Space) Spec() sim.Space { return s.spec }
 
-// CheckPosition tells whether p can be a position: finite in every used axis, and on the earth a
-// latitude in [-90, 90] and a longitude in [-180, 180], where 180 is the same as -180. The error is an
-// *Error that names the axis.
+// CheckPosition checks whether p can be a position: finite in every used axis, and on the earth a
+// latitude in [-90, 90] and a longitude in [-180, 180], where 180 is the same as -180. The error is
+// an *Error that names the axis.
 func (s *Space) CheckPosition(p sim.Vec) error {
 	for i := range s.axes {
 		if x := at(p, i); s.axes[i].used && !finite(x) {
@@ -168,8 +168,8 @@ func (s *Space) CheckPosition(p sim.Vec) error {
 	return nil
 }
 
-// CheckMotion tells whether m can be a motion: it starts at a position that CheckPosition allows and
-// its velocity is finite. The error is an *Error.
+// CheckMotion checks whether m can be a motion: it starts at a position that CheckPosition allows
+// and its velocity is finite. The error is an *Error.
 func (s *Space) CheckMotion(m sim.Motion) error {
 	if err := s.CheckPosition(m.From); err != nil {
 		return err
@@ -182,8 +182,9 @@ func (s *Space) CheckMotion(m sim.Motion) error {
 	return nil
 }
 
-// CheckRange tells whether r metres can be the range of a model: finite, not negative, and on a
-// torus no more than half of each period, so that nothing is in range twice. The error is an *Error.
+// CheckRange checks whether r metres can be the range of a model: finite, not negative, and on a
+// torus no more than half of each period, so that nothing is in range twice. The error is an
+// *Error.
 func (s *Space) CheckRange(r float64) error {
 	if !finite(r) || r < 0 {
 		return fault("range", "%v m: a range must be a finite number of metres, 0 or more", r)
@@ -215,8 +216,8 @@ func (s *Space) Everywhere() sim.Box {
 }
 
 // Wrap returns the canonical form of a position: on a torus each periodic coordinate in [min, max),
-// on the earth a longitude in [-180, 180) and a latitude in [-90, 90], folded over the pole. What is
-// not finite stays as it is or becomes NaN.
+// on the earth a longitude in [-180, 180) and a latitude in [-90, 90], folded over the pole. What
+// is not finite stays as it is or becomes NaN.
 func (s *Space) Wrap(p sim.Vec) sim.Vec {
 	if s.canonical(p) {
 		return p

@@ -2,8 +2,8 @@ package spatial
 
 import "github.com/simnode/simnode/fp"
 
-// Trigonometry of many values at once, with the bits of package fp. The lengths are multiples of quad; a result may be
-// written over an argument.
+// This file computes trigonometric functions of many values at once, bit-identical to package fp.
+// Slice lengths are multiples of quad. A result may overwrite an argument.
 
 // quad is how many values in double precision one vector instruction computes.
 const quad = 4

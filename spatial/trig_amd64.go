@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/cpu"
 )
 
-// sincosFast and atan2Fast take the steps that package fp takes, for four values at a time. They stop at an unusual
-// argument and return how many they have done.
+// sincosFast and atan2Fast perform the same steps as package fp, on four values at a time. They
+// stop at an unusual argument and return the number of values computed.
 
 //go:noescape
 func sincosFast(x, sin, cos []float64) int
@@ -17,11 +17,11 @@ func sincosFast(x, sin, cos []float64) int
 //go:noescape
 func atan2Fast(y, x, angle []float64) int
 
-// hasFastTrig reports whether the processor can run them.
+// hasFastTrig reports whether the processor can run sincosFast and atan2Fast.
 func hasFastTrig() bool { return cpu.X86.HasAVX2 }
 
-// trigNumbers are the constants of the assembly, those of the Cephes library (S. Moshier, 1989), in the order in which it
-// names them.
+// trigNumbers are the constants of the assembly, those of the Cephes library (S. Moshier, 1989), in
+// the order in which it names them.
 //
 //lint:ignore U1000 the assembly reads it
 var trigNumbers = fourTimes(

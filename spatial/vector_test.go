@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/fp"
 )
 
-// Assembly against the Go that it stands in for.
+// These tests compare the assembly with the Go code that it replaces.
 
 func TestSiftEqualsPlain(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))

@@ -43,7 +43,7 @@ func specs() map[string]sim.Space {
 	}
 }
 
-// world draws positions, motions and boxes of one space, with a liking for edges.
+// world draws positions, motions and boxes of one space, with a bias towards edges.
 type world struct {
 	s *Space
 	t *rapid.T
