@@ -210,7 +210,8 @@ func TestCrossingsKnown(t *testing.T) {
 	} {
 		near := func(a, b sim.Time) bool {
 			if c.s == earth && a != sim.Never {
-				return math.Abs(float64(a-b)) < 100 // ticks; the path is rounded to about a nanometre
+				// in ticks; the path is rounded to about a nanometre
+				return math.Abs(float64(a-b)) < 100
 			}
 			return a == b
 		}
