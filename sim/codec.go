@@ -13,8 +13,8 @@ import (
 // codec encodes values of one type canonically: equal values give equal bytes, padding and blank
 // fields are left out, numbers are little endian. Floats are equal when their bits are: -0 differs
 // from 0, a NaN equals itself. An empty slice and a nil slice are equal; both load as nil. Types of
-// fixed size are copied as runs of memory, which is why simnode runs on little-endian machines only;
-// strings, slices and values with hooks have a length of 8 bytes before them.
+// fixed size are copied as runs of memory, which is why simnode runs on little-endian machines
+// only; strings, slices and values with hooks have a length of 8 bytes before them.
 type codec struct {
 	typ    reflect.Type
 	hook   bool
@@ -25,7 +25,7 @@ type codec struct {
 	least int
 }
 
-// run is a stretch of memory to copy, or a field of variable size.
+// run is a contiguous range of memory to copy, or a field of variable size.
 type run struct {
 	offset, size uintptr
 	// elem encodes the elements of a slice or string, or the whole field where that has hooks; nil
@@ -91,7 +91,7 @@ func join(path, name string) string {
 	return path + "." + name
 }
 
-// plain reports whether the type is numbers and booleans only, in a fixed place.
+// plain reports whether the type holds only numbers and booleans, at fixed offsets.
 func (c *codec) plain() bool { return !c.hook && c.fixed >= 0 }
 
 // solid reports whether values are one stretch of memory without padding.
@@ -161,8 +161,8 @@ func (c *codec) addArray(t reflect.Type, offset uintptr, path string, within []r
 	return nil
 }
 
-// maxRuns is how many runs an array may be made of: elements with padding, or of variable size, cost
-// at least one each.
+// maxRuns is how many runs an array may be made of: elements with padding, or of variable size,
+// cost at least one each.
 const maxRuns = 1 << 16
 
 func (c *codec) addRun(offset, size uintptr) {
@@ -263,7 +263,7 @@ func (c *codec) load(p unsafe.Pointer, data []byte) ([]byte, error) {
 	return data, nil
 }
 
-// cutLength reads a length in bytes and cuts as many off.
+// cutLength reads a length in bytes and splits that many bytes from the data.
 func cutLength(data []byte) (body, rest []byte, err error) {
 	n, data, err := readCount(data, 1)
 	if err != nil {

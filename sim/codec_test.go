@@ -461,8 +461,8 @@ func FuzzLoad(f *testing.F) {
 		c := st.codec(t)
 		v := reflect.New(st.typ)
 		rest, err := c.load(v.UnsafePointer(), data)
-		// A string header is 16 bytes and its encoding 8; a row of the menu is at most 4 times as large
-		// in memory as its least encoding.
+		// A string header is 16 bytes and its encoding 8; a row of the menu is at most 4 times as
+		// large in memory as its least encoding.
 		if got := footprint(v.Elem()); got > 4*len(data) {
 			t.Fatalf("%d bytes of input allocate %d", len(data), got)
 		}

@@ -22,8 +22,8 @@ type Context struct {
 	public uint16
 }
 
-// Ref names a scheduled event, for Cancel. It is plain data and may be kept in the state; the zero Ref
-// names no event.
+// Ref names a scheduled event, for Cancel. It is plain data and may be kept in the state; the zero
+// Ref names no event.
 type Ref struct {
 	// At is the time of the event.
 	At Time
@@ -43,7 +43,7 @@ func (c *Context) Source() EntityID { return c.cur.Source() }
 // Rand returns the entity's own random stream.
 func (c *Context) Rand() *Rand { return c.rng }
 
-// Schedule lets the entity itself handle e again after d >= 0.
+// Schedule schedules event e for the entity itself after d >= 0.
 func (e Event[P]) Schedule(c *Context, d Duration, payload P) Ref {
 	var b Body
 	if unsafe.Sizeof(payload) > 0 {
@@ -57,8 +57,8 @@ func (e Event[P]) ScheduleAt(c *Context, t Time, payload P) Ref {
 	return e.Schedule(c, t.Sub(c.now), payload)
 }
 
-// Send lets the entity to handle e after d, which must be at least the lookahead (unless to is the
-// entity itself). An event to an entity that is gone is dropped and counted.
+// Send sends event e to the entity to, which handles it after d. The delay must be at least the
+// lookahead, unless to is the entity itself. An event for a removed entity is dropped and counted.
 func (e Event[P]) Send(c *Context, to EntityID, d Duration, payload P) {
 	var b Body
 	if unsafe.Sizeof(payload) > 0 {
@@ -89,8 +89,8 @@ func (c *Context) Again(d Duration) Ref { return c.eng.Again(d) }
 func (c *Context) Cancel(r Ref) bool { return c.eng.Cancel(r) }
 
 // Publish makes the entity's motion visible to others from now + lookahead on, and is where the
-// engine takes its position from. A motion that has begun before now is taken as it stands; one that
-// begins later is refused.
+// engine takes its position from. A motion that has begun before now is taken as it stands; one
+// that begins later is refused.
 //
 // A publication replaces the one before it as a whole, so the entity has no attributes after this
 // one. To keep them, use Public.Publish every time.
@@ -105,8 +105,8 @@ func (c *Context) Hide() { c.eng.Hide() }
 // Position returns where the entity is now, by what it published or where it was added.
 func (c *Context) Position() Vec { return c.eng.Position() }
 
-// Seen is an entity as another one sees it: by what it published at least one lookahead ago, moved
-// on to now.
+// Seen is an entity as another one sees it: the state that it published at least one lookahead ago,
+// extrapolated to now.
 type Seen struct {
 	// ID is the entity.
 	ID EntityID
@@ -118,8 +118,8 @@ type Seen struct {
 	Motion *Motion
 	// Kind is the number of its kind; Kind.Is compares.
 	Kind uint16
-	// PublicType numbers the type of the attributes from 1, in the order of DefinePublic. It is 0 if
-	// there are none, or if the model has only one type.
+	// PublicType numbers the type of the attributes from 1, in the order of DefinePublic. It is 0
+	// if there are none, or if the model has only one type.
 	PublicType uint16
 	// Public holds the published attributes; Public.Of reads them.
 	Public Body
@@ -137,14 +137,14 @@ func (c *Context) Near(radius float64, kinds KindSet) []Seen { return c.eng.Near
 // the declared range, itself left out, ordered by (distance, id).
 func (c *Context) Nearest(k int, kinds KindSet) []Seen { return c.eng.Nearest(k, kinds) }
 
-// Within returns the visible entities of the given kinds that are in the box and within the declared
-// range of the entity, itself left out, ordered by id; Distance is from the entity. A box that
-// reaches beyond the range gets a warning, once in a run.
+// Within returns the visible entities of the given kinds that are in the box and within the
+// declared range of the entity, itself left out, ordered by id; Distance is from the entity. A box
+// that reaches beyond the range gets a warning, once in a run.
 func (c *Context) Within(box Box, kinds KindSet) []Seen { return c.eng.Within(box, kinds) }
 
-// Spawn adds an entity of kind k at pos, with the given state, now. Its OnStart handler runs at this
-// time. Its id derives from the parent's id and sequence. It gets its own copy of the state, with
-// every slice in it.
+// Spawn adds an entity of kind k at pos, with the given state, now. Its OnStart handler runs at
+// this time. Its id derives from the parent's id and sequence. It gets its own copy of the state,
+// with every slice in it.
 func Spawn[S any](c *Context, k Kind[S], pos Vec, state S) EntityID {
 	id, p := c.eng.Spawn(k.id, pos)
 	*(*S)(p) = state
@@ -158,22 +158,22 @@ func Spawn[S any](c *Context, k Kind[S], pos Vec, state S) EntityID {
 // dropped; others stop seeing it from now + lookahead on.
 func (c *Context) Remove() { c.eng.Remove() }
 
-// Stop ends the run at the next multiple of what Builder.SetStopEvery declared that lies after now, for
-// all entities alike.
+// Stop ends the run at the next multiple of what Builder.SetStopEvery declared that lies after now,
+// for all entities alike.
 func (c *Context) Stop() { c.eng.Stop() }
 
-// Logf adds a line to the trace of the event being handled. It formats nothing unless the event is traced, and it is no
-// part of the digest.
+// Logf adds a line to the trace of the event being handled. It formats nothing unless the event is
+// traced, and it is no part of the digest.
 func (c *Context) Logf(format string, args ...any) {
 	if l, ok := c.eng.(Logger); ok && l.Logging() {
 		l.Log(fmt.Sprintf(format, args...))
 	}
 }
 
-// Public declares the attributes that entities publish beside their motion: plain data of at most 32
-// bytes.
+// Public declares the attributes that entities publish beside their motion: plain data of at most
+// 32 bytes.
 type Public[A any] struct {
-	// padded tells the stretches of memory that hold data, where A has padding between them.
+	// padded lists the memory ranges that hold data. It is nil if A has no padding.
 	padded *codec
 	// id is the PublicType.
 	id uint16

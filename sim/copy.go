@@ -46,8 +46,8 @@ func (f *run) detach(p unsafe.Pointer) {
 	}
 }
 
-// spare returns the capacity of a slice that its copy does without. A buffer keeps its room, since
-// a model may reslice it; a window into a large array does not take the rest of that array along.
+// spare returns the capacity that the copy of a slice omits. A buffer keeps its capacity, since a
+// model may reslice it; the copy of a window into a large array omits the rest of that array.
 func spare(v reflect.Value) int {
 	const keptBytes = 1 << 10
 	if room := v.Cap() - v.Len(); uintptr(room)*v.Type().Elem().Size() > keptBytes {
@@ -65,7 +65,8 @@ func (c *codec) detachHooked(p unsafe.Pointer) {
 	}
 }
 
-// reload returns what a checkpoint would make of the value at p, and whether that is all of it.
+// reload returns the value at p after encoding and decoding it as a checkpoint would, and reports
+// whether nothing was lost.
 func (c *codec) reload(p unsafe.Pointer) (own reflect.Value, whole bool) {
 	defer func() { _ = recover() }() // a broken hook is reported where the engine depends on it
 	own = reflect.New(c.typ).Elem()

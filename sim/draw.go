@@ -7,16 +7,18 @@ import (
 	"unsafe"
 )
 
-// Style says how the live view shows the entities of a kind. It affects no result, and every field is optional.
+// Style says how the live view shows the entities of a kind. It affects no result, and every field
+// is optional.
 type Style[S any] struct {
 	// Label names an entity for people, such as "ATL to LAX". It must not change the state.
 	Label func(id EntityID, s *S) string
-	// Derived are attributes computed from the state. Its numeric and boolean fields are attributes anyway.
+	// Derived are attributes computed from the state. Its numeric and boolean fields are attributes
+	// anyway.
 	Derived map[string]func(s *S) float64
-	// Colour and Size name the attributes that the map begins with.
+	// Colour and Size name the attributes that the live view uses initially.
 	Colour, Size string
-	// Side draws each entity as a square of so many metres, like a cell of a grid, instead of a dot. A cell whose colour
-	// attribute is 0 is empty, and is not drawn.
+	// Side draws each entity as a square with this side in metres, like a cell of a grid, instead
+	// of a dot. A cell whose colour attribute is 0 is empty, and is not drawn.
 	Side float64
 	// Ring is the radius of its range ring in metres; the default is Limits.Range.
 	Ring float64
@@ -49,8 +51,9 @@ type Layout struct {
 	Place func(id EntityID) Vec
 }
 
-// DrawIn has the live view draw each entity at a place of its own, and not by id. The places are for the eye only: queries and
-// regions know nothing of them. In a run that has a space, entities are drawn where they are.
+// DrawIn makes the live view draw each entity at the given position instead of by ID. The positions
+// affect only the drawing, not queries or regions. In a run that has a space, entities are drawn
+// where they are.
 func (b *Builder) DrawIn(s Space, place func(id EntityID) Vec) {
 	low, high := s.Bounds.Min, s.Bounds.Max
 	if s.Kind == NoSpace || s.Kind > Earth || place == nil || !finite(high.X-low.X) || !finite(high.Y-low.Y) {
@@ -104,7 +107,8 @@ func (b *Builder) checkDrawing() {
 	}
 }
 
-// plainlyHas finds the usual attributes without listing all, which every run of a sweep would pay for.
+// plainlyHas finds the common attributes without listing them all, which would slow every run of a
+// sweep.
 func (k *KindInfo) plainlyHas(name string) bool {
 	if slices.ContainsFunc(k.Style.derived, func(a Attribute) bool { return a.Name == name }) {
 		return true

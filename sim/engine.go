@@ -20,8 +20,8 @@ const StartEvent = 1<<16 - 1
 // TraceSeries is the series of the raw record of events.
 const TraceSeries = 1<<16 - 1
 
-// Message is an event on its way: 64 bytes without a pointer. The order of events is that of (Time,
-// Key, Seq), compared as integers: time, priority, source entity, source sequence.
+// Message is a pending event: 64 bytes without a pointer. Events are ordered by (Time, Key, Seq),
+// compared as integers: time, priority, source entity, source sequence.
 type Message struct {
 	Time Time
 	// Key is the priority in the top three bits and the source entity below.
@@ -59,8 +59,8 @@ func (m *Message) Before(o *Message) bool {
 	return m.Seq < o.Seq
 }
 
-// ChildID returns the id of the entity that parent spawns with its sequence seq: 60 hashed bits, with
-// the top bit of an id set, which no entity of the scenario has.
+// ChildID returns the id of the entity that parent spawns with its sequence seq: 60 hashed bits,
+// with the top bit of an id set, which no entity of the scenario has.
 func ChildID(parent EntityID, seq uint64) EntityID {
 	return EntityID(mix64(uint64(parent)*0x9e3779b97f4a7c15^mix64(seq))>>4 | 1<<(keyBits-1))
 }
@@ -71,7 +71,8 @@ type Engine interface {
 	Again(d Duration) Ref
 	Send(to EntityID, d Duration, event uint16, p Priority, b Body)
 	Cancel(r Ref) bool
-	// NewPayload makes room for a payload larger than a Body, zeroed, and notes it in b.
+	// NewPayload allocates zeroed memory for a payload larger than a Body, and records its location
+	// in b.
 	NewPayload(b *Body, size int) []byte
 	// Payload returns the payload of m that NewPayload made.
 	Payload(m *Message) []byte
@@ -96,8 +97,8 @@ type Logger interface {
 	Log(line string)
 }
 
-// NewContext returns a context of e, on cache lines of its own: it is written for every event, and a line
-// shared with another region's context would travel between processors each time.
+// NewContext returns a context of e, on cache lines of its own: it is written for every event, and
+// a line shared with another region's context would travel between processors each time.
 func NewContext(e Engine) *Context {
 	padded := &struct {
 		_ [128]byte
@@ -173,9 +174,11 @@ type Program struct {
 	Limits Limits
 	// Antithetic says that every uniform u of the random streams is replaced by 1-u.
 	Antithetic bool
-	// TraceDetails says that a trace of events includes their payloads and what their handlers log; see Observation.Details.
+	// TraceDetails makes a trace of events include their payloads and their handlers' log lines;
+	// see Observation.Details.
 	TraceDetails bool
-	// StopEvery is between the times at which a run may be stopped by its entities; 0 means never.
+	// StopEvery is the interval between the times at which entities may stop the run; 0 means
+	// never.
 	StopEvery Duration
 	Kinds     []*KindInfo
 	Events    []*EventInfo
@@ -186,8 +189,8 @@ type Program struct {
 	// Warnings name what setup did that is allowed but probably not meant, one line each.
 	Warnings []string
 
-	// The entities of the scenario, by id - 1: kind, place of the state in the kind's initial store,
-	// position (empty without a space) and weight (empty if all weigh 1).
+	// The entities of the scenario, by id - 1: kind, place of the state in the kind's initial
+	// store, position (empty without a space) and weight (empty if all weigh 1).
 	EntityKind   []uint16
 	EntityState  []uint32
 	EntityPos    []Vec
@@ -236,7 +239,8 @@ func (p *Program) EventName(e uint16) string {
 	return fmt.Sprintf("event-%d", e)
 }
 
-// ReadsStates reports whether the model makes results or pictures, for which it may look at final states.
+// ReadsStates reports whether the model makes results or pictures, for which it may look at final
+// states.
 func (p *Program) ReadsStates() bool { return p.results != nil || p.pictures != nil }
 
 // HasPictures reports whether the model draws any.
@@ -292,8 +296,8 @@ type Observation struct {
 	Op   Op
 }
 
-// Sink takes the observations of a run in order, from one goroutine. The slice and its rows are valid
-// during the call. An error ends the run.
+// Sink takes the observations of a run in order, from one goroutine. The slice and its rows are
+// valid during the call. An error ends the run.
 type Sink interface {
 	Observe(obs []Observation) error
 }
@@ -322,5 +326,5 @@ func word(b []byte) uint64 {
 		uint64(b[4])<<32 | uint64(b[5])<<40 | uint64(b[6])<<48 | uint64(b[7])<<56
 }
 
-// Finish spreads a digest so that sums over entities keep their strength.
+// Finish mixes an entity's digest with its ID, so that a sum over entities remains a strong hash.
 func Finish(h uint64, id EntityID) uint64 { return mix64(h ^ mix64(uint64(id))) }

@@ -12,8 +12,9 @@ import (
 	"unsafe"
 )
 
-// An account is all that one handler was given and did, as bytes that are equal if and only if it behaved the same. It is a
-// list of entries: a tag, the number of an event, kind or series, a length and the data.
+// An account records the inputs and actions of one handler call, as bytes that are equal if and
+// only if the handler behaved the same. It is a list of entries: a tag, the number of an event,
+// kind or series, a length and the data.
 
 // entryHead is the size of an entry without its data.
 const entryHead = 7
@@ -36,9 +37,9 @@ const (
 	entryLog
 )
 
-// Audit makes the handlers of one entity, or with 0 of all, leave their accounts, each as the Row of an Observation of
-// TraceSeries. Call it before the program runs.
-// Handlers hold lock, so that a model which shares data among them gives different accounts and does not crash.
+// Audit makes the handlers of one entity, or of all if entity is 0, record their accounts, each as
+// the Row of an Observation of TraceSeries. Call it before the program runs. Handlers hold lock, so
+// that a model that shares data among them produces different accounts instead of crashing.
 func (p *Program) Audit(entity EntityID, lock sync.Locker) { p.auditWith(entity, lock, nil) }
 
 // AuditSparingly is Audit of all entities at a bounded cost per event. An account holds the state
@@ -73,15 +74,16 @@ func (p *Program) auditWith(entity EntityID, lock sync.Locker, budget func(Entit
 	}
 }
 
-// auditor stands between a handler and its engine.
+// auditor is an Engine that records a handler's calls and forwards them.
 type auditor struct {
 	Engine
 	prog    *Program
 	context *Context
-	// failures says that a handler which does not return leaves an account too, of what it did until then.
+	// failures makes a handler that does not return leave an account of its actions up to then.
 	failures      bool
 	account, data []byte
-	// budget is that of AuditSparingly, or nil. sizes has the last encoded size of each large state.
+	// budget is that of AuditSparingly, or nil. sizes has the last encoded size of each large
+	// state.
 	budget func(EntityID, Time) int
 	sizes  map[EntityID]int
 	// removed is true once the handler has removed its entity.
@@ -129,8 +131,8 @@ func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointe
 	returned = true
 }
 
-// affords reports whether the account of an event holds the state. The odds are powers of two, so
-// that two runs which know different sizes still have events in common.
+// affords reports whether the account of an event includes the state. The sampling rates are powers
+// of two, so that two runs that know different sizes still have sampled events in common.
 func (a *auditor) affords(id EntityID, m *Message) bool {
 	size := a.sizes[id]
 	if size == 0 {
@@ -178,7 +180,8 @@ func (a *auditor) put(tag byte, which uint16, data []byte) {
 	a.data = data
 }
 
-// payload appends the payload itself, since the Body of a large one only says where its region keeps it.
+// payload appends the payload itself, since the Body of a large one only says where its region
+// keeps it.
 func (a *auditor) payload(dst []byte, event uint16, b Body) []byte {
 	if int(event) >= len(a.prog.Events) {
 		return dst
@@ -246,7 +249,7 @@ func (a *auditor) Remove() {
 func (a *auditor) Logging() bool   { return true }
 func (a *auditor) Log(line string) { a.put(entryLog, 0, append(a.words(), line...)) }
 
-// Handling is an account for people.
+// Handling is the human-readable form of an account.
 type Handling struct {
 	Payload []Field `json:"payload"`
 	// Effects say what the handler did, and Log holds what it wrote with Context.Logf.
@@ -277,7 +280,7 @@ func (p *Program) Handling(account []byte) Handling {
 	return h
 }
 
-// Account puts an account that this program's Audit has made into words, a line for each entry.
+// Account formats an account from this program's Audit as text, one line per entry.
 func (p *Program) Account(account []byte) (lines []string) {
 	eachEntry(account, func(tag byte, which uint16, data []byte) { lines = append(lines, p.entryText(tag, which, data)) })
 	return lines
@@ -351,7 +354,7 @@ func (p *Program) rowText(s *SeriesInfo, row []byte) string {
 	return fmt.Sprintf("records %v in %s for label number %d", v, s.Name, label)
 }
 
-// text shows an encoded value to people.
+// text formats an encoded value for display.
 func (c *codec) text(data []byte) string {
 	v := reflect.New(c.typ)
 	if _, err := c.load(v.UnsafePointer(), data); err != nil {

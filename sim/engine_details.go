@@ -9,10 +9,11 @@ import (
 	"unsafe"
 )
 
-// With Program.TraceDetails, the Row of a handled event is UTF-8 text: a line with its payload as JSON, empty if it has none,
-// and then the lines that its handler has logged.
+// With Program.TraceDetails, the Row of a handled event is UTF-8 text: a line with its payload as
+// JSON, empty if it has none, and then the lines that its handler has logged.
 
-// PayloadLine starts that Row. payload points to the event's Body, or to what Engine.Payload returns for a large one.
+// PayloadLine returns the first line of the Row of a traced event. payload points to the event's
+// Body, or to the result of Engine.Payload for a large payload.
 func (p *Program) PayloadLine(event uint16, payload unsafe.Pointer) []byte {
 	if int(event) >= len(p.Events) || p.Events[event].Size == 0 {
 		return nil
@@ -20,17 +21,17 @@ func (p *Program) PayloadLine(event uint16, payload unsafe.Pointer) []byte {
 	return appendJSON(nil, value(p.Events[event].codec.typ, payload))
 }
 
-// AppendLog continues it.
+// AppendLog appends a log line to the Row of a traced event.
 func AppendLog(row []byte, line string) []byte { return append(append(row, '\n'), clipped(line)...) }
 
-// Details takes it apart.
+// Details splits the Row of a traced event into its payload and its log lines.
 func (o *Observation) Details() (payload, log []byte) {
 	payload, log, _ = bytes.Cut(o.Row, []byte("\n"))
 	return payload, log
 }
 
-// appendJSON writes plain data. Unlike encoding/json it includes unexported fields, calls none of the model's methods, and writes
-// a number that JSON lacks as text.
+// appendJSON appends plain data as JSON. Unlike encoding/json, it includes unexported fields, calls
+// none of the model's methods, and writes numbers that JSON cannot represent as strings.
 func appendJSON(dst []byte, v reflect.Value) []byte {
 	switch {
 	case v.Kind() == reflect.Struct:

@@ -9,16 +9,16 @@ import (
 	"unsafe"
 )
 
-// What follows shows states, payloads and rows to people, field by field.
+// This file formats states, payloads and rows for display, field by field.
 
-// Field is one field of a value, for people. Those of nested structs have dotted names.
+// Field is one field of a value, formatted for display. Fields of nested structs have dotted names.
 type Field struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
 	Unit  string `json:"unit,omitempty"`
 	// Number is the value of a finite number or a boolean. Times and durations are in seconds.
 	Number *float64 `json:"number,omitempty"`
-	// Entity says that Value is the id of an entity.
+	// Entity is set if Value is the ID of an entity.
 	Entity bool `json:"entity,omitempty"`
 }
 
@@ -35,7 +35,7 @@ type KindStyle struct {
 // Attribute is a number that each entity of a kind has.
 type Attribute struct {
 	Name string
-	// Public says that Read takes the entity's published Body and not its state.
+	// Public is set if Read takes the entity's published Body instead of its state.
 	Public bool
 	Read   func(unsafe.Pointer) float64
 }
@@ -43,7 +43,8 @@ type Attribute struct {
 // publicPrefix starts the names of published attributes.
 const publicPrefix = "public."
 
-// Attributes lists the numeric fields of a kind's state, what its style derives from them, and those that can be published.
+// Attributes lists the numeric fields of a kind's state, the attributes that its style derives, and
+// the attributes that can be published.
 func (p *Program) Attributes(kind uint16) (list []Attribute) {
 	add := func(t reflect.Type, prefix string) {
 		eachLeaf(t, func(f reflect.StructField) {
@@ -62,7 +63,8 @@ func (p *Program) Attributes(kind uint16) (list []Attribute) {
 	return list
 }
 
-// Attribute finds one by name, in any letter case. The prefix of a published one is needed only if the state has the name too.
+// Attribute finds an attribute by name, ignoring case. A published attribute needs its prefix only
+// if the state has a field of the same name.
 func (p *Program) Attribute(kind uint16, name string) (Attribute, bool) {
 	for _, a := range p.Attributes(kind) {
 		if strings.EqualFold(a.Name, name) || strings.EqualFold(a.Name, publicPrefix+name) {
@@ -72,7 +74,7 @@ func (p *Program) Attribute(kind uint16, name string) (Attribute, bool) {
 	return Attribute{}, false
 }
 
-// Label returns what the kind's style calls an entity, or nothing.
+// Label returns the label that the kind's style gives an entity, or "".
 func (k *KindInfo) Label(id EntityID, state unsafe.Pointer) string {
 	if k.Style.label == nil {
 		return ""
@@ -114,8 +116,8 @@ func (p *Program) PublicFieldsOf(publicType uint16, public *Body) []Field {
 	return fieldsOf(p.public[publicType-1], unsafe.Pointer(public))
 }
 
-// PublicReaders returns what reads a published attribute, by Seen.PublicType. An entry is nil where
-// the type has no such attribute.
+// PublicReaders returns the functions that read a published attribute, indexed by Seen.PublicType.
+// An entry is nil if the type has no such attribute.
 func (p *Program) PublicReaders(a Attribute) []func(unsafe.Pointer) float64 {
 	readers := make([]func(unsafe.Pointer) float64, 1+len(p.public))
 	readers[0] = a.Read
@@ -190,7 +192,8 @@ func finiteOrNil(v float64) *float64 {
 	return &v
 }
 
-// numberReader returns what reads a number or boolean of type t, or nil for any other type and for ids.
+// numberReader returns a function that reads a number or boolean of type t. It returns nil for IDs
+// and all other types.
 func numberReader(t reflect.Type) func(unsafe.Pointer) float64 {
 	switch t {
 	case reflect.TypeFor[EntityID]():

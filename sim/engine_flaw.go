@@ -7,8 +7,8 @@ import (
 	"unsafe"
 )
 
-// StateFlaw says why the state of an entity would not survive a checkpoint or a move to another
-// node, or returns nothing. With entity 0 it looks at all. states is as in Final.
+// StateFlaw explains why the state of an entity would not survive a checkpoint or a migration to
+// another node, or returns "". If entity is 0, it checks all entities. states is as in Final.
 func (p *Program) StateFlaw(entity EntityID, states func(yield func(EntityID, uint16, unsafe.Pointer) bool)) string {
 	var all []heldSlice
 	var flaw string
@@ -29,7 +29,7 @@ func (p *Program) StateFlaw(entity EntityID, states func(yield func(EntityID, ui
 		return flaw
 	}
 	slices.SortStableFunc(all, func(a, b heldSlice) int { return cmp.Compare(a.first, b.first) })
-	var farthest heldSlice // the one that ends last, of those so far
+	var farthest heldSlice // the slice with the highest end address so far
 	for _, s := range all {
 		if s.first < farthest.end && (entity == 0 || s.id == entity || farthest.id == entity) {
 			return fmt.Sprintf("%v and %v share the memory of a slice, so what is written to one changes the other, "+

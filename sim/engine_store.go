@@ -13,8 +13,8 @@ const (
 	pageSize  = 1 << pageShift
 )
 
-// Store holds the states of one kind in one region: pages of 256 states, so that a state never moves
-// while its entity stays in the region. Not safe for concurrent use.
+// Store holds the states of one kind in one region: pages of 256 states, so that a state never
+// moves while its entity stays in the region. Not safe for concurrent use.
 type Store struct {
 	pages []unsafe.Pointer
 	size  uintptr
@@ -64,7 +64,7 @@ func (s *Store) Take(from *Store, i uint32) uint32 {
 // Append appends the canonical encoding of the state at index i.
 func (s *Store) Append(dst []byte, i uint32) []byte { return s.kind.codec.append(dst, s.At(i)) }
 
-// Text shows the state at index i to people.
+// Text formats the state at index i for display.
 func (s *Store) Text(i uint32) string {
 	return fmt.Sprintf("%+v", reflect.NewAt(s.kind.codec.typ, s.At(i)).Elem())
 }

@@ -11,15 +11,15 @@ import (
 )
 
 const (
-	// shownElements is how many elements of a list are shown, shownDepth how deeply nested, and shownText how many bytes of
-	// any value.
+	// These limit the display of a value: the elements of a list, the depth of nesting, and the
+	// bytes of text.
 	shownElements = 32
 	shownDepth    = 6
 	shownText     = 1000
 )
 
-// valueText is like %+v of package fmt, but ends soon for any value: a state may be huge, and one with a StateCodec may contain
-// itself.
+// valueText is like fmt's %+v, but bounded for any value: a state may be huge, and one with a
+// StateCodec may contain itself.
 func valueText(v reflect.Value) string { return clipped(string(appendValue(nil, v, shownDepth))) }
 
 func appendValue(dst []byte, v reflect.Value, depth int) []byte {
@@ -84,7 +84,8 @@ func appendItems(dst []byte, open, end string, n int, item func(dst []byte, i in
 	return append(dst, end...)
 }
 
-// textIn returns the printable text that an array or slice of bytes holds before its padding of zeros.
+// textIn returns the printable text that an array or slice of bytes holds before its padding of
+// zeros.
 func textIn(list reflect.Value) (string, bool) {
 	if list.Type().Elem() != reflect.TypeFor[byte]() || list.Kind() == reflect.Array && !list.CanAddr() {
 		return "", false

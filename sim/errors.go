@@ -12,7 +12,8 @@ type Breach struct{ Reason string }
 
 func (b *Breach) Error() string { return b.Reason }
 
-// breach makes the value that a method of the model's interface panics with. The engine recovers it.
+// breach makes the value that a method of the model's interface panics with. The engine recovers
+// it.
 func breach(format string, args ...any) *Breach { return &Breach{fmt.Sprintf(format, args...)} }
 
 // ParamError is a fault in a model's parameters that only the model can see. The scenario package

@@ -19,8 +19,8 @@ type Box struct{ Min, Max Vec }
 // SpaceKind is the sort of space that a run takes place in.
 type SpaceKind uint8
 
-// The kinds of space. NoSpace is for models whose entities have no place: they are cut into
-// regions by id.
+// The kinds of space. NoSpace is for models whose entities have no position: they are partitioned
+// into regions by ID.
 const (
 	NoSpace SpaceKind = iota
 	Plane
@@ -34,9 +34,9 @@ type Space struct {
 	// Dims is 2 or 3: how many axes are used. On the earth it is 3 and Z is the altitude, which
 	// no region border cuts.
 	Dims int
-	// Bounds hold every position at the start. On the plane they only guide the first cut into
-	// regions: entities may leave them. On a torus they are the period of each periodic axis. On
-	// the earth they guide the cut, as on the plane.
+	// Bounds contains every position at the start. On a plane or the earth it only guides the
+	// initial partition into regions, and entities may leave it. On a torus it gives the period of
+	// each periodic axis.
 	Bounds Box
 	// Periodic tells which axes of a torus wrap around.
 	Periodic [3]bool
@@ -48,8 +48,8 @@ type Space struct {
 type Motion struct {
 	// Start is when the segment begins, at From.
 	Start Time
-	// Stop is when the movement ends; Never if it goes on. If it is left out the entity stands still,
-	// whatever its velocity, and the run warns of that.
+	// Stop is when the movement ends, or Never. If it is left out, the entity stands still whatever
+	// its velocity, and the run warns of that.
 	Stop Time
 	// From is the position at Start.
 	From Vec

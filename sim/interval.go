@@ -28,7 +28,7 @@ func (s labeled) index() int     { return int(s.id) }
 
 // Interval is an estimate of the long-run mean of a series. It can be used as a result as it is.
 type Interval struct {
-	// Mean is that after the warm-up, or NaN if there is nothing to average.
+	// Mean is the mean after the warm-up, or NaN if there is nothing to average.
 	Mean float64
 	// Low and High enclose the long-run mean with the given Confidence. They are NaN if Err is set.
 	Low, High, Confidence float64
@@ -38,8 +38,9 @@ type Interval struct {
 	Err error
 }
 
-// Interval estimates by batch means what a series averages in the long run: the level of a gauge over time, the values
-// of a sample, or the count per second of a counter. The warm-up is rounded up to a whole number of Stats.Bins.
+// Interval estimates by batch means what a series averages in the long run: the level of a gauge
+// over time, the values of a sample, or the count per second of a counter. The warm-up is rounded
+// up to a whole number of Stats.Bins.
 func (f *Final) Interval(s Series, warmup Duration, confidence float64) Interval {
 	i := Interval{Mean: math.NaN(), Low: math.NaN(), High: math.NaN(), Confidence: confidence}
 	switch {
@@ -111,7 +112,7 @@ func (h history) warmup() (Duration, error) {
 	return starts[cut], nil
 }
 
-// String is such as "3.71 to 4.42 (95 %)", or says why there is no interval.
+// String returns text such as "3.71 to 4.42 (95 %)", or the reason why there is no interval.
 func (i Interval) String() string {
 	if i.Err != nil {
 		return i.Err.Error()
@@ -120,7 +121,8 @@ func (i Interval) String() string {
 	return fmt.Sprintf("%s to %s (%.6g %%)", low, high, 100*i.Confidence)
 }
 
-// MarshalJSON writes mean, low, high, confidence, warmup_s and, if Err is set, problem. Missing numbers are null.
+// MarshalJSON writes mean, low, high, confidence, warmup_s and, if Err is set, problem. Missing
+// numbers are null.
 func (i Interval) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{}
 	for name, x := range map[string]float64{"mean": i.Mean, "low": i.Low, "high": i.High, "confidence": i.Confidence, "warmup_s": i.Warmup.Seconds()} {

@@ -72,7 +72,7 @@ type None struct{}
 type Event[P any] struct {
 	id   uint16
 	prio Priority
-	// padded tells the stretches of memory that hold data, where P has padding between them.
+	// padded lists the memory ranges that hold data. It is nil if P has no padding.
 	padded *codec
 }
 
@@ -180,8 +180,8 @@ func (b *Builder) add(kind uint16, pos Vec) uint32 {
 	return i
 }
 
-// SetWeight tells how much work an entity is expected to make, relative to 1; the first cut into
-// regions balances the weights.
+// SetWeight sets the work that an entity is expected to cause, relative to 1. The initial partition
+// into regions balances the weights.
 func (b *Builder) SetWeight(id EntityID, weight float64) {
 	p := b.prog
 	for len(p.EntityWeight) < len(p.EntityKind) {
@@ -214,8 +214,8 @@ func (e Event[P]) Init(b *Builder, id EntityID, at Time, payload P) {
 // put copies a payload to zeroed memory.
 func (e Event[P]) put(dst unsafe.Pointer, payload *P) { putPlain(dst, payload, e.padded) }
 
-// putPlain copies a plain value to zeroed memory without its padding: what padding holds is chance, and
-// payloads are part of the digest. padded is nil where there is none.
+// putPlain copies a plain value to zeroed memory without its padding, because the content of
+// padding is arbitrary and payloads are part of the digest. padded is nil if there is no padding.
 func putPlain[T any](dst unsafe.Pointer, v *T, padded *codec) {
 	if padded == nil {
 		*(*T)(dst) = *v

@@ -16,7 +16,8 @@ type LabeledGauge struct{ labeled }
 // LabeledSample is one Sample for each of a list of labels.
 type LabeledSample struct{ labeled }
 
-// DefineLabeledCounter declares a counter by label. Labels are distinct; handlers name one by its index.
+// DefineLabeledCounter declares a counter by label. Labels are distinct; handlers name one by its
+// index.
 func DefineLabeledCounter(b *Builder, name, unit, doc string, labels []string) LabeledCounter {
 	return LabeledCounter{b.labeled(SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: CounterSeries}, labels)}
 }
@@ -73,8 +74,9 @@ func (s labeled) check(label int) {
 	}
 }
 
-// LabeledSize is the length of the row that carries an observation of a series by label: label (4 bytes),
-// operation (1) and value (8), little endian. Using a row keeps all other observations as small as they are.
+// LabeledSize is the length of the row that carries an observation of a series by label: label (4
+// bytes), operation (1) and value (8), little endian. Using a row keeps all other observations as
+// small as they are.
 const LabeledSize = 13
 
 func (s labeled) observe(c *Context, label int, op Op, v float64) {

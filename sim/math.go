@@ -6,8 +6,9 @@ import (
 	"github.com/simnode/simnode/fp"
 )
 
-// Use these functions in a model instead of those of package math: they return the same bits on every
-// processor of an architecture and for every value of GOAMD64. Special cases are those of package math.
+// Use these functions in a model instead of those of package math: they return the same bits on
+// every processor of an architecture and for every value of GOAMD64. Special cases are those of
+// package math.
 
 // Exp returns e**x.
 func Exp(x float64) float64 { return fp.Exp(x) }

@@ -19,7 +19,8 @@ type Model struct {
 	Source string
 	// Check says what the model has been checked against.
 	Check string
-	// Limits says in plain text which sizes of scenario the model refuses, beyond the ranges of its parameters.
+	// Limits says in plain text which sizes of scenario the model refuses, beyond the ranges of its
+	// parameters.
 	Limits string
 	// Version changes whenever the same scenario gives another result.
 	Version int
@@ -85,9 +86,9 @@ type Limits struct {
 	// is an error. Far regions may then run farther apart in time.
 	LocalSends bool
 	// Hop is the longest jump in metres: the distance from where an entity is to the position that
-	// it publishes, as when it steps from cell to cell of a grid. It needs a Speed, which bounds the
-	// jumps too. Unlike the other limits it may be exceeded: the results are the same, but a run in
-	// several regions has to go back and repeat work, and the summary warns of it.
+	// it publishes, as when it steps from cell to cell of a grid. It needs a Speed, which bounds
+	// the jumps too. Unlike the other limits it may be exceeded: the results are the same, but a
+	// run in several regions has to go back and repeat work, and the summary warns of it.
 	Hop float64
 }
 
@@ -140,8 +141,8 @@ func (b *Builder) SetEnd(t Time) {
 	}
 }
 
-// SetStopEvery lets entities end the run: at every multiple of d it is asked whether one of them has
-// called Context.Stop, and if so the run ends there. Without it Context.Stop is a breach.
+// SetStopEvery lets entities end the run: the run ends at the first multiple of d after an entity
+// has called Context.Stop. Without SetStopEvery, Context.Stop is a breach.
 func (b *Builder) SetStopEvery(d Duration) {
 	if d <= 0 {
 		b.wrong("stop every %v: the duration must be above 0", d)
@@ -150,7 +151,8 @@ func (b *Builder) SetStopEvery(d Duration) {
 	b.prog.StopEvery = d
 }
 
-// Space returns the space of the run; its Kind is NoSpace if neither scenario nor model has set one.
+// Space returns the space of the run; its Kind is NoSpace if neither scenario nor model has set
+// one.
 func (b *Builder) Space() Space { return b.prog.Space }
 
 // SetSpace sets the space of a run whose scenario gives none. It must come before the first entity.
@@ -196,17 +198,17 @@ func (b *Builder) Results(f func(f *Final) (map[string]any, error)) { b.prog.res
 // Pictures sets the function that draws the model's own pictures for the report.
 func (b *Builder) Pictures(f func(f *Final) ([]Picture, error)) { b.prog.pictures = f }
 
-// warn is for what setup may do, but probably does by mistake.
+// warn records a warning about something that setup may do, but probably did by mistake.
 func (b *Builder) warn(format string, args ...any) {
 	b.prog.Warnings = append(b.prog.Warnings, fmt.Sprintf(format, args...))
 }
 
-// wrong is for what the parameters may be the cause of.
+// wrong records an error that the parameters may have caused.
 func (b *Builder) wrong(format string, args ...any) {
 	b.errs = append(b.errs, fmt.Errorf(format, args...))
 }
 
-// fail is for what the model's code alone can be the cause of.
+// fail records an error that only the model's code can have caused.
 func (b *Builder) fail(format string, args ...any) {
 	b.errs = append(b.errs, &Fault{fmt.Errorf(format, args...).Error()})
 }
@@ -217,8 +219,8 @@ func NewProgram(m Model, params any, space Space, seed uint64, end Time) (*Progr
 	return build(&Program{Model: m, Seed: seed, End: end, Space: space}, params)
 }
 
-// NewAntitheticProgram is NewProgram with mirrored random streams: where setup or an entity would draw the
-// uniform u, it draws 1-u.
+// NewAntitheticProgram is NewProgram with mirrored random streams: where setup or an entity would
+// draw the uniform u, it draws 1-u.
 func NewAntitheticProgram(m Model, params any, space Space, seed uint64, end Time) (*Program, error) {
 	return build(&Program{Model: m, Seed: seed, End: end, Space: space, Antithetic: true}, params)
 }
@@ -242,7 +244,7 @@ func build(p *Program, params any) (*Program, error) {
 	return b.prog, errors.Join(b.errs...)
 }
 
-// setupInput is what setup was given. Setup may change the first three, and a fork the last two.
+// setupInput holds the inputs of setup. Setup may change the first three, and a fork the last two.
 type setupInput struct {
 	params     any
 	space      Space
@@ -307,8 +309,8 @@ func (b *Builder) check() {
 	b.checkDrawing()
 }
 
-// checkEntities names the first entity with a bad place and the first with a bad weight: if one is
-// wrong, thousands are.
+// checkEntities reports only the first entity with a bad position and the first with a bad weight,
+// since one mistake usually affects thousands.
 func (b *Builder) checkEntities() {
 	p := b.prog
 	if i := slices.IndexFunc(p.EntityPos, func(v Vec) bool { return !finite(v.X) || !finite(v.Y) || !finite(v.Z) }); i >= 0 {

@@ -37,7 +37,7 @@ type SeriesInfo struct {
 	Kind            SeriesKind
 	// Start is a gauge's value at time 0.
 	Start float64
-	// At are times at which a gauge's value is asked for, ascending.
+	// At lists the times at which a gauge's value is recorded, in ascending order.
 	At []Time
 	// Columns of a table.
 	Columns []Column

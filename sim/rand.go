@@ -9,13 +9,14 @@ import (
 	"github.com/simnode/simnode/fp"
 )
 
-// Rand is the random stream of one entity: the generator PCG-DXSM with 128 bits of state
-// (M. O'Neill, "PCG", 2014; the DXSM output function as in math/rand/v2). Its start derives from
-// (seed, entity id); it is part of the entity's state, so draws do not depend on what other entities
-// do. Continuous distributions are drawn by inversion where that is practical: one uniform a draw,
+// Rand is the random stream of one entity: the generator PCG-DXSM with 128 bits of state (M.
+// O'Neill, "PCG", 2014; the DXSM output function as in math/rand/v2). Its start derives from (seed,
+// entity id); it is part of the entity's state, so draws do not depend on what other entities do.
+// Continuous distributions are drawn by inversion where that is practical: one uniform a draw,
 // monotone in it, so that common and antithetic random numbers work.
 type Rand struct {
-	// state is a rand.PCG, as bytes so that a Rand has no padding: the engine fits it in an entity's cache line.
+	// state is a rand.PCG, as bytes so that a Rand has no padding: the engine fits it in an
+	// entity's cache line.
 	state [unsafe.Sizeof(rand.PCG{})]byte
 	// mirror is -1 in an antithetic stream, whose output has every bit inverted, and 0 otherwise.
 	mirror int8
@@ -72,7 +73,8 @@ func (r *Rand) LoadState(data []byte) error {
 }
 
 // Uint64 returns 64 uniform bits.
-func (r *Rand) Uint64() uint64 { return r.pcg().Uint64() ^ uint64(r.mirror) } // too large to inline, so hot paths repeat it
+// Hot paths repeat this body, because it is too large to inline.
+func (r *Rand) Uint64() uint64 { return r.pcg().Uint64() ^ uint64(r.mirror) }
 
 // Float64 returns a uniform number in [0, 1) with 53 bits.
 func (r *Rand) Float64() float64 { return float64((r.pcg().Uint64()^uint64(r.mirror))>>11) * 0x1p-53 }
@@ -103,14 +105,15 @@ func (r *Rand) Bernoulli(p float64) bool { return r.Float64() < p }
 // Uniform returns a uniform number in [a, b).
 func (r *Rand) Uniform(a, b float64) float64 { return fp.Unfused(a) + fp.Unfused((b-a)*r.Float64()) }
 
-// need ends the run unless the parameter of a distribution is as it must be. NaN never is.
+// need ends the run with a breach unless ok, the condition on a distribution's parameter, holds.
+// NaN fails every such condition.
 func need(ok bool, distribution, rule string, x float64) {
 	if !ok {
 		refuse(distribution, rule, x)
 	}
 }
 
-// refuse stands apart so that need is inlined.
+// refuse is a separate function so that need can be inlined.
 //
 //go:noinline
 func refuse(distribution, rule string, x float64) {
@@ -188,8 +191,8 @@ func (r *Rand) Gamma(shape, scale float64) float64 {
 
 // Poisson returns a Poisson count with the given mean: by inversion below 10, above by transformed
 // rejection (W. Hörmann, "The transformed rejection method for generating Poisson random
-// variables", 1993, algorithm PTRS). The mean is at most 1e12: beyond it the test of rejection drowns
-// in rounding. A mean of 0 or less gives 0.
+// variables", 1993, algorithm PTRS). The mean is at most 1e12: beyond it the test of rejection
+// drowns in rounding. A mean of 0 or less gives 0.
 func (r *Rand) Poisson(mean float64) int64 {
 	need(mean <= 1e12, "Poisson", "the mean must be at most 1e12", mean)
 	if mean <= 0 {
@@ -198,7 +201,7 @@ func (r *Rand) Poisson(mean float64) int64 {
 	if mean < 10 {
 		u, p := r.Float64(), fp.Exp(-mean)
 		k, sum := int64(0), p
-		// The sum of all p may round to less than u; where adding changes nothing more is the end.
+		// The sum of all p may round to less than u, so stop when adding no longer changes it.
 		for u >= sum && sum+p*mean/float64(k+1) != sum {
 			k++
 			p = fp.Unfused(p * (mean / float64(k)))
@@ -230,8 +233,8 @@ func (r *Rand) poissonPTRS(mean float64) int64 {
 	}
 }
 
-// Pick returns an index drawn with probability proportional to its weight; weights that are negative
-// or NaN count as 0. It returns -1 if no weight is positive. The weights must be finite.
+// Pick returns an index drawn with probability proportional to its weight; weights that are
+// negative or NaN count as 0. It returns -1 if no weight is positive. The weights must be finite.
 func (r *Rand) Pick(weights []float64) int {
 	total, scale := 0.0, 1.0
 	for _, w := range weights {

@@ -253,8 +253,8 @@ func TestStreamsOfABuilderDiffer(t *testing.T) {
 	}
 }
 
-// ks checks a sample against a distribution function (Kolmogorov-Smirnov); 1.95/sqrt(n) is passed by
-// 99.9 % of true samples, and the seeds are fixed.
+// ks checks a sample against a distribution function (Kolmogorov-Smirnov); 1.95/sqrt(n) is passed
+// by 99.9 % of true samples, and the seeds are fixed.
 func ks(t *testing.T, name string, x []float64, cdf func(float64) float64) {
 	t.Helper()
 	slices.Sort(x)
@@ -276,8 +276,8 @@ func TestContinuousDistributions(t *testing.T) {
 		name           string
 		draw           func(r *Rand) float64
 		mean, variance float64
-		// fourth is the central fourth moment over the variance squared; it sets how far the variance
-		// of a sample may be off.
+		// fourth is the central fourth moment over the variance squared; it sets how far the
+		// variance of a sample may be off.
 		fourth float64
 		cdf    func(x float64) float64
 	}{

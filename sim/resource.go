@@ -6,8 +6,9 @@ import (
 	"slices"
 )
 
-// Queue is the state of a resource at one entity: how many servers are busy, and the jobs of type J that wait.
-// It is plain data and belongs in the entity's state. The zero value is empty and has label 0.
+// Queue is the state of a resource at one entity: how many servers are busy, and the jobs of type J
+// that wait. It is plain data and belongs in the entity's state. The zero value is empty and has
+// label 0.
 type Queue[J any] struct {
 	// Label is an index into ResourceSpec.Labels. It must not change during the run.
 	Label int
@@ -32,7 +33,8 @@ type ResourceSpec[S, J any] struct {
 	Servers []int
 	// Queue finds the queue in an entity's state.
 	Queue func(s *S) *Queue[J]
-	// Start is called from Request or Release when a job gets a server, which it holds until Release.
+	// Start is called from Request or Release when a job gets a server, which it holds until
+	// Release.
 	Start func(c *Context, s *S, job J, waited Duration)
 	// Renege, if set, is called when a job has run out of patience and left the queue.
 	Renege func(c *Context, s *S, job J)
@@ -40,7 +42,8 @@ type ResourceSpec[S, J any] struct {
 
 // Resource hands out servers to jobs and records the outcome by label.
 type Resource[S, J any] struct {
-	// Wait is the time that jobs waited for a server, in seconds. Jobs that reneged are not included.
+	// Wait is the time that jobs waited for a server, in seconds. Jobs that reneged are not
+	// included.
 	Wait LabeledSample
 	// Waiting is the length of the queue, and Busy the number of servers in use.
 	Waiting, Busy LabeledGauge
@@ -51,8 +54,8 @@ type Resource[S, J any] struct {
 	timeout Event[uint64]
 }
 
-// DefineResource declares a resource of kind k, with the series NAME_wait, NAME_waiting, NAME_busy and
-// NAME_reneged and the event NAME_timeout.
+// DefineResource declares a resource of kind k, with the series NAME_wait, NAME_waiting, NAME_busy
+// and NAME_reneged and the event NAME_timeout.
 func DefineResource[S, J any](b *Builder, k Kind[S], spec ResourceSpec[S, J]) *Resource[S, J] {
 	switch {
 	case spec.Queue == nil || spec.Start == nil:
@@ -75,8 +78,9 @@ func DefineResource[S, J any](b *Builder, k Kind[S], spec ResourceSpec[S, J]) *R
 	return r
 }
 
-// Request asks for a server. Waiting jobs are served by priority, lowest number first, then in order of
-// request; none is preempted. A job reneges once it has waited for patience, which may be Forever.
+// Request asks for a server. Waiting jobs are served by priority, lowest number first, then in
+// order of request; none is preempted. A job reneges once it has waited for patience, which may be
+// Forever.
 func (r *Resource[S, J]) Request(c *Context, s *S, job J, priority int, patience Duration) {
 	if patience < 0 {
 		panic(breach("resource %s: patience %v is negative: use 0 or more, or sim.Forever", r.spec.Name, patience))

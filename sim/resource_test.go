@@ -14,7 +14,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// visit is a job whose times are whole seconds, so that many events coincide. Patience -1 is unlimited.
+// visit is a job whose times are whole seconds, so that many events coincide. Patience -1 is
+// unlimited.
 type visit struct{ At, Service, Patience, Priority int }
 
 // fate is when a job left the queue, and why.
@@ -74,7 +75,8 @@ func runDesk(servers int, visits []visit, arrive func(*deskResource, *sim.Contex
 	return r, f, fates, rec.Finish(out.End)
 }
 
-// stepDesk is the reference, which steps through the seconds. It also returns the sums of the four series.
+// stepDesk is the reference, which steps through the seconds. It also returns the sums of the four
+// series.
 func stepDesk(servers int, visits []visit) ([]fate, [4]int) {
 	fates := make([]fate, len(visits))
 	var line, ends []int

@@ -90,8 +90,8 @@ func (d Duration) Mul(n int64) Duration {
 // Seconds returns d in seconds.
 func (d Duration) Seconds() float64 { return float64(d) / float64(Second) }
 
-// FromSeconds converts seconds to a Duration, rounding to nearest (ties away from zero); it
-// saturates at Forever, and NaN gives Forever too, since it can be scheduled by nobody.
+// FromSeconds converts seconds to a Duration, rounding to nearest (ties away from zero). It
+// saturates at Forever. NaN also gives Forever, since no event can be scheduled at it.
 func FromSeconds(s float64) Duration {
 	x := math.Round(s * float64(Second))
 	switch {

@@ -167,8 +167,8 @@ func TestFromSeconds(t *testing.T) {
 
 func TestFromSecondsUndoesSeconds(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		// Below 2^22 s (48.5 days), seconds are off by less than a quarter of a tick. Above, the product can round to
-		// a half and from there to the next tick, as for 4194304000000075.
+		// Below 2^22 s (48.5 days), seconds are off by less than a quarter of a tick. Above, the
+		// product can round to a half and from there to the next tick, as for 4194304000000075.
 		d := Duration(rapid.Int64Range(-1<<52, 1<<52).Draw(t, "ticks"))
 		if got := FromSeconds(d.Seconds()); got != d && (max(d, -d) < 1<<22*Second || max(got-d, d-got) > 1) {
 			t.Fatalf("%d comes back as %d", d, got)
