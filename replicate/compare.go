@@ -14,19 +14,20 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Difference is where two runs of one scenario part.
+// Difference describes where two runs of one scenario first diverge.
 type Difference struct {
 	// Where is "setup", "event", "end" or "results".
 	Where string `json:"where"`
-	// Time, Entity, Kind, Event and Source name the event; Entity and Kind may also name an entity of the setup.
+	// Time, Entity, Kind, Event and Source name the event; Entity and Kind may also name an entity
+	// of the setup.
 	Time   sim.Time     `json:"time_ns"`
 	Entity sim.EntityID `json:"entity,omitempty"`
 	Kind   string       `json:"kind,omitempty"`
 	Event  string       `json:"event,omitempty"`
 	Source sim.EntityID `json:"source,omitempty"`
-	// Runs says what happens there in each of the two, as far as it differs.
+	// Runs describes what each of the two runs does differently at that point.
 	Runs [2]Side `json:"runs"`
-	// Cause says why, as far as further runs can tell, and what to do.
+	// Cause gives the likely cause, as far as further runs can determine it, and a remedy.
 	Cause string `json:"cause"`
 }
 
@@ -55,11 +56,11 @@ func (d *Difference) Error() string {
 	return b.String() + "\n" + d.Cause
 }
 
-// Compare runs a scenario side by side in several numbers of regions, and once more with checkpoints
-// and resumes. It checks that every handler does the same in each: what it sends, publishes and
-// records, and the state that it leaves. It returns the common Result without its Series, or the
-// first *Difference, or the failure that all runs share. A single number is compared with itself.
-// progress may be nil.
+// Compare runs a scenario side by side in several numbers of regions, and once more with
+// checkpoints and resumes. It checks that every handler does the same in each: what it sends,
+// publishes and records, and the state that it leaves. It returns the common Result without its
+// Series, or the first *Difference, or the failure that all runs share. A single number is compared
+// with itself. progress may be nil.
 func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []int, progress func(node.Progress)) (Result, error) {
 	switch len(regions) {
 	case 0:
@@ -93,11 +94,11 @@ type comparison struct {
 	setup    func() (*sim.Program, error)
 	layouts  []Side
 	progress func(node.Progress)
-	// unchecked has the entities whose state was not compared after their last events, with the time
-	// of the first of these.
+	// unchecked maps each entity whose state was not compared after its latest events to the time
+	// of the first such event.
 	unchecked map[sim.EntityID]sim.Time
-	// suspects were unchecked when an earlier attempt found a difference. From those times on they
-	// get a stateBudget that is larger by the factor zoom.
+	// suspects holds the entities that were unchecked when an earlier attempt found a difference.
+	// From the given times on, their stateBudget is multiplied by zoom.
 	suspects map[sim.EntityID]sim.Time
 	zoom     int
 }
@@ -151,7 +152,7 @@ func (c *comparison) run(ctx context.Context) (Result, error) {
 	return runs[0].result, runs[0].err
 }
 
-// narrow repeats the runs with a closer look at large states, which may have differed unnoticed
+// narrow repeats the runs with a larger budget for large states, which may have differed unnoticed
 // before d.
 func (c *comparison) narrow(ctx context.Context, d *Difference) *Difference {
 	c.suspects = map[sim.EntityID]sim.Time{}
@@ -234,7 +235,7 @@ func eventDifference(runs [2]*audit, events [2]*sim.Observation) *Difference {
 	return d.between(runs, lines)
 }
 
-// between fills in the sides, without the lines that both start or end with.
+// between fills in the two sides of d, omitting their common leading and trailing lines.
 func (d *Difference) between(runs [2]*audit, lines [2][]string) *Difference {
 	a, b := slices.Clone(lines[0]), slices.Clone(lines[1])
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] && !slices.Equal(a, b) {
@@ -327,7 +328,9 @@ func compareEnds(a, b *audit) error {
 	fa, _ := errors.AsType[*node.Failure](a.err)
 	fb, _ := errors.AsType[*node.Failure](b.err)
 	if fa != nil && fb != nil && b.Resumed && fa.Time == fb.Time {
-		return nil // a Stepper stops at the first failure that it meets in an instant, not the least
+		// A Stepper stops at the first failure that it meets in an instant, which need not be the
+		// first in event order.
+		return nil
 	}
 	var ends, results [2][]string
 	for i, r := range [2]*audit{a, b} {

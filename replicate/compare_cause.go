@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/node"
 )
 
-// chance lists what makes equal calls give different results.
+// chance lists the usual sources of nondeterminism.
 const chance = "map iteration, the wall clock, random numbers that are not the engine's, or a package-level variable"
 
 // cause finds out why the runs differ, by ruling out one explanation after another.
@@ -41,7 +41,7 @@ func (c *comparison) cause(ctx context.Context, d *Difference) string {
 		"look there for a variable or slice outside the state that handlers write, and keep it in a state"
 }
 
-// stateFlaw looks at the states at the time of the difference; see sim.Program.StateFlaw.
+// stateFlaw checks the states at the time of the difference; see sim.Program.StateFlaw.
 func (c *comparison) stateFlaw(ctx context.Context, d *Difference) string {
 	p, err := c.setup()
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// audit is one run of a comparison. It is the sink that passes accounts on, and all else to its
-// recorder.
+// audit is one run of a comparison. As the run's sink, it sends accounts (see sim.Program.Audit) to
+// the comparison and all other observations to its recorder.
 type audit struct {
 	Side
 	of       *comparison
@@ -28,7 +28,7 @@ type audit struct {
 	// result and err are set when batches is closed.
 	result Result
 	err    error
-	// batch is the rest of the one that next reads.
+	// batch is the unread rest of the current batch.
 	batch []sim.Observation
 }
 
@@ -52,9 +52,9 @@ func (a *audit) run() {
 	}
 }
 
-// runResuming takes a checkpoint and resumes from it with a new setup, each time the number of
-// events has grown by a sixteenth, and by one for each entity. That tries short runs and long ones
-// alike, at a cost that grows with the run. With a slow setup it waits until the events double.
+// runResuming takes a checkpoint and resumes from it with a new setup each time the event count has
+// grown by a sixteenth plus the number of entities. This tests short and long runs alike, at a cost
+// that grows with the run. If setup is slow, it waits until the event count doubles.
 func (a *audit) runResuming() (*node.Outcome, error) {
 	const slowSetup = 100 * time.Millisecond
 	p, entities := a.prog, uint64(len(a.prog.EntityKind))

@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// ticking returns the setup of n entities that each handle a tick every second, for so many seconds.
-// newHandler is called by each setup.
+// ticking returns the setup of n entities that each handle one tick per second for the given number
+// of seconds. Each setup calls newHandler.
 func ticking[S any](n, seconds int, first S, newHandler func() func(*sim.Context, *S)) func() (*sim.Program, error) {
 	m := sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})

@@ -8,7 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// measured is what a run has observed. In a fork, it fetches the rows from before the checkpoint when they are read.
+// measured holds a run's observations. In a fork, it fetches the rows from before the checkpoint on
+// demand.
 type measured struct {
 	*record.Recorder
 	past func() (*record.Recorder, error)
@@ -26,8 +27,8 @@ func (m *measured) Rows(series int, yield func(sim.Time, sim.EntityID, []byte) b
 	m.Recorder.Rows(series, yield)
 }
 
-// replay repeats the original run up to the checkpoint, once. That is the only source of its rows that always exists:
-// checkpoints leave them to a file that is removed when the run finishes.
+// replay repeats the original run up to the checkpoint, once. That is the only source of its rows
+// that always exists: checkpoints leave them to a file that is removed when the run finishes.
 func (s *Snapshot) replay(ctx context.Context, model sim.Model) (*record.Recorder, error) {
 	s.replaying.Lock()
 	defer s.replaying.Unlock()

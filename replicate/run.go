@@ -1,5 +1,6 @@
-// Package replicate runs one replication of a scenario in memory: from its start, as a fork of a checkpoint, or as
-// an estimate of a rare event's probability. It also compares runs that should be equal. It writes no files and draws no pictures.
+// Package replicate runs one replication of a scenario in memory: from its start, as a fork of a
+// checkpoint, or as an estimate of a rare event's probability. It also compares runs that should be
+// equal. It writes no files and draws no pictures.
 package replicate
 
 import (
@@ -23,20 +24,20 @@ type Options struct {
 	Antithetic bool
 	// Regions does not affect the result; 0 means 1, which Split always uses.
 	Regions int
-	// From is the checkpoint to begin from, or nil.
+	// From is the checkpoint to fork from, or nil.
 	From *Snapshot
 	// Split, if not nil, replaces the model's results with the probability of a rare event.
 	Split *scenario.Split
 }
 
-// Result is the end of a replication.
+// Result is the outcome of a replication.
 type Result struct {
 	End            sim.Time
 	Events, Digest uint64
 	// Results are as in summary.json.
 	Results json.RawMessage
-	// Infinite has the sign of each result that is infinite, and so null in Results. Its keys are
-	// such as queues.2.wait.
+	// Infinite holds the sign of each infinite result, which appears as null in Results. Its keys
+	// are paths such as queues.2.wait.
 	Infinite map[string]int
 	// Warnings are those of node.Outcome.
 	Warnings []string
@@ -76,7 +77,8 @@ func complete(ctx context.Context, p *sim.Program, recorder *record.Recorder, re
 	return out, recorder.Finish(out.End)
 }
 
-// open returns what a run begins with. The image is nil unless it is a fork.
+// open returns the program, recorder and image for a run. The image is nil unless the run is a
+// fork.
 func (o *Options) open(setup Setup, seed uint64) (p *sim.Program, r *record.Recorder, image *node.Image, err error) {
 	if o.From != nil {
 		p, r, err = o.From.open(setup)
@@ -93,7 +95,8 @@ func (o *Options) fork(p *sim.Program, from *node.Image, seed uint64) *node.Rest
 	if from == nil {
 		return nil
 	}
-	// Scrambled, or the seed of the original run would repeat the numbers that it began with.
+	// Scramble the seed: otherwise the original run's seed would repeat that run's first random
+	// numbers.
 	p.Seed, p.Antithetic = sim.Finish(seed, 1), o.Antithetic
 	return from.Fork()
 }

@@ -52,7 +52,8 @@ type clockRow struct {
 	Step float64 `col:"step"`
 }
 
-// setUpClocks makes entities that observe Step every second, draw a number, and spawn a child that draws another.
+// setUpClocks makes entities that observe Step every second, draw a number, and spawn a child that
+// draws another.
 func setUpClocks(b *sim.Builder, p *clockParams) error {
 	b.SetLimits(sim.Limits{Lookahead: p.Lookahead})
 	b.SetEnd(sim.Time(10 * sim.Second))

@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// shape is what the entities and events in a checkpoint rely on.
+// shape holds the properties of a program that a checkpoint's entities and events depend on.
 type shape struct {
 	kinds, events []string
 	// entities holds the kind of each initial entity; initial counts the initial events.
@@ -28,7 +28,7 @@ func shapeOf(p *sim.Program) shape {
 	return s
 }
 
-// admits reports why a run cannot continue with another shape.
+// admits returns an error if a run with shape s cannot continue with shape now.
 func (s shape) admits(now shape) error {
 	changed := func(what string, was, now any) error {
 		return fmt.Errorf("%s was %+v and is now %+v: keep the parameters that decide it as they were", what, was, now)

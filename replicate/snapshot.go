@@ -16,7 +16,7 @@ import (
 
 const packHeader = "simnode fork 1, sha256 "
 
-// Snapshot is a checkpoint that replications begin from. It is safe for concurrent use.
+// Snapshot is a checkpoint that replications fork from. It is safe for concurrent use.
 type Snapshot struct {
 	Number uint64
 	At     sim.Time
@@ -25,7 +25,8 @@ type Snapshot struct {
 	// seed is that of the run that took the checkpoint.
 	seed uint64
 
-	// A checkpoint does not describe its program, so that is set up once, when the model is known.
+	// A checkpoint does not describe its program, so the original program is set up once, when the
+	// model is known.
 	once     sync.Once
 	original shape
 	err      error
@@ -34,7 +35,8 @@ type Snapshot struct {
 	past      *record.Recorder
 }
 
-// Pack returns a self-contained copy of a checkpoint, the same bytes each time. Number 0 is the newest.
+// Pack returns a self-contained copy of a checkpoint, the same bytes each time. Number 0 is the
+// newest.
 func Pack(ctx context.Context, dirOrArchive string, number uint64) ([]byte, error) {
 	image, err := saved.ReadImage(ctx, dirOrArchive, number)
 	if err != nil {
@@ -57,13 +59,14 @@ func Unpack(data []byte) (*Snapshot, error) {
 	return s, nil
 }
 
-// Check reports why a scenario cannot continue from the snapshot.
+// Check returns an error if a scenario cannot continue from the snapshot.
 func (s *Snapshot) Check(setup Setup) error {
 	_, _, err := s.open(setup)
 	return err
 }
 
-// open sets up the world of the original run with the parameters of setup, and continues its statistics.
+// open builds the program with the original run's seed and the parameters of setup, and a recorder
+// that continues the original statistics.
 func (s *Snapshot) open(setup Setup) (p *sim.Program, r *record.Recorder, err error) {
 	if p, err = setup(s.seed, false); err != nil {
 		return nil, nil, err

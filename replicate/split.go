@@ -11,10 +11,11 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// splitter estimates a probability by fixed-effort multilevel splitting (P. L'Ecuyer, V. Demers, B. Tuffin, "Rare events,
-// splitting, and quasi-Monte Carlo", 2007). Each stage forks the paths that reached the previous level, and the product of
-// the stages' success rates is unbiased. A level counts as soon as it is touched, even if the series has fallen again by
-// the time of the fork, so Split.Every affects only the variance.
+// splitter estimates a probability by fixed-effort multilevel splitting (P. L'Ecuyer, V. Demers, B.
+// Tuffin, "Rare events, splitting, and quasi-Monte Carlo", 2007). Each stage forks the paths that
+// reached the previous level, and the product of the stages' success rates is unbiased. A level
+// counts as soon as it is touched, even if the series has fallen again by the time of the fork, so
+// Split.Every affects only the variance.
 type splitter struct {
 	Options
 	setup  Setup
@@ -22,9 +23,9 @@ type splitter struct {
 	result Result
 }
 
-// path is a run up to a moment. It does not change once it has been run.
+// path is a run up to some simulated time. It is immutable once it has been run.
 type path struct {
-	// seed and antithetic set up its world.
+	// seed and antithetic are the arguments of its setup.
 	seed       uint64
 	antithetic bool
 	peak       *record.Peak
@@ -51,7 +52,7 @@ func split(ctx context.Context, setup Setup, o Options) (_ Result, err error) {
 
 // stage returns the trials that reach a level. The first stage has no parents.
 func (s *splitter) stage(ctx context.Context, parents []path, level float64) (hits []path, err error) {
-	// Starting anywhere gives every parent the same expected number of children.
+	// A random offset gives every parent the same expected number of children.
 	offset := int(s.rand.IntN(int64(max(len(parents), 1))))
 	seeds := sim.NewRand(s.rand.Uint64(), 0)
 	for i := range s.Split.Effort {
@@ -71,7 +72,7 @@ func (s *splitter) stage(ctx context.Context, parents []path, level float64) (hi
 	return hits, nil
 }
 
-// root runs a path from where the replication begins.
+// root runs a path from the start of the replication.
 func (s *splitter) root(ctx context.Context, seed uint64, level float64) (path, error) {
 	p, recorder, image, err := s.open(s.setup, seed)
 	if err != nil {
@@ -105,7 +106,7 @@ func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed u
 	if err != nil {
 		return path{}, err
 	}
-	if len(s.result.Warnings) == 0 { // one trial's stand for all
+	if len(s.result.Warnings) == 0 { // one trial's warnings represent all
 		s.result.Warnings = out.Warnings
 	}
 	s.result.Events += out.Events
@@ -113,8 +114,8 @@ func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed u
 	return path{from.seed, from.antithetic, peak, image}, nil
 }
 
-// CheckSplit reports an error if the model lacks the series to split on. A setup that fails is left for the runs to report,
-// since that may depend on the seed.
+// CheckSplit reports an error if the model lacks the series to split on. A setup that fails is left
+// for the runs to report, since that may depend on the seed.
 func CheckSplit(setup Setup, series string) error {
 	p, err := setup(0, false)
 	if err != nil {

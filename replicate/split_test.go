@@ -15,7 +15,8 @@ func levels(series string, effort int, levels ...float64) *scenario.Split {
 	return &scenario.Split{Series: series, Levels: levels, Effort: effort, Every: 100 * sim.Millisecond}
 }
 
-// overflow is the probability that an empty M/M/1 queue with service rate 1 reaches n customers in time, by uniformization.
+// overflow is the probability that an empty M/M/1 queue with service rate 1 reaches n customers in
+// time, by uniformization.
 func overflow(arrivals, seconds float64, n int) (total float64) {
 	p, mean := make([]float64, n+1), (arrivals+1)*seconds
 	p[0] = 1
