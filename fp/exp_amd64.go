@@ -1,14 +1,15 @@
 // Adapted from Go's package math. Copyright 2009-2018 The Go Authors. All rights reserved.
 // Use of this source code is governed by the BSD-style license in this directory's LICENSE file.
 //
-// The exponential is that of Naoki Shibata's public-domain library SLEEF ("Efficient evaluation methods
-// of elementary functions suitable for SIMD computation", 2010).
+// The exponential is that of Naoki Shibata's public-domain library SLEEF ("Efficient evaluation
+// methods of elementary functions suitable for SIMD computation", 2010).
 
 package fp
 
 import "math"
 
-// Exp returns e**x. On processors without the instruction, math.FMA computes the same bits in software.
+// Exp returns e**x. On processors without the instruction, math.FMA computes the same bits in
+// software.
 func Exp(x float64) float64 {
 	const (
 		ln2High   = 0.69314718055966295651160180568695068359375

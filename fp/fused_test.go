@@ -13,8 +13,9 @@ import (
 	"testing"
 )
 
-// TestNothingIsFused reads the compiler's output for the packages that compute results. It finds fused
-// multiply-adds, and calls of those functions of package math that vary between processors or builds.
+// TestNothingIsFused reads the compiler's output for the packages that compute results. It finds
+// fused multiply-adds, and calls of those functions of package math that vary between processors or
+// builds.
 func TestNothingIsFused(t *testing.T) {
 	root, err := filepath.Abs("..")
 	if err != nil {
@@ -26,7 +27,8 @@ func TestNothingIsFused(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v: %.2000s", err, listing)
 	}
-	// These files only propose candidates for a query, with a margin for rounding (spatial/DESIGN.md).
+	// These files only propose candidates for a query, with a margin for rounding
+	// (spatial/DESIGN.md).
 	proposing := []string{"spatial/boxes.go", "spatial/candidates.go", "spatial/chart.go", "spatial/rebuild.go", "spatial/sieve.go"}
 	intended := regexp.MustCompile(`math\.FMA|\*0\+`) // a product with 0 is exact
 	varying := regexp.MustCompile(`math\.(Exp|Pow\(|Log2|Log1p|Sin|Cos|Tan|Asin|Acos|Atan|Cbrt|Erf|Gamma|Lgamma)`)

@@ -12,8 +12,8 @@ package fp
 
 import "math"
 
-// Erfinv returns the inverse error function of x (M. Wichura, "Algorithm AS 241: the percentage points of
-// the normal distribution", 1988).
+// Erfinv returns the inverse error function of x (M. Wichura, "Algorithm AS 241: the percentage
+// points of the normal distribution", 1988).
 func Erfinv(x float64) float64 {
 	a := math.Abs(x)
 	if a <= 0.85 {

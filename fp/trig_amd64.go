@@ -73,7 +73,7 @@ func signed(x float64, quarters int64) float64 {
 	return x
 }
 
-// sine and cosine hold for |z| <= Pi/4.
+// sine and cosine are valid for |z| <= Pi/4.
 func sine(z float64) float64 {
 	zz := z * z
 	return z + float64(z*zz*poly5(zz,
@@ -91,7 +91,7 @@ func cosine(z float64) float64 {
 // largeAngle is where reduce becomes inaccurate.
 const largeAngle = 1 << 29
 
-// reduce splits an angle x >= 0 into quarter turns and a rest of at most Pi/4 either way.
+// reduce splits an angle x >= 0 into quarter turns and a remainder in [-Pi/4, Pi/4].
 func reduce(x float64) (quarters int64, rest float64) {
 	const a, b, c = 7.85398125648498535156e-1, 3.77489470793079817668e-8, 2.69515142907905952645e-15 // their sum is Pi/4
 	quarters = (int64(x*(4/math.Pi)) + 1) >> 1
@@ -99,8 +99,8 @@ func reduce(x float64) (quarters int64, rest float64) {
 	return quarters, x - float64(y*a) - float64(y*b) - float64(y*c)
 }
 
-// reduceLarge is reduce for large, finite angles, by the method of Payne and Hanek (K. C. Ng et al.,
-// "Argument reduction for huge arguments: good to the last bit", 1992).
+// reduceLarge is reduce for large, finite angles, by the method of Payne and Hanek (K. C. Ng et
+// al., "Argument reduction for huge arguments: good to the last bit", 1992).
 func reduceLarge(x float64) (quarters int64, rest float64) {
 	const shift, bias = 52, 1023
 	fourOverPi := [...]uint64{
@@ -110,7 +110,8 @@ func reduceLarge(x float64) (quarters int64, rest float64) {
 		0x9e8c7ecd3cbfd45a, 0xea4f758fd7cbe2f6, 0x7a0e73ef14a525d4, 0xd7f6bf623f1aba10, 0xac06608df8f6d757,
 	}
 	mantissa := math.Float64bits(x)&(1<<shift-1) | 1<<shift
-	// Multiply by those 192 bits of 4/Pi that put the octant into the top three bits of the product.
+	// Multiply by those 192 bits of 4/Pi that put the octant into the top three bits of the
+	// product.
 	first := math.Float64bits(x)>>shift + 61 - bias - shift
 	d, by := fourOverPi[first/64:], first%64
 	carried, _ := bits.Mul64(d[2]<<by|d[3]>>(64-by), mantissa)
@@ -159,7 +160,7 @@ func Atan2(y, x float64) float64 {
 // atan returns the arctangent of x >= 0.
 func atan(x float64) float64 {
 	const (
-		halfPiLow = 6.123233995736765886130e-17 // what a float64 lacks of Pi/2
+		halfPiLow = 6.123233995736765886130e-17 // Pi/2 minus its float64 value
 		steep     = 2.41421356237309504880      // tan(3*Pi/8)
 	)
 	switch {
@@ -171,7 +172,7 @@ func atan(x float64) float64 {
 	return math.Pi/4 + atanSmall((x-1)/(x+1)) + halfPiLow/2
 }
 
-// atanSmall holds for |x| <= 0.66.
+// atanSmall is valid for |x| <= 0.66.
 func atanSmall(x float64) float64 {
 	const (
 		p0 = -8.750608600031904122785e-01

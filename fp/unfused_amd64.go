@@ -2,7 +2,8 @@ package fp
 
 import "math"
 
-// Unfused returns the product x, and keeps the compiler from fusing it with an addition that follows.
+// Unfused returns the product x, and keeps the compiler from fusing it with an addition that
+// follows.
 func Unfused(x float64) float64 { return float64(x) }
 
 // poly5 evaluates a polynomial of degree 5 by Horner's rule.
