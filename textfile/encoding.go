@@ -52,7 +52,8 @@ func toUTF8(data []byte) ([]byte, error) {
 	return fromWindows1252(data), nil
 }
 
-// evidence counts the bytes at the start of data that are ASCII in this encoding; 0 if they are too few.
+// evidence counts the bytes at the start of data that encode ASCII characters in this encoding. It
+// returns 0 if there are too few.
 func (w wide) evidence(data []byte) int {
 	size := len(w.mark)
 	units, ascii := min(len(data), 2048)/size, 0
@@ -83,9 +84,9 @@ func (w wide) decode(data []byte) ([]byte, error) {
 	return w.NewDecoder().Bytes(data)
 }
 
-// fromWindows1252 converts the bytes that are not UTF-8. It returns data unchanged if they do not look like
-// Western European text: other scripts give long runs of them, and the code pages of DOS and the classic
-// Mac put common letters where Windows-1252 has rare signs.
+// fromWindows1252 converts the bytes that are not UTF-8. It returns data unchanged if they do not
+// look like Western European text: other scripts give long runs of them, and the code pages of DOS
+// and the classic Mac put common letters where Windows-1252 has rare signs.
 func fromWindows1252(data []byte) []byte {
 	const longestRun, rare = 3, "\ufffd‚ƒ†‡ˆ‰Š‹Ž˜›Ÿ¤¦¨¬¯¸ÿ"
 	out := make([]byte, 0, len(data)+len(data)/16)

@@ -5,7 +5,8 @@ import (
 	"fmt"
 )
 
-// checkFormat refuses formats that people mistake for plain text, going by content and not by file name.
+// checkFormat refuses formats that people mistake for plain text, going by content and not by file
+// name.
 func checkFormat(data []byte) error {
 	const (
 		zip    = "PK\x03\x04"

@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// ExpandHome replaces a leading "~" or "~user" with that home folder, as a shell would. Shells leave it
-// alone in --flag=~/x and in quotes, and never see it in a file. On error the path is returned unchanged.
+// ExpandHome replaces a leading "~" or "~user" with that home directory, as a shell would. Shells
+// do not expand it in --flag=~/x or in quotes, and never see it in a file. On error the path is
+// returned unchanged.
 func ExpandHome(path string) (string, error) {
 	if !strings.HasPrefix(path, "~") {
 		return path, nil

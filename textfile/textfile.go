@@ -1,6 +1,6 @@
-// Package textfile reads the files that people bring: tables, scenarios, patterns, settings, tokens and
-// keys. Whichever editor, spreadsheet or shell saved a file, its parser sees UTF-8 with line feeds, and
-// line numbers stay those that the editor shows.
+// Package textfile reads user-supplied files: tables, scenarios, patterns, settings, tokens and
+// keys. Whichever editor, spreadsheet or shell saved a file, its parser sees UTF-8 with line feeds,
+// and line numbers match those in the editor.
 package textfile
 
 import (
@@ -36,12 +36,13 @@ func ReadFile(path string) ([]byte, error) {
 	return data, nil
 }
 
-// Decode converts UTF-8, UTF-16, UTF-32 or Windows-1252 to UTF-8, and all line ends to line feeds. It drops
-// byte order marks, a final Ctrl-Z and a Markdown code fence around the text. Workbooks, archives and other
-// well-known formats are refused by name.
+// Decode converts UTF-8, UTF-16, UTF-32 or Windows-1252 to UTF-8, and all line ends to line feeds.
+// It drops byte order marks, a final Ctrl-Z and a Markdown code fence around the text. Workbooks,
+// archives and other well-known formats are refused by name.
 //
-// Bytes of any other code page are left alone, because they may sit in a comment or an unused column:
-// callers check that the text they use is valid UTF-8. Decode never modifies data, but may return part of it.
+// Bytes of any other code page are left alone, because they may sit in a comment or an unused
+// column: callers check that the text they use is valid UTF-8. Decode never modifies data, but may
+// return part of it.
 func Decode(data []byte) ([]byte, error) {
 	if err := checkFormat(data); err != nil {
 		return nil, err
@@ -51,7 +52,8 @@ func Decode(data []byte) ([]byte, error) {
 		return nil, err
 	}
 	data = bytes.TrimRight(bytes.TrimLeft(data, byteOrderMark), "\x1a")
-	// CR CR LF is CRLF written in text mode on Windows; a mark after a line end comes from joining files.
+	// CR CR LF is CRLF written in text mode on Windows; a mark after a line end comes from joining
+	// files.
 	for _, end := range []string{"\r\r\n", "\r\n", "\r", "\n" + byteOrderMark} {
 		if bytes.Contains(data, []byte(end)) {
 			data = bytes.ReplaceAll(data, []byte(end), []byte("\n"))
@@ -69,8 +71,9 @@ func unfence(data []byte) []byte {
 	return data[bytes.IndexByte(data, '\n') : len(inner)+1]
 }
 
-// DecodeYAML is Decode for YAML. Text copied from a web page has no-break spaces where YAML needs plain
-// ones; they are replaced in indentation, around a key and before a comment, but not inside values.
+// DecodeYAML is Decode for YAML. Text copied from a web page has no-break spaces where YAML needs
+// plain ones; they are replaced in indentation, around a key and before a comment, but not inside
+// values.
 func DecodeYAML(data []byte) ([]byte, error) {
 	data, err := Decode(data)
 	if err != nil || !bytes.ContainsFunc(data, func(r rune) bool { return plainSpace(r) != r }) {
@@ -90,7 +93,8 @@ func plainSpace(r rune) rune {
 	return r
 }
 
-// IsSpace reports whether r is white space or one of the invisible marks that come with copied text.
+// IsSpace reports whether r is white space or one of the invisible marks that come with copied
+// text.
 func IsSpace(r rune) bool {
 	return unicode.IsSpace(r) || r > unicode.MaxASCII && strings.ContainsRune("\u200b\u200e\u200f\u202a\u202c\u202d\u2060\ufeff", r)
 }
