@@ -19,21 +19,27 @@ var (
 )
 
 const (
-	batches     = 10          // behind an interval; more gain little (Schmeiser 1982)
-	testBatches = 8 * batches // for correlation and skewness, which are hard to detect in few
-	// If the short batches are correlated by no more than this, those eight times as long are by about 0.1 at most.
+	batches = 10 // per interval; more gain little (Schmeiser 1982)
+	// testBatches is the number of batches for estimating correlation and skewness, which are hard
+	// to detect in only a few.
+	testBatches = 8 * batches
+	// maxCorrelation is the limit for the short test batches. Below it, batches eight times as long
+	// have a correlation of at most about 0.1.
 	maxCorrelation = 0.5
-	// A series that changes less often says too little about its variance: think of a rare event that never happened.
+	// minChanges guards against a series that changes too rarely to reveal its variance, such as
+	// one whose rare event never happened.
 	minChanges = 2 * batches
-	// A series that has crossed its mean this often has forgotten how it started.
+	// settledCrossings is the number of crossings of its mean after which a series counts as
+	// independent of its start.
 	settledCrossings = 4
 )
 
-// MSER returns how many leading values to discard as warm-up: the number that minimizes the marginal standard
-// error of the rest (White 1997). It returns ErrUnsettled if that is more than half of them.
+// MSER returns how many leading values to discard as warm-up: the number that minimizes the
+// marginal standard error of the rest (White 1997). It returns ErrUnsettled if that is more than
+// half of them.
 //
-// That rule alone also cuts off chance peaks, which biases the mean of a queue. So the warm-up ends at the latest
-// when the values have crossed the mean of the rest a few times (Fishman 1973).
+// That rule alone also cuts off chance peaks, which biases the mean of a queue. So the warm-up ends
+// at the latest when the values have crossed the mean of the rest a few times (Fishman 1973).
 func MSER(values []float64) (int, error) {
 	if len(values) < batches {
 		return 0, ErrTooShort
@@ -43,7 +49,7 @@ func MSER(values []float64) (int, error) {
 	for i := len(values) - 1; i >= 0; i-- {
 		rest.Add(values[i])
 		n := float64(rest.N)
-		// A short tail can be calm by chance, so it is no candidate.
+		// A short tail can have low variance by chance, so it is not a candidate.
 		if e := rest.squares / (n * n); rest.N >= len(values)/4 && e <= least {
 			cut, least, mean = i, e, rest.Mean
 		}
@@ -62,8 +68,9 @@ func MSER(values []float64) (int, error) {
 	return cut, nil
 }
 
-// Unweight returns the weighted mean of values, and equally weighted values that have this mean and give it the right
-// standard error (the linearized ratio estimator). Values of weight 0 are ignored; with no others, all is NaN.
+// Unweight returns the weighted mean of values, and equally weighted values that have this mean and
+// give it the right standard error (the linearized ratio estimator). Values of weight 0 are
+// ignored; with no others, all is NaN.
 func Unweight(values, weights []float64) (mean float64, equal []float64) {
 	var sum, total float64
 	for i, w := range weights {
@@ -86,8 +93,9 @@ type Batches struct {
 	skewness     float64 // of the mean
 }
 
-// BatchMeans divides successive, equally weighted values of a steady series into 10 batches. It returns ErrTooShort,
-// ErrConstant or ErrCorrelated if the means of the batches cannot be treated as independent and roughly normal.
+// BatchMeans divides successive, equally weighted values of a steady series into 10 batches. It
+// returns ErrTooShort, ErrConstant or ErrCorrelated if the means of the batches cannot be treated
+// as independent and roughly normal.
 func BatchMeans(values []float64) (Batches, error) {
 	if len(values) < testBatches {
 		return Batches{}, ErrTooShort
@@ -103,8 +111,9 @@ func BatchMeans(values []float64) (Batches, error) {
 	return Batches{mean, long.StdErr(), skewness(short) / math.Sqrt(testBatches)}, nil
 }
 
-// Interval returns Student's t interval, widened on the side of the long tail (Willink 2005): a run that misses the
-// rare long queues has both a low mean and a low variance. Both ends are NaN for a confidence outside (0, 1).
+// Interval returns Student's t interval, widened on the side of the long tail (Willink 2005): a run
+// that misses the rare long queues has both a low mean and a low variance. Both ends are NaN for a
+// confidence outside (0, 1).
 func (b Batches) Interval(confidence float64) (low, high float64) {
 	t := critical(distuv.StudentsT{Sigma: 1, Nu: batches - 1}, confidence)
 	reach := func(skewness float64) float64 {
@@ -119,8 +128,8 @@ func (b Batches) Interval(confidence float64) (low, high float64) {
 // alike reports whether two values differ by no more than rounding errors.
 func alike(x, y float64) bool { return math.Abs(x-y) <= 1e-12*math.Abs(x) }
 
-// deviations returns how far the means of n batches are from mean. Their sizes may differ by one, so each is weighted
-// by its size.
+// deviations returns how far the means of n batches are from mean. Their sizes may differ by one,
+// so each is weighted by its size.
 func deviations(values []float64, mean float64, n int) []float64 {
 	out := make([]float64, n)
 	for i, x := range values {

@@ -5,7 +5,8 @@ import (
 	"strconv"
 )
 
-// Format prints a mean and the ends of its interval with as many digits as the width of the interval justifies.
+// Format prints a mean and the ends of its interval with as many digits as the width of the
+// interval justifies.
 func Format(mean, low, high float64) (meanText, lowText, highText string) {
 	verb, digits := byte('g'), 8.0
 	if high > low && !math.IsInf(high-low, 0) {

@@ -13,8 +13,8 @@ type Histogram struct {
 	Counts       []int
 }
 
-// NewHistogram divides values in ascending order into no more than most bins. It returns nil if there are no values or
-// their range is not finite.
+// NewHistogram builds a histogram of sorted values, with the number of bins limited to most. It
+// returns nil if there are no values or their range is not finite.
 func NewHistogram(sorted []float64, most int) *Histogram {
 	if len(sorted) == 0 {
 		return nil
@@ -26,7 +26,8 @@ func NewHistogram(sorted []float64, most int) *Histogram {
 	if !(span < math.MaxFloat64/4) {
 		return nil
 	}
-	// The width is a multiple of the smallest gap. Otherwise some bins would span more whole numbers than others.
+	// The width is a multiple of the smallest gap. Otherwise some bins would span more whole
+	// numbers than others.
 	gap := span
 	for i, x := range sorted[1:] {
 		if d := x - sorted[i]; d > span*1e-9 {

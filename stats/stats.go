@@ -9,7 +9,8 @@ import (
 	"github.com/simnode/simnode/fp"
 )
 
-// Moments summarizes a stream of values in constant memory, by Welford's method. The zero value is ready to use.
+// Moments summarizes a stream of values in constant memory, by Welford's method. The zero value is
+// ready to use.
 type Moments struct {
 	N              int
 	Mean, Min, Max float64
@@ -39,8 +40,8 @@ func (m *Moments) Variance() float64 {
 // StdErr returns the standard error of the mean, or NaN for fewer than two values.
 func (m *Moments) StdErr() float64 { return math.Sqrt(m.Variance() / float64(m.N)) }
 
-// Interval returns Student's t interval for the mean of independent values. Both ends are NaN for fewer than two
-// values or a confidence outside (0, 1).
+// Interval returns Student's t interval for the mean of independent values. Both ends are NaN for
+// fewer than two values or a confidence outside (0, 1).
 func (m *Moments) Interval(confidence float64) (low, high float64) {
 	if m.N < 2 {
 		return math.NaN(), math.NaN()
@@ -49,8 +50,8 @@ func (m *Moments) Interval(confidence float64) (low, high float64) {
 	return m.Mean - half, m.Mean + half
 }
 
-// Wilson returns the score interval for a proportion p observed in n trials. Both ends are NaN unless p is in
-// [0, 1], n is positive and the confidence is in (0, 1).
+// Wilson returns the score interval for a proportion p observed in n trials. Both ends are NaN
+// unless p is in [0, 1], n is positive and the confidence is in (0, 1).
 func Wilson(p, n, confidence float64) (low, high float64) {
 	if !(p >= 0 && p <= 1 && n > 0) {
 		return math.NaN(), math.NaN()
@@ -64,8 +65,8 @@ func Wilson(p, n, confidence float64) (low, high float64) {
 	return lower(p), 1 - lower(1-p)
 }
 
-// Quantile returns the p-quantile of values in ascending order, interpolated as by R's type 7, NumPy and DuckDB's
-// quantile_cont. It returns NaN if there are no values or p is outside [0, 1].
+// Quantile returns the p-quantile of values in ascending order, interpolated as by R's type 7,
+// NumPy and DuckDB's quantile_cont. It returns NaN if there are no values or p is outside [0, 1].
 func Quantile(sorted []float64, p float64) float64 {
 	if len(sorted) == 0 || !(p >= 0 && p <= 1) {
 		return math.NaN()
@@ -78,8 +79,8 @@ func Quantile(sorted []float64, p float64) float64 {
 	return sorted[i] + fp.Unfused(fraction*(sorted[i+1]-sorted[i]))
 }
 
-// critical returns the two-sided critical value of a symmetric distribution. It is rounded because the last bits
-// of gonum's quantiles depend on the CPU.
+// critical returns the two-sided critical value of a symmetric distribution. It is rounded because
+// the last bits of gonum's quantiles depend on the CPU.
 func critical(d distuv.Quantiler, confidence float64) float64 {
 	if !(confidence > 0 && confidence < 1) {
 		return math.NaN()
