@@ -7,16 +7,18 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// advise asks for huge pages. An error changes nothing: the memory is good with small ones.
+// advise requests huge pages. Errors are ignored, since the memory also works with small pages.
 func advise(address, n uintptr) {
 	_, _, _ = unix.Syscall(unix.SYS_MADVISE, address, n, unix.MADV_HUGEPAGE)
 }
 
-// collapse gives memory that has small pages already its huge ones at once: the system would take minutes to come round to
-// it. It reports whether more is worth asking for, since looking for a huge page in vain takes long.
+// collapse converts memory that already has small pages to huge pages immediately; the kernel would
+// take minutes to do so itself. It reports whether further calls are worthwhile, since a failed
+// search for a huge page is slow.
 func collapse(address, n uintptr) bool {
 	setting, err := os.ReadFile("/sys/kernel/mm/transparent_hugepage/enabled")
-	if err != nil || bytes.Contains(setting, []byte("[never]")) { // MADV_COLLAPSE does not ask
+	// MADV_COLLAPSE ignores this setting.
+	if err != nil || bytes.Contains(setting, []byte("[never]")) {
 		return false
 	}
 	_, _, errno := unix.Syscall(unix.SYS_MADVISE, address, n, unix.MADV_COLLAPSE)

@@ -2,7 +2,7 @@
 
 package hugepages
 
-// advise does nothing: the system has no such call, or gives out huge pages by itself.
+// advise does nothing: the system has no such call, or uses huge pages automatically.
 func advise(_, _ uintptr) {}
 
 func collapse(_, _ uintptr) bool { return false }

@@ -1,35 +1,37 @@
-// Package hugepages holds memory that is read at random, where the system has large pages for it.
+// Package hugepages backs randomly accessed memory with huge pages, where the system has them.
 //
-// A processor keeps the places of some thousand pages at hand. With pages of 4 KiB that is less than a hundred thousand
-// entities take, and each event waits until the place of its entity was looked up. Many systems give out pages of 2 MiB only
-// where they are asked to (on Linux "madvise" in /sys/kernel/mm/transparent_hugepage/enabled). Nothing but speed depends
-// on whether they do.
+// A processor's TLB caches the addresses of a few thousand pages. With 4 KiB pages, that covers
+// fewer than a hundred thousand entities, so each event waits for an address translation. Many
+// systems provide 2 MiB pages only on request (on Linux, "madvise" in
+// /sys/kernel/mm/transparent_hugepage/enabled). Huge pages affect only speed.
 package hugepages
 
 import "unsafe"
 
 const (
-	// size is that of a huge page on the common 64-bit systems.
+	// size is the size of a huge page in bytes on common 64-bit systems.
 	size = 2 << 20
-	// least is from how many bytes on huge pages are asked for. Less stays in the cache anyway, and small runs, of which
-	// there may be thousands, take no more memory than they need.
+	// least is the size in bytes from which huge pages are requested. Less memory stays in the
+	// cache anyway, and small runs, of which there may be thousands, use no more memory than they
+	// need.
 	least = 1 << 20
-	// most is how many bytes are allocated at once.
+	// most limits the bytes that an Arena allocates at once.
 	most = 1 << 20
 )
 
-// Arena hands out pieces of memory of one size that stay in use together. It allocates many side by side, since the garbage
-// collector breaks up huge pages in which other memory becomes free. The zero value is ready; it is not safe for
-// concurrent use.
+// Arena allocates equally sized pieces of memory that share a lifetime. It allocates them in
+// contiguous blocks, since the garbage collector breaks up huge pages in which other memory is
+// freed. The zero value is ready to use. An Arena is not safe for concurrent use.
 type Arena struct {
 	block      unsafe.Pointer
-	used, room int // pieces of the block
+	used, room int // the used and total numbers of pieces in block
 	all        int
-	// scarce says that the system had no huge pages at hand.
+	// scarce is set once the system has had no huge pages available.
 	scarce bool
 }
 
-// Next returns a piece of so many bytes. allocate returns n new ones side by side; no piece is let go before all are.
+// Next returns a piece of the given size in bytes. allocate must return n new contiguous pieces. No
+// piece is freed before all are.
 func (a *Arena) Next(bytes uintptr, allocate func(n int) unsafe.Pointer) unsafe.Pointer {
 	if a.used == a.room {
 		a.used, a.room = 0, max(1, min(a.all/16, int(most/max(bytes, 1))))
@@ -42,7 +44,8 @@ func (a *Arena) Next(bytes uintptr, allocate func(n int) unsafe.Pointer) unsafe.
 	return unsafe.Add(a.block, uintptr(a.used-1)*bytes)
 }
 
-// Resize returns n zero values, in the memory of s if that fits them.
+// Resize returns a slice of n zero values. It reuses s if its capacity is sufficient and not much
+// larger.
 func Resize[T any](s []T, n int) []T {
 	if n <= cap(s) && n >= cap(s)-cap(s)/8-64 {
 		clear(s[:n])
@@ -55,8 +58,8 @@ func Resize[T any](s []T, n int) []T {
 	return s
 }
 
-// adviseAround asks for huge pages under n bytes. What else is in the first and the last page is memory of this program too,
-// which may as well be in a huge one.
+// adviseAround requests huge pages for the n bytes at p. The rest of the first and last page also
+// belongs to this program, so including it does no harm.
 func (a *Arena) adviseAround(p unsafe.Pointer, n uintptr) {
 	first := uintptr(p) / size * size
 	n = (uintptr(p)+n+size-1)/size*size - first

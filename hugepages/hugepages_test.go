@@ -42,7 +42,7 @@ func TestPiecesAreApart(t *testing.T) {
 	}
 }
 
-// TestHugePagesAreAskedFor looks at what the system knows of the memory of an arena of 32 MB.
+// TestHugePagesAreAskedFor checks the kernel's flags for the memory of a 32 MB arena.
 func TestHugePagesAreAskedFor(t *testing.T) {
 	if _, err := os.Stat("/sys/kernel/mm/transparent_hugepage/enabled"); err != nil {
 		t.Skip("this system has no huge pages")
