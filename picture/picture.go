@@ -1,7 +1,7 @@
-// Package picture is the one style of all drawings: those of the models, of the reports and of the live view, whose page has
-// the same values in its style sheet.
+// Package picture defines the style shared by all drawings: those of the models, the reports and
+// the live view, whose style sheet repeats these values.
 //
-// Colours can be told apart without colour vision, and each means the same everywhere.
+// The colours can be told apart without colour vision, and each has the same meaning everywhere.
 package picture
 
 import (
@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	// Typeface and TextSize, in pixels, are those of all text.
+	// Typeface and TextSize, in pixels, apply to all text.
 	Typeface = "system-ui, sans-serif"
 	TextSize = 13
-	// Width is that of a whole picture, in pixels.
+	// Width is the width of a whole picture, in pixels.
 	Width = 960
 )
 
@@ -38,17 +38,18 @@ const (
 	Alarm Colour = 0xd55e00
 )
 
-// Categories is how many colours Category has.
+// Categories is the number of distinct colours that Category returns.
 const Categories = 8
 
-// Category returns the colour of category i >= 0; the colours repeat. The first six are from M. Okabe, K. Ito, "Color universal
-// design", 2008, whose yellow and black would not show on both a light and a dark page.
+// Category returns the colour of category i >= 0; the colours repeat. The first six are from M.
+// Okabe, K. Ito, "Color universal design", 2008, whose yellow and black would not show on both a
+// light and a dark page.
 func Category(i int) Colour {
 	return [Categories]Colour{0x0072b2, 0xe69f00, 0x009e73, 0xcc79a7, 0x56b4e9, 0xd55e00, 0x946c3d, 0x7b5ea7}[i%Categories]
 }
 
-// Quantity returns the colour of a value between the lowest, 0, and the highest, 1, in viridis (S. van der Walt, N. Smith, 2015).
-// NaN gives None.
+// Quantity returns the colour for a value from 0 (lowest) to 1 (highest) on the viridis scale (S.
+// van der Walt, N. Smith, 2015). NaN gives None.
 func Quantity(share float64) Colour {
 	if math.IsNaN(share) {
 		return None
@@ -75,8 +76,9 @@ func (c Colour) Opacity(alpha uint8) color.NRGBA {
 func (c Colour) Fill() string   { return `fill="` + c.String() + `"` }
 func (c Colour) Stroke() string { return `stroke="` + c.String() + `"` }
 
-// Start begins an SVG document of so many pixels, on paper; "</svg>" ends it. The widths of its lines are in pixels of the
-// screen, however the picture or a part of it is scaled.
+// Start returns the opening of an SVG document with the given size in pixels and a Paper
+// background; "</svg>" closes it. Line widths are in screen pixels, however the picture or a part
+// of it is scaled.
 func Start(width, height int) string {
 	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" class="picture" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d" `+
 		`font-family="%s" font-size="%d" %s><style>.picture *{vector-effect:non-scaling-stroke}</style>`+
