@@ -1,5 +1,6 @@
-// Package design places the points of an experiment: on a full grid, in a Latin hypercube or along a Sobol sequence.
-// Every point is computed directly from its index and a seed, so a design takes no memory and is the same on every machine.
+// Package design places the points of an experiment: on a full grid, in a Latin hypercube or along
+// a Sobol sequence. Every point is computed directly from its index and a seed, so a design takes
+// no memory and is the same on every machine.
 package design
 
 import (
@@ -21,8 +22,9 @@ func Grid(sizes []int, i int) []int {
 	return levels
 }
 
-// Latin returns a coordinate in (0, 1) of point i of a Latin hypercube of n points: on every axis, each of n equal strata
-// holds one point, at a random place (McKay, Beckman and Conover, 1979). It requires 0 <= i < n <= MaxPoints.
+// Latin returns a coordinate in (0, 1) of point i of a Latin hypercube of n points: on every axis,
+// each of n equal strata holds one point, at a random place (McKay, Beckman and Conover, 1979). It
+// requires 0 <= i < n <= MaxPoints.
 func Latin(seed uint64, n, i, axis int) float64 {
 	const places = 1 << 20 // Few enough that rounding never reaches the edge of a stratum.
 	stratum := permute(random(seed, uint64(axis), 0), uint64(n), uint64(i))
@@ -30,8 +32,8 @@ func Latin(seed uint64, n, i, axis int) float64 {
 	return float64(stratum*places+place) / float64(uint64(n)*places)
 }
 
-// permute returns element i of a random permutation of 0 to n-1. It applies a Feistel network until the result is in
-// range (Black and Rogaway, "Ciphers with arbitrary finite domains", 2002).
+// permute returns element i of a random permutation of 0 to n-1. It applies a Feistel network until
+// the result is in range (Black and Rogaway, "Ciphers with arbitrary finite domains", 2002).
 func permute(key, n, i uint64) uint64 {
 	half := max(3, (bits.Len64(n)+1)/2)
 	mask := uint64(1)<<half - 1

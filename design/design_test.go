@@ -36,7 +36,8 @@ func TestOnePointPerStratum(t *testing.T) {
 	}
 }
 
-// The checksum is that of scipy.stats.qmc.Sobol(32, scramble=False, bits=32).random(4096), times 2^32 and big-endian.
+// The checksum is that of scipy.stats.qmc.Sobol(32, scramble=False, bits=32).random(4096), times
+// 2^32 and big-endian.
 func TestSobolAgreesWithSciPy(t *testing.T) {
 	var all []byte
 	for i := range uint32(4096) {

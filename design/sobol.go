@@ -3,8 +3,8 @@ package design
 // MaxSobolAxes is the number of dimensions for which there are direction numbers.
 const MaxSobolAxes = 32
 
-// Sobol returns a coordinate in (0, 1) of point i of the Sobol sequence. The seed selects a random digital shift, which
-// keeps the sequence's stratification. It requires 0 <= axis < MaxSobolAxes.
+// Sobol returns a coordinate in (0, 1) of point i of the Sobol sequence. The seed selects a random
+// digital shift, which keeps the sequence's stratification. It requires 0 <= axis < MaxSobolAxes.
 func Sobol(seed uint64, i, axis int) float64 {
 	x := sobolBits(uint32(i), axis) ^ uint32(random(seed, uint64(axis), 0))
 	return float64(2*uint64(x)+1) / (1 << 33)
@@ -41,7 +41,8 @@ func directions(axis int) (v [32]uint32) {
 	return v
 }
 
-// joeKuo returns the columns s, a and m of dimensions 2 to 32 in Joe and Kuo's table new-joe-kuo-6.21201; see NOTICE.
+// joeKuo returns the columns s, a and m of dimensions 2 to 32 in Joe and Kuo's table
+// new-joe-kuo-6.21201; see NOTICE.
 func joeKuo() [MaxSobolAxes - 1][9]uint8 {
 	return [...][9]uint8{
 		{1, 0, 1},
