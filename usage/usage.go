@@ -1,5 +1,5 @@
-// Package usage marks errors that the caller can fix by asking for something else. Nothing has run when one is
-// returned, and the command line exits with code 2.
+// Package usage marks errors that the user can fix by changing the request. Nothing has run when
+// one is returned, and the command line exits with code 2.
 package usage
 
 import (
