@@ -27,8 +27,9 @@ type (
 	}
 )
 
-// faulty is a model that does all that a handler can. Each run of it has its own number, which the fault lets into the run: at the
-// third tick of entity 7, unless it is one of the setup or the results.
+// faulty returns a model that uses every action of a handler. Each run has its own number, which
+// the named fault leaks into the run: at the third tick of entity 7, unless the fault is in setup
+// or the results.
 func faulty(fault string) sim.Model {
 	var runs atomic.Int64
 	return sim.Define(sim.Model{Name: "m", Summary: "breaks a rule", Doc: "A model for tests.", Source: "none", Check: "none", Version: 1},
