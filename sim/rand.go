@@ -130,7 +130,8 @@ func (r *Rand) Exp(mean float64) float64 {
 // nearest tick; it saturates at Forever.
 func (r *Rand) ExpDuration(mean Duration) Duration {
 	need(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
-	x := fp.Unfused(-float64(mean) * math.Log(openUnit(r.pcg().Uint64()^uint64(r.mirror)))) // open, without its call
+	// The call of r.open is inlined by hand.
+	x := fp.Unfused(-float64(mean) * math.Log(openUnit(r.pcg().Uint64()^uint64(r.mirror))))
 	if x >= math.MaxInt64 {
 		return Forever
 	}
