@@ -46,7 +46,8 @@ func (s shape) admits(now shape) error {
 		return changed("the space", s.space, now.space)
 	case s.limits.Lookahead != now.limits.Lookahead:
 		return changed("the lookahead", s.limits.Lookahead, now.limits.Lookahead)
-	case speed > 0 && (s.limits.Speed == 0 || speed < s.limits.Speed): // motions under way could exceed it
+	// Motions under way could exceed a lower speed limit.
+	case speed > 0 && (s.limits.Speed == 0 || speed < s.limits.Speed):
 		return changed("the speed limit in m/s", s.limits.Speed, speed)
 	}
 	for i, kind := range s.entities {
