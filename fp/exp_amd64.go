@@ -1,8 +1,8 @@
 // Adapted from Go's package math. Copyright 2009-2018 The Go Authors. All rights reserved.
 // Use of this source code is governed by the BSD-style license in this directory's LICENSE file.
 //
-// The exponential is that of Naoki Shibata's public-domain library SLEEF ("Efficient evaluation
-// methods of elementary functions suitable for SIMD computation", 2010).
+// The exponential is that of Naoki Shibata's public-domain library SLEEF ("Efficient evaluation methods
+// of elementary functions suitable for SIMD computation", 2010).
 
 package fp
 
