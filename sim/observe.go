@@ -8,7 +8,7 @@ import (
 // SeriesKind is the sort of an observed series.
 type SeriesKind uint8
 
-// The sorts of series. Trace is the record of every event.
+// The sorts of series.
 const (
 	CounterSeries SeriesKind = iota
 	GaugeSeries
