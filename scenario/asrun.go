@@ -49,7 +49,8 @@ type asRunInput struct {
 	SHA256 string `yaml:"sha256"`
 }
 
-// LoadAsRun is Load that also keeps what it has read. Unlike Pack, it has no size limit of its own.
+// LoadAsRun is like Load, but also returns the scenario text and input files that it read. Unlike
+// Pack, it has no size limit of its own.
 func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
 	f, err := find(path, o)
 	if err != nil {
@@ -106,8 +107,8 @@ func (a *AsRun) writeZip(to io.Writer, inputs []asRunInput) error {
 	return errors.Join(z.SetComment(asrun.InputsComment), z.Close())
 }
 
-// Write writes the files to a directory, in place of an earlier run's, and returns their names.
-// It refuses to replace a file that a user has written or edited.
+// Write writes the files to dir, replacing those of an earlier run, and returns their names. It
+// refuses to replace a file that a user has written or edited.
 func (a *AsRun) Write(dir string) (names []string, err error) {
 	inputs := a.inputs()
 	var writeZip func(io.Writer) error
@@ -195,7 +196,7 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 // yamlWriter writes the tree of a scenario so that parseYAML reads it back.
 type yamlWriter struct {
 	bytes.Buffer
-	// file is the place of the values that were not overridden.
+	// file is the scenario's path. A value from any other place is an override.
 	file string
 }
 
@@ -242,8 +243,8 @@ func (w *yamlWriter) flow(n *node) (text string, overridden bool) {
 	return "null", overridden
 }
 
-// defaults lists the parameters that were not given. They are comments, because a model may treat
-// a given value differently.
+// defaults writes the default of each parameter that was not given. It writes them as comments,
+// because a model may treat a given value differently.
 func (w *yamlWriter) defaults(l *loader) {
 	vary := l.root.present("sweep").present("vary")
 	for _, f := range l.fields {
@@ -256,7 +257,7 @@ func (w *yamlWriter) defaults(l *loader) {
 	}
 }
 
-// plainText matches text that YAML reads as it stands, in a list as well as after a key.
+// plainText matches text that needs no quotes in YAML, either in a list or after a key.
 var plainText = regexp.MustCompile(`^-?[A-Za-z0-9_]( ?[A-Za-z0-9_./+%-])*$`)
 
 func yamlText(s string) string {

@@ -30,14 +30,15 @@ type asRunSource struct {
 	verbatim bool
 }
 
-// openAsRun takes the as_run section out of a scenario, if it has one.
+// openAsRun removes the as_run section from a scenario, if it has one, and redirects the input
+// files that the section lists to their copies.
 func openAsRun(f *found) (*found, error) {
 	text, err := textfile.DecodeYAML(f.text)
 	at := asRunSection.FindIndex(text)
 	if err != nil || at == nil {
 		return f, nil // The loader reports an encoding that it cannot read.
 	}
-	// Blank lines stand in for what is left out, so that problems have the right line numbers.
+	// Blank lines replace the omitted text, so that problems have the right line numbers.
 	blank := func(b []byte) []byte { return bytes.Repeat([]byte("\n"), bytes.Count(b, []byte("\n"))) }
 	before, section, after := text[:at[0]], text[at[0]:at[1]], text[at[1]:]
 	var r report

@@ -13,8 +13,9 @@ import (
 	"github.com/simnode/simnode/scenarios"
 )
 
-// Locate returns the path that Load and Pack should be given for a name on the command line. The name of an example
-// stands for the user's own copy if there is one: NAME, NAME.yaml, NAME.yml or NAME/NAME.yaml.
+// Locate returns the path to pass to Load or Pack for a name on the command line. The name of an
+// example resolves to the user's own copy if there is one: NAME, NAME.yaml, NAME.yml or
+// NAME/NAME.yaml.
 func Locate(name string) string {
 	if _, ok := scenarios.Find(name); !ok {
 		if inside := filepath.Join(name, filepath.Base(name)+".yaml"); !isFile(name) && isFile(inside) {
@@ -33,7 +34,8 @@ func Locate(name string) string {
 	return name
 }
 
-// isFile reports whether there is anything but a folder at path. What cannot be read counts, so that it is reported.
+// isFile reports whether something other than a directory exists at path. A path that cannot be
+// examined counts as a file, so that opening it reports the error.
 func isFile(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && !info.IsDir() || err != nil && !errors.Is(err, fs.ErrNotExist)
@@ -70,8 +72,9 @@ func find(path string, o Options) (*found, error) {
 	return &found{path, data, files}, err
 }
 
-// withBuiltin is a disk whose missing files may come from the program: those of an example and the defaults of a model. A
-// missing file that the user named stays an error, or a run would silently use other data than intended.
+// withBuiltin is a disk source that falls back to embedded copies for an example's data files and a
+// model's default files. A missing file that the user named remains an error; otherwise the run
+// would silently use the wrong data.
 type withBuiltin struct {
 	disk
 	allowed map[string]bool
@@ -88,7 +91,7 @@ func (w withBuiltin) open(name string) (io.ReadCloser, *fault) {
 	return w.disk.open(name)
 }
 
-// exampleHelp points to the example that the path of a missing scenario resembles, if any.
+// exampleHelp suggests the example whose name resembles the path of a missing scenario, if any.
 func exampleHelp(path string) string {
 	var names []string
 	for _, e := range scenarios.All() {

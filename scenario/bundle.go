@@ -15,56 +15,59 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// Bounds of a bundle.
+// Size limits of a bundle.
 const (
-	// MaxPacked is the largest bundle in bytes, as it travels.
+	// MaxPacked is the maximum size of a compressed bundle, in bytes.
 	MaxPacked = 64 << 20
-	// maxUnpacked is how much its files may be in all.
+	// maxUnpacked is the maximum total size of a bundle's files, in bytes.
 	maxUnpacked = 512 << 20
-	// maxContents bounds the list of its files, and maxNames their number.
+	// maxContents is the maximum size of contents.json in bytes; maxNames limits its file count.
 	maxContents = 4 << 20
 	maxNames    = 4096
-	// maxWindow bounds what the decoder keeps.
+	// maxWindow is the maximum size of the zstd decoder's window, in bytes.
 	maxWindow = 8 << 20
 )
 
 // bundleFormat is the version of the layout; see Bundle.
 const bundleFormat = 1
 
-// Bundle is a scenario with all the files that it reads, as one value that another machine can load
-// without any file. Written to a file it is a packed scenario, which Load and Pack accept like the original.
+// Bundle is a scenario packed with all its input files, so that another machine can load it without
+// opening a file. A bundle written to a file is a packed scenario, which Load and Pack accept like
+// the original.
 //
 // Data is a tar archive compressed with zstd (RFC 8878). It holds contents.json, scenario.yaml and
-// files/0, files/1 ...: the names that the scenario uses stand in contents.json and are never paths, so
-// that unpacking it by hand is as safe as loading it. Equal scenarios and files give equal bytes.
+// files/0, files/1 and so on. The file names that the scenario uses appear only in contents.json,
+// never as archive paths, so unpacking a bundle by hand is as safe as loading it. Equal scenarios
+// and files give equal bytes.
 type Bundle struct {
 	Data []byte
 	// Hash is the SHA-256 of Data, in hexadecimal.
 	Hash string
-	// Scenario as it was loaded to find what it reads.
+	// Scenario is the scenario that Pack loaded to find the input files.
 	Scenario *Scenario
 }
 
-// contents is contents.json.
+// contents is the index of a bundle, stored as contents.json.
 type contents struct {
 	Format int `json:"format"`
 	// Scenario is the path of the scenario as it was given, for messages.
 	Scenario string `json:"scenario"`
-	// Files in order of name; number i is files/i.
+	// Files lists the input files, sorted by name. File i is stored as files/i.
 	Files []packedFile `json:"files"`
-	// Tolerant says that tables were read as spreadsheets save them; see loader.verbatim.
+	// Tolerant is set if tables were read in the formats that spreadsheets save, rather than as
+	// plain CSV. See loader.verbatim.
 	Tolerant bool `json:"tolerant,omitempty"`
 }
 
 type packedFile struct {
-	// Name that the scenario uses, and the one for messages.
+	// Name is the file's name in the scenario, and Shown is its name in messages.
 	Name  string `json:"name"`
 	Shown string `json:"shown"`
 }
 
-// Pack loads the scenario at path as Load does and packs it with all the files that it reads, those that
-// o.Set names included. LoadBundle wants the same Set. The error is that of Load, or Problems about the
-// size.
+// Pack loads the scenario at path as Load does, and packs it with all the files that it reads,
+// including those named by o.Set. LoadBundle must be given the same Set. The error is that of Load,
+// or Problems if the bundle is too large.
 func Pack(path string, o Options) (*Bundle, error) {
 	var s *Scenario
 	packed, err := packRead(path, o, func(f *found) (err error) {
@@ -95,7 +98,7 @@ func packRead(path string, o Options, read func(*found) error) ([]byte, error) {
 	return packed, nil
 }
 
-// pack writes an archive.
+// pack returns the compressed archive of a scenario and the files that it read.
 func pack(path string, scenario []byte, files *keeper) ([]byte, error) {
 	names := make([]string, 0, len(files.kept))
 	for name := range files.kept {
@@ -139,7 +142,7 @@ const (
 
 func fileEntry(i int) string { return fmt.Sprintf("files/%d", i) }
 
-// put adds an entry to an archive, with nothing that differs between two times or machines.
+// put adds an entry to an archive. Its header does not depend on the time or the machine.
 func put(t *tar.Writer, name string, data []byte) error {
 	h := &tar.Header{Typeflag: tar.TypeReg, Name: name, Size: int64(len(data)), Mode: 0o644, Format: tar.FormatUSTAR}
 	if err := t.WriteHeader(h); err != nil {
@@ -149,8 +152,9 @@ func put(t *tar.Writer, name string, data []byte) error {
 	return err
 }
 
-// LoadBundle loads what Pack has packed: the same scenario with the same hash or, where the models or the
-// options differ, the same problems. It opens no file. The error is of type Problems.
+// LoadBundle loads a bundle made by Pack, without opening any file. It returns the same scenario
+// with the same hash or, if the models or options differ, the problems that Load would report. The
+// error is of type Problems.
 func LoadBundle(data []byte, o Options) (*Scenario, error) {
 	b, err := unpack(data, true)
 	if err != nil {
@@ -159,8 +163,8 @@ func LoadBundle(data []byte, o Options) (*Scenario, error) {
 	return loadFrom(b, b.path, b.scenario, o)
 }
 
-// CheckBundle says whether data is a whole bundle, without loading the scenario, and returns the path of
-// the scenario as it was given to Pack, for messages. The error is of type Problems.
+// CheckBundle verifies that data is a complete bundle, without loading the scenario. It returns the
+// path that was given to Pack, for use in messages. The error is of type Problems.
 func CheckBundle(data []byte) (path string, err error) {
 	b, err := unpack(data, false)
 	if err != nil {
@@ -204,7 +208,7 @@ func (u *unpacked) open(name string) (io.ReadCloser, *fault) {
 	return memoryFile{bytes.NewReader(data)}, nil
 }
 
-// unpack reads an archive whole; the files' data is left out unless keep.
+// unpack reads an entire bundle. It discards the contents of the input files unless keep is set.
 func unpack(data []byte, keep bool) (*unpacked, error) {
 	if len(data) > MaxPacked {
 		return nil, fmt.Errorf("it has %d bytes, more than %s", len(data), size(MaxPacked))
@@ -229,7 +233,7 @@ func unpack(data []byte, keep bool) (*unpacked, error) {
 // archive reads the entries of a bundle in their order.
 type archive struct {
 	tar *tar.Reader
-	// left is how many bytes more may come.
+	// left is the number of bytes that the remaining entries may hold.
 	left int64
 }
 
@@ -292,10 +296,11 @@ func (a *archive) contents() (*contents, error) {
 	return c, nil
 }
 
-// maxShown bounds the names in messages.
+// maxShown is the maximum length, in bytes, of a file name that is used in messages.
 const maxShown = 8192
 
-// next goes to the next entry, which must be a plain file of that name and at most most bytes.
+// next advances to the next entry, which must be a regular file with the given name and no more
+// than most bytes.
 func (a *archive) next(name string, most int64) (*tar.Header, error) {
 	h, err := a.tar.Next()
 	switch {
@@ -312,7 +317,8 @@ func (a *archive) next(name string, most int64) (*tar.Header, error) {
 	return h, nil
 }
 
-// entry reads the next entry. Memory grows with what is really there, not with the size that is claimed.
+// entry reads the next entry. It allocates for the data actually present, not for the size that the
+// header claims.
 func (a *archive) entry(name string, most int64) ([]byte, error) {
 	if _, err := a.next(name, most); err != nil {
 		return nil, err
@@ -324,7 +330,7 @@ func (a *archive) entry(name string, most int64) ([]byte, error) {
 	return data, nil
 }
 
-// skip passes the next entry over.
+// skip reads and discards the next entry.
 func (a *archive) skip(name string) error {
 	if _, err := a.next(name, a.left); err != nil {
 		return err

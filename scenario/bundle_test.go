@@ -33,7 +33,7 @@ func mustPack(t testing.TB, path string, o Options) *Bundle {
 	return b
 }
 
-// A bundle gives the scenario of the files, when they and their folder are gone.
+// A bundle loads the same scenario after the original files and their directory are removed.
 func TestBundleLoadsWithoutFiles(t *testing.T) {
 	for _, set := range [][]string{nil, {"params.radars=5", "params.airports=data/b.csv", "seed=9"}} {
 		dir := bundledFiles(t)
@@ -90,7 +90,7 @@ func TestBundleHoldsWhatIsReadAndNothingElse(t *testing.T) {
 	}
 }
 
-// Problems are those of the files, places included.
+// A bundle reports the same problems, at the same places, as the original files.
 func TestBundleProblemsAreThoseOfTheFiles(t *testing.T) {
 	path := filepath.Join(bundledFiles(t), "s.yaml")
 	b := mustPack(t, path, Options{Models: testModels()})
@@ -210,7 +210,7 @@ func TestDamagedBundles(t *testing.T) {
 	}
 }
 
-// A few kilobytes that unpack to more than is allowed are refused while they are unpacked.
+// A small bundle that expands beyond the size limit is rejected during unpacking.
 func TestBundleThatUnpacksWithoutEnd(t *testing.T) {
 	if testing.Short() {
 		t.Skip("unpacks 512 MiB")
@@ -268,7 +268,7 @@ func TestPackRefusesWhatIsTooLarge(t *testing.T) {
 	}
 }
 
-// Any files come back as they were.
+// Arbitrary files survive packing and unpacking unchanged.
 func TestBundleRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		kept := rapid.MapOf(rapid.StringN(1, 40, 200), rapid.SliceOf(rapid.Byte())).Draw(t, "files")
@@ -292,7 +292,8 @@ func TestBundleRoundTrip(t *testing.T) {
 	})
 }
 
-// FuzzBundle: any bytes end in a scenario or in problems, and checking agrees with loading.
+// FuzzBundle checks that any bytes yield a scenario or problems, and that checking a bundle agrees
+// with loading it.
 func FuzzBundle(f *testing.F) {
 	whole := mustPack(f, filepath.Join(bundledFiles(f), "s.yaml"), Options{Models: testModels()}).Data
 	f.Add(whole)
@@ -308,7 +309,7 @@ func FuzzBundle(f *testing.F) {
 	})
 }
 
-// FuzzContents: like FuzzBundle, with damage that compression and checksums do not hide.
+// FuzzContents is like FuzzBundle, with damage that compression and checksums do not hide.
 func FuzzContents(f *testing.F) {
 	f.Add(`{"format":1,"scenario":"s.yaml","files":[{"name":"a.csv","shown":"a.csv"}]}`, withTable, "iata,latitude,longitude\nA,1,2\n")
 	f.Add(`{"format":1,"scenario":"s.yaml","files":[]}`, plainParam, "")

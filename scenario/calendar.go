@@ -12,14 +12,14 @@ var (
 	// Groups: date, hours and minutes, seconds, half of the day, zone.
 	datePattern = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)(?:[T ](\d\d?:\d\d)(:\d\d(?:[.,]\d{1,9})?)?` +
 		`(?: ?((?i:[ap]\.?m\.?)))? ?(Z|UTC|[-+]\d\d(?::?\d\d)?)?)?$`)
-	// datePrefix also matches the dates that cannot be read.
+	// datePrefix matches text that starts like a date, even if parseDate rejects it.
 	datePrefix = regexp.MustCompile(`^\d{4}-\d\d-\d\d`)
 )
 
 const dateHelp = `expected an ISO date such as "2024-01-31", "2024-01-31 06:00" or "2024-01-31 06:00-05:00"`
 
-// parseDate reads an ISO 8601 date with an optional time. Without an offset it takes that of the
-// given start, or else UTC, so that the machine's time zone cannot reach a result.
+// parseDate parses an ISO 8601 date with an optional time. A date without a UTC offset takes that
+// of the scenario's start, or else UTC, so that the machine's time zone cannot affect results.
 func (c *calendar) parseDate(text string) (time.Time, bool) {
 	if len(text) < len(time.DateOnly) || text[4] != '-' {
 		return time.Time{}, false
@@ -60,17 +60,19 @@ func midnight(t time.Time) time.Time {
 	return time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, t.Location())
 }
 
-// calendar ties dates to simulated time.
+// calendar converts dates to simulated time.
 type calendar struct {
 	// start is the date at time 0, if known. It is given if the scenario has the key start, and
 	// otherwise assumed from the first table with dates.
 	start        time.Time
 	known, given bool
-	// zoned is set if the given start names its zone, and used once a value has depended on it.
+	// zoned is set if the given start names its time zone. used is set once a value has depended on
+	// the start.
 	zoned, used bool
 }
 
-// forgetAssumed is called before tables are read again.
+// forgetAssumed discards a start that was assumed from a table. It is called before the tables are
+// read again.
 func (c *calendar) forgetAssumed() { c.known = c.given }
 
 // since converts a date, which was written as text, to the time since the start.

@@ -117,7 +117,8 @@ func (c condition) holds(v reflect.Value) bool {
 	return !v.IsZero()
 }
 
-// describe says in words that the condition holds, or that it does not.
+// describe returns a phrase saying that the condition holds or, if holds is false, that it does
+// not.
 func (c condition) describe(holds bool) string {
 	yes, no := "is set", "is not set"
 	switch kind := c.param.kind; {

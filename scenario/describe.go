@@ -6,31 +6,33 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// ParamDoc describes a parameter, or a column of a table, for people.
+// ParamDoc is the user documentation of a parameter or a table column.
 type ParamDoc struct {
 	Name string
-	// Type in words: "length", "whole number", "table (CSV file)".
+	// Type is the type in words, such as "length", "whole number" or "table (CSV file)".
 	Type string
-	// Unit that a plain number in a cell has, and that the model holds; empty for plain numbers.
+	// Unit is the unit of the model's value and of a bare number in a cell. It is empty for plain
+	// numbers.
 	Unit string
-	// Units are those that a value may name.
+	// Units lists the units in which a value may be written.
 	Units []string
-	// Default in scenario text; Required tells that there is none.
+	// Default is the default as a scenario would write it. Required is set if the value has no
+	// default and is not optional.
 	Default  string
 	Required bool
-	// Allowed says which values: a range or the allowed words; empty if any.
+	// Allowed describes the allowed range or words. It is empty if any value is allowed.
 	Allowed string
-	// Unique tells a column without duplicates.
+	// Unique is set for a column whose values must be distinct.
 	Unique bool
 	Doc    string
-	// Columns of a table.
+	// Columns describes the columns, if the parameter is a table.
 	Columns []ParamDoc
-	// Used says in which configurations the model uses it; empty if in all.
+	// Used describes when the model uses the value. It is empty if the model always does.
 	Used string
 }
 
-// Describe lists the parameters of a model in the order of their declaration. The error is a fault
-// of the model's program.
+// Describe lists the parameters of a model in declaration order. An error indicates a bug in the
+// model.
 func Describe(m sim.Model) ([]ParamDoc, error) {
 	fields, err := paramFields(m)
 	if err != nil {
@@ -55,7 +57,7 @@ func (f *field) describe() ParamDoc {
 	return d
 }
 
-// allowedText says which values are allowed.
+// allowedText describes the allowed words or range, or returns "" if there is no restriction.
 func (f *field) allowedText() string {
 	if f.elem != nil {
 		f = f.elem

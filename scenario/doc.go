@@ -1,13 +1,13 @@
-// Package scenario reads scenario files: it turns a file, command-line overrides and a list of models
-// into a program that an engine can run, or into the list of everything that is wrong.
+// Package scenario reads scenario files. It turns a file, command-line overrides and a list of
+// models into a program that an engine can run, or into a list of everything that is wrong.
 //
-// What it promises:
+// The package guarantees the following:
 //
-//   - A scenario is checked whole before anything runs: keys, types, units, ranges, files, tables, the
-//     model's own setup, every initial position. Load returns all problems at once, each with file,
-//     line, column, field, what is allowed and the nearest right spelling.
-//   - Any input, however damaged or large, ends in a scenario or in problems: never in a panic, a
-//     hang, or memory without bound.
+//   - The entire scenario is checked before anything runs: keys, types, units, ranges, files,
+//     tables, the model's setup and every initial position. Load returns all problems at once, each
+//     with its file, line, column and field, the allowed values and the closest valid spelling.
+//   - Any input, however damaged or large, yields a scenario or problems. It never causes a panic,
+//     a hang or unbounded memory use.
 //   - A value with a dimension always names its unit ("250 km", "80 ms", "450 kt"). It is converted
 //     exactly and rounded once, so equal values in different units are equal bit for bit.
 //   - Input that is accepted but not used, or read under an assumption, is named in
@@ -38,9 +38,8 @@
 // A plane takes min (default 0) and max, lists of two or three lengths; a torus takes size, min
 // (default 0) and periodic (a list of x, y, z; default: every axis).
 //
-// Tables are CSV files named relative to the scenario, with a header. Columns are found by name and
-// others are ignored with a warning. A cell is a plain number in the unit of its column, or names
-// its unit.
-// The encoding, the separator, the header row and the decimal mark are detected; what has more than one
-// reading is a problem that names the cause.
+// Tables are CSV files with a header, named relative to the scenario. Columns are matched by name,
+// and other columns are ignored with a warning. A cell holds either a plain number in the unit of
+// its column, or a number with a unit. The encoding, separator, header row and decimal mark are
+// detected. Ambiguous input is reported as a problem that names the cause.
 package scenario

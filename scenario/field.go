@@ -33,26 +33,26 @@ type field struct {
 	name, doc string
 	kind      fieldKind
 	typ       reflect.Type
-	// index is the number of the struct field.
+	// index is the field's index in its Go struct.
 	index   int
 	measure measure
-	// fallback is the default in scenario text.
+	// fallback is the default, as a scenario would write it.
 	fallback    string
 	hasFallback bool
-	// min, max and above are limits in scenario text, or nil.
+	// min, max and above limit the value. Each is nil if its tag is absent.
 	min, max, above *limit
 	enum            []string
-	// key and optional are of columns.
+	// key and optional apply only to columns.
 	key, optional bool
 	// elem describes the elements of a list.
 	elem *field
-	// columns of a table.
+	// columns describes the columns of a table.
 	columns []*field
-	// step is the time between the rows of a table, if their places stand for times.
+	// step is the time between the rows of a table whose rows are consecutive time steps.
 	step sim.Duration
 	// time is pointInTime, timeOfDay or empty.
 	time string
-	// needs must all hold for the model to use the field, and unless must not.
+	// The model uses the field only if all of needs hold, and not if all of a non-empty unless do.
 	needs, unless []condition
 	tag           reflect.StructTag
 }
@@ -66,7 +66,7 @@ type limit struct {
 // paramFields reads the parameters that a model declares.
 func paramFields(m sim.Model) (fields []*field, err error) {
 	defer func() {
-		// NewParams of a model that did not come from sim.Define has nothing to call.
+		// NewParams panics if the model was not created by sim.Define.
 		if recover() != nil {
 			err = fmt.Errorf("model %s: create it with sim.Define", m.Name)
 		}
@@ -217,7 +217,8 @@ func (f *field) setColumns(row reflect.Type) error {
 	return nil
 }
 
-// checkDefault tries the default; that of a file is relative to the scenario and is tried there.
+// checkDefault verifies that the default parses. A default file name is relative to the scenario,
+// so it is checked only when a scenario is loaded.
 func (f *field) checkDefault() error {
 	switch {
 	case f.kind == tableField:
@@ -259,7 +260,7 @@ func (f *field) checkDefaultList() error {
 	return nil
 }
 
-// defaultList parses the default of a list; nil if it is none.
+// defaultList parses the default of a list parameter. It returns nil if the default is not a list.
 func (f *field) defaultList() *node {
 	var r report
 	if n := parseYAML("", []byte(f.fallback), &r); n != nil && n.kind == listNode {
@@ -338,7 +339,8 @@ func (f *field) parseFloat(text string, bare bool) (v reflect.Value, _ *fault) {
 	x, err := 0.0, error(nil)
 	number, rest := cutNumber(text)
 	if bare && number != "" && rest == "" && len(number) <= maxNumberText {
-		// The common cell of a large table: rounded to nearest just as an exact fraction would be.
+		// Fast path for the typical cell of a large table. ParseFloat rounds to nearest, so the
+		// result equals that of exact arithmetic.
 		x, err = strconv.ParseFloat(number, 64)
 		if err != nil {
 			return v, faultf("", "%s is too large", quote(text))
@@ -433,7 +435,7 @@ func (f *field) inRange(x float64, text string) *fault {
 	return nil
 }
 
-// rangeText says which numbers are allowed, or nothing if all are.
+// rangeText describes the allowed range, or returns "" if there are no limits.
 func (f *field) rangeText() string {
 	var parts []string
 	if f.above != nil {
@@ -458,7 +460,7 @@ func (f *field) limitText(l *limit) string {
 	return l.text
 }
 
-// typeText names the sort of value for people.
+// typeText returns the name of the field's type for messages and documentation.
 func (f *field) typeText() string {
 	switch f.kind {
 	case boolField:
@@ -489,7 +491,7 @@ func (f *field) plural() string {
 	return f.typeText() + "s"
 }
 
-// valueText names one value for a sentence.
+// valueText is typeText with an article where one is needed, as in "a length".
 func (f *field) valueText() string {
 	if f.kind == boolField || f.kind == textField {
 		return f.typeText()

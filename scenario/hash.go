@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// hashInputs digests everything that can change a result, field by field with names and lengths, so that
-// no two different scenarios have one encoding.
+// hashInputs hashes everything that can change a result. It includes names and lengths, so that no
+// two different scenarios have the same encoding.
 func (l *loader) hashInputs(end sim.Time, space sim.Space) *hasher {
 	h := newHasher()
 	s := l.scenario
@@ -58,7 +58,7 @@ func (h *hasher) text(s string) {
 	_, _ = io.WriteString(h.buffer, s)
 }
 
-// value digests a value of the types that parameters have.
+// value hashes a value of any type that a parameter can have.
 func (h *hasher) value(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Bool:

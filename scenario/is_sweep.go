@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// IsSweep reports whether the scenario at path has a sweep section, or gets one from overrides. It checks nothing else: a
-// sweep need not be valid as a single run.
+// IsSweep reports whether the scenario at path has a sweep section, or gets one from overrides. It
+// checks nothing else: a sweep need not be valid as a single run.
 func IsSweep(path string, o Options) bool {
 	if slices.ContainsFunc(o.Set, func(s string) bool { return strings.HasPrefix(s, "sweep.") || strings.HasPrefix(s, "sweep=") }) {
 		return true

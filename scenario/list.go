@@ -9,10 +9,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Spaces may stand inside one value, as in "50 100" and "1 h 30 min". In other programs they
-// separate the elements of a list.
+// A single value may contain spaces, as in "50 100" and "1 h 30 min", but other programs use spaces
+// to separate list elements. This file detects values that may have been meant as lists.
 
-// listDoubt says how much a valid value looks like several.
+// listDoubt rates how likely it is that a valid single value was meant as several.
 type listDoubt uint8
 
 const (
@@ -49,7 +49,8 @@ func (f *field) listDoubt(text string) listDoubt {
 	return oneValue
 }
 
-// termsDoubt rates a duration of several terms. Nobody writes one whose units do not fall.
+// termsDoubt rates a duration of several terms. In a single duration, the units decrease from term
+// to term.
 func termsDoubt(text string, terms [][]string) listDoubt {
 	previous := sim.Forever
 	for _, term := range terms {
@@ -68,9 +69,9 @@ func termsDoubt(text string, terms [][]string) listDoubt {
 	return oneValue
 }
 
-// checkElementSpaces reports an element of a list that looks like several. It is refused if the
-// list has no commas at all, except in a bundle: a stored run must resume with the values that it
-// began with.
+// checkElementSpaces reports a list element that looks like several values. The element is rejected
+// if the list has no commas at all, except in a bundle: a stored run must resume with the values
+// that it started with.
 func (l *loader) checkElementSpaces(f *field, path string, items []*node, i int) {
 	n, alone := items[i], len(items) == 1
 	switch doubt := f.listDoubt(n.text); {
@@ -82,8 +83,8 @@ func (l *loader) checkElementSpaces(f *field, path string, items []*node, i int)
 	}
 }
 
-// checkValueSpaces warns of a single value that looks like several. A scenario may well say 3 600
-// s, but on a command line that may be an attempt to vary a parameter.
+// checkValueSpaces warns of a single value that looks like several. "3 600 s" is plausible in a
+// scenario file, but on a command line it may be an attempt to vary a parameter.
 func (l *loader) checkValueSpaces(f *field, path string, n *node) {
 	sum := len(durationTerm.FindAllString(n.text, 2)) > 1
 	if (sum || n.at.file == setFlag) && f.listDoubt(n.text) == probablySeveral {
@@ -99,7 +100,8 @@ func (f *field) readAsOne(text, help string) *fault {
 	return faultf(fmt.Sprintf("%s; if one value is meant, write %s", help, one), "%s is read as one value", quote(text))
 }
 
-// fromBundle reports whether the scenario was accepted once before, when it was packed.
+// fromBundle reports whether the scenario comes from a bundle, and so was already accepted when it
+// was packed.
 func (l *loader) fromBundle() bool {
 	switch unkept(l.files).(type) {
 	case *unpacked, packedScenario:

@@ -8,7 +8,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// load is Load of a scenario that is in no file.
+// load is like Load, for scenario text that is not in a file.
 func load(path string, data []byte, o Options) (*Scenario, error) {
 	return loadFrom(disk{path}, path, data, o)
 }

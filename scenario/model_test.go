@@ -96,7 +96,7 @@ func strictModel() sim.Model {
 
 func testModels() []sim.Model { return []sim.Model{towerModel(), strictModel()} }
 
-// folder writes files into a fresh folder and returns it.
+// folder writes files into a new directory and returns its path.
 func folder(t testing.TB, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -131,8 +131,8 @@ func mustLoad(t testing.TB, text string, files map[string]string, set ...string)
 	return s
 }
 
-// wantProblems loads and compares the problems, printed with the folder left out, one by one: each
-// must begin with the text before "..." and hold what follows.
+// wantProblems loads a scenario and compares its problems, without the directory, with want. Each
+// must start with the text before "..." and contain the text after it.
 func wantProblems(t *testing.T, text string, files map[string]string, set []string, want ...string) {
 	t.Helper()
 	_, err := loadText(t, text, files, set...)
@@ -160,7 +160,7 @@ func wantProblems(t *testing.T, text string, files map[string]string, set []stri
 	}
 }
 
-// params finds what the loader filled, by running it once more.
+// loadParams loads a scenario and returns the parameters that the loader filled in.
 func loadParams(t testing.TB, text string, files map[string]string, set ...string) *towerParams {
 	t.Helper()
 	all := map[string]string{"s.yaml": text}

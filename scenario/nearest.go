@@ -1,5 +1,5 @@
 package scenario
 
-// Nearest returns the candidate whose spelling is nearest to word, or "" if none is near enough to be
-// what was meant. The first of equals wins.
+// Nearest returns the candidate whose spelling is closest to word, or "" if none is close enough to
+// suggest. Ties go to the earliest candidate.
 func Nearest(word string, candidates []string) string { return nearest(word, candidates) }

@@ -10,7 +10,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Notations other than a number with its unit: percentages, coordinates and clock times.
+// This file parses notations other than a number with a unit: percentages, coordinates and clock
+// times.
 
 // percentMode says what a percentage means to a field.
 type percentMode uint8
@@ -79,14 +80,15 @@ var (
 
 // decimal returns the value of a match of decimalPattern; that of "" is 0.
 func decimal(text string) *big.Rat {
-	x, _ := new(big.Rat).SetString(strings.Replace(text, ",", ".", 1) + "e0") // The exponent rules out octal.
+	// The exponent rules out octal.
+	x, _ := new(big.Rat).SetString(strings.Replace(text, ",", ".", 1) + "e0")
 	if x == nil {
 		return new(big.Rat)
 	}
 	return x
 }
 
-// sexagesimal adds up a whole, its sixtieths and their sixtieths, of which the last may be "".
+// sexagesimal adds up base-60 parts, such as degrees, minutes and seconds. The last part may be "".
 func sexagesimal(text string, parts ...string) (*big.Rat, *fault) {
 	sum, weight := new(big.Rat), big.NewRat(1, 1)
 	for i, part := range parts {
@@ -113,7 +115,7 @@ func (m measure) parseCoordinate(text string) (*big.Rat, *fault) {
 	case letter == "" && (g[4] == "" || !strings.ContainsAny(text, "°º˚d:")):
 		return nil, nil
 	case m.compass == "" && letter != g[1]+g[6]:
-		return nil, nil // In an angle that need not be a coordinate, s is a second.
+		return nil, nil // The angle may not be a coordinate, so a lower-case s may mean seconds.
 	case len(letter) > 1 || letter != "" && sign == "-":
 		return nil, faultf("keep one; south and west are negative", "%s gives its direction twice", quote(text))
 	case m.compass != "" && !strings.Contains(m.compass, letter):
@@ -166,7 +168,7 @@ func parseClock(text string) (*big.Rat, *fault) {
 	return x.Add(scaled(x, unit), scaled(decimal(g[1]), 86400)), nil
 }
 
-// clockDuration is parseClock in ticks; ok is false if text is no clock time.
+// clockDuration is like parseClock, but returns ticks. ok is false if text is not a clock time.
 func clockDuration(text string) (d sim.Duration, ok bool, _ *fault) {
 	seconds, f := parseClock(text)
 	if seconds != nil {
@@ -184,7 +186,7 @@ func isShortClock(text string) bool {
 	return g != nil && g[1] == "" && g[5] == ""
 }
 
-// assumption says what had to be assumed to read a valid value, or returns nil.
+// assumption returns a warning if reading the valid value text required an assumption, or else nil.
 func (m measure) assumption(text string) *fault {
 	switch text = strings.TrimSpace(text); {
 	case m.dimension == duration && isShortClock(text) && strings.Trim(text, "0:") != "":

@@ -17,7 +17,7 @@ func TestCoordinates(t *testing.T) {
 		"34.6 S": -34.6, "34.6°S": -34.6, "S34.6": -34.6, "s 34,6": -34.6, "34.6N": 34.6, "034.5 deg N": 34.5,
 		`34°36'S`: -34.6, `34° 36′ 18″ N`: 34.605, `34°36'18"S`: -34.605, `34°35'60"`: 0, "34 36 18 S": -34.605,
 		"-0°30'": -0.5, "34:36:18": 34.605, "N34°36.3'": 34.605, "08-09-00N": 8.15, `34°36'09,0''S`: -34.6025,
-		// 0 stands for a refusal.
+		// 0 means that the text is rejected.
 		"34.6 W": 0, "-34.6 S": 0, "N 34.6 S": 0, "34.5°30'": 0, "3436S": 0, "34 36": 0,
 	} {
 		lines, p := loadDepot(t, "params: {vans: t.csv}", "name;lat\na;"+text)
@@ -150,7 +150,7 @@ func TestLargeTablesAreRefusedUnread(t *testing.T) {
 	}
 }
 
-// FuzzNotations: any cell ends in a value or a problem, and in warnings of one line.
+// FuzzNotations checks that any cell yields a value or a problem, and only one-line warnings.
 func FuzzNotations(f *testing.F) {
 	for _, seed := range []string{`34°36'18"S`, "N 1,5", "1:30", "2 d 1:30:00 pm", "PT1,5H", "50 %", "2024-01-01T00:00+01", "50 100", "1 h 1 h"} {
 		f.Add(seed)

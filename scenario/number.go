@@ -52,7 +52,8 @@ func plainSign(r rune) rune {
 	return r
 }
 
-// with returns the plain spelling under one decimal mark, and whether the numeral can be read that way.
+// with returns the numeral without thousands separators, taking mark as its decimal mark. It
+// reports whether the numeral is valid under that mark.
 func (n numeral) with(mark marks) (string, bool) {
 	decimal := "."
 	if mark == decimalComma {
@@ -86,8 +87,9 @@ func areThousands(groups []string) bool {
 	return groups[0][0] != '0' && len(groups[last]) == 3
 }
 
-// proves returns the decimal mark if only one makes sense of the numeral, and eitherMark if the two give
-// different values. It returns 0 if the mark does not matter.
+// proves returns the decimal mark if the numeral is valid under only one, and eitherMark if it is
+// valid under both, with different values. It returns 0 if the numeral has no point or comma, or is
+// valid under neither.
 func (n numeral) proves() marks {
 	var m marks
 	if !strings.ContainsAny(n.body, ".,") {
@@ -109,8 +111,9 @@ func (n numeral) asDecimal() marks {
 	return decimalPoint
 }
 
-// plain returns the spelling that cutNumber reads; what is no number is left for the parser to refuse.
-// An ambiguous numeral is read with the assumed mark, and is a fault unless that is exactly one.
+// plain returns the spelling that cutNumber accepts. Text that is not a number is left for the
+// parser to reject. An ambiguous numeral is read with the assumed mark; it is a fault unless
+// assumed holds exactly one mark.
 func (n numeral) plain(assumed marks) (string, *fault) {
 	written := n.sign + n.body + n.rest
 	mark := n.proves()
@@ -131,7 +134,8 @@ func (n numeral) ambiguity() *fault {
 		name = "comma"
 	}
 	large, _ := n.with(eitherMark &^ n.asDecimal())
-	small := strings.Replace(n.body, ",", ".", 1) + "0" // Any count of decimals but three is clear.
+	// Only a number with exactly three decimals is ambiguous.
+	small := strings.Replace(n.body, ",", ".", 1) + "0"
 	if strings.HasSuffix(n.body, "0") {
 		small = strings.TrimSuffix(strings.TrimRight(small, "0"), ".")
 	}
@@ -139,7 +143,8 @@ func (n numeral) ambiguity() *fault {
 		"%s is ambiguous: the %s may separate thousands or decimals", quote(n.sign+n.body+n.rest), name)
 }
 
-// plainNumber respells a number that stands alone. A point is a decimal point there, as everywhere in YAML.
+// plainNumber normalizes the spelling of a number outside a table. An ambiguous point is taken as a
+// decimal point, as everywhere in YAML.
 func plainNumber(text string) (string, *fault) {
 	n := newNumeral(text)
 	return n.plain(n.asDecimal() & decimalPoint)
@@ -148,13 +153,14 @@ func plainNumber(text string) (string, *fault) {
 // numeric reports whether the field holds a number.
 func (f *field) numeric() bool { return f.kind >= intField && f.kind <= durationField }
 
-// counts reports whether n has to be a whole number as written: no unit can scale it to one.
+// counts reports whether n must be a whole number as written: the field is an integer, and n has no
+// unit that would scale it.
 func (f *field) counts(n numeral) bool {
 	unit := strings.TrimSpace(n.rest)
 	return f.whole() && (unit == "" || unit == f.measure.name)
 }
 
-// numberHelp explains text that looks like a number to people, or returns "".
+// numberHelp returns a hint for text that a user may have meant as a number, or "".
 func numberHelp(text string) string {
 	for _, h := range []struct{ pattern, help string }{
 		{`^(#[A-Z#]|Err:)`, "this is a spreadsheet's error value: correct the cell and export it again"},

@@ -6,7 +6,7 @@ import (
 	"io"
 )
 
-// zstdMagic begins every bundle, and no text.
+// zstdMagic is the prefix of every bundle. No text file starts with it.
 const zstdMagic = "\x28\xb5\x2f\xfd"
 
 func isPacked(data []byte) bool { return bytes.HasPrefix(data, []byte(zstdMagic)) }
@@ -21,8 +21,8 @@ func (p packedScenario) open(name string) (io.ReadCloser, *fault) {
 	return p.unpacked.open(name)
 }
 
-// openPacked opens the bundle that was read from path. The scenario keeps the path that it was packed from, so that
-// problems point into that file, and packing it again gives the same bytes.
+// openPacked opens the bundle that was read from path. The scenario keeps the path that it was
+// packed from, so that problems point into that file, and packing it again gives the same bytes.
 func openPacked(path string, data []byte) (*found, error) {
 	const help = "make one with the k8s pack command"
 	if !isPacked(data) {

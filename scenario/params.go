@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// maxFile bounds a file parameter.
+// maxFile is the maximum size, in bytes, of the file that a file parameter names.
 const maxFile = 64 << 20
 
 // readParams fills the model's parameters from the file and the defaults.
@@ -25,8 +25,8 @@ func (l *loader) readParams() {
 	}
 }
 
-// section returns a section of the file; it is empty if it is missing or not a section, which is
-// reported.
+// section returns a top-level section of the file, or an empty one if it is missing. A value that
+// is not a mapping is reported and treated as empty.
 func (l *loader) section(name string) *node {
 	e := l.root.get(name)
 	if e == nil || e.value.kind == nullNode {
@@ -79,7 +79,7 @@ func (l *loader) fallback(f *field) *entry {
 	return &entry{f.name, at, n}
 }
 
-// summary prints a value in a line.
+// summary formats a value on one line.
 func (n *node) summary() string {
 	switch n.kind {
 	case listNode:
@@ -120,7 +120,7 @@ func (l *loader) bind(f *field, path string, n *node, to reflect.Value) {
 	}
 }
 
-// warnOfReading warns if a valid value has another reading than the one that was taken.
+// warnOfReading warns if a valid value could also have been interpreted in another way.
 func (l *loader) warnOfReading(f *field, path string, n *node) {
 	if assumed := l.calendar.assumption(f, n.text); assumed != nil {
 		l.warn(n.at, path, assumed)
@@ -132,7 +132,8 @@ func (l *loader) varies(path string) bool {
 	return l.sweeping && slices.ContainsFunc(l.factors, func(f *factor) bool { return samePath(f.Path, path) })
 }
 
-// parse reads a single value of the scenario. Of whole numbers, 10,000 is clear and 10.000 is not.
+// parse parses a single value of the scenario. For an integer field, 10,000 is accepted and 10.000
+// is rejected as ambiguous.
 func (l *loader) parse(f *field, text string) (reflect.Value, *fault) {
 	if n := newNumeral(text); f.counts(n) && n.proves() == eitherMark {
 		if n.asDecimal() == decimalPoint && !l.verbatim() {
@@ -163,8 +164,8 @@ func (l *loader) bindList(f *field, path string, n *node, to reflect.Value) {
 	to.Set(list)
 }
 
-// checkComma reports an element that lacks commas, or looks like the thousands of the one before
-// it.
+// checkComma reports a list element that looks like several values without commas, or like the
+// thousands group of the previous element.
 func (l *loader) checkComma(f *field, path string, items []*node, i int) {
 	l.checkElementSpaces(f, path, items, i)
 	if item := items[i]; i > 0 && f.numeric() && item.afterBareComma && digits(item.text) == 3 && item.text[0] == '0' && !l.verbatim() {
@@ -175,7 +176,7 @@ func (l *loader) checkComma(f *field, path string, items []*node, i int) {
 
 func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {
 	if n.text == "" && f.hasFallback && f.fallback == "" {
-		return // No file is what the default says.
+		return // The empty default means that there is no file.
 	}
 	if !l.openable(path, n, maxFile, tooLargeFile(maxFile)) {
 		return
@@ -188,8 +189,8 @@ func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {
 	to.Set(reflect.ValueOf(sim.File{Name: n.text, Data: data}))
 }
 
-// openable checks, without reading it, that the file named by n is there, is one whose reading
-// ends, and has at most limit bytes.
+// openable reports whether the file named by n exists, is a regular file and has at most limit
+// bytes. It does not read the file.
 func (l *loader) openable(path string, n *node, limit int64, tooLarge *fault) bool {
 	if n.text == "" || strings.ContainsRune(n.text, 0) {
 		l.add(n.at, path, faultf("paths are relative to the scenario", "expected a file name"))

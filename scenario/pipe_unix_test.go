@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// A pipe that nobody writes to would be waited for without end.
+// Reading a pipe that has no writer would block forever.
 func TestPipesAreRefused(t *testing.T) {
 	dir := folder(t, map[string]string{"s.yaml": "model: tower\nparams: {plain: 1, airports: pipe}\n"})
 	pipe := filepath.Join(dir, "pipe")

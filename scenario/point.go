@@ -8,9 +8,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Points in time, as opposed to lengths of time: the tag time, times of day, and their warnings.
+// This file handles points in time, as opposed to durations: the time tag, times of day and their
+// warnings.
 
-// The values of the tag time. A field without it is probably a length of time.
+// The values of the time tag. A field without the tag is probably a duration.
 const (
 	// pointInTime is counted from the start of the run.
 	pointInTime = "point"
@@ -62,7 +63,7 @@ func (c *calendar) elapsed(f *field, text string) string {
 	return text
 }
 
-// assumption says what had to be assumed to read a valid value of f, or returns nil.
+// assumption returns a warning if reading a valid value of f required an assumption, or else nil.
 func (c *calendar) assumption(f *field, text string) *fault {
 	if f.measure.dimension != duration {
 		return f.measure.assumption(text)
@@ -105,7 +106,7 @@ func (l *loader) unusedStart() []Problem {
 		faultf(help, "not used, because no value is a date or a time with am or pm"))}
 }
 
-// latePoints names the points in time that a run with this end does not reach.
+// latePoints returns warnings for the points in time that are at or after end.
 func (l *loader) latePoints(end sim.Time) (warnings []Problem) {
 	late := func(f *field, v reflect.Value) bool {
 		return f.time == pointInTime && f.kind == durationField && sim.Time(v.Int()) >= end

@@ -12,13 +12,13 @@ import (
 type Problem struct {
 	// File is the scenario, a table, or the flag that gave the value ("--set").
 	File string
-	// Line and Column count from 1; 0 where there is no place in a file.
+	// Line and Column count from 1. They are 0 if the problem has no position in a file.
 	Line, Column int
 	// Field is the path of the value, such as "params.radars".
 	Field string
 	// Text says what is wrong.
 	Text string
-	// Help says what is allowed, and the nearest right spelling.
+	// Help says what is allowed, and suggests the closest valid spelling.
 	Help string
 }
 
@@ -47,7 +47,7 @@ func (p Problem) String() string {
 // Problems is everything that is wrong with a scenario, sorted by file, line and column.
 type Problems []Problem
 
-// Error prints one problem a line.
+// Error returns the problems, one per line.
 func (p Problems) Error() string {
 	lines := make([]string, len(p))
 	for i, q := range p {
@@ -88,7 +88,8 @@ func (r *report) add(at place, field string, f *fault) {
 	}
 }
 
-// oneLine keeps the messages of models and libraries on the line of their problem.
+// oneLine replaces line breaks with spaces, so that a message from a model or library does not
+// split a problem over several lines.
 func oneLine(s string) string {
 	return strings.Join(strings.FieldsFunc(s, func(r rune) bool { return r == '\n' || r == '\r' }), " ")
 }
@@ -107,7 +108,7 @@ func (r *report) err() error {
 	return r.list
 }
 
-// quote prints user text for a message: quoted, and cut to a length that people read.
+// quote quotes user text for a message, truncating it if it is long.
 func quote(s string) string {
 	const most = 60
 	if len(s) <= most {
@@ -120,7 +121,8 @@ func quote(s string) string {
 	return fmt.Sprintf("%q...", s[:cut])
 }
 
-// choose prints what is allowed, with the nearest right spelling of got first if one is near.
+// choose lists the allowed values for a message. It first suggests the one closest to got, if any
+// is close.
 func choose(got, what string, allowed []string) string {
 	list := "allowed: " + strings.Join(allowed, ", ")
 	if len(allowed) == 0 {
@@ -132,8 +134,8 @@ func choose(got, what string, allowed []string) string {
 	return list
 }
 
-// nearest returns the candidate with the least edit distance to word, or "" if none is near. The
-// first of equals wins.
+// nearest returns the candidate with the smallest edit distance to word, or "" if none is close.
+// Ties go to the earliest candidate.
 func nearest(word string, candidates []string) string {
 	if word == "" || len(word) > 64 {
 		return ""
@@ -148,7 +150,8 @@ func nearest(word string, candidates []string) string {
 	return best
 }
 
-// nearestName is nearest among many candidates. Of equals it prefers those that begin like name.
+// nearestName is like nearest, for large sets of candidates. It breaks ties in favour of those with
+// the same first letter as name.
 func nearestName(name string, candidates []string) string {
 	alike := slices.DeleteFunc(slices.Clone(candidates), func(c string) bool {
 		return c == "" || name == "" || !strings.EqualFold(c[:1], name[:1])

@@ -11,10 +11,10 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// modelsFault tells an author's fault from a user's.
+// modelsFault is the help text of a problem that the model's author, not the user, must fix.
 const modelsFault = "this is a bug in the model"
 
-// setUp runs the model's setup and checks what it made.
+// setUp runs the model's setup and checks the resulting program.
 func (l *loader) setUp() {
 	s := l.scenario
 	if s.Program = l.checkedProgram(s.Seed, false); l.count == 0 {
@@ -48,7 +48,8 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 	return build(l.scenario.Model, l.params, l.space, seed, l.end)
 }
 
-// panicLine finds the source line that panicked: the first outside of the runtime and package sim.
+// panicLine returns the source line that panicked: the innermost frame outside the runtime and
+// package sim.
 func panicLine() string {
 	var pcs [64]uintptr
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
@@ -64,7 +65,7 @@ func panicLine() string {
 	}
 }
 
-// setupProblems gives every fault that setup found its place.
+// setupProblems reports each error of the model's setup at the place in the input that caused it.
 func (l *loader) setupProblems(err error) {
 	if joined, ok := err.(interface{ Unwrap() []error }); ok {
 		for _, e := range joined.Unwrap() {
@@ -89,8 +90,8 @@ func (l *loader) setupProblems(err error) {
 	l.add(at, p.Path, faultf("", "%s", l.reason(err, p)))
 }
 
-// reason is that of a ParamError. Of a duplicate it names the lines, of an unknown name the
-// nearest.
+// reason returns the message for a ParamError. It adds the line numbers of a duplicate, or the
+// closest match for an unknown name.
 func (l *loader) reason(err error, p *sim.ParamError) string {
 	var unknown *sim.NameError
 	if errors.As(err, &unknown) {
@@ -149,7 +150,8 @@ func (l *loader) checkProgram(p *sim.Program) {
 	}
 }
 
-// checkEvents reports events that nobody handles.
+// checkEvents reports events that no kind handles, and initial events that their entity's kind does
+// not handle.
 func (l *loader) checkEvents(p *sim.Program, model place) {
 	for e, info := range p.Events {
 		handled := false

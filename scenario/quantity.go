@@ -32,7 +32,7 @@ func (d dimension) article() string {
 	return "a " + string(d)
 }
 
-// example is a value that a message shows.
+// example returns a sample value for messages.
 func (d dimension) example() string {
 	switch d {
 	case length:
@@ -60,8 +60,8 @@ type unit struct {
 	factor    string
 }
 
-// units lists every unit, those that messages name first within a dimension. The base units are m,
-// m/s, s, deg, kg, W and 1/s.
+// units lists every unit, within each dimension in the order in which messages name them. The base
+// units are m, m/s, s, deg, kg, W and 1/s.
 func units() []unit {
 	return []unit{
 		{"m", length, "1"}, {"km", length, "1000"}, {"NM", length, "1852"}, {"nmi", length, "1852"},
@@ -159,7 +159,7 @@ func (m measure) expected() string {
 		strings.Join(unitNames(m.dimension), ", "))
 }
 
-// Numbers longer than this are refused: exact arithmetic must not become slow.
+// Limits on the length and exponent of a number, which keep exact arithmetic fast.
 const (
 	maxNumberText = 64
 	maxExponent   = 400
@@ -220,8 +220,8 @@ func exact(number string) (*big.Rat, *fault) {
 	return r, nil
 }
 
-// parse reads text as a value in the unit m, exactly. A bare number is taken as given in m if bare
-// is set, and is a fault otherwise if m is a unit.
+// parse converts text to an exact value in the unit m. If bare is set, a number without a unit is
+// taken to be in m. Otherwise such a number is a fault, unless m has no unit.
 func (m measure) parse(text string, bare bool) (*big.Rat, *fault) {
 	text, f := plainNumber(text)
 	if f != nil {
@@ -291,7 +291,8 @@ func nearUnit(name string, d dimension) string {
 	return nearest(name, unitNames(d))
 }
 
-// parseDuration reads a duration in the unit m by way of ticks, as every duration is read.
+// parseDuration parses a duration and converts it to the unit m. A value with a unit is first
+// rounded to ticks, like every other duration.
 func (m measure) parseDuration(text string, bare bool) (*big.Rat, *fault) {
 	if number, rest := cutNumber(text); bare && number != "" && rest == "" {
 		return exact(number)
@@ -341,8 +342,8 @@ func parseDuration(text string) (sim.Duration, *fault) {
 	return d, nil
 }
 
-// exactDuration reads a number with signs and exponents and one unit, or else what sim.ParseDuration
-// reads.
+// exactDuration parses a number with a plus sign or exponent, followed by one unit. It passes any
+// other text to sim.ParseDuration.
 func exactDuration(text, number, name string) (sim.Duration, *fault) {
 	one, err := sim.ParseDuration("1 " + name)
 	if strings.ContainsAny(number, "+eE") && !strings.ContainsAny(name, "0123456789") && err == nil {
@@ -363,7 +364,7 @@ func exactDuration(text, number, name string) (sim.Duration, *fault) {
 	return d, nil
 }
 
-// shorten cuts a message of another package to a length that people read.
+// shorten truncates a long message from another package.
 func shorten(s string) string {
 	const most = 300
 	if len(s) <= most {
@@ -372,7 +373,7 @@ func shorten(s string) string {
 	return strings.ToValidUTF8(s[:most], "") + "..."
 }
 
-// toFloat rounds once to the nearest float64; beyond the largest is a fault.
+// toFloat rounds r once, to the nearest float64. Overflow is a fault.
 func toFloat(r *big.Rat, text string) (float64, *fault) {
 	f, _ := r.Float64()
 	if math.IsInf(f, 0) {

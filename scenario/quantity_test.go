@@ -85,7 +85,7 @@ func TestEveryUnitIsKnownToItsDimension(t *testing.T) {
 	}
 }
 
-// TestConversionIsExact: one rounding of the exact product, whatever the unit.
+// TestConversionIsExact checks that a conversion rounds the exact product once, for any unit.
 func TestConversionIsExact(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		whole, fraction := rapid.Int64Range(-1e15, 1e15).Draw(t, "whole"), rapid.StringMatching(`[0-9]{1,10}`).Draw(t, "fraction")
@@ -116,7 +116,8 @@ func newMeasureBase(d dimension) string {
 	return ""
 }
 
-// TestBareCellsRoundLikeExactOnes: the quick way for cells gives the float of the exact way.
+// TestBareCellsRoundLikeExactOnes checks that the fast path for cells gives the same float as exact
+// arithmetic.
 func TestBareCellsRoundLikeExactOnes(t *testing.T) {
 	f := field{kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("m")}
 	rapid.Check(t, func(t *rapid.T) {
@@ -140,7 +141,8 @@ func TestDurationsRoundTrip(t *testing.T) {
 	})
 }
 
-// FuzzQuantity: any text is a value in range or a fault of bounded length, for every sort of field.
+// FuzzQuantity checks that any text yields a value in range or a fault of bounded length, for every
+// kind of field.
 func FuzzQuantity(f *testing.F) {
 	for _, s := range []string{"250 km", "1h30m", "1e400 m", "-5", "3 1/h", "0.5", "NaN", ".", "1e-400 s", "5 m", "1 rad", "9999999999 d", "١ km"} {
 		f.Add(s)

@@ -5,13 +5,13 @@ import (
 	"reflect"
 )
 
-// Record says what of a run is kept.
+// Record holds the recording settings of a run.
 type Record struct {
-	// Level is how much: off, summary, statistical or raw (every event).
+	// Level is the amount of detail: off, summary, statistical or raw (every event).
 	Level string
-	// Formats of the files: csv, parquet.
+	// Formats lists the formats of the output files: csv, parquet or both.
 	Formats []string
-	// Report asks for report.html.
+	// Report enables report.html.
 	Report bool
 }
 

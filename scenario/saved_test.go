@@ -14,7 +14,7 @@ import (
 
 const cleanTable = "iata,latitude,longitude,size\nA,1.5,-2.125,9847\nÉ,89,4,12000\n"
 
-// savedTables are cleanTable as programs and people write it.
+// savedTables returns cleanTable in the formats that programs and people write.
 func savedTables() map[string]string {
 	with := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(cleanTable) }
 	return map[string]string{
@@ -138,7 +138,7 @@ func TestRefusedTablesNameTheCause(t *testing.T) {
 	}
 }
 
-// Whatever the locale, numbers come back as they were or are called ambiguous.
+// In every locale, a number is either read correctly or reported as ambiguous.
 func TestLocalesAreNeverMisread(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		separator := rapid.SampledFrom([]string{",", ";", "\t"}).Draw(t, "separator")

@@ -9,19 +9,19 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// Options are what the command line adds to a file.
+// Options holds the available models and the command line's overrides of a scenario file.
 type Options struct {
-	// Models are those that a scenario may name.
+	// Models lists the models that a scenario may name.
 	Models []sim.Model
 	// Set holds overrides "path=value", such as "params.radars=10"; later ones win. The value is
 	// YAML; files are relative to the scenario.
 	Set []string
 	// Seed, End and Pace override the file; empty means not given.
 	Seed, End, Pace string
-	// Vary holds factors of a sweep, each replacing that of the same path in the file: "path=10,20,40",
-	// "path=from:to:step", or a list or range in YAML.
+	// Vary holds factors of a sweep, each replacing that of the same path in the file:
+	// "path=10,20,40", "path=from:to:step", or a list or range in YAML.
 	Vary []string
-	// Replications, unless 0, replaces the replications or the until of a sweep.
+	// Replications, unless 0, overrides sweep.replications and sweep.until.
 	Replications int
 	// Packed, unless nil, is the packed scenario that the caller has fetched from path.
 	Packed []byte
@@ -29,41 +29,41 @@ type Options struct {
 
 // Scenario is a scenario that has been checked and set up.
 type Scenario struct {
-	// Path of the file, and its title, which may be empty.
+	// Path is the path of the scenario file. Title may be empty.
 	Path, Title string
 	Model       sim.Model
 	Seed        uint64
 	// Space is the space of the run: that of the file, or else the model's.
 	Space  sim.Space
 	Record Record
-	// Pace is how many simulated seconds may pass in a second; 0 is as fast as possible.
+	// Pace is the limit in simulated seconds per second of wall time; 0 means no limit.
 	Pace float64
 	// Settings are the model's parameters in the order of their declaration.
 	Settings []Setting
-	// Set are the overrides that it was loaded with: Options.Set.
+	// Set holds the overrides from Options.Set.
 	Set []string
-	// Warnings name the input that was not used, and what was assumed about it. Each is one line.
+	// Warnings describes unused input and assumptions made about the input, one line each.
 	Warnings []string
 	// Program is what an engine runs. It may be used for one run.
 	Program *sim.Program
-	// Hash is the SHA-256 of everything that can change a result: model and version, seed, end, space,
-	// parameters, and the content of tables and files. Scenarios that differ in spelling, units,
-	// comments, title, pace or recording have one hash.
+	// Hash is the SHA-256 of everything that can change a result: model and version, seed, end,
+	// space, parameters, and the content of tables and files. Scenarios that differ only in
+	// spelling, units, comments, title, pace or recording have the same hash.
 	Hash [32]byte
 }
 
 // Setting is the value of one parameter.
 type Setting struct {
-	// Name as in the file, without "params.".
+	// Name is the parameter's key in the file, without "params.".
 	Name string
-	// Text is the value as it was written; a table or file is its name.
+	// Text is the value as it was written. For a table or file, it is the file name.
 	Text string
-	// Given tells a value that was written from a default.
+	// Given is set if the value was written or overridden, rather than taken from the default.
 	Given bool
 }
 
-// Load reads the scenario at path, or the example of that name, checks it whole and sets the model up. The error is of type
-// Problems and holds everything that is wrong.
+// Load reads the scenario at path, or the example of that name, checks all of it and runs the
+// model's setup. The error is of type Problems and lists everything that is wrong.
 func Load(path string, o Options) (*Scenario, error) {
 	f, err := find(path, o)
 	if err != nil {
@@ -72,7 +72,7 @@ func Load(path string, o Options) (*Scenario, error) {
 	return loadFrom(f.files, f.path, f.text, o)
 }
 
-// loadFrom is Load of a scenario that has been read.
+// loadFrom is like Load, for scenario text that has already been read.
 func loadFrom(files source, path string, data []byte, o Options) (*Scenario, error) {
 	l := &loader{file: path, files: files, options: o, scenario: &Scenario{Path: path, Set: o.Set}}
 	if err := l.load(data); err != nil {
@@ -88,7 +88,7 @@ func (l *loader) load(data []byte) error {
 	return l.err()
 }
 
-// loader is one Load on its way.
+// loader holds the state of one call to Load.
 type loader struct {
 	report
 	// traceDetails is record.details, which goes into the program.
@@ -112,7 +112,7 @@ type loader struct {
 	layout
 }
 
-// sections are the keys of a scenario file.
+// sections returns the top-level keys of a scenario file.
 func sections() []string {
 	return []string{"model", "title", "seed", "start", "end", "space", "params", "pace", "record", "sweep"}
 }
@@ -176,7 +176,8 @@ func (l *loader) knownKeys(n *node, path string, allowed []string) {
 	}
 }
 
-// misplacedHelp points to the section in which a key belongs, if it resembles none where it stands.
+// misplacedHelp suggests the section in which a key belongs, if it resembles no key of the section
+// where it was written.
 func (l *loader) misplacedHelp(path, key string, allowed []string) string {
 	switch param := nearest(key, fieldNames(l.fields)); {
 	case nearest(key, allowed) != "":
@@ -188,7 +189,8 @@ func (l *loader) misplacedHelp(path, key string, allowed []string) string {
 	return ""
 }
 
-// keyHelp explains a key that was not meant to be one.
+// keyHelp returns a hint for an unknown key that comes from a no-break space or a comma in a
+// number.
 func keyHelp(e *entry) string {
 	switch {
 	case textfile.PlainSpaces(e.key) != e.key:
@@ -258,8 +260,9 @@ func (l *loader) readTitle() {
 	}
 }
 
-// given returns the entries that give a key's value, of which the last holds: a flag is stronger than the file. What
-// --set gives is read even so, for a mistake in what was typed must not pass.
+// given returns the entries that supply a key's value. The last one wins, so a flag overrides the
+// file. A value from --set is returned even if a flag overrides it, so that a mistake in it is
+// still reported.
 func (l *loader) given(key, flag string) (entries []*entry) {
 	written := l.root.get(key)
 	if written != nil && (flag == "" || written.value.at.file == setFlag) {
@@ -323,10 +326,10 @@ func (l *loader) takeEnd(e *entry, text string) {
 	}
 }
 
-// NoPace stands for a run that goes as fast as possible.
+// NoPace is the value of pace that lets a run go as fast as possible.
 const NoPace = "none"
 
-// leastPace and mostPace bound the pace: from a tick to three decades in a second.
+// leastPace and mostPace limit the pace, from one tick to about three decades per second.
 const (
 	leastPace = 1e-9
 	mostPace  = 1e9
@@ -380,7 +383,8 @@ func (l *loader) place(path string) place {
 	return at
 }
 
-// CheckRun says whether the scenario can run in that many regions on that many workers.
+// CheckRun returns an error if the scenario cannot run with the given numbers of regions and
+// workers.
 func (s *Scenario) CheckRun(regions, workers int) error {
 	const maxRegions, maxWorkers = 1 << 10, 1 << 10
 	switch {
@@ -395,7 +399,7 @@ func (s *Scenario) CheckRun(regions, workers int) error {
 	return nil
 }
 
-// lookaheadHint points to the model's own parameter, if there is one.
+// lookaheadHint suggests raising the model's lookahead parameter, if it has one.
 func (s *Scenario) lookaheadHint() string {
 	for _, p := range s.Settings {
 		if p.Name == "lookahead" {

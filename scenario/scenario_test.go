@@ -182,7 +182,7 @@ func TestUnknownModel(t *testing.T) {
 	wantProblems(t, "model:\n", nil, nil, "s.yaml:1:8: model: expected a single value, not nothing")
 }
 
-// TestBadInput holds the kinds of broken files that users bring.
+// TestBadInput covers the kinds of broken files that users write.
 func TestBadInput(t *testing.T) {
 	deep := strings.Repeat("[", 5000)
 	bomb := "a: &a [x, x]\nb: &b [*a, *a]\nc: [*b, *b]\n"
@@ -258,8 +258,8 @@ func TestBadInputLine100MB(t *testing.T) {
 	}
 }
 
-// TestHostileText: text as long as a scenario may be ends in few problems, in time that does not grow
-// with its square.
+// TestHostileText checks that text of the maximum scenario size yields few problems, in less than
+// quadratic time.
 func TestHostileText(t *testing.T) {
 	for _, unit := range []string{"[", "\"", "a: ", "- a\n", "é", "a:\n  b: 1\n"} {
 		for _, size := range []int{maxScenario, maxTokens / 2} {
@@ -288,7 +288,8 @@ func TestMissingScenario(t *testing.T) {
 
 func TestSetupProblemsHavePlaces(t *testing.T) {
 	wantProblems(t, "model: tower\nparams:\n  plain: 1\n  radars: 3\n  report: [1,\n    2]\n  fault: params\n", nil, nil,
-		"s.yaml:2:1: params.mode: odd", // Not written: the section of the parameters.
+		// The parameter is not written, so the problem points to the params section.
+		"s.yaml:2:1: params.mode: odd",
 		"s.yaml:4:11: params.radars: more radars than airports",
 		"s.yaml:6:5: params.report[1]: too late")
 	table := "iata,latitude,longitude\n\nAAA,1,1\n\"B\nB\",2,2\n"
@@ -361,7 +362,7 @@ func TestManyProblemsAreBounded(t *testing.T) {
 	}
 }
 
-// TestHash: the hash covers what can change a result and nothing else.
+// TestHash checks that the hash covers what can change a result and nothing else.
 func TestHash(t *testing.T) {
 	files := map[string]string{"a.csv": "iata,latitude,longitude\nAAA,1,2\n", "p.rle": "x"}
 	base := "model: tower\nend: 1 h\nparams: {plain: 1, airports: a.csv, pattern: p.rle, range: 250 km}\n"
@@ -475,7 +476,7 @@ func TestFaultyModels(t *testing.T) {
 	}
 }
 
-// TestProgramProblems: what setup declares is checked too, and all of it at once.
+// TestProgramProblems checks that all problems in what the setup declares are reported together.
 func TestProgramProblems(t *testing.T) {
 	m := sim.Define(sim.Model{Name: "odd"}, func(b *sim.Builder, p *struct {
 		Space bool `default:"true"`

@@ -14,8 +14,9 @@ import (
 type object = map[string]any
 
 // Schema returns the JSON Schema (draft 2020-12) of scenario files that use the given models, for
-// editors. What Load accepts is valid by it, but for quoted numbers and other notations of them,
-// such as percentages; ranges across units, files and the models' own checks are beyond it.
+// editors. Every file that Load accepts is valid under the schema, except for quoted numbers and
+// other notations such as percentages. The schema does not check ranges across units, input files
+// or the models' own rules.
 func Schema(models []sim.Model) ([]byte, error) {
 	definitions := object{}
 	var names []string
@@ -109,7 +110,7 @@ func (f *field) schema() object {
 	return s
 }
 
-// sentence appends a sentence to a text that may not end like one.
+// sentence appends the sentence more to doc, adding a full stop to doc if it lacks one.
 func sentence(doc, more string) string {
 	if doc == "" {
 		return more

@@ -47,7 +47,7 @@ func asJSON(t *testing.T, text string) any {
 	return v
 }
 
-// TestSchemaAgreesWithLoad: what the schema allows and refuses is what Load does.
+// TestSchemaAgreesWithLoad checks that the schema and Load accept and reject the same files.
 func TestSchemaAgreesWithLoad(t *testing.T) {
 	schema := compiled(t)
 	files := map[string]string{"rows.csv": "from,n\n", "p.rle": "x"}
@@ -155,7 +155,7 @@ func TestSchemaIsStableAndDescribed(t *testing.T) {
 	}
 }
 
-// TestDefaultsAreValid: the defaults that the schema names are valid by it.
+// TestDefaultsAreValid checks that the schema's defaults are valid under the schema.
 func TestDefaultsAreValid(t *testing.T) {
 	fields, err := paramFields(towerModel())
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 )
 
-// setFlag is the place of what an override gives.
+// setFlag is the file name in the place of a value that comes from an override.
 const setFlag = "--set"
 
 func sorted(s []string) []string {
@@ -39,8 +39,8 @@ func (n *node) child(step string) *node {
 	return nil
 }
 
-// applySets applies the overrides of one path or, if only is empty, all others. Keys that do not
-// exist are reported where all keys are checked.
+// applySets applies the overrides of the model if only is "model", and all other overrides if only
+// is empty. Unknown keys are reported later, when all keys are checked.
 func (l *loader) applySets(only string) {
 	for _, s := range l.options.Set {
 		path, value, ok := strings.Cut(s, "=")
@@ -67,7 +67,7 @@ func (l *loader) applySets(only string) {
 	}
 }
 
-// isPath tells a path from text that cannot be one.
+// isPath reports whether s is a well-formed path.
 func isPath(s string) bool {
 	steps := splitPath(s)
 	odd := func(r rune) bool { return !unicode.IsPrint(r) || r == utf8.RuneError }
@@ -81,7 +81,7 @@ func missing(hasSign bool) string {
 	return "\"=\""
 }
 
-// parseSet reads the value of an override and marks it as coming from there.
+// parseSet parses the value of an override, and sets the place of all its nodes to at.
 func (l *loader) parseSet(at place, path, value string) *node {
 	if len(value) > maxScenario {
 		l.add(at, path, faultf("", "the value is larger than %s", size(maxScenario)))
@@ -110,7 +110,7 @@ func (n *node) moveTo(at place) {
 	}
 }
 
-// set puts v at path, making sections on the way.
+// set stores v at path, creating any missing sections.
 func (l *loader) set(at place, path string, v *node) *fault {
 	steps := l.steps(path)
 	n := l.root
@@ -131,7 +131,7 @@ func (l *loader) set(at place, path string, v *node) *fault {
 	return n.put(at, steps[len(steps)-1], v)
 }
 
-// put sets the value of a key, or of an element of a list that is there.
+// put sets the value of a key, or of an existing list element.
 func (n *node) put(at place, step string, v *node) *fault {
 	switch n.kind {
 	case listNode:
@@ -152,7 +152,8 @@ func (n *node) put(at place, step string, v *node) *fault {
 	return nil
 }
 
-// defaultList gives the default of a list parameter as a list to set elements of, or nil.
+// defaultList returns the default of the list parameter at steps, so that an override can set its
+// elements. It returns nil if there is none.
 func (l *loader) defaultList(steps []string) *node {
 	if len(steps) != 2 || steps[0] != "params" {
 		return nil

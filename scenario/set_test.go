@@ -66,7 +66,7 @@ func TestSetProblems(t *testing.T) {
 	}
 }
 
-// TestSetEqualsWriting: a value that is set and one that is written give one scenario.
+// TestSetEqualsWriting checks that an override gives the same scenario as a value in the file.
 func TestSetEqualsWriting(t *testing.T) {
 	values := map[string][]string{"radars": {"0", "7", "-1", "x"}, "range": {"1 km", "5", "7 NM"}, "report": {"[]", "[1, 2]", "[x]"}, "mode": {"flat", "odd"}}
 	rapid.Check(t, func(t *rapid.T) {
@@ -86,7 +86,7 @@ func TestSetEqualsWriting(t *testing.T) {
 	})
 }
 
-// FuzzSet: any override ends in a scenario or in problems of bounded length.
+// FuzzSet checks that any override yields a scenario or problems of bounded length.
 func FuzzSet(f *testing.F) {
 	for _, s := range []string{"params.radars=5", "params.report[0]=1", "a.b.c=[{x: 1}]", "=", "params.report.-1=2", "model=strict", "params]=1", "params[0]=1", "space.kind=earth"} {
 		f.Add(s)
@@ -98,7 +98,7 @@ func FuzzSet(f *testing.F) {
 	})
 }
 
-// FuzzLoad: any bytes end in a scenario or in problems of bounded length, always the same.
+// FuzzLoad checks that any bytes deterministically yield a scenario or problems of bounded length.
 func FuzzLoad(f *testing.F) {
 	for _, s := range []string{plainParam, withTable, "model: strict\nend: 1 d\nparams: {need: 1 km}\nspace: {kind: torus, size: [1 km, 1 km]}\n",
 		"a: [", "- - -\n", "? x\n", "\"\\x4\": |\n  a\n", "model: tower\nparams:\n  plain: 1\n  levels:\n  - 1 m\n  - >\n   2 m\n"} {
@@ -139,7 +139,8 @@ func checkError(t *testing.T, err error) {
 	}
 }
 
-// TestSetIsReadUnderAFlag: a flag is stronger than --set, which must be right even so; what the file has does not count.
+// TestSetIsReadUnderAFlag checks that a flag overrides --set, whose value must still be valid. The
+// file's value is ignored.
 func TestSetIsReadUnderAFlag(t *testing.T) {
 	path := filepath.Join(folder(t, map[string]string{"s.yaml": plainParam + "seed: x\nend: x\npace: x\n"}), "s.yaml")
 	o := Options{Models: testModels(), Seed: "9", End: "5 min", Pace: NoPace}

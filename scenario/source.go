@@ -13,21 +13,22 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// source is where the files are that a scenario names: the disk, or a bundle.
+// source provides the files that a scenario names, from the disk or from a bundle.
 type source interface {
-	// shown is the name by which problems speak of a file.
+	// shown returns the name of a file for use in messages.
 	shown(name string) string
 	// open opens a file by the name that the scenario uses.
 	open(name string) (io.ReadCloser, *fault)
-	// allowBuiltin lets the program's own copy of a file stand in if it is missing.
+	// allowBuiltin allows the embedded copy of a file to be used if the file is missing.
 	allowBuiltin(name string)
 }
 
-// disk is the source of a scenario in a file: names are relative to its folder.
+// disk is the source of a scenario file on disk. Names are relative to the scenario's directory.
 type disk struct{ scenario string }
 
 func (d disk) shown(name string) string {
-	name, _ = textfile.ExpandHome(name) // Without a home folder the file is reported as missing.
+	// If there is no home directory, the file is reported as missing.
+	name, _ = textfile.ExpandHome(name)
 	if filepath.IsAbs(name) {
 		return name
 	}
@@ -44,7 +45,8 @@ func (d disk) open(name string) (io.ReadCloser, *fault) {
 	return file, nil
 }
 
-// keeper is a source that keeps what is read from it, up to left bytes more.
+// keeper is a source that keeps a copy of every file opened through it. left is the number of bytes
+// that it may still keep.
 type keeper struct {
 	source
 	left int64
@@ -59,7 +61,7 @@ func unkept(s source) source {
 	return s
 }
 
-// sizeOf returns the size of a file on disk, and 0 for any other reader.
+// sizeOf returns the size of a file on disk or in memory, and 0 for any other reader.
 func sizeOf(r io.Reader) int64 {
 	if file, ok := r.(memoryFile); ok {
 		return file.Size()
@@ -72,8 +74,7 @@ func sizeOf(r io.Reader) int64 {
 	return 0
 }
 
-// readAtMost reads up to limit bytes and one more, by which the caller can tell that there are too
-// many.
+// readAtMost reads up to limit+1 bytes, so that the caller can detect input that exceeds limit.
 func readAtMost(r io.Reader, limit int64) ([]byte, *fault) {
 	data := bytes.NewBuffer(make([]byte, 0, min(sizeOf(r), limit)+bytes.MinRead))
 	if _, err := data.ReadFrom(io.LimitReader(r, limit+1)); err != nil {
@@ -116,7 +117,7 @@ func (k *keeper) keep(name string) ([]byte, *fault) {
 	return data, nil
 }
 
-// readFile reads a whole file of at most most bytes.
+// readFile reads an entire file. A file of more than most bytes is a fault.
 func readFile(s source, name string, most int64) ([]byte, *fault) {
 	file, f := s.open(name)
 	if f != nil {
@@ -145,7 +146,8 @@ func readScenario(path string) ([]byte, error) {
 	if f == nil {
 		defer file.Close()
 		r, most := bufio.NewReader(file), int64(maxScenario)
-		if head, _ := r.Peek(len(zstdMagic)); isPacked(head) { // an error comes again below
+		// An error from Peek recurs in readWhole.
+		if head, _ := r.Peek(len(zstdMagic)); isPacked(head) {
 			most = MaxPacked
 		}
 		data, f = readWhole(r, most)
@@ -157,7 +159,8 @@ func readScenario(path string) ([]byte, error) {
 	return data, nil
 }
 
-// openFile opens a file; what is no regular file, such as a pipe, could block for ever.
+// openFile opens a regular file. It rejects anything else, such as a pipe, which could block
+// forever.
 func openFile(path string) (*os.File, *fault) {
 	info, err := os.Stat(path)
 	switch {
@@ -177,7 +180,7 @@ func openFile(path string) (*os.File, *fault) {
 	return file, nil
 }
 
-// missingHelp names the file in the folder whose name is nearest.
+// missingHelp suggests the file in the same directory whose name is closest to that of path.
 func missingHelp(path string) string {
 	dir, err := os.Open(filepath.Dir(path))
 	if err != nil {

@@ -55,7 +55,7 @@ func (l *loader) readSpace() {
 	}
 }
 
-// checkSpace reports what package spatial finds wrong with a space.
+// checkSpace builds the space with package spatial, and reports any error as a problem.
 func (l *loader) checkSpace(s sim.Space) *spatial.Space {
 	sp, err := spatial.New(s)
 	if err != nil {
@@ -65,7 +65,7 @@ func (l *loader) checkSpace(s sim.Space) *spatial.Space {
 	return sp
 }
 
-// spaceFault finds the key of a scenario that a fault of package spatial is about.
+// spaceFault returns the scenario key that an error from package spatial refers to, and its reason.
 func spaceFault(s sim.Space, err error) (path, reason string) {
 	var e *spatial.Error
 	if !errors.As(err, &e) {
@@ -86,7 +86,8 @@ func spaceFault(s sim.Space, err error) (path, reason string) {
 	return "space", e.Error()
 }
 
-// lengths reads a list of two or three lengths below the space; nil if it is missing or wrong.
+// lengths reads a list of two or three lengths from the space section. It returns nil if the list
+// is missing or invalid.
 func (l *loader) lengths(n *node, key string, required bool) []float64 {
 	path := "space." + key
 	e := n.get(key)
@@ -114,7 +115,7 @@ func lengthField() *field {
 	return &field{kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("m")}
 }
 
-// angleField is an angle of at most that many degrees either way.
+// angleField returns a field for an angle from -most to most degrees.
 func angleField(most float64) *field {
 	degrees := newMeasure("deg")
 	if degrees.compass = eastWest; most == 90 {
@@ -124,7 +125,7 @@ func angleField(most float64) *field {
 		min: &limit{fmt.Sprint(-most), -most}, max: &limit{fmt.Sprint(most), most}}
 }
 
-// corner reads space.min, which has as many axes as its opposite.
+// corner reads space.min, which must have dims axes.
 func (l *loader) corner(n *node, dims int) (sim.Vec, bool) {
 	if n.get("min") == nil {
 		return sim.Vec{}, true

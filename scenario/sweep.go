@@ -15,8 +15,8 @@ import (
 type Sweep struct {
 	// Design is grid, latin or sobol.
 	Design string
-	// Fewest and Most bound the replications of a point, and are equal without Until. Round is the number of replications
-	// between two checks of precision. All are even if Antithetic is set.
+	// Fewest and Most bound the replications of a point, and are equal without Until. Round is the
+	// number of replications between two checks of precision. All are even if Antithetic is set.
 	Fewest, Most, Round int
 	Until               []Target
 	// Confidence is the level of the intervals shown.
@@ -24,7 +24,7 @@ type Sweep struct {
 	Common, Antithetic bool
 	// Outputs are those to keep; empty means all.
 	Outputs []string
-	// Skip continues past a run that still fails after Retries more attempts.
+	// Skip makes the sweep continue when a run still fails after Retries further attempts.
 	Skip    bool
 	Retries int
 	Split   *Split
@@ -32,7 +32,8 @@ type Sweep struct {
 	Timeout time.Duration
 }
 
-// Target is the half-width that the interval of an output must reach. Either Relative or Absolute is set.
+// Target is the half-width that the interval of an output must reach. Either Relative or Absolute
+// is set.
 type Target struct {
 	Output                         string
 	Relative, Absolute, Confidence float64
@@ -84,7 +85,7 @@ func (l *loader) reject(path, help, format string, args ...any) {
 	l.add(l.place(path), path, faultf(help, format, args...))
 }
 
-// checkFraction reports a percentage that stands in place of a fraction.
+// checkFraction reports a fraction of 1 or more, which was probably meant as a percentage.
 func (l *loader) checkFraction(path string, x float64, example string) {
 	if x >= 1 {
 		l.reject(path, "expected a fraction between 0 and 1, such as "+example, "%v is out of range", x)
@@ -129,7 +130,8 @@ func (l *loader) readTarget(n *node, path string, keys *sweepKeys, single bool) 
 	l.sweep.Until = append(l.sweep.Until, Target{t.Output, t.Relative, t.Absolute, cmp.Or(t.Confidence, keys.Confidence, 0.95)})
 }
 
-// either returns a bound that may stand inside a target or outside it. If it does both, one must be an override.
+// either returns the value of fewest or most, which may be written inside a target or outside it.
+// If it is written in both places, one must be an override.
 func (l *loader) either(target, key string, inside, outside int) int {
 	if inside == 0 || outside != 0 && l.place("sweep."+key).file == setFlag {
 		return outside
@@ -218,8 +220,8 @@ func (n *node) present(key string) *node {
 	return nil
 }
 
-// readKeys fills the tagged struct that to points to from a mapping, and reports whether all was well. The caller reads
-// the other keys.
+// readKeys fills the tagged struct that to points to from the mapping n, and reports whether it
+// found no problems. The keys in others are allowed, but left for the caller to read.
 func (l *loader) readKeys(n *node, path string, to any, others ...string) bool {
 	before := l.count
 	v := reflect.ValueOf(to).Elem()

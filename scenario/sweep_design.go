@@ -47,7 +47,8 @@ func (l *loader) parseVary(at place, path, text string) *node {
 	return n
 }
 
-// steps splits the path of an override. The keys of sweep.vary are paths themselves and stay in one piece.
+// steps splits the path of an override. The keys of sweep.vary are paths themselves and stay in one
+// piece.
 func (l *loader) steps(path string) []string {
 	key, ok := strings.CutPrefix(path, "sweep.vary.")
 	if !ok {
@@ -117,7 +118,7 @@ func (l *loader) countPoints(given int) {
 	}
 }
 
-// isLinked reports whether a group names the path. Such a list may repeat a value.
+// isLinked reports whether path is in a group of sweep.linked. A linked list may repeat a value.
 func (l *loader) isLinked(path string) bool {
 	linked := l.root.present("sweep").present("linked")
 	return linked != nil && slices.ContainsFunc(linked.items, func(group *node) bool {
@@ -125,7 +126,7 @@ func (l *loader) isLinked(path string) bool {
 	})
 }
 
-// readLinked returns the first member of each linked factor's group.
+// readLinked reads sweep.linked, and maps each linked factor to the first factor of its group.
 func (l *loader) readLinked(n *node) map[*factor]*factor {
 	if n == nil {
 		return nil

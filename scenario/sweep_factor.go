@@ -20,7 +20,7 @@ type Factor struct {
 
 // Value is the value of a factor at a point.
 type Value struct {
-	// Text is such that --set Path=Text gives exactly this value.
+	// Text is the value in YAML: --set Path=Text reproduces it exactly.
 	Text string
 	// Number is in the factor's Unit, if the factor is Numeric.
 	Number float64
@@ -51,7 +51,7 @@ type factor struct {
 	sum [32]byte
 }
 
-// level is a Value along with its form in a scenario.
+// level is a Value together with its node for the scenario's tree.
 type level struct {
 	Value
 	node *node
@@ -77,7 +77,7 @@ func (f *factor) sample(u float64) level {
 	return f.level(int(u * float64(f.size)))
 }
 
-// within reports whether path is outer or leads into it.
+// within reports whether path equals outer or is nested below it.
 func within(path, outer string) bool {
 	p, o := splitPath(path), splitPath(outer)
 	return len(p) >= len(o) && slices.Equal(p[:len(o)], o)
@@ -104,7 +104,7 @@ func (l *loader) variable() (paths []string, fields []*field) {
 	return paths, fields
 }
 
-// resolve finds what the path of f refers to.
+// resolve finds the field that f.Path refers to, and checks that it can be varied.
 func (l *loader) resolve(f *factor) *fault {
 	paths, fields := l.variable()
 	i := slices.IndexFunc(paths, func(p string) bool { return within(f.Path, p) })
@@ -135,7 +135,8 @@ func (l *loader) resolve(f *factor) *fault {
 	return l.conflict(f.Path)
 }
 
-// conflict reports another source of the value at a varied path. A single run may set it: that repeats a replication.
+// conflict returns a fault if another factor or a flag also sets the varied path. A single run may
+// set it with a flag, which is how a replication is repeated.
 func (l *loader) conflict(path string) *fault {
 	for _, other := range l.factors {
 		if within(path, other.Path) || within(other.Path, path) {
@@ -178,7 +179,8 @@ func (l *loader) readFactor(e *entry) {
 	l.factors = append(l.factors, f)
 }
 
-// readList reads listed values up to the first bad one. Only a sweep opens the files among them.
+// readList reads the listed values of a factor, stopping at the first invalid one. Files among the
+// values are opened only when loading a sweep.
 func (l *loader) readList(f *factor, items []*node) {
 	before, all, seen := l.count, newHasher(), map[[32]byte]bool{}
 	f.size, f.Unit = len(items), f.field.unitOf(items[0].text)
@@ -228,7 +230,7 @@ func (f *field) exactValue(text string, v reflect.Value) *big.Rat {
 	return x
 }
 
-// unitOf returns the smallest unit among some values, or else the field's own.
+// unitOf returns the smallest unit that the texts use, or else the field's own unit.
 func (f *field) unitOf(texts ...string) string {
 	if !f.numeric() {
 		return ""

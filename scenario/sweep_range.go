@@ -20,7 +20,8 @@ type span struct {
 	log, whole       bool
 }
 
-// readSpan reads a range. It reports faults of single keys itself and returns those of the range as a whole.
+// readSpan reads a range. It reports problems with individual keys itself, and returns a fault that
+// concerns the whole range.
 func (l *loader) readSpan(f *factor, n *node) *fault {
 	var keys rangeKeys
 	switch {
@@ -91,7 +92,8 @@ func (s *span) check(keys rangeKeys, layout string) *fault {
 	return nil
 }
 
-// checkDistinct looks for values that coincide after rounding. They crowd at one end of a range or the other.
+// checkDistinct returns a fault if two values are equal after rounding. It checks only the two ends
+// of the range, since values are densest at one of them.
 func (f *factor) checkDistinct() *fault {
 	const window = 200
 	for _, start := range []int{0, max(window-1, f.size-window)} {
@@ -118,7 +120,7 @@ func (s *span) ratio() float64 {
 	return r
 }
 
-// along returns the number at a fraction u of the way.
+// along returns the number at fraction u of the span, on its linear or logarithmic scale.
 func (s *span) along(u *big.Rat) *big.Rat {
 	x := new(big.Rat)
 	if s.log {
@@ -149,7 +151,8 @@ func (s *span) nth(k, n int) *big.Rat {
 	return x
 }
 
-// sample returns the value at u in (0, 1). A whole number k stands for all of [k, k+1), so the ends get their full share.
+// sample returns the value at u in (0, 1). A whole number k stands for all of [k, k+1), so the ends
+// get their full share.
 func (s *span) sample(u float64) *big.Rat {
 	at := new(big.Rat).SetFloat64(u)
 	if !s.whole {
@@ -167,7 +170,8 @@ func rounded(x *big.Rat) *big.Rat {
 	return r
 }
 
-// levelOf spells a number of the span in decimal, exactly if it can. Rounding never leaves the span.
+// levelOf formats a number of the span in decimal, exactly if possible. A rounded value is clamped
+// to the span.
 func (f *factor) levelOf(x *big.Rat) level {
 	s, written := f.span, ""
 	if _, finite := x.FloatPrec(); !finite && x.Cmp(s.from) != 0 && x.Cmp(s.to) != 0 {

@@ -6,7 +6,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The plain keys of the sweep section are declared like a model's parameters, for both the loader and the schema.
+// The plain keys of the sweep section are declared like a model's parameters, for both the loader
+// and the schema.
 type (
 	sweepKeys struct {
 		Replications int          `min:"1" max:"1000000000" doc:"Runs per point; default 30"`
@@ -49,7 +50,8 @@ type (
 func keyFields(t reflect.Type) []*field {
 	fields := make([]*field, t.NumField())
 	for i := range fields {
-		fields[i], _ = newField(t.Field(i), "param") // The tags are constant, and every test of Schema reads them.
+		// The tags are constant, and every test of Schema reads them.
+		fields[i], _ = newField(t.Field(i), "param")
 	}
 	return fields
 }

@@ -9,19 +9,19 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// Bounds of a table.
+// Limits on a table. Sizes are in bytes.
 const (
 	maxTable = 256 << 20
-	// maxRow bounds a row, which an unclosed quote can make as long as the file.
+	// maxRow limits the size of a row, which an unclosed quote can make as long as the file.
 	maxRow = 1 << 20
 	// maxTableProblems bounds how many problems of one table are listed.
 	maxTableProblems = 20
 )
 
-// tableFile remembers where the rows of a table are.
+// tableFile records the positions of a table's rows and headings, for messages.
 type tableFile struct {
 	path string
-	// lines of the data rows.
+	// lines holds the line number of each data row.
 	lines []int32
 	// headings holds the place of each declared column that has values.
 	headings map[string]place
@@ -30,7 +30,7 @@ type tableFile struct {
 // bindTable reads the table that n names.
 func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 	if n.text == "" && f.hasFallback && f.fallback == "" {
-		return // No table is what the default says.
+		return // The empty default means that there is no table.
 	}
 	if !l.openable(path, n, maxTable, tooLargeTable()) {
 		return
@@ -58,8 +58,9 @@ func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 	l.tables[f.name] = table
 }
 
-// tableReader reads one table, however a spreadsheet or a person wrote it: it gives the rows of the clean
-// table or, where there is more than one reading, a problem that names the cause.
+// tableReader reads one table in any of the formats that spreadsheets and people write. It returns
+// the same rows as for the equivalent plain CSV or, if the table is ambiguous, reports a problem
+// that names the cause.
 type tableReader struct {
 	field     *field
 	path      string
@@ -78,13 +79,16 @@ type tableReader struct {
 	scanner, body scanner
 	// width is the number of cells in the first row.
 	width int
-	// count is the number of data rows so far, good or bad; nextLine is the line after the previous row.
+	// count is the number of data rows so far, good or bad; nextLine is the line after the previous
+	// row.
 	count, nextLine int
 	lines           []int32
-	// proven are the decimal marks in use, once the table has been surveyed.
+	// proven holds the decimal marks that the table's numbers prove. It is valid once surveyed is
+	// set.
 	proven   marks
 	surveyed bool
-	// hasValues is by column of the header; gaps are the empty rows above data rows.
+	// hasValues records, for each column of the header, whether any row has a value in it. gaps
+	// counts the empty rows above data rows.
 	hasValues []bool
 	gaps      doubt
 }
@@ -168,7 +172,7 @@ func (t *tableReader) rows(yield func([]cell) bool) {
 	}
 }
 
-// problem reports a fault of the table, up to a bound.
+// problem reports a fault in the table. Faults beyond maxTableProblems are only counted.
 func (t *tableReader) problem(line, column int, name string, f *fault) {
 	t.found++
 	if t.found > maxTableProblems {

@@ -10,21 +10,22 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// column is a field as one file holds it.
+// column is a declared column of a table, with what is known about it in one file.
 type column struct {
 	*field
-	// at is its index in a row, or -1.
+	// at is the column's index in a row, or -1 if the file lacks the column.
 	at int
 	// unit is the one that the header gives, if any.
 	unit string
-	// clockUnit is h or min if the header says what the first part of a time like 1:30 counts.
+	// clockUnit is h or min if the header gives the unit of the first part of a time like 1:30.
 	clockUnit string
 	// unitAssumed is set if neither the header nor the column's name gives the unit of bare
 	// numbers.
 	unitAssumed bool
-	// bare are the cells that were read in that unit, assumed those with another assumption.
+	// bare counts the cells that were read in the assumed unit, and assumed counts those that
+	// needed another assumption.
 	bare, assumed doubt
-	// percents are the cells with a percent sign, and plains the other numbers but 0.
+	// percents counts the cells with a percent sign, and plains the non-zero cells without one.
 	percents, plains doubt
 	// dated is set if the cells are dates.
 	dated bool
@@ -32,7 +33,7 @@ type column struct {
 	seen map[any]int
 	// proven are the decimal marks that its cells prove; see surveyMarks.
 	proven marks
-	// total and subtotal add up its numbers, the latter since the last totals row.
+	// total is the sum of the column so far, and subtotal the sum since the last totals row.
 	total, subtotal float64
 }
 
@@ -44,7 +45,8 @@ func (c *column) in(row []cell) cell {
 	return row[c.at]
 }
 
-// lacks reports whether text stands for no value, as R and databases write it too.
+// lacks reports whether text denotes a missing value: an empty cell or, in an optional column that
+// is not text, a marker such as R's NA or a database's NULL.
 func (c *column) lacks(text string) bool {
 	return text == "" || c.optional && c.kind != textField && slices.Contains([]string{"NA", "N/A", "<NA>", "NULL", `\N`}, strings.ToUpper(text))
 }
@@ -59,7 +61,8 @@ func (c *column) suits(text string) bool {
 	return text != "" && fault == nil
 }
 
-// cellNumeral also reads the negative numbers of accounting, (5) and 5-, and the '5 of a number kept as text.
+// cellNumeral is like newNumeral, but also accepts the accounting forms of negative numbers, (5)
+// and 5-, and the '5 of a number that a spreadsheet stores as text.
 func cellNumeral(text string) numeral {
 	inner, bracket := strings.CutPrefix(strings.TrimPrefix(text, "'"), "(")
 	n := newNumeral(inner)
@@ -72,7 +75,7 @@ func cellNumeral(text string) numeral {
 	return n
 }
 
-// value reads one cell; the value is invalid if the zero value is meant.
+// value parses one cell. It returns an invalid reflect.Value if the field keeps its zero value.
 func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) {
 	if !utf8.ValidString(text) {
 		return v, faultf("save the table as UTF-8", "%s is not valid UTF-8", quote(text))
@@ -102,11 +105,12 @@ func (f *field) cellHelp() string {
 	return f.help()
 }
 
-// spellings maps text to the first of its spellings that look alike: accents may be separate characters
-// in one cell and not in another.
+// spellings maps Unicode-normalized text to the first spelling seen of it. Accents may be combining
+// characters in one cell and precomposed in another.
 type spellings map[string]string
 
-// first returns a copy, so that a row does not keep the whole file in memory.
+// first returns the first spelling seen of text. The result is a copy, so that a row does not keep
+// the whole file in memory.
 func (s spellings) first(text string) string {
 	text = strings.Clone(text)
 	if utf8.RuneCountInString(text) == len(text) {
@@ -144,8 +148,8 @@ func (c *column) number(n numeral, mark marks) (reflect.Value, *fault) {
 	return c.parse(text, true)
 }
 
-// decimalMark decides how to read a number such as 1.234 or 1,234. It returns eitherMark if the table does
-// not tell.
+// decimalMark returns the decimal mark for an ambiguous number such as 1.234 or 1,234. It returns
+// eitherMark if the table does not settle the question.
 func (t *tableReader) decimalMark(c *column, n numeral) marks {
 	table := t.surveyMarks()
 	decimal, commas := n.asDecimal(), t.scanner.separator == ','
@@ -171,7 +175,8 @@ func (t *tableReader) decimalMark(c *column, n numeral) marks {
 	return eitherMark
 }
 
-// surveyMarks finds, once, which decimal marks the numbers of each column prove, and returns them all.
+// surveyMarks finds, once, which decimal marks the numbers of each column prove, and returns them
+// all.
 func (t *tableReader) surveyMarks() marks {
 	if t.surveyed {
 		return t.proven
@@ -199,7 +204,7 @@ func (t *tableReader) surveyMarks() marks {
 	return t.proven
 }
 
-// unique refuses a value of a key column that an earlier row has.
+// unique returns a fault if an earlier row has the same value in a key column.
 func (c *column) unique(v reflect.Value, at cell, line int) *fault {
 	if !c.key || !v.IsValid() {
 		return nil

@@ -6,13 +6,14 @@ import (
 	"strings"
 )
 
-// The header is looked for in this many rows and bytes at the start of a table.
+// The search for the header covers this many rows and bytes at the start of a table.
 const (
 	maxTitleRows  = 100
 	maxTitleBytes = 64 << 10
 )
 
-// separators returns the one that a first line "sep=;" declares, or else all that are tried.
+// separators returns the separator that a first line such as "sep=;" declares, or else all
+// candidate separators.
 func separators(text string) string {
 	line, _, _ := strings.Cut(text, "\n")
 	if line = strings.Trim(line, `"`); len(line) == len("sep=;") && strings.EqualFold(line[:4], "sep=") {
@@ -21,8 +22,8 @@ func separators(text string) string {
 	return ",;\t|"
 }
 
-// findHeader chooses the separator and the first row that name the most columns, and leaves the scanner
-// after that row. It returns the rows above it.
+// findHeader chooses the separator and the first row that name the most columns, and leaves the
+// scanner after that row. It returns the rows above it.
 func (t *tableReader) findHeader(text string) (above [][]cell, _ *scanError) {
 	best := -1
 	var broken *scanError
@@ -57,7 +58,8 @@ func (t *tableReader) score(row []cell) int {
 	return score
 }
 
-// headings returns the indexes of the cells that name f best, without those that name another column better.
+// headings returns the indexes of the cells that best match the name of f, excluding those that
+// match another column better.
 func (t *tableReader) headings(f *field, row []cell) (found []int, best likeness) {
 	for i, h := range row {
 		like, _ := f.namedBy(h.text)
@@ -188,8 +190,8 @@ func (t *tableReader) readUnitRow() {
 	}
 }
 
-// checkAbsent reports a missing column. An optional one is reported only if an unused column resembles it
-// in name and content, since its values would be lost without a word.
+// checkAbsent reports a missing column. An optional one is reported only if an unused column
+// resembles it in name and content, since those values would otherwise be silently lost.
 func (t *tableReader) checkAbsent(c *column) {
 	rename := ""
 	for i, h := range t.header {
@@ -221,7 +223,7 @@ func (t *tableReader) couldHold(c *column) bool {
 	return false
 }
 
-// headerHelp names the columns that there are; a hostile header is cut.
+// headerHelp lists the headings that were found, truncating a very long header.
 func (t *tableReader) headerHelp() string {
 	var shown []string
 	for i, h := range t.header {
@@ -238,7 +240,8 @@ func (t *tableReader) headerHelp() string {
 	return help
 }
 
-// checkTitle refuses a row above the header that must not be skipped: data, or a statement of units.
+// checkTitle refuses a row above the header that must not be skipped: data, or a statement of
+// units.
 func (t *tableReader) checkTitle(row []cell) {
 	misfit := func(c *column) bool {
 		text := c.in(row).text

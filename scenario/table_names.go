@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// maxHeading bounds the headings that are compared with column names other than letter by letter.
+// maxHeading is the maximum length, in bytes, of a heading that is matched inexactly.
 const maxHeading = 100
 
 // likeness says how well a heading names a column.
@@ -18,7 +18,7 @@ type likeness uint8
 const (
 	unlike    likeness = iota
 	inflected          // plural or singular, or followed by a unit
-	respelled          // but for case, spaces and punctuation
+	respelled          // equal except for case, spaces and punctuation
 	identical
 )
 
@@ -140,7 +140,8 @@ func clockFormatUnit(format string) string {
 	return ""
 }
 
-// resembles reports whether a heading may be the column's name mistyped, shortened or with more words.
+// resembles reports whether a heading may be the column's name mistyped, shortened or with more
+// words.
 func (f *field) resembles(heading string) bool {
 	if len(heading) > maxHeading {
 		return false

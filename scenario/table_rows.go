@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// isDecoration reports whether a row is a comment, a rule, or the header repeated in joined files.
+// isDecoration reports whether a row is a comment, a horizontal rule, or a header that is repeated
+// because files were concatenated.
 func (t *tableReader) isDecoration(row []cell) bool {
 	if len(t.header) == 1 {
 		return false
@@ -20,7 +21,7 @@ func (t *tableReader) isDecoration(row []cell) bool {
 	return comment || rule || slices.EqualFunc(row, t.header, func(a, b cell) bool { return a.text == b.text })
 }
 
-// checkWidth refuses a row whose cells may not be under their headings.
+// checkWidth returns a fault if the cells of a row may not line up with their headings.
 func (t *tableReader) checkWidth(row []cell) *fault {
 	if t.width == 0 {
 		t.width = len(row)
@@ -60,7 +61,7 @@ func (t *tableReader) splits(c *column, row []cell) bool {
 		!strings.Contains(row[c.at].text, ".") && digits(row[c.at+1].text) > 0
 }
 
-// label returns the first cell that holds something.
+// label returns the first non-empty cell of a row.
 func label(row []cell) cell {
 	return row[max(slices.IndexFunc(row, func(c cell) bool { return c.text != "" }), 0)]
 }
@@ -73,13 +74,14 @@ func meansTotal(word string) bool {
 	return false
 }
 
-// isSummary reports whether a row holds totals or a note instead of data. A label alone does not decide,
-// since Total is also a name: the numbers have to add up. Doubtful rows are reported.
+// isSummary reports whether a row holds totals or a note instead of data. A label alone does not
+// decide, since Total is also a name: the numbers have to add up. Doubtful rows are reported.
 func (t *tableReader) isSummary(row []cell) bool {
 	l := label(row)
 	name := words(l.text)
 	labelled := slices.ContainsFunc(name, meansTotal) || l.text == "All" // as pandas calls it
-	bare := labelled && meansTotal(fold(l.text)) && l.text != "SUM"      // The latter may well be a code.
+	// SUM in capitals may well be a code.
+	bare := labelled && meansTotal(fold(l.text)) && l.text != "SUM"
 	unnamed := slices.ContainsFunc(t.columns, func(c *column) bool { return c.kind == textField && !c.optional && c.in(row).text == "" })
 	adds := (labelled || unnamed && row[0].text == "" && t.scanner.atEnd()) && t.addsUp(row)
 	switch {
@@ -128,8 +130,9 @@ func (t *tableReader) holdsSum(c *column, row []cell) bool {
 	return fault == nil && x != 0 && min(math.Abs(x-c.total), math.Abs(x-c.subtotal)) <= tolerance
 }
 
-// mayBeTotal reports whether a row that is not labelled as a total looks like one. One sum can be
-// chance, so it also takes a name such as "All towns", or other numbers that are all sums or 0.
+// mayBeTotal reports whether a row that is not labelled as a total looks like one. A single
+// matching sum can be coincidence, so the row also needs a name such as "All towns", or other
+// numbers that are all sums or 0.
 func (t *tableReader) mayBeTotal(row []cell) bool {
 	var names, sums, zeros, others int
 	for _, c := range t.columns {

@@ -13,12 +13,14 @@ type cell struct {
 	quoted       bool
 }
 
-// scanner splits decoded text into rows as RFC 4180 does. Unlike encoding/csv it allows spaces around
-// quotes and Excel's ="007", and tells quoted cells from bare ones. A copy of a scanner looks ahead.
+// scanner splits decoded text into rows as RFC 4180 does. Unlike encoding/csv it allows spaces
+// around quotes and Excel's ="007", and tells quoted cells from bare ones. A copy of a scanner
+// looks ahead.
 type scanner struct {
 	text      string
 	separator byte
-	// at is the offset of the next byte, which is in the given line; that line begins at start.
+	// at is the offset of the next byte, line is its line number, and start is the offset at which
+	// that line begins.
 	at, line, start int
 }
 
@@ -51,7 +53,7 @@ func (s *scanner) atEnd() bool {
 	return row == nil && err == nil
 }
 
-// filled counts the cells that hold something.
+// filled returns the number of non-empty cells in a row.
 func filled(row []cell) int {
 	n := 0
 	for _, c := range row {

@@ -107,7 +107,8 @@ func TestTableAbsolutePath(t *testing.T) {
 	}
 }
 
-// TestDefaultNamesATable: a default table is found beside the scenario, and its problems have places.
+// TestDefaultNamesATable checks that a default table is found beside the scenario, and that its
+// problems have positions.
 func TestDefaultNamesATable(t *testing.T) {
 	text := "model: strict\nend: 1 s\nparams: {need: 1 m}\n"
 	mustLoad(t, text, map[string]string{"rows.csv": "n,from\n200,\n"})
@@ -155,7 +156,7 @@ func TestTableProperty(t *testing.T) {
 	})
 }
 
-// FuzzTable: any bytes as a table end in rows or in bounded problems.
+// FuzzTable checks that any bytes, read as a table, yield rows or bounded problems.
 func FuzzTable(f *testing.F) {
 	f.Add([]byte("iata,latitude,longitude\nA,1,2\n"))
 	f.Add([]byte("\xef\xbb\xbfiata,latitude,longitude,size,note\r\n\"A\"\"\n\",1 deg,2rad,3,\r\n"))
@@ -187,7 +188,7 @@ func FuzzTable(f *testing.F) {
 	})
 }
 
-// A row that is too long is reported where it is, also behind a quoted cell of several lines.
+// An overlong row is reported at its own line, even after a quoted cell that spans several lines.
 func TestLongRowsAreReportedAtTheirLine(t *testing.T) {
 	long := strings.Repeat("x", maxRow+1<<16)
 	for name, c := range map[string]struct {

@@ -36,7 +36,8 @@ func (t *tableReader) findDates() {
 		"dates are read as the time since %s", formatDate(t.calendar.start)))
 }
 
-// earliestDate returns false unless the column has dates and no other values.
+// earliestDate returns the earliest date in a column. found is false unless the column has dates
+// and no other values.
 func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 	for row := range t.rows {
 		text := strings.TrimSpace(c.in(row).text)
@@ -106,14 +107,14 @@ func (t *tableReader) findTimeline(i int) (timeline, bool) {
 		date, dated := t.calendar.parseDate(text)
 		switch {
 		case dated && t.field.step < sim.Day && !t.hasTimeOfDay(tl.column) && t.repeats(tl.column):
-			return tl, false // the date, beside the hour
+			return tl, false // This is a date column beside a separate hour column.
 		case dated && t.calendar.known:
 			tl.dated, tl.origin = true, t.calendar.start
 			t.calendar.used = true
 		case dated:
 			tl.dated, tl.origin = true, midnight(date)
 		case cellNumeral(text).rest == "" && newMeasure(tl.unit).ticks() > t.field.step && t.repeats(tl.column):
-			return tl, false // such as the number of the day, beside that of the hour
+			return tl, false // This is a coarser count, such as a day number beside an hour column.
 		case cellNumeral(text).rest == "" && tl.unit == "":
 			return tl, false
 		}
@@ -145,8 +146,8 @@ func (t *tableReader) hasTimeOfDay(c *column) bool {
 	return false
 }
 
-// checkTimelines compares the first unused column of times, if any, with the places of the rows.
-// It returns the columns that remain unused, and whether there was such a column.
+// checkTimelines compares the first unused column of times, if any, with the times that the row
+// positions imply. It returns the columns that remain unused, and whether there was such a column.
 func (t *tableReader) checkTimelines(unused []int) (_ []int, timed bool) {
 	if t.field.step == 0 {
 		return unused, false
@@ -163,8 +164,8 @@ func (t *tableReader) checkTimelines(unused []int) (_ []int, timed bool) {
 	return unused, false
 }
 
-// checkTimeline warns of the first row that the model takes for another time than its cell gives.
-// Times may begin at one step, as when hours are counted from 1, and may restart every day.
+// checkTimeline warns of the first row whose position implies a different time than its cell gives.
+// Times may start at one step, as when hours are counted from 1, and may restart every day.
 func (t *tableReader) checkTimeline(tl timeline) {
 	step := t.field.step
 	var offset sim.Duration

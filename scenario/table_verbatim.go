@@ -11,11 +11,13 @@ import (
 	"strings"
 )
 
-// verbatim reports whether the scenario comes from a bundle without contents.Tolerant. The program that packed it took
-// tables as plain CSV and doubted no number, and a stored run must resume with the values that it began with.
+// verbatim reports whether the scenario's bundle lacks contents.Tolerant, or its as_run section
+// sets verbatim. The release that packed it read tables as plain CSV and rejected no number as
+// ambiguous, and a stored run must resume with the values that it started with.
 func (l *loader) verbatim() bool { return isVerbatim(l.files) }
 
-// readVerbatim reads a table as RFC 4180 has it: headings match exactly, text keeps its spaces, and every row is data.
+// readVerbatim reads a table strictly by RFC 4180: headings match exactly, text keeps its spaces,
+// and every row is data.
 func (t *tableReader) readVerbatim() reflect.Value {
 	rows, err := t.verbatimRows()
 	if err != nil {

@@ -13,7 +13,7 @@ const maxNamedColumns = 40
 // notesPrefix begins the heading of a column that is unused on purpose.
 const notesPrefix = "_"
 
-// doubt is something that is warned of once, however often it occurs.
+// doubt counts the cells that deserve the same warning, so that the warning is given only once.
 type doubt struct {
 	first cell
 	count int
@@ -134,8 +134,8 @@ func (t *tableReader) unusedColumns() []int {
 	return unused
 }
 
-// warnOfColumns names unused columns: alone if they resemble a missing one, and the others
-// together.
+// warnOfColumns warns of unused columns. Each one that resembles a missing column gets its own
+// warning, and the rest share one.
 func (t *tableReader) warnOfColumns(unused []int) {
 	var missing []string
 	for _, c := range t.columns {
@@ -176,7 +176,8 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	t.warn(t.header[unused[0]], "", faultf(help, text, strings.Join(names, ", ")))
 }
 
-// recalls is looser than resembles, which can refuse a table: one word in common is enough.
+// recalls reports whether a heading loosely matches the column's name: one word in common is
+// enough. It only leads to warnings, so it is looser than resembles, which can reject a table.
 func (f *field) recalls(heading string) bool {
 	if heading == "" || len(heading) > maxHeading {
 		return false

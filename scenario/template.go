@@ -9,7 +9,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Template is a checked sweep: a scenario and the points at which to run it. It is safe for concurrent use.
+// Template is a checked sweep: a scenario and the points at which to run it. It is safe for
+// concurrent use.
 type Template struct {
 	Title   string
 	Model   sim.Model
@@ -19,23 +20,24 @@ type Template struct {
 	Points  int
 	// Warnings are those of Scenario.Warnings, for all points together and each once.
 	Warnings []string
-	// Hash covers the model and its version, the seed, end, space, parameters, the content of inputs, and the points. It
-	// leaves out the rest of Sweep, the title, pace, recording and the path of the scenario.
+	// Hash covers the model and its version, the seed, end, space, parameters, the content of
+	// inputs, and the points. It leaves out the rest of Sweep, the title, pace, recording and the
+	// path of the scenario.
 	Hash [32]byte
 
-	// first has read point 0 and does not change.
+	// first is the loader that read point 0. It is never modified.
 	first *loader
 	mu    sync.Mutex
-	// parsed holds the inputs of each combination of varied files. Tables are parsed together because they share the
-	// spelling of names.
+	// parsed caches a loader for each combination of varied files. The tables of a combination are
+	// parsed together because they share the spelling of names.
 	parsed map[string]*loader
 }
 
 // maxParsed bounds the combinations of varied files that a Template keeps in memory.
 const maxParsed = 64
 
-// PackSweep checks the sweep at path and returns a bundle with every file that any point reads. OpenTemplate needs the
-// same options. The error is of type Problems.
+// PackSweep checks the sweep at path and returns a bundle with every file that any point reads.
+// OpenTemplate needs the same options. The error is of type Problems.
 func PackSweep(path string, o Options) ([]byte, error) {
 	return packRead(path, o, func(f *found) error {
 		_, err := openTemplate(f.files, f.path, f.text, o)
@@ -43,8 +45,8 @@ func PackSweep(path string, o Options) ([]byte, error) {
 	})
 }
 
-// OpenTemplate checks the sweep in a bundle without listing its points or running the model's setup. The error is of type
-// Problems.
+// OpenTemplate checks the sweep in a bundle without listing its points or running the model's
+// setup. The error is of type Problems.
 func OpenTemplate(bundle []byte, o Options) (*Template, error) {
 	b, err := unpack(bundle, true)
 	if err != nil {
@@ -73,7 +75,8 @@ func openTemplate(files source, path string, data []byte, o Options) (*Template,
 	return t, nil
 }
 
-// checkSpaces tries the listed values, or the last of a range, of a factor of the space, whose keys constrain each other.
+// checkSpaces validates the space for each listed value of f, or for the last value of its range,
+// if f varies the space. The keys of a space constrain each other.
 func (l *loader) checkSpaces(f *factor) error {
 	if !within(f.Path, "space") || f.size == 0 {
 		return nil
@@ -104,8 +107,8 @@ func (l *loader) sweepHash() [32]byte {
 	return h.sum()
 }
 
-// Point returns the value of each factor at point i, counted from 0, or nil if there is no such point. In a grid the last
-// factor varies fastest.
+// Point returns the value of each factor at point i, counted from 0, or nil if there is no such
+// point. In a grid the last factor varies fastest.
 func (t *Template) Point(i int) []Value {
 	if i < 0 || i >= t.Points {
 		return nil
@@ -203,7 +206,8 @@ func (n *node) clone() *node {
 	return &c
 }
 
-// Program runs the model's setup on its own copy of the parameters and checks the result. The error is of type Problems.
+// Program runs the model's setup on its own copy of the parameters and checks the result. The error
+// is of type Problems.
 func (v *Variant) Program(seed uint64, antithetic bool) (*sim.Program, error) {
 	l := *v.loader
 	l.params = l.copyParams()
@@ -214,7 +218,8 @@ func (v *Variant) Program(seed uint64, antithetic bool) (*sim.Program, error) {
 	return p, nil
 }
 
-// copyParams returns parameters that share nothing mutable with those of l. Elements and cells are plain values.
+// copyParams returns parameters that share nothing mutable with those of l. Elements and cells are
+// plain values.
 func (l *loader) copyParams() any {
 	params := l.scenario.Model.NewParams()
 	from, to := reflect.ValueOf(l.params).Elem(), reflect.ValueOf(params).Elem()

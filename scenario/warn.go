@@ -17,7 +17,7 @@ const (
 	maxReviewed = 32
 )
 
-// warn notes input that is accepted, but is not used or may be misread.
+// warn records a warning about input that is accepted, but is unused or may be misread.
 func (r *report) warn(at place, field string, f *fault) {
 	r.warnings = append(r.warnings, newWarning(at, field, f))
 }
@@ -47,8 +47,8 @@ func (l *loader) runWarnings() []Problem {
 	return slices.Concat(l.warnings, l.unused(), l.modelWarnings())
 }
 
-// unused names the parameters and columns that were given, but whose conditions do not hold, and
-// an unused start.
+// unused returns warnings for an unused start, and for the parameters and columns that were given
+// but whose conditions do not hold.
 func (l *loader) unused() []Problem {
 	warnings := l.unusedStart()
 	for _, f := range l.fields {
@@ -91,8 +91,8 @@ func (l *loader) modelWarnings() (warnings []Problem) {
 }
 
 // sweepWarnings returns the warnings of a sweep whose first point l has read. A fixed parameter is
-// unused if no reviewed point uses it. A varied one is named as soon as one point does not, since
-// the results would then suggest that it does not matter.
+// reported as unused if no reviewed point uses it. A varied one is reported if any reviewed point
+// does not use it, since the results would then suggest that it does not matter.
 func (l *loader) sweepWarnings() []string {
 	warnings := slices.Clone(l.warnings)
 	unused := l.unused()
@@ -109,8 +109,9 @@ func (l *loader) sweepWarnings() []string {
 	return warningLines(append(warnings, unused...))
 }
 
-// reviewedPoints yields the first and last point of a sweep, and the first with each parameter in
-// turn moved over its values. Points with problems are left for their runs to report.
+// reviewedPoints yields the first and last points of a sweep, and then the first point with one
+// varied parameter at a time stepped through its values. It skips points with problems, which their
+// runs will report.
 func (l *loader) reviewedPoints(yield func(*loader) bool) {
 	first := l.levels(0)
 	try := func(levels []level) bool {

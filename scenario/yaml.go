@@ -15,8 +15,8 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// Bounds of a scenario file. The parser recurses and needs quadratic time on hostile nesting, so the
-// tokens are counted before it sees them.
+// Limits on a scenario file. The parser is recursive and takes quadratic time on deep nesting, so
+// the tokens are checked before parsing.
 const (
 	maxScenario = 1 << 20
 	maxTokens   = 20_000
@@ -43,7 +43,7 @@ func (k nodeKind) String() string {
 	return [...]string{"nothing", "a single value", "a list", "a mapping"}[k]
 }
 
-// node is a value of a scenario: the part of YAML that scenarios use.
+// node is a value in a scenario's tree, which covers the subset of YAML that scenarios use.
 type node struct {
 	kind    nodeKind
 	at      place
@@ -121,12 +121,13 @@ func secondDocument(file string, d *ast.DocumentNode) place {
 	return place{file, 1, 1}
 }
 
-// checkText refuses what is not text.
+// checkText reports whether data is valid UTF-8 without control characters other than tab and
+// newline. If not, it adds a problem to r.
 func checkText(file string, data []byte, r *report) bool {
 	line, start := 1, 0
 	for i := 0; i < len(data); {
 		c, size := utf8.DecodeRune(data[i:])
-		// Counted on demand: the line may be as long as the file.
+		// The column is computed only on demand, because the line may be as long as the file.
 		at := func() place { return place{file, line, utf8.RuneCount(data[start:i]) + 1} }
 		switch {
 		case c == utf8.RuneError && size == 1:
@@ -143,7 +144,8 @@ func checkText(file string, data []byte, r *report) bool {
 	return true
 }
 
-// checkTokens refuses what scenarios do not use and what would make the parser slow.
+// checkTokens rejects YAML features that scenarios do not support, and input that would make the
+// parser slow.
 func checkTokens(file string, tokens token.Tokens, r *report) bool {
 	if len(tokens) > maxTokens {
 		r.add(place{file, 1, 1}, "", faultf("put large data into a CSV table", "the file has %d YAML tokens; the limit is %d", len(tokens), maxTokens))
@@ -227,7 +229,7 @@ func firstLine(s string) string {
 	return s
 }
 
-// converter turns the parser's tree into ours.
+// converter converts the YAML parser's syntax tree into nodes.
 type converter struct {
 	file   string
 	report *report
@@ -294,7 +296,8 @@ func (c *converter) entry(n *node, v *ast.MappingValueNode, path string) {
 	n.entries = append(n.entries, &entry{key, at, c.node(v.Value, join(path, key))})
 }
 
-// join makes the path of a value below another.
+// join appends key to path for use in messages. It truncates a long key, and quotes one with
+// control characters.
 func join(path, key string) string {
 	if len(key) > 60 {
 		key = strings.ToValidUTF8(key[:60], "") + "..."
