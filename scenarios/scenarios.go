@@ -1,4 +1,4 @@
-// Package scenarios holds the scenarios that ship inside the program, with their tables and patterns.
+// Package scenarios embeds the example scenarios, with their tables and patterns.
 package scenarios
 
 import (
@@ -13,10 +13,10 @@ var files embed.FS
 // Files returns the files of all examples, under the names that the scenarios use.
 func Files() fs.FS { return files }
 
-// Example is a scenario that ships.
+// Example describes an embedded scenario.
 type Example struct {
 	Name, Model, Summary string
-	// Data are the files that belong to the scenario, which itself is Name.yaml.
+	// Data lists the scenario's data files. The scenario itself is Name.yaml.
 	Data []string
 }
 

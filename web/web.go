@@ -1,5 +1,5 @@
-// Package web holds the page of the live view. Its source is TypeScript in src; dist is built from it by npm and
-// committed, so that building simnode needs only Go.
+// Package web holds the page of the live view. Its source is TypeScript in src; dist is built from
+// it by npm and committed, so that building simnode needs only Go.
 package web
 
 import (
@@ -10,7 +10,7 @@ import (
 //go:embed dist
 var dist embed.FS
 
-// Files returns index.html and all that it loads.
+// Files returns index.html and the files that it loads.
 func Files() fs.FS {
 	files, _ := fs.Sub(dist, "dist") // the name is valid
 	return files
