@@ -29,7 +29,8 @@ type oddParams struct {
 	Text string `default:""`
 	// Twice sets the end a second time, which the engine warns of.
 	Twice bool `default:"false"`
-	// While the file Hang exists, some runs never leave the place Where; with always, no setup ends.
+	// While the file Hang exists, some runs hang at the place that Where names. With "always",
+	// every setup hangs.
 	Hang  string `default:""`
 	Where string `default:"handler" enum:"setup,handler,results,always"`
 }
@@ -216,13 +217,13 @@ func TestVariedTextIsWrittenAsGiven(t *testing.T) {
 	}
 }
 
-// hanging returns the settings that make runs of odd hang, and a function that ends that.
+// hanging returns the settings that make some runs of odd hang, and a function that releases them.
 func hanging(t *testing.T) (set []string, release func()) {
 	dir := t.TempDir()
 	return []string{"seed=11", "params.hang=" + dir}, func() { check(t, os.Remove(dir)) }
 }
 
-// stopWhen returns the context and options of a sweep that is stopped at some progress.
+// stopWhen returns the context and options of a sweep that is stopped once reached returns true.
 func stopWhen(t *testing.T, o Options, reached func(Progress) bool) (context.Context, Options) {
 	ctx, cancel := context.WithCancel(t.Context())
 	t.Cleanup(cancel)
@@ -234,7 +235,8 @@ func stopWhen(t *testing.T, o Options, reached func(Progress) bool) (context.Con
 	return ctx, o
 }
 
-// Of the first 6 replications of odd with the settings of hanging, only hung hangs.
+// hung is the only one of the first 6 replications of odd that hangs with the settings from
+// hanging.
 const hung = 1
 
 func TestTimeoutFailsRunsThatHang(t *testing.T) {

@@ -22,53 +22,59 @@ const pageSize = 1024
 
 // Ledger holds the rows that have been computed. It must be safe for concurrent use.
 type Ledger interface {
-	// Read returns the rows of a point from replication from up to but excluding to, by replication.
+	// Read returns the rows of a point for the replications in [from, to), keyed by replication.
 	Read(point, from, to int) (map[int]Row, error)
 	// Append stores a row, which replaces any earlier one of the same replication.
 	Append(Row) error
 }
 
-// Runner computes replications of a point, and passes each row to done in any order and from any goroutine. It returns
-// when all are done, or with the first error. It is called for several points at once.
+// Runner computes replications of a point, and passes each row to done in any order and from any
+// goroutine. It returns when all are done, or with the first error. It is called for several points
+// at once.
 type Runner func(ctx context.Context, point int, replications []int, done func(Row) error) error
 
-// Drive is the walk over a sweep that completes its ledger.
+// Drive walks over the points of a sweep and computes the rows that its ledger lacks.
 type Drive struct {
 	Sweep  *Sweep
 	Ledger Ledger
 	Runner Runner
 	Part   Part
-	// Parallel is how many points are worked on at once: the number of workers keeps all of them busy.
+	// Parallel is the number of points in progress at once. Setting it to the number of workers
+	// keeps all workers busy.
 	Parallel int
-	// Brief is as in Options.
+	// Brief has the same meaning as Options.Brief.
 	Brief bool
 
 	mu sync.Mutex
-	// counts are the replications that count, by point. columns tells of each output whether it is numeric.
+	// counts holds, by point, the number of replications that enter the results. columns records,
+	// by output, whether the output is numeric.
 	counts  []int32
 	columns map[string]bool
 	active  map[int]*tally
-	// unfinished marks the points at which Write has counted what a stopped Run has left.
+	// unfinished marks the points that a stopped Run left incomplete and whose stored rows Write
+	// has counted.
 	unfinished map[int]bool
-	// finished points, and those in unfinished, have had runs rows, of which some have failed.
+	// finished is the number of finished points. runs is the number of rows of those points and of
+	// the points in unfinished, and failed is how many of these rows are failures.
 	finished, runs, failed int
 	progress               Progress
 }
 
 // Progress is how far a sweep has come.
 type Progress struct {
-	// Done counts replications, of which Reused were in the ledger and Failed have failed. Left is an estimate when
-	// stopping by precision.
+	// Done counts replications, of which Reused were already in the ledger and Failed have failed.
+	// Left is the number that remain, which is an estimate if the sweep stops by precision.
 	Done, Reused, Failed, Left int
 	Events                     uint64
-	// Estimates are those of the earliest Point in progress that has any.
+	// Point is the earliest point in progress that has estimates, and Estimates holds them.
 	Point     int
 	Estimates map[string]Estimate
 	// Timing comes from the pools of workers; Drive.Progress leaves it empty.
 	Timing Timing
 }
 
-// Run returns when every point has all the rows that it needs. Under on_error stop, the error can be a *Failure.
+// Run returns when every point has all the rows that it needs. Under on_error stop, the error can
+// be a *Failure.
 func (d *Drive) Run(ctx context.Context) error {
 	d.mu.Lock()
 	d.counts, d.columns, d.active = make([]int32, d.Sweep.Template.Points), map[string]bool{}, map[int]*tally{}
@@ -108,7 +114,7 @@ func (d *Drive) point(ctx context.Context, point int) error {
 	return d.settle(point, n, t)
 }
 
-// settle notes, with mu held, that the rows of a point before replication n count.
+// settle records that the first n replications of a point enter the results. d.mu must be held.
 func (d *Drive) settle(point, n int, t *tally) error {
 	d.counts[point], d.runs, d.failed = int32(n), d.runs+t.n+t.failed, d.failed+t.failed
 	for name, m := range t.outputs {
@@ -167,7 +173,7 @@ func (d *Drive) page(ctx context.Context, t *tally, point, from, to int) error {
 	})
 }
 
-// count adds the next row of a point, with mu held.
+// count adds the next row of a point to its tally. d.mu must be held.
 func (d *Drive) count(t *tally, r Row) error {
 	switch s := d.Sweep; {
 	case r.Error != "" && !s.Skip:
@@ -207,7 +213,7 @@ func checkCount(outputs int) error {
 	return nil
 }
 
-// Progress can be called at any time.
+// Progress returns the current progress. It can be called at any time.
 func (d *Drive) Progress() Progress {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -236,8 +242,8 @@ func (d *Drive) Progress() Progress {
 	return p
 }
 
-// Status puts progress into a line, such as "1,200 runs, about 3,400 left (5s)  lole 9.41 [8.50, 10.32]".
-// A slow run takes the place of the estimates.
+// Status puts progress into a line, such as "1,200 runs, about 3,400 left (5s)  lole 9.41 [8.50,
+// 10.32]". A slow run takes the place of the estimates.
 func (s *Sweep) Status(p Progress, timeLeft string) string {
 	line := summary.Group(uint64(p.Done)) + " runs, "
 	if p.Failed > 0 {

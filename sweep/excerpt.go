@@ -19,7 +19,7 @@ type extreme struct {
 	score Number
 }
 
-// newExcerpt needs only the values of the summary's points.
+// newExcerpt returns the excerpt for a summary, whose points need to have only their Values set.
 func newExcerpt(s *Summary) *excerpt {
 	e := &excerpt{shown: map[int]bool{}, points: len(s.Points), extremes: map[string]*[3]extreme{}}
 	shown := s.sample()

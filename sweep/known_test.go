@@ -39,7 +39,8 @@ func knownAnswers() []knownAnswer {
 	return []knownAnswer{{"queue-mm1", "in_system", 10, 4}, {"epidemic-town", "no_spread", 100, 1.0 / 3}}
 }
 
-// covered counts the sweeps with seeds 1 to n whose interval has the true value.
+// covered returns how many of the sweeps with seeds 1 to n give an interval that contains the true
+// value.
 func (k knownAnswer) covered(t testing.TB, n int) (count int) {
 	for seed := 1; seed <= n; seed++ {
 		s := shipped(t, k.scenario, Spec{Seed: fmt.Sprint(seed), Replications: k.replications})
@@ -54,8 +55,8 @@ func (k knownAnswer) covered(t testing.TB, n int) (count int) {
 	return count
 }
 
-// Even an exact interval is outside 93 to 97 for a quarter of all sets of seeds. If a change to a model moves the count,
-// BenchmarkCoverage tells chance from a fault.
+// Even with an exact interval, the count is outside 93 to 97 for a quarter of all sets of seeds. If
+// a change to a model moves the count, BenchmarkCoverage distinguishes chance from a bug.
 func TestCoverage(t *testing.T) {
 	if testing.Short() {
 		t.Skip("thousands of runs")

@@ -20,26 +20,30 @@ import (
 )
 
 const (
-	// maxSegment is the size at which a new file is begun, which bounds what an object store is sent again.
+	// maxSegment is the size in bytes at which a new file is started. It bounds the data that is
+	// uploaded again to an object store when a file grows.
 	maxSegment = 4 << 20
-	// syncEvery is the least time between syncs. A row survives a killed process at once, and a power failure after one.
+	// syncEvery is the minimum time between syncs. A row survives a killed process as soon as it is
+	// appended, and a power failure once it is synced.
 	syncEvery = 50 * time.Millisecond
 	// spanSize is how many replications share an entry of the index.
 	spanSize = 256
 )
 
-// fileLedger is a Ledger in append-only files. Each process writes files of its own, so they need no lock and merge by
-// copying. A line is "CRC POINT REPLICATION JSON"; one that is torn or damaged is skipped, and its run is repeated.
+// fileLedger is a Ledger in append-only files. Each process writes files of its own, so they need
+// no lock and merge by copying. A line is "CRC POINT REPLICATION JSON"; one that is torn or damaged
+// is skipped, and its run is repeated.
 type fileLedger struct {
 	dir string
-	// prefix begins the names of new files.
+	// prefix is the prefix of the names of new files.
 	prefix string
 
 	mu    sync.Mutex
 	index map[spanKey][]span
 	file  *os.File
 	size  int64
-	// written lists the new files. syncing says that a sync is due, and err is why one has failed.
+	// written lists the new files. syncing is set while a sync is pending, and err is the error of
+	// a failed sync.
 	written []string
 	syncing bool
 	err     error
@@ -47,7 +51,8 @@ type fileLedger struct {
 
 type spanKey struct{ point, block int }
 
-// span is a range of a file that has rows of a block of replications, among others.
+// span is a range of a file that contains rows of one block of replications, and possibly other
+// rows.
 type span struct {
 	name     string
 	from, to int64
@@ -57,7 +62,8 @@ func newFileLedger(dir, prefix string) *fileLedger {
 	return &fileLedger{dir: dir, prefix: prefix, index: map[spanKey][]span{}}
 }
 
-// NewScratchLedger returns an empty ledger with its files in dir, for a caller that keeps rows durably elsewhere.
+// NewScratchLedger returns an empty ledger with its files in dir, for a caller that keeps rows
+// durably elsewhere.
 func NewScratchLedger(dir string) (_ Ledger, closeFiles func()) {
 	l := newFileLedger(dir, "")
 	return l, func() { _ = l.flush() }
@@ -185,7 +191,8 @@ func (l *fileLedger) sync() {
 	err := f.Sync()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if f != nil && f == l.file { // or closeFile has synced it
+	// If f is no longer the current file, closeFile has synced it.
+	if f != nil && f == l.file {
 		l.err = cmp.Or(l.err, err)
 	}
 	if l.syncing = l.file != nil && (f != l.file || size != l.size); l.syncing {

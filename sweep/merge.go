@@ -21,13 +21,13 @@ import (
 // Parts are the parts of one sweep, in one or more places.
 type Parts struct {
 	Sweep *Sweep
-	// Unfinished are those that are missing or have not finished.
+	// Unfinished lists the parts that are missing or have not finished.
 	Unfinished []Part
 	places     []*place
 }
 
-// FindParts opens directories and object stores that parts have written to. Where a place was used for several sweeps, the
-// latest counts.
+// FindParts opens the directories and object stores that parts have written to. If a place was used
+// for several sweeps, the latest sweep is chosen.
 func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Parts, err error) {
 	p := &Parts{}
 	defer func() {
@@ -101,7 +101,8 @@ func (p *place) markers(ctx context.Context) (list []marker, err error) {
 	return list, nil
 }
 
-// Merge collects the rows in o.Out, runs those that are missing, and writes the results of the whole sweep.
+// Merge collects the rows in o.Out, runs those that are missing, and writes the results of the
+// whole sweep.
 func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 	o.Part, o.Fresh = Part{}, false
 	return p.Sweep.run(ctx, o.withDefaults(), p.places)
@@ -109,9 +110,10 @@ func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 
 // mergeIfLast merges if all parts have finished in o.Out, and otherwise returns nil.
 //
-// Every part notes that it has finished before it looks, so the last one sees all notes. If several do, each merges: in a
-// directory one after the other, in an object store at once, which is safe because they replace whole objects with the same
-// bytes. None leaves the merge to another, which might be killed.
+// Every part records that it has finished before it checks the others, so the last part sees that
+// all have finished. If several parts see that, each merges: one after the other in a directory,
+// and concurrently in an object store, which is safe because they replace whole objects with the
+// same bytes. No part leaves the merge to another, which might be killed.
 func (s *Sweep) mergeIfLast(ctx context.Context, o Options) (*Summary, error) {
 	const lockRetry = 100 * time.Millisecond
 	at, err := openPlace(ctx, o.Out)

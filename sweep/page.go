@@ -38,7 +38,7 @@ type page struct {
 	// Level is the confidence, such as "95 %".
 	Level    string
 	Overview []overview
-	// Sections belong to the first outputs of the Overview.
+	// Sections holds one section for each of the first outputs in Overview.
 	Sections []template.HTML
 	Script   template.JS
 	Varied   []factor
@@ -46,7 +46,8 @@ type page struct {
 	sample []int
 }
 
-// overview has the points at which the mean of an output is lowest and highest; both are 0 if it has no values.
+// overview has the points at which the mean of an output is lowest and highest; both are 0 if it
+// has no values.
 type overview struct {
 	Name            string
 	Lowest, Highest pointRow
@@ -64,7 +65,8 @@ type section struct {
 
 // pointRow is an output at a point.
 type pointRow struct {
-	// Index is the place in Summary.Points, which is not the Point's number if they are partial.
+	// Index is the index in Summary.Points. It can differ from Point, the point's number, if the
+	// summary is partial.
 	Index, Point          int
 	Where, Mean, Interval string
 	Cells                 []pageCell
@@ -74,8 +76,8 @@ type pointRow struct {
 // pageCell is a cell of a table. It is sorted by Key, if that is set, and otherwise by Text.
 type pageCell struct{ Text, Key string }
 
-// Page returns the report: one HTML file of less than 5 MB that loads nothing. Equal summaries give equal bytes.
-// It needs the fields that are not part of the summary's JSON.
+// Page returns the report: one HTML file of less than 5 MB that loads nothing. Equal summaries give
+// equal bytes. It needs the fields that are not part of the summary's JSON.
 func (s *Summary) Page() ([]byte, error) {
 	t, err := report.Template(pageText)
 	render := func(name string, data any) string {
@@ -117,13 +119,14 @@ func newPage(s *Summary) *page {
 	return p
 }
 
-// sample picks points at random. Every nth would follow the pattern of a grid or a Sobol sequence.
+// sample picks points at random. Taking every nth point would follow the pattern of a grid or a
+// Sobol sequence.
 func (s *Summary) sample() []int {
 	n := pageCells / min(max(len(s.Outputs), 1), pageOutputs) / (10 + len(s.Factors))
 	return rand.New(rand.NewPCG(1, 1)).Perm(len(s.Points))[:min(n, pagePoints, len(s.Points))]
 }
 
-// Mark follows the heading.
+// Mark returns the suffix of the heading.
 func (p *page) Mark() string { return p.mark() }
 
 func (p *page) facts() []report.Fact {
@@ -179,7 +182,7 @@ func (p *page) extremes(name string) (lowest, highest int) {
 	return lowest, highest
 }
 
-// mean is NaN at a point that a brief summary leaves out.
+// mean returns the mean of an output at a point, or NaN if a brief summary omits the point.
 func (p *page) mean(name string, point int) float64 {
 	if o := p.Points[point].Outputs[name]; o != nil {
 		return float64(o.Mean)

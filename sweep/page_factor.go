@@ -20,8 +20,8 @@ type factor struct {
 	axis       report.Axis
 	// at is the position of each point on the axis.
 	at []float64
-	// On a grid, curves are lists of points along which the factors in fixed keep their values. They are a selection
-	// from allCurves.
+	// On a grid, each of curves is a list of points along which the factors in fixed keep their
+	// values. The curves are a selection from allCurves.
 	curves    [][]int
 	allCurves int
 	fixed     []factor
@@ -66,7 +66,8 @@ func (f *factor) text(point int) string {
 	return strings.TrimSpace(report.Number(f.at[point]) + " " + f.unit)
 }
 
-// determines reports whether the value of g follows from that of f, as when they are linked or g has only one.
+// determines reports whether the value of g follows from the value of f, as when the factors are
+// linked or g has only one value.
 func (f *factor) determines(g factor) bool {
 	values := map[float64]float64{}
 	for point, x := range f.at {

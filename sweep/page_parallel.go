@@ -14,7 +14,8 @@ import (
 // The axes of parallel coordinates span this box, around which page.html leaves a margin.
 const parallelWidth, parallelHeight = 960, 240
 
-// parallel is a plot with an axis for each factor and some outputs, and a line for each row of the table.
+// parallel is a plot with an axis for each factor and some outputs, and a line for each row of the
+// table.
 type parallel struct {
 	Axes  []parallelAxis
 	Lines []parallelLine
@@ -29,7 +30,7 @@ type parallelAxis struct {
 type parallelLine struct {
 	pointRow
 	Path string
-	// Colour places the mean between the lowest and the highest.
+	// Colour shows where the mean lies between the lowest and the highest mean.
 	Colour picture.Colour
 }
 
@@ -68,20 +69,22 @@ func (p *parallel) add(f factor, x, length int, colours bool) {
 	const labelHeight = 16
 	var positions []float64
 	for _, l := range p.Lines {
-		positions = append(positions, f.axis.Scale(f.at[l.Index])/2) // halved so that differences cannot overflow
+		// Halved so that differences cannot overflow.
+		positions = append(positions, f.axis.Scale(f.at[l.Index])/2)
 	}
 	low, high := slices.Min(positions), slices.Max(positions)
 	axis := parallelAxis{X: x, Name: report.Shorten(f.Name, length), Ticks: map[int]string{}}
 	for i, position := range positions {
 		l, y := &p.Lines[i], int(math.Round((high-position)/cmp.Or(high-low, 1)*parallelHeight))
 		if l.Path += fmt.Sprintf("%d,%d ", x, y); colours {
-			l.Colour = picture.Quantity(0.95 - 0.8*float64(y)/parallelHeight) // the very ends would not show on a light or a dark page
+			// The extreme colours would be invisible on a light or a dark page.
+			l.Colour = picture.Quantity(0.95 - 0.8*float64(y)/parallelHeight)
 		}
 		if position == low || position == high || y >= labelHeight && y <= parallelHeight-labelHeight {
 			axis.Ticks[y] = report.Shorten(f.text(l.Index), length)
 		}
 	}
-	// A few distinct values all get a label; of many, only the ends do.
+	// If there are few distinct values, each gets a label. Otherwise only the ends do.
 	many, last := len(axis.Ticks) > 8 && f.axis.Names == nil, 0
 	for _, y := range slices.Sorted(maps.Keys(axis.Ticks)) {
 		if y > 0 && y < parallelHeight && (many || y-last < labelHeight) {

@@ -69,7 +69,7 @@ func (s *section) response(f factor, y report.Axis) report.Chart {
 	return c
 }
 
-// share says that a plot has only n of the points; it is empty if those are all.
+// share returns a caption saying that a plot shows only n of the points, or "" if it shows all.
 func (s *section) share(n int) string {
 	if n == len(s.Points) {
 		return ""

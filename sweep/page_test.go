@@ -11,7 +11,8 @@ import (
 	"github.com/simnode/simnode/stats"
 )
 
-// madeUp returns a grid of a number by ten categories, in which every name and message begins with text.
+// madeUp returns a grid of a number by ten categories, in which every name and message begins with
+// text.
 func madeUp(points, outputs int, text string, mean func(point int) float64) *Summary {
 	s := &Summary{
 		Title: text, Scenario: text, Model: text, Design: "grid", Confidence: 0.95, Failed: 1,

@@ -12,13 +12,14 @@ import (
 // maxParts bounds the N of I/N.
 const maxParts = 100_000
 
-// Part is a share of a sweep: number Index, from 0, of Of. The zero value is the whole sweep.
+// Part is one machine's share of a sweep: number Index, counted from 0, out of Of parts. The zero
+// value is the whole sweep.
 type Part struct {
 	Index int `json:"index"`
 	Of    int `json:"of"`
 }
 
-// ParsePart reads I/N. Part N is part 0, so that schedulers can count from either.
+// ParsePart parses I/N. Part N is the same as part 0, so that schedulers can count from 0 or 1.
 func ParsePart(text string) (Part, error) {
 	index, of, _ := strings.Cut(text, "/")
 	i, badIndex := strconv.Atoi(index)
@@ -36,8 +37,8 @@ func (p Part) String() string {
 	return fmt.Sprintf("%d/%d", p.Index, p.Of)
 }
 
-// sharers is how many parts work on each point. Where there are enough points, one that stops by precision goes to a
-// single part, which then knows exactly when to stop.
+// sharers returns the number of parts that work on each point. If there are enough points, a point
+// that stops by precision goes to a single part, which then knows exactly when to stop.
 func (s *Sweep) sharers(p Part) int {
 	if len(s.Until) > 0 && s.Template.Points >= p.Of {
 		return 1
@@ -52,14 +53,15 @@ func (s *Sweep) owns(p Part, point, replication int) bool {
 	return (point*s.Fewest+replication)/s.pair()%p.Of == p.Index
 }
 
-// A part that shares a point never sees the others' rows. It stops when its own, at least fewestOwn of them, suggest that
-// all together beat the target by a margin. The merge applies the exact rule: it drops the surplus and runs the rest.
+// A part that shares a point never sees the rows of the other parts. It stops when it has at least
+// fewestOwn rows and they suggest that all parts together beat the target by a margin. The merge
+// applies the exact rule: it drops surplus rows and computes missing ones.
 const (
 	fewestOwn = 10
 	margin    = 0.9
 )
 
-// excessOf is tally.excess of all parts together, as far as one can tell.
+// excessOf estimates tally.excess for all parts together from the tally of part p alone.
 func (s *Sweep) excessOf(p Part, own *tally) float64 {
 	switch n := s.sharers(p); {
 	case n == 1:

@@ -32,8 +32,9 @@ func (d *Drive) settleRest(ctx context.Context) error {
 	return nil
 }
 
-// eachRow passes f the rows of a point before replication n, in order. A finished point must have
-// them all. Of another, it passes those that can stand, up to the first page without any.
+// eachRow calls f, in order, with the rows of a point before replication n. A finished point must
+// have all of these rows. For an unfinished point, f gets the failed and the reusable rows, up to
+// the first page that has no rows.
 func (d *Drive) eachRow(ctx context.Context, point, n int, f func(Row) error) error {
 	s, finished := d.Sweep, d.counts[point] > 0 && !d.unfinished[point]
 	for from := 0; from < n; from += pageSize {

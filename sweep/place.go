@@ -19,7 +19,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// A place is a directory or object store with the results of a sweep, and below ledgerDir with
+// A place is a directory or object store that holds the results of a sweep and, below ledgerDir,
+// these files:
 //
 //	RULE.sweep                     the Spec
 //	IofN.part                      which sweep part I of N has last worked on
@@ -27,7 +28,8 @@ import (
 //	RULE.results                   empty; any results in the place are of that sweep
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
 //
-// Parts can share a place. Rows of other sweeps are left alone and are of use again when those come back.
+// Parts can share a place. Rows of other sweeps are kept, and are reused if those sweeps are run
+// again.
 const (
 	ledgerDir     = "ledger"
 	header        = "simnode sweep, sha256 "
@@ -41,7 +43,8 @@ func rowsPattern() *regexp.Regexp {
 	return regexp.MustCompile(`^([0-9a-f]{16})-([0-9a-f]{16})-(\d+)of(\d+)-[a-z0-9]+\.rows$`)
 }
 
-// ledgerFormat is the format of specs and markers. To change it, append a migration. Rows in another format need another id.
+// ledgerFormat is the format of specs and markers. To change it, append a migration. Rows in
+// another format need another id.
 func ledgerFormat() stored.Format[*envelope] { return stored.Format[*envelope]{Oldest: 1} }
 
 type envelope struct {
@@ -105,13 +108,14 @@ func doneName(rule string, part Part) string {
 	return fmt.Sprintf("%s-%dof%d.done", rule, part.Index, part.Of)
 }
 
-// hasFinished tells whether a part had finished when the place was opened.
+// hasFinished reports whether a part had finished when the place was opened.
 func (p *place) hasFinished(rule string, part Part) bool {
 	_, done := p.sizes[doneName(rule, part)]
 	return done
 }
 
-// finish notes that a part has finished. It does not replace the note, which a listing could miss meanwhile.
+// finish records that a part has finished. It does not replace an existing .done file, because a
+// concurrent listing could then miss the file.
 func (p *place) finish(ctx context.Context, rule string, part Part) error {
 	if p.hasFinished(rule, part) {
 		return nil
@@ -143,7 +147,7 @@ func (p *place) rowFiles(id string, part Part) (names []string) {
 	return names
 }
 
-// download copies a file of rows to a local ledger, unless that has as much of it.
+// download copies a file of rows to a local ledger, unless the local copy is at least as long.
 func (p *place) download(ctx context.Context, name, dir string) error {
 	if info, err := os.Stat(filepath.Join(dir, name)); err == nil && info.Size() >= p.sizes[name] {
 		return nil
@@ -155,7 +159,8 @@ func (p *place) download(ctx context.Context, name, dir string) error {
 	return errors.Join(p.Get(ctx, ledgerDir+"/"+name, f), f.Close())
 }
 
-// upload copies the file with a key below dir, unless it has the size that it had last time. It returns that size.
+// upload copies the file dir/key to the place, unless its size is still had, the size at the last
+// upload. It returns the size that the place now has.
 func (p *place) upload(ctx context.Context, dir, key string, had int64) (int64, error) {
 	f, err := os.Open(filepath.Join(dir, filepath.FromSlash(key)))
 	if err != nil {
@@ -172,7 +177,8 @@ func (p *place) upload(ctx context.Context, dir, key string, had int64) (int64, 
 	return size, nil
 }
 
-// mirror keeps copying a ledger's new rows from below dir. The function that it returns makes a last copy.
+// mirror periodically uploads the new rows of a ledger from below dir. The returned function ends
+// the mirroring with a final upload.
 func (p *place) mirror(dir string, l *fileLedger, notify func(string)) (end func() error) {
 	sent := map[string]int64{}
 	send := func() (err error) {
@@ -199,7 +205,7 @@ func (p *place) mirror(dir string, l *fileLedger, notify func(string)) (end func
 	}
 }
 
-// every calls f periodically until stop is called, which waits for it.
+// every calls f periodically until stop is called. stop waits for a running call of f.
 func every(period time.Duration, f func()) (stop func()) {
 	quit := make(chan struct{})
 	go func() {

@@ -10,27 +10,30 @@ import (
 	"time"
 )
 
-// Plan says what a sweep will take. It is the JSON of sweep plan, so keys and their order stay.
+// Plan estimates the cost of a sweep. Its JSON is the output of "sweep plan", so the keys and their
+// order must not change.
 type Plan struct {
 	Design string `json:"design"`
 	Points int    `json:"points"`
-	// Runs are the least number, and MostRuns the largest. If they differ, precision is checked every Round replications.
+	// Runs is the minimum number of runs, and MostRuns the maximum. If they differ, precision is
+	// checked every Round replications.
 	Runs     int `json:"runs"`
 	MostRuns int `json:"most_runs"`
 	Round    int `json:"round,omitempty"`
 	Workers  int `json:"workers"`
-	// RunTime is that of one run, Time that of Runs and MostTime that of MostRuns, in seconds. With AtLeast they are
-	// lower bounds, since a trial did not end in time, and Memory may be 0.
+	// RunTime is the wall time of one run, Time of Runs runs and MostTime of MostRuns runs, in
+	// seconds. If AtLeast is set, a trial did not end in time: the times are then lower bounds, and
+	// Memory may be 0.
 	RunTime  float64 `json:"run_time_s"`
 	Time     float64 `json:"time_s"`
 	MostTime float64 `json:"most_time_s"`
 	AtLeast  bool    `json:"at_least,omitempty"`
-	// Memory is that of all workers and of the process that writes the results.
+	// Memory is the total, in bytes, for all workers and the process that writes the results.
 	Memory int64 `json:"memory_bytes"`
 }
 
-// Plan estimates time and memory from trials of the first, middle and last point, each of which gets at most patience.
-// Nothing is written.
+// Plan estimates time and memory from trial runs of the first, middle and last point, each limited
+// to the duration patience. It writes nothing.
 func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*Plan, error) {
 	o, n := o.withDefaults(), s.Template.Points
 	p := &Plan{Design: s.Design, Points: n, Runs: n * s.Fewest, MostRuns: n * s.Most, Workers: min(o.Workers, n*s.Most)}
@@ -78,7 +81,8 @@ func (s *Sweep) ownMemory(outputs int) int64 {
 		int64(min(s.Most, maxSample)*outputs)*perSampleValue
 }
 
-// trial times a replication of a point or, if that is short, the mean of a few after the one that reads the input files.
+// trial times one replication of a point. If that replication is short, trial returns the mean of a
+// few more instead, because the first also reads the input files.
 func (s *Sweep) trial(ctx context.Context, point, regions int, patience time.Duration) (r reply, err error) {
 	const more = 10
 	ctx, cancel := context.WithTimeout(ctx, patience)

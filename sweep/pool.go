@@ -18,19 +18,21 @@ import (
 	"github.com/simnode/simnode/limits"
 )
 
-// outsideKills is how often a replication is repeated whose process was killed by a signal, whatever on_error says.
+// outsideKills is how many times a replication is retried after a signal has killed its process,
+// regardless of on_error.
 const outsideKills = 2
 
 // Pool runs replications in worker processes on this machine, which it starts when they are needed.
 type Pool struct {
 	sweep   *Sweep
 	regions int
-	// idle has an entry for each worker that is free; nil is one without a process.
+	// idle has an entry for each free worker. A nil entry is a worker without a process.
 	idle  chan *process
 	watch *stopwatch
 }
 
-// NewPool returns a pool for so many replications at once, each in so many regions with a thread each.
+// NewPool returns a pool that runs up to workers replications at once, each in the given number of
+// regions with one thread per region.
 func (s *Sweep) NewPool(workers, regions int) *Pool {
 	p := &Pool{sweep: s, regions: max(regions, 1), idle: make(chan *process, max(workers, 1))}
 	p.watch = &stopwatch{running: map[*Row]time.Time{}}
@@ -40,7 +42,7 @@ func (s *Sweep) NewPool(workers, regions int) *Pool {
 	return p
 }
 
-// Close waits for calls of Run and ends the processes.
+// Close waits for running calls of Run to return, and ends the processes.
 func (p *Pool) Close() {
 	for range cap(p.idle) {
 		if w := <-p.idle; w != nil {
@@ -49,7 +51,7 @@ func (p *Pool) Close() {
 	}
 }
 
-// Timing can be called at any time.
+// Timing returns the wall times of the pool's runs. It can be called at any time.
 func (p *Pool) Timing() Timing { return p.watch.timing(time.Now()) }
 
 // Run is a Runner.
@@ -60,7 +62,8 @@ func (p *Pool) Run(ctx context.Context, point int, replications []int, done func
 		todo <- i
 	}
 	close(todo)
-	// A worker stays with a point while it has replications left; those that come too late are not waited for.
+	// A worker stays with a point while the point has replications left. Once none are left, Run
+	// stops waiting for more workers.
 	hiring, enough := context.WithCancel(ctx)
 	defer enough()
 	for range min(cap(p.idle), len(replications)) {
@@ -127,7 +130,7 @@ type process struct {
 	in       *json.Encoder
 	out      *bufio.Reader
 	stderr   crashLog
-	// oomKills is limits.Kills from before the process started.
+	// oomKills is the value of limits.Kills before the process started.
 	oomKills int64
 }
 
@@ -154,8 +157,9 @@ func (p *Pool) start() (*process, error) {
 	return w, nil
 }
 
-// ask has the process fill in a row. After an error it is of no more use. The timeout
-// leaves out the start of the process, and kills it, since a model's code cannot be interrupted.
+// ask has the process compute a row. After an error the process cannot be used again. The timeout
+// excludes the start of the process. When it expires the process is killed, since a model's code
+// cannot be interrupted.
 func (w *process) ask(ctx context.Context, task Row, timeout time.Duration) (r reply, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -181,14 +185,15 @@ func (w *process) ask(ctx context.Context, task Row, timeout time.Duration) (r r
 	for err == nil {
 		var line []byte
 		line, err = w.out.ReadBytes('\n')
-		if i := bytes.Index(line, []byte(`{"Row":`)); i >= 0 && err == nil { // a model may have kept the real standard output
+		// A model may have kept the real standard output.
+		if i := bytes.Index(line, []byte(`{"Row":`)); i >= 0 && err == nil {
 			return r, json.Unmarshal(line[i:], &r)
 		}
 	}
 	return r, cmp.Or(context.Cause(ctx), err)
 }
 
-// end ends the process, and says why it had ended if it had.
+// end kills the process. If the process had already ended, the results say why.
 func (w *process) end() (reason string, bySignal bool) {
 	_ = w.cmd.Process.Kill()
 	_ = w.cmd.Wait()
@@ -204,7 +209,8 @@ func (w *process) end() (reason string, bySignal bool) {
 	return cmp.Or(w.stderr.cause, w.cmd.ProcessState.String()), false
 }
 
-// crashLog keeps the line in which the Go runtime says why a process has crashed, and the last line.
+// crashLog keeps the line in which the Go runtime says why a process has crashed, and the last
+// line.
 type crashLog struct {
 	line        []byte
 	cause, last string

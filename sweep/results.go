@@ -20,8 +20,8 @@ import (
 // are complete: the execution is a part, or the merge that follows one.
 func (e *execution) shared() bool { return e.Part.Of > 0 || e.Merge }
 
-// claim makes Out the place of this sweep before its first run: it removes the results that are
-// there and writes the scenario. However the sweep ends, no older results pass for its own.
+// claim prepares Out for this sweep before its first run: it removes existing results and writes
+// the scenario. However the sweep ends, older results cannot then be mistaken for its own.
 func (e *execution) claim(ctx context.Context) error {
 	mark := e.rule + resultsEnding
 	names, err := e.place.List(ctx, ledgerDir)
@@ -29,7 +29,8 @@ func (e *execution) claim(ctx context.Context) error {
 		return err
 	}
 	_, claimed := names[mark]
-	if claimed && e.Part.Of > 0 { // another part has done it, and may have merged since
+	// Another part has claimed Out, and may have merged since.
+	if claimed && e.Part.Of > 0 {
 		return nil
 	}
 	if err := asrun.Check(e.dir); err != nil {
@@ -46,7 +47,8 @@ func (e *execution) claim(ctx context.Context) error {
 	return e.place.Put(ctx, ledgerDir+"/"+mark, bytes.NewReader(nil), 0)
 }
 
-// removeResults also removes, of the names in the ledger, the marks of other sweeps.
+// removeResults removes the result files, and the .results files other than mark among names, the
+// files of the ledger.
 func (e *execution) removeResults(ctx context.Context, names map[string]int64, mark string) error {
 	if err := saved.RemoveResults(e.dir); err != nil { // they may be of a single run
 		return err
@@ -65,7 +67,8 @@ func (e *execution) removeResults(ctx context.Context, names map[string]int64, m
 	return nil
 }
 
-// putScenario writes the files elsewhere first, since parts may replace them at the same moment.
+// putScenario stores the scenario's files. It writes them to a temporary directory first, since
+// several parts may replace them at the same moment.
 func (e *execution) putScenario(ctx context.Context) error {
 	dir, err := os.MkdirTemp(e.dir, ".scenario-")
 	if err != nil {
@@ -86,10 +89,11 @@ func (e *execution) putScenario(ctx context.Context) error {
 	return err
 }
 
-// conclude writes the results of a drive that has ended with the error ended, or with nil.
+// conclude writes the results of a drive. ended is the error that the drive returned, if any.
 func (e *execution) conclude(ctx context.Context, d *Drive, ended error) (*Summary, error) {
 	early := ctx.Err() != nil || errors.As(ended, new(*Failure))
-	if ended != nil && (!early || e.shared()) { // partial results must not replace another's merge
+	// Partial results must not replace the results that another part has merged.
+	if ended != nil && (!early || e.shared()) {
 		return nil, ended
 	}
 	if !e.shared() {
@@ -105,7 +109,7 @@ func (e *execution) conclude(ctx context.Context, d *Drive, ended error) (*Summa
 	return s, ended
 }
 
-// writeResults writes nothing if there is no run.
+// writeResults writes the result files, unless there are no runs.
 func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error) {
 	if err := d.settleRest(ctx); err != nil || d.runs == 0 {
 		return nil, err

@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	// maxOutputs is how many outputs a table can have, and maxError how many bytes of an error are kept.
+	// maxOutputs is how many outputs a table can have, and maxError how many bytes of an error are
+	// kept.
 	maxOutputs = 200
 	maxError   = 2000
 	// maxRowWarnings is how many warnings of a run are kept.
@@ -36,7 +37,7 @@ type Row struct {
 	Outputs map[string]any `json:"outputs,omitempty"`
 	// Infinite has the sign of each output that is nil because it is infinite.
 	Infinite map[string]int `json:"infinite,omitempty"`
-	// Warnings name what the model did that is probably not meant.
+	// Warnings describe actions of the model that are probably unintended.
 	Warnings []string `json:"warnings,omitempty"`
 	Error    string   `json:"error,omitempty"`
 	// Timeout is the limit that the run has exceeded, if that is the error.
@@ -58,7 +59,7 @@ func (r *Row) setInfinite(name string, sign int) {
 	r.Infinite[name] = sign
 }
 
-// combine returns what counts of two rows of one replication, whichever came first. A success
+// combine merges two rows of one replication. The result does not depend on their order. A success
 // beats a failure, any other failure beats a timeout, and a longer timeout beats a shorter one.
 func (r Row) combine(other Row) Row {
 	switch {
@@ -80,7 +81,7 @@ func (r Row) combine(other Row) Row {
 	return other
 }
 
-// clip makes a message fit for a row.
+// clip truncates a message to maxError bytes and makes it valid UTF-8.
 func clip(text string) string { return strings.ToValidUTF8(text[:min(len(text), maxError)], "?") }
 
 func (r Row) timedOut(limit time.Duration) Row {
@@ -93,8 +94,8 @@ func (r Row) failedWith(reason string) Row {
 	return r
 }
 
-// Replicate runs one replication in this process, in so many regions. If it returns because of ctx
-// or the timeout, model code that hangs keeps running.
+// Replicate runs one replication in this process, in the given number of regions. If it returns
+// because of ctx or the timeout, model code that hangs keeps running.
 func (s *Sweep) Replicate(ctx context.Context, point, replication, regions int) Row {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -109,7 +110,7 @@ func (s *Sweep) Replicate(ctx context.Context, point, replication, regions int) 
 	return row
 }
 
-// replicator keeps the last point, since the next replication is most likely of the same.
+// replicator caches the last point, since the next replication is most likely of the same point.
 type replicator struct {
 	*Sweep
 	regions int
@@ -175,11 +176,13 @@ func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 	row.Outputs = all
 }
 
-// flatten adds the numbers and booleans in a decoded JSON value, under names such as stations.2.wait.
+// flatten adds the numbers and booleans in a decoded JSON value, under names such as
+// stations.2.wait.
 func flatten(to map[string]any, name string, value any) {
 	switch v := value.(type) {
 	case float64, bool, nil:
-		if _, clash := to[name]; clash { // "a.b" beside a.b: which comes first depends on map order
+		// A key "a.b" clashes with the nested a.b, and which comes first depends on map order.
+		if _, clash := to[name]; clash {
 			v = nil
 		}
 		to[name] = v
@@ -199,8 +202,8 @@ func (s *Sweep) shows(name string) bool {
 	return len(s.Outputs) == 0 && !strings.HasPrefix(name, seriesPrefix) || slices.Contains(s.wanted, name)
 }
 
-// reusable reports whether a stored row can stand, or was made before on_error or outputs
-// changed, or before the timeout was raised.
+// reusable reports whether a stored row is still valid. It may not be if on_error or outputs have
+// changed since, or if the timeout was raised.
 func (s *Sweep) reusable(r Row) bool {
 	if r.Error != "" {
 		return s.Skip && (r.Timeout == 0 || 0 < s.Timeout && s.Timeout <= r.Timeout)

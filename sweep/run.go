@@ -29,17 +29,18 @@ type Options struct {
 	Part Part
 	// Merge makes a part write the results if it finds that all others have finished in Out too.
 	Merge bool
-	// Workers is how many replications run at once, each in so many Regions. The defaults are one region, and as many
-	// workers as that leaves processors for.
+	// Workers is the number of replications that run at once, and Regions the number of regions in
+	// each. The defaults are one region, and as many workers as there are processors for.
 	Workers, Regions int
 	// Fresh discards the rows that Out has.
 	Fresh bool
-	// Brief saves memory: the returned Summary has the Params and Outputs of only those points that
-	// Print shows as text, and Page. The files have everything.
+	// Brief saves memory: the returned Summary has Params and Outputs only for the points that Page
+	// and the text form of Print show. The files are complete.
 	Brief bool
 	// JSON, unless nil, gets a copy of summary.json once that is written.
 	JSON io.Writer
-	// Progress is called several times a second and at the end, and Notify with what a user should know.
+	// Progress is called several times a second and at the end. Notify is called with messages for
+	// the user.
 	Progress func(Progress)
 	Notify   func(string)
 }
@@ -56,9 +57,9 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// Run runs the replications that o.Out lacks and writes the results. The summary of a part is nil unless it has merged.
-// If a whole sweep ends early, because ctx is done or with a *Failure, Run writes partial results
-// and returns their summary along with the error.
+// Run runs the replications that o.Out lacks and writes the results. The summary of a part is nil
+// unless it has merged. If a whole sweep ends early, because ctx is done or with a *Failure, Run
+// writes partial results and returns their summary along with the error.
 func (s *Sweep) Run(ctx context.Context, o Options) (*Summary, error) {
 	o = o.withDefaults()
 	result, err := s.run(ctx, o, nil)
@@ -77,12 +78,12 @@ type execution struct {
 	dir    string
 	ledger *fileLedger
 	pool   *Pool
-	// build names this executable. samples has a row of each build in the ledger.
+	// build identifies this executable. samples has one row of each build in the ledger.
 	build   string
 	samples map[string]*Row
 }
 
-// run also uses the rows in sources.
+// run is like Run, but also uses the rows in sources.
 func (s *Sweep) run(ctx context.Context, o Options, sources []*place) (_ *Summary, err error) {
 	if o.Fresh && o.Part.Of > 0 {
 		return nil, usage.Errorf("--fresh would discard the rows of other parts too: remove %s/%s before starting them", o.Out, ledgerDir)
@@ -159,8 +160,9 @@ func thisBuild() (string, error) {
 	return "", errors.New("a sweep must read its own executable, and cannot: check its permissions")
 }
 
-// verifyBuilds repeats a replication of each other executable in the ledger. A model that was edited without a new version,
-// or another architecture, would otherwise mix its numbers with this one's.
+// verifyBuilds repeats a replication of each other executable in the ledger. A model that was
+// edited without a new version, or another architecture, would otherwise mix its numbers with this
+// one's.
 func (e *execution) verifyBuilds(ctx context.Context) error {
 	for _, build := range slices.Sorted(maps.Keys(e.samples)) {
 		was := e.samples[build]
@@ -194,7 +196,8 @@ func (e *execution) verifyBuilds(ctx context.Context) error {
 // drive completes the ledger.
 func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	verify := sync.OnceValue(func() error { return e.verifyBuilds(ctx) })
-	if !merging || len(e.samples) > 1 { // any machine can merge the rows of one program, as long as it adds none
+	// Any machine can merge the rows of one executable, as long as it adds no rows.
+	if !merging || len(e.samples) > 1 {
 		if err := verify(); err != nil {
 			return nil, err
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// BenchmarkOverhead sweeps b.N runs that each compute for 10 ms of wall time, and reports what a run costs besides: setup,
-// engine, pipes, ledger and tables.
+// BenchmarkOverhead sweeps b.N runs that each compute for 10 ms of wall time, and reports the
+// overhead per run: setup, engine, pipes, ledger and tables.
 func BenchmarkOverhead(b *testing.B) {
 	const work = 10 * time.Millisecond
 	for _, workers := range []int{1, 2} {
@@ -23,7 +23,8 @@ func BenchmarkOverhead(b *testing.B) {
 	}
 }
 
-// BenchmarkTwoWorkers compares a sweep on two workers with two sweeps of half the size side by side, in turn.
+// BenchmarkTwoWorkers alternates between one sweep on two workers and two concurrent sweeps of half
+// the size, and compares them.
 func BenchmarkTwoWorkers(b *testing.B) {
 	runs := 1000
 	if testing.Short() {

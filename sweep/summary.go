@@ -16,8 +16,9 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// Summary is the result of a sweep. Its JSON is the output of -o json and the file summary.json, so keys and their order
-// stay. Nothing in it depends on where or how fast the sweep ran.
+// Summary is the result of a sweep. Its JSON is the output of -o json and the file summary.json, so
+// the keys and their order must not change. Nothing in it depends on where or how fast the sweep
+// ran.
 type Summary struct {
 	Scenario   string  `json:"scenario"`
 	Title      string  `json:"title,omitempty"`
@@ -33,7 +34,7 @@ type Summary struct {
 	// Outputs are the names of all outputs: those that the sweep names, and then the others.
 	Outputs []string `json:"output_names"`
 	Points  []Point  `json:"points"`
-	// Failures are the first maxFailures; the table has all.
+	// Failures holds the first maxFailures failures. The table lists all of them.
 	Failures []*Failure `json:"failures"`
 	// Warnings name unused input and doubtful actions of the model, and say why a number may be
 	// less trustworthy than it looks.
@@ -51,7 +52,8 @@ type Point struct {
 	N       int                `json:"n"`
 	Outputs map[string]*Output `json:"outputs"`
 	Failed  int                `json:"failed"`
-	// Precise says whether the targets of until were met; nil without any.
+	// Precise reports whether the targets of the "until" setting were met. It is nil if there are
+	// no targets.
 	Precise *bool `json:"precise,omitempty"`
 
 	// Values are in the order of Summary.Factors.
@@ -72,15 +74,15 @@ type Output struct {
 	Quantiles Quantiles `json:"quantiles"`
 	Min       Number    `json:"min"`
 	Max       Number    `json:"max"`
-	// Proportion says that the values are booleans, and the interval is Wilson's.
+	// Proportion is set if the values are booleans. The interval is then Wilson's.
 	Proportion bool `json:"proportion,omitempty"`
 	// Missing and Infinite count the successful runs that are left out of N and of all statistics,
 	// because the output is NaN or absent, or infinite.
 	Missing  int `json:"missing,omitempty"`
 	Infinite int `json:"infinite,omitempty"`
 
-	// Histogram has the values behind Quantiles, and Convergence the estimate at growing N. Both are kept for at most
-	// maxDetailed points, evenly spread.
+	// Histogram has the values behind Quantiles, and Convergence the estimate at growing N. Both
+	// are kept for at most maxDetailed points, evenly spread.
 	Histogram   *stats.Histogram `json:"-"`
 	Convergence []Estimate       `json:"-"`
 }
@@ -111,7 +113,7 @@ func (n *Number) UnmarshalJSON(data []byte) error {
 	return json.Unmarshal(data, (*float64)(n))
 }
 
-// String has as many digits as the interval justifies, such as "9.41 [8.95, 9.87]".
+// String formats e with as many digits as the interval justifies, such as "9.41 [8.95, 9.87]".
 func (e Estimate) String() string {
 	low, high := float64(e.Interval[0]), float64(e.Interval[1])
 	switch {
@@ -162,7 +164,7 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	return t.Flush()
 }
 
-// mark ends a heading.
+// mark returns the suffix of a heading.
 func (s *Summary) mark() string {
 	if s.Partial {
 		return " (partial results)"
@@ -170,7 +172,7 @@ func (s *Summary) mark() string {
 	return ""
 }
 
-// Label is such as "radars=10, range=200 km", or "-" if nothing is varied.
+// Label describes the point, as in "radars=10, range=200 km". It returns "-" if nothing is varied.
 func (p *Point) Label() string {
 	var parts []string
 	for _, path := range slices.Sorted(maps.Keys(p.Params)) {

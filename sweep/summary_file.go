@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// summaryFile writes summary.json a point at a time, with the bytes of summary.Encode.
+// summaryFile writes summary.json one point at a time, producing the same bytes as summary.Encode.
 type summaryFile struct {
 	path   string
 	file   *os.File

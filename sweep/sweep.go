@@ -1,10 +1,12 @@
-// Package sweep runs one scenario many times, with other seeds and parameters, until the answer is precise enough.
+// Package sweep runs one scenario many times, with different seeds and parameters, until the answer
+// is precise enough.
 //
-// The result depends only on the Spec. A replication's seed follows from the sweep's seed, its point and its number, so a
-// Row is the same wherever and however often it is computed. Rows arrive in a Ledger in any order. Drive reads each point's
-// rows in order, has a Runner compute those that are missing, and decides between rounds whether the point needs more.
-// Write then makes the tables from the rows that count. Resuming, merging parts and running on a cluster are all that
-// same walk, over a ledger that is more or less full.
+// The result depends only on the Spec. A replication's seed follows from the sweep's seed, its
+// point and its number, so a Row is the same wherever and however often it is computed. Rows arrive
+// in a Ledger in any order. Drive reads each point's rows in order, has a Runner compute those that
+// are missing, and decides between rounds whether the point needs more. Write then builds the
+// tables from the rows that Drive has counted. Resuming, merging parts and running on a cluster all
+// use this same procedure, and differ in how full the ledger already is.
 package sweep
 
 import (
@@ -38,7 +40,8 @@ type Spec struct {
 	Set          []string `json:"set,omitempty"`
 	Vary         []string `json:"vary,omitempty"`
 	Replications int      `json:"replications,omitempty"`
-	// From is DIR or DIR@N of a checkpoint that every replication starts from, and Fork is that checkpoint.
+	// From is DIR or DIR@N of a checkpoint that every replication starts from, and Fork is that
+	// checkpoint.
 	From string `json:"from,omitempty"`
 	Fork []byte `json:"fork,omitempty"`
 }
@@ -56,7 +59,8 @@ type Sweep struct {
 	Program string
 
 	fork *replicate.Snapshot
-	// id is shared by sweeps whose rows are interchangeable, and rule by those that also make the same tables.
+	// id is the same for sweeps whose rows are interchangeable. rule is the same for sweeps that
+	// also produce the same tables.
 	id, rule string
 	// wanted are the outputs that the sweep names.
 	wanted []string
@@ -73,7 +77,8 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	if s.Bundle, err = scenario.PackSweep(s.Name, options); err != nil {
 		return nil, err
 	}
-	if s.Name, err = scenario.CheckBundle(s.Bundle); err != nil { // a packed scenario keeps the name of its source
+	// A packed scenario keeps the name of its source.
+	if s.Name, err = scenario.CheckBundle(s.Bundle); err != nil {
 		return nil, err
 	}
 	where, number := s.From, uint64(saved.Latest)
@@ -107,7 +112,8 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	return w, nil
 }
 
-// checkSetup finds, before any run, a point that does not fit the checkpoint or lacks the series to split on.
+// checkSetup finds, before any run, a point that does not fit the checkpoint or lacks the series to
+// split on.
 func (s *Sweep) checkSetup(point int) error {
 	v, err := s.Template.At(point)
 	if err == nil && s.fork != nil {
@@ -157,8 +163,8 @@ func (s *Sweep) pair() int {
 	return 1
 }
 
-// Seed returns the seed of a replication, and whether it is the antithetic one of its pair. Seeds have 53 bits, so that
-// they survive JSON readers that know only floating-point numbers.
+// Seed returns the seed of a replication, and whether it is the antithetic one of its pair. Seeds
+// have 53 bits, so that they survive JSON readers that know only floating-point numbers.
 func (s *Sweep) Seed(point, replication int) (seed uint64, antithetic bool) {
 	if s.Common {
 		point = 0
@@ -175,7 +181,8 @@ func (s *Sweep) Describe(point int) (sets []string) {
 	return sets
 }
 
-// Command returns the command line that repeats one replication: a plain run wherever that is the same thing.
+// Command returns the command line that repeats one replication. It is a plain run command whenever
+// that is equivalent.
 func (s *Sweep) Command(point, replication int) string {
 	words := []string{s.Program, "run", usage.Quote(s.Spec.Name)}
 	add := func(flag string, values ...string) {

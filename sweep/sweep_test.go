@@ -30,7 +30,7 @@ import (
 
 type diceParams struct {
 	Mean float64 `default:"10"`
-	// One run in five goes wrong in this way. With flaky, only until the file Mark exists.
+	// Fault is how one run in five fails. With "flaky", runs fail only until the file Mark exists.
 	Fault string `default:"none" enum:"none,panic,overflow,exit,goroutine,print,flaky,killed"`
 	Mark  string `default:""`
 	// Work is the wall time for which a run computes.

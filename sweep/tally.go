@@ -40,13 +40,13 @@ func (t *tally) add(r Row) {
 // measure sums up one output.
 type measure struct {
 	paired bool
-	// numeric says that not all values are booleans.
+	// numeric is set if some value is not a boolean.
 	numeric bool
 	// units are the independent observations: the runs, or the means of complete antithetic pairs.
 	runs, units stats.Moments
 	// infinite counts the values that are left out because they are infinite.
 	infinite int
-	// last is the value of replication previous.
+	// previous is the last replication that had a finite value, and last is that value.
 	previous int
 	last     float64
 }
@@ -91,7 +91,8 @@ func (m *measure) estimate(confidence float64) Estimate {
 	if n := float64(m.units.N); m.proportion() {
 		mean = math.Round(2*n*mean) / (2 * n) // without the rounding errors of a running mean
 		if m.paired && stderr > 0 {
-			n = mean * (1 - mean) / (stderr * stderr) // the independent runs that the pairs are worth
+			// The independent runs that the pairs are worth.
+			n = mean * (1 - mean) / (stderr * stderr)
 		}
 		low, high = stats.Wilson(mean, n, confidence)
 	}
@@ -99,8 +100,8 @@ func (m *measure) estimate(confidence float64) Estimate {
 	return e
 }
 
-// excess is how many times wider than its target the worst interval is; at most 1 means that
-// the point needs no more runs.
+// excess returns the largest ratio of an interval's width to its target. A result of at most 1
+// means that the point needs no more runs.
 func (t *tally) excess() (worst float64) {
 	for _, target := range t.sweep.Until {
 		m := t.outputs[target.Output]
@@ -112,7 +113,8 @@ func (t *tally) excess() (worst float64) {
 		size := math.Abs(float64(e.Mean))
 		tolerance := max(target.Absolute, target.Relative*size)
 		switch {
-		case math.IsNaN(half) || m.constant() && size == 0: // all zeros say nothing about a rare event
+		// All zeros say nothing about a rare event.
+		case math.IsNaN(half) || m.constant() && size == 0:
 			return math.Inf(1)
 		case m.constant():
 			// The rule of three: after so many equal values, the share of other values is too

@@ -21,7 +21,7 @@ var errTimeout = errors.New("sweep.timeout has passed")
 
 // Timing is the wall time of the runs of one or more pools. It affects no result.
 type Timing struct {
-	// Finished runs have succeeded, in Total time.
+	// Finished is the number of runs that have succeeded, and Total the sum of their wall times.
 	Finished int           `json:"finished"`
 	Total    time.Duration `json:"total"`
 	// Running is the age of the oldest run in progress, which is Replication of Point.
@@ -49,7 +49,8 @@ func (t Timing) Slow() bool {
 
 func (t Timing) mean() time.Duration { return t.Total / time.Duration(t.Finished) }
 
-// String is such as "replication 7 of point 0 has run for 12s, others for 35ms".
+// String describes the oldest run, as in "replication 7 of point 0 has run for 12s, others for
+// 35ms".
 func (t Timing) String() string {
 	text := fmt.Sprintf("replication %d of point %d has run for %v",
 		t.Replication, t.Point, t.Running.Round(time.Second))
@@ -70,7 +71,8 @@ type stopwatch struct {
 	finished Timing
 }
 
-// start notes that a run has started. Its reply, which is empty after an error, goes to stop.
+// start records that a run has started. The caller passes the run's reply to stop, or an empty
+// reply after an error.
 func (w *stopwatch) start(task Row, now time.Time) (stop func(reply)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -109,8 +111,8 @@ func sleepAwake(ctx context.Context, d time.Duration) bool {
 	return true
 }
 
-// within returns what f returns. It abandons f when ctx is done, or with errTimeout after a
-// timeout other than 0.
+// within returns the result of f. It abandons f when ctx is done, or with errTimeout when timeout
+// expires. A timeout of 0 means no limit.
 func within[T any](ctx context.Context, timeout time.Duration, f func() T) (result T, err error) {
 	waiting, done := context.WithCancel(ctx)
 	defer done()

@@ -6,17 +6,18 @@ import (
 	"slices"
 )
 
-// maxOfAKind is how many warnings about outputs, and how many of the model, a summary has.
+// maxOfAKind limits a summary's warnings about outputs and, separately, its warnings from the
+// model.
 const maxOfAKind = 20
 
-// doubts collects, in the order of the rows, what the summary is to warn of.
+// doubts collects the warnings for the summary, in the order of the rows.
 type doubts struct {
 	// imprecise counts the points that have run out of replications. constant counts, by output,
-	// those that have stopped on equal values.
+	// the points that stopped while all values of the output were equal.
 	imprecise int
 	constant  map[string]int
 	leftOut   map[string]leftOut
-	// notes are the model's warnings. Those that differ only in numbers are the same.
+	// notes are the model's warnings. Warnings that differ only in numbers count as one.
 	notes     []*note
 	moreNotes bool
 	numbers   *regexp.Regexp
@@ -25,10 +26,10 @@ type doubts struct {
 // leftOut counts the values of an output that its statistics lack.
 type leftOut struct{ missing, infinite int }
 
-// note is a warning of the model, as the first run with it has worded it.
+// note is a warning from the model, in the wording of the first run that gave it.
 type note struct {
 	pattern, text string
-	// first and last are a point and a replication.
+	// first and last each hold a point and a replication.
 	first, last [2]int
 	runs        int
 }
@@ -56,7 +57,7 @@ func (d *doubts) addRow(r Row) {
 	}
 }
 
-// addPrecision takes the tally of a finished point.
+// addPrecision records any doubts about the precision of a finished point.
 func (d *doubts) addPrecision(t *tally) {
 	if t.excess() > 1 {
 		d.imprecise++
@@ -69,8 +70,8 @@ func (d *doubts) addPrecision(t *tally) {
 	}
 }
 
-// addOutput takes an output at a point. One without any value there has no statistics that could
-// mislead, so it counts only if the sweep names it.
+// addOutput records any doubts about an output at a point. An output without a value at the point
+// has no statistics that could mislead, so it counts only if the sweep names it.
 func (d *doubts) addOutput(name string, o *Output, wanted bool) {
 	if o.N+o.Infinite > 0 || wanted {
 		was := d.leftOut[name]

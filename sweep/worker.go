@@ -15,12 +15,13 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// Replications run in worker processes. A model that overflows its stack, exits or exhausts memory takes only its own run
-// with it, and no worker waits for another's garbage collector. A worker is this executable with workerVariable set. It
-// reads a greeting and then rows to fill in from standard input, and writes replies to standard output, all as JSON.
+// Replications run in worker processes, so that a model that overflows its stack, exits or exhausts
+// memory fails only its own run, and no worker waits for another's garbage collector. A worker is
+// this executable with workerVariable set. It reads a greeting and then rows to fill in from
+// standard input, and writes replies to standard output, all as JSON.
 const workerVariable = "SIMNODE_SWEEP_WORKER"
 
-// ready is the line that ends whatever a program prints while it starts.
+// ready is the line that a worker prints to mark the end of any output from the program's start-up.
 const ready = "simnode sweep worker\n"
 
 type greeting struct {
@@ -34,13 +35,14 @@ type reply struct {
 	Memory int64
 }
 
-// Init must be called early in main, and in TestMain, of a program that runs sweeps; cli.Main does. In a worker process
-// it runs replications and exits.
+// Init must be called early in main, and in TestMain, of a program that runs sweeps; cli.Main does.
+// In a worker process it runs replications and exits.
 func Init(models []sim.Model) {
 	if os.Getenv(workerVariable) == "" {
 		return
 	}
-	signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) // the parent decides, and a worker ends with it
+	// The parent process handles signals, and a worker ends when its parent does.
+	signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	in, out := os.Stdin, os.Stdout
 	os.Stdout = os.Stderr // for models that print
 	fmt.Fprintln(os.Stderr, work(json.NewDecoder(in), out, models))
@@ -65,7 +67,8 @@ func work(in *json.Decoder, out io.Writer, models []sim.Model) error {
 		}
 		os.Exit(1)
 	}(os.Getppid())
-	// Never touched, so it takes no memory, but small runs need not collect garbage every few megabytes.
+	// This ballast is never touched, so it takes no physical memory. It spares small runs a garbage
+	// collection every few megabytes.
 	defer runtime.KeepAlive(make([]byte, 16<<20))
 	r, replies := &replicator{Sweep: s, regions: g.Regions}, json.NewEncoder(out)
 	for err == nil {

@@ -41,8 +41,8 @@ type writer struct {
 	doubts  doubts
 }
 
-// Write writes the scenario as it ran and the results to a directory, after Run of the whole sweep
-// has returned. If that has not completed the sweep, the results are partial.
+// Write writes the scenario as it ran and the results to a directory. Call it after Run of the
+// whole sweep has returned. If Run did not complete the sweep, the results are partial.
 func (d *Drive) Write(ctx context.Context, dir string) (*Summary, error) {
 	if _, err := d.Sweep.writeScenario(dir); err != nil {
 		return nil, err
@@ -89,7 +89,8 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	return w.summary, nil
 }
 
-// newWriter lists the points that have runs, with only their numbers and values so far.
+// newWriter returns a writer whose summary lists the points that have runs, so far with only their
+// numbers and values.
 func (d *Drive) newWriter() *writer {
 	s, t := d.Sweep, d.Sweep.Template
 	w := &writer{Drive: d, doubts: newDoubts(), summary: &Summary{
@@ -171,7 +172,7 @@ func (w *writer) cell(name string, value any) any {
 	return value
 }
 
-// writePoint writes the point with an index in the summary.
+// writePoint writes the point that has the given index in the summary.
 func (w *writer) writePoint(ctx context.Context, index int) error {
 	s, p := w.Sweep, w.summary.Points[index]
 	d := &distributions{tally: s.newTally(), samples: map[string][]float64{}}
@@ -216,7 +217,8 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	return w.json.add(p)
 }
 
-// isDetailed reports whether a point among so many gets histograms and curves of convergence.
+// isDetailed reports whether the point at index, out of the given number of points, gets histograms
+// and convergence curves.
 func isDetailed(index, points int) bool { return index%((points+maxDetailed-1)/maxDetailed) == 0 }
 
 func (w *writer) writeRun(key []any, r Row) error {
@@ -243,7 +245,8 @@ func (w *writer) writeRun(key []any, r Row) error {
 type distributions struct {
 	*tally
 	samples map[string][]float64
-	// convergence is nil for a point without details. Its next entries are due at due rows.
+	// convergence is nil for a point without details. Its next entries are added when the number of
+	// successful runs reaches due.
 	convergence map[string][]Estimate
 	due         int
 }
