@@ -24,7 +24,7 @@ import (
 //
 //	RULE.sweep                     the Spec
 //	IofN.part                      which sweep part I of N has last worked on
-//	RULE-IofN.done                 empty; that part has stored all its rows, which stays true when it is started again
+//	RULE-IofN.done                 empty; that part has stored all its rows, even if restarted
 //	RULE.results                   empty; any results in the place are of that sweep
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
 //
