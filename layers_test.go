@@ -1,4 +1,4 @@
-// Package simnode_test holds what concerns the module as a whole.
+// Package simnode_test holds tests of the module as a whole.
 package simnode_test
 
 import (
@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// layers are the packages from the ground up, as docs/ARCHITECTURE.md has them: each may import those of lines
-// before its own, and of its own line none but those of its own folder.
+// layers lists the packages from the bottom up, as in docs/ARCHITECTURE.md. A package may import
+// packages on earlier lines. On its own line, it may import only packages under the same entry.
 const layers = `
 usage limits watchdog hugepages prefetch textfile fp stored web internal/version internal/stopwatch
 stats picture k8s/image internal/asrun

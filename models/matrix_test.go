@@ -16,7 +16,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// shipped are the scenarios that ship, made small.
+// shipped returns options that make each shipped scenario small.
 func shipped() map[string]scenario.Options {
 	return map[string]scenario.Options{
 		"airspace-us":    {End: "20 min", Set: []string{"params.traffic=0.2"}},
@@ -31,7 +31,7 @@ func shipped() map[string]scenario.Options {
 	}
 }
 
-// answer is all that must not depend on how a run is carried out.
+// answer holds everything that must not depend on how a run is executed.
 type answer struct {
 	digest  uint64
 	events  uint64
@@ -50,7 +50,8 @@ func load(t *testing.T, name string, seed uint64) *scenario.Scenario {
 	return s
 }
 
-// run runs a shipped scenario; with a level other than off it records to a folder and returns the files.
+// run runs a shipped scenario. Unless level is off, it records to a directory and includes the
+// files in the answer.
 func run(t *testing.T, name string, seed uint64, level record.Level, o node.Options) answer {
 	t.Helper()
 	s := load(t, name, seed)
@@ -86,9 +87,9 @@ func run(t *testing.T, name string, seed uint64, level record.Level, o node.Opti
 	return a
 }
 
-// TestOneAnswer: every shipped model gives one digest, one set of results and the same bytes of records
-// for every number of regions, workers and processors. Every third combination has each number of regions
-// with each number of workers; the long test has all.
+// TestOneAnswer checks that every shipped model gives the same digest, results and recorded bytes
+// for every number of regions, workers and processors. Taking every third combination still pairs
+// each number of regions with each number of workers. The long test takes all combinations.
 func TestOneAnswer(t *testing.T) {
 	every := 3
 	switch {
@@ -122,7 +123,8 @@ func TestOneAnswer(t *testing.T) {
 	}
 }
 
-// TestTenSeeds: ten seeds of each model, of which each gives its own answer, the same in 4 regions.
+// TestTenSeeds checks that each of ten seeds gives a different answer for each model, and that the
+// answer is the same in 4 regions.
 func TestTenSeeds(t *testing.T) {
 	for name := range shipped() {
 		seen := make(map[uint64]uint64)
@@ -140,8 +142,8 @@ func TestTenSeeds(t *testing.T) {
 	}
 }
 
-// TestResume stops each model just after half time, which in grid-fault is between the breaker and the islands, and
-// continues in three regions.
+// TestResume stops each model just after half time, which in grid-fault is between the breaker and
+// the islands, and continues in three regions.
 func TestResume(t *testing.T) {
 	for name := range shipped() {
 		p := load(t, name, 1).Program
@@ -149,7 +151,8 @@ func TestResume(t *testing.T) {
 		if err != nil || image == nil {
 			t.Fatalf("%s: no checkpoint: %v", name, err)
 		}
-		restore := &node.Restore{At: image.At, Regions: image.Fork().Regions} // unlike a fork, it keeps the random streams
+		// Unlike a fork, a restore keeps the random streams.
+		restore := &node.Restore{At: image.At, Regions: image.Fork().Regions}
 		got, err := node.Run(t.Context(), load(t, name, 1).Program, node.Options{Regions: 3, Restore: restore})
 		if err != nil {
 			t.Fatal(err)

@@ -12,7 +12,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// TestEveryModelCanBeShown calls all labels and attributes at the end of a run, and checks the style of the pictures.
+// TestEveryModelCanBeShown calls all labels and attributes at the end of a run, and checks the
+// style of the pictures.
 func TestEveryModelCanBeShown(t *testing.T) {
 	for name := range shipped() {
 		p := load(t, name, 1).Program

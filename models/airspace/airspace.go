@@ -53,14 +53,14 @@ const speedMargin = 1.001
 // routeState is the state of a route: the source of its departures.
 type routeState struct {
 	Route int32
-	// Departures so far.
+	// Departures counts the departures so far.
 	Departures uint32
 }
 
 // radarState is the state of a radar.
 type radarState struct {
 	Airport int32
-	// Detections so far.
+	// Detections counts the detections so far.
 	Detections int64
 }
 
@@ -71,7 +71,8 @@ type airspace struct {
 	prof  profile
 	space *spatial.Space
 	radar []int32 // airports with a radar, busiest first
-	// vertical separation in millimetres: levels are compared as integers.
+	// verticalMM is the vertical separation in millimetres, so that levels are compared as
+	// integers.
 	verticalMM int64
 
 	routeKind    sim.Kind[routeState]
@@ -123,7 +124,7 @@ func newAirspace(b *sim.Builder, p *Params) (*airspace, error) {
 		Lookahead: p.Lookahead,
 		Range:     math.Max(p.RadarRange, p.Separation),
 		Speed:     p.Speed * speedMargin,
-		// Nothing is sent: all that entities know of one another is what they see in range.
+		// Entities send nothing to one another. They only see what is in range.
 		LocalSends: true,
 	})
 	m.declare(b)
@@ -182,16 +183,17 @@ func (m *airspace) populate(b *sim.Builder) {
 	m.airborne = sim.DefineGauge(b, "airborne", "aircraft", "aircraft in the air", float64(m.atStart))
 }
 
-// Weights of the first cut into regions, an aircraft in the air all day being 1, which a route weighs
-// as many times as it has aircraft in the air on average. A scan of a radar sees a hundred aircraft
-// where a look sees one or two; an aircraft that is in the air at the start is soon gone.
+// These are the weights for the initial partition into regions. The unit is one aircraft that is
+// airborne all day, and a route weighs its mean number of airborne aircraft. A radar is heavy
+// because a scan sees a hundred aircraft, where an aircraft's look sees one or two. An aircraft
+// that is airborne at the start is light because it soon lands.
 const (
 	aircraftWeight = 0.1
 	radarWeight    = 8
 )
 
-// addFlying adds the aircraft of route i that departed before time 0 and have not arrived: the same
-// Poisson process, begun one flight time earlier.
+// addFlying adds the aircraft of route i that departed before time 0 and have not arrived. They
+// come from the same Poisson process, started one flight time earlier.
 func (m *airspace) addFlying(b *sim.Builder, i int32) {
 	r := &m.net.routes[i]
 	rng := b.Stream("airborne " + m.net.name(r))
@@ -208,8 +210,8 @@ func (m *airspace) addFlying(b *sim.Builder, i int32) {
 }
 
 // nextDeparture draws the first departure of r after t: a Poisson process at the rate of the
-// profile's peak, thinned to the profile (P. Lewis, G. Shedler, "Simulation of nonhomogeneous Poisson
-// processes by thinning", 1979).
+// profile's peak, thinned to the profile (P. Lewis, G. Shedler, "Simulation of nonhomogeneous
+// Poisson processes by thinning", 1979).
 func (m *airspace) nextDeparture(r *route, t sim.Time, rng *sim.Rand) sim.Time {
 	for {
 		t = t.Add(rng.ExpDuration(r.peakGap))
@@ -224,7 +226,8 @@ func (m *airspace) localSeconds(r *route, t sim.Time) float64 {
 	return t.Seconds() + m.solarOffset(r)
 }
 
-// solarOffset is the local solar time at the origin of r at simulated time 0: four minutes a degree.
+// solarOffset is the local solar time at the origin of r at simulated time 0: four minutes a
+// degree.
 func (m *airspace) solarOffset(r *route) float64 {
 	return m.p.UTCStart.Seconds() + fp.Unfused(m.net.place(r.origin).X*240)
 }

@@ -128,7 +128,7 @@ func (o *oracle) airborne(f *oracleFlight, t sim.Time) bool {
 	return t >= max(f.row.Depart, 0).Add(o.p.Lookahead) && t < f.row.Arrive
 }
 
-// window is when f is en route.
+// window returns the period in which f is en route.
 func (o *oracle) window(f *oracleFlight) (from, to sim.Time) {
 	terminal := sim.FromSeconds(o.p.TerminalRadius / o.p.Speed)
 	return f.row.Depart.Add(terminal), f.row.Arrive.Add(-terminal)
@@ -295,7 +295,8 @@ func checkTotals(t *rapid.T, o outcome, radars []code, hits []sim.Row[DetectionR
 	}
 }
 
-// quiet makes a run of the shipped tables cheap: no radars, and nobody sees anybody.
+// quiet returns parameters that make a run of the shipped tables cheap: there are no radars, and no
+// aircraft sees another.
 func quiet(t testing.TB, profile, start string) *Params {
 	p := defaults(tables(t))
 	p.Profile, p.Start = profile, start
@@ -303,13 +304,13 @@ func quiet(t testing.TB, profile, start string) *Params {
 	return p
 }
 
-// Three and a third standard deviations hold 99.9 % of the values of a normal variable. The seeds are
-// fixed, so the tests always come out the same.
+// Three and a third standard deviations hold 99.9 % of the values of a normal variable. The seeds
+// are fixed, so the tests always come out the same.
 const manyDeviations = 3.3
 
-// The flights of a day are Poisson; the time integral of what is airborne is, up to the ends of the
-// day, the sum of the flight times of the flights: a compound Poisson variable with the variance rate x
-// day x E[T^2].
+// The number of flights in a day is Poisson. The time integral of the number of airborne aircraft
+// is, apart from the ends of the day, the sum of the flight times: a compound Poisson variable with
+// variance rate x day x E[T^2].
 func TestLittlesLaw(t *testing.T) {
 	for _, profile := range []string{"flat", "hourly"} {
 		p := quiet(t, profile, "steady")
@@ -338,8 +339,8 @@ func TestLittlesLaw(t *testing.T) {
 	}
 }
 
-// In a run of one hour a ramp would show: what is airborne is Poisson at any time, so the average
-// over the hour has at most the variance of its mean.
+// A ramp-up at the start would show in a run of one hour. The number of airborne aircraft is
+// Poisson at any time, so the variance of its average over the hour is at most its mean.
 func TestStartHasNoRamp(t *testing.T) {
 	for _, c := range []struct{ profile, start string }{{"flat", "steady"}, {"hourly", "steady"}, {"flat", "empty"}} {
 		p := quiet(t, c.profile, c.start)

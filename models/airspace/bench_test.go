@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// BenchmarkMorning runs the first twelve hours of the shipped day, in turn in one region and in four
-// regions on two workers, without recording. Repeat it with
+// BenchmarkMorning runs the first twelve hours of the shipped day, in turn in one region and in
+// four regions on two workers, without recording. Repeat it with
 //
 //	go test ./models/airspace -run XXX -bench Morning -benchtime 5x
 func BenchmarkMorning(b *testing.B) {

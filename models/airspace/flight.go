@@ -6,12 +6,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// flight is an aircraft: its state and, unchanged, what it publishes. With the route, which is the
-// same for all of its flights, it says where the aircraft is at any time.
+// flight is both the state of an aircraft and the attributes that it publishes. Together with the
+// route, which all flights on it share, it determines the aircraft's position at any time.
 type flight struct {
 	Depart sim.Time
 	Route  int32
-	// Level in hundreds of feet.
+	// Level is the flight level, in hundreds of feet.
 	Level int32
 }
 
@@ -29,11 +29,11 @@ type levels struct{ low, high int32 }
 
 // levelsFor returns the levels allowed for a course in degrees and a length in metres.
 //
-// Direction: eastbound courses (0 to 179) use odd levels, westbound ones even levels, 1,000 ft apart up
-// to 410 (ICAO Annex 2, appendix 3, with reduced vertical separation). Courses are true here, the rule's are
-// magnetic. Length: a rule of thumb, one thousand feet for each ten nautical miles, bounds the level
-// between 70 and 410; flights take the levels between 290 and that bound, or the upper 6,000 ft
-// below it where it is lower.
+// Direction: eastbound courses (0 to 179) use odd levels, westbound ones even levels, 1,000 ft
+// apart up to 410 (ICAO Annex 2, appendix 3, with reduced vertical separation). Courses are true
+// here, the rule's are magnetic. Length: a rule of thumb, one thousand feet for each ten nautical
+// miles, bounds the level between 70 and 410; flights take the levels between 290 and that bound,
+// or the upper 6,000 ft below it where it is lower.
 func levelsFor(course, length float64) levels {
 	bound := int32(math.Max(70, math.Min(maxLevel, math.Floor(length/1852))))
 	parity := int32(0)
@@ -95,7 +95,7 @@ func (m *airspace) handleDepart(c *sim.Context, s *routeState, _ sim.None) {
 	m.scheduleDeparture(c, s)
 }
 
-// takeOff is the start of an aircraft: at its departure or, for those in the air already, at time 0.
+// takeOff starts an aircraft, at its departure or, if it is already airborne, at time 0.
 func (m *airspace) takeOff(c *sim.Context, f *flight) {
 	r := &m.net.routes[f.Route]
 	f.Level = r.levels.draw(c.Rand())
@@ -116,8 +116,8 @@ func (m *airspace) takeOff(c *sim.Context, f *flight) {
 	})
 }
 
-// firstLook returns the first look at or after now: looks are a period apart, from the time at which
-// the aircraft leaves the terminal area of its origin.
+// firstLook returns the first look at or after now: looks are a period apart, from the time at
+// which the aircraft leaves the terminal area of its origin.
 func (m *airspace) firstLook(f flight, now sim.Time) sim.Time {
 	t := f.Depart.Add(m.net.routes[f.Route].enRouteFrom)
 	if t >= now {
@@ -140,7 +140,7 @@ func (m *airspace) handleLook(c *sim.Context, f *flight, _ sim.None) {
 	}
 }
 
-// meet records a loss of separation if it has begun since the last look.
+// meet records a loss of separation if it is new since the last look.
 func (m *airspace) meet(c *sim.Context, f flight, o *sim.Seen) {
 	g := m.public.Of(o)
 	if !m.closeLevels(f, g) || !m.enRoute(g, c.Now()) || m.metBefore(f, g, c.Now()) {
@@ -153,8 +153,8 @@ func (m *airspace) meet(c *sim.Context, f flight, o *sim.Seen) {
 	})
 }
 
-// metBefore reports whether f lost separation with g at its previous look already. Motions do not
-// change, so that is computed and needs no memory of partners.
+// metBefore reports whether f had already lost separation with g at its previous look. Motions do
+// not change, so the answer is computed, and aircraft need not remember one another.
 func (m *airspace) metBefore(f, g flight, now sim.Time) bool {
 	t := now.Add(-m.p.LookPeriod)
 	if t < 0 || !m.enRoute(f, t) || !m.enRoute(g, t) || !m.visible(g, t) {

@@ -69,8 +69,8 @@ func newPlaces(p *Params) (*places, error) {
 	return pl, nil
 }
 
-// indexAirports maps codes to rows. Public lists hold many airports without a usable code, which is an
-// error only if a flight names it.
+// indexAirports maps codes to rows. Public lists hold many airports without a usable code, which is
+// an error only if a flight names it.
 func indexAirports(p *Params) (map[string]int32, error) {
 	named := map[string]bool{}
 	for _, f := range p.Flights {
@@ -104,7 +104,7 @@ func unknownAirport(p *Params, i int, column, name string) error {
 		"%s %.20q is not in the table of airports: %s", column, name, unknownHelp(p, name))
 }
 
-// unknownHelp says what to do about a code that no airport has.
+// unknownHelp returns the hint for a code that no airport has.
 func unknownHelp(p *Params, name string) string {
 	if name == "" {
 		return "the cell is empty; fill it in (merged cells are saved only once) or remove the row"
@@ -179,7 +179,8 @@ func badRow(path string, i int, format string, args ...any) error {
 	return &sim.ParamError{Path: path, Row: i + 1, Reason: fmt.Sprintf(format, args...)}
 }
 
-// bounds are the airports' own, one degree wider, within the earth's.
+// bounds returns the box around the airports, widened by one degree and clipped to valid
+// coordinates.
 func (pl *places) bounds() sim.Box {
 	b := sim.Box{Min: pl.pos[0], Max: pl.pos[0]}
 	for _, p := range pl.pos {
@@ -221,14 +222,15 @@ type route struct {
 	origin, destination int32
 	// levels are the flight levels allowed on it.
 	levels levels
-	// perSecond is the mean rate of departures; peakGap the mean time between two at the peak of the
-	// profile.
+	// perSecond is the mean rate of departures. peakGap is the mean time between departures at the
+	// peak of the profile.
 	perSecond float64
 	peakGap   sim.Duration
-	// motion is that of a departure at time 0 at altitude 0.
+	// motion is the motion of a flight that departs at time 0, at altitude 0.
 	motion sim.Motion
-	// flightTime is from departure to arrival; enRouteFrom to enRouteTo, since departure and both
-	// included, is the part outside both terminal areas (empty on a short route).
+	// flightTime is the time from departure to arrival. The closed interval from enRouteFrom to
+	// enRouteTo, measured from departure, is the part outside both terminal areas. It is empty on a
+	// short route.
 	flightTime, enRouteFrom, enRouteTo sim.Duration
 }
 
@@ -261,7 +263,7 @@ func newNetwork(s *spatial.Space, pl *places, p *Params, peak float64) (*network
 	return n, nil
 }
 
-// Bounds of the traffic, and with it of memory and time.
+// These limits bound the traffic, and therefore memory and run time.
 const (
 	maxAirborne   = 1_000_000
 	maxDepartures = 100_000_000 // a day

@@ -163,7 +163,7 @@ func (d *drawing) radarDiscs() {
 	d.svg.Gend()
 }
 
-// track is a pair of airports, either way, with its flights.
+// track is a pair of airports with its flights in both directions.
 type track struct {
 	route   int32
 	flights int
@@ -244,7 +244,7 @@ func (d *drawing) conflicts(f *sim.Final) int {
 	return len(rows)
 }
 
-// airports marks the airports with a radar, the busiest first, and names those whose name has room.
+// airports marks the airports that have a radar, busiest first, and labels those whose name fits.
 func (d *drawing) airports() {
 	const labelWidth, labelHeight = 360, 140
 	var placed [][2]float64

@@ -13,18 +13,21 @@ import (
 // Snyder, "Map Projections: A Working Manual", 1987, p. 182), scaled to fit.
 type frame struct {
 	lon0, sin0, cos0 float64
-	// unit is picture units for one earth radius; left and top are subtracted.
+	// unit is the number of picture units per earth radius. left and top are offsets that are
+	// subtracted from projected coordinates.
 	unit, left, top float64
 	width, height   int
 }
 
-// newFrame returns a frame with the given centre, true to scale there, that shows what fit adds.
+// newFrame returns a frame that is true to scale at the given centre. Call fit to set the area that
+// it shows.
 func newFrame(centre sim.Vec) frame {
 	sin, cos := sim.Sincos(centre.Y * math.Pi / 180)
 	return frame{lon0: centre.X, sin0: sin, cos0: cos, unit: 1}
 }
 
-// fit makes the frame show the given ranges of x and y of the unit sphere in a picture of width.
+// fit makes the frame show the given ranges of x and y of the unit sphere in a picture of the given
+// width.
 func (f *frame) fit(minX, maxX, minY, maxY float64, width int) {
 	f.width = width
 	f.unit = float64(width) / (maxX - minX)
@@ -47,7 +50,7 @@ func (f *frame) inside(x, y float64) bool {
 	return x > -m && y > -m && x < float64(f.width)+m && y < float64(f.height)+m
 }
 
-// boxEdge walks around a box of longitude and latitude, both ways of each side in 24 steps.
+// boxEdge returns points around a box of longitude and latitude, in 24 steps per side.
 func boxEdge(b sim.Box) []sim.Vec {
 	const steps = 24
 	dx, dy := (b.Max.X-b.Min.X)/steps, (b.Max.Y-b.Min.Y)/steps
@@ -62,8 +65,8 @@ func boxEdge(b sim.Box) []sim.Vec {
 	return append(out, b.Min)
 }
 
-// frame shows all but the outer fiftieth of the movements on each side, so that a few far airports do
-// not make the rest small, and some land around them.
+// frame returns a frame that shows the airports and some land around them. It omits the outermost 2
+// % of the movements on each side, so that a few distant airports do not shrink the rest.
 func (pl *places) frame(width int) frame {
 	const tail, margin = 0.02, 0.13
 	lon := func(p sim.Vec) float64 { return p.X }
@@ -84,7 +87,7 @@ func (pl *places) frame(width int) frame {
 // leastEdge is the least margin around the airports, in earth radii: about 60 km.
 const leastEdge = 0.01
 
-// quantile returns the value of at below which the fraction q of all movements is.
+// quantile returns the q-quantile of at over the airports, weighted by their movements.
 func (pl *places) quantile(at func(sim.Vec) float64, q float64) float64 {
 	order := make([]int, len(pl.pos))
 	total := int64(0)

@@ -58,13 +58,14 @@ func defaults(airports []Airport, pairs []Pair) *Params {
 	}
 }
 
-// triangle is three airports a few hundred kilometres apart with the given flights a year.
+// triangle returns three airports a few hundred kilometres apart, with the given number of flights
+// a year.
 func triangle(count int64) ([]Airport, []Pair) {
 	return []Airport{{"AAA", 40, -90}, {"BBB", 42, -86}, {"CCC", 38, -86.5}},
 		[]Pair{{"AAA", "BBB", count}, {"BBB", "AAA", count}, {"BBB", "CCC", count}, {"CCC", "AAA", count}}
 }
 
-// built sets up a model and hands out what its handlers share.
+// built sets up a model and returns the data that its handlers share.
 func built(t testing.TB, p *Params) *airspace {
 	t.Helper()
 	var m *airspace

@@ -12,18 +12,19 @@ type FlightRow struct {
 	Destination code     `col:"destination"`
 	Depart      sim.Time `col:"depart"`
 	Arrive      sim.Time `col:"arrive"`
-	// Level in hundreds of feet.
+	// Level is the flight level, in hundreds of feet.
 	Level uint16 `col:"flight_level"`
 }
 
-// ConflictRow is a row of the table of conflicts: A, the smaller id, saw B; the place is A's.
+// ConflictRow is a row of the table of conflicts. Aircraft A, which has the smaller ID, saw
+// aircraft B. The position is A's.
 type ConflictRow struct {
 	A         sim.EntityID `col:"a"`
 	B         sim.EntityID `col:"b"`
 	Distance  float64      `col:"distance" unit:"m"`
 	Latitude  float64      `col:"latitude" unit:"deg"`
 	Longitude float64      `col:"longitude" unit:"deg"`
-	// Level of A in hundreds of feet.
+	// Level is the flight level of A, in hundreds of feet.
 	Level uint16 `col:"flight_level"`
 }
 
@@ -64,15 +65,16 @@ func (m *airspace) results(f *sim.Final) (map[string]any, error) {
 	return results, nil
 }
 
-// expected is what the tables let one expect of a run.
+// expected holds the expected values of a run's results, computed from the tables.
 type expected struct {
-	// flights that depart, aircraft in the air on average over time, time of a flight in seconds.
+	// flights is the number of departures, airborne the time average of the number of airborne
+	// aircraft, and flightTime the duration of a flight in seconds.
 	flights, airborne, flightTime float64
 }
 
 // expect computes the means over a run of the given length in seconds: the rate integrated over
-// time, and Little's law in its transient form, N(t) = the integral of the rate over the last flight
-// time. With the flat profile, or over whole days, the latter is rate x flight time.
+// time, and Little's law in its transient form, N(t) = the integral of the rate over the last
+// flight time. With the flat profile, or over whole days, the latter is rate x flight time.
 func (m *airspace) expect(end float64) expected {
 	var e expected
 	rate := 0.0
@@ -91,8 +93,8 @@ func (m *airspace) expect(end float64) expected {
 	return e
 }
 
-// airborneIntegral integrates, from local time at over a run of end seconds, what a source of rate
-// 1 has in the air if each flight takes w seconds.
+// airborneIntegral integrates the number of airborne aircraft over a run of end seconds that starts
+// at local time at, for a source of rate 1 whose flights each take w seconds.
 func (m *airspace) airborneIntegral(at, end, w float64) float64 {
 	v := m.prof.integral2
 	switch {

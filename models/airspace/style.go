@@ -6,7 +6,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// draw says how the live view shows the model.
+// draw declares how the live view shows the model.
 func (m *airspace) draw(b *sim.Builder) {
 	sim.Draw(m.routeKind, sim.Style[routeState]{
 		Label:  func(_ sim.EntityID, s *routeState) string { return m.routeLabel(s.Route) },
@@ -34,7 +34,8 @@ func (m *airspace) routeLabel(i int32) string {
 }
 
 func (m *airspace) flightLabel(f flight) string {
-	if f.Level == 0 { // it is drawn at take-off
+	// The level is not chosen until take-off.
+	if f.Level == 0 {
 		return m.routeLabel(f.Route)
 	}
 	return fmt.Sprintf("%s, FL%03d", m.routeLabel(f.Route), f.Level)

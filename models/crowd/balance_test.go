@@ -14,7 +14,8 @@ func raceDetector() bool {
 	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
 
-// unevenness returns the events of the busiest region relative to the mean, averaged over the intervals of a run.
+// unevenness returns the events of the busiest region relative to the mean, averaged over the
+// intervals of a run.
 func unevenness(out *node.Outcome) (mean float64) {
 	bins := len(out.Regions[0].Bins)
 	for bin := range bins {
@@ -27,8 +28,8 @@ func unevenness(out *node.Outcome) (mean float64) {
 	return mean
 }
 
-// TestBordersFollowTheCrowd balances 40,000 people in 16 regions once a second. They look less far than by
-// default, which saves time and hardly changes where they go.
+// TestBordersFollowTheCrowd balances 40,000 people in 16 regions once a second. Their range of
+// sight is shorter than the default, which saves time and hardly changes where they go.
 func TestBordersFollowTheCrowd(t *testing.T) {
 	if testing.Short() || raceDetector() {
 		t.Skip("four million events")

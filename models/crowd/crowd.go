@@ -1,5 +1,5 @@
-// Package crowd simulates people who align with their neighbours and gather round drifting centres: a model whose load
-// is uneven and moves. Without groups it is the Vicsek model.
+// Package crowd simulates people who align with their neighbours and gather round drifting centres:
+// a model whose load is uneven and moves. Without groups it is the Vicsek model.
 package crowd
 
 import (
@@ -33,9 +33,11 @@ type Params struct {
 const (
 	// step is the time between two turns of a person.
 	step = sim.Second
-	// leash is how many steps away a member's place pulls as hard as perfectly aligned neighbours.
+	// leash is the distance, in steps, at which a member's place attracts it as strongly as
+	// perfectly aligned neighbours do.
 	leash = 2
-	// maxNeighbours bounds the work of one turn, maxWaypoints that of finding a centre.
+	// maxNeighbours bounds the work of one turn of a person, and maxWaypoints the work of finding a
+	// group's centre.
 	maxNeighbours = 5000
 	maxWaypoints  = 100
 )
@@ -74,7 +76,8 @@ type person struct {
 	// Pos is where the last step began.
 	Pos     sim.Vec
 	Heading heading
-	// Group counts from 1; 0 is none. Place is relative to its centre. Each member has its own, which bounds the density.
+	// Group is the person's group, counted from 1, or 0 for none. Place is the person's target
+	// relative to the group's centre. Each member has its own place, which bounds the density.
 	Group int32
 	Place sim.Vec
 }
@@ -118,7 +121,7 @@ func setup(b *sim.Builder, p *Params) error {
 	return nil
 }
 
-// draw says how the live view shows the model.
+// draw declares how the live view shows the model.
 func (w *crowd) draw(b *sim.Builder) {
 	style := sim.Style[person]{
 		Label: func(_ sim.EntityID, s *person) string {
@@ -171,7 +174,8 @@ func (p *Params) members() int {
 	return int(math.Round(p.Grouped * float64(p.People)))
 }
 
-// populate mixes members and others, so that the first ids are a fair sample for the survey.
+// populate adds group members and other people in mixed order, so that the lowest IDs are a fair
+// sample for the survey.
 func (w *crowd) populate(b *sim.Builder) {
 	r, left := b.Stream("people"), w.members()
 	for i := range w.People {

@@ -9,9 +9,11 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// path is the way of a group's centre: from its start to the first waypoint, then round all of them for ever.
+// path is the route of a group's centre: from its start to the first waypoint, then around all
+// waypoints in an endless loop.
 type path struct {
-	// points are the start, the waypoints and the first waypoint again; along is the distance travelled to each.
+	// points are the start, the waypoints and the first waypoint again; along is the distance
+	// travelled to each.
 	points []sim.Vec
 	along  []float64
 }
@@ -31,8 +33,8 @@ func (p *Params) checkRoute() error {
 	return nil
 }
 
-// pathOf returns the path of group g, counted from 0. Groups start in a column in the middle of the area, and each
-// passes the waypoints on a side of its own.
+// pathOf returns the path of group g, counted from 0. Groups start in a column in the middle of the
+// area, and each passes the waypoints on a side of its own.
 func (p *Params) pathOf(g int) path {
 	rank := float64(2*g+1-p.Groups) / 2
 	start := sim.Vec{X: p.Width / 2, Y: fp.Unfused(p.Height/2) + fp.Unfused(rank*p.Spacing)}

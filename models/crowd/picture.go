@@ -23,7 +23,8 @@ func (w *crowd) pictures(f *sim.Final) ([]sim.Picture, error) {
 	point := func(p sim.Vec) string { return fmt.Sprintf("%.0f %.0f", p.X*scale, (w.Height-p.Y)*scale) }
 	colours := []picture.Colour{picture.None}
 	for i := range picture.Categories {
-		colours = append(colours, picture.Category(i+1)) // by the number of the group, as in the live view
+		// Colours follow the group number, as in the live view.
+		colours = append(colours, picture.Category(i+1))
 	}
 	people := make([]strings.Builder, len(colours))
 	sim.Each(f, w.kind, func(id sim.EntityID, s *person) {

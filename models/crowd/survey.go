@@ -5,7 +5,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// survey measures the series. The order parameter needs a sum over people at one instant, so one entity adds it up.
+// survey measures the series. The order parameter needs a sum over people at one instant, so one
+// entity adds it up.
 type survey struct {
 	observer          sim.EntityID
 	answer            sim.Event[tally]

@@ -101,7 +101,7 @@ func setup(b *sim.Builder, p *Params) error {
 	return nil
 }
 
-// draw says how the live view shows the model.
+// draw declares how the live view shows the model.
 func (m *model) draw(b *sim.Builder) {
 	sim.Draw(m.kind, sim.Style[town]{
 		Label: func(id sim.EntityID, _ *town) string { return m.towns[id-1].Name },
@@ -146,7 +146,8 @@ func (m *model) schedule(c *sim.Context, s *town) {
 
 func fromDays(days float64) sim.Duration { return sim.FromSeconds(days * sim.Day.Seconds()) }
 
-// onStep is a step of Gillespie's direct method. What happens is drawn only now, so forks differ from their first event.
+// onStep is a step of Gillespie's direct method. The kind of event is drawn now, not when the step
+// is scheduled, so that forks differ from their first event.
 func (m *model) onStep(c *sim.Context, s *town, _ sim.None) {
 	infection, recovery, journey := m.rates(s)
 	switch c.Rand().Pick([]float64{infection, recovery, journey}) {
@@ -184,8 +185,8 @@ func (m *model) apply(c *sim.Context, s *town, infected, recovered int64) {
 	}
 }
 
-// proposeJourney draws a destination by population and accepts it by distance. That gives the gravity law without
-// a table of all pairs of towns.
+// proposeJourney draws a destination by population and accepts it by distance. That gives the
+// gravity law without a table of all pairs of towns.
 func (m *model) proposeJourney(c *sim.Context, s *town) {
 	from, to := int(c.Self())-1, m.pickTown(c.Rand())
 	if to == from || !c.Rand().Bernoulli(fp.Pow(1+m.distance(from, to)/m.Reach, -m.Decay)) {
@@ -209,7 +210,8 @@ func (m *model) onArrive(c *sim.Context, s *town, _ sim.None) {
 		return
 	}
 	if s.Next != (sim.Ref{}) {
-		c.Cancel(s.Next) // waiting times have no memory, so it can be drawn again at the new rates
+		// Waiting times are memoryless, so the next step can be drawn again at the new rates.
+		c.Cancel(s.Next)
 	}
 	m.schedule(c, s)
 }

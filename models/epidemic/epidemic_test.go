@@ -11,9 +11,11 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// finalSizes returns the exact probability of each final size after one case, from the chain of infections and recoveries.
+// finalSizes returns the exact probability of each final size after one case, from the chain of
+// infections and recoveries.
 func finalSizes(n int, beta, gamma float64) []float64 {
-	sizes, visit := make([]float64, n+1), make([]float64, n+2) // visit is by the number of infectious people
+	// visit is indexed by the number of infectious people.
+	sizes, visit := make([]float64, n+1), make([]float64, n+2)
 	visit[1] = 1
 	for s := n - 1; s >= 0; s-- {
 		recovery, next := gamma/(gamma+beta*float64(s)/float64(n-1)), make([]float64, n+2)

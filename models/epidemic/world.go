@@ -76,7 +76,7 @@ func (w *world) place(town int) sim.Vec { return sim.Vec{X: w.towns[town].Lon, Y
 
 func (w *world) distance(from, to int) float64 { return w.earth.Distance(w.place(from), w.place(to)) }
 
-// bounds is the least box around the towns.
+// bounds returns the smallest box around the towns.
 func (w *world) bounds() sim.Box {
 	b := sim.Box{Min: w.place(0), Max: w.place(0)}
 	for _, t := range w.towns {

@@ -1,5 +1,5 @@
-// Package grid simulates the reliability of a power system: generating units that fail, an hourly load, and line
-// faults that split the network into islands.
+// Package grid simulates the reliability of a power system: generating units that fail, an hourly
+// load, and line faults that split the network into islands.
 package grid
 
 import (

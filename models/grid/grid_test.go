@@ -52,7 +52,8 @@ func TestAgreesWithOutageTable(t *testing.T) {
 		set         []string
 	}{
 		{8736, 150, nil},
-		{8736, 60, []string{"params.peak=3400 MW"}},            // frequent shortages make a sharper test
+		// Frequent shortages make a sharper test.
+		{8736, 60, []string{"params.peak=3400 MW"}},
 		{12, 400, []string{"params.peak=4200 MW", "end=12 h"}}, // depends on the initial state
 	} {
 		v := modeltest.Open(t, Model(), "grid-rts79", c.set...)

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// island is a connected part of the network, with the sums that spare a pass over its buses each
-// time a unit fails or returns.
+// island is a connected part of the network. It caches sums, which saves a pass over its buses each
+// time a unit fails or is repaired.
 type island struct {
 	// buses are in breadth-first order from the lowest. Shares are added in this order.
 	buses    []int
@@ -21,15 +21,16 @@ type island struct {
 // breakers holds which lines are open, and the islands that follow from that. Only the former is
 // saved; the islands are derived again when they are first needed.
 type breakers struct {
-	// open is by line.
+	// open is indexed by line.
 	open []bool
-	// islandOf is by bus, or nil.
+	// islandOf is indexed by bus. It is nil until the islands are derived.
 	islandOf []*island
 	// load is the system's load in MW when all islands were last balanced, or negative.
 	load float64
 }
 
-// AppendState implements sim.StateCodec. Its bytes are those of a []bool, as stored runs have them.
+// AppendState implements sim.StateCodec. It uses the encoding of a []bool, which is what stored
+// runs contain.
 func (b *breakers) AppendState(dst []byte) []byte {
 	for _, open := range b.open {
 		if open {
@@ -63,8 +64,8 @@ func (m *model) islandsByBus(s *operator) []*island {
 	return s.Open.islandOf
 }
 
-// formIsland collects the buses that closed lines connect to first, none of which has an island.
-// size is a guess at their number.
+// formIsland builds the island of the buses that closed lines connect to bus first. None of them
+// may have an island yet. size is an estimate of their number.
 func (m *model) formIsland(s *operator, first, size int) *island {
 	is, islandOf := &island{}, s.Open.islandOf
 	buses := append(make([]int, 0, size), first)
@@ -80,7 +81,8 @@ func (m *model) formIsland(s *operator, first, size int) *island {
 		}
 	}
 	if is.buses = buses; len(buses) < size {
-		is.buses = slices.Clone(buses) // A small island must not hold on to the room of a large one.
+		// A small island must not retain the memory of a large one.
+		is.buses = slices.Clone(buses)
 	}
 	return is
 }
@@ -107,7 +109,7 @@ func (m *model) switchLine(s *operator, l lineStatus) (old, formed []*island) {
 	return old, formed
 }
 
-// placeOf returns where an island is or belongs in s.Islands.
+// placeOf returns the index at which an island is, or belongs, in s.Islands.
 func (s *operator) placeOf(is *island) int {
 	at, _ := slices.BinarySearchFunc(s.Islands, is.buses[0], func(buses []int, first int) int {
 		return cmp.Compare(buses[0], first)

@@ -44,7 +44,8 @@ type Fault struct {
 	Duration sim.Duration `col:"duration" default:"0 s" min:"0 s" doc:"how long the fault lasts; 0 means for ever"`
 }
 
-// watts are whole numbers, so that sums do not drift and a capacity equal to the load is no shortage.
+// watts are whole numbers, so that sums do not drift and a capacity equal to the load is no
+// shortage.
 type watts int64
 
 func fromMW(mw float64) watts { return watts(math.Round(mw * 1e6)) }
@@ -59,7 +60,7 @@ type network struct {
 	busIndex map[string]int
 	// shares is the sum of the buses' shares.
 	shares float64
-	// installed and links are by bus, unitBus by row of the units table.
+	// installed and links are indexed by bus, and unitBus by row of the units table.
 	installed []watts
 	links     [][]link
 	unitBus   []int
@@ -114,7 +115,7 @@ func badRow(table string, i int, format string, args ...any) error {
 	return &sim.ParamError{Path: "params." + table, Row: i + 1, Reason: fmt.Sprintf(format, args...)}
 }
 
-// unknownName reports a row that names something which is not in the table known.
+// unknownName returns the error for a row that refers to a name that the table called known lacks.
 func unknownName(table string, i int, what, name, known string, index map[string]int) error {
 	return sim.UnknownName("params."+table, i+1, name, slices.Sorted(maps.Keys(index)),
 		"unknown %s %q: use a name from params.%s", what, name, known)

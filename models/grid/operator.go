@@ -6,7 +6,7 @@ import "github.com/simnode/simnode/sim"
 type operator struct {
 	Buses []busView
 	Open  breakers
-	// Islands holds the buses of each island, in order of the lowest.
+	// Islands holds the buses of each island. Islands are ordered by their lowest bus.
 	Islands  [][]int
 	Unserved watts
 }
@@ -15,7 +15,8 @@ type busView struct {
 	Capacity watts
 	// Shed is the last order to the bus, in MW.
 	Shed float64
-	// Heard tells whether a heartbeat has come since the last roll call; Missed counts the roll calls in a row without one.
+	// Heard is set if a heartbeat has arrived since the last roll call. Missed counts consecutive
+	// roll calls without a heartbeat.
 	Heard  bool
 	Missed int64
 	Lost   bool
@@ -110,8 +111,8 @@ func (m *model) onLineStatus(c *sim.Context, s *operator, l lineStatus) {
 	m.balance(c, s, unserved, formed...)
 }
 
-// balance has the islands that have changed shed load, or all of them if the load has changed.
-// unserved is the sum of the islands' deficits so far.
+// balance recomputes load shedding for the changed islands, or for all islands if the load has
+// changed. unserved is the sum of the islands' deficits so far.
 func (m *model) balance(c *sim.Context, s *operator, unserved watts, changed ...*island) {
 	islandOf := m.islandsByBus(s)
 	if load := m.loadAt(c.Now()); load != s.Open.load {
@@ -137,7 +138,8 @@ func (m *model) balance(c *sim.Context, s *operator, unserved watts, changed ...
 	m.unserved.Set(c, unserved.mw())
 }
 
-// balanceIsland returns an island's deficit, and has its buses shed that in proportion to their load.
+// balanceIsland returns an island's deficit, and has its buses shed that in proportion to their
+// load.
 func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
 	deficit := max(0, fromMW(s.Open.load*is.shares/m.shares)-is.capacity)
 	if is.balanced && deficit == is.deficit {
@@ -157,7 +159,7 @@ func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
 	return deficit
 }
 
-// onRollCall runs at the instant when heartbeats are due, and after them by its priority.
+// onRollCall runs at the instant when heartbeats are due. Its priority orders it after them.
 func (m *model) onRollCall(c *sim.Context, s *operator, _ sim.None) {
 	for i := range s.Buses {
 		b := &s.Buses[i]

@@ -29,7 +29,7 @@ const (
 
 type incident struct {
 	What [16]byte `col:"what"`
-	// Row is that of the line or bus in its table, from 1.
+	// Row is the row of the line or bus in its table, counted from 1.
 	Row int `col:"row"`
 }
 

@@ -44,14 +44,15 @@ func Model() sim.Model {
 // cell is the state of a cell.
 type cell struct {
 	Alive bool
-	// Neighbours that were alive one generation ago, as far as heard.
+	// Neighbours counts the neighbours that were alive one generation ago, according to the
+	// messages received so far.
 	Neighbours uint8
 	// Deciding is set while a decision is scheduled.
 	Deciding bool
 }
 
-// grid is what the handlers share: everything in it is fixed by the end of setup. Cells are the only
-// entities, so the id of a cell says where it is: 1 + row x width + column.
+// grid is what the handlers share: everything in it is fixed by the end of setup. Cells are the
+// only entities, so the id of a cell says where it is: 1 + row x width + column.
 type grid struct {
 	width, height int
 	wrapX, wrapY  bool
@@ -151,7 +152,8 @@ func (g *grid) checkReport(end sim.Time) error {
 	return nil
 }
 
-// reportTime is when generation n is looked at: between its changes and those of the next.
+// reportTime returns the time at which generation n is observed: between its changes and those of
+// the next generation.
 func reportTime(n int64) sim.Time { return sim.Time(generation.Mul(n)).Add(generation / 4) }
 
 // space is one metre a cell, x to the right and y upwards.
@@ -187,7 +189,7 @@ func (g *grid) declare(b *sim.Builder) {
 	b.Pictures(g.pictures)
 }
 
-// Weights of the first cut into regions: work is where the pattern is.
+// These are the weights for the initial partition into regions. The work is where the pattern is.
 const (
 	deadWeight = 0.001
 	liveWeight = 1
@@ -213,8 +215,8 @@ func (g *grid) populate(b *sim.Builder) {
 // handleWake is what a cell of the pattern does at time 0, as if it had just been born.
 func (g *grid) handleWake(c *sim.Context, s *cell, _ sim.None) { g.changed(c, s) }
 
-// handleTell counts a neighbour. Notices of one instant come before decisions of that instant, by
-// their class, so a decision knows all of them.
+// handleTell updates the count of live neighbours. The messages of an instant are ordered before
+// its decisions by their class, so a decision sees all of them.
 func (g *grid) handleTell(c *sim.Context, s *cell, change int8) {
 	s.Neighbours += uint8(change)
 	if !s.Deciding {
@@ -239,8 +241,8 @@ func (g *grid) handleDecide(c *sim.Context, s *cell, _ sim.None) {
 	g.changed(c, s)
 }
 
-// changed tells the neighbours. A cell decides again a generation later even if it hears nothing,
-// should it not be content with the neighbours it has.
+// changed notifies the neighbours of a cell's change. If the cell's new state is not stable with
+// its current neighbours, the cell decides again a generation later, even if no message arrives.
 func (g *grid) changed(c *sim.Context, s *cell) {
 	if c.Now() >= g.last {
 		return

@@ -14,9 +14,9 @@ import (
 const (
 	// unit is the side of a cell in the picture.
 	unit = 10
-	// tallest is the most height of the picture, in pixels.
+	// tallest is the maximum height of the picture, in pixels.
 	tallest = 560
-	// countable is from how many pixels on cells are drawn apart.
+	// countable is the minimum size of a cell, in pixels, at which gaps are drawn between cells.
 	countable = 8
 	// maxDrawn bounds the size of the picture.
 	maxDrawn = 50_000
@@ -69,8 +69,8 @@ func (g *grid) picture(name string, n int64, live []Cell, regions []sim.Box) sim
 	}
 }
 
-// window is the part of the grid that the picture shows, in its units: the live cells with a margin,
-// or all if none lives.
+// window returns the part of the grid that the picture shows, in picture units: the live cells with
+// a margin, or the whole grid if no cell is alive.
 func (g *grid) window(live []Cell) (x, y, w, h int) {
 	if len(live) == 0 {
 		return 0, 0, g.width * unit, g.height * unit

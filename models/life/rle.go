@@ -25,18 +25,18 @@ type Cell struct{ Col, Row int32 }
 type Pattern struct {
 	Width, Height int
 	Rule          Rule
-	// Live cells by row, then column.
+	// Live lists the live cells, ordered by row and then by column.
 	Live []Cell
 }
 
-// Rule says, for each number of live neighbours, whether a cell is born and whether it survives: bit n
-// for n neighbours.
+// Rule says, for each number of live neighbours, whether a cell is born and whether it survives:
+// bit n for n neighbours.
 type Rule struct{ Birth, Survival uint16 }
 
 // conway is B3/S23.
 func conway() Rule { return Rule{Birth: 1 << 3, Survival: 1<<2 | 1<<3} }
 
-// Next returns whether a cell lives on with n live neighbours.
+// Next reports whether a cell with n live neighbours is alive in the next generation.
 func (r Rule) Next(alive bool, n uint8) bool {
 	if alive {
 		return r.Survival>>n&1 == 1
@@ -55,8 +55,8 @@ func digits(set uint16) string {
 	return b.String()
 }
 
-// ParseRule reads a rule as B3/S23, B3S23 or, in the older order, 23/3; letters may be small. Rules with
-// B0 are refused: in them empty space changes, so no cell is ever quiet.
+// ParseRule parses a rule written as B3/S23, B3S23 or, in the older order, 23/3. Letters may be
+// lower case. Rules with B0 are refused: they make empty space change, so no cell is ever quiet.
 func ParseRule(text string) (Rule, error) {
 	if _, grid, bounded := strings.Cut(text, ":"); bounded {
 		return Rule{}, fmt.Errorf("rule %.40q names a bounded grid: remove the part from the colon on, and %s", text, gridHelp(grid))
@@ -120,9 +120,9 @@ func neighbourCounts(text string) (set uint16, err error) {
 	return set, nil
 }
 
-// SyntaxError is a fault in an RLE file.
+// SyntaxError is an error in an RLE file.
 type SyntaxError struct {
-	// Name of the file; Line and Column from 1, in bytes.
+	// Name is the name of the file. Line and Column count from 1, and Column is in bytes.
 	Name         string
 	Line, Column int
 	// Text says what is wrong and what was expected.
@@ -243,7 +243,8 @@ func (r *reader) skipComments() {
 	}
 }
 
-// noteRule remembers a comment that gives the rule. #R is usually a position, and a rule in older files.
+// noteRule remembers a comment that gives the rule. #R is usually a position, and a rule in older
+// files.
 func (r *reader) noteRule(line string) {
 	if len(line) < 3 || line[1] != 'r' && line[1] != 'R' {
 		return
@@ -350,7 +351,7 @@ func (r *reader) body() error {
 	return r.fail(r.at, "the pattern is not terminated: expected \"!\"")
 }
 
-// run takes count times tag c.
+// run applies a run of count repetitions of the tag c.
 func (r *reader) run(c rune, count int, at place) error {
 	switch c {
 	case '$':

@@ -1,6 +1,6 @@
-// Package phold is PHOLD, the standard benchmark of parallel discrete-event simulation (R. Fujimoto,
-// "Performance of Time Warp under synthetic workloads", 1990): a fixed number of events is always in
-// flight; whoever gets one sends one on, to itself or to another entity.
+// Package phold is PHOLD, the standard benchmark of parallel discrete-event simulation (R.
+// Fujimoto, "Performance of Time Warp under synthetic workloads", 1990). A fixed number of events
+// is always in flight: an entity that receives one sends a new one, to itself or to another entity.
 package phold
 
 import (
@@ -26,7 +26,7 @@ const maxInFlight = 100_000_000
 
 // State is an entity's state.
 type State struct {
-	// Count of events handled.
+	// Count is the number of events handled.
 	Count int64
 }
 
@@ -109,7 +109,7 @@ func uniform(n int64) func(c *sim.Context) sim.EntityID {
 	}
 }
 
-// grid arranges entities row by row on a torus, one a metre.
+// grid arranges entities row by row on a torus, one metre apart.
 type grid struct {
 	n, width, height, radius int64
 }
@@ -128,7 +128,8 @@ func (g grid) place(i int64) sim.Vec {
 	return sim.Vec{X: float64(i%g.width) + 0.5, Y: float64(i/g.width) + 0.5}
 }
 
-// pick picks an entity within the radius. Where the last row is short, the missing ones are skipped.
+// pick picks an entity within the radius. Where the last row is short, the missing ones are
+// skipped.
 func (g grid) pick(c *sim.Context) sim.EntityID {
 	self := int64(c.Self()) - 1
 	x, y := self%g.width, self/g.width

@@ -74,8 +74,8 @@ func TestBadParametersAreRefused(t *testing.T) {
 	}
 }
 
-// Every bar of the picture stands for as many counts as the others, none of them in two bars, and all
-// entities are in one.
+// Every bar of the histogram covers equally many counts, no count is in two bars, and every entity
+// is in a bar.
 func TestHistogramHasWholeBars(t *testing.T) {
 	for entities, each := range map[int64]int64{1: 1, 300: 1, 20: 1} {
 		checkBars(t, Params{Entities: entities, Population: 1, Lookahead: sim.Second, Mean: 5 * sim.Second, Remote: 0.5, Destinations: "uniform", Radius: 1}, each)
@@ -83,7 +83,8 @@ func TestHistogramHasWholeBars(t *testing.T) {
 	checkBars(t, Params{Entities: 50, Population: 100, Lookahead: sim.Second, Mean: 5 * sim.Second, Remote: 1, Destinations: "uniform", Radius: 1}, 0)
 }
 
-// checkBars checks the histogram of a run; each of 0 is any but 1.
+// checkBars checks the histogram of a run. each is the expected number of counts per bar, or 0 to
+// accept any number except 1.
 func checkBars(t *testing.T, p Params, each int64) {
 	t.Helper()
 	var bars []plotter.HistogramBin

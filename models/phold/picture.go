@@ -28,8 +28,8 @@ func pictures(f *sim.Final, k sim.Kind[State]) ([]sim.Picture, error) {
 	return []sim.Picture{p}, err
 }
 
-// histogram counts the entities by the events that they handled, in at most 40 bars, each for the same
-// whole number of counts and centred on them.
+// histogram counts the entities by the events that they handled, in at most 40 bars, each for the
+// same whole number of counts and centred on them.
 func histogram(f *sim.Final, k sim.Kind[State]) (bars []plotter.HistogramBin, each int64) {
 	const most = 40
 	least, greatest := int64(math.MaxInt64), int64(0)

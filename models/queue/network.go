@@ -74,7 +74,7 @@ func newNetwork(p *Params) (*network, error) {
 }
 
 const (
-	// exactly is the tolerance within which probabilities add up to 1 as they are.
+	// exactly is the tolerance within which a sum of probabilities counts as exactly 1.
 	exactly = 1e-9
 	// negligible is the difference from 1 that needs no warning.
 	negligible = 1e-6
@@ -83,7 +83,8 @@ const (
 // total adds up the routes from one station.
 type total struct {
 	sum float64
-	// routes counts those above 0, and decimals is the most that any probability has.
+	// routes counts the routes with a probability above 0. decimals is the largest number of
+	// decimals in any of the probabilities.
 	routes, decimals int
 	lastRow          int
 }

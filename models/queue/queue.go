@@ -40,8 +40,8 @@ type customer struct{ Class int }
 
 type station struct{ Line sim.Queue[customer] }
 
-// A source is an entity of its own so that it has its own random stream: arrivals then stay the same
-// when service changes, which common and antithetic random numbers rely on.
+// A source is an entity of its own so that it has its own random stream: arrivals then stay the
+// same when service changes, which common and antithetic random numbers rely on.
 type source struct{ Station int }
 
 // model is what the handlers share. It does not change after setup.
@@ -96,7 +96,7 @@ func setup(b *sim.Builder, p *Params) error {
 	return nil
 }
 
-// draw says how the live view shows the model.
+// draw declares how the live view shows the model.
 func (m *model) draw(b *sim.Builder, stations sim.Kind[station], sources sim.Kind[source]) {
 	sim.Draw(stations, sim.Style[station]{
 		Label: func(_ sim.EntityID, s *station) string { return m.stations[s.Line.Label].Name },

@@ -25,7 +25,8 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 	if results["in_system"] = inSystem.Mean; math.IsNaN(inSystem.Mean) {
 		results["in_system"] = nil
 	}
-	// As text, the intervals do not become outputs of a sweep, which has its own.
+	// The intervals are text so that they do not become outputs of a sweep, which computes its own
+	// intervals.
 	results["intervals"] = map[string]string{
 		"in_system": inSystem.String(),
 		"wait_s":    f.Interval(m.wait, m.Warmup, confidence).String(),
@@ -33,7 +34,7 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 	return results, nil
 }
 
-// average is nil if there is nothing to average.
+// average returns sum/n, or nil if n is 0.
 func average(sum float64, n int64) any {
 	if n == 0 {
 		return nil

@@ -12,7 +12,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Open reads a shipped scenario once, for any number of runs. Each of set is as for --set.
+// Open reads a shipped scenario once, for any number of runs. Each element of set is an override in
+// the syntax of --set.
 func Open(t testing.TB, m sim.Model, name string, set ...string) *scenario.Variant {
 	t.Helper()
 	o := scenario.Options{Models: []sim.Model{m}, Set: set}
@@ -25,7 +26,7 @@ func Open(t testing.TB, m sim.Model, name string, set ...string) *scenario.Varia
 	return v
 }
 
-// Run runs a scenario in memory and returns its results and its end.
+// Run runs a scenario in memory and returns its results and its final state.
 func Run(t testing.TB, v *scenario.Variant, seed, regions int) (map[string]any, *sim.Final) {
 	t.Helper()
 	p, err := v.Program(uint64(seed), false)
