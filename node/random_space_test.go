@@ -40,7 +40,8 @@ func (a agent) doInSpace(what action) {
 }
 
 func (a agent) someKinds() sim.KindSet {
-	return oneOf(a.r, sim.AnyKind, sim.AnyKind, oneOf(a.r, a.sets...)|oneOf(a.r, a.sets...))
+	first, second := oneOf(a.r, a.sets...), oneOf(a.r, a.sets...)
+	return oneOf(a.r, sim.AnyKind, sim.AnyKind, first|second)
 }
 
 func (a agent) see(list []sim.Seen) {
