@@ -78,6 +78,9 @@ func meansTotal(word string) bool {
 // decide, since Total is also a name: the numbers have to add up. Doubtful rows are reported.
 func (t *tableReader) isSummary(row []cell) bool {
 	l := label(row)
+	if len(l.text) <= 3 && !strings.EqualFold(l.text, "sum") && l.text != "All" && !t.scanner.atEnd() {
+		return false // Most rows start with a short code or number, which cannot mean "total".
+	}
 	name := words(l.text)
 	labelled := slices.ContainsFunc(name, meansTotal) || l.text == "All" // as pandas calls it
 	// SUM in capitals may well be a code.

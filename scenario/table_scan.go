@@ -48,10 +48,16 @@ func (s *scanner) next(buffer []cell) ([]cell, *scanError) {
 
 // atEnd reports whether only empty rows are left.
 func (s *scanner) atEnd() bool {
+	if rest := s.text[min(s.at, len(s.text)):]; len(rest) > 0 && startsCell(rest[0]) {
+		return false // This is asked for every row, so avoid scanning each one twice.
+	}
 	ahead := *s
 	row, err := ahead.next(nil)
 	return row == nil && err == nil
 }
+
+// startsCell reports whether c is an ASCII letter or digit, which no separator is.
+func startsCell(c byte) bool { return '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z' }
 
 // filled returns the number of non-empty cells in a row.
 func filled(row []cell) int {
