@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"testing"
 	"unsafe"
@@ -82,4 +83,44 @@ func TestAttributesOfAnotherTypeAreZero(t *testing.T) {
 		}
 		return false
 	})
+}
+
+func TestSpawnCopiesSlicesAndPlainPublishErasesAttributes(t *testing.T) {
+	type cell struct{ Levels []int32 }
+	m := sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {
+		b.SetSpace(torus(100, 100))
+		b.SetLimits(sim.Limits{Lookahead: sim.Second, Range: 5})
+		k, level := sim.DefineKind[cell](b, "cell", ""), sim.DefinePublic[int32](b)
+		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
+		sim.OnStart(k, func(c *sim.Context, s *cell) {
+			if c.Self() == 1 {
+				sim.Spawn(c, k, c.Position(), *s)
+				s.Levels[0] = 1
+				level.Publish(c, sim.At(c.Position()), 7)
+			}
+			tick.Schedule(c, sim.Second, sim.None{})
+		})
+		sim.Handle(k, tick, func(c *sim.Context, s *cell, _ sim.None) {
+			for _, o := range c.Near(5, sim.AnyKind) {
+				s.Levels = append(s.Levels, level.Of(&o))
+			}
+			if c.Again(sim.Second); c.Self() == 1 {
+				c.Publish(sim.At(c.Position()))
+			}
+		})
+		sim.Add(k, at(1, 1), cell{[]int32{0}})
+		return nil
+	})
+	p, err := sim.NewProgram(m, m.NewParams(), sim.Space{}, 1, sim.Time(3*sim.Second))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []int32
+	mustRun(t, p, node.Options{}).States(func(_ sim.EntityID, _ uint16, s unsafe.Pointer) bool {
+		got = append(got, (*cell)(s).Levels...)
+		return true
+	})
+	if want := []int32{1, 0, 7, 0}; !slices.Equal(got, want) {
+		t.Errorf("parent and child have %v, want %v", got, want)
+	}
 }
