@@ -48,10 +48,10 @@ func faults() []fault {
 		{line(), "motion not a number", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Publish(walk(c, nan, 0)) }, "published motion is not finite"},
 		{line(), "place not a number", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Publish(sim.At(at(nan, 0))) }, "published motion is not finite"},
 		{line(), "motion without end", func(c *sim.Context, _ *actorState, _ *modelDefs) { c.Publish(sim.At(at(1, inf))) }, "published motion is not finite"},
-		{line(), "motion to come", func(c *sim.Context, _ *actorState, _ *modelDefs) {
+		{line() + 1, "motion to come", func(c *sim.Context, _ *actorState, _ *modelDefs) {
 			c.Publish(sim.Motion{Start: c.Now() + 1, From: c.Position()})
 		}, "starts at 3.000000001s, in the future"},
-		{line(), "born away", func(c *sim.Context, _ *actorState, p *modelDefs) {
+		{line() + 1, "born away", func(c *sim.Context, _ *actorState, p *modelDefs) {
 			sim.Spawn(c, p.kind, at(c.Position().X+1, 50), actorState{})
 		}, "away from its parent"},
 		{line(), "born nowhere", func(c *sim.Context, _ *actorState, p *modelDefs) { sim.Spawn(c, p.kind, at(nan, 50), actorState{}) }, "not finite"},
