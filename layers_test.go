@@ -2,14 +2,22 @@
 package simnode_test
 
 import (
+	"go/parser"
+	"go/token"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
 
+const module = "github.com/simnode/simnode/"
+
 // layers lists the packages from the bottom up, as in docs/ARCHITECTURE.md. A package may import
 // packages on earlier lines. On its own line, it may import only packages under the same entry.
 const layers = `
+internal/atomicfile internal/bytesize internal/wire
 usage limits watchdog hugepages prefetch textfile fp stored web internal/version internal/stopwatch
 stats picture k8s/image internal/asrun
 internal/inputs
@@ -48,7 +56,6 @@ func TestArrowsPointUpwards(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const module = "github.com/simnode/simnode/"
 	of := func(path string) (int, string) {
 		name := strings.TrimPrefix(path, module)
 		for name != "" {
@@ -65,7 +72,7 @@ func TestArrowsPointUpwards(t *testing.T) {
 		if paths[0]+"/" == module {
 			continue
 		}
-		own, folder := of(paths[0])
+		own, entry := of(paths[0])
 		if own < 0 {
 			t.Errorf("%s has no place among the layers", paths[0])
 			continue
@@ -75,7 +82,7 @@ func TestArrowsPointUpwards(t *testing.T) {
 				continue
 			}
 			n++
-			if theirs, name := of(p); theirs >= own && name != folder {
+			if theirs, name := of(p); theirs >= own && name != entry {
 				t.Errorf("%s imports %s, which is above it or beside it", paths[0], p)
 			}
 		}
@@ -83,4 +90,91 @@ func TestArrowsPointUpwards(t *testing.T) {
 	if n < 50 {
 		t.Errorf("%d imports were looked at", n)
 	}
+}
+
+// forUsers lists the packages that users are meant to import, as CONTRIBUTING.md does. An entry
+// that ends in /... includes the packages below it.
+const forUsers = `
+sim spatial fp picture simtest
+cli models/... scenarios
+scenario session sweep design replicate stats summary record
+api/...
+`
+
+// engine lists the packages that were released outside internal/ but are not meant for users. The
+// list is closed: a new package goes under internal/ or into forUsers.
+const engine = `
+archive chaos checkpoint cluster cluster/certs cluster/link cluster/logstore cluster/transport
+control examples hosttest hugepages k8s k8s/client k8s/e2e k8s/image lbts limits loadbalance node
+nodeloop partition prefetch record/report saved saved/replica server session/supervisor stored
+textfile usage view watchdog web
+`
+
+// notRecommended ends the package comment of each package in engine.
+const notRecommended = "This package is part of the engine. Its API is kept compatible, " +
+	"but is not recommended for use outside simnode."
+
+func TestEveryPackageIsForUsersOrSaysThatItIsNot(t *testing.T) {
+	out, err := exec.Command("go", "list", "-f", `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}}{{end}}`, "./...").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for path := range strings.FieldsSeq(string(out)) {
+		name := strings.TrimPrefix(path, module)
+		marked := strings.HasSuffix(packageComment(t, name), notRecommended)
+		switch {
+		case slices.Contains(strings.Split(name, "/"), "internal"):
+		case slices.Contains(strings.Fields(engine), name):
+			if !marked {
+				t.Errorf("the package comment of %s must end with %q", name, notRecommended)
+			}
+		case !isForUsers(name):
+			t.Errorf("move %s under internal/, or list it in forUsers if users are meant to import it", name)
+		case marked:
+			t.Errorf("%s is meant for users, but its package comment says that it is not", name)
+		}
+	}
+}
+
+func TestContributingListsThePackagesForUsers(t *testing.T) {
+	text, err := os.ReadFile("CONTRIBUTING.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(text), "\n### Packages for users\n")
+	section, _, _ = strings.Cut(section, "\n#")
+	var listed []string
+	for line := range strings.Lines(section) {
+		if cells := strings.Split(line, "|"); len(cells) == 4 && strings.Contains(cells[2], "`") {
+			listed = append(listed, strings.Fields(strings.NewReplacer("`", "", ",", "").Replace(cells[2]))...)
+		}
+	}
+	if want := strings.Fields(forUsers); !slices.Equal(listed, want) {
+		t.Errorf("CONTRIBUTING.md lists %q, not %q", listed, want)
+	}
+}
+
+func isForUsers(name string) bool {
+	return slices.ContainsFunc(strings.Fields(forUsers), func(entry string) bool {
+		root, tree := strings.CutSuffix(entry, "/...")
+		return name == root || tree && strings.HasPrefix(name, root+"/")
+	})
+}
+
+// packageComment returns the package comment of a directory, on one line.
+func packageComment(t *testing.T, dir string) string {
+	t.Helper()
+	files, _ := filepath.Glob(filepath.Join(dir, "*.go"))
+	var words []string
+	for _, name := range files {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly|parser.ParseComments)
+		if err != nil {
+			t.Fatal(err)
+		}
+		words = append(words, strings.Fields(f.Doc.Text())...)
+	}
+	return strings.Join(words, " ")
 }
