@@ -18,15 +18,15 @@ import (
 type codec struct {
 	typ    reflect.Type
 	hook   bool
-	fields []run
-	// fixed is the encoded size if the type has a fixed one, otherwise -1.
-	fixed int
-	// least is the smallest size that an encoding can have.
-	least int
+	fields []codecField
+	// fixedSize is the encoded size if the type has a fixed one, otherwise -1.
+	fixedSize int
+	// minSize is the smallest size that an encoding can have.
+	minSize int
 }
 
-// run is a contiguous range of memory to copy, or a field of variable size.
-type run struct {
+// codecField is a contiguous range of memory to copy, or a field of variable size.
+type codecField struct {
 	offset, size uintptr
 	// elem encodes the elements of a slice or string, or the whole field where that has hooks; nil
 	// for a stretch of memory.
@@ -41,7 +41,7 @@ func newCodec(t reflect.Type) (*codec, error) { return compile(t, "", nil) }
 func compile(t reflect.Type, path string, within []reflect.Type) (*codec, error) {
 	c := &codec{typ: t}
 	if hasHooks(t) {
-		c.hook, c.fixed, c.least = true, -1, 8
+		c.hook, c.fixedSize, c.minSize = true, -1, 8
 		return c, checkPromoted(t, path)
 	}
 	if slices.Contains(within, t) {
@@ -53,14 +53,14 @@ func compile(t reflect.Type, path string, within []reflect.Type) (*codec, error)
 	for _, f := range c.fields {
 		switch {
 		case f.elem != nil:
-			c.fixed = -1
-			c.least += 8
+			c.fixedSize = -1
+			c.minSize += 8
 		default:
-			c.least += int(f.size)
+			c.minSize += int(f.size)
 		}
 	}
-	if c.fixed == 0 {
-		c.fixed = c.least
+	if c.fixedSize == 0 {
+		c.fixedSize = c.minSize
 	}
 	return c, nil
 }
@@ -92,17 +92,17 @@ func join(path, name string) string {
 }
 
 // plain reports whether the type holds only numbers and booleans, at fixed offsets.
-func (c *codec) plain() bool { return !c.hook && c.fixed >= 0 }
+func (c *codec) plain() bool { return !c.hook && c.fixedSize >= 0 }
 
-// solid reports whether values are one stretch of memory without padding.
-func (c *codec) solid() bool { return c.plain() && uintptr(c.fixed) == c.typ.Size() }
+// unpadded reports whether values are one stretch of memory without padding.
+func (c *codec) unpadded() bool { return c.plain() && uintptr(c.fixedSize) == c.typ.Size() }
 
 func (c *codec) add(t reflect.Type, offset uintptr, path string, within []reflect.Type) error {
 	switch t.Kind() {
 	case reflect.Bool, reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64,
 		reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64,
 		reflect.Float32, reflect.Float64, reflect.Complex64, reflect.Complex128:
-		c.addRun(offset, t.Size())
+		c.addBytes(offset, t.Size())
 		return nil
 	case reflect.Array:
 		return c.addArray(t, offset, path+"[]", within)
@@ -133,7 +133,7 @@ func (c *codec) addField(t reflect.Type, offset uintptr, path string, within []r
 		return c.add(t, offset, path, within)
 	}
 	e, err := compile(t, path, within)
-	c.fields = append(c.fields, run{offset: offset, size: t.Size(), elem: e, typ: t})
+	c.fields = append(c.fields, codecField{offset: offset, size: t.Size(), elem: e, typ: t})
 	return err
 }
 
@@ -145,12 +145,12 @@ func (c *codec) addArray(t reflect.Type, offset uintptr, path string, within []r
 	switch {
 	case err != nil:
 		return err
-	case e.solid():
-		c.addRun(offset, t.Size())
+	case e.unpadded():
+		c.addBytes(offset, t.Size())
 		return nil
-	case e.least == 0:
+	case e.minSize == 0:
 		return nil
-	case t.Len() > maxRuns/max(len(e.fields), 1):
+	case t.Len() > maxArrayFields/max(len(e.fields), 1):
 		return fmt.Errorf("field %s: an array of %d elements of type %v is too long: use a slice, or an element type without padding, strings and slices", path, t.Len(), t.Elem())
 	}
 	for i := range t.Len() {
@@ -161,11 +161,11 @@ func (c *codec) addArray(t reflect.Type, offset uintptr, path string, within []r
 	return nil
 }
 
-// maxRuns is how many runs an array may be made of: elements with padding, or of variable size,
+// maxArrayFields is how many runs an array may be made of: elements with padding, or of variable size,
 // cost at least one each.
-const maxRuns = 1 << 16
+const maxArrayFields = 1 << 16
 
-func (c *codec) addRun(offset, size uintptr) {
+func (c *codec) addBytes(offset, size uintptr) {
 	if size == 0 {
 		return
 	}
@@ -173,7 +173,7 @@ func (c *codec) addRun(offset, size uintptr) {
 		c.fields[n-1].size += size
 		return
 	}
-	c.fields = append(c.fields, run{offset: offset, size: size})
+	c.fields = append(c.fields, codecField{offset: offset, size: size})
 }
 
 func (c *codec) addVariable(t reflect.Type, offset uintptr, path string, within []reflect.Type) error {
@@ -185,10 +185,10 @@ func (c *codec) addVariable(t reflect.Type, offset uintptr, path string, within 
 	if err != nil {
 		return err
 	}
-	if e.least == 0 && elem.Size() > 0 {
+	if e.minSize == 0 && elem.Size() > 0 {
 		return fmt.Errorf("field %s: elements of type %v hold no data", path, elem)
 	}
-	c.fields = append(c.fields, run{offset: offset, size: t.Size(), elem: e, typ: t})
+	c.fields = append(c.fields, codecField{offset: offset, size: t.Size(), elem: e, typ: t})
 	return nil
 }
 
@@ -215,7 +215,7 @@ func (c *codec) append(dst []byte, p unsafe.Pointer) []byte {
 	return dst
 }
 
-func (f *run) appendVariable(dst []byte, p unsafe.Pointer) []byte {
+func (f *codecField) appendVariable(dst []byte, p unsafe.Pointer) []byte {
 	if f.elem.typ == f.typ {
 		return f.elem.append(dst, p)
 	}
@@ -224,8 +224,8 @@ func (f *run) appendVariable(dst []byte, p unsafe.Pointer) []byte {
 	if v.Kind() == reflect.String {
 		return append(dst, v.String()...)
 	}
-	if f.elem.solid() {
-		return append(dst, unsafe.Slice((*byte)(v.UnsafePointer()), v.Len()*f.elem.fixed)...)
+	if f.elem.unpadded() {
+		return append(dst, unsafe.Slice((*byte)(v.UnsafePointer()), v.Len()*f.elem.fixedSize)...)
 	}
 	for i := range v.Len() {
 		dst = f.elem.append(dst, v.Index(i).Addr().UnsafePointer())
@@ -289,7 +289,7 @@ func readCount(data []byte, size int) (n int, rest []byte, err error) {
 	return int(count), rest, nil
 }
 
-func (f *run) loadVariable(p unsafe.Pointer, data []byte) ([]byte, error) {
+func (f *codecField) loadVariable(p unsafe.Pointer, data []byte) ([]byte, error) {
 	if f.elem.typ == f.typ {
 		return f.elem.load(p, data)
 	}
@@ -301,7 +301,7 @@ func (f *run) loadVariable(p unsafe.Pointer, data []byte) ([]byte, error) {
 		}
 		return rest, err
 	}
-	n, data, err := readCount(data, f.elem.least)
+	n, data, err := readCount(data, f.elem.minSize)
 	if err != nil {
 		return nil, err
 	}
@@ -310,8 +310,8 @@ func (f *run) loadVariable(p unsafe.Pointer, data []byte) ([]byte, error) {
 		return data, nil
 	}
 	v.Set(reflect.MakeSlice(f.typ, n, n))
-	if f.elem.solid() {
-		size := n * f.elem.fixed
+	if f.elem.unpadded() {
+		size := n * f.elem.fixedSize
 		copy(unsafe.Slice((*byte)(v.UnsafePointer()), size), data)
 		return data[size:], nil
 	}
@@ -358,15 +358,15 @@ func (c *codec) clear(p unsafe.Pointer) {
 
 func (b *Builder) mustBePlain(what string, v any) {
 	if v == nil {
-		b.fail("%s: an interface is not plain data: use a struct", what)
+		b.faultf("%s: an interface is not plain data: use a struct", what)
 		return
 	}
 	c, err := newCodec(reflect.TypeOf(v))
 	switch {
 	case err != nil:
-		b.fail("%s: %w", what, err)
+		b.faultf("%s: %w", what, err)
 	case !c.plain():
-		b.fail("%s: %T must have a fixed size: no strings, slices or hooks", what, v)
+		b.faultf("%s: %T must have a fixed size: no strings, slices or hooks", what, v)
 	}
 }
 

@@ -109,8 +109,8 @@ func (c *counts) LoadState(data []byte) error {
 	return nil
 }
 
-// menu lists the state types, each with a way to check it.
-func menu() []stateType {
+// stateTypes lists the state types, each with a way to check it.
+func stateTypes() []stateType {
 	return []stateType{
 		newStateType[flat]("flat"), newStateType[padded]("padded"), newStateType[empty]("empty"), newStateType[blank]("blank"),
 		newStateType[texts]("texts"), newStateType[nested]("nested"), newStateType[odd]("odd"), newStateType[counts]("counts"),
@@ -254,7 +254,7 @@ func copyInto(dst, src reflect.Value) {
 			}
 			return
 		}
-		soil(dst.UnsafePointer(), uintptr(dst.Len())*dst.Type().Elem().Size())
+		fillWithGarbage(dst.UnsafePointer(), uintptr(dst.Len())*dst.Type().Elem().Size())
 		for i := range dst.Len() {
 			copyInto(dst.Index(i), src.Index(i))
 		}
@@ -279,15 +279,15 @@ func pointerFree(t reflect.Type) bool {
 	return true
 }
 
-// soil fills memory without pointers with garbage.
-func soil(p unsafe.Pointer, size uintptr) {
+// fillWithGarbage fills memory without pointers with garbage.
+func fillWithGarbage(p unsafe.Pointer, size uintptr) {
 	for i := range unsafe.Slice((*byte)(p), size) {
 		*(*byte)(unsafe.Add(p, i)) = byte(0xa5 + i)
 	}
 }
 
 func TestEncodeThenLoadIsIdentity(t *testing.T) {
-	for _, st := range menu() {
+	for _, st := range stateTypes() {
 		t.Run(st.name, func(t *testing.T) {
 			c := st.codec(t)
 			rapid.Check(t, func(t *rapid.T) {
@@ -295,8 +295,8 @@ func TestEncodeThenLoadIsIdentity(t *testing.T) {
 				fill(t, a.Elem())
 				fill(t, b.Elem()) // What was there before must not matter.
 				data := c.append([]byte("x"), a.UnsafePointer())[1:]
-				if len(data) < c.least || (c.fixed >= 0 && len(data) != c.fixed) {
-					t.Fatalf("%d bytes, least %d, fixed %d", len(data), c.least, c.fixed)
+				if len(data) < c.minSize || (c.fixedSize >= 0 && len(data) != c.fixedSize) {
+					t.Fatalf("%d bytes, least %d, fixed %d", len(data), c.minSize, c.fixedSize)
 				}
 				rest, err := c.load(b.UnsafePointer(), append(slices.Clip(data), "rest"...))
 				if err != nil || string(rest) != "rest" {
@@ -314,14 +314,14 @@ func TestEncodeThenLoadIsIdentity(t *testing.T) {
 }
 
 func TestEqualValuesGiveEqualBytesWhateverThePadding(t *testing.T) {
-	for _, st := range menu() {
+	for _, st := range stateTypes() {
 		t.Run(st.name, func(t *testing.T) {
 			c := st.codec(t)
 			rapid.Check(t, func(t *rapid.T) {
 				a, b := reflect.New(st.typ), reflect.New(st.typ)
 				fill(t, a.Elem())
 				if pointerFree(st.typ) {
-					soil(b.UnsafePointer(), st.typ.Size())
+					fillWithGarbage(b.UnsafePointer(), st.typ.Size())
 				}
 				copyInto(b.Elem(), a.Elem())
 				x, y := c.append(nil, a.UnsafePointer()), c.append(nil, b.UnsafePointer())
@@ -329,7 +329,7 @@ func TestEqualValuesGiveEqualBytesWhateverThePadding(t *testing.T) {
 					t.Fatalf("one value, two encodings:\n%x\n%x", x, y)
 				}
 				if c.plain() {
-					z := make([]byte, c.fixed)
+					z := make([]byte, c.fixedSize)
 					c.put(z, b.UnsafePointer())
 					if !bytes.Equal(x, z) {
 						t.Fatalf("put writes %x, append %x", z, x)
@@ -345,7 +345,7 @@ func TestEqualValuesGiveEqualBytesWhateverThePadding(t *testing.T) {
 }
 
 func TestDifferentValuesGiveDifferentBytes(t *testing.T) {
-	for _, st := range menu() {
+	for _, st := range stateTypes() {
 		t.Run(st.name, func(t *testing.T) {
 			c := st.codec(t)
 			rapid.Check(t, func(t *rapid.T) {
@@ -378,7 +378,7 @@ func TestFloatsAreComparedByTheirBits(t *testing.T) {
 	}
 }
 
-func TestEncodingIsTheOneWrittenDown(t *testing.T) {
+func TestEncodingMatchesKnownBytes(t *testing.T) {
 	v := struct {
 		A uint8
 		B uint16
@@ -397,7 +397,7 @@ func TestEncodingIsTheOneWrittenDown(t *testing.T) {
 }
 
 func TestLoadRefusesEveryTruncation(t *testing.T) {
-	for _, st := range menu() {
+	for _, st := range stateTypes() {
 		t.Run(st.name, func(t *testing.T) {
 			c := st.codec(t)
 			rapid.Check(t, func(t *rapid.T) {
@@ -447,7 +447,7 @@ func footprint(v reflect.Value) int {
 func (c *counts) len() int { return len(c.m) }
 
 func FuzzLoad(f *testing.F) {
-	types := menu()
+	types := stateTypes()
 	huge := binary.LittleEndian.AppendUint64(nil, 1<<62)
 	for i := range types {
 		f.Add(uint8(i), []byte{})
@@ -478,8 +478,8 @@ func FuzzLoad(f *testing.F) {
 	})
 }
 
-func TestHugeCountsCostNothing(t *testing.T) {
-	for _, st := range menu() {
+func TestHugeCountsAllocateNothing(t *testing.T) {
+	for _, st := range stateTypes() {
 		c := st.codec(t)
 		for _, count := range []uint64{1 << 20, 1 << 40, 1 << 62, math.MaxInt64, 1 << 63, math.MaxUint64} {
 			for at := 0; at <= 72; at++ {
@@ -543,7 +543,7 @@ func TestCodecNamesTheFieldThatIsNotPlain(t *testing.T) {
 	}
 }
 
-func TestLongArraysCompileToOneRun(t *testing.T) {
+func TestLongArraysCompileToOneField(t *testing.T) {
 	for _, typ := range []reflect.Type{
 		reflect.TypeFor[[1 << 30]byte](), reflect.TypeFor[[1 << 14][1 << 14]flat](),
 		reflect.TypeFor[struct {
@@ -552,13 +552,13 @@ func TestLongArraysCompileToOneRun(t *testing.T) {
 		}](),
 	} {
 		c, err := newCodec(typ)
-		if err != nil || len(c.fields) != 1 || uintptr(c.fixed) != typ.Size() {
-			t.Errorf("%v: %d runs, %d bytes, %v", typ, len(c.fields), c.fixed, err)
+		if err != nil || len(c.fields) != 1 || uintptr(c.fixedSize) != typ.Size() {
+			t.Errorf("%v: %d runs, %d bytes, %v", typ, len(c.fields), c.fixedSize, err)
 		}
 	}
 	for _, typ := range []reflect.Type{reflect.TypeFor[[1 << 40]struct{}](), reflect.TypeFor[[1 << 40]struct{ _ uint8 }]()} {
-		if c, err := newCodec(typ); err != nil || len(c.fields) != 0 || c.fixed != 0 {
-			t.Errorf("%v: %d runs, %d bytes, %v", typ, len(c.fields), c.fixed, err)
+		if c, err := newCodec(typ); err != nil || len(c.fields) != 0 || c.fixedSize != 0 {
+			t.Errorf("%v: %d runs, %d bytes, %v", typ, len(c.fields), c.fixedSize, err)
 		}
 	}
 }

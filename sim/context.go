@@ -182,18 +182,18 @@ type Public[A any] struct {
 // DefinePublic declares published attributes of type A.
 func DefinePublic[A any](b *Builder) Public[A] {
 	if unsafe.Sizeof(*new(A)) > InlinePayload {
-		b.fail("published attributes %T: at most %d bytes", *new(A), InlinePayload)
+		b.faultf("published attributes %T: at most %d bytes", *new(A), InlinePayload)
 	}
 	b.mustBePlain("published attributes", *new(A))
 	t := reflect.TypeFor[A]()
 	if !slices.Contains(b.prog.public, t) {
 		if len(b.prog.public) == MaxPublicTypes {
-			b.fail("published attributes %v: a model has at most %d types of them", t, MaxPublicTypes)
+			b.faultf("published attributes %v: a model has at most %d types of them", t, MaxPublicTypes)
 		}
 		b.prog.public = append(b.prog.public, t)
 	}
 	p := Public[A]{id: uint16(slices.Index(b.prog.public, t) + 1)}
-	if c, err := newCodec(t); err == nil && c.fixed != int(t.Size()) {
+	if c, err := newCodec(t); err == nil && c.fixedSize != int(t.Size()) {
 		p.padded = c
 	}
 	return p

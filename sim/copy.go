@@ -21,13 +21,13 @@ func (c *codec) detach(p unsafe.Pointer) {
 }
 
 // isShareable reports whether a field is or holds memory that two values could both write to.
-func (f *run) isShareable() bool {
+func (f *codecField) isShareable() bool {
 	return f.elem != nil && (f.isHooked() || f.typ.Kind() == reflect.Slice)
 }
 
-func (f *run) isHooked() bool { return f.elem.typ == f.typ }
+func (f *codecField) isHooked() bool { return f.elem.typ == f.typ }
 
-func (f *run) detach(p unsafe.Pointer) {
+func (f *codecField) detach(p unsafe.Pointer) {
 	if f.isHooked() {
 		f.elem.detach(p)
 		return
@@ -36,7 +36,7 @@ func (f *run) detach(p unsafe.Pointer) {
 	if v.Cap() == 0 {
 		return
 	}
-	own := reflect.MakeSlice(f.typ, v.Len(), v.Cap()-spare(v))
+	own := reflect.MakeSlice(f.typ, v.Len(), v.Cap()-omittedCapacity(v))
 	reflect.Copy(own, v)
 	v.Set(own)
 	if !f.elem.plain() {
@@ -46,9 +46,9 @@ func (f *run) detach(p unsafe.Pointer) {
 	}
 }
 
-// spare returns the capacity that the copy of a slice omits. A buffer keeps its capacity, since a
+// omittedCapacity returns the capacity that the copy of a slice omits. A buffer keeps its capacity, since a
 // model may reslice it; the copy of a window into a large array omits the rest of that array.
-func spare(v reflect.Value) int {
+func omittedCapacity(v reflect.Value) int {
 	const keptBytes = 1 << 10
 	if room := v.Cap() - v.Len(); uintptr(room)*v.Type().Elem().Size() > keptBytes {
 		return room
@@ -74,22 +74,22 @@ func (c *codec) reload(p unsafe.Pointer) (own reflect.Value, whole bool) {
 	if _, err := c.load(own.Addr().UnsafePointer(), data); err != nil {
 		return own, false
 	}
-	return own, bytes.Equal(data, c.append(nil, own.Addr().UnsafePointer())) && keeps(own, value(c.typ, p))
+	return own, bytes.Equal(data, c.append(nil, own.Addr().UnsafePointer())) && keepsFields(own, value(c.typ, p))
 }
 
-// keeps reports whether a copy has every field of the original. It follows no pointers.
-func keeps(copied, original reflect.Value) bool {
+// keepsFields reports whether a copy has every field of the original. It follows no pointers.
+func keepsFields(copied, original reflect.Value) bool {
 	switch original.Kind() {
 	case reflect.Struct:
 		for i := range original.NumField() {
-			if !keeps(copied.Field(i), original.Field(i)) {
+			if !keepsFields(copied.Field(i), original.Field(i)) {
 				return false
 			}
 		}
 		return true
 	case reflect.Array:
 		for i := range original.Len() {
-			if !keeps(copied.Index(i), original.Index(i)) {
+			if !keepsFields(copied.Index(i), original.Index(i)) {
 				return false
 			}
 		}
@@ -104,7 +104,7 @@ func keeps(copied, original reflect.Value) bool {
 type extent struct{ first, end uintptr }
 
 // eachSlice yields the memory of every non-empty slice in the field at p, at any depth.
-func (f *run) eachSlice(p unsafe.Pointer, yield func(extent)) {
+func (f *codecField) eachSlice(p unsafe.Pointer, yield func(extent)) {
 	if !f.isShareable() || f.isHooked() {
 		return
 	}
@@ -121,7 +121,7 @@ func (f *run) eachSlice(p unsafe.Pointer, yield func(extent)) {
 }
 
 // name returns the path of a field within the type of c, such as "Line.waiting".
-func (c *codec) name(f *run) (path string) {
+func (c *codec) name(f *codecField) (path string) {
 	for t, offset := c.typ, f.offset; t.Kind() == reflect.Struct && t != f.typ; {
 		var holder reflect.StructField
 		for field := range t.Fields() {

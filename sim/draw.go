@@ -35,13 +35,13 @@ func Draw[S any](k Kind[S], s Style[S]) {
 	}
 	for name, derive := range s.Derived {
 		if derive == nil {
-			k.b.fail("style of kind %s: derived attribute %q has no function", info.Name, name)
+			k.b.faultf("style of kind %s: derived attribute %q has no function", info.Name, name)
 		}
 		info.Style.derived = append(info.Style.derived, Attribute{name, false, func(state unsafe.Pointer) float64 { return derive((*S)(state)) }})
 	}
 	slices.SortFunc(info.Style.derived, func(a, b Attribute) int { return strings.Compare(a.Name, b.Name) })
 	if !(s.Side >= 0 && finite(s.Side) && s.Ring >= 0 && finite(s.Ring)) {
-		k.b.wrong("style of kind %s: side %g m and ring %g m must be 0 or more, and finite", info.Name, s.Side, s.Ring)
+		k.b.errorf("style of kind %s: side %g m and ring %g m must be 0 or more, and finite", info.Name, s.Side, s.Ring)
 	}
 }
 
@@ -57,7 +57,7 @@ type Layout struct {
 func (b *Builder) DrawIn(s Space, place func(id EntityID) Vec) {
 	low, high := s.Bounds.Min, s.Bounds.Max
 	if s.Kind == NoSpace || s.Kind > Earth || place == nil || !finite(high.X-low.X) || !finite(high.Y-low.Y) {
-		b.fail("DrawIn needs a plane, a torus or the earth with finite bounds, and a function")
+		b.faultf("DrawIn needs a plane, a torus or the earth with finite bounds, and a function")
 	}
 	b.prog.Layout = Layout{s, place}
 }
@@ -87,29 +87,29 @@ func (b *Builder) checkDrawing() {
 	p := b.prog
 	for _, plot := range p.Plots {
 		if len(plot.Series) == 0 {
-			b.fail("plot %q has no series", plot.Title)
+			b.faultf("plot %q has no series", plot.Title)
 		}
 		for _, name := range plot.Series {
 			if !slices.ContainsFunc(p.Series, func(s *SeriesInfo) bool { return s.Name == name }) {
-				b.fail("plot %q: series %q is not declared", plot.Title, name)
+				b.faultf("plot %q: series %q is not declared", plot.Title, name)
 			}
 		}
 	}
 	for i, k := range p.Kinds {
 		for _, name := range []string{k.Style.Colour, k.Style.Size} {
-			if name == "" || k.plainlyHas(name) {
+			if name == "" || k.hasDirectAttribute(name) {
 				continue
 			}
 			if _, ok := p.Attribute(uint16(i), name); !ok {
-				b.fail("style of kind %s: it has no attribute %q: name a numeric field of its state, or add it to Derived", k.Name, name)
+				b.faultf("style of kind %s: it has no attribute %q: name a numeric field of its state, or add it to Derived", k.Name, name)
 			}
 		}
 	}
 }
 
-// plainlyHas finds the common attributes without listing them all, which would slow every run of a
+// hasDirectAttribute finds the common attributes without listing them all, which would slow every run of a
 // sweep.
-func (k *KindInfo) plainlyHas(name string) bool {
+func (k *KindInfo) hasDirectAttribute(name string) bool {
 	if slices.ContainsFunc(k.Style.derived, func(a Attribute) bool { return a.Name == name }) {
 		return true
 	}

@@ -25,7 +25,7 @@ type ship struct {
 
 func mustProgram(t *testing.T, setup func(b *Builder)) *Program {
 	t.Helper()
-	p, err := program(func(b *Builder) { setup(b); one(b) })
+	p, err := program(func(b *Builder) { setup(b); addOneEntity(b) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +66,7 @@ func shownState[S any](t *testing.T, state S) string {
 	return shown(t, p.Kinds[0].Fields(unsafe.Pointer(&state)))
 }
 
-func TestStyle(t *testing.T) {
+func TestStyleGivesLabelsAndAttributes(t *testing.T) {
 	p := mustProgram(t, func(b *Builder) {
 		Draw(DefineKind[ship](b, "ship", ""), Style[ship]{
 			Label:   func(id EntityID, s *ship) string { return fmt.Sprint(id, " at ", s.Speed, "\xff") },
@@ -124,7 +124,7 @@ func TestFaultsOfStylesPlotsAndWallClockEvents(t *testing.T) {
 			Draw(DefineKind[map[int]int](b, "odd", ""), Style[map[int]int]{Colour: "x"})
 		},
 	} {
-		if _, err := program(func(b *Builder) { setup(b); one(b) }); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
+		if _, err := program(func(b *Builder) { setup(b); addOneEntity(b) }); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("got %v, want only %s", err, want)
 		}
 	}
@@ -140,9 +140,9 @@ type tangle struct {
 func (*tangle) AppendState(dst []byte) []byte { return dst }
 func (*tangle) LoadState([]byte) error        { return nil }
 
-type moody int
+type panickingStringer int
 
-func (moody) String() string { panic("not today") }
+func (panickingStringer) String() string { panic("not today") }
 
 func TestFieldsOfOddStates(t *testing.T) {
 	knot := tangle{Loop: make([]any, 1)}
@@ -169,7 +169,7 @@ func TestFieldsOfOddStates(t *testing.T) {
 			t.Errorf("got  %s\nwant %s", c[0], c[1])
 		}
 	}
-	for _, text := range []string{shownState(t, knot), shownState(t, moody(1)), shownState(t, []row{{make([]int, 1e6)}})} {
+	for _, text := range []string{shownState(t, knot), shownState(t, panickingStringer(1)), shownState(t, []row{{make([]int, 1e6)}})} {
 		if text == "" || len(text) > 4*shownText {
 			t.Errorf("%d bytes: %.100s", len(text), text)
 		}
@@ -249,7 +249,7 @@ func TestLogfFormatsNothingUnlessTraced(t *testing.T) {
 	}
 }
 
-func TestHandling(t *testing.T) {
+func TestAccountIsReadBackAsHandling(t *testing.T) {
 	type note struct{ N int16 }
 	p := mustProgram(t, func(b *Builder) {
 		e := DefineEvent[note](b, "note", Planned)

@@ -16,8 +16,8 @@ import (
 // only if the handler behaved the same. It is a list of entries: a tag, the number of an event,
 // kind or series, a length and the data.
 
-// entryHead is the size of an entry without its data.
-const entryHead = 7
+// entryHeaderSize is the size of an entry without its data.
+const entryHeaderSize = 7
 
 const (
 	entryPayload byte = iota
@@ -51,7 +51,7 @@ func (p *Program) AuditSparingly(lock sync.Locker, budget func(EntityID, Time) i
 
 func (p *Program) auditWith(entity EntityID, lock sync.Locker, budget func(EntityID, Time) int) {
 	p.audit = func(q *Program) { q.auditWith(entity, lock, budget) }
-	a := &auditor{prog: p, failures: entity != 0, budget: budget, sizes: map[EntityID]int{}}
+	a := &auditor{prog: p, keepFailed: entity != 0, budget: budget, sizes: map[EntityID]int{}}
 	for kind, k := range p.Kinds {
 		audited := func(h Handler) Handler {
 			if h == nil {
@@ -79,8 +79,8 @@ type auditor struct {
 	Engine
 	prog    *Program
 	context *Context
-	// failures makes a handler that does not return leave an account of its actions up to then.
-	failures      bool
+	// keepFailed makes a handler that does not return leave an account of its actions up to then.
+	keepFailed    bool
 	account, data []byte
 	// budget is that of AuditSparingly, or nil. sizes has the last encoded size of each large
 	// state.
@@ -108,7 +108,7 @@ func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointe
 	a.Engine, c.eng, a.context = c.eng, a, c
 	returned := false
 	defer func() {
-		if c.eng = a.Engine; returned || a.failures {
+		if c.eng = a.Engine; returned || a.keepFailed {
 			copy(a.Engine.ObserveRow(TraceSeries, len(a.account)), a.account)
 		}
 	}()
@@ -122,7 +122,7 @@ func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointe
 		a.put(entryState, child.kind, a.prog.Kinds[child.kind].codec.append(a.words(1), child.state))
 	}
 	a.put(entryStream, 0, c.rng.AppendState(a.words()))
-	if a.removed || a.affords(c.self, m) {
+	if a.removed || a.includesState(c.self, m) {
 		a.put(entryState, kind, a.prog.Kinds[kind].codec.append(a.words(0), state))
 		if delete(a.sizes, c.self); a.budget != nil && !a.removed && len(a.data) > a.budget(c.self, m.Time) {
 			a.sizes[c.self] = len(a.data)
@@ -131,9 +131,9 @@ func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointe
 	returned = true
 }
 
-// affords reports whether the account of an event includes the state. The sampling rates are powers
+// includesState reports whether the account of an event includes the state. The sampling rates are powers
 // of two, so that two runs that know different sizes still have sampled events in common.
-func (a *auditor) affords(id EntityID, m *Message) bool {
+func (a *auditor) includesState(id EntityID, m *Message) bool {
 	size := a.sizes[id]
 	if size == 0 {
 		return true
@@ -155,7 +155,7 @@ func SameAccounts(a, b []byte) (same, withState bool) {
 func cutState(account []byte) (actions, state []byte) {
 	end := 0
 	eachEntry(account, func(tag byte, _ uint16, data []byte) {
-		if end += entryHead + len(data); tag == entryStream {
+		if end += entryHeaderSize + len(data); tag == entryStream {
 			actions, state = account[:end], account[end:]
 		}
 	})
@@ -288,8 +288,8 @@ func (p *Program) Account(account []byte) (lines []string) {
 
 func eachEntry(account []byte, yield func(tag byte, which uint16, data []byte)) {
 	for len(account) > 0 {
-		end := entryHead + int(binary.LittleEndian.Uint32(account[3:]))
-		yield(account[0], binary.LittleEndian.Uint16(account[1:]), account[entryHead:end])
+		end := entryHeaderSize + int(binary.LittleEndian.Uint32(account[3:]))
+		yield(account[0], binary.LittleEndian.Uint16(account[1:]), account[entryHeaderSize:end])
 		account = account[end:]
 	}
 }

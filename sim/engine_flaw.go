@@ -47,7 +47,7 @@ type heldSlice struct {
 	extent
 	id    EntityID
 	kind  *KindInfo
-	field *run
+	field *codecField
 }
 
 func (s heldSlice) String() string {

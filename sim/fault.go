@@ -16,7 +16,8 @@ type DuplicateError struct {
 	// First and Row are the two rows; the first data row is 1.
 	First, Row int
 	// What is the duplicated value, and Help says how to fix it.
-	What, Help string
+	What string
+	Help string
 }
 
 func (e *DuplicateError) Error() string { return e.Unwrap().Error() }

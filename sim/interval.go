@@ -31,7 +31,8 @@ type Interval struct {
 	// Mean is the mean after the warm-up, or NaN if there is nothing to average.
 	Mean float64
 	// Low and High enclose the long-run mean with the given Confidence. They are NaN if Err is set.
-	Low, High, Confidence float64
+	Low, High  float64
+	Confidence float64
 	// Warmup is the initial period that was left out.
 	Warmup Duration
 	// Err says why the run supports no interval; package stats lists the usual reasons.
@@ -57,9 +58,9 @@ func (f *Final) Interval(s Series, warmup Duration, confidence float64) Interval
 }
 
 func (i *Interval) estimate(h history, warmup Duration) error {
-	var unsettled error
+	var warmupErr error
 	if i.Warmup = warmup; warmup == AutoWarmup {
-		i.Warmup, unsettled = h.warmup()
+		i.Warmup, warmupErr = h.warmup()
 	}
 	cut, _ := slices.BinarySearch(h.starts, i.Warmup)
 	mean, values := stats.Unweight(h.means[cut:], h.weights[cut:])
@@ -68,7 +69,7 @@ func (i *Interval) estimate(h history, warmup Duration) error {
 	}
 	i.Mean, i.Warmup = mean, h.starts[cut]
 	batches, err := stats.BatchMeans(values)
-	if err = cmp.Or(unsettled, err); err == nil {
+	if err = cmp.Or(warmupErr, err); err == nil {
 		i.Low, i.High = batches.Interval(i.Confidence)
 	}
 	return err

@@ -81,20 +81,20 @@ func DefineKind[S any](b *Builder, name, doc string) Kind[S] {
 	p := b.prog
 	codec, err := newCodec(reflect.TypeFor[S]())
 	if err != nil {
-		b.fail("kind %s: state %v: %w", name, reflect.TypeFor[S](), err)
+		b.faultf("kind %s: state %v: %w", name, reflect.TypeFor[S](), err)
 	}
 	if len(p.Kinds) == maxKinds {
-		b.fail("kind %s: a model has at most %d kinds", name, maxKinds)
+		b.faultf("kind %s: a model has at most %d kinds", name, maxKinds)
 	}
 	for _, k := range p.Kinds {
 		if k.Name == name {
-			b.fail("kind %s is declared twice", name)
+			b.faultf("kind %s is declared twice", name)
 		}
 	}
 	info := &KindInfo{Name: name, Doc: doc, codec: codec, size: unsafe.Sizeof(*new(S)),
 		newPages: func(n int) unsafe.Pointer { return unsafe.Pointer(unsafe.SliceData(make([]S, n*pageSize))) }}
 	info.initial = info.NewStore()
-	if err == nil && !codec.hook && slices.ContainsFunc(codec.fields, func(f run) bool { return f.isShareable() }) {
+	if err == nil && !codec.hook && slices.ContainsFunc(codec.fields, func(f codecField) bool { return f.isShareable() }) {
 		info.given = info.NewStore()
 	}
 	p.Kinds = append(p.Kinds, info)
@@ -107,18 +107,18 @@ func DefineEvent[P any](b *Builder, name string, prio Priority) Event[P] {
 	codec, err := newCodec(reflect.TypeFor[P]())
 	switch {
 	case err != nil:
-		b.fail("event %s: payload %v: %w", name, reflect.TypeFor[P](), err)
+		b.faultf("event %s: payload %v: %w", name, reflect.TypeFor[P](), err)
 	case !codec.plain():
-		b.fail("event %s: payload %v must have a fixed size: no strings, slices or hooks", name, reflect.TypeFor[P]())
+		b.faultf("event %s: payload %v must have a fixed size: no strings, slices or hooks", name, reflect.TypeFor[P]())
 	case prio > Statistics:
-		b.fail("event %s: priority %d: use one of the five classes", name, prio)
+		b.faultf("event %s: priority %d: use one of the five classes", name, prio)
 	case len(p.Events) == StartEvent:
-		b.fail("event %s: a model has at most %d types of event", name, StartEvent)
+		b.faultf("event %s: a model has at most %d types of event", name, StartEvent)
 	}
 	size := unsafe.Sizeof(*new(P))
 	p.Events = append(p.Events, &EventInfo{Name: name, Priority: prio, Size: int(size), codec: codec})
 	e := Event[P]{id: uint16(len(p.Events) - 1), prio: prio}
-	if codec.fixed != int(size) {
+	if codec.fixedSize != int(size) {
 		e.padded = codec
 	}
 	return e
@@ -132,7 +132,7 @@ func Handle[S, P any](k Kind[S], e Event[P], h func(c *Context, s *S, p P)) {
 		info.Handlers = append(info.Handlers, nil)
 	}
 	if info.Handlers[e.id] != nil {
-		k.b.fail("kind %s handles event %s twice", info.Name, k.b.prog.Events[e.id].Name)
+		k.b.faultf("kind %s handles event %s twice", info.Name, k.b.prog.Events[e.id].Name)
 	}
 	info.Handlers[e.id] = func(c *Context, state unsafe.Pointer, m *Message) {
 		if unsafe.Sizeof(*new(P)) <= InlinePayload {
@@ -148,7 +148,7 @@ func Handle[S, P any](k Kind[S], e Event[P], h func(c *Context, s *S, p P)) {
 // time of spawning for the others, before every other event of that time (class system).
 func OnStart[S any](k Kind[S], h func(c *Context, s *S)) {
 	if k.b.prog.Kinds[k.id].Start != nil {
-		k.b.fail("kind %s has two start handlers", k.b.prog.Kinds[k.id].Name)
+		k.b.faultf("kind %s has two start handlers", k.b.prog.Kinds[k.id].Name)
 	}
 	k.b.prog.Kinds[k.id].Start = func(c *Context, state unsafe.Pointer, _ *Message) { h(c, (*S)(state)) }
 }
@@ -188,7 +188,7 @@ func (b *Builder) SetWeight(id EntityID, weight float64) {
 		p.EntityWeight = append(p.EntityWeight, 1)
 	}
 	if id == 0 || int(id) > len(p.EntityKind) || !(weight >= 0) {
-		b.wrong("weight %g of entity %d: the entity must exist and the weight be 0 or more", weight, id)
+		b.errorf("weight %g of entity %d: the entity must exist and the weight be 0 or more", weight, id)
 		return
 	}
 	p.EntityWeight[id-1] = float32(weight)
@@ -198,12 +198,12 @@ func (b *Builder) SetWeight(id EntityID, weight float64) {
 func (e Event[P]) Init(b *Builder, id EntityID, at Time, payload P) {
 	p := b.prog
 	if id == 0 || int(id) > len(p.EntityKind) || at < 0 {
-		b.wrong("initial event %s of entity %d at %v: the entity must exist and the time be 0 or later",
+		b.errorf("initial event %s of entity %d at %v: the entity must exist and the time be 0 or later",
 			p.Events[e.id].Name, id, at)
 		return
 	}
 	if unsafe.Sizeof(payload) > InlinePayload {
-		b.fail("initial event %s: payloads of initial events are at most %d bytes", p.Events[e.id].Name, InlinePayload)
+		b.faultf("initial event %s: payloads of initial events are at most %d bytes", p.Events[e.id].Name, InlinePayload)
 		return
 	}
 	ev := InitialEvent{At: at, Entity: id, Event: e.id}

@@ -51,12 +51,12 @@ type labeled struct {
 
 func (b *Builder) labeled(s SeriesInfo, labels []string) labeled {
 	if len(labels) == 0 {
-		b.wrong("series %s has no labels: give it at least one", s.Name)
+		b.errorf("series %s has no labels: give it at least one", s.Name)
 	}
 	seen := make(map[string]bool, len(labels))
 	for _, label := range labels {
 		if seen[label] || !utf8.ValidString(label) {
-			b.wrong("series %s: label %q: labels must be distinct and valid UTF-8", s.Name, label)
+			b.errorf("series %s: label %q: labels must be distinct and valid UTF-8", s.Name, label)
 			break
 		}
 		seen[label] = true

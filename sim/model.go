@@ -98,8 +98,8 @@ type Builder struct {
 	errs []error
 	// streams counts the calls of Stream by name.
 	streams map[string]int
-	// restarted is true once a name was asked for twice.
-	restarted bool
+	// streamWarned is true once a name was asked for twice.
+	streamWarned bool
 	// endSet and spaceSet are true once a call of SetEnd or SetSpace has taken effect.
 	endSet, spaceSet bool
 }
@@ -114,8 +114,8 @@ func (b *Builder) Stream(name string) *Rand {
 	if b.streams == nil {
 		b.streams = map[string]int{}
 	}
-	if b.streams[name]++; b.streams[name] == 2 && !b.restarted {
-		b.restarted = true
+	if b.streams[name]++; b.streams[name] == 2 && !b.streamWarned {
+		b.streamWarned = true
 		b.warn("setup calls Stream(%q) more than once, and each call returns the same numbers again: "+
 			"call it once and keep the result, or use different names", name)
 	}
@@ -145,7 +145,7 @@ func (b *Builder) SetEnd(t Time) {
 // has called Context.Stop. Without SetStopEvery, Context.Stop is a breach.
 func (b *Builder) SetStopEvery(d Duration) {
 	if d <= 0 {
-		b.wrong("stop every %v: the duration must be above 0", d)
+		b.errorf("stop every %v: the duration must be above 0", d)
 		return
 	}
 	b.prog.StopEvery = d
@@ -165,7 +165,7 @@ func (b *Builder) SetSpace(s Space) {
 		return
 	}
 	if len(b.prog.EntityKind) > 0 && s.Kind != NoSpace {
-		b.fail("the space is set after %d entities were added: set it before the first", len(b.prog.EntityKind))
+		b.faultf("the space is set after %d entities were added: set it before the first", len(b.prog.EntityKind))
 		return
 	}
 	b.prog.Space, b.spaceSet = s, true
@@ -174,19 +174,19 @@ func (b *Builder) SetSpace(s Space) {
 // SetLimits declares lookahead, range and speed. A model that does not call it has lookahead 0.
 func (b *Builder) SetLimits(l Limits) {
 	if l.Lookahead < 0 {
-		b.wrong("lookahead %v is negative", l.Lookahead)
+		b.errorf("lookahead %v is negative", l.Lookahead)
 	}
 	if !(l.Range >= 0 && l.Range <= math.MaxFloat64) {
-		b.wrong("range %g m must be 0 or more, and finite", l.Range)
+		b.errorf("range %g m must be 0 or more, and finite", l.Range)
 	}
 	if !(l.Speed >= 0 && l.Speed <= math.MaxFloat64) {
-		b.wrong("speed %g m/s must be 0 or more, and finite (0 if positions may jump)", l.Speed)
+		b.errorf("speed %g m/s must be 0 or more, and finite (0 if positions may jump)", l.Speed)
 	}
 	switch {
 	case !(l.Hop >= 0 && l.Hop <= math.MaxFloat64):
-		b.wrong("hop %g m must be 0 or more, and finite", l.Hop)
+		b.errorf("hop %g m must be 0 or more, and finite", l.Hop)
 	case l.Hop > 0 && l.Speed == 0:
-		b.wrong("hop %g m needs a speed: declare the length of a jump divided by the shortest time between two", l.Hop)
+		b.errorf("hop %g m needs a speed: declare the length of a jump divided by the shortest time between two", l.Hop)
 	}
 	b.prog.Limits = l
 }
@@ -203,13 +203,13 @@ func (b *Builder) warn(format string, args ...any) {
 	b.prog.Warnings = append(b.prog.Warnings, fmt.Sprintf(format, args...))
 }
 
-// wrong records an error that the parameters may have caused.
-func (b *Builder) wrong(format string, args ...any) {
+// errorf records an error that the parameters may have caused.
+func (b *Builder) errorf(format string, args ...any) {
 	b.errs = append(b.errs, fmt.Errorf(format, args...))
 }
 
-// fail records an error that only the model's code can have caused.
-func (b *Builder) fail(format string, args ...any) {
+// faultf records an error that only the model's code can have caused.
+func (b *Builder) faultf(format string, args ...any) {
 	b.errs = append(b.errs, &Fault{fmt.Errorf(format, args...).Error()})
 }
 
@@ -235,7 +235,7 @@ func build(p *Program, params any) (*Program, error) {
 		b.errs = append(b.errs, err)
 	}
 	if len(b.errs) == 0 {
-		b.settleAdded()
+		b.resolveAddedSlices()
 		b.check()
 	}
 	if p.Limits.Speed > 0 {
@@ -296,12 +296,12 @@ func (b *Builder) check() {
 		b.errs = append(b.errs, BadParam("end", "%v is before the start: use 0 or later", p.End))
 	}
 	if len(p.EntityKind) == 0 {
-		b.wrong("model %s has no entities", p.Model.Name)
+		b.errorf("model %s has no entities", p.Model.Name)
 	}
 	names := map[string]bool{}
 	for _, e := range p.Events {
 		if names[e.Name] {
-			b.fail("event %s is declared twice", e.Name)
+			b.faultf("event %s is declared twice", e.Name)
 		}
 		names[e.Name] = true
 	}
@@ -314,10 +314,10 @@ func (b *Builder) check() {
 func (b *Builder) checkEntities() {
 	p := b.prog
 	if i := slices.IndexFunc(p.EntityPos, func(v Vec) bool { return !finite(v.X) || !finite(v.Y) || !finite(v.Z) }); i >= 0 {
-		b.wrong("entity %d of kind %s: position %v is not finite", i+1, p.Kinds[p.EntityKind[i]].Name, p.EntityPos[i])
+		b.errorf("entity %d of kind %s: position %v is not finite", i+1, p.Kinds[p.EntityKind[i]].Name, p.EntityPos[i])
 	}
 	if i := slices.IndexFunc(p.EntityWeight, func(w float32) bool { return !finite(float64(w)) }); i >= 0 {
-		b.wrong("entity %d of kind %s: weight %v is not finite", i+1, p.Kinds[p.EntityKind[i]].Name, p.EntityWeight[i])
+		b.errorf("entity %d of kind %s: weight %v is not finite", i+1, p.Kinds[p.EntityKind[i]].Name, p.EntityWeight[i])
 	}
 }
 

@@ -98,7 +98,7 @@ func DefineTable[R any](b *Builder, name, doc string) Table[R] {
 	b.mustBePlain("table "+name, *new(R))
 	columns, err := tableColumns(t)
 	if err != nil {
-		b.fail("table %s: %w", name, err)
+		b.faultf("table %s: %w", name, err)
 	}
 	c, _ := newCodec(t)
 	id := b.series(SeriesInfo{Name: name, Doc: doc, Kind: TableSeries, Columns: columns, codec: c})
@@ -108,11 +108,11 @@ func DefineTable[R any](b *Builder, name, doc string) Table[R] {
 func (b *Builder) series(s SeriesInfo) uint16 {
 	for _, o := range b.prog.Series {
 		if o.Name == s.Name {
-			b.fail("series %s is declared twice", s.Name)
+			b.faultf("series %s is declared twice", s.Name)
 		}
 	}
 	if len(b.prog.Series) == TraceSeries {
-		b.fail("series %s: a model has at most %d series", s.Name, TraceSeries)
+		b.faultf("series %s: a model has at most %d series", s.Name, TraceSeries)
 	}
 	b.prog.Series = append(b.prog.Series, &s)
 	return uint16(len(b.prog.Series) - 1)
@@ -132,7 +132,7 @@ func (s Sample) Observe(c *Context, v float64) { c.eng.Observe(s.id, OpSet, v) }
 
 // Write adds one row.
 func (t Table[R]) Write(c *Context, row R) {
-	buf := c.eng.ObserveRow(t.id, t.codec.fixed)
+	buf := c.eng.ObserveRow(t.id, t.codec.fixedSize)
 	t.codec.put(buf, unsafe.Pointer(&row))
 }
 
@@ -144,7 +144,8 @@ type Stats struct {
 	Sum float64
 	// Mean and Variance: of a sample, the mean and the variance with n-1; of a gauge, the averages
 	// weighted by time up to the end of the run.
-	Mean, Variance float64
+	Mean     float64
+	Variance float64
 	// Min and Max value seen; for a gauge its start included.
 	Min, Max float64
 	// Last value of a gauge, or of a sample; the total of a counter.

@@ -24,8 +24,8 @@ func program(setup func(b *Builder)) (*Program, error) {
 	return NewProgram(m, m.NewParams(), Space{Kind: Plane, Dims: 2}, 1, Time(Day))
 }
 
-// one adds an entity, which every model needs.
-func one(b *Builder) EntityID { return Add(DefineKind[clock](b, "clock", ""), Vec{}, clock{}) }
+// addOneEntity adds an entity, which every model needs.
+func addOneEntity(b *Builder) EntityID { return Add(DefineKind[clock](b, "clock", ""), Vec{}, clock{}) }
 
 func TestEachFaultHasItsMessage(t *testing.T) {
 	type row struct {
@@ -47,31 +47,31 @@ func TestEachFaultHasItsMessage(t *testing.T) {
 		setup func(b *Builder)
 	}{
 		{"model trial has no entities", func(b *Builder) {}},
-		{"kind clock is declared twice", func(b *Builder) { one(b); one(b) }},
+		{"kind clock is declared twice", func(b *Builder) { addOneEntity(b); addOneEntity(b) }},
 		{"event tick is declared twice", func(b *Builder) {
-			one(b)
+			addOneEntity(b)
 			DefineEvent[None](b, "tick", Planned)
 			DefineEvent[None](b, "tick", State)
 		}},
-		{"series seen is declared twice", func(b *Builder) { one(b); DefineCounter(b, "seen", "", ""); DefineSample(b, "seen", "", "") }},
-		{"event tick: priority 5: use one of the five classes", func(b *Builder) { one(b); DefineEvent[None](b, "tick", 5) }},
+		{"series seen is declared twice", func(b *Builder) { addOneEntity(b); DefineCounter(b, "seen", "", ""); DefineSample(b, "seen", "", "") }},
+		{"event tick: priority 5: use one of the five classes", func(b *Builder) { addOneEntity(b); DefineEvent[None](b, "tick", 5) }},
 		{"kind clock handles event tick twice", func(b *Builder) {
 			k, e := DefineKind[clock](b, "clock", ""), DefineEvent[None](b, "tick", Planned)
 			Add(k, Vec{}, clock{})
 			Handle(k, e, func(*Context, *clock, None) {})
 			Handle(k, e, func(*Context, *clock, None) {})
 		}},
-		{"lookahead -1s is negative", func(b *Builder) { one(b); b.SetLimits(Limits{Lookahead: -Second}) }},
-		{"range -1 m must be 0 or more", func(b *Builder) { one(b); b.SetLimits(Limits{Range: -1}) }},
-		{"range NaN m", func(b *Builder) { one(b); b.SetLimits(Limits{Range: math.NaN()}) }},
-		{"range +Inf m", func(b *Builder) { one(b); b.SetLimits(Limits{Range: math.Inf(1)}) }},
-		{"speed -2 m/s must be 0 or more", func(b *Builder) { one(b); b.SetLimits(Limits{Speed: -2}) }},
-		{"speed NaN m/s", func(b *Builder) { one(b); b.SetLimits(Limits{Speed: math.NaN()}) }},
-		{"weight 1 of entity 2", func(b *Builder) { one(b); b.SetWeight(2, 1) }},
-		{"weight 1 of entity 0", func(b *Builder) { one(b); b.SetWeight(0, 1) }},
-		{"weight -1 of entity 1", func(b *Builder) { b.SetWeight(one(b), -1) }},
-		{"weight NaN of entity 1", func(b *Builder) { b.SetWeight(one(b), math.NaN()) }},
-		{"entity 1 of kind clock: weight +Inf is not finite", func(b *Builder) { b.SetWeight(one(b), 1e300) }},
+		{"lookahead -1s is negative", func(b *Builder) { addOneEntity(b); b.SetLimits(Limits{Lookahead: -Second}) }},
+		{"range -1 m must be 0 or more", func(b *Builder) { addOneEntity(b); b.SetLimits(Limits{Range: -1}) }},
+		{"range NaN m", func(b *Builder) { addOneEntity(b); b.SetLimits(Limits{Range: math.NaN()}) }},
+		{"range +Inf m", func(b *Builder) { addOneEntity(b); b.SetLimits(Limits{Range: math.Inf(1)}) }},
+		{"speed -2 m/s must be 0 or more", func(b *Builder) { addOneEntity(b); b.SetLimits(Limits{Speed: -2}) }},
+		{"speed NaN m/s", func(b *Builder) { addOneEntity(b); b.SetLimits(Limits{Speed: math.NaN()}) }},
+		{"weight 1 of entity 2", func(b *Builder) { addOneEntity(b); b.SetWeight(2, 1) }},
+		{"weight 1 of entity 0", func(b *Builder) { addOneEntity(b); b.SetWeight(0, 1) }},
+		{"weight -1 of entity 1", func(b *Builder) { b.SetWeight(addOneEntity(b), -1) }},
+		{"weight NaN of entity 1", func(b *Builder) { b.SetWeight(addOneEntity(b), math.NaN()) }},
+		{"entity 1 of kind clock: weight +Inf is not finite", func(b *Builder) { b.SetWeight(addOneEntity(b), 1e300) }},
 		{"entity 2 of kind clock: position {0 NaN 0} is not finite", func(b *Builder) {
 			k := DefineKind[clock](b, "clock", "")
 			Add(k, Vec{}, clock{})
@@ -80,22 +80,22 @@ func TestEachFaultHasItsMessage(t *testing.T) {
 		{"entity 1 of kind clock: position {+Inf 0 0}", func(b *Builder) {
 			Add(DefineKind[clock](b, "clock", ""), Vec{X: math.Inf(1)}, clock{})
 		}},
-		{"initial event tick of entity 2 at 0s", func(b *Builder) { one(b); DefineEvent[None](b, "tick", Planned).Init(b, 2, 0, None{}) }},
-		{"initial event tick of entity 0 at 0s", func(b *Builder) { one(b); DefineEvent[None](b, "tick", Planned).Init(b, 0, 0, None{}) }},
+		{"initial event tick of entity 2 at 0s", func(b *Builder) { addOneEntity(b); DefineEvent[None](b, "tick", Planned).Init(b, 2, 0, None{}) }},
+		{"initial event tick of entity 0 at 0s", func(b *Builder) { addOneEntity(b); DefineEvent[None](b, "tick", Planned).Init(b, 0, 0, None{}) }},
 		{"initial event tick of entity 1 at -1s", func(b *Builder) {
-			DefineEvent[None](b, "tick", Planned).Init(b, one(b), Time(-Second), None{})
+			DefineEvent[None](b, "tick", Planned).Init(b, addOneEntity(b), Time(-Second), None{})
 		}},
 		{"initial event big: payloads of initial events are at most 32 bytes", func(b *Builder) {
-			DefineEvent[[33]byte](b, "big", Planned).Init(b, one(b), 0, [33]byte{})
+			DefineEvent[[33]byte](b, "big", Planned).Init(b, addOneEntity(b), 0, [33]byte{})
 		}},
-		{"table seen: column a", func(b *Builder) { one(b); DefineTable[row](b, "seen", "") }},
-		{"table seen: field A has no col tag", func(b *Builder) { one(b); DefineTable[untagged](b, "seen", "") }},
-		{"table seen: column pad", func(b *Builder) { one(b); DefineTable[blankRow](b, "seen", "") }},
-		{"table seen: column a: type complex128", func(b *Builder) { one(b); DefineTable[badColumn](b, "seen", "") }},
-		{"table seen: column a: type [4]int32", func(b *Builder) { one(b); DefineTable[badArray](b, "seen", "") }},
-		{"table seen: a row must be a struct with at least one field", func(b *Builder) { one(b); DefineTable[int64](b, "seen", "") }},
-		{"table seen: a row must be a struct with at least one field", func(b *Builder) { one(b); DefineTable[None](b, "seen", "") }},
-		{"setup of model trial: IntN(0): the bound must be positive", func(b *Builder) { one(b); b.Stream("x").IntN(0) }},
+		{"table seen: column a", func(b *Builder) { addOneEntity(b); DefineTable[row](b, "seen", "") }},
+		{"table seen: field A has no col tag", func(b *Builder) { addOneEntity(b); DefineTable[untagged](b, "seen", "") }},
+		{"table seen: column pad", func(b *Builder) { addOneEntity(b); DefineTable[blankRow](b, "seen", "") }},
+		{"table seen: column a: type complex128", func(b *Builder) { addOneEntity(b); DefineTable[badColumn](b, "seen", "") }},
+		{"table seen: column a: type [4]int32", func(b *Builder) { addOneEntity(b); DefineTable[badArray](b, "seen", "") }},
+		{"table seen: a row must be a struct with at least one field", func(b *Builder) { addOneEntity(b); DefineTable[int64](b, "seen", "") }},
+		{"table seen: a row must be a struct with at least one field", func(b *Builder) { addOneEntity(b); DefineTable[None](b, "seen", "") }},
+		{"setup of model trial: IntN(0): the bound must be positive", func(b *Builder) { addOneEntity(b); b.Stream("x").IntN(0) }},
 	} {
 		p, err := program(c.setup)
 		if err == nil || !strings.Contains(err.Error(), c.want) {
@@ -109,8 +109,8 @@ func TestEachFaultHasItsMessage(t *testing.T) {
 
 func TestAllFaultsComeBackTogether(t *testing.T) {
 	_, err := program(func(b *Builder) {
-		one(b)
-		one(b)
+		addOneEntity(b)
+		addOneEntity(b)
 		b.SetLimits(Limits{Lookahead: -1, Range: -1, Speed: -1})
 		DefineEvent[map[int]int](b, "scan", Planned)
 		DefineEvent[None](b, "tick", 9)
@@ -131,7 +131,7 @@ func TestAllFaultsComeBackTogether(t *testing.T) {
 
 func TestTheModelsOwnErrorKeepsItsType(t *testing.T) {
 	m := Define(Model{Name: "trial"}, func(b *Builder, _ *params) error {
-		one(b)
+		addOneEntity(b)
 		return BadParam("params.n", "must be at least %d", 3)
 	})
 	_, err := NewProgram(m, m.NewParams(), Space{}, 1, 1)
@@ -169,9 +169,9 @@ func TestWrongParametersAreAnError(t *testing.T) {
 	}
 }
 
-func TestEnd(t *testing.T) {
+func TestEndComesFromScenarioOrModel(t *testing.T) {
 	m := Define(Model{Name: "trial"}, func(b *Builder, p *params) error {
-		one(b)
+		addOneEntity(b)
 		if p.N > 0 {
 			b.SetEnd(Time(Hour))
 		}
@@ -211,12 +211,12 @@ func TestSetSpace(t *testing.T) {
 	} {
 		m := Define(Model{Name: "trial"}, func(b *Builder, _ *params) error {
 			if c.late {
-				one(b)
+				addOneEntity(b)
 				b.SetSpace(torus)
 				return nil
 			}
 			b.SetSpace(torus)
-			one(b)
+			addOneEntity(b)
 			return nil
 		})
 		p, err := NewProgram(m, m.NewParams(), c.given, 1, 1)
@@ -277,8 +277,8 @@ func TestEntitiesOfTheScenario(t *testing.T) {
 	}
 }
 
-// bench is an engine that keeps the last event; what a test does not need panics.
-type bench struct {
+// fakeEngine is an engine that keeps the last event; what a test does not need panics.
+type fakeEngine struct {
 	Engine
 	last  Message
 	large []byte
@@ -286,34 +286,34 @@ type bench struct {
 	delay Duration
 }
 
-func (e *bench) Schedule(d Duration, event uint16, p Priority, b Body) Ref {
+func (e *fakeEngine) Schedule(d Duration, event uint16, p Priority, b Body) Ref {
 	e.delay = d
 	e.last = Message{Key: MakeKey(p, 1), Seq: uint64(event), Body: b}
 	return Ref{}
 }
 
-func (e *bench) Send(_ EntityID, d Duration, event uint16, p Priority, b Body) {
+func (e *fakeEngine) Send(_ EntityID, d Duration, event uint16, p Priority, b Body) {
 	e.Schedule(d, event, p, b)
 }
 
-func (e *bench) NewPayload(b *Body, size int) []byte {
+func (e *fakeEngine) NewPayload(b *Body, size int) []byte {
 	words := make([]uint64, (size+7)/8)
 	e.large = unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(words))), size)
 	b.A = 77
 	return e.large
 }
 
-func (e *bench) Payload(*Message) []byte { return e.large }
+func (e *fakeEngine) Payload(*Message) []byte { return e.large }
 
-func (e *bench) ObserveRow(_ uint16, size int) []byte {
+func (e *fakeEngine) ObserveRow(_ uint16, size int) []byte {
 	e.row = make([]byte, size)
 	return e.row
 }
 
-// trip sends a payload and hands it to its handler; it gives the payload that arrives and the bytes
+// checkPayloadRoundTrip sends a payload and hands it to its handler; it gives the payload that arrives and the bytes
 // that a digest sees. fouled garbage lies in the padding of what is sent.
-func trip[P any](t *rapid.T, fouled bool) {
-	eng := &bench{}
+func checkPayloadRoundTrip[P any](t *rapid.T, dirtyPadding bool) {
+	eng := &fakeEngine{}
 	c := NewContext(eng)
 	b := &Builder{prog: &Program{}}
 	k, e := DefineKind[clock](b, "clock", ""), DefineEvent[P](b, "tick", State)
@@ -327,8 +327,8 @@ func trip[P any](t *rapid.T, fouled bool) {
 
 	var clean, foul P
 	fill(t, reflect.ValueOf(&clean).Elem())
-	if fouled {
-		soil(unsafe.Pointer(&foul), unsafe.Sizeof(foul))
+	if dirtyPadding {
+		fillWithGarbage(unsafe.Pointer(&foul), unsafe.Sizeof(foul))
 	}
 	copyInto(reflect.ValueOf(&foul).Elem(), reflect.ValueOf(&clean).Elem())
 
@@ -371,11 +371,11 @@ type (
 func TestPayloadsArriveAndPaddingDoesNot(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		trip func(t *rapid.T, fouled bool)
+		trip func(t *rapid.T, dirtyPadding bool)
 	}{
-		{"nothing", trip[None]}, {"one byte", trip[uint8]}, {"32 bytes", trip[[32]byte]}, {"33 bytes", trip[[33]byte]},
-		{"40 bytes", trip[[5]uint64]}, {"1000 bytes", trip[[1000]byte]}, {"flat", trip[flat]}, {"odd", trip[odd]},
-		{"padded in place", trip[small5]}, {"padded and large", trip[large]}, {"padded", trip[padded]}, {"blank", trip[blank]},
+		{"nothing", checkPayloadRoundTrip[None]}, {"one byte", checkPayloadRoundTrip[uint8]}, {"32 bytes", checkPayloadRoundTrip[[32]byte]}, {"33 bytes", checkPayloadRoundTrip[[33]byte]},
+		{"40 bytes", checkPayloadRoundTrip[[5]uint64]}, {"1000 bytes", checkPayloadRoundTrip[[1000]byte]}, {"flat", checkPayloadRoundTrip[flat]}, {"odd", checkPayloadRoundTrip[odd]},
+		{"padded in place", checkPayloadRoundTrip[small5]}, {"padded and large", checkPayloadRoundTrip[large]}, {"padded", checkPayloadRoundTrip[padded]}, {"blank", checkPayloadRoundTrip[blank]},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			rapid.Check(t, func(t *rapid.T) { c.trip(t, false) })
@@ -387,9 +387,9 @@ func TestPayloadsArriveAndPaddingDoesNot(t *testing.T) {
 func TestInitialEventsKeepPaddingOut(t *testing.T) {
 	p, err := program(func(b *Builder) {
 		e := DefineEvent[small5](b, "tick", State)
-		id := one(b)
+		id := addOneEntity(b)
 		var foul small5
-		soil(unsafe.Pointer(&foul), unsafe.Sizeof(foul))
+		fillWithGarbage(unsafe.Pointer(&foul), unsafe.Sizeof(foul))
 		clean := small5{1, 2, 3, 4, 5, 6}
 		copyInto(reflect.ValueOf(&foul).Elem(), reflect.ValueOf(&clean).Elem())
 		e.Init(b, id, 0, clean)
@@ -404,7 +404,7 @@ func TestInitialEventsKeepPaddingOut(t *testing.T) {
 }
 
 func TestScheduleAtCountsFromNow(t *testing.T) {
-	eng := &bench{}
+	eng := &fakeEngine{}
 	c := NewContext(eng)
 	e := DefineEvent[None](&Builder{prog: &Program{}}, "tick", Planned)
 	c.Begin(Time(Hour), 1, nil, &Message{})
@@ -436,12 +436,12 @@ type everyColumn struct {
 	Code [5]byte  `col:"code"`
 }
 
-type kept struct {
+type keptRows struct {
 	Measured
 	rows [][]byte
 }
 
-func (k kept) Rows(_ int, yield func(t Time, e EntityID, data []byte) bool) {
+func (k keptRows) Rows(_ int, yield func(t Time, e EntityID, data []byte) bool) {
 	for i, r := range k.rows {
 		if !yield(Time(i), EntityID(i+1), r) {
 			return
@@ -461,11 +461,11 @@ func TestTableRowsComeBackColumnByColumn(t *testing.T) {
 		t.Fatalf("columns %+v", columns)
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		eng := &bench{}
+		eng := &fakeEngine{}
 		c := NewContext(eng)
 		var row, foul everyColumn
 		fill(t, reflect.ValueOf(&row).Elem())
-		soil(unsafe.Pointer(&foul), unsafe.Sizeof(foul))
+		fillWithGarbage(unsafe.Pointer(&foul), unsafe.Sizeof(foul))
 		copyInto(reflect.ValueOf(&foul).Elem(), reflect.ValueOf(&row).Elem())
 		table.Write(c, row)
 		first := eng.row
@@ -482,7 +482,7 @@ func TestTableRowsComeBackColumnByColumn(t *testing.T) {
 				t.Fatalf("column %s holds %v, not %v", col.Name, there.Elem(), field)
 			}
 		}
-		back := table.Rows(&Final{Measured: kept{rows: [][]byte{first, eng.row}}})
+		back := table.Rows(&Final{Measured: keptRows{rows: [][]byte{first, eng.row}}})
 		if len(back) != 2 || back[1].Time != 1 || back[1].Entity != 2 || !same(reflect.ValueOf(&back[1].Row).Elem(), reflect.ValueOf(&row).Elem()) {
 			t.Fatalf("wrote %+v, read %+v", row, back)
 		}
@@ -528,15 +528,15 @@ func TestPublishedAttributesComeBack(t *testing.T) {
 		t.Errorf("nothing published, seen %+v", got)
 	}
 	clean := eng.body
-	fouled := new(small5)
-	for i := range unsafe.Sizeof(*fouled) {
-		*(*byte)(unsafe.Add(unsafe.Pointer(fouled), i)) = 0xff
+	dirtyPadding := new(small5)
+	for i := range unsafe.Sizeof(*dirtyPadding) {
+		*(*byte)(unsafe.Add(unsafe.Pointer(dirtyPadding), i)) = 0xff
 	}
-	f := reflect.ValueOf(fouled).Elem()
+	f := reflect.ValueOf(dirtyPadding).Elem()
 	for i := range f.NumField() {
 		f.Field(i).Set(reflect.ValueOf(want).Field(i))
 	}
-	if pub.Publish(c, Motion{}, *fouled); eng.body != clean {
+	if pub.Publish(c, Motion{}, *dirtyPadding); eng.body != clean {
 		t.Errorf("padding is published: %x, not %x", eng.body, clean)
 	}
 	if c.Publish(Motion{}); eng.body != (Body{}) {
@@ -545,7 +545,7 @@ func TestPublishedAttributesComeBack(t *testing.T) {
 }
 
 func TestResultsAndPictures(t *testing.T) {
-	p, err := program(func(b *Builder) { one(b) })
+	p, err := program(func(b *Builder) { addOneEntity(b) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -556,7 +556,7 @@ func TestResultsAndPictures(t *testing.T) {
 		t.Errorf("no pictures: %v, %v", r, err)
 	}
 	p, err = program(func(b *Builder) {
-		one(b)
+		addOneEntity(b)
 		DefineEvent[None](b, "tick", Planned)
 		b.Results(func(f *Final) (map[string]any, error) { return map[string]any{"events": f.Events}, nil })
 		b.Pictures(func(*Final) ([]Picture, error) { return []Picture{{Name: "map"}}, nil })
@@ -576,7 +576,7 @@ func TestResultsAndPictures(t *testing.T) {
 	}
 }
 
-func TestNames(t *testing.T) {
+func TestPrioritiesAndSeriesKindsHaveNames(t *testing.T) {
 	for p, want := range []string{"system", "interaction", "state", "planned", "statistics", "unknown"} {
 		if got := Priority(p).String(); got != want {
 			t.Errorf("priority %d is %q", p, got)
@@ -589,7 +589,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-func TestMotion(t *testing.T) {
+func TestMovingNeedsVelocityAndDuration(t *testing.T) {
 	at := At(Vec{X: 3})
 	if at.Moving() || at.Stop != Never || at.From.X != 3 {
 		t.Errorf("standing still is %+v", at)

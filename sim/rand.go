@@ -79,8 +79,8 @@ func (r *Rand) Uint64() uint64 { return r.pcg().Uint64() ^ uint64(r.mirror) }
 // Float64 returns a uniform number in [0, 1) with 53 bits.
 func (r *Rand) Float64() float64 { return float64((r.pcg().Uint64()^uint64(r.mirror))>>11) * 0x1p-53 }
 
-// open returns a uniform number in (0, 1).
-func (r *Rand) open() float64 { return fp.Unfused(openUnit(r.Uint64())) }
+// openFloat64 returns a uniform number in (0, 1).
+func (r *Rand) openFloat64() float64 { return fp.Unfused(openUnit(r.Uint64())) }
 
 func openUnit(x uint64) float64 { return (float64(x>>12) + 0.5) * 0x1p-52 }
 
@@ -105,31 +105,31 @@ func (r *Rand) Bernoulli(p float64) bool { return r.Float64() < p }
 // Uniform returns a uniform number in [a, b).
 func (r *Rand) Uniform(a, b float64) float64 { return fp.Unfused(a) + fp.Unfused((b-a)*r.Float64()) }
 
-// need ends the run with a breach unless ok, the condition on a distribution's parameter, holds.
+// requireParam ends the run with a breach unless ok, the condition on a distribution's parameter, holds.
 // NaN fails every such condition.
-func need(ok bool, distribution, rule string, x float64) {
+func requireParam(ok bool, distribution, rule string, x float64) {
 	if !ok {
-		refuse(distribution, rule, x)
+		panicBadParam(distribution, rule, x)
 	}
 }
 
-// refuse is a separate function so that need can be inlined.
+// panicBadParam is a separate function so that need can be inlined.
 //
 //go:noinline
-func refuse(distribution, rule string, x float64) {
+func panicBadParam(distribution, rule string, x float64) {
 	panic(breach("%s: %s, not %g", distribution, rule, x))
 }
 
 // Exp returns an exponential number with the given mean of 0 or more, by inversion.
 func (r *Rand) Exp(mean float64) float64 {
-	need(mean >= 0, "Exp", "the mean must be 0 or more", mean)
-	return fp.Unfused(-mean * math.Log(r.open()))
+	requireParam(mean >= 0, "Exp", "the mean must be 0 or more", mean)
+	return fp.Unfused(-mean * math.Log(r.openFloat64()))
 }
 
 // ExpDuration returns an exponential duration with the given mean of 0 or more, rounded to the
 // nearest tick; it saturates at Forever.
 func (r *Rand) ExpDuration(mean Duration) Duration {
-	need(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
+	requireParam(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
 	// The call of r.open is inlined by hand.
 	x := fp.Unfused(-float64(mean) * math.Log(openUnit(r.pcg().Uint64()^uint64(r.mirror))))
 	if x >= math.MaxInt64 {
@@ -141,8 +141,8 @@ func (r *Rand) ExpDuration(mean Duration) Duration {
 // Normal returns a normal number with the given mean and standard deviation of 0 or more, by
 // inversion.
 func (r *Rand) Normal(mean, sd float64) float64 {
-	need(sd >= 0, "Normal", "the standard deviation must be 0 or more", sd)
-	return mean + fp.Unfused(sd*math.Sqrt2*fp.Erfinv(fp.Unfused(2*r.open())-1))
+	requireParam(sd >= 0, "Normal", "the standard deviation must be 0 or more", sd)
+	return mean + fp.Unfused(sd*math.Sqrt2*fp.Erfinv(fp.Unfused(2*r.openFloat64())-1))
 }
 
 // LogNormal returns exp(Normal(mu, sigma)).
@@ -151,14 +151,14 @@ func (r *Rand) LogNormal(mu, sigma float64) float64 { return fp.Exp(r.Normal(mu,
 // Weibull returns a Weibull number with the given scale of 0 or more and positive shape, by
 // inversion.
 func (r *Rand) Weibull(scale, shape float64) float64 {
-	need(scale >= 0, "Weibull", "the scale must be 0 or more", scale)
-	need(shape > 0, "Weibull", "the shape must be positive", shape)
-	return scale * fp.Pow(-math.Log(r.open()), 1/shape)
+	requireParam(scale >= 0, "Weibull", "the scale must be 0 or more", scale)
+	requireParam(shape > 0, "Weibull", "the shape must be positive", shape)
+	return scale * fp.Pow(-math.Log(r.openFloat64()), 1/shape)
 }
 
 // Triangular returns a triangular number on [a, b] with the given mode in it, by inversion.
 func (r *Rand) Triangular(a, mode, b float64) float64 {
-	need(a <= mode && mode <= b, "Triangular", "the mode must lie between the bounds", mode)
+	requireParam(a <= mode && mode <= b, "Triangular", "the mode must lie between the bounds", mode)
 	u, cut := r.Float64(), (mode-a)/(b-a)
 	if u < cut {
 		return a + math.Sqrt(u*(b-a)*(mode-a))
@@ -170,10 +170,10 @@ func (r *Rand) Triangular(a, mode, b float64) float64 {
 // method for generating gamma variables", 2000); the shape is positive and finite, the scale 0 or
 // more. Erlang-k is Gamma(k, mean/k).
 func (r *Rand) Gamma(shape, scale float64) float64 {
-	need(shape > 0 && shape <= math.MaxFloat64, "Gamma", "the shape must be positive and finite", shape)
-	need(scale >= 0, "Gamma", "the scale must be 0 or more", scale)
+	requireParam(shape > 0 && shape <= math.MaxFloat64, "Gamma", "the shape must be positive and finite", shape)
+	requireParam(scale >= 0, "Gamma", "the scale must be 0 or more", scale)
 	if shape < 1 {
-		return r.Gamma(shape+1, scale) * fp.Pow(r.open(), 1/shape)
+		return r.Gamma(shape+1, scale) * fp.Pow(r.openFloat64(), 1/shape)
 	}
 	d := shape - 1.0/3
 	c := 1 / math.Sqrt(9*d)
@@ -184,7 +184,7 @@ func (r *Rand) Gamma(shape, scale float64) float64 {
 			continue
 		}
 		v = v * v * v
-		if math.Log(r.open()) < fp.Unfused(0.5*x*x)+d-fp.Unfused(d*v)+fp.Unfused(d*math.Log(v)) {
+		if math.Log(r.openFloat64()) < fp.Unfused(0.5*x*x)+d-fp.Unfused(d*v)+fp.Unfused(d*math.Log(v)) {
 			return d * v * scale
 		}
 	}
@@ -195,7 +195,7 @@ func (r *Rand) Gamma(shape, scale float64) float64 {
 // variables", 1993, algorithm PTRS). The mean is at most 1e12: beyond it the test of rejection
 // drowns in rounding. A mean of 0 or less gives 0.
 func (r *Rand) Poisson(mean float64) int64 {
-	need(mean <= 1e12, "Poisson", "the mean must be at most 1e12", mean)
+	requireParam(mean <= 1e12, "Poisson", "the mean must be at most 1e12", mean)
 	if mean <= 0 {
 		return 0
 	}
@@ -219,7 +219,7 @@ func (r *Rand) poissonPTRS(mean float64) int64 {
 	invAlpha := 1.1239 + 1.1328/(b-3.4)
 	vr := 0.9277 - 3.6224/(b-2)
 	for {
-		u, v := r.open()-0.5, r.open()
+		u, v := r.openFloat64()-0.5, r.openFloat64()
 		us := 0.5 - math.Abs(u)
 		k := math.Floor(fp.Unfused((2*a/us+b)*u) + mean + 0.43)
 		if us >= 0.07 && v <= vr {
@@ -239,7 +239,7 @@ func (r *Rand) poissonPTRS(mean float64) int64 {
 func (r *Rand) Pick(weights []float64) int {
 	total, scale := 0.0, 1.0
 	for _, w := range weights {
-		need(w <= math.MaxFloat64 || math.IsNaN(w), "Pick", "weights must be finite", w)
+		requireParam(w <= math.MaxFloat64 || math.IsNaN(w), "Pick", "weights must be finite", w)
 		if w > 0 {
 			total += w
 		}

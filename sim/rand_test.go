@@ -282,7 +282,7 @@ func TestContinuousDistributions(t *testing.T) {
 		cdf    func(x float64) float64
 	}{
 		{"Float64", (*Rand).Float64, 0.5, 1.0 / 12, 1.8, func(x float64) float64 { return x }},
-		{"open", (*Rand).open, 0.5, 1.0 / 12, 1.8, func(x float64) float64 { return x }},
+		{"open", (*Rand).openFloat64, 0.5, 1.0 / 12, 1.8, func(x float64) float64 { return x }},
 		{"Uniform(-2, 4)", func(r *Rand) float64 { return r.Uniform(-2, 4) }, 1, 3, 1.8, func(x float64) float64 { return (x + 2) / 6 }},
 		{"Exp(3)", func(r *Rand) float64 { return r.Exp(3) }, 3, 9, 9, func(x float64) float64 { return 1 - math.Exp(-x/3) }},
 		{"ExpDuration(1 h)", func(r *Rand) float64 { return r.ExpDuration(Hour).Seconds() }, 3600, 3600 * 3600, 9,
@@ -410,7 +410,7 @@ func TestDrawsAreFiniteAtTheExtremes(t *testing.T) {
 			lo, hi float64
 		}{
 			{"Float64", streamFrom(u).Float64(), 0, math.Nextafter(1, 0)},
-			{"open", streamFrom(u).open(), math.SmallestNonzeroFloat64, math.Nextafter(1, 0)},
+			{"open", streamFrom(u).openFloat64(), math.SmallestNonzeroFloat64, math.Nextafter(1, 0)},
 			{"Uniform", streamFrom(u).Uniform(-1, 1), -1, 1},
 			{"Exp(1)", streamFrom(u).Exp(1), 0, 40},
 			{"Exp(0)", streamFrom(u).Exp(0), 0, 0},
@@ -467,7 +467,7 @@ func TestExpDurationIsNeverNegative(t *testing.T) {
 		if d < 0 {
 			t.Fatalf("ExpDuration(%d) at the draw %#x = %d", mean, u, d)
 		}
-		exact := -float64(mean) * math.Log(streamFrom(u).open())
+		exact := -float64(mean) * math.Log(streamFrom(u).openFloat64())
 		if exact < math.MaxInt64 && math.Abs(float64(d)-exact) > 0.5+exact*1e-15 {
 			t.Fatalf("ExpDuration(%d) = %d, not %g to the nearest", mean, d, exact)
 		}

@@ -46,7 +46,8 @@ type Resource[S, J any] struct {
 	// included.
 	Wait LabeledSample
 	// Waiting is the length of the queue, and Busy the number of servers in use.
-	Waiting, Busy LabeledGauge
+	Waiting LabeledGauge
+	Busy    LabeledGauge
 	// Reneged counts the jobs that ran out of patience.
 	Reneged LabeledCounter
 
@@ -59,11 +60,11 @@ type Resource[S, J any] struct {
 func DefineResource[S, J any](b *Builder, k Kind[S], spec ResourceSpec[S, J]) *Resource[S, J] {
 	switch {
 	case spec.Queue == nil || spec.Start == nil:
-		b.fail("resource %s: set both Queue and Start", spec.Name)
+		b.faultf("resource %s: set both Queue and Start", spec.Name)
 	case len(spec.Servers) != len(spec.Labels):
-		b.fail("resource %s: Servers has %d entries and Labels has %d: give one for each label", spec.Name, len(spec.Servers), len(spec.Labels))
+		b.faultf("resource %s: Servers has %d entries and Labels has %d: give one for each label", spec.Name, len(spec.Servers), len(spec.Labels))
 	case slices.ContainsFunc(spec.Servers, func(n int) bool { return n < 0 }):
-		b.wrong("resource %s has %d servers: use 0 or more", spec.Name, slices.Min(spec.Servers))
+		b.errorf("resource %s has %d servers: use 0 or more", spec.Name, slices.Min(spec.Servers))
 	}
 	r := &Resource[S, J]{
 		Wait:    DefineLabeledSample(b, spec.Name+"_wait", "s", "time waited for a server", spec.Labels),

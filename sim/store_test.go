@@ -16,7 +16,7 @@ import (
 // A store against a map: states stay what they are, where they are, through additions, removals and
 // moves between two stores.
 func TestStoreKeepsStatesInPlace(t *testing.T) {
-	for _, st := range menu() {
+	for _, st := range stateTypes() {
 		if !slices.Contains([]string{"flat", "padded", "empty", "nested", "hookedField"}, st.name) {
 			continue
 		}
@@ -140,7 +140,7 @@ func TestStoreReusesWhatIsFree(t *testing.T) {
 	}
 }
 
-func TestFreeLetsGoOfWhatTheStateHeld(t *testing.T) {
+func TestFreeReleasesTheStatesMemory(t *testing.T) {
 	s := newStateType[texts]("texts").kind(t).NewStore()
 	i := s.Add()
 	p := (*texts)(s.At(i))
@@ -167,7 +167,7 @@ func TestStoreLoadNamesTheKind(t *testing.T) {
 	}
 }
 
-func TestSlicesOfNothingKeepTheirLength(t *testing.T) {
+func TestSlicesOfEmptyStructsKeepTheirLength(t *testing.T) {
 	s := newStateType[[]empty]("nothing").kind(t).NewStore()
 	i, j := s.Add(), s.Add()
 	for _, n := range []int{0, 1, 1000, math.MaxInt} {
@@ -192,7 +192,7 @@ func TestDigestOfStatesDoesNotDependOnTheirPlace(t *testing.T) {
 	before, after := uint64(0), uint64(0)
 	for n := range uint64(600) {
 		i := a.Add()
-		soil(a.At(i), unsafe.Sizeof(padded{}))
+		fillWithGarbage(a.At(i), unsafe.Sizeof(padded{}))
 		copyInto(reflect.NewAt(kind.codec.typ, a.At(i)).Elem(), reflect.ValueOf(&padded{A: uint8(n), B: n}).Elem())
 		before += digest(a, i)
 	}

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestLBTSCase8NoFloatDrift(t *testing.T) {
+func TestSmallStepsAddUpWithoutDrift(t *testing.T) {
 	step, err := ParseDuration("0.02 s")
 	if err != nil {
 		t.Fatal(err)
@@ -40,7 +40,7 @@ func TestLBTSCase8NoFloatDrift(t *testing.T) {
 	}
 }
 
-func TestLBTSCase9Overflow(t *testing.T) {
+func TestTimeSaturatesInsteadOfOverflowing(t *testing.T) {
 	for _, c := range []struct {
 		t    Time
 		d    Duration

@@ -31,9 +31,9 @@ type WallClockEvent struct {
 func (b *Builder) OnWallClock(every time.Duration, f func(Clock)) {
 	switch {
 	case f == nil:
-		b.fail("wall-clock event every %v: it has no function", every)
+		b.faultf("wall-clock event every %v: it has no function", every)
 	case every < time.Millisecond:
-		b.wrong("wall-clock event every %v: the interval must be at least 1ms", every)
+		b.errorf("wall-clock event every %v: the interval must be at least 1ms", every)
 	}
 	b.prog.WallClock = append(b.prog.WallClock, WallClockEvent{every, f})
 }

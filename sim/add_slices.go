@@ -17,22 +17,22 @@ import (
 // If it was given to several and only its zeros were filled in, either may be meant: all get the
 // final content, and a warning says so.
 
-// settleAdded applies that rule to every field of every kind, when setup has returned.
-func (b *Builder) settleAdded() {
+// resolveAddedSlices applies that rule to every field of every kind, when setup has returned.
+func (b *Builder) resolveAddedSlices() {
 	for _, k := range b.prog.Kinds {
 		if k.given == nil {
 			continue
 		}
 		for i := range k.codec.fields {
 			if f := &k.codec.fields[i]; f.isShareable() && !f.isHooked() {
-				b.settleField(k, f)
+				b.resolveAddedField(k, f)
 			}
 		}
 		k.given = nil
 	}
 }
 
-func (b *Builder) settleField(k *KindInfo, f *run) {
+func (b *Builder) resolveAddedField(k *KindInfo, f *codecField) {
 	given := func(i uint32) unsafe.Pointer { return unsafe.Add(k.given.At(i), f.offset) }
 	copied := func(i uint32) unsafe.Pointer { return unsafe.Add(k.initial.At(i), f.offset) }
 	var changed []uint32
@@ -50,20 +50,20 @@ func (b *Builder) settleField(k *KindInfo, f *run) {
 	for i := range k.given.used {
 		f.eachSlice(given(i), func(e extent) { holders[e.first]++ })
 	}
-	doubtful := false
+	ambiguous := false
 	for _, i := range changed {
 		shared := false
 		f.eachSlice(given(i), func(e extent) { shared = shared || holders[e.first] > 1 })
 		if shared && overwrites(f.appendVariable(now[:0], given(i)), f.appendVariable(then[:0], copied(i))) {
 			return
 		}
-		doubtful = doubtful || shared
+		ambiguous = ambiguous || shared
 	}
 	for _, i := range changed {
 		value(f.typ, copied(i)).Set(value(f.typ, given(i)))
 		f.detach(copied(i))
 	}
-	if doubtful {
+	if ambiguous {
 		b.warn("kind %s, %s: setup wrote to a slice after sim.Add had given it to several entities, "+
 			"and all of them start with its final content: fill it before the first Add, or pass slices.Clone of it",
 			k.Name, k.codec.name(f))
