@@ -13,23 +13,24 @@ import (
 // codec encodes values of one type canonically: equal values give equal bytes, padding and blank
 // fields are left out, numbers are little endian. Floats are equal when their bits are: -0 differs
 // from 0, a NaN equals itself. An empty slice and a nil slice are equal; both load as nil. Types of
-// fixed size are copied as runs of memory, which is why simnode runs on little-endian machines
+// fixed size are copied as ranges of memory, which is why simnode runs on little-endian machines
 // only; strings, slices and values with hooks have a length of 8 bytes before them.
 type codec struct {
-	typ    reflect.Type
+	typ reflect.Type
+	// hook is set if the type implements StateCodec.
 	hook   bool
 	fields []codecField
-	// fixedSize is the encoded size if the type has a fixed one, otherwise -1.
+	// fixedSize is the encoded size in bytes if the type has a fixed one, otherwise -1.
 	fixedSize int
-	// minSize is the smallest size that an encoding can have.
+	// minSize is the smallest size in bytes that an encoding can have.
 	minSize int
 }
 
 // codecField is a contiguous range of memory to copy, or a field of variable size.
 type codecField struct {
 	offset, size uintptr
-	// elem encodes the elements of a slice or string, or the whole field where that has hooks; nil
-	// for a stretch of memory.
+	// elem encodes the elements of a slice or string, or the whole field where that has hooks; it
+	// is nil for a range of memory.
 	elem *codec
 	typ  reflect.Type
 }
@@ -94,7 +95,7 @@ func join(path, name string) string {
 // plain reports whether the type holds only numbers and booleans, at fixed offsets.
 func (c *codec) plain() bool { return !c.hook && c.fixedSize >= 0 }
 
-// unpadded reports whether values are one stretch of memory without padding.
+// unpadded reports whether values are one range of memory without padding.
 func (c *codec) unpadded() bool { return c.plain() && uintptr(c.fixedSize) == c.typ.Size() }
 
 func (c *codec) add(t reflect.Type, offset uintptr, path string, within []reflect.Type) error {
@@ -161,8 +162,8 @@ func (c *codec) addArray(t reflect.Type, offset uintptr, path string, within []r
 	return nil
 }
 
-// maxArrayFields is how many runs an array may be made of: elements with padding, or of variable size,
-// cost at least one each.
+// maxArrayFields is how many codec fields an array may compile to. Each element with padding, or of
+// variable size, takes at least one.
 const maxArrayFields = 1 << 16
 
 func (c *codec) addBytes(offset, size uintptr) {

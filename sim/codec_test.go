@@ -15,7 +15,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// The menu of state types.
+// The state types that the codec is tested with.
 type (
 	flat   struct{ A, B, C int64 }
 	padded struct {
@@ -124,7 +124,7 @@ type stateType struct {
 	name  string
 	typ   reflect.Type
 	codec func(t failer) *codec
-	// store makes a store through the public way: a kind of a program.
+	// kind declares the type as a kind of a program, so that its store is made as a model's is.
 	kind func(t failer) *KindInfo
 }
 
@@ -461,8 +461,8 @@ func FuzzLoad(f *testing.F) {
 		c := st.codec(t)
 		v := reflect.New(st.typ)
 		rest, err := c.load(v.UnsafePointer(), data)
-		// A string header is 16 bytes and its encoding 8; a row of the menu is at most 4 times as
-		// large in memory as its least encoding.
+		// A string header is 16 bytes and its encoding 8; a value of these types is at most 4 times
+		// as large in memory as its least encoding.
 		if got := footprint(v.Elem()); got > 4*len(data) {
 			t.Fatalf("%d bytes of input allocate %d", len(data), got)
 		}

@@ -108,11 +108,10 @@ func (c *Context) Position() Vec { return c.eng.Position() }
 // Seen is an entity as another one sees it: the state that it published at least one lookahead ago,
 // extrapolated to now.
 type Seen struct {
-	// ID is the entity.
 	ID EntityID
-	// Distance from the observer or the query's centre, in metres.
+	// Distance is the distance from the observer or the query's centre, in metres.
 	Distance float64
-	// Position now.
+	// Position is where the entity is now.
 	Position Vec
 	// Motion is the published segment; it is valid until the handler returns.
 	Motion *Motion

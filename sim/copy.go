@@ -46,8 +46,9 @@ func (f *codecField) detach(p unsafe.Pointer) {
 	}
 }
 
-// omittedCapacity returns the capacity that the copy of a slice omits. A buffer keeps its capacity, since a
-// model may reslice it; the copy of a window into a large array omits the rest of that array.
+// omittedCapacity returns the capacity that the copy of a slice omits. A buffer keeps its capacity,
+// since a model may reslice it; the copy of a window into a large array omits the rest of that
+// array.
 func omittedCapacity(v reflect.Value) int {
 	const keptBytes = 1 << 10
 	if room := v.Cap() - v.Len(); uintptr(room)*v.Type().Elem().Size() > keptBytes {

@@ -1,4 +1,4 @@
-// Package sim is what a model author sees.
+// Package sim is the API for writing models.
 //
 // A model declares kinds of entities, each with a Go state type, and the events that entities
 // handle. Entities reach one another only by events and by published state:
@@ -7,9 +7,9 @@
 //     (time, priority, source entity, source sequence);
 //   - a publication made at t is visible to others from t + lookahead on, everywhere.
 //
-// Nothing else connects entities, so the result of a run depends on the scenario and the seed
-// alone and never on how space was cut or on how many threads ran. A model keeps no package-level
-// state: two engines may run it in one process.
+// Nothing else connects entities, so the result of a run depends on the scenario and the seed alone
+// and never on regions, workers or nodes. A model keeps no package-level state: two engines may run
+// it in one process.
 //
 // The smallest model:
 //
@@ -18,7 +18,9 @@
 //	func setup(b *sim.Builder, p *Params) error {
 //		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
 //		k := sim.DefineKind[counter](b, "counter", "counts once a second")
-//		sim.OnStart(k, func(c *sim.Context, s *counter) { tick.Schedule(c, sim.Second, sim.None{}) })
+//		sim.OnStart(k, func(c *sim.Context, s *counter) {
+//			tick.Schedule(c, sim.Second, sim.None{})
+//		})
 //		sim.Handle(k, tick, func(c *sim.Context, s *counter, _ sim.None) {
 //			s.N++
 //			c.Again(sim.Second)
@@ -27,5 +29,6 @@
 //		return nil
 //	}
 //
-// The files named engine*.go are the engine's side of the contract; models never call them.
+// The declarations in the files engine*.go, such as Engine, Message and Program, are the engine's
+// side of this API. Models do not use them.
 package sim

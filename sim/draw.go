@@ -107,8 +107,8 @@ func (b *Builder) checkDrawing() {
 	}
 }
 
-// hasDirectAttribute finds the common attributes without listing them all, which would slow every run of a
-// sweep.
+// hasDirectAttribute finds the common attributes without listing them all, which would slow every
+// run of a sweep.
 func (k *KindInfo) hasDirectAttribute(name string) bool {
 	if slices.ContainsFunc(k.Style.derived, func(a Attribute) bool { return a.Name == name }) {
 		return true

@@ -131,7 +131,8 @@ type Handler func(c *Context, state unsafe.Pointer, m *Message)
 // KindInfo is a declared kind.
 type KindInfo struct {
 	Name, Doc string
-	// Handlers by event type; nil or missing where there is none.
+	// Handlers is indexed by event type. An entry is nil or missing if the kind does not handle the
+	// event.
 	Handlers []Handler
 	// Start is the OnStart handler, or nil.
 	Start Handler
@@ -149,7 +150,7 @@ type KindInfo struct {
 type EventInfo struct {
 	Name     string
 	Priority Priority
-	// Size of the payload in bytes.
+	// Size is the size of the payload in bytes.
 	Size int
 
 	codec *codec
@@ -189,25 +190,29 @@ type Program struct {
 	// Warnings name what setup did that is allowed but probably not meant, one line each.
 	Warnings []string
 
-	// The entities of the scenario, by id - 1: kind, place of the state in the kind's initial
-	// store, position (empty without a space) and weight (empty if all weigh 1).
-	EntityKind   []uint16
-	EntityState  []uint32
-	EntityPos    []Vec
+	// EntityKind holds the kind of each entity of the scenario. Like the next three, it is indexed
+	// by ID - 1.
+	EntityKind []uint16
+	// EntityState holds the index of each state in its kind's initial store.
+	EntityState []uint32
+	// EntityPos holds the positions. It is empty without a space.
+	EntityPos []Vec
+	// EntityWeight holds the weights. It is empty if all are 1.
 	EntityWeight []float32
-	// Initial events in the order in which they were declared.
+	// Initial holds the initial events in the order in which they were declared.
 	Initial []InitialEvent
 
 	taken  bool
 	public []reflect.Type
-	// input and audit are what Rebuild needs to repeat setup and Audit; either may be nil.
-	input    *setupInput
+	// input is what Rebuild passes to setup. It is nil unless the model declares a speed.
+	input *setupInput
+	// audit applies this program's Audit to a rebuilt one. It is nil without an audit.
 	audit    func(*Program)
 	results  func(*Final) (map[string]any, error)
 	pictures func(*Final) ([]Picture, error)
 }
 
-// InitialStore gives the states that setup made. An engine may use the store as its own.
+// InitialStore returns the states that setup made. An engine may use the store as its own.
 func (k *KindInfo) InitialStore() *Store { return k.initial }
 
 // Take hands the entities and their states over to an engine: a program runs once, since the engine
@@ -220,7 +225,7 @@ func (p *Program) Take() error {
 	return nil
 }
 
-// Release drops the columns of the entities, once an engine has placed them.
+// Release frees the initial entities, states and events once an engine has taken them over.
 func (p *Program) Release() {
 	p.EntityKind, p.EntityState, p.EntityPos, p.EntityWeight, p.Initial = nil, nil, nil, nil, nil
 	for _, k := range p.Kinds {
@@ -281,17 +286,17 @@ const (
 // event in which it was made. Observations are in the order of (Time, Key, Seq, Index).
 type Observation struct {
 	Time Time
-	// Key and Seq of the event, as in Message.
+	// Key and Seq are those of the event, as in Message.
 	Key, Seq uint64
-	// Entity that handled the event.
+	// Entity is the entity that handled the event.
 	Entity EntityID
 	Value  float64
-	// Row of a table in the encoding that Column describes.
+	// Row is a row of a table, in the encoding that Column describes.
 	Row []byte
 	// Index counts the observations of one event.
 	Index  uint32
 	Series uint16
-	// Kind of the entity.
+	// Kind is the kind of Entity.
 	Kind uint16
 	Op   Op
 }

@@ -82,14 +82,16 @@ type auditor struct {
 	// keepFailed makes a handler that does not return leave an account of its actions up to then.
 	keepFailed    bool
 	account, data []byte
-	// budget is that of AuditSparingly, or nil. sizes has the last encoded size of each large
-	// state.
+	// budget is that of AuditSparingly, or nil.
 	budget func(EntityID, Time) int
-	sizes  map[EntityID]int
+	// sizes holds the last encoded size, in bytes, of each state that exceeds its budget.
+	sizes map[EntityID]int
 	// removed is true once the handler has removed its entity.
 	removed bool
-	// rows and children are filled in by the handler after the engine has made room for them.
-	rows     []auditedRow
+	// rows holds the rows that the engine has allocated. They are recorded after the handler
+	// returns, because it fills them in.
+	rows []auditedRow
+	// children holds the spawned entities, whose states are recorded then too.
 	children []auditedChild
 }
 
@@ -131,8 +133,8 @@ func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointe
 	returned = true
 }
 
-// includesState reports whether the account of an event includes the state. The sampling rates are powers
-// of two, so that two runs that know different sizes still have sampled events in common.
+// includesState reports whether the account of an event includes the state. The sampling rates are
+// powers of two, so that two runs that know different sizes still have sampled events in common.
 func (a *auditor) includesState(id EntityID, m *Message) bool {
 	size := a.sizes[id]
 	if size == 0 {
@@ -252,9 +254,10 @@ func (a *auditor) Log(line string) { a.put(entryLog, 0, append(a.words(), line..
 // Handling is the human-readable form of an account.
 type Handling struct {
 	Payload []Field `json:"payload"`
-	// Effects say what the handler did, and Log holds what it wrote with Context.Logf.
+	// Effects says what the handler did.
 	Effects []string `json:"effects"`
-	Log     []string `json:"log"`
+	// Log holds what the handler wrote with Context.Logf.
+	Log []string `json:"log"`
 	// State is as the handler left it.
 	State []Field `json:"state"`
 }

@@ -10,12 +10,11 @@ import (
 	"unicode/utf8"
 )
 
+// Limits on the display of a value.
 const (
-	// These limit the display of a value: the elements of a list, the depth of nesting, and the
-	// bytes of text.
-	shownElements = 32
-	shownDepth    = 6
-	shownText     = 1000
+	shownElements = 32   // of a list
+	shownDepth    = 6    // of nesting
+	shownText     = 1000 // in bytes
 )
 
 // valueText is like fmt's %+v, but bounded for any value: a state may be huge, and one with a

@@ -15,8 +15,9 @@ type DuplicateError struct {
 	Path string
 	// First and Row are the two rows; the first data row is 1.
 	First, Row int
-	// What is the duplicated value, and Help says how to fix it.
+	// What is the duplicated value.
 	What string
+	// Help says how to fix the error.
 	Help string
 }
 

@@ -16,7 +16,7 @@ type Vec struct{ X, Y, Z float64 }
 // On the earth Min.X may be larger than Max.X: such a box crosses the antimeridian.
 type Box struct{ Min, Max Vec }
 
-// SpaceKind is the sort of space that a run takes place in.
+// SpaceKind is the kind of space that a run takes place in.
 type SpaceKind uint8
 
 // The kinds of space. NoSpace is for models whose entities have no position: they are partitioned

@@ -30,8 +30,9 @@ func (s labeled) index() int     { return int(s.id) }
 type Interval struct {
 	// Mean is the mean after the warm-up, or NaN if there is nothing to average.
 	Mean float64
-	// Low and High enclose the long-run mean with the given Confidence. They are NaN if Err is set.
-	Low, High  float64
+	// Low and High enclose the long-run mean. They are NaN if Err is set.
+	Low, High float64
+	// Confidence is the level of the interval, such as 0.95.
 	Confidence float64
 	// Warmup is the initial period that was left out.
 	Warmup Duration

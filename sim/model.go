@@ -36,16 +36,21 @@ type Model struct {
 //	param:"radars"     the name in the scenario; without it the field name in lower case
 //	default:"80 ms"    the value when the scenario gives none, in scenario text; without it the
 //	                   parameter must be given
-//	unit:"m"           the dimension, as the SI unit that the field holds: m, m/s, s, deg, kg, W, Hz,
-//	                   1/s, or any; the scenario must then name a unit of that dimension
+//	unit:"m"           the dimension, as the SI unit that the field holds: m, m/s, s, deg, kg, W,
+//	                   Hz, 1/s, or any; the scenario must then name a unit of that dimension
 //	min:"0" max:"1"    the allowed range, both ends included, in scenario text
 //	above:"0"          the value must be larger than this
 //	enum:"a,b"         the allowed words
+//	needs:"a,b>1"      conditions on other parameters that must all hold for this one to be used
+//	unless:"a"         conditions under which, if all hold, this one is not used
+//	time:"point"       the Duration is a point in time; "of-day" if it counts from midnight
+//	step:"1 h"         the rows of the table are consecutive time steps of this length
 //	doc:"..."          what it means
 //
 // Field types: bool, string, integers, float64, Duration (always with a unit), File, Table fields
 // ([]T, where T is a struct whose fields carry col:"name" and the tags above, and key:"yes" on a
-// column without duplicates) tagged table:"yes", and slices of integers, floats and durations.
+// column without duplicates) tagged table:"yes", and slices of booleans, strings, integers, floats
+// and durations.
 //
 // setup declares kinds, events, limits and entities. It must depend on its arguments alone.
 func Define[P any](m Model, setup func(b *Builder, p *P) error) Model {
@@ -72,7 +77,7 @@ type File struct {
 }
 
 // Limits are what a model promises; the engine derives from them how far apart in time regions may
-// run, which entities need ghosts where, and how often entities change owner.
+// run, which entities need ghosts where, and how often entities migrate.
 type Limits struct {
 	// Lookahead is the least delay of any effect of one entity on another: of a send, and of a
 	// publication becoming visible. With 0 the model runs in one region only.
@@ -88,7 +93,7 @@ type Limits struct {
 	// Hop is the longest jump in metres: the distance from where an entity is to the position that
 	// it publishes, as when it steps from cell to cell of a grid. It needs a Speed, which bounds
 	// the jumps too. Unlike the other limits it may be exceeded: the results are the same, but a
-	// run in several regions has to go back and repeat work, and the summary warns of it.
+	// run in several regions has to roll back and repeat work, and the summary warns of it.
 	Hop float64
 }
 
@@ -98,13 +103,13 @@ type Builder struct {
 	errs []error
 	// streams counts the calls of Stream by name.
 	streams map[string]int
-	// streamWarned is true once a name was asked for twice.
+	// streamWarned is set once a repeated call of Stream has been warned of.
 	streamWarned bool
 	// endSet and spaceSet are true once a call of SetEnd or SetSpace has taken effect.
 	endSet, spaceSet bool
 }
 
-// Seed returns the seed of the run, for drawing initial conditions: use Stream.
+// Seed returns the seed of the run. To draw initial conditions, use Stream.
 func (b *Builder) Seed() uint64 { return b.prog.Seed }
 
 // Stream returns a random stream for initial conditions. Streams of different names are independent
@@ -253,8 +258,9 @@ type setupInput struct {
 	antithetic bool
 }
 
-// Rebuild runs setup again and returns a program like p that has not run. An engine needs it to go
-// back after a jump longer than Limits.Hop, so only a program with a Limits.Speed can be rebuilt.
+// Rebuild runs setup again and returns a program like p that has not run. An engine needs it to
+// roll back after a jump longer than Limits.Hop, so only a program with a Limits.Speed can be
+// rebuilt.
 func (p *Program) Rebuild() (*Program, error) {
 	if p.input == nil {
 		return nil, fmt.Errorf("model %s declares no speed and cannot be set up again", p.Model.Name)

@@ -5,10 +5,10 @@ import (
 	"unsafe"
 )
 
-// SeriesKind is the sort of an observed series.
+// SeriesKind is the kind of an observed series.
 type SeriesKind uint8
 
-// The sorts of series.
+// The kinds of series.
 const (
 	CounterSeries SeriesKind = iota
 	GaugeSeries
@@ -16,7 +16,7 @@ const (
 	TableSeries
 )
 
-// String returns the name of the sort.
+// String returns the name of the kind.
 func (k SeriesKind) String() string {
 	switch k {
 	case CounterSeries:
@@ -39,9 +39,10 @@ type SeriesInfo struct {
 	Start float64
 	// At lists the times at which a gauge's value is recorded, in ascending order.
 	At []Time
-	// Columns of a table.
+	// Columns describes the columns of a table.
 	Columns []Column
-	// Labels of a series by label, whose observations are rows: see Observation.Labeled.
+	// Labels holds the labels of a labeled series, whose observations are rows: see
+	// Observation.Labeled.
 	Labels []string
 
 	codec *codec
@@ -49,12 +50,13 @@ type SeriesInfo struct {
 
 // Column is a column of a table.
 type Column struct {
-	// Name and Unit as tagged: col:"distance" unit:"m".
+	// Name and Unit come from the field's tags, such as col:"distance" unit:"m".
 	Name, Unit string
 	// Type is the Go type of the field: bool, integers, floats, Time, Duration, EntityID, or a byte
 	// array that holds text padded with zero bytes.
 	Type reflect.Type
-	// Offset in the row's encoding (fields in order, little endian, no padding).
+	// Offset is the column's offset in bytes in a row's encoding: the fields in order, little
+	// endian, without padding.
 	Offset int
 }
 
@@ -62,8 +64,8 @@ type Column struct {
 type Counter struct{ id uint16 }
 
 // Gauge is one level of the whole run, such as the number of aircraft airborne: entities add to it
-// or set it, and its average is weighted by time. A gauge in which entities Set is last-writer in
-// the order of events.
+// or set it, and its average is weighted by time. If several entities Set it, the last in the order
+// of events wins.
 type Gauge struct{ id uint16 }
 
 // Sample collects single values, such as waiting times.
@@ -138,24 +140,24 @@ func (t Table[R]) Write(c *Context, row R) {
 
 // Stats are the statistics of one series over the run.
 type Stats struct {
-	// Count of observations (rows of a table).
+	// Count is the number of observations, or of a table's rows.
 	Count int64
-	// Sum of a counter or sample; the time integral of a gauge in value x seconds.
+	// Sum is the sum of a counter or sample, or the time integral of a gauge in value x seconds.
 	Sum float64
-	// Mean and Variance: of a sample, the mean and the variance with n-1; of a gauge, the averages
-	// weighted by time up to the end of the run.
-	Mean     float64
+	// Mean is the mean of a sample, or that of a gauge weighted by time up to the end of the run.
+	Mean float64
+	// Variance is the variance of a sample, with divisor n-1, or that of a gauge weighted by time.
 	Variance float64
-	// Min and Max value seen; for a gauge its start included.
+	// Min and Max are the extreme values, including the start value of a gauge.
 	Min, Max float64
-	// Last value of a gauge, or of a sample; the total of a counter.
+	// Last is the last value of a gauge or sample, or the total of a counter.
 	Last float64
 	// At are a gauge's values at the times asked for, in that order.
 	At []float64
-	// Quantile values of a sample: 0.05, 0.25, 0.5, 0.75, 0.95, 0.99.
+	// Quantiles holds the quantiles 0.05, 0.25, 0.5, 0.75, 0.95 and 0.99 of a sample.
 	Quantiles [6]float64
-	// Series over simulated time, for plots: equal intervals of the run. Of a counter the count in
-	// each, of a gauge its time average, of a sample its mean (NaN where there was none).
+	// Bins holds one value for each of a number of equal intervals of the run, for plots: the count
+	// of a counter, the time average of a gauge, or the mean of a sample (NaN without values).
 	Bins []float64
 	// BinCounts are the numbers of values behind the Bins of a sample.
 	BinCounts []int64 `json:"-"`
@@ -174,19 +176,17 @@ type Row[R any] struct {
 type Picture struct {
 	// Name is a file name without extension: lower case, digits, dashes.
 	Name string
-	// Title and Caption for people.
+	// Title and Caption are shown with the drawing.
 	Title, Caption string
-	// SVG is the drawing.
-	SVG []byte
+	SVG            []byte
 }
 
 // Final is the end of a run as a model's results and pictures see it.
 type Final struct {
 	// End is the simulated time that was reached.
 	End Time
-	// Events that were handled.
-	Events uint64
-	// Program that ran.
+	// Events is the number of events handled.
+	Events  uint64
 	Program *Program
 	// Regions are the boxes of the regions, clipped to the space's bounds; empty without a space.
 	Regions []Box
@@ -198,7 +198,7 @@ type Final struct {
 
 // Measured is what was observed in a run.
 type Measured interface {
-	// Stats of a series.
+	// Stats returns the statistics of a series.
 	Stats(series int) Stats
 	// Rows calls yield for the kept rows of a table in order; the data is valid during the call. At
 	// least the first 100,000 rows of each table are kept.

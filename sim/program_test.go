@@ -310,8 +310,8 @@ func (e *fakeEngine) ObserveRow(_ uint16, size int) []byte {
 	return e.row
 }
 
-// checkPayloadRoundTrip sends a payload and hands it to its handler; it gives the payload that arrives and the bytes
-// that a digest sees. fouled garbage lies in the padding of what is sent.
+// checkPayloadRoundTrip sends a payload to its handler, and checks the payload that arrives and the
+// bytes that a digest sees. If dirtyPadding is set, the padding of what is sent holds garbage.
 func checkPayloadRoundTrip[P any](t *rapid.T, dirtyPadding bool) {
 	eng := &fakeEngine{}
 	c := NewContext(eng)

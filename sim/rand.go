@@ -105,15 +105,15 @@ func (r *Rand) Bernoulli(p float64) bool { return r.Float64() < p }
 // Uniform returns a uniform number in [a, b).
 func (r *Rand) Uniform(a, b float64) float64 { return fp.Unfused(a) + fp.Unfused((b-a)*r.Float64()) }
 
-// requireParam ends the run with a breach unless ok, the condition on a distribution's parameter, holds.
-// NaN fails every such condition.
+// requireParam ends the run with a breach unless ok, the condition on a distribution's parameter,
+// holds. NaN fails every such condition.
 func requireParam(ok bool, distribution, rule string, x float64) {
 	if !ok {
 		panicBadParam(distribution, rule, x)
 	}
 }
 
-// panicBadParam is a separate function so that need can be inlined.
+// panicBadParam is a separate function so that requireParam can be inlined.
 //
 //go:noinline
 func panicBadParam(distribution, rule string, x float64) {
@@ -130,7 +130,7 @@ func (r *Rand) Exp(mean float64) float64 {
 // nearest tick; it saturates at Forever.
 func (r *Rand) ExpDuration(mean Duration) Duration {
 	requireParam(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
-	// The call of r.open is inlined by hand.
+	// The call of r.openFloat64 is inlined by hand.
 	x := fp.Unfused(-float64(mean) * math.Log(openUnit(r.pcg().Uint64()^uint64(r.mirror))))
 	if x >= math.MaxInt64 {
 		return Forever

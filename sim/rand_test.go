@@ -155,7 +155,6 @@ func TestRandStateComesBack(t *testing.T) {
 	}
 }
 
-// mean and variance of a sample.
 func moments(x []float64) (mean, variance float64) {
 	for _, v := range x {
 		mean += v

@@ -28,8 +28,9 @@ func (q *Queue[J]) Waiting() int { return len(q.waiting) }
 type ResourceSpec[S, J any] struct {
 	// Name is the prefix of the resource's series and of its event.
 	Name string
-	// Labels name the queues, and Servers has the number of servers for each label.
-	Labels  []string
+	// Labels names the queues.
+	Labels []string
+	// Servers holds the number of servers for each label.
 	Servers []int
 	// Queue finds the queue in an entity's state.
 	Queue func(s *S) *Queue[J]
@@ -45,9 +46,10 @@ type Resource[S, J any] struct {
 	// Wait is the time that jobs waited for a server, in seconds. Jobs that reneged are not
 	// included.
 	Wait LabeledSample
-	// Waiting is the length of the queue, and Busy the number of servers in use.
+	// Waiting is the length of the queue.
 	Waiting LabeledGauge
-	Busy    LabeledGauge
+	// Busy is the number of servers in use.
+	Busy LabeledGauge
 	// Reneged counts the jobs that ran out of patience.
 	Reneged LabeledCounter
 
