@@ -14,11 +14,11 @@ func BenchmarkCellsAgainstTree(b *testing.B) {
 	const entities, steps = 50_000, 10_000
 	for _, p := range populations {
 		b.Run(p.name, func(b *testing.B) {
-			sides := [2]*settlement{p.settle(b, entities), p.settle(b, entities)}
+			sides := [2]*indexedPopulation{p.buildIndex(b, entities), p.buildIndex(b, entities)}
 			tree := sides[1].index.scene
-			tree.tuning.regret = math.MaxInt
+			tree.tuning.treeSavings = math.MaxInt
 			tree.rebuild()
-			tree.tuning.price = inf
+			tree.tuning.rebuildCost = inf
 			var took [2]float64
 			for b.Loop() {
 				for i, c := range sides {

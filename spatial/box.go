@@ -180,7 +180,7 @@ func (a *axis) toSpan(x float64, sp span) float64 {
 	case sp.kind == crossing && (x >= sp.lo || x <= sp.hi):
 		return 0
 	case sp.kind == crossing:
-		return a.shy(min(sp.lo-x, x-sp.hi))
+		return a.lessSeamError(min(sp.lo-x, x-sp.hi))
 	case !a.periodic:
 		return max(sp.lo-x, x-sp.hi, 0)
 	case sp.lo <= x && x <= sp.hi:
@@ -189,8 +189,8 @@ func (a *axis) toSpan(x float64, sp span) float64 {
 	return min(a.apart(x, sp.lo), a.apart(x, sp.hi))
 }
 
-// shy reduces a distance across the seam by its possible rounding error.
-func (a *axis) shy(d float64) float64 {
+// lessSeamError reduces a distance across the seam by its possible rounding error.
+func (a *axis) lessSeamError(d float64) float64 {
 	return max(d-fp.Unfused(4e-16*(math.Abs(a.lo)+math.Abs(a.hi))), 0)
 }
 
@@ -203,7 +203,7 @@ func (a *axis) betweenSpans(s, t span) float64 {
 	case t.kind == full || s.kind == crossing:
 		return 0
 	case t.kind == crossing:
-		return a.shy(max(min(t.lo-s.hi, s.lo-t.hi), 0))
+		return a.lessSeamError(max(min(t.lo-s.hi, s.lo-t.hi), 0))
 	case !a.periodic:
 		return max(s.lo-t.hi, t.lo-s.hi, 0)
 	case s.lo <= t.hi && t.lo <= s.hi:
@@ -238,9 +238,9 @@ func (s *Space) Gap(a, b sim.Box) float64 {
 // at a right angle.
 func earthBoxDistance(lat, dlon, lo, hi float64) float64 {
 	if dlon == 0 {
-		return cautious(max(lo-lat, lat-hi, 0) * degree * EarthRadius)
+		return lessRoundingError(max(lo-lat, lat-hi, 0) * degree * EarthRadius)
 	}
-	return cautious(toMeridian(lat, dlon, lo, hi))
+	return lessRoundingError(toMeridian(lat, dlon, lo, hi))
 }
 
 func toMeridian(lat, dlon, lo, hi float64) float64 {
@@ -263,14 +263,14 @@ func earthGap(a, b *sim.Box, dlon float64) float64 {
 		return math.Inf(1)
 	}
 	if dlon == 0 {
-		return cautious(max(alo-bhi, blo-ahi, 0) * degree * EarthRadius)
+		return lessRoundingError(max(alo-bhi, blo-ahi, 0) * degree * EarthRadius)
 	}
-	return cautious(min(toMeridian(alo, dlon, blo, bhi), toMeridian(ahi, dlon, blo, bhi),
+	return lessRoundingError(min(toMeridian(alo, dlon, blo, bhi), toMeridian(ahi, dlon, blo, bhi),
 		toMeridian(blo, dlon, alo, ahi), toMeridian(bhi, dlon, alo, ahi)))
 }
 
-// cautious lowers a bound by more than rounding can have raised it.
-func cautious(d float64) float64 { return max(fp.Unfused(d*(1-1e-12))-1e-6, 0) }
+// lessRoundingError lowers a bound by more than rounding can have raised it.
+func lessRoundingError(d float64) float64 { return max(fp.Unfused(d*(1-1e-12))-1e-6, 0) }
 
 // Pieces appends to out the parts of b that do not run over a seam, in canonical coordinates, and
 // returns it: one on a plane, up to two for each periodic axis elsewhere. A side of width 0 is

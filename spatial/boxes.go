@@ -13,7 +13,7 @@ import (
 // contains it until an expiry time, and is reinserted only when that time has passed.
 type boxes struct {
 	tree rtree.RTreeG[uint32]
-	list []boxed
+	list []treeEntry
 	free []uint32
 	// due is a heap of indexes into list, ordered by until.
 	due []uint32
@@ -21,13 +21,13 @@ type boxes struct {
 	searches uint64
 }
 
-// boxed is an entity in the tree.
-type boxed struct {
-	min, max [2]float64
-	until    sim.Time
-	search   uint64 // the number of the last search that found the entity
-	handle   Handle
-	rank     int32 // the entity's index in boxes.due
+// treeEntry is an entity in the tree.
+type treeEntry struct {
+	min, max  [2]float64
+	until     sim.Time
+	search    uint64 // the number of the last search that found the entity
+	handle    Handle
+	heapIndex int32 // the entity's index in boxes.due
 }
 
 // corners converts an area to the tree's form. It clamps coordinates that are too large for sizes
@@ -46,50 +46,50 @@ func (a area) corners() (lo, hi [2]float64) {
 	return lo, hi
 }
 
-// sweep returns an area that contains an entity while it travels about two typical query radii, and
+// sweptArea returns an area that contains an entity while it travels about two typical query radii, and
 // the time until which the area is valid.
-func (sc *Scene) sweep(h Handle) (area, sim.Time) {
-	var c course
+func (sc *Scene) sweptArea(h Handle) (area, sim.Time) {
+	var c chartMotion
 	r := sc.at(h)
-	if sc.course(h, r, &c); c.speed == 0 {
-		return around(c.point, double*c.bulk), sim.Never
+	if sc.chartMotion(h, r, &c); c.speed == 0 {
+		return around(c.point, float64Error*c.magnitude), sim.Never
 	}
-	way := min(max(sc.tuning.reach, sc.tuning.height/4), sc.chart.leash/2)
+	way := min(max(sc.tuning.meanRadius, sc.tuning.height/4), sc.chart.maxDrift/2)
 	half := ticks(way / c.speed * float64(sim.Second))
 	middle := sc.now.Add(half)
-	return around(sc.point(h, r, middle), way+double*(c.bulk+2*way)), middle.Add(half)
+	return around(sc.point(h, r, middle), way+float64Error*(c.magnitude+2*way)), middle.Add(half)
 }
 
 // enterBox puts an entity into the tree.
 func (sc *Scene) enterBox(h Handle) {
 	b := &sc.boxes
-	place := uint32(len(b.list))
+	index := uint32(len(b.list))
 	if n := len(b.free); n > 0 {
-		place, b.free = b.free[n-1], b.free[:n-1]
+		index, b.free = b.free[n-1], b.free[:n-1]
 	} else {
-		b.list = append(b.list, boxed{})
+		b.list = append(b.list, treeEntry{})
 	}
-	a, until := sc.sweep(h)
+	a, until := sc.sweptArea(h)
 	lo, hi := a.corners()
-	b.list[place] = boxed{min: lo, max: hi, until: until, handle: h, rank: int32(len(b.due))}
-	b.tree.Insert(lo, hi, place)
-	b.due = append(b.due, place)
+	b.list[index] = treeEntry{min: lo, max: hi, until: until, handle: h, heapIndex: int32(len(b.due))}
+	b.tree.Insert(lo, hi, index)
+	b.due = append(b.due, index)
 	heap.Fix(b, len(b.due)-1)
-	sc.at(h).spot = inBoxes | spot(place)
+	sc.at(h).location = inBoxes | location(index)
 }
 
 // stayInBox updates the expiry time of a box after its entity's motion has changed. It returns
 // false if the entity is outside the box.
-func (sc *Scene) stayInBox(place uint32) bool {
-	var c course
-	e := &sc.boxes.list[place]
-	sc.course(e.handle, sc.at(e.handle), &c)
+func (sc *Scene) stayInBox(index uint32) bool {
+	var c chartMotion
+	e := &sc.boxes.list[index]
+	sc.chartMotion(e.handle, sc.at(e.handle), &c)
 	room := min(c.point.x-e.min[0], e.max[0]-c.point.x, c.point.y-e.min[1], e.max[1]-c.point.y)
-	if room -= double * (c.bulk + room); !(room > 0) {
+	if room -= float64Error * (c.magnitude + room); !(room > 0) {
 		return false
 	}
 	e.until = sc.now.Add(ticks(room / c.speed * float64(sim.Second)))
-	heap.Fix(&sc.boxes, int(e.rank))
+	heap.Fix(&sc.boxes, int(e.heapIndex))
 	return true
 }
 
@@ -105,11 +105,11 @@ func (sc *Scene) renewBoxes() {
 }
 
 // remove takes an entity out of the tree.
-func (b *boxes) remove(place uint32) {
-	e := &b.list[place]
-	heap.Remove(b, int(e.rank))
-	b.tree.Delete(e.min, e.max, place)
-	b.free = append(b.free, place)
+func (b *boxes) remove(index uint32) {
+	e := &b.list[index]
+	heap.Remove(b, int(e.heapIndex))
+	b.tree.Delete(e.min, e.max, index)
+	b.free = append(b.free, index)
 }
 
 // reset empties the tree.
@@ -118,8 +118,8 @@ func (b *boxes) reset() { *b = boxes{} }
 // search calls found once for each entity whose box overlaps a or one of its periodic images.
 func (b *boxes) search(c *chart, a area, found func(Handle)) {
 	b.searches++
-	visit := func(_, _ [2]float64, place uint32) bool {
-		if e := &b.list[place]; e.search != b.searches {
+	visit := func(_, _ [2]float64, index uint32) bool {
+		if e := &b.list[index]; e.search != b.searches {
 			e.search = b.searches
 			found(e.handle)
 		}
@@ -140,19 +140,19 @@ func (b *boxes) search(c *chart, a area, found func(Handle)) {
 // seams.
 func (sc *Scene) radiusInBoxes(q *Query, k int) (radius float64) {
 	b, centre := &sc.boxes, sc.centre(q)
-	b.tree.Nearby(func(lo, hi [2]float64, place uint32, entity bool) float64 {
+	b.tree.Nearby(func(lo, hi [2]float64, index uint32, entity bool) float64 {
 		sc.tuning.spend(searchCost/4, 0)
 		if entity {
-			h := b.list[place].handle
+			h := b.list[index].handle
 			return sc.chart.squared(centre, sc.point(h, sc.at(h), q.Now))
 		}
 		x, y := max(lo[0]-centre.x, centre.x-hi[0], 0), max(lo[1]-centre.y, centre.y-hi[1], 0)
 		return x*x + y*y
-	}, func(_, _ [2]float64, place uint32, squared float64) bool {
-		if h := b.list[place].handle; h != q.Self && sc.at(h).is(q.Kinds) {
+	}, func(_, _ [2]float64, index uint32, squared float64) bool {
+		if h := b.list[index].handle; h != q.Self && sc.at(h).is(q.Kinds) {
 			k--
 		}
-		radius = max(radius, sc.chart.metres(math.Sqrt(squared))*(1+single))
+		radius = max(radius, sc.chart.metres(math.Sqrt(squared))*(1+float32Error))
 		return k > 0 && radius < q.Radius
 	})
 	return radius
@@ -178,7 +178,7 @@ func (i interval) images(period float64, within interval, out []interval) []inte
 
 func (b *boxes) Len() int           { return len(b.due) }
 func (b *boxes) Less(i, j int) bool { return b.list[b.due[i]].until < b.list[b.due[j]].until }
-func (b *boxes) Push(place any)     { b.due = append(b.due, place.(uint32)) }
+func (b *boxes) Push(index any)     { b.due = append(b.due, index.(uint32)) }
 
 func (b *boxes) Pop() any {
 	b.due = b.due[:len(b.due)-1]
@@ -187,5 +187,5 @@ func (b *boxes) Pop() any {
 
 func (b *boxes) Swap(i, j int) {
 	b.due[i], b.due[j] = b.due[j], b.due[i]
-	b.list[b.due[i]].rank, b.list[b.due[j]].rank = int32(i), int32(j)
+	b.list[b.due[i]].heapIndex, b.list[b.due[j]].heapIndex = int32(i), int32(j)
 }

@@ -12,8 +12,8 @@ import (
 type candidates struct {
 	handles []Handle
 	// squares holds the candidates' squared chart distances. A distance may be off by up to blur.
-	squares []float32
-	blur    float64
+	squares  []float32
+	maxError float64
 
 	// The remaining fields are scratch space for sorting.
 	order  []Handle
@@ -39,20 +39,20 @@ type probe struct {
 	// halfX and halfY are the largest distances from the centre along each axis.
 	halfX, halfY float64
 	area         area
-	// deep is set if distances include the third axis.
-	deep bool
+	// hasZ is set if distances include the third axis.
+	hasZ bool
 }
 
-// propose collects the candidates within radius. If box is not nil, entities outside it may be
+// findCandidates collects the candidates within radius. If box is not nil, entities outside it may be
 // omitted, and the candidates' squares are meaningless.
-func (sc *Scene) propose(q *Query, radius float64, box *sim.Box) {
+func (sc *Scene) findCandidates(q *Query, radius float64, box *sim.Box) {
 	c := &sc.candidates
 	c.handles, c.squares = c.handles[:0], c.squares[:0]
 	if !(radius >= 0) {
 		return
 	}
 	if q.Now < sc.now {
-		sc.proposeAll(q)
+		sc.addAllCandidates(q)
 		return
 	}
 	var p probe
@@ -61,14 +61,14 @@ func (sc *Scene) propose(q *Query, radius float64, box *sim.Box) {
 		sc.advance(q.Now, radius)
 		var centre vec3
 		centre, off = sc.roughCentre(q, radius)
-		sc.aim(&p, centre, radius+off)
-	} else if !sc.aimAtBox(&p, q, box) {
+		sc.probeBall(&p, centre, radius+off)
+	} else if !sc.probeBox(&p, q, box) {
 		return
 	}
-	sc.proposeCells(q, &p)
-	c.blur += off
+	sc.searchCells(q, &p)
+	c.maxError += off
 	if sc.boxes.Len() > 0 {
-		sc.proposeBoxes(q, &p)
+		sc.searchBoxes(q, &p)
 	}
 }
 
@@ -84,31 +84,31 @@ func (sc *Scene) centre(q *Query) vec3 {
 // roughCentre approximates centre and returns a bound on the error. On the earth it reads the point
 // from the cells where it can, which avoids trigonometry.
 func (sc *Scene) roughCentre(q *Query, radius float64) (centre vec3, off float64) {
-	if !q.FromSelf || !sc.chart.earth || sc.at(q.Self).spot.holder() != inCells {
+	if !q.FromSelf || !sc.chart.earth || sc.at(q.Self).location.structure() != inCells {
 		return sc.centre(q), 0
 	}
-	g, place := &sc.cells, sc.at(q.Self).spot.place()
+	g, slot := &sc.cells, sc.at(q.Self).location.index()
 	drift := g.drift(q.Now)
-	if off = single*sc.chart.size + double*g.bulk + sc.chart.bend*drift*drift; off > radius/4 {
+	if off = float32Error*sc.chart.size + float64Error*g.magnitude + sc.chart.sag*drift*drift; off > radius/4 {
 		return sc.centre(q), 0
 	}
-	b, d, i, t := &g.blocks[place/lanes], &g.depths[place/lanes], place%lanes, float32(g.age(q.Now))
+	b, d, i, t := &g.blocks[slot/lanes], &g.depths[slot/lanes], slot%lanes, float32(g.age(q.Now))
 	if b.until[i] < t {
 		t = b.until[i]
 	}
 	return vec3{float64(b.x[i] + b.vx[i]*t), float64(b.y[i] + b.vy[i]*t), float64(d.z[i] + d.vz[i]*t)}.plus(sc.chart.middle), off
 }
 
-// aim sets p to a ball, enlarged to allow for rounding.
-func (sc *Scene) aim(p *probe, centre vec3, radius float64) {
-	p.centre, p.deep = centre, sc.chart.deep
-	p.radius = radius + double*(radius+sc.chart.size+centre.sum()) + smallest
+// probeBall sets p to a ball, enlarged to allow for rounding.
+func (sc *Scene) probeBall(p *probe, centre vec3, radius float64) {
+	p.centre, p.hasZ = centre, sc.chart.hasZ
+	p.radius = radius + float64Error*(radius+sc.chart.size+centre.l1Norm()) + minLength
 	p.area, p.halfX, p.halfY = around(centre, p.radius), p.radius, p.radius
 }
 
-// aimAtBox advances the scene and sets p to cover the intersection of box and the query's radius.
+// probeBox advances the scene and sets p to cover the intersection of box and the query's radius.
 // It returns false if the box is empty.
-func (sc *Scene) aimAtBox(p *probe, q *Query, box *sim.Box) bool {
+func (sc *Scene) probeBox(p *probe, q *Query, box *sim.Box) bool {
 	a := sc.space.sides(box)
 	if !(a.x.lo <= a.x.hi && a.y.lo <= a.y.hi) {
 		return false
@@ -119,19 +119,19 @@ func (sc *Scene) aimAtBox(p *probe, q *Query, box *sim.Box) bool {
 		radius := (a.x.length()*cosLatitude(middle.Y) + a.y.length()) / 2 * degree * EarthRadius
 		sc.advance(q.Now, min(radius, q.Radius))
 		if radius < q.Radius {
-			sc.aim(p, sc.chart.point(middle), radius)
+			sc.probeBall(p, sc.chart.point(middle), radius)
 		} else {
-			sc.aim(p, sc.centre(q), q.Radius)
+			sc.probeBall(p, sc.centre(q), q.Radius)
 		}
 		return true
 	}
 	sc.advance(q.Now, min(a.y.length()/2, q.Radius))
-	sc.aim(p, sc.centre(q), q.Radius)
-	rounding := double * sc.chart.size
+	sc.probeBall(p, sc.centre(q), q.Radius)
+	rounding := float64Error * sc.chart.size
 	a = area{shorter(p.area.x, a.x.wider(rounding)), shorter(p.area.y, a.y.wider(rounding))}
-	if radius := fp.Norm(a.x.length(), a.y.length()) / 2; a != p.area && radius < largest {
-		sc.aim(p, sc.chart.point(sc.space.Wrap(a.middle())), radius)
-		p.deep, p.halfX, p.halfY = false, a.x.length()/2, a.y.length()/2
+	if radius := fp.Norm(a.x.length(), a.y.length()) / 2; a != p.area && radius < maxLength {
+		sc.probeBall(p, sc.chart.point(sc.space.Wrap(a.middle())), radius)
+		p.hasZ, p.halfX, p.halfY = false, a.x.length()/2, a.y.length()/2
 	}
 	p.area = a
 	return true
@@ -144,58 +144,58 @@ func shorter(a, b interval) interval {
 	return a
 }
 
-// proposeAll proposes every visible entity.
-func (sc *Scene) proposeAll(q *Query) {
+// addAllCandidates proposes every visible entity.
+func (sc *Scene) addAllCandidates(q *Query) {
 	for h := Handle(1); h <= sc.last; h++ {
 		if h != q.Self && sc.Visible(h) {
 			sc.candidates.add(h, 0)
 		}
 	}
-	sc.candidates.blur = math.Inf(1)
+	sc.candidates.maxError = math.Inf(1)
 }
 
-// proposeCells adds the entities in the cells that may lie within p to the candidates.
-func (sc *Scene) proposeCells(q *Query, p *probe) {
+// searchCells adds the entities in the cells that may lie within p to the candidates.
+func (sc *Scene) searchCells(q *Query, p *probe) {
 	g, c, ch := &sc.cells, &sc.candidates, &sc.chart
 	drift := g.drift(q.Now)
-	rounding := double * (g.bulk + drift)
-	stretches := g.cover(p.area, drift+rounding)
-	places := 0
-	for _, s := range stretches {
-		places += int(s.to - s.from)
+	rounding := float64Error * (g.magnitude + drift)
+	ranges := g.cover(p.area, drift+rounding)
+	slots := 0
+	for _, s := range ranges {
+		slots += int(s.to - s.from)
 	}
 	if needed := p.area.y.length() + sc.tuning.height/2; needed > 0 {
-		cost := placeCost*places + stretchCost*len(stretches)
+		cost := slotCost*slots + rangeCost*len(ranges)
 		sc.tuning.spend(float64(cost), 4*drift/(needed+4*drift))
-		sc.tuning.regret = max(0, sc.tuning.regret+cost-treeCost)
+		sc.tuning.treeSavings = max(0, sc.tuning.treeSavings+cost-treeCost)
 	}
 
 	at := p.centre.minus(ch.middle)
-	bulk := at.sum() + p.radius + ch.turn + 3*drift
-	c.blur = single*bulk + rounding + double*ch.size + smallest + ch.bend*drift*drift
-	if !(bulk < largest) {
-		at, c.blur = vec3{}, math.Inf(1)
+	magnitude := at.l1Norm() + p.radius + ch.periodSum + 3*drift
+	c.maxError = float32Error*magnitude + rounding + float64Error*ch.size + minLength + ch.sag*drift*drift
+	if !(magnitude < maxLength) {
+		at, c.maxError = vec3{}, math.Inf(1)
 	}
 	s := &sc.sieve
 	s.x, s.y, s.z, s.t = float32(at.x), float32(at.y), float32(at.z), float32(g.age(q.Now))
-	s.squared, s.deep, s.self = c.bound(p.radius), p.deep, q.Self
+	s.squared, s.hasZ, s.self = c.bound(p.radius), p.hasZ, q.Self
 	s.squaredX, s.squaredY = c.bound(p.halfX), c.bound(p.halfY)
-	room := places + lanes
+	room := slots + lanes
 	if room > min(cap(c.handles), cap(c.squares)) {
 		c.handles, c.squares = make([]Handle, 2*room), make([]float32, 2*room)
 	}
-	n := sift(s, g, stretches, c.handles[:room], c.squares[:room])
-	sc.tuning.regret += candidateCost * n
+	n := sift(s, g, ranges, c.handles[:room], c.squares[:room])
+	sc.tuning.treeSavings += candidateCost * n
 	c.handles, c.squares = c.handles[:n], c.squares[:n]
 }
 
-// proposeBoxes adds the entities in the tree that may lie within p to the candidates.
-func (sc *Scene) proposeBoxes(q *Query, p *probe) {
-	looks := 1
+// searchBoxes adds the entities in the tree that may lie within p to the candidates.
+func (sc *Scene) searchBoxes(q *Query, p *probe) {
+	visited := 1
 	sc.boxes.search(&sc.chart, p.area, func(h Handle) {
-		looks++
+		visited++
 		at := sc.point(h, sc.at(h), q.Now)
-		if !p.deep {
+		if !p.hasZ {
 			at.z = p.centre.z
 		}
 		if squared := sc.chart.squared(p.centre, at); h != q.Self && squared <= p.radius*p.radius {
@@ -207,12 +207,12 @@ func (sc *Scene) proposeBoxes(q *Query, p *probe) {
 	if sc.cells.closed() {
 		late = 0
 	}
-	sc.tuning.spend(float64(searchCost*looks), float64(late)/float64(sc.boxes.Len()))
+	sc.tuning.spend(float64(searchCost*visited), float64(late)/float64(sc.boxes.Len()))
 }
 
 // bound returns the largest squared distance that a candidate within radius can have.
 func (c *candidates) bound(radius float64) float32 {
-	return float32((radius + c.blur) * (radius + c.blur))
+	return float32((radius + c.maxError) * (radius + c.maxError))
 }
 
 // radiusOf returns a radius on the chart within which there are k of the candidates.
@@ -229,7 +229,7 @@ func (c *candidates) radiusOf(k int) float64 {
 	}
 	slices.Sort(least)
 	c.least = least
-	return math.Sqrt(float64(least[k-1])) + c.blur
+	return math.Sqrt(float64(least[k-1])) + c.maxError
 }
 
 // narrow drops the candidates that cannot be within a smaller radius, and returns how many.
@@ -253,7 +253,7 @@ func (c *candidates) sorted() []Handle {
 		return c.handles
 	}
 	c.order = slices.Grow(c.order[:0], n)[:n]
-	if !rank(c.handles, c.squares, c.order) {
+	if !sortByRank(c.handles, c.squares, c.order) {
 		c.sortByBuckets()
 	}
 	return c.order

@@ -11,37 +11,40 @@ import (
 // rebuilt (rebuild.go). It may therefore be outside the cell by up to the drift, and queries widen
 // their search by that distance.
 //
-// Each cell has a contiguous range of places, one per entity, and the cells of a row are adjacent
-// in memory. Some places are left vacant for new entities.
+// Each cell has a contiguous range of slots, one per entity, and the cells of a row are adjacent
+// in memory. Some slots are left vacant for new entities.
 type cells struct {
-	columns, rows ruler
-	// start holds the first place of each cell, followed by the end of the last cell. cellOf holds
-	// the cell of each place.
-	start, cellOf []uint32
-	// blocks holds the places, and depths their third axis if the chart has one.
+	columns, rows gridAxis
+	// start holds the first slot of each cell, followed by the end of the last cell. cellOf holds
+	// the cell of each slot.
+	start  []uint32
+	cellOf []uint32
+	// blocks holds the slots, and depths their third axis if the chart has one.
 	blocks []block
 	depths []depth
 
 	built sim.Time
-	// limit is the highest speed that the cells accept. speed and bulk are the maxima over the
+	// speedLimit is the highest speed that the cells accept. speed and bulk are the maxima over the
 	// courses of the entities accepted since the last rebuild.
-	limit, speed, bulk float64
+	speedLimit float64
+	speed      float64
+	magnitude  float64
 
-	covered []stretch
+	covered []slotRange
 }
 
-// ruler maps a coordinate to a cell index along one axis. The index wraps after mask+1 cells, a
-// power of two, so the grid needs no bounds. Cells that far apart share their places, which costs
+// gridAxis maps a coordinate to a cell index along one axis. The index wraps after mask+1 cells, a
+// power of two, so the grid needs no bounds. Cells that far apart share their slots, which costs
 // extra tests but does not change results.
-type ruler struct {
+type gridAxis struct {
 	perMetre float64
 	mask     uint32
 }
 
-func (l *ruler) cell(x float64) uint32 { return uint32(int64(math.Floor(x*l.perMetre))) & l.mask }
+func (l *gridAxis) cell(x float64) uint32 { return uint32(int64(math.Floor(x*l.perMetre))) & l.mask }
 
 // cover returns the first cell that an interval overlaps and the number of distinct such cells.
-func (l *ruler) cover(i interval) (first, n uint32) {
+func (l *gridAxis) cover(i interval) (first, n uint32) {
 	lo := math.Floor(i.lo * l.perMetre)
 	if more := i.hi*l.perMetre - lo; more >= 0 && more < float64(l.mask) {
 		return uint32(int64(lo)) & l.mask, uint32(more) + 1
@@ -50,7 +53,7 @@ func (l *ruler) cover(i interval) (first, n uint32) {
 }
 
 // near reports whether x is within d of a cell.
-func (l *ruler) near(cell uint32, x, d float64) bool {
+func (l *gridAxis) near(cell uint32, x, d float64) bool {
 	first, n := l.cover(interval{x - d, x + d})
 	return (cell-first)&l.mask < n
 }
@@ -64,12 +67,12 @@ func (g *cells) age(t sim.Time) float64 { return float64(t-g.built) * (1 / float
 // drift returns how far an entity may be outside its cell at time t.
 func (g *cells) drift(t sim.Time) float64 { return g.speed * g.age(t) }
 
-// stretch is the half-open range of places [from, to).
-type stretch struct{ from, to uint32 }
+// slotRange is the half-open range of slots [from, to).
+type slotRange struct{ from, to uint32 }
 
-// cover returns the places of the cells within margin of a. The result is valid until the next
+// cover returns the slots of the cells within margin of a. The result is valid until the next
 // call.
-func (g *cells) cover(a area, margin float64) []stretch {
+func (g *cells) cover(a area, margin float64) []slotRange {
 	column, columns := g.columns.cover(a.x.wider(margin))
 	row, rows := g.rows.cover(a.y.wider(margin))
 	width := g.columns.mask + 1
@@ -77,15 +80,15 @@ func (g *cells) cover(a area, margin float64) []stretch {
 	list := g.covered[:0]
 	for i := range rows {
 		first := ((row + i) & g.rows.mask) * width
-		list = append(list, stretch{g.start[first+column], g.start[first+end]})
+		list = append(list, slotRange{g.start[first+column], g.start[first+end]})
 		if rest := column + columns - end; rest > 0 {
-			list = append(list, stretch{g.start[first], g.start[first+rest]})
+			list = append(list, slotRange{g.start[first], g.start[first+rest]})
 		}
 	}
 	return list
 }
 
-func (g *cells) prefetch(s stretch) {
+func (g *cells) prefetch(s slotRange) {
 	from, to := s.from/lanes, (s.to+lanes-1)/lanes
 	prefetch.Slice(g.blocks[from:to])
 	if g.depths != nil {
@@ -94,76 +97,76 @@ func (g *cells) prefetch(s stretch) {
 }
 
 // closed reports whether the cells accept no entities.
-func (g *cells) closed() bool { return g.limit < 0 }
+func (g *cells) closed() bool { return g.speedLimit < 0 }
 
-// handle returns the entity in a place, or 0 if the place is vacant.
-func (g *cells) handle(place uint32) Handle { return g.blocks[place/lanes].handle[place%lanes] }
+// handle returns the entity in a slot, or 0 if the slot is vacant.
+func (g *cells) handle(slot uint32) Handle { return g.blocks[slot/lanes].handle[slot%lanes] }
 
-func (g *cells) vacate(place uint32) { g.blocks[place/lanes].handle[place%lanes] = 0 }
+func (g *cells) vacate(slot uint32) { g.blocks[slot/lanes].handle[slot%lanes] = 0 }
 
 // suitsCells reports whether the cells can take an entity.
-func (sc *Scene) suitsCells(r *record, c *course) bool {
-	return c.speed <= sc.cells.limit && c.bulk < sc.chart.far && (r.start <= sc.now || c.speed == 0)
+func (sc *Scene) suitsCells(r *record, c *chartMotion) bool {
+	return c.speed <= sc.cells.speedLimit && c.magnitude < sc.chart.maxMagnitude && (r.start <= sc.now || c.speed == 0)
 }
 
-// write puts an entity into a place.
-func (sc *Scene) write(place uint32, h Handle, r *record, c *course) {
+// write puts an entity into a slot.
+func (sc *Scene) write(slot uint32, h Handle, r *record, c *chartMotion) {
 	g := &sc.cells
 	if c.speed > g.speed {
 		g.speed = c.speed
 	}
-	if c.bulk > g.bulk {
-		g.bulk = c.bulk
+	if c.magnitude > g.magnitude {
+		g.magnitude = c.magnitude
 	}
 	p := c.point.minus(sc.chart.middle).minus(c.velocity.times(g.age(sc.now)))
-	b, i := &g.blocks[place/lanes], place%lanes
+	b, i := &g.blocks[slot/lanes], slot%lanes
 	b.x[i], b.y[i], b.vx[i], b.vy[i] = float32(p.x), float32(p.y), float32(c.velocity.x), float32(c.velocity.y)
-	b.until[i], b.handle[i] = float32(g.age(max(r.rests(), g.built))), h
+	b.until[i], b.handle[i] = float32(g.age(max(r.stopTime(), g.built))), h
 	if g.depths != nil {
-		d := &g.depths[place/lanes]
+		d := &g.depths[slot/lanes]
 		d.z[i], d.vz[i] = float32(p.z), float32(c.velocity.z)
 	}
-	r.spot = inCells | spot(place)
+	r.location = inCells | location(slot)
 }
 
-// stayInCell updates an entity's place after its motion has changed. It returns false if the entity
+// stayInCell updates an entity's slot after its motion has changed. It returns false if the entity
 // must leave the cell.
 func (sc *Scene) stayInCell(h Handle, r *record) bool {
-	var c course
-	sc.course(h, r, &c)
-	g, place := &sc.cells, r.spot.place()
-	cell, drift := g.cellOf[place], g.drift(sc.now)
+	var c chartMotion
+	sc.chartMotion(h, r, &c)
+	g, slot := &sc.cells, r.location.index()
+	cell, drift := g.cellOf[slot], g.drift(sc.now)
 	if !sc.suitsCells(r, &c) || !g.columns.near(cell, c.point.x, drift) || !g.rows.near(cell/(g.columns.mask+1), c.point.y, drift) {
 		return false
 	}
-	sc.write(place, h, r, &c)
+	sc.write(slot, h, r, &c)
 	return true
 }
 
 // enterCell inserts an entity into the cell that contains it. It returns false if the entity does
 // not suit the cells or there is no room.
 func (sc *Scene) enterCell(h Handle) bool {
-	var c course
+	var c chartMotion
 	g, r := &sc.cells, sc.at(h)
-	if sc.course(h, r, &c); !sc.suitsCells(r, &c) {
+	if sc.chartMotion(h, r, &c); !sc.suitsCells(r, &c) {
 		return false
 	}
-	// These limit the search from the cell to a vacant place.
-	const mostPlaces, mostCells = 256, 1024
+	// These limit the search from the cell to a vacant slot.
+	const maxSlots, maxCells = 256, 1024
 	cell := g.cell(c.point)
-	end := min(g.start[cell]+mostPlaces, uint32(len(g.cellOf)))
-	for place := g.start[cell]; place < end && g.cellOf[place]-cell < mostCells; place++ {
-		if g.handle(place) == 0 {
-			sc.write(sc.passBack(place, cell), h, r, &c)
+	end := min(g.start[cell]+maxSlots, uint32(len(g.cellOf)))
+	for slot := g.start[cell]; slot < end && g.cellOf[slot]-cell < maxCells; slot++ {
+		if g.handle(slot) == 0 {
+			sc.write(sc.moveVacancyBack(slot, cell), h, r, &c)
 			return true
 		}
 	}
 	return false
 }
 
-// passBack moves a vacant place backwards, one cell at a time, until it belongs to cell to. It
-// returns the new index of the vacant place.
-func (sc *Scene) passBack(vacant, to uint32) uint32 {
+// moveVacancyBack moves a vacant slot backwards, one cell at a time, until it belongs to cell to. It
+// returns the new index of the vacant slot.
+func (sc *Scene) moveVacancyBack(vacant, to uint32) uint32 {
 	g := &sc.cells
 	for cell := g.cellOf[vacant]; cell > to; cell-- {
 		if first := g.start[cell]; first != vacant {
@@ -176,7 +179,7 @@ func (sc *Scene) passBack(vacant, to uint32) uint32 {
 	return vacant
 }
 
-// shift moves an entity to another place.
+// shift moves an entity to another slot.
 func (sc *Scene) shift(from, to uint32) {
 	g := &sc.cells
 	a, i, b, j := &g.blocks[from/lanes], from%lanes, &g.blocks[to/lanes], to%lanes
@@ -185,5 +188,5 @@ func (sc *Scene) shift(from, to uint32) {
 		a, b := &g.depths[from/lanes], &g.depths[to/lanes]
 		b.z[j], b.vz[j] = a.z[i], a.vz[i]
 	}
-	sc.at(b.handle[j]).spot = inCells | spot(to)
+	sc.at(b.handle[j]).location = inCells | location(to)
 }

@@ -14,8 +14,8 @@ import (
 // entities: distances are chords, and neither the poles nor the antimeridian are special cases.
 type chart struct {
 	earth bool
-	// deep says that the third axis is used.
-	deep bool
+	// hasZ says that the third axis is used.
+	hasZ bool
 	// east, north and up are the axes on the earth, each an earth radius long.
 	east, north, up vec3
 	// middle is the origin of single-precision coordinates. It lies among the entities.
@@ -24,48 +24,49 @@ type chart struct {
 	period [3]float64
 	// size is an upper bound on coordinates within the space's bounds. turn is the sum of the
 	// periods.
-	size, turn float64
-	// leash is the largest drift allowed in the cells: at most a quarter of a period, and a
+	size      float64
+	periodSum float64
+	// maxDrift is the largest drift allowed in the cells: at most a quarter of a period, and a
 	// distance over which the earth is nearly flat.
-	leash float64
-	// bend times the square of a distance is how far a straight line of that length departs from
+	maxDrift float64
+	// sag times the square of a distance is how far a straight line of that length departs from
 	// the space's surface.
-	bend float64
-	// far bounds the coordinates and speeds in cells.
-	far float64
+	sag float64
+	// maxMagnitude bounds the coordinates and speeds in cells.
+	maxMagnitude float64
 }
 
 const (
-	// single and double bound the rounding error of a coordinate in each precision, relative to the
+	// float32Error and double bound the rounding error of a coordinate in each precision, relative to the
 	// numbers that it is computed from. They are about ten and fifty times one rounding.
-	single = 1e-6
-	double = 1e-14
-	// largest and smallest are lengths whose squares single precision can still hold.
-	largest  = 1e18
-	smallest = 1e-18
+	float32Error = 1e-6
+	float64Error = 1e-14
+	// maxLength and smallest are lengths whose squares single precision can still hold.
+	maxLength = 1e18
+	minLength = 1e-18
 )
 
 func newChart(s *Space) chart {
 	inf := math.Inf(1)
-	c := chart{earth: s.spec.Kind == sim.Earth, deep: s.spec.Dims == 3, period: [3]float64{inf, inf, inf}, size: smallest, leash: inf}
+	c := chart{earth: s.spec.Kind == sim.Earth, hasZ: s.spec.Dims == 3, period: [3]float64{inf, inf, inf}, size: minLength, maxDrift: inf}
 	if c.earth {
-		c.size, c.leash, c.bend = 4*EarthRadius, EarthRadius/64, 0.5/EarthRadius
-		c.face(vec3{x: 1})
+		c.size, c.maxDrift, c.sag = 4*EarthRadius, EarthRadius/64, 0.5/EarthRadius
+		c.orient(vec3{x: 1})
 	} else {
 		for i, a := range s.axes[:s.spec.Dims] {
 			c.size += math.Abs(a.lo) + math.Abs(a.hi)
 			if a.periodic {
-				c.period[i], c.turn, c.leash = a.period, c.turn+a.period, min(c.leash, a.period/4)
+				c.period[i], c.periodSum, c.maxDrift = a.period, c.periodSum+a.period, min(c.maxDrift, a.period/4)
 			}
 		}
 	}
-	c.far = min(1e6*c.size, largest/10)
-	c.leash = min(c.leash, c.far)
+	c.maxMagnitude = min(1e6*c.size, maxLength/10)
+	c.maxDrift = min(c.maxDrift, c.maxMagnitude)
 	return c
 }
 
-// face rotates the chart of the earth so that direction points up.
-func (c *chart) face(direction vec3) {
+// orient rotates the chart of the earth so that direction points up.
+func (c *chart) orient(direction vec3) {
 	up, east, north := frame(lonLat(direction))
 	c.east, c.north, c.up = east.times(EarthRadius), north.times(EarthRadius), up.times(EarthRadius)
 }
@@ -80,7 +81,7 @@ func (c *chart) point(p sim.Vec) vec3 {
 		sinLon, cosLon := fp.Sincos(p.X * degree)
 		sinLat, cosLat := fp.Sincos(p.Y * degree)
 		return c.project(vec3{cosLat * cosLon, cosLat * sinLon, sinLat})
-	case c.deep:
+	case c.hasZ:
 		return vec3{p.X, p.Y, p.Z}
 	}
 	return vec3{p.X, p.Y, 0}
@@ -113,16 +114,16 @@ func (sc *Scene) point(h Handle, r *record, t sim.Time) vec3 {
 	return sc.chart.point(sc.Position(h, t))
 }
 
-// course is how an entity moves on the chart at the time of the scene.
-type course struct {
+// chartMotion is how an entity moves on the chart at the time of the scene.
+type chartMotion struct {
 	point, velocity vec3
 	speed           float64
-	// bulk is an upper bound on the magnitudes that point is computed from.
-	bulk float64
+	// magnitude is an upper bound on the magnitudes that point is computed from.
+	magnitude float64
 }
 
-// course fills in c for an entity.
-func (sc *Scene) course(h Handle, r *record, c *course) {
+// chartMotion fills in c for an entity.
+func (sc *Scene) chartMotion(h Handle, r *record, c *chartMotion) {
 	dt := elapsed(r.start, r.stop, sc.now)
 	if sc.chart.earth {
 		circle, omega := sc.circles.at(h), r.vy/EarthRadius
@@ -134,22 +135,22 @@ func (sc *Scene) course(h Handle, r *record, c *course) {
 	} else {
 		p := sc.Position(h, sc.now)
 		c.point, c.velocity = vec3{p.X, p.Y, 0}, vec3{r.vx, r.vy, 0}
-		if sc.chart.deep {
+		if sc.chart.hasZ {
 			if c.point.z = p.Z; r.has&hasHeight != 0 {
 				c.velocity.z = sc.heights.at(h).vz
 			}
 		}
 		c.speed = math.Sqrt(dot(c.velocity, c.velocity))
 	}
-	c.bulk = sc.chart.size + c.point.sum() + c.speed*dt
-	if sc.now >= r.rests() {
+	c.magnitude = sc.chart.size + c.point.l1Norm() + c.speed*dt
+	if sc.now >= r.stopTime() {
 		c.velocity, c.speed = vec3{}, 0
 	}
 }
 
-// rests returns the time at which an entity stops moving: its stop time, or the end of the longest
+// stopTime returns the time at which an entity stops moving: its stop time, or the end of the longest
 // duration.
-func (r *record) rests() sim.Time { return min(r.stop, min(r.start, 0)+sim.Never) }
+func (r *record) stopTime() sim.Time { return min(r.stop, min(r.start, 0)+sim.Never) }
 
 // area is a rectangle on the first two axes of a chart. On a circle it may reach beyond the seam.
 type area struct{ x, y interval }

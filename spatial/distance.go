@@ -96,8 +96,8 @@ func (a vec3) times(f float64) vec3 {
 	return vec3{fp.Unfused(a.x * f), fp.Unfused(a.y * f), fp.Unfused(a.z * f)}
 }
 
-// sum returns the L1 norm, which is an upper bound on the length.
-func (a vec3) sum() float64 { return math.Abs(a.x) + math.Abs(a.y) + math.Abs(a.z) }
+// l1Norm returns the L1 norm, which is an upper bound on the length.
+func (a vec3) l1Norm() float64 { return math.Abs(a.x) + math.Abs(a.y) + math.Abs(a.z) }
 
 // sincosDegrees is exact at multiples of 90 degrees.
 func sincosDegrees(d float64) (sin, cos float64) {

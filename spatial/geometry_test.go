@@ -91,7 +91,7 @@ func TestCheckRange(t *testing.T) {
 }
 
 func TestWrapIsCanonical(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		var p sim.Vec
 		for i := range 3 {
 			set(&p, i, w.coordinate(i)+float64(rapid.IntRange(-3, 3).Draw(w.t, "laps"))*180)
@@ -114,7 +114,7 @@ func TestWrapIsCanonical(t *testing.T) {
 	})
 }
 
-func TestCaseRoundingAtTheWrap(t *testing.T) {
+func TestWrapNeverRoundsToTheUpperBound(t *testing.T) {
 	s := mustSpace(t, specs()["tinyring"])
 	for _, x := range []float64{-1e-9, -1e-18, -1e-300, 1, 1 + 1e-16, -1, 1e9 + 0.5, math.Nextafter(1, 0), math.Nextafter(0, -1)} {
 		if y := s.Wrap(vec(x, 0, 0)).X; !(y >= 0 && y < 1) {
@@ -147,7 +147,7 @@ func TestWrapEarth(t *testing.T) {
 }
 
 func TestDistanceIsAMetric(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		a, b, c := w.position(), w.position(), w.position()
 		ab, ba := w.s.Distance(a, b), w.s.Distance(b, a)
 		if math.Float64bits(ab) != math.Float64bits(ba) {
@@ -164,7 +164,7 @@ func TestDistanceIsAMetric(t *testing.T) {
 
 // TestDistanceTorusByImages compares with the least distance over all images.
 func TestDistanceTorusByImages(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		if w.s.spec.Kind != sim.Torus {
 			return
 		}
@@ -232,7 +232,7 @@ func TestDistanceEarthNearAntipode(t *testing.T) {
 	})
 }
 
-func TestCaseSeam(t *testing.T) {
+func TestNearSeesAcrossTheSeam(t *testing.T) {
 	s := mustSpace(t, sim.Space{Kind: sim.Torus, Dims: 2, Bounds: box(0, 0, 0, 105, 105, 0), Periodic: [3]bool{true, true}})
 	if d := s.Distance(vec(1, 0, 0), vec(104.5, 0, 0)); d != 1.5 {
 		t.Errorf("over the seam: %v", d)
@@ -247,7 +247,7 @@ func TestCaseSeam(t *testing.T) {
 	}
 }
 
-func TestCaseOrigin(t *testing.T) {
+func TestNearWorksAtNegativeCoordinates(t *testing.T) {
 	s := mustSpace(t, sim.Space{Kind: sim.Plane, Dims: 2, Bounds: box(-50, -50, 0, 50, 50, 0)})
 	ix := NewIndex(s)
 	ix.Put(1, 0, sim.At(vec(-49, 0, 0)), 0)
@@ -257,7 +257,7 @@ func TestCaseOrigin(t *testing.T) {
 	}
 }
 
-func TestCaseSmallTorus(t *testing.T) {
+func TestNearFindsEachEntityOnceOnASmallTorus(t *testing.T) {
 	s := mustSpace(t, sim.Space{Kind: sim.Torus, Dims: 2, Bounds: box(0, 0, 0, 4, 4, 0), Periodic: [3]bool{true, true}})
 	ix := NewIndex(s)
 	for i := range 16 {
@@ -279,7 +279,7 @@ func TestCaseSmallTorus(t *testing.T) {
 	}
 }
 
-func TestCaseThinRegions(t *testing.T) {
+func TestNearFindsAllPairsInAThinStrip(t *testing.T) {
 	s := mustSpace(t, sim.Space{Kind: sim.Plane, Dims: 2, Bounds: box(0, 0, 0, 10, 10, 0)})
 	ix := NewIndex(s)
 	var points []sim.Vec
@@ -336,7 +336,7 @@ func TestContainsKnown(t *testing.T) {
 
 // TestBoxDistanceIsALowerBound also asks that the bound be as near as many points of the box show.
 func TestBoxDistanceIsALowerBound(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		b, p := w.box(), w.position()
 		d := w.s.BoxDistance(p, b)
 		if w.s.Contains(b, p) && d != 0 {
@@ -351,7 +351,7 @@ func TestBoxDistanceIsALowerBound(t *testing.T) {
 }
 
 func TestBoxDistanceIsTight(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		b, p := w.box(), w.position()
 		for i := range 3 {
 			// Sample only boxes with finite sides of some size.
@@ -396,7 +396,7 @@ func TestBoxDistanceIsTight(t *testing.T) {
 }
 
 func TestGapIsALowerBound(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		a, b := w.box(), w.box()
 		gap := w.s.Gap(a, b)
 		if back := w.s.Gap(b, a); gap != back {
@@ -450,7 +450,7 @@ func TestGapKnown(t *testing.T) {
 
 // TestPieces: pieces are canonical, and together they hold what the box holds.
 func TestPieces(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		b, p := w.box(), w.position()
 		in := 0
 		for _, piece := range w.s.Pieces(b, nil) {

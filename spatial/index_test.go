@@ -61,7 +61,7 @@ func (w world) radius() float64 {
 }
 
 func TestIndexEqualsBruteForce(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		ix := NewIndex(w.s)
 		o := &oracle{w.s, map[sim.EntityID]sim.Motion{}, map[sim.EntityID]uint32{}}
 		now := sim.Time(0)
@@ -108,10 +108,10 @@ func TestIndexEqualsBruteForce(t *testing.T) {
 	})
 }
 
-// TestIndexCrowd is the same at the size of an airspace, with queries as they come in one.
-func TestIndexCrowd(t *testing.T) {
+// TestIndexEqualsBruteForceForAircraft is the same at the size of an airspace, with queries as they come in one.
+func TestIndexEqualsBruteForceForAircraft(t *testing.T) {
 	s := mustSpace(t, earthSpec())
-	ix, now := crowd(s, 1200)
+	ix, now := aircraftIndex(s, 1200)
 	o := &oracle{s, map[sim.EntityID]sim.Motion{}, map[sim.EntityID]uint32{}}
 	for _, id := range ix.IDs(nil) {
 		o.motions[id], o.slots[id], _ = ix.Motion(id)
@@ -137,10 +137,10 @@ func TestIndexCrowd(t *testing.T) {
 	}
 }
 
-// TestIndexHistoryDoesNotShow: two indexes with other histories answer alike.
-func TestIndexHistoryDoesNotShow(t *testing.T) {
+// TestIndexHistoryDoesNotAffectResults: two indexes with other histories answer alike.
+func TestIndexHistoryDoesNotAffectResults(t *testing.T) {
 	s := mustSpace(t, earthSpec())
-	a, now := crowd(s, 300)
+	a, now := aircraftIndex(s, 300)
 	b := NewIndex(s)
 	ids := a.IDs(nil)
 	for i := range ids {
@@ -214,7 +214,7 @@ func TestIndexNotFinite(t *testing.T) {
 	}
 }
 
-func TestCaseCoincident(t *testing.T) {
+func TestCoincidentEntitiesAreOrderedByID(t *testing.T) {
 	s := mustSpace(t, specs()["plane2"])
 	ix := NewIndex(s)
 	for id := range sim.EntityID(200) {
@@ -229,9 +229,9 @@ func TestCaseCoincident(t *testing.T) {
 	}
 }
 
-func TestCaseLeaks(t *testing.T) {
+func TestRepeatedQueriesLeakNoMemory(t *testing.T) {
 	s := mustSpace(t, earthSpec())
-	ix, now := crowd(s, 500)
+	ix, now := aircraftIndex(s, 500)
 	for id := range sim.EntityID(501) {
 		m, slot, _ := ix.Motion(id)
 		ix.Put(id, slot, sim.At(m.From), now) // a still world
@@ -296,8 +296,8 @@ func TestIndexHeapStaysFlat(t *testing.T) {
 	runtime.KeepAlive(ix)
 }
 
-// crowd returns aircraft on their way across the United States.
-func crowd(s *Space, n int) (*Index, sim.Time) {
+// aircraftIndex returns aircraft on their way across the United States.
+func aircraftIndex(s *Space, n int) (*Index, sim.Time) {
 	r := rand.New(rand.NewPCG(1, 2))
 	place := func() sim.Vec {
 		return vec(-122+50*r.Float64(), 27+20*r.Float64(), 9000+3000*r.Float64())
@@ -314,7 +314,7 @@ func BenchmarkNear(b *testing.B) {
 	for _, radius := range []float64{9.3e3, 450e3} {
 		b.Run(fmt.Sprintf("earth/%gkm", radius/1000), func(b *testing.B) {
 			r := rand.New(rand.NewPCG(3, 4))
-			ix, now := crowd(s, 1200)
+			ix, now := aircraftIndex(s, 1200)
 			var out []Hit
 			hits := 0
 			b.ReportAllocs()
@@ -323,7 +323,7 @@ func BenchmarkNear(b *testing.B) {
 				now += sim.Time(10 * sim.Second / 1200)
 				if now > sim.Time(3*sim.Hour) {
 					b.StopTimer()
-					ix, now = crowd(s, 1200)
+					ix, now = aircraftIndex(s, 1200)
 					b.StartTimer()
 				}
 				m, _, _ := ix.Motion(sim.EntityID(1 + r.Int64N(1200)))
@@ -337,7 +337,7 @@ func BenchmarkNear(b *testing.B) {
 
 func BenchmarkPut(b *testing.B) {
 	s := mustSpace(b, earthSpec())
-	ix, now := crowd(s, 1200)
+	ix, now := aircraftIndex(s, 1200)
 	r := rand.New(rand.NewPCG(3, 4))
 	b.ReportAllocs()
 	for b.Loop() {
@@ -385,25 +385,25 @@ func (sc *Scene) check() error {
 		if sc.find(r.id) != h {
 			return fmt.Errorf("handle %d is not found by its id", h)
 		}
-		switch place := r.spot.place(); r.spot.holder() {
+		switch slot := r.location.index(); r.location.structure() {
 		case inCells:
-			there = g.handle(place)
+			there = g.handle(slot)
 			cells++
 		case inBoxes:
-			there = sc.boxes.list[place].handle
+			there = sc.boxes.list[slot].handle
 			boxes++
 		case inWaiting:
-			there = sc.waiting[place]
+			there = sc.waiting[slot]
 		}
 		if there != h {
-			return fmt.Errorf("handle %d should stand at %#x, where %d is", h, r.spot, there)
+			return fmt.Errorf("handle %d should stand at %#x, where %d is", h, r.location, there)
 		}
 	}
-	for place, cell := range g.cellOf {
-		if place < int(g.start[cell]) || place >= int(g.start[cell+1]) {
-			return fmt.Errorf("place %d is not in its cell %d", place, cell)
+	for slot, cell := range g.cellOf {
+		if slot < int(g.start[cell]) || slot >= int(g.start[cell+1]) {
+			return fmt.Errorf("slot %d is not in its cell %d", slot, cell)
 		}
-		if g.handle(uint32(place)) != 0 {
+		if g.handle(uint32(slot)) != 0 {
 			cells--
 		}
 	}

@@ -12,8 +12,9 @@ import (
 type track struct {
 	m sim.Motion // From is canonical
 	// On the earth: the unit vector of From, the unit tangent of the course, radians per second.
-	p0, d0 vec3
-	omega  float64
+	p0    vec3
+	d0    vec3
+	omega float64
 }
 
 func (s *Space) track(m sim.Motion) track {
@@ -165,7 +166,7 @@ func (s *Space) Toward(from, to sim.Vec, speed float64, start sim.Time) sim.Moti
 	}
 	var way sim.Vec
 	for i := range s.spec.Dims {
-		set(&way, i, s.axes[i].way(at(from, i), at(to, i)))
+		set(&way, i, s.axes[i].displacement(at(from, i), at(to, i)))
 	}
 	length := s.norm(way.X, way.Y, way.Z)
 	if length == 0 {
@@ -179,9 +180,9 @@ func (s *Space) Toward(from, to sim.Vec, speed float64, start sim.Time) sim.Moti
 	return m
 }
 
-// way returns the signed displacement from x to y. On a circle it takes the shorter direction, or
+// displacement returns the signed displacement from x to y. On a circle it takes the shorter direction, or
 // the positive one in a tie.
-func (a *axis) way(x, y float64) float64 {
+func (a *axis) displacement(x, y float64) float64 {
 	d := y - x
 	if !a.periodic {
 		return d

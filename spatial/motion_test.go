@@ -41,7 +41,7 @@ func TestPositionKnown(t *testing.T) {
 
 // TestPositionSpeed: a motion covers its way, and no straight line is longer.
 func TestPositionSpeed(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		m := w.motion(0)
 		a := sim.Time(rapid.Int64Range(0, 1e10).Draw(w.t, "a"))
 		b := a + sim.Time(rapid.Int64Range(0, 1e9).Draw(w.t, "b"))
@@ -65,7 +65,7 @@ func TestPositionSpeed(t *testing.T) {
 
 // TestVelocityContinues: restarting a motion from where it is with its velocity changes nothing.
 func TestVelocityContinues(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		m := w.motion(0)
 		m.Stop = sim.Never
 		now := max(m.Start, 0) + sim.Time(rapid.Int64Range(0, 1e10).Draw(w.t, "now"))
@@ -82,7 +82,7 @@ func TestVelocityContinues(t *testing.T) {
 }
 
 func TestTowardArrives(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		from, to := w.position(), w.position()
 		speed := rapid.OneOf(rapid.Float64Range(0.1, 1000), rapid.Float64Range(1e-3, 1)).Draw(w.t, "speed")
 		start := sim.Time(rapid.Int64Range(0, 1e15).Draw(w.t, "start"))
@@ -125,7 +125,7 @@ func TestTowardKnown(t *testing.T) {
 // TestCrossingsAgreeWithSampling: at the tick found the state is as asked, at the tick before it is
 // not, and at no sampled tick earlier.
 func TestCrossingsAgreeWithSampling(t *testing.T) {
-	everywhere(t, func(w world) {
+	inEverySpace(t, func(w world) {
 		m, b := w.motion(0), w.box()
 		from := sim.Time(rapid.Int64Range(-1e9, 1e10).Draw(w.t, "from"))
 		for _, want := range []bool{true, false} {

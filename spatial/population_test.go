@@ -18,7 +18,8 @@ type population struct {
 	towns int
 	// speed and hop are in radii per second. fast is the share of entities that move at a hundred
 	// radii per second.
-	speed, hop, fast float64
+	speed, hop float64
+	fast       float64
 }
 
 var populations = []population{
@@ -31,8 +32,8 @@ var populations = []population{
 	{name: "globe", kind: sim.Earth, seen: 10, speed: 0.2},
 }
 
-// settlement is a population in an index.
-type settlement struct {
+// indexedPopulation is a population in an index.
+type indexedPopulation struct {
 	population
 	space   *Space
 	index   *Index
@@ -44,9 +45,9 @@ type settlement struct {
 	found   int
 }
 
-func (p population) settle(t testing.TB, n int) *settlement {
+func (p population) buildIndex(t testing.TB, n int) *indexedPopulation {
 	side, r := math.Sqrt(float64(n)*math.Pi/p.seen), rand.New(rand.NewPCG(1, 2))
-	c := &settlement{population: p, random: r, radius: 1}
+	c := &indexedPopulation{population: p, random: r, radius: 1}
 	spec := sim.Space{Kind: p.kind, Dims: 2, Bounds: box(0, 0, 0, side, side, 0), Periodic: [3]bool{p.kind == sim.Torus, p.kind == sim.Torus}}
 	if p.kind == sim.Earth {
 		spec, c.radius = earthSpec(), 2*EarthRadius*math.Sqrt(p.seen/float64(n))
@@ -72,7 +73,7 @@ func (p population) settle(t testing.TB, n int) *settlement {
 }
 
 // heading returns a velocity in any direction.
-func (c *settlement) heading(speed float64) sim.Vec {
+func (c *indexedPopulation) heading(speed float64) sim.Vec {
 	course := 360 * c.random.Float64()
 	if c.kind == sim.Earth {
 		return vec(course, speed*c.radius, 0)
@@ -80,10 +81,12 @@ func (c *settlement) heading(speed float64) sim.Vec {
 	return vec(speed*math.Sin(course*degree), speed*math.Cos(course*degree), 0)
 }
 
-func lookAround(c *settlement, p sim.Vec) []Hit { return c.index.Near(c.now, p, c.radius, c.hits[:0]) }
+func lookAround(c *indexedPopulation, p sim.Vec) []Hit {
+	return c.index.Near(c.now, p, c.radius, c.hits[:0])
+}
 
 // step lets one entity look and turn, and returns where it is.
-func (c *settlement) step(look func(*settlement, sim.Vec) []Hit) sim.Vec {
+func (c *indexedPopulation) step(look func(*indexedPopulation, sim.Vec) []Hit) sim.Vec {
 	c.now += sim.Time(sim.Second) / sim.Time(len(c.motions))
 	i := c.random.IntN(len(c.motions))
 	p := c.space.Position(c.motions[i], c.now)

@@ -26,7 +26,7 @@ type Query struct {
 
 // Near returns the entities within the radius, ordered by (distance, id).
 func (sc *Scene) Near(q *Query) []sim.Seen {
-	sc.propose(q, q.Radius, nil)
+	sc.findCandidates(q, q.Radius, nil)
 	seen := sc.byDistance(q, q.Radius)
 	sc.tuning.found(len(seen))
 	return seen
@@ -38,21 +38,21 @@ func (sc *Scene) Nearest(q *Query, k int) []sim.Seen {
 		return nil
 	}
 	// Start with a circle that holds about 2k entities at the typical density, then widen it.
-	radius := max(sc.tuning.height*math.Sqrt(float64(2*k+2)/(math.Pi*slim*company)), 1e-9*sc.chart.size)
+	radius := max(sc.tuning.height*math.Sqrt(float64(2*k+2)/(math.Pi*cellAspect*targetOccupancy)), 1e-9*sc.chart.size)
 	if sc.cells.closed() && q.Now >= sc.now {
-		sc.advance(q.Now, sc.tuning.reach)
-		radius = max(sc.radiusInBoxes(q, k), double*sc.chart.size)
+		sc.advance(q.Now, sc.tuning.meanRadius)
+		radius = max(sc.radiusInBoxes(q, k), float64Error*sc.chart.size)
 	}
 	for enough := k; ; {
-		if !(radius <= q.Radius) || radius > sc.chart.far {
+		if !(radius <= q.Radius) || radius > sc.chart.maxMagnitude {
 			radius = q.Radius
 		}
-		sc.propose(q, radius, nil)
+		sc.findCandidates(q, radius, nil)
 		within := radius
 		if c := &sc.candidates; len(c.handles) > enough+2 {
 			if r := sc.chart.metres(c.radiusOf(enough)); r < radius {
 				within = r
-				sc.tuning.regret -= (candidateCost - 2*placeCost) * c.narrow(r)
+				sc.tuning.treeSavings -= (candidateCost - 2*slotCost) * c.narrow(r)
 			}
 		}
 		last := !(within < q.Radius)
@@ -72,7 +72,7 @@ func (sc *Scene) Nearest(q *Query, k int) []sim.Seen {
 
 // Within returns the entities within the radius that are in a box, ordered by id.
 func (sc *Scene) Within(q *Query, b sim.Box) []sim.Seen {
-	sc.propose(q, q.Radius, &b)
+	sc.findCandidates(q, q.Radius, &b)
 	c := &sc.candidates
 	if sc.Large() {
 		sc.Expect(c.handles...)
@@ -89,19 +89,19 @@ func (sc *Scene) Within(q *Query, b sim.Box) []sim.Seen {
 		c.handles[i] = n.handle
 	}
 	c.named = named
-	return sc.decide(q, q.Radius, c.handles[:len(named)])
+	return sc.refine(q, q.Radius, c.handles[:len(named)])
 }
 
 // byDistance returns the candidates that are within a radius, ordered by (distance, id).
 func (sc *Scene) byDistance(q *Query, radius float64) []sim.Seen {
 	c := &sc.candidates
 	if len(c.handles) == 0 {
-		return sc.answer.seen[:0]
+		return sc.results.seen[:0]
 	}
 	if sc.Large() {
 		sc.Expect(c.handles...)
 	}
-	seen := sc.decide(q, radius, c.sorted())
+	seen := sc.refine(q, radius, c.sorted())
 	finishSort(seen)
 	return seen
 }

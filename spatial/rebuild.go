@@ -14,8 +14,8 @@ import (
 
 // The approximate costs of operations, in nanoseconds.
 const (
-	placeCost     = 1    // to sift a place
-	stretchCost   = 10   // to begin a stretch
+	slotCost      = 1    // to sift a slot
+	rangeCost     = 10   // to begin a stretch
 	candidateCost = 30   // to test a candidate exactly
 	searchCost    = 100  // to search a few boxes, and to look at one that is found
 	treeCost      = 3000 // to search the boxes of all entities
@@ -25,33 +25,36 @@ const (
 )
 
 const (
-	// company is the target number of other entities in an entity's cell.
-	company = 3
-	// slim is the ratio of a cell's height to its width. An extra row costs a query one more
+	// targetOccupancy is the target number of other entities in an entity's cell.
+	targetOccupancy = 3
+	// cellAspect is the ratio of a cell's height to its width. An extra row costs a query one more
 	// stretch, while an extra column costs nothing.
-	slim = 4
+	cellAspect = 4
 	// samples is the approximate number of entities whose speeds and positions are sampled.
 	samples = 256
 )
 
 // tuning holds a scene's statistics about its entities and queries.
 type tuning struct {
-	// waste is the cost that a rebuild would have saved so far, and price is the cost of a rebuild.
+	// rebuildSavings is the cost that a rebuild would have saved so far, and price is the cost of a rebuild.
 	// The cells are rebuilt when waste exceeds price. That is the best moment if queries grow
 	// steadily more expensive, and it never costs more than it saves.
-	waste, price float64
-	// regret is the cost that using only the tree would have saved recently, as happens where
+	rebuildSavings float64
+	rebuildCost    float64
+	// treeSavings is the cost that using only the tree would have saved recently, as happens where
 	// densities and radii differ by orders of magnitude. Once regret would have paid for the
 	// switch, the cells are closed until the next rebuild.
-	regret int
+	treeSavings int
 	// height is the height of a cell, and reach is the mean query radius, both in metres.
-	height, reach float64
+	height     float64
+	meanRadius float64
 	// boxed is the number of entities that the cells did not accept at the last rebuild.
 	boxed int
 	// These count the entities inserted, the queries and the sum of their radii since the last
 	// rebuild.
-	entered, queries int
-	radii            float64
+	entered   int
+	queries   int
+	radiusSum float64
 
 	sample []Handle
 	speeds []float64
@@ -62,25 +65,25 @@ type tuning struct {
 func (sc *Scene) advance(now sim.Time, reach float64) {
 	sc.now = now
 	t := &sc.tuning
-	if reach < sc.chart.far {
+	if reach < sc.chart.maxMagnitude {
 		t.queries++
-		t.radii += reach
+		t.radiusSum += reach
 	}
-	if t.waste+enterCost*float64(len(sc.waiting)) > t.price || sc.treeIsBetter() {
+	if t.rebuildSavings+enterCost*float64(len(sc.waiting)) > t.rebuildCost || sc.treeIsBetter() {
 		sc.rebuild()
 	}
-	if len(sc.waiting) > 0 || sc.cells.drift(now) > sc.chart.leash {
-		sc.admit()
+	if len(sc.waiting) > 0 || sc.cells.drift(now) > sc.chart.maxDrift {
+		sc.insertWaiting()
 	}
 	if len(sc.boxes.due) > 0 {
 		sc.renewBoxes()
 	}
 }
 
-func (sc *Scene) treeIsBetter() bool { return sc.tuning.regret > 2*boxCost*sc.count }
+func (sc *Scene) treeIsBetter() bool { return sc.tuning.treeSavings > 2*boxCost*sc.count }
 
-// admit inserts the waiting entities into the cells or the tree.
-func (sc *Scene) admit() {
+// insertWaiting inserts the waiting entities into the cells or the tree.
+func (sc *Scene) insertWaiting() {
 	t := &sc.tuning
 	for _, h := range sc.waiting {
 		if t.entered++; sc.enterCell(h) {
@@ -88,45 +91,45 @@ func (sc *Scene) admit() {
 		}
 		if sc.cells.closed() {
 			t.spend(boxCost, 0)
-		} else if t.waste += boxCost; t.waste > t.price {
+		} else if t.rebuildSavings += boxCost; t.rebuildSavings > t.rebuildCost {
 			break
 		}
 		sc.enterBox(h)
 	}
 	sc.waiting = sc.waiting[:0]
-	if t.waste > t.price || sc.cells.drift(sc.now) > sc.chart.leash {
+	if t.rebuildSavings > t.rebuildCost || sc.cells.drift(sc.now) > sc.chart.maxDrift {
 		sc.rebuild()
 	}
 }
 
 // spend records the cost of a query and the share of it that a rebuild would have saved. It adds a
 // small constant share, since another cell shape may always save a little.
-func (t *tuning) spend(cost, share float64) { t.waste += cost * (share + 1.0/64) }
+func (t *tuning) spend(cost, share float64) { t.rebuildSavings += cost * (share + 1.0/64) }
 
 // found records n entities that the tree would also have had to find, at its own cost.
-func (t *tuning) found(n int) { t.regret -= searchCost * n }
+func (t *tuning) found(n int) { t.treeSavings -= searchCost * n }
 
 // rebuild rebuilds the cells and the tree.
 func (sc *Scene) rebuild() {
 	g, t := &sc.cells, &sc.tuning
-	g.built, g.speed, g.bulk = sc.now, 0, 0
-	reach := t.reach
+	g.built, g.speed, g.magnitude = sc.now, 0, 0
+	reach := t.meanRadius
 	if t.queries > 0 {
-		t.reach = t.radii / float64(t.queries)
+		t.meanRadius = t.radiusSum / float64(t.queries)
 	}
-	extent := sc.survey()
+	extent := sc.sampleEntities()
 	if sc.treeIsBetter() {
-		t.regret = 0
+		t.treeSavings = 0
 		// If the radii have changed more than this, the cells get another chance.
-		if t.reach >= reach/2 && t.reach <= 2*reach {
-			g.limit, extent = -1, area{}
+		if t.meanRadius >= reach/2 && t.meanRadius <= 2*reach {
+			g.speedLimit, extent = -1, area{}
 		}
 	}
 	// Thinner rows would only make each query visit more rows, however many entities share a point.
-	least := min(max(t.reach/4, 1e-11*sc.chart.size), sc.chart.far)
+	least := min(max(t.meanRadius/4, 1e-11*sc.chart.size), sc.chart.maxMagnitude)
 	most := max(least, extent.x.length(), extent.y.length())
 	if t.height == 0 {
-		t.height = most * math.Sqrt(slim*company/float64(sc.count+1))
+		t.height = most * math.Sqrt(cellAspect*targetOccupancy/float64(sc.count+1))
 	}
 	t.height = min(max(t.height, least), most)
 	var taken int
@@ -134,7 +137,7 @@ func (sc *Scene) rebuild() {
 		g.layOut(&sc.chart, t.height, extent, sc.count)
 		taken = sc.assign()
 		before := t.height
-		t.height = min(max(before*math.Sqrt(company/g.company(taken)), least), most)
+		t.height = min(max(before*math.Sqrt(targetOccupancy/g.occupancy(taken)), least), most)
 		if t.height < 2*before && t.height > before/2 {
 			break
 		}
@@ -146,13 +149,13 @@ func (sc *Scene) rebuild() {
 		sc.enterBox(h)
 	}
 	t.boxed, sc.waiting = len(sc.waiting), nil
-	t.waste, t.entered, t.queries, t.radii = 0, 0, 0, 0
-	t.price = buildCost*float64(sc.last+2*min(sc.last, samples)+16) + boxCost*float64(t.boxed)
+	t.rebuildSavings, t.entered, t.queries, t.radiusSum = 0, 0, 0, 0
+	t.rebuildCost = buildCost*float64(sc.last+2*min(sc.last, samples)+16) + boxCost*float64(t.boxed)
 }
 
-// survey samples the entities. It rotates the chart towards them, sets the speed limit of the cells
+// sampleEntities samples the entities. It rotates the chart towards them, sets the speed limit of the cells
 // and returns the area that the sample covers.
-func (sc *Scene) survey() (extent area) {
+func (sc *Scene) sampleEntities() (extent area) {
 	t := &sc.tuning
 	t.sample, t.speeds, t.points = t.sample[:0], t.speeds[:0], t.points[:0]
 	for h := Handle(1); h <= sc.last; h++ {
@@ -167,11 +170,11 @@ func (sc *Scene) survey() (extent area) {
 		for _, h := range t.sample {
 			sum = sum.plus(sc.circles.at(h).p0)
 		}
-		sc.chart.face(sum)
+		sc.chart.orient(sum)
 	}
-	var c course
+	var c chartMotion
 	for _, h := range t.sample {
-		if sc.course(h, sc.at(h), &c); !(c.bulk+c.speed < sc.chart.far) {
+		if sc.chartMotion(h, sc.at(h), &c); !(c.magnitude+c.speed < sc.chart.maxMagnitude) {
 			continue
 		}
 		if len(t.speeds) == 0 {
@@ -184,9 +187,9 @@ func (sc *Scene) survey() (extent area) {
 	// The fastest entity sets the drift of all, so a few that are much faster are better off in
 	// boxes.
 	slices.Sort(t.speeds)
-	sc.cells.limit = 0
+	sc.cells.speedLimit = 0
 	if n := len(t.speeds); n > 0 {
-		sc.cells.limit = 3 * t.speeds[n-1-n/32]
+		sc.cells.speedLimit = 3 * t.speeds[n-1-n/32]
 		few := t.points[:0]
 		for i := 0; i < n; i += n/16 + 1 {
 			few = append(few, t.points[i])
@@ -199,10 +202,10 @@ func (sc *Scene) survey() (extent area) {
 
 // layOut makes a grid for n entities in an area, of no more than 2n cells.
 func (g *cells) layOut(c *chart, height float64, extent area, n int) {
-	g.rows = newRuler(height, extent.y.length(), c.period[1])
-	g.columns = newRuler(height*height*g.rows.perMetre/slim, extent.x.length(), c.period[0])
+	g.rows = newGridAxis(height, extent.y.length(), c.period[1])
+	g.columns = newGridAxis(height*height*g.rows.perMetre/cellAspect, extent.x.length(), c.period[0])
 	for (uint64(g.columns.mask)+1)*(uint64(g.rows.mask)+1) > uint64(max(2*n, 1)) {
-		if g.columns.mask/slim >= g.rows.mask {
+		if g.columns.mask/cellAspect >= g.rows.mask {
 			g.columns.mask /= 2
 		} else {
 			g.rows.mask /= 2
@@ -212,11 +215,11 @@ func (g *cells) layOut(c *chart, height float64, extent area, n int) {
 	g.covered = slices.Grow(g.covered[:0], 2*int(g.rows.mask+1))
 }
 
-// newRuler divides a length into cells of about the given width. A period is divided into a power
+// newGridAxis divides a length into cells of about the given width. A period is divided into a power
 // of two of cells, so that the ruler wraps where the circle does.
-func newRuler(width, length, period float64) ruler {
-	l, most := ruler{perMetre: 1 / width}, float64(1<<28)
-	if period < largest && period > smallest {
+func newGridAxis(width, length, period float64) gridAxis {
+	l, most := gridAxis{perMetre: 1 / width}, float64(1<<28)
+	if period < maxLength && period > minLength {
 		cells := math.Exp2(math.Round(math.Log2(max(1, period/width))))
 		l.perMetre, most = cells/period, min(most, cells)
 	} else if !math.IsInf(period, 1) {
@@ -231,44 +234,44 @@ func newRuler(width, length, period float64) ruler {
 func (sc *Scene) assign() (taken int) {
 	g := &sc.cells
 	sc.waiting = sc.waiting[:0]
-	var c course
+	var c chartMotion
 	for h := Handle(1); h <= sc.last; h++ {
 		r := sc.at(h)
-		if r.spot == nowhere {
+		if r.location == nowhere {
 			continue
 		}
-		if sc.course(h, r, &c); !sc.suitsCells(r, &c) {
-			sc.await(h, r)
+		if sc.chartMotion(h, r, &c); !sc.suitsCells(r, &c) {
+			sc.addWaiting(h, r)
 			continue
 		}
 		cell := g.cell(c.point)
-		r.spot = inCells | spot(cell)
+		r.location = inCells | location(cell)
 		g.start[cell]++
 		taken++
 	}
 	return taken
 }
 
-// company returns the mean number of other entities in an entity's cell, or a small positive
+// occupancy returns the mean number of other entities in an entity's cell, or a small positive
 // minimum. It is called after assign.
-func (g *cells) company(taken int) float64 {
+func (g *cells) occupancy(taken int) float64 {
 	pairs := uint64(0)
 	for _, n := range g.start {
 		pairs += uint64(n) * uint64(n-1)
 	}
-	return max(float64(pairs)/float64(taken+1), company/16.0)
+	return max(float64(pairs)/float64(taken+1), targetOccupancy/16.0)
 }
 
-// fill writes the entities to their places after assign, with about the given number of vacant
-// places spread between them.
+// fill writes the entities to their slots after assign, with about the given number of vacant
+// slots spread between them.
 func (sc *Scene) fill(taken, vacant int) {
 	g := &sc.cells
 	share := uint64(vacant) << 16 / uint64(taken+1)
-	places := (taken + vacant + 2*lanes) / lanes * lanes
-	g.cellOf = hugepages.Resize(g.cellOf, places)
-	g.blocks = hugepages.Resize(g.blocks, places/lanes)
-	if sc.chart.deep {
-		g.depths = hugepages.Resize(g.depths, places/lanes)
+	slots := (taken + vacant + 2*lanes) / lanes * lanes
+	g.cellOf = hugepages.Resize(g.cellOf, slots)
+	g.blocks = hugepages.Resize(g.blocks, slots/lanes)
+	if sc.chart.hasZ {
+		g.depths = hugepages.Resize(g.depths, slots/lanes)
 	}
 
 	// Sort the handles by counting, with cellOf as scratch space: writing blocks in order is much
@@ -278,28 +281,28 @@ func (sc *Scene) fill(taken, vacant int) {
 		g.start[cell] = uint32(before+before*share>>16) + n
 		before += uint64(n)
 	}
-	g.start[len(g.start)-1] = uint32(places)
+	g.start[len(g.start)-1] = uint32(slots)
 	for h := sc.last; h > 0; h-- {
-		if s := sc.at(h).spot; s.holder() == inCells {
-			g.start[s.place()]--
-			g.cellOf[g.start[s.place()]] = uint32(h)
+		if s := sc.at(h).location; s.structure() == inCells {
+			g.start[s.index()]--
+			g.cellOf[g.start[s.index()]] = uint32(h)
 		}
 	}
 	const ahead = 16
-	var c course
-	for place, h := range g.cellOf {
-		if place+ahead < places && sc.Large() {
-			sc.Expect(Handle(g.cellOf[place+ahead]))
+	var c chartMotion
+	for slot, h := range g.cellOf {
+		if slot+ahead < slots && sc.Large() {
+			sc.Expect(Handle(g.cellOf[slot+ahead]))
 		}
 		if h := Handle(h); h != 0 {
 			r := sc.at(h)
-			sc.course(h, r, &c)
-			sc.write(uint32(place), h, r, &c)
+			sc.chartMotion(h, r, &c)
+			sc.write(uint32(slot), h, r, &c)
 		}
 	}
 	for cell, end := range g.start[1:] {
-		for place := g.start[cell]; place < end; place++ {
-			g.cellOf[place] = uint32(cell)
+		for slot := g.start[cell]; slot < end; slot++ {
+			g.cellOf[slot] = uint32(cell)
 		}
 	}
 }

@@ -15,7 +15,7 @@ type record struct {
 	x, y, vx, vy float64 // the motion, as passed to Show
 	start, stop  sim.Time
 	id           sim.EntityID
-	spot         spot
+	location     location
 	kind         uint16
 	has          uint16
 }
@@ -24,23 +24,23 @@ type record struct {
 const (
 	hasHeight = 1 << iota // records.heights has a value; otherwise the height is zero
 	hasPublic             // records.publics has a value; otherwise the attributes are zero
-	hasTurns              // the motion starts at a position that is not canonical
+	needsWrap             // the motion starts at a position that is not canonical
 )
 
-// spot encodes the structure that holds an entity and the entity's index in it.
-type spot uint32
+// location encodes the structure that holds an entity and the entity's index in it.
+type location uint32
 
 const (
-	nowhere spot = iota << 30 // not visible
+	nowhere location = iota << 30 // not visible
 	inWaiting
 	inBoxes
 	inCells
 
-	placeMask = 1<<30 - 1
+	indexMask = 1<<30 - 1
 )
 
-func (s spot) holder() spot  { return s &^ placeMask }
-func (s spot) place() uint32 { return uint32(s) & placeMask }
+func (s location) structure() location { return s &^ indexMask }
+func (s location) index() uint32       { return uint32(s) & indexMask }
 
 // height is the third coordinate of a motion.
 type height struct{ z, vz float64 }
@@ -123,7 +123,7 @@ func (rs *records) add(id sim.EntityID) (h Handle) {
 		h = rs.last
 	}
 	rs.all.make(h).id = id
-	rs.list(h)
+	rs.insertInTable(h)
 	rs.count++
 	return h
 }
@@ -133,12 +133,12 @@ func (rs *records) grow() {
 	rs.table = hugepages.Resize([]Handle(nil), max(16, 2*len(rs.table)))
 	rs.shift = 65 - uint(bits.Len(uint(len(rs.table))))
 	for h := Handle(1); h <= rs.last; h++ {
-		rs.list(h)
+		rs.insertInTable(h)
 	}
 }
 
-// list puts a handle into the table.
-func (rs *records) list(h Handle) {
+// insertInTable puts a handle into the table.
+func (rs *records) insertInTable(h Handle) {
 	mask := uint32(len(rs.table) - 1)
 	i := rs.home(rs.at(h).id)
 	for rs.table[i] != 0 {
@@ -179,7 +179,7 @@ func (sc *Scene) set(h Handle, r *record, m *sim.Motion, kind uint16, public *si
 		*sc.publics.make(h) = *public
 	}
 	if !sc.space.canonical(m.From) {
-		r.has |= hasTurns
+		r.has |= needsWrap
 	}
 	if sc.chart.earth {
 		k := sc.space.track(*m)

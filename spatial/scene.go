@@ -25,8 +25,8 @@ type Scene struct {
 	tuning     tuning
 	sieve      sieve
 	candidates candidates
-	answer     answer
-	expected   expected
+	results    resultBuffers
+	prefetched prefetchState
 }
 
 // Handle stands for an entity of a Scene until it is removed. 0 is no entity.
@@ -34,12 +34,12 @@ type Handle uint32
 
 // NewScene returns an empty scene.
 func NewScene(s *Space) *Scene {
-	sc := &Scene{space: s, chart: newChart(s), tuning: tuning{waste: math.Inf(1)}}
+	sc := &Scene{space: s, chart: newChart(s), tuning: tuning{rebuildSavings: math.Inf(1)}}
 	for i, period := range sc.chart.period {
 		sc.sieve.period[i] = float32(period)
 	}
 	if sc.chart.earth && hasFastTrig() {
-		sc.answer.batch = new(batch)
+		sc.results.batch = new(batch)
 	}
 	return sc
 }
@@ -72,22 +72,22 @@ func (sc *Scene) Enter(id sim.EntityID) Handle {
 // finite.
 func (sc *Scene) Show(h Handle, m *sim.Motion, kind uint16, public *sim.Body, now sim.Time) {
 	sc.now = max(sc.now, now)
-	sc.tuning.regret -= boxCost
+	sc.tuning.treeSavings -= boxCost
 	r := sc.at(h)
 	sc.set(h, r, m, kind, public)
 	switch {
 	case !sc.space.finiteMotion(m):
-		sc.lift(r)
-	case r.spot.holder() == inCells && sc.stayInCell(h, r):
-	case r.spot.holder() == inBoxes && sc.stayInBox(r.spot.place()):
-	case r.spot.holder() != inWaiting:
-		sc.lift(r)
-		sc.await(h, r)
+		sc.unindex(r)
+	case r.location.structure() == inCells && sc.stayInCell(h, r):
+	case r.location.structure() == inBoxes && sc.stayInBox(r.location.index()):
+	case r.location.structure() != inWaiting:
+		sc.unindex(r)
+		sc.addWaiting(h, r)
 	}
 }
 
 // Hide makes an entity invisible to queries until the next Show. Its motion is kept.
-func (sc *Scene) Hide(h Handle) { sc.lift(sc.at(h)) }
+func (sc *Scene) Hide(h Handle) { sc.unindex(sc.at(h)) }
 
 // Remove removes an entity. It does nothing if h is 0.
 func (sc *Scene) Remove(h Handle) {
@@ -98,7 +98,7 @@ func (sc *Scene) Remove(h Handle) {
 }
 
 // Visible reports whether h is an entity that queries can find.
-func (sc *Scene) Visible(h Handle) bool { return h != 0 && sc.at(h).spot != nowhere }
+func (sc *Scene) Visible(h Handle) bool { return h != 0 && sc.at(h).location != nowhere }
 
 // Shown returns the values last passed to Show for an entity.
 func (sc *Scene) Shown(h Handle) (m sim.Motion, kind uint16, public sim.Body) {
@@ -116,7 +116,7 @@ func (sc *Scene) Position(h Handle, t sim.Time) sim.Vec {
 		height := sc.heights.at(h)
 		p.Z, vel.Z = height.z, height.vz
 	}
-	if r.has&hasTurns != 0 {
+	if r.has&needsWrap != 0 {
 		p = sc.space.Wrap(p)
 	}
 	if sc.chart.earth {
@@ -125,26 +125,26 @@ func (sc *Scene) Position(h Handle, t sim.Time) sim.Vec {
 	return sc.space.flatPosition(p, vel, dt)
 }
 
-// await puts an entity on the waiting list, from which the next query inserts it.
-func (sc *Scene) await(h Handle, r *record) {
-	r.spot = inWaiting | spot(len(sc.waiting))
+// addWaiting puts an entity on the waiting list, from which the next query inserts it.
+func (sc *Scene) addWaiting(h Handle, r *record) {
+	r.location = inWaiting | location(len(sc.waiting))
 	sc.waiting = append(sc.waiting, h)
 }
 
-// lift removes an entity from the cells, the tree or the waiting list.
-func (sc *Scene) lift(r *record) {
-	place := r.spot.place()
-	switch r.spot.holder() {
+// unindex removes an entity from the cells, the tree or the waiting list.
+func (sc *Scene) unindex(r *record) {
+	index := r.location.index()
+	switch r.location.structure() {
 	case inCells:
-		sc.cells.vacate(place)
+		sc.cells.vacate(index)
 	case inBoxes:
-		sc.boxes.remove(place)
+		sc.boxes.remove(index)
 	case inWaiting:
 		last := len(sc.waiting) - 1
 		moved := sc.waiting[last]
-		sc.waiting[place] = moved
-		sc.at(moved).spot = r.spot
+		sc.waiting[index] = moved
+		sc.at(moved).location = r.location
 		sc.waiting = sc.waiting[:last]
 	}
-	r.spot = nowhere
+	r.location = nowhere
 }

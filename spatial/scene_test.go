@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// stage pairs a scene with the data needed to answer its queries by brute force.
-type stage struct {
+// sceneOracle pairs a scene with the data needed to answer its queries by brute force.
+type sceneOracle struct {
 	*Scene
 	*rand.Rand
 	t *testing.T
@@ -27,14 +27,15 @@ type stage struct {
 	share, metres float64
 	steps         float64
 	// pace is the usual speed; odd is the share of entities that are unlike the others.
-	pace, odd float64
+	pace float64
+	odd  float64
 }
 
 func pick[T any](r *rand.Rand, list ...T) T { return list[r.IntN(len(list))] }
 
-func newStage(t *testing.T, spec sim.Space, seed uint64) *stage {
+func newSceneOracle(t *testing.T, spec sim.Space, seed uint64) *sceneOracle {
 	r, b := rand.New(rand.NewPCG(seed, 7)), spec.Bounds
-	s := &stage{Scene: NewScene(mustSpace(t, spec)), Rand: r, t: t, shown: make([]sim.Seen, pick(r, 1, 30, 400, 400, 1500, 5000))}
+	s := &sceneOracle{Scene: NewScene(mustSpace(t, spec)), Rand: r, t: t, shown: make([]sim.Seen, pick(r, 1, 30, 400, 400, 1500, 5000))}
 	for i := range spec.Dims { // seams, poles and the antimeridian as often as not
 		set(&s.home, i, at(b.Min, i)+pick(r, 0, 1, r.Float64(), r.Float64())*(at(b.Max, i)-at(b.Min, i)))
 	}
@@ -47,7 +48,7 @@ func newStage(t *testing.T, spec sim.Space, seed uint64) *stage {
 	return s
 }
 
-func (s *stage) somewhere() (p sim.Vec) {
+func (s *sceneOracle) somewhere() (p sim.Vec) {
 	b := s.space.spec.Bounds
 	for i := range s.space.spec.Dims {
 		u := s.Float64() - 0.5
@@ -68,7 +69,7 @@ func (s *stage) somewhere() (p sim.Vec) {
 }
 
 // change adds, turns, moves, hides or removes an entity.
-func (s *stage) change(i int) {
+func (s *sceneOracle) change(i int) {
 	id, e := sim.EntityID(i+1), &s.shown[i]
 	m := sim.Motion{Start: s.time, Stop: pick(s.Rand, sim.Never, s.time+sim.Time(s.Int64N(4e9))), From: s.somewhere()}
 	if e.Motion != nil {
@@ -96,7 +97,7 @@ func (s *stage) change(i int) {
 	east, north := sincosDegrees(course)
 	if m.Vel = vec(speed*east, speed*north, 0); s.chart.earth {
 		m.Vel = vec(course, speed, 1)
-	} else if s.chart.deep {
+	} else if s.chart.hasZ {
 		m.Vel.Z = pick(s.Rand, 0, speed)
 	}
 	*e = sim.Seen{ID: id, Motion: &m, Kind: pick[uint16](s.Rand, 0, 0, 0, 1, 63), Public: sim.Body{D: pick(s.Rand, 0, s.Uint64())}}
@@ -104,7 +105,7 @@ func (s *stage) change(i int) {
 }
 
 // ask compares one query of each sort with brute force.
-func (s *stage) ask() {
+func (s *sceneOracle) ask() {
 	q := Query{Now: s.time, Center: s.somewhere(), Kinds: pick(s.Rand, sim.AnyKind, sim.AnyKind, 1, 1<<63, 4)}
 	centre, self := q.Center, pick(s.Rand, s.shown...)
 	if self.Motion != nil {
@@ -147,7 +148,7 @@ func (s *stage) ask() {
 	s.Release()
 }
 
-func (s *stage) equal(what string, q Query, got, want []sim.Seen) {
+func (s *sceneOracle) equal(what string, q Query, got, want []sim.Seen) {
 	bits := func(e sim.Seen) [4]uint64 {
 		return [4]uint64{math.Float64bits(e.Distance), math.Float64bits(e.Position.X), math.Float64bits(e.Position.Y), math.Float64bits(e.Position.Z)}
 	}
@@ -176,7 +177,7 @@ func TestSceneEqualsBruteForce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for seed := range seeds {
-				s := newStage(t, spaces[name], seed<<8|uint64(i))
+				s := newSceneOracle(t, spaces[name], seed<<8|uint64(i))
 				for i := range s.shown {
 					s.change(i)
 				}
@@ -186,7 +187,7 @@ func TestSceneEqualsBruteForce(t *testing.T) {
 						s.change(s.IntN(len(s.shown)))
 					}
 					if s.IntN(60) == 0 {
-						s.tuning.regret, s.tuning.queries = math.MaxInt, 0
+						s.tuning.treeSavings, s.tuning.queries = math.MaxInt, 0
 						s.rebuild() // all go into the tree
 					}
 					s.ask()
@@ -223,20 +224,20 @@ func TestMillionInOneCell(t *testing.T) {
 
 // The work of a query does not grow with the number of entities, and the tree gets only the
 // entities that do not suit the cells.
-func TestCellsFitTheCrowd(t *testing.T) {
+func TestCellsFitThePopulation(t *testing.T) {
 	for _, p := range populations {
-		c := p.settle(t, 20_000)
-		places, g := 0, &c.index.scene.cells
+		c := p.buildIndex(t, 20_000)
+		slots, g := 0, &c.index.scene.cells
 		const queries = 40_000
 		for range queries {
 			a := around(c.index.scene.chart.point(c.step(lookAround)), c.radius)
 			for _, s := range g.cover(a, g.drift(c.now)) {
-				places += int(s.to - s.from)
+				slots += int(s.to - s.from)
 			}
 		}
 		boxed := float64(c.index.scene.boxes.Len()) / float64(c.index.Len())
-		t.Logf("%s: %d places for %d hits, %.3f in boxes", p.name, places/queries, c.found/queries, boxed)
-		if places > 150*queries+10*c.found || boxed < p.fast/2 || boxed > p.fast+0.02 {
+		t.Logf("%s: %d slots for %d hits, %.3f in boxes", p.name, slots/queries, c.found/queries, boxed)
+		if slots > 150*queries+10*c.found || boxed < p.fast/2 || boxed > p.fast+0.02 {
 			t.Errorf("%s: the cells do not fit", p.name)
 		}
 	}
@@ -259,7 +260,7 @@ func TestTreeServesWhereItIsBetter(t *testing.T) {
 		t.Errorf("%d of %d are in the tree", n, len(places))
 	}
 	for range 3 {
-		ix.scene.tuning.waste = inf // much later
+		ix.scene.tuning.rebuildSavings = inf // much later
 		for _, p := range places {
 			ix.Near(0, p, 0.01, nil)
 		}
@@ -270,7 +271,7 @@ func TestTreeServesWhereItIsBetter(t *testing.T) {
 }
 
 // Neither bounds far wider than the population nor a long, thin box cause many false candidates.
-func TestFewCandidatesInVain(t *testing.T) {
+func TestFewFalseCandidates(t *testing.T) {
 	for _, periodic := range []bool{false, true} {
 		spec := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: box(0, 0, 0, 1e8, 1e8, 0)}
 		if periodic {

@@ -1,11 +1,11 @@
 package spatial
 
-// lanes is the number of places in a block: as many as one vector instruction computes.
+// lanes is the number of slots in a block: as many as one vector instruction computes.
 const lanes = 8
 
-// block holds a group of places, with the data needed to reject distant entities. At t seconds
+// block holds a group of slots, with the data needed to reject distant entities. At t seconds
 // after the last rebuild, an entity is at about x + vx*min(t, until), relative to the middle of the
-// chart. A vacant place has handle 0.
+// chart. A vacant slot has handle 0.
 type block struct {
 	x, y, vx, vy, until [lanes]float32
 	handle              [lanes]Handle
@@ -19,29 +19,30 @@ type sieve struct {
 	x, y, z, t float32
 	// squared is the squared radius. squaredX and squaredY are the squares of the largest distance
 	// along each axis.
-	squared, squaredX, squaredY float32
-	period                      [3]float32
+	squared            float32
+	squaredX, squaredY float32
+	period             [3]float32
 	// self is the entity to exclude.
 	self Handle
-	// deep is set if distances include the third axis.
-	deep bool
+	// hasZ is set if distances include the third axis.
+	hasZ bool
 }
 
-// siftPlain writes the entities in stretches that pass s to handles, and their squared distances to
-// squares, and returns their number. Both slices need room for all places plus one block. The
+// siftPortable writes the entities in stretches that pass s to handles, and their squared distances to
+// squares, and returns their number. Both slices need room for all slots plus one block. The
 // assembly version gives bit-identical results.
-func siftPlain(s *sieve, g *cells, stretches []stretch, handles []Handle, squares []float32) (n int) {
-	for _, st := range stretches {
-		for place := st.from; place < st.to; place++ {
-			b, i := &g.blocks[place/lanes], place%lanes
+func siftPortable(s *sieve, g *cells, ranges []slotRange, handles []Handle, squares []float32) (n int) {
+	for _, st := range ranges {
+		for slot := st.from; slot < st.to; slot++ {
+			b, i := &g.blocks[slot/lanes], slot%lanes
 			t := s.t
 			if b.until[i] < t {
 				t = b.until[i]
 			}
 			x, y := squareOf(b.x[i]+float32(b.vx[i]*t)-s.x, s.period[0]), squareOf(b.y[i]+float32(b.vy[i]*t)-s.y, s.period[1])
 			sum := x + y
-			if s.deep {
-				d := &g.depths[place/lanes]
+			if s.hasZ {
+				d := &g.depths[slot/lanes]
 				sum += squareOf(d.z[i]+float32(d.vz[i]*t)-s.z, s.period[2])
 			}
 			if h := b.handle[i]; h != 0 && h != s.self {

@@ -4,15 +4,15 @@ package spatial
 
 import "golang.org/x/sys/cpu"
 
-func sift(s *sieve, g *cells, stretches []stretch, handles []Handle, squares []float32) int {
+func sift(s *sieve, g *cells, ranges []slotRange, handles []Handle, squares []float32) int {
 	if cpu.X86.HasAVX2 {
-		return siftAVX2(s, g, stretches, &handles[0], &squares[0])
+		return siftAVX2(s, g, ranges, &handles[0], &squares[0])
 	}
-	return siftPlain(s, g, stretches, handles, squares)
+	return siftPortable(s, g, ranges, handles, squares)
 }
 
 //go:noescape
-func siftAVX2(s *sieve, grid *cells, stretches []stretch, handles *Handle, squares *float32) int
+func siftAVX2(s *sieve, grid *cells, ranges []slotRange, handles *Handle, squares *float32) int
 
 // setBits lists the bits that are set in each byte: the permutation that moves the lanes that pass
 // to the front.
@@ -29,15 +29,15 @@ func init() {
 	}
 }
 
-// mostRanked is the largest number of candidates for which comparing all pairs is the fastest sort.
+// maxRanked is the largest number of candidates for which comparing all pairs is the fastest sort.
 // That method never branches on the data.
-const mostRanked = 128
+const maxRanked = 128
 
-// rank writes handles to order, sorted by squares without their lowest bits. It returns false if
+// sortByRank writes handles to order, sorted by squares without their lowest bits. It returns false if
 // the caller should use another sort.
-func rank(handles []Handle, squares []float32, order []Handle) bool {
+func sortByRank(handles []Handle, squares []float32, order []Handle) bool {
 	n := len(handles)
-	if n > mostRanked || cap(squares) < n+lanes || !cpu.X86.HasAVX2 {
+	if n > maxRanked || cap(squares) < n+lanes || !cpu.X86.HasAVX2 {
 		return false
 	}
 	rankAVX2(n, &handles[0], &squares[0], &order[0])

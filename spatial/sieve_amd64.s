@@ -13,7 +13,7 @@
 	VMINPS Y3, out, out     \
 	VMULPS out, out, out
 
-// func siftAVX2(s *sieve, grid *cells, stretches []stretch, handles *Handle, squares *float32) int
+// func siftAVX2(s *sieve, grid *cells, ranges []slotRange, handles *Handle, squares *float32) int
 TEXT ·siftAVX2(SB), NOSPLIT, $64-64
 	MOVQ         s+0(FP), AX
 	VPCMPEQD     Y5, Y5, Y5
@@ -32,35 +32,35 @@ TEXT ·siftAVX2(SB), NOSPLIT, $64-64
 	VMOVUPS      Y0, 32(SP)
 	VPBROADCASTD sieve_self(AX), Y14
 	VPXOR        Y15, Y15, Y15
-	MOVBLZX      sieve_deep(AX), R9
+	MOVBLZX      sieve_hasZ(AX), R9
 	MOVQ         grid+8(FP), AX
 	MOVQ         cells_blocks(AX), R8
-	IMULQ        cells_depths(AX), R9     // 0 unless deep
-	MOVQ         stretches_base+16(FP), SI
-	MOVQ         stretches_len+24(FP), DI
+	IMULQ        cells_depths(AX), R9     // 0 unless hasZ
+	MOVQ         ranges_base+16(FP), SI
+	MOVQ         ranges_len+24(FP), DI
 	MOVQ         handles+40(FP), R10
 	MOVQ         squares+48(FP), R11
 	LEAQ         ·setBits(SB), R12
 	XORL         R13, R13                 // how many have passed
 
-nextStretch:
+nextRange:
 	DECQ DI
 	JS   done
-	MOVL stretch_from(SI), BX
-	MOVL stretch_to(SI), DX
-	ADDQ $stretch__size, SI
+	MOVL slotRange_from(SI), BX
+	MOVL slotRange_to(SI), DX
+	ADDQ $slotRange__size, SI
 	CMPL BX, DX
-	JAE  nextStretch
+	JAE  nextRange
 	MOVL BX, CX
 	ANDL $7, CX
 	MOVL $255, R14
-	SHLL CX, R14     // the lanes from the stretch's beginning on
-	ANDL $-8, BX     // the first place of the block
-	SUBL BX, DX      // the places from there to the stretch's end
+	SHLL CX, R14     // the lanes from the range's beginning on
+	ANDL $-8, BX     // the first slot of the block
+	SUBL BX, DX      // the slots from there to the range's end
 
 nextBlock:
 	LEAQ   (BX)(BX*2), AX
-	LEAQ   (R8)(AX*8), AX // 24 bytes a place
+	LEAQ   (R8)(AX*8), AX // 24 bytes a slot
 	VMINPS block_until(AX), Y9, Y0
 	SQUARE(block_x(AX), block_vx(AX), Y6, Y11, Y1)
 	SQUARE(block_y(AX), block_vy(AX), Y7, Y12, Y2)
@@ -84,7 +84,7 @@ compare:
 	VMOVMSKPS Y0, AX
 	ANDL      R14, AX
 
-	// Leave out the lanes beyond the stretch's end.
+	// Leave out the lanes beyond the range's end.
 	MOVL    $8, CX
 	CMPL    DX, CX
 	CMOVLLT DX, CX
@@ -104,7 +104,7 @@ compare:
 	ADDL $8, BX
 	SUBL $8, DX
 	JG   nextBlock // R14 has all lanes then
-	JMP  nextStretch
+	JMP  nextRange
 
 done:
 	VZEROUPPER
@@ -113,7 +113,7 @@ done:
 
 // func rankAVX2(n int, handles *Handle, squares *float32, order *Handle)
 //
-// The frame has room for mostRanked keys and as many ranks.
+// The frame has room for maxRanked keys and as many ranks.
 TEXT ·rankAVX2(SB), 0, $1024-32
 	MOVQ n+0(FP), CX
 	MOVQ squares+16(FP), SI

@@ -2,8 +2,8 @@
 
 package spatial
 
-func sift(s *sieve, g *cells, stretches []stretch, handles []Handle, squares []float32) int {
-	return siftPlain(s, g, stretches, handles, squares)
+func sift(s *sieve, g *cells, ranges []slotRange, handles []Handle, squares []float32) int {
+	return siftPortable(s, g, ranges, handles, squares)
 }
 
-func rank([]Handle, []float32, []Handle) bool { return false }
+func sortByRank([]Handle, []float32, []Handle) bool { return false }

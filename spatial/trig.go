@@ -5,8 +5,8 @@ import "github.com/simnode/simnode/fp"
 // This file computes trigonometric functions of many values at once, bit-identical to package fp.
 // Slice lengths are multiples of quad. A result may overwrite an argument.
 
-// quad is how many values in double precision one vector instruction computes.
-const quad = 4
+// float64Lanes is how many values in double precision one vector instruction computes.
+const float64Lanes = 4
 
 func sincosAll(x, sin, cos []float64) {
 	for i := sincosFast(x, sin, cos); i < len(x); i++ {

@@ -24,7 +24,7 @@ func hasFastTrig() bool { return cpu.X86.HasAVX2 }
 // the order in which it names them.
 //
 //lint:ignore U1000 the assembly reads it
-var trigNumbers = fourTimes(
+var trigNumbers = broadcast(
 	math.Copysign(0, -1), 1, 0.5, math.Inf(1),
 	1<<29, 4/math.Pi, 7.85398125648498535156e-1, 3.77489470793079817668e-8, 2.69515142907905952645e-15,
 	// sine
@@ -41,9 +41,9 @@ var trigNumbers = fourTimes(
 	0.66, 2.41421356237309504880, math.Pi/2, 6.123233995736765886130e-17, math.Pi, -1,
 )
 
-func fourTimes(numbers ...float64) (list [][quad]float64) {
+func broadcast(numbers ...float64) (list [][float64Lanes]float64) {
 	for _, x := range numbers {
-		list = append(list, [quad]float64{x, x, x, x})
+		list = append(list, [float64Lanes]float64{x, x, x, x})
 	}
 	return list
 }

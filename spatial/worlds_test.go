@@ -138,8 +138,8 @@ func (w world) box() sim.Box {
 	return out
 }
 
-// everywhere runs a property in each of the spaces.
-func everywhere(t *testing.T, property func(w world)) {
+// inEverySpace runs a property in each of the spaces.
+func inEverySpace(t *testing.T, property func(w world)) {
 	for name, spec := range specs() {
 		t.Run(name, func(t *testing.T) {
 			s := mustSpace(t, spec)

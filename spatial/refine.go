@@ -5,8 +5,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// answer holds the buffers for query results.
-type answer struct {
+// resultBuffers holds the buffers for query results.
+type resultBuffers struct {
 	seen []sim.Seen
 	// motions holds the motions that results have pointed to since the last Release.
 	motions []sim.Motion
@@ -15,14 +15,14 @@ type answer struct {
 }
 
 // Release lets the scene reuse the memory of the motions that earlier results point to.
-func (sc *Scene) Release() { sc.answer.motions = sc.answer.motions[:0] }
+func (sc *Scene) Release() { sc.results.motions = sc.results.motions[:0] }
 
 func (r *record) is(kinds sim.KindSet) bool { return kinds>>(r.kind&63)&1 != 0 }
 
-// decide returns the entities among handles that match q and lie within radius. Positions and
+// refine returns the entities among handles that match q and lie within radius. Positions and
 // distances are bit-identical to those of Space.Position and Space.Distance.
-func (sc *Scene) decide(q *Query, radius float64, handles []Handle) []sim.Seen {
-	a, n := &sc.answer, len(handles)
+func (sc *Scene) refine(q *Query, radius float64, handles []Handle) []sim.Seen {
+	a, n := &sc.results, len(handles)
 	if n > len(a.seen) {
 		a.seen = make([]sim.Seen, n+n/4)
 	}
@@ -41,20 +41,20 @@ func (sc *Scene) decide(q *Query, radius float64, handles []Handle) []sim.Seen {
 	for len(handles) > 0 {
 		var done, found int
 		if a.batch != nil {
-			done, found = sc.decideEarth(q, centre, radius, handles, a.seen[n:], motions)
-		} else if !sc.chart.deep {
-			done, found = sc.decidePlain(q, centre, radius, handles, a.seen[n:], motions)
+			done, found = sc.refineEarth(q, centre, radius, handles, a.seen[n:], motions)
+		} else if !sc.chart.hasZ {
+			done, found = sc.refinePlanar(q, centre, radius, handles, a.seen[n:], motions)
 		}
 		if done == 0 {
-			done, found = 1, sc.decideOne(q, centre, radius, handles[0], &a.seen[n], &motions[0])
+			done, found = 1, sc.refineOne(q, centre, radius, handles[0], &a.seen[n], &motions[0])
 		}
 		handles, motions, n = handles[done:], motions[done:], n+found
 	}
 	return a.seen[:n]
 }
 
-// decideOne is decide for one entity in any space. It returns 1 if the entity matches, else 0.
-func (sc *Scene) decideOne(q *Query, centre sim.Vec, radius float64, h Handle, s *sim.Seen, m *sim.Motion) (found int) {
+// refineOne is decide for one entity in any space. It returns 1 if the entity matches, else 0.
+func (sc *Scene) refineOne(q *Query, centre sim.Vec, radius float64, h Handle, s *sim.Seen, m *sim.Motion) (found int) {
 	r := sc.at(h)
 	if !r.is(q.Kinds) {
 		sc.tuning.found(1)
@@ -68,10 +68,10 @@ func (sc *Scene) decideOne(q *Query, centre sim.Vec, radius float64, h Handle, s
 	return 1
 }
 
-// decidePlain is decide in two dimensions. It stops at the first entity that has a third coordinate
+// refinePlanar is decide in two dimensions. It stops at the first entity that has a third coordinate
 // or a non-canonical start, and returns the numbers of entities examined and found. Its loops are
 // short, so that the processor works on several entities at once.
-func (sc *Scene) decidePlain(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
+func (sc *Scene) refinePlanar(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
 	seen, motions = seen[:len(handles)], motions[:len(handles)]
 	now, kinds, n := q.Now, q.Kinds, 0
 	for ; done < len(handles); done++ {
@@ -105,7 +105,7 @@ func (sc *Scene) decidePlain(q *Query, centre sim.Vec, radius float64, handles [
 	}
 	// If the centre is farther than the radius from every seam, an entity whose planar distance is
 	// within the radius has crossed no seam.
-	b, room := &sc.space.within, fp.Unfused(radius*(1+double))+smallest
+	b, room := &sc.space.within, fp.Unfused(radius*(1+float64Error))+minLength
 	plain := centre.X-b.Min.X > room && b.Max.X-centre.X > room && centre.Y-b.Min.Y > room && b.Max.Y-centre.Y > room
 	for i := 0; plain && i < n; i++ {
 		s := &seen[i]

@@ -6,8 +6,8 @@ import (
 	"github.com/simnode/simnode/prefetch"
 )
 
-// expected holds the state of prefetching.
-type expected struct {
+// prefetchState holds the state of prefetching.
+type prefetchState struct {
 	addresses [128]uintptr
 	// area is the area of the next query.
 	area area
@@ -20,8 +20,8 @@ func (sc *Scene) Large() bool { return sc.count > 4096 }
 // Expect prefetches the records of entities that will be used soon. It affects only speed, as do
 // ExpectShow and ExpectNear, which are best called a little later.
 func (sc *Scene) Expect(handles ...Handle) {
-	handles = handles[:min(len(handles), len(sc.expected.addresses))]
-	addresses := sc.expected.addresses[:len(handles)]
+	handles = handles[:min(len(handles), len(sc.prefetched.addresses))]
+	addresses := sc.prefetched.addresses[:len(handles)]
 	for i, h := range handles {
 		addresses[i] = uintptr(unsafe.Pointer(sc.at(h)))
 	}
@@ -35,9 +35,9 @@ func (sc *Scene) Expect(handles ...Handle) {
 
 // ExpectShow prefetches the cell data of an entity that will be passed to Show soon.
 func (sc *Scene) ExpectShow(h Handle) {
-	if s := sc.at(h).spot; s.holder() == inCells {
-		sc.cells.prefetch(stretch{s.place(), s.place() + 1})
-		prefetch.Value(&sc.cells.cellOf[s.place()])
+	if s := sc.at(h).location; s.structure() == inCells {
+		sc.cells.prefetch(slotRange{s.index(), s.index() + 1})
+		prefetch.Value(&sc.cells.cellOf[s.index()])
 	}
 }
 
@@ -45,11 +45,11 @@ func (sc *Scene) ExpectShow(h Handle) {
 // the offsets of that query's cells now, and their contents at the next call.
 func (sc *Scene) ExpectNear(h Handle, radius float64) {
 	g, r := &sc.cells, sc.at(h)
-	if r.spot.holder() != inCells {
+	if r.location.structure() != inCells {
 		return
 	}
 	room := uint32(256) // The processor prefetches longer stretches by itself.
-	for _, s := range g.cover(sc.expected.area, 0) {
+	for _, s := range g.cover(sc.prefetched.area, 0) {
 		if s.to-s.from > room {
 			break
 		}
@@ -57,9 +57,9 @@ func (sc *Scene) ExpectNear(h Handle, radius float64) {
 		g.prefetch(s)
 	}
 	a := around(sc.point(h, r, sc.now), radius+g.drift(sc.now))
-	sc.expected.area = a
+	sc.prefetched.area = a
 	row, left, right := g.rows.cell(a.y.lo), g.columns.cell(a.x.lo), g.columns.cell(a.x.hi)+1
-	addresses := sc.expected.addresses[:6]
+	addresses := sc.prefetched.addresses[:6]
 	for i := range uint32(3) {
 		first := ((row + i) & g.rows.mask) * (g.columns.mask + 1)
 		addresses[2*i], addresses[2*i+1] = uintptr(unsafe.Pointer(&g.start[first+left])), uintptr(unsafe.Pointer(&g.start[first+right]))

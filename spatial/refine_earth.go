@@ -26,9 +26,9 @@ type batch struct {
 
 // pad rounds n up to a whole number of vectors and fills the padding with harmless arguments.
 func (b *batch) pad(n int) int {
-	*(*[quad]float64)(b.a[n:]) = [quad]float64{1, 1, 1, 1}
-	*(*[quad]float64)(b.b[n:]) = [quad]float64{1, 1, 1, 1}
-	return (n + quad - 1) / quad * quad
+	*(*[float64Lanes]float64)(b.a[n:]) = [float64Lanes]float64{1, 1, 1, 1}
+	*(*[float64Lanes]float64)(b.b[n:]) = [float64Lanes]float64{1, 1, 1, 1}
+	return (n + float64Lanes - 1) / float64Lanes * float64Lanes
 }
 
 // sincos sets b.b and b.c to the sines and cosines of the first n values of b.a.
@@ -37,10 +37,10 @@ func (b *batch) sincos(n int) { sincosAll(b.a[:b.pad(n)], b.b[:], b.c[:]) }
 // atan2 sets b.c[i] to atan2(b.a[i], b.b[i]) for the first n values.
 func (b *batch) atan2(n int) { atan2All(b.a[:b.pad(n)], b.b[:], b.c[:]) }
 
-// decideEarth is decide for one batch from the start of handles. It returns the numbers of entities
+// refineEarth is decide for one batch from the start of handles. It returns the numbers of entities
 // examined and found.
-func (sc *Scene) decideEarth(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
-	b := sc.answer.batch
+func (sc *Scene) refineEarth(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
+	b := sc.results.batch
 	var circles [batchSize]*greatCircle
 	n := 0
 	for ; done < len(handles) && n < batchSize; done++ {
@@ -52,7 +52,7 @@ func (sc *Scene) decideEarth(q *Query, centre sim.Vec, radius float64, handles [
 		}
 		s, m := &seen[n], &motions[n]
 		sc.read(h, r, s, m)
-		if s.Motion, s.Position = m, m.From; r.has&hasTurns != 0 {
+		if s.Motion, s.Position = m, m.From; r.has&needsWrap != 0 {
 			s.Position = sc.space.Wrap(m.From)
 		}
 		dt, omega := elapsed(r.start, r.stop, q.Now), r.vy/EarthRadius
