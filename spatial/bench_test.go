@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// BenchmarkCellsAgainstTree is a scene as it chooses against one that keeps all in its R-tree, in
-// turn.
+// BenchmarkCellsAgainstTree alternates between a scene that chooses its own structure and one that
+// keeps every entity in its R-tree.
 //
 //	go test ./spatial -run XXX -bench CellsAgainstTree -benchtime 20x
 func BenchmarkCellsAgainstTree(b *testing.B) {

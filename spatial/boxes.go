@@ -46,8 +46,8 @@ func (a area) corners() (lo, hi [2]float64) {
 	return lo, hi
 }
 
-// sweptArea returns an area that contains an entity while it travels about two typical query radii, and
-// the time until which the area is valid.
+// sweptArea returns an area that contains an entity while it travels about two typical query radii,
+// and the time until which the area is valid.
 func (sc *Scene) sweptArea(h Handle) (area, sim.Time) {
 	var c chartMotion
 	r := sc.at(h)
@@ -112,7 +112,6 @@ func (b *boxes) remove(index uint32) {
 	b.free = append(b.free, index)
 }
 
-// reset empties the tree.
 func (b *boxes) reset() { *b = boxes{} }
 
 // search calls found once for each entity whose box overlaps a or one of its periodic images.

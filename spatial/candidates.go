@@ -11,8 +11,9 @@ import (
 // candidates holds the entities that a query tests exactly: all within its radius, and a few more.
 type candidates struct {
 	handles []Handle
-	// squares holds the candidates' squared chart distances. A distance may be off by up to blur.
-	squares  []float32
+	// squares holds the candidates' squared chart distances.
+	squares []float32
+	// maxError bounds the error of those distances before they are squared, in metres.
 	maxError float64
 
 	// The remaining fields are scratch space for sorting.
@@ -43,8 +44,8 @@ type probe struct {
 	hasZ bool
 }
 
-// findCandidates collects the candidates within radius. If box is not nil, entities outside it may be
-// omitted, and the candidates' squares are meaningless.
+// findCandidates is the broad phase. It collects the candidates within radius. If box is not nil,
+// entities outside it may be omitted, and the candidates' squares are meaningless.
 func (sc *Scene) findCandidates(q *Query, radius float64, box *sim.Box) {
 	c := &sc.candidates
 	c.handles, c.squares = c.handles[:0], c.squares[:0]
@@ -144,7 +145,7 @@ func shorter(a, b interval) interval {
 	return a
 }
 
-// addAllCandidates proposes every visible entity.
+// addAllCandidates makes every visible entity a candidate.
 func (sc *Scene) addAllCandidates(q *Query) {
 	for h := Handle(1); h <= sc.last; h++ {
 		if h != q.Self && sc.Visible(h) {
@@ -202,7 +203,7 @@ func (sc *Scene) searchBoxes(q *Query, p *probe) {
 			sc.candidates.add(h, squared)
 		}
 	})
-	// Entities boxed since the last rebuild may have found no room in the cells.
+	// Entities put into the tree since the last rebuild may have found no room in the cells.
 	late := max(0, sc.boxes.Len()-sc.tuning.boxed)
 	if sc.cells.closed() {
 		late = 0

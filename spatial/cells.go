@@ -15,20 +15,24 @@ import (
 // in memory. Some slots are left vacant for new entities.
 type cells struct {
 	columns, rows gridAxis
-	// start holds the first slot of each cell, followed by the end of the last cell. cellOf holds
-	// the cell of each slot.
-	start  []uint32
+	// start holds the first slot of each cell, followed by the end of the last cell.
+	start []uint32
+	// cellOf holds the cell of each slot.
 	cellOf []uint32
-	// blocks holds the slots, and depths their third axis if the chart has one.
+	// blocks holds the slots.
 	blocks []block
+	// depths holds the third axis of the slots. It is nil if the chart has none.
 	depths []depth
 
+	// built is the time of the last rebuild.
 	built sim.Time
-	// speedLimit is the highest speed that the cells accept. speed and bulk are the maxima over the
-	// courses of the entities accepted since the last rebuild.
+	// speedLimit is the highest speed that the cells accept, in metres per second. It is negative
+	// while they are closed.
 	speedLimit float64
-	speed      float64
-	magnitude  float64
+	// speed is the highest speed of the entities accepted since the last rebuild.
+	speed float64
+	// magnitude is the highest chartMotion.magnitude of those entities.
+	magnitude float64
 
 	covered []slotRange
 }
@@ -164,8 +168,8 @@ func (sc *Scene) enterCell(h Handle) bool {
 	return false
 }
 
-// moveVacancyBack moves a vacant slot backwards, one cell at a time, until it belongs to cell to. It
-// returns the new index of the vacant slot.
+// moveVacancyBack moves a vacant slot backwards, one cell at a time, until it belongs to cell to.
+// It returns the new index of the vacant slot.
 func (sc *Scene) moveVacancyBack(vacant, to uint32) uint32 {
 	g := &sc.cells
 	for cell := g.cellOf[vacant]; cell > to; cell-- {

@@ -22,9 +22,9 @@ type chart struct {
 	middle vec3
 	// period is infinite for an axis that is a line.
 	period [3]float64
-	// size is an upper bound on coordinates within the space's bounds. turn is the sum of the
-	// periods.
-	size      float64
+	// size is an upper bound on coordinates within the space's bounds.
+	size float64
+	// periodSum is the sum of the finite periods.
 	periodSum float64
 	// maxDrift is the largest drift allowed in the cells: at most a quarter of a period, and a
 	// distance over which the earth is nearly flat.
@@ -37,11 +37,12 @@ type chart struct {
 }
 
 const (
-	// float32Error and double bound the rounding error of a coordinate in each precision, relative to the
-	// numbers that it is computed from. They are about ten and fifty times one rounding.
+	// float32Error and float64Error bound the rounding error of a coordinate in each precision,
+	// relative to the numbers that it is computed from. They are about ten and fifty times one
+	// rounding.
 	float32Error = 1e-6
 	float64Error = 1e-14
-	// maxLength and smallest are lengths whose squares single precision can still hold.
+	// maxLength and minLength are lengths whose squares single precision can still hold.
 	maxLength = 1e18
 	minLength = 1e-18
 )
@@ -114,7 +115,7 @@ func (sc *Scene) point(h Handle, r *record, t sim.Time) vec3 {
 	return sc.chart.point(sc.Position(h, t))
 }
 
-// chartMotion is how an entity moves on the chart at the time of the scene.
+// chartMotion is an entity's position and velocity on the chart at the time of the scene.
 type chartMotion struct {
 	point, velocity vec3
 	speed           float64
@@ -148,8 +149,8 @@ func (sc *Scene) chartMotion(h Handle, r *record, c *chartMotion) {
 	}
 }
 
-// stopTime returns the time at which an entity stops moving: its stop time, or the end of the longest
-// duration.
+// stopTime returns the time at which an entity stops moving: its stop time, or the end of the
+// longest duration.
 func (r *record) stopTime() sim.Time { return min(r.stop, min(r.start, 0)+sim.Never) }
 
 // area is a rectangle on the first two axes of a chart. On a circle it may reach beyond the seam.

@@ -448,7 +448,7 @@ func TestGapKnown(t *testing.T) {
 	}
 }
 
-// TestPieces: pieces are canonical, and together they hold what the box holds.
+// Pieces are canonical, and together they hold what the box holds.
 func TestPieces(t *testing.T) {
 	inEverySpace(t, func(w world) {
 		b, p := w.box(), w.position()

@@ -108,7 +108,7 @@ func TestIndexEqualsBruteForce(t *testing.T) {
 	})
 }
 
-// TestIndexEqualsBruteForceForAircraft is the same at the size of an airspace, with queries as they come in one.
+// This is TestIndexEqualsBruteForce at the size of an airspace, with queries as they come in one.
 func TestIndexEqualsBruteForceForAircraft(t *testing.T) {
 	s := mustSpace(t, earthSpec())
 	ix, now := aircraftIndex(s, 1200)
@@ -137,7 +137,7 @@ func TestIndexEqualsBruteForceForAircraft(t *testing.T) {
 	}
 }
 
-// TestIndexHistoryDoesNotAffectResults: two indexes with other histories answer alike.
+// Two indexes with different histories answer alike.
 func TestIndexHistoryDoesNotAffectResults(t *testing.T) {
 	s := mustSpace(t, earthSpec())
 	a, now := aircraftIndex(s, 300)
@@ -264,7 +264,7 @@ func heapBytes() uint64 {
 	return m.HeapAlloc
 }
 
-// TestIndexHeapStaysFlat: entities that come, move and go leave nothing behind.
+// Entities that come, move and go leave nothing behind.
 func TestIndexHeapStaysFlat(t *testing.T) {
 	s := mustSpace(t, specs()["torus2"])
 	ix := NewIndex(s)
@@ -319,7 +319,7 @@ func BenchmarkNear(b *testing.B) {
 			hits := 0
 			b.ReportAllocs()
 			for b.Loop() {
-				// 1,200 aircraft that look every 10 seconds; a new crowd when it has landed.
+				// 1,200 aircraft that look every 10 seconds; new ones when they have landed.
 				now += sim.Time(10 * sim.Second / 1200)
 				if now > sim.Time(3*sim.Hour) {
 					b.StopTimer()

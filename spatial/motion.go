@@ -11,9 +11,11 @@ import (
 // formulas, so that every caller gets the same bits.
 type track struct {
 	m sim.Motion // From is canonical
-	// On the earth: the unit vector of From, the unit tangent of the course, radians per second.
-	p0    vec3
-	d0    vec3
+	// p0 is the unit vector of From. Like d0 and omega, it is set only on the earth.
+	p0 vec3
+	// d0 is the unit tangent of the course.
+	d0 vec3
+	// omega is the angular speed in radians per second.
 	omega float64
 }
 
@@ -156,8 +158,8 @@ func (s *Space) Speed(m sim.Motion) float64 {
 // Toward returns the motion that leaves from at start and stops at to: straight on a plane, the
 // short way on a torus, along the great circle on the earth with a steady climb. Speed is in metres
 // per second (on the earth over ground; straight up or down if to lies right above or below). Stop
-// is the arrival, rounded up to a tick, so it may overshoot by the way of one tick. Without a
-// positive speed it stands at from for ever.
+// is the arrival, rounded up to a tick, so it may overshoot by the distance covered in one tick.
+// Without a positive speed it stands at from for ever.
 func (s *Space) Toward(from, to sim.Vec, speed float64, start sim.Time) sim.Motion {
 	from, to = s.Wrap(from), s.Wrap(to)
 	m := sim.Motion{Start: start, Stop: start, From: from}
@@ -180,8 +182,8 @@ func (s *Space) Toward(from, to sim.Vec, speed float64, start sim.Time) sim.Moti
 	return m
 }
 
-// displacement returns the signed displacement from x to y. On a circle it takes the shorter direction, or
-// the positive one in a tie.
+// displacement returns the signed displacement from x to y. On a circle it takes the shorter
+// direction, or the positive one in a tie.
 func (a *axis) displacement(x, y float64) float64 {
 	d := y - x
 	if !a.periodic {

@@ -39,7 +39,7 @@ func TestPositionKnown(t *testing.T) {
 	}
 }
 
-// TestPositionSpeed: a motion covers its way, and no straight line is longer.
+// A motion covers the distance that its speed implies, and no straight line is longer.
 func TestPositionSpeed(t *testing.T) {
 	inEverySpace(t, func(w world) {
 		m := w.motion(0)
@@ -63,7 +63,7 @@ func TestPositionSpeed(t *testing.T) {
 	})
 }
 
-// TestVelocityContinues: restarting a motion from where it is with its velocity changes nothing.
+// Restarting a motion from where it is with its velocity changes nothing.
 func TestVelocityContinues(t *testing.T) {
 	inEverySpace(t, func(w world) {
 		m := w.motion(0)
@@ -122,8 +122,8 @@ func TestTowardKnown(t *testing.T) {
 	}
 }
 
-// TestCrossingsAgreeWithSampling: at the tick found the state is as asked, at the tick before it is
-// not, and at no sampled tick earlier.
+// At the tick found the state is as asked, at the tick before it is not, and at no sampled tick
+// earlier.
 func TestCrossingsAgreeWithSampling(t *testing.T) {
 	inEverySpace(t, func(w world) {
 		m, b := w.motion(0), w.box()
@@ -224,7 +224,7 @@ func TestCrossingsKnown(t *testing.T) {
 	}
 }
 
-// FuzzGeometry: no floats, however odd, make a method panic or not end.
+// FuzzGeometry checks that no floats make a method panic or hang.
 func FuzzGeometry(f *testing.F) {
 	f.Add(uint8(0), 0.0, 1.0, 2.0, 3.0, 4.0, 5.0, int64(0), int64(1))
 	f.Add(uint8(6), 180.0, 90.0, math.NaN(), inf, -inf, 1e300, int64(math.MinInt64), int64(math.MaxInt64))

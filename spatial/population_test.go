@@ -12,14 +12,14 @@ import (
 type population struct {
 	name string
 	kind sim.SpaceKind
-	// seen is the number of entities within the radius. If towns is set, all entities live in that
-	// many small, distant clusters.
-	seen  float64
+	// seen is the number of entities within the radius.
+	seen float64
+	// towns is the number of small, distant clusters that all entities live in, or 0 for none.
 	towns int
-	// speed and hop are in radii per second. fast is the share of entities that move at a hundred
-	// radii per second.
+	// speed and hop are in radii per second.
 	speed, hop float64
-	fast       float64
+	// fast is the share of entities that move at a hundred radii per second.
+	fast float64
 }
 
 var populations = []population{

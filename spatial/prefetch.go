@@ -6,7 +6,6 @@ import (
 	"github.com/simnode/simnode/prefetch"
 )
 
-// prefetchState holds the state of prefetching.
 type prefetchState struct {
 	addresses [128]uintptr
 	// area is the area of the next query.
@@ -48,7 +47,7 @@ func (sc *Scene) ExpectNear(h Handle, radius float64) {
 	if r.location.structure() != inCells {
 		return
 	}
-	room := uint32(256) // The processor prefetches longer stretches by itself.
+	room := uint32(256) // The processor prefetches longer ranges by itself.
 	for _, s := range g.cover(sc.prefetched.area, 0) {
 		if s.to-s.from > room {
 			break

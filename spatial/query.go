@@ -12,15 +12,16 @@ import (
 // that the result points to are valid until Scene.Release.
 type Query struct {
 	Now sim.Time
-	// Center is the point that distances are measured from, unless FromSelf is set. Radius is the
-	// largest distance, in metres.
+	// Center is the point that distances are measured from, unless FromSelf is set.
 	Center sim.Vec
+	// Radius is the largest distance, in metres.
 	Radius float64
 	// Kinds selects the kinds of entity to find.
 	Kinds sim.KindSet
-	// Self is excluded from the result. FromSelf makes its position the centre, which is then
-	// computed only if there are candidates.
-	Self     Handle
+	// Self is excluded from the result.
+	Self Handle
+	// FromSelf makes the position of Self the centre, which is then computed only if there are
+	// candidates.
 	FromSelf bool
 }
 

@@ -15,7 +15,7 @@ import (
 // The approximate costs of operations, in nanoseconds.
 const (
 	slotCost      = 1    // to sift a slot
-	rangeCost     = 10   // to begin a stretch
+	rangeCost     = 10   // to begin a slot range
 	candidateCost = 30   // to test a candidate exactly
 	searchCost    = 100  // to search a few boxes, and to look at one that is found
 	treeCost      = 3000 // to search the boxes of all entities
@@ -28,7 +28,7 @@ const (
 	// targetOccupancy is the target number of other entities in an entity's cell.
 	targetOccupancy = 3
 	// cellAspect is the ratio of a cell's height to its width. An extra row costs a query one more
-	// stretch, while an extra column costs nothing.
+	// slot range, while an extra column costs nothing.
 	cellAspect = 4
 	// samples is the approximate number of entities whose speeds and positions are sampled.
 	samples = 256
@@ -36,24 +36,27 @@ const (
 
 // tuning holds a scene's statistics about its entities and queries.
 type tuning struct {
-	// rebuildSavings is the cost that a rebuild would have saved so far, and price is the cost of a rebuild.
-	// The cells are rebuilt when waste exceeds price. That is the best moment if queries grow
-	// steadily more expensive, and it never costs more than it saves.
+	// rebuildSavings is the cost that a rebuild would have saved so far. The cells are rebuilt when
+	// it exceeds rebuildCost. That is the best moment if queries grow steadily more expensive, and
+	// it never costs more than it saves.
 	rebuildSavings float64
-	rebuildCost    float64
+	// rebuildCost is the estimated cost of the next rebuild.
+	rebuildCost float64
 	// treeSavings is the cost that using only the tree would have saved recently, as happens where
-	// densities and radii differ by orders of magnitude. Once regret would have paid for the
-	// switch, the cells are closed until the next rebuild.
+	// densities and radii differ by orders of magnitude. Once it would have paid for the switch,
+	// the cells are closed until the next rebuild.
 	treeSavings int
-	// height is the height of a cell, and reach is the mean query radius, both in metres.
-	height     float64
+	// height is the height of a cell in metres.
+	height float64
+	// meanRadius is the mean query radius before the last rebuild, in metres.
 	meanRadius float64
 	// boxed is the number of entities that the cells did not accept at the last rebuild.
 	boxed int
-	// These count the entities inserted, the queries and the sum of their radii since the last
-	// rebuild.
-	entered   int
-	queries   int
+	// entered counts the entities inserted since the last rebuild.
+	entered int
+	// queries counts the queries since the last rebuild.
+	queries int
+	// radiusSum is the sum of the radii of those queries.
 	radiusSum float64
 
 	sample []Handle
@@ -153,8 +156,8 @@ func (sc *Scene) rebuild() {
 	t.rebuildCost = buildCost*float64(sc.last+2*min(sc.last, samples)+16) + boxCost*float64(t.boxed)
 }
 
-// sampleEntities samples the entities. It rotates the chart towards them, sets the speed limit of the cells
-// and returns the area that the sample covers.
+// sampleEntities samples the entities. It rotates the chart towards them, sets the speed limit of
+// the cells and returns the area that the sample covers.
 func (sc *Scene) sampleEntities() (extent area) {
 	t := &sc.tuning
 	t.sample, t.speeds, t.points = t.sample[:0], t.speeds[:0], t.points[:0]
@@ -215,8 +218,8 @@ func (g *cells) layOut(c *chart, height float64, extent area, n int) {
 	g.covered = slices.Grow(g.covered[:0], 2*int(g.rows.mask+1))
 }
 
-// newGridAxis divides a length into cells of about the given width. A period is divided into a power
-// of two of cells, so that the ruler wraps where the circle does.
+// newGridAxis divides a length into cells of about the given width. A period is divided into a
+// power of two of cells, so that the axis wraps where the circle does.
 func newGridAxis(width, length, period float64) gridAxis {
 	l, most := gridAxis{perMetre: 1 / width}, float64(1<<28)
 	if period < maxLength && period > minLength {
@@ -229,8 +232,8 @@ func newGridAxis(width, length, period float64) gridAxis {
 	return l
 }
 
-// assign stores each entity's cell in its spot, counts the entities per cell in start, and returns
-// the total. Entities that do not suit the cells go on the waiting list.
+// assign stores each entity's cell in its location, counts the entities per cell in start, and
+// returns the total. Entities that do not suit the cells go on the waiting list.
 func (sc *Scene) assign() (taken int) {
 	g := &sc.cells
 	sc.waiting = sc.waiting[:0]

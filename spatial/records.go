@@ -76,15 +76,16 @@ func (c *column[T]) make(h Handle) *T {
 	return c.at(h)
 }
 
-// records hold entities by handle and find them by id.
+// records holds entities by handle and finds them by ID.
 type records struct {
 	all     column[record]
 	heights column[height]
 	publics column[sim.Body]
 	circles column[greatCircle]
-	// last is the highest handle so far, and count is the number of handles in use.
-	last  Handle
-	free  []Handle
+	// last is the highest handle so far.
+	last Handle
+	free []Handle
+	// count is the number of handles in use.
 	count int
 	// table is a hash table from ID to handle with linear probing. It takes a fifth of the memory
 	// of a map. The hash is a product shifted right by shift.

@@ -19,8 +19,8 @@ func (sc *Scene) Release() { sc.results.motions = sc.results.motions[:0] }
 
 func (r *record) is(kinds sim.KindSet) bool { return kinds>>(r.kind&63)&1 != 0 }
 
-// refine returns the entities among handles that match q and lie within radius. Positions and
-// distances are bit-identical to those of Space.Position and Space.Distance.
+// refine is the narrow phase. It returns the entities among handles that match q and lie within
+// radius. Positions and distances are bit-identical to those of Space.Position and Space.Distance.
 func (sc *Scene) refine(q *Query, radius float64, handles []Handle) []sim.Seen {
 	a, n := &sc.results, len(handles)
 	if n > len(a.seen) {
@@ -53,7 +53,7 @@ func (sc *Scene) refine(q *Query, radius float64, handles []Handle) []sim.Seen {
 	return a.seen[:n]
 }
 
-// refineOne is decide for one entity in any space. It returns 1 if the entity matches, else 0.
+// refineOne is refine for one entity in any space. It returns 1 if the entity matches, else 0.
 func (sc *Scene) refineOne(q *Query, centre sim.Vec, radius float64, h Handle, s *sim.Seen, m *sim.Motion) (found int) {
 	r := sc.at(h)
 	if !r.is(q.Kinds) {
@@ -68,9 +68,9 @@ func (sc *Scene) refineOne(q *Query, centre sim.Vec, radius float64, h Handle, s
 	return 1
 }
 
-// refinePlanar is decide in two dimensions. It stops at the first entity that has a third coordinate
-// or a non-canonical start, and returns the numbers of entities examined and found. Its loops are
-// short, so that the processor works on several entities at once.
+// refinePlanar is refine in two dimensions. It stops at the first entity that has a third
+// coordinate or a non-canonical start, and returns the numbers of entities examined and found. Its
+// loops are short, so that the processor works on several entities at once.
 func (sc *Scene) refinePlanar(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
 	seen, motions = seen[:len(handles)], motions[:len(handles)]
 	now, kinds, n := q.Now, q.Kinds, 0

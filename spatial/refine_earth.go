@@ -37,7 +37,7 @@ func (b *batch) sincos(n int) { sincosAll(b.a[:b.pad(n)], b.b[:], b.c[:]) }
 // atan2 sets b.c[i] to atan2(b.a[i], b.b[i]) for the first n values.
 func (b *batch) atan2(n int) { atan2All(b.a[:b.pad(n)], b.b[:], b.c[:]) }
 
-// refineEarth is decide for one batch from the start of handles. It returns the numbers of entities
+// refineEarth is refine for one batch from the start of handles. It returns the numbers of entities
 // examined and found.
 func (sc *Scene) refineEarth(q *Query, centre sim.Vec, radius float64, handles []Handle, seen []sim.Seen, motions []sim.Motion) (done, found int) {
 	b := sc.results.batch

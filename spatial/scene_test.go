@@ -26,9 +26,10 @@ type sceneOracle struct {
 	home          sim.Vec
 	share, metres float64
 	steps         float64
-	// pace is the usual speed; odd is the share of entities that are unlike the others.
+	// pace is the usual speed.
 	pace float64
-	odd  float64
+	// odd is the share of entities that are unlike the others.
+	odd float64
 }
 
 func pick[T any](r *rand.Rand, list ...T) T { return list[r.IntN(len(list))] }

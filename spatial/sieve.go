@@ -17,9 +17,9 @@ type depth struct{ z, vz [lanes]float32 }
 // sieve is a filter that passes the entities within a ball. It uses the coordinates of a block.
 type sieve struct {
 	x, y, z, t float32
-	// squared is the squared radius. squaredX and squaredY are the squares of the largest distance
-	// along each axis.
-	squared            float32
+	// squared is the squared radius.
+	squared float32
+	// squaredX and squaredY are the squares of the largest distance along each axis.
 	squaredX, squaredY float32
 	period             [3]float32
 	// self is the entity to exclude.
@@ -28,7 +28,7 @@ type sieve struct {
 	hasZ bool
 }
 
-// siftPortable writes the entities in stretches that pass s to handles, and their squared distances to
+// siftPortable writes the entities in ranges that pass s to handles, and their squared distances to
 // squares, and returns their number. Both slices need room for all slots plus one block. The
 // assembly version gives bit-identical results.
 func siftPortable(s *sieve, g *cells, ranges []slotRange, handles []Handle, squares []float32) (n int) {

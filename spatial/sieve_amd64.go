@@ -33,8 +33,8 @@ func init() {
 // That method never branches on the data.
 const maxRanked = 128
 
-// sortByRank writes handles to order, sorted by squares without their lowest bits. It returns false if
-// the caller should use another sort.
+// sortByRank writes handles to order, sorted by squares without their lowest bits. It returns false
+// if the caller should use another sort.
 func sortByRank(handles []Handle, squares []float32, order []Handle) bool {
 	n := len(handles)
 	if n > maxRanked || cap(squares) < n+lanes || !cpu.X86.HasAVX2 {

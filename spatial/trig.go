@@ -3,7 +3,7 @@ package spatial
 import "github.com/simnode/simnode/fp"
 
 // This file computes trigonometric functions of many values at once, bit-identical to package fp.
-// Slice lengths are multiples of quad. A result may overwrite an argument.
+// Slice lengths are multiples of float64Lanes. A result may overwrite an argument.
 
 // float64Lanes is how many values in double precision one vector instruction computes.
 const float64Lanes = 4

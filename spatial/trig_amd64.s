@@ -22,7 +22,7 @@
 #define PI NUMBER(35)
 #define MINUS_ONE NUMBER(36)
 
-// Comparisons, which are false for what is no number.
+// Comparisons, which are false for NaN.
 #define LESS $0x11
 #define LESS_OR_EQUAL $0x12
 #define GREATER $0x1e
@@ -144,7 +144,8 @@ next:
 	CMPL      BX, $15
 	JNE       done
 
-	// Y2 is the slope s; in the middle range (s-1)/(s+1), from pi/4; in the steep one -1/s, from pi/2. Y3 is 0, 1/2 or 1 by that.
+	// Y2 is the slope s; in the middle range (s-1)/(s+1), from pi/4; in the steep one -1/s, from
+	// pi/2. Y3 is 0, 1/2 or 1 by that.
 	VDIVPD    Y1, Y0, Y0
 	VANDNPD   Y0, Y14, Y2
 	VCMPPD    GREATER, MIDDLE_FROM, Y2, Y3
