@@ -56,7 +56,7 @@ func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	files := &keeper{source: f.files, left: math.MaxInt64 - 1, kept: map[string][]byte{}}
+	files := &keepingSource{source: f.files, left: math.MaxInt64 - 1, kept: map[string][]byte{}}
 	s, err := loadFrom(files, f.path, f.text, o)
 	if err != nil {
 		return nil, nil, err
@@ -129,7 +129,7 @@ func (a *AsRun) Write(dir string) (names []string, err error) {
 func (a *AsRun) overridden() (*loader, error) {
 	o := a.options
 	l := &loader{file: a.path, options: o, scenario: &Scenario{}}
-	if l.root = parseYAML(l.file, a.text, &l.report); l.root == nil {
+	if l.root = parseYAML(l.file, a.text, &l.problemList); l.root == nil {
 		return nil, l.err()
 	}
 	l.root.kind = mapNode // An empty file gets everything from overrides.
@@ -249,10 +249,10 @@ func (w *yamlWriter) defaults(l *loader) {
 	vary := l.root.present("sweep").present("vary")
 	for _, f := range l.fields {
 		given := l.root.present("params").get(f.name) != nil || vary.get("params."+f.name) != nil
-		if given || f.fallback == "" {
+		if given || f.defaultText == "" {
 			continue
 		}
-		text, _ := w.flow(l.fallback(f).value)
+		text, _ := w.flow(l.defaultEntry(f).value)
 		w.printf("# default: params.%s: %s\n", f.name, text)
 	}
 }

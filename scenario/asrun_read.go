@@ -32,7 +32,7 @@ type asRunSource struct {
 
 // openAsRun removes the as_run section from a scenario, if it has one, and redirects the input
 // files that the section lists to their copies.
-func openAsRun(f *found) (*found, error) {
+func openAsRun(f *scenarioFile) (*scenarioFile, error) {
 	text, err := textfile.DecodeYAML(f.text)
 	at := asRunSection.FindIndex(text)
 	if err != nil || at == nil {
@@ -41,7 +41,7 @@ func openAsRun(f *found) (*found, error) {
 	// Blank lines replace the omitted text, so that problems have the right line numbers.
 	blank := func(b []byte) []byte { return bytes.Repeat([]byte("\n"), bytes.Count(b, []byte("\n"))) }
 	before, section, after := text[:at[0]], text[at[0]:at[1]], text[at[1]:]
-	var r report
+	var r problemList
 	var parsed map[string]struct {
 		Inputs   []asRunInput `yaml:"inputs"`
 		Verbatim bool         `yaml:"verbatim"`
@@ -56,7 +56,7 @@ func openAsRun(f *found) (*found, error) {
 		return nil, r.err()
 	}
 	files := asRunSource{f.files, parsed[asRunKey].Inputs, parsed[asRunKey].Verbatim}
-	return &found{f.path, slices.Concat(before, blank(section), after), files}, nil
+	return &scenarioFile{f.path, slices.Concat(before, blank(section), after), files}, nil
 }
 
 func (s asRunSource) input(name string) (asRunInput, bool) {
@@ -122,9 +122,9 @@ func readCopy(path string, in asRunInput) ([]byte, error) {
 // isVerbatim reports whether the files of a source are read as loader.verbatim describes.
 func isVerbatim(s source) bool {
 	switch s := s.(type) {
-	case *keeper:
+	case *keepingSource:
 		return isVerbatim(s.source)
-	case *unpacked:
+	case *bundleSource:
 		return !s.tolerant
 	case asRunSource:
 		return s.verbatim

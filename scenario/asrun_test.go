@@ -132,7 +132,7 @@ func TestAsRunKeepsFilesOfTheUser(t *testing.T) {
 	_, text := writeAsRun(t, a)
 	for _, file := range [][2]string{{asrun.Scenario, "model: mine\n"}, {asrun.Inputs, "mine"},
 		{asrun.Scenario, text + "# my note\n"}, {asrun.Scenario, strings.Replace(text, "1", "2", 1)}} {
-		dir := folder(t, map[string]string{file[0]: file[1]})
+		dir := writeFiles(t, map[string]string{file[0]: file[1]})
 		if _, err := a.Write(dir); err == nil || asrun.Remove(dir) == nil {
 			t.Errorf("%q was not protected", file)
 		}
@@ -151,7 +151,7 @@ func FuzzYAMLTextIsReadBack(f *testing.F) {
 		if !utf8.ValidString(s) || len(s) > 1000 {
 			return
 		}
-		var r report
+		var r problemList
 		q := yamlText(s)
 		n := parseYAML("f", []byte("a: "+q+"  # c\nb: ["+q+", {k: "+q+"}]\n"), &r)
 		if n == nil {
@@ -173,7 +173,7 @@ func FuzzAsRunSection(f *testing.F) {
 	f.Add(strings.ReplaceAll(text, "\n", "\r\n"))
 	f.Add("as_run: [1]\nmodel: tower\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		opened, err := openAsRun(&found{path, []byte(text), disk{path}})
+		opened, err := openAsRun(&scenarioFile{path, []byte(text), diskSource{path}})
 		if err == nil {
 			_, err = loadFrom(opened.files, path, opened.text, Options{Models: testModels()})
 		}

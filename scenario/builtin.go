@@ -41,19 +41,19 @@ func isFile(path string) bool {
 	return err == nil && !info.IsDir() || err != nil && !errors.Is(err, fs.ErrNotExist)
 }
 
-// found is a scenario that has been read but not parsed.
-type found struct {
+// scenarioFile is a scenario that has been read but not parsed.
+type scenarioFile struct {
 	path  string
 	text  []byte
 	files source
 }
 
 // find returns the scenario or packed scenario at path, or the example of that name.
-func find(path string, o Options) (*found, error) {
+func find(path string, o Options) (*scenarioFile, error) {
 	if o.Packed != nil {
 		return openPacked(path, o.Packed)
 	}
-	files := withBuiltin{disk{path}, map[string]bool{}}
+	files := builtinSource{diskSource{path}, map[string]bool{}}
 	example, ok := scenarios.Find(path)
 	if !ok || isFile(path) {
 		data, err := readScenario(path)
@@ -63,32 +63,32 @@ func find(path string, o Options) (*found, error) {
 		if err != nil {
 			return nil, err
 		}
-		return openAsRun(&found{path, data, files})
+		return openAsRun(&scenarioFile{path, data, files})
 	}
 	for _, name := range example.Data {
 		files.allowBuiltin(name)
 	}
 	data, err := fs.ReadFile(scenarios.Files(), path+".yaml")
-	return &found{path, data, files}, err
+	return &scenarioFile{path, data, files}, err
 }
 
-// withBuiltin is a disk source that falls back to embedded copies for an example's data files and a
+// builtinSource is a disk source that falls back to embedded copies for an example's data files and a
 // model's default files. A missing file that the user named remains an error; otherwise the run
 // would silently use the wrong data.
-type withBuiltin struct {
-	disk
+type builtinSource struct {
+	diskSource
 	allowed map[string]bool
 }
 
-func (w withBuiltin) allowBuiltin(name string) { w.allowed[name] = true }
+func (w builtinSource) allowBuiltin(name string) { w.allowed[name] = true }
 
-func (w withBuiltin) open(name string) (io.ReadCloser, *fault) {
+func (w builtinSource) open(name string) (io.ReadCloser, *fault) {
 	if w.allowed[name] && !isFile(w.shown(name)) {
 		if file, err := scenarios.Files().Open(name); err == nil {
 			return file, nil
 		}
 	}
-	return w.disk.open(name)
+	return w.diskSource.open(name)
 }
 
 // exampleHelp suggests the example whose name resembles the path of a missing scenario, if any.

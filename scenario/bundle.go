@@ -70,7 +70,7 @@ type packedFile struct {
 // or Problems if the bundle is too large.
 func Pack(path string, o Options) (*Bundle, error) {
 	var s *Scenario
-	packed, err := packRead(path, o, func(f *found) (err error) {
+	packed, err := packRead(path, o, func(f *scenarioFile) (err error) {
 		s, err = loadFrom(f.files, f.path, f.text, o)
 		return err
 	})
@@ -82,13 +82,13 @@ func Pack(path string, o Options) (*Bundle, error) {
 }
 
 // packRead packs the scenario at path with the files that read opens.
-func packRead(path string, o Options, read func(*found) error) ([]byte, error) {
+func packRead(path string, o Options, read func(*scenarioFile) error) ([]byte, error) {
 	f, err := find(path, o)
 	if err != nil {
 		return nil, err
 	}
-	files := &keeper{source: f.files, left: maxUnpacked - int64(len(f.text)), kept: map[string][]byte{}}
-	if err := read(&found{f.path, f.text, files}); err != nil {
+	files := &keepingSource{source: f.files, left: maxUnpacked - int64(len(f.text)), kept: map[string][]byte{}}
+	if err := read(&scenarioFile{f.path, f.text, files}); err != nil {
 		return nil, err
 	}
 	packed, err := pack(f.path, f.text, files)
@@ -99,7 +99,7 @@ func packRead(path string, o Options, read func(*found) error) ([]byte, error) {
 }
 
 // pack returns the compressed archive of a scenario and the files that it read.
-func pack(path string, scenario []byte, files *keeper) ([]byte, error) {
+func pack(path string, scenario []byte, files *keepingSource) ([]byte, error) {
 	names := make([]string, 0, len(files.kept))
 	for name := range files.kept {
 		names = append(names, name)
@@ -182,8 +182,8 @@ type memoryFile struct{ *bytes.Reader }
 
 func (memoryFile) Close() error { return nil }
 
-// unpacked is the source of a scenario in a bundle.
-type unpacked struct {
+// bundleSource is the source of a scenario in a bundle.
+type bundleSource struct {
 	path     string
 	scenario []byte
 	files    map[string][]byte
@@ -191,16 +191,16 @@ type unpacked struct {
 	tolerant bool
 }
 
-func (u *unpacked) shown(name string) string {
+func (u *bundleSource) shown(name string) string {
 	if s, is := u.show[name]; is {
 		return s
 	}
 	return name
 }
 
-func (*unpacked) allowBuiltin(string) {}
+func (*bundleSource) allowBuiltin(string) {}
 
-func (u *unpacked) open(name string) (io.ReadCloser, *fault) {
+func (u *bundleSource) open(name string) (io.ReadCloser, *fault) {
 	data, is := u.files[name]
 	if !is {
 		return nil, faultf("resubmit the scenario with the same --set", "there is no file %s in the bundle", quote(name))
@@ -209,7 +209,7 @@ func (u *unpacked) open(name string) (io.ReadCloser, *fault) {
 }
 
 // unpack reads an entire bundle. It discards the contents of the input files unless keep is set.
-func unpack(data []byte, keep bool) (*unpacked, error) {
+func unpack(data []byte, keep bool) (*bundleSource, error) {
 	if len(data) > MaxPacked {
 		return nil, fmt.Errorf("it has %d bytes, more than %s", len(data), size(MaxPacked))
 	}
@@ -219,7 +219,7 @@ func unpack(data []byte, keep bool) (*unpacked, error) {
 		return nil, err
 	}
 	defer z.Close()
-	r := &archive{tar: tar.NewReader(z), left: maxUnpacked}
+	r := &bundleReader{tar: tar.NewReader(z), left: maxUnpacked}
 	u, err := r.read(keep)
 	if err != nil {
 		return nil, err
@@ -230,19 +230,19 @@ func unpack(data []byte, keep bool) (*unpacked, error) {
 	return u, nil
 }
 
-// archive reads the entries of a bundle in their order.
-type archive struct {
+// bundleReader reads the entries of a bundle in their order.
+type bundleReader struct {
 	tar *tar.Reader
 	// left is the number of bytes that the remaining entries may hold.
 	left int64
 }
 
-func (a *archive) read(keep bool) (*unpacked, error) {
+func (a *bundleReader) read(keep bool) (*bundleSource, error) {
 	c, err := a.contents()
 	if err != nil {
 		return nil, err
 	}
-	u := &unpacked{path: c.Scenario, tolerant: c.Tolerant, files: map[string][]byte{}, show: map[string]string{}}
+	u := &bundleSource{path: c.Scenario, tolerant: c.Tolerant, files: map[string][]byte{}, show: map[string]string{}}
 	if u.scenario, err = a.entry(scenarioEntry, maxScenario); err != nil {
 		return nil, err
 	}
@@ -267,7 +267,7 @@ func (a *archive) read(keep bool) (*unpacked, error) {
 }
 
 // contents reads and checks the list of files.
-func (a *archive) contents() (*contents, error) {
+func (a *bundleReader) contents() (*contents, error) {
 	data, err := a.entry(contentsEntry, maxContents)
 	if err != nil {
 		return nil, err
@@ -279,15 +279,15 @@ func (a *archive) contents() (*contents, error) {
 	if c.Format != bundleFormat {
 		return nil, fmt.Errorf("it has format %d, but this program reads format %d", c.Format, bundleFormat)
 	}
-	if c.Scenario == "" || len(c.Scenario) > maxShown {
-		return nil, fmt.Errorf("it names the scenario with %d bytes; expected 1 to %d", len(c.Scenario), maxShown)
+	if c.Scenario == "" || len(c.Scenario) > maxShownName {
+		return nil, fmt.Errorf("it names the scenario with %d bytes; expected 1 to %d", len(c.Scenario), maxShownName)
 	}
 	if len(c.Files) > maxNames {
 		return nil, fmt.Errorf("it lists %d files; at most %d are read", len(c.Files), maxNames)
 	}
 	for i, f := range c.Files {
-		if f.Name == "" || len(f.Shown) > maxShown {
-			return nil, fmt.Errorf("file %d has no name, or a longer one than %d bytes", i, maxShown)
+		if f.Name == "" || len(f.Shown) > maxShownName {
+			return nil, fmt.Errorf("file %d has no name, or a longer one than %d bytes", i, maxShownName)
 		}
 		if i > 0 && c.Files[i-1].Name >= f.Name {
 			return nil, fmt.Errorf("file %s is out of order", quote(f.Name))
@@ -296,12 +296,12 @@ func (a *archive) contents() (*contents, error) {
 	return c, nil
 }
 
-// maxShown is the maximum length, in bytes, of a file name that is used in messages.
-const maxShown = 8192
+// maxShownName is the maximum length, in bytes, of a file name that is used in messages.
+const maxShownName = 8192
 
 // next advances to the next entry, which must be a regular file with the given name and no more
 // than most bytes.
-func (a *archive) next(name string, most int64) (*tar.Header, error) {
+func (a *bundleReader) next(name string, most int64) (*tar.Header, error) {
 	h, err := a.tar.Next()
 	switch {
 	case errors.Is(err, io.EOF):
@@ -319,7 +319,7 @@ func (a *archive) next(name string, most int64) (*tar.Header, error) {
 
 // entry reads the next entry. It allocates for the data actually present, not for the size that the
 // header claims.
-func (a *archive) entry(name string, most int64) ([]byte, error) {
+func (a *bundleReader) entry(name string, most int64) ([]byte, error) {
 	if _, err := a.next(name, most); err != nil {
 		return nil, err
 	}
@@ -331,7 +331,7 @@ func (a *archive) entry(name string, most int64) ([]byte, error) {
 }
 
 // skip reads and discards the next entry.
-func (a *archive) skip(name string) error {
+func (a *bundleReader) skip(name string) error {
 	if _, err := a.next(name, a.left); err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ import (
 const bundled = "model: tower\nparams:\n  plain: 1\n  airports: data/../a.csv\n  pattern: deep/p.rle\n"
 
 func bundledFiles(t testing.TB) string {
-	return folder(t, map[string]string{"s.yaml": bundled, "a.csv": "iata,latitude,longitude\nA,1,2\nB,3,4\n",
+	return writeFiles(t, map[string]string{"s.yaml": bundled, "a.csv": "iata,latitude,longitude\nA,1,2\nB,3,4\n",
 		"deep/p.rle": "bob$", "data/b.csv": "iata,latitude,longitude\nC,1,2\n", "unused.csv": "secret"})
 }
 
@@ -187,7 +187,7 @@ func TestDamagedBundles(t *testing.T) {
 		"no list":         {huge, "its contents.json cannot be read: unexpected end of JSON input"},
 		"other format":    {mustArchive(t, contents{Format: 2, Scenario: "s"}, "x"), "it has format 2, but this program reads format 1"},
 		"no path":         {mustArchive(t, contents{Format: 1}, "x"), "it names the scenario with 0 bytes"},
-		"long path":       {mustArchive(t, contents{1, strings.Repeat("x", maxShown+1), nil, true}, "x"), "it names the scenario with 8193 bytes"},
+		"long path":       {mustArchive(t, contents{1, strings.Repeat("x", maxShownName+1), nil, true}, "x"), "it names the scenario with 8193 bytes"},
 		"no scenario":     {mustArchive(t, list()), "it ends before scenario.yaml"},
 		"large scenario":  {mustArchive(t, list(), strings.Repeat("#", maxScenario+1)), "its scenario.yaml has 1048577 bytes; at most 1048576 are read"},
 		"missing file":    {mustArchive(t, list(packedFile{"a", "a"}), "x"), "it ends before files/0"},
@@ -211,7 +211,7 @@ func TestDamagedBundles(t *testing.T) {
 }
 
 // A small bundle that expands beyond the size limit is rejected during unpacking.
-func TestBundleThatUnpacksWithoutEnd(t *testing.T) {
+func TestBundleThatUnpacksTooLargeIsRefused(t *testing.T) {
 	if testing.Short() {
 		t.Skip("unpacks 512 MiB")
 	}
@@ -250,7 +250,7 @@ func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }
 
 func TestPackRefusesWhatIsTooLarge(t *testing.T) {
 	path := filepath.Join(bundledFiles(t), "s.yaml")
-	files := &keeper{source: disk{path}, left: 39, kept: map[string][]byte{}}
+	files := &keepingSource{source: diskSource{path}, left: 39, kept: map[string][]byte{}}
 	_, err := loadFrom(files, path, []byte(bundled), Options{Models: testModels()})
 	if err == nil || !strings.Contains(err.Error(), "s.yaml:5:12: params.pattern: the scenario and its files are larger than 512 MB") {
 		t.Errorf("got %v", err)
@@ -263,7 +263,7 @@ func TestPackRefusesWhatIsTooLarge(t *testing.T) {
 		x = x*6364136223846793005 + 1442695040888963407
 		noise[i] = byte(x >> 56)
 	}
-	if _, err := pack(path, nil, &keeper{source: disk{path}, kept: map[string][]byte{"a": noise}}); err == nil || !strings.Contains(err.Error(), "more than 64 MB") {
+	if _, err := pack(path, nil, &keepingSource{source: diskSource{path}, kept: map[string][]byte{"a": noise}}); err == nil || !strings.Contains(err.Error(), "more than 64 MB") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -273,7 +273,7 @@ func TestBundleRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		kept := rapid.MapOf(rapid.StringN(1, 40, 200), rapid.SliceOf(rapid.Byte())).Draw(t, "files")
 		text := rapid.SliceOf(rapid.Byte()).Draw(t, "scenario")
-		data, err := pack("dir/s.yaml", text, &keeper{source: disk{"dir/s.yaml"}, kept: kept})
+		data, err := pack("dir/s.yaml", text, &keepingSource{source: diskSource{"dir/s.yaml"}, kept: kept})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -285,7 +285,7 @@ func TestBundleRoundTrip(t *testing.T) {
 			t.Fatalf("got %+v", u)
 		}
 		for name, want := range kept {
-			if !bytes.Equal(u.files[name], want) || u.shown(name) != (disk{"dir/s.yaml"}).shown(name) {
+			if !bytes.Equal(u.files[name], want) || u.shown(name) != (diskSource{"dir/s.yaml"}).shown(name) {
 				t.Fatalf("%q: %q shown as %q", name, u.files[name], u.shown(name))
 			}
 		}

@@ -64,11 +64,13 @@ func midnight(t time.Time) time.Time {
 type calendar struct {
 	// start is the date at time 0, if known. It is given if the scenario has the key start, and
 	// otherwise assumed from the first table with dates.
-	start        time.Time
-	known, given bool
+	start time.Time
+	known bool
+	given bool
 	// zoned is set if the given start names its time zone. used is set once a value has depended on
 	// the start.
-	zoned, used bool
+	zoned bool
+	used  bool
 }
 
 // forgetAssumed discards a start that was assumed from a table. It is called before the tables are

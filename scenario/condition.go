@@ -86,7 +86,7 @@ func findField(fields []*field, what, name string) (*field, error) {
 	if i := slices.Index(names, name); i >= 0 {
 		return fields[i], nil
 	}
-	return nil, fmt.Errorf("unknown %s %s; %s", what, quote(name), choose(name, what+"s", names))
+	return nil, fmt.Errorf("unknown %s %s; %s", what, quote(name), choiceHelp(name, what+"s", names))
 }
 
 func fieldNames(fields []*field) []string {

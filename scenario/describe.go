@@ -46,8 +46,8 @@ func Describe(m sim.Model) ([]ParamDoc, error) {
 }
 
 func (f *field) describe() ParamDoc {
-	d := ParamDoc{Name: f.name, Type: f.typeText(), Unit: f.measure.name, Default: f.fallback,
-		Required: !f.hasFallback && !f.optional, Allowed: f.allowedText(), Unique: f.key, Doc: f.doc, Used: f.usedText()}
+	d := ParamDoc{Name: f.name, Type: f.typeText(), Unit: f.measure.name, Default: f.defaultText,
+		Required: !f.hasDefault && !f.optional, Allowed: f.allowedText(), Unique: f.key, Doc: f.doc, Used: f.usedText()}
 	if f.measure.dimension != plain {
 		d.Units = unitNames(f.measure.dimension)
 	}

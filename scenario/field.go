@@ -36,9 +36,9 @@ type field struct {
 	// index is the field's index in its Go struct.
 	index   int
 	measure measure
-	// fallback is the default, as a scenario would write it.
-	fallback    string
-	hasFallback bool
+	// defaultText is the default, as a scenario would write it.
+	defaultText string
+	hasDefault  bool
 	// min, max and above limit the value. Each is nil if its tag is absent.
 	min, max, above *limit
 	enum            []string
@@ -53,8 +53,9 @@ type field struct {
 	// time is pointInTime, timeOfDay or empty.
 	time string
 	// The model uses the field only if all of needs hold, and not if all of a non-empty unless do.
-	needs, unless []condition
-	tag           reflect.StructTag
+	needs  []condition
+	unless []condition
+	tag    reflect.StructTag
 }
 
 // limit is a bound of the allowed range.
@@ -109,9 +110,9 @@ func newField(sf reflect.StructField, nameTag string) (*field, error) {
 	if f.name == "" {
 		f.name = strings.ToLower(sf.Name)
 	}
-	f.fallback, f.hasFallback = sf.Tag.Lookup("default")
+	f.defaultText, f.hasDefault = sf.Tag.Lookup("default")
 	f.key = sf.Tag.Get("key") == "yes"
-	f.optional = sf.Tag.Get("optional") == "yes" || f.hasFallback
+	f.optional = sf.Tag.Get("optional") == "yes" || f.hasDefault
 	if e := sf.Tag.Get("enum"); e != "" {
 		for word := range strings.SplitSeq(e, ",") {
 			f.enum = append(f.enum, strings.TrimSpace(word))
@@ -223,38 +224,38 @@ func (f *field) checkDefault() error {
 	switch {
 	case f.kind == tableField:
 		for _, c := range f.columns {
-			if c.fallback == "" {
+			if c.defaultText == "" {
 				continue // The zero value.
 			}
-			if _, fault := c.parse(c.fallback, true); fault != nil {
-				return fmt.Errorf("column %s: default %s: %s", c.name, quote(c.fallback), fault.text)
+			if _, fault := c.parse(c.defaultText, true); fault != nil {
+				return fmt.Errorf("column %s: default %s: %s", c.name, quote(c.defaultText), fault.text)
 			}
 		}
-	case !f.hasFallback, f.kind == fileField:
+	case !f.hasDefault, f.kind == fileField:
 	case f.kind == listField:
 		return f.checkDefaultList()
 	default:
-		if _, fault := f.parse(f.fallback, false); fault != nil {
-			return fmt.Errorf("default %s: %s", quote(f.fallback), fault.text)
+		if _, fault := f.parse(f.defaultText, false); fault != nil {
+			return fmt.Errorf("default %s: %s", quote(f.defaultText), fault.text)
 		}
 	}
 	return nil
 }
 
 func (f *field) checkDefaultList() error {
-	if f.fallback == "" {
+	if f.defaultText == "" {
 		return nil // An empty list.
 	}
 	list := f.defaultList()
 	if list == nil {
-		return fmt.Errorf("default %s: it is not a list such as [1, 2]", quote(f.fallback))
+		return fmt.Errorf("default %s: it is not a list such as [1, 2]", quote(f.defaultText))
 	}
 	for _, item := range list.items {
 		if item.kind != scalarNode {
-			return fmt.Errorf("default %s: its elements must be single values", quote(f.fallback))
+			return fmt.Errorf("default %s: its elements must be single values", quote(f.defaultText))
 		}
 		if _, fault := f.elem.parse(item.text, false); fault != nil {
-			return fmt.Errorf("default %s: %s", quote(f.fallback), fault.text)
+			return fmt.Errorf("default %s: %s", quote(f.defaultText), fault.text)
 		}
 	}
 	return nil
@@ -262,8 +263,8 @@ func (f *field) checkDefaultList() error {
 
 // defaultList parses the default of a list parameter. It returns nil if the default is not a list.
 func (f *field) defaultList() *node {
-	var r report
-	if n := parseYAML("", []byte(f.fallback), &r); n != nil && n.kind == listNode {
+	var r problemList
+	if n := parseYAML("", []byte(f.defaultText), &r); n != nil && n.kind == listNode {
 		return n
 	}
 	return nil
@@ -332,7 +333,7 @@ func (f *field) parseText(text string) (v reflect.Value, _ *fault) {
 	if len(alike) == 1 {
 		return reflect.ValueOf(alike[0]).Convert(f.typ), nil
 	}
-	return v, faultf(choose(text, "values", f.enum), "%s is not one of the allowed values", quote(text))
+	return v, faultf(choiceHelp(text, "values", f.enum), "%s is not one of the allowed values", quote(text))
 }
 
 func (f *field) parseFloat(text string, bare bool) (v reflect.Value, _ *fault) {

@@ -12,11 +12,11 @@ import (
 // A single value may contain spaces, as in "50 100" and "1 h 30 min", but other programs use spaces
 // to separate list elements. This file detects values that may have been meant as lists.
 
-// listDoubt rates how likely it is that a valid single value was meant as several.
-type listDoubt uint8
+// listLikelihood rates how likely it is that a valid single value was meant as several.
+type listLikelihood uint8
 
 const (
-	oneValue listDoubt = iota
+	oneValue listLikelihood = iota
 	perhapsSeveral
 	probablySeveral
 )
@@ -24,7 +24,7 @@ const (
 // durationTerm matches a number and its unit, and captures the unit.
 var durationTerm = regexp.MustCompile(`[\d.]+ *(\pL+)`)
 
-func (f *field) listDoubt(text string) listDoubt {
+func (f *field) listLikelihood(text string) listLikelihood {
 	// Typographic spaces separate thousands only.
 	if text = strings.TrimSpace(text); !f.numeric() || !strings.Contains(text, " ") {
 		return oneValue
@@ -33,7 +33,7 @@ func (f *field) listDoubt(text string) listDoubt {
 		return oneValue
 	}
 	if terms := durationTerm.FindAllStringSubmatch(text, -1); f.measure.dimension == duration && len(terms) > 1 {
-		return termsDoubt(text, terms)
+		return termsLikelihood(text, terms)
 	}
 	n := newNumeral(text)
 	groups := strings.Split(n.body, " ")[1:]
@@ -49,9 +49,9 @@ func (f *field) listDoubt(text string) listDoubt {
 	return oneValue
 }
 
-// termsDoubt rates a duration of several terms. In a single duration, the units decrease from term
+// termsLikelihood rates a duration of several terms. In a single duration, the units decrease from term
 // to term.
-func termsDoubt(text string, terms [][]string) listDoubt {
+func termsLikelihood(text string, terms [][]string) listLikelihood {
 	previous := sim.Forever
 	for _, term := range terms {
 		unit, err := sim.ParseDuration("1 " + term[1])
@@ -74,11 +74,11 @@ func termsDoubt(text string, terms [][]string) listDoubt {
 // that it started with.
 func (l *loader) checkElementSpaces(f *field, path string, items []*node, i int) {
 	n, alone := items[i], len(items) == 1
-	switch doubt := f.listDoubt(n.text); {
-	case doubt == probablySeveral && alone && !l.fromBundle():
+	switch likelihood := f.listLikelihood(n.text); {
+	case likelihood == probablySeveral && alone && !l.fromBundle():
 		l.add(n.at, path, faultf("separate values with commas, or write one value without spaces",
 			"%s is ambiguous: it may be one value or several", quote(n.text)))
-	case doubt == probablySeveral, doubt == perhapsSeveral && alone:
+	case likelihood == probablySeveral, likelihood == perhapsSeveral && alone:
 		l.warn(n.at, path, f.readAsOne(n.text, "separate values with commas"))
 	}
 }
@@ -87,7 +87,7 @@ func (l *loader) checkElementSpaces(f *field, path string, items []*node, i int)
 // scenario file, but on a command line it may be an attempt to vary a parameter.
 func (l *loader) checkValueSpaces(f *field, path string, n *node) {
 	sum := len(durationTerm.FindAllString(n.text, 2)) > 1
-	if (sum || n.at.file == setFlag) && f.listDoubt(n.text) == probablySeveral {
+	if (sum || n.at.file == setFlag) && f.listLikelihood(n.text) == probablySeveral {
 		l.warn(n.at, path, f.readAsOne(n.text, "to try several values, use sweep --vary with commas"))
 	}
 }
@@ -103,8 +103,8 @@ func (f *field) readAsOne(text, help string) *fault {
 // fromBundle reports whether the scenario comes from a bundle, and so was already accepted when it
 // was packed.
 func (l *loader) fromBundle() bool {
-	switch unkept(l.files).(type) {
-	case *unpacked, packedScenario:
+	switch withoutKeeping(l.files).(type) {
+	case *bundleSource, packedScenario:
 		return true
 	}
 	return false

@@ -10,5 +10,5 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // load is like Load, for scenario text that is not in a file.
 func load(path string, data []byte, o Options) (*Scenario, error) {
-	return loadFrom(disk{path}, path, data, o)
+	return loadFrom(diskSource{path}, path, data, o)
 }

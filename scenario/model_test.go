@@ -96,8 +96,8 @@ func strictModel() sim.Model {
 
 func testModels() []sim.Model { return []sim.Model{towerModel(), strictModel()} }
 
-// folder writes files into a new directory and returns its path.
-func folder(t testing.TB, files map[string]string) string {
+// writeFiles writes files into a new directory and returns its path.
+func writeFiles(t testing.TB, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range files {
@@ -119,7 +119,7 @@ func loadText(t testing.TB, text string, files map[string]string, set ...string)
 	for name, content := range files {
 		all[name] = content
 	}
-	return Load(filepath.Join(folder(t, all), "s.yaml"), Options{Models: testModels(), Set: set})
+	return Load(filepath.Join(writeFiles(t, all), "s.yaml"), Options{Models: testModels(), Set: set})
 }
 
 func mustLoad(t testing.TB, text string, files map[string]string, set ...string) *Scenario {
@@ -167,11 +167,11 @@ func loadParams(t testing.TB, text string, files map[string]string, set ...strin
 	for name, content := range files {
 		all[name] = content
 	}
-	path := filepath.Join(folder(t, all), "s.yaml")
-	l := &loader{file: path, files: disk{path}, options: Options{Models: testModels(), Set: set}, scenario: &Scenario{}}
-	l.root = parseYAML(path, []byte(text), &l.report)
+	path := filepath.Join(writeFiles(t, all), "s.yaml")
+	l := &loader{file: path, files: diskSource{path}, options: Options{Models: testModels(), Set: set}, scenario: &Scenario{}}
+	l.root = parseYAML(path, []byte(text), &l.problemList)
 	l.run()
-	if err := l.report.err(); err != nil {
+	if err := l.problemList.err(); err != nil {
 		t.Fatal(err)
 	}
 	return l.params.(*towerParams)

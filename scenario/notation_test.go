@@ -160,9 +160,9 @@ func FuzzNotations(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		var r report
+		var r problemList
 		for _, c := range fields[0].columns {
-			c.listDoubt(text)
+			c.listLikelihood(text)
 			newTableReader(fields[0], "vans", "t.csv", strings.NewReader("name\t"+c.name+"\na\t"+text), &r).read()
 		}
 		newTableReader(fields[1], "demand", "t.csv", strings.NewReader("factor\thour\n1\t"+text+"\n1\t"+text), &r).read()

@@ -87,10 +87,10 @@ func areThousands(groups []string) bool {
 	return groups[0][0] != '0' && len(groups[last]) == 3
 }
 
-// proves returns the decimal mark if the numeral is valid under only one, and eitherMark if it is
+// validMarks returns the decimal mark if the numeral is valid under only one, and eitherMark if it is
 // valid under both, with different values. It returns 0 if the numeral has no point or comma, or is
 // valid under neither.
-func (n numeral) proves() marks {
+func (n numeral) validMarks() marks {
 	var m marks
 	if !strings.ContainsAny(n.body, ".,") {
 		return 0
@@ -116,7 +116,7 @@ func (n numeral) asDecimal() marks {
 // assumed holds exactly one mark.
 func (n numeral) plain(assumed marks) (string, *fault) {
 	written := n.sign + n.body + n.rest
-	mark := n.proves()
+	mark := n.validMarks()
 	if mark == eitherMark {
 		if mark = assumed; mark == 0 || mark == eitherMark {
 			return "", n.ambiguity()
@@ -153,9 +153,9 @@ func plainNumber(text string) (string, *fault) {
 // numeric reports whether the field holds a number.
 func (f *field) numeric() bool { return f.kind >= intField && f.kind <= durationField }
 
-// counts reports whether n must be a whole number as written: the field is an integer, and n has no
+// mustBeWhole reports whether n must be a whole number as written: the field is an integer, and n has no
 // unit that would scale it.
-func (f *field) counts(n numeral) bool {
+func (f *field) mustBeWhole(n numeral) bool {
 	unit := strings.TrimSpace(n.rest)
 	return f.whole() && (unit == "" || unit == f.measure.name)
 }
@@ -182,8 +182,8 @@ func numberHelp(text string) string {
 	return ""
 }
 
-// explained adds numberHelp to a fault in the value text of f.
-func (f *field) explained(text string, problem *fault) *fault {
+// withNumberHelp adds numberHelp to a fault in the value text of f.
+func (f *field) withNumberHelp(text string, problem *fault) *fault {
 	if help := numberHelp(text); f.numeric() && help != "" {
 		return &fault{problem.text, strings.TrimSuffix(help+"; "+problem.help, "; ")}
 	}

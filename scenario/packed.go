@@ -12,18 +12,18 @@ const zstdMagic = "\x28\xb5\x2f\xfd"
 func isPacked(data []byte) bool { return bytes.HasPrefix(data, []byte(zstdMagic)) }
 
 // packedScenario is the source of a bundle that the user gave in place of a scenario.
-type packedScenario struct{ *unpacked }
+type packedScenario struct{ *bundleSource }
 
 func (p packedScenario) open(name string) (io.ReadCloser, *fault) {
 	if _, ok := p.files[name]; !ok {
 		return nil, faultf("use the --set and --vary that it was packed with, or pack it again", "there is no file %s in the packed scenario", quote(name))
 	}
-	return p.unpacked.open(name)
+	return p.bundleSource.open(name)
 }
 
 // openPacked opens the bundle that was read from path. The scenario keeps the path that it was
 // packed from, so that problems point into that file, and packing it again gives the same bytes.
-func openPacked(path string, data []byte) (*found, error) {
+func openPacked(path string, data []byte) (*scenarioFile, error) {
 	const help = "make one with the k8s pack command"
 	if !isPacked(data) {
 		return nil, Problems{{File: path, Text: "this is not a packed scenario", Help: help}}
@@ -35,5 +35,5 @@ func openPacked(path string, data []byte) (*found, error) {
 	if err != nil {
 		return nil, Problems{{File: path, Text: "the packed scenario cannot be read: " + oneLine(err.Error()), Help: help}}
 	}
-	return &found{b.path, b.scenario, packedScenario{b}}, nil
+	return &scenarioFile{b.path, b.scenario, packedScenario{b}}, nil
 }

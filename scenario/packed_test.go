@@ -9,7 +9,7 @@ import (
 )
 
 func packedAt(t *testing.T, data []byte) string {
-	return filepath.Join(folder(t, map[string]string{"s.simnode": string(data)}), "s.simnode")
+	return filepath.Join(writeFiles(t, map[string]string{"s.simnode": string(data)}), "s.simnode")
 }
 
 func TestPackedScenarioLoadsAndPacksLikeItsSource(t *testing.T) {

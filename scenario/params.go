@@ -44,8 +44,8 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 	given := e != nil
 	switch {
 	case given:
-	case f.hasFallback:
-		e = l.fallback(f)
+	case f.hasDefault:
+		e = l.defaultEntry(f)
 	case l.root.present("sweep").present("vary").get(path) != nil:
 		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with --set "+path+"=VALUE", "only the sweep gives it a value"))
 	default:
@@ -58,7 +58,7 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 		l.files.allowBuiltin(e.value.text)
 	}
 	if e.value.kind == nullNode && given {
-		l.add(e.at, path, faultf(f.leaveOut(), "has no value"))
+		l.add(e.at, path, faultf(f.noValueHelp(), "has no value"))
 		return
 	}
 	l.bind(f, path, e.value, to)
@@ -68,11 +68,11 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 	l.scenario.Settings = append(l.scenario.Settings, Setting{f.name, e.value.summary(), given})
 }
 
-// fallback returns the default, which paramFields has checked, as if it had been written.
-func (l *loader) fallback(f *field) *entry {
+// defaultEntry returns the default, which paramFields has checked, as if it had been written.
+func (l *loader) defaultEntry(f *field) *entry {
 	at := l.place("model")
-	n := &node{kind: scalarNode, at: at, text: f.fallback}
-	if f.kind == listField && f.fallback != "" {
+	n := &node{kind: scalarNode, at: at, text: f.defaultText}
+	if f.kind == listField && f.defaultText != "" {
 		n = f.defaultList()
 		n.moveTo(at)
 	}
@@ -135,7 +135,7 @@ func (l *loader) varies(path string) bool {
 // parse parses a single value of the scenario. For an integer field, 10,000 is accepted and 10.000
 // is rejected as ambiguous.
 func (l *loader) parse(f *field, text string) (reflect.Value, *fault) {
-	if n := newNumeral(text); f.counts(n) && n.proves() == eitherMark {
+	if n := newNumeral(text); f.mustBeWhole(n) && n.validMarks() == eitherMark {
 		if n.asDecimal() == decimalPoint && !l.verbatim() {
 			return reflect.Value{}, n.ambiguity()
 		}
@@ -143,7 +143,7 @@ func (l *loader) parse(f *field, text string) (reflect.Value, *fault) {
 	}
 	v, fault := f.parse(text, false)
 	if fault != nil {
-		return v, f.explained(text, fault)
+		return v, f.withNumberHelp(text, fault)
 	}
 	return v, nil
 }
@@ -175,7 +175,7 @@ func (l *loader) checkComma(f *field, path string, items []*node, i int) {
 }
 
 func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {
-	if n.text == "" && f.hasFallback && f.fallback == "" {
+	if n.text == "" && f.hasDefault && f.defaultText == "" {
 		return // The empty default means that there is no file.
 	}
 	if !l.openable(path, n, maxFile, tooLargeFile(maxFile)) {
@@ -196,7 +196,7 @@ func (l *loader) openable(path string, n *node, limit int64, tooLarge *fault) bo
 		l.add(n.at, path, faultf("paths are relative to the scenario", "expected a file name"))
 		return false
 	}
-	file, fault := unkept(l.files).open(n.text)
+	file, fault := withoutKeeping(l.files).open(n.text)
 	if fault != nil {
 		fault.help = strings.TrimPrefix(fault.help+"; paths are relative to the scenario", "; ")
 		l.add(n.at, path, fault)
@@ -236,9 +236,9 @@ func (f *field) help() string {
 	return strings.Join(parts, "; ")
 }
 
-func (f *field) leaveOut() string {
-	if f.hasFallback {
-		return fmt.Sprintf("set a value, or remove the line to use the default %s", quote(f.fallback))
+func (f *field) noValueHelp() string {
+	if f.hasDefault {
+		return fmt.Sprintf("set a value, or remove the line to use the default %s", quote(f.defaultText))
 	}
 	return f.help()
 }

@@ -11,7 +11,7 @@ import (
 
 // Reading a pipe that has no writer would block forever.
 func TestPipesAreRefused(t *testing.T) {
-	dir := folder(t, map[string]string{"s.yaml": "model: tower\nparams: {plain: 1, airports: pipe}\n"})
+	dir := writeFiles(t, map[string]string{"s.yaml": "model: tower\nparams: {plain: 1, airports: pipe}\n"})
 	pipe := filepath.Join(dir, "pipe")
 	if err := syscall.Mkfifo(pipe, 0o600); err != nil {
 		t.Skip(err)

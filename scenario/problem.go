@@ -66,8 +66,8 @@ func faultf(help, format string, args ...any) *fault {
 	return &fault{fmt.Sprintf(format, args...), help}
 }
 
-// report collects problems and warnings.
-type report struct {
+// problemList collects problems and warnings.
+type problemList struct {
 	list     Problems
 	count    int
 	warnings []Problem
@@ -81,7 +81,7 @@ func comparePlaces(a, b Problem) int {
 	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
 }
 
-func (r *report) add(at place, field string, f *fault) {
+func (r *problemList) add(at place, field string, f *fault) {
 	r.count++
 	if r.count <= maxProblems {
 		r.list = append(r.list, newProblem(at, field, f))
@@ -95,7 +95,7 @@ func oneLine(s string) string {
 }
 
 // err returns the sorted problems, or nil if there are none.
-func (r *report) err() error {
+func (r *problemList) err() error {
 	if r.count == 0 {
 		return nil
 	}
@@ -121,9 +121,9 @@ func quote(s string) string {
 	return fmt.Sprintf("%q...", s[:cut])
 }
 
-// choose lists the allowed values for a message. It first suggests the one closest to got, if any
+// choiceHelp lists the allowed values for a message. It first suggests the one closest to got, if any
 // is close.
-func choose(got, what string, allowed []string) string {
+func choiceHelp(got, what string, allowed []string) string {
 	list := "allowed: " + strings.Join(allowed, ", ")
 	if len(allowed) == 0 {
 		list = "there are no " + what

@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// modelsFault is the help text of a problem that the model's author, not the user, must fix.
-const modelsFault = "this is a bug in the model"
+// modelBugHelp is the help text of a problem that the model's author, not the user, must fix.
+const modelBugHelp = "this is a bug in the model"
 
 // setUp runs the model's setup and checks the resulting program.
 func (l *loader) setUp() {
@@ -77,7 +77,7 @@ func (l *loader) setupProblems(err error) {
 	var own *sim.Fault
 	switch {
 	case errors.As(err, &own):
-		l.add(l.place("model"), "model", faultf(modelsFault, "model %s: %s", l.scenario.Model.Name, err.Error()))
+		l.add(l.place("model"), "model", faultf(modelBugHelp, "model %s: %s", l.scenario.Model.Name, err.Error()))
 		return
 	case !errors.As(err, &p):
 		l.add(l.place("model"), "model", faultf("", "%s", err.Error()))
@@ -159,7 +159,7 @@ func (l *loader) checkEvents(p *sim.Program, model place) {
 			handled = handled || handles(k, e)
 		}
 		if !handled {
-			l.add(model, "model", faultf(modelsFault, "event %s is declared, but no kind handles it", info.Name))
+			l.add(model, "model", faultf(modelBugHelp, "event %s is declared, but no kind handles it", info.Name))
 		}
 	}
 	reported := map[[2]int]bool{}
@@ -170,7 +170,7 @@ func (l *loader) checkEvents(p *sim.Program, model place) {
 			continue
 		}
 		reported[which] = true
-		l.add(model, "model", faultf(modelsFault, "entity %d of kind %s begins with event %s, which its kind does not handle",
+		l.add(model, "model", faultf(modelBugHelp, "entity %d of kind %s begins with event %s, which its kind does not handle",
 			i.Entity, p.Kinds[kind].Name, p.EventName(i.Event)))
 	}
 }

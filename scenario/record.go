@@ -32,7 +32,7 @@ func (l *loader) readRecord() {
 	l.bindKey(n, "report", flag, &r.Report)
 	l.bindKey(n, "details", flag, &l.traceDetails)
 	if len(r.Formats) == 0 {
-		l.add(l.place("record.formats"), "record.formats", faultf("to record nothing write \"level: off\"; "+choose("", "formats", recordFormats()), "the list is empty"))
+		l.add(l.place("record.formats"), "record.formats", faultf("to record nothing write \"level: off\"; "+choiceHelp("", "formats", recordFormats()), "the list is empty"))
 	}
 	for i, format := range r.Formats {
 		if contains(r.Formats[:i], format) {

@@ -30,9 +30,10 @@ type Options struct {
 // Scenario is a scenario that has been checked and set up.
 type Scenario struct {
 	// Path is the path of the scenario file. Title may be empty.
-	Path, Title string
-	Model       sim.Model
-	Seed        uint64
+	Path  string
+	Title string
+	Model sim.Model
+	Seed  uint64
 	// Space is the space of the run: that of the file, or else the model's.
 	Space  sim.Space
 	Record Record
@@ -82,7 +83,7 @@ func loadFrom(files source, path string, data []byte, o Options) (*Scenario, err
 }
 
 func (l *loader) load(data []byte) error {
-	if l.root = parseYAML(l.file, data, &l.report); l.root != nil {
+	if l.root = parseYAML(l.file, data, &l.problemList); l.root != nil {
 		l.run()
 	}
 	return l.err()
@@ -90,7 +91,7 @@ func (l *loader) load(data []byte) error {
 
 // loader holds the state of one call to Load.
 type loader struct {
-	report
+	problemList
 	// traceDetails is record.details, which goes into the program.
 	traceDetails bool
 
@@ -109,7 +110,7 @@ type loader struct {
 	// sweeping makes the loader read the first point of the sweep and stop before the setup.
 	sweeping bool
 	sweep    Sweep
-	layout
+	sweepLayout
 }
 
 // sections returns the top-level keys of a scenario file.
@@ -122,7 +123,7 @@ func (l *loader) run() {
 	case l.root.kind == nullNode:
 		l.root.kind = mapNode
 		if len(l.options.Set) == 0 {
-			l.add(l.root.at, "", faultf("begin with \"model: NAME\"; "+choose("", "models", l.modelNames()), "the scenario is empty"))
+			l.add(l.root.at, "", faultf("begin with \"model: NAME\"; "+choiceHelp("", "models", l.modelNames()), "the scenario is empty"))
 			return
 		}
 	case l.root.kind != mapNode:
@@ -170,7 +171,7 @@ func (l *loader) run() {
 func (l *loader) knownKeys(n *node, path string, allowed []string) {
 	for _, e := range n.entries {
 		if !contains(allowed, e.key) {
-			help := keyHelp(e) + l.misplacedHelp(path, e.key, allowed) + choose(e.key, "keys here", allowed)
+			help := keyHelp(e) + l.misplacedHelp(path, e.key, allowed) + choiceHelp(e.key, "keys here", allowed)
 			l.add(e.at, join(path, e.key), faultf(help, "unknown key"))
 		}
 	}
@@ -222,7 +223,7 @@ func (l *loader) modelNames() []string {
 func (l *loader) readModel() bool {
 	e := l.root.get("model")
 	if e == nil {
-		l.add(l.root.at, "model", faultf(choose("", "models", l.modelNames()), "missing"))
+		l.add(l.root.at, "model", faultf(choiceHelp("", "models", l.modelNames()), "missing"))
 		return false
 	}
 	name, ok := l.text(e, "model")
@@ -235,13 +236,13 @@ func (l *loader) readModel() bool {
 		}
 		fields, err := paramFields(m)
 		if err != nil {
-			l.add(e.value.at, "model", faultf(modelsFault, "%v", err))
+			l.add(e.value.at, "model", faultf(modelBugHelp, "%v", err))
 			return false
 		}
 		l.scenario.Model, l.fields = m, fields
 		return true
 	}
-	l.add(e.value.at, "model", faultf(choose(name, "models", l.modelNames()), "unknown model %s", quote(name)))
+	l.add(e.value.at, "model", faultf(choiceHelp(name, "models", l.modelNames()), "unknown model %s", quote(name)))
 	return false
 }
 
@@ -260,10 +261,10 @@ func (l *loader) readTitle() {
 	}
 }
 
-// given returns the entries that supply a key's value. The last one wins, so a flag overrides the
+// entriesFor returns the entries that supply a key's value. The last one wins, so a flag overrides the
 // file. A value from --set is returned even if a flag overrides it, so that a mistake in it is
 // still reported.
-func (l *loader) given(key, flag string) (entries []*entry) {
+func (l *loader) entriesFor(key, flag string) (entries []*entry) {
 	written := l.root.get(key)
 	if written != nil && (flag == "" || written.value.at.file == setFlag) {
 		entries = append(entries, written)
@@ -277,7 +278,7 @@ func (l *loader) given(key, flag string) (entries []*entry) {
 
 func (l *loader) readSeed() {
 	l.scenario.Seed = 1
-	for _, e := range l.given("seed", l.options.Seed) {
+	for _, e := range l.entriesFor("seed", l.options.Seed) {
 		if text, ok := l.text(e, "seed"); ok {
 			l.takeSeed(e, text)
 		}
@@ -297,7 +298,7 @@ func (l *loader) takeSeed(e *entry, text string) {
 
 func (l *loader) readEnd() {
 	l.end = sim.Never
-	for _, e := range l.given("end", l.options.End) {
+	for _, e := range l.entriesFor("end", l.options.End) {
 		if text, ok := l.text(e, "end"); ok {
 			l.takeEnd(e, text)
 		}
@@ -329,14 +330,14 @@ func (l *loader) takeEnd(e *entry, text string) {
 // NoPace is the value of pace that lets a run go as fast as possible.
 const NoPace = "none"
 
-// leastPace and mostPace limit the pace, from one tick to about three decades per second.
+// minPace and maxPace limit the pace, from one tick to about three decades per second.
 const (
-	leastPace = 1e-9
-	mostPace  = 1e9
+	minPace = 1e-9
+	maxPace = 1e9
 )
 
 func (l *loader) readPace() {
-	for _, e := range l.given("pace", l.options.Pace) {
+	for _, e := range l.entriesFor("pace", l.options.Pace) {
 		if text, ok := l.text(e, "pace"); ok {
 			l.takePace(e, text)
 		}
@@ -355,7 +356,7 @@ func (l *loader) takePace(e *entry, text string) {
 	case fault != nil:
 		fault.help = help
 		l.add(e.value.at, "pace", fault)
-	case v.Float() < leastPace || v.Float() > mostPace:
+	case v.Float() < minPace || v.Float() > maxPace:
 		l.add(e.value.at, "pace", faultf(help, "%s is out of range", quote(text)))
 	default:
 		l.scenario.Pace = v.Float()

@@ -273,7 +273,7 @@ func TestHostileText(t *testing.T) {
 }
 
 func TestMissingScenario(t *testing.T) {
-	dir := folder(t, map[string]string{"airspace.yaml": ""})
+	dir := writeFiles(t, map[string]string{"airspace.yaml": ""})
 	_, err := Load(filepath.Join(dir, "airspce.yaml"), Options{Models: testModels()})
 	if err == nil || !strings.Contains(err.Error(), `did you mean "airspace.yaml"?`) {
 		t.Errorf("got %v", err)
@@ -336,7 +336,7 @@ func TestCheckRun(t *testing.T) {
 }
 
 func TestFlagsOverrideTheFile(t *testing.T) {
-	path := filepath.Join(folder(t, map[string]string{"s.yaml": plainParam + "seed: 3\nend: 1 h\n"}), "s.yaml")
+	path := filepath.Join(writeFiles(t, map[string]string{"s.yaml": plainParam + "seed: 3\nend: 1 h\n"}), "s.yaml")
 	s, err := Load(path, Options{Models: testModels(), Seed: "9", End: "5 min"})
 	if err != nil || s.Seed != 9 || s.Program.End != sim.Time(5*sim.Minute) {
 		t.Errorf("got %+v, %v", s, err)
@@ -362,8 +362,8 @@ func TestManyProblemsAreBounded(t *testing.T) {
 	}
 }
 
-// TestHash checks that the hash covers what can change a result and nothing else.
-func TestHash(t *testing.T) {
+// TestHashCoversOnlyWhatChangesResults checks that the hash covers what can change a result and nothing else.
+func TestHashCoversOnlyWhatChangesResults(t *testing.T) {
 	files := map[string]string{"a.csv": "iata,latitude,longitude\nAAA,1,2\n", "p.rle": "x"}
 	base := "model: tower\nend: 1 h\nparams: {plain: 1, airports: a.csv, pattern: p.rle, range: 250 km}\n"
 	hash := func(text string, files map[string]string, set ...string) [32]byte {
@@ -425,7 +425,7 @@ func TestNearest(t *testing.T) {
 	}
 }
 
-func TestFaultyModels(t *testing.T) {
+func TestBugsInModelsAreProblems(t *testing.T) {
 	type noTag struct{ A map[string]int }
 	type twice struct {
 		A int `param:"x"`
@@ -468,7 +468,7 @@ func TestFaultyModels(t *testing.T) {
 		"parameters must be a struct": sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *int) error { return nil }),
 		"setup panicked: b":           sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *struct{}) error { panic("b") }),
 	} {
-		path := filepath.Join(folder(t, map[string]string{"s.yaml": "model: m\n"}), "s.yaml")
+		path := filepath.Join(writeFiles(t, map[string]string{"s.yaml": "model: m\n"}), "s.yaml")
 		_, err := Load(path, Options{Models: []sim.Model{m}})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
@@ -494,7 +494,7 @@ func TestProgramProblems(t *testing.T) {
 		}
 		return nil
 	})
-	path := filepath.Join(folder(t, map[string]string{"s.yaml": "model: odd\n"}), "s.yaml")
+	path := filepath.Join(writeFiles(t, map[string]string{"s.yaml": "model: odd\n"}), "s.yaml")
 	check := func(set []string, want ...string) {
 		t.Helper()
 		_, err := Load(path, Options{Models: []sim.Model{m}, Set: set})
@@ -529,7 +529,7 @@ func TestPace(t *testing.T) {
 	const help = "expected simulated seconds per second, from 1e-9 to 1e9 (1 is real time), or none for as fast as possible"
 	wantProblems(t, "model: tower\nparams: {plain: 1}\npace: 0\n", nil, nil, `s.yaml:3:7: pace: "0" is out of range; `+help)
 	wantProblems(t, "model: tower\nparams: {plain: 1}\npace: fast\n", nil, nil, `s.yaml:3:7: pace: "fast" is not a number; `+help)
-	path := filepath.Join(folder(t, map[string]string{"s.yaml": "model: tower\nparams: {plain: 1}\npace: 5\n"}), "s.yaml")
+	path := filepath.Join(writeFiles(t, map[string]string{"s.yaml": "model: tower\nparams: {plain: 1}\npace: 5\n"}), "s.yaml")
 	for flag, want := range map[string]float64{"": 5, "2": 2, NoPace: 0} {
 		s, err := Load(path, Options{Models: testModels(), Pace: flag})
 		if err != nil || s.Pace != want {

@@ -65,7 +65,7 @@ func modelRule(m sim.Model, fields []*field) object {
 	then := object{"properties": object{"params": object{"$ref": "#/$defs/params-" + m.Name}}}
 	var required []any
 	for _, f := range fields {
-		if !f.hasFallback {
+		if !f.hasDefault {
 			required = append(required, object{"anyOf": []any{requires("params", f.name), requires("sweep", "vary", "params."+f.name)}})
 			then["allOf"] = required
 		}
@@ -104,7 +104,7 @@ func (f *field) schema() object {
 		doc = sentence(doc, "Allowed: "+allowed+".")
 	}
 	withDoc(s, doc)
-	if f.hasFallback {
+	if f.hasDefault {
 		s["default"] = f.defaultValue()
 	}
 	return s
@@ -133,28 +133,28 @@ func (f *field) columnList() string {
 func (f *field) defaultValue() any {
 	switch f.kind {
 	case boolField:
-		v, fault := f.parseBool(f.fallback)
+		v, fault := f.parseBool(f.defaultText)
 		return fault == nil && v.Bool()
 	case intField, uintField, floatField:
-		if f.measure.name == "" && json.Valid([]byte(f.fallback)) {
-			return json.Number(f.fallback)
+		if f.measure.name == "" && json.Valid([]byte(f.defaultText)) {
+			return json.Number(f.defaultText)
 		}
 	case listField:
 		return f.defaultItems()
 	}
-	return f.fallback
+	return f.defaultText
 }
 
 func (f *field) defaultItems() []any {
 	items := []any{}
-	var r report
-	n := parseYAML("", []byte(f.fallback), &r)
+	var r problemList
+	n := parseYAML("", []byte(f.defaultText), &r)
 	if n == nil {
 		return items
 	}
 	for _, i := range n.items {
 		e := *f.elem
-		e.fallback = i.text
+		e.defaultText = i.text
 		items = append(items, e.defaultValue())
 	}
 	return items
@@ -274,7 +274,7 @@ func paceSchema() object {
 	return object{
 		"description": "Maximum simulated seconds per second: 1 is real time, none is as fast as possible. Does not affect results.",
 		"default":     NoPace,
-		"oneOf":       []any{object{"const": NoPace}, object{"type": "number", "minimum": leastPace, "maximum": mostPace}},
+		"oneOf":       []any{object{"const": NoPace}, object{"type": "number", "minimum": minPace, "maximum": maxPace}},
 	}
 }
 

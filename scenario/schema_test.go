@@ -163,7 +163,7 @@ func TestDefaultsAreValid(t *testing.T) {
 	}
 	params := map[string]any{}
 	for _, f := range fields {
-		if f.hasFallback {
+		if f.hasDefault {
 			params[f.name] = f.defaultValue()
 		}
 	}

@@ -50,7 +50,7 @@ func (l *loader) applySets(only string) {
 			continue
 		}
 		if !ok || path == "" {
-			l.add(at, join("", s), faultf("write --set path=value, such as --set params.radars=10", "there is no %s", missing(ok)))
+			l.add(at, join("", s), faultf("write --set path=value, such as --set params.radars=10", "there is no %s", missingPart(ok)))
 			continue
 		}
 		if !isPath(path) {
@@ -74,7 +74,7 @@ func isPath(s string) bool {
 	return len(s) <= 200 && len(steps) > 0 && !slices.Contains(steps, "") && !strings.ContainsFunc(s, odd)
 }
 
-func missing(hasSign bool) string {
+func missingPart(hasSign bool) string {
 	if hasSign {
 		return "path before \"=\""
 	}
@@ -87,7 +87,7 @@ func (l *loader) parseSet(at place, path, value string) *node {
 		l.add(at, path, faultf("", "the value is larger than %s", size(maxScenario)))
 		return nil
 	}
-	var r report
+	var r problemList
 	v := parseYAML(at.file, []byte(value), &r)
 	for _, p := range r.list {
 		l.add(at, path, faultf(p.Help, "%s", p.Text))
@@ -159,7 +159,7 @@ func (l *loader) defaultList(steps []string) *node {
 		return nil
 	}
 	for _, f := range l.fields {
-		if f.name != steps[1] || f.kind != listField || !f.hasFallback {
+		if f.name != steps[1] || f.kind != listField || !f.hasDefault {
 			continue
 		}
 		if n := f.defaultList(); n != nil {

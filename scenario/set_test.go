@@ -142,7 +142,7 @@ func checkError(t *testing.T, err error) {
 // TestSetIsReadUnderAFlag checks that a flag overrides --set, whose value must still be valid. The
 // file's value is ignored.
 func TestSetIsReadUnderAFlag(t *testing.T) {
-	path := filepath.Join(folder(t, map[string]string{"s.yaml": plainParam + "seed: x\nend: x\npace: x\n"}), "s.yaml")
+	path := filepath.Join(writeFiles(t, map[string]string{"s.yaml": plainParam + "seed: x\nend: x\npace: x\n"}), "s.yaml")
 	o := Options{Models: testModels(), Seed: "9", End: "5 min", Pace: NoPace}
 	for set, want := range map[string]string{
 		"seed=4": "", "end=1 h": "", "pace=5": "",

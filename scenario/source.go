@@ -23,10 +23,10 @@ type source interface {
 	allowBuiltin(name string)
 }
 
-// disk is the source of a scenario file on disk. Names are relative to the scenario's directory.
-type disk struct{ scenario string }
+// diskSource is the source of a scenario file on disk. Names are relative to the scenario's directory.
+type diskSource struct{ scenario string }
 
-func (d disk) shown(name string) string {
+func (d diskSource) shown(name string) string {
 	// If there is no home directory, the file is reported as missing.
 	name, _ = textfile.ExpandHome(name)
 	if filepath.IsAbs(name) {
@@ -35,9 +35,9 @@ func (d disk) shown(name string) string {
 	return filepath.Join(filepath.Dir(d.scenario), name)
 }
 
-func (disk) allowBuiltin(string) {}
+func (diskSource) allowBuiltin(string) {}
 
-func (d disk) open(name string) (io.ReadCloser, *fault) {
+func (d diskSource) open(name string) (io.ReadCloser, *fault) {
 	file, f := openFile(d.shown(name))
 	if f != nil {
 		return nil, f
@@ -45,18 +45,18 @@ func (d disk) open(name string) (io.ReadCloser, *fault) {
 	return file, nil
 }
 
-// keeper is a source that keeps a copy of every file opened through it. left is the number of bytes
+// keepingSource is a source that keeps a copy of every file opened through it. left is the number of bytes
 // that it may still keep.
-type keeper struct {
+type keepingSource struct {
 	source
 	left int64
 	kept map[string][]byte
 }
 
-// unkept returns the source from which s reads, so that a file can be examined before it is kept.
-func unkept(s source) source {
-	if k, ok := s.(*keeper); ok {
-		return unkept(k.source)
+// withoutKeeping returns the source from which s reads, so that a file can be examined before it is kept.
+func withoutKeeping(s source) source {
+	if k, ok := s.(*keepingSource); ok {
+		return withoutKeeping(k.source)
 	}
 	return s
 }
@@ -83,7 +83,7 @@ func readAtMost(r io.Reader, limit int64) ([]byte, *fault) {
 	return data.Bytes(), nil
 }
 
-func (k *keeper) open(name string) (io.ReadCloser, *fault) {
+func (k *keepingSource) open(name string) (io.ReadCloser, *fault) {
 	data, is := k.kept[name]
 	if !is {
 		var f *fault
@@ -95,7 +95,7 @@ func (k *keeper) open(name string) (io.ReadCloser, *fault) {
 }
 
 // keep reads a file for the first time.
-func (k *keeper) keep(name string) ([]byte, *fault) {
+func (k *keepingSource) keep(name string) ([]byte, *fault) {
 	file, f := k.source.open(name)
 	if f != nil {
 		return nil, f

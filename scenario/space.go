@@ -30,7 +30,7 @@ func (l *loader) readSpace() {
 	}
 	e := n.get("kind")
 	if e == nil {
-		l.add(n.at, "space.kind", faultf(choose("", "kinds", spaceKinds()), "missing"))
+		l.add(n.at, "space.kind", faultf(choiceHelp("", "kinds", spaceKinds()), "missing"))
 		return
 	}
 	kind, ok := l.text(e, "space.kind")
@@ -38,7 +38,7 @@ func (l *loader) readSpace() {
 		return
 	}
 	if !contains(spaceKinds(), kind) {
-		l.add(e.value.at, "space.kind", faultf(choose(kind, "kinds", spaceKinds()), "unknown kind of space %s", quote(kind)))
+		l.add(e.value.at, "space.kind", faultf(choiceHelp(kind, "kinds", spaceKinds()), "unknown kind of space %s", quote(kind)))
 		return
 	}
 	l.knownKeys(n, "space", spaceKeys(kind))

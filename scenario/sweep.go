@@ -17,8 +17,9 @@ type Sweep struct {
 	Design string
 	// Fewest and Most bound the replications of a point, and are equal without Until. Round is the
 	// number of replications between two checks of precision. All are even if Antithetic is set.
-	Fewest, Most, Round int
-	Until               []Target
+	Fewest, Most int
+	Round        int
+	Until        []Target
 	// Confidence is the level of the intervals shown.
 	Confidence         float64
 	Common, Antithetic bool
@@ -126,13 +127,13 @@ func (l *loader) readTarget(n *node, path string, keys *sweepKeys, single bool) 
 	case !single && t.Fewest+t.Most > 0:
 		l.reject(path, "move them up, next to until", "fewest and most apply to all targets")
 	}
-	keys.Fewest, keys.Most = l.either(path, "fewest", t.Fewest, keys.Fewest), l.either(path, "most", t.Most, keys.Most)
+	keys.Fewest, keys.Most = l.innerOrOuter(path, "fewest", t.Fewest, keys.Fewest), l.innerOrOuter(path, "most", t.Most, keys.Most)
 	l.sweep.Until = append(l.sweep.Until, Target{t.Output, t.Relative, t.Absolute, cmp.Or(t.Confidence, keys.Confidence, 0.95)})
 }
 
-// either returns the value of fewest or most, which may be written inside a target or outside it.
+// innerOrOuter returns the value of fewest or most, which may be written inside a target or outside it.
 // If it is written in both places, one must be an override.
-func (l *loader) either(target, key string, inside, outside int) int {
+func (l *loader) innerOrOuter(target, key string, inside, outside int) int {
 	if inside == 0 || outside != 0 && l.place("sweep."+key).file == setFlag {
 		return outside
 	}

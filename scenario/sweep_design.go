@@ -7,8 +7,8 @@ import (
 	"github.com/simnode/simnode/design"
 )
 
-// layout is the design of a sweep.
-type layout struct {
+// sweepLayout is the design of a sweep.
+type sweepLayout struct {
 	factors []*factor
 	// sizes holds the number of values on each axis.
 	sizes  []int
@@ -153,7 +153,7 @@ func (l *loader) link(group *node, groups map[*factor]*factor) *fault {
 	for _, item := range group.items {
 		i := slices.IndexFunc(paths, func(p string) bool { return samePath(p, item.text) })
 		if i < 0 {
-			return faultf(choose(item.text, "varied paths", paths), "%s is not varied", quote(item.summary()))
+			return faultf(choiceHelp(item.text, "varied paths", paths), "%s is not varied", quote(item.summary()))
 		}
 		f := l.factors[i]
 		members = append(members, f)
@@ -176,7 +176,7 @@ func repeatedCombination(members []*factor) *fault {
 	for k := range members[0].size {
 		var texts []string
 		for _, f := range members {
-			if f.span != nil {
+			if f.valueRange != nil {
 				return nil
 			}
 			texts = append(texts, f.list[k].Text)

@@ -40,9 +40,9 @@ type factor struct {
 	at    place
 	field *field
 	// param is the parameter that Path leads into, if any.
-	param *field
-	list  []level
-	span  *span
+	param      *field
+	list       []level
+	valueRange *valueRange
 	// size is the number of values, or 0 for a continuous span.
 	size int
 	// axis is the dimension of the design, which linked factors share.
@@ -63,8 +63,8 @@ func (f *factor) readsFile() bool { return f.field.kind == fileField || f.field.
 
 // level returns value k of a factor that is not continuous.
 func (f *factor) level(k int) level {
-	if f.span != nil {
-		return f.levelOf(f.span.nth(k, f.size))
+	if f.valueRange != nil {
+		return f.levelOf(f.valueRange.nth(k, f.size))
 	}
 	return f.list[k]
 }
@@ -72,7 +72,7 @@ func (f *factor) level(k int) level {
 // sample returns the value at u in (0, 1).
 func (f *factor) sample(u float64) level {
 	if f.size == 0 {
-		return f.levelOf(f.span.sample(u))
+		return f.levelOf(f.valueRange.sample(u))
 	}
 	return f.level(int(u * float64(f.size)))
 }
@@ -85,8 +85,8 @@ func within(path, outer string) bool {
 
 func samePath(a, b string) bool { return slices.Equal(splitPath(a), splitPath(b)) }
 
-// variable returns the paths that can be varied, parameters first, and their types.
-func (l *loader) variable() (paths []string, fields []*field) {
+// variablePaths returns the paths that can be varied, parameters first, and their types.
+func (l *loader) variablePaths() (paths []string, fields []*field) {
 	add := func(f *field, names ...string) {
 		for _, name := range names {
 			paths, fields = append(paths, name), append(fields, f)
@@ -106,19 +106,19 @@ func (l *loader) variable() (paths []string, fields []*field) {
 
 // resolve finds the field that f.Path refers to, and checks that it can be varied.
 func (l *loader) resolve(f *factor) *fault {
-	paths, fields := l.variable()
+	paths, fields := l.variablePaths()
 	i := slices.IndexFunc(paths, func(p string) bool { return within(f.Path, p) })
 	switch {
 	case f.Path == "seed":
 		return faultf("every replication gets its own seed: set replications instead", "the seed cannot be varied")
 	case i < 0 || !isPath(f.Path):
-		help := choose("", "paths", paths)
+		help := choiceHelp("", "paths", paths)
 		names := make([]string, len(paths))
 		for k, p := range paths {
 			names[k] = p[strings.Index(p, ".")+1:]
 		}
 		if k := slices.Index(names, nearest(f.Path[strings.Index(f.Path, ".")+1:], names)); k >= 0 {
-			help = choose(paths[k], "paths", paths)
+			help = choiceHelp(paths[k], "paths", paths)
 		}
 		return faultf(help, "unknown parameter")
 	case i < len(l.fields):
@@ -164,7 +164,7 @@ func (l *loader) readFactor(e *entry) {
 	switch {
 	case problem != nil:
 	case e.value.kind == mapNode:
-		problem = l.readSpan(f, e.value)
+		problem = l.readRange(f, e.value)
 	case e.value.kind != listNode:
 		problem = faultf("write [10, 20, 40] or {from: 10, to: 40, step: 10}", "expected a list or a range, not %v", e.value.kind)
 	case len(e.value.items) == 0:

@@ -11,18 +11,19 @@ import (
 	"github.com/simnode/simnode/fp"
 )
 
-// span is a range of numbers in the unit of its factor.
-type span struct {
+// valueRange is a range of numbers in the unit of its factor.
+type valueRange struct {
 	// step is nil unless it was given.
-	from, to, step *big.Rat
+	from, to *big.Rat
+	step     *big.Rat
 	// fromText and toText are the ends as they were written.
 	fromText, toText string
 	log, whole       bool
 }
 
-// readSpan reads a range. It reports problems with individual keys itself, and returns a fault that
+// readRange reads a range. It reports problems with individual keys itself, and returns a fault that
 // concerns the whole range.
-func (l *loader) readSpan(f *factor, n *node) *fault {
+func (l *loader) readRange(f *factor, n *node) *fault {
 	var keys rangeKeys
 	switch {
 	case !f.Numeric:
@@ -33,7 +34,7 @@ func (l *loader) readSpan(f *factor, n *node) *fault {
 		return faultf("write, for example, {from: 10, to: 40, step: 10}", "a range needs from and to")
 	}
 	f.Log, f.Unit, f.size = keys.Scale == "log", f.field.unitOf(keys.From, keys.To, keys.Step), keys.Count
-	s := &span{fromText: keys.From, toText: keys.To, log: f.Log, whole: f.field.whole()}
+	s := &valueRange{fromText: keys.From, toText: keys.To, log: f.Log, whole: f.field.whole()}
 	if s.from = l.readNumber(f, f.field, n.get("from")); s.from == nil {
 		return nil
 	}
@@ -56,7 +57,7 @@ func (l *loader) readSpan(f *factor, n *node) *fault {
 		}
 		f.size = int(steps.Num().Int64()) + 1
 	}
-	f.span, f.sum = s, sha256.Sum256(fmt.Appendln(nil, s.from, s.to, s.step, f.size))
+	f.valueRange, f.sum = s, sha256.Sum256(fmt.Appendln(nil, s.from, s.to, s.step, f.size))
 	return f.checkDistinct()
 }
 
@@ -70,7 +71,7 @@ func (l *loader) readNumber(f *factor, as *field, e *entry) *big.Rat {
 	return f.inUnit(as.exactValue(e.value.text, v))
 }
 
-func (s *span) check(keys rangeKeys, layout string) *fault {
+func (s *valueRange) check(keys rangeKeys, layout string) *fault {
 	switch order := s.from.Cmp(s.to); {
 	case order > 0, order == 0 && s.step == nil:
 		return faultf("from must be less than to", "the range from %s to %s is empty", quote(keys.From), quote(keys.To))
@@ -113,15 +114,15 @@ func (f *factor) checkDistinct() *fault {
 	return nil
 }
 
-func (s *span) width() *big.Rat { return new(big.Rat).Sub(s.to, s.from) }
+func (s *valueRange) width() *big.Rat { return new(big.Rat).Sub(s.to, s.from) }
 
-func (s *span) ratio() float64 {
+func (s *valueRange) ratio() float64 {
 	r, _ := new(big.Rat).Quo(s.to, s.from).Float64()
 	return r
 }
 
 // along returns the number at fraction u of the span, on its linear or logarithmic scale.
-func (s *span) along(u *big.Rat) *big.Rat {
+func (s *valueRange) along(u *big.Rat) *big.Rat {
 	x := new(big.Rat)
 	if s.log {
 		power, _ := u.Float64()
@@ -131,7 +132,7 @@ func (s *span) along(u *big.Rat) *big.Rat {
 }
 
 // nth returns value k of n.
-func (s *span) nth(k, n int) *big.Rat {
+func (s *valueRange) nth(k, n int) *big.Rat {
 	switch {
 	case k == 0:
 		return s.from
@@ -153,12 +154,12 @@ func (s *span) nth(k, n int) *big.Rat {
 
 // sample returns the value at u in (0, 1). A whole number k stands for all of [k, k+1), so the ends
 // get their full share.
-func (s *span) sample(u float64) *big.Rat {
+func (s *valueRange) sample(u float64) *big.Rat {
 	at := new(big.Rat).SetFloat64(u)
 	if !s.whole {
 		return rounded(s.along(at))
 	}
-	wider := span{from: s.from, to: new(big.Rat).Add(s.to, big.NewRat(1, 1)), log: s.log}
+	wider := valueRange{from: s.from, to: new(big.Rat).Add(s.to, big.NewRat(1, 1)), log: s.log}
 	return floor(wider.along(at))
 }
 
@@ -173,7 +174,7 @@ func rounded(x *big.Rat) *big.Rat {
 // levelOf formats a number of the span in decimal, exactly if possible. A rounded value is clamped
 // to the span.
 func (f *factor) levelOf(x *big.Rat) level {
-	s, written := f.span, ""
+	s, written := f.valueRange, ""
 	if _, finite := x.FloatPrec(); !finite && x.Cmp(s.from) != 0 && x.Cmp(s.to) != 0 {
 		x = rounded(x)
 	}

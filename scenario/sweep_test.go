@@ -9,7 +9,7 @@ import (
 
 func sweepOf(section string, o Options) (*Template, error) {
 	o.Models = testModels()
-	return openTemplate(&unpacked{tolerant: true}, "s.yaml", []byte(plainParam+"sweep: {"+section+"}\n"), o)
+	return openTemplate(&bundleSource{tolerant: true}, "s.yaml", []byte(plainParam+"sweep: {"+section+"}\n"), o)
 }
 
 func TestSweepValues(t *testing.T) {
@@ -72,7 +72,7 @@ sweep:
 	if err := compiled(t).Validate(asJSON(t, text)); err != nil {
 		t.Error(err)
 	}
-	path := filepath.Join(folder(t, map[string]string{"s.yaml": text, "a.csv": header + "A,1,2\n", "b.csv": header + "B,3,4\n"}), "s.yaml")
+	path := filepath.Join(writeFiles(t, map[string]string{"s.yaml": text, "a.csv": header + "A,1,2\n", "b.csv": header + "B,3,4\n"}), "s.yaml")
 	const continuous = "sweep.vary.params.range.count="
 	for _, set := range [][]string{nil, {"sweep.design=latin", "sweep.points=8", continuous}, {"sweep.design=sobol", "sweep.points=8", continuous}} {
 		o := Options{Models: testModels(), Set: set, Vary: []string{"end=1h,2h"}}

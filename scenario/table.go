@@ -29,7 +29,7 @@ type tableFile struct {
 
 // bindTable reads the table that n names.
 func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
-	if n.text == "" && f.hasFallback && f.fallback == "" {
+	if n.text == "" && f.hasDefault && f.defaultText == "" {
 		return // The empty default means that there is no table.
 	}
 	if !l.openable(path, n, maxTable, tooLargeTable()) {
@@ -42,7 +42,7 @@ func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 	}
 	defer file.Close()
 	name := l.files.shown(n.text)
-	r := newTableReader(f, path, name, file, &l.report)
+	r := newTableReader(f, path, name, file, &l.problemList)
 	r.spellings, r.calendar = l.spellings, &l.calendar
 	if l.verbatim() {
 		to.Set(r.readVerbatim())
@@ -66,23 +66,25 @@ type tableReader struct {
 	path      string
 	file      string
 	input     io.Reader
-	report    *report
+	problems  *problemList
 	spellings spellings
 	calendar  *calendar
-	// found counts problems; last is the place of the last one listed.
-	found int
-	last  place
+	// problemCount counts problems; last is the place of the last one listed.
+	problemCount int
+	last         place
 
 	header  []cell
 	columns []*column
 	// scanner is at the next row, and body stays at the first one below the header.
-	scanner, body scanner
+	scanner scanner
+	body    scanner
 	// width is the number of cells in the first row.
 	width int
 	// count is the number of data rows so far, good or bad; nextLine is the line after the previous
 	// row.
-	count, nextLine int
-	lines           []int32
+	count    int
+	nextLine int
+	lines    []int32
 	// proven holds the decimal marks that the table's numbers prove. It is valid once surveyed is
 	// set.
 	proven   marks
@@ -90,11 +92,11 @@ type tableReader struct {
 	// hasValues records, for each column of the header, whether any row has a value in it. gaps
 	// counts the empty rows above data rows.
 	hasValues []bool
-	gaps      doubt
+	gaps      warnedCells
 }
 
-func newTableReader(f *field, path, file string, r io.Reader, to *report) *tableReader {
-	return &tableReader{field: f, path: path, file: file, input: r, report: to, spellings: spellings{}, calendar: &calendar{}}
+func newTableReader(f *field, path, file string, r io.Reader, to *problemList) *tableReader {
+	return &tableReader{field: f, path: path, file: file, input: r, problems: to, spellings: spellings{}, calendar: &calendar{}}
 }
 
 func tooLargeTable() *fault {
@@ -153,11 +155,11 @@ func (t *tableReader) read() reflect.Value {
 			t.lines = append(t.lines, int32(row[0].line))
 		}
 	}
-	if more := t.found - maxTableProblems; more > 0 {
-		t.report.add(t.last, t.path, faultf("fix these first", "and %d more problems in this table", more))
+	if more := t.problemCount - maxTableProblems; more > 0 {
+		t.problems.add(t.last, t.path, faultf("fix these first", "and %d more problems in this table", more))
 	}
-	if t.found == 0 {
-		t.review()
+	if t.problemCount == 0 {
+		t.warnOfTable()
 	}
 	return rows
 }
@@ -174,8 +176,8 @@ func (t *tableReader) rows(yield func([]cell) bool) {
 
 // problem reports a fault in the table. Faults beyond maxTableProblems are only counted.
 func (t *tableReader) problem(line, column int, name string, f *fault) {
-	t.found++
-	if t.found > maxTableProblems {
+	t.problemCount++
+	if t.problemCount > maxTableProblems {
 		return
 	}
 	path := t.path
@@ -183,7 +185,7 @@ func (t *tableReader) problem(line, column int, name string, f *fault) {
 		path = join(path, name)
 	}
 	t.last = place{t.file, line, column}
-	t.report.add(t.last, path, f)
+	t.problems.add(t.last, path, f)
 }
 
 // readRow reads the cells of one row into to.
@@ -197,7 +199,7 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 		t.hasValues[i] = t.hasValues[i] || c.text != ""
 	}
 	to.SetZero()
-	before := t.found
+	before := t.problemCount
 	for _, c := range t.columns {
 		at := c.in(row)
 		// Tab-separated files commonly have no quoting at all, and in an angle a quote marks
@@ -214,25 +216,25 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 			t.cellProblem(c, row, fault)
 		} else if v.IsValid() {
 			to.Field(c.index).Set(v)
-			if !c.lacks(at.text) {
+			if !c.isMissing(at.text) {
 				c.total += magnitude(v)
 				c.subtotal += magnitude(v)
 				t.noteAssumptions(c, at, v)
 			}
 		}
 	}
-	return t.found == before
+	return t.problemCount == before
 }
 
 // cellProblem reports a bad cell along with its likely cause.
 func (t *tableReader) cellProblem(c *column, row []cell, f *fault) {
 	at := row[max(c.at, 0)]
-	if t.found < maxTableProblems {
-		f = c.explained(at.text, f)
+	if t.problemCount < maxTableProblems {
+		f = c.withNumberHelp(at.text, f)
 		switch {
 		case filled(row) == 1 && len(row) > 2:
 			f.help += "; if this row is a note or a subheading, remove it"
-		case t.count == 1 && c.numeric() && at.text != "" && numberHelp(at.text) == "" && !slices.ContainsFunc(row, func(x cell) bool { return c.suits(x.text) }):
+		case t.count == 1 && c.numeric() && at.text != "" && numberHelp(at.text) == "" && !slices.ContainsFunc(row, func(x cell) bool { return c.looksValid(x.text) }):
 			f.help += "; if this is a row of units or a second header row, remove it"
 		}
 	}

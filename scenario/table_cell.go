@@ -24,9 +24,11 @@ type column struct {
 	unitAssumed bool
 	// bare counts the cells that were read in the assumed unit, and assumed counts those that
 	// needed another assumption.
-	bare, assumed doubt
+	bare    warnedCells
+	assumed warnedCells
 	// percents counts the cells with a percent sign, and plains the non-zero cells without one.
-	percents, plains doubt
+	percents    warnedCells
+	nonPercents warnedCells
 	// dated is set if the cells are dates.
 	dated bool
 	// seen holds the line of each value of a key column.
@@ -34,7 +36,8 @@ type column struct {
 	// proven are the decimal marks that its cells prove; see surveyMarks.
 	proven marks
 	// total is the sum of the column so far, and subtotal the sum since the last totals row.
-	total, subtotal float64
+	total    float64
+	subtotal float64
 }
 
 // in returns the column's cell, which is empty if the row has none.
@@ -45,14 +48,14 @@ func (c *column) in(row []cell) cell {
 	return row[c.at]
 }
 
-// lacks reports whether text denotes a missing value: an empty cell or, in an optional column that
+// isMissing reports whether text denotes a missing value: an empty cell or, in an optional column that
 // is not text, a marker such as R's NA or a database's NULL.
-func (c *column) lacks(text string) bool {
+func (c *column) isMissing(text string) bool {
 	return text == "" || c.optional && c.kind != textField && slices.Contains([]string{"NA", "N/A", "<NA>", "NULL", `\N`}, strings.ToUpper(text))
 }
 
-// suits reports whether text looks like a value of the column, in range or not.
-func (c *column) suits(text string) bool {
+// looksValid reports whether text looks like a value of the column, in range or not.
+func (c *column) looksValid(text string) bool {
 	if c.numeric() {
 		n := cellNumeral(text)
 		return n.body != "" && len(strings.Fields(n.rest)) <= 1
@@ -83,15 +86,15 @@ func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) 
 	if c.kind != textField || len(c.enum) > 0 {
 		text = strings.TrimSpace(text)
 	}
-	switch given := !c.lacks(text); {
+	switch given := !c.isMissing(text); {
 	case given && c.dated:
 		return t.date(c, text)
 	case given && c.numeric():
 		return t.number(c, t.calendar.elapsed(c.field, text))
 	case given:
 		return c.parse(t.spellings.first(text), true)
-	case c.hasFallback && c.fallback != "":
-		return c.parse(c.fallback, true)
+	case c.hasDefault && c.defaultText != "":
+		return c.parse(c.defaultText, true)
 	case c.optional || c.kind == textField && !c.key && len(c.enum) == 0:
 		return v, nil
 	}
@@ -126,7 +129,7 @@ func (s spellings) first(text string) string {
 func (t *tableReader) number(c *column, text string) (reflect.Value, *fault) {
 	n := cellNumeral(text)
 	var mark marks
-	if n.proves() == eitherMark {
+	if n.validMarks() == eitherMark {
 		mark = t.decimalMark(c, n)
 	}
 	return c.number(n, mark)
@@ -159,7 +162,7 @@ func (t *tableReader) decimalMark(c *column, n numeral) marks {
 		return c.proven
 	case table == thousands:
 		return thousands
-	case c.counts(n) && !c.converts():
+	case c.mustBeWhole(n) && !c.converts():
 		if commas && table&decimalComma == 0 && decimal == decimalComma {
 			return decimalPoint
 		}
@@ -193,9 +196,9 @@ func (t *tableReader) surveyMarks() marks {
 				continue
 			}
 			n := cellNumeral(c.in(row).text)
-			if m := n.proves(); m != eitherMark {
+			if m := n.validMarks(); m != eitherMark {
 				c.proven |= m
-			} else if c.counts(n) && !c.converts() && n.asDecimal() != usual && !strings.HasSuffix(n.body, "000") {
+			} else if c.mustBeWhole(n) && !c.converts() && n.asDecimal() != usual && !strings.HasSuffix(n.body, "000") {
 				c.proven |= usual // 9,847 is a whole number in one reading only.
 			}
 			t.proven |= c.proven

@@ -105,11 +105,11 @@ func (t *tableReader) readHeader(text string) bool {
 		}
 	}
 	for _, row := range above {
-		if t.found == 0 {
+		if t.problemCount == 0 {
 			t.checkTitle(row)
 		}
 	}
-	return t.found == 0
+	return t.problemCount == 0
 }
 
 // isColumnWithCommas reports whether the table is one column of numbers with commas in them. Such a
@@ -216,8 +216,8 @@ func (t *tableReader) checkAbsent(c *column) {
 // couldHold reports whether the first value in a column is of the column's type.
 func (t *tableReader) couldHold(c *column) bool {
 	for row := range t.rows {
-		if text := c.in(row).text; !c.lacks(text) {
-			return c.suits(text)
+		if text := c.in(row).text; !c.isMissing(text) {
+			return c.looksValid(text)
 		}
 	}
 	return false
@@ -245,7 +245,7 @@ func (t *tableReader) headerHelp() string {
 func (t *tableReader) checkTitle(row []cell) {
 	misfit := func(c *column) bool {
 		text := c.in(row).text
-		return !(c.optional && c.lacks(text)) && !c.suits(text)
+		return !(c.optional && c.isMissing(text)) && !c.looksValid(text)
 	}
 	if len(row) == len(t.header) && filled(row) > 1 && !slices.ContainsFunc(t.columns, misfit) {
 		t.problem(row[0].line, 1, "", faultf("move the header to the top, or remove the row if it is a title",

@@ -21,7 +21,9 @@ type scanner struct {
 	separator byte
 	// at is the offset of the next byte, line is its line number, and start is the offset at which
 	// that line begins.
-	at, line, start int
+	at    int
+	line  int
+	start int
 }
 
 // scanError is a row that cannot be split.

@@ -68,7 +68,7 @@ func TestTableMissing(t *testing.T) {
 }
 
 func TestTableLongLine(t *testing.T) {
-	dir := folder(t, map[string]string{"s.yaml": withTable, "a.csv": "iata,latitude,longitude\nA,1,1\n"})
+	dir := writeFiles(t, map[string]string{"s.yaml": withTable, "a.csv": "iata,latitude,longitude\nA,1,1\n"})
 	file, err := os.OpenFile(filepath.Join(dir, "a.csv"), os.O_WRONLY, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -100,7 +100,7 @@ func TestTableForms(t *testing.T) {
 }
 
 func TestTableAbsolutePath(t *testing.T) {
-	dir := folder(t, map[string]string{"b.csv": "iata,latitude,longitude\nA,1,2\n"})
+	dir := writeFiles(t, map[string]string{"b.csv": "iata,latitude,longitude\nA,1,2\n"})
 	p := loadParams(t, "model: tower\nparams: {plain: 1, airports: "+filepath.Join(dir, "b.csv")+"}\n", nil)
 	if len(p.Airports) != 1 {
 		t.Errorf("got %+v", p.Airports)
@@ -116,8 +116,8 @@ func TestDefaultNamesATable(t *testing.T) {
 	wantProblems(t, text, nil, nil, "s.yaml:1:8: params.table: there is no file")
 }
 
-// TestTableProperty writes random rows in random column orders and reads them back.
-func TestTableProperty(t *testing.T) {
+// TestRandomTablesAreReadBack writes random rows in random column orders and reads them back.
+func TestRandomTablesAreReadBack(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "s.yaml")
 	if err := os.WriteFile(path, []byte(withTable), 0o644); err != nil {
@@ -144,10 +144,10 @@ func TestTableProperty(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "a.csv"), []byte(b.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		l := &loader{file: path, files: disk{path}, options: Options{Models: testModels()}, scenario: &Scenario{}}
-		l.root = parseYAML(path, []byte(withTable), &l.report)
+		l := &loader{file: path, files: diskSource{path}, options: Options{Models: testModels()}, scenario: &Scenario{}}
+		l.root = parseYAML(path, []byte(withTable), &l.problemList)
 		l.run()
-		if err := l.report.err(); err != nil {
+		if err := l.problemList.err(); err != nil {
 			t.Fatal(err)
 		}
 		if got := l.params.(*towerParams).Airports; len(got) != len(want) || len(want) > 0 && !reflect.DeepEqual(got, want) {
@@ -170,7 +170,7 @@ func FuzzTable(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		var r report
+		var r problemList
 		rows := newTableReader(fields[0], "params.airports", "a.csv", strings.NewReader(string(data)), &r).read()
 		if len(r.list) > maxTableProblems+1 {
 			t.Errorf("%d problems", len(r.list))

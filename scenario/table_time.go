@@ -41,7 +41,7 @@ func (t *tableReader) findDates() {
 func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 	for row := range t.rows {
 		text := strings.TrimSpace(c.in(row).text)
-		if c.lacks(text) {
+		if c.isMissing(text) {
 			continue
 		}
 		date, ok := t.calendar.parseDate(text)

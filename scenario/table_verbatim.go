@@ -67,7 +67,7 @@ func (t *tableReader) verbatimRow(record []string, at []int, line int) reflect.V
 		if c.kind != textField {
 			text = strings.TrimSpace(text)
 		}
-		if text = cmp.Or(text, c.fallback); text == "" && c.optional {
+		if text = cmp.Or(text, c.defaultText); text == "" && c.optional {
 			continue
 		}
 		if v, fault := c.parse(text, true); fault != nil {

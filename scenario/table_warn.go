@@ -13,13 +13,13 @@ const maxNamedColumns = 40
 // notesPrefix begins the heading of a column that is unused on purpose.
 const notesPrefix = "_"
 
-// doubt counts the cells that deserve the same warning, so that the warning is given only once.
-type doubt struct {
+// warnedCells counts the cells that deserve the same warning, so that the warning is given only once.
+type warnedCells struct {
 	first cell
 	count int
 }
 
-func (d *doubt) note(at cell) {
+func (d *warnedCells) note(at cell) {
 	if d.count++; d.count == 1 {
 		d.first = at
 	}
@@ -30,19 +30,19 @@ func (t *tableReader) warn(at cell, name string, f *fault) {
 	if name != "" {
 		path = join(path, name)
 	}
-	t.report.warn(place{t.file, at.line, max(at.column, 1)}, path, f)
+	t.problems.warn(place{t.file, at.line, max(at.column, 1)}, path, f)
 }
 
 // warnOf reports a doubt at its first occurrence.
-func (t *tableReader) warnOf(d doubt, name string, f *fault) {
+func (t *tableReader) warnOf(d warnedCells, name string, f *fault) {
 	if d.count > 1 {
 		f.text += fmt.Sprintf(" (and %d more like it)", d.count-1)
 	}
 	t.warn(d.first, name, f)
 }
 
-// review warns of what was not used or was assumed in a table that has been read without problems.
-func (t *tableReader) review() {
+// warnOfTable warns of what was not used or was assumed in a table that has been read without problems.
+func (t *tableReader) warnOfTable() {
 	if len(t.lines) == 0 {
 		t.warn(t.header[0], "", faultf("add the rows; was it exported with a filter on?",
 			"the table has a header but no rows, so the model may run with its defaults instead"))
@@ -57,10 +57,10 @@ func (t *tableReader) review() {
 		if c.assumed.count > 0 {
 			t.warnOf(c.assumed, c.name, t.assumption(c, c.assumed.first.text))
 		}
-		if c.percents.count > 0 && c.plains.count > 0 {
-			t.warnOf(c.plains, c.name, faultf("write all of them with a percent sign, or none",
+		if c.percents.count > 0 && c.nonPercents.count > 0 {
+			t.warnOf(c.nonPercents, c.name, faultf("write all of them with a percent sign, or none",
 				"%s has no percent sign, unlike %s, and is read as a fraction, so that 1 is 100%%",
-				quote(c.plains.first.text), quote(c.percents.first.text)))
+				quote(c.nonPercents.first.text), quote(c.percents.first.text)))
 		}
 	}
 	unused, timed := t.checkTimelines(t.unusedColumns())
@@ -87,7 +87,7 @@ func (t *tableReader) noteAssumptions(c *column, at cell, v reflect.Value) {
 	case strings.Contains(at.text, "%"):
 		c.percents.note(at)
 	case magnitude(v) != 0:
-		c.plains.note(at)
+		c.nonPercents.note(at)
 	}
 }
 
@@ -142,7 +142,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		if c.at >= 0 {
 			continue
 		}
-		k := slices.IndexFunc(unused, func(i int) bool { return c.recalls(t.header[i].text) })
+		k := slices.IndexFunc(unused, func(i int) bool { return c.looselyResembles(t.header[i].text) })
 		if k < 0 {
 			missing = append(missing, c.name)
 			continue
@@ -176,9 +176,9 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	t.warn(t.header[unused[0]], "", faultf(help, text, strings.Join(names, ", ")))
 }
 
-// recalls reports whether a heading loosely matches the column's name: one word in common is
+// looselyResembles reports whether a heading loosely matches the column's name: one word in common is
 // enough. It only leads to warnings, so it is looser than resembles, which can reject a table.
-func (f *field) recalls(heading string) bool {
+func (f *field) looselyResembles(heading string) bool {
 	if heading == "" || len(heading) > maxHeading {
 		return false
 	}

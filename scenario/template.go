@@ -39,7 +39,7 @@ const maxParsed = 64
 // PackSweep checks the sweep at path and returns a bundle with every file that any point reads.
 // OpenTemplate needs the same options. The error is of type Problems.
 func PackSweep(path string, o Options) ([]byte, error) {
-	return packRead(path, o, func(f *found) error {
+	return packRead(path, o, func(f *scenarioFile) error {
 		_, err := openTemplate(f.files, f.path, f.text, o)
 		return err
 	})
@@ -88,7 +88,7 @@ func (l *loader) checkSpaces(f *factor) error {
 				levels[i] = g.level(k)
 			}
 		}
-		if err := l.movedTo(levels).err(); err != nil {
+		if err := l.atPoint(levels).err(); err != nil {
 			return err
 		}
 	}
@@ -133,7 +133,7 @@ func (t *Template) At(i int) (*Variant, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := inputs.movedTo(levels)
+	l := inputs.atPoint(levels)
 	l.params = l.shallowParams()
 	for _, f := range l.factors {
 		if p := f.param; p != nil && !f.readsFile() {
@@ -154,7 +154,7 @@ func (t *Template) inputs(levels []level) (*loader, error) {
 	if l := t.parsed[key]; l != nil {
 		return l, nil
 	}
-	l := t.first.movedTo(levels)
+	l := t.first.atPoint(levels)
 	l.readParams()
 	if err := l.err(); err != nil {
 		return nil, err
@@ -175,8 +175,8 @@ func (l *loader) variedFiles(levels []level) (names string) {
 	return names
 }
 
-// movedTo returns a copy of l with the tree, end and space of another point.
-func (l *loader) movedTo(levels []level) *loader {
+// atPoint returns a copy of l with the tree, end and space of another point.
+func (l *loader) atPoint(levels []level) *loader {
 	c := *l
 	c.warnings = nil
 	c.root, c.scenario = l.root.clone(), &Scenario{Model: l.scenario.Model, Seed: l.scenario.Seed}

@@ -18,7 +18,7 @@ const (
 )
 
 // warn records a warning about input that is accepted, but is unused or may be misread.
-func (r *report) warn(at place, field string, f *fault) {
+func (r *problemList) warn(at place, field string, f *fault) {
 	r.warnings = append(r.warnings, newWarning(at, field, f))
 }
 
@@ -81,7 +81,7 @@ func (l *loader) modelWarnings() (warnings []Problem) {
 	defer func() {
 		if r := recover(); r != nil {
 			warnings = append(warnings, newWarning(l.place("model"), "model",
-				faultf(modelsFault, "its Warnings method panicked: %s (at %s)", shorten(fmt.Sprint(r)), panicLine())))
+				faultf(modelBugHelp, "its Warnings method panicked: %s (at %s)", shorten(fmt.Sprint(r)), panicLine())))
 		}
 	}()
 	for _, p := range w.Warnings() {
@@ -115,7 +115,7 @@ func (l *loader) sweepWarnings() []string {
 func (l *loader) reviewedPoints(yield func(*loader) bool) {
 	first := l.levels(0)
 	try := func(levels []level) bool {
-		point := l.movedTo(levels)
+		point := l.atPoint(levels)
 		point.params, point.tables, point.spellings = l.shallowParams(), maps.Clone(l.tables), spellings{}
 		for i, f := range l.factors {
 			if f.param != nil && levels[i].Text != first[i].Text {

@@ -45,7 +45,7 @@ func (p *depotParams) Warnings() []sim.ParamError {
 
 // depot writes a scenario and t.csv into a new working directory. Loading it fills the result.
 func depot(t *testing.T, text, table string, set ...string) (Options, *depotParams) {
-	t.Chdir(folder(t, map[string]string{"s.yaml": "model: depot\n" + text, "t.csv": table, "u.csv": "name,x\na,1"}))
+	t.Chdir(writeFiles(t, map[string]string{"s.yaml": "model: depot\n" + text, "t.csv": table, "u.csv": "name,x\na,1"}))
 	params := new(depotParams)
 	m := sim.Define(sim.Model{Name: "depot"}, func(b *sim.Builder, p *depotParams) error {
 		*params = *p
@@ -188,7 +188,7 @@ func TestSweepWarnings(t *testing.T) {
 
 func TestStoredListsKeepTheirReading(t *testing.T) {
 	o, params := depot(t, "", "")
-	s, err := loadFrom(&unpacked{tolerant: true}, "s.yaml", []byte("model: depot\nparams: {sizes: [50 100]}"), o)
+	s, err := loadFrom(&bundleSource{tolerant: true}, "s.yaml", []byte("model: depot\nparams: {sizes: [50 100]}"), o)
 	if err != nil || !slices.Equal(params.Sizes, []int{50100}) {
 		t.Fatalf("got %v, %v", params.Sizes, err)
 	}
@@ -211,6 +211,6 @@ func TestBadConditionsAreTheModelsFault(t *testing.T) {
 		Size int    `default:"1" needs:"mdoe=a"`
 	}
 	m := sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *params) error { return nil })
-	_, err := Load(filepath.Join(folder(t, map[string]string{"s.yaml": "model: m"}), "s.yaml"), Options{Models: []sim.Model{m}})
+	_, err := Load(filepath.Join(writeFiles(t, map[string]string{"s.yaml": "model: m"}), "s.yaml"), Options{Models: []sim.Model{m}})
 	wantLines(t, "needs", []string{fmt.Sprint(err)}, `tag needs: unknown parameter "mdoe"; did you mean "mode"\?.*bug in the model`)
 }

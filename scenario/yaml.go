@@ -76,7 +76,7 @@ func (n *node) get(key string) *entry {
 
 // parseYAML reads one document; it returns nil if it reported a problem. A document of comments
 // alone is a null node.
-func parseYAML(file string, data []byte, r *report) (root *node) {
+func parseYAML(file string, data []byte, r *problemList) (root *node) {
 	defer func() {
 		if p := recover(); p != nil {
 			root = nil
@@ -107,7 +107,7 @@ func parseYAML(file string, data []byte, r *report) (root *node) {
 		r.add(secondDocument(file, parsed.Docs[1]), "", faultf("keep one", "a scenario must be a single YAML document, but a second one starts here"))
 		return nil
 	}
-	c := converter{file: file, report: r}
+	c := converter{file: file, problems: r}
 	return c.node(parsed.Docs[0].Body, "")
 }
 
@@ -123,7 +123,7 @@ func secondDocument(file string, d *ast.DocumentNode) place {
 
 // checkText reports whether data is valid UTF-8 without control characters other than tab and
 // newline. If not, it adds a problem to r.
-func checkText(file string, data []byte, r *report) bool {
+func checkText(file string, data []byte, r *problemList) bool {
 	line, start := 1, 0
 	for i := 0; i < len(data); {
 		c, size := utf8.DecodeRune(data[i:])
@@ -146,7 +146,7 @@ func checkText(file string, data []byte, r *report) bool {
 
 // checkTokens rejects YAML features that scenarios do not support, and input that would make the
 // parser slow.
-func checkTokens(file string, tokens token.Tokens, r *report) bool {
+func checkTokens(file string, tokens token.Tokens, r *problemList) bool {
 	if len(tokens) > maxTokens {
 		r.add(place{file, 1, 1}, "", faultf("put large data into a CSV table", "the file has %d YAML tokens; the limit is %d", len(tokens), maxTokens))
 		return false
@@ -231,8 +231,8 @@ func firstLine(s string) string {
 
 // converter converts the YAML parser's syntax tree into nodes.
 type converter struct {
-	file   string
-	report *report
+	file     string
+	problems *problemList
 }
 
 func (c *converter) node(a ast.Node, path string) *node {
@@ -268,7 +268,7 @@ func (c *converter) node(a ast.Node, path string) *node {
 	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
 		n.kind, n.text = scalarNode, a.GetToken().Value
 	default:
-		c.report.add(n.at, path, faultf("", "this kind of YAML value (%s) is not supported in scenarios", a.Type()))
+		c.problems.add(n.at, path, faultf("", "this kind of YAML value (%s) is not supported in scenarios", a.Type()))
 	}
 	if n.kind == mapNode && len(n.entries) > 0 {
 		// The parser gives the place of the first colon; people look for the first key.
@@ -286,11 +286,11 @@ func (c *converter) entry(n *node, v *ast.MappingValueNode, path string) {
 	case *ast.NullNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
 		key = k.GetToken().Value
 	default:
-		c.report.add(at, path, faultf("write \"key: value\"", "a key must be a plain word"))
+		c.problems.add(at, path, faultf("write \"key: value\"", "a key must be a plain word"))
 		return
 	}
 	if first := n.get(key); first != nil {
-		c.report.add(at, join(path, key), faultf("keep one", "duplicate key; first defined on line %d", first.at.line))
+		c.problems.add(at, join(path, key), faultf("keep one", "duplicate key; first defined on line %d", first.at.line))
 		return
 	}
 	n.entries = append(n.entries, &entry{key, at, c.node(v.Value, join(path, key))})

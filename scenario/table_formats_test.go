@@ -69,7 +69,7 @@ func readShops(table string) ([]shop, error) {
 	if err != nil {
 		return nil, err
 	}
-	var r report
+	var r problemList
 	rows := newTableReader(f, "shops", "t.csv", strings.NewReader(table), &r).read()
 	return rows.Interface().([]shop), r.err()
 }
@@ -163,7 +163,7 @@ func TestLocalesAreNeverMisread(t *testing.T) {
 	})
 }
 
-func TestJumbledTablesEndInRowsOrProblems(t *testing.T) {
+func TestJumbledTablesGiveRowsOrProblems(t *testing.T) {
 	pieces := []string{"id", "size", "Reach", "id,size,reach\n", ",", ",", ";", "\t", "\n", "\n", `"`, "=", " ", "(", ")", "km", "1", "000", ".", "-", "#", "Total", "sep=", "\xe9"}
 	rapid.Check(t, func(t *rapid.T) {
 		table := strings.Join(rapid.SliceOfN(rapid.SampledFrom(pieces), 8, 40).Draw(t, "pieces"), "")
@@ -177,7 +177,7 @@ func TestJumbledTablesEndInRowsOrProblems(t *testing.T) {
 }
 
 func TestTooLargeATableIsRefused(t *testing.T) {
-	dir := folder(t, map[string]string{"s.yaml": withTable, "a.csv": cleanTable})
+	dir := writeFiles(t, map[string]string{"s.yaml": withTable, "a.csv": cleanTable})
 	if err := os.Truncate(filepath.Join(dir, "a.csv"), maxTable+1); err != nil {
 		t.Fatal(err)
 	}
@@ -188,7 +188,7 @@ func TestTooLargeATableIsRefused(t *testing.T) {
 
 func TestScenarioAsTyped(t *testing.T) {
 	const binary = "\xff\xfe\r\n\x00\x1a"
-	t.Setenv("HOME", folder(t, map[string]string{"p": binary}))
+	t.Setenv("HOME", writeFiles(t, map[string]string{"p": binary}))
 	p := loadParams(t, "model: tower\rparams:\r\xa0 plain:\xa016,384\r  share: 0,25\r  mode: Hourly\r  label: caf\xe9\r  pattern: ~/p\r", nil)
 	if p.Plain != 16384 || p.Share != 0.25 || p.Mode != "hourly" || p.Label != "café" || string(p.Pattern.Data) != binary {
 		t.Errorf("got %+v", p)
@@ -204,7 +204,7 @@ func TestScenarioAsTyped(t *testing.T) {
 func TestVerbatimBundlesKeepTheirHash(t *testing.T) {
 	hash := func(tolerant bool, scenario, table string) [32]byte {
 		t.Helper()
-		b := &unpacked{tolerant: tolerant, files: map[string][]byte{"a.csv": []byte(table)}}
+		b := &bundleSource{tolerant: tolerant, files: map[string][]byte{"a.csv": []byte(table)}}
 		s, err := loadFrom(b, "s.yaml", []byte(scenario), Options{Models: testModels()})
 		if err != nil {
 			t.Fatal(err)
