@@ -42,8 +42,9 @@ type AsRun struct {
 
 // asRunInput describes an input file in the as_run section.
 type asRunInput struct {
-	// Name is the name that the scenario uses, and Copy the one in the zip file.
-	Name   string `yaml:"name"`
+	// Name is the name that the scenario uses.
+	Name string `yaml:"name"`
+	// Copy is the name in the zip file.
 	Copy   string `yaml:"copy"`
 	Bytes  int64  `yaml:"bytes"`
 	SHA256 string `yaml:"sha256"`

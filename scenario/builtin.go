@@ -72,8 +72,8 @@ func find(path string, o Options) (*scenarioFile, error) {
 	return &scenarioFile{path, data, files}, err
 }
 
-// builtinSource is a disk source that falls back to embedded copies for an example's data files and a
-// model's default files. A missing file that the user named remains an error; otherwise the run
+// builtinSource is a diskSource that falls back to embedded copies for an example's data files and
+// a model's default files. A missing file that the user named remains an error; otherwise the run
 // would silently use the wrong data.
 type builtinSource struct {
 	diskSource

@@ -60,8 +60,9 @@ type contents struct {
 }
 
 type packedFile struct {
-	// Name is the file's name in the scenario, and Shown is its name in messages.
-	Name  string `json:"name"`
+	// Name is the file's name in the scenario.
+	Name string `json:"name"`
+	// Shown is the file's name in messages.
 	Shown string `json:"shown"`
 }
 

@@ -62,15 +62,17 @@ func midnight(t time.Time) time.Time {
 
 // calendar converts dates to simulated time.
 type calendar struct {
-	// start is the date at time 0, if known. It is given if the scenario has the key start, and
-	// otherwise assumed from the first table with dates.
+	// start is the date at time 0.
 	start time.Time
+	// known is set if start is valid: it was given, or else assumed from the first table with
+	// dates.
 	known bool
+	// given is set if the scenario has the key start.
 	given bool
-	// zoned is set if the given start names its time zone. used is set once a value has depended on
-	// the start.
+	// zoned is set if the given start names its time zone.
 	zoned bool
-	used  bool
+	// used is set once a value has depended on the start.
+	used bool
 }
 
 // forgetAssumed discards a start that was assumed from a table. It is called before the tables are

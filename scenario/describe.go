@@ -16,9 +16,9 @@ type ParamDoc struct {
 	Unit string
 	// Units lists the units in which a value may be written.
 	Units []string
-	// Default is the default as a scenario would write it. Required is set if the value has no
-	// default and is not optional.
-	Default  string
+	// Default is the default as a scenario would write it.
+	Default string
+	// Required is set if the value has no default and is not optional.
 	Required bool
 	// Allowed describes the allowed range or words. It is empty if any value is allowed.
 	Allowed string

@@ -39,7 +39,7 @@ type field struct {
 	// defaultText is the default, as a scenario would write it.
 	defaultText string
 	hasDefault  bool
-	// min, max and above limit the value. Each is nil if its tag is absent.
+	// min, max and above are the limits from the tags of those names, or nil.
 	min, max, above *limit
 	enum            []string
 	// key and optional apply only to columns.
@@ -52,8 +52,10 @@ type field struct {
 	step sim.Duration
 	// time is pointInTime, timeOfDay or empty.
 	time string
-	// The model uses the field only if all of needs hold, and not if all of a non-empty unless do.
-	needs  []condition
+	// needs holds conditions that must all hold for the model to use the field.
+	needs []condition
+	// unless holds conditions under which the model does not use the field, if there are any and
+	// all of them hold.
 	unless []condition
 	tag    reflect.StructTag
 }

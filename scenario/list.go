@@ -49,8 +49,8 @@ func (f *field) listLikelihood(text string) listLikelihood {
 	return oneValue
 }
 
-// termsLikelihood rates a duration of several terms. In a single duration, the units decrease from term
-// to term.
+// termsLikelihood rates a duration of several terms. In a single duration, the units decrease from
+// term to term.
 func termsLikelihood(text string, terms [][]string) listLikelihood {
 	previous := sim.Forever
 	for _, term := range terms {

@@ -87,9 +87,9 @@ func areThousands(groups []string) bool {
 	return groups[0][0] != '0' && len(groups[last]) == 3
 }
 
-// validMarks returns the decimal mark if the numeral is valid under only one, and eitherMark if it is
-// valid under both, with different values. It returns 0 if the numeral has no point or comma, or is
-// valid under neither.
+// validMarks returns the decimal mark if the numeral is valid under only one, and eitherMark if it
+// is valid under both, with different values. It returns 0 if the numeral has no point or comma, or
+// is valid under neither.
 func (n numeral) validMarks() marks {
 	var m marks
 	if !strings.ContainsAny(n.body, ".,") {
@@ -153,8 +153,8 @@ func plainNumber(text string) (string, *fault) {
 // numeric reports whether the field holds a number.
 func (f *field) numeric() bool { return f.kind >= intField && f.kind <= durationField }
 
-// mustBeWhole reports whether n must be a whole number as written: the field is an integer, and n has no
-// unit that would scale it.
+// mustBeWhole reports whether n must be a whole number as written: the field is an integer, and n
+// has no unit that would scale it.
 func (f *field) mustBeWhole(n numeral) bool {
 	unit := strings.TrimSpace(n.rest)
 	return f.whole() && (unit == "" || unit == f.measure.name)

@@ -121,8 +121,8 @@ func quote(s string) string {
 	return fmt.Sprintf("%q...", s[:cut])
 }
 
-// choiceHelp lists the allowed values for a message. It first suggests the one closest to got, if any
-// is close.
+// choiceHelp lists the allowed values for a message. It first suggests the one closest to got, if
+// any is close.
 func choiceHelp(got, what string, allowed []string) string {
 	list := "allowed: " + strings.Join(allowed, ", ")
 	if len(allowed) == 0 {

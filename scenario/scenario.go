@@ -29,8 +29,9 @@ type Options struct {
 
 // Scenario is a scenario that has been checked and set up.
 type Scenario struct {
-	// Path is the path of the scenario file. Title may be empty.
-	Path  string
+	// Path is the path of the scenario file.
+	Path string
+	// Title may be empty.
 	Title string
 	Model sim.Model
 	Seed  uint64
@@ -261,8 +262,8 @@ func (l *loader) readTitle() {
 	}
 }
 
-// entriesFor returns the entries that supply a key's value. The last one wins, so a flag overrides the
-// file. A value from --set is returned even if a flag overrides it, so that a mistake in it is
+// entriesFor returns the entries that supply a key's value. The last one wins, so a flag overrides
+// the file. A value from --set is returned even if a flag overrides it, so that a mistake in it is
 // still reported.
 func (l *loader) entriesFor(key, flag string) (entries []*entry) {
 	written := l.root.get(key)

@@ -362,7 +362,8 @@ func TestManyProblemsAreBounded(t *testing.T) {
 	}
 }
 
-// TestHashCoversOnlyWhatChangesResults checks that the hash covers what can change a result and nothing else.
+// TestHashCoversOnlyWhatChangesResults checks that the hash covers what can change a result and
+// nothing else.
 func TestHashCoversOnlyWhatChangesResults(t *testing.T) {
 	files := map[string]string{"a.csv": "iata,latitude,longitude\nAAA,1,2\n", "p.rle": "x"}
 	base := "model: tower\nend: 1 h\nparams: {plain: 1, airports: a.csv, pattern: p.rle, range: 250 km}\n"

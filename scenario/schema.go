@@ -93,7 +93,6 @@ func withDoc(s object, doc string) object {
 	return s
 }
 
-// schema returns the schema of a parameter.
 func (f *field) schema() object {
 	s := f.typeSchema()
 	doc := f.doc

@@ -23,7 +23,8 @@ type source interface {
 	allowBuiltin(name string)
 }
 
-// diskSource is the source of a scenario file on disk. Names are relative to the scenario's directory.
+// diskSource is the source of a scenario file on disk. Names are relative to the scenario's
+// directory.
 type diskSource struct{ scenario string }
 
 func (d diskSource) shown(name string) string {
@@ -45,15 +46,16 @@ func (d diskSource) open(name string) (io.ReadCloser, *fault) {
 	return file, nil
 }
 
-// keepingSource is a source that keeps a copy of every file opened through it. left is the number of bytes
-// that it may still keep.
+// keepingSource is a source that keeps a copy of every file opened through it.
 type keepingSource struct {
 	source
+	// left is the number of bytes that the source may still keep.
 	left int64
 	kept map[string][]byte
 }
 
-// withoutKeeping returns the source from which s reads, so that a file can be examined before it is kept.
+// withoutKeeping returns the source from which s reads, so that a file can be examined before it is
+// kept.
 func withoutKeeping(s source) source {
 	if k, ok := s.(*keepingSource); ok {
 		return withoutKeeping(k.source)

@@ -15,11 +15,13 @@ import (
 type Sweep struct {
 	// Design is grid, latin or sobol.
 	Design string
-	// Fewest and Most bound the replications of a point, and are equal without Until. Round is the
-	// number of replications between two checks of precision. All are even if Antithetic is set.
+	// Fewest and Most bound the replications of a point. They are equal without Until. Both are
+	// even numbers if Antithetic is set.
 	Fewest, Most int
-	Round        int
-	Until        []Target
+	// Round is the number of replications between two checks of precision. It is an even number if
+	// Antithetic is set.
+	Round int
+	Until []Target
 	// Confidence is the level of the intervals shown.
 	Confidence         float64
 	Common, Antithetic bool
@@ -131,8 +133,8 @@ func (l *loader) readTarget(n *node, path string, keys *sweepKeys, single bool) 
 	l.sweep.Until = append(l.sweep.Until, Target{t.Output, t.Relative, t.Absolute, cmp.Or(t.Confidence, keys.Confidence, 0.95)})
 }
 
-// innerOrOuter returns the value of fewest or most, which may be written inside a target or outside it.
-// If it is written in both places, one must be an override.
+// innerOrOuter returns the value of fewest or most, which may be written inside a target or outside
+// it. If it is written in both places, one must be an override.
 func (l *loader) innerOrOuter(target, key string, inside, outside int) int {
 	if inside == 0 || outside != 0 && l.place("sweep."+key).file == setFlag {
 		return outside

@@ -34,7 +34,7 @@ func (v Value) Plain() string {
 	return v.Text
 }
 
-// factor is a Factor with its values: a list or a span.
+// factor is a Factor with its values: a list or a range.
 type factor struct {
 	Factor
 	at    place
@@ -43,7 +43,7 @@ type factor struct {
 	param      *field
 	list       []level
 	valueRange *valueRange
-	// size is the number of values, or 0 for a continuous span.
+	// size is the number of values, or 0 for a continuous range.
 	size int
 	// axis is the dimension of the design, which linked factors share.
 	axis int

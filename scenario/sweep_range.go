@@ -13,16 +13,17 @@ import (
 
 // valueRange is a range of numbers in the unit of its factor.
 type valueRange struct {
-	// step is nil unless it was given.
+	// from and to are the ends, both included.
 	from, to *big.Rat
-	step     *big.Rat
+	// step is nil unless it was given.
+	step *big.Rat
 	// fromText and toText are the ends as they were written.
 	fromText, toText string
 	log, whole       bool
 }
 
-// readRange reads a range. It reports problems with individual keys itself, and returns a fault that
-// concerns the whole range.
+// readRange reads a range. It reports problems with individual keys itself, and returns a fault
+// that concerns the whole range.
 func (l *loader) readRange(f *factor, n *node) *fault {
 	var keys rangeKeys
 	switch {
@@ -121,7 +122,7 @@ func (s *valueRange) ratio() float64 {
 	return r
 }
 
-// along returns the number at fraction u of the span, on its linear or logarithmic scale.
+// along returns the number at fraction u of the range, on its linear or logarithmic scale.
 func (s *valueRange) along(u *big.Rat) *big.Rat {
 	x := new(big.Rat)
 	if s.log {
@@ -171,8 +172,8 @@ func rounded(x *big.Rat) *big.Rat {
 	return r
 }
 
-// levelOf formats a number of the span in decimal, exactly if possible. A rounded value is clamped
-// to the span.
+// levelOf formats a number of the range in decimal, exactly if possible. A rounded value is clamped
+// to the range.
 func (f *factor) levelOf(x *big.Rat) level {
 	s, written := f.valueRange, ""
 	if _, finite := x.FloatPrec(); !finite && x.Cmp(s.from) != 0 && x.Cmp(s.to) != 0 {

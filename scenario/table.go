@@ -69,30 +69,32 @@ type tableReader struct {
 	problems  *problemList
 	spellings spellings
 	calendar  *calendar
-	// problemCount counts problems; last is the place of the last one listed.
+	// problemCount counts the table's problems, listed or not.
 	problemCount int
-	last         place
+	// last is the place of the last problem listed.
+	last place
 
 	header  []cell
 	columns []*column
-	// scanner is at the next row, and body stays at the first one below the header.
+	// scanner is at the next row.
 	scanner scanner
-	body    scanner
+	// body stays at the first row below the header.
+	body scanner
 	// width is the number of cells in the first row.
 	width int
-	// count is the number of data rows so far, good or bad; nextLine is the line after the previous
-	// row.
-	count    int
+	// count is the number of data rows so far, good or bad.
+	count int
+	// nextLine is the line after the previous row.
 	nextLine int
 	lines    []int32
 	// proven holds the decimal marks that the table's numbers prove. It is valid once surveyed is
 	// set.
 	proven   marks
 	surveyed bool
-	// hasValues records, for each column of the header, whether any row has a value in it. gaps
-	// counts the empty rows above data rows.
+	// hasValues records, for each column of the header, whether any row has a value in it.
 	hasValues []bool
-	gaps      warnedCells
+	// gaps counts the empty rows above data rows.
+	gaps warnedCells
 }
 
 func newTableReader(f *field, path, file string, r io.Reader, to *problemList) *tableReader {

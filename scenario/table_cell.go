@@ -22,12 +22,13 @@ type column struct {
 	// unitAssumed is set if neither the header nor the column's name gives the unit of bare
 	// numbers.
 	unitAssumed bool
-	// bare counts the cells that were read in the assumed unit, and assumed counts those that
-	// needed another assumption.
-	bare    warnedCells
+	// bare counts the cells that were read in the assumed unit.
+	bare warnedCells
+	// assumed counts the cells that needed another assumption.
 	assumed warnedCells
-	// percents counts the cells with a percent sign, and plains the non-zero cells without one.
-	percents    warnedCells
+	// percents counts the cells with a percent sign.
+	percents warnedCells
+	// nonPercents counts the non-zero cells without a percent sign.
 	nonPercents warnedCells
 	// dated is set if the cells are dates.
 	dated bool
@@ -35,8 +36,9 @@ type column struct {
 	seen map[any]int
 	// proven are the decimal marks that its cells prove; see surveyMarks.
 	proven marks
-	// total is the sum of the column so far, and subtotal the sum since the last totals row.
-	total    float64
+	// total is the sum of the column so far.
+	total float64
+	// subtotal is the sum since the last totals row.
 	subtotal float64
 }
 
@@ -48,8 +50,8 @@ func (c *column) in(row []cell) cell {
 	return row[c.at]
 }
 
-// isMissing reports whether text denotes a missing value: an empty cell or, in an optional column that
-// is not text, a marker such as R's NA or a database's NULL.
+// isMissing reports whether text denotes a missing value: an empty cell or, in an optional column
+// that is not text, a marker such as R's NA or a database's NULL.
 func (c *column) isMissing(text string) bool {
 	return text == "" || c.optional && c.kind != textField && slices.Contains([]string{"NA", "N/A", "<NA>", "NULL", `\N`}, strings.ToUpper(text))
 }

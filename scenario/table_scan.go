@@ -19,10 +19,11 @@ type cell struct {
 type scanner struct {
 	text      string
 	separator byte
-	// at is the offset of the next byte, line is its line number, and start is the offset at which
-	// that line begins.
-	at    int
-	line  int
+	// at is the offset of the next byte.
+	at int
+	// line is the line number of that byte.
+	line int
+	// start is the offset at which that line begins.
 	start int
 }
 

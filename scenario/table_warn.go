@@ -13,7 +13,8 @@ const maxNamedColumns = 40
 // notesPrefix begins the heading of a column that is unused on purpose.
 const notesPrefix = "_"
 
-// warnedCells counts the cells that deserve the same warning, so that the warning is given only once.
+// warnedCells counts the cells that deserve the same warning, so that the warning is given only
+// once.
 type warnedCells struct {
 	first cell
 	count int
@@ -33,7 +34,7 @@ func (t *tableReader) warn(at cell, name string, f *fault) {
 	t.problems.warn(place{t.file, at.line, max(at.column, 1)}, path, f)
 }
 
-// warnOf reports a doubt at its first occurrence.
+// warnOf gives one warning for the cells in d, at the first of them.
 func (t *tableReader) warnOf(d warnedCells, name string, f *fault) {
 	if d.count > 1 {
 		f.text += fmt.Sprintf(" (and %d more like it)", d.count-1)
@@ -41,7 +42,8 @@ func (t *tableReader) warnOf(d warnedCells, name string, f *fault) {
 	t.warn(d.first, name, f)
 }
 
-// warnOfTable warns of what was not used or was assumed in a table that has been read without problems.
+// warnOfTable warns of what was not used or was assumed in a table that has been read without
+// problems.
 func (t *tableReader) warnOfTable() {
 	if len(t.lines) == 0 {
 		t.warn(t.header[0], "", faultf("add the rows; was it exported with a filter on?",
@@ -176,8 +178,8 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	t.warn(t.header[unused[0]], "", faultf(help, text, strings.Join(names, ", ")))
 }
 
-// looselyResembles reports whether a heading loosely matches the column's name: one word in common is
-// enough. It only leads to warnings, so it is looser than resembles, which can reject a table.
+// looselyResembles reports whether a heading loosely matches the column's name: one word in common
+// is enough. It only leads to warnings, so it is looser than resembles, which can reject a table.
 func (f *field) looselyResembles(heading string) bool {
 	if heading == "" || len(heading) > maxHeading {
 		return false
