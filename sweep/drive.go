@@ -17,8 +17,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// pageSize is how many rows of a point are in memory at once.
-const pageSize = 1024
+// batchSize is how many rows of a point are in memory at once.
+const batchSize = 1024
 
 // Ledger holds the rows that have been computed. It must be safe for concurrent use.
 type Ledger interface {
@@ -56,16 +56,21 @@ type Drive struct {
 	unfinished map[int]bool
 	// finished is the number of finished points. runs is the number of rows of those points and of
 	// the points in unfinished, and failed is how many of these rows are failures.
-	finished, runs, failed int
-	progress               Progress
+	finished int
+	runs     int
+	failed   int
+	progress Progress
 }
 
 // Progress is how far a sweep has come.
 type Progress struct {
 	// Done counts replications, of which Reused were already in the ledger and Failed have failed.
 	// Left is the number that remain, which is an estimate if the sweep stops by precision.
-	Done, Reused, Failed, Left int
-	Events                     uint64
+	Done   int
+	Reused int
+	Failed int
+	Left   int
+	Events uint64
 	// Point is the earliest point in progress that has estimates, and Estimates holds them.
 	Point     int
 	Estimates map[string]Estimate
@@ -83,27 +88,27 @@ func (d *Drive) Run(ctx context.Context) error {
 	group, inner := errgroup.WithContext(ctx)
 	group.SetLimit(max(d.Parallel, 1))
 	for point := 0; point < len(d.counts) && inner.Err() == nil; point++ {
-		group.Go(func() error { return d.point(inner, point) })
+		group.Go(func() error { return d.runPoint(inner, point) })
 	}
 	return cmp.Or(group.Wait(), ctx.Err())
 }
 
-func (d *Drive) point(ctx context.Context, point int) error {
+func (d *Drive) runPoint(ctx context.Context, point int) error {
 	s, t := d.Sweep, d.Sweep.newTally()
 	d.mu.Lock()
 	d.active[point] = t
 	d.mu.Unlock()
 	n, check := 0, s.Fewest
-	if s.sharers(d.Part) == 1 && !s.owns(d.Part, point, 0) {
+	if s.partsPerPoint(d.Part) == 1 && !s.owns(d.Part, point, 0) {
 		check = 0
 	}
 	for n < check {
-		to := min(check, n+pageSize*s.sharers(d.Part))
-		if err := d.page(ctx, t, point, n, to); err != nil {
+		to := min(check, n+batchSize*s.partsPerPoint(d.Part))
+		if err := d.tallyBatch(ctx, t, point, n, to); err != nil {
 			return err
 		}
-		hopeless := t.n == 0 && t.failed > 0
-		if n = to; n == check && !hopeless && s.excessOf(d.Part, t) > 1 {
+		allFailed := t.n == 0 && t.failed > 0
+		if n = to; n == check && !allFailed && s.excessOf(d.Part, t) > 1 {
 			check = min(n+s.Round, s.Most)
 		}
 	}
@@ -111,11 +116,11 @@ func (d *Drive) point(ctx context.Context, point int) error {
 	defer d.mu.Unlock()
 	delete(d.active, point)
 	d.finished++
-	return d.settle(point, n, t)
+	return d.recordPoint(point, n, t)
 }
 
-// settle records that the first n replications of a point enter the results. d.mu must be held.
-func (d *Drive) settle(point, n int, t *tally) error {
+// recordPoint records that the first n replications of a point enter the results. d.mu must be held.
+func (d *Drive) recordPoint(point, n int, t *tally) error {
 	d.counts[point], d.runs, d.failed = int32(n), d.runs+t.n+t.failed, d.failed+t.failed
 	for name, m := range t.outputs {
 		d.columns[name] = d.columns[name] || m.numeric
@@ -123,8 +128,8 @@ func (d *Drive) settle(point, n int, t *tally) error {
 	return checkCount(len(d.columns))
 }
 
-// page adds a range of replications to the tally, in order, as they become available.
-func (d *Drive) page(ctx context.Context, t *tally, point, from, to int) error {
+// tallyBatch adds a range of replications to the tally, in order, as they become available.
+func (d *Drive) tallyBatch(ctx context.Context, t *tally, point, from, to int) error {
 	s := d.Sweep
 	rows, err := d.Ledger.Read(point, from, to)
 	if err = cmp.Or(err, ctx.Err()); err != nil {
@@ -218,7 +223,7 @@ func (d *Drive) Progress() Progress {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	s, p := d.Sweep, d.progress
-	fewest, most := float64(s.Fewest)/float64(s.sharers(d.Part)), float64(s.Most)/float64(s.sharers(d.Part))
+	fewest, most := float64(s.Fewest)/float64(s.partsPerPoint(d.Part)), float64(s.Most)/float64(s.partsPerPoint(d.Part))
 	total := float64(d.runs)
 	for _, point := range slices.Sorted(maps.Keys(d.active)) {
 		t := d.active[point]

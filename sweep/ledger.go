@@ -92,7 +92,7 @@ func (l *fileLedger) load(name string) (sample *Row, err error) {
 	at := int64(0)
 	for line := range bytes.Lines(content) {
 		if point, replication, data, ok := decodeLine(line); ok {
-			l.note(point, replication, span{name, at, at + int64(len(line))})
+			l.addToIndex(point, replication, span{name, at, at + int64(len(line))})
 			if r := new(Row); sample == nil && json.Unmarshal(data, r) == nil && r.Error == "" {
 				sample = r
 			}
@@ -102,7 +102,7 @@ func (l *fileLedger) load(name string) (sample *Row, err error) {
 	return sample, err
 }
 
-func (l *fileLedger) note(point, replication int, line span) {
+func (l *fileLedger) addToIndex(point, replication int, line span) {
 	key := spanKey{point, replication / spanSize}
 	if spans := l.index[key]; len(spans) > 0 && spans[len(spans)-1].name == line.name {
 		spans[len(spans)-1].to = line.to
@@ -164,7 +164,7 @@ func (l *fileLedger) Append(r Row) error {
 	if l.err = err; err != nil {
 		return fmt.Errorf("writing the sweep's ledger: %w; the same command continues once that is fixed", err)
 	}
-	l.note(r.Point, r.Replication, span{filepath.Base(l.file.Name()), l.size, l.size + int64(len(line))})
+	l.addToIndex(r.Point, r.Replication, span{filepath.Base(l.file.Name()), l.size, l.size + int64(len(line))})
 	if l.size += int64(len(line)); !l.syncing {
 		l.syncing = true
 		time.AfterFunc(syncEvery, l.sync)

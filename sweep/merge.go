@@ -23,7 +23,7 @@ type Parts struct {
 	Sweep *Sweep
 	// Unfinished lists the parts that are missing or have not finished.
 	Unfinished []Part
-	places     []*place
+	stores     []*outputStore
 }
 
 // FindParts opens the directories and object stores that parts have written to. If a place was used
@@ -40,11 +40,11 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 		if _, err := os.Stat(filepath.Join(where, ledgerDir)); err != nil && !archive.IsURL(where) {
 			return nil, noParts(where)
 		}
-		at, err := openPlace(ctx, where)
+		at, err := openOutputStore(ctx, where)
 		if err != nil {
 			return nil, err
 		}
-		p.places = append(p.places, at)
+		p.stores = append(p.stores, at)
 		markers, err := at.markers(ctx)
 		if err != nil {
 			return nil, err
@@ -54,28 +54,28 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 			first = latest
 		}
 		if latest.Rule != first.Rule {
-			return nil, usage.Errorf("%s and %s hold parts of different sweeps: all parts need the same scenario, input files, seed and sweep settings", p.places[0], at)
+			return nil, usage.Errorf("%s and %s hold parts of different sweeps: all parts need the same scenario, input files, seed and sweep settings", p.stores[0], at)
 		}
 	}
 	if len(sources) == 0 {
 		return nil, usage.Errorf("nothing to merge: specify the directories of the parts")
 	}
-	p.Unfinished = unfinished(p.places, first.Rule, first.Part.Of)
+	p.Unfinished = unfinished(p.stores, first.Rule, first.Part.Of)
 	var spec Spec
-	if err := p.places[0].read(ctx, first.Rule+".sweep", &spec); err != nil {
+	if err := p.stores[0].read(ctx, first.Rule+".sweep", &spec); err != nil {
 		return nil, err
 	}
 	if p.Sweep, err = Open(spec, models); err == nil && p.Sweep.rule != first.Rule {
-		err = usage.Errorf("this program sets up the sweep in %s differently, perhaps with another version of the model: merge with the program that ran the parts", p.places[0])
+		err = usage.Errorf("this program sets up the sweep in %s differently, perhaps with another version of the model: merge with the program that ran the parts", p.stores[0])
 	}
 	return p, err
 }
 
 // unfinished lists those of the n parts of a sweep that have finished in none of the places.
-func unfinished(places []*place, rule string, n int) (parts []Part) {
+func unfinished(stores []*outputStore, rule string, n int) (parts []Part) {
 	for i := range min(n, maxParts) {
 		part := Part{i, n}
-		if !slices.ContainsFunc(places, func(p *place) bool { return p.hasFinished(rule, part) }) {
+		if !slices.ContainsFunc(stores, func(p *outputStore) bool { return p.hasFinished(rule, part) }) {
 			parts = append(parts, part)
 		}
 	}
@@ -86,7 +86,7 @@ func noParts(where string) error {
 	return usage.Errorf("%s holds no part of a sweep: specify what was passed as --out to sweep --part", where)
 }
 
-func (p *place) markers(ctx context.Context) (list []marker, err error) {
+func (p *outputStore) markers(ctx context.Context) (list []marker, err error) {
 	for _, name := range slices.Sorted(maps.Keys(p.sizes)) {
 		if strings.HasSuffix(name, ".part") {
 			list = append(list, marker{})
@@ -105,7 +105,7 @@ func (p *place) markers(ctx context.Context) (list []marker, err error) {
 // whole sweep.
 func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 	o.Part, o.Fresh = Part{}, false
-	return p.Sweep.run(ctx, o.withDefaults(), p.places)
+	return p.Sweep.run(ctx, o.withDefaults(), p.stores)
 }
 
 // mergeIfLast merges if all parts have finished in o.Out, and otherwise returns nil.
@@ -116,13 +116,13 @@ func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 // same bytes. No part leaves the merge to another, which might be killed.
 func (s *Sweep) mergeIfLast(ctx context.Context, o Options) (*Summary, error) {
 	const lockRetry = 100 * time.Millisecond
-	at, err := openPlace(ctx, o.Out)
+	at, err := openOutputStore(ctx, o.Out)
 	if err != nil {
 		return nil, err
 	}
-	parts := &Parts{Sweep: s, places: []*place{at}}
+	parts := &Parts{Sweep: s, stores: []*outputStore{at}}
 	defer parts.Close()
-	if len(unfinished(parts.places, s.rule, o.Part.Of)) > 0 {
+	if len(unfinished(parts.stores, s.rule, o.Part.Of)) > 0 {
 		return nil, nil
 	}
 	o.Notify(fmt.Sprintf("part %v is done, and no other is left: merging", o.Part))
@@ -143,7 +143,7 @@ func (s *Sweep) mergeIfLast(ctx context.Context, o Options) (*Summary, error) {
 
 // Close closes the places.
 func (p *Parts) Close() {
-	for _, at := range p.places {
+	for _, at := range p.stores {
 		_ = at.Close() // they were only read
 	}
 }

@@ -67,7 +67,8 @@ type section struct {
 type pointRow struct {
 	// Index is the index in Summary.Points. It can differ from Point, the point's number, if the
 	// summary is partial.
-	Index, Point          int
+	Index                 int
+	Point                 int
 	Where, Mean, Interval string
 	Cells                 []pageCell
 	Imprecise             bool
@@ -127,7 +128,7 @@ func (s *Summary) sample() []int {
 }
 
 // Mark returns the suffix of the heading.
-func (p *page) Mark() string { return p.mark() }
+func (p *page) Mark() string { return p.headingSuffix() }
 
 func (p *page) facts() []report.Fact {
 	fewest, most := p.Points[0].N, 0

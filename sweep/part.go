@@ -37,9 +37,9 @@ func (p Part) String() string {
 	return fmt.Sprintf("%d/%d", p.Index, p.Of)
 }
 
-// sharers returns the number of parts that work on each point. If there are enough points, a point
+// partsPerPoint returns the number of parts that work on each point. If there are enough points, a point
 // that stops by precision goes to a single part, which then knows exactly when to stop.
-func (s *Sweep) sharers(p Part) int {
+func (s *Sweep) partsPerPoint(p Part) int {
 	if len(s.Until) > 0 && s.Template.Points >= p.Of {
 		return 1
 	}
@@ -47,28 +47,28 @@ func (s *Sweep) sharers(p Part) int {
 }
 
 func (s *Sweep) owns(p Part, point, replication int) bool {
-	if s.sharers(p) == 1 {
+	if s.partsPerPoint(p) == 1 {
 		return point%max(p.Of, 1) == p.Index
 	}
-	return (point*s.Fewest+replication)/s.pair()%p.Of == p.Index
+	return (point*s.Fewest+replication)/s.runsPerObservation()%p.Of == p.Index
 }
 
 // A part that shares a point never sees the rows of the other parts. It stops when it has at least
-// fewestOwn rows and they suggest that all parts together beat the target by a margin. The merge
+// minOwnRows rows and they suggest that all parts together beat the target by a margin. The merge
 // applies the exact rule: it drops surplus rows and computes missing ones.
 const (
-	fewestOwn = 10
-	margin    = 0.9
+	minOwnRows      = 10
+	precisionFactor = 0.9
 )
 
 // excessOf estimates tally.excess for all parts together from the tally of part p alone.
 func (s *Sweep) excessOf(p Part, own *tally) float64 {
-	switch n := s.sharers(p); {
+	switch n := s.partsPerPoint(p); {
 	case n == 1:
 		return own.excess()
-	case own.n < fewestOwn*s.pair():
+	case own.n < minOwnRows*s.runsPerObservation():
 		return math.Inf(1)
 	default:
-		return own.excess() / math.Sqrt(float64(n)) / margin
+		return own.excess() / math.Sqrt(float64(n)) / precisionFactor
 	}
 }

@@ -6,9 +6,9 @@ import (
 	"fmt"
 )
 
-// settleRest counts the stored rows of the points that Run has not finished. They may have gaps:
+// recordUnfinished counts the stored rows of the points that Run has not finished. They may have gaps:
 // a run that hangs must not hide those after it.
-func (d *Drive) settleRest(ctx context.Context) error {
+func (d *Drive) recordUnfinished(ctx context.Context) error {
 	for point, count := range d.counts {
 		if count > 0 {
 			continue
@@ -22,7 +22,7 @@ func (d *Drive) settleRest(ctx context.Context) error {
 		if err == nil && n > 0 {
 			d.mu.Lock()
 			d.unfinished[point] = true
-			err = d.settle(point, n, t)
+			err = d.recordPoint(point, n, t)
 			d.mu.Unlock()
 		}
 		if err != nil {
@@ -37,8 +37,8 @@ func (d *Drive) settleRest(ctx context.Context) error {
 // the first page that has no rows.
 func (d *Drive) eachRow(ctx context.Context, point, n int, f func(Row) error) error {
 	s, finished := d.Sweep, d.counts[point] > 0 && !d.unfinished[point]
-	for from := 0; from < n; from += pageSize {
-		to := min(from+pageSize, n)
+	for from := 0; from < n; from += batchSize {
+		to := min(from+batchSize, n)
 		rows, err := d.Ledger.Read(point, from, to)
 		switch err = cmp.Or(err, ctx.Err()); {
 		case err != nil:

@@ -18,9 +18,9 @@ import (
 	"github.com/simnode/simnode/limits"
 )
 
-// outsideKills is how many times a replication is retried after a signal has killed its process,
+// maxKillRetries is how many times a replication is retried after a signal has killed its process,
 // regardless of on_error.
-const outsideKills = 2
+const maxKillRetries = 2
 
 // Pool runs replications in worker processes on this machine, which it starts when they are needed.
 type Pool struct {
@@ -64,17 +64,17 @@ func (p *Pool) Run(ctx context.Context, point int, replications []int, done func
 	close(todo)
 	// A worker stays with a point while the point has replications left. Once none are left, Run
 	// stops waiting for more workers.
-	hiring, enough := context.WithCancel(ctx)
-	defer enough()
+	needWorkers, stopWaiting := context.WithCancel(ctx)
+	defer stopWaiting()
 	for range min(cap(p.idle), len(replications)) {
 		group.Go(func() error {
 			var w *process
 			select {
 			case w = <-p.idle:
-			case <-hiring.Done():
+			case <-needWorkers.Done():
 				return ctx.Err()
 			}
-			defer func() { enough(); p.idle <- w }()
+			defer func() { stopWaiting(); p.idle <- w }()
 			for i := range todo {
 				r, err := p.replicate(ctx, &w, Row{Point: point, Replication: i})
 				if err == nil {
@@ -92,14 +92,14 @@ func (p *Pool) Run(ctx context.Context, point int, replications []int, done func
 
 // replicate runs a replication with its retries, and replaces the process if that dies.
 func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, err error) {
-	for retries, kills := p.sweep.Retries, outsideKills; ; {
+	for retries, kills := p.sweep.Retries, maxKillRetries; ; {
 		if *w == nil {
 			if *w, err = p.start(); err != nil {
 				return r, err
 			}
 		}
 		stop := p.watch.start(task, time.Now())
-		r, err = (*w).ask(ctx, task, p.sweep.Timeout)
+		r, err = (*w).runTask(ctx, task, p.sweep.Timeout)
 		if stop(r); err != nil {
 			dead := *w
 			*w = nil
@@ -112,7 +112,7 @@ func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, e
 			case killed && kills > 0:
 				kills--
 				continue
-			case dead.greeting != nil:
+			case dead.init != nil:
 				return r, fmt.Errorf("a worker process did not start: %s; does this program's main function call cli.Main or sweep.Init?", reason)
 			}
 		}
@@ -125,11 +125,11 @@ func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, e
 // process is a worker process.
 type process struct {
 	cmd *exec.Cmd
-	// greeting is nil once the process has answered it.
-	greeting *greeting
-	in       *json.Encoder
-	out      *bufio.Reader
-	stderr   crashLog
+	// init is nil once the process has answered it.
+	init   *workerInit
+	in     *json.Encoder
+	out    *bufio.Reader
+	stderr crashLog
 	// oomKills is the value of limits.Kills before the process started.
 	oomKills int64
 }
@@ -142,7 +142,7 @@ func (p *Pool) start() (*process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
-	w := &process{cmd: exec.Command(self, "--sweep-worker"), greeting: &greeting{p.sweep.Spec, p.regions}, oomKills: limits.Kills()}
+	w := &process{cmd: exec.Command(self, "--sweep-worker"), init: &workerInit{p.sweep.Spec, p.regions}, oomKills: limits.Kills()}
 	w.cmd.Env = append(os.Environ(), workerVariable+"=1", fmt.Sprint("GOMAXPROCS=", min(p.regions, limits.Processors())), limits.SharedBy(cap(p.idle)))
 	w.cmd.Stderr, w.cmd.WaitDelay = &w.stderr, time.Second
 	in, noInput := w.cmd.StdinPipe()
@@ -157,26 +157,26 @@ func (p *Pool) start() (*process, error) {
 	return w, nil
 }
 
-// ask has the process compute a row. After an error the process cannot be used again. The timeout
+// runTask has the process compute a row. After an error the process cannot be used again. The timeout
 // excludes the start of the process. When it expires the process is killed, since a model's code
 // cannot be interrupted.
-func (w *process) ask(ctx context.Context, task Row, timeout time.Duration) (r reply, err error) {
+func (w *process) runTask(ctx context.Context, task Row, timeout time.Duration) (r reply, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	defer context.AfterFunc(ctx, func() { _ = w.cmd.Process.Kill() })()
-	if w.greeting != nil {
-		err = w.in.Encode(w.greeting)
-		for line := ""; err == nil && line != ready; {
+	if w.init != nil {
+		err = w.in.Encode(w.init)
+		for line := ""; err == nil && line != readyLine; {
 			line, err = w.out.ReadString('\n')
 		}
 		if err != nil {
 			return r, err
 		}
-		w.greeting = nil
+		w.init = nil
 	}
 	if timeout > 0 {
 		go func() {
-			if sleepAwake(ctx, timeout) {
+			if sleepInSteps(ctx, timeout) {
 				cancel(errTimeout)
 			}
 		}()
@@ -203,7 +203,7 @@ func (w *process) end() (reason string, bySignal bool) {
 		}
 		return w.cmd.ProcessState.String() + " (out of memory? try fewer --workers)", true
 	}
-	if w.greeting != nil {
+	if w.init != nil {
 		w.stderr.cause = cmp.Or(w.stderr.cause, w.stderr.last)
 	}
 	return cmp.Or(w.stderr.cause, w.cmd.ProcessState.String()), false

@@ -23,8 +23,8 @@ func (e *execution) shared() bool { return e.Part.Of > 0 || e.Merge }
 // claim prepares Out for this sweep before its first run: it removes existing results and writes
 // the scenario. However the sweep ends, older results cannot then be mistaken for its own.
 func (e *execution) claim(ctx context.Context) error {
-	mark := e.rule + resultsEnding
-	names, err := e.place.List(ctx, ledgerDir)
+	mark := e.rule + resultsSuffix
+	names, err := e.store.List(ctx, ledgerDir)
 	if err != nil {
 		return err
 	}
@@ -44,7 +44,7 @@ func (e *execution) claim(ctx context.Context) error {
 	if err := e.putScenario(ctx); err != nil || claimed {
 		return err
 	}
-	return e.place.Put(ctx, ledgerDir+"/"+mark, bytes.NewReader(nil), 0)
+	return e.store.Put(ctx, ledgerDir+"/"+mark, bytes.NewReader(nil), 0)
 }
 
 // removeResults removes the result files, and the .results files other than mark among names, the
@@ -55,12 +55,12 @@ func (e *execution) removeResults(ctx context.Context, names map[string]int64, m
 	}
 	keys := Files()
 	for name := range names {
-		if filepath.Ext(name) == resultsEnding && name != mark {
+		if filepath.Ext(name) == resultsSuffix && name != mark {
 			keys = append(keys, ledgerDir+"/"+name)
 		}
 	}
 	for _, key := range slices.Backward(keys) {
-		if err := e.place.Delete(ctx, key); err != nil {
+		if err := e.store.Delete(ctx, key); err != nil {
 			return err
 		}
 	}
@@ -77,20 +77,20 @@ func (e *execution) putScenario(ctx context.Context) error {
 	defer os.RemoveAll(dir)
 	names, err := e.writeScenario(dir)
 	if err == nil && !slices.Contains(names, asrun.Inputs) {
-		err = e.place.Delete(ctx, asrun.Inputs)
+		err = e.store.Delete(ctx, asrun.Inputs)
 	}
 	for _, name := range names {
 		if err == nil && e.dir == e.Out {
 			err = os.Rename(filepath.Join(dir, name), filepath.Join(e.dir, name))
 		} else if err == nil {
-			_, err = e.place.upload(ctx, dir, name, -1)
+			_, err = e.store.upload(ctx, dir, name, -1)
 		}
 	}
 	return err
 }
 
-// conclude writes the results of a drive. ended is the error that the drive returned, if any.
-func (e *execution) conclude(ctx context.Context, d *Drive, ended error) (*Summary, error) {
+// writeFinalResults writes the results of a drive. ended is the error that the drive returned, if any.
+func (e *execution) writeFinalResults(ctx context.Context, d *Drive, ended error) (*Summary, error) {
 	early := ctx.Err() != nil || errors.As(ended, new(*Failure))
 	// Partial results must not replace the results that another part has merged.
 	if ended != nil && (!early || e.shared()) {
@@ -111,13 +111,13 @@ func (e *execution) conclude(ctx context.Context, d *Drive, ended error) (*Summa
 
 // writeResults writes the result files, unless there are no runs.
 func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error) {
-	if err := d.settleRest(ctx); err != nil || d.runs == 0 {
+	if err := d.recordUnfinished(ctx); err != nil || d.runs == 0 {
 		return nil, err
 	}
 	s, err := d.write(ctx, e.dir)
 	for _, name := range Files() {
 		if err == nil && e.dir != e.Out {
-			_, err = e.place.upload(ctx, e.dir, name, -1)
+			_, err = e.store.upload(ctx, e.dir, name, -1)
 		}
 	}
 	if err == nil && e.JSON != nil {

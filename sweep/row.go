@@ -100,7 +100,7 @@ func (s *Sweep) Replicate(ctx context.Context, point, replication, regions int) 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	r, task := &replicator{Sweep: s, regions: regions}, Row{Point: point, Replication: replication}
-	row, err := within(ctx, s.Timeout, func() Row { return r.run(ctx, task) })
+	row, err := callWithTimeout(ctx, s.Timeout, func() Row { return r.run(ctx, task) })
 	switch {
 	case errors.Is(err, errTimeout):
 		return task.timedOut(s.Timeout)

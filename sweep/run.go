@@ -31,7 +31,8 @@ type Options struct {
 	Merge bool
 	// Workers is the number of replications that run at once, and Regions the number of regions in
 	// each. The defaults are one region, and as many workers as there are processors for.
-	Workers, Regions int
+	Workers int
+	Regions int
 	// Fresh discards the rows that Out has.
 	Fresh bool
 	// Brief saves memory: the returned Summary has Params and Outputs only for the points that Page
@@ -73,7 +74,7 @@ func (s *Sweep) Run(ctx context.Context, o Options) (*Summary, error) {
 type execution struct {
 	*Sweep
 	Options
-	place *place
+	store *outputStore
 	// dir is Out or, for an object store, a temporary copy.
 	dir    string
 	ledger *fileLedger
@@ -84,7 +85,7 @@ type execution struct {
 }
 
 // run is like Run, but also uses the rows in sources.
-func (s *Sweep) run(ctx context.Context, o Options, sources []*place) (_ *Summary, err error) {
+func (s *Sweep) run(ctx context.Context, o Options, sources []*outputStore) (_ *Summary, err error) {
 	if o.Fresh && o.Part.Of > 0 {
 		return nil, usage.Errorf("--fresh would discard the rows of other parts too: remove %s/%s before starting them", o.Out, ledgerDir)
 	}
@@ -109,10 +110,10 @@ func (s *Sweep) run(ctx context.Context, o Options, sources []*place) (_ *Summar
 	if err := os.MkdirAll(filepath.Join(e.dir, ledgerDir), 0o777); err != nil {
 		return nil, &record.DirError{Dir: e.dir, Err: err}
 	}
-	if e.place, err = openPlace(ctx, o.Out); err != nil {
+	if e.store, err = openOutputStore(ctx, o.Out); err != nil {
 		return nil, err
 	}
-	defer e.place.Close()
+	defer e.store.Close()
 	if err := e.openLedger(ctx, sources); err != nil {
 		return nil, err
 	}
@@ -120,19 +121,19 @@ func (s *Sweep) run(ctx context.Context, o Options, sources []*place) (_ *Summar
 	if d == nil || o.Part.Of > 0 {
 		return nil, err
 	}
-	return e.conclude(ctx, d, err)
+	return e.writeFinalResults(ctx, d, err)
 }
 
-func (e *execution) openLedger(ctx context.Context, sources []*place) (err error) {
+func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err error) {
 	if e.build, err = thisBuild(); err == nil && e.Fresh {
-		err = e.place.clear(ctx)
+		err = e.store.clear(ctx)
 	}
 	if err != nil {
 		return err
 	}
 	e.ledger = newFileLedger(filepath.Join(e.dir, ledgerDir), fmt.Sprintf("%s-%s-%dof%d-", e.id, e.build, e.Part.Index, e.Part.Of))
 	var names []string
-	for _, p := range append(sources, e.place) {
+	for _, p := range append(sources, e.store) {
 		for _, name := range p.rowFiles(e.id, e.Part) {
 			if err := p.download(ctx, name, e.ledger.dir); err != nil {
 				return err
@@ -207,7 +208,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	}
 	if e.Part.Of > 0 {
 		m, markerName := marker{Part: e.Part, Rule: e.rule, Started: time.Now()}, fmt.Sprintf("%dof%d.part", e.Part.Index, e.Part.Of)
-		if err := cmp.Or(e.place.write(ctx, e.rule+".sweep", e.Spec), e.place.write(ctx, markerName, m)); err != nil {
+		if err := cmp.Or(e.store.write(ctx, e.rule+".sweep", e.Spec), e.store.write(ctx, markerName, m)); err != nil {
 			return nil, err
 		}
 	}
@@ -220,7 +221,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	}
 	endMirror := func() error { return nil }
 	if e.dir != e.Out {
-		endMirror = e.place.mirror(e.dir, e.ledger, e.Notify)
+		endMirror = e.store.mirror(e.dir, e.ledger, e.Notify)
 	}
 	report := func() {
 		p := d.Progress()
@@ -234,5 +235,5 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	if err = cmp.Or(endMirror(), err, e.ledger.flush()); err != nil || e.Part.Of == 0 {
 		return d, err
 	}
-	return d, e.place.finish(ctx, e.rule, e.Part)
+	return d, e.store.finish(ctx, e.rule, e.Part)
 }

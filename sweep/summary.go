@@ -141,7 +141,7 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	}
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s\n\n", summary.OneLine(s.Scenario),
-		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), s.mark())
+		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), s.headingSuffix())
 	points := s.Points[:min(len(s.Points), maxLines)]
 	outputs := s.Outputs[:min(len(s.Outputs), maxLines/max(len(points), 1))]
 	fmt.Fprintf(t, "OUTPUT\tPOINT\tN\tMEAN [%.6g %% INTERVAL]\n", 100*s.Confidence)
@@ -164,8 +164,8 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	return t.Flush()
 }
 
-// mark returns the suffix of a heading.
-func (s *Summary) mark() string {
+// headingSuffix returns the suffix of a heading.
+func (s *Summary) headingSuffix() string {
 	if s.Partial {
 		return " (partial results)"
 	}

@@ -61,7 +61,8 @@ type Sweep struct {
 	fork *replicate.Snapshot
 	// id is the same for sweeps whose rows are interchangeable. rule is the same for sweeps that
 	// also produce the same tables.
-	id, rule string
+	id   string
+	rule string
 	// wanted are the outputs that the sweep names.
 	wanted []string
 }
@@ -101,7 +102,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		w.Spec.From = fmt.Sprintf("%s@%d", where, w.fork.Number)
 	}
 	for _, point := range w.trialPoints() {
-		refusal, err := within(ctx, w.Timeout, func() error { return w.checkSetup(point) })
+		refusal, err := callWithTimeout(ctx, w.Timeout, func() error { return w.checkSetup(point) })
 		if errors.Is(err, errTimeout) {
 			break // the runs report it
 		}
@@ -155,8 +156,8 @@ func fingerprint(values ...any) string {
 	return stored.Hash(data)[:16]
 }
 
-// pair is how many consecutive replications make one independent observation.
-func (s *Sweep) pair() int {
+// runsPerObservation is how many consecutive replications make one independent observation.
+func (s *Sweep) runsPerObservation() int {
 	if s.Antithetic {
 		return 2
 	}
@@ -169,8 +170,8 @@ func (s *Sweep) Seed(point, replication int) (seed uint64, antithetic bool) {
 	if s.Common {
 		point = 0
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "simnode sweep %d %d %d", s.Template.Seed, point, replication/s.pair()))
-	return binary.BigEndian.Uint64(sum[:]) >> 11, replication%s.pair() == 1
+	sum := sha256.Sum256(fmt.Appendf(nil, "simnode sweep %d %d %d", s.Template.Seed, point, replication/s.runsPerObservation()))
+	return binary.BigEndian.Uint64(sum[:]) >> 11, replication%s.runsPerObservation() == 1
 }
 
 // Describe returns the settings of a point, as path=value.

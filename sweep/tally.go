@@ -12,11 +12,12 @@ import (
 type tally struct {
 	sweep *Sweep
 	// n counts the replications that have succeeded.
-	n, failed int
-	outputs   map[string]*measure
+	n       int
+	failed  int
+	outputs map[string]*outputStats
 }
 
-func (s *Sweep) newTally() *tally { return &tally{sweep: s, outputs: map[string]*measure{}} }
+func (s *Sweep) newTally() *tally { return &tally{sweep: s, outputs: map[string]*outputStats{}} }
 
 func (t *tally) add(r Row) {
 	if r.Error != "" {
@@ -30,20 +31,21 @@ func (t *tally) add(r Row) {
 		}
 		m := t.outputs[name]
 		if m == nil {
-			m = &measure{paired: t.sweep.Antithetic, previous: -1}
+			m = &outputStats{paired: t.sweep.Antithetic, previous: -1}
 			t.outputs[name] = m
 		}
 		m.add(r.Replication, r.output(name))
 	}
 }
 
-// measure sums up one output.
-type measure struct {
+// outputStats sums up one output.
+type outputStats struct {
 	paired bool
 	// numeric is set if some value is not a boolean.
 	numeric bool
 	// units are the independent observations: the runs, or the means of complete antithetic pairs.
-	runs, units stats.Moments
+	runs  stats.Moments
+	units stats.Moments
 	// infinite counts the values that are left out because they are infinite.
 	infinite int
 	// previous is the last replication that had a finite value, and last is that value.
@@ -51,7 +53,7 @@ type measure struct {
 	last     float64
 }
 
-func (m *measure) add(replication int, value any) {
+func (m *outputStats) add(replication int, value any) {
 	x := number(value)
 	if math.IsNaN(x) {
 		return
@@ -72,15 +74,15 @@ func (m *measure) add(replication int, value any) {
 	m.previous, m.last = replication, x
 }
 
-func (m *measure) proportion() bool { return !m.numeric && m.runs.N > 0 }
+func (m *outputStats) proportion() bool { return !m.numeric && m.runs.N > 0 }
 
 // constant reports whether all observations of a number are equal, apart from rounding errors.
 // The interval of such an output says nothing about rarer values.
-func (m *measure) constant() bool {
+func (m *outputStats) constant() bool {
 	return m.numeric && m.units.N > 1 && m.units.Max-m.units.Min <= 1e-12*math.Abs(m.units.Mean)
 }
 
-func (m *measure) estimate(confidence float64) Estimate {
+func (m *outputStats) estimate(confidence float64) Estimate {
 	nan := Number(math.NaN())
 	e := Estimate{N: m.runs.N, Mean: nan, StdErr: nan, Interval: [2]Number{nan, nan}}
 	if m.units.N == 0 {
@@ -119,8 +121,8 @@ func (t *tally) excess() (worst float64) {
 		case m.constant():
 			// The rule of three: after so many equal values, the share of other values is too
 			// small to matter, unless they differ by more than the mean.
-			enough := -math.Log(1-target.Confidence) * size / tolerance
-			worst = max(worst, math.Sqrt(enough/float64(m.units.N)))
+			stopWaiting := -math.Log(1-target.Confidence) * size / tolerance
+			worst = max(worst, math.Sqrt(stopWaiting/float64(m.units.N)))
 		default:
 			worst = max(worst, half/tolerance)
 		}

@@ -97,9 +97,9 @@ func (w *stopwatch) timing(now time.Time) Timing {
 	return t
 }
 
-// sleepAwake waits for d, and reports false if ctx is done first. It waits in steps, so that a
+// sleepInSteps waits for d, and reports false if ctx is done first. It waits in steps, so that a
 // sweep that is suspended, by Ctrl-Z or a scheduler, loses at most one step of its timeout.
-func sleepAwake(ctx context.Context, d time.Duration) bool {
+func sleepInSteps(ctx context.Context, d time.Duration) bool {
 	step := min(max(d/10, time.Millisecond), time.Second)
 	for ; d > 0; d -= step {
 		select {
@@ -111,9 +111,9 @@ func sleepAwake(ctx context.Context, d time.Duration) bool {
 	return true
 }
 
-// within returns the result of f. It abandons f when ctx is done, or with errTimeout when timeout
+// callWithTimeout returns the result of f. It abandons f when ctx is done, or with errTimeout when timeout
 // expires. A timeout of 0 means no limit.
-func within[T any](ctx context.Context, timeout time.Duration, f func() T) (result T, err error) {
+func callWithTimeout[T any](ctx context.Context, timeout time.Duration, f func() T) (result T, err error) {
 	waiting, done := context.WithCancel(ctx)
 	defer done()
 	results := make(chan T, 1)
@@ -121,7 +121,7 @@ func within[T any](ctx context.Context, timeout time.Duration, f func() T) (resu
 		results <- f()
 		done()
 	}()
-	if timeout > 0 && sleepAwake(waiting, timeout) {
+	if timeout > 0 && sleepInSteps(waiting, timeout) {
 		return result, errTimeout
 	}
 	select {

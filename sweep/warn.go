@@ -6,59 +6,59 @@ import (
 	"slices"
 )
 
-// maxOfAKind limits a summary's warnings about outputs and, separately, its warnings from the
+// maxWarningsPerKind limits a summary's warnings about outputs and, separately, its warnings from the
 // model.
-const maxOfAKind = 20
+const maxWarningsPerKind = 20
 
-// doubts collects the warnings for the summary, in the order of the rows.
-type doubts struct {
+// summaryWarnings collects the warnings for the summary, in the order of the rows.
+type summaryWarnings struct {
 	// imprecise counts the points that have run out of replications. constant counts, by output,
 	// the points that stopped while all values of the output were equal.
 	imprecise int
 	constant  map[string]int
 	leftOut   map[string]leftOut
-	// notes are the model's warnings. Warnings that differ only in numbers count as one.
-	notes     []*note
-	moreNotes bool
-	numbers   *regexp.Regexp
+	// modelWarnings are the model's warnings. Warnings that differ only in numbers count as one.
+	modelWarnings     []*modelWarning
+	moreModelWarnings bool
+	numbers           *regexp.Regexp
 }
 
 // leftOut counts the values of an output that its statistics lack.
 type leftOut struct{ missing, infinite int }
 
-// note is a warning from the model, in the wording of the first run that gave it.
-type note struct {
+// modelWarning is a warning from the model, in the wording of the first run that gave it.
+type modelWarning struct {
 	pattern, text string
 	// first and last each hold a point and a replication.
 	first, last [2]int
 	runs        int
 }
 
-func newDoubts() doubts {
-	return doubts{
+func newSummaryWarnings() summaryWarnings {
+	return summaryWarnings{
 		constant: map[string]int{}, leftOut: map[string]leftOut{},
 		numbers: regexp.MustCompile(`-?\b\d([.,]?[\wµ]|[+-]\d)*`),
 	}
 }
 
-func (d *doubts) addRow(r Row) {
+func (d *summaryWarnings) addRow(r Row) {
 	run := [2]int{r.Point, r.Replication}
 	for _, text := range r.Warnings {
 		pattern := d.numbers.ReplaceAllLiteralString(text, "0")
-		switch i := slices.IndexFunc(d.notes, func(n *note) bool { return n.pattern == pattern }); {
-		case i >= 0 && d.notes[i].last != run:
-			d.notes[i].last = run
-			d.notes[i].runs++
-		case i < 0 && len(d.notes) < maxOfAKind:
-			d.notes = append(d.notes, &note{pattern, text, run, run, 1})
+		switch i := slices.IndexFunc(d.modelWarnings, func(n *modelWarning) bool { return n.pattern == pattern }); {
+		case i >= 0 && d.modelWarnings[i].last != run:
+			d.modelWarnings[i].last = run
+			d.modelWarnings[i].runs++
+		case i < 0 && len(d.modelWarnings) < maxWarningsPerKind:
+			d.modelWarnings = append(d.modelWarnings, &modelWarning{pattern, text, run, run, 1})
 		case i < 0:
-			d.moreNotes = true
+			d.moreModelWarnings = true
 		}
 	}
 }
 
 // addPrecision records any doubts about the precision of a finished point.
-func (d *doubts) addPrecision(t *tally) {
+func (d *summaryWarnings) addPrecision(t *tally) {
 	if t.excess() > 1 {
 		d.imprecise++
 		return
@@ -72,7 +72,7 @@ func (d *doubts) addPrecision(t *tally) {
 
 // addOutput records any doubts about an output at a point. An output without a value at the point
 // has no statistics that could mislead, so it counts only if the sweep names it.
-func (d *doubts) addOutput(name string, o *Output, wanted bool) {
+func (d *summaryWarnings) addOutput(name string, o *Output, wanted bool) {
 	if o.N+o.Infinite > 0 || wanted {
 		was := d.leftOut[name]
 		d.leftOut[name] = leftOut{was.missing + o.Missing, was.infinite + o.Infinite}
@@ -80,18 +80,18 @@ func (d *doubts) addOutput(name string, o *Output, wanted bool) {
 }
 
 func (w *writer) warnings() (list []string) {
-	s, d := w.summary, &w.doubts
+	s, d := w.summary, &w.warned
 	add := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
 	if s.Partial {
 		add("these results are partial: the sweep ended early, with %d of %d points complete; "+
 			"runs that take long may be under-represented", w.finished, len(w.counts))
 	}
 	list = append(list, w.Sweep.Template.Warnings...)
-	for _, n := range d.notes {
+	for _, n := range d.modelWarnings {
 		add("%s (in %d of %d runs, first in replication %d of point %d)",
 			n.text, n.runs, s.Runs, n.first[1], n.first[0])
 	}
-	if d.moreNotes {
+	if d.moreModelWarnings {
 		add("the model gave further warnings, which single runs show")
 	}
 	if d.imprecise > 0 {
@@ -114,7 +114,7 @@ func (w *writer) warnings() (list []string) {
 	return append(list, d.aboutOutputs(s)...)
 }
 
-func (d *doubts) aboutOutputs(s *Summary) (list []string) {
+func (d *summaryWarnings) aboutOutputs(s *Summary) (list []string) {
 	var missing []string
 	for _, name := range s.Outputs {
 		if n := d.leftOut[name].infinite; n > 0 {
@@ -126,8 +126,8 @@ func (d *doubts) aboutOutputs(s *Summary) (list []string) {
 				"statistics leave out", name, n, s.Runs))
 		}
 	}
-	if list = append(list, missing...); len(list) > maxOfAKind {
-		list = append(list[:maxOfAKind], fmt.Sprintf("further outputs lack values; see the columns "+
+	if list = append(list, missing...); len(list) > maxWarningsPerKind {
+		list = append(list[:maxWarningsPerKind], fmt.Sprintf("further outputs lack values; see the columns "+
 			"missing and infinite of %s", pointsFile))
 	}
 	return list

@@ -21,10 +21,10 @@ import (
 // standard input, and writes replies to standard output, all as JSON.
 const workerVariable = "SIMNODE_SWEEP_WORKER"
 
-// ready is the line that a worker prints to mark the end of any output from the program's start-up.
-const ready = "simnode sweep worker\n"
+// readyLine is the line that a worker prints to mark the end of any output from the program's start-up.
+const readyLine = "simnode sweep worker\n"
 
-type greeting struct {
+type workerInit struct {
 	Spec    Spec
 	Regions int
 }
@@ -50,7 +50,7 @@ func Init(models []sim.Model) {
 }
 
 func work(in *json.Decoder, out io.Writer, models []sim.Model) error {
-	var g greeting
+	var g workerInit
 	if err := in.Decode(&g); err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func work(in *json.Decoder, out io.Writer, models []sim.Model) error {
 	if err != nil {
 		return err
 	}
-	if _, err := io.WriteString(out, "\n"+ready); err != nil {
+	if _, err := io.WriteString(out, "\n"+readyLine); err != nil {
 		return err
 	}
 	go func(parent int) {

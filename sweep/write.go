@@ -38,7 +38,7 @@ type writer struct {
 	json                 *summaryFile
 	// excerpt is nil unless the summary is brief.
 	excerpt *excerpt
-	doubts  doubts
+	warned  summaryWarnings
 }
 
 // Write writes the scenario as it ran and the results to a directory. Call it after Run of the
@@ -47,7 +47,7 @@ func (d *Drive) Write(ctx context.Context, dir string) (*Summary, error) {
 	if _, err := d.Sweep.writeScenario(dir); err != nil {
 		return nil, err
 	}
-	if err := d.settleRest(ctx); err != nil {
+	if err := d.recordUnfinished(ctx); err != nil {
 		return nil, err
 	}
 	return d.write(ctx, dir)
@@ -93,7 +93,7 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 // numbers and values.
 func (d *Drive) newWriter() *writer {
 	s, t := d.Sweep, d.Sweep.Template
-	w := &writer{Drive: d, doubts: newDoubts(), summary: &Summary{
+	w := &writer{Drive: d, warned: newSummaryWarnings(), summary: &Summary{
 		Scenario: s.Spec.Name, Title: t.Title, Model: t.Model.Name, Seed: t.Seed, Design: s.Design,
 		Confidence: s.Confidence, Runs: d.runs, Failed: d.failed, Partial: d.finished < t.Points,
 		Outputs: s.order(maps.Keys(d.columns)), Failures: []*Failure{}, Factors: t.Factors,
@@ -182,7 +182,7 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	count, key := int(w.counts[p.Point]), w.key(p)
 	err := w.eachRow(ctx, p.Point, count, func(r Row) error {
 		d.add(r, r.Replication == count-1)
-		w.doubts.addRow(r)
+		w.warned.addRow(r)
 		return w.writeRun(key, r)
 	})
 	if err != nil {
@@ -196,13 +196,13 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	}
 	if finished := !w.unfinished[p.Point]; len(s.Until) > 0 {
 		if p.Precise = new(finished && d.precise()); finished {
-			w.doubts.addPrecision(d.tally)
+			w.warned.addPrecision(d.tally)
 		}
 	}
 	for _, name := range w.summary.Outputs {
 		o := d.output(name)
 		p.Outputs[name] = o
-		w.doubts.addOutput(name, o, slices.Contains(s.wanted, name))
+		w.warned.addOutput(name, o, slices.Contains(s.wanted, name))
 		q, cells := o.Quantiles, append(key, name, o.N, p.Failed)
 		for _, x := range []Number{o.Mean, o.StdErr, o.Interval[0], o.Interval[1], o.Min, q.P05, q.P25, q.P50, q.P75, q.P95, o.Max} {
 			cells = append(cells, float64(x))
@@ -268,7 +268,7 @@ func (d *distributions) add(r Row, last bool) {
 }
 
 func (d *distributions) output(name string) *Output {
-	m, sample, nan := cmp.Or(d.outputs[name], &measure{}), d.samples[name], Number(math.NaN())
+	m, sample, nan := cmp.Or(d.outputs[name], &outputStats{}), d.samples[name], Number(math.NaN())
 	o := &Output{Estimate: m.estimate(d.sweep.Confidence), Quantiles: Quantiles{nan, nan, nan, nan, nan}, Min: nan, Max: nan}
 	o.Missing, o.Infinite = d.n-o.N-m.infinite, m.infinite
 	if len(sample) == 0 {

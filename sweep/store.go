@@ -32,8 +32,8 @@ import (
 // again.
 const (
 	ledgerDir     = "ledger"
-	header        = "simnode sweep, sha256 "
-	resultsEnding = ".results"
+	sealHeader    = "simnode sweep, sha256 "
+	resultsSuffix = ".results"
 	// uploadEvery is how often new rows go to an object store.
 	uploadEvery = 5 * time.Second
 )
@@ -59,13 +59,13 @@ type marker struct {
 	Started time.Time `json:"started"`
 }
 
-type place struct {
+type outputStore struct {
 	*archive.Archive
 	// sizes are those of the files in the ledger when the place was opened.
 	sizes map[string]int64
 }
 
-func openPlace(ctx context.Context, where string) (*place, error) {
+func openOutputStore(ctx context.Context, where string) (*outputStore, error) {
 	a, err := archive.Open(ctx, where)
 	if err != nil {
 		return nil, usage.Wrap(err)
@@ -74,13 +74,13 @@ func openPlace(ctx context.Context, where string) (*place, error) {
 	if err != nil {
 		return nil, errors.Join(err, a.Close())
 	}
-	return &place{a, sizes}, nil
+	return &outputStore{a, sizes}, nil
 }
 
-func (p *place) write(ctx context.Context, name string, v any) error {
+func (p *outputStore) write(ctx context.Context, name string, v any) error {
 	data, err := json.Marshal(v)
 	if err == nil {
-		data, err = stored.Seal(header, envelope{ledgerFormat().Version(), data})
+		data, err = stored.Seal(sealHeader, envelope{ledgerFormat().Version(), data})
 	}
 	if err != nil {
 		return err
@@ -88,14 +88,14 @@ func (p *place) write(ctx context.Context, name string, v any) error {
 	return p.Put(ctx, ledgerDir+"/"+name, bytes.NewReader(data), int64(len(data)))
 }
 
-func (p *place) read(ctx context.Context, name string, v any) error {
+func (p *outputStore) read(ctx context.Context, name string, v any) error {
 	var data bytes.Buffer
 	var e envelope
 	key := ledgerDir + "/" + name
 	if err := p.Get(ctx, key, &data); err != nil {
 		return err
 	}
-	if err := stored.Unseal(header, data.Bytes(), &e); err != nil {
+	if err := stored.Unseal(sealHeader, data.Bytes(), &e); err != nil {
 		return usage.Errorf("%s in %s is damaged: %w; run that part again, which repeats no finished run", key, p, err)
 	}
 	if err := ledgerFormat().Upgrade(fmt.Sprintf("%s in %s", key, p), e.Format, &e); err != nil {
@@ -109,14 +109,14 @@ func doneName(rule string, part Part) string {
 }
 
 // hasFinished reports whether a part had finished when the place was opened.
-func (p *place) hasFinished(rule string, part Part) bool {
+func (p *outputStore) hasFinished(rule string, part Part) bool {
 	_, done := p.sizes[doneName(rule, part)]
 	return done
 }
 
 // finish records that a part has finished. It does not replace an existing .done file, because a
 // concurrent listing could then miss the file.
-func (p *place) finish(ctx context.Context, rule string, part Part) error {
+func (p *outputStore) finish(ctx context.Context, rule string, part Part) error {
 	if p.hasFinished(rule, part) {
 		return nil
 	}
@@ -124,9 +124,9 @@ func (p *place) finish(ctx context.Context, rule string, part Part) error {
 }
 
 // clear removes the ledgers of all sweeps.
-func (p *place) clear(ctx context.Context) error {
+func (p *outputStore) clear(ctx context.Context) error {
 	for name := range p.sizes {
-		if slices.Contains([]string{".rows", ".sweep", ".part", ".done", resultsEnding}, filepath.Ext(name)) {
+		if slices.Contains([]string{".rows", ".sweep", ".part", ".done", resultsSuffix}, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {
 				return err
 			}
@@ -137,7 +137,7 @@ func (p *place) clear(ctx context.Context) error {
 }
 
 // rowFiles lists the files that may have rows for a part of a sweep.
-func (p *place) rowFiles(id string, part Part) (names []string) {
+func (p *outputStore) rowFiles(id string, part Part) (names []string) {
 	rowsName := rowsPattern()
 	for name := range p.sizes {
 		if m := rowsName.FindStringSubmatch(name); m != nil && m[1] == id && (m[4] != strconv.Itoa(part.Of) || m[3] == strconv.Itoa(part.Index)) {
@@ -148,7 +148,7 @@ func (p *place) rowFiles(id string, part Part) (names []string) {
 }
 
 // download copies a file of rows to a local ledger, unless the local copy is at least as long.
-func (p *place) download(ctx context.Context, name, dir string) error {
+func (p *outputStore) download(ctx context.Context, name, dir string) error {
 	if info, err := os.Stat(filepath.Join(dir, name)); err == nil && info.Size() >= p.sizes[name] {
 		return nil
 	}
@@ -161,7 +161,7 @@ func (p *place) download(ctx context.Context, name, dir string) error {
 
 // upload copies the file dir/key to the place, unless its size is still had, the size at the last
 // upload. It returns the size that the place now has.
-func (p *place) upload(ctx context.Context, dir, key string, had int64) (int64, error) {
+func (p *outputStore) upload(ctx context.Context, dir, key string, had int64) (int64, error) {
 	f, err := os.Open(filepath.Join(dir, filepath.FromSlash(key)))
 	if err != nil {
 		return had, err
@@ -179,7 +179,7 @@ func (p *place) upload(ctx context.Context, dir, key string, had int64) (int64, 
 
 // mirror periodically uploads the new rows of a ledger from below dir. The returned function ends
 // the mirroring with a final upload.
-func (p *place) mirror(dir string, l *fileLedger, notify func(string)) (end func() error) {
+func (p *outputStore) mirror(dir string, l *fileLedger, notify func(string)) (end func() error) {
 	sent := map[string]int64{}
 	send := func() (err error) {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
