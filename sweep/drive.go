@@ -46,33 +46,38 @@ type Drive struct {
 	Brief bool
 
 	mu sync.Mutex
-	// counts holds, by point, the number of replications that enter the results. columns records,
-	// by output, whether the output is numeric.
-	counts  []int32
+	// counts holds, by point, the number of replications that enter the results.
+	counts []int32
+	// columns records, by output, whether the output is numeric.
 	columns map[string]bool
 	active  map[int]*tally
 	// unfinished marks the points that a stopped Run left incomplete and whose stored rows Write
 	// has counted.
 	unfinished map[int]bool
-	// finished is the number of finished points. runs is the number of rows of those points and of
-	// the points in unfinished, and failed is how many of these rows are failures.
+	// finished is the number of finished points.
 	finished int
-	runs     int
+	// runs is the number of rows of the finished points and of those in unfinished.
+	runs int
+	// failed is how many of those rows are failures.
 	failed   int
 	progress Progress
 }
 
 // Progress is how far a sweep has come.
 type Progress struct {
-	// Done counts replications, of which Reused were already in the ledger and Failed have failed.
-	// Left is the number that remain, which is an estimate if the sweep stops by precision.
-	Done   int
+	// Done counts the replications that have a row.
+	Done int
+	// Reused counts those of Done that were already in the ledger.
 	Reused int
+	// Failed counts those of Done that have failed.
 	Failed int
+	// Left is the number of replications that remain. It is an estimate if the sweep stops by
+	// precision.
 	Left   int
 	Events uint64
-	// Point is the earliest point in progress that has estimates, and Estimates holds them.
-	Point     int
+	// Point is the earliest point in progress that has estimates.
+	Point int
+	// Estimates holds the estimates of Point, by output.
 	Estimates map[string]Estimate
 	// Timing comes from the pools of workers; Drive.Progress leaves it empty.
 	Timing Timing
@@ -119,7 +124,8 @@ func (d *Drive) runPoint(ctx context.Context, point int) error {
 	return d.recordPoint(point, n, t)
 }
 
-// recordPoint records that the first n replications of a point enter the results. d.mu must be held.
+// recordPoint records that the first n replications of a point enter the results. d.mu must be
+// held.
 func (d *Drive) recordPoint(point, n int, t *tally) error {
 	d.counts[point], d.runs, d.failed = int32(n), d.runs+t.n+t.failed, d.failed+t.failed
 	for name, m := range t.outputs {

@@ -42,11 +42,12 @@ type fileLedger struct {
 	index map[spanKey][]span
 	file  *os.File
 	size  int64
-	// written lists the new files. syncing is set while a sync is pending, and err is the error of
-	// a failed sync.
+	// written lists the files that this ledger has created.
 	written []string
+	// syncing is set while a sync is pending.
 	syncing bool
-	err     error
+	// err is the first error of a write or sync. Every later Append fails with it.
+	err error
 }
 
 type spanKey struct{ point, block int }

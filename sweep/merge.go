@@ -18,7 +18,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Parts are the parts of one sweep, in one or more places.
+// Parts are the parts of one sweep, in one or more directories or object stores.
 type Parts struct {
 	Sweep *Sweep
 	// Unfinished lists the parts that are missing or have not finished.
@@ -26,8 +26,8 @@ type Parts struct {
 	stores     []*outputStore
 }
 
-// FindParts opens the directories and object stores that parts have written to. If a place was used
-// for several sweeps, the latest sweep is chosen.
+// FindParts opens the directories and object stores that parts have written to. If one was used for
+// several sweeps, the latest sweep is chosen.
 func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Parts, err error) {
 	p := &Parts{}
 	defer func() {
@@ -71,7 +71,7 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 	return p, err
 }
 
-// unfinished lists those of the n parts of a sweep that have finished in none of the places.
+// unfinished lists those of the n parts of a sweep that have finished in none of the stores.
 func unfinished(stores []*outputStore, rule string, n int) (parts []Part) {
 	for i := range min(n, maxParts) {
 		part := Part{i, n}
@@ -141,7 +141,7 @@ func (s *Sweep) mergeIfLast(ctx context.Context, o Options) (*Summary, error) {
 	}
 }
 
-// Close closes the places.
+// Close closes the directories and object stores.
 func (p *Parts) Close() {
 	for _, at := range p.stores {
 		_ = at.Close() // they were only read

@@ -65,9 +65,9 @@ type section struct {
 
 // pointRow is an output at a point.
 type pointRow struct {
-	// Index is the index in Summary.Points. It can differ from Point, the point's number, if the
-	// summary is partial.
-	Index                 int
+	// Index is the index in Summary.Points.
+	Index int
+	// Point is the point's number. It can differ from Index if the summary is partial.
 	Point                 int
 	Where, Mean, Interval string
 	Cells                 []pageCell

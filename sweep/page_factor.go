@@ -20,9 +20,9 @@ type factor struct {
 	axis       report.Axis
 	// at is the position of each point on the axis.
 	at []float64
-	// On a grid, each of curves is a list of points along which the factors in fixed keep their
-	// values. The curves are a selection from allCurves.
-	curves    [][]int
+	// curves holds, on a grid, lists of points along which the factors in fixed keep their values.
+	curves [][]int
+	// allCurves is the number of such lists, of which curves is a selection.
 	allCurves int
 	fixed     []factor
 }

@@ -37,8 +37,8 @@ func (p Part) String() string {
 	return fmt.Sprintf("%d/%d", p.Index, p.Of)
 }
 
-// partsPerPoint returns the number of parts that work on each point. If there are enough points, a point
-// that stops by precision goes to a single part, which then knows exactly when to stop.
+// partsPerPoint returns the number of parts that work on each point. If there are enough points, a
+// point that stops by precision goes to a single part, which then knows exactly when to stop.
 func (s *Sweep) partsPerPoint(p Part) int {
 	if len(s.Until) > 0 && s.Template.Points >= p.Of {
 		return 1
@@ -54,8 +54,8 @@ func (s *Sweep) owns(p Part, point, replication int) bool {
 }
 
 // A part that shares a point never sees the rows of the other parts. It stops when it has at least
-// minOwnRows rows and they suggest that all parts together beat the target by a margin. The merge
-// applies the exact rule: it drops surplus rows and computes missing ones.
+// minOwnRows rows and they suggest that all parts together reach precisionFactor times the target
+// width. The merge applies the exact rule: it drops surplus rows and computes missing ones.
 const (
 	minOwnRows      = 10
 	precisionFactor = 0.9

@@ -6,8 +6,8 @@ import (
 	"fmt"
 )
 
-// recordUnfinished counts the stored rows of the points that Run has not finished. They may have gaps:
-// a run that hangs must not hide those after it.
+// recordUnfinished counts the stored rows of the points that Run has not finished. They may have
+// gaps: a run that hangs must not hide those after it.
 func (d *Drive) recordUnfinished(ctx context.Context) error {
 	for point, count := range d.counts {
 		if count > 0 {
@@ -34,7 +34,7 @@ func (d *Drive) recordUnfinished(ctx context.Context) error {
 
 // eachRow calls f, in order, with the rows of a point before replication n. A finished point must
 // have all of these rows. For an unfinished point, f gets the failed and the reusable rows, up to
-// the first page that has no rows.
+// the first batch that has no rows.
 func (d *Drive) eachRow(ctx context.Context, point, n int, f func(Row) error) error {
 	s, finished := d.Sweep, d.counts[point] > 0 && !d.unfinished[point]
 	for from := 0; from < n; from += batchSize {

@@ -15,19 +15,23 @@ import (
 type Plan struct {
 	Design string `json:"design"`
 	Points int    `json:"points"`
-	// Runs is the minimum number of runs, and MostRuns the maximum. If they differ, precision is
-	// checked every Round replications.
-	Runs     int `json:"runs"`
+	// Runs is the minimum number of runs.
+	Runs int `json:"runs"`
+	// MostRuns is the maximum number of runs.
 	MostRuns int `json:"most_runs"`
-	Round    int `json:"round,omitempty"`
-	Workers  int `json:"workers"`
-	// RunTime is the wall time of one run, Time of Runs runs and MostTime of MostRuns runs, in
-	// seconds. If AtLeast is set, a trial did not end in time: the times are then lower bounds, and
-	// Memory may be 0.
-	RunTime  float64 `json:"run_time_s"`
-	Time     float64 `json:"time_s"`
+	// Round is the number of replications between two checks of precision, or 0 without such
+	// checks.
+	Round   int `json:"round,omitempty"`
+	Workers int `json:"workers"`
+	// RunTime is the wall time of one run, in seconds.
+	RunTime float64 `json:"run_time_s"`
+	// Time is the wall time of Runs runs, in seconds.
+	Time float64 `json:"time_s"`
+	// MostTime is the wall time of MostRuns runs, in seconds.
 	MostTime float64 `json:"most_time_s"`
-	AtLeast  bool    `json:"at_least,omitempty"`
+	// AtLeast is set if a trial did not end in time. The times are then lower bounds, and Memory
+	// may be 0.
+	AtLeast bool `json:"at_least,omitempty"`
 	// Memory is the total, in bytes, for all workers and the process that writes the results.
 	Memory int64 `json:"memory_bytes"`
 }

@@ -125,7 +125,7 @@ func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, e
 // process is a worker process.
 type process struct {
 	cmd *exec.Cmd
-	// init is nil once the process has answered it.
+	// init is the first message to send. It is nil once the process has answered it.
 	init   *workerInit
 	in     *json.Encoder
 	out    *bufio.Reader
@@ -157,9 +157,9 @@ func (p *Pool) start() (*process, error) {
 	return w, nil
 }
 
-// runTask has the process compute a row. After an error the process cannot be used again. The timeout
-// excludes the start of the process. When it expires the process is killed, since a model's code
-// cannot be interrupted.
+// runTask has the process compute a row. After an error the process cannot be used again. The
+// timeout excludes the start of the process. When it expires the process is killed, since a model's
+// code cannot be interrupted.
 func (w *process) runTask(ctx context.Context, task Row, timeout time.Duration) (r reply, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)

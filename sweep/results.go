@@ -89,7 +89,8 @@ func (e *execution) putScenario(ctx context.Context) error {
 	return err
 }
 
-// writeFinalResults writes the results of a drive. ended is the error that the drive returned, if any.
+// writeFinalResults writes the results of a drive. ended is the error that the drive returned, if
+// any.
 func (e *execution) writeFinalResults(ctx context.Context, d *Drive, ended error) (*Summary, error) {
 	early := ctx.Err() != nil || errors.As(ended, new(*Failure))
 	// Partial results must not replace the results that another part has merged.

@@ -17,10 +17,10 @@ import (
 )
 
 const (
-	// maxOutputs is how many outputs a table can have, and maxError how many bytes of an error are
-	// kept.
+	// maxOutputs is how many outputs a table can have.
 	maxOutputs = 200
-	maxError   = 2000
+	// maxError is how many bytes of an error are kept.
+	maxError = 2000
 	// maxRowWarnings is how many warnings of a run are kept.
 	maxRowWarnings = 10
 	// seriesPrefix begins the outputs that are statistics of a series, such as series.wait.mean.

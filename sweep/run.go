@@ -29,9 +29,10 @@ type Options struct {
 	Part Part
 	// Merge makes a part write the results if it finds that all others have finished in Out too.
 	Merge bool
-	// Workers is the number of replications that run at once, and Regions the number of regions in
-	// each. The defaults are one region, and as many workers as there are processors for.
+	// Workers is the number of replications that run at once. The default is as many as there are
+	// processors for.
 	Workers int
+	// Regions is the number of regions in each replication. The default is 1.
 	Regions int
 	// Fresh discards the rows that Out has.
 	Fresh bool
@@ -40,10 +41,10 @@ type Options struct {
 	Brief bool
 	// JSON, unless nil, gets a copy of summary.json once that is written.
 	JSON io.Writer
-	// Progress is called several times a second and at the end. Notify is called with messages for
-	// the user.
+	// Progress is called several times a second and at the end.
 	Progress func(Progress)
-	Notify   func(string)
+	// Notify is called with messages for the user.
+	Notify func(string)
 }
 
 func (o Options) withDefaults() Options {
@@ -79,8 +80,9 @@ type execution struct {
 	dir    string
 	ledger *fileLedger
 	pool   *Pool
-	// build identifies this executable. samples has one row of each build in the ledger.
-	build   string
+	// build identifies this executable.
+	build string
+	// samples holds one successful row of each build in the ledger.
 	samples map[string]*Row
 }
 

@@ -19,16 +19,16 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// A place is a directory or object store that holds the results of a sweep and, below ledgerDir,
-// these files:
+// An output store is a directory or object store that holds the results of a sweep and, below
+// ledgerDir, these files:
 //
 //	RULE.sweep                     the Spec
 //	IofN.part                      which sweep part I of N has last worked on
 //	RULE-IofN.done                 empty; that part has stored all its rows, even if restarted
-//	RULE.results                   empty; any results in the place are of that sweep
+//	RULE.results                   empty; any results in the store are of that sweep
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
 //
-// Parts can share a place. Rows of other sweeps are kept, and are reused if those sweeps are run
+// Parts can share a store. Rows of other sweeps are kept, and are reused if those sweeps are run
 // again.
 const (
 	ledgerDir     = "ledger"
@@ -61,7 +61,7 @@ type marker struct {
 
 type outputStore struct {
 	*archive.Archive
-	// sizes are those of the files in the ledger when the place was opened.
+	// sizes are those of the files in the ledger when the store was opened.
 	sizes map[string]int64
 }
 
@@ -108,7 +108,7 @@ func doneName(rule string, part Part) string {
 	return fmt.Sprintf("%s-%dof%d.done", rule, part.Index, part.Of)
 }
 
-// hasFinished reports whether a part had finished when the place was opened.
+// hasFinished reports whether a part had finished when the store was opened.
 func (p *outputStore) hasFinished(rule string, part Part) bool {
 	_, done := p.sizes[doneName(rule, part)]
 	return done
@@ -159,8 +159,8 @@ func (p *outputStore) download(ctx context.Context, name, dir string) error {
 	return errors.Join(p.Get(ctx, ledgerDir+"/"+name, f), f.Close())
 }
 
-// upload copies the file dir/key to the place, unless its size is still had, the size at the last
-// upload. It returns the size that the place now has.
+// upload copies the file dir/key to the store, unless its size is still had, the size at the last
+// upload. It returns the size that the store now has.
 func (p *outputStore) upload(ctx context.Context, dir, key string, had int64) (int64, error) {
 	f, err := os.Open(filepath.Join(dir, filepath.FromSlash(key)))
 	if err != nil {

@@ -26,8 +26,9 @@ type Summary struct {
 	Seed       uint64  `json:"seed"`
 	Design     string  `json:"design"`
 	Confidence float64 `json:"confidence"`
-	// Runs counts the replications in the table, of which Failed have failed.
-	Runs   int `json:"runs"`
+	// Runs counts the replications in the table.
+	Runs int `json:"runs"`
+	// Failed counts those of Runs that have failed.
 	Failed int `json:"failed"`
 	// Partial is set if the sweep was stopped or has failed. Points without runs are then left out.
 	Partial bool `json:"partial,omitempty"`
@@ -76,15 +77,17 @@ type Output struct {
 	Max       Number    `json:"max"`
 	// Proportion is set if the values are booleans. The interval is then Wilson's.
 	Proportion bool `json:"proportion,omitempty"`
-	// Missing and Infinite count the successful runs that are left out of N and of all statistics,
-	// because the output is NaN or absent, or infinite.
-	Missing  int `json:"missing,omitempty"`
+	// Missing counts the successful runs in which the output is NaN or absent. They are left out of
+	// N and of all statistics.
+	Missing int `json:"missing,omitempty"`
+	// Infinite counts the runs in which the output is infinite. They are left out likewise.
 	Infinite int `json:"infinite,omitempty"`
 
-	// Histogram has the values behind Quantiles, and Convergence the estimate at growing N. Both
-	// are kept for at most maxDetailed points, evenly spread.
-	Histogram   *stats.Histogram `json:"-"`
-	Convergence []Estimate       `json:"-"`
+	// Histogram holds the values behind Quantiles. It is kept for at most maxDetailed points,
+	// evenly spread.
+	Histogram *stats.Histogram `json:"-"`
+	// Convergence holds the estimate at growing N, for the same points.
+	Convergence []Estimate `json:"-"`
 }
 
 // Quantiles are those of the first maxSample values, which are a random sample of all.

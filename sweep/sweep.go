@@ -31,8 +31,9 @@ import (
 
 // Spec defines a sweep. It is self-contained, so that it can be stored and sent.
 type Spec struct {
-	// Name is the scenario as the user gave it, and Bundle that file packed with its inputs.
-	Name   string `json:"name"`
+	// Name is the scenario as the user gave it.
+	Name string `json:"name"`
+	// Bundle is the scenario packed with its input files.
 	Bundle []byte `json:"bundle"`
 	// These override the scenario; see scenario.Options.
 	Seed         string   `json:"seed,omitempty"`
@@ -40,9 +41,9 @@ type Spec struct {
 	Set          []string `json:"set,omitempty"`
 	Vary         []string `json:"vary,omitempty"`
 	Replications int      `json:"replications,omitempty"`
-	// From is DIR or DIR@N of a checkpoint that every replication starts from, and Fork is that
-	// checkpoint.
+	// From is DIR or DIR@N of a checkpoint that every replication starts from.
 	From string `json:"from,omitempty"`
+	// Fork is that checkpoint, packed.
 	Fork []byte `json:"fork,omitempty"`
 }
 
@@ -59,9 +60,9 @@ type Sweep struct {
 	Program string
 
 	fork *replicate.Snapshot
-	// id is the same for sweeps whose rows are interchangeable. rule is the same for sweeps that
-	// also produce the same tables.
-	id   string
+	// id is the same for sweeps whose rows are interchangeable.
+	id string
+	// rule is the same for sweeps that have the same id and also produce the same tables.
 	rule string
 	// wanted are the outputs that the sweep names.
 	wanted []string

@@ -43,14 +43,17 @@ type outputStats struct {
 	paired bool
 	// numeric is set if some value is not a boolean.
 	numeric bool
-	// units are the independent observations: the runs, or the means of complete antithetic pairs.
-	runs  stats.Moments
+	// runs covers the finite value of every run.
+	runs stats.Moments
+	// units covers the independent observations: the runs, or the means of complete antithetic
+	// pairs.
 	units stats.Moments
 	// infinite counts the values that are left out because they are infinite.
 	infinite int
-	// previous is the last replication that had a finite value, and last is that value.
+	// previous is the last replication that had a finite value.
 	previous int
-	last     float64
+	// last is the value of previous.
+	last float64
 }
 
 func (m *outputStats) add(replication int, value any) {

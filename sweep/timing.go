@@ -21,9 +21,10 @@ var errTimeout = errors.New("sweep.timeout has passed")
 
 // Timing is the wall time of the runs of one or more pools. It affects no result.
 type Timing struct {
-	// Finished is the number of runs that have succeeded, and Total the sum of their wall times.
-	Finished int           `json:"finished"`
-	Total    time.Duration `json:"total"`
+	// Finished is the number of runs that have succeeded.
+	Finished int `json:"finished"`
+	// Total is the sum of the wall times of those runs.
+	Total time.Duration `json:"total"`
 	// Running is the age of the oldest run in progress, which is Replication of Point.
 	Running     time.Duration `json:"running"`
 	Point       int           `json:"point"`
@@ -111,8 +112,8 @@ func sleepInSteps(ctx context.Context, d time.Duration) bool {
 	return true
 }
 
-// callWithTimeout returns the result of f. It abandons f when ctx is done, or with errTimeout when timeout
-// expires. A timeout of 0 means no limit.
+// callWithTimeout returns the result of f. It abandons f when ctx is done, or with errTimeout when
+// timeout expires. A timeout of 0 means no limit.
 func callWithTimeout[T any](ctx context.Context, timeout time.Duration, f func() T) (result T, err error) {
 	waiting, done := context.WithCancel(ctx)
 	defer done()

@@ -6,18 +6,19 @@ import (
 	"slices"
 )
 
-// maxWarningsPerKind limits a summary's warnings about outputs and, separately, its warnings from the
-// model.
+// maxWarningsPerKind limits a summary's warnings about outputs and, separately, its warnings from
+// the model.
 const maxWarningsPerKind = 20
 
 // summaryWarnings collects the warnings for the summary, in the order of the rows.
 type summaryWarnings struct {
-	// imprecise counts the points that have run out of replications. constant counts, by output,
-	// the points that stopped while all values of the output were equal.
+	// imprecise counts the points that have run out of replications.
 	imprecise int
-	constant  map[string]int
-	leftOut   map[string]leftOut
-	// modelWarnings are the model's warnings. Warnings that differ only in numbers count as one.
+	// constant counts, by output, the points that stopped while all values of the output were
+	// equal.
+	constant map[string]int
+	leftOut  map[string]leftOut
+	// modelWarnings holds the model's warnings. Those that differ only in numbers count as one.
 	modelWarnings     []*modelWarning
 	moreModelWarnings bool
 	numbers           *regexp.Regexp
@@ -57,7 +58,7 @@ func (d *summaryWarnings) addRow(r Row) {
 	}
 }
 
-// addPrecision records any doubts about the precision of a finished point.
+// addPrecision records any warnings about the precision of a finished point.
 func (d *summaryWarnings) addPrecision(t *tally) {
 	if t.excess() > 1 {
 		d.imprecise++
@@ -70,7 +71,7 @@ func (d *summaryWarnings) addPrecision(t *tally) {
 	}
 }
 
-// addOutput records any doubts about an output at a point. An output without a value at the point
+// addOutput records any warnings about an output at a point. An output without a value at the point
 // has no statistics that could mislead, so it counts only if the sweep names it.
 func (d *summaryWarnings) addOutput(name string, o *Output, wanted bool) {
 	if o.N+o.Infinite > 0 || wanted {

@@ -17,11 +17,12 @@ import (
 
 // Replications run in worker processes, so that a model that overflows its stack, exits or exhausts
 // memory fails only its own run, and no worker waits for another's garbage collector. A worker is
-// this executable with workerVariable set. It reads a greeting and then rows to fill in from
+// this executable with workerVariable set. It reads a workerInit and then rows to fill in from
 // standard input, and writes replies to standard output, all as JSON.
 const workerVariable = "SIMNODE_SWEEP_WORKER"
 
-// readyLine is the line that a worker prints to mark the end of any output from the program's start-up.
+// readyLine is the line that a worker prints to mark the end of any output from the program's
+// start-up.
 const readyLine = "simnode sweep worker\n"
 
 type workerInit struct {

@@ -30,7 +30,7 @@ const (
 // Files lists the results that Write creates, the summary last.
 func Files() []string { return []string{runsFile, pointsFile, failedFile, summary.Page, summary.File} }
 
-// writer makes the results, one point at a time.
+// writer writes the results, one point at a time.
 type writer struct {
 	*Drive
 	summary              *Summary
