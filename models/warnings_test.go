@@ -26,9 +26,9 @@ func TestExamplesHaveNoWarnings(t *testing.T) {
 	}
 }
 
-// told loads an example with overrides, in which t.csv stands for the given table, and returns its
+// loadMessages loads an example with overrides, in which t.csv stands for the given table, and returns its
 // warnings or errors.
-func told(t *testing.T, example, table string, set ...string) []string {
+func loadMessages(t *testing.T, example, table string, set ...string) []string {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("t.csv", []byte(table), 0o600); err != nil {
@@ -82,7 +82,7 @@ func TestModelsNameWhatTheyDoNotUse(t *testing.T) {
 		{"grid-fault", "at,kind,name\n1 s,line,north_city", []string{"params.faults=t.csv"}, `did you mean "north-city"\?`},
 		{"airspace-us", "origin,destination,count\nJFK,LAXX,1", []string{"params.flights=t.csv"}, `did you mean "LAX"\?`},
 	} {
-		got := told(t, c.example, c.table, c.set...)
+		got := loadMessages(t, c.example, c.table, c.set...)
 		if c.want == "" && len(got) == 0 || c.want != "" && len(got) == 1 && regexp.MustCompile(c.want).MatchString(got[0]) {
 			continue
 		}

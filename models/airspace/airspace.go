@@ -102,22 +102,22 @@ func setup(b *sim.Builder, p *Params) error {
 
 func newAirspace(b *sim.Builder, p *Params) (*airspace, error) {
 	m := &airspace{p: p, prof: newProfile(p.Profile == "hourly"), verticalMM: int64(math.Round(p.Vertical * 1000))}
-	places, err := newPlaces(p)
+	airports, err := newAirportSet(p)
 	if err != nil {
 		return nil, err
 	}
 	b.SetEnd(sim.Time(sim.Day))
-	b.SetSpace(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: places.bounds()})
+	b.SetSpace(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: airports.bounds()})
 	if b.Space().Kind != sim.Earth {
 		return nil, sim.BadParam("space.kind", "the airspace model flies on the earth: omit space, or set kind to earth")
 	}
 	if m.space, err = spatial.New(b.Space()); err != nil {
 		return nil, err
 	}
-	if m.net, err = newNetwork(m.space, places, p, m.prof.peak); err != nil {
+	if m.net, err = newNetwork(m.space, airports, p, m.prof.peak); err != nil {
 		return nil, err
 	}
-	if m.radar, err = places.busiest(p.Radars); err != nil {
+	if m.radar, err = airports.busiest(p.Radars); err != nil {
 		return nil, err
 	}
 	b.SetLimits(sim.Limits{

@@ -29,8 +29,8 @@ type failer interface {
 	Fatalf(format string, args ...any)
 }
 
-// job is a run of the model.
-type job struct {
+// testRun is a run of the model.
+type testRun struct {
 	p       *Params
 	seed    uint64
 	end     sim.Duration
@@ -47,7 +47,7 @@ type outcome struct {
 	digest    uint64
 }
 
-func (j job) run(t failer) outcome {
+func (j testRun) run(t failer) outcome {
 	t.Helper()
 	var m *airspace
 	model := sim.Define(sim.Model{Name: "airspace"}, func(b *sim.Builder, p *Params) (err error) {
@@ -101,7 +101,7 @@ type oracleFlight struct {
 	motion sim.Motion
 }
 
-func newOracle(t failer, j job, flights []sim.Row[FlightRow]) *oracle {
+func newOracle(t failer, j testRun, flights []sim.Row[FlightRow]) *oracle {
 	t.Helper()
 	s, err := spatial.New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90, Z: 1e5}}})
 	if err != nil {
@@ -192,8 +192,8 @@ func (o *oracle) detections(radars []code) (rows []sim.Row[DetectionRow]) {
 	return rows
 }
 
-// drawJob draws a small crowded airspace.
-func drawJob(t *rapid.T) job {
+// drawTestRun draws a small crowded airspace.
+func drawTestRun(t *rapid.T) testRun {
 	airports := []Airport{{"AAA", 40, -90}, {"BBB", 42, -86}, {"CCC", 38, -86.5}, {"DDD", 40.5, -83}, {"EEE", 41.5, -91}}
 	var pairs []Pair
 	for i, a := range airports {
@@ -222,13 +222,13 @@ func drawJob(t *rapid.T) job {
 	p.Lookahead = sim.Duration(rapid.Int64Range(1, 60e9).Draw(t, "lookahead"))
 	p.UTCStart = 20 * sim.Hour
 	p.RecordHits = true
-	return job{p: p, seed: rapid.Uint64().Draw(t, "seed"), end: 10 * sim.Minute}
+	return testRun{p: p, seed: rapid.Uint64().Draw(t, "seed"), end: 10 * sim.Minute}
 }
 
 func TestEqualsBruteForce(t *testing.T) {
 	var conflicts, hits int
 	compare := func(t *rapid.T) {
-		j := drawJob(t)
+		j := drawTestRun(t)
 		j.regions = 1
 		one := j.run(t)
 		o := newOracle(t, j, one.flights)
@@ -295,9 +295,9 @@ func checkTotals(t *rapid.T, o outcome, radars []code, hits []sim.Row[DetectionR
 	}
 }
 
-// quiet returns parameters that make a run of the shipped tables cheap: there are no radars, and no
+// cheapParams returns parameters that make a run of the shipped tables cheap: there are no radars, and no
 // aircraft sees another.
-func quiet(t testing.TB, profile, start string) *Params {
+func cheapParams(t testing.TB, profile, start string) *Params {
 	p := defaults(tables(t))
 	p.Profile, p.Start = profile, start
 	p.LookPeriod, p.Lookahead = 24*sim.Hour, 24*sim.Hour
@@ -313,7 +313,7 @@ const manyDeviations = 3.3
 // variance rate x day x E[T^2].
 func TestLittlesLaw(t *testing.T) {
 	for _, profile := range []string{"flat", "hourly"} {
-		p := quiet(t, profile, "steady")
+		p := cheapParams(t, profile, "steady")
 		m := built(t, p)
 		square := 0.0
 		for i := range m.net.routes {
@@ -323,7 +323,7 @@ func TestLittlesLaw(t *testing.T) {
 		const seeds = 2
 		flights, airborne := 0.0, 0.0
 		for seed := range uint64(seeds) {
-			o := job{p: p, seed: seed + 1, end: sim.Day, regions: 1}.run(t)
+			o := testRun{p: p, seed: seed + 1, end: sim.Day, regions: 1}.run(t)
 			flights += float64(o.results["flights"].(int64)) / seeds
 			airborne += o.results["mean_airborne"].(float64) / seeds
 			if want := o.results["mean_airborne_expected"].(float64); math.Abs(want-1125.65) > 0.01 {
@@ -343,11 +343,11 @@ func TestLittlesLaw(t *testing.T) {
 // Poisson at any time, so the variance of its average over the hour is at most its mean.
 func TestStartHasNoRamp(t *testing.T) {
 	for _, c := range []struct{ profile, start string }{{"flat", "steady"}, {"hourly", "steady"}, {"flat", "empty"}} {
-		p := quiet(t, c.profile, c.start)
+		p := cheapParams(t, c.profile, c.start)
 		const seeds = 4
 		got, want := 0.0, 0.0
 		for seed := range uint64(seeds) {
-			o := job{p: p, seed: seed + 1, end: sim.Hour, regions: 1}.run(t)
+			o := testRun{p: p, seed: seed + 1, end: sim.Hour, regions: 1}.run(t)
 			got += o.results["mean_airborne"].(float64) / seeds
 			want = o.results["mean_airborne_expected"].(float64)
 		}

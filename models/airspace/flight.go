@@ -41,11 +41,11 @@ func levelsFor(course, length float64) levels {
 		parity = 10
 	}
 	low := max(min(290, bound-60), 30)
-	return levels{low: up(low, parity), high: up(bound-19, parity)}
+	return levels{low: roundUpToParity(low, parity), high: roundUpToParity(bound-19, parity)}
 }
 
-// up returns the least level >= x that is parity modulo 20.
-func up(x, parity int32) int32 {
+// roundUpToParity returns the least level >= x that is parity modulo 20.
+func roundUpToParity(x, parity int32) int32 {
 	return (x-parity+19)/20*20 + parity
 }
 
@@ -132,7 +132,7 @@ func (m *airspace) handleLook(c *sim.Context, f *flight, _ sim.None) {
 	seen := c.Near(m.p.Separation, m.aircraftKind.Set())
 	for i := range seen {
 		if o := &seen[i]; o.ID > c.Self() && o.Distance < m.p.Separation {
-			m.meet(c, *f, o)
+			m.recordConflict(c, *f, o)
 		}
 	}
 	if m.enRoute(*f, c.Now().Add(m.p.LookPeriod)) {
@@ -140,10 +140,10 @@ func (m *airspace) handleLook(c *sim.Context, f *flight, _ sim.None) {
 	}
 }
 
-// meet records a loss of separation if it is new since the last look.
-func (m *airspace) meet(c *sim.Context, f flight, o *sim.Seen) {
+// recordConflict records a loss of separation if it is new since the last look.
+func (m *airspace) recordConflict(c *sim.Context, f flight, o *sim.Seen) {
 	g := m.public.Of(o)
-	if !m.closeLevels(f, g) || !m.enRoute(g, c.Now()) || m.metBefore(f, g, c.Now()) {
+	if !m.closeLevels(f, g) || !m.enRoute(g, c.Now()) || m.wasInConflict(f, g, c.Now()) {
 		return
 	}
 	c.Logf("loses separation from aircraft %d, which is %.0f m away", o.ID, o.Distance)
@@ -153,9 +153,9 @@ func (m *airspace) meet(c *sim.Context, f flight, o *sim.Seen) {
 	})
 }
 
-// metBefore reports whether f had already lost separation with g at its previous look. Motions do
+// wasInConflict reports whether f had already lost separation with g at its previous look. Motions do
 // not change, so the answer is computed, and aircraft need not remember one another.
-func (m *airspace) metBefore(f, g flight, now sim.Time) bool {
+func (m *airspace) wasInConflict(f, g flight, now sim.Time) bool {
 	t := now.Add(-m.p.LookPeriod)
 	if t < 0 || !m.enRoute(f, t) || !m.enRoute(g, t) || !m.visible(g, t) {
 		return false

@@ -37,8 +37,8 @@ func (c code) String() string {
 	return string(c[:n])
 }
 
-// places are the airports that flights use, in the order of the table.
-type places struct {
+// airportSet are the airports that flights use, in the order of the table.
+type airportSet struct {
 	codes []code
 	pos   []sim.Vec
 	// movements are departures and arrivals a year.
@@ -55,7 +55,7 @@ type pair struct {
 	row                 int
 }
 
-func newPlaces(p *Params) (*places, error) {
+func newAirportSet(p *Params) (*airportSet, error) {
 	index, err := indexAirports(p)
 	if err != nil {
 		return nil, err
@@ -64,7 +64,7 @@ func newPlaces(p *Params) (*places, error) {
 	if err != nil {
 		return nil, err
 	}
-	pl := usedPlaces(p, pairs)
+	pl := usedAirports(p, pairs)
 	pl.leftOut = len(p.Airports) - len(index)
 	return pl, nil
 }
@@ -148,14 +148,14 @@ func newPairs(p *Params, index map[string]int32) ([]pair, error) {
 	return pairs, nil
 }
 
-// usedPlaces keeps the airports that pairs use and renumbers them.
-func usedPlaces(p *Params, pairs []pair) *places {
+// usedAirports keeps the airports that pairs use and renumbers them.
+func usedAirports(p *Params, pairs []pair) *airportSet {
 	movements := make([]int64, len(p.Airports))
 	for _, q := range pairs {
 		movements[q.origin] += q.count
 		movements[q.destination] += q.count
 	}
-	pl := &places{pairs: pairs}
+	pl := &airportSet{pairs: pairs}
 	number := make([]int32, len(p.Airports))
 	for i, n := range movements {
 		if n == 0 {
@@ -181,7 +181,7 @@ func badRow(path string, i int, format string, args ...any) error {
 
 // bounds returns the box around the airports, widened by one degree and clipped to valid
 // coordinates.
-func (pl *places) bounds() sim.Box {
+func (pl *airportSet) bounds() sim.Box {
 	b := sim.Box{Min: pl.pos[0], Max: pl.pos[0]}
 	for _, p := range pl.pos {
 		b.Min.X, b.Min.Y = math.Min(b.Min.X, p.X), math.Min(b.Min.Y, p.Y)
@@ -194,7 +194,7 @@ func (pl *places) bounds() sim.Box {
 }
 
 // busiest returns the n airports with most movements, busiest first, ties by code.
-func (pl *places) busiest(n int) ([]int32, error) {
+func (pl *airportSet) busiest(n int) ([]int32, error) {
 	if n < 0 || n > len(pl.codes) {
 		return nil, sim.BadParam("params.radars", "%d radars for %d airports with flights: use 0 to %d", n, len(pl.codes), len(pl.codes))
 	}
@@ -213,7 +213,7 @@ func (pl *places) busiest(n int) ([]int32, error) {
 
 // network is the routes between the airports.
 type network struct {
-	*places
+	*airportSet
 	routes []route
 }
 
@@ -231,14 +231,15 @@ type route struct {
 	// flightTime is the time from departure to arrival. The closed interval from enRouteFrom to
 	// enRouteTo, measured from departure, is the part outside both terminal areas. It is empty on a
 	// short route.
-	flightTime, enRouteFrom, enRouteTo sim.Duration
+	flightTime             sim.Duration
+	enRouteFrom, enRouteTo sim.Duration
 }
 
-// leastFlight is the shortest route, in metres: below it a great circle has no course.
-const leastFlight = 1
+// minRouteLength is the shortest route, in metres: below it a great circle has no course.
+const minRouteLength = 1
 
-func newNetwork(s *spatial.Space, pl *places, p *Params, peak float64) (*network, error) {
-	n := &network{places: pl, routes: make([]route, len(pl.pairs))}
+func newNetwork(s *spatial.Space, pl *airportSet, p *Params, peak float64) (*network, error) {
+	n := &network{airportSet: pl, routes: make([]route, len(pl.pairs))}
 	if err := checkTraffic(s, pl, p); err != nil {
 		return nil, err
 	}
@@ -246,7 +247,7 @@ func newNetwork(s *spatial.Space, pl *places, p *Params, peak float64) (*network
 	for i, q := range pl.pairs {
 		from, to := pl.pos[q.origin], pl.pos[q.destination]
 		length := s.Distance(from, to)
-		if length < leastFlight {
+		if length < minRouteLength {
 			return nil, badRow("params.flights", q.row, "%s and %s are at the same place: such a flight has no great circle; remove the row", pl.codes[q.origin], pl.codes[q.destination])
 		}
 		motion := s.Toward(from, to, p.Speed, 0)
@@ -270,7 +271,7 @@ const (
 )
 
 // checkTraffic refuses more traffic than a run can hold.
-func checkTraffic(s *spatial.Space, pl *places, p *Params) error {
+func checkTraffic(s *spatial.Space, pl *airportSet, p *Params) error {
 	airborne, departures := 0.0, 0.0
 	for _, q := range pl.pairs {
 		daily := p.Traffic * float64(q.count) / p.YearDays

@@ -14,7 +14,8 @@ type profile struct {
 	rate [24]float64
 	// sum is the integral of rate - 1 from midnight to each hour, in seconds; sum2 is the integral
 	// of that, in square seconds.
-	sum, sum2 [25]float64
+	sum  [25]float64
+	sum2 [25]float64
 	// peak is the largest rate.
 	peak float64
 }
@@ -47,8 +48,8 @@ func newProfile(hourly bool) profile {
 	return p
 }
 
-// clock splits s seconds into days, hour of day and seconds into the hour.
-func clock(s float64) (days float64, hour int, rest float64) {
+// splitLocalTime splits s seconds into days, hour of day and seconds into the hour.
+func splitLocalTime(s float64) (days float64, hour int, rest float64) {
 	days = math.Floor(s / daySeconds)
 	s -= fp.Unfused(days * daySeconds)
 	hour = min(int(s/3600), 23)
@@ -57,18 +58,18 @@ func clock(s float64) (days float64, hour int, rest float64) {
 
 // share returns the rate at local time s seconds, as a share of the peak.
 func (p *profile) share(s float64) float64 {
-	_, hour, _ := clock(s)
+	_, hour, _ := splitLocalTime(s)
 	return p.rate[hour] / p.peak
 }
 
 // integral returns the integral of the rate from local time 0 to s, in seconds.
 func (p *profile) integral(s float64) float64 {
-	_, hour, rest := clock(s)
+	_, hour, rest := splitLocalTime(s)
 	return s + p.sum[hour] + fp.Unfused((p.rate[hour]-1)*rest)
 }
 
 // integral2 returns the integral of integral from 0 to s, in square seconds.
 func (p *profile) integral2(s float64) float64 {
-	days, hour, rest := clock(s)
+	days, hour, rest := splitLocalTime(s)
 	return fp.Unfused(s*s/2) + fp.Unfused(days*p.sum2[24]) + p.sum2[hour] + fp.Unfused(p.sum[hour]*rest) + fp.Unfused((p.rate[hour]-1)*rest*rest/2)
 }

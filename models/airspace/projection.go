@@ -15,8 +15,9 @@ type frame struct {
 	lon0, sin0, cos0 float64
 	// unit is the number of picture units per earth radius. left and top are offsets that are
 	// subtracted from projected coordinates.
-	unit, left, top float64
-	width, height   int
+	unit          float64
+	left, top     float64
+	width, height int
 }
 
 // newFrame returns a frame that is true to scale at the given centre. Call fit to set the area that
@@ -67,7 +68,7 @@ func boxEdge(b sim.Box) []sim.Vec {
 
 // frame returns a frame that shows the airports and some land around them. It omits the outermost 2
 // % of the movements on each side, so that a few distant airports do not shrink the rest.
-func (pl *places) frame(width int) frame {
+func (pl *airportSet) frame(width int) frame {
 	const tail, margin = 0.02, 0.13
 	lon := func(p sim.Vec) float64 { return p.X }
 	lat := func(p sim.Vec) float64 { return p.Y }
@@ -79,16 +80,16 @@ func (pl *places) frame(width int) frame {
 	down := func(p sim.Vec) float64 { _, y := f.project(p); return y }
 	minX, maxX := pl.quantile(right, tail), pl.quantile(right, 1-tail)
 	minY, maxY := pl.quantile(down, tail), pl.quantile(down, 1-tail)
-	edge := math.Max(margin*math.Max(maxX-minX, maxY-minY), leastEdge)
+	edge := math.Max(margin*math.Max(maxX-minX, maxY-minY), minEdge)
 	f.fit(minX-edge, maxX+edge, minY-edge, maxY+edge, width)
 	return f
 }
 
-// leastEdge is the least margin around the airports, in earth radii: about 60 km.
-const leastEdge = 0.01
+// minEdge is the least margin around the airports, in earth radii: about 60 km.
+const minEdge = 0.01
 
 // quantile returns the q-quantile of at over the airports, weighted by their movements.
-func (pl *places) quantile(at func(sim.Vec) float64, q float64) float64 {
+func (pl *airportSet) quantile(at func(sim.Vec) float64, q float64) float64 {
 	order := make([]int, len(pl.pos))
 	total := int64(0)
 	for i := range order {

@@ -69,7 +69,9 @@ func (m *airspace) results(f *sim.Final) (map[string]any, error) {
 type expected struct {
 	// flights is the number of departures, airborne the time average of the number of airborne
 	// aircraft, and flightTime the duration of a flight in seconds.
-	flights, airborne, flightTime float64
+	flights    float64
+	airborne   float64
+	flightTime float64
 }
 
 // expect computes the means over a run of the given length in seconds: the rate integrated over

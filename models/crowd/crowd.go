@@ -33,9 +33,9 @@ type Params struct {
 const (
 	// step is the time between two turns of a person.
 	step = sim.Second
-	// leash is the distance, in steps, at which a member's place attracts it as strongly as
+	// attractionSteps is the distance, in steps, at which a member's place attracts it as strongly as
 	// perfectly aligned neighbours do.
-	leash = 2
+	attractionSteps = 2
 	// maxNeighbours bounds the work of one turn of a person, and maxWaypoints the work of finding a
 	// group's centre.
 	maxNeighbours = 5000
@@ -210,7 +210,7 @@ func (w *crowd) turn(c *sim.Context, s *person, _ sim.None) {
 		sum = sum.plus(w.public.Of(&near[i]))
 	}
 	if s.Group > 0 {
-		to, pull := w.place(s, c.Now()), float64(len(near)+1)/(leash*w.Speed*step.Seconds())
+		to, pull := w.place(s, c.Now()), float64(len(near)+1)/(attractionSteps*w.Speed*step.Seconds())
 		sum = sum.plus(heading{fp.Unfused(pull * shortest(to.X-s.Pos.X, w.Width)), fp.Unfused(pull * shortest(to.Y-s.Pos.Y, w.Height))})
 	}
 	s.Heading = headingOf(sim.Atan2(sum.Y, sum.X) + fp.Unfused(w.Noise*c.Rand().Uniform(-0.5, 0.5)))

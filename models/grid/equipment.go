@@ -79,7 +79,7 @@ func (m *model) addLines(b *sim.Builder) {
 	}
 	sim.Draw(lines, sim.Style[line]{Label: func(_ sim.EntityID, s *line) string { return m.Lines[s.Status.Row].Name }, Colour: "Status.Open"})
 	sim.Handle(lines, m.fault, func(c *sim.Context, s *line, _ sim.None) {
-		m.note(c, lineFault, s.Status.Row)
+		m.recordIncident(c, lineFault, s.Status.Row)
 		if s.Faults++; s.Faults == 1 {
 			s.Trip = m.trip.Schedule(c, m.Breaker, sim.None{})
 		}
@@ -99,7 +99,7 @@ func (m *model) addLines(b *sim.Builder) {
 
 func (m *model) switchBreaker(c *sim.Context, s *line, what incidentKind) {
 	s.Status.Open = what == breakerOpened
-	m.note(c, what, s.Status.Row)
+	m.recordIncident(c, what, s.Status.Row)
 	c.Logf("%s on line %s", what, m.Lines[s.Status.Row].Name)
 	m.lineStatus.Send(c, operatorID, m.Islanding, s.Status)
 }
@@ -129,7 +129,7 @@ func (m *model) addBuses(b *sim.Builder) {
 	})
 	sim.Handle(buses, m.fault, func(c *sim.Context, s *bus, _ sim.None) {
 		s.Faults++
-		m.note(c, agentFault, s.Row)
+		m.recordIncident(c, agentFault, s.Row)
 	})
 	sim.Handle(buses, m.clear, func(_ *sim.Context, s *bus, _ sim.None) { s.Faults-- })
 }
@@ -137,9 +137,9 @@ func (m *model) addBuses(b *sim.Builder) {
 func (m *model) onShed(c *sim.Context, s *bus, mw float64) {
 	switch {
 	case mw == 0:
-		m.note(c, loadRestored, s.Row)
+		m.recordIncident(c, loadRestored, s.Row)
 	case !s.Shedding:
-		m.note(c, loadShed, s.Row)
+		m.recordIncident(c, loadShed, s.Row)
 	}
 	s.Shedding = mw > 0
 	m.shedAt.Set(c, s.Row, mw)

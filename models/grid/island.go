@@ -93,24 +93,24 @@ func (m *model) switchLine(s *operator, l lineStatus) (old, formed []*island) {
 	islandOf, line := m.islandsByBus(s), m.Lines[l.Row]
 	old = slices.Compact([]*island{islandOf[m.busIndex[line.From]], islandOf[m.busIndex[line.To]]})
 	s.Open.open[l.Row] = l.Open
-	var loose []int
+	var unassigned []int
 	for _, is := range old {
-		at := s.placeOf(is)
-		s.Islands, loose = slices.Delete(s.Islands, at, at+1), append(loose, is.buses...)
+		at := s.islandIndex(is)
+		s.Islands, unassigned = slices.Delete(s.Islands, at, at+1), append(unassigned, is.buses...)
 	}
-	for _, bus := range loose {
+	for _, bus := range unassigned {
 		islandOf[bus] = nil
 	}
-	for len(loose) > 0 {
-		is := m.formIsland(s, slices.Min(loose), len(loose))
-		s.Islands, formed = slices.Insert(s.Islands, s.placeOf(is), is.buses), append(formed, is)
-		loose = slices.DeleteFunc(loose, func(bus int) bool { return islandOf[bus] != nil })
+	for len(unassigned) > 0 {
+		is := m.formIsland(s, slices.Min(unassigned), len(unassigned))
+		s.Islands, formed = slices.Insert(s.Islands, s.islandIndex(is), is.buses), append(formed, is)
+		unassigned = slices.DeleteFunc(unassigned, func(bus int) bool { return islandOf[bus] != nil })
 	}
 	return old, formed
 }
 
-// placeOf returns the index at which an island is, or belongs, in s.Islands.
-func (s *operator) placeOf(is *island) int {
+// islandIndex returns the index at which an island is, or belongs, in s.Islands.
+func (s *operator) islandIndex(is *island) int {
 	at, _ := slices.BinarySearchFunc(s.Islands, is.buses[0], func(buses []int, first int) int {
 		return cmp.Compare(buses[0], first)
 	})

@@ -98,10 +98,10 @@ func (m *model) onLineStatus(c *sim.Context, s *operator, l lineStatus) {
 	old, formed := m.switchLine(s, l)
 	switch {
 	case len(formed) > len(old):
-		m.note(c, islanded, l.Row)
+		m.recordIncident(c, islanded, l.Row)
 		c.Logf("without line %s the network is in %d islands", m.Lines[l.Row].Name, len(s.Islands))
 	case len(formed) < len(old):
-		m.note(c, rejoined, l.Row)
+		m.recordIncident(c, rejoined, l.Row)
 	}
 	m.islands.Set(c, float64(len(s.Islands)))
 	unserved := s.Unserved
@@ -170,12 +170,12 @@ func (m *model) onRollCall(c *sim.Context, s *operator, _ sim.None) {
 		case !b.Lost && b.Missed >= m.Missed:
 			b.Lost = true
 			m.lost.Add(c, 1)
-			m.note(c, agentLost, i)
+			m.recordIncident(c, agentLost, i)
 			c.Logf("the agent of bus %s has missed %d heartbeats", m.buses[i].Name, b.Missed)
 		case b.Lost && b.Missed == 0:
 			b.Lost = false
 			m.lost.Add(c, -1)
-			m.note(c, agentBack, i)
+			m.recordIncident(c, agentBack, i)
 		}
 	}
 	c.Again(m.Heartbeat)

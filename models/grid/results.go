@@ -35,7 +35,7 @@ type incident struct {
 
 func (i incident) kind() incidentKind { return incidentKind(bytes.TrimRight(i.What[:], "\x00")) }
 
-func (m *model) note(c *sim.Context, what incidentKind, index int) {
+func (m *model) recordIncident(c *sim.Context, what incidentKind, index int) {
 	i := incident{Row: index + 1}
 	copy(i.What[:], what)
 	m.log.Write(c, i)

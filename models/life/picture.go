@@ -14,10 +14,10 @@ import (
 const (
 	// unit is the side of a cell in the picture.
 	unit = 10
-	// tallest is the maximum height of the picture, in pixels.
-	tallest = 560
-	// countable is the minimum size of a cell, in pixels, at which gaps are drawn between cells.
-	countable = 8
+	// maxHeight is the maximum height of the picture, in pixels.
+	maxHeight = 560
+	// minCellForGaps is the minimum size of a cell, in pixels, at which gaps are drawn between cells.
+	minCellForGaps = 8
 	// maxDrawn bounds the size of the picture.
 	maxDrawn = 50_000
 )
@@ -40,7 +40,7 @@ func (g *grid) picture(name string, n int64, live []Cell, regions []sim.Box) sim
 	var buf bytes.Buffer
 	s := svg.New(&buf)
 	x, y, w, h := g.window(live)
-	scale := min(picture.Width/float64(w), tallest/float64(h))
+	scale := min(picture.Width/float64(w), maxHeight/float64(h))
 	width, height := max(int(scale*float64(w)), 1), max(int(scale*float64(h)), 1)
 	buf.WriteString(picture.Start(width, height))
 	s.Gtransform(fmt.Sprintf("scale(%.6g) translate(%d %d)", scale, -x, -y))
@@ -51,7 +51,7 @@ func (g *grid) picture(name string, n int64, live []Cell, regions []sim.Box) sim
 	}
 	// The edge keeps single cells of a large grid visible.
 	s.Path(squares(live[:min(len(live), maxDrawn)]), picture.Category(0).Fill(), picture.Category(0).Stroke())
-	if scale*unit >= countable {
+	if scale*unit >= minCellForGaps {
 		s.Path(gaps(live), `fill="none"`, picture.Paper.Stroke())
 	}
 	s.Gend()

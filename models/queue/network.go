@@ -49,7 +49,7 @@ func newNetwork(p *Params) (*network, error) {
 		index[s.Name] = i
 	}
 	n.exits = make([][]exit, len(n.stations))
-	totals := addUp(p.Routes)
+	totals := sumRoutes(p.Routes)
 	sums := make([]float64, len(n.stations))
 	for i, r := range p.Routes {
 		for _, name := range []string{r.From, r.To} {
@@ -61,8 +61,8 @@ func newNetwork(p *Params) (*network, error) {
 		from, total := index[r.From], totals[r.From]
 		sums[from] += r.Probability
 		cumulative := sums[from]
-		if total.sum > 1+exactly {
-			if cumulative > 1+exactly && !total.roundsToOne() {
+		if total.sum > 1+sumTolerance {
+			if cumulative > 1+sumTolerance && !total.roundsToOne() {
 				return nil, &sim.ParamError{Path: "params.routes", Row: i + 1, Reason: fmt.Sprintf(
 					"the probabilities of the routes from %q add up to %.10g: lower them to a total of at most 1", r.From, total.sum)}
 			}
@@ -74,23 +74,24 @@ func newNetwork(p *Params) (*network, error) {
 }
 
 const (
-	// exactly is the tolerance within which a sum of probabilities counts as exactly 1.
-	exactly = 1e-9
-	// negligible is the difference from 1 that needs no warning.
-	negligible = 1e-6
+	// sumTolerance is the tolerance within which a sum of probabilities counts as exactly 1.
+	sumTolerance = 1e-9
+	// warningTolerance is the difference from 1 that needs no warning.
+	warningTolerance = 1e-6
 )
 
-// total adds up the routes from one station.
-type total struct {
+// routeSum adds up the routes from one station.
+type routeSum struct {
 	sum float64
 	// routes counts the routes with a probability above 0. decimals is the largest number of
 	// decimals in any of the probabilities.
-	routes, decimals int
-	lastRow          int
+	routes   int
+	decimals int
+	lastRow  int
 }
 
-func addUp(routes []Route) map[string]total {
-	totals := map[string]total{}
+func sumRoutes(routes []Route) map[string]routeSum {
+	totals := map[string]routeSum{}
 	for i, r := range routes {
 		t := totals[r.From]
 		_, fraction, _ := strings.Cut(strconv.FormatFloat(r.Probability, 'f', -1, 64), ".")
@@ -105,9 +106,9 @@ func addUp(routes []Route) map[string]total {
 
 // roundsToOne reports whether the probabilities may have added up to 1 before they were rounded.
 // Nobody rounds them to fewer than two decimals.
-func (t total) roundsToOne() bool {
+func (t routeSum) roundsToOne() bool {
 	rounding := float64(t.routes) / 2 / math.Pow10(max(t.decimals, 2))
-	return math.Abs(t.sum-1) < max(rounding-exactly, negligible)
+	return math.Abs(t.sum-1) < max(rounding-sumTolerance, warningTolerance)
 }
 
 // Warnings implements sim.Warner.
@@ -116,10 +117,10 @@ func (p *Params) Warnings() (warnings []sim.ParamError) {
 		warnings = append(warnings, sim.ParamError{Path: "params.stations",
 			Reason: "no customer ever arrives; give a station an arrival_rate above 0"})
 	}
-	totals := addUp(p.Routes)
+	totals := sumRoutes(p.Routes)
 	for i, r := range p.Routes {
 		t := totals[r.From]
-		if t.lastRow != i+1 || math.Abs(t.sum-1) < negligible || !t.roundsToOne() {
+		if t.lastRow != i+1 || math.Abs(t.sum-1) < warningTolerance || !t.roundsToOne() {
 			continue
 		}
 		effect := "they are scaled to a total of 1"

@@ -275,7 +275,7 @@ func TestUnusedAirportsNeedNoCode(t *testing.T) {
 	}
 	got := built(t, defaults(airports, pairs)).net
 	if got.leftOut != 6 || !slices.Equal(got.pos, clean.pos) || !slices.Equal(got.pairs, clean.pairs) {
-		t.Errorf("got %+v, want %+v with 6 left out", got.places, clean.places)
+		t.Errorf("got %+v, want %+v with 6 left out", got.airportSet, clean.airportSet)
 	}
 }
 
