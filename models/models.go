@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// All returns the models that ship, by name.
+// All returns the built-in models, sorted by name.
 func All() []sim.Model {
 	return []sim.Model{airspace.Model(), crowd.Model(), epidemic.Model(), grid.Model(), life.Model(), phold.Model(), queue.Model()}
 }

@@ -26,8 +26,8 @@ func TestExamplesHaveNoWarnings(t *testing.T) {
 	}
 }
 
-// loadMessages loads an example with overrides, in which t.csv stands for the given table, and returns its
-// warnings or errors.
+// loadMessages loads an example with overrides, in which t.csv stands for the given table, and
+// returns its warnings or errors.
 func loadMessages(t *testing.T, example, table string, set ...string) []string {
 	t.Helper()
 	t.Chdir(t.TempDir())

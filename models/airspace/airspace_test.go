@@ -295,8 +295,8 @@ func checkTotals(t *rapid.T, o outcome, radars []code, hits []sim.Row[DetectionR
 	}
 }
 
-// cheapParams returns parameters that make a run of the shipped tables cheap: there are no radars, and no
-// aircraft sees another.
+// cheapParams returns parameters that make a run of the shipped tables cheap: there are no radars,
+// and no aircraft sees another.
 func cheapParams(t testing.TB, profile, start string) *Params {
 	p := defaults(tables(t))
 	p.Profile, p.Start = profile, start

@@ -153,8 +153,8 @@ func (m *airspace) recordConflict(c *sim.Context, f flight, o *sim.Seen) {
 	})
 }
 
-// wasInConflict reports whether f had already lost separation with g at its previous look. Motions do
-// not change, so the answer is computed, and aircraft need not remember one another.
+// wasInConflict reports whether f had already lost separation with g at its previous look. Motions
+// do not change, so the answer is computed, and aircraft need not remember one another.
 func (m *airspace) wasInConflict(f, g flight, now sim.Time) bool {
 	t := now.Add(-m.p.LookPeriod)
 	if t < 0 || !m.enRoute(f, t) || !m.enRoute(g, t) || !m.visible(g, t) {

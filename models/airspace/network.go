@@ -37,7 +37,7 @@ func (c code) String() string {
 	return string(c[:n])
 }
 
-// airportSet are the airports that flights use, in the order of the table.
+// airportSet holds the airports that flights use, in the order of the table.
 type airportSet struct {
 	codes []code
 	pos   []sim.Vec
@@ -222,16 +222,16 @@ type route struct {
 	origin, destination int32
 	// levels are the flight levels allowed on it.
 	levels levels
-	// perSecond is the mean rate of departures. peakGap is the mean time between departures at the
-	// peak of the profile.
+	// perSecond is the mean rate of departures.
 	perSecond float64
-	peakGap   sim.Duration
+	// peakGap is the mean time between departures at the peak of the profile.
+	peakGap sim.Duration
 	// motion is the motion of a flight that departs at time 0, at altitude 0.
 	motion sim.Motion
-	// flightTime is the time from departure to arrival. The closed interval from enRouteFrom to
-	// enRouteTo, measured from departure, is the part outside both terminal areas. It is empty on a
-	// short route.
-	flightTime             sim.Duration
+	// flightTime is the time from departure to arrival.
+	flightTime sim.Duration
+	// enRouteFrom and enRouteTo bound the closed interval, measured from departure, that is outside
+	// both terminal areas. It is empty on a short route.
 	enRouteFrom, enRouteTo sim.Duration
 }
 

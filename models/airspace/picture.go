@@ -286,8 +286,8 @@ func (d *drawing) legend(f *sim.Final, shown int) {
 	d.scale(y)
 }
 
-// scale draws a bar of a round length near a tenth of the width; the projection is true to scale at
-// the centre and within two per cent at the edges of a continent.
+// scale draws a bar of a round length of at most an eighth of the width; the projection is true to
+// scale at the centre and within two per cent at the edges of a continent.
 func (d *drawing) scale(y int) {
 	const earthRadius = 6371008.8
 	metres := float64(pictureWidth) / 8 / d.frame.unit * earthRadius

@@ -12,9 +12,9 @@ const daySeconds = 86400
 // of the day, so that it changes no daily total.
 type profile struct {
 	rate [24]float64
-	// sum is the integral of rate - 1 from midnight to each hour, in seconds; sum2 is the integral
-	// of that, in square seconds.
-	sum  [25]float64
+	// sum is the integral of rate - 1 from midnight to each hour, in seconds.
+	sum [25]float64
+	// sum2 is the integral of sum, in square seconds.
 	sum2 [25]float64
 	// peak is the largest rate.
 	peak float64

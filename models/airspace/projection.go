@@ -13,9 +13,9 @@ import (
 // Snyder, "Map Projections: A Working Manual", 1987, p. 182), scaled to fit.
 type frame struct {
 	lon0, sin0, cos0 float64
-	// unit is the number of picture units per earth radius. left and top are offsets that are
-	// subtracted from projected coordinates.
-	unit          float64
+	// unit is the number of picture units per earth radius.
+	unit float64
+	// left and top are subtracted from projected coordinates.
 	left, top     float64
 	width, height int
 }
@@ -66,8 +66,8 @@ func boxEdge(b sim.Box) []sim.Vec {
 	return append(out, b.Min)
 }
 
-// frame returns a frame that shows the airports and some land around them. It omits the outermost 2
-// % of the movements on each side, so that a few distant airports do not shrink the rest.
+// frame returns a frame that shows the airports and some land around them. It omits the outermost
+// fiftieth of the movements on each side, so that a few distant airports do not shrink the rest.
 func (pl *airportSet) frame(width int) frame {
 	const tail, margin = 0.02, 0.13
 	lon := func(p sim.Vec) float64 { return p.X }

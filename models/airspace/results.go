@@ -67,10 +67,11 @@ func (m *airspace) results(f *sim.Final) (map[string]any, error) {
 
 // expected holds the expected values of a run's results, computed from the tables.
 type expected struct {
-	// flights is the number of departures, airborne the time average of the number of airborne
-	// aircraft, and flightTime the duration of a flight in seconds.
-	flights    float64
-	airborne   float64
+	// flights is the number of departures.
+	flights float64
+	// airborne is the time average of the number of airborne aircraft.
+	airborne float64
+	// flightTime is the duration of a flight in seconds.
 	flightTime float64
 }
 

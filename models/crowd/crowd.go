@@ -33,13 +33,13 @@ type Params struct {
 const (
 	// step is the time between two turns of a person.
 	step = sim.Second
-	// attractionSteps is the distance, in steps, at which a member's place attracts it as strongly as
-	// perfectly aligned neighbours do.
+	// attractionSteps is the distance, in steps, at which a member's place attracts it as strongly
+	// as perfectly aligned neighbours do.
 	attractionSteps = 2
-	// maxNeighbours bounds the work of one turn of a person, and maxWaypoints the work of finding a
-	// group's centre.
+	// maxNeighbours bounds the work of one turn of a person.
 	maxNeighbours = 5000
-	maxWaypoints  = 100
+	// maxWaypoints bounds the work of finding a group's centre.
+	maxWaypoints = 100
 )
 
 // Model returns the model.
@@ -76,9 +76,10 @@ type person struct {
 	// Pos is where the last step began.
 	Pos     sim.Vec
 	Heading heading
-	// Group is the person's group, counted from 1, or 0 for none. Place is the person's target
-	// relative to the group's centre. Each member has its own place, which bounds the density.
+	// Group is the person's group, counted from 1, or 0 for none.
 	Group int32
+	// Place is the person's target relative to the group's centre. Each member has its own, which
+	// bounds the density.
 	Place sim.Vec
 }
 

@@ -12,10 +12,10 @@ import (
 // path is the route of a group's centre: from its start to the first waypoint, then around all
 // waypoints in an endless loop.
 type path struct {
-	// points are the start, the waypoints and the first waypoint again; along is the distance
-	// travelled to each.
+	// points holds the start, the waypoints and the first waypoint again.
 	points []sim.Vec
-	along  []float64
+	// along holds the distance travelled to each point, in metres.
+	along []float64
 }
 
 func (p *Params) checkRoute() error {

@@ -60,10 +60,12 @@ type network struct {
 	busIndex map[string]int
 	// shares is the sum of the buses' shares.
 	shares float64
-	// installed and links are indexed by bus, and unitBus by row of the units table.
+	// installed holds the capacity of all units at each bus.
 	installed []watts
-	links     [][]link
-	unitBus   []int
+	// links holds the lines at each bus.
+	links [][]link
+	// unitBus holds the bus of each row of the units table.
+	unitBus []int
 }
 
 type link struct{ line, to int }

@@ -15,9 +15,9 @@ type busView struct {
 	Capacity watts
 	// Shed is the last order to the bus, in MW.
 	Shed float64
-	// Heard is set if a heartbeat has arrived since the last roll call. Missed counts consecutive
-	// roll calls without a heartbeat.
-	Heard  bool
+	// Heard is set if a heartbeat has arrived since the last roll call.
+	Heard bool
+	// Missed counts consecutive roll calls without a heartbeat.
 	Missed int64
 	Lost   bool
 }

@@ -16,7 +16,8 @@ const (
 	unit = 10
 	// maxHeight is the maximum height of the picture, in pixels.
 	maxHeight = 560
-	// minCellForGaps is the minimum size of a cell, in pixels, at which gaps are drawn between cells.
+	// minCellForGaps is the minimum size of a cell, in pixels, at which gaps are drawn between
+	// cells.
 	minCellForGaps = 8
 	// maxDrawn bounds the size of the picture.
 	maxDrawn = 50_000

@@ -122,8 +122,9 @@ func neighbourCounts(text string) (set uint16, err error) {
 
 // SyntaxError is an error in an RLE file.
 type SyntaxError struct {
-	// Name is the name of the file. Line and Column count from 1, and Column is in bytes.
-	Name         string
+	// Name is the name of the file.
+	Name string
+	// Line and Column count from 1. Column is in bytes.
 	Line, Column int
 	// Text says what is wrong and what was expected.
 	Text string
@@ -195,8 +196,9 @@ type reader struct {
 	p     Pattern
 	// col and row are where the next run begins.
 	col, row int
-	// ruleLine is the rule of a #r line at ruleAt; it counts unless the header has a rule too.
-	ruleLine   string
+	// ruleLine is the rule of a #r line. It applies unless the header has a rule too.
+	ruleLine string
+	// ruleAt is the place of that line.
 	ruleAt     place
 	headerRule bool
 }

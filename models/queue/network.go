@@ -83,9 +83,9 @@ const (
 // routeSum adds up the routes from one station.
 type routeSum struct {
 	sum float64
-	// routes counts the routes with a probability above 0. decimals is the largest number of
-	// decimals in any of the probabilities.
-	routes   int
+	// routes counts the routes with a probability above 0.
+	routes int
+	// decimals is the largest number of decimals in any of the probabilities.
 	decimals int
 	lastRow  int
 }
