@@ -24,18 +24,18 @@ func flockOf(birds, seen int) params {
 	return params{Birds: birds, Side: math.Sqrt(area * float64(birds)), Sight: math.Sqrt(area * float64(seen) / math.Pi), Noise: 90}
 }
 
-// steps is for how many simulated seconds a flock is measured.
-func steps(p params) int {
+// measuredSeconds is for how many simulated seconds a flock is measured.
+func measuredSeconds(p params) int {
 	if testing.Short() {
 		return 6
 	}
 	return max(6, 2_000_000/p.Birds)
 }
 
-// discard takes observations, so that the engine collects and orders them.
-type discard struct{}
+// discardSink takes observations, so that the engine collects and orders them.
+type discardSink struct{}
 
-func (discard) Observe([]sim.Observation) error { return nil }
+func (discardSink) Observe([]sim.Observation) error { return nil }
 
 // engineRate returns the updates a second of the engine on as many processors as workers. The three simulated seconds in which
 // the birds set off are run twice and taken away.
@@ -47,14 +47,14 @@ func engineRate(b *testing.B, p params, regions, workers int) float64 {
 		if err != nil {
 			b.Fatal(err)
 		}
-		out, err := node.Run(context.Background(), prog, node.Options{Regions: regions, Workers: workers, Sink: discard{}})
+		out, err := node.Run(context.Background(), prog, node.Options{Regions: regions, Workers: workers, Sink: discardSink{}})
 		if err != nil {
 			b.Fatal(err)
 		}
 		return float64(out.Events), out.Elapsed.Seconds()
 	}
 	first, early := until(3)
-	all, took := until(3 + steps(p))
+	all, took := until(3 + measuredSeconds(p))
 	return (all - first) / (took - early)
 }
 
@@ -83,7 +83,7 @@ func loopRate(p params) float64 {
 	}
 	start := make([]int32, n*n+1)
 	begun := time.Now()
-	for range steps(p) {
+	for range measuredSeconds(p) {
 		clear(start)
 		for _, f := range birds {
 			start[cell(f.y)*n+cell(f.x)]++
@@ -114,7 +114,7 @@ func loopRate(p params) float64 {
 			birds[i] = flier{x - side*math.Floor(x/side), y - side*math.Floor(y/side), speed * east, speed * north}
 		}
 	}
-	return float64(p.Birds*steps(p)) / time.Since(begun).Seconds()
+	return float64(p.Birds*measuredSeconds(p)) / time.Since(begun).Seconds()
 }
 
 // compare reports two rates, in thousand updates a second, and the second over the first.
