@@ -1,4 +1,5 @@
-// Embed runs a scenario from a Go program. If it is killed, the same command continues from the last checkpoint:
+// Embed runs a scenario from a Go program. If it is killed, the same command resumes from the last
+// checkpoint:
 //
 //	go run ./examples/embed scenarios/airspace-us.yaml day
 package main

@@ -14,17 +14,18 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The benchmarks run both sides of a ratio in turn, since machines are shared and noisy, and report medians.
+// The benchmarks alternate between the two sides of a ratio and report medians, because machines
+// are shared and noisy.
 //
 //	go test ./examples/flock -run XXX -bench . -benchtime 5x -timeout 30m
 
-// flockOf returns a flock that is too noisy to gather, in which a bird sees about so many others.
+// flockOf returns a flock in which a bird sees about seen others. It is too noisy to gather.
 func flockOf(birds, seen int) params {
 	const area = 1000 // for each bird, in square metres
 	return params{Birds: birds, Side: math.Sqrt(area * float64(birds)), Sight: math.Sqrt(area * float64(seen) / math.Pi), Noise: 90}
 }
 
-// measuredSeconds is for how many simulated seconds a flock is measured.
+// measuredSeconds returns the simulated time over which a flock is measured.
 func measuredSeconds(p params) int {
 	if testing.Short() {
 		return 6
@@ -32,13 +33,13 @@ func measuredSeconds(p params) int {
 	return max(6, 2_000_000/p.Birds)
 }
 
-// discardSink takes observations, so that the engine collects and orders them.
+// discardSink drops observations. Having a sink makes the engine collect and order them.
 type discardSink struct{}
 
 func (discardSink) Observe([]sim.Observation) error { return nil }
 
-// engineRate returns the updates a second of the engine on as many processors as workers. The three simulated seconds in which
-// the birds set off are run twice and taken away.
+// engineRate returns the engine's updates per second, with one processor per worker. It subtracts a
+// run of the first three simulated seconds, in which the birds set off.
 func engineRate(b *testing.B, p params, regions, workers int) float64 {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(workers))
 	until := func(seconds int) (events, took float64) {
@@ -58,8 +59,9 @@ func engineRate(b *testing.B, p params, regions, workers int) float64 {
 	return (all - first) / (took - early)
 }
 
-// loopRate returns the updates a second of a flock as one would write it by hand: all birds turn at the same moment, sorted
-// into cells as wide as their sight, with one random stream and their neighbours in no order.
+// loopRate returns the updates per second of a hand-written loop. All birds turn at the same
+// moment, share one random stream, and find their neighbours unordered in a grid of cells as wide
+// as their sight.
 func loopRate(p params) float64 {
 	type flier struct{ x, y, vx, vy float64 }
 	random := rand.New(rand.NewPCG(1, 2))
@@ -71,7 +73,8 @@ func loopRate(p params) float64 {
 	side, sight, n := p.Side, p.Sight, int(p.Side/p.Sight)
 	perMetre := float64(n) / side
 	cell := func(x float64) int { return min(int(x*perMetre), n-1) }
-	// beside returns a cell on the torus, and how far what is in it must be moved to lie beside the others.
+	// beside wraps a cell index around the torus. It also returns the offset that moves the cell's
+	// birds next to the others.
 	beside := func(c int) (int, float64) {
 		switch c {
 		case -1:
@@ -117,7 +120,8 @@ func loopRate(p params) float64 {
 	return float64(p.Birds*measuredSeconds(p)) / time.Since(begun).Seconds()
 }
 
-// compare reports two rates, in thousand updates a second, and the second over the first.
+// compare reports two rates, in thousands of updates per second, and the ratio of the second to the
+// first.
 func compare(b *testing.B, firstName, secondName string, first, second func() float64) {
 	figures := map[string][]float64{}
 	for b.Loop() {
@@ -133,7 +137,7 @@ func compare(b *testing.B, firstName, secondName string, first, second func() fl
 	b.ReportMetric(0, "ns/op")
 }
 
-// BenchmarkAgainstLoop is the engine on one processor against the loop by hand.
+// BenchmarkAgainstLoop compares the engine on one processor with the hand-written loop.
 func BenchmarkAgainstLoop(b *testing.B) {
 	for _, c := range []struct{ birds, seen int }{{1000, 10}, {10_000, 10}, {100_000, 10}, {1_000_000, 10}, {10_000, 50}} {
 		if testing.Short() && c.birds > 10_000 {
@@ -146,7 +150,7 @@ func BenchmarkAgainstLoop(b *testing.B) {
 	}
 }
 
-// BenchmarkTwoWorkers is two workers against one.
+// BenchmarkTwoWorkers compares two workers with one.
 func BenchmarkTwoWorkers(b *testing.B) {
 	p := flockOf(100_000, 10)
 	for _, regions := range []int{2, 4} {
@@ -156,7 +160,7 @@ func BenchmarkTwoWorkers(b *testing.B) {
 	}
 }
 
-// BenchmarkGrowth is the cost of an update with ten times the birds.
+// BenchmarkGrowth measures how the cost of an update grows with ten times the birds.
 func BenchmarkGrowth(b *testing.B) {
 	for birds := 1000; birds <= 100_000 && (birds == 1000 || !testing.Short()); birds *= 10 {
 		b.Run(fmt.Sprintf("birds=%d", birds), func(b *testing.B) {

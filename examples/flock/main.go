@@ -1,5 +1,5 @@
-// Command flock is a model to copy: birds that fly as their neighbours do (T. Vicsek et al., "Novel type
-// of phase transition in a system of self-driven particles", 1995).
+// Command flock is a model to copy: birds that fly as their neighbours do (T. Vicsek et al., "Novel
+// type of phase transition in a system of self-driven particles", 1995).
 package main
 
 import (

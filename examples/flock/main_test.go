@@ -41,8 +41,8 @@ func TestOneAnswerForAnyRegions(t *testing.T) {
 	}
 }
 
-// With little noise the birds agree on a direction, with much they never do: the phase transition of
-// the paper.
+// With little noise the birds agree on a direction, and with much they never do. This is the phase
+// transition of Vicsek et al.
 func TestBirdsAgreeUnlessNoiseIsLarge(t *testing.T) {
 	if s := run(t); s.Results.Order < 0.8 {
 		t.Errorf("order %g with little noise", s.Results.Order)
