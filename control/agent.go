@@ -327,7 +327,7 @@ func (a *Agent) handleCoordinator(h Heard) {
 	case *Grants:
 		a.grants(m)
 	case *Cut:
-		a.handleCut(m.Number, m.At, m.Agenda)
+		a.handleCut(m.Number, m.At, m.agenda())
 	case *Survey:
 		a.survey(m)
 	case *Retrieve:

@@ -145,11 +145,12 @@ func (a *Agent) freeze() {
 
 func (a *Agent) answerFrozen() {
 	s := a.assignment
-	a.sendCoordinator(&Frozen{
+	m := &Frozen{
 		Header: s.header(), Sent: slices.Clone(s.sent), Observed: s.status.Observed,
 		CutNumber: s.cut.number, CutAt: s.cut.at, CutDone: s.cut.done, CutAgenda: s.cut.agenda, Finishing: s.finishing,
 		Save: s.checkpoint.number, SaveAt: s.checkpoint.at, SaveGivenUp: s.checkpoint.abandoned, Restored: s.restored, Floor: s.floor,
-	})
+	}
+	a.sendCoordinator(m.withSaving())
 	if s.checkpoint.stored != nil && !s.checkpoint.abandoned {
 		a.sendStored()
 	}
@@ -400,7 +401,7 @@ func (a *Agent) performCut() {
 	}
 	for m, data := range parcels {
 		if m != s.me {
-			a.sendMember(m, &Parcel{s.memberHeader(), s.cut.number, s.cut.at, s.cut.agenda, data})
+			a.sendMember(m, newParcel(s.memberHeader(), s.cut.number, s.cut.at, s.cut.agenda, data))
 		}
 	}
 	a.takeParcels()
@@ -414,7 +415,7 @@ func (a *Agent) parcel(from int, m *Parcel) {
 		return
 	}
 	if m.Number == s.cut.number+1 && s.cut.done {
-		a.startCut(m.Number, m.At, m.Agenda)
+		a.startCut(m.Number, m.At, m.agenda())
 	}
 	if s.stage == Wrecked {
 		return

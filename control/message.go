@@ -52,6 +52,12 @@ type (
 		Number uint64
 		At     sim.Time
 		Agenda
+		// Saving repeats Save and Last of Agenda.
+		//
+		// Deprecated: Use Agenda.
+		Saving Saving
+		// initial is the value that this package gave Saving.
+		initial Saving
 	}
 	// Retrieve asks a member to read its assigned parts of the checkpoint that the epoch resumes
 	// from, and to answer Retrieved. It is sent after all members have set the job up.
@@ -115,6 +121,12 @@ type (
 		Floor sim.Time
 		// Finishing is the Finish that the member has received, or nil.
 		Finishing *Finish
+		// CutSaving repeats Save and Last of CutAgenda.
+		//
+		// Deprecated: Use CutAgenda.
+		CutSaving Saving
+		// initial is the value that this package gave CutSaving.
+		initial Saving
 	}
 	// Full answers Settle with the state of each of the member's regions, in region order.
 	Full struct {
@@ -194,7 +206,8 @@ type Agenda struct {
 	Map string
 }
 
-// Asides is the member-wide status that accompanies a member's reports.
+// Asides is the member-wide status that accompanies a member's reports. It holds a slice, so
+// compare it with reflect.DeepEqual rather than ==.
 type Asides struct {
 	// StopAsked is set once an entity has requested the end of the run.
 	StopAsked bool
@@ -239,6 +252,12 @@ type (
 		At     sim.Time
 		Agenda
 		Data []byte
+		// Saving repeats Save and Last of Agenda.
+		//
+		// Deprecated: Use Agenda.
+		Saving Saving
+		// initial is the value that this package gave Saving.
+		initial Saving
 	}
 	// Restored is a piece of the checkpoint data that a member has read for another member's
 	// regions. Last marks the final piece.

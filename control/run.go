@@ -336,7 +336,7 @@ func (c *Coordinator) ask() {
 		case stepSettling:
 			c.send(i, &Settle{c.header(), r.framesTo(i), i == 0})
 		case stepCompletingCut, stepCutting:
-			c.send(i, &Cut{c.header(), r.cut, r.cutAt, r.agenda})
+			c.send(i, newCut(c.header(), r.cut, r.cutAt, r.agenda))
 		case stepRestoring:
 			c.send(i, &Retrieve{c.header()})
 		case stepFinishing:

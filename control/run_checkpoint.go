@@ -238,9 +238,9 @@ func (c *Coordinator) inheritCheckpoint() {
 	newest := r.job.lastCommitted()
 	for i := range r.members {
 		f := r.members[i].frozen
-		s.used = max(s.used, f.Save, f.CutAgenda.Save)
+		s.used = max(s.used, f.Save, f.agenda().Save)
 		if f.CutNumber == r.cut {
-			r.agenda = f.CutAgenda
+			r.agenda = f.agenda()
 		}
 		if f.Save > newest && (s.open == nil || f.Save > s.open.number) {
 			s.open = &openCheckpoint{number: f.Save, at: f.SaveAt, started: c.clock.now, cost: -1}

@@ -23,7 +23,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Grants:
 		return appendGrants(number(number(dst, m.Serial), m.Cut), m.Grants)
 	case *Cut:
-		return appendAgenda(appendTime(number(dst, m.Number), m.At), m.Agenda)
+		return appendAgenda(appendTime(number(dst, m.Number), m.At), m.agenda())
 	case *Survey:
 		return appendTime(number(dst, m.Cut), m.At)
 	case *Surveyed:
@@ -61,7 +61,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Batch:
 		return blob(number(dst, m.Number), m.Data)
 	case *Parcel:
-		return blob(appendAgenda(appendTime(number(dst, m.Number), m.At), m.Agenda), m.Data)
+		return blob(appendAgenda(appendTime(number(dst, m.Number), m.At), m.agenda()), m.Data)
 	case *Observed:
 		return blob(number(dst, m.Number), m.Data)
 	case *Final:
@@ -189,7 +189,7 @@ func appendAsides(dst []byte, a *Asides) []byte {
 
 func appendFrozen(dst []byte, m *Frozen) []byte {
 	dst = number(numbers(dst, m.Sent), m.Observed)
-	dst = appendAgenda(flag(appendTime(number(dst, m.CutNumber), m.CutAt), m.CutDone), m.CutAgenda)
+	dst = appendAgenda(flag(appendTime(number(dst, m.CutNumber), m.CutAt), m.CutDone), m.agenda())
 	dst = flag(flag(appendTime(number(dst, m.Save), m.SaveAt), m.SaveGivenUp), m.Restored)
 	dst = appendTime(dst, m.Floor)
 	dst = flag(dst, m.Finishing != nil)
@@ -256,7 +256,7 @@ func (r *reader) message(kind byte) Message {
 	case kindGrants:
 		return &Grants{h, r.number("serial"), r.number("cut"), r.grants()}
 	case kindCut:
-		return &Cut{h, r.number("cut"), r.time("time of the cut"), r.agenda()}
+		return newCut(h, r.number("cut"), r.time("time of the cut"), r.agenda())
 	case kindRetrieve:
 		return &Retrieve{h}
 	case kindRetrieved:
@@ -281,7 +281,7 @@ func (r *reader) message(kind byte) Message {
 	case kindFinish:
 		return r.finish(h)
 	case kindFrozen:
-		return r.frozen(h)
+		return r.frozen(h).withSaving()
 	case kindFull:
 		return r.full(h)
 	case kindReport:
@@ -297,7 +297,7 @@ func (r *reader) message(kind byte) Message {
 	case kindBatch:
 		return &Batch{Header: h, Number: r.number("frame"), Data: r.rest("events")}
 	case kindParcel:
-		return &Parcel{h, r.number("cut"), r.time("time of the cut"), r.agenda(), r.blob("parcel")}
+		return newParcel(h, r.number("cut"), r.time("time of the cut"), r.agenda(), r.blob("parcel"))
 	case kindObserved:
 		return &Observed{h, r.number("frame"), r.blob("observations")}
 	case kindFinal:

@@ -71,7 +71,7 @@ func drawMessage(t *rapid.T) Message {
 		}
 		return m
 	case kindCut:
-		return &Cut{h, number(), moment(), Agenda{number(), number(), string(data())}}
+		return newCut(h, number(), moment(), Agenda{number(), number(), string(data())})
 	case kindRetrieve:
 		return &Retrieve{h}
 	case kindSurvey:
@@ -106,7 +106,7 @@ func drawMessage(t *rapid.T) Message {
 		if flag() {
 			m.Finishing = finish()
 		}
-		return m
+		return m.withSaving()
 	case kindFull:
 		m := &Full{Header: h, Shape: Shape{End: moment(), CutEvery: span(), StopEvery: span(), Digest: number()}, Asides: asides()}
 		for range count() {
@@ -147,7 +147,7 @@ func drawMessage(t *rapid.T) Message {
 	case kindBatch:
 		return &Batch{Header: h, Number: number(), Data: data()}
 	case kindParcel:
-		return &Parcel{h, number(), moment(), Agenda{number(), number(), string(data())}, data()}
+		return newParcel(h, number(), moment(), Agenda{number(), number(), string(data())}, data())
 	case kindObserved:
 		return &Observed{h, number(), data()}
 	}
@@ -220,8 +220,8 @@ func FuzzParse(f *testing.F) {
 		&Frozen{Header: Header{1, 2}, Sent: []uint64{0, 4}, Finishing: &Finish{Header{1, 1}, 9, EndFailed, "why"}},
 		&Full{Header: Header{1, 2}, Regions: []RegionState{{1, 2, 3}}, Shape: Shape{End: 9, Lookahead: []sim.Duration{4}}},
 		&CutDone{Header: Header{1, 2}, Number: 2, Next: []sim.Time{sim.Never}}, &Batch{Header: Header{1, 0}, Number: 4, Data: []byte("data")}, &Final{Header{1, 0}, nil, true},
-		&Finish{Header{1, 2}, 7, EndStopped, ""}, &Parcel{Header{1, 0}, 1, 5, Agenda{4, 3, "map"}, []byte("p")},
-		&Cut{Header{1, 2}, 3, 50, Agenda{4, 3, "map"}}, &Retrieve{Header{1, 2}}, &Retrieved{Header{1, 2}}, &Abandon{Header{1, 2}, 4}, &Unfit{Header{1, 2}, 4, 1, "why"},
+		&Finish{Header{1, 2}, 7, EndStopped, ""}, newParcel(Header{1, 0}, 1, 5, Agenda{4, 3, "map"}, []byte("p")),
+		newCut(Header{1, 2}, 3, 50, Agenda{4, 3, "map"}), &Retrieve{Header{1, 2}}, &Retrieved{Header{1, 2}}, &Abandon{Header{1, 2}, 4}, &Unfit{Header{1, 2}, 4, 1, "why"},
 		&Stored{Header{1, 2}, 4, CheckpointPart{Member: "a", Regions: []int{0, 1}, Root: "ab", Base: 3, Digest: 7}, ""}, &Restored{Header{1, 0}, []byte("x"), true},
 	} {
 		f.Add(Append(nil, m))
