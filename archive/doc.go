@@ -4,4 +4,7 @@
 //
 // A run does not execute in its archive. Fetch and FetchFiles create, on any machine, the local
 // files from which it resumes. DESIGN.md describes the guarantees and the layout of the objects.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package archive

@@ -12,4 +12,7 @@
 //
 // A program that opens a Store must call Probing at the start of main. DESIGN.md describes the
 // guarantees, the use of Badger and the layout of the directory.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package checkpoint

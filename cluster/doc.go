@@ -7,4 +7,7 @@
 // A formation is the random ID that a cluster receives when it is bootstrapped. It distinguishes
 // clusters that have the same name. DESIGN.md lists the guarantees, and describes how a cluster is
 // bootstrapped, how it grows, and where it departs from the defaults of the libraries.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package cluster

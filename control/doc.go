@@ -8,4 +8,7 @@
 // the machine was created, and are never compared between nodes.
 //
 // DESIGN.md describes the guarantees and the message flow.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package control

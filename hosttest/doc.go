@@ -19,4 +19,7 @@
 // that.
 //
 // With GOFLAGS=-race, the nodes are also built with the race detector.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package hosttest

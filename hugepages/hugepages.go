@@ -4,6 +4,9 @@
 // fewer than a hundred thousand entities, so each event waits for an address translation. Many
 // systems provide 2 MiB pages only on request (on Linux, "madvise" in
 // /sys/kernel/mm/transparent_hugepage/enabled). Huge pages affect only speed.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package hugepages
 
 import "unsafe"

@@ -7,6 +7,9 @@
 //	manifests, err := r.Render()
 //
 // The templates may use Sprig, and the Helm functions that funcs lists.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package k8s
 
 import (

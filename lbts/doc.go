@@ -18,4 +18,7 @@
 //
 // A Solver is not safe for concurrent use. Its methods allocate only in Reopen, Resume, Absent and
 // Describe, for errors, and while channels grow to hold the batches in flight.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package lbts

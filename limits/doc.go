@@ -6,4 +6,7 @@
 //
 // [KeepWithinMemory] and [OpenTerminationLog] affect the whole process, so only a main function
 // should call them.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package limits

@@ -12,4 +12,7 @@
 //
 // The package is pure: it has no clocks, goroutines or randomness. Its input derives from wall
 // time, which is harmless because the map does not affect results.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package loadbalance

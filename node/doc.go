@@ -5,4 +5,7 @@
 // [Stepper] runs a single region event by event. The digest, the results and the order of
 // observations depend only on the program, never on the number of regions, workers or processors.
 // DESIGN.md explains why.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package node

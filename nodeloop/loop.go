@@ -4,6 +4,9 @@
 // The loop has no goroutine, clock or socket. Package server drives it in real time and package
 // chaos in simulated time, in the same way: they Decode incoming payloads, collect inputs in an
 // Inbox, and call Loop.Turn.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package nodeloop
 
 import (

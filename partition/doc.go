@@ -10,4 +10,7 @@
 //   - Gap never exceeds the true distance between two regions, and Near never misses a region.
 //
 // The package is pure: it has no clocks, goroutines or randomness.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package partition

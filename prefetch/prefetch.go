@@ -1,5 +1,8 @@
 // Package prefetch asks the processor to load memory into its cache while other work continues.
 // Prefetching affects only speed, and any address is safe.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package prefetch
 
 import "unsafe"

@@ -9,4 +9,7 @@
 // WritePart is the only writer of a checkpoint's content; Regions and ReadRecording are its only
 // readers. Checkpoints enter a run directory through a Writer, which local nodes reach over a
 // socket (Serve, Remote).
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package saved

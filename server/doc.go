@@ -16,4 +16,7 @@
 //   - Names received over the network are never used as paths. Directories are named by validated
 //     job IDs, and only files that a job's result lists can be opened.
 //   - Shutdown has a fixed order; see [Node.Shutdown].
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package server

@@ -9,4 +9,7 @@
 // what the run did or will do. Replays are used for going back, for single events and for traces.
 // While there are breakpoints the replay leads, and its time is one more cap on the run. No call
 // writes to the run, so none can change its result.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package view

@@ -1,5 +1,8 @@
 // Package watchdog detects calls that hang without returning an error, such as I/O on a failing
 // disk.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package watchdog
 
 import (

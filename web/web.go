@@ -1,5 +1,8 @@
 // Package web holds the page of the live view. Its source is TypeScript in src; dist is built from
 // it by npm and committed, so that building simnode needs only Go.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package web
 
 import (

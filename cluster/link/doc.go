@@ -4,4 +4,7 @@
 // A [Session] is one end of a link. It is pure: it uses no goroutine, clock, random number or
 // socket, and equal calls produce equal frames. DESIGN.md lists the guarantees and describes the
 // protocol.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package link

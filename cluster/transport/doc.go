@@ -4,4 +4,7 @@
 // With a TLS configuration, both sides of every connection are authenticated. Without one, any
 // process that can connect is trusted. DESIGN.md lists the guarantees and describes how links use
 // connections.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package transport

@@ -8,6 +8,9 @@
 // Every program with simnode's command line links this package. It therefore sends plain JSON over
 // client-go's REST client: the typed clientset and discovery would add all of Kubernetes' API
 // groups to the executable.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package client
 
 import (

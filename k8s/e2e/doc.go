@@ -9,4 +9,7 @@
 //
 // The tests need kubectl, a route to the pods' addresses, and permission to signal the pods'
 // processes.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package e2e

@@ -4,6 +4,9 @@
 // is an OCI image layout, for ctr images import, podman load and skopeo, and also has the
 // manifest.json that docker load reads. It contains no times or host names, so the same executable
 // and certificates always give the same bytes.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package image
 
 import (

@@ -16,4 +16,7 @@
 //
 // Wall-clock figures, such as the busy time of regions, appear only on the page and are not part of
 // the results.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package report

@@ -1,5 +1,8 @@
 // Package supervisor runs a temporary cluster of node processes on this machine, and restarts those
 // that exit. The nodes are this executable, so its main function must call cli.Main.
+//
+// This package is part of the engine. Its API is kept compatible, but is not recommended for use
+// outside simnode.
 package supervisor
 
 import (
