@@ -95,9 +95,9 @@ func TestArrowsPointUpwards(t *testing.T) {
 // forUsers lists the packages that users are meant to import, as CONTRIBUTING.md does. An entry
 // that ends in /... includes the packages below it.
 const forUsers = `
-sim spatial fp picture simtest
+sim spatial fp picture textfile simtest
 cli models/... scenarios
-scenario session sweep design replicate stats summary record
+scenario session sweep design replicate stats summary record usage
 api/...
 `
 
@@ -107,7 +107,7 @@ const engine = `
 archive chaos checkpoint cluster cluster/certs cluster/link cluster/logstore cluster/transport
 control examples hosttest hugepages k8s k8s/client k8s/e2e k8s/image lbts limits loadbalance node
 nodeloop partition prefetch record/report saved saved/replica server session/supervisor stored
-textfile usage view watchdog web
+view watchdog web
 `
 
 // notRecommended ends the package comment of each package in engine.
