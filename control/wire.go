@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/simnode/simnode/internal/wire"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -223,26 +224,29 @@ func (e *Malformed) Error() string {
 // allocations are bounded by the length of data. Payloads (Data and Result) alias data, which must
 // not be modified while they are in use.
 func Parse(data []byte) (Message, error) {
-	r := &reader{data: data}
+	r := &reader{Reader: wire.NewReader(data)}
 	m := r.message(r.byte("kind"))
-	if r.err == nil && r.at < len(r.data) {
-		r.fail("%d bytes are left over", len(r.data)-r.at)
+	if r.Len() > 0 {
+		r.fail("%d bytes are left over", r.Len())
 	}
-	if r.err != nil {
-		return nil, r.err
+	if r.Err() == wire.ErrVarint {
+		return nil, &Malformed{r.Offset(), r.badNumber + " is no number"}
+	}
+	if err := r.Err(); err != nil {
+		return nil, err
 	}
 	return m, nil
 }
 
-// reader decodes consecutive fields of data. After an error, every field reads as zero.
+// reader decodes the fields of a message. Its methods take the name of the field for their errors.
 type reader struct {
-	data []byte
-	at   int
-	err  error
+	wire.Reader
+	// badNumber names the field that caused wire.ErrVarint. Any other error is a *Malformed.
+	badNumber string
 }
 
 func (r *reader) message(kind byte) Message {
-	if r.err != nil {
+	if r.Err() != nil {
 		return nil
 	}
 	h := Header{r.number("epoch"), r.number("term")}
@@ -303,8 +307,7 @@ func (r *reader) message(kind byte) Message {
 	case kindFinal:
 		return r.final(h)
 	}
-	r.at = 0
-	r.fail("kind %d is unknown", kind)
+	r.Fail(&Malformed{0, fmt.Sprintf("kind %d is unknown", kind)})
 	return nil
 }
 
@@ -315,7 +318,7 @@ func (r *reader) final(h Header) Message {
 
 func (r *reader) finish(h Header) *Finish {
 	f := &Finish{Header: h, At: r.time("end"), How: Ending(r.byte("ending"))}
-	if r.err == nil && (f.How < EndReached || f.How > EndFailed) {
+	if r.Err() == nil && (f.How < EndReached || f.How > EndFailed) {
 		r.fail("ending %d is unknown", f.How)
 	}
 	f.Reason = r.text("reason")
@@ -418,22 +421,16 @@ func (r *reader) asides() Asides {
 }
 
 func (r *reader) fail(format string, args ...any) {
-	if r.err == nil {
-		r.err = &Malformed{r.at, fmt.Sprintf(format, args...)}
+	if r.Err() == nil {
+		r.Fail(&Malformed{r.Offset(), fmt.Sprintf(format, args...)})
 	}
 }
 
 func (r *reader) byte(what string) byte {
-	if r.err != nil {
-		return 0
-	}
-	if r.at >= len(r.data) {
+	if r.Len() == 0 {
 		r.fail("ends before %s", what)
-		return 0
 	}
-	b := r.data[r.at]
-	r.at++
-	return b
+	return r.Uint8()
 }
 
 func (r *reader) flag(what string) bool {
@@ -444,20 +441,17 @@ func (r *reader) flag(what string) bool {
 	return b == 1
 }
 
+// number reads a varint, which must be as short as possible: a message has only one encoding.
 func (r *reader) number(what string) uint64 {
-	if r.err != nil {
+	at := r.Offset()
+	n := r.Uvarint()
+	switch size := r.Offset() - at; {
+	case size == 0 && r.badNumber == "":
+		r.badNumber = what
+	case size > 1 && n>>uint(7*(size-1)) == 0:
+		r.Fail(&Malformed{at, what + " is written longer than it must be"})
 		return 0
 	}
-	n, size := binary.Uvarint(r.data[r.at:])
-	if size <= 0 {
-		r.fail("%s is no number", what)
-		return 0
-	}
-	if size > 1 && r.data[r.at+size-1] == 0 {
-		r.fail("%s is written longer than it must be", what)
-		return 0
-	}
-	r.at += size
 	return n
 }
 
@@ -510,8 +504,8 @@ func (r *reader) index(what string, most int) int {
 // bytes.
 func (r *reader) count(what string, most, size int) int {
 	n := r.number(what)
-	if n > uint64(most) || n*uint64(size) > uint64(len(r.data)-r.at) {
-		r.fail("%d %s: at most %d, in the %d bytes that follow", n, what, most, len(r.data)-r.at)
+	if n > uint64(most) || n*uint64(size) > uint64(r.Len()) {
+		r.fail("%d %s: at most %d, in the %d bytes that follow", n, what, most, r.Len())
 		return 0
 	}
 	return int(n)
@@ -522,9 +516,7 @@ func (r *reader) blob(what string) []byte {
 	if n == 0 {
 		return nil
 	}
-	b := r.data[r.at : r.at+n : r.at+n]
-	r.at += n
-	return b
+	return r.Bytes(n)
 }
 
 // rest is like blob for the last field of a message, but keeps the buffer's spare capacity for the
@@ -534,8 +526,8 @@ func (r *reader) rest(what string) []byte {
 	if n == 0 {
 		return nil
 	}
-	b := r.data[r.at : r.at+n]
-	r.at += n
+	b := r.Rest()[:n]
+	r.Bytes(n)
 	return b
 }
 

@@ -2,9 +2,9 @@ package control
 
 import (
 	"math"
-	"math/bits"
 	"time"
 
+	"github.com/simnode/simnode/internal/wire"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )
@@ -14,13 +14,10 @@ import (
 // maxSamples is the maximum number of samples of one region.
 const maxSamples = 1 << 12
 
-// float appends x with its bytes reversed, which makes the varint of a round number short.
-func float(dst []byte, x float64) []byte {
-	return number(dst, bits.ReverseBytes64(math.Float64bits(x)))
-}
+func float(dst []byte, x float64) []byte { return number(dst, wire.PackFloat(x)) }
 
 func (r *reader) float(what string) float64 {
-	x := math.Float64frombits(bits.ReverseBytes64(r.number(what)))
+	x := wire.UnpackFloat(r.number(what))
 	if math.IsNaN(x) {
 		r.fail("%s is not a number", what)
 	}

@@ -92,7 +92,7 @@ func appendPartition(dst []byte, m *partition.Map) []byte {
 }
 
 func (d *reader) partition() *partition.Map {
-	encoded, m := d.bytes(), new(partition.Map)
+	encoded, m := d.blob(), new(partition.Map)
 	if len(encoded) == 0 {
 		return nil
 	}
@@ -172,12 +172,12 @@ func (a *Assembly) Take(from int, piece []byte, last bool) (complete bool, err e
 	if from < 0 || from >= len(a.ended) || a.ended[from] {
 		return false, fmt.Errorf("result of member %d of %d, which is not there or complete already", from, len(a.ended))
 	}
-	d := &reader{data: piece}
+	d := newReader(piece)
 	if !a.started[from] {
 		a.started[from] = true
 		a.readSummary(d)
 	}
-	for len(d.data) > 0 && d.err == nil {
+	for d.Len() > 0 {
 		a.readState(d)
 	}
 	if err := d.done(); err != nil {
@@ -189,36 +189,36 @@ func (a *Assembly) Take(from int, piece []byte, last bool) (complete bool, err e
 
 func (a *Assembly) readSummary(d *reader) {
 	o := &a.out
-	o.Digest += d.u64()
-	o.Events += d.u64()
-	o.Dropped += d.u64()
+	o.Digest += d.Uint64()
+	o.Events += d.Uint64()
+	o.Dropped += d.Uint64()
 	a.warnings.add(new(d.warnings()))
-	o.Entities += int(d.u64())
-	o.Cuts = max(o.Cuts, int(d.u64()))
-	o.Migrated += int(d.u64())
+	o.Entities += int(d.Uint64())
+	o.Cuts = max(o.Cuts, int(d.Uint64()))
+	o.Migrated += int(d.Uint64())
 	o.Map, o.Balanced.Map = d.partition(), d.partition()
-	o.Balanced.Moved += int(d.u64())
-	o.Balanced.MostMoved += int(d.u64())
-	o.Balanced.LongestPause = max(o.Balanced.LongestPause, time.Duration(d.u64()))
+	o.Balanced.Moved += int(d.Uint64())
+	o.Balanced.MostMoved += int(d.Uint64())
+	o.Balanced.LongestPause = max(o.Balanced.LongestPause, time.Duration(d.Uint64()))
 	for range d.count(minLoadSize) {
 		region := d.region(MaxRegions)
-		l := RegionLoad{Events: d.u64(), Entities: int(d.u64()), Busy: time.Duration(d.u64())}
+		l := RegionLoad{Events: d.Uint64(), Entities: int(d.Uint64()), Busy: time.Duration(d.Uint64())}
 		l.Bins = make([]uint64, d.count(8))
 		for i := range l.Bins {
-			l.Bins[i] = d.u64()
+			l.Bins[i] = d.Uint64()
 		}
-		for d.err == nil && len(o.Regions) <= region {
+		for d.Err() == nil && len(o.Regions) <= region {
 			o.Regions = append(o.Regions, RegionLoad{})
 		}
-		if d.err == nil {
+		if d.Err() == nil {
 			o.Regions[region] = l
 		}
 	}
 }
 
 func (a *Assembly) readState(d *reader) {
-	id, kind, state := sim.EntityID(d.u64()), d.kind(len(a.stores)), d.bytes()
-	if d.err != nil {
+	id, kind, state := sim.EntityID(d.Uint64()), d.kind(len(a.stores)), d.blob()
+	if d.Err() != nil {
 		return
 	}
 	s := finalState{id, kind, a.stores[kind].Add()}

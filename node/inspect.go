@@ -20,16 +20,16 @@ type Content struct {
 // Contents yields the segments of an event frame without applying them. It returns an error if the
 // frame is malformed.
 func Contents(p *sim.Program, data []byte, yield func(Content)) error {
-	d := &reader{data: data}
-	for len(d.data) > 0 && d.err == nil {
-		switch kind := d.u8(); kind {
+	d := newReader(data)
+	for d.Len() > 0 {
+		switch kind := d.Uint8(); kind {
 		case segmentEvents:
 			yield(d.content(kindsOf(p)))
 		case segmentBirths:
 			yield(Content{From: d.region(MaxRegions), To: -1, Events: sim.Never})
-			d.take(8 * d.count(8))
+			d.Bytes(8 * d.count(8))
 		case segmentDeaths:
-			d.take(8 * d.count(8))
+			d.Bytes(8 * d.count(8))
 		default:
 			d.fail("segment of kind %d", kind)
 		}
@@ -68,14 +68,14 @@ func (p *Part) Unsent(yield func(to int, data []byte)) {
 // Moves yields the migrations listed in a parcel from Part.Cut. It returns an error if the list is
 // malformed.
 func Moves(parcel []byte, yield func(id sim.EntityID, to int)) error {
-	d := &reader{data: parcel}
+	d := newReader(parcel)
 	for range d.count(10) {
-		if id, to := sim.EntityID(d.u64()), d.region(MaxRegions); d.err == nil {
+		if id, to := sim.EntityID(d.Uint64()), d.region(MaxRegions); d.Err() == nil {
 			yield(id, to)
 		}
 	}
-	if d.err != nil {
-		return fmt.Errorf("moves of a parcel: %w", d.err)
+	if d.Err() != nil {
+		return fmt.Errorf("moves of a parcel: %w", d.done())
 	}
 	return nil
 }

@@ -37,12 +37,12 @@ func appendObservation(dst []byte, o *sim.Observation) []byte {
 
 // observation decodes an observation of program p. Its Row aliases the frame.
 func (d *reader) observation(p *sim.Program) sim.Observation {
-	o := sim.Observation{Time: d.time(), Key: d.u64(), Seq: d.u64(), Entity: sim.EntityID(d.u64()), Value: d.float(),
-		Index: d.u32(), Series: d.u16(), Kind: d.kind(len(p.Kinds)), Op: sim.Op(d.u8())}
-	if o.Row = d.bytes(); len(o.Row) == 0 {
+	o := sim.Observation{Time: d.time(), Key: d.Uint64(), Seq: d.Uint64(), Entity: sim.EntityID(d.Uint64()), Value: d.float(),
+		Index: d.Uint32(), Series: d.Uint16(), Kind: d.kind(len(p.Kinds)), Op: sim.Op(d.Uint8())}
+	if o.Row = d.blob(); len(o.Row) == 0 {
 		o.Row = nil
 	}
-	if d.err == nil && (int(o.Series) >= len(p.Series) && o.Series != sim.TraceSeries || o.Op > sim.OpRow) {
+	if d.Err() == nil && (int(o.Series) >= len(p.Series) && o.Series != sim.TraceSeries || o.Op > sim.OpRow) {
 		d.fail("observation of series %d (of %d) with operation %d", o.Series, len(p.Series), o.Op)
 	}
 	return o
@@ -79,13 +79,13 @@ func (m *Merger) Take(from int, n uint64, data []byte) error {
 	if want := m.received[from] + 1; n != want {
 		return fmt.Errorf("observation frame %d of member %d, but %d is next: a frame was lost or came twice", n, from, want)
 	}
-	d := &reader{data: data}
-	for len(d.data) > 0 && d.err == nil {
+	d := newReader(data)
+	for d.Len() > 0 {
 		region := d.region(MaxRegions)
 		obs := make([]sim.Observation, 0, d.count(minObservationSize))
 		for range cap(obs) {
 			o := d.observation(m.prog)
-			if d.err != nil {
+			if d.Err() != nil {
 				break
 			}
 			if o.Time < m.done {

@@ -170,29 +170,29 @@ func (a *packedEntity) appendOwn(dst []byte) []byte {
 // unpack applies a member's parcel for the cut at time t. If the parcel is malformed it returns an
 // error, after which the run cannot continue.
 func (w *world) unpack(from int, data []byte, t sim.Time) error {
-	d := &reader{data: data}
+	d := newReader(data)
 	for range d.count(10) {
-		id, to := sim.EntityID(d.u64()), d.region(w.regions)
-		if d.err == nil && !w.isLocal(to) {
+		id, to := sim.EntityID(d.Uint64()), d.region(w.regions)
+		if d.Err() == nil && !w.isLocal(to) {
 			w.dir.set(id, makePlace(to, 0, 0))
 		}
 	}
 	for range d.count(minGhostSize) {
 		region, g := d.localRegion(w), w.readGhost(d)
-		if d.err != nil {
+		if d.Err() != nil {
 			break
 		}
 		w.rs[region].view.addGhost(g, t)
 	}
 	for range d.count(10) {
-		region, id := d.localRegion(w), sim.EntityID(d.u64())
-		if d.err != nil {
+		region, id := d.localRegion(w), sim.EntityID(d.Uint64())
+		if d.Err() != nil {
 			break
 		}
 		w.rs[region].view.dropGhost(id)
 	}
 	for range d.count(minPackedSize) {
-		if w.readPacked(d); d.err != nil {
+		if w.readPacked(d); d.Err() != nil {
 			break
 		}
 	}
@@ -200,7 +200,7 @@ func (w *world) unpack(from int, data []byte, t sim.Time) error {
 	for range d.count(minGhostSize) {
 		remnants = append(remnants, w.readGhost(d))
 	}
-	if d.err == nil && w.space != nil {
+	if d.Err() == nil && w.space != nil {
 		w.showRemnants(remnants, t)
 	}
 	if err := d.done(); err != nil {
@@ -212,16 +212,16 @@ func (w *world) unpack(from int, data []byte, t sim.Time) error {
 // localRegion decodes a region number, which must be that of a local region with a view.
 func (d *reader) localRegion(w *world) int {
 	region := d.region(w.regions)
-	if d.err == nil && (!w.isLocal(region) || w.rs[region].view == nil) {
+	if d.Err() == nil && (!w.isLocal(region) || w.rs[region].view == nil) {
 		d.fail("region %d is not one of this member's that shows entities", region)
 	}
 	return region
 }
 
 func (w *world) readGhost(d *reader) *ghost {
-	g := &ghost{id: sim.EntityID(d.u64())}
-	if g.visible = d.u8() == 1; g.visible {
-		g.seen = seenEntity{motion: d.motion(), public: d.body(), kind: d.taggedKind(uint64(d.u16()), kindsOf(w.prog))}
+	g := &ghost{id: sim.EntityID(d.Uint64())}
+	if g.visible = d.Uint8() == 1; g.visible {
+		g.seen = seenEntity{motion: d.motion(), public: d.body(), kind: d.taggedKind(uint64(d.Uint16()), kindsOf(w.prog))}
 	}
 	for range d.count(publicationSize) {
 		g.waiting = append(g.waiting, d.publication(kindsOf(w.prog)))
@@ -234,11 +234,11 @@ const minPackedSize = 2 + 8 + 2 + 4 + 8 + 8 + 8 + 4 + 24 + 8 + 4 + 1 + 4
 // readPacked decodes a migrating entity and adds it to its new local region.
 func (w *world) readPacked(d *reader) {
 	to := d.localRegion(w)
-	e := entity{id: sim.EntityID(d.u64()), kind: d.kind(len(w.prog.Kinds)), flags: flagLive}
-	rng := d.bytes()
-	e.seq, e.digest, e.last, e.zeroDelays = d.u64(), d.u64(), d.time(), d.u32()
-	pos, lead, state := d.vec(), d.float(), d.bytes()
-	if d.err != nil {
+	e := entity{id: sim.EntityID(d.Uint64()), kind: d.kind(len(w.prog.Kinds)), flags: flagLive}
+	rng := d.blob()
+	e.seq, e.digest, e.last, e.zeroDelays = d.Uint64(), d.Uint64(), d.time(), d.Uint32()
+	pos, lead, state := d.vec(), d.float(), d.blob()
+	if d.Err() != nil {
 		return
 	}
 	if err := e.rng.LoadState(rng); err != nil {
@@ -265,14 +265,14 @@ func (w *world) readPacked(d *reader) {
 
 // readOwn decodes a migrating entity's latest publication and ghost list.
 func (r *region) readOwn(d *reader, slot uint32, id sim.EntityID) {
-	m := marks(d.u8())
+	m := marks(d.Uint8())
 	if m&published == 0 {
 		return
 	}
 	motion := d.motion()
 	r.view.adopt(slot, id, &motion, d.time(), m)
 	for i := range r.view.ghostList(slot) {
-		r.view.ghostList(slot)[i] = d.u64()
+		r.view.ghostList(slot)[i] = d.Uint64()
 	}
 }
 
@@ -281,11 +281,11 @@ func (r *region) readEvents(d *reader, at place) {
 	for range d.count(minMessageSize) {
 		var m sim.Message
 		blob, cancelled := d.message(&m)
-		if d.err != nil {
+		if d.Err() != nil {
 			return
 		}
 		if err := r.world.checkBlob(&m, blob); err != nil {
-			d.err, d.data = err, nil
+			d.Fail(err)
 			return
 		}
 		if m.Dst = uint64(at); blob != nil {

@@ -193,22 +193,22 @@ type recipient interface {
 // readFrame decodes and applies an event frame from another member, and records births and deaths
 // in the directory. It returns the frame's batches and the regions that sent births.
 func (w *world) readFrame(from int, data []byte, to recipient) (list []arrival, births []int, err error) {
-	d := &reader{data: data}
-	for len(d.data) > 0 && d.err == nil {
-		switch kind := d.u8(); kind {
+	d := newReader(data)
+	for d.Len() > 0 {
+		switch kind := d.Uint8(); kind {
 		case segmentEvents:
 			a := arrival{from: d.region(w.regions), to: d.region(w.regions)}
-			if d.err == nil && (w.members.owner[a.from] != from || !w.isLocal(a.to)) {
+			if d.Err() == nil && (w.members.owner[a.from] != from || !w.isLocal(a.to)) {
 				d.fail("batch from region %d to region %d in a frame of member %d", a.from, a.to, from)
 			}
-			if d.err != nil {
+			if d.Err() != nil {
 				break
 			}
 			w.readBatch(d, &a, to)
 			list = append(list, a)
 		case segmentBirths:
 			region := d.region(w.regions)
-			if d.err == nil && w.members.owner[region] != from {
+			if d.Err() == nil && w.members.owner[region] != from {
 				d.fail("births in region %d in a frame of member %d", region, from)
 			}
 			for range d.count(8) {
@@ -220,7 +220,7 @@ func (w *world) readFrame(from int, data []byte, to recipient) (list []arrival, 
 				w.dir.forget(d.spawned())
 			}
 		default:
-			if d.err == nil {
+			if d.Err() == nil {
 				d.fail("segment of kind %d", kind)
 			}
 		}
@@ -233,8 +233,8 @@ func (w *world) readFrame(from int, data []byte, to recipient) (list []arrival, 
 
 // spawned reads the id of a spawned entity.
 func (d *reader) spawned() sim.EntityID {
-	id := sim.EntityID(d.u64())
-	if id < 1<<60 && d.err == nil {
+	id := sim.EntityID(d.Uint64())
+	if id < 1<<60 && d.Err() == nil {
 		d.fail("spawned entity %d has an id of the scenario's", id)
 	}
 	return id
@@ -251,12 +251,12 @@ func (w *world) readBatch(d *reader, a *arrival, to recipient) {
 	for range d.count(minMessageSize) {
 		var m sim.Message
 		blob, _ := d.message(&m)
-		if d.err != nil {
+		if d.Err() != nil {
 			return
 		}
 		if w.large || blob != nil {
 			if err := w.checkBlob(&m, blob); err != nil {
-				d.err, d.data = err, nil
+				d.Fail(err)
 				return
 			}
 		}

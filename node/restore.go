@@ -254,10 +254,10 @@ func (g *regionReading) chunk(number uint64, kind byte, data []byte) error {
 
 // entities passes on the entities of a chunk, except those in slots that a newer increment holds.
 func (g *regionReading) entities(data []byte) error {
-	d := &reader{data: data}
-	for near := d.begin(); len(d.data) > 0 && d.err == nil; {
+	d := newReader(data)
+	for near := d.begin(); d.Len() > 0; {
 		s := d.saved(&near, g.kinds)
-		if d.err != nil {
+		if d.Err() != nil {
 			break
 		}
 		at := g.slot(s.slot)
@@ -288,10 +288,10 @@ func (g *regionReading) flush() error {
 // events before the checkpoint's time: a cancelled event, or one for a removed entity, leaves the
 // queue without changing an entity, so an old increment may still hold it.
 func (g *regionReading) pending(data []byte, counts func(*slotRead) bool) error {
-	d := &reader{data: data}
-	for near := d.begin(); len(d.data) > 0 && d.err == nil; {
+	d := newReader(data)
+	for near := d.begin(); d.Len() > 0; {
 		m, blob, cancelled := d.pending(&near)
-		if d.err != nil {
+		if d.Err() != nil {
 			break
 		}
 		to := place(m.Dst)
@@ -411,7 +411,7 @@ func (w *world) takeEvent(d *reader, m *sim.Message, blob []byte, cancelled bool
 		return
 	}
 	if err := w.checkBlob(m, blob); err != nil {
-		d.err, d.data = err, nil
+		d.Fail(err)
 		return
 	}
 	r := w.rs[at.region()]
@@ -442,8 +442,8 @@ func (g *regionReading) end() error {
 		}
 	}
 	for _, data := range g.rest {
-		d := &reader{data: data}
-		for len(d.data) > 0 && d.err == nil {
+		d := newReader(data)
+		for d.Len() > 0 {
 			g.to.rest(d)
 		}
 		if err := d.done(); err != nil {
@@ -456,24 +456,24 @@ func (g *regionReading) end() error {
 // rest applies one record of a ChunkRegion.
 func (x *restorer) rest(d *reader) {
 	w := x.w
-	switch kind := d.u8(); kind {
+	switch kind := d.Uint8(); kind {
 	case savedCounts:
 		c := d.counts()
-		if d.err == nil {
+		if d.Err() == nil {
 			w.past.add(c)
 		}
 	case savedWarnings:
-		if list := d.warnings(); d.err == nil {
+		if list := d.warnings(); d.Err() == nil {
 			w.past.warnings.add(&list)
 		}
 	case savedWaiting:
 		p := d.publication(kindsOf(w.prog))
-		if d.err == nil {
+		if d.Err() == nil {
 			x.routePublication(&p)
 		}
 	case savedRemnant:
 		m := d.remnant(kindsOf(w.prog))
-		if d.err == nil {
+		if d.Err() == nil {
 			w.takeRemnant(&m, x.at)
 			for to := range x.out {
 				if to != w.members.me {
@@ -482,11 +482,11 @@ func (x *restorer) rest(d *reader) {
 			}
 		}
 	case savedOrphan:
-		if t := d.time(); d.err == nil {
+		if t := d.time(); d.Err() == nil {
 			x.orphan(t)
 		}
 	default:
-		if d.err == nil {
+		if d.Err() == nil {
 			d.fail("record of kind %d", kind)
 		}
 	}
@@ -546,8 +546,8 @@ func (w *world) takeRemnant(m *remnant, at sim.Time) {
 
 // applyRestorePiece applies the records that another member's restore produced for this one.
 func (w *world) applyRestorePiece(heard map[publicationID]bool, from int, data []byte, at sim.Time) error {
-	d := &reader{data: data}
-	for len(d.data) > 0 && d.err == nil {
+	d := newReader(data)
+	for d.Len() > 0 {
 		w.applyRestoreRecord(d, heard, at)
 	}
 	if err := d.done(); err != nil {
@@ -558,12 +558,12 @@ func (w *world) applyRestorePiece(heard map[publicationID]bool, from int, data [
 
 func (w *world) applyRestoreRecord(d *reader, heard map[publicationID]bool, at sim.Time) {
 	kinds := kindsOf(w.prog)
-	switch kind := d.u8(); kind {
+	switch kind := d.Uint8(); kind {
 	case restoreEntity:
 		to := d.region(w.regions)
 		s := d.saved(new(deltaBase), kinds)
 		switch {
-		case d.err != nil:
+		case d.Err() != nil:
 		case !w.isLocal(to) || s.flags&savedLive == 0:
 			d.fail("entity %d for region %d", s.id, to)
 		default:
@@ -572,29 +572,29 @@ func (w *world) applyRestoreRecord(d *reader, heard map[publicationID]bool, at s
 	case restoreEvent:
 		var m sim.Message
 		blob, cancelled := d.message(&m)
-		if d.err == nil {
+		if d.Err() == nil {
 			w.takeEvent(d, &m, blob, cancelled)
 		}
 	case restorePlace:
-		id, to := sim.EntityID(d.u64()), d.region(w.regions)
-		if d.err == nil && !w.isLocal(to) {
+		id, to := sim.EntityID(d.Uint64()), d.region(w.regions)
+		if d.Err() == nil && !w.isLocal(to) {
 			w.dir.set(id, makePlace(to, 0, 0))
 		}
 	case restorePublication:
 		p := d.publication(kinds)
-		if d.err == nil {
+		if d.Err() == nil {
 			w.takePublication(heard, &p)
 		}
 	case restoreRemnant:
-		if d.u8() != savedRemnant {
+		if d.Uint8() != savedRemnant {
 			d.fail("a remnant without its mark")
 		}
 		m := d.remnant(kinds)
-		if d.err == nil {
+		if d.Err() == nil {
 			w.takeRemnant(&m, at)
 		}
 	default:
-		if d.err == nil {
+		if d.Err() == nil {
 			d.fail("record of kind %d", kind)
 		}
 	}

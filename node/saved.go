@@ -174,8 +174,8 @@ func (s *saved) append(dst []byte, near *deltaBase) []byte {
 
 // saved decodes a saved entity and validates its kind against kinds.
 func (d *reader) saved(near *deltaBase, kinds kindLimits) (s saved) {
-	s.flags = d.u8()
-	slot := int64(near.slot) + d.varint()
+	s.flags = d.Uint8()
+	slot := int64(near.slot) + d.Varint()
 	if slot < 0 || slot > maxSlots || s.flags&savedLive == 0 && s.flags&^savedGen != 0 {
 		d.fail("slot %d with mark %#x", slot, s.flags)
 	}
@@ -184,13 +184,13 @@ func (d *reader) saved(near *deltaBase, kinds kindLimits) (s saved) {
 	if s.flags&savedGen != 0 {
 		s.gen = uint32(d.below(genMask+1, "generation"))
 	}
-	if s.flags&savedLive == 0 || d.err != nil {
+	if s.flags&savedLive == 0 || d.Err() != nil {
 		return s
 	}
-	near.offset += uint64(d.varint())
-	tagged := d.taggedKind(d.uvarint(), kinds)
+	near.offset += uint64(d.Varint())
+	tagged := d.taggedKind(d.Uvarint(), kinds)
 	s.id, s.kind = sim.EntityID(near.offset+uint64(s.slot)), tagged.kind()
-	s.seq, s.digest, s.last = d.uvarint(), d.u64(), d.timeNear(near)
+	s.seq, s.digest, s.last = d.Uvarint(), d.Uint64(), d.timeNear(near)
 	if s.flags&savedZero != 0 {
 		s.zeroDelays = uint32(d.below(1<<32, "count"))
 	}
@@ -198,13 +198,13 @@ func (d *reader) saved(near *deltaBase, kinds kindLimits) (s saved) {
 		s.pos = d.vec()
 	}
 	if s.flags&savedStream == 0 {
-		s.draws = d.uvarint()
-	} else if stream := d.take(streamSize); stream != nil {
+		s.draws = d.Uvarint()
+	} else if stream := d.Bytes(streamSize); stream != nil {
 		if err := s.rng.LoadState(stream); err != nil {
 			d.fail("random stream of entity %d: %v", s.id, err)
 		}
 	}
-	s.state = d.take(int(d.below(uint64(len(d.data))+1, "length")))
+	s.state = d.Bytes(int(d.below(uint64(d.Len())+1, "length")))
 	if s.flags&savedPublished != 0 {
 		s.motion, s.anchor, s.anchorAt = d.motion(), d.vec(), d.time()
 	}
@@ -259,7 +259,7 @@ func (c *counts) append(dst []byte) []byte {
 }
 
 func (d *reader) counts() counts {
-	return counts{events: d.u64(), dropped: d.u64(), removedDigest: d.u64(), stop: d.u8() == 1}
+	return counts{events: d.Uint64(), dropped: d.Uint64(), removedDigest: d.Uint64(), stop: d.Uint8() == 1}
 }
 
 func (c *counts) add(o counts) {
@@ -288,9 +288,9 @@ func (m *remnant) append(dst []byte) []byte {
 }
 
 func (d *reader) remnant(kinds kindLimits) remnant {
-	m := remnant{id: sim.EntityID(d.u64())}
-	if m.visible = d.u8() == 1; m.visible {
-		m.seen = seenEntity{d.motion(), d.body(), d.taggedKind(uint64(d.u16()), kinds)}
+	m := remnant{id: sim.EntityID(d.Uint64())}
+	if m.visible = d.Uint8() == 1; m.visible {
+		m.seen = seenEntity{d.motion(), d.body(), d.taggedKind(uint64(d.Uint16()), kinds)}
 	}
 	return m
 }

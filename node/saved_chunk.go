@@ -78,36 +78,16 @@ func (n *deltaBase) appendTime(dst []byte, t sim.Time) []byte {
 
 // timeNear decodes a time written by appendTime, and rejects a negative one.
 func (d *reader) timeNear(n *deltaBase) sim.Time {
-	t := n.at + sim.Time(d.varint())
+	t := n.at + sim.Time(d.Varint())
 	if t < 0 {
 		d.fail("negative time")
 	}
 	return t
 }
 
-func (d *reader) uvarint() uint64 {
-	v, n := binary.Uvarint(d.data)
-	if n <= 0 {
-		d.fail("no number in %d bytes", len(d.data))
-		return 0
-	}
-	d.data = d.data[n:]
-	return v
-}
-
-func (d *reader) varint() int64 {
-	v, n := binary.Varint(d.data)
-	if n <= 0 {
-		d.fail("no number in %d bytes", len(d.data))
-		return 0
-	}
-	d.data = d.data[n:]
-	return v
-}
-
 // below decodes a uvarint, and rejects it unless it is less than limit.
 func (d *reader) below(limit uint64, what string) uint64 {
-	v := d.uvarint()
+	v := d.Uvarint()
 	if v >= limit {
 		d.fail("%s %d of %d", what, v, limit)
 		return 0

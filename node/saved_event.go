@@ -49,7 +49,7 @@ func appendPending(dst []byte, near *deltaBase, m *sim.Message, blob []byte, can
 
 // pending decodes a pending event. Its Dst is a place with region 0, and blob aliases the chunk.
 func (d *reader) pending(near *deltaBase) (m sim.Message, blob []byte, cancelled bool) {
-	mask := d.u8()
+	mask := d.Uint8()
 	if mask&maskLarge != 0 && mask&maskWords != 0 {
 		d.fail("event with mark %#x", mask)
 	}
@@ -61,7 +61,7 @@ func (d *reader) pending(near *deltaBase) (m sim.Message, blob []byte, cancelled
 	m.Dst = uint64(makePlace(0, slot, gen))
 	source, priority := d.below(1<<61, "entity"), byte(0)
 	if mask&maskPriority != 0 {
-		if priority = d.u8(); priority >= 1<<3 {
+		if priority = d.Uint8(); priority >= 1<<3 {
 			d.fail("priority %d", priority)
 		}
 	}
@@ -69,11 +69,11 @@ func (d *reader) pending(near *deltaBase) (m sim.Message, blob []byte, cancelled
 	m.Seq = d.below(1<<48, "sequence")<<16 | d.below(1<<16, "event")
 	for i, x := range [...]*uint64{&m.Body.A, &m.Body.B, &m.Body.C, &m.Body.D} {
 		if mask&(1<<i) != 0 {
-			*x = d.u64()
+			*x = d.Uint64()
 		}
 	}
 	if mask&maskLarge != 0 {
-		blob = d.take(int(d.below(uint64(len(d.data))+1, "length")))
+		blob = d.Bytes(int(d.below(uint64(d.Len())+1, "length")))
 	}
 	return m, blob, mask&maskCancelled != 0
 }

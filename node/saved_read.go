@@ -93,15 +93,20 @@ func (r *savedReader) entity(d *reader, s *saved) {
 	}
 	r.sum.Entities++
 	r.sum.Digest += e.Digest
-	if r.onEntity != nil && d.err == nil {
-		d.err = r.onEntity(&e)
+	if r.onEntity != nil && d.Err() == nil {
+		if err := r.onEntity(&e); err != nil {
+			d.Fail(err)
+		}
 	}
 }
 
 func (r *savedReader) event(d *reader, m *sim.Message, _ []byte, cancelled bool) {
 	r.sum.Events++
-	if r.onEvent != nil && d.err == nil {
-		d.err = r.onEvent(&SavedEvent{sim.EntityID(m.Dst), m.Source(), m.Time, m.Event(), m.Priority(), cancelled})
+	if r.onEvent != nil && d.Err() == nil {
+		e := SavedEvent{sim.EntityID(m.Dst), m.Source(), m.Time, m.Event(), m.Priority(), cancelled}
+		if err := r.onEvent(&e); err != nil {
+			d.Fail(err)
+		}
 	}
 }
 
@@ -109,7 +114,7 @@ func (r *savedReader) orphan(sim.Time) { r.sum.Events++ }
 
 func (r *savedReader) rest(d *reader) {
 	kinds := kindsOf(r.prog)
-	switch kind := d.u8(); kind {
+	switch kind := d.Uint8(); kind {
 	case savedCounts:
 		c := d.counts()
 		r.sum.Digest += c.removedDigest

@@ -73,11 +73,11 @@ func TestSavedEntitiesAreReadAsWritten(t *testing.T) {
 		if err != nil || !bytes.Equal(again, data) {
 			t.Fatalf("%x is expanded to %x, %v", data, again, err)
 		}
-		d := &reader{data: again}
+		d := newReader(again)
 		near = d.begin()
 		for i, s := range want {
-			if got := d.saved(&near, kindLimits{testKinds, sim.MaxPublicTypes}); got.text() != s.text() || d.err != nil {
-				t.Fatalf("entity %d is read as\n%s, %v; written was\n%s", i, got.text(), d.err, s.text())
+			if got := d.saved(&near, kindLimits{testKinds, sim.MaxPublicTypes}); got.text() != s.text() || d.Err() != nil {
+				t.Fatalf("entity %d is read as\n%s, %v; written was\n%s", i, got.text(), d.Err(), s.text())
 			}
 		}
 		if err := d.done(); err != nil {
@@ -110,12 +110,12 @@ func TestSavedEventsAreReadAsWritten(t *testing.T) {
 			}
 			data, want = appendPending(data, &near, &e.m, e.blob, e.cancelled), append(want, e)
 		}
-		d := &reader{data: data}
+		d := newReader(data)
 		near = d.begin()
 		for i, e := range want {
 			m, blob, cancelled := d.pending(&near)
-			if m != e.m || !bytes.Equal(blob, e.blob) || cancelled != e.cancelled || d.err != nil {
-				t.Fatalf("event %d is read as %+v, %x, %v, %v; written was %+v", i, m, blob, cancelled, d.err, e)
+			if m != e.m || !bytes.Equal(blob, e.blob) || cancelled != e.cancelled || d.Err() != nil {
+				t.Fatalf("event %d is read as %+v, %x, %v, %v; written was %+v", i, m, blob, cancelled, d.Err(), e)
 			}
 		}
 		if err := d.done(); err != nil {

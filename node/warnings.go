@@ -102,13 +102,13 @@ func (w *warnings) append(dst []byte) []byte {
 
 func (d *reader) warnings() (w warnings) {
 	w.hop, w.lead = d.float(), d.float()
-	n := topic(d.u8())
+	n := topic(d.Uint8())
 	if n > topics || !(w.hop >= 0 && w.lead >= 0) {
 		d.fail("warnings on %d topics, with a hop of %g m and a lead of %g m", n, w.hop, w.lead)
 		return warnings{}
 	}
 	for t := range n {
-		w.first[t] = warning{d.time(), d.u64(), d.u64(), string(d.bytes())}
+		w.first[t] = warning{d.time(), d.Uint64(), d.Uint64(), string(d.blob())}
 	}
 	return w
 }

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/wire"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -17,91 +18,51 @@ import (
 // errFrame is wrapped by every error about a malformed frame.
 var errFrame = errors.New("malformed frame from another member")
 
-// reader decodes a frame. After the first error, it keeps that error and returns zero values.
-type reader struct {
-	data []byte
-	err  error
-}
+// reader decodes a frame, or a chunk of a checkpoint.
+type reader struct{ wire.Reader }
+
+func newReader(data []byte) *reader { return &reader{wire.NewReader(data)} }
 
 func (d *reader) fail(format string, args ...any) {
-	if d.err == nil {
-		d.err = fmt.Errorf("%w: %s", errFrame, fmt.Sprintf(format, args...))
+	if d.Err() == nil {
+		d.Fail(fmt.Errorf("%w: %s", errFrame, fmt.Sprintf(format, args...)))
 	}
-	d.data = nil
-}
-
-// take returns the next n bytes of the frame.
-func (d *reader) take(n int) []byte {
-	if n < 0 || n > len(d.data) {
-		d.fail("%d bytes expected, %d left", n, len(d.data))
-		return nil
-	}
-	part := d.data[:n:n]
-	d.data = d.data[n:]
-	return part
-}
-
-func (d *reader) u64() uint64 {
-	if b := d.take(8); b != nil {
-		return binary.LittleEndian.Uint64(b)
-	}
-	return 0
-}
-
-func (d *reader) u32() uint32 {
-	if b := d.take(4); b != nil {
-		return binary.LittleEndian.Uint32(b)
-	}
-	return 0
-}
-
-func (d *reader) u16() uint16 {
-	if b := d.take(2); b != nil {
-		return binary.LittleEndian.Uint16(b)
-	}
-	return 0
-}
-
-func (d *reader) u8() byte {
-	if b := d.take(1); b != nil {
-		return b[0]
-	}
-	return 0
 }
 
 // time decodes a time, and rejects a negative one.
 func (d *reader) time() sim.Time {
-	t := sim.Time(d.u64())
+	t := sim.Time(d.Uint64())
 	if t < 0 {
 		d.fail("negative time")
 	}
 	return t
 }
 
-func (d *reader) float() float64 { return math.Float64frombits(d.u64()) }
+func (d *reader) float() float64 { return math.Float64frombits(d.Uint64()) }
 
 func (d *reader) vec() sim.Vec { return sim.Vec{X: d.float(), Y: d.float(), Z: d.float()} }
 
 // count decodes the number of items that follow, and checks that they fit into the frame at size
 // bytes each.
 func (d *reader) count(size int) int {
-	n := int(d.u32())
-	if n > len(d.data)/size {
-		d.fail("%d items of %d bytes announced, %d bytes left", n, size, len(d.data))
+	n := int(d.Uint32())
+	if n > d.Len()/size {
+		d.fail("%d items of %d bytes announced, %d bytes left", n, size, d.Len())
 		return 0
 	}
 	return n
 }
 
-// bytes decodes a length-prefixed byte string. The result aliases the frame.
-func (d *reader) bytes() []byte { return d.take(d.count(1)) }
+// blob decodes a length-prefixed byte string. The result aliases the frame.
+func (d *reader) blob() []byte { return d.Bytes(d.count(1)) }
 
 // done returns the first decoding error. Trailing bytes are an error too.
 func (d *reader) done() error {
-	if d.err == nil && len(d.data) > 0 {
-		d.fail("%d bytes too many", len(d.data))
+	err := d.Done()
+	if fault, ok := err.(wire.Error); ok {
+		return fmt.Errorf("%w: %w at byte %d", errFrame, fault, d.Offset())
 	}
-	return d.err
+	return err
 }
 
 var le = binary.LittleEndian
@@ -125,7 +86,7 @@ func appendMotion(dst []byte, m *sim.Motion) []byte {
 
 func (d *reader) motion() sim.Motion {
 	// A motion may start before time 0, since models compute their own start times.
-	return sim.Motion{Start: sim.Time(d.u64()), Stop: sim.Time(d.u64()), From: d.vec(), Vel: d.vec()}
+	return sim.Motion{Start: sim.Time(d.Uint64()), Stop: sim.Time(d.Uint64()), From: d.vec(), Vel: d.vec()}
 }
 
 // An encoded message takes 33 bytes, plus 8 for each non-zero word of its body. Its first byte is a
@@ -173,11 +134,10 @@ func appendMessage(dst []byte, m *sim.Message, blob []byte, cancelled bool) []by
 
 // message decodes a message into m. blob aliases the frame.
 func (d *reader) message(m *sim.Message) (blob []byte, cancelled bool) {
-	if len(d.data) < minMessageSize {
-		d.fail("%d bytes expected, %d left", minMessageSize, len(d.data))
+	b := d.Bytes(minMessageSize)
+	if len(b) < minMessageSize {
 		return nil, false
 	}
-	b := (*[minMessageSize]byte)(d.data)
 	mask := b[0]
 	m.Time = sim.Time(le.Uint64(b[1:]))
 	m.Key, m.Seq, m.Dst = le.Uint64(b[9:]), le.Uint64(b[17:]), le.Uint64(b[25:])
@@ -185,18 +145,17 @@ func (d *reader) message(m *sim.Message) (blob []byte, cancelled bool) {
 		d.fail("event at %v with mark %#x", m.Time, mask)
 		return nil, false
 	}
-	d.data = d.data[minMessageSize:]
 	m.Body = sim.Body{}
 	if mask == 0 {
 		return nil, false
 	}
 	for i, x := range [...]*uint64{&m.Body.A, &m.Body.B, &m.Body.C, &m.Body.D} {
 		if mask&(1<<i) != 0 {
-			*x = d.u64()
+			*x = d.Uint64()
 		}
 	}
 	if mask&maskLarge != 0 {
-		blob = d.bytes()
+		blob = d.blob()
 	}
 	return blob, mask&maskCancelled != 0
 }
@@ -233,9 +192,9 @@ func appendPublication(dst []byte, p *publication) []byte {
 }
 
 func (d *reader) publication(kinds kindLimits) publication {
-	p := publication{visible: d.time(), id: sim.EntityID(d.u64()), seq: d.u64(), motion: d.motion(), public: d.body()}
-	p.kind = d.taggedKind(uint64(d.u16()), kinds)
-	flags := d.u8()
+	p := publication{visible: d.time(), id: sim.EntityID(d.Uint64()), seq: d.Uint64(), motion: d.motion(), public: d.body()}
+	p.kind = d.taggedKind(uint64(d.Uint16()), kinds)
+	flags := d.Uint8()
 	if flags > 3 {
 		d.fail("publication of entity %d with mark %#x", p.id, flags)
 	}
@@ -250,15 +209,17 @@ func appendBody(dst []byte, b *sim.Body) []byte {
 	return dst
 }
 
-func (d *reader) body() sim.Body { return sim.Body{A: d.u64(), B: d.u64(), C: d.u64(), D: d.u64()} }
+func (d *reader) body() sim.Body {
+	return sim.Body{A: d.Uint64(), B: d.Uint64(), C: d.Uint64(), D: d.Uint64()}
+}
 
 // kind decodes a kind, which must be less than kinds.
 func (d *reader) kind(kinds int) uint16 {
-	k := d.u16()
-	if int(k) >= kinds && d.err == nil {
+	k := d.Uint16()
+	if int(k) >= kinds && d.Err() == nil {
 		d.fail("kind %d of %d", k, kinds)
 	}
-	if d.err != nil {
+	if d.Err() != nil {
 		return 0
 	}
 	return k
@@ -266,11 +227,11 @@ func (d *reader) kind(kinds int) uint16 {
 
 // region decodes a region number, which must be less than regions.
 func (d *reader) region(regions int) int {
-	r := int(d.u16())
-	if r >= regions && d.err == nil {
+	r := int(d.Uint16())
+	if r >= regions && d.Err() == nil {
 		d.fail("region %d of %d", r, regions)
 	}
-	if d.err != nil {
+	if d.Err() != nil {
 		return 0
 	}
 	return r

@@ -142,11 +142,11 @@ func grow(b []byte, n int) []byte {
 }
 
 func readBlock(body []byte, at int64, series []*series, yield func(o *sim.Observation) (bool, error)) (more bool, err error) {
-	r := reader{rest: body}
+	r := newReader(body)
 	var o sim.Observation
-	for len(r.rest) > 0 {
-		o = readObservation(&r, o.Time, series)
-		if r.bad {
+	for r.Len() > 0 {
+		o = readObservation(r, o.Time, series)
+		if r.Err() != nil {
 			return false, &DamageError{spoolName + partial, reason(nil, "an observation in the block at byte %d does not match the model", at)}
 		}
 		if more, err := yield(&o); err != nil || !more {
@@ -161,22 +161,22 @@ func readObservation(r *reader, now sim.Time, series []*series) (o sim.Observati
 	o.Series = uint16(r.integer(int64(len(series)))) - 1
 	o.Time = now + sim.Time(r.integer(math.MaxInt64-int64(now)))
 	if o.Series == sim.TraceSeries {
-		o.Key, o.Seq, o.Entity = r.uvarint(), r.uvarint(), sim.EntityID(r.uvarint())
+		o.Key, o.Seq, o.Entity = r.Uvarint(), r.Uvarint(), sim.EntityID(r.Uvarint())
 		kind := r.integer(withDetails + math.MaxUint16)
 		if o.Kind = uint16(kind); kind >= withDetails {
-			o.Row = r.bytes(r.count())
+			o.Row = r.Bytes(r.count())
 		}
 		return o
 	}
 	s := series[o.Series]
 	if s.takesRows() {
-		o.Op, o.Entity = sim.OpRow, sim.EntityID(r.uvarint())
-		o.Row = r.bytes(s.size)
+		o.Op, o.Entity = sim.OpRow, sim.EntityID(r.Uvarint())
+		o.Row = r.Bytes(s.size)
 	} else {
-		o.Op, o.Value = sim.Op(r.byte()), r.float()
+		o.Op, o.Value = sim.Op(r.Uint8()), r.float()
 	}
-	if !r.bad && s.check(&o) != "" {
-		r.fail()
+	if r.Err() == nil && s.check(&o) != "" {
+		r.Fail(errInvalid)
 	}
 	return o
 }

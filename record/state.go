@@ -63,7 +63,7 @@ func openState(state []byte) (*reader, error) {
 	if xxhash.Sum64(body) != binary.LittleEndian.Uint64(state[len(body):]) {
 		return nil, &DamageError{"", reason(nil, "its checksum does not match")}
 	}
-	return &reader{rest: body[stateHead:]}, nil
+	return newReader(body[stateHead:]), nil
 }
 
 func sealState(b []byte) []byte { return binary.LittleEndian.AppendUint64(b, xxhash.Sum64(b)) }
@@ -80,15 +80,15 @@ func appendFiles(b []byte, files []FileState) []byte {
 func readFiles(r *reader) (files []FileState, err error) {
 	for range r.count() {
 		f := FileState{Name: r.string(), Length: r.integer(math.MaxInt64)}
-		if sum := r.bytes(8); sum != nil {
+		if sum := r.Bytes(8); sum != nil {
 			f.Sum = binary.LittleEndian.Uint64(sum)
 		}
-		if r.bad || !strings.HasSuffix(f.Name, partial) || filepath.Base(f.Name) != f.Name || !filepath.IsLocal(f.Name) {
+		if r.Err() != nil || !strings.HasSuffix(f.Name, partial) || filepath.Base(f.Name) != f.Name || !filepath.IsLocal(f.Name) {
 			return nil, &DamageError{"", reason(nil, "its list of files is invalid")}
 		}
 		files = append(files, f)
 	}
-	if r.bad {
+	if r.Err() != nil {
 		return nil, &DamageError{"", reason(nil, "its list of files is truncated")}
 	}
 	return files, nil
@@ -210,13 +210,13 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	if s.files, err = readFiles(r); err != nil {
 		return nil, err
 	}
-	s.level, s.formats = Level(r.byte()), r.byte()
+	s.level, s.formats = Level(r.Uint8()), r.Uint8()
 	s.delta = state[len(stateMagic)] == stateVersion && s.formats&formatParquet != 0
 	s.grid.n = int(r.integer(maxBins))
 	s.grid.end = sim.Time(r.integer(math.MaxInt64))
 	s.now = sim.Time(r.integer(math.MaxInt64))
 	n := r.integer(math.MaxInt64)
-	if r.bad || s.level > Raw || s.formats >= formatsEnd || s.grid.n < 1 || sim.Time(s.grid.n) > s.grid.end {
+	if r.Err() != nil || s.level > Raw || s.formats >= formatsEnd || s.grid.n < 1 || sim.Time(s.grid.n) > s.grid.end {
 		return nil, &DamageError{"", reason(nil, "it is truncated or contains invalid data")}
 	}
 	if n != int64(len(series)) {
@@ -229,32 +229,32 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 		}
 		s.series = append(s.series, next)
 	}
-	if r.bad || len(r.rest) > 0 {
-		return nil, &DamageError{"", reason(nil, "%d bytes follow its end", len(r.rest))}
+	if r.Err() != nil || r.Len() > 0 {
+		return nil, &DamageError{"", reason(nil, "%d bytes follow its end", r.Len())}
 	}
 	return s, nil
 }
 
 func (s *saved) readSeries(r *reader, declared *series) (out savedSeries, err error) {
 	was := r.string()
-	if now := declared.declaration(); !r.bad && was != now {
+	if now := declared.declaration(); r.Err() == nil && was != now {
 		return out, &ChangeError{What: "series", Saved: was, Asked: now}
 	}
 	info := *declared.info
 	info.At = readTimes(r, r.count())
-	if !r.bad && len(r.rest) >= s.grid.n {
+	if r.Err() == nil && r.Len() >= s.grid.n {
 		out.at, out.meter = info.At, newMeter(&info, s.grid)
 		out.meter.load(r, s.now)
 	} else {
-		r.fail()
+		r.Fail(errInvalid)
 	}
-	if info.Kind == sim.TableSeries && !r.bad {
+	if info.Kind == sim.TableSeries && r.Err() == nil {
 		out.kept = int(r.integer(keptRows))
 		if s.level == Off || s.formats&formatLate != 0 {
 			out.rows.load(r, out.kept, declared.size)
 		}
 	}
-	if r.bad {
+	if r.Err() != nil {
 		return out, &DamageError{"", reason(nil, "series %s is truncated or contains invalid data", info.Name)}
 	}
 	return out, nil
@@ -273,11 +273,11 @@ func appendTimes(b []byte, times []sim.Time) []byte {
 func readTimes(r *reader, n int) (times []sim.Time) {
 	last := sim.Time(0)
 	for range n {
-		last += sim.Time(r.varint())
+		last += sim.Time(r.Varint())
 		times = append(times, last)
 	}
 	if !slices.IsSorted(times) {
-		r.fail()
+		r.Fail(errInvalid)
 	}
 	return times
 }
@@ -292,15 +292,15 @@ func (k *rows) save(b []byte) []byte {
 
 // load reads n rows of size bytes each.
 func (k *rows) load(r *reader, n, size int) {
-	if n > len(r.rest) {
-		r.fail()
+	if n > r.Len() {
+		r.Fail(errInvalid)
 		return
 	}
 	k.times = readTimes(r, n)
 	for range n {
-		k.entities = append(k.entities, sim.EntityID(r.uvarint()))
+		k.entities = append(k.entities, sim.EntityID(r.Uvarint()))
 	}
-	k.data = slices.Clone(r.bytes(n * size))
+	k.data = slices.Clone(r.Bytes(n * size))
 }
 
 func (s *sum) save(b []byte) []byte { return appendFloat(appendFloat(b, s.total), s.lost) }
@@ -360,7 +360,7 @@ func (g *gauge) load(r *reader, now sim.Time) {
 	g.since = sim.Time(r.integer(int64(now)))
 	g.integral.load(r)
 	g.moments.load(r)
-	if n := r.integer(int64(min(len(g.asked), len(r.rest)))); n > 0 {
+	if n := r.integer(int64(min(len(g.asked), r.Len()))); n > 0 {
 		g.at = make([]float64, n)
 	}
 	r.floats(g.at)
@@ -398,8 +398,8 @@ func (q *quantiles) load(r *reader) {
 	q.n = r.integer(math.MaxInt64)
 	q.min, q.max = r.finite(), r.finite()
 	if q.n <= exactValues {
-		if q.n > int64(len(r.rest)) {
-			r.fail()
+		if q.n > int64(r.Len()) {
+			r.Fail(errInvalid)
 			return
 		}
 		for range q.n {
@@ -413,7 +413,7 @@ func (q *quantiles) load(r *reader) {
 		bucket += uint64(r.integer(pages<<pageBits - 1))
 		n := r.integer(left)
 		if n == 0 || bucket >= pages<<pageBits {
-			r.fail()
+			r.Fail(errInvalid)
 			return
 		}
 		page := &q.counts[bucket>>pageBits]

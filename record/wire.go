@@ -2,8 +2,10 @@ package record
 
 import (
 	"encoding/binary"
+	"errors"
 	"math"
-	"math/bits"
+
+	"github.com/simnode/simnode/internal/wire"
 )
 
 // Saved states and spooled observations use these encodings: an integer is a varint; a float is the
@@ -11,7 +13,7 @@ import (
 // length.
 
 func appendFloat(b []byte, v float64) []byte {
-	return binary.AppendUvarint(b, bits.ReverseBytes64(math.Float64bits(v)))
+	return binary.AppendUvarint(b, wire.PackFloat(v))
 }
 
 func appendFloats(b []byte, vs []float64) []byte {
@@ -25,58 +27,34 @@ func appendString(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
-// reader decodes these encodings. After the first invalid value it sets bad and returns zeros.
-type reader struct {
-	rest []byte
-	bad  bool
-}
+// errInvalid marks a value that is out of range. Callers report the record that holds it instead.
+var errInvalid = errors.New("invalid value")
 
-func (r *reader) fail() {
-	r.rest, r.bad = nil, true
-}
+// reader decodes these encodings.
+type reader struct{ wire.Reader }
 
-func (r *reader) uvarint() uint64 {
-	v, n := binary.Uvarint(r.rest)
-	if n <= 0 {
-		r.fail()
-		return 0
-	}
-	r.rest = r.rest[n:]
-	return v
-}
-
-func (r *reader) varint() int64 {
-	v, n := binary.Varint(r.rest)
-	if n <= 0 {
-		r.fail()
-		return 0
-	}
-	r.rest = r.rest[n:]
-	return v
-}
+func newReader(data []byte) *reader { return &reader{wire.NewReader(data)} }
 
 // integer reads an integer in [0, most].
 func (r *reader) integer(most int64) int64 {
-	v := r.uvarint()
+	v := r.Uvarint()
 	if v > uint64(most) {
-		r.fail()
+		r.Fail(errInvalid)
 		return 0
 	}
 	return int64(v)
 }
 
 // count reads the number of items that follow, each of which takes at least one byte.
-func (r *reader) count() int { return int(r.integer(int64(len(r.rest)))) }
+func (r *reader) count() int { return int(r.integer(int64(r.Len()))) }
 
-func (r *reader) float() float64 {
-	return math.Float64frombits(bits.ReverseBytes64(r.uvarint()))
-}
+func (r *reader) float() float64 { return wire.UnpackFloat(r.Uvarint()) }
 
 // finite reads a float that must be neither NaN nor infinite.
 func (r *reader) finite() float64 {
 	v := r.float()
 	if math.IsNaN(v) || math.IsInf(v, 0) {
-		r.fail()
+		r.Fail(errInvalid)
 		return 0
 	}
 	return v
@@ -88,22 +66,4 @@ func (r *reader) floats(vs []float64) {
 	}
 }
 
-// bytes returns the next n bytes, without copying them.
-func (r *reader) bytes(n int) []byte {
-	if n < 0 || n > len(r.rest) {
-		r.fail()
-		return nil
-	}
-	b := r.rest[:n:n]
-	r.rest = r.rest[n:]
-	return b
-}
-
-func (r *reader) byte() byte {
-	if b := r.bytes(1); b != nil {
-		return b[0]
-	}
-	return 0
-}
-
-func (r *reader) string() string { return string(r.bytes(r.count())) }
+func (r *reader) string() string { return string(r.Bytes(r.count())) }
