@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/atomicfile"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -34,30 +34,15 @@ func (a *Archive) Fetch(ctx context.Context, number uint64, parts []int, to chec
 			refs = append(refs, ref)
 		}
 	}
-	if err := mustBeEmpty(to.Dir); err != nil {
-		return nil, err
-	}
-	final := filepath.Clean(to.Dir)
-	if err := os.MkdirAll(filepath.Dir(final), dirMode); err != nil {
-		return nil, err
-	}
-	work, err := os.MkdirTemp(filepath.Dir(final), filepath.Base(final)+".fetch")
+	err = atomicfile.CreateDir(to.Dir, ".fetch", func(temp string) error {
+		o := to
+		o.Dir, o.ReadOnly = temp, false
+		return a.fill(ctx, c.Manifest, refs, o)
+	})
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(work)
-	o := to
-	o.Dir, o.ReadOnly = work, false
-	if err := a.fill(ctx, c.Manifest, refs, o); err != nil {
-		return nil, err
-	}
-	if err := os.Remove(final); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
-	}
-	if err := os.Rename(work, final); err != nil {
-		return nil, err
-	}
-	if err := stored.SyncDir(filepath.Dir(final)); err != nil {
+	if err := stored.SyncDir(filepath.Dir(filepath.Clean(to.Dir))); err != nil {
 		return nil, err
 	}
 	return checkpoint.Open(to)
@@ -129,20 +114,6 @@ func (a *Archive) needs(ctx context.Context, m *checkpoint.Manifest, refs []chec
 	}
 	slices.SortFunc(list, func(x, y needed) int { return x.id.compare(y.id) })
 	return list, nil
-}
-
-func mustBeEmpty(dir string) error {
-	if dir == "" {
-		return errors.New("checkpoints need a directory")
-	}
-	entries, err := os.ReadDir(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err == nil && len(entries) > 0 {
-		err = fmt.Errorf("directory %s is not empty: fetch the checkpoint into a new directory", dir)
-	}
-	return err
 }
 
 // FetchFiles writes the recorded files, as they were at a checkpoint, to dir, and creates dir if

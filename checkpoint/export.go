@@ -1,12 +1,11 @@
 package checkpoint
 
 import (
-	"errors"
-	"fmt"
+	"cmp"
 	"io"
-	"io/fs"
-	"os"
 	"path/filepath"
+
+	"github.com/simnode/simnode/internal/atomicfile"
 )
 
 // An exported checkpoint is a stream of records (see stream.go): a header, the increments of each
@@ -78,50 +77,19 @@ func (s *Store) exportPart(out *streamWriter, p *Part) error {
 // If o.Job is set, it must match the file's job. A truncated or altered file is refused with a
 // *DamageError that locates the damage, and nothing is left behind.
 func Import(r io.Reader, o Options) (m *Manifest, err error) {
-	if err := mustBeEmpty(o.Dir); err != nil {
-		return nil, err
-	}
-	final := filepath.Clean(o.Dir)
-	if err := os.MkdirAll(filepath.Dir(final), 0o700); err != nil {
-		return nil, err
-	}
-	work, err := os.MkdirTemp(filepath.Dir(final), filepath.Base(final)+".import")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(work)
 	im := importer{o: o}
-	im.o.Dir, im.o.ReadOnly, im.o.AtLeast = work, false, 0
-	err = readExport(r, streamName(r), exportFormat(), &im)
-	if im.store != nil {
-		if e := im.store.Close(); err == nil {
-			err = e
+	err = atomicfile.CreateDir(o.Dir, ".import", func(temp string) error {
+		im.o.Dir, im.o.ReadOnly, im.o.AtLeast = temp, false, 0
+		err := readExport(r, streamName(r), exportFormat(), &im)
+		if im.store != nil {
+			err = cmp.Or(err, im.store.Close())
 		}
-	}
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
-	if err := os.Remove(final); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
-	}
-	if err := os.Rename(work, final); err != nil {
-		return nil, err
-	}
-	return im.manifest, o.Disk.syncDir(filepath.Dir(final))
-}
-
-func mustBeEmpty(dir string) error {
-	if dir == "" {
-		return errors.New("checkpoints need a directory")
-	}
-	entries, err := os.ReadDir(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err == nil && len(entries) > 0 {
-		err = fmt.Errorf("directory %s is not empty: import the checkpoint into a new directory", dir)
-	}
-	return err
+	return im.manifest, o.Disk.syncDir(filepath.Dir(filepath.Clean(o.Dir)))
 }
 
 // streamName returns a name for r in error messages.

@@ -1,12 +1,12 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
 	"os"
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/atomicfile"
 	"github.com/simnode/simnode/k8s/image"
 	"github.com/simnode/simnode/usage"
 )
@@ -56,14 +56,13 @@ func writeImage(m image.Image, path string) (digest string, err error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return "", usage.Errorf("--out %s is not a regular file: name one such as simnode-image.tar", path)
 	}
-	file, err := os.Create(path + ".partial")
+	file, err := atomicfile.Create(path, atomicfile.Options{Suffix: ".partial", Mode: 0o666})
 	if err != nil {
 		return "", usage.Errorf("--out %s: %w", path, err)
 	}
-	defer os.Remove(file.Name())
-	digest, err = m.Write(file)
-	if err := errors.Join(err, file.Close()); err != nil {
+	defer file.Discard()
+	if digest, err = m.Write(file); err != nil {
 		return "", err
 	}
-	return digest, os.Rename(file.Name(), path)
+	return digest, file.Commit()
 }

@@ -19,6 +19,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/simnode/simnode/internal/atomicfile"
 )
 
 // peer is a node as gossip knows it. It is immutable, except for the value behind heard.
@@ -415,12 +417,8 @@ func (g *gossip) save() {
 		return
 	}
 	g.saved = b.String()
-	tmp := g.peersFile() + ".new"
-	err := os.WriteFile(tmp, []byte(b.String()), 0o600)
-	if err == nil {
-		err = os.Rename(tmp, g.peersFile())
-	}
-	if err != nil {
+	o := atomicfile.Options{Suffix: ".new", Mode: 0o600}
+	if err := atomicfile.WriteBytes(g.peersFile(), o, []byte(g.saved)); err != nil {
 		g.c.Log.Warn("cannot save peer addresses for the next start", "error", err)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io"
 	"os"
-	"runtime"
 	"syscall"
 
 	"github.com/cespare/xxhash/v2"
@@ -110,17 +109,4 @@ func (a *appender) sync() error {
 	}
 	a.synced = a.length
 	return nil
-}
-
-// syncDir makes the names in a directory durable. It does nothing on Windows, which has no such
-// call.
-func syncDir(dir string) error {
-	if runtime.GOOS == "windows" {
-		return nil
-	}
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }

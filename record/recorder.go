@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
 )
 
 // Recorder computes statistics and writes files from the observations of one run. Except for
@@ -190,7 +191,7 @@ func (r *Recorder) begin() error {
 
 // syncDir makes the names in the output directory durable.
 func (r *Recorder) syncDir() error {
-	if err := syncDir(r.options.Dir); err != nil {
+	if err := stored.SyncDir(r.options.Dir); err != nil {
 		return &DirError{r.options.Dir, err}
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/atomicfile"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
@@ -37,15 +38,17 @@ func (d *Dir) Export(m *checkpoint.Manifest, file string) error {
 	case !errors.Is(err, fs.ErrNotExist):
 		return usage.Errorf("%s already exists: choose another name", file)
 	}
-	out, err := os.OpenFile(file+stored.TempSuffix, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
+	o := atomicfile.Options{Suffix: stored.TempSuffix, Mode: 0o600, Sync: (*os.File).Sync}
+	out, err := atomicfile.Create(file, o)
 	if err != nil {
 		return usage.Wrap(err)
 	}
-	if err = cmp.Or(d.writeExport(m, zip.NewWriter(out)), out.Sync(), out.Close()); err == nil {
-		err = os.Rename(file+stored.TempSuffix, file)
+	defer out.Discard()
+	if err := d.writeExport(m, zip.NewWriter(out)); err != nil {
+		return err
 	}
-	if err != nil {
-		return errors.Join(err, os.Remove(file+stored.TempSuffix))
+	if err := out.Commit(); err != nil {
+		return err
 	}
 	return stored.SyncDir(filepath.Dir(file))
 }

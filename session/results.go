@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/atomicfile"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -129,8 +130,10 @@ func openOutput(ctx context.Context, where string) (output, error) {
 	if err := cmp.Or(saved.RemoveResults(where), asrun.Remove(where)); err != nil {
 		return output{}, errors.Join(err, lock.Close())
 	}
+	// The suffix differs from a recorder's, whose unfinished files may be in the same directory.
+	o := atomicfile.Options{Suffix: ".fetched.partial", Mode: 0o666, Sync: (*os.File).Sync}
 	return output{lock, func(name string, fill func(*os.File) error) error {
-		return writeComplete(filepath.Join(where, name), fill)
+		return atomicfile.Write(filepath.Join(where, name), o, fill)
 	}}, nil
 }
 
@@ -151,19 +154,6 @@ func upload(ctx context.Context, to *archive.Archive, name string, fill func(*os
 		return err
 	}
 	return to.Put(ctx, name, file, size)
-}
-
-// writeComplete writes a file under a temporary name, and renames it when it is complete.
-func writeComplete(path string, write func(*os.File) error) error {
-	partial := path + ".fetched.partial" // an unfinished recording may be in the same directory
-	file, err := os.Create(partial)
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(write(file), file.Sync(), file.Close()); err != nil {
-		return errors.Join(err, os.Remove(partial))
-	}
-	return os.Rename(partial, path)
 }
 
 // isOutputName reports whether name is the base name of a file that a run writes. It rejects paths.

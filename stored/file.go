@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+
+	"github.com/simnode/simnode/internal/atomicfile"
 )
 
 // TempSuffix is appended to the name of a file while it is written. A crash may leave such a file
@@ -30,19 +32,8 @@ type Syncer func(*os.File) error
 
 // WriteFile is like the function [WriteFile], but leaves it to the caller to add context to errors.
 func (s Syncer) WriteFile(path string, data []byte) error {
-	temp := path + TempSuffix
-	f, err := os.OpenFile(temp, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	if _, err = f.Write(data); err == nil {
-		err = s(f)
-	}
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(temp, path)
-	}
-	if err != nil {
-		_ = os.Remove(temp)
+	o := atomicfile.Options{Suffix: TempSuffix, Mode: 0o600, Sync: s}
+	if err := atomicfile.WriteBytes(path, o, data); err != nil {
 		return err
 	}
 	return s.SyncDir(filepath.Dir(path))

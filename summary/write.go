@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/atomicfile"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -141,11 +141,8 @@ func (r Run) writeFiles(s *Summary, pictures []sim.Picture) error {
 // WriteFile writes a file of an output directory under a temporary name, and then renames it.
 func WriteFile(dir, name string, data []byte) error {
 	path := filepath.Join(dir, name)
-	if err := os.WriteFile(path+".partial", data, 0o666); err != nil {
-		_ = os.Remove(path + ".partial") // a fragment is of no use and takes up space
-		return fmt.Errorf("writing %s: %w", path, err)
-	}
-	if err := os.Rename(path+".partial", path); err != nil {
+	o := atomicfile.Options{Suffix: ".partial", Mode: 0o666}
+	if err := atomicfile.WriteBytes(path, o, data); err != nil {
 		return fmt.Errorf("writing %s: %w", path, err)
 	}
 	return nil

@@ -3,18 +3,17 @@ package sweep
 import (
 	"bufio"
 	"bytes"
-	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 
+	"github.com/simnode/simnode/internal/atomicfile"
 	"github.com/simnode/simnode/summary"
 )
 
 // summaryFile writes summary.json one point at a time, producing the same bytes as summary.Encode.
 type summaryFile struct {
 	path   string
-	file   *os.File
+	file   *atomicfile.File
 	out    *bufio.Writer
 	points int
 }
@@ -35,7 +34,8 @@ func createSummary(dir string, s *Summary) (*summaryFile, error) {
 		return nil, err
 	}
 	f := &summaryFile{path: filepath.Join(dir, summary.File)}
-	if f.file, err = os.Create(f.path + ".partial"); err != nil {
+	o := atomicfile.Options{Suffix: ".partial", Mode: 0o666}
+	if f.file, err = atomicfile.Create(f.path, o); err != nil {
 		return nil, f.failed(err)
 	}
 	f.out = bufio.NewWriterSize(f.file, 1<<16)
@@ -68,17 +68,14 @@ func (f *summaryFile) finish(s *Summary) error {
 		_, _ = f.out.WriteString("\n  ")
 	}
 	_, _ = f.out.Write(after)
-	if err := errors.Join(f.out.Flush(), f.file.Close()); err != nil {
+	if err := f.out.Flush(); err != nil {
 		return f.failed(err)
 	}
-	return f.failed(os.Rename(f.file.Name(), f.path))
+	return f.failed(f.file.Commit())
 }
 
 // discard removes the file unless it is finished.
-func (f *summaryFile) discard() {
-	_ = f.file.Close()
-	_ = os.Remove(f.file.Name())
-}
+func (f *summaryFile) discard() { f.file.Discard() }
 
 func (f *summaryFile) failed(err error) error {
 	if err == nil {

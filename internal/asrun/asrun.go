@@ -15,6 +15,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/simnode/simnode/internal/atomicfile"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -121,19 +122,8 @@ func Write(dir string, scenario []byte, inputs func(io.Writer) error) error {
 
 // replace syncs the file before it renames it: one torn by a crash would be taken for a user's.
 func replace(path string, write func(io.Writer) error) error {
-	partial := path + ".partial"
-	f, err := os.Create(partial)
-	if err != nil {
-		return err
-	}
-	if err = write(f); err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(partial, path)
-	}
-	if err != nil {
-		_ = os.Remove(partial) // A fragment is of no use.
+	o := atomicfile.Options{Suffix: ".partial", Mode: 0o666, Sync: (*os.File).Sync}
+	if err := atomicfile.Write(path, o, func(f *os.File) error { return write(f) }); err != nil {
 		return fmt.Errorf("writing %s: %w", path, err)
 	}
 	return nil
