@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/bytesize"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
@@ -118,7 +119,7 @@ Damaged checkpoints in an archive are reported on standard error, with exit code
 			if c.Parent > 0 {
 				parent = strconv.FormatUint(c.Parent, 10)
 			}
-			rows = append(rows, []string{number, c.Time.String(), c.Written, size(c.WrittenBytes), size(c.SharedBytes), c.Digest, parent,
+			rows = append(rows, []string{number, c.Time.String(), c.Written, bytesize.Format(c.WrittenBytes), bytesize.Format(c.SharedBytes), c.Digest, parent,
 				strconv.Itoa(c.Nodes), strconv.Itoa(c.Regions), summary.Group(c.Entities), summary.Group(c.Events)})
 		}
 		return errors.Join(damage, e.table(rows))
@@ -137,19 +138,6 @@ func (e *env) checkpointsIn(ctx context.Context, where string) (list []saved.Ent
 		return err
 	})
 	return list, nil, err
-}
-
-// size formats a number of bytes in decimal units.
-func size(n uint64) string {
-	switch {
-	case n >= 1e9:
-		return fmt.Sprintf("%.1f GB", float64(n)/1e9)
-	case n >= 1e6:
-		return fmt.Sprintf("%.1f MB", float64(n)/1e6)
-	case n >= 1e3:
-		return fmt.Sprintf("%.1f kB", float64(n)/1e3)
-	}
-	return fmt.Sprintf("%d B", n)
 }
 
 // entityJSON is the output of checkpoint show -o json. Its keys and their order are stable.

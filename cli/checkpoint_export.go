@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/bytesize"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/usage"
 )
@@ -39,7 +40,7 @@ settings and the output recorded so far: everything needed to resume on another 
 		if format.text == "json" {
 			return e.printJSON(map[string]any{"number": m.Number, "at_s": m.At.Seconds(), "file": args[2], "bytes": info.Size()})
 		}
-		_, err = fmt.Fprintf(e.stdout, "checkpoint %d at %v exported to %s (%s)\n", m.Number, m.At, args[2], size(uint64(info.Size())))
+		_, err = fmt.Fprintf(e.stdout, "checkpoint %d at %v exported to %s (%s)\n", m.Number, m.At, args[2], bytesize.Format(uint64(info.Size())))
 		return err
 	})
 	return cmd

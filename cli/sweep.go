@@ -18,6 +18,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/bytesize"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/server"
@@ -358,7 +359,7 @@ func planRows(s *sweep.Sweep, p *sweep.Plan) [][]string {
 		about = "at least "
 	}
 	if p.Memory > 0 {
-		memory = about + size(uint64(p.Memory))
+		memory = about + bytesize.Format(uint64(p.Memory))
 	}
 	return [][]string{
 		{"points", fmt.Sprintf("%s (%s)", summary.Group(uint64(p.Points)), p.Design)}, {"runs", runs}, {"one run", about + roughly(p.RunTime)},

@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"testing"
 	"testing/fstest"
+
+	"github.com/simnode/simnode/internal/bytesize"
 )
 
 const mib = 1 << 20
@@ -115,12 +117,12 @@ func TestProcessesShareTheLimit(t *testing.T) {
 				m.used += h.needed + h.garbage
 			}
 			if m.used > limit*9/10 {
-				t.Fatalf("needs %v: %s are used", needs, mebibytes(m.used))
+				t.Fatalf("needs %v: %s are used", needs, bytesize.MiB(m.used))
 			}
 			for i, h := range heaps {
 				heaps[i].garbage = softLimit(m, h, int64(len(heaps))) - h.needed
 				if round > 10 && heaps[i].garbage < 30*mib {
-					t.Fatalf("needs %v: process %d has %s for garbage", needs, i, mebibytes(heaps[i].garbage))
+					t.Fatalf("needs %v: process %d has %s for garbage", needs, i, bytesize.MiB(heaps[i].garbage))
 				}
 			}
 		}
@@ -129,7 +131,7 @@ func TestProcessesShareTheLimit(t *testing.T) {
 
 func TestAFullCgroupLeavesSomeRoom(t *testing.T) {
 	if got := softLimit(memory{limit: 1000 * mib, used: 990 * mib}, heap{needed: 160 * mib}, 1); got != 170*mib {
-		t.Errorf("the soft limit is %s", mebibytes(got))
+		t.Errorf("the soft limit is %s", bytesize.MiB(got))
 	}
 }
 

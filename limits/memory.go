@@ -6,6 +6,8 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
+
+	"github.com/simnode/simnode/internal/bytesize"
 )
 
 const (
@@ -82,12 +84,10 @@ func OutOfMemory() string { return ownCgroup("memory").outOfMemory() }
 
 func (c cgroup) outOfMemory() string {
 	if m := c.memory(); m.limit > 0 {
-		return "out of memory at the limit of " + mebibytes(m.limit)
+		return "out of memory at the limit of " + bytesize.MiB(m.limit)
 	}
 	return "out of memory"
 }
-
-func mebibytes(n int64) string { return fmt.Sprintf("%d MiB", (n+1<<19)>>20) }
 
 // SharedBy returns the environment entry for each of n concurrent child processes, which makes them
 // divide the free memory among themselves.

@@ -7,6 +7,8 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+
+	"github.com/simnode/simnode/internal/bytesize"
 )
 
 const (
@@ -84,7 +86,7 @@ func ifKilled(m memory) string {
 	if m.limit == 0 {
 		return "killed without warning: by SIGKILL, or because the machine had no memory left"
 	}
-	seen := fmt.Sprintf("%s of the limit of %s last seen in use", mebibytes(m.used), mebibytes(m.limit))
+	seen := fmt.Sprintf("%s of the limit of %s last seen in use", bytesize.MiB(m.used), bytesize.MiB(m.limit))
 	if m.exhausted {
 		return "out of memory: " + seen + "; raise the memory limit, or use more nodes or fewer workers"
 	}

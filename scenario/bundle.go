@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
+	"github.com/simnode/simnode/internal/bytesize"
 )
 
 // Size limits of a bundle.
@@ -131,7 +132,7 @@ func pack(path string, scenario []byte, files *keepingSource) ([]byte, error) {
 		return nil, err
 	}
 	if out.Len() > MaxPacked {
-		return nil, fmt.Errorf("the scenario and its files are %d bytes when packed, more than %s", out.Len(), size(MaxPacked))
+		return nil, fmt.Errorf("the scenario and its files are %d bytes when packed, more than %s", out.Len(), bytesize.MiB(MaxPacked))
 	}
 	return out.Bytes(), nil
 }
@@ -212,7 +213,7 @@ func (u *bundleSource) open(name string) (io.ReadCloser, *fault) {
 // unpack reads an entire bundle. It discards the contents of the input files unless keep is set.
 func unpack(data []byte, keep bool) (*bundleSource, error) {
 	if len(data) > MaxPacked {
-		return nil, fmt.Errorf("it has %d bytes, more than %s", len(data), size(MaxPacked))
+		return nil, fmt.Errorf("it has %d bytes, more than %s", len(data), bytesize.MiB(MaxPacked))
 	}
 	z, err := zstd.NewReader(bytes.NewReader(data), zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true),
 		zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderMaxMemory(maxUnpacked))

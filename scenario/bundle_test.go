@@ -182,7 +182,7 @@ func TestDamagedBundles(t *testing.T) {
 		"empty":           {nil, "it ends before contents.json"},
 		"text":            {[]byte("model: tower\n"), "it is damaged before contents.json"},
 		"cut":             {whole[:len(whole)/2], "damaged"},
-		"too large":       {make([]byte, MaxPacked+1), "it has 67108865 bytes, more than 64 MB"},
+		"too large":       {make([]byte, MaxPacked+1), "it has 67108865 bytes, more than 64 MiB"},
 		"a link":          {link, `it holds "contents.json" where the plain file contents.json belongs`},
 		"no list":         {huge, "its contents.json cannot be read: unexpected end of JSON input"},
 		"other format":    {mustArchive(t, contents{Format: 2, Scenario: "s"}, "x"), "it has format 2, but this program reads format 1"},
@@ -252,7 +252,7 @@ func TestPackRefusesWhatIsTooLarge(t *testing.T) {
 	path := filepath.Join(bundledFiles(t), "s.yaml")
 	files := &keepingSource{source: diskSource{path}, left: 39, kept: map[string][]byte{}}
 	_, err := loadFrom(files, path, []byte(bundled), Options{Models: testModels()})
-	if err == nil || !strings.Contains(err.Error(), "s.yaml:5:12: params.pattern: the scenario and its files are larger than 512 MB") {
+	if err == nil || !strings.Contains(err.Error(), "s.yaml:5:12: params.pattern: the scenario and its files are larger than 512 MiB") {
 		t.Errorf("got %v", err)
 	}
 	if testing.Short() {
@@ -263,7 +263,7 @@ func TestPackRefusesWhatIsTooLarge(t *testing.T) {
 		x = x*6364136223846793005 + 1442695040888963407
 		noise[i] = byte(x >> 56)
 	}
-	if _, err := pack(path, nil, &keepingSource{source: diskSource{path}, kept: map[string][]byte{"a": noise}}); err == nil || !strings.Contains(err.Error(), "more than 64 MB") {
+	if _, err := pack(path, nil, &keepingSource{source: diskSource{path}, kept: map[string][]byte{"a": noise}}); err == nil || !strings.Contains(err.Error(), "more than 64 MiB") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -143,7 +143,7 @@ func TestLargeTablesAreRefusedUnread(t *testing.T) {
 		runtime.ReadMemStats(&before)
 		_, err := Pack("s.yaml", o)
 		runtime.ReadMemStats(&after)
-		wantLines(t, "large", []string{fmt.Sprint(err)}, `larger than 256 MB`)
+		wantLines(t, "large", []string{fmt.Sprint(err)}, `larger than 256 MiB`)
 		if used := after.TotalAlloc - before.TotalAlloc; used > maxTable/8 {
 			t.Errorf("the refusal took %d MB", used>>20)
 		}

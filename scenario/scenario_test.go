@@ -253,7 +253,7 @@ func TestBadInputLine100MB(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = Load(path, Options{Models: testModels()})
-	if err == nil || !strings.Contains(err.Error(), "larger than 1 MB") || len(err.Error()) > 1000 {
+	if err == nil || !strings.Contains(err.Error(), "larger than 1 MiB") || len(err.Error()) > 1000 {
 		t.Errorf("got %.300v", err)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/simnode/simnode/internal/bytesize"
 )
 
 // setFlag is the file name in the place of a value that comes from an override.
@@ -84,7 +86,7 @@ func missingPart(hasSign bool) string {
 // parseSet parses the value of an override, and sets the place of all its nodes to at.
 func (l *loader) parseSet(at place, path, value string) *node {
 	if len(value) > maxScenario {
-		l.add(at, path, faultf("", "the value is larger than %s", size(maxScenario)))
+		l.add(at, path, faultf("", "the value is larger than %s", bytesize.MiB(maxScenario)))
 		return nil
 	}
 	var r problemList

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/simnode/simnode/internal/bytesize"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -103,7 +104,7 @@ func (k *keepingSource) keep(name string) ([]byte, *fault) {
 		return nil, f
 	}
 	defer file.Close()
-	tooLarge := faultf("remove unused columns and files", "the scenario and its files are larger than %s", size(maxUnpacked))
+	tooLarge := faultf("remove unused columns and files", "the scenario and its files are larger than %s", bytesize.MiB(maxUnpacked))
 	if sizeOf(file) > k.left {
 		return nil, tooLarge
 	}
@@ -138,7 +139,7 @@ func readWhole(file io.Reader, most int64) ([]byte, *fault) {
 }
 
 func tooLargeFile(limit int64) *fault {
-	return faultf("put large data into a CSV table", "the file is larger than %s", size(limit))
+	return faultf("put large data into a CSV table", "the file is larger than %s", bytesize.MiB(limit))
 }
 
 // readScenario reads the scenario file itself, packed or not.
@@ -203,11 +204,4 @@ func reason(err error) string {
 		return p.Err.Error()
 	}
 	return shorten(err.Error())
-}
-
-func size(n int64) string {
-	if n >= 1<<20 {
-		return fmt.Sprintf("%d MB", n>>20)
-	}
-	return fmt.Sprintf("%d bytes", n)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/bytesize"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -102,7 +103,7 @@ func newTableReader(f *field, path, file string, r io.Reader, to *problemList) *
 }
 
 func tooLargeTable() *fault {
-	return faultf("remove unused columns and rows", "the table is larger than %s", size(maxTable))
+	return faultf("remove unused columns and rows", "the table is larger than %s", bytesize.MiB(maxTable))
 }
 
 // readTableText reads, unpacks and decodes a whole table.

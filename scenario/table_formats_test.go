@@ -181,7 +181,7 @@ func TestTooLargeATableIsRefused(t *testing.T) {
 	if err := os.Truncate(filepath.Join(dir, "a.csv"), maxTable+1); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Load(filepath.Join(dir, "s.yaml"), Options{Models: testModels()}); err == nil || !strings.Contains(err.Error(), "larger than 256 MB") {
+	if _, err := Load(filepath.Join(dir, "s.yaml"), Options{Models: testModels()}); err == nil || !strings.Contains(err.Error(), "larger than 256 MiB") {
 		t.Errorf("got %v", err)
 	}
 }

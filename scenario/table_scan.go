@@ -3,6 +3,7 @@ package scenario
 import (
 	"strings"
 
+	"github.com/simnode/simnode/internal/bytesize"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -80,7 +81,7 @@ func (s *scanner) row(row []cell) ([]cell, *scanError) {
 		n, ok := s.cut(&c, s.text[s.at:min(limit+1, len(s.text))])
 		if s.advance(n); s.at > limit {
 			s.at = len(s.text)
-			return nil, &scanError{line, 1, faultf("is a closing quote missing?", "a row is longer than %s", size(maxRow))}
+			return nil, &scanError{line, 1, faultf("is a closing quote missing?", "a row is longer than %s", bytesize.MiB(maxRow))}
 		}
 		if !ok {
 			rest, _, _ := strings.Cut(s.text[s.at:], "\n")

@@ -78,7 +78,7 @@ func TestTableLongLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = Load(filepath.Join(dir, "s.yaml"), Options{Models: testModels()})
-	if err == nil || !strings.Contains(err.Error(), "a row is longer than 1 MB") || len(err.Error()) > 1000 {
+	if err == nil || !strings.Contains(err.Error(), "a row is longer than 1 MiB") || len(err.Error()) > 1000 {
 		t.Errorf("got %.300v", err)
 	}
 }
@@ -203,7 +203,7 @@ func TestLongRowsAreReportedAtTheirLine(t *testing.T) {
 	} {
 		_, err := loadText(t, withTable, map[string]string{"a.csv": c.table})
 		var p Problems
-		if !errors.As(err, &p) || p[len(p)-1].Line != c.line || !strings.Contains(p[len(p)-1].Text, "a row is longer than 1 MB") {
+		if !errors.As(err, &p) || p[len(p)-1].Line != c.line || !strings.Contains(p[len(p)-1].Text, "a row is longer than 1 MiB") {
 			t.Errorf("%s: got %v, want line %d", name, err, c.line)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/simnode/simnode/internal/bytesize"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
@@ -100,7 +101,7 @@ func (s *Summary) facts() []report.Fact {
 		{Name: "digest", Value: s.Digest},
 		{Name: "wall", Value: time.Duration(s.Wall * float64(time.Second)).Round(time.Millisecond).String()},
 		{Name: "rate", Value: Group(uint64(s.EventsPerSec)) + " events/s"},
-		{Name: "peak RSS", Value: megabytes(s.PeakRSS)},
+		{Name: "peak RSS", Value: formatRSS(s.PeakRSS)},
 	}
 	if s.Dropped > 0 {
 		facts = append(facts, report.Fact{Name: "dropped", Value: Group(s.Dropped) + " events to removed entities"})
@@ -111,11 +112,11 @@ func (s *Summary) facts() []report.Fact {
 	return facts
 }
 
-func megabytes(n int64) string {
+func formatRSS(n int64) string {
 	if n <= 0 {
 		return "unknown"
 	}
-	return fmt.Sprintf("%.1f MB", float64(n)/1e6)
+	return bytesize.Format(uint64(n))
 }
 
 // Group formats a number with commas between thousands.

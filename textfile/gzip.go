@@ -5,6 +5,8 @@ import (
 	"compress/gzip"
 	"fmt"
 	"io"
+
+	"github.com/simnode/simnode/internal/bytesize"
 )
 
 const gzipMagic = "\x1f\x8b"
@@ -21,7 +23,7 @@ func Gunzip(data []byte, limit int64) ([]byte, error) {
 		return nil, err
 	}
 	if size > limit {
-		return nil, fmt.Errorf("the file is larger than %d MB when unpacked", limit>>20)
+		return nil, fmt.Errorf("the file is larger than %s when unpacked", bytesize.MiB(limit))
 	}
 	out := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
 	_, err = gunzipTo(out, data, size)

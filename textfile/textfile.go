@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"strings"
 	"unicode"
+
+	"github.com/simnode/simnode/internal/bytesize"
 )
 
 // maxSmall bounds the files that ReadFile accepts.
@@ -28,7 +30,7 @@ func ReadFile(path string) ([]byte, error) {
 		return nil, err
 	}
 	if len(data) > maxSmall {
-		return nil, fmt.Errorf("%s is larger than %d MB; is it the right file?", path, maxSmall>>20)
+		return nil, fmt.Errorf("%s is larger than %s; is it the right file?", path, bytesize.MiB(maxSmall))
 	}
 	if data, err = Decode(data); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
