@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,13 +21,7 @@ type increment struct {
 func (i increment) key() string { return fmt.Sprintf("parts/%019d-%05d", i.number, i.part) }
 
 func (i increment) compare(j increment) int {
-	switch {
-	case i.number < j.number:
-		return -1
-	case i.number > j.number:
-		return 1
-	}
-	return i.part - j.part
+	return cmp.Or(cmp.Compare(i.number, j.number), cmp.Compare(i.part, j.part))
 }
 
 // parseIncrement is the inverse of key; ok is false for other names.

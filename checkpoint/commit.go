@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -314,13 +315,7 @@ func (s *Store) needed() map[increment]bool {
 }
 
 func (i increment) compare(j increment) int {
-	switch {
-	case i.number < j.number:
-		return -1
-	case i.number > j.number:
-		return 1
-	}
-	return i.part - j.part
+	return cmp.Or(cmp.Compare(i.number, j.number), cmp.Compare(i.part, j.part))
 }
 
 // removeGarbage removes the records of dropped manifests, and of parts that were aborted, pruned or

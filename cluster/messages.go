@@ -72,7 +72,7 @@ func (c *Cluster) Drain(ctx context.Context) error { return c.net.Drain(ctx) }
 
 // LinkStats returns the counters of the links to other nodes.
 func (c *Cluster) LinkStats() []transport.PeerStats {
-	if w, ok := c.net.(*wire); ok {
+	if w, ok := c.net.(*realNetwork); ok {
 		return w.mesh.Stats()
 	}
 	return nil
@@ -80,7 +80,7 @@ func (c *Cluster) LinkStats() []transport.PeerStats {
 
 // PortCounts returns the counters of connections to the node's port.
 func (c *Cluster) PortCounts() transport.Counts {
-	if w, ok := c.net.(*wire); ok {
+	if w, ok := c.net.(*realNetwork); ok {
 		return w.Counts()
 	}
 	return transport.Counts{}

@@ -7,6 +7,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/wire"
 )
 
 // meta is the metadata that a node announces in gossip.
@@ -80,29 +81,28 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 	if len(b) > maxMeta {
 		return m, fmt.Errorf("%w: %d bytes, at most %d", errMeta, len(b), maxMeta)
 	}
-	v, n := binary.Uvarint(b)
-	if n <= 0 || v > 1<<30 {
+	r := wire.NewReader(b)
+	v := r.Uvarint()
+	if r.Err() != nil || v > 1<<30 {
 		return m, fmt.Errorf("%w: no version", errMeta)
 	}
 	m.version = int(v)
 	if m.version != version {
 		return m, nil
 	}
-	b = b[n:]
-	if len(b) < 2 || b[0] > 31 || int(b[1]) >= len(roles) {
+	flags, role := r.Uint8(), r.Uint8()
+	if r.Err() != nil || flags > 31 || int(role) >= len(roles) {
 		return m, fmt.Errorf("%w: flags or role", errMeta)
 	}
-	m.leaving, m.running, m.bootstrapped, m.stopping = b[0]&1 != 0, b[0]&2 != 0, b[0]&4 != 0, b[0]&8 != 0
-	m.draining = b[0]&16 != 0
-	m.role = roles[b[1]]
-	b = b[2:]
+	m.leaving, m.running, m.bootstrapped, m.stopping = flags&1 != 0, flags&2 != 0, flags&4 != 0, flags&8 != 0
+	m.draining = flags&16 != 0
+	m.role = roles[role]
 	var workers, capacity uint64
 	for _, to := range []*uint64{&workers, &m.instance, &m.formation, &m.term, &capacity} {
-		v, n := binary.Uvarint(b)
-		if n <= 0 {
-			return m, fmt.Errorf("%w: it ends early", errMeta)
-		}
-		*to, b = v, b[n:]
+		*to = r.Uvarint()
+	}
+	if r.Err() != nil {
+		return m, fmt.Errorf("%w: it ends early", errMeta)
 	}
 	if workers > 1<<20 {
 		return m, fmt.Errorf("%w: %d workers", errMeta, workers)
@@ -115,13 +115,14 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 		to  *string
 		max int
 	}{{&m.boot, maxBoot}, {&m.api, maxAPI}, {&m.release, maxRelease}} {
-		if len(b) == 0 || int(b[0]) > f.max || len(b) < 1+int(b[0]) {
+		text := r.Bytes(int(r.Uint8()))
+		if r.Err() != nil || len(text) > f.max {
 			return m, fmt.Errorf("%w: a text ends early or is too long", errMeta)
 		}
-		*f.to, b = string(b[1:1+int(b[0])]), b[1+int(b[0]):]
+		*f.to = string(text)
 	}
-	if len(b) != 0 || m.boot == "" {
-		return m, fmt.Errorf("%w: %d bytes follow, boot id %q", errMeta, len(b), m.boot)
+	if r.Len() > 0 || m.boot == "" {
+		return m, fmt.Errorf("%w: %d bytes follow, boot id %q", errMeta, r.Len(), m.boot)
 	}
 	return m, nil
 }

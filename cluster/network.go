@@ -23,7 +23,7 @@ const (
 	kindRequest byte = 4
 )
 
-// network abstracts the network. Production uses wire, and tests use an in-memory implementation.
+// network is a realNetwork in production, and an in-memory implementation in tests.
 type network interface {
 	// Layer returns a listener for incoming streams of one kind.
 	Layer(kind byte) (net.Listener, error)
@@ -57,8 +57,8 @@ type linkEvents struct {
 	refused func(peer string)
 }
 
-// wire is the real network.
-type wire struct {
+// realNetwork implements network with sockets.
+type realNetwork struct {
 	*transport.Transport
 	mesh *transport.Mesh
 	o    transport.MeshOptions
@@ -70,7 +70,7 @@ type wire struct {
 }
 
 // listen opens TCP and UDP on one port.
-func listen(c *Config) (*wire, error) {
+func listen(c *Config) (*realNetwork, error) {
 	o := transport.Options{
 		Self: link.Identity{Cluster: c.Cluster, Name: c.Name, Boot: c.Boot, Version: uint32(c.Version)},
 		Bind: c.Bind,
@@ -93,8 +93,8 @@ func listen(c *Config) (*wire, error) {
 	}
 }
 
-func listenOnce(o transport.Options, c *Config) (*wire, error) {
-	w := &wire{o: c.mesh(), log: logThrottle{log: c.Log}}
+func listenOnce(o transport.Options, c *Config) (*realNetwork, error) {
+	w := &realNetwork{o: c.mesh(), log: logThrottle{log: c.Log}}
 	o.Event = w.event
 	t, err := transport.Listen(o)
 	if err != nil {
@@ -115,7 +115,7 @@ func listenOnce(o transport.Options, c *Config) (*wire, error) {
 }
 
 // event handles an event of the transport.
-func (w *wire) event(e transport.Event) {
+func (w *realNetwork) event(e transport.Event) {
 	w.log.logEvent(e)
 	if e.What == transport.Unreachable && errors.Is(e.Err, syscall.ECONNREFUSED) {
 		w.refused(e.Peer)
@@ -232,11 +232,11 @@ func outboundIP(join []string) net.IP {
 	return net.IPv4(127, 0, 0, 1)
 }
 
-func (w *wire) Addr() netip.AddrPort { return w.addr }
+func (w *realNetwork) Addr() netip.AddrPort { return w.addr }
 
-func (w *wire) ReadPacket(b []byte) (int, net.Addr, error) { return w.udp.ReadFrom(b) }
+func (w *realNetwork) ReadPacket(b []byte) (int, net.Addr, error) { return w.udp.ReadFrom(b) }
 
-func (w *wire) WritePacket(b []byte, addr string) error {
+func (w *realNetwork) WritePacket(b []byte, addr string) error {
 	to, err := net.ResolveUDPAddr("udp", addr)
 	if err != nil {
 		return err
@@ -245,25 +245,25 @@ func (w *wire) WritePacket(b []byte, addr string) error {
 	return err
 }
 
-func (w *wire) Links(e linkEvents) error {
+func (w *realNetwork) Links(e linkEvents) error {
 	w.o.Resolve, w.o.Received, w.o.Replaced, w.refused = e.resolve, e.received, e.replaced, e.refused
 	mesh, err := w.Transport.Mesh(w.o)
 	w.mesh = mesh
 	return err
 }
 
-func (w *wire) Send(to string, message []byte) error { return w.mesh.Send(to, message) }
+func (w *realNetwork) Send(to string, message []byte) error { return w.mesh.Send(to, message) }
 
-func (w *wire) SendWait(ctx context.Context, to string, message []byte) error {
+func (w *realNetwork) SendWait(ctx context.Context, to string, message []byte) error {
 	return w.mesh.SendWait(ctx, to, message)
 }
 
-func (w *wire) Backlog(to string) int { return w.mesh.Backlog(to) }
+func (w *realNetwork) Backlog(to string) int { return w.mesh.Backlog(to) }
 
-func (w *wire) Boot(of string) string { return w.mesh.Boot(of) }
+func (w *realNetwork) Boot(of string) string { return w.mesh.Boot(of) }
 
-func (w *wire) Drain(ctx context.Context) error { return w.mesh.Drain(ctx) }
+func (w *realNetwork) Drain(ctx context.Context) error { return w.mesh.Drain(ctx) }
 
-func (w *wire) Forget(name string) { w.mesh.Forget(name) }
+func (w *realNetwork) Forget(name string) { w.mesh.Forget(name) }
 
-func (w *wire) Close() error { return errors.Join(w.udp.Close(), w.Transport.Close()) }
+func (w *realNetwork) Close() error { return errors.Join(w.udp.Close(), w.Transport.Close()) }

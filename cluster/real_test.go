@@ -54,7 +54,7 @@ func (n *realNode) start(t testing.TB) {
 	} else {
 		// Do what Start does, but with the test's disk.
 		if err = c.check(); err == nil {
-			var w *wire
+			var w *realNetwork
 			if w, err = listen(&c); err == nil {
 				n.Cluster, err = start(c, w, n.disk)
 			}

@@ -145,14 +145,22 @@ func (c *copier) answer(r copyReply) {
 	}
 }
 
-// post waits for a free slot in the window and sends a message.
-func (c *copier) post(ctx context.Context, op byte, body ...[]byte) error {
+// takeSlot waits for a free slot in the window.
+func (c *copier) takeSlot(ctx context.Context) error {
 	select {
 	case c.unacked <- struct{}{}:
+		return nil
 	case <-c.failed:
 		return c.err
 	case <-ctx.Done():
 		return ctx.Err()
+	}
+}
+
+// post sends a message as soon as the window has room.
+func (c *copier) post(ctx context.Context, op byte, body ...[]byte) error {
+	if err := c.takeSlot(ctx); err != nil {
+		return err
 	}
 	c.serial++
 	payload := c.id.head(op, c.serial)
@@ -226,12 +234,8 @@ func (c *copier) end(ctx context.Context, sum copySum) error {
 		return err
 	}
 	for range copyWindow { // every slot is free only after the last reply
-		select {
-		case c.unacked <- struct{}{}:
-		case <-c.failed:
-			return c.err
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := c.takeSlot(ctx); err != nil {
+			return err
 		}
 	}
 	select {
