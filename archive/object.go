@@ -128,10 +128,8 @@ func (a *Archive) putOnce(ctx context.Context, key string, size int64, replace b
 		err = file.Sync()
 	}
 	if err != nil {
-		cancel() // otherwise Close would complete the object
-		if e := w.Close(); e != nil && ctx.Err() == nil {
-			err = errors.Join(err, e)
-		}
+		cancel()      // otherwise Close would complete the object
+		_ = w.Close() // reports the cancellation
 		return false, a.failed("write", key, err)
 	}
 	if err := w.Close(); err != nil {
