@@ -1,0 +1,158 @@
+package control
+
+import (
+	"encoding/hex"
+	"fmt"
+)
+
+// This file validates the commands and state of checkpoints, as they are decoded from the log.
+
+func (c *Begin) check() error {
+	if c.Number == 0 || c.Number > 1<<62 {
+		return fmt.Errorf("checkpoint number %d: 1 is the first", c.Number)
+	}
+	return checkText("job", c.Job, 1, 64)
+}
+
+func (c *Commit) check() error {
+	if err := checkText("job", c.Job, 1, 64); err != nil {
+		return err
+	}
+	if c.Checkpoint.Parent != 0 || len(c.Checkpoint.Chain) > 0 {
+		return fmt.Errorf("checkpoint %d comes with its parent and chain, which follow from those before", c.Checkpoint.Number)
+	}
+	return c.Checkpoint.check()
+}
+
+// check validates a checkpoint independently of its job.
+func (c *Checkpoint) check() error {
+	switch {
+	case c.Number == 0 || c.Parent >= c.Number || c.Epoch == 0 || c.At < 0 || c.Cost < 0:
+		return fmt.Errorf("checkpoint %d after %d of epoch %d at %v", c.Number, c.Parent, c.Epoch, c.At)
+	case len(c.Parts) < 1 || len(c.Parts) > MaxMembers:
+		return fmt.Errorf("checkpoint %d of %d parts: 1 to %d are possible", c.Number, len(c.Parts), MaxMembers)
+	case c.Recorder < 0 || c.Recorder >= len(c.Parts):
+		return fmt.Errorf("part %d of %d of checkpoint %d holds what was recorded", c.Recorder, len(c.Parts), c.Number)
+	case len(c.Chain) > MaxChain:
+		return fmt.Errorf("chain of %d checkpoints: the limit is %d", len(c.Chain), MaxChain)
+	}
+	for i, n := range c.Chain {
+		if n == 0 || i > 0 && n <= c.Chain[i-1] || i == len(c.Chain)-1 && n != c.Number {
+			return fmt.Errorf("the chain of checkpoint %d is %v: it must rise and end with itself", c.Number, c.Chain)
+		}
+	}
+	regions := 0
+	for i := range c.Parts {
+		if err := c.Parts[i].check(c.Number); err != nil {
+			return fmt.Errorf("part %d of checkpoint %d: %w", i, c.Number, err)
+		}
+		regions += len(c.Parts[i].Regions)
+	}
+	if regions > MaxRegions {
+		return fmt.Errorf("checkpoint %d of %d regions: the limit is %d", c.Number, regions, MaxRegions)
+	}
+	return nil
+}
+
+func (p *CheckpointPart) check(number uint64) error {
+	if err := checkText("name of a node", p.Member, 1, 256); err != nil {
+		return err
+	}
+	for _, name := range []string{p.Boot, p.Partner} {
+		if err := checkText("name of a node", name, 0, 256); err != nil {
+			return err
+		}
+	}
+	if _, err := hex.DecodeString(p.Root); err != nil || len(p.Root) > 128 {
+		return fmt.Errorf("root %.140q: up to 128 hexadecimal digits are expected", p.Root)
+	}
+	for i, r := range p.Regions {
+		if r < 0 || r >= MaxRegions || i > 0 && r <= p.Regions[i-1] {
+			return fmt.Errorf("region %d: regions rise from 0 to %d", r, MaxRegions-1)
+		}
+	}
+	if p.Base == 0 || p.Base > number || p.Chunks < 0 {
+		return fmt.Errorf("base %d with %d chunks: 1 to %d is possible", p.Base, p.Chunks, number)
+	}
+	return nil
+}
+
+func (c *Recover) check() error {
+	if err := checkText("job", c.Job, 1, 64); err != nil {
+		return err
+	}
+	if err := checkText("reason", c.Reason, 0, maxLoss); err != nil {
+		return err
+	}
+	if c.Hop < 0 {
+		return fmt.Errorf("hop of %g m: it must not be negative", c.Hop)
+	}
+	if len(c.Excluded) > maxExcluded || len(c.Damaged) > maxDamaged {
+		return fmt.Errorf("%d excluded processes and %d damaged copies: the limits are %d and %d", len(c.Excluded), len(c.Damaged), maxExcluded, maxDamaged)
+	}
+	for _, boot := range c.Excluded {
+		if err := checkText("process of a node", boot, 1, 512); err != nil {
+			return err
+		}
+	}
+	for _, d := range c.Damaged {
+		if err := d.check(); err != nil {
+			return err
+		}
+	}
+	if err := c.Restore.check(); err != nil {
+		return err
+	}
+	return checkMembers(c.Members, c.Boots, c.Owner, c.Recorder)
+}
+
+func (d *Damage) check() error {
+	if d.Number == 0 || d.Part < 0 || d.Part >= MaxMembers {
+		return fmt.Errorf("damage of part %d of checkpoint %d", d.Part, d.Number)
+	}
+	return checkText("name of a node", d.Node, 1, 256)
+}
+
+func (r *Restore) check() error {
+	if r == nil {
+		return nil
+	}
+	if r.Number == 0 || r.At < 0 || len(r.Sources) < 1 || len(r.Sources) > MaxMembers {
+		return fmt.Errorf("restore of checkpoint %d at %v with %d sources: 1 to %d are possible", r.Number, r.At, len(r.Sources), MaxMembers)
+	}
+	for i, s := range r.Sources {
+		if s.Part != i {
+			return fmt.Errorf("found part %d, expected part %d", s.Part, i)
+		}
+		if err := checkText("name of a node", s.Node, 1, 256); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkSaved validates the job's checkpoint and recovery fields.
+func (j *Job) checkSaved() error {
+	if len(j.Checkpoints) > MostKept || len(j.Losses) > maxLosses || len(j.Excluded) > maxExcluded || len(j.Damaged) > maxDamaged {
+		return fmt.Errorf("%d checkpoints, %d losses, %d excluded processes, %d damaged copies: more than may be",
+			len(j.Checkpoints), len(j.Losses), len(j.Excluded), len(j.Damaged))
+	}
+	if err := j.Spec.Checkpoints.check(); err != nil {
+		return err
+	}
+	for i := range j.Checkpoints {
+		c := &j.Checkpoints[i]
+		if err := c.check(); err != nil {
+			return err
+		}
+		if i > 0 && (c.Number <= j.Checkpoints[i-1].Number || c.Epoch < j.Checkpoints[i-1].Epoch) || c.Number > j.Begun || c.Epoch > j.Epoch || len(c.Chain) == 0 {
+			return fmt.Errorf("checkpoint %d of epoch %d is out of order", c.Number, c.Epoch)
+		}
+	}
+	for i := range j.Damaged {
+		if err := j.Damaged[i].check(); err != nil {
+			return err
+		}
+	}
+	return j.Restore.check()
+}
