@@ -1,4 +1,5 @@
-// Package examples holds the source of the model that the examples command writes out for users to copy.
+// Package examples holds the source of the model that the examples command writes out for users
+// to copy.
 //
 // This package is part of the engine. Its API is kept compatible, but is not recommended for use
 // outside simnode.
