@@ -5,8 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"gonum.org/v1/gonum/stat/distuv"
-
 	"github.com/simnode/simnode/fp"
 )
 
@@ -115,7 +113,7 @@ func BatchMeans(values []float64) (Batches, error) {
 // that misses the rare long queues has both a low mean and a low variance. Both ends are NaN for a
 // confidence outside (0, 1).
 func (b Batches) Interval(confidence float64) (low, high float64) {
-	t := critical(distuv.StudentsT{Sigma: 1, Nu: batches - 1}, confidence)
+	t := critical(studentQuantile(batches-1), confidence)
 	reach := func(skewness float64) float64 {
 		shifted := t - skewness/6
 		cube := 1 + fp.Unfused(skewness*shifted)

@@ -4,7 +4,7 @@ import (
 	"math"
 	"strconv"
 
-	"gonum.org/v1/gonum/stat/distuv"
+	"gonum.org/v1/gonum/mathext"
 
 	"github.com/simnode/simnode/fp"
 )
@@ -46,7 +46,7 @@ func (m *Moments) Interval(confidence float64) (low, high float64) {
 	if m.N < 2 {
 		return math.NaN(), math.NaN()
 	}
-	half := fp.Unfused(critical(distuv.StudentsT{Sigma: 1, Nu: float64(m.N - 1)}, confidence) * m.StdErr())
+	half := fp.Unfused(critical(studentQuantile(float64(m.N-1)), confidence) * m.StdErr())
 	return m.Mean - half, m.Mean + half
 }
 
@@ -56,7 +56,7 @@ func Wilson(p, n, confidence float64) (low, high float64) {
 	if !(p >= 0 && p <= 1 && n > 0) {
 		return math.NaN(), math.NaN()
 	}
-	z := critical(distuv.UnitNormal, confidence)
+	z := critical(mathext.NormalQuantile, confidence)
 	k := z * z / (2 * n)
 	// This form of the lower root does not cancel, so the ends 0 and 1 are exact.
 	lower := func(p float64) float64 {
@@ -81,11 +81,21 @@ func Quantile(sorted []float64, p float64) float64 {
 
 // critical returns the two-sided critical value of a symmetric distribution. It is rounded because
 // the last bits of gonum's quantiles depend on the CPU.
-func critical(d distuv.Quantiler, confidence float64) float64 {
+func critical(quantile func(p float64) float64, confidence float64) float64 {
 	if !(confidence > 0 && confidence < 1) {
 		return math.NaN()
 	}
-	text := strconv.FormatFloat(d.Quantile((1+confidence)/2), 'e', 9, 64)
+	text := strconv.FormatFloat(quantile((1+confidence)/2), 'e', 9, 64)
 	x, _ := strconv.ParseFloat(text, 64) // FormatFloat's output always parses
 	return x
+}
+
+// studentQuantile returns the quantile function, for p in [0.5, 1], of Student's t distribution
+// with nu degrees of freedom. Gonum's distuv gives the same values, but would make every model
+// depend on LAPACK.
+func studentQuantile(nu float64) func(p float64) float64 {
+	return func(p float64) float64 {
+		t := mathext.InvRegIncBeta(nu/2, 0.5, 2*(1-p))
+		return math.Sqrt(nu * (1 - t) / t)
+	}
 }
