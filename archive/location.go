@@ -1,23 +1,16 @@
 package archive
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/url"
 	"os"
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
-
-	"gocloud.dev/blob"
-	"gocloud.dev/blob/fileblob"
-	"gocloud.dev/blob/memblob"
-	"gocloud.dev/blob/s3blob"
 
 	"github.com/simnode/simnode/stored"
 )
@@ -25,7 +18,7 @@ import (
 // Archive is a location that holds one run, or subdirectories that each hold one. It is safe for
 // concurrent use, and several processes may use the same location.
 type Archive struct {
-	bucket *blob.Bucket
+	bucket bucket
 	format stored.Format[stored.Document]
 	// dir is the bucket's directory, or empty if the bucket is not a directory.
 	dir string
@@ -53,7 +46,8 @@ type Archive struct {
 // these defaults: use_path_style is true, request_checksum_calculation is when_required, and region
 // is AWS_REGION, AWS_DEFAULT_REGION or us-east-1.
 //
-// Open does not contact an object store, so an unreachable one fails only on first use.
+// Open does not contact an object store, so an unreachable one fails only on first use. In a
+// program built with the tag nocloud, it returns a usage error for s3:// and mem://.
 func Open(ctx context.Context, where string) (*Archive, error) {
 	scheme, rest, isURL := strings.Cut(where, "://")
 	switch {
@@ -73,7 +67,7 @@ func Open(ctx context.Context, where string) (*Archive, error) {
 	case scheme == "s3":
 		return openS3(ctx, where)
 	case scheme == "mem" && rest == "":
-		return Over(memblob.OpenBucket(nil), where), nil
+		return openMemory(where)
 	}
 	return nil, fmt.Errorf("archive %s: expected a directory, file:///directory or s3://bucket/name; use the S3 API for other object stores", where)
 }
@@ -98,9 +92,8 @@ func Shown(where string) string {
 	return where
 }
 
-// Over returns an archive in an open bucket, which Close closes. where names the archive in errors.
-func Over(bucket *blob.Bucket, where string) *Archive {
-	return &Archive{bucket: bucket, format: archiveFormat(), where: where, roots: make(map[increment]string)}
+func newArchive(b bucket, where string) *Archive {
+	return &Archive{bucket: b, format: archiveFormat(), where: where, roots: make(map[increment]string)}
 }
 
 func openDir(dir string) (*Archive, error) {
@@ -114,50 +107,8 @@ func openDir(dir string) (*Archive, error) {
 	if err := os.MkdirAll(abs, dirMode); err != nil {
 		return nil, fmt.Errorf("archive %s: %w: choose a writable directory", dir, err)
 	}
-	// Create temporary files beside their destinations, and write no metadata files: each object
-	// describes itself.
-	b, err := fileblob.OpenBucket(abs, &fileblob.Options{DirFileMode: dirMode, NoTempDir: true, Metadata: fileblob.MetadataDontWrite})
-	if err != nil {
-		return nil, fmt.Errorf("archive %s: %w", dir, err)
-	}
-	a := Over(b, dir)
+	a := newArchive(&dirBucket{dir: abs}, dir)
 	a.dir = abs
-	return a, nil
-}
-
-const (
-	dirMode  = 0o700
-	fileMode = 0o600
-)
-
-func openS3(ctx context.Context, where string) (*Archive, error) {
-	u, err := url.Parse(where)
-	if err != nil {
-		return nil, fmt.Errorf("archive %s: %w", where, err)
-	}
-	prefix := strings.Trim(u.Path, "/")
-	if u.Host == "" || u.User != nil || u.Fragment != "" || prefix != "" && path.Clean("/"+prefix) != "/"+prefix {
-		return nil, fmt.Errorf("archive %s: use s3://BUCKET/NAME?region=REGION, with credentials in the environment", where)
-	}
-	q := u.Query()
-	if q.Has("endpoint") {
-		region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), "us-east-1")
-		for name, value := range map[string]string{"use_path_style": "true", "request_checksum_calculation": "when_required", "region": region} {
-			if !q.Has(name) && (name != "use_path_style" || !q.Has("s3ForcePathStyle")) {
-				q.Set(name, value)
-			}
-		}
-	}
-	shown := (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String()
-	u.RawQuery = q.Encode()
-	b, err := new(s3blob.URLOpener).OpenBucketURL(ctx, u)
-	if err != nil {
-		return nil, fmt.Errorf("archive %s: %w", where, err)
-	}
-	a := Over(b, shown)
-	if prefix != "" {
-		a.prefix = prefix + "/"
-	}
 	return a, nil
 }
 
@@ -170,7 +121,7 @@ func (a *Archive) Close() error {
 	if a.sharedBucket {
 		return nil
 	}
-	return a.bucket.Close()
+	return a.bucket.close()
 }
 
 var subName = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,200}$`)
@@ -187,7 +138,7 @@ func (a *Archive) Sub(name string) (*Archive, error) {
 	if !isSub(name) {
 		return nil, fmt.Errorf("archive %s: invalid run name %q: use letters, digits, dots, dashes and underscores; run, scenario, checkpoints, parts and files are reserved", a.where, name)
 	}
-	s := Over(a.bucket, strings.TrimSuffix(a.where, "/")+"/"+name)
+	s := newArchive(a.bucket, strings.TrimSuffix(a.where, "/")+"/"+name)
 	s.dir, s.prefix, s.sharedBucket = a.dir, a.prefix+name+"/", true
 	return s, nil
 }
@@ -213,16 +164,4 @@ func (a *Archive) Names(ctx context.Context) ([]string, error) {
 	}
 	slices.Sort(names)
 	return names, nil
-}
-
-// syncNames syncs each directory on the path to an object, where the system supports it.
-func (a *Archive) syncNames(key string) error {
-	for at := path.Dir(a.prefix + key); ; at = path.Dir(at) {
-		if err := stored.SyncDir(filepath.Join(a.dir, filepath.FromSlash(at))); err != nil {
-			return err
-		}
-		if at == "." {
-			return nil
-		}
-	}
 }

@@ -2,22 +2,37 @@ package archive
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"gocloud.dev/blob"
-	"gocloud.dev/gcerrors"
-
 	"github.com/simnode/simnode/stored"
 )
+
+// A bucket holds objects by key, in a directory or an object store. Keys use slashes, and a prefix
+// is empty or ends with one. Its methods are safe for concurrent use.
+type bucket interface {
+	exists(ctx context.Context, key string) (bool, error)
+	// put atomically stores what f writes, about size bytes. If the object exists and replace is
+	// false, put leaves it unchanged and reports exists.
+	put(ctx context.Context, key string, size int64, replace bool, f func(io.Writer) error) (exists bool, err error)
+	// open returns errMissing if the object does not exist.
+	open(ctx context.Context, key string) (r io.ReadCloser, size int64, err error)
+	// remove succeeds if the object does not exist.
+	remove(ctx context.Context, key string) error
+	// list returns all objects under a prefix, in any order.
+	list(ctx context.Context, prefix string) ([]object, error)
+	// subdirs returns the names of the subdirectories directly under a prefix.
+	subdirs(ctx context.Context, prefix string) ([]string, error)
+	// check fails if the bucket does not exist.
+	check(ctx context.Context, prefix string) error
+	close() error
+}
 
 // object is an entry in a listing.
 type object struct {
@@ -62,29 +77,30 @@ func (a *Archive) damage(number uint64, key string, err error) error {
 
 var errMissing = errors.New("it is missing")
 
-func isMissing(err error) bool { return gcerrors.Code(err) == gcerrors.NotFound }
-
 func (a *Archive) exists(ctx context.Context, key string) (bool, error) {
-	there, err := a.bucket.Exists(ctx, a.prefix+key)
+	there, err := a.bucket.exists(ctx, a.prefix+key)
 	if err != nil {
 		return false, a.failed("look for", key, err)
 	}
 	return there, nil
 }
 
-// minUploadPart is the minimum part size of a multipart upload, in bytes. An object store accepts
-// up to 10,000 parts.
-const minUploadPart = 8 << 20
-
 // put writes an object of about size bytes atomically and, in a directory, durably. f is called
 // once per attempt and must write the whole content each time. If the object exists and replace is
 // false, put leaves it unchanged and reports exists.
 func (a *Archive) put(ctx context.Context, key string, size int64, replace bool, f func(w io.Writer) error) (exists bool, err error) {
 	err = retryConflicts(ctx, func() (err error) {
-		exists, err = a.putOnce(ctx, key, size, replace, f)
+		exists, err = a.bucket.put(ctx, a.prefix+key, size, replace, func(w io.Writer) error {
+			content := &objectWriter{to: w}
+			err := f(content)
+			return cmp.Or(content.err, err)
+		})
 		return err
 	})
-	return exists, err
+	if err != nil {
+		return false, a.failed("write", key, err)
+	}
+	return exists, nil
 }
 
 // objectWriter records the object store's write error and returns a generic one, so that the
@@ -103,70 +119,27 @@ func (w *objectWriter) Write(b []byte) (int, error) {
 	return n, nil
 }
 
-func (a *Archive) putOnce(ctx context.Context, key string, size int64, replace bool, f func(w io.Writer) error) (exists bool, err error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var file *os.File
-	w, err := a.bucket.NewWriter(ctx, a.prefix+key, &blob.WriterOptions{
-		ContentType: "application/octet-stream", IfNotExist: !replace,
-		BufferSize: int(max(minUploadPart, size/5000)), MaxConcurrency: 2,
-		BeforeWrite: func(as func(any) bool) error {
-			if a.dir == "" || !as(&file) {
-				return nil
-			}
-			return file.Chmod(fileMode)
-		},
-	})
-	if err != nil {
-		return false, a.failed("write", key, err)
-	}
-	content := &objectWriter{to: w}
-	if err = f(content); content.err != nil {
-		err = content.err
-	}
-	if err == nil && file != nil {
-		err = file.Sync()
-	}
-	if err != nil {
-		cancel()      // otherwise Close would complete the object
-		_ = w.Close() // reports the cancellation
-		return false, a.failed("write", key, err)
-	}
-	if err := w.Close(); err != nil {
-		if gcerrors.Code(err) == gcerrors.FailedPrecondition && !replace {
-			return true, nil
-		}
-		return false, a.failed("write", key, err)
-	}
-	if a.dir != "" {
-		if err := a.syncNames(key); err != nil {
-			return false, a.failed("write", key, err)
-		}
-	}
-	return false, nil
-}
-
 // open returns a reader for an object, or errMissing if the object does not exist.
 func (a *Archive) open(ctx context.Context, key string) (*objectReader, error) {
-	r, err := a.bucket.NewReader(ctx, a.prefix+key, nil)
+	r, size, err := a.bucket.open(ctx, a.prefix+key)
+	if errors.Is(err, errMissing) {
+		return nil, errMissing
+	}
 	if err != nil {
-		if isMissing(err) {
-			return nil, errMissing
-		}
 		return nil, a.failed("read", key, err)
 	}
-	return &objectReader{Reader: r, size: r.Size()}, nil
+	return &objectReader{ReadCloser: r, size: size}, nil
 }
 
 // objectReader records read errors, so that they can be told apart from damaged content.
 type objectReader struct {
-	*blob.Reader
+	io.ReadCloser
 	size int64
 	err  error
 }
 
 func (r *objectReader) Read(b []byte) (int, error) {
-	n, err := r.Reader.Read(b)
+	n, err := r.ReadCloser.Read(b)
 	if err != nil && !errors.Is(err, io.EOF) {
 		r.err = err
 	}
@@ -222,108 +195,39 @@ func (a *Archive) readAll(ctx context.Context, key string, most int64) (data []b
 
 // list returns the objects under a subdirectory, sorted by name. In a directory archive, this
 // includes temporary files.
-func (a *Archive) list(ctx context.Context, subdir string) (all []object, err error) {
-	if a.dir != "" {
-		all, err = a.listDir(subdir)
-	} else {
-		all, err = a.listBucket(ctx, subdir)
-	}
+func (a *Archive) list(ctx context.Context, subdir string) ([]object, error) {
+	all, err := a.bucket.list(ctx, a.prefix+subdir+"/")
 	if err != nil {
 		return nil, a.failed("list", subdir, err)
+	}
+	for i := range all {
+		all[i].key = strings.TrimPrefix(all[i].key, a.prefix)
 	}
 	slices.SortFunc(all, func(x, y object) int { return strings.Compare(x.key, y.key) })
 	return all, ctx.Err()
 }
 
-func (a *Archive) listBucket(ctx context.Context, subdir string) (all []object, err error) {
-	it := a.bucket.List(&blob.ListOptions{Prefix: a.prefix + subdir + "/"})
-	for {
-		o, err := it.Next(ctx)
-		if errors.Is(err, io.EOF) {
-			return all, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, object{strings.TrimPrefix(o.Key, a.prefix), o.Size})
-	}
-}
-
-// listDir lists a directory archive without the blob driver, which silently skips unreadable
-// entries.
-func (a *Archive) listDir(subdir string) (all []object, err error) {
-	top := filepath.Join(a.dir, filepath.FromSlash(a.prefix))
-	err = filepath.WalkDir(filepath.Join(top, subdir), func(name string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() {
-			return ignoreGone(err)
-		}
-		info, err := e.Info()
-		if err != nil {
-			return ignoreGone(err)
-		}
-		key, err := filepath.Rel(top, name)
-		if err == nil {
-			all = append(all, object{filepath.ToSlash(key), info.Size()})
-		}
-		return err
-	})
-	return all, err
-}
-
-// ignoreGone returns nil for a missing file: another process may have removed or renamed it, or the
-// directory may not exist yet.
-func ignoreGone(err error) error {
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	return err
-}
-
 // checkBucket checks that the bucket exists. An object store gives the same answer for a missing
 // object and a missing bucket.
 func (a *Archive) checkBucket(ctx context.Context) error {
-	if a.dir != "" {
-		return nil
-	}
-	if _, _, err := a.bucket.ListPage(ctx, blob.FirstPageToken, 1, &blob.ListOptions{Prefix: a.prefix}); err != nil {
+	if err := a.bucket.check(ctx, a.prefix); err != nil {
 		return a.failed("list", "subdirectories", err)
 	}
 	return nil
 }
 
 // subdirs returns the names of the location's immediate subdirectories.
-func (a *Archive) subdirs(ctx context.Context) (names []string, err error) {
-	if a.dir != "" {
-		entries, err := os.ReadDir(filepath.Join(a.dir, filepath.FromSlash(a.prefix)))
-		if err != nil {
-			return nil, a.failed("list", "subdirectories", err)
-		}
-		for _, e := range entries {
-			if e.IsDir() {
-				names = append(names, e.Name())
-			}
-		}
-		return names, nil
+func (a *Archive) subdirs(ctx context.Context) ([]string, error) {
+	names, err := a.bucket.subdirs(ctx, a.prefix)
+	if err != nil {
+		return nil, a.failed("list", "subdirectories", err)
 	}
-	it := a.bucket.List(&blob.ListOptions{Prefix: a.prefix, Delimiter: "/"})
-	for {
-		o, err := it.Next(ctx)
-		if errors.Is(err, io.EOF) {
-			return names, nil
-		}
-		if err != nil {
-			return nil, a.failed("list", "subdirectories", err)
-		}
-		if o.IsDir {
-			names = append(names, strings.TrimSuffix(strings.TrimPrefix(o.Key, a.prefix), "/"))
-		}
-	}
+	return names, nil
 }
 
 // remove deletes an object. A missing object is not an error.
 func (a *Archive) remove(ctx context.Context, key string) error {
-	err := retryConflicts(ctx, func() error { return a.bucket.Delete(ctx, a.prefix+key) })
-	if err != nil && !isMissing(err) {
+	if err := retryConflicts(ctx, func() error { return a.bucket.remove(ctx, a.prefix+key) }); err != nil {
 		return a.failed("remove", key, err)
 	}
 	return nil

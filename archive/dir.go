@@ -1,0 +1,170 @@
+package archive
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"sync/atomic"
+
+	"github.com/simnode/simnode/stored"
+)
+
+const dirMode = 0o700
+
+// dirBucket is a bucket in a directory, with one file per object. Only the owner can read them.
+type dirBucket struct {
+	// dir is an absolute path.
+	dir    string
+	closed atomic.Bool
+}
+
+// file returns the path of an object. It refuses a key that would lead out of the directory.
+func (b *dirBucket) file(key string) (string, error) {
+	if b.closed.Load() {
+		return "", fs.ErrClosed
+	}
+	name, err := filepath.Localize(key)
+	if err != nil || name == "." {
+		return "", fmt.Errorf("%q is not a valid name for an object", key)
+	}
+	return filepath.Join(b.dir, name), nil
+}
+
+func (b *dirBucket) exists(_ context.Context, key string) (bool, error) {
+	name, err := b.file(key)
+	if err != nil {
+		return false, err
+	}
+	info, err := os.Stat(name)
+	return err == nil && !info.IsDir(), ignoreGone(err)
+}
+
+// put syncs the object and its name before it returns.
+func (b *dirBucket) put(ctx context.Context, key string, _ int64, replace bool, f func(io.Writer) error) (exists bool, err error) {
+	name, err := b.file(key)
+	if err != nil {
+		return false, err
+	}
+	if err := os.MkdirAll(filepath.Dir(name), dirMode); err != nil {
+		return false, err
+	}
+	// Each writer has its own temporary file, named so that finishedKey recognizes it.
+	temp, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".*.tmp")
+	if err != nil {
+		return false, err
+	}
+	defer os.Remove(temp.Name())
+	if err = f(temp); err == nil {
+		err = temp.Sync()
+	}
+	if err := cmp.Or(err, temp.Close(), ctx.Err()); err != nil {
+		return false, err
+	}
+	if replace {
+		err = os.Rename(temp.Name(), name)
+	} else {
+		exists, err = moveIfAbsent(temp.Name(), name)
+	}
+	if err != nil {
+		return false, err
+	}
+	return exists, b.syncNames(key)
+}
+
+// moveIfAbsent moves a file unless its destination exists. A hard link decides between concurrent
+// writers. On a file system without links, the last of them may replace the others' file.
+func moveIfAbsent(from, to string) (exists bool, err error) {
+	if os.Link(from, to) == nil {
+		return false, ignoreGone(os.Remove(from))
+	}
+	if _, err := os.Stat(to); err == nil {
+		return true, nil
+	}
+	return false, os.Rename(from, to)
+}
+
+// syncNames syncs each directory on the path to an object, where the system supports it.
+func (b *dirBucket) syncNames(key string) error {
+	for at := path.Dir(key); ; at = path.Dir(at) {
+		if err := stored.SyncDir(filepath.Join(b.dir, filepath.FromSlash(at))); err != nil || at == "." {
+			return err
+		}
+	}
+}
+
+func (b *dirBucket) open(ctx context.Context, key string) (io.ReadCloser, int64, error) {
+	if there, err := b.exists(ctx, key); !there {
+		return nil, 0, cmp.Or(err, errMissing)
+	}
+	f, err := os.Open(filepath.Join(b.dir, filepath.FromSlash(key)))
+	if err != nil {
+		return nil, 0, cmp.Or(ignoreGone(err), errMissing)
+	}
+	info, err := f.Stat()
+	if err != nil {
+		return nil, 0, errors.Join(err, f.Close())
+	}
+	return f, info.Size(), nil
+}
+
+func (b *dirBucket) remove(_ context.Context, key string) error {
+	name, err := b.file(key)
+	if err != nil {
+		return err
+	}
+	return ignoreGone(os.Remove(name))
+}
+
+// list includes temporary files.
+func (b *dirBucket) list(_ context.Context, prefix string) (all []object, err error) {
+	err = filepath.WalkDir(filepath.Join(b.dir, filepath.FromSlash(prefix)), func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() {
+			return ignoreGone(err)
+		}
+		info, err := e.Info()
+		if err != nil {
+			return ignoreGone(err)
+		}
+		key, err := filepath.Rel(b.dir, name)
+		if err == nil {
+			all = append(all, object{filepath.ToSlash(key), info.Size()})
+		}
+		return err
+	})
+	return all, err
+}
+
+func (b *dirBucket) subdirs(_ context.Context, prefix string) (names []string, err error) {
+	entries, err := os.ReadDir(filepath.Join(b.dir, filepath.FromSlash(prefix)))
+	for _, e := range entries {
+		if e.IsDir() {
+			names = append(names, e.Name())
+		}
+	}
+	return names, err
+}
+
+// check has nothing to do, since Open creates the directory.
+func (b *dirBucket) check(context.Context, string) error { return nil }
+
+func (b *dirBucket) close() error {
+	if b.closed.Swap(true) {
+		return fs.ErrClosed
+	}
+	return nil
+}
+
+// ignoreGone returns nil for a missing file: another process may have removed or renamed it, or the
+// directory may not exist yet.
+func ignoreGone(err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}

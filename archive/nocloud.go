@@ -1,0 +1,18 @@
+//go:build nocloud
+
+package archive
+
+import (
+	"context"
+
+	"github.com/simnode/simnode/usage"
+)
+
+func openS3(_ context.Context, where string) (*Archive, error) { return nil, leftOut(where) }
+
+func openMemory(where string) (*Archive, error) { return nil, leftOut(where) }
+
+func leftOut(where string) error {
+	return usage.Errorf("%s: object stores were left out of this program by the build tag nocloud: "+
+		"rebuild it without that tag, or use a local path", Shown(where))
+}
