@@ -224,12 +224,15 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 	return root
 }
 
-// wrapRun wraps a command's function. The wrapper sets started and checks that the platform
-// supports the command.
+// wrapRun wraps a command's function. The wrapper sets started and checks that the platform and
+// the build support the command.
 func (e *env) wrapRun(run func(cmd *cobra.Command, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		e.started = true
 		if err := checkPlatform(runtime.GOOS, cmd); err != nil {
+			return err
+		}
+		if err := checkObjectStores(cmd, args); err != nil {
 			return err
 		}
 		return run(cmd, args)

@@ -15,7 +15,6 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
-	kube "github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/textfile"
@@ -48,14 +47,11 @@ func (e *env) clusterCommands() []*cobra.Command {
 func clusterCode(err error) int {
 	var lost *api.Unreachable
 	var refused *api.Error
-	var failure *k8sFailure
 	switch {
-	case errors.As(err, &lost), errors.As(err, new(*kube.UnreachableError)):
+	case errors.As(err, &lost):
 		return Unreachable
-	case errors.As(err, &failure):
-		return failure.code
 	case !errors.As(err, &refused):
-		return Failed
+		return k8sCode(err)
 	}
 	switch refused.Kind {
 	case api.Unavailable:

@@ -1,3 +1,5 @@
+//go:build !nok8s
+
 package cli
 
 import (
@@ -62,6 +64,18 @@ type k8sFailure struct {
 }
 
 func (f *k8sFailure) Error() string { return f.text }
+
+// k8sCode returns the exit code for a Kubernetes error, and Failed for any other.
+func k8sCode(err error) int {
+	var failure *k8sFailure
+	switch {
+	case errors.As(err, new(*client.UnreachableError)):
+		return Unreachable
+	case errors.As(err, &failure):
+		return failure.code
+	}
+	return Failed
+}
 
 func (e *env) k8sRunCommand() *cobra.Command {
 	out, quiet := "", false

@@ -1,0 +1,49 @@
+package simnode_test
+
+import (
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// dependenciesMatching returns the packages that pkg needs, with the given build tags, whose import
+// paths match pattern.
+func dependenciesMatching(t *testing.T, pkg, tags, pattern string) []string {
+	t.Helper()
+	out, err := exec.Command("go", "list", "-deps", "-tags="+tags, pkg).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	re := regexp.MustCompile(pattern)
+	return slices.DeleteFunc(strings.Fields(string(out)), func(path string) bool { return !re.MatchString(path) })
+}
+
+func TestSimNeedsNoLinearAlgebra(t *testing.T) {
+	if found := dependenciesMatching(t, "./sim", "", `^gonum\.org/v1/gonum/(lapack|blas|mat)(/|$)`); len(found) > 0 {
+		t.Errorf("sim depends on %v", found)
+	}
+}
+
+func TestBuildTagsLeaveOutTheirLibraries(t *testing.T) {
+	const (
+		kubernetes = `k8s|Masterminds|jsonschema`
+		cloud      = `gocloud|aws|Azure|cloud\.google|googleapis|google\.golang\.org/(api|grpc)|opentelemetry.io/otel/sdk`
+	)
+	for _, c := range []struct {
+		tags              string
+		kubernetes, cloud bool
+	}{
+		{"", true, true},
+		{"nok8s", false, true},
+		{"nocloud", true, false},
+		{"nok8s,nocloud", false, false},
+	} {
+		for pattern, want := range map[string]bool{kubernetes: c.kubernetes, cloud: c.cloud} {
+			if found := dependenciesMatching(t, "./cli", c.tags, pattern); (len(found) > 0) != want {
+				t.Errorf("with tags %q, the dependencies of cli that match %s are %v", c.tags, pattern, found)
+			}
+		}
+	}
+}
