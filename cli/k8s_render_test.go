@@ -1,8 +1,9 @@
+//go:build !nok8s
+
 package cli
 
 import (
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -15,15 +16,6 @@ import (
 	"sync"
 	"testing"
 )
-
-func succeeds(t *testing.T, args ...string) string {
-	t.Helper()
-	r := simnode(t.Context(), args...)
-	if r.code != Done {
-		t.Fatalf("%v: exit code %d: %s", args, r.code, r.stderr)
-	}
-	return r.stdout
-}
 
 // inConfigMap extracts the bundle from manifests into a file, and returns its path.
 func inConfigMap(t *testing.T, manifests string) string {
@@ -112,16 +104,6 @@ func TestK8sRenderSaysWhatToDoWithLargeScenarios(t *testing.T) {
 			t.Errorf("%d bytes: exit code %d, %q; want %q", size, r.code, r.stderr, want)
 		}
 	}
-}
-
-func digestOfRun(t *testing.T, args ...string) string {
-	t.Helper()
-	var s struct{ Digest string }
-	out := succeeds(t, append([]string{"run", "-o", "json", "--out", t.TempDir()}, args...)...)
-	if err := json.Unmarshal([]byte(out), &s); err != nil || s.Digest == "" {
-		t.Fatal(out, err)
-	}
-	return s.Digest
 }
 
 func TestRenderedScenarioGivesTheResultsOfItsSource(t *testing.T) {

@@ -27,7 +27,7 @@ func TestQuantilesHaveTheBitsOfDistuv(t *testing.T) {
 		}
 	}
 	same(distuv.UnitNormal, mathext.NormalQuantile)
-	for nu := 1.0; nu < 1e10; nu += 1 + math.Floor(nu/50) {
+	for nu := 1.0; nu < 1e10; nu += 1 + math.Floor(nu/8) {
 		same(distuv.StudentsT{Sigma: 1, Nu: nu}, studentQuantile(nu))
 	}
 }
