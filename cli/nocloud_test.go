@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -60,6 +61,7 @@ func TestTagNocloudRefusesObjectStoresBeforeAnythingHappens(t *testing.T) {
 }
 
 func TestTagNocloudKeepsArchivesInDirectories(t *testing.T) {
+	t.Setenv(asProgram, strconv.Itoa(os.Getpid()))
 	file, _ := probeFile(t, "")
 	t.Chdir(t.TempDir())
 	digest := func(args ...string) string {
