@@ -73,9 +73,12 @@ func TestTagNocloudKeepsArchivesInDirectories(t *testing.T) {
 		}
 		return s.Digest
 	}
-	want := digest("run", file, "--end", "20s", "--out", "whole")
-	digest("run", file, "--end", "10s", "--out", "half", "--nodes", "2", "--data", "first", "--archive", "archive")
-	if got := digest("resume", "archive", "--end", "20s", "--out", "resumed", "--data", "second"); got != want {
+	r := until(t, hasCheckpoint("first"), "run", file, "--pace", "0.01", "--checkpoint-every", "100ms", "--data", "first", "--archive", "archive")
+	if r.code != Stopped {
+		t.Fatalf("%+v", r)
+	}
+	got := digest("resume", "archive", "--pace", "none", "--nodes", "2", "--data", "second", "--out", "resumed")
+	if want := digest("run", file, "--out", "whole"); got != want {
 		t.Errorf("resumed from the archive, the digest is %s, want %s", got, want)
 	}
 }
