@@ -221,6 +221,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 	for _, c := range root.Commands() {
 		c.DisableFlagsInUseLine = true
 	}
+	groupCommands(root)
 	return root
 }
 

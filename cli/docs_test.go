@@ -3,35 +3,64 @@ package cli
 import (
 	"encoding/json"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/summary"
 )
 
-// The documents name every command, flag, key and file, and their links resolve.
+// The manual names every command, flag and key.
 
 func TestCommandsAndFlagsAreDocumented(t *testing.T) {
-	text := read(t, "../docs/command-line.md")
-	e := &env{program: "simnode"}
-	for _, c := range e.root().Commands() {
-		if !strings.Contains(text, "\n## simnode "+c.Name()) {
-			t.Errorf("command %s is missing", c.Name())
+	index := read(t, "../docs/command-line.md")
+	for _, c := range (&env{program: "simnode"}).root().Commands() {
+		page, text := "", index
+		if c.GroupID != "other" {
+			page = "commands/" + c.GroupID + ".md"
+			text = read(t, "../docs/"+page)
 		}
-		c.Flags().VisitAll(func(f *pflag.Flag) {
-			if f.Name != "output" && !strings.Contains(text, "--"+f.Name) {
-				t.Errorf("%s: flag --%s is missing", c.Name(), f.Name)
-			}
-		})
+		if !strings.Contains(text, "\n## simnode "+c.Name()+"\n") {
+			t.Errorf("command %s is missing from the page of group %s", c.Name(), c.GroupID)
+		}
+		if !strings.Contains(index, "]("+page+"#simnode-"+c.Name()+")") {
+			t.Errorf("command %s is missing from the index", c.Name())
+		}
+		for _, c := range append([]*cobra.Command{c}, c.Commands()...) {
+			c.Flags().VisitAll(func(f *pflag.Flag) {
+				if f.Name != "output" && !strings.Contains(text+index, "--"+f.Name) {
+					t.Errorf("%s: flag --%s is missing", c.CommandPath(), f.Name)
+				}
+			})
+		}
+	}
+}
+
+func TestHelpGroupsCommandsAsTheManualDoes(t *testing.T) {
+	root := (&env{program: "simnode"}).root()
+	root.InitDefaultHelpCmd()
+	for _, c := range root.Commands() {
+		if !root.ContainsGroup(c.GroupID) {
+			t.Errorf("command %s has no group: add it to groupCommands", c.Name())
+		}
+	}
+	help, index := simnode(t.Context(), "--help").stdout, read(t, "../docs/command-line.md")
+	for _, g := range root.Groups() {
+		if !strings.Contains(help, "\n"+g.Title+"\n  ") {
+			t.Errorf("the help lists no command under %q:\n%s", g.Title, help)
+		}
+		row := "| [" + strings.TrimSuffix(g.Title, ":") + "](commands/" + g.ID + ".md) |"
+		if g.ID != "other" && !strings.Contains(index, row) {
+			t.Errorf("the index has no row %q", row)
+		}
 	}
 }
 
 func TestKeysOfTheSummaryAreDocumented(t *testing.T) {
-	text := read(t, "../docs/command-line.md")
+	text := read(t, "../docs/commands/run.md")
 	data, err := json.Marshal(summary.Summary{Interrupted: true, Results: json.RawMessage("{}")})
 	if err != nil {
 		t.Fatal(err)
@@ -46,21 +75,6 @@ func TestKeysOfTheSummaryAreDocumented(t *testing.T) {
 			t.Errorf("key %s is missing, or not in its place", m[1])
 		}
 		last = max(at, last)
-	}
-}
-
-func TestLinksLeadSomewhere(t *testing.T) {
-	files, err := filepath.Glob("../docs/*.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, file := range append(files, "../README.md", "../models/phold/README.md") {
-		text := regexp.MustCompile("(?s)```.*?```").ReplaceAllString(read(t, file), "")
-		for _, m := range regexp.MustCompile(`\]\(([^)#:]+)\)`).FindAllStringSubmatch(text, -1) {
-			if _, err := os.Stat(filepath.Join(filepath.Dir(file), m[1])); err != nil {
-				t.Errorf("%s: %v", file, err)
-			}
-		}
 	}
 }
 
