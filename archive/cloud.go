@@ -89,7 +89,7 @@ func (b cloudBucket) put(ctx context.Context, key string, size int64, replace bo
 	return false, err
 }
 
-func (b cloudBucket) open(ctx context.Context, key string) (io.ReadCloser, int64, error) {
+func (b cloudBucket) open(ctx context.Context, key string) (io.ReadSeekCloser, int64, error) {
 	r, err := b.blob.NewReader(ctx, key, nil)
 	if gcerrors.Code(err) == gcerrors.NotFound {
 		return nil, 0, errMissing

@@ -22,7 +22,7 @@ type bucket interface {
 	// false, put leaves it unchanged and reports exists.
 	put(ctx context.Context, key string, size int64, replace bool, f func(io.Writer) error) (exists bool, err error)
 	// open returns errMissing if the object does not exist.
-	open(ctx context.Context, key string) (r io.ReadCloser, size int64, err error)
+	open(ctx context.Context, key string) (r io.ReadSeekCloser, size int64, err error)
 	// remove succeeds if the object does not exist.
 	remove(ctx context.Context, key string) error
 	// list returns all objects under a prefix, in any order.
@@ -128,18 +128,18 @@ func (a *Archive) open(ctx context.Context, key string) (*objectReader, error) {
 	if err != nil {
 		return nil, a.failed("read", key, err)
 	}
-	return &objectReader{ReadCloser: r, size: size}, nil
+	return &objectReader{ReadSeekCloser: r, size: size}, nil
 }
 
 // objectReader records read errors, so that they can be told apart from damaged content.
 type objectReader struct {
-	io.ReadCloser
+	io.ReadSeekCloser
 	size int64
 	err  error
 }
 
 func (r *objectReader) Read(b []byte) (int, error) {
-	n, err := r.ReadCloser.Read(b)
+	n, err := r.ReadSeekCloser.Read(b)
 	if err != nil && !errors.Is(err, io.EOF) {
 		r.err = err
 	}
