@@ -30,7 +30,7 @@ type shippedScenario struct {
 // Each model's digest, results and files equal those of one process, on any number of nodes. That
 // holds on fast links, and on links with a delay of 5 ms and 1% packet loss.
 func TestShippedModelsAgree(t *testing.T) {
-	t.Parallel() // It waits most of the time.
+	t.Parallel()
 	type row struct {
 		nodes     int
 		delay     time.Duration
@@ -56,6 +56,7 @@ func TestShippedModelsAgree(t *testing.T) {
 	}
 	for _, r := range table {
 		t.Run(fmt.Sprintf("%d nodes, %v", r.nodes, r.delay), func(t *testing.T) {
+			t.Parallel()
 			l := newLAN(t, r.delay, r.lossEvery)
 			nodes := lanCluster(t, l, r.nodes, nil)
 			c := client(t, nodes[0])

@@ -37,15 +37,17 @@ func undisturbed(t *testing.T) (path string, want outcome) {
 func await(t *testing.T, c *api.Client, job, what string, f func(j *api.JobStatus) bool) api.JobStatus {
 	t.Helper()
 	var last api.JobStatus
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+	accepted := poll(func() bool {
 		_, jobs, err := c.Status(t.Context(), job)
-		if err == nil && len(jobs) == 1 {
-			if last = jobs[0]; f(&last) {
-				return last
-			}
+		if err != nil || len(jobs) != 1 {
+			return false
 		}
+		last = jobs[0]
+		return f(&last)
+	})
+	if !accepted {
+		t.Fatalf("%s: timed out waiting for %s: %+v", job, what, last)
 	}
-	t.Fatalf("%s: %s was waited for in vain: %+v", job, what, last)
 	return last
 }
 
@@ -394,9 +396,8 @@ func TestSetupThatFails(t *testing.T) {
 
 // An archive that accepts connections but never responds delays neither the run nor a shutdown.
 func TestArchiveThatHangs(t *testing.T) {
+	t.Parallel()
 	path, want := undisturbed(t)
-	t.Setenv("AWS_ACCESS_KEY_ID", "x")
-	t.Setenv("AWS_SECRET_ACCESS_KEY", "y")
 	ended := make(chan struct{})
 	hangs := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		select {

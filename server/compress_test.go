@@ -9,6 +9,7 @@ import (
 // TestCompressedLinks runs a job with and without compression. The results are the same, and
 // compression sends fewer bytes.
 func TestCompressedLinks(t *testing.T) {
+	t.Parallel()
 	path := file(t, phold)
 	want, err := local(t, path, control.Spec{})
 	if err != nil {

@@ -38,6 +38,7 @@ func losses() int {
 
 // The coordinator, which owns regions, steps down repeatedly while a job runs.
 func TestTakeoverAfterCoordinatorStepsDown(t *testing.T) {
+	t.Parallel()
 	loseCoordinators(t, func(t *testing.T, _ *lan, leader *Node, _ func() bool) (heal func()) {
 		if err := leader.StepDown(t.Context()); err != nil {
 			t.Log(err) // it may no longer be the leader
@@ -49,11 +50,10 @@ func TestTakeoverAfterCoordinatorStepsDown(t *testing.T) {
 // The coordinator, which owns regions, is repeatedly cut off from the other nodes until one of them
 // takes the running job over. No node counts as lost.
 func TestTakeoverAfterCoordinatorIsCutOff(t *testing.T) {
+	t.Parallel()
 	loseCoordinators(t, func(_ *testing.T, l *lan, leader *Node, taken func() bool) (heal func()) {
 		l.cut(leader.Name())
-		for end := time.Now().Add(patience); !taken() && time.Now().Before(end); {
-			time.Sleep(time.Millisecond)
-		}
+		poll(taken) // the caller tries again if no node took over
 		return l.heal
 	})
 }
@@ -64,7 +64,7 @@ func TestTakeoverAfterCoordinatorIsCutOff(t *testing.T) {
 func loseCoordinators(t *testing.T, lose func(t *testing.T, l *lan, leader *Node, taken func() bool) (heal func())) {
 	for _, s := range endless() {
 		t.Run(s.name, func(t *testing.T) {
-			t.Parallel() // It waits most of the time.
+			t.Parallel()
 			l := newLAN(t, 0, 0)
 			nodes := lanCluster(t, l, 3, nil)
 			c := client(t, nodes[0])
@@ -137,26 +137,24 @@ func (w *watcher) takeovers() (n uint64) {
 // moves waits until a coordinator of a term after term has advanced the job beyond at.
 func (w *watcher) moves(term uint64, at sim.Time) moment {
 	w.t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
+	var latest moment
+	eventually(w.t, fmt.Sprintf("a coordinator after term %d to have the job beyond %v", term, at), func() bool {
 		j := w.nodes[0].machine.state.Load().Job(w.job)
 		if j == nil || j.Phase == control.Initialising {
-			continue
+			return false
 		}
 		if j.Phase.Ended() {
 			w.t.Fatalf("the job has ended: %s %s", j.Phase, j.Reason)
 		}
-		var latest moment
+		latest = moment{}
 		for _, n := range w.nodes {
 			if s := n.loop.published.Load().coord; s.Leading && s.Running && s.Job == w.job && s.Term > latest.term {
 				latest = moment{n, s.Term, s.Floor}
 			}
 		}
-		if latest.node != nil && latest.term > term && latest.at > at {
-			return latest
-		}
-	}
-	w.t.Fatalf("no coordinator after term %d has the job beyond %v", term, at)
-	return moment{}
+		return latest.node != nil && latest.term > term && latest.at > at
+	})
+	return latest
 }
 
 // stopped stops the job, and compares it with a run in one process that ends where it did.

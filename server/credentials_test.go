@@ -22,6 +22,7 @@ func tlsFlags(t *testing.T, holder string) map[string]string {
 }
 
 func TestForeignCertificate(t *testing.T) {
+	t.Parallel()
 	const want = `but this node is named "a"`
 	flags := tlsFlags(t, "me")
 	for _, file := range []string{"expect: 3", "join: b", "role: worker"} {

@@ -15,15 +15,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func eventually(t testing.TB, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(patience); !holds(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("timed out waiting for %s", what)
-		}
-	}
-}
-
 // runsOn waits until a job has exactly these members and no pending checkpoint request.
 func runsOn(t testing.TB, n *Node, job string, members ...string) (j *control.Job) {
 	t.Helper()

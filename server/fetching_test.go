@@ -98,10 +98,8 @@ func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 		t.Error(err)
 	}
 	// A slow fetch may have been abandoned, and cleans up only when it returns.
-	for end := time.Now().Add(patience); len(onDisk(t, e, "*")) > 0; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("left on the disk: %v", onDisk(t, e, "*"))
-		}
+	if !poll(func() bool { return len(onDisk(t, e, "*")) == 0 }) {
+		t.Fatalf("left on the disk: %v", onDisk(t, e, "*"))
 	}
 	if err := e.archive.close(); err != nil {
 		t.Error(err)
@@ -120,7 +118,7 @@ func dropWhileFetching(t *testing.T, e *executor, job *control.Job, inputs <-cha
 	}
 	e.Retrieve()
 	for len(onDisk(t, e, "*/*/*")) == 0 && len(inputs) == 0 {
-		time.Sleep(50 * time.Microsecond)
+		time.Sleep(50 * time.Microsecond) // poll would be too slow to catch the fetch under way
 	}
 	e.Drop("the epoch is over")
 	e.group.Wait()

@@ -44,12 +44,12 @@ func TestPauseStopsTheClockOfAJob(t *testing.T) {
 		t.Fatal(err)
 	}
 	// A running clock never gives the same reading twice.
-	for end, last := time.Now().Add(patience), time.Duration(-1); last != clock.Elapsed(); {
-		if last = clock.Elapsed(); time.Now().After(end) {
-			t.Fatal("the clock runs on")
-		}
-		time.Sleep(time.Millisecond)
-	}
+	last := time.Duration(-1)
+	eventually(t, "the clock to stop", func() bool {
+		previous := last
+		last = clock.Elapsed()
+		return last == previous
+	})
 	before := clock.Elapsed()
 	if err := c.Move(t.Context(), job, control.Stopping); err != nil {
 		t.Fatal(err)

@@ -117,15 +117,11 @@ func TestPeersIgnoreResponsesFromOtherNodes(t *testing.T) {
 		_, err := a.ask(ctx, "b", request{})
 		done <- err
 	}()
-	for {
+	eventually(t, "the request", func() bool {
 		a.mu.Lock()
-		n := len(a.asked)
-		a.mu.Unlock()
-		if n > 0 {
-			break
-		}
-		time.Sleep(time.Millisecond)
-	}
+		defer a.mu.Unlock()
+		return len(a.asked) > 0
+	})
 	if err := a.receive("c", nodeloop.KindAnswer, []byte(`{"id":1}`)); err != nil {
 		t.Error(err)
 	}

@@ -1,8 +1,13 @@
 package server
 
 import (
-	"os"
-	"regexp"
+	"go/ast"
+	"go/constant"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,19 +35,43 @@ func TestDescribeWait(t *testing.T) {
 		}
 	}
 	// describeWait covers every step that package control names.
-	source, err := os.ReadFile("../control/run.go")
+	steps := coordinatorSteps(t)
+	if len(steps) < 7 {
+		t.Fatalf("%d constants of type step found in package control", len(steps))
+	}
+	for _, step := range steps {
+		if got := describeWait(step + ": a"); strings.Contains(got, "member") || strings.Contains(got, step) {
+			t.Errorf("step %q is told as %q", step, got)
+		}
+	}
+}
+
+// coordinatorSteps returns the values of all constants of type step in package control, which does
+// not export them.
+func coordinatorSteps(t *testing.T) (steps []string) {
+	t.Helper()
+	paths, err := filepath.Glob("../control/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	steps := regexp.MustCompile(`step = "([^"]+)"`).FindAllStringSubmatch(string(source), -1)
-	if len(steps) < 7 {
-		t.Fatalf("%d steps found in control/run.go", len(steps))
+	fset := token.NewFileSet()
+	var files []*ast.File
+	for _, path := range slices.DeleteFunc(paths, func(p string) bool { return strings.HasSuffix(p, "_test.go") }) {
+		f, err := parser.ParseFile(fset, path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files = append(files, f)
 	}
-	for _, s := range steps {
-		if got := describeWait(s[1] + ": a"); strings.Contains(got, "member") || strings.Contains(got, s[1]) {
-			t.Errorf("step %q is told as %q", s[1], got)
+	// The constants need no imports, so the errors about missing ones are ignored.
+	config := types.Config{IgnoreFuncBodies: true, Error: func(error) {}}
+	pkg, _ := config.Check("control", fset, files, nil)
+	for _, name := range pkg.Scope().Names() {
+		if c, ok := pkg.Scope().Lookup(name).(*types.Const); ok && c.Type().String() == "control.step" {
+			steps = append(steps, constant.StringVal(c.Val()))
 		}
 	}
+	return steps
 }
 
 func TestSilentMemberIsNamed(t *testing.T) {

@@ -45,16 +45,6 @@ func newRanked(t *testing.T) *ranked {
 	return &ranked{t, session.Options{Models: models.All(), File: path, Pace: "0.1", Checkpoints: saved.Policy{Every: 200 * time.Millisecond}}, t.TempDir(), map[string]*testRank{}}
 }
 
-// until waits for a condition.
-func (r *ranked) until(what string, met func() bool) {
-	r.Helper()
-	for end := time.Now().Add(patience); !met(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			r.Fatalf("waited in vain for %s", what)
-		}
-	}
-}
-
 func (r *ranked) nodes() (list []*Node) {
 	for _, k := range r.ranks {
 		if n := k.probes.node.Load(); n != nil {
@@ -87,7 +77,7 @@ func (r *ranked) start(names string, of int) {
 			k.summary, k.err = RunRank(ctx, c, options, func(string, api.Progress) {})
 		}()
 		r.Cleanup(func() { <-k.done })
-		r.until("rank "+name, func() bool { return k.probes.node.Load() != nil || k.ended() })
+		eventually(r, "rank "+name, func() bool { return k.probes.node.Load() != nil || k.ended() })
 	}
 }
 
@@ -103,7 +93,7 @@ func (k *testRank) ended() bool {
 // running waits until the job has these members, and a checkpoint of theirs is archived.
 func (r *ranked) running(members string) (job *control.Job) {
 	r.Helper()
-	r.until("a checkpoint of "+members, func() bool {
+	eventually(r, "a checkpoint of "+members, func() bool {
 		nodes := r.nodes()
 		return len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n *Node) bool {
 			job = rankJob(n.machine.state.Load())
@@ -144,7 +134,7 @@ func (r *ranked) kill(names string) {
 func (r *ranked) wait(name string) (*summary.Summary, error) {
 	r.Helper()
 	k := r.ranks[name]
-	r.until("the end of rank "+name, k.ended)
+	eventually(r, "the end of rank "+name, k.ended)
 	delete(r.ranks, name)
 	return k.summary, k.err
 }
@@ -218,7 +208,7 @@ func TestRanksOutliveTheirMajority(t *testing.T) {
 	r.running("abc")
 	r.kill("ab")
 	r.start("ab", 3)
-	r.until("a new cluster", func() bool {
+	eventually(r, "a new cluster", func() bool {
 		return !slices.ContainsFunc(r.nodes(), func(n *Node) bool { job := rankJob(n.machine.state.Load()); return job == nil || job.From == nil })
 	})
 	if job := r.running("abc"); !strings.Contains(fmt.Sprint(job.Stops), "node c gave up its cluster") {
@@ -273,7 +263,7 @@ func TestRanksRepeatTheEndWhoseResultsAreLost(t *testing.T) {
 	r.options.Pace = ""
 	r.start("abc", 3)
 	var job *control.Job
-	r.until("the end", func() bool {
+	eventually(r, "the end", func() bool {
 		job = rankJob(r.nodes()[0].machine.state.Load())
 		return job != nil && job.Phase == control.Done
 	})
@@ -311,6 +301,7 @@ func TestRankRefusesAnOutputThatCannotBeWritten(t *testing.T) {
 }
 
 func TestProbesAnswerWithAndWithoutANode(t *testing.T) {
+	t.Parallel()
 	p, err := ServeProbes("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -331,7 +322,7 @@ func TestProbesAnswerWithAndWithoutANode(t *testing.T) {
 	expect("/healthz", 200, "ok")
 	expect("/readyz", 503, "starting")
 	n := testNode(t, "a", func(c *Config) { c.Probes, c.API = p, "0.0.0.0:0" })
-	(&ranked{T: t}).until("a leader", func() bool { return p.ready() == nil })
+	eventually(t, "a leader", func() bool { return p.ready() == nil })
 	expect("/readyz", 200, "ready")
 	expect("/metrics", 200, "simnode_")
 	expect("/simnode.v1.Cluster/Status", 404, "")

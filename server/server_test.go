@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"go.uber.org/goleak"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
@@ -28,16 +27,7 @@ import (
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
-	"github.com/simnode/simnode/sweep"
 )
-
-func TestMain(m *testing.M) {
-	sweep.Init([]sim.Model{turnstile()})
-	goleak.VerifyTestMain(m)
-}
-
-// patience is the timeout for things that must happen. It is far longer than they take.
-const patience = 60 * time.Second
 
 // testNode starts a node on free loopback ports.
 func testNode(t testing.TB, name string, change func(*Config)) *Node {
@@ -89,11 +79,9 @@ func testCluster(t testing.TB, n int, change func(*Config)) []*Node {
 			}
 		}))
 	}
-	for end := time.Now().Add(patience); slices.ContainsFunc(nodes, func(k *Node) bool { return len(k.cluster.Nodes()) < n }); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%d nodes have not found one another", n)
-		}
-	}
+	eventually(t, "the nodes to find one another", func() bool {
+		return !slices.ContainsFunc(nodes, func(k *Node) bool { return len(k.cluster.Nodes()) < n })
+	})
 	return nodes
 }
 
@@ -267,6 +255,7 @@ const (
 )
 
 func TestRunEqualsOneProcess(t *testing.T) {
+	t.Parallel()
 	path := file(t, phold)
 	want, err := local(t, path, control.Spec{})
 	if err != nil {
@@ -274,6 +263,7 @@ func TestRunEqualsOneProcess(t *testing.T) {
 	}
 	for _, n := range []int{1, 2, 3, 4} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
+			t.Parallel()
 			nodes := testCluster(t, n, nil)
 			c := client(t, nodes[n-1])
 			job := submit(t, c, path, control.Spec{Regions: 5})
@@ -289,6 +279,7 @@ func TestRunEqualsOneProcess(t *testing.T) {
 
 // One cluster runs a series of jobs with different models, recording levels and failures.
 func TestJobsEqualOneProcess(t *testing.T) {
+	t.Parallel()
 	nodes := testCluster(t, 2, nil)
 	c := client(t, nodes[0])
 	for name, s := range map[string]struct {
@@ -339,6 +330,7 @@ func TestJobsEqualOneProcess(t *testing.T) {
 
 // A submission that cannot run is refused at once, with the reason.
 func TestSubmissionsThatCannotRun(t *testing.T) {
+	t.Parallel()
 	n := testNode(t, "a", nil)
 	c := client(t, n)
 	for _, s := range []struct {
@@ -391,11 +383,8 @@ const slowly = "model: probe\nend: 20 s\nparams: {mode: slow, pause: 2000}\nreco
 
 // Leadership changes repeatedly among nodes that own regions.
 func TestLeaderChangesKeepResults(t *testing.T) {
-	path := file(t, slowly)
-	want, err := local(t, path, control.Spec{Set: []string{"params.pause=0"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	t.Parallel()
+	path, want := undisturbed(t)
 	nodes := testCluster(t, 3, nil)
 	c := client(t, nodes[0])
 	job := submit(t, c, path, control.Spec{Regions: 6})
@@ -424,13 +413,10 @@ func TestLeaderChangesKeepResults(t *testing.T) {
 }
 
 func TestPauseResumeStop(t *testing.T) {
+	t.Parallel()
 	nodes := testCluster(t, 2, nil)
 	c := client(t, nodes[0])
-	path := file(t, slowly)
-	want, err := local(t, path, control.Spec{Set: []string{"params.pause=0"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	path, want := undisturbed(t)
 	job := submit(t, c, path, control.Spec{})
 	reach(t, c, job, sim.Time(sim.Second))
 	if err := c.Move(t.Context(), job, control.Paused); err != nil {
@@ -475,13 +461,10 @@ func TestPauseResumeStop(t *testing.T) {
 
 // When a member shuts down, the others continue the job. Without a checkpoint, they start it again.
 func TestShutdownOfAMember(t *testing.T) {
+	t.Parallel()
 	nodes := testCluster(t, 3, nil)
 	c := client(t, nodes[0])
-	path := file(t, slowly)
-	want, err := local(t, path, control.Spec{Set: []string{"params.pause=0"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	path, want := undisturbed(t)
 	job := submit(t, c, path, control.Spec{})
 	reach(t, c, job, sim.Time(sim.Second))
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -500,14 +483,10 @@ func TestShutdownOfAMember(t *testing.T) {
 // undisturbed run.
 func TestRecoveryAfterAnyMemberIsLost(t *testing.T) {
 	t.Parallel()
-	path := file(t, slowly)
-	want, err := local(t, path, control.Spec{Set: []string{"params.pause=0"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	path, want := undisturbed(t)
 	for lost := range 3 {
 		t.Run(fmt.Sprint(lost), func(t *testing.T) {
-			t.Parallel() // It waits most of the time.
+			t.Parallel()
 			nodes := testCluster(t, 3, func(c *Config) { c.Control.LostAfter = 300 * time.Millisecond })
 			rest := slices.Delete(slices.Clone(nodes), lost, lost+1)
 			c := client(t, rest[0])
@@ -531,16 +510,15 @@ func TestRecoveryAfterAnyMemberIsLost(t *testing.T) {
 // committed waits until a job has a committed checkpoint with at least the given number.
 func committed(t *testing.T, n *Node, job string, number uint64) {
 	t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		if j := n.machine.state.Load().Job(job); j != nil && j.Newest() != nil && j.Newest().Number >= number {
-			return
-		}
-	}
-	t.Fatalf("checkpoint %d of %s was waited for in vain", number, job)
+	eventually(t, fmt.Sprintf("checkpoint %d of %s", number, job), func() bool {
+		j := n.machine.state.Load().Job(job)
+		return j != nil && j.Newest() != nil && j.Newest().Number >= number
+	})
 }
 
 // Once one node reports that a job has ended, every other node does too, and serves its results.
 func TestResultsOfAnyNodeAtOnce(t *testing.T) {
+	t.Parallel()
 	nodes := testCluster(t, 3, nil)
 	path := file(t, "model: probe\nend: 1 s\n")
 	for range 3 {
@@ -564,6 +542,7 @@ func TestResultsOfAnyNodeAtOnce(t *testing.T) {
 
 // A restarted node still has its jobs and their results.
 func TestRestartKeepsResults(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	keep := func(c *Config) { c.Dir = dir }
 	n := testNode(t, "a", keep)
@@ -613,6 +592,7 @@ func TestRunDirectoryIsRefused(t *testing.T) {
 
 // Nodes and clients authenticate with certificates, and tokens have roles.
 func TestTLSAndTokens(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	if err := certs.Create(dir, []string{"a", "b", "client"}, []string{"127.0.0.1"}); err != nil {
 		t.Fatal(err)
@@ -663,6 +643,7 @@ func TestTLSAndTokens(t *testing.T) {
 }
 
 func TestLogsOfAnyNode(t *testing.T) {
+	t.Parallel()
 	nodes := testCluster(t, 2, nil)
 	c := client(t, nodes[0])
 	for _, name := range []string{"", "a", "b"} {
@@ -713,6 +694,7 @@ func measured(t *testing.T, n *Node) map[string]float64 {
 }
 
 func TestMetrics(t *testing.T) {
+	t.Parallel()
 	n := testNode(t, "a", nil)
 	c := client(t, n)
 	job := submit(t, c, file(t, strings.ReplaceAll(slowly, "20 s", "10000 d")), control.Spec{Regions: 2})
@@ -789,6 +771,7 @@ func TestStoreOpensWhatIsListed(t *testing.T) {
 
 // A command that no coordinator accepts times out, with the reason.
 func TestCommandWithoutCoordinator(t *testing.T) {
+	t.Parallel()
 	n := testNode(t, "a", func(c *Config) { c.Expected, c.OrderFor = 3, 300*time.Millisecond })
 	c := client(t, n)
 	_, err := c.Submit(t.Context(), api.Submission{Bundle: packed(t, file(t, "model: probe\n"))})
@@ -805,6 +788,7 @@ func TestCommandWithoutCoordinator(t *testing.T) {
 
 // The error for a port in use names the ways to choose another.
 func TestPortsInUse(t *testing.T) {
+	t.Parallel()
 	n := testNode(t, "a", nil)
 	for want, change := range map[string]func(*Config){
 		"--bind (SIMNODE_BIND, or bind in": func(c *Config) { c.Bind = n.Address() },

@@ -3,7 +3,6 @@ package server
 import (
 	"errors"
 	"testing"
-	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
@@ -11,6 +10,7 @@ import (
 )
 
 func TestEveryNodeReportsTheLoad(t *testing.T) {
+	t.Parallel()
 	nodes := testCluster(t, 2, nil)
 	c := client(t, nodes[0])
 	const crowd = "../scenarios/crowd.yaml"
@@ -22,30 +22,25 @@ func TestEveryNodeReportsTheLoad(t *testing.T) {
 	await := func(n *Node, ready func(*api.Load) bool) {
 		t.Helper()
 		c := client(t, n)
-		for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+		var l *api.Load
+		eventually(t, "the load from node "+n.Name(), func() bool {
 			_, jobs, err := c.Status(t.Context(), job)
 			if err != nil {
-				continue // the node may not have heard of the job yet
+				return false // the node may not have heard of the job yet
 			}
-			if l := jobs[0].Progress.Load; l != nil && l.Measured && l.Last != nil && ready(l) {
-				var m partition.Map
-				if err := m.UnmarshalBinary(l.Map); err != nil || m.Version() < 2 || len(l.Regions) != 4 || l.Regions[0].Node == l.Regions[3].Node {
-					t.Errorf("load %+v: %v", l, err)
-				}
-				return
-			}
+			l = jobs[0].Progress.Load
+			return l != nil && l.Measured && l.Last != nil && ready(l)
+		})
+		var m partition.Map
+		if err := m.UnmarshalBinary(l.Map); err != nil || m.Version() < 2 || len(l.Regions) != 4 || l.Regions[0].Node == l.Regions[3].Node {
+			t.Errorf("load %+v: %v", l, err)
 		}
-		t.Fatalf("node %s does not report the load", n.config.Name)
 	}
 	for _, n := range nodes {
 		await(n, func(l *api.Load) bool { return l.Imbalance >= 1 && l.Regions[0].Busy > 0 && l.Last.Pause > 0 })
 	}
 	for _, name := range []string{"simnode_load_imbalance", "simnode_balance_changes_total", "simnode_balance_pause_seconds", "simnode_region_busy_ratio"} {
-		for deadline := time.Now().Add(patience); measured(t, nodes[0])[name]+measured(t, nodes[1])[name] <= 0; time.Sleep(10 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("no node reports %s", name)
-			}
-		}
+		eventually(t, name, func() bool { return measured(t, nodes[0])[name]+measured(t, nodes[1])[name] > 0 })
 	}
 	if err := c.Move(t.Context(), job, control.Stopping); err != nil {
 		t.Fatal(err)

@@ -35,15 +35,13 @@ type watched struct {
 // first.
 func leaderFirst(t *testing.T, nodes []*Node) []*Node {
 	t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
+	var i int
+	eventually(t, "a leader", func() bool {
 		name, _ := nodes[0].cluster.Leader()
-		i := slices.IndexFunc(nodes, func(n *Node) bool { return n.Name() == name })
-		if i >= 0 && !slices.ContainsFunc(nodes, func(n *Node) bool { other, _ := n.cluster.Leader(); return other != name }) {
-			return slices.Concat(nodes[i:], nodes[:i])
-		}
-	}
-	t.Fatal("no leader")
-	return nil
+		i = slices.IndexFunc(nodes, func(n *Node) bool { return n.Name() == name })
+		return i >= 0 && !slices.ContainsFunc(nodes, func(n *Node) bool { other, _ := n.cluster.Leader(); return other != name })
+	})
+	return slices.Concat(nodes[i:], nodes[:i])
 }
 
 // steadyCluster starts three nodes of which only the first may lead, so that a loaded machine
@@ -82,15 +80,17 @@ func watchJob(t *testing.T, through *Node, path string, spec control.Spec) *watc
 // loaded machine.
 func (w *watched) serve(c view.Call) []byte {
 	w.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) {
-		data, err := w.c.View(w.t.Context(), w.job, c)
-		if err == nil {
-			return data
-		}
-		if e, ok := errors.AsType[*api.Error](err); !ok || e.Kind != api.Unavailable || time.Now().After(end) {
-			w.t.Fatalf("%s?%s %s: %v", c.Name, c.Query, c.Body, err)
-		}
+	var data []byte
+	var err error
+	poll(func() bool {
+		data, err = w.c.View(w.t.Context(), w.job, c)
+		e, ok := errors.AsType[*api.Error](err)
+		return !ok || e.Kind != api.Unavailable
+	})
+	if err != nil {
+		w.t.Fatalf("%s?%s %s: %v", c.Name, c.Query, c.Body, err)
 	}
+	return data
 }
 
 func (w *watched) give(c view.Command) {
@@ -115,15 +115,15 @@ func decoded[A any](t *testing.T, data []byte, err error) *A {
 
 func (w *watched) await(ok func(*view.State) bool) *view.State {
 	w.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) {
-		s := decoded[view.State](w.t, w.call("state", ""), nil)
-		if ok(s) {
-			return s
-		}
-		if time.Now().After(end) {
-			w.t.Fatalf("stuck at %+v", s)
-		}
+	var s *view.State
+	accepted := poll(func() bool {
+		s = decoded[view.State](w.t, w.call("state", ""), nil)
+		return ok(s)
+	})
+	if !accepted {
+		w.t.Fatalf("stuck at %+v", s)
 	}
+	return s
 }
 
 func rests(s *view.State) bool { return s.Phase == view.Paused || s.Phase == view.Ended }
@@ -209,6 +209,7 @@ func (w *watched) randomCommand(r *rand.Rand) view.Command {
 }
 
 func TestViewKeepsTheDigestOfEveryModel(t *testing.T) {
+	t.Parallel()
 	nodes := steadyCluster(t)
 	for name, spec := range map[string]control.Spec{
 		"airspace-us":    {End: "10 min", Set: []string{"params.traffic=0.2"}},
@@ -264,6 +265,7 @@ func saveAt(t *testing.T, leader *Node, job string, at sim.Time) {
 }
 
 func TestViewOfAJobsLife(t *testing.T) {
+	t.Parallel()
 	nodes := steadyCluster(t)
 	ctx := t.Context()
 	w := watchJob(t, nodes[1], file(t, viewedPhold), control.Spec{Checkpoints: control.Checkpoints{Every: time.Hour.Milliseconds()}})
@@ -322,6 +324,7 @@ func TestViewOfAJobsLife(t *testing.T) {
 // Pause and Resume reach a viewer that has a breakpoint, although the Raft log has the job as
 // paused throughout.
 func TestPauseAndResumeGoThroughTheViewer(t *testing.T) {
+	t.Parallel()
 	n := testCluster(t, 1, nil)[0]
 	w := watchJob(t, n, file(t, viewedPhold), control.Spec{})
 	w.give(view.Command{Action: "break", Breakpoint: &view.Breakpoint{Time: "4s"}})
@@ -343,6 +346,7 @@ func TestPauseAndResumeGoThroughTheViewer(t *testing.T) {
 }
 
 func TestLeaderIsLostWhileStepping(t *testing.T) {
+	t.Parallel()
 	nodes := testCluster(t, 3, nil)
 	allVote(t, nodes...)
 	nodes = leaderFirst(t, nodes)

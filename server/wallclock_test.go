@@ -35,6 +35,7 @@ func beating(t *testing.T, node string, beats chan<- beat) sim.Model {
 }
 
 func TestWallClockContinuesWhileAJobIsPaused(t *testing.T) {
+	t.Parallel()
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -64,13 +65,11 @@ func TestWallClockContinuesWhileAJobIsPaused(t *testing.T) {
 	}
 	until(func(c sim.Clock) bool { return c.Now > 0 && c.Pace == 2 && !c.Paused })
 	// Events may run before the log says that the job does.
-	for end := time.Now().Add(patience); ; time.Sleep(time.Millisecond) {
-		err := c.Move(t.Context(), job, control.Paused)
-		if err == nil || time.Now().After(end) {
-			must(err)
-			break
-		}
-	}
+	poll(func() bool {
+		err = c.Move(t.Context(), job, control.Paused)
+		return err == nil
+	})
+	must(err)
 	for range 3 {
 		until(func(c sim.Clock) bool { return c.Paused && c.Behind == 0 })
 	}
