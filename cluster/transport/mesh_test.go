@@ -149,9 +149,7 @@ func TestOrderAcrossConnections(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for a.mesh.Stats()[0].Connects < 2 {
-		time.Sleep(time.Millisecond)
-	}
+	eventually(t, "a second connection", func() bool { return a.mesh.Stats()[0].Connects >= 2 })
 	time.Sleep(50 * time.Millisecond) // give a wrong delivery time to happen
 	b.mu.Lock()
 	if got := len(b.got["a"]); got > 0 {
@@ -399,9 +397,7 @@ func TestBackPressure(t *testing.T) {
 	if err := a.mesh.Drain(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	for got.Load() != int64(sent+1) {
-		time.Sleep(time.Millisecond)
-	}
+	eventually(t, "all messages", func() bool { return got.Load() == int64(sent+1) })
 }
 
 func TestCloseEndsWaiters(t *testing.T) {
@@ -418,9 +414,7 @@ func TestCloseEndsWaiters(t *testing.T) {
 			}
 		}
 	})
-	for a.mesh.Backlog("gone") == 0 {
-		time.Sleep(time.Millisecond)
-	}
+	eventually(t, "a backlog", func() bool { return a.mesh.Backlog("gone") != 0 })
 	if err := a.Close(); err != nil {
 		t.Error(err)
 	}

@@ -145,6 +145,25 @@ func (x *node) until(t testing.TB, what string, ok func() bool) {
 	}
 }
 
+// poll calls holds until it returns true, and reports whether it did so within a minute. It is for
+// counters, whose changes cause no callback.
+func poll(holds func() bool) bool {
+	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(time.Millisecond) {
+		if time.Now().After(end) {
+			return false
+		}
+	}
+	return true
+}
+
+// eventually fails the test unless poll succeeds.
+func eventually(t testing.TB, what string, holds func() bool) {
+	t.Helper()
+	if !poll(holds) {
+		t.Fatalf("timed out waiting for %s", what)
+	}
+}
+
 // happened waits for an event of the given kind that satisfies ok, and returns it.
 func (x *node) happened(t testing.TB, what What, ok func(Event) bool) (found Event) {
 	t.Helper()

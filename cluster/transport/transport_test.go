@@ -86,9 +86,7 @@ func TestLayers(t *testing.T) {
 					t.Errorf("%d streams", s)
 				}
 				_ = c.Close()
-				for b.Counts().Streams != 0 {
-					time.Sleep(time.Millisecond)
-				}
+				eventually(t, "the stream to close", func() bool { return b.Counts().Streams == 0 })
 			}
 			if _, err := a.Dial(2, "c", b.Addr().String(), time.Minute); !errors.Is(err, ErrRefused) {
 				t.Error(err)
@@ -199,12 +197,7 @@ func TestFloodLocksNoNodeOut(t *testing.T) {
 	for i := range 4 {
 		wait.Go(func() { flood(b.Addr().String(), i, ended) })
 	}
-	b.until(t, "evictions", func() bool {
-		b.mu.Unlock()
-		defer b.mu.Lock()
-		time.Sleep(time.Millisecond)
-		return b.Counts().Evicted > 100
-	})
+	eventually(t, "evictions", func() bool { return b.Counts().Evicted > 100 })
 	for i := 10; i < 200; i++ {
 		if err := a.mesh.Send("b", message(i, sizes(i))); err != nil {
 			t.Fatal(err)
@@ -220,9 +213,7 @@ func TestFloodLocksNoNodeOut(t *testing.T) {
 	close(ended)
 	wait.Wait()
 	// Silent connections time out, even when no new ones evict them.
-	for b.Counts().Pending > 0 {
-		time.Sleep(time.Millisecond)
-	}
+	eventually(t, "no pending connection", func() bool { return b.Counts().Pending == 0 })
 	if s := a.mesh.Stats()[0]; s.Connects != 1 {
 		t.Errorf("the link broke: %+v", s)
 	}
@@ -371,10 +362,8 @@ func TestManyConnectionsLeaveNothing(t *testing.T) {
 		c := b.Counts()
 		return c.Pending == 0 && c.Streams == 0 && runtime.NumGoroutine() <= goroutines && descriptors(t) <= files
 	}
-	for deadline := time.Now().Add(10 * time.Second); !settled(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%+v; goroutines %d, were %d; descriptors %d, were %d", b.Counts(), runtime.NumGoroutine(), goroutines, descriptors(t), files)
-		}
+	if !poll(settled) {
+		t.Fatalf("%+v; goroutines %d, were %d; descriptors %d, were %d", b.Counts(), runtime.NumGoroutine(), goroutines, descriptors(t), files)
 	}
 }
 
@@ -405,10 +394,8 @@ func TestJoinsAndLeavesLeaveNothing(t *testing.T) {
 			before = runtime.NumGoroutine()
 		}
 	}
-	for deadline := time.Now().Add(10 * time.Second); runtime.NumGoroutine() > before || len(a.mesh.Stats()) > 0; time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%d goroutines, were %d; %d links", runtime.NumGoroutine(), before, len(a.mesh.Stats()))
-		}
+	if !poll(func() bool { return runtime.NumGoroutine() <= before && len(a.mesh.Stats()) == 0 }) {
+		t.Fatalf("%d goroutines, were %d; %d links", runtime.NumGoroutine(), before, len(a.mesh.Stats()))
 	}
 }
 
