@@ -14,12 +14,12 @@ const longTests = "SIMNODE_LONG_TESTS"
 
 // shipped returns small versions of shipped scenarios.
 func shipped() []shippedScenario {
-	return []shippedScenario{
-		{"airspace", "../scenarios/airspace-us.yaml", control.Spec{End: "3 min", Record: "raw", Set: []string{"params.traffic=0.05"}}},
-		{"life", "../scenarios/life-r-pentomino.yaml", control.Spec{Record: "raw", Set: []string{"params.generations=20", "params.report=[0,20]",
+	return cases(
+		shippedScenario{"phold", "../scenarios/phold.yaml", control.Spec{End: "3 s", Record: "raw", Set: []string{"params.entities=400"}}},
+		shippedScenario{"airspace", "../scenarios/airspace-us.yaml", control.Spec{End: "3 min", Record: "raw", Set: []string{"params.traffic=0.05"}}},
+		shippedScenario{"life", "../scenarios/life-r-pentomino.yaml", control.Spec{Record: "raw", Set: []string{"params.generations=20", "params.report=[0,20]",
 			"params.width=60", "params.height=60", "params.column=28", "params.row=28"}}},
-		{"phold", "../scenarios/phold.yaml", control.Spec{End: "3 s", Record: "raw", Set: []string{"params.entities=400"}}},
-	}
+	)
 }
 
 type shippedScenario struct {

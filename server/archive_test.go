@@ -100,7 +100,7 @@ func TestSuspendAndResume(t *testing.T) {
 func TestResumeFromArchiveAfterAllDisksAreLost(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
-	for _, n := range []int{1, 3} {
+	for _, n := range cases(3, 1) {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			t.Parallel()
 			where := t.TempDir()
@@ -172,6 +172,7 @@ func TestRecoveryFromArchiveAfterMemberAndPartnerAreLost(t *testing.T) {
 
 // An unusable archive does not delay the run. It is reported, and used once it works.
 func TestArchiveThatCannotBeUsed(t *testing.T) {
+	variant(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	where := t.TempDir() + "/file"
@@ -239,6 +240,7 @@ func removeFile(t *testing.T, path string) {
 // A job that resumed from the archive loses a member before its first own checkpoint. It resumes
 // from the archive again.
 func TestMemberLostAfterResumeFromArchive(t *testing.T) {
+	variant(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	where := t.TempDir()
@@ -279,6 +281,7 @@ func TestMemberLostAfterResumeFromArchive(t *testing.T) {
 
 // A damaged checkpoint in the archive is refused by number, and an older, intact one can be used.
 func TestDamagedArchivedCheckpointIsRefused(t *testing.T) {
+	variant(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	where := t.TempDir()

@@ -14,12 +14,12 @@ import (
 
 // endless returns small versions of shipped scenarios whose end no test reaches.
 func endless() []shippedScenario {
-	return []shippedScenario{
-		{"airspace", "../scenarios/airspace-us.yaml", control.Spec{End: "36500 d", Set: []string{"params.traffic=0.05", "record.level=statistical"}}},
-		{"life", "../scenarios/life-r-pentomino.yaml", control.Spec{Set: []string{"params.generations=100000000", "params.report=[]",
+	return cases(
+		shippedScenario{"phold", "../scenarios/phold.yaml", control.Spec{End: "36500 d", Set: []string{"params.entities=200", "record.level=statistical"}}},
+		shippedScenario{"airspace", "../scenarios/airspace-us.yaml", control.Spec{End: "36500 d", Set: []string{"params.traffic=0.05", "record.level=statistical"}}},
+		shippedScenario{"life", "../scenarios/life-r-pentomino.yaml", control.Spec{Set: []string{"params.generations=100000000", "params.report=[]",
 			"params.width=60", "params.height=60", "params.column=28", "params.row=28", "record.level=statistical"}}},
-		{"phold", "../scenarios/phold.yaml", control.Spec{End: "36500 d", Set: []string{"params.entities=200", "record.level=statistical"}}},
-	}
+	)
 }
 
 // failoverLimit names the environment variable that limits the duration of a failover, such as 3s.
@@ -38,6 +38,7 @@ func losses() int {
 
 // The coordinator, which owns regions, steps down repeatedly while a job runs.
 func TestTakeoverAfterCoordinatorStepsDown(t *testing.T) {
+	variant(t)
 	t.Parallel()
 	loseCoordinators(t, func(t *testing.T, _ *lan, leader *Node, _ func() bool) (heal func()) {
 		if err := leader.StepDown(t.Context()); err != nil {

@@ -102,6 +102,7 @@ func joinNode(t testing.TB, name string, to *Node, capacity float64) *Node {
 }
 
 func TestRollingRestartLeavesNoNodeIdle(t *testing.T) {
+	variant(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	nodes := testCluster(t, 3, soonHandedOver)
@@ -147,6 +148,7 @@ func TestJoinAndDrain(t *testing.T) {
 
 // The recording moves with the job, even if it has no files.
 func TestDrainOfTheRecorder(t *testing.T) {
+	variant(t)
 	t.Parallel()
 	for _, level := range []string{"off", "summary", "statistical"} {
 		t.Run(level, func(t *testing.T) {
@@ -181,6 +183,7 @@ func TestDrainFailsIfCheckpointCannotBeStored(t *testing.T) {
 }
 
 func TestNewcomerWithoutTheModelDoesNotFailTheJob(t *testing.T) {
+	variant(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	a := testNode(t, "a", soonHandedOver)

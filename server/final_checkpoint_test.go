@@ -18,7 +18,7 @@ import (
 func TestShutdownOfAllNodesTakesFinalCheckpoint(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
-	for _, n := range []int{1, 2, 5} { // of five, three only coordinate
+	for _, n := range cases(2, 1, 5) { // of five, three only coordinate
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
@@ -31,7 +32,7 @@ func TestRecoveryAfterMembersDiskHangs(t *testing.T) {
 			Free: func(string) (bytes, inodes uint64, err error) { wait(); return math.MaxInt64, math.MaxInt64, nil },
 			Sync: func(*os.File) error { wait(); return nil },
 		}
-		c.hungAfter, c.Failed = patience/60, func(err error) { gaveUp <- err }
+		c.hungAfter, c.Failed = time.Second, func(err error) { gaveUp <- err }
 	})
 	c := client(t, nodes[0])
 	job := submit(t, c, path, slower(8000))

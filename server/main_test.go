@@ -4,6 +4,8 @@ import (
 	"errors"
 	"flag"
 	"os"
+	"runtime/debug"
+	"slices"
 	"testing"
 	"time"
 
@@ -16,9 +18,7 @@ import (
 func TestMain(m *testing.M) {
 	sweep.Init([]sim.Model{turnstile()})
 	err := errors.Join(
-		// Clusters mostly wait, for elections and for slowed events, so more of them run at once
-		// than there are processors. The command line overrides this.
-		flag.Set("test.parallel", "8"),
+		flag.Set("test.parallel", parallelTests()), // the command line overrides this
 		// Parallel tests cannot set the environment, and the mock object store needs credentials.
 		os.Setenv("AWS_ACCESS_KEY_ID", "x"),
 		os.Setenv("AWS_SECRET_ACCESS_KEY", "y"),
@@ -30,8 +30,35 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// patience is the timeout for things that must happen. It is far longer than they take.
-const patience = 60 * time.Second
+// parallelTests returns how many tests run at once. Clusters mostly wait, for elections and for
+// slowed events, but far less so under the race detector.
+func parallelTests() string {
+	info, ok := debug.ReadBuildInfo()
+	if ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		return "3"
+	}
+	return "8"
+}
+
+// variant skips a test under -short, where another test takes the same concurrent paths.
+func variant(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("a variant of a test that runs under -short")
+	}
+}
+
+// cases returns its arguments, or only the first under -short.
+func cases[T any](all ...T) []T {
+	if testing.Short() {
+		return all[:1]
+	}
+	return all
+}
+
+// patience is the timeout for things that must happen. It is far longer than they take, even when
+// several clusters share one busy processor.
+const patience = 3 * time.Minute
 
 // poll calls holds until it returns true, and reports whether it did so within patience.
 func poll(holds func() bool) bool {

@@ -173,6 +173,7 @@ func (r *ranked) finished(names string) {
 }
 
 func TestRanksEndWithTheirRun(t *testing.T) {
+	variant(t)
 	r := newRanked(t)
 	r.options.Pace = ""
 	r.start("abc", 3)
@@ -219,6 +220,7 @@ func TestRanksOutliveTheirMajority(t *testing.T) {
 }
 
 func TestRunResumesOnDifferentNumberOfRanks(t *testing.T) {
+	variant(t)
 	r := newRanked(t)
 	for i, names := range []string{"abc", "d", "ef"} {
 		r.start(names, len(names))
@@ -236,6 +238,7 @@ func TestRunResumesOnDifferentNumberOfRanks(t *testing.T) {
 }
 
 func TestRanksSkipDamagedCheckpoints(t *testing.T) {
+	variant(t)
 	r := newRanked(t)
 	r.options.Checkpoints.Keep = 1
 	r.start("a", 1)
@@ -253,6 +256,7 @@ func TestRanksSkipDamagedCheckpoints(t *testing.T) {
 }
 
 func TestRanksRepeatTheEndWhoseResultsAreLost(t *testing.T) {
+	variant(t)
 	r := newRanked(t)
 	r.options.Out = t.TempDir()
 	lock, err := saved.LockOutput(r.options.Out) // keeps the results on the recorder
@@ -275,6 +279,7 @@ func TestRanksRepeatTheEndWhoseResultsAreLost(t *testing.T) {
 }
 
 func TestRanksFailTogetherAndMayTryAgain(t *testing.T) {
+	variant(t)
 	r := newRanked(t)
 	r.start("ab", 2)
 	job := r.running("ab")

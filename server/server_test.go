@@ -261,7 +261,7 @@ func TestRunEqualsOneProcess(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, n := range []int{1, 2, 3, 4} {
+	for _, n := range cases(3, 1, 2, 4) {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			t.Parallel()
 			nodes := testCluster(t, n, nil)
@@ -461,6 +461,7 @@ func TestPauseResumeStop(t *testing.T) {
 
 // When a member shuts down, the others continue the job. Without a checkpoint, they start it again.
 func TestShutdownOfAMember(t *testing.T) {
+	variant(t)
 	t.Parallel()
 	nodes := testCluster(t, 3, nil)
 	c := client(t, nodes[0])
@@ -484,7 +485,7 @@ func TestShutdownOfAMember(t *testing.T) {
 func TestRecoveryAfterAnyMemberIsLost(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
-	for lost := range 3 {
+	for _, lost := range cases(0, 1, 2) {
 		t.Run(fmt.Sprint(lost), func(t *testing.T) {
 			t.Parallel()
 			nodes := testCluster(t, 3, func(c *Config) { c.Control.LostAfter = 300 * time.Millisecond })
@@ -518,6 +519,7 @@ func committed(t *testing.T, n *Node, job string, number uint64) {
 
 // Once one node reports that a job has ended, every other node does too, and serves its results.
 func TestResultsOfAnyNodeAtOnce(t *testing.T) {
+	variant(t)
 	t.Parallel()
 	nodes := testCluster(t, 3, nil)
 	path := file(t, "model: probe\nend: 1 s\n")

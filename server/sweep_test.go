@@ -60,7 +60,7 @@ type gatedSweep struct {
 }
 
 func submitGated(t *testing.T, n *Node, set ...string) *gatedSweep {
-	ctx, cancel := context.WithTimeout(t.Context(), 3*patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	t.Cleanup(cancel)
 	g := &gatedSweep{T: t, tickets: t.TempDir(), ctx: ctx}
 	path := file(t, "model: turnstile\nparams: {tickets: '"+g.tickets+"'}\n"+
@@ -137,7 +137,7 @@ func reusing(p sweep.Progress) bool { return p.Reused > 0 }
 
 func TestSweepLosesANode(t *testing.T) {
 	t.Parallel()
-	for offset, victim := range []string{"coordinator", "worker"} {
+	for offset, victim := range cases("coordinator", "worker") {
 		t.Run(victim, func(t *testing.T) {
 			t.Parallel()
 			nodes := testCluster(t, 3, withTurnstile)
@@ -162,6 +162,7 @@ func TestSweepLosesANode(t *testing.T) {
 
 // The only node restarts as a pure coordinator, so a new node has to run the rest.
 func TestSweepSurvivesARestart(t *testing.T) {
+	variant(t)
 	t.Parallel()
 	first := testNode(t, "a", withTurnstile)
 	g := submitGated(t, first)
