@@ -125,6 +125,10 @@ func intactOrDamaged(dir string) (damage bool, err error) {
 }
 
 func TestBitFlipsAreDetected(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow, and starts no goroutines that other tests do not")
+	}
+	t.Parallel()
 	each := 6
 	if long() {
 		each = 150
@@ -204,6 +208,10 @@ func flip(t testing.TB, path string, bit int64) {
 
 // TestDamagedFilesAreDetected truncates, removes, swaps and adds files.
 func TestDamagedFilesAreDetected(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow, and starts no goroutines that other tests do not")
+	}
+	t.Parallel()
 	crashed, closed := storeToDamage(t)
 	for name, from := range map[string]string{"closed": closed, "crashed": crashed} {
 		t.Run(name, func(t *testing.T) {
@@ -261,6 +269,7 @@ func swap(a, b string) error {
 // TestStaleDirectoryIsRefused opens an old copy of the directory, a mix of old and new files, and
 // another node's directory.
 func TestStaleDirectoryIsRefused(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "s")
 	s := mustOpen(t, small(dir))
 	for n := uint64(1); n <= 4; n++ {
@@ -308,6 +317,10 @@ func TestStaleDirectoryIsRefused(t *testing.T) {
 // TestTornLogLosesNoCommitSilently truncates the log of a crashed store at many offsets.
 // Uncommitted data may be lost; committed data must be intact or reported as damaged.
 func TestTornLogLosesNoCommitSilently(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow, and starts no goroutines that other tests do not")
+	}
+	t.Parallel()
 	crashed, _ := storeToDamage(t)
 	logs, err := filepath.Glob(filepath.Join(crashed, dbName, "*.mem"))
 	if err != nil || len(logs) == 0 {
@@ -337,6 +350,7 @@ func TestTornLogLosesNoCommitSilently(t *testing.T) {
 }
 
 func TestProbeNeedsProbing(t *testing.T) {
+	t.Parallel()
 	var a probeAnswer
 	if a.Sound == probeSound {
 		t.Fatal("an empty answer is taken for a sound directory")
@@ -350,6 +364,7 @@ func TestProbeNeedsProbing(t *testing.T) {
 // TestReadFaultIsDamage truncates the tables of an open store. The resulting memory faults must be
 // reported as damage.
 func TestReadFaultIsDamage(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	s := mustOpen(t, small(dir))
 	for n := uint64(1); n <= 3; n++ {
@@ -379,6 +394,7 @@ func TestReadFaultIsDamage(t *testing.T) {
 
 // TestOneProbeAtATime opens a crashed directory while another repair holds its lock.
 func TestOneProbeAtATime(t *testing.T) {
+	t.Parallel()
 	crashed, _ := storeToDamage(t)
 	other := flock.New(filepath.Join(crashed, probingName))
 	if ok, err := other.TryLock(); err != nil || !ok {
@@ -401,6 +417,7 @@ func TestOneProbeAtATime(t *testing.T) {
 
 // TestCallbackPanicPropagates checks that a panic in Read's callback is not reported as damage.
 func TestCallbackPanicPropagates(t *testing.T) {
+	t.Parallel()
 	s := mustOpen(t, small(t.TempDir()))
 	mustStep(t, s, 1, 3)
 	defer func() {
@@ -420,6 +437,7 @@ func TestCallbackPanicPropagates(t *testing.T) {
 // TestChunksAreCheckedOneByOne alters chunks through the database, so that Badger's own checksums
 // remain valid.
 func TestChunksAreCheckedOneByOne(t *testing.T) {
+	t.Parallel()
 	for name, harm := range map[string]func(s *Store, a, b []byte) error{
 		"a bit": func(s *Store, a, _ []byte) error {
 			v := value(s, a)

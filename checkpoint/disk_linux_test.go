@@ -2,6 +2,7 @@ package checkpoint
 
 import (
 	"bufio"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,7 +20,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// mountTmpfs mounts a small file system, or skips the test.
+// mountTmpfs mounts a small file system, or skips the test. The test must not be parallel: a child
+// process that another test starts briefly holds all open files, and with them their space.
 func mountTmpfs(t *testing.T, options string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -56,11 +58,11 @@ func fill(t testing.TB, disk string, rest int64) (path string) {
 
 // putMuch puts the given number of random bytes, and stops at the first error.
 func putMuch(w *Writer, bytes int) error {
-	r := rand.New(rand.NewPCG(1, 1))
+	r := rand.NewPCG(1, 1)
 	data := make([]byte, 16<<10)
 	for at := 0; at < bytes; at += len(data) {
-		for i := range data {
-			data[i] = byte(r.Uint32())
+		for i := 0; i < len(data); i += 8 {
+			binary.LittleEndian.PutUint64(data[i:], r.Uint64())
 		}
 		if err := w.Put(0, 0, data); err != nil {
 			return err
@@ -349,6 +351,7 @@ func fewDescriptors(dir string) error {
 var tasks = map[string]func(dir string) error{"descriptors": fewDescriptors, "failing logs": failingLogs, "failing tables": failingTables}
 
 func TestOutOfDescriptors(t *testing.T) {
+	t.Parallel()
 	runChild(t, exec.Command(os.Args[0]), childRequest{Dir: filepath.Join(t.TempDir(), "s"), Task: "descriptors"})
 }
 
@@ -370,6 +373,7 @@ func runChild(t *testing.T, cmd *exec.Cmd, r childRequest) string {
 // TestCommitRetriesAfterFailedSync fails the syncs of the store's own files, but not the
 // database's.
 func TestCommitRetriesAfterFailedSync(t *testing.T) {
+	t.Parallel()
 	o := small(t.TempDir())
 	bad := false
 	o.Disk.Sync = func(f *os.File) error {
@@ -406,6 +410,7 @@ func TestCommitRetriesAfterFailedSync(t *testing.T) {
 // TestFailedLogSyncIsNotDurable fails one sync of the database's log. The affected writes must not
 // count as durable, although the next sync succeeds.
 func TestFailedLogSyncIsNotDurable(t *testing.T) {
+	t.Parallel()
 	o := small(t.TempDir())
 	bad := 0
 	o.Disk.Sync = func(f *os.File) error {
@@ -492,6 +497,10 @@ func failingTables(dir string) error {
 
 // TestCommitsSurviveIOErrors uses strace to inject EIO into some syncs of logs and tables.
 func TestCommitsSurviveIOErrors(t *testing.T) {
+	if testing.Short() {
+		t.Skip("strace is slow")
+	}
+	t.Parallel()
 	strace, err := exec.LookPath("strace")
 	if err != nil {
 		t.Skip("skipped: strace is not here")
@@ -536,6 +545,7 @@ func TestCommitsSurviveIOErrors(t *testing.T) {
 // TestStoreReopensAfterDiskFailure checks that after a write failure the store refuses writes while
 // the disk fails, and continues once the disk works again.
 func TestStoreReopensAfterDiskFailure(t *testing.T) {
+	t.Parallel()
 	o := small(t.TempDir())
 	bad := false
 	o.Disk.Sync = func(f *os.File) error {
@@ -685,6 +695,9 @@ func diskUse(t testing.TB, dir string) int64 {
 
 // TestPruningKeepsTheDiskBounded tracks the disk use over hundreds of checkpoints.
 func TestPruningKeepsTheDiskBounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow, and starts no goroutines that other tests do not")
+	}
 	t.Parallel()
 	o := small(t.TempDir())
 	s := mustOpen(t, o)

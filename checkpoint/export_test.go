@@ -39,6 +39,7 @@ func exported(t testing.TB) []byte {
 }
 
 func TestExportAndImport(t *testing.T) {
+	t.Parallel()
 	file := exported(t)
 	dir := filepath.Join(t.TempDir(), "x", "y")
 	m, err := Import(bytes.NewReader(file), Options{Dir: dir, Node: "other", Reserve: 1 << 20})
@@ -80,6 +81,10 @@ func TestExportAndImport(t *testing.T) {
 }
 
 func TestImportRefusesDamagedFiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow, and starts no goroutines that other tests do not")
+	}
+	t.Parallel()
 	file := exported(t)
 	try := func(name string, data []byte) {
 		t.Helper()

@@ -22,6 +22,7 @@ func TestFormatMatchesMigrations(t *testing.T) {
 // The test's migration reserves the checkpoint numbers below 1000. Its first attempt fails before
 // the new version is recorded.
 func TestDirectoryMigration(t *testing.T) {
+	t.Parallel()
 	for _, readOnly := range []bool{false, true} {
 		o := small(t.TempDir())
 		s := mustOpen(t, o)
@@ -71,6 +72,7 @@ func TestDirectoryMigration(t *testing.T) {
 }
 
 func TestManifestMigration(t *testing.T) {
+	t.Parallel()
 	next := manifestFormat()
 	next.Migrations = append(next.Migrations, func(d stored.Document) error {
 		d.Fields["model"] = d.Fields["scenario"]
@@ -90,6 +92,7 @@ func TestManifestMigration(t *testing.T) {
 }
 
 func TestExportMigration(t *testing.T) {
+	t.Parallel()
 	next := exportFormat()
 	next.Migrations = append(next.Migrations, func(r *streamRecord) error {
 		switch r.kind {
@@ -111,6 +114,7 @@ func TestExportMigration(t *testing.T) {
 }
 
 func TestIncrementMigration(t *testing.T) {
+	t.Parallel()
 	next := exportFormat()
 	next.Migrations = append(next.Migrations, func(r *streamRecord) (err error) {
 		if r.kind != recordPart {
@@ -133,6 +137,7 @@ func TestIncrementMigration(t *testing.T) {
 }
 
 func TestNewerExportsAreRefused(t *testing.T) {
+	t.Parallel()
 	stream := func(magic string, version, manifestVersion int) io.Reader {
 		var b bytes.Buffer
 		out := newStreamWriter(&b, magic)

@@ -34,6 +34,7 @@ func increments(t testing.TB) (numbers []uint64, files [][]byte) {
 
 // A store can be built from exported increments without those that the oldest one builds on.
 func TestIncrementsMakeAStore(t *testing.T) {
+	t.Parallel()
 	numbers, files := increments(t)
 	if numbers[0] == 1 {
 		t.Fatal("nothing is left out")
@@ -85,6 +86,7 @@ func TestIncrementsMakeAStore(t *testing.T) {
 }
 
 func TestDamagedIncrementsAreRefused(t *testing.T) {
+	t.Parallel()
 	_, files := increments(t)
 	file := files[1]
 	s := mustOpen(t, small(filepath.Join(t.TempDir(), "s")))

@@ -3,6 +3,7 @@ package checkpoint
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -29,6 +30,9 @@ func (d *volatileDisk) sync(f *os.File) error {
 		return f.Sync()
 	}
 	content, err := os.ReadFile(f.Name())
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil // flushed to a table since it was opened
+	}
 	d.synced[filepath.Base(f.Name())] = content
 	return err
 }
@@ -92,6 +96,7 @@ func copyFiles(from, to string, names ...string) error {
 // TestCommitsSurviveLossOfUnsyncedPages simulates repeated power losses. Every committed checkpoint
 // must survive, and every part that appears finished must be complete.
 func TestCommitsSurviveLossOfUnsyncedPages(t *testing.T) {
+	// Not parallel: it keeps the processors busy for as long as it lasts.
 	losses := 20
 	if testing.Short() {
 		losses = 8
@@ -168,6 +173,7 @@ func afterLoss(o Options) error {
 // TestRecordsInPieces checks at each sync that a record's first piece is written last and deleted
 // first.
 func TestRecordsInPieces(t *testing.T) {
+	t.Parallel()
 	o := small(t.TempDir())
 	key := manifestKey(7)
 	var s *Store
@@ -201,6 +207,7 @@ func TestRecordsInPieces(t *testing.T) {
 // TestFullLogsReachTheDisk keeps a reader on a log, so that the database cannot delete it when it
 // is full. The log must be synced once, before the record that marks the part as finished.
 func TestFullLogsReachTheDisk(t *testing.T) {
+	t.Parallel()
 	o := small(t.TempDir())
 	var s *Store
 	var log string

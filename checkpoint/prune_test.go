@@ -11,6 +11,7 @@ import (
 
 // TestPruningDuringRestore reads checkpoints while newer commits prune them.
 func TestPruningDuringRestore(t *testing.T) {
+	// Not parallel: it keeps the processors busy for as long as it lasts.
 	o := small(t.TempDir())
 	o.KeepLast = 1
 	s := mustOpen(t, o)
@@ -43,7 +44,11 @@ func TestPruningDuringRestore(t *testing.T) {
 			}
 		})
 	}
-	for n := uint64(2); n <= 60; n++ {
+	last := uint64(60)
+	if testing.Short() {
+		last = 20
+	}
+	for n := uint64(2); n <= last; n++ {
 		if err := step(s, n, 3); err != nil {
 			t.Fatal(err)
 		}
@@ -59,7 +64,7 @@ func TestPruningDuringRestore(t *testing.T) {
 	if len(s.held) != 0 {
 		t.Errorf("%d increments are still held", len(s.held))
 	}
-	mustStep(t, s, 61, 3)
+	mustStep(t, s, last+1, 3)
 	if st, _ := s.Stats(); st.Increments != window+1 {
 		t.Errorf("%d increments are kept", st.Increments)
 	}
@@ -84,6 +89,7 @@ func readHeld(s *Store, m *Manifest) error {
 }
 
 func TestHoldKeeps(t *testing.T) {
+	t.Parallel()
 	o := small(t.TempDir())
 	o.KeepLast = 1
 	s := mustOpen(t, o)
@@ -149,6 +155,7 @@ func TestRetention(t *testing.T) {
 
 // TestNoCompactionUnderAWriter checks that pruning does not disturb an open writer.
 func TestNoCompactionUnderAWriter(t *testing.T) {
+	t.Parallel()
 	s := mustOpen(t, small(t.TempDir()))
 	for n := uint64(1); n <= 12; n++ {
 		mustStep(t, s, n, 3)

@@ -211,6 +211,7 @@ func numbers(s *Store) []uint64 {
 }
 
 func TestCheckpointsSurviveReopen(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	s := mustOpen(t, small(dir))
 	if s.Latest() != nil || s.Next() != 1 {
@@ -255,6 +256,7 @@ func TestCheckpointsSurviveReopen(t *testing.T) {
 }
 
 func TestAbortedIsNeverSeen(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	s := mustOpen(t, small(dir))
 	mustStep(t, s, 1, 2)
@@ -306,6 +308,7 @@ func TestAbortedIsNeverSeen(t *testing.T) {
 }
 
 func TestPartsAndCopies(t *testing.T) {
+	t.Parallel()
 	a, b := mustOpen(t, small(t.TempDir())), mustOpen(t, small(t.TempDir()))
 	var parts []*Part
 	for part := range 2 {
@@ -358,6 +361,7 @@ func TestPartsAndCopies(t *testing.T) {
 }
 
 func TestRefusals(t *testing.T) {
+	t.Parallel()
 	s := mustOpen(t, small(t.TempDir()))
 	p, err := put(s, 5, 0, 1, nil, 5)
 	if err != nil {
@@ -426,6 +430,7 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestForeignDirectoriesAreRefused(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	s := mustOpen(t, small(dir))
 	mustStep(t, s, 1, 1)
@@ -520,6 +525,7 @@ func sumTree(t testing.TB, dir string) string {
 }
 
 func TestReadOnlyChangesNothing(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	s := mustOpen(t, small(dir))
 	o := small(dir)
