@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io"
 	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -172,13 +173,14 @@ func TestClaimedLengthAllocatesNothing(t *testing.T) {
 	if _, _, err := readMessage(bytes.NewReader([]byte{askApply, 255, 255, 255, 255})); err == nil || !strings.Contains(err.Error(), "claims 4294967295 bytes") {
 		t.Errorf("got %v", err)
 	}
-	r := testing.Benchmark(func(b *testing.B) {
-		b.ReportAllocs()
-		for range b.N {
-			_, _, _ = readMessage(bytes.NewReader(claim))
-		}
-	})
-	if n := r.AllocedBytesPerOp(); n > 64<<10 {
+	const reads = 1000
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for range reads {
+		_, _, _ = readMessage(bytes.NewReader(claim))
+	}
+	runtime.ReadMemStats(&after)
+	if n := (after.TotalAlloc - before.TotalAlloc) / reads; n > 64<<10 {
 		t.Errorf("%d bytes for a length that was only claimed", n)
 	}
 }

@@ -200,7 +200,12 @@ func TestLogAgainstAMap(t *testing.T) {
 // The machine crashes at a random disk operation, and unsynced writes are torn. Every completed
 // write survives, and the write in progress is applied entirely or not at all.
 func TestPowerLossKeepsCompletedWrites(t *testing.T) {
-	for seed := range uint64(3000) {
+	t.Parallel()
+	seeds := uint64(3000)
+	if testing.Short() {
+		seeds = 500
+	}
+	for seed := range seeds {
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		d := newMemDisk()
 		d.crashAt = 1 + rnd.IntN(120)
@@ -260,6 +265,10 @@ func filled(t testing.TB) (*memDisk, content) {
 }
 
 func TestBitFlipNeverChangesTheLogSilently(t *testing.T) {
+	if testing.Short() {
+		t.Skip("opens the log once for each of its bits")
+	}
+	t.Parallel()
 	d, want := filled(t)
 	found := 0
 	names, _ := d.List()

@@ -165,6 +165,7 @@ func impatient(_ *Options, m *MeshOptions) { m.DeadAfter = 500 * time.Millisecon
 
 // A connection that silently discards data is detected and redialled.
 func TestHalfOpenConnectionIsRedialled(t *testing.T) {
+	t.Parallel()
 	n := newNetwork()
 	a, b := start(t, n, "a", "1", impatient), start(t, n, "b", "1", impatient)
 	p := newProxy(t, b.Addr().String())
@@ -184,6 +185,7 @@ func TestHalfOpenConnectionIsRedialled(t *testing.T) {
 
 // On a slow network, a frame may take longer than DeadAfter without breaking the connection.
 func TestSlowFrameIsNotMistakenForSilence(t *testing.T) {
+	t.Parallel()
 	n := newNetwork()
 	a, b := start(t, n, "a", "1", impatient), start(t, n, "b", "1", impatient)
 	p := newProxy(t, b.Addr().String())
