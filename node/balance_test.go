@@ -39,6 +39,7 @@ func changes(out *node.Outcome) uint64 {
 // entity with one owner and the right ghosts, and that the digest and observations match the
 // reference.
 func TestBalancedRunsEqualReference(t *testing.T) {
+	t.Parallel()
 	seeds, maps, moved := 40, uint64(0), 0
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n

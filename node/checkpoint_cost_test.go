@@ -12,6 +12,7 @@ import (
 // If a tenth of the 128-byte states change, an incremental checkpoint writes at most 1.5 times
 // their size, including random streams, pending events and all other data of the entities.
 func TestCheckpointsWriteWhatChanged(t *testing.T) {
+	t.Parallel()
 	const entities, hot = 20_000, 2_000
 	p, err := sim.NewProgram(warmModel(entities, hot), &warm{}, sim.Space{}, 1, sim.Time(200*sim.Second))
 	if err != nil {

@@ -111,9 +111,12 @@ func (c *memoryCheckpoint) digest() (sum uint64) {
 // others with several numbers of regions. The digest, counts and observations must match the
 // uninterrupted run, and a checkpoint's digest must match a run that ends at its time.
 func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
+	t.Parallel()
 	seeds := 60
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
+	} else if testing.Short() {
+		seeds = 20
 	}
 	taken, resumed, later := 0, 0, 0
 	for seed := range uint64(seeds) {

@@ -240,6 +240,7 @@ func TestFailureLocalSendOutOfRange(t *testing.T) {
 // TestFirstFailureIsReported lets many entities fail at several times, some of them simultaneously.
 // The failure that is first in event order must be reported for any schedule.
 func TestFirstFailureIsReported(t *testing.T) {
+	t.Parallel()
 	y := &script{Limits: sim.Limits{Lookahead: 10 * sim.Millisecond}}
 	for i := range 24 {
 		y.Actors = append(y.Actors, actor{

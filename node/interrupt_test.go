@@ -3,6 +3,7 @@ package node_test
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -45,6 +46,8 @@ func interruptAfter(t *testing.T, after time.Duration, p *sim.Program, o node.Op
 // TestInterruptIsPrompt checks that checkpoints, progress and the interrupt take effect on time,
 // and that all regions end at the same simulated time.
 func TestInterruptIsPrompt(t *testing.T) {
+	// With a processor of its own, an idle worker would spin before each step of the fake clock.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for name, c := range map[string]struct {
 		step sim.Duration
 		cost func(i int, at sim.Time) time.Duration

@@ -63,6 +63,7 @@ func rushModel() sim.Model {
 // TestGhostsReachAsFarAsAnybodySees compares several regions with one, in which nothing can be
 // missing.
 func TestGhostsReachAsFarAsAnybodySees(t *testing.T) {
+	t.Parallel()
 	for _, p := range []rush{
 		{Speed: 1, Range: 4, Lookahead: sim.Millisecond},
 		{Speed: 5, Range: 12, Lookahead: 10 * sim.Millisecond},

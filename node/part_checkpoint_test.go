@@ -120,9 +120,12 @@ func (c *testCluster) restore(s *memoryStore, k *memoryCheckpoint) {
 // TestPartsResume takes checkpoints of random models on several members, with random schedules that
 // interleave writing with events, and resumes them on other numbers of members.
 func TestPartsResume(t *testing.T) {
+	t.Parallel()
 	seeds := 40
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
+	} else if testing.Short() {
+		seeds = 12
 	}
 	taken, resumed, added := 0, 0, 0
 	for seed := range uint64(seeds) {
@@ -158,7 +161,7 @@ func TestPartsResume(t *testing.T) {
 		}
 	}
 	t.Logf("%d checkpoints, with %d chunks of events for unchanged entities, resumed %d times", taken, added, resumed)
-	if resumed < 100 || added < 100 {
+	if least := min(100, 100*seeds/40); resumed < least || added < least {
 		t.Error("too few checkpoints")
 	}
 }

@@ -211,6 +211,7 @@ func drawWidest() *rapid.Generator[sim.Duration] {
 }
 
 func TestQueueEqualsSortedSlice(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		w := &queueWorld{t: t, q: newQueue(drawWidest().Draw(t, "widest")), plain: plainQueue{cancelled: map[eventID]bool{}}}
 		w.scale = rapid.SampledFrom([]sim.Duration{1, 50, sim.Microsecond, sim.Second, sim.Day, 50 * 365 * sim.Day}).Draw(t, "scale")
@@ -277,6 +278,7 @@ func (h *plainHeap) pop() sim.Message {
 // TestQueueReshapes alternates bursts and sparse periods, so that the width of a day changes in
 // both directions while many events are queued, and compares the order with a heap.
 func TestQueueReshapes(t *testing.T) {
+	t.Parallel()
 	widths, seeds := []sim.Duration{1, 1000, 100 * sim.Millisecond, sim.Hour, sim.Forever}, uint64(3)
 	if testing.Short() {
 		widths, seeds = []sim.Duration{1, 100 * sim.Millisecond}, 1
@@ -353,13 +355,19 @@ func TestQueueFarEventsStayCheap(t *testing.T) {
 	for i := range uint64(pending) {
 		q.push(&sim.Message{Time: sim.Time(r.ExpDuration(sim.Second)), Key: i + 1, Seq: 1 << 16})
 	}
-	q.moved = 0
 	const pops = 20_000
+	moved := 0
 	for i := range uint64(pops) {
+		limit, before := q.limit, q.moved
 		m := *q.pop(sim.Never)
+		// The queue resets q.moved whenever it evaluates its width, and leaves out the events that
+		// a new width moves. So a pop that shifts the ring counts as moving at least all events.
+		if q.limit != limit || q.moved != before {
+			moved += max(q.moved-before, pending)
+		}
 		q.push(&sim.Message{Time: m.Time.Add(r.ExpDuration(sim.Second)), Key: i + 1, Seq: 2 << 16})
 	}
-	if per := float64(q.moved) / pops; per > 50 {
+	if per := float64(moved) / pops; per > 50 {
 		t.Errorf("%.0f events are moved for each that runs", per)
 	}
 }

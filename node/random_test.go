@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,8 +35,8 @@ func randomSeeds(usual uint64) (first, end uint64) {
 // TestRandomModelsEqualReference runs each random model in one region, and then in two random
 // layouts, of which the second mostly resumes from a checkpoint of the first.
 func TestRandomModelsEqualReference(t *testing.T) {
+	t.Parallel()
 	first, end := randomSeeds(400)
-	defer debug.SetGCPercent(debug.SetGCPercent(800)) // much garbage and a small live heap
 	met, wrong := map[string]int{}, 0
 	for seed := first; seed < end && wrong < 10; seed++ {
 		if err := compareLayouts(t, drawRecipe(seed), met); err != nil {
@@ -266,6 +265,7 @@ func (c *testCluster) remapAtRandom() {
 // These models are too large for the reference engine and for the cache, so they exercise
 // prefetching and the concurrent survey of regions at cuts.
 func TestLargeRandomModelsHaveOneAnswer(t *testing.T) {
+	t.Parallel()
 	done := map[sim.SpaceKind]bool{sim.NoSpace: true, sim.Plane: testing.Short(), sim.Earth: testing.Short()}
 	for seed := range uint64(200) {
 		p := tameRecipe(seed)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -21,7 +22,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // much garbage; the tests that measure memory collect it first
+	goleak.VerifyTestMain(m)
+}
 
 // smallPHOLD returns a small PHOLD program with the given seed.
 func smallPHOLD(t testing.TB, seed uint64, edit func(p *phold.Params)) *sim.Program {
@@ -76,6 +80,7 @@ func compareOutcomes(t *testing.T, name string, got, want *node.Outcome) {
 // TestTenSeeds checks that each seed has its own result, with or without a sink and trace. Random
 // models drop events for removed entities, and that count must agree too.
 func TestTenSeeds(t *testing.T) {
+	t.Parallel()
 	for name, program := range scenarios() {
 		digests, dropped := map[uint64]uint64{}, uint64(0)
 		for seed := range uint64(10) {
@@ -99,6 +104,7 @@ func TestTenSeeds(t *testing.T) {
 
 // TestOwnersAndGhostsAtEveryCut checks owners and ghosts at every cut of random models.
 func TestOwnersAndGhostsAtEveryCut(t *testing.T) {
+	t.Parallel()
 	seeds := uint64(60)
 	if testing.Short() {
 		seeds = 15
@@ -265,6 +271,7 @@ func TestProgress(t *testing.T) {
 
 // TestSlowSink checks that a slow sink neither loses nor reorders observations.
 func TestSlowSink(t *testing.T) {
+	t.Parallel()
 	y := clock(50)
 	want := &tape{}
 	mustRun(t, y.program(t, 40*sim.Second), node.Options{Sink: want, Trace: true})
@@ -291,6 +298,7 @@ func (f sinkFunc) Observe(obs []sim.Observation) error { return f(obs) }
 // TestBackPressure checks that workers wait for a sink that is slower than the model, so that
 // pending observations stay bounded.
 func TestBackPressure(t *testing.T) {
+	t.Parallel()
 	var made atomic.Int64
 	y := &script{Limits: sim.Limits{Lookahead: sim.Millisecond}}
 	for range 4 {
@@ -305,6 +313,9 @@ func TestBackPressure(t *testing.T) {
 			}})
 	}
 	for regions := 1; regions < 3; regions++ {
+		if testing.Short() && regions == 1 {
+			continue
+		}
 		made.Store(0)
 		taken, most := int64(0), int64(0)
 		s := &checkedSink{}

@@ -10,6 +10,7 @@ import (
 // TestRollingShares compares each checkpoint's base with when each slot was last written. Nothing
 // older than the base may be needed, and the base must advance although most slots never change.
 func TestRollingShares(t *testing.T) {
+	t.Parallel()
 	const checkpoints = 800
 	for seed := range uint64(20) {
 		draw := sim.NewRand(seed, 1)
@@ -55,6 +56,7 @@ func TestRollingShares(t *testing.T) {
 // TestErasAreNumberedAnew pushes near and far events in several eras while popping others. After
 // renumbering, the events that a checkpoint holds must still be distinguishable from the rest.
 func TestErasAreNumberedAnew(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(50) {
 		draw := sim.NewRand(seed, 1)
 		q := newQueue(sim.Millisecond)
