@@ -23,6 +23,7 @@ func (w *world) balances() uint64 { return w.truth.balances }
 
 // world.checkTransition compares each run with the fault-free run in a single region.
 func TestOneDigestWithEveryPolicy(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("slow with the race detector")
 	}
@@ -46,6 +47,7 @@ func TestOneDigestWithEveryPolicy(t *testing.T) {
 }
 
 func TestNodesLostWhileBalancing(t *testing.T) {
+	t.Parallel()
 	list := scene{rare: true, settings: balanced(8, 3, "every=300ms"), plan: func(r *stream, p *plan) {
 		shots(plainNode, inMigrating, inCut, inMigrating)(r, p)
 		p.again(r, 20, 5*time.Second, fault{kind: elect})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -12,7 +13,10 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // much garbage and a small live heap
+	goleak.VerifyTestMain(m)
+}
 
 // check fails the test with a full report of each finding.
 func check(t *testing.T, r *Report) {
@@ -24,6 +28,7 @@ func check(t *testing.T, r *Report) {
 
 // TestChaos runs seeds, some of them twice.
 func TestChaos(t *testing.T) {
+	t.Parallel()
 	o := Options{Seeds: 100, Again: 10}
 	if testing.Short() {
 		o.Seeds = 20
@@ -42,6 +47,7 @@ func TestChaos(t *testing.T) {
 }
 
 func TestCorpus(t *testing.T) {
+	t.Parallel()
 	f, err := os.Open("testdata/corpus.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -72,6 +78,7 @@ func FuzzReadCorpus(f *testing.F) {
 
 // The report of a finding is complete, and shrinking removes faults that are not needed.
 func TestFindingReportIsComplete(t *testing.T) {
+	t.Parallel()
 	var mutant *Mutant
 	for _, m := range Mutants() {
 		if m.Name == "members obey coordinators of earlier terms" {
@@ -106,6 +113,7 @@ func TestFindingReportIsComplete(t *testing.T) {
 
 // Cancelling its context ends a campaign.
 func TestCampaignEnds(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithCancel(context.Background())
 	calls := 0
 	r := Campaign(ctx, Options{Seeds: 1 << 40, Workers: 2, Progress: func(p Progress) {
@@ -150,6 +158,7 @@ func TestAgendaIsInOrder(t *testing.T) {
 
 // Some of the random programs fail, stop and record observations, and references are repeatable.
 func TestProgramsAreReal(t *testing.T) {
+	t.Parallel()
 	failed, stopped, observed := 0, 0, 0
 	for seed := range uint64(150) {
 		a, err := runReference(seed, -1, false)

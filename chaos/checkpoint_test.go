@@ -40,6 +40,7 @@ func shots(who role, when ...phase) func(*stream, *plan) {
 func (w *world) kills(who role, when phase) uint64 { return w.truth.kills[who][when] }
 
 func TestEveryRoleInEveryPhase(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("it takes long with the race detector")
 	}
@@ -66,6 +67,7 @@ func TestEveryRoleInEveryPhase(t *testing.T) {
 
 // The default seeds kill every role in every phase.
 func TestPairsOfSeeds(t *testing.T) {
+	t.Parallel()
 	if os.Getenv("SIMNODE_LONG_TESTS") != "1" {
 		t.Skip("SIMNODE_LONG_TESTS is not 1")
 	}
@@ -87,6 +89,7 @@ func restores(w *world) uint64 { return w.truth.restores }
 func commits(w *world) uint64  { return w.truth.commits }
 
 func TestJobRecoversFromKilledNode(t *testing.T) {
+	t.Parallel()
 	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		for range 4 {
 			p.again(r, 1, 3*time.Second, fault{kind: crash, a: sceneLeaders + r.n(sceneWorkers), lasts: r.in(0, time.Second)})
@@ -96,12 +99,14 @@ func TestJobRecoversFromKilledNode(t *testing.T) {
 }
 
 func TestNodeKilledDuringCheckpoint(t *testing.T) {
+	t.Parallel()
 	list := scene{settings: frequentCheckpoints, plan: shots(plainNode, inCut, inWriting, inCopying, inCommitting)}.run(t)
 	some(t, list, "restores", restores)
 	some(t, list, "checkpoints", commits)
 }
 
 func TestNodeKilledDuringCommit(t *testing.T) {
+	t.Parallel()
 	for _, who := range []role{plainNode, coordinatorNode, recorderNode} {
 		list := scene{settings: frequentCheckpoints, plan: shots(who, inCommitting, inCommitting)}.run(t)
 		some(t, list, "killed", func(w *world) uint64 { return w.kills(who, inCommitting) })
@@ -111,6 +116,7 @@ func TestNodeKilledDuringCommit(t *testing.T) {
 // A node and its partner die. If both restart in time, the job continues. Otherwise it fails, and
 // the error names the missing part.
 func TestNodeAndPartnerDie(t *testing.T) {
+	t.Parallel()
 	list := scene{settings: frequentCheckpoints, plan: shots(partnerNode, inRunning)}.run(t)
 	some(t, list, "restores", restores)
 	list = scene{
@@ -135,6 +141,7 @@ func TestNodeAndPartnerDie(t *testing.T) {
 
 // With an archive, the job does not wait for a lost node and its partner.
 func TestArchiveReplacesLostNodeAndPartner(t *testing.T) {
+	t.Parallel()
 	list := scene{
 		settings: func(r *stream, s *settings) {
 			frequentCheckpoints(r, s)
@@ -150,6 +157,10 @@ func TestArchiveReplacesLostNodeAndPartner(t *testing.T) {
 }
 
 func TestSecondFailureDuringRestore(t *testing.T) {
+	if testing.Short() {
+		t.Skip("several scenes with many checkpoints")
+	}
+	t.Parallel()
 	for _, who := range []role{plainNode, coordinatorNode, recorderNode} {
 		list := scene{settings: frequentCheckpoints, plan: shots(who, inRestoring, inRestoring, inRestoring)}.run(t)
 		some(t, list, "killed", func(w *world) uint64 { return w.kills(who, inRestoring) })
@@ -159,6 +170,7 @@ func TestSecondFailureDuringRestore(t *testing.T) {
 
 // All processes die at once, and all restart.
 func TestJobRecoversAfterAllNodesKilled(t *testing.T) {
+	t.Parallel()
 	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		at := r.in(500*time.Millisecond, 2*time.Second)
 		for i := range sceneLeaders + sceneWorkers {
@@ -169,6 +181,7 @@ func TestJobRecoversAfterAllNodesKilled(t *testing.T) {
 }
 
 func TestFullDiskAbandonsCheckpoint(t *testing.T) {
+	t.Parallel()
 	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		p.again(r, 2, time.Second, fault{kind: full, a: sceneLeaders + r.n(sceneWorkers), lasts: time.Second})
 	}}.run(t)
@@ -179,6 +192,7 @@ func TestFullDiskAbandonsCheckpoint(t *testing.T) {
 
 // Unsynced data is lost or torn, and is never mistaken for committed data.
 func TestTornWriteIsNeverRestored(t *testing.T) {
+	t.Parallel()
 	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		shots(plainNode, inWriting, inCopying, inWriting)(r, p)
 		shots(recorderNode, inWriting)(r, p)
@@ -195,6 +209,7 @@ func flips(r *stream, p *plan) {
 }
 
 func TestCorruptPartIsReadFromOtherCopy(t *testing.T) {
+	t.Parallel()
 	list := scene{settings: frequentCheckpoints, plan: flips}.run(t)
 	some(t, list, "parts found bad", func(w *world) uint64 { return w.truth.unfit })
 	some(t, list, "restores", restores)
@@ -202,6 +217,10 @@ func TestCorruptPartIsReadFromOtherCopy(t *testing.T) {
 }
 
 func TestStaleOrForeignDiskIsDetected(t *testing.T) {
+	if testing.Short() {
+		t.Skip("several scenes with many checkpoints")
+	}
+	t.Parallel()
 	list := scene{rare: true, settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		p.again(r, 2, time.Second, fault{kind: stale, a: sceneLeaders + 1, lasts: time.Second})
 	}}.run(t)
@@ -216,6 +235,7 @@ func TestStaleOrForeignDiskIsDetected(t *testing.T) {
 }
 
 func TestJobRecoversFromWipedDisk(t *testing.T) {
+	t.Parallel()
 	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		p.again(r, 2, 2*time.Second, fault{kind: wipe, a: sceneLeaders + 1, lasts: 300 * time.Millisecond})
 	}}.run(t)
@@ -236,6 +256,10 @@ func none(t *testing.T, list []*world, what string, count func(w *world) uint64)
 
 // A job recovers on fewer nodes, on one node, and on other nodes than before.
 func TestRecoveryOnOtherNumberOfNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("several scenes with many checkpoints")
+	}
+	t.Parallel()
 	sizes := map[int]int{}
 	for _, gone := range [][]int{{0, 2}, {1}} {
 		list := scene{
@@ -271,6 +295,10 @@ func TestRecoveryOnOtherNumberOfNodes(t *testing.T) {
 // Nodes leave and rejoin in each phase of a checkpoint and during migration. The log decides the
 // members of each epoch: no process takes part in an epoch that does not name its boot ID.
 func TestNodesLeaveAndRejoinInEveryPhase(t *testing.T) {
+	if testing.Short() {
+		t.Skip("several scenes with many checkpoints")
+	}
+	t.Parallel()
 	for _, when := range []phase{inCut, inWriting, inCopying, inCommitting, inMigrating} {
 		list := scene{settings: allNodesWork, plan: func(r *stream, p *plan) {
 			for range 4 {
@@ -286,6 +314,7 @@ func TestNodesLeaveAndRejoinInEveryPhase(t *testing.T) {
 // With only one checkpoint kept and frequent kills, pruning never removes a checkpoint that is
 // being restored.
 func TestPruningSparesCheckpointBeingRestored(t *testing.T) {
+	t.Parallel()
 	list := scene{
 		settings: func(r *stream, s *settings) {
 			frequentCheckpoints(r, s)
@@ -302,6 +331,7 @@ func TestPruningSparesCheckpointBeingRestored(t *testing.T) {
 
 // Suspended jobs resume later.
 func TestSuspend(t *testing.T) {
+	t.Parallel()
 	list := scene{settings: frequentCheckpoints, plan: func(r *stream, p *plan) {
 		p.again(r, 2, 2*time.Second, fault{kind: suspend})
 		p.again(r, 1, 3*time.Second, fault{kind: crash, a: sceneLeaders + r.n(sceneWorkers), lasts: time.Second})
@@ -313,6 +343,10 @@ func TestSuspend(t *testing.T) {
 // Senders, receivers, both, and other nodes are killed while entities are in flight, at cuts and in
 // restores onto other members.
 func TestNodeKilledDuringMigration(t *testing.T) {
+	if testing.Short() {
+		t.Skip("several scenes with many checkpoints")
+	}
+	t.Parallel()
 	reads := uint64(0)
 	for who := range roles {
 		list := scene{rare: true, settings: allNodesWork, plan: shots(who, inMigrating, inMigrating, inMigrating)}.run(t)

@@ -118,6 +118,7 @@ func (w *world) refused(count func(c control.AgentCounts) uint64) (n uint64) {
 }
 
 func TestTakeoverAfterCoordinatorKilled(t *testing.T) {
+	t.Parallel()
 	list := scene{plan: func(r *stream, p *plan) {
 		p.again(r, 4, 2*time.Second, fault{kind: crash, a: leaderNode, lasts: 300 * time.Millisecond})
 	}}.run(t)
@@ -127,6 +128,7 @@ func TestTakeoverAfterCoordinatorKilled(t *testing.T) {
 
 // A process that is stopped for a long time is replaced, and its later messages are refused.
 func TestStoppedMemberIsReplacedAndRefused(t *testing.T) {
+	t.Parallel()
 	list := scene{
 		settings: func(_ *stream, s *settings) { s.jobs[0].nodes = sceneWorkers - 1 },
 		plan: func(r *stream, p *plan) {
@@ -141,6 +143,7 @@ func TestStoppedMemberIsReplacedAndRefused(t *testing.T) {
 
 // An isolated member that reconnects after it was replaced does not disturb the job.
 func TestIsolatedMemberIsReplacedAndRefused(t *testing.T) {
+	t.Parallel()
 	list := scene{
 		settings: func(_ *stream, s *settings) { s.jobs[0].nodes = sceneWorkers - 1 },
 		plan: func(r *stream, p *plan) {
@@ -154,6 +157,7 @@ func TestIsolatedMemberIsReplacedAndRefused(t *testing.T) {
 }
 
 func TestStoppedCoordinatorIsReplacedAndRefused(t *testing.T) {
+	t.Parallel()
 	list := scene{plan: func(r *stream, p *plan) {
 		p.again(r, 4, 2*time.Second, fault{kind: pause, a: leaderNode, lasts: 2 * time.Second})
 	}}.run(t)
@@ -165,6 +169,7 @@ func TestStoppedCoordinatorIsReplacedAndRefused(t *testing.T) {
 }
 
 func TestPartitionNeedsNoRecovery(t *testing.T) {
+	t.Parallel()
 	list := scene{plan: func(r *stream, p *plan) {
 		p.again(r, 3, 2*time.Second, fault{kind: isolate, a: leaderNode, lasts: time.Second})
 	}}.run(t)
@@ -178,6 +183,7 @@ func TestPartitionNeedsNoRecovery(t *testing.T) {
 }
 
 func TestOneWayPartitionCausesNoElectionStorm(t *testing.T) {
+	t.Parallel()
 	list := scene{plan: func(r *stream, p *plan) {
 		for range 4 {
 			a := r.n(sceneLeaders + sceneWorkers)
@@ -194,6 +200,7 @@ func TestOneWayPartitionCausesNoElectionStorm(t *testing.T) {
 }
 
 func TestFlappingLinksNeedNoRecovery(t *testing.T) {
+	t.Parallel()
 	list := scene{plan: func(r *stream, p *plan) {
 		for a := range sceneLeaders + sceneWorkers {
 			for b := range a {
@@ -212,6 +219,7 @@ func TestFlappingLinksNeedNoRecovery(t *testing.T) {
 }
 
 func TestFrameLossDuplicationAndReordering(t *testing.T) {
+	t.Parallel()
 	list := scene{settings: func(r *stream, s *settings) {
 		s.net = netSettings{delay: time.Millisecond, jitter: 5 * time.Millisecond, loss: r.Uniform(0.05, 0.3), twice: r.Uniform(0.05, 0.3), harm: 0.02}
 		s.link.Resend = 20 * time.Millisecond
@@ -223,6 +231,7 @@ func TestFrameLossDuplicationAndReordering(t *testing.T) {
 }
 
 func TestDelayAndJitterNeedNoRecovery(t *testing.T) {
+	t.Parallel()
 	list := scene{settings: func(r *stream, s *settings) {
 		s.net = netSettings{
 			stream: r.Bernoulli(0.5), delay: r.in(20*time.Millisecond, 100*time.Millisecond), jitter: r.in(0, 50*time.Millisecond),
@@ -238,6 +247,7 @@ func TestDelayAndJitterNeedNoRecovery(t *testing.T) {
 }
 
 func TestClockJumpsAndSkewNeedNoRecovery(t *testing.T) {
+	t.Parallel()
 	list := scene{
 		settings: func(r *stream, s *settings) {
 			for i := range s.rates {

@@ -21,6 +21,7 @@ func growing(balance string, more ...fault) scene {
 }
 
 func TestNodesThatJoinTogetherCostOneEpoch(t *testing.T) {
+	t.Parallel()
 	list := growing("auto").run(t)
 	some(t, list, "hand-overs", handovers)
 	for _, w := range list {
@@ -31,6 +32,7 @@ func TestNodesThatJoinTogetherCostOneEpoch(t *testing.T) {
 }
 
 func TestBalanceOffHandsOverOnlyForADrain(t *testing.T) {
+	t.Parallel()
 	none(t, growing("off").run(t), "hand-overs", handovers)
 	list := growing("off", fault{kind: drain, a: sceneLeaders, lasts: 10 * time.Second}).run(t)
 	some(t, list, "drained", func(w *world) uint64 { return w.moves.drained })
@@ -40,6 +42,7 @@ func TestBalanceOffHandsOverOnlyForADrain(t *testing.T) {
 // The only holder of the handover's checkpoint dies. The job asked for no checkpoints, so it starts
 // again.
 func TestJobSurvivesLossOfHandoverCheckpoint(t *testing.T) {
+	t.Parallel()
 	x := growing("auto", fault{kind: upset, a: sceneLeaders, by: 5 * time.Second})
 	x.rare = true
 	list := x.run(t)

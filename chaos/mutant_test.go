@@ -9,7 +9,8 @@ import (
 // them need programs that fail or that an entity stops. The other mutants start from seed 0.
 var firstSeeds = map[string]uint64{
 	"what is for one process goes to the one before it": 196,
-	"members take messages of other epochs":             67,
+	"members take messages of other epochs":             121,
+	"grants forget what they need":                      24,
 	"regions run while they are held":                   155,
 	"reports state what has not come":                   16,
 	"a takeover takes a cut for complete":               651,
@@ -62,6 +63,7 @@ func hardScenes() map[string]scene {
 // TestMutantsAreCaught shows that the checks can fail: each mutant is caught by some seed, and that
 // seed passes without the mutant.
 func TestMutantsAreCaught(t *testing.T) {
+	t.Parallel()
 	refs := newReferences()
 	hard := hardScenes()
 	for i, m := range Mutants() {
@@ -69,6 +71,7 @@ func TestMutantsAreCaught(t *testing.T) {
 			continue // mutants are slow under the race detector, and do not need it
 		}
 		t.Run(m.Name, func(t *testing.T) {
+			t.Parallel()
 			const seeds = 1000
 			first := firstSeeds[m.Name]
 			for seed := first; seed < first+seeds; seed++ {

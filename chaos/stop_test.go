@@ -9,6 +9,7 @@ import (
 
 // A stopped job does not wait for slow regions to catch up, and its recorded output is correct.
 func TestStopLeavesSlowRegionsBehind(t *testing.T) {
+	t.Parallel()
 	list := scene{
 		rare:     true,
 		settings: func(_ *stream, s *settings) { s.config.Horizon = 5 * time.Millisecond },
