@@ -3,8 +3,10 @@ package saved
 import (
 	"bytes"
 	"errors"
+	"runtime"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/simnode/simnode/checkpoint"
 )
@@ -52,20 +54,24 @@ func TestRemoteReadsAndRefuses(t *testing.T) {
 }
 
 func TestHungRecorderIsKilledBeforeAnotherWrites(t *testing.T) {
-	t.Parallel()
 	_, service := stoppedRun(t)
-	var release func()
 	killed := make(chan string, 1)
-	for _, name := range []string{"a", "b"} {
-		remote, err := Join(service.Ticket(), name)
-		check(t, err)
-		next, err := remote.ClaimRecording(t.Context())
-		check(t, err)
-		service.mu.Lock()
-		release, service.kill = next, func(node string) { killed <- node; next() }
-		service.mu.Unlock()
-	}
-	if release(); len(killed) != 1 || <-killed != "a" {
-		t.Error("two nodes were recording")
-	}
+	// Only the nodes are in the bubble, where fenceWait takes no real time. On two threads,
+	// timers of a bubble that fire at once can crash the race detector.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	synctest.Test(t, func(t *testing.T) {
+		var release func()
+		for _, name := range []string{"a", "b"} {
+			remote, err := Join(service.Ticket(), name)
+			check(t, err)
+			next, err := remote.ClaimRecording(t.Context())
+			check(t, err)
+			service.mu.Lock()
+			release, service.kill = next, func(node string) { killed <- node; next() }
+			service.mu.Unlock()
+		}
+		if release(); len(killed) != 1 || <-killed != "a" {
+			t.Error("two nodes were recording")
+		}
+	})
 }
