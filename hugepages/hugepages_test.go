@@ -3,6 +3,7 @@ package hugepages
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"unsafe"
@@ -48,9 +49,17 @@ func TestHugePagesAreAskedFor(t *testing.T) {
 		t.Skip("this system has no huge pages")
 	}
 	var a Arena
-	asked := 0
+	var list []unsafe.Pointer
 	for range 1000 {
-		if advised(t, uintptr(a.Next(unsafe.Sizeof(piece{}), pieces))) {
+		list = append(list, a.Next(unsafe.Sizeof(piece{}), pieces))
+	}
+	mappings, asked := readMappings(t), 0
+	for _, p := range list {
+		i := slices.IndexFunc(mappings, func(m mapping) bool { return m.from <= uintptr(p) && uintptr(p) < m.to })
+		if i < 0 {
+			t.Fatalf("%p is not among the memory of the process", p)
+		}
+		if mappings[i].advised {
 			asked++
 		}
 	}
@@ -59,22 +68,26 @@ func TestHugePagesAreAskedFor(t *testing.T) {
 	}
 }
 
-// advised reports whether huge pages were asked for at an address.
-func advised(t *testing.T, address uintptr) bool {
+// mapping is a range of the process's addresses.
+type mapping struct {
+	from, to uintptr
+	// advised is set if huge pages were asked for.
+	advised bool
+}
+
+func readMappings(t *testing.T) (list []mapping) {
 	text, err := os.ReadFile("/proc/self/smaps")
 	if err != nil {
 		t.Skip(err)
 	}
-	inside := false
 	for line := range strings.Lines(string(text)) {
-		var from, to uintptr
-		if n, _ := fmt.Sscanf(line, "%x-%x ", &from, &to); n == 2 {
-			inside = from <= address && address < to
+		var m mapping
+		if n, _ := fmt.Sscanf(line, "%x-%x ", &m.from, &m.to); n == 2 {
+			list = append(list, m)
 		}
-		if flags, ok := strings.CutPrefix(line, "VmFlags:"); ok && inside {
-			return strings.Contains(flags, " hg")
+		if flags, ok := strings.CutPrefix(line, "VmFlags:"); ok {
+			list[len(list)-1].advised = strings.Contains(flags, " hg")
 		}
 	}
-	t.Fatalf("%x is not among the memory of the process", address)
-	return false
+	return list
 }
