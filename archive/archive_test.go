@@ -190,6 +190,7 @@ const storeVariable = "SIMNODE_TEST_ARCHIVE"
 // Archived checkpoints can be fetched from a directory, from memory and, if one is configured, from
 // an object store.
 func TestArchiveAndFetch(t *testing.T) {
+	t.Parallel()
 	locations := []string{filepath.Join(t.TempDir(), "deep", "a"), "file://" + filepath.Join(t.TempDir(), "b c"), "mem://"}
 	store := os.Getenv(storeVariable)
 	if store != "" {
@@ -244,6 +245,7 @@ func TestArchiveAndFetch(t *testing.T) {
 
 // Repeating a write changes nothing. Different content is refused, and also changes nothing.
 func TestWritesAreIdempotentAndNeverReplace(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	a := openWithRun(t, dir)
 	s := newSource(t, 1)
@@ -300,6 +302,7 @@ func TestWritesAreIdempotentAndNeverReplace(t *testing.T) {
 
 // A checkpoint cannot be committed while an increment or part of a file is missing.
 func TestCommitRefusesIncompleteCheckpoint(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	a := openWithRun(t, dir)
 	s := newSource(t, 2)
@@ -372,6 +375,7 @@ func sameTree(t testing.TB, dir string, before map[string]string) {
 }
 
 func TestInvalidLocationsAndNames(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "f")
 	must(t, os.WriteFile(file, nil, 0o600))
 	for where, want := range map[string]string{

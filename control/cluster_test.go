@@ -962,6 +962,7 @@ func TestFoundSchedules(t *testing.T) {
 }
 
 func TestSchedules(t *testing.T) {
+	t.Parallel()
 	count := uint64(600)
 	if testing.Short() {
 		count = 150
@@ -991,7 +992,11 @@ func TestSchedules(t *testing.T) {
 // TestSchedulesFromAnArchive runs a cluster until it has archived a checkpoint, and then resumes
 // from that in another cluster, with different nodes and regions.
 func TestSchedulesFromAnArchive(t *testing.T) {
+	t.Parallel()
 	count := uint64(400)
+	if testing.Short() {
+		count = 100
+	}
 	if os.Getenv("SIMNODE_LONG_TESTS") == "1" {
 		count = 20_000
 	}

@@ -120,6 +120,10 @@ func TestCommandsAreAppliedOnce(t *testing.T) {
 }
 
 func TestBoundsOfTheState(t *testing.T) {
+	if testing.Short() {
+		t.Skip("thousands of commands")
+	}
+	t.Parallel()
 	s, hash := withBundle(t)
 	for k := range MaxJobs {
 		s = must(t, s, Command{Key: fmt.Sprint("s", k), Submit: &Submit{Bundle: hash}})

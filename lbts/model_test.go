@@ -18,6 +18,7 @@ func schedule(seed uint64, shared bool, f fault) string {
 }
 
 func TestSchedules(t *testing.T) {
+	t.Parallel()
 	schedules(t, false, run, send, report, arrive, hear, ask, grant, cut, raise, elect)
 }
 
@@ -103,6 +104,10 @@ func TestFaultsAreFound(t *testing.T) {
 
 // TestEverySchedule explores all interleavings of a run of two regions.
 func TestEverySchedule(t *testing.T) {
+	if testing.Short() {
+		t.Skip("an exhaustive search")
+	}
+	t.Parallel()
 	for _, seed := range []uint64{0, 2, 3, 5, 7, 9, 12, 24} { // others have more states
 		w := tinyWorld(seed, none)
 		states, wrong := explore(w, 200_000)
@@ -114,6 +119,10 @@ func TestEverySchedule(t *testing.T) {
 }
 
 func TestEveryScheduleFindsFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("an exhaustive search")
+	}
+	t.Parallel()
 	for _, f := range []fault{forgetUnreceived, runTheBoundToo, ignoreNeeds, reportBeforeSending} {
 		found := false
 		for seed := uint64(0); seed < 40 && !found; seed++ {

@@ -119,8 +119,16 @@ func drifting(seed uint64) (points []Point, drift func()) {
 // TestDriftingClusters prints the table in docs/PERFORMANCE.md: 16 regions and 100 plans for each
 // seed.
 func TestDriftingClusters(t *testing.T) {
+	if testing.Short() {
+		t.Skip("200 balances of 40,000 entities")
+	}
+	t.Parallel()
 	const regions, balances, seeds = 16, 100, 2
-	for _, method := range []string{"off", "bisection", "balancer"} {
+	methods := []string{"balancer"}
+	if testing.Verbose() {
+		methods = []string{"off", "bisection", "balancer"} // the others are only logged
+	}
+	for _, method := range methods {
 		var imbalance, moved []float64
 		for seed := range uint64(seeds) {
 			points, drift := drifting(seed)

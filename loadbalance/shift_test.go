@@ -79,6 +79,7 @@ func equal(n int) []float64 { return slices.Repeat([]float64{1}, n) }
 
 // Shift converges from a map built for other points, with capacities that are unequal or 0.
 func TestShiftReachesAnyCapacities(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(100) {
 		r, capacity := sim.NewRand(seed, 3), []float64{1}
 		for range 1 + r.IntN(11) {

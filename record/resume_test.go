@@ -800,6 +800,10 @@ func TestResumeKeepsParquetEncoding(t *testing.T) {
 
 // TestResumeLargeRun exceeds exactValues and keptRows, and fills many spool blocks.
 func TestResumeLargeRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a large run")
+	}
+	t.Parallel()
 	const n = keptRows + 5000
 	p := program(t, 1e9, 7)
 	row := encode(t, contact{})
@@ -859,6 +863,10 @@ func TestResumeLargeRun(t *testing.T) {
 // TestAlteredStates alters each byte of a state and corrects its checksum. The state must be
 // refused or resume without a panic.
 func TestAlteredStates(t *testing.T) {
+	if testing.Short() {
+		t.Skip("thousands of resumes")
+	}
+	t.Parallel()
 	few, state := resumable(t, Options{})
 	for i := range exactValues {
 		if err := few.Observe([]sim.Observation{{Time: 9, Series: wait, Op: sim.OpSet, Value: float64(i%100) - 50}}); err != nil {

@@ -31,6 +31,7 @@ func unevenness(out *node.Outcome) (mean float64) {
 // TestBordersFollowTheCrowd balances 40,000 people in 16 regions once a second. Their range of
 // sight is shorter than the default, which saves time and hardly changes where they go.
 func TestBordersFollowTheCrowd(t *testing.T) {
+	t.Parallel()
 	if testing.Short() || raceDetector() {
 		t.Skip("four million events")
 	}

@@ -44,6 +44,7 @@ func run(t *testing.T, seed int, end, params string, o node.Options) (*node.Outc
 }
 
 func TestVicsekOrderParameter(t *testing.T) {
+	t.Parallel()
 	const runs = 4
 	var sum, squares float64
 	for seed := 1; seed <= runs; seed++ {
@@ -59,6 +60,7 @@ func TestVicsekOrderParameter(t *testing.T) {
 }
 
 func TestOneDigestHoweverBalanced(t *testing.T) {
+	t.Parallel()
 	const small = "people=400 width=160m height=120m group_radius=8m spacing=15m surveyed=20"
 	want, results := run(t, 1, "40s", small, node.Options{Regions: 1})
 	for _, balance := range []string{"off", "auto", "every=cut"} {

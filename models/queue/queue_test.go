@@ -46,6 +46,10 @@ func erlangA(arrive, serve, renege, servers float64) map[string]float64 {
 }
 
 func TestAgreesWithTheory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes a hundred runs or more")
+	}
+	t.Parallel()
 	for _, c := range []struct {
 		name, scenario, set string
 		want                map[string]float64
@@ -79,6 +83,10 @@ func TestAgreesWithTheory(t *testing.T) {
 }
 
 func TestIntervalsOfOneRunCoverTheTruth(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes a hundred runs or more")
+	}
+	t.Parallel()
 	const runs = 200
 	cases := []struct {
 		series         sim.SeriesIndex
