@@ -14,6 +14,7 @@ import (
 const lifeWithAFile = "model: life\nend: 20 s\nrecord: {report: false}\nparams: {pattern: p.rle}\n"
 
 func TestOutputDirectoryRepeatsItsRunAnywhere(t *testing.T) {
+	t.Parallel()
 	for _, more := range [][]string{nil, {"--nodes", "2"}} {
 		dir, moved := scenarioDir(t, lifeWithAFile), filepath.Join(t.TempDir(), "moved")
 		out, pattern := filepath.Join(dir, "o"), read2(t, filepath.Join(dir, "p.rle"))

@@ -12,6 +12,7 @@ import (
 )
 
 func TestChaosCommand(t *testing.T) {
+	t.Parallel()
 	r := simnode(t.Context(), "chaos", "--seeds", "3", "--seed", "7")
 	if r.code != Done || r.stderr != "" || !strings.HasPrefix(r.stdout, "3 seeds starting at 7 (1 run twice), 0 failed\n") {
 		t.Errorf("%+v", r)

@@ -109,7 +109,7 @@ func TestBitFlipIsDetectedAndRefused(t *testing.T) {
 	data := filepath.Join(dir, "d")
 	saved := tree(t, dir)
 	for name, text := range saved {
-		if strings.HasSuffix(name, "ballast") || strings.HasSuffix(name, ".yaml") || len(text) == 0 {
+		if strings.HasSuffix(name, ballastFile) || strings.HasSuffix(name, ".yaml") || len(text) == 0 {
 			continue // the file stores no state
 		}
 		alter(t, name, len(text)/2)

@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"flag"
 	"io"
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,6 +34,11 @@ func TestMain(m *testing.M) {
 		go endWith(tests)
 		os.Args[0] = "simnode"
 		os.Exit(runWithoutProgress(new(env).untilSignal(), os.Args, os.Stdout, os.Stderr))
+	}
+	// Most tests wait for processes, so more of them can run at once than there are processors.
+	// The command line is parsed later, and overrides this.
+	if err := flag.Set("test.parallel", strconv.Itoa(max(5, runtime.GOMAXPROCS(0)))); err != nil {
+		panic(err)
 	}
 	goleak.VerifyTestMain(m)
 }
@@ -380,10 +387,10 @@ func TestRecordOffRemovesTheEarlierRun(t *testing.T) {
 
 func TestEmptyFlagsAreRefused(t *testing.T) {
 	file, out := probeFile(t, "")
-	for _, flag := range []string{"--seed=", "--end=", "--out=", "--record="} {
-		r := simnode(t.Context(), "run", file, flag)
+	for _, empty := range []string{"--seed=", "--end=", "--out=", "--record="} {
+		r := simnode(t.Context(), "run", file, empty)
 		if r.code != BadUsage || r.stdout != "" || strings.Contains(r.stderr, "allowed: ,") || strings.Count(r.stderr, "\n") != 1 {
-			t.Errorf("%s: exit %d: %s%s", flag, r.code, r.stdout, r.stderr)
+			t.Errorf("%s: exit %d: %s%s", empty, r.code, r.stdout, r.stderr)
 		}
 	}
 	if got := names(t, out); len(got) > 0 {

@@ -578,17 +578,6 @@ func (l *lockedBuffer) String() string {
 	return l.b.String()
 }
 
-func waitFor(t *testing.T, b *lockedBuffer, text string) {
-	t.Helper()
-	for range 4000 {
-		if strings.Contains(b.String(), text) {
-			return
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-	t.Fatalf("no %q in %q", text, b.String())
-}
-
 // A cluster cannot make the client write outside the output directory, or accept a truncated file.
 func TestFetchDistrustsTheCluster(t *testing.T) {
 	k := startCluster(t)

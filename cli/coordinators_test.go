@@ -8,7 +8,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/summary"
@@ -57,16 +56,15 @@ func (d *daemon) kill() {
 func statusOf(t *testing.T, clusters string) (s statusJSON) {
 	t.Helper()
 	var r result
-	for range 600 {
-		if r = simnode(t.Context(), "status", "-o", "json", "--cluster", clusters); r.code == Done {
-			if err := json.Unmarshal([]byte(r.stdout), &s); err != nil {
-				t.Fatal(err)
-			}
-			return s
-		}
-		time.Sleep(50 * time.Millisecond)
+	if !poll(func() bool {
+		r = simnode(t.Context(), "status", "-o", "json", "--cluster", clusters)
+		return r.code == Done
+	}) {
+		t.Fatalf("exit %d: %s", r.code, r.stderr)
 	}
-	t.Fatalf("exit %d: %s", r.code, r.stderr)
+	if err := json.Unmarshal([]byte(r.stdout), &s); err != nil {
+		t.Fatal(err)
+	}
 	return s
 }
 
@@ -112,33 +110,27 @@ func newCoordinated(t *testing.T, coords, workers int) *coordinated {
 // leader waits until a coordinator other than the one named leads.
 func (c *coordinated) leader(not string) *daemon {
 	c.t.Helper()
-	for range 600 {
-		if s := statusOf(c.t, c.clients); s.Leader != "" && s.Leader != not {
-			return c.coords[s.Leader]
-		}
-		time.Sleep(50 * time.Millisecond)
+	var name string
+	if !poll(func() bool { name = statusOf(c.t, c.clients).Leader; return name != "" && name != not }) {
+		c.t.Fatal("no coordinator")
 	}
-	c.t.Fatal("no coordinator")
-	return nil
+	return c.coords[name]
 }
 
 // reach waits until the job has reached a simulated time, and returns its time. Both are in
 // seconds.
 func (c *coordinated) reach(at float64) float64 {
 	c.t.Helper()
-	for range 1200 {
-		s := statusOf(c.t, c.clients)
-		switch {
-		case len(s.Jobs) == 0:
-		case s.Jobs[0].Phase.Ended():
-			c.t.Fatalf("the job has ended: %+v", s.Jobs[0])
-		case s.Jobs[0].Progress != nil && s.Jobs[0].Progress.Time >= at:
-			return s.Jobs[0].Progress.Time
+	var jobs []jobJSON
+	if !poll(func() bool {
+		if jobs = statusOf(c.t, c.clients).Jobs; len(jobs) > 0 && jobs[0].Phase.Ended() {
+			c.t.Fatalf("the job has ended: %+v", jobs[0])
 		}
-		time.Sleep(20 * time.Millisecond)
+		return len(jobs) > 0 && jobs[0].Progress != nil && jobs[0].Progress.Time >= at
+	}) {
+		c.t.Fatalf("the job does not reach %v s", at)
 	}
-	c.t.Fatalf("the job does not reach %v s", at)
-	return 0
+	return jobs[0].Progress.Time
 }
 
 // slowScenario takes several seconds of wall time.

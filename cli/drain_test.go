@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/simnode/simnode/api"
 )
@@ -19,21 +18,19 @@ func TestDrainedNodeExits(t *testing.T) {
 	a := daemonAt(t, dir, "a", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0")
 	b := daemonAt(t, dir, "b", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0", "--join", a.at.Address, "--role", "worker", "--capacity", "0.5")
 	ask := func(args ...string) result { return simnode(t.Context(), append(args, "--cluster", b.at.API)...) }
-	for end := time.Now().Add(time.Minute); !strings.Contains(ask("drain", "a").stderr, "only voter"); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("the only voter: %+v", ask("drain", "a"))
-		}
+	if !poll(func() bool { return strings.Contains(ask("drain", "a").stderr, "only voter") }) {
+		t.Fatalf("the only voter: %+v", ask("drain", "a"))
 	}
 	for _, args := range [][]string{{"drain"}, {"drain", "a", "b"}, {"drain", "x"}} {
 		if r := ask(args...); r.code != BadUsage {
 			t.Errorf("%v: %+v", args, r)
 		}
 	}
-	r := ask("drain", "b", "-o", "json")
-	for try := 0; r.code == Unreachable && try < 100; try++ { // b may not have the log yet
-		time.Sleep(100 * time.Millisecond)
+	var r result
+	poll(func() bool {
 		r = ask("drain", "b", "-o", "json")
-	}
+		return r.code != Unreachable // b may not have the log yet
+	})
 	if r.code != Done || !strings.Contains(r.stdout, `"gone"`) {
 		t.Fatalf("%+v", r)
 	}

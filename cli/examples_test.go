@@ -17,7 +17,11 @@ func shortRun(t *testing.T, name string, more ...string) *summary.Summary {
 	if strings.HasPrefix(name, "life") {
 		more = append(more, "--set", "params.report=[]")
 	}
-	r := simnode(t.Context(), append([]string{"run", name, "--end", "20 s", "--record", "off", "-o", "json"}, more...)...)
+	end := "20 s"
+	if name == "crowd" || name == "phold" || strings.HasPrefix(name, "life") { // these have many entities
+		end = "3 s"
+	}
+	r := simnode(t.Context(), append([]string{"run", name, "--end", end, "--record", "off", "-o", "json"}, more...)...)
 	s, err := summary.Parse([]byte(r.stdout))
 	if r.code != Done || err != nil {
 		t.Fatalf("%s: exit %d, %v: %s", name, r.code, err, r.stderr)

@@ -49,8 +49,8 @@ func TestHangingDiskEndsTheRun(t *testing.T) {
 	disk := &hangingDisk{}
 	released := make(chan func(), 1)
 	go func() {
-		for saved := hasCheckpoint(data); !saved(); {
-			time.Sleep(time.Millisecond)
+		if !poll(hasCheckpoint(data)) {
+			t.Error("there is no checkpoint")
 		}
 		released <- disk.hang()
 	}()
@@ -66,13 +66,13 @@ func TestHangingDiskEndsTheRun(t *testing.T) {
 		}
 	}
 	release()
-	for r.code != Done { // wait for the abandoned run to release the directory
-		time.Sleep(time.Millisecond)
+	eventually(t, func() bool { // the abandoned run releases the directory
 		r = simnode(t.Context(), "checkpoint", "ls", data)
 		if r.code != Done && !strings.Contains(r.stderr, "in use by another process") {
 			t.Fatalf("exit %d: %s", r.code, r.stderr)
 		}
-	}
+		return r.code == Done
+	})
 	list := listed(t, data)
 	end := fmt.Sprintf("%v s", list[len(list)-1].At+100)
 	r = simnode(t.Context(), "resume", data, "--end", end, "--no-progress", "-o", "json")

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -38,16 +39,16 @@ func TestOutputNeverReplacesAnInput(t *testing.T) {
 func TestRepeatWithAnotherProgramWarns(t *testing.T) {
 	const differs = "so the program differs"
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
-	t.Chdir(dir)
 	b := rebuild(t, dir)
-	succeeds(t, "run", "s.yaml", "--out", "first")
+	t.Parallel()
+	succeeds(t, "run", filepath.Join(dir, "s.yaml"), "--out", filepath.Join(dir, "first"))
 	for _, c := range []struct {
 		edited, warns bool
 		flags         string
 	}{{false, false, ""}, {true, true, ""}, {true, true, "--nodes 2"}, {true, false, "--seed 9"}} {
 		b.says(c.edited, Done, "", strings.Fields("run first --out again "+c.flags)...)
 		for _, name := range []string{"again/summary.json", "again/report.html"} {
-			if strings.Contains(read2(t, name), differs) != c.warns {
+			if strings.Contains(read2(t, filepath.Join(dir, name)), differs) != c.warns {
 				t.Errorf("%+v: wrong warnings in %s", c, name)
 			}
 		}

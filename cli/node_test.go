@@ -8,7 +8,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 )
 
 // Three nodes receive SIGTERM simultaneously during a job whose checkpoint interval is an hour.
@@ -76,12 +75,7 @@ func TestTerminatedNodesTakeFinalCheckpoint(t *testing.T) {
 		t.Error(r.stdout)
 	}
 	suspended := statusOf(t, c.clients).Jobs[0]
-	for range 600 {
-		if s := statusOf(t, c.clients).Jobs[0]; s.Archived >= suspended.Checkpoint.Number {
-			break
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
+	eventually(t, func() bool { return statusOf(t, c.clients).Jobs[0].Archived >= suspended.Checkpoint.Number })
 	for _, d := range list {
 		d.kill()
 	}

@@ -163,13 +163,18 @@ func TestSignalEndsTheRunCleanly(t *testing.T) {
 // waitForData waits until a file is not empty.
 func waitForData(t *testing.T, path string) {
 	t.Helper()
-	for range 3000 {
-		if info, err := os.Stat(path); err == nil && info.Size() > 0 {
-			return
-		}
-		time.Sleep(10 * time.Millisecond)
+	if !poll(func() bool { return sizeOf(path) > 0 }) {
+		t.Fatalf("%s stays empty", path)
 	}
-	t.Fatalf("%s stays empty", path)
+}
+
+// sizeOf returns the size of a file, or 0 if there is none.
+func sizeOf(path string) int64 {
+	info, err := os.Stat(path)
+	if err != nil {
+		return 0
+	}
+	return info.Size()
 }
 
 // checkInterrupted checks the summary and the files of an interrupted run.
@@ -234,6 +239,7 @@ func TestSecondSignalEndsAtOnce(t *testing.T) {
 }
 
 func TestContextEndsTheRunCleanly(t *testing.T) {
+	t.Parallel()
 	file, out := probeFile(t, "end: 10000 d\nrecord: {formats: [csv, parquet]}\n")
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() {

@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 )
 
 // Two of three coordinators lose their disks while a job runs. The job still ends with the right
@@ -25,10 +24,8 @@ func TestRecoverKeepsTheSurvivorsJobs(t *testing.T) {
 	}
 	await := func(api string, ok func(old string) bool) {
 		t.Helper()
-		for end := time.Now().Add(time.Minute); !ok(statusOf(t, api).Old); time.Sleep(50 * time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatalf("status stays %+v", statusOf(t, api))
-			}
+		if !poll(func() bool { return ok(statusOf(t, api).Old) }) {
+			t.Fatalf("status stays %+v", statusOf(t, api))
 		}
 	}
 	expect(Done, "job-1", "submit", file, "--checkpoint-every", "500ms", "--cluster", c.coords["c0"].at.API)

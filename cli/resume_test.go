@@ -141,15 +141,8 @@ func hasCheckpoint(data string) func() bool {
 
 // hasGrown returns a condition that holds once a file is longer than it is now.
 func hasGrown(path string) func() bool {
-	size := func() int64 {
-		info, err := os.Stat(path)
-		if err != nil {
-			return 0
-		}
-		return info.Size()
-	}
-	before := size()
-	return func() bool { return size() > before }
+	before := sizeOf(path)
+	return func() bool { return sizeOf(path) > before }
 }
 
 // slowPace returns the pace at which the reference run in dir would take 20 s. At that pace, a test

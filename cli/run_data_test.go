@@ -26,6 +26,7 @@ const (
 	checkpointsName = "checkpoints"
 	resultsName     = "results"
 	lockFile        = ".lock"
+	ballastFile     = "ballast"
 	partialEnd      = ".partial"
 	runDirPrefix    = ".simnode-run-"
 	nodesPrefix     = "nodes-"
@@ -80,7 +81,8 @@ func listed(t testing.TB, data string) []saved.Entry {
 	return list.Checkpoints
 }
 
-// tree returns the contents of all files under dir, except for locks.
+// tree returns the contents of all files under dir, except for locks. A ballast file only reserves
+// space, and is so large that its size and time of modification stand for its contents.
 func tree(t testing.TB, dir string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
@@ -90,6 +92,13 @@ func tree(t testing.TB, dir string) map[string]string {
 		}
 		if name := e.Name(); name == "lock" || name == lockFile {
 			return nil
+		}
+		if e.Name() == ballastFile {
+			info, err := e.Info()
+			if err == nil {
+				all[path] = fmt.Sprint(info.Size(), info.ModTime().UnixNano())
+			}
+			return err
 		}
 		all[path] = read2(t, path)
 		return nil
@@ -273,6 +282,11 @@ func putBack(t testing.TB, dir string, saved map[string]string) {
 		}
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
+		}
+		if filepath.Base(name) == ballastFile {
+			var size int64
+			_, _ = fmt.Sscan(text, &size) // tree has written it
+			truncateTo(t, name, size)
 		}
 	}
 }

@@ -199,9 +199,7 @@ func TestResumeOnNodesFromTheBeginning(t *testing.T) {
 		t.Fatal(ref.stderr)
 	}
 	r := startOnNodes(t, dir, append([]string{"run", "s.yaml", "--out", "o", "--data", "d", "--nodes", "2", "--checkpoint-every", "1h"}, given...)...)
-	for !running(t, r.cmd, dir) {
-		time.Sleep(10 * time.Millisecond)
-	}
+	eventually(t, func() bool { return running(t, r.cmd, dir) })
 	leg{kill: true}.end(t, r.cmd)
 	_ = r.cmd.Wait()
 	if r := program(t, "resume", filepath.Join(dir, "d"), "--nodes", "3", "--no-progress"); r.code != Done {
@@ -216,9 +214,7 @@ func TestNodeKilledJustAfterResume(t *testing.T) {
 	t.Parallel()
 	dir, ref := leftByNodes(t)
 	r := startOnNodes(t, dir, "resume", "d", "--nodes", "3", "--pace", "20", "--checkpoint-every", "1h")
-	for !running(t, r.cmd, dir) {
-		time.Sleep(10 * time.Millisecond)
-	}
+	eventually(t, func() bool { return running(t, r.cmd, dir) })
 	r.kill("node-2")
 	r.ends(Done)
 	if said := read2(t, r.says); !strings.Contains(said, "node-2 was killed; restarting it and resuming from checkpoint ") {
@@ -280,7 +276,7 @@ func TestGraceOfNodes(t *testing.T) {
 		_ = r.cmd.Process.Signal(syscall.SIGTERM)
 		code := Stopped
 		if grace == "1 h" {
-			r.said(want)
+			r.said(want, 1)
 			time.Sleep(2 * signalWindow)
 			_ = r.cmd.Process.Signal(syscall.SIGTERM)
 			code = Interrupted

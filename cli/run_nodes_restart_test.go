@@ -52,28 +52,21 @@ func (r *onNodes) node(name string) int {
 // kill kills the process of a node.
 func (r *onNodes) kill(name string) {
 	r.t.Helper()
-	for range 1000 {
-		if id := r.node(name); id != 0 {
-			if err := syscall.Kill(id, syscall.SIGKILL); err != nil {
-				r.t.Fatal(err)
-			}
-			return
-		}
-		time.Sleep(10 * time.Millisecond)
+	var id int
+	if !poll(func() bool { id = r.node(name); return id != 0 }) {
+		r.t.Fatalf("%s is not there: %s", name, read2(r.t, r.says))
 	}
-	r.t.Fatalf("%s is not there: %s", name, read2(r.t, r.says))
+	if err := syscall.Kill(id, syscall.SIGKILL); err != nil {
+		r.t.Fatal(err)
+	}
 }
 
-// said waits until the run has printed text on standard error.
-func (r *onNodes) said(text string) {
+// said waits until the run has printed text on standard error the given number of times.
+func (r *onNodes) said(text string, times int) {
 	r.t.Helper()
-	for range 3000 {
-		if strings.Contains(read2(r.t, r.says), text) {
-			return
-		}
-		time.Sleep(10 * time.Millisecond)
+	if !poll(func() bool { return strings.Count(read2(r.t, r.says), text) >= times }) {
+		r.t.Fatalf("it does not say %q %d times: %s", text, times, read2(r.t, r.says))
 	}
-	r.t.Fatalf("it does not say %q: %s", text, read2(r.t, r.says))
 }
 
 // ends waits for the run to exit, and checks its exit code and that it left no processes or node
@@ -105,12 +98,7 @@ func TestRunSurvivesSuccessiveNodeKills(t *testing.T) {
 	for i, name := range kills {
 		time.Sleep(300 * time.Millisecond) // any moment will do
 		r.kill(name)
-		for range 3000 {
-			if strings.Count(read2(t, r.says), " was killed; restarting it and resuming from ") == i+1 {
-				break
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
+		r.said(" was killed; restarting it and resuming from ", i+1)
 	}
 	r.ends(Done)
 	if said := read2(t, r.says); strings.Count(said, "\n") != len(kills) || !strings.Contains(said, "node-3 was killed") {

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/summary"
@@ -49,32 +48,22 @@ func childrenIfListed(pid int) (list []int) {
 // waitGone waits until all the given processes have exited.
 func waitGone(t testing.TB, ids []int) {
 	t.Helper()
-	for range 3000 {
-		ids = slices.DeleteFunc(ids, func(id int) bool {
-			state, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", id))
-			return err != nil || bytes.Contains(state, []byte(") Z "))
-		})
-		if len(ids) == 0 {
-			return
-		}
-		time.Sleep(10 * time.Millisecond)
+	gone := func(id int) bool {
+		state, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", id))
+		return err != nil || bytes.Contains(state, []byte(") Z "))
 	}
-	t.Fatalf("processes %v are left", ids)
+	if !poll(func() bool { ids = slices.DeleteFunc(ids, gone); return len(ids) == 0 }) {
+		t.Fatalf("processes %v are left", ids)
+	}
 }
 
 // waitRunning waits until a run with --nodes in dir/o has recorded something.
 func waitRunning(t *testing.T, dir string) {
 	t.Helper()
-	for range 3000 {
+	eventually(t, func() bool {
 		found, err := filepath.Glob(filepath.Join(dir, "o", ".simnode-run-*", "results", "rows.csv.partial"))
-		if err == nil && len(found) == 1 {
-			if info, err := os.Stat(found[0]); err == nil && info.Size() > 0 {
-				return
-			}
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	t.Fatal("the run does not begin")
+		return err == nil && len(found) == 1 && sizeOf(found[0]) > 0
+	})
 }
 
 // checkClean checks that the nodes left no data in the output directory.

@@ -33,6 +33,7 @@ func closedPipe(t *testing.T) *os.File {
 }
 
 func TestHangUpWithClosedOutput(t *testing.T) {
+	t.Parallel()
 	// If the tests run under nohup, the program must not inherit that.
 	caught := make(chan os.Signal, 1)
 	signal.Notify(caught, syscall.SIGHUP)
@@ -62,14 +63,11 @@ func TestHangUpWithClosedOutput(t *testing.T) {
 // actual size.
 func waitForRows(t *testing.T, dir string, size int64) int64 {
 	t.Helper()
-	for range 6000 {
-		if info, err := os.Stat(filepath.Join(dir, "o", "rows.csv.partial")); err == nil && info.Size() >= size {
-			return info.Size()
-		}
-		time.Sleep(10 * time.Millisecond)
+	rows := filepath.Join(dir, "o", "rows.csv.partial")
+	if !poll(func() bool { return sizeOf(rows) >= size }) {
+		t.Fatalf("the rows do not reach %d bytes", size)
 	}
-	t.Fatalf("the rows do not reach %d bytes", size)
-	return 0
+	return sizeOf(rows)
 }
 
 func TestNohupKeepsTheRunGoing(t *testing.T) {
@@ -135,6 +133,8 @@ func TestRandomInterrupts(t *testing.T) {
 		runs = 200
 	case testing.Short():
 		t.Skip("large scenarios")
+	default:
+		t.Parallel()
 	}
 	models := [][]string{{"airspace-us", "--end", "30 d"}, {"phold", "--end", "1 d"}, {"crowd", "--end", "1 d"},
 		{"life-r-pentomino", "--set", "params.generations=1000000"}}
@@ -146,9 +146,7 @@ func TestRandomInterrupts(t *testing.T) {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		for n := 0; n < 60_000 && len(names(t, dir)) == 0; n++ { // wait until it handles signals
-			time.Sleep(time.Millisecond)
-		}
+		eventually(t, func() bool { return len(names(t, dir)) > 0 }) // it handles signals by now
 		time.Sleep(time.Duration(random.IntN(1000)) * time.Millisecond)
 		sent := time.Now()
 		_ = cmd.Process.Signal([]os.Signal{syscall.SIGINT, syscall.SIGTERM}[random.IntN(2)])

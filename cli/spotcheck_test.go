@@ -15,11 +15,17 @@ type rebuilt struct {
 	dir, path string
 }
 
+// rebuild must be called before t.Parallel. A file cannot be executed while the child of another
+// test holds it open for writing.
 func rebuild(t *testing.T, dir string) rebuilt {
 	self, err := os.Executable()
+	var data []byte
+	if err == nil {
+		data, err = os.ReadFile(self)
+	}
 	path := filepath.Join(t.TempDir(), "rebuilt")
 	if err == nil {
-		err = os.WriteFile(path, []byte(read2(t, self)+"\n"), 0o777)
+		err = os.WriteFile(path, append(data, '\n'), 0o777)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -46,26 +52,25 @@ func (b rebuilt) says(edited bool, code int, text string, args ...string) {
 	}
 }
 
-// The test is not parallel, because a file that another goroutine's child inherits cannot be
-// executed.
 func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 	const differs, agrees = "this one gives other events or states", "agrees with it in a spot check"
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
-	t.Chdir(dir)
+	at := func(name string) string { return filepath.Join(dir, name) }
 	b := rebuild(t, dir)
+	t.Parallel()
 
-	run := []string{"run", "s.yaml", "--data", "d", "--archive", "a", "--resume"}
-	until(t, hasCheckpoint("d"), append(run, "--pace", "0.01", "--checkpoint-every", "20ms")...)
-	succeeds(t, "checkpoint", "export", "d", "latest", "x.zip")
-	succeeds(t, "checkpoint", "import", "x.zip", "imported")
-	before := tree(t, "out")
+	run := []string{"run", at("s.yaml"), "--data", at("d"), "--out", at("out"), "--archive", at("a"), "--resume"}
+	until(t, hasCheckpoint(at("d")), append(run, "--pace", "0.01", "--checkpoint-every", "20ms")...)
+	succeeds(t, "checkpoint", "export", at("d"), "latest", at("x.zip"))
+	succeeds(t, "checkpoint", "import", at("x.zip"), at("imported"))
+	before := tree(t, at("out"))
 	b.says(true, BadUsage, differs, run...)
 	b.says(true, BadUsage, differs, "resume", "d", "--nodes", "2")
 	b.says(true, BadUsage, differs, "resume", "./a", "--data", "restored")
 	b.says(true, BadUsage, differs, "resume", "imported")
-	sameTree(t, "out", before)
+	sameTree(t, at("out"), before)
 	b.says(false, Done, agrees, "resume", "imported", "--pace", "none", "--end", "12s", "--out", "noted")
-	if text := read2(t, "noted/summary.json"); !strings.Contains(text, agrees) {
+	if text := read2(t, at("noted/summary.json")); !strings.Contains(text, agrees) {
 		t.Errorf("the summary has no note: %s", text)
 	}
 
@@ -74,15 +79,15 @@ func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 	b.says(true, BadUsage, differs, "resume", "d")
 	b.says(false, Done, agrees, "resume", "d")
 
-	rank := []string{"node", "--job", "s.yaml", "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0",
-		"--data", "rank", "--archive", "store"}
+	rank := []string{"node", "--job", at("s.yaml"), "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0",
+		"--data", at("rank"), "--archive", at("store")}
 	succeeds(t, rank...)
 	b.says(true, BadUsage, differs, rank...)
 	b.says(false, Done, agrees, rank...)
 
 	node := []string{"--bind", "127.0.0.1:0", "--api", "127.0.0.1:0", "--archive", "jobs"}
 	d := daemonAt(t, dir, "n", node...)
-	succeeds(t, "submit", "s.yaml", "--pace", "0.01", "--cluster", d.at.API)
+	succeeds(t, "submit", at("s.yaml"), "--pace", "0.01", "--cluster", d.at.API)
 	eventually(t, func() bool { return simnode(t.Context(), "suspend", "--cluster", d.at.API).code == Done })
 	eventually(t, func() bool {
 		return strings.Contains(succeeds(t, "status", "job-1", "--cluster", d.at.API), "archived   checkpoint")
@@ -98,7 +103,7 @@ func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 	eventually(t, func() bool { return json.Unmarshal([]byte(stdout.String()), &d.at) == nil })
 	eventually(t, func() bool { return simnode(t.Context(), "resume", "job-1", "--cluster", d.at.API).code == Done })
 	waitFor(t, stderr, differs)
-	archived, _ := filepath.Glob("jobs/*job-1")
+	archived, _ := filepath.Glob(at("jobs/*job-1"))
 	r := simnode(t.Context(), "submit", "--from", filepath.Base(archived[0]), "--cluster", d.at.API)
 	if r.code == Done || !strings.Contains(r.stderr, differs) {
 		t.Errorf("submit --from: exit %d: %s", r.code, r.stderr)

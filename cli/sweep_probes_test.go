@@ -7,7 +7,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 )
 
 func TestSweepAnswersProbesAndStopsWhileLoadingOrRunning(t *testing.T) {
@@ -41,9 +40,7 @@ func TestSweepAnswersProbesAndStopsWhileLoadingOrRunning(t *testing.T) {
 		if !ok("/healthz") || loading && ok("/readyz") {
 			t.Error("a sweep should be healthy at once, and ready only when it is loaded")
 		}
-		for !loading && !ok("/readyz") {
-			time.Sleep(time.Millisecond)
-		}
+		eventually(t, func() bool { return loading || ok("/readyz") })
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		if code := exitCode(cmd.Wait()); code != Stopped {
 			t.Errorf("loading %v: exit %d", loading, code)

@@ -37,9 +37,7 @@ func TestSweepInterruptedTwentyTimes(t *testing.T) {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		for before < 10*times && rowsStored(filepath.Join(dir, "o")) == before {
-			time.Sleep(time.Millisecond)
-		}
+		eventually(t, func() bool { return before >= 10*times || rowsStored(filepath.Join(dir, "o")) != before })
 		time.Sleep(rand.N(10 * time.Millisecond)) // any moment will do
 		workers := childrenIfListed(cmd.Process.Pid)
 		_ = cmd.Process.Signal([]os.Signal{os.Kill, os.Interrupt}[i%2])

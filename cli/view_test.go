@@ -47,15 +47,6 @@ func (v *viewed) awaitAddress(ended func() bool) {
 	}
 }
 
-func eventually(t *testing.T, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(3 * time.Minute); !holds(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("waited in vain")
-		}
-	}
-}
-
 // end interrupts the command, as Ctrl-C does, and returns its exit code.
 func (v *viewed) end() int {
 	v.interrupt()
@@ -122,6 +113,7 @@ func (v *viewed) steerAround() {
 }
 
 func TestSteeringChangesNoResult(t *testing.T) {
+	t.Parallel()
 	dir := scenarioDir(t, "model: probe\n")
 	want, _ := reference(t, dir, "raw")
 	file, out := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "out")
@@ -145,6 +137,7 @@ func TestSteeringChangesNoResult(t *testing.T) {
 }
 
 func TestViewOfARunWithCheckpoints(t *testing.T) {
+	t.Parallel()
 	dir := scenarioDir(t, "model: probe\n")
 	want, _ := reference(t, dir, "raw")
 	data, out := filepath.Join(dir, "data"), filepath.Join(dir, "out")
@@ -186,6 +179,7 @@ func TestViewOfARunWithCheckpoints(t *testing.T) {
 }
 
 func TestViewOfOutputDirectories(t *testing.T) {
+	t.Parallel()
 	dir := scenarioDir(t, "model: probe\n")
 	file, a, b := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "a"), filepath.Join(dir, "b")
 	succeeds(t, "run", file, "--out", a)
@@ -229,6 +223,7 @@ func TestViewOfOutputDirectories(t *testing.T) {
 }
 
 func TestFailedRunCanBeViewed(t *testing.T) {
+	t.Parallel()
 	file, out := probeFile(t, "params: {mode: panic}\n")
 	v := startView(t, time.Hour, "run", file, "--out", out, "--view=:0", "--paused")
 	v.says(Failed, "panic", "continue")
@@ -241,6 +236,7 @@ func TestFailedRunCanBeViewed(t *testing.T) {
 }
 
 func TestViewClosesWhenNobodyUsesIt(t *testing.T) {
+	t.Parallel()
 	file, out := probeFile(t, "")
 	if v := startView(t, time.Hour, "run", file, "--out", out, "--view=:0"); v.code() != Done || strings.Contains(v.stderr.String(), "stays open") {
 		t.Errorf("never used: %s", v.stderr.String())
@@ -254,6 +250,7 @@ func TestViewClosesWhenNobodyUsesIt(t *testing.T) {
 }
 
 func TestViewRefusesBadInput(t *testing.T) {
+	t.Parallel()
 	file, out := probeFile(t, "pace: 1e-6\n")
 	v := startView(t, time.Hour, "run", file, "--out", out, "--view=:0", "--paused")
 	for text, args := range map[string][]string{
@@ -298,6 +295,7 @@ func TestViewRefusesBadInput(t *testing.T) {
 }
 
 func TestViewBeyondLoopbackNeedsItsToken(t *testing.T) {
+	t.Parallel()
 	file, out := probeFile(t, "")
 	v := startView(t, time.Hour, "run", file, "--out", out, "--view=0.0.0.0:0", "--paused")
 	parts := regexp.MustCompile(`(:\d+/)(#token=\w{20,})$`).FindStringSubmatch(v.url)
@@ -341,6 +339,7 @@ func TestTextOfAModelIsSafeForTerminals(t *testing.T) {
 }
 
 func TestSteeringOnNodesChangesNoResult(t *testing.T) {
+	t.Parallel()
 	dir := scenarioDir(t, "model: probe\n")
 	want, _ := reference(t, dir, "raw")
 	v := &viewed{t: t}

@@ -42,6 +42,7 @@ func TestWarningsComeBeforeTheRunAndAtTheTopOfTheReport(t *testing.T) {
 }
 
 func TestDroppedEventsAreInSummaryAndReport(t *testing.T) {
+	t.Parallel()
 	for _, more := range [][]string{{"--regions", "1"}, {"--nodes", "2"}} {
 		file, out := probeFile(t, "params: {mode: drop}\n")
 		r := program(t, append([]string{"run", file, "--out", out}, more...)...)
