@@ -17,6 +17,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/cli"
 )
 
 // All nodes use the same ports, since each has its own address.
@@ -133,8 +135,7 @@ func (c *cluster) start(names ...string) {
 }
 
 // explain fails the test if a log shows a crash or data race, and prints the logs if the test has
-// failed. With GOFLAGS=-race the nodes are built with the race detector, which writes to their
-// logs.
+// failed. With -race, the race detector of a node writes to its log.
 func (c *cluster) explain() {
 	for _, m := range c.list {
 		for _, bad := range []string{"DATA RACE", "panic:", "fatal error:"} {
@@ -172,6 +173,20 @@ func (c *cluster) ask(ctx context.Context, args ...string) ([]byte, error) {
 		args = append([]string{program()}, args...)
 	}
 	return run(ctx, c.dir, args...)
+}
+
+// query is like ask, for a command that is repeated many times. Unless the nodes have their own
+// hosts, it runs in this process, which is far cheaper than starting another.
+func (c *cluster) query(args ...string) ([]byte, error) {
+	if c.enter != nil {
+		return c.ask(c.t.Context(), args...)
+	}
+	args = slices.Concat([]string{"simnode"}, args, []string{"--cluster", strings.Join(c.apiAddrs, ",")}, c.flags)
+	var out, errs bytes.Buffer
+	if code := cli.Run(c.t.Context(), args, &out, &errs); code != cli.Done {
+		return nil, fmt.Errorf("exit status %d: %s", code, &errs)
+	}
+	return out.Bytes(), nil
 }
 
 // run runs a command and returns its standard output. The error includes its standard error.
@@ -222,30 +237,25 @@ func (s *status) at() float64 {
 	return p.Time / p.End
 }
 
-// waitLimit is the timeout of waits that end much earlier unless something is wrong.
-const waitLimit = 90 * time.Second
-
 // until polls the status until it satisfies wanted.
-func (c *cluster) until(what string, wanted func(s *status) bool) *status {
+func (c *cluster) until(what string, wanted func(s *status) bool) (s *status) {
 	c.t.Helper()
 	var last string
-	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(10 * time.Millisecond) {
-		out, err := c.ask(c.t.Context(), "status", "-o", "json")
+	if !poll(func() bool {
+		out, err := c.query("status", "-o", "json")
 		if err != nil {
 			last = err.Error()
-			continue
+			return false
 		}
-		s := &status{}
+		s, last = &status{}, string(out)
 		if err := json.Unmarshal(out, s); err != nil {
 			c.t.Fatalf("%v in %s", err, out)
 		}
-		if wanted(s) {
-			return s
-		}
-		last = string(out)
+		return wanted(s)
+	}) {
+		c.t.Fatalf("waiting for %s: %s", what, last)
 	}
-	c.t.Fatalf("waiting for %s: %s", what, last)
-	return nil
+	return s
 }
 
 // reach waits until the given fraction of the last job is complete.
@@ -339,15 +349,15 @@ func (c *cluster) file(name, text string) string {
 // submit submits a scenario, retrying until the cluster accepts it.
 func (c *cluster) submit(file string, args ...string) (job string) {
 	c.t.Helper()
+	var out []byte
 	var err error
-	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(50 * time.Millisecond) {
-		var out []byte
-		if out, err = c.ask(c.t.Context(), append([]string{"submit", file}, args...)...); err == nil {
-			return strings.TrimSpace(string(out))
-		}
+	if !poll(func() bool {
+		out, err = c.ask(c.t.Context(), append([]string{"submit", file}, args...)...)
+		return err == nil
+	}) {
+		c.t.Fatal(err)
 	}
-	c.t.Fatal(err)
-	return ""
+	return strings.TrimSpace(string(out))
 }
 
 // same waits for a job to end, and compares its digest, results and files with those of the run in
@@ -365,22 +375,20 @@ func (c *cluster) same(job string, want summary, but ...string) {
 }
 
 // watch waits for the end of a job, which may have been stopped, and returns its summary.
-func (c *cluster) watch(job string) []byte {
+func (c *cluster) watch(job string) (out []byte) {
 	c.t.Helper()
-	var out []byte
 	var err error
-	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(50 * time.Millisecond) {
+	poll(func() bool {
 		out, err = c.ask(c.t.Context(), "watch", job, "-o", "json", "--no-progress")
-		var exit *exec.ExitError
-		if err == nil || errors.As(err, &exit) && exit.ExitCode() == exitInterrupted {
-			return out
+		if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == exitInterrupted {
+			err = nil
 		}
-		if !absent(err) { // A node that has just started has no state yet.
-			break
-		}
+		return err == nil || !absent(err) // A node that has just started has no state yet.
+	})
+	if err != nil {
+		c.t.Fatal(err)
 	}
-	c.t.Fatal(err)
-	return nil
+	return out
 }
 
 // exitInterrupted is the exit code of "simnode watch" for a job that was stopped.

@@ -19,15 +19,13 @@ const failoverLimit = "SIMNODE_FAILOVER_LIMIT"
 // another coordinator has taken the job over and simulated time has advanced. The long test kills
 // 20 leaders.
 func TestTakeoverAfterLeaderIsKilled(t *testing.T) {
-	t.Parallel()
+	slow(t)
 	for i, s := range endlessScenarios(t) {
 		kills := 2
 		switch {
 		case os.Getenv(longTests) != "":
 			kills = 20
-		case testing.Short() && i > 0:
-			continue
-		case testing.Short() || i > 0:
+		case i > 0:
 			kills = 1
 		}
 		t.Run(s.name, func(t *testing.T) {
@@ -91,10 +89,7 @@ func median(list []time.Duration) time.Duration {
 // TestRunSurvivesASuspendedLeader suspends a leader that owns regions until another is elected. The
 // run waits for the suspended node and then continues.
 func TestRunSurvivesASuspendedLeader(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes some ten seconds")
-	}
+	slow(t)
 	times, pause, least := 2, 2*time.Second, 8*time.Second
 	if os.Getenv(longTests) != "" {
 		times, pause, least = 5, 5*time.Second, 30*time.Second

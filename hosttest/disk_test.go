@@ -26,10 +26,10 @@ func savedRun(c *cluster, disk, file string, more ...string) *process {
 // waitForLog waits until the process's log contains text.
 func (p *process) waitForLog(text string, within time.Duration) {
 	p.t.Helper()
-	for began := time.Now(); !strings.Contains(p.log(), text); time.Sleep(20 * time.Millisecond) {
-		if !p.alive() || time.Since(began) > within {
-			p.t.Fatalf("%s does not say %q after %v:\n%s", p.name, text, time.Since(began), last(p.log()))
-		}
+	began := time.Now()
+	pollWithin(within, func() bool { return !p.alive() || strings.Contains(p.log(), text) })
+	if !strings.Contains(p.log(), text) {
+		p.t.Fatalf("%s does not say %q after %v:\n%s", p.name, text, time.Since(began), last(p.log()))
 	}
 }
 
@@ -101,7 +101,7 @@ func mount(t *testing.T, args ...string) (dir string) {
 // TestRunSurvivesAFullDisk fills the checkpoint disk during a run and then frees it. The run
 // reports both, and ends with the same results as a run without checkpoints.
 func TestRunSurvivesAFullDisk(t *testing.T) {
-	t.Parallel()
+	slow(t)
 	disk := mount(t, "-t", "tmpfs", "-o", "size=400m", "none")
 	c := &cluster{t: t, dir: t.TempDir()}
 	file := c.scenario(phold(400, "36500 d"))
@@ -123,11 +123,11 @@ func TestRunSurvivesAFullDisk(t *testing.T) {
 // TestRunOnNodesSurvivesAFullDisk is like TestRunSurvivesAFullDisk for a run on local nodes, which
 // keep their own data elsewhere.
 func TestRunOnNodesSurvivesAFullDisk(t *testing.T) {
-	t.Parallel()
+	slow(t)
 	disk := mount(t, "-t", "tmpfs", "-o", "size=400m", "none")
 	c := &cluster{t: t, dir: t.TempDir()}
 	file := c.scenario(phold(400, "36500 d"))
-	p := savedRun(c, disk, file, "--nodes", "2")
+	p := savedRun(c, disk, file, append(leisurely(), "--nodes", "2")...)
 	p.start()
 	committed(t, disk)
 	filler := filepath.Join(disk, "filler")
@@ -151,13 +151,8 @@ func TestRunOnNodesFinishesOnAFullDisk(t *testing.T) {
 	c := &cluster{t: t, dir: t.TempDir()}
 	p := savedRun(c, disk, c.scenario(pacedPhold(400, 6*time.Second)), "--nodes", "2")
 	p.start()
-	for began := time.Now(); ; time.Sleep(10 * time.Millisecond) {
-		if list, err := filepath.Glob(filepath.Join(disk, "run", "settings")); err != nil || len(list) > 0 {
-			break
-		}
-		if time.Since(began) > waitLimit {
-			t.Fatalf("no run after %v", waitLimit)
-		}
+	if !poll(func() bool { _, err := os.Stat(filepath.Join(disk, "run", "settings")); return err == nil }) {
+		t.Fatalf("no run after %v", waitLimit)
 	}
 	if exec.Command("dd", "if=/dev/zero", "of="+filepath.Join(disk, "filler"), "bs=4K").Run() == nil {
 		t.Fatal("the disk is not full")
@@ -273,14 +268,11 @@ func TestSuspensionIsNotMistakenForADiskHang(t *testing.T) {
 // committed waits until a run has a checkpoint.
 func committed(t *testing.T, disk string) {
 	t.Helper()
-	for began := time.Now(); ; time.Sleep(10 * time.Millisecond) {
+	if !poll(func() bool {
 		head, err := os.ReadFile(filepath.Join(disk, "run", "checkpoints", "head"))
-		if err == nil && strings.Contains(string(head), `"number"`) {
-			return
-		}
-		if time.Since(began) > waitLimit {
-			t.Fatalf("no checkpoint after %v", waitLimit)
-		}
+		return err == nil && strings.Contains(string(head), `"number"`)
+	}) {
+		t.Fatalf("no checkpoint after %v", waitLimit)
 	}
 }
 
@@ -297,7 +289,7 @@ func checkResume(c *cluster, disk, file string, at float64) {
 	c.t.Helper()
 	runDir := filepath.Join(disk, "run")
 	end := until(at, 100)
-	out, err := run(context.Background(), c.dir, append([]string{program(), "resume", runDir, "-o", "json", "--no-progress"}, end...)...)
+	out, err := run(context.Background(), c.dir, append([]string{program(), "resume", runDir, "--pace", "none", "-o", "json", "--no-progress"}, end...)...)
 	if err != nil {
 		c.t.Fatal(err)
 	}

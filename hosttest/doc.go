@@ -11,14 +11,14 @@
 // of a test, or at the start of the next if a test was killed. Processes always end with the test
 // that started them.
 //
-// Long tests run only with SIMNODE_LONG_TESTS=1:
+// With -short, only one test runs. Long tests run only with SIMNODE_LONG_TESTS=1:
 //
 //	SIMNODE_LONG_TESTS=1 go test -v -timeout 20m ./hosttest/
 //
 // With SIMNODE_FAILOVER_LIMIT=3s, the tests that measure failovers fail if one takes longer than
 // that.
 //
-// With GOFLAGS=-race, the nodes are also built with the race detector.
+// The nodes are the test binary, so -race also applies to them.
 //
 // This package is part of the engine. Its API is kept compatible, but is not recommended for use
 // outside simnode.

@@ -17,26 +17,27 @@ const prefix = "simnode-t"
 // hosts is a cluster in which each node has its own host: a network namespace on a shared bridge.
 type hosts struct {
 	*cluster
+	// bridge is the name of the bridge, and the start of the names of namespaces and devices.
+	bridge string
 	// netSwitch is the switch between the hosts, if this process simulates it.
 	netSwitch *slowSwitch
 }
 
-func namespace(i int) string { return fmt.Sprint(prefix, i) }
+func (h *hosts) namespace(i int) string { return fmt.Sprint(h.bridge, i) }
 
-// newHosts creates a host for each node, all on one bridge, or skips the test. Tests with hosts
-// cannot run in parallel, because they use the same names. The nodes use TLS, and join by a name
-// that resolves to all of them.
+// newHosts creates a host for each node, all on one bridge, or skips the test. The nodes use TLS,
+// and join by a name that resolves to all of them.
 func newHosts(t *testing.T, list []nodeSpec) *hosts {
 	t.Helper()
 	return makeHosts(t, list, func(h *hosts, i int) {
 		if i == 0 {
-			if out, err := exec.Command("ip", "link", "add", prefix, "type", "bridge").CombinedOutput(); err != nil {
+			if out, err := exec.Command("ip", "link", "add", h.bridge, "type", "bridge").CombinedOutput(); err != nil {
 				t.Skipf("this system makes no bridge: %s", out)
 			}
-			h.ip("link", "set", prefix, "up")
+			h.ip("link", "set", h.bridge, "up")
 		}
-		h.ip("link", "add", namespace(i), "type", "veth", "peer", "name", "eth0", "netns", namespace(i))
-		h.ip("link", "set", namespace(i), "master", prefix, "up")
+		h.ip("link", "add", h.namespace(i), "type", "veth", "peer", "name", "eth0", "netns", h.namespace(i))
+		h.ip("link", "set", h.namespace(i), "master", h.bridge, "up")
 	})
 }
 
@@ -50,21 +51,20 @@ func makeHosts(t *testing.T, list []nodeSpec, plug func(h *hosts, i int)) *hosts
 		t.Skip("ip (iproute2) is not installed")
 	}
 	c := &cluster{t: t, dir: t.TempDir(), list: list}
-	h := &hosts{cluster: c}
-	lock(t)
-	removeHosts()
-	t.Cleanup(removeHosts)
+	h := &hosts{cluster: c, bridge: reserveName(t)}
+	h.remove()
+	t.Cleanup(h.remove)
 	for i := range list {
 		c.address = append(c.address, fmt.Sprint("10.77.0.", i+1))
-		if out, err := exec.Command("ip", "netns", "add", namespace(i)).CombinedOutput(); err != nil {
+		if out, err := exec.Command("ip", "netns", "add", h.namespace(i)).CombinedOutput(); err != nil {
 			t.Skipf("this system makes no network namespaces: %s", out)
 		}
 		plug(h, i)
-		h.ip("-n", namespace(i), "addr", "add", c.address[i]+"/24", "dev", "eth0")
-		h.ip("-n", namespace(i), "link", "set", "eth0", "up")
-		h.ip("-n", namespace(i), "link", "set", "lo", "up")
+		h.ip("-n", h.namespace(i), "addr", "add", c.address[i]+"/24", "dev", "eth0")
+		h.ip("-n", h.namespace(i), "link", "set", "eth0", "up")
+		h.ip("-n", h.namespace(i), "link", "set", "lo", "up")
 	}
-	c.enter = func(i int) []string { return []string{"ip", "netns", "exec", namespace(i)} }
+	c.enter = func(i int) []string { return []string{"ip", "netns", "exec", h.namespace(i)} }
 	h.names()
 	c.define()
 	for _, m := range list {
@@ -75,24 +75,31 @@ func makeHosts(t *testing.T, list []nodeSpec, plug func(h *hosts, i int)) *hosts
 	return h
 }
 
-// lock waits until no other process has hosts, since all use the same names.
-func lock(t *testing.T) {
+// reserveName returns a name for a bridge that no other test, in any process, has until this one
+// ends.
+func reserveName(t *testing.T) string {
 	t.Helper()
-	file, err := os.OpenFile(filepath.Join(os.TempDir(), prefix+".lock"), os.O_CREATE|os.O_RDWR, 0o600)
-	if err == nil {
-		t.Cleanup(func() { _ = file.Close() })
-		err = syscall.Flock(int(file.Fd()), syscall.LOCK_EX)
+	for letter := 'a'; letter <= 'z'; letter++ {
+		name := prefix + string(letter)
+		file, err := os.OpenFile(filepath.Join(os.TempDir(), name+".lock"), os.O_CREATE|os.O_RDWR, 0o600)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) == nil {
+			t.Cleanup(func() { _ = file.Close() })
+			return name
+		}
+		_ = file.Close()
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	t.Fatal("too many tests have hosts at once")
+	return ""
 }
 
 // allHostsName is a host name that resolves to all hosts.
 const allHostsName = "everybody.simnode.test"
 
 // etc returns the directory whose files "ip netns exec" substitutes for those in /etc.
-func etc(i int) string { return "/etc/netns/" + namespace(i) }
+func (h *hosts) etc(i int) string { return "/etc/netns/" + h.namespace(i) }
 
 // names writes an /etc/hosts file for each host.
 func (h *hosts) names() {
@@ -102,9 +109,12 @@ func (h *hosts) names() {
 		table += a + " " + allHostsName + "\n"
 	}
 	for i := range h.list {
-		err := os.MkdirAll(etc(i), 0o755)
+		err := os.MkdirAll(h.etc(i), 0o755)
+		if os.IsNotExist(err) { // Another test has just removed the empty parent.
+			err = os.MkdirAll(h.etc(i), 0o755)
+		}
 		if err == nil {
-			err = os.WriteFile(etc(i)+"/hosts", []byte(table), 0o644)
+			err = os.WriteFile(h.etc(i)+"/hosts", []byte(table), 0o644)
 		}
 		if err != nil {
 			h.t.Fatal(err)
@@ -112,22 +122,22 @@ func (h *hosts) names() {
 	}
 }
 
-// removeHosts removes everything that these tests create outside their directories, including
-// leftovers of killed tests.
-func removeHosts() {
+// remove removes everything that the test creates outside its directory, including the leftovers of
+// a killed test that had the same names.
+func (h *hosts) remove() {
 	for i := range 16 {
 		for path, remove := range map[string][]string{
-			"/run/netns/" + namespace(i):     {"netns", "del", namespace(i)},
-			"/sys/class/net/" + namespace(i): {"link", "del", namespace(i)},
+			"/run/netns/" + h.namespace(i):     {"netns", "del", h.namespace(i)},
+			"/sys/class/net/" + h.namespace(i): {"link", "del", h.namespace(i)},
 		} {
 			if _, err := os.Lstat(path); err == nil {
 				_ = exec.Command("ip", remove...).Run() // Deleting one may have deleted the other.
 			}
 		}
-		_ = os.RemoveAll(etc(i))
+		_ = os.RemoveAll(h.etc(i))
 	}
 	_ = os.Remove("/etc/netns") // fails unless it is empty
-	_ = exec.Command("ip", "link", "del", prefix).Run()
+	_ = exec.Command("ip", "link", "del", h.bridge).Run()
 }
 
 func (h *hosts) ip(args ...string) {
@@ -149,8 +159,8 @@ func (h *hosts) host(node string) int {
 }
 
 // disconnect takes a host's network interface down, and reconnect brings it back up.
-func (h *hosts) disconnect(i int) { h.t.Helper(); h.ip("link", "set", namespace(i), "down") }
-func (h *hosts) reconnect(i int)  { h.t.Helper(); h.ip("link", "set", namespace(i), "up") }
+func (h *hosts) disconnect(i int) { h.t.Helper(); h.ip("link", "set", h.namespace(i), "down") }
+func (h *hosts) reconnect(i int)  { h.t.Helper(); h.ip("link", "set", h.namespace(i), "up") }
 
 // filter adds an nftables rule for a host's incoming packets, or skips the test.
 func (h *hosts) filter(i int, rule string) {
@@ -159,7 +169,7 @@ func (h *hosts) filter(i int, rule string) {
 		h.t.Skip("nft (nftables) is not installed")
 	}
 	rules := "add table ip t; add chain ip t in { type filter hook input priority 0; }; add rule ip t in " + rule
-	if out, err := exec.Command("ip", "netns", "exec", namespace(i), "nft", rules).CombinedOutput(); err != nil {
+	if out, err := exec.Command("ip", "netns", "exec", h.namespace(i), "nft", rules).CombinedOutput(); err != nil {
 		h.t.Skipf("this system filters no packets: %s", out)
 	}
 }
@@ -167,7 +177,7 @@ func (h *hosts) filter(i int, rule string) {
 // unfilter deletes all of a host's rules.
 func (h *hosts) unfilter(i int) {
 	h.t.Helper()
-	h.ip("netns", "exec", namespace(i), "nft", "delete", "table", "ip", "t")
+	h.ip("netns", "exec", h.namespace(i), "nft", "delete", "table", "ip", "t")
 }
 
 // runWithFault submits a scenario, calls disturb (if not nil) while the job runs, and compares the

@@ -40,7 +40,7 @@ const maxResident = 400 << 20
 // TestJobSurvivesGarbageOnAllPorts sends invalid TCP and UDP data to all ports of the nodes while a
 // job runs.
 func TestJobSurvivesGarbageOnAllPorts(t *testing.T) {
-	t.Parallel()
+	slow(t)
 	c := newCluster(t, nodeSpecs(1, 2, 0))
 	file := c.scenario(pacedPhold(200, 5*time.Second))
 	want := c.alone(file)
@@ -105,10 +105,7 @@ func garbage(ctx context.Context, seed uint64, address string) {
 // TestJobSurvivesAConnectionFlood holds more connections open to every port than a node accepts,
 // and occasionally sends a byte on them. The job, its nodes and its clients must not be blocked.
 func TestJobSurvivesAConnectionFlood(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes some ten seconds")
-	}
+	slow(t)
 	c := newCluster(t, nodeSpecs(1, 2, 0))
 	file := c.scenario(pacedPhold(200, 6*time.Second))
 	want := c.alone(file)
@@ -174,10 +171,7 @@ func flood(ctx context.Context, from, address string, each int) {
 // TestJobSurvivesConnectionResets repeatedly resets all connections between nodes. Frames in flight
 // are retransmitted, and the job is unaffected.
 func TestJobSurvivesConnectionResets(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes some ten seconds")
-	}
+	slow(t)
 	if os.Getuid() != 0 {
 		t.Skip("resetting the connections of others needs root")
 	}

@@ -13,7 +13,7 @@ import (
 // TestShippedScenariosAgree runs every shipped scenario on one to eight nodes, and compares
 // digests, results and files with those of a run in one process.
 func TestShippedScenariosAgree(t *testing.T) {
-	t.Parallel()
+	slow(t)
 	short := map[string][]string{
 		"airspace-us":      {"--end", "15 min"},
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
@@ -26,12 +26,12 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"queue-mm1":        {"--end", "1 min", "--set", "params.warmup=0s"},
 		"queue-network":    {"--end", "6 h", "--set", "params.warmup=0s"},
 	}
+	// Every node sets up the whole board, which is far larger than these generations need.
+	short["life-r-pentomino"] = append(short["life-r-pentomino"], "--set", "params.width=100",
+		"--set", "params.height=100", "--set", "params.column=48", "--set", "params.row=48")
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
 	threeOnly := []string{"epidemic-town", "epidemic-world", "grid-fault", "grid-rts79"}
-	if testing.Short() {
-		counts = []int{3}
-	}
 	if os.Getenv(longTests) != "" {
 		threeOnly = nil
 		for name := range short {
@@ -74,13 +74,10 @@ func TestShippedScenariosAgree(t *testing.T) {
 // its run directory on eight nodes; the long test also uses one and three. The digest, results and
 // files must equal those of an uninterrupted run.
 func TestShippedScenariosResumeOnNodes(t *testing.T) {
-	t.Parallel()
+	slow(t)
 	counts := []int{8}
-	switch {
-	case os.Getenv(longTests) != "":
+	if os.Getenv(longTests) != "" {
 		counts = []int{1, 3, 8}
-	case testing.Short():
-		counts = []int{3}
 	}
 	// The simulated seconds to run after the resume.
 	more := map[string]float64{"phold": 20, "airspace": 3600, "life": 100}

@@ -12,6 +12,7 @@ import (
 // TestHostsAgree runs a job on three hosts without faults. The nodes use TLS, and find each other
 // through a name that resolves to all of them.
 func TestHostsAgree(t *testing.T) {
+	slow(t)
 	h := newHosts(t, nodeSpecs(0, 0, 3))
 	// Remove all other join addresses.
 	for _, m := range h.list {
@@ -27,9 +28,7 @@ func TestHostsAgree(t *testing.T) {
 
 // TestJobSurvivesPacketLoss drops 1% of the incoming packets of every host.
 func TestJobSurvivesPacketLoss(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes some ten seconds")
-	}
+	slow(t)
 	h := newHosts(t, nodeSpecs(0, 0, 3))
 	for i := range h.list {
 		h.filter(i, "numgen random mod 100 == 0 drop")
@@ -41,9 +40,7 @@ func TestJobSurvivesPacketLoss(t *testing.T) {
 // loss, and compares them with runs in one process. The long test uses one to eight hosts, with and
 // without delay and loss.
 func TestJobSurvivesDelayAndLoss(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes some ten seconds")
-	}
+	slow(t)
 	type row struct {
 		nodes int
 		delay time.Duration
@@ -103,9 +100,7 @@ func TestJobSurvivesAFlappingHost(t *testing.T) {
 // TestTakeoverFromALeaderInTheMinority cuts the leader and one more of five voters off from the
 // network. One of the other three takes the job over.
 func TestTakeoverFromALeaderInTheMinority(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes some ten seconds")
-	}
+	slow(t)
 	h := newHosts(t, nodeSpecs(5, 2, 0))
 	h.useAPIsOf("w0", "w1")
 	h.runWithFault(pacedPhold(1000, 5*time.Second), func() {
@@ -117,7 +112,7 @@ func TestTakeoverFromALeaderInTheMinority(t *testing.T) {
 		h.disconnect(h.host(leader))
 		h.disconnect(h.host(other))
 		if next := h.leader(leader); next == other {
-			t.Errorf("%s leads and is truncated", other)
+			t.Errorf("%s leads and is cut off", other)
 		}
 		h.waitAdvance()
 		h.reconnect(h.host(leader))

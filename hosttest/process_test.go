@@ -5,56 +5,74 @@ package hosttest
 import (
 	"bytes"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
+	"runtime"
+	"strconv"
 	"syscall"
 	"testing"
+	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/simnode/simnode/cli"
+	"github.com/simnode/simnode/models"
 )
 
-// programEnv names the environment variable that holds the path of the program under test.
+// programEnv names the environment variable that holds the path of the test binary. A process that
+// inherits it acts as cmd/simnode, which saves linking that program too.
 const programEnv = "SIMNODE_UNDER_TEST"
 
 // longTests names the environment variable that enables long tests.
 const longTests = "SIMNODE_LONG_TESTS"
 
-func TestMain(m *testing.M) { os.Exit(testAll(m)) }
-
-func testAll(m *testing.M) int {
-	dir, err := os.MkdirTemp("", "simnode-hosttest-")
-	if err == nil {
-		defer os.RemoveAll(dir)
-		err = build(filepath.Join(dir, "simnode"))
+func TestMain(m *testing.M) {
+	if program() != "" {
+		os.Args[0] = "simnode"
+		cli.Main(models.All()...)
 	}
-	if err == nil {
-		err = os.Setenv(programEnv, filepath.Join(dir, "simnode"))
+	self, err := os.Executable()
+	// The tests mostly wait, so three fit on two processors. With more, their nodes starve.
+	// The command line is parsed later, and overrides this.
+	parallel := strconv.Itoa(max(3, runtime.GOMAXPROCS(0)))
+	if err := errors.Join(err, os.Setenv(programEnv, self), flag.Set("test.parallel", parallel)); err != nil {
+		panic(err)
 	}
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "hosttest:", err)
-		return 1
-	}
-	code := m.Run()
-	if err := goleak.Find(); code == 0 && err != nil {
-		fmt.Fprintln(os.Stderr, "hosttest:", err)
-		return 1
-	}
-	return code
-}
-
-// build builds simnode with the given flags for "go build".
-func build(to string, flags ...string) error {
-	args := append(append([]string{"build"}, flags...), "-o", to, "github.com/simnode/simnode/cmd/simnode")
-	if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
-		return fmt.Errorf("go %s: %w\n%s", strings.Join(args, " "), err, out)
-	}
-	return nil
+	goleak.VerifyTestMain(m)
 }
 
 func program() string { return os.Getenv(programEnv) }
+
+// waitLimit is the timeout of waits that end much earlier unless something is wrong.
+const waitLimit = 90 * time.Second
+
+// poll reports whether holds returns true within waitLimit.
+func poll(holds func() bool) bool { return pollWithin(waitLimit, holds) }
+
+// pollWithin reports whether holds returns true within limit. It pauses for longer after an
+// expensive call, to leave the processors to the nodes.
+func pollWithin(limit time.Duration, holds func() bool) bool {
+	for began := time.Now(); time.Since(began) < limit; {
+		called := time.Now()
+		if holds() {
+			return true
+		}
+		time.Sleep(min(10*time.Millisecond+4*time.Since(called), 100*time.Millisecond))
+	}
+	return false
+}
+
+// slow runs a test in parallel with others, or skips it under -short.
+func slow(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("takes several seconds")
+	}
+	t.Parallel()
+}
 
 // long skips the test unless long tests are enabled.
 func long(t *testing.T, takes string) {

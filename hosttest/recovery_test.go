@@ -16,6 +16,10 @@ import (
 // frequentCheckpoints returns the flags for very frequent checkpoints.
 func frequentCheckpoints() []string { return []string{"--checkpoint-every", "200ms"} }
 
+// leisurely returns the flags for a pace at which an endless scenario leaves the processors to
+// others while a test waits.
+func leisurely() []string { return []string{"--pace", "10"} }
+
 // saved waits until the given fraction of the job is complete and it has a checkpoint.
 func (c *cluster) saved(part float64) {
 	c.t.Helper()
@@ -34,7 +38,7 @@ func (c *cluster) kill(names ...string) {
 // the recorder. The job recovers from its last checkpoint, and ends with the same results and files
 // as a run in one process.
 func TestRecoveryAfterANodeIsKilled(t *testing.T) {
-	t.Parallel()
+	slow(t)
 	c := newCluster(t, nodeSpecs(0, 0, 3))
 	file := c.scenario(pacedPhold(400, 8*time.Second))
 	want := c.alone(file)
@@ -89,7 +93,7 @@ func TestRecoveryOfAMillionEntities(t *testing.T) {
 func (c *cluster) recovered(times int) {
 	c.t.Helper()
 	last, grown := -1.0, 0
-	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(5 * time.Millisecond) {
+	if !poll(func() bool {
 		for _, m := range c.list {
 			if !c.nodes[m.name].alive() {
 				continue
@@ -103,11 +107,13 @@ func (c *cluster) recovered(times int) {
 				grown++
 			}
 			if last = at; grown == 2 {
-				return
+				return true
 			}
 		}
+		return false
+	}) {
+		c.t.Fatalf("the job has not gone on after loss %d", times)
 	}
-	c.t.Fatalf("the job has not gone on after loss %d", times)
 }
 
 // TestRecoveryAfterMemberAndPartnerAreKilled kills a member and its partner together. The job waits
@@ -131,7 +137,7 @@ func TestRecoveryAfterMemberAndPartnerAreKilled(t *testing.T) {
 // TestRecoveryAfterAllNodesAreKilled kills all nodes at once and restarts them. The job recovers
 // from its last checkpoint.
 func TestRecoveryAfterAllNodesAreKilled(t *testing.T) {
-	t.Parallel()
+	slow(t)
 	c := newCluster(t, nodeSpecs(0, 0, 3))
 	file := c.scenario(pacedPhold(400, 6*time.Second))
 	want := c.alone(file)
@@ -205,10 +211,10 @@ func (c *cluster) waitMembers(names ...string) {
 func (c *cluster) waitAlive(names ...string) {
 	c.t.Helper()
 	var out []byte
-	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(20 * time.Millisecond) {
+	if !poll(func() bool {
 		var err error
-		if out, err = c.ask(c.t.Context(), "nodes", "-o", "json"); err != nil {
-			continue
+		if out, err = c.query("nodes", "-o", "json"); err != nil {
+			return false
 		}
 		var reply struct {
 			Nodes []struct {
@@ -227,11 +233,10 @@ func (c *cluster) waitAlive(names ...string) {
 			}
 			return false
 		})
-		if len(missing) == 0 {
-			return
-		}
+		return len(missing) == 0
+	}) {
+		c.t.Fatalf("not all of %q are there:\n%s", names, out)
 	}
-	c.t.Fatalf("not all of %q are there:\n%s", names, out)
 }
 
 // leave shuts nodes down gracefully with SIGTERM, and waits for them to exit.
@@ -248,10 +253,7 @@ func (c *cluster) leave(names ...string) {
 // TestJobContinuesOnAnotherNumberOfNodes continues a job on twice as many nodes, then on one fewer,
 // on one more, and finally on a single node. New nodes join, and others are killed or leave.
 func TestJobContinuesOnAnotherNumberOfNodes(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes some twenty seconds")
-	}
+	slow(t)
 	c := newCluster(t, nodeSpecs(1, 6, 0))
 	c.useAPIsOf("c0")
 	lose := c.leave
@@ -260,7 +262,7 @@ func TestJobContinuesOnAnotherNumberOfNodes(t *testing.T) {
 	}
 	s := endlessScenarios(t)[0]
 	c.start("c0", "w0", "w1")
-	job := c.submit(s.file, slices.Concat(s.args, frequentCheckpoints(), []string{"--nodes", "2", "--regions", "12"})...)
+	job := c.submit(s.file, slices.Concat(s.args, leisurely(), frequentCheckpoints(), []string{"--nodes", "2", "--regions", "12"})...)
 	c.waitMembers("w0", "w1")
 	c.start("w2", "w3", "w4")
 	c.waitAlive("w2", "w3", "w4")
@@ -283,15 +285,12 @@ func TestJobContinuesOnAnotherNumberOfNodes(t *testing.T) {
 // TestNodesJoinAgain checks that a lost member can become a member again, both with its data and
 // with an empty data directory, and that the job can then recover from its checkpoint parts.
 func TestNodesJoinAgain(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes some twenty seconds")
-	}
+	slow(t)
 	c := newCluster(t, nodeSpecs(1, 3, 0))
 	c.useAPIsOf("c0")
 	s := endlessScenarios(t)[0]
 	c.start()
-	job := c.submit(s.file, slices.Concat(s.args, frequentCheckpoints())...)
+	job := c.submit(s.file, slices.Concat(s.args, leisurely(), frequentCheckpoints())...)
 	c.waitMembers("w0", "w1", "w2")
 	c.kill("w2")
 	c.waitMembers("w0", "w1")
@@ -324,10 +323,7 @@ func (c *cluster) refused(nodes ...string) (n float64) {
 // and for at least 30 s in the long test. When it continues, its stale messages are refused, and it
 // becomes a member again.
 func TestSuspendedMemberRejoins(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes some ten seconds")
-	}
+	slow(t)
 	pause := time.Duration(0)
 	if os.Getenv(longTests) != "" {
 		pause = 30 * time.Second
@@ -337,7 +333,7 @@ func TestSuspendedMemberRejoins(t *testing.T) {
 	others := []string{"c0", "c1", "c2", "w0", "w1"}
 	c.useAPIsOf("c0", "c1", "c2")
 	c.start()
-	job := c.submit(s.file, slices.Concat(s.args, frequentCheckpoints())...)
+	job := c.submit(s.file, slices.Concat(s.args, leisurely(), frequentCheckpoints())...)
 	c.waitMembers("w0", "w1", "w2")
 	c.nodes["w2"].signal(syscall.SIGSTOP)
 	stopped := time.Now()

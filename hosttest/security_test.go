@@ -36,7 +36,8 @@ func (c *cluster) secure() {
 		p.args = append(p.args, "--gossip-key-file", "gossip.key", "--tokens", "tokens", "--ca", "certs/ca.pem",
 			"--cert", "certs/"+certs.CertFile(m.name), "--key", "certs/"+certs.KeyFile(m.name))
 	}
-	c.flags = []string{"--ca", "certs/ca.pem", "--cert", "certs/" + certs.CertFile("me"), "--key", "certs/" + certs.KeyFile("me")}
+	at := func(name string) string { return filepath.Join(c.dir, "certs", name) }
+	c.flags = []string{"--ca", at("ca.pem"), "--cert", at(certs.CertFile("me")), "--key", at(certs.KeyFile("me"))}
 }
 
 // TestTLSAndTokens runs a job on nodes that use certificates, encrypted gossip and tokens, and
@@ -100,14 +101,14 @@ func (c *cluster) byHTTP() {
 	}
 }
 
-// checkKeptOut starts a node that tries to join the running cluster. It checks that the node stays
-// out for a while, and that some log contains all the strings in why.
+// checkKeptOut starts a node that tries to join the running cluster. It checks that some log comes
+// to contain all the strings in why, and that the node stays out until then and for 40 queries.
 func (c *cluster) checkKeptOut(p *process, why ...string) {
 	c.t.Helper()
 	p.start()
-	said := false
-	for range 40 {
-		out, err := c.ask(c.t.Context(), "nodes")
+	said, queries := false, 0
+	if !poll(func() bool {
+		out, err := c.query("nodes")
 		if err != nil {
 			c.t.Fatal(err)
 		}
@@ -118,9 +119,9 @@ func (c *cluster) checkKeptOut(p *process, why ...string) {
 			said = said || contains(c.nodes[m.name].log(), why)
 		}
 		said = said || contains(p.log(), why)
-		time.Sleep(25 * time.Millisecond)
-	}
-	if !said {
+		queries++
+		return said && queries >= 40
+	}) {
 		c.t.Errorf("nobody says why %s is kept out, with %q:\n%s", p.name, why, last(p.log()))
 	}
 }
@@ -155,10 +156,7 @@ func (c *cluster) another(name string, k int, edit ...string) *process {
 // with another CA, one whose certificate has another name, one with another gossip key, and one
 // without TLS.
 func TestUnauthorizedNodesAreKeptOut(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes some ten seconds")
-	}
+	slow(t)
 	c := newCluster(t, nodeSpecs(1, 2, 0))
 	c.secure()
 	if err := certs.Create(filepath.Join(c.dir, "others"), []string{"x1", "w1"}, c.address); err != nil {
@@ -190,7 +188,7 @@ func TestUnauthorizedNodesAreKeptOut(t *testing.T) {
 // TestTwoClustersDoNotMerge starts two clusters that have each other's nodes among their join
 // addresses. Each runs its own job.
 func TestTwoClustersDoNotMerge(t *testing.T) {
-	t.Parallel()
+	slow(t)
 	north, south := newCluster(t, nodeSpecs(1, 1, 0)), newCluster(t, nodeSpecs(0, 0, 2))
 	for _, c := range []*cluster{north, south} {
 		for _, m := range c.list {
@@ -217,10 +215,7 @@ func TestTwoClustersDoNotMerge(t *testing.T) {
 // TestOtherVersionIsRefused checks that a node with another protocol version cannot join.
 // Its program is built from the same source, with only the version changed.
 func TestOtherVersionIsRefused(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("builds another program")
-	}
+	slow(t)
 	c := newCluster(t, nodeSpecs(1, 1, 0))
 	source, err := filepath.Abs("../server/node.go")
 	if err != nil {
@@ -242,7 +237,9 @@ func TestOtherVersionIsRefused(t *testing.T) {
 	c.file("overlay.json", string(overlay))
 	newer := c.another("x1", 51)
 	newer.program = filepath.Join(c.dir, "simnode-next")
-	if err := build(newer.program, "-overlay", filepath.Join(c.dir, "overlay.json")); err != nil {
+	// Debug information would take half of the time to link.
+	if _, err := run(t.Context(), ".", "go", "build", "-overlay", filepath.Join(c.dir, "overlay.json"),
+		"-ldflags=-s -w", "-buildvcs=false", "-o", newer.program, "../cmd/simnode"); err != nil {
 		t.Fatal(err)
 	}
 	file := c.scenario(pacedPhold(200, 4*time.Second))
@@ -251,7 +248,7 @@ func TestOtherVersionIsRefused(t *testing.T) {
 	job := c.submit(file)
 	ours, theirs := fmt.Sprint("version ", server.Protocol), fmt.Sprint("version ", server.Protocol+1)
 	c.checkKeptOut(newer, ours, theirs)
-	if !contains(newer.log(), []string{"cannot join", ours, theirs}) {
+	if !poll(func() bool { return contains(newer.log(), []string{"cannot join", ours, theirs}) }) {
 		t.Errorf("it does not say itself why it is kept out:\n%s", last(newer.log()))
 	}
 	c.same(job, want)

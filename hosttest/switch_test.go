@@ -54,12 +54,12 @@ func newSlowHosts(t *testing.T, list []nodeSpec, delay time.Duration, loss float
 	ctx, stop := context.WithCancel(context.Background())
 	var all sync.WaitGroup
 	h := makeHosts(t, list, func(h *hosts, i int) {
-		file, err := openTAP(namespace(i))
+		file, err := openTAP(h.namespace(i))
 		if err != nil {
 			t.Skipf("this system has no TAP devices: %v", err)
 		}
 		s.ports = append(s.ports, &port{file, make(chan delayed, queued)})
-		h.ip("link", "set", namespace(i), "netns", namespace(i), "name", "eth0")
+		h.ip("link", "set", h.namespace(i), "netns", h.namespace(i), "name", "eth0")
 	})
 	h.netSwitch = s
 	t.Cleanup(func() {
@@ -156,7 +156,7 @@ func (p *port) deliver(ctx context.Context) {
 func (h *hosts) shape() (how string) {
 	h.t.Helper()
 	for i := range h.list {
-		if out, err := exec.Command("tc", "-n", namespace(i), "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "4mbit", "burst", "2kb", "latency", "50ms").CombinedOutput(); err != nil {
+		if out, err := exec.Command("tc", "-n", h.namespace(i), "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "4mbit", "burst", "2kb", "latency", "50ms").CombinedOutput(); err != nil {
 			h.t.Skipf("this system shapes no traffic: %s", out)
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 )
 
 // shipped is a shipped scenario, with arguments that make it small.
@@ -86,21 +85,24 @@ type leaderSample struct {
 
 // waitProgress waits until a leader of a later term than term has advanced the last job beyond the
 // simulated time at, in seconds.
-func (c *cluster) waitProgress(term, at float64) leaderSample {
+func (c *cluster) waitProgress(term, at float64) (sample leaderSample) {
 	c.t.Helper()
-	for began := time.Now(); time.Since(began) < waitLimit; time.Sleep(5 * time.Millisecond) {
+	if !poll(func() bool {
 		for _, m := range c.list {
 			if m.role == "worker" || !c.nodes[m.name].alive() {
 				continue
 			}
 			now := c.metrics(m.name)
 			if s, gives := now["simulated_seconds"]; gives && now["leader"] > 0 && now["term"] > term && s > at {
-				return leaderSample{m.name, now["term"], s, now["takeovers_total"]}
+				sample = leaderSample{m.name, now["term"], s, now["takeovers_total"]}
+				return true
 			}
 		}
+		return false
+	}) {
+		c.t.Fatalf("no coordinator after term %v has the job beyond %v s", term, at)
 	}
-	c.t.Fatalf("no coordinator after term %v has the job beyond %v s", term, at)
-	return leaderSample{}
+	return sample
 }
 
 // running waits until the last job is in the phase "running".
