@@ -513,9 +513,7 @@ func TestConcurrentSubmissionLimit(t *testing.T) {
 		_, err := c.Submit(context.Background(), Submission{Bundle: bundle})
 		first <- err
 	}()
-	for len(s.submits) == 0 {
-		time.Sleep(time.Millisecond)
-	}
+	eventually(t, "a submission", func() bool { return len(s.submits) > 0 })
 	_, err := c.Submit(t.Context(), Submission{Bundle: bundle})
 	var e *Error
 	if !errors.As(err, &e) || e.Kind != Exhausted {
@@ -539,9 +537,7 @@ func TestConcurrentStreamLimit(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- c.Logs(ctx, LogQuery{Follow: true}, nil) }()
-	for len(s.streams) == 0 {
-		time.Sleep(time.Millisecond)
-	}
+	eventually(t, "a stream", func() bool { return len(s.streams) > 0 })
 	var e *Error
 	if err := c.Watch(t.Context(), "job-2", nil); !errors.As(err, &e) || e.Kind != Exhausted {
 		t.Errorf("got %v", err)
@@ -550,9 +546,7 @@ func TestConcurrentStreamLimit(t *testing.T) {
 	if err := <-ended; !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
 	}
-	for len(s.streams) > 0 {
-		time.Sleep(time.Millisecond)
-	}
+	eventually(t, "the end of the stream", func() bool { return len(s.streams) == 0 })
 }
 
 // Connections that send nothing, or never finish their request, time out. Other clients are served
@@ -632,18 +626,16 @@ func TestConnectionsAreBounded(t *testing.T) {
 		c.Close()
 	}
 	// Closed connections free their slots.
-	for range 1000 {
-		if conn, err := net.Dial("tcp", address); err == nil {
-			_, _ = io.WriteString(conn, "GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
-			data, _ := io.ReadAll(conn)
-			conn.Close()
-			if len(data) > 0 {
-				return
-			}
+	eventually(t, "room after all have left", func() bool {
+		conn, err := net.Dial("tcp", address)
+		if err != nil {
+			return false
 		}
-		time.Sleep(5 * time.Millisecond)
-	}
-	t.Error("there is no room after all have left")
+		defer conn.Close()
+		_, _ = io.WriteString(conn, "GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
+		data, _ := io.ReadAll(conn)
+		return len(data) > 0
+	})
 }
 
 // A client that reads nothing does not hold a stream forever.
@@ -687,9 +679,7 @@ func TestShutdown(t *testing.T) {
 		_, err := c.Submit(context.Background(), Submission{Bundle: bundle})
 		submitted <- err
 	}()
-	for len(s.streams)+len(s.submits) < 2 {
-		time.Sleep(time.Millisecond)
-	}
+	eventually(t, "a stream and a submission", func() bool { return len(s.streams)+len(s.submits) >= 2 })
 	down := make(chan error, 1)
 	go func() { down <- s.Shutdown(context.Background()) }()
 	var e *Error
