@@ -3,7 +3,11 @@ package sweep
 import (
 	"fmt"
 	"path/filepath"
+	"runtime"
+	"sync/atomic"
 	"testing"
+
+	"golang.org/x/sync/errgroup"
 )
 
 func shipped(t testing.TB, name string, spec Spec) *Sweep {
@@ -41,18 +45,27 @@ func knownAnswers() []knownAnswer {
 
 // covered returns how many of the sweeps with seeds 1 to n give an interval that contains the true
 // value.
-func (k knownAnswer) covered(t testing.TB, n int) (count int) {
+func (k knownAnswer) covered(t testing.TB, n int) int {
+	// As in a worker process, ballast spares each run its own garbage collections.
+	defer runtime.KeepAlive(make([]byte, 128<<20))
+	var count atomic.Int64
+	var group errgroup.Group
+	group.SetLimit(runtime.GOMAXPROCS(0))
 	for seed := 1; seed <= n; seed++ {
 		s := shipped(t, k.scenario, Spec{Seed: fmt.Sprint(seed), Replications: k.replications})
-		sum := s.newTally()
-		for i := range k.replications {
-			sum.add(s.Replicate(t.Context(), 0, i, 1))
-		}
-		if sum.outputs[k.output].estimate(0.95).covers(k.value) {
-			count++
-		}
+		group.Go(func() error {
+			sum := s.newTally()
+			for i := range k.replications {
+				sum.add(s.Replicate(t.Context(), 0, i, 1))
+			}
+			if sum.outputs[k.output].estimate(0.95).covers(k.value) {
+				count.Add(1)
+			}
+			return nil
+		})
 	}
-	return count
+	check(t, group.Wait())
+	return int(count.Load())
 }
 
 // Even with an exact interval, the count is outside 93 to 97 for a quarter of all sets of seeds. If
