@@ -93,6 +93,7 @@ func TestBadInput(t *testing.T) {
 }
 
 func TestLineOf100MB(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	line := bytes.Repeat([]byte("a"), 100<<20)
 	for _, c := range []struct{ name, before string }{{"s.yaml", "model: "}, {"airports.csv", "iata,latitude,longitude\n"}} {

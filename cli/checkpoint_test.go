@@ -104,6 +104,7 @@ func TestDigestOfACheckpointIsThatOfARunThatEndsThere(t *testing.T) {
 
 // Verify detects a change to any stored file, and resume refuses it without modifying anything.
 func TestBitFlipIsDetectedAndRefused(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir := suspended(t, endless, 1)
 	data := filepath.Join(dir, "d")
@@ -237,6 +238,7 @@ func badImports(t *testing.T, file, dir string) {
 }
 
 func TestCheckpointRefusals(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir := suspended(t, endless, 1)
 	data := filepath.Join(dir, "d")

@@ -195,6 +195,7 @@ func TestJobSurvivesKilledCoordinators(t *testing.T) {
 // A coordinator is stopped and another takes over. When the first one continues, its messages are
 // refused.
 func TestJobSurvivesStoppedCoordinator(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	c := newCoordinated(t, 3, 2)
 	file := filepath.Join(tempDirWith(t, map[string]string{"s.yaml": slowScenario}), "s.yaml")

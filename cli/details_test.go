@@ -7,6 +7,7 @@ import (
 )
 
 func TestDetailsAreTheSameAcrossAResumeOnNodes(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 1 min\nrecord: {formats: [csv, parquet], details: true}\n"})
 	ref, _ := reference(t, dir, "raw")

@@ -30,6 +30,7 @@ func shortRun(t *testing.T, name string, more ...string) *summary.Summary {
 }
 
 func TestExamplesRunInAnEmptyDirectory(t *testing.T) {
+	skipIfShort(t)
 	t.Chdir(t.TempDir())
 	list := simnode(t.Context(), "examples").stdout
 	for _, x := range scenarios.All() {

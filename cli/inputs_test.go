@@ -37,6 +37,7 @@ func TestOutputNeverReplacesAnInput(t *testing.T) {
 }
 
 func TestRepeatWithAnotherProgramWarns(t *testing.T) {
+	skipIfShort(t)
 	const differs = "so the program differs"
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
 	b := rebuild(t, dir)

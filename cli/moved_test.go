@@ -26,6 +26,7 @@ func movedAway(t *testing.T, dir string) (data, out string) {
 
 // A run whose two directories were moved resumes if the new output directory is named.
 func TestMovedRunResumes(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir := suspended(t, endless, 1)
 	end := fmt.Sprintf("%g s", listed(t, filepath.Join(dir, "d"))[0].At+1000)
@@ -52,6 +53,7 @@ func TestMovedRunResumes(t *testing.T) {
 
 // A moved run directory with checkpoints written by nodes resumes too.
 func TestMovedRunOfNodesResumes(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	for _, left := range []func(*testing.T, ...string) (string, ran){leftByNodes, leftByRelease} {
 		dir, ref := left(t)
@@ -69,6 +71,7 @@ func TestMovedRunOfNodesResumes(t *testing.T) {
 // A signal before a resumed run has started leaves it resumable, and the exit code says so. A loop
 // that resumes a run until it finishes must not stop there.
 func TestSignalBeforeResumeExitsAsStopped(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	over, cancel := context.WithCancel(t.Context())
 	cancel()

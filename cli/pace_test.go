@@ -49,6 +49,7 @@ func TestPacedRuns(t *testing.T) {
 
 // A run that is too slow at its pace can be resumed at another pace.
 func TestResumeAtAnotherPace(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	text := "model: probe\nend: 1 h\npace: 0.001\nrecord: {formats: [csv, parquet]}\n"
 	for _, change := range []string{"--pace=none", "--set=pace=1e9"} {

@@ -50,6 +50,7 @@ func nodesDir(t *testing.T, dir string) string {
 // The first process to open the run directory imports the checkpoints that nodes left in it, and
 // may be killed at any point of that.
 func TestImportOfNodeCheckpointsSurvivesKills(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir, ref := leftByRelease(t)
 	nodesDir(t, dir)
@@ -86,6 +87,7 @@ func TestImportOfNodeCheckpointsSurvivesKills(t *testing.T) {
 // If nodes left a damaged checkpoint, resume refuses it, names the newest intact one, and changes
 // nothing.
 func TestImportOfDamagedNodeCheckpointIsRefused(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir, ref := leftByRelease(t)
 	data := filepath.Join(dir, "d")

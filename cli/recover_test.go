@@ -10,6 +10,7 @@ import (
 // Two of three coordinators lose their disks while a job runs. The job still ends with the right
 // result.
 func TestRecoverKeepsTheSurvivorsJobs(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	c := newCoordinated(t, 3, 1)
 	file, survivor := filepath.Join(c.dir, "s.yaml"), filepath.Join(c.dir, "c0")

@@ -10,6 +10,7 @@ import (
 // nodes: tables and statistics are those of a run that had that level from the beginning, and
 // events are there from the resume on.
 func TestResumeWithAnotherRecording(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 5 min\nrecord: {formats: [csv]}\n"})
 	ref, _ := reference(t, dir, "raw")

@@ -150,6 +150,7 @@ func reseal(t testing.TB, data string, change func(*settings)) {
 // Every refusal of a run directory is one line that says what is wrong and what to do. It changes
 // nothing on disk.
 func TestRunDirectoryRefusals(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	// Some cases need a scenario file without a pace.
 	dir := suspended(t, strings.Replace(endless, "pace: 1000\n", "", 1), 2, "--pace", "1000")
@@ -412,6 +413,7 @@ func TestResumeOfARunThatHasEnded(t *testing.T) {
 
 // A resume with another end time gives the same results as a run to that time.
 func TestResumeWithAnotherEnd(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir := suspended(t, endless, 1)
 	data := filepath.Join(dir, "d")

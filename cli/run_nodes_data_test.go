@@ -191,6 +191,7 @@ func leftByNodes(t *testing.T, more ...string) (dir string, ref ran) {
 
 // A run that is killed before its first checkpoint starts again with all its original settings.
 func TestResumeOnNodesFromTheBeginning(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": slowScenario})
 	given := []string{"--seed", "7", "--end", "20 s", "--set", "params.entities=10", "--record", "statistical"}
@@ -211,6 +212,7 @@ func TestResumeOnNodesFromTheBeginning(t *testing.T) {
 // A node that is killed just after a resume is replaced, and the run recovers from the checkpoint
 // that it resumed from.
 func TestNodeKilledJustAfterResume(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir, ref := leftByNodes(t)
 	r := startOnNodes(t, dir, "resume", "d", "--nodes", "3", "--pace", "20", "--checkpoint-every", "1h")
@@ -225,6 +227,7 @@ func TestNodeKilledJustAfterResume(t *testing.T) {
 
 // A resume on nodes also accepts another end time.
 func TestResumeOnNodesWithAnotherEnd(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir, _ := leftByNodes(t)
 	for _, args := range [][]string{
@@ -240,6 +243,7 @@ func TestResumeOnNodesWithAnotherEnd(t *testing.T) {
 
 // A run on nodes writes an ordinary archive, from which it resumes after its directories are lost.
 func TestArchiveOfARunOnNodes(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir, ref := leftByNodes(t, "--archive", "a")
 	for _, lost := range []string{"d", "o"} {
@@ -292,6 +296,7 @@ func TestGraceOfNodes(t *testing.T) {
 // A run that its model failed can be resumed, and fails in the same way, in one process and on
 // nodes.
 func TestFailureOnNodesWithRunDirectory(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nparams: {mode: panic}\n"})
 	data := filepath.Join(dir, "d")
@@ -309,6 +314,7 @@ func TestFailureOnNodesWithRunDirectory(t *testing.T) {
 // Nodes leave the same run directory as one process, with nothing for the next command to import or
 // repair.
 func TestNodesLeaveOneStore(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir, _ := leftByNodes(t)
 	data, before := filepath.Join(dir, "d"), tree(t, dir)

@@ -109,6 +109,7 @@ func TestRunSurvivesSuccessiveNodeKills(t *testing.T) {
 
 // A run fails with a clear error if a node cannot be restarted.
 func TestRunNodesGivesUp(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
 	r := startOnNodes(t, dir, "run", "s.yaml", "--out", "o", "--nodes", "2", "--checkpoint-every", "none")

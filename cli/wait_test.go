@@ -37,3 +37,12 @@ func waitFor(t *testing.T, b *lockedBuffer, text string) {
 		t.Fatalf("no %q in %q", text, b.String())
 	}
 }
+
+// skipIfShort skips a slow test under -short. The race detector runs only the short tests, so one
+// test of each concurrent path must not call it.
+func skipIfShort(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
+}
