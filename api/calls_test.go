@@ -553,7 +553,7 @@ func TestConcurrentStreamLimit(t *testing.T) {
 // meanwhile.
 func TestHalfOpenConnections(t *testing.T) {
 	config := openConfig(newFake())
-	config.Limits = Limits{Header: 50 * time.Millisecond, Body: 50 * time.Millisecond}
+	config.Limits = Limits{Header: time.Second, Body: time.Second} // a real client must meet them too
 	_, address := serve(t, config)
 	url := simnodev1connect.ClusterStatusProcedure
 	var conns []net.Conn
