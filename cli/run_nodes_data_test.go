@@ -267,9 +267,9 @@ func TestArchiveOfARunOnNodes(t *testing.T) {
 }
 
 // A run on nodes whose handlers do not return ends after its grace period, or immediately on a
-// second signal. The test is not parallel: on a busy machine, a handler can hang before the job's
-// status says that it runs, and the run then stops as if it had not started.
+// second signal.
 func TestGraceOfNodes(t *testing.T) {
+	t.Parallel()
 	for grace, want := range map[string]string{
 		"300ms": "stopping; press Ctrl-C again to quit\nstopped; the final checkpoint was not written: timed out after 300ms; there is no checkpoint yet, so the run will start over; resume with: simnode resume d\n",
 		"1 h":   "stopping; press Ctrl-C again to quit\n",

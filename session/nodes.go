@@ -223,7 +223,10 @@ func (n *nodes) suspend(ctx context.Context) error {
 	_, err := n.await(ctx, func(s *api.JobStatus) (bool, error) {
 		switch stored := n.writer.Newest(); s.Phase {
 		case control.Initialising:
-			return false, ErrNotStarted
+			// Once the end is known, handlers may run before the log says that the job does.
+			if s.Progress == nil || s.Progress.End == 0 {
+				return false, ErrNotStarted
+			}
 		case control.Running, control.Paused:
 			if err := n.Suspend(ctx); !isKind(err, api.Conflict) {
 				return false, err
