@@ -60,8 +60,8 @@ type Finding struct {
 	Command string
 	// Cluster describes the simulated cluster.
 	Cluster string
-	// Faults lists the seed's faults. Needed lists those that remained after shrinking: the run
-	// passed when any one of them was left out.
+	// Faults lists the seed's faults. Needed lists those that remained after shrinking, which tries
+	// once to leave out each fault, and keeps it only if the run then passes.
 	Faults, Needed []string
 	// Last holds the last events before the failure, in the run with only the needed faults.
 	Last []string
@@ -92,8 +92,9 @@ func runSeed(seed uint64, m *Mutant, refs *references) *Result {
 	return play(seed, s, drawPlan(seed, s), m, refs)
 }
 
-// Campaign runs many seeds. It returns when all are done, when there are too many findings, or when
-// ctx is done; the report says how many were run. Findings are sorted by seed.
+// Campaign runs many seeds. It starts no more once there are o.MostFindings findings or ctx is
+// done, and waits for those in progress; the report says how many were run. Findings are sorted by
+// seed.
 func Campaign(ctx context.Context, o Options) *Report {
 	c := &campaign{o: o, refs: newReferences(), next: o.Seed}
 	if c.o.Again == 0 {

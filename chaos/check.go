@@ -37,7 +37,8 @@ func (w *world) checkTransition(before, after *control.State) {
 }
 
 // checkCommit checks that every part of a newly committed checkpoint is durable on both its member
-// and that member's partner.
+// and that member's partner, except on a disk that a fault has damaged. If the job has instead
+// fallen back to an older checkpoint, it calls checkFallback.
 func (w *world) checkCommit(before, after *control.State) {
 	for _, job := range after.Jobs {
 		was, n := before.Job(job.ID), job.Newest()
@@ -95,7 +96,7 @@ func (w *world) hadToFail(job *control.Job) bool {
 }
 
 // readable reports whether every part of a checkpoint has a good copy, either in the archive or on
-// a node that has been running and reachable for a while.
+// a node that has been running and connected to the leader for more than twice maxUnheard.
 func (w *world) readable(job *control.Job, c *control.Checkpoint) bool {
 	for i := range c.Parts {
 		there := w.archive.good(job.ID, c, i)
@@ -134,7 +135,8 @@ func (w *world) checkNewEpoch(before, after *control.State) {
 	}
 }
 
-// checkFailed checks that a failed job had a reason to fail.
+// checkFailed checks that a job failed only because its model fails, or because none of its
+// checkpoints is readable.
 func (w *world) checkFailed(job *control.Job, x *wanted) {
 	if job.Result != nil {
 		w.checkModelFailure(job, x)
@@ -223,8 +225,9 @@ func (w *world) outcomeOf(job *control.Job, x *wanted) (*outcome, *reference) {
 // time.
 const maxUnheard = 2 * time.Second
 
-// checkNote checks a coordinator's note that a node is lost. The node must have been silent for
-// long enough, and must not have been running and reachable during that silence.
+// checkNote checks a coordinator's note that a node is lost, and ignores other notes. The node must
+// have been silent for long enough, and must not have been running, reachable and yet unheard for
+// more than maxUnheard.
 func (t *truth) checkNote(p *process, text string) {
 	name, rest, _ := strings.Cut(strings.TrimPrefix(text, "node "), " ")
 	m := t.w.byName(name)

@@ -16,7 +16,8 @@ type saving struct {
 	partner int
 	capture *node.Capture
 	part    *storedPart
-	// written is set once all chunks are written, and logged once the tape's position is known.
+	// written is set once all chunks are written. logged is set once the part holds the tape's
+	// position, and from the start on a member that is not the recorder.
 	written, logged bool
 	// own is set once the part is durable, copied once its copy is, and reported once the agent has
 	// been given the outcome.
@@ -43,7 +44,8 @@ func (e *executor) Checkpoint(n uint64, at sim.Time, partner int) {
 	e.w.snipe()
 }
 
-// writeChunk writes the next piece of a checkpoint after a disk delay.
+// writeChunk writes the next piece of a checkpoint part after a disk delay, and reschedules itself
+// until it can seal the part. A failure is reported to the agent.
 func (s *task) writeChunk(v *saving) {
 	w := s.p.w
 	s.p.afterDisk(w.settings.store, func() {
@@ -75,7 +77,8 @@ func (s *task) writeChunk(v *saving) {
 	})
 }
 
-// seal syncs the part once it is completely written.
+// seal computes the part's root, ends the copy to the partner and schedules the sync. It does
+// nothing until v.written and v.logged are both set.
 func (s *task) seal(v *saving) {
 	w := s.p.w
 	if !v.written || !v.logged || v.over {

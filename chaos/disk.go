@@ -69,7 +69,7 @@ func (d *disk) prune(job string, upTo uint64, needed []uint64) {
 	}
 }
 
-// crash removes or truncates every part that is not synced.
+// crash randomly removes or truncates each part that is not synced.
 func (d *disk) crash(r *stream) {
 	for _, k := range slices.Clone(d.keys) {
 		p := d.parts[k]
@@ -103,7 +103,7 @@ func (d *disk) wipe() {
 	d.damagedByFault = true
 }
 
-// flip flips a random bit of a synced part. It returns false if there is no such part.
+// flip flips a random bit of a synced part's chunks. It returns false if no synced part has any.
 func (d *disk) flip(r *stream) bool {
 	var full []*storedPart
 	for _, k := range d.keys {
@@ -122,7 +122,8 @@ func (d *disk) flip(r *stream) bool {
 	return true
 }
 
-// sum returns a hash of the whole part.
+// sum returns a hash of the part's base, tape position and chunks. In an intact part, it equals
+// root.
 func (p *storedPart) sum() string {
 	h := sim.Digest(p.base, uint64(p.tape+1), uint64(len(p.chunks)))
 	for i := range p.chunks {
@@ -132,8 +133,8 @@ func (p *storedPart) sum() string {
 	return fmt.Sprintf("%016x", h)
 }
 
-// good returns an error unless the part exists with the given root and all the increments that it
-// needs are intact. It needs those in chain from its base onwards.
+// good returns an error unless part k exists with the given root, and the increments of the
+// checkpoints in chain, from the part's base onwards, are present and intact.
 func (d *disk) good(k partKey, root string, chain []uint64) error {
 	p := d.parts[k]
 	switch {

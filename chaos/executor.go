@@ -151,10 +151,11 @@ func (s *task) wakeIfAsked() {
 	}
 }
 
-// maxSliceTime limits the duration of a time slice or a disk operation on a slow node.
+// maxSliceTime caps the simulated duration of a time slice or a disk operation, however slow a
+// fault makes the node.
 const maxSliceTime = 5 * time.Second
 
-// startSlices starts a time slice on every idle worker.
+// startSlices starts a time slice on every idle worker, unless the task is held, ended or gone.
 func (s *task) startSlices() {
 	w := s.p.w
 	for !s.holding && !s.ended && !s.gone && s.activeSlices < s.p.workers {
@@ -164,7 +165,8 @@ func (s *task) startSlices() {
 	}
 }
 
-// runSlice runs when a time slice's simulated duration has passed. All of its work happens then.
+// runSlice does all the work of one time slice at once, at the end of the slice's simulated
+// duration.
 func (s *task) runSlice() {
 	s.activeSlices--
 	if s.gone {
@@ -315,7 +317,8 @@ func (e *executor) Finish(at sim.Time, how control.Ending, reason string) {
 	})
 }
 
-// sendResult sends the task's part of the result. If the run failed, that part is empty.
+// sendResult passes the task's part of the result to the agent. If the run failed, the part is
+// empty.
 func (e *executor) sendResult(s *task, at sim.Time, how control.Ending) error {
 	if how == control.EndFailed {
 		e.p.put(control.FinalPart{Epoch: s.job.Epoch, Last: true})
@@ -366,7 +369,8 @@ func (e *executor) record(do func(r *recorder) error) error {
 	return nil
 }
 
-// write appends an operation to the queue of disk writes.
+// write queues an operation of the recorder. Operations run in order, each after a disk delay; an
+// error fails the run.
 func (s *task) write(do func() error) {
 	s.pendingWrites = append(s.pendingWrites, do)
 	if !s.writing {

@@ -138,8 +138,9 @@ func (w *world) crash(h *host, f *fault) func() {
 	return h.revive
 }
 
-// leave requests a checkpoint and shuts a process down gracefully, whether or not the checkpoint is
-// stored by then. When the fault ends, a new process joins.
+// leave requests a checkpoint and announces that h's process is shutting down. It kills the process
+// in phase f.phase, or after f.by at the latest, whether or not the checkpoint is stored by then.
+// The returned function waits in the same way and starts a new process.
 func (w *world) leave(h *host, f *fault) func() {
 	p := h.p
 	if p == nil {
@@ -157,7 +158,8 @@ func (w *world) leave(h *host, f *fault) func() {
 	return func() { w.await(f.phase, f.by, func() { join() }) }
 }
 
-// putBack kills a host's process and starts a new one with an older copy of the disk.
+// putBack kills a host's process, replaces its disk with old, and starts a new process a second
+// later.
 func (w *world) putBack(h *host, old *disk) {
 	if h.p != nil {
 		h.kill()
@@ -171,7 +173,7 @@ func (w *world) putBack(h *host, old *disk) {
 }
 
 // triggerAmbush is called when the members start a cut or the end of the run. It schedules an
-// election if an ambush fault is active.
+// election if an ambush fault has any left in w.ambushes.
 func (w *world) triggerAmbush() {
 	if w.ambushes > 0 {
 		w.ambushes--

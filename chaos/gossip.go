@@ -14,7 +14,7 @@ type gossip struct {
 	r *stream
 	// heard[i][j] is the time at which node i last heard from node j.
 	heard [][]time.Duration
-	// boot[i][j] is the boot ID that node j had then.
+	// boot[i][j] is the boot ID that node i last heard from node j, or empty if none.
 	boot [][]string
 	// leaving[i][j] and draining[i][j] are the flags that node i last heard from node j.
 	leaving, draining [][]bool
@@ -70,7 +70,7 @@ func (g *gossip) reaches(i, j int) bool {
 	return false
 }
 
-// view returns the nodes that node i has ever heard from, sorted by name.
+// view returns the nodes that node i's current process has heard from, sorted by name.
 func (g *gossip) view(i int) (nodes []control.Node) {
 	for j, h := range g.w.hosts {
 		if g.boot[i][j] == "" {

@@ -10,7 +10,8 @@ import (
 // moves counts planned membership changes; see Counts.
 type moves struct{ handovers, joined, drained, upsets uint64 }
 
-// drawCapacities draws unequal node capacities, and the delay before a handover.
+// drawCapacities draws the delay before a handover and, for some seeds, a different capacity for
+// one node.
 func (s *settings) drawCapacities(r *stream) {
 	s.config.GatherFor = pick(r, 20*time.Millisecond, 200*time.Millisecond, time.Second)
 	if r.Bernoulli(0.2) {
@@ -37,7 +38,7 @@ func (p *plan) joinsLater(node int) bool {
 	return slices.ContainsFunc(p.faults, func(f fault) bool { return f.kind == join && f.a == node })
 }
 
-// revive starts a process unless one is running.
+// revive starts a process unless the host has one, running or stopped.
 func (h *host) revive() {
 	if h.p == nil {
 		h.start()
@@ -82,8 +83,8 @@ func (w *world) inHandover() bool {
 	return w.log.leader >= 0 && w.hosts[w.log.leader].p != nil && w.hosts[w.log.leader].p.coord.Status().HandingOver
 }
 
-// drain kills a process once the job no longer uses it. When the fault ends, the node restarts or
-// stops draining.
+// drain marks h's process as draining, and kills it if the job stops using it while the fault
+// lasts. The returned function ends the draining, and restarts the node if it is dead.
 func (w *world) drain(h *host, f *fault) func() {
 	p := h.p
 	if p == nil {
@@ -108,8 +109,8 @@ func (w *world) drain(h *host, f *fault) func() {
 	}
 }
 
-// checkHandover checks that a handover changes the members, and that the new epoch starts where the
-// previous one stopped.
+// checkHandover checks that a handover changes the members, and that no member of the previous
+// epoch holds a bound beyond the time from which the new epoch resumes.
 func (w *world) checkHandover(was, job *control.Job) {
 	w.moves.handovers++
 	for _, name := range job.Members {

@@ -20,7 +20,8 @@ type host struct {
 	pauses int
 	// slow and diskSlow are the factors by which computation and disk are slowed down.
 	slow, diskSlow float64
-	// clockJumps counts the clock jumps and pauses so far.
+	// clockJumps counts the clock jumps and pauses so far. For each, truth.checkNote lets this host
+	// declare a node lost somewhat earlier.
 	clockJumps int
 	// lag counts the active faults that withhold log entries from the host.
 	lag int

@@ -22,7 +22,8 @@ type peer struct {
 	seen map[uint32][][]byte // looked up, never iterated
 }
 
-// use returns the session for a call that may leave it with frames to transmit.
+// use returns the session and marks it dirty, so that process.transmit sends any frames that the
+// caller's use of it produces.
 func (l *peer) use() *link.Session {
 	l.dirty = true
 	return l.session
@@ -118,7 +119,7 @@ func (p *process) transmit() {
 	}
 }
 
-// arm sets the timer of a link.
+// arm schedules a Tick for the link's next deadline, unless a timer already fires by then.
 func (p *process) arm(l *peer) {
 	due, ok := l.session.Deadline()
 	if !ok {

@@ -17,9 +17,10 @@ type replog struct {
 	voters []int
 	term   uint64
 	leader int // -1 if there is none
-	// weak is the time since which the leader has lacked a majority, or negative if it has one.
+	// weak is the time since which there has been no leader with a majority, or negative if there
+	// is one.
 	weak time.Duration
-	// patience is the current election timeout.
+	// patience is the election timeout. It is drawn anew each time that the leader is lost.
 	patience time.Duration
 	// states[k] is the state after k commands.
 	states  []*control.State
@@ -148,6 +149,7 @@ func (l *replog) elect() {
 }
 
 // inherit commits a random prefix of the previous leader's pending proposals, and drops the rest.
+// The prefix ends before any proposal that the new leader cannot have received.
 func (l *replog) inherit() {
 	list := l.pending
 	l.pending = nil
@@ -160,7 +162,8 @@ func (l *replog) inherit() {
 	}
 }
 
-// propose accepts a command from node i. The node is not notified of the outcome.
+// propose adds node i's command to the pending proposals, or drops it if i is not the current
+// leader. The node is not notified of the outcome.
 func (l *replog) propose(i int, c control.Command) {
 	if l.believes[i] == 0 || l.believes[i] != l.term || l.leader != i {
 		return
@@ -173,7 +176,8 @@ func (l *replog) propose(i int, c control.Command) {
 	l.w.after(l.r.exp(l.w.settings.commit), func() { l.complete(i, p.term) })
 }
 
-// complete commits a leader's pending proposals as soon as the leader reaches a majority.
+// complete commits the pending proposals once node i reaches a majority, retrying every heartbeat.
+// It gives up if i is no longer the leader in term.
 func (l *replog) complete(i int, term uint64) {
 	if l.term != term || l.leader != i || len(l.pending) == 0 {
 		return
@@ -221,7 +225,8 @@ func (l *replog) commit(c control.Command) {
 	}
 }
 
-// replicateTo replicates the committed commands to node i, if it is reachable.
+// replicateTo gives node i the committed commands that it lacks, unless i is dead, under a lag
+// fault or not connected to a leader.
 func (l *replog) replicateTo(i int) {
 	h := l.w.hosts[i]
 	if h.p == nil || h.lag > 0 || h.p.applied == len(l.states)-1 {
@@ -246,7 +251,7 @@ func (l *replog) catchUp(i int) {
 	}
 }
 
-// died records that node i's process has died.
+// died clears node i's belief that it leads, because its process has died.
 func (l *replog) died(i int) {
 	l.believes[i], l.alone[i] = 0, -1
 }

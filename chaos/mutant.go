@@ -35,7 +35,8 @@ type Mutant struct {
 // says reports whether the mutant is the named executor bug.
 func (m *Mutant) says(what string) bool { return m != nil && m.lie == what }
 
-// reads returns the number of the checkpoint that is really read when number is to be restored.
+// reads returns the number of the checkpoint that a restore reads. That is number, except under the
+// mutant that reads an older checkpoint.
 func (m *Mutant) reads(job *control.Job, number uint64) uint64 {
 	if n := len(job.Checkpoints); m.says("an older one read") && n > 1 && job.Checkpoints[n-2].Epoch == job.Checkpoints[n-1].Epoch {
 		return job.Checkpoints[n-2].Number

@@ -14,11 +14,13 @@ type network struct {
 	// conn[a][b], with a < b, is the number of the current connection between two nodes. Frames of
 	// an earlier connection are lost.
 	conn [][]int
-	// line holds each stream's frames in flight, in order.
+	// line[from][to] holds the frames in flight on a stream connection, in order.
 	line [][][][]byte
-	// due counts each stream's frames that would have arrived if it were not blocked.
+	// due[from][to] counts the frames that would have arrived if the stream were not blocked. heal
+	// schedules their arrival again.
 	due [][]int
-	// last is the arrival time of each stream's last frame.
+	// last[from][to] is the latest arrival time scheduled on a stream. No later frame arrives
+	// before it, which keeps the order.
 	last [][]time.Duration
 	// Frame counters for the report.
 	frames, lost, twice, harmed uint64
@@ -140,8 +142,8 @@ func (n *network) heal(from, to int) {
 	}
 }
 
-// reset breaks the connection between two nodes. Frames in flight are lost, and both ends
-// reconnect.
+// reset breaks the connection between two nodes, and both ends reconnect. Frames in flight on a
+// stream are lost; datagrams still arrive.
 func (n *network) reset(a, b int) {
 	if a == b {
 		return

@@ -52,8 +52,8 @@ func (k *Kills) Each(f func(role, phase string, n uint64)) {
 	}
 }
 
-// phase returns the current job's phase. It returns false if there is no current job or the job is
-// being set up.
+// phase returns the current job's phase. It returns false if there is no current job, the job is
+// Away, or a member has not yet started to set it up.
 func (w *world) phase() (phase, bool) {
 	job := w.log.last().Current()
 	if job == nil || job.Away {
@@ -119,7 +119,8 @@ func (w *world) rolesOf(h *host) (list []role) {
 
 func (w *world) member(job *control.Job, m int) *host { return w.hosts[w.byName(job.Members[m])] }
 
-// killed counts a process that is about to be killed.
+// killed counts a process that is about to be killed, under each of its roles and the job's phase.
+// It counts nothing if there is no phase.
 func (w *world) killed(h *host) {
 	p, ok := w.phase()
 	if w.shooting != nil {
@@ -151,7 +152,8 @@ type awaited struct {
 	do    func()
 }
 
-// await runs do when the job reaches a phase, or after atMost if it does not.
+// await schedules do to run once: when the job reaches the phase when, or after atMost if that
+// comes first.
 func (w *world) await(when phase, atMost time.Duration, do func()) {
 	a := &awaited{when, do}
 	w.awaited = append(w.awaited, a)
@@ -165,8 +167,8 @@ func (w *world) come(a *awaited) {
 	}
 }
 
-// snipe triggers the snipers and actions that wait for the job's current phase. It is called
-// wherever the phase may have changed.
+// snipe schedules the actions that wait for the job's current phase and, each with some
+// probability, the snipers that do. It is called wherever the phase may have changed.
 func (w *world) snipe() {
 	if len(w.snipers)+len(w.awaited) == 0 {
 		return
@@ -196,7 +198,8 @@ func (w *world) snipe() {
 	}
 }
 
-// forceRestore forces a restore by killing a member of a job that has a checkpoint.
+// forceRestore may kill a random member of a job that has a checkpoint, to cause the restore that
+// sniper s waits for. It does so at most once per sniper.
 func (w *world) forceRestore(s *sniper) {
 	job := w.log.last().Current()
 	if s.forcedRestore || job.Newest() == nil || !w.shots.Bernoulli(0.2) {
@@ -213,7 +216,8 @@ func (w *world) forceRestore(s *sniper) {
 	})
 }
 
-// shoot kills a process with the sniper's role, if the job is still in the sniper's phase.
+// shoot kills a process with the sniper's role, if the job is still in the sniper's phase. For
+// partnerNode, it kills a member and then its partner. The processes restart later.
 func (w *world) shoot(s *sniper) {
 	now, ok := w.phase()
 	if !ok || now != s.phase || !slices.Contains(w.snipers, s) {

@@ -55,8 +55,8 @@ type fault struct {
 	lasts time.Duration // for a crash, 0 means permanent
 	a, b  int           // the affected nodes, if the kind has any
 	group uint          // for a partition, one bit per node
-	// by is the size of a clock jump, the period of a flap or steer, or how long a snipe or leave
-	// waits for its phase.
+	// by is the size of a clock jump, the interval of a flap or steer, or how long a snipe, leave,
+	// upset or unseat waits for its moment.
 	by    time.Duration
 	role  role    // for a snipe, the role of the process to kill
 	phase phase   // the phase in which a snipe kills, or a leave exits and rejoins
@@ -117,7 +117,7 @@ type plan struct {
 	// fromJob makes fault times relative to the start of the first job, or to latestJob if no job
 	// has started by then. Otherwise they are relative to the start of the cluster.
 	fromJob bool
-	// length is the time at which the last fault ends, relative to the same origin.
+	// length is the time at which the last fault ends, relative to the origin that fromJob selects.
 	length time.Duration
 }
 
@@ -149,8 +149,8 @@ func drawPlan(seed uint64, s *settings) *plan {
 			weights[i] *= 3
 		}
 	}
-	// Only one disk loses durable data, so that a good copy of every part survives. The faults of
-	// drawLosses are the exception.
+	// Faults that destroy or alter durable data all hit the disk of victim, so that a good copy of
+	// every part survives. The faults of drawLosses are the exception.
 	victim := r.n(len(s.roles))
 	for range count {
 		if i := r.Pick(weights); i >= 0 {

@@ -46,7 +46,8 @@ func (p probe) StepAll(now time.Duration, ins []control.Input) (outputs []contro
 	return outputs
 }
 
-// inspect records the messages among outputs and applies the mutant to them, in place.
+// inspect passes the messages among outputs to the trace and the checks, and then lets the mutant
+// alter or drop them. The result reuses the memory of outputs.
 func (p probe) inspect(outputs []control.Output) []control.Output {
 	kept := outputs[:0]
 	for _, out := range outputs {

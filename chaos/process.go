@@ -32,7 +32,7 @@ type process struct {
 
 	// arrivals run in order at the start of the message loop's next iteration.
 	arrivals []func()
-	// scheduled is set while that iteration is on the agenda.
+	// scheduled is set while the message loop's next iteration is scheduled.
 	scheduled bool
 	// stopped holds the actions that fell due while the process was stopped.
 	stopped []func()
@@ -63,8 +63,8 @@ func newProcess(h *host) *process {
 	return p
 }
 
-// later runs do after d. It drops do if the process has died, and defers it while the process is
-// stopped.
+// later runs do after d. It drops do if the process has died by then, and defers do while the
+// process is stopped.
 func (p *process) later(d time.Duration, do func()) {
 	p.w.after(d, func() { p.runIfAlive(do) })
 }
@@ -84,7 +84,8 @@ func (p *process) runIfAlive(do func()) {
 	}
 }
 
-// now returns the state machines' clock, which can jump. The links use steady, which cannot.
+// now returns the state machines' clock, which is steady plus the clock's jumps. The links use
+// steady, which does not jump.
 func (p *process) now() time.Duration    { return p.steady() + p.shift }
 func (p *process) steady() time.Duration { return time.Duration(float64(p.w.now-p.born) * p.rate) }
 

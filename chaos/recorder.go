@@ -27,7 +27,7 @@ type recorder struct {
 	saving *saving
 	// lastFloor is the highest floor passed to the merger.
 	lastFloor sim.Time
-	// later holds the floors that are deferred because they lie beyond that checkpoint's time.
+	// later holds the floors that are deferred because they lie beyond the time of r.saving.
 	later []*control.Floor
 	// resumed is set once the number of observations recorded before this epoch is known.
 	resumed bool
@@ -65,7 +65,8 @@ func (r *recorder) final(from int, data []byte, last bool) error {
 
 func (r *recorder) complete() bool { return r.how != 0 && !slices.Contains(r.ended, false) }
 
-// save arranges for a checkpoint to cover exactly the observations before its time.
+// save makes v the pending checkpoint, unless v is already over. Floors beyond v's time are then
+// deferred, so that v covers exactly the observations before its time.
 func (r *recorder) save(v *saving) error {
 	if v.over {
 		return nil
@@ -91,8 +92,8 @@ func (r *recorder) floor(f *control.Floor) error {
 	return r.savePosition()
 }
 
-// savePosition stores the tape's position in the pending checkpoint, once the tape has every
-// observation before the checkpoint's time.
+// savePosition does nothing until the tape has every observation before the pending checkpoint's
+// time. It then stores their number in the checkpoint and releases the deferred floors.
 func (r *recorder) savePosition() error {
 	v := r.saving
 	if v == nil {

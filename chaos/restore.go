@@ -98,7 +98,8 @@ func (e *executor) retrieve(s *task) error {
 	})
 }
 
-// chunksOf yields the chunks of a region, the newest increment first.
+// chunksOf yields a region's chunks from part k and the earlier increments back to k's base, the
+// newest increment first.
 func chunksOf(from *disk, k partKey, region int, chain []uint64) node.RegionChunks {
 	return func(yield func(number uint64, kind byte, data []byte) error) error {
 		base := from.parts[k].base
@@ -123,7 +124,7 @@ func chunksOf(from *disk, k partKey, region int, chain []uint64) node.RegionChun
 	}
 }
 
-// sendTapePosition sends the recorder the number of observations in the checkpoint.
+// sendTapePosition gives the recorder n, the number of observations before the checkpoint.
 func (e *executor) sendTapePosition(s *task, n int) {
 	if s.recorder != nil {
 		s.recorder.resume(n)
@@ -171,7 +172,8 @@ func (e *executor) TakeRestored(from int, data []byte, last bool) error {
 	return nil
 }
 
-// restored ends the restore once all pieces have arrived.
+// restored ends the restore, once this member has read its own parts and has the last piece from
+// every other member. Until then it does nothing.
 func (e *executor) restored(s *task) {
 	if !s.retrieved || s.lasts < len(s.job.Members)-1 || s.restored {
 		return

@@ -49,12 +49,12 @@ type Counts struct {
 	Restores uint64
 	// Kills counts killed processes.
 	Kills Kills
-	// Faults counts planned faults, Crashes the deaths of processes, and Elections those of the
-	// log. Takeovers counts all takeovers, MidCut those during a cut, and AtEnd those at the end of
-	// a run.
+	// Faults counts planned faults, Crashes the deaths of processes, and Elections the elections of
+	// a log leader. Takeovers counts all takeovers, MidCut those during a cut, and AtEnd those at
+	// the end of a run.
 	Faults, Crashes, Elections, Takeovers, MidCut, AtEnd uint64
-	// Frames counts the frames on links, and the others those that were lost, duplicated or
-	// damaged.
+	// Frames counts the frames sent on links. FramesLost, Repeated and Damaged count those that the
+	// network lost, duplicated and damaged.
 	Frames, FramesLost, Repeated, Damaged uint64
 	// Turns counts time slices, Bounds checked bounds, and Cuts completed cuts. Migrated counts the
 	// entities that migrated to another member.

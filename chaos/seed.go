@@ -70,7 +70,7 @@ type settings struct {
 
 	config control.Config
 	tick   time.Duration
-	// batched makes a coordinator handle all simultaneous inputs in one call.
+	// batched makes a coordinator handle its waiting inputs in one StepAll call, not one Step each.
 	batched bool
 
 	net  netSettings

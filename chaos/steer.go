@@ -22,11 +22,13 @@ type steering struct {
 	to    *process
 	term  uint64
 	until sim.Time
-	// exact is set if the job was then held at or before until, so that it must stop exactly there.
+	// exact is set if the job was held at or before until when the Hold was sent, so that the job
+	// must stop exactly at until.
 	exact bool
 }
 
-// steer pauses the job and calls step at the given interval. It returns a function that ends this.
+// steer pauses the job and calls step at the given interval. The returned function stops the steps
+// and allows poll to unpause the job.
 func (u *user) steer(every time.Duration) (end func()) {
 	over := false
 	var again func()
@@ -73,7 +75,8 @@ func (u *user) step() {
 	p.put(control.Hold{Job: job.ID, Until: until, Paused: state.Applied})
 }
 
-// noteHold records the time of a coordinator's job while a hold is in force.
+// noteHold adds the current time of the job that p coordinates to heldAt, if a control.Hold is in
+// force.
 func (u *user) noteHold(p *process) {
 	if at := p.coord.Position(); at.Steered {
 		if u.heldAt == nil {
@@ -83,8 +86,8 @@ func (u *user) noteHold(p *process) {
 	}
 }
 
-// checkHeld checks that a job is held at the requested time, and that exactly the events before
-// that time have run.
+// checkHeld checks that no region of a held job has an event before at.Now or a bound beyond it. If
+// s.exact is set, at.Now must also be the requested time.
 func (w *world) checkHeld(at control.Position, s steering) {
 	if s.exact && at.Now != s.until {
 		w.fail("%s rests at %v, and was told to go to %v", at.Job, at.Now, s.until)

@@ -79,7 +79,7 @@ func describe(m control.Message) string {
 	return name + strings.TrimPrefix(fmt.Sprintf(" %+v", m), " &")
 }
 
-// note adds an event to the trace.
+// note adds an event to the trace's last events, but not to its hash.
 func (w *world) note(format string, args ...any) {
 	w.trace.add(record{at: w.now, format: format, args: args})
 }

@@ -19,8 +19,9 @@ type truth struct {
 	// the time since which both nodes have been running and connected, or negative if they are not.
 	heard, well [][]time.Duration
 
-	// slicesRun counts time slices, and taken the inputs that advanced a run. progress is the value
-	// of world.watchProgress's counter when it last changed, at progressAt.
+	// slicesRun counts time slices, and taken the inputs that advanced a run. progress is the sum
+	// of both and of the log's length, as world.watchProgress last saw it. progressAt is when the
+	// sum last changed, or when the faults ended if that is later.
 	slicesRun, taken, progress uint64
 	progressAt                 time.Duration
 	// granted counts checked bounds, and cuts counts completed cuts.
@@ -31,11 +32,12 @@ type truth struct {
 	kills Kills
 	// Counts of committed checkpoints, abandoned parts and unreadable parts.
 	commits, abandoned, unfit uint64
-	// left counts graceful shutdowns, and joined counts restarts of any kind, by the job's phase.
+	// left counts graceful shutdowns, and joined counts restarts of any kind. Both are indexed by
+	// the job's phase at the time.
 	left, joined [phases]uint64
 	// migrated counts the entities that migrated to another member. The others count kills while
-	// entities were in flight: of a sender (sources), of a receiver (targets), and during a restore
-	// (reads).
+	// entities were in flight: sources those of a sender, targets those of a receiver, and reads
+	// those during a restore.
 	migrated, sources, targets, reads uint64
 	// restores counts the epochs whose members all completed their restore.
 	restores uint64
@@ -52,14 +54,15 @@ func newTruth(w *world) *truth {
 	return t
 }
 
-// moved counts a process that leaves or joins, under the job's current phase.
+// moved counts a process that leaves or joins, under the job's current phase. It counts nothing if
+// world.phase reports no phase.
 func (t *truth) moved(counts *[phases]uint64) {
 	if p, ok := t.w.phase(); ok {
 		counts[p]++
 	}
 }
 
-// survey updates well from the current connectivity.
+// survey updates t.well from the current connectivity.
 func (t *truth) survey() {
 	for i := range t.well {
 		for j := range t.well {
@@ -86,13 +89,14 @@ type jobTruth struct {
 	lost bool
 	// flights holds the event frames in flight, indexed by from*n+to for n members.
 	flights [][]flight
-	// sent and got count the frames sent and received, with the same index.
+	// sent and got count the event frames sent and received, indexed by from*n+to for n members.
 	sent, got []uint64
 	// closed is the lookahead along shortest paths, indexed by to*regions+from.
 	closed []sim.Duration
 	// ran is the time of each region's last event, or -1 if it has run none.
 	ran []sim.Time
-	// eff is each region's effective time, as survey last computed it.
+	// eff is the time of each region's earliest pending event, whether queued, in flight or not yet
+	// sent, as survey last computed it.
 	eff []sim.Time
 
 	cutting   bool
@@ -101,10 +105,10 @@ type jobTruth struct {
 	entities  int
 	// adopting is the encoded map that the current cut adopts, or empty.
 	adopting string
-	// firstLookahead is the lookahead of the epoch's first map.
+	// firstLookahead is the lookahead of the epoch's first map. A mutant reports it for later maps.
 	firstLookahead []sim.Duration
 
-	// moving counts the entities or restore pieces in flight, indexed by from*n+to.
+	// moving counts the entities or restore pieces in flight, indexed by from*n+to for n members.
 	moving []int
 
 	// restored counts the members that have completed their restore.
@@ -121,7 +125,8 @@ type flight struct {
 	contents    []node.Content
 }
 
-// claim records that a process takes ownership of a member's regions, and checks that it may.
+// claim records that p takes ownership of the regions of member me. It checks that p has the
+// member's boot ID and that no other process owns the regions in this epoch.
 func (t *truth) claim(p *process, job *control.Job, me int) *jobTruth {
 	j := t.jobs[job.Epoch]
 	if j == nil {
@@ -158,8 +163,8 @@ func (j *jobTruth) prepared(s *task) {
 	}
 }
 
-// closure returns the lookahead along shortest paths. From a region to itself, that is the shortest
-// cycle.
+// closure returns the lookahead along shortest paths between n regions, indexed by to*n+from. From
+// a region to itself, that is the shortest cycle.
 func closure(n int, direct []sim.Duration) []sim.Duration {
 	d := make([]sim.Duration, n*n)
 	for to := range n {
@@ -204,8 +209,9 @@ func (t *truth) died(p *process) {
 	}
 }
 
-// checkSender checks that a process does not act on a message from another epoch, from a
-// coordinator of an earlier term, or from a process with another boot ID than the member's.
+// checkSender checks the message that p is acting on, if any. The message must not come from
+// another epoch than s's, from a coordinator of an earlier term, or from a member's node under
+// another boot ID than the job lists.
 func (t *truth) checkSender(p *process, s *task, what string) {
 	h := p.hearing
 	if h == nil {
@@ -310,8 +316,8 @@ func (j *jobTruth) received(s *task, from int, number uint64, data []byte) {
 	}
 }
 
-// checkSlice checks that a time slice ran events in order, before the bound and before any current
-// cut.
+// checkSlice runs after a time slice. It checks that the time of each region's last event has not
+// gone back, and is before the region's bound and before any cut in progress.
 func (t *truth) checkSlice(s *task) {
 	t.slicesRun++
 	t.w.snipe()
@@ -365,8 +371,9 @@ func (j *jobTruth) lower(contents []node.Content) {
 	}
 }
 
-// granted checks each bound against the earliest time at which anything can still reach its region,
-// computed by brute force. It also checks the frames that each grant needs.
+// granted checks that no bound exceeds the earliest time at which anything can still reach its
+// region, computed by brute force. It also checks the frames that each grant needs. It checks
+// nothing while a member is missing.
 func (j *jobTruth) granted(s *task, grants []lbts.Grant) {
 	w := j.t.w
 	j.t.taken++
@@ -388,8 +395,8 @@ func (j *jobTruth) granted(s *task, grants []lbts.Grant) {
 	}
 }
 
-// needs checks that a grant waits for every frame that holds an event for its region before its
-// bound, and that no such event is still unsent.
+// needs checks that a grant waits for every frame in flight that holds an event for the grant's
+// region before its bound, and that no such event is still unsent.
 func (j *jobTruth) needs(s *task, g lbts.Grant) {
 	w, members := j.t.w, len(j.job.Members)
 	for from := range members {
@@ -419,7 +426,8 @@ func (j *jobTruth) needs(s *task, g lbts.Grant) {
 	}
 }
 
-// beginSave checks that a checkpoint is taken at the cut that has just ended.
+// beginSave checks that checkpoint n is taken at the time of the last cut, and that the member's
+// previous checkpoint has been committed or abandoned.
 func (j *jobTruth) beginSave(s *task, n uint64, at sim.Time) {
 	if at != j.cutAt {
 		j.t.w.fail("%s takes checkpoint %d at %v, the last cut was at %v", s.p.boot, n, at, j.cutAt)
@@ -437,7 +445,9 @@ func (j *jobTruth) restoredAt(*task) {
 	j.t.taken++
 }
 
-// finished checks that all members end at the same time, and that all regions have reached it.
+// finished checks that all members end at the same time and in the same way. At the first member,
+// it also checks that all regions have reached that time, unless the run failed or a member is
+// missing.
 func (j *jobTruth) finished(s *task, at sim.Time, how control.Ending, reason string) {
 	w := j.t.w
 	j.t.taken++
@@ -460,7 +470,8 @@ func (j *jobTruth) finished(s *task, at sim.Time, how control.Ending, reason str
 	}
 }
 
-// watch checks that a process's epoch, term, cut and bounds never decrease.
+// watch checks that a process's epoch never decreases, nor its term, cut and bounds within an
+// epoch.
 func (t *truth) watch(p *process) {
 	if p.over {
 		return
@@ -483,7 +494,8 @@ func (t *truth) watch(p *process) {
 	p.last = is
 }
 
-// rest checks that no node still holds a job after all jobs have ended.
+// rest runs after all jobs have ended, and checks that the nodes hold no job. It skips nodes that
+// are dead, stopped, under a lag fault or behind the log.
 func (t *truth) rest() {
 	for _, h := range t.w.hosts {
 		if !h.running() || h.lag > 0 || h.p.applied < len(t.w.log.states)-1 {

@@ -7,7 +7,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// beginCut checks that all regions have reached the cut and that nothing is in flight.
+// beginCut records that a member starts a cut. At the first member, it checks that all regions have
+// reached the cut and that no event is in flight; at the others, that they cut at the same time.
 func (j *jobTruth) beginCut(s *task, at sim.Time) {
 	w := j.t.w
 	j.t.taken++
@@ -26,7 +27,8 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 	j.reached(at, "the cut")
 }
 
-// reached checks that exactly the events before at have run, and that nothing is in flight.
+// reached checks that exactly the events before at have run, and that no event is in flight. It
+// checks nothing while a member is missing.
 func (j *jobTruth) reached(at sim.Time, what string) {
 	w := j.t.w
 	if !j.survey() {
@@ -59,7 +61,8 @@ func (j *jobTruth) count() (n int) {
 	return n
 }
 
-// endCut checks, once the last member has completed a cut, that no entity was lost or duplicated.
+// endCut records that a member has completed a cut. After the last member, it checks that the cut
+// left the number of entities unchanged, unless a member was lost.
 func (j *jobTruth) endCut(s *task) {
 	w := j.t.w
 	j.t.taken++
@@ -76,7 +79,7 @@ func (j *jobTruth) endCut(s *task) {
 	}
 }
 
-// parcels counts the entities that migrate from a member at a cut.
+// parcels records in j.moving how many entities s sends to each other member at a cut.
 func (j *jobTruth) parcels(s *task, parcels [][]byte) {
 	n := len(j.job.Members)
 	for m, data := range parcels {

@@ -18,11 +18,12 @@ type user struct {
 	keys int
 	// brakes counts the active faults that keep the job paused.
 	brakes int
-	// steps draws how far a paused job is advanced.
+	// steps is the random stream that decides when and how far a paused job is advanced.
 	steps *stream
-	// heldAt is the set of times that the job was at while a hold was in force.
+	// heldAt is the set of times that the job was at while a control.Hold was in force. Only at
+	// these times may the job cut twice.
 	heldAt map[sim.Time]bool
-	// steered describes the last step.
+	// steered describes the last control.Hold that advanced the paused job.
 	steered steering
 	// wanted lists the jobs that the user submits.
 	wanted []*wanted
@@ -32,7 +33,7 @@ type user struct {
 type wanted struct {
 	jobSettings
 	spec jobSpec
-	// job is the job ID of the last submission. It is empty until that is in the log.
+	// job is the job ID of the last submission. It is empty until the submission is in the log.
 	job string
 	// submitKey is the key of the command that submits the job.
 	submitKey string
@@ -55,7 +56,8 @@ func (u *user) begin() {
 	u.w.after(0, u.poll)
 }
 
-// poll periodically continues a job that no fault keeps paused, and resumes suspended jobs.
+// poll unpauses the current job if no fault keeps it paused, resumes suspended jobs, and schedules
+// the next poll.
 func (u *user) poll() {
 	job := u.w.log.last().Current()
 	if u.brakes == 0 && job != nil && job.Phase == control.Paused {
@@ -69,7 +71,7 @@ func (u *user) poll() {
 	u.w.after(u.r.in(100*time.Millisecond, time.Second), u.poll)
 }
 
-// satisfied reports whether all jobs are done.
+// satisfied reports whether all of the user's jobs have ended, successfully or not.
 func (u *user) satisfied() bool {
 	return !slices.ContainsFunc(u.wanted, func(x *wanted) bool { return !x.done })
 }
@@ -86,8 +88,8 @@ func hashOf(data []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// ask proposes a command until it is in the log, and returns its key. For a submission, it first
-// uploads the bundle whenever the log does not hold it.
+// ask proposes a command and returns its key at once. Retries are scheduled until the command is in
+// the log. For a submission, an attempt uploads the bundle instead if the log does not hold it.
 func (u *user) ask(c control.Command, bundle []byte) string {
 	u.keys++
 	c.Key = fmt.Sprintf("user/%d", u.keys)

@@ -39,10 +39,10 @@ type world struct {
 	shots *stream
 	// shooting is the sniper that is killing processes right now, or nil.
 	shooting *sniper
-	// awaited holds the other actions that are waiting for a phase.
+	// awaited holds the actions, other than snipers, that are waiting for a phase of the job.
 	awaited []*awaited
 
-	// ambushes is the number of further cuts or ends that trigger an election.
+	// ambushes is how many more times the start of a cut, or of a run's end, triggers an election.
 	ambushes int
 
 	moves moves
@@ -55,7 +55,8 @@ type world struct {
 	widenings uint64
 	// surrendered counts the jobs that failed because a checkpoint part had no good copy left.
 	surrendered uint64
-	// lost counts the fallbacks to an older checkpoint for the same reason.
+	// lost counts the fallbacks to an older checkpoint because a part of the newest had no good
+	// copy.
 	lost uint64
 	// wrong describes the first failed check. wrongStep and wrongAt say when it failed.
 	wrong     string
@@ -66,10 +67,12 @@ type world struct {
 const (
 	// patience is how long a run may make no progress after the last fault has ended.
 	patience = 90 * time.Second
-	// maxSteps and maxTime limit a run. Only a livelocked run comes near them.
+	// A run fails if it exceeds maxSteps steps or maxTime of simulated time. Only a livelocked run
+	// comes near them.
 	maxSteps = 20_000_000
 	maxTime  = 4 * time.Hour
-	// settleFor is how long the simulation continues after the last job, to expose leftovers.
+	// settleFor is how long the simulation continues after all jobs and faults have ended, so that
+	// nodes can drop their jobs before truth.rest checks that they have.
 	settleFor = 2 * time.Second
 )
 
@@ -109,7 +112,8 @@ func (w *world) fail(format string, args ...any) {
 // changed must be called whenever connectivity changes or a process starts or stops running.
 func (w *world) changed() { w.truth.survey() }
 
-// run simulates the cluster until all jobs and faults have ended, or a check fails.
+// run simulates the cluster until settleFor after all jobs and faults have ended, or until a check
+// fails.
 func (w *world) run() {
 	for _, h := range w.hosts {
 		if !w.plan.joinsLater(h.i) {
@@ -175,7 +179,8 @@ func (w *world) play(done func() bool) {
 	}
 }
 
-// watchProgress fails a run that makes no progress after all faults have ended.
+// watchProgress fails the run if all faults have ended and unfinished jobs then make no progress
+// for longer than patience. It reschedules itself every second.
 func (w *world) watchProgress() {
 	t := w.truth
 	now := t.slicesRun + t.taken + uint64(len(w.log.states))
