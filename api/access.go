@@ -17,7 +17,7 @@ type Access struct {
 	// Certificates grants role Operate to clients whose certificate TLS has verified. Config.TLS
 	// must request client certificates.
 	Certificates bool
-	// Open grants role Operate to any request whose Host header names a loopback host. It is for
+	// Open grants role Operate to a request whose Host header names a loopback host. It is for
 	// servers that listen on loopback and have no tokens.
 	Open bool
 }
@@ -30,8 +30,8 @@ const (
 	pathJobs    = "/jobs/"
 )
 
-// rules returns the role that each path requires. The entries for pathJobs and pathAssets cover all
-// paths below them.
+// rules returns the role that each path requires. The entries for pathJobs and pathAssets cover the
+// paths below them, except that requiredRole demands Operate for the view's control call.
 func rules() map[string]Role {
 	return map[string]Role{
 		simnodev1connect.ClusterStatusProcedure:  Read,

@@ -17,17 +17,18 @@ import (
 // Its methods are called concurrently. Those with a context return when it is done. An *Error is
 // passed to the client; any other error is logged and reported as an internal error.
 type Backend interface {
-	// Submit adds a job and returns its ID. The bundle is a sweep or has passed
-	// scenario.CheckBundle, has at most MaxBundle bytes, and may be retained by the backend. Submit
-	// must check that the scenario can be set up, and otherwise return an Invalid error that lists
-	// the problems.
+	// Submit adds a job and returns its ID. The bundle is a sweep, has passed scenario.CheckBundle,
+	// or is empty because s.From is set. It has at most MaxBundle bytes, and the backend may retain
+	// it. Submit must check that the scenario can be set up, and otherwise return an Invalid error
+	// that lists the problems.
 	Submit(ctx context.Context, s Submission) (job string, err error)
 	// Fresh is a read barrier: it waits until this node knows everything that any node knew at the
 	// time of the call. An error explains why the node's state may be stale.
 	Fresh(ctx context.Context) error
 	// Cluster returns this node's view of the cluster.
 	Cluster() ClusterStatus
-	// Jobs returns the jobs in order of submission. Neither side modifies them afterwards.
+	// Jobs returns the jobs in order of submission. Neither the backend nor the caller may modify
+	// the returned jobs.
 	Jobs() []*control.Job
 	// Progress returns a job's progress, or false if that is unknown.
 	Progress(job string) (Progress, bool)
@@ -48,8 +49,8 @@ type Backend interface {
 	ArchiveTrouble(ctx context.Context, job string) string
 	// Nodes returns the cluster's nodes, sorted by name.
 	Nodes() []NodeStatus
-	// Drain starts to drain a node, unless poll is set, and returns the drain's status. The error
-	// for a refused or failed drain has kind Conflict.
+	// Drain starts to drain a node and returns the drain's status. If poll is set, it only returns
+	// the status. The error for a refused or failed drain has kind Conflict.
 	Drain(ctx context.Context, node string, poll bool) (DrainStatus, error)
 	// Logs sends log lines of a node; see LogQuery. The channel is closed after the last one, or
 	// when ctx is done.
@@ -58,7 +59,8 @@ type Backend interface {
 	Results(ctx context.Context, job string) (Results, error)
 	// OpenFile opens a file of a job that has ended. name is one that Results lists.
 	OpenFile(ctx context.Context, job, name string) (io.ReadCloser, error)
-	// View serves a call of a job's view.Viewer. A *view.Error is passed to the client too.
+	// View serves a call of a job's view.Viewer. A *view.Error is passed to the client, like an
+	// *Error.
 	View(ctx context.Context, job string, c view.Call) ([]byte, error)
 	// Ready returns the reason why the node cannot serve yet, such as the lack of a leader, or nil.
 	Ready() error
@@ -76,8 +78,8 @@ type (
 		// Nodes, Workers, Checkpoints, Pace and Balance. The other settings come from the archived
 		// run.
 		From string
-		// Key is an optional idempotency key. While the cluster keeps a job with this key, a
-		// submission returns that job.
+		// Key is an optional idempotency key. While the cluster keeps a job with this key, another
+		// submission with the key returns that job's ID and adds no job.
 		Key string
 	}
 
@@ -129,7 +131,7 @@ type (
 		// CheckpointTrouble describes the last checkpoint that could not be stored. It is cleared
 		// when a later one is stored.
 		CheckpointTrouble string
-		// Load is nil until the job has regions, and in what Watch sends.
+		// Load is nil until the job has regions. It is always nil in what Watch sends.
 		Load *Load
 		// Sweep is zero for a single run.
 		Sweep SweepProgress

@@ -52,11 +52,12 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 	return connect.NewResponse(out), nil
 }
 
-// readBarrierTimeout is the timeout of a read barrier.
+// readBarrierTimeout is how long a request waits for Backend.Fresh before it goes on with state
+// that may be stale.
 const readBarrierTimeout = time.Second
 
-// readBarrier runs the backend's read barrier. It returns the reason why this node's state may be
-// stale, or "".
+// readBarrier waits, for at most readBarrierTimeout, until this node's state is current. It returns
+// "" on success, and otherwise the reason why the state may be stale.
 func (s *Server) readBarrier(ctx context.Context) (stale string) {
 	ctx, cancel := context.WithTimeout(ctx, readBarrierTimeout)
 	defer cancel()
@@ -114,15 +115,15 @@ func (c calls) Nodes(context.Context, *connect.Request[pb.NodesRequest]) (*conne
 	return connect.NewResponse(out), nil
 }
 
-// streaming returns a context that is also cancelled when the server shuts down.
+// streaming returns a child of ctx that is also cancelled when the server shuts down.
 func (s *Server) streaming(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	stop := context.AfterFunc(s.closing, cancel)
 	return ctx, func() { stop(); cancel() }
 }
 
-// ended returns the error with which a stream ends, or nil unless the server is shutting down or
-// ctx is done.
+// ended returns the error with which a stream ends: Unavailable if the server is shutting down,
+// ctx's error if ctx is done, and otherwise nil.
 func (s *Server) ended(ctx context.Context) error {
 	if s.closing.Err() != nil {
 		return wireError(Errorf(Unavailable, "this node is shutting down; try another node"))
@@ -181,7 +182,8 @@ func (c calls) Logs(ctx context.Context, r *connect.Request[pb.LogsRequest], to 
 	return c.ended(ctx)
 }
 
-// gather batches first with the lines that are already waiting in from.
+// gather returns first and the lines that are already waiting in from, at most linesPerMessage in
+// all. It does not block.
 func gather(first LogLine, from <-chan LogLine) []*pb.LogLine {
 	lines := []*pb.LogLine{toLine(first)}
 	for len(lines) < linesPerMessage {
@@ -213,8 +215,8 @@ func (c calls) Results(ctx context.Context, r *connect.Request[pb.ResultsRequest
 		return nil, c.clientError("Results", err)
 	}
 	out := &pb.ResultsResponse{Summary: string(results.Summary)}
-	// The clients of earlier releases, which have the library's user agent, refuse all results if
-	// they include the scenario's files.
+	// Leave out the scenario's files for clients of earlier releases, which refuse results that
+	// list them. Such clients send the default User-Agent of connect-go.
 	earlier := strings.HasPrefix(r.Header().Get("User-Agent"), "connect-go/")
 	for _, f := range results.Files {
 		if !earlier || !asrun.Is(f.Name) {
@@ -345,7 +347,7 @@ const (
 	maxCounts = 1024
 )
 
-// checkSubmission validates a submission as far as possible without loading the scenario.
+// checkSubmission validates a submission's fields, but does not load its scenario.
 func checkSubmission(s Submission) *Error {
 	if err := checkSpec(s.Spec); err != nil {
 		return err
@@ -385,8 +387,8 @@ func checkFrom(s Submission) *Error {
 	return err
 }
 
-// ParseFrom parses NAME or NAME@NUMBER of an archived run. Number 0 stands for the newest
-// checkpoint.
+// ParseFrom parses NAME or NAME@NUMBER of an archived run. For a bare NAME it returns number 0,
+// which stands for the newest checkpoint. NAME@0 is an error.
 func ParseFrom(text string) (name string, number uint64, _ *Error) {
 	name, digits, numbered := strings.Cut(text, "@")
 	if len(name) == 0 || len(name) > maxName || strings.HasPrefix(name, ".") || strings.Trim(name, runNameChars) != "" {
@@ -500,7 +502,7 @@ func (c calls) Archives(ctx context.Context, _ *connect.Request[pb.ArchivesReque
 	return connect.NewResponse(out), nil
 }
 
-// answer returns err, or else the empty response.
+// answer returns err if it is not nil, and otherwise a response that holds empty.
 func answer[T any](empty *T, err error) (*connect.Response[T], error) {
 	if err != nil {
 		return nil, err
@@ -509,7 +511,8 @@ func answer[T any](empty *T, err error) (*connect.Response[T], error) {
 }
 
 // move requests a change of a job's phase. Requesting the current phase is not an error. The
-// backend has the last word on a change, but move rejects what it can with a clearer message.
+// backend decides whether a change is allowed, but move first rejects the changes that it knows to
+// be invalid, with a clearer message.
 func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 	j, stale, missing := s.job(ctx, id)
 	if missing != nil {

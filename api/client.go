@@ -82,7 +82,9 @@ type ClientOptions struct {
 	// TLS configures the connections. If it is nil, they are not encrypted unless an address starts
 	// with https://.
 	TLS *tls.Config
-	// Call is the timeout of a unary call. The default is 30 s. Submit gets 20 times as long.
+	// Call is the timeout of a unary call to one node, and how long a write to several addresses
+	// waits for a leader. The default is 30 s. Submit's timeout is 20 times as long, and that of
+	// Archives 4 times.
 	Call time.Duration
 	// Patience is how long Watch and Drain keep retrying after they lose contact with the cluster.
 	// The default is 30 s.
@@ -96,7 +98,7 @@ type Client struct {
 	options ClientOptions
 	http    *http.Client
 	nodes   []*endpoint
-	// last is the index of the node that responded last.
+	// last is the index in nodes of the node that responded last. The next call tries it first.
 	last atomic.Int32
 }
 
@@ -155,7 +157,7 @@ func (c clearText) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // refusesProbe reports whether the host of a failed request requires TLS. It sends a request so
-// short that the server reads all of it.
+// short that the server reads all of it, so that no reset loses the response.
 func (c clearText) refusesProbe(failed *http.Request) bool {
 	ctx, cancel := context.WithTimeout(failed.Context(), time.Second)
 	defer cancel()
@@ -223,7 +225,7 @@ func baseURL(address string, withTLS bool) (string, error) {
 // hostChars holds the characters that are valid in host names and IP addresses.
 const hostChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_:"
 
-// bearer returns an interceptor that adds the token to calls.
+// bearer returns an interceptor that sets the User-Agent of calls and adds the token, if any.
 func bearer(token string) connect.Interceptor { return bearerToken(token) }
 
 type bearerToken string
@@ -328,8 +330,8 @@ func (c *Client) Nodes(ctx context.Context) ([]NodeStatus, error) {
 	return nodes, nil
 }
 
-// Submit submits a job and returns its ID. After an *Unreachable the job may exist anyway, if the
-// connection broke before the response. Status shows whether it does, and a submission with a key
+// Submit submits a job and returns its ID. After an *Unreachable error the job may exist anyway, if
+// the connection broke before the response. Status shows whether it does. A submission with a key
 // is safe to repeat.
 func (c *Client) Submit(ctx context.Context, s Submission) (job string, err error) {
 	q := &pb.SubmitRequest{Bundle: s.Bundle, Name: s.Name, Spec: toSpec(s.Spec), From: s.From, Key: s.Key}
@@ -449,7 +451,8 @@ func (c *Client) watchAt(ctx context.Context, node *endpoint, job string, see fu
 	return err
 }
 
-// isTransient reports whether an error may be transient.
+// isTransient reports whether a retry may succeed: err is an *Unreachable, or an *Error of kind
+// Unavailable.
 func isTransient(err error) bool {
 	var e *Error
 	return isUnreachable(err) || errors.As(err, &e) && e.Kind == Unavailable
@@ -499,7 +502,8 @@ func (c *Client) noRetryOnceStarted(ctx context.Context, node *endpoint, started
 // final wraps an error that must not be retried on another node.
 type final struct{ error }
 
-// receive calls take with each message of a stream. Errors of take are final.
+// receive calls take with each message of a stream. err is the error from opening the stream, and
+// is returned at once if not nil. An error of take is wrapped in final, so it is not retried.
 func receive[A any](stream *connect.ServerStreamForClient[A], err error, take func(*A) error) error {
 	if err != nil {
 		return err

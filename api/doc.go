@@ -3,8 +3,8 @@
 //
 // # Guarantees
 //
-//   - One table gives every RPC and path its required role: Public, Read or Operate. Anything that
-//     is not in the table is not served.
+//   - One function gives every RPC and path its required role: Public, Read or Operate. Anything
+//     without a role is not served.
 //   - A request is authenticated before its body is read, by a bearer token (Tokens) or a verified
 //     client certificate. Tokens are compared in constant time and never logged. Without tokens and
 //     certificates, only public paths are served, unless Access.Open is set. That is meant for

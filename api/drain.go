@@ -32,8 +32,8 @@ func (c calls) Drain(ctx context.Context, r *connect.Request[pb.DrainRequest]) (
 	return connect.NewResponse(&pb.DrainResponse{State: s.State, Step: s.Step}), nil
 }
 
-// Drain moves a node's work to the others and waits until it has left, calling see with each new
-// step. The drain continues if ctx is cancelled.
+// Drain asks the cluster to move a node's work to the other nodes, and waits until the node has
+// left, calling see with each new step. Cancelling ctx ends the wait, but not the drain.
 func (c *Client) Drain(ctx context.Context, node string, see func(step string)) error {
 	var last DrainStatus
 	var heard time.Time
@@ -41,7 +41,8 @@ func (c *Client) Drain(ctx context.Context, node string, see func(step string)) 
 		a, err := call(ctx, c, why, 1, &pb.DrainRequest{Node: node, Poll: why == reads}, (*endpoint).Drain)
 		switch {
 		case a.GetState() == Gone, err != nil && last.State == Leaving:
-			// The node that has left may be the one that was responding.
+			// An error after Leaving counts as success: the node that has left may be the one that
+			// was responding.
 			return nil
 		case err == nil:
 			if a.Step != "" && a.Step != last.Step {

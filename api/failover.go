@@ -23,7 +23,7 @@ import (
 const (
 	// probeTimeout is how long the client waits for a silent node before it tries the next one.
 	probeTimeout = 3 * time.Second
-	// probeInterval is the pause between rounds while no node has a leader.
+	// probeInterval is the pause between rounds of probes while a write waits for a leader.
 	probeInterval = 100 * time.Millisecond
 )
 
@@ -52,8 +52,9 @@ const (
 	down              // no connection
 )
 
-// each sends a request to one node after another until one serves it or the error is final. A write
-// waits for an election, as a single node would.
+// each calls ask with one node after another, until a node serves the request or the error is not
+// one to retry. While nodes have no leader, a write is retried for up to ClientOptions.Call. With
+// one address, each calls ask just once, and the node itself waits for an election.
 func (c *Client) each(ctx context.Context, why intent, ask func(*endpoint) error) error {
 	if len(c.nodes) == 1 {
 		_, err := c.try(ctx, c.nodes[0], ask)
@@ -73,8 +74,9 @@ func (c *Client) each(ctx context.Context, why intent, ask func(*endpoint) error
 	}
 }
 
-// round tries the healthy nodes, starting with the one that answered last, and then the others that
-// might answer. again reports that the request is waiting for a leader.
+// round probes the nodes, starting with the one that answered last, and tries the healthy ones. If
+// none serves the request, it tries the leaderless and doubtful ones. But a write that finds a
+// leaderless node returns with again set instead, so that the caller waits for a leader.
 func (c *Client) round(ctx context.Context, why intent, ask func(*endpoint) error) (again bool, _ error) {
 	reasons := make(failures, len(c.nodes))
 	found := map[health][]*endpoint{}
@@ -119,8 +121,8 @@ func (c *Client) try(ctx context.Context, node *endpoint, ask func(*endpoint) er
 	return true, err
 }
 
-// probe finds out whether a node can serve a request and, if not, why. It changes nothing in the
-// cluster.
+// probe returns a node's health and, unless the node is healthy, an error that says why. It changes
+// nothing in the cluster.
 func (c *Client) probe(ctx context.Context, node *endpoint, why intent) (health, error) {
 	callCtx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -137,7 +139,8 @@ func (c *Client) probe(ctx context.Context, node *endpoint, why intent) (health,
 	case why == reads:
 		return healthy, nil
 	}
-	// A node that was cut off a moment ago still believes in its leader. Status makes it check.
+	// A node that was cut off a moment ago still reports that it is ready. Status runs a read
+	// barrier, which shows whether the node still reaches its leader.
 	status, err := node.Status(callCtx, connect.NewRequest(&pb.StatusRequest{}))
 	if err == nil && status.Msg.Old != "" {
 		return doubtful, Errorf(Unavailable, "%s", status.Msg.Old)

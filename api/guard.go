@@ -9,8 +9,9 @@ import (
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
 )
 
-// guard is the middleware in front of every handler. It enforces rules, roles and limits before any
-// of the body is read.
+// guard is the middleware in front of every handler. Before any of the body is read, it refuses
+// unknown paths, insufficient roles, cross-origin writes and requests that find no free slot. It
+// also limits the body's size, and the time to read the body and to write.
 func (s *Server) guard(next http.Handler) http.Handler {
 	browsers := http.NewCrossOriginProtection()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -75,7 +76,9 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, e *Error) {
 	plain(w, httpStatus(e.Kind), e.Text)
 }
 
-// acquire acquires a slot for a submission or a stream, and returns the function that releases it.
+// acquire takes a slot for a submission or a stream, and returns the function that releases it. A
+// submission waits up to Limits.Wait for a slot, and a stream not at all. Other requests need no
+// slot.
 func (s *Server) acquire(r *http.Request) (release func(), _ *Error) {
 	switch r.URL.Path {
 	case simnodev1connect.ClusterSubmitProcedure:

@@ -12,8 +12,8 @@ import (
 type Load struct {
 	// Map is the encoded partition.Map. It is nil if the model has no space or the map is unknown.
 	Map []byte
-	// Measured is set if Regions holds measurements and not only owners. They are recent values, or
-	// averages once the job has ended.
+	// Measured is set if Regions holds measurements and not only owners. The measurements are
+	// recent values, or averages once the job has ended.
 	Measured bool
 	Regions  []RegionLoad
 	// Imbalance is the load of the busiest worker relative to the mean. It is 0 unless the job is

@@ -19,8 +19,8 @@ type Probes struct {
 	done chan struct{}
 }
 
-// ServeProbes listens on address until Close. If ready is nil, the process is always ready. If
-// metrics is nil, /metrics is not served.
+// ServeProbes listens on address, and serves in the background until Close. If ready is nil, the
+// process is always ready. If metrics is nil, /metrics is not served.
 func ServeProbes(address string, ready func() error, metrics prometheus.Gatherer) (*Probes, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {

@@ -25,7 +25,7 @@ type Config struct {
 	// TLS enables TLS unless it is nil. To let clients choose between tokens and certificates,
 	// ClientAuth should be tls.VerifyClientCertIfGiven.
 	TLS *tls.Config
-	// Metrics is served at /metrics. It may be nil.
+	// Metrics is served at /metrics. If it is nil, /metrics is not served.
 	Metrics prometheus.Gatherer
 	// Log receives refused and failed requests, never with their tokens. It may be nil.
 	Log    *slog.Logger

@@ -9,7 +9,7 @@ import (
 type SweepProgress struct {
 	// Runs is the number of finished runs.
 	Runs int64 `json:"runs"`
-	// Failed is the number of failed runs among them.
+	// Failed is the number of finished runs that failed. Runs includes them.
 	Failed int64 `json:"failed"`
 	// Left is the number of remaining runs. It is an estimate if the sweep stops by precision.
 	Left int64 `json:"left"`

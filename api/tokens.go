@@ -151,8 +151,8 @@ func (t *Tokens) add(words []string, line int) error {
 
 const tokenChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~+/="
 
-// role returns the role of a token. Its running time does not depend on how much of the token
-// matches.
+// role returns the role of a token, or false if t does not hold the token. Its running time does
+// not depend on how much of the token matches.
 func (t *Tokens) role(text string) (Role, bool) {
 	if t == nil {
 		return 0, false

@@ -21,7 +21,8 @@ import (
 const (
 	pathPage   = "/"
 	pathAssets = "/assets/"
-	// viewPattern is below pathJobs, so reading needs role Read.
+	// viewPattern is below pathJobs, so its calls need role Read, except for the control call,
+	// which needs Operate.
 	viewPattern = pathJobs + "{job}/view/{call}"
 	// maxViewResponse is the maximum number of bytes that a client reads of a response.
 	maxViewResponse = 256 << 20
@@ -107,7 +108,8 @@ func ViewError(err error) error {
 	return &Error{kinds[e.Fault], e.Text}
 }
 
-// View calls a job's view. Only ctx limits its duration, since a replay may take long.
+// View sends a call to a job's view and returns the response's body. ClientOptions.Call does not
+// time the call out, since a replay may take long; only ctx does.
 func (c *Client) View(ctx context.Context, job string, call view.Call) (data []byte, _ error) {
 	why := reads
 	if call.Name == view.ControlCall {
@@ -162,7 +164,7 @@ func (c *Client) Control(ctx context.Context, job string, command view.Command) 
 	return ViewAnswer[view.State](c.View(ctx, job, view.Call{Name: view.ControlCall, Body: body}))
 }
 
-// ViewAnswer decodes what View has returned.
+// ViewAnswer decodes the JSON data that Client.View has returned, or passes on its error.
 func ViewAnswer[A any](data []byte, err error) (*A, error) {
 	if err != nil {
 		return nil, err

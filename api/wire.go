@@ -56,8 +56,8 @@ func kindOf(code connect.Code) Kind {
 
 var errInternal = errors.New("internal error on the node; see its log for details (simnode logs)")
 
-// clientError converts a backend's error into one for the client. It logs unexpected errors and
-// hides their text.
+// clientError converts a backend's error into one for the client. An *Error keeps its text and a
+// context error its code. Any other error is logged and replaced by errInternal.
 func (s *Server) clientError(call string, err error) error {
 	var e *Error
 	switch {
@@ -108,7 +108,7 @@ func fromSpec(s *pb.Spec) control.Spec {
 		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance(), Sweep: s.GetSweep()}
 }
 
-// clampCount clamps a count for a uint32 field.
+// clampCount limits n to the range from 0 to 1<<30, so that it fits a uint32 field.
 func clampCount(n int) uint32 { return uint32(max(0, min(n, 1<<30))) }
 
 func toProgress(p Progress) *pb.Progress {
