@@ -23,7 +23,7 @@ import (
 const (
 	CAValidity   = 10 * 365 * 24 * time.Hour
 	NodeValidity = 2 * 365 * 24 * time.Hour
-	// skew is the tolerated difference between the clocks of machines.
+	// skew is how far a certificate is backdated, so that machines with slow clocks accept it.
 	skew = time.Hour
 )
 
@@ -176,7 +176,8 @@ func template(name string, valid time.Duration) (*x509.Certificate, *ecdsa.Priva
 	}, key, nil
 }
 
-// writePair writes the key first, because a certificate without its key would be useless.
+// writePair writes a certificate and its key to new files. The key comes first, because a
+// certificate without its key would be useless.
 func writePair(certPath, keyPath string, der []byte, key *ecdsa.PrivateKey) error {
 	keyDER, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {

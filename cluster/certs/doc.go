@@ -8,7 +8,8 @@
 //
 // [Load] provides the TLS configuration for both ends of a connection: TLS 1.3 only, with both
 // sides verified against the CA. Changed files take effect for new connections within a second,
-// without a restart; see [Files.Config]. If they are invalid, the last valid ones stay in use.
+// without a restart; see [Files.Config]. If the changed files are invalid, the last valid ones stay
+// in use.
 //
 // This package is part of the engine. Its API is kept compatible, but is not recommended for use
 // outside simnode.

@@ -11,7 +11,8 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// checkEvery is the minimum interval between checks for changed files. Checks are made on use.
+// checkEvery is the minimum interval between checks for changed files. There is no timer: the files
+// are checked when their content is needed.
 const checkEvery = time.Second
 
 // Files holds a node's CA, certificate and key, and reloads them when their files change.
@@ -104,7 +105,8 @@ func same(a, b [3][]byte) bool {
 	return true
 }
 
-// read reads and checks the files.
+// read parses and checks the CA, certificate and key. It also returns the bytes that it read, even
+// after an error.
 func (f *Files) read() (*material, [3][]byte, error) {
 	var raw [3][]byte
 	for i, path := range []string{f.ca, f.cert, f.key} {
