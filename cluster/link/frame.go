@@ -85,15 +85,17 @@ func (f *Frame) AppendTo(dst []byte) []byte { return append(append(dst, f.head[:
 // crc32 would escape to the heap.
 type head [headSize]byte
 
-// seal fills in the length and checksum of an n-byte header. bodySum is the checksum of the body.
-// The checksum covers the body first, so that a changed header needs no second pass over the body.
+// seal fills in the prefix of an n-byte header with the frame's length and checksum, and returns
+// the frame. bodySum is the checksum of the body. The frame's checksum continues from bodySum over
+// the header, so that a changed header needs no second pass over the body.
 func (h *head) seal(n int, body []byte, bodySum uint32) Frame {
 	binary.LittleEndian.PutUint32(h[:], uint32(n+len(body)-PrefixSize))
 	binary.LittleEndian.PutUint32(h[4:], crc32.Update(bodySum, castagnoli, h[kindAt:n]))
 	return Frame{head: *h, n: n, body: body}
 }
 
-// numbered builds a frame with a token, a sequence number and an acknowledgement.
+// numbered builds a data or acknowledgement frame. token identifies the two ends of the link, seq
+// is the frame's sequence number, and ack is the last one received in order.
 func (h *head) numbered(k kind, token, seq, ack uint64, body []byte, bodySum uint32) Frame {
 	h[kindAt] = byte(k)
 	binary.LittleEndian.PutUint64(h[kindAt+1:], token)
@@ -173,8 +175,8 @@ func parse(frame []byte) (received, error) {
 	return r, nil
 }
 
-// Signal recognizes the frames that need no Session: a keepalive, or a refusal with its
-// text. Both results are false for any other frame, including a malformed one.
+// Signal recognizes the frames that need no Session: a keepalive, or a refusal with its text.
+// keepalive and refusal are both false for any other frame, including a malformed one.
 func Signal(frame []byte) (keepalive, refusal bool, text string) {
 	if len(frame) <= kindAt || frame[kindAt] != byte(kindKeepalive) && frame[kindAt] != byte(kindRefusal) {
 		return false, false, ""

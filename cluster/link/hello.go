@@ -18,7 +18,7 @@ type Identity struct {
 	Version uint32
 }
 
-// Check returns an error for each field that is empty or too long.
+// Check returns an error if Cluster, Name or Boot is empty or longer than 255 bytes.
 func (id Identity) Check() error {
 	var errs []error
 	for _, f := range []struct{ what, text string }{{"cluster name", id.Cluster}, {"node name", id.Name}, {"boot id", id.Boot}} {

@@ -8,7 +8,8 @@ import (
 	"github.com/klauspost/compress/s2"
 )
 
-// data handles a data frame, and appends the messages that it completes to s.out.
+// data handles a data frame, and appends the messages that it completes to s.out. A duplicate is
+// dropped, and a frame that is out of order is buffered if there is room.
 func (s *Session) data(now time.Duration, r received) error {
 	x := &s.rx
 	switch ahead := r.seq - x.next; {
@@ -48,8 +49,8 @@ func (s *Session) data(now time.Duration, r received) error {
 		*e = early{}
 		x.ahead -= len(body) + frameCost
 		if err := s.accept(now, k, body); err != nil {
-			// The frame will be resent and refused then. The messages before it must still be
-			// delivered.
+			// Drop the error, so that the messages before this buffered frame are still delivered.
+			// The frame is not acknowledged, and is refused again when the peer resends it.
 			s.stats.Refused++
 			return nil
 		}

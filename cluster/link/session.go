@@ -35,11 +35,11 @@ type Config struct {
 	// Ahead is the maximum number of out-of-order frames buffered. The default is 64. It matters
 	// only for channels that reorder or lose frames.
 	Ahead int
-	// Memory, if not nil, recycles the buffers of frames and messages. A Session only returns
-	// messages to it; the code that reads frames may take buffers from it.
+	// Memory, if not nil, recycles the buffers of frames and messages. A Session only calls its
+	// Sent method; Take is for the code that reads frames.
 	Memory Memory
 	// CompressAbove is the size in bytes above which a message is compressed with s2, if that saves
-	// an eighth. The default, 0, disables compression. A receiver accepts both forms.
+	// more than an eighth. The default, 0, disables compression. A receiver accepts both forms.
 	CompressAbove int
 }
 
@@ -54,8 +54,8 @@ type Memory interface {
 
 const (
 	maxMessage = 64 << 20
-	// maxRetired is the number of replaced peers that are remembered. It bounds how many restarts a
-	// dead process's hellos may stay in flight.
+	// maxRetired is the number of replaced peers that are remembered. A delayed hello from one of
+	// them is refused as stale.
 	maxRetired = 1024
 )
 
@@ -91,13 +91,13 @@ type Stats struct {
 	FramesReceived, BytesReceived uint64
 	// Resent counts retransmitted data frames. Acks counts standalone acknowledgements.
 	Resent, Acks uint64
-	// Duplicates counts data frames that were received again. Early counts those that were dropped
-	// because they were too far out of order.
+	// Duplicates counts data frames that were received again. Early counts out-of-order data frames
+	// that were dropped because there was no room to buffer them.
 	Duplicates, Early uint64
 	// Refused counts malformed frames, and frames of other processes, clusters or versions.
 	Refused uint64
-	// Replaced counts replacements of the peer. Dropped counts the frames that were unacknowledged
-	// at those times.
+	// Replaced counts replacements of the peer. Dropped counts the unacknowledged frames that the
+	// replacements discarded.
 	Replaced, Dropped uint64
 }
 
@@ -120,7 +120,8 @@ type Session struct {
 
 	// peer is the other end. It is zero until known is set.
 	peer end
-	// confirmed is set if the peer has responded since the last call of Reconnected.
+	// known is set once a peer has been adopted. confirmed is set if the peer has responded since
+	// the last call of Reconnected.
 	known, confirmed bool
 	// number is the challenge in outgoing hellos. A new peer must echo one in [minNumber, number].
 	number    uint64
@@ -130,7 +131,8 @@ type Session struct {
 	retiredAt int
 
 	// A hello is due immediately if helloNow is set, and otherwise at helloAt unless confirmed is
-	// set. If answer is not zero, the hello is a reply to that end.
+	// set. If answer is not zero, the hello goes to answer, an end that is not the peer yet, and
+	// echoes answerEcho.
 	helloNow   bool
 	helloAt    time.Duration
 	answer     end
@@ -152,7 +154,8 @@ type sender struct {
 	// first is the sequence number of queue[released].
 	first uint64
 	next  int // index in queue at which Next looks for a frame that is due
-	// written is the sequence number up to which the caller has finished transmitting frames.
+	// written is the sequence number up to which the caller has finished transmitting frames. The
+	// buffers of later frames are not passed to Config.Memory.
 	written uint64
 	backlog int
 	resend  time.Duration
@@ -305,7 +308,8 @@ func (t *sender) again(at time.Duration) {
 	t.next = t.released
 }
 
-// Deadline returns when Tick must be called next, unless another call intervenes.
+// Deadline returns when Tick must be called next, or false if no timer is running. Other calls of
+// the Session may change the result.
 func (s *Session) Deadline() (at time.Duration, ok bool) {
 	earliest := func(t time.Duration) {
 		if !ok || t < at {
@@ -439,7 +443,8 @@ func (s *Session) receive(now time.Duration, frame []byte) (Arrival, error) {
 	return Arrival{Messages: s.out}, nil
 }
 
-// handleHello handles a hello.
+// handleHello handles a hello from the peer or from an end that may become the peer. A new end is
+// adopted only once it has echoed a current challenge.
 func (s *Session) handleHello(body []byte) (Arrival, error) {
 	h, err := parseHello(body, s.self.Version)
 	if err != nil {
@@ -506,8 +511,8 @@ func (s *Session) confirm() {
 	s.tx.next = s.tx.released
 }
 
-// adopt makes the given end the peer, and reports whether it replaces another. fresh means that it
-// has responded on the current channel.
+// adopt makes the given end the peer, and reports whether it replaces another. number is the new
+// peer's challenge, and fresh means that the new peer has responded on the current channel.
 func (s *Session) adopt(peer end, number uint64, fresh bool) (replaced bool) {
 	if s.known {
 		s.stats.Replaced++
@@ -529,7 +534,8 @@ func (s *Session) adopt(peer end, number uint64, fresh bool) (replaced bool) {
 	return replaced
 }
 
-// retire records that the current peer must never be adopted again.
+// retire adds the current peer to those whose hellos are refused. Only the latest maxRetired are
+// remembered.
 func (s *Session) retire() {
 	if len(s.retired) < maxRetired {
 		s.retired = append(s.retired, s.rxToken)
@@ -551,7 +557,8 @@ func (s *Session) checkAck(ack uint64) error {
 	return nil
 }
 
-// acked releases the frames up to ack, which must have passed checkAck.
+// acked removes the frames with sequence numbers up to ack from the send queue. ack must have
+// passed checkAck.
 func (s *Session) acked(ack uint64) {
 	t := &s.tx
 	if ack < t.first {
