@@ -87,7 +87,7 @@ func (l *Log) store(entries []*raft.Log) error {
 }
 
 // finishSegment truncates what a failed write left after the end of a segment. Only the last
-// segment may have such bytes, because the state records only its end.
+// segment may have such bytes, because the state records the end of no other segment.
 func finishSegment(s *segment) error {
 	if s == nil {
 		return nil
@@ -101,7 +101,8 @@ func finishSegment(s *segment) error {
 	return nil
 }
 
-// append writes records at the end of a segment and syncs them.
+// append writes records at the end of a segment and syncs them. If the segment is fresh (newly
+// created), it syncs the directory too.
 func (l *Log) append(s *segment, buf []byte, fresh bool) error {
 	if _, err := s.file.WriteAt(buf, s.end); err != nil {
 		return err // a partial write lies after the end, where the next one overwrites it

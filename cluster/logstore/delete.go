@@ -32,7 +32,8 @@ func (l *Log) deleteRange(from, to uint64) error {
 	return l.trim()
 }
 
-// trim removes the segments, and truncates the tail, that the state no longer covers.
+// trim removes the segments that hold none of the entries from l.st.first to l.st.last, and
+// truncates the last segment after entry l.st.last.
 func (l *Log) trim() error {
 	l.mu.Lock()
 	st := l.st
@@ -56,8 +57,8 @@ func (l *Log) trim() error {
 		}
 	}
 	l.mu.Unlock()
-	// A reader that has already looked up one of these segments may get an error. Its entry has
-	// been deleted.
+	// A concurrent GetLog that has already found a segment in gone may get an error. That is
+	// acceptable, because the entry that it asked for has been deleted.
 	for _, s := range gone {
 		s.file.Close()
 		if err := l.disk.Remove(s.name); err != nil {

@@ -13,7 +13,7 @@ type Disk interface {
 	// Open opens a file for reading and writing, creating it if necessary.
 	Open(name string) (File, error)
 	Remove(name string) error
-	// List returns the names of all files.
+	// List returns the names of the regular files.
 	List() ([]string, error)
 	// Sync makes creations and removals durable.
 	Sync() error

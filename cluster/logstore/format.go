@@ -9,7 +9,7 @@ func logFormat() stored.Format[logFiles] {
 }
 
 // logFiles is the argument of a migration. The migration must sync what it writes to disk. Its
-// changes to state are then stored atomically with the new version.
+// changes to the state field are then stored atomically with the new version.
 type logFiles struct {
 	disk  Disk
 	state *state

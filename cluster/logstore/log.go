@@ -26,7 +26,7 @@ type Options struct {
 	// continues; only the exit of the process is certain to end it.
 	Hung func(what string, limit time.Duration)
 	// Trouble is called with the error when a write fails, and with nil when entries can be stored
-	// again. It must not call the Log.
+	// again. It must not call methods of the store.
 	Trouble func(error)
 	// Log, if not nil, receives a message when Open truncates an incomplete write.
 	Log *slog.Logger
@@ -143,10 +143,12 @@ func (l *Log) writeState(st state) error {
 	return nil
 }
 
-// storing names the only kind of write that needs free disk space.
+// storing names the only kind of write that needs free disk space, so only its success shows that a
+// failing log has recovered.
 const storing = "storing entries"
 
-// write runs do under the write lock and the watchdog, and calls Options.Trouble as needed.
+// write runs do under the write lock, and calls Options.Hung if that takes too long. It calls
+// Options.Trouble with any error, and with nil when entries are first stored again after one.
 func (l *Log) write(what string, do func() error) error {
 	if l.o.WriteLimit > 0 && l.o.Hung != nil {
 		defer watchdog.Watch(l.o.WriteLimit, func() { l.o.Hung(what, l.o.WriteLimit) })()

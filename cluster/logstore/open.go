@@ -96,7 +96,8 @@ func (l *Log) create(version int) error {
 	return l.disk.Sync()
 }
 
-// load reads all segments, verifies every record, and removes data that the state does not cover.
+// load opens the segments that hold the log's entries and verifies their records. It removes the
+// other segments, and any bytes after the last entry.
 func (l *Log) load() (err error) {
 	starts, err := l.list()
 	if err != nil {

@@ -43,8 +43,8 @@ func appendRecord(to []byte, l *raft.Log) ([]byte, error) {
 	return to, nil
 }
 
-// bodySize returns the length of a record's body, given its header. room is the maximum size of the
-// whole record.
+// bodySize returns the length of a record's body, given its header. It fails if the length is
+// invalid, or if header and body together would exceed room bytes.
 func bodySize(head []byte, room int64) (int, error) {
 	n := binary.LittleEndian.Uint32(head[4:])
 	if n < bodyMin || n > MaxRecord || headSize+int64(n) > room {

@@ -13,7 +13,7 @@ import (
 
 // state is everything that a Log stores apart from its entries.
 type state struct {
-	version int    // of logFormat
+	version int    // the format version; see logFormat
 	serial  uint64 // counts the writes; of two valid copies, the higher one wins
 	owner   string // see Options.Owner
 
@@ -28,7 +28,7 @@ type state struct {
 
 	first, last uint64 // indexes; 0 if the log is empty
 	segment     uint64 // first index of the segment that holds the last entry
-	end         int64  // offset at which that entry's record ends
+	end         int64  // offset in its segment at which the last entry's record ends
 }
 
 const (
@@ -165,7 +165,7 @@ func allZero(b []byte) bool {
 	return true
 }
 
-// writeState writes both copies and syncs them.
+// writeState writes s to both slots of the state file f, and then syncs the file.
 func writeState(f File, s *state) error {
 	b := s.encode()
 	for _, at := range []int64{0, slotDistance} {
