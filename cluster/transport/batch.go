@@ -29,8 +29,8 @@ func (b *batch) add(f *link.Frame) {
 	b.pieces = append(b.pieces, body)
 }
 
-// endPiece appends the bytes copied since the last cut to pieces. If small is reallocated later,
-// the piece still refers to the old buffer.
+// endPiece appends to pieces the bytes of small that are not in a piece yet. If small is
+// reallocated later, the piece still refers to the old buffer.
 func (b *batch) endPiece() {
 	if b.from < len(b.small) {
 		b.pieces = append(b.pieces, b.small[b.from:])

@@ -67,7 +67,8 @@ func (t *Transport) Layer(kind byte) (net.Listener, error) {
 	return l, nil
 }
 
-// offer queues a stream for Accept.
+// offer queues a stream for Accept. If the queue is full or the listener is closed, it closes the
+// stream.
 func (l *layer) offer(s *Stream) {
 	select {
 	case l.streams <- s:

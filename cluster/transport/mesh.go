@@ -29,7 +29,7 @@ type MeshOptions struct {
 	// from one that has forgotten this node. Messages may have been lost in both directions. Calls
 	// are ordered with those of Received.
 	Replaced func(peer, boot string)
-	// Link configures the link to each node. Resend is rarely useful over TCP.
+	// Link configures the link to each node. Link.Resend is rarely useful over TCP.
 	Link link.Config
 	// Keepalive is the interval between keepalives on a connection; the default is 1 s. DeadAfter
 	// is how long a connection may be silent before it is closed; the default is 5 s.
@@ -202,7 +202,7 @@ type PeerStats struct {
 	// connections in either direction.
 	Dials, Connects, Lost uint64
 	// RefusedHere counts connections that this node closed because of a frame that it refused.
-	// RefusedThere counts those that the peer refused.
+	// RefusedThere counts connections that the peer refused, during the handshake or later.
 	RefusedHere, RefusedThere uint64
 }
 

@@ -47,7 +47,8 @@ type peer struct {
 type connection struct {
 	net.Conn
 	addr string
-	// heard is the time of the last read, by Mesh.now.
+	// heard is when the connection was last read from, or a frame from it was last delivered, by
+	// Mesh.now. A connection is closed when this is more than DeadAfter ago.
 	heard atomic.Int64
 	// busy is set while a frame from this connection is being delivered.
 	busy atomic.Bool
@@ -81,7 +82,8 @@ const (
 	// maxCopied is the size in bytes up to which a frame's body is copied into a batch. Larger
 	// bodies are written in place.
 	maxCopied = 8 << 10
-	// maxReply is the maximum size in bytes of a frame in the reverse direction of a connection.
+	// maxReply is the maximum size in bytes of a keepalive or refusal that the accepting side of a
+	// connection sends back.
 	maxReply = 2 << 10
 	// replyTimeout is the timeout for writing a keepalive or refusal.
 	replyTimeout = time.Second
@@ -238,7 +240,8 @@ func (p *peer) dial() (*connection, error) {
 	return c, nil
 }
 
-// lost discards the dialled connection, and reports whether the link had come up on it.
+// lost records that the dialled connection c has broken, and reports whether the link had come up
+// on it.
 func (p *peer) lost(c *connection) (useful bool) {
 	p.mu.Lock()
 	p.out = nil
@@ -415,7 +418,7 @@ func reply(c *connection, f link.Frame) error {
 func (p *peer) take(c *connection, frame []byte) error {
 	now := p.m.now()
 	if keepalive, _, _ := link.Signal(frame); keepalive {
-		return nil // lively.Read has already replied
+		return nil // keepaliveReader.Read sends the replies
 	}
 	c.busy.Store(true)
 	defer func() {
@@ -459,8 +462,9 @@ func (p *peer) take(c *connection, frame []byte) error {
 	return err
 }
 
-// readFrame reads one frame of at most limit bytes. A large frame that fits into r's buffer is
-// copied to a buffer from memory, if that is not nil.
+// readFrame reads one frame of at most limit bytes. A limit of 0 means link.MaxFrame. If memory is
+// not nil, it supplies the buffer for a frame that is larger than maxCopied but fits into r's
+// buffer.
 func readFrame(r *bufio.Reader, limit int, memory link.Memory) ([]byte, error) {
 	prefix, err := r.Peek(link.PrefixSize)
 	if err != nil {

@@ -11,10 +11,10 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 )
 
-// A connection starts with a preamble in each direction. It consists of a four-byte magic, the
-// protocol version (at the same offset in every version), one byte, and some strings, each prefixed
-// with a one-byte length. The dialler's byte is the kind of stream. The listener's byte is 0 to
-// accept and 1 to refuse.
+// A connection starts with a preamble in each direction. A preamble consists of a four-byte magic,
+// the protocol version (at the same offset in every version), one byte, and some strings, each
+// prefixed with a one-byte length. The dialler's byte is the kind of stream. The listener's byte is
+// 0 to accept and 1 to refuse.
 
 // ErrRefused means that the peer refused the connection. The wrapping error gives the reason.
 var ErrRefused = errors.New("refused by the peer")

@@ -14,8 +14,8 @@ import (
 var ErrCertificate = errors.New("certificate of another node")
 
 // tlsConfigs derives the TLS configurations for listening and dialling from base. It keeps the
-// certificates, CAs and callbacks (use GetCertificate and GetClientCertificate for rotation), and
-// overrides the minimum version, client authentication and verification.
+// certificates, CAs and certificate callbacks (use GetCertificate and GetClientCertificate for
+// rotation), and overrides the minimum version, client authentication and verification.
 func tlsConfigs(base *tls.Config) (server, client *tls.Config, err error) {
 	if base == nil {
 		return nil, nil, nil
@@ -31,7 +31,8 @@ func tlsConfigs(base *tls.Config) (server, client *tls.Config, err error) {
 	client = base.Clone()
 	client.MinVersion = tls.VersionTLS13
 	// A node is identified by its name, not by its host, so the standard host name check does not
-	// apply. The chain is verified below, and the name after the preamble.
+	// apply. VerifyConnection verifies the chain, and checkPeerName the node's name after the
+	// preambles.
 	client.InsecureSkipVerify = true
 	client.VerifyConnection = func(state tls.ConnectionState) error {
 		return verifyChain(state, base)

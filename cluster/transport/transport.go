@@ -73,9 +73,9 @@ const (
 // Counts holds a Transport's counters since its creation. Pending and Streams are gauges of the
 // connections that are open now.
 type Counts struct {
-	// Accepted counts all incoming connections. Refused counts those refused for what they sent,
-	// and Evicted those closed because MaxPending was reached. AcceptErrors counts failed calls of
-	// Accept.
+	// Accepted counts all incoming connections. Refused counts those that failed the handshake,
+	// sent invalid data or exceeded a limit, except for those closed because MaxPending was
+	// reached, which Evicted counts. AcceptErrors counts failed calls of Accept.
 	Accepted, Refused, Evicted, AcceptErrors uint64
 	Pending, Streams                         int
 }
@@ -213,8 +213,9 @@ func (t *Transport) sleep(d time.Duration) {
 	}
 }
 
-// admit adds a connection to the pending ones. If there are too many, it evicts the oldest, which
-// has had the most time for its handshake.
+// admit adds a connection to those whose handshake is pending. If there are too many, it closes the
+// oldest, which has had the most time. If the Transport is closed, it closes conn and returns
+// false.
 func (t *Transport) admit(conn net.Conn) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -306,8 +307,8 @@ func (t *Transport) acceptHandshake(raw net.Conn) (conn net.Conn, p preamble, se
 	return conn, p, serve, err
 }
 
-// checkPeerName checks that the peer's certificate carries name. It accepts any connection without
-// TLS.
+// checkPeerName checks that the peer's certificate carries name. On a connection without TLS, it
+// checks nothing.
 func checkPeerName(conn net.Conn, name string) error {
 	if c, ok := conn.(*tls.Conn); ok {
 		return verifyName(c.ConnectionState(), name)

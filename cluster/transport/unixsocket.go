@@ -7,11 +7,11 @@ import (
 )
 
 // A node that listens on a loopback address also listens on an abstract Unix socket, where the
-// system supports them. A frame costs a third as much there as on TCP. With TLS the socket is not
-// used, because certificates then decide who may connect.
+// system supports them. A frame costs a third as much on that socket as on TCP. With TLS the socket
+// is not used, because certificates then decide who may connect.
 
-// listenUnix returns the Unix socket listener, or nil if there is none. Diallers that do not find
-// it use TCP.
+// listenUnix listens on the Unix socket that corresponds to the TCP address. It returns nil with
+// TLS, or if there is no such socket or listening fails; diallers then use TCP.
 func (t *Transport) listenUnix() net.Listener {
 	name, ok := unixSocketName(t.listener.Addr().String())
 	if !ok || t.server != nil {
@@ -47,7 +47,7 @@ func unixSocketName(addr string) (string, bool) {
 	return "@simnode/" + a.String(), true
 }
 
-// remote returns the address of the other side.
+// remote returns the address of the other side, or "this machine" for a Unix socket.
 func remote(conn net.Conn) string {
 	if a := conn.RemoteAddr(); a.Network() != "unix" {
 		return a.String()
