@@ -18,8 +18,9 @@ var errNotLeader = errors.New("this node is not the leader")
 // Apply appends a command to the log and returns the FSM's response once the command is committed
 // and applied. It may be called on any node; followers forward the command to the leader.
 //
-// Apply retries across elections until ctx is done. In that case the command may have been applied,
-// or may be applied later. A retry can also apply it twice, so commands must be idempotent.
+// Apply retries across elections until ctx is done. If ctx ends first, the command may still have
+// been applied, or may be applied later. A retry can also apply it twice, so commands must be
+// idempotent.
 func (c *Cluster) Apply(ctx context.Context, command []byte) (answer []byte, err error) {
 	if len(command) > MaxCommand {
 		return nil, fmt.Errorf("a command of %d bytes; at most %d are allowed", len(command), MaxCommand)
@@ -70,8 +71,8 @@ func (c *Cluster) applyOnce(ctx context.Context, command []byte) ([]byte, error)
 	return answer, nil
 }
 
-// applyHere appends a command to the log of this node, which must be the leader. It first waits
-// until the cluster is bootstrapped.
+// applyHere appends a command to the log of this node, which must be the leader. Before appending,
+// it waits until the cluster is bootstrapped.
 func (c *Cluster) applyHere(ctx context.Context, command []byte) ([]byte, error) {
 	rep := c.replica()
 	if rep == nil || rep.State() != raft.Leader {

@@ -28,7 +28,8 @@ func (d *callbackQueue) push(f func()) {
 	signal(d.wake)
 }
 
-// once schedules f to run after the queued functions. Calls made before it runs are coalesced.
+// once schedules f to run after the queued functions. It replaces the function of an earlier call
+// of once, if that is still waiting.
 func (d *callbackQueue) once(f func()) {
 	d.mu.Lock()
 	d.single = f

@@ -14,7 +14,7 @@ import (
 	"github.com/simnode/simnode/cluster/logstore"
 )
 
-// ErrStopped is returned after Stop has been called.
+// ErrStopped means that a call could not complete because the node has stopped.
 var ErrStopped = errors.New("the node has stopped")
 
 // Cluster is one node's handle on a cluster. It is safe for concurrent use.
@@ -25,7 +25,7 @@ type Cluster struct {
 	stores   stores
 	machine  *machine
 	events   *callbackQueue
-	loop     *callbackQueue // messages from this node to itself
+	loop     *callbackQueue // delivers this node's messages to itself
 	connPool connPool
 	dirLock  *flock.Flock
 	started  time.Time
@@ -39,7 +39,7 @@ type Cluster struct {
 	shuttingDown atomic.Bool
 	failed       sync.Once
 
-	// replicaMu is held while the node joins or leaves the Raft log.
+	// replicaMu is held while the node joins or leaves the Raft log, or scans it.
 	replicaMu slowLock
 
 	mu        sync.RWMutex
@@ -81,8 +81,8 @@ func Start(ctx context.Context, config Config) (*Cluster, error) {
 	return c, nil
 }
 
-// start starts a node on the network n, which it closes on failure. If s is nil, the log is stored
-// on disk.
+// start starts a node on the network n, which it closes on failure. The Raft log is kept in s, or
+// on disk if s is nil.
 func start(config Config, n network, s stores) (_ *Cluster, err error) {
 	c := &Cluster{c: config, net: n, stores: s, kick: make(chan struct{}, 1), replicaMu: newSlowLock(), change: make(chan struct{}), started: time.Now()}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
@@ -194,7 +194,8 @@ func (c *Cluster) currentGossip() *gossip {
 	return c.gossip
 }
 
-// currentFormation returns the formation of this node's cluster, or 0 if it has not joined one.
+// currentFormation returns the formation (random ID) of this node's cluster, or 0 if the node has
+// not joined one.
 func (c *Cluster) currentFormation() uint64 {
 	if rep := c.replica(); rep != nil {
 		return rep.formation
@@ -258,8 +259,8 @@ func (c *Cluster) fail(err error) {
 	})
 }
 
-// trouble is called when a write to the log fails, and with nil when writes succeed again. It runs
-// inside Raft's calls to the log store.
+// trouble is called with the error when a write to the log fails, and with nil when entries can be
+// stored again. It runs inside Raft's calls to the log store.
 func (c *Cluster) trouble(err error) {
 	switch {
 	case err == nil:

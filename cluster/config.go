@@ -43,7 +43,8 @@ type Config struct {
 	// wildcard host such as 0.0.0.0 is replaced by the advertised host.
 	API string
 	// Join lists nodes of the cluster as host:port, or as host if the port is the same as this
-	// node's. All addresses that a host resolves to are tried repeatedly.
+	// node's. Each address that a host resolves to is tried repeatedly while no live node is known
+	// there.
 	Join []string
 	// Dir is the directory for the log, votes and snapshots. No other node may use it. Required.
 	Dir string
@@ -51,11 +52,12 @@ type Config struct {
 	Role control.Role
 	// Workers is the number of regions that the node can run at once. It is announced in gossip.
 	Workers int
-	// Capacity is announced in gossip; see control.Node.
+	// Capacity is the relative speed of one of the node's workers; see control.Node. It is
+	// announced in gossip.
 	Capacity float64
-	// Expected is the number of nodes that may coordinate which must be present to bootstrap a
-	// cluster. The default is 1. It must be the same on all nodes, and more than half the eventual
-	// number of such nodes; otherwise two clusters may be bootstrapped.
+	// Expected is how many nodes whose Role lets them coordinate must be present before a cluster
+	// is bootstrapped. The default is 1. It must be the same on all nodes, and more than half the
+	// eventual number of such nodes; otherwise two clusters may be bootstrapped.
 	Expected int
 	// GossipKey encrypts gossip. It has 16, 24 or 32 bytes and is the same on all nodes. If it is
 	// nil, gossip is not encrypted.
@@ -81,9 +83,9 @@ type Config struct {
 	// continue without it. The default prints the error and exits with status 1.
 	Failed func(error)
 
-	// snapshotAfter is the number of entries applied between snapshots, and kept is the number of
-	// entries retained behind a snapshot. If too few are retained, a returning leader can be sent
-	// snapshots in a loop. Tests lower both.
+	// snapshotAfter is the number of new log entries after which Raft takes a snapshot, and kept is
+	// the number of entries retained behind a snapshot. If too few are retained, a returning leader
+	// can be sent snapshots in a loop. Tests lower both.
 	snapshotAfter, kept uint64
 }
 
@@ -120,14 +122,15 @@ type Events struct {
 	Replaced func(peer, boot string)
 }
 
-// Timing holds all timeouts and intervals. They affect when something happens, never what is
-// decided.
+// Timing holds the configurable timeouts and intervals. They affect when something happens, never
+// what is decided.
 type Timing struct {
 	// Heartbeat is how long a follower waits for its leader before it starts an election, and also
 	// the timeout of an election. It is a minimum that grows with measured disk and network
 	// latency.
 	//
-	// Lease is how long a leader remains leader without contact with a majority. It grows likewise.
+	// Lease is how long a leader remains leader without contact with a majority. It too is a
+	// minimum, which grows with the round-trip time of heartbeats.
 	//
 	// Commit is the maximum delay until followers learn of a commit.
 	Heartbeat, Lease, Commit time.Duration
@@ -141,7 +144,8 @@ type Timing struct {
 	Settle time.Duration
 	// Reconcile is the interval at which the reconciler runs. A change in gossip also triggers it.
 	Reconcile time.Duration
-	// GoneAfter is how long gossip must consider a node dead before it is removed.
+	// GoneAfter is how long gossip must consider a node dead before the leader may remove it from
+	// the Raft configuration.
 	GoneAfter time.Duration
 	// WriteLimit is how long a write to the log may take before the node fails.
 	WriteLimit time.Duration
@@ -169,7 +173,7 @@ func Loopback() Timing {
 
 var nameShape = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._-]{0,62}[A-Za-z0-9])?$`)
 
-// check fills in defaults and returns all validation errors.
+// check fills in defaults and returns the validation errors, joined into one.
 func (c *Config) check() error {
 	c.Expected = cmp.Or(c.Expected, 1)
 	c.Role = cmp.Or(c.Role, control.Both)

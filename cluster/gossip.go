@@ -23,11 +23,12 @@ type peer struct {
 	exited bool
 	// since is when alive last changed.
 	since time.Time
-	// heard is when anything was last received from the node, in Unix nanoseconds.
+	// heard is when a message, a reply to a probe or news that the node is alive last arrived, in
+	// Unix nanoseconds.
 	heard *atomic.Int64
 }
 
-// gossip maintains a table of all nodes, using memberlist.
+// gossip maintains a table of the known nodes, alive or dead, using memberlist.
 type gossip struct {
 	c             *Config
 	net           network
@@ -51,8 +52,8 @@ type gossip struct {
 	wake    chan struct{}
 }
 
-// peerEvent is a copy of a memberlist event. Events are queued because memberlist holds its lock
-// during callbacks.
+// peerEvent is news about a node, from memberlist or from a link. Events are queued because
+// memberlist holds its lock during callbacks.
 type peerEvent struct {
 	name, addr string
 	meta       meta
@@ -153,7 +154,8 @@ func (g *gossip) take() (changed bool) {
 	return changed
 }
 
-// all returns the nodes, sorted by name. The caller must not modify them.
+// all returns the known nodes, including this one and dead ones, sorted by name. The caller must
+// not modify them.
 func (g *gossip) all() []*peer {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
@@ -195,8 +197,8 @@ func (g *gossip) settled() (since time.Time, contacted bool) {
 	return g.stable, g.contacted
 }
 
-// markHeard records that something was received from a node. This revives a node that was wrongly
-// marked as exited.
+// markHeard records that something was received from a node. A node that was marked as exited more
+// than stragglerWindow ago then counts as alive again.
 func (g *gossip) markHeard(name string) {
 	p := g.peer(name)
 	if p == nil {
@@ -247,7 +249,8 @@ func (g *gossip) leave(timeout time.Duration) error { return g.ml.Leave(timeout)
 // stop shuts down memberlist without notifying other nodes.
 func (g *gossip) stop() error { return g.ml.Shutdown() }
 
-// push queues an event; it never blocks.
+// push queues a memberlist event about n without blocking. It drops the event if n has invalid
+// metadata or another protocol version.
 func (g *gossip) push(n *memberlist.Node, alive bool) {
 	m, err := parseMeta(n.Meta, g.c.Version)
 	if err != nil || m.version != g.c.Version {
@@ -280,7 +283,8 @@ func (g *gossip) admit(n *memberlist.Node) error {
 	return err
 }
 
-// once logs a warning about a refused node, once for each distinct text.
+// once logs a warning about a refused node, unless text is among the warnings that it remembers (up
+// to about 1000).
 func (g *gossip) once(text, node string) {
 	g.mu.Lock()
 	logged := g.refused[text]
@@ -294,8 +298,8 @@ func (g *gossip) once(text, node string) {
 	}
 }
 
-// delegate implements memberlist's callbacks. They run with its lock held, so they only copy, queue
-// and return.
+// delegate implements memberlist's callbacks. Some run with memberlist's lock held, so none may
+// block or call memberlist.
 type delegate struct{ g *gossip }
 
 func (d delegate) NodeMeta(int) []byte                  { return *d.g.own.Load() }

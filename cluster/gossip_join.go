@@ -39,8 +39,8 @@ func (g *gossip) joinLoop(ctx context.Context) {
 	}
 }
 
-// joinOnce tries each missing join address once. It reports whether any address has ever been
-// reached.
+// joinOnce tries once to join each configured or saved address that has no live node. It reports
+// whether any address has been reached so far, which counts as true if Config.Join is empty.
 func (g *gossip) joinOnce(ctx context.Context) bool {
 	own := g.net.Addr().String()
 	there := map[string]bool{own: true}
@@ -78,7 +78,8 @@ func (g *gossip) joinOnce(ctx context.Context) bool {
 }
 
 // logJoinError logs why an address could not be joined. Until the first contact the operator needs
-// to know, so each distinct error is logged at info level.
+// to know, so each distinct error is logged at info level once a minute. Repetitions and later
+// errors are logged at debug level.
 func (g *gossip) logJoinError(what, addr string, err error) {
 	_, contacted := g.settled()
 	reason := err
@@ -114,7 +115,8 @@ func (g *gossip) why() string {
 	return g.joinError
 }
 
-// seeds resolves the join addresses and the addresses saved by the previous process.
+// seeds returns the addresses in Config.Join and in the peers file, resolved to ip:port. A host
+// that cannot be resolved is logged and skipped.
 func (g *gossip) seeds(ctx context.Context) []string {
 	var addrs []string
 	port := strconv.Itoa(int(g.net.Addr().Port()))
@@ -147,8 +149,9 @@ const maxRemembered = 32
 
 func (g *gossip) peersFile() string { return filepath.Join(g.c.Dir, "peers") }
 
-// remembered returns the addresses saved by the previous process. After a restart of all nodes, the
-// ones in Config.Join may no longer exist.
+// remembered returns the addresses that save last stored, in this process or an earlier one, or nil
+// if there are none. They are needed because, after a restart of all nodes, the addresses in
+// Config.Join may no longer exist.
 func (g *gossip) remembered() []string {
 	f, err := os.Open(g.peersFile())
 	if err != nil {
@@ -159,7 +162,7 @@ func (g *gossip) remembered() []string {
 	return parsePeers(b)
 }
 
-// parsePeers parses one address per line and skips invalid lines.
+// parsePeers parses one address per line, up to maxRemembered, and skips invalid lines.
 func parsePeers(b []byte) []string {
 	var addrs []string
 	for line := range strings.Lines(string(b)) {
@@ -170,8 +173,8 @@ func parsePeers(b []byte) []string {
 	return addrs
 }
 
-// save stores the addresses of the live nodes that may coordinate. This is best effort, so errors
-// are only logged.
+// save stores the addresses of up to maxRemembered other live nodes that may coordinate, for the
+// next start. This is best effort, so errors are only logged.
 func (g *gossip) save() {
 	var b strings.Builder
 	n := 0

@@ -30,8 +30,8 @@ func newPackets(n network) (*packets, error) {
 }
 
 // listen starts receiving. It must be called after memberlist.Create, which listens before it has
-// registered this node. Otherwise gossip about the node's previous process could become its own
-// metadata, and no node would learn of the restart.
+// registered this node. If packets arrived earlier, this node could adopt the metadata of its
+// previous process from gossip, and no node would learn of the restart.
 func (p *packets) listen() {
 	go p.read() // ends when the network is closed
 	p.wait.Go(p.accept)

@@ -19,8 +19,8 @@ type inbox struct {
 	gaps latency
 
 	mu   sync.Mutex
-	term uint64    // of the latest heartbeat
-	last time.Time // when it arrived
+	term uint64    // the term of the latest heartbeat
+	last time.Time // when the latest heartbeat arrived
 }
 
 func newInbox() *inbox { return &inbox{calls: make(chan raft.RPC), beats: make(chan raft.RPC, 1)} }
@@ -81,9 +81,10 @@ func (in *inbox) arrived(term uint64) {
 	in.term, in.last = term, time.Now()
 }
 
-// anchor lets a leader resend the first entries after a snapshot, as it does after a broken
-// connection. Raft would search the log for the preceding entry, which only the snapshot holds, and
-// request that snapshot forever. A matching first entry proves equally well that the logs agree.
+// anchor drops the first entry of req if it equals the log's first entry in index and term, so that
+// Raft compares the two logs at that entry. A leader resends the entries that follow a snapshot
+// after a broken connection. Raft would search the log for the entry before them, which only the
+// snapshot holds, and request the snapshot forever.
 func anchor(req *raft.AppendEntriesRequest, logs raft.LogStore) {
 	first, err := logs.FirstIndex()
 	if err != nil || len(req.Entries) == 0 || req.Entries[0].Index != first {

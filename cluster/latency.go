@@ -17,7 +17,7 @@ type latency struct {
 	next    int
 }
 
-// since records the time elapsed since began.
+// since records the time elapsed since start as a measurement, replacing the oldest one.
 func (l *latency) since(start time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -75,7 +75,8 @@ const (
 	syncsPerVote = 3
 )
 
-// stretched returns a timeout that allows for a measured delay.
+// stretched returns timeoutFactor times the measured delay, but at least timeout and at most
+// maxStretch times timeout.
 func stretched(timeout, delay time.Duration) time.Duration {
 	return min(max(timeout, timeoutFactor*delay), maxStretch*timeout)
 }
@@ -87,7 +88,8 @@ func (c *Cluster) tune(rep *replica) {
 		rep.trans.votes.reset()
 	}
 	if rep.State() == raft.Leader {
-		// A leader's timeout determines the interval of its own heartbeats.
+		// Raft derives the interval of a leader's heartbeats from its heartbeat timeout, so gaps
+		// measured as a follower must not stretch that timeout.
 		rep.trans.inbox.gaps.reset()
 	}
 	vote := syncsPerVote * c.syncs.high()

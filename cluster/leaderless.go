@@ -41,7 +41,8 @@ func (n census) voters() int { return len(n.intact) + len(n.blank) + len(n.missi
 // hopeless reports whether there would be no majority even if all missing voters came back.
 func (n census) hopeless() bool { return len(n.blank) > 0 && 2*len(n.blank) >= n.voters() }
 
-// explain returns why these voters cannot elect a leader and what to do, or "" if they can.
+// explain returns why the voters cannot elect a leader and what to do. It returns "" if a majority
+// is intact or no voters are known.
 func (n census) explain() string {
 	if n.voters() == 0 || 2*len(n.intact) > n.voters() {
 		return ""
@@ -113,7 +114,8 @@ func (c *Cluster) noLeader() error {
 	return errors.New("the cluster has no leader")
 }
 
-// warnNoLeader logs why the cluster has no leader, at most every 10 seconds.
+// warnNoLeader logs why the cluster has no leader, once it has had none for electionGrace and then
+// at most every 10 seconds.
 func (t *reconciler) warnNoLeader(peers []*peer) {
 	c := t.c
 	now := time.Now()

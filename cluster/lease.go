@@ -28,7 +28,8 @@ type contact struct {
 	// renewed is when the follower last accepted a heartbeat, or else when the first heartbeat of
 	// the term was sent.
 	renewed time.Time
-	// sent counts the heartbeats. accepted is the number of the latest one accepted in this term.
+	// sent counts the heartbeats. accepted is the serial number, by that count, of the latest
+	// heartbeat that the follower accepted in this term, or 0.
 	sent, accepted uint64
 	pending        *beat
 }
@@ -42,7 +43,9 @@ type beat struct {
 
 func newLease(base time.Duration) *lease { return &lease{base: base, contacts: map[string]*contact{}} }
 
-// heartbeat sends a heartbeat, unless one is in flight, and fills in resp for raft.
+// heartbeat sends a heartbeat to a follower, unless one is in flight, and fills in resp with the
+// response. If the response is slow but the follower's extended lease is far from expiring, it
+// fills in a synthetic success instead.
 func (l *lease) heartbeat(name string, term uint64, resp *raft.AppendEntriesResponse, send func(*raft.AppendEntriesResponse) error) error {
 	b, expires := l.begin(name, term, send)
 	select {
@@ -58,8 +61,8 @@ func (l *lease) heartbeat(name string, term uint64, resp *raft.AppendEntriesResp
 	return b.err
 }
 
-// begin sends a heartbeat to a follower unless one is in flight. It returns that heartbeat and the
-// time at which the follower's lease expires.
+// begin sends a heartbeat to a follower unless one is in flight. It returns the heartbeat now in
+// flight and the time at which the follower's extended lease expires.
 func (l *lease) begin(name string, term uint64, send func(*raft.AppendEntriesResponse) error) (*beat, time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

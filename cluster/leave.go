@@ -38,8 +38,8 @@ func (c *Cluster) StepDown(ctx context.Context) error {
 	return nil
 }
 
-// successor returns a voter that could lead, or "" if none is available. missing reports whether
-// any voter is unavailable.
+// successor returns another voter that could lead, or "" if none is available. missing reports
+// whether any other voter is dead, leaving or stopping.
 func (c *Cluster) successor(servers []server) (name string, missing bool) {
 	for _, s := range servers {
 		if !s.voter || s.name == c.c.Name {
@@ -64,8 +64,8 @@ func (c *Cluster) SetDraining(on bool) {
 }
 
 // CheckMajority returns an error if the remaining voters would lack a majority without this node.
-// If permanent is true, it checks the state after Leave. Otherwise it checks the state after Rest,
-// in which this node still counts as a voter.
+// If permanent is true, it assumes that Leave has removed this node from the voters. Otherwise it
+// assumes Rest, after which this node is an absent voter.
 func (c *Cluster) CheckMajority(permanent bool) error {
 	rep := c.replica()
 	if rep == nil {
@@ -139,7 +139,9 @@ func (c *Cluster) announceShutdown() {
 	}
 }
 
-// awaitRemoval waits until this node has been removed from the Raft configuration.
+// awaitRemoval gives up any leadership and waits until the leader confirms that this node is no
+// longer in the Raft configuration. It returns false and no error if the node has no log or is the
+// last voter.
 func (c *Cluster) awaitRemoval(ctx context.Context) (removed bool, err error) {
 	if c.replica() == nil {
 		return false, nil

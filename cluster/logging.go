@@ -15,9 +15,9 @@ type logWriter struct {
 	log  *slog.Logger
 	name string
 	// throttle suppresses repetition: lines that differ only in their origin, error or time are
-	// logged above debug level once a minute.
+	// logged above debug level at most once a minute, and otherwise at debug level.
 	throttle *logThrottle
-	// expected, if not nil, reports whether a line is harmless.
+	// expected, if not nil, reports whether a line is harmless and so belongs at debug level.
 	expected func(text string) bool
 }
 
@@ -29,8 +29,9 @@ var levels = []struct {
 	{"[WARN]", slog.LevelInfo}, {"[ERR]", slog.LevelWarn}, {"[ERROR]", slog.LevelWarn},
 }
 
-// Write logs one line at one level below the library's. This package logs what matters to an
-// operator itself.
+// Write logs one line of a library, with errors lowered to warnings, warnings to info, and info to
+// debug: this package itself logs what matters to an operator. Harmless and repeated lines are
+// logged at debug level.
 func (l logWriter) Write(b []byte) (int, error) {
 	text := strings.TrimSpace(string(b))
 	level := slog.LevelDebug

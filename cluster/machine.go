@@ -20,7 +20,7 @@ const (
 // state.
 type machine struct {
 	fsm     FSM
-	changed func() // called when formation or bootstrapped changes; must not block
+	changed func() // called when formation or bootstrapped may have changed; must not block
 
 	mu           sync.Mutex
 	formation    uint64
@@ -92,9 +92,9 @@ func (m *machine) Apply(l *raft.Log) any {
 	return applyResult{err: fmt.Errorf("log entry %d is of kind %d, which this version does not know", l.Index, l.Data[0])}
 }
 
-// StoreConfiguration makes Raft count configuration entries as applied. Otherwise, in a cluster
-// where nodes come and go but nothing else happens, Raft would take no snapshot and the log would
-// grow forever.
+// StoreConfiguration does nothing, but its presence makes Raft count configuration entries as
+// applied. Otherwise, in a cluster where nodes come and go but nothing else happens, Raft would
+// take no snapshot and the log would grow forever.
 func (m *machine) StoreConfiguration(uint64, raft.Configuration) {}
 
 // reset returns the machine and the FSM to their initial state.

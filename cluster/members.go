@@ -83,11 +83,13 @@ type NodeInfo struct {
 	Waiting bool
 	// Voter and Leader give the node's role in Raft.
 	Voter, Leader bool
-	// LastHeard is when anything was last received from the node. It is zero for this node.
+	// LastHeard is when a message, a reply to a probe or news that the node is alive last arrived.
+	// It is zero for the local node.
 	LastHeard time.Time
 }
 
-// Nodes returns the current and recently departed nodes, sorted by name.
+// Nodes returns the nodes that gossip knows, including dead ones that are not forgotten yet, sorted
+// by name.
 func (c *Cluster) Nodes() []NodeInfo {
 	voters := map[string]bool{}
 	if rep := c.replica(); rep != nil {

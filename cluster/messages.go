@@ -55,7 +55,7 @@ func (c *Cluster) sendSelf(payload []byte) error {
 	return nil
 }
 
-// Backlog returns the number of bytes queued on the link to a node.
+// Backlog returns the number of unacknowledged bytes on the link to a node.
 func (c *Cluster) Backlog(to string) int { return c.net.Backlog(to) }
 
 // Boot returns the boot ID of the process at the other end of the link to a node, or "" if it is

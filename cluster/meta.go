@@ -17,7 +17,7 @@ type meta struct {
 	role    control.Role
 	workers int
 	api     string
-	// For capacity and draining, see control.Node.
+	// capacity and draining become the Capacity and Draining of the node's control.Node.
 	capacity float64
 	draining bool
 	// release is the program's release, for display.
@@ -31,7 +31,7 @@ type meta struct {
 	instance uint64
 	// formation identifies the node's cluster, or is 0 if the node has none.
 	formation uint64
-	// bootstrapped is set once that cluster is bootstrapped and accepts commands.
+	// bootstrapped is set once the node's cluster is bootstrapped and accepts commands.
 	bootstrapped bool
 	// term is the term in which the node leads, or 0.
 	term uint64
@@ -47,8 +47,8 @@ const (
 
 var roles = []control.Role{control.Both, control.Coordinates, control.Works}
 
-// append appends the encoding of m to b: three strings of at most 64, 200 and 64 bytes, and less
-// than 60 other bytes.
+// append appends the encoding of m to b. It fits into maxMeta, since it has three strings of at
+// most 64, 200 and 64 bytes, and less than 60 other bytes.
 func (m *meta) append(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(m.version))
 	flags := byte(0)

@@ -6,8 +6,8 @@ import ()
 type Metrics struct {
 	// Term is the current Raft term. Elections is the number of elections that this node has won.
 	Term, Elections uint64
-	// Last, Committed and Applied are indexes of the log. Commands is the number of commands
-	// applied.
+	// Last, Committed and Applied are the indexes of the last stored, committed and applied log
+	// entries. Commands is the number of commands applied.
 	Last, Committed, Applied, Commands uint64
 	Leads, Founded                     bool
 	// Voters and Others are the numbers of voters and non-voters in the Raft configuration.

@@ -65,7 +65,8 @@ type realNetwork struct {
 	udp  *net.UDPConn
 	addr netip.AddrPort
 	log  logThrottle
-	// refused is set before the first link exists.
+	// refused is called when a peer's machine refuses connections to it. Links sets it before the
+	// first link exists.
 	refused func(peer string)
 }
 
@@ -114,7 +115,8 @@ func listenOnce(o transport.Options, c *Config) (*realNetwork, error) {
 	return w, nil
 }
 
-// event handles an event of the transport.
+// event logs an event of the transport, and calls w.refused if a peer's machine refused a
+// connection.
 func (w *realNetwork) event(e transport.Event) {
 	w.log.logEvent(e)
 	if e.What == transport.Unreachable && errors.Is(e.Err, syscall.ECONNREFUSED) {
@@ -122,7 +124,8 @@ func (w *realNetwork) event(e transport.Event) {
 	}
 }
 
-// logThrottle logs transport events. Repetitions within a minute are logged at debug level.
+// logThrottle remembers what was logged within the last minute, so that repetitions can be logged
+// at debug level.
 type logThrottle struct {
 	log *slog.Logger
 
@@ -206,7 +209,8 @@ func reachable(address string, own netip.Addr) string {
 }
 
 // outboundIP returns this machine's source address on the route to a join address, without sending
-// a packet there. It falls back to an interface's IPv4 address, and then to loopback.
+// a packet there. If there is no such address other than loopback, it returns an interface's IPv4
+// address, or else 127.0.0.1.
 func outboundIP(join []string) net.IP {
 	for _, j := range join {
 		host, _, err := net.SplitHostPort(j)

@@ -24,7 +24,7 @@ func voterNames(servers []server) []string {
 	return names
 }
 
-// view is the input of the leader's plan.
+// view is what the leader knows when it plans changes to the Raft configuration.
 type view struct {
 	now     time.Time
 	started time.Time // when this node started gossiping
@@ -32,7 +32,7 @@ type view struct {
 	gone    time.Duration
 	servers []server
 	peers   []*peer // sorted by name
-	// formation is the leader's formation.
+	// formation is the ID of the leader's cluster.
 	formation uint64
 }
 
@@ -141,7 +141,8 @@ func foreign(formation uint64, p *peer) bool {
 	return p.meta.formation != 0 && formation != 0 && p.meta.formation != formation
 }
 
-// shouldBootstrap reports whether this node should bootstrap the cluster.
+// shouldBootstrap reports whether self should bootstrap the cluster: no known node belongs to a
+// cluster yet, at least expected live nodes may vote, and self is the first of them in peers.
 func shouldBootstrap(self string, expected int, peers []*peer) bool {
 	able := 0
 	for _, p := range peers {
@@ -162,8 +163,9 @@ func shouldBootstrap(self string, expected int, peers []*peer) bool {
 // accepts commands.
 func quorum(expected int) int { return min(expected, MaxVoters)/2 + 1 }
 
-// yieldsTo returns the leader of another cluster to which this unused cluster should yield, or nil.
-// An orphaned cluster, which has lost its leader, yields to any other.
+// yieldsTo returns the leader of another cluster for which this node should abandon its own, which
+// accepts no commands yet, or nil. The other cluster wins if it is bootstrapped or has a lower
+// formation, or if this node's cluster is orphaned (has lost its leader).
 func yieldsTo(formation uint64, orphaned bool, peers []*peer) *peer {
 	for _, p := range peers {
 		if p.alive && p.meta.term != 0 && foreign(formation, p) && (orphaned || p.meta.bootstrapped || p.meta.formation < formation) {

@@ -99,9 +99,9 @@ func (c *Cluster) askCommitted(ctx context.Context, name string) (commitment, er
 	return parseCommitment(b)
 }
 
-// committed returns the leader's commit index at some moment during the call. It fails until the
-// leader has committed an entry in its own term, since only then does it know what earlier leaders
-// committed.
+// committed returns this node's commit index, once a majority has confirmed that the node still
+// leads. It fails unless the node leads and has committed an entry in its own term, since only then
+// does it know what earlier leaders committed.
 func (c *Cluster) committed(ctx context.Context) (commitment, error) {
 	rep, term := c.replica(), c.leads()
 	if rep == nil || term == 0 {
@@ -136,8 +136,8 @@ func (rep *replica) has(index uint64, m *machine) (bool, error) {
 	return err == nil && at <= snapshot, err
 }
 
-// lastCommand returns the index of the last command at or before a committed index. It returns 0 if
-// the log holds no such command, in which case a snapshot covers it.
+// lastCommand returns the index of the last command at or before a committed index. It may return 0
+// if the log holds no such command: either there is none, or a snapshot covers it.
 func (rep *replica) lastCommand(index uint64) (uint64, error) {
 	k := &rep.commands
 	k.mu.Lock()

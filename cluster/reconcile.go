@@ -32,7 +32,8 @@ type reconciler struct {
 	c *Cluster
 	// retryAfter holds, for an action on a node, the time before which it is not retried.
 	retryAfter map[retryKey]time.Time
-	// loggedForeign holds the boot IDs of the nodes of other formations that have been logged.
+	// loggedForeign holds the boot IDs of the nodes that logForeignNodes has reported, so that it
+	// does not repeat them.
 	loggedForeign map[string]bool
 	led           time.Time // when a leader was last known
 	warnedAt      time.Time
@@ -119,8 +120,8 @@ func (t *reconciler) lead(rep *replica, term uint64) {
 	}
 }
 
-// completeBootstrap appends the formation to the log and, once there are enough voters, the entry
-// that completes the bootstrap.
+// completeBootstrap appends the next missing entry of the bootstrap to the log: first the formation
+// and, in a later call with enough voters, the entry that lets the cluster accept commands.
 func (t *reconciler) completeBootstrap(rep *replica, servers []server) error {
 	c := t.c
 	formation, bootstrapped, _ := c.machine.facts()
@@ -156,8 +157,8 @@ func (t *reconciler) entry(rep *replica, kind byte, data []byte) error {
 	return rep.await(t.c.ctx, rep.Apply(append([]byte{kind}, data...), applyQueue))
 }
 
-// change applies the first change of a plan that is possible now. It reports whether the
-// configuration changed.
+// change applies the first change of a plan that is possible now. A change that fails is logged and
+// not retried for a second. change reports whether the Raft configuration changed.
 func (t *reconciler) change(rep *replica, term uint64, changes []change, index uint64) bool {
 	c := t.c
 	for _, ch := range changes {
@@ -194,7 +195,8 @@ func (t *reconciler) make(rep *replica, term uint64, ch change, index uint64) (d
 	case actDemote:
 		return true, rep.await(t.c.ctx, rep.DemoteVoter(id, index, changeLimit))
 	case actInvite:
-		// Gossip takes a moment to show that the node has joined.
+		// Do not repeat the invitation at once: gossip takes a moment to show that the node has
+		// joined.
 		t.retryAfter[retryKey{ch.act, ch.name}] = time.Now().Add(time.Second)
 		return false, t.invite(rep, term, ch)
 	case actAdd:
@@ -227,7 +229,8 @@ func (t *reconciler) invite(rep *replica, term uint64, ch change) error {
 	return c.askEnter(c.ctx, ch.name, invitation{formation: rep.formation, term: term, boot: p.meta.boot, instance: p.meta.instance, reset: ch.reset})
 }
 
-// logForeignNodes logs the nodes that belong to another cluster with the same name.
+// logForeignNodes logs the live nodes of another bootstrapped cluster with the same name, once per
+// process. It does nothing until this node's own cluster is bootstrapped.
 func (t *reconciler) logForeignNodes(formation uint64, bootstrapped bool, peers []*peer) {
 	if !bootstrapped {
 		return
@@ -311,7 +314,8 @@ func (t *reconciler) drop(rep *replica, name string) {
 	}
 }
 
-// configuration returns the servers of the Raft configuration, and its index in the log.
+// configuration returns the servers of the latest Raft configuration, committed or not, and the
+// index that Raft reports for it. GetConfiguration does not fill in that index, so it is 0.
 func configuration(rep *replica) ([]server, uint64, error) {
 	future := rep.GetConfiguration()
 	if err := future.Error(); err != nil { // does not block: this future is never queued

@@ -15,14 +15,15 @@ import (
 )
 
 // A recovered cluster gets a new formation, so that voters which reappear with the old log cannot
-// write to the new one. Its upper bits are those of the old formation plus one, which lets nodes
-// recognize their cluster's successor. Its lower bits are random, which distinguishes two
-// recoveries of one cluster.
+// write to the new one. The new formation's upper bits are those of the old one plus one, which
+// lets nodes recognize their cluster's successor. Its lower bits are random, which distinguishes
+// two recoveries of one cluster.
 const (
 	randomBits = 24
 	// maxRecoveries is how many recoveries a node may miss and still recognize its cluster.
 	maxRecoveries = 16
-	// termsSkipped keeps terms rising even if the survivor missed some elections.
+	// termsSkipped is added to the Raft term in a recovery, so that terms keep rising even if the
+	// surviving node missed some elections.
 	termsSkipped = 1000
 )
 
@@ -108,9 +109,9 @@ func Recover(dir string, fsm FSM, dryRun bool) (_ Survivor, err error) {
 
 var errNoLog = errors.New("it holds no cluster log; expected the data directory of a node that kept its data")
 
-// replay applies the latest readable snapshot and all entries after it, and returns the position of
-// the last one. raft.RecoverCluster does the same, but offers neither a dry run nor a way to change
-// the formation.
+// replay applies the latest readable snapshot and all entries after it, and returns the term and
+// index of the last entry. raft.RecoverCluster replays a log too, but offers neither a dry run nor
+// a way to change the formation.
 func replay(store opened, m *machine) (term, index uint64, err error) {
 	snapshots, err := store.snaps.List()
 	for _, s := range snapshots {

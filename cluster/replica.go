@@ -94,8 +94,9 @@ func bind(s raft.StableStore, formation uint64) (uint64, error) {
 // empty reports whether the log has never held an entry.
 func (rep *replica) empty() bool { return rep.LastIndex() == 0 }
 
-// scan searches the stored log for entryBootstrapped. The machine may not have seen that entry,
-// because entries are applied only once they are known to be committed.
+// scan searches the log entries that it has not read before for entryBootstrapped, and sets
+// rep.bootstrapped if it finds one. The machine may not have seen that entry, because entries are
+// applied only once they are known to be committed.
 func (rep *replica) scan() error {
 	first, err := rep.store.logs.FirstIndex()
 	if err != nil {
@@ -135,7 +136,8 @@ func (c *Cluster) bootstrapState() (formation uint64, bootstrapped bool) {
 	return rep.formation, bootstrapped || rep.bootstrapped
 }
 
-// join joins the Raft log; see newReplica for the arguments. c.replicaMu must be held.
+// join starts this node's Raft instance for the given formation, or for the stored one if formation
+// is 0. With bootstrap, it creates a new cluster. c.replicaMu must be held.
 func (c *Cluster) join(formation uint64, bootstrap bool) error {
 	if c.ctx.Err() != nil {
 		return ErrStopped
@@ -215,7 +217,7 @@ func (c *Cluster) becomeLeader(rep *replica) {
 }
 
 // setTerm records the term in which this node leads through rep, or 0 if it does not, and schedules
-// Events.Follow and Events.Lead.
+// Events.Follow if a leadership ends and Events.Lead if one begins.
 func (c *Cluster) setTerm(rep *replica, term uint64) {
 	c.mu.Lock()
 	if term == 0 && c.leading != rep {

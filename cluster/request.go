@@ -18,7 +18,8 @@ const (
 	askApply  byte = 1 // body: timeout in milliseconds (4 bytes), command
 	askEnter  byte = 2 // body: an invitation
 	askStatus byte = 3 // body: the caller's name
-	// askCommitted has no body; the response is a commitment.
+	// askCommitted asks the leader for its commit index. It has no body; the response is an encoded
+	// commitment.
 	askCommitted byte = 4
 
 	statusOK     byte = 0
@@ -67,11 +68,12 @@ func readMessage(r io.Reader) (kind byte, body []byte, err error) {
 // invitation asks a node to join the Raft log.
 type invitation struct {
 	formation, term uint64
-	// boot and instance identify the addressee, so that a node which has restarted or rejoined
-	// since does not obey a stale invitation.
+	// boot and instance identify the addressee, so that a node ignores an invitation from before
+	// its restart, and does not delete its log for one from before it last joined.
 	boot     string
 	instance uint64
-	// reset is set if the node is not in the Raft configuration, which makes its log useless.
+	// reset asks the node to delete its log first. It is set if the node has a log but is not in
+	// the Raft configuration, which makes that log useless.
 	reset bool
 }
 
@@ -103,8 +105,8 @@ type status struct {
 	formation uint64
 	// last is the last index of the node's log.
 	last uint64
-	// leads is set if the node is the leader. In that case, member reports whether the caller is in
-	// the Raft configuration.
+	// leads is set if the node is the leader. If leads is set, member reports whether the caller is
+	// in the Raft configuration.
 	leads, member bool
 }
 
@@ -379,7 +381,8 @@ func (c *Cluster) enter(i invitation) error {
 	_, bootstrapped := c.bootstrapState()
 	if term := rep.CurrentTerm(); i.term < term && bootstrapped {
 		// The inviter may be a deposed leader that does not know that this node has been added
-		// since. If it still leads, adding the node with its log makes it learn of the later term.
+		// since. If the inviter does still lead, it learns of the later term when it adds this
+		// node, which keeps its log.
 		c.c.Log.Info("this node keeps its log: it has seen a later term", "term", term, "inviting", i.term)
 		return nil
 	}

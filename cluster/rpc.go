@@ -38,7 +38,7 @@ func (t *raftTransport) RequestVote(id raft.ServerID, to raft.ServerAddress, req
 	return t.timeVote(func() error { return t.NetworkTransport.RequestVote(id, to, req, resp) })
 }
 
-// RequestPreVote is like RequestVote.
+// RequestPreVote requests a pre-vote and measures the response time.
 func (t *raftTransport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, req *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	return t.timeVote(func() error { return t.NetworkTransport.RequestPreVote(id, to, req, resp) })
 }
@@ -79,7 +79,8 @@ func (t *raftTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, r
 	}
 }
 
-// fitting returns how many of the entries fit into one batch.
+// fitting returns how many of the leading entries fit into maxAppend bytes. The first one counts
+// even if it is larger.
 func fitting(entries []*raft.Log) int {
 	size := 0
 	for i, e := range entries {

@@ -10,9 +10,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// shutdownLimit is how long a replica may take to stop. It allows for a large snapshot that is
-// being written or restored. A log write that hangs is reported much sooner, after
-// Timing.WriteLimit.
+// shutdownLimit is how long replica.stop waits for Raft to shut down before it returns an error. It
+// allows for a large snapshot that is being written or restored. A log write that hangs is reported
+// much sooner, after Timing.WriteLimit.
 const shutdownLimit = 30 * time.Second
 
 // stop shuts down Raft and closes its transport and stores.
@@ -39,8 +39,8 @@ func (rep *replica) stopped() bool {
 	}
 }
 
-// await waits until a future completes, ctx is done or the replica stops. Never wait for a future
-// in any other way: Raft does not complete those that are still queued when it shuts down.
+// await waits until a future completes, ctx is done or the replica stops. Never wait for a queued
+// future in any other way: Raft does not complete those that are still queued when it shuts down.
 func (rep *replica) await(ctx context.Context, future raft.Future) error {
 	releaseOn(rep.done, future)
 	answer := make(chan error, 1)
@@ -81,7 +81,8 @@ func (s stoppable) Apply(l *raft.Log) any {
 	return s.machine.Apply(l)
 }
 
-// Snapshot refuses to save a state that may lack entries which raft counts as applied.
+// Snapshot fails once the replica has stopped, because Apply may then have skipped entries that
+// Raft counts as applied.
 func (s stoppable) Snapshot() (raft.FSMSnapshot, error) {
 	if s.stopped() {
 		return nil, ErrStopped

@@ -14,7 +14,7 @@ import (
 )
 
 // snapshotFormat lists the migrations of this package's part of a snapshot; the FSM versions its
-// own data. They run in memory, after the checksum was verified.
+// own data. The migrations run in memory, after the checksum has been verified.
 func snapshotFormat() stored.Format[*snapshotContent] {
 	return stored.Format[*snapshotContent]{Oldest: 1}
 }

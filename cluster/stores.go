@@ -16,7 +16,7 @@ import (
 // stores is Raft's storage: on disk in production, and in memory in tests with simulated time.
 type stores interface {
 	open() (opened, error)
-	// wipe deletes everything. The stores must be closed.
+	// wipe deletes the log, the term and vote, and the snapshots. The stores must be closed.
 	wipe() error
 }
 
@@ -34,7 +34,8 @@ const keptSnapshots = 2
 // disk implements stores in one directory.
 type disk struct {
 	c *Config
-	// For hung and trouble, see logstore.Options.
+	// hung is called when a write to the log takes too long, and trouble when one fails; see
+	// logstore.Options.
 	hung    func(what string, limit time.Duration)
 	trouble func(error)
 	// syncs receives the duration of each fsync.

@@ -22,7 +22,8 @@ type raftStreams struct {
 	resolve   func(name string) (addr string, ok bool)
 	name      string
 	formation uint64
-	// diskDelay is the time.Duration added to the deadline of every RPC to allow for slow disks.
+	// diskDelay is the time.Duration added to each deadline that Raft sets for an RPC, to allow for
+	// slow disks.
 	diskDelay atomic.Int64
 
 	mu     sync.Mutex
@@ -53,8 +54,8 @@ type trackedConn struct {
 // minBandwidth is the lowest bandwidth that deadlines allow for, in bytes per second (1 Mbit/s).
 const minBandwidth = 125_000
 
-// SetDeadline is called by Raft at the start of an RPC. Raft sets the same timeout for an append of
-// any size, so Write extends it.
+// SetDeadline sets the deadline of an RPC, postponed by diskDelay. Raft uses one timeout for
+// appends of any size, so Write postpones the deadline further.
 func (t *trackedConn) SetDeadline(deadline time.Time) error {
 	t.deadline = deadline
 	return t.extend(time.Duration(t.s.diskDelay.Load()))
@@ -67,8 +68,8 @@ func (t *trackedConn) extend(by time.Duration) error {
 	return t.Conn.SetDeadline(t.deadline)
 }
 
-// Write extends the deadline and writes b. On a dialled stream, the first write also sends the
-// formation.
+// Write extends the deadline by the time that b takes at minBandwidth, and writes b. On a dialled
+// stream, the first write also sends the formation.
 func (t *trackedConn) Write(b []byte) (int, error) {
 	if err := t.extend(time.Duration(len(b)) * (time.Second / minBandwidth)); err != nil {
 		return 0, err
@@ -144,7 +145,8 @@ func (s *raftStreams) Dial(name raft.ServerAddress, timeout time.Duration) (net.
 	return s.track(conn, string(name))
 }
 
-// drop closes the streams to a node, which Raft would keep open forever.
+// drop closes the streams that this node opened to the named node, which Raft would keep open
+// forever.
 func (s *raftStreams) drop(name string) {
 	s.mu.Lock()
 	var conns []*trackedConn
