@@ -12,8 +12,8 @@ import (
 // enough. The recording ends at Finish.At, but some entities have handled later events.
 const Uneven = "the regions stopped at different times"
 
-// setCap sets the cap after a cut at time t. It is the earliest of the end, the next cut and the
-// next time at which entities may end the run.
+// setCap sets the cap after a cut at time t. The cap is the earliest of the end, the next time at
+// which entities may end the run, and the next cut for migration, a checkpoint or load balancing.
 func (r *run) setCap(t sim.Time) {
 	cuts := lbts.Cuts{Regions: len(r.job.Owner), End: r.shape.End, Every: r.shape.CutEvery, StopEvery: r.shape.StopEvery}
 	r.cap, r.stopAt = cuts.Next(t, t)
@@ -22,8 +22,9 @@ func (r *run) setCap(t sim.Time) {
 	r.limit = -1
 }
 
-// advance drives a running job. It starts a cut or ends the run if all regions have reached the
-// cap, and otherwise sends grants.
+// advance drives a running job. Once all regions have reached the cap, it starts a cut or ends the
+// run; until then it sends grants. A model failure, or a stop that takes too long, ends the run
+// before the cap.
 func (c *Coordinator) advance() {
 	r := c.run
 	c.mark()
@@ -80,8 +81,8 @@ func (r *run) stopAsked() bool {
 	return false
 }
 
-// updateLimit caps the solver's bounds by the cap, a stop, a pause, a backlog, a failure, the pace
-// and the horizon.
+// updateLimit gives the solver the time that no bound may exceed. That is the run's cap, or an
+// earlier time because of a stop, withheld grants, a model failure, the pace or the horizon.
 func (r *run) updateLimit(now time.Duration) {
 	if r.job.Phase == Stopping && !r.stopping {
 		// Some region may already have run to the largest bound granted, so all regions stop there.
@@ -101,7 +102,7 @@ func (r *run) updateLimit(now time.Duration) {
 	limit := r.cap
 	switch {
 	case r.failure != nil:
-		// Only events up to this time can cause a failure that is earlier in event order.
+		// Only events up to the failure's time can cause a failure that is earlier in event order.
 		limit = min(limit, r.failure.Time.Add(1))
 	case r.withholding && !r.checkpoints.capLowered:
 		limit = min(limit, r.withholdAt)
@@ -114,8 +115,9 @@ func (r *run) updateLimit(now time.Duration) {
 	}
 }
 
-// held reports whether a pause or a backlog keeps the run from passing its cap. Neither delays the
-// cut for a checkpoint, nor the end of a suspending job that has reached its end time.
+// held reports whether a run that has reached its cap must wait there because grants are withheld
+// (for a pause, a backlog or a handover). A cut for a checkpoint does not wait, and neither does a
+// suspending job.
 func (r *run) held(floor sim.Time) bool {
 	return r.withholding && (!r.checkpoints.capLowered || floor >= r.shape.End) && r.job.Phase != Suspending
 }
@@ -129,8 +131,8 @@ func (r *run) maxGranted() sim.Time {
 	return t
 }
 
-// grant sends Grants to each member that is waiting for that message or has a region with an urgent
-// grant.
+// grant sends Grants to each member that needs the message to run again, or that has a region with
+// an urgent grant. The message also carries the member's useful grants that are not urgent.
 func (c *Coordinator) grant() {
 	r := c.run
 	for i := range r.members {
@@ -177,7 +179,8 @@ func (r *run) needsGrant(region int) (wanted, now bool) {
 	return true, next >= given || bound-given > given-next
 }
 
-// cutSoon brings the next cut forward to the largest bound granted so far.
+// cutSoon brings the next cut forward to the largest bound granted so far. The cut stays later than
+// the previous one, unless the run has reached the time of a Hold.
 func (r *run) cutSoon() {
 	least := r.cutAt.Add(1)
 	if r.atHold() && r.cutAt > 0 {
@@ -276,7 +279,8 @@ func (c *Coordinator) recorded(m *Recorded) {
 	r.end, r.step = end, stepEnding
 }
 
-// fail ends the job without results.
+// fail makes the job end as Failed, without results. It does nothing if the job's End is already
+// decided.
 func (c *Coordinator) fail(reason string) {
 	r := c.run
 	if r.step == stepEnding {

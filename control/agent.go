@@ -24,8 +24,9 @@ type Agent struct {
 
 // AgentCounts holds an Agent's counters since its creation.
 type AgentCounts struct {
-	// OtherEpoch, OldTerm and OtherProcess count refused messages: those of another epoch, those of
-	// an earlier term (and stale Grants), and those from a process that is not a member.
+	// OtherEpoch counts the messages refused for their epoch, OldTerm those not from the accepted
+	// coordinator and term (and stale Grants), and OtherProcess those from a process that is not a
+	// member.
 	OtherEpoch, OldTerm, OtherProcess uint64
 	// Unkept counts the messages of a future epoch that were dropped because the buffer was full.
 	Unkept uint64
@@ -69,7 +70,8 @@ const (
 	Finishing Stage = "ending the run"
 	// Wrecked means that the member has failed and cannot continue.
 	Wrecked Stage = "unable to go on"
-	// Replaced means that the job's member is another process of this node: the boot IDs differ.
+	// Replaced means that the job lists this node under another boot ID, so this process is not the
+	// member and runs nothing.
 	Replaced Stage = "started after the job"
 )
 
@@ -228,8 +230,8 @@ func (a *Agent) lastEpoch() uint64 {
 	return a.state.LastEpoch
 }
 
-// bufferEarly buffers a message whose epoch is not yet in this node's copy of the state. It answers
-// a Ping at once.
+// bufferEarly buffers a message whose epoch is not yet in this node's copy of the state, or drops
+// it if the buffer is full. A Ping is answered at once instead.
 func (a *Agent) bufferEarly(h Heard) {
 	if ping, ok := h.Message.(*Ping); ok {
 		a.send(h.From, &Pong{ping.Header, "reading the log"})
@@ -391,7 +393,8 @@ func (a *Agent) tick() {
 	}
 }
 
-// try fails the assignment if err is not nil, and reports whether err is nil.
+// try reports whether err is nil. If it is not, try stops this member's work on the job and reports
+// err to the coordinator.
 func (a *Agent) try(err error) bool {
 	if err != nil {
 		a.failWith(err)
@@ -438,9 +441,10 @@ type AgentStatus struct {
 	CutAt sim.Time
 	// Save is the number of the last checkpoint started.
 	Save uint64
-	// SaveAt is the time of that checkpoint.
+	// SaveAt is the simulated time of the last checkpoint started.
 	SaveAt sim.Time
-	// SaveOpen is set while that checkpoint is neither committed nor abandoned.
+	// SaveOpen is set until the member learns that the last checkpoint it started is committed or
+	// abandoned.
 	SaveOpen bool
 	// Restored is set once the checkpoint that the epoch resumes from is restored.
 	Restored bool

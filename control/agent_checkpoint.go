@@ -15,7 +15,8 @@ type memberCheckpoint struct {
 	open, abandoned bool
 	// stored is the Stored message that was sent, or nil while the part is being written.
 	stored *Stored
-	// notified is the last checkpoint passed to Executor.Committed together with the retained ones.
+	// notified is the newest committed checkpoint that the member has seen in the replicated state.
+	// It keeps Executor.Committed from being given the same retained checkpoints twice.
 	notified uint64
 }
 
@@ -27,10 +28,12 @@ func (j *Job) lastCommitted() uint64 {
 	return 0
 }
 
-// active reports whether the executor is working on the assignment.
+// active reports whether the member can work on the assignment: its stage is neither Wrecked nor
+// Replaced.
 func (s *assignment) active() bool { return s.stage != Wrecked && s.stage != Replaced }
 
-// displayStage returns the member's stage for display, which includes Restoring.
+// displayStage returns the member's stage for display: Restoring while it restores a checkpoint,
+// and otherwise s.stage.
 func (s *assignment) displayStage() Stage {
 	if s.retrieving && !s.restored && s.active() {
 		return Restoring
@@ -40,7 +43,7 @@ func (s *assignment) displayStage() Stage {
 
 // startCheckpoint starts a checkpoint at the cut that has just ended. The previous checkpoint may
 // still be open on this member, because the cut can overtake its commit in the log or its Abandon.
-// Agenda.Last decides its outcome.
+// It then counts as committed if c.Last names it, and is abandoned otherwise.
 func (a *Agent) startCheckpoint(at sim.Time, c Agenda) {
 	s := a.assignment
 	if s.checkpoint.open && s.checkpoint.number == c.Last {

@@ -16,7 +16,7 @@ type assignment struct {
 	stage Stage
 	// reason is the cause of the stage Wrecked.
 	reason string
-	// elsewhere is set if another node might not have failed.
+	// elsewhere is set if this member has failed for a reason that might not affect another node.
 	elsewhere bool
 
 	// term and coordinator come from the last accepted Assume.
@@ -46,7 +46,7 @@ type assignment struct {
 	// unfit is the report of an unreadable part, kept so that it can be repeated.
 	unfit *Unfit
 
-	// finishing is the Finish that was received, or nil.
+	// finishing is the Finish message that the coordinator sent, or nil.
 	finishing *Finish
 	// finishStarted is set once Executor.Finish has been called.
 	finishStarted bool
@@ -156,8 +156,8 @@ func (a *Agent) answerFrozen() {
 	}
 }
 
-// progress calls collect if the agent is waiting for time slices to end, or if it is running and
-// the executor has output.
+// progress calls collect if the agent is waiting for time slices to end, or if its stage is Going
+// and the executor has output.
 func (a *Agent) progress() {
 	s := a.assignment
 	switch {
@@ -169,7 +169,7 @@ func (a *Agent) progress() {
 }
 
 // collect sends the executor's frames and, in the stage Going, its reports. If no region is in a
-// time slice, it also performs the actions that were waiting for that.
+// time slice, it also performs a pending finish, cut or answer to Assume.
 func (a *Agent) collect() {
 	s := a.assignment
 	s.uncollected = false
@@ -227,7 +227,7 @@ func (a *Agent) sendFrames(c *Collected) {
 	}
 }
 
-// before orders failures by the events that caused them.
+// before reports whether the event that caused f precedes the event that caused o.
 func (f *Failure) before(o *Failure) bool {
 	switch {
 	case f.Time != o.Time:
@@ -257,8 +257,8 @@ func (a *Agent) runDeferred() {
 	}
 }
 
-// settle handles Settle. Full is sent as soon as all frames in flight from other members have
-// arrived.
+// settle handles Settle. Full is sent as soon as the event frames that m.Frames counts have arrived
+// from the other members.
 func (a *Agent) settle(m *Settle) {
 	s := a.assignment
 	switch s.stage {
@@ -304,7 +304,8 @@ func (a *Agent) answerFull(whole bool) {
 	a.sendCoordinator(&Full{s.header(), a.exec.State(), shape, a.memberStatus()})
 }
 
-// grants raises bounds and lets regions run. It ignores grants that would not raise a bound.
+// grants raises bounds and lets regions run. It ignores a message that is stale or comes in the
+// wrong stage, and any single grant that would not raise a bound.
 func (a *Agent) grants(m *Grants) {
 	s := a.assignment
 	if s.stage != Settled && s.stage != Going && s.stage != AtCut || m.Cut != s.cut.number || !s.cut.done || m.Serial <= s.serial {
@@ -356,14 +357,15 @@ func (a *Agent) batch(from int, m *Batch) {
 	}
 }
 
-// handleCut starts a cut, or repeats CutDone for a cut that is already complete.
+// handleCut starts the next cut, or repeats CutDone if the member has already completed the given
+// cut as its latest.
 func (a *Agent) handleCut(number uint64, at sim.Time, agenda Agenda) {
 	s := a.assignment
 	switch {
 	case s.finishing != nil:
 	case number < s.cut.number:
-		// The other members' parcels overtook the coordinator's message, and this cut is already
-		// complete.
+		// This cut is complete, and another member's parcel has already started a later one: the
+		// parcels overtook the coordinator's message.
 	case number == s.cut.number && at == s.cut.at:
 		if s.cut.done {
 			a.answerCut()
@@ -430,7 +432,8 @@ func (a *Agent) parcel(from int, m *Parcel) {
 	}
 }
 
-// takeParcels passes parcels to the executor in member order, and ends the cut after the last one.
+// takeParcels passes parcels to the executor in member order, up to the first that has not arrived.
+// After the last member's parcel it ends the cut.
 func (a *Agent) takeParcels() {
 	s := a.assignment
 	c := &s.cut

@@ -13,8 +13,8 @@ import (
 )
 
 // Apply returns the state after a command, and the command's answer. It does not modify s or
-// anything that s points to. A command whose key was already applied changes nothing and returns
-// its original answer. A command that the state does not allow is answered with an error.
+// anything that s points to. A command whose key is still in s.Keys changes nothing and returns its
+// original answer. A command that the state does not allow is answered with an error.
 func (s *State) Apply(cmd Command) (*State, Answered) {
 	if cmd.Key == "" {
 		return s, Answered{Error: "a command needs a unique key"}
@@ -39,8 +39,8 @@ func (s *State) Apply(cmd Command) (*State, Answered) {
 	return &next, answer
 }
 
-// apply modifies s, which shares its slices with the previous state. They must be replaced, never
-// written to.
+// apply executes cmd on s. The slices of s are shared with the previous state, so they must be
+// replaced, never written to.
 func (s *State) apply(cmd *Command) (job string, err error) {
 	if err := cmd.check(); err != nil {
 		return "", err
@@ -234,8 +234,8 @@ func (s *State) find(id string) (*Job, error) {
 	return &n, nil
 }
 
-// put replaces a job. If the job has ended, put drops its rows, its bundle unless another job needs
-// it, and the oldest ended jobs beyond KeptJobs.
+// put replaces the job that has j's ID with j. If j has ended, put also drops j's rows, j's bundle
+// unless another job needs it, and the oldest ended jobs beyond KeptJobs.
 func (s *State) put(j *Job) {
 	s.Jobs = slices.Clone(s.Jobs)
 	for i := range s.Jobs {

@@ -58,9 +58,9 @@ func (j *Job) RegionLimit() int {
 	return min(cmp.Or(j.Spec.Regions, MaxRegions), cmp.Or(j.MostRegions, MaxRegions))
 }
 
-// regionsFor returns the number of regions that the job should have on the given nodes. Unless the
-// user has fixed the number, each of the slowest workers adds two regions and each faster one up to
-// eight, so that shares can be proportional to capacities.
+// regionsFor returns the number of regions that the job should have on the given nodes, at most
+// RegionLimit. Unless the user has fixed the number, each of the slowest workers adds two regions
+// and each faster one up to eight, so that shares can be proportional to capacities.
 func (j *Job) regionsFor(nodes []Node) int {
 	slowest, regions := math.Inf(1), 0
 	for _, n := range nodes {
@@ -73,10 +73,11 @@ func (j *Job) regionsFor(nodes []Node) int {
 }
 
 // assignRegions gives each node a block of at least one region, in proportion to its weight. If
-// there are fewer regions than nodes, it prefers the readers of checkpoint parts, then current
-// members, then the nodes with the greatest weight.
+// there are fewer regions than nodes, it leaves some nodes out: it keeps the readers of checkpoint
+// parts first, then current members, then the nodes with the greatest weight.
 func (j *Job) assignRegions(nodes []Node, readers []string, regions int) (members, boots []string, owner []int) {
-	// An old checkpoint may have more parts than the job now has regions.
+	// Each reader must be a member and so needs a region, but an old checkpoint may have more parts
+	// than the job now has regions.
 	regions = max(regions, len(readers))
 	if len(nodes) > regions {
 		nodes = slices.SortedStableFunc(slices.Values(nodes), func(a, b Node) int {

@@ -25,9 +25,10 @@ type Rebalance struct {
 	Map []byte `json:"map"`
 	// Regions is the number of regions in the map.
 	Regions int `json:"regions"`
-	// At is the simulated time of the plan.
+	// At is the simulated time at which the map was planned.
 	At sim.Time `json:"at"`
-	// Moved, Before and After are the plan's estimates; see loadbalance.Change.
+	// Moved, Before and After are the balancer's estimates of the number of entities that migrate,
+	// and of the imbalance before and after; see loadbalance.Change.
 	Moved  int     `json:"moved"`
 	Before float64 `json:"before"`
 	After  float64 `json:"after"`
@@ -86,13 +87,13 @@ type balancing struct {
 	// current is the map that the members use; nil without a space.
 	current  *partition.Map
 	counters []loadbalance.Counters
-	// surveyed and planned are the numbers of the last cuts for which samples were requested and a
-	// plan was made.
+	// surveyed is the number of the last cut for which load samples were requested, and planned
+	// that of the last cut whose samples were passed to the balancer.
 	surveyed, planned uint64
 	// stopped is when the regions reached the last cut. deadline is when that cut stops waiting for
 	// the log to commit a new map.
 	stopped, deadline time.Duration
-	// pause is the duration of the last cut that adopted a map.
+	// pause is the wall time for which the last cut that adopted a map stopped the run.
 	pause time.Duration
 }
 
@@ -159,8 +160,9 @@ func (r *run) advanceCutForBalance() {
 	}
 }
 
-// planned reports whether the cut that all regions have reached may start. If a plan is due, it
-// first collects samples, and then waits up to Config.AskEvery for the log to commit the new map.
+// planned reports whether the cut that all regions have reached may start; it does not block. If a
+// load balancing plan is due, it requests samples and returns false until they have arrived and any
+// new map is committed to the log. It waits at most Config.AskEvery for the commit.
 func (c *Coordinator) planned(floor sim.Time) bool {
 	r := c.run
 	b, cut := &r.balance, r.cut+1

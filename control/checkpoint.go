@@ -19,8 +19,8 @@ type Checkpoints struct {
 	MTBF int64 `json:"mtbf,omitempty"`
 	// KeepLast is the number of newest checkpoints to retain. 0 means DefaultKeepLast.
 	KeepLast int `json:"keep_last,omitempty"`
-	// KeepEvery also retains the first checkpoint whose number is at or above each multiple of it.
-	// 0 disables this.
+	// KeepEvery retains more checkpoints: for each multiple of KeepEvery, the first whose number is
+	// at or above that multiple. 0 disables this.
 	KeepEvery uint64 `json:"keep_every,omitempty"`
 }
 
@@ -53,7 +53,7 @@ type Checkpoint struct {
 type CheckpointPart struct {
 	// Member is the name of the node that stored the part.
 	Member string `json:"member"`
-	// Boot is that node's boot ID.
+	// Boot is the boot ID of the node that stored the part.
 	Boot string `json:"boot"`
 	// Partner is the name of the node that holds a copy, or empty.
 	Partner string `json:"partner,omitempty"`
@@ -65,9 +65,9 @@ type CheckpointPart struct {
 	Root string `json:"root,omitempty"`
 	// Base is the oldest checkpoint whose increment the part needs.
 	Base uint64 `json:"base"`
-	// Chunks is the number of chunks in this increment.
+	// Chunks is the number of chunks that this checkpoint wrote for the part.
 	Chunks int `json:"chunks,omitempty"`
-	// Bytes is the size of this increment.
+	// Bytes is the size of what this checkpoint wrote for the part, without earlier increments.
 	Bytes uint64 `json:"bytes,omitempty"`
 	// Entities is the number of entities in the part's regions.
 	Entities uint64 `json:"entities,omitempty"`
@@ -111,7 +111,8 @@ const (
 	MostKept = 32
 	// MaxChain is the maximum length of Checkpoint.Chain.
 	MaxChain = 4096
-	// These limit the lengths of Job.Damaged, Job.Excluded and Job.Losses.
+	// maxDamaged, maxExcluded and maxLosses limit the lengths of Job.Damaged, Job.Excluded and
+	// Job.Losses.
 	maxDamaged, maxExcluded, maxLosses = 4096, 256, 16
 	// maxLoss is the maximum length in bytes of the reason for a loss.
 	maxLoss = 2048
@@ -199,7 +200,7 @@ func Needed(kept []Checkpoint) (list []uint64) {
 	return slices.Compact(list)
 }
 
-// keep returns the checkpoints in list that the policy retains.
+// keep returns the checkpoints in list that the policy retains, but at most the newest MostKept.
 func (s *Checkpoints) keep(list []Checkpoint) (kept []Checkpoint) {
 	last := s.KeepLast
 	if last == 0 {
@@ -226,8 +227,8 @@ func (s *Checkpoints) check() error {
 	return nil
 }
 
-// lastCommittedInEpoch is like find, but fails if the job has ended or is not in the given epoch.
-// The error names the command by what.
+// inEpoch returns a shallow copy of a job, or an error if the job is unknown, has ended or is not
+// in the given epoch. The argument what names the command in the error.
 func (s *State) inEpoch(id string, epoch uint64, what string) (*Job, error) {
 	j, err := s.find(id)
 	switch {
@@ -311,7 +312,8 @@ func (c *Checkpoint) fits(j *Job) error {
 	return nil
 }
 
-// chain returns the increments that a new checkpoint of the job needs.
+// chain returns the Chain of the job's new checkpoint n: the numbers of this epoch's checkpoints
+// from n's base up to n. It fails if a part's base is not among them, or if they exceed MaxChain.
 func (j *Job) chain(n *Checkpoint) ([]uint64, error) {
 	base := n.Base()
 	chain := []uint64{}
@@ -371,7 +373,7 @@ func (s *State) recover(c *Recover) error {
 	s.LastEpoch++
 	j.Epoch = s.LastEpoch
 	j.Members, j.Boots, j.Owner, j.Recorder, j.Restore = c.Members, c.Boots, c.Owner, c.Recorder, c.Restore
-	// after a handover the new members need copies of their own
+	// After a handover, request a checkpoint: the new members need copies of their own.
 	j.Asked = j.Asked || c.Reason == "" && c.Hop == 0 && !j.Away
 	j.Hop = max(j.Hop, c.Hop)
 	j.Away = false
@@ -389,8 +391,8 @@ func (s *State) recover(c *Recover) error {
 	return nil
 }
 
-// appendBounded appends more to list, without modifying list, and returns at most the last most
-// elements.
+// appendBounded returns list with more appended, without modifying list. It drops elements from the
+// front so that the result's length does not exceed most.
 func appendBounded[T any](list []T, most int, more ...T) []T {
 	if len(more) == 0 {
 		return list
@@ -399,8 +401,8 @@ func appendBounded[T any](list []T, most int, more ...T) []T {
 	return list[max(0, len(list)-most):]
 }
 
-// fits returns an error unless r refers to the checkpoint newest and assigns a member to read each
-// part.
+// fits returns an error unless r refers to the given checkpoint, newest, and assigns a member to
+// read each part. A nil r fits a nil checkpoint.
 func (r *Restore) fits(newest *Checkpoint, members []string) error {
 	switch {
 	case r == nil && newest == nil:

@@ -23,8 +23,9 @@ func YoungInterval(cost, mtbf time.Duration) time.Duration {
 // RememberedCosts is the number of recent checkpoints whose cost is averaged for YoungInterval.
 const RememberedCosts = 4
 
-// checkpointInterval returns the wall time between checkpoints. The costs are kept in the
-// replicated state, so that the next coordinator computes the same interval.
+// checkpointInterval returns the wall time between checkpoints: YoungInterval of the mean cost of
+// recent checkpoints if the job has an MTBF and a cost is known, and otherwise Checkpoints.Every.
+// The costs are in the replicated state, so that the next coordinator computes the same interval.
 func (j *Job) checkpointInterval() time.Duration {
 	spec := &j.Spec.Checkpoints
 	sum, n := int64(0), int64(0)

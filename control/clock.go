@@ -3,9 +3,9 @@ package control
 import "time"
 
 // clock is a state machine's monotonic view of wall time. A gap between two steps (the process was
-// stopped, or the computer slept) advances it by no more than most, and a step backwards is
-// ignored. Otherwise a machine that wakes up would consider all its peers silent before it had read
-// their messages.
+// stopped, or the computer slept) advances it by no more than maxStep. Otherwise a machine that
+// wakes up would consider all its peers silent before it had read their messages. A step backwards
+// is ignored.
 type clock struct {
 	maxStep   time.Duration
 	lastInput time.Duration

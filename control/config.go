@@ -21,16 +21,18 @@ type Config struct {
 	// Finish) or proposal is repeated. Links lose no messages, so a repeated request matters only
 	// if the receiver discarded the first. The default is 1 s.
 	AskEvery time.Duration
-	// FloorEvery is the interval between Floor messages while a job runs. The default is 50 ms.
+	// FloorEvery is the minimum interval between routine Floor messages to the recorder. The
+	// default is 50 ms.
 	FloorEvery time.Duration
 	// Horizon is roughly the wall time that the slowest region should need to reach the largest
-	// bound granted; see lbts.Horizon. A stopped job waits twice as long for that, and then ends
-	// with its regions at different times. 0 disables both limits.
+	// bound granted; see lbts.Horizon. A stopped job waits up to twice Horizon for all regions to
+	// reach that bound, and otherwise ends with them at different times. 0 disables both limits.
 	Horizon time.Duration
 	// ExpectedNodes is the number of worker nodes that a job waits for, unless Spec.Nodes is set.
 	// The default is 1.
 	ExpectedNodes int
-	// SaveWait is how long a checkpoint may take before it is abandoned. The default is 5 minutes.
+	// SaveWait is how long the parts of a checkpoint may take to become durable before the
+	// checkpoint is abandoned. The default is 5 minutes.
 	SaveWait time.Duration
 	// RetryAfter is the delay between an abandoned checkpoint and the next attempt. The default is
 	// 10 s.
@@ -45,10 +47,11 @@ type Config struct {
 	// that it cannot continue. The default is 2 minutes.
 	UnableWait time.Duration
 	// GatherFor is how long a handover waits for more nodes to join, so that one handover serves
-	// them all. The wait is halved if a node is draining. The default is 1 s.
+	// them all. The wait is halved if a member is draining, and grows if the joining nodes were
+	// lost repeatedly. The default is 1 s.
 	GatherFor time.Duration
-	// MostRecoveries is the number of recoveries allowed without a new checkpoint in between. The
-	// next loss fails the job. The default is 10.
+	// MostRecoveries is the number of recoveries allowed without a new checkpoint in between, not
+	// counting those caused by damaged copies. The next loss fails the job. The default is 10.
 	MostRecoveries int
 }
 

@@ -21,9 +21,10 @@ type Coordinator struct {
 	abandoned  abandonedCheckpoint
 	hold       activeHold
 	counts     CoordinatorCounts
-	// losses counts the losses of each node since the last job started. It is never iterated.
+	// losses counts how often each node was lost since the last job started, to delay the return of
+	// a node that keeps failing. It is never iterated.
 	losses map[string]int
-	// proposed is the last proposal made through propose.
+	// proposed is the last proposal made through propose, which uses it to suppress repeats.
 	proposed proposal
 	// proposals counts the proposals of this term, which makes their keys unique.
 	proposals uint64
@@ -46,7 +47,8 @@ type CoordinatorCounts struct {
 	Cuts             uint64
 	// Balances counts the cuts that adopted a new map.
 	Balances uint64
-	// Takeovers counts the jobs that were continued from another coordinator.
+	// Takeovers counts the epochs that this coordinator began to drive after their job had left
+	// Initialising: those taken over from another coordinator, but also new epochs of its own.
 	Takeovers uint64
 	// Saves counts the checkpoints started, Abandoned the checkpoints abandoned, and Losses the
 	// rollbacks after a loss.
@@ -178,12 +180,13 @@ func (c *Coordinator) resumeSuspended(job *Job) {
 	c.recover(job, &rollback{since: c.resumingSince}, func(Node) bool { return false })
 }
 
-// propose proposes a command, unless the previous proposal had the same name, what, and was made
-// within Config.AskEvery.
+// propose proposes cmd under the name what. It does nothing if its previous proposal had the same
+// name and was made less than Config.AskEvery ago.
 func (c *Coordinator) propose(what string, cmd Command) { c.proposeBy(&c.proposed, what, cmd) }
 
-// proposeBy is like propose, but detects repeats with last. This lets independent proposals be
-// outstanding at the same time.
+// proposeBy proposes cmd under the name what and notes that in last, unless last shows the same
+// name less than Config.AskEvery ago. Independent proposals each use their own last, so that they
+// can be outstanding at the same time.
 func (c *Coordinator) proposeBy(last *proposal, what string, cmd Command) {
 	if last.what == what && c.clock.now-last.at < c.cfg.AskEvery {
 		return

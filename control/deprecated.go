@@ -18,8 +18,9 @@ type Saving struct {
 
 func (a Agenda) saving() Saving { return Saving{a.Save, a.Last} }
 
-// override returns a with each field of s that differs from its initial value. Preferring s
-// whenever it is not zero would undo a caller's changes to the Agenda of a parsed message.
+// override returns a, with Save and Last each taken from s if it differs between s and initial.
+// Preferring s whenever it is not zero would undo a caller's changes to the Agenda of a parsed
+// message.
 func (a Agenda) override(s, initial Saving) Agenda {
 	if s.Save != initial.Save {
 		a.Save = s.Save

@@ -61,7 +61,7 @@ func UnmarshalCommand(data []byte) (Command, error) {
 	return c, nil
 }
 
-// strict decodes one value with no unknown fields and nothing after it.
+// strict decodes one JSON value into v. Unknown fields and a further value are errors.
 func strict(data []byte, v any) error {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()

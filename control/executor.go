@@ -26,11 +26,11 @@ type Executor interface {
 	TakeRestored(from int, data []byte, last bool) error
 	// Grant raises the bounds of regions.
 	Grant(grants []lbts.Grant) error
-	// Hold stops or restarts the scheduling of regions. Time slices in progress run to their end;
-	// Collected.Busy reports whether any remain.
+	// Hold stops (on is true) or restarts the scheduling of regions. Time slices in progress run to
+	// their end; Collected.Busy reports whether any remain.
 	Hold(on bool)
-	// Collect returns the frames and reports produced since the last call. The frames must be sent
-	// first, because the reports refer to them.
+	// Collect returns the frames and reports produced since the last call. The caller must send the
+	// frames before the reports, which refer to them.
 	Collect() Collected
 	// Receive accepts event frame n from a member. Each member's frames come in order.
 	Receive(from int, n uint64, data []byte) error
@@ -38,8 +38,8 @@ type Executor interface {
 	Counters() []loadbalance.Counters
 	// Remap sets the encoded map that the next Cut adopts. Shape then describes the new map.
 	Remap(encoded []byte) error
-	// Samples returns load samples of each of the member's regions. All of them have reached time
-	// t, and none is running.
+	// Samples returns load samples of each of the member's regions. It is called when all of the
+	// regions have reached time t and none is running.
 	Samples(t sim.Time) [][]loadbalance.Sample
 	// Cut starts the member's part of a cut at time t, which every region has reached. It returns
 	// the parcel for each member, with nil for this one. No region runs during the call, nor until
@@ -97,12 +97,13 @@ type Collected struct {
 	// Reports holds the reports of the regions that changed, all taken at the same moment. The
 	// batch numbers in Sent and Received are the numbers of frames between members.
 	Reports []lbts.Report
-	// Changed is set if there is anything to report, even if only in Asides.
+	// Changed is set if a Report message is needed: a region or the member's Asides changed.
 	Changed bool
 	// StopAsked is set if an entity has requested the end of the run.
 	StopAsked bool
-	// Backlog is set while the member needs back-pressure. Data that waits for the floor to advance
-	// must not count, because a backlog withholds the very grants that advance it.
+	// Backlog is set while the member needs the coordinator to withhold grants, so that its queued
+	// output can drain. Data that waits for the floor to advance must not count, because only
+	// grants advance the floor.
 	Backlog bool
 	// Events is the number of events handled so far.
 	Events uint64

@@ -28,7 +28,7 @@ const (
 	stateDocument   = "state"
 )
 
-// The first version is bare JSON. Later ones start with a line such as "format 2".
+// A document of version 1 is bare JSON. Later versions start with a line such as "format 2".
 const (
 	unmarkedVersion = 1
 	versionPrefix   = "format "

@@ -19,11 +19,13 @@ type handover struct {
 	movers []string
 	// since is when movers became non-empty, and changed is when it last changed.
 	since, changed time.Duration
-	// due requests the handover's checkpoint, and stored is set when that is committed.
+	// due is set while the handover needs a checkpoint. stored is set from the commit of that
+	// checkpoint until the next epoch is planned.
 	due, stored bool
-	// next is the epoch that resumes from that checkpoint.
+	// next is the command for the epoch that resumes from the handover's checkpoint, or nil.
 	next *Recover
-	// failures counts the postponed handovers for the current movers.
+	// failures counts the handovers postponed since movers last changed. Each doubles the delay
+	// before the next attempt.
 	failures  int
 	notBefore time.Duration
 }
@@ -102,8 +104,8 @@ func (r *run) handoverDue() bool {
 	return r.handover.due && (r.job.Phase == Running || r.job.Phase == Paused)
 }
 
-// heldForHandover reports whether the run must stay at its last cut, since the next epoch starts
-// there.
+// heldForHandover reports whether the run must stay at its last cut because a handover's next epoch
+// will start from the checkpoint taken there.
 func (r *run) heldForHandover() bool {
 	return r.checkpoints.open != nil && r.checkpoints.open.handover || r.handover.next != nil
 }
@@ -157,15 +159,16 @@ func (c *Coordinator) planHandover() *Recover {
 	return nextEpoch(r.job, able, from, restore, r.job.regionsFor)
 }
 
-// proven reports whether a member's process has run the job before: it wrote a part of the newest
-// checkpoint.
+// proven reports whether the process of member m wrote a part of the newest checkpoint, which shows
+// that it can run the job.
 func (r *run) proven(m member) bool {
 	c := r.job.Newest()
 	return c != nil && slices.ContainsFunc(c.Parts, func(p CheckpointPart) bool { return p.Member == m.name && p.Boot == m.boot })
 }
 
-// newcomer reports whether member i is new to a job that other members have run. If its setup fails
-// or differs from theirs, the member is excluded and the job does not fail.
+// newcomer reports whether member i wrote no part of the newest checkpoint while another member
+// did. If a newcomer's setup fails or differs from the others', it is excluded and the job does not
+// fail.
 func (r *run) newcomer(i int) bool {
 	return !r.proven(r.members[i]) && slices.ContainsFunc(r.members, r.proven)
 }

@@ -13,14 +13,14 @@ import (
 type Hold struct {
 	Job   string
 	Until sim.Time
-	// Paused is State.Applied of a state in which the job is paused. The coordinator may not have
-	// seen that state yet.
+	// Paused is State.Applied of a state in which the job is paused. The hold cannot expire before
+	// the coordinator has seen that state, since an older one may show the job as running.
 	Paused uint64
 }
 
 func (Hold) input() {}
 
-// activeHold is the Hold in force, if Job is set.
+// activeHold is the Hold in force. Its Job is empty if there is none.
 type activeHold struct {
 	Hold
 	// fresh is set until the hold has been applied to the run.
@@ -59,8 +59,8 @@ func (c *Coordinator) steer() {
 	}
 }
 
-// holdFrom caps the run at the hold's time, or at least if that is later. A hold is implemented as
-// a pace whose line is never moved.
+// holdFrom lets the run go on to the latest of three times, and no further: least, the hold's
+// Until, and the time already reached under a hold. It does so with a pace that is never advanced.
 func (c *Coordinator) holdFrom(least sim.Time) {
 	r, h := c.run, &c.hold
 	r.steered, h.fresh = true, false
@@ -87,8 +87,8 @@ type Position struct {
 	Epoch uint64
 	// Now is the time before which all events have run.
 	Now sim.Time
-	// Steered is set while a Hold is in force. Held is set if all regions have stopped at Now
-	// because of it, with no event in flight.
+	// Steered is set while a Hold is in force. Held is set if the Hold has stopped all regions at
+	// Now, with no event in flight.
 	Steered, Held bool
 	// Cut is the number of the last cut started.
 	Cut uint64

@@ -20,8 +20,8 @@ const (
 	Running      Phase = "running"
 	Paused       Phase = "paused"
 	Stopping     Phase = "stopping"
-	// A Suspending job is taking its final checkpoint. A Suspended job has committed that
-	// checkpoint, and no node runs it.
+	// Suspending means that the job is taking its final checkpoint, and Suspended that the
+	// checkpoint is committed and no node runs the job.
 	Suspending Phase = "suspending"
 	Suspended  Phase = "suspended"
 	Done       Phase = "done"
@@ -69,8 +69,8 @@ type Job struct {
 	Recorder int `json:"recorder"`
 	// Balance is the latest change of the map, or nil if there was none.
 	Balance *Rebalance `json:"balance,omitempty"`
-	// Hop is the jump in metres that the ghost margins must allow for, after an entity has jumped
-	// farther than its model declares; 0 until then. It changes no result.
+	// Hop is the jump in metres that the ghost margins must allow for. It is 0 until an entity has
+	// jumped farther than its model declares. It changes no result.
 	Hop float64 `json:"hop,omitempty"`
 
 	// Checkpoints are the retained checkpoints, in order of number.
@@ -85,7 +85,7 @@ type Job struct {
 	// Recoveries counts the epochs that followed a loss.
 	Recoveries int `json:"recoveries,omitempty"`
 	// Fruitless counts the recoveries since the last committed checkpoint, except those that found
-	// damaged copies.
+	// damaged copies. Config.MostRecoveries limits it.
 	Fruitless int `json:"fruitless,omitempty"`
 	// Losses holds the most recent reasons for recoveries since the last committed checkpoint.
 	Losses []string `json:"losses,omitempty"`
@@ -112,8 +112,8 @@ type Job struct {
 	Result []byte `json:"result,omitempty"`
 }
 
-// Unsaved reports whether the job is configured without checkpoints, so that any it has come from
-// handovers.
+// Unsaved reports whether the job has no checkpoint settings and did not resume from an archive.
+// Such a job can still have checkpoints, from a handover, a suspension or a user's request.
 func (j *Job) Unsaved() bool { return j.Spec.Checkpoints == (Checkpoints{}) && j.From == nil }
 
 // Spec holds the user's settings for a run.
@@ -150,7 +150,7 @@ func (s *Spec) equal(t *Spec) bool {
 // the bundle.
 type Shape struct {
 	End sim.Time
-	// CutEvery is the time between cuts, sim.Forever if none are needed.
+	// CutEvery is the simulated time between cuts, or sim.Forever if none are needed.
 	CutEvery sim.Duration
 	// StopEvery is the interval between the times at which entities may end the run, or 0 if they
 	// may not.
@@ -164,7 +164,7 @@ type Shape struct {
 	Digest uint64
 	// Map is the encoded map in use. It is nil if there is no space, or if the message omits it.
 	Map []byte
-	// Margin is the ghost margin.
+	// Margin is how far from a region an entity can be and still need a ghost there.
 	Margin float64
 	// Workers is the member's number of workers.
 	Workers int

@@ -3,7 +3,7 @@ package control
 // Input is an event that is passed to a Coordinator or an Agent.
 type Input interface{ input() }
 
-// Inputs of both machines.
+// Inputs of both the Coordinator and the Agent.
 type (
 	// Applied delivers a new version of the replicated state. State is immutable.
 	Applied struct{ State *State }
@@ -12,7 +12,8 @@ type (
 		From, Boot string
 		Message    Message
 	}
-	// Tick signals that time has passed. Both machines need several ticks per second.
+	// Tick signals that wall time has passed. A Coordinator and an Agent each need several ticks
+	// per second.
 	Tick struct{}
 )
 

@@ -15,7 +15,8 @@ type Message interface {
 }
 
 // Header is part of every message. A message whose Epoch is not the epoch of the receiver's job is
-// refused and counted.
+// refused and counted, except that an agent buffers those of an epoch it has not yet seen in the
+// log. Ping and Pong also pass between the coordinator and nodes that have no job.
 type Header struct {
 	Epoch uint64
 	// Term is the term of the coordinator that sends the message or is being answered. It is 0
@@ -35,7 +36,7 @@ type (
 	Settle struct {
 		Header
 		Frames []uint64
-		// Shape requests the lookahead and the map as well.
+		// Shape requests that the Full message include Shape.Lookahead and Shape.Map.
 		Shape bool
 	}
 	// Grants raises the bounds of regions, and lets the member run again after Full or CutDone.
@@ -56,7 +57,8 @@ type (
 		//
 		// Deprecated: Use Agenda.
 		Saving Saving
-		// initial is the value that this package gave Saving.
+		// initial is the value that this package gave Saving. A difference between the two shows
+		// that a caller has changed Saving.
 		initial Saving
 	}
 	// Retrieve asks a member to read its assigned parts of the checkpoint that the epoch resumes
@@ -97,23 +99,23 @@ type (
 type (
 	// Frozen answers Assume once no region of the member is running. The member has sent Sent[m]
 	// event frames to each member m, and Observed observation frames. CutNumber and CutAt identify
-	// the last cut that it started, and are 0 if there is none. If it has sent Stored for a
-	// checkpoint that is not committed, it repeats that message after Frozen.
+	// the last cut that it started, and are 0 if there is none. If it has sent Stored for its last
+	// checkpoint and has not abandoned that checkpoint, it repeats Stored after Frozen.
 	Frozen struct {
 		Header
 		Sent      []uint64
 		Observed  uint64
 		CutNumber uint64
 		CutAt     sim.Time
-		// CutDone is set if the member has completed the cut.
+		// CutDone is set if the member has completed the last cut that it started.
 		CutDone bool
-		// CutAgenda is the agenda of the cut.
+		// CutAgenda is the agenda of the last cut that the member started.
 		CutAgenda Agenda
 		// Save is the number of the last checkpoint that the member started, or 0.
 		Save uint64
-		// SaveAt is the time of that checkpoint.
+		// SaveAt is the simulated time of the last checkpoint that the member started.
 		SaveAt sim.Time
-		// SaveGivenUp is set if that checkpoint was abandoned.
+		// SaveGivenUp is set if the member has abandoned the last checkpoint that it started.
 		SaveGivenUp bool
 		// Restored is set if the member has completed Retrieve.
 		Restored bool
@@ -125,7 +127,8 @@ type (
 		//
 		// Deprecated: Use CutAgenda.
 		CutSaving Saving
-		// initial is the value that this package gave CutSaving.
+		// initial is the value that this package gave CutSaving. A difference between the two shows
+		// that a caller has changed CutSaving.
 		initial Saving
 	}
 	// Full answers Settle with the state of each of the member's regions, in region order.
@@ -200,7 +203,8 @@ type Agenda struct {
 	// Save is the number of the checkpoint to take at the cut, 0 for none.
 	Save uint64
 	// Last is the last committed checkpoint of the epoch, or 0. Any checkpoint that was started
-	// after it has been abandoned.
+	// after Last and before this cut has been abandoned. Last tells a member the outcome of its
+	// previous checkpoint if the cut overtakes the log or an Abandon.
 	Last uint64
 	// Map is the encoded map to adopt, empty for none.
 	Map string
@@ -223,7 +227,8 @@ type Asides struct {
 	Counters []loadbalance.Counters
 	// Failure is the earliest model failure on the member so far, or nil.
 	Failure *Failure
-	// Hop is Collected.Hop.
+	// Hop, if not 0, reports that an entity has jumped beyond the ghost margins. It is the value
+	// that Job.Hop must take; see Collected.Hop.
 	Hop float64
 }
 
@@ -238,7 +243,8 @@ type RegionState struct {
 // Messages between members.
 type (
 	// Batch is a frame of events and publications. Number counts the frames from one member to
-	// another. Room is Outgoing.Room, and is not transmitted.
+	// another. Room is spare memory before Data for the header (see Outgoing.Room), and is not
+	// transmitted.
 	Batch struct {
 		Header
 		Number uint64
@@ -256,7 +262,8 @@ type (
 		//
 		// Deprecated: Use Agenda.
 		Saving Saving
-		// initial is the value that this package gave Saving.
+		// initial is the value that this package gave Saving. A difference between the two shows
+		// that a caller has changed Saving.
 		initial Saving
 	}
 	// Restored is a piece of the checkpoint data that a member has read for another member's

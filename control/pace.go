@@ -9,8 +9,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// keepPace advances the pace to the wall time now. Time spent in a pause or a backlog does not
-// count.
+// keepPace raises the pace's cap for the wall time that has passed until now, or adopts a changed
+// Job.Pace. Time in which grants are withheld does not count. It does nothing under a Hold.
 func (r *run) keepPace(now time.Duration) {
 	switch {
 	case r.step != stepRunning, r.steered:
@@ -25,8 +25,8 @@ func (r *run) keepPace(now time.Duration) {
 	}
 }
 
-// reached returns the floor, capped by the pace, so that time also follows the pace during a long
-// gap between events.
+// reached returns the run's current time: the floor, capped by the pace. Without the cap, the time
+// of a paced run would jump across a long gap between events.
 func (r *run) reached() sim.Time { return min(r.solver.Floor(), r.pace.Line()) }
 
 // SetPace is the command that changes a job's pace.

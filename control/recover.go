@@ -15,12 +15,12 @@ type rollback struct {
 	excluded []string
 	// damaged lists the copies to add to Job.Damaged.
 	damaged []Damage
-	// hop is Collected.Hop, if that is the cause.
+	// hop is the new Job.Hop if a jump beyond the ghost margins caused the rollback, or else 0.
 	hop float64
 }
 
-// lose marks member i as lost and starts a recovery. More members may be lost before the new epoch
-// starts.
+// lose marks member i as lost and starts a recovery, unless one is under way. More members may be
+// lost before the new epoch starts.
 func (c *Coordinator) lose(i int, reason string) {
 	r := c.run
 	if r.step != stepRecovering {
@@ -52,9 +52,9 @@ func (c *Coordinator) rollBack(reason string) {
 	c.note(Warn, reason+": the job "+where, "job", r.job.ID)
 }
 
-// widenMargins rolls the job back to its last checkpoint if an entity has jumped beyond the ghost
+// widenMargins starts a rollback to the last checkpoint if an entity has jumped beyond the ghost
 // margins, and reports whether it did. This does not count as a loss: it happens a few times at
-// most, since the margins double each time.
+// most, since Job.Hop at least doubles each time.
 func (c *Coordinator) widenMargins() bool {
 	r := c.run
 	for i := range r.members {
@@ -83,8 +83,9 @@ func (c *Coordinator) recover(job *Job, l *rollback, absent func(Node) bool) {
 	for _, n := range c.nodes {
 		switch {
 		case slices.Contains(l.excluded, processID(n)):
-			// Processes excluded by earlier losses do not count: this loss may be a crash, after
-			// which the node returns.
+			// Only a process excluded by this rollback counts as unable, and can make the job fail
+			// after Config.UnableWait. Those excluded earlier do not: this loss may be a crash,
+			// after which the node returns.
 			unable = append(unable, n)
 		case !absent(n) && !slices.Contains(job.Excluded, processID(n)):
 			there = append(there, n)
@@ -93,7 +94,7 @@ func (c *Coordinator) recover(job *Job, l *rollback, absent func(Node) bool) {
 	waited := c.clock.now - l.since
 	rec, missing := planRecovery(job, there, l.damaged, holderWait{waited < c.cfg.ArchiveAfter, waited < c.cfg.HolderWait})
 	if missing != nil && missing.part && job.Unsaved() && (missing.permanent || waited >= c.cfg.HolderWait) {
-		// The job's only checkpoints come from handovers. Without them it would start again from
+		// The job is configured without checkpoints. Had it taken none, it would start again from
 		// the scenario, so it does that instead of failing.
 		rec, missing = nextEpoch(job, ableOf(there), nil, nil, job.regionsFor), nil
 		rec.Lost = job.lastCommitted()
@@ -140,7 +141,8 @@ type holderWait struct{ archive, older bool }
 
 // planRecovery computes the next epoch of a job from the available nodes: its checkpoint, the
 // reader of each part, the members and the region owners. It uses an older checkpoint if a part of
-// the newest has no good copy left. If no epoch is possible, it returns what is missing.
+// the newest has no good copy left, or none within reach once wait.older is false. If no epoch is
+// possible, it returns what is missing.
 func planRecovery(job *Job, there []Node, damaged []Damage, wait holderWait) (*Recover, *shortfall) {
 	able := ableOf(there)
 	if len(able) == 0 {
@@ -197,8 +199,9 @@ func (r *Restore) holders() (names []string) {
 }
 
 // chooseCheckpoint returns the newest checkpoint of which every part has a readable copy, and the
-// readers of its parts. Otherwise it returns what is missing: for the checkpoint that is worth
-// waiting for, or else for the newest one.
+// readers of its parts. While wait.older is set, it does not pass over a checkpoint whose missing
+// part may still appear, and returns that shortfall instead. If no checkpoint is readable, it
+// returns the shortfall of the newest.
 func chooseCheckpoint(job *Job, able []Node, damaged []Damage, wait holderWait) (*Checkpoint, *Restore, *shortfall) {
 	var first *shortfall
 	for i := len(job.Checkpoints) - 1; i >= 0; i-- {
@@ -232,14 +235,14 @@ func (r *Restore) reader(part int, members []string) int {
 }
 
 // shortfall describes what blocks a recovery: a missing checkpoint part if part is set, and
-// otherwise the lack of any usable node. hopeless is set if waiting cannot help.
+// otherwise the lack of any usable node. permanent is set if waiting cannot help.
 type shortfall struct {
 	text            string
 	part, permanent bool
 }
 
 // sourcesOf chooses the source of each part of a checkpoint: the node that stored it, that node's
-// partner, or the archive.
+// partner, or the archive. It returns a shortfall for the first part that has no source now.
 func sourcesOf(job *Job, c *Checkpoint, able []Node, damaged []Damage, wait holderWait) (*Restore, *shortfall) {
 	r := &Restore{Number: c.Number, At: c.At}
 	for i := range c.Parts {

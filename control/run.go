@@ -31,7 +31,7 @@ type run struct {
 	job     *Job
 	step    step
 	members []member
-	// first[m] is the first region of member m, which owns the regions up to first[m+1].
+	// first[m] is the first region of member m, which owns the regions from there to first[m+1]-1.
 	first []int
 	// asked is when the current step's request was last sent.
 	asked time.Duration
@@ -45,7 +45,8 @@ type run struct {
 	// cap is the next cut, stop time or end; no event at or after it runs. stopAt is the next time
 	// at which entities may end the run.
 	cap, stopAt sim.Time
-	// limit is the cap last passed to the solver. It is at most cap.
+	// limit is the time that bounds may not exceed at present, as last passed to the solver. It is
+	// at most cap, and -1 if it must be passed again.
 	limit sim.Time
 	// withholding is set while a pause, a suspension, a handover or a member's backlog withholds
 	// grants.
@@ -54,32 +55,33 @@ type run struct {
 	withholdAt sim.Time
 	// pace caps bounds by the elapsed wall time, or by a Hold.
 	pace lbts.Pace
-	// steered is set while pace represents a Hold.
+	// steered is set while the field pace enforces a Hold instead of the job's pace.
 	steered bool
 	// horizon caps bounds by the speed at which the floor advances.
 	horizon lbts.Horizon
-	// stopping is set once the job has been stopped. The run then ends at cap.
+	// stopping is set once the job's phase Stopping has taken effect. The run then ends at cap.
 	stopping bool
-	// stoppingSince is when stopping was set.
+	// stoppingSince is when stopping was set. After twice Config.Horizon, the run ends even if some
+	// regions have not reached cap.
 	stoppingSince time.Duration
-	// dirty is set when a report arrives or the limit changes, and cleared when grants are
-	// computed.
+	// dirty is set when grants must be computed again, as after a report or a change of limit.
 	dirty   bool
 	failure *Failure
 
 	// floorSent is the last floor sent to the recorder.
 	floorSent sim.Time
-	// floorSentAt is when that floor was sent.
+	// floorSentAt is the wall time at which a floor was last sent to the recorder.
 	floorSentAt time.Duration
-	// floor is the highest floor seen.
+	// floor is the highest floor seen. It serves to detect a stalled run.
 	floor sim.Time
 	// floorSince is when the floor last advanced.
 	floorSince time.Duration
-	// floorWarned is set after the first warning about a stalled floor.
+	// floorWarned is set after the warning about a stalled floor, until the floor advances.
 	floorWarned bool
-	// waiting is what the run is waiting for, other than reports.
+	// waiting names what the run is waiting for, so that watchStep can warn of a long wait. It is
+	// empty while the run is paused or waits only for reports.
 	waiting string
-	// waitingSince is when waiting last changed.
+	// waitingSince is when the run's current wait, which the field waiting names, began.
 	waitingSince time.Duration
 	// waitingWarned is set after the warning about the current wait.
 	waitingWarned bool
@@ -112,7 +114,8 @@ type member struct {
 	silenceWarned bool
 	// busy is the activity from the member's last Pong.
 	busy string
-	// frozen and full answer Assume and Settle. They are cleared when the solver starts.
+	// frozen and full are the member's answers to Assume and Settle. They are cleared when the
+	// solver starts.
 	frozen *Frozen
 	full   *Full
 	// cut is the number of the last cut that the member completed.
@@ -301,7 +304,8 @@ func (r *run) all(has func(*member) bool) bool {
 	return true
 }
 
-// unanswered lists the members that have not answered the current step's request.
+// unanswered lists the members that have not answered the current step's request. In stepFinishing
+// it lists all members, since only the recorder answers Finish.
 func (r *run) unanswered() (list []int) {
 	for i := range r.members {
 		m := &r.members[i]
@@ -398,8 +402,9 @@ func (c *Coordinator) advanceSteps() {
 	}
 }
 
-// afterFrozen chooses the next step once all members have answered Frozen. It continues an end, a
-// restore or a cut that is in progress, and otherwise drains the links.
+// afterFrozen chooses the next step once all members have answered Frozen. It continues an end or a
+// cut that is in progress, or starts or continues a restore. Otherwise it sends Settle, so that
+// members receive the frames in flight.
 func (c *Coordinator) afterFrozen() {
 	r := c.run
 	for i := range r.members {
@@ -507,7 +512,7 @@ func (c *Coordinator) startSolver() {
 }
 
 // handleUnfit handles a member's report that it cannot read a part of the checkpoint that the epoch
-// resumes from.
+// resumes from: it notes the copy as damaged and starts a recovery.
 func (c *Coordinator) handleUnfit(m *member, x *Unfit) error {
 	r := c.run
 	from := r.job.Restore
@@ -530,8 +535,9 @@ func appendNew[T comparable](list []T, x T) []T {
 	return append(list, x)
 }
 
-// findMismatch returns a member whose Shape disagrees with the reference member's, and an
-// explanation. The reason is empty if all members agree.
+// findMismatch returns the first member that has set the job up differently from a reference
+// member, and an explanation, which is empty if all agree. The reference is the first member that
+// wrote a part of the newest checkpoint, or else member 0.
 func (r *run) findMismatch() (odd int, reason string) {
 	a := &r.members[max(slices.IndexFunc(r.members, r.proven), 0)]
 	for i := range r.members {

@@ -21,7 +21,7 @@ type checkpointState struct {
 	// number is the number requested from the log for the next checkpoint, or 0. used is the
 	// highest number with which a checkpoint was started.
 	number, used uint64
-	// final is the number of the checkpoint that suspends the job, once it is committed.
+	// final is the number of the checkpoint that suspends the job, or 0 until that is committed.
 	final    uint64
 	proposed proposal
 	open     *openCheckpoint
@@ -35,8 +35,8 @@ type abandonedCheckpoint struct {
 	why    string
 }
 
-// obsolete reports whether the record is obsolete: job is a different job, or has committed a later
-// checkpoint.
+// obsolete reports whether the abandoned checkpoint no longer matters: it belongs to another job,
+// or job has committed a later checkpoint.
 func (u *abandonedCheckpoint) obsolete(job *Job) bool {
 	return job.ID != u.job || job.lastCommitted() > u.number
 }
@@ -56,7 +56,7 @@ type openCheckpoint struct {
 	cost time.Duration
 }
 
-// proposal records the name and time of the last proposal.
+// proposal records the name and time of the last proposal, so that it is not repeated too soon.
 type proposal struct {
 	what string
 	at   time.Duration
@@ -78,14 +78,15 @@ func (r *run) lastCheckpointTime() sim.Time {
 	return -1
 }
 
-// nextCheckpointTime records and returns the first simulated time after t at which a checkpoint is
-// due.
+// nextCheckpointTime returns the first simulated time after t at which Checkpoints.EverySim makes a
+// checkpoint due, or sim.Never. It also stores the result in checkpoints.simAt.
 func (r *run) nextCheckpointTime(t sim.Time) sim.Time {
 	r.checkpoints.simAt = lbts.NextMultiple(t, r.job.Spec.Checkpoints.EverySim)
 	return r.checkpoints.simAt
 }
 
-// scheduleCheckpoint decides whether a checkpoint is due, and reserves a number for it in the log.
+// scheduleCheckpoint decides whether a checkpoint is due, and if so proposes to reserve its number
+// in the log. With Checkpoints.EverySim, it reserves the number in advance.
 func (c *Coordinator) scheduleCheckpoint(floor sim.Time) {
 	r := c.run
 	s, spec := &r.checkpoints, &r.job.Spec.Checkpoints
@@ -93,8 +94,8 @@ func (c *Coordinator) scheduleCheckpoint(floor sim.Time) {
 		s.due = false
 		return
 	}
-	// A run that has not advanced since its last checkpoint needs no new one, and neither does a
-	// run that is held at its start.
+	// The wall time trigger does not apply to a run that has not advanced since its last
+	// checkpoint, nor to one that a Hold keeps at its start.
 	wall := spec.Every > 0 && floor > r.lastCheckpointTime() && (floor > 0 || !r.steered) && c.clock.now-s.since >= r.job.checkpointInterval()
 	s.due = c.clock.now >= s.notBefore && (wall || r.handoverDue() || r.job.Asked || r.job.Phase == Suspending || s.simAt <= floor)
 	if (s.due || spec.EverySim > 0) && !r.numberReserved() {
@@ -209,7 +210,7 @@ func (c *Coordinator) checkCommit(x *Commit) error {
 }
 
 // abandonCheckpoint abandons the checkpoint in progress, whose commit must not have been proposed.
-// The run continues, and the next checkpoint is tried after Config.RetryAfter.
+// The run continues, and no checkpoint is started for Config.RetryAfter.
 func (c *Coordinator) abandonCheckpoint(why string) {
 	r := c.run
 	s := &r.checkpoints
@@ -261,8 +262,8 @@ func (c *Coordinator) inheritCheckpoint() {
 	}
 }
 
-// suspended proposes the phase Suspended once a suspending job's final checkpoint is committed, and
-// reports whether that point has been reached.
+// suspended reports whether the job is suspending and its final checkpoint is committed. If so, it
+// also proposes the phase Suspended.
 func (c *Coordinator) suspended() bool {
 	r := c.run
 	if r.job.Phase != Suspending || r.checkpoints.final == 0 {

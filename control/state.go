@@ -2,7 +2,8 @@ package control
 
 // State is the state that the Raft log replicates to every node. Only commands change it.
 type State struct {
-	// Applied counts the commands that have been applied.
+	// Applied counts the commands that have been applied, including those answered with an error
+	// but not repeats of a key.
 	Applied uint64 `json:"applied"`
 	// Cluster is the name of the cluster. It is empty until a Found command sets it.
 	Cluster string `json:"cluster"`
@@ -17,7 +18,8 @@ type State struct {
 	Jobs []*Job `json:"jobs"`
 	// Bundles holds the jobs' bundles, both complete and partly uploaded.
 	Bundles []*Bundle `json:"bundles"`
-	// Keys holds the keys and answers of the most recent commands.
+	// Keys holds the keys and answers of the most recent commands, so that a repeated command gets
+	// its first answer and is not applied twice.
 	Keys []Answered `json:"keys"`
 }
 
@@ -116,6 +118,7 @@ type (
 		MostRegions int     `json:"most_regions"`
 		Pace        float64 `json:"pace,omitempty"`
 		// After is the highest checkpoint number already used in the store that the job writes to.
+		// The job uses higher numbers.
 		After uint64 `json:"after,omitempty"`
 	}
 	// Start gives an initialising job its first epoch, members and region owners. Restore is the
@@ -135,17 +138,18 @@ type (
 	//   - to Suspending from Running or Paused;
 	//   - to Suspended from Suspending, by the coordinator.
 	//
-	// A job that is stopped before it has members is done at once.
+	// A job that is stopped before it has members, or while no node runs it after a suspension, is
+	// done at once.
 	Move struct {
 		Job string `json:"job"`
 		To  Phase  `json:"to"`
-		// Epoch is the job's epoch if the coordinator makes the move, because every member has set
-		// the job up or its final checkpoint is committed. Otherwise it is 0.
+		// Epoch is 0 for a user's move, and the job's epoch for the coordinator's: to Running once
+		// every member has set the job up, or to Suspended after the final checkpoint.
 		Epoch uint64 `json:"epoch,omitempty"`
 	}
 	// End moves a job to Done or Failed. Unreadable is set if the job fails because none of its
-	// checkpoints can be read; Damaged then lists the newly found bad copies. Such an End is
-	// refused if a checkpoint has reached the archive in the meantime.
+	// checkpoints can be read; Damaged then lists the newly found bad copies. An End with
+	// Unreadable is refused if the archive holds a retained checkpoint with no known damage.
 	End struct {
 		Unreadable bool     `json:"unreadable,omitempty"`
 		Damaged    []Damage `json:"damaged,omitempty"`

@@ -12,8 +12,8 @@ import (
 // MaxRows is the maximum size in bytes of the rows in the state. Only the current job has rows.
 const MaxRows = 64 << 20
 
-// Sweep is the command that starts a sweep, which must be the current job, and appends a batch of
-// rows if Rows is not empty.
+// Sweep is the command that starts a sweep if it has not started, and appends Rows, if not empty,
+// to Job.Rows. The sweep must be the current job.
 type Sweep struct {
 	Job  string `json:"job"`
 	Rows []byte `json:"rows,omitempty"`

@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// watch runs on each tick. It repeats unanswered requests, pings members, and detects silent or
-// lost members and a stalled run.
+// watch runs on each tick. It repeats unanswered requests, pings members, detects silent or lost
+// members and a stalled run, and decides whether a handover is due.
 func (c *Coordinator) watch() {
 	r := c.run
 	if r.step == stepEnding {
@@ -51,7 +51,8 @@ func (c *Coordinator) watchMember(i int) {
 	}
 }
 
-// dead reports whether gossip considers a member's process dead.
+// dead reports whether gossip suspects a member's process or no longer lists it. It returns false
+// until the first Members input.
 func (c *Coordinator) dead(m *member) bool {
 	if !c.haveGossip {
 		return false
@@ -85,7 +86,8 @@ func (m *member) lastMessage() string {
 	return said
 }
 
-// watchFloor warns once if the floor has stalled.
+// watchFloor warns, once for each stall, if the floor has not advanced for five times
+// Config.SilentAfter although the run is not being held back.
 func (c *Coordinator) watchFloor() {
 	r := c.run
 	if r.step != stepRunning || r.withholding || r.atHold() || r.floorWarned || c.clock.now-r.floorSince < 5*c.cfg.SilentAfter {
@@ -210,7 +212,7 @@ type CoordinatorStatus struct {
 	Term    uint64
 	// Job is the ID of the job being coordinated, or empty.
 	Job string
-	// Epoch is that job's epoch, or 0.
+	// Epoch is the epoch of the job being coordinated, or 0.
 	Epoch uint64
 	// Running is set once the solver has started. Floor, Cap, Limit and End are valid only then.
 	Running bool
@@ -220,8 +222,8 @@ type CoordinatorStatus struct {
 	// Cut is the number of the last cut started, and CutAt is its time.
 	Cut   uint64
 	CutAt sim.Time
-	// Braked is set while a pause or a backlog withholds grants. Halted is set if the run was
-	// stopped and ends at Cap.
+	// Braked is set while a pause, a suspension, a handover or a backlog withholds grants. Halted
+	// is set if the run was stopped and ends at Cap.
 	Braked, Halted bool
 	Failure        *Failure
 	// Finish describes how the run ends. It is nil until the run is ending.
@@ -246,7 +248,7 @@ type MemberStatus struct {
 	Name string
 	// Silent is the time since the member's last message.
 	Silent time.Duration
-	// Said is the kind of that message.
+	// Said names the kind of the member's last message, with its activity if that was a Pong.
 	Said string
 	// Events and Observed are the numbers of events handled and observation frames sent, as last
 	// reported.

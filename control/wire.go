@@ -74,8 +74,8 @@ func Append(dst []byte, m Message) []byte {
 // FrameRoom is the maximum number of bytes that Payload puts before the data of a Batch.
 const FrameRoom = 2 + 4*binary.MaxVarintLen64
 
-// Payload returns the byte first, followed by the encoding of m. The result may share memory with
-// m, which must not be used afterwards.
+// Payload returns the argument first as a leading byte, followed by the encoding of m. The result
+// may share memory with m, which must not be used afterwards.
 func Payload(first byte, m Message) []byte {
 	b, ok := m.(*Batch)
 	if !ok || len(b.Room) < FrameRoom {
@@ -490,7 +490,7 @@ func (r *reader) numbers(what string) []uint64 {
 	return list
 }
 
-// index reads a number below most.
+// index reads a number, and fails the reader unless it is below most.
 func (r *reader) index(what string, most int) int {
 	n := r.number(what)
 	if n >= uint64(most) {
@@ -500,8 +500,8 @@ func (r *reader) index(what string, most int) int {
 	return int(n)
 }
 
-// count reads the length of a list that has no more than most elements, each of at least size
-// bytes.
+// count reads the length of a list. It fails the reader if the length exceeds most, or if the
+// remaining bytes cannot hold that many elements of at least size bytes each.
 func (r *reader) count(what string, most, size int) int {
 	n := r.number(what)
 	if n > uint64(most) || n*uint64(size) > uint64(r.Len()) {
@@ -519,8 +519,8 @@ func (r *reader) blob(what string) []byte {
 	return r.Bytes(n)
 }
 
-// rest is like blob for the last field of a message, but keeps the buffer's spare capacity for the
-// receiver to use.
+// rest reads the length-prefixed bytes that end a message. Unlike the result of blob, its result
+// keeps the buffer's spare capacity, for the receiver to use.
 func (r *reader) rest(what string) []byte {
 	n := r.count(what, math.MaxInt32, 1)
 	if n == 0 {
