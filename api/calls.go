@@ -279,7 +279,7 @@ func (c calls) File(ctx context.Context, r *connect.Request[pb.FileRequest], to 
 			}
 		}
 		switch {
-		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		case err == io.EOF, err == io.ErrUnexpectedEOF: // from ReadFull; the file's own are wrapped
 			return nil
 		case ctx.Err() != nil:
 			return c.ended(ctx)

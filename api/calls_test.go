@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/iotest"
 	"time"
 
 	"connectrpc.com/connect"
@@ -312,6 +313,10 @@ func TestTruncatedFileIsAnError(t *testing.T) {
 	var got bytes.Buffer
 	if err := c.File(t.Context(), "job-1", "rows.csv", &got); err == nil || strings.Contains(err.Error(), "secret") {
 		t.Errorf("got %v", err)
+	}
+	f.file = brokenFile{iotest.ErrReader(fmt.Errorf("it ends early on node b: %w", io.ErrUnexpectedEOF))}
+	if err := c.File(t.Context(), "job-1", "rows.csv", &got); err == nil {
+		t.Error("a file that is cut off on another node looks complete")
 	}
 	f.file = newBrokenFile()
 	if _, text, _ := ask(t, "GET", "http://"+address+"/jobs/job-1/files/rows.csv", ""); !strings.HasPrefix(text, "cut: ") {
