@@ -175,6 +175,17 @@ func TestChangedFilesAreReloaded(t *testing.T) {
 	if err == nil || seen[0] != "c" {
 		t.Fatalf("c knows only its own authority, and a knows both: %v, %v", seen, err)
 	}
+
+	// A missing CA file is reported once.
+	if err := os.Remove(filepath.Join(dir, CAFile)); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		expireCheck()
+		if serial(); len(changes) != 4 || changes[3] == nil {
+			t.Fatalf("without the CA file: %v", changes)
+		}
+	}
 }
 
 func TestNothingIsOverwritten(t *testing.T) {

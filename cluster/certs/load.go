@@ -23,7 +23,8 @@ type Files struct {
 	mu      sync.Mutex
 	current *material
 	raw     [3][]byte
-	failed  [3][]byte // the last content that was invalid
+	// failed is the content that could not be loaded at the last attempt, or nil.
+	failed  *[3][]byte
 	checked time.Time
 }
 
@@ -83,13 +84,13 @@ func (f *Files) latest() *material {
 
 func (f *Files) reload() {
 	current, raw, err := f.read()
-	if same(raw, f.raw) || err != nil && same(raw, f.failed) {
+	if same(raw, f.raw) || err != nil && f.failed != nil && same(raw, *f.failed) {
 		return
 	}
 	if err != nil {
-		f.failed = raw
+		f.failed = &raw
 	} else {
-		f.current, f.raw, f.failed = current, raw, [3][]byte{}
+		f.current, f.raw, f.failed = current, raw, nil
 	}
 	if f.changed != nil {
 		f.changed(err)
