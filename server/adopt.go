@@ -18,12 +18,12 @@ import (
 // The results of a finished job are stored on its recorder. When that node is drained, another node
 // adopts them by copying them.
 
-// adoptCopyTime is how long a node copies results before it answers. The next request continues the
-// copy.
+// adoptCopyTime is how long a node copies results for one askAdopt request before it answers. The
+// next request continues the copy.
 const adoptCopyTime = requestTimeout / 5
 
-// holder returns the name of a live node that stores the logged result want, or the result's
-// recorder if it finds none.
+// holder returns the name of a live node that stores want, the job's result in the Raft log. If it
+// finds no such node, it returns want.Recorder, which may be down.
 func (b backend) holder(ctx context.Context, job string, want *result) string {
 	for _, name := range append([]string{b.config.Name, want.Recorder}, b.nodes.names()...) {
 		if !b.nodes.isAlive(name) {
@@ -41,7 +41,8 @@ func (r *result) is(logged *result) bool {
 	return r != nil && logged != nil && r.Recorder == logged.Recorder && r.Wall == logged.Wall
 }
 
-// transferResults makes other nodes adopt all job results that this node stores.
+// transferResults makes other nodes adopt each job result that this node stores and that matches
+// the Raft log. It stops at the first result that no node adopts.
 func (n *Node) transferResults(ctx context.Context) error {
 	for _, job := range n.machine.state.Load().Jobs {
 		logged, _ := decodeResult(job) // a result that cannot be decoded cannot be served either

@@ -88,9 +88,9 @@ func (v *lazyArchive) close() error {
 	return a.Close()
 }
 
-// callWithTimeout calls f with a context that expires after d. If f does not return soon after
-// that, as on a hung file system, within abandons the call and returns a channel that is closed
-// when f does return. Otherwise left is nil.
+// callWithTimeout calls f with a context that expires after d. If f has not returned a second after
+// that context is done, as on a hung file system, callWithTimeout abandons the call. It then
+// returns an error, and a channel left that is closed when f does return. Otherwise left is nil.
 func callWithTimeout(ctx context.Context, d time.Duration, f func(context.Context) error) (left <-chan struct{}, err error) {
 	ctx, cancel := context.WithTimeout(ctx, d)
 	done, returned := make(chan error, 1), make(chan struct{})

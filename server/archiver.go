@@ -18,9 +18,10 @@ const (
 	// minPollInterval is the initial interval at which the recorder polls the other members for the
 	// parts that they have archived.
 	minPollInterval = 50 * time.Millisecond
-	// maxPollInterval is the limit up to which that interval doubles.
+	// maxPollInterval is the limit up to which the recorder doubles its interval between polls for
+	// the other members' archived parts.
 	maxPollInterval = time.Second
-	// maxRememberedIncrements is the number of archived increments that an archiver remembers.
+	// maxRememberedIncrements limits the size of archiver.put. The oldest checkpoints are dropped.
 	maxRememberedIncrements = 256
 )
 
@@ -46,12 +47,13 @@ type archiver struct {
 	mu sync.Mutex
 	// newest is the number of the epoch's newest committed checkpoint.
 	newest uint64
-	// wall is the run's wall time at that checkpoint.
+	// wall is the run's wall time at the newest committed checkpoint.
 	wall time.Duration
 	// put is the set of checkpoints for which this member's part is in the archive, with all
 	// increments that it needs.
 	put map[uint64]bool
-	// noted is the number of the newest checkpoint that is complete in the archive.
+	// noted is the number of the newest checkpoint that this archiver has completed in the archive
+	// and noted in the Raft log. It stays 0 except on the recorder.
 	noted uint64
 	// trouble is the error of the last attempt, or empty if it succeeded.
 	trouble string
@@ -80,14 +82,16 @@ func (a *archiver) committed(n uint64, wall time.Duration) {
 	}
 }
 
-// has returns the checkpoints for which this member's part is archived, and the current error.
+// has returns the recent checkpoints for which this member's part is archived, and the error of the
+// archiver's last attempt, if any.
 func (a *archiver) has() (list []uint64, trouble string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return slices.Sorted(maps.Keys(a.put)), a.trouble
 }
 
-// status returns the newest checkpoint that is complete in the archive, and the current error.
+// status returns the newest checkpoint that this archiver has completed in the archive, and the
+// error of its last attempt, if any.
 func (a *archiver) status() (noted uint64, trouble string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -242,7 +246,8 @@ func (a *archiver) complete(ctx context.Context) error {
 }
 
 // newestCopiedByAll returns the epoch's newest checkpoint whose parts all members have archived,
-// and the archive error of another member, if one reports any.
+// and the archive error of another member, if one reports any. It returns nil and "" if a member
+// does not answer.
 func (a *archiver) newestCopiedByAll(ctx context.Context) (newest *control.Checkpoint, trouble string) {
 	have, _ := a.has()
 	for i, name := range a.job.Members {
@@ -323,8 +328,8 @@ func (e *executor) stopArchiver() {
 	}
 }
 
-// archived returns the checkpoints of a job for which this node has archived its part, and its
-// current archive error. Epoch 0 matches any epoch.
+// archived returns the recent checkpoints of a job for which this node has archived its part, and
+// the node's current archive error. Epoch 0 matches any epoch.
 func (e *executor) archived(job string, epoch uint64) (numbers []uint64, trouble string) {
 	if s := e.published.Load(); s != nil && s.job.ID == job && (epoch == 0 || s.job.Epoch == epoch) {
 		if p := s.trouble.Load(); p != nil && *p != "" {

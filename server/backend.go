@@ -84,7 +84,8 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte
 		if err == nil || !control.BundleMissing(err.Error()) {
 			break
 		}
-		// The bundle was dropped with the last job that used it, after the check or upload above.
+		// Since enqueue found or uploaded the bundle, the replicated state has dropped it along
+		// with the last job that used it.
 		if err := b.upload(ctx, job.Bundle, bundle); err != nil {
 			return "", err
 		}
@@ -93,8 +94,8 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte
 	return answer.Job, err
 }
 
-// trySetup sets up a submission as its members will, and returns its maximum number of regions and
-// its pace. It calls more for additional checks of the plan.
+// trySetup sets up a submission as the job's members will, and returns the job's maximum number of
+// regions and its pace. It calls the function more for additional checks of the plan.
 func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*session.Plan) error) (most int, pace float64, err error) {
 	done := make(chan error, 1)
 	go func() {
@@ -213,8 +214,8 @@ func (b backend) job(id string) *control.Job {
 }
 
 // displayedJob returns a job as it is shown to users. A job whose model could not compute its
-// results is shown as failed, although it ran to its end. A job that a user stopped gets that as
-// its reason.
+// results is shown as failed, although it ran to its end. A job that a user stopped gets "stopped
+// by a user at TIME" as its reason, unless it has a reason already.
 func displayedJob(job *control.Job) *control.Job {
 	r, err := decodeResult(job)
 	if err != nil || r == nil {
@@ -335,8 +336,8 @@ func (b backend) watch(ctx context.Context, id string, out chan<- api.Progress) 
 	}
 }
 
-// changed waits for the next tick or for a change of the job's phase. It returns false if the watch
-// is cancelled or the node shuts down.
+// changed waits for the next tick, or until the job changes its phase or is forgotten. It returns
+// false if ctx is done or the node shuts down.
 func (b backend) changed(ctx context.Context, job *control.Job, updated <-chan struct{}, tick <-chan time.Time) bool {
 	for {
 		select {
@@ -435,8 +436,9 @@ func (b backend) passLines(ctx context.Context, lines []api.LogLine, out chan<- 
 	return true
 }
 
-// otherLogs streams the log lines of another node, starting with those in a. It returns after the
-// last line, or keeps polling if q.Follow is set.
+// otherLogs streams the log lines of another node, starting with the lines in response a. It
+// returns after the last line, or keeps polling if q.Follow is set. A failed request ends the
+// stream without an error.
 func (b backend) otherLogs(ctx context.Context, q api.LogQuery, a *response, out chan<- api.LogLine) {
 	for {
 		if !b.passLines(ctx, a.Lines, out) || len(a.Lines) == 0 && !q.Follow {

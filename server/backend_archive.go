@@ -92,8 +92,8 @@ func (b backend) ArchiveTrouble(ctx context.Context, id string) string {
 }
 
 // origin finds the archived checkpoint that a submission resumes from. It fills in s with the
-// archived run's scenario and all choices that can change a result. The returned hash is that of
-// the scenario with those choices.
+// archived run's scenario and all choices that can change a result. hash is the archived hash of
+// the scenario with those choices, for checkResumable.
 func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.Origin, m *checkpoint.Manifest, hash string, err error) {
 	name, number, bad := api.ParseFrom(s.From)
 	if bad != nil {
@@ -176,7 +176,7 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 }
 
 // checkResumable returns an error unless sc has the hash of the archived run and ends after the
-// checkpoint that it resumes from.
+// checkpoint that it resumes from. It returns nil if from is nil, since nothing is resumed.
 func checkResumable(sc *scenario.Scenario, from *control.Origin, hash string) error {
 	switch {
 	case from == nil:

@@ -26,8 +26,8 @@ func (b backend) View(ctx context.Context, job string, call view.Call) ([]byte, 
 	return a.Data, nil
 }
 
-// errNoViewer is returned for a call whose viewer was closed, or that reached a node other than the
-// leader.
+// errNoViewer is returned for a call whose viewer was closed, that reached a node other than the
+// leader, or that was made while the leader was unknown or changing.
 var errNoViewer = api.Errorf(api.Unavailable, "the view is not available while the coordinator changes; try again in a moment")
 
 // askLeader sends a request to the leader, without retries. It gives up if the leader changes.
@@ -89,7 +89,8 @@ func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, b.config.OrderFor)
 	defer cancel()
-	// The viewer's command takes a moment, and the caller expects to find the job paused.
+	// The viewer's pause takes effect after a moment. Wait for it, because the caller expects to
+	// find the job paused.
 	for to == control.Paused {
 		state, updated := b.machine.watch()
 		if job := state.Job(id); job == nil || job.Phase != control.Running {
@@ -129,8 +130,8 @@ func inProgress(job *control.Job) bool {
 	return (job.Phase == control.Running || job.Phase == control.Paused) && !job.Away
 }
 
-// standstill is a pace at which simulated time does not advance. A job that is to start paused has
-// this pace until it is running and can be paused.
+// standstill is a pace so slow that simulated time in effect stands still. A job that is to start
+// paused has this pace until pauseAtStart has paused it.
 const standstill = 1e-30
 
 // pauseAtStart makes the viewer pause a job that was submitted at standstill, and then sets the

@@ -52,15 +52,15 @@ type Config struct {
 	// Capacity is the speed of one worker relative to those of other nodes. If it is 0, it is
 	// measured. A node with control.NoCapacity takes no regions.
 	Capacity float64
-	// Expected is the number of nodes able to coordinate that the cluster starts with. JobNodes is
-	// the number of worker nodes that a job waits for by default.
+	// Expected is the number of nodes that may coordinate with which a new cluster starts. JobNodes
+	// is the number of worker nodes that a job waits for by default.
 	Expected, JobNodes int
 	// Archive is the location to which checkpoints are copied, as archive.Open takes it, or empty
 	// for none.
 	Archive       string
 	ArchiveTiming ArchiveTiming
-	// Parent is set for a node of a local run. Such a node sends its checkpoints and results to the
-	// process that started it, and stores none itself.
+	// Parent is set for a node of a local run (--nodes). Such a node sends its checkpoints to the
+	// process that started it, and records into a directory that this process names.
 	Parent *saved.Remote
 	// Grace is how long Shutdown waits for a final checkpoint and for the handover of the node's
 	// regions. If it is 0, the node requests neither.
@@ -81,8 +81,8 @@ type Config struct {
 	Level slog.Level
 	// Control holds the timeouts of the control protocol. The zero value selects the defaults.
 	Control control.Config
-	// Timing holds the timeouts of membership and consensus. The zero value selects those for one
-	// machine or for a local network, depending on Bind.
+	// Timing holds the timeouts of membership and consensus. The zero value selects timeouts for
+	// one machine if Bind is a loopback address, and for a local network otherwise.
 	Timing cluster.Timing
 	// OrderFor is how long a request that changes state waits for a coordinator to accept it. The
 	// default is 30 s.
@@ -92,7 +92,7 @@ type Config struct {
 	Failed func(error)
 	// disk replaces the disk operations of the checkpoint store in tests.
 	disk checkpoint.Disk
-	// hungAfter overrides the constant of that name in tests.
+	// hungAfter, if not 0, replaces the package's constant hungAfter in tests.
 	hungAfter time.Duration
 	// Version is the version of the program, for display.
 	Version string
@@ -290,8 +290,8 @@ func (r *configReader) boolean(name string) bool {
 	return yes
 }
 
-// archive reads the archive's location and checks its form. Whether it is reachable is found out
-// later.
+// archive reads the archive's location and, if it is a URL, checks its form. It does not check that
+// the archive is reachable.
 func (r *configReader) archive() string {
 	where := r.text("archive", "")
 	if !archive.IsURL(where) {

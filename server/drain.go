@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// drainLinger is how long a drained node waits for a client to see the end of the drain before it
-// leaves.
+// drainLinger is the longest that a drained node waits for a client to see the end of the drain
+// before the node leaves.
 const drainLinger = 2 * time.Second
 
 // drain is the state of this node's drain.
@@ -26,7 +26,7 @@ type drain struct {
 
 	mu     sync.Mutex
 	status api.DrainStatus // zero if there is no drain
-	// failure is the reason why no drain is in progress.
+	// failure is the error that drainSelf reports while no drain is in progress.
 	failure error
 	cancel  context.CancelFunc
 	// stopping is set at shutdown, after which no drain may start.
@@ -105,13 +105,14 @@ func (n *Node) drainSelf(ctx context.Context, poll bool) (api.DrainStatus, error
 
 // catchUp waits until this node has applied all committed entries of the Raft log.
 func (n *Node) catchUp(ctx context.Context) error {
-	// Leave time to answer the requesting node.
+	// Time out before a request from another node does, to leave time for the answer.
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout-time.Second)
 	defer cancel()
 	return n.cluster.Fresh(ctx)
 }
 
-// runDrain moves all work and results off the node. If that fails, the node stays in service.
+// runDrain moves the node's regions and stored results to other nodes. If that fails, the node
+// stays in service.
 func (n *Node) runDrain(ctx context.Context) {
 	n.log.Info("draining", "node", n.config.Name)
 	n.cluster.SetDraining(true)
@@ -150,7 +151,8 @@ func (n *Node) endDrain() bool {
 }
 
 // handOver waits until the running job no longer uses this node, which must have announced that it
-// is draining. permanent is true if the node will not come back.
+// is draining. permanent is true if the node will not come back. handOver fails if the cluster
+// cannot spare the node or stays without a leader, a checkpoint is abandoned, or ctx is done.
 func (n *Node) handOver(ctx context.Context, permanent bool) error {
 	led, storing := n.watchLeaderLoss(), n.watchCheckpointErrors(ctx)
 	for {
@@ -185,8 +187,8 @@ func (n *Node) handOver(ctx context.Context, permanent bool) error {
 	}
 }
 
-// watchCheckpointErrors returns a function that fails if a checkpoint has been abandoned since the
-// function's first call.
+// watchCheckpointErrors returns a function that fails if the job's progress reports an abandoned
+// checkpoint, other than one that it reported when the function first read it.
 func (n *Node) watchCheckpointErrors(ctx context.Context) func(job string) error {
 	var first *progress
 	return func(job string) error {
@@ -223,8 +225,8 @@ func (n *Node) checkRemovable(state *control.State, permanent bool) error {
 	return n.cluster.CheckMajority(permanent)
 }
 
-// holdsOnlyCopy reports whether node holds a part of a job's newest checkpoint that neither the
-// other nodes nor the archive have.
+// holdsOnlyCopy reports whether node holds a part of a job's newest checkpoint that is neither in
+// the archive nor on any node in others.
 func holdsOnlyCopy(node string, job *control.Job, others []control.Node) bool {
 	c := job.Newest()
 	return c != nil && slices.ContainsFunc(c.Parts, func(p control.CheckpointPart) bool {

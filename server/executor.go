@@ -67,15 +67,16 @@ type executorHost struct {
 // methods are called from the loop and do not block.
 type executor struct {
 	executorHost
-	// bundle returns the data of a bundle in the replicated state, or nil. It is called from the
-	// loop.
+	// bundle returns the data of a complete bundle in the replicated state, or nil. It is called
+	// from the loop.
 	bundle func(hash string) []byte
 	task   *task
 	// replicaStore stores the checkpoints of the job that was prepared last. It may be nil.
 	replicaStore atomic.Pointer[replica.Store]
 	// replaced is the previous replicaStore, which may still be closing.
 	replaced *replica.Store
-	// archiver copies the job's checkpoints to the archive. It is nil while there are none to copy.
+	// archiver copies the job's checkpoints to the archive. It is nil until a checkpoint to copy is
+	// committed, and again after stopArchiver.
 	archiver atomic.Pointer[archiver]
 	// group tracks the goroutines of all tasks.
 	group sync.WaitGroup
@@ -86,7 +87,7 @@ type executor struct {
 	}
 	// published is the current task, or nil, for readers outside the loop.
 	published atomic.Pointer[task]
-	// backlog is the value of Backlog that Collect returned last.
+	// backlog is the value of Collected.Backlog that Collect returned last, for detecting a change.
 	backlog bool
 	// resigned is the reason why this node can no longer work, or nil while it can.
 	resigned atomic.Pointer[string]
@@ -102,7 +103,8 @@ type task struct {
 	cancel context.CancelFunc
 	clock  jobClock
 
-	// These fields are set before the Prepared input is sent, and used only after it.
+	// prepare sets plan, run, start, part and recording before the Prepared input is sent. The loop
+	// uses them only once ready is set.
 	plan *session.Plan
 	run  *saved.Run
 	// start is the state of the recording at the checkpoint that the epoch resumes from.
@@ -146,7 +148,8 @@ func (e *executor) Prepare(job *control.Job, me int) {
 			err = guard("the setup of "+job.ID, func() error { return e.prepare(s, data) })
 		}
 		s.ready.Store(err == nil)
-		// Drop leaves the release of an unready task to this goroutine.
+		// Drop releases only a task that is ready, so this goroutine releases a task that failed or
+		// was dropped during its setup.
 		dropped := s.ctx.Err() != nil
 		if err != nil || dropped {
 			s.release()
@@ -393,7 +396,7 @@ func (e *executor) Finish(at sim.Time, how control.Ending, _ string) {
 }
 
 // sendResult sends this member's part of the result to the recorder, as fast as the links take it.
-// After a model failure it sends only an empty last piece.
+// If the run has failed, it sends only an empty last piece.
 func (e *executor) sendResult(s *task, at sim.Time, how control.Ending) error {
 	if how == control.EndFailed {
 		e.input(control.FinalPart{Epoch: s.job.Epoch, Last: true})

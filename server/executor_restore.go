@@ -51,8 +51,8 @@ func (e *executor) record(s *task) (err error) {
 	if err != nil {
 		return err
 	}
-	// The recorder keeps no mirror of the files. That way, a mirror on a node is always newer than
-	// the files that the node recorded itself.
+	// The recorder drops any mirror, the copy of the recorded files that it kept as a partner. That
+	// way, a mirror on a node is always newer than the files that the node recorded itself.
 	if err := s.replicaStore.DropMirror(); err != nil {
 		return err
 	}
@@ -117,7 +117,8 @@ func restoreCheckpoint(job *control.Job) *control.Checkpoint {
 	return nil
 }
 
-// recordingSource returns the index of the source that reads the recorder's part, or -1.
+// recordingSource returns the index in job.Restore.Sources of the source that reads the recorder's
+// part of the checkpoint, or -1 if there is none.
 func recordingSource(job *control.Job) int {
 	c := restoreCheckpoint(job)
 	if c == nil {
@@ -218,8 +219,8 @@ func (e *executor) TakeRestored(from int, data []byte, last bool) error {
 	return err
 }
 
-// restored notes that one member has delivered all its pieces, and ends the restore after the last
-// member.
+// restored notes that one member has delivered all its pieces. Once all members have, it ends the
+// restore and reports the outcome to the agent.
 func (e *executor) restored(s *task) {
 	if !s.retrieval.done() {
 		return

@@ -19,15 +19,15 @@ type saves struct {
 	mu sync.Mutex
 	// open holds the checkpoints in progress, by number.
 	open map[uint64]*saving
-	// chain lists the committed checkpoints of this epoch.
+	// chain lists this epoch's committed checkpoints that a later one may build on, oldest first.
 	chain []uint64
 	// ending counts the committed or abandoned checkpoints whose outcome the regions have yet to
 	// note.
 	ending sync.WaitGroup
 }
 
-// from drops the checkpoints before base from the chain, and returns the rest. The next checkpoint
-// builds on them.
+// from drops the checkpoints before base from the chain. It returns the remaining ones, on which
+// the next checkpoint builds.
 func (s *saves) from(base uint64) (chain []uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -52,10 +52,11 @@ type saving struct {
 // errAbandoned cancels the writing of an abandoned checkpoint.
 var errAbandoned = fmt.Errorf("the checkpoint was abandoned")
 
-// beginSave starts checkpoint n at a cut that has just ended. It calls done once this member's part
-// and the partner's copy are durable, or writing them has failed.
+// beginSave starts checkpoint n at a cut that has just ended. Unless it returns an error, it calls
+// done once this member's part and any partner's copy are durable, or writing them has failed.
 func (e *executor) beginSave(s *task, n uint64, at sim.Time, partner string, done func(*checkpoint.Part, error)) error {
-	// This wait is short: those goroutines only wait for regions to be idle, and all are now.
+	// Wait until the regions have noted the outcome of earlier checkpoints. The wait is short: the
+	// goroutines of endSave need idle regions, and at a cut all regions are idle.
 	s.saves.ending.Wait()
 	capture, err := s.part.Checkpoint(n, at)
 	if err != nil {
@@ -102,7 +103,7 @@ func (e *executor) save(ctx context.Context, s *task, c *node.Capture, partner s
 		if e.parent == nil {
 			return s.replicaStore.Save(ctx, c, s.job.Epoch, s.me, partner, chain, got.rec)
 		}
-		// No copy is needed, since the partner can read the parent's store too.
+		// The partner needs no copy of the part, since it can read the parent's store too.
 		w, err := e.parent.Write(ctx, c.Number(), s.me, chain)
 		if err != nil {
 			return nil, err

@@ -18,7 +18,8 @@ import (
 // directory per job.
 const checkpointsDir = "checkpoints"
 
-// replicaStoreFor returns the checkpoint store of a job, and closes that of the previous job.
+// replicaStoreFor returns the checkpoint store of a job, set to the job's epoch. If another job's
+// store is open, it closes that store in the background.
 func (e *executor) replicaStoreFor(job *control.Job) *replica.Store {
 	old := e.replicaStore.Load()
 	if old != nil && old.Job() == job.ID {
@@ -53,7 +54,8 @@ func (e *executor) closeReplicaStore(k *replica.Store) {
 	}
 }
 
-// discard removes the checkpoints of a job that has ended. It may wait for operations in progress.
+// discard removes the checkpoints of a job that has ended, and the spool of its recording unless
+// the job failed without a result. It may wait for operations in progress.
 func (e *executor) discard(job string, failed bool) error {
 	if k := e.replicaStore.Load(); k != nil && k.Job() == job && e.replicaStore.CompareAndSwap(k, nil) {
 		e.closeReplicaStore(k)
@@ -78,7 +80,8 @@ func (e *executor) prune(state *control.State) error {
 	}
 	var errs []error
 	for _, entry := range entries {
-		// An unknown job may be one that this node has not read from the Raft log yet.
+		// A job that state lacks counts as forgotten only if its ID was assigned. Otherwise this
+		// node may not have read the job from the Raft log yet.
 		if job := state.Job(entry.Name()); job != nil && job.Phase.Ended() || job == nil && wasAssigned(entry.Name(), state) {
 			errs = append(errs, e.discard(entry.Name(), job != nil && job.Phase == control.Failed))
 		}

@@ -40,8 +40,8 @@ func newFetched(data string, epoch uint64, log *slog.Logger) *fetched {
 	return &fetched{dir: filepath.Join(data, fetchedDir, strconv.FormatUint(epoch, 10)), log: log, stores: map[int]*checkpoint.Store{}}
 }
 
-// write calls do to create the entry name in the directory afresh. It returns errDropped after
-// close.
+// write removes the entry name from f.dir, and calls do with the entry's path to create it afresh.
+// It returns errDropped if f is closed.
 func (f *fetched) write(name string, do func(path string) error) error {
 	f.mu.Lock()
 	if f.closed {
@@ -117,7 +117,8 @@ func (e *executor) archivedRun(job *control.Job, c *control.Checkpoint) string {
 
 // fromArchive calls f with the archived run that a checkpoint belongs to. It retries for as long as
 // the archive is unreachable, because there is no other copy to resume from. It returns an
-// *unreadable if the data is damaged or missing.
+// *unreadable if the data is damaged or missing, and a *control.Unable if this node has no archive
+// or no disk space, or cannot read the format.
 func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(context.Context, *archive.Archive) error) error {
 	if e.archive == nil {
 		_, err := e.archive.all(s.ctx)
@@ -161,8 +162,8 @@ func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(
 	}
 }
 
-// noteArchiveError records why the archive cannot be read, and logs a new reason. An empty text
-// clears it.
+// noteArchiveError records text as the reason why the archive cannot be read, and logs the reason
+// if it is new. An empty text clears the reason.
 func (e *executor) noteArchiveError(s *task, text string) {
 	was := ""
 	if p := s.trouble.Swap(&text); p != nil {

@@ -13,15 +13,16 @@ import (
 )
 
 const (
-	// leaderlessTimeout is how long a node that is shutting down waits for a coordinator, without
-	// which no checkpoint can be committed.
+	// leaderlessTimeout is how long a node that is draining or shutting down waits for a
+	// coordinator, without which no checkpoint can be committed.
 	leaderlessTimeout = 5 * time.Second
 	// propagationTimeout is how long a node that is shutting down waits for the others to learn of
 	// the final checkpoint.
 	propagationTimeout = 3 * time.Second
 	// pollInterval is the polling interval for conditions that have no notification.
 	pollInterval = 50 * time.Millisecond
-	// errorPollInterval paces and bounds the queries for checkpoint and archive errors.
+	// errorPollInterval is the interval between queries for archive errors, and the timeout of a
+	// query for checkpoint errors.
 	errorPollInterval = 500 * time.Millisecond
 )
 
@@ -57,8 +58,8 @@ func (n *Node) windDown(ctx context.Context, permanent bool) {
 //
 // When several nodes shut down at once, each requests the checkpoint. That includes nodes that only
 // coordinate, since nothing can be committed without them. One checkpoint that starts after the
-// requests serves them all. No node exits before the others know of it, because they might need
-// that node to learn of it.
+// requests serves them all. Each node waits up to propagationTimeout until the others know of the
+// commit, because they might learn of it only through that node.
 func (n *Node) finalCheckpoint(ctx context.Context) {
 	job := n.machine.state.Load().Current()
 	if job == nil || !n.concerns(job) || job.Spec.Checkpoints == (control.Checkpoints{}) {
@@ -92,7 +93,7 @@ func (n *Node) concerns(job *control.Job) bool {
 // saveSince requests a checkpoint of a job with a number above newest, waits for its commit and
 // returns its number. It returns 0 if the job no longer needs one.
 func (n *Node) saveSince(ctx context.Context, id string, newest uint64) (uint64, error) {
-	// Asked is set once this node knows of a request, its own or another node's.
+	// asked is set once this node knows of a request for a checkpoint, its own or another node's.
 	asked, led := false, n.watchLeaderLoss()
 	for {
 		state, updated := n.machine.watch()
@@ -158,14 +159,16 @@ func (n *Node) awaitPropagation(ctx context.Context, id string, number uint64) {
 	}
 }
 
-// knows reports whether this node knows that a checkpoint of a job, or a newer one, is committed.
+// knows reports whether this node knows that a job's checkpoint with the given number, or a newer
+// one, is committed. It also reports true if the job has ended or is unknown.
 func (n *Node) knows(id string, number uint64) bool {
 	job := n.machine.state.Load().Job(id)
 	return job == nil || job.Phase.Ended() || job.Newest() != nil && job.Newest().Number >= number
 }
 
-// awaitArchived waits until a checkpoint is archived. It returns nil at once if there is no
-// archive, and an error if archiving fails.
+// awaitArchived waits until a checkpoint is archived. It also returns nil if there is no archive,
+// the job no longer concerns this node, or the cluster stays without a leader. It returns an error
+// if archiving fails or ctx is done first.
 func (n *Node) awaitArchived(ctx context.Context, id string, number uint64) error {
 	if n.exec.archive == nil {
 		return nil
@@ -213,7 +216,8 @@ func stopNote(format string, args ...any) string {
 	return strings.ToValidUTF8(text[:min(len(text), control.MaxStop)], "")
 }
 
-// noteStop adds a note to the current job in the background, if there is a job and a leader.
+// noteStop queues a command that adds a note to the current job's Stops. The note is lost if there
+// is no current job or no leader accepts the command.
 func (n *Node) noteStop(note string) {
 	if job := n.machine.state.Load().Current(); job != nil {
 		n.commandQueue.put(control.Command{Key: rand.Text(), NoteStop: &control.NoteStop{Job: job.ID, Text: note}})

@@ -13,8 +13,8 @@ import (
 )
 
 // dataFormat lists the migrations of the layout of a node's data directory. The Raft log and the
-// checkpoint stores in it have their own. A node runs the migrations in place as soon as it holds
-// the lock, even on a new directory.
+// checkpoint stores in the directory have their own formats. A node runs the migrations in place as
+// soon as it has locked the directory, even a new one.
 func dataFormat() stored.Format[string] {
 	return stored.Format[string]{Oldest: 1, Migrations: []func(string) error{
 		func(string) error { return nil }, // in version 2 the log can hold sweeps
@@ -60,8 +60,8 @@ func upgradeData(dir string, format stored.Format[string]) error {
 }
 
 // refuseOtherFormat rejects a data directory whose layout or checkpoints have an unsupported
-// format, without changing it. Its jobs would fail to resume, and the checkpoints of failed jobs
-// are removed.
+// format, without changing it. If the node started, its jobs would fail to resume, and it would
+// then remove their checkpoints, as it does for any failed job.
 func refuseOtherFormat(dir string) error {
 	if _, err := dataVersion(dir, dataFormat()); err != nil {
 		return err

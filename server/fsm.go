@@ -16,7 +16,7 @@ type machine struct {
 
 	mu sync.Mutex
 	// began maps a job's ID to the wall time at which its epoch started to run, in Unix
-	// milliseconds. It is only for display.
+	// milliseconds. It serves only to report wall times, and is not part of a snapshot.
 	began map[string]int64
 	// updated is closed and replaced when the state changes.
 	updated chan struct{}
@@ -90,7 +90,8 @@ func (m *machine) watch() (*control.State, <-chan struct{}) {
 	return m.state.Load(), m.updated
 }
 
-// beganAt returns when a job started to run, in Unix milliseconds, or 0 if this node does not know.
+// beganAt returns when a job's latest epoch, or a sweep, started to run, in Unix milliseconds. It
+// returns 0 if this node does not know.
 func (m *machine) beganAt(job string) int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()

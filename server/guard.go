@@ -5,8 +5,8 @@ import (
 	"runtime/debug"
 )
 
-// guard runs f, which calls model code, on its own goroutine and waits for it. It turns a panic or
-// runtime.Goexit into an error.
+// guard runs f, which may call model code, on its own goroutine and waits for it. It turns a panic
+// or runtime.Goexit into an error.
 func guard(what string, f func() error) error {
 	done := make(chan error, 1)
 	go func() {

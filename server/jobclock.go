@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/internal/stopwatch"
 )
 
-// stepGap is the longest time between two grants to a paused job that counts as running. A view
-// lets a paused job advance, which a member only sees from its grants.
+// stepGap is the longest gap between two grants that counts as running time while a job is paused.
+// A view can step a paused job, and a member notices that only from the grants it receives.
 const stepGap = 250 * time.Millisecond
 
 // jobClock measures on one member how long a job has run, without its pauses.

@@ -48,7 +48,8 @@ func (b *logBuffer) after(n uint64, most int) (lines []api.LogLine, last uint64,
 	return lines, n, b.updated
 }
 
-// before returns the line number to pass to after in order to get the last most lines.
+// before returns the line number n for which b.after(n, most) returns the newest lines, up to most
+// of them.
 func (b *logBuffer) before(most int) uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -24,7 +24,8 @@ const (
 	maxInboxBytes = 64 << 20
 	// maxOutboxBytes is the size of the outbox in bytes above which the run slows down.
 	maxOutboxBytes = 8 << 20
-	// maxInboxResultPieces is the maximum number of result pieces in the inbox.
+	// maxInboxResultPieces is the number of this member's result pieces in the inbox at which
+	// loop.room blocks.
 	maxInboxResultPieces = 8
 )
 
@@ -138,7 +139,8 @@ func (l *loop) receive(in control.Input, size int) {
 	l.add(in, size)
 }
 
-// room waits until both the inbox and the links can take another piece of a result.
+// room waits until both the inbox and the links can take another piece of a result or of a restored
+// checkpoint. It also returns when the loop exits or ctx is done.
 func (l *loop) room(ctx context.Context, _ string) error {
 	stop := context.AfterFunc(ctx, l.unblock)
 	defer stop()
@@ -262,7 +264,8 @@ func (l *loop) Note(n control.Note) {
 	l.log.Log(context.Background(), level, n.Text, fields...)
 }
 
-// publish publishes a new loopStatus.
+// publish stores a new loopStatus for other goroutines. inputs is the size of the last batch of
+// inputs, for the metrics.
 func (l *loop) publish(inputs int) {
 	s := &loopStatus{
 		coord: l.coord.Status(), coordCounts: l.coord.Counts(), agent: l.agent.Status(), agentCounts: l.agent.Counts(),

@@ -124,7 +124,8 @@ func (n *Node) startComponents(ctx context.Context) error {
 	c := &n.config
 	n.commandQueue.more = make(chan struct{}, 1)
 	n.peers = newPeers(n.ctx, n.log, n.serve)
-	// Start at a new ID, so that a late response to the previous process matches no request.
+	// Start the request IDs at a new number, so that a late response to this node's previous
+	// process matches no request.
 	n.peers.last = uint64(time.Now().UnixNano())
 	n.progressSource, n.sweeper, n.views.node = &progressSource{Node: n}, newSweeper(n), n
 	n.exec = &executor{executorHost: executorHost{
@@ -199,9 +200,9 @@ func (n *Node) startComponents(ctx context.Context) error {
 	return nil
 }
 
-// lostAfter is how long a member may be silent before it counts as lost. It is short because
-// package cluster reports a node as not alive only after its own timeout, or when it knows that the
-// node's process has ended.
+// lostAfter is how long, by default, a member that gossip reports as dead may be silent before it
+// counts as lost. It is short because package cluster reports a node as dead only after a timeout
+// of its own, or when it knows that the node's process has ended.
 const lostAfter = 300 * time.Millisecond
 
 // settingHint names the environment variable and the file key of a setting, for error messages.
@@ -350,7 +351,8 @@ func (n *Node) bundle(hash string) []byte {
 	return nil
 }
 
-// propose appends the queued commands to the Raft log, one at a time, until the node stops.
+// propose appends the queued commands to the Raft log, one at a time, until the node stops. A
+// command that fails is logged and dropped.
 func (n *Node) propose() {
 	for {
 		cmd, ok := n.commandQueue.next(n.ctx)
@@ -388,8 +390,8 @@ func (n *Node) commitCommand(ctx context.Context, cmd control.Command) error {
 	return err
 }
 
-// proposeTimeout is the timeout for appending one of the coordinator's commands. After a timeout,
-// the coordinator decides again.
+// proposeTimeout is the timeout for appending a queued command, or a request for a checkpoint, to
+// the Raft log. If a command of the coordinator times out, the coordinator decides again.
 const proposeTimeout = 5 * time.Second
 
 // tidy removes the results of forgotten jobs and the checkpoints of ended ones, until the node
@@ -458,8 +460,9 @@ func (n *Node) Shutdown(ctx context.Context) error {
 // resignTimeout is how long a node waits for the others to learn of its resignation.
 const resignTimeout = time.Second
 
-// resign reports why this node can no longer work for the job, so that the others recover at once
-// and not after a timeout.
+// resign tells the coordinator why this node can no longer work for the current job, so that the
+// others recover at once and not after a timeout. It waits up to resignTimeout until this node is
+// no longer a member.
 func (n *Node) resign(ctx context.Context, why string) {
 	ctx, cancel := context.WithTimeout(ctx, resignTimeout)
 	defer cancel()

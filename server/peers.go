@@ -25,11 +25,13 @@ import (
 const (
 	maxRequestBytes  = 64 << 10
 	maxResponseBytes = 48 << 20
-	// maxServed is the number of requests that a node serves at once. Further ones are dropped.
+	// maxServed is the number of requests, other than view calls, that a node serves at once.
+	// Further ones are dropped.
 	maxServed = 32
-	// requestTimeout is the timeout of a request.
+	// requestTimeout is the timeout of a request other than a view call.
 	requestTimeout = 5 * time.Second
-	// maxCalls replaces maxServed for view calls, which may wait for a replay.
+	// maxCalls is the number of view calls that a node serves at once. Further ones get an error.
+	// View calls do not count towards maxServed, because they may wait for a replay.
 	maxCalls = 64
 	// viewCallTimeout replaces requestTimeout for view calls.
 	viewCallTimeout = time.Hour
@@ -74,7 +76,7 @@ type request struct {
 	Offset int64 `json:"offset,omitempty"`
 	// After requests the log lines after this line number.
 	After uint64 `json:"after,omitempty"`
-	// Last, if positive, requests that many of the most recent lines instead.
+	// Last, if positive, requests that many of the most recent log lines, and After is ignored.
 	Last int `json:"last,omitempty"`
 	// Epoch is an epoch of the job.
 	Epoch uint64 `json:"epoch,omitempty"`
@@ -96,7 +98,7 @@ type request struct {
 	Glance *record.Query `json:"glance,omitempty"`
 	// Part is the index of a checkpoint part.
 	Part int `json:"part,omitempty"`
-	// Region is the region to read from that part.
+	// Region is the region whose chunks askChunks reads from checkpoint part Part.
 	Region int `json:"region,omitempty"`
 }
 
@@ -120,19 +122,19 @@ type response struct {
 	Timing sweep.Timing `json:"timing,omitzero"`
 	// Lines holds log lines.
 	Lines []api.LogLine `json:"lines,omitempty"`
-	// After is the number of the last of Lines.
+	// After is the number of the last log line in Lines, to pass as After in the next request.
 	After uint64 `json:"after,omitempty"`
 	// Numbers lists the checkpoints for which the node has archived its part.
 	Numbers []uint64 `json:"numbers,omitempty"`
 	// Trouble is the node's current archive error, if any.
 	Trouble string `json:"trouble,omitempty"`
-	// Knows is set if the node knows that the checkpoint is committed.
+	// Knows answers askKnows: it is set if the node knows that the checkpoint is committed.
 	Knows bool `json:"knows,omitempty"`
 	// Drain is the status of the node's drain.
 	Drain api.DrainStatus `json:"drain,omitzero"`
 	// Adopted is set once the copy of the results is complete.
 	Adopted bool `json:"adopted,omitempty"`
-	// Steered is set if a viewer has accepted the command, or a sweep the stop.
+	// Steered is set if a viewer has accepted an askSteer request, or a sweep an askStopSweep.
 	Steered bool           `json:"steered,omitempty"`
 	Look    *node.Answer   `json:"look,omitempty"`
 	Glance  *record.Glance `json:"glance,omitempty"`
@@ -219,7 +221,8 @@ func (p *peers) ask(ctx context.Context, node string, q request) (*response, err
 		return nil, api.Errorf(api.Unavailable, "this node is shutting down; try another node")
 	case <-ctx.Done():
 		if q.Ask == askView {
-			// If the link is full, the call runs to its end and its answer is dropped.
+			// The error is ignored: if the cancellation cannot be sent, as on a full link, the view
+			// call runs to its end and its answer is dropped.
 			_ = p.send(ctx, node, nodeloop.KindQuestion, &request{ID: q.ID, Ask: askCancel})
 		}
 		return nil, api.Errorf(api.Unavailable, "node %s is not responding; check its state with simnode nodes", node)
@@ -277,8 +280,8 @@ func (p *peers) receive(from string, kind byte, data []byte) error {
 	return nil
 }
 
-// receiveCall starts or cancels a view call. Such calls take no slots, because they would block
-// other requests for a long time.
+// receiveCall starts or cancels a view call. View calls take none of p.slots, because they would
+// keep other requests out for a long time.
 func (p *peers) receiveCall(from string, q *request) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -348,7 +351,8 @@ func (p *peers) reply(ctx context.Context, to string, q *request) {
 	p.answer(to, a)
 }
 
-// response sends a response, or an error in its place if it is too large or cannot be encoded.
+// answer sends a response, or an error in its place if it is too large or cannot be encoded. A
+// failure to send is only logged.
 func (p *peers) answer(to string, a *response) {
 	data, err := json.Marshal(a)
 	if len(data) > maxResponseBytes {

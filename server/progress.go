@@ -93,7 +93,7 @@ func describeWait(awaited string) string {
 }
 
 // lastKnown remembers the progress of the job that was queried last, because a coordinator does not
-// know it just after a takeover.
+// know a job's progress just after a takeover.
 type lastKnown struct {
 	mu    sync.Mutex
 	job   string

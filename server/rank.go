@@ -32,11 +32,13 @@ import (
 const (
 	// rankTick is the interval at which a rank polls the cluster's state.
 	rankTick = 100 * time.Millisecond
-	// rankPoll is the interval at which it polls an archive that is unlikely to have changed.
+	// rankPoll is the interval at which a rank polls an archive that is unlikely to have changed,
+	// and at which the leader retries a failed step.
 	rankPoll = time.Second
 	// strandedTimeout is how long a cluster may have no leader before it is abandoned.
 	strandedTimeout = 30 * time.Second
-	// noQuorumTimeout replaces strandedTimeout for a cluster that cannot elect a leader.
+	// noQuorumTimeout is how long a rank waits before it abandons a cluster that cannot elect a
+	// leader because too many voters have lost their log.
 	noQuorumTimeout = 1500 * time.Millisecond
 	// storeWait is how long a leader tries to use the archive or the output before it gives up.
 	storeWait = 2 * time.Minute
@@ -146,7 +148,7 @@ func claimScratch(c Config) (dir string, release func(), err error) {
 		removed := make(chan struct{})
 		go func() {
 			defer close(removed)
-			// The next rank with this name removes any leftovers.
+			// Errors are ignored, because the next rank with this name removes any leftovers.
 			_ = errors.Join(os.RemoveAll(dir), lock.Close())
 		}()
 		select {
@@ -191,7 +193,7 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 		leader, _ := n.cluster.Leader()
 		if job != nil && job.Phase.Ended() || (job == nil || leader == "") && time.Since(polled) >= rankPoll {
 			polled = time.Now()
-			// Only the leader reports archive errors.
+			// The error is ignored because the leader makes the same call and reports it.
 			if end, _ := r.store.ending(ctx, state.ID); end != nil {
 				// Let the others learn that the job has ended, so that they do not count this node
 				// as lost.
@@ -269,7 +271,8 @@ func (r *rank) leave(n *Node) (*ending, error) {
 	}
 	state := n.machine.state.Load()
 	job := rankJob(state)
-	// The leader may still need this node's files.
+	// If the job has ended, wait for the ending, because the leader may still need this node's
+	// files to write the results.
 	for job != nil && job.Phase.Ended() && ctx.Err() == nil {
 		if end, _ := r.store.ending(ctx, state.ID); end != nil {
 			n.CloseWithin(leaveTimeout)

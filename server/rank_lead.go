@@ -17,12 +17,12 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// rankKey is the key prefix of jobs that ranks submit. The scenario's hash and the ID of the
-// replaced job follow it.
+// rankKey is the prefix of the keys of jobs that ranks submit. The scenario's hash follows it, and
+// then, if the job replaces an earlier one, the earlier job's ID.
 const rankKey = "rank/"
 
-// maxSubmissions limits the number of jobs that one cluster of ranks submits because of unreadable
-// checkpoints.
+// maxSubmissions is the number of jobs after which a cluster of ranks no longer submits the run
+// again because of an unreadable checkpoint.
 const maxSubmissions = 5
 
 // rankJob returns the last job that ranks have submitted, or nil.
@@ -36,7 +36,8 @@ func rankJob(s *control.State) *control.Job {
 }
 
 // lead submits the run and writes its results whenever this node is the leader, until ctx is done.
-// Each step is safe to repeat, on this node or on the next leader.
+// Each step is safe to repeat, on this node or on the next leader. A failed step is retried; after
+// storeWait without success, lead passes the error to Config.Failed and returns.
 func (r *rank) lead(ctx context.Context, n *Node) {
 	worked, trouble := time.Now(), ""
 	for pause := rankTick; ; {
@@ -93,8 +94,9 @@ func (r *rank) step(ctx context.Context, b backend) error {
 	return r.store.end(ctx, state.ID, end)
 }
 
-// submit submits the run, from the newest archived checkpoint if there is one. before is the job
-// that it replaces, or nil.
+// submit submits the run, from the newest usable archived checkpoint if there is one. before is the
+// job that the new job replaces, or nil. If the cluster refuses the run, submit writes the refusal
+// as the ending.
 func (r *rank) submit(ctx context.Context, b backend, state *control.State, before *control.Job) (err error) {
 	s := r.run
 	if s.Key = r.store.key(); before != nil {
@@ -122,7 +124,8 @@ func (r *rank) submit(ctx context.Context, b backend, state *control.State, befo
 
 var errResultsLost = errors.New("the results are lost")
 
-// finish writes the results of a job that has ended.
+// finish writes the results, if any, of a job that has ended, and returns the ending to store. It
+// returns errResultsLost if no live node has the results.
 func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending, error) {
 	logged, err := decodeResult(job)
 	if err != nil {
@@ -145,7 +148,7 @@ func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending
 	if err != nil {
 		return nil, err
 	}
-	// Nothing was recorded, but the summary must outlive the pods' logs.
+	// If the run recorded no files, still write the summary, which must outlive the pods' logs.
 	if len(results.Files) == 0 {
 		results.Files = []api.File{{Name: summary.File}}
 	}

@@ -58,7 +58,8 @@ func (e *ending) summary() (*summary.Summary, error) {
 	return summary.Parse([]byte(e.Summary))
 }
 
-// rankStore is the archive as ranks use it. It holds one run.
+// rankStore is the archive as ranks use it. It belongs to one run, and holds an archived run for
+// each job that was submitted for it, until pruned.
 type rankStore struct {
 	*archive.Archive
 	log  *slog.Logger
@@ -67,7 +68,8 @@ type rankStore struct {
 	hash, record string
 	// until is the scenario's end time.
 	until sim.Time
-	// sample is stored in the ending.
+	// sample identifies this program. It is stored in the ending, for the spot check of later
+	// ranks.
 	sample *spotcheck.Sample
 }
 
@@ -198,8 +200,9 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 	return runs, nil
 }
 
-// newest returns RUN@NUMBER and the manifest of the checkpoint with the latest simulated time, or
-// "" and nil. It skips checkpoints that any of jobs found unreadable.
+// newest returns RUN@NUMBER and the manifest of the checkpoint with the latest simulated time
+// before the scenario's end, or "" and nil. It skips damaged checkpoints, and any that a job in
+// jobs found unreadable.
 func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from string, best *checkpoint.Manifest, err error) {
 	runs, err := s.runs(ctx)
 	if err != nil {
@@ -225,8 +228,8 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from strin
 	return from, best, nil
 }
 
-// prune removes the runs that earlier clusters with this name have archived, except the one that
-// the new job resumes from.
+// prune removes the runs that earlier clusters named state.Cluster have archived, except the run in
+// from (RUN@NUMBER), which the new job resumes. Errors are only logged.
 func (s *rankStore) prune(ctx context.Context, state *control.State, from string) {
 	earlier := regexp.MustCompile(`^` + regexp.QuoteMeta(state.Cluster) + `-([a-z2-7]{8})-job-\d+$`)
 	runs, err := s.runs(ctx)

@@ -46,7 +46,8 @@ type work struct {
 	at     sim.Time
 	frames []uint64
 	how    control.Ending
-	// saved is called with the state of the recording at time at.
+	// saved is set for saveWork. It is called with the state of the recording at the time in the
+	// field at, or with an error.
 	saved func(replica.Recorded, error)
 }
 
@@ -77,8 +78,9 @@ type recording struct {
 	ended  []bool
 	given  []bool
 	end    *work
-	// save is a checkpoint that waits until exactly the observations before its time are recorded.
-	// later is a floor at or after that time, which is held back until then.
+	// save is a pending request to save the recording for a checkpoint. It waits until exactly the
+	// observations before save.at are recorded. later is the newest floor at or after save.at,
+	// which is held back until the recording is saved.
 	save, later *work
 }
 
@@ -145,8 +147,9 @@ func (r *recording) run() {
 	r.input(control.Recording{Epoch: r.task.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, &unable)})
 }
 
-// asNodeError marks a recording error as specific to this node, since another node has another
-// disk. An observation that cannot be recorded is the model's error, and would fail on any node.
+// asNodeError wraps a recording error in a *control.Unable, since another node has another disk and
+// may succeed. It leaves nil and errDropped as they are, and also the error for an observation that
+// cannot be recorded, which is the model's and would occur on any node.
 func asNodeError(err error) error {
 	var bad *record.ObservationError
 	if err == nil || errors.Is(err, errDropped) || errors.As(err, &bad) {
@@ -256,8 +259,8 @@ func (r *recording) beginSave(w *work) error {
 	return r.floor(later)
 }
 
-// floor records the observations before a floor. If the floor has reached a pending checkpoint,
-// those from the checkpoint's time on are held back until the recording is saved.
+// floor records the observations before the floor w.at. If w.at has reached the time of a pending
+// checkpoint, the observations from that time on are held back until the recording is saved.
 func (r *recording) floor(w *work) error {
 	if r.save == nil || w.at < r.save.at {
 		return r.merger.Floor(w.at, w.frames)

@@ -25,16 +25,17 @@ func Recover(dir string, dryRun bool) (cluster.Survivor, []*control.Job, error) 
 	return s, m.state.Load().Jobs, nil
 }
 
-// epochsSkipped keeps epochs unique even if the survivor missed some.
+// epochsSkipped is added to the last epoch number by Recover, so that epochs stay unique even if
+// the surviving node's log lacks the latest ones.
 const epochsSkipped = 1000
 
 // recovered wraps a machine so that its snapshot is the state that a recovered cluster starts from.
 // Nothing else uses that state, so it is changed in place.
 type recovered struct{ *machine }
 
-// Snapshot invalidates the boot IDs of the current job's members, because they drop their regions
-// along with their old log. The job then resumes from its last checkpoint, as after a restart of
-// all nodes.
+// Snapshot skips epochsSkipped epochs and invalidates the boot IDs of the current job's members,
+// because the members drop their regions along with their old log. The job then resumes from its
+// last checkpoint, as after a restart of all nodes.
 func (r recovered) Snapshot() ([]byte, error) {
 	state := r.state.Load()
 	state.LastEpoch += epochsSkipped

@@ -11,7 +11,7 @@ import (
 )
 
 // Setting describes one setting of a node. A flag takes precedence over an environment variable,
-// and that over the configuration file.
+// and an environment variable over the configuration file.
 type Setting struct {
 	// Name is the name of the flag, without the leading dashes.
 	Name string

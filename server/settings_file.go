@@ -14,8 +14,8 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// Limits of a configuration file. The parser recurses, so the tokens are counted before it sees
-// them.
+// Limits of a configuration file, in bytes and in YAML tokens. The tokens are counted before
+// parsing, because the parser recurses and deep nesting could exhaust the stack.
 const (
 	maxFile   = 64 << 10
 	maxTokens = 2000

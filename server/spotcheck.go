@@ -14,12 +14,14 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// maxSampledEntities is the largest number of entities for which one of several nodes takes a
-// sample. A sample runs the whole scenario, and a node may have memory only for its share.
+// maxSampledEntities is the number of entities above which a node of a job with several nodes takes
+// no new sample. A sample runs the whole scenario, and a node may have memory only for its share.
 const maxSampledEntities = 500_000
 
-// sampleOn runs Plan.SpotCheck on a node of a job with the given number of nodes, subject to
-// maxSampledEntities. It returns the sample to store.
+// sampleOn runs Plan.SpotCheck against the earlier sample was, on a node of a job with the given
+// number of nodes, and returns the sample to store. With several nodes and more than
+// maxSampledEntities entities, it runs nothing and returns an empty sample, unless was holds
+// events.
 func sampleOn(ctx context.Context, nodes int, p *session.Plan, was *spotcheck.Sample) (s *spotcheck.Sample, note string, err error) {
 	if nodes > 1 && len(p.Program.EntityKind) > maxSampledEntities && (was == nil || was.At == 0) {
 		if was != nil && !was.IsOwn() {
@@ -32,7 +34,8 @@ func sampleOn(ctx context.Context, nodes int, p *session.Plan, was *spotcheck.Sa
 }
 
 // spotCheck compares this program with the one that wrote the checkpoint that a task resumes from,
-// and returns the sample to store. A node with another program is unable to work for the job.
+// and returns the sample to store. If the programs compute differently, the error is a
+// *control.Unable. It also adds the checkpoint's wall time to the task's clock.
 func (e *executor) spotCheck(s *task) (*spotcheck.Sample, error) {
 	from := e.startingPoint(s)
 	s.clock.Add(from.Wall)
@@ -59,7 +62,7 @@ func (e *executor) startingPoint(s *task) saved.Point {
 	if e.parent != nil {
 		return saved.Point{Wall: e.parent.NewestWall()}
 	}
-	// Errors are left to the restore, which reads the same places.
+	// Errors are ignored here, because the restore reads the same sources and reports them.
 	var m *checkpoint.Manifest
 	for _, source := range s.job.Restore.Sources {
 		switch {
@@ -96,8 +99,9 @@ func checkOrigin(ctx context.Context, plan *session.Plan, from *control.Origin, 
 	return err
 }
 
-// spotCheck refuses a store whose results or newest checkpoint this program would not give, and
-// keeps a sample for the ending. end is nil unless the run has finished.
+// spotCheck returns an error if this program computes differently from the one that wrote the
+// archive's ending or newest checkpoint. end is nil unless the run has finished. If end is nil,
+// spotCheck keeps a sample for the ending to come.
 func (r *rank) spotCheck(ctx context.Context, plan *session.Plan, end *ending) (err error) {
 	note := ""
 	if end == nil {

@@ -66,8 +66,8 @@ func (s store) job(id string) (string, error) {
 // filesOf returns the subdirectory of a job's directory that holds its result files.
 func filesOf(dir string) string { return filepath.Join(dir, filesDir) }
 
-// create makes an empty directory for a job's files. It removes any existing one, which is left
-// over from an earlier cluster or attempt.
+// create makes an empty directory for a job's files. It first removes all that is stored for the
+// job, which is left over from an earlier cluster or attempt.
 func (s store) create(id string) (files string, err error) {
 	dir, err := s.job(id)
 	if err != nil {

@@ -29,12 +29,13 @@ const (
 	sweepDir = "sweep"
 	// sweepTick is the interval at which the nodes and the job are polled.
 	sweepTick = 50 * time.Millisecond
-	// parallelPoints is the minimum number of points in progress, which leaves work for nodes that
-	// join later.
+	// parallelPoints is the minimum for sweep.Drive.Parallel, the number of points in progress at
+	// once. It is high, to leave work for nodes that join later.
 	parallelPoints = 256
 	// stopWait is how long a stop waits for the sweep to write its results and end.
 	stopWait = 2 * time.Second
-	// stopGrace is the time after which a second stop ends the sweep without results.
+	// stopGrace is how long after the first stop of a sweep further stops still wait for its
+	// results. A later stop ends the sweep without results.
 	stopGrace = time.Minute
 )
 
@@ -44,9 +45,10 @@ var errSweepStopped = errors.New("stopped by a user")
 // sweeper drives sweeps while this node leads.
 type sweeper struct {
 	*Node
-	// terms passes run a context that lasts for as long as this node is the leader.
+	// terms carries a context for each term of leadership to sweeper.run. The context ends with the
+	// term.
 	terms chan context.Context
-	// endTerm cancels that context. Only cluster events use the field.
+	// endTerm cancels the context of the current term. Only the handlers of cluster events use it.
 	endTerm context.CancelFunc
 	current atomic.Pointer[sweepRun]
 }
@@ -56,7 +58,7 @@ type sweepRun struct {
 	*dispatcher
 	drive *sweep.Drive
 	began time.Time
-	// stop ends the drive, and returns when it was first called.
+	// stop cancels the drive, and returns the time of the first call of stop.
 	stop func() time.Time
 }
 
@@ -76,7 +78,7 @@ func (w *sweeper) beginTerm() {
 
 // run drives sweeps during each term of leadership, until the node stops.
 func (w *sweeper) run() {
-	// A killed process may have left a ledger, which is never read.
+	// Remove any ledger that a killed process has left. It is never read, so an error is ignored.
 	_ = os.RemoveAll(filepath.Join(w.config.Dir, sweepDir))
 	for {
 		select {
@@ -129,7 +131,8 @@ func (w *sweeper) runToEnd(ctx context.Context, job *control.Job) {
 	} else if err != nil {
 		end.Phase, end.Reason = control.Failed, fmt.Sprintf("%.8000s", err)
 	}
-	// A draining node must not end the sweep, because the results would leave with it.
+	// Unless the sweep was stopped, a draining node waits and does not end it, because the results
+	// would leave with the node.
 	for !stopped && w.drain.started() && sleep(ctx, sweepTick) {
 	}
 	if stopped && w.drain.started() { // the next leader would not know of the stop
@@ -193,8 +196,9 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	return partial, err
 }
 
-// stopSweep asks the leader to end a sweep with its results so far, and reports whether it agreed.
-// If not, the caller stops the job through the Raft log, which discards its runs.
+// stopSweep asks the leader to end a sweep with its results so far, and reports whether the leader
+// agreed. If so, it waits up to stopWait for the end. If not, the caller stops the job through the
+// Raft log, which discards the finished runs.
 func (b backend) stopSweep(ctx context.Context, id string) bool {
 	if job := b.job(id); job == nil || !job.Spec.Sweep {
 		return false
@@ -234,7 +238,7 @@ func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
 		res.Sweep.Status += " (partial results)"
 	}
 	path := filepath.Join(dir, summary.File)
-	// Clients read a larger summary from its file.
+	// Only a small summary goes into the Raft log. Clients read a larger one from its file.
 	if info, err := os.Stat(path); err == nil && info.Size() < maxLoggedResultBytes/2 {
 		text, err := os.ReadFile(path)
 		if err != nil {

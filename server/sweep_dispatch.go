@@ -16,7 +16,8 @@ import (
 )
 
 const (
-	// blockTime is the approximate amount of work that a node holds at a time.
+	// blockTime is about how long the replications that a node holds at once should keep it busy.
+	// It is also the delay before a node is fed again after a failed request.
 	blockTime = 500 * time.Millisecond
 	// maxBlock is the maximum number of replications that a node holds.
 	maxBlock = 2048
@@ -88,7 +89,8 @@ func (d *dispatcher) allWorkers() (n int) {
 	return n
 }
 
-// feedNodes feeds every node that can work, until ctx is done.
+// feedNodes runs feed for each node that can work on the sweep, following nodes that join and
+// leave, until ctx is done. When feed fails, the error is noted and feed is run again.
 func (d *dispatcher) feedNodes(ctx context.Context) {
 	var group sync.WaitGroup
 	defer group.Wait()
@@ -126,7 +128,7 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 	defer d.takeBack(held)
 	defer d.noteTiming(node.Name, sweep.Timing{})
 	// busy is the workers' recent busy time in nanoseconds, and finished the number of runs that
-	// they completed in it.
+	// they completed in that time. The ratio gives the number of runs that fill blockTime.
 	var busy, finished float64
 	for b := (block{Crew: rand.Text(), First: true}); ctx.Err() == nil; b.First = false {
 		depth := max(1, int(finished*float64(blockTime)/max(busy, 1)))
@@ -163,7 +165,8 @@ func (d *dispatcher) send(ctx context.Context, node control.Node, q request) (*r
 	if node.Name == d.config.Name {
 		return d.serve(ctx, &q)
 	}
-	// A link drops what was sent before it reached a restarted node.
+	// Wait until the link has reached the node's current process, because a link drops what was
+	// sent before it reached a restarted node.
 	linking, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	for d.cluster.Boot(node.Name) != node.Boot && sleep(linking, sweepTick) {
@@ -171,8 +174,9 @@ func (d *dispatcher) send(ctx context.Context, node control.Node, q request) (*r
 	return d.peers.ask(ctx, node.Name, q)
 }
 
-// handOut tops a node up to depth replications per worker, but not beyond its share of the
-// remaining ones.
+// handOut moves replications from the queue to held, a node's set, and returns the moved ones. It
+// fills held up to depth per worker, but not beyond the node's share of the unfinished replications
+// or maxBlock. It moves none unless the job is running.
 func (d *dispatcher) handOut(held map[runKey]bool, workers, depth int) (runs []runKey, queued <-chan struct{}) {
 	job, all := d.machine.state.Load().Job(d.job.ID), max(d.allWorkers(), 1)
 	d.mu.Lock()
@@ -226,7 +230,7 @@ func (d *dispatcher) noteTiming(node string, t sweep.Timing) {
 	d.timings[node] = t
 }
 
-// timing covers the runs of all nodes.
+// timing combines the timings that the nodes reported last.
 func (d *dispatcher) timing() (all sweep.Timing) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -23,7 +23,7 @@ const (
 
 // block asks a node's workers to run replications and to return the rows that they have finished. A
 // block with First set starts new workers in place of any others. After a failed request, the
-// leader does not know which replications the workers hold, so it starts new ones.
+// leader does not know which replications the workers hold, so it starts new workers.
 type block struct {
 	Crew  string   `json:"crew"`
 	First bool     `json:"first,omitempty"`
@@ -131,8 +131,8 @@ func (c *sweepWorkers) finish(r sweep.Row) error {
 	return err
 }
 
-// exchange queues replications and returns finished rows, as soon as a worker runs out of work or
-// else after blockWait.
+// exchange queues replications and returns finished rows. It returns as soon as a worker runs out
+// of work or the rows reach piece bytes, and at the latest after blockWait.
 func (c *sweepWorkers) exchange(ctx context.Context, runs []runKey) (rows []byte, err error) {
 	if c.held+len(runs) > maxBlock {
 		return nil, fmt.Errorf("%d replications at once: the limit is %d", c.held+len(runs), maxBlock)

@@ -20,7 +20,7 @@ const maxChunkBytesPerResponse = 8 << 20
 // checkpoints is view.Source.Checkpoints.
 func (j *viewedJob) checkpoints(context.Context) (list []view.Checkpoint, _ error) {
 	job, _, _ := j.job()
-	// The nodes remove the checkpoints of an ended job.
+	// The nodes remove the checkpoints of an ended job, but the parent of a local run keeps them.
 	if job == nil || job.Phase.Ended() && j.node.config.Parent == nil {
 		return nil, nil
 	}
@@ -63,7 +63,8 @@ func (j *viewedJob) findPart(ctx context.Context, c *control.Checkpoint, i int) 
 	if part.Partner != "" {
 		holders = append(holders, part.Partner)
 	}
-	// Try the partner first, because a request to a dead node takes long to fail.
+	// If the member is down, try its partner first, because a request to a dead node takes long to
+	// fail.
 	if !j.node.nodes.isAlive(part.Member) {
 		slices.Reverse(holders)
 	}

@@ -30,8 +30,8 @@ const (
 type viewedJob struct {
 	node *Node
 	id   string
-	// life is the viewer's context. Commands for the Raft log use it and not the call's context,
-	// because a cancelled command could still take effect after the next one.
+	// life is the viewer's context. Commands for the Raft log use life and not the call's context,
+	// because a command cancelled with its call could still take effect after the next command.
 	life context.Context
 	// now is the sim.Time that the coordinator reported last.
 	now atomic.Int64
@@ -58,7 +58,8 @@ func (j *viewedJob) Status(ctx context.Context) (view.Status, error) {
 	}
 	at, err := j.node.loop.position(ctx)
 	if err == nil && at.Job == j.id && job.Phase == control.Paused && !at.Steered {
-		// Without a hold, a paused job has no exact time.
+		// A job that was paused without the viewer has no exact time, so ask the coordinator for a
+		// hold.
 		j.node.loop.put(control.Hold{Job: j.id, Paused: state.Applied})
 		at, err = j.node.loop.position(ctx)
 	}
@@ -87,7 +88,8 @@ func (j *viewedJob) lastStatus(job *control.Job) view.Status {
 	if r, _ := decodeResult(job); r != nil {
 		s.Now = r.Reached
 		if told, err := summary.Parse([]byte(r.Summary)); err == nil && !told.Interrupted {
-			// Without a digest, replays are not compared.
+			// If the digest cannot be parsed, it stays unset and replays are not compared with the
+			// run.
 			s.Digest, _ = strconv.ParseUint(told.Digest, 16, 64)
 		}
 	}
@@ -151,8 +153,9 @@ func (j *viewedJob) SetPace(_ context.Context, pace float64) error {
 	return err
 }
 
-// ask calls do once all members can answer. While they are unavailable, it retries for up to
-// readyWithin, since a recovery may be about to start.
+// ask calls do once the coordinator is running the job's current epoch. Until then, and while do
+// fails with api.Unavailable, it retries for up to readyWithin, since a recovery may be about to
+// start.
 func (j *viewedJob) ask(ctx context.Context, do func(*control.Job, control.Position) error) error {
 	for end := time.Now().Add(readyWithin); ; {
 		job, _, err := j.job()
@@ -177,8 +180,8 @@ func (j *viewedJob) ask(ctx context.Context, do func(*control.Job, control.Posit
 }
 
 // Look implements view.Run. Members answer at different moments, so an entity that migrates at a
-// cut between their answers is seen twice or not at all. Such a look is repeated, except for a
-// frame of a running job, which the next frame replaces anyway.
+// cut between their answers is seen twice or not at all. A look that overlaps a cut is repeated if
+// the job is held or the entity asked for is missing. Otherwise the next look soon replaces it.
 func (j *viewedJob) Look(ctx context.Context, q node.Question) (a *node.Answer, err error) {
 	for range maxLookAttempts {
 		var again bool

@@ -137,7 +137,8 @@ func (s *views) needed(v *viewer) bool {
 	return job != nil && inProgress(job) && v.Steers()
 }
 
-// keep closes a viewer once it is cancelled, is idle or has lost its job.
+// keep waits and then closes a viewer: when the viewer is cancelled, its job is forgotten, or it
+// has had no call for viewerIdle and steers no job in progress.
 func (s *views) keep(v *viewer) {
 	defer v.Close()
 	for sleep(v.ctx, time.Second) {

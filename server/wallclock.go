@@ -5,8 +5,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// startWallClock starts the model's wall-clock events. They belong to the recording, because a job
-// has exactly one.
+// startWallClock starts the model's wall-clock events. The recording runs them, because a job has
+// exactly one recording and the events must not run on every member.
 func (r *recording) startWallClock() (stop func()) {
 	id := r.task.job.ID
 	if from := r.task.job.Restore; from != nil {
