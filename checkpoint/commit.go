@@ -32,9 +32,10 @@ func (r retention) keeps(all []*manifestRecord) []bool {
 	return keep
 }
 
-// Commit durably turns finished parts into a checkpoint, and then removes the checkpoints that the
-// retention policy no longer keeps. Each part that is stored here must have the root that the
-// manifest gives it. A store that holds none of the parts stores only the manifest.
+// Commit durably turns finished parts into a checkpoint. It then prunes the checkpoints that the
+// retention policy no longer keeps; a failure to prune is only logged. Each part that is stored
+// here must have the root that the manifest gives it. A store that holds none of the parts stores
+// only the manifest.
 //
 // After an error, as after a crash, the checkpoint may or may not exist. It is safe to commit the
 // same manifest again.
@@ -94,7 +95,7 @@ func (s *Store) mayCommit(m *Manifest) (known bool, err error) {
 	return false, nil
 }
 
-// commit writes the manifest, then the head.
+// commit durably writes m to the database, and then adds it to the head file.
 func (s *Store) commit(m *Manifest) error {
 	if err := s.checkSpace(s.reserve / 4); err != nil {
 		return err
@@ -193,9 +194,10 @@ func (s *Store) Part(number uint64, part int) (*Part, error) {
 	return nil, fmt.Errorf("checkpoint %d, part %d: %w in %s", number, part, ErrUnknown, s.dir)
 }
 
-// Prune removes checkpoints, compacts the database, and returns the numbers that it removed. last
-// and every select the checkpoints to keep, like Options.KeepLast and Options.KeepEvery, but last
-// must be at least 1. Increments that are being read are left for a later pruning.
+// Prune removes checkpoints, compacts the database unless a part is being written, and returns the
+// numbers of the removed checkpoints. last and every select those to keep, like Options.KeepLast
+// and Options.KeepEvery, but last must be at least 1. Increments that are being read are left for a
+// later pruning.
 func (s *Store) Prune(last, every int) ([]uint64, error) {
 	if last < 1 || every < 0 {
 		return nil, errors.New("at least one checkpoint must be kept")
@@ -266,8 +268,8 @@ func (s *Store) forgetManifests(r retention) {
 }
 
 // forgetParts marks for removal the finished increments that have no reader and that neither a
-// retained nor a pending checkpoint needs. It also marks obsolete keyUsed records: numbers up to
-// the newest committed one are refused without them.
+// retained nor a pending checkpoint needs. It also marks the leftover keyUsed records of numbers up
+// to the newest committed one, since Write refuses such numbers anyway.
 func (s *Store) forgetParts() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -319,8 +321,8 @@ func (i increment) compare(j increment) int {
 }
 
 // removeGarbage removes the records of dropped manifests, and of parts that were aborted, pruned or
-// interrupted by a crash. The chunks of those parts become dead, and the next compaction removes
-// them.
+// interrupted by a crash. The chunks of those parts stay on disk, listed in s.dead, until a
+// compaction removes them.
 func (s *Store) removeGarbage() error {
 	var prefixes [][]byte
 	for _, n := range s.dropped {

@@ -9,11 +9,12 @@ import (
 
 // Stats describes the contents and size of a store.
 type Stats struct {
-	// Checkpoints and Increments are the numbers of retained checkpoints and increments.
+	// Checkpoints is the number of retained checkpoints. Increments is the number of finished
+	// increments in the store, committed or not.
 	Checkpoints, Increments int
-	// Live is the estimated size of the retained increments. Tables is the size of the database's
-	// tables on disk, including dead data. Logs is the additional space that its write-ahead logs
-	// may take. All are in bytes.
+	// Live is the estimated size of the finished increments. Tables is the size of the database's
+	// tables on disk, including pruned data that awaits compaction. Logs is the additional space
+	// that its write-ahead logs may take. All are in bytes.
 	Live, Tables, Logs int64
 	// Written is the number of chunk bytes in the parts finished since the store was opened.
 	Written uint64
@@ -55,7 +56,7 @@ func (s *Store) Size(number uint64) (written, shared uint64, err error) {
 	return written, shared, nil
 }
 
-// live estimates the size in bytes of the retained increments. s.mu must be held.
+// live estimates the size in bytes of the finished increments, committed or not. s.mu must be held.
 func (s *Store) live() int64 {
 	var n int64
 	for _, p := range s.parts {
@@ -73,9 +74,10 @@ func (s *Store) tables() (bytes int64, count int) {
 	return bytes, len(all)
 }
 
-// compact removes dead chunks once they take at least as much space as the live data and at least
-// floor bytes, or at once if floor is 0. Tables with only dead chunks are deleted and the others
-// are rewritten, so each byte is rewritten about once and the disk holds about twice the live data.
+// compact removes the chunks of the increments in s.dead, once they take at least as much space as
+// the live data and at least floor bytes, or at once if floor is 0. Tables with only dead chunks
+// are deleted and the others are rewritten, so each byte is rewritten about once and the disk holds
+// about twice the live data.
 //
 // Old and new tables coexist for a while, so compact fails if there is no room for both. It does
 // nothing while a part is being written, because the database refuses writes during a compaction.

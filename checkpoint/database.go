@@ -15,16 +15,17 @@ const (
 	defaultMemory  = 64 << 20
 	defaultReserve = 256 << 20
 	// minMemtable is the minimum size of a memtable, in bytes. A transaction is limited to 15% of a
-	// memtable, and must be able to hold a piece.
+	// memtable, and must be able to hold a value of maxPiece bytes.
 	minMemtable = 4 << 20
 	maxMemtable = 64 << 20
-	// maxPiece is the largest value handed to the database, in bytes; larger chunks are split.
+	// maxPiece is the most bytes of a chunk or record that are stored under one key, not counting a
+	// chunk's header. Larger chunks and records are split into pieces.
 	maxPiece = 128 << 10
 )
 
-// memtableFor returns a memtable size that keeps the database within memory bytes. The database
-// holds up to three memtables, a table under construction, pending writes, and indexes of up to an
-// eighth of memory.
+// memtableFor returns a memtable size that keeps the database within memory bytes, but at least
+// minMemtable. The database holds up to three memtables, a table under construction, pending
+// writes, and indexes of up to an eighth of memory.
 func memtableFor(memory int64) int64 {
 	return max(minMemtable, min(maxMemtable, memory/16))
 }
@@ -66,8 +67,9 @@ func openDatabase(dir string, memory int64, readOnly bool, log *slog.Logger) (db
 		return nil, err
 	}
 	if !readOnly {
-		// Old versions can always be discarded: each key is written once and deleted once, and
-		// never deleted while it is being read.
+		// Let Badger discard all old versions, since no reader needs one: a chunk or record does
+		// not change once it can be read, and is not deleted while it is being read. keyFiller is
+		// rewritten, but never read.
 		db.SetDiscardTs(math.MaxUint64 - 1)
 	}
 	return db, nil

@@ -100,7 +100,8 @@ func spareDescriptors(dir string, n int) int {
 	return len(held)
 }
 
-// ballastSize is the space in bytes that the database may need to flush its memtables.
+// ballastSize is the size in bytes of the ballast file, which reserves the disk space that the
+// database may need to flush its memtables.
 func (s *Store) ballastSize() int64 { return 4 * s.memtable }
 
 // dropBallast deletes the ballast file, which frees its space for the database.
@@ -111,10 +112,11 @@ func (s *Store) dropBallast() {
 }
 
 // GiveSpace frees the disk space that the store in dir has reserved in its ballast file. The store
-// must not be open. It reserves the space again when it is next opened.
+// must not be open. It tries to reserve the space again when it is next opened for writing.
 func GiveSpace(dir string) error { return os.Remove(filepath.Join(dir, ballastName)) }
 
-// createBallast creates the ballast file, if the disk has enough free space.
+// createBallast creates the ballast file, if the disk has enough free space. It ignores errors: the
+// store also works without the file.
 func (s *Store) createBallast() {
 	s.ballast.Lock()
 	defer s.ballast.Unlock()

@@ -16,12 +16,13 @@ var (
 	ErrReadOnly = errors.New("the checkpoint store is read-only")
 	// ErrUnknown means that the checkpoint never existed or has been pruned.
 	ErrUnknown = errors.New("no such checkpoint")
-	// ErrUsed means that a checkpoint number cannot be written because it was used before.
+	// ErrUsed means that a checkpoint number cannot be written or committed, because it was used
+	// before or a higher one is already committed.
 	ErrUsed = errors.New("the checkpoint number was used before")
 )
 
-// DamageError reports that stored data differs from what was written. No more of the affected data
-// is returned. The caller must use another copy of the checkpoint, or an older checkpoint.
+// DamageError reports that stored data differs from what was written. A read stops where it finds
+// the damage. The caller must use another copy of the checkpoint, or an older checkpoint.
 type DamageError struct {
 	// Dir is the store's directory, or the name of an exported file.
 	Dir string

@@ -9,8 +9,8 @@ import (
 )
 
 // An exported checkpoint is a stream of records (see stream.go): a header, the increments of each
-// part from oldest to newest, and the manifest. An increment is its Part followed by the chunks of
-// its regions in order.
+// part from oldest to newest, and the manifest. Each increment is written as its Part, followed by
+// the chunks of its regions in order.
 
 // exportHeader is the first record of an exported checkpoint.
 type exportHeader struct {
@@ -101,7 +101,7 @@ func streamName(r io.Reader) string {
 }
 
 // partVisitor receives the contents of an exported increment in order. Each record has been checked
-// against its own hash, but not yet against the others.
+// against its own hash, but not yet against the part's root or the stream's SHA-256.
 type partVisitor interface {
 	part(p *Part) error
 	chunk(region int, kind byte, data []byte) error

@@ -48,7 +48,8 @@ func CheckFormat(dir string) error {
 func (s *Store) upgrade(id identity) error {
 	what := "checkpoint directory " + s.dir
 	if s.readOnly && id.Format != s.format.Version() {
-		// Start over, since another process may upgrade it while the lock is exchanged.
+		// Call identify again under the exclusive lock: another process may upgrade the directory
+		// between the release of the shared lock and the taking of the exclusive one.
 		err := s.asWriter(fmt.Errorf("%s must be upgraded from format %d but is %w", what, id.Format, ErrInUse), s.identify)
 		if denied, ok := errors.AsType[*AccessError](err); ok {
 			return fmt.Errorf("upgrading from format %d: %w", id.Format, &AccessError{Dir: s.dir, Err: denied.Err})

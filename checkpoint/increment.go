@@ -33,10 +33,10 @@ func (s *Store) ExportIncrement(number uint64, part int, w io.Writer) error {
 	return out.close()
 }
 
-// ImportIncrement stores an exported increment as a finished part, ready for Commit. The increments
-// that it builds on need not be present until it is Read. name identifies r in errors. If root is
-// not empty, the part must have that root. A wrong root, or altered or truncated data, gives a
-// *DamageError, and the part is not stored.
+// ImportIncrement stores an exported increment as a finished part, ready for Commit. It does not
+// check that the store holds the increments that the part builds on. name identifies r in errors.
+// If root is not empty, the part must have that root. A wrong root, or altered or truncated data,
+// gives a *DamageError, and the part is not stored.
 func (s *Store) ImportIncrement(r io.Reader, name, root string) (*Part, error) {
 	im := &incrementImporter{store: s, name: name, root: root}
 	defer im.abort()

@@ -2,8 +2,8 @@ package checkpoint
 
 import "encoding/binary"
 
-// The first byte of a key is its kind. Each comment lists the rest of the key, then the value.
-// Integers are big-endian, so that keys sort by their fields in order.
+// The first byte of a key is its kind. The comment on each kind lists the rest of the key and,
+// after the colon, the value. Integers are big-endian, so that keys sort by their fields in order.
 const (
 	keyChunk    = 'c' // number, part, region, index, piece: a piece of a chunk
 	keyPart     = 'p' // number, part: the Part

@@ -56,7 +56,7 @@ func (s *Store) loadPart(key, value []byte) error {
 
 // loadManifests loads the manifests that the head names. It also loads newer ones, whose commit
 // crashed before the head was written. Older ones that the head omits were being pruned, and are
-// dropped.
+// added to s.dropped for removal.
 func (s *Store) loadManifests() error {
 	newest := s.head.newest()
 	found := make(map[uint64]string)
@@ -121,7 +121,8 @@ func (s *Store) checkParts(m *manifestRecord) error {
 	return nil
 }
 
-// findGarbage finds the chunks that belong to no finished part. It visits one key per increment.
+// findGarbage adds to s.garbage the increments that have chunks but no Part record. It visits one
+// key per increment.
 func (s *Store) findGarbage() (err error) {
 	defer catchPanic(&err, s.dir)()
 	txn := s.db.NewTransactionAt(math.MaxUint64, false)

@@ -21,7 +21,8 @@ import (
 // once, not twice.
 
 // tableFlushTimeout is how long to wait for full logs to be flushed to tables, which saves syncing
-// them. Logs that remain, because the disk is slow or they have a reader, are then synced.
+// them. A log that remains after this time, because the disk is slow or the log has a reader, is
+// synced instead.
 const tableFlushTimeout = 500 * time.Millisecond
 
 // persist makes all earlier writes to the database durable.
@@ -66,8 +67,8 @@ func (s *Store) rotateLog(version uint64) error {
 	return nil
 }
 
-// syncLogs syncs the logs, oldest first, and then the database's directory, so that the names of
-// new tables are durable too.
+// syncLogs syncs the logs newer than s.lastSyncedLog, oldest first, and then the database's
+// directory, so that the names of new tables are durable too.
 func (s *Store) syncLogs() error {
 	logs, err := dbLogs(s.dir)
 	if err != nil {

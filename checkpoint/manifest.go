@@ -31,11 +31,11 @@ type Part struct {
 	Chain []Link `json:"chain,omitempty"`
 	// Regions are in ascending order.
 	Regions []RegionPart `json:"regions"`
-	// Root is the SHA-256, in hex, over all of the above.
+	// Root is the SHA-256, in hex, over Number, Part, Chain and Regions.
 	Root string `json:"root"`
 }
 
-// A Link names the part of an older checkpoint with the same part number.
+// A Link names an older increment that a Part builds on. Both have the same part number.
 type Link struct {
 	Number uint64 `json:"number"`
 	Root   string `json:"root"`
@@ -47,12 +47,12 @@ type RegionPart struct {
 	// Chunks is the number of chunks that this checkpoint wrote for the region. The Writer sets it,
 	// as well as Bytes and Root.
 	Chunks int `json:"chunks"`
-	// Bytes is the total size of those chunks.
+	// Bytes is the total size of the chunks that this checkpoint wrote for the region.
 	Bytes uint64 `json:"bytes"`
 	// Root is the SHA-256, in hex, of the kind, hash and length of each chunk in order.
 	Root string `json:"root"`
 	// Base is the oldest checkpoint whose increment the region needs. The store does not interpret
-	// the fields after it.
+	// Entities, Events and Digest.
 	Base     uint64 `json:"base"`
 	Entities uint64 `json:"entities"`
 	Events   uint64 `json:"events"`
@@ -66,7 +66,7 @@ type PartRef struct {
 	Base   uint64 `json:"base"`
 	Chunks int    `json:"chunks"`
 	Bytes  uint64 `json:"bytes"`
-	// Holders are the nodes that store it.
+	// Holders are the nodes that store the part.
 	Holders []string `json:"holders,omitempty"`
 }
 
@@ -239,7 +239,8 @@ func (m *Manifest) Part(part int) (PartRef, bool) {
 	return m.Parts[i], true
 }
 
-// manifestRecord is the stored form of a manifest. Held lists the parts that this store holds.
+// manifestRecord is the stored form of a manifest. Held lists the parts that this store held when
+// it committed the manifest.
 type manifestRecord struct {
 	Manifest *Manifest `json:"manifest"`
 	Held     []int     `json:"held"`

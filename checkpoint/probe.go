@@ -203,7 +203,8 @@ func (s *Store) recoverReadOnly(memory int64) error {
 	if err := s.asWriter(busy, func() error { return s.recoverUnclean(memory) }); err != nil {
 		return err
 	}
-	// Another process may have opened the directory while the lock was exchanged.
+	// Another process may have opened the directory for writing while asWriter exchanged the
+	// exclusive lock for the shared one.
 	if err := s.readHead(); err != nil {
 		return err
 	}
@@ -213,8 +214,8 @@ func (s *Store) recoverReadOnly(memory int64) error {
 	return nil
 }
 
-// asWriter lets a read-only store call write under the exclusive lock. It returns busy if others
-// use the directory.
+// asWriter lets a read-only store call write: it exchanges the shared lock for the exclusive one,
+// and exchanges them back if write succeeds. It returns busy if others use the directory.
 func (s *Store) asWriter(busy error, write func() error) error {
 	if err := s.lock.Unlock(); err != nil {
 		return err

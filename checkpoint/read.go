@@ -11,8 +11,8 @@ import (
 	"github.com/dgraph-io/badger/v4"
 )
 
-// Hold protects a checkpoint's increments from pruning until release is called. A restore holds the
-// checkpoint that it reads.
+// Hold protects the increments that a committed checkpoint needs from pruning until release is
+// called. The manifest can still be pruned. A restore holds the checkpoint that it reads.
 func (s *Store) Hold(number uint64) (release func(), err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -39,7 +39,8 @@ func (s *Store) chain(id increment) []increment {
 	return ids
 }
 
-// hold protects increments from pruning. s.mu must be held, but not when release is called.
+// hold protects increments from pruning until release is called. s.mu must be held to call hold,
+// and must not be held to call release.
 func (s *Store) hold(ids []increment) (release func()) {
 	for _, id := range ids {
 		s.held[id]++
@@ -79,8 +80,8 @@ func (s *Store) Read(number uint64, part, region int, f func(number uint64, kind
 	})
 }
 
-// ReadIncrement calls f with the chunks of a single increment, region by region. These are what a
-// copy of the part must contain.
+// ReadIncrement calls f with the chunks that checkpoint number itself wrote for a part, region by
+// region. Unlike Read, it omits the older increments that the part builds on.
 func (s *Store) ReadIncrement(number uint64, part int, f func(region int, kind byte, data []byte) error) error {
 	done, err := s.use()
 	if err != nil {
@@ -94,7 +95,8 @@ func (s *Store) ReadIncrement(number uint64, part int, f func(region int, kind b
 		s.mu.Unlock()
 		return fmt.Errorf("checkpoint %d, part %d: %w in %s", number, part, ErrUnknown, s.dir)
 	}
-	// Hold only this increment: it may be retained for newer ones after its own chain was pruned.
+	// Hold only this increment, not its chain: a newer checkpoint may still need the increment
+	// after the older ones in its chain were pruned.
 	release := s.hold([]increment{id})
 	s.mu.Unlock()
 	defer release()
@@ -111,7 +113,8 @@ func (s *Store) readPart(p *Part, f func(region int, kind byte, data []byte) err
 	return nil
 }
 
-// read calls f with each increment that a part needs, newest first. It holds them until it returns.
+// read calls f with the Part of id (as newest) and with each increment p that id needs, from id
+// itself back to the oldest. It protects the increments from pruning until it returns.
 func (s *Store) read(id increment, f func(newest, p *Part) error) error {
 	done, err := s.use()
 	if err != nil {
@@ -237,8 +240,9 @@ func (r *reader) chunk(it *badger.Iterator, index uint32) (err error) {
 	return nil
 }
 
-// Verify reads every chunk of every retained checkpoint, and returns a *DamageError for the first
-// damage. If progress is not nil, it is called after each increment.
+// Verify reads and checks the increments that the retained checkpoints need, for the parts that
+// this store holds. It stops at the first damage and returns a *DamageError. If progress is not
+// nil, it is called after each intact increment.
 func (s *Store) Verify(progress func(number uint64, part int)) error {
 	done, err := s.use()
 	if err != nil {

@@ -10,9 +10,9 @@ import (
 	"github.com/dgraph-io/badger/v4"
 )
 
-// A record is the value of any key that is not a chunk's. A record larger than maxPiece continues
-// under the same key with a piece number appended. The first piece is written last, so that a
-// record appears atomically.
+// A record is a value in the database other than a chunk, such as a Part or a manifest. A record
+// larger than maxPiece continues under its key with a piece number appended. The first piece is
+// written last, so that a record appears atomically.
 
 // recordKeyLen returns the key length of a kind of record, without a piece number.
 func recordKeyLen(kind byte) int {
@@ -117,8 +117,9 @@ func catchPanic(err *error, dir string) func() {
 	}
 }
 
-// remove durably deletes all records that have one of the prefixes, in the order given. First
-// pieces are deleted before the others, so that a crash leaves no partial record visible.
+// remove durably deletes all records that have one of the prefixes, in the order given. The first
+// pieces of all records are deleted before any other piece, so that a crash leaves no partial
+// record visible.
 func (s *Store) remove(prefixes ...[]byte) error {
 	var first, rest [][]byte
 	for _, prefix := range prefixes {

@@ -1,8 +1,8 @@
 package checkpoint
 
 // reopenIfFailed reopens the database after a write failure, such as a brief disk outage, and
-// repairs it as after a crash. If the disk still fails or the store is in use, the next call tries
-// again.
+// repairs it as after a crash. If the disk still fails or the store is in use, the store stays
+// failed and the next call tries again.
 func (s *Store) reopenIfFailed() error {
 	if !s.hasFailed() || !s.dbMu.TryLock() {
 		return nil // after a failure, the caller's own checks report it
@@ -56,7 +56,7 @@ func (s *Store) closeFailedDB() (err error) {
 	return db.Close()
 }
 
-// adopt adopts the database and loaded state of o, a new store for the same directory. It
+// adopt takes over the database and loaded state of o, a new store for the same directory. It
 // preserves s.held and never lowers the next checkpoint number. s.dbMu and s.mu must be held.
 func (s *Store) adopt(o *Store) {
 	o.head.Next = max(o.head.Next, s.head.Next)

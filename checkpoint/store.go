@@ -19,7 +19,7 @@ import (
 
 // Options configure a Store.
 type Options struct {
-	// Dir is the store's directory. It is created if it is missing.
+	// Dir is the store's directory. It is created if it is missing, unless ReadOnly is set.
 	Dir string
 	// Job identifies the run, for example by a hash of its scenario and settings, and Node
 	// identifies the directory's owner. A directory of another job or node is refused with an
@@ -35,7 +35,7 @@ type Options struct {
 	// full disk. The default is 256 MiB.
 	Reserve int64
 	// KeepLast is the number of newest checkpoints to keep; the default is 3. If KeepEvery is not
-	// 0, the first checkpoint at or after each multiple of it is also kept.
+	// 0, the first checkpoint whose number is at or above each multiple of KeepEvery is also kept.
 	KeepLast, KeepEvery int
 	// ReadOnly opens the directory for reading, which any number of processes may do at once. The
 	// directory is modified only to repair it after an unclean close or to upgrade its format.
@@ -77,10 +77,10 @@ type Store struct {
 	// dropped lists the manifests whose records are to be removed once the head omits them.
 	dropped []uint64
 
-	mu     sync.Mutex // guards the fields below
+	mu     sync.Mutex // guards the fields below, except sums
 	closed bool
-	// failed is the database's first write error. Its contents are uncertain from then until
-	// reopenIfFailed reopens it.
+	// failed is the database's first write error, or the error of a failed attempt to reopen it.
+	// While failed is set, the database's contents are uncertain. reopenIfFailed clears it.
 	failed error
 	head   head
 	sums   sums
@@ -94,9 +94,9 @@ type Store struct {
 	open map[increment]*Writer
 	// garbage holds the increments whose records are to be removed.
 	garbage map[increment]bool
-	// dead holds the increments of which only chunks remain.
+	// dead holds the removed increments whose chunks await a compaction.
 	dead map[increment]bool
-	// held counts the readers of each increment.
+	// held counts the readers of each increment. Pruning spares an increment that has any.
 	held map[increment]int
 	// written is the number of chunk bytes in the parts finished since the store was opened.
 	written uint64
@@ -108,8 +108,8 @@ type identity struct {
 	Node   string `json:"node"`
 }
 
-// head lists the checkpoints that the database must contain. It is written after each commit and
-// before anything is removed.
+// head is the content of the head file, which lists the checkpoints that the database must contain.
+// The file is written after each commit, and before a manifest is removed.
 type head struct {
 	Next    uint64   `json:"next"`
 	Commits []commit `json:"commits"`
@@ -135,8 +135,9 @@ const (
 	probingName  = "probing"
 )
 
-// Open opens a checkpoint directory, and creates it if it is missing. It verifies the files against
-// their checksums before it opens the database, and does not modify a directory that it refuses.
+// Open opens a checkpoint directory, and creates it if it is missing and o.ReadOnly is not set. It
+// verifies the files against their checksums before it opens the database. It changes no data in a
+// directory that it refuses for its job, node or format.
 func Open(o Options) (*Store, error) { return openStore(o, directoryFormat()) }
 
 func openStore(o Options, format stored.Format[string]) (*Store, error) {
@@ -337,7 +338,7 @@ func (s *Store) start(o Options) error {
 			return err
 		}
 	}
-	// Nothing was ever written, and Badger would try to create its files.
+	// Leave a read-only store without database files unopened: Badger would try to create them.
 	if len(s.sums.Files) == 0 && s.readOnly {
 		return nil
 	}
@@ -392,7 +393,8 @@ func (s *Store) Close() error {
 	return err
 }
 
-// closeDatabase closes the database and records the checksums of its files.
+// closeDatabase closes the database. Unless the store is read-only or failed is not nil, it then
+// records the checksums of the files, which marks the directory as closed cleanly.
 func (s *Store) closeDatabase(failed error) error {
 	if s.db == nil {
 		return nil
@@ -413,7 +415,8 @@ func (s *Store) closeDatabase(failed error) error {
 	return s.disk.writeSealed(s.dir, sumsName, u)
 }
 
-// use keeps the database open until done is called.
+// use keeps the database open until done is called. It fails if the store is closed, or if the
+// database could not be reopened after a write failure.
 func (s *Store) use() (done func(), err error) {
 	s.dbMu.RLock()
 	s.mu.Lock()

@@ -17,8 +17,8 @@ type sums struct {
 	// Clean is true if the store was closed cleanly, in which case Files lists every file.
 	Clean bool      `json:"clean"`
 	Files []fileSum `json:"files"`
-	// Memory is the limit in bytes with which the database was opened. A repair needs as much to
-	// replay the logs.
+	// Memory is the memory limit in bytes with which the database was opened. A repair needs at
+	// least this limit to replay the logs.
 	Memory int64 `json:"memory,omitempty"`
 }
 

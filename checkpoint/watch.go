@@ -18,7 +18,7 @@ import (
 // the database more to write, the store therefore makes a small change with an ordinary system
 // call, which blocks only its caller.
 
-// probesPerTimeout is the number of disk probes in one timeout.
+// probesPerTimeout sets the pause between WatchDisk's probes: its limit divided by this number.
 const probesPerTimeout = 8
 
 // HungError reports that the disk that holds Dir is unresponsive.

@@ -21,8 +21,8 @@ const (
 	ChunkSize = 16 << 10
 	// chunkHeader is the size in bytes of a chunk's header: kind, hash and length.
 	chunkHeader = 1 + 8 + 4
-	// maxNumber is the largest checkpoint number. It leaves room for deletions, which use the next
-	// higher version.
+	// maxNumber is the largest checkpoint number. The numbers are also Badger's versions, and this
+	// limit leaves room for deletions, which need a version above that of any checkpoint.
 	maxNumber = 1<<63 - 1
 	// spaceCheckBytes is the number of bytes written between checks of the free space.
 	spaceCheckBytes = 512 << 10
@@ -127,7 +127,7 @@ func (s *Store) dropBallastIfFull(err error) {
 	}
 }
 
-// reserveNumber registers w and durably marks its number as used.
+// reserveNumber registers w as open, and durably marks its pair of number and part as used.
 func (s *Store) reserveNumber(w *Writer) error {
 	s.mu.Lock()
 	newest := s.head.newest()
@@ -229,9 +229,9 @@ func header(key []byte, kind byte, data []byte) (h [chunkHeader]byte) {
 	return h
 }
 
-// Describe sets the Base, Entities, Events and Digest of a region, and ignores d's counts and root.
-// It must be called for every region of the part, including unchanged ones: the part contains only
-// the described regions.
+// Describe sets the Base, Entities, Events and Digest of a region, and ignores d.Chunks, d.Bytes
+// and d.Root. It must be called for every region of the part, including unchanged ones: the part
+// contains only the described regions.
 func (w *Writer) Describe(d RegionPart) error {
 	if d.Region < 0 || d.Region > maxIndex {
 		return fmt.Errorf("checkpoint %d: region %d is not from 0 to %d", w.id.number, d.Region, maxIndex)
@@ -317,7 +317,8 @@ func (w *Writer) part() (*Part, error) {
 	return p, p.check()
 }
 
-// Abort discards the part. None of it becomes visible, and its number cannot be reused.
+// Abort discards the part. None of it becomes visible, and its pair of number and part cannot be
+// written again. After Close, Abort does nothing.
 func (w *Writer) Abort() {
 	if w.done {
 		return
