@@ -20,7 +20,7 @@ import (
 )
 
 // Over returns an archive in an open bucket, which Close closes. where names the archive in errors.
-// The build tag nocloud leaves it out.
+// Over does not exist in a program built with the tag nocloud.
 func Over(bucket *blob.Bucket, where string) *Archive { return newArchive(cloudBucket{bucket}, where) }
 
 func openMemory(where string) (*Archive, error) { return Over(memblob.OpenBucket(nil), where), nil }
@@ -63,8 +63,8 @@ func (b cloudBucket) exists(ctx context.Context, key string) (bool, error) {
 	return b.blob.Exists(ctx, key)
 }
 
-// minUploadPart is the minimum part size of a multipart upload, in bytes. An object store accepts
-// up to 10,000 parts.
+// minUploadPart is the minimum part size of a multipart upload, in bytes. put uses larger parts for
+// a large object, because an object store accepts at most 10,000 of them.
 const minUploadPart = 8 << 20
 
 func (b cloudBucket) put(ctx context.Context, key string, size int64, replace bool, f func(io.Writer) error) (exists bool, err error) {

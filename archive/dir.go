@@ -17,7 +17,8 @@ import (
 
 const dirMode = 0o700
 
-// dirBucket is a bucket in a directory, with one file per object. Only the owner can read them.
+// dirBucket is a bucket in a directory, with one file per object. Only their owner can read the
+// files.
 type dirBucket struct {
 	// dir is an absolute path.
 	dir    string
@@ -77,8 +78,9 @@ func (b *dirBucket) put(ctx context.Context, key string, _ int64, replace bool, 
 	return exists, b.syncNames(key)
 }
 
-// moveIfAbsent moves a file unless its destination exists. A hard link decides between concurrent
-// writers. On a file system without links, the last of them may replace the others' file.
+// moveIfAbsent moves a file unless its destination exists. It uses a hard link, so that only one of
+// several concurrent writers succeeds. On a file system without links, a later writer may replace
+// an earlier one's file.
 func moveIfAbsent(from, to string) (exists bool, err error) {
 	if os.Link(from, to) == nil {
 		return false, ignoreGone(os.Remove(from))
@@ -160,8 +162,8 @@ func (b *dirBucket) close() error {
 	return nil
 }
 
-// ignoreGone returns nil for a missing file: another process may have removed or renamed it, or the
-// directory may not exist yet.
+// ignoreGone returns err, or nil if err says that a file is missing: another process may have
+// removed or renamed the file, or its directory may not exist yet.
 func ignoreGone(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

@@ -79,8 +79,9 @@ func (a *Archive) add(ctx context.Context, m *checkpoint.Manifest, refs []checkp
 	return s.Commit(m)
 }
 
-// checkImport is like check, for the result of an import into a store. It marks the store's own
-// errors as unrelated, so that they are not reported as damage to the archive.
+// checkImport takes the result of importing increment i into a store, and returns an error if the
+// import failed or p is another increment. It marks the store's own errors as unrelated, so that
+// they are not reported as damage to the archive.
 func (i increment) checkImport(p *checkpoint.Part, err error) error {
 	var damage *checkpoint.DamageError
 	if err != nil && (!errors.As(err, &damage) || damage.Dir != i.key()) {

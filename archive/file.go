@@ -24,8 +24,8 @@ type File struct {
 	Pieces []Piece `json:"pieces,omitempty"`
 }
 
-// Piece refers to an object that holds bytes [From, To) of a recorded file. The checkpoint uses the
-// bytes from the previous piece's Until up to this one's.
+// Piece refers to an object that holds bytes [From, To) of a recorded file. Of these, the
+// checkpoint uses the bytes from the previous piece's Until (0 for the first piece) up to Until.
 type Piece struct {
 	Epoch uint64 `json:"epoch"`
 	From  int64  `json:"from"`
@@ -51,7 +51,7 @@ func (h *pieceHeader) key() string {
 	return fmt.Sprintf("files/%s/%020d-%019d-%019d", h.Name, h.Epoch, h.From, h.To)
 }
 
-// parsePiece is the inverse of key; ok is false for other names.
+// parsePiece is the inverse of pieceHeader.key; ok is false if key names no piece.
 func parsePiece(key string) (h pieceHeader, ok bool) {
 	dir, base := path.Split(strings.TrimPrefix(key, "files/"))
 	n := strings.Split(base, "-")
@@ -98,7 +98,7 @@ func (h *pieceHeader) encode() ([]byte, error) {
 
 // PutFile stores bytes [from, to) of a recorded file, reading them from the same offsets in r.
 // Within an epoch, a file's bytes must not change once written. Storing an identical piece again
-// has no effect. Pieces may overlap; Commit takes each byte from the newest epoch.
+// has no effect. Pieces may overlap; Commit takes each byte from the newest epoch that has it.
 func (a *Archive) PutFile(ctx context.Context, epoch uint64, name string, from, to int64, r io.ReaderAt) error {
 	if from == to && from >= 0 {
 		return checkName(name)
@@ -120,7 +120,7 @@ func (a *Archive) PutFile(ctx context.Context, epoch uint64, name string, from, 
 	return a.samePiece(ctx, &h, r)
 }
 
-// write writes the object and returns its checksum.
+// write writes the piece's object to w, with the file's bytes from r, and returns its checksum.
 func (h *pieceHeader) write(w io.Writer, r io.ReaderAt) ([]byte, error) {
 	sum := sha256.New()
 	both := io.MultiWriter(w, sum)
@@ -242,8 +242,8 @@ func (a *Archive) pieces(ctx context.Context, name string) (list []pieceHeader, 
 	return list, nil
 }
 
-// Covered returns the length of the prefix of a recorded file that the archive holds without gaps.
-// The next PutFile should start there.
+// Covered returns the length of the prefix of a recorded file that the archive holds without gaps,
+// counting the pieces of all epochs. The next PutFile should start no later than there.
 func (a *Archive) Covered(ctx context.Context, name string) (int64, error) {
 	if err := checkName(name); err != nil {
 		return 0, err
@@ -261,7 +261,7 @@ func (a *Archive) Covered(ctx context.Context, name string) (int64, error) {
 }
 
 // cover chooses pieces for the first length bytes of a file, taking each byte from the newest epoch
-// that has it. end is less than length if there is a gap at that offset.
+// that has it. end is the offset of the first byte that no piece has, or length if none is missing.
 func cover(list []pieceHeader, length int64) (chosen []Piece, end int64) {
 	for at := int64(0); at < length; {
 		var best *pieceHeader

@@ -115,8 +115,8 @@ func openDir(dir string) (*Archive, error) {
 // String returns the location, for display.
 func (a *Archive) String() string { return a.where }
 
-// Close releases the connection, after which archives returned by Sub are unusable too. Closing one
-// of those does nothing.
+// Close releases the connection, after which the archives returned by Sub are unusable too. On an
+// archive returned by Sub, Close does nothing.
 func (a *Archive) Close() error {
 	if a.sharedBucket {
 		return nil

@@ -49,8 +49,8 @@ func (a *Archive) Numbers(ctx context.Context) (list []uint64, err error) {
 
 // Commit writes a checkpoint's manifest, after which the checkpoint exists in the archive. The
 // archive must already hold every increment that the parts need, and the first Length bytes of each
-// file. Committing the same checkpoint again has no effect. Any other checkpoint that is older than
-// the newest is refused.
+// file. Committing the same checkpoint again has no effect. A checkpoint that the archive lacks is
+// refused if a newer one is already committed.
 func (a *Archive) Commit(ctx context.Context, m *checkpoint.Manifest, files []File) error {
 	if err := m.Check(); err != nil {
 		return fmt.Errorf("archive %s: %w", a.where, err)
@@ -136,7 +136,8 @@ func (a *Archive) coverFile(ctx context.Context, f File) (File, error) {
 	return File{f.Name, f.Length, pieces}, nil
 }
 
-// sameCheckpoint returns a *ConflictError if the stored checkpoint differs from m and files.
+// sameCheckpoint returns a *ConflictError if the stored checkpoint differs from m and files in its
+// time, its parts' roots, or its files' names and lengths.
 func (a *Archive) sameCheckpoint(ctx context.Context, m *checkpoint.Manifest, files []File) error {
 	c, err := a.Checkpoint(ctx, m.Number)
 	if err != nil {

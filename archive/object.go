@@ -23,7 +23,7 @@ type bucket interface {
 	put(ctx context.Context, key string, size int64, replace bool, f func(io.Writer) error) (exists bool, err error)
 	// open returns errMissing if the object does not exist.
 	open(ctx context.Context, key string) (r io.ReadSeekCloser, size int64, err error)
-	// remove succeeds if the object does not exist.
+	// remove deletes an object. A missing object is not an error.
 	remove(ctx context.Context, key string) error
 	// list returns all objects under a prefix, in any order.
 	list(ctx context.Context, prefix string) ([]object, error)
@@ -207,8 +207,8 @@ func (a *Archive) list(ctx context.Context, subdir string) ([]object, error) {
 	return all, ctx.Err()
 }
 
-// checkBucket checks that the bucket exists. An object store gives the same answer for a missing
-// object and a missing bucket.
+// checkBucket checks that the bucket exists. Looking for an object cannot tell, because an object
+// store gives the same answer for a missing object and a missing bucket.
 func (a *Archive) checkBucket(ctx context.Context) error {
 	if err := a.bucket.check(ctx, a.prefix); err != nil {
 		return a.failed("list", "subdirectories", err)

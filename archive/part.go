@@ -24,7 +24,7 @@ func (i increment) compare(j increment) int {
 	return cmp.Or(cmp.Compare(i.number, j.number), cmp.Compare(i.part, j.part))
 }
 
-// parseIncrement is the inverse of key; ok is false for other names.
+// parseIncrement is the inverse of increment.key; ok is false if key names no increment.
 func parseIncrement(key string) (i increment, ok bool) {
 	number, part, _ := strings.Cut(strings.TrimPrefix(key, "parts/"), "-")
 	n, err := strconv.ParseUint(number, 10, 64)
@@ -34,7 +34,8 @@ func parseIncrement(key string) (i increment, ok bool) {
 }
 
 // PutPart copies one increment of a finished part, committed or not, from a store to the archive.
-// Storing an identical increment again has no effect.
+// If the archive has the increment already, PutPart only compares the roots, and returns a
+// *ConflictError if they differ.
 func (a *Archive) PutPart(ctx context.Context, from *checkpoint.Store, number uint64, part int) error {
 	p, err := from.Part(number, part)
 	if err != nil {

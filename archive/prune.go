@@ -13,8 +13,8 @@ import (
 )
 
 // Prune removes old checkpoints, and then the increments and file pieces that no remaining one
-// needs. Like checkpoint.Store.Prune, it keeps the newest last checkpoints and, unless every is 0,
-// the first at or after each multiple of every.
+// needs. Like checkpoint.Store.Prune, it keeps the newest checkpoints, as many as last says. Unless
+// every is 0, it also keeps the first whose number is at or above each multiple of every.
 //
 // It keeps whatever a pending commit may need: increments after the newest checkpoint, file bytes
 // beyond that checkpoint's lengths, and pieces of later epochs. A concurrent Fetch of a pruned
@@ -53,7 +53,8 @@ func keeps(m *checkpoint.Manifest, fromEnd, last int, every uint64) bool {
 	return fromEnd <= last || every > 0 && m.Number/every != m.Parent/every
 }
 
-// pruneParts removes the increments numbered up to newest that no kept checkpoint needs.
+// pruneParts removes the increments that no kept checkpoint needs, and the temporary files of
+// increments. It leaves alone whatever is numbered above newest.
 func (a *Archive) pruneParts(ctx context.Context, kept []Checkpoint, newest uint64) error {
 	needed := make(map[increment]bool)
 	for _, c := range kept {
@@ -120,7 +121,8 @@ func (a *Archive) prunePieces(ctx context.Context, kept []Checkpoint, newest Che
 	return nil
 }
 
-// removeUnfinished removes the temporary manifest files that killed writers left in a directory.
+// removeUnfinished removes the temporary manifest files, numbered up to newest, that killed writers
+// left in a directory.
 func (a *Archive) removeUnfinished(ctx context.Context, newest uint64) error {
 	if a.dir == "" {
 		return nil

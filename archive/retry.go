@@ -10,14 +10,14 @@ import (
 
 const (
 	conflictAttempts = 6
-	// conflictPause is the shortest pause after the first attempt; it doubles with each further
-	// one.
+	// conflictPause is the minimum pause before the first retry of a conflict. The minimum doubles
+	// with each further retry.
 	conflictPause = 50 * time.Millisecond
 )
 
-// retryConflicts repeats an operation while the object store answers 409, as S3 does when two
-// requests for the same object overlap. The SDK does not retry these: a multipart upload has to
-// start over.
+// retryConflicts tries an operation up to conflictAttempts times while the object store answers
+// 409, as S3 does when two requests for the same object overlap. It returns the last error. The SDK
+// does not retry a 409 itself: a multipart upload has to start over.
 func retryConflicts(ctx context.Context, operation func() error) error {
 	pause := conflictPause
 	for attempt := 1; ; attempt++ {

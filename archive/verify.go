@@ -48,7 +48,8 @@ func (a *Archive) Verify(ctx context.Context, progress func(Verdict)) error {
 	return errors.Join(bad...)
 }
 
-// Check is Verify for one checkpoint.
+// Check reads one checkpoint's manifest and the increments and file pieces that it needs, and
+// returns the first error. Unlike Verify, it does not read the run object and the bundle.
 func (a *Archive) Check(ctx context.Context, number uint64) error {
 	v := &verifier{a: a, seen: make(map[string]error)}
 	_, err := v.checkpoint(ctx, number)
