@@ -19,7 +19,8 @@ type incoming struct {
 	messages chan copyMessage
 }
 
-// Hear handles a replication message from another node. It does not block.
+// Hear handles a message of a copy, or a reply to one, from another node. It does not block: a
+// goroutine stores the copy. It returns an error for a message that it refuses.
 func (k *Store) Hear(from string, data []byte) error {
 	m, err := parseCopy(data)
 	if err != nil {
@@ -164,7 +165,8 @@ func (r *receiver) file(epoch uint64, body []byte) error {
 	return err
 }
 
-// end verifies the copy's root and makes the copy durable.
+// end makes the copied part durable, checks its root against the sender's, and then syncs the
+// mirrored files. A part with the wrong root gives an error, but stays in the store.
 func (r *receiver) end(body []byte) error {
 	var sum copySum
 	if err := json.Unmarshal(body, &sum); err != nil {

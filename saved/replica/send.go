@@ -26,8 +26,8 @@ const (
 	// copyChunks carries any number of chunks, each as region (2 bytes), kind (1), length (4) and
 	// data.
 	copyChunks
-	// copyFile carries bytes of a recorded file. They follow a copyPiece in JSON, which follows its
-	// own length (4 bytes).
+	// copyFile carries bytes of a recorded file. Its body is the length of a copyPiece in JSON (4
+	// bytes), the copyPiece, and the file's bytes.
 	copyFile
 	// copyEnd completes a copy. Its body is a copySum in JSON.
 	copyEnd
@@ -131,7 +131,8 @@ func newCopier(id copyID, to string, send func(context.Context, string, []byte) 
 	return &copier{id: id, to: to, send: send, unacked: make(chan struct{}, copyWindow), failed: make(chan struct{})}
 }
 
-// answer handles the partner's reply, which frees one slot in the window.
+// answer handles the partner's reply, which frees one slot in the window. A reply with an error
+// fails the copy.
 func (c *copier) answer(r copyReply) {
 	if r.Error != "" {
 		c.once.Do(func() {
@@ -199,7 +200,8 @@ func (c *copier) flush(ctx context.Context) error {
 	return err
 }
 
-// file sends bytes [from, to) of a recorded file, in at least one message.
+// file sends bytes [from, to) of a recorded file. It sends a message even for an empty range, so
+// that the partner creates the file or truncates it to from.
 func (c *copier) file(ctx context.Context, dir, name string, from, to int64) error {
 	f, err := os.Open(filepath.Join(dir, name))
 	if err != nil {

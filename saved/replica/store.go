@@ -29,8 +29,8 @@ type Store struct {
 	log  *slog.Logger
 	send func(ctx context.Context, to string, payload []byte) error
 
-	// fresh is true if the existing checkpoint store is obsolete, and must be removed before
-	// opening.
+	// fresh is true if the checkpoint store on disk is obsolete: openStore removes it and creates a
+	// new one.
 	fresh bool
 	// prevClosed is the closedCh of the previous Store, which may use the same directory, or nil.
 	prevClosed <-chan struct{}
@@ -68,9 +68,9 @@ func New(dir, job string, o checkpoint.Options, log *slog.Logger, send func(cont
 	}
 }
 
-// Replace makes k wait to open until old is closed. old may be nil, and may use the same directory.
-// If fresh is set, the existing checkpoint store is then removed. Replace must be called before any
-// other method.
+// Replace makes k wait until old is closed before it opens its checkpoint store. old may be nil,
+// and may use the same directory. If fresh is set, k removes the checkpoint store on disk before it
+// opens a new one. Replace must be called before any other method.
 func (k *Store) Replace(old *Store, fresh bool) {
 	if k.fresh = fresh; old != nil {
 		k.prevClosed = old.closedCh
@@ -80,7 +80,8 @@ func (k *Store) Replace(old *Store, fresh bool) {
 // Job returns the ID of the job.
 func (k *Store) Job() string { return k.job }
 
-// Open returns the checkpoint store for reading, and opens it on first use.
+// Open returns the checkpoint store, and opens it on first use. Unlike openToWrite, it returns an
+// error if it finds the store damaged.
 func (k *Store) Open() (*checkpoint.Store, error) { return k.openStore(false) }
 
 // openToWrite is like Open, but replaces a damaged store with an empty one; otherwise the job could
@@ -120,7 +121,8 @@ func (k *Store) openStore(toWrite bool) (*checkpoint.Store, error) {
 	return s, nil
 }
 
-// setAside renames a damaged store, which then remains until the job has ended.
+// setAside renames a damaged store, replacing any that was set aside before. The renamed store
+// remains until the job has ended.
 func (k *Store) setAside(damage error) error {
 	aside := filepath.Join(k.dir, "damaged")
 	if err := os.RemoveAll(aside); err != nil {
@@ -177,7 +179,8 @@ type Recorded struct {
 }
 
 // Save writes this node's part of a checkpoint that builds on chain and, unless partner is empty,
-// copies it to the partner. It returns when both are durable.
+// copies the part and the newly recorded bytes to the partner. It returns when the part and any
+// copy are durable.
 func (k *Store) Save(ctx context.Context, c *node.Capture, epoch uint64, part int, partner string, chain []uint64, rec Recorded) (*checkpoint.Part, error) {
 	store, err := k.openToWrite()
 	if err != nil {
@@ -247,7 +250,7 @@ func (k *Store) endCopy(id copyID) {
 	k.mu.Unlock()
 }
 
-// mirror sends what was recorded since the last checkpoint.
+// mirror sends the bytes of the recorded files that the partner has not yet received in this epoch.
 func (k *Store) mirror(ctx context.Context, out *copier, rec Recorded) error {
 	for _, f := range rec.Files {
 		k.mu.Lock()
@@ -295,9 +298,10 @@ func (k *Store) Commit(m *checkpoint.Manifest) error {
 	return s.Commit(m)
 }
 
-// TakeFiles ensures that the job's recorded files are in the directory own. It moves the mirror of
-// the previous recorder's files there, unless this node was that recorder and already has them. A
-// recorder has no mirror.
+// TakeFiles ensures that the job's recorded files are in the directory own. If this node's mirror
+// of the previous recorder's files is complete, it replaces own. Otherwise own must already have
+// the files, as it does if this node was the recorder, which has no mirror. If r lists no files,
+// own is emptied.
 func (k *Store) TakeFiles(own string, r saved.Recording) error {
 	k.mirrorMu.Lock()
 	defer k.mirrorMu.Unlock()
