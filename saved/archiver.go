@@ -87,7 +87,8 @@ type heldCheckpoint struct {
 }
 
 // OpenArchive starts copying checkpoints to the run's archive, if it has one. An unreachable
-// archive is an error if required is set, and is otherwise retried at each checkpoint.
+// archive is an error if required is set, and is otherwise retried at each checkpoint. An archive
+// that is found to be damaged, another run's or ahead of this run is an error either way.
 func (w *Writer) OpenArchive(ctx context.Context, required bool) error {
 	where := w.run.Settings.Policy.Archive
 	if where == "" {
@@ -132,8 +133,8 @@ func (a *archiver) begin(ctx context.Context) error {
 	return nil
 }
 
-// offer queues a checkpoint for copying, replacing any that is already queued. Calls must not
-// overlap.
+// offer queues a checkpoint for copying, replacing any that is already queued. It does nothing if
+// the store refuses to hold the checkpoint. Calls must not overlap.
 func (a *archiver) offer(m *checkpoint.Manifest) {
 	release, err := a.store.Hold(m.Number)
 	if err != nil {

@@ -31,7 +31,7 @@ func NewCopier(ctx context.Context, to *archive.Archive, run *Run, epoch uint64,
 	}
 	owner := archive.Run{ID: run.Settings.ID, Settings: settings}
 	if err = to.Begin(ctx, owner, run.Bundle); err != nil {
-		// Another member initialized the archive concurrently.
+		// Another member may have initialized the archive concurrently. If so, try once more.
 		if have, e := to.Run(ctx); e == nil && have.ID == owner.ID {
 			err = to.Begin(ctx, owner, run.Bundle)
 		}
@@ -42,8 +42,8 @@ func NewCopier(ctx context.Context, to *archive.Archive, run *Run, epoch uint64,
 	return &Copier{to, run, epoch, start.lengths(), map[string]int64{}}, nil
 }
 
-// Part copies the increments that a part needs and the archive lacks. It returns the numbers of
-// those known to be in the archive, even after an error.
+// Part copies the increments that a part needs and the archive lacks. It returns the numbers of the
+// needed increments that are now known to be in the archive, even after an error.
 func (c *Copier) Part(ctx context.Context, from *checkpoint.Store, number uint64, part int) ([]uint64, error) {
 	p, err := from.Part(number, part)
 	if err != nil {
@@ -59,7 +59,7 @@ func (c *Copier) Part(ctx context.Context, from *checkpoint.Store, number uint64
 }
 
 // Commit copies the recorded files in dir up to their lengths at checkpoint m, and commits m in the
-// archive. Its parts must already be there.
+// archive. The parts of m must already be in the archive.
 func (c *Copier) Commit(ctx context.Context, from PartReader, m *checkpoint.Manifest, dir string) error {
 	r, err := recordingOf(from, m)
 	if err != nil {

@@ -44,7 +44,8 @@ type Dir struct {
 	lock *flock.Flock
 	// store is nil until OpenStore.
 	store *checkpoint.Store
-	// sample is set by NewWriter and stored by Finish.
+	// sample is the program's spot-check sample. NewWriter sets it, and Finish writes it to
+	// endFile.
 	sample *spotcheck.Sample
 }
 
@@ -203,8 +204,8 @@ func (d *Dir) remove(names []string) error {
 	return nil
 }
 
-// discard undoes a failed import or restore. It removes the directory itself if that was created
-// for it.
+// discard undoes a failed import or restore. If created is set, the directory was made for the
+// attempt and is removed whole. Otherwise only the run's entries and the results are removed.
 func (d *Dir) discard(created bool) error {
 	if created {
 		return os.RemoveAll(d.Path)

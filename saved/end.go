@@ -63,14 +63,16 @@ func (d *Dir) Summary() (*summary.Summary, error) {
 	return s, nil
 }
 
-// FinalSample returns the spot-check sample of the program that finished the run, or nil.
+// FinalSample returns the spot-check sample of the program that finished the run. It returns nil if
+// the end file is missing, is damaged or holds no sample.
 func (d *Dir) FinalSample() *spotcheck.Sample {
 	var end runEnd
 	_ = d.read(endFile, &end) // Summary reports a damaged file.
 	return end.Sample
 }
 
-// HasOutput reports whether the output directory still holds the results that s describes.
+// HasOutput reports whether the output directory holds a summary with the digest of s. It does not
+// check the other result files.
 func (d *Dir) HasOutput(s *summary.Summary) bool {
 	data, err := os.ReadFile(filepath.Join(d.Out(), summary.File))
 	if err != nil {

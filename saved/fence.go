@@ -27,8 +27,8 @@ func lockRecording(ctx context.Context, dir string) (*flock.Flock, error) {
 }
 
 // ClaimRecording makes this node the only writer of the recorded files until release is called. If
-// the previous recorder holds the lock for too long, for example because its process is suspended,
-// the parent process kills it.
+// the previous recorder holds the lock for longer than fenceWait, for example because its process
+// is suspended, ClaimRecording asks the parent process to kill that recorder.
 func (r *Remote) ClaimRecording(ctx context.Context) (release func(), err error) {
 	if r.RecordIn == "" {
 		return func() {}, nil
@@ -40,7 +40,8 @@ func (r *Remote) ClaimRecording(ctx context.Context) (release func(), err error)
 		}
 	}
 	if err == nil {
-		// This fails if the parent process is gone, in which case another run may own the files.
+		// Tell the parent process that this node is the recorder. The call fails if the parent is
+		// gone, in which case another run may own the files.
 		_, err = r.roundTrip(request{Verb: verbClaim}, nil)
 	}
 	if err != nil {
@@ -49,7 +50,8 @@ func (r *Remote) ClaimRecording(ctx context.Context) (release func(), err error)
 	return func() { _ = lock.Close() }, nil
 }
 
-// awaitRecorder waits up to fenceWait for any node of a killed run to stop writing to dir.
+// awaitRecorder waits for any node of a killed run to stop writing to dir. It returns a usage error
+// if one still holds the lock after fenceWait.
 func awaitRecorder(dir string) error {
 	lock, err := lockRecording(context.Background(), dir)
 	if errors.Is(err, context.DeadlineExceeded) {

@@ -20,8 +20,8 @@ type oldRun struct {
 	// dir is the locked run directory, if the run is in one. Its settings are replaced last, so a
 	// migration must be repeatable after a crash.
 	dir string
-	// export is the content of the exported file, if the run is in one. A migration can replace it
-	// with another view.
+	// export is the content of the exported file, if the run is in one. A migration cannot change
+	// the file, but can set export to an fs.FS that presents the migrated content.
 	export fs.FS
 }
 

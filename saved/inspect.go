@@ -15,7 +15,7 @@ import (
 )
 
 // Inspect opens a run directory and its checkpoint store, for reading or, if write is set, for
-// pruning.
+// pruning. In either case it first merges any pending checkpoints; see Dir.MergePending.
 func Inspect(ctx context.Context, path string, write bool, notify func(string)) (*Dir, error) {
 	d, err := Open(path, write)
 	if err == nil && d.Settings.Pending != "" && d.lock == nil {
@@ -36,8 +36,8 @@ func Inspect(ctx context.Context, path string, write bool, notify func(string)) 
 	return d, nil
 }
 
-// Find returns the checkpoint with the given number or "latest". A number may name an abandoned
-// checkpoint.
+// Find returns the checkpoint that name gives: a number, or "latest" for the newest that was not
+// abandoned. A number may name an abandoned checkpoint.
 func (d *Dir) Find(name string) (*checkpoint.Manifest, error) {
 	number, err := ParseNumber(name)
 	if err != nil {
@@ -159,8 +159,9 @@ func newVerdict(number uint64, at sim.Time, problems ...error) Verdict {
 	return v
 }
 
-// Verify reads all checkpoints, recomputes their digests and checks the recorded files that they
-// need.
+// Verify reads each checkpoint, recomputes its digest and, unless it was abandoned or the run has
+// finished, checks the recorded files that it needs. Problems with a checkpoint go into its
+// Verdict. err reports a cancelled ctx or a damaged end file.
 func (d *Dir) Verify(ctx context.Context, p *sim.Program) (list []Verdict, err error) {
 	for _, m := range d.store.Manifests() {
 		list = append(list, newVerdict(m.Number, m.At, d.verifyDigests(ctx, p, m), d.verifyFiles(m)))
@@ -211,8 +212,8 @@ func (d *Dir) verifyDigests(ctx context.Context, p *sim.Program, m *checkpoint.M
 	return nil
 }
 
-// VerifyArchive verifies every checkpoint in an archive. Damage to the objects that all checkpoints
-// share is returned as the error.
+// VerifyArchive verifies every checkpoint in an archive. Damage to a checkpoint goes into its
+// Verdict. Damage to the run object or the bundle is returned as the error.
 func VerifyArchive(ctx context.Context, where string) (list []Verdict, err error) {
 	a, _, err := openArchive(ctx, where)
 	if err != nil {

@@ -93,8 +93,9 @@ func Chain(p *checkpoint.Part) (numbers []uint64) {
 	return append(numbers, p.Number)
 }
 
-// Logged is the inverse of Run.Manifest. A manifest has only the total numbers of entities and
-// events, which Logged assigns to part 0.
+// Logged converts a manifest back to the form that Run.Manifest takes, without the parts' regions,
+// digests and holders. A manifest has only the total numbers of entities and events, which Logged
+// assigns to part 0.
 func Logged(m *checkpoint.Manifest) (*control.Checkpoint, error) {
 	about, err := metaOf(m)
 	if err != nil {

@@ -104,8 +104,9 @@ func RemoveResults(dir string) error {
 	return nil
 }
 
-// listedFiles returns the files of the run or sweep whose summary is in dir, if any. It reads only
-// the start of a sweep's summary, which can be gigabytes long.
+// listedFiles returns the files of the run or sweep whose summary is in dir, or nil if the summary
+// cannot be read. For a sweep it returns a fixed list of names, and reads only the start of the
+// summary, which can be gigabytes long.
 func listedFiles(dir string) (paths []string) {
 	f, err := os.Open(filepath.Join(dir, summary.File))
 	if err != nil {

@@ -67,7 +67,7 @@ type Region struct {
 	Read node.RegionChunks
 }
 
-// Regions lists the regions in a part.
+// Regions lists the regions in a part, omitting the one that holds the recorder's state.
 func Regions(from PartReader, p *checkpoint.Part) (list []Region) {
 	for _, g := range p.Regions {
 		if g.Region != recordingRegion {

@@ -34,8 +34,8 @@ const (
 )
 
 // MergePending moves pending checkpoints into the store of a locked directory, and their recorded
-// data into the output directory. It is safe to repeat after a crash. A damaged checkpoint is an
-// error unless r asks for a specific one.
+// data into the output directory. It is safe to repeat after a crash. A damaged pending checkpoint
+// is an error if r.Number is Latest, and is skipped otherwise.
 func (d *Dir) MergePending(ctx context.Context, r Resume, notify func(string)) error {
 	if d.Settings.Pending != "" {
 		notify("importing the checkpoints left by nodes in " + d.Path)
@@ -87,8 +87,8 @@ type merge struct {
 	resume  Resume
 	from    *archive.Archive
 	numbers []uint64
-	// own is the number of the directory's own newest checkpoint, or 0. recording is the recorder's
-	// state at that checkpoint.
+	// own is the number of the newest usable checkpoint in the directory's own store, or 0.
+	// recording is the recorder's state at checkpoint own.
 	own       uint64
 	recording Recording
 }

@@ -59,8 +59,8 @@ func (d *Dir) usable() []*checkpoint.Manifest {
 	return slices.DeleteFunc(d.store.Manifests(), func(m *checkpoint.Manifest) bool { return d.Settings.isAbandoned(m.Number) })
 }
 
-// pick returns the checkpoint with the given number, unless it was abandoned. For Latest it returns
-// the newest usable checkpoint, or nil if there is none.
+// pick returns the checkpoint with the given number, or an error if it is missing or was abandoned.
+// For Latest it returns the newest checkpoint that was not abandoned, or nil if there is none.
 func (d *Dir) pick(number uint64) (*checkpoint.Manifest, error) {
 	var numbers []uint64
 	list := d.usable()
@@ -98,7 +98,8 @@ type Resume struct {
 }
 
 // FindPoint chooses the checkpoint to resume from, and reads all of it to verify that it is intact.
-// It changes nothing on disk.
+// If r.Number is Latest and there is no checkpoint, it returns the zero Point. It writes nothing to
+// disk, except that opening the store may repair or upgrade it.
 func (d *Dir) FindPoint(ctx context.Context, r Resume) (Point, error) {
 	if err := d.OpenStore(true); err != nil {
 		return Point{}, err
@@ -129,7 +130,8 @@ func (d *Dir) FindPoint(ctx context.Context, r Resume) (Point, error) {
 		m.Number, err, intact.Number, intact.At, r.Program, usage.Quote(d.Path), intact.Number)
 }
 
-// before returns the newest usable checkpoint older than m that satisfies fits, or nil.
+// before returns the newest checkpoint that is older than m, was not abandoned and satisfies fits,
+// or nil.
 func (d *Dir) before(m *checkpoint.Manifest, fits func(*checkpoint.Manifest) bool) *checkpoint.Manifest {
 	for _, older := range slices.Backward(d.usable()) {
 		if older.Number < m.Number && fits(older) {

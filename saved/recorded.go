@@ -51,8 +51,8 @@ func readRecorded(dir string, was record.FileState, w io.Writer) error {
 	return nil
 }
 
-// In reports whether dir has all the files with at least their saved lengths. It does not read
-// them.
+// In reports whether dir has each of r.Files with at least its saved length. It does not read the
+// files.
 func (r Recording) In(dir string) bool {
 	return !slices.ContainsFunc(r.Files, func(f record.FileState) bool {
 		info, err := os.Stat(filepath.Join(dir, f.Name))
@@ -102,9 +102,9 @@ func (d *Dir) verifyRecording(r Recording) error {
 	return err
 }
 
-// relocate makes out the output directory if the recorded files are already there, as after a user
-// has copied both directories. Damaged files in out qualify only if the old output directory's
-// files are missing.
+// relocate makes out the output directory if the recorded files are already there and intact, as
+// after a user has copied both the run and the output directory. If a file in out is damaged, it
+// does so only if a file is missing from the old output directory.
 func (d *Dir) relocate(out string, r Recording) {
 	err := r.verify(out)
 	if err == nil || !errors.Is(err, fs.ErrNotExist) && errors.Is(r.verify(d.Out()), fs.ErrNotExist) {

@@ -18,9 +18,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Only one process can open a checkpoint store, so the nodes of a local run use their parent
-// process's. Each call is a loopback connection that carries a secret, a request, and then messages
-// in either direction. Both ends are the same executable.
+// Only one process can open a checkpoint store for writing, so the nodes of a local run use their
+// parent process's. Each call is a loopback connection that carries a secret, a request, and then
+// messages in either direction. Both ends are the same executable.
 
 type verb int
 
@@ -67,15 +67,16 @@ type Brief struct {
 	// RecordIn is the absolute path of the directory that the recorder writes to; empty at level
 	// off.
 	RecordIn string
-	// Start is the checkpoint to resume from, or nil. At and Wall are those of its Point.
+	// Start is the checkpoint to resume from, or nil. At and Wall are the simulated time and the
+	// run's wall time at the Point where the Writer started.
 	Start *control.Checkpoint
 	At    sim.Time
 	Wall  time.Duration
-	// After is Writer.After.
+	// After is the highest checkpoint number already used. New checkpoints must exceed it.
 	After uint64
 	// Paused makes the job pause before its first event, until the view continues it.
 	Paused bool
-	// Note and Repeats are those of summary.Run.
+	// Note and Repeats are the values for the summary.Run fields of the same names.
 	Note, Repeats string
 }
 
@@ -93,8 +94,9 @@ type Service struct {
 	recorder string
 }
 
-// Serve starts a Service, and sets the Start, At, Wall and After of its Brief. kill must terminate
-// a node that does not release the recorded files.
+// Serve starts a Service that gives b to the nodes that join, after filling in b's Start, At, Wall
+// and After. kill must terminate the named node; it is called if a recorder does not release the
+// recorded files to its successor.
 func (w *Writer) Serve(b Brief, kill func(node string)) (*Service, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -115,7 +117,8 @@ func (w *Writer) Serve(b Brief, kill func(node string)) (*Service, error) {
 	return s, nil
 }
 
-// Ticket returns the address and secret that Join needs. It must not be disclosed.
+// Ticket returns the address and secret that Join needs. The ticket must be given only to the run's
+// nodes.
 func (s *Service) Ticket() string { return s.secret + "@" + s.listener.Addr().String() }
 
 // Close aborts the calls in progress and waits for them.
@@ -305,15 +308,16 @@ func (r *Remote) roundTrip(q request, chunk func(*message) error) (message, erro
 	return x.receive(chunk)
 }
 
-// Write is Writer.Write. The part is aborted when ctx is done.
+// Write calls Writer.Write in the parent process. An error from that call is returned by the
+// PartWriter's Close. The part is aborted when ctx is done.
 func (r *Remote) Write(ctx context.Context, number uint64, part int, chain []uint64) (PartWriter, error) {
 	return r.dial(ctx, request{Verb: verbWrite, Number: number, Part: part, Chain: chain})
 }
 
-// Commit is Writer.Commit.
+// Commit calls Writer.Commit in the parent process.
 func (r *Remote) Commit(c control.Checkpoint) error { return r.CommitAfter(c, 0) }
 
-// CommitAfter is Writer.CommitAfter.
+// CommitAfter calls Writer.CommitAfter in the parent process.
 func (r *Remote) CommitAfter(c control.Checkpoint, wall time.Duration) error {
 	_, err := r.roundTrip(request{Verb: verbCommit, Checkpoint: c, Wall: wall}, nil)
 	return err

@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-// Origins lists the checkpoints that a view can replay the run from. They can still be read after
-// the directory is closed.
+// Origins lists the checkpoints that a view can replay the run from, or none if the store has not
+// been opened yet. They can still be read after the directory is closed.
 func (w *Writer) Origins(context.Context) ([]view.Checkpoint, error) {
 	if s := w.opened.Load(); s != nil {
 		return w.dir.origins(s), nil

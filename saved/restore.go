@@ -52,7 +52,8 @@ func ArchivedSettings(a *archive.Archive, run *archive.Run) (Settings, error) {
 }
 
 // Restore creates a run directory from a checkpoint in an archive. Before the checkpoint is
-// fetched, check can refuse the run or change its settings. A failed restore leaves nothing behind.
+// fetched, check can refuse the run or change its settings. A failed restore removes what it has
+// fetched, and the directory too if Restore created it.
 func Restore(ctx context.Context, where string, number uint64, path string, check func(*Dir) error) (m *checkpoint.Manifest, err error) {
 	a, run, err := openArchive(ctx, where)
 	if err != nil {

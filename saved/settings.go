@@ -37,7 +37,7 @@ type Settings struct {
 	Balance string   `json:"balance,omitempty"`
 	// Out is the output directory: absolute, or relative to the run directory.
 	Out string `json:"out"`
-	// Regions, Workers and Nodes are as given at the start; 0 is the default.
+	// Regions, Workers and Nodes are as given at the start; 0 selects the default.
 	Regions int `json:"regions,omitempty"`
 	Workers int `json:"workers,omitempty"`
 	Nodes   int `json:"nodes,omitempty"`
@@ -88,19 +88,21 @@ func (s Settings) portable() Settings {
 
 // Policy determines when checkpoints are taken, which are kept, and where they are archived.
 type Policy struct {
-	// Every is the wall time between checkpoints. With Auto, it applies only to the first interval.
+	// Every is the wall time between checkpoints. If Auto is set, Every applies only to the first
+	// interval.
 	Every time.Duration `json:"every,omitempty"`
-	// Auto derives the later intervals from the cost of a checkpoint and from MTBF.
+	// Auto derives the intervals after the first from the cost of a checkpoint and from MTBF.
 	Auto bool `json:"auto,omitempty"`
 	// EverySim is the simulated time between checkpoints.
 	EverySim sim.Duration `json:"every_sim,omitempty"`
-	// MTBF is the machine's mean time between failures.
+	// MTBF is the machine's mean time between failures, from which Auto derives the interval.
 	MTBF time.Duration `json:"mtbf"`
 	// Keep is the number of recent checkpoints to keep.
 	Keep int `json:"keep"`
-	// KeepEvery also keeps the first checkpoint at or after each of its multiples, unless it is 0.
+	// KeepEvery, if not 0, also keeps the first checkpoint whose number is at or above each
+	// multiple of KeepEvery.
 	KeepEvery int `json:"keep_every,omitempty"`
-	// Archive is a directory or URL that each checkpoint is copied to.
+	// Archive is the directory or URL that checkpoints are copied to, or empty for none.
 	Archive string `json:"archive,omitempty"`
 	// Grace is how long a stopping run may take for its final checkpoint.
 	Grace time.Duration `json:"grace"`
@@ -149,7 +151,8 @@ func (p Policy) Job() control.Checkpoints {
 	return c
 }
 
-// PolicyOf is the inverse of Policy.Job.
+// PolicyOf converts a policy back from its form in a cluster's log; see Policy.Job. Fields that the
+// log lacks, such as Grace, are those of DefaultPolicy.
 func PolicyOf(c control.Checkpoints) Policy {
 	p := DefaultPolicy()
 	p.Every, p.Auto, p.EverySim = time.Duration(c.Every)*time.Millisecond, c.MTBF > 0, c.EverySim

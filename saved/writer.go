@@ -35,9 +35,9 @@ type Writer struct {
 
 	mu     sync.Mutex
 	newest *control.Checkpoint
-	// wall is the run's wall time up to newest.
+	// wall is the run's wall time up to the newest checkpoint.
 	wall time.Duration
-	// failures counts the failed checkpoints.
+	// failures counts the failed checkpoints, so that Await can notice a new failure.
 	failures int
 	// failure is the latest failure, or nil once a checkpoint succeeds.
 	failure error
@@ -94,8 +94,8 @@ func (w *Writer) Write(number uint64, part int, chain []uint64) (PartWriter, err
 	return s.Write(number, part, chain, estimate)
 }
 
-// Commit commits a checkpoint whose parts are written. It ignores a checkpoint that is not newer
-// than the newest, so every node may call it.
+// Commit commits a checkpoint whose parts are written. It ignores a checkpoint whose number is not
+// above that of Newest, so every node may call it.
 func (w *Writer) Commit(c control.Checkpoint) error { return w.CommitAfter(c, 0) }
 
 // CommitAfter is like Commit, but takes the run's total wall time, excluding pauses. If wall is 0,
