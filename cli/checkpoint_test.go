@@ -177,6 +177,15 @@ func TestResumeFromExportAndArchive(t *testing.T) {
 	if r := simnode(t.Context(), "checkpoint", "import", file, at("i")); r.code != Done || !strings.Contains(r.stdout, "simnode resume "+at("i")) {
 		t.Fatalf("import: exit %d: %s%s", r.code, r.stdout, r.stderr)
 	}
+	// A failed import leaves results that were there before.
+	kept := filepath.Join(t.TempDir(), "results")
+	if err := os.Mkdir(kept, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	r := simnode(t.Context(), "checkpoint", "import", archive, filepath.Dir(kept), "--at", "999999")
+	if _, err := os.Stat(kept); r.code != BadUsage || !strings.Contains(r.stderr, "999999") || err != nil {
+		t.Errorf("exit %d: %s; the results: %v", r.code, r.stderr, err)
+	}
 	if r := simnode(t.Context(), "checkpoint", "import", file, at("i")); r.code != BadUsage || !strings.Contains(r.stderr, "not empty") {
 		t.Errorf("into a run: exit %d: %s", r.code, r.stderr)
 	}

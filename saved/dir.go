@@ -205,10 +205,14 @@ func (d *Dir) remove(names []string) error {
 }
 
 // discard undoes a failed import or restore. If created is set, the directory was made for the
-// attempt and is removed whole. Otherwise only the run's entries and the results are removed.
-func (d *Dir) discard(created bool) error {
-	if created {
+// attempt and is removed whole. Otherwise only the run's entries are removed, and the results unless
+// they were there before the attempt.
+func (d *Dir) discard(created, hadResults bool) error {
+	switch {
+	case created:
 		return os.RemoveAll(d.Path)
+	case hadResults:
+		return d.remove(runEntries())
 	}
 	return d.remove(append(runEntries(), resultsName))
 }

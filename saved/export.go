@@ -107,7 +107,7 @@ func importAs(f format, file, path string) (*checkpoint.Manifest, error) {
 		err = d.SaveSettings()
 	}
 	if err != nil {
-		return nil, errors.Join(usage.Errorf("%s cannot be imported: %w", file, err), d.discard(missing))
+		return nil, errors.Join(usage.Errorf("%s cannot be imported: %w", file, err), d.discard(missing, false))
 	}
 	return m, nil
 }

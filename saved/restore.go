@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -61,6 +62,7 @@ func Restore(ctx context.Context, where string, number uint64, path string, chec
 	}
 	defer func() { err = cmp.Or(err, a.Close()) }()
 	_, missing := os.Stat(path)
+	_, noResults := os.Stat(filepath.Join(path, resultsName))
 	d, err := Create(path, false, func() error { return nil })
 	if err != nil {
 		return nil, err
@@ -75,7 +77,7 @@ func Restore(ctx context.Context, where string, number uint64, path string, chec
 		err = d.SaveSettings()
 	}
 	if err != nil {
-		err = errors.Join(usage.Wrap(err), d.discard(missing != nil))
+		err = errors.Join(usage.Wrap(err), d.discard(missing != nil, noResults == nil))
 	}
 	return m, cmp.Or(err, d.Close())
 }
