@@ -149,7 +149,9 @@ func (d *description) condition(text string, kinds sim.KindSet) (*condition, err
 	for _, s := range d.prog.Series {
 		names = append(names, s.Name)
 	}
-	if c.series, err = find("series", parts[1], names); err == nil {
+	// Names ignore case, but an attribute in the exact spelling precedes a series in another.
+	spelled := slices.ContainsFunc(d.about.Kinds, func(k Kind) bool { return slices.Contains(k.Attributes, parts[1]) })
+	if c.series, err = find("series", parts[1], names); err == nil && (!spelled || names[c.series] == parts[1]) {
 		return c, nil
 	}
 	c.attribute = make([]node.Gauge, len(d.prog.Kinds))

@@ -1,0 +1,26 @@
+package view
+
+import (
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+)
+
+func TestSpellingDecidesBetweenASeriesAndAnAttribute(t *testing.T) {
+	model := sim.Define(sim.Model{Name: "ants"}, func(b *sim.Builder, _ *struct{}) error {
+		sim.DefineGauge(b, "energy", "1", "", 0)
+		sim.Add(sim.DefineKind[struct{ Energy float64 }](b, "ant", ""), sim.Vec{}, struct{ Energy float64 }{})
+		return nil
+	})
+	d, err := describe(&Source{Setup: func() (*sim.Program, error) {
+		return sim.NewProgram(model, model.NewParams(), sim.Space{}, 1, sim.Time(sim.Second))
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, isAttribute := range map[string]bool{"energy": false, "ENERGY": false, "Energy": true, "ant.energy": true} {
+		if c, err := d.condition(name+" > 6", sim.AnyKind); err != nil || (c.attribute != nil) != isAttribute {
+			t.Errorf("%s: %+v, %v", name, c, err)
+		}
+	}
+}
